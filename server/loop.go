@@ -20,6 +20,9 @@ func (s *Server) loop() {
 			}
 		}
 		s.serveArrivals()
+		if len(s.pendingWrites) > 0 && s.reactor.TimerDue() {
+			s.endTurn() // replies that are ready must not wait for a slice of a snapshot, or of other slow work
+		}
 		for !s.stopped && s.reactor.RunTimer() { // a timer might change data or stream as well
 		}
 		s.endTurn()

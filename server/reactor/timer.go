@@ -52,11 +52,14 @@ func (r *Reactor) Every(d time.Duration, fn func()) (stop func()) {
 	return func() { stopped = true; t.Stop() }
 }
 
+// TimerDue reports whether RunTimer has anything to run in this turn.
+func (r *Reactor) TimerDue() bool { return len(r.timers) > 0 && r.timers[0].at <= r.turn }
+
 // RunTimer runs the next timer that was due when this turn began, and reports whether
 // there was one. A timer that a timer sets for now waits for the next turn, so that calling
 // RunTimer until it returns false comes to an end.
 func (r *Reactor) RunTimer() bool {
-	if len(r.timers) == 0 || r.timers[0].at > r.turn {
+	if !r.TimerDue() {
 		return false
 	}
 	heap.Pop(&r.timers).(*Timer).fn()
