@@ -19,7 +19,7 @@ import (
 // place in the index of volatile keys (4 bytes), meaningless without
 // flagVolatile: a long entry has room for them from the start, so that a large
 // value need not move when its key is given an expiry time. Then come the key
-// and the value.
+// and the value. In front of a large value the key has some room to spare (keyRoom).
 //
 // So a key of 16 bytes with a value of 32 takes 56 bytes.
 const (
@@ -35,6 +35,11 @@ const (
 
 	flagLong     = 1
 	flagVolatile = 2 // has an expiry time
+
+	// From largeValue bytes on, the room for the key is a multiple of keyStep. That costs 0.4 % at
+	// most, and RENAME need not move the value: applications build one under a temporary name.
+	largeValue = 64 << 10
+	keyStep    = 256
 
 	maxShort = math.MaxUint8
 	intSize  = 8 // an integer's value
@@ -59,7 +64,15 @@ func (s shape) keyAt() int {
 	return shortSize
 }
 
-func (s shape) valAt() int { return s.keyAt() + s.key }
+// keyRoom is how many bytes there are from the beginning of the key to that of the value.
+func (s shape) keyRoom() int {
+	if s.val < largeValue {
+		return s.key
+	}
+	return (s.key + keyStep - 1) &^ (keyStep - 1)
+}
+
+func (s shape) valAt() int { return s.keyAt() + s.keyRoom() }
 func (s shape) size() int  { return s.valAt() + s.val }
 
 // expiryAt is where the expiry time is, if the entry has room for one.
@@ -90,7 +103,7 @@ func keyOf(b []byte) []byte {
 // keyBehind is keyOf for an entry with an expiry time or long lengths.
 func keyBehind(b []byte) []byte {
 	s := shapeOf(b)
-	return b[s.keyAt():s.valAt():s.valAt()]
+	return b[s.keyAt():][:s.key:s.key]
 }
 
 // valueOf is the bytes of the value as they are held.
@@ -135,6 +148,20 @@ func setShape(b []byte, s shape) {
 		binary.LittleEndian.PutUint32(b[shortSize+4:], uint32(s.val))
 	} else {
 		b[atShortKey], b[atShortVal] = byte(s.key), byte(s.val)
+	}
+}
+
+// moveContents copies the key of an entry, and as much of its value as fits, to their places in another
+// shape with the same key. The two blocks may be the same.
+func moveContents(to []byte, want shape, from []byte, was shape) {
+	key, value := from[was.keyAt():][:was.key], from[was.valAt():was.size()]
+	// Neither may be moved over the other one.
+	if want.keyAt() > was.keyAt() {
+		copy(to[want.valAt():want.size()], value)
+		copy(to[want.keyAt():], key)
+	} else {
+		copy(to[want.keyAt():], key)
+		copy(to[want.valAt():want.size()], value)
 	}
 }
 

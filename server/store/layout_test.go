@@ -130,3 +130,40 @@ func TestAnEmptySetRangeChangesNothing(t *testing.T) {
 		t.Error("a key was created")
 	}
 }
+
+func TestALargeValueStaysWhereItIsWhenItsKeyIsRenamed(t *testing.T) {
+	db := filled(t, 0).DB(0)
+	value, name := strings.Repeat("0123456789", largeValue/10+1), []byte("page:temporary")
+	at := &db.SetString(name, []byte(value), 77).StringBytes(nil)[0]
+	for _, c := range []struct {
+		length int
+		moves  bool
+	}{{1, false}, {keyStep, false}, {keyStep + 1, true}, {2 * keyStep, false}, {0, true}} {
+		next := []byte(strings.Repeat("n", c.length))
+		db.Rename(name, next)
+		e := must(db.Find(next))
+		got := e.StringBytes(nil)
+		if expiry, _ := e.ExpireAt(); string(got) != value || expiry != 77 || db.Len() != 1 {
+			t.Fatalf("under a name of %d bytes the entry is another one", c.length)
+		}
+		if moved := &got[0] != at; moved != c.moves {
+			t.Errorf("for a name of %d bytes the value has moved: %v", c.length, moved)
+		}
+		name, at = next, &got[0]
+	}
+}
+
+func TestAStringGrowsThroughAllLayouts(t *testing.T) {
+	db := filled(t, 0).DB(0)
+	var want []byte
+	for i := 0; len(want) < 2*largeValue; i++ {
+		more := []byte(strings.Repeat(strconv.Itoa(i)+" ", 10))
+		want = append(want, more...)
+		if _, err := db.Append(key(1), more); err != nil {
+			t.Fatal(err)
+		}
+		if got := must(db.Find(key(1))).StringBytes(nil); string(got) != string(want) {
+			t.Fatalf("with %d bytes the string is another one", len(want))
+		}
+	}
+}

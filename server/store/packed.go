@@ -59,7 +59,7 @@ func (s *space) shrink(p place, h handle, want shape) handle {
 	if want.volatile {
 		setExpiry(b, want, expireAt, i)
 	}
-	copy(b[want.keyAt():want.size()], old[was.keyAt():was.size()])
+	moveContents(b, want, old, was)
 	p.setHandle(target)
 	if isTimed(old[atKind]) {
 		s.reschedule(h, target)

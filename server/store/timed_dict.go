@@ -114,7 +114,7 @@ func (m *members) relay(p place, h handle, volatile bool) handle {
 	b[atKind] = kindMember
 	binary.LittleEndian.PutUint32(b[atObject:], m.table.object)
 	setShape(b, want)
-	copy(b[want.keyAt():want.size()], old[was.keyAt():was.size()])
+	moveContents(b, want, old, was)
 	m.bytes += a.capacity(target)
 	p.setHandle(target)
 	m.drop(h)

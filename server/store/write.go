@@ -107,14 +107,15 @@ func (s *space) reshape(p place, h handle, want shape, room int) handle {
 	target := h
 	if a.capacity(h) < want.size() {
 		target = a.alloc(max(room, want.size()))
+	} else if want.valAt() == was.valAt() && want.volatile == was.volatile {
+		setShape(old, want) // only the length changes, as with most writes to a packed collection
+		return h
 	}
 	i := s.reindex(old, h, target, want.volatile)
 	b := a.block(target)
-	// Key and value lie next to each other and move as one; within a block they
-	// may overlap where they were, which copy allows. The header is written
-	// after that, for it may lie where they were.
+	// The header is written last, for it may lie where key and value were.
 	header := [shortSize]byte(old)
-	copy(b[want.keyAt():want.size()], old[was.keyAt():was.size()])
+	moveContents(b, want, old, was)
 	copy(b, header[:])
 	setShape(b, want)
 	if want.volatile {
@@ -168,7 +169,9 @@ func (s *space) take(hash uint64, key []byte) handle {
 // adopt adds what take has removed elsewhere, under a key that is not there.
 func (s *space) adopt(h handle, key []byte) {
 	b := s.ks.arena.block(h)
-	if was := shapeOf(b); was.key != len(key) {
+	was := shapeOf(b)
+	want := shape{key: len(key), val: was.val, volatile: was.volatile}
+	if want.keyRoom() != was.keyRoom() {
 		value := valueOf(b)
 		c, dst := s.create(s.ks.hash.sum(key), key, b[atKind], len(value), expiryOf(b))
 		copy(dst, value)
@@ -179,6 +182,7 @@ func (s *space) adopt(h handle, key []byte) {
 		s.ks.arena.free(h) // an object, if the value is one, now belongs to the new entry
 		return
 	}
+	setShape(b, want)
 	copy(keyOf(b), key)
 	if b[atFlags]&flagVolatile != 0 {
 		setIndex(b, s.volatile.add(h))
