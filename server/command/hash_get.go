@@ -17,7 +17,7 @@ func runHGet(c *Call) {
 // replyField replies with the value of a field, or with null when there is none.
 func (c *Call) replyField(hash store.HashView, field []byte) {
 	if value, ok := hash.Get(field, c.digits()); ok {
-		c.Out.Bulk(value)
+		c.replyHashValue(&hash, field, value)
 	} else {
 		c.Out.Null()
 	}
@@ -78,23 +78,15 @@ func (c *Call) replyFlag(yes bool) {
 	}
 }
 
-func runHKeys(c *Call) {
-	c.replyFields(c.Out.Array, func(field, _ []byte) { c.Out.Bulk(field) })
-}
+func runHKeys(c *Call)   { c.replyFields(c.Out.Array, fieldParts{name: true}) }
+func runHVals(c *Call)   { c.replyFields(c.Out.Array, fieldParts{value: true}) }
+func runHGetAll(c *Call) { c.replyFields(c.Out.Map, fieldParts{name: true, value: true}) }
 
-func runHVals(c *Call) {
-	c.replyFields(c.Out.Array, func(_, value []byte) { c.Out.Bulk(value) })
-}
-
-func runHGetAll(c *Call) {
-	c.replyFields(c.Out.Map, func(field, value []byte) {
-		c.Out.Bulk(field)
-		c.Out.Bulk(value)
-	})
-}
+// fieldParts says what a reply has of each field.
+type fieldParts struct{ name, value bool }
 
 // replyFields replies with something of every field, after a header.
-func (c *Call) replyFields(header func(n int), reply func(field, value []byte)) {
+func (c *Call) replyFields(header func(n int), parts fieldParts) {
 	e, found, failed := c.findAs(store.TypeHash, c.Args[1])
 	switch {
 	case failed:
@@ -104,7 +96,12 @@ func (c *Call) replyFields(header func(n int), reply func(field, value []byte)) 
 		hash := c.hash(e)
 		header(hash.Len())
 		hash.Each(func(field, value []byte) bool {
-			reply(field, value)
+			if parts.name {
+				c.Out.Bulk(field)
+			}
+			if parts.value {
+				c.replyHashValue(&hash, field, value)
+			}
 			return true
 		})
 	}

@@ -46,7 +46,11 @@ func pop(c *Call, left bool) {
 
 // popOne replies with the element at an end of a list and removes it.
 func (c *Call) popOne(key []byte, e store.Entry, left bool) {
-	c.Out.Bulk(e.List().End(left, c.digits()))
+	if element := e.List().End(left, c.digits()); c.borrows(element) {
+		c.replyElements(fromEnd(e.List(), left), 1)
+	} else {
+		c.Out.Bulk(element)
+	}
 	c.popped(key, e, left, 1)
 }
 
@@ -59,11 +63,7 @@ func (c *Call) popMany(key []byte, e store.Entry, left bool, n int64) int {
 	if count == 0 {
 		return 0
 	}
-	it := fromEnd(l, left)
-	for range count {
-		c.Out.Bulk(it.Get(c.digits()))
-		it.Step()
-	}
+	c.replyElements(fromEnd(l, left), count)
 	c.popped(key, e, left, count)
 	return count
 }
@@ -212,9 +212,18 @@ func (c *Call) move(from, to []byte, fromLeft, toLeft bool) (replied bool) {
 	e, _ := c.DB.Find(from)
 	l := e.List()
 	it := fromEnd(l, fromLeft)
-	value := append(c.digits()[:0], it.Get(c.digits())...)
-	defer func() { c.keepScratch(value) }()
-	c.Out.Bulk(value)
+	c.replyElements(it, 1)
+	// The value must outlive its removal.
+	value, lent := it.Get(c.digits()), store.LoanID(0)
+	if len(value) >= store.LeastLoan {
+		lent = it.Lend()
+	}
+	if lent != 0 {
+		defer c.Keyspace.Return(lent)
+	} else {
+		value = append(c.digits()[:0], value...)
+		defer c.keepScratch(value)
+	}
 	rest := 1
 	if l.Len() > 1 || !bytes.Equal(from, to) { // otherwise the only element stays where it is
 		rest = c.DB.ListPop(from, e, fromLeft, 1)

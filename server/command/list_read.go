@@ -31,7 +31,7 @@ func runLIndex(c *Call) {
 		return
 	}
 	if it := e.List().From(int(index)); it.Valid() {
-		c.Out.Bulk(it.Get(c.digits()))
+		c.replyElements(it, 1)
 	} else {
 		c.Out.Null()
 	}
@@ -78,14 +78,7 @@ func runLRange(c *Call) {
 	l := e.List()
 	from, n := between(first, last, l.Len())
 	c.Out.Array(n)
-	if n == 0 {
-		return
-	}
-	it := l.From(from)
-	for range n {
-		c.Out.Bulk(it.Get(c.digits()))
-		it.Step()
-	}
+	c.replyElements(l.From(from), n)
 }
 
 type lposOptions struct {

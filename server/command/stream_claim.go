@@ -141,7 +141,7 @@ func runXClaim(c *Call) {
 	mark, n := c.Out.Mark(), 0
 	for i, id := range opts.ids {
 		d := g.Delivery(id)
-		if !s.Contains(id) {
+		if !cl.entry.Seek(id) {
 			if d != nil {
 				cl.drop(id, c.Args[5+i], d)
 			}
@@ -176,7 +176,7 @@ func runXClaim(c *Call) {
 // A claim moves pending entries to a consumer.
 type claim struct {
 	c         *Call
-	s         *store.Stream
+	entry     store.StreamIterator // at the entry that is being claimed
 	g         *store.StreamGroup
 	key, name []byte
 	to        *store.StreamConsumer
@@ -188,7 +188,7 @@ type claim struct {
 // newClaim is of XCLAIM and XAUTOCLAIM, whose first arguments are the same. It creates the
 // consumer when it is missing.
 func newClaim(c *Call, s *store.Stream, g *store.StreamGroup, justID bool) claim {
-	cl := claim{c: c, s: s, g: g, key: c.Args[1], name: c.Args[2], to: g.Consumer(c.Args[3]), justID: justID}
+	cl := claim{c: c, entry: s.Finder(), g: g, key: c.Args[1], name: c.Args[2], to: g.Consumer(c.Args[3]), justID: justID}
 	if cl.to == nil {
 		cl.to, cl.created = g.AddConsumer(c.Args[3], c.Now), true
 		c.groupChanged("xgroup-createconsumer", cl.key)
@@ -223,7 +223,7 @@ func (cl *claim) take(id store.StreamID, text []byte, time, count int64) {
 	if cl.justID {
 		cl.c.replyID(id)
 	} else {
-		cl.c.replyEntryByID(cl.s, id)
+		cl.c.replyEntry(&cl.entry)
 	}
 	cl.to.Active = cl.c.Now
 	cl.c.alsoClaim(cl.key, cl.name, cl.g, text, claimed{cl.c.Args[3], time, count})
@@ -314,7 +314,7 @@ func (o *autoClaimOptions) run(cl *claim, n *int) (deleted []store.StreamID, nex
 			return deleted, store.StreamID{}
 		}
 		switch {
-		case !cl.s.Contains(id):
+		case !cl.entry.Seek(id):
 			cl.drop(id, cl.c.spellID(id), d)
 			deleted = append(deleted, id)
 			left--

@@ -49,9 +49,9 @@ func (o *readOptions) overdue(c *Call, s *store.Stream, g *store.StreamGroup) []
 
 // takeOver replies with overdue entries and makes them pending at the consumer.
 func (r *groupReader) takeOver(overdue []store.OverdueEntry) {
+	it := r.s.Finder()
 	for _, e := range overdue {
-		it := r.s.Range(e.ID, e.ID, false)
-		it.Next() // it is there: overdue has looked
+		it.Seek(e.ID) // it is there: overdue has looked
 		r.c.replyDelivery(&it, max(r.c.Now-max(e.Time, 0), 0), e.Count)
 		r.hand(e.ID, deliveredAgain(e.Count))
 		r.to.Active = r.c.Now

@@ -75,16 +75,6 @@ func (c *Call) replyContent(it *store.StreamIterator) {
 	for range fields {
 		name, value := it.Field()
 		c.Out.Bulk(name)
-		c.Out.Bulk(value)
+		c.replyStreamValue(it, value)
 	}
-}
-
-// replyEntryByID replies with one entry, and reports whether it is there.
-func (c *Call) replyEntryByID(s *store.Stream, id store.StreamID) bool {
-	it := s.Range(id, id, false)
-	if !it.Next() {
-		return false
-	}
-	c.replyEntry(&it)
-	return true
 }

@@ -92,10 +92,11 @@ func (r *groupReader) deliver(overdue []store.OverdueEntry) {
 // an entry was delivered: clients put one aside that comes again and again, and would
 // begin anew after a failover.
 func (r *groupReader) redeliver(from store.StreamID) {
-	c := r.c
+	c, entry := r.c, r.s.Finder()
 	mark, n := c.Out.Mark(), int64(0)
 	for id, ok := r.to.NextPending(from); ok && (r.limit == 0 || n < r.limit); n++ {
-		if c.replyEntryByID(r.s, id) {
+		if entry.Seek(id) {
+			c.replyEntry(&entry)
 			r.hand(id, deliveredAgain(r.g.Delivery(id).Count))
 		} else {
 			c.Out.Array(2)

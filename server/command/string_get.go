@@ -17,16 +17,6 @@ func (c *Call) replyValue(e store.Entry, found bool) {
 	}
 }
 
-// replyPart replies with a part of an entry's string, or all of it. What is large is not
-// copied, but sent from where it is.
-func (c *Call) replyPart(e store.Entry, part []byte) {
-	if len(part) >= store.LeastLoan && c.Out.Borrows {
-		c.Out.BulkLoan(part, uint64(c.Keyspace.Lend(e)))
-		return
-	}
-	c.Out.Bulk(part)
-}
-
 func runMGet(c *Call) {
 	c.Out.Array(len(c.Args) - 1)
 	for i, key := range c.Args[1:] {

@@ -3,13 +3,13 @@ package store
 // A large string is not copied in order to be sent: it is lent. The lent bytes stay
 // unchanged at their place until they are returned, whatever happens to their key. A
 // write changes the string in another block, and a block that is freed meanwhile is kept
-// until then.
+// until then. The same goes for a large value in a hash, a list or a stream.
 
 // LeastLoan is the length in bytes from which on a string can be lent. Below it a copy is
 // cheaper than the bookkeeping.
 const LeastLoan = 12 << 10
 
-// loans are the blocks of entries that are lent.
+// loans are the blocks that are lent.
 type loans struct {
 	blocks map[handle]loan
 	kept   int // bytes of blocks that belong to no entry any more
@@ -20,21 +20,44 @@ type loan struct {
 	freed bool // it belongs to no entry any more
 }
 
-// A LoanID names a block that is lent. It is not 0.
+// A LoanID names a block that is lent. 0 says that nothing could be lent.
 type LoanID uint64
 
 // Lend keeps the string of an entry, which is at least LeastLoan bytes long, as it is
 // until Return is called with what Lend returns: the slice got from StringBytes stays
 // valid. The same string can be lent many times, and is returned as often.
-func (k *Keyspace) Lend(e Entry) LoanID {
-	l := &k.arena.loans
+func (k *Keyspace) Lend(e Entry) LoanID { return k.arena.lend(e.h) }
+
+// Lend is Keyspace.Lend for the value of a field that exists. A packed hash lends nothing.
+func (v HashView) Lend(field []byte) LoanID {
+	if v.large == nil {
+		return 0
+	}
+	return v.large.table.arena.lend(v.large.find(field))
+}
+
+// Lend is Keyspace.Lend for the present element. A list lends only elements that have a node of
+// their own, which never changes.
+func (it *ListIterator) Lend() LoanID {
+	if !it.plain {
+		return 0
+	}
+	return it.object.arena.lend(it.object.nodes()[it.node].block)
+}
+
+// Lend is Keyspace.Lend for the value that Field has returned.
+func (it *StreamIterator) Lend() LoanID { return it.s.ks.arena.lend(it.s.nodes.val(it.at).h) }
+
+// lend keeps a block as it is. It is larger than maxSlab, so compaction does not move it.
+func (a *arena) lend(h handle) LoanID {
+	l := &a.loans
 	if l.blocks == nil {
 		l.blocks = map[handle]loan{}
 	}
-	lent := l.blocks[e.h]
+	lent := l.blocks[h]
 	lent.times++
-	l.blocks[e.h] = lent
-	return LoanID(e.h)
+	l.blocks[h] = lent
+	return LoanID(h)
 }
 
 // Return ends one loan.

@@ -94,7 +94,7 @@ func (l *listObject) asListpack(limit listLimit) (lp []byte, fits bool) {
 
 // ListPush adds values to the list at key, which it creates if there is none: at the tail, or
 // with left at the head, where the last value becomes the first element. It returns the number
-// of elements. values may not refer to the keyspace.
+// of elements. values may not refer to the keyspace, unless they are lent.
 func (db *DB) ListPush(key []byte, left bool, values ...[]byte) (length int) {
 	e := db.editList(key)
 	return e.push(left, values)

@@ -48,7 +48,7 @@ func (m *members) size() int {
 }
 
 // name and value are those of the member at h, valid until something changes.
-// The value may be modified.
+// The value may be modified, unless it is lent.
 func (m *members) name(h handle) []byte  { return keyOf(m.table.arena.block(h)) }
 func (m *members) value(h handle) []byte { return valueOf(m.table.arena.block(h)) }
 
@@ -104,7 +104,7 @@ func (m *members) resize(p place, h handle, size int) []byte {
 	a := m.table.arena
 	b := a.block(h)
 	want := shapeOf(b)
-	if want.val == size {
+	if want.val == size && !a.isLent(h) {
 		return valueOf(b)
 	}
 	want.val = size

@@ -157,6 +157,22 @@ func (it *StreamIterator) take(i int) []byte {
 	return p
 }
 
+// Finder returns an iterator that is at no entry, for Seek.
+func (s *Stream) Finder() StreamIterator { return StreamIterator{s: s} }
+
+// Seek goes to the entry with an ID, and reports whether there is one. When IDs come in rising order, as
+// those of pending entries do, it walks each node once, and not once for each ID. Changes of consumer
+// groups leave the iterator valid.
+func (it *StreamIterator) Seek(id StreamID) bool {
+	at, ok := it.s.nodes.floor(id)
+	if ok && it.lp != nil && at == it.at && it.id.Less(id) {
+		it.from, it.to, it.more = id, id, true
+	} else {
+		*it = it.s.Range(id, id, false)
+	}
+	return it.Next()
+}
+
 // Contains reports whether there is an entry with an ID.
 func (s *Stream) Contains(id StreamID) bool {
 	it := s.Range(id, id, false)

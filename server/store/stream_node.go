@@ -69,7 +69,7 @@ func (s *Stream) freeNode(n *streamNode) {
 
 // own is called before the bytes of a node change.
 func (s *Stream) own(n *streamNode) {
-	if n.kept {
+	if n.kept || s.ks.arena.isLent(n.h) {
 		s.resize(n, int(n.room))
 	}
 }
@@ -206,7 +206,10 @@ func (s *Stream) tail(pairs [][]byte) (at orderedAt, n *streamNode, m masterEntr
 // addNode begins a node with an entry of at most so many bytes, whose fields become
 // those of the master entry.
 func (s *Stream) addNode(id StreamID, pairs [][]byte, most int) {
-	room := 2 * most // the fields are there twice
+	room := most
+	for i := 0; i < len(pairs); i += 2 {
+		room += len(pairs[i]) + listpack.MaxOverhead // of the master entry
+	}
 	more := s.nodes.count > 0
 	if limit := s.ks.Limits.StreamNodeBytes; more && limit > room {
 		// A stream that has filled a node is likely to fill the next one.
@@ -226,7 +229,7 @@ func (s *Stream) addNode(id StreamID, pairs [][]byte, most int) {
 	w.end()
 	listpack.SetHeader(w.lp[:w.at], w.at, w.count)
 	s.shorten(&n, w.at)
-	if !more {
+	if !more && blockSize(w.at) < int(n.room) {
 		s.resize(&n, w.at)
 	}
 	s.nodes.insert(id, n)

@@ -65,9 +65,10 @@ func (s *Stream) Overdue(g *StreamGroup, until int64, n int) (found []OverdueEnt
 // overdueIn appends the overdue entries of a block.
 func (s *Stream) overdueIn(b *orderedBlock[StreamDelivery], until int64, found []OverdueEntry) []OverdueEntry {
 	b.earliest = math.MaxInt64
+	entry := s.Finder()
 	for i := range b.ids {
 		id, d := b.ids[i], &b.vals[i]
-		if d.Time >= b.earliest && d.Time > until || !s.Contains(id) {
+		if d.Time >= b.earliest && d.Time > until || !entry.Seek(id) {
 			continue
 		}
 		b.earliest = min(b.earliest, d.Time)

@@ -1,0 +1,57 @@
+package command
+
+import "github.com/lockstep-db/lockstep/server/store"
+
+// Large values are not copied into replies, but sent from where they are in the keyspace, which
+// lends them. So a client that asks for many of them, or reads slowly, costs next to no memory.
+
+// borrows reports whether a value is better lent than copied.
+func (c *Call) borrows(value []byte) bool { return len(value) >= store.LeastLoan && c.Out.Borrows }
+
+// replyLent replies with a value that is lent, or with a copy if the ID is 0.
+func (c *Call) replyLent(value []byte, id store.LoanID) {
+	if id == 0 {
+		c.Out.Bulk(value)
+		return
+	}
+	c.Out.BulkLoan(value, uint64(id))
+}
+
+// replyPart replies with a part of an entry's string, or all of it.
+func (c *Call) replyPart(e store.Entry, part []byte) {
+	if c.borrows(part) {
+		c.replyLent(part, c.Keyspace.Lend(e))
+		return
+	}
+	c.Out.Bulk(part)
+}
+
+// replyHashValue replies with the value of a field.
+func (c *Call) replyHashValue(hash *store.HashView, field, value []byte) {
+	if c.borrows(value) {
+		c.replyLent(value, hash.Lend(field))
+		return
+	}
+	c.Out.Bulk(value)
+}
+
+// replyElements replies with the next n elements of a list, which exist.
+func (c *Call) replyElements(it store.ListIterator, n int) {
+	for range n {
+		if element := it.Get(c.digits()); c.borrows(element) {
+			c.replyLent(element, it.Lend())
+		} else {
+			c.Out.Bulk(element)
+		}
+		it.Step()
+	}
+}
+
+// replyStreamValue replies with the value that the iterator has just returned.
+func (c *Call) replyStreamValue(it *store.StreamIterator, value []byte) {
+	if c.borrows(value) {
+		c.replyLent(value, it.Lend())
+		return
+	}
+	c.Out.Bulk(value)
+}

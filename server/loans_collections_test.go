@@ -1,0 +1,90 @@
+package server_test
+
+import (
+	"bytes"
+	"reflect"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/lockstep-db/lockstep/server/servertest"
+)
+
+// TestSlowReadersOfLargeValuesInCollections cost next to no memory, and get what was there when they asked,
+// whatever happens to the collection meanwhile.
+func TestSlowReadersOfLargeValuesInCollections(t *testing.T) {
+	const size, times = 256 << 10, 60 // more than the sockets' buffers take
+	values := map[string]string{"OLD": large(size, 1), "NEW": large(size, 2), "SHORTER": large(size-100, 3)}
+	words := func(command string) []string {
+		args := strings.Fields(command)
+		for i, arg := range args {
+			if value, ok := values[arg]; ok {
+				args[i] = value
+			}
+		}
+		return args
+	}
+	i := servertest.Start(t, "--stream-node-max-bytes", "0") // so that entries share a node
+	writer := i.Client(t)
+	do := func(t *testing.T, commands string) {
+		for command := range strings.SplitSeq(commands, ";") {
+			if reply, failed := writer.Do(words(command)...).(servertest.ReplyError); failed {
+				t.Fatalf("%s: %v", command, reply)
+			}
+		}
+	}
+	for _, c := range []struct{ fill, read, change string }{
+		{"HSET k f OLD", "HGET k f", "HSET k f NEW"},
+		{"HSET k f OLD", "HMGET k none f", "HSET k f SHORTER"},
+		{"HSET k f OLD", "HGETALL k", "HEXPIRE k 100 FIELDS 1 f; HSET k f NEW"},
+		{"HSET k f OLD g small", "HVALS k", "HDEL k f; HSET k f NEW"},
+		{"HSET k f OLD", "HGET k f", "BGSAVE; DEL k; HSET k f NEW"},
+		{"RPUSH k OLD", "LINDEX k 0", "LSET k 0 NEW"},
+		{"RPUSH k a OLD b", "LRANGE k 0 -1", "LPOP k 2; RPUSH k NEW"},
+		{"RPUSH k OLD", "LMOVE k k LEFT RIGHT", "LMOVE k other LEFT LEFT; RPUSH k NEW"},
+		{"XADD k 1 f OLD", "XRANGE k - +", "XTRIM k MAXLEN 0; XADD k 2 f NEW"},
+		// The 128th entry makes the number at the beginning of the node longer.
+		{"XADD k 1 f OLD; CONFIG SET stream-node-max-entries 0", "XREAD STREAMS k 0", strings.Repeat("XADD k * f v;", 130) + "XDEL k 1"},
+	} {
+		t.Run(c.read, func(t *testing.T) {
+			do(t, "FLUSHALL;"+c.fill)
+			want := writer.Do(words(c.read)...)
+			reader := i.Client(t)
+			id := strconv.FormatInt(reader.Do("CLIENT", "ID").(int64), 10)
+			reader.Write(bytes.Repeat(servertest.Request(words(c.read)...), times))
+			reader.Send("LPUSH", "executed", "x")
+			writer.Do("BLPOP", "executed", "0")
+			line := writer.Text("CLIENT", "LIST", "ID", id)
+			if used, _ := strconv.Atoi(regexp.MustCompile(`tot-mem=(\d+)`).FindStringSubmatch(line)[1]); used > 2*size {
+				t.Errorf("the reader takes %d bytes for one value of %d", used, size)
+			}
+			do(t, c.change)
+			for n := range times {
+				if got := reader.Receive(); !reflect.DeepEqual(got, want) {
+					t.Fatalf("reply %d is %.80v, want %.80v", n, got, want)
+				}
+			}
+		})
+	}
+}
+
+// TestLargeJobsPassQueuesUnchanged, although their memory and the buffers of their requests are used again at once.
+func TestLargeJobsPassQueuesUnchanged(t *testing.T) {
+	i := servertest.Start(t)
+	producer, worker := i.Client(t), i.Client(t)
+	job := func(n int) string { return large(20_000+n%7*100_000, n) }
+	const jobs = 50
+	for range jobs {
+		worker.Send("BLMOVE", "waiting", "active", "LEFT", "RIGHT", "0")
+		worker.Send("LPOP", "active")
+	}
+	for n := range jobs {
+		producer.Do("RPUSH", "waiting", job(n))
+	}
+	for n := range 2 * jobs {
+		if got := worker.Receive(); got != job(n/2) {
+			t.Fatalf("reply %d is %.80v, want %.80v", n, got, job(n/2))
+		}
+	}
+}

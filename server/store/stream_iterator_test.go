@@ -1,0 +1,33 @@
+package store
+
+import (
+	"math/rand/v2"
+	"testing"
+)
+
+// TestSeekFindsWhatARangeDoes with IDs that mostly rise, some of them twice, deleted, or never there.
+func TestSeekFindsWhatARangeDoes(t *testing.T) {
+	s := filled(t, 0).DB(0).CreateStream(key(0), 0)
+	rnd := rand.New(rand.NewPCG(1, 2))
+	const ids = 1000
+	for i := 5; i < ids-5; i += 1 + rnd.IntN(2) {
+		s.Append(StreamID{Ms: uint64(i)}, [][]byte{key(i % 2), key(i), key(3), key(4)})
+	}
+	for range ids / 5 {
+		s.Delete(StreamID{Ms: rnd.Uint64N(ids)})
+	}
+	it, at := s.Finder(), 0
+	for range 20 * ids {
+		at = (at + ids - 1 + rnd.IntN(6)) % ids
+		id := StreamID{Ms: uint64(at)}
+		found := it.Seek(id)
+		if found != s.Contains(id) {
+			t.Fatalf("%v was found: %v", id, found)
+		}
+		if found && rnd.IntN(2) == 0 {
+			if name, value := it.Field(); string(name) != string(key(at%2)) || string(value) != string(key(at)) {
+				t.Fatalf("%v has %s = %s", id, name, value)
+			}
+		}
+	}
+}
