@@ -53,6 +53,7 @@ func (s *Server) request(c *conn, args [][]byte, size int) bool {
 		s.forgetFiles(c)
 	}
 	s.serveReady()
+	s.keyspace.ReclaimFresh()
 	return true
 }
 

@@ -135,6 +135,19 @@ func (k *Keyspace) Reclaim(budget int) (left int) {
 	return budget
 }
 
+// ReclaimFresh frees the collection that was deleted or replaced last, if that has happened since the
+// last call, and as far as some 50 µs allow. Its memory is then still in the processor's caches, and
+// the next write uses it again. Entries are void after it.
+func (k *Keyspace) ReclaimFresh() {
+	const budget = 512
+	if o := &k.arena.objects; o.fresh {
+		o.fresh = false
+		if len(o.orphans) > 0 {
+			k.arena.releaseOrphan(budget)
+		}
+	}
+}
+
 // What pieces of Step's work cost, in its units.
 const (
 	pageCost = 2  // dropping one

@@ -45,6 +45,7 @@ type objects struct {
 	byNumber []Object // [0] stays nil, so that 0 is none; nil elsewhere: the number is free
 	free     []uint32
 	orphans  []uint32           // belong to no entry any more; Step releases them
+	fresh    bool               // the last orphan is newer than the last call of ReclaimFresh
 	frozen   map[uint32]*Frozen // by number
 	released int                // how many Step has released since the beginning
 	outside  int                // bytes that objects hold beside the arena's, by their own account
@@ -87,7 +88,7 @@ func (o *objects) remove(i uint32) {
 		f.orphaned = true
 		return
 	}
-	o.orphans = append(o.orphans, i)
+	o.orphans, o.fresh = append(o.orphans, i), true
 }
 
 func setObject(value []byte, i uint32) { binary.LittleEndian.PutUint32(value, i) }
