@@ -64,7 +64,11 @@ func (g *globber) star(p, s []byte) bool {
 	if len(p) == 1 {
 		return true
 	}
+	plain := !g.fold && p[1] != '?' && p[1] != '[' && p[1] != '\\'
 	for ; len(s) > 0; s = s[1:] {
+		if plain && s[0] != p[1] {
+			continue
+		}
 		if g.match(p[1:], s) {
 			return true
 		}

@@ -1,5 +1,7 @@
 package command
 
+import "bytes"
+
 // COMMAND tells clients, proxies and people what is in the table.
 
 func commandSpecs(t *Table) []*Spec {
@@ -12,7 +14,7 @@ func commandSpecs(t *Table) []*Spec {
 		doc.Group = "server"
 		return &Spec{Name: name, Arity: arity, Flags: flags, Categories: CatConnection, Run: run, Doc: doc}
 	}
-	root := sub("command", -1, func(c *Call) { replyInfos(c, t.Commands()) }, Doc{
+	root := sub("command", -1, t.replyAll, Doc{
 		Since: "2.8.13", Complexity: all, Tips: anyOrder, Summary: "Describes all commands for programs"})
 	root.Subcommands = []*Spec{
 		sub("count", 2, func(c *Call) { c.Out.Int(int64(len(t.Commands()))) }, Doc{
@@ -64,7 +66,7 @@ func runCommandHelp(c *Call) {
 
 func (t *Table) runInfo(c *Call) {
 	if len(c.Args) == 2 {
-		replyInfos(c, t.Commands())
+		t.replyAll(c)
 		return
 	}
 	c.Out.Array(len(c.Args) - 2)
@@ -75,6 +77,17 @@ func (t *Table) runInfo(c *Call) {
 			c.Out.NullArray()
 		}
 	}
+}
+
+// replyAll describes all commands. Some clients and proxies ask for that whenever they connect.
+func (t *Table) replyAll(c *Call) {
+	if reply, ok := t.described[c.Out.Proto]; ok {
+		c.Out.Raw(reply)
+		return
+	}
+	mark := c.Out.Mark()
+	replyInfos(c, t.Commands())
+	t.described[c.Out.Proto] = bytes.Clone(c.Out.Buf[mark:])
 }
 
 func replyInfos(c *Call, specs []*Spec) {

@@ -116,22 +116,21 @@ func runScan(c *Call) {
 // scanPage replies the keys of one page, and returns the next cursor and how many there were.
 func (c *Call) scanPage(cursor uint64, o scanOptions) (next uint64, keys int) {
 	var due [][]byte // to be removed when nobody visits entries any more: that ends their validity
-	visited := int64(0)
+	visited, wanted := int64(0), typeNamed(o.typeName)
 	visit := func(e store.Entry) {
 		visited++
-		key := e.Key()
-		if o.pattern != nil && !Match(o.pattern, key) {
+		if o.pattern != nil && !Match(o.pattern, e.Key()) {
 			return
 		}
 		// Redis removes the expired before it filters by type, too.
 		if c.expired(e) {
 			if c.Expiry == ExpireDelete {
-				due = append(due, bytes.Clone(key))
+				due = append(due, bytes.Clone(e.Key()))
 			}
 			return
 		}
-		if o.typeName == nil || equalFold(o.typeName, e.Type().String()) {
-			c.Out.Bulk(key)
+		if o.typeName == nil || e.Type() == wanted {
+			c.Out.Bulk(e.Key())
 			keys++
 		}
 	}
@@ -140,6 +139,16 @@ func (c *Call) scanPage(cursor uint64, o scanOptions) (next uint64, keys int) {
 		c.expire(c.DB, key)
 	}
 	return next, keys
+}
+
+// typeNamed is the type that TYPE calls so, in any case; 0 if there is none.
+func typeNamed(name []byte) store.Type {
+	for t := store.TypeString; t <= store.TypeStream; t++ {
+		if equalFold(name, t.String()) {
+			return t
+		}
+	}
+	return 0
 }
 
 func runRandomKey(c *Call) {

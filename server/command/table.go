@@ -11,11 +11,13 @@ type Table struct {
 	specs  []*Spec // in the order of Add, containers before their subcommands
 	top    []*Spec // commands without subcommands, in the order of Add
 	lookup index
+	// described is the reply to COMMAND, by version of the protocol, once it has been asked for.
+	described map[int][]byte
 }
 
 // NewTable returns a table with the commands of this package.
 func NewTable() *Table {
-	t := &Table{}
+	t := &Table{described: map[int][]byte{}}
 	for _, group := range [][]*Spec{
 		stringSpecs(), genericSpecs(), databaseSpecs(), bitmapSpecs(), commandSpecs(t),
 		hashSpecs(), setSpecs(), sortedSetSpecs(), geoSpecs(), listSpecs(), streamSpecs(),
@@ -29,6 +31,7 @@ func NewTable() *Table {
 // Add puts commands into the table. It panics on a name that is there already
 // and on a spec that contradicts itself: both are mistakes in the program.
 func (t *Table) Add(specs ...*Spec) {
+	clear(t.described)
 	for _, s := range specs {
 		t.admit(s, nil)
 		if !t.lookup.add(s) {

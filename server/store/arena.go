@@ -33,6 +33,8 @@ type arena struct {
 	tails   int    // bytes of the tails in databases' tables
 	items   []item // scratch memory of rankings, see gather
 
+	fetched byte // of no meaning: it keeps the compiler from leaving out the reads of table.fetch
+
 	// spell is scratch memory in which iterators write integers of packed collections as
 	// text, each until the next one.
 	spell [maxIntLen]byte

@@ -70,11 +70,22 @@ func (t *table) fetchAfter(p uint64) (seen byte) {
 		return 0
 	}
 	i, _, after := t.interval(next)
-	b := t.bucket(i)
+	return t.fetch(t.bucket(i)) + t.bucket(t.index(bits.Reverse64(after)))[0]
+}
+
+// fetch loads the entries of a bucket, all at the same time. Whoever looks at one after the other
+// waits for the memory of each.
+func (t *table) fetch(b *bucket) (seen byte) {
 	for slot := range bucketSlots {
-		if b.tag(slot) != 0 {
-			seen += t.arena.block(b.handle(slot))[atFlags]
+		if h := b.handle(slot); h != 0 {
+			seen += t.arena.block(h)[0]
 		}
 	}
-	return seen + t.bucket(t.index(bits.Reverse64(after)))[0]
+	if b.linked() {
+		l := t.tail(b)
+		for i := 0; l.tag(i) != 0; i++ {
+			seen += t.arena.block(l.place(i).handle())[0]
+		}
+	}
+	return seen
 }

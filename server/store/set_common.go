@@ -1,8 +1,18 @@
 package store
 
+import (
+	"slices"
+
+	"github.com/lockstep-db/lockstep/server/store/intset"
+)
+
 // EachIn visits the members that all others have, too, until visit returns false. visit must not
 // mutate the Keyspace, and keep nothing.
 func (v SetView) EachIn(others []SetView, visit func(member []byte) bool) {
+	if v.encoding == EncodingIntset && !slices.ContainsFunc(others, func(o SetView) bool { return o.encoding != EncodingIntset }) {
+		v.eachIntIn(others, visit)
+		return
+	}
 	if v.large == nil {
 		v.Each(func(member []byte) bool {
 			for i := range others {
@@ -29,6 +39,23 @@ func (v SetView) EachIn(others []SetView, visit func(member []byte) bool) {
 					return
 				}
 			}
+		}
+	}
+}
+
+// eachIntIn is EachIn when all are intsets: only the members of the result are spelled out.
+func (v SetView) eachIntIn(others []SetView, visit func(member []byte) bool) {
+	var digits []byte
+members:
+	for i := range intset.Len(v.packed) {
+		n := intset.Get(v.packed, i)
+		for o := range others {
+			if _, found := intset.Find(others[o].packed, n); !found {
+				continue members
+			}
+		}
+		if digits = appendInt(digits, n); !visit(digits) {
+			return
 		}
 	}
 }

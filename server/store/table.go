@@ -261,6 +261,9 @@ func (t *table) empty(b *bucket, c *chain) {
 // visit calls f for every entry of bucket i and reports how many there were.
 func (t *table) visit(i uint64, f func(handle)) int {
 	b := t.bucket(i)
+	if t.buckets >= prefetchAbove {
+		t.arena.fetched = t.fetch(b)
+	}
 	n := 0
 	for s := range bucketSlots {
 		if b.tag(s) != 0 {
@@ -329,17 +332,22 @@ func (t *table) random(r uint64) handle {
 		i, _ := bits.Mul64(mix(r), t.buckets)
 		r += golden
 		n, _ := bits.Mul64(mix(r), uint64(t.longest))
-		var found handle
-		t.visit(i, func(h handle) {
-			if n == 0 {
-				found = h
-			}
-			n--
-		})
-		if found != 0 {
+		if found := t.nth(t.bucket(i), int(n)); found != 0 {
 			return found
 		}
 	}
+}
+
+// nth is the entry in slot n of a bucket, whose slots go on in its tail; 0 if that is free.
+func (t *table) nth(b *bucket, n int) handle {
+	if b.linked() && n >= linkSlot {
+		if l := t.tail(b); n-linkSlot < l.len() {
+			return l.place(n - linkSlot).handle()
+		}
+	} else if n < bucketSlots && b.tag(n) != 0 {
+		return b.handle(n)
+	}
+	return 0
 }
 
 // walk calls f for every entry of the bucket that holds position p, but for those

@@ -128,6 +128,9 @@ func (e Element) Find(lp []byte, from, skip int) int {
 	if at == 0 {
 		at = headerSize
 	}
+	if !e.isInt && len(e.text) > 0 {
+		return findText(lp, at, skip, e.text)
+	}
 	for left := 0; ; left-- {
 		c := lp[at]
 		if c == end {
@@ -148,6 +151,34 @@ func (e Element) Find(lp []byte, from, skip int) int {
 			left = skip + 1
 		}
 		at += size + backSize(size)
+	}
+}
+
+// findText is Find for a string that is neither empty nor a number, as most names are. It looks at the
+// last byte first, because the names in one collection often begin alike.
+func findText(lp []byte, at, skip int, text []byte) int {
+	last := text[len(text)-1]
+	for left := 0; ; left-- {
+		c := lp[at]
+		size, head := 1+int(c&0x3F), 1
+		next := at + size + 1
+		switch {
+		case c >= str6 && c < int13:
+		case c < str6:
+			size, next = 1, at+2
+		case c == end:
+			return 0
+		default:
+			size, head = encoded(lp, at)
+			next = at + size + backSize(size)
+		}
+		if left == 0 {
+			if lp[at+size-1] == last && (Element{text: text}).is(lp, at, size, head) {
+				return at
+			}
+			left = skip + 1
+		}
+		at = next
 	}
 }
 
