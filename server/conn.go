@@ -69,6 +69,7 @@ type conn struct {
 	arriving arrivingValue
 	out      resp.Writer
 	sent     int // out.Buf[:sent] is written
+	replied  int // about how many bytes its last batches of requests have added to out
 	kept     int // bytes in use only for loans of out, when last weighed
 
 	db        int

@@ -87,9 +87,13 @@ func (s *Server) roomToRead(c *conn) []byte {
 	if need >= want {
 		size = min(need, max(want, 8*len(c.in)))
 	}
-	grown := make([]byte, len(c.in), size)
-	copy(grown, c.in)
-	s.dropped += cap(c.in)
+	all := max(size, need)
+	grown := s.spare.take(all, 2*all) // that memory is there in any case
+	if grown == nil {
+		grown = make([]byte, 0, size)
+	}
+	grown = append(grown, c.in...)
+	s.spareBuffer(c.in)
 	c.in = grown
 	return c.in
 }
@@ -107,11 +111,16 @@ func (s *Server) consumeNext(c *conn, data []byte, owned bool) {
 	if owned && s.clientSizes.limit > 0 && !s.affords(c) {
 		return
 	}
-	s.roomForReplies(c)
+	borrowed := s.roomForReplies(c)
 	c.reading = len(data)
 	before := len(c.out.Buf)
 	used := s.execute(c, data)
-	s.replied += max(0, len(c.out.Buf)-before)
+	replied := max(0, len(c.out.Buf)-before)
+	s.replied, c.replied = s.replied+replied, max(replied, c.replied/2)
+	if borrowed && len(c.out.Buf) == 0 { // the request is not complete, or waits
+		s.spareBuffer(c.out.Buf)
+		c.out.Buf = nil
+	}
 	c.reading = 0
 	if c.has(flagClosed) {
 		return
@@ -123,7 +132,7 @@ func (s *Server) consumeNext(c *conn, data []byte, owned bool) {
 	switch {
 	case len(rest) == 0:
 		if cap(c.in) > keepIn {
-			s.dropped += cap(c.in)
+			s.spareBuffer(c.in)
 			c.in = nil
 			c.parser.Release()
 		} else {

@@ -60,7 +60,7 @@ func (c *conn) writable(s *Server) {
 	}
 	c.sent = 0
 	if cap(c.out.Buf) > keepOut {
-		s.spareOut(c.out.Buf)
+		s.spareBuffer(c.out.Buf)
 		c.out.Buf = nil
 	} else {
 		c.out.Buf = c.out.Buf[:0]
@@ -114,39 +114,6 @@ func (s *Server) countWrite(c *conn, n int) {
 	s.stats.netOutput += int64(n)
 	c.netOutput += int64(n)
 	s.stats.writes++
-}
-
-// Buffers that are too large for every connection to keep one are shared: the server has written
-// most replies before the next connection needs room for its own.
-const (
-	spareBuffers = 16
-	spareLargest = 256 << 10
-)
-
-// spareOut keeps an empty buffer for the next connection that needs one.
-func (s *Server) spareOut(buf []byte) {
-	if cap(buf) > spareLargest || len(s.spare) == spareBuffers {
-		s.dropped += cap(buf)
-		return
-	}
-	s.spare = append(s.spare, buf[:0])
-}
-
-// roomForReplies gives c one of them, if there is any and it has none of its own.
-func (s *Server) roomForReplies(c *conn) {
-	if n := len(s.spare); n > 0 && c.out.Buf == nil {
-		c.out.Buf = s.spare[n-1]
-		s.dropOneSpare()
-	}
-}
-
-// dropOneSpare frees one spare buffer. The cron calls it, so that buffers that are no longer
-// needed go away.
-func (s *Server) dropOneSpare() {
-	if n := len(s.spare); n > 0 {
-		s.spare[n-1] = nil
-		s.spare = s.spare[:n-1]
-	}
 }
 
 // compactOut removes the written part of a reply buffer. Otherwise the buffer of a client that

@@ -64,7 +64,7 @@ const sweepAbove = 64 << 20
 
 // sweep returns the memory of large buffers to the system, outside the reactor.
 func (s *Server) sweep() {
-	s.dropOneSpare()
+	s.spare.dropOldest()
 	if s.dropped < sweepAbove || s.embedded {
 		return
 	}

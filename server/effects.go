@@ -44,7 +44,7 @@ func (e *effects) End() {
 	} else {
 		e.server.appendToLog(e.buf)
 	}
-	e.count, e.buf = 0, retain(e.buf)
+	e.count, e.buf = 0, e.server.emptyScratch(e.buf)
 }
 
 // discard drops the effects of a script that SHUTDOWN NOSAVE has ended in the middle: half of its work
@@ -74,23 +74,19 @@ func (e *effects) Effect(db int, args [][]byte) {
 	} else if e.depth == 0 {
 		e.buf = resp.StreamCommand(e.buf, e.server.appendToLog, args...)
 	} else {
-		e.buf = resp.AppendCommand(e.buf, args...)
+		size := 0
+		for _, arg := range args {
+			size += len(arg)
+		}
+		e.buf = resp.AppendCommand(e.server.withRoom(e.buf, size), args...)
 	}
 	if e.depth == 0 {
 		e.server.appendToLog(e.buf)
-		e.count, e.buf = 0, retain(e.buf)
+		e.count, e.buf = 0, e.server.emptyScratch(e.buf)
 	}
 }
 
 func appendSelect(dst []byte, db int) []byte {
 	var scratch [20]byte
 	return resp.AppendCommand(dst, []byte("SELECT"), strconv.AppendInt(scratch[:0], int64(db), 10))
-}
-
-// retain empties a buffer for reuse, and drops one that has become large.
-func retain(b []byte) []byte {
-	if cap(b) > 64<<10 {
-		return nil
-	}
-	return b[:0]
 }

@@ -189,7 +189,7 @@ func (s *Server) publishMessage(kind topicKind, channel, payload []byte) int {
 		p.bulk(payload)
 		n += s.fanOut(t)
 	}
-	p.message = retain(p.message)
+	p.message = s.emptyScratch(p.message)
 	return n
 }
 

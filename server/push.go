@@ -72,6 +72,6 @@ func (s *Server) releasePushes(c *conn) {
 			c.out.Buf = append(c.out.Buf, h.messages...)
 			s.pushed(c)
 		}
-		h.messages = retain(h.messages)
+		h.messages = s.emptyScratch(h.messages)
 	}
 }

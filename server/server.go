@@ -86,8 +86,8 @@ type Server struct {
 	pendingWrites []*conn
 	replied       int             // bytes of replies in this turn
 	parts         []syscall.Iovec // scratch of one write
-	spare         [][]byte        // large reply buffers that are free
-	wrote         []*conn         // executed a write whose reply has not left; the lease is checked again before it does
+	spare         spares
+	wrote         []*conn // executed a write whose reply has not left; the lease is checked again before it does
 	monitors      monitors
 	pubsub        pubsub
 	notifications notifications
