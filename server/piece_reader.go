@@ -3,6 +3,7 @@ package server
 import (
 	"errors"
 	"os"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -11,8 +12,8 @@ import (
 )
 
 const (
-	// pieceSize is how much of a file is read at once, and piecesAhead how many pieces are read ahead of
-	// the replica.
+	// pieceSize is how much of a file goes to the reactor at once, and piecesAhead how many pieces there
+	// are. They are used again and again: a gigabyte of garbage would keep the collector busy.
 	pieceSize   = 256 << 10
 	piecesAhead = 4
 
@@ -32,26 +33,33 @@ var errNobodyReads = errors.New("nobody wants it any more")
 // hangs, holds up that replica alone. See link.PieceReader.
 type pieceReader struct {
 	s      *Server
-	room   chan struct{} // has a token for each piece that was read and not taken
+	free   chan []byte // pieces that can be filled; nil stands for one that is not made yet
 	closed chan struct{}
-	late   atomic.Int64  // how long the last piece waited for the reactor, in nanoseconds
-	rest   time.Duration // the pause after each piece
+	late   atomic.Int64 // how long the last piece waited for the reactor, in nanoseconds
+
+	// Owned by the goroutine.
+	filling []byte        // the next piece; nil: none is begun
+	rest    time.Duration // the pause after each piece
 
 	// Owned by the reactor.
 	more   func()
 	pieces [][]byte
+	taken  []byte // what Take has returned last
 	err    error
 	gone   bool
 }
 
 // readPieces runs read, which gives the pieces in order. Take returns the error of read after the last piece.
 func (s *Server) readPieces(more func(), read func(r *pieceReader) error) *pieceReader {
-	r := &pieceReader{s: s, more: more, room: make(chan struct{}, piecesAhead), closed: make(chan struct{})}
+	r := &pieceReader{s: s, more: more, free: make(chan []byte, piecesAhead), closed: make(chan struct{})}
+	for range piecesAhead {
+		r.free <- nil
+	}
 	s.repl.work.Go(func() {
 		reactor.GiveWay()
-		if err := read(r); err != nil {
-			r.post(func() { r.err = err })
-		}
+		err := read(r)
+		r.flush()
+		r.post(func() { r.err = err })
 	})
 	return r
 }
@@ -60,8 +68,8 @@ func (s *Server) readPieces(more func(), read func(r *pieceReader) error) *piece
 func (s *Server) readFile(file *os.File, more func()) link.PieceReader {
 	return s.readPieces(more, func(r *pieceReader) error {
 		defer file.Close()
+		p := make([]byte, pieceSize)
 		for {
-			p := make([]byte, pieceSize)
 			n, err := file.Read(p)
 			if n > 0 {
 				err = errors.Join(err, r.give(p[:n]))
@@ -73,20 +81,39 @@ func (s *Server) readFile(file *os.File, more func()) link.PieceReader {
 	})
 }
 
-// give passes a piece to the reactor, and waits while enough are there.
+// give copies bytes into pieces, and passes the full ones to the reactor. It waits while all pieces are there.
 func (r *pieceReader) give(p []byte) error {
-	select {
-	case r.room <- struct{}{}:
-	case <-r.closed:
-		return errNobodyReads
+	for len(p) > 0 {
+		if r.filling == nil {
+			select {
+			case piece := <-r.free:
+				r.filling = slices.Grow(piece[:0], pieceSize)
+			case <-r.closed:
+				return errNobodyReads
+			}
+		}
+		n := min(len(p), pieceSize-len(r.filling))
+		r.filling, p = append(r.filling, p[:n]...), p[n:]
+		if len(r.filling) == pieceSize {
+			r.flush()
+		}
 	}
+	return nil
+}
+
+// flush passes the piece that is begun to the reactor, if there is one.
+func (r *pieceReader) flush() {
+	p := r.filling
+	if p == nil {
+		return
+	}
+	r.filling = nil
 	began := r.s.clock.Elapsed()
 	r.post(func() {
 		r.late.Store(int64(r.s.clock.Elapsed() - began))
 		r.pieces = append(r.pieces, p)
 	})
 	r.takeRest()
-	return nil
 }
 
 // takeRest pauses. Otherwise this reader and the replica would keep the processors busy until the replica is
@@ -102,8 +129,11 @@ func (r *pieceReader) takeRest() {
 	}
 }
 
-// wake has the feed look again, because the memory may have what comes next.
-func (r *pieceReader) wake() { r.post(func() {}) }
+// wake passes on what was read, and has the feed look again, because the memory may have what comes next.
+func (r *pieceReader) wake() {
+	r.flush()
+	r.post(func() {})
+}
 
 // post changes what there is to take, and wakes the feed.
 func (r *pieceReader) post(change func()) {
@@ -117,14 +147,15 @@ func (r *pieceReader) post(change func()) {
 
 // Take implements link.PieceReader.
 func (r *pieceReader) Take() ([]byte, error) {
+	if r.taken != nil {
+		r.free <- r.taken // there is room for all
+		r.taken = nil
+	}
 	if len(r.pieces) == 0 {
 		return nil, r.err
 	}
-	p := r.pieces[0]
-	r.pieces = r.pieces[1:]
-	<-r.room
-	r.s.dropped += len(p) // once it is sent
-	return p, nil
+	r.taken, r.pieces = r.pieces[0], r.pieces[1:]
+	return r.taken, nil
 }
 
 // Close implements link.PieceReader.

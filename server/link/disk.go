@@ -32,7 +32,7 @@ type Disk interface {
 // memory, or a snapshot.
 type PieceReader interface {
 	// Take returns the bytes that come next, and nothing when none have arrived. After an error
-	// there are none.
+	// there are none. The bytes are valid until the next call.
 	Take() ([]byte, error)
 	Close()
 }

@@ -69,7 +69,7 @@ func (p *Reader) Close() {
 	}
 }
 
-// More gives what follows to into, in order and in pieces that are into's from then on, up to
+// More gives what follows to into, in order and in pieces that are valid during the call, up to
 // what is written now. The error is that of into, wraps ErrGone, or says why a file can not be read.
 func (p *Reader) More(into func([]byte) error) error {
 	for {
@@ -117,7 +117,7 @@ func (p *Reader) open(all window) error {
 		return fmt.Errorf("read the log back: %w", err)
 	}
 	p.in, p.from = f, files[0].from
-	p.replay = &replay{path: path, files: p.log.o.FS, in: bufio.NewReaderSize(f, 1<<20)}
+	p.replay = &replay{path: path, files: p.log.o.FS, in: bufio.NewReaderSize(f, 1<<20), lends: true}
 	p.replay.end.Offset = -1
 	return nil
 }
@@ -144,7 +144,7 @@ func (p *Reader) read(end int64, into func([]byte) error) error {
 			return err
 		}
 	}
-	return r.flush()
+	return nil
 }
 
 // setPast says which files can be read back.

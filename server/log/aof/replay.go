@@ -42,6 +42,8 @@ type replay struct {
 	each  func(Frame) error // nil: nobody asks for single frames
 	end   End
 	piece Piece
+	// lends says that into keeps nothing. It then gets each frame by itself, straight from the reader's buffer.
+	lends bool
 
 	baseName string
 
@@ -201,6 +203,11 @@ func (r *replay) show(commands []byte, offset int64, written time.Time) error {
 
 // read reads n bytes, without allocating memory for more than there are.
 func (r *replay) read(n int64) ([]byte, error) {
+	if r.lends && n <= int64(r.in.Size()) {
+		p, err := r.in.Peek(int(n))
+		_, _ = r.in.Discard(len(p)) // they are in the buffer
+		return p, err
+	}
 	const most = 16 << 20
 	p := make([]byte, min(n, most))
 	for have := int64(0); ; {
@@ -217,6 +224,9 @@ func (r *replay) read(n int64) ([]byte, error) {
 
 // give hands commands on, together with others of the same kind.
 func (r *replay) give(commands []byte, offset int64) error {
+	if r.lends {
+		return r.into(Piece{commands, offset})
+	}
 	if p := &r.piece; len(p.Commands) > 0 && (p.Offset < 0) != (offset < 0) || len(p.Commands)+len(commands) > pieceBytes {
 		if err := r.flush(); err != nil {
 			return err
