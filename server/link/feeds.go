@@ -71,6 +71,9 @@ func (n *Node) tickFeeds() {
 		}
 		i = min(i, len(n.feeds))
 	}
+	if n.log != nil {
+		n.log.Shrink()
+	}
 	n.PlanSnapshot()
 	n.ping(now)
 	n.expire(now)

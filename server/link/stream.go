@@ -153,12 +153,24 @@ func (u *Uplink) arrived(n int) {
 		}
 		u.took(name, size)
 	}
-	if s.start == len(s.raw) && cap(s.raw) > 4*ReadSize {
-		u.node.Host.Dropped(cap(s.raw))
-		s.raw, s.start = nil, 0 // a large value has passed; its buffer may go
-	}
+	u.dropBuffer(largeBuffer)
 	u.noteCaughtUp()
 	u.acknowledgeSoon()
+}
+
+// The buffer that a large value has needed serves the next ones, until the next tick. One of more than
+// largeBuffer bytes goes at once.
+const (
+	usualBuffer = 4 * ReadSize
+	largeBuffer = 4 << 20
+)
+
+// dropBuffer lets the stream's buffer go if it is empty, and has room for more than so many bytes.
+func (u *Uplink) dropBuffer(above int) {
+	if s := u.stream; s != nil && s.start == len(s.raw) && cap(s.raw) > above {
+		u.node.Host.Dropped(cap(s.raw))
+		s.raw, s.start = nil, 0
+	}
 }
 
 // next parses the next command in raw; size is 0 when it is not complete.

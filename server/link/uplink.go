@@ -293,6 +293,8 @@ func (u *Uplink) lost(how replication.Ending, err error) {
 	pause := time.Second
 	if u.to.Hello != nil {
 		pause = 100 * time.Millisecond // the operator names the next primary soon
+	} else if u.everUp && unreached(err) {
+		pause = replication.RedialPause(now - u.lostAt)
 	}
 	// A stream that has flowed for a while was worth its copy, however it ended.
 	costly := how == replication.CommandFailed || u.promised && (was != streaming || now-u.upSince < worthACopy)
@@ -316,6 +318,11 @@ func (u *Uplink) lost(how replication.Ending, err error) {
 	}
 	u.retry, u.retryAt = n.Clock.After(pause, u.connect), now+pause
 	n.Host.Changed()
+}
+
+// unreached reports whether an attempt has ended before the primary had any work with it.
+func unreached(err error) bool {
+	return errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, syscall.EHOSTUNREACH) || errors.Is(err, syscall.ENETUNREACH)
 }
 
 // worthACopy is for how long the stream has to flow after a full copy, so that a link
@@ -356,6 +363,7 @@ func (u *Uplink) Reconnect(why error) { u.lost(replication.LinkLost, why) }
 
 // tick does the work that the link needs once a second.
 func (u *Uplink) tick() {
+	u.dropBuffer(usualBuffer)
 	silent := u.node.Clock.Now()-u.heardAt > time.Duration(u.node.Host.Config().ReplTimeout)*time.Second
 	switch {
 	case u.phase == greeting && silent:

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -176,5 +177,33 @@ func TestASilentPrimaryIsLeftAfterReplTimeout(t *testing.T) {
 	s.pass(2 * time.Second)
 	if !s.Stale() || !strings.Contains(s.Uplink().LastError(), "repl-timeout") {
 		t.Fatalf("stale: %v, because %q", s.Stale(), s.Uplink().LastError())
+	}
+}
+
+func TestAReplicaComesBackSoonAfterAShortOutage(t *testing.T) {
+	for _, test := range []struct {
+		story         string
+		failure       error
+		outage, pause time.Duration
+	}{
+		{"refused for two seconds", syscall.ECONNREFUSED, 2 * time.Second, 10 * time.Millisecond},
+		{"no route for a minute", syscall.EHOSTUNREACH, time.Minute, 300 * time.Millisecond},
+		{"refused for an hour", syscall.ECONNREFUSED, time.Hour, time.Second},
+		{"a handshake costs the primary work", errors.New("bad certificate"), 2 * time.Second, time.Second},
+	} {
+		t.Run(test.story, func(t *testing.T) {
+			s := newServer(t, false)
+			p := s.follow()
+			p.copies(id(9), 100, "SET a 1")
+			p.hangsUp()
+			s.pass(test.outage)
+			s.attempts[0].then(nil, test.failure)
+			s.pass(test.pause - time.Millisecond)
+			early := len(s.attempts) - 1
+			s.pass(time.Millisecond)
+			if early != 0 || len(s.attempts) != 2 {
+				t.Fatalf("%d new attempts before %v had passed, and %d then", early, test.pause, len(s.attempts)-1)
+			}
+		})
 	}
 }

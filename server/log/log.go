@@ -19,6 +19,10 @@ const (
 	maxBlock = 1 << 20
 )
 
+// mostSpare is how many bytes of dropped blocks are kept while there are cursors; otherwise it is one block. A
+// burst of large writes puts a replica behind the window for a moment, and new pages cost more than to fill them.
+const mostSpare = 16 << 20
+
 // block is a run of consecutive stream bytes. Only the last one grows.
 type block struct {
 	start int64 // number of data[0]
@@ -38,9 +42,9 @@ type Log struct {
 	end      int64 // number of the newest byte; the replication offset
 	head     *block
 	tail     *block
-	spare    *block // one dropped block, so that a full window allocates nothing
+	spares   []*block // dropped blocks, so that a full window allocates nothing; see mostSpare
 	cursors  []*Cursor
-	held     int64 // bytes of memory in blocks, the spare included
+	held     int64 // bytes of memory in blocks, spares included
 }
 
 // New makes an empty log that ends at offset 0. A capacity below MinCapacity is
@@ -69,7 +73,7 @@ func (l *Log) Close() {
 	for b := l.head; b != nil; b = b.next {
 		l.release(b)
 	}
-	l.dropSpare()
+	l.keepSpares(0)
 	l.head, l.tail = nil, nil
 }
 
@@ -114,7 +118,7 @@ func (l *Log) Append(p []byte) {
 // the log has already dropped.
 func (l *Log) Resize(capacity int64) {
 	l.capacity = max(capacity, MinCapacity)
-	l.dropSpare()
+	l.keepSpares(0)
 	l.trim()
 }
 
@@ -150,17 +154,26 @@ func (l *Log) release(b *block) {
 	b.data = nil
 }
 
-func (l *Log) dropSpare() {
-	if l.spare != nil {
-		l.release(l.spare)
-		l.spare = nil
+// Shrink gives back the memory that a burst of writes has left. Call it about once a second.
+func (l *Log) Shrink() { l.keepSpares(1) }
+
+func (l *Log) keepSpares(n int) {
+	for len(l.spares) > n {
+		l.release(l.takeSpare())
 	}
 }
 
+func (l *Log) takeSpare() *block {
+	last := len(l.spares) - 1
+	b := l.spares[last]
+	l.spares = l.spares[:last]
+	return b
+}
+
 func (l *Log) grow() {
-	b := l.spare
-	if b != nil {
-		l.spare = nil
+	var b *block
+	if len(l.spares) > 0 {
+		b = l.takeSpare()
 		b.start, b.data, b.next = l.end+1, b.data[:0], nil
 	} else {
 		b = l.newBlock(l.end + 1)
@@ -193,8 +206,9 @@ func (l *Log) trim() {
 				c.at = l.head
 			}
 		}
-		if l.spare == nil && cap(gone.data) == l.blockSize() {
-			l.spare = gone
+		wanted := len(l.spares) == 0 || len(l.cursors) > 0 && len(l.spares)*l.blockSize() < mostSpare
+		if wanted && cap(gone.data) == l.blockSize() {
+			l.spares = append(l.spares, gone)
 			continue
 		}
 		l.release(gone)

@@ -195,3 +195,28 @@ func BenchmarkAppend(b *testing.B) {
 		c.Advance(int64(len(c.Chunk())))
 	}
 }
+
+func TestTheBlocksOfABurstServeTheNextOneUntilShrink(t *testing.T) {
+	l := New(1 << 20)
+	defer l.Close()
+	replica, err := l.Cursor(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	burst := func(size int) (held int64) {
+		l.Append(make([]byte, size))
+		for replica.Pending() > 0 {
+			replica.Advance(int64(len(replica.Chunk())))
+		}
+		return l.MemoryBytes()
+	}
+	if held := burst(4 << 20); held < 4<<20 {
+		t.Errorf("after a burst of 4 MiB only %d bytes are left for the next", held)
+	}
+	if held := burst(2 * mostSpare); held > mostSpare+2*l.Capacity() {
+		t.Errorf("after a long burst %d bytes are held", held)
+	}
+	if l.Shrink(); l.MemoryBytes() > l.Capacity()*5/4 {
+		t.Errorf("after Shrink %d bytes are held", l.MemoryBytes())
+	}
+}
