@@ -3,11 +3,9 @@ package main
 import (
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 )
 
@@ -126,22 +124,18 @@ func copyOnce(p program, s *server, keys int) (c copied, err error) {
 		return c, err
 	}
 	defer replica.stop()
-	stop := make(chan struct{})
-	written := make(chan error, 1)
-	go func() { written <- writeSteadily(s.port, copyRate, keys, stop) }()
+	stop := writeSteadily(s.port, copyRate, keys)
 	c.gets, err = felt(s.port, func() error {
 		began := time.Now()
-		follow := []string{"REPLICAOF", "127.0.0.1", strconv.Itoa(s.port)}
-		if err := fill(replica.port, 1, func(int) []string { return follow }); err != nil {
+		if err := replica.follow(s.port); err != nil {
 			return err
 		}
 		err := awaitLevel(s, replica)
 		c.took = time.Since(began)
 		return err
 	})
-	close(stop)
 	slices.Sort(c.gets)
-	return c, errors.Join(err, <-written)
+	return c, errors.Join(err, stop())
 }
 
 // awaitLevel waits until the replica has all that the primary had a moment before.
@@ -162,20 +156,4 @@ func awaitLevel(primary, replica *server) error {
 		}
 	}
 	return fmt.Errorf("after %v the replica is not level", levelSoon)
-}
-
-// writeSteadily overwrites random ones of the copied keys at a fixed rate, from 20 connections,
-// until stop is closed.
-func writeSteadily(port, rate, keys int, stop <-chan struct{}) error {
-	const clients = 20
-	var all sync.WaitGroup
-	errs := make([]error, clients)
-	for i := range clients {
-		all.Go(func() {
-			rng := rand.New(rand.NewPCG(uint64(i), 1))
-			errs[i] = every(port, clients*time.Second/time.Duration(rate), stop, func() []string { return copiedKey(rng.IntN(keys)) })
-		})
-	}
-	all.Wait()
-	return errors.Join(errs...)
 }

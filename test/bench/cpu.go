@@ -48,34 +48,51 @@ const mostlyKernel = 0.7
 
 // compareCPU compares ours, the first server, with the one of the others that needs least.
 func compareCPU(cfg config, r *report, servers []*server, l load, s shape) error {
-	costs := make([][]float64, len(servers)) // by server and round
-	counted := make([]calls, len(servers))   // of the last round
+	counted := map[*server]calls{} // of the last round
 	var kernel float64
-	for round := range cfg.rounds {
-		// The machine speeds up and slows down: each server is first in some round.
-		for i := range servers {
-			at := (round + i) % len(servers)
-			c, err := cpuPerCommand(servers[at], l, s, cfg.commands)
-			if err != nil {
-				return err
-			}
-			costs[at], counted[at] = append(costs[at], c.micros), c.calls
-			if at == 0 {
-				kernel += c.kernel / float64(cfg.rounds)
-			}
+	costs, err := alternate(cfg.rounds, servers, func(on *server) (float64, error) {
+		c, err := cpuPerCommand(on, l, s, cfg.commands)
+		if counted[on] = c.calls; on == servers[0] {
+			kernel += c.kernel / float64(cfg.rounds)
 		}
+		return c.micros, err
+	})
+	if err != nil {
+		return err
 	}
 	best := r.compare(row{name: "CPU: " + l.title(s), unit: "µs", target: targets[s.depth], kernel: kernel}, servers, costs)
 	if kernel >= mostlyKernel {
-		r.rows[len(r.rows)-1].calls = fmt.Sprintf("%v / %v", counted[0], counted[best])
+		r.rows[len(r.rows)-1].calls = fmt.Sprintf("%v / %v", counted[servers[0]], counted[servers[best]])
 	}
 	return nil
+}
+
+// alternate measures each server once a round, and returns the values by server and round. The machine
+// speeds up and slows down, so each server is the first in some round.
+func alternate(rounds int, servers []*server, measure func(*server) (float64, error)) ([][]float64, error) {
+	values := make([][]float64, len(servers))
+	for round := range rounds {
+		for i := range servers {
+			at := (round + i) % len(servers)
+			value, err := measure(servers[at])
+			if err != nil {
+				return nil, fmt.Errorf("%s: %w", servers[at].name, err)
+			}
+			values[at] = append(values[at], value)
+		}
+	}
+	return values, nil
 }
 
 // compare adds a row, and returns which of the servers is the best of the others. values are by
 // server and round; the first server is ours, and less is better. The ratio is the median of the
 // rounds' ratios, since the machine's speed changes from round to round.
 func (r *report) compare(row row, servers []*server, values [][]float64) (best int) {
+	if len(servers) == 1 {
+		row.ours = median(values[0])
+		r.rows = append(r.rows, row)
+		return 0
+	}
 	best = 1
 	for i := range values[1:] {
 		if median(values[i+1]) < median(values[best]) {
@@ -141,7 +158,7 @@ func cpuPerCommand(s *server, l load, sh shape, plain int) (cost, error) {
 	if ticks := after.ticks - before.ticks; ticks > 0 {
 		used.kernel = (after.kernelTicks - before.kernelTicks) / ticks
 	}
-	return used, fill(s.port, 1, func(int) []string { return []string{"FLUSHALL"} })
+	return used, s.do("FLUSHALL")
 }
 
 // benchmark has redis-benchmark send a command n times.

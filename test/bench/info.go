@@ -48,7 +48,7 @@ func (s *server) info(section string) (map[string]string, error) {
 
 // save has the server write a snapshot in the background, and waits for it.
 func (s *server) save() error {
-	if err := fill(s.port, 1, func(int) []string { return []string{"BGSAVE"} }); err != nil {
+	if err := s.do("BGSAVE"); err != nil {
 		return err
 	}
 	for {

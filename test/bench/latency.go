@@ -1,10 +1,8 @@
 package main
 
 import (
-	"bufio"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"runtime/debug"
 	"slices"
 	"strconv"
@@ -129,23 +127,18 @@ func latencies(port int, seed uint64) ([]time.Duration, error) {
 }
 
 func oneClient(port int, r *rand.Rand, begin time.Time, requests int) ([]time.Duration, error) {
-	conn, err := net.Dial("tcp", fmt.Sprintf("127.0.0.1:%d", port))
+	c, err := dial(port)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = conn.Close() }()
+	defer c.close()
 	interval := time.Second * latencyClients / latencyRate
 	phase := time.Duration(r.Int64N(int64(interval)))
-	w, replies := bufio.NewWriter(conn), bufio.NewReader(conn)
 	seen := make([]time.Duration, 0, requests)
 	for i := range requests {
 		due := begin.Add(phase + time.Duration(i)*interval)
 		time.Sleep(time.Until(due))
-		writeRequest(w, mixed(r))
-		if err := w.Flush(); err != nil {
-			return nil, err
-		}
-		if err := skipReply(replies); err != nil {
+		if err := c.do(mixed(r)); err != nil {
 			return nil, err
 		}
 		seen = append(seen, time.Since(due))

@@ -30,7 +30,7 @@ var parts = []struct {
 	name    string
 	measure func(config, *report) error
 }{{"cpu", measureCPU}, {"peak", measurePeak}, {"memory", measureMemory}, {"latency", measureLatency}, {"stalls", measureStalls}, {"quorum", measureQuorum},
-	{"copies", measureCopies}, {"persistence", measurePersistence}, {"behind", measureBehind}}
+	{"copies", measureCopies}, {"persistence", measurePersistence}, {"behind", measureBehind}, {"links", measureLinks}, {"commands", measureCommands}}
 
 func main() {
 	log.SetFlags(0)
@@ -52,7 +52,7 @@ func main() {
 		keys     = flag.Int("keys", 2_000_000, "keys for the memory measurement")
 		copied   = flag.Int("copied", 3_000_000, "keys for the measurements of full copies and restarts")
 		only     = flag.String("only", "", "measure only these, separated by commas: "+strings.Join(names, ", "))
-		named    = flag.String("rows", "", "of CPU time, memory, stalls and full copies, measure only the rows whose name matches this expression, such as \"^(SET|GET), 1 MiB\"")
+		named    = flag.String("rows", "", "of CPU time, commands, memory, stalls and full copies, measure only the rows whose name matches this expression, such as \"^(SET|GET), 1 MiB\"")
 		markdown = flag.String("markdown", "", "write the table to this file as well")
 		profiled = flag.String("profile", "", "compare nothing, but leave a profile for the compiler in this file")
 	)

@@ -1,9 +1,7 @@
 package main
 
 import (
-	"bufio"
 	"fmt"
-	"net"
 	"strconv"
 	"strings"
 )
@@ -138,55 +136,4 @@ func memoryOf(p program, d dataSet, requests int) (float64, error) {
 		return 0, err
 	}
 	return float64(after-before) / float64(requests*d.per), nil
-}
-
-// fill sends requests in pipelines and waits for every reply.
-func fill(port, requests int, request func(i int) []string) error {
-	conn, err := net.Dial("tcp", fmt.Sprintf("127.0.0.1:%d", port))
-	if err != nil {
-		return err
-	}
-	defer func() { _ = conn.Close() }()
-	const batch = 500
-	w, replies := bufio.NewWriterSize(conn, 1<<17), bufio.NewReader(conn)
-	for done := 0; done < requests; done += batch {
-		n := min(batch, requests-done)
-		for i := range n {
-			writeRequest(w, request(done+i))
-		}
-		if err := w.Flush(); err != nil {
-			return err
-		}
-		for range n {
-			if err := skipReply(replies); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-func writeRequest(w *bufio.Writer, args []string) {
-	fmt.Fprintf(w, "*%d\r\n", len(args))
-	for _, a := range args {
-		fmt.Fprintf(w, "$%d\r\n%s\r\n", len(a), a)
-	}
-}
-
-// skipReply reads one reply that is no array; an error reply is an error.
-func skipReply(r *bufio.Reader) error {
-	line, err := r.ReadSlice('\n')
-	switch {
-	case err != nil:
-		return err
-	case line[0] == '-':
-		return fmt.Errorf("the server answers %q", line)
-	case line[0] == '$' && line[1] != '-':
-		n, err := strconv.Atoi(strings.TrimSpace(string(line[1:])))
-		if err == nil {
-			_, err = r.Discard(n + 2)
-		}
-		return err
-	}
-	return nil
 }

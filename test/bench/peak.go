@@ -1,11 +1,10 @@
 package main
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
-	"net"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -57,26 +56,15 @@ func (s *server) readLarge() error {
 }
 
 func readPipelines(port int) error {
-	conn, err := net.Dial("tcp", fmt.Sprintf("127.0.0.1:%d", port))
+	c, err := dial(port)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = conn.Close() }()
-	w, replies := bufio.NewWriter(conn), bufio.NewReaderSize(conn, 1<<16)
-	for range peakRounds {
-		for range peakDepth {
-			writeRequest(w, []string{"GET", "large"})
-		}
-		if err := w.Flush(); err != nil {
-			return err
-		}
-		for range peakDepth {
-			if err := skipReply(replies); err != nil {
-				return err
-			}
-		}
+	defer c.close()
+	for i := 0; i < peakRounds && err == nil; i++ {
+		err = c.do(slices.Repeat([][]string{{"GET", "large"}}, peakDepth)...)
 	}
-	return nil
+	return err
 }
 
 // peakMegabytes is the largest resident set that the server has had.

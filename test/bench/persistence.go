@@ -35,16 +35,12 @@ func compareWrites(cfg config, r *report, programs []program, row row, figure fu
 	if err != nil {
 		return err
 	}
-	values := make([][]float64, len(servers))
-	for round := range cfg.rounds {
-		for i := range servers {
-			at := (round + i) % len(servers)
-			typical, cpu, err := writeHeld(servers[at], 50, cfg.commands, false)
-			if err != nil {
-				return fmt.Errorf("write to %s: %w", servers[at].name, err)
-			}
-			values[at] = append(values[at], figure(typical, cpu))
-		}
+	values, err := alternate(cfg.rounds, servers, func(s *server) (float64, error) {
+		typical, cpu, err := writeHeld(s, 50, cfg.commands, false)
+		return figure(typical, cpu), err
+	})
+	if err != nil {
+		return err
 	}
 	r.compare(row, servers, values)
 	return nil

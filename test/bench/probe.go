@@ -72,14 +72,14 @@ func runProbe(port string) error {
 		_, err := io.Copy(io.Discard, os.Stdin)
 		ended <- err
 	}()
-	requests, replies := bufio.NewWriter(conn), bufio.NewReader(conn)
+	request, replies := encode([]string{"GET", "probe"}), bufio.NewReader(conn)
 	var times []time.Duration
 	host := host{taken: takenByHost()}
 	fmt.Println("begun")
 	for {
-		writeRequest(requests, []string{"GET", "probe"})
 		sent := time.Now()
-		if err := errors.Join(requests.Flush(), skipReply(replies)); err != nil {
+		_, err := conn.Write(request)
+		if err := errors.Join(err, skipReply(replies)); err != nil {
 			return fmt.Errorf("probe: %w", err)
 		}
 		if took := time.Since(sent); !host.causes(took) {

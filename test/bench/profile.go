@@ -59,7 +59,7 @@ func profile(cfg config, path string) (err error) {
 	if err := pprof.StartCPUProfile(f); err != nil {
 		return errors.Join(err, f.Close())
 	}
-	err = sendLoads(cfg, s)
+	err = errors.Join(sendLoads(cfg, s), sendCatalog(s))
 	pprof.StopCPUProfile()
 	if err = errors.Join(err, f.Close()); err != nil {
 		return fmt.Errorf("profile: %w", err)
@@ -79,4 +79,12 @@ func sendLoads(cfg config, s *server) error {
 		}
 	}
 	return nil
+}
+
+func sendCatalog(s *server) error {
+	items, err := parseCatalog(catalogText)
+	for i := 0; i < len(items) && err == nil; i++ {
+		err = compareItem(config{rounds: 2}, &report{}, []*server{s}, items[i])
+	}
+	return err
 }

@@ -1,13 +1,10 @@
 package main
 
 import (
-	"bufio"
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -74,8 +71,7 @@ func startPair(p program) (primary *server, stop func(), err error) {
 		}
 		both = append(both, s)
 	}
-	follow := []string{"REPLICAOF", "127.0.0.1", strconv.Itoa(both[0].port)}
-	if err := fill(both[1].port, 1, func(int) []string { return follow }); err != nil {
+	if err := both[1].follow(both[0].port); err != nil {
 		return nil, stop, err
 	}
 	return both[0], stop, awaitReplica(both[0])
@@ -150,7 +146,7 @@ func startManaged(p program, both *[]*server, stop func()) (*server, func(), err
 
 // awaitReplica waits until the server has a replica that takes writes.
 func awaitReplica(s *server) error {
-	return fill(s.port, 1, func(int) []string { return []string{"WAIT", "1", "30000"} })
+	return s.do("WAIT", "1", "30000")
 }
 
 // writeHeld writes n times, and returns a write's median time and the server's CPU for each, in
@@ -179,30 +175,21 @@ func writeHeld(s *server, clients, n int, wait bool) (typical, cpu float64, err 
 }
 
 func writeOnes(port int, seed uint64, n int, wait bool) ([]time.Duration, error) {
-	conn, err := net.Dial("tcp", fmt.Sprintf("127.0.0.1:%d", port))
+	c, err := dial(port)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = conn.Close() }()
-	rng, replies := rand.New(rand.NewPCG(seed, 1)), bufio.NewReader(conn)
+	defer c.close()
+	rng := rand.New(rand.NewPCG(seed, 1))
 	value, seen := strings.Repeat("v", 32), make([]time.Duration, 0, n)
-	var packet bytes.Buffer
-	w := bufio.NewWriter(&packet)
 	for range n {
-		packet.Reset()
-		writeRequest(w, []string{"SET", "key:" + strconv.Itoa(rng.IntN(1_000_000)), value})
+		commands := [][]string{{"SET", "key:" + strconv.Itoa(rng.IntN(1_000_000)), value}}
 		if wait {
-			writeRequest(w, []string{"WAIT", "1", "0"})
+			commands = append(commands, []string{"WAIT", "1", "0"})
 		}
-		_ = w.Flush() // to memory
 		sent := time.Now()
-		if _, err := conn.Write(packet.Bytes()); err != nil {
+		if err := c.do(commands...); err != nil {
 			return nil, err
-		}
-		for range map[bool]int{false: 1, true: 2}[wait] {
-			if err := skipReply(replies); err != nil {
-				return nil, err
-			}
 		}
 		seen = append(seen, time.Since(sent))
 	}

@@ -16,11 +16,14 @@ type row struct {
 	theirs, ours float64
 	ratio        float64 // ours to theirs; less is better
 	target       float64 // 0: reported only
+	limit        float64 // a target for ours itself, in its unit; 0: there is none
 	kernel       float64 // share of our CPU time that the kernel spent; 0: not measured
 	calls        string  // reads, writes and polls, ours and theirs, where these are what a command costs
 }
 
-func (r row) missed() bool { return r.peer != "" && r.target > 0 && r.ratio > r.target }
+func (r row) missed() bool {
+	return r.peer != "" && r.target > 0 && r.ratio > r.target || r.limit > 0 && r.ours > r.limit
+}
 func (r row) behind() bool { return r.peer != "" && r.ratio > 1 }
 
 type report struct {
@@ -110,6 +113,9 @@ func (r row) cells() []string {
 	target, kernel := "", ""
 	if r.target > 0 {
 		target = fmt.Sprintf("≤ %.2f", r.target)
+	}
+	if r.limit > 0 {
+		target = fmt.Sprintf("≤ %g %s", r.limit, r.unit)
 	}
 	if r.kernel > 0 {
 		kernel = fmt.Sprintf("%.0f %%", 100*r.kernel)

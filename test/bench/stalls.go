@@ -152,7 +152,7 @@ func longestGET(p program, st stall) (millis float64, err error) {
 		return 0, err
 	}
 	defer s.stop()
-	if err := errors.Join(fill(s.port, 1, func(int) []string { return []string{"SET", "probe", "x"} }), st.prepare(s)); err != nil {
+	if err := errors.Join(s.do("SET", "probe", "x"), st.prepare(s)); err != nil {
 		return 0, err
 	}
 	times, err := felt(s.port, func() error { return st.happen(s) })

@@ -1,0 +1,126 @@
+package main
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"time"
+)
+
+const (
+	// catalogDepth is how often an item is sent before the replies are read, unless that would take
+	// longer than catalogTime, which is about how long one measurement takes.
+	catalogDepth = 16
+	catalogTime  = 25 * time.Millisecond
+)
+
+// measureCommands compares the CPU time of all items of the catalog.
+func measureCommands(cfg config, r *report) error {
+	items, err := parseCatalog(catalogText)
+	if err != nil {
+		return err
+	}
+	servers, err := startAll(cfg)
+	defer stopAll(servers)
+	if err != nil {
+		return err
+	}
+	var replicas []*server
+	defer func() { stopAll(replicas) }()
+	for _, it := range items {
+		if it.data == 0 && !cfg.rows.MatchString(it.title()) {
+			continue
+		}
+		if it.replicated && replicas == nil {
+			if replicas, err = startReplicas(cfg, servers); err != nil {
+				return err
+			}
+		}
+		if err := compareItem(cfg, r, servers, it); err != nil {
+			return fmt.Errorf("%s: %w", it.title(), err)
+		}
+	}
+	r.notes = append(r.notes, fmt.Sprintf("A row in backquotes is a line of test/bench/catalog.txt, which explains the notation and has the data. "+
+		"One client sends it up to %d deep. The figure is the server's CPU time for the whole line. Servers that lack a command are left out.", catalogDepth))
+	return nil
+}
+
+// compareItem writes an item's data, or adds its row.
+func compareItem(cfg config, r *report, servers []*server, it item) error {
+	var able []*server
+	for i, s := range servers {
+		switch err := it.try(s); {
+		case err == nil:
+			able = append(able, s)
+		case i == 0 || it.data > 0 || !errors.Is(err, errRefused):
+			return fmt.Errorf("%s: %w", s.name, err)
+		}
+	}
+	if it.data > 0 {
+		return nil
+	}
+	times, err := it.calibrate(servers[0])
+	if err != nil {
+		return err
+	}
+	costs, err := alternate(cfg.rounds, able, func(s *server) (float64, error) { return it.cost(s, times) })
+	if err != nil {
+		return err
+	}
+	r.compare(row{name: it.title(), unit: "µs", target: targets[catalogDepth]}, able, costs)
+	return nil
+}
+
+// try sends the item and looks at its replies. The error wraps errRefused if one is an error.
+func (it item) try(s *server) error {
+	if err := s.do("DEL", "x", "y"); err != nil {
+		return err
+	}
+	return fill(s.port, max(1, it.data)*len(it.commands), func(i int) []string { return it.commands[i%len(it.commands)] })
+}
+
+// calibrate finds out how often the item can be sent in catalogTime.
+func (it item) calibrate(s *server) (times int, err error) {
+	for times = 1; ; times *= 4 {
+		each, err := it.cost(s, times)
+		if err != nil {
+			return 0, err
+		}
+		if each*float64(times) >= micros(catalogTime)/8 {
+			return max(2, int(micros(catalogTime)/each)), nil
+		}
+	}
+}
+
+// cost sends the item about so many times, and returns the server's CPU time for each in microseconds.
+func (it item) cost(s *server, times int) (float64, error) {
+	c, err := dial(s.port)
+	if err != nil {
+		return 0, err
+	}
+	defer c.close()
+	depth := min(times, catalogDepth)
+	batch := bytes.Repeat(encode(it.commands...), depth)
+	if err := c.pipeline(nil); err != nil { // the server has accepted the connection after that
+		return 0, err
+	}
+	before, err := s.settledCPU()
+	if err != nil {
+		return 0, err
+	}
+	sent := 0
+	for ; sent < times; sent += depth {
+		if err := c.pipeline(batch); err != nil {
+			return 0, err
+		}
+	}
+	after, err := s.settledCPU()
+	return (after.micros - before.micros) / float64(sent), err
+}
+
+// settledCPU is cpu when the server has fallen asleep: the kernel's account of a running thread is up
+// to 4 ms old.
+func (s *server) settledCPU() (cpuTime, error) {
+	time.Sleep(500 * time.Microsecond)
+	return s.cpu()
+}
