@@ -223,7 +223,7 @@ func (d *directive) float(out []byte, n float64) []byte {
 
 // general is %g; with # it keeps the zeros at the end.
 func (d *directive) general(n float64, precision int) string {
-	digits := string(appendGeneral(nil, n, precision))
+	digits := strconv.FormatFloat(n, 'g', precision, 64)
 	if !d.alternate {
 		return digits
 	}

@@ -33,55 +33,18 @@ func AppendG(dst []byte, n float64, digits int) []byte {
 		}
 		return append(dst, "inf"...)
 	}
-	return appendGeneral(dst, n, digits)
-}
-
-// appendGeneral chooses between plain and exponential notation by the exponent that
-// the rounded number has, and drops zeros at the end of the fraction.
-func appendGeneral(dst []byte, n float64, digits int) []byte {
-	start := len(dst)
-	dst = strconv.AppendFloat(dst, n, 'e', digits-1, 64)
-	mark := len(dst) - 1
-	for dst[mark] != 'e' {
-		mark--
-	}
-	exponent, err := strconv.Atoi(string(dst[mark+1:]))
-	if err != nil {
-		panic("an exponent is a number: " + err.Error())
-	}
-	if exponent < -4 || exponent >= digits {
-		tail := string(dst[mark:])
-		return append(trimFraction(dst[:mark], start), tail...)
-	}
-	return trimFraction(strconv.AppendFloat(dst[:start], n, 'f', digits-1-exponent, 64), start)
-}
-
-func trimFraction(b []byte, start int) []byte {
-	point := false
-	for _, ch := range b[start:] {
-		point = point || ch == '.'
-	}
-	if !point {
-		return b
-	}
-	for b[len(b)-1] == '0' {
-		b = b[:len(b)-1]
-	}
-	if b[len(b)-1] == '.' {
-		b = b[:len(b)-1]
-	}
-	return b
+	return strconv.AppendFloat(dst, n, 'g', digits, 64)
 }
 
 // ParseNumber reads a number as the C library's strtod does, with blanks around it:
 // decimal, hexadecimal, inf and nan.
 func ParseNumber(s string) (float64, bool) {
+	if n, ok := shortInteger(s); ok {
+		return n, true
+	}
 	s = strings.Trim(s, " \t\n\v\f\r")
 	if s == "" {
 		return 0, false
-	}
-	if n, ok := shortInteger(s); ok {
-		return n, true
 	}
 	digits, negative := s, false
 	if s[0] == '-' || s[0] == '+' {
@@ -120,7 +83,7 @@ func isRange(err error) bool {
 
 // shortInteger reads what most numbers in scripts are.
 func shortInteger(s string) (float64, bool) {
-	if len(s) > 15 {
+	if s == "" || len(s) > 15 {
 		return 0, false
 	}
 	n := int64(0)
