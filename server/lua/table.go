@@ -1,6 +1,7 @@
 package lua
 
 import (
+	"iter"
 	"math"
 	"math/bits"
 	"strings"
@@ -44,17 +45,50 @@ const maxArrayBits = 26
 // NewTable makes a table with room for n elements and h other keys.
 func (l *State) NewTable(n, h int) *Table {
 	l.serial++
-	t := &Table{l: l}
-	t.obj = object{kind: KindTable, hash: l.serial}
-	t.obj.t = t
 	l.charge(tableBytes + n*valueBytes)
-	if n > 0 {
-		t.arr = make([]Value, n)
-	}
-	if h > 0 {
-		t.setNodes(h)
-	}
+	t := allocateTable(n, h)
+	t.l, t.obj.kind, t.obj.hash, t.obj.t = l, KindTable, l.serial, t
+	t.lastFree = int32(len(t.nodes))
 	return t
+}
+
+// tableWith is a table and its first array or hash in one allocation.
+type tableWith[T any] struct {
+	table Table
+	room  T
+}
+
+// maxRoom is the most elements or nodes that a tableWith has.
+const maxRoom = 4
+
+func allocateTable(n, h int) *Table {
+	switch {
+	case n == 0 && h == 0:
+		return &Table{}
+	case h == 0 && n <= maxRoom:
+		w := &tableWith[[maxRoom]Value]{}
+		w.table.arr = w.room[:n]
+		return &w.table
+	case n == 0 && h <= 2:
+		w := &tableWith[[2]node]{}
+		w.table.nodes = w.room[:h]
+		return &w.table
+	case n == 0 && h <= maxRoom:
+		w := &tableWith[[maxRoom]node]{}
+		w.table.nodes = w.room[:]
+		return &w.table
+	}
+	t := &Table{arr: make([]Value, n)}
+	t.setNodes(h)
+	return t
+}
+
+// grownSize is the size of an array whose n elements were set one after the other.
+func grownSize(n int) int {
+	if n == 0 {
+		return 0
+	}
+	return 1 << bits.Len(uint(n-1))
 }
 
 // NewStrings makes a table of strings with the keys 1 to n, as if they had been set
@@ -70,11 +104,7 @@ func (l *State) NewStrings(items [][]byte) *Table {
 	for _, b := range items {
 		text.Write(b)
 	}
-	room := 0
-	if len(items) > 0 {
-		room = 1 << bits.Len(uint(len(items)-1))
-	}
-	t := l.NewTable(room, 0)
+	t := l.NewTable(grownSize(len(items)), 0)
 	objects := make([]object, len(items))
 	for i, b := range items {
 		rest := text.String()[text.Len()-size:]
@@ -150,24 +180,68 @@ func (t *Table) getHashed(n float64) Value {
 }
 
 func (t *Table) getString(o *object) Value {
+	if n := t.findString(o); n != nil {
+		return n.val
+	}
+	return Nil
+}
+
+// findString is find for a string.
+func (t *Table) findString(o *object) *node {
 	if len(t.nodes) == 0 {
-		return Nil
+		return nil
 	}
 	hash := o.stringHash()
 	for at := &t.nodes[hash&uint32(len(t.nodes)-1)]; ; at = &t.nodes[at.next-1] {
-		if k := at.key.o; k == o || k != nil && k.kind == KindString && k.hash == hash && k.s == o.s {
-			return at.val
+		if k := at.key.o; k == o || k != nil && k.hash == hash && k.kind == KindString && k.s == o.s {
+			return at
 		}
 		if at.next == 0 {
-			return Nil
+			return nil
 		}
 	}
+}
+
+// identical returns the value, unless it is nil, whose key is this very string object. It
+// compares no texts, so nil does not mean that the table lacks the key.
+func (t *Table) identical(o *object) *Value {
+	for at := int(o.hash) & (len(t.nodes) - 1); uint(at) < uint(len(t.nodes)); {
+		n := &t.nodes[at]
+		if n.key.o == o && n.val.o != nil {
+			return &n.val
+		}
+		at = int(n.next) - 1
+	}
+	return nil
+}
+
+// lacks reports whether no key has the hash of a constant, whose hash is always known.
+func (t *Table) lacks(o *object) bool {
+	for at := int(o.hash) & (len(t.nodes) - 1); uint(at) < uint(len(t.nodes)); {
+		n := &t.nodes[at]
+		if n.key.o != nil && n.key.o.hash == o.hash {
+			return false
+		}
+		at = int(n.next) - 1
+	}
+	return true
+}
+
+// element returns the place of a key in the array, or nil when it has none there.
+func (t *Table) element(key Value) *Value {
+	if i := int(key.n); key.o == &numberTag && uint(i-1) < uint(len(t.arr)) && float64(i) == key.n {
+		return &t.arr[i-1]
+	}
+	return nil
 }
 
 // find returns the node of a key, also when its value is nil.
 func (t *Table) find(key Value) *node {
 	if len(t.nodes) == 0 {
 		return nil
+	}
+	if key.IsString() {
+		return t.findString(key.o)
 	}
 	for at := &t.nodes[t.place(key)]; ; at = &t.nodes[at.next-1] {
 		if Equal(at.key, key) {
@@ -218,10 +292,8 @@ func (t *Table) SetInt(i int, val Value) {
 
 // existing returns where a key's value is kept, or nil when the key has no place.
 func (t *Table) existing(key Value) *Value {
-	if key.o == &numberTag {
-		if i := int(key.n); uint(i-1) < uint(len(t.arr)) && float64(i) == key.n {
-			return &t.arr[i-1]
-		}
+	if at := t.element(key); at != nil {
+		return at
 	}
 	if n := t.find(key); n != nil {
 		return &n.val
@@ -343,10 +415,12 @@ func arraySize(count *[maxArrayBits + 1]int, integers int) (size, used int) {
 func (t *Table) resize(size, hashed int) {
 	t.l.charge(max(0, size-len(t.arr))*valueBytes + hashed*nodeBytes)
 	arr, nodes := t.arr, t.nodes
-	if size > len(arr) {
-		grown := make([]Value, size)
-		copy(grown, arr)
-		t.arr = grown
+	if size > cap(arr) {
+		t.arr = make([]Value, size, max(size, maxRoom))
+		copy(t.arr, arr)
+		clear(arr[:min(len(arr), maxRoom)]) // the room of a tableWith stays, and must keep nothing alive
+	} else if size > len(arr) {
+		t.arr = arr[:size]
 	}
 	t.setNodes(hashed)
 	if size < len(arr) {
@@ -356,12 +430,18 @@ func (t *Table) resize(size, hashed int) {
 				*t.slot(Number(float64(size + i + 1))) = v
 			}
 		}
+		clear(arr[size:])
 	}
 	for i := len(nodes) - 1; i >= 0; i-- {
 		if n := &nodes[i]; n.val.o != nil {
-			*t.slot(n.key) = n.val
+			at := t.element(n.key)
+			if at == nil {
+				at = t.insert(n.key) // no key is there twice, so it need not be looked for
+			}
+			*at = n.val
 		}
 	}
+	clear(nodes[:min(len(nodes), maxRoom)])
 }
 
 func (t *Table) setNodes(n int) {
@@ -436,6 +516,22 @@ func (t *Table) Next(key Value) (k, v Value, ok bool) {
 		}
 	}
 	return Nil, Nil, true
+}
+
+// All yields keys and values in the order of pairs. The table must not get new keys meanwhile.
+func (t *Table) All() iter.Seq2[Value, Value] {
+	return func(yield func(k, v Value) bool) {
+		for i, v := range t.arr {
+			if v.o != nil && !yield(Number(float64(i+1)), v) {
+				return
+			}
+		}
+		for i := range t.nodes {
+			if n := &t.nodes[i]; n.val.o != nil && !yield(n.key, n.val) {
+				return
+			}
+		}
+	}
 }
 
 // positionAfter counts array and nodes through, from 0; -1: no such key.
