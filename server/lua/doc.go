@@ -16,6 +16,8 @@
 // State.Call.
 //
 //	value.go, table.go     values
+//	short_strings.go       strings, allocated in batches
+//	table_builder.go       tables for decoders, without growing step by step
 //	lexer.go, parser.go    from text to a tree (tree.go), with names resolved
 //	compile*.go, code.go   from the tree to instructions for registers
 //	state.go, call.go      threads, frames, calls, errors

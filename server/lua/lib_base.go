@@ -364,7 +364,8 @@ func (t *Thread) ToString(v Value) Value {
 	case KindString:
 		return v
 	case KindNumber:
-		return String(FormatNumber(v.n))
+		var scratch [32]byte
+		return t.l.CopyBytes(AppendNumber(scratch[:0], v.n))
 	case KindBool:
 		if v.Truth() {
 			return String("true")

@@ -207,6 +207,14 @@ func isText(v Value) bool {
 	return k == KindString || k == KindNumber
 }
 
+// appendText appends a string or a number.
+func appendText(dst []byte, v Value) []byte {
+	if v.IsNumber() {
+		return AppendNumber(dst, v.n)
+	}
+	return append(dst, v.o.s...)
+}
+
 func (t *Thread) join(parts []Value, last Value) Value {
 	size := 0
 	for _, p := range parts {
@@ -214,16 +222,23 @@ func (t *Thread) join(parts []Value, last Value) Value {
 	}
 	size += len(last.Str()) + 24
 	t.l.charge(stringBytes + size)
+	var small [256]byte
+	if size <= len(small) {
+		text := small[:0]
+		for _, p := range parts {
+			text = appendText(text, p)
+		}
+		return t.l.CopyBytes(appendText(text, last))
+	}
 	var b strings.Builder
 	b.Grow(size)
-	var scratch [32]byte
 	for i := range len(parts) + 1 {
 		p := last
 		if i < len(parts) {
 			p = parts[i]
 		}
 		if p.o == &numberTag {
-			b.Write(AppendNumber(scratch[:0], p.n))
+			b.Write(AppendNumber(small[:0], p.n))
 		} else {
 			b.WriteString(p.o.s)
 		}

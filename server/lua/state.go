@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/metrics"
+	"strings"
 )
 
 // Limits of execution. Those on calls are 5.1's.
@@ -38,6 +39,8 @@ type State struct {
 	main       *Thread
 	running    *Thread
 	mem        memory
+	short      shortStrings
+	layouts    [32]layout // of recent records, by the hashes of their keys
 }
 
 // memory estimates what a run occupies. It counts allocations, and now and then checks how much
@@ -71,7 +74,7 @@ func (l *State) Main() *Thread { return l.main }
 func (l *State) intern(s string) Value {
 	v, ok := l.strings[s]
 	if !ok {
-		v = String(s)
+		v = String(strings.Clone(s)) // as a key of a table it may outlive the chunk, and must not keep its text
 		v.o.stringHash()
 		l.strings[s] = v
 	}
