@@ -39,7 +39,7 @@ type frame struct {
 
 func (l *State) newThread() *Thread {
 	l.serial++
-	t := &Thread{l: l, stack: make([]Value, 64)}
+	t := &Thread{l: l, stack: newStack(64)}
 	t.obj = object{kind: KindThread, hash: l.serial, co: t}
 	t.ci = &frame{}
 	return t
@@ -53,15 +53,19 @@ func (t *Thread) grow(to int) {
 	if to > t.high {
 		t.high = to
 	}
-	if to <= len(t.stack) {
-		return
+	if to > len(t.stack) {
+		t.moveStack(to)
 	}
+}
+
+// moveStack is the rare part of grow, apart so that the rest is inlined.
+func (t *Thread) moveStack(to int) {
 	if to > maxStack {
 		t.fail("stack overflow")
 	}
 	size := max(2*len(t.stack), to)
 	t.l.charge(size * valueBytes)
-	stack := make([]Value, size)
+	stack := newStack(size)
 	copy(stack, t.stack)
 	t.stack = stack
 }
@@ -71,7 +75,7 @@ func (t *Thread) grow(to int) {
 func (t *Thread) sweep() {
 	const keep = 1 << 12
 	if len(t.stack) > keep && t.top < keep {
-		t.stack = append(make([]Value, 0, keep), t.stack[:keep]...)
+		t.stack = append(newStack(keep)[:0], t.stack[:keep]...)
 	}
 	high := min(t.high, len(t.stack))
 	clear(t.stack[t.top:high])
@@ -188,6 +192,10 @@ func (t *Thread) leave(ci *frame, from, n int) {
 	t.ci = ci.prev
 	t.depth--
 	to := ci.at
+	if n > 0 && ci.want == 1 {
+		t.stack[to], t.top = t.stack[from], to+1
+		return
+	}
 	if ci.want < 0 {
 		copy(t.stack[to:], t.stack[from:from+n])
 		t.top = to + n
@@ -400,6 +408,9 @@ func (t *Thread) TypeError(i int, expected string) {
 
 // CheckString returns an argument that must be a string or number.
 func (t *Thread) CheckString(i int) string {
+	if v := t.Arg(i); v.IsString() {
+		return v.o.s
+	}
 	s, ok := t.Arg(i).Text()
 	if !ok {
 		t.TypeError(i, "string")
@@ -409,6 +420,9 @@ func (t *Thread) CheckString(i int) string {
 
 // CheckNumber returns an argument that must be a number or spell one.
 func (t *Thread) CheckNumber(i int) float64 {
+	if v := t.Arg(i); v.IsNumber() {
+		return v.n
+	}
 	n, ok := t.Arg(i).ToNumber()
 	if !ok {
 		t.TypeError(i, "number")
@@ -466,7 +480,13 @@ func (t *Thread) Charge(n int) { t.l.charge(n) }
 // PushString pushes a string and counts its memory.
 func (t *Thread) PushString(s string) {
 	t.l.charge(stringBytes + len(s))
-	t.Push(String(s))
+	t.Push(t.l.NewString(s))
+}
+
+// PushBytes is PushString for a copy of bytes.
+func (t *Thread) PushBytes(b []byte) {
+	t.l.charge(stringBytes + len(b))
+	t.Push(t.l.CopyBytes(b))
 }
 
 func sortedNames(fns map[string]Native) []string { return slices.Sorted(maps.Keys(fns)) }

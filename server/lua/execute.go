@@ -2,366 +2,421 @@ package lua
 
 import "math"
 
-// rk is an operand that is a register or a constant.
-func rk(regs, k []Value, x int) Value {
-	if x >= constant {
-		return k[x-constant]
-	}
-	return regs[x]
+// registers is the stack from the base of a frame on. It has as many values as a byte can
+// count, so that no index needs a check; a function uses only the first proto.stack of them.
+type registers [constant]Value
+
+// newStack makes a stack with spare capacity for the registers of a frame at its very end.
+func newStack(size int) []Value { return make([]Value, size, size+constant) }
+
+// registers returns those of the function that runs. They are valid until the stack grows.
+func (t *Thread) registers() *registers {
+	base := t.ci.base
+	return (*registers)(t.stack[base : base+constant])
 }
 
-// slowly prepares for an instruction that may call a function: it stores the position in
-// the frame, and moves the top of the stack above the frame's registers.
-func (t *Thread) slowly(ci *frame, pc int) {
-	ci.pc = pc
-	t.top = ci.base + ci.fn.proto.stack
-	if t.top > t.high {
-		t.high = t.top
+// rk is an operand that is a register or a constant.
+func (r *registers) rk(p *proto, x int) Value {
+	if uint(x) < constant {
+		return r[x]
 	}
+	return p.k[x-constant]
+}
+
+// store sets a register after a call, which may have moved the stack.
+func (t *Thread) store(reg uint8, v Value) { t.stack[t.ci.base+int(reg)] = v }
+
+// branch returns where to go on when the jump at pc is taken or skipped.
+func (p *proto) branch(pc int, taken bool) int {
+	if taken {
+		pc += int(p.code[pc].c)
+	}
+	return pc + 1
+}
+
+// plainlyDiffer reports whether the lengths or the last bytes of two texts differ.
+func plainlyDiffer(a, b string) bool {
+	return len(a) != len(b) || a != "" && a[len(a)-1] != b[len(a)-1]
 }
 
 // execute runs the Lua function on top until its frame, which is marked fresh, has
 // returned. It reports whether the thread has yielded instead.
 //
 // It is one function, and longer than others, because the state of a running
-// function has to stay in registers of the processor.
+// function has to stay in registers of the processor. Go keeps none of them across a call, and
+// if a single case needed p, regs or pc after one, every instruction would pay for saving them.
+// So a case ends in one of three ways: it has called nothing that is not inlined, and continues;
+// it stores pc, calls, and goes to enter; or it leaves the instruction to step.
 func (t *Thread) execute() (yield bool) { //nolint:gocyclo // an instruction loop
-	l := t.l
 enter:
-	ci := t.ci
-	p := ci.fn.proto
-	code, k := p.code, p.k
-	base, pc := ci.base, ci.pc
-	regs := t.stack[base : base+p.stack]
+	p, regs, pc := t.ci.fn.proto, t.registers(), t.ci.pc
 	for {
-		i := &code[pc]
+		i := p.code[pc]
 		pc++
 		switch i.op {
 		case opMove:
-			regs[i.a] = regs[i.b]
+			regs[i.a] = regs[uint8(i.b)]
+			continue
 		case opLoadK:
-			regs[i.a] = k[i.c]
-		case opLoadNil:
-			clear(regs[i.a : int(i.b)+1])
+			regs[i.a] = p.k[i.c]
+			continue
 		case opLoadBool:
 			regs[i.a] = Bool(i.b != 0)
-		case opNewCell:
-			ci.cells[i.c] = &cell{regs[i.a]}
+			continue
 		case opGetCell:
-			regs[i.a] = ci.cells[i.c].v
+			regs[i.a] = t.ci.cells[i.c].v
+			continue
 		case opSetCell:
-			ci.cells[i.c].v = rk(regs, k, int(i.b))
+			t.ci.cells[i.c].v = regs.rk(p, int(i.b))
+			continue
 		case opGetUp:
-			regs[i.a] = ci.fn.up[i.c].v
+			regs[i.a] = t.ci.fn.up[i.c].v
+			continue
 		case opSetUp:
-			ci.fn.up[i.c].v = rk(regs, k, int(i.b))
+			t.ci.fn.up[i.c].v = regs.rk(p, int(i.b))
+			continue
 
 		case opGetGlobal:
-			v := ci.fn.env.getString(k[i.c].o)
-			if v.o == nil && ci.fn.env.meta != nil {
-				t.slowly(ci, pc)
-				v = t.index(ci.fn.env.Value(), k[i.c], -1)
-				regs = t.stack[base : base+p.stack]
+			if v := t.ci.fn.env.identical(p.k[i.c].o); v != nil {
+				regs[i.a] = *v
+				continue
 			}
-			regs[i.a] = v
-		case opSetGlobal:
-			t.slowly(ci, pc)
-			t.setIndex(ci.fn.env.Value(), k[i.c], rk(regs, k, int(i.b)), -1)
-			regs = t.stack[base : base+p.stack]
 		case opGetField:
-			of := regs[i.b]
-			var v Value
-			if table := of.Table(); table != nil {
-				v = table.getString(k[i.c].o)
-				if v.o != nil || table.meta == nil {
-					regs[i.a] = v
+			if table := regs[uint8(i.b)].Table(); table != nil {
+				key := p.k[i.c].o
+				if v := table.identical(key); v != nil {
+					regs[i.a] = *v
+					continue
+				}
+				if table.meta == nil && table.lacks(key) {
+					regs[i.a] = Nil
 					continue
 				}
 			}
-			t.slowly(ci, pc)
-			v = t.index(of, k[i.c], int(i.b))
-			regs = t.stack[base : base+p.stack]
-			regs[i.a] = v
 		case opGetIndex:
-			of, key := regs[i.b], rk(regs, k, int(i.c))
-			if table := of.Table(); table != nil {
-				v := table.Get(key)
-				if v.o != nil || table.meta == nil {
-					regs[i.a] = v
+			if table := regs[uint8(i.b)].Table(); table != nil {
+				key := regs.rk(p, int(i.c))
+				v := table.element(key)
+				if key.IsString() {
+					v = table.identical(key.o)
+				}
+				if v != nil && v.o != nil {
+					regs[i.a] = *v
 					continue
 				}
-			}
-			t.slowly(ci, pc)
-			v := t.index(of, key, int(i.b))
-			regs = t.stack[base : base+p.stack]
-			regs[i.a] = v
-		case opSetIndex:
-			of, key, v := regs[i.a], rk(regs, k, int(i.b)), rk(regs, k, int(i.c))
-			if table := of.Table(); table != nil && table.meta == nil && !table.readonly {
-				if at := int(key.n); key.o == &numberTag && uint(at-1) < uint(len(table.arr)) && float64(at) == key.n {
-					table.arr[at-1] = v
-					continue
+				if table.meta == nil {
+					t.ci.pc = pc
+					t.store(i.a, table.Get(key))
+					goto enter
 				}
 			}
-			t.slowly(ci, pc)
-			t.setIndex(of, key, v, int(i.a))
-			regs = t.stack[base : base+p.stack]
-		case opNewTable:
-			regs[i.a] = l.NewTable(int(i.b), int(i.c)).Value()
 		case opSelf:
-			of := regs[i.b]
-			t.slowly(ci, pc)
-			v := t.index(of, rk(regs, k, int(i.c)), int(i.b))
-			regs = t.stack[base : base+p.stack]
-			regs[int(i.a)+1] = of
-			regs[i.a] = v
+			if of := regs[uint8(i.b)]; of.IsString() && t.l.stringMeta != nil {
+				if methods := t.l.stringMeta.identical(eventNames[evIndex]); methods != nil && methods.Table() != nil {
+					if v := methods.o.t.identical(p.k[i.c-constant].o); v != nil {
+						regs[i.a], regs[i.a+1] = *v, of
+						continue
+					}
+				}
+			}
+		case opSetIndex:
+			if table := regs[i.a].Table(); table != nil && table.meta == nil && !table.readonly {
+				key := regs.rk(p, int(i.b))
+				v := table.element(key)
+				if key.IsString() {
+					v = table.identical(key.o)
+				}
+				if v != nil {
+					*v = regs.rk(p, int(i.c))
+					continue
+				}
+				t.slowly(p, pc)
+				t.rawSet(table, key, regs.rk(p, int(i.c)))
+				goto enter
+			}
 
 		case opAdd:
-			a, b := rk(regs, k, int(i.b)), rk(regs, k, int(i.c))
-			if a.o == &numberTag && b.o == &numberTag {
-				regs[i.a] = Value{&numberTag, a.n + b.n}
+			if a, b := regs.rk(p, int(i.b)), regs.rk(p, int(i.c)); a.IsNumber() && b.IsNumber() {
+				regs[i.a] = Number(a.n + b.n)
 				continue
 			}
-			t.slowly(ci, pc)
-			v := t.arith(i.op, a, b, int(i.b), int(i.c))
-			regs = t.stack[base : base+p.stack]
-			regs[i.a] = v
 		case opSub:
-			a, b := rk(regs, k, int(i.b)), rk(regs, k, int(i.c))
-			if a.o == &numberTag && b.o == &numberTag {
-				regs[i.a] = Value{&numberTag, a.n - b.n}
+			if a, b := regs.rk(p, int(i.b)), regs.rk(p, int(i.c)); a.IsNumber() && b.IsNumber() {
+				regs[i.a] = Number(a.n - b.n)
 				continue
 			}
-			t.slowly(ci, pc)
-			v := t.arith(i.op, a, b, int(i.b), int(i.c))
-			regs = t.stack[base : base+p.stack]
-			regs[i.a] = v
 		case opMul:
-			a, b := rk(regs, k, int(i.b)), rk(regs, k, int(i.c))
-			if a.o == &numberTag && b.o == &numberTag {
-				regs[i.a] = Value{&numberTag, a.n * b.n}
+			if a, b := regs.rk(p, int(i.b)), regs.rk(p, int(i.c)); a.IsNumber() && b.IsNumber() {
+				regs[i.a] = Number(a.n * b.n)
 				continue
 			}
-			t.slowly(ci, pc)
-			v := t.arith(i.op, a, b, int(i.b), int(i.c))
-			regs = t.stack[base : base+p.stack]
-			regs[i.a] = v
 		case opDiv:
-			a, b := rk(regs, k, int(i.b)), rk(regs, k, int(i.c))
-			if a.o == &numberTag && b.o == &numberTag {
-				regs[i.a] = Value{&numberTag, a.n / b.n}
+			if a, b := regs.rk(p, int(i.b)), regs.rk(p, int(i.c)); a.IsNumber() && b.IsNumber() {
+				regs[i.a] = Number(a.n / b.n)
 				continue
 			}
-			t.slowly(ci, pc)
-			v := t.arith(i.op, a, b, int(i.b), int(i.c))
-			regs = t.stack[base : base+p.stack]
-			regs[i.a] = v
 		case opMod:
-			a, b := rk(regs, k, int(i.b)), rk(regs, k, int(i.c))
-			if a.o == &numberTag && b.o == &numberTag {
-				regs[i.a] = Value{&numberTag, a.n - math.Floor(a.n/b.n)*b.n}
-				continue
+			if a, b := regs.rk(p, int(i.b)), regs.rk(p, int(i.c)); a.IsNumber() && b.IsNumber() {
+				// math.Floor may be a call. Above zero, cutting off the fraction does the same.
+				if q := a.n / b.n; q > 0 && q < 1<<62 {
+					regs[i.a] = Number(a.n - float64(int64(q))*b.n)
+					continue
+				}
 			}
-			t.slowly(ci, pc)
-			v := t.arith(i.op, a, b, int(i.b), int(i.c))
-			regs = t.stack[base : base+p.stack]
-			regs[i.a] = v
-		case opPow:
-			a, b := rk(regs, k, int(i.b)), rk(regs, k, int(i.c))
-			if a.o == &numberTag && b.o == &numberTag {
-				regs[i.a] = Value{&numberTag, math.Pow(a.n, b.n)}
-				continue
-			}
-			t.slowly(ci, pc)
-			v := t.arith(i.op, a, b, int(i.b), int(i.c))
-			regs = t.stack[base : base+p.stack]
-			regs[i.a] = v
 		case opUnm:
-			a := rk(regs, k, int(i.b))
-			if a.o == &numberTag {
-				regs[i.a] = Value{&numberTag, -a.n}
+			if a := regs.rk(p, int(i.b)); a.IsNumber() {
+				regs[i.a] = Number(-a.n)
 				continue
 			}
-			t.slowly(ci, pc)
-			v := t.arith(opUnm, a, a, int(i.b), int(i.b))
-			regs = t.stack[base : base+p.stack]
-			regs[i.a] = v
 		case opNot:
-			regs[i.a] = Bool(!rk(regs, k, int(i.b)).Truth())
+			regs[i.a] = Bool(!regs.rk(p, int(i.b)).Truth())
+			continue
 		case opLen:
-			t.slowly(ci, pc)
-			v := t.length(rk(regs, k, int(i.b)), int(i.b))
-			regs = t.stack[base : base+p.stack]
-			regs[i.a] = v
-		case opConcat:
-			t.slowly(ci, pc)
-			v := t.concat(base, int(i.b), int(i.c))
-			regs = t.stack[base : base+p.stack]
-			regs[i.a] = v
+			if a := regs.rk(p, int(i.b)); a.IsString() {
+				regs[i.a] = Number(float64(len(a.o.s)))
+				continue
+			} else if table := a.Table(); table != nil {
+				t.ci.pc = pc
+				t.store(i.a, Number(float64(table.Len())))
+				goto enter
+			}
 
 		case opJump:
 			pc += int(i.c)
+			continue
 		case opLoop:
-			if l.fuel--; l.fuel <= 0 {
-				t.slowly(ci, pc) // where the loop is, before it begins anew
-				t.interrupt()
+			if t.l.fuel--; t.l.fuel > 0 {
+				pc += int(i.c)
+				continue
 			}
-			pc += int(i.c)
 		case opEq:
-			a, b := rk(regs, k, int(i.b)), rk(regs, k, int(i.c))
-			equal := Equal(a, b)
-			if !equal && a.o != nil && b.o != nil && a.o.kind >= KindTable {
-				t.slowly(ci, pc)
-				equal = t.equals(a, b)
-				regs = t.stack[base : base+p.stack]
+			a, b := regs.rk(p, int(i.b)), regs.rk(p, int(i.c))
+			// Can it be told without comparing texts or asking a metamethod?
+			if a.o == b.o || a.Kind() != b.Kind() || plainlyDiffer(a.o.s, b.o.s) {
+				pc = p.branch(pc, (a == b) == (i.a != 0))
+				continue
 			}
-			if equal == (i.a != 0) {
-				pc += int(code[pc].c)
+		case opLt:
+			if a, b := regs.rk(p, int(i.b)), regs.rk(p, int(i.c)); a.IsNumber() && b.IsNumber() {
+				pc = p.branch(pc, (a.n < b.n) == (i.a != 0))
+				continue
 			}
-			pc++
-		case opLt, opLe:
-			a, b := rk(regs, k, int(i.b)), rk(regs, k, int(i.c))
-			var holds bool
-			switch {
-			case a.o != &numberTag || b.o != &numberTag:
-				t.slowly(ci, pc)
-				if i.op == opLt {
-					holds = t.less(a, b)
-				} else {
-					holds = t.lessEqual(a, b)
-				}
-				regs = t.stack[base : base+p.stack]
-			case i.op == opLt:
-				holds = a.n < b.n
-			default:
-				holds = a.n <= b.n
+		case opLe:
+			if a, b := regs.rk(p, int(i.b)), regs.rk(p, int(i.c)); a.IsNumber() && b.IsNumber() {
+				pc = p.branch(pc, (a.n <= b.n) == (i.a != 0))
+				continue
 			}
-			if holds == (i.a != 0) {
-				pc += int(code[pc].c)
-			}
-			pc++
 		case opTest:
-			if regs[i.b].Truth() == (i.a != 0) {
-				pc += int(code[pc].c)
-			}
-			pc++
+			pc = p.branch(pc, regs[uint8(i.b)].Truth() == (i.a != 0))
+			continue
 
 		case opCall:
-			at := base + int(i.a)
-			nargs := int(i.b) - 1
-			if nargs < 0 {
-				nargs = t.top - at - 1
+			t.ci.pc = pc
+			f, ci, at := regs[i.a].Function(), t.ci.next, t.ci.base+int(i.a)
+			if f == nil || ci == nil || i.b == 0 || t.l.fuel <= 1 || t.depth >= maxCalls {
+				break
 			}
-			ci.pc = pc
-			if l.fuel--; l.fuel <= 0 {
-				top := t.top
-				t.slowly(ci, pc)
-				t.interrupt()
-				t.top = top
-			}
-			switch t.precall(at, nargs, int(i.c)-1) {
-			case entered:
-				goto enter
-			case yielded:
-				return true
-			}
-			regs = t.stack[base : base+p.stack]
-		case opTail:
-			at := base + int(i.a)
-			nargs := int(i.b) - 1
-			if nargs < 0 {
-				nargs = t.top - at - 1
-			}
-			ci.pc = pc
-			if l.fuel--; l.fuel <= 0 {
-				top := t.top
-				t.slowly(ci, pc)
-				t.interrupt()
-				t.top = top
-			}
-			if f := t.stack[at].Function(); f != nil && f.proto != nil {
-				t.replaceFrame(ci, at, nargs)
+			ci.fn, ci.at, ci.want, ci.fresh, ci.pc = f, at, int(i.c)-1, false, 0
+			callee := f.proto
+			if callee == nil {
+				t.l.fuel--
+				if t.callNative(ci, int(i.b)-1) == yielded {
+					return true
+				}
 				goto enter
 			}
-			switch t.precall(at, nargs, -1) {
-			case entered: // through __call
-				goto enter
-			case yielded:
-				return true
+			// Is the frame ready as it is, with nothing for precall to move or allocate?
+			if end := at + 1 + callee.stack; !callee.vararg && callee.cells == 0 && int(i.b) > callee.params && end <= len(t.stack) {
+				t.l.fuel--
+				ci.base, ci.extra, ci.cells = at+1, 0, nil
+				t.ci, t.high = ci, max(t.high, end)
+				t.depth++
+				p, regs, pc = callee, t.registers(), 0
+				continue
 			}
-			regs = t.stack[base : base+p.stack] // the return that follows does the rest
 		case opReturn:
-			from := base + int(i.a)
-			n := int(i.b) - 1
-			if n < 0 {
-				n = t.top - from
+			ci := t.ci
+			switch from := ci.base + int(i.a); {
+			case i.b == 2 && ci.want == 1:
+				t.stack[ci.at] = regs[i.a]
+				t.ci, t.top = ci.prev, ci.at+1
+				t.depth--
+			case i.b == 0:
+				t.leave(ci, from, t.top-from)
+			default:
+				t.leave(ci, from, int(i.b)-1)
 			}
-			fresh := ci.fresh
-			t.leave(ci, from, n)
-			if fresh {
+			if ci.fresh {
 				return false
 			}
 			goto enter
 
-		case opForPrep:
-			t.slowly(ci, pc)
-			t.prepareLoop(regs[i.a : int(i.a)+3])
-			pc += int(i.c)
 		case opForLoop:
-			r := regs[i.a : int(i.a)+4]
-			n, limit, step := r[0].n+r[2].n, r[1].n, r[2].n
-			if step > 0 && n <= limit || step <= 0 && limit <= n {
-				r[0].n = n
-				r[3] = Value{&numberTag, n}
+			limit, step := regs[i.a+1].n, regs[i.a+2].n
+			if n := regs[i.a].n + step; step > 0 && n <= limit || step <= 0 && limit <= n {
+				regs[i.a].n = n
+				regs[i.a+3] = Number(n)
 				pc += int(i.c)
-				if l.fuel--; l.fuel <= 0 {
-					t.slowly(ci, pc)
-					t.interrupt()
+				if t.l.fuel--; t.l.fuel <= 0 {
+					t.interruptAt(pc)
+					goto enter
 				}
 			}
+			continue
 		case opTForCall:
-			a := int(i.a)
-			if i.c <= 2 && l.stepOverTable(regs[a:a+5]) {
-				continue
-			}
-			copy(regs[a+3:a+6], regs[a:a+3])
-			ci.pc = pc
-			switch t.precall(base+a+3, 2, int(i.c)) {
-			case entered:
-				goto enter
-			case yielded:
+			t.ci.pc = pc
+			if t.iterate(int(i.a), int(i.c)) {
 				return true
 			}
-			regs = t.stack[base : base+p.stack]
+			goto enter
 		case opTForLoop:
-			if v := regs[int(i.a)+3]; v.o != nil {
-				regs[int(i.a)+2] = v
+			if v := regs[i.a+3]; v.o != nil {
+				regs[i.a+2] = v
 				pc += int(i.c)
-				if l.fuel--; l.fuel <= 0 {
-					t.slowly(ci, pc)
-					t.interrupt()
+				if t.l.fuel--; t.l.fuel <= 0 {
+					t.interruptAt(pc)
+					goto enter
 				}
 			}
-		case opSetList:
-			a, n := base+int(i.a), int(i.b)
-			if n == 0 {
-				n = t.top - a - 1
-			}
-			regs[i.a].o.t.setList(int(i.c), t.stack[a+1:a+1+n])
-		case opClosure:
-			regs[i.a] = t.newClosure(ci, p.protos[i.c]).Value()
-		case opVararg:
-			a, n := int(i.a), int(i.b)-1
-			if n < 0 {
-				n = ci.extra
-				t.grow(base + a + n)
-				t.top = base + a + n
-				regs = t.stack[base : base+p.stack]
-			}
-			to := t.stack[base+a : base+a+n]
-			clear(to[copy(to, t.stack[base-ci.extra:base]):])
+			continue
+		}
+		if t.step(p, regs, pc) {
+			return true
+		}
+		goto enter
+	}
+}
+
+// slowly prepares for an instruction that may call a function: it stores the position in
+// the frame, and moves the top of the stack above the frame's registers.
+func (t *Thread) slowly(p *proto, pc int) {
+	t.ci.pc = pc
+	t.top = t.ci.base + p.stack
+	t.high = max(t.high, t.top)
+}
+
+// interruptAt is interrupt between two instructions.
+func (t *Thread) interruptAt(pc int) {
+	t.slowly(t.ci.fn.proto, pc)
+	t.interrupt()
+}
+
+// step executes the instruction before pc, for which execute has no short way. It reports
+// whether the thread has yielded.
+func (t *Thread) step(p *proto, regs *registers, pc int) (yield bool) { //nolint:gocyclo // a case for each instruction
+	ci, i := t.ci, p.code[pc-1]
+	a, b, c := int(i.a), int(i.b), int(i.c)
+	open := t.top - (ci.base + a + 1) // the values behind R[a], when b says "up to the top"
+	t.slowly(p, pc)
+	switch i.op {
+	case opLoadNil:
+		clear(regs[a : b+1])
+	case opNewCell:
+		ci.cells[c] = &cell{regs[a]}
+	case opGetGlobal:
+		t.store(i.a, t.field(ci.fn.env.Value(), p.k[c], -1))
+	case opSetGlobal:
+		t.setIndex(ci.fn.env.Value(), p.k[c], regs.rk(p, b), -1)
+	case opGetField:
+		t.store(i.a, t.field(regs[b], p.k[c], b))
+	case opGetIndex:
+		t.store(i.a, t.index(regs[b], regs.rk(p, c), b))
+	case opSetIndex:
+		t.setIndex(regs[a], regs.rk(p, b), regs.rk(p, c), a)
+	case opNewTable:
+		regs[a] = t.l.NewTable(b, c).Value()
+	case opSelf:
+		of := regs[b]
+		t.store(i.a, t.field(of, regs.rk(p, c), b))
+		t.store(i.a+1, of)
+	case opAdd, opSub, opMul, opDiv, opMod, opPow:
+		t.store(i.a, t.arith(i.op, regs.rk(p, b), regs.rk(p, c), b, c))
+	case opUnm:
+		t.store(i.a, t.arith(opUnm, regs.rk(p, b), regs.rk(p, b), b, b))
+	case opLen:
+		t.store(i.a, t.length(regs.rk(p, b), b))
+	case opConcat:
+		t.store(i.a, t.concat(ci.base, b, c))
+	case opLoop:
+		t.interrupt() // where the loop is, before it begins anew
+		ci.pc += c
+	case opEq:
+		ci.pc = p.branch(pc, t.equals(regs.rk(p, b), regs.rk(p, c)) == (a != 0))
+	case opLt:
+		ci.pc = p.branch(pc, t.less(regs.rk(p, b), regs.rk(p, c)) == (a != 0))
+	case opLe:
+		ci.pc = p.branch(pc, t.lessEqual(regs.rk(p, b), regs.rk(p, c)) == (a != 0))
+	case opCall, opTail:
+		if b > 0 {
+			open = b - 1
+		}
+		t.Spend(1)
+		if i.op == opTail {
+			return t.tailCall(ci.base+a, open)
+		}
+		return t.precall(ci.base+a, open, c-1) == yielded
+	case opForPrep:
+		t.prepareLoop(regs[a : a+3])
+		ci.pc += c
+	case opSetList:
+		if b > 0 {
+			open = b
+		}
+		regs[a].o.t.setList(c, t.stack[ci.base+a+1:][:open])
+	case opClosure:
+		regs[a] = t.newClosure(ci, p.protos[c]).Value()
+	case opVararg:
+		t.copyVarargs(ci.base+a, b-1)
+	}
+	return false
+}
+
+// field is index for a key that is a constant string. The table takes the constant in the place
+// of an equal key, so that Table.identical finds it the next time.
+func (t *Thread) field(of, key Value, reg int) Value {
+	table := of.Table()
+	if of.IsString() {
+		table = t.l.stringMeta.event(evIndex).Table()
+	}
+	if table != nil {
+		if n := table.findString(key.o); n != nil && n.val.o != nil {
+			n.key = key
+			return n.val
 		}
 	}
+	return t.index(of, key, reg)
+}
+
+// tailCall begins the call in a function's last statement, and reports whether it has yielded.
+func (t *Thread) tailCall(at, nargs int) (yield bool) {
+	if f := t.stack[at].Function(); f != nil && f.proto != nil {
+		t.replaceFrame(t.ci, at, nargs)
+		return false
+	}
+	return t.precall(at, nargs, -1) == yielded // the return that follows does the rest
+}
+
+// copyVarargs copies n of the further arguments to a stack index; -1: all.
+func (t *Thread) copyVarargs(at, n int) {
+	ci := t.ci
+	if n < 0 {
+		n = ci.extra
+		t.grow(at + n)
+		t.top = at + n
+	}
+	to := t.stack[at : at+n]
+	clear(to[copy(to, t.stack[ci.base-ci.extra:ci.base]):])
+}
+
+// iterate asks the iterator in a register for the next values, and reports whether it has yielded.
+func (t *Thread) iterate(reg, want int) (yield bool) {
+	at := t.ci.base + reg
+	r := t.stack[at : at+6]
+	if want <= 2 && t.l.stepOverTable(r) {
+		return false
+	}
+	r[3], r[4], r[5] = r[0], r[1], r[2]
+	return t.precall(at+3, 2, want) == yielded
 }
 
 // stepOverTable does the work of the iterators of ipairs and pairs, without a call. It returns

@@ -22,7 +22,7 @@ func newCoroutine(t *Thread) *Thread {
 	if f.Function().proto == nil {
 		t.ArgError(1, "Lua function expected")
 	}
-	t.l.charge(1500)
+	t.l.charge(1500 + constant*valueBytes)
 	co := t.l.newThread()
 	co.Push(f)
 	return co
