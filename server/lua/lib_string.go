@@ -11,7 +11,7 @@ func openString(l *State) {
 		"match": stringMatch, "rep": stringRep, "reverse": stringReverse, "sub": stringSub, "upper": stringUpper,
 	})
 	l.stringMeta = l.NewTable(0, 1)
-	l.stringMeta.SetString("__index", s.Value())
+	l.stringMeta.Set(Value{o: eventNames[evIndex]}, s.Value())
 }
 
 // StringMetatable is the metatable of all strings.
@@ -69,7 +69,7 @@ func stringChar(t *Thread) int {
 		}
 		b[i] = byte(ch)
 	}
-	t.PushString(string(b))
+	t.PushBytes(b)
 	return 1
 }
 
@@ -79,35 +79,22 @@ func stringDump(t *Thread) int {
 	return 0
 }
 
-func mapBytes(f func(byte) byte) func(t *Thread) int {
-	return func(t *Thread) int {
-		s := t.CheckString(1)
-		t.l.charge(2 * len(s))
-		b := []byte(s)
-		for i, ch := range b {
-			b[i] = f(ch)
+func stringLower(t *Thread) int { return switchCase(t, 'A') }
+func stringUpper(t *Thread) int { return switchCase(t, 'a') }
+
+// switchCase gives the 26 letters from first on the other case.
+func switchCase(t *Thread, first byte) int {
+	s := t.CheckString(1)
+	t.l.charge(2 * len(s))
+	b := []byte(s)
+	for i, ch := range b {
+		if ch-first < 26 {
+			ch ^= 'a' - 'A'
 		}
-		t.PushString(string(b))
-		return 1
+		b[i] = ch
 	}
-}
-
-func stringLower(t *Thread) int {
-	return mapBytes(func(ch byte) byte {
-		if ch >= 'A' && ch <= 'Z' {
-			ch += 'a' - 'A'
-		}
-		return ch
-	})(t)
-}
-
-func stringUpper(t *Thread) int {
-	return mapBytes(func(ch byte) byte {
-		if ch >= 'a' && ch <= 'z' {
-			ch -= 'a' - 'A'
-		}
-		return ch
-	})(t)
+	t.PushBytes(b)
+	return 1
 }
 
 func stringReverse(t *Thread) int {
@@ -117,7 +104,7 @@ func stringReverse(t *Thread) int {
 	for i := range len(s) {
 		b[len(s)-1-i] = s[i]
 	}
-	t.PushString(string(b))
+	t.PushBytes(b)
 	return 1
 }
 
@@ -159,41 +146,34 @@ func findOrMatch(t *Thread, find bool) int {
 	if anchored {
 		m.pat = pat[1:]
 	}
-	for at := init; ; at++ {
-		m.level = 0
-		t.Spend(1)
-		if end := m.match(at, 0); end >= 0 {
-			if !find {
-				return m.pushCaptures(at, end, true)
-			}
-			t.Push(Number(float64(at + 1)))
-			t.Push(Number(float64(end)))
-			return m.pushCaptures(at, end, false) + 2
-		}
-		if anchored || at >= len(s) {
-			t.Push(Nil)
-			return 1
-		}
+	at, end := m.search(init, anchored)
+	switch {
+	case end < 0:
+		t.Push(Nil)
+		return 1
+	case !find:
+		return m.pushCaptures(at, end, true)
 	}
+	t.Push(Number(float64(at + 1)))
+	t.Push(Number(float64(end)))
+	return m.pushCaptures(at, end, false) + 2
 }
 
+// matcherBytes is about what an iterator of gmatch occupies.
+const matcherBytes = 800
+
 func stringGmatch(t *Thread) int {
-	s, pat := t.CheckString(1), t.CheckString(2)
+	m := &matcher{src: t.CheckString(1), pat: t.CheckString(2)}
+	t.l.charge(matcherBytes)
 	at := 0
 	t.Push(t.l.NewNative("", func(t *Thread) int {
-		m := matcher{t: t, src: s, pat: pat}
-		for ; at <= len(s); at++ {
-			m.level = 0
-			t.Spend(1)
-			if end := m.match(at, 0); end >= 0 {
-				from := at
-				if at = end; end == from {
-					at++
-				}
-				return m.pushCaptures(from, end, true)
-			}
+		m.t = t
+		from, end := m.search(at, false)
+		at = max(end, from+1)
+		if end < 0 {
+			return 0
 		}
-		return 0
+		return m.pushCaptures(from, end, true)
 	}).Value())
 	return 1
 }
@@ -213,35 +193,25 @@ func stringGsub(t *Thread) int {
 		m.pat = pat[1:]
 	}
 	var b strings.Builder
-	at, n, charged := 0, 0, 0
-	for n < most {
-		m.level = 0
-		t.Spend(1)
-		end := m.match(at, 0)
-		if end >= 0 {
-			n++
-			m.replace(&b, at, end, repl)
+	copied, n, charged := 0, 0, 0 // b stands for s[:copied]
+	for at := 0; n < most; {
+		from, end := m.search(at, anchored)
+		if end < 0 {
+			break
 		}
-		switch {
-		case end > at:
-			at = end
-		case at < len(s):
-			b.WriteByte(s[at])
-			at++
-		default:
-			at++
-		}
+		n++
+		b.WriteString(s[copied:from])
+		m.replace(&b, from, end, repl)
+		copied, at = end, max(end, from+1)
 		if b.Len() > charged {
 			charged = 2 * b.Len()
 			t.l.charge(charged)
 		}
-		if at > len(s) || anchored {
+		if anchored {
 			break
 		}
 	}
-	if at < len(s) {
-		b.WriteString(s[at:])
-	}
+	b.WriteString(s[copied:])
 	t.PushString(b.String())
 	t.Push(Number(float64(n)))
 	return 2

@@ -1,6 +1,9 @@
 package lua
 
-import "strings"
+import (
+	"math"
+	"strings"
+)
 
 func openTable(l *State) {
 	l.library("table", map[string]Native{
@@ -147,6 +150,7 @@ type sorter struct {
 	t     *Thread
 	table *Table
 	less  Value // nil: <
+	plain bool  // no comparison can fail, run code or contradict another
 }
 
 func tableSort(t *Thread) int {
@@ -155,8 +159,20 @@ func tableSort(t *Thread) int {
 	if !t.Arg(2).IsNil() {
 		s.less = t.CheckFunction(2)
 	}
-	s.sort(1, table.Len())
+	n := table.Len()
+	s.plain = s.less.IsNil() && !table.readonly && n <= len(table.arr) && totallyOrdered(table.arr[:n])
+	s.sort(1, n)
 	return 0
+}
+
+// totallyOrdered reports whether the values are all strings, or all numbers other than NaN.
+func totallyOrdered(values []Value) bool {
+	for _, v := range values {
+		if !isText(v) || v.Kind() != values[0].Kind() || math.IsNaN(v.n) {
+			return false
+		}
+	}
+	return true
 }
 
 func (s *sorter) before(a, b Value) bool {
@@ -169,6 +185,10 @@ func (s *sorter) before(a, b Value) bool {
 
 func (s *sorter) swap(i, j int) {
 	s.t.CheckWritable(s.table)
+	if arr := s.table.arr; uint(i-1) < uint(len(arr)) && uint(j-1) < uint(len(arr)) {
+		arr[i-1], arr[j-1] = arr[j-1], arr[i-1]
+		return
+	}
 	a, b := s.table.GetInt(i), s.table.GetInt(j)
 	s.table.SetInt(i, b)
 	s.table.SetInt(j, a)
@@ -213,6 +233,10 @@ func (s *sorter) sort(lo, hi int) {
 // partition moves what is smaller than the pivot, which is at hi-1, to its left and
 // returns where it ends up.
 func (s *sorter) partition(lo, hi int, pivot Value) int {
+	if s.plain {
+		s.t.Spend(hi - lo)
+		return lo + partitionPlain(s.table.arr[lo-1:hi-1], pivot)
+	}
 	i, j := lo, hi-1
 	for {
 		for i++; s.before(s.table.GetInt(i), pivot); i++ {
@@ -230,5 +254,29 @@ func (s *sorter) partition(lo, hi int, pivot Value) int {
 			return i
 		}
 		s.swap(i, j)
+	}
+}
+
+// partitionPlain is partition for values that are totally ordered. The last one is the pivot and
+// the first one is not greater, which ends both searches.
+func partitionPlain(v []Value, pivot Value) int {
+	last := len(v) - 1
+	for i, j := 0, last; ; {
+		if pivot.IsNumber() {
+			for i++; v[i].n < pivot.n; i++ {
+			}
+			for j--; pivot.n < v[j].n; j-- {
+			}
+		} else {
+			for i++; v[i].o.s < pivot.o.s; i++ {
+			}
+			for j--; pivot.o.s < v[j].o.s; j-- {
+			}
+		}
+		if j < i {
+			v[last], v[i] = v[i], v[last]
+			return i
+		}
+		v[i], v[j] = v[j], v[i]
 	}
 }

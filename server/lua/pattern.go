@@ -1,5 +1,7 @@
 package lua
 
+import "strings"
+
 // matcher matches a pattern against a string.
 type matcher struct {
 	t        *Thread
@@ -7,6 +9,9 @@ type matcher struct {
 	depth    int
 	level    int // captures
 	captures [maxCaptures]struct{ start, length int }
+
+	failed          bool // the pattern did not match at some position
+	first, firstEnd int  // the results of firstClass, once failed is set
 }
 
 const (
@@ -49,7 +54,22 @@ func (m *matcher) class(p int) int {
 	return p
 }
 
-func classHas(class, ch byte) bool {
+// classes has the answers of defineClass, a bit for each.
+var classes = func() (all [256][4]uint64) {
+	for class := range all {
+		for ch := range 256 {
+			if defineClass(byte(class), byte(ch)) {
+				all[class][ch/64] |= 1 << (ch % 64)
+			}
+		}
+	}
+	return all
+}()
+
+// classHas reports whether % and class match a character.
+func classHas(class, ch byte) bool { return classes[class][ch/64]&(1<<(ch%64)) != 0 }
+
+func defineClass(class, ch byte) bool {
 	var has bool
 	switch class | 0x20 {
 	case 'a':
@@ -128,12 +148,94 @@ func (m *matcher) single(s, p, end int) bool {
 	return m.pat[p] == ch
 }
 
+// span counts the characters at the front of text that are in the class pat[p:end] or, when in
+// is false, outside it.
+func (m *matcher) span(text string, p, end int, in bool) int {
+	n := 0
+	switch class := m.pat[p:end]; {
+	case class[0] == '.':
+		if in {
+			n = len(text)
+		}
+	case class[0] == '%':
+		for name := class[1]; n < len(text) && classHas(name, text[n]) == in; n++ {
+		}
+	case len(class) == 4 && class[1] == '^' && in: // such as [^,]
+		n = lengthBefore(text, class[2])
+	case class[0] == '[':
+		for ; n < len(text) && m.setHas(text[n], p, end) == in; n++ {
+		}
+	case in:
+		for ; n < len(text) && text[n] == class[0]; n++ {
+		}
+	default:
+		n = lengthBefore(text, class[0])
+	}
+	return n
+}
+
+func lengthBefore(text string, ch byte) int {
+	if n := strings.IndexByte(text, ch); n >= 0 {
+		return n
+	}
+	return len(text)
+}
+
+// firstClass finds the class pat[p:end] with which every match begins; end is 0 when there is
+// none. An attempt to match must have failed before, so that errors come in their usual order.
+func (m *matcher) firstClass() (p, end int) {
+	for m.pat[p] == '(' {
+		p++
+	}
+	if ch := m.pat[p]; ch == ')' || ch == '$' {
+		return 0, 0
+	}
+	end = m.class(p)
+	if name := m.pat[end-1]; m.pat[p] == '%' && (name == 'b' || name == 'f' || isDigit(name)) {
+		return 0, 0
+	}
+	if end < len(m.pat) && (m.pat[end] == '?' || m.pat[end] == '*' || m.pat[end] == '-') {
+		return 0, 0
+	}
+	return p, end
+}
+
+// search returns the first match at s or, unless it is anchored, behind s; end is -1 for none.
+func (m *matcher) search(s int, anchored bool) (start, end int) {
+	for ; s <= len(m.src); s++ {
+		if m.firstEnd > 0 {
+			// No further at a time than to the next interrupt.
+			n := m.span(m.src[s:min(len(m.src), s+fuelPerInterrupt)], m.first, m.firstEnd, false)
+			m.t.Spend(n)
+			s += n
+		}
+		m.level, m.depth = 0, 0
+		m.t.Spend(1)
+		if end := m.match(s, 0); end >= 0 || anchored {
+			return s, end
+		}
+		if !m.failed {
+			m.failed = true
+			m.first, m.firstEnd = m.firstClass()
+		}
+	}
+	return s, -1
+}
+
 // match returns where the match of pat[p:] at s ends, or -1.
 func (m *matcher) match(s, p int) int {
 	if m.depth++; m.depth > maxPatternDepth {
 		m.t.Errorf("pattern too complex")
 	}
-	defer func() { m.depth-- }()
+	if p < len(m.pat) {
+		s = m.items(s, p)
+	}
+	m.depth--
+	return s
+}
+
+// items is match without the count of its depth.
+func (m *matcher) items(s, p int) int {
 	for p < len(m.pat) {
 		switch m.pat[p] {
 		case '(':
@@ -203,10 +305,7 @@ func (m *matcher) match(s, p int) int {
 }
 
 func (m *matcher) most(s, p, end, atLeast int) int {
-	n := 0
-	for m.single(s+n, p, end) {
-		n++
-	}
+	n := m.span(m.src[s:], p, end, true)
 	m.t.Spend(n / 16)
 	for ; n >= atLeast; n-- {
 		m.t.Spend(1)
@@ -317,7 +416,7 @@ func (m *matcher) capture(i, s, e int) Value {
 		if i != 0 {
 			m.t.Errorf("invalid capture index")
 		}
-		return String(m.src[s:e])
+		return m.t.l.NewString(m.src[s:e])
 	}
 	switch c := m.captures[i]; c.length {
 	case openCapture:
@@ -326,7 +425,7 @@ func (m *matcher) capture(i, s, e int) Value {
 	case positionCapture:
 		return Number(float64(c.start + 1))
 	default:
-		return String(m.src[c.start : c.start+c.length])
+		return m.t.l.NewString(m.src[c.start : c.start+c.length])
 	}
 }
 
