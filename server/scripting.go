@@ -168,7 +168,7 @@ func (sc *scripting) end() {
 		s.closeAfterReply(run.c)
 	}
 	sc.current = scriptRun{}
-	if cap(sc.conn.out.Buf) > keepOut {
+	if cap(sc.conn.out.Buf) > script.KeepBuffer {
 		sc.conn.out.Buf = nil
 	}
 }

@@ -142,10 +142,18 @@ func (c *jsonConfig) encode(t *lua.Thread) int {
 	if t.NArgs() != 1 {
 		t.ArgError(1, "expected 1 argument")
 	}
-	w := jsonEncoder{c: c, t: t}
+	w := jsonEncoder{c: c, t: t, out: c.e.encoded}
 	w.value(t.Arg(1), 0)
-	t.PushString(string(w.out))
+	c.e.pushEncoded(t, w.out)
 	return 1
+}
+
+// pushEncoded pushes the output of an encoder, and keeps its buffer for the next one.
+func (e *Engine) pushEncoded(t *lua.Thread, out []byte) {
+	if cap(out) <= KeepBuffer {
+		e.encoded = out[:0]
+	}
+	t.PushBytes(out)
 }
 
 func (w *jsonEncoder) fail(v lua.Value, why string) {
@@ -200,21 +208,14 @@ func (w *jsonEncoder) value(v lua.Value, depth int) {
 // arrayLength returns the highest index of an array. It returns 0 for an empty table, and -1
 // for one with other keys or too many holes.
 func (w *jsonEncoder) arrayLength(v lua.Value) int {
-	most, items, isArray := 0.0, 0, true
-	t := v.Table()
-	for key := lua.Nil; isArray; {
-		k, _, _ := t.Next(key)
-		if k.IsNil() {
-			break
-		}
+	most, items := 0.0, 0
+	for k := range v.Table().All() {
 		n := k.Float()
-		isArray = k.IsNumber() && n > 0 && math.Floor(n) == n
+		if !k.IsNumber() || n <= 0 || math.Floor(n) != n {
+			return -1
+		}
 		most = max(most, n)
 		items++
-		key = k
-	}
-	if !isArray {
-		return -1
 	}
 	if c := w.c; c.sparseRatio > 0 && most > float64(items)*float64(c.sparseRatio) && most > float64(c.sparseSafe) {
 		if c.sparseConvert == 0 {
@@ -239,7 +240,7 @@ func (w *jsonEncoder) array(t *lua.Table, n, depth int) {
 func (w *jsonEncoder) object(t *lua.Table, depth int) {
 	w.out = append(w.out, '{')
 	first := true
-	each(t, func(k, v lua.Value) {
+	for k, v := range t.All() {
 		if !first {
 			w.out = append(w.out, ',')
 		}
@@ -256,7 +257,7 @@ func (w *jsonEncoder) object(t *lua.Table, depth int) {
 		}
 		w.out = append(w.out, ':')
 		w.value(v, depth)
-	})
+	}
 	w.out = append(w.out, '}')
 }
 
@@ -277,6 +278,14 @@ func (w *jsonEncoder) number(v lua.Value) {
 	w.out = lua.AppendG(w.out, n, w.c.precision)
 }
 
+// jsonEscaped says which bytes of a string are not written as they are.
+var jsonEscaped = func() (all [256]bool) {
+	for ch := range all {
+		all[ch] = ch < ' ' || ch == '"' || ch == '\\' || ch == '/' || ch == 0x7f
+	}
+	return all
+}()
+
 const hexDigits = "0123456789abcdef"
 
 func (w *jsonEncoder) str(s string) {
@@ -285,7 +294,7 @@ func (w *jsonEncoder) str(s string) {
 	from := 0
 	for i := range len(s) {
 		ch := s[i]
-		if ch >= ' ' && ch != '"' && ch != '\\' && ch != '/' && ch != 0x7f {
+		if !jsonEscaped[ch] {
 			continue
 		}
 		w.out = append(w.out, s[from:i]...)

@@ -1,28 +1,44 @@
 package script
 
 import (
+	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/lockstep-db/lockstep/server/lua"
 )
 
-// jsonToken is a kind of token, by the name that messages use.
-type jsonToken string
+// jsonToken is a kind of token.
+type jsonToken uint8
 
 const (
-	jsonObjectBegin jsonToken = "T_OBJ_BEGIN"
-	jsonObjectEnd   jsonToken = "T_OBJ_END"
-	jsonArrayBegin  jsonToken = "T_ARR_BEGIN"
-	jsonArrayEnd    jsonToken = "T_ARR_END"
-	jsonString      jsonToken = "T_STRING"
-	jsonNumber      jsonToken = "T_NUMBER"
-	jsonBoolean     jsonToken = "T_BOOLEAN"
-	jsonNull        jsonToken = "T_NULL"
-	jsonColon       jsonToken = "T_COLON"
-	jsonComma       jsonToken = "T_COMMA"
-	jsonEnd         jsonToken = "T_END"
+	jsonObjectBegin jsonToken = iota
+	jsonObjectEnd
+	jsonArrayBegin
+	jsonArrayEnd
+	jsonString
+	jsonNumber
+	jsonBoolean
+	jsonNull
+	jsonColon
+	jsonComma
+	jsonEnd
 )
+
+// jsonTokenNames are for messages.
+var jsonTokenNames = [...]string{
+	jsonObjectBegin: "T_OBJ_BEGIN",
+	jsonObjectEnd:   "T_OBJ_END",
+	jsonArrayBegin:  "T_ARR_BEGIN",
+	jsonArrayEnd:    "T_ARR_END",
+	jsonString:      "T_STRING",
+	jsonNumber:      "T_NUMBER",
+	jsonBoolean:     "T_BOOLEAN",
+	jsonNull:        "T_NULL",
+	jsonColon:       "T_COLON",
+	jsonComma:       "T_COMMA",
+	jsonEnd:         "T_END",
+}
 
 // jsonDecoder reads a JSON text.
 type jsonDecoder struct {
@@ -36,6 +52,7 @@ type jsonDecoder struct {
 	token   jsonToken
 	index   int
 	val     lua.Value
+	text    string // of a string, which has no val: it may be a part of src
 	problem string
 }
 
@@ -58,7 +75,7 @@ func (c *jsonConfig) decode(t *lua.Thread) int {
 }
 
 func (d *jsonDecoder) expected(what string) {
-	found := string(d.token)
+	found := jsonTokenNames[d.token]
 	if d.problem != "" {
 		found = d.problem
 	}
@@ -77,28 +94,50 @@ func (d *jsonDecoder) wrong(problem string) { d.problem, d.index = problem, d.at
 
 // next reads a token.
 func (d *jsonDecoder) next() {
-	for ch := d.char(0); ch == ' ' || ch == '\t' || ch == '\n' || ch == '\r'; ch = d.char(0) {
+	d.skipBlanks()
+	d.index = d.at
+	switch d.char(0) {
+	case 0:
+		d.token = jsonEnd
+	case '{':
+		d.symbol(jsonObjectBegin)
+	case '}':
+		d.symbol(jsonObjectEnd)
+	case '[':
+		d.symbol(jsonArrayBegin)
+	case ']':
+		d.symbol(jsonArrayEnd)
+	case ':':
+		d.symbol(jsonColon)
+	case ',':
+		d.symbol(jsonComma)
+	case '"':
+		d.str()
+	default:
+		d.literal(d.src[d.at:])
+	}
+}
+
+func (d *jsonDecoder) skipBlanks() {
+	const blanks uint64 = 1<<' ' | 1<<'\t' | 1<<'\n' | 1<<'\r'
+	for d.at < len(d.src) && d.src[d.at] <= ' ' && blanks>>d.src[d.at]&1 != 0 {
 		d.at++
 	}
-	d.index = d.at
-	rest := d.src[d.at:]
-	switch ch := d.char(0); {
-	case d.at >= len(d.src) || ch == 0:
-		d.token = jsonEnd
-	case ch == '{':
-		d.symbol(jsonObjectBegin)
-	case ch == '}':
-		d.symbol(jsonObjectEnd)
-	case ch == '[':
-		d.symbol(jsonArrayBegin)
-	case ch == ']':
-		d.symbol(jsonArrayEnd)
-	case ch == ':':
-		d.symbol(jsonColon)
-	case ch == ',':
-		d.symbol(jsonComma)
-	case ch == '"':
-		d.str()
+}
+
+// skip passes over a separator if it comes next, which costs less than to make a token of it.
+func (d *jsonDecoder) skip(separator byte) bool {
+	d.skipBlanks()
+	if d.char(0) != separator {
+		return false
+	}
+	d.at++
+	return true
+}
+
+// literal reads a number or a word.
+func (d *jsonDecoder) literal(rest string) {
+	switch ch := rest[0]; {
 	case ch == '-' || ch >= '0' && ch <= '9':
 		if d.c.decodeInvalid == 0 && oddNumber(rest) {
 			d.wrong("invalid number")
@@ -148,12 +187,40 @@ func oddNumber(s string) bool {
 }
 
 func (d *jsonDecoder) number(rest string) {
-	n, length := numberPrefix(rest)
+	n, length := plainNumber(rest)
+	if length == 0 {
+		n, length = numberPrefix(rest)
+	}
 	if length == 0 {
 		d.wrong("invalid number")
 		return
 	}
 	d.word(jsonNumber, lua.Number(n), length)
+}
+
+// plainNumber is numberPrefix for digits with or without a fraction; length is 0 for the rest.
+func plainNumber(s string) (n float64, length int) {
+	i, whole := 0, int64(0)
+	for ; i < len(s) && digit(s[i]); i++ {
+		whole = whole*10 + int64(s[i]-'0')
+	}
+	exact := i <= 15 // 10^15 is less than 2^53
+	if i < len(s) && s[i] == '.' {
+		exact = false
+		for i++; i < len(s) && digit(s[i]); i++ {
+		}
+	}
+	if i < len(s) && (s[i]|0x20 == 'e' || s[i]|0x20 == 'x') {
+		return 0, 0
+	}
+	if exact {
+		return float64(whole), i
+	}
+	n, err := strconv.ParseFloat(s[:i], 64)
+	if err != nil {
+		return 0, 0
+	}
+	return n, i
 }
 
 // numberPrefix reads the longest number at the front, as C's strtod does.
@@ -214,17 +281,30 @@ func decimalPrefix(s string, i int) int {
 	return i
 }
 
+// plainText counts the bytes at the front that neither end a string nor begin an escape.
+func plainText(s string) int {
+	for i := range len(s) {
+		if ch := s[i]; ch == '"' || ch == '\\' || ch == 0 {
+			return i
+		}
+	}
+	return len(s)
+}
+
 func (d *jsonDecoder) str() {
 	d.at++
 	var b []byte
 	from := d.at
 	for {
-		switch ch := d.char(0); ch {
+		d.at += plainText(d.src[d.at:])
+		switch d.char(0) {
 		case '"':
-			b = append(b, d.src[from:d.at]...)
+			d.token, d.text = jsonString, d.src[from:d.at]
+			if len(b) > 0 {
+				d.text = string(b) + d.text
+			}
 			d.at++
-			d.t.Charge(64 + len(b))
-			d.token, d.val = jsonString, lua.String(string(b))
+			d.t.Charge(64 + len(d.text))
 			return
 		case 0:
 			d.wrong("unexpected end of string")
@@ -250,8 +330,6 @@ func (d *jsonDecoder) str() {
 				d.at += 2
 			}
 			from = d.at
-		default:
-			d.at++
 		}
 	}
 }
@@ -299,7 +377,9 @@ func (d *jsonDecoder) value() lua.Value {
 	}
 	d.t.Spend(1)
 	switch d.token {
-	case jsonString, jsonNumber, jsonBoolean, jsonNull:
+	case jsonString:
+		return d.c.e.l.CopyString(d.text)
+	case jsonNumber, jsonBoolean, jsonNull:
 		return d.val
 	case jsonObjectBegin:
 		return d.object()
@@ -321,56 +401,47 @@ const maxJSONDepth = 2600
 
 func (d *jsonDecoder) is(t jsonToken) bool { return d.token == t && d.problem == "" }
 
+// more reads a comma and the token behind it, or the token that ends an object or array.
+func (d *jsonDecoder) more(end jsonToken, expected string) bool {
+	comma := d.skip(',')
+	d.next()
+	if !comma && !d.is(end) {
+		d.expected(expected)
+	}
+	return comma
+}
+
 func (d *jsonDecoder) object() lua.Value {
 	d.descend()
-	t := d.c.e.l.NewTable(0, 0)
+	record := d.t.BuildRecord()
 	d.next()
-	if !d.is(jsonObjectEnd) {
-		for {
-			if !d.is(jsonString) {
-				d.expected("object key string")
-			}
-			key := d.val
-			d.next()
-			if !d.is(jsonColon) {
-				d.expected("colon")
-			}
-			d.next()
-			t.Set(key, d.value())
-			d.next()
-			if d.is(jsonObjectEnd) {
-				break
-			}
-			if !d.is(jsonComma) {
-				d.expected("comma or object end")
-			}
-			d.next()
+	for more := !d.is(jsonObjectEnd); more; more = d.more(jsonObjectEnd, "comma or object end") {
+		if !d.is(jsonString) {
+			d.expected("object key string")
 		}
+		key := d.c.e.l.Key(d.text)
+		colon := d.skip(':')
+		d.next()
+		if !colon {
+			d.expected("colon")
+		}
+		record.Set(key, d.value())
 	}
 	d.depth--
-	return t.Value()
+	return record.Table().Value()
 }
 
 func (d *jsonDecoder) array() lua.Value {
 	d.descend()
-	t := d.c.e.l.NewTable(0, 0)
+	list := d.t.BuildList()
+	d.next()
+	for more := !d.is(jsonArrayEnd); more; more = d.more(jsonArrayEnd, "comma or array end") {
+		list.Append(d.value())
+	}
+	d.depth--
+	t := list.Table()
 	if d.c.markArrays == 1 {
 		t.SetMetatable(d.c.array)
 	}
-	d.next()
-	if !d.is(jsonArrayEnd) {
-		for i := 1; ; i++ {
-			t.SetInt(i, d.value())
-			d.next()
-			if d.is(jsonArrayEnd) {
-				break
-			}
-			if !d.is(jsonComma) {
-				d.expected("comma or array end")
-			}
-			d.next()
-		}
-	}
-	d.depth--
 	return t.Value()
 }

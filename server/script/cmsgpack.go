@@ -34,11 +34,11 @@ func (e *Engine) msgPack(t *lua.Thread) int {
 	if n == 0 {
 		t.ArgError(0, "MessagePack pack needs input.")
 	}
-	w := msgPacker{t: t}
+	w := msgPacker{t: t, out: e.encoded}
 	for i := 1; i <= n; i++ {
 		w.value(t.Arg(i), 0)
 	}
-	t.PushString(string(w.out))
+	e.pushEncoded(t, w.out)
 	return 1
 }
 
@@ -132,19 +132,15 @@ func (w *msgPacker) float(f float64) {
 // isMsgArray reports whether a table has the keys 1 to n and no others.
 func isMsgArray(t *lua.Table) bool {
 	most, count := 0.0, 0.0
-	for key := lua.Nil; ; {
-		k, _, _ := t.Next(key)
-		if k.IsNil() {
-			return most == count
-		}
+	for k := range t.All() {
 		n := k.Float()
 		if !k.IsNumber() || n <= 0 || math.Floor(n) != n {
 			return false
 		}
 		most = max(most, n)
 		count++
-		key = k
 	}
+	return most == count
 }
 
 func (w *msgPacker) array(t *lua.Table, depth int) {
@@ -161,16 +157,18 @@ func (w *msgPacker) array(t *lua.Table, depth int) {
 
 func (w *msgPacker) pairs(t *lua.Table, depth int) {
 	n := 0
-	each(t, func(_, _ lua.Value) { n++ })
+	for range t.All() {
+		n++
+	}
 	if n < 16 {
 		w.out = append(w.out, 0x80|byte(n))
 	} else {
 		w.length(n, 0xde)
 	}
-	each(t, func(k, v lua.Value) {
+	for k, v := range t.All() {
 		w.value(k, depth+1)
 		w.value(v, depth+1)
-	})
+	}
 }
 
 func (e *Engine) msgUnpack(t *lua.Thread) int { return e.unpackMessages(t, 0, 0) }
@@ -254,7 +252,18 @@ func (d *msgUnpacker) str(n uint64) lua.Value {
 		d.t.Errorf("Missing bytes in input.")
 	}
 	d.t.Charge(64 + int(n))
-	return lua.String(d.take(int(n)))
+	return d.e.l.NewString(d.take(int(n)))
+}
+
+// key is value for the key of a map, which mostly is a short string that has been seen before.
+func (d *msgUnpacker) key(depth int) lua.Value {
+	if d.rest == "" || d.rest[0]&^31 != 0xa0 {
+		return d.value(depth)
+	}
+	d.t.Spend(1)
+	s := d.take(1 + int(d.rest[0]&31))[1:]
+	d.t.Charge(64 + len(s))
+	return d.e.l.Key(s)
 }
 
 func (d *msgUnpacker) value(depth int) lua.Value {
@@ -322,18 +331,18 @@ func (d *msgUnpacker) descend(depth int, where string) {
 
 func (d *msgUnpacker) array(n uint64, depth int) lua.Value {
 	d.descend(depth, "mp_decode_to_lua_array")
-	t := d.e.l.NewTable(0, 0)
-	for i := range n {
-		t.SetInt(int(i)+1, d.value(depth+1))
+	t := d.t.BuildList()
+	for range n {
+		t.Append(d.value(depth + 1))
 	}
-	return t.Value()
+	return t.Table().Value()
 }
 
 func (d *msgUnpacker) pairs(n uint64, depth int) lua.Value {
 	d.descend(depth, "mp_decode_to_lua_hash")
-	t := d.e.l.NewTable(0, 0)
+	t := d.t.BuildRecord()
 	for range n {
-		k := d.value(depth + 1)
+		k := d.key(depth + 1)
 		v := d.value(depth + 1)
 		switch {
 		case k.IsNil():
@@ -343,5 +352,5 @@ func (d *msgUnpacker) pairs(n uint64, depth int) lua.Value {
 		}
 		t.Set(k, v)
 	}
-	return t.Value()
+	return t.Table().Value()
 }

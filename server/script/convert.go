@@ -89,7 +89,7 @@ func (p *replyParser) take(n int64) []byte {
 
 func (e *Engine) str(b []byte) lua.Value {
 	e.l.Main().Charge(64 + len(b))
-	return lua.String(string(b))
+	return e.l.CopyBytes(b)
 }
 
 func (p *replyParser) field(name, v lua.Value) lua.Value {
@@ -266,36 +266,24 @@ func (w *replyWriter) special(t *lua.Table, depth int) bool {
 	}
 	if v := t.GetString("map").Table(); v != nil {
 		mark, n := w.out.Mark(), 0
-		each(v, func(key, v lua.Value) {
+		for key, v := range v.All() {
 			w.value(key, depth+inMapKey)
 			w.value(v, depth+inMapOrSet)
 			n++
-		})
+		}
 		w.out.InsertMap(mark, n)
 		return true
 	}
 	if v := t.GetString("set").Table(); v != nil {
 		mark, n := w.out.Mark(), 0
-		each(v, func(key, _ lua.Value) {
+		for key := range v.All() {
 			w.value(key, depth+inMapOrSet)
 			n++
-		})
+		}
 		w.out.InsertSet(mark, n)
 		return true
 	}
 	return false
-}
-
-// each visits all pairs of a table in its order.
-func each(t *lua.Table, visit func(key, v lua.Value)) {
-	for key := lua.Nil; ; {
-		k, v, _ := t.Next(key)
-		if k.IsNil() {
-			return
-		}
-		visit(k, v)
-		key = k
-	}
 }
 
 func oneLine(s string) string {

@@ -53,6 +53,7 @@ type Engine struct {
 	random    uint64
 	args      [][]byte // of the command being called; reused
 	argBytes  []byte
+	encoded   []byte // empty: room for the output of cjson and cmsgpack
 	codeBytes int
 	keysName  lua.Value
 	argvName  lua.Value
@@ -184,7 +185,7 @@ func (e *Engine) begin() { e.running, e.proto = true, 2 }
 // finish converts what a script has left.
 func (e *Engine) finish(name string, result lua.Value, err *lua.Error, out *resp.Writer) (failed, counted bool) {
 	e.running = false
-	if cap(e.argBytes) > keepArgs {
+	if cap(e.argBytes) > KeepBuffer {
 		e.argBytes = nil
 	}
 	if err == nil {
@@ -212,8 +213,10 @@ func (e *Engine) finish(name string, result lua.Value, err *lua.Error, out *resp
 	return true, info.counted
 }
 
-// keepArgs is how much of the room for arguments is kept between runs, in bytes.
-const keepArgs = 64 << 10
+// KeepBuffer is the size in bytes up to which a buffer for arguments, replies or encoded values is
+// kept between runs. To allocate one costs more than to fill it, and unlike those of connections
+// there are only a few in a server.
+const KeepBuffer = 1 << 20
 
 type errorInfo struct {
 	message, source, line string

@@ -196,7 +196,7 @@ func (e *Engine) namedArgs(t *lua.Thread, f *Function) {
 		e.fail(t, "calling redis.register_function with a single argument is only applicable to Lua table (representing named arguments).")
 	}
 	named := false
-	each(table, func(k, v lua.Value) {
+	for k, v := range table.All() {
 		name, ok := k.Text()
 		if !ok {
 			e.fail(t, "named argument key given to redis.register_function is not a string")
@@ -222,7 +222,7 @@ func (e *Engine) namedArgs(t *lua.Thread, f *Function) {
 		default:
 			e.fail(t, "unknown argument given to redis.register_function")
 		}
-	})
+	}
 	if !named {
 		e.fail(t, "redis.register_function must get a function name argument")
 	}
