@@ -107,11 +107,22 @@ func (l *listObject) own(n *listNode) {
 
 // fit moves a node that has become much smaller than its block to another one.
 func (l *listObject) fit(n *listNode) {
-	a := l.arena
-	size := int(n.size)
-	if a.capacity(n.block) <= 2*blockSize(size) {
-		return
+	if l.arena.capacity(n.block) > 2*blockSize(int(n.size)) {
+		l.shrink(n)
 	}
+}
+
+// seal is called when a node at an end has no room for the next element, and so stays as it is. Two
+// elements of 3,000 bytes leave a quarter of it unused.
+func (l *listObject) seal(n *listNode) {
+	if room := l.arena.capacity(n.block); !n.plain() && blockSize(int(n.size)) < room-room/8 {
+		l.shrink(n)
+	}
+}
+
+// shrink moves a node to a block of its size.
+func (l *listObject) shrink(n *listNode) {
+	a, size := l.arena, int(n.size)
 	h := l.alloc(size)
 	copy(a.block(h), a.block(n.block)[n.off:n.off+n.size])
 	l.free(n)
@@ -122,7 +133,10 @@ func (l *listObject) fit(n *listNode) {
 // of size bytes. If left is set the room will be in front.
 func (l *listObject) addNode(i int, left bool, size int, limit listLimit) {
 	size += listpack.Empty
-	h := l.alloc(l.roomFor(size, limit))
+	if 2*size <= limit.bytes { // otherwise no second one of its kind would fit
+		size = l.roomFor(size, limit)
+	}
+	h := l.alloc(size)
 	off := 0
 	if left {
 		off = l.arena.capacity(h) - listpack.Empty

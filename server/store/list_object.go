@@ -121,6 +121,9 @@ func (l *listObject) push(left bool, p []byte, limit listLimit) {
 		l.addPlain(i+edge(left), p)
 		return
 	case last < 0 || !l.allows(i, p, limit):
+		if last >= 0 {
+			l.seal(&l.dir[l.first+i])
+		}
 		i += edge(left)
 		l.addNode(i, left, listpack.EncodedSize(p), limit)
 	case !left:

@@ -517,3 +517,18 @@ func BenchmarkListPushAndPop(b *testing.B) {
 		})
 	}
 }
+
+func TestAQueueOfJobsTakesLittleMoreThanTheirBytes(t *testing.T) {
+	for _, size := range []int{100, 1000, 3000, 4200, 9000} {
+		for _, left := range []bool{false, true} {
+			db := filled(t, 0).DB(0)
+			const jobs = 1000
+			for range jobs {
+				db.ListPush(key(0), left, make([]byte, size))
+			}
+			if each := must(db.Find(key(0))).Size() / jobs; each > size+size/6 {
+				t.Errorf("a job of %d bytes takes %d", size, each)
+			}
+		}
+	}
+}

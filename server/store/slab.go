@@ -13,11 +13,11 @@ import (
 const (
 	spanSize      = 64 << 10
 	spansPerChunk = chunkSize / spanSize // 64: one bit each in a word
-	maxSlab       = 8 << 10              // the largest block that lives in a span
+	maxSlab       = 10<<10 + 256         // the largest block that lives in a span: 10 KiB with a key. It is below LeastLoan
 
 	// Parts of objects have classes and spans of their own, too: class c of the
 	// entries is partClass+c of the parts.
-	partClass  = 64
+	partClass  = 72
 	maxClasses = 2 * partClass
 
 	// smallChunks is how many chunks of spans do without huge pages.
@@ -28,12 +28,10 @@ const (
 // for a size in units, rounded up. Entries have the classes below numClasses.
 var classSize, sizeClass, numClasses = sizeClasses()
 
-// sizeClasses builds the classes: steps of 8 bytes up to 128, where most entries
-// are, and then 8 steps from each power of two to the next. At most an eighth of
-// a block is wasted, a sixteenth on average.
+// sizeClasses builds the classes. At most an eighth of a block is wasted, a sixteenth on average.
 func sizeClasses() (sizes [maxClasses]uint16, classes [maxSlab/unit + 1]uint8, count int) {
 	next := 0
-	for size := 16; size <= maxSlab; size += max(unit, 1<<(bits.Len(uint(size))-4)) {
+	for size := 16; next < len(classes); size = nextClass(size) {
 		sizes[count], sizes[partClass+count] = uint16(size), uint16(size)
 		for ; next <= size/unit; next++ {
 			classes[next] = uint8(count)
@@ -41,6 +39,16 @@ func sizeClasses() (sizes [maxClasses]uint16, classes [maxSlab/unit + 1]uint8, c
 		count++
 	}
 	return sizes, classes, count
+}
+
+// nextClass is the size that follows one: steps of 8 bytes up to 128, where most entries are, and then
+// 8 steps from each power of two to the next. Above a page each class has one block less in a
+// span, and leaves nothing of the span unused.
+func nextClass(size int) int {
+	if size < pageSize {
+		return size + max(unit, 1<<(bits.Len(uint(size))-4))
+	}
+	return min(spanSize/(spanSize/size-1)&^(unit-1), maxSlab)
 }
 
 func classOf(size int) uint8 { return sizeClass[(size+unit-1)/unit] }
