@@ -27,7 +27,7 @@ func runHSetEX(c *Call) {
 	}
 	w.Expect(pairs)
 	for i := 0; i < len(pairs); i += 2 {
-		if opts.keepTTL {
+		if opts.keepTTL || when != 0 { // a time that is replaced need not be taken away first
 			w.Update(pairs[i], pairs[i+1])
 		} else {
 			w.Set(pairs[i], pairs[i+1])

@@ -66,7 +66,7 @@ type Hash uint64
 // Encoding is how a value is held, under the names of OBJECT ENCODING.
 type Encoding uint8
 
-// The encodings. Those up to EncodingIntset hold the whole value within the
+// The encodings. Those before EncodingQuicklist hold the whole value within the
 // entry; from EncodingQuicklist on, the entry refers to an Object.
 const (
 	EncodingInt         Encoding = iota + 1 // a string: a 64 bit integer
@@ -75,6 +75,8 @@ const (
 	EncodingListpack                        // any collection but a stream: packed (package listpack)
 	EncodingIntset                          // a set of integers: packed
 	EncodingListpackEx                      // a hash with times for its fields: packed
+	encodingWide                            // a packed hash that is called EncodingHashtable: see hash_wide.go
+	encodingWideEx                          // the same with times, called EncodingHashtableEx
 	EncodingQuicklist                       // a list: an Object
 	EncodingHashtable                       // a hash or a set: an Object
 	EncodingSkiplist                        // a sorted set: an Object

@@ -21,8 +21,17 @@ func (e Entry) Key() []byte { return keyOf(e.block()) }
 // Type is the type of the value.
 func (e Entry) Type() Type { return Type(e.block()[atKind] >> 4) }
 
-// Encoding is how the value is held.
-func (e Entry) Encoding() Encoding { return Encoding(e.block()[atKind] & 15) }
+// Encoding is how the value is held. Of a hash it is how Redis would hold it.
+func (e Entry) Encoding() Encoding {
+	switch held := Encoding(e.block()[atKind] & 15); held {
+	case encodingWide:
+		return EncodingHashtable
+	case encodingWideEx:
+		return EncodingHashtableEx
+	default:
+		return held
+	}
+}
 
 // ExpireAt is the expiry time in Unix milliseconds; ok is false if the key
 // never expires.

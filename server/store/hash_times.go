@@ -3,6 +3,7 @@ package store
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 
 	"github.com/lockstep-db/lockstep/server/store/listpack"
 )
@@ -24,7 +25,9 @@ const (
 	nextSize = 8 // bytes of the time of the field that expires next
 )
 
-func isTimed(kind byte) bool { return kind == kindTimedPacked || kind == kindTimedLarge }
+func isTimed(kind byte) bool {
+	return kind == kindTimedPacked || kind == kindTimedWide || kind == kindTimedLarge
+}
 
 // nextTime is where the entry at b has the earliest time of its fields.
 func nextTime(b []byte) []byte {
@@ -241,13 +244,10 @@ func (w *HashEdit) Time(field []byte) (at int64, found bool) {
 // SetTime has a field expire at a time in Unix milliseconds, 0 for never, and tells
 // whether there is such a field.
 func (w *HashEdit) SetTime(field []byte, at int64) (found bool) {
-	if _, found = w.Time(field); !found {
-		return false
+	if was, found := w.Time(field); !found || was == at {
+		return found
 	}
 	if !w.isTimed() {
-		if at == 0 {
-			return true
-		}
 		w.makeTimed()
 	}
 	if w.isLarge() {
@@ -299,14 +299,27 @@ func (w *HashEdit) makeTimed() {
 		clear(nextTime(b))
 		return
 	}
-	value := append(make([]byte, nextSize), listpack.New()...)
-	none := listpack.EncodeInt(0)
+	encoding := EncodingListpackEx
+	if isWide(w.block()[atKind]) {
+		encoding = encodingWideEx
+	}
+	pairs, none := w.packed(), listpack.EncodeInt(0)
+	fields := listpack.Len(pairs) / 2
+	var room [512]byte // most hashes need no garbage
+	size := nextSize + len(pairs) + fields*none.Size()
+	value := slices.Grow(room[:0], size)[:size]
 	lp := value[nextSize:]
-	w.Hash().Each(func(field, val []byte) bool {
-		lp = none.Insert(listpack.Append(listpack.Append(lp, field), val), 0)
-		return true
-	})
-	w.setPacked(TypeHash, EncodingListpackEx, append(value[:nextSize:nextSize], lp...))
+	from, to := listHeader, listHeader
+	for range fields {
+		end := listpack.Next(pairs, from)
+		end += listpack.EntrySize(pairs, end)
+		to += copy(lp[to:], pairs[from:end])
+		to += none.Put(lp[to:])
+		from = end
+	}
+	lp[to] = pairs[from] // the end mark
+	listpack.SetHeader(lp, len(lp), 3*fields)
+	w.setPacked(TypeHash, encoding, value)
 }
 
 // enlargeTimed makes a packed hash with times a large one.
@@ -324,11 +337,12 @@ func (w *HashEdit) enlargeTimed() {
 
 // setTimed is Set and Update for a hash with times.
 func (w *HashEdit) setTimed(field, value []byte, keep bool) (added bool) {
-	if l := w.limits(); !w.isLarge() && (len(field) > l.HashValue || len(value) > l.HashValue) {
-		w.enlarge()
-	}
+	w.makeRoomFor(field, value)
 	if w.isLarge() {
 		t := w.arena().timedDictOf(w.block())
+		if keep && t.overwrite(field, value) {
+			return false
+		}
 		was := t.setTime(field, 0)
 		added = t.put(field, value)
 		if keep && was != 0 {
@@ -344,6 +358,7 @@ func (w *HashEdit) setTimed(field, value []byte, keep bool) (added bool) {
 		if !keep {
 			w.setTimeBehind(pos, 0)
 		}
+		w.reform(field, value, false)
 		return false
 	}
 	elements := [...]listpack.Element{listpack.Encode(field), listpack.Encode(value), listpack.EncodeInt(0)}
@@ -356,9 +371,7 @@ func (w *HashEdit) setTimed(field, value []byte, keep bool) (added bool) {
 		pos += e.Put(lp[pos:])
 	}
 	listpack.Spliced(lp, len(elements))
-	if listpack.Len(lp)/3 > w.limits().HashEntries || len(lp) > maxPacked {
-		w.enlarge()
-	}
+	w.reform(field, value, true)
 	return true
 }
 

@@ -53,8 +53,8 @@ func (h *timedHashes) step() {
 	switch op := h.rng.IntN(100); {
 	case op < 40:
 		value := fmt.Sprint(h.rng.IntN(1 << h.rng.IntN(30)))
-		if h.rng.IntN(200) == 0 {
-			value = strings.Repeat("long", 20)
+		if h.rng.IntN(100) == 0 {
+			value = strings.Repeat("long", 20<<h.rng.IntN(8))
 		}
 		set, now := w.Set, timedField{value: value}
 		if h.rng.IntN(2) == 0 {

@@ -1,10 +1,14 @@
 package store
 
-import "github.com/lockstep-db/lockstep/server/store/listpack"
+import (
+	"slices"
+
+	"github.com/lockstep-db/lockstep/server/store/listpack"
+)
 
 // A hash is a listpack of fields and values by turns, or, beyond
-// Limits.HashEntries and HashValue, a dict. One whose fields have times is held in
-// other forms: see hash_times.go.
+// Limits.HashEntries and HashValue, a dict, unless it is small (hash_wide.go). One whose fields have times
+// is held in other forms: see hash_times.go.
 
 // HashView is a hash as it is read. It is valid until the next mutation, and so
 // are the bytes got from it.
@@ -168,11 +172,8 @@ func (w *HashEdit) Expect(pairs [][]byte) {
 	if w.isLarge() {
 		return
 	}
-	large := len(pairs)/2 > l.HashEntries
-	for _, p := range pairs {
-		large = large || len(p) > l.HashValue
-	}
-	if large {
+	long := slices.ContainsFunc(pairs, func(p []byte) bool { return len(p) > l.HashValue })
+	if n := len(pairs) / 2; n > l.HashEntries || long && (n > wideFields || textSize(pairs) > wideBytes) {
 		w.enlarge()
 	} else if len(pairs) > 2 {
 		w.expect(pairs)
@@ -192,13 +193,9 @@ func (w *HashEdit) Set(field, value []byte) (added bool) {
 	if w.isTimed() {
 		return w.setTimed(field, value, false)
 	}
+	w.makeRoomFor(field, value)
 	if d := w.dict(); d != nil {
 		return d.put(field, value)
-	}
-	l := w.limits()
-	if len(field) > l.HashValue || len(value) > l.HashValue {
-		w.enlarge()
-		return w.dict().put(field, value)
 	}
 	f, v := listpack.Encode(field), listpack.Encode(value)
 	if w.h == 0 {
@@ -207,6 +204,7 @@ func (w *HashEdit) Set(field, value []byte) (added bool) {
 		lp := w.packed()
 		if at := f.Find(lp, 0, 1); at != 0 {
 			w.replace(lp, listpack.Next(lp, at), v)
+			w.reform(field, value, false)
 			return false
 		}
 		at, size := len(lp)-1, f.Size()
@@ -215,9 +213,7 @@ func (w *HashEdit) Set(field, value []byte) (added bool) {
 		v.Put(lp[at+size:])
 		listpack.Spliced(lp, 2)
 	}
-	if lp := w.packed(); listpack.Len(lp)/2 > l.HashEntries || len(lp) > maxPacked {
-		w.enlarge()
-	}
+	w.reform(field, value, true)
 	return true
 }
 

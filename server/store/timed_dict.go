@@ -83,6 +83,17 @@ func (t *timedDict) setTime(field []byte, at int64) (was int64) {
 	return was
 }
 
+// overwrite gives a field another value, and reports whether it has: only if the field can stay in its
+// block, so that the ranking need not know.
+func (t *timedDict) overwrite(field, value []byte) bool {
+	h := t.find(field)
+	if h == 0 || len(t.value(h)) != len(value) || t.table.arena.isLent(h) {
+		return false
+	}
+	t.put(field, value)
+	return true
+}
+
 // remove takes a field out and returns its time, 0 if it had none.
 func (t *timedDict) remove(field []byte) (was int64, removed bool) {
 	hash := t.hash(field)

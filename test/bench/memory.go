@@ -25,6 +25,14 @@ var dataSets = []dataSet{
 		request: func(i int) []string { return []string{"SET", key(i), strings.Repeat("v", 32), "EX", "100000"} }},
 	{name: "hash of 5 fields of 5 bytes each way", unit: "bytes a hash", target: 0.75, per: 1, divisor: 4, request: tinyHash},
 	{name: "hash of 10 fields of 10 bytes each way", unit: "bytes a hash", target: 1.0, per: 1, divisor: 4, request: smallHash},
+	{name: "hash of 3 short fields and one of 100 bytes", unit: "bytes a hash", target: 1.0, per: 1, divisor: 4,
+		request: func(i int) []string { return append([]string{"HSET", key(i)}, session...) }},
+	{name: "sorted set of one member of 100 bytes", unit: "bytes a set", per: 1, divisor: 8,
+		request: func(i int) []string { return []string{"ZADD", key(i), "1", strings.Repeat("m", 100)} }},
+	{name: "16-byte key, value of 8 KiB", unit: "bytes a key", per: 1, divisor: 100,
+		request: func(i int) []string { return []string{"SET", key(i), strings.Repeat("v", 8<<10)} }},
+	{name: "one list of 3,000-byte elements", unit: "bytes an element", per: 1, divisor: 40,
+		request: func(int) []string { return []string{"RPUSH", "list", strings.Repeat("v", 3000)} }},
 	{name: "one hash of 16-byte fields and values", unit: "bytes a field", target: 1.0, per: 10, divisor: 20, request: bigHash},
 	{name: "sorted set of 10 members of 10 bytes", unit: "bytes a set", target: 1.0, per: 1, divisor: 4, request: smallSortedSet},
 	{name: "one sorted set of 16-byte members", unit: "bytes a member", target: 0.75, per: 10, divisor: 20, request: bigSortedSet},
@@ -37,6 +45,8 @@ var dataSets = []dataSet{
 			return []string{"XADD", "stream", strconv.Itoa(i+1) + "-1", "field-one", ten(i), "field-two", ten(i + 1)}
 		}},
 }
+
+var session = []string{"user", "12345", "role", "admin", "seen", "1700000000", "token", strings.Repeat("t", 100)}
 
 func key(i int) string { return fmt.Sprintf("key:%012d", i) }
 func ten(i int) string { return fmt.Sprintf("v%09d", i) }
