@@ -218,13 +218,18 @@ func runPFMerge(c *Call) {
 	if e, found := c.findWrite(key); found {
 		h = hyperLogLog(c.value(e)) // it was merged before, so it is intact
 	}
-	h = append(c.hll[:0], h...)
-	if anyDense && !h.dense() {
-		h, _ = h.toDense()
-	}
-	for i, n := range registers {
-		if n > 0 {
-			h, _, _ = h.set(i, n, c.Keyspace.Limits.HLLSparseBytes)
+	if anyDense {
+		h = append(c.hll[:0], h[:hllHeader]...)
+		h = h.denseOf(&registers)
+	} else {
+		// Which runs come out, and whether the form stays sparse, depends on going one by one.
+		h = append(c.hll[:0], h...)
+		var had hllRegisters
+		h.mergeInto(&had)
+		for i, n := range &registers {
+			if n > had[i] {
+				h, _, _ = h.set(i, n, c.Keyspace.Limits.HLLSparseBytes)
+			}
 		}
 	}
 	c.hll = h

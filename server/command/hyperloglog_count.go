@@ -1,6 +1,11 @@
 package command
 
-import "math"
+import (
+	"math"
+	"slices"
+
+	"github.com/lockstep-db/lockstep/server/sixbit"
+)
 
 // The estimate is Ertl's ("New cardinality estimation algorithms for HyperLogLog
 // sketches", 2017), from how many registers have each value. The order of the
@@ -16,37 +21,56 @@ type hllHistogram [1 << hllWidth]int
 // mergeInto raises registers to those of h, and reports whether h was whole.
 func (h hyperLogLog) mergeInto(r *hllRegisters) bool {
 	if h.dense() {
-		for i := range r {
-			r[i] = max(r[i], h.register(i))
-		}
+		sixbit.Raise(r[:], h[hllHeader:])
 		return true
 	}
-	return h.eachRun(func(first int, run hllRun) {
-		for i := first; i < first+run.n; i++ {
-			r[i] = max(r[i], run.value)
+	// This is eachRun spelled out: a call for each run would cost more than all the rest.
+	i := 0
+	for at := hllHeader; at < len(h); at++ {
+		switch b := h[at]; {
+		case b&0x80 != 0:
+			end := i + int(b&3) + 1
+			if end > hllCount {
+				return false
+			}
+			for ; i < end; i++ {
+				r[i] = byte(max(int(r[i]), int(b>>2&31)+1))
+			}
+		case b&0x40 == 0:
+			i += int(b) + 1
+		case at+1 < len(h):
+			at++
+			i += int(b&63)<<8 + int(h[at]) + 1
+		default:
+			return false
 		}
-	})
+	}
+	return i == hllCount
+}
+
+// denseOf makes h the dense form of the registers. Only its header is read.
+func (h hyperLogLog) denseOf(r *hllRegisters) hyperLogLog {
+	h = slices.Grow(h[:hllHeader], hllDense-hllHeader)[:hllDense]
+	h[atHLLEncoding] = 0
+	sixbit.Pack(h[hllHeader:], r[:])
+	return h
 }
 
 // compute estimates how many different elements were counted. ok is false if the
 // registers are damaged.
 func (h hyperLogLog) compute() (n uint64, ok bool) {
-	var seen hllHistogram
 	if h.dense() {
-		for i := range hllCount {
-			seen[h.register(i)]++
-		}
-		return seen.estimate(), true
+		var r hllRegisters
+		h.mergeInto(&r)
+		return r.estimate(), true
 	}
+	var seen hllHistogram
 	ok = h.eachRun(func(_ int, r hllRun) { seen[r.value] += r.n })
 	return seen.estimate(), ok
 }
 
 func (r *hllRegisters) estimate() uint64 {
-	var seen hllHistogram
-	for _, v := range r {
-		seen[v]++
-	}
+	seen := hllHistogram(sixbit.Histogram(r[:]))
 	return seen.estimate()
 }
 

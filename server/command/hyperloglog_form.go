@@ -132,13 +132,48 @@ func (r hllRun) append(dst []byte) []byte {
 	return append(dst, byte(r.n-1))
 }
 
+// approach passes over runs that end before register i, eight bytes at a time. It returns the place
+// of the next run, that of the run before it, and the first register of the next run.
+func (h hyperLogLog) approach(i int) (at, before, first int) {
+	const ones, even = 0x0101010101010101, 0x00ff00ff00ff00ff
+	// Masks of the first and the second bytes of long runs, in the word that was passed last.
+	var lastHeads, lastTails uint64
+	for at = hllHeader; at+8 <= len(h); at += 8 {
+		w := binary.LittleEndian.Uint64(h[at : at+8])
+		// A second byte may look like a first one. In a row of bytes that look so, every other one
+		// is. Adding 1 at the start of a row clears it, which picks the rows that start at even bytes.
+		alike := (w >> 6 &^ (w >> 7) & ones * 0xff) &^ (lastHeads >> 56)
+		evenRows := alike &^ (alike + alike&^(alike<<8)&(ones&even))
+		heads := alike &^ (evenRows ^ even)
+		tails := heads<<8 | lastHeads>>56
+		values := (w &^ tails) >> 7 & ones * 0xfc
+		// Lengths are stored less one, and all bytes but heads end a run.
+		n := sumOfBytes(w&heads&(0x3f*ones))<<8 + sumOfBytes(w&^(heads|values)) + int(ones&^heads*ones>>56)
+		if first+n > i {
+			break
+		}
+		first, lastHeads, lastTails = first+n, heads, tails
+	}
+	if lastHeads>>56 != 0 { // in the middle of a run
+		at--
+		first -= int(h[at]&0x3f) << 8
+		lastTails <<= 8
+	}
+	return at, max(hllHeader, at-1-int(lastTails>>63)), first
+}
+
+func sumOfBytes(w uint64) int {
+	const even = 0x00ff00ff00ff00ff
+	return int((w&even + w>>8&even) * 0x0001000100010001 >> 48)
+}
+
 // setSparse raises a register in the sparse form. It changes to the dense form if the sparse one
 // would be too long, or the value too high for it.
 func (h hyperLogLog) setSparse(i int, value byte, limit int) (_ hyperLogLog, changed, ok bool) {
 	if value > hllMaxRunV {
 		return h.promote(i, value)
 	}
-	at, before, first := hllHeader, hllHeader, 0
+	at, before, first := h.approach(i)
 	var r hllRun
 	for ; ; at += r.size {
 		if at >= len(h) {

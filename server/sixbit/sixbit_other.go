@@ -1,0 +1,6 @@
+//go:build !amd64
+
+package sixbit
+
+func raiseBlocks(_, _ []byte) bool { return false }
+func packBlocks(_, _ []byte) bool  { return false }
