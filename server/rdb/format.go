@@ -1,7 +1,5 @@
 package rdb
 
-import "hash/crc64"
-
 const (
 	// MaxVersion is the highest file version that a Reader accepts: that of Redis 8.8. A higher
 	// one may change the meaning of anything, so the Reader refuses it before the first entry.
@@ -134,12 +132,3 @@ const (
 	specInt32 = 2
 	specLZF   = 3
 )
-
-// The checksum is CRC-64 with the Jones polynomial, without the inversions that
-// hash/crc64 makes before and after; see Checksum.
-var jones = crc64.MakeTable(0x95AC9329AC4BC9B5)
-
-// Checksum continues sum over p. Begin with 0.
-func Checksum(sum uint64, p []byte) uint64 {
-	return ^crc64.Update(^sum, jones, p)
-}
