@@ -48,7 +48,7 @@ type Encoder struct {
 const (
 	// compressFrom: shorter strings are not worth it.
 	compressFrom = 21
-	// compressUpTo: longer strings are not compressed, since that takes about 4 ms a
+	// compressUpTo: longer strings are not compressed, since that takes up to 4 ms a
 	// megabyte, in which the server serves no client.
 	compressUpTo = 256 << 10
 )

@@ -14,42 +14,50 @@ const lzfMaxRatio = 264 / 3
 // adds to the length), its five low bits and the byte that follows are the
 // distance less one.
 func appendLZF(dst, src []byte, n int) ([]byte, bool) {
-	begin := len(dst)
-	dst = slices.Grow(dst, n)
-	for len(src) > 0 {
-		control := int(src[0])
-		src = src[1:]
+	dst = slices.Grow(dst, n)[:len(dst)+n]
+	return dst, expand(dst[len(dst)-n:], src)
+}
+
+// expand reports whether src stands for exactly as many bytes as out has, and puts them there.
+func expand(out, src []byte) bool {
+	read, written := 0, 0
+	for read+1 < len(src) { // nothing is shorter than two bytes
+		control := int(src[read])
+		read++
 		if control < 32 {
 			length := control + 1
-			if length > len(src) || len(dst)-begin+length > n {
-				return dst, false
+			switch room := min(len(src)-read, len(out)-written); {
+			case length <= lzfShort && room >= lzfShort:
+				moveShort(out, written, src, read)
+			case length <= room:
+				copy(out[written:], src[read:read+length])
+			default:
+				return false
 			}
-			dst = append(dst, src[:length]...)
-			src = src[length:]
+			read, written = read+length, written+length
 			continue
 		}
-		length := control >> 5
-		if length == 7 {
-			if len(src) == 0 {
-				return dst, false
+		length := control>>5 + 2
+		if control>>5 == 7 {
+			length += int(src[read])
+			if read++; read == len(src) {
+				return false
 			}
-			length += int(src[0])
-			src = src[1:]
 		}
-		length += 2
-		if len(src) == 0 {
-			return dst, false
+		from, end := written-(control&31)<<8-int(src[read])-1, written+length
+		read++
+		if from < 0 || end > len(out) {
+			return false
 		}
-		from := len(dst) - (control&31)<<8 - int(src[0]) - 1
-		src = src[1:]
-		if from < begin || len(dst)-begin+length > n {
-			return dst, false
+		if length <= min(lzfShort, written-from) && written+lzfShort <= len(out) {
+			moveShort(out, written, out, from)
+			written = end
 		}
 		// A copy may overlap what it produces: that is how runs are written. Each round copies
 		// what is there, which is twice as much as in the round before.
-		for end := len(dst) + length; len(dst) < end; {
-			dst = append(dst, dst[from:min(len(dst), from+end-len(dst))]...)
+		for written < end {
+			written += copy(out[written:end], out[from:written])
 		}
 	}
-	return dst, len(dst)-begin == n
+	return read == len(src) && written == len(out)
 }

@@ -1,10 +1,16 @@
 package rdb
 
+import (
+	"encoding/binary"
+	"math/bits"
+	"slices"
+)
+
 // compressor compresses strings in the format that appendLZF reads. The zero value is ready to
 // use.
 type compressor struct {
-	// last is where three bytes were seen last, by their hash. Places count from
-	// base, which grows with every string: what others have left behind is below it.
+	// last is where four bytes were seen last, by their hash. Places count from
+	// base, which grows with every string: what others have left behind is too far away.
 	last [1 << lzfHashBits]uint32
 	base uint32
 }
@@ -14,69 +20,115 @@ const (
 	lzfMaxDistance = 1 << 13
 	lzfMaxCopy     = 264
 	lzfMaxLiterals = 32
-	lzfMinCopy     = 3
+
+	// lzfMinCopy: the format has copies of three bytes, too, but between literals they save nothing.
+	lzfMinCopy = 4
+	// lzfWord bytes are read at once, so no copy begins closer than that to the end.
+	lzfWord = 8
+	// lzfShort bytes are moved at once where fewer are needed, which is faster than to count them.
+	lzfShort = 16
 )
 
 // append compresses src behind dst into less than limit bytes, or reports that it
 // cannot.
 func (c *compressor) append(dst, src []byte, limit int) ([]byte, bool) {
-	if uint64(c.base)+uint64(len(src))+1 > 1<<32-1 {
+	if uint64(c.base)+uint64(len(src))+lzfMaxDistance+1 > 1<<32-1 {
 		clear(c.last[:])
 		c.base = 0
 	}
-	base := c.base + 1
-	c.base += uint32(len(src)) + 1
-	begin, literal := len(dst), 0 // src[literal:i] has yet to be written
-	i := 0
-	for i+lzfMinCopy <= len(src) {
-		slot := &c.last[lzfHash(src[i:])]
-		from := int(*slot) - int(base)
-		*slot = base + uint32(i)
-		if from < 0 || i-from > lzfMaxDistance || string(src[from:from+lzfMinCopy]) != string(src[i:i+lzfMinCopy]) {
-			i++
+	c.base += lzfMaxDistance + 1
+	dst = slices.Grow(dst, len(src)+len(src)/lzfMaxLiterals+1+lzfShort)
+	out := dst[len(dst):cap(dst)]
+	written, read := c.compress(out, src)
+	c.base += uint32(len(src))
+	if written+len(src)-read >= limit {
+		return dst, false
+	}
+	written += putLiterals(out[written:], src[read:])
+	return dst[:len(dst)+written], written < limit
+}
+
+// compress writes src to out, up to the end of the last copy that it finds.
+func (c *compressor) compress(out, src []byte) (written, read int) {
+	src = slices.Clip(src)
+	for i := 0; i+lzfWord <= len(src); {
+		word := wordAt(src, i)
+		distance := c.note(word, i)
+		differ := uint64(1)
+		if distance <= lzfMaxDistance {
+			differ = word ^ wordAt(src, i-distance)
+		}
+		if differ&(1<<(8*lzfMinCopy)-1) != 0 {
+			// The longer nothing repeats, the longer the steps, so that random bytes cost little.
+			// They start over every 1024 bytes: what follows may be of another kind.
+			i += 1 + (i-read)>>5&31
 			continue
 		}
-		n := lzfMinCopy
-		for longest := min(lzfMaxCopy, len(src)-i); n < longest && src[from+n] == src[i+n]; {
-			n++
+		n := bits.TrailingZeros64(differ) / 8
+		if differ == 0 {
+			n = commonLength(src[i:min(len(src), i+lzfMaxCopy)], src[i-distance:])
 		}
-		dst = appendLiterals(dst, src[literal:i])
-		dst = appendCopy(dst, i-from, n)
-		if len(dst)-begin >= limit {
-			return dst, false
+		if literals := i - read; literals > lzfShort || read+lzfShort > len(src) {
+			written += putLiterals(out[written:], src[read:i])
+		} else if literals > 0 {
+			out[written] = byte(literals - 1)
+			moveShort(out, written+1, src, read)
+			written += 1 + literals
 		}
-		// Only the place at the end of the copy is remembered. To remember those within it would
-		// cost more than it saves.
+		written = putCopy(out, written, distance, n)
+		// Of the places within the copy only the second is remembered, whose bytes are at hand.
+		c.note(word>>8, i+1)
 		i += n
-		literal = i
-		if i+lzfMinCopy <= len(src) {
-			c.last[lzfHash(src[i-1:])] = base + uint32(i-1)
+		read = i
+	}
+	return written, read
+}
+
+// note remembers that the first four bytes of a word are at i, and returns how far back bytes with
+// the same hash were.
+func (c *compressor) note(word uint64, i int) (distance int) {
+	slot, here := &c.last[uint32(word)*2654435761>>(32-lzfHashBits)], c.base+uint32(i)
+	distance, *slot = int(here-*slot), here
+	return distance
+}
+
+func wordAt(p []byte, i int) uint64 { return binary.LittleEndian.Uint64(p[i : i+lzfWord : i+lzfWord]) }
+
+func moveShort(dst []byte, to int, src []byte, from int) {
+	short := [lzfShort]byte(src[from : from+lzfShort : from+lzfShort])
+	*(*[lzfShort]byte)(dst[to : to+lzfShort : to+lzfShort]) = short
+}
+
+// commonLength is how many bytes a and the longer b begin with alike, which is a word at least.
+func commonLength(a, b []byte) int {
+	n := lzfWord
+	for ; n+lzfWord <= len(a); n += lzfWord {
+		if differ := wordAt(a, n) ^ wordAt(b, n); differ != 0 {
+			return n + bits.TrailingZeros64(differ)/8
 		}
 	}
-	dst = appendLiterals(dst, src[literal:])
-	return dst, len(dst)-begin < limit
+	n = len(a) - lzfWord
+	return n + bits.TrailingZeros64(wordAt(a, n)^wordAt(b, n))/8
 }
 
-// lzfHash is a multiplicative hash of three bytes.
-func lzfHash(p []byte) uint32 {
-	v := uint32(p[0]) | uint32(p[1])<<8 | uint32(p[2])<<16
-	return v * 2654435761 >> (32 - lzfHashBits)
-}
-
-func appendLiterals(dst, p []byte) []byte {
+func putLiterals(out, p []byte) (written int) {
 	for len(p) > 0 {
 		n := min(len(p), lzfMaxLiterals)
-		dst = append(append(dst, byte(n-1)), p[:n]...)
+		out[written] = byte(n - 1)
+		written += 1 + copy(out[written+1:], p[:n])
 		p = p[n:]
 	}
-	return dst
+	return written
 }
 
-func appendCopy(dst []byte, distance, n int) []byte {
+func putCopy(out []byte, at, distance, n int) (end int) {
 	distance--
 	n -= 2
-	if n < 7 {
-		return append(dst, byte(n<<5|distance>>8), byte(distance))
+	out[at] = byte(min(n, 7)<<5 | distance>>8)
+	if n >= 7 {
+		at++
+		out[at] = byte(n - 7)
 	}
-	return append(dst, byte(7<<5|distance>>8), byte(n-7), byte(distance))
+	out[at+1] = byte(distance)
+	return at + 2
 }
