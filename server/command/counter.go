@@ -67,25 +67,14 @@ func runIncrByFloat(c *Call) {
 	if failed {
 		return
 	}
-	n := newExtended()
+	was := zeroText
 	if found {
-		var ok bool
-		if n, ok = parseExtended(c.value(e)); !ok {
-			c.Fail(ErrNotFloat)
-			return
-		}
+		was = c.value(e)
 	}
-	delta, ok := parseExtended(c.Args[2])
+	text, ok := c.extendedSum(was, c.Args[2], ErrNotFloat)
 	if !ok {
-		c.Fail(ErrNotFloat)
 		return
 	}
-	sum, ok := addExtended(n, delta)
-	if !ok {
-		c.Fail(errNaNOrInfinity)
-		return
-	}
-	text := appendExtended(nil, sum)
 	c.access(c.DB.SetStringKeepTTL(key, text))
 	c.Rewrite(setCommand, key, text, keepTTLOption)
 	c.modified(EventString, "incrbyfloat", key)

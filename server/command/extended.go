@@ -3,6 +3,8 @@ package command
 import (
 	"math"
 	"math/big"
+
+	"github.com/lockstep-db/lockstep/server/decimal"
 )
 
 // INCRBYFLOAT computes in the 80-bit extended precision of x86: a mantissa of
@@ -100,6 +102,45 @@ func numeral(b []byte, base int) bool {
 		}
 	}
 	return true
+}
+
+// zeroText is what a number counts as that is not there.
+var zeroText = []byte("0")
+
+// extendedSum spells the sum of two numbers, or replies with an error.
+func (c *Call) extendedSum(a, b []byte, notNumber ReplyError) (text []byte, ok bool) {
+	const usual = 32 // bytes: all places, and a dozen digits before them
+	if text, ok = decimal.AppendExtendedSum(make([]byte, 0, usual), a, b, extendedDigits); ok {
+		return text, true
+	}
+	x, okX := parseExtended(a)
+	y, okY := parseExtended(b)
+	if !okX || !okY {
+		c.Fail(notNumber)
+		return nil, false
+	}
+	sum, ok := addExtended(x, y)
+	if !ok {
+		c.Fail(errNaNOrInfinity)
+		return nil, false
+	}
+	return appendExtended(text, sum), true
+}
+
+// checkIncrement replies with an error unless b is a finite number.
+func (c *Call) checkIncrement(b []byte) bool {
+	if decimal.Plain(b) {
+		return true
+	}
+	switch x, ok := parseExtended(b); {
+	case !ok:
+		c.Fail(ErrNotFloat)
+	case x.IsInf():
+		c.Fail(errIncrNaN)
+	default:
+		return true
+	}
+	return false
 }
 
 // addExtended returns the sum unless it is infinite or not a number.

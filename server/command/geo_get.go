@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/lockstep-db/lockstep/server/decimal"
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
@@ -121,7 +122,7 @@ func (c *Call) replyPoint(p geoPoint) {
 // replyDistance replies with a distance in a unit, a string in either version of the
 // protocol.
 func (c *Call) replyDistance(meters, unit float64) {
-	c.Out.Bulk(strconv.AppendFloat(c.digits(), meters/unit, 'f', 4, 64))
+	c.Out.Bulk(decimal.AppendPlaces(c.digits(), meters/unit, 4))
 }
 
 func runGeoDist(c *Call) {

@@ -98,13 +98,7 @@ func runHIncrBy(c *Call) {
 // runHIncrByFloat sends replicas the result, because other machines need not compute the same
 // digits.
 func runHIncrByFloat(c *Call) {
-	delta, ok := parseExtended(c.Args[3])
-	if !ok {
-		c.Fail(ErrNotFloat)
-		return
-	}
-	if delta.IsInf() {
-		c.Fail(errIncrNaN)
+	if !c.checkIncrement(c.Args[3]) {
 		return
 	}
 	key, field := c.Args[1], c.Args[2]
@@ -112,21 +106,16 @@ func runHIncrByFloat(c *Call) {
 	if failed {
 		return
 	}
-	n := newExtended()
+	was := zeroText
 	if found {
 		if value, has := e.Hash().Get(field, c.digits()); has {
-			if n, ok = parseExtended(value); !ok {
-				c.Fail(errHashNotFloat)
-				return
-			}
+			was = value
 		}
 	}
-	sum, ok := addExtended(n, delta)
+	text, ok := c.extendedSum(was, c.Args[3], errHashNotFloat)
 	if !ok {
-		c.Fail(errNaNOrInfinity)
 		return
 	}
-	text := appendExtended(nil, sum)
 	w := c.setField(e, found, key, field, text)
 	c.setWithTimes(&w, key, [][]byte{field, text})
 	c.modifiedFields("hincrbyfloat", key, c.Args[2:3], 1)

@@ -6,6 +6,7 @@ import (
 	"math/big"
 	"strconv"
 
+	"github.com/lockstep-db/lockstep/server/decimal"
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
@@ -15,6 +16,9 @@ import (
 func readDouble(b []byte) (v float64, inRange, ok bool) {
 	if n, isInt := parseInt(b); isInt {
 		return float64(n), true, true
+	}
+	if v, ok = decimal.ParseShort(b); ok {
+		return v, true, true
 	}
 	if len(b) >= extendedMaxLen {
 		return 0, false, false

@@ -3,6 +3,8 @@ package resp
 import (
 	"math"
 	"strconv"
+
+	"github.com/lockstep-db/lockstep/server/decimal"
 )
 
 // Writer appends replies to Buf. Commands use the methods that say what they
@@ -212,7 +214,7 @@ func (w *Writer) DoubleText(text []byte) {
 // and never an exponent, as a string in version 2. v must be finite.
 func (w *Writer) HumanDouble(v float64) {
 	var scratch [400]byte
-	text := strconv.AppendFloat(scratch[:0], v, 'f', 17, 64)
+	text := decimal.AppendPlaces(scratch[:0], v, 17)
 	end := len(text)
 	for text[end-1] == '0' {
 		end--
@@ -240,6 +242,9 @@ func AppendDouble(dst []byte, v float64) []byte {
 		return append(dst, "-0"...)
 	case v == math.Trunc(v) && math.Abs(v) <= 1<<62:
 		return strconv.AppendInt(dst, int64(v), 10)
+	}
+	if text, ok := decimal.AppendShort(dst, v); ok {
+		return text
 	}
 	return appendShortest(dst, v)
 }
