@@ -5,6 +5,7 @@ import (
 	"math"
 	"strconv"
 
+	"github.com/lockstep-db/lockstep/server/decimal"
 	"github.com/lockstep-db/lockstep/server/store/listpack"
 )
 
@@ -18,7 +19,11 @@ func packedScore(lp []byte, at int) float64 {
 		return float64(n)
 	}
 	var scratch [maxIntLen]byte
-	score, err := strconv.ParseFloat(string(listpack.Get(lp, at, scratch[:])), 64)
+	text := listpack.Get(lp, at, scratch[:])
+	if score, ok := decimal.ParseShort(text); ok {
+		return score
+	}
+	score, err := strconv.ParseFloat(string(text), 64)
 	if err != nil && !math.IsInf(score, 0) {
 		return 0 // cannot be: SetSortedSetPacked has looked at what comes from outside
 	}
@@ -93,11 +98,38 @@ func packedFind(lp, member []byte) packedPair {
 	return packedPair{at, listpack.Next(lp, at)}
 }
 
+// packedStride is how many members are passed with one look at a score. To read a score costs more
+// than to step over it.
+const packedStride = 8
+
+// packedPass goes on from p to the first member that a lower bound lets in, which may be none, and
+// counts the members that it has passed.
+func packedPass(lp []byte, p packedPair, bound ScoreBound) (_ packedPair, passed int) {
+	if p.member == 0 || !bound.above(packedScore(lp, p.score)) {
+		return p, 0
+	}
+	last := p.score // the last score that is known to be too low
+	for _, stride := range [...]int{packedStride, 1} {
+		for {
+			at := listpack.Skip(lp, last, 2*stride)
+			if at == 0 || !bound.above(packedScore(lp, at)) {
+				break
+			}
+			last, passed = at, passed+stride
+		}
+	}
+	return packedNext(lp, packedPair{score: last}), passed + 1
+}
+
 // packedPlace is where a member with a score goes: the position of the member
 // that will be next, or of the end.
 func packedPlace(lp, member []byte, score float64) int {
 	var scratch [maxIntLen]byte
-	for p := packedFirst(lp); p.member != 0; p = packedNext(lp, p) {
+	if last := listpack.Last(lp); last == 0 || packedScore(lp, last) < score {
+		return len(lp) - 1 // as with times, and results that are stored
+	}
+	p, _ := packedPass(lp, packedFirst(lp), ScoreBound{Score: score})
+	for ; p.member != 0; p = packedNext(lp, p) {
 		s := packedScore(lp, p.score)
 		if s > score || s == score && bytes.Compare(listpack.Get(lp, p.member, scratch[:]), member) > 0 {
 			return p.member
@@ -108,16 +140,8 @@ func packedPlace(lp, member []byte, score float64) int {
 
 // packedRange is SortedSetView.ScoreRange.
 func packedRange(lp []byte, min, max ScoreBound) (first, n int) {
-	for p := packedFirst(lp); p.member != 0; p = packedNext(lp, p) {
-		switch score := packedScore(lp, p.score); {
-		case min.above(score):
-			first++
-		case max.below(score):
-			return first, n
-		default:
-			n++
-		}
-	}
+	p, first := packedPass(lp, packedFirst(lp), min)
+	_, n = packedPass(lp, p, ScoreBound{Score: max.Score, Open: !max.Open})
 	return first, n
 }
 

@@ -1,0 +1,25 @@
+package listpack
+
+// knownSizes is the size of an entry by its first byte, 0 where that byte does not tell.
+var knownSizes = func() (sizes [256]uint8) {
+	for c := range sizes {
+		if c < str12 || c > str32 && c != end {
+			sizes[c] = uint8(EntrySize([]byte{byte(c)}, 0))
+		}
+	}
+	return sizes
+}()
+
+// Skip is Next n times: the position of a later element, or 0 if there are not so many.
+func Skip(lp []byte, at, n int) int {
+	for ; n > 0; n-- {
+		size := int(knownSizes[lp[at]])
+		if size == 0 {
+			size = EntrySize(lp, at)
+		}
+		if at += size; lp[at] == end {
+			return 0
+		}
+	}
+	return at
+}
