@@ -216,6 +216,7 @@ func (c *Call) storeScored(key []byte, r *scored, event string, changes int) {
 	w := c.DB.EditSortedSet(key)
 	if !r.uncounted {
 		w.Expect(r.len(), longest)
+		w.Reserve(r.len())
 	}
 	for i := range r.len() {
 		w.Add(r.member(i), r.scores[i], 0)

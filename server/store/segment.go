@@ -75,8 +75,8 @@ func (t *table) addRoom() {
 	case t.object == 0:
 		mem, region := t.arena.takeChunk(len(t.segments) > 0)
 		t.segments = append(t.segments, segment{mem: mem, region: region})
-	case t.buckets == 0:
-		t.segments = append(t.segments, t.newBlock(1))
+	case len(t.segments) == 0: // it has buckets already if entries are expected
+		t.segments = append(t.segments, t.newBlock(min(max(1, t.buckets), 1<<blockShift)))
 	case t.buckets < 1<<blockShift:
 		t.resizeFirst(t.buckets)
 	default:

@@ -180,12 +180,12 @@ func (l leaf) set(pos int, it item) bool {
 	return true
 }
 
-// cut takes the item at a position out.
-func (l leaf) cut(pos int) {
+// cut takes some items out, from a position on.
+func (l leaf) cut(pos, count int) {
 	y, n := l.layout(), l.len()
 	at := leafHead + pos*y.width
-	copy(l[at:], l[at+y.width:leafHead+n*y.width])
-	l.setLen(n - 1)
+	copy(l[at:], l[at+count*y.width:leafHead+n*y.width])
+	l.setLen(n - count)
 }
 
 // fill replaces all items. The layout must suit them.

@@ -39,7 +39,7 @@ func checkLeaf(t *testing.T, items []item) {
 			t.Fatalf("items are %v, want %v", got, want)
 		}
 		at := len(want) / 3
-		l.cut(at)
+		l.cut(at, 1)
 		want = slices.Delete(want, at, at+1)
 		if n := len(want); n > 20 {
 			want = want[:n/2]

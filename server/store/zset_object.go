@@ -32,6 +32,8 @@ func (z *sortedSet) Size() int { return sortedSetHeader + z.members.size() + z.r
 
 func (z *sortedSet) Clone() Object {
 	c := newSortedSet(z.ranking.arena, z.members.table.hash)
+	c.members.table.expect(z.ranking.count)
+	defer c.members.table.expect(0)
 	z.ranking.walk(0, z.ranking.count, false, func(it item) bool {
 		c.append(z.members.name(it.member), it.score)
 		return true
@@ -157,14 +159,18 @@ func (z *sortedSet) remove(member []byte) bool {
 // removeRange takes out n members from a rank on, which exist.
 func (z *sortedSet) removeRange(rank, n int) {
 	var s spot
-	for range n {
+	for n > 0 {
 		z.ranking.seek(&s, rank)
-		it := z.ranking.item(&s)
-		h := it.member
+		l := z.ranking.at(s.leaf)
+		y, count := l.layout(), min(n, l.len()-s.pos)
 		if z.frozen != nil {
-			z.frozen.leaving(z.members.name(h), it.score)
+			count = 1 // it must find the sorted set whole each time
+			z.frozen.leaving(z.members.name(y.member(l, s.pos)), y.score(l, s.pos))
 		}
-		z.ranking.remove(&s)
-		z.members.remove(z.members.name(h))
+		for i := range count {
+			z.members.remove(z.members.name(y.member(l, s.pos+i)))
+		}
+		z.ranking.removeMany(&s, count)
+		n -= count
 	}
 }

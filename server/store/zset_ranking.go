@@ -19,10 +19,11 @@ type ranking struct {
 }
 
 const (
-	branchFan    = 64
-	leafSparse   = leafRoom / 4 // with fewer bytes in use, a leaf is joined with a neighbour that has room
-	leafShared   = 8            // a full leaf shares with a neighbour that has an eighth fewer items
-	branchSparse = branchFan / 4
+	branchFan     = 64
+	leafSparse    = leafRoom / 4 // with fewer bytes in use, a leaf is joined with a neighbour that has room
+	leafShared    = 8            // a full leaf shares with a neighbour that has an eighth fewer items
+	leafJoinEvery = 8            // items that a sparse leaf loses between two tries to join it
+	branchSparse  = branchFan / 4
 
 	// rankingDepth bounds the number of branches from the root to a leaf. Branches
 	// have 8 children on average at the very least (of two neighbours one is
@@ -97,6 +98,9 @@ func (o *ranking) find(s *spot, score float64, member []byte) (rank int) {
 	l := o.at(s.leaf)
 	y := l.layout()
 	low, high := 0, l.len()
+	if l.link(leafNext) == 0 && high > 0 && y.score(l, high-1) < score {
+		low = high // members often come in order
+	}
 	for low < high {
 		mid := int(uint(low+high) / 2)
 		at := y.score(l, mid)

@@ -226,12 +226,15 @@ func (o *ranking) splitBranch(s *spot, d int) {
 }
 
 // remove takes the item at a spot out. The spot is void after it.
-func (o *ranking) remove(s *spot) {
-	o.count--
+func (o *ranking) remove(s *spot) { o.removeMany(s, 1) }
+
+// removeMany is remove for n items of one leaf, from a spot on.
+func (o *ranking) removeMany(s *spot, n int) {
+	o.count -= n
 	l := o.at(s.leaf)
-	l.cut(s.pos)
+	l.cut(s.pos, n)
 	for _, t := range s.way[:s.depth] {
-		t.b.counts[t.i]--
+		t.b.counts[t.i] -= n
 	}
 	switch {
 	case l.len() == 0:
@@ -240,7 +243,10 @@ func (o *ranking) remove(s *spot) {
 		o.refresh(s)
 		fallthrough
 	default:
-		if s.depth > 0 && l.used() < leafSparse {
+		// A try reads both leaves, and may fail. And a leaf that has just been split off for the
+		// highest member would be joined, and split off again, whenever that member's score changes.
+		due := (l.len()-1)/leafJoinEvery != (l.len()+n-1)/leafJoinEvery
+		if due && s.depth > 0 && l.used() < leafSparse {
 			o.joinLeaf(s)
 		}
 	}

@@ -406,6 +406,32 @@ func TestSortedSetsUnpackWhenRedisUnpacksThem(t *testing.T) {
 	}
 }
 
+func TestSortedSetsWithReservedTablesAreCopiedAndShrinkAndGrow(t *testing.T) {
+	k := New(Options{Databases: 1})
+	defer k.Close()
+	db, rng := k.DB(0), rand.New(rand.NewPCG(1, 2))
+	const full = splitAbove << blockShift // members of one segment
+	for _, n := range []int{1, 10, 129, 1000, full - splitAbove, full, full + 1, 3 * full} {
+		db.Delete([]byte("source"))
+		w, want := editing(db, "source"), sortedModel{}
+		w.Expect(n, 1000)
+		w.Reserve(n)
+		for i := range n {
+			want[fmt.Sprint(i)] = float64(i)
+			w.Add(fmt.Append(nil, i), float64(i), 0)
+		}
+		db.Copy([]byte("source"), db, []byte("copy"))
+		w = editing(db, "copy")
+		for i := n; i < 2*n; i++ {
+			w.Add(fmt.Append(nil, i), float64(i), 0)
+		}
+		w.RemoveRange(n, n)
+		checkSortedSet(t, w.Entry(), want, rng)
+		w.RemoveRange(1, n-1)
+		checkSortedSet(t, w.Entry(), sortedModel{"0": 0}, rng)
+	}
+}
+
 func addMembers(db *DB, n int) {
 	for i := range n {
 		editing(db, "k").Add(fmt.Appendf(nil, "member:%d", i), float64(i), 0)

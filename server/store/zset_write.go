@@ -42,6 +42,17 @@ func (w *SortedSetEdit) Expect(n, bytes int) {
 	}
 }
 
+// Reserve follows Expect if the sorted set is new and the n members are known to differ. A large one
+// then has its table at once, and need not read its members again and again as that grows.
+func (w *SortedSetEdit) Reserve(n int) {
+	if w.h == 0 && w.begin && n > 0 {
+		w.enlarge()
+		t := &w.large().members.table
+		t.expect(n)
+		t.expect(0) // it may shrink again
+	}
+}
+
 // Add gives a member a score, which must be a number, under the conditions of
 // mode. It returns the score that the member has then.
 func (w *SortedSetEdit) Add(member []byte, score float64, mode AddMode) (now float64, out AddOutcome) {
