@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 
+	"github.com/lockstep-db/lockstep/server/decimal"
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
@@ -120,9 +121,12 @@ func (s *sorting) arrange() {
 		order[i] = &s.items[i]
 	}
 	first, n := s.limited(len(order))
-	if s.ties() {
+	switch {
+	case s.ties():
 		slices.SortStableFunc(order, s.compare)
-	} else {
+	case !s.alpha:
+		order = s.byWeight(s.least(order, first+n))
+	default:
 		order = s.least(order, first+n)
 		slices.SortFunc(order, s.compare)
 	}
@@ -131,6 +135,21 @@ func (s *sorting) arrange() {
 		items[i] = *order[first+i]
 	}
 	s.items = items
+}
+
+// byWeight returns the items in the order of compare, if that goes by numbers.
+func (s *sorting) byWeight(items []*sortItem) []*sortItem {
+	keys := orderByNumber(len(items),
+		func(i int) float64 { return items[i].weight },
+		func(i, j int) int { return bytes.Compare(items[i].element, items[j].element) })
+	order := make([]*sortItem, len(items))
+	for i, key := range keys {
+		order[i] = items[key.index]
+	}
+	if s.desc {
+		slices.Reverse(order)
+	}
+	return order
 }
 
 // ties reports whether elements that differ may compare as equal, and stay as they were.
@@ -190,6 +209,9 @@ func (s *sorting) weigh(c *Call, it *sortItem) (ok bool) {
 // sortWeight reads a number as strtod does: blanks in front do not matter, nor does
 // what follows a zero byte, and nothing at all is 0.
 func sortWeight(p []byte) (float64, bool) {
+	if v, ok := decimal.ParseShort(p); ok {
+		return v, true
+	}
 	if i := bytes.IndexByte(p, 0); i >= 0 {
 		p = p[:i]
 	}

@@ -2,7 +2,9 @@ package command
 
 import (
 	"bytes"
+	"hash/maphash"
 	"math"
+	"math/bits"
 	"slices"
 
 	"github.com/lockstep-db/lockstep/server/store"
@@ -242,19 +244,68 @@ func (o *combineOptions) bySize() {
 }
 
 func (o *combineOptions) union(r *scored) {
-	at := make(map[string]int, o.sources[len(o.sources)-1].len())
+	least := o.sources[len(o.sources)-1].len()
+	r.ends, r.scores = make([]int, 0, least), make([]float64, 0, least)
+	index := newScoredIndex(r, least)
 	for i := range o.sources {
 		s := &o.sources[i]
 		s.each(func(member []byte, score float64) bool {
 			score = s.weighted(score)
-			if j, known := at[string(member)]; known {
+			if j, added := index.add(member, score); !added {
 				r.scores[j] = o.aggregate.of(r.scores[j], score)
-				return true
 			}
-			at[string(member)] = r.len()
-			r.add(member, score)
 			return true
 		})
+	}
+}
+
+// A scoredIndex finds the members of a result by name. A map would need a copy of each name.
+type scoredIndex struct {
+	of    *scored
+	seed  maphash.Seed
+	slots []scoredSlot // a power of two, at most three quarters in use
+}
+
+type scoredSlot struct {
+	hash   uint32
+	number uint32 // of the member, from 1; 0: the slot is free
+}
+
+// newScoredIndex is for an empty result that will get n members or more.
+func newScoredIndex(r *scored, n int) scoredIndex {
+	return scoredIndex{r, maphash.MakeSeed(), make([]scoredSlot, 2<<bits.Len(uint(n)))}
+}
+
+// add adds a member to the result unless it is there, and returns where it is.
+func (x *scoredIndex) add(member []byte, score float64) (i int, added bool) {
+	if x.of.len() >= len(x.slots)*3/4 {
+		x.grow()
+	}
+	hash, mask := uint32(maphash.Bytes(x.seed, member)), uint32(len(x.slots)-1)
+	at := hash & mask
+	for ; x.slots[at].number != 0; at = (at + 1) & mask {
+		if i = int(x.slots[at].number - 1); x.slots[at].hash == hash && bytes.Equal(x.of.member(i), member) {
+			return i, false
+		}
+	}
+	x.of.add(member, score)
+	x.slots[at] = scoredSlot{hash, uint32(x.of.len())}
+	return x.of.len() - 1, true
+}
+
+func (x *scoredIndex) grow() {
+	old := x.slots
+	x.slots = make([]scoredSlot, 2*len(old))
+	mask := uint32(len(x.slots) - 1)
+	for _, slot := range old {
+		if slot.number == 0 {
+			continue
+		}
+		at := slot.hash & mask
+		for x.slots[at].number != 0 {
+			at = (at + 1) & mask
+		}
+		x.slots[at] = slot
 	}
 }
 
@@ -290,22 +341,12 @@ func (o *combineOptions) subtract(r *scored) {
 
 // sorted is the same members in order.
 func (r *scored) sorted() *scored {
-	order := make([]int, r.len())
-	for i := range order {
-		order[i] = i
-	}
-	slices.SortFunc(order, func(a, b int) int {
-		switch x, y := r.scores[a], r.scores[b]; {
-		case x < y:
-			return -1
-		case x > y:
-			return 1
-		}
-		return bytes.Compare(r.member(a), r.member(b))
-	})
+	order := orderByNumber(r.len(),
+		func(i int) float64 { return r.scores[i] },
+		func(i, j int) int { return bytes.Compare(r.member(i), r.member(j)) })
 	s := &scored{names: make([]byte, 0, len(r.names)), ends: make([]int, 0, r.len()), scores: make([]float64, 0, r.len())}
-	for _, i := range order {
-		s.add(r.member(i), r.scores[i])
+	for _, key := range order {
+		s.add(r.member(key.index), r.scores[key.index])
 	}
 	return s
 }
