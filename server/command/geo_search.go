@@ -1,7 +1,6 @@
 package command
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/lockstep-db/lockstep/server/store"
@@ -290,6 +289,9 @@ func searchGeo(c *Call, o *geoOptions, s store.SortedSetView, found bool, event 
 	r.reset()
 }
 
+// spareHits keeps a search with a small COUNT from sorting after every other hit.
+const spareHits = 32
+
 // hits adds the members within the shape to what is empty, in the requested order and number.
 func (o *geoOptions) hits(s store.SortedSetView, hits []geoHit, members *scored) []geoHit {
 	enough := o.any && o.count > 0
@@ -308,18 +310,34 @@ func (o *geoOptions) hits(s store.SortedSetView, hits []geoHit, members *scored)
 				hits = append(hits, geoHit{members.len(), p, meters})
 				members.add(member, score)
 			}
+			// Are there many more than will be given? Then the rest can go, and what is farther
+			// away than all that stay need not be looked at.
+			if o.count > 0 && int64(len(hits)-spareHits)/2 >= o.count {
+				hits = o.best(hits)
+				if o.order >= 0 && o.shape.polygon == nil {
+					window = window.within(windowAround(o.shape.center, hits[len(hits)-1].meters))
+				}
+			}
 			return !enough || int64(len(hits)) < o.count
 		})
 		if enough && int64(len(hits)) >= o.count {
 			break
 		}
 	}
+	return o.best(hits)
+}
+
+// best leaves the hits in the requested order and number.
+func (o *geoOptions) best(hits []geoHit) []geoHit {
 	order := o.order
 	if order == 0 && o.count > 0 && !o.any {
 		order = 1 // the nearest ones, if some must be left out
 	}
-	if order != 0 {
-		slices.SortStableFunc(hits, func(a, b geoHit) int { return order * cmp.Compare(a.meters, b.meters) })
+	if order != 0 && len(hits) > 1 {
+		found := slices.Clone(hits)
+		for i, key := range orderByNumber(len(found), func(i int) float64 { return float64(order) * found[i].meters }, nil) {
+			hits[i] = found[key.index]
+		}
 	}
 	if o.count > 0 && int64(len(hits)) > o.count {
 		hits = hits[:o.count]

@@ -172,20 +172,36 @@ type geoWindow struct{ minLat, maxLat, minLon, maxLon uint64 } // as they are in
 // latBits are those of the latitude in a score. They, like those of the longitude, are in the order of the numbers.
 const latBits = 0x5555555555555555
 
-// window has all points of a circle in it. For other shapes it is the whole world.
+// window has all points of a circle or a box in it. For a polygon it is the whole world.
 func (s *geoShape) window() geoWindow {
-	w := geoWindow{maxLat: latBits, maxLon: latBits}
-	if s.box || s.polygon != nil {
+	switch {
+	case s.polygon != nil:
+		return geoWindow{maxLat: latBits, maxLon: latBits}
+	case s.box:
+		// Half the height and then half the width lead to any point of it.
+		w := windowAround(s.center, (s.height+s.width)/2)
+		w.minLat, w.maxLat = geoColumns(s.center.lat, degrees(s.height/2/earthRadius), geoMaxLatitude)
 		return w
 	}
-	lat := degrees(s.radius / earthRadius)
-	w.minLat, w.maxLat = geoColumns(s.center.lat, lat, geoMaxLatitude)
+	return windowAround(s.center, s.radius)
+}
+
+// within is what two windows have in common.
+func (w *geoWindow) within(v geoWindow) geoWindow {
+	return geoWindow{max(w.minLat, v.minLat), min(w.maxLat, v.maxLat), max(w.minLon, v.minLon), min(w.maxLon, v.maxLon)}
+}
+
+// windowAround has all points in it that are at most radius meters from a center.
+func windowAround(center geoPoint, radius float64) geoWindow {
+	w := geoWindow{maxLon: latBits}
+	lat := degrees(radius / earthRadius)
+	w.minLat, w.maxLat = geoColumns(center.lat, lat, geoMaxLatitude)
 	// On the way from the center to a point of the circle, a degree of longitude is nowhere
 	// shorter than at the edge that is nearer to a pole.
-	if edge := math.Abs(s.center.lat) + lat; edge < 90 {
+	if edge := math.Abs(center.lat) + lat; edge < 90 {
 		lon := lat / math.Cos(radians(edge))
-		if math.Abs(s.center.lon)+lon < geoMaxLongitude { // or the circle goes on at the other end of the map
-			w.minLon, w.maxLon = geoColumns(s.center.lon, lon, geoMaxLongitude)
+		if math.Abs(center.lon)+lon < geoMaxLongitude { // or the circle goes on at the other end of the map
+			w.minLon, w.maxLon = geoColumns(center.lon, lon, geoMaxLongitude)
 		}
 	}
 	return w
