@@ -2,6 +2,8 @@ package command
 
 import (
 	"math"
+	"math/bits"
+	"slices"
 
 	"github.com/lockstep-db/lockstep/server/store"
 )
@@ -28,7 +30,7 @@ func runLCS(c *Call) {
 	case opts.ranges:
 		table.replyRanges(c, opts)
 	case opts.length:
-		c.Out.Int(int64(table.at(len(a), len(b))))
+		c.Out.Int(int64(table.length))
 	default:
 		c.Out.Bulk(table.subsequence())
 	}
@@ -82,11 +84,13 @@ func parseLCS(c *Call) (o lcsOptions, ok bool) {
 	return o, true
 }
 
-// lcsTable holds, for every pair of prefixes, the length of their longest
-// common subsequence.
+// lcsTable holds a bit for every pair of prefixes: whether their longest common subsequence is as
+// long without the last byte of b's prefix. One addition computes 64 of them (Crochemore and others,
+// "A fast and practical bit-vector algorithm for the longest common subsequence problem", 2001).
 type lcsTable struct {
-	a, b  []byte
-	cells []uint32
+	a, b   []byte
+	spare  []uint64 // for each 64 bytes of b, a word for each byte of a
+	length int      // of the subsequence of all of a and b
 }
 
 func newLCSTable(c *Call, a, b []byte) (*lcsTable, bool) {
@@ -94,28 +98,36 @@ func newLCSTable(c *Call, a, b []byte) (*lcsTable, bool) {
 		c.Fail(errLCSTooLong)
 		return nil, false
 	}
+	// The limit is that of Redis, whose table has four bytes for each pair.
 	size := (uint64(len(a)) + 1) * (uint64(len(b)) + 1)
 	if size > uint64(c.maxString())/4 {
 		c.Fail(errLCSMemory)
 		return nil, false
 	}
-	t := &lcsTable{a: a, b: b, cells: make([]uint32, size)}
-	width := len(b) + 1
-	for i := range a {
-		above, row := t.cells[i*width:(i+1)*width], t.cells[(i+1)*width:(i+2)*width]
-		for j := range b {
-			if a[i] == b[j] {
-				row[j+1] = above[j] + 1
-			} else {
-				row[j+1] = max(above[j+1], row[j])
-			}
-		}
-	}
-	return t, true
+	return lcsOf(a, b), true
 }
 
-// at is the length for the first i bytes of a and the first j bytes of b.
-func (t *lcsTable) at(i, j int) uint32 { return t.cells[i*(len(t.b)+1)+j] }
+func lcsOf(a, b []byte) *lcsTable {
+	t := &lcsTable{a: a, b: b, spare: make([]uint64, 0, (len(b)+63)/64*len(a))}
+	carries := make([]uint8, len(a)) // from one part of b to the next
+	for part := range slices.Chunk(b, 64) {
+		var places [256]uint64
+		for j, ch := range part {
+			places[ch] |= 1 << j
+		}
+		spare := ^uint64(0)
+		for i, ch := range a {
+			sum, carry := bits.Add64(spare, spare&places[ch], uint64(carries[i]))
+			spare, carries[i] = sum|spare&^places[ch], uint8(carry)
+			t.spare = append(t.spare, spare)
+		}
+		t.length += bits.OnesCount64(^spare)
+	}
+	return t
+}
+
+// needs reports whether a[:i+1] has more in common with b[:j+1] than with b[:j].
+func (t *lcsTable) needs(i, j int) bool { return t.spare[j/64*len(t.a)+i]>>(j%64)&1 == 0 }
 
 // backwards walks from the ends of both strings to the beginning and calls
 // visit for every byte of the subsequence, the last one first, with its place
@@ -128,7 +140,7 @@ func (t *lcsTable) backwards(visit func(i, j int)) {
 		case t.a[i-1] == t.b[j-1]:
 			i, j = i-1, j-1
 			visit(i, j)
-		case t.at(i-1, j) > t.at(i, j-1):
+		case t.needs(i-1, j-1):
 			i--
 		default:
 			j--
@@ -137,7 +149,7 @@ func (t *lcsTable) backwards(visit func(i, j int)) {
 }
 
 func (t *lcsTable) subsequence() []byte {
-	n := t.at(len(t.a), len(t.b))
+	n := t.length
 	found := make([]byte, n)
 	t.backwards(func(i, _ int) {
 		n--
@@ -184,5 +196,5 @@ func (t *lcsTable) replyRanges(c *Call, o lcsOptions) {
 	emit()
 	c.Out.InsertArray(mark, count)
 	c.Out.BulkString("len")
-	c.Out.Int(int64(t.at(len(t.a), len(t.b))))
+	c.Out.Int(int64(t.length))
 }
