@@ -162,6 +162,8 @@ func (m *members) random(r uint64) handle { return m.table.random(r) }
 // copyTo adds all members to those of to, which has none. A visit, unless it is
 // nil, is told of each with its old and its new handle.
 func (m *members) copyTo(to *members, visit func(from, to handle)) {
+	to.table.expect(m.len())
+	defer to.table.expect(0)
 	m.each(func(h handle) bool {
 		value := m.value(h)
 		c, dst := to.insert(m.name(h), len(value))

@@ -9,6 +9,7 @@ import (
 // A leaf is a block with items of a ranking, in order:
 //
 //	byte   0        kindLeaf
+//	byte   1        how many times it is halved: it has leafSize bytes unless it is the only one
 //	bytes  2 to  5  the number of the object, as members have it
 //	bytes  6 and 7  number of items
 //	bytes  8 to 15  the leaf before this one, 0 if there is none
@@ -27,7 +28,12 @@ const (
 	// kindLeaf makes compaction treat a leaf like a member, and so ask the object about it.
 	kindLeaf = kindMember | 1
 
-	leafSize    = 2048 // a sorted set that has just outgrown its entry needs one
+	// firstHalved makes the first leaf 128 bytes. One long member is enough for a sorted set to need
+	// a leaf, and one field with a time for a large hash.
+	firstHalved = 4
+
+	leafSize    = 2048
+	leafHalved  = 1
 	leafLen     = 6
 	leafBack    = 8
 	leafNext    = 16
@@ -160,7 +166,7 @@ func (l leaf) first() item { return l.item(0) }
 // insert puts an item at a position, unless there is no room or the layout does not suit it.
 func (l leaf) insert(pos int, it item) bool {
 	y, n := l.layout(), l.len()
-	if (n+1)*y.width > leafRoom || !y.has(it) {
+	if leafHead+(n+1)*y.width > len(l) || !y.has(it) {
 		return false
 	}
 	at := leafHead + pos*y.width

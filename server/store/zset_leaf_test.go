@@ -131,3 +131,12 @@ func TestMembersMayMoveFarAway(t *testing.T) {
 		t.Error("no leaf had to be split: nothing is tested")
 	}
 }
+
+func TestASortedSetOfAFewLongMembersIsSmall(t *testing.T) {
+	db := filled(t, 0).DB(0)
+	w := db.EditSortedSet(key(0))
+	w.Add(make([]byte, 100), 1, 0)
+	if e := must(db.Find(key(0))); e.Encoding() != EncodingSkiplist || e.Size() > 700 {
+		t.Errorf("a %v of one member takes %d bytes", e.Encoding(), e.Size())
+	}
+}

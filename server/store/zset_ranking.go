@@ -47,7 +47,11 @@ type branch struct {
 	kids   []*branch // nil if the children are leaves, otherwise of length branchFan
 }
 
-func (o *ranking) at(h handle) leaf { return leaf(o.arena.block(h)[:leafSize:leafSize]) }
+func (o *ranking) at(h handle) leaf {
+	b := o.arena.block(h)
+	size := leafSize >> b[leafHalved]
+	return leaf(b[:size:size])
+}
 
 // A spot is a place between or at items, with the way that leads to it.
 type spot struct {
@@ -294,7 +298,12 @@ func (o *ranking) head() handle {
 }
 
 // bytes is what the ranking takes.
-func (o *ranking) bytes() int { return o.leaves * leafSize }
+func (o *ranking) bytes() int {
+	if o.leaves == 1 && o.root == nil {
+		return len(o.at(o.leaf))
+	}
+	return o.leaves * leafSize
+}
 
 // release frees leaves, up to a budget, and reports whether that was all.
 func (o *ranking) release(budget int) (cost int, done bool) {

@@ -8,11 +8,15 @@ import "encoding/binary"
 // insert puts an item at a spot that find has found.
 func (o *ranking) insert(s *spot, it item) {
 	if s.leaf == 0 {
-		o.leaf = o.newLeaf(0, 0)
+		o.leaf = o.newLeaf(0, 0, firstHalved)
 		s.leaf = o.leaf
 	}
 	for !o.at(s.leaf).insert(s.pos, it) {
-		o.makeRoom(s, it)
+		if len(o.at(s.leaf)) < leafSize {
+			o.doubleLeaf()
+		} else {
+			o.makeRoom(s, it)
+		}
 		o.find(s, it.score, keyOf(o.arena.block(it.member)))
 	}
 	o.count++
@@ -35,11 +39,11 @@ func (o *ranking) append(it item) {
 }
 
 // newLeaf makes an empty leaf between two others. It stores items as they are, until it is full.
-func (o *ranking) newLeaf(back, next handle) handle {
-	h := o.arena.alloc(leafSize)
-	l := o.at(h)
+func (o *ranking) newLeaf(back, next handle, halved byte) handle {
+	h := o.arena.alloc(leafSize >> halved)
+	l := leaf(o.arena.block(h))
 	clear(l[:leafHead])
-	l[atKind] = kindLeaf
+	l[atKind], l[leafHalved] = kindLeaf, halved
 	binary.LittleEndian.PutUint32(l[atObject:], o.object)
 	l.setLink(leafBack, back)
 	l.setLink(leafNext, next)
@@ -51,6 +55,17 @@ func (o *ranking) newLeaf(back, next handle) handle {
 	}
 	o.leaves++
 	return h
+}
+
+// doubleLeaf moves the only leaf to a block of twice its size. A small leaf keeps its first layout, which
+// suits every item, so that only an insertion can find it too small.
+func (o *ranking) doubleLeaf() {
+	old := o.at(o.leaf)
+	h := o.arena.alloc(2 * len(old))
+	copy(o.arena.block(h), old)
+	o.arena.block(h)[leafHalved]--
+	o.arena.free(o.leaf)
+	o.leaf = h
 }
 
 // makeRoom is called when the leaf of a spot has no room for an item, or a layout that does not
@@ -124,7 +139,7 @@ func (o *ranking) split(s *spot) {
 	if next == 0 && s.pos == len(items) {
 		half = len(items) - 1 // members that come in order leave full leaves behind
 	}
-	h := o.newLeaf(s.leaf, next)
+	h := o.newLeaf(s.leaf, next, 0)
 	r := o.at(h)
 	l.fill(items[:half], layoutOf(items[:half]))
 	r.fill(items[half:], layoutOf(items[half:]))
