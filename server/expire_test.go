@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
 // stillServer is a server that does not run, so that a test can set its clock.
@@ -17,7 +18,11 @@ func stillServer(t *testing.T) *Server {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if s.reactor, err = reactor.New(&s.clock); err != nil {
+		t.Fatal(err)
+	}
 	t.Cleanup(func() {
+		s.reactor.Close()
 		s.keyspace.Close()
 		s.releaseDataFile()
 	})
@@ -79,7 +84,9 @@ func TestNothingExpiresWhileTheRemovalWouldBeLost(t *testing.T) {
 		{"both work again", false, false, 0},
 	} {
 		s.aof.failed, s.quorum.stuck = step.disk, step.quorum
-		s.expiring.begin(s)
+		for s.expiring.begin(s); s.expiring.timer != nil; { // on a busy machine a slice may be over before it has begun
+			s.expiring.slice(s)
+		}
 		if mode := s.expiryFor(&conn{}); (mode == command.ExpireHide) != (step.left == 1) {
 			t.Errorf("%s: commands treat expired keys by mode %v", step.name, mode)
 		}
