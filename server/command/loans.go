@@ -50,7 +50,7 @@ func (c *Call) replyElements(it store.ListIterator, n int) {
 // replyStreamValue replies with the value that the iterator has just returned.
 func (c *Call) replyStreamValue(it *store.StreamIterator, value []byte) {
 	if c.borrows(value) {
-		c.replyLent(value, it.Lend())
+		c.replyLent(it.Lend())
 		return
 	}
 	c.Out.Bulk(value)

@@ -1,5 +1,7 @@
 package store
 
+import "github.com/lockstep-db/lockstep/server/store/listpack"
+
 // A large string is not copied in order to be sent: it is lent. The lent bytes stay
 // unchanged at their place until they are returned, whatever happens to their key. A
 // write changes the string in another block, and a block that is freed meanwhile is kept
@@ -45,8 +47,11 @@ func (it *ListIterator) Lend() LoanID {
 	return it.object.arena.lend(it.object.nodes()[it.node].block)
 }
 
-// Lend is Keyspace.Lend for the value that Field has returned.
-func (it *StreamIterator) Lend() LoanID { return it.s.ks.arena.lend(it.s.nodes.val(it.at).h) }
+// Lend is Keyspace.Lend for the value that Field has returned. It returns the value again: what Field
+// returns may lie within the iterator, which would have to be on the heap if a reply kept that.
+func (it *StreamIterator) Lend() (value []byte, id LoanID) {
+	return listpack.Get(it.lp, listpack.Prev(it.lp, it.restAt), nil), it.s.ks.arena.lend(it.s.nodes.val(it.at).h)
+}
 
 // lend keeps a block as it is. It is larger than maxSlab, so compaction does not move it.
 func (a *arena) lend(h handle) LoanID {
