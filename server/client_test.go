@@ -187,9 +187,9 @@ func TestClientsAreEvictedByWeight(t *testing.T) {
 func TestAReplyThatOnlyOneClientCouldHoldEvictsIt(t *testing.T) {
 	i := servertest.Start(t, "--maxmemory-clients", "3mb")
 	admin, reader := i.Client(t), i.Client(t)
-	admin.Must("1", "HSET", "k", "field", strings.Repeat("x", 1<<20))
+	admin.Must("1", "SADD", "k", strings.Repeat("x", 1<<20)) // replies have copies of members
 	for range 8 {
-		reader.Send("HGET", "k", "field")
+		reader.Send("SMEMBERS", "k")
 	}
 	admin.AwaitInfo("stats", "evicted_clients", "1")
 }

@@ -64,13 +64,14 @@ type conn struct {
 	ahead ahead      // what will probably come next
 	tls   *tlsSocket // nil: not encrypted
 
-	parser   resp.Parser
-	in       []byte // received but not consumed; nil when empty
-	arriving arrivingValue
-	out      resp.Writer
-	sent     int // out.Buf[:sent] is written
-	replied  int // about how many bytes its last batches of requests have added to out
-	kept     int // bytes in use only for loans of out, when last weighed
+	parser    resp.Parser
+	in        []byte // received but not consumed; nil when empty
+	arriving  arrivingValue
+	out       resp.Writer
+	sent      int // out.Buf[:sent] is written
+	replied   int // about how many bytes its last batches of requests have added to out
+	kept      int // bytes in use only for loans of out, when last weighed
+	weighedAt int // the same of all clients, when boundLoans last weighed
 
 	db        int
 	user      *acl.User // nil: the stream of a primary, which may do anything

@@ -9,9 +9,6 @@ import "slices"
 const (
 	spareBuffers = 16
 	spareBytes   = 8 << 20 // of all of them together
-	// anyReplies is the size up to which any client may get a buffer for its replies. A buffer counts
-	// towards maxmemory-clients, so a larger one is only for clients that are likely to fill it.
-	anyReplies = 256 << 10
 )
 
 // spares are the free buffers, the oldest first.
@@ -82,11 +79,12 @@ func (s *Server) emptyScratch(buf []byte) []byte {
 	return buf[:0]
 }
 
-// roomForReplies gives c a spare buffer, if one suits it and it has none of its own.
+// roomForReplies gives c a spare buffer, if one suits it and it has none of its own. A buffer counts
+// towards maxmemory-clients, so it suits only a client whose last replies would fill a good part of it.
 func (s *Server) roomForReplies(c *conn) (borrowed bool) {
 	if c.out.Buf != nil || len(s.spare.list) == 0 {
 		return false
 	}
-	c.out.Buf = s.spare.take(max(keepOut+1, c.replied), max(anyReplies, 4*c.replied))
+	c.out.Buf = s.spare.take(max(keepOut+1, c.replied), 8*c.replied)
 	return c.out.Buf != nil
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
-// The server sends large strings from where they lie in the keyspace: c.out.Loans are the parts
+// The server sends large values from where they lie in the keyspace: c.out.Loans are the parts
 // of the replies that are not in c.out.Buf. Buf always has a line end behind each of them, so Buf
 // is not empty while there is a loan.
 
@@ -145,5 +145,20 @@ func (s *Server) weighLoans(c *conn) {
 	c.kept = 0
 	for i := range c.out.Loans {
 		c.kept += s.keyspace.KeptFor(store.LoanID(c.out.Loans[i].ID))
+	}
+}
+
+// weighEvery is by how many bytes the memory that loans keep may grow before boundLoans looks whose it is.
+const weighEvery = 1 << 20
+
+// boundLoans holds a client to its output limit that reads large values and changes them by turns. Each
+// of its short requests then leaves an old value behind, and the cron would come too late.
+func (s *Server) boundLoans(c *conn) {
+	kept := s.keyspace.Kept()
+	c.weighedAt = min(c.weighedAt, kept)
+	if kept-c.weighedAt >= weighEvery {
+		c.weighedAt = kept
+		s.weighLoans(c)
+		s.checkOutputLimit(c)
 	}
 }

@@ -199,6 +199,9 @@ func (s *Server) complete(c *conn, call *command.Call, spec *command.Spec, took 
 	case c.blocked == nil: // otherwise the reply comes later
 		s.sendReply(c, before)
 	}
+	if len(c.out.Loans) > 0 {
+		s.boundLoans(c)
+	}
 }
 
 // hasWritten makes an instance of a cluster check the lease again before c's replies leave.

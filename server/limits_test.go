@@ -72,10 +72,10 @@ func TestATransactionIsBounded(t *testing.T) {
 func TestATransactionsReplyIsBounded(t *testing.T) {
 	i := servertest.StartProcess(t, "--client-output-buffer-limit", "normal 1mb 0 0")
 	c := i.Client(t)
-	c.Must("1", "HSET", "large", "field", strings.Repeat("x", 600<<10))
+	c.Must("1", "SADD", "large", strings.Repeat("x", 600<<10)) // replies have copies of members
 	c.Must("OK", "MULTI")
 	for range 1500 { // 900 MB
-		c.Must("QUEUED", "HGET", "large", "field")
+		c.Must("QUEUED", "SMEMBERS", "large")
 	}
 	c.Must("QUEUED", "SET", "last", "executed")
 	c.Send("EXEC")

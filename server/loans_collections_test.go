@@ -88,3 +88,21 @@ func TestLargeJobsPassQueuesUnchanged(t *testing.T) {
 		}
 	}
 }
+
+// TestOldValuesThatAClientKeepsCountAtOnce towards its limit: they were weighed once a second, in which a
+// pipeline can leave gigabytes behind.
+func TestOldValuesThatAClientKeepsCountAtOnce(t *testing.T) {
+	i := servertest.Start(t, "--client-output-buffer-limit", "normal 4mb 0 0")
+	admin := i.Client(t)
+	admin.Must("OK", "SET", "string", large(1<<20, 1))
+	admin.Must("2", "RPUSH", "list", large(1<<20, 2), large(1<<20, 3))
+	for _, round := range []string{"GET string\r\nAPPEND string x\r\n", "LMOVE list list LEFT RIGHT\r\n"} {
+		admin.Must("OK", "CONFIG", "RESETSTAT")
+		admin.Do("DEL", "rounds")
+		i.Client(t).Write([]byte(strings.Repeat(round+"INCR rounds\r\n", 100)))
+		admin.AwaitInfo("stats", "client_output_buffer_limit_disconnections", "1")
+		if rounds, _ := strconv.Atoi(admin.Text("GET", "rounds")); rounds > 6 {
+			t.Errorf("%q was executed %d times", round, rounds)
+		}
+	}
+}

@@ -159,10 +159,10 @@ func TestAClientThatHangsUpHalfwayLeavesNothingBehind(t *testing.T) {
 func TestASlowReaderIsDisconnectedAtItsLimit(t *testing.T) {
 	i := servertest.Start(t, "--client-output-buffer-limit", "normal 1mb 0 0")
 	admin, slow := i.Client(t), i.Client(t)
-	admin.Must("1", "HSET", "v", "field", strings.Repeat("x", 100000))
+	admin.Must("1", "SADD", "v", strings.Repeat("x", 100000)) // replies have copies of members
 	// 20 MB of replies, more than the kernel's buffers hold. The requests go out in
 	// one piece: the server may hang up while more are being written.
-	slow.Write(bytes.Repeat(servertest.Request("HGET", "v", "field"), 200))
+	slow.Write(bytes.Repeat(servertest.Request("SMEMBERS", "v"), 200))
 	admin.AwaitInfo("stats", "client_output_buffer_limit_disconnections", "1")
 	admin.Must("PONG", "PING")
 }

@@ -282,8 +282,8 @@ func TestWhoHasSaidEverythingIsAnsweredAndHungUpOn(t *testing.T) {
 func TestAClientThatDoesNotReadOverTLSIsHeldToItsLimit(t *testing.T) {
 	e := startTLS(t, newAuthority(t, "server", "client"), "server", "--client-output-buffer-limit", "normal 1mb 0 0")
 	c := e.dial(t, "client")
-	c.Must("1", "HSET", "k", "field", strings.Repeat("x", 1<<20))
-	_, _ = c.Conn().Write(bytes.Repeat(servertest.Request("HGET", "k", "field"), 64)) // it may be hung up on meanwhile
+	c.Must("1", "SADD", "k", strings.Repeat("x", 1<<20))                         // replies have copies of members
+	_, _ = c.Conn().Write(bytes.Repeat(servertest.Request("SMEMBERS", "k"), 64)) // it may be hung up on meanwhile
 	servertest.Until(t, "the client is hung up on", func() error {
 		if n := e.Client(t).Info("stats")["client_output_buffer_limit_disconnections"]; n == "0" {
 			return errors.New("not yet")

@@ -80,6 +80,9 @@ func (k *Keyspace) Return(id LoanID) {
 	}
 }
 
+// Kept is how many bytes all loans keep in use that belong to no key any more.
+func (k *Keyspace) Kept() int { return k.arena.loans.kept }
+
 // KeptFor is how many bytes a loan keeps in use: 0 as long as the string belongs to a key.
 // Several loans of one string keep the same bytes.
 func (k *Keyspace) KeptFor(id LoanID) int {
