@@ -3,7 +3,7 @@
 //
 // # Who owns what
 //
-// One goroutine, the reactor, locked to its thread, owns everything: the
+// One goroutine, the reactor, locked to a thread while it works, owns everything: the
 // keyspace, the replication log, the connections, the configuration, the timers,
 // the statistics. It waits in epoll, reads what has arrived, executes, appends the
 // effects to the log, and writes the replies of the whole batch before it waits

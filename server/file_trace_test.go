@@ -30,6 +30,7 @@ func TestTheReactorTouchesNoFile(t *testing.T) {
 	if err := os.Mkdir(backup, 0o700); err != nil {
 		t.Fatal(err)
 	}
+	t.Setenv(servertest.OneThreadVariable, "yes")
 	i := servertest.StartProcess(t, conf, "--dir", dir, "--aclfile", acl, "--enable-protected-configs", "yes", "--enable-debug-command", "yes")
 	trace := filepath.Join(t.TempDir(), "trace")
 	tracer := exec.Command(strace, "-f", "-y", "-o", trace, "-p", fmt.Sprint(i.PID()),

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
 type infoSection struct {
@@ -195,14 +196,10 @@ func (s *Server) infoCPU(b *infoBuilder) {
 	b.section("CPU")
 	for _, who := range []struct {
 		name string
-		who  int
-	}{{"", syscall.RUSAGE_SELF}, {"_children", syscall.RUSAGE_CHILDREN}, {"_main_thread", syscall.RUSAGE_THREAD}} {
-		var use syscall.Rusage
-		if err := syscall.Getrusage(who.who, &use); err != nil {
-			continue
-		}
-		b.fieldf("used_cpu_sys"+who.name, "%d.%06d", use.Stime.Sec, use.Stime.Usec)
-		b.fieldf("used_cpu_user"+who.name, "%d.%06d", use.Utime.Sec, use.Utime.Usec)
+		used reactor.CPUTime
+	}{{"", reactor.Usage(syscall.RUSAGE_SELF)}, {"_children", reactor.Usage(syscall.RUSAGE_CHILDREN)}, {"_main_thread", s.reactor.CPU()}} {
+		b.fieldf("used_cpu_sys"+who.name, "%.6f", who.used.System.Seconds())
+		b.fieldf("used_cpu_user"+who.name, "%.6f", who.used.User.Seconds())
 	}
 }
 

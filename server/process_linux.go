@@ -170,7 +170,11 @@ func (s *Server) applyTimeSlice() {
 	if s.embedded || short == s.shortSlice {
 		return
 	}
-	s.shortSlice = short
+	if s.shortSlice = short; short {
+		runtime.LockOSThread() // the slice is a thread's, so the reactor keeps this one also while it rests
+	} else {
+		defer runtime.UnlockOSThread()
+	}
 	attributes, err := unix.SchedGetAttr(0, 0)
 	if err != nil || attributes.Policy != unix.SCHED_NORMAL {
 		return // somebody has decided otherwise

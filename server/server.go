@@ -10,7 +10,6 @@ import (
 	mathrand "math/rand/v2"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"sync"
 	"syscall"
@@ -224,8 +223,6 @@ func (s *Server) initEnv() {
 // Run serves until ctx ends or SHUTDOWN; both are an orderly stop, after which
 // it returns nil. It must be called once.
 func (s *Server) Run(ctx context.Context) error {
-	runtime.LockOSThread()
-	defer runtime.UnlockOSThread()
 	defer close(s.ended)
 	defer s.log.finish()
 	var err error
@@ -234,6 +231,7 @@ func (s *Server) Run(ctx context.Context) error {
 		return err
 	}
 	defer s.reactor.Close()
+	defer s.reactor.LockThread()()
 	if err := s.start(ctx); err != nil {
 		if s.config.LogFile != "" {
 			// The caller prints the error to stderr; the log file needs it as well.

@@ -13,11 +13,12 @@
 //		}
 //	}
 //
-// A Reactor belongs to the goroutine that runs this loop, which should be locked to its
-// thread. Other goroutines may call Post, and Elapsed and Time of the clock; nothing else.
+// A Reactor belongs to the goroutine that runs this loop, which should call
+// LockThread. Other goroutines may call Post, and Elapsed and Time of the clock; nothing else.
 //
 //	reactor.go   watching descriptors, and waiting for them
 //	rest.go      sleeping while there is nothing to do
+//	thread.go    which thread it has, and how much time that has used
 //	post.go      functions from other goroutines
 //	giveway.go   how those that work for long leave the processor to it
 //	timer.go     functions for later

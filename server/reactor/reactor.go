@@ -17,6 +17,7 @@ type Reactor struct {
 	turn      time.Duration // what the clock's Mono was when this turn began
 	epoll     int
 	rest      *rest
+	thread    thread
 	events    []Event
 	watched   []descriptor // by number
 	timers    timerHeap
@@ -134,7 +135,7 @@ func (r *Reactor) poll() int {
 		// Nothing came for a while, or the scheduler has interrupted the wait, since it wants the processor.
 	}
 	began := r.clock.Elapsed()
-	n := r.rest.until(r.nextTimer())
+	n := r.sleep()
 	r.busy = n > 0 && r.clock.Elapsed()-began < closely
 	return n
 }

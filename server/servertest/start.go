@@ -10,6 +10,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"runtime"
 	"strconv"
 	"strings"
 	"sync"
@@ -123,6 +124,10 @@ func dirOf(t testing.TB, directives []string) string {
 	return t.TempDir()
 }
 
+// OneThreadVariable, when it is set, has the reactor of StartProcess stay on one thread also while it rests, so
+// that a trace of system calls can tell it from other goroutines.
+const OneThreadVariable = "LOCKSTEP_SERVERTEST_ONE_THREAD"
+
 // childVariable makes the test binary be a server; see Main.
 const childVariable = "LOCKSTEP_SERVERTEST_CHILD"
 
@@ -152,6 +157,9 @@ func runTests(m *testing.M) int {
 func Main(m *testing.M) {
 	if os.Getenv(childVariable) == "" {
 		os.Exit(runTests(m))
+	}
+	if os.Getenv(OneThreadVariable) != "" {
+		runtime.LockOSThread()
 	}
 	cfg, err := load(os.Args[1:], os.Stdin)
 	if err == nil {
