@@ -74,6 +74,7 @@ const (
 
 	// ReplicationHealthy
 	ReasonAllReplicasConnected  = "AllReplicasConnected"
+	ReasonReplicasShareNode     = "ReplicasShareNode"
 	ReasonReplicaDisconnected   = "ReplicaDisconnected"
 	ReasonReplicaResyncing      = "ReplicaResynchronising"
 	ReasonReplicaOutsideWindow  = "ReplicaOutsideWindow"

@@ -157,7 +157,27 @@ func (s situation) replicationHealthy(d Decision) metav1.Condition {
 	case len(outside) > 0:
 		return condition(kind, false, v1alpha1.ReasonReplicaOutsideWindow, "%s: outside the window of %s, waiting for their turn to take a full copy", strings.Join(outside, ", "), s.status.Primary)
 	}
-	return condition(kind, true, v1alpha1.ReasonAllReplicasConnected, "%d of %d replicas follow %s", replicas, replicas, s.status.Primary)
+	follow := fmt.Sprintf("%d of %d replicas follow %s", replicas, replicas, s.status.Primary)
+	if shared := s.tooManyBesidePrimary(); shared != nil {
+		return condition(kind, true, v1alpha1.ReasonReplicasShareNode, "%s, but it shares the node %s with %s: if that node is lost, too few are left for an automatic failover; "+
+			"give each instance a node of its own, or move the primary", follow, s.primary.Pod.Node, strings.Join(shared, ", "))
+	}
+	return condition(kind, true, v1alpha1.ReasonAllReplicasConnected, "%s", follow)
+}
+
+// tooManyBesidePrimary returns the voters on the primary's node, if they alone can keep its lease alive (see
+// revocation) or be the only holders of an acknowledged write; otherwise nil. The scheduler only prefers
+// separate nodes, and does not move a pod back after a drain.
+func (s situation) tooManyBesidePrimary() (names []string) {
+	for _, m := range s.obs.Members {
+		if m.Voter && m.Name != s.primary.Name && m.Pod.Node != "" && m.Pod.Node == s.primary.Pod.Node {
+			names = append(names, m.Name)
+		}
+	}
+	if holders := int(s.status.SyncReplicas); len(names) >= len(s.status.Voters)/2 || holders > 0 && len(names) >= holders {
+		return names
+	}
+	return nil
 }
 
 func (s situation) backlogSufficient() metav1.Condition {

@@ -172,3 +172,21 @@ func TestAClusterThatWaitsForItsUpdateSaysForWhom(t *testing.T) {
 		t.Errorf("%s: %s", got.Reason, got.Message)
 	}
 }
+
+func TestANodeWhoseLossPreventsAFailoverIsNamed(t *testing.T) {
+	for nodes, want := range map[string]string{
+		"a b c": "",
+		"a b b": "", // the primary goes on by the operator's grant
+		"a b a": "shares the node a with demo-3",
+		"a a a": "shares the node a with demo-2, demo-3",
+	} {
+		c, obs := wellCluster()
+		for i, node := range strings.Fields(nodes) {
+			obs.Members[i].Pod.Node = node
+		}
+		got := conditionOf(c, obs, v1alpha1.ConditionReplicationHealthy)
+		if got.Status != metav1.ConditionTrue || (got.Reason == v1alpha1.ReasonReplicasShareNode) != (want != "") || !strings.Contains(got.Message, want) {
+			t.Errorf("on the nodes %s: %s, %s: %s", nodes, got.Status, got.Reason, got.Message)
+		}
+	}
+}
