@@ -136,10 +136,12 @@ func (f *Fleet) listenOnce(ctx context.Context, l *listener, heard *bool) error 
 	defer quiet.Stop()
 	watching, stop := context.WithCancel(ctx)
 	defer stop()
-	f.wg.Go(func() { f.keepConnected(watching, client) })
 	return client.Watch(ctx, target.Silence, func(st *instance.Status) error {
 		if ctx.Err() != nil {
 			return ctx.Err()
+		}
+		if !*heard { // not before: each attempt to reach an instance that is away would dial twice
+			f.wg.Go(func() { f.keepConnected(watching, client) })
 		}
 		*heard = true
 		f.hear(l, st, f.now().Add(-transit), true)

@@ -141,16 +141,14 @@ func (c *Client) Resize(ctx context.Context, r WindowRequest) (*Status, error) {
 
 // Watch calls each with every status that the instance sends, until the context
 // ends, each returns an error (which Watch returns unchanged), the stream breaks,
-// or nothing was heard for longer than silence; sensible values are above
+// or nothing has arrived for longer than silence; sensible values are above
 // WatchInterval. It never returns nil.
 //
 // FailureOf tells how the stream ended: Closed and Reset by the other side's
 // kernel, Ended by its process, Silence without any sign.
 func (c *Client) Watch(ctx context.Context, silence time.Duration, each func(*Status) error) error {
-	streamCtx, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
-	heard := time.AfterFunc(silence, func() { stop(errSilence) })
-	defer heard.Stop()
+	streamCtx, release := untilSilence(ctx, silence)
+	defer release()
 
 	body, err := c.open(streamCtx, http.MethodGet, PathWatch, nil)
 	if err == nil {
@@ -158,7 +156,6 @@ func (c *Client) Watch(ctx context.Context, silence time.Duration, each func(*St
 		lines := bufio.NewScanner(body)
 		lines.Buffer(make([]byte, 0, 16<<10), maxStatusLineBytes)
 		for lines.Scan() {
-			heard.Reset(silence)
 			status, err := decodeStatus(lines.Bytes())
 			if err != nil {
 				return &TransportError{c.address, FailureProtocol, err}
@@ -211,6 +208,7 @@ func (c *Client) open(ctx context.Context, method, path string, request []byte) 
 	if err != nil {
 		return nil, err
 	}
+	r.Close = path == PathWatch // see untilSilence
 	r.Header.Set(LevelHeader, strconv.Itoa(Level))
 	if request != nil {
 		r.Header.Set("Content-Type", "application/json")
@@ -272,11 +270,12 @@ func (c *Client) dialTLS(ctx context.Context, network, addr string, config *tls.
 // socketConn sees the end of the connection as the kernel reports it.
 type socketConn struct {
 	net.Conn
-	ended atomic.Bool // the other side has sent FIN
+	ended    atomic.Bool              // the other side has sent FIN
+	patience atomic.Pointer[patience] // nil: reads wait for ever
 }
 
 func (c *socketConn) Read(p []byte) (int, error) {
-	n, err := c.Conn.Read(p)
+	n, err := c.readPatiently(p)
 	if errors.Is(err, io.EOF) {
 		c.ended.Store(true)
 	}

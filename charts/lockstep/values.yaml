@@ -58,7 +58,9 @@ metrics:
 
 resources:
   requests:
-    cpu: 100m
+    # The operator uses far less, most of the time. But the request is its share of a busy node, and
+    # nodes are busy when many primaries are lost.
+    cpu: 500m
     memory: 128Mi
   limits:
     memory: 512Mi

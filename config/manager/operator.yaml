@@ -81,7 +81,7 @@ spec:
           timeoutSeconds: 2
         resources:
           requests:
-            cpu: 100m
+            cpu: 500m
             memory: 128Mi
           limits:
             memory: 512Mi

@@ -491,6 +491,25 @@ func TestHowAWatchEnds(t *testing.T) {
 			}
 		})
 	}
+	t.Run("the caller gets no processor for a while: that is no silence", func(t *testing.T) {
+		address, _ := serveAPI(t, newFake(), config)
+		c := instance.NewClient(address, authority.ClientTLS())
+		defer c.Close()
+		const silence = 3 * instance.WatchInterval
+		heard := 0
+		err := c.Watch(deadline(t), silence, func(*instance.Status) error {
+			switch heard++; heard {
+			case 1:
+				time.Sleep(silence + instance.WatchInterval)
+			case 6:
+				return enough
+			}
+			return nil
+		})
+		if !errors.Is(err, enough) {
+			t.Errorf("ended after %d statuses with %v", heard, err)
+		}
+	})
 	t.Run("the callback has had enough", func(t *testing.T) {
 		address, _ := serveAPI(t, newFake(), config)
 		c := instance.NewClient(address, authority.ClientTLS())
