@@ -213,7 +213,7 @@ func (s *Stream) addNode(id StreamID, pairs [][]byte, most int) {
 	more := s.nodes.count > 0
 	if limit := s.ks.Limits.StreamNodeBytes; more && limit > room {
 		// A stream that has filled a node is likely to fill the next one.
-		room = min(limit, fullNode)
+		room = max(room, min(limit, fullNode))
 	}
 	n := s.allocNode(room)
 	n.size = n.room

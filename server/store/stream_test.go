@@ -513,3 +513,28 @@ func TestTheLagOfAGroup(t *testing.T) {
 		})
 	}
 }
+
+// TestEntriesOfAnySizeFitNodesOfAnyLimit: above the default limit, a new node had too little room for a large entry.
+func TestEntriesOfAnySizeFitNodesOfAnyLimit(t *testing.T) {
+	for _, limit := range []int{0, 100, 4096, 8192, 65536} {
+		for _, size := range []int{10, 2000, 4096, 5000, 20_000, 70_000} {
+			k := filled(t, 0)
+			k.Limits.StreamNodeBytes = limit
+			s, text := k.DB(0).CreateStream(key(0), 0), make([]byte, size)
+			it := s.Finder()
+			const entries = 30
+			pair := func(i int) [][]byte { return [][]byte{text[:size*(i%2)], text[:size*(1-i%2)]} }
+			for i := range entries {
+				s.Append(StreamID{Ms: uint64(i + 1)}, pair(i))
+			}
+			for i := range entries {
+				if !it.Seek(StreamID{Ms: uint64(i + 1)}) {
+					t.Fatalf("limit %d: entry %d of %d bytes is missing", limit, i, size)
+				}
+				if name, value := it.Field(); string(name) != string(pair(i)[0]) || string(value) != string(pair(i)[1]) {
+					t.Fatalf("limit %d: entry %d of %d bytes is another one", limit, i, size)
+				}
+			}
+		}
+	}
+}
