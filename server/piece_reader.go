@@ -20,10 +20,10 @@ const (
 	// The reader pauses after each piece. When the reactor takes a piece more than pieceLate after it
 	// was read, it is as late for clients, and the pause grows by pieceRestStep, up to pieceRest. After
 	// a piece that was in time the pause loses the share pieceRecovers. So on the busiest machine a
-	// replica gets some 60 MB/s.
+	// replica gets some 100 MB/s.
 	pieceLate     = 100 * time.Microsecond
 	pieceRestStep = 200 * time.Microsecond
-	pieceRest     = 4 * time.Millisecond
+	pieceRest     = 2 * time.Millisecond
 	pieceRecovers = 0.05
 )
 
