@@ -139,12 +139,14 @@ func (s *Server) dropReplies(c *conn) {
 	c.out.Buf, c.sent = nil, 0
 }
 
-// weighLoans computes how much memory is in use only because c has not yet read strings whose
+// weighLoans computes how much memory is in use only because c has not yet read values whose
 // keys have since been changed or deleted.
 func (s *Server) weighLoans(c *conn) {
 	c.kept = 0
-	for i := range c.out.Loans {
-		c.kept += s.keyspace.KeptFor(store.LoanID(c.out.Loans[i].ID))
+	for i, l := range c.out.Loans {
+		if i == 0 || l.ID != c.out.Loans[i-1].ID { // the values of a stream's node follow each other, and share it
+			c.kept += s.keyspace.KeptFor(store.LoanID(l.ID))
+		}
 	}
 }
 

@@ -82,7 +82,7 @@ type replyMark struct {
 }
 
 // sendUpTo sends c's replies up to a place in its buffer, as far as the socket has room. If there
-// is a large string among them, they leave together with the rest.
+// is a large value among them, they leave together with the rest.
 func (s *Server) sendUpTo(c *conn, end int) {
 	if len(c.out.Loans) > 0 && c.out.Loans[0].At < end || end <= c.sent || end > len(c.out.Buf) {
 		return
@@ -163,7 +163,7 @@ func (c *conn) flushed(s *Server) bool {
 	return false
 }
 
-// waiting is how many bytes of memory the unwritten replies need. Strings that are sent
+// waiting is how many bytes of memory the unwritten replies need. Values that are sent
 // straight from the keyspace cost nothing while their keys still hold them.
 func (c *conn) waiting() int { return len(c.out.Buf) - c.sent + c.tls.pending() + c.kept }
 

@@ -24,7 +24,7 @@
 //	tls*.go      encrypted connections: handshakes outside the reactor, records on it
 //	conn*.go, arrivals.go   one client: reading, parsing, writing, closing
 //	conn_buffers.go   large buffers, which clients share
-//	conn_draft.go, conn_loans.go   large strings, received into and sent from the keyspace
+//	conn_draft.go, conn_loans.go   large values, received into and sent from the keyspace
 //	client_*.go, output_limit.go   a line of CLIENT LIST; clients that need too much memory
 //	users.go     the user that a connection acts as, and what that user may do
 //

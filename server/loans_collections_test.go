@@ -106,3 +106,19 @@ func TestOldValuesThatAClientKeepsCountAtOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEntryWithManyLargeValuesCountsOnceWhenItIsDeleted(t *testing.T) {
+	c := servertest.Start(t, "--client-output-buffer-limit", "normal 8mb 0 0").Client(t)
+	add := []string{"XADD", "k", "1"}
+	for n := range 100 {
+		add = append(add, strconv.Itoa(n), large(16<<10, n))
+	}
+	c.Must("1-0", add...)
+	want := []any{c.Do("XRANGE", "k", "-", "+"), int64(1)}
+	c.Must("OK", "MULTI")
+	c.Must("QUEUED", "XRANGE", "k", "-", "+")
+	c.Must("QUEUED", "XDEL", "k", "1")
+	if got := c.Do("EXEC"); !reflect.DeepEqual(got, want) {
+		t.Errorf("the reply is %.80v", got)
+	}
+}

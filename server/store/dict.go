@@ -24,8 +24,7 @@ func (d *dict) Clone() Object {
 	return c
 }
 
-// dictOf is the object of an entry whose encoding is EncodingHashtable or
-// EncodingHashtableEx.
+// dictOf is the object of an entry with a hash or a set that is not packed.
 func (a *arena) dictOf(b []byte) *dict {
 	obj := a.objectOf(b)
 	if d, ok := obj.(*dict); ok {

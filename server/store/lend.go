@@ -7,7 +7,7 @@ import "github.com/lockstep-db/lockstep/server/store/listpack"
 // write changes the string in another block, and a block that is freed meanwhile is kept
 // until then. The same goes for a large value in a hash, a list or a stream.
 
-// LeastLoan is the length in bytes from which on a string can be lent. Below it a copy is
+// LeastLoan is the length in bytes from which on a value can be lent. Below it a copy is
 // cheaper than the bookkeeping.
 const LeastLoan = 12 << 10
 
@@ -83,8 +83,8 @@ func (k *Keyspace) Return(id LoanID) {
 // Kept is how many bytes all loans keep in use that belong to no key any more.
 func (k *Keyspace) Kept() int { return k.arena.loans.kept }
 
-// KeptFor is how many bytes a loan keeps in use: 0 as long as the string belongs to a key.
-// Several loans of one string keep the same bytes.
+// KeptFor is how many bytes a loan keeps in use: 0 as long as the value belongs to a key.
+// Several loans of one block keep the same bytes.
 func (k *Keyspace) KeptFor(id LoanID) int {
 	if !k.arena.loans.blocks[handle(id)].freed {
 		return 0

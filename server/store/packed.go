@@ -1,7 +1,7 @@
 package store
 
-// Packed is the bytes of a collection that is held within its entry, in the
-// form that its encoding says. It is valid until the next mutation.
+// Packed is the bytes of a collection whose encoding is EncodingListpack or
+// EncodingIntset. It is valid until the next mutation.
 func (e Entry) Packed() []byte { return valueOf(e.block()) }
 
 // setPacked gives key a packed value, whatever it was before, with the expiry

@@ -43,7 +43,7 @@ func sizeClasses() (sizes [maxClasses]uint16, classes [maxSlab/unit + 1]uint8, c
 
 // nextClass is the size that follows one: steps of 8 bytes up to 128, where most entries are, and then
 // 8 steps from each power of two to the next. Above a page each class has one block less in a
-// span, and leaves nothing of the span unused.
+// span, and blocks as large as that allows.
 func nextClass(size int) int {
 	if size < pageSize {
 		return size + max(unit, 1<<(bits.Len(uint(size))-4))

@@ -9,7 +9,7 @@ type timedDict struct {
 	times ranking
 }
 
-// timedDictOf is the object of an entry whose encoding is EncodingHashtableEx.
+// timedDictOf is the object of an entry of kindTimedLarge.
 func (a *arena) timedDictOf(b []byte) *timedDict { return a.objectOf(b).(*timedDict) }
 
 func (t *timedDict) Size() int { return t.dict.Size() + t.times.bytes() }
