@@ -3,6 +3,8 @@ package main
 import (
 	"errors"
 	"fmt"
+	"os"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,6 +19,21 @@ const missed = 1 << 30
 // measureBehind reports how fast a replica gets from the primary's disk what it has missed, and what
 // the primary's clients feel of that. Other servers make a full copy instead.
 func measureBehind(cfg config, r *report) error {
+	return errors.Join(compareBehind(cfg, r, false), compareBehind(cfg, r, true))
+}
+
+// compareBehind adds the rows. With apart, the replica has a core of its own, as it has a machine of its own in
+// a cluster, and the primary shares the others with its client.
+func compareBehind(cfg config, r *report, apart bool) (err error) {
+	where, cores := "", runtime.NumCPU()
+	if apart {
+		where = ", the replica on a core of its own"
+		if err := pin(os.Getpid(), 1, cores); err != nil { // what this process starts inherits that
+			r.notes = append(r.notes, fmt.Sprintf("A replica on a core of its own was not measured: %v.", err))
+			return nil
+		}
+		defer func() { err = errors.Join(err, pin(os.Getpid(), 0, cores)) }()
+	}
 	p := cfg.programs[0]
 	p.args = append([]string{"--appendonly", "yes", "--lockstep-disk-backlog-size", "2gb"}, p.args...)
 	s, err := start(p)
@@ -50,6 +67,11 @@ func measureBehind(cfg config, r *report) error {
 		if _, err := replica.restart(); err != nil { // elsewhere it would be another machine that loads its data
 			return err
 		}
+		if apart {
+			if err := pin(replica.process(), 0, 1); err != nil {
+				return err
+			}
+		}
 		began := time.Now()
 		fed, err := felt(s.port, func() error { return awaitLevel(s, replica) })
 		speeds = append(speeds, missed/1e6/time.Since(began).Seconds())
@@ -64,9 +86,9 @@ func measureBehind(cfg config, r *report) error {
 	if stats, err := s.info("stats"); err != nil || stats["sync_full"] != "1" {
 		return errors.Join(err, fmt.Errorf("the replica took %s full copies, and only the first was due", stats["sync_full"]))
 	}
-	r.compare(row{name: "p99 of GET while a replica that is 1 GiB behind gets that from disk", unit: "µs", target: 2},
+	r.compare(row{name: "p99 of GET while a replica that is 1 GiB behind gets that from disk" + where, unit: "µs", target: 2},
 		[]*server{s, {name: "Lockstep without such a replica"}}, gets)
-	r.rows = append(r.rows, row{name: "what a replica that is 1 GiB behind gets from disk, each second", unit: "MB", ours: median(speeds)})
+	r.rows = append(r.rows, row{name: "what a replica that is 1 GiB behind gets from disk, each second" + where, unit: "MB", ours: median(speeds)})
 	return nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strconv"
 )
@@ -33,4 +34,13 @@ func limitCPU(s *server, cores float64) (free func(), err error) {
 		err = errors.Join(errNoGroups, err)
 	}
 	return func() { _ = os.Remove(group) }, err // an empty group that stays does no harm
+}
+
+// pin lets all threads of a process run only on the cores with numbers from first up to, but not including, end.
+func pin(pid, first, end int) error {
+	cores := fmt.Sprintf("%d-%d", first, end-1)
+	if out, err := exec.Command("taskset", "--all-tasks", "--pid", "--cpu-list", cores, strconv.Itoa(pid)).CombinedOutput(); err != nil {
+		return fmt.Errorf("pin process %d to the cores %s: %w: %s", pid, cores, err, out)
+	}
+	return nil
 }

@@ -52,6 +52,7 @@ func main() {
 		keys     = flag.Int("keys", 2_000_000, "keys for the memory measurement")
 		copied   = flag.Int("copied", 3_000_000, "keys for the measurements of full copies and restarts")
 		only     = flag.String("only", "", "measure only these, separated by commas: "+strings.Join(names, ", "))
+		except   = flag.String("except", "", "measure all parts but this one")
 		named    = flag.String("rows", "", "of CPU time, commands, memory, stalls and full copies, measure only the rows whose name matches this expression, such as \"^(SET|GET), 1 MiB\"")
 		markdown = flag.String("markdown", "", "write the table to this file as well")
 		profiled = flag.String("profile", "", "compare nothing, but leave a profile for the compiler in this file")
@@ -63,11 +64,12 @@ func main() {
 		log.Fatalf("bench: -rows: %v", err)
 	}
 	cfg := config{commands: *commands, rounds: *rounds, keys: *keys, copied: *copied, rows: expression}
+	cfg.only = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == *except })
 	if *only != "" {
 		cfg.only = strings.Split(*only, ",")
 	}
-	for _, name := range cfg.only {
-		if !slices.Contains(names, name) {
+	for _, name := range append([]string{*except}, cfg.only...) {
+		if name != "" && !slices.Contains(names, name) {
 			log.Fatalf("bench: there is no part %q to measure, only %s", name, strings.Join(names, ", "))
 		}
 	}
@@ -99,7 +101,7 @@ type config struct {
 	commands     int
 	keys, copied int
 	rounds       int
-	only         []string       // parts; nil: all
+	only         []string       // parts
 	rows         *regexp.Regexp // the names of the rows about CPU time, memory and stalls that are measured
 }
 
@@ -134,9 +136,9 @@ func run(cfg config, ours string, others []string, save func(*report) error) (*r
 		cfg.programs = append(cfg.programs, p)
 		names = append(names, p.name)
 	}
-	r := &report{machine: machine(names)}
+	r := &report{machine: machine(names), notes: []string{fmt.Sprintf("A ratio is the median of %d rounds. Repeated, it differs by a tenth and more.", cfg.rounds)}}
 	for _, part := range parts {
-		if cfg.only != nil && !slices.Contains(cfg.only, part.name) {
+		if !slices.Contains(cfg.only, part.name) {
 			continue
 		}
 		if err := errors.Join(part.measure(cfg, r), save(r)); err != nil {
