@@ -16,6 +16,10 @@ import (
 // replicas acknowledge applied bytes without being asked.
 const promptAck = 5 * time.Millisecond
 
+// lateAck is how long after applying bytes a replica outside a cluster acknowledges them. FAILOVER of Redis and
+// Valkey pauses writes until that happens, and does not ask for it: see findings/failover-waits-for-a-tick.sh.
+const lateAck = 50 * time.Millisecond
+
 // Diverged says that a command of the primary could not be applied. This server's data no
 // longer equals the primary's, and only a full copy can repair it.
 type Diverged struct {
@@ -233,11 +237,15 @@ func (u *Uplink) Acknowledge() {
 	s.acked, s.ackedAt = s.Applied, u.node.Clock.Now()
 }
 
-// acknowledgeSoon acknowledges the bytes applied in this turn. Only a cluster needs that:
+// acknowledgeSoon acknowledges the bytes applied in this turn. In a cluster
 // a quorum, the lease or a handover may wait for it.
 func (u *Uplink) acknowledgeSoon() {
 	s := u.stream
-	if u.via.Hello == nil || s == nil || s.Applied == s.acked || s.ackTimer != nil {
+	if s == nil || s.Applied == s.acked || s.ackTimer != nil {
+		return
+	}
+	if u.via.Hello == nil {
+		s.ackTimer = u.node.Clock.After(lateAck, u.Acknowledge)
 		return
 	}
 	wait := s.ackedAt + promptAck - u.node.Clock.Now()

@@ -207,3 +207,17 @@ func TestAReplicaComesBackSoonAfterAShortOutage(t *testing.T) {
 		})
 	}
 }
+
+func TestAPrimaryThatPausesForAFailoverHearsOfItsLastWriteSoon(t *testing.T) {
+	s := newServer(t, false)
+	p := s.follow()
+	p.copies(id(9), 100, "SET a 1")
+	s.pass(time.Second)
+	p.got()
+	p.sends(wired("SET x 1"))
+	p.sends(wired("SET x 2"))
+	s.pass(50 * time.Millisecond)
+	if got, want := p.got(), wired("REPLCONF ACK "+decimal(s.Offset())); got != want {
+		t.Errorf("the replica has said %q, want %q", got, want)
+	}
+}
