@@ -124,10 +124,7 @@ func (db *DB) Scan(cursor uint64, visit func(Entry)) (next uint64) {
 // visit must not mutate the Keyspace. It takes a time proportional to Len.
 func (db *DB) Each(visit func(Entry) bool) {
 	t := &db.space.table
-	more := true
-	for i := uint64(0); i < t.buckets && more; i++ {
-		t.visit(i, func(h handle) { more = more && visit(Entry{t.arena, h}) })
-	}
+	t.each(func(h handle) bool { return visit(Entry{t.arena, h}) })
 }
 
 // RandomEntry returns a key drawn with equal chances from all of the database,

@@ -149,12 +149,7 @@ func (m *members) scan(cursor uint64, visit func(handle)) (next uint64) {
 
 // each visits every member until visit returns false. visit must not change
 // anything but values in place.
-func (m *members) each(visit func(handle) bool) {
-	more := true
-	for i := uint64(0); i < m.table.buckets && more; i++ {
-		m.table.visit(i, func(h handle) { more = more && visit(h) })
-	}
-}
+func (m *members) each(visit func(handle) bool) { m.table.each(visit) }
 
 // random draws a member, each with the same chance, given r; 0 if there is none.
 func (m *members) random(r uint64) handle { return m.table.random(r) }

@@ -261,9 +261,6 @@ func (t *table) empty(b *bucket, c *chain) {
 // visit calls f for every entry of bucket i and reports how many there were.
 func (t *table) visit(i uint64, f func(handle)) int {
 	b := t.bucket(i)
-	if t.buckets >= prefetchAbove {
-		t.arena.fetched = t.fetch(b)
-	}
 	n := 0
 	for s := range bucketSlots {
 		if b.tag(s) != 0 {
@@ -279,6 +276,17 @@ func (t *table) visit(i uint64, f func(handle)) int {
 		}
 	}
 	return n
+}
+
+// each calls f for every entry, until f returns false.
+func (t *table) each(f func(handle) bool) {
+	more := true
+	for i := uint64(0); i < t.buckets && more; i++ {
+		if t.buckets >= prefetchAbove {
+			t.arena.fetched = t.fetch(t.bucket(i))
+		}
+		t.visit(i, func(h handle) { more = more && f(h) })
+	}
 }
 
 // demolish takes up to about budget entries out of a table that is of no use any more, bucket
