@@ -136,7 +136,7 @@ func run(cfg config, ours string, others []string, save func(*report) error) (*r
 		cfg.programs = append(cfg.programs, p)
 		names = append(names, p.name)
 	}
-	r := &report{machine: machine(names), notes: []string{fmt.Sprintf("A ratio is the median of %d rounds. Repeated, it differs by a tenth and more.", cfg.rounds)}}
+	r := &report{machine: machine(names), notes: []string{fmt.Sprintf("A ratio of times is the median of %d rounds. Repeated, it differs by a tenth and more.", cfg.rounds)}}
 	for _, part := range parts {
 		if !slices.Contains(cfg.only, part.name) {
 			continue
