@@ -44,3 +44,22 @@ func session(call *command.Call) *conn { return call.Session.(*conn) }
 func flushMode(args [][]byte) bool {
 	return len(args) == 2 || len(args) == 3 && (foldIs(args[2], "sync") || foldIs(args[2], "async"))
 }
+
+// argumentBytes is the length of all arguments together.
+func argumentBytes(args [][]byte) (n int) {
+	for _, arg := range args {
+		n += len(arg)
+	}
+	return n
+}
+
+// keepArgs copies arguments, which alias the read buffer.
+func keepArgs(args [][]byte) [][]byte {
+	data := make([]byte, 0, argumentBytes(args)) // one allocation for all bytes
+	kept := make([][]byte, len(args))
+	for i, a := range args {
+		data = append(data, a...)
+		kept[i] = data[len(data)-len(a) : len(data) : len(data)]
+	}
+	return kept
+}

@@ -24,24 +24,28 @@ const (
 	arrivalLarge = 4 << 10
 )
 
-// ahead is what a client will probably send next, because it has just sent the same: nothing special
-// (0), so many bytes and then a large string, or longPipeline.
-type ahead int32
+// ahead is what a client will probably send next, because it has just sent the same.
+type ahead uint8
 
-// longPipeline is more than readChunk, in requests of more than largeRequest bytes on average.
-// Together they take no longer than a chunk of short ones, and one write takes the replies to all.
 const (
-	longPipeline ahead = -1
-	largeRequest       = 1 << 10
+	anything ahead = iota
+	// largeValue is a few short arguments or requests, and then a value that is better read into its
+	// place than copied there.
+	largeValue
+	// longPipeline is more than readChunk, in requests of more than largeRequest bytes on average.
+	// Together they take no longer than a chunk of short ones, and one write takes the replies to all.
+	longPipeline
+
+	largeRequest = 1 << 10
 )
 
 // read is how much to read at once.
 func (a ahead) read() int {
-	switch {
-	case a == longPipeline:
+	switch a {
+	case longPipeline:
 		return valuesPerEvent
-	case a > 0:
-		return int(a) // the string is better read into its place than copied there
+	case largeValue:
+		return largeRequest
 	}
 	return readChunk
 }
@@ -71,7 +75,7 @@ func (s *Server) receive(c *conn) {
 	a := &s.arrivals
 	room := a.room()
 	size := min(c.ahead.read(), len(room))
-	c.ahead = 0
+	c.ahead = anything
 	slot := room[:size:size]
 	n, errno := reactor.Receive(c.fd, slot)
 	if !s.arrived(c, n, errno) {
@@ -80,7 +84,7 @@ func (s *Server) receive(c *conn) {
 	if n >= arrivalLarge || size < readChunk {
 		before := c.commands
 		s.consume(c, slot[:n], false)
-		if n >= readChunk && c.ahead == 0 && int64(n) > (c.commands-before)*largeRequest {
+		if n >= readChunk && c.ahead == anything && int64(n) > (c.commands-before)*largeRequest {
 			c.ahead = longPipeline
 		}
 		return

@@ -71,7 +71,7 @@ func (s *Server) awaitKeys(c *conn, call *command.Call, spec *command.Spec, took
 	if w.wait.Args != nil {
 		args = w.wait.Args
 	}
-	w.args, _ = keepArgs(args)
+	w.args = keepArgs(args)
 	s.waits.join(w, c.db)
 	w.wait.Keys, w.wait.Args = nil, nil // they alias what was just executed
 	var t *reactor.Timer

@@ -22,10 +22,10 @@ func (s *Server) clientLine(c *conn) string {
 	fmt.Fprintf(&b, "id=%d addr=%s laddr=%s fd=%d name=%s age=%d idle=%d flags=%s capa=%s db=%d",
 		c.id, c.peer, c.localAddress(), fd, c.name, seconds(s.clock.Mono-c.created), seconds(s.idle(c)), clientFlags(c), clientCapabilities(c), c.db)
 	fmt.Fprintf(&b, " sub=%d psub=%d ssub=%d multi=%d watch=%d",
-		c.subscribed(topicChannel), c.subscribed(topicPattern), c.subscribed(topicShard), multi, len(s.watch.byConn[c]))
+		c.subscribed(topicChannel), c.subscribed(topicPattern), c.subscribed(topicShard), multi, len(c.watches))
 	queries, room := len(c.in), cap(c.in)-len(c.in)
 	taken, arguments := c.parser.Taken()
-	queries -= min(taken, queries)
+	queries += c.arriving.have - min(taken, queries)
 	if c == s.executing.client && c.reading > queries {
 		queries, room = c.reading, readChunk-c.reading
 	}

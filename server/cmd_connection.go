@@ -24,7 +24,7 @@ func (s *Server) connectionSpecs() []*command.Spec {
 		{Name: "hello", Arity: -1, Flags: early, Categories: conn, Run: s.cmdHello},
 		{Name: "ping", Arity: -1, Flags: command.Fast, Categories: conn, Run: s.cmdPing},
 		{Name: "echo", Arity: 2, Flags: command.Loading | command.Stale | command.Fast, Categories: conn,
-			Run: func(c *command.Call) { c.Out.Bulk(c.Args[1]) }},
+			Run: func(c *command.Call) { s.writeArgument(c.Out, c.Args[1]) }},
 		{Name: "quit", Arity: -1, Flags: early, Categories: conn, Run: s.cmdQuit},
 		{Name: "reset", Arity: 1, Flags: early, Categories: conn, Run: s.cmdReset},
 		{Name: "select", Arity: 2, Flags: command.Loading | command.Stale | command.Fast, Categories: conn, Run: s.cmdSelect},

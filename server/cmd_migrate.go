@@ -153,7 +153,7 @@ func (s *Server) cmdMigrate(call *command.Call) {
 		call.Out.Simple("NOKEY")
 		return
 	}
-	m.args, _ = keepArgs(call.Args)
+	m.args = keepArgs(call.Args)
 	s.blockConn(c, "migrate", nil, func(why unblockReason) {
 		if why != unblockClosed {
 			c.out.Error(unblockedByCommand)

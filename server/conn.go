@@ -66,7 +66,7 @@ type conn struct {
 
 	parser    resp.Parser
 	in        []byte // received but not consumed; nil when empty
-	arriving  arrivingValue
+	arriving  arrivingValues
 	out       resp.Writer
 	sent      int // out.Buf[:sent] is written
 	replied   int // about how many bytes its last batches of requests have added to out
@@ -85,7 +85,8 @@ type conn struct {
 	softSince time.Duration // since when out is above the soft limit; 0: it is not
 	lastCmd   *command.Spec
 
-	tx      *transaction // MULTI's queue and WATCH's keys; nil when unused
+	tx      *transaction // MULTI's queue; nil when unused
+	watches []*watch     // WATCH's keys
 	files   *filesMet    // what its request needs from files; nil: nothing
 	blocked *blocking    // waits for something (WAIT, pause); nil when not
 
@@ -145,7 +146,7 @@ func (s *Server) closeConn(c *conn) {
 	}
 	s.dropped += cap(c.in) + cap(c.out.Buf)
 	c.in = nil
-	s.valueUsed(c)
+	s.valuesUsed(c)
 	s.dropReplies(c)
 }
 

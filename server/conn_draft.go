@@ -2,68 +2,106 @@ package server
 
 import (
 	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/resp"
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
-// The server receives a large string straight into its place in the keyspace, as soon as
-// it knows the length and the key. The rest of the request is in c.in as usual.
+// The server receives a large value straight into its place in the keyspace, as soon as it
+// knows the length and what the value is for. The rest of the request is in c.in as usual.
 
-// arrivingValue is a string that is being received.
-type arrivingValue struct {
-	draft store.Draft
-	have  int // bytes of draft.Value that are there
+// arrivingValues are those of the request that is being received.
+type arrivingValues struct {
+	drafts []store.Draft
+	rest   []byte // what is missing of the last one
+	have   int    // bytes of all that are there
 }
 
-func (a *arrivingValue) under() bool   { return a.draft.Value != nil }
-func (a *arrivingValue) missing() bool { return a.have < len(a.draft.Value) }
+func (a *arrivingValues) under() bool   { return len(a.drafts) > 0 }
+func (a *arrivingValues) missing() bool { return len(a.rest) > 0 }
+func (a *arrivingValues) last() []byte  { return a.drafts[len(a.drafts)-1] }
 
-// argumentsBefore is how many there are before the value at most.
-const argumentsBefore = 3
-
-// valueAt is where the value is among the arguments of commands that set a string; 0 for
-// all others.
-func valueAt(name []byte) int {
-	switch {
-	case foldIs(name, "set"), foldIs(name, "setnx"), foldIs(name, "getset"):
-		return 2
-	case foldIs(name, "setex"), foldIs(name, "psetex"):
-		return 3
+// filled accounts for n more bytes of the value that is arriving.
+func (c *conn) filled(n int) {
+	a := &c.arriving
+	a.rest, a.have = a.rest[n:], a.have+n
+	if !a.missing() {
+		a.rest = nil
+		c.parser.Supply(a.last())
 	}
-	return 0
 }
 
-// receiveApart gets the beginning of an incomplete request. If the rest of it is a large string,
-// receiveApart moves the part that has arrived to the string's place, and returns what comes
+// valuePlaces says which arguments of a command are values that it keeps or sends on as they are.
+type valuePlaces struct {
+	command string
+	first   int // index of the first one
+	step    int // from there to the next; 0: there is only one
+	name    int // so many arguments before a value stands its key or field; 0: it has none
+}
+
+var commandsWithValues = []valuePlaces{
+	{"set", 2, 0, 1}, {"setex", 3, 0, 2}, {"psetex", 3, 0, 2}, {"setnx", 2, 0, 1}, {"getset", 2, 0, 1},
+	{"mset", 2, 2, 1}, {"msetnx", 2, 2, 1}, {"msetex", 3, 2, 1},
+	{"hset", 3, 2, 1}, {"hmset", 3, 2, 1}, {"hsetnx", 3, 0, 1},
+	{"lpush", 2, 1, 0}, {"rpush", 2, 1, 0}, {"lpushx", 2, 1, 0}, {"rpushx", 2, 1, 0}, {"lset", 3, 0, 0}, {"linsert", 4, 0, 0},
+	{"publish", 2, 0, 0}, {"spublish", 2, 0, 0}, {"echo", 1, 0, 0},
+}
+
+func (v valuePlaces) has(index int) bool {
+	return index == v.first || v.step > 0 && index > v.first && (index-v.first)%v.step == 0
+}
+
+// valueName reports whether an argument of the request that has begun is such a value, and the
+// length of its name for Keyspace.Draft.
+func (c *conn) valueName(begun []byte, index int) (length int, isValue bool) {
+	for _, v := range commandsWithValues {
+		switch {
+		case !v.has(index) || !foldIs(c.parser.Argument(begun, 0), v.command):
+		case v.name == 0:
+			return store.Unnamed, true
+		default:
+			return len(c.parser.Argument(begun, index-v.name)), true
+		}
+	}
+	return 0, false
+}
+
+// receiveApart gets the beginning of an incomplete request. If that ends within a large value,
+// receiveApart moves the part that has arrived to the value's place, and returns what comes
 // before it.
 func (s *Server) receiveApart(c *conn, begun []byte) []byte {
-	args, length, from := c.parser.Arriving(begun, argumentsBefore)
-	if length < store.LeastDraft || length > store.MaxLen || len(args) < 2 || valueAt(args[0]) != len(args) ||
-		c.arriving.under() || c.tls != nil || c.flags&(flagPrimary|flagReplica|flagPassed) != 0 {
+	next := c.parser.Arriving()
+	if next.Length < store.LeastDraft || next.Length > store.MaxLen || len(begun) >= next.From+next.Length ||
+		c.arriving.missing() || c.has(flagPrimary|flagReplica|flagPassed) {
 		return begun
 	}
-	if length > readChunk {
-		c.ahead = ahead(from)
+	name, isValue := c.valueName(begun, next.Index)
+	if !isValue {
+		return begun
 	}
-	c.arriving.draft = s.keyspace.Draft(len(args[1]), length)
-	c.arriving.have = copy(c.arriving.draft.Value, begun[from:])
-	return begun[:from]
+	if next.Length > readChunk {
+		c.ahead = largeValue
+	}
+	draft := s.keyspace.Draft(name, next.Length)
+	c.arriving.drafts, c.arriving.rest = append(c.arriving.drafts, draft), draft
+	c.filled(copy(draft, begun[next.From:]))
+	return begun[:next.From]
 }
 
 const (
-	// valueChunk is how much of a string is read at a time. Other clients wait meanwhile:
+	// valueChunk is how much of a value is read at a time. Other clients wait meanwhile:
 	// 0.3 ms if the memory is new.
 	valueChunk = 1 << 20
-	// followers is how much is read together with the end of a short string, and header with
+	// followers is how much is read together with the end of a short value, and header with
 	// that of a long one. Behind it there is probably another of its kind: several short ones
 	// are sooner copied than read one by one.
 	followers = 64 << 10
 	header    = 4 << 10
-	// valuesPerEvent is how many bytes of strings are read before other clients have their
+	// valuesPerEvent is how many bytes of values are read before other clients have their
 	// turn: the replies to all of them leave together.
 	valuesPerEvent = 256 << 10
 )
 
-// receiveValues reads more of the string that is arriving, and of those behind it, and goes
+// receiveValues reads more of the value that is arriving, and of those behind it, and goes
 // on with their requests as they become complete.
 func (s *Server) receiveValues(c *conn) {
 	for n := 0; n < valuesPerEvent && c.arriving.missing() && !c.has(flagReadStopped); {
@@ -75,15 +113,15 @@ func (s *Server) receiveValues(c *conn) {
 	}
 }
 
-// receiveValue reads more of the string. It returns how many bytes came, and whether more have
+// receiveValue reads more of the value. It returns how many bytes came, and whether more have
 // probably arrived.
 func (s *Server) receiveValue(c *conn) (n int, more bool) {
 	a := &c.arriving
-	rest := a.draft.Value[a.have:]
-	data, begun, room := s.arrivals.room(), 0, 0 // for the request without the string, and what follows it
+	rest := a.rest
+	data, begun, room := s.arrivals.room(), 0, 0 // for the request without the value, and what follows it
 	if len(rest) <= valueChunk && len(c.in) <= header {
 		begun, room = copy(data, c.in), header
-		if len(a.draft.Value) < followers/2 {
+		if len(a.last()) < followers/2 {
 			room = followers
 		}
 	} else {
@@ -95,28 +133,34 @@ func (s *Server) receiveValue(c *conn) (n int, more bool) {
 	}
 	more = n == len(rest)+room
 	behind := max(0, n-len(rest))
-	a.have += n - behind
-	if s.boundInput(c); a.missing() || c.has(flagClosed) {
+	c.filled(n - behind)
+	if s.boundInput(c); behind == 0 || c.has(flagClosed) { // at least a line end is still to come
 		return n, more
 	}
-	if err := c.parser.Supply(a.draft.Value); err != nil {
-		s.protocolError(c, err, c.in)
-		return n, false
-	}
-	switch {
-	case begun == 0:
-		s.consume(c, c.in, true)
-	case s.clientSizes.limit == 0 || s.affords(c):
+	if s.clientSizes.limit == 0 || s.affords(c) {
 		s.consume(c, data[:begun+behind], false)
 	}
 	return n, more
 }
 
-// valueUsed is called when the request has been executed, or when it never will be.
-func (s *Server) valueUsed(c *conn) {
-	if c.arriving.under() {
-		s.keyspace.DropDraft(c.arriving.draft)
-		c.parser.Supplied()
-		c.arriving = arrivingValue{}
+// valuesUsed is called when the request has been executed or queued, or when it never will be.
+func (s *Server) valuesUsed(c *conn) {
+	s.dropDrafts(c.arriving.drafts)
+	c.parser.Supplied()
+	c.arriving = arrivingValues{}
+}
+
+func (s *Server) dropDrafts(drafts []store.Draft) {
+	for _, d := range drafts {
+		s.keyspace.DropDraft(d)
+	}
+}
+
+// writeArgument appends an argument of a request to w as a string, without a copy if it lies in a draft.
+func (s *Server) writeArgument(w *resp.Writer, arg []byte) {
+	if w.Borrows && s.keyspace.IsDraft(arg) {
+		w.BulkLoan(arg, uint64(s.keyspace.LendDraft(arg)))
+	} else {
+		w.Bulk(arg)
 	}
 }

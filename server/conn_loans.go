@@ -101,6 +101,9 @@ func (s *Server) sent(c *conn, n int) {
 			break
 		}
 		n -= len(l.Data)
+		if c.kept > 0 {
+			c.kept = max(0, c.kept-s.keyspace.KeptFor(store.LoanID(l.ID)))
+		}
 		s.keyspace.Return(store.LoanID(l.ID))
 	}
 	c.sent += n

@@ -204,11 +204,11 @@ func (s *Server) execute(c *conn, data []byte) (used int) {
 			return used
 		}
 		if len(args) > 0 {
-			if !s.request(c, args, n+len(c.arriving.draft.Value)) {
+			if !s.request(c, args, n+c.arriving.have) {
 				return used // the connection has to wait, and presents the same bytes again later
 			}
-			if c.arriving.under() {
-				s.valueUsed(c)
+			if c.arriving.have > 0 {
+				s.valuesUsed(c)
 			}
 			if c.has(flagClosed | flagCloseAfterReply | flagCloseNow) {
 				return len(data)
@@ -253,6 +253,11 @@ func (c *conn) readableTLS(s *Server) {
 	}
 	s.received(c, n)
 	data := s.tls.plaintext[:n]
+	if c.arriving.missing() {
+		taken := copy(c.arriving.rest, data)
+		c.filled(taken)
+		data = data[taken:]
+	}
 	owned := len(c.in) > 0
 	if owned {
 		data = s.appendReceived(c, data)

@@ -24,7 +24,7 @@ func (s *Server) request(c *conn, args [][]byte, size int) bool {
 		s.holdForPrimary(c)
 		return false
 	}
-	if (s.passing.until != 0 || s.managed.yieldedAt != 0) && mayNeedPrimary(spec) {
+	if (s.passing.until != 0 || s.managed.yieldedAt != 0) && (mayNeedPrimary(spec) || c.arriving.under()) {
 		if helped, again := s.belongsToSuccessor(c, args); helped {
 			return !again
 		}

@@ -1,10 +1,12 @@
 package server
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/store"
 )
 
 // effects turns the changes of commands into bytes of the replication log.
@@ -16,9 +18,12 @@ type effects struct {
 	server *Server
 	db     int // the stream's selected database; -1: unknown, select before the next effect
 	depth  int
-	count  int    // effects since the outermost Begin
-	buf    []byte // their bytes
+	count  int         // effects since the outermost Begin
+	buf    []byte      // their bytes
+	loans  []resp.Loan // large values among them, which are not in buf
 }
+
+var multiCommand = resp.AppendCommand(nil, []byte("MULTI"))
 
 // forceSelect puts a SELECT in front of the next effect. A replica that begins at this point of
 // the stream needs it.
@@ -38,19 +43,31 @@ func (e *effects) End() {
 		return
 	}
 	if e.count > 1 {
-		e.server.appendToLog([]byte("*1\r\n$5\r\nMULTI\r\n"))
-		e.server.appendToLog(e.buf)
-		e.server.appendToLog([]byte("*1\r\n$4\r\nEXEC\r\n"))
-	} else {
-		e.server.appendToLog(e.buf)
+		e.server.appendToLog(multiCommand)
+		e.buf = append(e.buf, "*1\r\n$4\r\nEXEC\r\n"...)
 	}
-	e.count, e.buf = 0, e.server.emptyScratch(e.buf)
+	from := 0
+	for _, l := range e.loans {
+		e.server.appendToLog(e.buf[from:l.At])
+		e.server.appendToLog(l.Data)
+		from = l.At
+	}
+	e.server.appendToLog(e.buf[from:])
+	e.forget()
+}
+
+// forget empties a group.
+func (e *effects) forget() {
+	for _, l := range e.loans {
+		e.server.keyspace.Return(store.LoanID(l.ID))
+	}
+	e.count, e.buf, e.loans = 0, e.server.emptyScratch(e.buf), nil
 }
 
 // discard drops the effects of a script that SHUTDOWN NOSAVE has ended in the middle: half of its work
 // must reach neither the disk nor replicas. Its client gets no answer, because nothing is left of it.
 func (e *effects) discard() {
-	e.count, e.buf = 0, nil
+	e.forget()
 	if c := e.server.executing.client; c != nil {
 		c.flags |= flagCloseNow
 		e.server.wantWrite(c)
@@ -74,16 +91,28 @@ func (e *effects) Effect(db int, args [][]byte) {
 	} else if e.depth == 0 {
 		e.buf = resp.StreamCommand(e.buf, e.server.appendToLog, args...)
 	} else {
-		size := 0
-		for _, arg := range args {
-			size += len(arg)
-		}
-		e.buf = resp.AppendCommand(e.server.withRoom(e.buf, size), args...)
+		e.gather(args)
 	}
 	if e.depth == 0 {
 		e.server.appendToLog(e.buf)
 		e.count, e.buf = 0, e.server.emptyScratch(e.buf)
 	}
+}
+
+// gather adds an effect to the open group. It borrows values that lie in drafts, so that they are
+// copied only once, to the log.
+func (e *effects) gather(args [][]byte) {
+	s := e.server
+	if size := argumentBytes(args); size < store.LeastDraft || !slices.ContainsFunc(args, s.keyspace.IsDraft) {
+		e.buf = resp.AppendCommand(s.withRoom(e.buf, size), args...)
+		return
+	}
+	w := resp.Writer{Buf: e.buf, Loans: e.loans, Borrows: true}
+	w.Array(len(args))
+	for _, arg := range args {
+		s.writeArgument(&w, arg)
+	}
+	e.buf, e.loans = w.Buf, w.Loans
 }
 
 func appendSelect(dst []byte, db int) []byte {

@@ -242,3 +242,16 @@ func TestAFailedSaveCountsAsAnError(t *testing.T) {
 		t.Errorf("errorstat_ERR is %q", got)
 	}
 }
+
+func TestATransactionThatSavesAFileAndExceedsTheOutputLimitEndsOnlyItsClient(t *testing.T) {
+	acl := filepath.Join(t.TempDir(), "users.acl")
+	if err := os.WriteFile(acl, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	i := servertest.Start(t, "--client-output-buffer-limit", "normal 100kb 0 0", "--aclfile", acl)
+	admin, c := i.Client(t), i.Client(t)
+	admin.Must("OK", "SET", "k", large(1<<20, 1))
+	c.Write([]byte("MULTI\r\nACL SAVE\r\nGET k\r\nEXEC\r\n"))
+	c.AwaitClose()
+	admin.Must("PONG", "PING")
+}

@@ -176,7 +176,7 @@ func (s *Server) infoClients(b *infoBuilder) {
 	b.field("blocked_clients", s.stats.blocked+len(s.paused))
 	b.field("tracking_clients", s.tracking.clients)
 	b.field("pubsub_clients", listeners)
-	b.field("watching_clients", len(s.watch.byConn))
+	b.field("watching_clients", s.watch.clients)
 	b.field("clients_in_timeout_table", s.waits.timed)
 	b.field("total_watched_keys", len(s.watch.byKey))
 	b.field("total_blocking_keys", len(s.waits.queues))

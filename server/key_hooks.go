@@ -6,7 +6,7 @@ package server
 // hookEnv makes commands report those changes that somebody wants to know of, and no others. It
 // is called when clients begin or stop to watch keys, to wait for them or to cache them.
 func (s *Server) hookEnv() {
-	watched, waited, held := len(s.watch.byConn) > 0, len(s.waits.queues) > 0, s.quorum.on
+	watched, waited, held := s.watch.clients > 0, len(s.waits.queues) > 0, s.quorum.on
 	e, h := &s.env, &s.hooks
 	e.Touched, e.Emptied, e.Swapped, e.Ready, e.Flushed = nil, nil, nil, nil, nil
 	if watched || s.waits.gone > 0 || s.tracking.clients > 0 || held || !s.config.ReplicaReadOnly {

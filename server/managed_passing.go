@@ -102,7 +102,7 @@ func (s *Server) passClientsOn() {
 		case !s.passable(c), c.blocked != nil:
 			c.flags |= flagCloseNow
 			s.wantWrite(c)
-		case c.arriving.under(): // the write that is arriving will be refused, and then it is passed on
+		case c.arriving.under(): // a part of its request is not in c.in, so it is passed on when it is complete
 		case len(c.in) > 0:
 			s.passOn(c, nil)
 		default:

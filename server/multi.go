@@ -1,10 +1,12 @@
 package server
 
 import (
+	"slices"
 	"time"
 	"unsafe"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/store"
 )
 
 const (
@@ -35,6 +37,55 @@ type transaction struct {
 	began time.Duration // when EXEC began, on clock.Elapsed
 	files bool          // a queued command works on files
 	late  []*lateReply  // of the commands that EXEC has run, in order
+
+	// The arguments of the queued commands lie in these, or in earlier ones that were full.
+	words  [][]byte
+	text   []byte
+	drafts []store.Draft
+}
+
+// A transaction takes memory for so many arguments, and so many bytes of them, at a time. That is all that most need.
+const (
+	transactionWords = 32
+	transactionText  = 1 << 10
+)
+
+// withFree returns chunk if it has room for n more elements, and otherwise an empty one that has.
+func withFree[T any](chunk []T, n, least int) []T {
+	if cap(chunk)-len(chunk) >= n {
+		return chunk
+	}
+	return make([]T, 0, max(n, least))
+}
+
+// keep copies the arguments of c's request, which alias the read buffer, and takes its drafts over.
+func (tx *transaction) keep(c *conn, args [][]byte) [][]byte {
+	drafts := c.arriving.drafts
+	tx.drafts, c.arriving.drafts = append(tx.drafts, drafts...), nil
+	size := argumentBytes(args)
+	tx.bytes += size + len(args)*int(unsafe.Sizeof(args[0]))
+	tx.words = withFree(tx.words, len(args), transactionWords)
+	tx.text = withFree(tx.text, size-c.arriving.have, transactionText)
+	for _, arg := range args {
+		if len(drafts) > 0 && len(arg) > 0 && &arg[0] == &drafts[0][0] {
+			drafts = drafts[1:]
+		} else {
+			tx.text = append(tx.text, arg...)
+			arg = slices.Clip(tx.text[len(tx.text)-len(arg):])
+		}
+		tx.words = append(tx.words, arg)
+	}
+	return slices.Clip(tx.words[len(tx.words)-len(args):])
+}
+
+// recycle keeps the memory of a small transaction that has been executed for the next one.
+func (s *Server) recycle(tx *transaction) {
+	if len(tx.queue) <= transactionWords && cap(tx.words) <= transactionWords && cap(tx.text) <= transactionText {
+		clear(tx.queue)
+		clear(tx.words)
+		*tx = transaction{queue: tx.queue[:0], words: tx.words[:0], text: tx.text[:0]}
+		s.spareTx = tx
+	}
 }
 
 type queued struct {
@@ -68,8 +119,7 @@ func queues(spec *command.Spec) bool {
 }
 
 func (s *Server) enqueue(c *conn, spec *command.Spec, args [][]byte, sent int) {
-	kept, size := keepArgs(args)
-	c.tx.queue = append(c.tx.queue, queued{spec, kept, sent})
+	c.tx.queue = append(c.tx.queue, queued{spec, c.tx.keep(c, args), sent})
 	if spec == s.selectCommand {
 		if n, ok := parseInt(args[1]); ok && n >= 0 && n < int64(s.keyspace.Databases()) {
 			c.tx.db = int(n)
@@ -79,25 +129,10 @@ func (s *Server) enqueue(c *conn, spec *command.Spec, args [][]byte, sent int) {
 	c.tx.flags |= flags & queuedFlags
 	c.tx.lacks |= ^flags & queuedExemptions
 	c.tx.files = c.tx.files || worksOnFiles(spec)
-	c.tx.bytes += size + queuedOverhead + len(args)*int(unsafe.Sizeof(args[0]))
+	c.tx.bytes += queuedOverhead
 	before := len(c.out.Buf)
 	c.out.Simple("QUEUED")
 	s.sendReply(c, before)
-}
-
-// keepArgs copies arguments, which alias the read buffer, and returns how many
-// bytes they are.
-func keepArgs(args [][]byte) (kept [][]byte, size int) {
-	for _, a := range args {
-		size += len(a)
-	}
-	data := make([]byte, 0, size) // one allocation for all bytes
-	kept = make([][]byte, len(args))
-	for i, a := range args {
-		data = append(data, a...)
-		kept[i] = data[len(data)-len(a) : len(data) : len(data)]
-	}
-	return kept, size
 }
 
 func (s *Server) cmdMulti(call *command.Call) {
@@ -107,7 +142,10 @@ func (s *Server) cmdMulti(call *command.Call) {
 		return
 	}
 	c.flags |= flagMulti
-	c.tx = &transaction{db: c.db}
+	if c.tx, s.spareTx = s.spareTx, nil; c.tx == nil {
+		c.tx = &transaction{}
+	}
+	c.tx.db = c.db
 	call.Out.OK()
 }
 
@@ -123,6 +161,9 @@ func (s *Server) cmdDiscard(call *command.Call) {
 
 // endTransaction forgets the queue and the watched keys.
 func (s *Server) endTransaction(c *conn) {
+	if c.tx != nil {
+		s.dropDrafts(c.tx.drafts)
+	}
 	c.tx = nil
 	c.flags &^= flagMulti | flagDirtyExec | flagDirtyCAS
 	s.unwatchAll(c)
@@ -166,10 +207,13 @@ func (s *Server) cmdExec(call *command.Call) {
 		call.Failed, call.Counted = false, false
 	}
 	s.effects.End()
-	late := c.tx.late
+	tx := c.tx
 	s.endTransaction(c)
 	call.Out.Borrows = borrows
-	if len(late) > 0 {
-		s.answerLate(c, reply, late)
+	switch {
+	case len(tx.late) == 0:
+		s.recycle(tx)
+	case !c.has(flagCloseNow): // otherwise its replies are gone
+		s.answerLate(c, reply, tx.late)
 	}
 }

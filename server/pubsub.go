@@ -5,6 +5,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/store"
 )
 
 // topicKind is the kind of a topic: a channel, a pattern or a channel of a shard.
@@ -173,8 +174,7 @@ func (s *Server) publishMessage(kind topicKind, channel, payload []byte) int {
 		}
 		p.begin(name, 3)
 		p.bulk(channel)
-		p.bulk(payload)
-		n += s.fanOut(t)
+		n += s.fanOut(t, payload)
 	}
 	if kind != topicChannel {
 		return n
@@ -186,10 +186,8 @@ func (s *Server) publishMessage(kind topicKind, channel, payload []byte) int {
 		p.begin("pmessage", 4)
 		p.bulk([]byte(t.name))
 		p.bulk(channel)
-		p.bulk(payload)
-		n += s.fanOut(t)
+		n += s.fanOut(t, payload)
 	}
-	p.message = s.emptyScratch(p.message)
 	return n
 }
 
@@ -210,11 +208,27 @@ func (p *pubsub) bulk(b []byte) {
 	p.message = w.Buf
 }
 
-// fanOut sends the encoded message to all subscribers of a topic.
-func (s *Server) fanOut(t *topic) int {
-	for _, sub := range t.members {
-		s.push(sub.c, s.pubsub.message)
+// fanOut sends the message that was begun, with the payload as its last part, to all subscribers of
+// a topic. They share a large payload.
+func (s *Server) fanOut(t *topic, payload []byte) int {
+	p := &s.pubsub
+	if len(payload) < store.LeastDraft || len(payload) > store.MaxLen {
+		p.bulk(payload)
+		for _, sub := range t.members {
+			s.push(sub.c, p.message)
+		}
+	} else {
+		shared := store.Draft(payload)
+		if !s.keyspace.IsDraft(payload) {
+			shared = s.keyspace.Draft(store.Unnamed, len(payload))
+			defer s.keyspace.DropDraft(shared)
+			copy(shared, payload)
+		}
+		for _, sub := range t.members {
+			s.pushShared(sub.c, p.message, shared)
+		}
 	}
+	p.message = s.emptyScratch(p.message)
 	return len(t.members)
 }
 

@@ -1,5 +1,10 @@
 package server
 
+import (
+	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/store"
+)
+
 // Messages that a connection gets without a request: those of channels, and invalidations
 // of keys that it caches.
 
@@ -34,8 +39,28 @@ func (s *Server) hold(c *conn, message []byte) {
 	}
 }
 
+// noPushes are the states in which a connection gets none.
+const noPushes = flagClosed | flagCloseNow | flagCloseAfterReply | flagReplica
+
+// pushShared is push for a message whose last part is not copied. That part counts towards the
+// output limit of each client that has yet to read it, and once towards the server's memory.
+func (s *Server) pushShared(c *conn, begun []byte, last store.Draft) {
+	switch {
+	case c == s.executing.client || !c.out.Borrows:
+		whole := resp.Writer{Buf: begun}
+		whole.Bulk(last)
+		s.push(c, whole.Buf)
+	case !c.has(noPushes):
+		loan := s.keyspace.LendDraft(last)
+		c.out.Buf = appendPush(c.out.Buf, begun, c)
+		c.out.BulkLoan(last, uint64(loan))
+		c.kept += s.keyspace.KeptFor(loan)
+		s.pushed(c)
+	}
+}
+
 func (s *Server) pushNow(c *conn, message []byte) {
-	if c.flags&(flagClosed|flagCloseNow|flagCloseAfterReply|flagReplica) != 0 {
+	if c.has(noPushes) {
 		return
 	}
 	c.out.Buf = appendPush(c.out.Buf, message, c)

@@ -86,7 +86,8 @@ type Server struct {
 	replied       int             // bytes of replies in this turn
 	parts         []syscall.Iovec // scratch of one write
 	spare         spares
-	wrote         []*conn // executed a write whose reply has not left; the lease is checked again before it does
+	spareTx       *transaction // an empty one for the next MULTI; nil: there is none
+	wrote         []*conn      // executed a write whose reply has not left; the lease is checked again before it does
 	monitors      monitors
 	pubsub        pubsub
 	notifications notifications

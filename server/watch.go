@@ -1,6 +1,8 @@
 package server
 
 import (
+	"slices"
+
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/store"
 )
@@ -29,8 +31,8 @@ func (s *Server) cmdUnwatch(call *command.Call) {
 // watchTable knows which client watches which key. Commands consult it only while it is
 // not empty.
 type watchTable struct {
-	byKey  map[watchedKey]map[*conn]struct{}
-	byConn map[*conn]map[watchedKey]bool // the value: the key had already expired when the client watched it
+	byKey   map[watchedKey][]*watch
+	clients int // that watch any
 }
 
 type watchedKey struct {
@@ -38,25 +40,47 @@ type watchedKey struct {
 	key string
 }
 
+// watch is one client's interest in one key.
+type watch struct {
+	watchedKey
+	c       *conn
+	at      int  // among the watches of the key
+	expired bool // the key had already expired when the client watched it
+}
+
 func (w *watchTable) add(s *Server, c *conn, db int, key []byte) {
 	if w.byKey == nil {
-		w.byKey = map[watchedKey]map[*conn]struct{}{}
-		w.byConn = map[*conn]map[watchedKey]bool{}
+		w.byKey = map[watchedKey][]*watch{}
 	}
 	k := watchedKey{db, string(key)}
-	if _, known := w.byConn[c][k]; known {
+	others := w.byKey[k]
+	shorter := others // a watch that exists is on both lists
+	if len(c.watches) < len(others) {
+		shorter = c.watches
+	}
+	if slices.ContainsFunc(shorter, func(old *watch) bool { return old.c == c && old.watchedKey == k }) {
 		return
 	}
-	if w.byKey[k] == nil {
-		w.byKey[k] = map[*conn]struct{}{}
-	}
-	w.byKey[k][c] = struct{}{}
-	if w.byConn[c] == nil {
-		w.byConn[c] = map[watchedKey]bool{}
-	}
+	added := &watch{k, c, len(others), expired(s.keyspace.DB(db), key, s.clock.UnixMilli)}
+	w.byKey[k], c.watches = append(others, added), append(c.watches, added)
 	c.interested(1, k.key)
-	w.byConn[c][k] = expired(s.keyspace.DB(db), key, s.clock.UnixMilli)
-	s.hookEnv()
+	if len(c.watches) == 1 {
+		w.clients++
+		s.hookEnv()
+	}
+}
+
+// remove takes a watch off the list of its key.
+func (w *watchTable) remove(gone *watch) {
+	all := w.byKey[gone.watchedKey]
+	last := len(all) - 1
+	if last == 0 {
+		delete(w.byKey, gone.watchedKey)
+		return
+	}
+	all[last].at = gone.at
+	all[gone.at], all[last] = all[last], nil
+	w.byKey[gone.watchedKey] = all[:last]
 }
 
 func expired(db *store.DB, key []byte, now int64) bool {
@@ -66,8 +90,8 @@ func expired(db *store.DB, key []byte, now int64) bool {
 
 // anyExpired reports whether a key that c watches has expired since.
 func (w *watchTable) anyExpired(s *Server, c *conn) bool {
-	for k, before := range w.byConn[c] {
-		if !before && expired(s.keyspace.DB(k.db), []byte(k.key), s.clock.UnixMilli) {
+	for _, k := range c.watches {
+		if !k.expired && expired(s.keyspace.DB(k.db), []byte(k.key), s.clock.UnixMilli) {
 			return true
 		}
 	}
@@ -75,19 +99,15 @@ func (w *watchTable) anyExpired(s *Server, c *conn) bool {
 }
 
 func (s *Server) unwatchAll(c *conn) {
-	w := &s.watch
-	keys, any := w.byConn[c]
-	if !any {
+	if len(c.watches) == 0 {
 		return
 	}
-	for k := range keys {
-		c.interested(-1, k.key)
-		delete(w.byKey[k], c)
-		if len(w.byKey[k]) == 0 {
-			delete(w.byKey, k)
-		}
+	for _, w := range c.watches {
+		c.interested(-1, w.key)
+		s.watch.remove(w)
 	}
-	delete(w.byConn, c)
+	c.watches = nil
+	s.watch.clients--
 	s.hookEnv()
 }
 
@@ -105,15 +125,15 @@ func (w *watchTable) change(k watchedKey, what change) {
 	if !what.before && !what.after {
 		return
 	}
-	for c := range w.byKey[k] {
-		switch wasExpired := w.byConn[c][k]; {
-		case wasExpired && !what.after:
-			w.byConn[c][k] = false
-		case wasExpired && what.expired:
+	for _, watch := range w.byKey[k] {
+		switch {
+		case watch.expired && !what.after:
+			watch.expired = false
+		case watch.expired && what.expired:
 		case !what.before && what.expired:
-			w.byConn[c][k] = true
+			watch.expired = true
 		default:
-			c.flags |= flagDirtyCAS
+			watch.c.flags |= flagDirtyCAS
 		}
 	}
 }

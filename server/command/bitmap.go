@@ -356,7 +356,7 @@ func (c *Call) roomFor(key []byte, length int) (value []byte, drop func()) {
 		return make([]byte, length), func() {}
 	}
 	draft := c.Keyspace.Draft(len(key), length)
-	return draft.Value[:length], func() { c.Keyspace.DropDraft(draft) }
+	return draft, func() { c.Keyspace.DropDraft(draft) }
 }
 
 type bitwise uint8

@@ -55,19 +55,22 @@ type Parser struct {
 	Unauthenticated bool
 
 	// What is known of the unfinished request that begins at buf[0].
-	missing int    // arguments not read yet; 0: the request's header is not read yet
-	bulk    int    // length of the argument under way, -1: its header is not read yet
-	pos     int    // everything before it has been taken apart
-	spans   []span // arguments read so far, relative to buf[0]
-	apart   []byte // an argument that is not in buf; nil: all are
+	missing int        // arguments not read yet; 0: the request's header is not read yet
+	bulk    int        // length of the argument under way, -1: its header is not read yet
+	pos     int        // everything before it has been taken apart
+	spans   []span     // arguments read so far, relative to buf[0]
+	apart   []supplied // arguments that are not in buf
 
 	args [][]byte // what Next returns, reused
 }
 
 type span struct{ off, n int }
 
-// apart, as a span's offset, stands for the argument that is not in the buffer.
-const apart = -1
+// supplied is an argument that the caller has received elsewhere. Its span is empty.
+type supplied struct {
+	index int
+	bytes []byte
+}
 
 // retainArgs is how many argument slots a parser keeps between requests; a
 // single request with a million arguments must not cost memory for ever.
@@ -82,7 +85,7 @@ const retainArgs = 1024
 // may have moved). With n > 0 and no arguments there was an empty request, to be
 // skipped without a reply. An error is a ProtocolError.
 func (p *Parser) Next(buf []byte) (args [][]byte, n int, err error) {
-	if p.missing == 0 && p.apart == nil {
+	if p.missing == 0 && len(p.apart) == 0 {
 		if len(buf) == 0 {
 			return nil, 0, nil
 		}
@@ -112,7 +115,7 @@ func (p *Parser) Next(buf []byte) (args [][]byte, n int, err error) {
 		return nil, 0, err
 	}
 	n = p.pos
-	if p.apart == nil {
+	if len(p.apart) == 0 {
 		p.pos = 0
 	}
 	return p.finish(buf), n, nil
@@ -139,37 +142,43 @@ func (p *Parser) plain(buf []byte) (args [][]byte, n int) {
 	return args, at
 }
 
-// Arriving describes an argument whose beginning is at the end of buf: its length, where in buf
-// it begins, and the arguments before it, which are valid until the next call. The length is 0
-// when there is none, or when there are more than most arguments before it.
-func (p *Parser) Arriving(buf []byte, most int) (before [][]byte, length, from int) {
-	if p.missing == 0 || p.bulk <= 0 || p.apart != nil || len(p.spans) > most {
-		return nil, 0, 0
-	}
-	before = p.args[:0]
-	for _, s := range p.spans {
-		before = append(before, buf[s.off:s.off+s.n])
-	}
-	p.args = before
-	return before, p.bulk, p.pos
+// An Arrival is an argument of which Next has seen the header, but not all bytes.
+type Arrival struct {
+	Index  int // among the arguments; the command's name has 0
+	Length int // bytes of all of it
+	From   int // where in the buffer it begins
 }
 
-// Supply gives the parser the argument that was arriving, with the line end behind it, which the
-// caller has received elsewhere: the bytes for Next continue behind the argument's header. Next
-// returns the request with it again and again until Supplied. The error is a ProtocolError.
-func (p *Parser) Supply(argument []byte) error {
-	if string(argument[p.bulk:]) != "\r\n" {
-		return ErrNoCRLF
+// Arriving describes the argument that Next waits for; the zero value when there is none.
+func (p *Parser) Arriving() Arrival {
+	if p.missing == 0 || p.bulk <= 0 {
+		return Arrival{}
 	}
-	p.apart = argument[:p.bulk:p.bulk]
-	p.spans = append(p.spans, span{apart, p.bulk})
-	p.bulk = -1
-	p.missing--
-	return nil
+	return Arrival{Index: len(p.spans), Length: p.bulk, From: p.pos}
 }
 
-// Supplied forgets an argument that was handed over, and the request with it.
-func (p *Parser) Supplied() { p.apart, p.pos, p.missing = nil, 0, 0 }
+// Argument returns one that stands in buf before the arriving one. One that was supplied is empty.
+func (p *Parser) Argument(buf []byte, index int) []byte {
+	s := p.spans[index]
+	return buf[s.off : s.off+s.n]
+}
+
+// Supply gives the parser the argument that was arriving, which the caller has received elsewhere: in
+// the bytes for Next, its line end follows its header. Next returns a request with such
+// arguments again and again, until Supplied.
+func (p *Parser) Supply(argument []byte) {
+	p.apart = append(p.apart, supplied{len(p.spans), argument})
+	p.bulk = 0
+}
+
+// Supplied forgets the arguments that were handed over, and the request with them.
+func (p *Parser) Supplied() {
+	clear(p.apart)
+	p.apart, p.pos, p.missing = p.apart[:0], 0, 0
+	if cap(p.spans) > retainArgs {
+		p.apart, p.spans = nil, nil
+	}
+}
 
 // bulks reads arguments until none is missing.
 func (p *Parser) bulks(buf []byte) (done bool, err error) {
@@ -223,17 +232,17 @@ func (p *Parser) notABulk(buf []byte) error {
 func (p *Parser) finish(buf []byte) [][]byte {
 	args := p.args[:0]
 	for _, s := range p.spans {
-		if s.off == apart {
-			args = append(args, p.apart)
-			continue
-		}
 		end := s.off + s.n
 		args = append(args, buf[s.off:end:end])
 	}
-	if cap(args) > retainArgs {
-		p.args, p.spans = nil, nil
-	} else {
+	for _, a := range p.apart {
+		args[a.index] = a.bytes
+	}
+	switch {
+	case cap(args) <= retainArgs:
 		p.args = args
+	case len(p.apart) == 0: // otherwise the request may be asked for again
+		p.args, p.spans = nil, nil
 	}
 	return args
 }
@@ -316,9 +325,9 @@ func (p *Parser) Need() int {
 }
 
 // Taken returns how much of buf are arguments that are complete, while a large one
-// behind them is awaited: the bytes of all, and of the arguments alone.
+// behind them is awaited or was supplied: the bytes of all, and of the arguments alone.
 func (p *Parser) Taken() (bytes, arguments int) {
-	if p.missing == 0 || p.bulk < largeBulk {
+	if p.missing == 0 || p.bulk < largeBulk && len(p.apart) == 0 {
 		return 0, 0
 	}
 	for _, s := range p.spans {

@@ -95,7 +95,8 @@ func (e *OutOfMemoryError) Error() string {
 func (e *OutOfMemoryError) Unwrap() error { return e.Cause }
 
 func newArena() *arena {
-	return &arena{chunks: make([][]byte, 1), info: make([]chunkInfo, 1)}
+	return &arena{chunks: make([][]byte, 1), info: make([]chunkInfo, 1),
+		loans: loans{blocks: map[handle]loan{}}, drafts: drafts{blocks: map[*byte]handle{}}}
 }
 
 // takeChunk returns 4 MiB of zeroes from some region.

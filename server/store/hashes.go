@@ -195,6 +195,9 @@ func (w *HashEdit) Set(field, value []byte) (added bool) {
 	}
 	w.makeRoomFor(field, value)
 	if d := w.dict(); d != nil {
+		if h := w.arena().adopt(len(field), value); h != 0 {
+			return d.putAdopted(field, h, len(value))
+		}
 		return d.put(field, value)
 	}
 	f, v := listpack.Encode(field), listpack.Encode(value)

@@ -18,9 +18,18 @@ type loans struct {
 }
 
 type loan struct {
-	times int  // how often it is lent
-	freed bool // it belongs to no entry any more
+	times int // how often it is lent
+	owner blockOwner
 }
+
+// blockOwner says who has a lent block besides those that borrow it.
+type blockOwner uint8
+
+const (
+	ownedByKey      blockOwner = iota
+	ownedByReceiver            // it is a draft
+	ownedByNobody              // it is freed when the last loan ends
+)
 
 // A LoanID names a block that is lent. 0 says that nothing could be lent.
 type LoanID uint64
@@ -56,9 +65,6 @@ func (it *StreamIterator) Lend() (value []byte, id LoanID) {
 // lend keeps a block as it is. It is larger than maxSlab, so compaction does not move it.
 func (a *arena) lend(h handle) LoanID {
 	l := &a.loans
-	if l.blocks == nil {
-		l.blocks = map[handle]loan{}
-	}
 	lent := l.blocks[h]
 	lent.times++
 	l.blocks[h] = lent
@@ -74,7 +80,7 @@ func (k *Keyspace) Return(id LoanID) {
 		return
 	}
 	delete(a.loans.blocks, h)
-	if lent.freed {
+	if lent.owner == ownedByNobody {
 		a.loans.kept -= a.capacity(h)
 		a.free(h)
 	}
@@ -86,7 +92,7 @@ func (k *Keyspace) Kept() int { return k.arena.loans.kept }
 // KeptFor is how many bytes a loan keeps in use: 0 as long as the value belongs to a key.
 // Several loans of one block keep the same bytes.
 func (k *Keyspace) KeptFor(id LoanID) int {
-	if !k.arena.loans.blocks[handle(id)].freed {
+	if k.arena.loans.blocks[handle(id)].owner == ownedByKey {
 		return 0
 	}
 	return k.arena.capacity(handle(id))
@@ -107,7 +113,7 @@ func (l *loans) keep(h handle, capacity int) bool {
 	if !ok {
 		return false
 	}
-	lent.freed = true
+	lent.owner = ownedByNobody
 	l.blocks[h] = lent
 	l.kept += capacity
 	return true

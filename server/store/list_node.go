@@ -147,8 +147,13 @@ func (l *listObject) addNode(i int, left bool, size int, limit listLimit) {
 
 // addPlain makes an element the only one of a node with index i.
 func (l *listObject) addPlain(i int, p []byte) {
-	h := l.alloc(len(p))
-	copy(l.arena.block(h), p)
+	h := l.arena.adopt(Unnamed, p)
+	if h != 0 {
+		l.held += l.arena.capacity(h)
+	} else {
+		h = l.alloc(len(p))
+		copy(l.arena.block(h), p)
+	}
 	l.insertNode(i, listNode{block: h, off: plainNode, size: uint32(len(p))})
 	l.renumber(i, 1)
 }

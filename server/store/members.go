@@ -69,16 +69,21 @@ func (m *members) insert(name []byte, size int) (handle, []byte) {
 }
 
 func (m *members) newMember(name []byte, size int) (handle, []byte) {
+	h := m.table.arena.alloc(shape{key: len(name), val: size}.size())
+	return h, m.makeMember(h, name, size)
+}
+
+// makeMember writes all of a member to block h but its value, whose place it returns.
+func (m *members) makeMember(h handle, name []byte, size int) []byte {
 	a := m.table.arena
 	want := shape{key: len(name), val: size}
-	h := a.alloc(want.size())
 	b := a.block(h)
 	b[atKind] = kindMember
 	binary.LittleEndian.PutUint32(b[atObject:], m.table.object)
 	setShape(b, want)
 	copy(b[want.keyAt():], name)
 	m.bytes += a.capacity(h)
-	return h, b[want.valAt():want.size():want.size()]
+	return b[want.valAt():want.size():want.size()]
 }
 
 // put gives the member with a name a value, and reports whether it is new.

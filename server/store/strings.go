@@ -31,7 +31,11 @@ func (db *DB) SetString(key, val []byte, expireAt int64) Entry {
 }
 
 func (db *DB) setBytes(key []byte, kind byte, val []byte, expireAt int64) Entry {
-	received := len(val) >= LeastDraft && db.ks.arena.adopt(key, val)
+	received := false
+	if a := db.ks.arena; len(val) >= LeastDraft {
+		a.drafts.placed = a.adopt(len(key), val)
+		received = a.drafts.placed != 0
+	}
 	h, dst := db.space.write(key, kind, len(val), expireAt)
 	if !received {
 		copy(dst, val)
