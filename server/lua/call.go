@@ -28,13 +28,13 @@ type Thread struct {
 type frame struct {
 	prev, next *frame
 	fn         *Function
-	at         int // of the function, where its results go
-	base       int // of its first register or argument
-	pc         int // the next instruction
-	want       int // results, -1: all
-	extra      int // further arguments, which sit below base
-	cells      []*cell
-	fresh      bool // execute returns when the call does
+	at         int     // of the function, where its results go
+	base       int     // of its first register or argument
+	pc         int     // the next instruction
+	want       int     // results, -1: all
+	extra      int     // further arguments, which sit below base; stale if the function takes none
+	cells      []*cell // stale if the function has none
+	fresh      bool    // execute returns when the call does
 }
 
 func (l *State) newThread() *Thread {

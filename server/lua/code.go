@@ -22,12 +22,18 @@ const (
 	opSetIndex                // R[a][RK[b]] = RK[c]
 	opNewTable                // R[a] = {} with room for b elements and c keys
 	opSelf                    // R[a+1] = R[b]; R[a] = R[b][RK[c]]
-	opAdd                     // R[a] = RK[b] + RK[c], and so on
+	opAdd                     // R[a] = R[b] + R[c], and so on
 	opSub
 	opMul
 	opDiv
 	opMod
 	opPow
+	opAddK // R[a] = R[b] + n, and so on
+	opSubK
+	opMulK
+	opDivK
+	opModK
+	opPowK
 	opUnm     // R[a] = -RK[b]
 	opNot     // R[a] = not RK[b]
 	opLen     // R[a] = #RK[b]
@@ -35,8 +41,12 @@ const (
 	opJump    // pc += c
 	opLoop    // pc += c, backwards
 	opEq      // if (RK[b] == RK[c]) == (a != 0) then the jump that follows, else skip it
-	opLt      // likewise <
-	opLe      // likewise <=
+	opLt      // likewise R[b] < R[c]
+	opLe      // likewise R[b] <= R[c]
+	opLtK     // likewise R[b] < n
+	opLeK     // likewise R[b] <= n
+	opGtK     // likewise n < R[b]
+	opGeK     // likewise n <= R[b]
 	opTest    // if truth(R[b]) == (a != 0) then the jump that follows, else skip it
 	opCall    // R[a..] = R[a](R[a+1..a+b-1]), c-1 results; b 0: up to the top, c 0: all
 	opTail    // return R[a](R[a+1..a+b-1])
@@ -57,6 +67,7 @@ type instruction struct {
 	a  uint8
 	b  uint16
 	c  int32
+	n  float64 // a constant that needs neither a look-up nor a check of its type
 }
 
 const (
@@ -94,7 +105,7 @@ type localRange struct {
 
 // bytes is about what the function and those in it occupy.
 func (p *proto) bytes() int {
-	n := 200 + len(p.code)*12 + len(p.k)*valueBytes + len(p.locals)*48 + len(p.ups)*40
+	n := 200 + len(p.code)*20 + len(p.k)*valueBytes + len(p.locals)*48 + len(p.ups)*40
 	for _, k := range p.k {
 		if k.IsString() {
 			n += stringBytes + len(k.o.s)

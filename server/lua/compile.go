@@ -42,9 +42,15 @@ func compile(l *State, f *function, source string) *proto {
 }
 
 func (c *compiler) emit(op opcode, a, b int, arg int) int {
-	c.p.code = append(c.p.code, instruction{op, uint8(a), uint16(b), int32(arg)})
+	c.p.code = append(c.p.code, instruction{op: op, a: uint8(a), b: uint16(b), c: int32(arg)})
 	c.p.lines = append(c.p.lines, int32(c.line))
 	return len(c.p.code) - 1
+}
+
+// emitNumber is emit for an operation whose last operand is a constant number.
+func (c *compiler) emitNumber(op opcode, a, b int, n numberExpr) {
+	at := c.emit(op, a, b, 0)
+	c.p.code[at].n = float64(n)
 }
 
 // reserve takes n registers and returns the first.

@@ -82,6 +82,9 @@ func (c *compiler) call(e *callExpr, want int) int {
 
 // exprToNext evaluates into the next register and returns it.
 func (c *compiler) exprToNext(e expr) int {
+	if call, ok := e.(*callExpr); ok {
+		return c.call(call, 2) // it leaves its result there
+	}
 	at := c.free
 	c.reserve(1)
 	c.exprTo(e, at)
@@ -111,6 +114,14 @@ func (c *compiler) operand(e expr) int {
 // short moves a constant whose number is too high for a short operand.
 func (c *compiler) short(operand int) int {
 	if operand <= maxShortK+constant {
+		return operand
+	}
+	return c.register(operand)
+}
+
+// register loads an operand that is a constant into the next register.
+func (c *compiler) register(operand int) int {
+	if operand < constant {
 		return operand
 	}
 	at := c.reserve(1)
@@ -217,10 +228,7 @@ func (c *compiler) binary(e *binaryExpr, to int) {
 	free := c.free
 	switch {
 	case e.op <= binPow:
-		a := c.short(c.operand(e.a))
-		b := c.operand(e.b)
-		c.line = e.line
-		c.emit(opAdd+opcode(e.op), to, a, b)
+		c.arithmetic(e, to)
 	case e.op == binConcat:
 		first := c.free
 		last := c.concatOperands(e)
@@ -245,6 +253,18 @@ func (c *compiler) binary(e *binaryExpr, to int) {
 		c.patchHere([]int{end})
 	}
 	c.free = free
+}
+
+func (c *compiler) arithmetic(e *binaryExpr, to int) {
+	if n, ok := e.b.(numberExpr); ok {
+		a := c.exprToAny(e.a)
+		c.line = e.line
+		c.emitNumber(opAddK+opcode(e.op), to, a, n)
+		return
+	}
+	a, b := c.operand(e.a), c.operand(e.b)
+	c.line = e.line
+	c.emit(opAdd+opcode(e.op), to, c.register(a), c.register(b))
 }
 
 // concatOperands puts all operands of a chain side by side and returns the last
@@ -302,25 +322,34 @@ func (c *compiler) junction(e *binaryExpr, when bool) []int {
 
 func (c *compiler) comparison(e *binaryExpr, when bool) []int {
 	free := c.free
-	a := c.short(c.operand(e.a))
-	b := c.short(c.operand(e.b))
-	op := opEq
-	switch e.op {
-	case binNe:
-		when = !when
-	case binLt:
-		op = opLt
-	case binLe:
-		op = opLe
-	case binGt:
-		op, a, b = opLt, b, a
-	case binGe:
-		op, a, b = opLe, b, a
+	if e.op == binEq || e.op == binNe {
+		a, b := c.short(c.operand(e.a)), c.operand(e.b)
+		c.line = e.line
+		c.emit(opEq, flag(when == (e.op == binEq)), a, b)
+	} else {
+		c.order(e, when)
 	}
 	c.free = free
-	c.line = e.line
-	c.emit(op, flag(when), a, b)
 	return []int{c.jump()}
+}
+
+// order compiles the test of <, <=, > or >=.
+func (c *compiler) order(e *binaryExpr, when bool) {
+	if n, ok := e.b.(numberExpr); ok {
+		a := c.exprToAny(e.a)
+		c.line = e.line
+		c.emitNumber(opLtK+opcode(e.op-binLt), flag(when), a, n)
+		return
+	}
+	op, a, b := opLt, c.operand(e.a), c.operand(e.b)
+	if e.op == binLe || e.op == binGe {
+		op = opLe
+	}
+	if e.op == binGt || e.op == binGe {
+		a, b = b, a
+	}
+	c.line = e.line
+	c.emit(op, flag(when), c.register(a), c.register(b))
 }
 
 func flag(b bool) int {

@@ -2,17 +2,19 @@ package lua
 
 import "math"
 
-// registers is the stack from the base of a frame on. It has as many values as a byte can
+// registers is the stack from the base of a frame on. It has more values than a byte can
 // count, so that no index needs a check; a function uses only the first proto.stack of them.
-type registers [constant]Value
+type registers [window]Value
+
+// window includes the three registers that a loop uses behind the one that it names.
+const window = constant + 3
 
 // newStack makes a stack with spare capacity for the registers of a frame at its very end.
-func newStack(size int) []Value { return make([]Value, size, size+constant) }
+func newStack(size int) []Value { return make([]Value, size, size+window) }
 
-// registers returns those of the function that runs. They are valid until the stack grows.
-func (t *Thread) registers() *registers {
-	base := t.ci.base
-	return (*registers)(t.stack[base : base+constant])
+// registers returns those of a frame. They are valid until the stack grows.
+func (t *Thread) registers(base int) *registers {
+	return (*registers)(t.stack[base : base+window])
 }
 
 // rk is an operand that is a register or a constant.
@@ -27,11 +29,26 @@ func (r *registers) rk(p *proto, x int) Value {
 func (t *Thread) store(reg uint8, v Value) { t.stack[t.ci.base+int(reg)] = v }
 
 // branch returns where to go on when the jump at pc is taken or skipped.
-func (p *proto) branch(pc int, taken bool) int {
+func branch(code []instruction, pc int, taken bool) int {
 	if taken {
-		pc += int(p.code[pc].c)
+		pc += int(code[pc].c)
 	}
 	return pc + 1
+}
+
+// setNumber writes no pointer where a number replaces another.
+func (v *Value) setNumber(n float64) {
+	v.n = n
+	if v.o != &numberTag {
+		v.o = &numberTag
+	}
+}
+
+// modulo is a % b where the quotient is above zero. There, cutting off the fraction does the same
+// as math.Floor, which may be a call.
+func modulo(a, b float64) (n float64, ok bool) {
+	q := a / b
+	return a - float64(int64(q))*b, q > 0 && q < 1<<62
 }
 
 // plainlyDiffer reports whether the lengths or the last bytes of two texts differ.
@@ -46,12 +63,16 @@ func plainlyDiffer(a, b string) bool {
 // function has to stay in registers of the processor. Go keeps none of them across a call, and
 // if a single case needed p, regs or pc after one, every instruction would pay for saving them.
 // So a case ends in one of three ways: it has called nothing that is not inlined, and continues;
-// it stores pc, calls, and goes to enter; or it leaves the instruction to step.
+// it stores pc, calls, and goes to enter; or it leaves the instruction to step. Calls and
+// returns that know the next function without a look at the frame go to run.
 func (t *Thread) execute() (yield bool) { //nolint:gocyclo // an instruction loop
 enter:
-	p, regs, pc := t.ci.fn.proto, t.registers(), t.ci.pc
+	p, regs, pc := t.ci.fn.proto, t.registers(t.ci.base), t.ci.pc
+run:
+	code := p.code
+	_ = regs[0] // one check for nil, instead of one in every case
 	for {
-		i := p.code[pc]
+		i := &code[pc]
 		pc++
 		switch i.op {
 		case opMove:
@@ -106,7 +127,8 @@ enter:
 				}
 				if table.meta == nil {
 					t.ci.pc = pc
-					t.store(i.a, table.Get(key))
+					to := &regs[i.a]
+					*to = table.Get(key)
 					goto enter
 				}
 			}
@@ -136,30 +158,56 @@ enter:
 			}
 
 		case opAdd:
-			if a, b := regs.rk(p, int(i.b)), regs.rk(p, int(i.c)); a.IsNumber() && b.IsNumber() {
-				regs[i.a] = Number(a.n + b.n)
+			if a, b := &regs[uint8(i.b)], &regs[uint8(i.c)]; a.IsNumber() && b.IsNumber() {
+				regs[i.a].setNumber(a.n + b.n)
 				continue
 			}
 		case opSub:
-			if a, b := regs.rk(p, int(i.b)), regs.rk(p, int(i.c)); a.IsNumber() && b.IsNumber() {
-				regs[i.a] = Number(a.n - b.n)
+			if a, b := &regs[uint8(i.b)], &regs[uint8(i.c)]; a.IsNumber() && b.IsNumber() {
+				regs[i.a].setNumber(a.n - b.n)
 				continue
 			}
 		case opMul:
-			if a, b := regs.rk(p, int(i.b)), regs.rk(p, int(i.c)); a.IsNumber() && b.IsNumber() {
-				regs[i.a] = Number(a.n * b.n)
+			if a, b := &regs[uint8(i.b)], &regs[uint8(i.c)]; a.IsNumber() && b.IsNumber() {
+				regs[i.a].setNumber(a.n * b.n)
 				continue
 			}
 		case opDiv:
-			if a, b := regs.rk(p, int(i.b)), regs.rk(p, int(i.c)); a.IsNumber() && b.IsNumber() {
-				regs[i.a] = Number(a.n / b.n)
+			if a, b := &regs[uint8(i.b)], &regs[uint8(i.c)]; a.IsNumber() && b.IsNumber() {
+				regs[i.a].setNumber(a.n / b.n)
 				continue
 			}
 		case opMod:
-			if a, b := regs.rk(p, int(i.b)), regs.rk(p, int(i.c)); a.IsNumber() && b.IsNumber() {
-				// math.Floor may be a call. Above zero, cutting off the fraction does the same.
-				if q := a.n / b.n; q > 0 && q < 1<<62 {
-					regs[i.a] = Number(a.n - float64(int64(q))*b.n)
+			if a, b := &regs[uint8(i.b)], &regs[uint8(i.c)]; a.IsNumber() && b.IsNumber() {
+				if n, ok := modulo(a.n, b.n); ok {
+					regs[i.a].setNumber(n)
+					continue
+				}
+			}
+		case opAddK:
+			if a := &regs[uint8(i.b)]; a.IsNumber() {
+				regs[i.a].setNumber(a.n + i.n)
+				continue
+			}
+		case opSubK:
+			if a := &regs[uint8(i.b)]; a.IsNumber() {
+				regs[i.a].setNumber(a.n - i.n)
+				continue
+			}
+		case opMulK:
+			if a := &regs[uint8(i.b)]; a.IsNumber() {
+				regs[i.a].setNumber(a.n * i.n)
+				continue
+			}
+		case opDivK:
+			if a := &regs[uint8(i.b)]; a.IsNumber() {
+				regs[i.a].setNumber(a.n / i.n)
+				continue
+			}
+		case opModK:
+			if a := &regs[uint8(i.b)]; a.IsNumber() {
+				if n, ok := modulo(a.n, i.n); ok {
+					regs[i.a].setNumber(n)
 					continue
 				}
 			}
@@ -177,7 +225,8 @@ enter:
 				continue
 			} else if table := a.Table(); table != nil {
 				t.ci.pc = pc
-				t.store(i.a, Number(float64(table.Len())))
+				to := &regs[i.a]
+				to.setNumber(float64(table.Len()))
 				goto enter
 			}
 
@@ -193,21 +242,41 @@ enter:
 			a, b := regs.rk(p, int(i.b)), regs.rk(p, int(i.c))
 			// Can it be told without comparing texts or asking a metamethod?
 			if a.o == b.o || a.Kind() != b.Kind() || plainlyDiffer(a.o.s, b.o.s) {
-				pc = p.branch(pc, (a == b) == (i.a != 0))
+				pc = branch(code, pc, (a == b) == (i.a != 0))
 				continue
 			}
 		case opLt:
-			if a, b := regs.rk(p, int(i.b)), regs.rk(p, int(i.c)); a.IsNumber() && b.IsNumber() {
-				pc = p.branch(pc, (a.n < b.n) == (i.a != 0))
+			if a, b := &regs[uint8(i.b)], &regs[uint8(i.c)]; a.IsNumber() && b.IsNumber() {
+				pc = branch(code, pc, (a.n < b.n) == (i.a != 0))
 				continue
 			}
 		case opLe:
-			if a, b := regs.rk(p, int(i.b)), regs.rk(p, int(i.c)); a.IsNumber() && b.IsNumber() {
-				pc = p.branch(pc, (a.n <= b.n) == (i.a != 0))
+			if a, b := &regs[uint8(i.b)], &regs[uint8(i.c)]; a.IsNumber() && b.IsNumber() {
+				pc = branch(code, pc, (a.n <= b.n) == (i.a != 0))
+				continue
+			}
+		case opLtK:
+			if a := &regs[uint8(i.b)]; a.IsNumber() {
+				pc = branch(code, pc, (a.n < i.n) == (i.a != 0))
+				continue
+			}
+		case opLeK:
+			if a := &regs[uint8(i.b)]; a.IsNumber() {
+				pc = branch(code, pc, (a.n <= i.n) == (i.a != 0))
+				continue
+			}
+		case opGtK:
+			if a := &regs[uint8(i.b)]; a.IsNumber() {
+				pc = branch(code, pc, (a.n > i.n) == (i.a != 0))
+				continue
+			}
+		case opGeK:
+			if a := &regs[uint8(i.b)]; a.IsNumber() {
+				pc = branch(code, pc, (a.n >= i.n) == (i.a != 0))
 				continue
 			}
 		case opTest:
-			pc = p.branch(pc, regs[uint8(i.b)].Truth() == (i.a != 0))
+			pc = branch(code, pc, regs[uint8(i.b)].Truth() == (i.a != 0))
 			continue
 
 		case opCall:
@@ -228,34 +297,40 @@ enter:
 			// Is the frame ready as it is, with nothing for precall to move or allocate?
 			if end := at + 1 + callee.stack; !callee.vararg && callee.cells == 0 && int(i.b) > callee.params && end <= len(t.stack) {
 				t.l.fuel--
-				ci.base, ci.extra, ci.cells = at+1, 0, nil
+				ci.base = at + 1
 				t.ci, t.high = ci, max(t.high, end)
 				t.depth++
-				p, regs, pc = callee, t.registers(), 0
-				continue
+				p, regs, pc = callee, t.registers(at+1), 0
+				goto run
 			}
 		case opReturn:
 			ci := t.ci
-			switch from := ci.base + int(i.a); {
-			case i.b == 2 && ci.want == 1:
-				t.stack[ci.at] = regs[i.a]
-				t.ci, t.top = ci.prev, ci.at+1
+			if i.b == 2 && ci.want == 1 {
+				caller := ci.prev
+				t.stack[ci.at], t.ci = regs[i.a], caller
 				t.depth--
-			case i.b == 0:
-				t.leave(ci, from, t.top-from)
-			default:
-				t.leave(ci, from, int(i.b)-1)
+				if ci.fresh {
+					t.top = ci.at + 1
+					return false
+				}
+				p, regs, pc = caller.fn.proto, t.registers(caller.base), caller.pc
+				goto run
 			}
-			if ci.fresh {
+			from, n := ci.base+int(i.a), int(i.b)-1
+			if n < 0 {
+				n = t.top - from
+			}
+			if t.leave(ci, from, n); ci.fresh {
 				return false
 			}
 			goto enter
 
 		case opForLoop:
-			limit, step := regs[i.a+1].n, regs[i.a+2].n
-			if n := regs[i.a].n + step; step > 0 && n <= limit || step <= 0 && limit <= n {
-				regs[i.a].n = n
-				regs[i.a+3] = Number(n)
+			loop := (*[4]Value)(regs[i.a:])
+			limit, step := loop[1].n, loop[2].n
+			if n := loop[0].n + step; step > 0 && n <= limit || step <= 0 && limit <= n {
+				loop[0].n = n
+				loop[3].setNumber(n)
 				pc += int(i.c)
 				if t.l.fuel--; t.l.fuel <= 0 {
 					t.interruptAt(pc)
@@ -304,7 +379,7 @@ func (t *Thread) interruptAt(pc int) {
 // step executes the instruction before pc, for which execute has no short way. It reports
 // whether the thread has yielded.
 func (t *Thread) step(p *proto, regs *registers, pc int) (yield bool) { //nolint:gocyclo // a case for each instruction
-	ci, i := t.ci, p.code[pc-1]
+	ci, i := t.ci, &p.code[pc-1]
 	a, b, c := int(i.a), int(i.b), int(i.c)
 	open := t.top - (ci.base + a + 1) // the values behind R[a], when b says "up to the top"
 	t.slowly(p, pc)
@@ -330,7 +405,9 @@ func (t *Thread) step(p *proto, regs *registers, pc int) (yield bool) { //nolint
 		t.store(i.a, t.field(of, regs.rk(p, c), b))
 		t.store(i.a+1, of)
 	case opAdd, opSub, opMul, opDiv, opMod, opPow:
-		t.store(i.a, t.arith(i.op, regs.rk(p, b), regs.rk(p, c), b, c))
+		t.store(i.a, t.arith(i.op, regs[b], regs[c], b, c))
+	case opAddK, opSubK, opMulK, opDivK, opModK, opPowK:
+		t.store(i.a, t.arith(i.op-opAddK+opAdd, regs[b], Number(i.n), b, -1))
 	case opUnm:
 		t.store(i.a, t.arith(opUnm, regs.rk(p, b), regs.rk(p, b), b, b))
 	case opLen:
@@ -341,11 +418,15 @@ func (t *Thread) step(p *proto, regs *registers, pc int) (yield bool) { //nolint
 		t.interrupt() // where the loop is, before it begins anew
 		ci.pc += c
 	case opEq:
-		ci.pc = p.branch(pc, t.equals(regs.rk(p, b), regs.rk(p, c)) == (a != 0))
+		ci.pc = branch(p.code, pc, t.equals(regs.rk(p, b), regs.rk(p, c)) == (a != 0))
 	case opLt:
-		ci.pc = p.branch(pc, t.less(regs.rk(p, b), regs.rk(p, c)) == (a != 0))
+		ci.pc = branch(p.code, pc, t.less(regs[b], regs[c]) == (a != 0))
 	case opLe:
-		ci.pc = p.branch(pc, t.lessEqual(regs.rk(p, b), regs.rk(p, c)) == (a != 0))
+		ci.pc = branch(p.code, pc, t.lessEqual(regs[b], regs[c]) == (a != 0))
+	case opLtK, opLeK:
+		t.less(regs[b], Number(i.n)) // fails: only a number can be compared with one
+	case opGtK, opGeK:
+		t.less(Number(i.n), regs[b]) // likewise
 	case opCall, opTail:
 		if b > 0 {
 			open = b - 1

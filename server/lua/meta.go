@@ -415,7 +415,7 @@ func (i *instruction) writes(reg int) bool {
 	case opTest:
 		return reg == int(i.b)
 	case opNewCell, opSetCell, opSetUp, opSetGlobal, opSetIndex, opJump, opLoop, opEq, opLt, opLe,
-		opReturn, opSetList, opTail, opForPrep:
+		opLtK, opLeK, opGtK, opGeK, opReturn, opSetList, opTail, opForPrep:
 		return false
 	case opLoadNil:
 		return a <= reg && reg <= int(i.b)

@@ -33,8 +33,8 @@ type object struct {
 	kind Kind
 	hash uint32 // of a string: 0 until it is needed; of others: a number of their own
 	s    string
-	t    *Table // of a table, itself; of userdata, its metatable
-	f    *Function
+	t    *Table    // of a table, itself; of userdata, its metatable
+	f    *Function // nil for all other types
 	co   *Thread
 }
 
@@ -103,7 +103,7 @@ func (v Value) Table() *Table {
 
 // Function returns the function, or nil when the value is none.
 func (v Value) Function() *Function {
-	if v.o == nil || v.o.kind != KindFunction {
+	if v.o == nil {
 		return nil
 	}
 	return v.o.f
