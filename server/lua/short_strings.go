@@ -66,6 +66,29 @@ func (l *State) CopyBytes(b []byte) Value {
 	return l.short.last(len(b))
 }
 
+// copyAll is CopyBytes for each item. Many of them make a batch of their own, however long they
+// are: they are the arguments of a script, and few of those outlive it.
+func (l *State) copyAll(to []Value, items [][]byte) {
+	if len(items) < objectsPerBatch {
+		for i, b := range items {
+			to[i] = l.CopyBytes(b)
+		}
+		return
+	}
+	size := 0
+	for _, b := range items {
+		size += len(b)
+	}
+	var text strings.Builder
+	text.Grow(size)
+	objects := make([]object, len(items))
+	for i, b := range items {
+		text.Write(b)
+		objects[i] = object{kind: KindString, s: text.String()[text.Len()-len(b):]}
+		to[i] = Value{o: &objects[i]}
+	}
+}
+
 // Key is CopyString for a text that is likely to come again, as the name of a field is.
 func (l *State) Key(s string) Value {
 	if len(s) > maxShort {

@@ -4,7 +4,6 @@ import (
 	"iter"
 	"math"
 	"math/bits"
-	"strings"
 )
 
 // Table is a Lua table: an array for the keys 1 to n, and a hash for the others.
@@ -92,27 +91,32 @@ func grownSize(n int) int {
 }
 
 // NewStrings makes a table of strings with the keys 1 to n, as if they had been set
-// one after the other.
+// one after the other. It is for the arguments of a run, which do not count towards Limit.
 func (l *State) NewStrings(items [][]byte) *Table {
-	size := 0
-	for _, b := range items {
-		size += len(b)
-	}
-	l.charge(size + len(items)*stringBytes)
-	var text strings.Builder // all of them side by side: one allocation
-	text.Grow(size)
-	for _, b := range items {
-		text.Write(b)
-	}
 	t := l.NewTable(grownSize(len(items)), 0)
-	objects := make([]object, len(items))
-	for i, b := range items {
-		rest := text.String()[text.Len()-size:]
-		objects[i] = object{kind: KindString, s: rest[:len(b)]}
-		size -= len(b)
-		t.arr[i] = Value{o: &objects[i]}
-	}
+	t.SetStrings(items)
 	return t
+}
+
+// SetStrings is NewStrings into a table that is empty, in the room that Reset has left.
+func (t *Table) SetStrings(items [][]byte) {
+	size := grownSize(len(items))
+	if size > cap(t.arr) {
+		t.arr = make([]Value, size)
+	}
+	t.arr = t.arr[:size]
+	t.l.copyAll(t.arr, items)
+}
+
+// Reset leaves nothing by which a script could tell the table from a new one.
+func (t *Table) Reset() {
+	const keep = 32 // elements: enough for the arguments of most scripts
+	room := t.arr[:cap(t.arr)]
+	if len(room) > keep {
+		room = nil
+	}
+	clear(room)
+	*t = Table{obj: t.obj, l: t.l, arr: room[:0]}
 }
 
 // Value returns the table as a value.

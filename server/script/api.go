@@ -124,6 +124,7 @@ func (e *Engine) takeArgs(t *lua.Thread) (why string) {
 		size += max(len(t.Arg(i).Str()), 32)
 	}
 	if cap(e.argBytes) < size {
+		clear(e.args[:cap(e.args)]) // they would keep the old buffer alive
 		e.argBytes = make([]byte, 0, size)
 	}
 	e.args, e.argBytes = e.args[:0], e.argBytes[:0]

@@ -55,9 +55,11 @@ type Engine struct {
 	argBytes  []byte
 	encoded   []byte // empty: room for the output of cjson and cmsgpack
 	codeBytes int
-	keysName  lua.Value
-	argvName  lua.Value
 	calls     callKeys
+
+	// KEYS and ARGV serve every run, because a script has no place to keep them for a later one.
+	// A function has, and gets new ones.
+	keys, argv *lua.Table
 
 	loading *loading // FUNCTION LOAD is under way
 	library *libraryGlobals
@@ -71,11 +73,15 @@ func New(host Host, v Versions) *Engine {
 	e := newEngine(host, v)
 	e.register(e.redisTable(), evalAPI(e))
 	e.seal()
+	// These two come after the seal, since scripts may change them.
+	e.keys, e.argv = e.l.NewTable(0, 0), e.l.NewTable(0, 0)
+	e.globals.SetString("KEYS", e.keys.Value())
+	e.globals.SetString("ARGV", e.argv.Value())
 	return e
 }
 
 func newEngine(host Host, v Versions) *Engine {
-	e := &Engine{host: host, l: lua.NewState(), keysName: lua.String("KEYS"), argvName: lua.String("ARGV")}
+	e := &Engine{host: host, l: lua.NewState()}
 	e.calls = callKeys{lua.String("err"), lua.String("ok"), lua.String("ignore_error_stats_update"), lua.String("source"), lua.String("line")}
 	e.globals = e.l.Globals
 	e.random = randomStart
@@ -162,8 +168,14 @@ func CompileError(err error) string {
 	return err.Error()
 }
 
-// MemoryBytes estimates the memory that the engine occupies between runs.
+// MemoryBytes estimates the memory that the engine occupies between runs, without its buffers.
 func (e *Engine) MemoryBytes() int { return baseBytes + e.codeBytes }
+
+// BufferBytes is the size of the buffers that the engine keeps for the next run.
+func (e *Engine) BufferBytes() int {
+	const sliceBytes = 24
+	return cap(e.args)*sliceBytes + cap(e.argBytes) + cap(e.encoded)
+}
 
 // baseBytes estimates the memory of an engine's libraries.
 const baseBytes = 48 << 10
@@ -173,11 +185,13 @@ const baseBytes = 48 << 10
 // counted in the statistics already.
 func (e *Engine) Run(s *Script, name string, keys, args [][]byte, out *resp.Writer) (failed, counted bool) {
 	e.begin()
-	// The engine itself may change what scripts cannot.
-	e.globals.Set(e.keysName, e.l.NewStrings(keys).Value())
-	e.globals.Set(e.argvName, e.l.NewStrings(args).Value())
+	e.keys.SetStrings(keys)
+	e.argv.SetStrings(args)
 	result, err := e.l.Call(s.fn, e.handle)
-	return e.finish(name, result, err, out)
+	failed, counted = e.finish(name, result, err, out)
+	e.keys.Reset()
+	e.argv.Reset()
+	return failed, counted
 }
 
 func (e *Engine) begin() { e.running, e.proto = true, 2 }
@@ -186,7 +200,7 @@ func (e *Engine) begin() { e.running, e.proto = true, 2 }
 func (e *Engine) finish(name string, result lua.Value, err *lua.Error, out *resp.Writer) (failed, counted bool) {
 	e.running = false
 	if cap(e.argBytes) > KeepBuffer {
-		e.argBytes = nil
+		e.args, e.argBytes = nil, nil
 	}
 	if err == nil {
 		w := replyWriter{e: e, out: out}

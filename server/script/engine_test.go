@@ -178,6 +178,37 @@ func FuzzStruct(f *testing.F) {
 	})
 }
 
+func TestAScriptSeesNothingOfWhatAnEarlierOneDidToItsArguments(t *testing.T) {
+	const look = `local s = '' for _, t in ipairs{KEYS, ARGV} do
+		for k, v in pairs(t) do s = s .. k .. v end s = s .. #t .. type(getmetatable(t)) end return s`
+	want := eval(t, newTestEngine(), look, "a", "b", "c")
+	for _, earlier := range []string{
+		"return ARGV",
+		"KEYS.x, KEYS[1], ARGV.y = 1, 2, 3 error('stop')",
+		"setmetatable(KEYS, ARGV) setmetatable(ARGV, KEYS)",
+		"for i = 1, 100 do ARGV[i] = i end",
+		"ARGV[2], ARGV[3] = nil ARGV.x = 1",
+	} {
+		e := newTestEngine()
+		eval(t, e, earlier, "1", "2", "3", "4")
+		if got := eval(t, e, look, "a", "b", "c"); got != want {
+			t.Errorf("after %s: %q, want %q", earlier, got, want)
+		}
+	}
+}
+
+func TestAnyNumberOfArgumentsArrives(t *testing.T) {
+	e := newTestEngine()
+	var args []string
+	for n := range 50 {
+		got := eval(t, e, "return {ok = table.concat(ARGV, ',')}", args...)
+		if want := "+" + strings.Join(args, ",") + "\r\n"; got != want {
+			t.Fatalf("%d arguments: %q, want %q", n, got, want)
+		}
+		args = append(args, strings.Repeat(string(rune('A'+n)), 7*n))
+	}
+}
+
 func BenchmarkSetByScript(b *testing.B) {
 	e := newTestEngine()
 	s, err := e.Compile("return redis.call('SET', KEYS[1], ARGV[1])")
