@@ -216,6 +216,17 @@ func TestRefusalsOfValuesAreThoseOfRedis(t *testing.T) {
 	}
 }
 
+func TestPatternsThatOverlapFindEachNameOnceAndInOrder(t *testing.T) {
+	glob := func(pattern, name string) bool { return strings.HasPrefix(name, strings.TrimSuffix(pattern, "*")) }
+	var names []string
+	for _, p := range Default().Get(glob, []string{"port", "UNIXSOCKETP*", "por*", "Port", "hz", "port*", "nothing"}) {
+		names = append(names, p.Name)
+	}
+	if got, want := strings.Join(names, " "), "Port hz port unixsocketperm"; got != want {
+		t.Errorf("%s, want %s", got, want)
+	}
+}
+
 func TestDirectivesForTestsAreShownUnderTheirOwnNamesOnly(t *testing.T) {
 	glob := func(pattern, name string) bool { return pattern == "*" }
 	for _, name := range []string{"rdb-key-save-delay", "key-load-delay", "use-exit-on-panic"} {

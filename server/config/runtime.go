@@ -16,23 +16,38 @@ type Pair struct{ Name, Value string }
 // an alias. A pattern without wildcards is answered the way it was spelled, and is
 // the only way to see a directive for tests.
 func (c *Config) Get(match func(pattern, name string) bool, patterns []string) []Pair {
-	found := map[string]string{}
+	var pairs []Pair
+	var globs []string
 	for _, pattern := range patterns {
-		if !strings.ContainsAny(pattern, "*?[") {
-			if d := byName[strings.ToLower(pattern)]; d != nil && !d.has(fileOnly) {
-				found[pattern] = d.get(c)
-			}
-			continue
-		}
-		for name, d := range byName {
-			if !d.hidden() && match(strings.ToLower(pattern), name) {
-				found[name] = d.get(c)
-			}
+		lower := strings.ToLower(pattern)
+		if d := byName[lower]; d != nil && !d.has(fileOnly) {
+			pairs = append(pairs, Pair{pattern, d.get(c)})
+		} else if strings.ContainsAny(lower, "*?[") {
+			globs = append(globs, lower)
 		}
 	}
-	var pairs []Pair
-	for _, name := range slices.Sorted(maps.Keys(found)) {
-		pairs = append(pairs, Pair{name, found[name]})
+	if len(globs) > 0 {
+		pairs = c.appendMatching(pairs, match, globs)
+	}
+	if len(patterns) > 1 {
+		slices.SortFunc(pairs, func(a, b Pair) int { return strings.Compare(a.Name, b.Name) })
+		pairs = slices.Compact(pairs)
+	}
+	return pairs
+}
+
+// sortedNames are the keys of byName.
+var sortedNames = slices.Sorted(maps.Keys(byName))
+
+// appendMatching appends the directives that any of the globs finds, sorted by name.
+func (c *Config) appendMatching(pairs []Pair, match func(pattern, name string) bool, globs []string) []Pair {
+	for _, name := range sortedNames {
+		if !slices.ContainsFunc(globs, func(glob string) bool { return match(glob, name) }) {
+			continue
+		}
+		if d := byName[name]; !d.hidden() {
+			pairs = append(pairs, Pair{name, d.get(c)})
+		}
 	}
 	return pairs
 }
