@@ -76,3 +76,20 @@ func TestCommandsAreDescribedAsInRedis(t *testing.T) {
 		}
 	}
 }
+
+func TestCommandRepliesTheSameWhenItsReplyIsLent(t *testing.T) {
+	c := servertest.Start(t).Client(t)
+	want := c.Raw("COMMAND") // the first one is written into the buffer
+	const times = 50         // more than the socket takes at once
+	c.Write([]byte(strings.Repeat("COMMAND\r\n", times) + "CLIENT REPLY SKIP\r\nCOMMAND\r\n"))
+	for i := range times {
+		if c.RawReply() != want {
+			t.Fatalf("reply %d differs", i)
+		}
+	}
+	c.Must("OK", "MULTI")
+	c.Must("QUEUED", "COMMAND")
+	if c.Raw("EXEC") != "*1\r\n"+want {
+		t.Error("the reply in a transaction differs")
+	}
+}

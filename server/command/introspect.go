@@ -82,7 +82,7 @@ func (t *Table) runInfo(c *Call) {
 // replyAll describes all commands. Some clients and proxies ask for that whenever they connect.
 func (t *Table) replyAll(c *Call) {
 	if reply, ok := t.described[c.Out.Proto]; ok {
-		c.Out.Raw(reply)
+		c.replyConstant(reply)
 		return
 	}
 	mark := c.Out.Mark()

@@ -1,6 +1,9 @@
 package command
 
-import "github.com/lockstep-db/lockstep/server/store"
+import (
+	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/store"
+)
 
 // Large values are not copied into replies, but sent from where they are in the keyspace, which
 // lends them. So a client that asks for many of them, or reads slowly, costs next to no memory.
@@ -15,6 +18,20 @@ func (c *Call) replyLent(value []byte, id store.LoanID) {
 		return
 	}
 	c.Out.BulkLoan(value, uint64(id))
+}
+
+// replyConstant appends a complete reply whose bytes never change. Its loan has the ID 0, for
+// which the keyspace keeps nothing.
+func (c *Call) replyConstant(reply []byte) {
+	if !c.borrows(reply) {
+		c.Out.Raw(reply)
+		return
+	}
+	// As for a string, the buffer gets the type in front of the loan, and the line end behind it.
+	end := len(reply) - len("\r\n")
+	c.Out.Raw(reply[:1])
+	c.Out.Loans = append(c.Out.Loans, resp.Loan{At: c.Out.Mark(), Data: reply[1:end]})
+	c.Out.Raw(reply[end:])
 }
 
 // replyPart replies with a part of an entry's string, or all of it.
