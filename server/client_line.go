@@ -1,52 +1,77 @@
 package server
 
-import (
-	"fmt"
-	"strings"
-
-	"github.com/lockstep-db/lockstep/server/reactor"
-)
+import "github.com/lockstep-db/lockstep/server/reactor"
 
 // clientLine describes a connection as CLIENT LIST does.
-func (s *Server) clientLine(c *conn) string {
-	multi, multiMem := -1, 0
+func (s *Server) clientLine(c *conn) string { return string(s.appendClientLine(nil, c)) }
+
+// clientLineBytes is the length of a usual line, rounded up.
+const clientLineBytes = 400
+
+func (s *Server) appendClientLine(b []byte, c *conn) []byte {
+	multi := -1
 	if c.has(flagMulti) {
 		multi = len(c.tx.queue)
-		multiMem = c.tx.bytes
 	}
 	fd := c.fd
 	if p := s.repl.primary; p != nil && p.c == c {
 		fd = p.socket.fd
 	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "id=%d addr=%s laddr=%s fd=%d name=%s age=%d idle=%d flags=%s capa=%s db=%d",
-		c.id, c.peer, c.localAddress(), fd, c.name, seconds(s.clock.Mono-c.created), seconds(s.idle(c)), clientFlags(c), clientCapabilities(c), c.db)
-	fmt.Fprintf(&b, " sub=%d psub=%d ssub=%d multi=%d watch=%d",
-		c.subscribed(topicChannel), c.subscribed(topicPattern), c.subscribed(topicShard), multi, len(c.watches))
+	b = appendInt(append(b, "id="...), c.id)
+	b = append(append(b, " addr="...), c.peer...)
+	b = append(append(b, " laddr="...), c.localAddress()...)
+	b = appendInt(append(b, " fd="...), fd)
+	b = append(append(b, " name="...), c.name...)
+	b = appendInt(append(b, " age="...), seconds(s.clock.Mono-c.created))
+	b = appendInt(append(b, " idle="...), seconds(s.idle(c)))
+	b = append(append(b, " flags="...), clientFlags(c)...)
+	b = append(append(b, " capa="...), clientCapabilities(c)...)
+	b = appendInt(append(b, " db="...), c.db)
+	b = appendInt(append(b, " sub="...), c.subscribed(topicChannel))
+	b = appendInt(append(b, " psub="...), c.subscribed(topicPattern))
+	b = appendInt(append(b, " ssub="...), c.subscribed(topicShard))
+	b = appendInt(append(b, " multi="...), multi)
+	b = appendInt(append(b, " watch="...), len(c.watches))
+	b = s.appendClientMemory(b, c)
+	b = append(append(b, " events="...), s.eventLetters(fd, c)...)
+	b = append(append(b, " cmd="...), lastCommand(c)...)
+	b = append(append(b, " user="...), c.user.Name()...)
+	b = appendInt(append(b, " redir="...), c.redirection())
+	b = appendInt(append(b, " resp="...), max(c.out.Proto, 2))
+	b = append(append(b, " lib-name="...), c.libName...)
+	b = append(append(b, " lib-ver="...), c.libVer...)
+	b = appendInt(append(b, " io-thread="...), 0)
+	b = appendInt(append(b, " tot-net-in="...), c.netInput)
+	b = appendInt(append(b, " tot-net-out="...), c.netOutput)
+	return appendInt(append(b, " tot-cmds="...), c.commands)
+}
+
+// appendClientMemory appends the part of the line that is about buffers.
+func (s *Server) appendClientMemory(b []byte, c *conn) []byte {
+	queued := 0
+	if c.has(flagMulti) {
+		queued = c.tx.bytes
+	}
 	queries, room := len(c.in), cap(c.in)-len(c.in)
 	taken, arguments := c.parser.Taken()
 	queries += c.arriving.have - min(taken, queries)
+	if c == s.executing.client {
+		arguments += argumentBytes(s.executing.call.Args)
+	}
 	if c == s.executing.client && c.reading > queries {
 		queries, room = c.reading, readChunk-c.reading
 	}
-	fmt.Fprintf(&b, " qbuf=%d qbuf-free=%d argv-mem=%d multi-mem=%d rbs=%d rbp=%d obl=%d oll=%d omem=%d tot-mem=%d",
-		queries, max(0, room), s.argumentBytes(c)+arguments, multiMem, cap(c.out.Buf), cap(c.out.Buf),
-		c.waiting()-c.waitingMore(), (c.waitingMore()+firstReplies-1)/firstReplies, c.waitingMore(), c.memory())
-	fmt.Fprintf(&b, " events=%s cmd=%s user=%s redir=%d resp=%d", s.eventLetters(fd, c), lastCommand(c), c.user.Name(), c.redirection(), max(c.out.Proto, 2))
-	fmt.Fprintf(&b, " lib-name=%s lib-ver=%s io-thread=0 tot-net-in=%d tot-net-out=%d tot-cmds=%d", c.libName, c.libVer, c.netInput, c.netOutput, c.commands)
-	return b.String()
-}
-
-// argumentBytes is the length of the arguments of the command that is being
-// executed for c.
-func (s *Server) argumentBytes(c *conn) int {
-	n := 0
-	if c == s.executing.client {
-		for _, arg := range s.executing.call.Args {
-			n += len(arg)
-		}
-	}
-	return n
+	more := c.waitingMore()
+	b = appendInt(append(b, " qbuf="...), queries)
+	b = appendInt(append(b, " qbuf-free="...), max(0, room))
+	b = appendInt(append(b, " argv-mem="...), arguments)
+	b = appendInt(append(b, " multi-mem="...), queued)
+	b = appendInt(append(b, " rbs="...), cap(c.out.Buf))
+	b = appendInt(append(b, " rbp="...), cap(c.out.Buf))
+	b = appendInt(append(b, " obl="...), c.waiting()-more)
+	b = appendInt(append(b, " oll="...), (more+firstReplies-1)/firstReplies)
+	b = appendInt(append(b, " omem="...), more)
+	return appendInt(append(b, " tot-mem="...), c.memory())
 }
 
 const (

@@ -1,11 +1,10 @@
 package server
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
-	"sort"
-	"strings"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
@@ -27,7 +26,7 @@ func (s *Server) clientSpec() *command.Spec {
 				func(c *command.Call) { c.Out.Int(session(c).id) }),
 			sub("import-source", 3, open, s.cmdClientImportSource),
 			sub("info", 2, open,
-				func(c *command.Call) { c.Out.Verbatim("txt", s.clientLine(session(c))+"\n") }),
+				func(c *command.Call) { s.replyClients(c, session(c)) }),
 			sub("kill", -3, admin, s.cmdClientKill),
 			sub("list", -2, admin, s.cmdClientList),
 			sub("no-evict", 3, admin, s.cmdClientNoEvict),
@@ -98,7 +97,7 @@ func (s *Server) byID() []*conn {
 	if s.repl.primary != nil {
 		all = append(all, s.repl.primary.c)
 	}
-	sort.Slice(all, func(i, j int) bool { return all[i].id < all[j].id })
+	slices.SortFunc(all, func(a, b *conn) int { return cmp.Compare(a.id, b.id) })
 	return all
 }
 
@@ -118,12 +117,15 @@ func (s *Server) cmdClientList(call *command.Call) {
 		}
 		all = chosen
 	}
-	var b strings.Builder
-	for _, c := range all {
-		b.WriteString(s.clientLine(c))
-		b.WriteByte('\n')
+	s.replyClients(call, all...)
+}
+
+func (s *Server) replyClients(call *command.Call, clients ...*conn) {
+	text := s.withRoom(s.text, len(clients)*clientLineBytes)
+	for _, c := range clients {
+		text = append(s.appendClientLine(text, c), '\n')
 	}
-	call.Out.Verbatim("txt", b.String())
+	s.replyText(call.Out, text)
 }
 
 func (s *Server) cmdClientGetName(call *command.Call) {

@@ -60,7 +60,7 @@ func (s *Server) cmdMemoryDoctor(call *command.Call) {
 	switch used := int64(stats.Used()); {
 	case used < 5<<20:
 		text = "There is too little data to judge: this server holds less than 5 MB."
-	case ratio(s.memory.resident, s.usedMemory()) > 1.5:
+	case ratio(s.memory.resident, s.memoryUse().total) > 1.5:
 		text = fmt.Sprintf("The process occupies %s for %s of data. MEMORY PURGE gives free memory back to the system.",
 			humanBytes(s.memory.resident), humanBytes(used))
 	default:
@@ -88,7 +88,8 @@ func (s *Server) cmdMemoryPurge(call *command.Call) {
 
 func (s *Server) cmdMemoryStats(call *command.Call) {
 	s.memory.sample(s)
-	m, used := s.keyspace.MemoryStats(), s.usedMemory()
+	use := s.memoryUse()
+	m, used := use.store, use.total
 	overhead := used - int64(m.Entries)
 	out := call.Out
 	mark, n := out.Mark(), 0
@@ -99,7 +100,7 @@ func (s *Server) cmdMemoryStats(call *command.Call) {
 	number("startup.allocated", s.memory.startup)
 	number("replication.backlog", s.logMemory())
 	number("clients.slaves", s.replicaMemory())
-	number("clients.normal", s.clientMemory()-s.replicaMemory())
+	number("clients.normal", use.clients-s.replicaMemory())
 	number("cluster.links", 0)
 	number("aof.buffer", 0)
 	_, scripts := s.scripts.memory()

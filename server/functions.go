@@ -206,3 +206,11 @@ func (f *functions) memory() (machine, code int64) {
 	}
 	return int64(f.engine.MemoryBytes()), code
 }
+
+// buffers is how many bytes the machine keeps for the next run.
+func (f *functions) buffers() int64 {
+	if f.engine == nil {
+		return 0
+	}
+	return int64(f.engine.BufferBytes())
+}

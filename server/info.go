@@ -2,10 +2,11 @@ package server
 
 import (
 	"cmp"
-	"fmt"
 	"os"
 	"runtime"
-	"strings"
+	"slices"
+	"strconv"
+	"sync"
 	"syscall"
 	"time"
 
@@ -40,50 +41,44 @@ var infoSections = []infoSection{
 	{"debug", false, (*Server).infoDebug},
 }
 
-func (s *Server) cmdInfo(call *command.Call) {
-	wanted := map[string]bool{}
-	all := false
-	for _, arg := range call.Args[1:] {
-		switch name := strings.ToLower(string(arg)); name {
-		case "all", "everything":
-			all = true
-		case "default":
-			for _, sec := range infoSections {
-				wanted[sec.name] = wanted[sec.name] || sec.standard
-			}
-		default:
-			wanted[name] = true
-		}
-	}
-	plain := len(call.Args) == 1
-	call.Out.Verbatim("txt", s.info(func(sec *infoSection) bool {
-		return all && sec.name != "debug" || wanted[sec.name] || plain && sec.standard
-	}))
+// selectedBy reports whether an argument of INFO asks for the section.
+func (sec *infoSection) selectedBy(arg []byte) bool {
+	return foldIs(arg, sec.name) || sec.standard && foldIs(arg, "default") ||
+		sec.name != "debug" && (foldIs(arg, "all") || foldIs(arg, "everything"))
 }
 
-// info is the text of the sections that want selects.
-func (s *Server) info(want func(*infoSection) bool) string {
-	var b infoBuilder
+func (s *Server) cmdInfo(call *command.Call) {
+	b, names := infoBuilder{s.text}, call.Args[1:]
 	for i := range infoSections {
-		if want(&infoSections[i]) {
-			infoSections[i].write(s, &b)
+		if sec := &infoSections[i]; len(names) == 0 && sec.standard || slices.ContainsFunc(names, sec.selectedBy) {
+			sec.write(s, &b)
 		}
 	}
-	return b.b.String()
+	s.replyText(call.Out, b.text)
 }
+
+// processFacts stay the same as long as the process runs.
+type processFacts struct {
+	id         int
+	system     string
+	executable string // "" when unknown
+}
+
+var thisProcess = sync.OnceValue(func() processFacts {
+	p := processFacts{id: os.Getpid(), system: runtime.GOOS}
+	var uts syscall.Utsname
+	if syscall.Uname(&uts) == nil {
+		p.system = cString(uts.Sysname[:]) + " " + cString(uts.Release[:]) + " " + cString(uts.Machine[:])
+	}
+	if path, err := os.Executable(); err == nil {
+		p.executable = path
+	}
+	return p
+})
 
 func (s *Server) infoServer(b *infoBuilder) {
 	b.section("Server")
-	up := int64(s.clock.Elapsed() / time.Second)
-	var uts syscall.Utsname
-	system := runtime.GOOS
-	if syscall.Uname(&uts) == nil {
-		system = cString(uts.Sysname[:]) + " " + cString(uts.Release[:]) + " " + cString(uts.Machine[:])
-	}
-	exe, err := os.Executable()
-	if err != nil {
-		exe = ""
-	}
+	up, process := seconds(s.clock.Elapsed()), thisProcess()
 	b.field("redis_version", compatVersion)
 	b.field("redis_git_sha1", "00000000")
 	b.field("redis_git_dirty", 0)
@@ -91,13 +86,13 @@ func (s *Server) infoServer(b *infoBuilder) {
 	b.field("redis_mode", "standalone")
 	b.field("server_mode", "standalone") // as Valkey 9 calls it
 	b.field("lockstep_version", Version())
-	b.field("os", system)
+	b.field("os", process.system)
 	b.field("arch_bits", 64)
 	b.field("monotonic_clock", "POSIX clock_gettime")
 	b.field("multiplexing_api", "epoll")
 	b.field("atomicvar_api", "go-builtin")
 	b.field("go_version", runtime.Version())
-	b.field("process_id", os.Getpid())
+	b.field("process_id", process.id)
 	b.field("process_supervised", "no")
 	b.field("run_id", s.runID)
 	b.field("tcp_port", cmp.Or(s.port, s.tls.port))
@@ -106,8 +101,8 @@ func (s *Server) infoServer(b *infoBuilder) {
 	b.field("uptime_in_days", up/86400)
 	b.field("hz", s.config.Hz)
 	b.field("configured_hz", s.config.Hz)
-	b.field("lru_clock", uint32(s.clock.Unix)&0xffffff)
-	b.field("executable", exe)
+	b.field("lru_clock", s.clock.Unix&0xffffff)
+	b.field("executable", process.executable)
 	b.field("config_file", s.config.File())
 	b.field("io_threads_active", 0)
 	b.field("availability_zone", s.config.AvailabilityZone)
@@ -121,14 +116,14 @@ func (s *Server) infoServer(b *infoBuilder) {
 func (s *Server) infoListeners(b *infoBuilder) {
 	n := 0
 	add := func(name string, bind []string, port int) {
-		line := "name=" + name
+		line := append(append(b.begin("listener"+strconv.Itoa(n)), "name="...), name...)
 		for _, address := range bind {
-			line += ",bind=" + address
+			line = append(append(line, ",bind="...), address...)
 		}
 		if port != 0 {
-			line += fmt.Sprintf(",port=%d", port)
+			line = appendInt(append(line, ",port="...), port)
 		}
-		b.field(fmt.Sprintf("listener%d", n), line)
+		b.end(line)
 		n++
 	}
 	if s.port != 0 {
@@ -198,8 +193,8 @@ func (s *Server) infoCPU(b *infoBuilder) {
 		name string
 		used reactor.CPUTime
 	}{{"", reactor.Usage(syscall.RUSAGE_SELF)}, {"_children", reactor.Usage(syscall.RUSAGE_CHILDREN)}, {"_main_thread", s.reactor.CPU()}} {
-		b.fieldf("used_cpu_sys"+who.name, "%.6f", who.used.System.Seconds())
-		b.fieldf("used_cpu_user"+who.name, "%.6f", who.used.User.Seconds())
+		b.fraction("used_cpu_sys"+who.name, who.used.System.Seconds(), 6)
+		b.fraction("used_cpu_user"+who.name, who.used.User.Seconds(), 6)
 	}
 }
 
@@ -207,7 +202,10 @@ func (s *Server) infoKeyspace(b *infoBuilder) {
 	b.section("Keyspace")
 	for i := range s.keyspace.Databases() {
 		if db := s.keyspace.DB(i); db.Len() > 0 {
-			b.fieldf(fmt.Sprintf("db%d", i), "keys=%d,expires=%d,avg_ttl=%d,subexpiry=%d", db.Len(), db.VolatileLen(), s.expiring.averageOf(i), db.TimedLen())
+			line := appendInt(append(b.begin("db"+strconv.Itoa(i)), "keys="...), db.Len())
+			line = appendInt(append(line, ",expires="...), db.VolatileLen())
+			line = appendInt(append(line, ",avg_ttl="...), s.expiring.averageOf(i))
+			b.end(appendInt(append(line, ",subexpiry="...), db.TimedLen()))
 		}
 	}
 }

@@ -3,6 +3,8 @@ package server
 import (
 	"runtime/metrics"
 	"time"
+
+	"github.com/lockstep-db/lockstep/server/store"
 )
 
 // memoryPeak follows how much memory is in use.
@@ -11,37 +13,64 @@ type memoryPeak struct {
 	peakAt   int64 // unix seconds
 	startup  int64 // in use when the server had started
 	resident int64
-	sampled  time.Duration
+	system   int64         // of the machine
+	sampled  time.Duration // when the kernel was asked for these two
 
 	clients int64 // what connections occupied besides their replies when last sampled
 }
 
-// residentEvery is the shortest time between two questions to the kernel, which has to add up
-// pages for the answer.
-const residentEvery = time.Second
+// The shortest times between two questions to the kernel, which has to add up pages for the answer.
+const (
+	residentEvery   = time.Second
+	residentForInfo = 100 * time.Millisecond // the figure of Redis is that old, too
+)
 
 func (m *memoryPeak) sample(s *Server) {
-	now := s.clock.Elapsed()
-	if m.sampled != 0 && now-m.sampled < residentEvery {
-		return
-	}
-	m.sampled = now
-	m.resident = residentMemory()
-	s.boundHeap()
-	m.clients = s.clientMemory() - s.replyMemory()
-	used := s.usedMemory()
-	if m.startup == 0 {
-		m.startup = used
-	}
-	if used > m.peak {
-		m.peak, m.peakAt = used, s.clock.Unix
+	if m.askKernel(s, residentEvery) {
+		m.note(s.memoryUse(), s.clock.Unix)
 	}
 }
 
-// usedMemory is what data, connections and the log need, in bytes. To compute it takes time in
-// proportion to the number of connections only.
-func (s *Server) usedMemory() int64 {
-	return int64(s.keyspace.MemoryStats().Used()) + s.clientMemory() + s.logMemory() + s.snapshotMemory() + s.scriptMemory() + baseMemory
+// askKernel renews the figures that come from the kernel, and reports false if they are too young for that.
+func (m *memoryPeak) askKernel(s *Server, every time.Duration) bool {
+	now := s.clock.Elapsed()
+	if m.sampled != 0 && now-m.sampled < every {
+		return false
+	}
+	m.sampled, m.resident, m.system = now, residentMemory(), systemMemory()
+	s.boundHeap()
+	return true
+}
+
+func (m *memoryPeak) note(use memoryUse, unix int64) {
+	m.clients = use.clients - use.replies
+	if m.startup == 0 {
+		m.startup = use.total
+	}
+	if use.total > m.peak {
+		m.peak, m.peakAt = use.total, unix
+	}
+}
+
+// memoryUse says what the server needs, in bytes.
+type memoryUse struct {
+	store   store.MemoryStats
+	clients int64 // of connections; what several of them share counts once
+	replies int64 // the part of clients that holds replies
+	total   int64 // with the log, snapshots and scripts
+}
+
+// memoryUse takes time in proportion to the number of connections only.
+func (s *Server) memoryUse() memoryUse {
+	use := memoryUse{store: s.keyspace.MemoryStats()}
+	use.replies = int64(use.store.Lent)
+	for _, c := range s.conns {
+		use.clients += int64(c.memoryBesideReplies())
+		use.replies += int64(c.replyMemory() - c.kept)
+	}
+	use.clients += use.replies
+	use.total = int64(use.store.Used()) + use.clients + s.logMemory() + s.snapshotMemory() + s.scriptMemory() + s.scriptBuffers() + baseMemory
+	return use
 }
 
 // snapshotMemory is the part of a snapshot that is not written yet, in bytes. It grows
@@ -65,26 +94,7 @@ func (s *Server) snapshotMemory() int64 {
 // baseMemory is roughly what the process needs without data: code, tables, the runtime.
 const baseMemory = 1 << 20
 
-// clientMemory is what connections occupy, in bytes. Memory that several of them share
-// counts once.
-func (s *Server) clientMemory() int64 {
-	n := int64(s.keyspace.MemoryStats().Lent)
-	for _, c := range s.conns {
-		n += int64(c.memory() - c.kept)
-	}
-	return n
-}
-
-// replyMemory is the part of clientMemory that holds replies for clients.
-func (s *Server) replyMemory() int64 {
-	n := int64(s.keyspace.MemoryStats().Lent)
-	for _, c := range s.conns {
-		n += int64(c.replyMemory() - c.kept)
-	}
-	return n
-}
-
-// replicaMemory is the part of clientMemory that is replicas' connections.
+// replicaMemory is what the connections of replicas occupy, in bytes.
 func (s *Server) replicaMemory() int64 {
 	n := int64(0)
 	for _, f := range s.repl.Feeds() {
@@ -100,39 +110,39 @@ const infoReclaim = 100_000
 
 func (s *Server) infoMemory(b *infoBuilder) {
 	s.keyspace.Reclaim(infoReclaim)
-	s.memory.sampled = 0
-	s.memory.sample(s)
-	store := s.keyspace.MemoryStats()
-	m := &s.memory
-	used, data := s.usedMemory(), int64(store.Used())
+	m, use := &s.memory, s.memoryUse()
+	m.askKernel(s, residentForInfo)
+	m.note(use, s.clock.Unix)
+	store := &use.store
+	used, data := use.total, int64(store.Used())
 	overhead := used - int64(store.Entries)
-	clients, replicas := s.clientMemory(), s.replicaMemory()
+	clients, replicas := use.clients, s.replicaMemory()
 	b.section("Memory")
-	memoryField(b, "used_memory", used)
-	memoryField(b, "used_memory_rss", m.resident)
-	memoryField(b, "used_memory_peak", m.peak)
+	b.size("used_memory", used)
+	b.size("used_memory_rss", m.resident)
+	b.size("used_memory_peak", m.peak)
 	b.field("used_memory_peak_time", m.peakAt)
-	b.fieldf("used_memory_peak_perc", "%.2f%%", percent(used, m.peak))
+	b.percentage("used_memory_peak_perc", percent(used, m.peak))
 	b.field("used_memory_overhead", overhead)
 	b.field("used_memory_startup", m.startup)
 	b.field("used_memory_dataset", used-overhead)
-	b.fieldf("used_memory_dataset_perc", "%.2f%%", percent(used-overhead, used-m.startup))
+	b.percentage("used_memory_dataset_perc", percent(used-overhead, used-m.startup))
 	b.field("allocator_allocated", data)
 	b.field("allocator_active", store.Reserved)
 	b.field("allocator_resident", store.Reserved)
-	memoryField(b, "total_system_memory", systemMemory())
+	b.size("total_system_memory", m.system)
 	s.infoScripts(b)
-	memoryField(b, "maxmemory", s.config.Maxmemory)
+	b.size("maxmemory", s.config.Maxmemory)
 	b.field("maxmemory_policy", s.config.MaxmemoryPolicy)
-	b.fieldf("allocator_frag_ratio", "%.2f", ratio(int64(store.Reserved), data))
+	b.fraction("allocator_frag_ratio", ratio(int64(store.Reserved), data), 2)
 	b.field("allocator_frag_bytes", store.Free)
-	b.fieldf("allocator_rss_ratio", "%.2f", 1.0)
+	b.fraction("allocator_rss_ratio", 1.0, 2)
 	b.field("allocator_rss_bytes", 0)
-	b.fieldf("rss_overhead_ratio", "%.2f", ratio(m.resident, int64(store.Reserved)))
+	b.fraction("rss_overhead_ratio", ratio(m.resident, int64(store.Reserved)), 2)
 	b.field("rss_overhead_bytes", m.resident-int64(store.Reserved))
-	b.fieldf("mem_fragmentation_ratio", "%.2f", ratio(m.resident, used))
+	b.fraction("mem_fragmentation_ratio", ratio(m.resident, used), 2)
 	b.field("mem_fragmentation_bytes", m.resident-used)
-	b.field("mem_not_counted_for_evict", s.logMemory()+s.snapshotMemory()+s.replyMemory())
+	b.field("mem_not_counted_for_evict", s.logMemory()+s.snapshotMemory()+use.replies+s.scriptBuffers())
 	b.field("mem_snapshot_buffers", s.snapshotMemory())
 	b.field("mem_replication_backlog", s.logMemory())
 	b.field("mem_total_replication_buffers", s.logMemory())
@@ -153,24 +163,30 @@ func (s *Server) infoMemory(b *infoBuilder) {
 func (s *Server) infoScripts(b *infoBuilder) {
 	eval, scripts := s.scripts.memory()
 	functions, libraries := s.functions.memory()
-	memoryField(b, "used_memory_lua", eval)
+	eval += s.scripts.buffers()
+	functions += s.functions.buffers()
+	b.size("used_memory_lua", eval)
 	b.field("used_memory_vm_eval", eval)
 	b.field("used_memory_scripts_eval", scripts)
 	b.field("number_of_cached_scripts", len(s.scripts.bySHA))
 	b.field("number_of_functions", s.functions.count())
 	b.field("number_of_libraries", len(s.functions.libraries))
 	b.field("used_memory_vm_functions", functions)
-	memoryField(b, "used_memory_vm_total", eval+functions)
+	b.size("used_memory_vm_total", eval+functions)
 	b.field("used_memory_functions", libraries)
-	memoryField(b, "used_memory_scripts", scripts+libraries)
+	b.size("used_memory_scripts", scripts+libraries)
 }
 
-// scriptMemory is what scripts and functions occupy, in bytes.
+// scriptMemory is what scripts and functions occupy without their buffers, in bytes.
 func (s *Server) scriptMemory() int64 {
 	eval, scripts := s.scripts.memory()
 	functions, libraries := s.functions.memory()
 	return eval + scripts + functions + libraries
 }
+
+// scriptBuffers is what scripts and functions keep for their next run, in bytes. As replies, it is
+// no reason to evict data.
+func (s *Server) scriptBuffers() int64 { return s.scripts.buffers() + s.functions.buffers() }
 
 // infoCollector reports about the Go heap, which holds no data. Reading these
 // numbers does not stop the world.
@@ -187,12 +203,6 @@ func (s *Server) infoCollector(b *infoBuilder) {
 		}
 		b.field(name, n)
 	}
-}
-
-// memoryField writes a size in bytes, and again in a readable form.
-func memoryField(b *infoBuilder, name string, n int64) {
-	b.field(name, n)
-	b.field(name+"_human", humanBytes(n))
 }
 
 func ratio(a, b int64) float64 {

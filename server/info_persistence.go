@@ -14,7 +14,7 @@ func (s *Server) infoPersistence(b *infoBuilder) {
 	b.field("current_cow_peak", 0)
 	b.field("current_cow_size", 0)
 	b.field("current_cow_size_age", 0)
-	b.fieldf("current_fork_perc", "%.2f", 0.0)
+	b.fraction("current_fork_perc", 0.0, 2)
 	processed, total := s.snapshotProgress()
 	b.field("current_save_keys_processed", processed)
 	b.field("current_save_keys_total", total)
@@ -102,6 +102,6 @@ func (s *Server) infoLoading(b *infoBuilder) {
 	b.field("loading_total_bytes", total)
 	b.field("loading_rdb_used_mem", 0)
 	b.field("loading_loaded_bytes", done)
-	b.fieldf("loading_loaded_perc", "%.2f", perc)
+	b.fraction("loading_loaded_perc", perc, 2)
 	b.field("loading_eta_seconds", eta)
 }

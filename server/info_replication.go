@@ -35,7 +35,7 @@ func (s *Server) infoReplication(b *infoBuilder) {
 		}
 		b.fieldf("slave"+strconv.Itoa(i), "ip=%s,port=%d,state=%s,offset=%d,lag=%d", host, port, p.Phase.Wire(), p.Confirmed, lag)
 	}
-	b.field("master_failover_state", r.failover.state)
+	b.field("master_failover_state", r.failover.state.String())
 	h := r.History()
 	b.field("master_replid", h.ID)
 	b.field("master_replid2", h.Second)
@@ -73,7 +73,7 @@ func (s *Server) infoUplink(b *infoBuilder, u *link.Uplink) {
 		b.field("master_sync_total_bytes", total)
 		b.field("master_sync_read_bytes", t.Received)
 		b.field("master_sync_left_bytes", max(0, total-t.Received))
-		b.fieldf("master_sync_perc", "%.2f", perc)
+		b.fraction("master_sync_perc", perc, 2)
 		b.field("master_sync_last_io_seconds_ago", seconds(now-u.HeardAt()))
 	}
 	if u.Connected() {

@@ -3,47 +3,81 @@ package server
 import (
 	"fmt"
 	"strconv"
-	"strings"
 	"time"
+
+	"github.com/lockstep-db/lockstep/server/decimal"
+	"github.com/lockstep-db/lockstep/server/resp"
 )
 
-// infoBuilder writes the text of INFO.
-type infoBuilder struct{ b strings.Builder }
+// replyText replies with a text that was appended to s.text, and keeps the buffer for the next one.
+func (s *Server) replyText(out *resp.Writer, text []byte) {
+	if out.RESP3() {
+		out.Verbatim("txt", string(text))
+	} else {
+		out.Bulk(text)
+	}
+	s.text = s.emptyScratch(text)
+}
+
+// infoBuilder writes the text of INFO. Most of its some 250 lines do without fmt, which takes four
+// times as long.
+type infoBuilder struct{ text []byte }
 
 func (b *infoBuilder) section(name string) {
-	if b.b.Len() > 0 {
-		b.b.WriteString("\r\n")
+	if len(b.text) > 0 {
+		b.end(b.text)
 	}
-	fmt.Fprintf(&b.b, "# %s\r\n", name)
+	b.end(append(append(b.text, "# "...), name...))
 }
+
+// begin returns the text with the beginning of a line. The caller appends the value, and calls end.
+func (b *infoBuilder) begin(name string) []byte { return append(append(b.text, name...), ':') }
+
+func (b *infoBuilder) end(text []byte) { b.text = append(text, "\r\n"...) }
 
 // field adds a line; value is printed with %v.
 func (b *infoBuilder) field(name string, value any) {
-	b.begin(name)
-	var digits [20]byte
-	switch v := value.(type) { // most of some 250 lines do without fmt, which takes four times as long
+	text := b.begin(name)
+	switch v := value.(type) {
 	case string:
-		b.b.WriteString(v)
+		text = append(text, v...)
 	case int:
-		b.b.Write(strconv.AppendInt(digits[:0], int64(v), 10))
+		text = appendInt(text, v)
 	case int64:
-		b.b.Write(strconv.AppendInt(digits[:0], v, 10))
+		text = appendInt(text, v)
+	case uint64:
+		text = strconv.AppendUint(text, v, 10)
 	default:
-		fmt.Fprint(&b.b, v)
+		text = fmt.Append(text, v)
 	}
-	b.b.WriteString("\r\n")
-}
-
-func (b *infoBuilder) begin(name string) {
-	b.b.Grow(256) // doubles the room, where append would add a quarter at a time
-	b.b.WriteString(name)
-	b.b.WriteByte(':')
+	b.end(text)
 }
 
 func (b *infoBuilder) fieldf(name, format string, args ...any) {
-	b.begin(name)
-	fmt.Fprintf(&b.b, format, args...)
-	b.b.WriteString("\r\n")
+	b.end(fmt.Appendf(b.begin(name), format, args...))
+}
+
+// fraction adds a number with so many places behind the point.
+func (b *infoBuilder) fraction(name string, v float64, places int) {
+	b.end(decimal.AppendPlaces(b.begin(name), v, places))
+}
+
+func (b *infoBuilder) percentage(name string, v float64) {
+	b.end(append(decimal.AppendPlaces(b.begin(name), v, 2), '%'))
+}
+
+// size adds a number of bytes, and a second line with it in a readable form.
+func (b *infoBuilder) size(name string, n int64) {
+	b.end(appendInt(b.begin(name), n))
+	b.end(appendHumanBytes(b.begin(name+"_human"), n))
+}
+
+// appendInt saves the call of strconv for a single digit, which most counters are.
+func appendInt[T int | int64](dst []byte, n T) []byte {
+	if uint64(n) < 10 {
+		return append(dst, '0'+byte(n))
+	}
+	return strconv.AppendInt(dst, int64(n), 10)
 }
 
 // flag is how INFO spells a boolean.
@@ -72,17 +106,15 @@ func secondsOrNone(ms int64) int64 {
 // seconds is a duration in INFO's unit.
 func seconds(d time.Duration) int64 { return int64(d / time.Second) }
 
-func humanBytes(n int64) string {
-	switch f := float64(n); {
-	case n < 1<<10:
-		return fmt.Sprintf("%dB", n)
-	case n < 1<<20:
-		return fmt.Sprintf("%.2fK", f/(1<<10))
-	case n < 1<<30:
-		return fmt.Sprintf("%.2fM", f/(1<<20))
-	case n < 1<<40:
-		return fmt.Sprintf("%.2fG", f/(1<<30))
-	default:
-		return fmt.Sprintf("%.2fT", f/(1<<40))
+func humanBytes(n int64) string { return string(appendHumanBytes(nil, n)) }
+
+func appendHumanBytes(dst []byte, n int64) []byte {
+	if n < 1024 {
+		return append(appendInt(dst, n), 'B')
 	}
+	v, units := float64(n)/1024, "KMGT"
+	for v >= 1024 && len(units) > 1 {
+		v, units = v/1024, units[1:]
+	}
+	return append(decimal.AppendPlaces(dst, v, 2), units[0])
 }

@@ -39,6 +39,15 @@ func (sc *scripting) memory() (machine, cached int64) {
 	return int64(sc.engine.MemoryBytes()), sc.cachedBytes
 }
 
+// buffers is how many bytes are kept for the next run. Functions share the buffer for replies.
+func (sc *scripting) buffers() int64 {
+	n := cap(sc.conn.out.Buf)
+	if sc.engine != nil {
+		n += sc.engine.BufferBytes()
+	}
+	return int64(n)
+}
+
 // find returns a cached script by its fingerprint, in upper or lower case.
 func (sc *scripting) find(sha []byte) *cachedScript {
 	if len(sha) != 2*sha1.Size {

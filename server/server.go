@@ -130,6 +130,7 @@ type Server struct {
 	expiring   expireCycle
 	eviction   eviction
 	memory     memoryPeak
+	text       []byte  // empty: room for the text of INFO or CLIENT LIST
 	cronPaused bool    // DEBUG PAUSE-CRON
 	shortSlice bool    // the reactor's thread has a short time slice
 	cronQueue  []*conn // connections that the cron has not looked at in this round

@@ -71,7 +71,7 @@ func (a *arena) lend(h handle) LoanID {
 	return LoanID(h)
 }
 
-// Return ends one loan.
+// Return ends one loan. For the ID 0 it does nothing.
 func (k *Keyspace) Return(id LoanID) {
 	a, h := k.arena, handle(id)
 	lent := a.loans.blocks[h]
