@@ -1,6 +1,9 @@
 package command
 
-import "math"
+import (
+	"encoding/binary"
+	"math"
+)
 
 func bitfieldSpecs() []*Spec {
 	encoding, offset := NewArg("encoding", ArgString), NewArg("offset", ArgInteger)
@@ -59,19 +62,22 @@ const (
 type bitOp struct {
 	set, incr bool // neither: get
 	signed    bool
+	overflow  bitOverflow
 	width     int64
 	offset    int64
 	operand   int64
-	overflow  bitOverflow
 }
 
-func (o bitOp) writes() bool { return o.set || o.incr }
+func (o *bitOp) writes() bool { return o.set || o.incr }
 
 func runBitfield(c *Call)   { bitfield(c, false) }
 func runBitfieldRO(c *Call) { bitfield(c, true) }
 
+// usualBitOps is how many operations have room on the stack, in 1 KiB.
+const usualBitOps = 32
+
 func bitfield(c *Call, readOnly bool) {
-	ops, ok := parseBitfield(c)
+	ops, ok := parseBitfield(c, make([]bitOp, 0, usualBitOps))
 	if !ok {
 		return
 	}
@@ -123,7 +129,7 @@ func readBitfield(c *Call, ops []bitOp) {
 
 // run replies with the result of the operation and reports whether it has changed
 // the field.
-func (o bitOp) run(c *Call, b []byte) bool {
+func (o *bitOp) run(c *Call, b []byte) bool {
 	old := o.load(b)
 	if !o.writes() {
 		c.Out.Int(old)
@@ -134,7 +140,7 @@ func (o bitOp) run(c *Call, b []byte) bool {
 		c.Out.Null()
 		return false
 	}
-	o.store(b, value)
+	o.flip(b, uint64(old^value))
 	if o.set {
 		c.Out.Int(old)
 	} else {
@@ -145,7 +151,7 @@ func (o bitOp) run(c *Call, b []byte) bool {
 
 // target returns the value to write, and whether it fits the field unchanged. If not, it was
 // wrapped around or limited.
-func (o bitOp) target(old int64) (value int64, fits bool) {
+func (o *bitOp) target(old int64) (value int64, fits bool) {
 	base, delta := old, o.operand
 	if o.set {
 		base, delta = o.operand, 0
@@ -165,7 +171,7 @@ func (o bitOp) target(old int64) (value int64, fits bool) {
 // outside reports whether base + delta is above or below what the field can hold. A base far
 // below the limits of a signed field counts as above them, because the distance to the upper
 // limit overflows. Redis does the same, and a replica must compute the same value.
-func (o bitOp) outside(base, delta int64) (above, below bool, lo, hi int64) {
+func (o *bitOp) outside(base, delta int64) (above, below bool, lo, hi int64) {
 	if !o.signed {
 		hi = math.MaxInt64 >> (63 - o.width)
 		above = uint64(base) > uint64(hi) || (delta > 0 && delta > hi-base)
@@ -179,7 +185,7 @@ func (o bitOp) outside(base, delta int64) (above, below bool, lo, hi int64) {
 }
 
 // extend interprets the bits of a field as a signed number.
-func (o bitOp) extend(raw uint64) int64 {
+func (o *bitOp) extend(raw uint64) int64 {
 	shift := uint(64 - o.width)
 	if o.signed {
 		return int64(raw<<shift) >> shift
@@ -187,27 +193,41 @@ func (o bitOp) extend(raw uint64) int64 {
 	return int64(raw << shift >> shift)
 }
 
+// A bitWindow is the bytes that a field can reach: 64 bits from the last bit of a byte on.
+type bitWindow [9]byte
+
+// window returns the bytes of a string from the field's first one on. Near the end of the string it
+// copies them to spare, which is all zeroes.
+func (o *bitOp) window(b []byte, spare *bitWindow) *bitWindow {
+	b = b[min(o.offset>>3, int64(len(b))):]
+	if len(b) >= len(spare) {
+		return (*bitWindow)(b)
+	}
+	copy(spare[:], b)
+	return spare
+}
+
 // load reads a field; bits behind the end are zero.
-func (o bitOp) load(b []byte) int64 {
-	var raw uint64
-	for i := o.offset; i < o.offset+o.width; i++ {
-		raw <<= 1
-		if i>>3 < int64(len(b)) {
-			raw |= uint64(b[i>>3] >> (7 - uint(i&7)) & 1)
-		}
-	}
-	return o.extend(raw)
+func (o *bitOp) load(b []byte) int64 {
+	w, skip := o.window(b, new(bitWindow)), uint(o.offset&7)
+	raw := binary.BigEndian.Uint64(w[:])<<skip | uint64(w[8])>>(8-skip)
+	return o.extend(raw >> uint(64-o.width))
 }
 
-func (o bitOp) store(b []byte, value int64) {
-	for i := o.offset + o.width - 1; i >= o.offset; i-- {
-		shift := 7 - uint(i&7)
-		b[i>>3] = b[i>>3]&^(1<<shift) | byte(value&1)<<shift
-		value >>= 1
+// flip inverts those bits of a field that are set in the lowest bits of a mask.
+func (o *bitOp) flip(b []byte, mask uint64) {
+	var spare bitWindow
+	w, skip := o.window(b, &spare), uint(o.offset&7)
+	mask <<= uint(64 - o.width)
+	binary.BigEndian.PutUint64(w[:], binary.BigEndian.Uint64(w[:])^mask>>skip)
+	w[8] ^= byte(mask << (8 - skip))
+	if w == &spare {
+		copy(b[o.offset>>3:], spare[:])
 	}
 }
 
-func parseBitfield(c *Call) (ops []bitOp, ok bool) {
+// parseBitfield appends the operations to ops.
+func parseBitfield(c *Call, ops []bitOp) (_ []bitOp, ok bool) {
 	overflow := wrapAround
 	for i := 2; i < len(c.Args); i++ {
 		name, more := c.Args[i], len(c.Args)-1-i

@@ -127,3 +127,28 @@ func TestBitopCombinesStringsOfAllLengths(t *testing.T) {
 		t.Errorf("%d bytes of strings that were never stored are left", drafts)
 	}
 }
+
+func TestFieldsAreReadAndFlippedAsBitByBit(t *testing.T) {
+	text := []byte("\xf3some\x80 bits\xff\x01")
+	const mask = 0x9e3779b97f4a7c15
+	for width := int64(1); width <= 64; width++ {
+		for offset := range int64(8*len(text) + 9) {
+			want, field := append(bytes.Clone(text), make([]byte, 10)...), int64(0)
+			for i := range width {
+				at, shift := (offset+i)/8, 7-(offset+i)%8
+				field = field<<1 | int64(want[at]>>shift&1)
+				want[at] ^= byte(uint64(mask)>>(width-1-i)&1) << shift
+			}
+			op, got := bitOp{width: width, offset: offset}, bytes.Clone(text)
+			if op.load(got) != field {
+				t.Fatalf("%+v reads %x, want %x", op, op.load(got), field)
+			}
+			if offset+width > int64(8*len(text)) {
+				continue
+			}
+			if op.flip(got, mask); !bytes.HasPrefix(want, got) {
+				t.Fatalf("%+v leaves %x, want %x", op, got, want)
+			}
+		}
+	}
+}

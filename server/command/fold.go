@@ -39,7 +39,7 @@ func equalFold(b []byte, word string) bool {
 		return false
 	}
 	for i := range b {
-		if lowerByte(b[i]) != lowerByte(word[i]) {
+		if b[i] != word[i] && lowerByte(b[i]) != lowerByte(word[i]) {
 			return false
 		}
 	}
