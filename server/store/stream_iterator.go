@@ -68,7 +68,8 @@ func (it *StreamIterator) Next() bool {
 // enter begins with a node: in front of the first entry, which is behind the 0
 // of the master entry, or behind the last one.
 func (it *StreamIterator) enter() {
-	it.lp = it.s.bytes(it.s.nodes.val(it.at))
+	n := it.s.nodes.val(it.at)
+	it.lp = it.s.bytes(n)
 	it.base = it.s.nodes.id(it.at)
 	it.master = readMaster(it.lp)
 	if it.reverse {
@@ -76,6 +77,9 @@ func (it *StreamIterator) enter() {
 		return
 	}
 	it.rest, it.restAt = it.master.fields, it.master.fieldsAt
+	if n.skip > 0 && !it.deleted {
+		it.rest, it.restAt = 0, it.restAt+int(n.skip)
+	}
 }
 
 // leave goes to the next node.
@@ -101,14 +105,8 @@ func (it *StreamIterator) step() bool {
 		for ; size > 0; size-- {
 			at = listpack.Prev(it.lp, at)
 		}
-	} else {
-		at = it.restAt
-		for ; it.rest > 0; it.rest-- {
-			at = listpack.Next(it.lp, at)
-		}
-		if at = listpack.Next(it.lp, at); at == 0 {
-			return false
-		}
+	} else if at = listpack.Skip(it.lp, it.restAt, it.rest+1); at == 0 {
+		return false
 	}
 	it.read(at)
 	return true

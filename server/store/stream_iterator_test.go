@@ -31,3 +31,22 @@ func TestSeekFindsWhatARangeDoes(t *testing.T) {
 		}
 	}
 }
+
+// The counts in front of the entries change their size at 128.
+func TestWalksSkipOnlyTheDeletedHeadOfANode(t *testing.T) {
+	k := filled(t, 0)
+	k.Limits.StreamNodeEntries, k.Limits.StreamNodeBytes = 300, 0
+	s := k.DB(0).CreateStream(key(0), 0)
+	const kept = 127
+	for i := range uint64(1000) {
+		s.Append(StreamID{Ms: i + 1}, [][]byte{key(int(i % 2)), key(1)})
+		s.Trim(StreamTrim{MaxLength: kept})
+		gone := max(i+1, kept) - kept
+		if it := s.Range(StreamID{}, MaxStreamID, false); !it.Next() || it.ID().Ms != gone+1 {
+			t.Fatalf("%d entries are gone, and the first is %v", gone, it.ID())
+		}
+		if floor := s.FloorID(); floor.Ms != gone/300*300+1 {
+			t.Fatalf("%d entries are gone, and the nodes begin with %v", gone, floor)
+		}
+	}
+}

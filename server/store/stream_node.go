@@ -45,7 +45,10 @@ type streamNode struct {
 	h    handle
 	size uint32 // bytes in use
 	room uint32 // bytes of the block
-	kept bool   // the block belongs to the frozen stream as well, and must not change
+	// skip is how many bytes a walk may pass over, from the first field of the master entry to the last
+	// element in front of an entry: all entries in between are deleted. 0: none are known to be.
+	skip uint32
+	kept bool // the block belongs to the frozen stream as well, and must not change
 }
 
 // bytes is the listpack of a node.

@@ -31,6 +31,8 @@ func (s *Stream) removeNode(at orderedAt) {
 	s.nodes.remove(at)
 }
 
+// findFirst also notes where the first entry is: a capped stream or a queue would otherwise walk over
+// half a node of deleted entries with each command.
 func (s *Stream) findFirst() {
 	s.FirstID = StreamID{}
 	if s.Length == 0 {
@@ -38,6 +40,7 @@ func (s *Stream) findFirst() {
 	}
 	if it := s.Range(StreamID{}, MaxStreamID, false); it.Next() {
 		s.FirstID = it.id
+		s.nodes.val(it.at).skip = uint32(listpack.Prev(it.lp, it.flagsAt) - it.master.fieldsAt)
 	}
 }
 
