@@ -9,20 +9,19 @@ import (
 // compressor compresses strings in the format that appendLZF reads. The zero value is ready to
 // use.
 type compressor struct {
-	// last is where four bytes were seen last, by their hash. Places count from
-	// base, which grows with every string: what others have left behind is too far away.
-	last [1 << lzfHashBits]uint32
+	// last has four bytes in the upper half of each number, by their hash, and in the lower half where
+	// they were seen last. Places count from base, which grows with every string: what others have left
+	// behind is too far away.
+	last [1 << lzfHashBits]uint64
 	base uint32
 }
 
 const (
-	lzfHashBits    = 13 // 32 KiB: fits the first-level cache beside the data
+	lzfHashBits    = 13 // 64 KiB; with half of that, text becomes 2 to 6 % longer, and no faster
 	lzfMaxDistance = 1 << 13
 	lzfMaxCopy     = 264
 	lzfMaxLiterals = 32
 
-	// lzfMinCopy: the format has copies of three bytes, too, but between literals they save nothing.
-	lzfMinCopy = 4
 	// lzfWord bytes are read at once, so no copy begins closer than that to the end.
 	lzfWord = 8
 	// lzfShort bytes are moved at once where fewer are needed, which is faster than to count them.
@@ -48,22 +47,21 @@ func (c *compressor) append(dst, src []byte, limit int) ([]byte, bool) {
 	return dst[:len(dst)+written], written < limit
 }
 
-// compress writes src to out, up to the end of the last copy that it finds.
+// compress writes src to out, up to the end of the last copy that it finds. Copies have four bytes
+// at least: the format has those of three, too, but between literals they save nothing.
 func (c *compressor) compress(out, src []byte) (written, read int) {
 	src = slices.Clip(src)
 	for i := 0; i+lzfWord <= len(src); {
 		word := wordAt(src, i)
-		distance := c.note(word, i)
-		differ := uint64(1)
-		if distance <= lzfMaxDistance {
-			differ = word ^ wordAt(src, i-distance)
-		}
-		if differ&(1<<(8*lzfMinCopy)-1) != 0 {
+		back := c.note(uint32(word), i)
+		if back > lzfMaxDistance {
 			// The longer nothing repeats, the longer the steps, so that random bytes cost little.
 			// They start over every 1024 bytes: what follows may be of another kind.
 			i += 1 + (i-read)>>5&31
 			continue
 		}
+		distance := int(back)
+		differ := word ^ wordAt(src, i-distance)
 		n := bits.TrailingZeros64(differ) / 8
 		if differ == 0 {
 			n = commonLength(src[i:min(len(src), i+lzfMaxCopy)], src[i-distance:])
@@ -77,18 +75,18 @@ func (c *compressor) compress(out, src []byte) (written, read int) {
 		}
 		written = putCopy(out, written, distance, n)
 		// Of the places within the copy only the second is remembered, whose bytes are at hand.
-		c.note(word>>8, i+1)
+		c.note(uint32(word>>8), i+1)
 		i += n
 		read = i
 	}
 	return written, read
 }
 
-// note remembers that the first four bytes of a word are at i, and returns how far back bytes with
-// the same hash were.
-func (c *compressor) note(word uint64, i int) (distance int) {
-	slot, here := &c.last[uint32(word)*2654435761>>(32-lzfHashBits)], c.base+uint32(i)
-	distance, *slot = int(here-*slot), here
+// note remembers that four bytes are at i, and returns how far back they were. If it knows only other
+// bytes with their hash, that is 2^32 or more: so one comparison tells a match.
+func (c *compressor) note(four uint32, i int) (distance uint64) {
+	slot, here := &c.last[four*2654435761>>(32-lzfHashBits)], uint64(four)<<32|uint64(c.base+uint32(i))
+	distance, *slot = here-*slot, here
 	return distance
 }
 
