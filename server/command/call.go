@@ -149,6 +149,7 @@ type Call struct {
 	scratch []byte      // buffer for the text of integers in the keyspace; reused
 	hll     hyperLogLog // scratch of PFADD and the like
 	near    geoResults  // of GEOSEARCH and the like
+	toSort  []sortItem  // of SORT; empty, and all of its room is zero
 }
 
 // Execute runs a command on a call whose arity was checked by Lookup, and hands

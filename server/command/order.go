@@ -13,21 +13,34 @@ type sortKey struct {
 	index  int
 }
 
-// sortKeyOf spells a number in bits that are in the same order. -0 is 0.
-func sortKeyOf(number float64, index int) sortKey {
+// numberKey spells a number in bits that are in the same order. -0 is 0.
+func numberKey(number float64) uint64 {
 	if number < 0 {
-		return sortKey{^math.Float64bits(number), index}
+		return ^math.Float64bits(number)
 	}
-	return sortKey{math.Float64bits(number) | 1<<63, index}
+	return math.Float64bits(number) | 1<<63
+}
+
+// textKey is the first 8 bytes of a text. Where two of these differ, they are in the order of the texts.
+func textKey(text []byte) (key uint64) {
+	for i, b := range text[:min(len(text), 8)] {
+		key |= uint64(b) << (56 - 8*i)
+	}
+	return key
 }
 
 // orderByNumber returns the keys of n elements, the lowest number first. Elements with the same
 // number are in the order of tie, or stay as they were if that is nil.
 func orderByNumber(n int, number func(i int) float64, tie func(i, j int) int) []sortKey {
+	return orderByKey(n, func(i int) uint64 { return numberKey(number(i)) }, tie)
+}
+
+// orderByKey is orderByNumber for what numberKey or textKey return.
+func orderByKey(n int, key func(i int) uint64, tie func(i, j int) int) []sortKey {
 	room := make([]sortKey, n+n/2)
 	keys := room[:n]
 	for i := range keys {
-		keys[i] = sortKeyOf(number(i), i)
+		keys[i] = sortKey{key(i), i}
 	}
 	mergeSort(keys, room[n:])
 	for rest := keys; tie != nil && len(rest) > 1; {

@@ -127,7 +127,8 @@ func runSort(c *Call) {
 	if !ok {
 		return
 	}
-	s := sorting{sortOptions: o}
+	s := sorting{sortOptions: o, items: c.toSort}
+	defer s.release(c)
 	if e, found := c.FindRead(c.Args[1]); found {
 		switch e.Type() {
 		case store.TypeList, store.TypeSet, store.TypeSortedSet:
@@ -156,14 +157,14 @@ func runSort(c *Call) {
 
 // reply sends the elements, or what the GETs find.
 func (s *sorting) reply(c *Call) {
-	c.Out.Array(len(s.items) * max(1, len(s.get)))
-	for i := range s.items {
-		element := s.items[i].element
+	c.Out.Array(len(s.order) * max(1, len(s.get)))
+	for _, it := range s.order {
+		element := it.element
 		if len(s.get) == 0 {
 			c.Out.Bulk(element)
 		}
 		for _, pattern := range s.get {
-			if value, found := c.follow(pattern, element); found {
+			if value, found := s.follow(c, pattern, element); found {
 				c.Out.Bulk(value)
 			} else {
 				c.Out.Null()
@@ -175,20 +176,20 @@ func (s *sorting) reply(c *Call) {
 // keep stores the elements, or what the GETs find, as a list; what they do not find
 // is empty.
 func (s *sorting) keep(c *Call) {
-	n := len(s.items) * max(1, len(s.get))
+	n := len(s.order) * max(1, len(s.get))
 	c.Out.Int(int64(n))
 	if n == 0 {
 		c.Remove(s.store)
 		return
 	}
 	list := c.DB.LoadList(s.store, 0)
-	for i := range s.items {
-		element := s.items[i].element
+	for _, it := range s.order {
+		element := it.element
 		if len(s.get) == 0 {
 			list.Add(element)
 		}
 		for _, pattern := range s.get {
-			value, _ := c.follow(pattern, element)
+			value, _ := s.follow(c, pattern, element)
 			list.Add(value)
 		}
 	}

@@ -2,7 +2,6 @@ package command
 
 import (
 	"bytes"
-	"slices"
 
 	"github.com/lockstep-db/lockstep/server/store"
 )
@@ -11,7 +10,7 @@ import (
 // the element itself; otherwise the element takes the place of the "*" in a key's
 // name, and after a "->" comes the name of a field of a hash. The value is valid
 // until the next mutation.
-func (c *Call) follow(pattern, element []byte) (value []byte, found bool) {
+func (s *sorting) follow(c *Call, pattern, element []byte) (value []byte, found bool) {
 	if string(pattern) == "#" {
 		return element, true
 	}
@@ -25,7 +24,7 @@ func (c *Call) follow(pattern, element []byte) (value []byte, found bool) {
 	}
 	// This needs a new copy of the name, because an expired key puts it into the effect
 	// of its removal.
-	e, ok := c.FindRead(slices.Concat(prefix, element, suffix))
+	e, ok := c.FindRead(s.join(prefix, element, suffix))
 	switch {
 	case !ok:
 		return nil, false

@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 
 	"github.com/lockstep-db/lockstep/server/decimal"
@@ -12,14 +13,15 @@ import (
 type sorting struct {
 	sortOptions
 	source store.Type
-	items  []sortItem
-	bytes  []byte // of the elements: lookups may remove expired keys, the source among them
+	items  []sortItem  // as they were loaded
+	order  []*sortItem // those that count; in the end, the result
+	chunk  []byte      // see join
 }
 
 type sortItem struct {
 	element []byte
 	weight  float64
-	text    []byte // with BY and ALPHA; nil: there is none
+	text    []byte // the weight with ALPHA; nil: there is none
 }
 
 // load copies the elements of the source, or the range of LIMIT if they stay in
@@ -65,15 +67,43 @@ func (s *sorting) load(e store.Entry) {
 
 // expect makes room for n elements, and a few bytes for each.
 func (s *sorting) expect(n int) {
-	s.items = make([]sortItem, 0, n)
-	s.bytes = make([]byte, 0, 8*n)
+	s.items = slices.Grow(s.items, n)
+	s.order = make([]*sortItem, 0, n)
+	s.chunk = make([]byte, 0, 8*n)
 }
 
+// add copies an element: lookups may remove expired keys, the source among them.
 func (s *sorting) add(p []byte) {
-	from := len(s.bytes)
-	s.bytes = append(s.bytes, p...)
-	// When the buffer moves, elements stay behind in the old one.
-	s.items = append(s.items, sortItem{element: s.bytes[from:len(s.bytes):len(s.bytes)]})
+	s.items = s.items[:len(s.items)+1]
+	it := &s.items[len(s.items)-1]
+	it.element = s.join(p)
+	s.order = append(s.order, it)
+}
+
+// join returns a lasting copy of some parts, one behind the other, and never nil. Many copies share
+// one allocation.
+func (s *sorting) join(parts ...[]byte) []byte {
+	const chunkSize = 1024
+	size := 0
+	for _, p := range parts {
+		size += len(p)
+	}
+	if size > cap(s.chunk)-len(s.chunk) {
+		s.chunk = make([]byte, 0, max(size, chunkSize))
+	}
+	for _, p := range parts {
+		s.chunk = append(s.chunk, p...)
+	}
+	return slices.Clip(s.chunk[len(s.chunk)-size:])
+}
+
+// release leaves the room for the items to the next SORT, unless it is more than 56 kB.
+func (s *sorting) release(c *Call) {
+	const keptItems = 1000
+	if cap(s.items) <= keptItems {
+		clear(s.items)
+		c.toSort = s.items[:0]
+	}
 }
 
 // window is which elements of n to load: all that are to be sorted.
@@ -96,8 +126,8 @@ func (s *sorting) limited(n int) (first, count int) {
 
 // cut leaves the range of LIMIT.
 func (s *sorting) cut() {
-	first, n := s.limited(len(s.items))
-	s.items = s.items[first : first+n]
+	first, n := s.limited(len(s.order))
+	s.order = s.order[first : first+n]
 }
 
 // sort weighs the elements and brings the ones of LIMIT into order. It reports false
@@ -116,40 +146,53 @@ func (s *sorting) sort(c *Call) bool {
 
 // arrange leaves the range of LIMIT, in order.
 func (s *sorting) arrange() {
-	order := make([]*sortItem, len(s.items))
-	for i := range s.items {
-		order[i] = &s.items[i]
+	items := s.order
+	first, n := s.limited(len(items))
+	if !s.ties() {
+		items = s.least(items, first+n)
 	}
-	first, n := s.limited(len(order))
-	switch {
-	case s.ties():
-		slices.SortStableFunc(order, s.compare)
-	case !s.alpha:
-		order = s.byWeight(s.least(order, first+n))
-	default:
-		order = s.least(order, first+n)
-		slices.SortFunc(order, s.compare)
+	shared := 0
+	if s.alpha {
+		shared = commonPrefix(items)
 	}
-	items := make([]sortItem, n)
-	for i := range items {
-		items[i] = *order[first+i]
+	keys := orderByKey(len(items),
+		func(i int) uint64 { return s.key(items[i], shared) },
+		func(i, j int) int { return cmp.Or(s.compare(items[i], items[j]), i-j) })
+	s.order = make([]*sortItem, n)
+	for i := range s.order {
+		s.order[i] = items[keys[first+i].index]
 	}
-	s.items = items
 }
 
-// byWeight returns the items in the order of compare, if that goes by numbers.
-func (s *sorting) byWeight(items []*sortItem) []*sortItem {
-	keys := orderByNumber(len(items),
-		func(i int) float64 { return items[i].weight },
-		func(i, j int) int { return bytes.Compare(items[i].element, items[j].element) })
-	order := make([]*sortItem, len(items))
-	for i, key := range keys {
-		order[i] = items[key.index]
+// commonPrefix is the number of bytes with which the texts of all items that have one begin alike.
+func commonPrefix(items []*sortItem) int {
+	var prefix []byte
+	for _, it := range items {
+		if prefix == nil {
+			prefix = it.text
+		} else if it.text != nil && !bytes.HasPrefix(it.text, prefix) {
+			n := 0
+			for n < len(it.text) && it.text[n] == prefix[n] {
+				n++
+			}
+			prefix = prefix[:n]
+		}
+	}
+	return len(prefix)
+}
+
+// key is a number that agrees with compare wherever it differs. It leaves out the bytes that all
+// texts share.
+func (s *sorting) key(it *sortItem, shared int) (key uint64) {
+	if !s.alpha {
+		key = numberKey(it.weight)
+	} else if it.text != nil {
+		key = textKey(it.text[shared:])
 	}
 	if s.desc {
-		slices.Reverse(order)
+		return ^key
 	}
-	return order
+	return key
 }
 
 // ties reports whether elements that differ may compare as equal, and stay as they were.
@@ -192,7 +235,7 @@ func (s *sorting) weigh(c *Call, it *sortItem) (ok bool) {
 	value := it.element
 	if s.by != nil {
 		var found bool
-		if value, found = c.follow(s.by, it.element); !found {
+		if value, found = s.follow(c, s.by, it.element); !found {
 			return true
 		}
 	}
@@ -200,8 +243,8 @@ func (s *sorting) weigh(c *Call, it *sortItem) (ok bool) {
 		it.weight, ok = sortWeight(value)
 		return ok
 	}
-	if s.by != nil {
-		it.text = append(make([]byte, 0, len(value)), value...)
+	if it.text = value; s.by != nil {
+		it.text = s.join(value)
 	}
 	return true
 }

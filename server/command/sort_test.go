@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -81,4 +82,32 @@ func sortedInOrder(t *testing.T, s *subject, line string) (all []string) {
 		all = append(all, e.text)
 	}
 	return all
+}
+
+func TestTextsAreSortedByAllTheirBytes(t *testing.T) {
+	s, random := newSubject(t), rand.New(rand.NewPCG(1, 2))
+	for _, prefix := range []string{"", "p", "a long prefix"} {
+		s.do(words(t, "FLUSHALL")...)
+		var names []string
+		texts := map[string]string{} // behind a mark, so that the missing ones come first
+		for _, i := range random.Perm(300) {
+			name, text := fmt.Sprint(i), prefix
+			for range random.IntN(4) {
+				text += []string{"\x00", "\xff", "1234567"}[random.IntN(3)]
+			}
+			names = append(names, name)
+			s.do([]byte("RPUSH"), []byte("l"), []byte(name))
+			if i%10 != 0 {
+				texts[name] = "+" + text
+				s.do([]byte("SET"), []byte(name), []byte(text))
+			}
+		}
+		for how, sign := range map[string]int{"ASC": 1, "DESC": -1} {
+			want := slices.Clone(names)
+			slices.SortStableFunc(want, func(a, b string) int { return sign * cmp.Compare(texts[a], texts[b]) })
+			if got := sortedInOrder(t, s, "SORT l BY * ALPHA "+how); !slices.Equal(got, want) {
+				t.Fatalf("%s behind %q: %v; want %v", how, prefix, got, want)
+			}
+		}
+	}
 }
