@@ -96,10 +96,12 @@ func runLTrim(c *Call) {
 		return
 	}
 	from, n := between(first, last, e.List().Len())
-	if cut := c.DB.ListTrim(key, from, from+n-1); cut > 0 {
+	if cut := c.DB.ListTrim(key, e, from, from+n-1); cut > 0 {
 		c.Changed(cut)
 		c.Touch(key)
 	}
 	c.notify(EventList, "ltrim", key)
-	c.tellIfGone(key)
+	if n == 0 {
+		c.tellIfGone(key)
+	}
 }

@@ -311,7 +311,7 @@ func (c changer) changeList(key []byte) {
 	case 5:
 		c.db.ListRemove(key, 1-i%3, elementAt(e, i))
 	case 6:
-		c.db.ListTrim(key, c.random.IntN(3), n-1-c.random.IntN(3))
+		c.db.ListTrim(key, e, c.random.IntN(3), n-1-c.random.IntN(3))
 	}
 }
 

@@ -210,7 +210,7 @@ func (r *listRun) step(growing bool) {
 			return
 		}
 		r.model = r.model[first : last+1]
-		r.equal("trim", r.db.ListTrim(key, first, last), n-len(r.model))
+		r.equal("trim", trimList(r.db, key, first, last), n-len(r.model))
 	case 7:
 		it := r.list().From(i)
 		r.equal("index", string(it.Get(nil)), r.model[i])
@@ -370,7 +370,7 @@ func TestACopyOfAListSharesNothingWithIt(t *testing.T) {
 	want.push(false, string(make([]byte, 10000)))
 	db.Copy([]byte("list"), db, []byte("copy"))
 	db.ListSet([]byte("list"), 1500, []byte("changed"))
-	db.ListTrim([]byte("list"), 100, 200)
+	trimList(db, []byte("list"), 100, 200)
 	checkList(t, db, "copy", want)
 	db.Delete([]byte("list"))
 	for k.Step(1000) {
@@ -436,7 +436,7 @@ func TestACutEmitsListsAsTheyWere(t *testing.T) {
 			pop(db, key, true, 1)
 			pop(db, key, false, 1)
 		}},
-		{"while they are trimmed to a few", func(db *DB, key []byte) { db.ListTrim(key, 1, 2) }},
+		{"while they are trimmed to a few", func(db *DB, key []byte) { trimList(db, key, 1, 2) }},
 		{"while they are emptied", func(db *DB, key []byte) { pop(db, key, true, 1<<30) }},
 		{"while elements are replaced", func(db *DB, key []byte) { db.ListSet(key, 1, []byte("new")) }},
 		{"while elements are inserted", func(db *DB, key []byte) { db.ListInsert(key, true, []byte("e1"), []byte("new")) }},
@@ -531,4 +531,9 @@ func TestAQueueOfJobsTakesLittleMoreThanTheirBytes(t *testing.T) {
 			}
 		}
 	}
+}
+
+func trimList(db *DB, key []byte, first, last int) (removed int) {
+	e, _ := db.Find(key)
+	return db.ListTrim(key, e, first, last)
 }

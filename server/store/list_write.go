@@ -237,9 +237,9 @@ func (e *listEdit) cut(index, n int) {
 
 // ListTrim removes what is not between two indexes of the list at key, which must
 // exist: from 0 at the head, both inclusive. It returns the number of elements
-// that were removed.
-func (db *DB) ListTrim(key []byte, first, last int) (removed int) {
-	e := db.editList(key)
+// that were removed. The caller has just looked key up and found list.
+func (db *DB) ListTrim(key []byte, list Entry, first, last int) (removed int) {
+	e := listEditOf(db.editAfterLook(key, list, true))
 	n := e.len()
 	if first > last || first >= n {
 		e.cut(0, n)
