@@ -373,6 +373,7 @@ func (o *geoOptions) reply(c *Call, hits []geoHit, members *scored) {
 // storeHits stores the members with their positions, or with their distances.
 func (o *geoOptions) storeHits(c *Call, hits []geoHit, members *scored, event string) {
 	var result scored
+	result.expect(len(hits))
 	for _, h := range hits {
 		score := members.scores[h.member]
 		if o.storeDist {

@@ -101,7 +101,10 @@ func parseBound(b []byte) (bound store.ScoreBound, ok bool) {
 	if len(b) == 0 {
 		return bound, true
 	}
-	bound.Score, _, ok = readDouble(bytes.TrimLeft(b, " \t\n\v\f\r"))
+	if b[0] <= ' ' {
+		b = bytes.TrimLeft(b, " \t\n\v\f\r")
+	}
+	bound.Score, _, ok = readDouble(b)
 	return bound, ok
 }
 

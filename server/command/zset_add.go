@@ -62,6 +62,9 @@ func zadd(c *Call, args [][]byte, mode store.AddMode) {
 	// All scores are read before anything changes.
 	var few [16]float64
 	scores := few[:0]
+	if n := len(o.pairs) / 2; n > len(few) {
+		scores = make([]float64, 0, n)
+	}
 	for i := 0; i < len(o.pairs); i += 2 {
 		score, ok := c.doubleArg(o.pairs[i], ErrNotFloat)
 		if !ok {

@@ -111,6 +111,17 @@ func (s *scoredSource) each(visit func(member []byte, score float64) bool) {
 	}
 }
 
+// eachCandidate is each, but may leave out members that the first of the others lacks.
+func (s *scoredSource) eachCandidate(others []scoredSource, visit func(member []byte, score float64) bool) {
+	if len(others) > 0 && s.hasScores() && others[0].hasScores() {
+		s.sorted.EachCandidate(others[0].sorted, visit)
+	} else {
+		s.each(visit)
+	}
+}
+
+func (s *scoredSource) hasScores() bool { return s.found && !s.isSet && !s.counts }
+
 // weighted is a score times the weight, where infinity times 0 is 0.
 func (s *scoredSource) weighted(score float64) float64 {
 	if w := score * s.weight; !math.IsNaN(w) {
@@ -245,7 +256,11 @@ func (o *combineOptions) bySize() {
 
 func (o *combineOptions) union(r *scored) {
 	least := o.sources[len(o.sources)-1].len()
-	r.ends, r.scores = make([]int, 0, least), make([]float64, 0, least)
+	room := least
+	if len(o.sources) > 1 {
+		room += o.sources[len(o.sources)-2].len() // at most twice what is needed
+	}
+	r.expect(room)
 	index := newScoredIndex(r, least)
 	for i := range o.sources {
 		s := &o.sources[i]
@@ -313,7 +328,7 @@ func (x *scoredIndex) grow() {
 // The smallest scoredSource is the first one.
 func (o *combineOptions) intersect(visit func(member []byte, score float64) bool) {
 	first, others := &o.sources[0], o.sources[1:]
-	first.each(func(member []byte, score float64) bool {
+	first.eachCandidate(others, func(member []byte, score float64) bool {
 		total := first.weighted(score)
 		for i := range others {
 			other, ok := others[i].score(member)
@@ -339,8 +354,20 @@ func (o *combineOptions) subtract(r *scored) {
 	})
 }
 
+func (r *scored) isSorted() bool {
+	for i := 1; i < r.len(); i++ {
+		if a, b := r.scores[i-1], r.scores[i]; a > b || a == b && bytes.Compare(r.member(i-1), r.member(i)) > 0 {
+			return false
+		}
+	}
+	return true
+}
+
 // sorted is the same members in order.
 func (r *scored) sorted() *scored {
+	if r.isSorted() {
+		return r
+	}
 	order := orderByNumber(r.len(),
 		func(i int) float64 { return r.scores[i] },
 		func(i, j int) int { return bytes.Compare(r.member(i), r.member(j)) })

@@ -156,13 +156,17 @@ func runZRangeStore(c *Call) {
 	if failed {
 		return
 	}
-	result := scored{uncounted: o.by != byRank}
+	var result scored
 	if found {
 		rank, n := o.in(s)
+		result.expect(n)
 		s.Walk(rank, n, o.down, func(member []byte, score float64) bool {
 			result.add(member, score)
 			return true
 		})
+	}
+	if o.by != byRank {
+		result.dropZeroSigns(c.Keyspace.Limits)
 	}
 	c.storeScored(c.Args[1], &result, "zrangestore", 1)
 }
@@ -172,10 +176,29 @@ type scored struct {
 	names  []byte
 	ends   []int // of each member in names
 	scores []float64
-	// uncounted says that Redis does not know their number before it has stored
-	// them: the sorted set is packed until there are too many, and loses the sign
-	// of zeroes.
-	uncounted bool
+}
+
+// expect makes room for n members, and a few bytes for each. There are none yet.
+func (r *scored) expect(n int) {
+	*r = scored{make([]byte, 0, 16*n), make([]int, 0, n), make([]float64, 0, n)}
+}
+
+// dropZeroSigns is for results whose size Redis does not know before it has stored them. It packs
+// members until they exceed the limits, which turns their scores of -0 into 0.
+func (r *scored) dropZeroSigns(l store.Limits) {
+	for i := 0; i < min(r.len(), l.SortedSetEntries) && len(r.member(i)) <= l.SortedSetValue; i++ {
+		if r.scores[i] == 0 {
+			r.scores[i] = 0
+		}
+	}
+}
+
+func (r *scored) each(visit func(member []byte, score float64) bool) {
+	for i, score := range r.scores {
+		if !visit(r.member(i), score) {
+			return
+		}
+	}
 }
 
 func (r *scored) add(member []byte, score float64) {
@@ -206,22 +229,10 @@ func (c *Call) storeScored(key []byte, r *scored, event string, changes int) {
 	if e, found := c.findWrite(key); found { // what has expired there is said to have
 		c.notifyOverwritten(c.DBIndex, key, e.Type(), store.TypeSortedSet)
 	}
-	longest := 0
-	for i := range r.len() {
-		longest = max(longest, len(r.member(i)))
-	}
 	if c.DB.Delete(key) { // then nothing comes into being
 		defer c.muteAdded()()
 	}
-	w := c.DB.EditSortedSet(key)
-	if !r.uncounted {
-		w.Expect(r.len(), longest)
-		w.Reserve(r.len())
-	}
-	for i := range r.len() {
-		w.Add(r.member(i), r.scores[i], 0)
-	}
-	c.access(w.Entry())
+	c.access(c.DB.SetSortedSet(key, r.len(), r.sorted().each))
 	if changes == 0 {
 		changes = r.len()
 	}

@@ -198,10 +198,8 @@ func addSortedSet(db *store.DB, key []byte, v *rdb.Value) error {
 	}
 	w := db.EditSortedSet(key)
 	w.Expect(int(v.Count), longest)
-	for member, score := range v.Scored() {
-		if _, out := w.Add(member, score, 0); out != store.AddedNew {
-			return fmt.Errorf("%.40q: %w", member, ErrDuplicate)
-		}
+	if member, ok := w.Load(v.Scored()); !ok {
+		return fmt.Errorf("%.40q: %w", member, ErrDuplicate)
 	}
 	return nil
 }

@@ -180,8 +180,7 @@ func (f *Frozen) changing(m *members, hash uint64, name []byte, h handle, stays 
 func (f *Frozen) walkRanking(z *sortedSet, n int) {
 	rank := z.ranking.count
 	if f.begun {
-		var s spot
-		rank = z.ranking.find(&s, f.score, f.member)
+		rank = z.ranking.rank(f.score, f.member)
 	}
 	n = min(n, rank)
 	var last item

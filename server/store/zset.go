@@ -53,8 +53,7 @@ func (s SortedSetView) Score(member []byte) (score float64, ok bool) {
 func (s SortedSetView) Rank(member []byte) (rank int, score float64, ok bool) {
 	if s.large != nil {
 		if score, ok = s.large.score(member); ok {
-			var at spot
-			rank = s.large.ranking.find(&at, score, member)
+			rank = s.large.ranking.rank(score, member)
 		}
 		return rank, score, ok
 	}
@@ -71,6 +70,23 @@ func (s SortedSetView) Rank(member []byte) (rank int, score float64, ok bool) {
 // mutate the Keyspace.
 func (s SortedSetView) Each(visit func(member []byte, score float64) bool) {
 	s.Walk(0, s.Len(), false, visit)
+}
+
+// EachCandidate visits the members that another sorted set has too, and perhaps others, in no
+// particular order, until visit returns false. visit must not mutate the Keyspace.
+func (s SortedSetView) EachCandidate(other SortedSetView, visit func(member []byte, score float64) bool) {
+	if s.large == nil || other.large == nil || !s.large.members.table.sievePays(&other.large.members.table) {
+		s.Each(visit)
+		return
+	}
+	m, room := &s.large.members, make([]slot, 0, usualSlots)
+	for i := range m.table.buckets {
+		for _, c := range m.table.candidatesIn(&other.large.members.table, i, room) {
+			if !visit(m.name(c.h), scoreOf(m.value(c.h))) {
+				return
+			}
+		}
+	}
 }
 
 // Walk visits n members from a rank on, upwards, or downwards if down is set,
@@ -129,9 +145,6 @@ type ScoreBound struct {
 // above reports whether a score lies below the bound, which is the lower one.
 func (b ScoreBound) above(score float64) bool { return score < b.Score || b.Open && score == b.Score }
 
-// below reports whether a score lies above the bound, which is the upper one.
-func (b ScoreBound) below(score float64) bool { return score > b.Score || b.Open && score == b.Score }
-
 // ScoreRange is the members with scores between two bounds: n of them from the
 // rank first on.
 func (s SortedSetView) ScoreRange(min, max ScoreBound) (first, n int) {
@@ -139,8 +152,7 @@ func (s SortedSetView) ScoreRange(min, max ScoreBound) (first, n int) {
 		return packedRange(s.packed, min, max)
 	}
 	o := &s.large.ranking
-	first = o.partition(func(score float64, _ handle) bool { return min.above(score) })
-	end := o.partition(func(score float64, _ handle) bool { return !max.below(score) })
+	first, end := o.countBelow(min.Score, min.Open), o.countBelow(max.Score, !max.Open)
 	if end <= first { // bounds in the wrong order
 		return 0, 0
 	}

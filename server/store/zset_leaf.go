@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"math"
 	"math/bits"
+	"slices"
 )
 
 // A leaf is a block with items of a ranking, in order:
@@ -77,14 +78,11 @@ func (c column) width() int { return int(64-c.saved) / 8 }
 // get is the number that is stored in the bytes before end. There are at least 8 of them, to read
 // all at once.
 func (c column) get(b []byte, end int) uint64 {
-	return c.low + binary.LittleEndian.Uint64(b[end-8:])>>c.saved<<c.shift
+	return c.low + binary.LittleEndian.Uint64(b[end-8:end])>>c.saved<<c.shift
 }
 
-func (c column) put(b []byte, end int, n uint64) {
-	word := b[end-8:]
-	others := binary.LittleEndian.Uint64(word) & (1<<c.saved - 1)
-	binary.LittleEndian.PutUint64(word, (n-c.low)>>c.shift<<c.saved|others)
-}
+// word is 8 bytes that end with what is stored of n.
+func (c column) word(n uint64) uint64 { return (n - c.low) >> c.shift << c.saved }
 
 func readColumn(b []byte) column {
 	return column{low: binary.LittleEndian.Uint64(b), shift: b[8], saved: b[9]}
@@ -95,15 +93,15 @@ func (c column) write(b []byte) {
 	b[8], b[9] = c.shift, c.saved
 }
 
-// A layout is the two columns of a leaf.
-type layout struct {
-	members, scores column
-	width           int // bytes of an item
-}
+// A layout is the two columns of a leaf. With one more field the compiler would not keep it in
+// registers.
+type layout struct{ members, scores column }
 
-func newLayout(members, scores column) layout {
-	return layout{members, scores, members.width() + scores.width()}
-}
+// plainWidth is the width of the zero layout, which suits every item.
+const plainWidth = 16
+
+// width is the number of bytes of an item.
+func (y layout) width() int { return plainWidth - int(y.members.saved+y.scores.saved)/8 }
 
 // layoutOf is the narrowest layout for some items. There is at least one.
 func layoutOf(items []item) layout {
@@ -115,31 +113,46 @@ func layoutOf(items []item) layout {
 		lowScore, highScore, scores = min(lowScore, s), max(highScore, s), scores|(s^score)
 		lowMember, highMember, members = min(lowMember, m), max(highMember, m), members|(m^member)
 	}
-	return newLayout(columnOf(lowMember, highMember, members), columnOf(lowScore, highScore, scores))
+	return layout{columnOf(lowMember, highMember, members), columnOf(lowScore, highScore, scores)}
 }
 
-func (y *layout) has(it item) bool {
+// fitLeaf returns how many of the first items fill a leaf, and their layout. There is at least one.
+func fitLeaf(items []item) (n int, y layout) {
+	// More items never take a narrower layout. So those that fit in any case tell how many may fit
+	// at most, and these tell how many do.
+	room := func() int { return min(len(items), leafRoom/max(1, y.width())) }
+	y = layoutOf(items[:room()])
+	y = layoutOf(items[:room()])
+	return room(), y
+}
+
+func (y layout) has(it item) bool {
 	return y.scores.has(math.Float64bits(it.score)) && y.members.has(uint64(it.member))
 }
 
 // score, member and item are those at a position of a leaf with the layout.
-func (y *layout) score(l leaf, i int) float64 {
-	return math.Float64frombits(y.scores.get(l, leafHead+(i+1)*y.width))
+func (y layout) score(l leaf, i int) float64 {
+	return math.Float64frombits(y.scores.get(l, leafHead+(i+1)*y.width()))
 }
 
-func (y *layout) member(l leaf, i int) handle {
-	return handle(y.members.get(l, leafHead+i*y.width+y.members.width()))
+func (y layout) member(l leaf, i int) handle {
+	return handle(y.members.get(l, leafHead+i*y.width()+y.members.width()))
 }
 
-func (y *layout) item(l leaf, i int) item { return item{y.score(l, i), y.member(l, i)} }
+func (y layout) item(l leaf, i int) item { return item{y.score(l, i), y.member(l, i)} }
 
-func (y *layout) put(l leaf, i int, it item) {
-	y.members.put(l, leafHead+i*y.width+y.members.width(), uint64(it.member))
-	y.scores.put(l, leafHead+(i+1)*y.width, math.Float64bits(it.score))
+func (y layout) put(l leaf, i int, it item) {
+	// Each word overwrites the bytes in front of its number, which the next one puts right.
+	at := leafHead + i*y.width()
+	front := l[at-8:]
+	before := binary.LittleEndian.Uint64(front)
+	binary.LittleEndian.PutUint64(front[y.width():], y.scores.word(math.Float64bits(it.score)))
+	binary.LittleEndian.PutUint64(front[y.members.width():], y.members.word(uint64(it.member)))
+	binary.LittleEndian.PutUint64(front, before)
 }
 
 func (l leaf) layout() layout {
-	return newLayout(readColumn(l[leafMembers:]), readColumn(l[leafScores:]))
+	return layout{readColumn(l[leafMembers:]), readColumn(l[leafScores:])}
 }
 
 func (l leaf) len() int { return int(binary.LittleEndian.Uint16(l[leafLen:])) }
@@ -153,7 +166,7 @@ func (l leaf) setLink(where int, h handle) { binary.LittleEndian.PutUint64(l[whe
 // used is the number of bytes that the items take.
 func (l leaf) used() int {
 	y := l.layout()
-	return l.len() * y.width
+	return l.len() * y.width()
 }
 
 func (l leaf) item(i int) item {
@@ -166,11 +179,11 @@ func (l leaf) first() item { return l.item(0) }
 // insert puts an item at a position, unless there is no room or the layout does not suit it.
 func (l leaf) insert(pos int, it item) bool {
 	y, n := l.layout(), l.len()
-	if leafHead+(n+1)*y.width > len(l) || !y.has(it) {
+	if leafHead+(n+1)*y.width() > len(l) || !y.has(it) {
 		return false
 	}
-	at := leafHead + pos*y.width
-	copy(l[at+y.width:], l[at:leafHead+n*y.width])
+	at := leafHead + pos*y.width()
+	copy(l[at+y.width():], l[at:leafHead+n*y.width()])
 	y.put(l, pos, it)
 	l.setLen(n + 1)
 	return true
@@ -189,26 +202,43 @@ func (l leaf) set(pos int, it item) bool {
 // cut takes some items out, from a position on.
 func (l leaf) cut(pos, count int) {
 	y, n := l.layout(), l.len()
-	at := leafHead + pos*y.width
-	copy(l[at:], l[at+count*y.width:leafHead+n*y.width])
+	at := leafHead + pos*y.width()
+	copy(l[at:], l[at+count*y.width():leafHead+n*y.width()])
 	l.setLen(n - count)
 }
 
 // fill replaces all items. The layout must suit them.
 func (l leaf) fill(items []item, y layout) {
+	// From the last number to the first, each may overwrite the bytes in front of it. The very first
+	// ones reach into the columns, which are written last for that reason.
+	end := leafHead + len(items)*y.width()
+	for _, it := range slices.Backward(items) {
+		binary.LittleEndian.PutUint64(l[end-8:end], y.scores.word(math.Float64bits(it.score)))
+		end -= y.scores.width()
+		binary.LittleEndian.PutUint64(l[end-8:end], y.members.word(uint64(it.member)))
+		end -= y.members.width()
+	}
 	y.members.write(l[leafMembers:])
 	y.scores.write(l[leafScores:])
-	for i, it := range items {
-		y.put(l, i, it)
-	}
 	l.setLen(len(items))
+}
+
+// read fills a list with the items from a position on.
+func (l leaf) read(pos int, items []item) {
+	y := l.layout()
+	end := leafHead + pos*y.width()
+	for i := range items {
+		end += y.members.width()
+		items[i].member = handle(y.members.get(l, end))
+		end += y.scores.width()
+		items[i].score = math.Float64frombits(y.scores.get(l, end))
+	}
 }
 
 // appendTo adds all items to a list.
 func (l leaf) appendTo(items []item) []item {
-	y := l.layout()
-	for i := range l.len() {
-		items = append(items, y.item(l, i))
-	}
+	had := len(items)
+	items = slices.Grow(items, l.len())[:had+l.len()]
+	l.read(0, items[had:])
 	return items
 }

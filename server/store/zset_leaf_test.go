@@ -14,7 +14,7 @@ import (
 func checkLeaf(t *testing.T, items []item) {
 	t.Helper()
 	y := layoutOf(items)
-	if fit := leafRoom / max(1, y.width); fit < len(items) {
+	if fit := leafRoom / max(1, y.width()); fit < len(items) {
 		items = items[:fit]
 	}
 	half := len(items) / 2
@@ -24,7 +24,7 @@ func checkLeaf(t *testing.T, items []item) {
 		// Behind the others, and in front of them.
 		pos := i % 2 * l.len()
 		if !l.insert(pos, it) {
-			t.Fatalf("a layout of %d bytes for %d items does not suit %v", y.width, len(items), it)
+			t.Fatalf("a layout of %d bytes for %d items does not suit %v", y.width(), len(items), it)
 		}
 		if got := l.item(pos); !same(got, it) {
 			t.Fatalf("%v has become %v", it, got)

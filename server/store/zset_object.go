@@ -2,6 +2,7 @@ package store
 
 import (
 	"encoding/binary"
+	"iter"
 	"math"
 )
 
@@ -26,19 +27,24 @@ func newSortedSet(a *arena, hash *hasher) *sortedSet {
 	return z
 }
 
+// buildSortedSet is newSortedSet with n members, which differ.
+func buildSortedSet(a *arena, hash *hasher, n int, members iter.Seq2[[]byte, float64]) *sortedSet {
+	z := newSortedSet(a, hash)
+	z.members.table.expect(n)
+	defer z.members.table.expect(0)
+	loader := z.load(n)
+	members(loader.add)
+	loader.flush()
+	return z
+}
+
 func (z *sortedSet) number() uint32 { return z.members.number() }
 
 func (z *sortedSet) Size() int { return sortedSetHeader + z.members.size() + z.ranking.bytes() }
 
 func (z *sortedSet) Clone() Object {
-	c := newSortedSet(z.ranking.arena, z.members.table.hash)
-	c.members.table.expect(z.ranking.count)
-	defer c.members.table.expect(0)
-	z.ranking.walk(0, z.ranking.count, false, func(it item) bool {
-		c.append(z.members.name(it.member), it.score)
-		return true
-	})
-	return c
+	a := z.ranking.arena
+	return buildSortedSet(a, z.members.table.hash, z.ranking.count, SortedSetView{large: z, arena: a}.Each)
 }
 
 func (z *sortedSet) Release(budget int) (cost int, done bool) {
@@ -81,13 +87,6 @@ func (z *sortedSet) score(member []byte) (score float64, ok bool) {
 		return 0, false
 	}
 	return scoreOf(z.members.value(h)), true
-}
-
-// append adds a member that is not there and comes behind all others.
-func (z *sortedSet) append(member []byte, score float64) {
-	h, value := z.members.insert(member, scoreSize)
-	putScore(value, score)
-	z.ranking.append(item{score, h})
 }
 
 // add is SortedSetEdit.Add.
@@ -168,9 +167,18 @@ func (z *sortedSet) removeRange(rank, n int) {
 			z.frozen.leaving(z.members.name(y.member(l, s.pos)), y.score(l, s.pos))
 		}
 		for i := range count {
-			z.members.remove(z.members.name(y.member(l, s.pos+i)))
+			z.forget(y.member(l, s.pos+i))
 		}
 		z.ranking.removeMany(&s, count)
 		n -= count
 	}
+}
+
+// forget takes a member out of the table, and frees it.
+func (z *sortedSet) forget(h handle) {
+	t := &z.members.table
+	hash := t.hashOf(h)
+	p, _ := t.locate(hash, h)
+	t.remove(hash, p)
+	z.members.drop(h)
 }

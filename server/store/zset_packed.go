@@ -2,7 +2,9 @@ package store
 
 import (
 	"bytes"
+	"iter"
 	"math"
+	"slices"
 	"strconv"
 
 	"github.com/lockstep-db/lockstep/server/decimal"
@@ -46,6 +48,29 @@ func packScore(score float64, scratch []byte) listpack.Element {
 		return listpack.Encode(append(scratch[:0], "-inf"...))
 	}
 	return listpack.Encode(strconv.AppendFloat(scratch[:0], score, 'g', -1, 64))
+}
+
+// packSortedSet makes a listpack of n members that come in order, if the limits allow one.
+func packSortedSet(l *Limits, n int, members iter.Seq2[[]byte, float64]) (lp []byte, ok bool) {
+	if n > l.SortedSetEntries {
+		return nil, false
+	}
+	const usualPair = 24 // bytes
+	var scratch [32]byte
+	lp = make([]byte, listHeader, listpack.Empty+n*usualPair)
+	for member, score := range members {
+		if len(member) > l.SortedSetValue || len(lp)+len(member) >= maxPacked {
+			return nil, false
+		}
+		lp = slices.Grow(lp, len(member)+len(scratch)+2*listpack.MaxOverhead)
+		room := lp[len(lp):cap(lp)]
+		size := listpack.Encode(member).Put(room)
+		size += packScore(score, scratch[:]).Put(room[size:])
+		lp = lp[:len(lp)+size]
+	}
+	lp = append(lp, math.MaxUint8) // the end mark
+	listpack.SetHeader(lp, len(lp), 2*n)
+	return lp, true
 }
 
 // A packedPair is where a member and its score are.

@@ -1,6 +1,10 @@
 package store
 
-import "bytes"
+import (
+	"bytes"
+	"math"
+	"slices"
+)
 
 // A ranking is the members of a sorted set by score, and by their bytes where
 // scores are equal: a B+tree that counts, so that ranks are found, and found by,
@@ -72,9 +76,32 @@ func (s *spot) turn(b *branch, i int) {
 	s.depth++
 }
 
-// find sets s to where a member with a score is or would be, and returns its
-// rank.
-func (o *ranking) find(s *spot, score float64, member []byte) (rank int) {
+// rank is the one that a member with a score has or would have.
+func (o *ranking) rank(score float64, member []byte) int {
+	var s spot
+	o.find(&s, score, member)
+	rank := s.pos
+	for _, t := range s.way[:s.depth] {
+		for _, n := range t.b.counts[:t.i] {
+			rank += n
+		}
+	}
+	return rank
+}
+
+// countBelow is the number of items with a lower score, or also with the same one.
+func (o *ranking) countBelow(score float64, orSame bool) int {
+	if orSame {
+		if math.IsInf(score, 1) {
+			return o.count
+		}
+		score = math.Nextafter(score, math.Inf(1))
+	}
+	return o.rank(score, nil) // no member comes before the empty one
+}
+
+// find sets s to where a member with a score is or would be.
+func (o *ranking) find(s *spot, score float64, member []byte) {
 	s.depth, s.leaf = 0, o.leaf
 	for b := o.root; b != nil; {
 		// The last child that begins with the member or before it; there is
@@ -90,32 +117,33 @@ func (o *ranking) find(s *spot, score float64, member []byte) (rank int) {
 			}
 		}
 		s.turn(b, low-1)
-		for _, n := range b.counts[:low-1] {
-			rank += n
-		}
 		b = s.descend(b, low-1)
 	}
-	if s.leaf == 0 {
-		s.pos = 0
-		return 0
+	if s.pos = 0; s.leaf != 0 {
+		s.pos = o.search(o.at(s.leaf), score, member)
 	}
-	l := o.at(s.leaf)
+}
+
+// search is the position in a leaf where a member with a score is or would be.
+func (o *ranking) search(l leaf, score float64, member []byte) int {
 	y := l.layout()
 	low, high := 0, l.len()
-	if l.link(leafNext) == 0 && high > 0 && y.score(l, high-1) < score {
-		low = high // members often come in order
+	switch { // members often come in order, or in the reverse of it
+	case high == 0, l.link(leafBack) == 0 && score < y.score(l, 0):
+		return 0
+	case l.link(leafNext) == 0 && y.score(l, high-1) < score:
+		return high
 	}
 	for low < high {
 		mid := int(uint(low+high) / 2)
 		at := y.score(l, mid)
-		if at < score || at == score && bytes.Compare(keyOf(o.arena.block(y.member(l, mid))), member) < 0 {
+		if at < score || at == score && len(member) > 0 && bytes.Compare(keyOf(o.arena.block(y.member(l, mid))), member) < 0 {
 			low = mid + 1
 		} else {
 			high = mid
 		}
 	}
-	s.pos = low
-	return rank + low
+	return low
 }
 
 // descend returns child i of b, or nil when it is a leaf, which s then has.
@@ -211,6 +239,9 @@ func (o *ranking) refresh(s *spot) {
 	}
 }
 
+// walkBatch is how many items a walk reads ahead: about as many as a processor can fetch at once.
+const walkBatch = 16
+
 // walk visits n items from a rank on, upwards or downwards, until visit returns
 // false. The ranks must exist.
 func (o *ranking) walk(rank, n int, down bool, visit func(item) bool) {
@@ -218,26 +249,49 @@ func (o *ranking) walk(rank, n int, down bool, visit func(item) bool) {
 		return
 	}
 	var s spot
-	o.seek(&s, rank)
-	l := o.at(s.leaf)
-	y := l.layout()
-	for pos := s.pos; ; n-- {
-		if !visit(y.item(l, pos)) || n == 1 {
-			return
+	var room [walkBatch]item
+	for o.seek(&s, rank); n > 0; {
+		batch := o.advance(&s, room[:min(n, walkBatch)], down)
+		o.fetch(batch)
+		for _, it := range batch {
+			if !visit(it) {
+				return
+			}
 		}
-		switch {
-		case down && pos == 0:
-			l = o.at(l.link(leafBack))
-			y, pos = l.layout(), l.len()-1
-		case down:
-			pos--
-		case pos == l.len()-1:
-			l = o.at(l.link(leafNext))
-			y, pos = l.layout(), 0
-		default:
-			pos++
-		}
+		n -= len(batch)
 	}
+}
+
+// advance reads items from a spot on, as far as its leaf and the room go, and moves the spot past
+// them. Its way is void after it.
+func (o *ranking) advance(s *spot, room []item, down bool) []item {
+	l := o.at(s.leaf)
+	if !down {
+		room = room[:min(len(room), l.len()-s.pos)]
+		l.read(s.pos, room)
+		if s.pos += len(room); s.pos == l.len() {
+			s.leaf, s.pos = l.link(leafNext), 0
+		}
+		return room
+	}
+	room = room[:min(len(room), s.pos+1)]
+	s.pos -= len(room)
+	l.read(s.pos+1, room)
+	slices.Reverse(room)
+	if back := l.link(leafBack); s.pos < 0 && back != 0 {
+		s.leaf, s.pos = back, o.at(back).len()-1
+	}
+	return room
+}
+
+// fetch loads the members of items, all at the same time. Neighbours by score seldom are neighbours
+// in memory.
+func (o *ranking) fetch(items []item) {
+	var seen byte
+	for _, it := range items {
+		seen += o.arena.block(it.member)[0]
+	}
+	o.arena.fetched = seen
 }
 
 // choose is walk, upwards, of the items whose score is wanted. It reads only the scores of the others.

@@ -28,14 +28,39 @@ func (o *ranking) insert(s *spot, it item) {
 	}
 }
 
-// append adds an item behind all others.
-func (o *ranking) append(it item) {
+// add puts an item where it belongs.
+func (o *ranking) add(it item) {
 	var s spot
-	if o.count > 0 {
-		o.seek(&s, o.count-1)
-		s.pos++
-	}
+	o.find(&s, it.score, keyOf(o.arena.block(it.member)))
 	o.insert(&s, it)
+}
+
+// addLeaf adds a leaf of items that come behind all others, or in front of them. They are in order,
+// and fit a leaf with the layout.
+func (o *ranking) addLeaf(items []item, y layout, front bool) {
+	if o.count == 0 {
+		o.leaf, o.count = o.newLeaf(0, 0, 0), len(items)
+		o.at(o.leaf).fill(items, y)
+		return
+	}
+	for o.root == nil && len(o.at(o.leaf)) < leafSize {
+		o.doubleLeaf()
+	}
+	var s spot
+	var h handle
+	if front {
+		o.seek(&s, 0)
+		h = o.newLeaf(0, s.leaf, 0)
+	} else {
+		o.seek(&s, o.count-1)
+		h = o.newLeaf(s.leaf, 0, 0)
+	}
+	o.at(h).fill(items, y)
+	o.count += len(items)
+	for _, t := range s.way[:s.depth] {
+		t.b.counts[t.i] += len(items)
+	}
+	o.attach(&s, h, front)
 }
 
 // newLeaf makes an empty leaf between two others. It stores items as they are, until it is full.
@@ -74,7 +99,7 @@ func (o *ranking) doubleLeaf() {
 func (o *ranking) makeRoom(s *spot, it item) {
 	l := o.at(s.leaf)
 	items := append(o.gather(l), it)
-	if y := layoutOf(items); len(items)*y.width <= leafRoom {
+	if y := layoutOf(items); len(items)*y.width() <= leafRoom {
 		l.fill(items[:len(items)-1], y)
 	} else if !o.share(s) {
 		o.split(s)
@@ -120,7 +145,7 @@ func (o *ranking) share(s *spot) bool {
 	items := o.gather(l, r)
 	half := len(items) / 2
 	first, second := layoutOf(items[:half]), layoutOf(items[half:])
-	if (len(items)-half)*max(first.width, second.width) > leafRoom-leafRoom/(2*leafShared) {
+	if (len(items)-half)*max(first.width(), second.width()) > leafRoom-leafRoom/(2*leafShared) {
 		return false // items with little in common take more, or all take more than before
 	}
 	l.fill(items[:half], first)
@@ -143,6 +168,13 @@ func (o *ranking) split(s *spot) {
 	r := o.at(h)
 	l.fill(items[:half], layoutOf(items[:half]))
 	r.fill(items[half:], layoutOf(items[half:]))
+	o.attach(s, h, false)
+}
+
+// attach enters a new leaf into the branches, behind the leaf of a spot or in front of it. The way
+// to the spot counts the items of both already. The spot is void after it.
+func (o *ranking) attach(s *spot, h handle, front bool) {
+	l, added := o.at(s.leaf), o.at(h)
 	if s.depth == 0 {
 		o.root = &branch{}
 		o.root.put(0, l.first(), l.len(), o.leaf, nil)
@@ -151,7 +183,10 @@ func (o *ranking) split(s *spot) {
 	}
 	t := &s.way[s.depth-1]
 	t.b.counts[t.i] = l.len()
-	t.b.put(t.i+1, r.first(), r.len(), h, nil)
+	t.b.put(t.i+edge(front), added.first(), added.len(), h, nil)
+	if front {
+		o.refreshFrom(s, s.depth-1)
+	}
 	for d := s.depth - 1; d >= 0 && s.way[d].b.n == branchFan; d-- {
 		o.splitBranch(s, d)
 	}
@@ -308,7 +343,7 @@ func (o *ranking) joinLeaf(s *spot) {
 	l, r := o.at(b.leaves[i]), o.at(b.leaves[i+1])
 	items := o.gather(l, r)
 	y := layoutOf(items)
-	if len(items)*y.width > leafRoom {
+	if len(items)*y.width() > leafRoom {
 		return // together, the items take more than they did apart
 	}
 	l.fill(items, y)

@@ -90,7 +90,7 @@ func checkRanges(t *testing.T, s SortedSetView, list []ranked, from, to ranked, 
 	for _, r := range list {
 		if min.above(r.score) {
 			first++
-		} else if !max.below(r.score) {
+		} else if r.score < to.score || r.score == to.score && !openMax {
 			n++
 		}
 	}
@@ -406,22 +406,19 @@ func TestSortedSetsUnpackWhenRedisUnpacksThem(t *testing.T) {
 	}
 }
 
-func TestSortedSetsWithReservedTablesAreCopiedAndShrinkAndGrow(t *testing.T) {
+func TestSortedSetsThatAreBuiltAtOnceAreCopiedAndShrinkAndGrow(t *testing.T) {
 	k := New(Options{Databases: 1})
 	defer k.Close()
 	db, rng := k.DB(0), rand.New(rand.NewPCG(1, 2))
 	const full = splitAbove << blockShift // members of one segment
 	for _, n := range []int{1, 10, 129, 1000, full - splitAbove, full, full + 1, 3 * full} {
-		db.Delete([]byte("source"))
-		w, want := editing(db, "source"), sortedModel{}
-		w.Expect(n, 1000)
-		w.Reserve(n)
+		want := sortedModel{}
 		for i := range n {
 			want[fmt.Sprint(i)] = float64(i)
-			w.Add(fmt.Append(nil, i), float64(i), 0)
 		}
+		checkSortedSet(t, db.SetSortedSet([]byte("source"), n, inTurn(want.list())), want, rng)
 		db.Copy([]byte("source"), db, []byte("copy"))
-		w = editing(db, "copy")
+		w := editing(db, "copy")
 		for i := n; i < 2*n; i++ {
 			w.Add(fmt.Append(nil, i), float64(i), 0)
 		}

@@ -2,6 +2,7 @@ package store
 
 import (
 	"errors"
+	"iter"
 	"math"
 	"strconv"
 
@@ -42,15 +43,25 @@ func (w *SortedSetEdit) Expect(n, bytes int) {
 	}
 }
 
-// Reserve follows Expect if the sorted set is new and the n members are known to differ. A large one
-// then has its table at once, and need not read its members again and again as that grows.
-func (w *SortedSetEdit) Reserve(n int) {
-	if w.h == 0 && w.begin && n > 0 {
-		w.enlarge()
-		t := &w.large().members.table
-		t.expect(n)
-		t.expect(0) // it may shrink again
+// Load adds members that should all be new, and is fastest if they come in rising or falling order.
+// It stops at the first one that is there already, and returns it.
+func (w *SortedSetEdit) Load(members iter.Seq2[[]byte, float64]) (duplicate []byte, ok bool) {
+	var loader bulkLoader
+	defer loader.flush()
+	for member, score := range members {
+		if loader.z == nil && w.h == 0 && w.begin {
+			w.enlarge()
+		}
+		if loader.z == nil && w.isLarge() && w.large().frozen == nil {
+			loader = w.large().load(shortRun)
+		}
+		if loader.z != nil && loader.z.members.find(member) == 0 {
+			loader.add(member, score)
+		} else if _, out := w.Add(member, score, AddMissing); out != AddedNew {
+			return member, false
+		}
 	}
+	return nil, true
 }
 
 // Add gives a member a score, which must be a number, under the conditions of
@@ -152,14 +163,22 @@ func (w *SortedSetEdit) enlarge() {
 	if w.isLarge() {
 		return
 	}
-	z := newSortedSet(w.arena(), &w.db.ks.hash)
-	if w.h != 0 {
-		w.SortedSet().Each(func(member []byte, score float64) bool {
-			z.append(member, score)
-			return true
-		})
+	var z *sortedSet
+	if w.h == 0 {
+		z = newSortedSet(w.arena(), &w.db.ks.hash)
+	} else {
+		z = buildSortedSet(w.arena(), &w.db.ks.hash, w.SortedSet().Len(), w.SortedSet().Each)
 	}
 	w.setObject(TypeSortedSet, EncodingSkiplist, z)
+}
+
+// SetSortedSet gives key a sorted set without an expiry time, whatever it was before. There are n
+// members, one at least. They differ, come in order, do not refer to the keyspace, and can be visited twice.
+func (db *DB) SetSortedSet(key []byte, n int, members iter.Seq2[[]byte, float64]) Entry {
+	if packed, ok := packSortedSet(&db.ks.Limits, n, members); ok {
+		return db.setPacked(key, TypeSortedSet, EncodingListpack, packed, 0)
+	}
+	return db.setObject(key, TypeSortedSet, EncodingSkiplist, buildSortedSet(db.ks.arena, &db.ks.hash, n, members), 0)
 }
 
 // ErrBadSortedSet is returned by SetSortedSetPacked for what is no sorted set.
