@@ -1,5 +1,7 @@
 package command
 
+import "bytes"
+
 // Match reports whether a string matches a glob-style pattern in the dialect of
 // Redis: * any bytes, ? any byte, [a-z] and [^a-z] a byte in or not in a set,
 // \ takes the next byte as it is. Oddities are kept, since applications depend
@@ -15,6 +17,30 @@ func Match(pattern, s []byte) bool {
 func MatchFold(pattern, s []byte) bool {
 	g := globber{fold: true}
 	return g.match(pattern, s)
+}
+
+// A glob is a pattern that is prepared for many strings. It knows the plain text at both of its ends,
+// by which most strings fail.
+type glob struct{ pattern, prefix, suffix []byte }
+
+func newGlob(pattern []byte) glob {
+	g := glob{pattern: pattern, prefix: pattern}
+	if i := bytes.IndexAny(pattern, `*?[\`); i >= 0 {
+		g.prefix = pattern[:i]
+	}
+	if !bytes.ContainsAny(pattern, `[\`) {
+		g.suffix = pattern[bytes.LastIndexAny(pattern, "*?")+1:]
+	}
+	return g
+}
+
+// matches is Match.
+func (g *glob) matches(s []byte) bool {
+	if len(g.suffix) > 0 && !bytes.HasSuffix(s, g.suffix) || len(g.prefix) > 0 && !bytes.HasPrefix(s, g.prefix) {
+		return false
+	}
+	known := max(0, len(g.prefix)-1) // one byte stays, since * does not match the empty string
+	return Match(g.pattern[known:], s[known:])
 }
 
 type globber struct {

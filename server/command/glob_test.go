@@ -82,3 +82,19 @@ func TestMatchIsThatOfRedis(t *testing.T) {
 		}
 	}
 }
+
+func TestAPreparedPatternMatchesTheSame(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 2))
+	draw := func(alphabet string) (p []byte) {
+		for range rng.IntN(6) {
+			p = append(p, alphabet[rng.IntN(len(alphabet))])
+		}
+		return p
+	}
+	for range 100_000 {
+		g, s := newGlob(draw("aaab**?[]\\\xc3")), draw("aaab*]\xc3")
+		if want := Match(g.pattern, s); g.matches(s) != want {
+			t.Fatalf("%q on %q: want %v", g.pattern, s, want)
+		}
+	}
+}

@@ -8,11 +8,10 @@ import (
 )
 
 func runKeys(c *Call) {
-	pattern := c.Args[1]
-	all := len(pattern) == 1 && pattern[0] == '*'
+	pattern, all := newGlob(c.Args[1]), string(c.Args[1]) == "*"
 	mark, n := c.Out.Mark(), 0
 	c.DB.Each(func(e store.Entry) bool {
-		if (all || Match(pattern, e.Key())) && !c.expired(e) {
+		if (all || pattern.matches(e.Key())) && !c.expired(e) {
 			c.Out.Bulk(e.Key())
 			n++
 		}
@@ -116,10 +115,10 @@ func runScan(c *Call) {
 // scanPage replies the keys of one page, and returns the next cursor and how many there were.
 func (c *Call) scanPage(cursor uint64, o scanOptions) (next uint64, keys int) {
 	var due [][]byte // to be removed when nobody visits entries any more: that ends their validity
-	visited, wanted := int64(0), typeNamed(o.typeName)
+	visited, pattern, wanted := int64(0), newGlob(o.pattern), typeNamed(o.typeName)
 	visit := func(e store.Entry) {
 		visited++
-		if o.pattern != nil && !Match(o.pattern, e.Key()) {
+		if o.pattern != nil && !pattern.matches(e.Key()) {
 			return
 		}
 		// Redis removes the expired before it filters by type, too.
@@ -134,7 +133,14 @@ func (c *Call) scanPage(cursor uint64, o scanOptions) (next uint64, keys int) {
 			keys++
 		}
 	}
-	next = o.walk(cursor, &visited, func(cursor uint64) uint64 { return c.DB.Scan(cursor, visit) })
+	next = o.walk(cursor, &visited, func(cursor uint64) uint64 {
+		if o.typeName == nil {
+			return c.DB.Scan(cursor, visit)
+		}
+		cursor, skipped := c.DB.ScanFor(wanted, cursor, visit)
+		visited += int64(skipped)
+		return cursor
+	})
 	for _, key := range due {
 		c.expire(c.DB, key)
 	}
