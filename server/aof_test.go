@@ -531,7 +531,7 @@ func TestARewriteWithoutALogHoldsUpNoWrites(t *testing.T) {
 // TestClientsDoNotWaitWhileTheLogChangesItsFiles: a disk may take seconds to remove a large snapshot. Once the
 // shared memory was full, every write waited for that.
 func TestClientsDoNotWaitWhileTheLogChangesItsFiles(t *testing.T) {
-	for _, operation := range []string{"create", "syncdir", "remove"} {
+	for _, operation := range []string{"create", "syncdir", "remove", "allocate"} {
 		t.Run(operation, func(t *testing.T) {
 			disk := &servertest.Disk{}
 			i := servertest.StartOn(t, disk, "--appendonly", "yes")

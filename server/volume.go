@@ -48,12 +48,13 @@ func (s *Server) watchVolume() {
 	})
 }
 
-// tailBytes is the size of the log behind its base.
+// tailBytes is what the log behind its base takes of the volume.
 func (s *Server) tailBytes() int64 {
 	if s.aof.log == nil {
 		return 0
 	}
-	return s.aof.log.Progress().TailBytes
+	p := s.aof.log.Progress()
+	return p.TailBytes + p.PreallocatedBytes
 }
 
 // roomLeft is how much room there is beyond what the next snapshot takes; known is false before the

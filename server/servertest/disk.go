@@ -9,8 +9,8 @@ import (
 )
 
 // Disk is the machine's file system, as a server's log on disk uses it, with faults by the name of
-// the operation: mkdir, list, open, size, create, append, link, rename, remove, truncate, syncdir, write and
-// sync. The zero Disk has none.
+// the operation: mkdir, list, open, size, create, append, link, rename, remove, truncate, trim, syncdir,
+// allocate, write and sync. The zero Disk has none.
 type Disk struct {
 	real aof.Disk
 
@@ -135,6 +135,13 @@ func (d *Disk) Truncate(path string, size int64) error {
 	return d.real.Truncate(path, size)
 }
 
+func (d *Disk) Trim(path string) error {
+	if err := d.begin("trim"); err != nil {
+		return err
+	}
+	return d.real.Trim(path)
+}
+
 func (d *Disk) Sync(path string) error {
 	if err := d.begin("sync"); err != nil {
 		return err
@@ -166,4 +173,11 @@ func (f *diskFile) Sync() error {
 		return err
 	}
 	return f.File.Sync()
+}
+
+func (f *diskFile) Allocate(offset, length int64) error {
+	if err := f.disk.begin("allocate"); err != nil {
+		return err
+	}
+	return f.File.Allocate(offset, length)
 }

@@ -27,6 +27,8 @@ type FS interface {
 	Remove(path string) error
 	// Truncate cuts a file, durably.
 	Truncate(path string, size int64) error
+	// Trim releases the blocks beyond the end of a file that the caller no longer writes to.
+	Trim(path string) error
 	// Sync makes a file's content durable, whoever has written it.
 	Sync(path string) error
 	// SyncDir makes the names in a directory durable.
@@ -38,6 +40,8 @@ type File interface {
 	io.WriteCloser
 	Sync() error
 	Truncate(size int64) error
+	// Allocate reserves blocks for length bytes from offset on. The size stays.
+	Allocate(offset, length int64) error
 }
 
 // Disk is the machine's file system.

@@ -56,9 +56,10 @@ type Progress struct {
 	// sync in the background has taken so far.
 	Waiting, Writing, Syncing time.Duration
 
-	TailBytes    int64 // size of the files behind the base
-	FileBytes    int64 // size of the last of them, which is being written
-	DelayedSyncs int64 // that were due while the one before was under way
+	TailBytes         int64 // size of the files behind the base
+	FileBytes         int64 // size of the last of them, which is being written
+	PreallocatedBytes int64 // what that one takes of the volume beyond its size
+	DelayedSyncs      int64 // that were due while the one before was under way
 }
 
 // Log writes the replication log to the disk. One owner may call its methods; any

@@ -28,6 +28,7 @@ type memFS struct {
 type memData struct {
 	now, safe []byte
 	since     []memWrite
+	allocated int64 // it has blocks for this size
 }
 
 // memWrite is bytes written at a position, or a cut there when there are none.
@@ -264,6 +265,30 @@ func (m *memFS) Truncate(path string, size int64) error {
 	return nil
 }
 
+func (m *memFS) Trim(path string) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if err := m.begin("trim"); err != nil {
+		return err
+	}
+	d := m.names[path]
+	if d == nil {
+		return fs.ErrNotExist
+	}
+	d.cut(len(d.now))
+	return nil
+}
+
+// preallocated is how many bytes all files take beyond their sizes.
+func (m *memFS) preallocated() (total int64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, d := range m.names {
+		total += max(0, d.allocated-int64(len(d.now)))
+	}
+	return total
+}
+
 func (m *memFS) Sync(path string) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -292,6 +317,7 @@ func (m *memFS) SyncDir(string) error {
 }
 
 func (d *memData) cut(size int) {
+	d.allocated = 0
 	d.now = d.now[:min(len(d.now), size)]
 	d.since = append(d.since, memWrite{at: size})
 }
@@ -346,6 +372,16 @@ func (f *memFile) Truncate(size int64) error {
 		return err
 	}
 	f.d.cut(int(size))
+	return nil
+}
+
+func (f *memFile) Allocate(offset, length int64) error {
+	f.m.mu.Lock()
+	defer f.m.mu.Unlock()
+	if err := f.m.begin("allocate"); err != nil {
+		return err
+	}
+	f.d.allocated = offset + length
 	return nil
 }
 

@@ -97,7 +97,7 @@ func (w *writer) divide(seq int64, position Position) error {
 		return fmt.Errorf("begin a file of the log: %w", err)
 	}
 	if w.file != nil {
-		_ = w.file.Close() // all of it is synced
+		_ = w.closeFile() // all of it is synced
 		w.older += w.size
 	}
 	w.follow(w.past, next)
@@ -244,6 +244,7 @@ func (w *writer) resume(seq int64, end End, position Position) error {
 		}
 		end.bytes += size
 	}
+	w.trimFound() // only now, because what was recalled may need the room
 	// The process before may have been killed with writes that only the kernel has. A loss of power would
 	// leave a gap before the next file.
 	if files := append(w.files.of(base), w.files.of(tail)...); len(files) > 0 {

@@ -53,6 +53,9 @@ type segment struct {
 	position Position // behind the last frame
 	synced   int64    // the stream is on the disk up to here, from where the file begins
 	due      int64    // up to where it has to get there; only heartbeats follow
+
+	allocated  int64 // the file has blocks for this size, if it is smaller
+	allocateAt int64 // at this size it gets more; 0: it has never asked for any
 }
 
 // syncResult is the outcome of a sync in the background.
@@ -97,7 +100,8 @@ func (w *writer) run() {
 }
 
 func (w *writer) publish() {
-	p := Progress{Complete: w.complete, Err: w.err, TailBytes: w.older + w.size, FileBytes: w.size, DelayedSyncs: w.delayed}
+	p := Progress{Complete: w.complete, Err: w.err, TailBytes: w.older + w.size, FileBytes: w.size, DelayedSyncs: w.delayed,
+		PreallocatedBytes: max(0, w.allocated-w.size)}
 	if w.complete {
 		p.Written, p.Synced = w.position.Offset, w.synced
 	}
@@ -124,6 +128,7 @@ func (w *writer) write(commands []byte) {
 	w.position.Offset += f.length
 	if !bytes.Equal(commands[headroom:], replication.Ping) { // an idle server leaves its disk alone
 		w.due = w.position.Offset
+		w.preallocate()
 	}
 }
 
@@ -134,6 +139,7 @@ func (w *writer) put(p []byte) bool {
 		err := error(nil)
 		if torn {
 			err = w.file.Truncate(w.size)
+			w.allocated = 0 // that releases them
 		}
 		if err == nil {
 			w.asked.Store(time.Now().UnixNano())
@@ -162,7 +168,7 @@ func (w *writer) giveUp(why error) {
 	w.awaitSync()
 	w.leaveBuffer()
 	if w.file != nil {
-		_ = w.file.Close() // the file is given up
+		_ = w.closeFile() // the file is given up
 		w.file = nil
 	}
 	w.complete, w.divided, w.err = false, 0, why
@@ -247,7 +253,7 @@ func (w *writer) finish() {
 		w.endBuffer()
 	}
 	if w.file != nil && w.syncNow() {
-		if err := w.file.Close(); err != nil {
+		if err := w.closeFile(); err != nil {
 			w.err = fmt.Errorf("close %s: %w", w.path(w.name), err)
 		}
 		w.file = nil
