@@ -20,8 +20,10 @@ type client struct {
 	replies *bufio.Reader
 }
 
+func loopback(port int) string { return fmt.Sprintf("127.0.0.1:%d", port) }
+
 func dial(port int) (*client, error) {
-	conn, err := net.Dial("tcp", fmt.Sprintf("127.0.0.1:%d", port))
+	conn, err := net.Dial("tcp", loopback(port))
 	if err != nil {
 		return nil, err
 	}

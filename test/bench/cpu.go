@@ -108,6 +108,21 @@ func (r *report) compare(row row, servers []*server, values [][]float64) (best i
 	return best
 }
 
+// compareRates is compare for values of which more is better. The ratio is theirs to ours, so that
+// less is better in all rows.
+func (r *report) compareRates(row row, servers []*server, rates [][]float64) {
+	times := make([][]float64, len(rates))
+	for i := range rates {
+		for _, rate := range rates[i] {
+			times[i] = append(times[i], 1/rate)
+		}
+	}
+	row.name += " (ratio of times)"
+	r.compare(row, servers, times)
+	added := &r.rows[len(r.rows)-1]
+	added.ours, added.theirs = 1/added.ours, 1/added.theirs
+}
+
 func size(bytes int) string {
 	switch {
 	case bytes >= 1<<20:

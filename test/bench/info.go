@@ -16,7 +16,7 @@ import (
 
 // info is a section of INFO.
 func (s *server) info(section string) (map[string]string, error) {
-	conn, err := net.Dial("tcp", fmt.Sprintf("127.0.0.1:%d", s.port))
+	conn, err := net.Dial("tcp", loopback(s.port))
 	if err != nil {
 		return nil, err
 	}

@@ -29,7 +29,7 @@ import (
 var parts = []struct {
 	name    string
 	measure func(config, *report) error
-}{{"cpu", measureCPU}, {"peak", measurePeak}, {"memory", measureMemory}, {"latency", measureLatency}, {"stalls", measureStalls}, {"quorum", measureQuorum},
+}{{"cpu", measureCPU}, {"peak", measurePeak}, {"memory", measureMemory}, {"latency", measureLatency}, {"stalls", measureStalls}, {"quorum", measureQuorum}, {"frozen", measureFrozen},
 	{"copies", measureCopies}, {"persistence", measurePersistence}, {"behind", measureBehind}, {"links", measureLinks}, {"commands", measureCommands}}
 
 func main() {

@@ -10,12 +10,10 @@ func measurePersistence(cfg config, r *report) error {
 	without.name += " without persistence"
 	everySecond := []program{quickest[0].fsync("everysec"), without}
 	always := []program{quickest[0].fsync("always"), quickest[1].fsync("always")}
-	if err := compareWrites(cfg, r, everySecond, row{name: "CPU of a write that is on the disk within a second", unit: "µs", target: 1.15},
-		func(_, cpu float64) float64 { return cpu }); err != nil {
+	if err := compareLogs(cfg, r, "a write that is on the disk within a second", everySecond, writeCost{cpu: 1.15}); err != nil {
 		return err
 	}
-	if err := compareWrites(cfg, r, always, row{name: "a write that is on the disk before the reply, 50 clients: p50", unit: "µs", target: 1},
-		func(typical, _ float64) float64 { return typical }); err != nil {
+	if err := compareLogs(cfg, r, "a write that is on the disk before the reply", always, writeCost{throughput: 1}); err != nil {
 		return err
 	}
 	return compareRestarts(cfg, r, quickest)
@@ -27,23 +25,19 @@ func (p program) fsync(policy string) program {
 	return p
 }
 
-// compareWrites has 50 clients write to each program in turn. figure chooses from a write's median
-// time and the server's CPU for it, in microseconds.
-func compareWrites(cfg config, r *report, programs []program, row row, figure func(typical, cpu float64) float64) error {
+// compareLogs has 50 clients write to each program in turn.
+func compareLogs(cfg config, r *report, name string, programs []program, target writeCost) error {
 	servers, err := startAll(config{programs: programs})
 	defer stopAll(servers)
 	if err != nil {
 		return err
 	}
-	values, err := alternate(cfg.rounds, servers, func(s *server) (float64, error) {
-		typical, cpu, err := writeHeld(s, 50, cfg.commands, false)
-		return figure(typical, cpu), err
+	return compareWrites(cfg, r, name+", 50 clients", servers, target, func(s *server) (writeCost, error) {
+		if err := s.waitLoaded(); err != nil {
+			return writeCost{}, err
+		}
+		return writeHeld(s, 50, cfg.commands, false)
 	})
-	if err != nil {
-		return err
-	}
-	r.compare(row, servers, values)
-	return nil
 }
 
 func compareRestarts(cfg config, r *report, programs []program) error {

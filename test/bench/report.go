@@ -17,12 +17,13 @@ type row struct {
 	ratio        float64 // ours to theirs; less is better
 	target       float64 // 0: reported only
 	limit        float64 // a target for ours itself, in its unit; 0: there is none
+	none         bool    // ours counts what must not happen
 	kernel       float64 // share of our CPU time that the kernel spent; 0: not measured
 	calls        string  // reads, writes and polls, ours and theirs, where these are what a command costs
 }
 
 func (r row) missed() bool {
-	return r.peer != "" && r.target > 0 && r.ratio > r.target || r.limit > 0 && r.ours > r.limit
+	return r.peer != "" && r.target > 0 && r.ratio > r.target || r.limit > 0 && r.ours > r.limit || r.none && r.ours > 0
 }
 func (r row) behind() bool { return r.peer != "" && r.ratio > 1 }
 
@@ -106,6 +107,9 @@ func (r *report) markdown() string {
 }
 
 func (r row) cells() []string {
+	if r.none {
+		return []string{r.name, "", fmt.Sprint(r.ours), "", "0", "", ""}
+	}
 	ours := fmt.Sprintf("%.2f %s", r.ours, r.unit)
 	if r.peer == "" {
 		return []string{r.name, "", ours, "", "", "", ""}

@@ -154,10 +154,16 @@ func (s *server) restart() (time.Duration, error) {
 	if err := s.run(); err != nil {
 		return 0, err
 	}
+	err := s.waitLoaded()
+	return time.Since(began), err
+}
+
+// waitLoaded waits until the server has its data. One with a log answers LOADING also while it begins an empty one.
+func (s *server) waitLoaded() error {
 	for {
 		now, err := s.info("persistence")
 		if err != nil || now["loading"] == "0" {
-			return time.Since(began), err
+			return err
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
@@ -166,7 +172,7 @@ func (s *server) restart() (time.Duration, error) {
 func (s *server) waitReady() error {
 	var last error
 	for deadline := time.Now().Add(10 * time.Second); time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
-		conn, err := net.Dial("tcp", fmt.Sprintf("127.0.0.1:%d", s.port))
+		conn, err := net.Dial("tcp", loopback(s.port))
 		if err == nil {
 			return conn.Close()
 		}
