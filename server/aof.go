@@ -35,6 +35,7 @@ type aofState struct {
 	// Replicas get what is written, or one could be ahead of a primary that comes back.
 	safe, written int64
 	promised      bool           // the log was complete once; until then no client waits for it
+	restarted     bool           // it was, before the stream went on at another position
 	crowded       bool           // so much waits for the disk that clients have to wait with their writes
 	waiting       []*conn        // whose replies wait
 	asked         bool           // the log will report its next step
@@ -153,8 +154,8 @@ func (s *Server) tellPrimary(p aof.Progress) {
 // is. Until then the disk has the old data, which is valid data of an earlier time.
 func (d aofDisk) Replaced() {
 	s, a := d.s, &d.s.aof
-	a.position, a.appended, a.due, a.promised, a.written, a.unreadable = s.here(), 0, 0, false, 0, false
-	s.releaseWaiting()
+	s.restartLogHere()
+	a.unreadable = false
 	file := a.copied
 	a.copied = nil
 	if file == nil {
@@ -173,8 +174,18 @@ func (d aofDisk) Replaced() {
 				return
 			}
 			w.baseBytes = size
+			s.diskMoved()
 		})
 	})
+}
+
+// restartLogHere forgets how far the disk has come with a stream that the server has left.
+func (s *Server) restartLogHere() {
+	a := &s.aof
+	a.position, a.appended, a.due = s.here(), 0, 0
+	a.safe, a.written = a.position.Offset, 0
+	a.promised, a.restarted = false, a.restarted || a.promised
+	s.releaseWaiting()
 }
 
 // here is the present position in the stream.
@@ -192,9 +203,8 @@ func (s *Server) commitLog() {
 	case now != a.position.Offset+a.appended:
 		// The stream continues at another position, so the log needs a new base.
 		a.log.Abandon()
-		a.position, a.appended, a.due, a.promised, a.written = s.here(), 0, 0, false, 0
 		a.rewrite.scheduled = true
-		s.releaseWaiting()
+		s.restartLogHere()
 	case a.position.History != history || a.position.OwnFrom != own:
 		a.position.History, a.position.OwnFrom = history, own
 		a.log.Rename(a.position) // before what was added under the new name

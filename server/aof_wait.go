@@ -11,7 +11,9 @@ import (
 // writes are sent as soon as these are safe, or a client that never pauses would get none.
 func (s *Server) awaitsDisk(c *conn) bool {
 	a := &s.aof
-	waits := a.promised && c.writeOffset > a.safe && c.writeOffset <= a.position.Offset && !c.has(flagReplica) // a larger offset is of an earlier history
+	// An offset above the stream's end is of an earlier history. During a slow script, the log has not got
+	// the writes of this turn yet.
+	waits := c.writeOffset > a.safe && c.writeOffset <= a.position.Offset+a.appended && !c.has(flagReplica) && s.reliesOnDisk()
 	if waits {
 		s.askDisk()
 		waits = c.writeOffset > a.safe
@@ -33,6 +35,12 @@ func (s *Server) awaitsDisk(c *conn) bool {
 	}
 	s.ignoreRoom(c)
 	return true
+}
+
+// reliesOnDisk reports whether replies to writes wait for the log. They do not while a log that was just
+// switched on gets its first base, as in Redis. For a later base, those wait that would wait for a slow disk, too.
+func (s *Server) reliesOnDisk() bool {
+	return s.aof.promised || s.aof.restarted && (s.config.AppendFsync == "always" || s.quorum.on)
 }
 
 // diskPatience is how long clients and replicas wait for a disk that accepts no writes, unless
@@ -97,18 +105,18 @@ func (s *Server) lookAtDisk() aof.Progress {
 		a.written = a.position.Offset // only the replicas can still keep the rest
 		return p
 	}
-	a.promised, a.written, a.safe = true, p.Written, p.Written
+	a.promised, a.written = true, p.Written
 	if p.Waiting >= diskPatience || p.Err != nil {
 		a.written = a.position.Offset
-		if p.Err == nil {
-			a.safe = a.written
-		}
 	}
-	if s.config.AppendFsync == "always" {
-		a.safe = p.Synced
-	} else if s.quorum.on {
-		a.safe = p.Written // however long that takes, because an election may rely on it
+	safe := a.written
+	switch {
+	case s.config.AppendFsync == "always":
+		safe = p.Synced
+	case s.quorum.on, p.Err != nil:
+		safe = p.Written // however long that takes: an election may rely on it, or the disk may never get it
 	}
+	a.safe = max(a.safe, safe) // otherwise a client's reads would wait for a write that was answered
 	return p
 }
 

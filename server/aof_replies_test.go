@@ -1,0 +1,76 @@
+package server_test
+
+import (
+	"strconv"
+	"testing"
+
+	"github.com/lockstep-db/lockstep/server/servertest"
+)
+
+// unanswered has admin disconnect all other clients, and checks that c has got no reply until then.
+func unanswered(t *testing.T, admin, c *servertest.Client) {
+	t.Helper()
+	admin.Do("CLIENT", "KILL", "TYPE", "normal")
+	if reply := c.AwaitClose(); reply != "" {
+		t.Errorf("a write that no disk has is answered with %q", reply)
+	}
+}
+
+// TestASlowScriptLetsNoReplyPassTheDisk: while it ran, the server answered the writes before it in the same
+// turn, which the log had not got yet. Whoever ended the script with kill -9 lost them.
+func TestASlowScriptLetsNoReplyPassTheDisk(t *testing.T) {
+	disk := &servertest.Disk{}
+	i := servertest.StartOn(t, disk, "--appendonly", "yes", "--appendfsync", "always", "--busy-reply-threshold", "1")
+	admin, writer, script := i.Client(t), i.Client(t), i.Client(t)
+	admin.Must("OK", "CLIENT", "PAUSE", "100000", "WRITE") // so that both run in one turn
+	defer disk.Hang("write")()
+	writer.Send("SET", "k", "v")
+	admin.AwaitBlocked(1)
+	script.Send("EVAL", "while true do end", "0")
+	admin.AwaitBlocked(2)
+	admin.Must("OK", "CLIENT", "UNPAUSE")
+	servertest.Until(t, "the script is killed", func() error {
+		err, _ := admin.Do("SCRIPT", "KILL").(error)
+		return err
+	})
+	script.Receive()
+	admin.Must("v", "GET", "k")
+	unanswered(t, admin, writer)
+}
+
+// TestAWriteWaitsForTheLogOfAFullCopy: a server that was promoted before the copy had become the base of its
+// log answered writes at once, while its disk still had the data of before the copy.
+func TestAWriteWaitsForTheLogOfAFullCopy(t *testing.T) {
+	disk := &servertest.Disk{}
+	primary := servertest.Start(t, "--repl-diskless-sync-delay", "0")
+	i := servertest.StartOn(t, disk, "--appendonly", "yes", "--appendfsync", "always")
+	admin, writer := i.Client(t), i.Client(t)
+	i.Client(t).Must("OK", "SET", "old", string(make([]byte, 1000))) // the old log is safe up to a larger offset
+	release := disk.Hang("link")
+	defer release()
+	admin.Must("OK", "REPLICAOF", "127.0.0.1", strconv.Itoa(primary.Port))
+	admin.AwaitInfo("replication", "master_link_status", "up")
+	admin.Must("OK", "REPLICAOF", "NO", "ONE")
+	writer.Send("XADD", "k", "*", "f", "v")
+	admin.Do("XREAD", "BLOCK", "0", "STREAMS", "k", "0")
+	unanswered(t, admin, writer)
+
+	admin.Send("SET", "later", "v")
+	release()
+	if reply := admin.Receive(); reply != "OK" {
+		t.Errorf("a write that the disk has: %v", reply)
+	}
+}
+
+// TestWhoWasAnsweredCanReadWhileTheDiskFails: the server had answered a write without waiting for a slow disk.
+// When the disk then failed, all further replies to that client waited for the same write.
+func TestWhoWasAnsweredCanReadWhileTheDiskFails(t *testing.T) {
+	disk := &servertest.Disk{}
+	i := servertest.StartOn(t, disk, "--appendonly", "yes", "--lockstep-shared-memory", "")
+	c := i.Client(t)
+	release := disk.Hang("write")
+	defer release()
+	c.Must("OK", "SET", "k", "v")
+	i.Client(t).AwaitInfo("persistence", "aof_last_write_status", "err")
+	c.Must("v", "GET", "k")
+}
