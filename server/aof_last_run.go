@@ -103,7 +103,7 @@ func (s *Server) vouchForLog() {
 // noteLog notes what the next process may expect of the log from now on.
 func (s *Server) noteLog() {
 	path, vouched, synced := s.dataPath(lastRunFile), s.aof.vouched, s.config.AppendFsync == "always"
-	s.onFiles(func() error {
+	s.files.lastRun.add(s, func() error {
 		if !vouched {
 			return noteRun(path, runLost)
 		}

@@ -7,10 +7,17 @@ import (
 	"github.com/lockstep-db/lockstep/server/command"
 )
 
-// fileWork is what commands do with files, one job after the other, so that of two ACL SAVE the
-// later one wins. The jobs run outside the reactor: if a volume hangs, only the clients wait that
-// have asked for something there. What a command needs from files before it runs is in file_needs.go.
+// fileWork is what the server does with files beside its log and its snapshots. The jobs run outside the
+// reactor: if a volume hangs, only those wait that have asked for something in the same queue. What a command
+// needs from files before it runs is in file_needs.go.
 type fileWork struct {
+	commands fileQueue // users, configuration, certificates and locks, which may be on any volume
+	data     fileQueue // opens, names and removes snapshots that are loaded
+	lastRun  fileQueue // an election relies on that file, so it waits for nothing else
+}
+
+// fileQueue runs one job after the other, so that of two ACL SAVE the later one wins.
+type fileQueue struct {
 	jobs []func() // the first is under way
 }
 
@@ -79,28 +86,33 @@ func (s *Server) answerLate(c *conn, from int, late []*lateReply) {
 	})
 }
 
-// onFiles runs work outside the reactor when all earlier work has ended, and then calls done on the
+// onFiles queues work for a command.
+func (s *Server) onFiles(work func() error, done func(error)) { s.files.commands.add(s, work, done) }
+
+// onDataFiles queues work on a snapshot that is loaded.
+func (s *Server) onDataFiles(work func() error, done func(error)) { s.files.data.add(s, work, done) }
+
+// closeRead closes a file that was only read, so that an error says nothing.
+func (s *Server) closeRead(file *os.File) { s.onDataFiles(file.Close, func(error) {}) }
+
+// add runs work outside the reactor when all earlier work has ended, and then calls done on the
 // reactor.
-func (s *Server) onFiles(work func() error, done func(error)) {
-	f := &s.files
+func (f *fileQueue) add(s *Server, work func() error, done func(error)) {
 	f.jobs = append(f.jobs, func() {
 		err := work()
 		s.reactor.Post(func() {
 			f.jobs = f.jobs[1:]
-			s.nextFileJob()
+			f.next(s)
 			done(err)
 		})
 	})
 	if len(f.jobs) == 1 {
-		s.nextFileJob()
+		f.next(s)
 	}
 }
 
-// closeRead closes a file that was only read, so that an error says nothing.
-func (s *Server) closeRead(file *os.File) { s.onFiles(file.Close, func(error) {}) }
-
-func (s *Server) nextFileJob() {
-	if jobs := s.files.jobs; len(jobs) > 0 {
-		s.background.Go(jobs[0])
+func (f *fileQueue) next(s *Server) {
+	if len(f.jobs) > 0 {
+		s.background.Go(f.jobs[0])
 	}
 }

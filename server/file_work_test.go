@@ -243,6 +243,23 @@ func TestAFailedSaveCountsAsAnError(t *testing.T) {
 	}
 }
 
+// TestAFileThatHangsHoldsUpNoFullCopy: the copy waited in one queue with a command whose file may be
+// on another volume.
+func TestAFileThatHangsHoldsUpNoFullCopy(t *testing.T) {
+	users := filepath.Join(t.TempDir(), "users.acl")
+	if err := os.WriteFile(users, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	primary, replica := servertest.Start(t, "--repl-diskless-sync-delay", "0"), servertest.Start(t, "--aclfile", users)
+	awaited, release := pipeAt(t, users)
+	replica.Client(t).Send("ACL", "LOAD")
+	awaited()
+	defer release()
+	c := replica.Client(t)
+	c.Must("OK", "REPLICAOF", "127.0.0.1", fmt.Sprint(primary.Port))
+	c.AwaitInfo("replication", "master_link_status", "up")
+}
+
 func TestATransactionThatSavesAFileAndExceedsTheOutputLimitEndsOnlyItsClient(t *testing.T) {
 	acl := filepath.Join(t.TempDir(), "users.acl")
 	if err := os.WriteFile(acl, nil, 0o600); err != nil {

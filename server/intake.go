@@ -125,14 +125,14 @@ func (in *intake) takeName(tail *link.Tail, then func(error)) {
 		return
 	}
 	if !s.keepsSyncFiles() {
-		s.onFiles(func() error {
+		s.onDataFiles(func() error {
 			in.file.Remove() // the server goes on reading it through the open file
 			return nil
 		}, then)
 		return
 	}
 	var kept savedTail
-	s.onFiles(func() (err error) {
+	s.onDataFiles(func() (err error) {
 		if tail != nil && tail.Bytes == nil {
 			if kept, err = keepDivergedSnapshot(tail, in.file.Path()); err != nil {
 				s.log.Warningf("The snapshot with %d bytes that the new primary has not cannot be kept: %v", tail.Through-tail.From+1, err)
@@ -170,7 +170,7 @@ func (in *intake) named(file *os.File, err error, done func(error)) {
 
 // remove removes the file, outside the reactor.
 func (in *intake) remove() {
-	in.s.onFiles(func() error {
+	in.s.onDataFiles(func() error {
 		in.file.Remove()
 		return nil
 	}, func(error) {})

@@ -83,7 +83,7 @@ func (s *Server) loadAtStart(done func(error)) {
 func (s *Server) loadSnapshot(done func(path string, size int64, err error)) {
 	path := s.snapshotPath()
 	var file *os.File
-	s.onFiles(func() (err error) {
+	s.onDataFiles(func() (err error) {
 		file, err = os.Open(path)
 		return err
 	}, func(err error) { s.loadOpened(file, err, done) })
@@ -124,7 +124,7 @@ func (s *Server) loadOpened(file *os.File, err error, done func(path string, siz
 			return
 		}
 		end, log := l.Consumed, s.dataPath(s.config.AppendFilename)
-		s.onFiles(func() error { return s.refuseCommands(path, end, log) }, loaded)
+		s.onDataFiles(func() error { return s.refuseCommands(path, end, log) }, loaded)
 	})
 }
 
