@@ -43,6 +43,7 @@ type aofState struct {
 	patience      *reactor.Timer // until clients and replicas stop waiting for the disk; nil: it does not run
 
 	intact     bool // it had everything that earlier processes had written
+	orderly    bool // the last of them ended in order
 	vouched    bool // the next process will learn that the log is intact
 	unreadable bool // a part of the stream could not be read back
 

@@ -24,16 +24,18 @@ func (s *Server) loadWithLog(done func(error)) {
 	managed, runFile, synced := s.config.Managed, s.dataPath(lastRunFile), s.config.AppendFsync == "always"
 	var left lastRun
 	s.openAOF(func(where aof.Where) (found *aof.Stored, err error) {
-		if managed {
-			if left, err = beginRun(runFile, synced); err != nil {
-				return nil, err
-			}
+		if found, err = findAOF(where, old); err != nil || !managed {
+			return found, err
 		}
-		return findAOF(where, old)
+		if found == nil || found.Empty() { // what the last process has noted was about a log that is gone
+			return found, noteRun(runFile, runLost)
+		}
+		left, err = beginRun(runFile, synced)
+		return found, err
 	}, func(lock *durable.Lock, found *aof.Stored, err error) {
-		s.aof.intact, s.aof.vouched = left.intact && found != nil, left.intact
+		s.aof.intact, s.aof.vouched, s.aof.orderly = left.intact, left.intact, left.orderly
 		s.foundAOF(lock, found, err, func(err error) {
-			if left.orderly && found != nil && err == nil {
+			if left.orderly && s.aof.intact && err == nil {
 				s.repl.LostNothing()
 			}
 			done(err)

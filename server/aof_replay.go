@@ -25,6 +25,7 @@ type aofReplay struct {
 	count   int64
 	done    func(error)
 	already bool // the stream has the commands (DEBUG LOADAOF)
+	orderly bool // the last process ended in order
 
 	read, total int64 // bytes of commands that were executed, and of the files with them
 }
@@ -33,15 +34,22 @@ func (s *Server) replayLog(found *aof.Stored, from int64, already bool, done fun
 	r := &aofReplay{streamClient: s.newStreamClient("?:0", "?:0", 0), found: found, tokens: make(chan struct{}, 2), done: done, began: s.clock.Elapsed(), already: already}
 	s.aof.replay = r
 	ctx, managed, runFile := s.repl.ctx, s.config.Managed, s.dataPath(lastRunFile)
+	r.orderly = s.aof.orderly
 	s.repl.work.Go(func() {
 		total := sizeOf(found.Files())
 		s.reactor.Post(func() { r.total = total - from })
 		end, err := found.Replay(from, func(p aof.Piece) error { return r.give(ctx, p) })
-		if err == nil && end.Missing != nil && managed {
+		if err == nil && managed && !already && r.mayLackWrites(end) {
 			err = noteRun(runFile, runLost) // before this process writes, or the next one would not know
 		}
 		s.reactor.Post(func() { r.ended(end, err) })
 	})
+}
+
+// mayLackWrites reports whether the log may have less than the last process had answered, whatever that
+// one has noted. A process that ends in order leaves no torn end.
+func (r *aofReplay) mayLackWrites(end aof.End) bool {
+	return end.Missing != nil || end.Altered || r.orderly && end.Torn != nil
 }
 
 // sizeOf is the size of files, as far as it can be known.
@@ -144,8 +152,10 @@ func (r *aofReplay) ended(end aof.End, err error) {
 	}
 	s.log.Noticef("DB loaded from append only file: %d commands behind its base, up to offset %d, in %.3f seconds",
 		r.count, end.Offset, (s.clock.Elapsed() - r.began).Seconds())
-	if end.Missing != nil {
+	if r.mayLackWrites(end) {
 		s.aof.intact, s.aof.vouched = false, false
+	}
+	if end.Missing != nil {
 		s.log.Warningf("The last writes that the process before had answered may be missing: %v", end.Missing)
 	}
 	s.env.Stats.Dirty = 0

@@ -115,7 +115,7 @@ func TestAWriteIsSyncedWithinASecond(t *testing.T) {
 
 func TestATornTailIsCutAtTheLastWholeCommand(t *testing.T) {
 	w := written(t, set("a", "1"), set("b", "2"))
-	edit(t, w.path(w.tailName(1)), func(p []byte) []byte { return p[:len(p)-3] })
+	edit(t, w.path(w.tailName(1)), func(p []byte) []byte { return p[:bytes.Index(p, []byte(sealMark))-3] })
 	got, end, err := replayed(t, w)
 	if err != nil || got != string(set("a", "1")) || end.Torn == nil {
 		t.Errorf("replayed %q up to %+v, %v", got, end, err)
@@ -135,6 +135,17 @@ func TestDamageToWhatWasSafeIsNoTornTail(t *testing.T) {
 	p, _ := os.ReadFile(damage.File)
 	if !bytes.HasPrefix(p[damage.At:], []byte(frameMark)) || !bytes.Contains(p[damage.At:], []byte("needlE")) || bytes.Contains(p[:damage.At], []byte("needlE")) {
 		t.Errorf("byte %d is not where the damaged frame begins", damage.At)
+	}
+}
+
+// TestDamageToTheLastWritesOfAClosedLogIsNoTornTail: no later frame says that they were synced, and a
+// start cut them off.
+func TestDamageToTheLastWritesOfAClosedLogIsNoTornTail(t *testing.T) {
+	w := written(t, set("a", "1"), set("b", "needle"))
+	edit(t, w.path(w.tailName(1)), func(p []byte) []byte { return bytes.Replace(p, []byte("needle"), []byte("needlE"), 1) })
+	var damage *DamageError
+	if _, end, err := replayed(t, w); !errors.As(err, &damage) {
+		t.Errorf("replay: %v, %v", end.Torn, err)
 	}
 }
 

@@ -9,7 +9,7 @@
 //	appendonly.aof.5.incr.aof    the stream from the snapshot's offset on
 //
 // What those servers do not need is in lines that begin with '#', which they skip. There
-// are two kinds. A heading begins a file: it has the history, the offset and the database
+// are two main kinds. A heading begins a file: it has the history, the offset and the database
 // of what follows. A frame's line stands before some whole commands of the stream, and has
 // their length, a checksum, the time, and how much had reached the disk by then. So startup
 // can tell a torn end, which it truncates, from corruption of synced data, which is an error.

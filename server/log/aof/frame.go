@@ -18,17 +18,22 @@ import (
 //	#LOG:F offset length synced time commands-crc crc
 //	#LOG:P number crc                         (the file of that number ends where this one begins)
 //	#LOG:B name crc                           (from here on, the buffer of that name has what the file lacks at its end; - for none)
+//	#LOG:S synced crc                         (the log was closed, with the stream on the disk up to there)
+//	#LOG:R                                    (a repair has cut the file here)
 //
 // All numbers are decimal, but for the CRCs and the salt, which are 8 hex digits. The
 // offset is how many bytes of the stream are before what follows; the time is in
-// milliseconds since 1970. Each line ends with a checksum of itself.
+// milliseconds since 1970. Each line with numbers ends with a checksum of itself.
 //
 // Redis reads such a line into 1 KiB, so it must stay shorter.
 const (
+	anyMark     = "#LOG:"
 	headingMark = "#LOG:H "
 	frameMark   = "#LOG:F "
 	afterMark   = "#LOG:P "
 	bufferLine  = "#LOG:B "
+	sealMark    = "#LOG:S "
+	repairLine  = "#LOG:R\r\n"
 	maxLine     = 512
 )
 
@@ -105,27 +110,27 @@ func parseHeading(line []byte) (h heading, err error) {
 	return h, err
 }
 
-// appendAfter spells the number of the file that leads to this one.
-func appendAfter(dst []byte, seq int64) []byte {
+// appendNumber spells a line that has one number.
+func appendNumber(dst []byte, mark string, n int64, salt uint32) []byte {
 	begin := len(dst)
-	dst = append(dst, afterMark...)
-	dst = strconv.AppendInt(dst, seq, 10)
+	dst = append(dst, mark...)
+	dst = strconv.AppendInt(dst, n, 10)
 	dst = append(dst, ' ')
-	dst = appendHex(dst, crc32.Checksum(dst[begin:], castagnoli))
+	dst = appendHex(dst, crc32.Update(salt, castagnoli, dst[begin:]))
 	return append(dst, "\r\n"...)
 }
 
-// parseAfter returns 0 when the line is another one.
-func parseAfter(line []byte) int64 {
-	words, sum, err := fields(line, afterMark, 2, 2)
+// parseNumber returns 0 when the line is another one.
+func parseNumber(line []byte, mark string, salt uint32) int64 {
+	words, sum, err := fields(line, mark, 2, 2)
 	if err != nil {
 		return 0
 	}
-	seq := number(words[0], &err)
-	if err != nil || crc32.Checksum(line[:len(line)-crcTail], castagnoli) != sum {
+	n := number(words[0], &err)
+	if err != nil || crc32.Update(salt, castagnoli, line[:len(line)-crcTail]) != sum {
 		return 0
 	}
-	return seq
+	return n
 }
 
 // appendBuffer spells the name of a buffer; "" is none.

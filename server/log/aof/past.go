@@ -239,7 +239,7 @@ func (w *writer) begins(name string) (position Position, after int64, err error)
 		return position, 0, err
 	}
 	if line, err := in.ReadSlice('\n'); err == nil {
-		after = parseAfter(line)
+		after = parseNumber(line, afterMark, 0)
 	}
 	return h.Position, after, nil
 }

@@ -1,6 +1,7 @@
 package aof
 
 import (
+	"bufio"
 	"errors"
 	"fmt"
 	"io"
@@ -75,7 +76,7 @@ func (s *Stored) Repair(path string, good func(io.Writer) error) (originals []st
 	return originals, s.FS.SyncDir(s.Dir)
 }
 
-// CutAt has Repair keep the first bytes of a file.
+// CutAt has Repair keep the first bytes of a file, and note for the next start that there were more.
 func (s *Stored) CutAt(path string, at int64) func(io.Writer) error {
 	return func(to io.Writer) error {
 		f, err := s.FS.Open(path)
@@ -83,7 +84,12 @@ func (s *Stored) CutAt(path string, at int64) func(io.Writer) error {
 			return err
 		}
 		defer f.Close()
-		_, err = io.CopyN(to, f, at)
+		in := bufio.NewReader(f)
+		begin, _ := in.Peek(len(headingMark)) // the copy meets the same error
+		ours := hasMark(begin, headingMark)   // Redis before 7 knows no remarks
+		if _, err = io.CopyN(to, in, at); err == nil && ours {
+			_, err = io.WriteString(to, repairLine)
+		}
 		return err
 	}
 }

@@ -29,6 +29,7 @@ func (s *Stored) replay(baseFrom int64, r *replay) (End, error) {
 			return End{}, err
 		}
 	}
+	r.end.Altered = r.repaired || !r.headed || r.others
 	err := r.recall(s.Memory)
 	return r.end, err
 }
@@ -57,6 +58,7 @@ type replay struct {
 	headed     bool   // it has a heading, so what follows should be frames
 	others     bool   // since then there were commands of another server
 	some       bool   // it holds commands
+	repaired   bool   // a repair has cut it
 	buffer     string // what comes behind its end may be there; "": nowhere
 }
 
@@ -79,7 +81,7 @@ func (r *replay) file(files FS, from int64) error {
 	}
 	r.files = files
 	r.in, r.at = bufio.NewReaderSize(f, 1<<20), from
-	r.headed, r.others, r.some, r.buffer = false, false, false, ""
+	r.headed, r.others, r.some, r.repaired, r.buffer = false, false, false, false, ""
 	// Servers that do not know headings begin each file in database 0.
 	if err := r.give(appendSelect(nil, 0), -1); err != nil {
 		return err
@@ -131,6 +133,8 @@ func (r *replay) next() error {
 		return r.heading(line)
 	case hasMark(line, frameMark):
 		return r.frame(line)
+	case hasMark(line, repairLine):
+		r.repaired = true
 	case hasMark(line, bufferLine):
 		if r.buffer, err = parseBuffer(line); err != nil {
 			return r.damaged(err)

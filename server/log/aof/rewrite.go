@@ -58,7 +58,7 @@ func (w *writer) newSegment(seq int64, position Position, after int64) (*segment
 	}
 	line := appendHeading(nil, heading{position, next.salt})
 	if after > 0 {
-		line = appendAfter(line, after)
+		line = appendNumber(line, afterMark, after, 0)
 	}
 	if w.buffer != nil {
 		line = appendBuffer(line, w.buffer.name)

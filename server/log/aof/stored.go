@@ -95,6 +95,8 @@ type End struct {
 	// Missing is why the last writes of the process before may not be there although it had answered
 	// them: it was killed, and the shared memory that held them is of no use. nil: nothing is missing.
 	Missing error
+	// Altered says that the log does not end as a Log has left it: it was repaired, or another server has written to it.
+	Altered bool
 
 	unused string // the last file, if it holds nothing
 	bytes  int64  // of the files behind the base

@@ -63,11 +63,11 @@ func (r *replay) examineRest() (size, safe int64, err error) {
 	}
 }
 
-// safeBy returns the highest offset that a frame's line in p says to have been synced.
+// safeBy returns the highest offset that a frame's line or a seal in p says to have been synced.
 func safeBy(p []byte, salt uint32) int64 {
 	safe := int64(-1)
 	for {
-		i := bytes.Index(p, []byte(frameMark))
+		i := bytes.Index(p, []byte(anyMark))
 		if i < 0 {
 			return safe
 		}
@@ -75,8 +75,10 @@ func safeBy(p []byte, salt uint32) int64 {
 		if end := bytes.IndexByte(p, '\n'); end >= 0 {
 			if f, err := parseFrame(p[:end+1], salt); err == nil {
 				safe = max(safe, f.synced)
+			} else if synced := parseNumber(p[:end+1], sealMark, salt); synced > 0 {
+				safe = max(safe, synced)
 			}
 		}
-		p = p[len(frameMark):]
+		p = p[len(anyMark):]
 	}
 }

@@ -253,10 +253,20 @@ func (w *writer) finish() {
 		w.endBuffer()
 	}
 	if w.file != nil && w.syncNow() {
+		w.seal()
 		if err := w.closeFile(); err != nil {
 			w.err = fmt.Errorf("close %s: %w", w.path(w.name), err)
 		}
 		w.file = nil
 	}
 	w.publish()
+}
+
+// seal notes that everything is synced. No frame says so of the last second's writes, and a start would
+// take damage to them for a torn end. The log is whole without the seal, so a failure is none of the log.
+func (w *writer) seal() {
+	if _, err := w.file.Write(appendNumber(nil, sealMark, w.synced, w.salt)); err != nil {
+		_ = w.file.Truncate(w.size)
+	}
+	_ = w.file.Sync()
 }
