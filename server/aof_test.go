@@ -306,7 +306,13 @@ func TestABackupWithoutItsManifestIsNotOverwritten(t *testing.T) {
 	writeLog(t, dir, map[string]string{"appendonly.aof.manifest": string(listed), "appendonly.aof.2.incr.aof": "*1\r\n$8\r\nFLUSHALL\r\n"})
 	refuses(path("appendonly.aof.2.incr.aof"))
 
-	if err := os.Remove(path("appendonly.aof.2.incr.aof")); err != nil {
+	// Numbers have gaps, because a start removes a file without writes.
+	if err := os.Rename(path("appendonly.aof.2.incr.aof"), path("appendonly.aof.3.incr.aof")); err != nil {
+		t.Fatal(err)
+	}
+	refuses(path("appendonly.aof.3.incr.aof"))
+
+	if err := os.Remove(path("appendonly.aof.3.incr.aof")); err != nil {
 		t.Fatal(err)
 	}
 	servertest.Start(t, logged...).Client(t).Must("v", "GET", "k")

@@ -232,6 +232,9 @@ func (w *writer) restart(seq int64, snapshot string, position Position) error {
 // resume continues after the end of the log that was found.
 func (w *writer) resume(seq int64, end End, position Position) error {
 	w.left = end.left
+	if err := w.unlisted(w.files); err != nil {
+		return err
+	}
 	if torn := end.Torn; torn != nil {
 		if err := w.FS.Truncate(torn.File, torn.At); err != nil {
 			return fmt.Errorf("cut %s: %w", torn.File, err)

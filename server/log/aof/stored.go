@@ -20,7 +20,7 @@ func (w Where) Find() (*Stored, error) {
 		return nil, err
 	}
 	if m == nil {
-		return nil, w.unlisted()
+		return nil, w.unlisted(nil)
 	}
 	return &Stored{Where: w, files: m}, nil
 }

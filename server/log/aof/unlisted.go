@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"strconv"
 	"strings"
 
 	"github.com/lockstep-db/lockstep/server/rdb"
@@ -14,8 +15,9 @@ import (
 // A backup may have been restored without its manifest, or with an older one. Its files then look
 // unused, and a log that began anew under the same names would overwrite them.
 
-// unlisted returns an error if there are files of a log without the manifest that lists them.
-func (w Where) unlisted() error {
+// unlisted returns an error if there are files of a log that are newer than all in its manifest, which may
+// be nil. Beside a manifest, a snapshot does not count: an interrupted rewrite can leave one.
+func (w Where) unlisted(m manifest) error {
 	names, err := w.FS.List(w.Dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -24,7 +26,7 @@ func (w Where) unlisted() error {
 		return err
 	}
 	for _, name := range names {
-		if w.isPart(name) {
+		if seq, is := w.partNumber(name); is && (m == nil || seq > m.lastSeq() && name == w.tailName(seq)) {
 			if err := w.mayBegin(name); err != nil {
 				return err
 			}
@@ -33,11 +35,12 @@ func (w Where) unlisted() error {
 	return nil
 }
 
-// isPart reports whether a file has the name of a part of this log.
-func (w Where) isPart(name string) bool {
+// partNumber returns the number of a file, if it has the name of a part of this log.
+func (w Where) partNumber(name string) (seq int64, is bool) {
 	rest, ours := strings.CutPrefix(name, w.Name+".")
-	seq, kind, _ := strings.Cut(rest, ".")
-	return ours && seq != "" && strings.Trim(seq, "0123456789") == "" && (kind == "base.rdb" || kind == "base.aof" || kind == "incr.aof")
+	digits, kind, _ := strings.Cut(rest, ".")
+	seq, err := strconv.ParseInt(digits, 10, 64)
+	return seq, ours && err == nil && (kind == "base.rdb" || kind == "base.aof" || kind == "incr.aof")
 }
 
 // mayBegin returns an error if a file that is to be begun is there already, with data in it.
