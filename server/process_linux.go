@@ -28,10 +28,11 @@ func (s *Server) prepareProcess() {
 	if s.config.Daemonize {
 		s.log.Warningf("daemonize yes is ignored: this server stays in the foreground; let a supervisor (systemd, Kubernetes) run it.")
 	}
-	// The reactor keeps one processor busy as long as there is work. On a machine with a single
-	// processor, the other goroutines must not have to wait for it.
-	if runtime.GOMAXPROCS(0) < 2 {
-		runtime.GOMAXPROCS(2)
+	// The reactor keeps one of Go's processors as long as there is work, and the log another while it syncs.
+	// Unless a third is idle, the runtime takes the log's away in each sync, and checks for that every 20 µs.
+	const leastProcessors = 3
+	if runtime.GOMAXPROCS(0) < leastProcessors {
+		runtime.GOMAXPROCS(leastProcessors)
 	}
 	s.raiseFileLimit()
 	s.tuneCollector()
