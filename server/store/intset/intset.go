@@ -45,15 +45,13 @@ func WidthOf(n int64) int {
 }
 
 // Get is element i, 0 <= i < Len, in ascending order.
-func Get(set []byte, i int) int64 {
-	switch p := set[HeaderSize:]; set[0] {
-	case 2:
-		return int64(int16(binary.LittleEndian.Uint16(p[2*i:])))
-	case 4:
-		return int64(int32(binary.LittleEndian.Uint32(p[4*i:])))
-	default:
-		return int64(binary.LittleEndian.Uint64(p[8*i:]))
-	}
+func Get(set []byte, i int) int64 { return get(set, Width(set), i) }
+
+// get reads the 8 bytes that end with element i, and shifts out what comes before the element. So it
+// needs no branch for the width. The header is long enough for that.
+func get(set []byte, width, i int) int64 {
+	from := (i + 1) * width
+	return int64(binary.LittleEndian.Uint64(set[from:from+8])) >> ((64 - 8*width) & 63)
 }
 
 // Put writes n as element i; the width of the set holds it.
@@ -77,23 +75,45 @@ func Fill(set []byte, n int64) {
 
 // Find reports whether n is in the set, and the number that it has or would get.
 func Find(set []byte, n int64) (i int, found bool) {
-	low, high := 0, Len(set)
+	width, count := Width(set), Len(set)
 	// Sets are often filled in ascending order.
-	if high > 0 && n > Get(set, high-1) {
-		return high, false
+	if count == 0 || n > get(set, width, count-1) {
+		return count, false
 	}
-	for low < high {
-		mid := int(uint(low+high) / 2)
-		switch v := Get(set, mid); {
-		case v == n:
-			return mid, true
-		case v < n:
-			low = mid + 1
-		default:
-			high = mid
+	// The first element that is not below n is among the count from i on. The loop computes which half
+	// has it, because the processor could not predict a branch.
+	for count > 1 {
+		half, below := count>>1, 0
+		if get(set, width, i+half-1) < n {
+			below = 1
+		}
+		i += half & -below
+		count -= half
+	}
+	return i, get(set, width, i) == n
+}
+
+// Union returns a new set with the elements of both, as wide as the wider one.
+func Union(a, b []byte) []byte {
+	width, inA, inB := max(Width(a), Width(b)), Len(a), Len(b)
+	set := make([]byte, HeaderSize+(inA+inB)*width)
+	set[0] = byte(width)
+	count := 0
+	for i, j := 0, 0; i < inA || j < inB; count++ {
+		if j == inB || i < inA && Get(a, i) < Get(b, j) {
+			Put(set, count, Get(a, i))
+			i++
+			continue
+		}
+		n := Get(b, j)
+		Put(set, count, n)
+		j++
+		if i < inA && Get(a, i) == n {
+			i++
 		}
 	}
-	return low, false
+	SetLen(set, count)
+	return set[:HeaderSize+count*width]
 }
 
 // Add adds n and reports whether it was not there yet.

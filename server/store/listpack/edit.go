@@ -3,7 +3,15 @@ package listpack
 import "slices"
 
 // Append adds p at the tail.
-func Append(lp, p []byte) []byte { return Encode(p).Insert(lp, 0) }
+func Append(lp, p []byte) []byte {
+	e, at := Encode(p), len(lp)-1
+	size := e.Size()
+	lp = slices.Grow(lp, size)[:len(lp)+size]
+	e.Put(lp[at:])
+	lp[at+size] = end
+	Spliced(lp, 1)
+	return lp
+}
 
 // AppendInt adds an integer at the tail.
 func AppendInt(lp []byte, n int64) []byte { return EncodeInt(n).Insert(lp, 0) }

@@ -8,21 +8,31 @@ import (
 
 // Element is a string or an integer in the encoding of a listpack, so that a caller that
 // first looks for it and then inserts it encodes it only once.
+//
+// With one more field the compiler would not keep it in registers.
 type Element struct {
-	text  []byte
-	n     int64
-	isInt bool
+	text []byte // nil: it is an integer
+	n    int64
 }
+
+func (e Element) isInt() bool { return e.text == nil }
 
 // Encode makes an element of p, which it refers to. What looks like an integer
 // of 64 bits, without a plus sign or leading zeroes, becomes one.
 func Encode(p []byte) Element {
-	n, ok := ParseInt(p)
-	return Element{p, n, ok}
+	if len(p) == 0 {
+		return Element{text: []byte{}}
+	}
+	if p[0] <= '9' { // spares most words the call
+		if n, ok := ParseInt(p); ok {
+			return EncodeInt(n)
+		}
+	}
+	return Element{text: p}
 }
 
 // EncodeInt makes an element of an integer.
-func EncodeInt(n int64) Element { return Element{n: n, isInt: true} }
+func EncodeInt(n int64) Element { return Element{n: n} }
 
 // Size is the number of bytes that the element takes in a listpack.
 func (e Element) Size() int {
@@ -31,7 +41,7 @@ func (e Element) Size() int {
 }
 
 func (e Element) dataSize() int {
-	if !e.isInt {
+	if !e.isInt() {
 		switch n := len(e.text); {
 		case n < 1<<6:
 			return 1 + n
@@ -63,6 +73,10 @@ const MaxOverhead = 10
 // Put writes the element to dst, which has room for Size bytes, and returns how
 // many these were.
 func (e Element) Put(dst []byte) (size int) {
+	if n := len(e.text); n > 0 && n < 1<<6 { // most elements
+		dst[0], dst[n+1] = str6|byte(n), byte(n+1)
+		return copy(dst[1:], e.text) + 2
+	}
 	size = e.putData(dst)
 	putBack(dst[size:], size)
 	return size + backSize(size)
@@ -71,7 +85,7 @@ func (e Element) Put(dst []byte) (size int) {
 // putData writes the element without the length at its end.
 func (e Element) putData(dst []byte) int {
 	size := e.dataSize()
-	if e.isInt {
+	if e.isInt() {
 		e.putInt(dst, size)
 	} else {
 		switch n := len(e.text); {
@@ -128,7 +142,7 @@ func (e Element) Find(lp []byte, from, skip int) int {
 	if at == 0 {
 		at = headerSize
 	}
-	if !e.isInt && len(e.text) > 0 {
+	if len(e.text) > 0 {
 		return findText(lp, at, skip, e.text)
 	}
 	for left := 0; ; left-- {
@@ -155,28 +169,46 @@ func (e Element) Find(lp []byte, from, skip int) int {
 }
 
 // findText is Find for a string that is neither empty nor a number, as most names are. It looks at the
-// last byte first, because the names in one collection often begin alike.
+// last two bytes first, because the names in one collection often begin alike.
 func findText(lp []byte, at, skip int, text []byte) int {
-	last := text[len(text)-1]
-	for left := 0; ; left-- {
-		c := lp[at]
-		size, head := 1+int(c&0x3F), 1
-		next := at + size + 1
-		switch {
-		case c >= str6 && c < int13:
-		case c < str6:
-			size, next = 1, at+2
-		case c == end:
+	last := uint16(text[0])<<8 | str6 | 1 // a single byte follows its encoding
+	if len(text) > 1 {
+		last = binary.LittleEndian.Uint16(text[len(text)-2:])
+	}
+	for {
+		if at = passOthers(lp, at, skip, last); lp[at] == end {
 			return 0
-		default:
-			size, head = encoded(lp, at)
-			next = at + size + backSize(size)
 		}
-		if left == 0 {
-			if lp[at+size-1] == last && (Element{text: text}).is(lp, at, size, head) {
+		size, head := encoded(lp, at)
+		if lp[at+size-1] == text[len(text)-1] && (Element{text: text}).is(lp, at, size, head) {
+			return at
+		}
+		if skip == 0 {
+			at += size + backSize(size)
+		} else if at = Skip(lp, at, skip+1); at == 0 {
+			return 0
+		}
+	}
+}
+
+// passOthers passes short strings that do not end in two bytes, each with the skip elements behind it. It
+// stops at whatever needs a closer look. It calls nothing, so that its variables stay in registers.
+func passOthers(lp []byte, at, skip int, last uint16) int {
+	const toSize = 2 - str6 // from the first byte of a short string: "abc" begins with 0x83 and takes 5
+	for {
+		c := int(lp[at])
+		next := at + c + toSize
+		if c&int13 != str6 || uint16(lp[next-3])|uint16(lp[next-2])<<8 == last {
+			return at
+		}
+		for range skip {
+			if c = int(lp[next]); c&int13 == str6 {
+				next += c + toSize
+			} else if size := knownSizes[c]; size != 0 {
+				next += int(size)
+			} else {
 				return at
 			}
-			left = skip + 1
 		}
 		at = next
 	}
@@ -186,13 +218,13 @@ func findText(lp []byte, at, skip int, text []byte) int {
 // no known server does that.
 func (e Element) is(lp []byte, at, size, head int) bool {
 	if c := lp[at]; c >= str6 && c < int13 || c >= str12 && c <= str32 {
-		if e.isInt && e.text == nil {
+		if e.isInt() {
 			n, ok := ParseInt(lp[at+head : at+size])
 			return ok && n == e.n
 		}
 		return string(lp[at+head:at+size]) == string(e.text)
 	}
-	if !e.isInt {
+	if !e.isInt() {
 		return false
 	}
 	n, _ := Int(lp, at)
