@@ -1,5 +1,10 @@
 package command
 
+import (
+	"math/bits"
+	"math/rand/v2"
+)
+
 // Drawing elements of collections at random, for HRANDFIELD, SRANDMEMBER,
 // ZRANDMEMBER and SPOP.
 
@@ -49,15 +54,18 @@ func (c *Call) drawDistinct(count int64, draw func(r uint64) (element, value []b
 // A choice picks a number of elements out of a sequence that is walked once, all
 // with the same chance (selection sampling).
 type choice struct {
-	c            *Call
+	random       rand.PCG // quicker than a call of Env.Rand for each element
 	wanted, left int64
 }
 
-func (c *Call) choose(wanted, of int64) *choice { return &choice{c, wanted, of} }
+func (c *Call) choose(wanted, of int64) *choice {
+	return &choice{*rand.NewPCG(c.Rand(), c.Rand()), wanted, of}
+}
 
 // next reports whether the next element is picked.
 func (p *choice) next() bool {
-	picked := int64(p.c.Rand()%uint64(p.left)) < p.wanted
+	drawn, _ := bits.Mul64(p.random.Uint64(), uint64(p.left))
+	picked := int64(drawn) < p.wanted
 	p.left--
 	if picked {
 		p.wanted--

@@ -43,11 +43,11 @@ func (o *outcome) reset() {
 	o.dirty = 0
 	o.own = verbatim
 	o.separate = false
-	if len(o.pending) > outcomeKept {
+	if len(o.pending) > outcomeKept || len(o.words) > wordsKept {
 		// Buffers that one command with very many effects has needed must not stay for ever.
 		o.pending, o.words, o.arena = nil, nil, nil
 	}
-	if len(o.pending) > 0 {
+	if len(o.words) > 0 {
 		clear(o.pending)
 		o.pending = o.pending[:0]
 		clear(o.words)
@@ -58,6 +58,9 @@ func (o *outcome) reset() {
 
 // outcomeKept is how many further effects a command may have for its buffers to be kept.
 const outcomeKept = 1000
+
+// wordsKept is the same for the arguments of these effects.
+const wordsKept = 16 * outcomeKept
 
 // Changed adds to the number of changes. If that stays 0, the command has no effect of its own.
 // Otherwise its effect is the command as it was sent, unless Rewrite or suppress change that.
@@ -81,10 +84,14 @@ func (c *Call) Rewrite(args ...[]byte) {
 func (c *Call) Also(args ...[]byte) { c.alsoIn(c.DBIndex, args...) }
 
 func (c *Call) alsoIn(db int, args ...[]byte) {
+	c.left.pending = append(c.left.pending, effect{db, c.concat(args, nil)})
+}
+
+// concat joins two lists of arguments. The result stays valid until Execute returns.
+func (c *Call) concat(head, tail [][]byte) [][]byte {
 	from := len(c.left.words)
-	c.left.words = append(c.left.words, args...)
-	words := c.left.words[from:len(c.left.words):len(c.left.words)]
-	c.left.pending = append(c.left.pending, effect{db, words})
+	c.left.words = append(append(c.left.words, head...), tail...)
+	return c.left.words[from:len(c.left.words):len(c.left.words)]
 }
 
 // suppress leaves the command without an effect of its own; those of Also stay.

@@ -84,35 +84,63 @@ func expireFields(c *Call, unit expiryUnit) {
 	if !ok {
 		return
 	}
-	var changed [][]byte
-	c.Out.Array(len(fields))
-	for _, field := range fields {
-		at, has := w.Time(field)
-		switch {
-		case !has:
-			c.Out.Int(noSuchField)
-			continue
-		case !opts.allow(at, at != 0, when):
-			c.Out.Int(timeRefused)
-			continue
-		case c.past(when):
-			w.Delete(field)
-			c.Out.Int(fieldRemoved)
-		default:
-			w.SetTime(field, when)
-			c.Out.Int(timeChanged)
-		}
-		changed = append(changed, field)
+	done := int64(timeChanged)
+	if c.past(when) {
+		done = fieldRemoved
 	}
-	c.fieldsTimed(&w, key, changed, when)
+	c.Out.Array(len(fields))
+	c.changeTimes(&w, fields, when, func(was int64, found bool) bool {
+		reply := done
+		if !found {
+			reply = noSuchField
+		} else if !opts.allow(was, was != 0, when) {
+			reply = timeRefused
+		}
+		c.Out.Int(reply)
+		return reply == done
+	})
 }
 
-// fieldsTimed reports that fields have got a time, or were removed because that time is past.
+// changeTimes gives a time to the fields that allow agrees to, and reports that. 0 takes their times away,
+// and a time in the past removes them. allow must refuse a field that is not found.
+func (c *Call) changeTimes(w *store.HashEdit, fields [][]byte, when int64, allow func(was int64, found bool) bool) {
+	var changed [][]byte
+	change := func(i int, was int64, found bool) bool {
+		if !allow(was, found) {
+			return false
+		}
+		changed = appendFrom(changed, fields, i)
+		return true
+	}
+	if when != 0 && c.past(when) {
+		for i, field := range fields {
+			if was, found := w.Time(field); change(i, was, found) {
+				w.Delete(field)
+			}
+		}
+	} else {
+		w.SetTimes(fields, when, change)
+	}
+	c.fieldsTimed(w, c.Args[1], changed, when)
+}
+
+// appendFrom appends all[i] to some of the earlier ones. It copies nothing until one was left out.
+func appendFrom(some, all [][]byte, i int) [][]byte {
+	if len(some) == i {
+		return all[: i+1 : i+1]
+	}
+	return append(some, all[i])
+}
+
+// fieldsTimed reports that fields have got or lost a time, or were removed because that time is past.
 func (c *Call) fieldsTimed(w *store.HashEdit, key []byte, fields [][]byte, when int64) {
 	switch {
 	case len(fields) == 0:
+	case when == 0:
+		c.Rewrite(c.concat([][]byte{hpersistCommand, key, fieldsOption, c.spell(int64(len(fields)))}, fields)...)
+		c.modifiedFields("hpersist", key, fields, 1)
 	case c.past(when):
-		c.Rewrite(append([][]byte{hdelCommand, key}, fields...)...)
+		c.Rewrite(c.concat([][]byte{hdelCommand, key}, fields)...)
 		c.removedFields(key, fields, !w.Exists())
 	default:
 		c.Rewrite(c.setTimes(key, when, fields)...)
@@ -122,7 +150,7 @@ func (c *Call) fieldsTimed(w *store.HashEdit, key []byte, fields [][]byte, when 
 
 // setTimes is the command that gives fields a time.
 func (c *Call) setTimes(key []byte, when int64, fields [][]byte) [][]byte {
-	return append([][]byte{hpexpireatCommand, key, c.spell(when), fieldsOption, c.spell(int64(len(fields)))}, fields...)
+	return c.concat([][]byte{hpexpireatCommand, key, c.spell(when), fieldsOption, c.spell(int64(len(fields)))}, fields)
 }
 
 func runHPersist(c *Call) {
@@ -131,30 +159,18 @@ func runHPersist(c *Call) {
 	if !ok {
 		return
 	}
-	var changed [][]byte
 	c.Out.Array(len(fields))
-	for _, field := range fields {
-		switch at, has := w.Time(field); {
-		case !has:
+	c.changeTimes(&w, fields, 0, func(was int64, found bool) bool {
+		switch {
+		case !found:
 			c.Out.Int(noSuchField)
-		case at == 0:
+		case was == 0:
 			c.Out.Int(neverExpires)
 		default:
-			w.SetTime(field, 0)
 			c.Out.Int(timeChanged)
-			changed = append(changed, field)
 		}
-	}
-	c.fieldsPersisted(key, changed)
-}
-
-// fieldsPersisted reports that fields no longer have an expiry time.
-func (c *Call) fieldsPersisted(key []byte, fields [][]byte) {
-	if len(fields) == 0 {
-		return
-	}
-	c.Rewrite(append([][]byte{hpersistCommand, key, fieldsOption, c.spell(int64(len(fields)))}, fields...)...)
-	c.modifiedFields("hpersist", key, fields, 1)
+		return was != 0
+	})
 }
 
 func runHTTL(c *Call)  { timesOf(c, func(at int64) int64 { return (c.remaining(at) + 999) / 1000 }) }

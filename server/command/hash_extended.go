@@ -32,18 +32,23 @@ func runHSetEX(c *Call) {
 		} else {
 			w.Set(pairs[i], pairs[i+1])
 		}
-		if when != 0 {
-			w.SetTime(pairs[i], when)
-		}
 	}
 	if !found {
 		c.access(w.Entry())
 	}
 	c.modifiedFields("hset", key, pairs, 2)
-	if when != 0 {
-		c.notifyFields("hexpire", key, pairs, 2)
+	if when == 0 {
+		c.setWithTimes(&w, key, pairs)
+		return
 	}
-	c.setWithTimes(&w, key, pairs)
+	fields := make([][]byte, 0, 16) // most commands need no garbage
+	for i := 0; i < len(pairs); i += 2 {
+		fields = append(fields, pairs[i])
+	}
+	w.SetTimes(fields, when, func(int, int64, bool) bool { return true })
+	c.notifyFields("hexpire", key, pairs, 2)
+	c.Also(c.concat([][]byte{hsetCommand, key}, pairs)...)
+	c.Rewrite(c.setTimes(key, when, fields)...)
 }
 
 // allowFields reports whether the conditions on the fields are met: none of them is there,
@@ -79,8 +84,8 @@ func setAndExpire(c *Call, w *store.HashEdit, key []byte, pairs [][]byte) {
 // setWithTimes makes replicas set fields, which removes their times, and then gives them the same
 // times as here.
 func (c *Call) setWithTimes(w *store.HashEdit, key []byte, pairs [][]byte) {
-	times := c.effectWithTimes(append([][]byte{hsetCommand, key}, pairs...))
-	for i := 0; i < len(pairs); i += 2 {
+	times := c.effectWithTimes(c.concat([][]byte{hsetCommand, key}, pairs))
+	for i := 0; i < len(pairs) && w.HasTimes(); i += 2 {
 		at, _ := w.Time(pairs[i])
 		times.add(pairs[i], at)
 	}
@@ -97,38 +102,12 @@ func runHGetEX(c *Call) {
 	if failed {
 		return
 	}
-	c.Out.Array(len(opts.fields))
-	if !found {
-		for range opts.fields {
-			c.Out.Null()
-		}
-		return
-	}
-	for _, field := range opts.fields {
-		c.replyField(e.Hash(), field)
-	}
-	if !opts.timed() {
+	c.replyValues(e, found, opts.fields)
+	if !found || !opts.timed() {
 		return
 	}
 	w := c.DB.EditHashFound(key, e, true)
-	var changed [][]byte
-	for _, field := range opts.fields {
-		at, has := w.Time(field)
-		switch {
-		case !has, opts.persist && at == 0:
-			continue
-		case when != 0 && c.past(when):
-			w.Delete(field)
-		default:
-			w.SetTime(field, when)
-		}
-		changed = append(changed, field)
-	}
-	if opts.persist {
-		c.fieldsPersisted(key, changed)
-	} else {
-		c.fieldsTimed(&w, key, changed, when)
-	}
+	c.changeTimes(&w, opts.fields, when, func(was int64, found bool) bool { return found && (was != 0 || !opts.persist) })
 }
 
 func runHGetDel(c *Call) {
@@ -137,18 +116,18 @@ func runHGetDel(c *Call) {
 	if !ok {
 		return
 	}
-	effect := [][]byte{hdelCommand, key}
+	var removed [][]byte
 	c.Out.Array(len(fields))
-	for _, field := range fields {
+	for i, field := range fields {
 		if !w.Exists() {
 			c.Out.Null()
 			continue
 		}
 		c.replyField(w.Hash(), field)
 		if w.Delete(field) {
-			effect = append(effect, field)
+			removed = appendFrom(removed, fields, i)
 		}
 	}
-	c.Rewrite(effect...)
-	c.removedFields(key, effect[2:], !w.Exists())
+	c.Rewrite(c.concat([][]byte{hdelCommand, key}, removed)...)
+	c.removedFields(key, removed, !w.Exists())
 }

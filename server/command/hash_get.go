@@ -25,16 +25,23 @@ func (c *Call) replyField(hash store.HashView, field []byte) {
 
 func runHMGet(c *Call) {
 	e, found, failed := c.findAs(store.TypeHash, c.Args[1])
-	if failed {
-		return
+	if !failed {
+		c.replyValues(e, found, c.Args[2:])
 	}
-	c.Out.Array(len(c.Args) - 2)
-	for _, field := range c.Args[2:] {
-		if found {
-			c.replyField(c.hash(e), field)
-		} else {
+}
+
+// replyValues replies with the values of fields of a hash, which may be missing.
+func (c *Call) replyValues(e store.Entry, found bool, fields [][]byte) {
+	c.Out.Array(len(fields))
+	if !found {
+		for range fields {
 			c.Out.Null()
 		}
+		return
+	}
+	hash := c.hash(e).Indexed(len(fields))
+	for _, field := range fields {
+		c.replyField(hash, field)
 	}
 }
 

@@ -48,7 +48,8 @@ func randomFields(c *Call) {
 	hash := c.hash(e)
 	reply := c.pairReply(withValues)
 	if count < 0 {
-		c.repeat(-count, reply.begin, func() { reply.withValue(hash.Random(c.Rand())) })
+		draw := hash.Sampler(-count)
+		c.repeat(-count, reply.begin, func() { reply.withValue(draw(c.Rand())) })
 		return
 	}
 	n := int64(hash.Len())

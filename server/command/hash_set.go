@@ -28,12 +28,7 @@ func setFields(c *Call) (added int64, ok bool) {
 		return 0, false
 	}
 	w := c.DB.EditHashFound(key, e, found)
-	w.Expect(pairs)
-	for i := 0; i < len(pairs); i += 2 {
-		if w.Set(pairs[i], pairs[i+1]) {
-			added++
-		}
-	}
+	added = int64(w.SetAll(pairs))
 	if !found {
 		c.access(w.Entry())
 	}
@@ -51,20 +46,26 @@ func runHSetNX(c *Call) {
 		c.Out.Int(0)
 		return
 	}
-	c.setField(e, found, key, field, c.Args[3])
+	w := c.DB.EditHashFound(key, e, found)
+	w.Set(field, c.Args[3])
+	if !found {
+		c.access(w.Entry())
+	}
 	c.modifiedFields("hset", key, c.Args[2:3], 1)
 	c.Out.Int(1)
 }
 
-// setField sets one field of a hash that was found or has to be created. The field keeps its
-// expiry time.
-func (c *Call) setField(e store.Entry, found bool, key, field, value []byte) store.HashEdit {
-	w := c.DB.EditHashFound(key, e, found)
-	w.Update(field, value)
-	if !found {
+// incrementField gives the field of HINCRBY or HINCRBYFLOAT the value that add makes of its present one. The
+// field keeps its expiry time. If ok is false, the reply is an error already.
+func (c *Call) incrementField(add func(was []byte) (sum []byte, ok bool)) (w store.HashEdit, ok bool) {
+	if w, ok = c.editFields(c.Args[1], c.Args[2:3]); !ok {
+		return w, false
+	}
+	existed := w.Exists()
+	if ok = w.Modify(c.Args[2], zeroText, c.digits(), add); ok && !existed {
 		c.access(w.Entry())
 	}
-	return w
+	return w, ok
 }
 
 func runHIncrBy(c *Call) {
@@ -72,27 +73,20 @@ func runHIncrBy(c *Call) {
 	if !ok {
 		return
 	}
-	key, field := c.Args[1], c.Args[2]
-	e, found, failed := c.findHashToWrite(key, c.Args[2:3], 1)
-	if failed {
-		return
-	}
-	var n int64
-	if found {
-		if value, has := e.Hash().Get(field, c.digits()); has {
-			if n, ok = parseInt(value); !ok {
-				c.Fail(errHashNotInteger)
-				return
-			}
+	var sum int64
+	_, ok = c.incrementField(func(was []byte) ([]byte, bool) {
+		n, ok := parseInt(was)
+		if !ok {
+			c.Fail(errHashNotInteger)
+			return nil, false
 		}
+		sum, ok = c.sum(n, delta)
+		return appendInt(c.digits(), sum), ok
+	})
+	if ok {
+		c.modifiedFields("hincrby", c.Args[1], c.Args[2:3], 1)
+		c.Out.Int(sum)
 	}
-	sum, ok := c.sum(n, delta)
-	if !ok {
-		return
-	}
-	c.setField(e, found, key, field, appendInt(c.digits(), sum))
-	c.modifiedFields("hincrby", key, c.Args[2:3], 1)
-	c.Out.Int(sum)
 }
 
 // runHIncrByFloat sends replicas the result, because other machines need not compute the same
@@ -101,22 +95,15 @@ func runHIncrByFloat(c *Call) {
 	if !c.checkIncrement(c.Args[3]) {
 		return
 	}
-	key, field := c.Args[1], c.Args[2]
-	e, found, failed := c.findHashToWrite(key, c.Args[2:3], 1)
-	if failed {
-		return
-	}
-	was := zeroText
-	if found {
-		if value, has := e.Hash().Get(field, c.digits()); has {
-			was = value
-		}
-	}
-	text, ok := c.extendedSum(was, c.Args[3], errHashNotFloat)
+	var text []byte
+	w, ok := c.incrementField(func(was []byte) (sum []byte, ok bool) {
+		text, ok = c.extendedSum(was, c.Args[3], errHashNotFloat)
+		return text, ok
+	})
 	if !ok {
 		return
 	}
-	w := c.setField(e, found, key, field, text)
+	key, field := c.Args[1], c.Args[2]
 	c.setWithTimes(&w, key, [][]byte{field, text})
 	c.modifiedFields("hincrbyfloat", key, c.Args[2:3], 1)
 	c.Out.Bulk(text)
@@ -132,11 +119,8 @@ func runHDel(c *Call) {
 	if found {
 		w := c.DB.EditHashFound(key, e, found)
 		for i, field := range c.Args[2:] {
-			switch there := w.Delete(field); {
-			case there && len(removed) == i: // so far all were there: nothing to copy
-				removed = c.Args[2 : i+3 : i+3]
-			case there:
-				removed = append(removed, field)
+			if w.Delete(field) {
+				removed = appendFrom(removed, c.Args[2:], i)
 			}
 		}
 		c.removedFields(key, removed, !w.Exists())

@@ -11,14 +11,17 @@ func runSUnion(c *Call) {
 	if !ok {
 		return
 	}
-	result := union(c, sets, replyEncoding(sets))
-	c.replySet(result.Set())
-	result.Discard()
+	mark, n := c.Out.Mark(), 0
+	c.Keyspace.EachInAny(viewsOf(sets), func(member []byte) {
+		c.Out.Bulk(member)
+		n++
+	})
+	c.Out.InsertSet(mark, n)
 }
 
 func runSUnionStore(c *Call) {
 	if sets, ok := findSets(c, c.Args[2:]); ok {
-		storeSet(c, "sunionstore", union(c, sets, store.EncodingIntset))
+		storeSet(c, "sunionstore", c.Keyspace.Union(viewsOf(sets)))
 	}
 }
 
@@ -27,15 +30,36 @@ func runSDiff(c *Call) {
 	if !ok {
 		return
 	}
-	result := subtract(c, sets, replyEncoding(sets))
-	c.replySet(result.Set())
-	result.Discard()
+	if quickerToRemove(sets) {
+		result := subtractFromCopy(c, sets, replyEncoding(sets))
+		c.replySet(result.Set())
+		result.Discard()
+		return
+	}
+	mark, n := c.Out.Mark(), 0
+	subtract(sets, func(member []byte) bool {
+		c.Out.Bulk(member)
+		n++
+		return true
+	})
+	c.Out.InsertSet(mark, n)
 }
 
 func runSDiffStore(c *Call) {
-	if sets, ok := findSets(c, c.Args[2:]); ok {
-		storeSet(c, "sdiffstore", subtract(c, sets, store.EncodingIntset))
+	sets, ok := findSets(c, c.Args[2:])
+	if !ok {
+		return
 	}
+	if quickerToRemove(sets) {
+		storeSet(c, "sdiffstore", subtractFromCopy(c, sets, store.EncodingIntset))
+		return
+	}
+	result := c.Keyspace.NewSet(store.EncodingIntset)
+	subtract(sets, func(member []byte) bool {
+		result.AddNew(member)
+		return true
+	})
+	storeSet(c, "sdiffstore", result)
 }
 
 // A source is one of the sets that a command combines. A missing one is empty.
@@ -52,8 +76,6 @@ func (s source) len() int {
 	return s.set.Len()
 }
 
-func (s source) has(member []byte) bool { return s.found && s.set.Has(member) }
-
 func (s source) each(visit func(member []byte) bool) {
 	if s.found {
 		s.set.Each(visit)
@@ -62,6 +84,7 @@ func (s source) each(visit func(member []byte) bool) {
 
 // findSets looks up the sets at keys, or replies with an error.
 func findSets(c *Call, keys [][]byte) (sets []source, ok bool) {
+	sets = make([]source, 0, len(keys))
 	for _, key := range keys {
 		_, found, failed := c.findAs(store.TypeSet, key)
 		if failed {
@@ -88,48 +111,53 @@ func replyEncoding(sets []source) store.Encoding {
 	return store.EncodingIntset
 }
 
-func union(c *Call, sets []source, encoding store.Encoding) *store.SetBuilder {
-	result := c.Keyspace.NewSet(encoding)
+// viewsOf returns the sets that are not missing.
+func viewsOf(sets []source) []store.SetView {
+	views := make([]store.SetView, 0, len(sets))
 	for _, s := range sets {
-		s.each(func(member []byte) bool {
-			result.Add(member)
-			return true
-		})
+		if s.found {
+			views = append(views, s.set)
+		}
 	}
-	return result
+	return views
 }
 
-// subtract finds what the first set has and no other one. As Redis does, it either
-// looks every member up in the others, or removes the members of the others from
-// a copy, whichever is less work.
-func subtract(c *Call, sets []source, encoding store.Encoding) *store.SetBuilder {
-	result := c.Keyspace.NewSet(encoding)
-	first, others := sets[0], sets[1:]
-	if first.len() == 0 || slices.ContainsFunc(others, func(s source) bool { return string(s.key) == string(first.key) }) {
-		return result
-	}
+// nothingRemains reports whether the first set is missing, or is subtracted from itself.
+func nothingRemains(sets []source) bool {
+	return !sets[0].found || slices.ContainsFunc(sets[1:], func(s source) bool { return string(s.key) == string(sets[0].key) })
+}
+
+// quickerToRemove reports whether subtractFromCopy is less work than subtract. It decides as Redis does,
+// because the encoding of a stored result depends on that.
+func quickerToRemove(sets []source) bool {
 	lookups, removals := 0, 0
 	for _, s := range sets {
 		if s.found {
-			lookups += first.len()
+			lookups += sets[0].len()
 			removals += s.len()
 		}
 	}
-	if lookups/2 > removals {
-		first.each(func(member []byte) bool { result.Add(member); return true })
-		for _, s := range others {
-			s.each(func(member []byte) bool { result.Remove(member); return result.Len() > 0 })
-		}
-		return result
+	return lookups/2 > removals && !nothingRemains(sets)
+}
+
+// subtract visits what the first set has and no other one.
+func subtract(sets []source, visit func(member []byte) bool) {
+	if nothingRemains(sets) {
+		return
 	}
 	// A member of the largest ones is most likely found soon.
-	others = slices.SortedStableFunc(slices.Values(others), func(a, b source) int { return b.len() - a.len() })
-	first.each(func(member []byte) bool {
-		if !slices.ContainsFunc(others, func(s source) bool { return s.has(member) }) {
-			result.Add(member)
-		}
-		return true
-	})
+	others := viewsOf(sets[1:])
+	slices.SortFunc(others, func(a, b store.SetView) int { return b.Len() - a.Len() })
+	sets[0].set.EachNotIn(others, visit)
+}
+
+// subtractFromCopy removes the members of the other sets from a copy of the first one.
+func subtractFromCopy(c *Call, sets []source, encoding store.Encoding) *store.SetBuilder {
+	result := c.Keyspace.NewSet(encoding)
+	sets[0].each(func(member []byte) bool { result.AddNew(member); return true })
+	for _, s := range sets[1:] {
+		s.each(func(member []byte) bool { result.Remove(member); return result.Len() > 0 })
+	}
 	return result
 }
 

@@ -60,7 +60,7 @@ func runSInterStore(c *Call) {
 		return
 	}
 	encoding := store.EncodingIntset
-	if smallest := bySize(sets)[0]; smallest.found && smallest.set.Encoding() != store.EncodingIntset {
+	if smallest := slices.MinFunc(sets, bySize); smallest.found && smallest.set.Encoding() != store.EncodingIntset {
 		encoding = store.EncodingListpack
 	}
 	result, integers := c.Keyspace.NewSet(encoding), true
@@ -68,7 +68,7 @@ func runSInterStore(c *Call) {
 		if integers {
 			_, integers = parseInt(member)
 		}
-		result.Add(member)
+		result.AddNew(member)
 		return true
 	})
 	if integers {
@@ -77,19 +77,12 @@ func runSInterStore(c *Call) {
 	storeSet(c, "sinterstore", result)
 }
 
-func bySize(sets []source) []source {
-	return slices.SortedStableFunc(slices.Values(sets), func(a, b source) int { return a.len() - b.len() })
-}
+func bySize(a, b source) int { return a.len() - b.len() }
 
-// intersect visits what all sets have until visit returns false.
+// intersect sorts the sets, and visits what all have until visit returns false.
 func intersect(sets []source, visit func(member []byte) bool) {
-	sorted := bySize(sets)
-	if !sorted[0].found {
-		return // a missing set is the smallest one
+	slices.SortStableFunc(sets, bySize)
+	if sets[0].found { // a missing set is the smallest one
+		sets[0].set.EachIn(viewsOf(sets[1:]), visit)
 	}
-	others := make([]store.SetView, 0, 8)
-	for _, s := range sorted[1:] {
-		others = append(others, s.set)
-	}
-	sorted[0].set.EachIn(others, visit)
 }

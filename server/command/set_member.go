@@ -9,15 +9,7 @@ func runSAdd(c *Call) {
 		return
 	}
 	w := c.DB.EditSetFound(key, e, found)
-	if len(members) > 1 {
-		w.Expect(members)
-	}
-	added := 0
-	for _, member := range members {
-		if w.Add(member) {
-			added++
-		}
-	}
+	added := w.AddAll(members)
 	if !found {
 		c.access(w.Entry())
 	}
@@ -37,11 +29,7 @@ func runSRem(c *Call) {
 	removed := 0
 	if found {
 		w := c.DB.EditSetFound(key, e, found)
-		for _, member := range c.Args[2:] {
-			if w.Remove(member) {
-				removed++
-			}
-		}
+		removed = w.RemoveAll(c.Args[2:])
 		c.removedFrom(EventSet, "srem", key, removed, !w.Exists())
 	}
 	c.Out.Int(int64(removed))
@@ -49,13 +37,15 @@ func runSRem(c *Call) {
 
 func runSMove(c *Call) {
 	from, to, member := c.Args[1], c.Args[2], c.Args[3]
-	_, found := c.findWrite(from)
+	source, found := c.findWrite(from)
 	target, exists := c.findWrite(to)
 	if !found {
 		c.Out.Int(0)
 		return
 	}
-	source, _ := c.DB.Find(from) // looking for the target may have removed a key
+	if !exists {
+		source, _ = c.DB.Find(from) // looking for the target may have removed it
+	}
 	if c.isNot(store.TypeSet, source) || exists && c.isNot(store.TypeSet, target) {
 		return
 	}
@@ -63,7 +53,7 @@ func runSMove(c *Call) {
 		c.replyFlag(source.Set().Has(member))
 		return
 	}
-	w := c.DB.EditSet(from)
+	w := c.DB.EditSetFound(from, source, true)
 	if !w.Remove(member) {
 		c.Out.Int(0)
 		return
@@ -102,9 +92,13 @@ func runSMIsMember(c *Call) {
 	if failed {
 		return
 	}
+	var set store.SetView
+	if found {
+		set = e.Set().Indexed(len(c.Args) - 2)
+	}
 	c.Out.Array(len(c.Args) - 2)
 	for _, member := range c.Args[2:] {
-		c.replyFlag(found && e.Set().Has(member))
+		c.replyFlag(found && set.Has(member))
 	}
 }
 

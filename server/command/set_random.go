@@ -44,7 +44,8 @@ func randomMembers(c *Call) {
 	}
 	set := e.Set()
 	if count < 0 {
-		c.repeat(-count, c.Out.Array, func() { c.Out.Bulk(set.Random(c.Rand())) })
+		draw := set.Sampler(-count)
+		c.repeat(-count, c.Out.Array, func() { c.Out.Bulk(draw(c.Rand())) })
 		return
 	}
 	count = min(count, int64(set.Len()))
@@ -148,9 +149,7 @@ func (c *Call) takeOut(key []byte, set store.SetView, count int64) [][]byte {
 	if remaining*fewRemain > count || set.Encoding() == store.EncodingListpack {
 		c.someMembers(set, count, take)
 		w := c.DB.EditSet(key)
-		for _, member := range popped {
-			w.Remove(member)
-		}
+		w.RemoveAll(popped)
 		return popped
 	}
 	// Those that stay are few: they make a new set, which may be packed again. As in
@@ -160,7 +159,7 @@ func (c *Call) takeOut(key []byte, set store.SetView, count int64) [][]byte {
 		encoding = store.EncodingListpack
 	}
 	rest := c.Keyspace.NewSet(encoding)
-	c.someMembers(set, remaining, func(member []byte) { rest.Add(member) })
+	c.someMembers(set, remaining, rest.AddNew)
 	set.Each(func(member []byte) bool {
 		if !rest.Set().Has(member) {
 			take(member)

@@ -75,8 +75,8 @@ const (
 	EncodingListpack                        // any collection but a stream: packed (package listpack)
 	EncodingIntset                          // a set of integers: packed
 	EncodingListpackEx                      // a hash with times for its fields: packed
-	encodingWide                            // a packed hash that is called EncodingHashtable: see hash_wide.go
-	encodingWideEx                          // the same with times, called EncodingHashtableEx
+	encodingWide                            // a packed hash or set that is called EncodingHashtable: see hash_wide.go
+	encodingWideEx                          // such a hash with times, called EncodingHashtableEx
 	EncodingQuicklist                       // a list: an Object
 	EncodingHashtable                       // a hash or a set: an Object
 	EncodingSkiplist                        // a sorted set: an Object

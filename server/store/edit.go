@@ -1,6 +1,7 @@
 package store
 
 import (
+	"math/bits"
 	"strconv"
 
 	"github.com/lockstep-db/lockstep/server/store/listpack"
@@ -138,4 +139,7 @@ func appendInt(dst []byte, n int64) []byte {
 }
 
 // below maps a random number to 0 <= i < n.
-func below(r uint64, n int) int { return int(mix(r) % uint64(n)) }
+func below(r uint64, n int) int {
+	i, _ := bits.Mul64(mix(r), uint64(n))
+	return int(i)
+}

@@ -21,7 +21,7 @@ func (e Entry) Key() []byte { return keyOf(e.block()) }
 // Type is the type of the value.
 func (e Entry) Type() Type { return Type(e.block()[atKind] >> 4) }
 
-// Encoding is how the value is held. Of a hash it is how Redis would hold it.
+// Encoding is how the value is held. Of a hash or a set it is how Redis would hold it.
 func (e Entry) Encoding() Encoding {
 	switch held := Encoding(e.block()[atKind] & 15); held {
 	case encodingWide:

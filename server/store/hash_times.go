@@ -83,7 +83,7 @@ func (v HashView) timeAt(h handle) int64 { return expiryOf(v.large.table.arena.b
 
 // timeBehind is the time of the packed field at a position.
 func (v HashView) timeBehind(at int) int64 {
-	n, _ := listpack.Int(v.packed, listpack.Next(v.packed, listpack.Next(v.packed, at)))
+	n, _ := listpack.Int(v.packed, listpack.Skip(v.packed, at, 2))
 	return n
 }
 
@@ -97,7 +97,7 @@ func (v HashView) Time(field []byte) (at int64, found bool) {
 		}
 		at = v.timeAt(h)
 	} else {
-		pos := listpack.Find(v.packed, 0, field, v.step-1)
+		pos := v.index.Find(v.packed, field, v.step-1)
 		if pos == 0 {
 			return 0, false
 		}
@@ -114,7 +114,7 @@ func (v HashView) Time(field []byte) (at int64, found bool) {
 // lenLiving is the number of fields that are not hidden.
 func (v HashView) lenLiving() int {
 	if v.large != nil {
-		return v.large.len() - v.times.partition(func(at float64, _ handle) bool { return int64(at) < v.now })
+		return v.large.len() - v.times.partition(func(score float64, _ handle) bool { return timeOfScore(score) < v.now })
 	}
 	n := 0
 	v.eachTimed(func(_, _ []byte, _ int64) bool {
@@ -206,7 +206,7 @@ func (v HashView) TimedLen() int {
 func (v HashView) EachTime(from int, visit func(field []byte, at int64) bool) {
 	if v.times != nil {
 		v.times.walk(from, v.times.count-from, false, func(it item) bool {
-			return visit(v.large.name(it.member), int64(it.score))
+			return visit(v.large.name(it.member), timeOfScore(it.score))
 		})
 		return
 	}
@@ -224,6 +224,9 @@ func (v HashView) EachTime(from int, visit func(field []byte, at int64) bool) {
 }
 
 func (w *HashEdit) isTimed() bool { return w.h != 0 && isTimed(w.block()[atKind]) }
+
+// HasTimes reports whether any field has a time.
+func (w *HashEdit) HasTimes() bool { return w.isTimed() && nextTimeOf(w.block()) != 0 }
 
 // Update is Set for a field that keeps its time.
 func (w *HashEdit) Update(field, value []byte) (added bool) {
@@ -244,33 +247,81 @@ func (w *HashEdit) Time(field []byte) (at int64, found bool) {
 // SetTime has a field expire at a time in Unix milliseconds, 0 for never, and tells
 // whether there is such a field.
 func (w *HashEdit) SetTime(field []byte, at int64) (found bool) {
-	if was, found := w.Time(field); !found || was == at {
-		return found
+	w.SetTimes([][]byte{field}, at, func(_ int, _ int64, there bool) bool {
+		found = there
+		return true
+	})
+	return found
+}
+
+// SetTimes is SetTime for the fields that allow agrees to. It asks allow about each in turn, also about
+// missing ones, with the index in fields and the time so far. allow must not use the Keyspace.
+func (w *HashEdit) SetTimes(fields [][]byte, at int64, allow func(i int, was int64, found bool) bool) {
+	i := 0
+	for ; i < len(fields) && !w.isTimed(); i++ {
+		if _, found := w.Time(fields[i]); allow(i, 0, found) && found && at != 0 {
+			w.makeTimed()
+			w.SetTime(fields[i], at)
+		}
 	}
-	if !w.isTimed() {
-		w.makeTimed()
+	if i == len(fields) {
+		return
 	}
-	if w.isLarge() {
-		w.timeChanged(w.arena().timedDictOf(w.block()).setTime(field, at), at)
+	var changed bool
+	var first int64 // the earliest of the times that were replaced
+	change := func(was int64, found bool) bool {
+		if !allow(i, was, found) || !found || was == at {
+			return false
+		}
+		changed, first = true, earlier(first, was)
 		return true
 	}
+	if w.isLarge() {
+		for t := w.arena().timedDictOf(w.block()); i < len(fields); i++ {
+			t.setTimeIf(fields[i], at, change)
+		}
+	} else {
+		for ; i < len(fields); i++ {
+			w.setPackedTimeIf(fields[i], at, change)
+		}
+	}
+	if changed {
+		w.timeChanged(first, at)
+	}
+}
+
+// earlier is the earlier of two times, of which 0 is never.
+func earlier(a, b int64) int64 {
+	if a == 0 || b != 0 && b < a {
+		return b
+	}
+	return a
+}
+
+// setPackedTimeIf is timedDict.setTimeIf for a packed hash.
+func (w *HashEdit) setPackedTimeIf(field []byte, at int64, change func(was int64, found bool) bool) {
 	lp := w.triples()
+	var was int64
 	pos := listpack.Find(lp, 0, field, 2)
-	w.setTimeBehind(pos, at)
-	return true
+	if pos != 0 {
+		pos = listpack.Skip(lp, pos, 2)
+		was, _ = listpack.Int(lp, pos)
+	}
+	if change(was, pos != 0) {
+		w.exchange(pos, listpack.EncodeInt(at))
+	}
 }
 
 // triples is the listpack of a timed hash.
 func (w *HashEdit) triples() []byte { return w.packed()[nextSize:] }
 
-// setTimeBehind gives the packed field at a position a time.
-func (w *HashEdit) setTimeBehind(pos int, at int64) {
+// persistAt takes the time of the packed field at a position away.
+func (w *HashEdit) persistAt(pos int) {
 	lp := w.triples()
-	time := listpack.Next(lp, listpack.Next(lp, pos))
-	was, _ := listpack.Int(lp, time)
-	if was != at {
-		w.exchange(time, listpack.EncodeInt(at))
-		w.timeChanged(was, at)
+	time := listpack.Skip(lp, pos, 2)
+	if was, _ := listpack.Int(lp, time); was != 0 {
+		w.exchange(time, listpack.EncodeInt(0))
+		w.timeChanged(was, 0)
 	}
 }
 
@@ -356,7 +407,7 @@ func (w *HashEdit) setTimed(field, value []byte, keep bool) (added bool) {
 	if pos := listpack.Find(lp, 0, field, 2); pos != 0 {
 		w.exchange(listpack.Next(lp, pos), listpack.Encode(value))
 		if !keep {
-			w.setTimeBehind(pos, 0)
+			w.persistAt(pos)
 		}
 		w.reform(field, value, false)
 		return false
@@ -426,11 +477,13 @@ func (w *HashEdit) timeChanged(was, now int64) {
 
 // earliest is the earliest time of a field, 0 if none has one.
 func (w *HashEdit) earliest() (first int64) {
-	w.Hash().EachTime(0, func(_ []byte, at int64) bool {
-		if first == 0 || at < first {
-			first = at
-		}
-		return !w.isLarge() // where the first one comes first
-	})
+	if w.isLarge() {
+		return w.arena().timedDictOf(w.block()).earliest()
+	}
+	lp := w.triples()
+	for pos := listpack.Skip(lp, listpack.First(lp), 2); pos != 0; pos = listpack.Skip(lp, pos, 3) {
+		at, _ := listpack.Int(lp, pos)
+		first = earlier(first, at)
+	}
 	return first
 }

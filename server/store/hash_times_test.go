@@ -67,6 +67,8 @@ func (h *timedHashes) step() {
 		if added := set([]byte(field), []byte(value)); added == there {
 			h.t.Fatalf("set %s of %s: new: %v", field, key, added)
 		}
+	case op < 50:
+		h.setTimes(&w, h.want[key], at)
 	case op < 70:
 		if found := w.SetTime([]byte(field), at); found != there {
 			h.t.Fatalf("set the time of %s of %s: found: %v", field, key, found)
@@ -85,6 +87,25 @@ func (h *timedHashes) step() {
 	default:
 		h.rare(op, key)
 	}
+}
+
+// setTimes offers a time to several fields, some of them twice, and allows it for most.
+func (h *timedHashes) setTimes(w *HashEdit, want map[string]timedField, at int64) {
+	var fields [][]byte
+	for range 8 {
+		fields = append(fields, fmt.Append(nil, "f", h.rng.IntN(30)))
+	}
+	w.SetTimes(fields, at, func(i int, was int64, found bool) bool {
+		f, there := want[string(fields[i])]
+		if found != there || was != f.at {
+			h.t.Fatalf("%s has the time %d, found: %v; want %v", fields[i], was, found, f)
+		}
+		allowed := h.rng.IntN(4) > 0
+		if allowed && there {
+			want[string(fields[i])] = timedField{f.value, at}
+		}
+		return allowed
+	})
 }
 
 func (h *timedHashes) rare(op int, key string) {
@@ -240,5 +261,29 @@ func TestAHashThatNeverHadATimeIsHeldAsEver(t *testing.T) {
 	e, _ := k.DB(0).Find([]byte("h"))
 	if e.Encoding() != EncodingListpack || k.DB(0).TimedLen() != 0 {
 		t.Errorf("the hash is held as %v", e.Encoding())
+	}
+}
+
+func TestMoreFieldsMayShareATimeThanThereAreSequenceNumbers(t *testing.T) {
+	const fields = 1<<sequenceBits + 4464 // 70,000
+	k := filled(t, 0)
+	w := k.DB(0).EditHash(key(0))
+	for i := range fields {
+		w.Set(key(i), nil)
+		w.SetTime(key(i), MaxFieldTime)
+	}
+	for i := range fields {
+		if i%10 != 0 {
+			w.Delete(key(i))
+		}
+	}
+	for k.Step(1000) { // compaction moves the others
+	}
+	e, _ := k.DB(0).Find(key(0))
+	got := timesOf(e)
+	for i := 0; i < fields; i += 10 {
+		if at := got[string(key(i))].at; at != MaxFieldTime || len(got) != fields/10 {
+			t.Fatalf("field %d, one of %d, is listed at %d", i, len(got), at)
+		}
 	}
 }

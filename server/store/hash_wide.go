@@ -4,8 +4,8 @@ package store
 // bytes. Most sessions and jobs are such hashes: a few short fields and a longer one. A dict costs 250
 // bytes before its first field, so here such a hash stays packed while it is small. It is then *wide*.
 //
-// Nothing outside this package can tell: Entry.Encoding names the encoding that Redis would have,
-// and so snapshots and DUMP have the same form, too.
+// Entry.Encoding names the encoding that Redis would have, and so snapshots and DUMP have the same form,
+// too. A client can tell by MEMORY USAGE, and by HSCAN, which returns all fields whatever COUNT says.
 
 const (
 	// Up to these, a search or a move within the listpack takes about as long as a look-up in a dict.

@@ -14,10 +14,11 @@ import (
 // are the bytes got from it.
 type HashView struct {
 	packed []byte
-	large  *dict    // nil: packed
-	times  *ranking // of a large hash with times
-	step   int      // elements of a packed field: 2, or 3 with a time
-	now    int64    // not 0: there are fields whose time is before it, which are hidden
+	large  *dict           // nil: packed
+	times  *ranking        // of a large hash with times
+	index  *listpack.Index // see Indexed
+	step   int             // elements of a packed field: 2, or 3 with a time
+	now    int64           // not 0: there are fields whose time is before it, which are hidden
 }
 
 // Hash is the value of an entry of TypeHash. Fields whose time has passed are still in it.
@@ -44,6 +45,14 @@ func (v HashView) Len() int {
 	return listpack.Len(v.packed) / v.step
 }
 
+// Indexed returns the view for a caller that is going to look up so many fields.
+func (v HashView) Indexed(lookups int) HashView {
+	if v.large == nil {
+		v.index = listpack.NewIndex(lookups, listpack.Len(v.packed)/v.step)
+	}
+	return v
+}
+
 // Get is the value of a field. A number may be spelled out in scratch, which is
 // grown if it holds less than 20 bytes.
 func (v HashView) Get(field, scratch []byte) (value []byte, ok bool) {
@@ -54,7 +63,7 @@ func (v HashView) Get(field, scratch []byte) (value []byte, ok bool) {
 		}
 		return v.large.value(h), true
 	}
-	at := listpack.Find(v.packed, 0, field, v.step-1)
+	at := v.index.Find(v.packed, field, v.step-1)
 	if at == 0 || v.now != 0 && v.hides(v.timeBehind(at)) {
 		return nil, false
 	}
@@ -70,20 +79,18 @@ func (v HashView) Has(field []byte) bool {
 	if v.large != nil {
 		return v.large.find(field) != 0
 	}
-	return listpack.Find(v.packed, 0, field, v.step-1) != 0
+	return v.index.Find(v.packed, field, v.step-1) != 0
 }
 
 // Each visits the fields with their values until visit returns false. visit must
 // not mutate the Keyspace, and keep nothing.
 func (v HashView) Each(visit func(field, value []byte) bool) {
-	if v.large != nil {
-		v.large.each(func(h handle) bool {
-			return v.now != 0 && v.hides(v.timeAt(h)) || visit(v.large.name(h), v.large.value(h))
-		})
+	if v.now != 0 || v.step == 3 {
+		v.EachWithTime(func(field, value []byte, _ int64) bool { return visit(field, value) })
 		return
 	}
-	if v.step == 3 {
-		v.eachTimed(func(field, value []byte, _ int64) bool { return visit(field, value) })
+	if v.large != nil {
+		v.large.eachPair(visit)
 		return
 	}
 	var digits [2][]byte
@@ -187,6 +194,21 @@ func (w *HashEdit) ExpectMany(n int) {
 	}
 }
 
+// SetAll is Set for fields and values by turns, and returns how many of the fields are new.
+func (w *HashEdit) SetAll(pairs [][]byte) (added int) {
+	w.Expect(pairs)
+	if d := w.dict(); d != nil && d.len() == 0 {
+		d.table.expect(len(pairs) / 2)
+		defer d.fit()
+	}
+	for i := 0; i < len(pairs); i += 2 {
+		if w.Set(pairs[i], pairs[i+1]) {
+			added++
+		}
+	}
+	return added
+}
+
 // Set gives a field a value and reports whether the field is new. A time that the field
 // had is taken away.
 func (w *HashEdit) Set(field, value []byte) (added bool) {
@@ -218,6 +240,34 @@ func (w *HashEdit) Set(field, value []byte) (added bool) {
 	}
 	w.reform(field, value, true)
 	return true
+}
+
+// Modify is Update with a value that change makes of the present one, or of missing if there is no such
+// field. It does nothing and returns false if change refuses. scratch is as for HashView.Get. change must not
+// use the Keyspace, nor return its bytes.
+func (w *HashEdit) Modify(field, missing, scratch []byte, change func(was []byte) (value []byte, ok bool)) bool {
+	was, at := missing, 0 // at: where the value is in a listpack of pairs, which spares a second search
+	if w.isLarge() || w.isTimed() {
+		if value, found := w.Hash().Get(field, scratch); found {
+			was = value
+		}
+	} else if w.h != 0 {
+		lp := w.packed()
+		if at = listpack.Find(lp, 0, field, 1); at != 0 {
+			at = listpack.Next(lp, at)
+			was = listpack.Get(lp, at, scratch)
+		}
+	}
+	value, ok := change(was)
+	switch {
+	case !ok:
+	case at != 0:
+		w.replace(w.packed(), at, listpack.Encode(value))
+		w.reform(field, value, false)
+	default:
+		w.Update(field, value)
+	}
+	return ok
 }
 
 // replace puts v in the place of the element at a position of lp.

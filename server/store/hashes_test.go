@@ -313,7 +313,7 @@ func TestACollectionChangesItsFormWhereRedisDoes(t *testing.T) {
 				args = append(args, []byte(member))
 			}
 			if c.at > 0 {
-				w.Expect(args[:c.at])
+				w.AddAll(args[:c.at])
 			}
 			for _, member := range args {
 				w.Add(member)

@@ -156,6 +156,57 @@ func (m *members) scan(cursor uint64, visit func(handle)) (next uint64) {
 // anything but values in place.
 func (m *members) each(visit func(handle) bool) { m.table.each(visit) }
 
+// eachName and eachPair are each for callers that need only the bytes. They take one call for a member.
+func (m *members) eachName(visit func(name []byte) bool) {
+	var room [2 * blockBatch][]byte
+	for blocks, next := m.blocksFrom(0, room[:0]); len(blocks) > 0; blocks, next = m.blocksFrom(next, room[:0]) {
+		for _, b := range blocks {
+			if !visit(keyOf(b)) {
+				return
+			}
+		}
+	}
+}
+
+func (m *members) eachPair(visit func(name, value []byte) bool) {
+	var room [2 * blockBatch][]byte
+	for blocks, next := m.blocksFrom(0, room[:0]); len(blocks) > 0; blocks, next = m.blocksFrom(next, room[:0]) {
+		for _, b := range blocks {
+			if !visit(keyOf(b), valueOf(b)) {
+				return
+			}
+		}
+	}
+}
+
+// blockBatch is enough blocks to keep a processor fetching as many at once as it can.
+const blockBatch = 32
+
+// blocksFrom appends the blocks of the members in bucket i and the following ones, until it has a batch,
+// and loads them all at the same time. It returns the bucket to go on with.
+func (m *members) blocksFrom(i uint64, blocks [][]byte) (batch [][]byte, next uint64) {
+	t, a := &m.table, m.table.arena
+	for ; i < t.buckets && len(blocks) < blockBatch; i++ {
+		b := t.bucket(i)
+		for slot := range bucketSlots {
+			if b.tag(slot) != 0 {
+				blocks = append(blocks, a.block(b.handle(slot)))
+			}
+		}
+		if b.linked() {
+			for l, e := t.tail(b), 0; l.tag(e) != 0; e++ {
+				blocks = append(blocks, a.block(l.place(e).handle()))
+			}
+		}
+	}
+	var seen byte
+	for _, b := range blocks {
+		seen += b[0]
+	}
+	a.fetched = seen
+	return blocks, i
+}
+
 // random draws a member, each with the same chance, given r; 0 if there is none.
 func (m *members) random(r uint64) handle { return m.table.random(r) }
 
@@ -173,6 +224,14 @@ func (m *members) copyTo(to *members, visit func(from, to handle)) {
 		}
 		return true
 	})
+}
+
+// fit ends table.expect, and shrinks the table if far fewer members have come than were expected.
+func (m *members) fit() {
+	m.table.expect(0)
+	for m.table.sparse() {
+		m.table.merge()
+	}
 }
 
 // release is Object.Release.

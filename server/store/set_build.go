@@ -8,8 +8,9 @@ import (
 // SetBuilder is a set that belongs to no key yet: the result of a union, say. It
 // ends with Store or Discard.
 type SetBuilder struct {
-	k *Keyspace
-	v SetView
+	k        *Keyspace
+	v        SetView
+	expected int // members for which a dict gets room at once
 }
 
 // NewSet makes an empty set as Redis begins one whose first member it does not
@@ -38,22 +39,40 @@ func (b *SetBuilder) Add(member []byte) (added bool) {
 	if b.v.large != nil {
 		return b.v.large.put(member, nil)
 	}
-	n, isInt := listpack.ParseInt(member)
-	if b.v.Has(member) {
+	if b.v.index == nil {
+		b.v = b.v.Indexed(b.Len()) // as many more may well come
+	}
+	if b.v.locate(member) != 0 {
 		return false
 	}
-	switch enc := b.k.Limits.afterMember(b.v, len(member), isInt); {
-	case enc == EncodingHashtable:
-		b.v = SetView{encoding: enc, large: b.v.toDict(b.k)}
-		return b.v.large.put(member, nil)
-	case enc == EncodingIntset:
-		b.v.packed, _ = intset.Add(b.v.packed, n)
-		return true
-	case enc != b.v.encoding:
-		b.v = SetView{encoding: enc, packed: b.v.toListpack()}
-	}
-	b.v.packed = listpack.Append(b.v.packed, member)
+	b.AddNew(member)
 	return true
+}
+
+// AddNew is Add for a member that is not in the set.
+func (b *SetBuilder) AddNew(member []byte) {
+	l, v := &b.k.Limits, &b.v
+	switch v.encoding {
+	case EncodingIntset:
+		n, isInt := listpack.ParseInt(member)
+		if isInt && l.fitsIntset(v.packed) {
+			v.packed, _ = intset.Add(v.packed, n)
+			return
+		}
+		if !isInt && l.becomesListpack(v.packed, member) {
+			*v = SetView{encoding: EncodingListpack, packed: listpack.Append(v.toListpack(), member)}
+			return
+		}
+	case EncodingListpack:
+		if l.fitsListpack(v.packed, member) {
+			v.packed = listpack.Append(v.packed, member)
+			return
+		}
+	}
+	if v.large == nil {
+		*v = SetView{encoding: EncodingHashtable, large: v.toDict(b.k, b.expected)}
+	}
+	v.large.insert(member, 0)
 }
 
 // Remove removes a member and reports whether it was there.
@@ -61,7 +80,7 @@ func (b *SetBuilder) Remove(member []byte) bool {
 	if b.v.large != nil {
 		return b.v.large.remove(member)
 	}
-	at, _ := b.v.locate(member)
+	at := b.v.locate(member)
 	if at == 0 {
 		return false
 	}
@@ -69,7 +88,7 @@ func (b *SetBuilder) Remove(member []byte) bool {
 		n, _ := listpack.ParseInt(member)
 		b.v.packed, _ = intset.Remove(b.v.packed, n)
 	} else {
-		b.v.packed = listpack.Delete(b.v.packed, at, 1)
+		b.v.packed, b.v.index = listpack.Delete(b.v.packed, at, 1), nil
 	}
 	return true
 }

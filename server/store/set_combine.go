@@ -1,58 +1,71 @@
 package store
 
 import (
+	"math"
 	"slices"
 
 	"github.com/lockstep-db/lockstep/server/store/intset"
 )
 
-// EachIn visits the members that all others have, too, until visit returns false. visit must not
-// mutate the Keyspace, and keep nothing.
+// Intersections, differences and unions, member by member, so that a reply needs no set of its own. The
+// visit functions must not mutate the Keyspace, and keep nothing.
+
+// EachIn visits the members that all others have, too, until visit returns false.
 func (v SetView) EachIn(others []SetView, visit func(member []byte) bool) {
-	if v.encoding == EncodingIntset && !slices.ContainsFunc(others, func(o SetView) bool { return o.encoding != EncodingIntset }) {
+	if v.encoding == EncodingIntset && allIntsets(others) {
 		v.eachIntIn(others, visit)
 		return
 	}
-	if v.large == nil {
-		v.Each(func(member []byte) bool {
-			for i := range others {
-				if !others[i].Has(member) {
-					return true
-				}
-			}
-			return visit(member)
-		})
-		return
+	v.filter(others, true, visit)
+}
+
+// EachNotIn visits the members that none of the others has, until visit returns false.
+func (v SetView) EachNotIn(others []SetView, visit func(member []byte) bool) {
+	v.filter(others, false, visit)
+}
+
+// filter visits the members for which Has of all others gives the wanted answer.
+func (v SetView) filter(others []SetView, wanted bool, visit func(member []byte) bool) {
+	indexed := make([]SetView, 0, fewSets)
+	for _, o := range others {
+		indexed = append(indexed, o.Indexed(v.Len()))
 	}
-	t := &v.large.table
-	for i := range t.buckets {
-		b := t.bucket(i)
-		for slot := range bucketSlots {
-			if b.tag(slot) != 0 && !t.visitIn(others, b.handle(slot), visit) {
-				return
+	check := func(member []byte) bool {
+		for i := range indexed {
+			if indexed[i].has(member) != wanted {
+				return true
 			}
 		}
-		if b.linked() {
-			l := t.tail(b)
-			for i := 0; l.tag(i) != 0; i++ {
-				if !t.visitIn(others, l.place(i).handle(), visit) {
-					return
-				}
-			}
-		}
+		return visit(member)
+	}
+	if wanted && v.large != nil && len(others) > 0 && others[0].large != nil && others[0].Len() <= similarSize*v.Len() {
+		v.large.eachCandidate(&others[0].large.members, check)
+	} else {
+		v.Each(check)
 	}
 }
 
-// eachIntIn is EachIn when all are intsets: only the members of the result are spelled out.
+func allIntsets(sets []SetView) bool {
+	return !slices.ContainsFunc(sets, func(v SetView) bool { return v.encoding != EncodingIntset })
+}
+
+// eachIntIn is EachIn when all are intsets: only the members of the result are spelled out. A search that
+// fails tells the next member of the other set, and the members before that need no search.
 func (v SetView) eachIntIn(others []SetView, visit func(member []byte) bool) {
 	var digits []byte
-members:
+	least := int64(math.MinInt64)
 	for i := range intset.Len(v.packed) {
 		n := intset.Get(v.packed, i)
-		for o := range others {
-			if _, found := intset.Find(others[o].packed, n); !found {
-				continue members
+		for o := 0; o < len(others) && n >= least; o++ {
+			other := others[o].packed
+			at, _ := intset.Find(other, n)
+			if at == intset.Len(other) {
+				return
 			}
+			least = intset.Get(other, at)
+		}
+		if n < least {
+			continue
 		}
 		if digits = appendInt(digits, n); !visit(digits) {
 			return
@@ -60,23 +73,58 @@ members:
 	}
 }
 
-// visitIn visits the member at h if all others have it, too, and reports whether to go on.
-func (t *table) visitIn(others []SetView, h handle, visit func(member []byte) bool) bool {
-	member := keyOf(t.arena.block(h))
-	return !inAll(others, t.hash.sum(member), member) || visit(member)
+// fewSets is up to how many sets it is quicker to look a member up in all earlier ones than to add it to
+// a table.
+const fewSets = 4
+
+// EachInAny visits every member of the union once. Those of intsets come in ascending order, as Redis
+// has them while they are few.
+func (k *Keyspace) EachInAny(sets []SetView, visit func(member []byte)) {
+	all := func(member []byte) bool {
+		visit(member)
+		return true
+	}
+	switch {
+	case allIntsets(sets):
+		SetView{encoding: EncodingIntset, packed: mergeIntsets(sets)}.Each(all)
+	case len(sets) <= fewSets:
+		for i, v := range sets {
+			v.EachNotIn(sets[:i], all)
+		}
+	default:
+		union := k.Union(sets)
+		union.Set().Each(all)
+		union.Discard()
+	}
 }
 
-// inAll reports whether all sets have a member. All large sets of a keyspace use the same hash of
-// it.
-func inAll(sets []SetView, hash uint64, member []byte) bool {
-	for i := range sets {
-		if d := sets[i].large; d != nil {
-			if _, h := d.table.find(hash, member); h == 0 {
-				return false
-			}
-		} else if !sets[i].Has(member) {
-			return false
-		}
+// mergeIntsets merges by halves, so that it copies a member only log2(len(sets)) times. The result may be
+// one of the sets.
+func mergeIntsets(sets []SetView) []byte {
+	switch len(sets) {
+	case 0:
+		return intset.New()
+	case 1:
+		return sets[0].packed
 	}
-	return true
+	half := len(sets) / 2
+	return intset.Union(mergeIntsets(sets[:half]), mergeIntsets(sets[half:]))
+}
+
+// Union builds the union of sets, in the encoding that it gets in Redis.
+func (k *Keyspace) Union(sets []SetView) *SetBuilder {
+	sum, largest := 0, 0
+	for _, v := range sets {
+		sum, largest = sum+v.Len(), max(largest, v.Len())
+	}
+	b := k.NewSet(EncodingIntset)
+	// The union has at least half as many members as this, so its table will not be sparse.
+	b.expected = min(sum, 2*largest)
+	for _, v := range sets {
+		v.Each(func(member []byte) bool {
+			b.Add(member)
+			return true
+		})
+	}
+	return b
 }

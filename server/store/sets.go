@@ -8,31 +8,50 @@ import (
 )
 
 // A set of integers is an intset up to Limits.SetIntsetEntries; another one is a
-// listpack up to Limits.SetEntries and SetValue; a larger one is a dict.
+// listpack up to Limits.SetEntries and SetValue; a larger one is a dict. A small one with a long
+// member is wide, as a hash is (hash_wide.go).
+
+const kindWideSet = byte(TypeSet)<<4 | byte(encodingWide)
 
 // SetView is a set as it is read. It is valid until the next mutation, and so are
 // the bytes got from it.
 type SetView struct {
-	encoding Encoding
+	encoding Encoding // EncodingListpack also if it is wide
+	wide     bool
 	packed   []byte
 	large    *dict
+	index    *listpack.Index // see Indexed
 }
 
 // Set is the value of an entry of TypeSet.
 func (e Entry) Set() SetView { return setOf(e.arena, e.block()) }
 
 func setOf(a *arena, b []byte) SetView {
-	v := SetView{encoding: Encoding(b[atKind] & 15)}
-	if v.encoding == EncodingHashtable {
-		v.large = a.dictOf(b)
-	} else {
-		v.packed = valueOf(b)
+	switch encoding := Encoding(b[atKind] & 15); encoding {
+	case EncodingHashtable:
+		return SetView{encoding: encoding, large: a.dictOf(b)}
+	case encodingWide:
+		return SetView{encoding: EncodingListpack, wide: true, packed: valueOf(b)}
+	default:
+		return SetView{encoding: encoding, packed: valueOf(b)}
+	}
+}
+
+// Encoding is how Redis would hold the set.
+func (v SetView) Encoding() Encoding {
+	if v.wide {
+		return EncodingHashtable
+	}
+	return v.encoding
+}
+
+// Indexed returns the view for a caller that is going to look up so many members.
+func (v SetView) Indexed(lookups int) SetView {
+	if v.encoding == EncodingListpack {
+		v.index = listpack.NewIndex(lookups, v.Len())
 	}
 	return v
 }
-
-// Encoding is how the set is held.
-func (v SetView) Encoding() Encoding { return v.encoding }
 
 // Len is the number of members.
 func (v SetView) Len() int {
@@ -46,18 +65,14 @@ func (v SetView) Len() int {
 }
 
 // Has reports whether member is in the set.
-func (v SetView) Has(member []byte) bool {
-	switch v.encoding {
-	case EncodingIntset:
-		n, ok := listpack.ParseInt(member)
-		if ok {
-			_, ok = intset.Find(v.packed, n)
-		}
-		return ok
-	case EncodingListpack:
-		return listpack.Find(v.packed, 0, member, 0) != 0
+func (v SetView) Has(member []byte) bool { return v.has(member) }
+
+// has is Has without a copy of the view.
+func (v *SetView) has(member []byte) bool {
+	if v.large != nil {
+		return v.large.find(member) != 0
 	}
-	return v.large.find(member) != 0
+	return v.locate(member) != 0
 }
 
 // Each visits the members until visit returns false. visit must not mutate the
@@ -80,7 +95,7 @@ func (v SetView) Each(visit func(member []byte) bool) {
 			}
 		}
 	default:
-		v.large.each(func(h handle) bool { return visit(v.large.name(h)) })
+		v.large.eachName(visit)
 	}
 }
 
@@ -109,52 +124,35 @@ func (v SetView) Random(r uint64) []byte {
 	return listpack.Get(v.packed, listpack.Seek(v.packed, i), nil)
 }
 
-// withMember is the encoding that a set of n members needs once another one has
-// joined, which is an integer or not. extremes are the least and the greatest
-// member of an intset.
-func (l *Limits) withMember(was Encoding, n int, extremes [2]int64, length int, isInt bool) Encoding {
-	switch {
-	case was == EncodingIntset && isInt:
-		if n < min(l.SetIntsetEntries, 1<<30) {
-			return EncodingIntset
-		}
-		return EncodingHashtable
-	case was == EncodingHashtable, n >= l.SetEntries, length > l.SetValue:
-		return EncodingHashtable
-	case was == EncodingIntset && n > 0 && max(intLen(extremes[0]), intLen(extremes[1])) > l.SetValue:
-		return EncodingHashtable
-	}
-	return EncodingListpack
+// fitsListpack reports whether a set that is a listpack stays one with another member.
+func (l *Limits) fitsListpack(lp, member []byte) bool {
+	return listpack.Len(lp) < l.SetEntries && len(member) <= l.SetValue && len(lp)+len(member) <= maxPacked
 }
 
-// firstEncoding is how a set begins, with its first member and perhaps expected
-// ones.
-func (l *Limits) firstEncoding(isInt bool, expected int) Encoding {
-	switch {
-	case isInt && expected <= l.SetIntsetEntries:
-		return EncodingIntset
-	case expected <= l.SetEntries:
-		return EncodingListpack
-	}
-	return EncodingHashtable
+// fitsIntset reports whether an intset stays one with another integer.
+func (l *Limits) fitsIntset(set []byte) bool {
+	return intset.Len(set) < l.SetIntsetEntries && len(set) <= maxPacked
 }
 
-// afterMember is withMember for a set that is packed.
-func (l *Limits) afterMember(v SetView, length int, isInt bool) Encoding {
-	n := v.Len()
-	var extremes [2]int64
-	if v.encoding == EncodingIntset && n > 0 {
-		extremes = [2]int64{intset.Get(v.packed, 0), intset.Get(v.packed, n-1)}
-	}
-	if len(v.packed)+length > maxPacked {
-		return EncodingHashtable
-	}
-	return l.withMember(v.encoding, n, extremes, length, isInt)
+// fitsWide reports whether a set of n members in so many bytes can be a wide one with another member.
+func (l *Limits) fitsWide(n, bytes int, member []byte) bool {
+	return n < min(l.SetEntries, wideFields) && bytes+len(member) <= wideBytes
 }
 
-// toDict is a dict of all members.
-func (v SetView) toDict(k *Keyspace) *dict {
+// becomesListpack reports whether an intset becomes a listpack with a member that is no integer.
+func (l *Limits) becomesListpack(set, member []byte) bool {
+	n, longest := intset.Len(set), len(member)
+	if n > 0 {
+		longest = max(longest, intLen(intset.Get(set, 0)), intLen(intset.Get(set, n-1)))
+	}
+	return n < l.SetEntries && longest <= l.SetValue && len(set)+len(member) <= maxPacked
+}
+
+// toDict is a dict of all members, with room for as many as are expected in all, if that is more.
+func (v SetView) toDict(k *Keyspace, expected int) *dict {
 	d := k.newDict()
+	d.table.expect(max(v.Len(), expected))
+	defer d.table.expect(0)
 	v.Each(func(member []byte) bool {
 		d.put(member, nil)
 		return true
@@ -174,10 +172,7 @@ func (v SetView) toListpack() []byte {
 // SetEdit changes the set at one key, which is created with its first member and
 // removed with its last one. While it is in use nothing else may change the
 // Keyspace.
-type SetEdit struct {
-	edit
-	expected int
-}
+type SetEdit struct{ edit }
 
 // EditSet begins to change the set at key, which holds a set or nothing.
 func (db *DB) EditSet(key []byte) SetEdit { return SetEdit{edit: db.edit(key)} }
@@ -191,34 +186,20 @@ func (db *DB) EditSetFound(key []byte, e Entry, found bool) SetEdit {
 // Set is the set as it is now. There is one.
 func (w *SetEdit) Set() SetView { return setOf(w.arena(), w.block()) }
 
-// Expect says that these members are going to be added, so that the form that
-// they need is found and room is made at once. Like Redis it takes them all for
-// new ones: too many for a packed set make it a large one.
-func (w *SetEdit) Expect(members [][]byte) {
-	w.expected = len(members)
-	if w.isLarge() {
-		return
-	}
-	l, enc := w.limits(), EncodingHashtable
+// enlarge makes a dict of a set that is packed or missing.
+func (w *SetEdit) enlarge() {
 	if w.h == 0 {
-		_, isInt := listpack.ParseInt(members[0])
-		enc = l.firstEncoding(isInt, len(members))
+		w.setObject(TypeSet, EncodingHashtable, w.db.ks.newDict())
 	} else {
-		enc = w.Set().encoding
-		if enc == EncodingListpack && len(members) > l.SetEntries || enc == EncodingIntset && len(members) > l.SetIntsetEntries {
-			w.setObject(TypeSet, EncodingHashtable, w.Set().toDict(w.db.ks))
-		}
-	}
-	if enc == EncodingListpack && len(members) > 1 && len(members) <= l.SetEntries {
-		w.expect(members)
+		w.setObject(TypeSet, EncodingHashtable, w.Set().toDict(w.db.ks, 0))
 	}
 }
 
-// ExpectMany is Expect for n members that come one after the other, not at hand yet:
+// ExpectMany says that n members are going to be added one after the other:
 // when there are too many for any packed set, it begins as a large one.
 func (w *SetEdit) ExpectMany(n int) {
 	if l := w.limits(); w.h == 0 && n > max(l.SetEntries, l.SetIntsetEntries) {
-		w.setObject(TypeSet, EncodingHashtable, w.db.ks.newDict())
+		w.enlarge()
 	}
 }
 
@@ -236,44 +217,52 @@ func (w *SetEdit) Add(member []byte) (added bool) {
 	if v.encoding == EncodingIntset && isInt {
 		return w.addInt(v, n)
 	}
-	e := listpack.Encode(member)
-	if v.encoding == EncodingListpack && e.Find(v.packed, 0, 0) != 0 {
+	if v.encoding == EncodingListpack && listpack.Find(v.packed, 0, member, 0) != 0 {
 		return false
 	}
-	switch w.limits().afterMember(v, len(member), isInt) {
-	case EncodingHashtable:
-		w.setObject(TypeSet, EncodingHashtable, v.toDict(w.db.ks))
-		return w.dict().put(member, nil)
-	case v.encoding:
-	default:
+	w.addText(&v, member)
+	return true
+}
+
+// addText adds a new member to the packed set v, which is not an intset after that.
+func (w *SetEdit) addText(v *SetView, member []byte) {
+	l := w.limits()
+	var wide bool
+	if v.encoding == EncodingIntset {
+		wide = !l.becomesListpack(v.packed, member)
+	} else {
+		wide = v.wide || !l.fitsListpack(v.packed, member)
+	}
+	if wide && !l.fitsWide(v.Len(), len(v.packed), member) {
+		w.enlarge()
+		w.dict().put(member, nil)
+		return
+	}
+	if v.encoding == EncodingIntset {
 		w.setPacked(TypeSet, EncodingListpack, v.toListpack())
 	}
-	lp := w.packed()
-	at := len(lp) - 1
-	lp = w.splice(at, 0, e.Size())
+	if wide {
+		w.block()[atKind] = kindWideSet
+	}
+	e, at := listpack.Encode(member), len(w.packed())-1
+	lp := w.splice(at, 0, e.Size())
 	e.Put(lp[at:])
 	listpack.Spliced(lp, 1)
-	return true
 }
 
 // begin creates the set with its first member.
 func (w *SetEdit) begin(member []byte, n int64, isInt bool) {
-	l := w.limits()
-	enc := l.firstEncoding(isInt, max(1, w.expected))
-	if enc != EncodingHashtable {
-		enc = l.withMember(enc, 0, [2]int64{}, len(member), isInt)
-	}
-	switch enc {
-	case EncodingHashtable:
-		d := w.db.ks.newDict()
-		d.put(member, nil)
-		w.setObject(TypeSet, enc, d)
-	case EncodingIntset:
-		width := intset.WidthOf(n)
-		set := w.create(byte(TypeSet)<<4|byte(enc), intset.HeaderSize+width)
-		intset.Fill(set, n)
-	default:
+	switch l := w.limits(); {
+	case isInt && l.SetIntsetEntries > 0:
+		intset.Fill(w.create(byte(TypeSet)<<4|byte(EncodingIntset), intset.HeaderSize+intset.WidthOf(n)), n)
+	case l.SetEntries > 0 && len(member) <= l.SetValue:
 		w.createListpack(TypeSet, listpack.Encode(member))
+	case l.fitsWide(0, listpack.Empty, member):
+		w.createListpack(TypeSet, listpack.Encode(member))
+		w.block()[atKind] = kindWideSet
+	default:
+		w.enlarge()
+		w.dict().put(member, nil)
 	}
 }
 
@@ -283,11 +272,9 @@ func (w *SetEdit) addInt(v SetView, n int64) (added bool) {
 	if found {
 		return false
 	}
-	if w.limits().afterMember(v, 0, true) == EncodingHashtable {
-		d := v.toDict(w.db.ks)
-		d.put(strconv.AppendInt(nil, n, 10), nil)
-		w.setObject(TypeSet, EncodingHashtable, d)
-		return true
+	if !w.limits().fitsIntset(v.packed) {
+		w.enlarge()
+		return w.dict().put(strconv.AppendInt(nil, n, 10), nil)
 	}
 	width, count := intset.Width(v.packed), v.Len()
 	if intset.WidthOf(n) > width {
@@ -306,48 +293,40 @@ func (w *SetEdit) Remove(member []byte) bool {
 	if w.h == 0 {
 		return false
 	}
-	v := w.Set()
-	if v.large != nil {
-		removed := v.large.remove(member)
-		if v.large.len() == 0 {
+	if d := w.dict(); d != nil {
+		removed := d.remove(member)
+		if d.len() == 0 {
 			w.remove()
 		}
 		return removed
 	}
-	at, del := v.locate(member)
-	switch {
-	case at == 0:
-		return false
-	case v.Len() == 1:
-		w.remove()
-	case v.encoding == EncodingIntset:
-		count := v.Len()
-		intset.SetLen(w.splice(at, del, 0), count-1)
-	default:
-		listpack.Spliced(w.splice(at, del, 0), -1)
+	v := w.Set()
+	at := v.locate(member)
+	if at != 0 {
+		w.cut(v, at)
 	}
-	return true
+	return at != 0
 }
 
-// locate is where a member lies in a packed set and how many bytes it takes; at
-// is 0 if it is not there.
-func (v SetView) locate(member []byte) (at, size int) {
+// locate is the position of a member in the bytes of a packed set, 0 if it is not there.
+func (v *SetView) locate(member []byte) int {
+	if v.encoding == EncodingListpack {
+		return v.index.Find(v.packed, member, 0)
+	}
+	if n, ok := listpack.ParseInt(member); ok {
+		if i, found := intset.Find(v.packed, n); found {
+			return intset.HeaderSize + i*intset.Width(v.packed)
+		}
+	}
+	return 0
+}
+
+// sizeAt is how many bytes the member at a position of a packed set takes.
+func (v *SetView) sizeAt(at int) int {
 	if v.encoding == EncodingIntset {
-		n, ok := listpack.ParseInt(member)
-		if !ok {
-			return 0, 0
-		}
-		i, found := intset.Find(v.packed, n)
-		if !found {
-			return 0, 0
-		}
-		width := intset.Width(v.packed)
-		return intset.HeaderSize + i*width, width
+		return intset.Width(v.packed)
 	}
-	if at = listpack.Find(v.packed, 0, member, 0); at != 0 {
-		size = listpack.EntrySize(v.packed, at)
-	}
-	return at, size
+	return listpack.EntrySize(v.packed, at)
 }
 
 // SetSetPacked gives key a set in the form of an intset or a listpack, as
@@ -364,5 +343,5 @@ func (db *DB) SetSetPacked(key []byte, encoding Encoding, packed []byte, expireA
 	if v.Len() <= limit {
 		return e
 	}
-	return db.setObject(key, TypeSet, EncodingHashtable, v.toDict(db.ks), keepExpiry)
+	return db.setObject(key, TypeSet, EncodingHashtable, v.toDict(db.ks, 0), keepExpiry)
 }
