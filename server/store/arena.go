@@ -33,7 +33,7 @@ type arena struct {
 	tails   int    // bytes of the tails in databases' tables
 	items   []item // scratch memory of rankings, see gather
 
-	fetched byte // of no meaning: it keeps the compiler from leaving out the reads of table.fetch
+	fetched byte // of no meaning: it keeps the compiler from leaving out reads that only fill the caches
 
 	// spell is scratch memory in which iterators write integers of packed collections as
 	// text, each until the next one.

@@ -26,9 +26,8 @@ type Cut struct {
 	emit   func(db int, e Entry)
 	spaces []*space // yet to be walked; the first one is under way
 
-	enough  bool   // the step under way ends early
-	fetched byte   // means nothing; it keeps the compiler from leaving out the reads of fetchAfter
-	parts   []part // the objects that are being emitted in parts, the first one first
+	enough bool   // the step under way ends early
+	parts  []part // the objects that are being emitted in parts, the first one first
 }
 
 // A part is what is left to be emitted of an object.
@@ -155,7 +154,7 @@ func (c *Cut) leave() {
 // to its end.
 func (s *space) cutBucket(c *Cut) (n int, ended bool) {
 	current := c.ks.marks.current
-	c.fetched += s.table.fetchAfter(s.cut.next)
+	c.ks.arena.fetched = s.table.fetchAfter(s.cut.next)
 	s.cut.next = s.table.walk(s.cut.next, func(h handle) {
 		n++
 		b := s.table.arena.block(h)

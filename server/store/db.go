@@ -8,8 +8,6 @@ type DB struct {
 	ks    *Keyspace
 	id    int
 	space *space
-
-	prefetched byte // of no meaning; see Prefetch
 }
 
 // Index is the number of the database.

@@ -32,12 +32,13 @@ const (
 	shortSize  = 8
 	longSize   = 16 // header with the long lengths
 	expirySize = 12
+	longKeyAt  = longSize + expirySize
 
 	flagLong     = 1
 	flagVolatile = 2 // has an expiry time
 
-	// From largeValue bytes on, the room for the key is a multiple of keyStep. That costs 0.4 % at
-	// most, and RENAME need not move the value: applications build one under a temporary name.
+	// From largeValue bytes on, a value begins at a multiple of keyStep. That costs 0.4 % at most. Aligned
+	// bytes are copied faster, and RENAME need not move them: applications build a value under a temporary name.
 	largeValue = 64 << 10
 	keyStep    = 256
 
@@ -57,7 +58,7 @@ func (s shape) long() bool { return s.key > maxShort || s.val > maxShort }
 func (s shape) keyAt() int {
 	switch {
 	case s.long():
-		return longSize + expirySize
+		return longKeyAt
 	case s.volatile:
 		return shortSize + expirySize
 	}
@@ -69,7 +70,7 @@ func (s shape) keyRoom() int {
 	if s.val < largeValue {
 		return s.key
 	}
-	return (s.key + keyStep - 1) &^ (keyStep - 1)
+	return (longKeyAt+s.key+keyStep-1)&^(keyStep-1) - longKeyAt
 }
 
 func (s shape) valAt() int { return s.keyAt() + s.keyRoom() }
@@ -93,17 +94,13 @@ func shapeOf(b []byte) shape {
 // keyOf is the key of the entry at b. It is short enough for the compiler to put it wherever it is
 // used.
 func keyOf(b []byte) []byte {
-	if b[atFlags] == 0 {
-		end := shortSize + int(b[atShortKey])
-		return b[shortSize:end:end]
+	from, length := shortSize, int(b[atShortKey])
+	if flags := b[atFlags]; flags&flagLong != 0 {
+		from, length = longKeyAt, int(binary.LittleEndian.Uint32(b[shortSize:]))
+	} else if flags != 0 {
+		from += expirySize
 	}
-	return keyBehind(b)
-}
-
-// keyBehind is keyOf for an entry with an expiry time or long lengths.
-func keyBehind(b []byte) []byte {
-	s := shapeOf(b)
-	return b[s.keyAt():][:s.key:s.key]
+	return b[from : from+length : from+length]
 }
 
 // valueOf is the bytes of the value as they are held.

@@ -138,7 +138,7 @@ func TestALargeValueStaysWhereItIsWhenItsKeyIsRenamed(t *testing.T) {
 	for _, c := range []struct {
 		length int
 		moves  bool
-	}{{1, false}, {keyStep, false}, {keyStep + 1, true}, {2 * keyStep, false}, {0, true}} {
+	}{{1, false}, {keyStep - longKeyAt, false}, {keyStep - longKeyAt + 1, true}, {2*keyStep - longKeyAt, false}, {0, true}} {
 		next := []byte(strings.Repeat("n", c.length))
 		db.Rename(name, next)
 		e := must(db.Find(next))

@@ -56,7 +56,7 @@ func (db *DB) Prefetch(hashes []Hash) {
 			}
 		}
 	}
-	db.prefetched = seen
+	t.arena.fetched = seen
 }
 
 // fetchAfter loads the entries of the bucket behind the one that holds position p, for a walk that
