@@ -57,7 +57,7 @@ func (s *Server) stopMeasuring(c *conn) {
 	c.measured = 0
 }
 
-// evictClients runs at the end of a batch.
+// evictClients runs at the end of a batch, and when a request grows beyond the limit.
 func (s *Server) evictClients() {
 	for _, c := range s.pendingWrites {
 		if c != nil {
@@ -67,9 +67,16 @@ func (s *Server) evictClients() {
 	if s.clientSizes.total <= s.clientSizes.limit {
 		return
 	}
+	limit := s.clientSizes.limit
 	for _, c := range s.evictable() {
-		if s.clientSizes.total <= s.clientSizes.limit {
+		if s.clientSizes.total <= limit {
 			return
+		}
+		if run := s.scripts.run; run != nil && run.c == c {
+			// The rest of its transaction needs what closing would free. Its turn comes after the slow
+			// script, and no smaller client goes in its place.
+			limit += c.measured
+			continue
 		}
 		s.log.Noticef("Evicting client: %s", s.clientLine(c))
 		s.stats.evictedClients++

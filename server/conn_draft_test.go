@@ -137,3 +137,27 @@ func TestOnlyUnreadMessagesCountTowardsASubscribersLimit(t *testing.T) {
 		}
 	}
 }
+
+// TestAClientIsNotEvictedInTheMiddleOfItsTransaction: during a slow script, another client's request evicted
+// it, and the rest of the transaction ran with values that had been freed.
+func TestAClientIsNotEvictedInTheMiddleOfItsTransaction(t *testing.T) {
+	i := servertest.Start(t, "--maxmemory-clients", "10mb", "--busy-reply-threshold", "1")
+	admin, writer, other := i.Client(t), i.Client(t), i.Client(t)
+	value := large(8<<20, 1)
+	other.Must("OK", "CLIENT", "NO-EVICT", "ON")
+	admin.Must("OK", "CLIENT", "NO-EVICT", "ON")
+	writer.Must("OK", "MULTI")
+	writer.Must("QUEUED", "EVAL", "while true do end", "0")
+	writer.Must("QUEUED", "SET", "key", value)
+	writer.Send("EXEC")
+	servertest.Until(t, "the script is slow", func() error {
+		if got := admin.Do("PING"); got == "PONG" {
+			return fmt.Errorf("PING is answered with %s", got)
+		}
+		return nil
+	})
+	other.Do("SET", "other", value)
+	admin.Must("OK", "SCRIPT", "KILL")
+	writer.Receive()
+	admin.Must(value, "GET", "key")
+}
