@@ -144,6 +144,63 @@ func TestClientsOutliveARoleThatComesBackAndGoesAgain(t *testing.T) {
 	other.Client(t).Must(strconv.Itoa(n), "GET", "n")
 }
 
+// TestHalfReceivedLargeRequestsArePassedOn: their values lie in drafts, apart from the rest of the input. And
+// a replica does not refuse PUBLISH, so the message could stay with the old primary.
+func TestHalfReceivedLargeRequestsArePassedOn(t *testing.T) {
+	c := newCluster(t, longLease)
+	old, next := c.start("demo-1"), c.start("demo-2")
+	old.lead(next)
+	next.caughtUp(old)
+	old.replicaOnline()
+	one, two := strings.Repeat("one", 100_000), strings.Repeat("two", 100_000)
+	begin := func(missing int, words ...string) (client *servertest.Client, rest []byte) {
+		client, request := old.Client(t), servertest.Request(words...)
+		id, sent := client.Text("CLIENT", "ID"), len(request)-missing
+		client.Write(request[:sent])
+		admin, want := old.Client(t), fmt.Sprintf("tot-net-in=%d ", len(servertest.Request("CLIENT", "ID"))+sent)
+		servertest.Until(t, "the beginning has arrived", func() error {
+			if line := admin.Text("CLIENT", "LIST", "ID", id); !strings.Contains(line, want) {
+				return fmt.Errorf("no %s in %s", want, line)
+			}
+			return nil
+		})
+		return client, request[sent:]
+	}
+	rests := map[*servertest.Client][]byte{}
+	// In the line end, just before it, in the second value, between the values, and in the first one.
+	places := []int{1, 2, 1000, len(two) + 5, len(two) + 1000}
+	for _, missing := range places {
+		writer, rest := begin(missing, "HSET", strconv.Itoa(missing), "one", one, "two", two)
+		rests[writer] = rest
+	}
+	publisher, message := begin(1000, "PUBLISH", "news", one)
+	stalled, _ := begin(1000, "PUBLISH", "news", two)
+	old.must(old.handover(1, next.status().InstanceID, instance.MaxHandoverMillis))
+	held, _ := begin(0, "HSET", "0", "one", one, "two", two)
+	rests[held] = nil
+	next.fence(2)
+	next.promote(2, 2)
+	old.follow(2, next)
+
+	subscriber, reader := next.Client(t), next.Client(t)
+	subscriber.Do("SUBSCRIBE", "news")
+	publisher.Write(message)
+	if got := publisher.Receive(); got != int64(1) || fmt.Sprint(subscriber.Receive()) != "[message news "+one+"]" {
+		t.Errorf("PUBLISH was answered with %v, or its message has changed", got)
+	}
+	for writer, rest := range rests {
+		writer.Write(rest)
+		if got := writer.Receive(); got != int64(2) {
+			t.Errorf("HSET that lacked %d bytes was answered with %v", len(rest), got)
+		}
+	}
+	for _, missing := range append(places, 0) {
+		reader.Must(one, "HGET", strconv.Itoa(missing), "one")
+		reader.Must(two, "HGET", strconv.Itoa(missing), "two")
+	}
+	stalled.AwaitClose()
+}
+
 // TestWaitBelongsToTheNextPrimary: between the handover and the order to follow the next primary, it was
 // answered with an error, although the write before it was safe.
 func TestWaitBelongsToTheNextPrimary(t *testing.T) {
