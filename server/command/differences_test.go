@@ -54,7 +54,8 @@ var differences = []difference{
 			return isOddCursor(o) || walked && (string(args[2]) != "0" || o.elems[0].text != "0" || th.elems[0].text != "0") || sameAnyOrder(args, o, th)
 		}, nil},
 	{"GEODIST GEOSEARCH GEORADIUS GEORADIUS_RO GEORADIUSBYMEMBER GEORADIUSBYMEMBER_RO",
-		"the servers use different code for sines and cosines, whose results may differ in the last bit", sameDistances, nil},
+		"the servers use different code for sines and cosines, whose results may differ in the last bit; " +
+			"with COUNT, the order of members at the same distance is not promised", sameHits, nil},
 	{"SORT SORT_RO", "neither the order of unsorted results is promised, nor that in which the weights of sets and sorted sets are read",
 		func(args [][]byte, o, th replyNode) bool {
 			// 7.0 rejects scores too small to keep all their digits when it unpacks a sorted set.

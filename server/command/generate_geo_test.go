@@ -2,7 +2,9 @@ package command
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
+	"testing"
 )
 
 // ~g is a key that mostly holds positions, ~p a longitude and a latitude, ~m a
@@ -87,4 +89,46 @@ func sameDistances(_ [][]byte, o, th replyNode) bool {
 	a, errA := strconv.ParseFloat(o.text, 64)
 	b, errB := strconv.ParseFloat(th.text, 64)
 	return errA == nil && errB == nil && a-b < 0.00011 && b-a < 0.00011
+}
+
+// sameHits is sameDistances, but members at the same place may come in any order if there is a COUNT, for
+// which Redis' sort is not stable. Only replies with more than names show such ties.
+func sameHits(args [][]byte, o, th replyNode) bool {
+	at := slices.IndexFunc(args, func(arg []byte) bool { return upper(string(arg)) == "COUNT" })
+	bare := func(hit replyNode) bool { return len(hit.elems) < 2 }
+	if at < 0 || len(o.elems) == 0 || len(o.elems) != len(th.elems) || slices.ContainsFunc(slices.Concat(o.elems, th.elems), bare) {
+		return sameDistances(nil, o, th)
+	}
+	samePlace := func(a, b replyNode) bool {
+		return sameDistances(nil, replyNode{elems: a.elems[1:]}, replyNode{elems: b.elems[1:]})
+	}
+	full, last := string(args[at+1]) == strconv.Itoa(len(th.elems)), th.elems[len(th.elems)-1]
+	for i, theirs := range th.elems {
+		found := slices.ContainsFunc(o.elems, func(ours replyNode) bool { return sameDistances(nil, ours, theirs) })
+		mayBeCut := full && samePlace(theirs, last)
+		if !samePlace(o.elems[i], theirs) || !found && !mayBeCut {
+			return false
+		}
+	}
+	return true
+}
+
+func TestOnlyHitsAtTheSamePlaceMayDiffer(t *testing.T) {
+	hits := func(pairs string) (reply replyNode) { // a letter for the member, a digit for its distance
+		for ; pairs != ""; pairs = pairs[2:] {
+			reply.elems = append(reply.elems, replyNode{elems: []replyNode{{text: pairs[:1]}, {text: pairs[1:2]}}})
+		}
+		return reply
+	}
+	for _, c := range []struct {
+		count, ours string
+		same        bool
+	}{
+		{"3", "b1a1c2", true}, {"3", "a1b1d2", true}, {"4", "a1b1d2", false},
+		{"3", "a1a1c2", false}, {"3", "a1c1b2", false}, {"3", "a1c2b1", false}, {"3", "a1b1", false},
+	} {
+		if got := sameHits([][]byte{[]byte("COUNT"), []byte(c.count)}, hits(c.ours), hits("a1b1c2")); got != c.same {
+			t.Errorf("%+v: %v", c, got)
+		}
+	}
 }
