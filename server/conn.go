@@ -118,7 +118,6 @@ func (s *Server) closeConn(c *conn) {
 	}
 	c.flags |= flagClosed
 	s.endTransaction(c)
-	s.unwatchAll(c)
 	if c.files != nil {
 		s.forgetFiles(c)
 	}
@@ -156,7 +155,6 @@ func (s *Server) detachForReplication(c *conn) {
 	c.flags |= flagReplica
 	s.stopMeasuring(c)
 	s.endTransaction(c)
-	s.unwatchAll(c)
 }
 
 func (c *conn) set(f connFlags, on bool) {

@@ -143,7 +143,7 @@ func (s *Server) dropReplies(c *conn) {
 }
 
 // weighLoans computes how much memory is in use only because c has not yet read values whose
-// keys have since been changed or deleted.
+// keys have since been changed or deleted, or that never had a key, as messages.
 func (s *Server) weighLoans(c *conn) {
 	c.kept = 0
 	for i, l := range c.out.Loans {

@@ -38,8 +38,8 @@ func (v SetView) filter(others []SetView, wanted bool, visit func(member []byte)
 		}
 		return visit(member)
 	}
-	if wanted && v.large != nil && len(others) > 0 && others[0].large != nil && others[0].Len() <= similarSize*v.Len() {
-		v.large.eachCandidate(&others[0].large.members, check)
+	if wanted && v.large != nil && len(others) > 0 && others[0].large != nil && v.large.table.maySieve(&others[0].large.table) {
+		v.large.table.eachCandidate(&others[0].large.table, func(h handle) bool { return check(v.large.name(h)) })
 	} else {
 		v.Each(check)
 	}

@@ -7,7 +7,7 @@ type MemoryStats struct {
 	Tables    int // hash tables and the index of volatile keys
 	Free      int // free blocks within spans that are in use
 	Lent      int // strings that belong to no key any more and are still lent, see Keyspace.Lend
-	Drafts    int // room for strings that are being received, see Keyspace.Draft
+	Drafts    int // room for values that are being received, see Keyspace.Draft
 	Idle      int // what is free and has yet to be given back, see GiveBack
 	Reserved  int // all of the above: what is taken from the operating system, at most
 	Detached  int // number of keys of cleared databases that Step has yet to free; Entries counts them

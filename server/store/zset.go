@@ -79,14 +79,8 @@ func (s SortedSetView) EachCandidate(other SortedSetView, visit func(member []by
 		s.Each(visit)
 		return
 	}
-	m, room := &s.large.members, make([]slot, 0, usualSlots)
-	for i := range m.table.buckets {
-		for _, c := range m.table.candidatesIn(&other.large.members.table, i, room) {
-			if !visit(m.name(c.h), scoreOf(m.value(c.h))) {
-				return
-			}
-		}
-	}
+	m := &s.large.members
+	m.table.eachCandidate(&other.large.members.table, func(h handle) bool { return visit(m.name(h), scoreOf(m.value(h))) })
 }
 
 // Walk visits n members from a rank on, upwards, or downwards if down is set,
