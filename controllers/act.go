@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 )
 
@@ -106,13 +107,17 @@ func (p *pass) confirm(ctx context.Context, step decide.Step) {
 func (p *pass) elect(ctx context.Context, step decide.Step) error {
 	p.Leases.Revoke(p.key)
 	from := p.c.Status.Primary
+	if step.Replaces(p.c) {
+		p.elections.enter(ctx, p)
+	}
 	if err := p.storeStep(ctx, decide.Elected(p.c, step, p.obs, p.Now())); err != nil {
 		p.memory.uncertain = !apierrors.IsConflict(err)
 		return err
 	}
 	p.memory.times = stepTimes{epoch: p.c.Status.Epoch}
 	if from != "" {
-		p.warn("PrimaryReplaced", "Elect", "%s is to be replaced (%s): epoch %d begins", from, step.Reason, step.Epoch)
+		p.announceElection() // an earlier one has come to nothing
+		p.election = fmt.Sprintf("%s is to be replaced (%s): epoch %d begins", from, step.Reason, step.Epoch)
 	}
 	log.FromContext(ctx).Info("election", "epoch", step.Epoch, "reason", step.Reason, "from", from)
 	return nil
@@ -261,6 +266,11 @@ func (p *pass) complete(ctx context.Context) error {
 	if err := p.finishRouting(); err != nil {
 		return err
 	}
+	p.elections.leave(p)
+	if p.servesAlone() {
+		p.elections.giveWay(ctx)
+	}
+	p.announceElection()
 	changing := p.c.Status.Failover != nil
 	next := decide.Completed(p.c, p.obs, times.promoted, times.routed, p.Now())
 	if err := p.storeStep(ctx, next); err != nil {
@@ -271,6 +281,12 @@ func (p *pass) complete(ctx context.Context) error {
 		p.announceFailover(ctx, next.Status.LastFailover)
 	}
 	return nil
+}
+
+// servesAlone reports whether the new primary takes writes before its replicas follow it.
+func (p *pass) servesAlone() bool {
+	m, _ := p.obs.Member(p.c.Status.Primary)
+	return p.decision.Lease != nil && p.c.Spec.Durability.Mode == v1alpha1.DurabilityAsync && m.View.Status.Refusal == nil
 }
 
 // handover asks the primary to hand over. Afterwards its status says that it takes

@@ -55,6 +55,14 @@ func (p *pass) podOf(name string) *corev1.Pod {
 	return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: p.c.Namespace, Name: name}}
 }
 
+// announceElection reports the one that this pass has begun, unless that is done.
+func (p *pass) announceElection() {
+	if p.election != "" {
+		p.warn("PrimaryReplaced", "Elect", "%s", p.election)
+		p.election = ""
+	}
+}
+
 // announceFailover reports a completed change of primary.
 func (p *pass) announceFailover(ctx context.Context, r *v1alpha1.FailoverReport) {
 	p.Metrics.failover(p.key, r)

@@ -39,6 +39,7 @@
 //	installation.go  operators that were installed separately do not share a cluster
 //	shared_lock.go   and say so when they share the leader's lock
 //	update_turns.go  a new operator version updates one cluster after the other
+//	election_queue.go  the failovers of many clusters take turns
 //	low_priority.go  requests that a failover, of any cluster, interrupts
 //	namespaces.go    nothing is made in a namespace that is being deleted;
 //	                 closed_namespaces.go: and one that is gone does not hold up the others

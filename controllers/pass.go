@@ -30,6 +30,8 @@ type pass struct {
 	problems []decide.Problem
 	// interrupted: something more urgent came up, and the rest still has to be done.
 	interrupted bool
+	// election is the text of an event that waits until clients can write again; empty when there is none.
+	election string
 }
 
 // newest is the cluster from the cache, or as it was last written if the cache does
@@ -136,6 +138,8 @@ func (p *pass) noteFailure(err error) {
 
 // settle takes the steps about the primary, one after the other without a pause.
 func (p *pass) settle(ctx context.Context) error {
+	defer p.announceElection()
+	defer p.elections.leave(p) // one that waits for a lease holds nobody up
 	for range mostSteps {
 		if err := p.look(ctx); err != nil {
 			return err

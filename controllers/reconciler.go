@@ -74,6 +74,7 @@ type Reconciler struct {
 
 	background sync.WaitGroup // requests that outlive the step that sent them
 	upkeeps    upkeeps
+	elections  electionQueue
 	turns      turns
 	changes    changes
 

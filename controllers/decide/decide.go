@@ -151,6 +151,9 @@ func Decide(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) Decisio
 		// Everything below would be decided on a state that is about to change.
 		// Only missing pods cannot wait: without them there may be no candidate.
 		d.CreatePods = s.missingPods()
+		if d.Step.Kind == StepComplete {
+			d.Lease = s.leaseAssignment() // it has no replicas yet, and the API server may take longer than its first lease
+		}
 		return d
 	}
 	d.Imminent = s.imminent(d.Step)

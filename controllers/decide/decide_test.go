@@ -280,6 +280,9 @@ func TestNextStep(t *testing.T) {
 			if d.Step.Kind != tt.kind || d.Step.Why != tt.why {
 				t.Errorf("got %s %s (%s), want %s %s", d.Step.Kind, d.Step.Why, d.Step.Message, tt.kind, tt.why)
 			}
+			if d.Step.Acts() && (d.Lease != nil) != (tt.kind == StepComplete) {
+				t.Errorf("lease %+v; of all steps, only the one after the promotion renews it", d.Lease)
+			}
 		})
 	}
 }
