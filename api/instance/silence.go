@@ -12,10 +12,6 @@ import (
 // cannot tell one from the other. With one, an operator on a busy node would end all its streams, and
 // the handshakes of the new ones would keep it busier still.
 
-// lastLook is how long a read gets after a deadline has passed. A read whose deadline has passed
-// fails without looking at the socket.
-const lastLook = 5 * time.Millisecond
-
 // patience is how long reads of a socket wait, and who is told when that was in vain.
 type patience struct {
 	silence time.Duration
@@ -44,7 +40,7 @@ func untilSilence(parent context.Context, silence time.Duration) (ctx context.Co
 // setPatience bounds all reads, also one that waits already.
 func (c *socketConn) setPatience(p *patience) {
 	c.patience.Store(p)
-	_ = c.SetReadDeadline(time.Now().Add(p.silence - lastLook)) // if the socket is closed, reads say so
+	_ = c.SetReadDeadline(time.Now().Add(p.silence)) // if the socket is closed, reads say so
 }
 
 // readPatiently is Read within the socket's patience.
@@ -57,8 +53,9 @@ func (c *socketConn) readPatiently(b []byte) (int, error) {
 	if p == nil || !errors.Is(err, os.ErrDeadlineExceeded) {
 		return n, err
 	}
-	_ = c.SetReadDeadline(time.Now().Add(lastLook))
-	if n, err = c.Conn.Read(b); errors.Is(err, os.ErrDeadlineExceeded) {
+	// A read whose deadline has passed fails without looking at the socket. This process may be
+	// paused beyond any deadline, so the last look has none.
+	if n, err = readArrived(c.Conn, b); errors.Is(err, os.ErrDeadlineExceeded) {
 		p.ended()
 	}
 	return n, err
