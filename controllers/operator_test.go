@@ -197,6 +197,14 @@ func TestASwitchoverMovesThePrimaryToTheNamedInstance(t *testing.T) {
 	s.eventuallyEvent("SwitchoverDone", "demo-3")
 }
 
+func TestASwitchoverToThePrimarySaysThatNothingWasMoved(t *testing.T) {
+	s := newScene(t)
+	s.create("demo", v1alpha1.LockstepClusterSpec{})
+	s.ready()
+	s.requestSwitchover(s.get("demo").Status.Primary)
+	s.eventuallyEvent("SwitchoverNotNeeded", "nothing was moved")
+}
+
 func TestASwitchoverToNobodyIsRefused(t *testing.T) {
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})

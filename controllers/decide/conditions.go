@@ -12,6 +12,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/desired"
 )
 
 // longestMessage limits a condition's message, in bytes. The API server accepts 32
@@ -275,7 +276,7 @@ func (s situation) rollingUpdate() metav1.Condition {
 func (s situation) storageReady(problems []Problem) metav1.Condition {
 	const kind = v1alpha1.ConditionStorageReady
 	if s.cluster.Spec.Storage.Ephemeral {
-		return condition(kind, true, v1alpha1.ReasonEphemeralStorage, "data lives as long as each pod does")
+		return s.ephemeralStorageReady()
 	}
 	var pending []string
 	for _, m := range s.obs.Members {
@@ -300,9 +301,38 @@ func (s situation) storageReady(problems []Problem) metav1.Condition {
 	return condition(kind, true, v1alpha1.ReasonVolumesBound, "every instance has its volume")
 }
 
+// ephemeralStorageReady warns before the kubelet evicts pods for their snapshots. An instance
+// cannot see that limit: it reports the free room of its node's disk.
+func (s situation) ephemeralStorageReady() metav1.Condition {
+	const kind = v1alpha1.ConditionStorageReady
+	if failing := s.failingDisks(); len(failing) > 0 {
+		return condition(kind, false, v1alpha1.ReasonVolumesFailing, "%s", strings.Join(failing, "; "))
+	}
+	var next int64
+	for _, m := range s.obs.Members {
+		if m.View.Heard(s.now, s.silence) && m.View.Status.Volume != nil {
+			next = max(next, m.View.Status.Volume.NextSnapshotBytes)
+		}
+	}
+	if next > desired.LargestEphemeralSnapshot(s.cluster) {
+		return condition(kind, false, v1alpha1.ReasonVolumesTooSmall,
+			"the data has outgrown its ephemeral storage, and the kubelet may evict the pods for their snapshots: set spec.storage.size to %dGi", roundedGi(next))
+	}
+	return condition(kind, true, v1alpha1.ReasonEphemeralStorage, "data lives as long as each pod does")
+}
+
+// roundedGi rounds bytes up to a power of two of GiB, because a condition must not change with
+// every write.
+func roundedGi(bytes int64) int64 {
+	gi := int64(1)
+	for gi <= (bytes-1)>>30 {
+		gi *= 2
+	}
+	return gi
+}
+
 // smallVolumes describes each instance in touch whose next snapshot would not fit its volume. The
-// size that it names has room for three snapshots, and is a power of two, because a condition must
-// not change with every write.
+// size that it names has room for three snapshots.
 func (s situation) smallVolumes() []string {
 	var small []string
 	for _, m := range s.obs.Members {
@@ -313,11 +343,8 @@ func (s situation) smallVolumes() []string {
 		if v == nil || v.FreeBytes >= v.NextSnapshotBytes+v.NextSnapshotBytes/4 {
 			continue
 		}
-		enough := int64(1) << 30
-		for enough < 3*v.NextSnapshotBytes || enough <= v.SizeBytes {
-			enough *= 2
-		}
-		small = append(small, fmt.Sprintf("%s has too little room on its volume for the next snapshot: set spec.storage.size to %dGi", m.Name, enough>>30))
+		enough := roundedGi(max(3*v.NextSnapshotBytes, v.SizeBytes+1))
+		small = append(small, fmt.Sprintf("%s has too little room on its volume for the next snapshot: set spec.storage.size to %dGi", m.Name, enough))
 	}
 	return small
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -188,5 +189,41 @@ func TestANodeWhoseLossPreventsAFailoverIsNamed(t *testing.T) {
 		if got.Status != metav1.ConditionTrue || (got.Reason == v1alpha1.ReasonReplicasShareNode) != (want != "") || !strings.Contains(got.Message, want) {
 			t.Errorf("on the nodes %s: %s, %s: %s", nodes, got.Status, got.Reason, got.Message)
 		}
+	}
+}
+
+func TestStorageThatCannotTakeTheNextSnapshotIsNotReady(t *testing.T) {
+	const gi = 1 << 30
+	for _, tt := range []struct {
+		name              string
+		ephemeral         bool
+		size, free, next  int64
+		diskError         string
+		reason, inMessage string
+	}{
+		{"a volume with room", false, gi, gi / 2, gi / 4, "", v1alpha1.ReasonVolumesBound, ""},
+		{"a volume without", false, gi, gi / 4, gi / 4, "", v1alpha1.ReasonVolumesTooSmall, "to 2Gi"},
+		{"ephemeral storage with room", true, 100 * gi, 90 * gi, gi, "", v1alpha1.ReasonEphemeralStorage, ""},
+		{"ephemeral storage is outgrown however large the node's disk is", true, 100 * gi, 90 * gi, 3 * gi, "", v1alpha1.ReasonVolumesTooSmall, "to 4Gi"},
+		{"ephemeral storage can fail", true, 100 * gi, 0, gi, "no space left", v1alpha1.ReasonVolumesFailing, "no space left"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			c, obs := wellCluster()
+			c.Spec.Storage = v1alpha1.StorageSpec{Ephemeral: tt.ephemeral, Size: resource.MustParse("1Gi")}
+			st := obs.Members[1].View.Status
+			st.Volume, st.DiskError = &instance.Volume{SizeBytes: tt.size, FreeBytes: tt.free, NextSnapshotBytes: tt.next}, tt.diskError
+			if got := conditionOf(c, obs, v1alpha1.ConditionStorageReady); got.Reason != tt.reason || !strings.Contains(got.Message, tt.inMessage) {
+				t.Errorf("%s: %s; want %s and %q", got.Reason, got.Message, tt.reason, tt.inMessage)
+			}
+		})
+	}
+}
+
+func TestAFullCopyFromAnEmptyWindowIsNotSaidToMissZeroBytes(t *testing.T) {
+	_, obs := wellCluster()
+	primary, replica := obs.Members[0], obs.Members[1]
+	primary.View.Status.Window = instance.Window{}
+	if why := WhyFull(replica, primary); !strings.Contains(why, "keeps nothing yet") {
+		t.Errorf("the event says: %s", why)
 	}
 }

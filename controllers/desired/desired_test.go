@@ -381,11 +381,23 @@ func TestThePlatformMayChooseTheUser(t *testing.T) {
 	}
 }
 
-func TestEphemeralStorageHasRoomForTwoSnapshots(t *testing.T) {
+func TestEphemeralStorageHasRoomForAllSnapshotsOfWhatFitsTheMemory(t *testing.T) {
 	cluster := sample(t, "lockstep_v1alpha1_ephemeral.yaml")
-	limit := Pod(cluster, "demo-1", inputs).Spec.Volumes[0].EmptyDir.SizeLimit
-	if limit.Value() <= 2*cluster.Spec.Storage.Size.Value() {
-		t.Errorf("the limit is %v for snapshots of %v: the kubelet would evict the pod while it saves", limit, &cluster.Spec.Storage.Size)
+	for memory, snapshot := range map[string]int64{"1Gi": cluster.Spec.Storage.Size.Value(), "16Gi": 16 << 30} {
+		limitMemory(memory)(&cluster.Spec)
+		limit := Pod(cluster, "demo-1", inputs).Spec.Volumes[0].EmptyDir.SizeLimit
+		if limit.Value() <= 3*snapshot {
+			t.Errorf("the limit is %v with %s of memory: the kubelet would evict the pod while it saves", limit, memory)
+		}
+	}
+}
+
+func TestAFrozenServerIsReplacedAfterHalfAMinute(t *testing.T) {
+	pod := Pod(sample(t, "lockstep_v1alpha1_lockstepcluster.yaml"), "demo-1", inputs).Spec
+	probe := pod.Containers[0].LivenessProbe
+	grace := cmp.Or(probe.TerminationGracePeriodSeconds, pod.TerminationGracePeriodSeconds)
+	if seconds := int64(probe.FailureThreshold*probe.PeriodSeconds) + *grace; seconds > 30 {
+		t.Errorf("the kubelet kills it after %d s", seconds)
 	}
 }
 

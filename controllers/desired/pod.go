@@ -248,12 +248,11 @@ func resources(c *v1alpha1.LockstepCluster) corev1.ResourceRequirements {
 func dataVolume(c *v1alpha1.LockstepCluster, instance string) corev1.Volume {
 	volume := corev1.Volume{Name: volumeData}
 	if c.Spec.Storage.Ephemeral {
-		// The kubelet evicts a pod that exceeds the limit, and the server writes a
-		// new snapshot beside the old one. Unused room costs nothing.
-		limit := resource.MustParse("64Mi")
-		limit.Add(c.Spec.Storage.Size)
-		limit.Add(c.Spec.Storage.Size)
-		volume.EmptyDir = &corev1.EmptyDirVolumeSource{SizeLimit: &limit}
+		// The kubelet evicts a pod that exceeds the limit. The server writes a new snapshot
+		// beside the old one, and a replaced primary may keep a third one for the writes that
+		// its successor lacks. Unused room costs nothing.
+		limit := resource.NewQuantity(3*LargestEphemeralSnapshot(c)+64<<20, resource.BinarySI)
+		volume.EmptyDir = &corev1.EmptyDirVolumeSource{SizeLimit: limit}
 		return volume
 	}
 	volume.PersistentVolumeClaim = &corev1.PersistentVolumeClaimVolumeSource{ClaimName: ClaimName(instance)}

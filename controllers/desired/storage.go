@@ -40,6 +40,13 @@ func Claim(c *v1alpha1.LockstepCluster, instance string) *corev1.PersistentVolum
 	}
 }
 
+// LargestEphemeralSnapshot is the size in bytes of the snapshots that ephemeral storage has room
+// for. It is at least the memory limit: all instances save the same data, so the kubelet would
+// evict all of them if a user raised only that limit, and the data would be gone.
+func LargestEphemeralSnapshot(c *v1alpha1.LockstepCluster) int64 {
+	return max(c.Spec.Storage.Size.Value(), c.Spec.Resources.Limits.Memory().Value())
+}
+
 // made reports whether the operator has made a claim. A claim that it has only adopted
 // lacks this label.
 func made(claim *corev1.PersistentVolumeClaim) bool { return claim.Labels[labelManagedBy] == ManagedBy }

@@ -6,7 +6,7 @@ metadata:
     kubectl.kubernetes.io/default-container: server
     lockstep.dev/config-hash: dd31ec7502
     lockstep.dev/generation: "0"
-    lockstep.dev/revision: f660b124ee
+    lockstep.dev/revision: 791f9059de
     prometheus.io/path: /metrics
     prometheus.io/port: "8080"
     prometheus.io/scrape: "true"
@@ -127,7 +127,7 @@ spec:
     whenUnsatisfiable: ScheduleAnyway
   volumes:
   - emptyDir:
-      sizeLimit: 4160Mi
+      sizeLimit: 6208Mi
     name: data
   - configMap:
       name: sessions-instances-dd31ec7502
