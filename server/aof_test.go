@@ -218,6 +218,22 @@ func TestALogIsNotPassedOver(t *testing.T) {
 	}
 }
 
+func TestASnapshotBehindASymbolicLinkBecomesTheBaseOfTheLog(t *testing.T) {
+	dir := t.TempDir()
+	first := servertest.Start(t, "--dir", dir, "--dbfilename", "monday.rdb")
+	first.Client(t).Must("OK", "SET", "k", "v")
+	first.Client(t).Must("OK", "SAVE")
+	first.Stop(t)
+	if err := os.Symlink("monday.rdb", filepath.Join(dir, "dump.rdb")); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 { // from the snapshot, and from the log
+		i := servertest.Start(t, "--dir", dir, "--appendonly", "yes")
+		i.Client(t).Must("v", "GET", "k")
+		i.Stop(t)
+	}
+}
+
 // TestALogOfAFewBytesIsNotPassedOver: only larger ones were noticed.
 func TestALogOfAFewBytesIsNotPassedOver(t *testing.T) {
 	for _, tc := range []struct{ name, file, content string }{

@@ -1,11 +1,11 @@
 package server
 
 import (
-	"os"
 	"strconv"
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/link"
+	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/replication"
 )
 
@@ -203,7 +203,7 @@ func (s *Server) warnOfPartialCopy() {
 // save would replace it.
 func (s *Server) keepUnloaded() {
 	path, name := s.snapshotPath(), s.dataPath("unloaded-"+strconv.FormatInt(s.clock.Unix, 10)+".rdb")
-	s.onDataFiles(func() error { return os.Link(path, name) }, func(err error) {
+	s.onDataFiles(func() error { return aof.Disk{}.Link(path, name) }, func(err error) {
 		if err != nil {
 			s.log.Warningf("The snapshot that could not be loaded cannot be kept: %v", err)
 			return

@@ -94,7 +94,7 @@ var divergedSnapshot = regexp.MustCompile(`^diverged-[0-9a-f]{40}-[0-9]+-[0-9]+\
 func keepDivergedSnapshot(tail *link.Tail, path string) (savedTail, error) {
 	dir, name := filepath.Dir(path), tailName(tail, "rdb")
 	older, _ := filepath.Glob(filepath.Join(dir, "diverged-*.rdb")) // fails only for a wrong pattern
-	switch err := os.Link(path, filepath.Join(dir, name)); {
+	switch err := (aof.Disk{}).Link(path, filepath.Join(dir, name)); {
 	case errors.Is(err, fs.ErrNotExist):
 		return savedTail{}, nil // there never was one
 	case err != nil:

@@ -185,3 +185,18 @@ func TestFilesInUseAreNotRepaired(t *testing.T) {
 		t.Errorf("a look beside a running server: %v\n%s", good, report)
 	}
 }
+
+func TestARepairThroughASymbolicLinkKeepsTheOriginal(t *testing.T) {
+	backup, path := file(t, written(t), "*.base.rdb"), filepath.Join(t.TempDir(), "dump.rdb")
+	spoil(t, backup, "base:7")
+	original, err := os.ReadFile(backup)
+	if err = errors.Join(err, os.Symlink(backup, path)); err != nil {
+		t.Fatal(err)
+	}
+	if good, report := run(t, path, true); !good {
+		t.Fatalf("not repaired:\n%s", report)
+	}
+	if kept, err := os.ReadFile(path + ".damaged"); err != nil || !bytes.Equal(kept, original) {
+		t.Errorf("what was set aside is not the original: %v", err)
+	}
+}

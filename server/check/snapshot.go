@@ -26,7 +26,7 @@ func (c *checker) snapshot(path string) error {
 		return nil
 	}
 	return c.damaged(path, damage, counted(contents.Keys, "key"), func() ([]string, error) {
-		original, err := aof.SetAside(path, os.Link)
+		original, err := aof.SetAside(path, aof.Disk{}.Link)
 		if err != nil {
 			return nil, err
 		}

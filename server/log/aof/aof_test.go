@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"strings"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -199,6 +200,24 @@ func TestManifest(t *testing.T) {
 // TestASnapshotThatWasJustCopiedSurvivesAPowerLoss: the log began with it, and the kernel still had its
 // content in memory.
 func TestASnapshotThatWasJustCopiedSurvivesAPowerLoss(t *testing.T) {
+	beginWithSnapshotAndLosePower(t, func(m FS) FS { return m })
+}
+
+func TestASnapshotThatCannotBeLinkedIsCopiedIntoTheLog(t *testing.T) {
+	for _, why := range []error{syscall.EPERM, syscall.EXDEV, syscall.EOPNOTSUPP} {
+		beginWithSnapshotAndLosePower(t, func(m FS) FS { return withoutLinks{m, why} })
+	}
+}
+
+type withoutLinks struct {
+	FS
+	why error
+}
+
+func (w withoutLinks) Link(_, _ string) error { return w.why }
+
+func beginWithSnapshotAndLosePower(t *testing.T, volume func(FS) FS) {
+	t.Helper()
 	for seed := range uint64(20) { // what a power loss leaves is a matter of luck
 		m := newMemFS(rand.New(rand.NewPCG(seed, 1)))
 		copied, err := m.Create("/d/dump.rdb")
@@ -208,7 +227,7 @@ func TestASnapshotThatWasJustCopiedSurvivesAPowerLoss(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w := Where{FS: m, Dir: "/d", Name: "a"}
+		w := Where{FS: volume(m), Dir: "/d", Name: "a"}
 		l, begun := New(Options{Where: w}, nil), make(chan error, 1)
 		l.Restart("/d/dump.rdb", origin(), func(err error) { begun <- err })
 		if err := errors.Join(<-begun, l.Close()); err != nil {

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"syscall"
 	"time"
 )
 
@@ -55,7 +57,7 @@ func (s *Stored) CopyTo(to Where, m Moment) error {
 		if s.path(e.name) == m.file {
 			size = m.size
 		}
-		if err := s.copyFile(to, e.name, size); err != nil {
+		if err := copyFile(s.FS, s.path(e.name), to, e.name, size); err != nil {
 			return fmt.Errorf("copy %s: %w", s.path(e.name), err)
 		}
 		files = append(files, e)
@@ -66,9 +68,20 @@ func (s *Stored) CopyTo(to Where, m Moment) error {
 	return to.putManifest(files)
 }
 
+// linkOrCopy gives the log the file at path under a new name. Linux refuses a hard link to another
+// user's file, such as a backup that root has restored, and to another volume; some volumes have
+// no hard links at all.
+func (w Where) linkOrCopy(path, name string) error {
+	err := w.FS.Link(path, w.path(name))
+	if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EXDEV) || errors.Is(err, errors.ErrUnsupported) {
+		return copyFile(w.FS, path, w, name, -1)
+	}
+	return err
+}
+
 // copyFile copies the first size bytes of a file, or all of them when size is negative.
-func (s *Stored) copyFile(to Where, name string, size int64) error {
-	in, err := s.FS.Open(s.path(name))
+func copyFile(from FS, path string, to Where, name string, size int64) error {
+	in, err := from.Open(path)
 	if err != nil {
 		return err
 	}

@@ -99,8 +99,15 @@ func (Disk) Append(path string) (File, error) {
 	return diskFile{f}, nil
 }
 
-// Link is part of FS.
-func (Disk) Link(from, to string) error { return os.Link(from, to) }
+// Link is part of FS. It follows symbolic links, which link(2) does not: the new name would lead
+// nowhere from another directory, or to whatever replaces the file later.
+func (Disk) Link(from, to string) error {
+	from, err := filepath.EvalSymlinks(from)
+	if err != nil {
+		return err
+	}
+	return os.Link(from, to)
+}
 
 // Rename is part of FS.
 func (Disk) Rename(from, to string) error { return os.Rename(from, to) }

@@ -218,7 +218,7 @@ func (w *writer) restart(seq int64, snapshot string, position Position) error {
 	}
 	err := w.FS.Sync(snapshot) // a person may have copied it here a moment ago
 	if err == nil {
-		err = w.FS.Link(snapshot, w.path(w.baseName(seq)))
+		err = w.linkOrCopy(snapshot, w.baseName(seq))
 	}
 	if err == nil {
 		err = w.FS.SyncDir(w.Dir)
