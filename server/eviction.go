@@ -1,6 +1,7 @@
 package server
 
 import (
+	"bytes"
 	"math"
 	"strings"
 	"time"
@@ -175,9 +176,7 @@ func (s *Server) evictOne() bool {
 	if !ok {
 		return false
 	}
-	if s.env.Touched != nil {
-		s.env.Touched(db.Index(), key)
-	}
+	s.env.TouchDropped(db.Index(), key)
 	db.Delete(key)
 	s.eviction.evicted++
 	s.effects.Effect(db.Index(), [][]byte{command.RemovalWord(s.config.LazyfreeLazyEviction), key})
@@ -237,11 +236,11 @@ func (s *Server) randomCandidate() (db *store.DB, key []byte, ok bool) {
 		v.nextDB = (v.nextDB + 1) % s.keyspace.Databases()
 		db = s.keyspace.DB(v.nextDB)
 		if v.policy.volatile {
-			db.SampleVolatile(s.env.Rand(), 1, func(e store.Entry) { key = append(key[:0], e.Key()...) })
+			db.SampleVolatile(s.env.Rand(), 1, func(e store.Entry) { key, ok = bytes.Clone(e.Key()), true })
 		} else if e, any := db.RandomEntry(s.env.Rand()); any {
-			key = append(key[:0], e.Key()...)
+			key, ok = bytes.Clone(e.Key()), true
 		}
-		if key != nil {
+		if ok {
 			return db, key, true
 		}
 	}

@@ -277,3 +277,14 @@ func TestTimesOfModificationSurviveARestart(t *testing.T) {
 		t.Errorf("the key is idle for %d s, want 1000", idle)
 	}
 }
+
+func TestAKeyWithoutANameIsEvictedLikeAnyOther(t *testing.T) {
+	for _, policy := range []string{"allkeys-random", "volatile-random", "allkeys-lru"} {
+		t.Run(policy, func(t *testing.T) {
+			c := servertest.Start(t, "--maxmemory", "4mb", "--maxmemory-policy", policy).Client(t)
+			c.Must("OK", "SET", "", "", "EX", "1000")
+			c.Must("5000001", "SETRANGE", "", "5000000", "x")
+			c.Must("OK", "SET", "next", "v")
+		})
+	}
+}

@@ -8,7 +8,7 @@ package server
 func (s *Server) hookEnv() {
 	watched, waited, held := s.watch.clients > 0, len(s.waits.queues) > 0, s.quorum.on
 	e, h := &s.env, &s.hooks
-	e.Touched, e.Emptied, e.Swapped, e.Ready, e.Flushed = nil, nil, nil, nil, nil
+	e.Touched, e.Emptied, e.Swapped, e.Ready, e.Flushed, e.Dropped = nil, nil, nil, nil, nil, nil
 	if watched || s.waits.gone > 0 || s.tracking.clients > 0 || held || !s.config.ReplicaReadOnly {
 		e.Touched = h.Touched
 	}
@@ -16,7 +16,7 @@ func (s *Server) hookEnv() {
 		e.Emptied, e.Swapped = h.Emptied, h.Swapped
 	}
 	if s.tracking.clients > 0 {
-		e.Flushed = s.forgetAll
+		e.Flushed, e.Dropped = s.forgetAll, s.invalidateDropped
 	}
 	if waited {
 		e.Ready = h.Ready
@@ -30,7 +30,7 @@ func (s *Server) touched(db int, key []byte) {
 		s.quorum.changed(s.keyspace.Hash(key))
 	}
 	if s.tracking.clients > 0 {
-		s.invalidate(key)
+		s.invalidate(key, s.executing.client)
 	}
 	if len(s.watch.byKey) > 0 {
 		_, exists := s.keyspace.DB(db).Find(key)

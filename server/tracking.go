@@ -40,7 +40,7 @@ type tracking struct {
 // prefixWatch is a prefix in broadcast mode.
 type prefixWatch struct {
 	members []*conn
-	keys    map[string]*conn // keys that changed in this turn, and the client that changed them first; nil: the server itself
+	keys    map[string]*conn // keys that changed in this turn, and the client that changed them; nil: several, or the server itself
 }
 
 // remembers reports whether the server has to remember the keys that c reads.
@@ -94,32 +94,38 @@ func (s *Server) boundTracking() {
 		if int64(len(s.tracking.keys)) <= most || evicted == trackingEvictions {
 			return
 		}
-		s.invalidateReaders([]byte(key), false)
+		s.invalidateReaders([]byte(key), nil)
 		evicted++
 	}
 }
 
-// invalidate is called for every key that changes while any client tracks.
-func (s *Server) invalidate(key []byte) {
+// invalidateDropped is for expiry and eviction, which are no client's own write.
+func (s *Server) invalidateDropped(key []byte) { s.invalidate(key, nil) }
+
+// invalidate is called for every key that changes while any client tracks. by is the client that
+// has changed it, or nil.
+func (s *Server) invalidate(key []byte, by *conn) {
 	t := &s.tracking
 	for prefix, w := range t.prefixes {
 		if !strings.HasPrefix(string(key), prefix) {
 			continue
 		}
-		if _, noted := w.keys[string(key)]; !noted {
-			w.keys[string(key)] = s.executing.client
+		if first, noted := w.keys[string(key)]; !noted {
+			w.keys[string(key)] = by
 			t.changed = true
+		} else if first != nil && first != by {
+			w.keys[string(key)] = nil // with NOLOOP, each has to hear of the other's write
 		}
 	}
-	s.invalidateReaders(key, true)
+	s.invalidateReaders(key, by)
 }
 
 // invalidateReaders sends an invalidation to the clients that have read a key, and forgets them.
-// changed means that the key has changed: then a client with NOLOOP that changed it itself needs
-// no message. When the server only evicts the key from the table, that client does need one.
+// by is the client that has changed the key, which needs no message if it has asked for
+// NOLOOP. When the server only evicts the key from the table, such a client does need one.
 // Redis and Valkey send it none if its own read fills the table, so it keeps its cached value for
 // ever.
-func (s *Server) invalidateReaders(key []byte, changed bool) {
+func (s *Server) invalidateReaders(key []byte, by *conn) {
 	t := &s.tracking
 	ids, known := t.keys[string(key)]
 	if !known {
@@ -131,7 +137,7 @@ func (s *Server) invalidateReaders(key []byte, changed bool) {
 	for _, id := range ids {
 		c := s.conns[id]
 		// The client may have stopped tracking, or changed its mode.
-		if c == nil || c.tracking == nil || c.tracking.broadcast || changed && c.tracking.noLoop && c == s.executing.client {
+		if c == nil || c.tracking == nil || c.tracking.broadcast || c.tracking.noLoop && c == by {
 			continue
 		}
 		if c == s.executing.client {

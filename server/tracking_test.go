@@ -310,3 +310,45 @@ func TestManyPrefixesAreHeldAgainstEachOtherQuickly(t *testing.T) {
 	c.Must("OK", args...)
 	c.Must("OK", "CLIENT", "TRACKING", "OFF")
 }
+
+// announced returns what a client that tracks has been told so far. It takes two round trips,
+// because broadcasts leave at the end of a turn of the loop.
+func announced(c *servertest.Client) (messages string) {
+	for range 2 {
+		for v := c.Do("PING"); v != "PONG"; v = c.Receive() {
+			messages += fmt.Sprint(v)
+		}
+	}
+	return messages
+}
+
+func TestNoLoopDoesNotHideAnothersWriteInTheSameMoment(t *testing.T) {
+	i := servertest.Start(t)
+	c, worker := i.Client(t), i.Client(t)
+	c.Do("HELLO", "3")
+	c.Must("OK", "CLIENT", "TRACKING", "ON", "BCAST", "NOLOOP")
+	worker.Send("BLPOP", "jobs", "0")
+	i.Client(t).AwaitInfo("clients", "blocked_clients", "1")
+	c.Send("RPUSH", "jobs", "a")
+	if got := announced(c); !strings.Contains(got, "jobs") {
+		t.Errorf("the worker has taken the job, and the client hears only %q", got)
+	}
+}
+
+func TestNoLoopDoesNotHideAnExpiryThatTheClientsOwnCommandFinds(t *testing.T) {
+	for _, mode := range []string{"NOLOOP", "NOLOOP BCAST"} {
+		t.Run(mode, func(t *testing.T) {
+			c := servertest.Start(t, "--enable-debug-command", "yes").Client(t)
+			c.Must("OK", "DEBUG", "SET-ACTIVE-EXPIRE", "0")
+			c.Do("HELLO", "3")
+			c.Must("OK", strings.Fields("CLIENT TRACKING ON "+mode)...)
+			c.Must("v", "EVAL", "redis.call('SET', 'session', 'v', 'PX', 1) return redis.call('GET', 'session')", "0")
+			for c.Do("RANDOMKEY") == "session" {
+				continue // until the command finds the key expired
+			}
+			if got := announced(c); !strings.Contains(got, "session") {
+				t.Errorf("the key has expired, and the client hears only %q", got)
+			}
+		})
+	}
+}

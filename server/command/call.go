@@ -62,6 +62,9 @@ type Env struct {
 	// Touched is called for every key that is modified, removed or replaced, for WATCH.
 	// nil: no client watches.
 	Touched func(db int, key []byte)
+	// Dropped is called before Touched when expiry or eviction has changed the key, and not
+	// the command that happens to run. nil: no client needs it.
+	Dropped func(key []byte)
 	// Emptied is called before all keys of a database vanish at once, Swapped after two
 	// databases have traded places. nil: no client watches.
 	Emptied func(db int)
@@ -179,6 +182,16 @@ func (c *Call) touchIn(db int, key []byte) {
 	}
 	if c.Touched != nil {
 		c.Touched(db, key)
+	}
+}
+
+// TouchDropped tells watchers that expiry or eviction has removed a key, or fields of it.
+func (env *Env) TouchDropped(db int, key []byte) {
+	if env.Dropped != nil {
+		env.Dropped(key)
+	}
+	if env.Touched != nil {
+		env.Touched(db, key)
 	}
 }
 

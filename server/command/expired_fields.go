@@ -58,9 +58,7 @@ func (env *Env) ExpireFields(db *store.DB, key []byte, now int64, limit int) (ef
 	}
 	env.Stats.ExpiredFields += int64(len(effect) - 2)
 	env.notifyFieldsIn(db.Index(), "hexpired", key, effect[2:], 1)
-	if env.Touched != nil {
-		env.Touched(db.Index(), key)
-	}
+	env.TouchDropped(db.Index(), key)
 	return effect
 }
 
