@@ -79,7 +79,7 @@ const notPassed = flagClosed | flagCloseAfterReply | flagCloseNow | flagPrimary 
 // passable reports whether all that the successor has to know of a client can be told.
 func (s *Server) passable(c *conn) bool {
 	return c.flags&(notPassed|flagAuthenticated) == flagAuthenticated && c.tx == nil && c.subs == nil && c.tracking == nil && c.replica == nil &&
-		s.managed.users.password != ""
+		len(c.watches) == 0 && s.managed.users.password != ""
 }
 
 // beginPassing is called before this former primary follows its successor.

@@ -356,3 +356,20 @@ func (b *busyClient) more(t *testing.T, why string, n int64) {
 		return nil
 	})
 }
+
+// TestAClientThatWatchesKeysIsNotPassedOn: the next primary knew nothing of its keys, so its transaction overwrote
+// what others had written meanwhile.
+func TestAClientThatWatchesKeysIsNotPassedOn(t *testing.T) {
+	c := newCluster(t, longLease)
+	old, next := c.start("demo-1"), c.start("demo-2")
+	old.lead(next)
+	next.caughtUp(old)
+	old.replicaOnline()
+	client := old.Client(t)
+	client.Must("OK", "WATCH", "key")
+	changePrimary(old, next)
+	next.Client(t).Must("OK", "SET", "key", "theirs")
+	_, _ = client.Conn().Write([]byte("MULTI\r\nSET key mine\r\nEXEC\r\nQUIT\r\n")) // it may be disconnected already
+	client.AwaitClose()
+	next.Client(t).Must("theirs", "GET", "key")
+}
