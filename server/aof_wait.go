@@ -10,16 +10,15 @@ import (
 // awaitsDisk reports whether c's replies have to wait for the disk. Replies to earlier
 // writes are sent as soon as these are safe, or a client that never pauses would get none.
 func (s *Server) awaitsDisk(c *conn) bool {
-	a := &s.aof
+	a, need := &s.aof, s.revealed(c)
 	// An offset above the stream's end is of an earlier history. During a slow script, the log has not got
 	// the writes of this turn yet.
-	waits := c.writeOffset > a.safe && c.writeOffset <= a.position.Offset+a.appended && !c.has(flagReplica) && s.reliesOnDisk()
+	waits := need > a.safe && need <= a.position.Offset+a.appended && !c.has(flagReplica) && s.reliesOnDisk()
 	if waits {
 		s.askDisk()
-		waits = c.writeOffset > a.safe
+		waits = need > a.safe
 	}
 	if !waits {
-		c.disk = replyMark{} // or it would release the next reply
 		return false
 	}
 	if c.disk.offset > 0 && c.disk.offset <= a.safe {
@@ -27,7 +26,7 @@ func (s *Server) awaitsDisk(c *conn) bool {
 		c.disk = replyMark{}
 	}
 	if c.disk.offset == 0 {
-		c.disk = replyMark{c.writeOffset, len(c.out.Buf)}
+		c.disk = replyMark{need, len(c.out.Buf)}
 	}
 	if !c.has(flagAwaitsDisk) {
 		c.flags |= flagAwaitsDisk

@@ -293,7 +293,7 @@ func (s *Server) keyWaitEnded(w *keyWait, why unblockReason) {
 	}
 	before := len(c.out.Buf)
 	call := &command.Call{Env: &s.env, Spec: w.spec} // another client's command may have ended the wait
-	s.prepare(c, call, w.args, c.db, w.sent)
+	s.prepare(c, call, w.spec, w.args, c.db, w.sent)
 	switch why {
 	case unblockTimeout:
 		w.wait.TimedOut(call)

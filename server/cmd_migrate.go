@@ -212,7 +212,7 @@ func (s *Server) migrated(m *migration, r migrateResult) {
 	}
 	before := len(c.out.Buf)
 	call := s.executing.call
-	s.prepare(c, call, m.args, m.db, 0)
+	s.prepare(c, call, m.spec, m.args, m.db, 0)
 	whole := s.executing.enter(c)
 	s.commands.Execute(call, &command.Spec{Name: "migrate", Flags: command.Write, Run: func(call *command.Call) {
 		m.remove(call, r.restored)

@@ -40,6 +40,7 @@ func (c *conn) writable(s *Server) {
 		f.Send()
 		return
 	}
+	c.disk, c.unheld = replyMark{}, replyMark{} // or they would release later replies
 	if c.sent < len(c.out.Buf) {
 		n, errno := s.writeReplies(c)
 		if errno != 0 && errno != syscall.EAGAIN {

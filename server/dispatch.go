@@ -115,12 +115,15 @@ func asReply(err error) command.ReplyError {
 func (s *Server) run(c *conn, call *command.Call, spec *command.Spec, args [][]byte, size int) {
 	began, before := s.executing.began, len(c.out.Buf)
 	again := c.blocked != nil // the command has waited for keys
-	s.prepare(c, call, args, c.db, size)
+	s.prepare(c, call, spec, args, c.db, size)
 
 	whole, wrote := s.executing.enter(c), c.writeOffset
+	if s.quorum.on {
+		s.settleChanges() // keys that the server has just evicted, or removed as expired
+	}
 	s.commands.Execute(call, spec)
-	if spec.Flags&command.ReadOnly != 0 {
-		c.writeOffset = wrote // it may have removed expired keys, but its reply need not wait for the disk
+	if c.writeOffset != wrote && spec.Flags&command.ReadOnly != 0 {
+		c.seen, c.writeOffset = c.writeOffset, wrote // it has removed expired keys; only quorum mode waits for that
 	}
 	if s.tracking.clients > 0 {
 		s.track(spec, args)
@@ -158,7 +161,7 @@ const clockStep = time.Millisecond
 
 // prepare fills a call with everything that a command may ask about the request, the connection
 // and the time.
-func (s *Server) prepare(c *conn, call *command.Call, args [][]byte, db, size int) {
+func (s *Server) prepare(c *conn, call *command.Call, spec *command.Spec, args [][]byte, db, size int) {
 	call.Args, call.RequestBytes = args, size
 	call.DBIndex, call.DB = db, s.keyspace.DB(db)
 	call.Out = &c.out
@@ -166,7 +169,7 @@ func (s *Server) prepare(c *conn, call *command.Call, args [][]byte, db, size in
 	call.Session = c
 	call.FromPrimary = c.has(flagPrimary)
 	call.NoTouch = c.has(flagNoTouch)
-	call.Expiry = s.expiryFor(c)
+	call.Expiry = s.expiryFor(c, spec.Flags)
 	call.Importing = s.importing()
 	call.MayWait = s.executing.client == nil && c.flags&(flagPrimary|flagReplica) == 0
 }
@@ -175,13 +178,18 @@ func (s *Server) prepare(c *conn, call *command.Call, args [][]byte, db, size in
 // server, which decides what expires, so this server must remove nothing.
 func (s *Server) importing() bool { return s.config.ImportMode && !s.isReplica() }
 
-func (s *Server) expiryFor(c *conn) command.ExpiryMode {
+// expiryFor returns how a command of c with these flags treats expired data.
+func (s *Server) expiryFor(c *conn, flags command.Flags) command.ExpiryMode {
 	switch {
 	case c.has(flagPrimary), c.has(flagImporting) && s.importing():
 		return command.ExpireIgnore
-	case s.importing():
+	case s.importing(), !s.repl.Leads():
 		return command.ExpireHide
-	case !s.repl.Leads() || s.keepsStill() || !s.mayOriginate():
+	case flags&command.Write != 0:
+		// A transaction or a script goes on writing when a pause begins, or the lease ends, in the
+		// middle of it. Replicas need the removal to compute the same result.
+		return command.ExpireDelete
+	case s.keepsStill() || !s.mayOriginate():
 		return command.ExpireHide
 	}
 	return command.ExpireDelete

@@ -87,7 +87,7 @@ func TestNothingExpiresWhileTheRemovalWouldBeLost(t *testing.T) {
 		for s.expiring.begin(s); s.expiring.timer != nil; { // on a busy machine a slice may be over before it has begun
 			s.expiring.slice(s)
 		}
-		if mode := s.expiryFor(&conn{}); (mode == command.ExpireHide) != (step.left == 1) {
+		if mode := s.expiryFor(&conn{}, command.ReadOnly); (mode == command.ExpireHide) != (step.left == 1) {
 			t.Errorf("%s: commands treat expired keys by mode %v", step.name, mode)
 		}
 		if got := int(db.Len()); got != step.left {

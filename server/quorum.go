@@ -106,6 +106,26 @@ func (q *quorum) settle(end int64) {
 	q.fresh = q.fresh[:0]
 }
 
+// settleChanges does that, except within a transaction or a script, whose effects are not in the stream yet.
+func (s *Server) settleChanges() {
+	if s.effects.depth == 0 {
+		s.quorum.settle(s.repl.Offset())
+	}
+}
+
+// revealed returns up to where the stream has to be safe before c's replies leave. In quorum mode that includes what
+// c has read, also for the log on disk: an election may rely on that log alone.
+func (s *Server) revealed(c *conn) int64 {
+	if !s.quorum.on {
+		return c.writeOffset
+	}
+	// An offset above the stream's end belongs to an earlier history.
+	return min(max(c.seen, c.writeOffset), s.repl.Offset())
+}
+
+// logHas reports whether the log on disk, if there is one, is known to be safe up to an offset.
+func (s *Server) logHas(offset int64) bool { return s.aof.log == nil || offset <= s.aof.safe }
+
 // noteSeen records how much of the stream the client has seen. It is called after every command,
 // also within transactions and scripts, because the reply of the whole depends on all of them.
 func (s *Server) noteSeen(spec *command.Spec, args [][]byte) {
@@ -121,15 +141,13 @@ func (s *Server) noteSeen(spec *command.Spec, args [][]byte) {
 	if libraries && spec.Flags&command.Write != 0 {
 		q.changed(quorumLibraries)
 	}
-	if s.effects.depth == 0 {
-		q.settle(s.repl.Offset())
-	}
+	s.settleChanges()
 	if c == nil || !libraries && spec.Flags&(command.ReadOnly|command.Write) == 0 {
 		return
 	}
 	s.hasWritten(c) // a replaced primary must not show old data, either
-	if q.newest <= q.held || c.writeOffset >= q.newest {
-		return // enough replicas have all writes; or the reply waits for all writes anyway
+	if q.newest <= q.held && s.logHas(q.newest) || c.writeOffset >= q.newest {
+		return // all writes are safe; or the reply waits for all writes anyway
 	}
 	if libraries {
 		c.seen = max(c.seen, q.all, q.written[quorumLibraries])
@@ -174,14 +192,13 @@ func readsOthers(spec *command.Spec) bool {
 // not wait.
 func (s *Server) awaitsQuorum(c *conn) bool {
 	q := &s.quorum
-	// An offset above the stream's end belongs to an earlier history.
-	need := min(max(c.seen, c.writeOffset), s.repl.Offset())
+	need := s.revealed(c)
 	if need <= q.held || c.has(flagReplica) {
 		c.unheld = replyMark{}
 		return false
 	}
 	if c.unheld.offset > 0 && c.unheld.offset <= q.held {
-		if s.aof.log == nil || c.unheld.offset <= s.aof.safe {
+		if s.logHas(c.unheld.offset) {
 			s.sendUpTo(c, c.unheld.out)
 		}
 		c.unheld = replyMark{}

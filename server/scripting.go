@@ -191,7 +191,7 @@ func (sc *scripting) Call(args [][]byte, proto int) (reply []byte, refused strin
 	}
 	c.out.Buf, c.out.Proto = c.out.Buf[:0], proto
 	call := &sc.call
-	s.prepare(c, call, args, c.db, 0)
+	s.prepare(c, call, spec, args, c.db, 0)
 	call.Now = sc.run.now
 	if sc.run.effects&script.ReplicateReplicas == 0 {
 		s.env.Effects = nil
@@ -236,6 +236,9 @@ func (sc *scripting) refusal(spec *command.Spec, args [][]byte) string {
 	if why := s.aclCheckScript(&sc.conn, spec, args); why != "" {
 		return "-" + string(why)
 	}
+	if run.wrote {
+		return "" // it must not fail half-way. If the lease has ended meanwhile, its reply waits
+	}
 	if spec.Flags&command.ReadOnly != 0 {
 		if why := s.managedReadRefusal(); why != "" {
 			return "-" + string(why)
@@ -245,19 +248,16 @@ func (sc *scripting) refusal(spec *command.Spec, args [][]byte) string {
 		return "Write commands are not allowed from read-only scripts."
 	}
 	if spec.Flags&command.Write != 0 {
-		// A script that has already written must not fail half-way.
-		if !run.wrote {
-			if why := s.writeGate(true); why != "" {
-				run.misplaced = run.misplaced || s.refusedForGood(why)
-				return "-" + string(why)
-			}
+		if why := s.writeGate(true); why != "" {
+			run.misplaced = run.misplaced || s.refusedForGood(why)
+			return "-" + string(why)
 		}
 	} else if spec.Flags&(command.PubSub|command.MayReplicate) == command.PubSub|command.MayReplicate {
 		if why := s.publishGate(); why != "" {
 			return "-" + string(why)
 		}
 	}
-	if spec.Flags&command.DenyOOM != 0 && run.overOOM && !run.allowOOM && !run.wrote && !s.isReplica() {
+	if spec.Flags&command.DenyOOM != 0 && run.overOOM && !run.allowOOM && !s.isReplica() {
 		return "-" + string(command.ErrOutOfMemory)
 	}
 	return ""

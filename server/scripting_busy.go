@@ -99,6 +99,7 @@ func (s *Server) serveWhileBusy() {
 	s.serveArrivals()
 	s.arrivals = arrivals
 	s.checkWrites()
+	s.repl.FeedReplicas() // the writes before the script, whose replies leave now
 	s.writeOthers(sc.run.c)
 	s.executing, s.tls.plaintext, s.waits.busy = executing, tls, serving
 }

@@ -80,10 +80,16 @@ func (c *Call) find(db *store.DB, key []byte) (store.Entry, bool) {
 	if !ok || !c.expired(e) {
 		return e, ok
 	}
-	if c.Expiry == ExpireDelete {
+	if c.removesExpired() {
 		c.expire(db, key)
 	}
 	return store.Entry{}, false
+}
+
+// removesExpired reports whether the call removes the expired data that it reads. A write does so during an
+// import, too, or replicas would compute its result from that data.
+func (c *Call) removesExpired() bool {
+	return c.Expiry == ExpireDelete || c.Expiry == ExpireHide && c.Importing && c.Spec.Has(Write)
 }
 
 // Remove removes a key of the call's database, and informs watchers and listeners. It reports

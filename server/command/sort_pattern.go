@@ -24,11 +24,15 @@ func (s *sorting) follow(c *Call, pattern, element []byte) (value []byte, found 
 	}
 	// This needs a new copy of the name, because an expired key puts it into the effect
 	// of its removal.
-	e, ok := c.FindRead(s.join(prefix, element, suffix))
+	key := s.join(prefix, element, suffix)
+	e, ok := c.FindRead(key)
 	switch {
 	case !ok:
 		return nil, false
 	case inHash && e.Type() == store.TypeHash:
+		if s.store != nil && c.removesExpired() && e.HasExpiredFields(c.Now) {
+			e, _, _ = c.findHashToWrite(key, [][]byte{field}, 1) // or replicas would store its value
+		}
 		return c.hash(e).Get(field, nil)
 	case !inHash && e.Type() == store.TypeString:
 		return c.value(e), true

@@ -345,29 +345,22 @@ func TestAPromotedInstanceShowsWhatReplicasHold(t *testing.T) {
 // TestAModeThatChangesLetsEverybodyGo: what waits is acknowledged as in the new mode.
 func TestAModeThatChangesLetsEverybodyGo(t *testing.T) {
 	primary, replica := pair(t, longLease)
-	terms := func(sync *instance.SyncTerms) {
-		t.Helper()
-		st := primary.status()
-		primary.must(primary.api.Terms(primary.ctx(), instance.TermsRequest{
-			Epoch: 1, BootID: st.BootID, StatusSeq: st.Seq, Members: 2, LeaseMillis: longLease, Sync: sync,
-		}))
-	}
 	replica.freeze()
 	writer := primary.Client(t)
 	writer.Send("SET", "key", "value")
 	primary.awaitWaiting(1)
-	terms(&instance.SyncTerms{})
+	primary.syncTerms(&instance.SyncTerms{})
 	if reply, err := writer.Read(); reply != "OK" {
 		t.Errorf("the write was answered with %v, %v", reply, err)
 	}
 	writer.Must("OK", "SET", "key", "more")
 
-	terms(&instance.SyncTerms{Replicas: 1, Instances: []string{strings.Repeat("0", 40)}}) // who is not there
+	primary.syncTerms(&instance.SyncTerms{Replicas: 1, Instances: []string{strings.Repeat("0", 40)}}) // who is not there
 	if st := primary.status(); st.Sync.Settled {
 		t.Errorf("the terms hold for all earlier writes: %+v", st.Sync)
 	}
 	replica.Signal(t, syscall.SIGCONT)
-	terms(&instance.SyncTerms{Replicas: 1, Instances: []string{replica.status().InstanceID}})
+	primary.syncTerms(&instance.SyncTerms{Replicas: 1, Instances: []string{replica.status().InstanceID}})
 	primary.until("the replica has the earlier writes", func(st *instance.Status) bool { return st.Sync.Settled })
 	writer.Must("more", "GET", "key")
 }

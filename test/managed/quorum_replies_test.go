@@ -1,0 +1,85 @@
+package managed
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/server/servertest"
+)
+
+// syncTerms changes how many replicas the primary of a pair waits for.
+func (m *member) syncTerms(sync *instance.SyncTerms) {
+	m.t.Helper()
+	st := m.status()
+	m.must(m.api.Terms(m.ctx(), instance.TermsRequest{
+		Epoch: 1, BootID: st.BootID, StatusSeq: st.Seq, Members: 2, LeaseMillis: longLease, Sync: sync,
+	}))
+}
+
+// unanswered sends a request on c, and checks that m executes it and holds back the reply. It disconnects all clients.
+func (m *member) unanswered(c *servertest.Client, request string) {
+	m.t.Helper()
+	admin := m.Client(m.t)
+	admin.Must("PONG", "PING")
+	c.Write([]byte(request + "\r\nBLPOP never 0\r\n"))
+	admin.AwaitBlocked(1)
+	admin.Do("CLIENT", "KILL", "TYPE", "normal")
+	if reply := c.AwaitClose(); reply != "" {
+		m.t.Errorf("%s was answered with %q", strings.ReplaceAll(request, "\r\n", "; "), reply)
+	}
+}
+
+// TestAnEarlierWaitReleasesNoReply: a client that had waited when quorum mode was switched off got its next reply
+// at once when the mode was on again.
+func TestAnEarlierWaitReleasesNoReply(t *testing.T) {
+	primary, replica := pair(t, longLease)
+	primary.syncTerms(&instance.SyncTerms{Replicas: 1, Instances: []string{strings.Repeat("0", 40)}}) // who is not there
+	writer := primary.Client(t)
+	writer.Send("SET", "key", "old")
+	primary.awaitWaiting(1)
+	primary.syncTerms(&instance.SyncTerms{})
+	writer.Receive()
+	primary.syncTerms(&instance.SyncTerms{Replicas: 1, Instances: []string{replica.status().InstanceID}})
+	primary.Client(t).Must("old", "GET", "key")
+	replica.freeze()
+	primary.unanswered(writer, "SET key new")
+}
+
+// TestScriptsShowNoRemovalThatReplicasLack: they showed that a key was gone which the server had removed just
+// before them, or for them.
+func TestScriptsShowNoRemovalThatReplicasLack(t *testing.T) {
+	const read = ` "return redis.call('GET', 'key')" 0`
+	t.Run("expired", func(t *testing.T) {
+		primary, replica := pair(t, longLease)
+		leaveExpired(t, primary.Client(t), "SET key value PX 1")
+		replica.freeze()
+		primary.unanswered(primary.Client(t), "EVAL_RO"+read)
+	})
+	t.Run("evicted", func(t *testing.T) {
+		primary, replica := pair(t, longLease)
+		doAll(t, primary.Client(t), "SET key value; CONFIG SET maxmemory 1")
+		replica.freeze()
+		primary.unanswered(primary.Client(t), "CONFIG SET maxmemory-policy allkeys-random\r\nEVAL"+read)
+	})
+}
+
+// TestNoReadShowsWhatThePrimarysLogLacks: an election trusts the intact log of a killed primary, without the
+// replicas. But with a slow disk, readers saw a write that only a replica had.
+func TestNoReadShowsWhatThePrimarysLogLacks(t *testing.T) {
+	c, disk := newCluster(t, longLease), &servertest.Disk{}
+	primary, replica := c.startOn("demo-1", disk, "--appendonly", "yes"), c.start("demo-2")
+	primary.promoteSync(1, 2, 1, replica)
+	replica.follow(1, primary)
+	writer := primary.Client(t)
+	doAll(t, writer, "SET other there; WAITAOF 1 0 0")
+	release := disk.Hang("write")
+	defer release()
+	writer.Send("SET", "key", "value")
+	replica.awaitValue("key", "value")
+	primary.awaitWaiting(0)
+	primary.Client(t).Must("there", "GET", "other")
+	primary.unanswered(primary.Client(t), "GET key")
+	release()
+	primary.Client(t).Must("value", "GET", "key")
+}
