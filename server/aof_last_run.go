@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/log/aof"
 )
 
 // lastRunFile, in the data directory of an instance of a cluster, records under which conditions
@@ -77,7 +78,7 @@ func noteRunning(path string, synced bool) error {
 
 func noteRun(path, how string) error {
 	err := durable.Replace(path, []byte(how+"\n"), 0o600)
-	if noRoom(err) { // without the file the next process expects the worst, as it must
+	if aof.NoRoom(err) { // without the file the next process expects the worst, as it must
 		if err = os.Remove(path); errors.Is(err, fs.ErrNotExist) {
 			err = nil
 		}

@@ -6,7 +6,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"syscall"
 
 	"github.com/lockstep-db/lockstep/server/durable"
 	"github.com/lockstep-db/lockstep/server/log/aof"
@@ -141,7 +140,7 @@ func (s *Server) aofStarted(done func(error)) func(error) {
 	return func(err error) {
 		s.reactor.Post(func() {
 			switch {
-			case noRoom(err):
+			case aof.NoRoom(err):
 				s.aof.vouched = false
 			case err != nil:
 				done(fmt.Errorf("write the append-only file: %w", err))
@@ -152,9 +151,6 @@ func (s *Server) aofStarted(done func(error)) func(error) {
 		})
 	}
 }
-
-// noRoom reports whether something could not be written because the disk, or a quota, is full.
-func noRoom(err error) bool { return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) }
 
 // loadBase loads the files, whose commands the stream has again, or has already.
 func (s *Server) loadBase(found *aof.Stored, already bool, done func(error)) {

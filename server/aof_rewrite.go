@@ -142,6 +142,7 @@ func (s *Server) rewriteLog() {
 	w := &s.aof.rewrite
 	w.scheduled, w.running, w.began = false, true, s.clock.Elapsed()
 	s.commitLog()
+	s.fitBacklog()
 	next := s.aof.log.BeginRewrite(s.here())
 	var sn *runningSnapshot
 	file := s.snapshotOwner().Create(snapshot.FileOptions{Path: next.Path(), Lock: s.aof.lock.Share(), Adopt: true,
@@ -183,6 +184,7 @@ func (s *Server) rewritten(size int64, err error) {
 	defer s.applyAOF()
 	if w.err = err; err != nil {
 		w.failures++
+		s.dropBacklogAfter(err)
 		if line, due := w.why.Tell(err.Error(), s.clock.Mono); due {
 			s.log.Warningf("Background AOF rewrite error: %s; the log goes on with its old base", line)
 		}

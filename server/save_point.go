@@ -109,6 +109,7 @@ func (p *savePoint) ended(s *Server, err error) {
 	}
 	if err != nil {
 		p.failedRow++
+		s.dropBacklogAfter(err)
 		if line, due := p.failures.Tell(err.Error(), s.clock.Mono); due {
 			s.log.Warningf("Background saving error: %s; the previous snapshot is untouched", line)
 		}

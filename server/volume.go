@@ -7,6 +7,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/server/log/aof"
 )
 
 // errNoRoom is why the server does not begin the log's next base: it would fill the volume, and
@@ -19,6 +20,7 @@ type volume struct {
 	size, free int64 // bytes; size is 0 while nothing is known
 	next       int64 // what the next snapshot will take
 	tail       int64 // size of the log behind its base at that time
+	backlog    int64 // and before its base
 	asked      time.Duration
 	asking     bool
 }
@@ -42,7 +44,9 @@ func (s *Server) watchVolume() {
 			v.asking = false
 			if err == nil {
 				v.size, v.free, v.next, v.tail = int64(st.Blocks)*st.Frsize, int64(st.Bavail)*st.Frsize, s.nextSnapshot(), s.tailBytes()
+				v.backlog = s.backlogBytes()
 				s.limitLog()
+				s.fitBacklog()
 			}
 		})
 	})
@@ -57,12 +61,35 @@ func (s *Server) tailBytes() int64 {
 	return p.TailBytes + p.PreallocatedBytes
 }
 
-// roomLeft is how much room there is beyond what the next snapshot takes; known is false before the
-// first look at the volume.
+// backlogBytes is what the log before its base takes of the volume.
+func (s *Server) backlogBytes() int64 {
+	if s.aof.log == nil {
+		return 0
+	}
+	return s.aof.log.Progress().BacklogBytes
+}
+
+// fitBacklog gives up as much of the backlog on disk as the next snapshot needs, and a quarter more for the
+// writes meanwhile.
+func (s *Server) fitBacklog() {
+	if left, known := s.roomLeft(); known && s.aof.log != nil {
+		s.aof.log.TrimBacklog(left - s.nextSnapshot()/4)
+	}
+}
+
+// dropBacklogAfter gives up the backlog on disk if a snapshot has failed for want of room.
+func (s *Server) dropBacklogAfter(err error) {
+	if aof.NoRoom(err) && s.aof.log != nil {
+		s.aof.log.TrimBacklog(0)
+	}
+}
+
+// roomLeft is how much room there is beyond what the next snapshot takes, if the backlog goes; known is false
+// before the first look at the volume.
 func (s *Server) roomLeft() (bytes int64, known bool) {
 	v := &s.volume
 	grown := max(0, s.tailBytes()-v.tail)
-	return v.free - grown - s.nextSnapshot(), v.size > 0
+	return v.free + v.backlog - grown - s.nextSnapshot(), v.size > 0
 }
 
 // nextSnapshot is about how many bytes the next snapshot takes. It is no larger than the data in

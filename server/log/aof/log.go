@@ -56,6 +56,7 @@ type Progress struct {
 	// sync in the background has taken so far.
 	Waiting, Writing, Syncing time.Duration
 
+	BacklogBytes      int64 // size of the files before the base
 	TailBytes         int64 // size of the files behind the base
 	FileBytes         int64 // size of the last of them, which is being written
 	PreallocatedBytes int64 // what that one takes of the volume beyond its size

@@ -155,9 +155,9 @@ func (w *writer) setPast(files []pastSegment) {
 	w.log.mu.Unlock()
 }
 
-// follow adds the file that the stream goes on in. before are the files that lead there.
-func (w *writer) follow(before []pastSegment, next *segment) {
-	before = slices.Clone(before)
+// follow adds the file that the stream goes on in.
+func (w *writer) follow(next *segment) {
+	before := slices.Clone(w.past)
 	if n := len(before); n > 0 && w.file != nil {
 		before[n-1].size = w.size
 	}

@@ -37,9 +37,7 @@ func (w *writer) preallocate() {
 
 // closeFile closes the present file, and releases the blocks that it has not used.
 func (w *writer) closeFile() error {
-	if w.changing.CompareAndSwap(0, time.Now().UnixNano()) { // so that Progress shows a disk that hangs here
-		defer w.changing.Store(0)
-	}
+	defer w.beginChange()()
 	// Also a failed allocation may have left blocks.
 	if w.allocateAt > 0 {
 		_ = w.FS.Trim(w.path(w.name)) // otherwise they go with the file, or at the next start

@@ -21,6 +21,9 @@ func (w *writer) begin(seq int64, position Position, p part, others manifest, af
 		return nil, err
 	}
 	next, err := w.newSegment(seq, position, after)
+	for w.madeRoom(err) {
+		next, err = w.newSegment(seq, position, after)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -33,7 +36,11 @@ func (w *writer) begin(seq int64, position Position, p part, others manifest, af
 // list replaces the manifest. If that fails, the disk may have either one, so nothing
 // more may be added to the files that either names.
 func (w *writer) list(m manifest) error {
-	if err := w.putManifest(m); err != nil {
+	err := w.putManifest(m)
+	for w.madeRoom(err) {
+		err = w.putManifest(m)
+	}
+	if err != nil {
 		err = fmt.Errorf("replace %s: %w", w.Manifest(), err)
 		w.giveUp(err)
 		w.unsure = true
@@ -100,7 +107,7 @@ func (w *writer) divide(seq int64, position Position) error {
 		_ = w.closeFile() // all of it is synced
 		w.older += w.size
 	}
-	w.follow(w.past, next)
+	w.follow(next)
 	w.divided = seq
 	return nil
 }
@@ -271,11 +278,12 @@ func (w *writer) resume(seq int64, end End, position Position) error {
 			after = before[n-1].seq
 		}
 	}
+	w.past = before // begin may need their room
 	next, err := w.begin(seq, position, tail, found, after)
 	if err != nil {
 		return fmt.Errorf("go on with the log: %w", err)
 	}
-	w.follow(before, next)
+	w.follow(next)
 	w.complete, w.older = true, end.bytes
 	w.forgetBuffer()
 	w.forget()

@@ -99,9 +99,17 @@ func (w *writer) run() {
 	}
 }
 
+// beginChange has Progress show a disk that hangs before end is called.
+func (w *writer) beginChange() (end func()) {
+	if !w.changing.CompareAndSwap(0, time.Now().UnixNano()) {
+		return func() {} // a part of a larger change
+	}
+	return func() { w.changing.Store(0) }
+}
+
 func (w *writer) publish() {
 	p := Progress{Complete: w.complete, Err: w.err, TailBytes: w.older + w.size, FileBytes: w.size, DelayedSyncs: w.delayed,
-		PreallocatedBytes: max(0, w.allocated-w.size)}
+		PreallocatedBytes: max(0, w.allocated-w.size), BacklogBytes: w.backlogBytes()}
 	if w.complete {
 		p.Written, p.Synced = w.position.Offset, w.synced
 	}
@@ -151,6 +159,9 @@ func (w *writer) put(p []byte) bool {
 			w.size += int64(len(p))
 			w.err = nil
 			return true
+		}
+		if w.madeRoom(err) {
+			continue
 		}
 		w.err = fmt.Errorf("write %s: %w", w.path(w.name), err)
 		w.publish()

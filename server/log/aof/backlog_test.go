@@ -1,0 +1,66 @@
+package aof
+
+import (
+	"math/rand/v2"
+	"syscall"
+	"testing"
+	"testing/synctest"
+)
+
+// withBacklog is a log with three files of some 1,000 bytes before its base.
+func withBacklog(t *testing.T) (*Log, *memFS) {
+	m := newMemFS(rand.New(rand.NewPCG(1, 1)))
+	l := begun(Where{FS: m, Dir: "/d", Name: "a"})
+	t.Cleanup(func() { _ = l.Close() })
+	l.SetLimits(1<<20, 1<<20)
+	l.Rotate(commit(l, 1000))
+	l.Rotate(commit(l, 1000))
+	rewrite := l.BeginRewrite(commit(l, 1000))
+	if _, err := m.Create(rewrite.Path()); err != nil {
+		t.Fatal(err)
+	}
+	rewrite.End(true, func(error) {})
+	synctest.Wait()
+	return l, m
+}
+
+func TestTheBacklogGoesBeforeAFullDiskStopsTheLog(t *testing.T) {
+	for _, full := range []string{"write", "create", "rename"} {
+		t.Run(full, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				l, m := withBacklog(t)
+				second := l.window().files[1]
+				m.mu.Lock()
+				m.fail = func(op string) error {
+					if op == full && m.names[l.o.path(l.o.tailName(1))] != nil {
+						return syscall.ENOSPC
+					}
+					return nil
+				}
+				m.mu.Unlock()
+				l.Rotate(commit(l, 10))
+				end := commit(l, 10)
+				if p := l.Progress(); p.Err != nil || p.Synced != end.Offset || l.First() != second.from+1 {
+					t.Errorf("the window begins at %d, want %d; %+v", l.First(), second.from+1, p)
+				}
+				if _, got, err := replayed(t, l.o.Where); err != nil || got.Offset != end.Offset {
+					t.Errorf("replayed to %d, want %d: %v", got.Offset, end.Offset, err)
+				}
+			})
+		})
+	}
+}
+
+func TestTrimmingLeavesWhatAStartNeeds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, _ := withBacklog(t)
+		l.Rotate(commit(l, 10))
+		for _, step := range []struct{ limit, files int }{{9000, 5}, {2000, 3}, {-1, 2}} {
+			l.TrimBacklog(int64(step.limit))
+			synctest.Wait()
+			if files := l.window().files; len(files) != step.files {
+				t.Errorf("with a limit of %d there are %v, want %d files", step.limit, files, step.files)
+			}
+		}
+	})
+}
