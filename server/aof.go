@@ -47,6 +47,9 @@ type aofState struct {
 	vouched    bool // the next process will learn that the log is intact
 	unreadable bool // a part of the stream could not be read back
 
+	note runNote
+	owed int64 // writes up to this offset may have been answered on weaker terms than the present ones
+
 	failed   bool  // the last look at the log has found an error
 	why      error // the error that it found
 	failures repeated.Line
@@ -75,7 +78,7 @@ func (s *Server) aofWhere() aof.Where {
 }
 
 func (s *Server) newAOF(found *aof.Stored) *aof.Log {
-	return aof.New(aof.Options{Where: s.aofWhere(), Policy: aofPolicy(s.config.AppendFsync), Retry: diskRetry,
+	return aof.New(aof.Options{Where: s.aofWhere(), Policy: s.syncPolicy(), Retry: diskRetry,
 		MaxWaiting: s.mayAwaitDisk(), Keep: s.keptLog(), Changed: func() { s.reactor.Post(s.diskMoved) },
 		Unbuffered: func(err error) {
 			s.log.Noticef("Clients wait until the log's file has their writes, since there is no shared memory for them: %v", err)
@@ -183,7 +186,7 @@ func (d aofDisk) Replaced() {
 // restartLogHere forgets how far the disk has come with a stream that the server has left.
 func (s *Server) restartLogHere() {
 	a := &s.aof
-	a.position, a.appended, a.due = s.here(), 0, 0
+	a.position, a.appended, a.due, a.owed = s.here(), 0, 0, 0
 	a.safe, a.written = a.position.Offset, 0
 	a.promised, a.restarted = false, a.restarted || a.promised
 	s.releaseWaiting()
@@ -217,7 +220,7 @@ func (s *Server) commitLog() {
 			s.writeSoon(waiting)
 		}
 		s.tellPrimary(aof.Progress{})
-		if !a.crowded && s.config.AppendOnly && waiting > s.mayAwaitDisk()/2 {
+		if !a.crowded && s.appendOnly() && waiting > s.mayAwaitDisk()/2 {
 			a.crowded = true
 			s.askDisk()
 		}
@@ -296,9 +299,6 @@ func (s *Server) applyAOF() {
 		closing := s.freeAOF(a.log, a.lock)
 		waiting, crowded := a.waiting, a.crowded
 		*a = aofState{waiting: waiting, closing: closing, rewrite: a.rewrite.outcome()}
-		if s.config.Managed {
-			s.noteLog()
-		}
 		s.releaseWaiting()
 		s.refuseDiskWaiters()
 		if crowded {
@@ -312,7 +312,7 @@ func (s *Server) applyAOF() {
 }
 
 // wantsLog reports whether the stream is to be kept on disk now.
-func (s *Server) wantsLog() bool { return s.config.AppendOnly || s.aof.once }
+func (s *Server) wantsLog() bool { return s.appendOnly() || s.aof.once }
 
 // openAOF locks the log's files, and runs find outside the reactor to look for a log there. Then
 // it runs then on the reactor, which owns the lock from there on.

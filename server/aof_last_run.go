@@ -51,7 +51,8 @@ func beginRun(path string, synced bool) (lastRun, error) {
 	if !left.intact {
 		return left, noteRun(path, runLost)
 	}
-	return left, noteRunning(path, synced)
+	// What a killed process has not synced is still only in the kernel.
+	return left, noteRunning(path, synced && before != machine)
 }
 
 // thisMachine returns the kernel's boot ID, which changes whenever the machine starts.
@@ -90,28 +91,100 @@ func noteRun(path, how string) error {
 	return nil
 }
 
+// logClaim is what lastRunFile says of the answered writes. A larger one says more.
+type logClaim uint8
+
+const (
+	claimsNothing logClaim = iota
+	claimsWritten
+	claimsSynced
+)
+
+// runNote is what the server knows of lastRunFile. The file must never claim more than the log keeps. So
+// a larger claim is noted when it holds for all earlier writes, and the log keeps to the old claim,
+// whatever the configuration says, until a smaller one is on the disk.
+type runNote struct {
+	claim   logClaim // the most that the file may say
+	unsure  bool     // it may say less
+	writing bool
+	failed  bool // the last attempt
+}
+
+// configuredClaim is what the configuration allows to claim.
+func (s *Server) configuredClaim() logClaim {
+	switch {
+	case !s.config.AppendOnly:
+		return claimsNothing
+	case s.config.AppendFsync == "always":
+		return claimsSynced
+	}
+	return claimsWritten
+}
+
+// appendOnly is the value of that directive which is in force.
+func (s *Server) appendOnly() bool { return s.config.AppendOnly || s.aof.note.claim > claimsNothing }
+
+// syncPolicy is the value of appendfsync which is in force.
+func (s *Server) syncPolicy() aof.Policy {
+	if s.aof.note.claim == claimsSynced {
+		return aof.Always
+	}
+	return aofPolicy(s.config.AppendFsync)
+}
+
 // vouchForLog notes that no write is missing here any more, as soon as this instance has caught
 // up with a primary, or is one, and the log has everything.
 func (s *Server) vouchForLog() {
 	a := &s.aof
-	if !s.config.Managed || a.log == nil || a.vouched || !s.repl.CaughtUp() || !a.log.Progress().Complete {
+	if !s.config.Managed || a.log == nil || a.note.writing {
 		return
 	}
-	a.vouched = true
-	s.noteLog()
+	p := a.log.Progress()
+	if !a.vouched && s.repl.CaughtUp() && p.Complete {
+		s.lookAtDisk() // replies wait for the log from now on
+		a.vouched, a.owed = true, a.due
+	}
+	want, reached := claimsNothing, p.Written
+	if a.vouched {
+		want = s.configuredClaim()
+	}
+	if want == claimsSynced {
+		reached = p.Synced
+	}
+	holds := p.Complete && reached >= a.owed
+	if want < a.note.claim || holds && (want > a.note.claim || a.note.unsure) {
+		s.noteLog(want)
+	}
 }
 
 // noteLog notes what the next process may expect of the log from now on.
-func (s *Server) noteLog() {
-	path, vouched, synced := s.dataPath(lastRunFile), s.aof.vouched, s.config.AppendFsync == "always"
+func (s *Server) noteLog(claim logClaim) {
+	path, n := s.dataPath(lastRunFile), &s.aof.note
+	n.claim, n.writing = max(n.claim, claim), true
 	s.files.lastRun.add(s, func() error {
-		if !vouched {
+		if claim == claimsNothing {
 			return noteRun(path, runLost)
 		}
-		return noteRunning(path, synced)
+		return noteRunning(path, claim == claimsSynced)
 	}, func(err error) {
-		if err != nil {
-			s.log.Warningf("The next election may rely on a wrong picture of this instance's log: %v", err)
+		if err == nil {
+			*n = runNote{claim: claim}
+			s.applyLogSettings()
+			return
 		}
+		if !n.failed {
+			s.log.Warningf("Weaker values of appendonly and appendfsync take no effect until this succeeds: %v", err)
+		}
+		*n = runNote{claim: n.claim, unsure: true, failed: true}
 	})
+}
+
+// applyLogSettings has the log and its note follow appendonly and appendfsync.
+func (s *Server) applyLogSettings() {
+	s.applyAOF()
+	if a := &s.aof; a.log != nil {
+		a.log.SetPolicy(s.syncPolicy())
+		a.owed = a.due
+	}
+	s.vouchForLog()
 }

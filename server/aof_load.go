@@ -20,7 +20,7 @@ import (
 // loadWithLog loads the data set, and calls done on the reactor when the log goes on.
 func (s *Server) loadWithLog(done func(error)) {
 	old := s.dataPath(s.config.AppendFilename)
-	managed, runFile, synced := s.config.Managed, s.dataPath(lastRunFile), s.config.AppendFsync == "always"
+	managed, runFile, claim := s.config.Managed, s.dataPath(lastRunFile), s.configuredClaim()
 	var left lastRun
 	s.openAOF(func(where aof.Where) (found *aof.Stored, err error) {
 		if found, err = findAOF(where, old); err != nil || !managed {
@@ -29,10 +29,13 @@ func (s *Server) loadWithLog(done func(error)) {
 		if found == nil || found.Empty() { // what the last process has noted was about a log that is gone
 			return found, noteRun(runFile, runLost)
 		}
-		left, err = beginRun(runFile, synced)
+		left, err = beginRun(runFile, claim == claimsSynced)
 		return found, err
 	}, func(lock *durable.Lock, found *aof.Stored, err error) {
 		s.aof.intact, s.aof.vouched, s.aof.orderly = left.intact, left.intact, left.orderly
+		if left.intact {
+			s.aof.note = runNote{claim: claim, unsure: true}
+		}
 		s.foundAOF(lock, found, err, func(err error) {
 			if left.orderly && s.aof.intact && err == nil {
 				s.repl.LostNothing()

@@ -39,7 +39,7 @@ func (s *Server) awaitsDisk(c *conn) bool {
 // reliesOnDisk reports whether replies to writes wait for the log. They do not while a log that was just
 // switched on gets its first base, as in Redis. For a later base, those wait that would wait for a slow disk, too.
 func (s *Server) reliesOnDisk() bool {
-	return s.aof.promised || s.aof.restarted && (s.config.AppendFsync == "always" || s.quorum.on)
+	return s.aof.promised || s.aof.restarted && (s.syncPolicy() == aof.Always || s.quorum.on)
 }
 
 // diskPatience is how long clients and replicas wait for a disk that accepts no writes, unless
@@ -96,7 +96,7 @@ func (s *Server) lookAtDisk() aof.Progress {
 	a := &s.aof
 	p := a.log.Progress()
 	p.Err = diskFailure(p)
-	if !s.config.AppendOnly {
+	if !s.appendOnly() {
 		p.Err = nil // BGREWRITEAOF has files written once. No write relies on them, and rewritten tells how it went
 	}
 	a.failed, a.why = p.Err != nil, p.Err
@@ -110,7 +110,7 @@ func (s *Server) lookAtDisk() aof.Progress {
 	}
 	safe := a.written
 	switch {
-	case s.config.AppendFsync == "always":
+	case s.syncPolicy() == aof.Always:
 		safe = p.Synced
 	case s.quorum.on, p.Err != nil:
 		safe = p.Written // however long that takes: an election may rely on it, or the disk may never get it

@@ -135,15 +135,8 @@ func (s *Server) apply(name string, old *config.Config) error {
 		s.hookEnv()
 	case "notify-keyspace-events":
 		s.applyNotify()
-	case "appendonly":
-		s.applyAOF()
-	case "appendfsync":
-		if s.aof.log != nil {
-			s.aof.log.SetPolicy(aofPolicy(cfg.AppendFsync))
-		}
-		if s.aof.vouched {
-			s.noteLog()
-		}
+	case "appendonly", "appendfsync":
+		s.applyLogSettings()
 	case "rdbcompression":
 		s.env.Dumps.Compress = cfg.RDBCompression
 	case "loglevel":

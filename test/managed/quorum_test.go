@@ -440,22 +440,12 @@ func TestWhatIsSaidOfALogFollowsItsSettings(t *testing.T) {
 	dir := t.TempDir()
 	primary := c.startProcess("demo-1", "--dir", dir, "--appendonly", "yes", "--appendfsync", "always")
 	primary.promote(1, 1)
-	noted := func(what string, want bool) {
-		t.Helper()
-		servertest.Until(t, fmt.Sprintf("it is noted that %s: %v", what, want), func() error {
-			how, err := os.ReadFile(filepath.Join(dir, "lockstep-last-run"))
-			if err == nil && strings.Contains(string(how), what) != want {
-				err = errors.New(string(how))
-			}
-			return err
-		})
-	}
 	client := primary.Client(t)
-	noted("each write is synced", true)
+	primary.noted("each write is synced", true)
 	client.Must("OK", "CONFIG", "SET", "appendfsync", "everysec")
-	noted("each write is synced", false)
+	primary.noted("each write is synced", false)
 	client.Must("OK", "CONFIG", "SET", "appendonly", "no")
-	noted("writes may be lost", true)
+	primary.noted("writes may be lost", true)
 	client.Must("OK", "SET", "key", "value")
 	primary.Kill()
 	primary = c.startProcess("demo-1", "--dir", dir, "--appendonly", "yes")

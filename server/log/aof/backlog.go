@@ -14,20 +14,16 @@ func NoRoom(err error) bool { return errors.Is(err, syscall.ENOSPC) || errors.Is
 
 // TrimBacklog has the oldest files before the base removed, until the rest takes at most limit bytes.
 func (l *Log) TrimBacklog(limit int64) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.progress.BacklogBytes <= max(0, limit) {
+	if l.Progress().BacklogBytes <= max(0, limit) {
 		return
 	}
-	// Log.do would commit what was appended, perhaps before the owner has renamed the stream.
-	l.queue = append(l.queue, job{do: func() {
+	l.enqueue(func() {
 		for l.writer.backlogBytes() > limit {
 			if !l.writer.dropOldest() {
 				return
 			}
 		}
-	}})
-	l.writeNow()
+	})
 }
 
 // backlog returns the files of the window that a start does not need, the oldest first.

@@ -198,6 +198,11 @@ func (l *Log) fallBehind() {
 // before.
 func (l *Log) do(fn func()) {
 	l.Commit()
+	l.enqueue(fn)
+}
+
+// enqueue is do for any moment of the owner's turn: it leaves alone what was appended since the last Commit.
+func (l *Log) enqueue(fn func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.queue = append(l.queue, job{do: fn})
@@ -302,7 +307,7 @@ func (l *Log) SetLimits(maxWaiting, keep int64) {
 // SetPolicy changes when written bytes are synced.
 func (l *Log) SetPolicy(p Policy) {
 	l.policy.Store(int32(p))
-	l.do(func() {}) // an empty job: the goroutine then checks what to sync
+	l.enqueue(func() {}) // an empty job: the goroutine then checks what to sync
 }
 
 // Continue goes on with the log that was found, and that was replayed to its end. It
