@@ -162,6 +162,8 @@ type View struct {
 	LastBoot          *instance.Status
 	LastBootMadeAfter time.Time
 	LastBootPeakRate  *float64
+	// Watermark outlasts the processes of the instance, but not that of the operator.
+	Watermark Watermark
 	// Outlives is the address at which the instance is still heard although its pod
 	// is gone from the API server; empty otherwise. A pod that is deleted by force
 	// is gone at once, but its processes run on for some seconds.

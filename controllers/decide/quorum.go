@@ -167,6 +167,8 @@ func (s situation) mayLose(ballot Ballot, best Candidate, members []Member) stri
 		case !m.Voter:
 		case !c.Standing.Eligible():
 			missing = append(missing, m.Name+" "+standingInWords[c.Standing])
+		case m.View.rolledBack(ballot.Lineage):
+			missing = append(missing, fmt.Sprintf("%s has %d bytes less than it had before", m.Name, m.View.Watermark.Offset-c.Offset))
 		case !st.CaughtUp:
 			missing = append(missing, m.Name+" was restarted, and may have lost what it had acknowledged")
 		}
@@ -181,7 +183,7 @@ func (s situation) mayLose(ballot Ballot, best Candidate, members []Member) stri
 // so after its role was over, or the next one, which has loaded all that it had left.
 func (old OldPrimary) finalOffset(v View, b Ballot) *int64 {
 	switch st := v.Status; {
-	case st == nil || st.InstanceID != old.InstanceID || st.Loading != nil:
+	case st == nil || st.InstanceID != old.InstanceID || st.Loading != nil || v.rolledBack(b.Lineage):
 		return nil
 	case st.BootID == old.BootID && (old.gaveUp(v) || Obeys(st, b.Epoch)),
 		st.BootID != old.BootID && st.Intact && b.Lineage.ID != "" && st.History.ReplicationID == b.Lineage.ID:

@@ -39,6 +39,15 @@ func restartedWithLess(m *Member) {
 	m.View.Status.Offset = ptr(int64(10))
 }
 
+// restored has an instance that was seen with its log come back at an offset, sure that it has lost nothing.
+func restored(m *Member, offset int64) {
+	st := m.View.Status
+	st.Log = &instance.Log{SyncedOffset: *st.Offset}
+	m.View.NoteLog(st)
+	st.BootID, st.Intact, st.Offset, st.Log.SyncedOffset = "new", true, &offset, offset
+	m.View.NoteLog(st)
+}
+
 // TestQuorumWritesSurvive: an election goes on only if one of those that hold the last
 // acknowledged write takes part.
 func TestQuorumWritesSurvive(t *testing.T) {
@@ -93,6 +102,20 @@ func TestQuorumWritesSurvive(t *testing.T) {
 			}
 			o.Members[0].View.HeardAt, o.Members[0].View.LostAt = testNow, o.Members[0].View.BootHeardAt
 			o.Members[0].View.Status.Intact = true
+		}, StepElect, ""},
+		{"not when the primary's volume has gone back in time", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			restored(&o.Members[0], 10)
+			restartedWithLess(&o.Members[1])
+			o.Members[0].View.HeardAt, o.Members[0].View.LostAt = testNow, o.Members[0].View.BootHeardAt
+		}, StepWait, "less than it had before"},
+		{"not when a replica's has", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			restored(&o.Members[2], 899)
+		}, StepWait, "demo-3 has 1 bytes less"},
+		{"when a replica is back with all that it had", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			restored(&o.Members[2], 900)
+		}, StepElect, ""},
+		{"when it lacks only what the cluster has left behind", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			o.Members[2].View.Watermark = Watermark{instance.History{ReplicationID: "G"}, 5000}
 		}, StepElect, ""},
 		{"when all were restarted, a person has to say so", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			for i := range o.Members {

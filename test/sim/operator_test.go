@@ -103,6 +103,7 @@ func (o *operator) hear(s *server, st *instance.Status, madeAfter time.Time) {
 		v.Followed, v.SyncTold, v.LinkDown = nil, decide.ToldSync{}, decide.LinkDown{}
 	}
 	v.NoteLink(st, o.time())
+	v.NoteLog(st)
 	v.Status, v.HeardAt, v.MadeAfter = st, o.time(), madeAfter
 	v.Severed, v.Closed, v.Failure, v.LostAt, v.PortsClosedAt = false, false, "", time.Time{}, time.Time{}
 }
