@@ -180,17 +180,23 @@ func Main(m *testing.M) {
 // Main.
 func StartProcess(t testing.TB, directives ...string) *Instance {
 	t.Helper()
+	return Loopback().StartProcess(t, directives...)
+}
+
+// StartProcess runs the server as a process on this host. The directives have to bind it there.
+func (h Host) StartProcess(t testing.TB, directives ...string) *Instance {
+	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatalf("find test binary: %v", err)
 	}
-	return startCommand(t, self, []string{childVariable + "=1"}, directives)
+	return h.startCommand(t, self, []string{childVariable + "=1"}, directives)
 }
 
 // StartBinary runs the server from its binary at path.
 func StartBinary(t testing.TB, path string, directives ...string) *Instance {
 	t.Helper()
-	return startCommand(t, path, nil, directives)
+	return Loopback().startCommand(t, path, nil, directives)
 }
 
 // StartRedis runs the real redis-server, and skips the test where it is not
@@ -201,16 +207,16 @@ func StartRedis(t testing.TB, directives ...string) *Instance {
 	if err != nil {
 		t.Skip("redis-server is not installed (apt-get install redis-server)")
 	}
-	return startCommand(t, path, nil, directives)
+	return Loopback().startCommand(t, path, nil, directives)
 }
 
-func startCommand(t testing.TB, path string, env, directives []string) *Instance {
+func (h Host) startCommand(t testing.TB, path string, env, directives []string) *Instance {
 	t.Helper()
 	// Between finding a free port and using it somebody else may take it.
 	const tries = 5
 	var last error
 	for range tries {
-		i, err := tryCommand(t, path, env, directives)
+		i, err := h.tryCommand(t, path, env, directives)
 		if err == nil {
 			return i
 		}
@@ -220,10 +226,10 @@ func startCommand(t testing.TB, path string, env, directives []string) *Instance
 	return nil
 }
 
-func tryCommand(t testing.TB, path string, env, directives []string) (*Instance, error) {
+func (h Host) tryCommand(t testing.TB, path string, env, directives []string) (*Instance, error) {
 	i := &Instance{Dir: dirOf(t, directives), Port: FreePort(t), output: &Output{}, ended: make(chan struct{})}
-	i.Addr = net.JoinHostPort("127.0.0.1", strconv.Itoa(i.Port))
-	i.cmd = command(path, env, arguments(i.Port, i.Dir, directives))
+	i.Addr = net.JoinHostPort(h.IP, strconv.Itoa(i.Port))
+	i.cmd = command(h, path, env, arguments(i.Port, i.Dir, directives))
 	i.cmd.Stdout, i.cmd.Stderr = i.output, i.output
 	if err := child.Start(i.cmd); err != nil {
 		return nil, err
@@ -240,8 +246,8 @@ func tryCommand(t testing.TB, path string, env, directives []string) (*Instance,
 	return i, nil
 }
 
-func command(path string, env, args []string) *exec.Cmd {
-	cmd := exec.Command(path, args...)
+func command(h Host, path string, env, args []string) *exec.Cmd {
+	cmd := h.Command(path, args...)
 	cmd.Env = append(os.Environ(), env...)
 	return cmd
 }
@@ -255,7 +261,7 @@ func Command(t testing.TB, port int, directives ...string) *exec.Cmd {
 	if err != nil {
 		t.Fatalf("find test binary: %v", err)
 	}
-	return command(self, []string{childVariable + "=1"}, arguments(port, dirOf(t, directives), directives))
+	return command(Loopback(), self, []string{childVariable + "=1"}, arguments(port, dirOf(t, directives), directives))
 }
 
 // awaitReady waits until the server says so.

@@ -88,9 +88,14 @@ func (c *cluster) startProcess(name string, more ...string) *member {
 // process starts a member, and returns it with the address of its instance API.
 func (c *cluster) process(name string, more ...string) (*servertest.Instance, string) {
 	c.t.Helper()
+	return c.processOn(servertest.Loopback(), name, more...)
+}
+
+func (c *cluster) processOn(h servertest.Host, name string, more ...string) (*servertest.Instance, string) {
+	c.t.Helper()
 	port := servertest.FreePort(c.t)
 	args := append(c.directives(name), "--lockstep-api-port", strconv.Itoa(port), "--lockstep-http-port", "0")
-	return servertest.StartProcess(c.t, append(args, more...)...), net.JoinHostPort("127.0.0.1", strconv.Itoa(port))
+	return h.StartProcess(c.t, append(args, more...)...), net.JoinHostPort(h.IP, strconv.Itoa(port))
 }
 
 // member tells an instance who may log in.

@@ -3,9 +3,7 @@ package managed
 import (
 	"flag"
 	"fmt"
-	"net"
 	"path/filepath"
-	"strconv"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -19,22 +17,23 @@ import (
 var faultRounds = flag.Int("fault-rounds", 4, "how many primaries TestQuorumWritesSurvive takes away")
 
 // trio is a cluster of three processes in quorum mode, and the part of an operator that
-// replaces a lost primary. Each replica reaches its primary through a relay.
+// replaces a lost primary.
 type trio struct {
-	t       *testing.T
-	cluster *cluster
-	dirs    [3]string
-	members [3]*member
-	ids     [3]string    // of the instances
-	relays  [3][3]*relay // from a replica to a primary
-	epoch   uint64
-	primary int
-	serving atomic.Value // []string, the addresses for clients
-	asked   atomic.Int64
+	t         *testing.T
+	cluster   *cluster
+	dirs      [3]string
+	members   [3]*member
+	ids       [3]string // of the instances
+	network   network
+	endpoints [3]instance.Endpoint // for replicas
+	epoch     uint64
+	primary   int
+	serving   atomic.Value // []string, the addresses for clients
+	asked     atomic.Int64
 }
 
-func newTrio(t *testing.T) *trio {
-	c := &trio{t: t, cluster: newCluster(t, shortLease)}
+func newTrio(t *testing.T, n network) *trio {
+	c := &trio{t: t, network: n, cluster: newCluster(t, shortLease)}
 	for i := range c.members {
 		c.dirs[i] = t.TempDir()
 		c.start(i)
@@ -44,11 +43,10 @@ func newTrio(t *testing.T) *trio {
 }
 
 func (c *trio) start(i int) {
-	c.members[i] = c.cluster.startProcess(fmt.Sprintf("demo-%d", i+1), "--dir", c.dirs[i], "--appendonly", "yes")
-	c.ids[i] = c.members[i].status().InstanceID
-	for from := range c.members {
-		c.relays[from][i] = newRelay(c.t, net.JoinHostPort("127.0.0.1", strconv.Itoa(c.members[i].Port)))
-	}
+	h := c.network.host(i)
+	m := c.cluster.member(c.cluster.processOn(h, fmt.Sprintf("demo-%d", i+1), "--dir", c.dirs[i], "--appendonly", "yes",
+		"--bind", h.IP, "--lockstep-api-bind", h.IP, "--protected-mode", "no"))
+	c.members[i], c.ids[i], c.endpoints[i] = m, m.status().InstanceID, c.network.endpoint(i, m)
 }
 
 // address lets clients try one instance after the other, as if they did not know which one leads.
@@ -64,7 +62,7 @@ func (c *trio) lead(i int) {
 	c.epoch, c.primary = max(c.epoch, 1), i
 	var ids, addresses []string
 	for j, m := range c.members {
-		addresses = append(addresses, net.JoinHostPort("127.0.0.1", strconv.Itoa(m.Port)))
+		addresses = append(addresses, m.Addr)
 		if j != i {
 			ids = append(ids, c.ids[j])
 		}
@@ -84,7 +82,7 @@ func (c *trio) joins(i int) {
 	st := m.status()
 	m.must(m.api.Follow(m.ctx(), instance.FollowRequest{
 		Epoch: c.epoch, BootID: st.BootID, StatusSeq: st.Seq, LeaseMillis: m.lease,
-		Primary: instance.Endpoint{Host: "127.0.0.1", Port: c.relays[i][c.primary].port()},
+		Primary: c.endpoints[c.primary],
 	}))
 }
 
@@ -117,7 +115,17 @@ func (c *trio) replace() {
 // TestQuorumWritesSurvive: clients race for a few keys while primaries are killed, stopped, cut off
 // and replaced in order. Whatever they are told has to fit into one order of all commands.
 func TestQuorumWritesSurvive(t *testing.T) {
-	c := newTrio(t)
+	raceThroughFaults(t, &relayed{})
+}
+
+// TestQuorumWritesSurviveBetweenNamespaces is the same with partitions that lose packets. A relay's kernel
+// still acknowledges them.
+func TestQuorumWritesSurviveBetweenNamespaces(t *testing.T) {
+	inOwnNetwork(t, func() { raceThroughFaults(t, newBridged(t)) })
+}
+
+func raceThroughFaults(t *testing.T, n network) {
+	c := newTrio(t, n)
 	c.joins(1)
 	c.joins(2)
 	race := chaos.StartRace(chaos.RaceOptions{Clients: 6, Address: c.address, Timeout: 2 * shortLease * time.Millisecond})
@@ -147,10 +155,13 @@ func TestQuorumWritesSurvive(t *testing.T) {
 			goesOn("while the old primary is stopped")
 			m.Signal(t, syscall.SIGCONT)
 		case 2:
-			c.cut(old, true)
+			n.cut(old, true)
+			c.members[(old+1)%3].until("it hears nothing of its primary", func(st *instance.Status) bool {
+				return st.Upstream.LastIOMillis == nil || *st.Upstream.LastIOMillis > shortLease/2
+			})
 			c.replace()
 			goesOn("while the old primary is cut off")
-			c.cut(old, false)
+			n.cut(old, false)
 		case 3:
 			_, err := m.handover(c.epoch, c.ids[(old+1)%3], 500)
 			if code := instance.CodeOf(err); err != nil && code != instance.CodeHandoverTimeout {
@@ -167,12 +178,5 @@ func TestQuorumWritesSurvive(t *testing.T) {
 	t.Logf("%d commands", len(ops))
 	if err := chaos.Explain(ops, filepath.Join(t.ArtifactDir(), "race.html")); err != nil {
 		t.Fatal(err)
-	}
-}
-
-// cut takes a primary's replicas away. Clients still reach it.
-func (c *trio) cut(primary int, cut bool) {
-	for i := range c.relays {
-		c.relays[i][primary].set(cut)
 	}
 }
