@@ -212,7 +212,8 @@ type StorageSpec struct {
 	// take as much again, and the next snapshot while it is written: so leave room for three
 	// times the data. The condition StorageReady tells when the next snapshot would not fit.
 	// The size can grow later, when the storage class allows it. With ephemeral storage it is
-	// the size of the largest snapshot; the room for a second one is added.
+	// the size of the largest snapshot: the pod gets room for three, of this size or of its memory
+	// limit if that is larger.
 	// +kubebuilder:default="1Gi"
 	// +kubebuilder:validation:XValidation:rule="isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi')) >= 0",message="storage.size must be a quantity of at least 64Mi, such as 10Gi"
 	// +optional

@@ -2120,7 +2120,8 @@ spec:
                       take as much again, and the next snapshot while it is written: so leave room for three
                       times the data. The condition StorageReady tells when the next snapshot would not fit.
                       The size can grow later, when the storage class allows it. With ephemeral storage it is
-                      the size of the largest snapshot; the room for a second one is added.
+                      the size of the largest snapshot: the pod gets room for three, of this size or of its memory
+                      limit if that is larger.
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
