@@ -11,6 +11,11 @@ import (
 // bytes for each of them.
 const leastBatch = 8
 
+// copyPerMember is how many bytes of an intset a batch may copy for each of its members. A member that
+// is there already, or goes to the end, moves nothing: so a few must not cost a copy of a long intset.
+// With the default limit, 512 integers of 8 bytes, every batch may.
+const copyPerMember = 1 << 10
+
 // AddAll adds one or more members and returns how many of them are new.
 func (w *SetEdit) AddAll(members [][]byte) (added int) {
 	if len(members) > 1 {
@@ -62,7 +67,7 @@ func (w *SetEdit) addPacked(members [][]byte) (added int, rest [][]byte) {
 	if w.h != 0 {
 		v = w.Set()
 	}
-	if v.Encoding() == EncodingHashtable {
+	if v.Encoding() == EncodingHashtable || v.encoding == EncodingIntset && len(v.packed) > len(members)*copyPerMember {
 		return 0, members
 	}
 	had := v.Len()

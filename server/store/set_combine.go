@@ -24,11 +24,15 @@ func (v SetView) EachNotIn(others []SetView, visit func(member []byte) bool) {
 	v.filter(others, false, visit)
 }
 
+// maxIndexes bounds the memory of a command that names one listpack many times: an index takes 8 to 16
+// bytes for each member.
+const maxIndexes = 64
+
 // filter visits the members for which Has of all others gives the wanted answer.
 func (v SetView) filter(others []SetView, wanted bool, visit func(member []byte) bool) {
-	indexed := make([]SetView, 0, fewSets)
-	for _, o := range others {
-		indexed = append(indexed, o.Indexed(v.Len()))
+	indexed, lookups := append(make([]SetView, 0, fewSets), others...), v.Len()
+	for i := range min(len(indexed), maxIndexes) {
+		indexed[i] = indexed[i].Indexed(lookups)
 	}
 	check := func(member []byte) bool {
 		for i := range indexed {
@@ -77,8 +81,8 @@ func (v SetView) eachIntIn(others []SetView, visit func(member []byte) bool) {
 // a table.
 const fewSets = 4
 
-// EachInAny visits every member of the union once. Those of intsets come in ascending order, as Redis
-// has them while they are few.
+// EachInAny visits every member of the union once. If all sets are intsets, the members come in
+// ascending order, as Redis has them while they are few.
 func (k *Keyspace) EachInAny(sets []SetView, visit func(member []byte)) {
 	all := func(member []byte) bool {
 		visit(member)
