@@ -140,12 +140,17 @@ func (c *Call) fieldsTimed(w *store.HashEdit, key []byte, fields [][]byte, when 
 		c.Rewrite(c.concat([][]byte{hpersistCommand, key, fieldsOption, c.spell(int64(len(fields)))}, fields)...)
 		c.modifiedFields("hpersist", key, fields, 1)
 	case c.past(when):
-		c.Rewrite(c.concat([][]byte{hdelCommand, key}, fields)...)
-		c.removedFields(key, fields, !w.Exists())
+		c.fieldsDeleted(w, key, fields)
 	default:
 		c.Rewrite(c.setTimes(key, when, fields)...)
 		c.modifiedFields("hexpire", key, fields, 1)
 	}
+}
+
+// fieldsDeleted reports that fields were removed, and makes HDEL the command's effect.
+func (c *Call) fieldsDeleted(w *store.HashEdit, key []byte, fields [][]byte) {
+	c.Rewrite(c.concat([][]byte{hdelCommand, key}, fields)...)
+	c.removedFields(key, fields, !w.Exists())
 }
 
 // setTimes is the command that gives fields a time.

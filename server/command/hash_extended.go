@@ -70,15 +70,14 @@ func setAndExpire(c *Call, w *store.HashEdit, key []byte, pairs [][]byte) {
 	for i := 0; i < len(pairs); i += 2 {
 		w.Set(pairs[i], pairs[i+1])
 	}
-	effect := [][]byte{hdelCommand, key}
+	var removed [][]byte
 	for i := 0; i < len(pairs); i += 2 {
 		if w.Delete(pairs[i]) {
-			effect = append(effect, pairs[i])
+			removed = append(removed, pairs[i])
 		}
 	}
 	c.notifyFields("hset", key, pairs, 2)
-	c.Rewrite(effect...)
-	c.removedFields(key, effect[2:], !w.Exists())
+	c.fieldsDeleted(w, key, removed)
 }
 
 // setWithTimes makes replicas set fields, which removes their times, and then gives them the same
@@ -128,6 +127,5 @@ func runHGetDel(c *Call) {
 			removed = appendFrom(removed, fields, i)
 		}
 	}
-	c.Rewrite(c.concat([][]byte{hdelCommand, key}, removed)...)
-	c.removedFields(key, removed, !w.Exists())
+	c.fieldsDeleted(&w, key, removed)
 }

@@ -11,12 +11,9 @@ func runSUnion(c *Call) {
 	if !ok {
 		return
 	}
-	mark, n := c.Out.Mark(), 0
-	c.Keyspace.EachInAny(viewsOf(sets), func(member []byte) {
-		c.Out.Bulk(member)
-		n++
-	})
-	c.Out.InsertSet(mark, n)
+	reply := c.beginSet()
+	c.Keyspace.EachInAny(viewsOf(sets), func(member []byte) { reply.add(member) })
+	reply.end()
 }
 
 func runSUnionStore(c *Call) {
@@ -36,13 +33,9 @@ func runSDiff(c *Call) {
 		result.Discard()
 		return
 	}
-	mark, n := c.Out.Mark(), 0
-	subtract(sets, func(member []byte) bool {
-		c.Out.Bulk(member)
-		n++
-		return true
-	})
-	c.Out.InsertSet(mark, n)
+	reply := c.beginSet()
+	subtract(sets, reply.add)
+	reply.end()
 }
 
 func runSDiffStore(c *Call) {
@@ -61,6 +54,23 @@ func runSDiffStore(c *Call) {
 	})
 	storeSet(c, "sdiffstore", result)
 }
+
+// A setReply is a reply whose number of members is known only at its end.
+type setReply struct {
+	c             *Call
+	mark, members int
+}
+
+func (c *Call) beginSet() setReply { return setReply{c: c, mark: c.Out.Mark()} }
+
+// add is a visitor that always wants more.
+func (r *setReply) add(member []byte) bool {
+	r.c.Out.Bulk(member)
+	r.members++
+	return true
+}
+
+func (r *setReply) end() { r.c.Out.InsertSet(r.mark, r.members) }
 
 // A source is one of the sets that a command combines. A missing one is empty.
 type source struct {

@@ -12,13 +12,9 @@ func runSInter(c *Call) {
 	if !ok {
 		return
 	}
-	mark, n := c.Out.Mark(), 0
-	intersect(sets, func(member []byte) bool {
-		c.Out.Bulk(member)
-		n++
-		return true
-	})
-	c.Out.InsertSet(mark, n)
+	reply := c.beginSet()
+	intersect(sets, reply.add)
+	reply.end()
 }
 
 func runSInterCard(c *Call) {

@@ -44,7 +44,7 @@ func runSMove(c *Call) {
 		return
 	}
 	if !exists {
-		source, _ = c.DB.Find(from) // looking for the target may have removed it
+		source, _ = c.DB.Find(from) // looking for the target may have removed a key, which voids entries
 	}
 	if c.isNot(store.TypeSet, source) || exists && c.isNot(store.TypeSet, target) {
 		return

@@ -83,7 +83,7 @@ func (c *compressor) compress(out, src []byte) (written, read int) {
 }
 
 // note remembers that four bytes are at i, and returns how far back they were. If it knows only other
-// bytes with their hash, that is 2^32 or more: so one comparison tells a match.
+// bytes with their hash, that is 2^32 or more, since places only grow: so one comparison tells a match.
 func (c *compressor) note(four uint32, i int) (distance uint64) {
 	slot, here := &c.last[four*2654435761>>(32-lzfHashBits)], uint64(four)<<32|uint64(c.base+uint32(i))
 	distance, *slot = here-*slot, here

@@ -97,7 +97,7 @@ func (t *timedDict) setTimeIf(field []byte, at int64, change func(was int64, fou
 	}
 	b := t.table.arena.block(h)
 	if was != 0 {
-		t.unlist(b, field)
+		t.unlist(b)
 	} else if !shapeOf(b).volatile {
 		h = t.makeVolatile(p, h)
 		b = t.table.arena.block(h)
@@ -115,9 +115,9 @@ func (t *timedDict) setTimeIf(field []byte, at int64, change func(was int64, fou
 }
 
 // unlist takes the field at b, which has a time, out of the ranking.
-func (t *timedDict) unlist(b, field []byte) {
+func (t *timedDict) unlist(b []byte) {
 	var s spot
-	t.times.find(&s, scoreOfField(b), field)
+	t.times.find(&s, scoreOfField(b), keyOf(b))
 	t.times.remove(&s)
 }
 
@@ -156,7 +156,7 @@ func (t *timedDict) remove(field []byte) (was int64, removed bool) {
 		t.frozen.changing(&t.members, hash, field, h, false)
 	}
 	if was = t.time(h); was != 0 {
-		t.unlist(t.table.arena.block(h), field)
+		t.unlist(t.table.arena.block(h))
 	}
 	t.table.remove(hash, p)
 	t.drop(h)
