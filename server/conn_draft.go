@@ -50,19 +50,22 @@ func (v valuePlaces) has(index int) bool {
 	return index == v.first || v.step > 0 && index > v.first && (index-v.first)%v.step == 0
 }
 
-// valueName reports whether an argument of the request that has begun is such a value, and the
-// length of its name for Keyspace.Draft.
-func (c *conn) valueName(begun []byte, index int) (length int, isValue bool) {
+// draftFor returns room for an argument of a request, if it is such a value and large; otherwise nil.
+// earlier returns the arguments before it.
+func (s *Server) draftFor(index, length int, earlier func(index int) []byte) store.Draft {
+	if length < store.LeastDraft || length > store.MaxLen {
+		return nil
+	}
 	for _, v := range commandsWithValues {
 		switch {
-		case !v.has(index) || !foldIs(c.parser.Argument(begun, 0), v.command):
+		case !v.has(index) || !foldIs(earlier(0), v.command):
 		case v.name == 0:
-			return store.Unnamed, true
+			return s.keyspace.Draft(store.Unnamed, length)
 		default:
-			return len(c.parser.Argument(begun, index-v.name)), true
+			return s.keyspace.Draft(len(earlier(index-v.name)), length)
 		}
 	}
-	return 0, false
+	return nil
 }
 
 // receiveApart gets the beginning of an incomplete request. If that ends within a large value,
@@ -70,18 +73,16 @@ func (c *conn) valueName(begun []byte, index int) (length int, isValue bool) {
 // before it.
 func (s *Server) receiveApart(c *conn, begun []byte) []byte {
 	next := c.parser.Arriving()
-	if next.Length < store.LeastDraft || next.Length > store.MaxLen || len(begun) >= next.From+next.Length ||
-		c.arriving.missing() || c.has(flagPrimary|flagReplica|flagPassed) {
+	if len(begun) >= next.From+next.Length || c.arriving.missing() || c.has(flagPrimary|flagReplica|flagPassed) {
 		return begun
 	}
-	name, isValue := c.valueName(begun, next.Index)
-	if !isValue {
+	draft := s.draftFor(next.Index, next.Length, func(i int) []byte { return c.parser.Argument(begun, i) })
+	if draft == nil {
 		return begun
 	}
 	if next.Length > readChunk {
 		c.ahead = largeValue
 	}
-	draft := s.keyspace.Draft(name, next.Length)
 	c.arriving.drafts, c.arriving.rest = append(c.arriving.drafts, draft), draft
 	c.filled(copy(draft, begun[next.From:]))
 	return begun[:next.From]

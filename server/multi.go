@@ -58,24 +58,30 @@ func withFree[T any](chunk []T, n, least int) []T {
 	return make([]T, 0, max(n, least))
 }
 
-// keep copies the arguments of c's request, which alias the read buffer, and takes its drafts over.
-func (tx *transaction) keep(c *conn, args [][]byte) [][]byte {
-	drafts := c.arriving.drafts
-	tx.drafts, c.arriving.drafts = append(tx.drafts, drafts...), nil
-	size := argumentBytes(args)
+// keepQueued copies the arguments of c's request, which alias the read buffer. Large values get
+// drafts, unless they have arrived in one, so that EXEC need not copy them again.
+func (s *Server) keepQueued(c *conn, args [][]byte) [][]byte {
+	tx, size := c.tx, argumentBytes(args)
 	tx.bytes += size + len(args)*int(unsafe.Sizeof(args[0]))
-	tx.words = withFree(tx.words, len(args), transactionWords)
-	tx.text = withFree(tx.text, size-c.arriving.have, transactionText)
-	for _, arg := range args {
-		if len(drafts) > 0 && len(arg) > 0 && &arg[0] == &drafts[0][0] {
-			drafts = drafts[1:]
-		} else {
-			tx.text = append(tx.text, arg...)
-			arg = slices.Clip(tx.text[len(tx.text)-len(arg):])
+	tx.drafts, c.arriving.drafts = append(tx.drafts, c.arriving.drafts...), nil
+	tx.words = append(withFree(tx.words, len(args), transactionWords), args...)
+	kept := slices.Clip(tx.words[len(tx.words)-len(args):])
+	for i := 0; i < len(args) && size >= store.LeastDraft; i++ {
+		if s.keyspace.IsDraft(args[i]) {
+			size -= len(args[i])
+		} else if draft := s.draftFor(i, len(args[i]), func(i int) []byte { return args[i] }); draft != nil {
+			size -= copy(draft, args[i])
+			kept[i], tx.drafts = draft, append(tx.drafts, draft)
 		}
-		tx.words = append(tx.words, arg)
 	}
-	return slices.Clip(tx.words[len(tx.words)-len(args):])
+	tx.text = withFree(tx.text, size, transactionText)
+	for i, arg := range kept {
+		if !s.keyspace.IsDraft(arg) {
+			tx.text = append(tx.text, arg...)
+			kept[i] = slices.Clip(tx.text[len(tx.text)-len(arg):])
+		}
+	}
+	return kept
 }
 
 // recycle keeps the memory of a small transaction that has been executed for the next one.
@@ -119,7 +125,7 @@ func queues(spec *command.Spec) bool {
 }
 
 func (s *Server) enqueue(c *conn, spec *command.Spec, args [][]byte, sent int) {
-	c.tx.queue = append(c.tx.queue, queued{spec, c.tx.keep(c, args), sent})
+	c.tx.queue = append(c.tx.queue, queued{spec, s.keepQueued(c, args), sent})
 	if spec == s.selectCommand {
 		if n, ok := parseInt(args[1]); ok && n >= 0 && n < int64(s.keyspace.Databases()) {
 			c.tx.db = int(n)

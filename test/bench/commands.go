@@ -82,11 +82,12 @@ func (it item) try(s *server) error {
 // calibrate finds out how often the item can be sent in catalogTime.
 func (it item) calibrate(s *server) (times int, err error) {
 	for times = 1; ; times *= 4 {
-		each, err := it.cost(s, times)
-		if err != nil {
+		first, err1 := it.cost(s, times)
+		second, err2 := it.cost(s, times) // work in the background may have fallen into one of them
+		if err := errors.Join(err1, err2); err != nil {
 			return 0, err
 		}
-		if each*float64(times) >= micros(catalogTime)/8 {
+		if each := min(first, second); each*float64(times) >= micros(catalogTime)/8 {
 			return max(2, int(micros(catalogTime)/each)), nil
 		}
 	}
