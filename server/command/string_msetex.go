@@ -70,6 +70,7 @@ func (c *Call) setOneOfMany(o setOptions, key, value []byte, at int64) {
 	c.announceOverwrite(key, store.TypeString)
 	switch {
 	case o.keepTTL:
+		c.findWrite(key) // removes an expired key, whose time would end the new value at once
 		c.access(c.DB.SetStringKeepTTL(key, value))
 		c.Also(setCommand, key, value, keepTTLOption)
 	default:
