@@ -23,3 +23,19 @@ func TestMSETEXKeepsNoTimeThatHasPassed(t *testing.T) {
 	primary.play(t, "SET k old PXAT 1 = OK", "MSETEX 1 k new KEEPTTL = 1", `GET k = "new"`)
 	replica.play(t, "TTL k = -1")
 }
+
+func TestALexicalRangeOverMixedScoresIsTheSameInAnotherEncoding(t *testing.T) {
+	for _, write := range []string{
+		"ZREMRANGEBYLEX z - [c", "ZREMRANGEBYLEX z [c +",
+		"ZRANGESTORE z z - [c BYLEX", "ZRANGESTORE z z + [c BYLEX REV LIMIT 1 9", "ZRANGESTORE z z [b [c BYLEX",
+	} {
+		primary, replica := newPair(t)
+		replica.env.Keyspace.Limits.SortedSetEntries = 0
+		primary.play(t, "ZADD z 1 a 2 x 3 b 4 c 5 aa 6 y 7 z = 7")
+		primary.do(words(t, write)...)
+		read := words(t, "ZRANGE z 0 -1")
+		if want, got := spellReply(t, primary.do(read...)), spellReply(t, replica.do(read...)); got != want {
+			t.Errorf("%s: the replica has %s, the primary %s", write, got, want)
+		}
+	}
+}

@@ -89,8 +89,8 @@ func cellsOfPolygon(polygon []geoPoint) (cells [9]geoCell) {
 	}
 }
 
-// tellStored sends replicas the members that a search has found, because not all replicas know
-// polygons.
+// tellStored sends replicas the members that a command has stored, where not every replica could
+// compute them.
 func (c *Call) tellStored(key []byte, r *scored) {
 	if r.len() == 0 {
 		c.Rewrite(delCommand, key)

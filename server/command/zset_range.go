@@ -125,6 +125,20 @@ func (o *rangeOptions) in(s store.SortedSetView) (rank, n int) {
 	return rank + skip, left
 }
 
+// dependsOnEncoding reports whether a replica may find other members in the range: a search by name
+// assumes that all scores are equal, and otherwise ends wherever its path leads.
+func (o *rangeOptions) dependsOnEncoding(s store.SortedSetView) bool {
+	return o.by == byLex && scoreAt(s, 0) != scoreAt(s, s.Len()-1)
+}
+
+func scoreAt(s store.SortedSetView, rank int) (score float64) {
+	s.Walk(rank, 1, false, func(_ []byte, found float64) bool {
+		score = found
+		return false
+	})
+	return score
+}
+
 func zrange(c *Call, o rangeOptions, free bool) {
 	if !parseRange(c, &o, 2, free, false) {
 		return
@@ -168,7 +182,11 @@ func runZRangeStore(c *Call) {
 	if o.by != byRank {
 		result.dropZeroSigns(c.Keyspace.Limits)
 	}
+	ambiguous := found && o.dependsOnEncoding(s) // the result may replace s
 	c.storeScored(c.Args[1], &result, "zrangestore", 1)
+	if ambiguous {
+		c.tellStored(c.Args[1], &result)
+	}
 }
 
 // scored is members with scores on their way from one sorted set to another.

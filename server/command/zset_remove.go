@@ -2,6 +2,8 @@ package command
 
 import "github.com/lockstep-db/lockstep/server/store"
 
+var zremrangebyrankCommand = []byte("ZREMRANGEBYRANK")
+
 func runZRem(c *Call) {
 	key := c.Args[1]
 	e, found, failed := c.findToWriteAs(store.TypeSortedSet, key)
@@ -46,6 +48,9 @@ func removeRange(c *Call, o rangeOptions, event string) {
 	if found {
 		var rank int
 		rank, n = o.in(e.SortedSet())
+		if o.dependsOnEncoding(e.SortedSet()) {
+			c.Rewrite(zremrangebyrankCommand, key, c.spell(int64(rank)), c.spell(int64(rank+n-1)))
+		}
 		w := c.DB.EditSortedSetFound(key, e, true)
 		w.RemoveRange(rank, n)
 		c.removedFrom(EventSortedSet, event, key, n, !w.Exists())
