@@ -39,3 +39,12 @@ func TestALexicalRangeOverMixedScoresIsTheSameInAnotherEncoding(t *testing.T) {
 		}
 	}
 }
+
+func TestReplicasRememberProducersWithThePrimarysSettings(t *testing.T) {
+	for _, write := range []string{"xcfgset s IDMP-MAXSIZE 5", "xcfgset s IDMP-DURATION 5", "xidmprecord s p one 1-1"} {
+		primary, replica := newPair(t)
+		primary.env.Keyspace.Limits.ProducedSeconds, primary.env.Keyspace.Limits.ProducedEntries = 700, 800
+		primary.play(t, `XADD s 1-1 f v = "1-1"`, write+" = OK")
+		replica.play(t, "XINFO STREAM s = "+spellReply(t, primary.do(words(t, "XINFO STREAM s")...)))
+	}
+}

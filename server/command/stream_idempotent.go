@@ -156,13 +156,23 @@ func (o *idempotence) remember(c *Call, s *store.Stream, key []byte, id store.St
 	if c.left.own == rewritten {
 		c.Also(slices.Concat(c.left.rewrite[:o.from], c.left.rewrite[o.to:])...)
 	}
+	c.recordProduced(s, key, o.producer, o.name, id)
+	s.Producers().Added++
+}
+
+// recordProduced notes the name of an entry, and makes that the effect of the command.
+func (c *Call) recordProduced(s *store.Stream, key, producer, name []byte, id store.StreamID) {
 	if s.Producers() == nil {
 		p := s.RememberProducers(c.Keyspace.Limits.ProducedSeconds, c.Keyspace.Limits.ProducedEntries)
-		c.Also(xcfgsetCommand, key, idmpDurationOption, c.spell(p.Duration), idmpMaxSizeOption, c.spell(p.MaxSize))
+		c.Also(c.settingsEffect(key, p)...)
 	}
-	s.Producers().Added++
-	s.Remember(o.producer, o.name, id)
-	c.Rewrite(xidmprecordCommand, key, o.producer, o.name, c.spellID(id))
+	s.Remember(producer, name, id)
+	c.Rewrite(xidmprecordCommand, key, producer, name, c.spellID(id))
+}
+
+// settingsEffect names both settings, because a replica may have other defaults.
+func (c *Call) settingsEffect(key []byte, p *store.StreamProducers) [][]byte {
+	return [][]byte{xcfgsetCommand, key, idmpDurationOption, c.spell(p.Duration), idmpMaxSizeOption, c.spell(p.MaxSize)}
 }
 
 // alsoProducers tells replicas what a stream remembers of its producers.
@@ -171,7 +181,7 @@ func (c *Call) alsoProducers(key []byte, s *store.Stream) {
 	if p == nil {
 		return
 	}
-	c.Also(xcfgsetCommand, key, idmpDurationOption, c.spell(p.Duration), idmpMaxSizeOption, c.spell(p.MaxSize))
+	c.Also(c.settingsEffect(key, p)...)
 	producers, _ := p.Len()
 	for i := range producers {
 		from := p.At(i)
@@ -206,7 +216,8 @@ func runXCfgSet(c *Call) {
 		return
 	}
 	if now != was || c.FromPrimary && s.Producers() == nil {
-		s.RememberProducers(now.duration, now.maxSize)
+		p := s.RememberProducers(now.duration, now.maxSize)
+		c.Rewrite(c.settingsEffect(key, p)...)
 		c.Changed(1)
 	}
 	c.Out.OK()
@@ -282,10 +293,7 @@ func runXIdmpRecord(c *Call) {
 		c.Out.OK()
 		return
 	}
-	if s.Producers() == nil {
-		s.RememberProducers(c.Keyspace.Limits.ProducedSeconds, c.Keyspace.Limits.ProducedEntries)
-	}
-	s.Remember(producer, name, id)
+	c.recordProduced(s, key, producer, name, id)
 	c.Changed(1)
 	c.Out.OK()
 }
