@@ -48,3 +48,11 @@ func TestReplicasRememberProducersWithThePrimarysSettings(t *testing.T) {
 		replica.play(t, "XINFO STREAM s = "+spellReply(t, primary.do(words(t, "XINFO STREAM s")...)))
 	}
 }
+
+func TestANameThatAProducerUsesAgainIsForgottenLast(t *testing.T) {
+	primary, _ := newPair(t)
+	primary.play(t, `XADD s 1-1 f v = "1-1"`, "XCFGSET s IDMP-MAXSIZE 2 = OK",
+		"XIDMPRECORD s p a 1-1 = OK", "XIDMPRECORD s p b 1-1 = OK", // long over, but not swept
+		`XADD s IDMP p a * f v = "1700000000000-0"`, `XADD s IDMP p c * f v = "1700000000000-1"`,
+		`XADD s IDMP p a * f v = "1700000000000-0"`)
+}

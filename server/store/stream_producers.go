@@ -1,5 +1,7 @@
 package store
 
+import "slices"
+
 // StreamProducers is a stream's memory of producers that may repeat themselves: which
 // entry each has added under which name of its own, so that a repeated entry is added
 // only once.
@@ -102,7 +104,11 @@ func (s *Stream) Remember(producer, name []byte, id StreamID) {
 		p.hold(producerBytes(from.name))
 	}
 	if _, again := from.added[string(name)]; again {
-		from.added[string(name)] = id
+		// The name becomes the newest, as on a server that had already forgotten it.
+		i := slices.Index(from.order, string(name))
+		own := from.order[i]
+		from.order = append(slices.Delete(from.order, i, i+1), own)
+		from.added[own] = id
 		return
 	}
 	for int64(len(from.order)) >= p.MaxSize {
