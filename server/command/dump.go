@@ -203,7 +203,7 @@ func restoreExpiry(c *Call, o restoreOptions) (at int64, ok bool) {
 		return 0, false
 	}
 	if at != 0 && !o.absolute {
-		at += c.Now
+		at = max(at+c.Now, 1) // a sum that overflows is in the past, as in Redis; replicas refuse a negative one
 	}
 	return at, true
 }

@@ -56,3 +56,10 @@ func TestANameThatAProducerUsesAgainIsForgottenLast(t *testing.T) {
 		`XADD s IDMP p a * f v = "1700000000000-0"`, `XADD s IDMP p c * f v = "1700000000000-1"`,
 		`XADD s IDMP p a * f v = "1700000000000-0"`)
 }
+
+func TestReplicasAcceptAnImportedRESTOREWhoseTimeOverflows(t *testing.T) {
+	primary, replica := newPair(t)
+	primary.call.Expiry, primary.call.Importing = ExpireHide, true
+	primary.do(append(words(t, "RESTORE k 9223372036854775807"), []byte("\x00\xc0\x0c\x0a\x00<*\xf8Q\\\x04\xbc\xd5"))...)
+	replica.play(t, "PEXPIRETIME k = 1")
+}
