@@ -118,7 +118,7 @@ func (s *Server) evict() bool {
 	if s.isReplica() && s.config.ReplicaIgnoreMaxmemory {
 		return true // a replica holds what its primary holds
 	}
-	if s.loading || s.importing() || s.keepsStill() || !s.isReplica() && !s.mayOriginate() {
+	if s.loading || s.keepsStill() || !s.isReplica() && !s.mayOriginate() {
 		return true // not now; the server refuses writes for another reason
 	}
 	v := &s.eviction
@@ -129,7 +129,7 @@ func (s *Server) evict() bool {
 		// Memory of deleted data comes first.
 		if s.keyspace.Reclaim(evictionReclaim) < evictionReclaim {
 			v.turn = -1 // tables may have become smaller, too
-		} else if v.policy.none || !s.evictOne() {
+		} else if v.policy.none || s.importing() || !s.evictOne() {
 			return false
 		}
 		if n%16 == 15 && s.clock.Elapsed()-start > limit {

@@ -63,3 +63,13 @@ func TestReplicasHearWhatAnImportRemoves(t *testing.T) {
 		return nil
 	})
 }
+
+func TestAnImportStopsAtMaxmemory(t *testing.T) {
+	c := servertest.Start(t, "--import-mode", "yes", "--maxmemory-policy", "allkeys-lru").Client(t)
+	c.Must("OK", "SET", "kept", "v")
+	c.Must("OK", "CONFIG", "SET", "maxmemory", "1")
+	if got := fmt.Sprint(c.Do("SET", "more", "v")); !strings.HasPrefix(got, "OOM") {
+		t.Errorf("SET above maxmemory: %s", got)
+	}
+	c.Must("v", "GET", "kept")
+}
