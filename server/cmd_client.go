@@ -39,7 +39,7 @@ func (s *Server) clientSpec() *command.Spec {
 			sub("trackinginfo", 2, open, s.cmdClientTrackingInfo),
 			sub("unblock", -3, admin, s.cmdClientUnblock),
 			sub("unpause", 2, admin,
-				func(c *command.Call) { s.unpauseClients(); c.Out.OK() }),
+				func(c *command.Call) { s.unpauseClients(pauseByClient); c.Out.OK() }),
 			clientHelp(),
 		}}
 }
@@ -272,7 +272,7 @@ func (s *Server) cmdClientPause(call *command.Call) {
 		return
 	}
 	ms = min(ms, int64(longestPause/time.Millisecond))
-	s.pauseClients(time.Duration(ms)*time.Millisecond, all, "client_pause")
+	s.pauseClients(time.Duration(ms)*time.Millisecond, all, pauseByClient)
 	call.Out.OK()
 }
 

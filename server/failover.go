@@ -22,9 +22,6 @@ const (
 	errFailoverNone      command.ReplyError = "ERR No failover in progress."
 )
 
-// failoverPause is how long writes may wait for a handover that has no time limit of its own.
-const failoverPause = 24 * time.Hour
-
 // failover is a FAILOVER under way.
 type failover struct {
 	state  replication.FailoverState
@@ -139,11 +136,10 @@ func (s *Server) beginFailover(o failoverOptions) {
 	*fo = failover{state: replication.FailoverWaitingForSync, host: o.host, port: int(o.port)}
 	fo.wait.Force = o.force
 	s.repl.FailingOver = true
-	pause := failoverPause
 	if o.hasTimeout {
 		fo.wait.Deadline = s.clock.Elapsed() + o.timeout
 	}
-	s.pauseClients(pause, false, "failover_in_progress")
+	s.pauseClients(longestPause, false, pauseForFailover)
 	fo.wait.Offset = s.repl.Offset()
 	// Replicas answer this at once. Otherwise they acknowledge once a second, and writes would wait.
 	s.appendToLog(replication.GetAck)
@@ -246,5 +242,5 @@ func (s *Server) endFailover() {
 	s.repl.failover.ticker.Stop()
 	s.repl.failover = failover{}
 	s.repl.FailingOver = false
-	s.unpauseClients()
+	s.unpauseClients(pauseForFailover)
 }

@@ -46,7 +46,7 @@ func (s *Server) beginHandover(r instance.HandoverRequest, answer func(*instance
 		// everything. Replicas answer them at once.
 		s.appendToLog(replication.GetAck)
 	}
-	s.pauseClients(timeout+handoverSlack, false, "failover_in_progress")
+	s.pauseClients(timeout+handoverSlack, false, pauseForFailover)
 	s.log.Noticef("Handing over to instance %s: writes wait at offset %d", r.TargetInstanceID, s.repl.Offset())
 	s.statusChanged()
 	s.pollHandover()
@@ -64,6 +64,7 @@ func (s *Server) pollHandover() {
 		s.yieldRole("this instance has handed over")
 		s.log.Noticef("Handed over to instance %s at offset %d; this instance takes no more writes in epoch %d", h.target, acked, m.machine.RoleEpoch())
 		s.endHandover()
+		s.unpauseClients(pauseByClient) // the clients have to move to the successor
 		h.answer(s.publish(), nil)
 	case !online || s.clock.Elapsed() >= h.deadline:
 		m.machine.Resume()
@@ -99,7 +100,6 @@ func (s *Server) breakOffHandover() {
 func (s *Server) endHandover() {
 	s.managed.handover.timer.Stop()
 	s.managed.handover = nil
-	s.unpauseClients()
-	s.pauseForReplicas() // a shutdown may already have been holding back writes
+	s.unpauseClients(pauseForFailover)
 	s.statusChanged()
 }

@@ -68,7 +68,7 @@ func (s *Server) leaveCluster(save bool) error {
 	if m.machine.ActingPrimary() {
 		s.repl.SetLease(0) // no heartbeats: our offset must not run ahead of the snapshot's
 		m.machine.Yield()
-		s.unpauseClients()
+		s.unpauseClients(pauseByClient, pauseForFailover, pauseForShutdown)
 		s.log.Noticef("This instance takes no more writes in epoch %d", m.machine.RoleEpoch())
 	} else {
 		st.force = true // all data here is also at another instance, or on the disk already

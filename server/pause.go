@@ -12,23 +12,51 @@ import (
 type pause struct {
 	active bool
 	all    bool
-	why    string        // the purpose of the newest pause, as INFO calls it
+	why    pausePurpose  // of the pause that ends last
 	until  time.Duration // on clock.Mono
-	timer  *reactor.Timer
+	// Each purpose has a pause of its own. Otherwise CLIENT UNPAUSE would let writes through that
+	// the next primary never gets.
+	of map[pausePurpose]pauseTerms
 }
 
-// pauseClients makes clients wait. A pause that is already in force is extended,
-// never shortened, and WRITE does not weaken ALL, as in Redis.
-func (s *Server) pauseClients(d time.Duration, all bool, why string) {
-	p := &s.pause
-	until := s.clock.Elapsed() + d
-	if p.active {
-		all = all || p.all
-		until = max(until, p.until)
+// pausePurpose is why clients wait, as INFO calls it.
+type pausePurpose string
+
+const (
+	pauseByClient    pausePurpose = "client_pause"
+	pauseForFailover pausePurpose = "failover_in_progress"
+	pauseForShutdown pausePurpose = "shutdown_in_progress"
+)
+
+type pauseTerms struct {
+	all   bool
+	until time.Duration
+	timer *reactor.Timer
+}
+
+// combine derives what is in force from the pauses of all purposes.
+func (p *pause) combine() {
+	*p = pause{active: len(p.of) > 0, of: p.of}
+	for why, terms := range p.of {
+		p.all = p.all || terms.all
+		if terms.until >= p.until {
+			p.why, p.until = why, terms.until
+		}
 	}
-	p.timer.Stop()
-	*p = pause{active: true, all: all, why: why, until: until}
-	p.timer = s.reactor.After(until-s.clock.Elapsed(), s.unpauseClients)
+}
+
+// pauseClients makes clients wait. A pause that is already in force for that purpose is extended,
+// never shortened, and WRITE does not weaken ALL, as in Redis.
+func (s *Server) pauseClients(d time.Duration, all bool, why pausePurpose) {
+	p, now := &s.pause, s.clock.Elapsed()
+	if p.of == nil {
+		p.of = map[pausePurpose]pauseTerms{}
+	}
+	before := p.of[why]
+	before.timer.Stop()
+	until := max(now+d, before.until)
+	p.of[why] = pauseTerms{all || before.all, until, s.reactor.After(until-now, func() { s.unpauseClients(why) })}
+	p.combine()
 }
 
 // pausedInfo returns what INFO shows about the pause.
@@ -42,13 +70,16 @@ func (s *Server) pausedInfo() (why, what string, left time.Duration) {
 	default:
 		what = "write"
 	}
-	return p.why, what, max(0, p.until-s.clock.Elapsed())
+	return string(p.why), what, max(0, p.until-s.clock.Elapsed())
 }
 
-// unpauseClients ends the pause, and lets all clients go on.
-func (s *Server) unpauseClients() {
-	s.pause.timer.Stop()
-	s.pause = pause{}
+// unpauseClients ends the pauses of some purposes. Clients go on unless another one holds them back.
+func (s *Server) unpauseClients(purposes ...pausePurpose) {
+	for _, why := range purposes {
+		s.pause.of[why].timer.Stop()
+		delete(s.pause.of, why)
+	}
+	s.pause.combine()
 	if s.migrating > 0 {
 		return // the end of MIGRATE lets the clients go on
 	}

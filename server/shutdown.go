@@ -90,17 +90,9 @@ func (s *Server) awaitReplicas() error {
 		return s.finishShutdown()
 	}
 	st.deadline = s.clock.Elapsed() + s.shutdownTimeout()
-	s.pauseForReplicas()
+	s.pauseClients(s.shutdownTimeout()+time.Second, false, pauseForShutdown) // the shutdown itself ends the pause
 	s.log.Noticef("Waiting for replicas before shutting down.")
 	return nil
-}
-
-// pauseForReplicas holds back writes while a shutdown waits for replicas. The pause is a little
-// longer than that wait, because the shutdown itself ends the pause.
-func (s *Server) pauseForReplicas() {
-	if st := s.stopping; st != nil && st.step == stopAwaitsReplicas && st.deadline > 0 {
-		s.pauseClients(st.deadline-s.clock.Elapsed()+time.Second, false, "shutdown_in_progress")
-	}
 }
 
 func (s *Server) shutdownTimeout() time.Duration {
@@ -224,9 +216,7 @@ func (s *Server) logReplicas() {
 
 // cancelShutdown returns to normal service.
 func (s *Server) cancelShutdown() {
-	if st := s.stopping; st.step != stopAwaitsSuccessor && st.deadline > 0 {
-		s.unpauseClients()
-	}
+	s.unpauseClients(pauseForShutdown)
 	s.stopping = nil
 	s.bufferLog()
 	s.saving.final.Store(false)

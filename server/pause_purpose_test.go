@@ -1,0 +1,41 @@
+package server_test
+
+import (
+	"testing"
+
+	"github.com/lockstep-db/lockstep/server/servertest"
+)
+
+// laggingPair is a primary with a write that its replica has not acknowledged.
+func laggingPair(t *testing.T, directives ...string) (*servertest.Instance, *servertest.Client) {
+	t.Helper()
+	i := servertest.Start(t, append(directives, "--repl-diskless-sync-delay", "0", "--shutdown-timeout", "600")...)
+	dialReplica(t, i).online()
+	c := i.Client(t)
+	c.Must("OK", "SET", "k", "v")
+	return i, c
+}
+
+// TestAPauseOutlastsThoseOfOtherPurposes: CLIENT UNPAUSE let writes through that the target of a FAILOVER
+// never got.
+func TestAPauseOutlastsThoseOfOtherPurposes(t *testing.T) {
+	i, c := laggingPair(t)
+	paused := func(want string) {
+		t.Helper()
+		if got := c.Info("clients")["paused_reason"]; got != want {
+			t.Errorf("paused_reason:%s, want %s", got, want)
+		}
+	}
+	c.Must("OK", "FAILOVER")
+	c.Must("OK", "CLIENT", "UNPAUSE")
+	paused("failover_in_progress")
+	i.Client(t).Send("SHUTDOWN")
+	c.AwaitBlocked(1)
+	c.Must("OK", "FAILOVER", "ABORT")
+	paused("shutdown_in_progress")
+	c.Must("OK", "CLIENT", "PAUSE", "600000", "WRITE")
+	c.Must("OK", "SHUTDOWN", "ABORT")
+	paused("client_pause")
+	c.Must("OK", "CLIENT", "UNPAUSE")
+	paused("none")
+}
