@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/replication"
@@ -155,8 +156,11 @@ func (s *Server) cmdReplicaOf(call *command.Call) {
 		if s.isReplica() {
 			s.warnOfPartialCopy()
 			s.promoteHistory()
-			s.config.ReplicaOf = nil
 			s.log.Noticef("MASTER MODE enabled (user request from '%s')", s.clientLine(c))
+		}
+		s.config.ReplicaOf = nil
+		if c.tx != nil {
+			c.tx.changeRole = nil
 		}
 		call.Out.OK()
 		return
@@ -176,7 +180,12 @@ func (s *Server) cmdReplicaOf(call *command.Call) {
 		call.Out.Simple("OK Already connected to specified master")
 		return
 	}
-	s.setReplicaOf(t)
+	if tx := c.tx; tx != nil && !s.isReplica() && (s.effects.count > 0 || tx.flags&(command.Write|command.MayReplicate) != 0) {
+		s.config.ReplicaOf = &config.Address{Host: t.Host, Port: t.Port} // CONFIG REWRITE may come next
+		tx.changeRole = func() { s.followTarget(t) }
+	} else {
+		s.setReplicaOf(t)
+	}
 	s.log.Noticef("REPLICAOF %s enabled (user request from '%s')", t, s.clientLine(c))
 	call.Out.OK()
 }

@@ -55,6 +55,11 @@ func (s *Server) cmdFailover(call *command.Call) {
 		return
 	}
 	s.beginFailover(o)
+	if tx := session(call).tx; tx != nil {
+		tx.changeRole = s.awaitFailoverTarget
+	} else {
+		s.awaitFailoverTarget()
+	}
 	call.Out.OK()
 }
 
@@ -103,7 +108,7 @@ func (s *Server) failoverGate(o failoverOptions) command.ReplyError {
 	switch {
 	case r.failover.state != replication.NoFailover:
 		return errFailoverRunning
-	case s.isReplica():
+	case s.config.ReplicaOf != nil:
 		return errFailoverReplica
 	case len(r.Feeds()) == 0:
 		return errFailoverNobody
@@ -140,10 +145,18 @@ func (s *Server) beginFailover(o failoverOptions) {
 		fo.wait.Deadline = s.clock.Elapsed() + o.timeout
 	}
 	s.pauseClients(longestPause, false, pauseForFailover)
+}
+
+// awaitFailoverTarget begins to wait until the target has all writes so far.
+func (s *Server) awaitFailoverTarget() {
+	fo := &s.repl.failover
+	if fo.state != replication.FailoverWaitingForSync {
+		return // the same transaction has aborted it
+	}
 	fo.wait.Offset = s.repl.Offset()
 	// Replicas answer this at once. Otherwise they acknowledge once a second, and writes would wait.
 	s.appendToLog(replication.GetAck)
-	s.log.Noticef("FAILOVER requested to %s at offset %d", orAny(o.host, int(o.port)), fo.wait.Offset)
+	s.log.Noticef("FAILOVER requested to %s at offset %d", orAny(fo.host, fo.port), fo.wait.Offset)
 	s.failoverTick()
 }
 
@@ -169,7 +182,7 @@ func (s *Server) failoverTick() {
 // failoverCron moves a FAILOVER forward that waits for its target.
 func (s *Server) failoverCron() {
 	fo := &s.repl.failover
-	if fo.state != replication.FailoverWaitingForSync {
+	if fo.state != replication.FailoverWaitingForSync || s.effects.depth > 0 { // acknowledgements come during a slow script, too
 		return
 	}
 	f := s.caughtUp()

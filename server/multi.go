@@ -37,6 +37,9 @@ type transaction struct {
 	began time.Duration // when EXEC began, on clock.Elapsed
 	files bool          // a queued command works on files
 	late  []*lateReply  // of the commands that EXEC has run, in order
+	// changeRole is the rest of a REPLICAOF or FAILOVER. It waits until the stream has the writes of
+	// the transaction, because a replica records none, and its offset would not describe its data.
+	changeRole func()
 
 	// The arguments of the queued commands lie in these, or in earlier ones that were full.
 	words  [][]byte
@@ -216,6 +219,9 @@ func (s *Server) cmdExec(call *command.Call) {
 	tx := c.tx
 	s.endTransaction(c)
 	call.Out.Borrows = borrows
+	if tx.changeRole != nil {
+		tx.changeRole()
+	}
 	switch {
 	case len(tx.late) == 0:
 		s.recycle(tx)
