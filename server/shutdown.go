@@ -51,7 +51,10 @@ func (s *Server) shutdown(o shutdownOptions) error {
 	}
 	if st := s.stopping; st != nil {
 		st.force = st.force || o.force
-		if !o.hurries(st.step) {
+		if o.save || o.noSave {
+			st.save, st.noSave = o.save, o.noSave
+		}
+		if !o.hurries(st.step) && s.scripts.run == nil {
 			return nil // the caller waits as well
 		}
 		return s.finishShutdown()
@@ -266,6 +269,7 @@ func (s *Server) cmdShutdown(call *command.Call) {
 			call.Fail(errShutdown)
 			return
 		}
+		o.now = true // timers wait for the script, so no wait would ever end
 	}
 	c := session(call)
 	if err := s.shutdown(o); err != nil {
