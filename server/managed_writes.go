@@ -3,6 +3,7 @@ package server
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/command"
@@ -26,7 +27,7 @@ const (
 // uses the time of this turn of the loop, because checkWrites checks again before the
 // replies leave.
 func (s *Server) managedRefusal() command.ReplyError {
-	switch s.managed.machine.Verdict(s.clock.Mono) {
+	switch s.managed.machine.Verdict(s.leaseTime()) {
 	case instance.WritesAllowed, instance.WritesPaused: // a pause holds commands back, but does not refuse them
 		return ""
 	case instance.WritesReplica:
@@ -40,6 +41,15 @@ func (s *Server) managedRefusal() command.ReplyError {
 	}
 	m := s.managed.machine
 	return command.ReplyError(fmt.Sprintf("READONLY This instance is not the primary any more: its role of epoch %d has ended (epoch %d). Connect again to reach the primary.", m.RoleEpoch(), s.managed.ledger.Seen()))
+}
+
+// leaseTime is the moment for which a command needs the lease. A slow script moves the clock, but all
+// commands of a transaction count as of its beginning: it must not fail half-way.
+func (s *Server) leaseTime() time.Duration {
+	if c := s.executing.client; c != nil && c.tx != nil && c.tx.gated != 0 {
+		return c.tx.gated
+	}
+	return s.clock.Mono
 }
 
 // managedReadRefusal returns why a server of a cluster answers no reads; "" when it does.
@@ -70,7 +80,7 @@ func (s *Server) refusedForGood(why command.ReplyError) bool {
 // so, because no other log would have bytes that another instance appended.
 func (s *Server) mayOriginate() bool {
 	m := s.managed.machine
-	return m == nil || m.CanWrite(s.clock.Mono)
+	return m == nil || m.CanWrite(s.leaseTime())
 }
 
 // leaderless reports whether the server neither leads nor follows: it has no role yet, or its

@@ -35,6 +35,7 @@ type transaction struct {
 	lacks command.Flags // queuedExemptions that at least one queued command lacks
 	bytes int
 	began time.Duration // when EXEC began, on clock.Elapsed
+	gated time.Duration // clock.Mono when EXEC passed the gates; 0: it has not
 	files bool          // a queued command works on files
 	late  []*lateReply  // of the commands that EXEC has run, in order
 	// changeRole is the rest of a REPLICAOF or FAILOVER. It waits until the stream has the writes of
@@ -202,7 +203,7 @@ func (s *Server) cmdExec(call *command.Call) {
 	call.Out.Array(len(queue))
 	// Commands check flagMulti, because none may block inside a transaction.
 	s.effects.Begin()
-	c.tx.began = s.beginNow()
+	c.tx.began, c.tx.gated = s.beginNow(), s.clock.Mono
 	for _, q := range queue {
 		if refusal := s.aclCheckExec(c, q); refusal != "" {
 			before := len(c.out.Buf)

@@ -287,5 +287,5 @@ func (s *Server) watchQuorum() {
 // mayBeStale reports whether another primary may have newer data. Only quorum mode promises that
 // no read returns old data, so only there does a primary without a lease refuse reads.
 func (s *Server) mayBeStale() bool {
-	return s.quorum.on && !s.managed.machine.MayReply(s.clock.Mono)
+	return s.quorum.on && !s.managed.machine.MayReply(s.leaseTime())
 }

@@ -164,3 +164,14 @@ func turns(t *testing.T, c *servertest.Client) int {
 	}
 	return n
 }
+
+// The server looks at the clock while it serves others during a slow script.
+func TestATransactionIsNotRefusedHalfWay(t *testing.T) {
+	primary, long := busyPair(t)
+	client := primary.Client(t)
+	client.Must("OK", "CONFIG", "SET", "busy-reply-threshold", "1")
+	const incr = "return redis.call('INCR', 'n')"
+	client.Write(requests([]string{"MULTI"}, []string{"INCR", "n"}, long, []string{"EVAL", "for i = 1, 1e7 do end " + incr, "0"},
+		[]string{"EVAL", "#!lua\n" + incr, "0"}, []string{"EXEC"}))
+	expect(t, client, "OK", "QUEUED", "QUEUED", "QUEUED", "QUEUED", "[1 OK 2 3]")
+}
