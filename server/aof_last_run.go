@@ -55,6 +55,15 @@ func beginRun(path string, synced bool) (lastRun, error) {
 	return left, noteRunning(path, synced && before != machine)
 }
 
+// beginRunWithoutLog withdraws what an earlier process has noted, because its log will lack the writes
+// of this one. It waits for the disk.
+func beginRunWithoutLog(path string) error {
+	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return noteRun(path, runLost)
+}
+
 // thisMachine returns the kernel's boot ID, which changes whenever the machine starts.
 func thisMachine() (string, error) {
 	id, err := os.ReadFile("/proc/sys/kernel/random/boot_id")

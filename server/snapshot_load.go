@@ -70,7 +70,10 @@ func (s *Server) loadAtStart(done func(error)) {
 		return
 	}
 	_, err := os.Stat(s.snapshotPath())
-	if err := s.heedLog(err == nil); err != nil {
+	if err = s.heedLog(err == nil); err == nil && s.config.Managed {
+		err = beginRunWithoutLog(s.dataPath(lastRunFile))
+	}
+	if err != nil {
 		done(err)
 		return
 	}

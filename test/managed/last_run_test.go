@@ -82,3 +82,16 @@ func TestALogThatHangsAtExitHoldsUpNobody(t *testing.T) {
 		t.Errorf("the instance still answers: %s", spell(st))
 	}
 }
+
+// TestAProcessWithoutALogWithdrawsTheNote: the next process with a log took the old one for intact, although
+// it lacked all writes of the process between.
+func TestAProcessWithoutALogWithdrawsTheNote(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "lockstep-last-run"), []byte("ended in order\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	m := newCluster(t, longLease).start("demo-1", "--appendonly", "no", "--dir", dir)
+	if how, err := os.ReadFile(m.lastRunFile()); err != nil || !strings.Contains(string(how), "lost") {
+		t.Errorf("the note is %q, %v", how, err)
+	}
+}
