@@ -149,6 +149,9 @@ func (s *Server) run(c *conn, call *command.Call, spec *command.Spec, args [][]b
 	}
 	if whole {
 		s.afterReply(c, spec)
+		if s.repl.snapshot != nil && s.repl.Offset() != s.repl.snapshot.offer.Offset {
+			s.limitSnapshot()
+		}
 		if s.executing.began-s.clock.Mono >= clockStep {
 			s.clock.Update()
 		}

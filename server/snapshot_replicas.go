@@ -61,6 +61,12 @@ func (h linkHost) BeginSnapshotFile(dialect rdb.Dialect) error {
 	return nil
 }
 
+// limitSnapshot runs after each command once the data has changed under a snapshot. The end of the turn
+// would be too late: one pipeline of small writes can hand over the old values of all large strings.
+func (s *Server) limitSnapshot() {
+	s.repl.LimitSnapshot(max(0, s.repl.snapshot.Buffered()-snapshotBuffers))
+}
+
 // HasFieldTimes implements link.Host.
 func (h linkHost) HasFieldTimes() bool {
 	for i := range h.s.keyspace.Databases() {

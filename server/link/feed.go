@@ -315,7 +315,7 @@ func (f *Feed) goOnline() {
 func (f *Feed) overLimit() bool {
 	c, now := f.node.Host.Config(), f.node.Clock.Now()
 	limit, pending := c.OutputLimits[config.ClassReplica], f.pending()
-	if limit.Hard > 0 && pending > max(limit.Hard, c.ReplBacklogSize) {
+	if f.node.overHardLimit(pending) {
 		return true
 	}
 	if limit.Soft == 0 || pending <= limit.Soft {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/replication"
 )
 
@@ -30,13 +31,34 @@ func (n *Node) FeedReplicas() {
 			continue
 		}
 		if f.overLimit() {
-			n.Stats.TooSlow++
-			f.drop(fmt.Sprintf("%d bytes wait for it, more than client-output-buffer-limit replica allows", f.pending()))
+			f.dropTooSlow(f.pending())
 			continue
 		}
 		f.kick()
 		i = min(i, len(n.feeds)) // writing may have closed it
 	}
+}
+
+// LimitSnapshot drops the replicas for which too much of a snapshot waits in memory. coming is how
+// many bytes it has not handed over yet.
+func (n *Node) LimitSnapshot(coming int64) {
+	for i := len(n.feeds) - 1; i >= 0; i-- {
+		if f := n.feeds[i]; f.sockets != nil && n.overHardLimit(f.bodyLen+coming) {
+			f.dropTooSlow(f.bodyLen + coming)
+			i = min(i, len(n.feeds))
+		}
+	}
+}
+
+func (n *Node) overHardLimit(waiting int64) bool {
+	c := n.Host.Config()
+	hard := c.OutputLimits[config.ClassReplica].Hard
+	return hard > 0 && waiting > max(hard, c.ReplBacklogSize)
+}
+
+func (f *Feed) dropTooSlow(waiting int64) {
+	f.node.Stats.TooSlow++
+	f.drop(fmt.Sprintf("%d bytes wait for it, more than client-output-buffer-limit replica allows", waiting))
 }
 
 // DropReplicas closes every replica's connection. The replicas come back with PSYNC and
