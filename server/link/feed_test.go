@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/rdb"
 )
 
 func TestEveryReplicaGetsEveryWriteOnce(t *testing.T) {
@@ -218,6 +219,27 @@ func TestTheStreamOfAClustersPrimaryNeverStandsStill(t *testing.T) {
 		s.pass(500 * time.Millisecond)
 		if s.Offset() == before {
 			t.Fatal("nothing was sent for half a lease")
+		}
+	}
+}
+
+// TestTheFirstReplicaDoesNotGetASaveThatBeganBeforeTheStream: the writes between were neither in that
+// snapshot nor in the stream.
+func TestTheFirstReplicaDoesNotGetASaveThatBeganBeforeTheStream(t *testing.T) {
+	for _, logOnDisk := range []bool{false, true} {
+		s := newServer(t, true)
+		if err := s.BeginSnapshotFile(rdb.Common); err != nil {
+			t.Fatal(err)
+		}
+		s.write("SET x 1")
+		if logOnDisk {
+			s.Keep()
+		}
+		r := s.replica()
+		r.asks("?", -1)
+		s.endFile("without x")()
+		if got := r.got(); strings.Contains(got, "without x") || s.sink == nil {
+			t.Errorf("the replica got %q; another snapshot has begun: %v", got, s.sink != nil)
 		}
 	}
 }

@@ -102,6 +102,7 @@ func (n *Node) Keep() {
 	if n.log != nil {
 		return
 	}
+	n.withdrawSnapshot()
 	n.log = log.New(n.Host.Config().ReplBacklogSize)
 	n.log.Reset(n.base)
 	n.quietSince = n.Clock.Now()
@@ -120,7 +121,10 @@ func (n *Node) Forget() {
 
 // Rename begins a history without a past, so that no replica can continue from its
 // present data.
-func (n *Node) Rename() { n.history = replication.NewHistory(n.NewID()) }
+func (n *Node) Rename() {
+	n.history = replication.NewHistory(n.NewID())
+	n.withdrawSnapshot()
+}
 
 // Begin prepares the stream for the first replica.
 func (n *Node) Begin() {

@@ -17,6 +17,16 @@ type Snapshot struct {
 	// in Dialect.
 	HasFieldTimes bool
 	Dialect       rdb.Dialect
+
+	withdrawn bool // no more replicas may join
+}
+
+// withdrawSnapshot keeps further replicas from the snapshot under way, because the data may have
+// changed since its moment in ways that the stream does not have.
+func (n *Node) withdrawSnapshot() {
+	if n.snapshot != nil {
+		n.snapshot.withdrawn = true
+	}
 }
 
 // Sink takes a snapshot while it is being made. See package snapshot.
@@ -42,7 +52,7 @@ func (f *Feed) awaitSnapshot() {
 	}
 	// A snapshot that is being written to disk will do, if the log still has the stream
 	// since its moment.
-	if sn := n.snapshot; sn != nil && sn.ToFile && f.takes(sn.Dialect, sn.HasFieldTimes) && n.log.Has(sn.Offset+1) {
+	if sn := n.snapshot; sn != nil && sn.ToFile && !sn.withdrawn && f.takes(sn.Dialect, sn.HasFieldTimes) && n.log.Has(sn.Offset+1) {
 		f.join(sn)
 		return
 	}
