@@ -129,7 +129,7 @@ func (s *Server) replaceUsers(loaded *acl.Users) {
 		before[u], channels[u] = u.Name(), channelRules(u)
 	}
 	s.users.Replace(loaded)
-	for _, c := range s.byID() {
+	for _, c := range s.conns { // without the primary's stream, which has no user
 		u := s.users.Find(before[c.user])
 		if u == nil || channelRules(u) != channels[c.user] && !c.mayListen(u) {
 			s.expel(c)
