@@ -41,3 +41,16 @@ func transact(c *servertest.Client, requests ...string) {
 	}
 	c.Send("EXEC")
 }
+
+// TestAClientMayExceedItsLimitInTheMiddleOfAReply: the server crashed when it finished the reply.
+func TestAClientMayExceedItsLimitInTheMiddleOfAReply(t *testing.T) {
+	i := servertest.StartProcess(t, "--notify-keyspace-events", "Et")
+	c, key := i.Client(t), strings.Repeat("k", 100_000)
+	c.Must("OK", "XGROUP", "CREATE", key, "group", "0", "MKSTREAM")
+	c.Do("HELLO", "3")
+	c.Do("PSUBSCRIBE", "*")
+	c.Must("OK", "CONFIG", "SET", "client-output-buffer-limit", "pubsub 250000 0 0")
+	transact(c, "PING "+key+key, "XREADGROUP GROUP group new STREAMS "+key+" 0")
+	c.AwaitClose()
+	i.Client(t).Must("PONG", "PING")
+}

@@ -35,9 +35,10 @@ func (s *Server) checkOutputLimit(c *conn) {
 	s.log.Warningf("Client %s scheduled to be closed ASAP for overcoming of output buffer limits.", s.clientLine(c))
 	s.stats.outputLimits++
 	c.flags |= flagCloseNow
-	s.dropReplies(c)
 	if c == s.executing.client {
-		s.executing.pushes = heldPushes{}
+		s.executing.pushes = heldPushes{} // the replies stay for now: its command may refer to places in them
+	} else {
+		s.dropReplies(c)
 	}
 	s.wantWrite(c)
 }
