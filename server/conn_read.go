@@ -48,7 +48,7 @@ func (s *Server) received(c *conn, n int) {
 // hungUp closes a client that will send nothing more. It may still be reading, so
 // its replies are written first.
 func (s *Server) hungUp(c *conn) {
-	if c.files != nil && c.files.reading || c.blocked != nil && c.blocked.kind == waitsForFile {
+	if c.files != nil && c.files.reading || c.blockedOnFile() {
 		// What it has sent last is still to be done and answered, as for `echo SAVE | nc -N`. Then the
 		// server reads on, and comes here again.
 		s.readOff(c)

@@ -1,6 +1,7 @@
 package server_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -53,4 +54,20 @@ func TestAClientMayExceedItsLimitInTheMiddleOfAReply(t *testing.T) {
 	transact(c, "PING "+key+key, "XREADGROUP GROUP group new STREAMS "+key+" 0")
 	c.AwaitClose()
 	i.Client(t).Must("PONG", "PING")
+}
+
+// TestNothingOvertakesATransactionThatWaitsForFiles: a client that gets the invalidation before the value
+// caches that value for ever.
+func TestNothingOvertakesATransactionThatWaitsForFiles(t *testing.T) {
+	c := startWithUsers(t, "user alice on nopass ~* +@all\n").Client(t)
+	c.Do("HELLO", "3", "AUTH", "alice", "any")
+	c.Must("OK", "CLIENT", "TRACKING", "ON")
+	transact(c, "EXISTS k", "SET k v", "ACL SAVE")
+	if got := fmt.Sprint(c.Receive(), c.Receive()); got != "[0 OK OK] [invalidate [k]]" {
+		t.Errorf("reply and invalidation: %s", got)
+	}
+	transact(c, "ACL SAVE", "ACL DELUSER alice")
+	if got := c.AwaitClose(); got != "*2\r\n+OK\r\n:1\r\n" {
+		t.Errorf("before the connection ends: %q", got)
+	}
 }

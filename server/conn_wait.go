@@ -11,6 +11,8 @@ type blocking struct {
 	timer   *reactor.Timer // the time-out, or nil
 	keys    *keyWait       // when it waits for keys
 	unblock func(reason unblockReason)
+	late    bool   // the request has been executed, so pushes belong behind its reply
+	pushes  []byte // they wait here
 }
 
 // unblockReason says what ended a wait.
@@ -56,16 +58,27 @@ func (s *Server) unblock(c *conn, why unblockReason) {
 	b.unblock(why)
 	if why != unblockClosed {
 		s.sendReply(c, before)
+		s.afterWait(c, b)
 		s.resumeLater(c)
 	}
 }
 
 // answer ends c's wait with the reply to its command.
 func (s *Server) answer(c *conn, reply func()) {
-	before := len(c.out.Buf)
+	b, before := c.blocked, len(c.out.Buf)
 	reply()
 	s.unblocked(c)
 	s.sendReply(c, before)
+	s.afterWait(c, b)
+}
+
+// afterWait goes on with what had to wait for the reply to c's command.
+func (s *Server) afterWait(c *conn, b *blocking) {
+	if b.kind != waitsForFile {
+		return
+	}
+	c.out.Raw(b.pushes)
+	s.pushed(c)
 	if c.flags&(flagReadStopped|flagCloseAfterReply) == flagReadStopped {
 		s.readOn(c) // see hungUp
 	}

@@ -70,7 +70,7 @@ func (c *conn) writable(s *Server) {
 	if s.reactor.Interest(c.fd)&reactor.Writable != 0 {
 		s.connEvents(c)
 	}
-	if c.has(flagCloseAfterReply) {
+	if c.has(flagCloseAfterReply) && !c.blockedOnFile() {
 		s.closeConn(c)
 	}
 }

@@ -24,6 +24,8 @@ type fileQueue struct {
 // waitsForFile is why a client is blocked whose command works on files.
 const waitsForFile = "file"
 
+func (c *conn) blockedOnFile() bool { return c.blocked != nil && c.blocked.kind == waitsForFile }
+
 // withFiles runs work, which uses files, and then calls reply on the reactor with its error; what that
 // returns is the client's error, and "" its OK. The client waits, and nobody else does.
 func (s *Server) withFiles(call *command.Call, work func() error, reply func(error) command.ReplyError) {
@@ -79,6 +81,7 @@ func (s *Server) answerLate(c *conn, from int, late []*lateReply) {
 		}
 	})
 	wait := c.blocked
+	wait.late = true
 	s.onFiles(func() error { return nil }, func(error) { // after the work of the transaction
 		if c.blocked == wait {
 			s.answer(c, complete)

@@ -16,6 +16,9 @@ func (s *Server) checkOutputLimit(c *conn) {
 	if c == s.executing.client {
 		waiting += int64(len(s.executing.pushes.messages))
 	}
+	if c.replyIsLate() {
+		waiting += int64(len(c.blocked.pushes))
+	}
 	if waiting == 0 || c.has(flagReplica|flagPrimary|flagClosed) {
 		return // what waits for a replica is in the log, which has its own limit
 	}

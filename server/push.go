@@ -46,7 +46,7 @@ const noPushes = flagClosed | flagCloseNow | flagCloseAfterReply | flagReplica
 // output limit of each client that has yet to read it, and once towards the server's memory.
 func (s *Server) pushShared(c *conn, begun []byte, last store.Draft) {
 	switch {
-	case c == s.executing.client || !c.out.Borrows:
+	case c == s.executing.client || c.replyIsLate() || !c.out.Borrows:
 		whole := resp.Writer{Buf: begun}
 		whole.Bulk(last)
 		s.push(c, whole.Buf)
@@ -63,8 +63,19 @@ func (s *Server) pushNow(c *conn, message []byte) {
 	if c.has(noPushes) {
 		return
 	}
-	c.out.Buf = appendPush(c.out.Buf, message, c)
+	buf := c.pushBuffer()
+	*buf = appendPush(*buf, message, c)
 	s.pushed(c)
+}
+
+func (c *conn) replyIsLate() bool { return c.blocked != nil && c.blocked.late }
+
+// pushBuffer returns where c's next push belongs.
+func (c *conn) pushBuffer() *[]byte {
+	if c.replyIsLate() {
+		return &c.blocked.pushes
+	}
+	return &c.out.Buf
 }
 
 func appendPush(dst, message []byte, c *conn) []byte {
@@ -79,7 +90,7 @@ func appendPush(dst, message []byte, c *conn) []byte {
 // pushed schedules the writing of what was appended to c's output.
 func (s *Server) pushed(c *conn) {
 	s.wantWrite(c)
-	if c.waiting() > outputCheck {
+	if c.waiting() > outputCheck || c.replyIsLate() {
 		s.checkOutputLimit(c)
 	}
 }
@@ -94,7 +105,8 @@ func (s *Server) releasePushes(c *conn) {
 	}
 	if len(h.messages) > 0 {
 		if c.flags&(flagClosed|flagCloseNow|flagCloseAfterReply) == 0 {
-			c.out.Buf = append(c.out.Buf, h.messages...)
+			buf := c.pushBuffer()
+			*buf = append(*buf, h.messages...)
 			s.pushed(c)
 		}
 		h.messages = s.emptyScratch(h.messages)

@@ -182,7 +182,7 @@ func (s *Server) putUser(staged *acl.User) {
 // the ACL LOAD that has changed the user, it still gets the reply.
 func (s *Server) expel(c *conn) {
 	c.login(s, s.users.Default(), false)
-	if c == s.executing.client || c.blocked != nil && c.blocked.kind == waitsForFile {
+	if c == s.executing.client || c.blockedOnFile() {
 		s.closeAfterReply(c)
 		return
 	}
