@@ -3,6 +3,7 @@ package server
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"syscall"
 
 	"github.com/lockstep-db/lockstep/server/reactor"
@@ -48,7 +49,10 @@ func (s *Server) received(c *conn, n int) {
 // hungUp closes a client that will send nothing more. It may still be reading, so
 // its replies are written first.
 func (s *Server) hungUp(c *conn) {
-	if c.files != nil && c.files.reading || c.blockedOnFile() {
+	if len(c.in) > 0 && slices.Contains(s.resuming, c) {
+		return // its last requests run at the end of this turn, and the event comes again
+	}
+	if c.files != nil && c.files.reading || c.blockedOnFile() || s.throttled(c) {
 		// What it has sent last is still to be done and answered, as for `echo SAVE | nc -N`. Then the
 		// server reads on, and comes here again.
 		s.readOff(c)
@@ -151,8 +155,12 @@ func (s *Server) consumeNext(c *conn, data []byte, owned bool) {
 	s.boundInput(c)
 }
 
-// boundInput disconnects a client that has sent too much that cannot be executed yet.
+// boundInput disconnects a client that has sent too much that cannot be executed yet. If the server
+// is the one that is behind, it makes the client wait instead.
 func (s *Server) boundInput(c *conn) {
+	if len(c.in) >= readChunk && s.throttled(c) {
+		s.readOff(c)
+	}
 	if s.clientSizes.limit > 0 {
 		s.measure(c)
 	}

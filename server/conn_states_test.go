@@ -1,7 +1,9 @@
 package server_test
 
 import (
+	"bytes"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -69,5 +71,33 @@ func TestNothingOvertakesATransactionThatWaitsForFiles(t *testing.T) {
 	transact(c, "ACL SAVE", "ACL DELUSER alice")
 	if got := c.AwaitClose(); got != "*2\r\n+OK\r\n:1\r\n" {
 		t.Errorf("before the connection ends: %q", got)
+	}
+}
+
+// TestWritesThatTheServerHoldsBackAreNotLost: it read on, and disconnected a client when that had sent too
+// much, or all that it had to send.
+func TestWritesThatTheServerHoldsBackAreNotLost(t *testing.T) {
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer silent.Close()
+	for _, writes := range []int{1, 4000} {
+		i := servertest.Start(t, "--client-query-buffer-limit", "1mb")
+		mover, loader := i.Client(t), i.Client(t)
+		mover.Must("OK", "SET", "moved", "v")
+		mover.Send("MIGRATE", "127.0.0.1", strconv.Itoa(silent.Addr().(*net.TCPAddr).Port), "moved", "0", "300")
+		target, err := silent.Accept()
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { target.Close() })
+		loader.Write(bytes.Repeat(servertest.Request("SET", "k", strings.Repeat("v", 1000)), writes))
+		if err := loader.Conn().(*net.TCPConn).CloseWrite(); err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Count(loader.AwaitClose(), "+OK"); got != writes {
+			t.Errorf("%d of %d writes are answered", got, writes)
+		}
 	}
 }

@@ -93,6 +93,12 @@ func (s *Server) writesHeld() bool {
 	return s.pause.active || s.migrating > 0 || s.aof.crowded || s.snapshotBehind()
 }
 
+// throttled reports whether c's write waits although nobody has asked for a pause. To the client that must look
+// like a slow server, and no different.
+func (s *Server) throttled(c *conn) bool {
+	return c.has(flagPaused) && !s.pause.active && s.writesHeld()
+}
+
 // keepsStill reports whether the server changes nothing by itself: it leaves expired keys where they are, and
 // hides them. It does so while writes wait, and while it refuses them because its disk or its replicas would not
 // get them.
