@@ -81,7 +81,7 @@ type conn struct {
 	peer      string        // address:port, or the socket's path and :0
 	local     string        // the same of the server's side; of a TCP client only after localAddress
 	created   time.Duration // on the server's clock, like the next two
-	lastUsed  time.Duration // when the last byte was received
+	lastUsed  time.Duration // when the last byte was received or sent, or its wait ended
 	softSince time.Duration // since when out is above the soft limit; 0: it is not
 	lastCmd   *command.Spec
 

@@ -101,3 +101,20 @@ func TestWritesThatTheServerHoldsBackAreNotLost(t *testing.T) {
 		}
 	}
 }
+
+// TestWaitingForAReplyIsNotIdleness: the directive timeout counted from the last request.
+func TestWaitingForAReplyIsNotIdleness(t *testing.T) {
+	disk := &servertest.Disk{}
+	i := servertest.StartOn(t, disk, "--appendonly", "yes", "--appendfsync", "always")
+	writer, idle := i.Client(t), i.Client(t)
+	release := disk.Hang("write")
+	defer release()
+	writer.Send("XADD", "k", "1-1", "f", "v")
+	idle.Do("XREAD", "BLOCK", "0", "STREAMS", "k", "0")
+	idle.Must("OK", "CONFIG", "SET", "timeout", "1")
+	idle.AwaitClose()
+	release()
+	if got := writer.Receive(); got != "1-1" {
+		t.Errorf("the write: %v", got)
+	}
+}

@@ -113,7 +113,10 @@ func (s *Server) unblocked(c *conn) {
 
 // resumeLater executes the requests that c has sent while it waited, at the end of this turn of
 // the loop, after those of all other clients.
-func (s *Server) resumeLater(c *conn) { s.resuming = append(s.resuming, c) }
+func (s *Server) resumeLater(c *conn) {
+	c.lastUsed = s.clock.Mono
+	s.resuming = append(s.resuming, c)
+}
 
 // resumeWaiting executes them. Clients that these requests unblock wait for the next turn.
 func (s *Server) resumeWaiting() {

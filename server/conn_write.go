@@ -115,6 +115,7 @@ func (s *Server) countWrite(c *conn, n int) {
 	s.stats.netOutput += int64(n)
 	c.netOutput += int64(n)
 	s.stats.writes++
+	c.lastUsed = s.clock.Mono
 }
 
 // compactOut removes the written part of a reply buffer. Otherwise the buffer of a client that

@@ -129,14 +129,14 @@ func (s *Server) clientsCron() {
 	s.cronQueue = s.cronQueue[:len(s.cronQueue)-n]
 }
 
-// idle is how long ago a connection has last sent something. It is not measured on the wall clock:
+// idle is how long ago a connection was last in use. It is not measured on the wall clock:
 // when that is set, no client may seem to be idle.
 func (s *Server) idle(c *conn) time.Duration { return s.clock.Mono - c.lastUsed }
 
 func (s *Server) clientCron(c *conn) {
 	idle := s.idle(c)
 	if t := s.config.Timeout; t > 0 && idle > time.Duration(t)*time.Second && c.blocked == nil && !c.listens() &&
-		c.flags&(flagPrimary|flagReplica|flagMonitor|flagPaused) == 0 {
+		c.flags&(flagPrimary|flagReplica|flagMonitor|flagPaused|flagPendingWrite|flagAwaitsDisk|flagAwaitsQuorum) == 0 {
 		s.log.Verbosef("Closing idle client %s", c.peer)
 		s.closeConn(c)
 		return
