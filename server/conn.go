@@ -152,7 +152,8 @@ func (s *Server) closeConn(c *conn) {
 // detachForReplication turns c into a replica's connection: the server still parses and executes
 // what it sends (REPLCONF ACK), but everything that c gets comes from its feed.
 func (s *Server) detachForReplication(c *conn) {
-	c.flags |= flagReplica
+	s.monitors.remove(c)
+	c.flags = c.flags&^flagMonitor | flagReplica
 	s.stopMeasuring(c)
 	s.endTransaction(c)
 }

@@ -118,3 +118,20 @@ func TestWaitingForAReplyIsNotIdleness(t *testing.T) {
 		t.Errorf("the write: %v", got)
 	}
 }
+
+// TestNoRepliesWaitForAReplica: it gets only its stream, so they would wait for ever.
+func TestNoRepliesWaitForAReplica(t *testing.T) {
+	i := servertest.Start(t, "--repl-diskless-sync-delay", "0")
+	c, replica := i.Client(t), i.Client(t)
+	replica.Must("OK", "MONITOR")
+	replica.Send("SYNC")
+	if _, err := replica.Conn().Read(make([]byte, 1)); err != nil {
+		t.Fatal(err)
+	}
+	c.Do("ECHO", strings.Repeat("x", 100_000))
+	if line := c.Text("CLIENT", "LIST", "TYPE", "replica"); !strings.Contains(line, " omem=0 ") {
+		t.Errorf("the former monitor: %s", line)
+	}
+	replica.Write([]byte("*x\r\n"))
+	replica.AwaitClose()
+}

@@ -30,6 +30,9 @@ func (s *Server) wantWrite(c *conn) {
 // closeAfterReply reads nothing more from c and closes it when all replies are written.
 func (s *Server) closeAfterReply(c *conn) {
 	c.flags |= flagCloseAfterReply
+	if c.has(flagReplica) {
+		c.flags |= flagCloseNow // it gets no replies
+	}
 	s.readOff(c)
 	s.wantWrite(c)
 }
