@@ -313,6 +313,9 @@ func (s *Server) keyWaitEnded(w *keyWait, why unblockReason) {
 	}
 	s.account(c, call, w.spec, w.spent, before)
 	s.sendReply(c, before)
+	if c.tracking != nil {
+		c.cachingUsed(w.spec)
+	}
 }
 
 // dismissKeyWaits ends all waits for keys because of a change of role. Clients that will soon

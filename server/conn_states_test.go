@@ -135,3 +135,19 @@ func TestNoRepliesWaitForAReplica(t *testing.T) {
 	replica.Write([]byte("*x\r\n"))
 	replica.AwaitClose()
 }
+
+// TestClientCachingLastsWhileAReadWaits: the reply was never invalidated.
+func TestClientCachingLastsWhileAReadWaits(t *testing.T) {
+	i := servertest.Start(t)
+	reader, writer := i.Client(t), i.Client(t)
+	reader.Do("HELLO", "3")
+	reader.Must("OK", "CLIENT", "TRACKING", "ON", "OPTIN")
+	reader.Must("OK", "CLIENT", "CACHING", "YES")
+	reader.Send("XREAD", "BLOCK", "0", "STREAMS", "k", "0")
+	writer.AwaitBlocked(1)
+	writer.Do("XADD", "k", "*", "f", "v")
+	reader.Receive() // an invalidation
+	reader.Receive() // the entry
+	writer.Do("DEL", "k")
+	reader.Must("[invalidate [k]]", "PING")
+}

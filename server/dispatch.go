@@ -276,7 +276,7 @@ func (s *Server) afterReply(c *conn, spec *command.Spec) {
 	if s.executing.pushes.any() {
 		s.releasePushes(c)
 	}
-	if c.tracking != nil {
+	if c.tracking != nil && (c.blocked == nil || c.blocked.keys == nil) { // otherwise the command runs again
 		c.cachingUsed(spec)
 	}
 }
