@@ -182,6 +182,25 @@ func (s *Server) debugSetActiveExpire(call *command.Call) {
 	call.Out.OK()
 }
 
+// beginReload makes the client of DEBUG RELOAD or LOADAOF wait until answer is called, or refuses the command.
+// The server can do only one load at a time, and must not save what it has half loaded.
+func (s *Server) beginReload(call *command.Call, kind string) (answer func(command.ReplyError), ok bool) {
+	switch {
+	case !call.MayWait:
+		call.Fail(errNotInMulti)
+		return nil, false
+	case s.loading || s.reloading:
+		call.Fail(errLoading)
+		return nil, false
+	}
+	s.reloading = true
+	outcome := s.awaitOutcome(session(call), kind)
+	return func(failure command.ReplyError) {
+		s.reloading = false
+		outcome(failure)
+	}, true
+}
+
 func (s *Server) debugReload(call *command.Call) {
 	o := reloading{save: true, flush: true}
 	for _, arg := range call.Args[2:] {
@@ -197,11 +216,10 @@ func (s *Server) debugReload(call *command.Call) {
 			return
 		}
 	}
-	if !call.MayWait {
-		call.Fail(errNotInMulti)
+	answer, ok := s.beginReload(call, "reload")
+	if !ok {
 		return
 	}
-	answer := s.awaitOutcome(session(call), "reload")
 	reload := func() {
 		s.reload(o, func(err error) {
 			if err != nil {

@@ -16,15 +16,14 @@ const (
 // debugLoadAOF replaces the data set with what a restart would find in the files of the log. Tests
 // compare the two. The stream goes on as it was.
 func (s *Server) debugLoadAOF(call *command.Call) {
-	switch {
-	case s.repl.primary != nil:
+	if s.repl.primary != nil {
 		call.Fail(errPrimaryChanges)
 		return
-	case !call.MayWait:
-		call.Fail(errNotInMulti)
+	}
+	done, ok := s.beginReload(call, "loadaof")
+	if !ok {
 		return
 	}
-	done := s.awaitOutcome(session(call), "loadaof")
 	s.awaitWholeLog(func(err error) {
 		if err != nil {
 			done(s.logLoadedAgain(err))

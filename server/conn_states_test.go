@@ -151,3 +151,22 @@ func TestClientCachingLastsWhileAReadWaits(t *testing.T) {
 	writer.Do("DEL", "k")
 	reader.Must("[invalidate [k]]", "PING")
 }
+
+// TestOneReloadAtATime: two loads at once crashed the server.
+func TestOneReloadAtATime(t *testing.T) {
+	disk := &servertest.Disk{}
+	i := servertest.StartOn(t, disk, "--appendonly", "yes", "--enable-debug-command", "yes")
+	first, second := i.Client(t), i.Client(t)
+	release := disk.Hang("write")
+	defer release()
+	first.Must("OK", "SET", "k", "v")
+	first.Send("DEBUG", "LOADAOF")
+	second.AwaitBlocked(1)
+	for _, how := range []string{"RELOAD", "LOADAOF"} {
+		second.Must("LOADING Redis is loading the dataset in memory", "DEBUG", how)
+	}
+	release()
+	first.Receive()
+	second.Must("OK", "DEBUG", "RELOAD")
+	second.Must("v", "GET", "k")
+}

@@ -111,6 +111,7 @@ type Server struct {
 	functions   functions
 	scripts     scripting
 	loading     bool // the data set is being loaded: few commands are allowed
+	reloading   bool // DEBUG RELOAD or LOADAOF is under way, or waits to begin
 
 	stats      stats
 	logs       [logKinds]commandLog
