@@ -358,6 +358,7 @@ func (s *Server) freeAOF(log *aof.Log, lock *durable.Lock) (closing chan struct{
 			_ = log.Close() // nothing in it is needed any more
 		}
 		lock.Release()
+		lock.AwaitFree(s.repl.ctx) // a rewrite that was under way has a share
 		close(closing)
 	})
 	return closing

@@ -74,6 +74,19 @@ func awaitRewrite(t *testing.T, c *servertest.Client) {
 	})
 }
 
+// TestTheLogCanBeSwitchedOffAndOnDuringARewrite: the rewrite still had the lock of the files, so the log stayed
+// off although CONFIG SET had answered OK.
+func TestTheLogCanBeSwitchedOffAndOnDuringARewrite(t *testing.T) {
+	c := servertest.Start(t, "--enable-debug-command", "yes", "--appendonly", "yes").Client(t)
+	awaitRewrite(t, c)
+	c.Must("OK", "DEBUG", "POPULATE", "500000")
+	c.Must("Background append only file rewriting started", "BGREWRITEAOF")
+	c.Must("OK", "CONFIG", "SET", "appendonly", "no")
+	c.Must("OK", "CONFIG", "SET", "appendonly", "yes")
+	awaitRewrite(t, c)
+	c.Must("[appendonly yes]", "CONFIG", "GET", "appendonly")
+}
+
 // TestTheLogCanBeSwitchedFasterThanItOpens: the last word counts.
 func TestTheLogCanBeSwitchedFasterThanItOpens(t *testing.T) {
 	i := servertest.Start(t, "--enable-debug-command", "yes")

@@ -2,6 +2,7 @@ package durable
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -20,6 +21,7 @@ const lockMark = "lockstep-server "
 // Lock says that this process alone writes a file. The kernel ends it with the
 // process, however that dies.
 type Lock struct {
+	free  chan struct{} // closed when the last user has released it
 	file  *os.File
 	path  string // of the protected file
 	alien bool   // a file of another kind has the name, and stays untouched
@@ -55,7 +57,7 @@ func Acquire(path string) (*Lock, error) {
 		content, _ := io.ReadAll(io.LimitReader(f, 512)) // only names the holder
 		err = syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 		if err == nil && isNamed(f, name) {
-			l := &Lock{file: f, path: path, users: 1, alien: len(content) > 0 && !bytes.HasPrefix(content, []byte(lockMark))}
+			l := &Lock{file: f, path: path, users: 1, free: make(chan struct{}), alien: len(content) > 0 && !bytes.HasPrefix(content, []byte(lockMark))}
 			l.sign()
 			return l, nil
 		}
@@ -139,4 +141,16 @@ func (l *Lock) Release() {
 		_ = os.Remove(l.path + lockSuffix) // before it is unlocked: afterwards it may be another's
 	}
 	_ = l.file.Close() // unlocks
+	close(l.free)
+}
+
+// AwaitFree returns when all users have released the lock, which may be nil, or when ctx ends.
+func (l *Lock) AwaitFree(ctx context.Context) {
+	if l == nil {
+		return
+	}
+	select {
+	case <-l.free:
+	case <-ctx.Done():
+	}
 }
