@@ -1,6 +1,8 @@
 package server
 
 import (
+	"time"
+
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
@@ -62,4 +64,12 @@ func keepArgs(args [][]byte) [][]byte {
 		kept[i] = data[len(data)-len(a) : len(data) : len(data)]
 	}
 	return kept
+}
+
+// century stands for every longer time: adding it to the clock cannot overflow.
+const century = 100 * 365 * 24 * time.Hour
+
+// milliseconds is a time that a client has given, up to a century.
+func milliseconds(ms int64) time.Duration {
+	return time.Duration(min(ms, century.Milliseconds())) * time.Millisecond
 }

@@ -56,9 +56,6 @@ type keyWait struct {
 	place    [1]waitPlace
 }
 
-// longestWait, in milliseconds, is as much as fits a Duration: some 140 years.
-const longestWait = int64(1<<62) / int64(time.Millisecond)
-
 // awaitKeys parks c with the command that has just called Block.
 func (s *Server) awaitKeys(c *conn, call *command.Call, spec *command.Spec, took time.Duration) {
 	if c.blocked != nil {
@@ -77,7 +74,7 @@ func (s *Server) awaitKeys(c *conn, call *command.Call, spec *command.Spec, took
 	var t *reactor.Timer
 	if at := w.wait.Deadline; at != 0 {
 		s.waits.timed++
-		wait := time.Duration(min(at-s.clock.UnixMilli, longestWait)) * time.Millisecond
+		wait := milliseconds(at-s.clock.UnixMilli)
 		t = s.reactor.After(wait, func() { s.unblock(c, unblockTimeout) })
 	}
 	w.blocking = blocking{kind: "keys", timer: t, keys: w, unblock: func(why unblockReason) { s.keyWaitEnded(w, why) }}
@@ -93,7 +90,7 @@ func (s *Server) retryAt(w *keyWait, at int64) {
 	if at == 0 {
 		return
 	}
-	wait := time.Duration(min(max(at-s.clock.UnixMilli, 1), longestWait)) * time.Millisecond
+	wait := milliseconds(max(at-s.clock.UnixMilli, 1))
 	w.retry = s.reactor.After(wait, func() {
 		for i := range w.places {
 			s.waits.note(w.places[i].queue)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
 )
@@ -240,10 +239,6 @@ func (s *Server) cmdClientImportSource(call *command.Call) {
 	}
 }
 
-// longestPause limits a pause to a hundred years, so that no sum of times
-// overflows.
-const longestPause = 100 * 365 * 24 * time.Hour
-
 func (s *Server) cmdClientPause(call *command.Call) {
 	all := true
 	switch {
@@ -271,8 +266,7 @@ func (s *Server) cmdClientPause(call *command.Call) {
 		call.Fail("ERR timeout is out of range")
 		return
 	}
-	ms = min(ms, int64(longestPause/time.Millisecond))
-	s.pauseClients(time.Duration(ms)*time.Millisecond, all, pauseByClient)
+	s.pauseClients(milliseconds(ms), all, pauseByClient)
 	call.Out.OK()
 }
 

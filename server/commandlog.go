@@ -48,7 +48,7 @@ func (s *Server) applyCommandLogs() {
 	s.logs[logLargeReply].configure(cfg.CommandlogReplyLargerThan, cfg.CommandlogLargeReplyMaxLen)
 	s.notable = time.Duration(min(s.logs[logSlow].least, math.MaxInt64/int64(time.Microsecond))) * time.Microsecond
 	if ms := cfg.LatencyMonitorThreshold; ms > 0 {
-		s.notable = min(s.notable, time.Duration(ms)*time.Millisecond)
+		s.notable = min(s.notable, milliseconds(ms))
 	}
 	if s.hot != nil && s.hot.running {
 		s.notable = 0

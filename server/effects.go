@@ -79,23 +79,23 @@ func (e *effects) Effect(db int, args [][]byte) {
 	if !e.server.repl.Records() {
 		return
 	}
-	e.count++
 	if db != e.db {
 		e.buf = appendSelect(e.buf, db)
 		e.db = db
 	}
-	if (e.depth > 0 || e.server.repl.FollowedByOthers()) && command.Newer(args) {
+	switch {
+	case (e.depth > 0 || e.server.repl.FollowedByOthers()) && command.Newer(args):
+		e.Begin() // it may take several commands
 		for words := range command.Tolerated(args) {
-			e.buf = resp.AppendCommand(e.buf, words...)
+			e.gather(words)
 		}
-	} else if e.depth == 0 {
-		e.buf = resp.StreamCommand(e.buf, e.server.appendToLog, args...)
-	} else {
+		e.End()
+	case e.depth > 0:
 		e.gather(args)
-	}
-	if e.depth == 0 {
+	default:
+		e.buf = resp.StreamCommand(e.buf, e.server.appendToLog, args...)
 		e.server.appendToLog(e.buf)
-		e.count, e.buf = 0, e.server.emptyScratch(e.buf)
+		e.buf = e.server.emptyScratch(e.buf)
 	}
 }
 
@@ -103,6 +103,7 @@ func (e *effects) Effect(db int, args [][]byte) {
 // copied only once, to the log.
 func (e *effects) gather(args [][]byte) {
 	s := e.server
+	e.count++
 	if size := argumentBytes(args); size < store.LeastDraft || !slices.ContainsFunc(args, s.keyspace.IsDraft) {
 		e.buf = resp.AppendCommand(s.withRoom(e.buf, size), args...)
 		return

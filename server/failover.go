@@ -83,7 +83,7 @@ func parseFailover(args [][]byte) (o failoverOptions, refusal command.ReplyError
 			if ms <= 0 {
 				return o, errFailoverTimeout
 			}
-			o.timeout, o.hasTimeout = time.Duration(ms)*time.Millisecond, true
+			o.timeout, o.hasTimeout = milliseconds(ms), true
 			i++
 		case foldIs(args[i], "to") && left >= 2 && o.host == "":
 			port, ok := parseInt(args[i+2])
@@ -144,7 +144,7 @@ func (s *Server) beginFailover(o failoverOptions) {
 	if o.hasTimeout {
 		fo.wait.Deadline = s.clock.Elapsed() + o.timeout
 	}
-	s.pauseClients(longestPause, false, pauseForFailover)
+	s.pauseClients(century, false, pauseForFailover)
 }
 
 // awaitFailoverTarget begins to wait until the target has all writes so far.

@@ -37,7 +37,7 @@ func (sc *scripting) Interrupt() string {
 		}
 		return ""
 	}
-	threshold := time.Duration(s.config.BusyReplyThreshold) * time.Millisecond
+	threshold := milliseconds(s.config.BusyReplyThreshold)
 	if threshold <= 0 || now-run.started < threshold || now-sc.polled < busyPollEvery {
 		return ""
 	}

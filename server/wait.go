@@ -3,7 +3,6 @@ package server
 import (
 	"math"
 	"slices"
-	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/reactor"
@@ -121,7 +120,7 @@ func (s *Server) wait(call *command.Call, w *waiter, timeout []byte) {
 	s.repl.waiters = append(s.repl.waiters, w)
 	var t *reactor.Timer
 	if ms > 0 {
-		t = s.reactor.After(time.Duration(min(ms, int64(longestPause/time.Millisecond)))*time.Millisecond, func() { s.unblock(c, unblockTimeout) })
+		t = s.reactor.After(milliseconds(ms), func() { s.unblock(c, unblockTimeout) })
 	}
 	s.blockConn(c, "wait", t, func(why unblockReason) { s.waitEnded(w, why) })
 	s.repl.wantAcks = true
