@@ -108,7 +108,7 @@ func (s *Server) nextSnapshot() int64 {
 func (s *Server) diskStatus(st *instance.Status) {
 	if s.aof.log != nil {
 		if p := s.aof.log.Progress(); p.Complete {
-			st.Log = &instance.Log{WrittenOffset: p.Written, SyncedOffset: p.Synced}
+			st.Log = &instance.Log{WrittenOffset: p.Written, SyncedOffset: p.Synced, AnswersUnsynced: s.syncPolicy() != aof.Always}
 		}
 		if first := (aofDisk{s}).First(); first > 0 {
 			st.Window.Disk = &instance.DiskWindow{FirstOffset: first, Bytes: max(0, s.repl.Offset()-first+1), CapacityBytes: s.config.DiskBacklogSize}

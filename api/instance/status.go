@@ -237,6 +237,8 @@ type Log struct {
 	// machine loses its power.
 	WrittenOffset int64 `json:"writtenOffset"`
 	SyncedOffset  int64 `json:"syncedOffset"`
+	// AnswersUnsynced: replies to writes do not wait for a sync, since appendfsync is not always.
+	AnswersUnsynced bool `json:"answersUnsynced,omitempty"`
 }
 
 // Volume says how much room there is for data on disk, in bytes.

@@ -16,18 +16,28 @@ func (v *View) NoteLog(st *instance.Status) {
 		return
 	}
 	kept := st.Log.SyncedOffset
-	if st.Sync != nil && st.Sync.Replicas > 0 {
+	if st.Sync != nil && st.Sync.Replicas > 0 && st.Log.AnswersUnsynced {
 		kept = max(kept, min(st.Sync.HeldOffset, st.Log.WrittenOffset)) // clients were answered up to there
 	}
-	// A later history may be shorter. That of an instance which has only started may be an earlier one.
-	serves := st.Role == instance.RolePrimary || st.Upstream != nil && st.Upstream.State == instance.LinkConnected
-	if kept >= v.Watermark.Offset || serves && st.History.ReplicationID != v.Watermark.History.ReplicationID {
+	if kept >= v.Watermark.Offset || v.Watermark.supersededBy(st) {
 		v.Watermark = Watermark{st.History, min(kept, *st.Offset)}
 	}
+}
+
+// supersededBy reports whether an instance has moved on to a later history, which may be shorter: it leads
+// that, or has a full copy of it. One that has only started may have an earlier history, and one that
+// continues from its own log still has to get back what it has lost.
+func (w Watermark) supersededBy(st *instance.Status) bool {
+	id := w.History.ReplicationID
+	copied := st.Upstream != nil && st.Upstream.State == instance.LinkConnected && st.History.SecondReplicationID != id
+	return st.History.ReplicationID != id && (st.Role == instance.RolePrimary || copied)
 }
 
 // rolledBack reports whether an instance that was heard has less of a lineage than it was seen to have.
 func (v View) rolledBack(l Lineage) bool {
 	st, mark := v.Status, v.Watermark
+	if mark.History.ReplicationID == l.Previous {
+		mark.Offset = min(mark.Offset, l.PreviousThrough) // the rest was a divergent tail
+	}
 	return st.Offset != nil && *st.Offset < mark.Offset && l.standingOf(st.InstanceID, mark.History, mark.Offset).Eligible()
 }

@@ -65,6 +65,9 @@ func (s *server) take(write int) {
 	s.writes = append(s.writes, write)
 	s.node.Append(resp.AppendCommand(nil, []byte("W"), []byte(fmt.Sprintf("%09d", write))))
 	s.waiting = append(s.waiting, unanswered{write, s.node.Offset()})
+	if s.world.mutation.syncsWrites {
+		s.save()
+	}
 	s.node.FeedReplicas()
 	s.thread().answer()
 }
@@ -79,8 +82,12 @@ func (s *server) spell() []byte {
 	return p
 }
 
+func position(snapshot []byte) (id string, offset int64) {
+	return string(snapshot[:replication.MarkLen]), int64(binary.BigEndian.Uint64(snapshot[replication.MarkLen:]))
+}
+
 func parse(snapshot []byte) (id string, offset int64, writes []int) {
-	id, offset = string(snapshot[:replication.MarkLen]), int64(binary.BigEndian.Uint64(snapshot[replication.MarkLen:]))
+	id, offset = position(snapshot)
 	for p := snapshot[replication.MarkLen+8:]; len(p) >= 4; p = p[4:] {
 		writes = append(writes, int(binary.BigEndian.Uint32(p)))
 	}

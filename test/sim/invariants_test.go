@@ -11,7 +11,8 @@ import (
 // clients write all the time, to every server that lets them. It is also the
 // place where the truth is kept that no process knows.
 type clients struct {
-	next int
+	next        int
+	pausedUntil time.Duration
 	// line is what the last promoted primary holds, and what it went on to take
 	// until its term was over: what the next one should have.
 	line      []int
@@ -35,7 +36,7 @@ const (
 // write lets a client try every server.
 func (w *world) write() {
 	for _, s := range w.servers {
-		if !s.canWrite() {
+		if !s.canWrite() || w.now < w.clients.pausedUntil {
 			continue
 		}
 		w.clients.next++

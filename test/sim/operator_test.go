@@ -256,6 +256,7 @@ func (o *operator) work() {
 	}
 	obs := o.observe()
 	d := w.mutation.decide(o.cluster, obs, o.time())
+	w.checkWatermarks(d, o.cluster, obs, o.time())
 	o.renewing = d.Lease
 	if d.Step.Acts() {
 		o.take(d.Step, obs)

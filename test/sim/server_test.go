@@ -171,7 +171,7 @@ func (s *server) status() *instance.Status {
 		Role: m.Role(), Epoch: m.Epoch(), ObeyedEpoch: s.obeyed, RoleEpoch: m.RoleEpoch(), Writes: m.Verdict(now), Keys: &keys,
 	}
 	s.node.Describe(st, now)
-	st.Intact = s.disk.intact
+	st.Intact, st.Log = s.disk.intact, s.log()
 	st.Window.WriteBytesPerSecond = &rate
 	if l, ok := m.Lease(now); ok {
 		st.Lease = &l

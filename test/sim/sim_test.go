@@ -44,6 +44,8 @@ type mutation struct {
 	quorum bool
 	// leases is no mistake either: the spec asks for longer and shorter ones.
 	leases bool
+	// Nor are these: a primary syncs each write, all servers lose their power once, all volumes go back once.
+	syncsWrites, losesPower, rollsBack bool
 }
 
 func (m mutation) decide(c *v1alpha1.LockstepCluster, obs decide.Observation, now time.Time) decide.Decision {
@@ -88,6 +90,15 @@ func run(seed uint64, m mutation) *world {
 	}
 	w.regularly(writeEvery, w.write)
 	w.run(faultsFrom)
+	if m.rollsBack {
+		w.rollBack()
+		w.after(10*time.Second, w.person)
+		w.after(11*time.Second, w.person)
+		w.run(faultsFrom + 15*time.Second) // without other faults: an operator that restarts forgets what it has seen
+	}
+	if m.losesPower {
+		w.after(w.upTo(20*time.Second), w.blackout)
+	}
 	w.every(700*time.Millisecond, w.fault)
 	w.every(4*time.Second, w.scale)
 	if m.quorum {
