@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 )
 
@@ -75,7 +76,7 @@ func (p *pass) ensureClaims(ctx context.Context) error {
 			failures = append(failures, fmt.Errorf("get volume claim of %s: %w", name, known.err))
 		case known.claim != nil:
 			failures = append(failures, p.updateClaim(ctx, name, m.Wanted, known.claim))
-		case m.Wanted:
+		case m.Wanted, m.Voter && m.Pod.State == decide.PodPending: // an election may wait for that pod
 			failures = append(failures, p.createClaim(ctx, name))
 		}
 	}

@@ -111,7 +111,11 @@ func (s situation) missingPods() []string {
 
 // hasToRun reports whether an instance needs a pod: the spec asks for it, or an earlier cluster has left its
 // volume, and the first primary is chosen by what is on all of them. After that it is scaled away.
-func (s situation) hasToRun(m Member) bool { return m.Wanted || s.epoch == 0 && m.Claim == ClaimBound }
+// So is a voter that the spec no longer asks for: it can leave only under an acting primary, and the election
+// of one may depend on it.
+func (s situation) hasToRun(m Member) bool {
+	return m.Wanted || s.epoch == 0 && m.Claim == ClaimBound || m.Voter && !s.acting()
+}
 
 // podToDelete returns one pod at most, so that the effect of a deletion is seen
 // before the next.
@@ -120,7 +124,7 @@ func (s situation) podToDelete() *PodDeletion {
 		if m.Pod.State == PodEnded && !m.Pod.Deleting && !m.Pod.Rejected {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteEnded}
 		}
-		if !s.acting() && m.Wanted && m.Pod.BackedOff && !m.Pod.Deleting && m.Claim.HasVolume() {
+		if !s.acting() && s.hasToRun(m) && m.Pod.BackedOff && !m.Pod.Deleting && m.Claim.HasVolume() {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteBackedOff}
 		}
 	}
