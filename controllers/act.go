@@ -263,7 +263,8 @@ func (p *pass) promotion(epoch uint64) instance.PromoteRequest {
 func (p *pass) complete(ctx context.Context) error {
 	times := p.timesOfEpoch()
 	p.leadWriters(ctx, p.c.Status.Primary)
-	if err := p.finishRouting(); err != nil {
+	// Once the status reports a lasting failure, syncRoutes takes over: the primary must not stay without replicas.
+	if err := p.finishRouting(); err != nil && p.memory.failureTold.IsZero() {
 		return err
 	}
 	p.elections.leave(p)

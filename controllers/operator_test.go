@@ -519,6 +519,32 @@ func TestReplicasFollowWhileNothingElseCanBeApplied(t *testing.T) {
 	})
 }
 
+// TestReplicasFollowWhileWritersCannotBeRouted: clients that find the primary without its
+// service would otherwise write to a single copy.
+func TestReplicasFollowWhileWritersCannotBeRouted(t *testing.T) {
+	s := newScene(t)
+	s.create("demo", v1alpha1.LockstepClusterSpec{})
+	s.ready()
+	s.operator.stop()
+	var fails atomic.Bool
+	s.operator = s.startOperator(func(what string) error {
+		if what == "apply EndpointSlice" && fails.Load() {
+			return apierrors.NewInternalError(errors.New("failed calling webhook"))
+		}
+		return nil
+	})
+	s.inTouch(s.operator, 3)
+	fails.Store(true)
+	s.kill("demo-1")
+	c := s.eventuallyCluster("another primary", func(c *v1alpha1.LockstepCluster) bool {
+		return c.Status.Failover == nil && c.Status.Epoch > 1
+	})
+	s.eventuallyOneFollows()
+	s.eventuallyCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonRequestsFail, "demo-rw")
+	fails.Store(false)
+	s.eventuallyRouted("demo-rw", c.Status.Primary)
+}
+
 // TestWritersAreLedFromOnePrimaryToTheNextInOneWrite: kube-proxy needs up to two seconds
 // to take up a slice that was emptied a moment before.
 func TestWritersAreLedFromOnePrimaryToTheNextInOneWrite(t *testing.T) {
