@@ -105,11 +105,11 @@ func (p *pass) confirm(ctx context.Context, step decide.Step) {
 // elect stores the next epoch. It first stops the renewals of the old primary's
 // lease: none may be sent once the election is decided.
 func (p *pass) elect(ctx context.Context, step decide.Step) error {
+	if step.Replaces(p.c) && !p.handedOver(step) && p.elections.enter(ctx, p) {
+		return nil // the primary may be back by now, so the pass decides anew
+	}
 	p.Leases.Revoke(p.key)
 	from := p.c.Status.Primary
-	if step.Replaces(p.c) {
-		p.elections.enter(ctx, p)
-	}
 	if err := p.storeStep(ctx, decide.Elected(p.c, step, p.obs, p.Now())); err != nil {
 		p.memory.uncertain = !apierrors.IsConflict(err)
 		return err
@@ -121,6 +121,12 @@ func (p *pass) elect(ctx context.Context, step decide.Step) error {
 	}
 	log.FromContext(ctx).Info("election", "epoch", step.Epoch, "reason", step.Reason, "from", from)
 	return nil
+}
+
+// handedOver reports whether an election belongs to a planned change, whose pause of writes has a bound.
+func (p *pass) handedOver(step decide.Step) bool {
+	m, _ := p.obs.Member(p.c.Status.Primary)
+	return step.Reason == v1alpha1.FailoverCutover || m.View.Status != nil && m.View.Status.Writes == instance.WritesFenced
 }
 
 // grantLease has the lease renewed that the decision wants, and no other.
@@ -287,7 +293,8 @@ func (p *pass) complete(ctx context.Context) error {
 // servesAlone reports whether the new primary takes writes before its replicas follow it.
 func (p *pass) servesAlone() bool {
 	m, _ := p.obs.Member(p.c.Status.Primary)
-	return p.decision.Lease != nil && p.c.Spec.Durability.Mode == v1alpha1.DurabilityAsync && m.View.Status.Refusal == nil
+	st := m.View.Status
+	return st.Writes == instance.WritesAllowed && st.Refusal == nil && (st.Sync == nil || st.Sync.Replicas == 0)
 }
 
 // handover asks the primary to hand over. Afterwards its status says that it takes

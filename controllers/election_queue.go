@@ -27,14 +27,19 @@ type electionQueue struct {
 	moved  chan struct{} // closed when one leaves; nil while nobody waits for that
 }
 
-// enter adds the election of a pass, unless it is there, and returns when it is its turn.
-func (q *electionQueue) enter(ctx context.Context, p *pass) {
+// enter adds the election of a pass, returns when it is its turn, and reports whether it had to
+// wait. One that is there already has had its turn.
+func (q *electionQueue) enter(ctx context.Context, p *pass) (waited bool) {
 	q.mu.Lock()
 	if !slices.Contains(q.queued, p) {
 		q.queued = append(q.queued, p)
+		waited = len(q.queued) > electionsAtOnce
 	}
 	q.mu.Unlock()
-	q.await(ctx, func() bool { return slices.Index(q.queued, p) < electionsAtOnce })
+	if waited {
+		q.await(ctx, func() bool { return slices.Index(q.queued, p) < electionsAtOnce })
+	}
+	return waited
 }
 
 // leave removes the election of a pass, if it is there.

@@ -38,11 +38,15 @@ func startWithUsers(t *testing.T, users string) *servertest.Instance {
 
 // transact sends a transaction, and leaves the reply to EXEC unread.
 func transact(c *servertest.Client, requests ...string) {
+	queueAll(c, requests)
+	c.Send("EXEC")
+}
+
+func queueAll(c *servertest.Client, requests []string) {
 	c.Must("OK", "MULTI")
 	for _, request := range requests {
 		c.Must("QUEUED", strings.Fields(request)...)
 	}
-	c.Send("EXEC")
 }
 
 // TestAClientMayExceedItsLimitInTheMiddleOfAReply: the server crashed when it finished the reply.

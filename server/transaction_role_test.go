@@ -8,11 +8,8 @@ import (
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
-func transact(c *servertest.Client, want string, commands ...string) {
-	c.Must("OK", "MULTI")
-	for _, command := range commands {
-		c.Must("QUEUED", strings.Fields(command)...)
-	}
+func mustTransact(c *servertest.Client, want string, requests ...string) {
+	queueAll(c, requests)
 	c.Must(want, "EXEC")
 }
 
@@ -30,14 +27,14 @@ func levelPair(t *testing.T) (primary, replica *servertest.Client, replicaPort s
 func TestWritesAroundReplicaOfCount(t *testing.T) {
 	old, next, port := levelPair(t)
 	next.Must("OK", "REPLICAOF", "NO", "ONE")
-	transact(old, "[OK OK OK]", "SET before 1", "REPLICAOF 127.0.0.1 "+port, "SET behind 1")
+	mustTransact(old, "[OK OK OK]", "SET before 1", "REPLICAOF 127.0.0.1 "+port, "SET behind 1")
 	old.AwaitInfo("replication", "master_link_status", "up")
 	old.Must("0", "EXISTS", "before", "behind")
 }
 
 func TestWritesAroundARevokedReplicaOfReachReplicas(t *testing.T) {
 	primary, replica, port := levelPair(t)
-	transact(primary, "[OK OK OK]", "REPLICAOF 127.0.0.1 "+port, "SET between 1", "REPLICAOF NO ONE")
+	mustTransact(primary, "[OK OK OK]", "REPLICAOF 127.0.0.1 "+port, "SET between 1", "REPLICAOF NO ONE")
 	primary.Must("1", "WAIT", "1", "0")
 	replica.Must("1", "EXISTS", "between")
 }
@@ -51,7 +48,7 @@ func TestWritesAroundFailoverReachItsTarget(t *testing.T) {
 		}
 		return nil
 	})
-	transact(old, "[OK OK OK]", "SET before 1", "FAILOVER", "SET behind 1")
+	mustTransact(old, "[OK OK OK]", "SET before 1", "FAILOVER", "SET behind 1")
 	old.AwaitInfo("replication", "master_link_status", "up")
 	next.Must("2", "EXISTS", "before", "behind")
 }
