@@ -30,6 +30,12 @@ const (
 	paceRecovers = 0.05
 )
 
+// A request that arrives during a slice of the walk waits for its end.
+const (
+	shortestSlice = 100 * time.Microsecond
+	longestSlice  = 500 * time.Microsecond
+)
+
 // pace has the walk pause when the process uses too much of its allowance, or other threads want to
 // run.
 type pace struct {
@@ -40,6 +46,7 @@ type pace struct {
 
 	began, worked time.Duration // when the last slice began, and what the thread had worked by then
 	rests         float64       // how many times as long as it has worked the walk rests
+	due           time.Duration // when the next slice was to begin
 }
 
 func (p *pace) begin(cpu CPU, now time.Duration) {
@@ -68,6 +75,15 @@ func (p *pace) pause(now time.Duration) time.Duration {
 	return time.Duration(float64(-p.left) / rate)
 }
 
+// slice is how long the walk keeps the reactor in a turn that has taken so long already. It takes more where
+// clients wait for each other anyway, or use up the allowance: otherwise it would hardly move.
+func (p *pace) slice(turn time.Duration) time.Duration {
+	if p.left < 0 {
+		return longestSlice
+	}
+	return min(max(turn/3, shortestSlice), longestSlice)
+}
+
 // begins notes that a slice does.
 func (p *pace) begins(now time.Duration) {
 	if p.cpu.ByThread != nil {
@@ -88,5 +104,8 @@ func (p *pace) rest(now time.Duration) time.Duration {
 	} else {
 		p.rests = max(p.rests-paceRecovers, 0)
 	}
-	return time.Duration(p.rests * float64(worked))
+	// The reactor's timers are up to a millisecond late, which is many slices. That counts as rest, too.
+	late := min(p.began-p.due, time.Millisecond)
+	p.due = now + time.Duration(p.rests*float64(worked)) - late
+	return max(0, p.due-now)
 }

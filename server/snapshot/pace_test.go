@@ -87,3 +87,19 @@ func TestTheWalkRestsWhileItsThreadHasToWaitForAProcessor(t *testing.T) {
 		}
 	}
 }
+
+func TestLateTimersDoNotSlowTheWalkOnABusyMachine(t *testing.T) {
+	var now, worked, rested time.Duration
+	var p pace
+	p.begin(CPU{ByThread: func() time.Duration { return worked }}, now)
+	for range 1000 {
+		p.begins(now)
+		worked += shortestSlice
+		now += shortestSlice + 2*paceWaited
+		rest := (p.rest(now) + time.Millisecond - 1).Truncate(time.Millisecond)
+		now, rested = now+rest, rested+rest
+	}
+	if off := (rested - paceRests*worked).Abs(); off > 2*time.Millisecond {
+		t.Errorf("for %v of work the walk has rested %v; want %d times as long", worked, rested, paceRests)
+	}
+}

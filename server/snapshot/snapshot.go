@@ -27,9 +27,6 @@ type Owner struct {
 }
 
 const (
-	// sliceTime is how long one slice of a snapshot keeps the reactor: no client waits
-	// longer for that than for an ordinary slow command.
-	sliceTime = 500 * time.Microsecond
 	// sliceEntries is how many entries the walk takes between two readings of the clock.
 	sliceEntries = 64
 	// chunk is how many bytes are collected for the sink; buffers have some more room,
@@ -274,15 +271,18 @@ func (sn *Snapshot) walk() {
 		return
 	}
 	sn.pace.begins(begin)
-	for sn.owner.Clock.Elapsed()-begin < sliceTime {
+	for end := begin + sn.pace.slice(begin-sn.owner.Reactor.TurnBegan()); ; {
 		if sn.cut.Step(sliceEntries) {
 			sn.walked = true
 			sn.handOn()
 			sn.finish()
 			return
 		}
+		if now := sn.owner.Clock.Elapsed(); now >= end {
+			sn.timer = sn.owner.Reactor.After(sn.pace.rest(now), sn.walk)
+			return
+		}
 	}
-	sn.timer = sn.owner.Reactor.After(sn.pace.rest(sn.owner.Clock.Elapsed()), sn.walk)
 }
 
 // finish ends the sink when it has everything.

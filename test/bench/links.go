@@ -86,13 +86,16 @@ func lag(primary, replica *server) (p99 time.Duration, err error) {
 	for i := range times {
 		time.Sleep(time.Millisecond)
 		sent := time.Now()
-		if err := from.do([]string{"PUBLISH", "lag", "now"}); err != nil {
+		if _, err := from.conn.Write(encode([]string{"PUBLISH", "lag", "now"})); err != nil {
 			return 0, err
 		}
 		if err := skipReply(to.replies); err != nil {
 			return 0, err
 		}
 		times[i] = time.Since(sent)
+		if err := skipReply(from.replies); err != nil { // the wait for it is no part of the lag
+			return 0, err
+		}
 	}
 	slices.Sort(times)
 	return quantile(times, 0.99), nil
