@@ -74,7 +74,7 @@ func (s *Server) awaitKeys(c *conn, call *command.Call, spec *command.Spec, took
 	var t *reactor.Timer
 	if at := w.wait.Deadline; at != 0 {
 		s.waits.timed++
-		wait := milliseconds(at-s.clock.UnixMilli)
+		wait := milliseconds(at - s.clock.UnixMilli)
 		t = s.reactor.After(wait, func() { s.unblock(c, unblockTimeout) })
 	}
 	w.blocking = blocking{kind: "keys", timer: t, keys: w, unblock: func(why unblockReason) { s.keyWaitEnded(w, why) }}
