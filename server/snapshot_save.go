@@ -66,9 +66,10 @@ func (s *Server) beginSnapshot(sink snapshot.Sink, dialect rdb.Dialect, done fun
 
 // selectAnew makes the stream select its database again after a cut, because a replica that
 // continues from there has not selected any yet. A replica must not add a SELECT to its primary's
-// stream, so there the snapshot's header names the database.
+// stream, so there the snapshot's header names the database. A server without a role may go on with
+// such a stream, and has to remember the database, too.
 func (s *Server) selectAnew() {
-	if !s.isReplica() {
+	if s.repl.Leads() {
 		s.effects.forceSelect()
 	}
 }

@@ -180,3 +180,25 @@ func TestADivergentTailSurvivesARestart(t *testing.T) {
 		t.Errorf("tail %+v: %q, %v", tail, content, err)
 	}
 }
+
+// TestASaveBetweenTwoRolesKeepsTheStreamsDatabase: the replica applied what it had missed to database 0.
+func TestASaveBetweenTwoRolesKeepsTheStreamsDatabase(t *testing.T) {
+	c := newCluster(t, longLease)
+	primary, replica := c.start("demo-1"), c.start("demo-2")
+	primary.lead(replica)
+	primary.grant(1)
+	writer := primary.Client(t)
+	writer.Must("OK", "SELECT", "3")
+	writer.Must("OK", "SET", "before", "value")
+	replica.caughtUp(primary)
+	replica.fence(2)
+	replica.Client(t).Must("OK", "SAVE")
+	writer.Must("OK", "SET", "missed", "value")
+	primary.fence(2)
+	primary.promote(2, 2)
+	replica.follow(2, primary)
+	replica.caughtUp(primary)
+	reader := replica.Client(t)
+	reader.Must("OK", "SELECT", "3")
+	reader.Must("2", "EXISTS", "before", "missed")
+}
