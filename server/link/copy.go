@@ -105,7 +105,7 @@ func (u *Uplink) checked(err error) {
 	id, offset := u.copy.id, u.copy.offset
 	intake.Replace(func(l Loaded, err error) {
 		if err != nil {
-			n.incomplete = n.Follows() // a server that was promoted meanwhile leads with what it has
+			n.incomplete = !n.leads // a server that was promoted meanwhile leads with what it has
 			n.Logger.Warningf("Failed trying to load the MASTER synchronization DB: %v", err)
 			if !u.closed {
 				u.lost(replication.SnapshotRejected, err)
@@ -128,10 +128,11 @@ func (n *Node) loaded(id string, offset int64, l Loaded) {
 	}
 	n.history = replication.NewHistory(id)
 	n.base = max(0, offset)
-	if !n.Follows() {
+	if n.leads {
 		// It was promoted while it loaded: the stream goes on under a name of its own.
 		n.history = n.history.Promoted(n.NewID(), n.base)
 		n.ownFrom = n.base + 1
+		l.DB = -1 // replicas that continue from here may have selected another one
 	}
 	if n.log != nil {
 		n.log.Reset(n.base)

@@ -175,8 +175,12 @@ func (in *intake) Complete(tail *link.Tail, done func(error)) {
 func (in *intake) Replace(done func(link.Loaded, error)) {
 	in.s.loading, in.s.data = true, nil
 	in.s.After(0, func() {
+		var err error
+		if in.s.inLoad != nil {
+			err = in.s.inLoad()
+		}
 		in.s.loading, in.s.data = false, strings.Split(in.snapshot, "\n")
-		done(link.Loaded{Keys: int64(len(in.s.data))}, nil)
+		done(link.Loaded{Keys: int64(len(in.s.data))}, err)
 	})
 }
 

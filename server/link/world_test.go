@@ -26,7 +26,9 @@ type server struct {
 	names    int // histories and marks named so far
 
 	data     []string
+	db       int // that the stream has selected
 	loading  bool
+	inLoad   func() error   // runs while a copy is loaded, and says how that ends; nil: well
 	timed    bool           // fields of hashes have times
 	sink     link.Sink      // takes the snapshot under way; nil: there is none
 	dialect  rdb.Dialect    // of the newest snapshot
@@ -85,7 +87,7 @@ func (s *server) ListeningPort() int     { return 6379 }
 func (s *server) Loading() bool          { return s.loading }
 func (s *server) Changed()               {}
 func (s *server) Dropped(int)            {}
-func (s *server) Select(int)             {}
+func (s *server) Select(db int)          { s.db = db }
 func (s *server) HasFieldTimes() bool    { return s.timed }
 
 func (s *server) Verbosef(format string, args ...any)    { s.t.Logf(format, args...) }

@@ -1,0 +1,42 @@
+package link_test
+
+import (
+	"errors"
+	"testing"
+	"time"
+)
+
+// changesRoleInALoad returns a replica whose role has changed while it loaded a copy at byte 300 of history 8.
+func changesRoleInALoad(t *testing.T, change func(*server), outcome error) *server {
+	p, s, _ := chain(t)
+	p.hangsUp()
+	s.pass(time.Second)
+	s.inLoad = func() error {
+		change(s)
+		return outcome
+	}
+	p = s.reached()
+	p.greets()
+	p.sends("+FULLRESYNC " + id(8) + " 300\r\n$7\r\nSET b 1")
+	return s
+}
+
+func TestAReplicaThatIsFencedInALoadHasItsPrimarysHistory(t *testing.T) {
+	s := changesRoleInALoad(t, (*server).Resign, nil)
+	if ask := s.follow().greets(); ask != "PSYNC "+id(8)+" 301" || s.OwnFrom() != 0 {
+		t.Errorf("it asks for %s, and its own writes begin at %d", ask, s.OwnFrom())
+	}
+}
+
+func TestAReplicaThatIsFencedInALoadThatFailsHasNoData(t *testing.T) {
+	if s := changesRoleInALoad(t, (*server).Resign, errors.New("input/output error")); s.Whole() {
+		t.Errorf("it claims to have history %s up to %d", s.History().ID, s.Offset())
+	}
+}
+
+// TestAReplicaThatIsPromotedInALoadSelectsAnew: others at the same offset may be in another database than the copy names.
+func TestAReplicaThatIsPromotedInALoadSelectsAnew(t *testing.T) {
+	if s := changesRoleInALoad(t, (*server).Promote, nil); s.db != -1 {
+		t.Errorf("it takes database %d for selected", s.db)
+	}
+}
