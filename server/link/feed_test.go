@@ -243,3 +243,22 @@ func TestTheFirstReplicaDoesNotGetASaveThatBeganBeforeTheStream(t *testing.T) {
 		}
 	}
 }
+
+func TestAReplicaMayLoadAFileForLongerThanTheTimeout(t *testing.T) {
+	s := newServer(t, true)
+	s.settings.ReplDisklessSync = false
+	r := s.replica()
+	r.asks("?", -1)
+	s.endFile("snapshot")()
+	for range 2 * s.settings.ReplTimeout {
+		r.heardAt = s.now // a newline
+		s.pass(time.Second)
+	}
+	if r.closed {
+		t.Fatal("the replica was dropped while it loaded")
+	}
+	s.pass(2 * time.Duration(s.settings.ReplTimeout) * time.Second)
+	if !r.closed {
+		t.Fatal("a silent replica is kept")
+	}
+}

@@ -75,7 +75,7 @@ func (n *Node) tickFeeds() {
 	timeout := time.Duration(n.Host.Config().ReplTimeout) * time.Second
 	for i := len(n.feeds) - 1; i >= 0; i-- {
 		f := n.feeds[i]
-		if at := f.conn.HeardAt(); f.progress.Gated && at > f.progress.HeardAt {
+		if at := f.conn.HeardAt(); (f.progress.Gated || !f.progress.HasAcked) && at > f.progress.HeardAt {
 			f.progress.HeardAt = at // the replica sends newlines while it loads
 		}
 		switch {

@@ -74,6 +74,7 @@ func (u *Uplink) beginStream(rest []byte) {
 	n := u.node
 	u.phase, u.handshake, u.buf = streaming, nil, nil
 	u.everUp, u.upSince = true, n.Clock.Now()
+	u.heardAt = u.upSince // this server did not listen while it loaded a copy
 	u.failure, u.lastError = repeated.Line{}, ""
 	u.stream = &applied{Stream: replication.NewStream(n.Offset()), commands: n.Host.Execute(u.via.String(), u.socket), acked: -1, told: -1}
 	u.stream.raw = append(u.stream.raw, rest...)

@@ -221,3 +221,20 @@ func TestAPrimaryThatPausesForAFailoverHearsOfItsLastWriteSoon(t *testing.T) {
 		t.Errorf("the replica has said %q, want %q", got, want)
 	}
 }
+
+func TestALongLoadIsNoSilenceOfThePrimary(t *testing.T) {
+	s := newServer(t, false)
+	p := s.follow()
+	p.greets()
+	var loaded time.Duration
+	s.inLoad = func() error {
+		s.pass(2 * time.Duration(s.settings.ReplTimeout) * time.Second)
+		loaded = s.now
+		return nil
+	}
+	p.sends("+FULLRESYNC " + id(9) + " 100\r\n$7\r\nSET a 1")
+	s.pass(loaded + time.Second - s.now)
+	if p.closed {
+		t.Fatalf("the link has ended: %s", s.Uplink().LastError())
+	}
+}
