@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/rdb"
 )
 
@@ -119,5 +120,18 @@ func TestTheReplicasOfAPromotedServerContinue(t *testing.T) {
 	sub.asks(id(9), offset+1)
 	if got := sub.got(); got != "+CONTINUE "+s.History().ID+"\r\n"+wired("SET c 1") {
 		t.Fatalf("the replica got %q", got)
+	}
+}
+
+// TestAServerThatPausesAnothersStreamAddsNothingToIt, as a primary does that hands over while its cluster moves in.
+func TestAServerThatPausesAnothersStreamAddsNothingToIt(t *testing.T) {
+	_, s, sub := chain(t)
+	s.settings.Managed = true
+	s.Resign()
+	s.SetLease(time.Second)
+	s.SetSync(link.SyncTerms{Replicas: 1, Instances: []string{id(4)}, Epoch: 7})
+	s.pass(time.Second)
+	if got := sub.got(); got != "" {
+		t.Fatalf("the sub-replica got %q", got)
 	}
 }

@@ -49,7 +49,7 @@ func (n *Node) beat() {
 		}
 		return
 	}
-	if len(n.feeds) > 0 && (n.Offset() == h.beatAt || h.beatAt < 0) {
+	if n.leads && len(n.feeds) > 0 && (n.Offset() == h.beatAt || h.beatAt < 0) {
 		n.Append(replication.Ping)
 	}
 	h.beatAt = n.Offset()

@@ -114,9 +114,11 @@ func (q *quorum) reckon() {
 // then. The request is a part of the stream, so a replica that comes later needs it
 // again.
 func (n *Node) askForPromptAcks(on bool) {
-	if on {
+	switch {
+	case !n.leads: // the stream is another server's
+	case on:
 		n.Append(replication.GetAckAlways)
-	} else {
+	default:
 		n.Append(replication.GetAckSeldom)
 	}
 }
