@@ -217,7 +217,7 @@ func (s *Server) mayIntroduce(c *conn, epoch []byte) command.ReplyError {
 	if s.authRequired {
 		return errNoInstance
 	}
-	if claimed, ok := parseInt(epoch); ok && uint64(claimed) > s.managed.ledger.Seen() {
+	if claimed, ok := parseInt(epoch); !ok || uint64(claimed) > s.managed.ledger.Seen() {
 		return errNoNewEpoch
 	}
 	return ""

@@ -373,3 +373,12 @@ func TestInstancesLogInWhileTheirOwnPasswordChanges(t *testing.T) {
 		}
 	}
 }
+
+func TestNoSpellingOfAnEpochLetsAClientFenceAnOpenCluster(t *testing.T) {
+	m := newCluster(t, longLease).start("demo-1")
+	m.lead()
+	for _, epoch := range []string{"2", "02", "+2"} {
+		m.Client(t).Do("REPLCONF", "lockstep-hello", epoch, strings.Repeat("a", 40))
+		m.Client(t).Must("OK", "SET", "key", epoch)
+	}
+}
