@@ -134,34 +134,31 @@ func (s *Server) watchOrigin(ctx context.Context, f *originFollowed) {
 	obstacle := ""
 	for ctx.Err() == nil {
 		var at *origin.Position
-		if peer == nil {
+		fresh := peer == nil
+		if fresh {
 			if p, err := origin.Dial(ctx, f.login); err == nil {
 				peer = p
-				obstacle = s.obstacleOf(p)
 			}
 		}
 		if peer != nil {
-			if position, _, err := peer.Position(); err == nil {
-				at = &position
-			} else {
+			position, follows, err := peer.Position()
+			if err != nil {
 				peer.Close()
-				peer = nil
+				peer, obstacle = nil, err.Error()
+			} else {
+				at = &position
+				if fresh || obstacle != "" || follows != "" { // the user may have removed it, or the origin has changed its role
+					obstacle = peer.Obstacle(follows)
+				}
 			}
 		}
-		s.reactor.Post(func() { s.originSeen(f, at, obstacle) })
+		found := obstacle // the reactor may read it during the next look
+		s.reactor.Post(func() { s.originSeen(f, at, found) })
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
 		}
 	}
-}
-
-func (s *Server) obstacleOf(p *origin.Peer) string {
-	_, follows, err := p.Position()
-	if err != nil {
-		return err.Error()
-	}
-	return p.Obstacle(follows)
 }
 
 // originSeen records the origin's answer; at is nil when there is none.

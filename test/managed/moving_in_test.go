@@ -330,3 +330,14 @@ func TestDataThatLeavesNoRoomForWritesIsReportedBeforeTheCutover(t *testing.T) {
 		return st.Refusal != nil && st.Refusal.Reason == instance.RefusesMemory
 	})
 }
+
+// TestAnObstacleThatWasRemovedIsForgotten: the cutover stayed refused after the user had done what the status asked for.
+func TestAnObstacleThatWasRemovedIsForgotten(t *testing.T) {
+	old := startOldServer(t, "redis-server")
+	old.Client(t).Must("OK", "ACL", "SETUSER", "default", "-config")
+	m := newCluster(t, longLease).start("demo-1")
+	m.promoteBehind(1, 1, originOf(old))
+	m.until("there is an obstacle", func(st *instance.Status) bool { return st.Origin.Obstacle != "" })
+	old.Client(t).Must("OK", "ACL", "SETUSER", "default", "+config")
+	m.until("there is none", func(st *instance.Status) bool { return st.Origin.Obstacle == "" })
+}
