@@ -94,20 +94,13 @@ func (s *Server) foundAOF(lock *durable.Lock, found *aof.Stored, err error, done
 	case err != nil:
 		done(fmt.Errorf("load the append-only file: %w", err))
 	case found == nil || found.Empty():
-		s.loadSnapshot(func(path string, size int64, err error) {
+		s.loadSnapshot(func(file loadedFile, err error) {
 			if err != nil {
 				done(err)
 				return
 			}
 			s.startAOF(found)
-			s.aof.rewrite.baseBytes = size
-			started := s.aofStarted(done)
-			s.aof.log.Restart(path, s.aof.position, func(err error) {
-				if err == nil && path != "" && s.supersedesSnapshot() {
-					s.removeSuperseded(path)
-				}
-				started(err)
-			})
+			s.beginLogWith(file, s.aofStarted(done))
 		})
 	default:
 		if s.supersedesSnapshot() {
@@ -115,6 +108,25 @@ func (s *Server) foundAOF(lock *durable.Lock, found *aof.Stored, err error, done
 		}
 		s.loadBase(found, false, done)
 	}
+}
+
+// beginLogWith makes a snapshot the base of a new log, and calls started on the log's goroutine. The log
+// takes a copy of a file that keeps its name, because a user may overwrite that in place, and of one with
+// padding, which a start would take for damaged commands.
+func (s *Server) beginLogWith(file loadedFile, started func(error)) {
+	a, supersedes := &s.aof, s.supersedesSnapshot()
+	a.rewrite.baseBytes = file.length
+	done := func(err error) {
+		if err == nil && file.path != "" && supersedes {
+			s.removeSuperseded(file.path)
+		}
+		started(err)
+	}
+	if supersedes && !file.padded {
+		a.log.Restart(file.path, a.position, done)
+		return
+	}
+	a.log.RestartWithCopy(file.path, file.length, a.position, done)
 }
 
 // tellOfSnapshot logs that the server ignores a snapshot because there is a log. A user may have

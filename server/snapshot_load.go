@@ -78,49 +78,57 @@ func (s *Server) loadAtStart(done func(error)) {
 		return
 	}
 	file, err := os.Open(s.snapshotPath()) // at once: a server without data never answers LOADING
-	s.loadOpened(file, err, func(_ string, _ int64, err error) { done(err) })
+	// Only a server that starts as a primary drops expired keys. All others leave that to their
+	// primary.
+	dropExpired := s.config.ReplicaOf == nil && !s.config.Managed
+	s.loadOpened(file, err, dropExpired, func(_ loadedFile, err error) { done(err) })
 }
 
-// loadSnapshot loads the snapshot that the save rules write. done gets its path, "" when
-// there is none.
-func (s *Server) loadSnapshot(done func(path string, size int64, err error)) {
+// loadedFile is the snapshot that a start has loaded.
+type loadedFile struct {
+	path   string // "": there is none
+	length int64  // of the snapshot, in bytes
+	padded bool   // the file is longer
+}
+
+// loadSnapshot loads the snapshot that the save rules write, as the base of a new log. It keeps
+// expired keys: the next start finds them in that base, so the log must have their deletion.
+func (s *Server) loadSnapshot(done func(loadedFile, error)) {
 	path := s.snapshotPath()
 	var file *os.File
 	s.onDataFiles(func() (err error) {
 		file, err = os.Open(path)
 		return err
-	}, func(err error) { s.loadOpened(file, err, done) })
+	}, func(err error) { s.loadOpened(file, err, false, done) })
 }
 
-// loadOpened is loadSnapshot for a file that was opened, or for the error of that.
-func (s *Server) loadOpened(file *os.File, err error, done func(path string, size int64, err error)) {
+// loadOpened loads a snapshot that was opened, or handles the error of that.
+func (s *Server) loadOpened(file *os.File, err error, dropExpired bool, done func(loadedFile, error)) {
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		s.nothingLoaded()
-		done("", 0, nil)
+		done(loadedFile{}, nil)
 		return
 	case err != nil:
-		done("", 0, fmt.Errorf("open snapshot: %w", err))
+		done(loadedFile{}, fmt.Errorf("open snapshot: %w", err))
 		return
 	}
-	// Only a server that starts as a primary drops expired keys. All others leave that to their
-	// primary.
 	var gone []expiredKey
 	onExpired := func(db int, key []byte) { gone = append(gone, expiredKey{db, append([]byte(nil), key...)}) }
-	if s.config.ReplicaOf != nil || s.config.Managed {
+	if !dropExpired {
 		onExpired = nil
 	}
 	path := file.Name()
 	s.startLoad(file, loading{expired: onExpired}, func(l *snapshot.Load, err error) {
 		loaded := func(err error) {
 			if err != nil {
-				done("", 0, err)
+				done(loadedFile{}, err)
 				return
 			}
 			s.log.Noticef("DB loaded from disk: %d keys, %d expired, %d without elements, in %.3f seconds",
 				l.Keys, l.Expired, l.Empty, l.Took().Seconds())
 			s.adoptPosition(l.Position, gone)
-			done(path, l.Size, nil)
+			done(loadedFile{path: path, length: l.Consumed, padded: l.Consumed < l.Size}, nil)
 		}
 		if err != nil || l.Consumed >= l.Size {
 			loaded(err)

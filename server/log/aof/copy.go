@@ -52,12 +52,13 @@ func (s *Stored) CopyTo(to Where, m Moment) error {
 		return err
 	}
 	var files manifest
+	noBuffer := appendBuffer(nil, "") // what the log's own buffer has would follow a cut, too
 	for _, e := range append(s.files.of(base), s.files.of(tail)...) {
 		size := int64(-1)
 		if s.path(e.name) == m.file {
 			size = m.size
 		}
-		if err := copyFile(s.FS, s.path(e.name), to, e.name, size); err != nil {
+		if err := copyFile(s.FS, s.path(e.name), to, e.name, size, noBuffer); err != nil {
 			return fmt.Errorf("copy %s: %w", s.path(e.name), err)
 		}
 		files = append(files, e)
@@ -74,13 +75,13 @@ func (s *Stored) CopyTo(to Where, m Moment) error {
 func (w Where) linkOrCopy(path, name string) error {
 	err := w.FS.Link(path, w.path(name))
 	if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EXDEV) || errors.Is(err, errors.ErrUnsupported) {
-		return copyFile(w.FS, path, w, name, -1)
+		return copyFile(w.FS, path, w, name, -1, nil)
 	}
 	return err
 }
 
-// copyFile copies the first size bytes of a file, or all of them when size is negative.
-func copyFile(from FS, path string, to Where, name string, size int64) error {
+// copyFile copies the first size bytes of a file and adds trailer, or the file as it is when size is negative.
+func copyFile(from FS, path string, to Where, name string, size int64, trailer []byte) error {
 	in, err := from.Open(path)
 	if err != nil {
 		return err
@@ -94,7 +95,7 @@ func copyFile(from FS, path string, to Where, name string, size int64) error {
 		_, err = io.Copy(out, in)
 	} else {
 		if _, err = io.CopyN(out, in, size); err == nil {
-			_, err = out.Write(appendBuffer(nil, "")) // what the log's own buffer has would follow here, too
+			_, err = out.Write(trailer)
 		}
 	}
 	if err == nil {

@@ -324,12 +324,22 @@ func (l *Log) Continue(end End, position Position, done func(error)) {
 // Restart begins a new log at position, with a complete snapshot of the data there, whose
 // file gets a second name; "" says that there is no data. It calls done as Continue does.
 func (l *Log) Restart(snapshot string, position Position, done func(error)) {
+	l.restart(snapshot, l.o.linkOrCopy, position, done)
+}
+
+// RestartWithCopy is Restart with a copy of the first length bytes of the file.
+func (l *Log) RestartWithCopy(snapshot string, length int64, position Position, done func(error)) {
+	take := func(path, name string) error { return copyFile(l.o.FS, path, l.o.Where, name, length, nil) }
+	l.restart(snapshot, take, position, done)
+}
+
+func (l *Log) restart(snapshot string, take func(path, name string) error, position Position, done func(error)) {
 	l.seq++
 	seq := l.seq
 	l.leave(1)
 	l.change(func() error {
 		defer l.leave(-1)
-		return l.writer.orGiveUp(l.writer.restart(seq, snapshot, position))
+		return l.writer.orGiveUp(l.writer.restart(seq, snapshot, take, position))
 	}, done)
 	l.end = position.Offset
 }

@@ -214,8 +214,9 @@ func (w *writer) orGiveUp(err error) error {
 	return err
 }
 
-// restart makes a log of a snapshot that is there, or of nothing.
-func (w *writer) restart(seq int64, snapshot string, position Position) error {
+// restart makes a log of a snapshot that is there, or of nothing. take puts the snapshot among the
+// files of the log.
+func (w *writer) restart(seq int64, snapshot string, take func(path, name string) error, position Position) error {
 	w.giveUp(nil)
 	if err := w.divide(seq, position); err != nil {
 		return err
@@ -225,7 +226,7 @@ func (w *writer) restart(seq int64, snapshot string, position Position) error {
 	}
 	err := w.FS.Sync(snapshot) // a person may have copied it here a moment ago
 	if err == nil {
-		err = w.linkOrCopy(snapshot, w.baseName(seq))
+		err = take(snapshot, w.baseName(seq))
 	}
 	if err == nil {
 		err = w.FS.SyncDir(w.Dir)
