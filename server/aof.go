@@ -314,6 +314,9 @@ func (s *Server) applyAOF() {
 // wantsLog reports whether the stream is to be kept on disk now.
 func (s *Server) wantsLog() bool { return s.appendOnly() || s.aof.once }
 
+// usesLogFiles reports whether the server reads or writes the files of a log, or is about to.
+func (s *Server) usesLogFiles() bool { return s.wantsLog() || s.aof.opening || s.aof.lock != nil }
+
 // openAOF locks the log's files, and runs find outside the reactor to look for a log there. Then
 // it runs then on the reactor, which owns the lock from there on.
 func (s *Server) openAOF(find func(aof.Where) (*aof.Stored, error), then func(*durable.Lock, *aof.Stored, error)) {

@@ -3,6 +3,7 @@ package server
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 
 	"github.com/lockstep-db/lockstep/server/command"
@@ -25,9 +26,15 @@ func (s *Server) cmdConfigRewrite(call *command.Call) {
 	})
 }
 
+// errLogStays refuses another dir, in which the next start would find no log.
+var errLogStays = errors.New("the append-only file is in use in the present directory: set appendonly to no first, and to yes again afterwards")
+
 // changeFiles returns a function that has the server use the files to which changed directives lead, or why
 // it cannot use them. c has sent the CONFIG SET, and awaitsFiles has read them for it.
 func (s *Server) changeFiles(c *conn, next *config.Config, changed []string) (use func(), err error) {
+	if filepath.Clean(next.Dir) != filepath.Clean(s.config.Dir) && s.usesLogFiles() {
+		return nil, &config.SetError{Name: "dir", Err: errLogStays}
+	}
 	var certificates certificatesFound
 	var dataFile *dataFileFound // nil: it stays
 	for _, need := range configNeeds(next, changed, s.dataFile.path()) {

@@ -238,3 +238,16 @@ func TestNothingOfASynchronizationStaysOnDisk(t *testing.T) {
 		return errors.Join(countFiles(p.Dir, "dump.rdb*[^k]", 0), countFiles(i.Dir, "dump.rdb*[^k]", 0)) // the lock is there
 	})
 }
+
+// TestDirDoesNotLeaveTheLogBehind: the log stayed in the old directory, and a start in the new one found no data.
+func TestDirDoesNotLeaveTheLogBehind(t *testing.T) {
+	i, next := servertest.Start(t, "--appendonly", "yes", "--save", "", "--enable-protected-configs", "yes"), t.TempDir()
+	c := i.Client(t)
+	c.Must("OK", "SET", "k", "v")
+	if got := fmt.Sprint(c.Do("CONFIG", "SET", "dir", next)); strings.Contains(got, "set appendonly to no") {
+		c.Must("OK", "CONFIG", "SET", "appendonly", "no")
+		c.Must("OK", "CONFIG", "SET", "dir", next, "appendonly", "yes")
+	}
+	i.Stop(t)
+	servertest.Start(t, "--dir", next, "--appendonly", "yes").Client(t).Must("v", "GET", "k")
+}
