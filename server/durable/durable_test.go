@@ -173,3 +173,26 @@ func TestSomebodyElsesFileIsNoLockFile(t *testing.T) {
 		t.Errorf("it holds %q now", got)
 	}
 }
+
+func TestALockFollowsSymbolicLinks(t *testing.T) {
+	dir := t.TempDir()
+	file, a, b := filepath.Join(dir, "file"), filepath.Join(dir, "a"), filepath.Join(dir, "b")
+	write(t, file, "data", 0o600)
+	if err := errors.Join(os.Symlink(file, a), os.Symlink(file, b)); err != nil {
+		t.Fatal(err)
+	}
+	for _, paths := range [][2]string{{a, b}, {a, file}, {file, a}} {
+		first, err := Acquire(paths[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		var held *HeldError
+		if _, err := Acquire(paths[1]); !errors.As(err, &held) {
+			t.Fatalf("%v: the second lock: %v", paths, err)
+		}
+		first.Release()
+	}
+	if got := names(t, dir); len(got) != 3 {
+		t.Errorf("left behind: %v", got)
+	}
+}

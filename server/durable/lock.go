@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"sync"
 	"syscall"
 )
@@ -25,6 +26,8 @@ type Lock struct {
 	file  *os.File
 	path  string // of the protected file
 	alien bool   // a file of another kind has the name, and stays untouched
+
+	target *Lock // of the file that path is a symbolic link to; nil: there is none
 
 	mu    sync.Mutex
 	users int
@@ -47,7 +50,33 @@ func (e *HeldError) Error() string {
 // Acquire takes the lock of the file at path, which need not exist. It does not
 // wait: the error is a HeldError when another process, or another part of this one,
 // has the lock. Any other error says that locks do not work there.
+//
+// If path is a symbolic link, Acquire also locks the file that Create would replace.
 func Acquire(path string) (*Lock, error) {
+	l, err := lockName(path)
+	if err != nil {
+		return nil, err
+	}
+	if target := linkTarget(path); target != "" {
+		var held *HeldError
+		if l.target, err = lockName(target); errors.As(err, &held) { // a read-only backup cannot be locked, and need not be
+			l.Release()
+			return nil, err
+		}
+	}
+	return l, nil
+}
+
+// linkTarget is the file that a symbolic link leads to; "" when path is no link, or leads nowhere.
+func linkTarget(path string) string {
+	if _, err := os.Readlink(path); err != nil {
+		return ""
+	}
+	target, _ := filepath.EvalSymlinks(path) // "" after an error
+	return target
+}
+
+func lockName(path string) (*Lock, error) {
 	name := path + lockSuffix
 	for {
 		f, err := openLock(name)
@@ -137,6 +166,7 @@ func (l *Lock) Release() {
 	if l.users--; l.users > 0 {
 		return
 	}
+	l.target.Release()
 	if !l.alien {
 		_ = os.Remove(l.path + lockSuffix) // before it is unlocked: afterwards it may be another's
 	}
