@@ -64,3 +64,33 @@ func TestTrimmingLeavesWhatAStartNeeds(t *testing.T) {
 		}
 	})
 }
+
+// TestANewBaseDoesNotKeepTheDiskFull: the write waited for room, and the end of the rewrite for the write.
+func TestANewBaseDoesNotKeepTheDiskFull(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, m := withBacklog(t)
+		rewrite := l.BeginRewrite(commit(l, 10))
+		synctest.Wait()
+		if _, err := m.Create(rewrite.Path()); err != nil {
+			t.Fatal(err)
+		}
+		m.mu.Lock()
+		m.fail = func(op string) error {
+			if op == "write" && m.names[rewrite.Path()] != nil {
+				return syscall.ENOSPC
+			}
+			return nil
+		}
+		m.mu.Unlock()
+		end := commit(l, 10)
+		var outcome error
+		rewrite.End(true, func(err error) { outcome = err })
+		synctest.Wait()
+		if p := l.Progress(); p.Err != nil || outcome == nil {
+			t.Errorf("the rewrite: %v; %+v", outcome, p)
+		}
+		if _, got, err := replayed(t, l.o.Where); err != nil || got.Offset != end.Offset {
+			t.Errorf("replayed to %d, want %d: %v", got.Offset, end.Offset, err)
+		}
+	})
+}

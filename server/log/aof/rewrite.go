@@ -160,6 +160,17 @@ func (w *writer) abandon(seq int64) error {
 	return w.clean()
 }
 
+// dropNextBase removes a snapshot that is complete and not yet the base, and reports whether there was
+// one. It is for a write that finds no room: adopt waits behind that write, so nothing else would free any.
+func (w *writer) dropNextBase() bool {
+	defer w.beginChange()()
+	if w.divided == 0 || w.FS.Remove(w.path(w.baseName(w.divided))) != nil {
+		return false
+	}
+	w.divided = 0
+	return true
+}
+
 // rebase makes the log begin with a base, "" for none, and continue with the files from
 // number seq on.
 func (w *writer) rebase(seq int64, baseName string) error {

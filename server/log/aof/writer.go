@@ -160,7 +160,7 @@ func (w *writer) put(p []byte) bool {
 			w.err = nil
 			return true
 		}
-		if w.madeRoom(err) {
+		if w.madeRoom(err) || NoRoom(err) && w.dropNextBase() {
 			continue
 		}
 		w.err = fmt.Errorf("write %s: %w", w.path(w.name), err)
