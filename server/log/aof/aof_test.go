@@ -370,3 +370,20 @@ func FuzzReplay(f *testing.F) {
 		}
 	})
 }
+
+// TestRotationsDoNotPileUp: while the disk hung, the server asked for another file ten times a second.
+func TestRotationsDoNotPileUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, _ := withBacklog(t)
+		before, end, disk := len(l.window().files), commit(l, 10), make(chan struct{})
+		l.do(func() { <-disk })
+		for range 100 {
+			l.Rotate(end)
+		}
+		close(disk)
+		synctest.Wait()
+		if added := len(l.window().files) - before; added != 1 {
+			t.Errorf("%d new files, want 1", added)
+		}
+	})
+}

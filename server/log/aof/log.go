@@ -89,6 +89,7 @@ type Log struct {
 	wake       chan struct{} // has room for one
 	ended      chan struct{}
 	awaited    atomic.Bool
+	rotating   atomic.Bool
 	unbuffered atomic.Bool // see SetBuffered
 	policy     atomic.Int32
 	maxWaiting atomic.Int64 // see Options.MaxWaiting
@@ -365,11 +366,19 @@ type Rewrite struct {
 // Path is where the snapshot belongs.
 func (r *Rewrite) Path() string { return r.path }
 
-// Rotate begins another file at position, which is now, so that old ones can go one by one.
+// Rotate begins another file at position, which is now, so that old ones can go one by one. It does
+// nothing until Progress shows the outcome of the last call.
 func (l *Log) Rotate(position Position) {
+	if l.rotating.Swap(true) {
+		return
+	}
 	l.seq++
 	seq := l.seq
-	l.do(func() { l.writer.rotate(seq, position) })
+	l.do(func() {
+		l.writer.rotate(seq, position)
+		l.writer.publish()
+		l.rotating.Store(false)
+	})
 }
 
 // BeginRewrite divides the log at position, which is now. A snapshot of the data at this moment
