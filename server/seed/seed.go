@@ -55,7 +55,7 @@ func Fill(dir, source string, until time.Time, owner string) (done string, err e
 		if err != nil {
 			return "", err
 		}
-		if log != nil {
+		if log != nil && !log.Empty() {
 			return fromLog(dir, log, until, owner)
 		}
 		source = filepath.Join(source, snapshotName)
@@ -126,6 +126,9 @@ func mark(dir, source, owner string) (there bool, err error) {
 }
 
 func copyTo(path string, from io.Reader) error {
+	if err := durable.RemoveLeftovers(path); err != nil { // no server runs here yet
+		return fmt.Errorf("remove what an interrupted copy has left: %w", err)
+	}
 	to, err := durable.Create(path, 0o640)
 	if err == nil {
 		_, err = io.Copy(to, from)

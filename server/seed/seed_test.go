@@ -98,3 +98,29 @@ func TestAPodWhoseNodeRestartsDoesNotNeedTheBackupAgain(t *testing.T) {
 		})
 	}
 }
+
+// TestInterruptedWorkIsNoData: a log that never got its base hid the snapshot beside it, and each
+// interrupted copy kept its room on the volume.
+func TestInterruptedWorkIsNoData(t *testing.T) {
+	const content = "REDIS0011 the rest"
+	source, dir := t.TempDir(), t.TempDir()
+	leftover := filepath.Join(dir, "dump.rdb.temp-0123456789abcdef")
+	for path, text := range map[string]string{
+		filepath.Join(source, "dump.rdb"):   content,
+		filepath.Join(source, "a.manifest"): "file a.1.incr.aof seq 1 type h\n",
+		leftover:                            "REDIS",
+	} {
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := seed.Fill(dir, source, time.Time{}, ""); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := os.ReadFile(filepath.Join(dir, "dump.rdb")); string(got) != content {
+		t.Errorf("dump.rdb holds %q (%v)", got, err)
+	}
+	if _, err := os.Stat(leftover); err == nil {
+		t.Error("the interrupted copy is still there")
+	}
+}
