@@ -251,3 +251,15 @@ func TestDirDoesNotLeaveTheLogBehind(t *testing.T) {
 	i.Stop(t)
 	servertest.Start(t, "--dir", next, "--appendonly", "yes").Client(t).Must("v", "GET", "k")
 }
+
+// TestFlushallAsksForNoSaveToAnothersFile: that save failed, and the server refused writes from then on.
+func TestFlushallAsksForNoSaveToAnothersFile(t *testing.T) {
+	first := servertest.Start(t)
+	second := servertest.Start(t, "--dir", first.Dir, "--repl-diskless-sync-delay", "0")
+	c := second.Client(t)
+	c.Must("OK", "CONFIG", "SET", "save", "3600 1")
+	c.Must("OK", "FLUSHALL")
+	replica := servertest.Start(t, "--replicaof", fmt.Sprint("127.0.0.1 ", second.Port))
+	replica.Client(t).AwaitInfo("replication", "master_link_status", "up") // a save that is due goes first
+	c.Must("OK", "SET", "k", "v")
+}

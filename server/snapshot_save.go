@@ -203,7 +203,7 @@ func (s *Server) flushingAll() {
 // crash does not bring back the deleted data. It abandons a save of the old data, unless a
 // replica waits for it.
 func (s *Server) forgetSnapshot() {
-	if len(s.config.Save) == 0 {
+	if len(s.config.Save) == 0 || s.mayWriteData() != nil {
 		return
 	}
 	if sn := s.repl.snapshot; sn != nil && s.saving.running && !sn.forRepl && !s.repl.Awaited() {
