@@ -162,7 +162,7 @@ func (s *Server) makeStatus(now time.Duration) *instance.Status {
 		st.Loading = s.loadProgress()
 	}
 	keys := int64(s.keyspace.Len())
-	st.Keys = &keys
+	st.Keys, st.Libraries = &keys, len(s.functions.libraries)
 	return st
 }
 

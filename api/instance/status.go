@@ -173,6 +173,9 @@ type Status struct {
 	ReactorStallMillis int64 `json:"reactorStallMillis"`
 
 	Keys *int64 `json:"keys,omitempty"` // in all databases; an estimate while loading
+	// Libraries is the number of function libraries, which are data as keys are; 0 from servers
+	// that do not report it.
+	Libraries int `json:"libraries,omitempty"`
 	// SavedTail names the file in the data directory with the writes of this
 	// instance that its new primary did not have, since it was last promoted or
 	// joined; nil when there was nothing to save.

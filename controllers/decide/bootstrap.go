@@ -131,7 +131,17 @@ func preferred(a, z Member) bool {
 	) > 0
 }
 
-func isEmpty(s *instance.Status) bool { return *s.Offset == 0 && *s.Keys == 0 }
+func isEmpty(s *instance.Status) bool { return *s.Offset == 0 && !hasContent(s) }
+
+// hasContent reports whether an instance is known to hold anything that a full copy would replace.
+func hasContent(s *instance.Status) bool { return s.Keys != nil && *s.Keys > 0 || s.Libraries > 0 }
+
+func contentInWords(s *instance.Status) string {
+	if s.Libraries > 0 {
+		return fmt.Sprintf("%d keys and %d function libraries", *s.Keys, s.Libraries)
+	}
+	return fmt.Sprintf("%d keys", *s.Keys)
+}
 
 // contains reports whether a holds everything that z holds: z is empty, or its
 // data is a part of a's history, or it has seen only epochs before a's.
@@ -146,14 +156,14 @@ func contains(a, z *instance.Status) bool {
 // fromOutside reports whether an instance holds data and has never had a part in any
 // cluster: somebody has put the data on its volume.
 func fromOutside(s *instance.Status) bool {
-	return s.Epoch == 0 && s.Keys != nil && *s.Keys > 0
+	return s.Epoch == 0 && hasContent(s)
 }
 
 // outsider reports whether an instance may hold data from outside the cluster: what it has is not known
 // yet, or is such data.
 func outsider(v View) bool {
 	st := v.Status
-	return st != nil && st.Epoch == 0 && (st.Keys == nil || *st.Keys > 0)
+	return st != nil && st.Epoch == 0 && (st.Keys == nil || st.Loading != nil || hasContent(st))
 }
 
 // MayLearnEpoch reports whether an instance may get a request that names the cluster's epoch, as all do that

@@ -39,6 +39,7 @@ func TestBootstrap(t *testing.T) {
 		{"an ephemeral instance whose pod runs might hold some", []Member{fresh(1), absent(2, ClaimEphemeral, PodRunning)}, BootstrapWaiting, ""},
 		{"an unknown claim might hold some", []Member{fresh(1), absent(2, ClaimUnknown, PodMissing)}, BootstrapWaiting, ""},
 		{"an empty instance never becomes the primary over one with data", []Member{fresh(1), data(2, "H", 500, 3), fresh(3)}, BootstrapData, "demo-2"},
+		{"nor over one with nothing but functions", []Member{fresh(1), with(fresh(2), func(m *Member) { m.View.Status.Libraries = 1 })}, BootstrapData, "demo-2"},
 		{"of one history the highest offset is taken", []Member{data(1, "H", 400, 3), data(2, "H", 500, 3)}, BootstrapData, "demo-2"},
 		{"the later history contains what it took over", []Member{data(1, "G", 400, 2), with(data(2, "H", 450, 2), func(m *Member) {
 			m.View.Status.History.SecondReplicationID, m.View.Status.History.SecondValidThrough = "G", 420
@@ -75,6 +76,14 @@ func TestDataFromOutsideIsNeverMadeToLookOutdated(t *testing.T) {
 		{"a volume that has not been looked at yet", func(_ *v1alpha1.LockstepCluster, st *instance.Status) {
 			backup(st)
 			st.Offset, st.Keys = nil, nil
+		}, false},
+		{"a volume whose first key has not been loaded yet", func(_ *v1alpha1.LockstepCluster, st *instance.Status) {
+			backup(st)
+			st.Offset, st.Keys, st.Loading = nil, ptr(int64(0)), &instance.Progress{}
+		}, false},
+		{"a backup with nothing but functions", func(_ *v1alpha1.LockstepCluster, st *instance.Status) {
+			backup(st)
+			st.Offset, st.Keys, st.Libraries = ptr(int64(0)), ptr(int64(0)), 1
 		}, false},
 		{"an empty volume", func(_ *v1alpha1.LockstepCluster, st *instance.Status) {
 			backup(st)

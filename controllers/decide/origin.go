@@ -52,8 +52,8 @@ func originAddress(o *v1alpha1.OriginSpec) string {
 func (s situation) holdsData(name string) Step {
 	m, _ := s.obs.Member(name)
 	return Step{Kind: StepWait, Why: WhyHoldsData, Message: fmt.Sprintf(
-		"the volume of %s holds %d keys, which moving in from %s would overwrite: remove spec.bootstrap to go on with them, or delete the cluster and its volume claims and create it again",
-		name, *m.View.Status.Keys, originAddress(s.originSpec()))}
+		"the volume of %s holds %s, which moving in from %s would overwrite: remove spec.bootstrap to go on with them, or delete the cluster and its volume claims and create it again",
+		name, contentInWords(m.View.Status), originAddress(s.originSpec()))}
 }
 
 // originLeft reports whether the committed primary has given its role up because it has

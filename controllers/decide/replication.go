@@ -106,8 +106,8 @@ func (s situation) unwiped() []string {
 	var all []string
 	for _, m := range s.obs.Members {
 		if s.wouldWipe(m) {
-			all = append(all, fmt.Sprintf("%s does not follow %s, since its volume holds %d keys that are not the cluster's: delete the volume claim and the pod of %s if you can do without them",
-				m.Name, s.status.Primary, *m.View.Status.Keys, m.Name))
+			all = append(all, fmt.Sprintf("%s does not follow %s, since its volume holds %s that are not the cluster's: delete the volume claim and the pod of %s if you can do without them",
+				m.Name, s.status.Primary, contentInWords(m.View.Status), m.Name))
 		}
 	}
 	return all

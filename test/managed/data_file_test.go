@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/durable"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
@@ -39,4 +40,14 @@ func TestAnInstanceWaitsForItsPredecessor(t *testing.T) {
 	if err := <-started; err != nil {
 		t.Error(err)
 	}
+}
+
+// TestAnInstanceReportsItsFunctionLibraries: the operator must not take one that holds nothing else for empty.
+func TestAnInstanceReportsItsFunctionLibraries(t *testing.T) {
+	c := newCluster(t, longLease)
+	c.users = []instance.User{application("a")}
+	m := c.start("demo-1")
+	m.promote(1, 1)
+	m.login(t, "a").Must("lib", "FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('f', function() end)")
+	m.until("the library is counted", func(st *instance.Status) bool { return st.Libraries == 1 })
 }
