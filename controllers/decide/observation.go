@@ -104,6 +104,8 @@ type Pod struct {
 	// Upgrade: it is outdated although the spec has not changed since the pod was
 	// made, so the operator has.
 	Upgrade bool
+	// Inherited: it is older than the cluster, so an earlier one of this name has left it.
+	Inherited bool
 	// End is how the pod has ended for good, such as "Evicted: ..."; empty while it has not.
 	End string
 	// Rejected: it ended within seconds of being made, as when its node does not take it. Another

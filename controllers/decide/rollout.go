@@ -102,10 +102,12 @@ func (s situation) listenedTo(m Member) bool {
 }
 
 // outdatedWithoutPrimary replaces a pod of a cluster that has never had a primary:
-// it holds nothing to protect.
+// it holds nothing to protect, unless it has served an earlier cluster.
 func (s situation) outdatedWithoutPrimary(outdated []Member) *PodDeletion {
-	if s.epoch == 0 && len(outdated) > 0 {
-		return &PodDeletion{outdated[0].Name, outdated[0].Pod.UID, DeleteOutdated}
+	for _, m := range outdated {
+		if s.epoch == 0 && !m.Pod.Inherited {
+			return &PodDeletion{m.Name, m.Pod.UID, DeleteOutdated}
+		}
 	}
 	return nil
 }

@@ -74,6 +74,12 @@ func TestWhichPodAnUpdateReplacesNext(t *testing.T) {
 			outdated(o)
 			silent(&o.Members[2], time.Minute)
 		}, "demo-3"},
+		{"before the first primary, only pods that no earlier cluster has left are replaced", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			c.Status = v1alpha1.LockstepClusterStatus{}
+			outdated(o)
+			o.Members[0].Pod.Inherited, o.Members[1].Pod.Inherited = true, true
+			o.Members[2].View = View{}
+		}, "demo-3"},
 		{"a rollback repairs the instance that crash-loops", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			outdated(o, "demo-1", "demo-3")
 			crashLooping(&o.Members[1])
