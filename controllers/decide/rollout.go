@@ -54,7 +54,7 @@ func (s situation) nextOutdated() *PodDeletion {
 func (s situation) nextInTurn(outdated []Member) *PodDeletion {
 	for _, m := range outdated {
 		// It has to be replaced anyway, and serves no clients while it is not ready.
-		if m.Name != s.status.Primary && !s.ready(m) && s.acting() && s.listenedTo(m) {
+		if m.Name != s.status.Primary && !s.ready(m) && s.acting() && s.listenedTo(m) && !s.relinks(m) {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteOutdated}
 		}
 	}
@@ -67,6 +67,13 @@ func (s situation) nextInTurn(outdated []Member) *PodDeletion {
 		}
 	}
 	return nil
+}
+
+// relinks reports whether a replica may only need a moment to link to a new primary. It may be the
+// last one that the failover has left.
+func (s situation) relinks(m Member) bool {
+	last := s.status.LastFailover
+	return last != nil && m.Name != last.From && s.now.Sub(last.CompletedAt.Time).Abs() < listenFirst
 }
 
 // stuck reports whether an instance cannot become ready by itself: its container

@@ -30,6 +30,17 @@ func silent(m *Member, since time.Duration) {
 	m.View.HeardAt, m.View.LostAt = ago(since), ago(since)
 }
 
+// failedOver has lost demo-3 as its primary so long ago, and demo-2 does not follow the new one yet.
+func failedOver(since time.Duration) func(*v1alpha1.LockstepCluster, *Observation) {
+	return func(c *v1alpha1.LockstepCluster, o *Observation) {
+		outdated(o)
+		c.Status.LastFailover = &v1alpha1.FailoverReport{From: "demo-3"}
+		c.Status.LastFailover.CompletedAt.Time = ago(since)
+		o.Members[1].View.Status.Upstream = nil
+		silent(&o.Members[2], since+time.Second)
+	}
+}
+
 func TestWhichPodAnUpdateReplacesNext(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
@@ -80,6 +91,8 @@ func TestWhichPodAnUpdateReplacesNext(t *testing.T) {
 			o.Members[0].Pod.Inherited, o.Members[1].Pod.Inherited = true, true
 			o.Members[2].View = View{}
 		}, "demo-3"},
+		{"the replica that a failover has left gets time to link", failedOver(time.Second), ""},
+		{"but not for ever", failedOver(time.Minute), "demo-2"},
 		{"a rollback repairs the instance that crash-loops", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			outdated(o, "demo-1", "demo-3")
 			crashLooping(&o.Members[1])
