@@ -67,7 +67,7 @@ func (s situation) planVoters(d *Decision) {
 	if stored < s.lease {
 		d.LeaseLimit = &s.lease
 	}
-	if name := s.surplusVoter(); name != "" && s.heldWithout() {
+	if name := s.surplusVoter(); name != "" && s.heldWithout() && !s.primaryLeaves() {
 		d.Voters = slices.DeleteFunc(slices.Clone(s.status.Voters), func(v string) bool { return v == name })
 		return
 	}
@@ -128,12 +128,19 @@ func (s situation) podToDelete() *PodDeletion {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteBackedOff}
 		}
 	}
+	if s.primaryLeaves() {
+		return nil
+	}
 	if name := s.surplusPod(); name != "" {
 		m, _ := s.obs.Member(name)
 		return &PodDeletion{m.Name, m.Pod.UID, DeleteSurplus}
 	}
 	return s.nextOutdated()
 }
+
+// primaryLeaves reports whether the primary still acts, but is about to end. The others then keep their
+// pods and their votes: any of them may hold the last copy of the data in a moment.
+func (s situation) primaryLeaves() bool { return s.acting() && leaving(s.primary) }
 
 // surplusPod is the unwanted instance with the highest ordinal, once it has lost
 // its vote and the primary knows. It is never the primary, which hands over first.

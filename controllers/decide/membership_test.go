@@ -20,3 +20,16 @@ func TestAVoterThatIsScaledAwayGetsAPodWhileThereIsNoPrimary(t *testing.T) {
 		t.Errorf("it creates %v, and says: %s", d.CreatePods, d.Step.Message)
 	}
 }
+
+func TestAClusterDoesNotShrinkWhileItsPrimaryIsAboutToEnd(t *testing.T) {
+	for _, ends := range []bool{false, true} {
+		c, o := wellCluster()
+		c.Spec.Instances, c.Status.Voters = 1, []string{"demo-1", "demo-2"}
+		o.Members[1].Wanted, o.Members[2].Wanted, o.Members[2].Voter = false, false, false
+		primary := o.Members[0].View.Status
+		primary.Lease.Members, primary.Stopping = 2, ends
+		if d := Decide(c, o, testNow); (d.DeletePod == nil) != ends || (d.Voters == nil) != ends {
+			t.Errorf("the primary ends: %t; it deletes %v and stores the voters %v", ends, d.DeletePod, d.Voters)
+		}
+	}
+}
