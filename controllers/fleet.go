@@ -38,7 +38,8 @@ type Fleet struct {
 	mu       sync.Mutex // guards what follows
 	running  context.Context
 	clusters map[types.NamespacedName]map[string]*listener
-	heard    chan struct{} // closed, and replaced, when a view has changed: see Await
+	uids     map[types.NamespacedName]types.UID // see Identify
+	heard    chan struct{}                      // closed, and replaced, when a view has changed: see Await
 	wg       sync.WaitGroup
 }
 
@@ -50,6 +51,7 @@ func NewFleet(connect Connector, now func() time.Time) *Fleet {
 		changed:     func(types.NamespacedName) {},
 		lostPrimary: func(types.NamespacedName) {},
 		clusters:    map[types.NamespacedName]map[string]*listener{},
+		uids:        map[types.NamespacedName]types.UID{},
 		heard:       make(chan struct{}),
 	}
 }
@@ -101,12 +103,31 @@ func (f *Fleet) Track(cluster types.NamespacedName, targets []Target) {
 	}
 }
 
-// Forget stops listening to a cluster.
-func (f *Fleet) Forget(cluster types.NamespacedName) {
-	f.Track(cluster, nil)
+// Identify says which cluster has a name now, and forgets an earlier one. A deletion and a creation can
+// arrive as one change, and the servers that are about to end would then pass for those of the new cluster.
+func (f *Fleet) Identify(cluster types.NamespacedName, uid types.UID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	if known, ok := f.uids[cluster]; ok && known != uid {
+		f.forget(cluster)
+	}
+	f.uids[cluster] = uid
+}
+
+// Forget stops listening to a cluster.
+func (f *Fleet) Forget(cluster types.NamespacedName) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.forget(cluster)
+}
+
+// forget is Forget for a caller that holds the mutex.
+func (f *Fleet) forget(cluster types.NamespacedName) {
+	for _, l := range f.clusters[cluster] {
+		f.silenceListener(l)
+	}
 	delete(f.clusters, cluster)
+	delete(f.uids, cluster)
 	f.connect.Forget(cluster)
 }
 

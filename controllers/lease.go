@@ -66,6 +66,9 @@ func (k *LeaseKeeper) Assign(cluster types.NamespacedName, a decide.LeaseAssignm
 		return
 	}
 	k.halt(l)
+	if l.assignment.BootID != a.BootID {
+		l.grantedSeq = 0 // a cluster that is created again repeats the epochs, with other processes
+	}
 	l.assignment = a
 	if k.running == nil || k.running.Err() != nil || a.Duration <= 0 {
 		return

@@ -194,3 +194,15 @@ func TestAnOperatorThatIsNotSureToLeadGrantsNothing(t *testing.T) {
 		}
 	})
 }
+
+// A cluster that is created again begins with the same epoch, and its primary counts statuses from the start.
+func TestALeaseIsRenewedForAnotherProcessInTheSameEpoch(t *testing.T) {
+	keeping(t, func(t *testing.T, k *LeaseKeeper, stub *leaseStub, _ *Leadership) {
+		k.leases[testKey] = &keptLease{assignment: decide.LeaseAssignment{BootID: "earlier", Epoch: 1}, grantedSeq: 1000}
+		k.Assign(testKey, testAssignment)
+		synctest.Wait()
+		if stub.renewals.Load() == 0 {
+			t.Error("the lease is not renewed")
+		}
+	})
+}

@@ -51,6 +51,7 @@ func (o *observer) aim(ctx context.Context, c *v1alpha1.LockstepCluster) (map[st
 		}
 		targets = append(targets, target)
 	}
+	o.fleet.Identify(client.ObjectKeyFromObject(c), c.UID)
 	o.fleet.Track(client.ObjectKeyFromObject(c), targets)
 	return pods, nil
 }

@@ -745,3 +745,18 @@ func (s *scene) failoverDone() bool {
 	c := s.get("demo")
 	return c.Status.LastFailover != nil && c.Status.LastFailover.From == "demo-1"
 }
+
+// TestAClusterThatIsCreatedAgainAtOnceElectsNoServerOfTheLastOne: it would have had its first epoch, and so skipped
+// spec.bootstrap.
+func TestAClusterThatIsCreatedAgainAtOnceElectsNoServerOfTheLastOne(t *testing.T) {
+	s := newSceneInMemory(t) // whose operator never sees that a cluster is gone
+	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1})
+	if err := s.client.Delete(t.Context(), s.ready()); err != nil {
+		t.Fatal(err)
+	}
+	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1})
+	c := s.eventuallyCluster("a first report", func(c *v1alpha1.LockstepCluster) bool { return len(c.Status.Members) > 0 })
+	if c.Status.Epoch != 0 {
+		t.Errorf("it has no pod of its own yet: %s", describe(c))
+	}
+}
