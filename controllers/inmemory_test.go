@@ -117,9 +117,13 @@ func (s *scene) startOperatorInMemory(beforeWrite func(what string) error) *runn
 			if err := s.client.List(ctx, clusters, client.InNamespace(s.namespace)); err != nil {
 				s.t.Errorf("list clusters: %v", err)
 			}
+			var round sync.WaitGroup
 			for i := range clusters.Items {
-				_, _ = r.Reconcile(ctx, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(&clusters.Items[i])})
+				round.Go(func() {
+					_, _ = r.Reconcile(ctx, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(&clusters.Items[i])})
+				})
 			}
+			round.Wait()
 			select {
 			case <-ctx.Done():
 			case <-time.After(10 * time.Millisecond):

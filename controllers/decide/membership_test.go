@@ -33,3 +33,18 @@ func TestAClusterDoesNotShrinkWhileItsPrimaryIsAboutToEnd(t *testing.T) {
 		}
 	}
 }
+
+func TestAVoterThatIsScaledAwayIsNotLeftBackedOffWhileThereIsNoPrimary(t *testing.T) {
+	c, o := wellCluster()
+	c.Spec.Instances = 2
+	lost(&o)
+	surplus := &o.Members[2]
+	surplus.Wanted, surplus.Pod.BackedOff, surplus.Claim, surplus.View = false, true, ClaimBound, View{}
+	if d := Decide(c, o, testNow).DeletePod; d == nil || d.Name != "demo-3" || d.Reason != DeleteBackedOff {
+		t.Errorf("it deletes %v", d)
+	}
+	surplus.Claim = ClaimEphemeral
+	if d := Decide(c, o, testNow).DeletePod; d != nil {
+		t.Errorf("it deletes %v, and the data with it", d)
+	}
+}

@@ -1,0 +1,37 @@
+package controllers
+
+import (
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+
+	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/controllers/desired"
+)
+
+func TestAnInstanceThatIsScaledAwayGetsAClaimOnlyIfItVotesAndItsPodWaits(t *testing.T) {
+	for _, tt := range []struct {
+		voter bool
+		pod   decide.PodState
+		want  bool
+	}{
+		{true, decide.PodPending, true},
+		{true, decide.PodMissing, false},
+		{false, decide.PodPending, false},
+	} {
+		c, obs := wellCluster()
+		m := &obs.Members[2]
+		m.Wanted, m.Voter, m.Pod.State = false, tt.voter, tt.pod
+		kube := fake.NewClientBuilder().WithScheme(testScheme()).Build()
+		p := &pass{Reconciler: &Reconciler{Options: Options{Client: kube}}, c: c, obs: obs, objects: objects{claims: map[string]knownClaim{m.Name: {}}}}
+		if err := p.ensureClaims(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		err := kube.Get(t.Context(), client.ObjectKeyFromObject(desired.Claim(c, m.Name)), &corev1.PersistentVolumeClaim{})
+		if (err == nil) != tt.want {
+			t.Errorf("%+v: get its claim: %v", tt, err)
+		}
+	}
+}
