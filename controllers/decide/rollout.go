@@ -28,7 +28,7 @@ func (s situation) nextOutdated() *PodDeletion {
 		if !m.Wanted {
 			continue
 		}
-		if m.Pod.Deleting || m.Pod.State == PodMissing || m.Pod.State == PodUnknown {
+		if m.Pod.Deleting || s.ready(m) && leaving(m) || m.Pod.State == PodMissing || m.Pod.State == PodUnknown {
 			return nil
 		}
 		if m.Pod.Outdated {

@@ -81,6 +81,10 @@ func TestWhichPodAnUpdateReplacesNext(t *testing.T) {
 			outdated(o)
 			silent(&o.Members[2], 3*time.Second)
 		}, ""},
+		{"nothing is replaced while a server ends whose pod does not show that yet", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			outdated(o)
+			o.Members[2].View.Status.Stopping = true
+		}, ""},
 		{"one that was not heard for long is the first", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			outdated(o)
 			silent(&o.Members[2], time.Minute)
