@@ -184,7 +184,7 @@ func (s *Server) debugSetActiveExpire(call *command.Call) {
 
 // beginReload makes the client of DEBUG RELOAD or LOADAOF wait until answer is called, or refuses the command.
 // The server can do only one load at a time, and must not save what it has half loaded.
-func (s *Server) beginReload(call *command.Call, kind string) (answer func(command.ReplyError), ok bool) {
+func (s *Server) beginReload(call *command.Call) (answer func(command.ReplyError), ok bool) {
 	switch {
 	case !call.MayWait:
 		call.Fail(errNotInMulti)
@@ -194,7 +194,7 @@ func (s *Server) beginReload(call *command.Call, kind string) (answer func(comma
 		return nil, false
 	}
 	s.reloading = true
-	outcome := s.awaitOutcome(session(call), kind)
+	outcome := s.awaitOutcome(session(call))
 	return func(failure command.ReplyError) {
 		s.reloading = false
 		outcome(failure)
@@ -216,7 +216,7 @@ func (s *Server) debugReload(call *command.Call) {
 			return
 		}
 	}
-	answer, ok := s.beginReload(call, "reload")
+	answer, ok := s.beginReload(call)
 	if !ok {
 		return
 	}

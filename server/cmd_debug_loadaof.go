@@ -20,7 +20,7 @@ func (s *Server) debugLoadAOF(call *command.Call) {
 		call.Fail(errPrimaryChanges)
 		return
 	}
-	done, ok := s.beginReload(call, "loadaof")
+	done, ok := s.beginReload(call)
 	if !ok {
 		return
 	}

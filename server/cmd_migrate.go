@@ -126,6 +126,9 @@ func parseMigrate(call *command.Call) (o migrateOptions, ok bool) {
 	return o, true
 }
 
+// waitsForMigration is why the client of MIGRATE is blocked.
+const waitsForMigration = "migrate"
+
 // migration is a MIGRATE under way.
 type migration struct {
 	c       *conn
@@ -154,7 +157,7 @@ func (s *Server) cmdMigrate(call *command.Call) {
 		return
 	}
 	m.args = keepArgs(call.Args)
-	s.blockConn(c, "migrate", nil, func(why unblockReason) {
+	s.blockConn(c, waitsForMigration, nil, func(why unblockReason) {
 		if why != unblockClosed {
 			c.out.Error(unblockedByCommand)
 		}
@@ -227,6 +230,7 @@ func (s *Server) migrated(m *migration, r migrateResult) {
 	s.hasWritten(c)
 	s.sendReply(c, before)
 	s.afterReply(c, m.spec)
+	s.afterWait(c, m.blocked)
 }
 
 // remove removes the keys that have moved. Replicas get a DEL.

@@ -55,7 +55,7 @@ func (s *Server) cmdSave(call *command.Call) {
 		call.Fail(errSaveBusy)
 		return
 	}
-	answer := s.awaitOutcome(session(call), waitsForFile)
+	answer := s.awaitOutcome(session(call))
 	s.saveFor(answer)
 }
 

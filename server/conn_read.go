@@ -52,7 +52,7 @@ func (s *Server) hungUp(c *conn) {
 	if len(c.in) > 0 && slices.Contains(s.resuming, c) {
 		return // its last requests run at the end of this turn, and the event comes again
 	}
-	if c.files != nil && c.files.reading || c.blockedOnFile() || s.throttled(c) {
+	if s.throttled(c) {
 		// What it has sent last is still to be done and answered, as for `echo SAVE | nc -N`. Then the
 		// server reads on, and comes here again.
 		s.readOff(c)

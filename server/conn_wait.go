@@ -15,6 +15,11 @@ type blocking struct {
 	pushes  []byte // they wait here
 }
 
+// forWork reports whether the server is at work on the command, outside the reactor. b may be nil.
+func (b *blocking) forWork() bool {
+	return b != nil && (b.kind == waitsForFile || b.kind == waitsForMigration)
+}
+
 // unblockReason says what ended a wait.
 type unblockReason uint8
 
@@ -74,13 +79,13 @@ func (s *Server) answer(c *conn, reply func()) {
 
 // afterWait goes on with what had to wait for the reply to c's command.
 func (s *Server) afterWait(c *conn, b *blocking) {
-	if b.kind != waitsForFile {
+	if !b.forWork() {
 		return
 	}
 	c.out.Raw(b.pushes)
 	s.pushed(c)
 	if c.flags&(flagReadStopped|flagCloseAfterReply) == flagReadStopped {
-		s.readOn(c) // see hungUp
+		s.readOn(c) // see throttled
 	}
 }
 

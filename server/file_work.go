@@ -36,13 +36,13 @@ func (s *Server) withFiles(call *command.Call, work func() error, reply func(err
 		s.onFiles(work, func(err error) { late.failure = reply(err) })
 		return
 	}
-	answer := s.awaitOutcome(c, waitsForFile)
+	answer := s.awaitOutcome(c)
 	s.onFiles(work, func(err error) { answer(reply(err)) })
 }
 
 // awaitOutcome makes c wait until the function that it returns is called, with an error or with "" for OK.
-func (s *Server) awaitOutcome(c *conn, kind string) (answer func(command.ReplyError)) {
-	s.blockConn(c, kind, nil, func(why unblockReason) {
+func (s *Server) awaitOutcome(c *conn) (answer func(command.ReplyError)) {
+	s.blockConn(c, waitsForFile, nil, func(why unblockReason) {
 		if why != unblockClosed {
 			c.out.Error(unblockedByCommand)
 		}

@@ -93,10 +93,11 @@ func (s *Server) writesHeld() bool {
 	return s.pause.active || s.migrating > 0 || s.aof.crowded || s.snapshotBehind()
 }
 
-// throttled reports whether c's write waits although nobody has asked for a pause. To the client that must look
-// like a slow server, and no different.
+// throttled reports whether c waits although nobody has asked for that: for the work of its own command, or with a
+// write that the server holds back. To the client that must look like a slow server, and no different.
 func (s *Server) throttled(c *conn) bool {
-	return c.has(flagPaused) && !s.pause.active && s.writesHeld()
+	return c.blocked.forWork() || c.files != nil && c.files.reading ||
+		c.has(flagPaused) && !s.pause.active && s.writesHeld()
 }
 
 // keepsStill reports whether the server changes nothing by itself: it leaves expired keys where they are, and
