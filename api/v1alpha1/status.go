@@ -160,7 +160,7 @@ type Phase string
 const (
 	PhaseCreating    Phase = "Creating"    // no primary yet
 	PhaseFollowing   Phase = "Following"   // it moves in: the server that it follows takes the writes
-	PhaseHealthy     Phase = "Healthy"     // Ready is true
+	PhaseHealthy     Phase = "Healthy"     // Ready is true, and nothing is stalled
 	PhaseDegraded    Phase = "Degraded"    // the primary takes writes, an instance is missing
 	PhaseFailingOver Phase = "FailingOver" // an election or a promotion is under way
 	PhaseUnavailable Phase = "Unavailable" // no primary takes writes, and no election can run

@@ -460,7 +460,7 @@ func phaseOf(c *v1alpha1.LockstepCluster) v1alpha1.Phase {
 	switch {
 	case c.DeletionTimestamp != nil:
 		return v1alpha1.PhaseDeleting
-	case is(v1alpha1.ConditionReady) && !is(v1alpha1.ConditionRollingUpdate) && !is(v1alpha1.ConditionReconciling):
+	case is(v1alpha1.ConditionReady) && !is(v1alpha1.ConditionRollingUpdate) && !is(v1alpha1.ConditionReconciling) && !is(v1alpha1.ConditionStalled):
 		return v1alpha1.PhaseHealthy
 	case is(v1alpha1.ConditionStalled) && !is(v1alpha1.ConditionPrimaryAvailable):
 		return v1alpha1.PhaseStalled

@@ -227,3 +227,16 @@ func TestAFullCopyFromAnEmptyWindowIsNotSaidToMissZeroBytes(t *testing.T) {
 		t.Errorf("the event says: %s", why)
 	}
 }
+
+// TestAStalledClusterIsNotCalledHealthy: all instances may be well while no service leads writers to them.
+func TestAStalledClusterIsNotCalledHealthy(t *testing.T) {
+	c, obs := wellCluster()
+	for want, problems := range map[v1alpha1.Phase][]Problem{
+		v1alpha1.PhaseHealthy: nil,
+		v1alpha1.PhaseStalled: {{v1alpha1.ReasonObjectRefused, "the API server refuses to lead service demo-rw to demo-1"}},
+	} {
+		if got := Reported(c, obs, Decide(c, obs, testNow), problems, testNow).Status.Phase; got != want {
+			t.Errorf("with the problems %v the phase is %s, want %s", problems, got, want)
+		}
+	}
+}
