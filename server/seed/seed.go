@@ -58,6 +58,9 @@ func Fill(dir, source string, until time.Time, owner string) (done string, err e
 		if log != nil && !log.Empty() {
 			return fromLog(dir, log, until, owner)
 		}
+		if single := filepath.Join(source, logName); exists(single) {
+			return "", fmt.Errorf("%s is a log of Redis 6 or older, and may be newer than any snapshot: start lockstep-server on a copy of that directory once, with appendonly yes, or name the snapshot itself", single)
+		}
 		source = filepath.Join(source, snapshotName)
 	}
 	if !until.IsZero() {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -122,5 +123,17 @@ func TestInterruptedWorkIsNoData(t *testing.T) {
 	}
 	if _, err := os.Stat(leftover); err == nil {
 		t.Error("the interrupted copy is still there")
+	}
+}
+
+func TestALogOfRedis6IsNotPassedOver(t *testing.T) {
+	source := t.TempDir()
+	for _, name := range []string{"dump.rdb", "appendonly.aof"} {
+		if err := os.WriteFile(filepath.Join(source, name), []byte("REDIS0009 the rest"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := seed.Fill(t.TempDir(), source, time.Time{}, ""); err == nil || !strings.Contains(err.Error(), "appendonly.aof") {
+		t.Errorf("error %v; want one that names the log", err)
 	}
 }
