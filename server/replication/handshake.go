@@ -248,7 +248,7 @@ func (h *Handshake) psync(line string) Step {
 	case word == "+FULLRESYNC":
 		h.stage = stageHeader
 		return fullResync(rest)
-	case strings.HasPrefix(line, "-NOMASTERLINK"), strings.HasPrefix(line, "-LOADING"):
+	case strings.HasPrefix(line, "-NOMASTERLINK"), strings.HasPrefix(line, "-LOADING"), strings.HasPrefix(line, "-BUSY"):
 		return h.fail(fmt.Errorf("%w: %s", ErrNotNow, line[1:]))
 	case h.intro.Failover:
 		return h.fail(fmt.Errorf("%w: the handover was refused: %q", ErrHandshake, line))
