@@ -1,6 +1,7 @@
 package server
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"strconv"
@@ -182,21 +183,31 @@ func (s *Server) debugSetActiveExpire(call *command.Call) {
 	call.Out.OK()
 }
 
+var errReloads = errors.New("DEBUG RELOAD loads the data set again")
+
 // beginReload makes the client of DEBUG RELOAD or LOADAOF wait until answer is called, or refuses the command.
-// The server can do only one load at a time, and must not save what it has half loaded.
+// The server can do only one load at a time, and must not save what it has half loaded. A replica
+// leaves its primary meanwhile, because the load would undo what arrives, and continues afterwards.
 func (s *Server) beginReload(call *command.Call) (answer func(command.ReplyError), ok bool) {
+	uplink := s.repl.Uplink()
 	switch {
 	case !call.MayWait:
 		call.Fail(errNotInMulti)
 		return nil, false
-	case s.loading || s.reloading:
+	case s.loading || s.reloading || uplink != nil && uplink.Transfer() != nil:
 		call.Fail(errLoading)
 		return nil, false
 	}
 	s.reloading = true
+	if uplink != nil {
+		uplink.Reconnect(errReloads)
+	}
 	outcome := s.awaitOutcome(session(call))
 	return func(failure command.ReplyError) {
 		s.reloading = false
+		if u := s.repl.Uplink(); u != nil {
+			u.Hurry()
+		}
 		outcome(failure)
 	}, true
 }

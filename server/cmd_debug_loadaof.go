@@ -16,7 +16,7 @@ const (
 // debugLoadAOF replaces the data set with what a restart would find in the files of the log. Tests
 // compare the two. The stream goes on as it was.
 func (s *Server) debugLoadAOF(call *command.Call) {
-	if s.repl.primary != nil {
+	if s.isReplica() {
 		call.Fail(errPrimaryChanges)
 		return
 	}

@@ -19,7 +19,7 @@ type linkHost struct{ s *Server }
 func (h linkHost) Config() *config.Config { return h.s.config }
 
 // Loading implements link.Host.
-func (h linkHost) Loading() bool { return h.s.repl.load != nil || h.s.loading }
+func (h linkHost) Loading() bool { return h.s.repl.load != nil || h.s.loading || h.s.reloading }
 
 // Changed implements link.Host.
 func (h linkHost) Changed() { h.s.statusChanged() }

@@ -11,12 +11,10 @@ import (
 // while one replica after another asks for a snapshot.
 func (h linkHost) MayBeginSnapshot() bool {
 	s := h.s
-	if s.snapshotRunning() || s.repl.load != nil || s.effects.depth > 0 {
+	if s.snapshotRunning() || s.loading || s.effects.depth > 0 {
 		return false
 	}
-	if !s.loading {
-		s.saving.check(s)
-	}
+	s.saving.check(s)
 	return !s.snapshotRunning()
 }
 
