@@ -245,7 +245,7 @@ func TestWhoSendsMoreThanClientsMayOccupyIsEvictedBeforeItIsExecuted(t *testing.
 	i := servertest.Start(t, "--maxmemory-clients", "3mb")
 	c := i.Client(t)
 	c.Must("OK", "MSET", "k", "v", "l", strings.Repeat("x", 1<<20))
-	c.Write(servertest.Request("MSET", "k", "w", "l", strings.Repeat("x", 4<<20)))
+	_, _ = c.Conn().Write(servertest.Request("MSET", "k", "w", "l", strings.Repeat("x", 4<<20))) // it may be evicted in the middle
 	c.AwaitClose()
 	i.Client(t).Must("v", "GET", "k")
 }

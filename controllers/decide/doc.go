@@ -19,6 +19,7 @@
 //	replication.go  which instances have to follow, and how many may take a full copy at once
 //	membership.go   which instances exist and vote
 //	quorum.go       how many replicas must hold an acknowledged write, and which elections could lose one
+//	watermark.go    whether an instance holds less than it was seen to
 //	handover.go     why and where a healthy primary moves; switchovers that the user asks for
 //	access.go       whether clients need a password
 //	certificates.go whether clients see a valid certificate
