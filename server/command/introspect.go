@@ -80,14 +80,17 @@ func (t *Table) runInfo(c *Call) {
 }
 
 // replyAll describes all commands. Some clients and proxies ask for that whenever they connect.
-func (t *Table) replyAll(c *Call) {
-	if reply, ok := t.described[c.Out.Proto]; ok {
+func (t *Table) replyAll(c *Call) { t.replyAbout(c, t.described, replyInfos) }
+
+// replyAbout replies with what write says about all commands, and keeps that for the next time.
+func (t *Table) replyAbout(c *Call, kept map[int][]byte, write func(*Call, []*Spec)) {
+	if reply, ok := kept[c.Out.Proto]; ok {
 		c.replyConstant(reply)
 		return
 	}
 	mark := c.Out.Mark()
-	replyInfos(c, t.Commands())
-	t.described[c.Out.Proto] = bytes.Clone(c.Out.Buf[mark:])
+	write(c, t.Commands())
+	kept[c.Out.Proto] = bytes.Clone(c.Out.Buf[mark:])
 }
 
 func replyInfos(c *Call, specs []*Spec) {
@@ -189,7 +192,7 @@ func replyField(c *Call, name string, n int) {
 
 func (t *Table) runDocs(c *Call) {
 	if len(c.Args) == 2 {
-		replyDocs(c, t.Commands())
+		t.replyAbout(c, t.documented, replyDocs) // redis-cli asks whenever it starts
 		return
 	}
 	var found []*Spec

@@ -11,13 +11,13 @@ type Table struct {
 	specs  []*Spec // in the order of Add, containers before their subcommands
 	top    []*Spec // commands without subcommands, in the order of Add
 	lookup index
-	// described is the reply to COMMAND, by version of the protocol, once it has been asked for.
-	described map[int][]byte
+	// The replies to COMMAND and COMMAND DOCS, by version of the protocol, once they have been asked for.
+	described, documented map[int][]byte
 }
 
 // NewTable returns a table with the commands of this package.
 func NewTable() *Table {
-	t := &Table{described: map[int][]byte{}}
+	t := &Table{described: map[int][]byte{}, documented: map[int][]byte{}}
 	for _, group := range [][]*Spec{
 		stringSpecs(), genericSpecs(), databaseSpecs(), bitmapSpecs(), commandSpecs(t),
 		hashSpecs(), setSpecs(), sortedSetSpecs(), geoSpecs(), listSpecs(), streamSpecs(),
@@ -32,6 +32,7 @@ func NewTable() *Table {
 // and on a spec that contradicts itself: both are mistakes in the program.
 func (t *Table) Add(specs ...*Spec) {
 	clear(t.described)
+	clear(t.documented)
 	for _, s := range specs {
 		t.admit(s, nil)
 		if !t.lookup.add(s) {

@@ -1,5 +1,10 @@
 package resp
 
+import (
+	"encoding/binary"
+	"math/bits"
+)
+
 // peekArgs is how many arguments of one request PeekKey steps over.
 const peekArgs = 16
 
@@ -31,7 +36,16 @@ func PeekKey(buf []byte) (key []byte, size int) {
 // peekNumber reads a header line of up to six digits at off, and returns the offset
 // behind it; 0, 0 when there is none.
 func peekNumber(buf []byte, off int, kind byte) (v, next int) {
-	if off >= len(buf) || buf[off] != kind {
+	const shortest = len("$0\r\n")
+	if off+shortest > len(buf) {
+		return 0, 0
+	}
+	// Most have one digit. Then it is all that is left of the line without its other bytes.
+	line := binary.LittleEndian.Uint32(buf[off : off+shortest : off+shortest])
+	if digit := bits.RotateLeft32(line^(uint32(kind)|'0'<<8|'\r'<<16|'\n'<<24), -8); digit <= 9 {
+		return int(digit), off + shortest
+	}
+	if byte(line) != kind {
 		return 0, 0
 	}
 	i := off + 1

@@ -133,7 +133,7 @@ func (db *DB) GrowString(key []byte, minLen int) ([]byte, error) {
 }
 
 // growString is GrowString to minLen bytes, or to more bytes than the string
-// has, whichever is longer.
+// has, whichever is longer. The last more bytes are not cleared: the caller fills them.
 func (s *space) growString(key []byte, minLen, more int) ([]byte, error) {
 	if max(minLen, more) > MaxLen || minLen < 0 {
 		return nil, ErrValueTooLong
@@ -142,7 +142,7 @@ func (s *space) growString(key []byte, minLen, more int) ([]byte, error) {
 	p, h := s.table.find(hash, key)
 	if h == 0 {
 		_, val := s.create(hash, key, kindRaw, max(minLen, more), 0)
-		clear(val)
+		clear(val[:len(val)-more])
 		return val, nil
 	}
 	b := s.ks.arena.block(h)
@@ -163,7 +163,7 @@ func (s *space) growString(key []byte, minLen, more int) ([]byte, error) {
 	if length := want.val; minLen > length {
 		want.val = minLen
 		b = s.ks.arena.block(s.reshape(p, h, want, want.size()+slack(minLen)))
-		clear(valueOf(b)[length:])
+		clear(valueOf(b)[length : minLen-more])
 	}
 	return valueOf(b), nil
 }
