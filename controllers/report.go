@@ -50,7 +50,7 @@ func withoutOffsets(status v1alpha1.LockstepClusterStatus) v1alpha1.LockstepClus
 	if out.Bootstrap != nil {
 		out.Bootstrap.LagBytes = nil
 	}
-	out.LagBytes, out.Window, out.DiskWindow = nil, "", ""
+	out.LagBytes, out.Window, out.DiskWindow, out.DiskWindowBytes = nil, "", "", nil
 	for i := range out.Members {
 		out.Members[i].Offset, out.Members[i].LagBytes, out.Members[i].Window = nil, nil, ""
 	}

@@ -70,7 +70,9 @@ func (p *pass) withoutDescriptions(next *v1alpha1.LockstepCluster) *v1alpha1.Loc
 	out := next.DeepCopy()
 	was := p.c.Status.DeepCopy()
 	out.Status.Members, out.Status.LastFailover = was.Members, was.LastFailover
-	out.Status.LagBytes, out.Status.Window, out.Status.DiskWindow, out.Status.Version = was.LagBytes, was.Window, was.DiskWindow, was.Version
+	out.Status.LagBytes, out.Status.Version = was.LagBytes, was.Version
+	out.Status.Window, out.Status.WindowBytes = was.Window, was.WindowBytes
+	out.Status.DiskWindow, out.Status.DiskWindowBytes = was.DiskWindow, was.DiskWindowBytes
 	decide.SetRefused(out, p.memory.refused)
 	return out
 }

@@ -1,8 +1,10 @@
 package server_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"testing"
 
 	"github.com/lockstep-db/lockstep/server/rdb"
@@ -37,6 +39,41 @@ func TestALogBeginsWithWhatWasLoadedOfASnapshot(t *testing.T) {
 				write(tt.later)
 			}
 			servertest.Start(t, options...).Client(t).Must(tt.want, "GET", "k")
+		})
+	}
+}
+
+// TestALoadShowsItsProgress loads again and again, until another client has asked in the middle of it.
+func TestALoadShowsItsProgress(t *testing.T) {
+	for _, how := range []string{"RELOAD", "LOADAOF"} {
+		t.Run(how, func(t *testing.T) {
+			i := servertest.Start(t, "--appendonly", "yes", "--enable-debug-command", "yes")
+			loader, watcher := i.Client(t), i.Client(t)
+			const keys = 50_000
+			for n := range keys {
+				loader.Send("SET", strconv.Itoa(n), "value")
+			}
+			for range keys {
+				loader.Receive()
+			}
+			servertest.Until(t, "INFO shows a load that is partly done", func() error {
+				loader.Send("DEBUG", how)
+				loaded := make(chan error, 1)
+				go func() {
+					_, err := loader.Read()
+					loaded <- err
+				}()
+				seen := false
+				for len(loaded) == 0 {
+					info := watcher.Info("persistence")
+					percent, _ := strconv.ParseFloat(info["loading_loaded_perc"], 64) // 0 while it is absent
+					seen = seen || info["loading"] == "1" && percent > 0 && percent < 100
+				}
+				if err := <-loaded; err != nil || !seen {
+					return fmt.Errorf("the load has ended unseen: %v", err)
+				}
+				return nil
+			})
 		})
 	}
 }

@@ -131,10 +131,20 @@ type LockstepClusterStatus struct {
 	// +optional
 	Window string `json:"window,omitempty"`
 
-	// diskWindow is the same with the log on the primary's disk, which goes further
+	// windowBytes is how much of the replication stream the primary's memory keeps.
+	// Absent while it is not known.
+	// +optional
+	WindowBytes *int64 `json:"windowBytes,omitempty"`
+
+	// diskWindow is like window, with the log on the primary's disk, which goes further
 	// back. Absent while it is not known, or when there is none.
 	// +optional
 	DiskWindow string `json:"diskWindow,omitempty"`
+
+	// diskWindowBytes is how much of the replication stream the primary's disk keeps.
+	// Absent while it is not known, or when there is none. Refreshed sparingly.
+	// +optional
+	DiskWindowBytes *int64 `json:"diskWindowBytes,omitempty"`
 
 	// version of the server that the primary runs.
 	// +optional

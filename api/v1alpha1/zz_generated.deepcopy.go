@@ -399,6 +399,16 @@ func (in *LockstepClusterStatus) DeepCopyInto(out *LockstepClusterStatus) {
 		*out = new(int64)
 		**out = **in
 	}
+	if in.WindowBytes != nil {
+		in, out := &in.WindowBytes, &out.WindowBytes
+		*out = new(int64)
+		**out = **in
+	}
+	if in.DiskWindowBytes != nil {
+		in, out := &in.DiskWindowBytes, &out.DiskWindowBytes
+		*out = new(int64)
+		**out = **in
+	}
 	if in.Members != nil {
 		in, out := &in.Members, &out.Members
 		*out = make([]Member, len(*in))

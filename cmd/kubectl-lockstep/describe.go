@@ -21,7 +21,7 @@ func describe(out io.Writer, c *v1alpha1.LockstepCluster) error {
 	fmt.Fprintf(w, "Epoch:\t%d\n", st.Epoch)
 	fmt.Fprintf(w, "Instances:\t%d of %d ready\n", st.ReadyInstances, c.Spec.Instances)
 	fmt.Fprintf(w, "Access:\t%s\n", accessInWords(c))
-	fmt.Fprintf(w, "Window:\t%s in memory, %s on disk\n", orDash(windowInWords(st.Window)), orDash(windowInWords(st.DiskWindow)))
+	fmt.Fprintf(w, "Window:\t%s in memory, %s on disk\n", window(st.Window, st.WindowBytes), window(st.DiskWindow, st.DiskWindowBytes))
 	fmt.Fprintf(w, "Version:\t%s\n", orDash(st.Version))
 	if b := st.Bootstrap; b != nil && b.Phase == v1alpha1.BootstrapFollowing {
 		fmt.Fprintf(w, "Moving in from:\t%s, link %s, %s bytes behind\n", b.From, orDash(b.Link), number(b.LagBytes))
@@ -57,6 +57,15 @@ func lost(f *v1alpha1.FailoverReport) string {
 		return fmt.Sprintf("%d bytes, at most %d", *f.BytesLost, *f.BytesLostLimit)
 	}
 	return fmt.Sprintf("%d bytes", *f.BytesLost)
+}
+
+// window prints how long a window lasts and, where that is known, how large it is: "4m10s (64 MiB)".
+func window(lasts string, bytes *int64) string {
+	text := orDash(windowInWords(lasts))
+	if bytes == nil {
+		return text
+	}
+	return fmt.Sprintf("%s (%s MiB)", text, strings.TrimSuffix(fmt.Sprintf("%.1f", float64(*bytes)/(1<<20)), ".0"))
 }
 
 // windowInWords rounds a long window: it is an estimate from the present write rate,

@@ -33,6 +33,18 @@ func TestWhatIsNotKnownIsNotPrintedAsZero(t *testing.T) {
 	}
 }
 
+func TestWindowsAreGivenInTimeAndInBytes(t *testing.T) {
+	memory, disk := int64(64<<20), int64(1500<<10)
+	c := &v1alpha1.LockstepCluster{Status: v1alpha1.LockstepClusterStatus{Window: "4m10s", WindowBytes: &memory, DiskWindowBytes: &disk}}
+	var out strings.Builder
+	if err := describe(&out, c); err != nil {
+		t.Fatal(err)
+	}
+	if want := "4m10s (64 MiB) in memory, - (1.5 MiB) on disk"; !strings.Contains(out.String(), want) {
+		t.Errorf("%q is missing in\n%s", want, out.String())
+	}
+}
+
 func TestALongWindowIsRounded(t *testing.T) {
 	for given, want := range map[string]string{
 		"1598h21m5s": ">30d",

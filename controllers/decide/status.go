@@ -42,13 +42,7 @@ func (s situation) fillStatus(st *v1alpha1.LockstepClusterStatus, d Decision) {
 	}
 	st.Instances, st.ReadyInstances = 0, 0
 	st.LagBytes, st.Members = nil, nil
-	st.Window, st.DiskWindow, st.Version = "", "", ""
-	if p := s.primary.View.Status; p != nil {
-		st.Version, st.Window = p.Version, inWords(lasts(p, p.Window.CapacityBytes))
-		if disk := p.Window.Disk; disk != nil {
-			st.DiskWindow = inWords(lasts(p, max(disk.Bytes, disk.CapacityBytes)))
-		}
-	}
+	describePrimary(st, s.primary.View.Status)
 	for _, m := range s.obs.Members {
 		if m.Pod.State != PodMissing {
 			st.Instances++
@@ -65,6 +59,21 @@ func (s situation) fillStatus(st *v1alpha1.LockstepClusterStatus, d Decision) {
 			st.LagBytes = &lag
 		}
 		st.Members = append(st.Members, member)
+	}
+}
+
+// describePrimary sets the version and the windows; p is nil when the primary was never heard.
+func describePrimary(st *v1alpha1.LockstepClusterStatus, p *instance.Status) {
+	st.Version = ""
+	st.Window, st.WindowBytes, st.DiskWindow, st.DiskWindowBytes = "", nil, "", nil
+	if p == nil {
+		return
+	}
+	memory := p.Window.CapacityBytes
+	st.Version, st.Window, st.WindowBytes = p.Version, inWords(lasts(p, memory)), &memory
+	if d := p.Window.Disk; d != nil {
+		disk := max(d.Bytes, d.CapacityBytes)
+		st.DiskWindow, st.DiskWindowBytes = inWords(lasts(p, disk)), &disk
 	}
 }
 
@@ -151,11 +160,20 @@ func (s situation) stateOf(m Member, d Decision) (v1alpha1.MemberState, string) 
 	case !heard:
 		return v1alpha1.MemberUnreachable, "nothing is heard of it: " + string(m.View.Failure)
 	case st.Loading != nil:
-		return v1alpha1.MemberLoading, ""
+		return v1alpha1.MemberLoading, loadInWords(st.Loading)
 	case Stalled(st, s.silence):
 		return v1alpha1.MemberBusy, fmt.Sprintf("one command has kept it busy for more than %v", s.silence)
 	}
 	return s.roleState(m, d)
+}
+
+// loadInWords says how far a load has come. It counts in tenths, because each new text costs a write
+// of the status.
+func loadInWords(p *instance.Progress) string {
+	if p.TotalBytes == nil || *p.TotalBytes <= 0 {
+		return ""
+	}
+	return fmt.Sprintf("it has loaded %d%% of its data", 10*(10*p.DoneBytes / *p.TotalBytes))
 }
 
 // unanswered reports whether an instance has never been heard for too long, and

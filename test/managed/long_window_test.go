@@ -1,7 +1,9 @@
 package managed
 
 import (
+	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -43,6 +45,16 @@ func TestAReplicaThatWasAwayForLongContinuesFromTheDisk(t *testing.T) {
 	if info := client.Info("lockstep"); info["lockstep_disk_backlog_first_byte_offset"] != "1" {
 		t.Errorf("INFO tells of %s", info["lockstep_disk_backlog_first_byte_offset"])
 	}
+	servertest.Until(t, "INFO says that the disk reaches further back in time", func() error {
+		fill(1)
+		info := client.Info("lockstep")
+		memory, err1 := strconv.Atoi(info["lockstep_backlog_seconds"])
+		disk, err2 := strconv.Atoi(info["lockstep_disk_backlog_seconds"])
+		if err := errors.Join(err1, err2); err != nil || memory < 0 || disk <= memory {
+			return errors.Join(err, fmt.Errorf("%d s in memory, %d s on disk", memory, disk))
+		}
+		return nil
+	})
 
 	two = c.startDurable("demo-2", dir)
 	two.follow(1, one)

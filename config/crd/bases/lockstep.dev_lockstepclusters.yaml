@@ -2456,9 +2456,15 @@ spec:
                 x-kubernetes-list-type: map
               diskWindow:
                 description: |-
-                  diskWindow is the same with the log on the primary's disk, which goes further
+                  diskWindow is like window, with the log on the primary's disk, which goes further
                   back. Absent while it is not known, or when there is none.
                 type: string
+              diskWindowBytes:
+                description: |-
+                  diskWindowBytes is how much of the replication stream the primary's disk keeps.
+                  Absent while it is not known, or when there is none. Refreshed sparingly.
+                format: int64
+                type: integer
               epoch:
                 description: |-
                   epoch is the highest epoch that was decided for this cluster. It only
@@ -2885,6 +2891,12 @@ spec:
                   "unlimited" when nothing is being written). Absent while it is not known.
                   Refreshed sparingly.
                 type: string
+              windowBytes:
+                description: |-
+                  windowBytes is how much of the replication stream the primary's memory keeps.
+                  Absent while it is not known.
+                format: int64
+                type: integer
             type: object
             x-kubernetes-map-type: atomic
         type: object
