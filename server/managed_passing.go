@@ -431,7 +431,7 @@ func (s *Server) takeClient(c *conn, words [][]byte) command.ReplyError {
 		c.set(f.flag, bytes.IndexByte(words[3], f.letter) >= 0)
 	}
 	c.name, c.libName, c.libVer = string(words[4]), string(words[5]), string(words[6])
-	c.writeOffset = s.repl.Offset() // what it has written at the old primary is here
+	c.writeOffset = s.repl.LastChange() // what it has written at the old primary is here
 	tell := func() {
 		if !c.has(flagClosed) && c.blocked != nil && c.blocked.keys != nil {
 			s.unblock(c, unblockDemoted)

@@ -56,7 +56,8 @@ func (s *Server) setSync(t link.SyncTerms) {
 	switch {
 	case on && !q.on:
 		// Perhaps no other instance has the present data yet.
-		*q = quorum{on: true, written: make([]int64, quorumSlots), all: s.repl.Offset(), newest: s.repl.Offset(), held: s.repl.Held()}
+		end := s.repl.LastChange()
+		*q = quorum{on: true, written: make([]int64, quorumSlots), all: end, newest: end, held: s.repl.Held()}
 		s.hookEnv()
 		s.bufferLog()
 	case !on && q.on:
@@ -109,7 +110,7 @@ func (q *quorum) settle(end int64) {
 // settleChanges does that, except within a transaction or a script, whose effects are not in the stream yet.
 func (s *Server) settleChanges() {
 	if s.effects.depth == 0 {
-		s.quorum.settle(s.repl.Offset())
+		s.quorum.settle(s.repl.LastChange())
 	}
 }
 
@@ -221,7 +222,7 @@ func (s *Server) awaitsQuorum(c *conn) bool {
 // settleQuorum sends the replies whose writes enough replicas have by now.
 func (s *Server) settleQuorum() {
 	q := &s.quorum
-	q.settle(s.repl.Offset())
+	q.settle(s.repl.LastChange())
 	if !s.managed.machine.ActingPrimary() {
 		// Replicas no longer acknowledge to this server. It cannot know whether the next
 		// primary has its last writes, so it answers nothing.

@@ -50,9 +50,27 @@ func (n *Node) beat() {
 		return
 	}
 	if n.leads && len(n.feeds) > 0 && (n.Offset() == h.beatAt || h.beatAt < 0) {
+		from := n.LastChange()
 		n.Append(replication.Ping)
+		n.quiet = quietEnd{id: n.history.ID, from: from, through: n.Offset()}
 	}
 	h.beatAt = n.Offset()
+}
+
+// quietEnd is a part of a stream in which there is nothing but heartbeats.
+type quietEnd struct {
+	id            string // of the history
+	from, through int64  // offsets before the first heartbeat, and behind the last
+}
+
+// LastChange is Offset without the heartbeats that this server has appended at the end. Whatever has to wait
+// until the stream is safe must wait for this offset: no disk is synced for heartbeats alone.
+func (n *Node) LastChange() int64 {
+	end := n.Offset()
+	if end == n.quiet.through && n.history.ID == n.quiet.id {
+		return n.quiet.from
+	}
+	return end
 }
 
 // noteSent records that everything appended so far is on its way. It is called before

@@ -21,6 +21,7 @@ type Node struct {
 	quietSince time.Duration // since when it has had no replica
 	pingedAt   time.Duration // the start, 0, counts as a ping, so the first one comes a whole period later
 	beats      heartbeats
+	quiet      quietEnd
 	quorum     quorum
 	caughtUp   bool
 	snapshot   *Snapshot // the one that is being made, for replicas or for the disk; nil: none is

@@ -42,7 +42,7 @@ func (n *Node) SetSync(t SyncTerms) {
 	if t.Epoch != before.terms.Epoch || before.terms.Replicas == 0 {
 		before = quorum{} // their acknowledgements were not counted
 	}
-	*q = quorum{terms: t, acked: make([]int64, len(t.Instances)), held: before.held, since: n.Offset()}
+	*q = quorum{terms: t, acked: make([]int64, len(t.Instances)), held: before.held, since: n.LastChange()}
 	for i, id := range t.Instances {
 		if old := slices.Index(before.terms.Instances, id); old >= 0 {
 			q.acked[i] = before.acked[old]
