@@ -13,16 +13,45 @@ const (
 	wholeUpTo = 2000
 	// nodeElements is how many elements a node of a list or stream counts for.
 	nodeElements = 64
+	// elementBytes is how many bytes take about as long as an element. A longer one counts for several.
+	elementBytes = 512
 )
 
-// Large reports whether an entry is a collection to be spelled in parts.
-func Large(e store.Entry) bool { return elements(shapeOf(e), e) > wholeUpTo }
+// Large reports whether an entry is to be spelled in parts: it has many elements, or about a megabyte.
+// It must be one that store.Cut offers to its Parts.
+func Large(e store.Entry) bool {
+	count, weight := elements(e)
+	return count*weight > wholeUpTo
+}
 
 // Begin encodes the beginning of a Large entry of a snapshot, and returns a function that
-// encodes about n further elements and reports whether these were the last. It freezes
-// the value: a later change encodes the old elements first. The caller must use enc for
+// encodes about n further elements, or fewer long ones, and reports whether these were the last. It
+// freezes the value: a later change encodes the old elements first. The caller must use enc for
 // nothing else before the end.
 func Begin(enc *rdb.Encoder, e store.Entry, used rdb.Access) (more func(n int) (done bool)) {
+	if e.Type() == store.TypeString {
+		return stringParts(enc, e, used)
+	}
+	_, weight := elements(e)
+	parts := collectionParts(enc, e, used)
+	return func(n int) bool { return parts(max(1, n/weight)) }
+}
+
+// stringParts does not compress: a string of this length is not compressed in one piece either.
+func stringParts(enc *rdb.Encoder, e store.Entry, used rdb.Access) func(n int) bool {
+	at, _ := e.ExpireAt()
+	rest := e.StringBytes(nil)
+	enc.Entry(rdb.ShapeString, e.Key(), at, used)
+	enc.Count(uint64(len(rest)))
+	return func(n int) bool {
+		n = min(len(rest), n*elementBytes)
+		enc.Raw(rest[:n])
+		rest = rest[n:]
+		return len(rest) == 0
+	}
+}
+
+func collectionParts(enc *rdb.Encoder, e store.Entry, used rdb.Access) func(n int) bool {
 	at, _ := e.ExpireAt()
 	if shape, ok := enc.Dialect.TimedHash(); ok && hasTimedFields(e) {
 		enc.Entry(shape, e.Key(), at, used)
@@ -48,21 +77,22 @@ func Begin(enc *rdb.Encoder, e store.Entry, used rdb.Access) (more func(n int) (
 	return f.More
 }
 
-// elements is how many elements of its own spelling an entry has.
-func elements(shape rdb.Shape, e store.Entry) int {
-	switch shape {
+// elements is how many elements of its own spelling an entry has, and for how many short ones each counts.
+func elements(e store.Entry) (count, weight int) {
+	count = 1
+	switch shapeOf(e) {
 	case rdb.ShapeSet:
-		return e.Set().Len()
+		count = e.Set().Len()
 	case rdb.ShapeHash:
-		return e.Hash().Len()
+		count = e.Hash().Len()
 	case rdb.ShapeSortedSet:
-		return e.SortedSet().Len()
+		count = e.SortedSet().Len()
 	case rdb.ShapeList:
-		return e.List().NodeCount() * nodeElements
+		count = e.List().NodeCount() * nodeElements
 	case rdb.ShapeStream:
-		return streamElements(e.Stream())
+		count = streamElements(e.Stream())
 	}
-	return 1
+	return count, 1 + e.Size()/max(1, count)/elementBytes
 }
 
 func hashParts(enc *rdb.Encoder, e store.Entry) func(n int) bool {

@@ -177,6 +177,67 @@ func TestWhatChangesTooQuicklyIsNotCompressed(t *testing.T) {
 	}
 }
 
+// Values that are long, and not many, were copied in one turn of the loop, however full the sink was.
+func TestLongValuesGoOutAPieceAtATime(t *testing.T) {
+	const size, fields = 2 << 20, 200
+	from := newOwner(t)
+	db, text := from.Keyspace.DB(0), bytes.Repeat([]byte("0123456789abcdef"), size/16)
+	edit := func(key []byte, length int) {
+		value, err := db.GrowString(key, length)
+		if err != nil {
+			t.Fatal(err)
+		}
+		clear(value)
+	}
+	changes := []func(key []byte){
+		func([]byte) {},
+		func(key []byte) { db.SetString(key, make([]byte, size), 0) },
+		func(key []byte) { edit(key, 0) },
+		func(key []byte) { edit(key, 2*size) },
+		func(key []byte) { db.Delete(key) },
+	}
+	for i := range changes {
+		db.SetString(fmt.Append(nil, i), text, 4102444800000)
+	}
+	pages := db.EditHash([]byte("pages"))
+	for i := range fields {
+		pages.Set(fmt.Append(nil, i), text[:32<<10])
+	}
+	want := dataset.OfKeyspace(from.Keyspace)
+
+	sink, ended, had := &memorySink{}, false, 0
+	sn, err := from.Begin(options(), sink, func(err error) { ended = err == nil })
+	if err != nil {
+		t.Fatal(err)
+	}
+	change := func() {
+		for i, do := range changes {
+			do(fmt.Append(nil, i))
+		}
+	}
+	change()
+	if n := sn.Buffered(); len(sink.bytes) > 0 || n < 3*size || n >= 4*size {
+		t.Errorf("%d bytes have gone out and %d count as waiting, want none and three old strings", len(sink.bytes), n)
+	}
+	for done := false; !done; had = len(sink.bytes) {
+		if done = sn.cut.Step(sliceEntries); len(sink.bytes)-had > size/2 {
+			t.Fatalf("one step has handed over %d bytes", len(sink.bytes)-had)
+		}
+		if had/size != len(sink.bytes)/size {
+			change()
+		}
+	}
+	from.until("the snapshot has ended", func() bool { return ended })
+	if kept := from.Keyspace.Kept(); kept > 0 {
+		t.Errorf("%d bytes are still lent", kept)
+	}
+	to := newOwner(t)
+	to.load(sink.bytes)
+	if got := dataset.OfKeyspace(to.Keyspace); got != want {
+		t.Errorf("the snapshot holds a data set with the digest %s; at the cut it was %s", got, want)
+	}
+}
+
 // Redis does not read the notes that hold the times of fields in other snapshots. So a
 // snapshot for it must have none, not even for hashes that change while it is in the middle
 // of a large one.

@@ -12,7 +12,7 @@ package store
 //
 // A large object is emitted in parts. It is frozen when the walk reaches it or before it
 // changes, whichever comes first. The walk then continues with that object, even if its key is
-// deleted, before it looks at other entries.
+// deleted, before it looks at other entries. So it does with a large string, which it borrows.
 type Cut struct {
 	// Parts, unless nil, is called for every entry whose value is an object, before emit
 	// is. It either calls e.Freeze and returns a function that continues with the frozen
@@ -20,6 +20,9 @@ type Cut struct {
 	// function with an approximate number of elements to emit; it returns whether these
 	// were the last. Only one object is continued at a time, while emit and Parts may be
 	// called for others in between.
+	//
+	// It is also called for every string that can be lent. There is nothing to freeze then:
+	// the bytes of e.StringBytes stay as they are until the last part.
 	Parts func(db int, e Entry) (more func(n int) (done bool))
 
 	ks     *Keyspace
@@ -28,12 +31,15 @@ type Cut struct {
 
 	enough bool   // the step under way ends early
 	parts  []part // the objects that are being emitted in parts, the first one first
+	kept   int    // the sum of what these keep
 }
 
-// A part is what is left to be emitted of an object.
+// A part is what is left to be emitted of an object or a string.
 type part struct {
-	frozen *Frozen
 	more   func(n int) (done bool)
+	frozen *Frozen // of an object
+	loan   LoanID  // of a string
+	kept   int     // bytes of a string that has changed, and waits for its turn
 }
 
 // cutProgress is how far the active cut has come with a space.
@@ -92,7 +98,7 @@ func (c *Cut) Step(maxEntries int) (done bool) {
 		}
 		if len(c.parts) > 0 {
 			if p := c.parts[0]; p.more(maxEntries) {
-				p.frozen.Thaw()
+				c.release(p)
 				c.parts = c.parts[1:]
 			}
 			maxEntries = 0
@@ -124,10 +130,24 @@ func (c *Cut) walked() bool {
 // Enough ends a Step early. emit calls it when it has emitted a lot.
 func (c *Cut) Enough() { c.enough = true }
 
+// Kept is about how many bytes of old strings wait for their turn because their keys have changed. It
+// leaves out a string that did not have to wait: every cut has to get through its largest value.
+func (c *Cut) Kept() int { return c.kept }
+
+// release lets go of a value that is not emitted any further.
+func (c *Cut) release(p part) {
+	if p.frozen != nil {
+		p.frozen.Thaw()
+		return
+	}
+	c.kept -= p.kept
+	c.ks.Return(p.loan)
+}
+
 // Abort ends the cut early. Nothing is emitted any more.
 func (c *Cut) Abort() {
 	for _, p := range c.parts {
-		p.frozen.Thaw()
+		c.release(p)
 	}
 	c.parts = nil
 	for len(c.spaces) > 0 {
@@ -163,21 +183,33 @@ func (s *space) cutBucket(c *Cut) (n int, ended bool) {
 			b[atSettled] = 0
 		}
 		if mark != current {
-			c.take(s.cut.db, b, Entry{s.table.arena, h})
+			c.take(s.cut.db, b, Entry{s.table.arena, h}, false)
 		}
 	})
 	return n, s.cut.next == 0
 }
 
-// take emits an entry, or begins to if its value is a large object.
-func (c *Cut) take(db int, b []byte, e Entry) {
-	if c.Parts != nil && isObject(b[atKind]) {
-		if more := c.Parts(db, e); more != nil {
-			c.parts = append(c.parts, part{c.ks.arena.objects.frozen[objectNumber(b)], more})
-			return
+// take emits an entry, or begins to if its value is large. changes says that it is about to change.
+func (c *Cut) take(db int, b []byte, e Entry, changes bool) {
+	var p part
+	object := isObject(b[atKind])
+	if c.Parts != nil && (object || b[atFlags]&flagLong != 0 && e.Type() == TypeString && stringLen(b) >= LeastLoan) {
+		p.more = c.Parts(db, e)
+	}
+	switch {
+	case p.more == nil:
+		c.emit(db, e)
+		return
+	case object:
+		p.frozen = c.ks.arena.objects.frozen[objectNumber(b)]
+	default:
+		p.loan = c.ks.Lend(e)
+		if changes && len(c.parts) > 0 {
+			p.kept = stringLen(b)
 		}
 	}
-	c.emit(db, e)
+	c.kept += p.kept
+	c.parts = append(c.parts, p)
 }
 
 // beyond reports whether the walk of an active cut has yet to come to a key.
@@ -192,7 +224,7 @@ func (s *space) preserve(h handle, hash uint64) {
 	}
 	if b := s.ks.arena.block(h); b[atSettled] != s.ks.marks.current {
 		b[atSettled] = s.ks.marks.current
-		s.ks.cut.take(s.cut.db, b, Entry{s.ks.arena, h})
+		s.ks.cut.take(s.cut.db, b, Entry{s.ks.arena, h}, true)
 	}
 }
 
