@@ -27,27 +27,10 @@ func measureCopies(cfg config, r *report) error {
 		if !cfg.rows.MatchString(name) {
 			continue
 		}
-		var servers []*server
-		var seen [][]copied
-		for _, p := range cfg.quickest() {
-			all, err := copiesOf(p, cfg, cores)
-			if errors.Is(err, errNoGroups) {
-				r.notes = append(r.notes, fmt.Sprintf("Full copies with one core were not measured: %v.", err))
-				return nil
-			}
-			if err != nil {
-				return fmt.Errorf("full copies of %s: %w", p.name, err)
-			}
-			servers, seen = append(servers, &server{name: p.name}), append(seen, all)
-		}
-		for _, f := range copyFigures {
-			values := make([][]float64, len(servers))
-			for i := range seen {
-				for _, c := range seen[i] {
-					values[i] = append(values[i], f.of(c))
-				}
-			}
-			r.compare(row{name: name + f.name, unit: f.unit, target: f.target}, servers, values)
+		if err := compareCopies(cfg, r, name, cores); errors.Is(err, errNoGroups) {
+			r.notes = append(r.notes, fmt.Sprintf("Full copies with one core were not measured: %v.", err))
+		} else if err != nil {
+			return fmt.Errorf("%s%w", name, err)
 		}
 	}
 	r.notes = append(r.notes, fmt.Sprintf("A full copy is that of %d keys with %d bytes each to a new replica, under %d writes a second. It ends when the replica has all that the primary had a moment before.",
@@ -58,9 +41,8 @@ func measureCopies(cfg config, r *report) error {
 
 // copied is what one full copy was like.
 type copied struct {
-	gets    []time.Duration // sorted
-	took    time.Duration   // until the replica was level
-	percent float64         // memory of the primary beside what it had before
+	gets []time.Duration // sorted
+	took time.Duration   // until the replica was level
 }
 
 func (c copied) millis(share float64) float64 { return micros(quantile(c.gets, share)) / 1000 }
@@ -74,45 +56,57 @@ var copyFigures = []struct {
 	{"p99.9 of GET", "ms", 0, func(c copied) float64 { return c.millis(0.999) }},
 	{"p99 of GET", "ms", 1, func(c copied) float64 { return c.millis(0.99) }},
 	{"until the replica is level", "s", 0.5, func(c copied) float64 { return c.took.Seconds() }},
-	{"memory beside the data", "%", 0, func(c copied) float64 { return c.percent }},
 }
 
-// copiesOf has a server copied once a round, each time to another replica. Looking at memory would
-// disturb it, so that is done once, in a further round.
-func copiesOf(p program, cfg config, cores float64) (all []copied, err error) {
-	p.args = append([]string{"--repl-diskless-sync-delay", "0"}, p.args...) // there is one replica to wait for
-	s, err := start(p)
-	if err != nil {
-		return nil, err
-	}
-	free := func() {}
+// compareCopies has each server copied once a round, each time to another replica. They take turns, because
+// a virtual machine is slower with memory that it has not used for a while. Looking at memory would disturb a
+// copy, so that is done once, in a further round.
+func compareCopies(cfg config, r *report, name string, cores float64) error {
+	cfg.programs = cfg.quickestWith("--repl-diskless-sync-delay", "0") // there is one replica to wait for
+	servers, err := startAll(cfg)
+	var groups []func()
 	defer func() {
-		s.stop()
-		free()
+		stopAll(servers)
+		for _, free := range groups {
+			free()
+		}
 	}()
-	if err := fill(s.port, cfg.copied, copiedKey); err != nil {
-		return nil, err
-	}
-	if cores > 0 {
-		if free, err = limitCPU(s, cores); err != nil {
-			return nil, err
+	for i := 0; i < len(servers) && err == nil; i++ {
+		if err = fill(servers[i].port, cfg.copied, copiedKey); err == nil && cores > 0 {
+			var free func()
+			free, err = limitCPU(servers[i], cores)
+			groups = append(groups, free)
 		}
 	}
-	for range cfg.rounds {
-		c, err := copyOnce(p, s, cfg.copied)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, c)
-	}
-	percent, err := s.growth(func() error {
-		_, err := copyOnce(p, s, cfg.copied)
+	if err != nil {
 		return err
-	})
-	for i := range all {
-		all[i].percent = percent
 	}
-	return all, err
+	copyOf := func(s *server) (copied, error) {
+		return copyOnce(cfg.programs[slices.Index(servers, s)], s, cfg.copied)
+	}
+	seen, err := alternate(cfg.rounds, servers, copyOf)
+	if err != nil {
+		return err
+	}
+	for _, f := range copyFigures {
+		values := make([][]float64, len(servers))
+		for i := range seen {
+			for _, c := range seen[i] {
+				values[i] = append(values[i], f.of(c))
+			}
+		}
+		r.compare(row{name: name + f.name, unit: f.unit, target: f.target}, servers, values)
+	}
+	grown, err := alternate(1, servers, func(s *server) (float64, error) {
+		return s.growth(func() error {
+			_, err := copyOf(s)
+			return err
+		})
+	})
+	if err == nil {
+		r.compare(row{name: name + "memory beside the data", unit: "%", limit: 10}, servers, grown)
+	}
+	return err
 }
 
 func copiedKey(i int) []string { return []string{"SET", key(i), strings.Repeat("v", copyValue)} }

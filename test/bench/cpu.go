@@ -69,8 +69,8 @@ func compareCPU(cfg config, r *report, servers []*server, l load, s shape) error
 
 // alternate measures each server once a round, and returns the values by server and round. The machine
 // speeds up and slows down, so each server is the first in some round.
-func alternate(rounds int, servers []*server, measure func(*server) (float64, error)) ([][]float64, error) {
-	values := make([][]float64, len(servers))
+func alternate[T any](rounds int, servers []*server, measure func(*server) (T, error)) ([][]T, error) {
+	values := make([][]T, len(servers))
 	for round := range rounds {
 		for i := range servers {
 			at := (round + i) % len(servers)

@@ -14,15 +14,13 @@ const (
 	linkRate = 5000 // writes a second
 	linkKeys = 10_000
 	linkCut  = 2 * time.Second
+	lagTime  = 2 * time.Second // for which the lag is measured
 )
 
 // measureLinks compares the lag of a replica, how soon it recovers from a cut of its link, and for how
 // long FAILOVER pauses writes.
 func measureLinks(cfg config, r *report) error {
-	cfg.programs = slices.Clone(cfg.quickest())
-	for i := range cfg.programs {
-		cfg.programs[i].args = []string{"--repl-backlog-size", "64mb"} // it outlasts the cut
-	}
+	cfg.programs = cfg.quickestWith("--repl-backlog-size", "64mb") // it outlasts the cut
 	primaries, err := startAll(cfg)
 	defer stopAll(primaries)
 	if err != nil {
@@ -41,6 +39,9 @@ func measureLinks(cfg config, r *report) error {
 		{row{name: "FAILOVER: pause of writes", limit: 50}, failoverPause},
 		{row{name: "after a cut of the link: until the replica is level", limit: 60}, recovery},
 	} {
+		if !cfg.rows.MatchString(m.row.name) {
+			continue
+		}
 		values, err := alternate(cfg.rounds, primaries, func(s *server) (float64, error) {
 			took, err := m.measure(s, replicas[slices.Index(primaries, s)])
 			return micros(took) / 1000, err
@@ -70,32 +71,11 @@ func startReplicas(cfg config, primaries []*server) ([]*server, error) {
 func (s *server) follow(port int) error { return s.do("REPLICAOF", "127.0.0.1", strconv.Itoa(port)) }
 
 // lag is the time within which 99 of 100 writes reach the replica.
-func lag(primary, replica *server) (p99 time.Duration, err error) {
+func lag(primary, replica *server) (time.Duration, error) {
 	stop := writeSteadily(primary.port, linkRate, linkKeys)
-	defer func() { err = errors.Join(err, stop()) }()
-	from, to, err := dialBoth(primary, replica)
-	if err != nil {
+	times, err := probed(func() error { time.Sleep(lagTime); return nil }, strconv.Itoa(primary.port), strconv.Itoa(replica.port))
+	if err := errors.Join(err, stop()); err != nil {
 		return 0, err
-	}
-	defer from.close()
-	defer to.close()
-	if err := to.do([]string{"SUBSCRIBE", "lag"}); err != nil {
-		return 0, err
-	}
-	times := make([]time.Duration, 1000)
-	for i := range times {
-		time.Sleep(time.Millisecond)
-		sent := time.Now()
-		if _, err := from.conn.Write(encode([]string{"PUBLISH", "lag", "now"})); err != nil {
-			return 0, err
-		}
-		if err := skipReply(to.replies); err != nil {
-			return 0, err
-		}
-		times[i] = time.Since(sent)
-		if err := skipReply(from.replies); err != nil { // the wait for it is no part of the lag
-			return 0, err
-		}
 	}
 	slices.Sort(times)
 	return quantile(times, 0.99), nil

@@ -34,8 +34,8 @@ var parts = []struct {
 
 func main() {
 	log.SetFlags(0)
-	if len(os.Args) == 3 && os.Args[1] == probeCommand {
-		if err := runProbe(os.Args[2]); err != nil {
+	if len(os.Args) >= 3 && os.Args[1] == probeCommand {
+		if err := runProbe(os.Args[2:]); err != nil {
 			log.Fatalf("bench: %v", err)
 		}
 		return
@@ -53,7 +53,7 @@ func main() {
 		copied   = flag.Int("copied", 3_000_000, "keys for the measurements of full copies and restarts")
 		only     = flag.String("only", "", "measure only these, separated by commas: "+strings.Join(names, ", "))
 		except   = flag.String("except", "", "measure all parts but this one")
-		named    = flag.String("rows", "", "of CPU time, commands, memory, stalls and full copies, measure only the rows whose name matches this expression, such as \"^(SET|GET), 1 MiB\"")
+		named    = flag.String("rows", "", "of CPU time, commands, memory, stalls, links and full copies, measure only the rows whose name matches this expression, such as \"^(SET|GET), 1 MiB\"")
 		markdown = flag.String("markdown", "", "write the table to this file as well")
 		profiled = flag.String("profile", "", "compare nothing, but leave a profile for the compiler in this file")
 	)
@@ -113,6 +113,15 @@ func (c config) quickest() []program {
 		}
 	}
 	return c.programs[:2]
+}
+
+// quickestWith is quickest, with further arguments for both.
+func (c config) quickestWith(args ...string) []program {
+	programs := slices.Clone(c.quickest())
+	for i := range programs {
+		programs[i].args = args
+	}
+	return programs
 }
 
 // run measures the parts, and calls save after each.

@@ -19,19 +19,24 @@ import (
 // it waits for the server alone, and never for a processor.
 
 const (
-	// probeCommand, followed by a port, makes this program the probe.
+	// probeCommand, followed by one port or two, makes this program the probe: see runProbe.
 	probeCommand = "probe"
 	// pauseOfProbe is the time between a reply and the next request.
 	pauseOfProbe = 200 * time.Microsecond
 )
 
 // felt is how long the GETs of one client take while something happens.
-func felt(port int, happen func() error) (times []time.Duration, err error) {
+func felt(port int, happen func() error) ([]time.Duration, error) {
+	return probed(happen, strconv.Itoa(port))
+}
+
+// probed is how long the requests of the probe take while something happens.
+func probed(happen func() error, ports ...string) (times []time.Duration, err error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, fmt.Errorf("find this program: %w", err)
 	}
-	probe := exec.Command(self, probeCommand, strconv.Itoa(port))
+	probe := exec.Command(self, append([]string{probeCommand}, ports...)...)
 	probe.Stderr = os.Stderr
 	stop, err := probe.StdinPipe()
 	if err != nil {
@@ -58,12 +63,13 @@ func felt(port int, happen func() error) (times []time.Duration, err error) {
 	return times, err
 }
 
-// runProbe sends GETs until the input ends, and then prints how many nanoseconds each took.
-func runProbe(port string) error {
+// runProbe sends requests until the input ends, and then prints how many nanoseconds each took. With one
+// port they are GETs. With two they are messages, which it publishes at the first and receives at the second.
+func runProbe(ports []string) error {
 	runtime.LockOSThread()
 	// Without the right to do this, it is a process like the others.
 	_ = syscall.Setpriority(syscall.PRIO_PROCESS, 0, -20)
-	conn, err := dialBlocking(port)
+	ask, err := asker(ports)
 	if err != nil {
 		return fmt.Errorf("connect the probe: %w", err)
 	}
@@ -72,17 +78,15 @@ func runProbe(port string) error {
 		_, err := io.Copy(io.Discard, os.Stdin)
 		ended <- err
 	}()
-	request, replies := encode([]string{"GET", "probe"}), bufio.NewReader(conn)
 	var times []time.Duration
 	host := host{taken: takenByHost()}
 	fmt.Println("begun")
 	for {
-		sent := time.Now()
-		_, err := conn.Write(request)
-		if err := errors.Join(err, skipReply(replies)); err != nil {
+		took, err := ask()
+		if err != nil {
 			return fmt.Errorf("probe: %w", err)
 		}
-		if took := time.Since(sent); !host.causes(took) {
+		if !host.causes(took) {
 			times = append(times, took)
 		}
 		select {
@@ -95,6 +99,39 @@ func runProbe(port string) error {
 		case <-time.After(pauseOfProbe):
 		}
 	}
+}
+
+// asker connects, and returns a function that makes one request of the probe.
+func asker(ports []string) (ask func() (time.Duration, error), err error) {
+	conn, err := dialBlocking(ports[0])
+	if err != nil {
+		return nil, err
+	}
+	replies := bufio.NewReader(conn)
+	if len(ports) == 1 {
+		get := encode([]string{"GET", "probe"})
+		return func() (time.Duration, error) { return roundTrip(conn, get, replies) }, nil
+	}
+	subscriber, err := dialBlocking(ports[1])
+	if err != nil {
+		return nil, err
+	}
+	messages, publish := bufio.NewReader(subscriber), encode([]string{"PUBLISH", "probe", "now"})
+	_, err = roundTrip(subscriber, encode([]string{"SUBSCRIBE", "probe"}), messages)
+	return func() (time.Duration, error) {
+		took, err := roundTrip(conn, publish, messages)
+		return took, errors.Join(err, skipReply(replies)) // the wait for this one is no part of the lag
+	}, err
+}
+
+// roundTrip is the time from a request to the next reply of a reader.
+func roundTrip(to io.Writer, request []byte, from *bufio.Reader) (time.Duration, error) {
+	sent := time.Now()
+	if _, err := to.Write(request); err != nil {
+		return 0, err
+	}
+	err := skipReply(from)
+	return time.Since(sent), err
 }
 
 // dialBlocking returns a connection that blocks its thread in the kernel. So no time passes between

@@ -15,7 +15,7 @@ import (
 // feel.
 type stall struct {
 	name    string
-	target  float64 // ratio
+	limit   float64 // milliseconds
 	prepare func(s *server) error
 	// happen ends when nothing more is to be expected from it.
 	happen func(s *server) error
@@ -29,19 +29,19 @@ const (
 )
 
 var stalls = []stall{
-	{name: "a value of 100 MB is written", target: 1,
+	{name: "a value of 100 MB is written", limit: 5,
 		prepare: func(*server) error { return nil },
 		happen: func(s *server) error {
 			set := []string{"SET", "large", strings.Repeat("x", stallValue)}
 			return fill(s.port, 1, func(int) []string { return set })
 		}},
-	{name: "a million keys expire in the same second", target: 1,
+	{name: "a million keys expire in the same second", limit: 5,
 		prepare: func(s *server) error {
 			at := strconv.FormatInt(time.Now().Add(keysExpireIn).UnixMilli(), 10)
 			return fill(s.port, stallKeys, func(i int) []string { return []string{"SET", key(i), "value", "PXAT", at} })
 		},
 		happen: waitUntilEmpty},
-	{name: "a million fields of a hash expire in the same second", target: 1,
+	{name: "a million fields of a hash expire in the same second", limit: 5,
 		prepare: func(s *server) error {
 			at := strconv.FormatInt(time.Now().Add(keysExpireIn).UnixMilli(), 10)
 			return fill(s.port, stallKeys/10, func(i int) []string {
@@ -53,9 +53,9 @@ var stalls = []stall{
 			})
 		},
 		happen: waitUntilEmpty},
-	{name: "a large sorted set changes during a snapshot", target: 1, prepare: fillLarge("ZADD", scored),
+	{name: "a large sorted set changes during a snapshot", limit: 2, prepare: fillLarge("ZADD", scored),
 		happen: saveWhile(func(i int) []string { return []string{"ZINCRBY", "large", "7", scored(i * 7919 % largeMembers)[1]} })},
-	{name: "a large hash changes during a snapshot", target: 1, prepare: fillLarge("HSET", field),
+	{name: "a large hash changes during a snapshot", limit: 2, prepare: fillLarge("HSET", field),
 		happen: saveWhile(func(i int) []string { return []string{"HSET", "large", field(i * 7919 % largeMembers)[0], "changed"} })},
 }
 
@@ -141,7 +141,7 @@ func measureStalls(cfg config, r *report) error {
 			r.rows = append(r.rows, row{name: "longest GET while " + st.name, unit: "ms", ours: median(longest[0])})
 			continue
 		}
-		r.compare(row{name: "longest GET while " + st.name, unit: "ms", target: st.target}, servers, longest)
+		r.compare(row{name: "longest GET while " + st.name, unit: "ms", limit: st.limit}, servers, longest)
 	}
 	return nil
 }
