@@ -14,9 +14,10 @@ import (
 const (
 	// electionsAtOnce keeps the API server at work while some elections wait for their instances.
 	electionsAtOnce = 3
-	// longestQueued is how long an election waits for others at most. Those may hang, or the API
-	// server may be far away and not busy at all.
-	longestQueued = 600 * time.Millisecond
+	// longestStill is how long an election waits for others of which none ends. Those may hang.
+	longestStill = 600 * time.Millisecond
+	// longestQueued is how long it waits in all. The API server may be far away and not busy at all.
+	longestQueued = 1500 * time.Millisecond
 )
 
 // electionQueue is the elections that can take a step, in the order in which they began. The zero
@@ -46,7 +47,11 @@ func (q *electionQueue) enter(ctx context.Context, p *pass) (waited bool) {
 func (q *electionQueue) leave(p *pass) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.queued = slices.DeleteFunc(q.queued, func(other *pass) bool { return other == p })
+	at := slices.Index(q.queued, p)
+	if at < 0 {
+		return
+	}
+	q.queued = slices.Delete(q.queued, at, at+1)
 	if q.moved != nil {
 		close(q.moved)
 		q.moved = nil
@@ -58,7 +63,7 @@ func (q *electionQueue) giveWay(ctx context.Context) {
 	q.await(ctx, func() bool { return len(q.queued) == 0 })
 }
 
-// await returns when a condition holds, which it checks under the mutex, or after longestQueued.
+// await returns when a condition holds, which it checks under the mutex, or when it has waited too long.
 func (q *electionQueue) await(ctx context.Context, holds func() bool) {
 	ctx, cancel := context.WithTimeout(ctx, longestQueued)
 	defer cancel()
@@ -73,6 +78,8 @@ func (q *electionQueue) await(ctx context.Context, holds func() bool) {
 		select {
 		case <-moved:
 		case <-ctx.Done():
+		case <-time.After(longestStill):
+			cancel()
 		}
 		q.mu.Lock()
 	}

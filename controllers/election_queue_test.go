@@ -52,9 +52,32 @@ func TestElectionsThatHangHoldOthersUpForABoundedTime(t *testing.T) {
 			q.enter(t.Context(), &pass{})
 		}
 		q.giveWay(t.Context())
-		if waited := time.Since(start); waited != 2*longestQueued {
-			t.Errorf("an election and a report have waited for %v; want %v each", waited, longestQueued)
+		if waited := time.Since(start); waited != 2*longestStill {
+			t.Errorf("an election and a report have waited for %v; want %v each", waited, longestStill)
 		}
+	})
+}
+
+// TestAQueueThatMovesIsNotOverrun: all that were left began at once after 0.6 s, and then ended with the last one.
+func TestAQueueThatMovesIsNotOverrun(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var q electionQueue
+		passes := make([]pass, 20)
+		var ahead sync.WaitGroup
+		for i := range passes {
+			ahead.Go(func() {
+				q.enter(t.Context(), &passes[i])
+				time.Sleep(longestStill * 2 / 3)
+				q.leave(&passes[i])
+			})
+			synctest.Wait()
+		}
+		start := time.Now()
+		q.enter(t.Context(), &pass{})
+		if waited := time.Since(start); waited != longestQueued {
+			t.Errorf("the last election has waited for %v; want %v", waited, longestQueued)
+		}
+		ahead.Wait()
 	})
 }
 

@@ -20,63 +20,58 @@ import (
 // enough writes on both sides of a fault to speak of a steady state.
 const steady = 200
 
-// fault is one thing that goes wrong with a primary. strike returns when it
-// happened and how to undo it; undo may be nil.
+// strike has something go wrong with a primary. It returns when that happened and how to undo it;
+// undo may be nil.
+type strike func(c *cluster, primary *corev1.Pod) (at time.Time, undo func())
+
+// fault is one thing that goes wrong with a primary.
 type fault struct {
 	name   string
 	target time.Duration // for the median write gap; 0: reported only
-	strike func(c *cluster, primary *corev1.Pod) (at time.Time, undo func())
+	strike strike
+	// prepare runs before each strike, while the cluster is well; may be nil.
+	prepare func(c *cluster)
 }
 
-var processKilled = fault{
-	name:   "process killed (SIGKILL)",
-	target: time.Second,
-	strike: func(c *cluster, primary *corev1.Pod) (time.Time, func()) {
-		pid := processOf(c.t, primary, serverProgram)
-		at := time.Now()
-		signal(c.t, pid, syscall.SIGKILL)
-		return at, nil
-	},
-}
+var processKilled = fault{name: "process killed (SIGKILL)", target: time.Second, strike: killProcess}
 
 var primaryFaults = []fault{
 	processKilled,
-	{
-		name:   "process killed, the leading operator too",
-		target: 5 * time.Second,
-		strike: func(c *cluster, primary *corev1.Pod) (time.Time, func()) {
-			pid, operator := processOf(c.t, primary, serverProgram), processOf(c.t, operatorLeader(c.t), operatorProgram)
-			at := time.Now()
-			signal(c.t, operator, syscall.SIGKILL)
-			signal(c.t, pid, syscall.SIGKILL)
-			return at, nil
-		},
-	},
-	{
-		name:   "pod deleted",
-		target: pauseOfPlannedMove,
-		strike: deletePod,
-	},
-	{
-		name:   "process frozen (SIGSTOP)",
-		target: 5 * time.Second,
-		strike: func(c *cluster, primary *corev1.Pod) (time.Time, func()) {
-			pid := processOf(c.t, primary, serverProgram)
-			at := time.Now()
-			signal(c.t, pid, syscall.SIGSTOP)
-			return at, func() { signal(c.t, pid, syscall.SIGCONT) }
-		},
-	},
-	{
-		name:   "node cut off",
-		target: 5 * time.Second,
-		strike: func(c *cluster, primary *corev1.Pod) (time.Time, func()) {
-			node := primary.Spec.NodeName
-			at := time.Now()
-			tool(c.t, "node", "stop", node)
-			return at, func() { tool(c.t, "node", "start", node) }
-		},
-	},
+	{name: "process killed, the leading operator too", target: 5 * time.Second, strike: withOperatorKilled(killProcess)},
+	{name: "pod deleted", target: pauseOfPlannedMove, strike: deletePod},
+	{name: "process frozen (SIGSTOP)", target: 5 * time.Second, strike: freezeProcess},
+	{name: "process frozen, the leading operator killed", target: 10 * time.Second, strike: withOperatorKilled(freezeProcess)},
+	{name: "node cut off", target: 5 * time.Second, strike: cutNodeOff, prepare: awayFromLeader},
+	{name: "node cut off, with the leading operator", target: 10 * time.Second, strike: cutNodeOff, prepare: besideLeader},
+}
+
+func killProcess(c *cluster, primary *corev1.Pod) (time.Time, func()) {
+	pid := processOf(c.t, primary, serverProgram)
+	at := time.Now()
+	signal(c.t, pid, syscall.SIGKILL)
+	return at, nil
+}
+
+func freezeProcess(c *cluster, primary *corev1.Pod) (time.Time, func()) {
+	pid := processOf(c.t, primary, serverProgram)
+	at := time.Now()
+	signal(c.t, pid, syscall.SIGSTOP)
+	return at, func() { signal(c.t, pid, syscall.SIGCONT) }
+}
+
+func cutNodeOff(c *cluster, primary *corev1.Pod) (time.Time, func()) {
+	node := primary.Spec.NodeName
+	at := time.Now()
+	tool(c.t, "node", "stop", node)
+	return at, func() { tool(c.t, "node", "start", node) }
+}
+
+// withOperatorKilled kills the leading operator just before another fault strikes.
+func withOperatorKilled(other strike) strike {
+	return func(c *cluster, primary *corev1.Pod) (time.Time, func()) {
+		signal(c.t, processOf(c.t, operatorLeader(c.t), operatorProgram), syscall.SIGKILL)
+		return other(c, primary)
+	}
 }
 
 // TestPrimaryLost: a primary is lost in several ways, again and again, under a
@@ -105,6 +100,9 @@ func TestPrimaryLost(t *testing.T) {
 func (c *cluster) loseAndRecover(f fault, run int) time.Duration {
 	t := c.t
 	t.Helper()
+	if f.prepare != nil {
+		f.prepare(c)
+	}
 	before := c.waitReady()
 	old := c.pod(before.Status.Primary)
 	c.waitServicesAtRest()

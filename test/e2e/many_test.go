@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -69,16 +70,50 @@ func TestManyPrimariesLostAtOnce(t *testing.T) {
 			_ = kube.Delete(context.Background(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.namespace}})
 		}
 	})
-	var gaps chaos.Distribution
-	for run := range runs(t) {
-		gaps = append(gaps, loseAllPrimaries(t, all, run)...)
+	for _, restarted := range []bool{true, false} {
+		var gaps chaos.Distribution
+		for run := range runs(t) {
+			gaps = append(gaps, loseAllPrimaries(t, all, run, restarted)...)
+		}
+		t.Logf("%s: %s", manyLost(clusters, restarted), gaps)
 	}
-	t.Logf("%d clusters: %s", clusters, gaps)
 }
 
-// loseAllPrimaries kills the primaries of all clusters in the same moment, and returns
-// for how long each cluster's client could not write.
-func loseAllPrimaries(t *testing.T, all []*cluster, run int) chaos.Distribution {
+func manyLost(clusters int, restarted bool) string {
+	if restarted {
+		return fmt.Sprintf("%d primaries killed at once", clusters)
+	}
+	return fmt.Sprintf("%d primaries killed, not restarted", clusters)
+}
+
+// holdRestarts keeps the nodes from starting containers anew until release is called, or for 5 s: after 8 s a
+// silent node would count as lost.
+func holdRestarts(t *testing.T) (release func()) {
+	t.Helper()
+	nodes := &corev1.NodeList{}
+	if err := kube.List(t.Context(), nodes); err != nil {
+		t.Fatalf("list nodes: %v", err)
+	}
+	var held []int
+	for _, node := range nodes.Items {
+		held = append(held, processOnNode(t, node.Name, "kubelet"), processOnNode(t, node.Name, "containerd"))
+	}
+	send := func(sig syscall.Signal) {
+		for _, pid := range held {
+			_ = syscall.Kill(pid, sig) // fails only when its node is off
+		}
+	}
+	send(syscall.SIGSTOP)
+	release = sync.OnceFunc(func() { send(syscall.SIGCONT) })
+	t.Cleanup(release)
+	time.AfterFunc(5*time.Second, release)
+	return release
+}
+
+// loseAllPrimaries kills the primaries of all clusters in the same moment, and returns for how long
+// each cluster's client could not write. Unless they are restarted meanwhile, that waits until all clients write
+// again: a lost rack restarts nothing, least of all on the processors of the API server.
+func loseAllPrimaries(t *testing.T, all []*cluster, run int, restarted bool) chaos.Distribution {
 	t.Helper()
 	var writers []*chaos.Writer
 	var processes []int
@@ -88,19 +123,30 @@ func loseAllPrimaries(t *testing.T, all []*cluster, run int) chaos.Distribution 
 		primary := c.pod(before.Primary)
 		epochs[i] = before.Epoch
 		processes = append(processes, processOf(t, primary, serverProgram))
-		prefix := fmt.Sprintf("%s:%d", c.name, run)
+		prefix := fmt.Sprintf("%s:%d", c.name, before.Epoch)
 		writers = append(writers, chaos.Start(t.Context(), c.service("rw"), chaos.Options{Password: c.password(), Prefix: prefix, Pace: 20 * time.Millisecond}))
 	}
 	for i, c := range all {
 		c.waitWrites(writers[i], steady/10)
 	}
+	release := func() {}
+	if !restarted {
+		release = holdRestarts(t)
+	}
 	struck := time.Now()
 	for _, pid := range processes {
 		signal(t, pid, syscall.SIGKILL)
 	}
+	var written []int
+	for _, w := range writers {
+		written = append(written, w.Acknowledged())
+	}
+	for i, c := range all { // before anything else, which would take processor time from the failovers
+		c.waitWrites(writers[i], written[i]+steady/10)
+	}
+	release()
 	var gaps chaos.Distribution
 	for i, c := range all {
-		c.waitWrites(writers[i], writers[i].Acknowledged()+steady/10)
 		after := c.waitReady()
 		history := writers[i].Stop()
 		for _, overlap := range history.Overlaps() {
@@ -108,7 +154,7 @@ func loseAllPrimaries(t *testing.T, all []*cluster, run int) chaos.Distribution 
 		}
 		lost := c.checkLoss(history, after)
 		gap := history.GapAfter(struck)
-		record(fmt.Sprintf("%d primaries killed at once", len(all)), gap.Length(), len(history.Acked), lost)
+		record(manyLost(len(all), restarted), gap.Length(), len(history.Acked), lost)
 		gaps = append(gaps, gap.Length())
 		t.Logf("run %d, %s: write gap %s, epochs %d to %d, steps %s", run+1, c.name, gap.Length().Round(time.Millisecond),
 			epochs[i], after.Status.Epoch, stepsText(after.Status.LastFailover.Steps))

@@ -21,13 +21,10 @@ import (
 const pauseOfPlannedMove = 2 * time.Second
 
 // plannedMoves are those in which the server is told to end before its role has moved.
-var plannedMoves = []struct {
-	fault
-	prepare func(c *cluster) // before each run; may be nil
-}{
-	{fault: fault{name: "pod deleted, with data", strike: deletePod}},
-	{fault: fault{name: "node drained", strike: drainNode}, prepare: func(c *cluster) { c.leadOnPrimaryNode(false) }},
-	{fault: fault{name: "drained, with the leading operator", strike: drainNode}, prepare: func(c *cluster) { c.leadOnPrimaryNode(true) }},
+var plannedMoves = []fault{
+	{name: "pod deleted, with data", strike: deletePod},
+	{name: "node drained", strike: drainNode, prepare: awayFromLeader},
+	{name: "drained, with the leading operator", strike: drainNode, prepare: besideLeader},
 }
 
 // TestDrain: the primary holds data that takes it seconds to save, and is told to end. Its
@@ -41,10 +38,7 @@ func TestDrain(t *testing.T) {
 			c := &cluster{t: t, name: c.name, namespace: c.namespace}
 			var gaps chaos.Distribution
 			for run := range runs(t) {
-				if move.prepare != nil {
-					move.prepare(c)
-				}
-				gaps = append(gaps, c.loseAndRecover(move.fault, run))
+				gaps = append(gaps, c.loseAndRecover(move, run))
 				if loss := c.get().Status.LastFailover.BytesLost; loss == nil || *loss > 0 {
 					t.Errorf("run %d: %s", run+1, boundText(c.get().Status.LastFailover))
 				}
@@ -90,6 +84,9 @@ func kubectl(args ...string) error {
 	}
 	return nil
 }
+
+func besideLeader(c *cluster)   { c.leadOnPrimaryNode(true) }
+func awayFromLeader(c *cluster) { c.leadOnPrimaryNode(false) }
 
 // leadOnPrimaryNode moves the primary to the node of the leading operator, or away from it.
 func (c *cluster) leadOnPrimaryNode(together bool) {

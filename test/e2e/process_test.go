@@ -11,25 +11,34 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// processOf returns the machine's process ID of the program in the pod. The
-// nodes' processes are all visible here; the one that is meant carries the
-// pod's UID in its control group.
+// processOf returns the machine's process ID of the program in the pod, whose control group
+// carries the pod's UID.
 func processOf(t *testing.T, pod *corev1.Pod, program string) int {
+	t.Helper()
+	return processIn(t, string(pod.UID), program)
+}
+
+// processOnNode returns the machine's process ID of a node's own program, such as its kubelet.
+func processOnNode(t *testing.T, node, program string) int {
+	t.Helper()
+	return processIn(t, "/lockstep/"+node+"/system", program)
+}
+
+// processIn finds a program by a part of the name of its control group. The nodes' processes are
+// all visible here.
+func processIn(t *testing.T, group, program string) int {
 	t.Helper()
 	procs, err := filepath.Glob("/proc/[0-9]*/cgroup")
 	if err != nil {
 		t.Fatalf("list processes: %v", err)
 	}
-	// The control group's name has the UID with dashes or, under some drivers,
-	// with underscores.
-	uid := string(pod.UID)
 	for _, path := range procs {
 		groups, err := os.ReadFile(path)
 		if err != nil {
 			continue // it has ended since the listing
 		}
-		text := strings.ReplaceAll(string(groups), "_", "-")
-		if !strings.Contains(text, uid) {
+		// Some drivers spell a UID with underscores.
+		if !strings.Contains(strings.ReplaceAll(string(groups), "_", "-"), group) {
 			continue
 		}
 		dir := filepath.Dir(path)
@@ -43,7 +52,7 @@ func processOf(t *testing.T, pod *corev1.Pod, program string) int {
 		}
 		return pid
 	}
-	t.Fatalf("pod %s (UID %s) has no process %s on this machine", pod.Name, uid, program)
+	t.Fatalf("no control group with %s in its name has a process %s on this machine", group, program)
 	return 0
 }
 
