@@ -81,7 +81,8 @@ func (s *Server) receive(c *conn) {
 	if !s.arrived(c, n, errno) {
 		return
 	}
-	if n >= arrivalLarge || size < readChunk {
+	// What a replica sends never waits in the list, because tendLease reads on while that is served.
+	if n >= arrivalLarge || size < readChunk || c.has(flagReplica) {
 		before := c.commands
 		s.consume(c, slot[:n], false)
 		if n >= readChunk && c.ahead == anything && int64(n) > (c.commands-before)*largeRequest {

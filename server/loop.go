@@ -38,9 +38,13 @@ func (s *Server) loop() {
 // processor's caches.
 const repliesPerTurn = 256 << 10
 
-// endLongTurn sends the results before all that has arrived is executed, if they are large.
+// endLongTurn runs between two clients. It sends the results before all that has arrived is executed, if they
+// are large, or if the lease cannot wait any longer.
 func (s *Server) endLongTurn() {
-	if s.replied >= repliesPerTurn && !s.waits.busy {
+	if s.waits.busy {
+		return
+	}
+	if s.config.Managed && s.tendLease() || s.replied >= repliesPerTurn {
 		s.endTurn()
 		s.beginNow()
 	}

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"slices"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/reactor"
@@ -23,6 +24,24 @@ type leaseDoubt struct {
 	until  time.Duration
 	timer  *reactor.Timer
 	parked bool // requests of some clients wait
+}
+
+// tendLease keeps a primary's lease through a turn in which the requests of many clients add up to a long time:
+// it reads what the replicas have acknowledged, and gives them something new to acknowledge. It reports
+// whether that was due; the caller then has to send it.
+func (s *Server) tendLease() bool {
+	m, every := &s.managed, s.repl.Lease()/8
+	if every == 0 || s.clock.Mono-max(m.tendedAt, s.reactor.TurnBegan()) < every || s.stopped {
+		return false
+	}
+	m.tendedAt = s.clock.Mono
+	for _, f := range slices.Clone(s.repl.Feeds()) { // reading may close one
+		if c := f.Conn().(*replicaConn).c; !c.has(flagClosed | flagReadStopped) {
+			c.readable(s)
+		}
+	}
+	s.repl.Heartbeat()
+	return true
 }
 
 // checkWrites checks the lease again before replies to writes leave, because it may have

@@ -87,6 +87,31 @@ func TestWhoWaitsWhileACommandIsLongIsNotSentAway(t *testing.T) {
 	expect(t, other, "OK")
 }
 
+// TestManyCommandsInOneTurnDoNotCostTheLease: none was long, but the server listened to its replicas only
+// after the last one. It disconnected all writers when they had taken two leases.
+func TestManyCommandsInOneTurnDoNotCostTheLease(t *testing.T) {
+	const lease, clients = 1000, 20
+	c := newCluster(t, lease)
+	primary, replica := c.start("demo-1"), c.start("demo-2")
+	primary.lead(replica)
+	primary.verdict(instance.WritesAllowed)
+	var writers, readers []*servertest.Client
+	for range clients {
+		w, r := primary.Client(t), primary.Client(t)
+		w.Must("PONG", "PING")
+		r.Must("PONG", "PING")
+		writers, readers = append(writers, w), append(readers, r)
+	}
+	for i := range clients {
+		// So large a reply leaves before the end of the turn, and the server checks the lease for that.
+		readers[i].Write(requests([]string{"DEBUG", "SLEEP", "0.2"}, []string{"EVAL_RO", "return string.rep('x', 300000)", "0"}))
+		writers[i].Send("SET", "key", "value")
+	}
+	for _, w := range writers {
+		expect(t, w, "OK")
+	}
+}
+
 // What was written stands, but another primary may have been chosen without it.
 func TestALongCommandIsNotAnsweredWhenTheRoleWasLostMeanwhile(t *testing.T) {
 	primary, long := busyPair(t)
