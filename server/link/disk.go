@@ -44,9 +44,12 @@ type pastCursor struct {
 	piece []byte // taken and not sent
 }
 
-// catchUpBudget is how many bytes from the disk a replica gets in one turn of the loop. Clients do
+// catchUpBudget is how many bytes a replica gains from the disk in one turn of the loop. Clients do
 // not notice that, and it is still more than a network takes.
 const catchUpBudget = 64 << 10
+
+// pastBudget is how many bytes from the disk a replica gets in this turn. It has to outrun what clients write.
+func (n *Node) pastBudget() int { return catchUpBudget + int(n.fresh) }
 
 // reach is the part of the stream from which a replica can continue: the window in memory, and what
 // the disk has before it.
@@ -84,7 +87,7 @@ func (f *Feed) sendPast() (n int, errno syscall.Errno, more bool) {
 			return 0, 0, false
 		}
 	}
-	if n, errno = f.conn.Write(p.piece[:min(len(p.piece), catchUpBudget)]); errno == 0 {
+	if n, errno = f.conn.Write(p.piece[:min(len(p.piece), f.node.pastBudget())]); errno == 0 {
 		p.piece = p.piece[n:]
 		p.next += int64(n)
 	}

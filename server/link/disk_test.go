@@ -79,6 +79,27 @@ func TestAReplicaGetsFromTheDiskWhatHasLeftTheMemory(t *testing.T) {
 	}
 }
 
+// TestAReplicaOnTheDiskOutrunsTheWriters: it got 64 KiB in each turn, so it fell further behind a primary
+// whose clients wrote more than that.
+func TestAReplicaOnTheDiskOutrunsTheWriters(t *testing.T) {
+	s, d := newServer(t, true), &disk{written: 1 << 30}
+	s.Keep()
+	s.SetDisk(d)
+	s.write("SET x 1")
+	asked, large := s.Offset()+1, "SET large "+strings.Repeat("x", 100<<10)
+	for range 5 {
+		s.write(large)
+	}
+	r := s.replica()
+	r.asks(s.History().ID, asked)
+	r.got()
+	s.write(large)
+	d.readers[0].reads(400 << 10)
+	if got, written := len(r.got()), len(wired(large)); got <= written || got >= 400<<10 {
+		t.Errorf("after a turn with %d bytes of writes the replica gets %d bytes, want more, and not all at once", written, got)
+	}
+}
+
 func TestReplicasGetNothingThatACrashWouldTakeFromThePrimary(t *testing.T) {
 	s, d := newServer(t, true), &disk{}
 	s.Keep()

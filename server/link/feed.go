@@ -192,7 +192,7 @@ func (f *Feed) send(left int) {
 	}
 	f.blocked = false
 	if f.past != nil {
-		left = min(left, catchUpBudget)
+		left = f.node.pastBudget()
 	}
 	for left > 0 {
 		n, errno, more := f.sendPiece()

@@ -37,7 +37,8 @@ func measureLinks(cfg config, r *report) error {
 	}{
 		{row{name: "a replica's lag: p99", target: 0.35}, lag},
 		{row{name: "FAILOVER: pause of writes", limit: 50}, failoverPause},
-		{row{name: "after a cut of the link: until the replica is level", limit: 60}, recovery},
+		{row{name: "after a cut of the link: until it is up", limit: 10}, recovery(awaitLink)},
+		{row{name: "after a cut of the link: until the replica is level", limit: 60}, recovery(awaitLevel)},
 	} {
 		if !cfg.rows.MatchString(m.row.name) {
 			continue
@@ -127,8 +128,22 @@ func changeRoles(primary, replica *server) (time.Duration, error) {
 	}
 }
 
-// recovery is the time from the end of a cut until the replica has what it has missed.
-func recovery(primary, replica *server) (took time.Duration, err error) {
+// awaitLink waits until the replica says that its link is up.
+func awaitLink(_, replica *server) error {
+	for deadline := time.Now().Add(levelSoon); time.Now().Before(deadline); time.Sleep(500 * time.Microsecond) {
+		if now, err := replica.info("replication"); err != nil || now["master_link_status"] == "up" {
+			return err
+		}
+	}
+	return fmt.Errorf("after %v the link is not up", levelSoon)
+}
+
+// recovery measures the time from the end of a cut until await returns.
+func recovery(await func(primary, replica *server) error) func(primary, replica *server) (time.Duration, error) {
+	return func(primary, replica *server) (time.Duration, error) { return afterCut(primary, replica, await) }
+}
+
+func afterCut(primary, replica *server, await func(primary, replica *server) error) (took time.Duration, err error) {
 	port, err := freePort()
 	if err != nil {
 		return 0, err
@@ -148,7 +163,7 @@ func recovery(primary, replica *server) (took time.Duration, err error) {
 		return 0, err
 	}
 	began := time.Now()
-	err = awaitLevel(primary, replica)
+	err = await(primary, replica)
 	took = time.Since(began)
 	cut()
 	return took, errors.Join(err, replica.follow(primary.port), awaitLevel(primary, replica))
