@@ -1,8 +1,11 @@
 // Package bitop combines long strings bit by bit. Where the processor can, it takes 128 bytes at
-// a time, with instructions that Go's compiler does not use. For XOR there is crypto/subtle.
+// a time, with instructions that Go's compiler does not use.
 package bitop
 
-import "encoding/binary"
+import (
+	"crypto/subtle"
+	"encoding/binary"
+)
 
 // And sets dst[i] = a[i] & b[i] for all of b, which is as long as a and no longer than dst. dst may
 // be a or b, but must not overlap them otherwise.
@@ -27,4 +30,11 @@ func Or(dst, a, b []byte) {
 	for ; n < len(b); n++ {
 		dst[n] = a[n] | b[n]
 	}
+}
+
+// Xor is And for a[i] ^ b[i].
+func Xor(dst, a, b []byte) {
+	dst, a = dst[:len(b)], a[:len(b)]
+	n := xorBlocks(dst, a, b)
+	subtle.XORBytes(dst[n:], a[n:], b[n:]) // on amd64 it takes only 16 bytes at a time
 }

@@ -25,6 +25,16 @@ func orBlocks(dst, a, b []byte) int {
 	return blocks * blockSize
 }
 
+// xorBlocks is andBlocks for Xor.
+func xorBlocks(dst, a, b []byte) int {
+	blocks := len(b) / blockSize
+	if blocks == 0 || !cpu.X86.HasAVX2 {
+		return 0
+	}
+	xorAVX2(&dst[0], &a[0], &b[0], blocks)
+	return blocks * blockSize
+}
+
 // andAVX2 combines so many blocks, at least one.
 //
 //go:noescape
@@ -32,3 +42,6 @@ func andAVX2(dst, a, b *byte, blocks int)
 
 //go:noescape
 func orAVX2(dst, a, b *byte, blocks int)
+
+//go:noescape
+func xorAVX2(dst, a, b *byte, blocks int)

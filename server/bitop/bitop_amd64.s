@@ -35,3 +35,7 @@ TEXT ·andAVX2(SB), NOSPLIT, $0-32
 // func orAVX2(dst, a, b *byte, blocks int)
 TEXT ·orAVX2(SB), NOSPLIT, $0-32
 	COMBINE(VPOR)
+
+// func xorAVX2(dst, a, b *byte, blocks int)
+TEXT ·xorAVX2(SB), NOSPLIT, $0-32
+	COMBINE(VPXOR)

@@ -23,6 +23,7 @@ func TestEveryByteIsCombinedAndNoOtherOneChanged(t *testing.T) {
 	}{
 		{"AND", And, func(a, b byte) byte { return a & b }},
 		{"OR", Or, func(a, b byte) byte { return a | b }},
+		{"XOR", Xor, func(a, b byte) byte { return a ^ b }},
 	} {
 		t.Run(op.name, func(t *testing.T) {
 			for length := range 600 {

@@ -2,7 +2,6 @@ package command
 
 import (
 	"bytes"
-	"crypto/subtle"
 	"slices"
 
 	"github.com/lockstep-db/lockstep/server/bitop"
@@ -415,7 +414,7 @@ func (c *Call) bitSources(keys [][]byte) ([][]byte, bool) {
 }
 
 // combineBits combines strings as if the shorter ones continued with zeros. The result is as long
-// as the longest of them or longer. NOT has only one.
+// as the longest of them or longer. NOT has only one, which is as long as the result.
 func combineBits(op bitwise, result []byte, sources [][]byte) {
 	for from := 0; from < len(result); from += bitsPart {
 		into := result[from:min(len(result), from+bitsPart)]
@@ -424,13 +423,13 @@ func combineBits(op bitwise, result []byte, sources [][]byte) {
 		for _, s := range sources[1:] {
 			soFar = combineInto(into, op, soFar, part(s))
 		}
-		if len(sources) == 1 {
-			soFar = into[:copy(into, soFar)]
+		switch {
+		case op == bitNot:
+			bitop.Xor(into, soFar, allSet[:len(soFar)])
+		case len(sources) == 1:
+			copy(into, soFar)
 		}
 		clear(into[len(soFar):])
-		if op == bitNot {
-			subtle.XORBytes(into, into, allSet)
-		}
 	}
 }
 
@@ -448,7 +447,7 @@ func combineInto(into []byte, op bitwise, a, b []byte) []byte {
 	case bitOr:
 		bitop.Or(into, a[:both], b)
 	case bitXor:
-		subtle.XORBytes(into, a[:both], b)
+		bitop.Xor(into, a[:both], b)
 	}
 	return into[:both+copy(into[both:], a[both:])]
 }
