@@ -66,8 +66,8 @@ func newArrivals() arrivals {
 	return arrivals{list: make([]arrival, 0, arrivalBatch), buf: make([]byte, (arrivalBatch+2)*arrivalSlot)}
 }
 
-// room is free for what is executed right after it is read: three slots at least, because a
-// list that is full is served at once.
+// room is free for what is executed right after it is read: two slots at least, and three unless the
+// list is being served.
 func (a *arrivals) room() []byte { return a.buf[len(a.list)*arrivalSlot:] }
 
 // receive reads what c has sent; c must have no unprocessed input.

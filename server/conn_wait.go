@@ -123,14 +123,19 @@ func (s *Server) resumeLater(c *conn) {
 	s.resuming = append(s.resuming, c)
 }
 
-// resumeWaiting executes them. Clients that these requests unblock wait for the next turn.
+// resumeWaiting executes them. Clients that these requests unblock wait for the next turn, and so
+// do the rest when the lease cannot wait for them.
 func (s *Server) resumeWaiting() {
 	n := len(s.resuming)
 	if n == 0 || s.executing.client != nil {
 		return
 	}
-	for _, c := range s.resuming[:n] {
-		s.resume(c)
+	began := s.clock.Mono
+	for i, c := range s.resuming[:n] {
+		if s.resume(c); s.leaseNeglected(began) {
+			n = i + 1
+			break
+		}
 	}
 	rest := copy(s.resuming, s.resuming[n:])
 	clear(s.resuming[rest:])

@@ -78,7 +78,7 @@ func (s *Server) memoryUse() memoryUse {
 func (s *Server) snapshotMemory() int64 {
 	n := int64(0)
 	if sn := s.repl.snapshot; sn != nil {
-		n = sn.Buffered()
+		n = sn.Buffered() - sn.Borrowed()
 		if sn.file != nil {
 			n += sn.file.Queued()
 		}

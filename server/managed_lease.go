@@ -26,18 +26,29 @@ type leaseDoubt struct {
 	parked bool // requests of some clients wait
 }
 
+// leaseNeglected reports whether so much time has passed since a moment on the clock that a server with a
+// lease has to look after it.
+func (s *Server) leaseNeglected(since time.Duration) bool {
+	lease := s.repl.Lease()
+	return lease > 0 && s.clock.Mono-since >= lease/8
+}
+
 // tendLease keeps a primary's lease through a turn in which the requests of many clients add up to a long time:
 // it reads what the replicas have acknowledged, and gives them something new to acknowledge. It reports
 // whether that was due; the caller then has to send it.
 func (s *Server) tendLease() bool {
-	m, every := &s.managed, s.repl.Lease()/8
-	if every == 0 || s.clock.Mono-max(m.tendedAt, s.reactor.TurnBegan()) < every || s.stopped {
+	m := &s.managed
+	if !s.leaseNeglected(max(m.tendedAt, s.reactor.TurnBegan())) || s.stopped {
 		return false
 	}
 	m.tendedAt = s.clock.Mono
+	if s.aof.asked {
+		s.diskMoved() // replicas get only what the log has, whose own word comes after this turn
+	}
 	for _, f := range slices.Clone(s.repl.Feeds()) { // reading may close one
 		if c := f.Conn().(*replicaConn).c; !c.has(flagClosed | flagReadStopped) {
 			c.readable(s)
+			s.wantWrite(c) // its socket may have room again
 		}
 	}
 	s.repl.Heartbeat()

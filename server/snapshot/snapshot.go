@@ -135,6 +135,9 @@ func (sn *Snapshot) Buffered() int64 {
 	return n
 }
 
+// Borrowed is the part of Buffered that lies in the keyspace, which counts it as lent.
+func (sn *Snapshot) Borrowed() int64 { return int64(sn.cut.Kept()) }
+
 // Garbage is how many bytes of buffers for large values the snapshot leaves to the garbage
 // collector.
 func (sn *Snapshot) Garbage() int { return sn.large }

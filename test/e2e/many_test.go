@@ -2,8 +2,10 @@ package e2e
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
+	"os/exec"
 	"sync"
 	"syscall"
 	"testing"
@@ -94,19 +96,27 @@ func holdRestarts(t *testing.T) (release func()) {
 	if err := kube.List(t.Context(), nodes); err != nil {
 		t.Fatalf("list nodes: %v", err)
 	}
-	var held []int
+	var held []string
 	for _, node := range nodes.Items {
-		held = append(held, processOnNode(t, node.Name, "kubelet"), processOnNode(t, node.Name, "containerd"))
+		held = append(held, fmt.Sprint(processOnNode(t, node.Name, "kubelet")), fmt.Sprint(processOnNode(t, node.Name, "containerd")))
 	}
-	send := func(sig syscall.Signal) {
-		for _, pid := range held {
-			_ = syscall.Kill(pid, sig) // fails only when its node is off
+	// A process of its own lets them go on, so that it also does when this one is interrupted.
+	holder := exec.Command("bash", append([]string{"-c", `kill -STOP "$@"; echo; read -rt 5; kill -CONT "$@"`, "hold"}, held...)...)
+	holder.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	in, err1 := holder.StdinPipe()
+	out, err2 := holder.StdoutPipe()
+	if err := errors.Join(err1, err2, holder.Start()); err != nil {
+		t.Fatalf("hold restarts: %v", err)
+	}
+	release = sync.OnceFunc(func() {
+		if err := errors.Join(in.Close(), holder.Wait()); err != nil {
+			t.Errorf("release restarts: %v", err)
 		}
-	}
-	send(syscall.SIGSTOP)
-	release = sync.OnceFunc(func() { send(syscall.SIGCONT) })
+	})
 	t.Cleanup(release)
-	time.AfterFunc(5*time.Second, release)
+	if _, err := out.Read(make([]byte, 1)); err != nil {
+		t.Fatalf("hold restarts: %v", err)
+	}
 	return release
 }
 

@@ -90,11 +90,26 @@ func TestWhoWaitsWhileACommandIsLongIsNotSentAway(t *testing.T) {
 // TestManyCommandsInOneTurnDoNotCostTheLease: none was long, but the server listened to its replicas only
 // after the last one. It disconnected all writers when they had taken two leases.
 func TestManyCommandsInOneTurnDoNotCostTheLease(t *testing.T) {
-	const lease, clients = 1000, 20
-	c := newCluster(t, lease)
-	primary, replica := c.start("demo-1"), c.start("demo-2")
-	primary.lead(replica)
-	primary.verdict(instance.WritesAllowed)
+	for name, tt := range map[string]struct {
+		directives []string
+		replicas   int
+	}{"in memory": {}, "in quorum mode with a log": {withLog, 1}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel() // they sleep
+			const lease = 1200
+			c := newCluster(t, lease)
+			primary, replica := c.start("demo-1", tt.directives...), c.start("demo-2", tt.directives...)
+			primary.promoteSync(1, 2, tt.replicas, replica)
+			replica.follow(1, primary)
+			replica.connected()
+			primary.verdict(instance.WritesAllowed)
+			writeAmongSlowReaders(t, primary)
+		})
+	}
+}
+
+func writeAmongSlowReaders(t *testing.T, primary *member) {
+	const clients = 24
 	var writers, readers []*servertest.Client
 	for range clients {
 		w, r := primary.Client(t), primary.Client(t)

@@ -308,6 +308,7 @@ func (w *writer) rename(position Position) {
 		return
 	}
 	if w.put(appendHeading(nil, heading{position, w.salt})) {
-		w.position = position
+		// Whoever comes from the last primary waits for all of its stream, which may end in heartbeats.
+		w.position, w.due = position, position.Offset
 	}
 }
