@@ -24,10 +24,10 @@ const (
 	// wait for a processor.
 	paceWaited = 200 * time.Microsecond
 	// paceRests is how many times as long as it has worked the walk rests, at most. So on a machine
-	// where all processors are busy, a snapshot takes six times as long as its work.
-	paceRests = 5
+	// where all processors are busy, a snapshot takes four times as long as its work.
+	paceRests = 3
 	// paceRecovers is how much less the walk rests after each slice that did not wait.
-	paceRecovers = 0.02
+	paceRecovers = 0.05
 )
 
 // A request that arrives during a slice of the walk waits for its end.

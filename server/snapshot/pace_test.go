@@ -73,7 +73,7 @@ func TestTheWalkRestsWhileItsThreadHasToWaitForAProcessor(t *testing.T) {
 		{"when it waits for the first time", 1, 3 * time.Millisecond, slice, slice},
 		{"on a busy machine", 100, 3 * time.Millisecond, paceRests * slice, paceRests * slice},
 		{"when the machine has just become free", 10, 0, slice, paceRests * slice},
-		{"on a machine that is free again", paceRests / paceRecovers, 0, 0, 0},
+		{"on a machine that is free again", 100, 0, 0, 0},
 	} {
 		for range part.slices {
 			p.begins(now)
