@@ -15,7 +15,7 @@ import (
 // feel.
 type stall struct {
 	name    string
-	limit   float64 // milliseconds
+	limit   float64 // milliseconds; besides, no other server may be quicker
 	prepare func(s *server) error
 	// happen ends when nothing more is to be expected from it.
 	happen func(s *server) error
@@ -141,7 +141,7 @@ func measureStalls(cfg config, r *report) error {
 			r.rows = append(r.rows, row{name: "longest GET while " + st.name, unit: "ms", ours: median(longest[0])})
 			continue
 		}
-		r.compare(row{name: "longest GET while " + st.name, unit: "ms", limit: st.limit}, servers, longest)
+		r.compare(row{name: "longest GET while " + st.name, unit: "ms", target: 1, limit: st.limit}, servers, longest)
 	}
 	return nil
 }

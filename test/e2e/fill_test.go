@@ -65,19 +65,19 @@ func (c *cluster) beginLogAnew(addr string) {
 	c.t.Helper()
 	count := func() string { return c.infoField(addr, "persistence", "aof_rewrites") }
 	before := count()
-	c.beginRewrite(addr)
+	if err := c.beginRewrite(addr); err != nil {
+		c.t.Fatalf("begin the log of %s anew: %v", addr, err)
+	}
 	eventually(c.t, settle, "the log begins anew", func() (bool, string) {
 		now := count()
 		return now != before && now != "", now + " rewrites"
 	})
 }
 
-// beginRewrite has a server write a new base for its log, unless it is doing that.
-func (c *cluster) beginRewrite(addr string) {
+// beginRewrite has a server write a new base for its log.
+func (c *cluster) beginRewrite(addr string) error {
 	c.t.Helper()
 	rdb := redis.NewClient(&redis.Options{Addr: addr, Password: c.password(), DisableIdentity: true})
 	defer func() { _ = rdb.Close() }()
-	if err := rdb.BgRewriteAOF(c.t.Context()).Err(); err != nil && !redis.HasErrorPrefix(err, "Background append only file rewriting already") {
-		c.t.Fatalf("begin the log of %s anew: %v", addr, err)
-	}
+	return rdb.BgRewriteAOF(c.t.Context()).Err()
 }

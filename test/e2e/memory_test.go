@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/redis/go-redis/v9"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
@@ -33,7 +34,10 @@ func TestTheKernelEndsNoPodThatIsFull(t *testing.T) {
 	for range 3 {
 		c.askAndNeverRead(primary)
 		signal(t, slow, syscall.SIGSTOP)
-		c.beginRewrite(primary)
+		// So many writes begin one by themselves now and then, which is as good.
+		if err := c.beginRewrite(primary); err != nil && !redis.HasErrorPrefix(err, "Background append only file rewriting already") {
+			t.Fatalf("begin a snapshot: %v", err)
+		}
 		c.fill(limitMiB / 4)
 		signal(t, slow, syscall.SIGCONT)
 	}
