@@ -10,6 +10,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -63,26 +64,31 @@ func (p *pass) take(ctx context.Context, step decide.Step) error {
 
 // order sends a request that names the cluster's epoch, if the instance may learn of that.
 func (p *pass) order(ctx context.Context, name string, request func(context.Context, Instance) (*instance.Status, error)) (*instance.Status, error) {
-	if !decide.MayLearnEpoch(p.c, p.obs.Seeing(p.Fleet.Views(p.key, 0)), name, p.Now()) {
+	if !p.mayLearnEpoch(name) {
 		return nil, errKeptOut
 	}
-	return p.ask(ctx, name, request)
+	return p.ask(ctx, p.key, name, request)
+}
+
+// mayLearnEpoch judges by the instance's newest status, which may be newer than the observation.
+func (p *pass) mayLearnEpoch(name string) bool {
+	return decide.MayLearnEpoch(p.c, p.obs.Seeing(p.Fleet.Views(p.key, 0)), name, p.Now())
 }
 
 // ask sends a request to an instance and records the status in the answer, even in
 // a refusal. Whatever is not only a question goes through order.
-func (p *pass) ask(ctx context.Context, name string, request func(context.Context, Instance) (*instance.Status, error)) (*instance.Status, error) {
-	c, ok := p.Fleet.Client(p.key, name)
+func (r *Reconciler) ask(ctx context.Context, cluster types.NamespacedName, name string, request func(context.Context, Instance) (*instance.Status, error)) (*instance.Status, error) {
+	c, ok := r.Fleet.Client(cluster, name)
 	if !ok {
 		return nil, errNoAddress
 	}
-	sentAt := p.Now()
+	sentAt := r.Now()
 	st, err := request(ctx, c)
 	if err != nil {
 		st = statusOf(err)
 	}
 	if st != nil {
-		p.Fleet.Record(p.key, name, sentAt, st)
+		r.Fleet.Record(cluster, name, sentAt, st)
 	}
 	return st, err
 }
@@ -94,7 +100,7 @@ func (p *pass) confirm(ctx context.Context, step decide.Step) {
 	var wg sync.WaitGroup
 	for _, name := range step.Names {
 		wg.Go(func() {
-			_, _ = p.ask(ctx, name, func(ctx context.Context, i Instance) (*instance.Status, error) { return i.Status(ctx) })
+			_, _ = p.ask(ctx, p.key, name, func(ctx context.Context, i Instance) (*instance.Status, error) { return i.Status(ctx) })
 		})
 	}
 	wg.Wait()
@@ -174,36 +180,44 @@ func (p *pass) ruleOut(ctx context.Context) error {
 // lease. If the old primary is known to have ended, it is enough that they obey, which
 // their streams report earlier.
 func (p *pass) fence(ctx context.Context, step decide.Step) {
-	var awaited sync.WaitGroup
+	var awaited []<-chan struct{}
 	inTouch := decide.Awaited(p.c, step, p.obs, p.Now())
 	for _, name := range step.Names {
 		p.Fleet.NoteFenceTried(p.key, name, step.Epoch)
-		tell := func() {
-			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), fenceDeadline)
-			defer cancel()
-			_, _ = p.order(ctx, name, func(ctx context.Context, i Instance) (*instance.Status, error) {
-				return i.Fence(ctx, instance.FenceRequest{Epoch: step.Epoch})
-			})
+		if !p.mayLearnEpoch(name) {
+			continue
 		}
+		ended := p.sendFence(ctx, p.key, name, step.Epoch)
 		if slices.Contains(inTouch, name) {
-			awaited.Add(1)
-			p.background.Go(func() {
-				defer awaited.Done()
-				tell()
-			})
-		} else {
-			p.background.Go(tell)
+			awaited = append(awaited, ended)
 		}
 	}
 	answered := make(chan struct{})
 	p.background.Go(func() {
 		defer close(answered)
-		awaited.Wait()
+		for _, one := range awaited {
+			<-one
+		}
 	})
 	p.Fleet.Await(p.key, answered, func(views map[string]decide.View) bool {
 		return decide.Revoked(p.c, step, p.obs.Seeing(views), p.Now())
 	})
 	p.memory.times.fenced = p.Now()
+}
+
+// sendFence sends the epoch in the background, and closes the channel when the request has ended.
+// The request may outlive the pass, so it has no access to it.
+func (r *Reconciler) sendFence(ctx context.Context, cluster types.NamespacedName, name string, epoch uint64) <-chan struct{} {
+	ended := make(chan struct{})
+	r.background.Go(func() {
+		defer close(ended)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), fenceDeadline)
+		defer cancel()
+		_, _ = r.ask(ctx, cluster, name, func(ctx context.Context, i Instance) (*instance.Status, error) {
+			return i.Fence(ctx, instance.FenceRequest{Epoch: epoch})
+		})
+	})
+	return ended
 }
 
 func (p *pass) commit(ctx context.Context, step decide.Step) error {

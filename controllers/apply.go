@@ -108,8 +108,8 @@ func (p *pass) apply(ctx context.Context, object client.Object) error {
 }
 
 // applyNow writes without looking first, and returns the new resource version.
-func (p *pass) applyNow(ctx context.Context, object client.Object) (version string, err error) {
-	gvk, err := apiutil.GVKForObject(object, p.Client.Scheme())
+func (r *Reconciler) applyNow(ctx context.Context, object client.Object) (version string, err error) {
+	gvk, err := apiutil.GVKForObject(object, r.Client.Scheme())
 	if err != nil {
 		return "", err
 	}
@@ -122,7 +122,7 @@ func (p *pass) applyNow(ctx context.Context, object client.Object) (version stri
 	// These are zero values of the Go types, which would claim fields without need.
 	unstructured.RemoveNestedField(u.Object, "metadata", "creationTimestamp")
 	unstructured.RemoveNestedField(u.Object, "status")
-	if err := p.Client.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), fieldOwner, client.ForceOwnership); err != nil {
+	if err := r.Client.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), fieldOwner, client.ForceOwnership); err != nil {
 		return "", err
 	}
 	return u.GetResourceVersion(), nil

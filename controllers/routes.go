@@ -48,15 +48,20 @@ func (p *pass) leadWriters(ctx context.Context, name string) {
 		r.slices = append(r.slices, slice)
 	}
 	p.memory.routing = r
-	p.background.Go(func() {
-		defer close(r.done)
+	p.sendRouting(ctx, r)
+}
+
+// sendRouting applies the slices in the background. That may outlive the pass, so it has no access to it.
+func (r *Reconciler) sendRouting(ctx context.Context, change *routing) {
+	r.background.Go(func() {
+		defer close(change.done)
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), routingDeadline) // the next pass may have to wait for it
 		defer cancel()
-		for _, slice := range r.slices {
-			version, err := p.applyNow(ctx, slice)
-			r.versions, r.errs = append(r.versions, version), append(r.errs, err)
+		for _, slice := range change.slices {
+			version, err := r.applyNow(ctx, slice)
+			change.versions, change.errs = append(change.versions, version), append(change.errs, err)
 		}
-		r.at = p.Now()
+		change.at = r.Now()
 	})
 }
 
