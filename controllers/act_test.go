@@ -6,6 +6,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+	"k8s.io/client-go/tools/events"
+
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 )
 
@@ -25,6 +29,31 @@ func TestAFenceThatNobodyAwaitsOutlivesItsPass(t *testing.T) {
 					t.Fatalf("the instance has epoch %d, want %d", i.epoch, epoch)
 				}
 			})
+		}
+	})
+}
+
+// TestFullCopiesThatBeginTogetherAreAllAnnounced: the orders leave side by side, and the pass has one memory.
+func TestFullCopiesThatBeginTogetherAreAllAnnounced(t *testing.T) {
+	listened(t, func(t *testing.T, f *Fleet, w *fakeWorld, _ *fakeInstance, _ *atomic.Int64) {
+		var targets []Target
+		var orders []decide.FollowOrder
+		for _, name := range []string{"demo-2", "demo-3"} {
+			targets = append(targets, Target{Name: name, PodUID: name, IP: w.start(name, nil).ip, Silence: time.Second})
+			orders = append(orders, decide.FollowOrder{Name: name, Full: true, Request: instance.FollowRequest{Epoch: 1}})
+		}
+		f.Track(testKey, targets)
+		synctest.Wait()
+		for range 100 {
+			recorder := events.NewFakeRecorder(10)
+			r := &Reconciler{Options: Options{Now: time.Now, Events: recorder, Metrics: NewMetrics(prometheus.NewRegistry())}, Fleet: f}
+			c, obs := wellCluster()
+			c.Status.ReplicationID = "" // so nobody is an outsider
+			p := &pass{Reconciler: r, key: testKey, c: c, obs: obs, memory: &memory{seen: map[string]seenMember{}}}
+			p.tellFollowers(t.Context(), orders)
+			if len(recorder.Events) != 2 || len(p.memory.seen) != 2 {
+				t.Fatalf("%d events, and %d copies are remembered; want 2 of each", len(recorder.Events), len(p.memory.seen))
+			}
 		}
 	})
 }

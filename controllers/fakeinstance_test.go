@@ -362,13 +362,16 @@ func (w *fakeWorld) DialClientPort(ctx context.Context, ip string) error {
 }
 
 func (w *fakeWorld) ShownCertificate(_ context.Context, ip string) (*x509.Certificate, error) {
-	w.mu.Lock()
-	i := w.instances[ip]
-	w.mu.Unlock()
-	if i == nil || i.shows == nil {
+	var shows func() (*x509.Certificate, error)
+	w.look(func() {
+		if i := w.instances[ip]; i != nil {
+			shows = i.shows
+		}
+	})
+	if shows == nil {
 		return nil, errors.New("it does not encrypt")
 	}
-	return i.shows()
+	return shows()
 }
 
 func (w *fakeWorld) Forget(types.NamespacedName) {}

@@ -67,6 +67,9 @@ func (f *Fleet) Start(ctx context.Context) error {
 	}
 	f.mu.Unlock()
 	<-ctx.Done()
+	f.mu.Lock()
+	f.running = nil // so no listener begins while it waits
+	f.mu.Unlock()
 	f.wg.Wait()
 	return nil
 }

@@ -50,6 +50,9 @@ func (k *LeaseKeeper) Start(ctx context.Context) error {
 	k.running = ctx
 	k.mu.Unlock()
 	<-ctx.Done()
+	k.mu.Lock()
+	k.running = nil // so no renewal begins while it waits
+	k.mu.Unlock()
 	k.wg.Wait()
 	return nil
 }
@@ -70,7 +73,7 @@ func (k *LeaseKeeper) Assign(cluster types.NamespacedName, a decide.LeaseAssignm
 		l.grantedSeq = 0 // a cluster that is created again repeats the epochs, with other processes
 	}
 	l.assignment = a
-	if k.running == nil || k.running.Err() != nil || a.Duration <= 0 {
+	if k.running == nil || a.Duration <= 0 {
 		return
 	}
 	ctx, stop := context.WithCancel(k.running)

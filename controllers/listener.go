@@ -64,7 +64,7 @@ func (f *Fleet) aim(l *listener, target Target) {
 
 // listen starts the goroutine of a listener. The caller holds the mutex.
 func (f *Fleet) listen(l *listener) {
-	if l.stop != nil || f.running == nil || f.running.Err() != nil || l.target.IP == "" {
+	if l.stop != nil || f.running == nil || l.target.IP == "" {
 		return
 	}
 	ctx, stop := context.WithCancel(f.running)

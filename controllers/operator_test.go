@@ -147,7 +147,8 @@ func TestARestartedEmptyPrimaryDoesNotWipeItsReplicas(t *testing.T) {
 	}
 	// The process comes back at once, in the same pod, and has lost everything.
 	old := s.world.byName("demo-1")
-	empty := &fakeInstance{id: old.id, ip: old.ip, epoch: old.epoch, history: instance.History{ReplicationID: randomID(), SecondValidThrough: -1}}
+	empty := &fakeInstance{history: instance.History{ReplicationID: randomID(), SecondValidThrough: -1}}
+	s.world.look(func() { empty.id, empty.ip, empty.epoch = old.id, old.ip, old.epoch })
 	s.kill("demo-1")
 	s.world.change(func() { old.ip = "" })
 	s.world.start("demo-1", empty)

@@ -61,7 +61,8 @@ func (p *pass) tellFollowers(ctx context.Context, orders []decide.FollowOrder) {
 	ctx, cancel := context.WithTimeout(ctx, requestDeadline)
 	defer cancel()
 	var wg sync.WaitGroup
-	for _, order := range orders {
+	told := make([]bool, len(orders))
+	for n, order := range orders {
 		wg.Go(func() {
 			p.tellUsers(ctx, order.Name)
 			st, err := p.order(ctx, order.Name, func(ctx context.Context, i Instance) (*instance.Status, error) { return i.Follow(ctx, order.Request) })
@@ -74,12 +75,15 @@ func (p *pass) tellFollowers(ctx context.Context, orders []decide.FollowOrder) {
 					v.Followed = &order.Request
 				}
 			})
-			if order.Full {
-				p.announceFullCopy(order)
-			}
+			told[n] = true
 		})
 	}
 	wg.Wait()
+	for n, order := range orders {
+		if told[n] && order.Full {
+			p.announceFullCopy(order)
+		}
+	}
 }
 
 func (p *pass) tellWindows(ctx context.Context, names []string) {

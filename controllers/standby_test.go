@@ -90,6 +90,7 @@ func TestALeaderWhoseProcessHasEndedIsSucceededAtOnce(t *testing.T) {
 	done := make(chan error)
 	go func() { done <- s.leadership.Start(ctx) }()
 	for !s.leadership.MayGrant() {
+		s.leadership.hold() // as the renewals of the lock would
 		time.Sleep(time.Millisecond)
 	}
 	// The old leader could be alive after all, and grant for a second after its last renewal.
