@@ -1,6 +1,9 @@
 package main
 
-import "fmt"
+import (
+	"fmt"
+	"os/exec"
+)
 
 // measurePersistence compares what it costs to keep writes on the disk, and how soon a server that
 // was killed has its data again.
@@ -16,7 +19,28 @@ func measurePersistence(cfg config, r *report) error {
 	if err := compareLogs(cfg, r, "a write that is on the disk before the reply", always, writeCost{throughput: 1}); err != nil {
 		return err
 	}
+	if err := compareOnSlowDisk(cfg, r, always); err != nil {
+		return err
+	}
 	return compareRestarts(cfg, r, quickest)
+}
+
+// slowSyncs makes each sync of a program a millisecond longer, as on a volume that is reached over a
+// network. strace stops the program for these calls only.
+var slowSyncs = []string{"strace", "-D", "-f", "-qq", "--seccomp-bpf", "-o", "/dev/null",
+	"-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_exit=1000"}
+
+func compareOnSlowDisk(cfg config, r *report, programs []program) error {
+	if _, err := exec.LookPath(slowSyncs[0]); err != nil {
+		r.notes = append(r.notes, fmt.Sprintf("A slower disk was not measured: %v.", err))
+		return nil
+	}
+	var slowed []program
+	for _, p := range programs {
+		p.under = slowSyncs
+		slowed = append(slowed, p)
+	}
+	return compareLogs(cfg, r, "a write that is on the disk before the reply, each sync 1 ms slower", slowed, writeCost{throughput: 1})
 }
 
 // fsync is the program with a log on disk.

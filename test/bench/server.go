@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -43,6 +44,8 @@ type program struct {
 	path string
 	ours bool
 	args []string // beside those that all get
+	// under is a command that runs the program in its own process; nil: none does.
+	under []string
 }
 
 var versionLine = regexp.MustCompile(`^(\w+) server v=(\S+)`)
@@ -90,7 +93,8 @@ func start(p program) (*server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.cmd = exec.Command(p.path, append(args, p.args...)...)
+	line := slices.Concat(p.under, []string{p.path}, args, p.args)
+	s.cmd = exec.Command(line[0], line[1:]...)
 	if p.ours {
 		s.cmd.Env = append(os.Environ(), "GODEBUG=gctrace=1")
 	}

@@ -44,9 +44,12 @@ func (l *Log) Flush() {
 	l.writeNow()
 }
 
-// writeNow wakes the goroutine for everything in the queue. The caller holds mu.
+// writeNow wakes the goroutine for everything in the queue, unless it is gathering a group. The caller holds mu.
 func (l *Log) writeNow() {
 	l.due = len(l.queue)
+	if l.gathering() {
+		return
+	}
 	select {
 	case l.wake <- struct{}{}:
 	default:

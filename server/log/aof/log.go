@@ -69,14 +69,17 @@ type Log struct {
 	o Options
 
 	// Owned by the owner.
-	turn []byte // appended since the last Commit
-	end  int64  // of the stream, at the last Commit
-	seq  int64  // the number of the newest files
+	turn        []byte // appended since the last Commit
+	turnAppends int    // by so many calls
+	end         int64  // of the stream, at the last Commit
+	seq         int64  // the number of the newest files
 
 	mu       sync.Mutex
 	queue    []job
 	due      int   // so many jobs in the queue are to be done now; what is behind them can wait
 	queued   int64 // bytes in queue
+	appends  int   // calls of Append in queue
+	wanted   int   // for how many of them the goroutine waits; 0: it does not
 	largest  int64 // of what was handed over at once since the queue was last empty, in bytes
 	spare    []byte
 	progress Progress
@@ -101,6 +104,7 @@ type Log struct {
 // job is something for the goroutine to do: write commands, or anything else.
 type job struct {
 	commands []byte // after headroom bytes for the frame's line
+	appends  int    // by how many calls they were appended
 	do       func()
 	gap      bool // do gives the log up, for want of commands that were here
 }
@@ -137,6 +141,7 @@ func (l *Log) Append(p []byte) {
 		l.turn = append(l.turn, make([]byte, headroom)...)
 	}
 	l.turn = append(l.turn, p...)
+	l.turnAppends++
 }
 
 // Commit has the bytes written that were appended. They must be whole commands and
@@ -164,6 +169,8 @@ func (l *Log) Commit() (waiting int64, kept bool) {
 		l.queue = append(l.queue, job{commands: l.turn})
 		l.turn, l.spare = l.spare, nil
 	}
+	l.queue[len(l.queue)-1].appends += l.turnAppends
+	l.appends, l.turnAppends = l.appends+l.turnAppends, 0
 	if !kept || l.buffer.tight(l.progress.Written) {
 		l.writeNow()
 	}
@@ -190,7 +197,7 @@ func (l *Log) fallBehind() {
 			queue = append(queue, j, giveUp)
 		}
 	}
-	l.queue, l.queued, l.largest = queue, 0, 0
+	l.queue, l.queued, l.appends, l.largest = queue, 0, 0, 0
 	l.writeNow()
 	l.progress.Complete, l.progress.Err = false, errBehind
 }
@@ -269,6 +276,7 @@ func (l *Log) next() (j job, some, closing bool) {
 	l.due--
 	j = l.queue[0]
 	l.queue[0] = job{}
+	l.appends -= j.appends
 	if l.queue = l.queue[1:]; len(l.queue) == 0 {
 		l.queue = nil
 	}
@@ -428,7 +436,7 @@ func (l *Log) Close() error {
 // Abandon says that the stream goes on at another position, so that later bytes do not
 // follow those in the files. The files stay until there is a new base.
 func (l *Log) Abandon() {
-	l.turn = l.turn[:0]
+	l.turn, l.turnAppends = l.turn[:0], 0
 	l.leave(1)
 	l.do(func() {
 		l.writer.giveUp(nil)

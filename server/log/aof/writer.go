@@ -31,13 +31,14 @@ type writer struct {
 	divided  int64 // the number of the rewrite under way, for which the log was divided; 0: none
 	err      error
 
-	line    []byte // scratch
-	wrote   int64  // the time of the last frame
-	syncs   chan syncResult
-	syncing bool
-	began   time.Time // the last sync that was not waited for
-	tick    *time.Ticker
-	delayed int64
+	line     []byte // scratch
+	wrote    int64  // the time of the last frame
+	syncs    chan syncResult
+	syncing  bool
+	began    time.Time // the last sync that was not waited for
+	tick     *time.Ticker
+	delayed  int64
+	grouping grouping
 
 	asked, syncAsked atomic.Int64 // when the disk was asked for something, in nanoseconds since 1970; 0: it has answered
 	changing         atomic.Int64 // since when the files are being changed, in the same way; 0: they are not
@@ -79,6 +80,7 @@ func (w *writer) run() {
 			w.changing.Store(0)
 		case some:
 			w.write(j.commands)
+			w.grouping.unsynced += j.appends
 			w.log.giveBack(j.commands)
 		case closing:
 			w.finish()
@@ -198,7 +200,7 @@ func (w *writer) keepSynced() {
 	}
 	switch Policy(w.log.policy.Load()) {
 	case Always:
-		w.syncNow()
+		w.syncGroup()
 	case EverySecond:
 		if now := time.Now(); now.Sub(w.began) >= syncPeriod {
 			w.began = now
