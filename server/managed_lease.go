@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
@@ -33,15 +34,51 @@ func (s *Server) leaseNeglected(since time.Duration) bool {
 	return lease > 0 && s.clock.Mono-since >= lease/8
 }
 
+// A renewal is the operator's grant of a lease. Other requests wait for the end of a turn, because they may
+// change the role or end connections. A renewal does neither, and it could not wait.
+type renewal struct {
+	request instance.LeaseRequest
+	answer  func(*instance.Status, error)
+}
+
+// maxRenewals is how many can wait for takeRenewals. The operator sends four in one lease.
+const maxRenewals = 16
+
+// offer reports whether takeRenewals is going to find r. Any goroutine may call it.
+func (m *managedState) offer(r renewal) bool {
+	if r.request.SetsTerms() {
+		return false
+	}
+	select {
+	case m.renewals <- r:
+		return true
+	default:
+		return false
+	}
+}
+
+// takeRenewals carries out and answers those that wait.
+func (s *Server) takeRenewals() {
+	for range len(s.managed.renewals) {
+		r := <-s.managed.renewals
+		if err := s.renewLease(r.request); err != nil {
+			r.answer(nil, err)
+		} else {
+			r.answer(s.publish(), nil)
+		}
+	}
+}
+
 // tendLease keeps a primary's lease through a turn in which the requests of many clients add up to a long time:
-// it reads what the replicas have acknowledged, and gives them something new to acknowledge. It reports
-// whether that was due; the caller then has to send it.
+// it reads what the operator has granted and the replicas have acknowledged, and gives them something new to
+// acknowledge. It reports whether that was due; the caller then has to send it.
 func (s *Server) tendLease() bool {
 	m := &s.managed
 	if !s.leaseNeglected(max(m.tendedAt, s.reactor.TurnBegan())) || s.stopped {
 		return false
 	}
 	m.tendedAt = s.clock.Mono
+	s.takeRenewals()
 	if s.aof.asked {
 		s.diskMoved() // replicas get only what the log has, whose own word comes after this turn
 	}

@@ -33,9 +33,10 @@ type managedState struct {
 	tls    *tls.Config
 
 	// Shared.
-	board   statusBoard
-	lastAck atomic.Int64 // nanoseconds on the server's clock, of the last acknowledgement sent to a primary; -1: none
-	beat    atomic.Int64 // nanoseconds on the server's clock, when the reactor last published
+	board    statusBoard
+	lastAck  atomic.Int64 // nanoseconds on the server's clock, of the last acknowledgement sent to a primary; -1: none
+	beat     atomic.Int64 // nanoseconds on the server's clock, when the reactor last published
+	renewals chan renewal // that wait for the reactor
 
 	// Owned by the reactor.
 	machine   *role.Machine      // nil: not managed
@@ -71,6 +72,7 @@ func (s *Server) initManaged() error {
 	m := &s.managed
 	m.lastAck.Store(-1)
 	m.board.init()
+	m.renewals = make(chan renewal, maxRenewals)
 	if !s.config.Managed {
 		return nil
 	}

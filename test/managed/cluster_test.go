@@ -185,6 +185,15 @@ func (m *member) grant(epoch uint64) {
 	m.must(m.api.Lease(m.ctx(), instance.LeaseRequest{Epoch: epoch, BootID: st.BootID, StatusSeq: st.Seq}))
 }
 
+// keepGranting renews the lease as an operator does, until stop is called.
+func (m *member) keepGranting(epoch uint64, leaseMillis int) (stop func()) {
+	return steady(time.Duration(leaseMillis)*time.Millisecond/8, func() {
+		if st, err := m.api.Status(m.t.Context()); err == nil {
+			_, _ = m.api.Lease(m.t.Context(), instance.LeaseRequest{Epoch: epoch, BootID: st.BootID, StatusSeq: st.Seq})
+		}
+	})
+}
+
 // terms has the lease reckoned anew, by an operator that has just read the status.
 func (m *member) terms(epoch uint64, members int, leaseMillis int64) {
 	m.t.Helper()

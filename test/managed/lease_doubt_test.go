@@ -108,6 +108,16 @@ func TestManyCommandsInOneTurnDoNotCostTheLease(t *testing.T) {
 	}
 }
 
+// TestManyCommandsInOneTurnDoNotCostTheOperatorsLease: a primary whose replicas are away has no other.
+func TestManyCommandsInOneTurnDoNotCostTheOperatorsLease(t *testing.T) {
+	const lease = 1200
+	primary := newCluster(t, lease).start("demo-1")
+	primary.promote(1, 3)
+	defer primary.keepGranting(1, lease)()
+	primary.verdict(instance.WritesAllowed)
+	writeAmongSlowReaders(t, primary)
+}
+
 func writeAmongSlowReaders(t *testing.T, primary *member) {
 	const clients = 24
 	var writers, readers []*servertest.Client

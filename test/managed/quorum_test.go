@@ -9,7 +9,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/servertest"
@@ -269,11 +268,7 @@ func TestNobodyIsToldOfAWriteWhoseFateIsUnknown(t *testing.T) {
 // writes are refused before they run, until the replicas are back.
 func TestSilentReplicasDoNotHoldClientsForEver(t *testing.T) {
 	primary, replica := pair(t, shortLease)
-	stop := steady(shortLease*time.Millisecond/8, func() {
-		if st, err := primary.api.Status(t.Context()); err == nil {
-			_, _ = primary.api.Lease(t.Context(), instance.LeaseRequest{Epoch: 1, BootID: st.BootID, StatusSeq: st.Seq})
-		}
-	})
+	stop := primary.keepGranting(1, shortLease)
 	defer func() { stop() }()
 	primary.verdict(instance.WritesAllowed)
 	replica.freeze()
