@@ -12,6 +12,9 @@ const (
 	// longer than catalogTime, which is about how long one measurement takes.
 	catalogDepth = 16
 	catalogTime  = 25 * time.Millisecond
+	// examineFactor is how much longer a row that misses its target runs once more. The kernel tells its
+	// own share in hundredths of a second.
+	examineFactor = 24
 )
 
 // measureCommands compares the CPU time of all items of the catalog.
@@ -41,7 +44,9 @@ func measureCommands(cfg config, r *report) error {
 		}
 	}
 	r.notes = append(r.notes, fmt.Sprintf("A row in backquotes is a line of test/bench/catalog.txt, which explains the notation and has the data. "+
-		"One client sends it up to %d deep. The figure is the server's CPU time for the whole line. Servers that lack a command are left out.", catalogDepth))
+		"One client sends it up to %d deep. The figure is the server's CPU time for the whole line. Servers that lack a command are left out. "+
+		"A row that misses its target also has the kernel's part of Lockstep's time. Where that is most of it, the reads, writes and polls "+
+		"for one line follow, first those of Lockstep and then those of the fastest other server.", catalogDepth))
 	return nil
 }
 
@@ -67,8 +72,23 @@ func compareItem(cfg config, r *report, servers []*server, it item) error {
 	if err != nil {
 		return err
 	}
-	r.compare(row{name: it.title(), unit: "µs", target: targets[catalogDepth]}, able, costs)
-	return nil
+	best := r.compare(row{name: it.title(), unit: "µs", target: targets[catalogDepth]}, able, costs)
+	if added := r.rows[len(r.rows)-1]; added.ratio <= added.target {
+		return nil
+	}
+	ours, err1 := it.examine(able[0], times*examineFactor)
+	theirs, err2 := it.examine(able[best], times)
+	r.explain(ours.kernel, ours.calls, theirs.calls)
+	return errors.Join(err1, err2)
+}
+
+// examine sends the item about so many times, to find out what its time is spent on.
+func (it item) examine(s *server, times int) (cost, error) {
+	return s.costOf(func() (int, error) {
+		_, err := it.cost(s, times)
+		depth := min(times, catalogDepth)
+		return (times + depth - 1) / depth * depth, err
+	})
 }
 
 // try sends the item and looks at its replies. The error wraps errRefused if one is an error.

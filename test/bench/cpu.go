@@ -60,11 +60,17 @@ func compareCPU(cfg config, r *report, servers []*server, l load, s shape) error
 	if err != nil {
 		return err
 	}
-	best := r.compare(row{name: "CPU: " + l.title(s), unit: "µs", target: targets[s.depth], kernel: kernel}, servers, costs)
-	if kernel >= mostlyKernel {
-		r.rows[len(r.rows)-1].calls = fmt.Sprintf("%v / %v", counted[servers[0]], counted[servers[best]])
-	}
+	best := r.compare(row{name: "CPU: " + l.title(s), unit: "µs", target: targets[s.depth]}, servers, costs)
+	r.explain(kernel, counted[servers[0]], counted[servers[best]])
 	return nil
+}
+
+// explain adds the kernel's share to the last row, and the system calls if that is most of the time.
+func (r *report) explain(kernel float64, ours, theirs calls) {
+	last := &r.rows[len(r.rows)-1]
+	if last.kernel = kernel; kernel >= mostlyKernel {
+		last.calls = fmt.Sprintf("%v / %v", ours, theirs)
+	}
 }
 
 // alternate measures each server once a round, and returns the values by server and round. The machine
@@ -150,6 +156,15 @@ func cpuPerCommand(s *server, l load, sh shape, plain int) (cost, error) {
 	if err != nil {
 		return cost{}, fmt.Errorf("%s on %s: %w", l.name, s.name, err)
 	}
+	used, err := s.costOf(func() (int, error) { return n, s.benchmark(spell(l.args, sh.value), n, sh, sh.depth, l.around) })
+	if err != nil {
+		return cost{}, err
+	}
+	return used, s.do("FLUSHALL")
+}
+
+// costOf is what each command of a load takes. The load returns how many it has sent.
+func (s *server) costOf(load func() (int, error)) (cost, error) {
 	made, err := s.calls()
 	if err != nil {
 		return cost{}, err
@@ -158,7 +173,8 @@ func cpuPerCommand(s *server, l load, sh shape, plain int) (cost, error) {
 	if err != nil {
 		return cost{}, err
 	}
-	if err := s.benchmark(spell(l.args, sh.value), n, sh, sh.depth, l.around); err != nil {
+	n, err := load()
+	if err != nil {
 		return cost{}, err
 	}
 	after, err := s.cpu()
@@ -173,7 +189,7 @@ func cpuPerCommand(s *server, l load, sh shape, plain int) (cost, error) {
 	if ticks := after.ticks - before.ticks; ticks > 0 {
 		used.kernel = (after.kernelTicks - before.kernelTicks) / ticks
 	}
-	return used, s.do("FLUSHALL")
+	return used, nil
 }
 
 // benchmark has redis-benchmark send a command n times.
