@@ -74,7 +74,8 @@ func (s *Server) nearness(e store.Entry) uint64 {
 // does not. The replication log and waiting messages do not count, because evictions
 // make them grow, so that each evicted key would cost the next one. Nor do replies,
 // because they are gone in a moment, and evicted data would not come back.
-// maxmemory-clients and client-output-buffer-limit limit them.
+// maxmemory-clients and client-output-buffer-limit limit them. Nor does deleted data that
+// a snapshot still needs, because no eviction can free it: see snapshotOverhang.
 //
 // Only the entries change from one command to the next; the rest is computed once
 // per turn of the loop.
@@ -85,7 +86,17 @@ func (s *Server) memoryToFree() int64 {
 		v.turn = s.stats.turns
 		v.fixed = int64(s.keyspace.MemoryStats().Used()) - entries + s.memory.clients + s.scriptMemory() + baseMemory
 	}
-	return entries + v.fixed - s.config.Maxmemory
+	return entries - int64(s.keyspace.Withheld()) + v.fixed - s.config.Maxmemory
+}
+
+// snapshotOverhang is for how many bytes of the deleted data that a snapshot still needs there is no room
+// below maxmemory. They count as the snapshot's buffers, whose limits then keep the process within its memory.
+func (s *Server) snapshotOverhang() int64 {
+	withheld := int64(s.keyspace.Withheld())
+	if withheld == 0 || s.config.Maxmemory == 0 {
+		return 0
+	}
+	return min(withheld, max(0, s.memoryToFree()+withheld))
 }
 
 // outOfMemory makes room when more than maxmemory is in use, and reports whether

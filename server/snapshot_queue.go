@@ -96,7 +96,7 @@ func (s *Server) maySnapshotAwait() int64 {
 // awaitedBySnapshot is how many bytes of the snapshot under way wait for the disk.
 func (s *Server) awaitedBySnapshot() int64 {
 	if sn := s.repl.snapshot; sn != nil && sn.file != nil {
-		return sn.file.Queued() + sn.Buffered()
+		return sn.file.Queued() + sn.Buffered() + s.snapshotOverhang()
 	}
 	return 0
 }

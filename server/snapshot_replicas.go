@@ -62,7 +62,7 @@ func (h linkHost) BeginSnapshotFile(dialect rdb.Dialect) error {
 // limitSnapshot runs after each command once the data has changed under a snapshot. The end of the turn
 // would be too late: one pipeline of small writes can hand over the old values of all large strings.
 func (s *Server) limitSnapshot() {
-	s.repl.LimitSnapshot(max(0, s.repl.snapshot.Buffered()-snapshotBuffers))
+	s.repl.LimitSnapshot(max(0, s.repl.snapshot.Buffered()+s.snapshotOverhang()-snapshotBuffers))
 }
 
 // HasFieldTimes implements link.Host.

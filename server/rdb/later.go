@@ -18,13 +18,18 @@ type place struct{ begin, end int }
 
 // postpone writes a string for a Compressor. It is never divided between two pieces.
 func (e *Encoder) postpone(s []byte) {
-	if len(e.Buf) > 0 && len(e.Buf)+len(s) > cap(e.Buf) {
-		e.HandOver()
-	}
+	e.makeRoom(len(s))
 	begin := len(e.Buf)
 	e.Buf = append(e.Buf, s...)
 	e.later = append(e.later, place{begin, len(e.Buf)})
 	e.handOver()
+}
+
+// makeRoom hands the buffer over unless n more bytes fit in. Up to Full it may grow instead.
+func (e *Encoder) makeRoom(n int) {
+	if len(e.Buf) > 0 && len(e.Buf)+n > max(cap(e.Buf), e.Full) {
+		e.HandOver()
+	}
 }
 
 // Take returns what the encoder has written. It continues in the memory of next.
@@ -39,9 +44,7 @@ func (e *Encoder) Move(other *Encoder) {
 	if len(other.later) == 0 {
 		e.raw(other.Buf)
 	} else {
-		if len(e.Buf) > 0 && len(e.Buf)+len(other.Buf) > cap(e.Buf) {
-			e.HandOver()
-		}
+		e.makeRoom(len(other.Buf))
 		before := len(e.Buf)
 		e.Buf = append(e.Buf, other.Buf...)
 		for _, s := range other.later {

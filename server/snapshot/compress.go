@@ -84,7 +84,7 @@ func (c *compression) done(size int, out []byte, spare rdb.Piece) {
 		return
 	}
 	c.bytes -= int64(size)
-	if n := cap(spare.Bytes); n > 0 && n <= 2*bufferSize && len(c.spare) <= compressAhead/chunk {
+	if n := cap(spare.Bytes); n >= chunk && n <= 2*bufferSize && len(c.spare) <= compressAhead/chunk {
 		c.spare = append(c.spare, spare)
 	}
 	c.feed()

@@ -169,11 +169,19 @@ type pile struct {
 	db   int // the database that it ends in; -1 while it is empty
 }
 
+// firstPiece is how many bytes a pile collects at first. Only its full pieces are counted, and thousands of
+// piles may wait with a few elements each. So pieces begin small, and double up to a chunk.
+const firstPiece = 1 << 10
+
 func (sn *Snapshot) newPile(db int) *pile {
 	p := &pile{db: db}
-	p.enc = rdb.Encoder{Compress: sn.enc.Compress, Later: sn.enc.Later, Dialect: sn.enc.Dialect, Full: chunk, HandOver: func() {
+	p.enc = rdb.Encoder{Compress: sn.enc.Compress, Later: sn.enc.Later, Dialect: sn.enc.Dialect, Full: firstPiece, HandOver: func() {
 		sn.piled += int64(cap(p.enc.Buf))
-		p.full = append(p.full, p.enc.Take(sn.room()))
+		var next rdb.Piece
+		if p.enc.Full = min(2*p.enc.Full, chunk); p.enc.Full == chunk {
+			next = sn.room()
+		}
+		p.full = append(p.full, p.enc.Take(next))
 	}}
 	return p
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -440,4 +441,36 @@ func TestAFileThatCannotBeWrittenSaysSoBeforeTheEnd(t *testing.T) {
 		t.Errorf("it failed with %v", failed)
 	}
 	file.Abandon()
+}
+
+// TestCollectionsThatWaitTakeLittleMemory: each got a whole buffer with its first change, which nobody counted.
+func TestCollectionsThatWaitTakeLittleMemory(t *testing.T) {
+	const sets = 100
+	from := newOwner(t)
+	edit := func(n int) store.SetEdit {
+		return from.Keyspace.DB(0).EditSet(fmt.Append(nil, "a key that is long enough to be compressed ", n))
+	}
+	for n := range sets {
+		set := edit(n)
+		for i := range 2001 {
+			set.Add(fmt.Append(nil, "member:", i))
+		}
+	}
+	opts := options()
+	opts.Compress = true
+	sn, err := from.Begin(opts, &memorySink{}, func(error) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer sn.Abort(ErrCancelled)
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	for n := range sets {
+		set := edit(n)
+		set.Add([]byte("new"))
+	}
+	runtime.ReadMemStats(&after)
+	if each := (after.TotalAlloc - before.TotalAlloc) / sets; each > 8<<10 {
+		t.Errorf("each set has taken %d bytes", each)
+	}
 }

@@ -29,9 +29,9 @@ type Cut struct {
 	emit   func(db int, e Entry)
 	spaces []*space // yet to be walked; the first one is under way
 
-	enough bool   // the step under way ends early
-	parts  []part // the objects that are being emitted in parts, the first one first
-	kept   int    // the sum of what these keep
+	enough  bool   // the step under way ends early
+	parts   []part // the objects that are being emitted in parts, the first one first
+	cleared int    // about how many bytes the detached ones among spaces have
 }
 
 // A part is what is left to be emitted of an object or a string.
@@ -39,7 +39,6 @@ type part struct {
 	more   func(n int) (done bool)
 	frozen *Frozen // of an object
 	loan   LoanID  // of a string
-	kept   int     // bytes of a string that has changed, and waits for its turn
 }
 
 // cutProgress is how far the active cut has come with a space.
@@ -49,6 +48,7 @@ type cutProgress struct {
 	walked   bool   // to the end, but what was begun last is not complete
 	db       int    // number of the database at the time of the cut
 	detached bool   // no database refers to the space any more
+	bytes    int    // about how many it has, if it is detached
 }
 
 // cutMarks is which numbers entries may be marked with.
@@ -132,7 +132,32 @@ func (c *Cut) Enough() { c.enough = true }
 
 // Kept is about how many bytes of old strings wait for their turn because their keys have changed. It
 // leaves out a string that did not have to wait: every cut has to get through its largest value.
-func (c *Cut) Kept() int { return c.kept }
+func (c *Cut) Kept() int { return c.ks.arena.loans.queued }
+
+// Withheld is about how many bytes of MemoryStats.Used would be free without the active cut: collections
+// that were deleted, nodes that lists and streams have lost, and databases that were cleared. It takes no
+// time to ask for.
+func (k *Keyspace) Withheld() int {
+	if k.cut == nil {
+		return 0
+	}
+	return k.arena.objects.withheld + k.cut.cleared
+}
+
+// detach keeps a space that no database refers to any more. Nobody counts the bytes of each space, so it takes
+// the share of the keys. That is exact when no other database has any.
+func (c *Cut) detach(s *space) {
+	k, keys := c.ks, s.table.count
+	all := keys + k.Len()
+	for _, other := range k.doomed {
+		all += other.table.count
+	}
+	stats := s.stats()
+	entries := max(0, k.Entries()-k.Withheld())
+	s.cut.detached = true
+	s.cut.bytes = stats.Table + stats.Index + int(float64(entries)*float64(keys)/float64(max(1, all)))
+	c.cleared += s.cut.bytes
+}
 
 // release lets go of a value that is not emitted any further.
 func (c *Cut) release(p part) {
@@ -140,7 +165,7 @@ func (c *Cut) release(p part) {
 		p.frozen.Thaw()
 		return
 	}
-	c.kept -= p.kept
+	c.ks.arena.dequeue(handle(p.loan))
 	c.ks.Return(p.loan)
 }
 
@@ -163,6 +188,7 @@ func (c *Cut) leave() {
 	s := c.spaces[0]
 	c.spaces = c.spaces[1:]
 	detached := s.cut.detached
+	c.cleared -= s.cut.bytes
 	s.cut = cutProgress{}
 	if detached {
 		c.ks.discard(s)
@@ -183,14 +209,14 @@ func (s *space) cutBucket(c *Cut) (n int, ended bool) {
 			b[atSettled] = 0
 		}
 		if mark != current {
-			c.take(s.cut.db, b, Entry{s.table.arena, h}, false)
+			c.take(s.cut.db, b, Entry{s.table.arena, h})
 		}
 	})
 	return n, s.cut.next == 0
 }
 
-// take emits an entry, or begins to if its value is large. changes says that it is about to change.
-func (c *Cut) take(db int, b []byte, e Entry, changes bool) {
+// take emits an entry, or begins to if its value is large.
+func (c *Cut) take(db int, b []byte, e Entry) {
 	var p part
 	object := isObject(b[atKind])
 	if c.Parts != nil && (object || b[atFlags]&flagLong != 0 && e.Type() == TypeString && stringLen(b) >= LeastLoan) {
@@ -204,11 +230,10 @@ func (c *Cut) take(db int, b []byte, e Entry, changes bool) {
 		p.frozen = c.ks.arena.objects.frozen[objectNumber(b)]
 	default:
 		p.loan = c.ks.Lend(e)
-		if changes && len(c.parts) > 0 {
-			p.kept = stringLen(b)
+		if len(c.parts) > 0 {
+			c.ks.arena.enqueue(e.h)
 		}
 	}
-	c.kept += p.kept
 	c.parts = append(c.parts, p)
 }
 
@@ -224,7 +249,7 @@ func (s *space) preserve(h handle, hash uint64) {
 	}
 	if b := s.ks.arena.block(h); b[atSettled] != s.ks.marks.current {
 		b[atSettled] = s.ks.marks.current
-		s.ks.cut.take(s.cut.db, b, Entry{s.ks.arena, h}, true)
+		s.ks.cut.take(s.cut.db, b, Entry{s.ks.arena, h})
 	}
 }
 

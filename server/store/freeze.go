@@ -15,6 +15,7 @@ type Frozen struct {
 	arena    *arena
 	object   uint32
 	orphaned bool // no entry refers to the object any more
+	withheld int  // bytes that would be free if it were not frozen
 
 	// Of a hash, a set or a sorted set.
 	length  int
@@ -102,10 +103,22 @@ func (f *Frozen) Thaw() {
 		f.arena.free(h)
 	}
 	delete(o.frozen, f.object)
+	o.withheld -= f.withheld
 	if f.orphaned {
 		o.remove(f.object)
 	}
 	*f = Frozen{arena: f.arena, object: f.object, done: true}
+}
+
+// keep takes over the block of a node that the list or stream no longer has.
+func (f *Frozen) keep(node handle) {
+	f.left = append(f.left, node)
+	f.withhold(f.arena.capacity(node))
+}
+
+func (f *Frozen) withhold(bytes int) {
+	f.withheld += bytes
+	f.arena.objects.withheld += bytes
 }
 
 // More emits about n elements of a hash, a set or a sorted set, and reports whether these

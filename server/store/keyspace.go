@@ -160,7 +160,7 @@ const (
 // discard frees a space that no database refers to any more, as soon as no cut needs it.
 func (k *Keyspace) discard(s *space) {
 	if s.cut.waiting {
-		s.cut.detached = true
+		k.cut.detach(s)
 		return
 	}
 	if s.table.buckets > 0 || s.timed != nil {

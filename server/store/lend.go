@@ -15,11 +15,13 @@ const LeastLoan = 12 << 10
 type loans struct {
 	blocks map[handle]loan
 	kept   int // bytes of blocks that belong to no entry any more
+	queued int // the part of kept that had to wait for its turn in a cut
 }
 
 type loan struct {
-	times int // how often it is lent
-	owner blockOwner
+	times  int // how often it is lent
+	owner  blockOwner
+	queued bool // a cut has borrowed it while it was busy with another value
 }
 
 // blockOwner says who has a lent block besides those that borrow it.
@@ -116,7 +118,27 @@ func (l *loans) keep(h handle, capacity int) bool {
 	lent.owner = ownedByNobody
 	l.blocks[h] = lent
 	l.kept += capacity
+	if lent.queued {
+		l.queued += capacity
+	}
 	return true
+}
+
+// enqueue marks a lent block that still belongs to its key, so that loans.queued counts it once it does not.
+func (a *arena) enqueue(h handle) {
+	lent := a.loans.blocks[h]
+	lent.queued = true
+	a.loans.blocks[h] = lent
+}
+
+// dequeue takes that mark off a lent block, if it has it.
+func (a *arena) dequeue(h handle) {
+	lent := a.loans.blocks[h]
+	if lent.queued && lent.owner == ownedByNobody {
+		a.loans.queued -= a.capacity(h)
+	}
+	lent.queued = false
+	a.loans.blocks[h] = lent
 }
 
 // own gives the entry in block h, found at p, a block that may be changed.

@@ -88,7 +88,7 @@ func (l *listObject) free(n *listNode) {
 	l.held -= l.arena.capacity(n.block)
 	if n.kept {
 		n.kept = false
-		l.frozen.left = append(l.frozen.left, n.block)
+		l.frozen.keep(n.block)
 		return
 	}
 	l.arena.free(n.block)

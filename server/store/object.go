@@ -47,6 +47,7 @@ type objects struct {
 	orphans  []uint32           // belong to no entry any more; Step releases them
 	fresh    bool               // the last orphan is newer than the last call of ReclaimFresh
 	frozen   map[uint32]*Frozen // by number
+	withheld int                // bytes that only the frozen values need
 	released int                // how many Step has released since the beginning
 	outside  int                // bytes that objects hold beside the arena's, by their own account
 }
@@ -86,6 +87,7 @@ func (o *objects) enter(obj Object) uint32 {
 func (o *objects) remove(i uint32) {
 	if f := o.frozen[i]; f != nil {
 		f.orphaned = true
+		f.withhold(o.byNumber[i].Size())
 		return
 	}
 	o.orphans, o.fresh = append(o.orphans, i), true

@@ -64,7 +64,7 @@ func (s *Stream) allocNode(size int) streamNode {
 func (s *Stream) freeNode(n *streamNode) {
 	s.nodeBytes -= int(n.room)
 	if n.kept {
-		s.frozen.left = append(s.frozen.left, n.h)
+		s.frozen.keep(n.h)
 		return
 	}
 	s.ks.arena.free(n.h)
