@@ -1,6 +1,7 @@
 package server_test
 
 import (
+	"fmt"
 	"strconv"
 	"testing"
 
@@ -73,4 +74,23 @@ func TestWhoWasAnsweredCanReadWhileTheDiskFails(t *testing.T) {
 	c.Must("OK", "SET", "k", "v")
 	i.Client(t).AwaitInfo("persistence", "aof_last_write_status", "err")
 	c.Must("v", "GET", "k")
+}
+
+// TestAWriteInAnEarlierHistoryHoldsBackNoReply: when the new primary's pings had led past its offset, the
+// client waited for a sync that nobody makes for pings.
+func TestAWriteInAnEarlierHistoryHoldsBackNoReply(t *testing.T) {
+	primary := servertest.Start(t, "--repl-ping-replica-period", "1", "--repl-diskless-sync-delay", "0")
+	i := servertest.Start(t, "--appendonly", "yes", "--appendfsync", "always")
+	writer, admin := i.Client(t), i.Client(t)
+	writer.Must("OK", "SET", "k", "v")
+	wrote, _ := strconv.Atoi(admin.Info("replication")["master_repl_offset"])
+	admin.Must("OK", "REPLICAOF", "127.0.0.1", strconv.Itoa(primary.Port))
+	admin.AwaitInfo("replication", "master_link_status", "up")
+	servertest.Until(t, "pings have led past the write's offset", func() error {
+		if now, _ := strconv.Atoi(admin.Info("replication")["master_repl_offset"]); now < wrote {
+			return fmt.Errorf("the stream is at %d of %d", now, wrote)
+		}
+		return nil
+	})
+	writer.Must("PONG", "PING")
 }

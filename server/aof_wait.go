@@ -7,13 +7,14 @@ import (
 	"github.com/lockstep-db/lockstep/server/log/aof"
 )
 
-// awaitsDisk reports whether c's replies have to wait for the disk. Replies to earlier
-// writes are sent as soon as these are safe, or a client that never pauses would get none.
+// awaitsDisk reports whether c's replies have to wait for the disk. It sends those that need not wait.
 func (s *Server) awaitsDisk(c *conn) bool {
 	a, need := &s.aof, s.revealed(c)
 	// An offset above the stream's end is of an earlier history. During a slow script, the log has not got
 	// the writes of this turn yet.
-	waits := need > a.safe && need <= a.position.Offset+a.appended && !c.has(flagReplica) && s.reliesOnDisk()
+	current := need <= a.position.Offset+a.appended
+	need = min(need, a.due) // heartbeats may have led beyond such an offset, and nobody syncs for them
+	waits := current && need > a.safe && !c.has(flagReplica) && s.reliesOnDisk()
 	if waits {
 		s.askDisk()
 		waits = need > a.safe
@@ -21,19 +22,19 @@ func (s *Server) awaitsDisk(c *conn) bool {
 	if !waits {
 		return false
 	}
-	if c.disk.offset > 0 && c.disk.offset <= a.safe {
-		s.sendUpTo(c, c.disk.out)
-		c.disk = replyMark{}
-	}
-	if c.disk.offset == 0 {
-		c.disk = replyMark{need, len(c.out.Buf)}
-	}
-	if !c.has(flagAwaitsDisk) {
-		c.flags |= flagAwaitsDisk
-		a.waiting = append(a.waiting, c)
-	}
+	s.sendSafeReplies(c, need)
+	s.waitForDisk(c)
 	s.ignoreRoom(c)
 	return true
+}
+
+// waitForDisk has c's replies looked at again when the log has come further.
+func (s *Server) waitForDisk(c *conn) {
+	s.askDisk()
+	if !c.has(flagAwaitsDisk) {
+		c.flags |= flagAwaitsDisk
+		s.aof.waiting = append(s.aof.waiting, c)
+	}
 }
 
 // reliesOnDisk reports whether replies to writes wait for the log. They do not while a log that was just

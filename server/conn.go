@@ -101,9 +101,8 @@ type conn struct {
 
 	replica     *link.Feed // its side of replication, when this is a replica
 	writeOffset int64      // of the stream after its last write, for WAIT
-	disk        replyMark  // while replies wait for the log on disk
 	seen        int64      // in quorum mode: its replies to reads depend on the stream up to here
-	unheld      replyMark  // how much may leave while the rest waits for replicas
+	mark        replyMark  // how much may leave while the rest waits for replicas or the disk
 }
 
 func (c *conn) has(f connFlags) bool { return c.flags&f != 0 }

@@ -43,7 +43,7 @@ func (c *conn) writable(s *Server) {
 		f.Send()
 		return
 	}
-	c.disk, c.unheld = replyMark{}, replyMark{} // or they would release later replies
+	c.mark = replyMark{} // or they would release later replies
 	if c.sent < len(c.out.Buf) {
 		n, errno := s.writeReplies(c)
 		if errno != 0 && errno != syscall.EAGAIN {
@@ -85,6 +85,18 @@ type replyMark struct {
 	out    int // of conn.out.Buf
 }
 
+// sendSafeReplies is called for a client whose replies wait until the stream is safe up to need. It sends the
+// earlier ones that replicas and disk have by now, or a client that never pauses would get none.
+func (s *Server) sendSafeReplies(c *conn, need int64) {
+	if m := c.mark; m.offset > 0 {
+		if s.quorum.on && m.offset > s.quorum.held || !s.logHas(m.offset) {
+			return
+		}
+		s.sendUpTo(c, m.out)
+	}
+	c.mark = replyMark{need, len(c.out.Buf)}
+}
+
 // sendUpTo sends c's replies up to a place in its buffer, as far as the socket has room. If there
 // is a large value among them, they leave together with the rest.
 func (s *Server) sendUpTo(c *conn, end int) {
@@ -99,7 +111,6 @@ func (s *Server) sendUpTo(c *conn, end int) {
 		_ = c.tls.flush() // likewise
 	}
 	c.sent += n
-	c.disk, c.unheld = replyMark{}, replyMark{} // because compactOut moves the replies that they refer to
 	c.compactOut()
 	s.countWrite(c, n)
 }

@@ -195,17 +195,11 @@ func (s *Server) awaitsQuorum(c *conn) bool {
 	q := &s.quorum
 	need := s.revealed(c)
 	if need <= q.held || c.has(flagReplica) {
-		c.unheld = replyMark{}
 		return false
 	}
-	if c.unheld.offset > 0 && c.unheld.offset <= q.held {
-		if s.logHas(c.unheld.offset) {
-			s.sendUpTo(c, c.unheld.out)
-		}
-		c.unheld = replyMark{}
-	}
-	if c.unheld.offset == 0 {
-		c.unheld = replyMark{need, len(c.out.Buf)}
+	s.sendSafeReplies(c, need)
+	if c.mark.offset <= q.held {
+		s.waitForDisk(c) // the oldest replies wait for nothing else
 	}
 	if !c.has(flagAwaitsQuorum) {
 		if len(q.waiting) == 0 {
@@ -241,7 +235,7 @@ func (s *Server) settleQuorum() {
 	}
 	left := q.waiting[:0]
 	for _, c := range q.waiting {
-		if c.unheld.offset > held && !c.has(flagClosed) {
+		if c.mark.offset > held && !c.has(flagClosed) {
 			left = append(left, c)
 			continue
 		}

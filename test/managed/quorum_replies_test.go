@@ -83,3 +83,25 @@ func TestNoReadShowsWhatThePrimarysLogLacks(t *testing.T) {
 	release()
 	primary.Client(t).Must("value", "GET", "key")
 }
+
+// TestASafeReplyDoesNotWaitForTheNextOne: with a disk that was slower than the replica, a client that never
+// paused got no replies at all.
+func TestASafeReplyDoesNotWaitForTheNextOne(t *testing.T) {
+	c, disk := newCluster(t, longLease), &servertest.Disk{}
+	primary, replica := c.startOn("demo-1", disk, "--appendonly", "yes"), c.startProcess("demo-2")
+	primary.promoteSync(1, 2, 1, replica)
+	replica.follow(1, primary)
+	writer := primary.Client(t)
+	doAll(t, writer, "SET other there; WAITAOF 1 0 0")
+	release := disk.Hang("write")
+	defer release()
+	writer.Send("SET", "first", "value")
+	replica.awaitValue("first", "value")
+	primary.awaitWaiting(0)
+	replica.freeze()
+	writer.Send("SET", "second", "value")
+	primary.awaitWaiting(1)
+	release()
+	expect(t, writer, "OK")
+	primary.unanswered(writer, "PING")
+}

@@ -26,11 +26,17 @@ const (
 	maxSkipped = 255
 )
 
+// countForGroup is called when a job's commands are written. Nobody waits for a heartbeat.
+func (w *writer) countForGroup(j job) {
+	if Policy(w.log.policy.Load()) == Always && w.due == w.position.Offset {
+		w.grouping.unsynced += j.appends
+	}
+}
+
 // syncGroup syncs what has been written, lets the replies leave, and waits for the next group.
 func (w *writer) syncGroup() {
 	g, began := &w.grouping, time.Now()
 	answered := g.unsynced
-	g.unsynced = 0
 	if !w.syncNow() {
 		return
 	}
@@ -45,9 +51,9 @@ func (w *writer) syncGroup() {
 	w.publish()
 	came := w.log.awaitAppends(waiting+answered, min(took/2, maxGroupWait)) - waiting
 	g.skipped = 0
-	if 4*came >= 3*answered {
+	if came >= answered {
 		g.missed = 0
-	} else { // these writers come at their own pace, and waiting only delays them
+	} else { // writers that come at their own pace, or with less than before, are only delayed
 		g.missed = min(2*g.missed+1, maxSkipped)
 	}
 }

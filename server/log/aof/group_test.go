@@ -57,13 +57,15 @@ func withSlowDisk(t *testing.T, test func(*testing.T, *sharedLog)) {
 	})
 }
 
-// write returns how long it has taken until a write was on the disk.
-func (s *sharedLog) write() time.Duration {
+// write returns how long it has taken until a pipeline of n writes was on the disk.
+func (s *sharedLog) write(n int) time.Duration {
 	command, began := set("a", "1"), time.Now()
 	s.owner.Lock()
-	s.Append(command)
+	for range n {
+		s.Append(command)
+		s.end += int64(len(command))
+	}
 	s.Commit()
-	s.end += int64(len(command))
 	end := s.end
 	s.owner.Unlock()
 	for s.Progress().Synced < end {
@@ -80,7 +82,7 @@ func TestClientsThatWaitForRepliesShareOneSync(t *testing.T) {
 			all.Go(func() {
 				for range writes {
 					time.Sleep(time.Duration(100+30*n) * time.Microsecond) // the way to the client and back
-					s.write()
+					s.write(1)
 				}
 			})
 		}
@@ -94,9 +96,24 @@ func TestClientsThatWaitForRepliesShareOneSync(t *testing.T) {
 func TestASingleClientWaitsForNobody(t *testing.T) {
 	withSlowDisk(t, func(t *testing.T, s *sharedLog) {
 		for n := range 20 {
-			if took := s.write(); took > slowSync+50*time.Microsecond {
+			if took := s.write(1); took > slowSync+50*time.Microsecond {
 				t.Errorf("write %d took %v", n, took)
 			}
+		}
+	})
+}
+
+func TestPipelinesOfChangingLengthsAreSeldomDelayed(t *testing.T) {
+	withSlowDisk(t, func(t *testing.T, s *sharedLog) {
+		const pipelines = 400
+		delayed := 0
+		for n := range pipelines {
+			if s.write(4-n%2) > slowSync+50*time.Microsecond {
+				delayed++
+			}
+		}
+		if delayed > pipelines/20 {
+			t.Errorf("%d of %d have waited for others", delayed, pipelines)
 		}
 	})
 }
@@ -107,7 +124,7 @@ func TestWritersWithAPaceOfTheirOwnAreSeldomWaitedFor(t *testing.T) {
 		var all sync.WaitGroup
 		began := time.Now()
 		for range 1500 {
-			all.Go(func() { s.write() })
+			all.Go(func() { s.write(1) })
 			time.Sleep(slowSync / 7)
 		}
 		all.Wait()
@@ -120,9 +137,7 @@ func TestWritersWithAPaceOfTheirOwnAreSeldomWaitedFor(t *testing.T) {
 
 func TestTheLogClosesWhileItWaitsForAGroup(t *testing.T) {
 	withSlowDisk(t, func(t *testing.T, s *sharedLog) {
-		s.Append(set("b", "2"))
-		s.end += int64(len(set("b", "2")))
-		s.write() // two were answered, so it waits for two
+		s.write(2) // two were answered, so it waits for two
 		s.Append(set("c", "3"))
 		began := time.Now()
 		if err := s.Close(); err != nil || s.Progress().Synced != s.end+int64(len(set("c", "3"))) {

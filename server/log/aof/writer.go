@@ -80,7 +80,7 @@ func (w *writer) run() {
 			w.changing.Store(0)
 		case some:
 			w.write(j.commands)
-			w.grouping.unsynced += j.appends
+			w.countForGroup(j)
 			w.log.giveBack(j.commands)
 		case closing:
 			w.finish()
@@ -223,7 +223,7 @@ func (w *writer) syncNow() bool {
 		w.giveUp(fmt.Errorf("sync %s: %w", w.path(w.name), err))
 		return false
 	}
-	w.synced = w.position.Offset
+	w.synced, w.grouping.unsynced = w.position.Offset, 0
 	return true
 }
 
