@@ -86,11 +86,8 @@ func TestKeysInUseOutliveOthersUnderLFU(t *testing.T) {
 	c := servertest.Start(t, "--maxmemory", "4mb", "--maxmemory-policy", "allkeys-lfu", "--maxmemory-samples", "20",
 		"--lfu-log-factor", "0", "--maxmemory-eviction-tenacity", "100").Client(t)
 	fillTo(t, c, "hot:", 500)
-	for range 10 {
-		exist(c, "hot:", 500) // EXISTS is an access
-	}
-	for i := range 500 {
-		c.Do("GET", "hot:"+strconv.Itoa(i))
+	for i := range 10 * 500 { // more than once, because each counter falls by one when the minute changes
+		c.Do("GET", "hot:"+strconv.Itoa(i%500))
 	}
 	fillTo(t, c, "cold:", 6000)
 	if n := exist(c, "hot:", 500); n < 490 {
