@@ -137,9 +137,9 @@ func runLPos(c *Call) {
 
 func replyPositions(c *Call, l store.List, o lposOptions) {
 	mark, found := c.Out.Mark(), 0
-	it, index, step := l.From(0), 0, 1
+	it, first, step := l.From(0), int64(0), int64(1)
 	if o.rank < 0 {
-		it, index, step = l.BackFrom(-1), l.Len()-1, -1
+		it, first, step = l.BackFrom(-1), int64(l.Len()-1), -1
 		o.rank = -o.rank
 	}
 	want := o.count
@@ -152,15 +152,15 @@ func replyPositions(c *Call, l store.List, o lposOptions) {
 	if o.most == 0 {
 		o.most = math.MaxInt64
 	}
-	for value := c.Args[2]; it.Valid() && o.most > 0 && int64(found) < want; it.Step() {
-		if it.Equal(value) {
-			if o.rank--; o.rank <= 0 {
-				c.Out.Int(int64(index))
-				found++
-			}
+	for passed := int64(0); int64(found) < want; passed++ {
+		if passed += it.Search(c.Args[2], o.most-passed); !it.Valid() || passed >= o.most {
+			break
 		}
-		index += step
-		o.most--
+		if o.rank--; o.rank <= 0 {
+			c.Out.Int(first + step*passed)
+			found++
+		}
+		it.Step()
 	}
 	switch {
 	case o.count >= 0:

@@ -249,3 +249,20 @@ func (it *ListIterator) Equal(p []byte) bool {
 	}
 	return listpack.Equal(it.data, it.at, p)
 }
+
+// Search goes on to the next element that is p, which may be the present one, and returns how many it has passed.
+// It may give up when it has passed limit elements or more; the iterator is then at any element, or not valid.
+func (it *ListIterator) Search(p []byte, limit int64) (passed int64) {
+	e := listpack.Encode(p)
+	for it.Valid() && passed < limit && !it.Equal(p) {
+		node := it.node
+		it.Step()
+		passed++
+		// To search a whole node is several times as fast as to step through it.
+		for it.node != node && it.Valid() && !it.plain && passed < limit && e.Find(it.data, 0, 0) == 0 {
+			passed += int64(listpack.Len(it.data))
+			it.nextNode()
+		}
+	}
+	return passed
+}
