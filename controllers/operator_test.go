@@ -206,6 +206,17 @@ func TestASwitchoverToThePrimarySaysThatNothingWasMoved(t *testing.T) {
 	s.eventuallyEvent("SwitchoverNotNeeded", "nothing was moved")
 }
 
+// TestAnAcceptedLossThatDidNotComeIsForgotten: it would have counted weeks later, when the same primary was lost.
+func TestAnAcceptedLossThatDidNotComeIsForgotten(t *testing.T) {
+	s := newScene(t)
+	s.create("demo", v1alpha1.LockstepClusterSpec{Durability: v1alpha1.DurabilitySpec{Mode: v1alpha1.DurabilityQuorum}})
+	s.annotate(v1alpha1.AnnotationAcceptLoss, fmt.Sprint(s.ready().Status.Epoch))
+	s.eventuallyEvent("LossNotNeeded", "nothing was lost")
+	if value, there := s.get("demo").Annotations[v1alpha1.AnnotationAcceptLoss]; there {
+		t.Errorf("the annotation is still %q", value)
+	}
+}
+
 func TestASwitchoverToNobodyIsRefused(t *testing.T) {
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})

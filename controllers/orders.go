@@ -48,6 +48,9 @@ func (p *pass) changePods(ctx context.Context) error {
 	if answer := p.decision.DropCutover; answer != nil {
 		failures = append(failures, p.dropCutover(ctx, *answer))
 	}
+	if p.decision.DropAcceptedLoss {
+		failures = append(failures, p.dropAcceptedLoss(ctx))
+	}
 	return errors.Join(failures...)
 }
 
@@ -213,14 +216,31 @@ var deletionInWords = map[decide.DeletionReason]string{
 	decide.DeleteBackedOff: "there is no primary, and its server would not be started again for minutes",
 }
 
-func (p *pass) dropSwitchover(ctx context.Context, answer decide.Answer) error {
+// dropAnnotation removes a request of the user from the cluster.
+func (p *pass) dropAnnotation(ctx context.Context, name string) error {
 	without := p.c.DeepCopy()
-	delete(without.Annotations, v1alpha1.AnnotationSwitchover)
+	delete(without.Annotations, name)
 	if err := p.Client.Patch(ctx, without, client.MergeFrom(p.c)); err != nil {
-		return fmt.Errorf("remove annotation %s: %w", v1alpha1.AnnotationSwitchover, err)
+		return fmt.Errorf("remove annotation %s: %w", name, err)
 	}
 	p.c = without
 	p.memory.written = without.DeepCopy()
+	return nil
+}
+
+func (p *pass) dropAcceptedLoss(ctx context.Context) error {
+	if err := p.dropAnnotation(ctx, v1alpha1.AnnotationAcceptLoss); err != nil {
+		return err
+	}
+	p.note("LossNotNeeded", "Failover", "%s is the primary and nothing was lost: the annotation %s is removed, so that it cannot count for a later loss",
+		p.c.Status.Primary, v1alpha1.AnnotationAcceptLoss)
+	return nil
+}
+
+func (p *pass) dropSwitchover(ctx context.Context, answer decide.Answer) error {
+	if err := p.dropAnnotation(ctx, v1alpha1.AnnotationSwitchover); err != nil {
+		return err
+	}
 	last := p.c.Status.LastFailover
 	moved := last != nil && last.Reason == v1alpha1.FailoverSwitchover && last.Epoch == p.c.Status.Epoch && p.memory.switched != last.Epoch
 	switch {

@@ -11,7 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -147,13 +146,10 @@ func (p *pass) cutover(ctx context.Context, step decide.Step) error {
 
 // dropCutover removes the annotation that asked for a cutover, and says why.
 func (p *pass) dropCutover(ctx context.Context, answer decide.Answer) error {
-	without := p.c.DeepCopy()
-	delete(without.Annotations, v1alpha1.AnnotationCutover)
-	if err := p.Client.Patch(ctx, without, client.MergeFrom(p.c)); err != nil {
-		return fmt.Errorf("remove annotation %s: %w", v1alpha1.AnnotationCutover, err)
+	if err := p.dropAnnotation(ctx, v1alpha1.AnnotationCutover); err != nil {
+		return err
 	}
-	p.c = without
-	p.memory.written, p.memory.cutover = without.DeepCopy(), nil
+	p.memory.cutover = nil
 	if answer.Done {
 		p.note("CutoverDone", "Cutover", "%s", answer.Message)
 	} else {

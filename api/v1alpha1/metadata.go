@@ -30,8 +30,8 @@ const (
 	AnnotationSwitchover = "lockstep.dev/switchover-to"
 
 	// AnnotationAcceptLoss on a LockstepCluster lets a failover go on that could lose
-	// acknowledged writes. Its value is the epoch of the lost primary, so it never counts for
-	// another loss.
+	// acknowledged writes. Its value is the epoch of the lost primary, and the operator removes it if that
+	// primary comes back: so it never counts for another loss.
 	AnnotationAcceptLoss = "lockstep.dev/accept-data-loss"
 
 	// AnnotationCutover on a LockstepCluster that moves in has it take over the writes of the

@@ -46,6 +46,8 @@ type Decision struct {
 	DropSwitchover *Answer
 	// DropCutover is the same for a cutover.
 	DropCutover *Answer
+	// DropAcceptedLoss says to remove the annotation with which the user has accepted a loss that did not come.
+	DropAcceptedLoss bool
 	// Wake is when to decide again if nothing happens before; zero: no need.
 	Wake time.Time
 }

@@ -388,11 +388,15 @@ func (s situation) commit(name string, standing Standing, proof Ended) Step {
 	if st.Offset != nil { // a substitute may not know it
 		choice.Offset = *st.Offset
 	}
-	if len(s.status.Voters) == 0 {
-		choice.Voters = s.wanted()
-		if !slices.Contains(choice.Voters, name) { // it leads until another one has its data, and is scaled away then
-			choice.Voters = append(choice.Voters, name)
-		}
+	voters := s.status.Voters
+	if len(voters) == 0 {
+		voters = s.wanted()
+		choice.Voters = voters
+	}
+	// A primary always votes, because the next election counts on it as a holder of each write. One that
+	// is not wanted leads until another one has its data, and is scaled away then.
+	if !slices.Contains(voters, name) {
+		choice.Voters = slices.Sorted(slices.Values(append(slices.Clone(voters), name)))
 	}
 	return Step{Kind: StepCommit, Epoch: s.epoch, Choice: choice}
 }

@@ -94,6 +94,7 @@ func (s situation) planMembership(d *Decision) {
 	d.CreatePods = s.missingPods()
 	d.DropSwitchover = s.answerSwitchover()
 	d.DropCutover = s.answerCutover()
+	d.DropAcceptedLoss = s.lossAverted(d.Step)
 	d.DeletePod = s.podToDelete()
 }
 

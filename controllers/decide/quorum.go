@@ -34,7 +34,8 @@ func (s situation) wantedSync() int {
 	if d.MinSyncReplicas != nil {
 		return min(int(*d.MinSyncReplicas), max(1, voters-1))
 	}
-	return max(1, voters/2)
+	// Those that leave later do not count either: they may be lost, and then no write would ever settle.
+	return max(1, min(voters, int(s.cluster.Spec.Instances))/2)
 }
 
 // syncTerms are what the primary should be told of acknowledging writes; nil when its server
@@ -81,6 +82,9 @@ func (s situation) syncTermsOf(replicas int, known []string) *instance.SyncTerms
 			t.Instances = append(t.Instances, st.InstanceID)
 		}
 	}
+	if s.leaverUnheard() && len(t.Instances) >= replicas {
+		known = nil // one of them may be its own, and the others are enough
+	}
 	for _, id := range known {
 		if unheard > 0 && !heard[id] {
 			t.Instances = append(t.Instances, id)
@@ -89,6 +93,12 @@ func (s situation) syncTermsOf(replicas int, known []string) *instance.SyncTerms
 	}
 	slices.Sort(t.Instances)
 	return t
+}
+
+// leaverUnheard reports whether a voter is about to leave whose ID this operator does not know.
+func (s situation) leaverUnheard() bool {
+	m, leaves := s.obs.Member(s.surplusVoter())
+	return leaves && m.View.Status == nil
 }
 
 // FirstSyncTerms are those with which a new primary begins: what was promised, or what the spec
@@ -143,7 +153,17 @@ func (s situation) planPromise(d *Decision) {
 
 // heldWithout reports whether the voters that stay hold everything, so that the one that is
 // about to leave can.
-func (s situation) heldWithout() bool { return s.status.SyncReplicas == 0 || s.settled() }
+func (s situation) heldWithout() bool {
+	if s.status.SyncReplicas == 0 {
+		return true
+	}
+	if !s.settled() {
+		return false
+	}
+	// An ID of which the operator has not heard could be that of the one that leaves.
+	terms := s.syncTerms()
+	return !s.leaverUnheard() || slices.Equal(terms.Instances, s.syncTermsOf(terms.Replicas, nil).Instances)
+}
 
 // mayLose returns why an election could lose acknowledged writes; empty when it cannot, when
 // nothing was promised, or when a person has accepted the loss.
@@ -198,6 +218,12 @@ func (s situation) lossAccepted(old OldPrimary) bool {
 	return s.cluster.Annotations[v1alpha1.AnnotationAcceptLoss] == strconv.FormatUint(old.Epoch, 10)
 }
 
+// lossAverted reports whether a person has accepted a loss, and the primary has come back instead. That must
+// not count when the same primary is lost on another day.
+func (s situation) lossAverted(step Step) bool {
+	return step.Kind == StepNone && s.acting() && s.status.Failover == nil && s.lossAccepted(s.old())
+}
+
 // wouldLose is the step that waits for instances, or for a person.
 func (s situation) wouldLose(why string) Step {
 	return Step{Kind: StepWait, Why: WhyWouldLose, Until: s.now.Add(s.silence), Message: fmt.Sprintf(
@@ -223,9 +249,11 @@ func (s situation) quorumSatisfied() metav1.Condition {
 	for _, r := range s.primary.View.Status.Replicas {
 		linked += oneIf(r.State == instance.FeedOnline && slices.Contains(in.Instances, r.InstanceID))
 	}
-	switch {
+	switch asked := s.cluster.Spec.Durability.MinSyncReplicas; {
 	case in.Replicas > 0 && linked < in.Replicas:
 		return condition(kind, false, v1alpha1.ReasonTooFewReplicas, "writes wait: %d replicas have to hold them, and %d are linked to %s", in.Replicas, linked, s.status.Primary)
+	case asked != nil && int(*asked) > want:
+		return condition(kind, false, v1alpha1.ReasonTooFewReplicas, "minSyncReplicas is %d, and only %d replicas have joined: until more have, a write is acknowledged when %d hold it", *asked, len(s.status.Voters)-1, in.Replicas)
 	case int(s.status.SyncReplicas) < want || in.Replicas < want:
 		return condition(kind, false, v1alpha1.ReasonQuorumBegins, "not all earlier writes are on %d replicas yet", want)
 	}

@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -223,6 +224,71 @@ func TestAVoterLeavesWhenTheOthersHoldEverything(t *testing.T) {
 	}
 }
 
+// TestAVoterDoesNotVouchForItsOwnRemoval: an operator that had heard neither replica took the ID of the one that
+// leaves for that of the one that stays.
+func TestAVoterDoesNotVouchForItsOwnRemoval(t *testing.T) {
+	c, o := quorumCluster()
+	c.Spec.Instances = 2
+	o.Members[2].Wanted = false
+	o.Members[1].View, o.Members[2].View = View{}, View{}
+	o.Members[0].View.Status.Sync.Instances = []string{"id-demo-3"}
+	told(&o)
+	if d := Decide(c, o, testNow); d.Voters != nil {
+		t.Errorf("voters %v, though only demo-3 is known to hold the writes", d.Voters)
+	}
+}
+
+// TestLostInstancesCanBeScaledAway: writes waited for two replicas of five, and so did the first removal.
+func TestLostInstancesCanBeScaledAway(t *testing.T) {
+	c, o := quorumCluster()
+	c.Spec.Instances, c.Status.SyncReplicas = 2, 2
+	c.Status.Voters = append(c.Status.Voters, "demo-4", "demo-5")
+	o.Members = o.Members[:2]
+	for n := 3; n <= 5; n++ {
+		o.Members = append(o.Members, Member{Name: fmt.Sprint("demo-", n), Ordinal: n, Voter: true})
+	}
+	st := o.Members[0].View.Status
+	st.Replicas = st.Replicas[:1]
+	st.Sync.Replicas, st.Sync.Instances, st.Sync.Settled = 2, []string{"id-demo-2", "id-demo-3", "id-demo-4", "id-demo-5"}, false
+	for range 10 {
+		switch d := Decide(c, o, testNow); {
+		case d.SyncReplicas != nil:
+			c.Status.SyncReplicas = *d.SyncReplicas
+		case d.Voters != nil:
+			c.Status.Voters, o.Members = d.Voters, o.Members[:len(d.Voters)]
+		case d.Terms != nil:
+			st.Sync.SyncTerms = *d.Terms.Sync
+			st.Sync.Settled = st.Sync.Replicas == 1 && slices.Contains(st.Sync.Instances, "id-demo-2")
+			told(&o)
+		}
+	}
+	if !slices.Equal(c.Status.Voters, []string{"demo-1", "demo-2"}) || !st.Sync.Settled {
+		t.Errorf("voters %v, and writes wait for %+v", c.Status.Voters, st.Sync)
+	}
+}
+
+// TestWhoeverIsElectedVotes: the next election did not miss a primary that was no voter, though it was one of
+// the two that held each write.
+func TestWhoeverIsElectedVotes(t *testing.T) {
+	c, o := quorumCluster()
+	c.Spec.Instances, c.Status.Voters = 2, []string{"demo-1", "demo-2"}
+	o.Members[2].Wanted, o.Members[2].Voter = false, false
+	o.Members[2].View.Status.Offset = ptr(int64(901))
+	lost(&o)
+	electing(c)
+	fencedIn2(&o)
+	for _, m := range o.Members[1:] {
+		m.View.Status.LastAckAgeMillis = ptr(int64(5000)) // the lease is over
+	}
+	step := Decide(c, o, testNow).Step
+	if step.Kind != StepCommit || step.Choice.Name != "demo-3" {
+		t.Fatalf("%s, %s: %s %+v", step.Kind, step.Why, step.Message, step.Choice)
+	}
+	if got := Committed(c, step, o, testNow, testNow).Status.Voters; !slices.Equal(got, []string{"demo-1", "demo-2", "demo-3"}) {
+		t.Errorf("voters %v", got)
+	}
+}
+
 func TestQuorumSatisfied(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
@@ -234,6 +300,10 @@ func TestQuorumSatisfied(t *testing.T) {
 			c.Spec.Durability.Mode = v1alpha1.DurabilityAsync
 		}, v1alpha1.ReasonQuorumNotAsked},
 		{"no replica is there", func(_ *v1alpha1.LockstepCluster, st *instance.Status) { st.Replicas = nil }, v1alpha1.ReasonTooFewReplicas},
+		{"more replicas are asked for than have joined", func(c *v1alpha1.LockstepCluster, st *instance.Status) {
+			c.Spec.Instances, c.Spec.Durability.MinSyncReplicas = 5, ptr(int32(3))
+			c.Status.SyncReplicas, st.Sync.Replicas = 2, 2
+		}, v1alpha1.ReasonTooFewReplicas},
 		{"the mode has just been chosen", func(c *v1alpha1.LockstepCluster, _ *instance.Status) { c.Status.SyncReplicas = 0 }, v1alpha1.ReasonQuorumBegins},
 		{"the server does not know the mode", func(_ *v1alpha1.LockstepCluster, st *instance.Status) { st.Sync = nil }, v1alpha1.ReasonQuorumUnsupported},
 	} {

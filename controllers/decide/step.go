@@ -74,7 +74,7 @@ type Choice struct {
 	Offset     int64  // where it takes over
 	Standing   Standing
 	Proof      Ended    // that the old primary has ended; empty when its lease was waited out
-	Voters     []string // of a first election; otherwise they stay as they are
+	Voters     []string // nil: they stay as they are
 }
 
 // Acts reports whether the step does anything.
