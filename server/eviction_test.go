@@ -250,7 +250,7 @@ func TestReadingIsNoUseToTheLeastRecentlyModified(t *testing.T) {
 		c.Must("OK", "SET", key, "a")
 	}
 	servertest.Until(t, "the keys are idle", func() error {
-		if c.Do("OBJECT", "IDLETIME", "read") == int64(0) {
+		if c.Do("OBJECT", "IDLETIME", "unchanged") == int64(0) {
 			return errors.New("it is idle for 0 s")
 		}
 		return nil

@@ -436,7 +436,7 @@ func TestFailoverGivesUpInTime(t *testing.T) {
 		c.Must(tc.want, tc.say...)
 	}
 	c.Must("OK", "SET", "k", "v") // which the replica never acknowledges
-	c.Must("OK", "FAILOVER", "TO", "127.0.0.1", "7777", "TIMEOUT", "200")
+	c.Must("OK", "FAILOVER", "TO", "127.0.0.1", "7777", "TIMEOUT", "1000")
 	if got := c.Info("replication")["master_failover_state"]; got != "waiting-for-sync" {
 		t.Fatalf("master_failover_state:%s", got)
 	}

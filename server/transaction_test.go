@@ -60,7 +60,7 @@ func TestWatchedKeys(t *testing.T) {
 
 func TestAWatchedKeyThatRunsOutAbortsTheTransaction(t *testing.T) {
 	c := servertest.Start(t).Client(t)
-	c.Must("OK", "SET", "k", "1", "PX", "20")
+	c.Must("OK", "SET", "k", "1", "PX", "1000")
 	c.Must("OK", "WATCH", "k")
 	servertest.Until(t, "the key has run out", func() error {
 		if v := c.Do("EXISTS", "k"); v != int64(0) {

@@ -106,7 +106,7 @@ func startSentinels(t *testing.T, primary int) []string {
 		port := servertest.FreePort(t)
 		file := filepath.Join(t.TempDir(), "sentinel.conf")
 		text := fmt.Sprintf("port %d\nbind 127.0.0.1\ndir %s\nsentinel monitor app 127.0.0.1 %d 2\n"+
-			"sentinel down-after-milliseconds app 1000\nsentinel failover-timeout app 10000\n", port, filepath.Dir(file), primary)
+			"sentinel down-after-milliseconds app 1000\nsentinel failover-timeout app 5000\n", port, filepath.Dir(file), primary)
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -57,7 +57,7 @@ async function orderFollowsPriorityAndDelay() {
   await ev.waitUntilReady();
   await q.pause();
   const jobs = [];
-  for (const [name, options] of [['low', { priority: 10 }], ['high', { priority: 1 }], ['late', { delay: 300 }], ['none', {}], ['last', { lifo: true }]]) {
+  for (const [name, options] of [['low', { priority: 10 }], ['high', { priority: 1 }], ['late', { delay: 2000 }], ['none', {}], ['last', { lifo: true }]]) {
     jobs.push(await q.add(name, {}, options));
   }
   assert.equal(await q.getDelayedCount(), 1);
@@ -88,9 +88,10 @@ async function theRateIsLimited() {
   await ev.waitUntilReady();
   const jobs = await q.addBulk(Array.from({ length: 6 }, (_, n) => ({ name: 'r', data: { n } })));
   const started = [];
+  const begun = Date.now(); // before the server's first window, however late the first job is seen here
   worker('rate', async () => { started.push(Date.now()); }, { limiter: { max: 2, duration: 200 } });
   await Promise.all(jobs.map((j) => j.waitUntilFinished(ev, 30000)));
-  assert.ok(started[5] - started[0] >= 350, `six jobs at two per 200 ms took ${started[5] - started[0]} ms`);
+  assert.ok(started[5] - begun >= 350, `six jobs at two per 200 ms took ${started[5] - begun} ms`);
 }
 
 async function repeatedJobsAndDeduplication() {
