@@ -89,7 +89,13 @@ type replyMark struct {
 // earlier ones that replicas and disk have by now, or a client that never pauses would get none.
 func (s *Server) sendSafeReplies(c *conn, need int64) {
 	if m := c.mark; m.offset > 0 {
-		if s.quorum.on && m.offset > s.quorum.held || !s.logHas(m.offset) {
+		if s.quorum.on && m.offset > s.quorum.held {
+			return
+		}
+		if !s.logHas(m.offset) {
+			s.askDisk()
+		}
+		if !s.logHas(m.offset) {
 			return
 		}
 		s.sendUpTo(c, m.out)

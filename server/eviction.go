@@ -91,12 +91,13 @@ func (s *Server) memoryToFree() int64 {
 
 // snapshotOverhang is for how many bytes of the deleted data that a snapshot still needs there is no room
 // below maxmemory. They count as the snapshot's buffers, whose limits then keep the process within its memory.
+// A snapshot must be under way.
 func (s *Server) snapshotOverhang() int64 {
 	withheld := int64(s.keyspace.Withheld())
 	if withheld == 0 || s.config.Maxmemory == 0 {
 		return 0
 	}
-	return min(withheld, max(0, s.memoryToFree()+withheld))
+	return min(withheld, max(0, s.memoryToFree()+withheld-s.repl.snapshot.excess))
 }
 
 // outOfMemory makes room when more than maxmemory is in use, and reports whether
@@ -190,6 +191,7 @@ func (s *Server) evictOne() bool {
 	s.env.TouchDropped(db.Index(), key)
 	db.Delete(key)
 	s.eviction.evicted++
+	s.aof.bypassed = s.aof.bypassed || s.isReplica()
 	s.effects.Effect(db.Index(), [][]byte{command.RemovalWord(s.config.LazyfreeLazyEviction), key})
 	if s.env.Notify != nil {
 		s.env.Notify(command.EventEvicted, "evicted", db.Index(), key)

@@ -49,9 +49,10 @@ func TestEvictionDuringASnapshotTakesNoMoreThanItNeeds(t *testing.T) {
 // TestWhatWasDeletedDuringASnapshotMakesRoom: writes were refused although the data was gone.
 func TestWhatWasDeletedDuringASnapshotMakesRoom(t *testing.T) {
 	for name, tt := range map[string]struct{ fill, remove string }{
-		"collections":        {hundredHashes, "for n = 1, 100 do redis.call('del', 'hash' .. n) end"},
-		"a database":         {hundredHashes, "redis.call('flushdb')"},
-		"elements of a list": {longQueue, "redis.call('ltrim', 'queue', 0, 0)"},
+		"collections":                     {hundredHashes, "for n = 1, 100 do redis.call('del', 'hash' .. n) end"},
+		"a database":                      {hundredHashes, "redis.call('flushdb')"},
+		"a database with few of the keys": {hundredHashes + " redis.call('select', 1) for n = 1, 5000 do redis.call('set', n, n) end", "redis.call('flushdb')"},
+		"elements of a list":              {longQueue, "redis.call('ltrim', 'queue', 0, 0)"},
 	} {
 		for limit, replicas := range map[string]string{"256mb": "1", "48mb": "0"} {
 			t.Run(name+", with a replica that may take "+limit, func(t *testing.T) {

@@ -25,6 +25,7 @@ type runningSnapshot struct {
 	offer   link.Snapshot  // as replicas see it
 	file    *snapshot.File // replicas get this file when it is complete; nil: they get the snapshot while it is being made
 	forRepl bool           // begun for replicas, not by SAVE, BGSAVE or a save rule
+	excess  int64          // bytes above maxmemory at the cut, which are not its doing
 }
 
 // snapshotOwner is the part of this server that package snapshot sees.
@@ -58,6 +59,9 @@ func (s *Server) beginSnapshot(sink snapshot.Sink, dialect rdb.Dialect, done fun
 		return nil, err
 	}
 	sn.Snapshot, s.repl.snapshot = begun, sn
+	if s.config.Maxmemory > 0 {
+		sn.excess = max(0, s.memoryToFree())
+	}
 	s.unsaved.limit = s.maySnapshotAwait()
 	s.selectAnew()
 	s.applyTimeSlice()
