@@ -46,6 +46,7 @@ type aofState struct {
 	orderly    bool // the last of them ended in order
 	vouched    bool // the next process will learn that the log is intact
 	unreadable bool // a part of the stream could not be read back
+	bypassed   bool // as a replica, the server has made changes of its own, which are not in the stream
 
 	note runNote
 	owed int64 // writes up to this offset may have been answered on weaker terms than the present ones
@@ -158,15 +159,14 @@ func (s *Server) tellPrimary(p aof.Progress) {
 // is. Until then the disk has the old data, which is valid data of an earlier time.
 func (d aofDisk) Replaced() {
 	s, a := d.s, &d.s.aof
-	s.restartLogHere()
-	a.unreadable = false
+	a.unreadable, a.bypassed = false, false
 	file := a.copied
 	a.copied = nil
 	if file == nil {
-		a.log.Abandon()
-		a.rewrite.scheduled = true
+		s.abandonLog()
 		return
 	}
+	s.restartLogHere()
 	w, size := &a.rewrite, file.Size()
 	w.running, w.began = true, s.clock.Elapsed()
 	a.log.Restart(file.TempPath(), a.position, func(err error) {
@@ -181,6 +181,20 @@ func (d aofDisk) Replaced() {
 			s.diskMoved()
 		})
 	})
+}
+
+// noteBypass is called for an effect that goes into no stream. It notes those of a writable replica's clients.
+func (s *Server) noteBypass() {
+	if c := s.executing.client; !s.config.ReplicaReadOnly && !s.config.Managed && s.isReplica() && c != nil && !c.has(flagPrimary) {
+		s.aof.bypassed = true
+	}
+}
+
+// abandonLog gives the log a new base, because its files no longer lead to the present data.
+func (s *Server) abandonLog() {
+	s.aof.log.Abandon()
+	s.aof.rewrite.scheduled = true
+	s.restartLogHere()
 }
 
 // restartLogHere forgets how far the disk has come with a stream that the server has left.
@@ -205,10 +219,7 @@ func (s *Server) commitLog() {
 	}
 	switch now, history, own := s.repl.Offset(), s.repl.History(), s.repl.OwnFrom(); {
 	case now != a.position.Offset+a.appended:
-		// The stream continues at another position, so the log needs a new base.
-		a.log.Abandon()
-		a.rewrite.scheduled = true
-		s.restartLogHere()
+		s.abandonLog() // the stream continues at another position
 	case a.position.History != history || a.position.OwnFrom != own:
 		a.position.History, a.position.OwnFrom = history, own
 		a.log.Rename(a.position) // before what was added under the new name

@@ -73,7 +73,7 @@ func (s *Server) aofCron() {
 		a.log.Rotate(s.here())
 	}
 	w := &a.rewrite
-	if w.running || s.snapshotRunning() || s.receivesSnapshot() || s.saveRefusal() != nil {
+	if w.running || s.snapshotRunning() || s.receivesSnapshot() || s.offStream() {
 		return
 	}
 	if s.clock.Mono-w.began < w.pause() {
@@ -83,6 +83,10 @@ func (s *Server) aofCron() {
 		s.rewriteLog()
 	}
 }
+
+// offStream reports whether the data is not what the stream had at its present offset. A base would claim that it is,
+// and after a restart the server would continue from there.
+func (s *Server) offStream() bool { return s.repl.Incomplete() || s.repl.Divergence() != nil }
 
 // baseFits reports whether the volume has room for a new base, as far as that is known.
 func (s *Server) baseFits() bool {
@@ -145,7 +149,7 @@ func (s *Server) rewriteLog() {
 	s.fitBacklog()
 	next := s.aof.log.BeginRewrite(s.here())
 	var sn *runningSnapshot
-	file := s.snapshotOwner().Create(snapshot.FileOptions{Path: next.Path(), Lock: s.aof.lock.Share(), Adopt: true,
+	file := s.snapshotOwner().Create(snapshot.FileOptions{Path: next.Path(), Lock: s.aof.lock.Share(), Adopt: true, Before: next.AwaitListed,
 		Steady: s.config.RDBSaveIncrementalFsync, Failed: func(err error) {
 			if sn != nil {
 				sn.Abort(err)

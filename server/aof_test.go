@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
@@ -567,5 +568,45 @@ func TestClientsDoNotWaitWhileTheLogChangesItsFiles(t *testing.T) {
 				c.Must("OK", "SET", strconv.Itoa(n), strings.Repeat("v", 500<<10))
 			}
 		})
+	}
+}
+
+// TestTheFirstBaseWaitsForItsManifest: after a kill between the two, the server refused to start with a
+// snapshot that no manifest listed.
+func TestTheFirstBaseWaitsForItsManifest(t *testing.T) {
+	disk := &servertest.Disk{}
+	i := servertest.StartOn(t, disk, "--save", "")
+	c := i.Client(t)
+	c.Must("OK", "SET", "k", "v")
+	release := disk.Hang("create")
+	defer release()
+	c.Must("OK", "CONFIG", "SET", "appendonly", "yes")
+	files := filepath.Join(i.Dir, "appendonlydir", "*")
+	servertest.Until(t, "the snapshot is written", func() error {
+		names, _ := filepath.Glob(files)
+		for _, name := range names {
+			if data, _ := os.ReadFile(name); rdb.HasMagic(data) {
+				return nil
+			}
+		}
+		return fmt.Errorf("there are %q", names)
+	})
+	servertest.Start(t).Client(t).Must("OK", "SAVE") // a file that began later is complete
+	if named, _ := filepath.Glob(files + ".base.rdb"); len(named) > 0 {
+		t.Errorf("%q is there before its manifest", named)
+	}
+	release()
+	c.AwaitInfo("persistence", "aof_rewrites", "1")
+}
+
+// TestALogWithoutKeysMayBePassedOver: its empty base counted as data, so the server did not start with appendonly no.
+func TestALogWithoutKeysMayBePassedOver(t *testing.T) {
+	dir := t.TempDir()
+	before := servertest.Start(t, "--dir", dir, "--save", "")
+	before.Client(t).Do("BGREWRITEAOF")
+	before.Client(t).AwaitInfo("persistence", "aof_rewrites", "1")
+	before.Stop(t)
+	if err := servertest.TryStart(t, "--dir", dir, "--save", ""); err != nil {
+		t.Error(err)
 	}
 }

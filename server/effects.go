@@ -77,6 +77,7 @@ func (e *effects) discard() {
 // Effect takes one effect on a database.
 func (e *effects) Effect(db int, args [][]byte) {
 	if !e.server.repl.Records() {
+		e.server.noteBypass()
 		return
 	}
 	if db != e.db {

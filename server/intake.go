@@ -40,6 +40,7 @@ func (h linkHost) Receive(failed func(error)) link.Intake {
 
 func (in *intake) fail(err error) {
 	if !in.gone {
+		in.s.dropBacklogAfter(err)
 		in.failed(in.reason(err))
 	}
 }
@@ -66,7 +67,15 @@ func (in *intake) Abandon() {
 }
 
 // Complete implements link.Intake.
-func (in *intake) Complete(tail *link.Tail, done func(error)) {
+func (in *intake) Complete(tail *link.Tail, completed func(error)) {
+	var past *aof.Reader // reads the tail if it is no longer in memory, also when the log is switched off meanwhile
+	if tail != nil && tail.OnDisk {
+		past = in.s.aof.log.Reader(tail.From)
+	}
+	done := func(err error) {
+		in.s.dropBacklogAfter(err)
+		completed(err)
+	}
 	in.file.Finish(func(err error) {
 		switch {
 		case err == nil && in.gone:
@@ -74,7 +83,7 @@ func (in *intake) Complete(tail *link.Tail, done func(error)) {
 		case err == nil && in.reason(nil) != nil:
 			in.named(nil, in.reason(nil), done)
 		case err == nil:
-			in.setAside(tail, done)
+			in.setAside(tail, past, done)
 		case !in.gone:
 			done(in.reason(err))
 		}
@@ -83,12 +92,8 @@ func (in *intake) Complete(tail *link.Tail, done func(error)) {
 
 // setAside saves the data that only this server has, before the server gives up its old data. It
 // does so outside the reactor.
-func (in *intake) setAside(tail *link.Tail, done func(error)) {
+func (in *intake) setAside(tail *link.Tail, past *aof.Reader, done func(error)) {
 	s := in.s
-	var past *aof.Reader // reads the tail if it is no longer in memory
-	if tail != nil && tail.OnDisk {
-		past = s.aof.log.Reader(tail.From)
-	}
 	s.repl.work.Go(func() {
 		var file *os.File
 		err := saveTail(tail, past, filepath.Dir(in.file.Path()))
@@ -120,7 +125,7 @@ func (in *intake) takeName(tail *link.Tail, then func(error)) {
 		s.repl.savedTail = savedTail{tailName(tail, "resp"), tail.Through - tail.From + 1}
 		s.log.Warningf("Saved %d bytes that this instance had written and its new primary has not, as %s", s.repl.savedTail.bytes, s.repl.savedTail.file)
 	}
-	if in.base = s.aof.log != nil; in.base {
+	if in.base = s.aof.log != nil && s.appendOnly(); in.base {
 		then(nil)
 		return
 	}

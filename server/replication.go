@@ -148,7 +148,11 @@ func hostPort(host string, port int) string { return net.JoinHostPort(host, strc
 
 // promoteHistory makes this server a primary.
 func (s *Server) promoteHistory() {
+	apart := s.aof.bypassed || s.repl.Incomplete() || s.repl.Divergence() != nil
 	s.repl.Promote()
+	if s.aof.bypassed = false; apart && s.aof.log != nil {
+		s.abandonLog() // new writes build on data that its files would not bring back
+	}
 	s.repl.savedTail = savedTail{} // from now on the status is about this term as the primary
 	s.log.setRole('M')
 	s.statusChanged()

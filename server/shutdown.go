@@ -146,7 +146,7 @@ func (s *Server) refuseShutdown(waiters []*conn) {
 // lacksLog reports whether a start would find old data or none in the log on disk, because its first
 // base is not complete. A replica of a cluster need not care: others have its data.
 func (s *Server) lacksLog() bool {
-	if !s.config.AppendOnly || s.loading || s.receivesSnapshot() || s.saveRefusal() != nil {
+	if !s.config.AppendOnly || s.loading || s.receivesSnapshot() || s.offStream() {
 		return false
 	}
 	if m := s.managed.machine; m != nil && !m.ActingPrimary() {

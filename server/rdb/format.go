@@ -34,8 +34,9 @@ const (
 const MagicLen = 5
 
 // HasMagic reports whether a file that begins like this is meant to be a snapshot of Redis or
-// Valkey, whatever its version.
+// Valkey, whatever its version. It looks at the first MagicLen bytes.
 func HasMagic(begin []byte) bool {
+	begin = begin[:min(len(begin), MagicLen)]
 	return string(begin) == "REDIS" || string(begin) == "VALKE"
 }
 

@@ -34,6 +34,8 @@ type FileOptions struct {
 	// Adopt gives it that name as soon as it is complete. Otherwise it stays under a
 	// temporary one, until TakeName or Remove.
 	Adopt bool
+	// Before, unless nil, is called before Adopt takes effect. It may block, and its error is that of the file.
+	Before func() error
 	// Steady has the disk begin to write before the end (rdb-save-incremental-fsync).
 	Steady bool
 	// Check is set for a snapshot that another server has made. It reads the bytes on their way
@@ -362,6 +364,9 @@ func (w *File) close() error {
 	}
 	if w.err == nil {
 		w.err = w.complete()
+	}
+	if w.err == nil && w.options.Before != nil {
+		w.err = w.options.Before()
 	}
 	if w.err == nil && w.options.Adopt {
 		w.err = w.adopt()

@@ -2,6 +2,7 @@ package managed
 
 import (
 	"errors"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -9,14 +10,34 @@ import (
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
-// TestABacklogLargerThanItsVolumeStopsNoWrite: the files that were kept for replicas filled the volume.
-func TestABacklogLargerThanItsVolumeStopsNoWrite(t *testing.T) {
+// smallVolume is a directory with room for 8 MiB.
+func smallVolume(t *testing.T) string {
+	t.Helper()
 	dir := t.TempDir()
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=8m"); err != nil {
 		t.Skipf("a small volume needs root: %v", err)
 	}
 	t.Cleanup(func() { _ = syscall.Unmount(dir, syscall.MNT_DETACH) })
-	m := newCluster(t, longLease).start("demo-1", "--dir", dir, "--appendonly", "yes", "--appendfsync", "always",
+	return dir
+}
+
+// TestABacklogGivesWayToACopy: each attempt failed for want of the room that the backlog took.
+func TestABacklogGivesWayToACopy(t *testing.T) {
+	options := []string{"--rdbcompression", "no", "--repl-diskless-sync-delay", "0"}
+	c := servertest.Start(t, append(options, "--dir", smallVolume(t), "--appendonly", "yes", "--lockstep-disk-backlog-size", "1gb")...).Client(t)
+	c.Must("OK", "SET", "key", strings.Repeat("v", 5<<20))
+	c.Must("1", "DEL", "key")
+	c.Do("BGREWRITEAOF")
+	c.AwaitInfo("persistence", "aof_rewrites", "1")
+	primary := servertest.Start(t, options...)
+	primary.Client(t).Must("OK", "SET", "other", strings.Repeat("v", 4<<20))
+	c.Must("OK", "REPLICAOF", "127.0.0.1", strconv.Itoa(primary.Port))
+	c.AwaitInfo("replication", "master_link_status", "up")
+}
+
+// TestABacklogLargerThanItsVolumeStopsNoWrite: the files that were kept for replicas filled the volume.
+func TestABacklogLargerThanItsVolumeStopsNoWrite(t *testing.T) {
+	m := newCluster(t, longLease).start("demo-1", "--dir", smallVolume(t), "--appendonly", "yes", "--appendfsync", "always",
 		"--lockstep-disk-backlog-size", "1gb", "--rdbcompression", "no")
 	m.promote(1, 1)
 	c := m.Client(t)

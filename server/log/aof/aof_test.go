@@ -387,3 +387,43 @@ func TestRotationsDoNotPileUp(t *testing.T) {
 		}
 	})
 }
+
+// TestALogWithoutABaseKeepsItsFailure: after a start on a full disk, the first heartbeat that fitted into a file
+// ended the failure. The server then answered writes that no start would find.
+func TestALogWithoutABaseKeepsItsFailure(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := newMemFS(rand.New(rand.NewPCG(1, 1)))
+		m.fail = func(string) error { return errFull }
+		l := New(Options{Where: Where{FS: m, Dir: "/d", Name: "a"}, Policy: Always, MaxWaiting: 64 << 20}, nil)
+		defer l.Close()
+		l.Restart("", origin(), func(error) {})
+		synctest.Wait()
+		m.fail = nil
+		rewrite := l.BeginRewrite(origin())
+		l.Append(replication.Ping)
+		l.Commit()
+		rewrite.End(false, func(error) {})
+		synctest.Wait()
+		if p := l.Progress(); p.Complete || !errors.Is(p.Err, errFull) {
+			t.Errorf("%+v", p)
+		}
+	})
+}
+
+func TestAReaderAtTheEndOfAClosedLogIsToldSo(t *testing.T) {
+	l := New(Options{Where: Where{FS: Disk{}, Dir: t.TempDir() + "/d", Name: "a"}, MaxWaiting: 64 << 20}, nil)
+	l.Restart("", origin(), func(error) {})
+	l.Append(set("a", "1"))
+	if err := l.Close(); err != nil {
+		t.Fatal(err)
+	}
+	past, read := l.Reader(origin().Offset+1), 0
+	defer past.Close()
+	count := func(p []byte) error { read += len(p); return nil }
+	if err := past.More(count); err != nil || read != len(set("a", "1")) {
+		t.Fatalf("read %d bytes: %v", read, err)
+	}
+	if err := past.More(count); !errors.Is(err, ErrGone) {
+		t.Errorf("at the end: %v", err)
+	}
+}

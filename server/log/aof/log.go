@@ -365,14 +365,22 @@ func (l *Log) leave(jobs int) {
 
 // Rewrite is a base in the making.
 type Rewrite struct {
-	log  *Log
-	path string
-	seq  int64
-	err  error // owned by the goroutine: the log could not be divided here
+	log     *Log
+	path    string
+	seq     int64
+	divided chan struct{} // closed when err is set
+	err     error         // the log could not be divided here
 }
 
 // Path is where the snapshot belongs.
 func (r *Rewrite) Path() string { return r.path }
+
+// AwaitListed waits until the manifest has the Path, and returns why it has not. Only then may the snapshot take
+// that name: a start refuses a snapshot with data that no manifest lists. Any goroutine may call it.
+func (r *Rewrite) AwaitListed() error {
+	<-r.divided
+	return r.err
+}
 
 // Rotate begins another file at position, which is now, so that old ones can go one by one. It does
 // nothing until Progress shows the outcome of the last call.
@@ -393,8 +401,11 @@ func (l *Log) Rotate(position Position) {
 // is to be written to the Path, and then End called.
 func (l *Log) BeginRewrite(position Position) *Rewrite {
 	l.seq++
-	r := &Rewrite{log: l, seq: l.seq, path: l.o.path(l.o.baseName(l.seq))}
-	l.do(func() { r.err = l.writer.divide(r.seq, position) })
+	r := &Rewrite{log: l, seq: l.seq, path: l.o.path(l.o.baseName(l.seq)), divided: make(chan struct{})}
+	l.do(func() {
+		r.err = l.writer.divide(r.seq, position)
+		close(r.divided)
+	})
 	l.end = position.Offset
 	return r
 }

@@ -48,6 +48,16 @@ func (l *Log) window() window {
 	return l.readable
 }
 
+// closed reports whether the log's goroutine has ended.
+func (l *Log) closed() bool {
+	select {
+	case <-l.ended:
+		return true
+	default:
+		return false
+	}
+}
+
 // Reader reads the stream back from the files. It is for one goroutine, and blocks as long as the
 // disk does.
 type Reader struct {
@@ -72,6 +82,9 @@ func (p *Reader) Close() {
 // More gives what follows to into, in order and in pieces that are valid during the call, up to
 // what is written now. The error is that of into, wraps ErrGone, or says why a file can not be read.
 func (p *Reader) More(into func([]byte) error) error {
+	if p.log.closed() && p.next > p.log.window().through { // nothing more will come
+		return fmt.Errorf("read from byte %d on: %w", p.next, ErrGone)
+	}
 	for {
 		all := p.log.window()
 		if len(all.files) == 0 || p.next <= all.files[0].from && p.replay == nil {

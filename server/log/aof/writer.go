@@ -159,7 +159,9 @@ func (w *writer) put(p []byte) bool {
 		}
 		if err == nil {
 			w.size += int64(len(p))
-			w.err = nil
+			if w.complete { // otherwise only a base makes this file count
+				w.err = nil
+			}
 			return true
 		}
 		if w.madeRoom(err) || NoRoom(err) && w.dropNextBase() {
