@@ -168,6 +168,9 @@ func (p *peerSocket) SetReadable(f func()) error {
 // SetWritable implements link.Socket.
 func (p *peerSocket) SetWritable(f func()) error { return p.s.reactor.SetWritable(p.fd, f) }
 
+// CloseWrite has the peer see the end of what was written. A broken socket reports itself to the reader.
+func (p *peerSocket) CloseWrite() { _ = syscall.Shutdown(p.fd, syscall.SHUT_WR) }
+
 // Close implements link.Socket.
 func (p *peerSocket) Close() {
 	p.s.reactor.Forget(p.fd)

@@ -37,7 +37,7 @@ type passage struct {
 	s        *Server
 	c        *conn
 	cancel   func()      // ends the dialing; nil once that has ended
-	socket   link.Socket // nil while dialing
+	socket   *peerSocket // nil while dialing
 	greeting []byte      // what the successor has answered to the introduction; nil once that is complete
 	first    []byte      // the request that was refused here
 	out      []byte      // what its socket has no room for yet is out[sent:]
@@ -45,6 +45,7 @@ type passage struct {
 	moved    time.Duration // when bytes last moved
 	owed     bool          // the successor has said nothing since the client last did
 	last     bool          // nothing more is taken from the client: the passage ends when all is answered
+	ending   bool          // the successor is to see the end of the requests; it then answers them, and closes
 }
 
 const (
@@ -54,7 +55,7 @@ const (
 	// passingBusy is how long after the others a busy passage takes nothing more from its client. It ends as soon as
 	// what was taken is answered: a client that got no reply could not know whether to send a request again.
 	passingBusy = 500 * time.Millisecond
-	// passingAnswered is how long the successor says nothing when it has answered everything. The replies to a
+	// passingAnswered is how long the successor says nothing when it has probably answered everything. The replies to a
 	// pipeline come in several pieces, one right after the other.
 	passingAnswered = time.Millisecond
 	// passingLongest is how long after the others the last ones end.
@@ -152,11 +153,14 @@ func (s *Server) belongsToSuccessor(c *conn, args [][]byte) (helped, again bool)
 }
 
 // mayNeedPrimary reports whether a command that no gate refuses at a replica may need the primary: scripts may
-// write, which nobody knows before they do, and WAIT is about an earlier write.
+// write, which nobody knows before they do, and are loaded for that. WAIT is about an earlier write. Subscribers
+// have gone to the primary.
 func mayNeedPrimary(spec *command.Spec) bool {
 	switch spec.Name {
-	case "eval", "evalsha", "fcall", "wait", "waitaof":
+	case "eval", "evalsha", "fcall", "wait", "waitaof", "publish", "spublish":
 		return true
+	case "load", "exists":
+		return spec.Parent() != nil && spec.Parent().Name == "script"
 	}
 	return false
 }
@@ -178,7 +182,7 @@ func (s *Server) passOn(c *conn, args [][]byte) {
 func (p *passage) dialed(socket link.Socket, err error) {
 	p.cancel = nil
 	if err == nil {
-		p.socket = socket
+		p.socket = socket.(*peerSocket)
 		err = socket.SetReadable(p.answered)
 	}
 	if err != nil {
@@ -249,7 +253,7 @@ func (s *Server) asked(c *conn) {
 		}
 	}
 	if errno == 0 && n == 0 {
-		s.closeConn(c)
+		p.finish() // it may still be reading
 		return
 	}
 	if s.arrived(c, n, errno) {
@@ -284,9 +288,25 @@ func (p *passage) flush() {
 		_ = p.socket.SetWritable(p.flush) // a broken socket reports itself
 	} else {
 		_ = p.socket.SetWritable(nil)
-		if p.greeting == nil && !p.last {
+		switch {
+		case p.ending:
+			p.socket.CloseWrite()
+		case p.greeting == nil && !p.last:
 			p.s.readOn(p.c)
 		}
+	}
+}
+
+// finish ends a passage when the successor has answered all that it was sent. Silence does not show that:
+// of two writes, the second may wait for a disk or a replica.
+func (p *passage) finish() {
+	switch {
+	case p.greeting != nil: // it has got no request yet
+		p.s.closeConn(p.c)
+	case !p.ending:
+		p.last, p.ending = true, true
+		p.s.readOff(p.c)
+		p.flush()
 	}
 }
 
@@ -380,10 +400,11 @@ func (s *Server) endPassages() {
 	}
 	for c, p := range s.passing.open {
 		switch {
-		case over >= passingLongest || p.quiet(now, passingQuiet):
+		case over >= passingLongest:
 			s.closeConn(c)
-		case p.last && p.quiet(now, passingAnswered):
-			p.ended()
+		case p.ending:
+		case p.quiet(now, passingQuiet), p.last && p.quiet(now, passingAnswered):
+			p.finish()
 		case over >= passingBusy:
 			p.last, again = true, passingAnswered
 			s.readOff(c)

@@ -24,18 +24,17 @@ const successorSettles = time.Second
 // returns false when none can: the cluster has no other instance, or the instance API does not
 // run, through which the operator would move the role.
 func (s *Server) awaitSuccessor() bool {
-	m := &s.managed
+	m, now := &s.managed, s.clock.Elapsed()
+	s.stopping.deadline, s.stopping.tookWrites = now+s.shutdownTimeout(), now // a former primary may get its role back
 	if s.config.ShutdownTimeout != 0 && (s.passing.until != 0 || s.handedOver()) {
 		return true // clients of this former primary have yet to find its successor
 	}
 	if m.machine == nil || !m.machine.ActingPrimary() || s.config.ShutdownTimeout == 0 || m.alive.Err() != nil {
 		return false
 	}
-	now := s.clock.Elapsed()
 	if lease, _ := m.machine.Lease(now); lease.Members < 2 {
 		return false
 	}
-	s.stopping.deadline, s.stopping.tookWrites = now+s.shutdownTimeout(), now
 	s.log.Noticef("Serving until another instance has taken over, for up to %v.", s.shutdownTimeout())
 	return true
 }
@@ -47,8 +46,10 @@ func (s *Server) mayBeSucceeded() bool {
 		if st.succeededAt == 0 {
 			st.succeededAt = now
 		}
+		st.tookWrites = now
 		return s.passing.until != 0 || m.Role() == instance.RolePrimary && now-st.succeededAt < successorSettles
 	}
+	st.succeededAt = 0
 	if m.Verdict(now) != instance.WritesLeaseExpired {
 		st.tookWrites = now
 	}

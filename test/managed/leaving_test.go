@@ -212,3 +212,21 @@ func TestAHandoverWhoseTargetDiesIsOver(t *testing.T) {
 	}
 	t.Errorf("the primary has never noticed that its target was gone")
 }
+
+// TestAPrimaryThatJustGotItsRoleBackWaitsForASuccessor: it still counted as one that passes clients on, and ended at once.
+func TestAPrimaryThatJustGotItsRoleBackWaitsForASuccessor(t *testing.T) {
+	one, other := leavingPair(t, newCluster(t, longLease))
+	changePrimaryIn(2, one, other)
+	other.replicaOnline()
+	changePrimaryIn(3, other, one)
+	one.replicaOnline()
+	one.Signal(t, syscall.SIGTERM)
+	one.stopping()
+	client := one.Client(t)
+	for range 5 { // it decides anew with each status
+		one.newStatus()
+		client.Must("OK", "SET", "key", "value")
+	}
+	changePrimaryIn(4, one, other)
+	one.awaitEnd()
+}

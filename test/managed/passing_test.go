@@ -2,6 +2,7 @@ package managed
 
 import (
 	"fmt"
+	"net"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -372,4 +373,58 @@ func TestAClientThatWatchesKeysIsNotPassedOn(t *testing.T) {
 	_, _ = client.Conn().Write([]byte("MULTI\r\nSET key mine\r\nEXEC\r\nQUIT\r\n")) // it may be disconnected already
 	client.AwaitClose()
 	next.Client(t).Must("theirs", "GET", "key")
+}
+
+// changedPair is a primary that has just been replaced in a planned change, and its successor, which has the
+// disk and the directives.
+func changedPair(t *testing.T, disk *servertest.Disk, directives ...string) (old, next *member) {
+	t.Helper()
+	c := newCluster(t, longLease)
+	old, next = c.start("demo-1"), c.startOn("demo-2", disk, directives...)
+	old.lead(next)
+	next.caughtUp(old)
+	old.replicaOnline()
+	changePrimary(old, next)
+	return old, next
+}
+
+// TestAPassageEndsOnlyAfterTheLastReply: the first reply counted for all, and a client that sent the
+// unanswered write again had it applied twice.
+func TestAPassageEndsOnlyAfterTheLastReply(t *testing.T) {
+	disk := &servertest.Disk{}
+	old, next := changedPair(t, disk, "--appendonly", "yes", "--appendfsync", "always")
+	client, quiet := old.Client(t), old.Client(t)
+	client.Must("1", "INCR", "n")
+	quiet.Must("2", "INCR", "n")
+	release := disk.Hang("sync")
+	defer release()
+	next.Client(t).Must("OK", "CLIENT", "PAUSE", "300", "WRITE") // so the first reply leaves alone
+	client.Write([]byte("PING\r\nINCR n\r\n"))
+	quiet.AwaitClose()
+	release()
+	if rest := client.AwaitClose(); rest != "+PONG\r\n:3\r\n" {
+		t.Errorf("the replies are %q", rest)
+	}
+}
+
+func TestAPassedClientThatSendsNoMoreGetsItsReplies(t *testing.T) {
+	old, _ := changedPair(t, nil)
+	client := old.Client(t)
+	client.Send("INCR", "n")
+	if err := client.Conn().(*net.TCPConn).CloseWrite(); err != nil {
+		t.Fatal(err)
+	}
+	if rest := client.AwaitClose(); rest != ":1\r\n" {
+		t.Errorf("the reply is %q", rest)
+	}
+}
+
+// TestLateClientsPublishAndLoadScriptsAtTheSuccessor: a replica refuses neither, so the message was lost,
+// and the script was not where EVALSHA went.
+func TestLateClientsPublishAndLoadScriptsAtTheSuccessor(t *testing.T) {
+	old, next := changedPair(t, nil)
+	next.Client(t).Do("SUBSCRIBE", "news")
+	old.Client(t).Must("1", "PUBLISH", "news", "hello")
+	client := old.Client(t)
+	client.Must("7", "EVALSHA", client.Text("SCRIPT", "LOAD", "return 7"), "0")
 }
