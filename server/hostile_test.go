@@ -243,3 +243,14 @@ func TestDeepNestingIsRefused(t *testing.T) {
 	}
 	ours.Client(t).Must("PONG", "PING")
 }
+
+// TestAScriptCannotWriteMoreThanTheLongestString: no replica, log or snapshot could be read with it.
+func TestAScriptCannotWriteMoreThanTheLongestString(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the server needs more than half a gigabyte for it")
+	}
+	c := servertest.StartProcess(t).Client(t)
+	if reply := fmt.Sprint(c.Do("EVAL", "return redis.call('RPUSH', 'list', string.rep('x', 512 * 1024 * 1024 + 1))", "0")); !strings.Contains(reply, "longer than 512 MB") {
+		t.Errorf("the reply is %s", reply)
+	}
+}

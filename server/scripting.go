@@ -193,13 +193,8 @@ func (sc *scripting) Call(args [][]byte, proto int) (reply []byte, refused strin
 	call := &sc.call
 	s.prepare(c, call, spec, args, c.db, 0)
 	call.Now = sc.run.now
-	if sc.run.effects&script.ReplicateReplicas == 0 {
-		s.env.Effects = nil
-		s.commands.Execute(call, spec)
-		s.env.Effects = &s.effects
-	} else {
-		s.commands.Execute(call, spec)
-	}
+	call.Unreplicated = sc.run.effects&script.ReplicateReplicas == 0
+	s.commands.Execute(call, spec)
 	s.ranInScript(c.db, spec, args)
 	s.account(c, call, spec, s.tookSince(s.executing.began), 0)
 	sc.run.c.commands++

@@ -130,6 +130,9 @@ type Call struct {
 	// FromPrimary says that the command came down the replication link (or from
 	// a log being replayed), where times in the past are not refused.
 	FromPrimary bool
+	// Unreplicated drops the command's effects (redis.set_repl), except the removal of what
+	// has expired: replicas wait for that.
+	Unreplicated bool
 	// NoTouch leaves access times alone (CLIENT NO-TOUCH).
 	NoTouch bool
 	// Session is the connection, for commands of package server.

@@ -159,7 +159,12 @@ func (c *Call) restored(e store.Entry, at int64, opts restoreOptions) {
 		c.Rewrite(effect...)
 		return
 	}
-	effect[3] = bytes.Clone(dataset.DumpPlain(&c.Dumps, e))
+	plain := dataset.DumpPlain(&c.Dumps, e)
+	if len(plain) > store.MaxLen { // it came compressed. Nobody could read this, while Lockstep can read the original
+		c.Rewrite(effect...)
+		return
+	}
+	effect[3] = bytes.Clone(plain)
 	key := c.Args[1]
 	if e.Type() == store.TypeStream {
 		c.suppress()

@@ -1,5 +1,7 @@
 package command
 
+import "slices"
+
 // Effects receives what commands change, in the order in which a replica has to
 // apply it.
 type Effects interface {
@@ -14,8 +16,9 @@ type Effects interface {
 }
 
 type effect struct {
-	db   int
-	args [][]byte
+	db     int
+	args   [][]byte
+	expiry bool // it removes what has expired
 }
 
 // outcome collects what a command leaves behind until it has ended.
@@ -81,10 +84,13 @@ func (c *Call) Rewrite(args ...[]byte) {
 }
 
 // Also adds an effect in front of the command's own one.
-func (c *Call) Also(args ...[]byte) { c.alsoIn(c.DBIndex, args...) }
+func (c *Call) Also(args ...[]byte) {
+	c.left.pending = append(c.left.pending, effect{db: c.DBIndex, args: c.concat(args, nil)})
+}
 
-func (c *Call) alsoIn(db int, args ...[]byte) {
-	c.left.pending = append(c.left.pending, effect{db, c.concat(args, nil)})
+// alsoExpired is Also for the removal of a key or of fields that have expired.
+func (c *Call) alsoExpired(db int, args ...[]byte) {
+	c.left.pending = append(c.left.pending, effect{db: db, args: c.concat(args, nil), expiry: true})
 }
 
 // concat joins two lists of arguments. The result stays valid until Execute returns.
@@ -116,6 +122,9 @@ func (c *Call) deliver() {
 	o := &c.left
 	c.Stats.Dirty += o.dirty
 	own := (o.dirty > 0 || c.forced) && o.own != suppressed
+	if c.Unreplicated {
+		own, o.pending = false, slices.DeleteFunc(o.pending, func(e effect) bool { return !e.expiry })
+	}
 	n := len(o.pending)
 	if own {
 		n++

@@ -84,5 +84,5 @@ func (c *Call) fieldsExpired(key []byte, fields [][]byte) {
 	}
 	c.Stats.ExpiredFields += int64(len(fields))
 	c.notifyFields("hexpired", key, fields, 1)
-	c.Also(append([][]byte{hdelCommand, key}, fields...)...)
+	c.alsoExpired(c.DBIndex, append([][]byte{hdelCommand, key}, fields...)...)
 }

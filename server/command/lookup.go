@@ -109,7 +109,7 @@ func (c *Call) expired(e store.Entry) bool { return c.Expiry != ExpireIgnore && 
 // expire removes an expired key, and informs replicas and watchers.
 func (c *Call) expire(db *store.DB, key []byte) {
 	c.Env.Expire(db, key, c.Now)
-	c.alsoIn(db.Index(), RemovalWord(c.LazyExpire), key)
+	c.alsoExpired(db.Index(), RemovalWord(c.LazyExpire), key)
 }
 
 // Expire removes a key that has expired at now, in Unix milliseconds, and informs

@@ -62,7 +62,7 @@ var (
 
 // alsoSetGroup adds an effect that sets the last ID of a group, where no XCLAIM does.
 func (c *Call) alsoSetGroup(key, name []byte, g *store.StreamGroup) {
-	c.Also(xgroupCommand, setIDOption, key, name, c.spellID(g.LastID), entriesReadOption, c.spell(g.Read))
+	c.Also(xgroupCommand, setIDOption, key, name, c.spellID(g.LastID), entriesReadOption, c.spell(max(g.Read, store.UnknownRead)))
 }
 
 // alsoCreateConsumer adds an effect that creates a consumer, where no other effect does.

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/lockstep-db/lockstep/server/lua"
+	"github.com/lockstep-db/lockstep/server/resp"
 )
 
 // Where effects go, for SetReplication.
@@ -121,7 +122,11 @@ func (e *Engine) takeArgs(t *lua.Thread) (why string) {
 	}
 	size := 0
 	for i := 1; i <= n; i++ {
-		size += max(len(t.Arg(i).Str()), 32)
+		length := len(t.Arg(i).Str())
+		if length > resp.DefaultLimits().MaxBulk { // no replica and no start could read the effect
+			return "Lua redis lib command arguments must not be longer than 512 MB"
+		}
+		size += max(length, 32)
 	}
 	if cap(e.argBytes) < size {
 		clear(e.args[:cap(e.args)]) // they would keep the old buffer alive

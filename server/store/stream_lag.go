@@ -13,6 +13,7 @@ func (s *Stream) Delivered(g *StreamGroup, id StreamID) {
 	} else if s.Added != 0 {
 		g.Read = s.readUpTo(id)
 	}
+	g.Read = max(g.Read, UnknownRead) // clients can set the counters so high that they wrap around
 	g.LastID = id
 }
 

@@ -59,6 +59,20 @@ func TestWritesOverExpiredDataLeaveReplicasEqual(t *testing.T) {
 	}
 }
 
+// TestUnreplicatedScriptsStillRemoveWhatHasExpired: the replica kept the key, and could not apply the next write to it.
+func TestUnreplicatedScriptsStillRemoveWhatHasExpired(t *testing.T) {
+	c := newCluster(t, longLease)
+	primary, replica := c.start("demo-1"), c.start("demo-2")
+	primary.lead(replica)
+	replica.connected()
+	client := primary.Client(t)
+	leaveExpired(t, client, "SET k 5 PX 1; HSET h f 5 g 6; HPEXPIRE h 1 FIELDS 1 f")
+	client.Must("1", "EVAL", "redis.set_repl(redis.REPL_NONE) redis.call('GET', 'k') redis.call('HINCRBY', 'h', 'f', 1) return redis.call('HDEL', 'h', 'f')", "0")
+	doAll(t, client, "INCR k; HINCRBY h f 1; WAIT 1 0")
+	replica.Client(t).Must("1", "GET", "k")
+	replica.Client(t).Must("1", "HGET", "h", "f")
+}
+
 // TestAScriptThatOutlastsTheLeaseStaysWhole: its reads and messages were refused after its first write, so that
 // half of it stood. And replicas did not learn of the expired keys that it replaced.
 func TestAScriptThatOutlastsTheLeaseStaysWhole(t *testing.T) {
