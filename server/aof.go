@@ -150,7 +150,7 @@ func (d aofDisk) Synced() (offset int64, has bool) {
 // tellPrimary arranges for the primary to learn as soon as more is on disk: with appendfsync
 // always, the primary's clients may wait for that.
 func (s *Server) tellPrimary(p aof.Progress) {
-	if s.isReplica() && s.config.AppendFsync == "always" && p.Err == nil && p.Synced < s.aof.due {
+	if s.isReplica() && s.syncPolicy() == aof.Always && p.Err == nil && p.Synced < s.aof.due {
 		s.askDisk()
 	}
 }

@@ -35,7 +35,7 @@ type lastRun struct {
 }
 
 // beginRun notes that this process writes the log from now on, and returns what earlier processes
-// have left in it. It waits for the disk.
+// have left in it. After an orderly end it notes nothing yet. It waits for the disk.
 func beginRun(path string, synced bool) (lastRun, error) {
 	last, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -50,6 +50,9 @@ func beginRun(path string, synced bool) (lastRun, error) {
 	left.intact = left.orderly || before == machine || before == runSynced
 	if !left.intact {
 		return left, noteRun(path, runLost)
+	}
+	if left.orderly {
+		return left, nil // that stays true until the log is replayed, and replayLog notes the rest
 	}
 	// What a killed process has not synced is still only in the kernel.
 	return left, noteRunning(path, synced && before != machine)
@@ -135,10 +138,18 @@ func (s *Server) appendOnly() bool { return s.config.AppendOnly || s.aof.note.cl
 
 // syncPolicy is the value of appendfsync which is in force.
 func (s *Server) syncPolicy() aof.Policy {
-	if s.aof.note.claim == claimsSynced {
+	if s.aof.note.claim == claimsSynced || s.repl.OwesSyncs() {
 		return aof.Always
 	}
 	return aofPolicy(s.config.AppendFsync)
+}
+
+// applySyncPolicy has the log follow syncPolicy.
+func (s *Server) applySyncPolicy() {
+	if log := s.aof.log; log != nil {
+		log.SetPolicy(s.syncPolicy())
+		s.tellPrimary(aof.Progress{})
+	}
 }
 
 // vouchForLog notes that no write is missing here any more, as soon as this instance has caught
@@ -149,6 +160,9 @@ func (s *Server) vouchForLog() {
 		return
 	}
 	p := a.log.Progress()
+	if p.SyncFailed && a.note.claim != claimsSynced {
+		a.vouched = false // the kernel may drop writes that were answered
+	}
 	if !a.vouched && s.repl.CaughtUp() && p.Complete {
 		s.lookAtDisk() // replies wait for the log from now on
 		a.vouched, a.owed = true, a.due
@@ -170,15 +184,21 @@ func (s *Server) vouchForLog() {
 func (s *Server) noteLog(claim logClaim) {
 	path, n := s.dataPath(lastRunFile), &s.aof.note
 	n.claim, n.writing = max(n.claim, claim), true
+	missing := false // for want of room
 	s.files.lastRun.add(s, func() error {
 		if claim == claimsNothing {
 			return noteRun(path, runLost)
 		}
-		return noteRunning(path, claim == claimsSynced)
+		err := noteRunning(path, claim == claimsSynced)
+		_, unfound := os.Stat(path)
+		missing = unfound != nil
+		return err
 	}, func(err error) {
 		if err == nil {
-			*n = runNote{claim: claim}
-			s.applyLogSettings()
+			lowered := claim < n.claim
+			if *n = (runNote{claim: claim, unsure: missing}); lowered || !missing { // otherwise the next tick tries again
+				s.applyLogSettings()
+			}
 			return
 		}
 		if !n.failed {
@@ -191,9 +211,7 @@ func (s *Server) noteLog(claim logClaim) {
 // applyLogSettings has the log and its note follow appendonly and appendfsync.
 func (s *Server) applyLogSettings() {
 	s.applyAOF()
-	if a := &s.aof; a.log != nil {
-		a.log.SetPolicy(s.syncPolicy())
-		a.owed = a.due
-	}
+	s.applySyncPolicy()
+	s.aof.owed = s.aof.due
 	s.vouchForLog()
 }

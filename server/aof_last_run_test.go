@@ -31,8 +31,8 @@ func TestALogIsIntactUnlessTheMachineWentDown(t *testing.T) {
 			if left, err := beginRun(path, false); left != tt.want || err != nil {
 				t.Errorf("%+v, %v", left, err)
 			}
-			// What is lost does not come back when the next process is only killed.
-			if left, err := beginRun(path, false); left != (lastRun{intact: tt.want.intact}) || err != nil {
+			// What is lost does not come back when the next process is only killed. An orderly end counts until the log is replayed.
+			if left, err := beginRun(path, false); left != tt.want || err != nil {
 				t.Errorf("a process later: %+v, %v", left, err)
 			}
 			if err := noteRunning(path, false); err != nil {

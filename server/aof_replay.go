@@ -35,12 +35,17 @@ func (s *Server) replayLog(found *aof.Stored, from int64, already bool, done fun
 	s.aof.replay = r
 	ctx, managed, runFile := s.repl.ctx, s.config.Managed, s.dataPath(lastRunFile)
 	r.orderly = s.aof.orderly
+	synced := s.aof.note.claim == claimsSynced
 	s.repl.work.Go(func() {
 		total := sizeOf(found.Files())
 		s.reactor.Post(func() { r.total = total - from })
 		end, err := found.Replay(from, func(p aof.Piece) error { return r.give(ctx, p) })
-		if err == nil && managed && !already && r.mayLackWrites(end) {
-			err = noteRun(runFile, runLost) // before this process writes, or the next one would not know
+		switch { // before this process writes, or the next one would not know
+		case err != nil || !managed || already:
+		case r.mayLackWrites(end):
+			err = noteRun(runFile, runLost)
+		case r.orderly:
+			err = noteRunning(runFile, synced)
 		}
 		s.reactor.Post(func() { r.ended(end, err) })
 	})

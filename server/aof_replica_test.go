@@ -1,9 +1,12 @@
 package server_test
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/lockstep-db/lockstep/server/servertest"
@@ -81,4 +84,23 @@ func TestBGREWRITEAOFDuringACopyLeavesTheLogOff(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(i.Dir, "dump.rdb")); err != nil {
 		t.Errorf("the copy is not the data file: %v", err)
 	}
+}
+
+// TestAPromotedReplicaRefusesWritesWhenItGetsNoBase: it answered them for as long as the base failed, without a log.
+func TestAPromotedReplicaRefusesWritesWhenItGetsNoBase(t *testing.T) {
+	p, disk := listenPrimary(t), &servertest.Disk{}
+	i := servertest.StartOn(t, disk, "--replicaof", p.directive(), "--replica-read-only", "no", "--appendonly", "yes", "--save", "")
+	p.follows(i)
+	c := i.Client(t)
+	awaitRewrite(t, c)
+	c.Must("OK", "SET", "own", "value")
+	disk.Fail(syscall.ENOSPC, "create")
+	defer disk.Mend()
+	c.Must("OK", "REPLICAOF", "NO", "ONE")
+	servertest.Until(t, "writes are refused", func() error {
+		if reply := fmt.Sprint(c.Do("SET", "own", "value")); !strings.HasPrefix(reply, "MISCONF") {
+			return errors.New(reply)
+		}
+		return nil
+	})
 }

@@ -54,6 +54,7 @@ func (s *Server) aofCron() {
 	if a.log == nil {
 		return
 	}
+	s.applySyncPolicy()
 	p := s.lookAtDisk()
 	if p.Err != nil {
 		if line, due := a.failures.Tell(p.Err.Error(), s.clock.Mono); due {
@@ -149,7 +150,8 @@ func (s *Server) rewriteLog() {
 	s.fitBacklog()
 	next := s.aof.log.BeginRewrite(s.here())
 	var sn *runningSnapshot
-	file := s.snapshotOwner().Create(snapshot.FileOptions{Path: next.Path(), Lock: s.aof.lock.Share(), Adopt: true, Before: next.AwaitListed,
+	file := s.snapshotOwner().Create(snapshot.FileOptions{Path: next.Path(), Lock: s.aof.lock.Share(), Adopt: true,
+		Before: func() error { return next.AwaitListed(s.repl.ctx) },
 		Steady: s.config.RDBSaveIncrementalFsync, Failed: func(err error) {
 			if sn != nil {
 				sn.Abort(err)

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"math"
 	"net"
 	"os"
 	"path/filepath"
@@ -608,5 +609,38 @@ func TestALogWithoutKeysMayBePassedOver(t *testing.T) {
 	before.Stop(t)
 	if err := servertest.TryStart(t, "--dir", dir, "--save", ""); err != nil {
 		t.Error(err)
+	}
+}
+
+// TestCountersThatWrapAroundLeaveALogThatLoads: the effect had a negative ENTRIESREAD, which no server accepts.
+func TestCountersThatWrapAroundLeaveALogThatLoads(t *testing.T) {
+	options := []string{"--dir", t.TempDir(), "--appendonly", "yes", "--save", ""}
+	i := servertest.Start(t, options...)
+	c := i.Client(t)
+	c.Must("1-1", "XADD", "s", "1-1", "f", "v")
+	c.Must("2-1", "XADD", "s", "2-1", "f", "v")
+	c.Must("OK", "XGROUP", "CREATE", "s", "g", "1-1", "ENTRIESREAD", strconv.Itoa(math.MaxInt64))
+	c.Do("XREADGROUP", "GROUP", "g", "c", "STREAMS", "s", ">")
+	want := fmt.Sprint(c.Do("XINFO", "GROUPS", "s"))
+	i.Stop(t)
+	servertest.Start(t, options...).Client(t).Must(want, "XINFO", "GROUPS", "s")
+}
+
+// TestARewriteBehindAFailingWriteHoldsUpNoExit: its snapshot waits for the log, which tries the write again and again.
+func TestARewriteBehindAFailingWriteHoldsUpNoExit(t *testing.T) {
+	disk := &servertest.Disk{}
+	i := servertest.StartOn(t, disk, "--appendonly", "yes", "--save", "")
+	c := i.Client(t)
+	disk.Fail(syscall.EIO, "write")
+	defer disk.Mend()
+	i.Client(t).Send("SET", "k", "v")
+	c.AwaitInfo("persistence", "aof_last_write_status", "err")
+	c.Must("Background append only file rewriting started", "BGREWRITEAOF")
+	servertest.Start(t).Client(t).Must("OK", "SAVE") // a file that began later is complete
+	c.Send("SHUTDOWN", "NOSAVE", "FORCE")
+	select {
+	case <-i.Ended():
+	case <-time.After(servertest.Deadline):
+		t.Errorf("the server has not ended:\n%s", i.Log())
 	}
 }

@@ -97,6 +97,9 @@ func (s *Server) lookAtDisk() aof.Progress {
 	a := &s.aof
 	p := a.log.Progress()
 	p.Err = diskFailure(p)
+	if p.Err == nil && !p.Complete && a.restarted {
+		p.Err = a.rewrite.err // the log that was promised is gone, and there is no new one
+	}
 	if !s.appendOnly() {
 		p.Err = nil // BGREWRITEAOF has files written once. No write relies on them, and rewritten tells how it went
 	}

@@ -118,6 +118,7 @@ func (s *Server) cmdReplConf(call *command.Call) {
 	case len(words) == 2 && foldIs(words[0], "getack"):
 		if p := s.repl.primary; p != nil && c == p.c {
 			s.repl.Uplink().AnswerGetAck(words[1])
+			s.applySyncPolicy()
 		}
 	case len(words) > 0 && foldIs(words[0], passedClient):
 		if refusal := s.takeClient(c, words[1:]); refusal != "" {

@@ -185,6 +185,9 @@ func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
 	st.Intact = s.aof.intact
 	if st.Sync != nil {
 		st.Sync.Stuck = s.quorum.stuck
+		if log := s.aof.log; log != nil && s.quorum.on && log.Progress().InFile < s.quorum.began {
+			st.Sync.Settled = false // writes that were answered before the mode began are not in the log yet
+		}
 	}
 	if f := s.managed.origin; f != nil {
 		state := f.state

@@ -27,6 +27,8 @@ type quorum struct {
 	all     int64    // every read depends on the stream up to here, which was its end at the promotion, or after the last flush
 	newest  int64    // the largest of all these
 
+	began int64 // the end of the stream when the mode began
+
 	refs    []command.KeyRef // reused
 	waiting []*conn
 	movedAt time.Duration // when held last grew, or the first reply began to wait
@@ -57,7 +59,7 @@ func (s *Server) setSync(t link.SyncTerms) {
 	case on && !q.on:
 		// Perhaps no other instance has the present data yet.
 		end := s.repl.LastChange()
-		*q = quorum{on: true, written: make([]int64, quorumSlots), all: end, newest: end, held: s.repl.Held()}
+		*q = quorum{on: true, written: make([]int64, quorumSlots), all: end, newest: end, began: end, held: s.repl.Held()}
 		s.hookEnv()
 		s.bufferLog()
 	case !on && q.on:

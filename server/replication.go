@@ -151,6 +151,9 @@ func (s *Server) promoteHistory() {
 	apart := s.aof.bypassed || s.repl.Incomplete() || s.repl.Divergence() != nil
 	s.repl.Promote()
 	if s.aof.bypassed = false; apart && s.aof.log != nil {
+		if s.aof.rewrite.running {
+			s.abortSnapshot() // the log would refuse it in the end
+		}
 		s.abandonLog() // new writes build on data that its files would not bring back
 	}
 	s.repl.savedTail = savedTail{} // from now on the status is about this term as the primary

@@ -15,18 +15,19 @@ type Node struct {
 
 	uplink *Uplink // the link to its primary; nil: it follows none
 
-	feeds      []*Feed       // the replicas that follow it, oldest first
-	fed        int64         // the stream's end when replicas were last fed
-	fresh      int64         // bytes that were appended between the last two times
-	quietSince time.Duration // since when it has had no replica
-	pingedAt   time.Duration // the start, 0, counts as a ping, so the first one comes a whole period later
-	beats      heartbeats
-	quiet      quietEnd
-	quorum     quorum
-	caughtUp   bool
-	snapshot   *Snapshot // the one that is being made, for replicas or for the disk; nil: none is
-	others     bool      // a replica that is not a Lockstep server has followed
-	planTimer  Timer     // ends the time in which more replicas may join the next snapshot
+	feeds         []*Feed       // the replicas that follow it, oldest first
+	fed           int64         // the stream's end when replicas were last fed
+	fresh         int64         // bytes that were appended between the last two times
+	quietSince    time.Duration // since when it has had no replica
+	pingedAt      time.Duration // the start, 0, counts as a ping, so the first one comes a whole period later
+	beats         heartbeats
+	quiet         quietEnd
+	quorum        quorum
+	askedForSyncs bool // the replicas were last told that only their disks count
+	caughtUp      bool
+	snapshot      *Snapshot // the one that is being made, for replicas or for the disk; nil: none is
+	others        bool      // a replica that is not a Lockstep server has followed
+	planTimer     Timer     // ends the time in which more replicas may join the next snapshot
 
 	// FailingOver is set while FAILOVER waits for its target: the offset has to stand still.
 	FailingOver bool
@@ -88,6 +89,7 @@ func (n *Node) Tick() {
 		n.uplink.tick()
 	}
 	n.tickFeeds()
+	n.tickQuorum()
 }
 
 // Append adds commands to the stream of a primary. By the end of the turn, when FeedReplicas

@@ -30,6 +30,12 @@ func (n *Node) TakesOver(ask replication.Ask) bool {
 // is the error for the replica.
 func (f *Feed) PSync(ask replication.Ask) (refusal string) {
 	n := f.node
+	if h := f.hello; h != nil {
+		// What the hello was answered with is out of date if an election has come between the two.
+		if answer, ours := n.Role.Introduced(h.Epoch, h.InstanceID); answer == HelloStale {
+			return "STALEEPOCH " + strconv.FormatUint(ours, 10)
+		}
+	}
 	answer, why := replication.AnswerPSYNC(n.serverState(), ask)
 	switch answer {
 	case replication.AnswerContinue:

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/link"
+	"github.com/lockstep-db/lockstep/server/replication"
 	"github.com/lockstep-db/lockstep/server/rdb"
 )
 
@@ -179,6 +180,18 @@ func (c *cluster) Acknowledged(_ string, _ uint64, sentAt time.Duration) {
 }
 
 func (c *cluster) MayAcknowledge(epoch uint64, _ bool) bool { return epoch >= c.epoch }
+
+// TestAnElectionAfterTheHelloEndsTheHandshake: the replica took the hello's offset for all that it had to catch up with.
+func TestAnElectionAfterTheHelloEndsTheHandshake(t *testing.T) {
+	s, c := newServer(t, true), &cluster{epoch: 7}
+	s.Role = c
+	f := s.NewFeed(&replica{s: s})
+	f.Introduce([][]byte{[]byte("lockstep-hello"), []byte("7"), []byte(id(1))})
+	c.epoch = 8
+	if refusal := f.PSync(replication.Ask{ID: "?", Next: -1}); refusal != "STALEEPOCH 8" {
+		t.Errorf("PSYNC was answered with %q", refusal)
+	}
+}
 
 func TestOnlyInstancesOfTheSameEpochWorkTogether(t *testing.T) {
 	for epoch, want := range map[string]string{"6": "STALEEPOCH 7", "7": "", "8": "FENCED epoch 8 is newer"} {

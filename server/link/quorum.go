@@ -91,10 +91,15 @@ func (n *Node) countAck(f *Feed) {
 // holds returns up to where the replica has the stream: on its disk, if each write has to be on
 // this server's disk, too.
 func (f *Feed) holds() int64 {
-	if c := f.node.Host.Config(); c.AppendOnly && c.AppendFsync == "always" {
+	if f.node.countsSyncs() {
 		return f.diskNext - 1
 	}
 	return f.progress.Confirmed
+}
+
+func (n *Node) countsSyncs() bool {
+	c := n.Host.Config()
+	return c.AppendOnly && c.AppendFsync == "always"
 }
 
 // reckon calculates the offset that enough replicas have acknowledged. With 4 replicas at
@@ -118,9 +123,25 @@ func (n *Node) askForPromptAcks(on bool) {
 	case !n.leads: // the stream is another server's
 	case on:
 		n.Append(replication.GetAckAlways)
+		if n.askedForSyncs = n.countsSyncs(); n.askedForSyncs {
+			n.Append(replication.GetAckSynced)
+		}
 	default:
 		n.Append(replication.GetAckSeldom)
 	}
+}
+
+// tickQuorum tells the replicas of a changed appendfsync. Without a lease the offset has to stand still.
+func (n *Node) tickQuorum() {
+	if n.quorum.terms.Replicas > 0 && n.askedForSyncs != n.countsSyncs() && n.Lease() > 0 {
+		n.askForPromptAcks(true)
+	}
+}
+
+// OwesSyncs reports whether this server's primary counts only what is on this server's disk. The server then syncs each
+// write, whatever its own appendfsync is: while a cluster changes that, the primary is the last to get the new value.
+func (n *Node) OwesSyncs() bool {
+	return n.uplink != nil && n.uplink.stream != nil && n.uplink.stream.synced
 }
 
 // CaughtUp reports whether this process holds everything that any process of this
@@ -149,9 +170,11 @@ func (u *Uplink) AnswerGetAck(word []byte) {
 	if s := u.stream; s != nil {
 		switch string(word) {
 		case replication.Always:
-			s.atOnce = true
+			s.atOnce, s.synced = true, false
 		case replication.Seldom:
-			s.atOnce = false
+			s.atOnce, s.synced = false, false
+		case replication.Synced:
+			s.synced = true
 		}
 	}
 	u.Acknowledge()

@@ -42,6 +42,7 @@ type applied struct {
 	acked    int64 // the last offset acknowledged on this link; -1: none
 	told     int64 // the last received offset reported on this link; -1: none
 	atOnce   bool  // the primary has asked for acknowledgements of everything at once
+	synced   bool  // and for a sync of everything
 	kept     int64 // what was last told to be on the disk
 }
 

@@ -76,12 +76,14 @@ var GetAck = command("REPLCONF", "GETACK", "*")
 const (
 	Always = "always" // acknowledge from now on whatever is applied, at once
 	Seldom = "seldom" // no longer
+	Synced = "synced" // after Always: sync whatever is applied, since only that counts
 )
 
-// GetAckAlways and GetAckSeldom are GetAck with these words.
+// GetAckAlways, GetAckSeldom and GetAckSynced are GetAck with these words.
 var (
 	GetAckAlways = command("REPLCONF", "GETACK", Always)
 	GetAckSeldom = command("REPLCONF", "GETACK", Seldom)
+	GetAckSynced = command("REPLCONF", "GETACK", Synced)
 )
 
 // Ping is the heartbeat of a stream without writes.

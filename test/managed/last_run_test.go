@@ -2,11 +2,15 @@ package managed
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
@@ -94,4 +98,38 @@ func TestAProcessWithoutALogWithdrawsTheNote(t *testing.T) {
 	if how, err := os.ReadFile(m.lastRunFile()); err != nil || !strings.Contains(string(how), "lost") {
 		t.Errorf("the note is %q, %v", how, err)
 	}
+}
+
+// TestAFailedSyncWithdrawsTheNote: the kernel may drop what was answered, and the next process called the log intact.
+func TestAFailedSyncWithdrawsTheNote(t *testing.T) {
+	disk := &servertest.Disk{}
+	m := newCluster(t, longLease).startOn("demo-1", disk, "--appendonly", "yes")
+	m.promote(1, 1)
+	m.noted("lost", false)
+	disk.Fail(syscall.EIO, "sync")
+	m.Client(t).Do("SET", "key", "value")
+	m.noted("lost", true)
+	disk.Mend()
+	m.noted("lost", false)
+}
+
+// TestAStartThatEndsEarlyKeepsTheOrderlyEnd: the start after it could not vote, although nothing had been written.
+func TestAStartThatEndsEarlyKeepsTheOrderlyEnd(t *testing.T) {
+	c, dir := newCluster(t, longLease), t.TempDir()
+	options := []string{"--dir", dir, "--appendonly", "yes"}
+	m := c.startProcess("demo-1", options...)
+	m.promote(1, 1)
+	doAll(t, m.Client(t), "SELECT 9; SET key value; BGREWRITEAOF")
+	m.Client(t).AwaitInfo("persistence", "aof_rewrites", "1")
+	m.noted("lost", false)
+	m.Stop(t)
+	tooFew := slices.Concat(c.directives("demo-1"), options, []string{"--databases", "1", "--lockstep-api-port", fmt.Sprint(servertest.FreePort(t)), "--lockstep-http-port", "0"})
+	if said, err := servertest.Command(t, servertest.FreePort(t), tooFew...).CombinedOutput(); err == nil || !strings.Contains(string(said), "databases") {
+		t.Fatalf("the start with one database ends with %v:\n%s", err, said)
+	}
+	m = c.startProcess("demo-1", options...)
+	if st := m.until("the log is loaded", func(st *instance.Status) bool { return st.Loading == nil && st.Log != nil }); !st.CaughtUp {
+		t.Errorf("it is not caught up: %s", spell(st))
+	}
+	m.noted("in order", false)
 }

@@ -105,3 +105,41 @@ func TestASafeReplyDoesNotWaitForTheNextOne(t *testing.T) {
 	expect(t, writer, "OK")
 	primary.unanswered(writer, "PING")
 }
+
+// TestReplicasSyncForAPrimaryThatCountsOnlyTheirDisks: when a cluster went from fsync Always to No, the replicas were
+// the first to get that, and the primary's writes stopped.
+func TestReplicasSyncForAPrimaryThatCountsOnlyTheirDisks(t *testing.T) {
+	for _, first := range []string{"always", "no"} {
+		t.Run("it starts with appendfsync "+first, func(t *testing.T) {
+			c := newCluster(t, longLease)
+			primary := c.start("demo-1", "--appendonly", "yes", "--appendfsync", first)
+			replica := c.start("demo-2", "--appendonly", "yes", "--appendfsync", "no")
+			primary.promoteSync(1, 2, 1, replica)
+			replica.follow(1, primary)
+			writer := primary.Client(t)
+			doAll(t, writer, "SET key old; CONFIG SET appendfsync always")
+			before := *primary.newStatus().Offset
+			writer.Must("OK", "SET", "key", "new")
+			if log := replica.newStatus().Log; log == nil || log.SyncedOffset <= before {
+				t.Errorf("a write behind offset %d is answered, and the replica's log is %+v", before, log)
+			}
+		})
+	}
+}
+
+// TestQuorumModeIsNotSettledBeforeTheLogHasEarlierWrites: an election would trust that log after a kill.
+func TestQuorumModeIsNotSettledBeforeTheLogHasEarlierWrites(t *testing.T) {
+	c, disk := newCluster(t, longLease), &servertest.Disk{}
+	primary, replica := c.startOn("demo-1", disk, "--appendonly", "yes"), c.start("demo-2")
+	primary.lead(replica)
+	release := disk.Hang("write")
+	defer release()
+	primary.Client(t).Must("OK", "SET", "key", "value")
+	primary.syncTerms(&instance.SyncTerms{Replicas: 1, Instances: []string{replica.status().InstanceID}})
+	end := *primary.newStatus().Offset
+	if st := primary.until("the replica has everything", func(st *instance.Status) bool { return st.Sync.HeldOffset >= end }); st.Sync.Settled {
+		t.Error("it is settled")
+	}
+	release()
+	primary.until("it is settled", func(st *instance.Status) bool { return st.Sync.Settled })
+}

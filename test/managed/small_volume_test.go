@@ -2,6 +2,8 @@ package managed
 
 import (
 	"errors"
+	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
@@ -53,4 +55,26 @@ func TestABacklogLargerThanItsVolumeStopsNoWrite(t *testing.T) {
 		})
 		c.AwaitInfo("persistence", "aof_rewrite_in_progress", "0")
 	}
+}
+
+// TestANoteThatFoundNoRoomIsWrittenLater: it counted as written, and after the next kill a person had to accept a loss.
+func TestANoteThatFoundNoRoomIsWrittenLater(t *testing.T) {
+	m := newCluster(t, longLease).start("demo-1", "--dir", smallVolume(t), "--appendonly", "yes")
+	m.promote(1, 1)
+	m.noted("lost", false)
+	filler := filepath.Join(m.Dir, "filler")
+	if err := os.WriteFile(filler, make([]byte, 9<<20), 0o600); !errors.Is(err, syscall.ENOSPC) {
+		t.Fatalf("the volume is not full: %v", err)
+	}
+	m.Client(t).Must("OK", "CONFIG", "SET", "appendfsync", "always")
+	servertest.Until(t, "the note has found no room", func() error {
+		if how, err := os.ReadFile(m.lastRunFile()); err == nil && !strings.Contains(string(how), "synced") {
+			return errors.New("the old one is there")
+		}
+		return nil
+	})
+	if err := os.Remove(filler); err != nil {
+		t.Fatal(err)
+	}
+	m.noted("synced", true)
 }

@@ -1,6 +1,7 @@
 package aof
 
 import (
+	"context"
 	"errors"
 	"sync"
 	"sync/atomic"
@@ -51,6 +52,8 @@ type Progress struct {
 	// Err is why the log cannot be written now; nil: it can. If the log is still
 	// Complete, it recovers by itself when the disk works again.
 	Err error
+	// SyncFailed says that the files may lack what was Written. That ends with a new base.
+	SyncFailed bool
 	// Waiting is how long the disk has kept the log from writing, because it writes, syncs or changes
 	// its files. Writing is how long it has waited for a single write or sync, and Syncing how long the
 	// sync in the background has taken so far.
@@ -315,8 +318,9 @@ func (l *Log) SetLimits(maxWaiting, keep int64) {
 
 // SetPolicy changes when written bytes are synced.
 func (l *Log) SetPolicy(p Policy) {
-	l.policy.Store(int32(p))
-	l.enqueue(func() {}) // an empty job: the goroutine then checks what to sync
+	if l.policy.Swap(int32(p)) != int32(p) {
+		l.enqueue(func() {}) // an empty job: the goroutine then checks what to sync
+	}
 }
 
 // Continue goes on with the log that was found, and that was replayed to its end. It
@@ -376,10 +380,15 @@ type Rewrite struct {
 func (r *Rewrite) Path() string { return r.path }
 
 // AwaitListed waits until the manifest has the Path, and returns why it has not. Only then may the snapshot take
-// that name: a start refuses a snapshot with data that no manifest lists. Any goroutine may call it.
-func (r *Rewrite) AwaitListed() error {
-	<-r.divided
-	return r.err
+// that name: a start refuses a snapshot with data that no manifest lists. Any goroutine may call it. It
+// ends early with ctx, because the log may try a write for as long as it is open.
+func (r *Rewrite) AwaitListed(ctx context.Context) error {
+	select {
+	case <-r.divided:
+		return r.err
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
 }
 
 // Rotate begins another file at position, which is now, so that old ones can go one by one. It does

@@ -192,7 +192,7 @@ func (w *writer) rebase(seq int64, baseName string) error {
 	if err := w.list(m); err != nil {
 		return err
 	}
-	w.complete, w.divided, w.err, w.older = true, 0, nil, 0
+	w.complete, w.syncFailed, w.divided, w.err, w.older = true, false, 0, nil, 0
 	w.forgetBuffer()
 	for _, f := range w.past {
 		if f.seq >= seq && f.seq != w.seq {

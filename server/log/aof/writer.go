@@ -27,9 +27,10 @@ type writer struct {
 	bufferErr error   // why there is none; nil: nothing has failed
 	left      func()  // removes the buffer of the log before this one; nil: there was none
 
-	complete bool  // see Progress
-	divided  int64 // the number of the rewrite under way, for which the log was divided; 0: none
-	err      error
+	complete   bool  // see Progress
+	divided    int64 // the number of the rewrite under way, for which the log was divided; 0: none
+	err        error
+	syncFailed bool // see Progress
 
 	line     []byte // scratch
 	wrote    int64  // the time of the last frame
@@ -110,7 +111,7 @@ func (w *writer) beginChange() (end func()) {
 }
 
 func (w *writer) publish() {
-	p := Progress{Complete: w.complete, Err: w.err, TailBytes: w.older + w.size, FileBytes: w.size, DelayedSyncs: w.delayed,
+	p := Progress{Complete: w.complete, Err: w.err, SyncFailed: w.syncFailed, TailBytes: w.older + w.size, FileBytes: w.size, DelayedSyncs: w.delayed,
 		PreallocatedBytes: max(0, w.allocated-w.size), BacklogBytes: w.backlogBytes()}
 	if w.complete {
 		p.Written, p.Synced = w.position.Offset, w.synced
@@ -222,11 +223,16 @@ func (w *writer) syncNow() bool {
 	err := w.file.Sync()
 	w.asked.Store(0)
 	if err != nil {
-		w.giveUp(fmt.Errorf("sync %s: %w", w.path(w.name), err))
+		w.failSync(err)
 		return false
 	}
 	w.synced, w.grouping.unsynced = w.position.Offset, 0
 	return true
+}
+
+func (w *writer) failSync(err error) {
+	w.syncFailed = true
+	w.giveUp(fmt.Errorf("sync %s: %w", w.path(w.name), err))
 }
 
 // syncBeside syncs in the background while writing goes on.
@@ -256,7 +262,7 @@ func (w *writer) syncEnded(r syncResult) {
 	w.syncing = false
 	switch {
 	case r.err != nil && w.file != nil:
-		w.giveUp(fmt.Errorf("sync %s: %w", w.path(w.name), r.err))
+		w.failSync(r.err)
 	case w.file != nil:
 		w.synced = max(w.synced, r.through)
 	}
