@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/link"
-	"github.com/lockstep-db/lockstep/server/replication"
 	"github.com/lockstep-db/lockstep/server/rdb"
+	"github.com/lockstep-db/lockstep/server/replication"
 )
 
 func TestAReplicaContinuesOnlyWithWhatThePrimaryStillHas(t *testing.T) {
