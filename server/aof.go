@@ -203,6 +203,7 @@ func (s *Server) restartLogHere() {
 	a.position, a.appended, a.due, a.owed = s.here(), 0, 0, 0
 	a.safe, a.written = a.position.Offset, 0
 	a.promised, a.restarted = false, a.restarted || a.promised
+	a.rewrite.err = nil // from now on a failure refuses writes, so an earlier one must not count
 	s.releaseWaiting()
 }
 

@@ -58,7 +58,7 @@ func (s *Server) mayBeSucceeded() bool {
 	// whoever deletes its namespace waits for this process.
 	lease, _ := m.Lease(now)
 	alone := now-st.tookWrites >= time.Duration(lease.DurationMillis)*time.Millisecond/4
-	return !alone && now < st.deadline
+	return !alone && lease.Members > 1 && now < st.deadline
 }
 
 // leaveCluster ends a server that has stopped waiting for a successor. A primary without one

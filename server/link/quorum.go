@@ -52,7 +52,7 @@ func (n *Node) SetSync(t SyncTerms) {
 		n.countAck(f)
 	}
 	q.reckon()
-	if on := t.Replicas > 0; on != asked && t.Epoch != 0 && len(n.feeds) > 0 {
+	if on := t.Replicas > 0; on != asked && t.Epoch != 0 && (len(n.feeds) > 0 || n.askedForSyncs) {
 		n.askForPromptAcks(on)
 	}
 }
@@ -127,6 +127,7 @@ func (n *Node) askForPromptAcks(on bool) {
 			n.Append(replication.GetAckSynced)
 		}
 	default:
+		n.askedForSyncs = false
 		n.Append(replication.GetAckSeldom)
 	}
 }
