@@ -270,6 +270,12 @@ func (s situation) rollingUpdate() metav1.Condition {
 		return condition(kind, true, v1alpha1.ReasonUpdateWaiting, "to be replaced: %s; waiting for every instance to be ready, and these are not: %s",
 			strings.Join(outdated, ", "), strings.Join(awaited, ", "))
 	}
+	if next := slices.IndexFunc(s.obs.Members, func(m Member) bool { return m.Wanted && m.Pod.Outdated && m.Name != s.status.Primary }); next >= 0 {
+		if behind := s.awaitedInsteadOf(s.obs.Members[next]); len(behind) > 0 {
+			return condition(kind, true, v1alpha1.ReasonUpdateWaiting, "to be replaced: %s; waiting for replicas to catch up with the primary: %s",
+				strings.Join(outdated, ", "), strings.Join(behind, ", "))
+		}
+	}
 	return condition(kind, true, v1alpha1.ReasonReplacingPods, "to be replaced: %s", strings.Join(outdated, ", "))
 }
 

@@ -648,6 +648,10 @@ func TestAPrimaryWhoseDiskFailsHandsOver(t *testing.T) {
 		{"not to one whose disk fails as well", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			o.Members[1].View.Status.DiskError = "write: no space left on device"
 		}, "demo-3"},
+		{"also while a switchover waits for another one", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			c.Annotations = map[string]string{v1alpha1.AnnotationSwitchover: "demo-2"}
+			silent(&o.Members[1], time.Minute)
+		}, "demo-3"},
 		{"to nobody when all fail", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			o.Members[1].View.Status.DiskError, o.Members[2].View.Status.DiskError = "write: no space left on device", "write: no space left on device"
 		}, ""},

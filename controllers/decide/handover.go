@@ -29,11 +29,13 @@ func (s situation) plannedMove() (PlannedMove, bool) {
 		return move(s.bestTarget(), whyLeaving(pod)), true
 	case s.switchoverTarget() != "" && s.switchoverTarget() != s.status.Primary:
 		m, _ := s.obs.Member(s.switchoverTarget())
-		target := ""
-		if s.canTakeOver(m) {
-			target = m.Name
+		switch {
+		case s.canTakeOver(m):
+			return move(m.Name, v1alpha1.FailoverSwitchover), true
+		case s.diskFails() && s.mayLeaveDisk(): // writes cannot wait for the one that was named
+			return move(s.targetWithDisk(), v1alpha1.FailoverStorageFailed), true
 		}
-		return move(target, v1alpha1.FailoverSwitchover), true
+		return move("", v1alpha1.FailoverSwitchover), true
 	case !s.primary.Wanted:
 		return move(s.bestTarget(), v1alpha1.FailoverScaleDown), true
 	case pod.Outdated && s.onlyPrimaryOutdated():

@@ -62,11 +62,32 @@ func (s situation) nextInTurn(outdated []Member) *PodDeletion {
 		return s.outdatedWithoutPrimary(outdated)
 	}
 	for _, m := range outdated {
-		if m.Name != s.status.Primary || s.alone() {
+		if m.Name != s.status.Primary && len(s.awaitedInsteadOf(m)) == 0 || s.alone() {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteOutdated}
 		}
 	}
 	return nil
+}
+
+// awaitedInsteadOf are the replicas that have to catch up before another one can go; nil when enough have. A
+// replica that has just linked lacks all that was written while it was away: writes in quorum mode would
+// wait for it, and a failover would have nobody else.
+func (s situation) awaitedInsteadOf(goes Member) []string {
+	var behind []string
+	needed := max(1, int(s.status.SyncReplicas))
+	for _, m := range s.obs.Members {
+		switch {
+		case !m.Wanted || m.Name == goes.Name || m.Name == s.status.Primary:
+		case s.canTakeOver(m):
+			needed--
+		default:
+			behind = append(behind, m.Name)
+		}
+	}
+	if needed <= 0 {
+		return nil
+	}
+	return behind
 }
 
 // relinks reports whether a replica may only need a moment to link to a new primary. It may be the

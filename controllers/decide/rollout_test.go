@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -47,6 +48,13 @@ func TestWhichPodAnUpdateReplacesNext(t *testing.T) {
 		change func(*v1alpha1.LockstepCluster, *Observation)
 		want   string // empty: none
 	}{
+		{"the next one goes when the last has caught up", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			outdated(o, "demo-2")
+		}, "demo-3"},
+		{"not while that is linked and far behind", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			outdated(o, "demo-2")
+			o.Members[0].View.Status.Offset, o.Members[2].View.Status.Offset = ptr(int64(1<<30)), ptr(int64(1<<30))
+		}, ""},
 		{"a mistake stops at one instance", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			outdated(o, "demo-2")
 			crashLooping(&o.Members[1])
@@ -166,5 +174,19 @@ func TestWhichPodAnUpdateReplacesNext(t *testing.T) {
 				t.Errorf("replaces %q, want %q; the step is %s %s (%s)", got, tt.want, d.Step.Kind, d.Step.Why, d.Step.Message)
 			}
 		})
+	}
+}
+
+// TestTheWindowOfAnOutdatedPodDoesNotGrow: a larger limit with a larger backlog filled all the old, small pods at once.
+func TestTheWindowOfAnOutdatedPodDoesNotGrow(t *testing.T) {
+	for has, want := range map[int64][]string{1 << 20: {"demo-2"}, 1 << 30: {"demo-1", "demo-2", "demo-3"}} {
+		c, obs := wellCluster()
+		outdated(&obs, "demo-2")
+		for _, m := range obs.Members {
+			m.View.Status.Window.CapacityBytes = has
+		}
+		if got := Decide(c, obs, testNow).Resize; !slices.Equal(got, want) {
+			t.Errorf("of windows with %d bytes it resizes %v, want %v", has, got, want)
+		}
 	}
 }
