@@ -180,7 +180,7 @@ func (s *Server) loadBase(found *aof.Stored, already bool, done func(error)) {
 			switch {
 			case err != nil:
 				done(fmt.Errorf("load the append-only file: %w", err))
-			case !isSnapshot:
+			case !isSnapshot && !aof.MustBeSnapshot(path):
 				s.closeRead(file)
 				s.replayLog(found, 0, already, done)
 			default:

@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/lockstep-db/lockstep/server/durable"
@@ -53,44 +54,50 @@ func (c *checker) directory(dir string) error {
 	if err != nil {
 		return err
 	}
+	for _, m := range append(aof.ManifestsIn(dir), aof.ManifestsIn(filepath.Join(dir, "*"))...) {
+		err = errors.Join(err, c.log(m))
+	}
 	for _, e := range entries {
-		path := filepath.Join(dir, e.Name())
-		switch {
-		case e.IsDir():
-			manifests, _ := filepath.Glob(filepath.Join(path, "*"+aof.ManifestSuffix)) // fails only for a wrong pattern
-			for _, m := range manifests {
-				err = errors.Join(err, c.log(m))
-			}
-		case strings.HasSuffix(e.Name(), aof.ManifestSuffix):
-			err = errors.Join(err, c.log(path))
-		case strings.HasSuffix(e.Name(), ".rdb") && !c.ofLog(path):
+		switch path := filepath.Join(dir, e.Name()); {
+		case e.IsDir() || manifestOf(path) != "":
+		case strings.HasSuffix(path, ".rdb"):
 			err = errors.Join(err, c.snapshot(path))
+		case strings.HasSuffix(path, ".aof"):
+			err = errors.Join(err, c.file(path))
 		}
 	}
 	return err
 }
 
-// ofLog reports whether a snapshot is the base of a log beside it, which is examined with the log.
-func (c *checker) ofLog(path string) bool {
-	name, _, based := strings.Cut(path, ".base.")
-	manifest := strings.TrimRight(strings.TrimRight(name, "0123456789"), ".") + aof.ManifestSuffix
-	_, err := os.Stat(manifest)
-	return based && err == nil
+// partOfLog matches what the name of a log's file has behind the name of the log.
+var partOfLog = regexp.MustCompile(`\.[0-9]+\.(base\.rdb|base\.aof|incr\.aof)$`)
+
+// manifestOf is the manifest of the log to which a file belongs by its name; "" when there is none beside it.
+func manifestOf(path string) string {
+	manifest := partOfLog.ReplaceAllString(path, "") + aof.ManifestSuffix
+	if _, err := os.Stat(manifest); err != nil {
+		return ""
+	}
+	return manifest
 }
 
-// file examines a single file. Its first bytes decide how.
+// file examines a single file. Its first bytes decide how. A part of a log is examined with the rest: what
+// follows damage would not fit the repaired data.
 func (c *checker) file(path string) error {
 	if strings.HasSuffix(path, aof.ManifestSuffix) {
 		return c.log(path)
+	}
+	if manifest := manifestOf(path); manifest != "" {
+		return c.log(manifest)
 	}
 	begin, err := beginning(path)
 	switch {
 	case err != nil:
 		return err
-	case rdb.HasMagic(begin):
+	case rdb.HasMagic(begin) && !strings.HasSuffix(path, ".aof"):
 		return c.snapshot(path)
-	case len(begin) > 0 && (begin[0] == '*' || begin[0] == '#'):
-		return c.tail(path)
+	case rdb.HasMagic(begin), len(begin) > 0 && (begin[0] == '*' || begin[0] == '#'):
+		return c.whole(path, aof.Single(aof.Disk{}, path))
 	}
 	return nil
 }

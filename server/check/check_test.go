@@ -6,10 +6,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/lockstep-db/lockstep/server/check"
+	"github.com/lockstep-db/lockstep/server/seed"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
@@ -199,4 +202,85 @@ func TestARepairThroughASymbolicLinkKeepsTheOriginal(t *testing.T) {
 	if kept, err := os.ReadFile(path + ".damaged"); err != nil || !bytes.Equal(kept, original) {
 		t.Errorf("what was set aside is not the original: %v", err)
 	}
+}
+
+// TestAPartOfALogIsRepairedWithTheRest: the commands stayed behind a base that lacked keys, and all seemed good.
+func TestAPartOfALogIsRepairedWithTheRest(t *testing.T) {
+	dir := written(t)
+	base := file(t, dir, "*.base.rdb")
+	if err := os.Truncate(base, 1000); err != nil {
+		t.Fatal(err)
+	}
+	if good, report := run(t, base, true); !good {
+		t.Fatal(report)
+	}
+	servertest.Start(t, append(options, "--dir", dir)...).Client(t).Must("0", "EXISTS", "tail:1")
+}
+
+// TestAnEmptyBaseIsDamage: it passed for a file without commands, and the server started without its keys.
+func TestAnEmptyBaseIsDamage(t *testing.T) {
+	dir := written(t)
+	if err := os.Truncate(file(t, dir, "*.base.rdb"), 0); err != nil {
+		t.Fatal(err)
+	}
+	if good, report := run(t, dir, false); good {
+		t.Error(report)
+	}
+	if said, err := startOnce(t, dir); err == nil || !strings.Contains(said, "base.rdb") {
+		t.Errorf("the start ends with %v:\n%s", err, said)
+	}
+}
+
+// startOnce returns how a server has ended that cannot start. One that can is killed.
+func startOnce(t *testing.T, dir string) (said string, err error) {
+	cmd, out := servertest.Command(t, servertest.FreePort(t), append(options, "--dir", dir)...), &servertest.Output{}
+	cmd.Stdout, cmd.Stderr = out, out
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer time.AfterFunc(servertest.Deadline, func() { _ = cmd.Process.Kill() }).Stop()
+	err = cmd.Wait()
+	return out.String(), err
+}
+
+func TestWhatTheManifestDoesNotListIsNoticed(t *testing.T) {
+	dir := written(t)
+	logDir := filepath.Join(dir, "appendonlydir")
+	if err := os.WriteFile(filepath.Join(logDir, "temp-appendonly.aof.manifest"), []byte("file appen"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if good, report := run(t, dir, false); !good {
+		t.Errorf("half of the next manifest is no log:\n%s", report)
+	}
+	if _, err := seed.Fill(t.TempDir(), dir, time.Time{}, ""); err != nil {
+		t.Errorf("beside half of the next manifest: %v", err)
+	}
+	if err := os.Link(file(t, dir, "*.incr.aof"), filepath.Join(logDir, "appendonly.aof.9.incr.aof")); err != nil {
+		t.Fatal(err)
+	}
+	if good, report := run(t, dir, false); good || !strings.Contains(report, "appendonly.aof.9.incr.aof") {
+		t.Errorf("a start would refuse it:\n%s", report)
+	}
+	if done, err := seed.Fill(t.TempDir(), dir, time.Time{}, ""); err == nil {
+		t.Errorf("the copy lacks a file, and says: %s", done)
+	}
+}
+
+// TestCommandsBehindAPreambleAreExamined: in the one file of Redis 6 only the snapshot was, and in its directory nothing.
+func TestCommandsBehindAPreambleAreExamined(t *testing.T) {
+	preamble, err := os.ReadFile(file(t, written(t), "*.base.rdb"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir, set := t.TempDir(), servertest.Request("SET", "key", "value")
+	if err := os.WriteFile(filepath.Join(dir, "appendonly.aof"), slices.Concat(preamble, set, []byte("damage"), set), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if good, report := run(t, dir, false); good {
+		t.Error(report)
+	}
+	if good, report := run(t, dir, true); !good {
+		t.Fatal(report)
+	}
+	servertest.Start(t, append(options, "--dir", dir)...).Client(t).Must("101", "DBSIZE")
 }

@@ -20,6 +20,9 @@ func (c *checker) log(manifest string) error {
 	}
 	defer release()
 	found, err := aof.WhereOf(manifest).Find()
+	if err == nil && found != nil {
+		err = found.Unlisted()
+	}
 	if err != nil {
 		c.bad = true
 		c.tell(manifest, "DAMAGED: %v. It lists the files of the log in their order, and cannot be repaired here", err)
@@ -29,11 +32,16 @@ func (c *checker) log(manifest string) error {
 		c.tell(manifest, "good: a log that was never begun")
 		return nil
 	}
+	return c.whole(manifest, found)
+}
+
+// whole examines a base and the commands behind it.
+func (c *checker) whole(name string, found *aof.Stored) error {
 	from, good, err := c.base(found)
 	if err != nil || !good {
 		return err
 	}
-	return c.stream(manifest, found, from)
+	return c.stream(name, found, from)
 }
 
 // base examines the base of a log, and returns how long the snapshot in it is. good is false when
@@ -47,7 +55,7 @@ func (c *checker) base(found *aof.Stored) (length int64, good bool, err error) {
 	if err != nil {
 		return 0, false, err
 	}
-	if !rdb.HasMagic(begin) { // commands, as a real server writes them with aof-use-rdb-preamble no
+	if !rdb.HasMagic(begin) && !aof.MustBeSnapshot(path) { // commands, as a real server writes them with aof-use-rdb-preamble no
 		return 0, true, nil
 	}
 	contents, damage, err := examine(path)
@@ -120,9 +128,4 @@ func written(end aof.End) string {
 		return ""
 	}
 	return ", the last one written at " + end.Written.UTC().Format(aof.TimeFormat)
-}
-
-// tail examines one file of commands alone.
-func (c *checker) tail(path string) error {
-	return c.stream(path, aof.Single(aof.Disk{}, path), 0)
 }

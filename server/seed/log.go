@@ -17,11 +17,7 @@ import (
 
 // logIn finds the log in a server's data directory; nil when there is none.
 func logIn(dir string) (*aof.Stored, error) {
-	var manifests []string
-	for _, pattern := range []string{"*", "*/*"} {
-		some, _ := filepath.Glob(filepath.Join(dir, pattern+aof.ManifestSuffix)) // fails only for a wrong pattern
-		manifests = append(manifests, some...)
-	}
+	manifests := append(aof.ManifestsIn(dir), aof.ManifestsIn(filepath.Join(dir, "*"))...)
 	switch len(manifests) {
 	case 0:
 		return nil, nil
@@ -42,6 +38,9 @@ func fromLog(dir string, log *aof.Stored, until time.Time, owner string) (done s
 	}
 	there, err := mark(dir, fmt.Sprintf("log, %s\n", what), owner)
 	if there || err != nil {
+		return "", err
+	}
+	if err := log.Unlisted(); err != nil {
 		return "", err
 	}
 	var moment aof.Moment

@@ -102,11 +102,10 @@ func TestAFlushallInTheSameMomentLosesNothingBeforeIt(t *testing.T) {
 		for i := range 100 {
 			all = append(all, servertest.Request("SET", fmt.Sprint(i), "value")...)
 		}
-		c.Write(all)
-		for range 100 {
+		c.Write(append(all, servertest.Request(command)...))
+		for range 101 {
 			c.Receive()
 		}
-		c.Must("OK", command)
 		c.Must("[1 0]", "WAITAOF", "1", "0", "0")
 		var report bytes.Buffer
 		if _, err := check.Run(&report, dir, false); err != nil {

@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -155,6 +156,16 @@ type Where struct {
 // ManifestSuffix ends the name of the file that names the others.
 const ManifestSuffix = ".manifest"
 
+// ManifestsIn are the paths of the manifests in the directories that a pattern matches. One that a server
+// was about to put in the place of another is left out.
+func ManifestsIn(dirs string) []string {
+	all, _ := filepath.Glob(filepath.Join(dirs, "*"+ManifestSuffix)) // fails only for a wrong pattern
+	return slices.DeleteFunc(all, func(path string) bool { return strings.HasPrefix(filepath.Base(path), tempPrefix) })
+}
+
+// tempPrefix begins the name of a manifest that is being written. Redis gives it the same, and removes it.
+const tempPrefix = "temp-"
+
 // WhereOf is where the log of a manifest on the machine's disk is.
 func WhereOf(manifest string) Where {
 	return Where{FS: Disk{}, Dir: filepath.Dir(manifest), Name: strings.TrimSuffix(filepath.Base(manifest), ManifestSuffix)}
@@ -195,7 +206,7 @@ func (w Where) manifest() (manifest, error) {
 
 // putManifest replaces the list of files, durably.
 func (w Where) putManifest(m manifest) error {
-	temp := w.path("temp-" + w.Name + ".manifest") // the name that Redis gives it, and removes
+	temp := w.path(tempPrefix + w.Name + ManifestSuffix)
 	f, err := w.FS.Create(temp)
 	if err != nil {
 		return err

@@ -3,6 +3,7 @@ package aof
 import (
 	"fmt"
 	"path/filepath"
+	"strings"
 	"time"
 )
 
@@ -25,10 +26,17 @@ func (w Where) Find() (*Stored, error) {
 	return &Stored{Where: w, files: m}, nil
 }
 
-// Single is one file with commands, without a manifest.
+// Unlisted returns an error if files with data are newer than all in the manifest. A start refuses such a log.
+func (s *Stored) Unlisted() error { return s.unlisted(s.files) }
+
+// MustBeSnapshot reports whether a base has the name of a snapshot. Without a snapshot's first bytes it is damaged:
+// if it is empty, it would pass for a file without commands.
+func MustBeSnapshot(base string) bool { return strings.HasSuffix(base, ".base.rdb") }
+
+// Single is one file with commands, without a manifest. A snapshot may come before them.
 func Single(files FS, path string) *Stored {
 	name := filepath.Base(path)
-	return &Stored{Where: Where{FS: files, Dir: filepath.Dir(path), Name: name}, files: manifest{{name, 1, tail}}}
+	return &Stored{Where: Where{FS: files, Dir: filepath.Dir(path), Name: name}, files: manifest{{name, 1, base}}}
 }
 
 // TakeOver makes the one file in which Redis kept its log before version 7 the base of a log
