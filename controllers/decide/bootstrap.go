@@ -88,8 +88,10 @@ func unreadyForBootstrap(m Member, epoch uint64, fenced bool, silence time.Durat
 // knownEmpty reports whether an instance that is not heard cannot hold data.
 func knownEmpty(m Member) bool {
 	switch m.Claim {
-	case ClaimMissing, ClaimUnbound:
+	case ClaimMissing:
 		return true
+	case ClaimUnbound:
+		return m.Pod.State != PodRunning // a pod that runs has a volume, whatever was last seen of its claim
 	case ClaimEphemeral, ClaimNew:
 		return m.Pod.State == PodMissing || m.Pod.State == PodPending
 	}

@@ -48,6 +48,7 @@ func TestBootstrap(t *testing.T) {
 		{"of two unrelated histories of one epoch a human has to choose", []Member{data(1, "G", 900, 3), data(2, "H", 450, 3)}, BootstrapDiverged, ""},
 		{"a backup is not older than what the cluster had, only because no cluster had it", []Member{data(1, "G", 900, 2), data(2, "backup", 450, 0)}, BootstrapDiverged, ""},
 		{"an instance that is loading is waited for", []Member{fresh(1), with(data(2, "H", 5, 1), func(m *Member) { m.View.Status.Loading = &instance.Progress{} })}, BootstrapWaiting, ""},
+		{"one that runs has a volume, though its claim does not show it yet", []Member{absent(1, ClaimUnbound, PodRunning), fresh(2)}, BootstrapWaiting, ""},
 		{"nobody is chosen while nobody runs", []Member{absent(1, ClaimMissing, PodMissing)}, BootstrapWaiting, ""},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -75,6 +75,7 @@ func (s situation) nextInTurn(outdated []Member) *PodDeletion {
 func (s situation) awaitedInsteadOf(goes Member) []string {
 	var behind []string
 	needed := max(1, int(s.status.SyncReplicas))
+	allSlow := !s.canTakeOver(goes) // and outdated: then the update may be what they need to keep up
 	for _, m := range s.obs.Members {
 		switch {
 		case !m.Wanted || m.Name == goes.Name || m.Name == s.status.Primary:
@@ -82,9 +83,10 @@ func (s situation) awaitedInsteadOf(goes Member) []string {
 			needed--
 		default:
 			behind = append(behind, m.Name)
+			allSlow = allSlow && m.Pod.Outdated
 		}
 	}
-	if needed <= 0 {
+	if needed <= 0 || allSlow {
 		return nil
 	}
 	return behind

@@ -55,6 +55,10 @@ func TestWhichPodAnUpdateReplacesNext(t *testing.T) {
 			outdated(o, "demo-2")
 			o.Members[0].View.Status.Offset, o.Members[2].View.Status.Offset = ptr(int64(1<<30)), ptr(int64(1<<30))
 		}, ""},
+		{"replicas that are all too slow get what the spec has for that", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			outdated(o)
+			o.Members[0].View.Status.Offset = ptr(int64(1 << 30))
+		}, "demo-2"},
 		{"a mistake stops at one instance", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			outdated(o, "demo-2")
 			crashLooping(&o.Members[1])
