@@ -180,7 +180,7 @@ func (s *Server) loadBase(found *aof.Stored, already bool, done func(error)) {
 			switch {
 			case err != nil:
 				done(fmt.Errorf("load the append-only file: %w", err))
-			case !isSnapshot && !aof.MustBeSnapshot(path):
+			case !isSnapshot:
 				s.closeRead(file)
 				s.replayLog(found, 0, already, done)
 			default:
@@ -220,5 +220,5 @@ func openBase(path string) (file *os.File, isSnapshot bool, err error) {
 		_ = file.Close() // it was only read
 		return nil, false, err
 	}
-	return file, n == len(magic) && rdb.HasMagic(magic[:]), nil
+	return file, aof.IsSnapshot(path, magic[:n]), nil
 }

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/lockstep-db/lockstep/server/durable"
@@ -54,7 +55,7 @@ func (c *checker) directory(dir string) error {
 	if err != nil {
 		return err
 	}
-	for _, m := range append(aof.ManifestsIn(dir), aof.ManifestsIn(filepath.Join(dir, "*"))...) {
+	for _, m := range aof.ManifestsIn(dir) {
 		err = errors.Join(err, c.log(m))
 	}
 	for _, e := range entries {
@@ -81,13 +82,19 @@ func manifestOf(path string) string {
 	return manifest
 }
 
+// leftOver reports whether a start does without a file of a log, such as one that is kept for replicas.
+func leftOver(path, manifest string) bool {
+	found, _ := aof.WhereOf(manifest).Find() // what is wrong with the manifest is said with the log
+	return found != nil && !slices.Contains(found.Files(), filepath.Clean(path))
+}
+
 // file examines a single file. Its first bytes decide how. A part of a log is examined with the rest: what
 // follows damage would not fit the repaired data.
 func (c *checker) file(path string) error {
 	if strings.HasSuffix(path, aof.ManifestSuffix) {
 		return c.log(path)
 	}
-	if manifest := manifestOf(path); manifest != "" {
+	if manifest := manifestOf(path); manifest != "" && !leftOver(path, manifest) {
 		return c.log(manifest)
 	}
 	begin, err := beginning(path)

@@ -284,3 +284,21 @@ func TestCommandsBehindAPreambleAreExamined(t *testing.T) {
 	}
 	servertest.Start(t, append(options, "--dir", dir)...).Client(t).Must("101", "DBSIZE")
 }
+
+func TestAFileThatIsKeptForReplicasIsExaminedByItsName(t *testing.T) {
+	kept := filepath.Join(written(t), "appendonlydir", "appendonly.aof.1.incr.aof")
+	spoil(t, kept, "base:50")
+	if good, report := run(t, kept, false); good {
+		t.Error(report)
+	}
+}
+
+func TestADirectoryWithAnyNameIsExamined(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "backup[1]")
+	if err := os.Rename(written(t), dir); err != nil {
+		t.Fatal(err)
+	}
+	if good, report := run(t, dir, false); !good || !strings.Contains(report, "100 keys") {
+		t.Error(report)
+	}
+}

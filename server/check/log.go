@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 
 	"github.com/lockstep-db/lockstep/server/log/aof"
-	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
 
@@ -55,7 +54,7 @@ func (c *checker) base(found *aof.Stored) (length int64, good bool, err error) {
 	if err != nil {
 		return 0, false, err
 	}
-	if !rdb.HasMagic(begin) && !aof.MustBeSnapshot(path) { // commands, as a real server writes them with aof-use-rdb-preamble no
+	if !aof.IsSnapshot(path, begin) { // commands, as a real server writes them with aof-use-rdb-preamble no
 		return 0, true, nil
 	}
 	contents, damage, err := examine(path)

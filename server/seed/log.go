@@ -17,7 +17,7 @@ import (
 
 // logIn finds the log in a server's data directory; nil when there is none.
 func logIn(dir string) (*aof.Stored, error) {
-	manifests := append(aof.ManifestsIn(dir), aof.ManifestsIn(filepath.Join(dir, "*"))...)
+	manifests := aof.ManifestsIn(dir)
 	switch len(manifests) {
 	case 0:
 		return nil, nil

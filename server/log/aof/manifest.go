@@ -156,11 +156,28 @@ type Where struct {
 // ManifestSuffix ends the name of the file that names the others.
 const ManifestSuffix = ".manifest"
 
-// ManifestsIn are the paths of the manifests in the directories that a pattern matches. One that a server
-// was about to put in the place of another is left out.
-func ManifestsIn(dirs string) []string {
-	all, _ := filepath.Glob(filepath.Join(dirs, "*"+ManifestSuffix)) // fails only for a wrong pattern
-	return slices.DeleteFunc(all, func(path string) bool { return strings.HasPrefix(filepath.Base(path), tempPrefix) })
+// ManifestsIn are the paths of the manifests in a directory, and in those right below it. One that a server was
+// about to put in the place of another is left out, and so are directories that cannot be read.
+func ManifestsIn(dir string) []string {
+	paths := manifestsOf(dir)
+	below, _ := Disk{}.List(dir)
+	for _, name := range below {
+		paths = append(paths, manifestsOf(filepath.Join(dir, name))...)
+	}
+	return paths
+}
+
+func manifestsOf(dir string) (paths []string) {
+	names, _ := Disk{}.List(dir)
+	slices.Sort(names)
+	for _, name := range names {
+		log, is := strings.CutSuffix(name, ManifestSuffix)
+		isPart := func(file string) bool { _, is := Where{Name: log}.partNumber(file); return is }
+		if is && (!strings.HasPrefix(log, tempPrefix) || slices.ContainsFunc(names, isPart)) {
+			paths = append(paths, filepath.Join(dir, name))
+		}
+	}
+	return paths
 }
 
 // tempPrefix begins the name of a manifest that is being written. Redis gives it the same, and removes it.

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/lockstep-db/lockstep/server/rdb"
 )
 
 // Stored is a log as a server has left it.
@@ -27,11 +29,23 @@ func (w Where) Find() (*Stored, error) {
 }
 
 // Unlisted returns an error if files with data are newer than all in the manifest. A start refuses such a log.
-func (s *Stored) Unlisted() error { return s.unlisted(s.files) }
+func (s *Stored) Unlisted() error {
+	err := s.unlisted(s.files)
+	if err != nil {
+		// A server that runs may have begun a file since the manifest was read.
+		if now, _ := s.manifest(); now != nil {
+			return s.unlisted(now)
+		}
+	}
+	return err
+}
 
-// MustBeSnapshot reports whether a base has the name of a snapshot. Without a snapshot's first bytes it is damaged:
-// if it is empty, it would pass for a file without commands.
-func MustBeSnapshot(base string) bool { return strings.HasSuffix(base, ".base.rdb") }
+// IsSnapshot reports whether to read a base as a snapshot, given its path and its first bytes, which are fewer
+// than rdb.MagicLen only if it has no more. An empty file with a snapshot's name is a damaged one, and must not pass
+// for a file without commands.
+func IsSnapshot(base string, begin []byte) bool {
+	return rdb.HasMagic(begin) || len(begin) == 0 && strings.HasSuffix(base, ".base.rdb")
+}
 
 // Single is one file with commands, without a manifest. A snapshot may come before them.
 func Single(files FS, path string) *Stored {
