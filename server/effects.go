@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/resp"
 	"github.com/lockstep-db/lockstep/server/store"
 )
@@ -94,7 +95,7 @@ func (e *effects) Effect(db int, args [][]byte) {
 	case e.depth > 0:
 		e.gather(args)
 	default:
-		if isFlush(args[0]) {
+		if aof.Empties(args[0]) {
 			e.server.commitLog() // it begins a frame of its own, so that a restore to its time has all writes before it
 		}
 		e.buf = resp.StreamCommand(e.buf, e.server.appendToLog, args...)
@@ -102,8 +103,6 @@ func (e *effects) Effect(db int, args [][]byte) {
 		e.buf = e.server.emptyScratch(e.buf)
 	}
 }
-
-func isFlush(name []byte) bool { return foldIs(name, "flushall") || foldIs(name, "flushdb") }
 
 // gather adds an effect to the open group. It borrows values that lie in drafts, so that they are
 // copied only once, to the log.

@@ -61,11 +61,7 @@ func (m *managedState) offer(r renewal) bool {
 func (s *Server) takeRenewals() {
 	for range len(s.managed.renewals) {
 		r := <-s.managed.renewals
-		if err := s.renewLease(r.request); err != nil {
-			r.answer(nil, err)
-		} else {
-			r.answer(s.publish(), nil)
-		}
+		s.conclude(s.renewLease(r.request), r.answer)
 	}
 }
 

@@ -105,8 +105,13 @@ func (s *Server) carryOut(ctx context.Context, request any, answer func(*instanc
 	default:
 		panic(fmt.Sprintf("a request of type %T", request))
 	}
-	if err != nil {
-		answer(nil, err)
+	s.conclude(err, answer)
+}
+
+// conclude answers a request with its refusal, or else with the status that it has led to.
+func (s *Server) conclude(refusal *instance.Error, answer func(*instance.Status, error)) {
+	if refusal != nil {
+		answer(nil, refusal)
 		return
 	}
 	answer(s.publish(), nil)

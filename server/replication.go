@@ -148,7 +148,7 @@ func hostPort(host string, port int) string { return net.JoinHostPort(host, strc
 
 // promoteHistory makes this server a primary.
 func (s *Server) promoteHistory() {
-	apart := s.aof.bypassed || s.repl.Incomplete() || s.repl.Divergence() != nil
+	apart := s.aof.bypassed || s.offStream()
 	s.repl.Promote()
 	if s.aof.bypassed = false; apart && s.aof.log != nil {
 		if s.aof.rewrite.running {

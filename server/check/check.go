@@ -9,7 +9,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -70,12 +69,9 @@ func (c *checker) directory(dir string) error {
 	return err
 }
 
-// partOfLog matches what the name of a log's file has behind the name of the log.
-var partOfLog = regexp.MustCompile(`\.[0-9]+\.(base\.rdb|base\.aof|incr\.aof)$`)
-
 // manifestOf is the manifest of the log to which a file belongs by its name; "" when there is none beside it.
 func manifestOf(path string) string {
-	manifest := partOfLog.ReplaceAllString(path, "") + aof.ManifestSuffix
+	manifest := aof.LogOf(path).Manifest()
 	if _, err := os.Stat(manifest); err != nil {
 		return ""
 	}
@@ -94,8 +90,15 @@ func (c *checker) file(path string) error {
 	if strings.HasSuffix(path, aof.ManifestSuffix) {
 		return c.log(path)
 	}
-	if manifest := manifestOf(path); manifest != "" && !leftOver(path, manifest) {
-		return c.log(manifest)
+	if manifest := manifestOf(path); manifest != "" {
+		if !leftOver(path, manifest) {
+			return c.log(manifest)
+		}
+		release, err := c.alone(manifest) // a server holds all files of its log by that one lock
+		if err != nil {
+			return err
+		}
+		defer release()
 	}
 	begin, err := beginning(path)
 	switch {

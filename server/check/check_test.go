@@ -189,6 +189,15 @@ func TestFilesInUseAreNotRepaired(t *testing.T) {
 	}
 }
 
+func TestAFileThatAServerKeepsForReplicasIsNotRepaired(t *testing.T) {
+	dir := written(t)
+	servertest.Start(t, append(options, "--dir", dir)...).Client(t).Must("150", "DBSIZE")
+	kept := filepath.Join(dir, "appendonlydir", "appendonly.aof.1.incr.aof")
+	if _, err := check.Run(new(bytes.Buffer), kept, true); err == nil || !strings.Contains(err.Error(), "belongs to a server that is running") {
+		t.Errorf("a repair beside a running server: %v", err)
+	}
+}
+
 func TestARepairThroughASymbolicLinkKeepsTheOriginal(t *testing.T) {
 	backup, path := file(t, written(t), "*.base.rdb"), filepath.Join(t.TempDir(), "dump.rdb")
 	spoil(t, backup, "base:7")

@@ -87,7 +87,7 @@ func (c *checker) stream(name string, found *aof.Stored, from int64) error {
 			if err != nil || n == 0 {
 				return fmt.Errorf("what is behind offset %d is no command: %w", f.Offset, err)
 			}
-			if len(words) > 0 && empties(words[0]) {
+			if len(words) > 0 && aof.Empties(words[0]) {
 				c.tell(name, "%s at %s", bytes.ToUpper(words[0]), f.Written.UTC().Format(aof.TimeFormat))
 			}
 			rest = rest[n:]
@@ -116,10 +116,6 @@ func (c *checker) stream(name string, found *aof.Stored, from int64) error {
 		c.tell(name, "good: %s, from offset %d to %d of history %s%s", counted(commands, "command"), max(first, 0), end.Offset, end.History.ID, written(end))
 	}
 	return nil
-}
-
-func empties(command []byte) bool {
-	return bytes.EqualFold(command, []byte("flushall")) || bytes.EqualFold(command, []byte("flushdb"))
 }
 
 func written(end aof.End) string {

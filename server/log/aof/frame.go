@@ -257,3 +257,11 @@ func empties(commands []byte) bool {
 	}
 	return false
 }
+
+// Empties reports whether a command of this name removes all keys of a database. Such a command begins a frame, so
+// that a restore to the frame's time has all writes before it.
+func Empties(command []byte) bool {
+	const all, one = "flushall", "flushdb"
+	return len(command) == len(all) && bytes.EqualFold(command, []byte(all)) ||
+		len(command) == len(one) && bytes.EqualFold(command, []byte(one))
+}

@@ -169,7 +169,6 @@ func ManifestsIn(dir string) []string {
 
 func manifestsOf(dir string) (paths []string) {
 	names, _ := Disk{}.List(dir)
-	slices.Sort(names)
 	for _, name := range names {
 		log, is := strings.CutSuffix(name, ManifestSuffix)
 		isPart := func(file string) bool { _, is := Where{Name: log}.partNumber(file); return is }

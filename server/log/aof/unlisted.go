@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -35,12 +36,26 @@ func (w Where) unlisted(m manifest) error {
 	return nil
 }
 
+// partName matches the name of a base or a tail: the log's name, a number, and the kind.
+var partName = regexp.MustCompile(`^(?s)(.*)\.([0-9]+)\.(?:base\.rdb|base\.aof|incr\.aof)$`)
+
+// LogOf is the log to which a file on the machine's disk belongs by its name. A name that is not that of a base
+// or a tail is taken for the name of a log.
+func LogOf(path string) Where {
+	if m := partName.FindStringSubmatch(path); m != nil {
+		path = m[1]
+	}
+	return WhereOf(path + ManifestSuffix)
+}
+
 // partNumber returns the number of a file, if it has the name of a part of this log.
 func (w Where) partNumber(name string) (seq int64, is bool) {
-	rest, ours := strings.CutPrefix(name, w.Name+".")
-	digits, kind, _ := strings.Cut(rest, ".")
-	seq, err := strconv.ParseInt(digits, 10, 64)
-	return seq, ours && err == nil && (kind == "base.rdb" || kind == "base.aof" || kind == "incr.aof")
+	m := partName.FindStringSubmatch(name)
+	if m == nil || m[1] != w.Name {
+		return 0, false
+	}
+	seq, err := strconv.ParseInt(m[2], 10, 64)
+	return seq, err == nil
 }
 
 // mayBegin returns an error if a file that is to be begun is there already, with data in it.
