@@ -382,7 +382,7 @@ func (o *geoOptions) storeHits(c *Call, hits []geoHit, members *scored, event st
 		result.add(members.member(h.member), score)
 	}
 	c.storeScored(o.store, &result, event, 0)
-	if o.shape.polygon != nil {
+	if o.shape.polygon != nil || o.storeDist { // the last bit of a sine differs between libraries and processors
 		c.tellStored(o.store, &result)
 	}
 }

@@ -122,7 +122,7 @@ func appendGeohash(dst []byte, p geoPoint) []byte {
 	return append(dst, geoAlphabet[0])
 }
 
-func radians(degrees float64) float64 { return degrees * (math.Pi / 180) }
+func radians(degrees float64) float64 { return float64(degrees * (math.Pi / 180)) }
 func degrees(radians float64) float64 { return radians / (math.Pi / 180) }
 
 // distance is how far two points are from each other, in meters, on a sphere
@@ -135,7 +135,7 @@ func distance(a, b geoPoint) float64 {
 	from, to := radians(a.lat), radians(b.lat)
 	u := math.Sin((to - from) / 2)
 	h := float64(u*u) + float64(math.Cos(from)*math.Cos(to)*v*v)
-	return 2 * earthRadius * math.Asin(math.Sqrt(h))
+	return 2 * earthRadius * math.Asin(math.Sqrt(min(h, 1))) // rounding may take h past 1 for opposite points
 }
 
 // latDistance is how far two circles of latitude are from each other, in meters.

@@ -60,3 +60,15 @@ func TestAllPointsOfACircleOrABoxAreInItsWindow(t *testing.T) {
 		t.Errorf("only %d points were within their shapes", within)
 	}
 }
+
+func TestReplicasGetStoredDistancesInsteadOfComputingThem(t *testing.T) {
+	s := newSubject(t)
+	s.do(words(t, "GEOADD g 13 52 a")...)
+	for _, line := range []string{"GEOSEARCHSTORE d g FROMMEMBER a BYRADIUS 1 km STOREDIST", "GEORADIUSBYMEMBER g a 1 km STOREDIST d"} {
+		s.takeEffects()
+		s.do(words(t, line)...)
+		if got := s.takeEffects(); !slices.Contains(got, "0: zadd d 0 a") {
+			t.Errorf("%s has the effects %q", line, got)
+		}
+	}
+}

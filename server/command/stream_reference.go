@@ -271,7 +271,9 @@ func (r *removal) trimmable(t store.StreamTrim) (ids []store.StreamID) {
 		if t.MaxLength >= 0 && r.s.Length-int64(len(ids)) <= t.MaxLength || t.MaxLength < 0 && !it.ID().Less(t.MinID) {
 			break
 		}
-		ids = append(ids, it.ID())
+		if ids = append(ids, it.ID()); int64(len(ids)) == t.Limit {
+			break
+		}
 	}
 	return ids
 }

@@ -1,7 +1,9 @@
 package command
 
 import (
+	"bytes"
 	"fmt"
+	"strings"
 	"testing"
 )
 
@@ -42,5 +44,25 @@ func BenchmarkXAdd(b *testing.B) {
 				s.do(args...)
 			}
 		})
+	}
+}
+
+// Redis goes back behind entries that are only marked as deleted, and then does not find the ones that follow.
+func TestTheLastIDDoesNotGoBehindDeletedEntries(t *testing.T) {
+	for _, fromPrimary := range []bool{false, true} {
+		s := newSubject(t)
+		for _, line := range []string{"XADD s 5-0 f v", "XADD s 6-0 f v", "XDEL s 6-0", "XTRIM s MINID 6-0", "XSETID s 6-0 MAXDELETEDID 0-1"} {
+			s.do(words(t, line)...)
+		}
+		s.call.FromPrimary = fromPrimary
+		if got := s.do(words(t, "XSETID s 1-0")...); (string(got) == "+OK\r\n") != fromPrimary {
+			t.Errorf("from a primary %v: %q", fromPrimary, got)
+		}
+		s.do(words(t, "XADD s 5-0 f "+strings.Repeat("v", 5000))...) // the first node has this ID, and no room
+		payload := s.do(words(t, "DUMP s")...)
+		payload = payload[bytes.IndexByte(payload, '\n')+1 : len(payload)-2]
+		if got := s.do(append(words(t, "RESTORE copy 0"), payload)...); string(got) != "+OK\r\n" {
+			t.Errorf("from a primary %v: RESTORE of its dump: %q", fromPrimary, got)
+		}
 	}
 }

@@ -122,7 +122,8 @@ func runXSetID(c *Call) {
 	case opts.id.Less(s.MaxDeletedID):
 		c.Fail(errSetIDOldDeleted)
 		return
-	case s.Length > 0 && opts.id.Less(s.TopID()):
+	case s.Length > 0 && opts.id.Less(s.TopID()),
+		!c.FromPrimary && opts.id.Less(s.CeilingID()): // no search would find entries that follow a deleted, greater one
 		c.Fail(errSetIDTop)
 		return
 	case s.Length > 0 && opts.added != -1 && s.Length > opts.added:

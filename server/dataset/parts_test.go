@@ -89,7 +89,16 @@ func TestAWriteToALargeValueSpellsOnlyWhatItChanges(t *testing.T) {
 			if early := len(enc.Buf); early == 0 || early > 1000 || whole.begun != 0 || len(whole.enc.Buf) != 0 {
 				t.Errorf("two changes had %d bytes spelled, and %d as a whole", early, len(whole.enc.Buf))
 			}
+			for i := range 100 {
+				changer{ks.DB(0), random, 2*elements + i}.add([]byte(key + "0"))
+			}
+			if named := key != "list" && key != "xstream"; named != (cut.Settled() > 0) {
+				t.Errorf("%d bytes are counted for the names of new elements", cut.Settled())
+			}
 			for !cut.Step(1000) {
+			}
+			if cut.Settled() != 0 {
+				t.Errorf("%d bytes are still counted for names", cut.Settled())
 			}
 			if len(enc.Buf) < 5*elements {
 				t.Errorf("only %d bytes were spelled in all", len(enc.Buf))

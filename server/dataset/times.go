@@ -17,8 +17,12 @@ import (
 // time. Fields and key have their lengths in front.
 const timesNote = "lockstep-field-times"
 
-// timesPerNote bounds a note, and with that how long the reactor takes to apply it.
-const timesPerNote = 1000
+// A note ends after so many fields, or with the one that takes it past so many bytes. That bounds how long the
+// reactor takes to apply it.
+const (
+	timesPerNote = 1000
+	bytesPerNote = 256 << 10
+)
 
 var errTimesNote = errors.New("a note about the times of fields is damaged")
 
@@ -35,7 +39,7 @@ func timeNotes(enc *rdb.Encoder, key []byte, h store.HashView) (next func() (don
 		h.EachTime(written, func(field []byte, at int64) bool {
 			note = binary.LittleEndian.AppendUint64(appendSized(note, field), uint64(at))
 			written++
-			return written < end
+			return written < end && len(note)-len(key) < bytesPerNote
 		})
 		enc.Buf = rdb.AppendAux(enc.Buf, timesNote, string(note))
 		enc.Raw(nil) // hands over what is enough
@@ -51,7 +55,7 @@ type timesOf struct {
 }
 
 func (t *timesOf) add(field []byte, at int64) {
-	if t.last == 0 || t.last == timesPerNote {
+	if t.last == 0 || t.last == timesPerNote || len(t.notes[len(t.notes)-1])-len(t.key) >= bytesPerNote {
 		t.notes, t.last = append(t.notes, appendSized(nil, t.key)), 0
 	}
 	note := &t.notes[len(t.notes)-1]

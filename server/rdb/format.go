@@ -28,6 +28,9 @@ const (
 	// MaxString is the length in bytes of the largest key or value that is
 	// read, the same as the largest that a client can send.
 	MaxString = 512 << 20
+
+	// maxCompound is the same for a string of the file that holds several of them: a node of a stream, or a note.
+	maxCompound = 1<<31 - 1
 )
 
 // MagicLen is how many bytes of a file HasMagic looks at.

@@ -196,7 +196,7 @@ func (r *Reader) section(rec Record, op byte) (Record, error) {
 		if r.key, err = r.str(recycled(r.key), "a note"); err != nil {
 			return rec, err
 		}
-		r.value, err = r.str(recycled(r.value), "a note")
+		r.value, err = r.strUpTo(maxCompound, recycled(r.value), "a note")
 		rec.Key, rec.Value = r.key, Value{Data: r.value}
 	case opResizeDB:
 		rec.Kind = KindResizeDB

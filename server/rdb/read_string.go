@@ -71,20 +71,23 @@ func recycled(buf []byte) []byte {
 }
 
 // str appends a string to dst.
-func (r *Reader) str(dst []byte, what string) ([]byte, error) {
+func (r *Reader) str(dst []byte, what string) ([]byte, error) { return r.strUpTo(MaxString, dst, what) }
+
+// strUpTo appends a string of at most so many bytes to dst.
+func (r *Reader) strUpTo(most int64, dst []byte, what string) ([]byte, error) {
 	at := r.src.pos()
 	n, special, err := r.length(what)
 	if err != nil {
 		return dst, err
 	}
 	if !special {
-		return r.bytes(dst, n, what, at)
+		return r.bytes(dst, n, most, what, at)
 	}
 	switch n {
 	case specInt8, specInt16, specInt32:
 		return r.integer(dst, n, what)
 	case specLZF:
-		return r.compressed(dst, what, at)
+		return r.compressed(dst, most, what, at)
 	}
 	return dst, &FormatError{Pos: at, What: fmt.Sprintf("%s has the unknown encoding %d", what, n)}
 }
@@ -108,9 +111,9 @@ func (r *Reader) integer(dst []byte, kind uint64, what string) ([]byte, error) {
 
 // bytes appends n bytes to dst. The buffer grows with the bytes that arrive, not with the
 // claimed length.
-func (r *Reader) bytes(dst []byte, n uint64, what string, at int64) ([]byte, error) {
-	if n > MaxString {
-		return dst, &FormatError{Pos: at, What: fmt.Sprintf("%s of %d bytes is longer than %d", what, n, MaxString)}
+func (r *Reader) bytes(dst []byte, n uint64, most int64, what string, at int64) ([]byte, error) {
+	if n > uint64(most) {
+		return dst, &FormatError{Pos: at, What: fmt.Sprintf("%s of %d bytes is longer than %d", what, n, most)}
 	}
 	for left := int(n); left > 0; {
 		p, err := r.src.takeSome(left, what)
@@ -123,7 +126,7 @@ func (r *Reader) bytes(dst []byte, n uint64, what string, at int64) ([]byte, err
 	return dst, nil
 }
 
-func (r *Reader) compressed(dst []byte, what string, at int64) ([]byte, error) {
+func (r *Reader) compressed(dst []byte, most int64, what string, at int64) ([]byte, error) {
 	packed, err := r.count(what)
 	if err != nil {
 		return dst, err
@@ -132,10 +135,10 @@ func (r *Reader) compressed(dst []byte, what string, at int64) ([]byte, error) {
 	if err != nil {
 		return dst, err
 	}
-	if size > MaxString || size/lzfMaxRatio > packed {
+	if size > most || size/lzfMaxRatio > packed {
 		return dst, &FormatError{Pos: at, What: fmt.Sprintf("%s: %d compressed bytes cannot stand for %d", what, packed, size)}
 	}
-	if r.lzf, err = r.bytes(recycled(r.lzf), uint64(packed), what, at); err != nil {
+	if r.lzf, err = r.bytes(recycled(r.lzf), uint64(packed), most, what, at); err != nil {
 		return dst, err
 	}
 	dst, ok := appendLZF(dst, r.lzf, int(size))

@@ -77,6 +77,7 @@ type streamUnread struct {
 	// How many of each kind there are, those of the inner kinds within the
 	// current one of the outer.
 	nodes, groups, pending, consumers, owned, released, producers, produced int64
+	entries                                                                 int64 // that the nodes so far have, without deleted ones
 }
 
 // stream reads a stream, or the first part of it.
@@ -177,12 +178,14 @@ func (r *Reader) streamNode() (err error) {
 	}
 	r.value = append(append(r.value, byte(StreamNode)), r.blob...)
 	at = r.src.pos()
-	if r.blob, err = r.str(recycled(r.blob), "a node of a stream"); err != nil {
+	if r.blob, err = r.strUpTo(maxCompound, recycled(r.blob), "a node of a stream"); err != nil {
 		return err
 	}
-	if err = checkStreamNode(r.blob); err != nil {
+	entries, err := checkStreamNode(r.blob)
+	if err != nil {
 		return &FormatError{Pos: at, What: "a node of a stream", Err: err}
 	}
+	r.unread.stream.entries += entries
 	r.value = appendElement(r.value, r.blob)
 	return nil
 }
@@ -216,8 +219,8 @@ func (r *Reader) streamState() (err error) {
 	if err != nil {
 		return err
 	}
-	if length > 0 && r.unread.count == 0 {
-		return &FormatError{Pos: at, What: fmt.Sprintf("a stream of %d entries without a node", length)}
+	if have := r.unread.stream.entries; length != have {
+		return &FormatError{Pos: at, What: fmt.Sprintf("a stream of %d entries whose nodes have %d", length, have)}
 	}
 	r.value = binary.BigEndian.AppendUint64(r.value, uint64(length))
 	rest := 2 // the last ID

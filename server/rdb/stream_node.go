@@ -6,13 +6,19 @@ import (
 	"github.com/lockstep-db/lockstep/server/store/listpack"
 )
 
+// The flags of an entry.
+const (
+	entryDeleted    = 1
+	entrySameFields = 2
+)
+
 // checkStreamNode checks that a node is a sound listpack and that its frame is whole: the
 // master entry with its fields, and as many entries as it says, each of the size that it
-// states (package store describes nodes). Other mistakes, such as IDs out of order, only
-// harm the clients that read the stream.
-func checkStreamNode(node []byte) error {
+// states (package store describes nodes). It returns how many are not deleted. Other mistakes,
+// such as IDs out of order, only harm the clients that read the stream.
+func checkStreamNode(node []byte) (entries int64, err error) {
 	if err := listpack.Valid(node, true); err != nil {
-		return err
+		return 0, err
 	}
 	n := nodeCheck{lp: node, at: listpack.First(node)}
 	entries, deleted, fields := n.int(), n.int(), n.int()
@@ -23,13 +29,17 @@ func checkStreamNode(node []byte) error {
 	if entries < 0 || deleted < 0 {
 		n.fail("a negative number of entries")
 	}
+	marked := int64(0)
 	for left := entries + deleted; left > 0 && n.err == nil; left-- {
-		n.entry(fields)
+		marked += n.entry(fields) & entryDeleted
 	}
 	if n.at != 0 {
 		n.fail("more than the entries that the node says")
 	}
-	return n.err
+	if marked != deleted {
+		n.fail("another number of deleted entries than the node says")
+	}
+	return entries, n.err
 }
 
 // A nodeCheck walks over a node of which only the listpack is known to be sound.
@@ -78,14 +88,16 @@ func (n *nodeCheck) int() (v int64) {
 	return v
 }
 
-// entry passes over an entry of a node whose master entry has so many fields.
-func (n *nodeCheck) entry(fields int64) {
-	const sameFields = 2
-	flags := n.int()
+// entry passes over an entry of a node whose master entry has so many fields, and returns its flags.
+func (n *nodeCheck) entry(fields int64) (flags int64) {
+	if n.err == nil && n.at != 0 && n.lp[n.at] > 0x7F { // trimming overwrites them in place
+		n.fail("flags that do not take one byte")
+	}
+	flags = n.int()
 	n.int()
 	n.int()
 	size := 3 + fields
-	if flags&sameFields != 0 {
+	if flags&entrySameFields != 0 {
 		n.skip(fields)
 	} else {
 		own := n.int()
@@ -96,4 +108,5 @@ func (n *nodeCheck) entry(fields int64) {
 	if n.int() != size {
 		n.fail("an entry states another size than it has")
 	}
+	return flags
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 
@@ -187,16 +188,43 @@ func TestNodesThatDoNotHoldTogetherAreRefused(t *testing.T) {
 		{"a negative number of entries", pack("-1", "0", "1", "f", "0"), "negative"},
 		{"fewer entries than it says", pack("1", "0", "1", "f", "0"), "ends within an entry"},
 		{"more entries than it says", pack("0", "0", "1", "f", "0", "2", "0", "0", "v", "4"), "more than the entries"},
+		{"an entry that is only counted as deleted", pack("0", "1", "1", "f", "0", "2", "0", "0", "v", "4"), "another number of deleted"},
+		{"wide flags", pack("1", "0", "1", "f", "0", "258", "0", "0", "v", "4"), "one byte"},
 		{"an entry of another size", pack("1", "0", "1", "f", "0", "2", "0", "0", "v", "5"), "another size"},
 		{"an entry with fields of its own that are missing", pack("1", "0", "1", "f", "0", "0", "0", "0", "2", "f", "v", "6"), "ends within an entry"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			if err := checkStreamNode(test.node); err == nil || !strings.Contains(err.Error(), test.want) {
+			if _, err := checkStreamNode(test.node); err == nil || !strings.Contains(err.Error(), test.want) {
 				t.Errorf("the error is %v, want %q", err, test.want)
 			}
 		})
 	}
-	if err := checkStreamNode(pack("1", "1", "1", "f", "0", "2", "0", "0", "v", "4", "1", "5", "-1", "2", "a", "b", "c", "d", "8")); err != nil {
-		t.Errorf("a node with an entry of its own fields and a deleted one: %v", err)
+	if n, err := checkStreamNode(pack("1", "1", "1", "f", "0", "2", "0", "0", "v", "4", "1", "5", "-1", "2", "a", "b", "c", "d", "8")); n != 1 || err != nil {
+		t.Errorf("a node with an entry of its own fields and a deleted one: %d entries, %v", n, err)
+	}
+}
+
+func TestAStreamWithAnotherLengthThanItsNodesIsRefused(t *testing.T) {
+	for _, length := range []int64{0, 2} {
+		e := Encoder{Buf: AppendHeader(nil)}
+		e.Entry(ShapeStream, []byte("key"), 0, NoAccess)
+		e.Count(1)
+		e.StreamNode(StreamID{5, 1}, streamNode(1))
+		e.StreamState(StreamCounters{Length: length})
+		if _, err := describe(bytes.NewReader(e.Buf)); err == nil || !strings.Contains(err.Error(), "whose nodes have 1") {
+			t.Errorf("length %d: %v", length, err)
+		}
+	}
+}
+
+// One XADD may bring two values of 512 MiB. Here the file ends where their bytes would come.
+func TestANodeMayBeLongerThanAnyValue(t *testing.T) {
+	e := Encoder{Buf: AppendHeader(nil)}
+	e.Entry(ShapeStream, []byte("key"), 0, NoAccess)
+	e.Count(1)
+	e.String(make([]byte, 16))
+	e.Count(2*MaxString + 100)
+	if _, err := describe(bytes.NewReader(e.Buf)); !errors.Is(err, io.ErrUnexpectedEOF) {
+		t.Errorf("the error is %v, want one about the end of the file", err)
 	}
 }

@@ -168,16 +168,17 @@ func (p *parser) take(rec *rdb.Record, most, consumed int64) error {
 		p.b.expect(rec.DB, min(rec.Keys, most))
 	case rdb.KindEntry, rdb.KindMore, rdb.KindFunction:
 		p.b.add(rec)
-		if p.b.full() {
-			p.l.give(p.b, consumed)
-			select {
-			case p.b = <-p.l.free:
-			case <-p.l.ended:
-				return errLoadCancelled
-			}
-		}
 	case rdb.KindEnd:
 		p.l.give(p.b, consumed)
+		return nil
+	}
+	if p.b.full() {
+		p.l.give(p.b, consumed)
+		select {
+		case p.b = <-p.l.free:
+		case <-p.l.ended:
+			return errLoadCancelled
+		}
 	}
 	return nil
 }

@@ -128,7 +128,7 @@ func (sn *Snapshot) Took() time.Duration { return sn.owner.Clock.Elapsed() - sn.
 
 // Buffered is how many bytes of memory the snapshot occupies apart from the sink.
 func (sn *Snapshot) Buffered() int64 {
-	n := int64(cap(sn.enc.Buf)+sn.cut.Kept()) + sn.piled
+	n := int64(cap(sn.enc.Buf)+sn.cut.Kept()+sn.cut.Settled()) + sn.piled
 	if sn.compression != nil {
 		n += sn.compression.bytes
 	}

@@ -474,3 +474,15 @@ func TestCollectionsThatWaitTakeLittleMemory(t *testing.T) {
 		t.Errorf("each set has taken %d bytes", each)
 	}
 }
+
+// A hash with a million times of fields has a thousand notes behind it, and the reactor applies a batch in one turn.
+func TestNotesFillBatchesAsEntriesDo(t *testing.T) {
+	l := &Load{owner: newOwner(t).Owner, free: make(chan *batch, 1)}
+	full := &batch{}
+	p := parser{l: l, b: full}
+	l.free <- &batch{}
+	note := rdb.Record{Kind: rdb.KindAux, Key: []byte("lockstep-field-times"), Value: rdb.Value{Data: make([]byte, batchBytes)}}
+	if err := p.take(&note, 0, 0); err != nil || p.b == full {
+		t.Errorf("the parser goes on with a full batch (%v)", err)
+	}
+}

@@ -134,6 +134,10 @@ func (c *Cut) Enough() { c.enough = true }
 // leaves out a string that did not have to wait: every cut has to get through its largest value.
 func (c *Cut) Kept() int { return c.ks.arena.loans.queued }
 
+// Settled is about how many bytes of the Go heap hold the names of elements that have changed ahead of the walk
+// through a large collection.
+func (c *Cut) Settled() int { return c.ks.arena.objects.settled }
+
 // Withheld is about how many bytes of MemoryStats.Used would be free without the active cut: collections
 // that were deleted, nodes that lists and streams have lost, and databases that were cleared. It takes no
 // time to ask for.

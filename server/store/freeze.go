@@ -12,10 +12,11 @@ import (
 //
 // A collection that loses its key in the meantime is released only after Thaw.
 type Frozen struct {
-	arena    *arena
-	object   uint32
-	orphaned bool // no entry refers to the object any more
-	withheld int  // bytes that would be free if it were not frozen
+	arena        *arena
+	object       uint32
+	orphaned     bool // no entry refers to the object any more
+	withheld     int  // bytes that would be free if it were not frozen
+	settledBytes int  // about what settled takes
 
 	// Of a hash, a set or a sorted set.
 	length  int
@@ -104,6 +105,7 @@ func (f *Frozen) Thaw() {
 	}
 	delete(o.frozen, f.object)
 	o.withheld -= f.withheld
+	o.settled -= f.settledBytes
 	if f.orphaned {
 		o.remove(f.object)
 	}
@@ -159,8 +161,23 @@ func (f *Frozen) skip(name []byte) bool {
 	_, settled := f.settled[string(name)]
 	if settled {
 		delete(f.settled, string(name))
+		f.countSettled(-len(name) - settledOverhead)
 	}
 	return settled
+}
+
+// settledOverhead is about what a map takes for a name beside its bytes.
+const settledOverhead = 40
+
+// settle has the walk leave an element out.
+func (f *Frozen) settle(name []byte) {
+	f.settled[string(name)] = struct{}{}
+	f.countSettled(len(name) + settledOverhead)
+}
+
+func (f *Frozen) countSettled(bytes int) {
+	f.settledBytes += bytes
+	f.arena.objects.settled += bytes
 }
 
 func (m *members) element(h handle) Element {
@@ -176,7 +193,7 @@ func (f *Frozen) changing(m *members, hash uint64, name []byte, h handle, stays 
 	}
 	if _, settled := f.settled[string(name)]; settled {
 		if !stays {
-			delete(f.settled, string(name))
+			f.skip(name) // the walk will not come to it
 		}
 		return
 	}
@@ -184,7 +201,7 @@ func (f *Frozen) changing(m *members, hash uint64, name []byte, h handle, stays 
 		f.emit(m.element(h))
 	}
 	if stays {
-		f.settled[string(name)] = struct{}{}
+		f.settle(name)
 	}
 }
 
@@ -236,7 +253,7 @@ func (f *Frozen) scoring(member []byte, was *float64, now float64) {
 		f.emit(Element{Name: member, Score: *was})
 	}
 	if !f.behind(now, member) {
-		f.settled[string(member)] = struct{}{}
+		f.settle(member)
 	}
 }
 

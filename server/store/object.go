@@ -48,6 +48,7 @@ type objects struct {
 	fresh    bool               // the last orphan is newer than the last call of ReclaimFresh
 	frozen   map[uint32]*Frozen // by number
 	withheld int                // bytes that only the frozen values need
+	settled  int                // bytes of the Go heap in which they remember changed elements
 	released int                // how many Step has released since the beginning
 	outside  int                // bytes that objects hold beside the arena's, by their own account
 }

@@ -186,6 +186,15 @@ func (s *Stream) TopID() StreamID {
 	return it.id
 }
 
+// CeilingID is the greatest ID that the nodes know: that of the last entry or of a deleted one behind it,
+// 0-0 if there are no nodes.
+func (s *Stream) CeilingID() StreamID {
+	if s.nodes.count == 0 {
+		return StreamID{}
+	}
+	return s.lastOf(s.nodes.last())
+}
+
 // FloorID is the smallest ID that the nodes know: that of the first entry or of
 // a deleted one before it, the greatest one if there are no nodes.
 func (s *Stream) FloorID() StreamID {

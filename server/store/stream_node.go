@@ -235,6 +235,10 @@ func (s *Stream) addNode(id StreamID, pairs [][]byte, most int) {
 	if !more && blockSize(w.at) < int(n.room) {
 		s.resize(&n, w.at)
 	}
+	if at, taken := s.nodes.find(id); taken { // another server, or a payload, has set LastID back behind a node
+		s.Length -= readMaster(s.bytes(s.nodes.val(at))).entries
+		s.removeNode(at)
+	}
 	s.nodes.insert(id, n)
 }
 

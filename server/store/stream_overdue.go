@@ -47,9 +47,8 @@ func (s *Stream) Overdue(g *StreamGroup, until int64, n int) (found []OverdueEnt
 		if b.earliest > until {
 			next = min(next, b.earliest)
 		}
-		if n > 0 {
-			found = byDelivery(found)
-			found = found[:min(n, len(found))]
+		if n > 0 && len(found) >= n {
+			found = byDelivery(found)[:n]
 		}
 	}
 	if len(found) > 0 {

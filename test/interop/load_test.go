@@ -15,8 +15,8 @@ import (
 )
 
 // templates are commands that change data, by group. A word in braces is drawn anew
-// each time; see draw. STOREDIST is not among them: every server computes distances
-// for itself, and theirs may differ from ours in the last bit, as the sines do of
+// each time; see draw. STOREDIST is not among them: the replicas of other servers compute
+// distances for themselves, and ours may differ from theirs in the last bit, as the sines do of
 // which they are made. No command lets scores grow without end either, because Redis 7.0 spells
 // those above 10^17 in another way, also in digests.
 var templates = map[string][]string{
