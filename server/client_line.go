@@ -88,12 +88,17 @@ const (
 // memory is what the connection occupies, in bytes.
 func (c *conn) memory() int { return c.memoryBesideReplies() + c.replyMemory() }
 
+// requestMemory is what large arguments that are arriving and the commands of an open transaction occupy.
+func (c *conn) requestMemory() int {
+	if c.tx != nil {
+		return c.arriving.have + c.tx.bytes
+	}
+	return c.arriving.have
+}
+
 // memoryBesideReplies is the memory of a connection without the replies that wait for the client.
 func (c *conn) memoryBesideReplies() int {
-	n := connOverhead + cap(c.in) + c.arriving.have + c.interests
-	if c.tx != nil {
-		n += c.tx.bytes
-	}
+	n := connOverhead + cap(c.in) + c.requestMemory() + c.interests
 	if c.tls != nil {
 		n += tlsOverhead
 	}

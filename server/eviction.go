@@ -74,8 +74,9 @@ func (s *Server) nearness(e store.Entry) uint64 {
 // does not. The replication log and waiting messages do not count, because evictions
 // make them grow, so that each evicted key would cost the next one. Nor do replies,
 // because they are gone in a moment, and evicted data would not come back.
-// maxmemory-clients and client-output-buffer-limit limit them. Nor does deleted data that
-// a snapshot still needs, because no eviction can free it: see snapshotOverhang.
+// maxmemory-clients and client-output-buffer-limit limit them. Nor do requests that have yet
+// to run: once they are data they would count twice, until clients are measured again. Nor does
+// deleted data that a snapshot still needs, because no eviction can free it: see snapshotOverhang.
 //
 // Only the entries change from one command to the next; the rest is computed once
 // per turn of the loop.

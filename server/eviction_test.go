@@ -285,3 +285,15 @@ func TestAKeyWithoutANameIsEvictedLikeAnyOther(t *testing.T) {
 		})
 	}
 }
+
+func TestAValueThatWasQueuedCountsOnce(t *testing.T) {
+	i := servertest.Start(t, "--maxmemory", "40mb", "--maxmemory-policy", "allkeys-lru")
+	c, other := i.Client(t), i.Client(t)
+	c.Must("OK", "SET", "old", "value")
+	c.Must("OK", "MULTI")
+	c.Must("QUEUED", "SET", "new", strings.Repeat("x", 24<<20))
+	other.Info("memory") // which looks at what clients occupy
+	c.Must("[OK]", "EXEC")
+	c.Must("OK", "SET", "next", "value")
+	c.Must("3", "DBSIZE")
+}

@@ -43,7 +43,7 @@ func (m *memoryPeak) askKernel(s *Server, every time.Duration) bool {
 }
 
 func (m *memoryPeak) note(use memoryUse, unix int64) {
-	m.clients = use.clients - use.replies
+	m.clients = use.clients - use.replies - use.requests
 	if m.startup == 0 {
 		m.startup = use.total
 	}
@@ -54,10 +54,11 @@ func (m *memoryPeak) note(use memoryUse, unix int64) {
 
 // memoryUse says what the server needs, in bytes.
 type memoryUse struct {
-	store   store.MemoryStats
-	clients int64 // of connections; what several of them share counts once
-	replies int64 // the part of clients that holds replies
-	total   int64 // with the log, snapshots and scripts
+	store    store.MemoryStats
+	clients  int64 // of connections; what several of them share counts once
+	replies  int64 // the part of clients that holds replies
+	requests int64 // the part of clients that holds large arguments as they arrive, and queued commands
+	total    int64 // with the log, snapshots and scripts
 }
 
 // memoryUse takes time in proportion to the number of connections only.
@@ -67,6 +68,7 @@ func (s *Server) memoryUse() memoryUse {
 	for _, c := range s.conns {
 		use.clients += int64(c.memoryBesideReplies())
 		use.replies += int64(c.replyMemory() - c.kept)
+		use.requests += int64(c.requestMemory())
 	}
 	use.clients += use.replies
 	use.total = int64(use.store.Used()) + use.clients + s.logMemory() + s.snapshotMemory() + s.scriptMemory() + s.scriptBuffers() + baseMemory

@@ -197,3 +197,16 @@ func TestAnnouncedValuesDisplaceNothing(t *testing.T) {
 	}
 	c.Must("1000", "DBSIZE")
 }
+
+func TestASmallPartOfAStringDoesNotHoldAllOfIt(t *testing.T) {
+	c := servertest.Start(t, "--client-output-buffer-limit", "normal 20mb 0 0").Client(t)
+	c.Must("OK", "SET", "k", large(8<<20, 0))
+	c.Must("OK", "MULTI")
+	for range 10 {
+		c.Must("QUEUED", "GETRANGE", "k", "0", "16383")
+		c.Must("QUEUED", "APPEND", "k", "x")
+	}
+	if replies, _ := c.Do("EXEC").([]any); len(replies) != 20 {
+		t.Errorf("EXEC has %d replies", len(replies))
+	}
+}

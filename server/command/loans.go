@@ -34,9 +34,13 @@ func (c *Call) replyConstant(reply []byte) {
 	c.Out.Raw(reply[end:])
 }
 
+// leastShare says that an eighth of a string is the smallest part to be lent. A loan holds all of the string, and
+// the next write has to copy that.
+const leastShare = 8
+
 // replyPart replies with a part of an entry's string, or all of it.
 func (c *Call) replyPart(e store.Entry, part []byte) {
-	if c.borrows(part) {
+	if c.borrows(part) && len(part) >= e.StringLen()/leastShare {
 		c.replyLent(part, c.Keyspace.Lend(e))
 		return
 	}

@@ -30,13 +30,16 @@ func (k *Keyspace) GiveBack(part int) {
 }
 
 // makeUpFor gives back as much idle memory as is about to be taken: a part at once, and the
-// rest in Step, because the caller does not fill a large block at once either.
+// rest in Step, because the caller does not fill a large block at once either. What is still due from
+// earlier calls goes at once, too: no Step comes between the commands of a pipeline.
 func (a *arena) makeUpFor(size int) {
 	const atOnce = 4 * chunkSize // about a millisecond
-	for given := 0; given < min(size, atOnce) && a.idle.bytes > 0; {
+	due := max(a.idle.due, 0)
+	now := min(size, atOnce+due)
+	for given := 0; given < now && a.idle.bytes > 0; {
 		given += a.giveBack()
 	}
-	a.idle.due = min(max(a.idle.due, 0)+max(size-atOnce, 0), a.idle.bytes)
+	a.idle.due = min(due+size-now, a.idle.bytes)
 }
 
 // giveBack gives the idle memory of one chunk back, or a piece of a mapping. There is some.

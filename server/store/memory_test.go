@@ -343,3 +343,18 @@ func TestLargeBlocksUseTheMemoryOfOthersAgain(t *testing.T) {
 		t.Errorf("16 blocks of at most 5 MiB took %d bytes", most)
 	}
 }
+
+func TestReplacingAHugeBlockAgainAndAgainPilesUpNoIdleMemory(t *testing.T) {
+	a := newArena()
+	defer a.close()
+	const size = 2 * mostReused
+	h := a.alloc(size)
+	for range 20 {
+		next := a.alloc(size)
+		a.free(h)
+		h = next
+	}
+	if a.idle.bytes > 2*size {
+		t.Errorf("%d MiB are idle", a.idle.bytes>>20)
+	}
+}
