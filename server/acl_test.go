@@ -462,6 +462,7 @@ func TestScriptsMayDoWhatTheirUserMay(t *testing.T) {
 		{"NOPERM ACL failure in script: User alice has no permissions to run the 'set' command script: ", []string{"EVAL", "return redis.call('SET', KEYS[1], '1')", "1", "a"}},
 		{"NOPERM ACL failure in script: User alice has no permissions to run the 'set' command", []string{"EVAL", "return redis.pcall('SET', KEYS[1], '1')", "1", "a"}},
 		{"NOPERM ACL failure in script: User alice has no permissions to run the 'set' command script: f", []string{"FCALL", "f", "1", "a"}},
+		{"[<nil> ERR Wrong number of args for redis.acl_check_cmd()]", []string{"EVAL", "return {pcall(redis.acl_check_cmd, 'ECHO')}", "0"}},
 		{"[1 <nil> <nil>]", []string{"EVAL", "return {redis.acl_check_cmd('GET', 'a'), redis.acl_check_cmd('GET', 'b'), redis.acl_check_cmd('SET', 'a', '1')}", "0"}},
 	} {
 		if got := fmt.Sprint(c.Do(test.request...)); !strings.HasPrefix(got, test.want) {
@@ -522,4 +523,12 @@ func TestALoadAnswersTheClientThatItDisconnects(t *testing.T) {
 	doug.Do("SUBSCRIBE", "old")
 	doug.Must("OK", "ACL", "LOAD")
 	doug.AwaitClose()
+}
+
+func TestErrorsDoNotPileUpForAClientWithoutThePassword(t *testing.T) {
+	i := servertest.Start(t, "--requirepass", "secret")
+	admin := i.Client(t)
+	admin.Must("OK", "AUTH", "secret")
+	_, _ = i.Client(t).Conn().Write([]byte(strings.Repeat("PING\r\n", 1_000_000))) // it is hung up on meanwhile
+	admin.AwaitInfo("stats", "client_output_buffer_limit_disconnections", "1")
 }

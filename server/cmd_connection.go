@@ -117,7 +117,7 @@ func (s *Server) authenticate(call *command.Call, name, password []byte) {
 		return
 	}
 	c.login(s, u, true)
-	c.set(flagPassword, u == s.users.Default() && s.managed.users.isOptional(password))
+	c.set(flagPassword, u == s.users.Default() && (!u.NoPass() || s.managed.users.isOptional(password)))
 }
 
 // hello holds the options of HELLO.

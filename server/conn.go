@@ -52,7 +52,7 @@ const (
 	flagAwaitsDisk   // is in s.aof.waiting
 	flagAwaitsQuorum // is in s.quorum.waiting
 	flagStranger     // accepted above maxclients: only a replica may stay
-	flagPassword     // has given a right password although none was needed
+	flagPassword     // has given a right password of the default user
 	flagPassed       // what it sends is for the successor of this primary: see managed_passing.go
 )
 

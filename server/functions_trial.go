@@ -49,7 +49,9 @@ func (t *libraryTrial) load(code string) error {
 func (t *libraryTrial) Call([][]byte, int) (reply []byte, refused string) { return nil, "not now" }
 
 // Allowed is part of script.Host.
-func (t *libraryTrial) Allowed([][]byte) (allowed, known bool) { return false, false }
+func (t *libraryTrial) Allowed([][]byte) (allowed bool, invalid string) {
+	return false, script.UnknownToACL
+}
 
 // SetReplication is part of script.Host.
 func (t *libraryTrial) SetReplication(int) {}

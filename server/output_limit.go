@@ -10,6 +10,10 @@ import (
 // limits for short replies.
 const outputCheck = 64 << 10
 
+// outputBeforeLogin is the limit for a client that has yet to give its password, whatever the configuration
+// says. It holds the errors for a pipeline of 25,000 commands.
+const outputBeforeLogin = 1 << 20
+
 // checkOutputLimit disconnects a client that does not read its replies.
 func (s *Server) checkOutputLimit(c *conn) {
 	waiting := int64(c.waitingMore())
@@ -23,7 +27,7 @@ func (s *Server) checkOutputLimit(c *conn) {
 		return // what waits for a replica is in the log, which has its own limit
 	}
 	limit := s.config.OutputLimits[outputClass(c)]
-	over := limit.Hard > 0 && waiting >= limit.Hard
+	over := limit.Hard > 0 && waiting >= limit.Hard || c.parser.Unauthenticated && waiting >= outputBeforeLogin
 	if limit.Soft > 0 && waiting >= limit.Soft {
 		if c.softSince == 0 {
 			c.softSince = s.clock.Mono

@@ -259,12 +259,15 @@ func (sc *scripting) refusal(spec *command.Spec, args [][]byte) string {
 }
 
 // Allowed implements script.Host.
-func (sc *scripting) Allowed(args [][]byte) (allowed, known bool) {
-	spec, _ := sc.server.commands.Lookup(args)
-	if spec == nil {
-		return false, false
+func (sc *scripting) Allowed(args [][]byte) (allowed bool, invalid string) {
+	switch spec, err := sc.server.commands.Lookup(args); {
+	case spec == nil:
+		return false, script.UnknownToACL
+	case err != nil: // the check looks for keys where a valid request has them
+		return false, "Wrong number of args for redis.acl_check_cmd()"
+	default:
+		return sc.server.aclCheck(&sc.conn, spec, args) == "", ""
 	}
-	return sc.server.aclCheck(&sc.conn, spec, args) == "", true
 }
 
 // SetReplication implements script.Host. Replicas and restarts read the same log, so it has no

@@ -117,10 +117,12 @@ func (s *Server) dispatchOthers(but *conn) {
 			if c != but {
 				s.clientEvent(c, event)
 			}
-		} else if slices.ContainsFunc(s.listeners, func(l listener) bool { return l.fd == fd }) {
+		} else if slices.ContainsFunc(s.listeners, func(l listener) bool { return l.fd == fd }) ||
+			slices.ContainsFunc(s.tls.undecided, func(u *undecided) bool { return u.fd == fd }) {
 			s.reactor.Call(event)
 		}
 	}
+	s.takeShaken()
 }
 
 // writeOthers is writePending for all but one connection.

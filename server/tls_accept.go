@@ -2,6 +2,8 @@ package server
 
 import (
 	"context"
+	"slices"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -24,6 +26,10 @@ type shaking struct {
 	sa     syscall.Sockaddr
 	cancel context.CancelFunc
 	over   bool // the handshake was cancelled, or the server stops
+
+	ended atomic.Bool // the goroutine has set what follows
+	link  *tlslink.Link
+	err   error
 }
 
 // admitTLS begins the handshake with a client.
@@ -43,15 +49,14 @@ func (s *Server) admitTLS(fd int, sa syscall.Sockaddr) {
 	t.shaking = append(t.shaking, h)
 	config := t.set.Server
 	s.background.Go(func() {
-		link, err := tlslink.Server(ctx, fd, config)
+		h.link, h.err = tlslink.Server(ctx, fd, config)
 		cancel()
-		if !s.reactor.Post(func() { s.shaken(h, link, err) }) {
-			reactor.CloseFD(fd)
-		}
+		h.ended.Store(true)
+		s.reactor.Post(s.takeShaken) // if the reactor has ended, stopShaking closes the socket
 	})
 }
 
-// giveUpOldest cancels the oldest handshake; its goroutine posts shaken soon.
+// giveUpOldest cancels the oldest handshake; its goroutine ends soon.
 func (t *tlsState) giveUpOldest() {
 	for _, h := range t.shaking {
 		if !h.over {
@@ -62,15 +67,24 @@ func (t *tlsState) giveUpOldest() {
 	}
 }
 
-// shaken turns a client whose handshake has succeeded into a connection.
-func (s *Server) shaken(h *shaking, link *tlslink.Link, err error) {
+// takeShaken takes in the clients whose handshakes have ended. A slow script calls it, too, since posted
+// functions wait for its end, and the client may have come to kill it.
+func (s *Server) takeShaken() {
 	t := &s.tls
-	for i, o := range t.shaking {
-		if o == h {
-			t.shaking = append(t.shaking[:i:i], t.shaking[i+1:]...)
-			break
+	for !s.stopped {
+		i := slices.IndexFunc(t.shaking, func(h *shaking) bool { return h.ended.Load() })
+		if i < 0 {
+			return
 		}
+		h := t.shaking[i]
+		t.shaking = slices.Delete(t.shaking, i, i+1)
+		s.shaken(h)
 	}
+}
+
+// shaken turns a client whose handshake has succeeded into a connection.
+func (s *Server) shaken(h *shaking) {
+	err := h.err
 	if err == nil && h.over {
 		err = context.Canceled
 	}
@@ -83,7 +97,7 @@ func (s *Server) shaken(h *shaking, link *tlslink.Link, err error) {
 	if c.has(flagClosed) {
 		return
 	}
-	c.tls = &tlsSocket{link: link, fd: h.fd}
+	c.tls = &tlsSocket{link: h.link, fd: h.fd}
 	if s.protects(h.sa) {
 		c.out.Error(protectedModeText)
 		s.stats.rejected++

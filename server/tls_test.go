@@ -291,3 +291,22 @@ func TestAClientThatDoesNotReadOverTLSIsHeldToItsLimit(t *testing.T) {
 		return nil
 	})
 }
+
+func TestANewClientKillsAScriptOverTLS(t *testing.T) {
+	for _, plaintext := range []string{"no", "yes"} {
+		t.Run("plaintext "+plaintext, func(t *testing.T) {
+			e := startTLS(t, newAuthority(t, "server", "client"), "server", "--busy-reply-threshold", "1", "--lockstep-tls-plaintext", plaintext)
+			running, other := e.dial(t, "client"), e.dial(t, "client")
+			other.Must("PONG", "PING")
+			running.Write(servertest.Request("EVAL", "while true do end", "0"))
+			t.Cleanup(func() { other.Do("SCRIPT", "KILL") })
+			servertest.Until(t, "the script runs", func() error {
+				if got := fmt.Sprint(other.Do("PING")); !strings.Contains(got, "BUSY") {
+					return errors.New(got)
+				}
+				return nil
+			})
+			e.dial(t, "client").Must("OK", "SCRIPT", "KILL")
+		})
+	}
+}

@@ -210,17 +210,20 @@ func (c *conn) login(s *Server, u *acl.User, authenticated bool) {
 	c.parser.Unauthenticated = !authenticated && s.authRequired
 }
 
+// awaitsLogin reports whether a connection needs a password that it has not given.
+func (s *Server) awaitsLogin(c *conn) bool { return !c.has(flagAuthenticated) && s.authRequired }
+
 // admission returns why the user of a connection may not run a command; "" when it may. It is
 // called only for connections that are not ordinary in some way.
 func (s *Server) admission(c *conn, spec *command.Spec, args [][]byte) command.ReplyError {
 	switch {
 	case c.has(flagPrimary):
 		return ""
-	case c.has(flagStranger) && !s.introducesReplica(c, spec):
+	case c.has(flagStranger) && !s.introducesReplica(c, spec, args):
 		s.stats.rejected++
 		s.closeAfterReply(c)
 		return errMaxClients
-	case !c.has(flagAuthenticated) && s.authRequired && !spec.Has(command.NoAuth):
+	case s.awaitsLogin(c) && !spec.Has(command.NoAuth):
 		if s.managed.users.awaited {
 			return errUsersAwaited
 		}

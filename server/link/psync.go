@@ -101,7 +101,7 @@ func (f *Feed) Filtered() bool { return f != nil && f.noData && !f.eof }
 // Introduce handles REPLCONF before PSYNC, by which a replica introduces itself. words
 // are the arguments, and reply is the status line that answers them.
 func (f *Feed) Introduce(words [][]byte) (reply, refusal string) {
-	if len(words) == 3 && strings.EqualFold(string(words[0]), "lockstep-hello") {
+	if len(words) == 3 && string(words[0]) == "lockstep-hello" { // no other spelling: the host has checked who sends this one
 		return f.hear(string(words[1]), string(words[2]))
 	}
 	if len(words)%2 != 0 {

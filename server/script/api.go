@@ -200,14 +200,17 @@ func (e *Engine) pcall(t *lua.Thread) int {
 	return 2
 }
 
+// UnknownToACL is what Host.Allowed says of a command that does not exist.
+const UnknownToACL = "Invalid command passed to redis.acl_check_cmd()"
+
 func (e *Engine) aclCheck(t *lua.Thread) int {
 	e.mustRun(t, "redis.acl_check_cmd")
 	if why := e.takeArgs(t); why != "" {
 		e.fail(t, why)
 	}
-	allowed, known := e.host.Allowed(e.args)
-	if !known {
-		e.fail(t, "Invalid command passed to redis.acl_check_cmd()")
+	allowed, invalid := e.host.Allowed(e.args)
+	if invalid != "" {
+		e.fail(t, invalid)
 	}
 	t.Push(lua.Bool(allowed))
 	return 1

@@ -15,9 +15,9 @@ type Host interface {
 	// protocol, valid until the next call. refused, unless empty, says why it was
 	// not run, without an error code if that is ERR.
 	Call(args [][]byte, proto int) (reply []byte, refused string)
-	// Allowed reports whether the user who runs the script may run a command; known is
-	// false when there is no such command.
-	Allowed(args [][]byte) (allowed, known bool)
+	// Allowed reports whether the user who runs the script may run a command; invalid,
+	// unless empty, says why nobody could.
+	Allowed(args [][]byte) (allowed bool, invalid string)
 	// SetReplication chooses where effects go from now on: a bit for the log on
 	// disk and one for replicas.
 	SetReplication(flags int)

@@ -13,10 +13,10 @@ type quietHost struct{ interrupts int }
 func (*quietHost) Call(args [][]byte, _ int) (reply []byte, refused string) {
 	return append(append([]byte("+"), args[0]...), "\r\n"...), ""
 }
-func (*quietHost) Allowed([][]byte) (allowed, known bool) { return true, true }
-func (*quietHost) SetReplication(int)                     {}
-func (*quietHost) Log(int, string)                        {}
-func (*quietHost) CountError(string)                      {}
+func (*quietHost) Allowed([][]byte) (allowed bool, invalid string) { return true, "" }
+func (*quietHost) SetReplication(int)                              {}
+func (*quietHost) Log(int, string)                                 {}
+func (*quietHost) CountError(string)                               {}
 func (h *quietHost) Interrupt() string {
 	if h.interrupts++; h.interrupts > 50 {
 		return "Script killed"

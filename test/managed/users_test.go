@@ -378,7 +378,35 @@ func TestNoSpellingOfAnEpochLetsAClientFenceAnOpenCluster(t *testing.T) {
 	m := newCluster(t, longLease).start("demo-1")
 	m.lead()
 	for _, epoch := range []string{"2", "02", "+2"} {
-		m.Client(t).Do("REPLCONF", "lockstep-hello", epoch, strings.Repeat("a", 40))
-		m.Client(t).Must("OK", "SET", "key", epoch)
+		for _, hello := range []string{"lockstep-hello", "LOCKSTEP-HELLO", "lock\u017ftep-hello"} { // Unicode folds the long s to s
+			m.Client(t).Do("REPLCONF", hello, epoch, strings.Repeat("a", 40))
+			m.Client(t).Must("OK", "SET", "key", epoch)
+		}
+	}
+}
+
+func TestWhoGaveThePasswordBeforeAClusterWasOpenedStaysWhenItCloses(t *testing.T) {
+	c := newCluster(t, longLease)
+	c.users = []instance.User{application("a")}
+	m := c.start("demo-1")
+	m.lead()
+	early := m.login(t, "a")
+	open := application("a")
+	open.NoPassword = true
+	m.admit(open)
+	m.admit(application("a"))
+	early.Must("PONG", "PING")
+}
+
+func TestAClientWithoutThePasswordDoesNotStayAboveMaxclients(t *testing.T) {
+	c := newCluster(t, longLease)
+	c.users = []instance.User{application("a")}
+	m := c.start("demo-1", "--maxclients", "1")
+	m.lead()
+	m.login(t, "a")
+	stranger := m.Client(t)
+	stranger.Do("REPLCONF", "listening-port", "1")
+	if got := stranger.Do("GET", "key"); !refused(got, "ERR") {
+		t.Errorf("after REPLCONF, one client too many was answered with %v", got)
 	}
 }
