@@ -46,7 +46,8 @@ type UserSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[(]?([-+~%&][^ \\t\\r\\n]+|(?i:(all|reset)(keys|channels|commands|dbs)|nocommands)[)]?|(?i:db=)[^ \\t\\r\\n]+|[()])( +[(]?([-+~%&][^ \\t\\r\\n]+|(?i:(all|reset)(keys|channels|commands|dbs)|nocommands)[)]?|(?i:db=)[^ \\t\\r\\n]+|[()]))*$')",message="users: rules must be words of ACL SETUSER about commands (+get -@dangerous), keys (~cache:*) and channels (&news) with spaces between them; the password belongs into the Secret of passwordSecret, and a user is on as long as it is listed"
 	Rules string `json:"rules"`
 
-	// databases that the user may select and use; all of them when it is left out.
+	// databases that the user may select and use; all of them when it is left out. They
+	// limit the selectors in rules, too.
 	// +kubebuilder:validation:MaxItems=64
 	// +kubebuilder:validation:items:Minimum=0
 	// +kubebuilder:validation:items:Maximum=16383
@@ -61,9 +62,55 @@ func (u UserSpec) Words() []string {
 	if len(u.Databases) == 0 {
 		return words
 	}
-	numbers := make([]string, len(u.Databases))
-	for i, db := range slices.Sorted(slices.Values(u.Databases)) {
+	// A selector begins with all databases, whatever the user has, so each gets a last rule about
+	// them. For the server it reaches from a word that begins with ( to the next that ends with ),
+	// and other parentheses belong to patterns.
+	begin := -1
+	for i, word := range words {
+		if begin < 0 && strings.HasPrefix(word, "(") {
+			begin = i
+		}
+		if rest, ends := strings.CutSuffix(word, ")"); ends && begin >= 0 {
+			selector := strings.Join(words[begin:i+1], " ")
+			// In the same word, because the rest may end with a parenthesis too.
+			words[i] = rest + " " + databasesRule(u.databasesOf(selector)) + ")"
+			begin = -1
+		}
+	}
+	return append(words, databasesRule(u.Databases))
+}
+
+// databasesOf returns those of the user's databases that a selector, written with its
+// parentheses, allows: one that names fewer must not gain the others.
+func (u UserSpec) databasesOf(selector string) []int32 {
+	allowed := u.Databases
+	for rule := range strings.FieldsSeq(strings.ToLower(selector[1 : len(selector)-1])) {
+		switch list, named := strings.CutPrefix(rule, "db="); {
+		case rule == "alldbs":
+			allowed = u.Databases
+		case rule == "resetdbs":
+			allowed = nil
+		case named:
+			allowed = nil
+			for number := range strings.SplitSeq(list, ",") {
+				// The server reports what is no number.
+				if db, err := strconv.ParseInt(number, 10, 32); err == nil && slices.Contains(u.Databases, int32(db)) {
+					allowed = append(allowed, int32(db))
+				}
+			}
+		}
+	}
+	return allowed
+}
+
+// databasesRule allows these databases and no others.
+func databasesRule(databases []int32) string {
+	if len(databases) == 0 {
+		return "resetdbs"
+	}
+	numbers := make([]string, len(databases))
+	for i, db := range slices.Sorted(slices.Values(databases)) {
 		numbers[i] = strconv.Itoa(int(db))
 	}
-	return append(words, "db="+strings.Join(numbers, ","))
+	return "db=" + strings.Join(numbers, ",")
 }

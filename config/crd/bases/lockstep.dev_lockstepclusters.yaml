@@ -2246,8 +2246,9 @@ spec:
                   description: UserSpec is a user of the cluster.
                   properties:
                     databases:
-                      description: databases that the user may select and use; all
-                        of them when it is left out.
+                      description: |-
+                        databases that the user may select and use; all of them when it is left out. They
+                        limit the selectors in rules, too.
                       items:
                         format: int32
                         maximum: 16383
