@@ -38,8 +38,8 @@ func (p *pass) changePods(ctx context.Context) error {
 			failures = append(failures, err)
 		}
 	}
-	// Do not delete an outdated pod while its successor could not start.
-	if d := p.decision.DeletePod; d != nil && (d.Reason != decide.DeleteOutdated || p.configured()) {
+	// Do not delete an outdated pod while its successor could not start, or might lock a user out.
+	if d := p.decision.DeletePod; d != nil && (d.Reason != decide.DeleteOutdated || p.configured() && p.decidedOnPresentUsers()) {
 		failures = append(failures, p.deletePod(ctx, *d))
 	}
 	if answer := p.decision.DropSwitchover; answer != nil {

@@ -107,6 +107,13 @@ func (p *pass) ensureUsers(ctx context.Context) error {
 	return nil
 }
 
+// decidedOnPresentUsers reports whether the decision knew the users of the present spec. They are read
+// after it, so the first decision after an edit knows nothing of a mistake in them.
+func (p *pass) decidedOnPresentUsers() bool {
+	known := &p.memory.users
+	return known.generation == p.c.Generation && known.Version == p.obs.Users.Version
+}
+
 // versionOf names what a request says.
 func versionOf(r instance.UsersRequest) string {
 	text, err := json.Marshal(r)

@@ -155,6 +155,38 @@ func TestUsersOfTheSpecReachEveryInstance(t *testing.T) {
 	s.eventuallyCondition(v1alpha1.ConditionUsersReady, metav1.ConditionFalse, v1alpha1.ReasonUserWrong, "user reader: Unknown command")
 }
 
+// edit changes the spec of the cluster demo.
+func (s *scene) edit(change func(*v1alpha1.LockstepClusterSpec)) {
+	s.t.Helper()
+	c := s.get("demo")
+	next := c.DeepCopy()
+	change(&next.Spec)
+	next.Generation++ // as an API server does, and the client in memory does not
+	if err := s.client.Patch(s.t.Context(), next, client.MergeFrom(c)); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+// TestAMistakeInAUsersRulesHoldsTheUpdateThatComesWithIt: new pods had no earlier rules to go on with, and
+// one edit locked the user out everywhere.
+func TestAMistakeInAUsersRulesHoldsTheUpdateThatComesWithIt(t *testing.T) {
+	s := newScene(t)
+	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1})
+	s.ready()
+	before := s.podUID("demo-1")
+	s.edit(func(spec *v1alpha1.LockstepClusterSpec) {
+		spec.Image, spec.Users = "lockstep:next", []v1alpha1.UserSpec{{Name: v1alpha1.DefaultUser, Rules: "~* +nonsense"}}
+	})
+	s.eventuallyCondition(v1alpha1.ConditionRollingUpdate, metav1.ConditionTrue, v1alpha1.ReasonUpdateWaiting, "user default: Unknown command")
+	if s.podUID("demo-1") != before {
+		t.Fatal("the pod was replaced")
+	}
+	s.edit(func(spec *v1alpha1.LockstepClusterSpec) { spec.Users[0].Rules = "~* +get" })
+	s.eventuallyCluster("the mended spec has its pod", func(c *v1alpha1.LockstepCluster) bool {
+		return s.podUID("demo-1") != before && isReady(c)
+	})
+}
+
 // A secret of that name may come from a vault, whose tool would fight for it.
 func TestASecretThatSomebodyElseKeepsIsTakenAsItIs(t *testing.T) {
 	s := newScene(t)

@@ -7,6 +7,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 )
@@ -77,14 +78,23 @@ func (s situation) accessClosed() metav1.Condition {
 	return condition(kind, true, v1alpha1.ReasonPasswordRequired, "everybody needs a password; Secret %s has one for your programs", secret)
 }
 
-func (s situation) usersReady() metav1.Condition {
-	const kind = v1alpha1.ConditionUsersReady
-	var mistakes, behind []string
+// usersOf is what an instance knows of the users; nil when it is not in touch, or of a version
+// without them.
+func (s situation) usersOf(m Member) *instance.UsersState {
+	if !m.View.Heard(s.now, s.silence) {
+		return nil
+	}
+	return m.View.Status.Users
+}
+
+// usersReported returns the mistakes that instances find in the users' rules, and the instances
+// that do not know the present users.
+func (s situation) usersReported() (mistakes, behind []string) {
 	for _, m := range s.obs.Members {
-		if !m.View.Heard(s.now, s.silence) || m.View.Status.Users == nil {
+		known := s.usersOf(m)
+		if known == nil {
 			continue
 		}
-		known := m.View.Status.Users
 		if known.Version != s.obs.Users.Version {
 			behind = append(behind, m.Name)
 		}
@@ -94,6 +104,12 @@ func (s situation) usersReady() metav1.Condition {
 			}
 		}
 	}
+	return mistakes, behind
+}
+
+func (s situation) usersReady() metav1.Condition {
+	const kind = v1alpha1.ConditionUsersReady
+	mistakes, behind := s.usersReported()
 	switch {
 	case s.obs.Users.Version == "":
 		c := condition(kind, false, v1alpha1.ReasonUsersPending, "the operator has not read the passwords yet")
@@ -102,7 +118,7 @@ func (s situation) usersReady() metav1.Condition {
 	case len(s.obs.Users.Wrong) > 0:
 		return condition(kind, false, v1alpha1.ReasonPasswordMissing, "%s", strings.Join(s.obs.Users.Wrong, "; "))
 	case len(mistakes) > 0:
-		return condition(kind, false, v1alpha1.ReasonUserWrong, "%s; the rules before that stay in force, and a new user cannot log in", strings.Join(mistakes, "; "))
+		return condition(kind, false, v1alpha1.ReasonUserWrong, "%s; an instance that knew the user keeps the rules before that, and at any other, such as a new one, the user cannot log in", strings.Join(mistakes, "; "))
 	case len(behind) > 0:
 		return condition(kind, false, v1alpha1.ReasonUsersPending, "%s: to be told the present users", strings.Join(behind, ", "))
 	}

@@ -270,6 +270,13 @@ func (s situation) rollingUpdate() metav1.Condition {
 		return condition(kind, true, v1alpha1.ReasonUpdateWaiting, "to be replaced: %s; waiting for every instance to be ready, and these are not: %s",
 			strings.Join(outdated, ", "), strings.Join(awaited, ", "))
 	}
+	if mistakes := s.mistakesInTheWay(); len(mistakes) > 0 {
+		return condition(kind, true, v1alpha1.ReasonUpdateWaiting, "to be replaced: %s; waiting for spec.users to be mended, because a new pod may lock a user out: %s",
+			strings.Join(outdated, ", "), strings.Join(mistakes, "; "))
+	}
+	if s.rulesUntried() {
+		return condition(kind, true, v1alpha1.ReasonUpdateWaiting, "to be replaced: %s; waiting for the primary to be told the present users", strings.Join(outdated, ", "))
+	}
 	if next := slices.IndexFunc(s.obs.Members, func(m Member) bool { return m.Wanted && m.Pod.Outdated && m.Name != s.status.Primary }); next >= 0 {
 		if behind := s.awaitedInsteadOf(s.obs.Members[next]); len(behind) > 0 {
 			return condition(kind, true, v1alpha1.ReasonUpdateWaiting, "to be replaced: %s; waiting for replicas to catch up with the primary: %s",

@@ -38,7 +38,7 @@ func (s situation) plannedMove() (PlannedMove, bool) {
 		return move("", v1alpha1.FailoverSwitchover), true
 	case !s.primary.Wanted:
 		return move(s.bestTarget(), v1alpha1.FailoverScaleDown), true
-	case pod.Outdated && s.onlyPrimaryOutdated():
+	case pod.Outdated && s.onlyPrimaryOutdated() && len(s.mistakesInTheWay()) == 0:
 		return move(s.bestTarget(), v1alpha1.FailoverRollingUpdate), true
 	case s.diskFails() && s.mayLeaveDisk():
 		return move(s.targetWithDisk(), v1alpha1.FailoverStorageFailed), true

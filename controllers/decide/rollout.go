@@ -61,12 +61,37 @@ func (s situation) nextInTurn(outdated []Member) *PodDeletion {
 	if !s.allReady() {
 		return s.outdatedWithoutPrimary(outdated)
 	}
+	if s.rulesUntried() || len(s.mistakesInTheWay()) > 0 {
+		return nil
+	}
 	for _, m := range outdated {
 		if m.Name != s.status.Primary && len(s.awaitedInsteadOf(m)) == 0 || s.alone() {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteOutdated}
 		}
 	}
 	return nil
+}
+
+// mistakesInTheWay are the mistakes in the users' rules for which an update waits. A running instance
+// goes on with the rules before them, but one that starts empty has none, and locks the user out. They
+// do not count when a pod that the spec asks for understands the rules: then the update is the cure.
+func (s situation) mistakesInTheWay() []string {
+	for _, m := range s.obs.Members {
+		known := s.usersOf(m)
+		if m.Wanted && !m.Pod.Outdated && known != nil && known.Version == s.obs.Users.Version && len(known.Mistakes) == 0 {
+			return nil
+		}
+	}
+	mistakes, _ := s.usersReported()
+	return mistakes
+}
+
+// rulesUntried reports whether the primary still has earlier users, so that a mistake in the present
+// ones would not show yet. One that cannot store them names no version, and is not waited for: the
+// update may bring the larger volume.
+func (s situation) rulesUntried() bool {
+	known := s.usersOf(s.primary)
+	return known != nil && known.Version != "" && known.Version != s.obs.Users.Version
 }
 
 // awaitedInsteadOf are the replicas that have to catch up before another one can go; nil when enough have. A

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
@@ -42,6 +43,17 @@ func failedOver(since time.Duration) func(*v1alpha1.LockstepCluster, *Observatio
 	}
 }
 
+// toldUsers has told every instance the present users, in whose rules the named ones find a mistake.
+func toldUsers(o *Observation, puzzled ...string) {
+	o.Users.Version = "present"
+	for _, m := range o.Members {
+		m.View.Status.Users = &instance.UsersState{Version: o.Users.Version}
+		if slices.Contains(puzzled, m.Name) {
+			m.View.Status.Users.Mistakes = []instance.UserMistake{{User: "reader", Message: "Unknown command"}}
+		}
+	}
+}
+
 func TestWhichPodAnUpdateReplacesNext(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
@@ -59,6 +71,29 @@ func TestWhichPodAnUpdateReplacesNext(t *testing.T) {
 			outdated(o)
 			o.Members[0].View.Status.Offset = ptr(int64(1 << 30))
 		}, "demo-2"},
+		{"none goes while the rules of a user have a mistake", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			outdated(o)
+			toldUsers(o, "demo-1", "demo-2", "demo-3")
+		}, ""},
+		{"nor before the primary has seen the rules", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			outdated(o)
+			toldUsers(o)
+			o.Users.Version = "newer"
+		}, ""},
+		{"a primary that cannot store the users does not hold the update, which may bring a larger volume", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			outdated(o)
+			toldUsers(o)
+			o.Members[0].View.Status.Users.Version = ""
+		}, "demo-2"},
+		{"a rollback replaces the server that does not understand a rule", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			outdated(o, "demo-1", "demo-3")
+			toldUsers(o, "demo-2")
+		}, "demo-2"},
+		{"a mistake in the rules does not keep a pod that crash-loops", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			outdated(o)
+			toldUsers(o, "demo-1", "demo-2", "demo-3")
+			crashLooping(&o.Members[2])
+		}, "demo-3"},
 		{"a mistake stops at one instance", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			outdated(o, "demo-2")
 			crashLooping(&o.Members[1])
@@ -178,6 +213,18 @@ func TestWhichPodAnUpdateReplacesNext(t *testing.T) {
 				t.Errorf("replaces %q, want %q; the step is %s %s (%s)", got, tt.want, d.Step.Kind, d.Step.Why, d.Step.Message)
 			}
 		})
+	}
+}
+
+// TestAnUpdateKeepsThePrimaryWhileRulesHaveAMistake: it may be the last instance that knows the user.
+func TestAnUpdateKeepsThePrimaryWhileRulesHaveAMistake(t *testing.T) {
+	for want, puzzled := range map[bool][]string{true: nil, false: {"demo-1", "demo-2", "demo-3"}} {
+		c, obs := wellCluster()
+		outdated(&obs, "demo-2", "demo-3")
+		toldUsers(&obs, puzzled...)
+		if _, moves := newSituation(c, obs, testNow).plannedMove(); moves != want {
+			t.Errorf("with mistakes at %v the primary moves: %v, want %v", puzzled, moves, want)
+		}
 	}
 }
 
