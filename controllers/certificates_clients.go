@@ -39,6 +39,7 @@ type clientCerts struct {
 	due        time.Time
 	read       time.Time         // when the secret was last looked at
 	stored     bool              // there is a secret, which the pods can mount
+	storedCA   bool              // it holds authorities of clients
 	wanted     *x509.Certificate // nil: not known
 	askedAt    time.Time
 	shown      map[string]decide.ShownCertificate // by the instance's name
@@ -62,6 +63,8 @@ func (p *pass) ensureClientCertificate(ctx context.Context) error {
 	if err != nil || have == nil && p.memory.certsDue.IsZero() { // the authority comes first
 		return err
 	}
+	presentCA := have.Data[desired.ClientCAKey]
+	m.storedCA = len(presentCA) > 0
 	present := pki.Pair{}
 	if m.stored = have.UID != ""; m.stored {
 		present = pki.Pair{Cert: have.Data[corev1.TLSCertKey], Key: have.Data[corev1.TLSPrivateKeyKey]}
@@ -81,6 +84,9 @@ func (p *pass) ensureClientCertificate(ctx context.Context) error {
 			return nil
 		}
 		content[desired.ClientCAKey] = []byte(authorities)
+	} else if m.storedCA && slices.ContainsFunc(p.obs.Members, func(one decide.Member) bool { return one.Pod.Outdated }) {
+		// The configuration of an old pod may name the file, and its server could not start again.
+		content[desired.ClientCAKey] = presentCA
 	}
 	cert, err := pair.Check(p.Now())
 	if err != nil {
@@ -89,7 +95,7 @@ func (p *pass) ensureClientCertificate(ctx context.Context) error {
 	if err := p.putSecret(ctx, have, desired.Secret(p.c, name, content)); err != nil {
 		return err
 	}
-	m.stored = true
+	m.stored, m.storedCA = true, len(content[desired.ClientCAKey]) > 0
 	trusted, err := p.ownSecret(ctx, desired.TrustSecretName(p.c.Name))
 	if err != nil {
 		return err
@@ -105,6 +111,11 @@ func (p *pass) ensureClientCertificate(ctx context.Context) error {
 		m.due = p.Now().Add(foreignCertEvery)
 	}
 	return nil
+}
+
+// serves reports whether the secret has every file that a server with these settings reads.
+func (m *clientCerts) serves(tls *v1alpha1.TLSSpec) bool {
+	return tls == nil || m.stored && (tls.ClientCASecret == nil || m.storedCA)
 }
 
 // clientPair is the certificate to show, with what clients need to trust it. It is empty when

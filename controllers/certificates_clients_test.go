@@ -173,3 +173,48 @@ func TestAnInstanceThatStartsLateIsAskedForItsCertificateToo(t *testing.T) {
 		t.Error("an instance that is not wanted any more is waited for")
 	}
 }
+
+// authoritiesIn names the certificate of a secret as the authority of the clients.
+func authoritiesIn(secret string) *corev1.SecretKeySelector {
+	return &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: secret}, Key: corev1.TLSCertKey}
+}
+
+// TestAuthoritiesOfClientsThatCannotBeReadReplaceNoPod: the secret that pods mount was there from before,
+// and the new pod's server ended for want of the one file.
+func TestAuthoritiesOfClientsThatCannotBeReadReplaceNoPod(t *testing.T) {
+	s := newScene(t)
+	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1, TLS: &v1alpha1.TLSSpec{}})
+	s.ready()
+	before := s.podUID("demo-1")
+	s.edit(func(spec *v1alpha1.LockstepClusterSpec) { spec.TLS.ClientCASecret = authoritiesIn("clients") })
+	s.eventuallyCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonCredentialMissing, "secret clients")
+	s.writeCertificate("clients", []byte("no PEM"), []byte("no key"))
+	s.eventuallyCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonCertificatesInvalid, "secret clients")
+	if s.podUID("demo-1") != before {
+		t.Fatal("the pod was replaced")
+	}
+	s.certificateOf("clients")
+	s.eventuallyCluster("the pod is replaced once there are authorities", func(c *v1alpha1.LockstepCluster) bool {
+		return s.podUID("demo-1") != before && isReady(c)
+	})
+}
+
+// TestAuthoritiesOfClientsStayWhileAPodNamesThem: they went with the field, and the server of an old pod could
+// not start again.
+func TestAuthoritiesOfClientsStayWhileAPodNamesThem(t *testing.T) {
+	s := newScene(t)
+	s.certificateOf("clients")
+	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1, TLS: &v1alpha1.TLSSpec{ClientCASecret: authoritiesIn("clients")}})
+	s.ready()
+	stored := func() bool { return len(s.secret(desired.ClientSecretName("demo")).Data[desired.ClientCAKey]) > 0 }
+	s.edit(func(spec *v1alpha1.LockstepClusterSpec) {
+		spec.TLS.ClientCASecret = nil
+		spec.Users = []v1alpha1.UserSpec{{Name: v1alpha1.DefaultUser, Rules: "+nonsense"}} // keeps the old pod
+	})
+	s.eventuallyCondition(v1alpha1.ConditionUsersReady, metav1.ConditionFalse, v1alpha1.ReasonUserWrong)
+	if !stored() {
+		t.Fatal("the authorities are gone, and the old pod's configuration names their file")
+	}
+	s.edit(func(spec *v1alpha1.LockstepClusterSpec) { spec.Users = nil })
+	s.eventually("the authorities go after the last old pod", func() (bool, string) { return !stored(), "they are in the secret" })
+}

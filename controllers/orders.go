@@ -54,10 +54,10 @@ func (p *pass) changePods(ctx context.Context) error {
 	return errors.Join(failures...)
 }
 
-// configured reports whether the configuration and the certificate that a new pod mounts have been stored.
+// configured reports whether the configuration and the certificates that a new pod mounts have been stored.
 func (p *pass) configured() bool {
 	_, stored := p.memory.applied["ConfigMap/"+desired.ConfigMap(p.c).Name]
-	return stored && (p.c.Spec.TLS == nil || p.memory.clientCerts.stored)
+	return stored && p.memory.clientCerts.serves(p.c.Spec.TLS)
 }
 
 func (p *pass) tellFollowers(ctx context.Context, orders []decide.FollowOrder) {
