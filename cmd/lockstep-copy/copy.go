@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -105,13 +106,12 @@ type value struct {
 // read leaves out keys that have gone since they were named.
 func read(ctx context.Context, from *redis.Client, keys []string, unread *refusals) ([]value, error) {
 	payloads, ttls := make([]*redis.StringCmd, len(keys)), make([]*redis.Cmd, len(keys))
-	_, err := from.Pipelined(ctx, func(p redis.Pipeliner) error {
+	_, err := pipeline(ctx, from, func(p redis.Pipeliner) {
 		for i, key := range keys {
 			payloads[i], ttls[i] = p.Dump(ctx, key), p.Do(ctx, "PTTL", key)
 		}
-		return nil
 	})
-	if err != nil && !answered(err) {
+	if err != nil {
 		return nil, err
 	}
 	var values []value
@@ -138,13 +138,12 @@ func read(ctx context.Context, from *redis.Client, keys []string, unread *refusa
 }
 
 func write(ctx context.Context, to *redis.Client, values []value, refused *refusals) (written int, err error) {
-	replies, err := to.Pipelined(ctx, func(p redis.Pipeliner) error {
+	replies, err := pipeline(ctx, to, func(p redis.Pipeliner) {
 		for _, v := range values {
 			p.RestoreReplace(ctx, v.key, v.ttl, v.payload)
 		}
-		return nil
 	})
-	if err != nil && !answered(err) {
+	if err != nil {
 		return 0, err
 	}
 	for i, reply := range replies {
@@ -158,6 +157,19 @@ func write(ctx context.Context, to *redis.Client, values []value, refused *refus
 		}
 	}
 	return written, nil
+}
+
+// pipeline sends commands at once. Without an error each of them has its own reply, which may be a
+// refusal. A server may also refuse the connection, for its password or its database: then no command
+// was sent, and none of them has an error.
+func pipeline(ctx context.Context, c *redis.Client, queue func(redis.Pipeliner)) ([]redis.Cmder, error) {
+	p := c.Pipeline()
+	queue(p)
+	replies, err := p.Exec(ctx)
+	if answered(err) && slices.ContainsFunc(replies, func(r redis.Cmder) bool { return errors.Is(r.Err(), err) }) {
+		return replies, nil
+	}
+	return replies, err
 }
 
 // answered says whether an error is a server's answer, so that the connection can go on.

@@ -66,3 +66,33 @@ func TestCopiesWhatTheSourceDoesNotRefuse(t *testing.T) {
 		t.Errorf("%d keys were copied; want 2", done.copied)
 	}
 }
+
+// TestATargetThatRefusesTheConnectionHasCopiedNothing: every key counted as written.
+func TestATargetThatRefusesTheConnectionHasCopiedNothing(t *testing.T) {
+	from := servertest.Start(t)
+	source := from.Client(t)
+	source.Do("SELECT", "3")
+	source.Do("SET", "k", "v")
+	for want, directives := range map[string][]string{
+		"WRONGPASS":    {"--requirepass", "another"},
+		"out of range": {"--requirepass", "password", "--databases", "2"},
+	} {
+		to := servertest.Start(t, directives...)
+		done, err := copyAll(context.Background(), fmt.Sprintf("redis://127.0.0.1:%d", from.Port), fmt.Sprintf("redis://:password@127.0.0.1:%d", to.Port), false)
+		if done.copied != 0 || err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%d keys were copied, and the error is %v; want none, and %s", done.copied, err, want)
+		}
+	}
+}
+
+// TestADatabaseInTheURLIsRefused: it was ignored, and -prune emptied the other databases of the target.
+func TestADatabaseInTheURLIsRefused(t *testing.T) {
+	for address, refused := range map[string]bool{
+		"redis://old/3": true, "redis://old/0": true, "rediss://old?db=3": true, "unix:///run/redis.sock?db=3": true,
+		"redis://old": false, "redis://old/": false, "unix:///run/redis.sock": false,
+	} {
+		if _, err := newEnd("source", address); (err != nil) != refused {
+			t.Errorf("%s: the error is %v", address, err)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"net/url"
 	"strconv"
 	"strings"
 	"time"
@@ -16,14 +17,23 @@ type end struct {
 	options *redis.Options
 }
 
-func newEnd(name, url string) (*end, error) {
-	options, err := redis.ParseURL(url)
+func newEnd(name, address string) (*end, error) {
+	options, err := redis.ParseURL(address)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	if namesDatabase(address) {
+		return nil, fmt.Errorf("%s: the URL names database %d, but all databases are copied, and pruned with -prune: leave the number out if you want that", name, options.DB)
 	}
 	options.Protocol, options.DisableIdentity = 2, true // an old server knows neither
 	options.ReadTimeout, options.WriteTimeout = time.Minute, time.Minute
 	return &end{name, options}, nil
+}
+
+// namesDatabase also tells database 0 from none, which the parsed options do not.
+func namesDatabase(address string) bool {
+	u, err := url.Parse(address)
+	return err == nil && (u.Query().Has("db") || u.Scheme != "unix" && strings.Trim(u.Path, "/") != "")
 }
 
 func (e *end) client(db int) *redis.Client {

@@ -17,6 +17,7 @@ const usage = `usage: lockstep-copy [-prune] FROM TO
 Copies every key of FROM, with its time to live, and the function libraries to TO,
 where it replaces keys of the same name. Both are URLs, such as
 redis://:PASSWORD@HOST:6379 or, encrypted, rediss://USER:PASSWORD@HOST:6379.
+All databases are copied, so the URLs name none.
 
 What is written to FROM meanwhile may be missing. Copy once while clients write, to
 see how long it takes, and once more when they have stopped.
