@@ -36,7 +36,7 @@ func fromLog(dir string, log *aof.Stored, until time.Time, owner string) (done s
 	if !until.IsZero() {
 		what = "until " + stamp(until)
 	}
-	there, err := mark(dir, fmt.Sprintf("log, %s\n", what), owner)
+	there, err := mark(dir, fmt.Sprintf("log %s, %s\n", log.Manifest(), what), owner)
 	if there || err != nil {
 		return "", err
 	}

@@ -167,3 +167,30 @@ func TestALogOfAnotherServerHasNoTimes(t *testing.T) {
 	}
 	servertest.Start(t, "--appendonly", "yes", "--dir", into).Client(t).Must("1", "GET", "a")
 }
+
+// TestAnEarlierRecoveryDoesNotPassForThisOne: a cluster that was created again over its old volume, to begin
+// with another log, went on with its old data.
+func TestAnEarlierRecoveryDoesNotPassForThisOne(t *testing.T) {
+	logged := func() string {
+		dir := t.TempDir()
+		servertest.Start(t, "--appendonly", "yes", "--appendfsync", "always", "--dir", dir).Client(t).Must("OK", "SET", "key", "value")
+		return dir
+	}
+	first, second := logged(), logged()
+	for _, tt := range []struct {
+		name, before, source, owner string
+		err                         error
+	}{
+		{"another cluster, whose source is mounted in the same place", "cluster", first, "another", seed.ErrHoldsData},
+		{"another log", "", second, "", seed.ErrHoldsData},
+		{"the same once more", "", first, "", nil},
+	} {
+		dir := t.TempDir()
+		if _, err := seed.Fill(dir, first, time.Time{}, tt.before); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := seed.Fill(dir, tt.source, time.Time{}, tt.owner); !errors.Is(err, tt.err) {
+			t.Errorf("%s: error %v, want %v", tt.name, err, tt.err)
+		}
+	}
+}

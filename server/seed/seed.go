@@ -36,8 +36,8 @@ var ErrHoldsData = errors.New("holds data already, and is left as it is")
 // Time), everything. done says what was copied, for people; empty when nothing had to be.
 //
 // Fill may be cut off at any time and called again: a directory that was filled from the same source,
-// with all that was written since, stays as it is. That also goes for one with other data, and then the
-// error is ErrHoldsData.
+// with all that was written since, stays as it is. That also goes for one with other data, or that was
+// filled for another owner, and then the error is ErrHoldsData.
 //
 // owner names whose data it is going to be, and may be empty. What was filled for the same owner stays as it
 // is, even if the source has changed since or is gone: when a node restarts, Kubernetes has its pods do all of
@@ -106,12 +106,16 @@ func holdsData(dir string) bool {
 }
 
 // mark notes in a new directory what its data begins with, and whose it is. there reports whether the data
-// from that source is there already.
+// from that source is there already, for that owner. What was filled for another one is other data: it has
+// been written to since, and each cluster finds its source under the same path.
 func mark(dir, source, owner string) (there bool, err error) {
+	if owner != "" {
+		source += forLine(owner)
+	}
 	path := filepath.Join(dir, markName)
 	has := holdsData(dir)
 	switch known, err := os.ReadFile(path); {
-	case err == nil && strings.HasPrefix(string(known), source) && has:
+	case err == nil && string(known) == source && has:
 		return true, nil
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return false, fmt.Errorf("read what the data began with: %w", err)
@@ -119,9 +123,6 @@ func mark(dir, source, owner string) (there bool, err error) {
 		return false, fmt.Errorf("%s %w: delete its volume claim, or do without the data to begin with", dir, ErrHoldsData)
 	}
 	// Before the data: a directory with data and without this mark is somebody else's.
-	if owner != "" {
-		source += forLine(owner)
-	}
 	if err := durable.Replace(path, []byte(source), 0o640); err != nil {
 		return false, fmt.Errorf("note what the data begins with: %w", err)
 	}

@@ -81,6 +81,7 @@ func TestAPodWhoseNodeRestartsDoesNotNeedTheBackupAgain(t *testing.T) {
 		{"it was replaced", func() { write(source, "REDIS0011 tonight") }, "cluster", nil},
 		{"it is gone", func() { _ = os.Remove(source) }, "cluster", nil},
 		{"another cluster asks for it", func() { write(source, "REDIS0011 tonight") }, "another", seed.ErrHoldsData},
+		{"another cluster asks for the very same", func() {}, "another", seed.ErrHoldsData},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			write(source, "REDIS0011 yesterday")
