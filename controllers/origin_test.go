@@ -260,9 +260,10 @@ func (i *fakeInstance) hasLeft() bool {
 	return i.left
 }
 
-// TestAMissingSecretIsNamed, and the cluster goes on when it is there.
-func TestAMissingSecretIsNamed(t *testing.T) {
-	s := newScene(t)
+// createWithoutSecret creates a cluster that moves in, and waits until it misses the old server's password.
+func (s *scene) createWithoutSecret() {
+	t := s.t
+	t.Helper()
 	s.newOrigin()
 	secret := &corev1.Secret{}
 	if err := s.client.Get(t.Context(), types.NamespacedName{Namespace: s.namespace, Name: "old"}, secret); err != nil {
@@ -276,6 +277,27 @@ func TestAMissingSecretIsNamed(t *testing.T) {
 		stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
 		return stalled != nil && stalled.Reason == v1alpha1.ReasonCredentialMissing
 	})
+}
+
+// TestAMissingSecretIsNamed, and the cluster goes on when it is there.
+func TestAMissingSecretIsNamed(t *testing.T) {
+	s := newScene(t)
+	s.createWithoutSecret()
 	s.setPassword("secret")
 	s.inStep()
+}
+
+// TestAClusterGivesUpMovingInBeforeItHasFollowed: its primary had no origin to leave, so the cluster moved
+// in for ever, without replicas.
+func TestAClusterGivesUpMovingInBeforeItHasFollowed(t *testing.T) {
+	s := newScene(t)
+	s.createWithoutSecret()
+	s.leave()
+	c := s.ready()
+	if c.Status.Bootstrap.Phase != v1alpha1.BootstrapDone {
+		t.Errorf("status.bootstrap is %+v", c.Status.Bootstrap)
+	}
+	if err := s.world.write(c.Status.Primary, 1); err != nil {
+		t.Error(err)
+	}
 }
