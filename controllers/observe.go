@@ -289,6 +289,9 @@ func (o *observer) podFacts(ctx context.Context, c *v1alpha1.LockstepCluster, na
 	p.Inherited = pod.CreationTimestamp.Before(&c.CreationTimestamp)
 	p.Upgrade = p.Outdated && desired.MadeFromPresentSpec(pod, c)
 	p.Outdated = p.Outdated || desired.GrowsWithNewPod(objs.claims[name].claim, pod, o.now())
+	// Once its server has run, the copy is over. That of the primary has, even if the kubelet has not said so yet.
+	copying := p.State == decide.PodPending && name != c.Status.Primary
+	p.Outdated = p.Outdated || copying && desired.CopiesOtherData(pod, c)
 	for _, s := range serverStatuses(pod) {
 		p.EndedContainers = endedContainers(s)
 		p.Trouble, p.CrashLoops, p.BackedOff = trouble(s), crashLoops(s), backedOff(s)

@@ -149,3 +149,34 @@ func TestAnElectionCountsFromWhenItWasFirstSeen(t *testing.T) {
 	sees(v1alpha1.FailoverPromoting, 2, testNow)
 	sees(v1alpha1.FailoverElecting, 3, testNow.Add(3*time.Second))
 }
+
+// TestAPodThatCannotCopyIsReplacedWhenTheSpecIsCorrected: it went on trying what the spec had named at first.
+func TestAPodThatCannotCopyIsReplacedWhenTheSpecIsCorrected(t *testing.T) {
+	type cluster = v1alpha1.LockstepCluster
+	for _, tt := range []struct {
+		name     string
+		phase    corev1.PodPhase
+		change   func(*cluster)
+		outdated bool
+	}{
+		{"nothing has changed", corev1.PodPending, func(*cluster) {}, false},
+		{"the first election has begun", corev1.PodPending, func(c *cluster) { c.Status.Epoch = 1 }, false},
+		{"another file", corev1.PodPending, func(c *cluster) { c.Spec.Bootstrap.Snapshot.Path = "other.rdb" }, true},
+		{"another claim", corev1.PodPending, func(c *cluster) { c.Spec.Bootstrap.Snapshot.ClaimName = "other" }, true},
+		{"no copy, and another instance leads", corev1.PodPending, func(c *cluster) { c.Spec.Bootstrap, c.Status.Epoch, c.Status.Primary = nil, 1, "demo-2" }, true},
+		{"no copy, but this instance leads", corev1.PodPending, func(c *cluster) { c.Spec.Bootstrap, c.Status.Epoch, c.Status.Primary = nil, 1, "demo-1" }, false},
+		{"no copy, but it is over", corev1.PodRunning, func(c *cluster) { c.Spec.Bootstrap = nil }, false},
+	} {
+		c := &cluster{}
+		c.Name, c.Spec.Bootstrap = "demo", &v1alpha1.BootstrapSpec{Snapshot: &v1alpha1.SnapshotSpec{ClaimName: "backup", Path: "dump.rdb"}}
+		v1alpha1.SetDefaults(c)
+		pod := desired.Pod(c, "demo-1", desired.PodInputs{})
+		pod.Status.Phase = tt.phase
+		tt.change(c)
+		o := observer{now: func() time.Time { return testNow }}
+		got, err := o.podFacts(t.Context(), c, "demo-1", objects{pods: map[string]*corev1.Pod{"demo-1": pod}})
+		if err != nil || got.Outdated != tt.outdated || got.Upgrade {
+			t.Errorf("%s: the pod is %+v (%v)", tt.name, got, err)
+		}
+	}
+}

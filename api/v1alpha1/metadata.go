@@ -23,6 +23,8 @@ const (
 	// AnnotationConfigHash on a pod is the hash of the configuration file that
 	// it was started with.
 	AnnotationConfigHash = "lockstep.dev/config-hash"
+	// AnnotationSeed on a pod that copies data to begin with is the hash of which data that is.
+	AnnotationSeed = "lockstep.dev/seed"
 
 	// AnnotationSwitchover on a LockstepCluster asks for a planned move of the
 	// primary to the instance that it names. The operator removes it when the

@@ -59,7 +59,7 @@ func Pod(c *v1alpha1.LockstepCluster, instance string, in PodInputs) *corev1.Pod
 	pod.Annotations[v1alpha1.AnnotationRevision] = revision(pod)
 	if BeginsWithCopy(c, instance) {
 		// After the revision: the pod need not be replaced when this is over.
-		seed(c, &pod.Spec)
+		seed(c, pod)
 	}
 	pod.Annotations[v1alpha1.AnnotationGeneration] = strconv.FormatInt(c.Generation, 10)
 	return pod

@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"fmt"
 	"path"
 
 	corev1 "k8s.io/api/core/v1"
@@ -19,12 +20,30 @@ const (
 // BeginsWithCopy reports whether an instance's first pod copies the data that spec.bootstrap names: the
 // first instance of a cluster that has had no primary yet.
 func BeginsWithCopy(c *v1alpha1.LockstepCluster, instance string) bool {
-	b := c.Spec.Bootstrap
-	return b != nil && (b.Snapshot != nil || b.Recovery != nil) && c.Status.Epoch == 0 && instance == InstanceName(c.Name, 1)
+	return namesCopy(c.Spec.Bootstrap) && c.Status.Epoch == 0 && instance == InstanceName(c.Name, 1)
+}
+
+func namesCopy(b *v1alpha1.BootstrapSpec) bool {
+	return b != nil && (b.Snapshot != nil || b.Recovery != nil)
+}
+
+// CopiesOtherData reports whether a pod was made to copy data that spec.bootstrap names no longer. The
+// revision does not tell. Neither does the epoch matter: without spec.bootstrap another instance may
+// become the first primary while this pod still tries.
+func CopiesOtherData(pod *corev1.Pod, c *v1alpha1.LockstepCluster) bool {
+	made := pod.Annotations[v1alpha1.AnnotationSeed]
+	return made != "" && (!namesCopy(c.Spec.Bootstrap) || made != seedHash(c.Spec.Bootstrap))
+}
+
+func seedHash(b *v1alpha1.BootstrapSpec) string {
+	claim, arguments := seedSource(b)
+	return hash(fmt.Sprintf("%s %q", claim, arguments))
 }
 
 // seed has a pod copy that data. The same program does it, so the image needs no other.
-func seed(c *v1alpha1.LockstepCluster, spec *corev1.PodSpec) {
+func seed(c *v1alpha1.LockstepCluster, pod *corev1.Pod) {
+	pod.Annotations[v1alpha1.AnnotationSeed] = seedHash(c.Spec.Bootstrap)
+	spec := &pod.Spec
 	claim, from := seedSource(c.Spec.Bootstrap)
 	spec.Volumes = append(spec.Volumes, corev1.Volume{Name: volumeSeed, VolumeSource: corev1.VolumeSource{
 		PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim},
