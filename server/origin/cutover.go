@@ -31,11 +31,11 @@ const pauseSlack = time.Second
 // between, the pause ends by itself, and the writers continue.
 func (p *Peer) Stop(ctx context.Context, c Cutover) (remark string, err error) {
 	_, follows, err := p.Position()
-	switch {
-	case err != nil:
+	if err != nil {
 		return "", err
-	case follows != "":
-		return "", errors.New(p.Obstacle(follows))
+	}
+	if err := p.unstoppable(follows); err != nil {
+		return "", err
 	}
 	f, noConfig := p.findFence()
 	ctx, cancel := context.WithTimeout(ctx, c.Patience) // for reaching positions; the connection must outlast it
@@ -77,7 +77,7 @@ func (p *Peer) reach(ctx context.Context, c Cutover) error {
 }
 
 // refuseWrites closes the fence, and waits for what the origin has written before. A paused
-// origin has written nothing since; one that does not support pauses has written until now.
+// origin has written nothing since; one that did not allow the pause has written until now.
 func (p *Peer) refuseWrites(ctx context.Context, c Cutover, f fence) (remark string, err error) {
 	err = p.closeFence(f)
 	if err == nil {
@@ -85,11 +85,11 @@ func (p *Peer) refuseWrites(ctx context.Context, c Cutover, f fence) (remark str
 	}
 	if err != nil {
 		if undo := p.openFence(f); undo != nil {
-			return "", fmt.Errorf("%w; and it goes on refusing writes until somebody sends it CONFIG SET %s %s: %w", err, f.replicas, f.before[0], undo)
+			return "", fmt.Errorf("%w; and it goes on refusing writes until somebody sends it CONFIG SET %s %s: %w", err, minReplicas, f.replicas, undo)
 		}
 		return "", err
 	}
-	remark = fmt.Sprintf("it refuses writes, because %s is %s", f.replicas, unreachable)
+	remark = fmt.Sprintf("it refuses writes, because %s is %s", minReplicas, unreachable)
 	if _, err := p.do("CONFIG", "REWRITE"); err != nil {
 		remark += "; a restart would end that, because its configuration file was not changed"
 	}

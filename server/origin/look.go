@@ -13,18 +13,27 @@ type Position struct {
 	Offset int64
 }
 
-// Position asks how far the origin's stream has come. follows names the server that the origin
-// itself follows; it is empty when it follows none.
-func (p *Peer) Position() (at Position, follows string, err error) {
-	reply, err := p.do("INFO", "replication")
+// info returns the fields of one section of INFO.
+func (p *Peer) info(section string) (map[string]string, error) {
+	reply, err := p.do("INFO", section)
 	if err != nil {
-		return at, "", fmt.Errorf("INFO replication: %w", err)
+		return nil, fmt.Errorf("INFO %s: %w", section, err)
 	}
 	fields := map[string]string{}
 	for line := range strings.Lines(strings.Join(reply, "")) {
 		if name, value, ok := strings.Cut(strings.TrimSpace(line), ":"); ok {
 			fields[name] = value
 		}
+	}
+	return fields, nil
+}
+
+// Position asks how far the origin's stream has come. follows names the server that the origin
+// itself follows; it is empty when it follows none.
+func (p *Peer) Position() (at Position, follows string, err error) {
+	fields, err := p.info("replication")
+	if err != nil {
+		return at, "", err
 	}
 	if at.ID = fields["master_replid"]; at.ID == "" {
 		return at, "", errors.New("INFO replication names no master_replid: the origin is older than Redis 4")
@@ -38,74 +47,93 @@ func (p *Peer) Position() (at Position, follows string, err error) {
 	return at, follows, nil
 }
 
-// fence is what makes a primary refuse writes: it asks for more replicas than there are.
-type fence struct {
-	replicas string // the directive: min-replicas-to-write, or its name before Redis 5
-	maxLag   string
-	before   [2]string // the values of both before the cutover
-}
+// fence is what makes a primary refuse writes: it asks for more replicas than there are. These
+// are the values of its directives before the cutover.
+type fence struct{ replicas, maxLag string }
+
+const (
+	minReplicas = "min-replicas-to-write"
+	maxLag      = "min-replicas-max-lag"
+)
 
 // unreachable is a number of replicas that no server has. If a second cutover finds it, after the
 // first one was interrupted, it also knows that the value before is lost.
 const unreachable = "1000000"
 
 // errNoConfig is returned when the directives can be neither read nor written.
-var errNoConfig = errors.New("its user may not set min-replicas-to-write")
+var errNoConfig = errors.New("its user may not set " + minReplicas)
 
 // findFence reads the directives, and writes one as it is to find out whether that is
 // allowed. So it changes nothing.
-func (p *Peer) findFence() (fence, error) {
-	var last error
-	for _, word := range []string{"replicas", "slaves"} {
-		f := fence{replicas: "min-" + word + "-to-write", maxLag: "min-" + word + "-max-lag"}
-		if last = p.readFence(&f); last == nil {
-			return f, nil
-		}
+func (p *Peer) findFence() (f fence, err error) {
+	if f.replicas, err = p.directive(minReplicas); err != nil {
+		return f, err
 	}
-	return fence{}, last
+	if f.maxLag, err = p.directive(maxLag); err != nil {
+		return f, err
+	}
+	if _, err := p.do("CONFIG", "SET", minReplicas, f.replicas); err != nil {
+		return f, fmt.Errorf("%w: %w", errNoConfig, err)
+	}
+	if f.replicas == unreachable {
+		f.replicas = "0"
+	}
+	return f, nil
 }
 
-func (p *Peer) readFence(f *fence) error {
-	for i, directive := range []string{f.replicas, f.maxLag} {
-		reply, err := p.do("CONFIG", "GET", directive)
-		if err != nil {
-			return fmt.Errorf("%w: %w", errNoConfig, err)
-		}
-		if len(reply) != 2 {
-			return fmt.Errorf("%w: there is no directive %s", errNoConfig, directive)
-		}
-		f.before[i] = reply[1]
+func (p *Peer) directive(name string) (value string, err error) {
+	reply, err := p.do("CONFIG", "GET", name)
+	if err != nil {
+		return "", fmt.Errorf("%w: %w", errNoConfig, err)
 	}
-	if _, err := p.do("CONFIG", "SET", f.replicas, f.before[0]); err != nil {
-		return fmt.Errorf("%w: %w", errNoConfig, err)
+	if len(reply) != 2 {
+		return "", fmt.Errorf("%w: there is no directive %s", errNoConfig, name)
 	}
-	if f.before[0] == unreachable {
-		f.before[0] = "0"
-	}
-	return nil
+	return reply[1], nil
 }
 
 func (p *Peer) closeFence(f fence) error {
-	if f.before[1] == "0" { // then the number of replicas does not matter
-		if _, err := p.do("CONFIG", "SET", f.maxLag, "10"); err != nil {
+	if f.maxLag == "0" { // then the number of replicas does not matter
+		if _, err := p.do("CONFIG", "SET", maxLag, "10"); err != nil {
 			return err
 		}
 	}
-	_, err := p.do("CONFIG", "SET", f.replicas, unreachable)
+	_, err := p.do("CONFIG", "SET", minReplicas, unreachable)
 	return err
 }
 
 func (p *Peer) openFence(f fence) error {
-	_, first := p.do("CONFIG", "SET", f.replicas, f.before[0])
-	_, second := p.do("CONFIG", "SET", f.maxLag, f.before[1])
+	_, first := p.do("CONFIG", "SET", minReplicas, f.replicas)
+	_, second := p.do("CONFIG", "SET", maxLag, f.maxLag)
 	return errors.Join(first, second)
+}
+
+// unstoppable returns why the origin's writers cannot be stopped, whatever its user may do; nil when
+// they can.
+//
+// Before Redis 7.0, scripts write in spite of the fence. As a replica such a server would refuse them,
+// but it might give up its data for a copy of the cluster's, which it cannot read.
+func (p *Peer) unstoppable(follows string) error {
+	if follows != "" {
+		return fmt.Errorf("it is itself a replica, of %s, which takes the writes: follow that one instead", follows)
+	}
+	fields, err := p.info("server")
+	if err != nil {
+		return err
+	}
+	version := fields["redis_version"]
+	first, _, _ := strings.Cut(version, ".")
+	if major, err := strconv.Atoi(first); err != nil || major < 7 {
+		return fmt.Errorf("its redis_version is %q, and before 7.0 scripts write in spite of %s: stop the writers yourself and say so", version, minReplicas)
+	}
+	return nil
 }
 
 // Obstacle returns why the origin's writers could not be stopped, and what would help; empty when
 // no reason is known.
 func (p *Peer) Obstacle(follows string) string {
-	if follows != "" {
-		return fmt.Sprintf("it is itself a replica, of %s, which takes the writes: follow that one instead", follows)
+	if err := p.unstoppable(follows); err != nil {
+		return err.Error()
 	}
 	if _, err := p.findFence(); err != nil {
 		return fmt.Sprintf("%v; allow it +config|get and +config|set, or stop the writers yourself and say so", err)

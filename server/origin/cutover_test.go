@@ -1,0 +1,89 @@
+package origin
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"net"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+)
+
+// fakeOrigin is a primary that knows the commands of a cutover.
+type fakeOrigin struct {
+	version string
+
+	mu       sync.Mutex // guards what follows
+	replicas string     // min-replicas-to-write
+}
+
+func newFakeOrigin(version string) *fakeOrigin {
+	return &fakeOrigin{version: version, replicas: "0"}
+}
+
+// connect opens a connection whose commands each pass through arrives before they are carried out.
+func (o *fakeOrigin) connect(t *testing.T, arrives func(command string)) *Peer {
+	near, far := net.Pipe()
+	t.Cleanup(func() { near.Close() })
+	go func() {
+		in := &Peer{in: bufio.NewReader(far)} // a command looks like a reply
+		for {
+			words, err := in.reply(nil)
+			if err != nil {
+				return
+			}
+			command := strings.Join(words, " ")
+			arrives(command)
+			fmt.Fprint(far, o.answer(command))
+		}
+	}()
+	return &Peer{conn: near, in: bufio.NewReader(near)}
+}
+
+func (o *fakeOrigin) answer(command string) string {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if value, ok := strings.CutPrefix(command, "CONFIG SET "+minReplicas+" "); ok {
+		o.replicas = value
+	}
+	switch command {
+	case "INFO server":
+		return "+redis_version:" + o.version + "\r\n"
+	case "INFO replication":
+		const info = "master_replid:a\r\nmaster_repl_offset:1"
+		return fmt.Sprintf("$%d\r\n%s\r\n", len(info), info)
+	case "CONFIG GET " + minReplicas:
+		return "*2\r\n+" + minReplicas + "\r\n+" + o.replicas + "\r\n"
+	case "CONFIG GET " + maxLag:
+		return "*2\r\n+" + maxLag + "\r\n+10\r\n"
+	}
+	return "+OK\r\n"
+}
+
+func (o *fakeOrigin) fenced() bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.replicas == unreachable
+}
+
+// stop is a cutover by an instance that has everything.
+func (o *fakeOrigin) stop(t *testing.T) error {
+	reached := func(context.Context, Position) error { return nil }
+	_, err := o.connect(t, func(string) {}).Stop(t.Context(), Cutover{Reach: reached, Patience: time.Second})
+	return err
+}
+
+// TestAFenceThatScriptsPassStopsNobody: Redis 6.2.6 answers SET with NOREPLICAS, and carries it out in an EVAL.
+func TestAFenceThatScriptsPassStopsNobody(t *testing.T) {
+	for version, stoppable := range map[string]bool{"4.0.14": false, "6.2.6": false, "": false, "7.0.0": true, "10.0.0": true} {
+		o := newFakeOrigin(version)
+		if obstacle := o.connect(t, func(string) {}).Obstacle(""); (obstacle == "") != stoppable {
+			t.Errorf("version %q: the obstacle is %q", version, obstacle)
+		}
+		if err := o.stop(t); (err == nil) != stoppable || o.fenced() != stoppable {
+			t.Errorf("version %q: the cutover ended with %v; fenced: %v", version, err, o.fenced())
+		}
+	}
+}
