@@ -136,7 +136,7 @@ func (s *Server) watchOrigin(ctx context.Context, f *originFollowed) {
 		var at *origin.Position
 		fresh := peer == nil
 		if fresh {
-			if p, err := origin.Dial(ctx, f.login); err == nil {
+			if p, err := origin.Dial(ctx, f.login, s.managed.originTurn); err == nil {
 				peer = p
 			}
 		}
@@ -207,7 +207,7 @@ func (s *Server) beginCutover(r instance.CutoverRequest, answer func(*instance.S
 
 // cutOver returns when this instance has everything of the origin, and nothing more will come.
 func (s *Server) cutOver(ctx context.Context, login origin.Login, r instance.CutoverRequest) (remark string, err error) {
-	peer, err := origin.Dial(s.managed.alive, login) // the connection outlasts the cutover, so that a failed one can be undone
+	peer, err := origin.Dial(s.managed.alive, login, s.managed.originTurn) // the connection outlasts the cutover, so that a failed one can be undone
 	if err != nil {
 		return "", err
 	}

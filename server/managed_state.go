@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/server/origin"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/replication"
 	"github.com/lockstep-db/lockstep/server/role"
@@ -33,10 +34,11 @@ type managedState struct {
 	tls    *tls.Config
 
 	// Shared.
-	board    statusBoard
-	lastAck  atomic.Int64 // nanoseconds on the server's clock, of the last acknowledgement sent to a primary; -1: none
-	beat     atomic.Int64 // nanoseconds on the server's clock, when the reactor last published
-	renewals chan renewal // that wait for the reactor
+	board      statusBoard
+	lastAck    atomic.Int64 // nanoseconds on the server's clock, of the last acknowledgement sent to a primary; -1: none
+	beat       atomic.Int64 // nanoseconds on the server's clock, when the reactor last published
+	renewals   chan renewal // that wait for the reactor
+	originTurn origin.Turn  // outlasts a role, as the undoing of a cutover does
 
 	// Owned by the reactor.
 	machine   *role.Machine      // nil: not managed
@@ -73,6 +75,7 @@ func (s *Server) initManaged() error {
 	m.lastAck.Store(-1)
 	m.board.init()
 	m.renewals = make(chan renewal, maxRenewals)
+	m.originTurn = origin.NewTurn()
 	if !s.config.Managed {
 		return nil
 	}

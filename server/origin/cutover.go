@@ -37,6 +37,8 @@ func (p *Peer) Stop(ctx context.Context, c Cutover) (remark string, err error) {
 	if err := p.unstoppable(follows); err != nil {
 		return "", err
 	}
+	p.turn.take()
+	defer p.turn.release()
 	f, noConfig := p.findFence()
 	ctx, cancel := context.WithTimeout(ctx, c.Patience) // for reaching positions; the connection must outlast it
 	defer cancel()

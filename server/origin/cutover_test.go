@@ -8,19 +8,21 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
 // fakeOrigin is a primary that knows the commands of a cutover.
 type fakeOrigin struct {
 	version string
+	turn    Turn // of those who connect
 
 	mu       sync.Mutex // guards what follows
 	replicas string     // min-replicas-to-write
 }
 
 func newFakeOrigin(version string) *fakeOrigin {
-	return &fakeOrigin{version: version, replicas: "0"}
+	return &fakeOrigin{version: version, turn: NewTurn(), replicas: "0"}
 }
 
 // connect opens a connection whose commands each pass through arrives before they are carried out.
@@ -39,7 +41,7 @@ func (o *fakeOrigin) connect(t *testing.T, arrives func(command string)) *Peer {
 			fmt.Fprint(far, o.answer(command))
 		}
 	}()
-	return &Peer{conn: near, in: bufio.NewReader(near)}
+	return &Peer{conn: near, in: bufio.NewReader(near), turn: o.turn}
 }
 
 func (o *fakeOrigin) answer(command string) string {
@@ -86,4 +88,26 @@ func TestAFenceThatScriptsPassStopsNobody(t *testing.T) {
 			t.Errorf("version %q: the cutover ended with %v; fenced: %v", version, err, o.fenced())
 		}
 	}
+}
+
+// TestALookDoesNotOpenTheFence: it wrote back the value that it had read before the cutover.
+func TestALookDoesNotOpenTheFence(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o, delayed := newFakeOrigin("7.0.0"), make(chan struct{})
+		looker := o.connect(t, func(command string) {
+			if strings.HasPrefix(command, "CONFIG SET") {
+				<-delayed
+			}
+		})
+		go looker.Obstacle("")
+		synctest.Wait()
+		stopped := make(chan error, 1)
+		go func() { stopped <- o.stop(t) }()
+		synctest.Wait()
+		close(delayed)
+		synctest.Wait()
+		if err := <-stopped; err != nil || !o.fenced() {
+			t.Errorf("the cutover ended with %v; fenced: %v", err, o.fenced())
+		}
+	})
 }

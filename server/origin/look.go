@@ -63,8 +63,19 @@ const unreachable = "1000000"
 // errNoConfig is returned when the directives can be neither read nor written.
 var errNoConfig = errors.New("its user may not set " + minReplicas)
 
+// Turn lets one Peer at a time deal with the fence. Otherwise one that only looks could write back
+// what it has read before another one closed the fence, and so open it for good.
+type Turn chan struct{}
+
+// NewTurn returns one that nobody holds.
+func NewTurn() Turn { return make(Turn, 1) }
+
+// take needs no deadline, because each command of the holder has one.
+func (t Turn) take()    { t <- struct{}{} }
+func (t Turn) release() { <-t }
+
 // findFence reads the directives, and writes one as it is to find out whether that is
-// allowed. So it changes nothing.
+// allowed. So it changes nothing, as long as the caller holds the turn.
 func (p *Peer) findFence() (f fence, err error) {
 	if f.replicas, err = p.directive(minReplicas); err != nil {
 		return f, err
@@ -135,6 +146,8 @@ func (p *Peer) Obstacle(follows string) string {
 	if err := p.unstoppable(follows); err != nil {
 		return err.Error()
 	}
+	p.turn.take()
+	defer p.turn.release()
 	if _, err := p.findFence(); err != nil {
 		return fmt.Sprintf("%v; allow it +config|get and +config|set, or stop the writers yourself and say so", err)
 	}

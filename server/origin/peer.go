@@ -39,10 +39,11 @@ type Peer struct {
 	conn net.Conn
 	in   *bufio.Reader
 	stop func() bool // of the context that ends it
+	turn Turn
 }
 
-// Dial connects and logs in. The connection ends with ctx.
-func Dial(ctx context.Context, l Login) (*Peer, error) {
+// Dial connects and logs in. The connection ends with ctx. All connections of a server share one turn.
+func Dial(ctx context.Context, l Login, turn Turn) (*Peer, error) {
 	dialer := net.Dialer{Timeout: patience}
 	conn, err := dialer.DialContext(ctx, "tcp", l.Address)
 	if err != nil {
@@ -58,7 +59,7 @@ func Dial(ctx context.Context, l Login) (*Peer, error) {
 		}
 		conn = secure
 	}
-	p := &Peer{conn: conn, in: bufio.NewReader(conn)}
+	p := &Peer{conn: conn, in: bufio.NewReader(conn), turn: turn}
 	p.stop = context.AfterFunc(ctx, func() { _ = conn.Close() }) // ends what is waited for
 	if l.Password != "" {
 		login := []string{"AUTH", l.Password}
