@@ -205,7 +205,7 @@ func (s *Server) beginCutover(r instance.CutoverRequest, answer func(*instance.S
 	})
 }
 
-// cutOver returns when this instance has everything of the origin, and nothing more will come.
+// cutOver returns when the cluster has everything of the origin, and nothing more will come.
 func (s *Server) cutOver(ctx context.Context, login origin.Login, r instance.CutoverRequest) (remark string, err error) {
 	peer, err := origin.Dial(s.managed.alive, login, s.managed.originTurn) // the connection outlasts the cutover, so that a failed one can be undone
 	if err != nil {
@@ -228,29 +228,44 @@ func (s *Server) cutOver(ctx context.Context, login origin.Login, r instance.Cut
 	return "it still takes writes, which nobody else gets", s.reachPosition(ctx, at)
 }
 
-// reachPosition waits until the stream has been applied up to a position. It runs on its own
-// goroutine.
+// reachPosition waits until this instance and its replicas have applied the stream up to a position.
+// It runs on its own goroutine.
 func (s *Server) reachPosition(ctx context.Context, want origin.Position) error {
 	for {
-		have := make(chan origin.Position, 1)
-		if !s.reactor.Post(func() { have <- s.appliedPosition() }) {
+		looked := make(chan error, 1)
+		if !s.reactor.Post(func() { looked <- s.shortOf(want) }) {
 			return errors.New("the server ends")
 		}
-		var at origin.Position
+		var short error
 		select {
-		case at = <-have:
+		case short = <-looked:
 		case <-ctx.Done():
 			return fmt.Errorf("the server was too busy to tell how far it is: %w", ctx.Err())
 		}
-		if at.ID == want.ID && at.Offset >= want.Offset {
+		if short == nil {
 			return nil
 		}
 		select {
 		case <-time.After(handoverPoll):
 		case <-ctx.Done():
-			return fmt.Errorf("%s is at byte %d of its stream, and only %d had arrived in time", shortID(want.ID), want.Offset, at.Offset)
+			return fmt.Errorf("%s is at byte %d of its stream, and %w in time", shortID(want.ID), want.Offset, short)
 		}
 	}
+}
+
+// shortOf returns who lacks a part of the origin's stream up to a position; nil when nobody does.
+// Replicas count because this instance may die right after the cutover, and then nobody asks the
+// origin again for what its successor lacks.
+func (s *Server) shortOf(want origin.Position) error {
+	if at := s.appliedPosition(); at.ID != want.ID || at.Offset < want.Offset {
+		return fmt.Errorf("only %d had arrived", at.Offset)
+	}
+	for _, f := range s.repl.Feeds() {
+		if p := f.Progress(); f.InstanceID() != "" && f.Online() && !p.Holds(want.Offset) {
+			return fmt.Errorf("instance %s had acknowledged only %d", f.InstanceID(), p.Confirmed)
+		}
+	}
+	return nil
 }
 
 // appliedPosition is how far this instance has applied the origin's stream; empty while it has not.

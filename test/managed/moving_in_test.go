@@ -5,6 +5,7 @@ import (
 	"os"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -200,6 +201,33 @@ func TestAFailedCutoverIsUndone(t *testing.T) {
 	client.Must("OK", "ACL", "SETUSER", "default", "+psync", "+sync")
 	m.inStep()
 	m.must(m.cutover(1, instance.CutoverStop))
+}
+
+// TestACutoverWaitsForTheReplicas: the primary could leave the origin and die, with the only copy of the last
+// writes that the origin had acknowledged.
+func TestACutoverWaitsForTheReplicas(t *testing.T) {
+	old := startOldServer(t, "redis-server")
+	c := newCluster(t, longLease)
+	first, second := c.startProcess("demo-1"), c.startProcess("demo-2")
+	first.promoteBehind(1, 2, originOf(old))
+	first.inStep()
+	second.follow(1, first)
+	first.replicaOnline()
+	second.freeze()
+	old.Client(t).Must("OK", "SET", "last", "value")
+	for _, mode := range []instance.CutoverMode{instance.CutoverStop, instance.CutoverStopped} {
+		if _, err := first.cutover(1, mode); instance.CodeOf(err) != instance.CodeOrigin {
+			t.Fatalf("the cutover (%s) ended with %v", mode, err)
+		}
+	}
+	old.Client(t).Must("OK", "SET", "last", "again")
+	second.Signal(t, syscall.SIGCONT)
+	second.caughtUp(first)
+	first.must(first.cutover(1, instance.CutoverStop))
+	first.Kill()
+	second.fence(2)
+	second.promote(2, 2)
+	second.Client(t).Must("again", "GET", "last")
 }
 
 // TestAnOriginWithoutConfigIsMadeAReplica, which refuses writes as well.
