@@ -147,6 +147,7 @@ func (s *Server) promote(r instance.PromoteRequest) *instance.Error {
 	s.keepClients()
 	s.setSync(syncTerms(r.Epoch, r.Sync))
 	s.beginTerm(r, lease)
+	s.releaseHeld() // clients may wait for a successor, which this server has turned out to be itself
 	s.log.Noticef("Primary of epoch %d, at offset %d, in a cluster of %d", r.Epoch, s.repl.Offset(), r.Members)
 	s.statusChanged()
 	return nil

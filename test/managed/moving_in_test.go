@@ -163,6 +163,19 @@ func TestAClusterMovesInWithoutLosingAWrite(t *testing.T) {
 	}
 }
 
+// TestAWriteThatWaitsForTheCutoverGoesOnWithThePromotion: it waited for two more seconds.
+func TestAWriteThatWaitsForTheCutoverGoesOnWithThePromotion(t *testing.T) {
+	m := newCluster(t, longLease).start("demo-1")
+	m.promoteBehind(1, 1, originOf(startOldServer(t, "redis-server")))
+	m.inStep()
+	writer, reader := m.Client(t), m.Client(t)
+	m.must(m.cutover(1, instance.CutoverStop))
+	writer.Write(servertest.Request("SET", "key", "value"))
+	reader.AwaitInfo("clients", "blocked_clients", "1")
+	m.promote(2, 1)
+	reader.Must("value", "GET", "key")
+}
+
 func holdsAll(t *testing.T, m *member, acknowledged int64) {
 	t.Helper()
 	reader := m.Client(t)
