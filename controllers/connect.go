@@ -47,6 +47,9 @@ type Connector interface {
 	DialClientPort(ctx context.Context, ip string) error
 	// ShownCertificate returns the certificate that an instance shows to clients.
 	ShownCertificate(ctx context.Context, ip string) (*x509.Certificate, error)
+	// Refresh reads a cluster's certificates again when that is due, so that the new connections of its
+	// instances have the renewed ones. If it cannot, they go on with the old ones.
+	Refresh(ctx context.Context, cluster types.NamespacedName)
 	// Forget drops everything kept for a cluster that is gone, or whose
 	// certificates have changed.
 	Forget(cluster types.NamespacedName)
@@ -82,7 +85,25 @@ func (p *PodConnector) Instance(ctx context.Context, cluster types.NamespacedNam
 		return nil, err
 	}
 	at := instance.Endpoint{Host: ip, Port: desired.InstancePort}
-	return instance.NewClient(at.Address(), config), nil
+	return instance.NewRenewingClient(at.Address(), p.newest(cluster, config)), nil
+}
+
+// newest returns a function that gives the certificates that were read last, and never waits for the API server:
+// a failover may need the connection.
+func (p *PodConnector) newest(cluster types.NamespacedName, last *tls.Config) func() *tls.Config {
+	return func() *tls.Config {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		if known, ok := p.configs[cluster]; ok {
+			last = known.tls
+		}
+		return last
+	}
+}
+
+// Refresh reads the secret if its certificates are older than certificatesFor, or forgotten.
+func (p *PodConnector) Refresh(ctx context.Context, cluster types.NamespacedName) {
+	_, _ = p.config(ctx, cluster) // the pass that keeps the secret reports what is wrong with it
 }
 
 // DialClientPort dials the port of the clients.

@@ -2,7 +2,10 @@ package controllers
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
+	"net/http"
+	"net/http/httptest"
 	"testing"
 	"time"
 
@@ -11,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/controllers/pki"
@@ -61,5 +65,49 @@ func TestInstancesAreReachedWhileTheAPIServerIsAway(t *testing.T) {
 	p.Forget(key)
 	if connect() == nil {
 		t.Error("it connects without certificates")
+	}
+}
+
+// TestAnInstanceIsDialedWithTheCertificatesThatWereReadLast: an operator that had run for three months could
+// make no new connection to a pod as old, and so could not fail over.
+func TestAnInstanceIsDialedWithTheCertificatesThatWereReadLast(t *testing.T) {
+	key := types.NamespacedName{Namespace: "test", Name: "demo"}
+	c := &v1alpha1.LockstepCluster{}
+	c.Namespace, c.Name = key.Namespace, key.Name
+	issue := func() (pki.Material, client.Object) {
+		material, _, err := pki.Renew(pki.Cluster(key), pki.Material{}, time.Now())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return material, desired.Secret(c, desired.OperatorSecretName(c.Name), material.Secrets().Operator)
+	}
+	_, old := issue()
+	kube := fake.NewClientBuilder().WithScheme(testScheme()).WithObjects(old).Build()
+	p := NewPodConnector(kube)
+	first, err := p.config(t.Context(), key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	material, renewed := issue()
+	pair, err := tls.X509KeyPair(material.Server.Cert, material.Server.Key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := httptest.NewUnstartedServer(http.NotFoundHandler())
+	server.TLS = &tls.Config{Certificates: []tls.Certificate{pair}}
+	server.StartTLS()
+	defer server.Close()
+	i := instance.NewRenewingClient(server.Listener.Addr().String(), p.newest(key, first))
+	defer i.Close()
+	if _, err := i.Status(t.Context()); instance.FailureOf(err) != instance.FailureTLS {
+		t.Fatalf("with the old certificates: %v", err)
+	}
+	if err := kube.Update(t.Context(), renewed); err != nil {
+		t.Fatal(err)
+	}
+	p.Forget(key)
+	p.Refresh(t.Context(), key)
+	if _, err := i.Status(t.Context()); instance.FailureOf(err) == instance.FailureTLS {
+		t.Errorf("with the renewed certificates: %v", err)
 	}
 }

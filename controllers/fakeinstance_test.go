@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -20,6 +21,8 @@ import (
 // fakeWorld is a set of instances that keep the contract of api/instance without
 // being servers: replication is instantaneous, and faults are fields.
 type fakeWorld struct {
+	refreshes atomic.Int64 // of certificates
+
 	mu        sync.Mutex
 	instances map[string]*fakeInstance // by IP
 	volumes   map[string]*fakeInstance // what is on an instance's volume: what its last process had
@@ -356,6 +359,8 @@ type fakeConnection struct {
 func (w *fakeWorld) Instance(_ context.Context, _ types.NamespacedName, ip string) (Instance, error) {
 	return fakeConnection{w, ip}, nil
 }
+
+func (w *fakeWorld) Refresh(context.Context, types.NamespacedName) { w.refreshes.Add(1) }
 
 func (w *fakeWorld) DialClientPort(ctx context.Context, ip string) error {
 	return fakeConnection{w, ip}.Dial(ctx)

@@ -55,6 +55,15 @@ func TestHeartbeatsAreNoNews(t *testing.T) {
 	})
 }
 
+func TestCertificatesAreReadAgainWhileAStreamStaysOpen(t *testing.T) {
+	listened(t, func(t *testing.T, _ *Fleet, w *fakeWorld, _ *fakeInstance, _ *atomic.Int64) {
+		time.Sleep(2 * time.Minute)
+		if w.refreshes.Load() == 0 {
+			t.Error("nobody has asked for renewed certificates")
+		}
+	})
+}
+
 func TestAKilledProcessIsSeveredAtOnceAndASilentOneIsNot(t *testing.T) {
 	listened(t, func(t *testing.T, f *Fleet, w *fakeWorld, i *fakeInstance, news *atomic.Int64) {
 		before := news.Load()

@@ -70,6 +70,8 @@ func (c stubConnector) ShownCertificate(context.Context, string) (*x509.Certific
 	return nil, errors.New("it does not encrypt")
 }
 
+func (stubConnector) Refresh(context.Context, types.NamespacedName) {}
+
 func (c stubConnector) DialClientPort(context.Context, string) error {
 	return errors.New("not dialled")
 }

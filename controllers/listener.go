@@ -141,7 +141,7 @@ func (f *Fleet) listenOnce(ctx context.Context, l *listener, heard *bool) error 
 			return ctx.Err()
 		}
 		if !*heard { // not before: each attempt to reach an instance that is away would dial twice
-			f.wg.Go(func() { f.keepConnected(watching, client) })
+			f.wg.Go(func() { f.keepConnected(watching, l.cluster, client) })
 		}
 		*heard = true
 		f.hear(l, st, f.now().Add(-transit), true)
@@ -152,7 +152,10 @@ func (f *Fleet) listenOnce(ctx context.Context, l *listener, heard *bool) error 
 // keepConnected asks an instance for its status now and then while its stream is open, so
 // that there is always a connection for requests. A failover sends every instance several
 // requests, and to open a connection takes longer than to answer one.
-func (f *Fleet) keepConnected(ctx context.Context, client Instance) {
+//
+// It keeps the certificates fresh, too. A stream outlives the one with which it was opened, so nothing would
+// show that this has run out until a failover needs a new connection.
+func (f *Fleet) keepConnected(ctx context.Context, cluster types.NamespacedName, client Instance) {
 	again := time.NewTicker(instance.IdleConnections / 2)
 	defer again.Stop()
 	for {
@@ -164,6 +167,9 @@ func (f *Fleet) keepConnected(ctx context.Context, client Instance) {
 			return
 		case <-again.C:
 		}
+		reading, cancel := context.WithTimeout(ctx, instance.IdleConnections/4)
+		f.connect.Refresh(reading, cluster)
+		cancel()
 	}
 }
 

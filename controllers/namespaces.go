@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"maps"
 	"sync"
 	"time"
 
@@ -59,6 +60,7 @@ func (c *sparingClient) unlessEnding(namespace string, write func() error) error
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.refused, namespace)
+	maps.DeleteFunc(c.refused, func(_ string, r refusalAt) bool { return c.now().Sub(r.at) >= endingPause }) // most are gone by now
 	if ending {
 		if c.refused == nil {
 			c.refused = map[string]refusalAt{}

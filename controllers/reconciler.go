@@ -216,6 +216,7 @@ func (r *Reconciler) addListener(mgr ctrl.Manager) error {
 			err := r.Client.Get(ctx, req.NamespacedName, c)
 			if apierrors.IsNotFound(err) {
 				r.Fleet.Forget(req.NamespacedName)
+				r.upkeeps.forget(req.NamespacedName) // an operator that stands by has no other occasion
 				return reconcile.Result{}, nil
 			}
 			if err == nil {

@@ -43,11 +43,17 @@ type Client struct {
 // NewClient talks to the instance at address (host:port). The config is one that
 // ClientTLS makes.
 func NewClient(address string, config *tls.Config) *Client {
+	return NewRenewingClient(address, func() *tls.Config { return config })
+}
+
+// NewRenewingClient is NewClient for a client that may outlive its certificate. It calls present for each new
+// connection, from any goroutine.
+func NewRenewingClient(address string, present func() *tls.Config) *Client {
 	c := &Client{address: address, leaseTurn: make(chan struct{}, 1)}
-	config = config.Clone()
-	config.NextProtos = []string{"http/1.1"} // a connection for each watch, so that its end is the watch's end
 	c.http = &http.Client{Transport: &http.Transport{
 		DialTLSContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
+			config := present().Clone()
+			config.NextProtos = []string{"http/1.1"} // a connection for each watch, so that its end is the watch's end
 			return c.dialTLS(ctx, network, addr, config)
 		},
 		MaxIdleConnsPerHost: 2,
