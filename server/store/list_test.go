@@ -88,6 +88,9 @@ func checkNodes(t testing.TB, l List) {
 		if err := listpack.Valid(data, true); err != nil {
 			t.Fatalf("node %d: %v", nodes, err)
 		}
+		if listpack.Len(data) == 0 {
+			t.Fatalf("node %d is empty", nodes)
+		}
 		if o := l.object; o != nil && listpack.Len(data) != o.count(nodes-1) {
 			t.Fatalf("node %d holds %d elements, the directory says %d", nodes, listpack.Len(data), o.count(nodes-1))
 		}
@@ -536,4 +539,17 @@ func TestAQueueOfJobsTakesLittleMoreThanTheirBytes(t *testing.T) {
 func trimList(db *DB, key []byte, first, last int) (removed int) {
 	e, _ := db.Find(key)
 	return db.ListTrim(key, e, first, last)
+}
+
+// Such a list got an empty first node, and the next pop gave a wrong element or ended the process.
+func TestAPackedListWhoseFirstElementFillsANodeCanGrow(t *testing.T) {
+	k := New(Options{Seed: 7})
+	defer k.Close()
+	for length := 8170; length < 8195; length++ {
+		key, want := []byte(strconv.Itoa(length)), listModel{strings.Repeat("x", length), "second"}
+		for _, element := range asBytes(want) {
+			k.DB(0).ListPush(key, false, element)
+		}
+		checkList(t, k.DB(0), string(key), want)
+	}
 }

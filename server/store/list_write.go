@@ -48,9 +48,10 @@ func (e *listEdit) unpack(bytes, count int) {
 	if !e.limit.exceeded(len(lp)+bytes, first+count) {
 		return
 	}
-	// Many elements that came at once may have made it a little too large.
+	// Many elements that came at once may have made it a little too large. So may a single one, which
+	// stays: no node may be empty.
 	at := len(lp) - 1
-	for ; at >= e.limit.bytes; behind++ {
+	for ; at >= e.limit.bytes && behind < first-1; behind++ {
 		at = listpack.Prev(lp, at)
 	}
 	o := &listObject{arena: e.arena()}
