@@ -47,22 +47,21 @@ func BenchmarkXAdd(b *testing.B) {
 	}
 }
 
-// Redis goes back behind entries that are only marked as deleted, and then does not find the ones that follow.
-func TestTheLastIDDoesNotGoBehindDeletedEntries(t *testing.T) {
-	for _, fromPrimary := range []bool{false, true} {
-		s := newSubject(t)
-		for _, line := range []string{"XADD s 5-0 f v", "XADD s 6-0 f v", "XDEL s 6-0", "XTRIM s MINID 6-0", "XSETID s 6-0 MAXDELETEDID 0-1"} {
-			s.do(words(t, line)...)
-		}
-		s.call.FromPrimary = fromPrimary
-		if got := s.do(words(t, "XSETID s 1-0")...); (string(got) == "+OK\r\n") != fromPrimary {
-			t.Errorf("from a primary %v: %q", fromPrimary, got)
-		}
-		s.do(words(t, "XADD s 5-0 f "+strings.Repeat("v", 5000))...) // the first node has this ID, and no room
-		payload := s.do(words(t, "DUMP s")...)
-		payload = payload[bytes.IndexByte(payload, '\n')+1 : len(payload)-2]
-		if got := s.do(append(words(t, "RESTORE copy 0"), payload)...); string(got) != "+OK\r\n" {
-			t.Errorf("from a primary %v: RESTORE of its dump: %q", fromPrimary, got)
-		}
+func TestEntriesThatFollowDeletedOnesWithGreaterIDsAreFoundAndSaved(t *testing.T) {
+	s := newSubject(t)
+	for _, line := range []string{
+		"XADD s 1-0 f v", "XADD s 5-0 f v", "XDEL s 5-0", "XSETID s 5-0 MAXDELETEDID 0-1", "XSETID s 2-0", "XADD s 3-0 f v",
+		"XADD u 5-0 f v", "XADD u 6-0 f v", "XDEL u 6-0", "XTRIM u MINID 6-0", "XSETID u 6-0 MAXDELETEDID 0-1", "XSETID u 1-0",
+		"XADD u 5-0 f " + strings.Repeat("v", 5000), // the first node has this ID, and no room
+	} {
+		s.do(words(t, line)...)
+	}
+	if got := s.do(words(t, "XRANGE s 3 3")...); !bytes.Contains(got, []byte("3-0")) {
+		t.Errorf("XRANGE gives %q", got)
+	}
+	payload := s.do(words(t, "DUMP u")...)
+	payload = payload[bytes.IndexByte(payload, '\n')+1 : len(payload)-2]
+	if got := s.do(append(words(t, "RESTORE copy 0"), bytes.Clone(payload))...); string(got) != "+OK\r\n" {
+		t.Errorf("RESTORE of a dump: %q", got)
 	}
 }

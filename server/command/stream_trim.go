@@ -122,8 +122,7 @@ func runXSetID(c *Call) {
 	case opts.id.Less(s.MaxDeletedID):
 		c.Fail(errSetIDOldDeleted)
 		return
-	case s.Length > 0 && opts.id.Less(s.TopID()),
-		!c.FromPrimary && opts.id.Less(s.CeilingID()): // no search would find entries that follow a deleted, greater one
+	case s.Length > 0 && opts.id.Less(s.TopID()):
 		c.Fail(errSetIDTop)
 		return
 	case s.Length > 0 && opts.added != -1 && s.Length > opts.added:

@@ -69,7 +69,7 @@ func producerNotes(enc *rdb.Encoder, key []byte, s *store.Stream) (next func() (
 		note := appendSized(producersHead(key, p), []byte(from.Name()))
 		head, n := len(note), 0
 		from.Each(func(name string, id store.StreamID) {
-			if n == producedPerNote {
+			if n == producedPerNote || len(note)-head >= bytesPerNote {
 				enc.Buf = rdb.AppendAux(enc.Buf, producersNote, string(note))
 				note, n = note[:head], 0
 			}

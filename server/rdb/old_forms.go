@@ -56,6 +56,9 @@ func appendZiplist(dst, zl []byte) ([]byte, error) {
 	if tail != last {
 		return dst, fmt.Errorf("its last element is at %d and not at %d", last, tail)
 	}
+	if len(lp) > MaxString { // no snapshot with it could be read again
+		return dst, fmt.Errorf("as a listpack it is longer than %d bytes", MaxString)
+	}
 	return lp, nil
 }
 

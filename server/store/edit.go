@@ -19,8 +19,8 @@ type edit struct {
 }
 
 // maxPacked is the length of a packed collection in bytes beyond which it is made
-// an object, whatever the limits say.
-const maxPacked = 1 << 30
+// an object, whatever the limits say. A snapshot has it as one string, which must be well below 512 MiB.
+const maxPacked = 1 << 28
 
 // edit finds key, and lets an active cut emit its value first.
 func (db *DB) edit(key []byte) edit {

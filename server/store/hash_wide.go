@@ -41,7 +41,7 @@ func (w *HashEdit) reform(field, value []byte, added bool) {
 	fields, bytes := l.HashEntries, maxPacked
 	if isWide(b[atKind]) {
 		fields, bytes = min(fields, wideFields), wideBytes
-	} else if !added {
+	} else if !added && len(value) <= wideBytes { // it has hardly grown
 		return
 	}
 	if v := hashOf(w.arena(), b); v.Len() > fields || len(v.packed) > bytes {

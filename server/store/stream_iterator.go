@@ -53,12 +53,15 @@ func (it *StreamIterator) Next() bool {
 			it.leave()
 			continue
 		}
+		if it.flags&entryDeleted != 0 && !it.deleted {
+			continue // it ends nothing: after XSETID, smaller IDs may follow it
+		}
 		beyond, before := it.to.Less(it.id), it.id.Less(it.from)
 		if beyond && !it.reverse || before && it.reverse {
 			it.more = false
 			return false
 		}
-		if !beyond && !before && (it.deleted || it.flags&entryDeleted == 0) {
+		if !beyond && !before {
 			return true
 		}
 	}
@@ -184,15 +187,6 @@ func (s *Stream) TopID() StreamID {
 		return StreamID{}
 	}
 	return it.id
-}
-
-// CeilingID is the greatest ID that the nodes know: that of the last entry or of a deleted one behind it,
-// 0-0 if there are no nodes.
-func (s *Stream) CeilingID() StreamID {
-	if s.nodes.count == 0 {
-		return StreamID{}
-	}
-	return s.lastOf(s.nodes.last())
 }
 
 // FloorID is the smallest ID that the nodes know: that of the first entry or of

@@ -235,7 +235,7 @@ func (s *Stream) addNode(id StreamID, pairs [][]byte, most int) {
 	if !more && blockSize(w.at) < int(n.room) {
 		s.resize(&n, w.at)
 	}
-	if at, taken := s.nodes.find(id); taken { // another server, or a payload, has set LastID back behind a node
+	if at, taken := s.nodes.find(id); taken { // XSETID has gone back behind a node of deleted entries
 		s.Length -= readMaster(s.bytes(s.nodes.val(at))).entries
 		s.removeNode(at)
 	}
