@@ -243,6 +243,7 @@ func (t *Thread) shiftVarargs(ci *frame, at, nargs int) int {
 // Call calls the function below the last nargs values on the stack. Its results
 // take their place: want of them, or all when want is -1.
 func (t *Thread) Call(nargs, want int) {
+	t.Spend(1) // metamethods can recur without any instruction that calls
 	t.l.nested++
 	if t.l.nested >= maxNested {
 		t.nestedTooDeep()
@@ -322,7 +323,12 @@ func (t *Thread) handle(e *Error, handler func(*Thread, *Error) *Error) (out *Er
 }
 
 // Throw raises a value as an error.
-func (t *Thread) Throw(v Value) { panic(&Error{Value: v}) }
+func (t *Thread) Throw(v Value) {
+	if v.IsString() {
+		t.l.charge(len(v.Str())) // most are made for the occasion, and pcall can collect them
+	}
+	panic(&Error{Value: v})
+}
 
 // Errorf raises a text as an error, with the position of the code that runs or, in a
 // native function, of its caller.

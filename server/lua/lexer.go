@@ -77,6 +77,7 @@ type lexer struct {
 	src    string
 	at     int
 	line   int
+	tokens int // so far
 
 	// The current token.
 	tok  token
@@ -115,6 +116,9 @@ func (x *lexer) spelled() string {
 
 // next reads a token.
 func (x *lexer) next() {
+	if x.tokens++; x.tokens > maxTokens {
+		x.fail("chunk is too long", "")
+	}
 	x.prev = x.line
 	if a := x.ahead; a != nil {
 		x.tok, x.text, x.raw, x.num, x.line = a.tok, a.text, a.raw, a.num, a.line
@@ -381,3 +385,6 @@ func chunkName(source string) string {
 	}
 	return `[string "` + first + `"]`
 }
+
+// maxTokens bounds the tree of a chunk to some hundred megabytes. Lua has no tree, and no such limit.
+const maxTokens = 1 << 22

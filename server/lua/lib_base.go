@@ -171,7 +171,7 @@ func (t *Thread) loadChunk(name, code string) int {
 		t.Push(String("bytecode cannot be loaded"))
 		return 2
 	}
-	t.Spend(len(code) / 64)
+	t.Spend(len(code) / BytesPerTurn)
 	f, err := t.l.Load(name, code)
 	if err != nil {
 		t.Push(Nil)
@@ -237,7 +237,10 @@ func baseXpcall(t *Thread) int {
 	at := t.top
 	t.Push(f)
 	err := t.protect(0, -1, func(t *Thread, e *Error) *Error {
-		return &Error{Value: t.callValue(handler, e.Value), Fatal: e.Fatal}
+		if e.Fatal { // the script must not run any more
+			return e
+		}
+		return &Error{Value: t.callValue(handler, e.Value)}
 	})
 	if err != nil {
 		t.Push(Bool(false))

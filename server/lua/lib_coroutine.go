@@ -50,6 +50,7 @@ func (t *Thread) resume(co *Thread, n int) (results int, err *Error) {
 	if t.l.nested >= maxNested-1 {
 		t.fail("C stack overflow")
 	}
+	co.grow(co.top + n) // if that fails, the coroutine has none of them
 	for _, v := range t.stack[t.top-n : t.top] {
 		co.Push(v)
 	}
@@ -119,7 +120,7 @@ func coWrap(t *Thread) int {
 		n, err := t.resume(co, t.NArgs())
 		if err != nil {
 			if v := err.Value; v.IsString() {
-				err = &Error{Value: String(t.Where(1) + v.Str())}
+				t.Throw(String(t.Where(1) + v.Str()))
 			}
 			panic(err)
 		}

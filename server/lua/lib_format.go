@@ -105,7 +105,9 @@ func (d *directive) append(t *Thread, out []byte, arg int) []byte {
 	case 'e', 'E', 'f', 'g', 'G':
 		return d.float(out, t.CheckNumber(arg))
 	case 'q':
-		return appendQuoted(out, t.CheckString(arg))
+		s := t.CheckString(arg)
+		t.l.charge(len(s))
+		return appendQuoted(out, s)
 	case 's':
 		s := t.CheckString(arg)
 		t.l.charge(len(s))

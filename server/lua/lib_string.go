@@ -134,9 +134,11 @@ func findOrMatch(t *Thread, find bool) int {
 	if find && (t.Arg(4).Truth() || !strings.ContainsAny(pat, "^$*+?.([%-")) {
 		at := strings.Index(s[init:], pat)
 		if at < 0 {
+			t.Spend((len(s) - init) / BytesPerTurn)
 			t.Push(Nil)
 			return 1
 		}
+		t.Spend(at / BytesPerTurn)
 		t.Push(Number(float64(init + at + 1)))
 		t.Push(Number(float64(init + at + len(pat))))
 		return 2
@@ -257,9 +259,11 @@ func (m *matcher) expand(b *strings.Builder, s, e int, text string) {
 		case !isDigit(text[i]):
 			b.WriteByte(text[i])
 		case text[i] == '0':
+			m.t.l.charge(e - s)
 			b.WriteString(m.src[s:e])
 		default:
 			v, _ := m.capture(int(text[i]-'1'), s, e).Text()
+			m.t.l.charge(len(v))
 			b.WriteString(v)
 		}
 	}

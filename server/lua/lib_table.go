@@ -113,8 +113,10 @@ func tableInsert(t *Thread) int {
 		v = t.Arg(3)
 		t.CheckWritable(table)
 		at = max(at, pos)
-		t.Spend((at - pos) / 8)
 		for ; at > pos; at-- {
+			if at%8 == 0 {
+				t.Spend(1)
+			}
 			table.SetInt(at, table.GetInt(at-1))
 		}
 	default:

@@ -10,15 +10,16 @@ const (
 	maxLocals   = 200
 	maxUpvalues = 60
 	maxNesting  = 200
-	// maxChain bounds operations in a row, such as 1+1+1: each makes the tree one
-	// level deeper. This one is ours.
-	maxChain = 10000
+	// maxHeight bounds how deep the tree of an expression is, which the compiler walks by recursion.
+	// Each operation in a row, as in 1+1+1, adds a level. This one is ours.
+	maxHeight = 10000
 )
 
 type parser struct {
 	lexer
-	fn    *function
-	depth int // nesting of statements and expressions
+	fn     *function
+	depth  int // nesting of statements and expressions
+	height int // of the highest tree within the expression under way
 }
 
 // parse makes a tree of a chunk, or panics with a *SyntaxError.
@@ -44,6 +45,21 @@ func (p *parser) enter() {
 }
 
 func (p *parser) leave() { p.depth-- }
+
+// beginTree begins to measure the height of an expression. endTree takes what it returns.
+func (p *parser) beginTree() (beside int) {
+	beside, p.height = p.height, 0
+	return beside
+}
+
+func (p *parser) endTree(beside int) { p.height = max(p.height, beside) }
+
+// addLevel counts an operation on all that the expression has so far.
+func (p *parser) addLevel() {
+	if p.height++; p.height > maxHeight {
+		p.fail("chunk has too many syntax levels", "")
+	}
+}
 
 func (p *parser) accept(t token) bool {
 	if p.tok != t {
@@ -425,6 +441,7 @@ func (p *parser) expression() expr { return p.subexpression(0) }
 func (p *parser) subexpression(limit int) expr {
 	p.enter()
 	defer p.leave()
+	defer p.endTree(p.beginTree())
 	var e expr
 	switch p.tok {
 	case tokNot:
@@ -436,7 +453,7 @@ func (p *parser) subexpression(limit int) expr {
 	default:
 		e = p.simple()
 	}
-	for chain := 0; ; {
+	for {
 		op, ok := binaryOps[p.tok]
 		if !ok || op.left <= limit {
 			return e
@@ -444,9 +461,7 @@ func (p *parser) subexpression(limit int) expr {
 		p.next()
 		right := p.subexpression(op.right)
 		e = fold(&binaryExpr{op.op, e, right, p.prev})
-		if chain++; chain > maxChain {
-			p.fail("chunk has too many syntax levels", "")
-		}
+		p.addLevel()
 	}
 }
 
@@ -544,11 +559,9 @@ func (p *parser) primary() expr {
 }
 
 func (p *parser) suffixed() expr {
+	defer p.endTree(p.beginTree())
 	e := p.primary()
-	for chain := 0; ; chain++ {
-		if chain > maxChain {
-			p.fail("chunk has too many syntax levels", "")
-		}
+	for ; ; p.addLevel() {
 		line := p.line
 		switch p.tok {
 		case '.':

@@ -283,6 +283,7 @@ func (m *matcher) items(s, p int) int {
 		switch repeat {
 		case '?':
 			if m.single(s, p, end) {
+				m.t.Spend(1)
 				if r := m.match(s+1, end+1); r >= 0 {
 					return r
 				}
@@ -367,6 +368,9 @@ func (m *matcher) balanced(s, p int) int {
 	}
 	opens, closes, depth := m.pat[p], m.pat[p+1], 1
 	for s++; s < len(m.src); s++ {
+		if s%BytesPerTurn == 0 {
+			m.t.Spend(1)
+		}
 		switch m.src[s] {
 		case closes:
 			if depth--; depth == 0 {

@@ -175,8 +175,12 @@ func (l *State) beginRun() {
 // ErrMemory has the text of Lua's own.
 const ErrMemory = "not enough memory"
 
-// charge counts an allocation that is about to be made, in bytes.
+// BytesPerTurn is how many bytes a native function fills or looks at in the time of a loop turn.
+const BytesPerTurn = 64
+
+// charge counts an allocation that is about to be made, in bytes. Filling it counts as work.
 func (l *State) charge(n int) {
+	l.fuel -= int(uint(n) / BytesPerTurn)
 	m := &l.mem
 	m.allocated += int64(n)
 	if m.allocated >= m.checkAt && m.bounded && l.Limit > 0 {
@@ -211,10 +215,15 @@ func (t *Thread) interrupt() {
 	if l.Interrupt == nil {
 		return
 	}
+	// The host may allocate here, and so do those that report the end. A lack of memory would take the
+	// place of the fatal error, and the script could catch that.
+	bounded := l.mem.bounded
+	l.mem.bounded = false
 	if err := l.Interrupt(); err != nil {
 		err.Fatal = true
 		panic(err)
 	}
+	l.mem.bounded = bounded
 }
 
 // Spend counts work of a native function, in units of a loop turn, so that it can

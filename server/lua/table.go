@@ -44,7 +44,7 @@ const maxArrayBits = 26
 // NewTable makes a table with room for n elements and h other keys.
 func (l *State) NewTable(n, h int) *Table {
 	l.serial++
-	l.charge(tableBytes + n*valueBytes)
+	l.charge(tableBytes + n*valueBytes + h*nodeBytes)
 	t := allocateTable(n, h)
 	t.l, t.obj.kind, t.obj.hash, t.obj.t = l, KindTable, l.serial, t
 	t.lastFree = int32(len(t.nodes))

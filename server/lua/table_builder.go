@@ -114,7 +114,6 @@ func (y *layout) fits(pairs []Value) bool {
 
 // repeat makes a table of pairs that fit.
 func (y *layout) repeat(l *State, pairs []Value) *Table {
-	l.charge(y.nodes * nodeBytes)
 	t := l.NewTable(0, y.nodes)
 	t.lastFree = y.lastFree
 	for i, k := range y.keys {

@@ -129,6 +129,7 @@ func (e *Engine) takeArgs(t *lua.Thread) (why string) {
 		size += max(length, 32)
 	}
 	if cap(e.argBytes) < size {
+		t.Charge(size)
 		clear(e.args[:cap(e.args)]) // they would keep the old buffer alive
 		e.argBytes = make([]byte, 0, size)
 	}
@@ -224,6 +225,7 @@ func (e *Engine) errorReply(t *lua.Thread) int {
 		return 1
 	}
 	text := t.Arg(1).Str()
+	t.Charge(len(text))
 	if len(text) == 0 || text[0] != '-' {
 		text = "-" + text
 	}
@@ -247,6 +249,7 @@ func (e *Engine) sha1hex(t *lua.Thread) int {
 		e.fail(t, "wrong number of arguments")
 	}
 	s, _ := t.Arg(1).Text()
+	t.Spend(len(s) / lua.BytesPerTurn)
 	sum := sha1.Sum([]byte(s)) //nolint:gosec // see the import
 	t.PushString(hex.EncodeToString(sum[:]))
 	return 1
@@ -261,19 +264,20 @@ func (e *Engine) log(t *lua.Thread) int {
 	if !ok {
 		e.fail(t, "First argument must be a number (log level).")
 	}
-	if level < 0 || level > 3 {
+	if level < 0 || level > 3 || math.IsNaN(level) {
 		e.fail(t, "Invalid debug level.")
 	}
-	text := ""
+	var text []byte
 	for i := 2; i <= n; i++ {
 		if s, ok := t.Arg(i).Text(); ok {
+			t.Charge(len(s))
 			if i > 2 {
-				text += " "
+				text = append(text, ' ')
 			}
-			text += s
+			text = append(text, s...)
 		}
 	}
-	e.host.Log(int(level), text)
+	e.host.Log(int(level), string(text))
 	return 0
 }
 

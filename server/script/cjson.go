@@ -187,7 +187,7 @@ func (w *jsonEncoder) value(v lua.Value, depth int) {
 	case lua.KindNil:
 		w.out = append(w.out, "null"...)
 	case lua.KindTable:
-		if depth++; depth > w.c.encodeDepth {
+		if depth++; depth > w.c.encodeDepth || depth > maxDepth {
 			w.t.Errorf("Cannot serialise, excessive nesting (%d)", depth)
 		}
 		if isMarkedArray(v.Table()) {

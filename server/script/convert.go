@@ -146,6 +146,42 @@ type replyWriter struct {
 	out    *resp.Writer
 	failed bool
 	errors []string // in the reply, but for those that were counted when a command replied them
+	left   int64    // bytes that the reply may still take
+}
+
+// A table may hold itself, or one string many times, so the memory of a script does not bound its reply.
+// Elements and tables count as more than their bytes, which bounds the time as well.
+const (
+	elementCost = 16
+	tableCost   = 256
+)
+
+// errReplyTooLarge is the reply instead, and the panic that leaves the tables under way.
+const errReplyTooLarge = "ERR The reply of the script is too large"
+
+// reply writes all that a script has returned.
+func (w *replyWriter) reply(v lua.Value) {
+	mark := w.out.Mark()
+	defer func() {
+		if w.left < 0 && recover() != nil {
+			w.out.Buf, w.errors = w.out.Buf[:mark], nil
+			w.fail(errReplyTooLarge)
+		}
+	}()
+	w.left = 2 * w.e.l.Limit
+	w.value(v, 0)
+}
+
+func (w *replyWriter) spend(bytes int) {
+	if w.left -= int64(bytes); w.left < 0 {
+		panic(errReplyTooLarge)
+	}
+}
+
+// text spends what a string takes, and returns it.
+func (w *replyWriter) text(s string) string {
+	w.spend(len(s))
+	return s
 }
 
 // Tables can nest as deep as in Redis, where each level takes room on the Lua stack: one slot
@@ -158,14 +194,16 @@ const (
 )
 
 func (w *replyWriter) value(v lua.Value, depth int) {
+	w.spend(elementCost)
 	switch v.Kind() {
 	case lua.KindString:
-		w.out.BulkString(v.Str())
+		w.out.BulkString(w.text(v.Str()))
 	case lua.KindNumber:
 		w.out.Int(int64(v.Float()))
 	case lua.KindBool:
 		w.boolean(v.Truth())
 	case lua.KindTable:
+		w.spend(tableCost)
 		if depth > maxDepth {
 			w.fail("ERR reached lua stack limit")
 			return
@@ -193,14 +231,14 @@ func (w *replyWriter) table(t *lua.Table, depth int) {
 	if t.Get(w.e.calls.err).IsString() {
 		info := w.e.errorInfo(t)
 		counted := len(w.errors)
-		w.fail(strings.TrimRight(info.message, "\r\n"))
+		w.fail(strings.TrimRight(w.text(info.message), "\r\n"))
 		if info.counted {
 			w.errors = w.errors[:counted]
 		}
 		return
 	}
 	if ok := t.Get(w.e.calls.ok); ok.IsString() {
-		w.out.Simple(oneLine(ok.Str()))
+		w.out.Simple(oneLine(w.text(ok.Str())))
 		return
 	}
 	if w.special(t, depth) {
@@ -254,13 +292,13 @@ func (w *replyWriter) special(t *lua.Table, depth int) bool {
 		return true
 	}
 	if v := t.GetString("big_number"); v.IsString() {
-		w.out.BigNumber(oneLine(v.Str()))
+		w.out.BigNumber(oneLine(w.text(v.Str())))
 		return true
 	}
 	if v := t.GetString("verbatim_string").Table(); v != nil {
 		format, text := v.GetString("format"), v.GetString("string")
 		if format.IsString() && text.IsString() {
-			w.out.Verbatim((format.Str() + "   ")[:3], text.Str())
+			w.out.Verbatim((format.Str() + "   ")[:3], w.text(text.Str()))
 			return true
 		}
 	}

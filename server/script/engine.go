@@ -204,7 +204,7 @@ func (e *Engine) finish(name string, result lua.Value, err *lua.Error, out *resp
 	}
 	if err == nil {
 		w := replyWriter{e: e, out: out}
-		w.value(result, 0)
+		w.reply(result)
 		for _, message := range w.errors {
 			e.host.CountError(message)
 		}

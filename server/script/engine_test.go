@@ -55,6 +55,10 @@ func TestAScriptThatTakesTooMuchMemoryEnds(t *testing.T) {
 		"local s = ('x'):rep(1e6) local t = {} while true do t[#t + 1] = s:upper() .. #t end",
 		"local t = {} while true do t[#t + 1] = cjson.decode('[[],[],[],[],[],[],[],[]]') end",
 		"local t = {} while true do t[#t + 1] = coroutine.create(function() end) end",
+		"local s, t = ('x'):rep(1e6), {} for i = 1, 100 do t[i] = s end redis.call('ping', unpack(t))",
+		"local s, t = ('x'):rep(1e6), {} for i = 1, 100 do t[i] = s end redis.log(0, unpack(t))",
+		"local s, t = ('x'):rep(1e6), {} for i = 1, 100 do t[i] = redis.error_reply(s) end",
+		"local s, t = ('x'):rep(1e6), {} for i = 1, 100 do t[i] = select(2, pcall(error, s, 2)) end return t[100]:sub(-20)",
 		"local s = '[' while true do s = s .. s .. ',' pcall(cjson.decode, s) end",
 	} {
 		e := New(&quietHost{interrupts: -1 << 40}, Versions{})
@@ -84,6 +88,14 @@ func TestNoScriptCatchesItsEnd(t *testing.T) {
 		"local function f() return f() end f()",
 		"for i = 1, math.huge do end",
 		"repeat until false",
+		"for i = 1, 10 do xpcall(function() for j = 1, 1e6 do end end, error) end",
+		"table.insert({}, -5e6, 1)",
+		"return ('a'):rep(20):find(('a?'):rep(20) .. ('a'):rep(20))",
+		"return ('('):rep(1e4):find('%b()')",
+		"return setmetatable({}, {__index = function(t, n) if n < 2 then return n end return t[n-1] + t[n-2] end})[28]",
+		"local s = ('x'):rep(1e6) for i = 1, 100 do redis.sha1hex(s) end",
+		"local s = ('x'):rep(1e6) for i = 1, 100 do s:upper() end",
+		"local s = ('x'):rep(1e6) for i = 1, 100 do s:find('y') end",
 		"for _ in function() return 1 end do end",
 		"table.sort({5,4,3,2,1,0}, function() while true do end end)",
 		"(' '):rep(100):gsub(' ', function() while true do end end)",
@@ -97,6 +109,49 @@ func TestNoScriptCatchesItsEnd(t *testing.T) {
 		if got := eval(t, newTestEngine(), body); !strings.Contains(got, "Script killed") {
 			t.Errorf("%s: %q", body, got)
 		}
+	}
+}
+
+func TestALackOfMemoryDoesNotHideTheEnd(t *testing.T) {
+	e := New(&quietHost{interrupts: -200}, Versions{})
+	e.l.Limit = 32 << 20
+	got := eval(t, e, `local t, spin = {}, function() for i = 1, 1e6 do end end
+		pcall(function() for i = 1, 100 do t[#t + 1] = ('x'):rep(1e6) end end)
+		for i = 1, 10 do pcall(spin) end return #t`)
+	if !strings.Contains(got, "Script killed") {
+		t.Errorf("%q", got)
+	}
+}
+
+func TestMistakesOfAScriptAreErrors(t *testing.T) {
+	for body, want := range map[string]string{
+		"redis.log(0/0, 'x')":                                                                      "Invalid debug level",
+		"struct.unpack('dc0', struct.pack('d', 0/0))":                                              "data string too short",
+		"local t = {} for i = 1, 18 do t = {t, t} end return t":                                    "reply of the script is too large",
+		"local s, t = ('x'):rep(1e6), {} for i = 1, 100 do t[i] = s end return t":                  "reply of the script is too large",
+		"cjson.encode_max_depth(9000) local t = {} for i = 1, 8100 do t = {t} end cjson.encode(t)": "excessive nesting",
+		"return ((f" + strings.Repeat(".f", 6000) + ")" + strings.Repeat(".f", 6000) + ")":         "too many syntax levels",
+		"return {" + strings.Repeat("1,", 1<<21) + "}":                                             "chunk is too long",
+	} {
+		e := New(&quietHost{interrupts: -1 << 40}, Versions{})
+		e.l.Limit = 32 << 20
+		if got := eval(t, e, body); !strings.HasPrefix(got, "-") || !strings.Contains(got, want) {
+			t.Errorf("%.80s: %.200q", body, got)
+		}
+	}
+}
+
+func TestACoroutineThatHasNoRoomForItsArgumentsCanStillBeResumed(t *testing.T) {
+	e := New(&quietHost{interrupts: -1 << 40}, Versions{})
+	got := eval(t, e, `return coroutine.wrap(function()
+		unpack({}, 1, 6000)
+		local many = loadstring('local function f(n) if n > 0 then return ' .. ('redis.debug,'):rep(200) .. 'f(n-1) end end return f')()
+		local co = coroutine.create(function() return 'fine' end)
+		pcall(coroutine.resume, co, many(5300))
+		return select(2, coroutine.resume(co))
+	end)()`)
+	if got != "$4\r\nfine\r\n" {
+		t.Errorf("%q", got)
 	}
 }
 

@@ -262,7 +262,7 @@ func popSize(t *lua.Thread, values []lua.Value) ([]lua.Value, int) {
 		t.Errorf("format 'c0' needs a previous size")
 	}
 	n := values[len(values)-1].Float()
-	if n < 0 || n > maxStructBytes {
+	if n < 0 || n > maxStructBytes || math.IsNaN(n) {
 		t.ArgError(2, "data string too short")
 	}
 	return values[:len(values)-1], int(n)
