@@ -37,14 +37,14 @@ func (s *Server) makeRoom() bool {
 }
 
 // introducesReplica reports whether a stranger may send this command: replicas
-// begin with it. After REPLCONF a connection that has logged in is no longer a stranger,
+// begin with it. After REPLCONF a connection that may send it is no longer a stranger,
 // unless it only passes a client on.
 func (s *Server) introducesReplica(c *conn, spec *command.Spec, args [][]byte) bool {
 	switch spec.Name {
 	case "ping", "auth":
 		return true
 	case "replconf", "psync", "sync":
-		if !s.awaitsLogin(c) && (len(args) < 2 || !foldIs(args[1], passedClient)) {
+		if !s.awaitsLogin(c) && s.aclCheck(c, spec, args) == "" && (len(args) < 2 || !foldIs(args[1], passedClient)) {
 			c.flags &^= flagStranger
 		}
 		return true

@@ -413,6 +413,7 @@ func TestUsersLiveInTheConfiguration(t *testing.T) {
 	first := servertest.Start(t, path)
 	c := first.Client(t)
 	c.Must("OK", "ACL", "SETUSER", "bob", "on", "nopass", `~"quoted"`, "+@read")
+	c.Must("OK", "ACL", "SETUSER", "carol", "%R~*", "%W~*", "~a\u00a0b") // a space, but not for the file
 	c.Must("OK", "ACL", "SETUSER", "default", "-debug")
 	c.Must("OK", "CONFIG", "REWRITE")
 	want := fmt.Sprint(c.Do("ACL", "LIST"))
@@ -531,4 +532,23 @@ func TestErrorsDoNotPileUpForAClientWithoutThePassword(t *testing.T) {
 	admin.Must("OK", "AUTH", "secret")
 	_, _ = i.Client(t).Conn().Write([]byte(strings.Repeat("PING\r\n", 1_000_000))) // it is hung up on meanwhile
 	admin.AwaitInfo("stats", "client_output_buffer_limit_disconnections", "1")
+}
+
+func TestAConfigSetThatFailsLeavesThePassword(t *testing.T) {
+	c := servertest.Start(t).Client(t)
+	c.Must("OK", "ACL", "SETUSER", "default", ">secret")
+	before := fmt.Sprint(c.Do("ACL", "LIST"))
+	if got := c.Do("CONFIG", "SET", "requirepass", "new", "port", fmt.Sprint(servertest.Start(t).Port)); got == "OK" {
+		t.Fatal("two servers have one port")
+	}
+	c.Must(before, "ACL", "LIST")
+}
+
+func TestTheLogOfDenialsKeepsLittleOfLongNames(t *testing.T) {
+	c, long := servertest.Start(t).Client(t), strings.Repeat("x", 100_000)
+	c.Must("OK", "CLIENT", "SETNAME", long)
+	c.Do("AUTH", long, "password")
+	if log := fmt.Sprint(c.Do("ACL", "LOG")); len(log) < 1000 || len(log) > 10_000 {
+		t.Errorf("one entry takes %d bytes", len(log))
+	}
 }

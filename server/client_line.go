@@ -98,7 +98,7 @@ func (c *conn) requestMemory() int {
 
 // memoryBesideReplies is the memory of a connection without the replies that wait for the client.
 func (c *conn) memoryBesideReplies() int {
-	n := connOverhead + cap(c.in) + c.requestMemory() + c.interests
+	n := connOverhead + cap(c.in) + c.requestMemory() + c.interests + len(c.name)
 	if c.tls != nil {
 		n += tlsOverhead
 	}

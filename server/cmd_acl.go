@@ -345,6 +345,6 @@ func (s *Server) usersForFile() {
 		return
 	}
 	for _, u := range s.users.Sorted() {
-		s.config.Users = append(s.config.Users, config.User{Name: u.Name(), Rules: strings.Fields(u.Describe())})
+		s.config.Users = append(s.config.Users, config.User{Name: u.Name(), Rules: strings.Split(u.Describe(), " ")})
 	}
 }

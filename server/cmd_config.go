@@ -88,6 +88,10 @@ func (s *Server) setConfig(c *conn, pairs []config.Pair) error {
 	if err != nil {
 		return err
 	}
+	// The password goes last, because nothing can undo it: the default user may have had others, by ACL SETUSER.
+	if i := slices.Index(changed, "requirepass"); i >= 0 {
+		changed = append(slices.Delete(changed, i, i+1), "requirepass")
+	}
 	s.config = next
 	for i, name := range changed {
 		if err := s.apply(name, old); err != nil {

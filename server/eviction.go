@@ -85,7 +85,7 @@ func (s *Server) memoryToFree() int64 {
 	entries := int64(s.keyspace.Entries())
 	if v.turn != s.stats.turns {
 		v.turn = s.stats.turns
-		v.fixed = int64(s.keyspace.MemoryStats().Used()) - entries + s.memory.clients + s.scriptMemory() + baseMemory
+		v.fixed = int64(s.keyspace.MemoryStats().Used()) - entries + s.memory.clients + s.tracking.memory() + s.scriptMemory() + baseMemory
 	}
 	return entries - int64(s.keyspace.Withheld()) + v.fixed - s.config.Maxmemory
 }

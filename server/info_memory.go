@@ -71,7 +71,7 @@ func (s *Server) memoryUse() memoryUse {
 		use.requests += int64(c.requestMemory())
 	}
 	use.clients += use.replies
-	use.total = int64(use.store.Used()) + use.clients + s.logMemory() + s.snapshotMemory() + s.scriptMemory() + s.scriptBuffers() + baseMemory
+	use.total = int64(use.store.Used()) + use.clients + s.tracking.memory() + s.logMemory() + s.snapshotMemory() + s.scriptMemory() + s.scriptBuffers() + baseMemory
 	return use
 }
 
@@ -144,7 +144,7 @@ func (s *Server) infoMemory(b *infoBuilder) {
 	b.field("rss_overhead_bytes", m.resident-int64(store.Reserved))
 	b.fraction("mem_fragmentation_ratio", ratio(m.resident, used), 2)
 	b.field("mem_fragmentation_bytes", m.resident-used)
-	b.field("mem_not_counted_for_evict", s.logMemory()+s.snapshotMemory()+use.replies+s.scriptBuffers())
+	b.field("mem_not_counted_for_evict", s.logMemory()+s.snapshotMemory()+use.replies+use.requests+s.scriptBuffers())
 	b.field("mem_snapshot_buffers", s.snapshotMemory())
 	b.field("mem_replication_backlog", s.logMemory())
 	b.field("mem_total_replication_buffers", s.logMemory())

@@ -163,7 +163,7 @@ func (h *histogram) write(call *command.Call) {
 		border := time.Duration(1)<<log + time.Duration(1)<<(log-7) - 1
 		before := seen
 		for bucket < len(h.bucket) && (upper(bucket) <= border || bucket == len(h.bucket)-1) {
-			seen += int64(h.bucket[bucket])
+			seen += h.bucket[bucket]
 			bucket++
 		}
 		if seen > before {

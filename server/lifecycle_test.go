@@ -462,6 +462,25 @@ func TestASecondShutdownWaitsAsTheFirst(t *testing.T) {
 	}
 }
 
+func TestAShutdownThatWaitsHearsOfTheFailureOfAnother(t *testing.T) {
+	dir := t.TempDir()
+	i := servertest.StartProcess(t, "--dir", dir, "--repl-diskless-sync-delay", "0", "--shutdown-timeout", "100")
+	dialReplica(t, i).online()
+	admin, first := i.Client(t), i.Client(t)
+	admin.Must("OK", "SET", "k", "v") // which the replica never acknowledges
+	if err := os.RemoveAll(dir); err != nil {
+		t.Fatal(err)
+	}
+	first.Send("SHUTDOWN")
+	admin.AwaitInfo("clients", "blocked_clients", "1")
+	const failed = "ERR Errors trying to SHUTDOWN. Check logs."
+	admin.Must(failed, "SHUTDOWN", "NOW", "SAVE")
+	if reply := fmt.Sprint(first.Receive()); reply != failed {
+		t.Errorf("the waiting SHUTDOWN was told %q", reply)
+	}
+	i.Kill()
+}
+
 // TestTwoSignalsDuringAScriptSaveOnce: both wait for its end, and the second one wrote the final
 // snapshot again.
 func TestTwoSignalsDuringAScriptSaveOnce(t *testing.T) {

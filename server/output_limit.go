@@ -1,8 +1,6 @@
 package server
 
 import (
-	"time"
-
 	"github.com/lockstep-db/lockstep/server/config"
 )
 
@@ -32,7 +30,7 @@ func (s *Server) checkOutputLimit(c *conn) {
 		if c.softSince == 0 {
 			c.softSince = s.clock.Mono
 		}
-		over = over || s.clock.Mono-c.softSince > time.Duration(limit.SoftSeconds)*time.Second
+		over = over || s.clock.Mono-c.softSince > config.Seconds(limit.SoftSeconds)
 	} else {
 		c.softSince = 0
 	}

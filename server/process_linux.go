@@ -113,11 +113,13 @@ func (s *Server) raiseFileLimit() {
 	if lim.Cur >= want {
 		return
 	}
-	for try := want; try > lim.Cur; try -= min(try, 16) {
+	// The kernel does not say how many it would allow, so the server bisects.
+	for try, refused := want, want+1; try > lim.Cur; try = (lim.Cur + refused) / 2 {
 		next := syscall.Rlimit{Cur: try, Max: max(lim.Max, try)}
 		if syscall.Setrlimit(syscall.RLIMIT_NOFILE, &next) == nil {
 			lim = next
-			break
+		} else {
+			refused = try
 		}
 	}
 	if lim.Cur < want {

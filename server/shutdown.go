@@ -57,7 +57,11 @@ func (s *Server) shutdown(o shutdownOptions) error {
 		if !o.hurries(st.step) && s.scripts.run == nil {
 			return nil // the caller waits as well
 		}
-		return s.finishShutdown()
+		err := s.finishShutdown()
+		if err != nil {
+			s.refuseShutdown(st.waiters)
+		}
+		return err
 	}
 	s.log.Warningf("User requested shutdown (%s)...", o.reason)
 	s.stopping = &stopping{shutdownOptions: o}

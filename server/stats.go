@@ -137,7 +137,7 @@ func (st *stats) countError(reply []byte, scripted bool) {
 // power of two: percentiles are exact to a quarter.
 type histogram struct {
 	count  int64
-	bucket [160]uint32
+	bucket [160]int64 // 32 bits would last twelve hours at 100,000 calls a second
 }
 
 func (h *histogram) add(d time.Duration) {
@@ -168,7 +168,7 @@ func (h *histogram) percentile(p float64) time.Duration {
 	want := int64(p / 100 * float64(h.count))
 	seen := int64(0)
 	for i, n := range h.bucket {
-		seen += int64(n)
+		seen += n
 		if n > 0 && seen >= max(want, 1) {
 			return upper(i)
 		}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"math"
 	"strings"
 	"testing"
 	"time"
@@ -23,6 +24,16 @@ func TestHistogramBucketsCoverEveryDuration(t *testing.T) {
 	}
 	if bucketOf(-1) != 0 || bucketOf(1<<62) != len(histogram{}.bucket)-1 {
 		t.Error("what is out of range is not in the first or the last bucket")
+	}
+}
+
+// LATENCY HISTOGRAM goes on until it has seen all calls.
+func TestABucketHoldsMoreThanFourBillionCalls(t *testing.T) {
+	h := histogram{count: math.MaxUint32}
+	h.bucket[bucketOf(time.Microsecond)] = math.MaxUint32
+	h.add(time.Microsecond)
+	if got := h.percentile(50); got < time.Microsecond {
+		t.Errorf("the median is %v", got)
 	}
 }
 

@@ -33,6 +33,7 @@ type tracking struct {
 	clients  int
 	keys     map[string][]int64 // client IDs, in order
 	items    int                // IDs in keys
+	keyBytes int                // of the names in keys
 	prefixes map[string]*prefixWatch
 	changed  bool // a prefixWatch has keys
 }
@@ -59,22 +60,38 @@ func (s *Server) track(spec *command.Spec, args [][]byte) {
 		return
 	}
 	for _, ref := range spec.KeyRefs(args) {
-		s.tracking.remember(args[ref.Index], c.id)
+		s.tracking.remember(args[ref.Index], c.id, s.conns)
 	}
 	s.boundTracking()
 }
 
-func (t *tracking) remember(key []byte, id int64) {
+// remember notes a reader of a key. Before the list of readers grows, it drops those that are not connected any
+// more: a key that is never written would collect every connection that a pool has ever had.
+func (t *tracking) remember(key []byte, id int64, connected map[int64]*conn) {
 	ids := t.keys[string(key)]
 	at, known := slices.BinarySearch(ids, id)
-	if known {
+	switch had := len(ids); {
+	case known:
 		return
+	case had == 0:
+		t.keyBytes += len(key)
+	case had == cap(ids):
+		ids = slices.DeleteFunc(ids, func(id int64) bool { return connected[id] == nil })
+		t.items -= had - len(ids)
+		ids = slices.Grow(ids, len(ids)/2) // so that the next look is far away
+		at, _ = slices.BinarySearch(ids, id)
 	}
 	if t.keys == nil {
 		t.keys = map[string][]int64{}
 	}
 	t.keys[string(key)] = slices.Insert(ids, at, id)
 	t.items++
+}
+
+// memory is about how many bytes the table of keys occupies.
+func (t *tracking) memory() int64 {
+	const perKey, perID = 80, 12 // with the room that a map and a slice keep free
+	return int64(t.keyBytes + perKey*len(t.keys) + perID*t.items)
 }
 
 // trackingEvictions is how many keys leave the table at a time, which takes some milliseconds.
@@ -133,6 +150,7 @@ func (s *Server) invalidateReaders(key []byte, by *conn) {
 	}
 	delete(t.keys, string(key))
 	t.items -= len(ids)
+	t.keyBytes -= len(key)
 	var list []byte
 	for _, id := range ids {
 		c := s.conns[id]
@@ -182,7 +200,7 @@ func (s *Server) forgetAll() {
 			s.sendInvalid(c, noKeys(c))
 		}
 	}
-	s.tracking.keys, s.tracking.items = nil, 0
+	s.tracking.keys, s.tracking.items, s.tracking.keyBytes = nil, 0, 0
 }
 
 // releaseInvalid tells c, after the reply, which keys its own command has invalidated.

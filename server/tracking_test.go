@@ -352,3 +352,31 @@ func TestNoLoopDoesNotHideAnExpiryThatTheClientsOwnCommandFinds(t *testing.T) {
 		})
 	}
 }
+
+func TestTheTrackingTableForgetsConnectionsThatAreGone(t *testing.T) {
+	i := servertest.Start(t)
+	stays := i.Client(t)
+	stays.Must("OK", "CLIENT", "TRACKING", "ON")
+	for range 100 {
+		c := i.Client(t)
+		c.Must("OK", "CLIENT", "TRACKING", "ON")
+		c.Do("GET", "key")
+		c.Must("OK", "QUIT")
+		c.AwaitClose()
+	}
+	if items := stays.Info("stats")["tracking_total_items"]; len(items) > 1 {
+		t.Errorf("%s readers are remembered", items)
+	}
+}
+
+func TestTheTrackingTableCountsAsMemory(t *testing.T) {
+	c := servertest.Start(t).Client(t)
+	c.Must("OK", "CLIENT", "TRACKING", "ON")
+	before, _ := strconv.Atoi(c.Info("memory")["used_memory"])
+	for n := range 1000 {
+		c.Do("GET", fmt.Sprintf("%02000d", n))
+	}
+	if after, _ := strconv.Atoi(c.Info("memory")["used_memory"]); after-before < 2_000_000 {
+		t.Errorf("2 MB of names take %d bytes", after-before)
+	}
+}

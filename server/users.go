@@ -316,6 +316,16 @@ func (s *Server) logDenial(c *conn, e acl.Entry) {
 	if s.executing.client != nil {
 		client = s.executing.client
 	}
-	e.Client = s.clientLine(client)
+	e.Client, e.Object, e.UserName = clipped(s.clientLine(client)), clipped(e.Object), clipped(e.UserName)
 	s.aclLog.Add(s.clock.UnixMilli, e, s.config.ACLLogMaxLen)
+}
+
+// clipped is at most the first 4 KiB of a text that a client has chosen. The log outlives that client, and no
+// limit of memory counts it.
+func clipped(text string) string {
+	const most = 4 << 10
+	if len(text) <= most {
+		return text
+	}
+	return text[:most] + "..."
 }

@@ -29,6 +29,9 @@ func (k keyPattern) String() string {
 	case accessWrite:
 		return "%W~" + k.pattern
 	}
+	if k.pattern == "*" {
+		return "%RW~*" // no other pattern may follow ~*
+	}
 	return "~" + k.pattern
 }
 

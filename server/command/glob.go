@@ -43,67 +43,63 @@ func (g *glob) matches(s []byte) bool {
 	return Match(g.pattern[known:], s[known:])
 }
 
-type globber struct {
-	fold bool
-	// hopeless is set once the rest of the pattern after some * was tried at every place up to
-	// the end of the string. Then an earlier * cannot succeed at a later place, either. Without
-	// this, patterns like a*a*a*b would take exponential time.
-	hopeless bool
-}
+type globber struct{ fold bool }
 
+// match goes back only to the last *. When the rest of the pattern fits nowhere behind that one, an earlier *
+// cannot help by taking more. So patterns like a*a*a*b take neither exponential time nor any stack.
 func (g *globber) match(p, s []byte) bool {
-	for len(p) > 0 && len(s) > 0 {
-		switch p[0] {
-		case '*':
-			return g.star(p, s)
-		case '?':
-			p = p[1:]
-		case '[':
-			rest, ok := g.set(p[1:], s[0])
-			if !ok {
-				return false
+	var behindStar, tried []byte // the pattern behind the last *, and from where in the string it is being tried
+	for len(s) > 0 {
+		fits := false
+		switch {
+		case len(p) == 0:
+		case p[0] == '*':
+			if behindStar = skipStars(p); len(behindStar) == 0 {
+				return true
 			}
-			p = rest
+			tried = g.seek(behindStar[0], s)
+			p, s = behindStar, tried
+			continue
+		case p[0] == '?':
+			p, fits = p[1:], true
+		case p[0] == '[':
+			p, fits = g.set(p[1:], s[0])
+		case p[0] == '\\' && len(p) > 1:
+			p, fits = p[2:], g.same(p[1], s[0])
 		default:
-			if p[0] == '\\' && len(p) > 1 {
-				p = p[1:]
-			}
-			if !g.same(p[0], s[0]) {
-				return false
-			}
-			p = p[1:]
+			p, fits = p[1:], g.same(p[0], s[0])
 		}
-		s = s[1:]
-		if len(s) == 0 {
-			for len(p) > 0 && p[0] == '*' {
-				p = p[1:]
-			}
+		switch {
+		case fits && len(s) == 1:
+			return len(skipStars(p)) == 0
+		case fits:
+			s = s[1:]
+		case behindStar == nil:
+			return false
+		default:
+			tried = g.seek(behindStar[0], tried[1:])
+			p, s = behindStar, tried
 		}
 	}
-	return len(p) == 0 && len(s) == 0
+	return len(p) == 0
 }
 
-func (g *globber) star(p, s []byte) bool {
-	for len(p) > 1 && p[1] == '*' {
+func skipStars(p []byte) []byte {
+	for len(p) > 0 && p[0] == '*' {
 		p = p[1:]
 	}
-	if len(p) == 1 {
-		return true
+	return p
+}
+
+// seek leaves out the beginning of a string at which a pattern with this first byte cannot fit.
+func (g *globber) seek(first byte, s []byte) []byte {
+	if g.fold || first == '?' || first == '[' || first == '\\' {
+		return s
 	}
-	plain := !g.fold && p[1] != '?' && p[1] != '[' && p[1] != '\\'
-	for ; len(s) > 0; s = s[1:] {
-		if plain && s[0] != p[1] {
-			continue
-		}
-		if g.match(p[1:], s) {
-			return true
-		}
-		if g.hopeless {
-			return false
-		}
+	if i := bytes.IndexByte(s, first); i >= 0 {
+		return s[i:]
 	}
-	g.hopeless = true
-	return false
+	return nil
 }
 
 // set matches one byte against what follows a [ and returns the pattern behind

@@ -1,5 +1,10 @@
 package config
 
+import (
+	"math"
+	"time"
+)
+
 // SaveRule asks for a snapshot after Seconds when at least Changes happened.
 type SaveRule struct {
 	Seconds int64
@@ -207,3 +212,8 @@ type Config struct {
 
 // File is the absolute path of the configuration file, or "".
 func (c *Config) File() string { return c.file }
+
+// Seconds is the value of a directive as a duration. Some take any 64-bit number, with which users say "never".
+func Seconds(n int64) time.Duration {
+	return time.Duration(min(n, int64(math.MaxInt64/time.Second))) * time.Second
+}

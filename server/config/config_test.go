@@ -392,3 +392,9 @@ func TestAFileWhoseNameBeginsWithADashIsRead(t *testing.T) {
 		t.Errorf("port %d, want that of the file", c.Port)
 	}
 }
+
+func TestTheLargestNumberOfSecondsIsALongTime(t *testing.T) {
+	if got := Seconds(1<<63 - 1); got.Hours() < 1e6 || Seconds(90).Minutes() != 1.5 {
+		t.Errorf("it is %v", got)
+	}
+}

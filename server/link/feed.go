@@ -325,7 +325,7 @@ func (f *Feed) overLimit() bool {
 	if f.softSince == 0 {
 		f.softSince = now
 	}
-	return now-f.softSince > time.Duration(limit.SoftSeconds)*time.Second
+	return now-f.softSince > config.Seconds(limit.SoftSeconds)
 }
 
 // pending is how many bytes wait for a replica: of the stream, and of a snapshot. The

@@ -151,7 +151,7 @@ func (n *Node) ping(now time.Duration) {
 // replica keeps its log, because it needs it when it is promoted.
 func (n *Node) expire(now time.Duration) {
 	c := n.Host.Config()
-	ttl := time.Duration(c.ReplBacklogTTL) * time.Second
+	ttl := config.Seconds(c.ReplBacklogTTL)
 	if !n.Records() || ttl == 0 || len(n.feeds) > 0 || c.Managed || now-n.quietSince <= ttl || n.snapshot != nil || n.disk != nil {
 		return
 	}

@@ -14,7 +14,7 @@
 //	}
 //
 // A Reactor belongs to the goroutine that runs this loop, which should call
-// LockThread. Other goroutines may call Post, and Elapsed and Time of the clock; nothing else.
+// LockThread. Other goroutines may call Post, and Elapsed of the clock; nothing else.
 //
 //	reactor.go   watching descriptors, and waiting for them
 //	rest.go      sleeping while there is nothing to do

@@ -244,10 +244,17 @@ func (l *Log) Progress() Progress {
 	return p
 }
 
-// since is how long ago a time was; 0 when there is none.
+// started is what stamps count from. They are on the monotonic clock, or a step of the wall clock would look
+// like a disk that hangs.
+var started = time.Now()
+
+// stamp is the present moment, and never 0.
+func stamp() int64 { return int64(time.Since(started)) | 1 }
+
+// since is how long ago a stamp was made; 0 when there is none.
 func since(at *atomic.Int64) time.Duration {
 	if n := at.Load(); n != 0 {
-		return time.Duration(time.Now().UnixNano() - n)
+		return time.Duration(stamp() - n)
 	}
 	return 0
 }

@@ -3,7 +3,6 @@ package aof
 import (
 	"errors"
 	"os"
-	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -28,7 +27,7 @@ func (w *writer) preallocate() {
 		return
 	}
 	w.allocateAt = w.size + preallocation/2
-	w.asked.Store(time.Now().UnixNano())
+	w.asked.Store(stamp())
 	defer w.asked.Store(0)
 	if w.file.Allocate(w.size, preallocation) == nil {
 		w.allocated = w.size + preallocation

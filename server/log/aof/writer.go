@@ -76,7 +76,7 @@ func (w *writer) run() {
 		j, some, closing := w.log.next()
 		switch {
 		case some && j.do != nil:
-			w.changing.Store(time.Now().UnixNano())
+			w.changing.Store(stamp())
 			j.do()
 			w.changing.Store(0)
 		case some:
@@ -104,7 +104,7 @@ func (w *writer) run() {
 
 // beginChange has Progress show a disk that hangs before end is called.
 func (w *writer) beginChange() (end func()) {
-	if !w.changing.CompareAndSwap(0, time.Now().UnixNano()) {
+	if !w.changing.CompareAndSwap(0, stamp()) {
 		return func() {} // a part of a larger change
 	}
 	return func() { w.changing.Store(0) }
@@ -153,7 +153,7 @@ func (w *writer) put(p []byte) bool {
 			w.allocated = 0 // that releases them
 		}
 		if err == nil {
-			w.asked.Store(time.Now().UnixNano())
+			w.asked.Store(stamp())
 			_, err = w.file.Write(p)
 			w.asked.Store(0)
 			torn = true
@@ -219,7 +219,7 @@ func (w *writer) syncNow() bool {
 	if w.awaitSync(); w.file == nil {
 		return false
 	}
-	w.asked.Store(time.Now().UnixNano())
+	w.asked.Store(stamp())
 	err := w.file.Sync()
 	w.asked.Store(0)
 	if err != nil {
@@ -242,7 +242,7 @@ func (w *writer) syncBeside() {
 		return
 	}
 	w.syncing = true
-	w.syncAsked.Store(time.Now().UnixNano())
+	w.syncAsked.Store(stamp())
 	file, through := w.file, w.position.Offset
 	go func() {
 		err := file.Sync()
