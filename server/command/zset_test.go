@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -190,5 +191,19 @@ func TestARestoredSortedSetStaysPackedWhateverTheLengthOfItsMembers(t *testing.T
 	}
 	if got := string(s.do(words(t, "OBJECT ENCODING copy")...)); !strings.Contains(got, "listpack") {
 		t.Errorf("its form is %q", got)
+	}
+}
+
+// A full leaf with 0 and -inf among its scores was split into one that needed more room than it had.
+func TestAnInfiniteScoreAmongSmallOnesDoesNotOverfillALeaf(t *testing.T) {
+	s := newSubject(t)
+	s.do(words(t, "ZADD z 0 a")...)
+	for i := range 2000 {
+		if s.do(words(t, fmt.Sprintf("ZADD z 33 m%04d", i))...); i == 200 {
+			s.do(words(t, "ZADD z -inf b")...)
+		}
+	}
+	if got := string(s.do(words(t, "ZRANK z m1999")...)); got != ":2001\r\n" {
+		t.Errorf("the last member has the rank %q", got)
 	}
 }

@@ -116,6 +116,15 @@ func layoutOf(items []item) layout {
 	return layout{columnOf(lowMember, highMember, members), columnOf(lowScore, highScore, scores)}
 }
 
+// narrowed is a layout for some of the items that y has, which is never wider. That of layoutOf may be: a
+// column reaches around from the highest numbers to the lowest, as from the bits of -inf to those of 0.
+func (y layout) narrowed(items []item) layout {
+	if fresh := layoutOf(items); fresh.width() <= y.width() {
+		return fresh
+	}
+	return y
+}
+
 // fitLeaf returns how many of the first items fill a leaf, and their layout. There is at least one.
 func fitLeaf(items []item) (n int, y layout) {
 	// More items never take a narrower layout. So those that fit in any case tell how many may fit

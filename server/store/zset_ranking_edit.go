@@ -166,8 +166,9 @@ func (o *ranking) split(s *spot) {
 	}
 	h := o.newLeaf(s.leaf, next, 0)
 	r := o.at(h)
-	l.fill(items[:half], layoutOf(items[:half]))
-	r.fill(items[half:], layoutOf(items[half:]))
+	old := l.layout()
+	l.fill(items[:half], old.narrowed(items[:half]))
+	r.fill(items[half:], old.narrowed(items[half:]))
 	o.attach(s, h, false)
 }
 
