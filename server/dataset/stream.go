@@ -45,7 +45,12 @@ type streamSpeller struct {
 
 func streamParts(enc *rdb.Encoder, s *store.Stream, shape rdb.Shape) func(n int) bool {
 	w := &streamSpeller{enc: enc, s: s, shape: shape, step: (*streamSpeller).node}
-	enc.Count(uint64(s.Nodes()))
+	nodes := s.Nodes()
+	if master, is := s.EmptiedNode(); is { // Redis 8.8 would refuse the whole file
+		nodes--
+		w.after(master)
+	}
+	enc.Count(uint64(nodes))
 	return func(n int) bool {
 		for n > 0 && w.step != nil {
 			n -= w.step(w)

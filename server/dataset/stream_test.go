@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/lockstep-db/lockstep/server/rdb"
@@ -308,5 +309,20 @@ func use(db *store.DB) {
 	for _, g := range s.Groups() {
 		s.Lag(g)
 		g.Acknowledge(store.StreamID{Ms: 1, Seq: 1})
+	}
+}
+
+func TestANodeWithoutEntriesIsNotWritten(t *testing.T) {
+	ks := store.New(store.Options{Databases: 2, Seed: 1})
+	defer ks.Close()
+	s := ks.DB(0).CreateStream([]byte("k"), 0)
+	for ms := range uint64(2) {
+		s.Append(store.StreamID{Ms: 1 + ms}, [][]byte{[]byte("field"), []byte("value")})
+	}
+	s.Delete(store.StreamID{Ms: 2})
+	s.Trim(store.StreamTrim{MaxLength: -1, MinID: store.StreamID{Ms: 2}})
+	var enc rdb.Encoder
+	if encodeStream(&enc, s, rdb.ShapeStream); s.Nodes() != 1 || enc.Buf[0] != 0 || strings.Contains(string(enc.Buf), "field") {
+		t.Errorf("%d nodes are written as %q", s.Nodes(), enc.Buf)
 	}
 }

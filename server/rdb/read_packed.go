@@ -29,7 +29,7 @@ func (r *Reader) packed(wireType byte) (Value, error) {
 		}
 	case wireHashPacked, wireZSetPacked, wireSetPacked:
 		if r.value, err = r.str(recycled(r.value), "a listpack"); err == nil {
-			err = listpack.Valid(r.value, true)
+			r.value, err = listpack.Adopt(r.value)
 		}
 	case wireHashZipmap:
 		if r.blob, err = r.str(recycled(r.blob), "a zipmap"); err == nil {
@@ -82,7 +82,7 @@ func (r *Reader) node(wireType byte) (err error) {
 		r.value = appendNode(r.value, r.blob, false)
 		return nil
 	}
-	if err = listpack.Valid(r.blob, true); err == nil && listpack.Len(r.blob) > 0 {
+	if r.blob, err = listpack.Adopt(r.blob); err == nil && listpack.Len(r.blob) > 0 {
 		r.value = appendNode(r.value, r.blob, true)
 	}
 	return inBlob(err, "list", at)

@@ -66,7 +66,7 @@ func (r *Reader) triples() (v Value, err error) {
 	if r.blob, err = r.str(recycled(r.blob), "a listpack"); err != nil {
 		return v, err
 	}
-	if err = listpack.Valid(r.blob, true); err != nil {
+	if r.blob, err = listpack.Adopt(r.blob); err != nil {
 		return v, inBlob(err, "hash", pos)
 	}
 	n := listpack.Len(r.blob)

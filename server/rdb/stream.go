@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"iter"
 	"math"
+
+	"github.com/lockstep-db/lockstep/server/store/listpack"
 )
 
 // StreamItem is a piece of a stream. They come in the order of their kinds, except
@@ -181,7 +183,10 @@ func (r *Reader) streamNode() (err error) {
 	if r.blob, err = r.strUpTo(maxCompound, recycled(r.blob), "a node of a stream"); err != nil {
 		return err
 	}
-	entries, err := checkStreamNode(r.blob)
+	var entries int64
+	if r.blob, err = listpack.Adopt(r.blob); err == nil {
+		entries, err = checkStreamNode(r.blob)
+	}
 	if err != nil {
 		return &FormatError{Pos: at, What: "a node of a stream", Err: err}
 	}

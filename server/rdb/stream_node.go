@@ -12,14 +12,11 @@ const (
 	entrySameFields = 2
 )
 
-// checkStreamNode checks that a node is a sound listpack and that its frame is whole: the
+// checkStreamNode checks that the frame of a node, which is a sound listpack, is whole: the
 // master entry with its fields, and as many entries as it says, each of the size that it
 // states (package store describes nodes). It returns how many are not deleted. Other mistakes,
 // such as IDs out of order, only harm the clients that read the stream.
 func checkStreamNode(node []byte) (entries int64, err error) {
-	if err := listpack.Valid(node, true); err != nil {
-		return 0, err
-	}
 	n := nodeCheck{lp: node, at: listpack.First(node)}
 	entries, deleted, fields := n.int(), n.int(), n.int()
 	n.skip(fields)

@@ -178,7 +178,6 @@ func TestNodesThatDoNotHoldTogetherAreRefused(t *testing.T) {
 		node []byte
 		want string
 	}{
-		{"nothing at all", nil, "shorter"},
 		{"no master entry", pack(), "ends within an entry"},
 		{"text for a number", pack("x", "0", "1", "f", "0"), "text where a number belongs"},
 		{"more fields than there are", pack("0", "0", "9", "f", "0"), "ends within an entry"},

@@ -189,6 +189,15 @@ func (s *Stream) TopID() StreamID {
 	return it.id
 }
 
+// EmptiedNode returns the ID of the first node if trimming has left only deleted entries in it. That happens
+// to no other node.
+func (s *Stream) EmptiedNode() (master StreamID, is bool) {
+	if s.nodes.count == 0 {
+		return master, false
+	}
+	return s.nodes.id(orderedAt{}), readMaster(s.bytes(s.nodes.val(orderedAt{}))).entries == 0
+}
+
 // FloorID is the smallest ID that the nodes know: that of the first entry or of
 // a deleted one before it, the greatest one if there are no nodes.
 func (s *Stream) FloorID() StreamID {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -241,4 +242,27 @@ func FuzzWhatIsValidCanBeReadAndChanged(f *testing.F) {
 			t.Fatal(err)
 		}
 	})
+}
+
+func TestLengthsBackwardsAreAdoptedInTheirShortestForm(t *testing.T) {
+	for n := 1; n <= 3; n++ {
+		for size := 1<<(7*n) - 2; size <= 1<<(7*n); size++ {
+			text := make([]byte, size)
+			for EncodedSize(text) > size+backSize(size) {
+				text = text[1:]
+			}
+			want := Append(Append(Append(New(), text), []byte("between")), text)
+			shortest := slices.Clone(want)
+			if n > 1 {
+				shortest = bytes.ReplaceAll(want, append([]byte{0}, bytes.Repeat([]byte{255}, n)...), append([]byte{127}, bytes.Repeat([]byte{255}, n-1)...))
+				SetHeader(shortest, len(shortest), 3)
+			}
+			if atBorder := n > 1 && size == 1<<(7*n)-1; atBorder != (len(shortest) == len(want)-2) {
+				t.Fatalf("size %d: the shortest form has %d bytes of %d", size, len(shortest), len(want))
+			}
+			if got, err := Adopt(shortest); err != nil || !bytes.Equal(got, want) {
+				t.Errorf("size %d: %d bytes, want %d (%v)", size, len(got), len(want), err)
+			}
+		}
+	}
 }

@@ -70,3 +70,36 @@ func soundBack(p []byte, size int) bool {
 	putBack(want[:], size)
 	return string(p) == string(want[:len(p)])
 }
+
+// Adopt is a deep Valid for bytes of any server. It returns them, or a copy in the form of this package.
+//
+// Valkey 9.1 and Redis 8.8 have moved the borders of backSize by one, and kept the version of the format
+// (valkey-io/valkey#3601, redis/redis#15151). At a border their length backwards lacks the zero that it
+// begins with here.
+func Adopt(p []byte) ([]byte, error) {
+	err := Valid(p, true)
+	if err == nil || Valid(p, false) != nil {
+		return p, err
+	}
+	var out []byte
+	at, copied := headerSize, 0
+	for at < len(p)-1 {
+		size, ok := soundSize(p[at : len(p)-1])
+		if !ok {
+			break
+		}
+		at += size
+		n := backSize(size)
+		if size == 1<<(7*(n-1))-1 && p[at] == 127 {
+			out = append(append(out, p[copied:at]...), 0, 127|128)
+			copied, n = at+1, n-1
+		}
+		at += n
+	}
+	if out == nil {
+		return p, err
+	}
+	out = append(out, p[copied:]...)
+	binary.LittleEndian.PutUint32(out, uint32(len(out)))
+	return out, Valid(out, true)
+}
