@@ -117,7 +117,7 @@ func (s *Server) volumeFills(p aof.Progress) bool {
 // keptLog is how many bytes of the log stay although a newer base has made them unnecessary for
 // loading. They are at least as many as the backlog in memory has, as far as the volume allows:
 // when the server is killed, that memory is lost, and its replicas must still be able to
-// continue.
+// continue. They are bytes of files, with the lines of the frames, so they hold less of the stream.
 func (s *Server) keptLog() int64 {
 	keep := s.config.ReplBacklogSize
 	if size := s.volume.size; size > 0 {
