@@ -126,6 +126,40 @@ func TestARepairedLogStarts(t *testing.T) {
 	}
 }
 
+// TestTheLossOfTheFirstFileBehindTheBaseIsDamage: the next file was taken at any offset, so the server came back
+// with its history and its offset, and without the writes in between.
+func TestTheLossOfTheFirstFileBehindTheBaseIsDamage(t *testing.T) {
+	for name, lose := range map[string]func(first, manifest string) error{
+		"emptied": func(first, _ string) error { return os.Truncate(first, 0) },
+		"not in the manifest": func(first, manifest string) error {
+			p, err := os.ReadFile(manifest)
+			lines := slices.DeleteFunc(strings.SplitAfter(string(p), "\n"), func(line string) bool { return strings.Contains(line, filepath.Base(first)) })
+			return errors.Join(err, os.WriteFile(manifest, []byte(strings.Join(lines, "")), 0o644))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := written(t)
+			first := file(t, dir, "*.incr.aof")
+			s := servertest.Start(t, append(options, "--dir", dir)...)
+			s.Client(t).Must("OK", "SET", "later", "value")
+			s.Stop(t)
+			if err := lose(first, file(t, dir, "*.manifest")); err != nil {
+				t.Fatal(err)
+			}
+			if good, report := run(t, dir, false); good || !strings.Contains(report, "it follows "+filepath.Base(first)) {
+				t.Fatalf("good: %v\n%s", good, report)
+			}
+			if err := servertest.Command(t, servertest.FreePort(t), append(options, "--dir", dir)...).Run(); err == nil {
+				t.Fatal("a server starts without the file")
+			}
+			if good, report := run(t, dir, true); !good {
+				t.Fatalf("not repaired:\n%s", report)
+			}
+			servertest.Start(t, append(options, "--dir", dir)...).Client(t).Must("100", "DBSIZE")
+		})
+	}
+}
+
 func TestASnapshotThatEndsTooEarlyIsRepaired(t *testing.T) {
 	dir := t.TempDir()
 	s := servertest.Start(t, "--dir", dir)

@@ -150,6 +150,27 @@ func TestDamageToTheLastWritesOfAClosedLogIsNoTornTail(t *testing.T) {
 	}
 }
 
+// TestAFirstTailThatAStartHasDroppedIsNoGap: it held nothing, and the next one follows a file before the base.
+func TestAFirstTailThatAStartHasDroppedIsNoGap(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, _ := withBacklog(t)
+		for range 3 {
+			if err := l.Close(); err != nil {
+				t.Fatal(err)
+			}
+			_, end, err := replayed(t, l.o.Where)
+			if err != nil || end.Offset != l.end {
+				t.Fatalf("replayed to %d, want %d: %v", end.Offset, l.end, err)
+			}
+			found, _ := l.o.Find() // it was found for the replay
+			l = New(l.o, found)
+			l.SetLimits(1<<20, 1<<20)
+			l.Continue(end, end.Position, func(error) {})
+		}
+		_ = l.Close() // only to end its goroutine
+	})
+}
+
 func TestCommandsOfOtherServers(t *testing.T) {
 	multi, exec := resp.AppendCommand(nil, []byte("MULTI")), resp.AppendCommand(nil, []byte("EXEC"))
 	whole := "#TS:1700000000\r\n" + string(multi) + "#TS:1700000001\r\n" + string(set("a", "1")) + string(exec)

@@ -233,7 +233,7 @@ func (w *writer) findPast() []pastSegment {
 
 // begins reads where in the stream a file begins, and the number of the file that leads there; 0
 // when none does.
-func (w *writer) begins(name string) (position Position, after int64, err error) {
+func (w Where) begins(name string) (position Position, after int64, err error) {
 	f, err := w.FS.Open(w.path(name))
 	if err != nil {
 		return position, 0, err

@@ -13,8 +13,9 @@ import (
 func (s *Stored) replay(baseFrom int64, r *replay) (End, error) {
 	r.end.Offset = -1
 	files := s.files.of(tail)
+	baseSeq := int64(0)
 	if b := s.files.of(base); len(b) > 0 {
-		files = append(b, files...)
+		files, baseSeq = append(b, files...), b[0].seq
 	}
 	for i, e := range files {
 		if e.part == base {
@@ -24,6 +25,10 @@ func (s *Stored) replay(baseFrom int64, r *replay) (End, error) {
 		from := int64(0)
 		if e.part == base {
 			from = baseFrom
+		} else if r.end.History.ID == "" { // otherwise the offset in its heading shows a gap
+			if err := s.gapBefore(e.name, baseSeq); err != nil {
+				return End{}, err
+			}
 		}
 		if err := r.file(s.FS, from); err != nil {
 			return End{}, err
@@ -32,6 +37,17 @@ func (s *Stored) replay(baseFrom int64, r *replay) (End, error) {
 	r.end.Altered = r.repaired || !r.headed || r.others
 	err := r.recall(s.Memory)
 	return r.end, err
+}
+
+// gapBefore is for a tail to which no known offset leads. It returns a DamageError if the tail says that it
+// follows a file that the base has not replaced: that one would have had a heading. The numbers in the manifest
+// cannot tell, because a start drops a tail that holds nothing.
+func (s *Stored) gapBefore(name string, baseSeq int64) error {
+	_, after, err := s.begins(name)
+	if err != nil || after == 0 || after < baseSeq {
+		return nil // the replay finds out why there is no heading, and whether that is damage
+	}
+	return &DamageError{File: s.path(name), Why: fmt.Sprintf("it follows %s, which is missing or empty", s.tailName(after))}
 }
 
 // pieceBytes is how many bytes of commands are collected before they are handed on.
