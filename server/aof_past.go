@@ -31,7 +31,7 @@ func (d aofDisk) ReadBack(next int64, more func()) link.PieceReader {
 		defer past.Close()
 		for {
 			if err := past.More(r.give); err != nil {
-				if !errors.Is(err, errNobodyReads) && !errors.Is(err, aof.ErrGone) {
+				if errors.Is(err, aof.ErrUnreadable) {
 					r.post(func() { s.aof.unreadable = true })
 				}
 				return err

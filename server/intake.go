@@ -1,6 +1,7 @@
 package server
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 
@@ -100,7 +101,12 @@ func (in *intake) setAside(tail *link.Tail, past *aof.Reader, done func(error)) 
 		if err == nil {
 			file, err = in.file.Open()
 		}
-		s.reactor.Post(func() { in.checked(tail, file, err, done) })
+		s.reactor.Post(func() {
+			if errors.Is(err, aof.ErrUnreadable) {
+				s.aof.unreadable = true // or every later copy would fail for the same bytes
+			}
+			in.checked(tail, file, err, done)
+		})
 	})
 }
 

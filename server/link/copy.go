@@ -182,7 +182,11 @@ func (n *Node) tail(peer *replication.Lineage) *Tail {
 		if known {
 			from = max(from, shared+1)
 		}
-		if from = max(from, n.reach().First); from <= through {
+		if first := n.reach().First; from < first {
+			n.Logger.Warningf("Bytes %d to %d, which this instance has written and its new primary may lack, are not saved as commands: neither the memory nor the disk can give them", from, first-1)
+			from = first
+		}
+		if from <= through {
 			t := &Tail{History: n.history.ID, From: from, Through: through}
 			if t.OnDisk = from < n.log.First(); !t.OnDisk {
 				t.Bytes, _ = n.log.Copy(from, through) // the bounds are the log's

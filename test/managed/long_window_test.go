@@ -3,6 +3,8 @@ package managed
 import (
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -68,5 +70,55 @@ func TestAReplicaThatWasAwayForLongContinuesFromTheDisk(t *testing.T) {
 	}
 	if log := one.Log(); !strings.Contains(log, "goes on from memory at offset") {
 		t.Errorf("it has not moved over to the memory:\n%s", log)
+	}
+}
+
+// withLostBacklog is a primary and a replica, both fenced. The replica has missed more than the primary's memory
+// holds, and the file with that, which a snapshot has replaced, was deleted.
+func withLostBacklog(t *testing.T) (one, two *member) {
+	c, dir := newCluster(t, longLease), t.TempDir()
+	one = c.startDurable("demo-1", dir, "--repl-backlog-size", "100kb", "--lockstep-disk-backlog-size", "100mb")
+	two = c.startDurable("demo-2", t.TempDir())
+	one.lead(two)
+	one.write("a", 10)
+	two.caughtUp(one)
+	two.fence(2)
+	client := one.Client(t)
+	for range 100 {
+		client.Must("OK", "SET", "large", strings.Repeat("x", 10_000))
+	}
+	files, _ := filepath.Glob(filepath.Join(dir, "appendonlydir", "*.incr.aof")) // fails only for a wrong pattern
+	client.Must("Background append only file rewriting started", "BGREWRITEAOF")
+	client.AwaitInfo("persistence", "aof_rewrites", "1")
+	for _, file := range files {
+		if err := os.Remove(file); err != nil {
+			t.Fatal(err)
+		}
+	}
+	one.fence(2)
+	return one, two
+}
+
+// TestAReplicaTakesACopyWhenTheDiskHasLostWhatItNeeds: it was told to continue, was dropped, and came back for ever.
+func TestAReplicaTakesACopyWhenTheDiskHasLostWhatItNeeds(t *testing.T) {
+	one, two := withLostBacklog(t)
+	one.promote(2, 2)
+	two.follow(2, one)
+	two.caughtUp(one)
+	if a, b := one.digest(), two.digest(); a != b {
+		t.Errorf("the data differs: %s and %s", a, b)
+	}
+}
+
+// TestAFormerPrimaryFollowsWhenTheDiskHasLostItsTail: it rejected one copy after the other, because it could not
+// save the tail.
+func TestAFormerPrimaryFollowsWhenTheDiskHasLostItsTail(t *testing.T) {
+	one, two := withLostBacklog(t)
+	two.promote(2, 2)
+	one.follow(2, two)
+	one.connected()
+	one.until("it has saved what its memory had", func(st *instance.Status) bool { return st.SavedTail != nil })
+	if log := one.Log(); !strings.Contains(log, "are not saved as commands") {
+		t.Errorf("it does not tell of the rest:\n%s", log)
 	}
 }

@@ -56,10 +56,12 @@ func (w *writer) dropOldest() bool {
 		return false
 	}
 	defer w.beginChange()()
+	before := w.past
+	w.setPast(before[1:]) // first, or a reader would take the missing file for damage
 	if err := w.FS.Remove(w.path(files[0].name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		w.setPast(before)
 		return false
 	}
-	w.setPast(w.past[1:])
 	return true
 }
 

@@ -1,6 +1,8 @@
 package aof
 
 import (
+	"bytes"
+	"errors"
 	"math/rand/v2"
 	"syscall"
 	"testing"
@@ -91,6 +93,69 @@ func TestANewBaseDoesNotKeepTheDiskFull(t *testing.T) {
 		}
 		if _, got, err := replayed(t, l.o.Where); err != nil || got.Offset != end.Offset {
 			t.Errorf("replayed to %d, want %d: %v", got.Offset, end.Offset, err)
+		}
+	})
+}
+
+// TestAReaderTellsDamageFromATrim: a file that was missing or cut passed for one that had left the window, which
+// went on offering it.
+func TestAReaderTellsDamageFromATrim(t *testing.T) {
+	for name, spoil := range map[string]func(m *memFS, path string){
+		"deleted": func(m *memFS, path string) { delete(m.names, path) },
+		"emptied": func(m *memFS, path string) { m.names[path].now = nil },
+		"cut before a frame": func(m *memFS, path string) {
+			m.names[path].now, _, _ = bytes.Cut(m.names[path].now, []byte(frameMark))
+		},
+		"changed": func(m *memFS, path string) { m.names[path].now[500]++ },
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				l, m := withBacklog(t)
+				first := l.First()
+				if err := readOnce(l, first, errFull); !errors.Is(err, errFull) || errors.Is(err, ErrUnreadable) {
+					t.Errorf("when the receiver refuses: %v", err)
+				}
+				m.mu.Lock()
+				spoil(m, l.o.path(l.o.tailName(1)))
+				m.mu.Unlock()
+				if err := readOnce(l, first, nil); !errors.Is(err, ErrUnreadable) {
+					t.Errorf("in the window: %v", err)
+				}
+				l.TrimBacklog(0)
+				synctest.Wait()
+				if err := readOnce(l, first, nil); !errors.Is(err, ErrGone) || errors.Is(err, ErrUnreadable) {
+					t.Errorf("after a trim: %v", err)
+				}
+			})
+		})
+	}
+}
+
+// readOnce reads back from a byte on, for a receiver that gives this answer.
+func readOnce(l *Log, next int64, answer error) error {
+	past := l.Reader(next)
+	defer past.Close()
+	return past.More(func([]byte) error { return answer })
+}
+
+// TestAFileLeavesTheWindowBeforeTheDisk: a reader that came in between would take it for damage.
+func TestAFileLeavesTheWindowBeforeTheDisk(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, m := withBacklog(t)
+		before, during := l.First(), int64(0)
+		m.mu.Lock()
+		m.fail = func(op string) error {
+			if op != "remove" {
+				return nil
+			}
+			during = l.First()
+			return syscall.EIO
+		}
+		m.mu.Unlock()
+		l.TrimBacklog(0)
+		synctest.Wait()
+		if during <= before || l.First() != before {
+			t.Errorf("the window began at %d, at %d during the removal, and at %d when that had failed", before, during, l.First())
 		}
 	})
 }

@@ -15,6 +15,10 @@ import (
 // ErrGone says that a part of the stream is on the disk no more.
 var ErrGone = errors.New("this part of the stream is not on the disk any more")
 
+// ErrUnreadable says that a part of the stream cannot be read although First offers it: its file is
+// damaged, cut or missing, or the disk fails. Whoever asks for it again would fail again.
+var ErrUnreadable = errors.New("the log on disk cannot be read back")
+
 // pastSegment is a file with a part of the stream.
 type pastSegment struct {
 	name string
@@ -80,8 +84,25 @@ func (p *Reader) Close() {
 }
 
 // More gives what follows to into, in order and in pieces that are valid during the call, up to
-// what is written now. The error is that of into, wraps ErrGone, or says why a file can not be read.
+// what is written now. The error is that of into, or says why a file can not be read. It wraps
+// ErrUnreadable if the window still has the next byte, and otherwise usually ErrGone.
 func (p *Reader) More(into func([]byte) error) error {
+	var refused error
+	err := p.more(func(piece []byte) error {
+		refused = into(piece)
+		return refused
+	})
+	if err == nil || refused != nil || p.log.closed() {
+		return err
+	}
+	// The writer takes a file out of the window before it removes it, so this is not its doing.
+	if first := p.log.First(); first > 0 && first <= p.next {
+		return fmt.Errorf("%w: %w", ErrUnreadable, err)
+	}
+	return err
+}
+
+func (p *Reader) more(into func([]byte) error) error {
 	if p.log.closed() && p.next > p.log.window().through { // nothing more will come
 		return fmt.Errorf("read from byte %d on: %w", p.next, ErrGone)
 	}
@@ -123,7 +144,7 @@ func (p *Reader) open(all window) error {
 	}
 	path := p.log.o.path(files[0].name)
 	f, err := p.log.o.FS.Open(path)
-	if errors.Is(err, fs.ErrNotExist) { // the window has moved on since it was looked at
+	if errors.Is(err, fs.ErrNotExist) { // the window may have moved on since it was looked at
 		return fmt.Errorf("read from byte %d on: %w", p.next, ErrGone)
 	}
 	if err != nil {
