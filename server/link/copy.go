@@ -181,6 +181,12 @@ func (n *Node) tail(peer *replication.Lineage) *Tail {
 	if from := n.ownFrom; from != 0 {
 		if known {
 			from = max(from, shared+1)
+		} else if peer != nil {
+			// The primary may lack bytes from before this server's last promotion, too. If that was
+			// at 500, and the primary left the older history at 400, the tail begins at 401, not 501.
+			if shared, known = peer.SharedThrough(n.history.Second, n.history.SecondNext-1); known {
+				from = min(from, shared+1)
+			}
 		}
 		if first := n.reach().First; from < first {
 			n.Logger.Warningf("Bytes %d to %d, which this instance has written and its new primary may lack, are not saved as commands: neither the memory nor the disk can give them", from, first-1)

@@ -116,6 +116,35 @@ func TestAnOldPrimarySetsAsideWhatOnlyItHas(t *testing.T) {
 	}
 }
 
+// TestAPrimaryOfTwoTermsSetsAsideWhatOnlyItHasOfBoth: it was promoted again after a restart, and its successor
+// knew only the older name of the stream. What it had written alone under that name was overwritten without a trace.
+func TestAPrimaryOfTwoTermsSetsAsideWhatOnlyItHasOfBoth(t *testing.T) {
+	for story, keepsBytes := range map[string]bool{"it has the bytes": true, "it has only their effects": false} {
+		t.Run(story, func(t *testing.T) {
+			s := newServer(t, false)
+			s.Role, s.settings.Managed = &cluster{epoch: 7}, true
+			both, alone := wired("SET x 1"), wired("SET x 2")
+			shared, end := int64(len(both)), int64(len(both+alone))
+			want := &link.Tail{From: shared + 1, Through: end}
+			if keepsBytes {
+				s.Replay([]byte(both+alone), 0)
+				want.Bytes = []byte(alone)
+			}
+			s.ResumeFrom(replication.NewHistory(id(8)), end, 0, 1)
+			s.Promote()
+			want.History = s.History().ID
+
+			s.Follow(link.Target{Host: "10.0.0.1", Port: 6379, Hello: &replication.Hello{Epoch: 7, InstanceID: id(5)}})
+			p := s.reached()
+			p.stream = replication.SpellLineage(replication.NewHistory(id(8)).Promoted(id(9), shared), shared)
+			p.copies(id(9), shared, "SET x 1")
+			if !reflect.DeepEqual(s.tail, want) {
+				t.Fatalf("it set aside %+v, not %+v", s.tail, want)
+			}
+		})
+	}
+}
+
 func TestAReplicaThatCannotApplyACommandNeedsAFullCopy(t *testing.T) {
 	s := newServer(t, false)
 	p := s.follow()
