@@ -57,7 +57,7 @@ func (s *Server) snapshotBehind() bool {
 // streamGoesFirst ends a snapshot of which too much waits for the disk. It is called before each command
 // of a primary.
 func (s *Server) streamGoesFirst() {
-	if sn := s.repl.snapshot; sn != nil && s.awaitedBySnapshot() > s.unsaved.limit {
+	if sn := s.repl.snapshot; sn != nil && s.awaitedBySnapshot()-sn.Burst() > s.unsaved.limit {
 		sn.Abort(errSnapshotOutrun)
 	}
 }

@@ -147,6 +147,29 @@ func TestOldValuesDoNotFillTheMemoryOfAReplica(t *testing.T) {
 	}
 }
 
+// TestOneLargeElementDoesNotEndTheSnapshotOfAReplica: it is handed over at once, so the primary's next
+// command ended every attempt.
+func TestOneLargeElementDoesNotEndTheSnapshotOfAReplica(t *testing.T) {
+	s := embeddedServer(t)
+	onReactor(s, func() {
+		set := s.keyspace.DB(0).EditSet([]byte("set"))
+		set.Add(make([]byte, 2*unsavedLimit))
+	})
+	disk, saved := make(chan struct{}), make(chan error, 1)
+	saveTo(t, s, disk, saved)
+	for deadline, above := time.Now().Add(30*time.Second), false; !above; time.Sleep(time.Millisecond) {
+		onReactor(s, func() { above = s.awaitedBySnapshot() > unsavedLimit })
+		if time.Now().After(deadline) {
+			t.Fatal("the element does not wait for the disk")
+		}
+	}
+	onReactor(s, s.streamGoesFirst)
+	close(disk)
+	if err := <-saved; err != nil {
+		t.Errorf("the snapshot ended with %v", err)
+	}
+}
+
 func TestRewritesGiveASlowDiskTime(t *testing.T) {
 	full := errors.New("no space left on device")
 	for _, row := range []struct {

@@ -58,7 +58,7 @@ func (s *Server) beginSnapshot(sink snapshot.Sink, dialect rdb.Dialect, done fun
 	if err != nil {
 		return nil, err
 	}
-	sn.Snapshot, s.repl.snapshot = begun, sn
+	sn.Snapshot, sn.offer.Burst, s.repl.snapshot = begun, begun.Burst, sn
 	if s.config.Maxmemory > 0 {
 		sn.excess = max(0, s.memoryToFree())
 	}

@@ -63,8 +63,9 @@ type Feed struct {
 	sockets  *sockets  // sends that snapshot to this replica and others; nil: it comes as a file
 	body     [][]byte  // parts of the snapshot that wait for the socket
 	bodyLen  int64
-	bodyDone bool // nothing follows the body
-	garbage  int  // bytes of the body's buffers for large values
+	burst    func() int64 // the Burst of the snapshot in body; nil: there is none
+	bodyDone bool         // nothing follows the body
+	garbage  int          // bytes of the body's buffers for large values
 	file     PieceReader
 	filePart []byte // taken from file, and not sent
 	fileLeft int64
@@ -293,7 +294,7 @@ func (f *Feed) sendFile() (n int, errno syscall.Errno, more bool) {
 // snapshotSent is called when the last byte of the snapshot is in the socket.
 func (f *Feed) snapshotSent() {
 	f.node.Host.Dropped(f.garbage)
-	f.garbage = 0
+	f.garbage, f.burst = 0, nil
 	if f.rdbOnly {
 		f.drop("it has the snapshot, which is all it asked for")
 		return
@@ -331,4 +332,13 @@ func (f *Feed) overLimit() bool {
 // pending is how many bytes wait for a replica: of the stream, and of a snapshot. The
 // snapshot also contains the old values of entries that are changed before the snapshot
 // reaches them.
-func (f *Feed) pending() int64 { return f.cursor.Pending() + f.bodyLen }
+func (f *Feed) pending() int64 { return f.cursor.Pending() + f.pendingBody(0) }
+
+// pendingBody is how many bytes of a snapshot count against the limits, with those that are coming.
+// Its largest step does not: no replica is fast enough for that, so it could never get its copy.
+func (f *Feed) pendingBody(coming int64) int64 {
+	if f.burst == nil {
+		return 0
+	}
+	return max(0, f.bodyLen+coming-f.burst())
+}

@@ -83,6 +83,33 @@ func TestAReplicaThatFallsTooFarBehindIsDropped(t *testing.T) {
 	}
 }
 
+// TestOneLargeElementDoesNotPreventAFullCopy: a snapshot hands over an element of a collection at once. If that
+// was above the limit, the next write dropped the replica, in every attempt.
+func TestOneLargeElementDoesNotPreventAFullCopy(t *testing.T) {
+	const limit = 64 << 10
+	for story, ended := range map[string]bool{"while the snapshot goes on": false, "after its end": true} {
+		t.Run(story, func(t *testing.T) {
+			s := newServer(t, true)
+			s.settings.OutputLimits[config.ClassReplica] = config.OutputLimit{Hard: limit}
+			r := s.replica()
+			r.asks("?", -1)
+			r.room = 0
+			s.burst = 4 * limit
+			s.snapshot(strings.Repeat("x", 4*limit))
+			if ended {
+				s.endSnapshot(nil)
+			}
+			s.write("SET x 1")
+			if s.LimitSnapshot(0); r.closed {
+				t.Fatal("the replica was dropped")
+			}
+			if s.write("SET x " + strings.Repeat("x", limit)); !r.closed {
+				t.Fatal("the limit does not hold for what comes on top")
+			}
+		})
+	}
+}
+
 func TestTheSlowestReplicaSetsThePaceOfASharedSnapshot(t *testing.T) {
 	s := newServer(t, true)
 	s.settings.ReplDisklessSyncDelay = 1

@@ -43,7 +43,7 @@ func (n *Node) FeedReplicas() {
 // many bytes it has not handed over yet.
 func (n *Node) LimitSnapshot(coming int64) {
 	for i := len(n.feeds) - 1; i >= 0; i-- {
-		if f := n.feeds[i]; f.sockets != nil && n.overHardLimit(f.bodyLen+coming) {
+		if f := n.feeds[i]; f.sockets != nil && n.overHardLimit(f.pendingBody(coming)) {
 			f.dropTooSlow(f.bodyLen + coming)
 			i = min(i, len(n.feeds))
 		}

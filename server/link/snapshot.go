@@ -17,6 +17,8 @@ type Snapshot struct {
 	// in Dialect.
 	HasFieldTimes bool
 	Dialect       rdb.Dialect
+	// Burst returns the most bytes that it has had to hand over at once so far.
+	Burst func() int64
 
 	withdrawn bool // no more replicas may join
 }

@@ -34,7 +34,7 @@ func (n *Node) snapshotToSockets(feeds []*Feed, dialect rdb.Dialect) {
 		if f.join(sn) {
 			f.head = replication.AppendMarkedHeader(f.head, k.mark)
 			f.framed = true
-			f.sockets = k
+			f.sockets, f.burst = k, sn.Burst
 			k.feeds = append(k.feeds, f)
 		}
 	}

@@ -31,6 +31,7 @@ type server struct {
 	inLoad   func() error   // runs while a copy is loaded, and says how that ends; nil: well
 	timed    bool           // fields of hashes have times
 	sink     link.Sink      // takes the snapshot under way; nil: there is none
+	burst    int64          // the most bytes that a step of it has handed over
 	dialect  rdb.Dialect    // of the newest snapshot
 	file     *link.Snapshot // the snapshot under way that goes to a file; nil: there is none
 	damaged  error          // what a check finds in the snapshots that arrive
@@ -136,7 +137,7 @@ func (s *server) pass(d time.Duration) {
 // BeginSnapshot begins a snapshot, which snapshot continues.
 func (s *server) BeginSnapshot(sink link.Sink, dialect rdb.Dialect) (*link.Snapshot, error) {
 	s.sink, s.dialect = sink, dialect
-	return &link.Snapshot{Offset: s.Offset(), Dialect: dialect, HasFieldTimes: s.timed}, nil
+	return &link.Snapshot{Offset: s.Offset(), Dialect: dialect, HasFieldTimes: s.timed, Burst: func() int64 { return s.burst }}, nil
 }
 
 // snapshot emits a part of the snapshot under way, and reports whether the replicas want more

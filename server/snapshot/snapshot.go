@@ -57,6 +57,7 @@ type Snapshot struct {
 	compression *compression // nil: the walk compresses strings itself, or nobody does
 	handed      int          // bytes
 	large       int          // bytes of large values; the others are too small to matter
+	burst       int64        // the most bytes that one step of the walk has encoded
 	db          int          // the database that the encoder is in; -1 before the first
 
 	leading *pile // of the large entry that is being written in parts; nil: there is none
@@ -141,6 +142,18 @@ func (sn *Snapshot) Borrowed() int64 { return int64(sn.cut.Kept()) }
 // Garbage is how many bytes of buffers for large values the snapshot leaves to the garbage
 // collector.
 func (sn *Snapshot) Garbage() int { return sn.large }
+
+// Burst is the most bytes that one step of the walk has encoded so far. An element of a collection is
+// not divided, however large it is. So a limit that counted these bytes would end every attempt.
+func (sn *Snapshot) Burst() int64 { return sn.burst }
+
+// step continues the walk, and reports whether it is complete.
+func (sn *Snapshot) step() bool {
+	before := int64(sn.handed) + sn.piled
+	done := sn.cut.Step(sliceEntries)
+	sn.burst = max(sn.burst, int64(sn.handed)+sn.piled-before)
+	return done
+}
 
 // emit encodes an entry. The keyspace calls it for every entry of the cut that is not written
 // in parts.
@@ -283,7 +296,7 @@ func (sn *Snapshot) walk() {
 	}
 	sn.pace.begins(begin)
 	for end := begin + sn.pace.slice(begin-sn.owner.Reactor.TurnBegan()); ; {
-		if sn.cut.Step(sliceEntries) {
+		if sn.step() {
 			sn.walked = true
 			sn.handOn()
 			sn.finish()
