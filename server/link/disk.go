@@ -37,7 +37,7 @@ type PieceReader interface {
 	Close()
 }
 
-// pastCursor is a replica's position in the stream while memory no longer has it.
+// pastCursor is a replica's position in the stream while that is read back from the disk.
 type pastCursor struct {
 	from  PieceReader
 	next  int64  // number of the byte that comes next
@@ -68,18 +68,20 @@ func (f *Feed) lookBack(next int64) {
 	f.past = &pastCursor{next: next, from: f.node.disk.ReadBack(next, f.kick)}
 }
 
-// sendPast writes what comes from the disk, until the memory has what is next.
+// sendPast writes what comes from the disk, until the replica can go on from memory.
 func (f *Feed) sendPast() (n int, errno syscall.Errno, more bool) {
 	p := f.past
 	if len(p.piece) == 0 {
-		if cursor, err := f.node.log.Cursor(p.next); err == nil {
-			p.from.Close()
-			f.past, f.cursor = nil, cursor
-			f.node.Logger.Noticef("Replica %s goes on from memory at offset %d", f, p.next-1)
+		// A backlog can be as large as the output limit. At its oldest byte the next write would drop
+		// the replica, each time it got there. So it stays on the disk until half the limit is free.
+		if behind := f.node.Offset() - p.next + 1; !f.node.overHardLimit(2*behind) && f.leavePast() {
 			return 0, 0, true
 		}
 		var err error
 		if p.piece, err = p.from.Take(); err != nil {
+			if f.leavePast() {
+				return 0, 0, true
+			}
 			f.drop(fmt.Sprintf("what it needs cannot be read back from the disk: %v", err))
 			return 0, 0, false
 		}
@@ -92,6 +94,19 @@ func (f *Feed) sendPast() (n int, errno syscall.Errno, more bool) {
 		p.next += int64(n)
 	}
 	return n, errno, true
+}
+
+// leavePast has the replica go on from memory, and reports whether that has what is next.
+func (f *Feed) leavePast() bool {
+	p := f.past
+	cursor, err := f.node.log.Cursor(p.next)
+	if err != nil {
+		return false
+	}
+	p.from.Close()
+	f.past, f.cursor = nil, cursor
+	f.node.Logger.Noticef("Replica %s goes on from memory at offset %d", f, p.next-1)
+	return true
 }
 
 // SetDisk has every byte from now on kept there; nil ends that.

@@ -1,9 +1,11 @@
 package link_test
 
 import (
+	"io/fs"
 	"strings"
 	"testing"
 
+	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/link"
 )
 
@@ -31,13 +33,14 @@ type past struct {
 	next   int64
 	more   func()
 	piece  []byte
+	err    error
 	closed bool
 }
 
 func (p *past) Take() ([]byte, error) {
 	piece := p.piece
 	p.piece = nil
-	return piece, nil
+	return piece, p.err
 }
 func (p *past) Close() { p.closed = true }
 
@@ -97,6 +100,48 @@ func TestAReplicaOnTheDiskOutrunsTheWriters(t *testing.T) {
 	d.readers[0].reads(400 << 10)
 	if got, written := len(r.got()), len(wired(large)); got <= written || got >= 400<<10 {
 		t.Errorf("after a turn with %d bytes of writes the replica gets %d bytes, want more, and not all at once", written, got)
+	}
+}
+
+// backFromTheDisk returns a replica that has got from the disk all that the memory lacks, and no more. The
+// backlog is as large as the output limit.
+func backFromTheDisk(t *testing.T) (*server, *replica, *past) {
+	s, d := newServer(t, true), &disk{written: 1 << 30}
+	s.settings.OutputLimits[config.ClassReplica] = config.OutputLimit{Hard: s.settings.ReplBacklogSize}
+	s.Keep()
+	s.SetDisk(d)
+	for range 50 {
+		s.write("SET x " + strings.Repeat("x", 1<<10))
+	}
+	r := s.replica()
+	r.asks(s.History().ID, 1)
+	r.got()
+	r.room = int(s.Window().First - 1)
+	d.readers[0].reads(r.room)
+	return s, r, d.readers[0]
+}
+
+// TestAReplicaLeavesTheDiskWellBelowTheOutputLimit: it left it at the oldest byte of the memory, where the next
+// write dropped it. Then it came back to the disk, and to the same edge.
+func TestAReplicaLeavesTheDiskWellBelowTheOutputLimit(t *testing.T) {
+	s, r, p := backFromTheDisk(t)
+	if s.write("SET y 1"); r.closed {
+		t.Fatal("the replica was dropped")
+	}
+	r.takes(1 << 20)
+	p.reads(12 << 10)
+	if got := r.got(); !p.closed || got != string(p.disk.all) {
+		t.Fatalf("the replica got %d of %d bytes; it has left the disk: %v", len(got), len(p.disk.all), p.closed)
+	}
+}
+
+func TestAReplicaGoesOnFromMemoryIfTheDiskFailsAndThatHasTheRest(t *testing.T) {
+	_, r, p := backFromTheDisk(t)
+	p.err = fs.ErrNotExist
+	p.more()
+	r.takes(1 << 20)
+	if got := r.got(); r.closed || got != string(p.disk.all) {
+		t.Fatalf("the replica got %d of %d bytes; dropped: %v", len(got), len(p.disk.all), r.closed)
 	}
 }
 

@@ -71,7 +71,7 @@ type Feed struct {
 	fileLeft int64
 	framed   bool // the snapshot's header is in head or written: no newlines any more
 
-	past    *pastCursor // its position while that has left the memory; nil: it has not
+	past    *pastCursor // its position while that is read back from the disk; nil: it is not
 	cursor  *log.Cursor // its position in the stream; nil until the snapshot's moment is known
 	blocked bool        // the socket is full
 	movedAt time.Duration
