@@ -4,6 +4,8 @@ import (
 	"errors"
 	"testing"
 	"time"
+
+	"github.com/lockstep-db/lockstep/server/link"
 )
 
 // changesRoleInALoad returns a replica whose role has changed while it loaded a copy at byte 300 of history 8.
@@ -38,5 +40,20 @@ func TestAReplicaThatIsFencedInALoadThatFailsHasNoData(t *testing.T) {
 func TestAReplicaThatIsPromotedInALoadSelectsAnew(t *testing.T) {
 	if s := changesRoleInALoad(t, (*server).Promote, nil); s.db != -1 {
 		t.Errorf("it takes database %d for selected", s.db)
+	}
+}
+
+// TestASourceIsAskedForACopy: one with a longer window than the primary's let the replica continue. That left
+// it at once with nothing gained, and the primary had to make the copy.
+func TestASourceIsAskedForACopy(t *testing.T) {
+	_, s, _ := chain(t)
+	s.Follow(link.Target{Host: "10.0.0.1", Port: 6379, Source: &link.Target{Host: "10.0.0.2", Port: 6379}})
+	source := s.reached()
+	if ask := source.greets(); ask != "PSYNC ? -1" {
+		t.Fatalf("it asks the source for %s", ask)
+	}
+	source.sends("+FULLRESYNC " + id(9) + " 300\r\n$7\r\nSET b 1")
+	if ask := s.reached().greets(); ask != "PSYNC "+id(9)+" 301" {
+		t.Errorf("it asks the primary for %s", ask)
 	}
 }

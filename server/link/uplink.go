@@ -153,7 +153,9 @@ func (u *Uplink) introduction() replication.Introduction {
 	if login := u.via.Login; login != nil {
 		in.User, in.Password = login.User, login.Password
 	}
-	if n.resumable {
+	// The operator names a source when the primary's window, with its disk, does not reach back to this
+	// data. The source's may, but continuing there gains nothing: its stream is not followed.
+	if n.resumable && u.to.Source == nil {
 		in.ID, in.Next = n.history.ID, n.Offset()+1
 	}
 	return in
