@@ -260,10 +260,8 @@ func (s *Server) shortOf(want origin.Position) error {
 	if at := s.appliedPosition(); at.ID != want.ID || at.Offset < want.Offset {
 		return fmt.Errorf("only %d had arrived", at.Offset)
 	}
-	for _, f := range s.repl.Feeds() {
-		if p := f.Progress(); f.InstanceID() != "" && f.Online() && !p.Holds(want.Offset) {
-			return fmt.Errorf("instance %s had acknowledged only %d", f.InstanceID(), p.Confirmed)
-		}
+	if f := s.repl.Lacking(want.Offset); f != nil {
+		return fmt.Errorf("instance %s had acknowledged only %d", f.InstanceID(), f.Progress().Confirmed)
 	}
 	return nil
 }

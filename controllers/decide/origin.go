@@ -2,6 +2,7 @@ package decide
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -165,7 +166,34 @@ func (s situation) cutoverReady(mode instance.CutoverMode) metav1.Condition {
 	case *lag > catchUp:
 		return condition(kind, false, v1alpha1.ReasonBehind, "%s is still catching up with %s", name, from)
 	}
+	if who, is := s.straggler(); is {
+		return condition(kind, false, v1alpha1.ReasonBehind, "%s is linked to %s, but is still catching up or has fallen silent", who, name)
+	}
 	return condition(kind, true, v1alpha1.ReasonInStep, "%s is in step with %s; kubectl lockstep cutover %s takes over its writes", name, from, s.cluster.Name)
+}
+
+// straggler names a replica for which a cutover would pause the origin's writers in vain: the primary waits
+// for every instance that it has online, even for one whose node has vanished, until repl-timeout. The
+// primary's offset must be known.
+func (s situation) straggler() (who string, is bool) {
+	st := s.primary.View.Status
+	for i, r := range st.Replicas {
+		superseded := slices.ContainsFunc(st.Replicas[i+1:], func(o instance.Replica) bool { return o.InstanceID == r.InstanceID })
+		if r.InstanceID == "" || r.State != instance.FeedOnline || superseded {
+			continue
+		}
+		// Either may hear it: one that only the operator cannot reach must not hold up the cutover for good.
+		name, heard := r.Address, r.LastAckAgeMillis != nil && *r.LastAckAgeMillis < s.silence.Milliseconds()
+		for _, m := range s.obs.Members {
+			if m.View.Status != nil && m.View.Status.InstanceID == r.InstanceID {
+				name, heard = m.Name, heard || m.View.Heard(s.now, s.silence)
+			}
+		}
+		if !heard || r.AckedOffset == nil || *st.Offset-*r.AckedOffset > catchUp {
+			return name, true
+		}
+	}
+	return "", false
 }
 
 // substitute is an instance to promote while the cluster moves in and nobody holds the

@@ -24,6 +24,21 @@ func TestWhatACutoverWaitsFor(t *testing.T) {
 	ask := func(c *v1alpha1.LockstepCluster, mode string) {
 		c.Annotations = map[string]string{v1alpha1.AnnotationCutover: mode}
 	}
+	// feeding asks for a cutover while the primary has these connections of demo-2, and is far into its stream.
+	const end = 2 * catchUp
+	feeding := func(feeds ...instance.Replica) func(*v1alpha1.LockstepCluster, *Observation) {
+		return func(c *v1alpha1.LockstepCluster, o *Observation) {
+			ask(c, v1alpha1.CutoverStopWriters)
+			st := o.Members[0].View.Status
+			*st.Offset, *st.Origin.Offset, st.Replicas = end, end, feeds
+		}
+	}
+	loading := instance.Replica{InstanceID: "id-demo-2", State: instance.FeedOnline}
+	acked := func(offset int64, age time.Duration) instance.Replica {
+		r := loading
+		r.AckedOffset, r.LastAckAgeMillis = &offset, ptr(age.Milliseconds())
+		return r
+	}
 	for _, tt := range []struct {
 		name   string
 		change func(*v1alpha1.LockstepCluster, *Observation)
@@ -49,6 +64,21 @@ func TestWhatACutoverWaitsFor(t *testing.T) {
 			ask(c, v1alpha1.CutoverStopWriters)
 			o.Members[0].View.Status.Origin.Offset = nil
 		}, v1alpha1.ReasonBehind, StepNone, ""},
+		{"a replica is near", feeding(acked(end-catchUp, 0)), v1alpha1.ReasonInStep, StepCutover, instance.CutoverStop},
+		{"a replica is far behind", feeding(acked(end-catchUp-1, 0)), v1alpha1.ReasonBehind, StepNone, ""},
+		{"a replica loads its copy", feeding(loading), v1alpha1.ReasonBehind, StepNone, ""},
+		{"a replica's copy is still being sent", feeding(instance.Replica{InstanceID: "id-demo-2", State: instance.FeedSendingSnapshot}),
+			v1alpha1.ReasonInStep, StepCutover, instance.CutoverStop},
+		{"a server outside the cluster loads a copy", feeding(instance.Replica{State: instance.FeedOnline}), v1alpha1.ReasonInStep, StepCutover, instance.CutoverStop},
+		{"a replica has come back on another connection", feeding(acked(0, time.Minute), acked(end, 0)), v1alpha1.ReasonInStep, StepCutover, instance.CutoverStop},
+		{"a replica's node has vanished", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			feeding(acked(end, 10*time.Second))(c, o)
+			o.Members[1].View.HeardAt = ago(10 * time.Second)
+		}, v1alpha1.ReasonBehind, StepNone, ""},
+		{"only the operator does not hear a replica", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			feeding(acked(end, 0))(c, o)
+			o.Members[1].View.HeardAt = ago(10 * time.Second)
+		}, v1alpha1.ReasonInStep, StepCutover, instance.CutoverStop},
 		{"the data leaves no room for writes", func(c *v1alpha1.LockstepCluster, o *Observation) {
 			ask(c, v1alpha1.CutoverStopWriters)
 			o.Members[0].View.Status.Refusal = &instance.Refusal{Reason: instance.RefusesMemory, Message: "its memory is full"}

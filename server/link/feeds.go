@@ -175,6 +175,17 @@ func (n *Node) Holders(offset int64) int64 {
 	return n.count(func(f *Feed) bool { return f.progress.Holds(offset) })
 }
 
+// Lacking returns an online instance of the cluster that has not acknowledged the stream up to offset; nil:
+// there is none. An instance with two connections is judged by the newer one.
+func (n *Node) Lacking(offset int64) *Feed {
+	for _, f := range n.feeds {
+		if f.InstanceID() != "" && f.Online() && !f.progress.Holds(offset) && n.newer(f) == nil {
+			return f
+		}
+	}
+	return nil
+}
+
 // Behind reports whether a replica has not yet acknowledged everything, for an orderly
 // stop. It relies on the periodic acknowledgements, because asking for one would move the
 // offset.

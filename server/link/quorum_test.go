@@ -116,3 +116,21 @@ func TestACopyOfAnotherReplicaMayLackWhatWasAcknowledged(t *testing.T) {
 		t.Errorf("at offset %d of 100 it has everything: %v", s.Offset(), s.CaughtUp())
 	}
 }
+
+// TestNobodyWaitsForTheOldConnectionOfAnInstance: it never acknowledges again, and made a cutover fail.
+func TestNobodyWaitsForTheOldConnectionOfAnInstance(t *testing.T) {
+	s := newServer(t, true)
+	s.Role, s.settings.Managed = &cluster{epoch: 7}, true
+	s.Promote()
+	s.replica().joins() // not of the cluster
+	s.member(id(4), 7)
+	back := s.member(id(4), 7)
+	s.write("SET x 1")
+	if s.Lacking(s.Offset()) != back.feed {
+		t.Fatal("the new connection is not the one that is waited for")
+	}
+	back.acknowledges(s.Offset())
+	if f := s.Lacking(s.Offset()); f != nil {
+		t.Fatalf("%s is waited for", f)
+	}
+}
