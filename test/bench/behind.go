@@ -73,7 +73,7 @@ func compareBehind(cfg config, r *report, apart bool) (err error) {
 			}
 		}
 		began := time.Now()
-		fed, err := felt(s.port, func() error { return awaitLevel(s, replica) })
+		fed, err := felt(s.port, func() error { return awaitLevelEvery(250*time.Millisecond, s, replica) })
 		speeds = append(speeds, missed/1e6/time.Since(began).Seconds())
 		if err != nil {
 			return err

@@ -134,7 +134,13 @@ func copyOnce(p program, s *server, keys int) (c copied, err error) {
 
 // awaitLevel waits until the replica has all that the primary had a moment before.
 func awaitLevel(primary, replica *server) error {
-	for deadline := time.Now().Add(levelSoon); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+	return awaitLevelEvery(10*time.Millisecond, primary, replica)
+}
+
+// awaitLevelEvery is awaitLevel with a pause between its looks. Each look keeps a core busy for a third of a
+// millisecond, which shows in a p99 unless it is rare.
+func awaitLevelEvery(pause time.Duration, primary, replica *server) error {
+	for deadline := time.Now().Add(levelSoon); time.Now().Before(deadline); time.Sleep(pause) {
 		there, err := primary.info("replication")
 		if err != nil {
 			return err

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -12,11 +13,14 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // Clients of a real server run on other machines. Here they share the processors with it. So the
-// client that measures how long others wait is a process of its own, which goes before all others:
-// it waits for the server alone, and never for a processor.
+// client that measures how long others wait is a process of its own, and takes from the kernel the time
+// at which a reply has arrived. Its own clock would add its wait for a processor, which no priority prevents: the
+// kernel wakes it on the server's, where it waits for up to a tick if the server has more to do.
 
 const (
 	// probeCommand, followed by one port or two, makes this program the probe: see runProbe.
@@ -103,52 +107,77 @@ func runProbe(ports []string) error {
 
 // asker connects, and returns a function that makes one request of the probe.
 func asker(ports []string) (ask func() (time.Duration, error), err error) {
-	conn, err := dialBlocking(ports[0])
+	conn, err := dialStamped(ports[0])
 	if err != nil {
 		return nil, err
 	}
-	replies := bufio.NewReader(conn)
 	if len(ports) == 1 {
 		get := encode([]string{"GET", "probe"})
-		return func() (time.Duration, error) { return roundTrip(conn, get, replies) }, nil
+		return func() (time.Duration, error) { return roundTrip(conn, get, conn) }, nil
 	}
-	subscriber, err := dialBlocking(ports[1])
+	subscriber, err := dialStamped(ports[1])
 	if err != nil {
 		return nil, err
 	}
-	messages, publish := bufio.NewReader(subscriber), encode([]string{"PUBLISH", "probe", "now"})
-	_, err = roundTrip(subscriber, encode([]string{"SUBSCRIBE", "probe"}), messages)
+	publish := encode([]string{"PUBLISH", "probe", "now"})
+	_, err = roundTrip(subscriber, encode([]string{"SUBSCRIBE", "probe"}), subscriber)
 	return func() (time.Duration, error) {
-		took, err := roundTrip(conn, publish, messages)
-		return took, errors.Join(err, skipReply(replies)) // the wait for this one is no part of the lag
+		took, err := roundTrip(conn, publish, subscriber)
+		return took, errors.Join(err, skipReply(conn.replies)) // the wait for this one is no part of the lag
 	}, err
 }
 
-// roundTrip is the time from a request to the next reply of a reader.
-func roundTrip(to io.Writer, request []byte, from *bufio.Reader) (time.Duration, error) {
+// roundTrip is the time from a request until the next reply has arrived at a connection.
+func roundTrip(to *stampedConn, request []byte, from *stampedConn) (time.Duration, error) {
 	sent := time.Now()
-	if _, err := to.Write(request); err != nil {
+	if _, err := unix.Write(to.socket, request); err != nil {
 		return 0, err
 	}
-	err := skipReply(from)
-	return time.Since(sent), err
+	err := skipReply(from.replies)
+	if from.arrived.Before(sent) { // the kernel takes a moment before it stamps the first packets
+		return time.Since(sent), err
+	}
+	return from.arrived.Sub(sent), err
 }
 
-// dialBlocking returns a connection that blocks its thread in the kernel. So no time passes between
-// the arrival of a reply and its reader.
-func dialBlocking(port string) (io.ReadWriter, error) {
+// A stampedConn blocks its thread in the kernel, and learns from there when bytes have arrived.
+type stampedConn struct {
+	socket  int
+	replies *bufio.Reader
+	arrived time.Time // of the bytes that were read last
+}
+
+func dialStamped(port string) (*stampedConn, error) {
 	number, err := strconv.Atoi(port)
 	if err != nil {
 		return nil, err
 	}
-	socket, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
-	if err != nil {
+	c := &stampedConn{}
+	if c.socket, err = unix.Socket(unix.AF_INET, unix.SOCK_STREAM, 0); err != nil {
 		return nil, err
 	}
-	if err := syscall.Connect(socket, &syscall.SockaddrInet4{Port: number, Addr: [4]byte{127, 0, 0, 1}}); err != nil {
-		return nil, err
+	c.replies = bufio.NewReader(c)
+	return c, errors.Join(unix.SetsockoptInt(c.socket, unix.SOL_SOCKET, unix.SO_TIMESTAMPNS, 1),
+		unix.Connect(c.socket, &unix.SockaddrInet4{Port: number, Addr: [4]byte{127, 0, 0, 1}}))
+}
+
+func (c *stampedConn) Read(p []byte) (int, error) {
+	var control [64]byte
+	n, controlLen, _, _, err := unix.Recvmsg(c.socket, p, control[:], 0)
+	switch {
+	case errors.Is(err, unix.EINTR):
+		return c.Read(p)
+	case err != nil:
+		return 0, err
+	case n == 0:
+		return 0, io.EOF
 	}
-	return os.NewFile(uintptr(socket), "probe"), nil
+	var at unix.Timespec
+	if controlLen >= unix.CmsgLen(binary.Size(at)) {
+		_, err = binary.Decode(control[unix.CmsgLen(0):], binary.NativeEndian, &at)
+		c.arrived = time.Unix(at.Unix())
+	}
+	return n, err
 }
 
 // host is the machine on which this one runs, if this is a virtual one. It may give the processors to
