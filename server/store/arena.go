@@ -260,6 +260,9 @@ func blockSize(size int) int {
 	if size <= maxSlab {
 		return int(classSize[classOf(size)])
 	}
+	if size > maxRun {
+		return wholePages(size)
+	}
 	return (size + pageSize - 1) &^ (pageSize - 1)
 }
 

@@ -21,7 +21,7 @@ const (
 
 // allocLarge also reports whether the block holds nothing but zeroes.
 func (a *arena) allocLarge(size int) (h handle, clean bool) {
-	size = (size + pageSize - 1) &^ (pageSize - 1)
+	size = wholePages(size) // it may be cut and unmapped by itself
 	mem := a.reuse(size)
 	if clean = mem == nil; clean {
 		a.makeUpFor(size)

@@ -9,6 +9,13 @@ import (
 // The system calls are made directly: those of package syscall can neither extend a mapping
 // nor give back a part of one.
 
+// systemPage is the size of the kernel's pages in bytes, a multiple of pageSize. Some kernels for arm64 have
+// 16 or 64 KiB. Only tests change it.
+var systemPage = syscall.Getpagesize()
+
+// wholePages rounds a size in bytes up to the kernel's pages.
+func wholePages(size int) int { return (size + systemPage - 1) &^ (systemPage - 1) }
+
 // mapMemory returns size bytes of zeroes, which take no memory until they are touched.
 func mapMemory(size int) []byte {
 	address, _, errno := syscall.Syscall6(syscall.SYS_MMAP, 0, uintptr(size), syscall.PROT_READ|syscall.PROT_WRITE,
@@ -43,9 +50,14 @@ func extendMapping(mem []byte, size int) []byte {
 	return memoryAt(address, size)
 }
 
-// dropPages gives the pages of mem back; they read as zeroes afterwards. mem
-// begins and ends on page boundaries.
+// dropPages gives the pages of mem back; they read as zeroes afterwards. Where a page of
+// the kernel has only a part in mem, that part is cleared: the kernel would drop the neighbour's bytes, too.
 func dropPages(mem []byte) {
+	head := min(-int(uintptr(unsafe.Pointer(unsafe.SliceData(mem))))&(systemPage-1), len(mem))
+	end := head + (len(mem)-head)&^(systemPage-1)
+	clear(mem[:head])
+	clear(mem[end:])
+	mem = mem[head:end]
 	if err := syscall.Madvise(mem, syscall.MADV_DONTNEED); err != nil {
 		// Locked memory (mlockall) cannot be dropped. Callers rely on the
 		// zeroes, so they are written instead.

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"syscall"
 	"testing"
+	"unsafe"
 )
 
 func TestEveryBlockIsAsLargeAsAskedAndOverlapsNoOther(t *testing.T) {
@@ -356,5 +357,33 @@ func TestReplacingAHugeBlockAgainAndAgainPilesUpNoIdleMemory(t *testing.T) {
 	}
 	if a.idle.bytes > 2*size {
 		t.Errorf("%d MiB are idle", a.idle.bytes>>20)
+	}
+}
+
+func TestOnlyWholePagesOfTheKernelAreGivenBack(t *testing.T) {
+	defer func(was int) { systemPage = was }(systemPage)
+	systemPage = 64 << 10
+	mem := mapMemory(8 * systemPage)
+	defer unmapMemory(mem)
+	aligned := -int(uintptr(unsafe.Pointer(&mem[0]))) & (systemPage - 1)
+	mem = mem[aligned:][:4*systemPage]
+	copy(mem, bytes.Repeat([]byte{1}, len(mem)))
+	from, to := pageSize, 3*systemPage+pageSize
+	dropPages(mem[from:to])
+	resident := make([]byte, len(mem)/syscall.Getpagesize())
+	if _, _, errno := syscall.Syscall(syscall.SYS_MINCORE, uintptr(unsafe.Pointer(&mem[0])), uintptr(len(mem)), uintptr(unsafe.Pointer(&resident[0]))); errno != 0 {
+		t.Fatal(errno)
+	}
+	if dropped := bytes.Count(resident, []byte{0}) * syscall.Getpagesize(); dropped != 2*systemPage {
+		t.Errorf("%d bytes were given back, want the two whole pages", dropped)
+	}
+	if bytes.Count(mem[from:to], []byte{0}) != to-from || bytes.Count(mem, []byte{0}) != to-from {
+		t.Error("other bytes than those that were dropped are zeroes")
+	}
+
+	a := newArena()
+	defer a.close()
+	if size := a.capacity(a.alloc(maxRun + 1)); size%systemPage != 0 || size != blockSize(maxRun+1) {
+		t.Errorf("a mapping of its own has %d bytes", size)
 	}
 }
