@@ -198,6 +198,16 @@ redis.log(9,'x')
 redis.sha1hex()
 return redis.sha1hex('')
 return redis.sha1hex('abc')
+local n=1 local function f() n=n+10 return 1 end n=n+f() return n
+local n=1 local function f() n=2 return 2 end return {n==f(), n<f()+0}
+local t,i={},0 local function f() i=i+1 return 'v' end t[i]=f() return t[1]
+local t={} local function f() t={7} return 1 end t.x=f() return {t.x, t[f()]}
+local t,s={},'' for i=1,9 do t[i..('x'):rep(70)]=i end for _,v in pairs(t) do s=s..v end return s
+local function f(...) local s='' for k in pairs{1,a=1,c=2,...} do s=s..k end return s end return {f(), f(5), f(5,6,7)}
+return {tostring(tonumber('-nan')), tostring(tonumber('+nan')), tostring(tonumber('--nan'))}
+setmetatable({},{__newindex=function() end})[nil]=1
+setmetatable({},{__newindex=function() end})[0/0]=1
+return #loadstring('return {'..('1,'):rep(70001)..'}')()
 return redis.acl_check_cmd('nosuch')
 return redis.acl_check_cmd('get','x')
 redis.acl_check_cmd()

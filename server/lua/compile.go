@@ -237,9 +237,12 @@ func (c *compiler) assignOne(s *assignStmt) {
 		c.line = s.line
 		c.emit(opSetCell, 0, c.short(v), t.v.cell)
 	case *indexExpr:
-		of := c.exprToAny(t.of)
-		key := c.short(c.operand(t.key))
+		of, readTable := c.readLate(t.of, c.exprToAny)
+		key, readKey := c.readLate(t.key, c.operand)
+		key = c.short(key)
 		v := c.operand(e)
+		readTable()
+		readKey()
 		c.line = s.line
 		c.emit(opSetIndex, of, key, v)
 	default:

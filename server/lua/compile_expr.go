@@ -103,6 +103,24 @@ func (c *compiler) exprToAny(e expr) int {
 	return c.exprToNext(e)
 }
 
+// readLate is eval, but a local that closures share is only read by the function that it returns. In 5.1 such a
+// local stays in its register until the operation, so that n = n + f() sees what f has done to n.
+func (c *compiler) readLate(e expr, eval func(expr) int) (at int, read func()) {
+	if v, ok := e.(*localExpr); ok && v.v.captured {
+		at = c.reserve(1)
+		return at, func() { c.exprTo(e, at) }
+	}
+	return eval(e), func() {}
+}
+
+// operands evaluates both sides of an operation.
+func (c *compiler) operands(e *binaryExpr) (a, b int) {
+	a, read := c.readLate(e.a, c.operand)
+	b = c.operand(e.b)
+	read()
+	return a, b
+}
+
 // operand is exprToAny that leaves constants where they are.
 func (c *compiler) operand(e expr) int {
 	if k := c.constantOperand(e); k >= 0 {
@@ -204,12 +222,14 @@ func (c *compiler) exprTo(e expr, to int) {
 
 func (c *compiler) index(e *indexExpr, to int) {
 	free := c.free
-	of := c.exprToAny(e.of)
+	of, read := c.readLate(e.of, c.exprToAny)
 	if key, ok := e.key.(stringExpr); ok {
+		read()
 		c.line = e.line
 		c.emit(opGetField, to, of, int(c.str(string(key))))
 	} else {
 		key := c.operand(e.key)
+		read()
 		c.line = e.line
 		c.emit(opGetIndex, to, of, key)
 	}
@@ -262,7 +282,7 @@ func (c *compiler) arithmetic(e *binaryExpr, to int) {
 		c.emitNumber(opAddK+opcode(e.op), to, a, n)
 		return
 	}
-	a, b := c.operand(e.a), c.operand(e.b)
+	a, b := c.operands(e)
 	c.line = e.line
 	c.emit(opAdd+opcode(e.op), to, c.register(a), c.register(b))
 }
@@ -323,7 +343,8 @@ func (c *compiler) junction(e *binaryExpr, when bool) []int {
 func (c *compiler) comparison(e *binaryExpr, when bool) []int {
 	free := c.free
 	if e.op == binEq || e.op == binNe {
-		a, b := c.short(c.operand(e.a)), c.operand(e.b)
+		a, b := c.operands(e)
+		a = c.short(a)
 		c.line = e.line
 		c.emit(opEq, flag(when == (e.op == binEq)), a, b)
 	} else {
@@ -341,7 +362,8 @@ func (c *compiler) order(e *binaryExpr, when bool) {
 		c.emitNumber(opLtK+opcode(e.op-binLt), flag(when), a, n)
 		return
 	}
-	op, a, b := opLt, c.operand(e.a), c.operand(e.b)
+	op := opLt
+	a, b := c.operands(e)
 	if e.op == binLe || e.op == binGe {
 		op = opLe
 	}
@@ -392,7 +414,7 @@ func (c *compiler) tableInto(e *tableExpr, to int) {
 		if i == len(e.items)-1 && isMulti(item.val) {
 			c.multi(item.val, 0)
 			c.emit(opSetList, to, 0, done)
-			pending = 0
+			done, pending = done+pending, 0
 			break
 		}
 		c.exprToNext(item.val)

@@ -568,6 +568,9 @@ func (t *Thread) newClosure(ci *frame, p *proto) *Function {
 // setList sets elements from done+1 on.
 func (t *Table) setList(done int, values []Value) {
 	if need := done + len(values); need > len(t.arr) {
+		if done >= math.MaxUint16 { // the instruction that made the table could not say how many are to come
+			need = max(need, 2*done)
+		}
 		t.resize(need, t.hashed())
 	}
 	copy(t.arr[done:], values)

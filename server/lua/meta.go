@@ -103,7 +103,7 @@ func (t *Thread) setIndex(v, key, val Value, reg int) {
 		var mm Value
 		if table := v.Table(); table != nil {
 			mm = table.meta.event(evNewIndex)
-			if mm.o == nil || table.Get(key).o != nil {
+			if mm.o == nil || table.Get(key).o != nil || !Equal(key, key) || key.IsNil() { // rawSet refuses NaN and nil
 				t.rawSet(table, key, val)
 				return
 			}

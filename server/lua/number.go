@@ -61,17 +61,17 @@ func ParseNumber(s string) (float64, bool) {
 	if strings.HasPrefix(digits, "nan(") || strings.HasPrefix(digits, "NAN(") {
 		return math.NaN(), strings.HasSuffix(digits, ")")
 	}
-	n, err := strconv.ParseFloat(s, 64)
-	if err != nil && !isRange(err) {
-		return 0, false
-	}
-	if math.IsNaN(n) {
+	if strings.EqualFold(digits, "nan") {
 		// C keeps the sign that was written.
 		sign := 1.0
 		if negative {
 			sign = -1
 		}
 		return math.Copysign(math.NaN(), sign), true
+	}
+	n, err := strconv.ParseFloat(s, 64)
+	if err != nil && !isRange(err) {
+		return 0, false
 	}
 	return n, true
 }

@@ -141,14 +141,13 @@ func Equal(a, b Value) bool {
 }
 
 // stringHash is the hash by which strings find their place in a table. The order
-// of pairs follows from it, so it has to be this one: up to 32 bytes, taken from
-// the end in even steps.
+// of pairs follows from it, so it has to be this one: that of Lua 5.1, but of all
+// bytes, as Redis has changed it.
 func (o *object) stringHash() uint32 {
 	if o.hash == 0 {
 		h := uint32(len(o.s))
-		step := len(o.s)>>5 + 1
-		for i := len(o.s); i >= step; i -= step {
-			h ^= h<<5 + h>>2 + uint32(o.s[i-1])
+		for i := len(o.s) - 1; i >= 0; i-- {
+			h ^= h<<5 + h>>2 + uint32(o.s[i])
 		}
 		o.hash = h
 	}
