@@ -42,11 +42,12 @@ type aofState struct {
 	flush         *reactor.Timer // until what waits in shared memory is written; nil: nothing does
 	patience      *reactor.Timer // until clients and replicas stop waiting for the disk; nil: it does not run
 
-	intact     bool // it had everything that earlier processes had written
-	orderly    bool // the last of them ended in order
-	vouched    bool // the next process will learn that the log is intact
-	unreadable bool // a part of the stream could not be read back
-	bypassed   bool // as a replica, the server has made changes of its own, which are not in the stream
+	intact       bool // it had everything that earlier processes had written
+	orderly      bool // the last of them ended in order
+	vouched      bool // the next process will learn that the log is intact
+	unreadable   bool // a part of the stream could not be read back
+	tailFailures int  // in a row, to read a divergent tail back
+	bypassed     bool // as a replica, the server has made changes of its own, which are not in the stream
 
 	note runNote
 	owed int64 // writes up to this offset may have been answered on weaker terms than the present ones

@@ -45,3 +45,18 @@ func (d aofDisk) ReadBack(next int64, more func()) link.PieceReader {
 		}
 	})
 }
+
+// tailTries is how often a tail must have been unreadable before the server gives it up. A read can fail for a
+// passing reason, and the files have the only copy.
+const tailTries = 3
+
+// noteTailRead gives up on the disk's part of a divergent tail in the end, or every later copy would fail for
+// the same bytes.
+func (s *Server) noteTailRead(err error) {
+	a := &s.aof
+	if !errors.Is(err, aof.ErrUnreadable) {
+		a.tailFailures = 0
+	} else if a.tailFailures++; a.tailFailures == tailTries {
+		a.unreadable, a.tailFailures = true, 0
+	}
+}

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 
@@ -102,9 +101,7 @@ func (in *intake) setAside(tail *link.Tail, past *aof.Reader, done func(error)) 
 			file, err = in.file.Open()
 		}
 		s.reactor.Post(func() {
-			if errors.Is(err, aof.ErrUnreadable) {
-				s.aof.unreadable = true // or every later copy would fail for the same bytes
-			}
+			s.noteTailRead(err)
 			in.checked(tail, file, err, done)
 		})
 	})

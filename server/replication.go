@@ -170,6 +170,9 @@ func (s *Server) setReplicaOf(t link.Target) {
 // followTarget makes this server a replica of t.
 func (s *Server) followTarget(t link.Target) {
 	wasReplica := !s.repl.Leads()
+	if !wasReplica {
+		s.aof.unreadable = false // a replica has met damage, which may be older than this server's divergent tail
+	}
 	s.repl.Follow(t)
 	s.log.setRole('S')
 	s.managed.yieldedAt = 0
