@@ -215,8 +215,8 @@ func TestAReplicaComesBackSoonAfterAShortOutage(t *testing.T) {
 		failure       error
 		outage, pause time.Duration
 	}{
-		{"refused for two seconds", syscall.ECONNREFUSED, 2 * time.Second, 10 * time.Millisecond},
-		{"no route for a minute", syscall.EHOSTUNREACH, time.Minute, 300 * time.Millisecond},
+		{"refused for two seconds", syscall.ECONNREFUSED, 2 * time.Second, 5 * time.Millisecond},
+		{"no route for a minute", syscall.EHOSTUNREACH, time.Minute, 150 * time.Millisecond},
 		{"refused for an hour", syscall.ECONNREFUSED, time.Hour, time.Second},
 		{"a handshake costs the primary work", errors.New("bad certificate"), 2 * time.Second, time.Second},
 	} {

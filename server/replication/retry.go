@@ -61,7 +61,7 @@ func (r *Retries) After(e Ending, costly bool, pause, now time.Duration) time.Du
 
 // RedialPause is how long a replica waits when it cannot connect to a primary that it has lost so long ago.
 // Most outages are short, and an attempt that does not connect costs the primary nothing. So the pause
-// is a two-hundredth of the outage, from 10 ms up to the second that Redis always waits.
+// is a four-hundredth of the outage, from 5 ms up to the second that Redis always waits.
 func RedialPause(outage time.Duration) time.Duration {
-	return min(max(outage/200, 10*time.Millisecond), time.Second)
+	return min(max(outage/400, 5*time.Millisecond), time.Second)
 }
