@@ -1,6 +1,8 @@
 """A task queue of Celery, broker and results: groups, chords, chains, retries, delays,
 failures, a task that is revoked while it runs, and remote control of the worker."""
 
+import os
+import signal
 import subprocess
 import sys
 import time
@@ -10,6 +12,17 @@ from celery import chain, chord, group
 import tasks
 
 WAIT = 40
+
+
+def children_of(parent):
+    for pid in filter(str.isdigit, os.listdir("/proc")):
+        try:
+            with open(f"/proc/{pid}/status") as status:
+                if f"PPid:\t{parent}\n" in status:
+                    yield int(pid)
+        except OSError:  # it has ended meanwhile
+            continue
+
 
 worker = subprocess.Popen([sys.executable, "-m", "celery", "-A", "tasks", "worker", "-c", "2", "-l", "WARNING"])
 try:
@@ -32,5 +45,9 @@ try:
     assert [list(answer.values()) for answer in tasks.app.control.ping(timeout=WAIT, limit=1)] == [[{"ok": "pong"}]]
     assert tasks.app.control.purge() == 0
 finally:
-    worker.terminate()
+    # An orderly end would wait for a task that is still running, and so hide the assertion that has failed.
+    worker.send_signal(signal.SIGSTOP)  # or it would replace its children
+    for child in children_of(worker.pid):
+        os.kill(child, signal.SIGKILL)
+    worker.kill()
     worker.wait()
