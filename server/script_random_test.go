@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 )
 
 // scriptWriter writes random scripts: statements over a few variables, tables and
@@ -142,10 +141,11 @@ func (w *scriptWriter) script() string {
 }
 
 // Random scripts do the same on both servers. LOCKSTEP_SCRIPT_SEED repeats one,
-// LOCKSTEP_SCRIPT_COUNT runs more of them.
+// LOCKSTEP_SCRIPT_COUNT runs more of them, from that seed on. Without these the scripts are always the same:
+// about one in 20,000 meets a known difference (docs/decisions/own-lua-machine.md).
 func TestRandomScriptsDoTheSameAsInRedis(t *testing.T) {
 	t.Parallel()
-	seed, count := uint64(time.Now().UnixNano()), 400
+	seed, count := uint64(1), 400
 	if s := os.Getenv("LOCKSTEP_SCRIPT_SEED"); s != "" {
 		n, err := strconv.ParseUint(s, 10, 64)
 		if err != nil {

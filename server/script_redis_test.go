@@ -205,6 +205,8 @@ local t={} local function f() t={7} return 1 end t.x=f() return {t.x, t[f()]}
 local t,s={},'' for i=1,9 do t[i..('x'):rep(70)]=i end for _,v in pairs(t) do s=s..v end return s
 local function f(...) local s='' for k in pairs{1,a=1,c=2,...} do s=s..k end return s end return {f(), f(5), f(5,6,7)}
 return {tostring(tonumber('-nan')), tostring(tonumber('+nan')), tostring(tonumber('--nan'))}
+local d={} return (not nil and d)+1
+return {not 1, not nil, not 'a', not not false}
 setmetatable({},{__newindex=function() end})[nil]=1
 setmetatable({},{__newindex=function() end})[0/0]=1
 return #loadstring('return {'..('1,'):rep(70001)..'}')()

@@ -504,6 +504,9 @@ func (p *parser) unary(op unaryOp) expr {
 	if n, ok := operand.(numberExpr); ok && op == unMinus {
 		return -n
 	}
+	if op == unNot && (always(operand, true) || always(operand, false)) {
+		return boolExpr(always(operand, false))
+	}
 	return &unaryExpr{op, operand, p.prev}
 }
 
