@@ -95,13 +95,11 @@ func (s *Server) savedLast(st *stopping, err error) {
 		// For example because a replica has received its next data set: save again, with the new
 		// data.
 		s.reactor.After(0, func() {
-			if s.stopping == st && !s.stopped && s.finishShutdown() != nil {
-				s.refuseShutdown(st.waiters)
+			if s.stopping == st && !s.stopped {
+				_ = s.finishShutdown() // cancelShutdown tells those who wait of a failure
 			}
 		})
 		return
 	}
-	if s.exitUnlessUnsaved(err) != nil {
-		s.refuseShutdown(st.waiters)
-	}
+	_ = s.exitUnlessUnsaved(err) // as above
 }

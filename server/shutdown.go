@@ -57,11 +57,7 @@ func (s *Server) shutdown(o shutdownOptions) error {
 		if !o.hurries(st.step) && s.scripts.run == nil {
 			return nil // the caller waits as well
 		}
-		err := s.finishShutdown()
-		if err != nil {
-			s.refuseShutdown(st.waiters)
-		}
-		return err
+		return s.finishShutdown()
 	}
 	s.log.Warningf("User requested shutdown (%s)...", o.reason)
 	s.stopping = &stopping{shutdownOptions: o}
@@ -112,37 +108,21 @@ func (s *Server) shutdownCron() {
 	if st == nil || s.stopped {
 		return
 	}
-	var err error
+	// Nobody is here to take an error: cancelShutdown has told those who wait.
 	switch st.step {
 	case stopAwaitsSuccessor:
-		if s.mayBeSucceeded() {
-			return
+		if !s.mayBeSucceeded() {
+			_ = s.awaitReplicas()
 		}
-		err = s.awaitReplicas()
 	case stopAwaitsReplicas:
-		if s.repl.Behind() && s.clock.Elapsed() < st.deadline {
-			return
+		if !s.repl.Behind() || s.clock.Elapsed() >= st.deadline {
+			_ = s.finishShutdown()
 		}
-		err = s.finishShutdown()
 	case stopAwaitsLog:
 		if why := s.aof.rewrite.err; why != nil && !s.config.Managed {
-			err = s.exitUnlessUnsaved(why)
-		} else if why == nil && s.lacksLog() {
-			return
-		} else {
-			err = s.finishShutdown()
-		}
-	}
-	if err != nil {
-		s.refuseShutdown(st.waiters)
-	}
-}
-
-// refuseShutdown answers the clients whose SHUTDOWN has failed.
-func (s *Server) refuseShutdown(waiters []*conn) {
-	for _, c := range waiters {
-		if c.blocked != nil {
-			s.answer(c, func() { c.out.Error(string(errShutdown)) })
+			_ = s.exitUnlessUnsaved(why)
+		} else if why != nil || !s.lacksLog() {
+			_ = s.finishShutdown()
 		}
 	}
 }
@@ -221,13 +201,19 @@ func (s *Server) logReplicas() {
 	s.log.Noticef("%d of %d replicas are in sync when shutting down.", synced, len(all))
 }
 
-// cancelShutdown returns to normal service.
+// cancelShutdown returns to normal service, and answers the clients whose SHUTDOWN has failed with that.
 func (s *Server) cancelShutdown() {
+	waiters := s.stopping.waiters
 	s.unpauseClients(pauseForShutdown)
 	s.stopping = nil
 	s.bufferLog()
 	s.saving.final.Store(false)
 	s.statusChanged()
+	for _, c := range waiters {
+		if c.blocked != nil {
+			s.answer(c, func() { c.out.Error(string(errShutdown)) })
+		}
+	}
 }
 
 func (s *Server) cmdShutdown(call *command.Call) {
@@ -295,9 +281,7 @@ func (s *Server) abortShutdown(call *command.Call) {
 		call.Fail("ERR No shutdown in progress.")
 		return
 	}
-	waiters := s.stopping.waiters
 	s.cancelShutdown()
-	s.refuseShutdown(waiters)
 	s.log.Noticef("Shutdown manually aborted")
 	call.Out.OK()
 }
