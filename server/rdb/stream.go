@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"iter"
 	"math"
-
-	"github.com/lockstep-db/lockstep/server/store/listpack"
 )
 
 // StreamItem is a piece of a stream. They come in the order of their kinds, except
@@ -184,10 +182,7 @@ func (r *Reader) streamNode() (err error) {
 		return err
 	}
 	var entries int64
-	if r.blob, err = listpack.Adopt(r.blob); err == nil {
-		entries, err = checkStreamNode(r.blob)
-	}
-	if err != nil {
+	if r.blob, entries, err = checkStreamNode(r.blob); err != nil {
 		return &FormatError{Pos: at, What: "a node of a stream", Err: err}
 	}
 	r.unread.stream.entries += entries

@@ -12,11 +12,15 @@ const (
 	entrySameFields = 2
 )
 
-// checkStreamNode checks that the frame of a node, which is a sound listpack, is whole: the
+// checkStreamNode checks that a node is a sound listpack and that its frame is whole: the
 // master entry with its fields, and as many entries as it says, each of the size that it
-// states (package store describes nodes). It returns how many are not deleted. Other mistakes,
-// such as IDs out of order, only harm the clients that read the stream.
-func checkStreamNode(node []byte) (entries int64, err error) {
+// states (package store describes nodes). Other mistakes, such as IDs out of order, only
+// harm the clients that read the stream. It returns the node as listpack.Adopt does, and how many
+// of its entries are not deleted.
+func checkStreamNode(node []byte) (adopted []byte, entries int64, err error) {
+	if node, err = listpack.Adopt(node); err != nil {
+		return node, 0, err
+	}
 	n := nodeCheck{lp: node, at: listpack.First(node)}
 	entries, deleted, fields := n.int(), n.int(), n.int()
 	n.skip(fields)
@@ -36,7 +40,7 @@ func checkStreamNode(node []byte) (entries int64, err error) {
 	if marked != deleted {
 		n.fail("another number of deleted entries than the node says")
 	}
-	return entries, n.err
+	return node, entries, n.err
 }
 
 // A nodeCheck walks over a node of which only the listpack is known to be sound.

@@ -178,6 +178,7 @@ func TestNodesThatDoNotHoldTogetherAreRefused(t *testing.T) {
 		node []byte
 		want string
 	}{
+		{"nothing at all", nil, "shorter"},
 		{"no master entry", pack(), "ends within an entry"},
 		{"text for a number", pack("x", "0", "1", "f", "0"), "text where a number belongs"},
 		{"more fields than there are", pack("0", "0", "9", "f", "0"), "ends within an entry"},
@@ -193,12 +194,12 @@ func TestNodesThatDoNotHoldTogetherAreRefused(t *testing.T) {
 		{"an entry with fields of its own that are missing", pack("1", "0", "1", "f", "0", "0", "0", "0", "2", "f", "v", "6"), "ends within an entry"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			if _, err := checkStreamNode(test.node); err == nil || !strings.Contains(err.Error(), test.want) {
+			if _, _, err := checkStreamNode(test.node); err == nil || !strings.Contains(err.Error(), test.want) {
 				t.Errorf("the error is %v, want %q", err, test.want)
 			}
 		})
 	}
-	if n, err := checkStreamNode(pack("1", "1", "1", "f", "0", "2", "0", "0", "v", "4", "1", "5", "-1", "2", "a", "b", "c", "d", "8")); n != 1 || err != nil {
+	if _, n, err := checkStreamNode(pack("1", "1", "1", "f", "0", "2", "0", "0", "v", "4", "1", "5", "-1", "2", "a", "b", "c", "d", "8")); n != 1 || err != nil {
 		t.Errorf("a node with an entry of its own fields and a deleted one: %d entries, %v", n, err)
 	}
 }

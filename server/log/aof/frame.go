@@ -248,7 +248,7 @@ func empties(commands []byte) bool {
 	for range 2 {
 		_, commands, _ = bytes.Cut(commands, []byte("\r\n"))
 		switch name := word(); {
-		case bytes.EqualFold(name, []byte("FLUSHALL")), bytes.EqualFold(name, []byte("FLUSHDB")):
+		case Empties(name):
 			return true
 		case !bytes.EqualFold(name, []byte("SELECT")):
 			return false
