@@ -17,6 +17,9 @@ type execution struct {
 	queued *command.Call // for the commands of a transaction, while call is EXEC
 	began  time.Duration // when the command began, on clock.Elapsed
 	pushes heldPushes    // for client, once it has its reply
+	// outOfMemory is what the gate found before the command. Its scripts go by that, as in Redis: to look again
+	// would evict keys in the middle of a transaction, or refuse its second half.
+	outOfMemory bool
 }
 
 func (s *Server) newExecution() execution {

@@ -42,7 +42,8 @@ func (s *Server) gate(c *conn, spec *command.Spec, args [][]byte) command.ReplyE
 		flags = flags&^c.tx.lacks | c.tx.flags
 	}
 	// Evict nothing while a script runs: it may be working on those keys.
-	if s.config.Maxmemory > 0 && s.scripts.run == nil && s.outOfMemory() && flags&command.DenyOOM != 0 {
+	s.executing.outOfMemory = s.config.Maxmemory > 0 && s.scripts.run == nil && s.outOfMemory()
+	if s.executing.outOfMemory && flags&command.DenyOOM != 0 {
 		return command.ErrOutOfMemory
 	}
 	if flags&command.Write != 0 {

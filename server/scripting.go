@@ -126,7 +126,7 @@ func (s *Server) mayRun(c *conn, flags script.Flags, plain, readOnly bool) comma
 		return errMasterDown
 	case plain || c.has(flagPrimary):
 		return ""
-	case flags&(script.AllowOOM|script.NoWrites) == 0 && s.config.Maxmemory > 0 && s.outOfMemory():
+	case flags&(script.AllowOOM|script.NoWrites) == 0 && s.executing.outOfMemory:
 		return errScriptOOM
 	case stale && flags&script.AllowStale == 0:
 		return errScriptStale
@@ -148,7 +148,7 @@ func (sc *scripting) begin(call *command.Call, name string, flags script.Flags, 
 	sc.current = scriptRun{c: c, name: name, command: call.Args, started: s.beginNow(), now: call.Now, effects: script.ReplicateAll,
 		readOnly: readOnly || !plain && flags&script.NoWrites != 0, allowOOM: !plain && flags&script.AllowOOM != 0}
 	sc.run = &sc.current
-	sc.run.overOOM = s.config.Maxmemory > 0 && s.outOfMemory()
+	sc.run.overOOM = s.executing.outOfMemory && !c.has(flagPrimary) // a stream has not passed that gate
 	sc.conn.flags = c.flags & (flagPrimary | flagAuthenticated | flagRestricted | flagNoTouch | flagImporting | flagUnix)
 	sc.conn.user, sc.conn.db, sc.conn.id = c.user, call.DBIndex, c.id
 	if len(s.monitors) > 0 {
