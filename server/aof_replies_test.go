@@ -3,6 +3,7 @@ package server_test
 import (
 	"fmt"
 	"strconv"
+	"syscall"
 	"testing"
 
 	"github.com/lockstep-db/lockstep/server/servertest"
@@ -93,4 +94,20 @@ func TestAWriteInAnEarlierHistoryHoldsBackNoReply(t *testing.T) {
 		return nil
 	})
 	writer.Must("PONG", "PING")
+}
+
+// TestAMessageDoesNotWaitForADiskThatHasFailed: PUBLISH was never answered, nor was anything behind it.
+func TestAMessageDoesNotWaitForADiskThatHasFailed(t *testing.T) {
+	disk := &servertest.Disk{}
+	i := servertest.StartOn(t, disk, "--appendonly", "yes", "--appendfsync", "always")
+	c, listener := i.Client(t), i.Client(t)
+	listener.Do("SUBSCRIBE", "news")
+	disk.Fail(syscall.ENOSPC, "write")
+	defer disk.Mend()
+	i.Client(t).Send("SET", "k", "v")
+	c.AwaitInfo("persistence", "aof_last_write_status", "err")
+	c.Must("1", "PUBLISH", "news", "hello")
+	if got := fmt.Sprint(listener.Receive()); got != "[message news hello]" {
+		t.Errorf("the subscriber gets %s", got)
+	}
 }

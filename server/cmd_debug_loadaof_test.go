@@ -109,3 +109,17 @@ func TestTheLogCanBeSwitchedFasterThanItOpens(t *testing.T) {
 	c.Must("OK", "DEBUG", "LOADAOF")
 	c.Must("v", "GET", "k")
 }
+
+// TestMessagesInTheLogAreNotPublishedAgain: who subscribed while a server started got those of hours ago.
+func TestMessagesInTheLogAreNotPublishedAgain(t *testing.T) {
+	i := servertest.Start(t, "--enable-debug-command", "yes", "--appendonly", "yes")
+	c, listener := i.Client(t), i.Client(t)
+	awaitRewrite(t, c)
+	c.Must("0", "PUBLISH", "news", "old")
+	listener.Do("SUBSCRIBE", "news")
+	c.Must("OK", "DEBUG", "LOADAOF")
+	c.Must("1", "PUBLISH", "news", "new")
+	if got := fmt.Sprint(listener.Receive()); got != "[message news new]" {
+		t.Errorf("the subscriber gets %s", got)
+	}
+}

@@ -109,10 +109,14 @@ func (s *Server) unsubscribe(kind topicKind, word string) func(*command.Call) {
 
 func (s *Server) cmdPublish(kind topicKind) func(*command.Call) {
 	return func(call *command.Call) {
+		if call.FromPrimary && s.aof.replay != nil {
+			call.Out.Int(0) // subscribers got the message when it was new
+			return
+		}
 		n := s.publishMessage(kind, call.Args[1], call.Args[2])
-		if s.mayOriginate() {
+		if s.mayOriginate() && !s.aof.failed {
 			// Replicas have subscribers, too. A server that must not lead adds nothing to the
-			// stream, not even for a script.
+			// stream, not even for a script. Nor does one whose disk has failed: the reply would wait for that.
 			call.ForceEffect()
 			s.hasWritten(s.executing.client)
 		}
