@@ -59,7 +59,7 @@ func (s *Server) pollHandover() {
 	h := m.handover
 	acked, online, complete := s.replicaProgress(h.target)
 	switch {
-	case complete && (len(s.quorum.waiting) == 0 || s.clock.Elapsed() >= h.deadline): // clients that wait for other replicas, too, get their replies if there is time
+	case complete && (!s.repliesAreComing() || s.clock.Elapsed() >= h.deadline):
 		s.vouchForReplies()
 		s.yieldRole("this instance has handed over")
 		s.log.Noticef("Handed over to instance %s at offset %d; this instance takes no more writes in epoch %d", h.target, acked, m.machine.RoleEpoch())
@@ -80,6 +80,12 @@ func (s *Server) pollHandover() {
 	default:
 		h.timer = s.reactor.After(handoverPoll, s.pollHandover)
 	}
+}
+
+// repliesAreComing reports whether replies wait for other replicas, or for a disk that works. A handover
+// gives them time, because their clients could not be passed on.
+func (s *Server) repliesAreComing() bool {
+	return len(s.quorum.waiting) > 0 || len(s.aof.waiting) > 0 && !s.aof.failed
 }
 
 // breakOffHandover ends a handover because a newer epoch has begun: the role that this instance

@@ -428,3 +428,31 @@ func TestLateClientsPublishAndLoadScriptsAtTheSuccessor(t *testing.T) {
 	client := old.Client(t)
 	client.Must("7", "EVALSHA", client.Text("SCRIPT", "LOAD", "return 7"), "0")
 }
+
+// TestAHandoverWaitsForRepliesThatWaitForTheDisk: their clients were sent away, although the successor had the writes.
+func TestAHandoverWaitsForRepliesThatWaitForTheDisk(t *testing.T) {
+	c, disk := newCluster(t, longLease), &servertest.Disk{}
+	old, next := c.startOn("demo-1", disk, "--appendonly", "yes", "--appendfsync", "always"), c.start("demo-2")
+	old.lead(next)
+	next.caughtUp(old)
+	old.replicaOnline()
+	writer, reader := old.Client(t), next.Client(t)
+	release := disk.Hang("sync")
+	defer release()
+	writer.Send("XADD", "s", "1", "f", "v")
+	reader.Do("XREAD", "BLOCK", "0", "STREAMS", "s", "0")
+
+	target, handedOver := next.status().InstanceID, make(chan struct{})
+	go func() {
+		defer close(handedOver)
+		old.must(old.handover(1, target, instance.MaxHandoverMillis))
+	}()
+	old.until("the handover has begun", func(st *instance.Status) bool { return st.Writes != instance.WritesAllowed })
+	next.caughtUp(old)
+	old.until("it waits, with a target that has everything", func(st *instance.Status) bool {
+		return st.Writes == instance.WritesPaused && len(st.Replicas) == 1 && st.Replicas[0].AckedOffset != nil && *st.Replicas[0].AckedOffset == *st.Offset
+	})
+	release()
+	<-handedOver
+	expect(t, writer, "1-0")
+}
