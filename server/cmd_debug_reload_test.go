@@ -72,3 +72,18 @@ func TestNoReplicaGetsHalfALog(t *testing.T) {
 	replica.AwaitInfo("replication", "master_link_status", "up")
 	replica.Must("v", "GET", "last")
 }
+
+// TestAReloadEndsWhatClientsHaveCached: they kept values that the file does not have.
+func TestAReloadEndsWhatClientsHaveCached(t *testing.T) {
+	i := servertest.Start(t, "--enable-debug-command", "yes")
+	c, caching := i.Client(t), i.Client(t)
+	c.Must("OK", "SAVE")
+	c.Must("OK", "SET", "k", "v")
+	caching.Do("HELLO", "3")
+	caching.Must("OK", "CLIENT", "TRACKING", "ON")
+	caching.Must("v", "GET", "k")
+	c.Must("OK", "DEBUG", "RELOAD", "NOSAVE")
+	if got := caching.Raw("PING"); !strings.Contains(got, "invalidate") {
+		t.Errorf("the client hears %q first", got)
+	}
+}

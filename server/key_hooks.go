@@ -53,6 +53,16 @@ func (s *Server) emptied(db int) {
 	}
 }
 
+// filled is called after a snapshot was loaded. Every watched key that exists now has changed.
+func (s *Server) filled() {
+	s.waits.signalAll(-1)
+	for k := range s.watch.byKey {
+		db, key := s.keyspace.DB(k.db), []byte(k.key)
+		_, exists := db.Find(key)
+		s.watch.change(k, change{after: exists, expired: expired(db, key, s.clock.UnixMilli)})
+	}
+}
+
 // swapped is called after two databases have traded places. Every watched key that exists in
 // either of them has changed.
 func (s *Server) swapped(a, b int) {

@@ -49,7 +49,7 @@ func (s *Server) noteLoad(l *snapshot.Load, err error) {
 	s.dropped += l.Garbage
 	if err == nil {
 		s.repl.loads = loadStats{l.Keys, l.Expired}
-		s.waits.signalAll(-1)
+		s.filled()
 	}
 }
 
@@ -207,6 +207,7 @@ func (s *Server) reloadFrom(file *os.File, o reloading, done func(error)) {
 	if s.repl.Leads() {
 		onExpired = func(int, []byte) {}
 	}
+	s.forgetAll() // the file may be older than what clients have cached
 	if o.flush {
 		s.empty()
 	}

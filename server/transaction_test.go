@@ -238,3 +238,43 @@ func TestOfSeveralReasonsTheFirstIsThatOfRedis(t *testing.T) {
 	writes()
 	b.same("CONFIG", "SET", "save", "") // a snapshot that cannot be written stops the end
 }
+
+// TestAScriptInATransactionGoesByTheMemoryBeforeExec: it evicted keys in the middle, or was refused
+// after the first half had been written.
+func TestAScriptInATransactionGoesByTheMemoryBeforeExec(t *testing.T) {
+	for name, start := range map[string]func(testing.TB, ...string) *servertest.Instance{"here": servertest.Start, "Redis": servertest.StartRedis} {
+		for _, policy := range []string{"noeviction", "allkeys-random"} {
+			t.Run(name+"/"+policy, func(t *testing.T) {
+				c := start(t, "--maxmemory", "20mb", "--maxmemory-policy", policy).Client(t)
+				c.Must("OK", "MULTI")
+				c.Must("QUEUED", "SETRANGE", "big", "30000000", "x")
+				c.Must("QUEUED", "EVAL", "return redis.call('INCR', 'n')", "0")
+				c.Must("QUEUED", "EVAL", "#!lua\nreturn redis.call('INCR', 'n')", "0")
+				c.Must("QUEUED", "DBSIZE")
+				c.Must("[30000001 1 2 2]", "EXEC")
+			})
+		}
+	}
+}
+
+// TestAWatchedKeyThatAFullCopyBringsHasChanged: only keys that had existed before counted.
+func TestAWatchedKeyThatAFullCopyBringsHasChanged(t *testing.T) {
+	for _, load := range []string{"disabled", "swapdb"} {
+		t.Run(load, func(t *testing.T) {
+			p := servertest.Start(t, "--repl-diskless-sync-delay", "0")
+			p.Client(t).Must("OK", "SET", "new", "v")
+			r := servertest.Start(t, "--repl-diskless-load", load)
+			changed, same, admin := r.Client(t), r.Client(t), r.Client(t)
+			changed.Must("OK", "WATCH", "new")
+			same.Must("OK", "WATCH", "never")
+			admin.Must("OK", "REPLICAOF", "127.0.0.1", fmt.Sprint(p.Port))
+			admin.AwaitInfo("replication", "master_link_status", "up")
+			for c, want := range map[*servertest.Client]string{changed: "*-1\r\n", same: "*0\r\n"} {
+				c.Must("OK", "MULTI")
+				if got := c.Raw("EXEC"); got != want {
+					t.Errorf("EXEC: %q, want %q", got, want)
+				}
+			}
+		})
+	}
+}
