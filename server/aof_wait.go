@@ -151,7 +151,7 @@ func (s *Server) endCrowd() {
 	a.crowded = false
 	if !s.writesHeld() {
 		s.releaseHeld()
-		s.waits.signalAll(-1)
+		s.waits.signalPutOff()
 		s.reactor.Again()
 	}
 }

@@ -31,6 +31,7 @@ type waitQueue struct {
 	count       int
 	gone        int  // how many of them end also when the key vanishes
 	ready       bool // is in keyWaits.ready
+	putOff      bool // the key has changed while one of its waits could not run
 }
 
 // waitPlace is a wait's place in the queue of one of its keys.
@@ -200,6 +201,16 @@ func (k *keyWaits) signalAll(db int) {
 	}
 }
 
+// signalPutOff signals the keys again that have changed while commands were held back. It leaves the others
+// alone: a wait that ran again might be refused, although nothing has happened to its key.
+func (k *keyWaits) signalPutOff() {
+	for _, q := range k.queues {
+		if q.putOff {
+			k.note(q)
+		}
+	}
+}
+
 // serveReady retries the waits for keys that have changed, until no more keys
 // change. It does nothing while a command is being executed, such as a slow script
 // during which other clients are answered.
@@ -213,7 +224,7 @@ func (s *Server) serveReady() {
 	for i := 0; i < len(k.ready); i++ {
 		q := k.ready[i]
 		k.ready[i] = nil
-		q.ready = false
+		q.ready, q.putOff = false, false
 		s.serveQueue(q)
 	}
 	k.ready = k.ready[:0]
@@ -236,35 +247,38 @@ func (s *Server) serveQueue(q *waitQueue) {
 		if !found && q.gone == 0 {
 			return // taken by those before
 		}
-		if w := p.wait; w.wait.Gone || found && e.Type() == w.wait.Type {
-			s.tryAgain(w)
+		if w := p.wait; (w.wait.Gone || found && e.Type() == w.wait.Type) && !s.tryAgain(w) {
+			q.putOff = true
 		}
 	}
 }
 
 // tryAgain runs a blocked command again. The command passes the gates again, because the client
-// may no longer be allowed to run it.
-func (s *Server) tryAgain(w *keyWait) {
+// may no longer be allowed to run it. The result is false if it has to be tried later.
+func (s *Server) tryAgain(w *keyWait) (tried bool) {
 	c := w.c
 	switch {
 	case c.has(flagCloseNow | flagCloseAfterReply):
-		return // the server is ending, and what the command removes would be lost
+		return false // the server is ending, and what the command removes would be lost
 	case s.writesHeld() && s.mustPause(c, w.spec, w.args):
-		return // unpauseClients signals again
+		return false // unpauseClients signals again
 	}
 	if refusal := s.gate(c, w.spec, w.args); refusal != "" {
 		switch {
 		case s.redirectSoon(c, w):
-		case refusal == errLeaseOver && s.awaitsLease(): // endDoubt signals again
+			return false
+		case (refusal == errLeaseOver || refusal == errMayBeStale) && s.awaitsLease():
+			return false // endDoubt signals again
 		case s.refusedForGood(refusal):
 			s.unblock(c, unblockDemoted)
 		default:
 			s.served(w)
 			s.reject(c, w.spec, refusal)
 		}
-		return
+		return true
 	}
 	s.run(c, s.executing.call, w.spec, w.args, w.sent)
+	return true
 }
 
 // served ends a wait whose command writes the reply itself.

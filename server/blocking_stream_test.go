@@ -268,3 +268,20 @@ func TestAScriptDoesNotWaitForEntries(t *testing.T) {
 	c.Must("[[s [[1-1 [f v]]]]]", "EVAL", read, "1", "s")
 	c.Must("<nil>", "EVAL", read, "1", "s")
 }
+
+// TestTheEndOfAPauseLeavesAConsumerAlone: it ran again, and was refused, although its stream had not changed.
+func TestTheEndOfAPauseLeavesAConsumerAlone(t *testing.T) {
+	i := servertest.Start(t)
+	c, consumer := i.Client(t), i.Client(t)
+	c.Must("OK", "XGROUP", "CREATE", "s", "g", "$", "MKSTREAM")
+	consumer.Send("XREADGROUP", "GROUP", "g", "c", "BLOCK", "0", "STREAMS", "s", ">")
+	c.AwaitBlocked(1)
+	c.Must("OK", "CONFIG", "SET", "min-replicas-to-write", "1")
+	c.Must("OK", "CLIENT", "PAUSE", "100000", "WRITE")
+	c.Must("OK", "CLIENT", "UNPAUSE")
+	c.Must("OK", "CONFIG", "SET", "min-replicas-to-write", "0")
+	c.Must("1-0", "XADD", "s", "1", "f", "v")
+	if got := fmt.Sprint(consumer.Receive()); got != "[[s [[1-0 [f v]]]]]" {
+		t.Errorf("the consumer gets %s", got)
+	}
+}

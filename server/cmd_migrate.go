@@ -203,7 +203,7 @@ func (s *Server) migrateRequest(call *command.Call, m *migration, o migrateOptio
 func (s *Server) migrated(m *migration, r migrateResult) {
 	if s.migrating--; s.migrating == 0 && !s.pause.active {
 		s.releaseHeld()
-		defer s.waits.signalAll(-1)
+		defer s.waits.signalPutOff()
 	}
 	c := m.c
 	if c.blocked == nil || c.blocked != m.blocked {

@@ -146,7 +146,7 @@ func (s *Server) endDoubt() {
 	}
 	if d.parked {
 		s.releaseHeld()
-		s.waits.signalAll(-1)
+		s.waits.signalPutOff()
 		s.reactor.Again()
 	}
 	*d = leaseDoubt{}

@@ -84,7 +84,7 @@ func (s *Server) unpauseClients(purposes ...pausePurpose) {
 		return // the end of MIGRATE lets the clients go on
 	}
 	s.releaseHeld()
-	s.waits.signalAll(-1)
+	s.waits.signalPutOff()
 }
 
 // writesHeld reports whether writes, or even all commands, have to wait: in a pause, while keys

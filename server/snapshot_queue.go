@@ -74,7 +74,7 @@ func (s *Server) lookAtSnapshot() {
 		s.reactor.After(snapshotLook, s.lookAtSnapshot)
 	} else if held && !s.writesHeld() {
 		s.releaseHeld()
-		s.waits.signalAll(-1)
+		s.waits.signalPutOff()
 		s.reactor.Again()
 	}
 }

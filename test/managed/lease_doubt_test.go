@@ -225,3 +225,18 @@ func TestATransactionIsNotRefusedHalfWay(t *testing.T) {
 		[]string{"EVAL", "#!lua\n" + incr, "0"}, []string{"EXEC"}))
 	expect(t, client, "OK", "QUEUED", "QUEUED", "QUEUED", "QUEUED", "[1 OK 2 3]")
 }
+
+// TestWhoWaitsToReadInQuorumModeOutlastsALongCommand: it was told that another instance may be the primary.
+func TestWhoWaitsToReadInQuorumModeOutlastsALongCommand(t *testing.T) {
+	c := newCluster(t, shortLease)
+	primary, replica := c.start("demo-1"), c.start("demo-2")
+	primary.promoteSync(1, 2, 1, replica)
+	replica.follow(1, primary)
+	primary.until("the replica keeps the lease", func(st *instance.Status) bool { return st.Writes == instance.WritesAllowed })
+	waiting, client := primary.Client(t), primary.Client(t)
+	waiting.Send("XREAD", "BLOCK", "0", "STREAMS", "s", "$")
+	primary.awaitBlocked(1)
+	client.Write(requests([]string{"MULTI"}, []string{"XADD", "s", "1", "f", "v"},
+		[]string{"DEBUG", "SLEEP", fmt.Sprint(2 * shortLease / 1000.0)}, []string{"EXEC"}))
+	expect(t, waiting, "[[s [[1-0 [f v]]]]]")
+}
