@@ -83,9 +83,10 @@ func runPFAdd(c *Call) {
 	}
 	// It works on a copy, so that a damaged value stays as it was.
 	h = append(c.hll[:0], h...)
+	edit := hllEdit{limit: c.Keyspace.Limits.HLLSparseBytes}
 	for _, element := range c.Args[2:] {
 		var changed, ok bool
-		if h, changed, ok = h.count(element, c.Keyspace.Limits.HLLSparseBytes); !ok {
+		if h, changed, ok = h.count(element, &edit); !ok {
 			c.Fail(errDamagedHyperLogLog)
 			return
 		}
@@ -226,9 +227,10 @@ func runPFMerge(c *Call) {
 		h = append(c.hll[:0], h...)
 		var had hllRegisters
 		h.mergeInto(&had)
+		edit := hllEdit{limit: c.Keyspace.Limits.HLLSparseBytes}
 		for i, n := range &registers {
 			if n > had[i] {
-				h, _, _ = h.set(i, n, c.Keyspace.Limits.HLLSparseBytes)
+				h, _, _ = h.set(i, n, &edit)
 			}
 		}
 	}
@@ -302,10 +304,11 @@ func runPFSelfTest(c *Call) {
 	sparse := append(hyperLogLog(nil), emptyHyperLogLog...)
 	dense, _ := append(hyperLogLog(nil), emptyHyperLogLog...).toDense()
 	const limit = 1 << 17
+	edit := hllEdit{limit: defaultHLLBytes}
 	for i := 1; i <= limit; i++ {
 		element := strconv.AppendInt(nil, int64(i), 10)
-		sparse, _, _ = sparse.count(element, defaultHLLBytes)
-		dense, _, _ = dense.count(element, 0)
+		sparse, _, _ = sparse.count(element, &edit)
+		dense, _, _ = dense.count(element, nil)
 		if i&(i-1) != 0 {
 			continue
 		}

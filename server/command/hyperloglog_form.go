@@ -52,11 +52,10 @@ func (h hyperLogLog) estimate() (n uint64, known bool) {
 
 func (h hyperLogLog) noteEstimate(n uint64) { binary.LittleEndian.PutUint64(h[atHLLEstimate:], n) }
 
-// count adds an element. limit is how long a sparse form may become, in bytes. ok is
-// false if the registers are damaged; h is then of no use.
-func (h hyperLogLog) count(element []byte, limit int) (_ hyperLogLog, changed, ok bool) {
+// count adds an element. ok is false if the registers are damaged; h is then of no use.
+func (h hyperLogLog) count(element []byte, e *hllEdit) (_ hyperLogLog, changed, ok bool) {
 	i, value := hllPlace(element)
-	return h.set(i, value, limit)
+	return h.set(i, value, e)
 }
 
 // hllPlace returns the register that counts an element, and the least value that it must have.
@@ -68,9 +67,9 @@ func hllPlace(element []byte) (i int, value byte) {
 }
 
 // set raises a register to a value.
-func (h hyperLogLog) set(i int, value byte, limit int) (_ hyperLogLog, changed, ok bool) {
+func (h hyperLogLog) set(i int, value byte, e *hllEdit) (_ hyperLogLog, changed, ok bool) {
 	if !h.dense() {
-		return h.setSparse(i, value, limit)
+		return h.setSparse(i, value, e)
 	}
 	if h.register(i) >= value {
 		return h, false, true
@@ -132,13 +131,14 @@ func (r hllRun) append(dst []byte) []byte {
 	return append(dst, byte(r.n-1))
 }
 
-// approach passes over runs that end before register i, eight bytes at a time. It returns the place
-// of the next run, that of the run before it, and the first register of the next run.
-func (h hyperLogLog) approach(i int) (at, before, first int) {
+// approach passes over runs that end before register i, from a mark on, eight bytes at a time. It returns
+// the next run, and the place of the run before it, unless it is still at the mark.
+func (h hyperLogLog) approach(from hllMark, i int) (next hllMark, before int) {
 	const ones, even = 0x0101010101010101, 0x00ff00ff00ff00ff
 	// Masks of the first and the second bytes of long runs, in the word that was passed last.
 	var lastHeads, lastTails uint64
-	for at = hllHeader; at+8 <= len(h); at += 8 {
+	at, first := from.at, from.first
+	for ; at+8 <= len(h); at += 8 {
 		w := binary.LittleEndian.Uint64(h[at : at+8])
 		// A second byte may look like a first one. In a row of bytes that look so, every other one
 		// is. Adding 1 at the start of a row clears it, which picks the rows that start at even bytes.
@@ -159,7 +159,7 @@ func (h hyperLogLog) approach(i int) (at, before, first int) {
 		first -= int(h[at]&0x3f) << 8
 		lastTails <<= 8
 	}
-	return at, max(hllHeader, at-1-int(lastTails>>63)), first
+	return hllMark{at, first}, max(from.at, at-1-int(lastTails>>63))
 }
 
 func sumOfBytes(w uint64) int {
@@ -169,11 +169,12 @@ func sumOfBytes(w uint64) int {
 
 // setSparse raises a register in the sparse form. It changes to the dense form if the sparse one
 // would be too long, or the value too high for it.
-func (h hyperLogLog) setSparse(i int, value byte, limit int) (_ hyperLogLog, changed, ok bool) {
+func (h hyperLogLog) setSparse(i int, value byte, e *hllEdit) (_ hyperLogLog, changed, ok bool) {
 	if value > hllMaxRunV {
 		return h.promote(i, value)
 	}
-	at, before, first := h.approach(i)
+	near, before := h.approach(e.markBefore(h, i), i)
+	at, first := near.at, near.first
 	var r hllRun
 	for ; ; at += r.size {
 		if at >= len(h) {
@@ -188,16 +189,20 @@ func (h hyperLogLog) setSparse(i int, value byte, limit int) (_ hyperLogLog, cha
 		before = at
 		first += r.n
 	}
+	if before < at {
+		e.note(i, hllMark{before, first - h.run(before).n})
+	}
 	if r.value >= value {
 		return h, false, true
 	}
+	length := len(h)
 	// The run becomes up to three: what is before, the register, what is behind.
 	var room [5]byte
 	runs := hllRun{n: i - first, value: r.value}.append(room[:0])
 	runs = hllRun{n: 1, value: value}.append(runs)
 	runs = hllRun{n: first + r.n - 1 - i, value: r.value}.append(runs)
 	if more := len(runs) - r.size; more > 0 {
-		if len(h)+more > limit {
+		if len(h)+more > e.limit {
 			return h.promote(i, value)
 		}
 		h = append(h, room[:more]...)
@@ -206,7 +211,9 @@ func (h hyperLogLog) setSparse(i int, value byte, limit int) (_ hyperLogLog, cha
 		h = append(h[:at+len(runs)], h[at+r.size:]...)
 	}
 	copy(h[at:], runs)
-	return h.joinRuns(before), true, true
+	h = h.joinRuns(before)
+	e.changed(before, len(h)-length)
+	return h, true, true
 }
 
 // joinRuns puts runs of the same value together, among the five from a place on: that

@@ -66,7 +66,7 @@ func FuzzHyperLogLog(f *testing.F) {
 		}
 		for range 3 {
 			var ok bool
-			if h, _, ok = h.count(element, 3000); !ok {
+			if h, _, ok = h.count(element, &hllEdit{limit: 3000}); !ok {
 				return
 			}
 			element = append(element, 'x')
