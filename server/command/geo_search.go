@@ -382,7 +382,9 @@ func (o *geoOptions) storeHits(c *Call, hits []geoHit, members *scored, event st
 		result.add(members.member(h.member), score)
 	}
 	c.storeScored(o.store, &result, event, 0)
-	if o.shape.polygon != nil || o.storeDist { // the last bit of a sine differs between libraries and processors
+	// The last bit of a sine differs between libraries and processors, and which of the equally near a count cuts off
+	// differs between servers.
+	if o.shape.polygon != nil || o.storeDist || o.count > 0 {
 		c.tellStored(o.store, &result)
 	}
 }

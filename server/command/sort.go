@@ -173,6 +173,8 @@ func (s *sorting) reply(c *Call) {
 	}
 }
 
+var rpushCommand = []byte("RPUSH")
+
 // keep stores the elements, or what the GETs find, as a list; what they do not find
 // is empty.
 func (s *sorting) keep(c *Call) {
@@ -183,14 +185,26 @@ func (s *sorting) keep(c *Call) {
 		return
 	}
 	list := c.DB.LoadList(s.store, 0)
+	add := list.Add
+	if s.alpha && s.by != nil { // servers order elements with equal texts in their own ways, so replicas get the result
+		push := [][]byte{rpushCommand, s.store}
+		add = func(value []byte) {
+			list.Add(value)
+			push = append(push, c.keep(value))
+		}
+		defer func() {
+			c.Also(delCommand, s.store)
+			c.Rewrite(push...)
+		}()
+	}
 	for _, it := range s.order {
 		element := it.element
 		if len(s.get) == 0 {
-			list.Add(element)
+			add(element)
 		}
 		for _, pattern := range s.get {
 			value, _ := s.follow(c, pattern, element)
-			list.Add(value)
+			add(value)
 		}
 	}
 	if e, found := c.findWrite(s.store); found { // an expired key expires and is not replaced

@@ -528,3 +528,26 @@ func TestCutsAtArbitraryMoments(t *testing.T) {
 		t.Logf("%s: %+v, %s: %+v", primary.kind, primary.counters(), middle.kind, middle.counters())
 	})
 }
+
+// Servers break ties in their own ways, so a replica that ran these commands itself would store something else.
+func TestStoredTiesAreTheSameAtAReplica(t *testing.T) {
+	primary, replica := start(t, lockstep), start(t, real)
+	replica.follow(primary.port)
+	for i := range 20 {
+		name := "e" + strconv.Itoa(i)
+		primary.do("GEOADD", "places", 13, 52, name)
+		primary.do("RPUSH", "list", name)
+		primary.do("SADD", "set", name)
+		primary.do("SET", "weight:"+name, "same")
+	}
+	primary.do("GEOSEARCHSTORE", "near", "places", "FROMLONLAT", 13.001, 52, "BYRADIUS", 5, "km", "COUNT", 3)
+	primary.do("SET", "first", "replaced", "EX", 1000)
+	primary.do("SORT", "list", "BY", "weight:*", "ALPHA", "LIMIT", 0, 3, "GET", "#", "GET", "none:*", "STORE", "first")
+	primary.do("SORT", "set", "BY", "none:*", "ALPHA", "STORE", "all")
+	replica.caughtUp(primary)
+	for _, read := range [][]any{{"ZRANGE", "near", 0, -1}, {"LRANGE", "first", 0, -1}, {"TTL", "first"}, {"LRANGE", "all", 0, -1}} {
+		if got, want := fmt.Sprint(replica.do(read...)), fmt.Sprint(primary.do(read...)); got != want {
+			t.Errorf("%v: the replica has %s, the primary %s", read, got, want)
+		}
+	}
+}
