@@ -210,7 +210,7 @@ func windowAround(center geoPoint, radius float64) geoWindow {
 // geoColumns are the first and the last of the smallest cells that a distance from a center reaches, both in
 // degrees, on a map that ends at limit. There is one more at each side, for what was rounded.
 func geoColumns(center, reach, limit float64) (first, last uint64) {
-	column := func(degrees float64) float64 { return (degrees + limit) / (2 * limit) * (1 << geoMaxStep) }
+	column := func(degrees float64) float64 { return float64((degrees + limit) / (2 * limit) * (1 << geoMaxStep)) }
 	last = latBits // also for scores that are no position: they count as the edge
 	if low := column(center-reach) - 1; low > 0 {
 		first = spread(uint32(low))

@@ -79,7 +79,7 @@ func (seen *hllHistogram) estimate() uint64 {
 		m     = float64(hllCount)
 		alpha = 0.721347520444481703680 // 1/(2 ln 2)
 	)
-	z := m * hllTau((m-float64(seen[hllRest+1]))/m)
+	z := m * hllTau(float64((m-float64(seen[hllRest+1]))/m))
 	for j := hllRest; j >= 1; j-- {
 		z += float64(seen[j])
 		z *= 0.5

@@ -335,7 +335,7 @@ func (o *combineOptions) intersect(visit func(member []byte, score float64) bool
 			if !ok {
 				return true
 			}
-			total = o.aggregate.of(total, other*others[i].weight)
+			total = o.aggregate.of(total, float64(other*others[i].weight)) // converted, or arm64 would round once where others round twice
 		}
 		return visit(member, total)
 	})

@@ -48,7 +48,7 @@ func (v *Value) setNumber(n float64) {
 // as math.Floor, which may be a call.
 func modulo(a, b float64) (n float64, ok bool) {
 	q := a / b
-	return a - float64(int64(q))*b, q > 0 && q < 1<<62
+	return a - float64(float64(int64(q))*b), q > 0 && q < 1<<62
 }
 
 // plainlyDiffer reports whether the lengths or the last bytes of two texts differ.

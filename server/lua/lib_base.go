@@ -57,7 +57,7 @@ func baseCollect(t *Thread) int {
 	}
 	switch what {
 	case "count":
-		t.Push(Number(float64(t.l.mem.allocated)/1024 + emptyKB))
+		t.Push(Number(float64(t.l.mem.allocated+emptyKB<<10) / 1024))
 	case "step":
 		t.Push(Bool(true))
 	case "stop", "restart", "collect", "setpause", "setstepmul":

@@ -151,7 +151,7 @@ func arithmetic(op opcode, a, b float64) float64 {
 	case opDiv:
 		return a / b
 	case opMod:
-		return a - math.Floor(a/b)*b
+		return a - float64(math.Floor(a/b)*b)
 	}
 	return math.Pow(a, b)
 }
