@@ -87,3 +87,16 @@ func TestAReloadEndsWhatClientsHaveCached(t *testing.T) {
 		t.Errorf("the client hears %q first", got)
 	}
 }
+
+// TestAReloadLeavesNoExpiredKeyAtReplicas: the primary dropped it in silence, and later writes built on it there.
+func TestAReloadLeavesNoExpiredKeyAtReplicas(t *testing.T) {
+	p := servertest.Start(t, "--enable-debug-command", "yes", "--repl-diskless-sync-delay", "0")
+	primary, replica := p.Client(t), startReplicaOf(t, p).Client(t)
+	primary.Must("OK", "DEBUG", "SET-ACTIVE-EXPIRE", "0")
+	primary.Must("OK", "SET", "n", "5", "PX", "1")
+	primary.Must("OK", "DEBUG", "SLEEP", "0.01")
+	primary.Must("OK", "DEBUG", "RELOAD")
+	primary.Must("1", "INCR", "n")
+	primary.Must("1", "WAIT", "1", "0")
+	replica.Must("1", "GET", "n")
+}

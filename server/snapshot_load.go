@@ -204,7 +204,7 @@ func (s *Server) reload(o reloading, done func(error)) {
 
 func (s *Server) reloadFrom(file *os.File, o reloading, done func(error)) {
 	var onExpired func(db int, key []byte)
-	if s.repl.Leads() {
+	if s.repl.Leads() && s.repl.Log() == nil { // otherwise ordinary expiry removes them, which tells replicas and the log
 		onExpired = func(int, []byte) {}
 	}
 	s.forgetAll() // the file may be older than what clients have cached
