@@ -117,14 +117,21 @@ func (r *aofReplay) replay(p aof.Piece) error {
 }
 
 // judge returns an error if the log cannot go on behind the last command, which has failed. It had
-// succeeded when it was written.
+// succeeded on the primary.
 func (r *aofReplay) judge(f *failedCommand) error {
 	s := r.s
-	ownData := s.config.ReplicaOf != nil && !s.config.ReplicaReadOnly
-	if f.meaning(ownData) != failedApart {
+	meaning := f.meaning(s.mayHaveOwnData())
+	if meaning == failedOnOwnData {
+		s.aof.bypassed = true // the base has changes that the stream has not
+	}
+	if meaning != failedApart {
 		return nil
 	}
-	return fmt.Errorf("command %d of the append-only file, %s, fails: %s%s", r.count, f.name, f.reason, f.remedy())
+	remedy := f.remedy()
+	if remedy == "" && !s.config.Managed {
+		remedy = "; if a replica wrote this log that took writes or evicted keys, start with replica-read-only no, and send BGREWRITEAOF"
+	}
+	return fmt.Errorf("command %d of the append-only file, %s, fails: %s%s", r.count, f.name, f.reason, remedy)
 }
 
 func (r *aofReplay) ended(end aof.End, err error) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -49,6 +50,47 @@ func TestAPromotedReplicaStartsWithTheDataThatItHad(t *testing.T) {
 			want := c.Text("DEBUG", "DIGEST")
 			i.Stop(t)
 			servertest.Start(t, options...).Client(t).Must(want, "DEBUG", "DIGEST")
+		})
+	}
+}
+
+// TestAReplicaWithOwnDataStartsFromItsLog: it had let a command of its primary pass that failed on that
+// data, and then refused the log for the same command, at the latest as a primary.
+func TestAReplicaWithOwnDataStartsFromItsLog(t *testing.T) {
+	for name, allowed := range map[string][]string{
+		"it takes writes": {"--replica-read-only", "no"},
+		"it evicts keys":  {"--replica-ignore-maxmemory", "no", "--maxmemory", "1gb", "--maxmemory-policy", "allkeys-random"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			plain := []string{"--dir", t.TempDir(), "--appendonly", "yes", "--save", ""}
+			options := slices.Concat(plain, allowed)
+			p := servertest.Start(t, "--repl-diskless-sync-delay", "0")
+			primary := p.Client(t)
+			primary.Must("OK", "SET", "k", "v")
+			i := startReplicaOf(t, p, options...)
+			c := i.Client(t)
+			awaitRewrite(t, c)
+			c.Do("DEL", "k")
+			c.Must("OK", "CONFIG", "SET", "maxmemory", "1")
+			c.Must("0", "EXISTS", "k")
+			c.Must("OK", "CONFIG", "SET", "maxmemory", "1gb")
+			c.Do("BGREWRITEAOF")
+			awaitRewrite(t, c)
+			primary.Must("OK", "RENAME", "k", "other")
+			primary.Must("1", "WAIT", "1", "0")
+			i.Stop(t)
+
+			said, err := servertest.Command(t, servertest.FreePort(t), plain...).CombinedOutput()
+			if err == nil || !strings.Contains(string(said), "start with replica-read-only no") {
+				t.Errorf("a start without these settings ends with %v, and says:\n%s", err, said)
+			}
+			servertest.Start(t, options...).Stop(t)
+			i = startReplicaOf(t, p, options...)
+			c = i.Client(t)
+			c.Must("OK", "REPLICAOF", "NO", "ONE")
+			c.Must("OK", "SET", "new", "v")
+			i.Stop(t)
+			servertest.Start(t, plain...).Client(t).Must("v", "GET", "new")
 		})
 	}
 }
@@ -103,4 +145,46 @@ func TestAPromotedReplicaRefusesWritesWhenItGetsNoBase(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+// TestACopyOfAPrimaryWithALogHasItsPlaceInTheStream: one that had started empty left that out, so a replica
+// that started from its copy needed another.
+func TestACopyOfAPrimaryWithALogHasItsPlaceInTheStream(t *testing.T) {
+	p := servertest.Start(t, "--appendonly", "yes", "--repl-diskless-sync-delay", "0")
+	primary := p.Client(t)
+	primary.Must("OK", "SET", "k", "v")
+	options := []string{"--dir", t.TempDir(), "--save", "3600 1000", "--shutdown-on-sigterm", "nosave", "--replicaof", fmt.Sprint("127.0.0.1 ", p.Port)}
+	for range 2 {
+		i := servertest.StartProcess(t, options...)
+		i.Client(t).AwaitInfo("replication", "master_link_status", "up")
+		i.Stop(t)
+	}
+	if copies := primary.Info("stats")["sync_full"]; copies != "1" {
+		t.Errorf("%s full copies", copies)
+	}
+}
+
+// TestFailoverLeavesNothingOfTheStreamBehind: the target was promoted while the last bytes waited for the
+// disk, and the former primary needed a full copy.
+func TestFailoverLeavesNothingOfTheStreamBehind(t *testing.T) {
+	disk := &servertest.Disk{}
+	p := servertest.StartOn(t, disk, "--appendonly", "yes", "--appendfsync", "always", "--repl-diskless-sync-delay", "0", "--repl-ping-replica-period", "1000")
+	old, next := p.Client(t), startReplicaOf(t, p, "--repl-diskless-sync-delay", "0").Client(t)
+	old.Must("OK", "SET", "k", "v")
+	end := old.Info("replication")["master_repl_offset"]
+	servertest.Until(t, "the target has acknowledged everything", func() error {
+		if feed := old.Info("replication")["slave0"]; !strings.Contains(feed, "offset="+end+",") {
+			return errors.New(feed)
+		}
+		return nil
+	})
+	release := disk.Hang("write", "sync")
+	defer release()
+	p.Client(t).Send("FAILOVER") // its reply waits for the disk
+	next.AwaitInfo("replication", "role", "master")
+	release()
+	old.AwaitInfo("replication", "master_link_status", "up")
+	if copies := next.Info("stats")["sync_full"]; copies != "0" {
+		t.Errorf("%s full copies", copies)
+	}
 }

@@ -199,14 +199,16 @@ func (s *Server) failoverCron() {
 }
 
 // caughtUp returns the target, or any replica when none was named, if it has every write. Redis
-// leaves the request for an acknowledgement out of the answer to it.
+// leaves the request for an acknowledgement out of the answer to it. That request must at least have
+// left, which waits for the disk: a target that is promoted without it could not let this server continue.
 func (s *Server) caughtUp() *link.Feed {
 	fo := &s.repl.failover
 	for _, f := range s.repl.Feeds() {
 		if h, p := f.Address(); fo.host != "" && (!strings.EqualFold(h, fo.host) || p != fo.port) {
 			continue
 		}
-		if p := f.Progress(); f.Online() && p.HasAcked && p.Confirmed >= fo.wait.Offset {
+		sent := f.Status(s.clock.Mono).SentOffset
+		if p := f.Progress(); f.Online() && p.HasAcked && p.Confirmed >= fo.wait.Offset && sent == s.repl.Offset() {
 			return f
 		}
 	}

@@ -60,6 +60,12 @@ func (f failedCommand) meaning(ownData bool) meaning {
 	return failedApart
 }
 
+// mayHaveOwnData reports whether the configuration lets this server's data differ from a primary's.
+func (s *Server) mayHaveOwnData() bool {
+	c := s.config
+	return !c.Managed && (!c.ReplicaReadOnly || c.Maxmemory > 0 && !c.ReplicaIgnoreMaxmemory)
+}
+
 // streamFailed records that a command of the primary, or of the log on disk, has failed. It is called
 // in the middle of that command, which may be part of a transaction; what the failure means is decided
 // afterwards. spec is nil when the command is unknown.
@@ -116,8 +122,7 @@ func (p *primaryStream) judge(f *failedCommand, offset int64) error {
 		s.reactor.Again()
 		return f.diverged(what, offset)
 	}
-	ownData := !s.config.Managed && (!s.config.ReplicaReadOnly || s.config.Maxmemory > 0 && !s.config.ReplicaIgnoreMaxmemory)
-	switch f.meaning(ownData) {
+	switch f.meaning(s.mayHaveOwnData()) {
 	case failedHarmlessly:
 		s.log.Noticef("%s; it changes no data", what)
 	case failedAlike:

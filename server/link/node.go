@@ -137,6 +137,7 @@ func (n *Node) Begin() {
 		n.resumable = true
 		n.Keep()
 	}
+	n.resumable = n.resumable || n.leads // the stream was kept from the start, for the disk
 }
 
 // Resume continues the stream at the position that the snapshot loaded at the start names.
