@@ -6,6 +6,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
+// Each rule that reads a quantity first looks at the length of its exponent: the API server evaluates
+// rules also for a value that the schema's pattern has refused. hack/narrow-crd writes that pattern.
+
 // LockstepCluster is a primary and its replicas: one data set, kept on several
 // instances, of which the operator always knows which one may be written to.
 //
@@ -28,7 +31,7 @@ import (
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name must begin with a letter and hold only lower case letters, digits and '-': the names of services are made from it"
 // +kubebuilder:validation:XValidation:rule="!has(self.spec.bootstrap) || !has(self.spec.bootstrap.recovery) || !self.spec.bootstrap.recovery.claimName.matches('-[1-9]-data$') || self.spec.bootstrap.recovery.claimName.substring(0, size(self.spec.bootstrap.recovery.claimName) - 7) != self.metadata.name",message="bootstrap.recovery.claimName is a volume of this cluster itself, which is never overwritten: name a copy of it or give the new cluster another name; to go on with everything that is on its volumes, leave bootstrap out"
 // +kubebuilder:validation:XValidation:rule="!has(self.spec.bootstrap) || !has(self.spec.bootstrap.snapshot) || !self.spec.bootstrap.snapshot.claimName.matches('-[1-9]-data$') || self.spec.bootstrap.snapshot.claimName.substring(0, size(self.spec.bootstrap.snapshot.claimName) - 7) != self.metadata.name",message="bootstrap.snapshot.claimName is a volume of this cluster itself, which is never overwritten: name a copy of it or give the new cluster another name; to go on with everything that is on its volumes, leave bootstrap out"
-// +kubebuilder:validation:XValidation:rule="self.spec.storage.ephemeral || !isQuantity(string(self.spec.storage.size)) || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size))) >= 0 || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.type == 'StorageReady' && c.reason == 'VolumesCannotGrow')",message="storage.size can grow but not shrink: a volume cannot be made smaller; keep the present size, or create a second cluster and move the data there"
+// +kubebuilder:validation:XValidation:rule="self.spec.storage.ephemeral || type(self.spec.storage.size) == string && self.spec.storage.size.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.spec.storage.size)) || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size))) >= 0 || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.type == 'StorageReady' && c.reason == 'VolumesCannotGrow')",message="storage.size can grow but not shrink: a volume cannot be made smaller; keep the present size, or create a second cluster and move the data there"
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.status) || !has(oldSelf.status.epoch) || (has(self.status) && has(self.status.epoch) && self.status.epoch >= oldSelf.status.epoch)",message="status.epoch only grows: with an older one, one epoch could get two primaries"
 type LockstepCluster struct {
 	metav1.TypeMeta   `json:",inline"`
@@ -62,8 +65,8 @@ type LockstepClusterList struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.mode) || self.durability.mode != 'Quorum' || !has(self.instances) || self.instances >= 2",message="durability.mode Quorum needs at least 2 instances: a single one has no replica that could hold its writes"
 // +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.minSyncReplicas) || !has(self.instances) || self.durability.minSyncReplicas < self.instances",message="durability.minSyncReplicas must be less than instances: the primary is not one of its own replicas"
 // +kubebuilder:validation:XValidation:rule="!has(self.bootstrap) || has(oldSelf.bootstrap)",message="bootstrap can be set only when the cluster is created: a cluster that has data must not be overwritten; create a second cluster for the move"
-// +kubebuilder:validation:XValidation:rule="!has(self.replication) || !has(self.replication.backlog) || !has(self.replication.backlog.disk) || !isQuantity(string(self.replication.backlog.disk)) || !has(self.storage) || !self.storage.ephemeral",message="replication.backlog.disk has no meaning with storage.ephemeral, which keeps no log of writes: leave one of them out"
-// +kubebuilder:validation:XValidation:rule="!has(self.replication) || !has(self.replication.backlog) || !has(self.replication.backlog.disk) || !isQuantity(string(self.replication.backlog.disk)) || !has(self.storage) || !isQuantity(string(self.storage.size)) || quantity(string(self.replication.backlog.disk)).compareTo(quantity(string(self.storage.size))) < 0",message="replication.backlog.disk must be smaller than storage.size: it is part of that volume, beside the data"
+// +kubebuilder:validation:XValidation:rule="!has(self.replication) || !has(self.replication.backlog) || !has(self.replication.backlog.disk) || !has(self.storage) || !self.storage.ephemeral",message="replication.backlog.disk has no meaning with storage.ephemeral, which keeps no log of writes: leave one of them out"
+// +kubebuilder:validation:XValidation:rule="!has(self.replication) || !has(self.replication.backlog) || !has(self.replication.backlog.disk) || type(self.replication.backlog.disk) == string && self.replication.backlog.disk.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.replication.backlog.disk)) || !has(self.storage) || type(self.storage.size) == string && self.storage.size.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.storage.size)) || quantity(string(self.replication.backlog.disk)).compareTo(quantity(string(self.storage.size))) < 0",message="replication.backlog.disk must be smaller than storage.size: it is part of that volume, beside the data"
 // +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.fsync) || !has(self.storage) || !self.storage.ephemeral",message="durability.fsync has no meaning with storage.ephemeral, which keeps no log of writes: leave one of them out"
 type LockstepClusterSpec struct {
 	// instances is the number of servers, the primary included. With 3 or more,
@@ -215,7 +218,7 @@ type StorageSpec struct {
 	// the size of the largest snapshot: the pod gets room for three, of this size or of its memory
 	// limit if that is larger.
 	// +kubebuilder:default="1Gi"
-	// +kubebuilder:validation:XValidation:rule="isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi')) >= 0",message="storage.size must be a quantity of at least 64Mi, such as 10Gi"
+	// +kubebuilder:validation:XValidation:rule="(type(self) == int || !self.matches('[eE][+-]?[0-9]{3}')) && isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi')) >= 0",message="storage.size must be a quantity of at least 64Mi, such as 10Gi"
 	// +optional
 	Size resource.Quantity `json:"size,omitzero"`
 
@@ -321,14 +324,14 @@ type ReplicationSpec struct {
 type BacklogSpec struct {
 	// memory that each instance reserves for the newest part of the stream. Left out, it
 	// is a sixteenth of the pod's memory limit, at most 64Mi.
-	// +kubebuilder:validation:XValidation:rule="isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0 && quantity(string(self)).compareTo(quantity('64Gi')) <= 0",message="replication.backlog.memory must be a quantity between 1Mi and 64Gi, such as 256Mi"
+	// +kubebuilder:validation:XValidation:rule="(type(self) == int || !self.matches('[eE][+-]?[0-9]{3}')) && isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0 && quantity(string(self)).compareTo(quantity('64Gi')) <= 0",message="replication.backlog.memory must be a quantity between 1Mi and 64Gi, such as 256Mi"
 	// +optional
 	Memory resource.Quantity `json:"memory,omitzero"`
 
 	// disk is how much of the stream each instance keeps on its volume beyond that, for
 	// replicas that were away for long: they continue from there instead of taking a full
 	// copy. Left out, only what was written since the last snapshot is there.
-	// +kubebuilder:validation:XValidation:rule="isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi')) >= 0",message="replication.backlog.disk must be a quantity of at least 64Mi, such as 4Gi"
+	// +kubebuilder:validation:XValidation:rule="(type(self) == int || !self.matches('[eE][+-]?[0-9]{3}')) && isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi')) >= 0",message="replication.backlog.disk must be a quantity of at least 64Mi, such as 4Gi"
 	// +optional
 	Disk resource.Quantity `json:"disk,omitzero"`
 

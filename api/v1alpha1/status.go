@@ -351,6 +351,8 @@ type FailoverProgress struct {
 	CandidateOffset *int64 `json:"candidateOffset,omitempty"`
 	// startedAt is when the old primary became suspect, or when the planned
 	// change began.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:Pattern=`^[0-9-]{10}T[0-9:]{8}\.[0-9]{6}(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$`
 	StartedAt metav1.MicroTime `json:"startedAt"`
 	// steps are the times at which steps were completed.
 	// +optional
@@ -401,8 +403,12 @@ type FailoverReport struct {
 	Reason FailoverReason `json:"reason"`
 	// startedAt is when the old primary became suspect, or when the planned
 	// change began.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:Pattern=`^[0-9-]{10}T[0-9:]{8}\.[0-9]{6}(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$`
 	StartedAt metav1.MicroTime `json:"startedAt"`
 	// completedAt is when the service pointed at the new primary, which took writes.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:Pattern=`^[0-9-]{10}T[0-9:]{8}\.[0-9]{6}(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$`
 	CompletedAt metav1.MicroTime `json:"completedAt"`
 	// steps are the times at which steps were completed.
 	// +optional

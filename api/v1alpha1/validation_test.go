@@ -78,6 +78,12 @@ var creations = []struct {
 	{"a class for ephemeral storage has no meaning", cluster("storage: {ephemeral: true, className: fast}"), "storage.className has no meaning with storage.ephemeral"},
 	{"ephemeral storage is allowed", cluster("storage: {ephemeral: true}"), ""},
 
+	{"an exponent is a whole number", cluster("resources: {limits: {memory: '1e8.5'}}"), "spec.resources.limits.memory in body should match"},
+	{"an exponent has two digits at most", cluster("resources: {requests: {cpu: '1e-100'}}"), "spec.resources.requests.cpu in body should match"},
+	{"no rule works out a size with a longer one", cluster("storage: {size: '1e100'}"), "storage.size must be a quantity"},
+	{"nor a backlog", cluster("replication: {backlog: {disk: '1e100'}}"), "replication.backlog.disk must be a quantity"},
+	{"a quantity is short", cluster("resources: {limits: {memory: '" + strings.Repeat("0", 64) + "1Gi'}}"), "Too long"},
+
 	{"a cluster can begin as a replica", cluster("bootstrap: {replicaOf: {host: old.example}}"), ""},
 	{"a URL is no host", cluster("bootstrap: {replicaOf: {host: 'redis://old.example'}}"), "must be a host name or an IP address, without a scheme"},
 	{"a bootstrap from nowhere is refused", cluster("bootstrap: {}"), "leave bootstrap out for a cluster that begins empty"},

@@ -117,6 +117,7 @@ spec:
 
                           It is a text because Kubernetes' own type for times loses the fraction of the second.
                         format: date-time
+                        pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                         type: string
                     required:
                     - claimName
@@ -342,6 +343,8 @@ spec:
                       in mode Quorum. Left out, it is as many as make a majority of the instances together
                       with the primary: 1 of 3, 2 of 5.
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                     x-kubernetes-validations:
                     - message: durability.minSyncReplicas must be between 1 and 8;
@@ -480,6 +483,8 @@ spec:
                   the loss of one leaves a majority; with 2, an isolated primary depends on
                   the operator to keep taking writes.
                 format: int32
+                maximum: 2147483647
+                minimum: -2147483648
                 type: integer
                 x-kubernetes-validations:
                 - message: 'instances must be between 1 and 9: one primary feeds all
@@ -774,12 +779,14 @@ spec:
                           disk is how much of the stream each instance keeps on its volume beyond that, for
                           replicas that were away for long: they continue from there instead of taking a full
                           copy. Left out, only what was written since the last snapshot is there.
-                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                        maxLength: 64
+                        pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
                         - message: replication.backlog.disk must be a quantity of
                             at least 64Mi, such as 4Gi
-                          rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi'))
+                          rule: (type(self) == int || !self.matches('[eE][+-]?[0-9]{3}'))
+                            && isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi'))
                             >= 0
                       memory:
                         anyOf:
@@ -788,12 +795,14 @@ spec:
                         description: |-
                           memory that each instance reserves for the newest part of the stream. Left out, it
                           is a sixteenth of the pod's memory limit, at most 64Mi.
-                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                        maxLength: 64
+                        pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
                         - message: replication.backlog.memory must be a quantity between
                             1Mi and 64Gi, such as 256Mi
-                          rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi'))
+                          rule: (type(self) == int || !self.matches('[eE][+-]?[0-9]{3}'))
+                            && isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi'))
                             >= 0 && quantity(string(self)).compareTo(quantity('64Gi'))
                             <= 0
                       minWindow:
@@ -821,6 +830,8 @@ spec:
                       same time. Each costs the instance that it copies from processor time and
                       network.
                     format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: integer
                     x-kubernetes-validations:
                     - message: replication.maxConcurrentFullResyncs must be between
@@ -869,7 +880,8 @@ spec:
                       anyOf:
                       - type: integer
                       - type: string
-                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                      maxLength: 64
+                      pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$
                       x-kubernetes-int-or-string: true
                     description: |-
                       Limits describes the maximum amount of compute resources allowed.
@@ -880,7 +892,8 @@ spec:
                       anyOf:
                       - type: integer
                       - type: string
-                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                      maxLength: 64
+                      pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$
                       x-kubernetes-int-or-string: true
                     description: |-
                       Requests describes the minimum amount of compute resources required.
@@ -996,6 +1009,8 @@ spec:
                                   description: Weight associated with matching the
                                     corresponding nodeSelectorTerm, in the range 1-100.
                                   format: int32
+                                  maximum: 2147483647
+                                  minimum: -2147483648
                                   type: integer
                               required:
                               - preference
@@ -1277,6 +1292,8 @@ spec:
                                     weight associated with matching the corresponding podAffinityTerm,
                                     in the range 1-100.
                                   format: int32
+                                  maximum: 2147483647
+                                  minimum: -2147483648
                                   type: integer
                               required:
                               - podAffinityTerm
@@ -1635,6 +1652,8 @@ spec:
                                     weight associated with matching the corresponding podAffinityTerm,
                                     in the range 1-100.
                                   format: int32
+                                  maximum: 2147483647
+                                  minimum: -2147483648
                                   type: integer
                               required:
                               - podAffinityTerm
@@ -1957,6 +1976,8 @@ spec:
                             to topologies that satisfy it.
                             It's a required field. Default value is 1 and 0 is not allowed.
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         minDomains:
                           description: |-
@@ -1980,6 +2001,8 @@ spec:
                             because computed skew will be 3(3 - 0) if new Pod is scheduled to any of the three zones,
                             it will violate MaxSkew.
                           format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
                           type: integer
                         nodeAffinityPolicy:
                           description: |-
@@ -2122,12 +2145,14 @@ spec:
                       The size can grow later, when the storage class allows it. With ephemeral storage it is
                       the size of the largest snapshot: the pod gets room for three, of this size or of its memory
                       limit if that is larger.
-                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                    maxLength: 64
+                    pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
                     - message: storage.size must be a quantity of at least 64Mi, such
                         as 10Gi
-                      rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi'))
+                      rule: (type(self) == int || !self.matches('[eE][+-]?[0-9]{3}'))
+                        && isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi'))
                         >= 0
                   whenDeleted:
                     default: Retain
@@ -2345,12 +2370,13 @@ spec:
             - message: 'replication.backlog.disk has no meaning with storage.ephemeral,
                 which keeps no log of writes: leave one of them out'
               rule: '!has(self.replication) || !has(self.replication.backlog) || !has(self.replication.backlog.disk)
-                || !isQuantity(string(self.replication.backlog.disk)) || !has(self.storage)
-                || !self.storage.ephemeral'
+                || !has(self.storage) || !self.storage.ephemeral'
             - message: 'replication.backlog.disk must be smaller than storage.size:
                 it is part of that volume, beside the data'
               rule: '!has(self.replication) || !has(self.replication.backlog) || !has(self.replication.backlog.disk)
+                || type(self.replication.backlog.disk) == string && self.replication.backlog.disk.matches(''[eE][+-]?[0-9]{3}'')
                 || !isQuantity(string(self.replication.backlog.disk)) || !has(self.storage)
+                || type(self.storage.size) == string && self.storage.size.matches(''[eE][+-]?[0-9]{3}'')
                 || !isQuantity(string(self.storage.size)) || quantity(string(self.replication.backlog.disk)).compareTo(quantity(string(self.storage.size)))
                 < 0'
             - message: 'durability.fsync has no meaning with storage.ephemeral, which
@@ -2405,6 +2431,7 @@ spec:
                         lastTransitionTime is the last time the condition transitioned from one status to another.
                         This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
                       format: date-time
+                      pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
                     message:
                       description: |-
@@ -2563,6 +2590,7 @@ spec:
                       startedAt is when the old primary became suspect, or when the planned
                       change began.
                     format: date-time
+                    pattern: ^[0-9-]{10}T[0-9:]{8}\.[0-9]{6}(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   steps:
                     description: steps are the times at which steps were completed.
@@ -2615,6 +2643,8 @@ spec:
               instances:
                 description: instances is the number of instances that exist.
                 format: int32
+                maximum: 2147483647
+                minimum: -2147483648
                 type: integer
               lagBytes:
                 description: |-
@@ -2648,6 +2678,7 @@ spec:
                     description: completedAt is when the service pointed at the new
                       primary, which took writes.
                     format: date-time
+                    pattern: ^[0-9-]{10}T[0-9:]{8}\.[0-9]{6}(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   epoch:
                     description: epoch that the change took place in.
@@ -2669,6 +2700,7 @@ spec:
                       startedAt is when the old primary became suspect, or when the planned
                       change began.
                     format: date-time
+                    pattern: ^[0-9-]{10}T[0-9:]{8}\.[0-9]{6}(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   steps:
                     description: steps are the times at which steps were completed.
@@ -2810,6 +2842,7 @@ spec:
                   operatorSeenAt is when that installation last reported that it is running,
                   about once a minute.
                 format: date-time
+                pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
               phase:
                 description: |-
@@ -2850,6 +2883,8 @@ spec:
                   readyInstances is the number of instances that serve clients: the primary,
                   and replicas that are loaded, linked to it and not too far behind.
                 format: int32
+                maximum: 2147483647
+                minimum: -2147483648
                 type: integer
               replicationID:
                 description: |-
@@ -2869,6 +2904,8 @@ spec:
                   primary keeps to: the primary learns of a larger number before it is stored here, of a
                   smaller one after. 0: nothing is promised. A decision.
                 format: int32
+                maximum: 2147483647
+                minimum: -2147483648
                 type: integer
               version:
                 description: version of the server that the primary runs.
@@ -2925,7 +2962,8 @@ spec:
         - message: 'storage.size can grow but not shrink: a volume cannot be made
             smaller; keep the present size, or create a second cluster and move the
             data there'
-          rule: self.spec.storage.ephemeral || !isQuantity(string(self.spec.storage.size))
+          rule: self.spec.storage.ephemeral || type(self.spec.storage.size) == string
+            && self.spec.storage.size.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.spec.storage.size))
             || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size)))
             >= 0 || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c,
             c.type == 'StorageReady' && c.reason == 'VolumesCannotGrow')
