@@ -5,6 +5,7 @@ import corev1 "k8s.io/api/core/v1"
 // BootstrapSpec says where the data of a new cluster comes from.
 //
 // +kubebuilder:validation:XValidation:rule="[has(self.replicaOf), has(self.snapshot), has(self.recovery)].exists_one(given, given)",message="bootstrap needs one of replicaOf, snapshot and recovery; leave bootstrap out for a cluster that begins empty"
+// +kubebuilder:validation:XValidation:rule="has(self.replicaOf) == has(oldSelf.replicaOf)",message="bootstrap.replicaOf cannot be exchanged with snapshot or recovery: create a second cluster for the other beginning; to leave the old server for good, remove bootstrap"
 type BootstrapSpec struct {
 	// replicaOf names a server whose data the cluster moves in: a Redis, a Valkey or a
 	// Lockstep, in or outside Kubernetes. The cluster follows it as one more replica, and

@@ -186,6 +186,10 @@ var changes = []struct {
 	{"the limit of ephemeral storage can shrink", "storage: {ephemeral: true, size: 2Gi}", "storage: {ephemeral: true, size: 1Gi}", ""},
 	{"a cluster with data cannot begin anew as a replica", "{}", "bootstrap: {replicaOf: {host: old.example}}", "bootstrap can be set only when the cluster is created"},
 	{"the old server can move", "bootstrap: {replicaOf: {host: old.example}}", "bootstrap: {replicaOf: {host: 10.0.0.1}}", ""},
+	{"the old server is not left by naming a file", "bootstrap: {replicaOf: {host: old.example}}", "bootstrap: {snapshot: {claimName: backup}}", "bootstrap.replicaOf cannot be exchanged"},
+	{"nor by naming a volume", "bootstrap: {replicaOf: {host: old.example}}", "bootstrap: {recovery: {claimName: old-1-data}}", "bootstrap.replicaOf cannot be exchanged"},
+	{"a cluster that began with a file follows nobody later", "bootstrap: {snapshot: {claimName: backup}}", "bootstrap: {replicaOf: {host: old.example}}", "bootstrap.replicaOf cannot be exchanged"},
+	{"a copy that fails can be corrected", "bootstrap: {snapshot: {claimName: backup}}", "bootstrap: {recovery: {claimName: old-1-data}}", ""},
 	{"the old server can be left", "bootstrap: {replicaOf: {host: old.example}}", "{}", ""},
 	{"instances can be added and removed", "instances: 3", "instances: 5", ""},
 }

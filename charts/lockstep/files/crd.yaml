@@ -263,6 +263,10 @@ spec:
                     leave bootstrap out for a cluster that begins empty
                   rule: '[has(self.replicaOf), has(self.snapshot), has(self.recovery)].exists_one(given,
                     given)'
+                - message: 'bootstrap.replicaOf cannot be exchanged with snapshot
+                    or recovery: create a second cluster for the other beginning;
+                    to leave the old server for good, remove bootstrap'
+                  rule: has(self.replicaOf) == has(oldSelf.replicaOf)
               config:
                 additionalProperties:
                   description: |-
