@@ -2,6 +2,7 @@ package test
 
 import (
 	"cmp"
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/api/v1alpha1/admissiontest"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/server/config"
 )
@@ -38,6 +40,33 @@ func TestTheServerTakesWhatTheOperatorWrites(t *testing.T) {
 				t.Error("the server would refuse clients from other pods")
 			}
 		})
+	}
+}
+
+// Otherwise the first pod that is replaced would not start.
+func TestTheAPIServerRefusesWhatTheServerDoesNotSupport(t *testing.T) {
+	rules, err := admissiontest.New("../config/crd/bases/lockstep.dev_lockstepclusters.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const value = "7" // which turns no feature off
+	found := 0
+	for _, directive := range config.Default().Get(func(_, _ string) bool { return true }, []string{"*"}) {
+		_, err := config.Load([]string{"--" + directive.Name, value}, nil)
+		if _, unsupported := errors.AsType[*config.UnsupportedError](err); !unsupported {
+			continue
+		}
+		found++
+		cluster := map[string]any{
+			"apiVersion": v1alpha1.GroupVersion.String(), "kind": v1alpha1.Kind, "metadata": map[string]any{"name": "demo"},
+			"spec": map[string]any{"config": map[string]any{directive.Name: value}},
+		}
+		if rules.Admit(cluster, nil) == "" {
+			t.Errorf("spec.config may hold %s, with which the server does not start", directive.Name)
+		}
+	}
+	if found == 0 {
+		t.Error("found no directive that the server does not support")
 	}
 }
 

@@ -8,6 +8,9 @@ import (
 
 // Each rule that reads a quantity first looks at the length of its exponent: the API server evaluates
 // rules also for a value that the schema's pattern has refused. hack/narrow-crd writes that pattern.
+//
+// Rules with optionalOldSelf let a value stay that an earlier definition accepted. Older API servers
+// would otherwise refuse every status of such a cluster, and with it every failover.
 
 // LockstepCluster is a primary and its replicas: one data set, kept on several
 // instances, of which the operator always knows which one may be written to.
@@ -150,6 +153,8 @@ type LockstepClusterSpec struct {
 	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k.startsWith('tls-'))",message="config: tls-* cannot be set: use spec.tls"
 	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k in ['include','daemonize','pidfile','logfile','supervised','loadmodule','rename-command','enable-debug-command'] || k.startsWith('syslog-'))",message="config: include, daemonize, pidfile, logfile, supervised, syslog-*, loadmodule, rename-command and enable-debug-command cannot be used in a container that the operator runs; logs go to the container's output"
 	// +kubebuilder:validation:XValidation:rule="!('io-threads' in self)",message="config: io-threads is not available: one thread executes and serves; remove it"
+	// +kubebuilder:validation:XValidation:rule="self.all(k, !(k in ['replica-ignore-maxmemory','slave-ignore-maxmemory']) || oldSelf.hasValue() && k in oldSelf.value() && oldSelf.value()[k] == self[k])",optionalOldSelf=true,message="config: replica-ignore-maxmemory cannot be set: a replica that evicts keys by itself lacks them when it becomes the primary; remove it"
+	// +kubebuilder:validation:XValidation:rule="self.all(k, !(k in ['aof-load-corrupt-tail-max-size','hash-seed','key-memory-histograms','log-timestamp-format','lua-enable-deprecated-api','lua-enable-insecure-api','mptcp','rdb-version-check','rdma-bind','rdma-port','repl-mptcp','socket-mark-id','watchdog-period']) || oldSelf.hasValue() && k in oldSelf.value() && oldSelf.value()[k] == self[k])",optionalOldSelf=true,message="config: aof-load-corrupt-tail-max-size, hash-seed, key-memory-histograms, log-timestamp-format, lua-enable-deprecated-api, lua-enable-insecure-api, mptcp, rdb-version-check, rdma-bind, rdma-port, repl-mptcp, socket-mark-id and watchdog-period ask for features that the server does not have; remove them"
 	// +optional
 	Config map[string]DirectiveValue `json:"config,omitempty"`
 

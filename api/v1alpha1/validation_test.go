@@ -107,6 +107,8 @@ var creations = []struct {
 	{"a server directive is allowed", cluster("config: {maxmemory-samples: '10'}"), ""},
 	{"eviction and keyspace events are the user's to choose", cluster("config: {maxmemory-policy: allkeys-lru, notify-keyspace-events: KEA}"), ""},
 	{"threads do not exist and do not stop an instance at its start", cluster("config: {io-threads: '4'}"), "io-threads is not available"},
+	{"a replica evicts nothing by itself", cluster("config: {replica-ignore-maxmemory: 'no'}"), "replica-ignore-maxmemory cannot be set"},
+	{"nor under the old name", cluster("config: {slave-ignore-maxmemory: 'no'}"), "replica-ignore-maxmemory cannot be set"},
 	{"several arguments stand in one value", cluster(`config: {save: "900 1 300 10", client-output-buffer-limit: "replica 256mb 64mb 60"}`), ""},
 	{"an empty value is allowed", cluster(`config: {save: ""}`), ""},
 	{"a number as a value must be quoted", cluster("config: {timeout: 0}"), "must be of type string"},
@@ -191,6 +193,7 @@ var changes = []struct {
 	{"a cluster that began with a file follows nobody later", "bootstrap: {snapshot: {claimName: backup}}", "bootstrap: {replicaOf: {host: old.example}}", "bootstrap.replicaOf cannot be exchanged"},
 	{"a copy that fails can be corrected", "bootstrap: {snapshot: {claimName: backup}}", "bootstrap: {recovery: {claimName: old-1-data}}", ""},
 	{"the old server can be left", "bootstrap: {replicaOf: {host: old.example}}", "{}", ""},
+	{"replicas cannot be made to evict later", "config: {timeout: '0'}", "config: {replica-ignore-maxmemory: 'no'}", "replica-ignore-maxmemory cannot be set"},
 	{"instances can be added and removed", "instances: 3", "instances: 5", ""},
 }
 
@@ -215,6 +218,17 @@ func TestASizeThatVolumesCannotGrowToIsTakenBack(t *testing.T) {
 		checkAnswer(t, answer, "")
 		_, answer = admission.admit(t, cluster("storage: {size: 1Gi}")+status, old)
 		checkAnswer(t, answer, want)
+	}
+}
+
+// TestWhatAnEarlierDefinitionAcceptedMayStay: older API servers apply a new rule to an unchanged spec
+// when the status is written, and the operator could store no failover.
+func TestWhatAnEarlierDefinitionAcceptedMayStay(t *testing.T) {
+	admission := newAdmission(t)
+	for _, spec := range []string{"config: {replica-ignore-maxmemory: 'no'}", "config: {watchdog-period: '0'}"} {
+		old, _ := admission.admit(t, cluster(spec), nil)
+		_, answer := admission.admit(t, cluster(spec)+"status: {instances: 3, readyInstances: 3, epoch: 2}\n", old)
+		checkAnswer(t, answer, "")
 	}
 }
 

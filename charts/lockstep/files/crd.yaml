@@ -325,6 +325,22 @@ spec:
                 - message: 'config: io-threads is not available: one thread executes
                     and serves; remove it'
                   rule: '!(''io-threads'' in self)'
+                - message: 'config: replica-ignore-maxmemory cannot be set: a replica
+                    that evicts keys by itself lacks them when it becomes the primary;
+                    remove it'
+                  optionalOldSelf: true
+                  rule: self.all(k, !(k in ['replica-ignore-maxmemory','slave-ignore-maxmemory'])
+                    || oldSelf.hasValue() && k in oldSelf.value() && oldSelf.value()[k]
+                    == self[k])
+                - message: 'config: aof-load-corrupt-tail-max-size, hash-seed, key-memory-histograms,
+                    log-timestamp-format, lua-enable-deprecated-api, lua-enable-insecure-api,
+                    mptcp, rdb-version-check, rdma-bind, rdma-port, repl-mptcp, socket-mark-id
+                    and watchdog-period ask for features that the server does not
+                    have; remove them'
+                  optionalOldSelf: true
+                  rule: self.all(k, !(k in ['aof-load-corrupt-tail-max-size','hash-seed','key-memory-histograms','log-timestamp-format','lua-enable-deprecated-api','lua-enable-insecure-api','mptcp','rdb-version-check','rdma-bind','rdma-port','repl-mptcp','socket-mark-id','watchdog-period'])
+                    || oldSelf.hasValue() && k in oldSelf.value() && oldSelf.value()[k]
+                    == self[k])
               durability:
                 default: {}
                 description: durability of acknowledged writes.
