@@ -291,6 +291,12 @@ func (s situation) storageReady(problems []Problem) metav1.Condition {
 	if s.cluster.Spec.Storage.Ephemeral {
 		return s.ephemeralStorageReady()
 	}
+	// This reason comes first, because only with it does the API server let the size be taken back.
+	for _, one := range problems {
+		if one.Reason == v1alpha1.ReasonVolumesCannotGrow {
+			return condition(kind, false, one.Reason, "%s", one.Message)
+		}
+	}
 	var pending []string
 	for _, m := range s.obs.Members {
 		if m.Wanted && !m.Claim.HasVolume() {
@@ -299,11 +305,6 @@ func (s situation) storageReady(problems []Problem) metav1.Condition {
 	}
 	if len(pending) > 0 {
 		return condition(kind, false, v1alpha1.ReasonVolumesPending, "without a volume: %s", strings.Join(pending, ", "))
-	}
-	for _, one := range problems {
-		if one.Reason == v1alpha1.ReasonVolumesCannotGrow {
-			return condition(kind, false, one.Reason, "%s", one.Message)
-		}
 	}
 	if failing := s.failingDisks(); len(failing) > 0 {
 		return condition(kind, false, v1alpha1.ReasonVolumesFailing, "%s", strings.Join(failing, "; "))

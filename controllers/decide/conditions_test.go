@@ -219,6 +219,16 @@ func TestStorageThatCannotTakeTheNextSnapshotIsNotReady(t *testing.T) {
 	}
 }
 
+// The API server lets spec.storage.size shrink only while StorageReady has this reason.
+func TestAVolumeThatCannotGrowIsToldAlsoWhileAnotherIsMissing(t *testing.T) {
+	c, obs := wellCluster()
+	obs.Members[2].Claim = ClaimMissing
+	got := conditionOf(c, obs, v1alpha1.ConditionStorageReady, Problem{v1alpha1.ReasonVolumesCannotGrow, "the volume of demo-1 cannot grow"})
+	if got.Reason != v1alpha1.ReasonVolumesCannotGrow {
+		t.Errorf("%s: %s", got.Reason, got.Message)
+	}
+}
+
 func TestAFullCopyFromAnEmptyWindowIsNotSaidToMissZeroBytes(t *testing.T) {
 	_, obs := wellCluster()
 	primary, replica := obs.Members[0], obs.Members[1]
