@@ -34,6 +34,24 @@ func TestPodsSatisfyTheRestrictedPodSecurityStandard(t *testing.T) {
 	}
 }
 
+func TestContainersHaveTheSeccompProfileOfTheSpec(t *testing.T) {
+	file := "lockstep.json"
+	for want, asked := range map[corev1.SeccompProfileType]*corev1.SeccompProfile{
+		corev1.SeccompProfileTypeRuntimeDefault: nil,
+		corev1.SeccompProfileTypeLocalhost:      {Type: corev1.SeccompProfileTypeLocalhost, LocalhostProfile: &file},
+	} {
+		cluster := sample(t, "lockstep_v1alpha1_lockstepcluster.yaml")
+		cluster.Spec.Bootstrap = &v1alpha1.BootstrapSpec{Snapshot: &v1alpha1.SnapshotSpec{ClaimName: "backup"}}
+		cluster.Spec.PodSecurityContext = &corev1.PodSecurityContext{SeccompProfile: asked}
+		pod := Pod(cluster, "demo-1", inputs).Spec
+		for _, container := range slices.Concat(pod.InitContainers, pod.Containers) {
+			if got := container.SecurityContext.SeccompProfile.Type; got != want {
+				t.Errorf("%s has the profile %s, want %s", container.Name, got, want)
+			}
+		}
+	}
+}
+
 func TestPodsHaveNoAccessToTheKubernetesAPI(t *testing.T) {
 	pod := Pod(sample(t, "lockstep_v1alpha1_lockstepcluster.yaml"), "demo-1", inputs)
 	if mount := pod.Spec.AutomountServiceAccountToken; mount == nil || *mount {

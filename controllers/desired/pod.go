@@ -146,6 +146,15 @@ func securityContext(c *v1alpha1.LockstepCluster) *corev1.PodSecurityContext {
 	}
 }
 
+// seccompProfile is for the containers, whose own wins over that of the pod. They always
+// name one, so that a podSecurityContext without any still meets the "restricted" standard.
+func seccompProfile(c *v1alpha1.LockstepCluster) *corev1.SeccompProfile {
+	if asked := securityContext(c).SeccompProfile; asked != nil {
+		return asked
+	}
+	return &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault}
+}
+
 func container(c *v1alpha1.LockstepCluster, instance string, in PodInputs) corev1.Container {
 	yes, no := true, false
 	image := c.Spec.Image
@@ -180,7 +189,7 @@ func container(c *v1alpha1.LockstepCluster, instance string, in PodInputs) corev
 			AllowPrivilegeEscalation: &no,
 			ReadOnlyRootFilesystem:   &yes,
 			Capabilities:             &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
-			SeccompProfile:           &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
+			SeccompProfile:           seccompProfile(c),
 		},
 	}
 }
