@@ -19,7 +19,8 @@ const (
 	// spec.durability asks for.
 	ConditionQuorumSatisfied = "QuorumSatisfied"
 	// ConditionBacklogSufficient: the backlog window is at least
-	// spec.replication.backlog.minWindow at the present write rate.
+	// spec.replication.backlog.minWindow at the present write rate, and the backlog
+	// that the spec asks for fits the memory limit.
 	ConditionBacklogSufficient = "BacklogSufficient"
 	// ConditionFailoverInProgress: an election or a promotion is under way.
 	ConditionFailoverInProgress = "FailoverInProgress"
@@ -93,6 +94,7 @@ const (
 	ReasonWindowSufficient = "WindowSufficient"
 	ReasonWindowTooShort   = "WindowTooShort"
 	ReasonWindowUnknown    = "WindowUnknown"
+	ReasonBacklogTooLarge  = "BacklogTooLarge"
 
 	// FailoverInProgress
 	ReasonNoFailover        = "NoFailover"

@@ -59,18 +59,47 @@ func SetDefaults(c *LockstepCluster) {
 // largestDefaultBacklog is the backlog of a pod with room for it, or without a limit.
 const largestDefaultBacklog = 64 << 20
 
-// BacklogBytes is how much of the stream each instance keeps: what the spec says, or a
-// sixteenth of the pod's memory limit, from 1 MiB to 64 MiB. It is not a default of the
-// schema, because the data of a small pod needs the room more.
+// LargestBacklog is the most that the API server accepts for replication.backlog.memory, in bytes.
+const LargestBacklog = 64 << 30
+
+// serverMemory is what the program and a snapshot take of a pod's memory, in bytes.
+const serverMemory = 48 << 20
+
+// BacklogBytes is how much of the stream each instance keeps: what the spec says, as far as
+// it fits the pod's memory limit, or a sixteenth of that limit, from 1 MiB to 64 MiB. It is not
+// a default of the schema, because the data of a small pod needs the room more.
 func (s *LockstepClusterSpec) BacklogBytes() int64 {
 	if asked := s.Replication.Backlog.Memory; !asked.IsZero() {
-		return asked.Value()
+		return min(asked.Value(), s.BacklogRoom())
 	}
-	limit, limited := s.Resources.Limits[corev1.ResourceMemory]
-	if !limited || limit.Value() <= 0 {
+	return s.defaultBacklog()
+}
+
+func (s *LockstepClusterSpec) defaultBacklog() int64 {
+	limit := s.Resources.Limits.Memory().Value()
+	if limit <= 0 {
 		return largestDefaultBacklog
 	}
-	return min(max(limit.Value()>>24, 1)<<20, largestDefaultBacklog)
+	return min(max(limit>>24, 1)<<20, largestDefaultBacklog)
+}
+
+// BacklogRoom is the largest backlog that fits the pod's memory limit, in bytes. All instances
+// fill theirs at the same offset, so with a larger one the kernel would end them all at once.
+//
+// The server and its backlog, whose last blocks take up to an eighth more, get half of the limit;
+// clients and replicas need a quarter, and the data the rest. With 256Mi: (128 - 48) * 8/9 = 71Mi.
+func (s *LockstepClusterSpec) BacklogRoom() int64 {
+	limit := s.Resources.Limits.Memory().Value()
+	if limit <= 0 {
+		return LargestBacklog
+	}
+	room := (limit/2 - serverMemory) / 9 * 8
+	return min(max(room>>20<<20, s.defaultBacklog()), LargestBacklog)
+}
+
+// MemoryLimitFor is a memory limit whose BacklogRoom holds a backlog. Both are in MiB.
+func MemoryLimitFor(backlogMiB int64) int64 {
+	return 2 * (backlogMiB + (backlogMiB+7)/8 + serverMemory>>20)
 }
 
 // LogFsync says when the disk must have a write; empty when the instances keep no log on disk.

@@ -328,7 +328,8 @@ type ReplicationSpec struct {
 // BacklogSpec is the size of the backlog window.
 type BacklogSpec struct {
 	// memory that each instance reserves for the newest part of the stream. Left out, it
-	// is a sixteenth of the pod's memory limit, at most 64Mi.
+	// is a sixteenth of the pod's memory limit, at most 64Mi. Instances keep no more than fits
+	// that limit, which is less than half of it; the condition BacklogSufficient tells when that is so.
 	// +kubebuilder:validation:XValidation:rule="(type(self) == int || !self.matches('[eE][+-]?[0-9]{3}')) && isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0 && quantity(string(self)).compareTo(quantity('64Gi')) <= 0",message="replication.backlog.memory must be a quantity between 1Mi and 64Gi, such as 256Mi"
 	// +optional
 	Memory resource.Quantity `json:"memory,omitzero"`

@@ -183,6 +183,11 @@ func (s situation) tooManyBesidePrimary() (names []string) {
 
 func (s situation) backlogSufficient() metav1.Condition {
 	const kind = v1alpha1.ConditionBacklogSufficient
+	if asked, room := s.cluster.Spec.Replication.Backlog.Memory, s.cluster.Spec.BacklogRoom(); asked.Value() > room {
+		return condition(kind, false, v1alpha1.ReasonBacklogTooLarge,
+			"spec.replication.backlog.memory of %v does not fit the memory limit, so the instances keep %dMi: set it to that, or spec.resources.limits.memory to %dMi or more",
+			&asked, room>>20, v1alpha1.MemoryLimitFor((asked.Value()-1)>>20+1))
+	}
 	w := instance.Window{}
 	if st := s.primary.View.Status; st != nil {
 		w = st.Window
@@ -206,12 +211,25 @@ func (s situation) backlogSufficient() metav1.Condition {
 		return condition(kind, true, v1alpha1.ReasonWindowSufficient, "%s", now)
 	}
 	need := int64(*w.WriteBytesPerSecond * want.Seconds())
-	field := "memory"
-	if !s.cluster.Spec.Storage.Ephemeral {
-		field = "disk"
+	return condition(kind, false, v1alpha1.ReasonWindowTooShort, "%s, which is less than %v: %s", now, want, s.backlogAdvice(need>>20+1))
+}
+
+// backlogAdvice says how to get a backlog of so many MiB, and the room for it.
+func (s situation) backlogAdvice(miB int64) string {
+	switch spec := &s.cluster.Spec; {
+	case !spec.Storage.Ephemeral:
+		miB = max(miB, 64) // the API server accepts no less
+		advice := fmt.Sprintf("set spec.replication.backlog.disk to %dMi or more", miB)
+		if miB<<20 >= spec.Storage.Size.Value() {
+			advice += ", and add as much to spec.storage.size"
+		}
+		return advice
+	case miB<<20 > v1alpha1.LargestBacklog:
+		return "no backlog in memory is large enough, so lower spec.replication.backlog.minWindow"
+	case miB<<20 > spec.BacklogRoom():
+		return fmt.Sprintf("set spec.replication.backlog.memory to %dMi and spec.resources.limits.memory to %dMi or more", miB, v1alpha1.MemoryLimitFor(miB))
 	}
-	return condition(kind, false, v1alpha1.ReasonWindowTooShort, "%s, which is less than %v: set spec.replication.backlog.%s to %dMi or more",
-		now, want, field, max(need>>20+1, 64))
+	return fmt.Sprintf("set spec.replication.backlog.memory to %dMi or more", miB)
 }
 
 func (s situation) failoverInProgress(d Decision) metav1.Condition {

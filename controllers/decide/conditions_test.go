@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -226,6 +227,36 @@ func TestAVolumeThatCannotGrowIsToldAlsoWhileAnotherIsMissing(t *testing.T) {
 	got := conditionOf(c, obs, v1alpha1.ConditionStorageReady, Problem{v1alpha1.ReasonVolumesCannotGrow, "the volume of demo-1 cannot grow"})
 	if got.Reason != v1alpha1.ReasonVolumesCannotGrow {
 		t.Errorf("%s: %s", got.Reason, got.Message)
+	}
+}
+
+func TestABacklogThatDoesNotFitIsNeitherKeptInSilenceNorAdvised(t *testing.T) {
+	for _, tt := range []struct {
+		name           string
+		ephemeral      bool
+		limit, backlog string
+		miBPerMinute   float64
+		ends           string
+	}{
+		{"one that fills the limit", false, "256Mi", "256Mi", 0, "keep 71Mi: set it to that, or spec.resources.limits.memory to 672Mi or more"},
+		{"the advice for that limit holds", false, "672Mi", "256Mi", 0, "nothing is being written"},
+		{"and so does that for the backlog", false, "256Mi", "71Mi", 0, "nothing is being written"},
+		{"a small pod is advised a small one", true, "128Mi", "1Mi", 9.5, "backlog.memory to 10Mi or more"},
+		{"a larger one needs a larger limit", true, "256Mi", "1Mi", 255.5, "backlog.memory to 256Mi and spec.resources.limits.memory to 672Mi or more"},
+		{"more than the API server accepts", true, "256Mi", "1Mi", 70000, "lower spec.replication.backlog.minWindow"},
+		{"on a volume with room", false, "256Mi", "1Mi", 9.5, "backlog.disk to 64Mi or more"},
+		{"on a volume without", false, "256Mi", "1Mi", 2047.5, "backlog.disk to 2048Mi or more, and add as much to spec.storage.size"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			c, obs := wellCluster()
+			c.Spec.Storage.Ephemeral = tt.ephemeral
+			c.Spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(tt.limit)}
+			c.Spec.Replication.Backlog.Memory = resource.MustParse(tt.backlog)
+			obs.Members[0].View.Status.Window = instance.Window{CapacityBytes: 1 << 20, WriteBytesPerSecond: ptr(tt.miBPerMinute * (1 << 20) / 60)}
+			if got := conditionOf(c, obs, v1alpha1.ConditionBacklogSufficient); !strings.HasSuffix(got.Message, tt.ends) {
+				t.Errorf("%s: %s; want it to end with %q", got.Reason, got.Message, tt.ends)
+			}
+		})
 	}
 }
 

@@ -154,7 +154,7 @@ func TestTheConfigurationFile(t *testing.T) {
 			want:   []string{"maxmemory 594542592"}, // (1024 - 32 - 16 - 72 - 128 - 128) Mi * 7/8
 		},
 		{
-			name:   "limits the data also when the backlog leaves nothing",
+			name:   "limits the data also when the limit leaves nothing",
 			change: limitMemory("64Mi"),
 			want:   []string{"maxmemory 4194304"},
 		},
@@ -435,6 +435,7 @@ func TestAllMemoryTogetherFitsItsLimit(t *testing.T) {
 	for _, size := range []struct{ limit, backlog string }{
 		{"128Mi", ""}, {"256Mi", ""}, {"1Gi", ""}, {"64Gi", ""},
 		{"256Mi", "64Mi"}, {"512Mi", "64Mi"}, {"1Gi", "64Mi"}, {"2Gi", "512Mi"}, {"8Gi", "512Mi"}, {"64Gi", "16Gi"},
+		{"128Mi", "64Mi"}, {"256Mi", "256Mi"}, {"1Gi", "64Gi"}, {"8Gi", "7Gi"},
 	} {
 		t.Run(cmp.Or(size.backlog, "default")+" of "+size.limit, func(t *testing.T) {
 			cluster := sample(t, "lockstep_v1alpha1_lockstepcluster.yaml")

@@ -42,7 +42,7 @@ func planMemory(c *v1alpha1.LockstepCluster) (plan memoryPlan, ok bool) {
 		plan.replica = limit / 10
 		plan.disk = plan.replica / 4
 	}
-	// A backlog that fills the limit is a mistake, but must not result in "no limit":
+	// A limit that leaves nothing for data is a mistake, but must not result in "no limit":
 	// the server refuses the first writes, and says why.
 	plan.data = max(rest-rest/8, limit/16)
 	return plan, true

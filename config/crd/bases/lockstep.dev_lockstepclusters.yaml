@@ -814,7 +814,8 @@ spec:
                         - type: string
                         description: |-
                           memory that each instance reserves for the newest part of the stream. Left out, it
-                          is a sixteenth of the pod's memory limit, at most 64Mi.
+                          is a sixteenth of the pod's memory limit, at most 64Mi. Instances keep no more than fits
+                          that limit, which is less than half of it; the condition BacklogSufficient tells when that is so.
                         maxLength: 64
                         pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$
                         x-kubernetes-int-or-string: true
