@@ -13,6 +13,7 @@
 //	act.go         takes the steps about the primary; origin.go: those about the external
 //	               server that a cluster migrates from
 //	orders.go      sends the other orders to instances; makes, labels and deletes pods
+//	rehearsal.go   the dry run of a pod, before its predecessor is deleted
 //	routes.go      points the services at the instances with the right role;
 //	               foreign_endpoints.go: and keeps Kubernetes from leading clients elsewhere
 //	objects.go     makes the objects that pods need, with apply.go and certificates*.go

@@ -38,8 +38,9 @@ func (p *pass) changePods(ctx context.Context) error {
 			failures = append(failures, err)
 		}
 	}
-	// Do not delete an outdated pod while its successor could not start, or might lock a user out.
-	if d := p.decision.DeletePod; d != nil && (d.Reason != decide.DeleteOutdated || p.configured() && p.decidedOnPresentUsers()) {
+	if d := p.decision.DeletePod; d != nil && d.Reason == decide.DeleteOutdated {
+		failures = append(failures, p.deleteOutdatedPod(ctx, *d))
+	} else if d != nil {
 		failures = append(failures, p.deletePod(ctx, *d))
 	}
 	if answer := p.decision.DropSwitchover; answer != nil {
@@ -181,7 +182,7 @@ func (p *pass) createPod(ctx context.Context, name string) error {
 		if found, err := p.findPod(ctx, name); found || err != nil {
 			return err
 		}
-		p.problem(v1alpha1.ReasonObjectRefused, "the API server refuses the pod of %s: %v", name, err)
+		p.problem(v1alpha1.ReasonObjectRefused, "the API server refuses the pod of %s: %s", name, refusalInWords(err))
 		return nil
 	case err != nil:
 		return fmt.Errorf("create pod %s: %w", name, err)
@@ -189,6 +190,17 @@ func (p *pass) createPod(ctx context.Context, name string) error {
 	p.noteOf(name, "PodCreated", "CreatePod", "created pod %s", name)
 	p.warnOfAdditions(pod)
 	return nil
+}
+
+// deleteOutdatedPod leaves the pod alone while its successor could not be made, could not start, or might lock a user out.
+func (p *pass) deleteOutdatedPod(ctx context.Context, d decide.PodDeletion) error {
+	if !p.configured() || !p.decidedOnPresentUsers() {
+		return nil
+	}
+	if accepted, err := p.rehearsePod(ctx, d.Name); !accepted {
+		return err
+	}
+	return p.deletePod(ctx, d)
 }
 
 func (p *pass) deletePod(ctx context.Context, d decide.PodDeletion) error {

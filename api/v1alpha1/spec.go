@@ -103,6 +103,7 @@ type LockstepClusterSpec struct {
 	// resources of each instance. The operator derives the server's maxmemory from
 	// the memory limit, unless config.maxmemory is set, so that a full store
 	// refuses writes before the kernel ends its process.
+	// +kubebuilder:validation:XValidation:rule="!has(self.claims) || size(self.claims) == 0 || oldSelf.hasValue() && has(oldSelf.value().claims)",optionalOldSelf=true,message="resources.claims cannot be used: the pods have no resource claims that it could name; remove it"
 	// +optional
 	Resources corev1.ResourceRequirements `json:"resources,omitzero"`
 

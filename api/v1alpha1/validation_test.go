@@ -78,6 +78,7 @@ var creations = []struct {
 	{"a class for ephemeral storage has no meaning", cluster("storage: {ephemeral: true, className: fast}"), "storage.className has no meaning with storage.ephemeral"},
 	{"ephemeral storage is allowed", cluster("storage: {ephemeral: true}"), ""},
 
+	{"a pod has no resource claims to name", cluster("resources: {claims: [{name: gpu}]}"), "resources.claims cannot be used"},
 	{"an exponent is a whole number", cluster("resources: {limits: {memory: '1e8.5'}}"), "spec.resources.limits.memory in body should match"},
 	{"an exponent has two digits at most", cluster("resources: {requests: {cpu: '1e-100'}}"), "spec.resources.requests.cpu in body should match"},
 	{"no rule works out a size with a longer one", cluster("storage: {size: '1e100'}"), "storage.size must be a quantity"},
@@ -225,7 +226,7 @@ func TestASizeThatVolumesCannotGrowToIsTakenBack(t *testing.T) {
 // when the status is written, and the operator could store no failover.
 func TestWhatAnEarlierDefinitionAcceptedMayStay(t *testing.T) {
 	admission := newAdmission(t)
-	for _, spec := range []string{"config: {replica-ignore-maxmemory: 'no'}", "config: {watchdog-period: '0'}"} {
+	for _, spec := range []string{"config: {replica-ignore-maxmemory: 'no'}", "config: {watchdog-period: '0'}", "resources: {claims: [{name: gpu}]}"} {
 		old, _ := admission.admit(t, cluster(spec), nil)
 		_, answer := admission.admit(t, cluster(spec)+"status: {instances: 3, readyInstances: 3, epoch: 2}\n", old)
 		checkAnswer(t, answer, "")

@@ -923,6 +923,12 @@ spec:
                       More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                     type: object
                 type: object
+                x-kubernetes-validations:
+                - message: 'resources.claims cannot be used: the pods have no resource
+                    claims that it could name; remove it'
+                  optionalOldSelf: true
+                  rule: '!has(self.claims) || size(self.claims) == 0 || oldSelf.hasValue()
+                    && has(oldSelf.value().claims)'
               scheduling:
                 description: scheduling of the pods. Without it they are spread over
                   the nodes.

@@ -1,0 +1,95 @@
+package controllers
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+func (s *scene) podUIDs() []string {
+	return []string{s.podUID("demo-1"), s.podUID("demo-2"), s.podUID("demo-3")}
+}
+
+func TestNoPodIsDeletedForOneThatTheAPIServerRefuses(t *testing.T) {
+	startAPIServer(t)
+	for says, mistake := range map[string]func(*v1alpha1.LockstepClusterSpec){
+		"must be less than or equal to cpu limit": func(spec *v1alpha1.LockstepClusterSpec) {
+			spec.Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("2")}
+			spec.Resources.Limits = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("1")}
+		},
+		"metadata.labels": func(spec *v1alpha1.LockstepClusterSpec) {
+			spec.Monitoring.PodLabels = map[string]v1alpha1.LabelValue{"team": "two words"}
+		},
+		"violates PodSecurity": func(spec *v1alpha1.LockstepClusterSpec) {
+			spec.PodSecurityContext = &corev1.PodSecurityContext{RunAsUser: new(int64)}
+		},
+		"no PriorityClass": func(spec *v1alpha1.LockstepClusterSpec) { spec.Scheduling.PriorityClassName = "missing" },
+	} {
+		t.Run(says, func(t *testing.T) {
+			s := newScene(t)
+			restricted := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.namespace, Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"}}}
+			if err := s.client.Patch(t.Context(), restricted, client.Merge); err != nil {
+				t.Fatal(err)
+			}
+			s.create("demo", v1alpha1.LockstepClusterSpec{})
+			good := s.ready().Spec
+			before := s.podUIDs()
+
+			s.edit(mistake)
+			s.eventuallyCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonObjectRefused, says)
+			s.edit(func(spec *v1alpha1.LockstepClusterSpec) { *spec = good })
+			s.ready()
+			if after := s.podUIDs(); !slices.Equal(after, before) {
+				t.Errorf("the pods were %v, and are %v", before, after)
+			}
+		})
+	}
+}
+
+// The old pod makes room for its successor.
+func TestAQuotaThatIsUsedUpHoldsNoUpdate(t *testing.T) {
+	startAPIServer(t)
+	s := newScene(t)
+	s.create("demo", v1alpha1.LockstepClusterSpec{})
+	s.ready()
+	before := s.podUIDs()
+	three := corev1.ResourceList{corev1.ResourcePods: resource.MustParse("3")}
+	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "pods"}, Spec: corev1.ResourceQuotaSpec{Hard: three}}
+	if err := s.client.Create(t.Context(), quota); err != nil {
+		t.Fatal(err)
+	}
+	quota.Status = corev1.ResourceQuotaStatus{Hard: three, Used: three} // no controller counts here
+	if err := s.client.Status().Update(t.Context(), quota); err != nil {
+		t.Fatal(err)
+	}
+	s.eventually("the API server refuses a fourth pod", func() (bool, string) {
+		fourth := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "fourth"}}
+		fourth.Spec.Containers = []corev1.Container{{Name: "a", Image: "a"}}
+		err := s.client.Create(t.Context(), fourth, client.DryRunAll)
+		return apierrors.IsForbidden(err), string(apierrors.ReasonForError(err))
+	})
+	s.edit(func(spec *v1alpha1.LockstepClusterSpec) { spec.Image = "localhost/lockstep:next" })
+	s.eventually("a pod is deleted", func() (bool, string) {
+		return !slices.Equal(s.podUIDs(), before), describe(s.get("demo"))
+	})
+}
+
+func TestARefusalReadsTheSameWhateverTheOrderOfItsCauses(t *testing.T) {
+	a, b := field.Invalid(field.NewPath("labels"), "a a", "no"), field.Invalid(field.NewPath("labels"), "b b", "no")
+	words := func(causes ...*field.Error) string {
+		return refusalInWords(apierrors.NewInvalid(schema.GroupKind{Kind: "Pod"}, "demo-1", causes))
+	}
+	if one, other := words(a, b), words(b, a); one != other || !strings.Contains(one, `"b b"`) {
+		t.Errorf("once %q, and once %q", one, other)
+	}
+}
