@@ -73,6 +73,8 @@ func startAPIServer(t *testing.T) {
 			CRDDirectoryPaths:     []string{filepath.Join("..", "config", "crd", "bases")},
 			ErrorIfCRDPathMissing: true,
 		}
+		// As on OpenShift: only those may change an object's owners who may delete it.
+		environment.ControlPlane.GetAPIServer().Configure().Append("enable-admission-plugins", "OwnerReferencesPermissionEnforcement")
 		if apiServer.config, apiServer.err = admissiontest.Start(environment); apiServer.err != nil {
 			return
 		}

@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -235,6 +236,16 @@ func TestClaimsOutliveTheirClusterUnlessTheSpecSaysOtherwise(t *testing.T) {
 	if owners := s.claim("demo-2").OwnerReferences; len(owners) > 0 {
 		t.Errorf("a claim that somebody else has made would be deleted: %v", owners)
 	}
+
+	retained := patched.DeepCopy()
+	retained.Spec.Storage.WhenDeleted = v1alpha1.RetainClaims
+	if err := s.client.Patch(t.Context(), retained, client.MergeFrom(patched)); err != nil {
+		t.Fatal(err)
+	}
+	s.eventually("the claims outlive the cluster again", func() (bool, string) {
+		claim := s.claim("demo-1")
+		return len(claim.OwnerReferences) == 0, describeOwners(claim)
+	})
 }
 
 // TestABackupThatArrivesLateIsNotWiped: the cluster has a primary already when the volume is bound.
@@ -294,25 +305,7 @@ func TestAClusterWhoseObjectsHaveNoOwnerTakesThemBack(t *testing.T) {
 	pods := map[string]string{"demo-1": s.podUID("demo-1"), "demo-2": s.podUID("demo-2"), "demo-3": s.podUID("demo-3")}
 
 	s.operator.stop()
-	own := client.MatchingLabels{v1alpha1.LabelCluster: "demo"}
-	lists := []client.ObjectList{
-		&corev1.PodList{}, &corev1.SecretList{}, &corev1.ConfigMapList{}, &corev1.ServiceList{}, &corev1.ServiceAccountList{},
-		&discoveryv1.EndpointSliceList{}, &policyv1.PodDisruptionBudgetList{},
-	}
-	for _, list := range lists {
-		if err := s.client.List(t.Context(), list, client.InNamespace(s.namespace), own); err != nil {
-			t.Fatal(err)
-		}
-		err := meta.EachListItem(list, func(item runtime.Object) error {
-			object := item.(client.Object)
-			orphan := object.DeepCopyObject().(client.Object)
-			orphan.SetOwnerReferences(nil)
-			return s.client.Patch(t.Context(), orphan, client.MergeFrom(object))
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
+	s.orphan("demo")
 	if err := s.client.Delete(t.Context(), s.get("demo")); err != nil {
 		t.Fatal(err)
 	}
@@ -322,6 +315,15 @@ func TestAClusterWhoseObjectsHaveNoOwnerTakesThemBack(t *testing.T) {
 	c := s.ready()
 	s.eventuallyRouted("demo-rw", c.Status.Primary)
 	s.eventuallyEvent("PodAdopted", "demo-1")
+	s.eventually("every object has its owner again", func() (bool, string) {
+		var orphans []string
+		for _, object := range s.objectsOf("demo") {
+			if !metav1.IsControlledBy(object, c) {
+				orphans = append(orphans, fmt.Sprintf("%T %s", object, object.GetName()))
+			}
+		}
+		return len(orphans) == 0, fmt.Sprint(orphans)
+	})
 	for name, uid := range pods {
 		if s.podUID(name) != uid {
 			t.Errorf("%s was replaced", name)
@@ -337,6 +339,40 @@ func TestAClusterWhoseObjectsHaveNoOwnerTakesThemBack(t *testing.T) {
 			}
 		}
 	})
+}
+
+// objectsOf are all objects that the operator has made for a cluster.
+func (s *scene) objectsOf(cluster string) []client.Object {
+	s.t.Helper()
+	var objects []client.Object
+	for _, list := range []client.ObjectList{
+		&corev1.PodList{}, &corev1.PersistentVolumeClaimList{}, &corev1.SecretList{}, &corev1.ConfigMapList{}, &corev1.ServiceList{},
+		&corev1.ServiceAccountList{}, &discoveryv1.EndpointSliceList{}, &policyv1.PodDisruptionBudgetList{},
+	} {
+		if err := s.client.List(s.t.Context(), list, client.InNamespace(s.namespace), client.MatchingLabels{v1alpha1.LabelCluster: cluster}); err != nil {
+			s.t.Fatal(err)
+		}
+		err := meta.EachListItem(list, func(item runtime.Object) error {
+			objects = append(objects, item.(client.Object))
+			return nil
+		})
+		if err != nil {
+			s.t.Fatal(err)
+		}
+	}
+	return objects
+}
+
+// orphan takes the owners off a cluster's objects, as the garbage collector does for --cascade=orphan.
+func (s *scene) orphan(cluster string) {
+	s.t.Helper()
+	for _, object := range s.objectsOf(cluster) {
+		orphan := object.DeepCopyObject().(client.Object)
+		orphan.SetOwnerReferences(nil)
+		if err := s.client.Patch(s.t.Context(), orphan, client.MergeFrom(object)); err != nil {
+			s.t.Fatal(err)
+		}
+	}
 }
 
 func (s *scene) password() string {

@@ -5,8 +5,11 @@ package desired
 //
 // Secrets are read by name and never listed: the operator sees only those whose
 // names it made itself, and those that a spec names for passwords. It deletes only
-// what it can make again, apart from the data of pods and of the volume claims of
-// removed instances.
+// what it can make again, apart from the ephemeral data of pods.
+//
+// The operator never deletes a volume claim, service, service account, secret or disruption
+// budget. It has the verb because the admission plugin OwnerReferencesPermissionEnforcement,
+// which OpenShift turns on, lets only those change an object's owners who may delete it.
 //
 // OpenShift lets only those lead a Service to a pod by themselves who have the permission for
 // endpointslices/restricted; elsewhere it means nothing.
@@ -15,16 +18,16 @@ package desired
 // +kubebuilder:rbac:groups=lockstep.dev,resources=lockstepclusters/status,verbs=update
 // +kubebuilder:rbac:groups=lockstep.dev,resources=lockstepclusters/finalizers,verbs=update
 // +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;create;patch;delete
-// +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=get;list;watch;create;update;patch
-// +kubebuilder:rbac:groups="",resources=services,verbs=get;list;watch;create;patch
+// +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=get;list;watch;create;update;patch;delete
+// +kubebuilder:rbac:groups="",resources=services,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups="",resources=configmaps,verbs=get;list;watch;create;patch;delete
-// +kubebuilder:rbac:groups="",resources=serviceaccounts,verbs=get;list;watch;create;patch
-// +kubebuilder:rbac:groups="",resources=secrets,verbs=get;create;update
+// +kubebuilder:rbac:groups="",resources=serviceaccounts,verbs=get;list;watch;create;patch;delete
+// +kubebuilder:rbac:groups="",resources=secrets,verbs=get;create;update;delete
 // +kubebuilder:rbac:groups="",resources=nodes,verbs=get;list;watch
 // +kubebuilder:rbac:groups="",resources=endpoints,verbs=delete
 // +kubebuilder:rbac:groups=discovery.k8s.io,resources=endpointslices,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=discovery.k8s.io,resources=endpointslices/restricted,verbs=create
-// +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=get;list;watch;create;patch
+// +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups="";events.k8s.io,resources=events,verbs=create;patch
 // +kubebuilder:rbac:groups="";events.k8s.io,namespace=lockstep-system,resources=events,verbs=create;patch
 // +kubebuilder:rbac:groups=coordination.k8s.io,namespace=lockstep-system,resources=leases,verbs=get;create;update

@@ -9,6 +9,8 @@ rules:
   resources:
   - configmaps
   - pods
+  - serviceaccounts
+  - services
   verbs:
   - create
   - delete
@@ -36,6 +38,7 @@ rules:
   - persistentvolumeclaims
   verbs:
   - create
+  - delete
   - get
   - list
   - patch
@@ -47,19 +50,9 @@ rules:
   - secrets
   verbs:
   - create
+  - delete
   - get
   - update
-- apiGroups:
-  - ""
-  resources:
-  - serviceaccounts
-  - services
-  verbs:
-  - create
-  - get
-  - list
-  - patch
-  - watch
 - apiGroups:
   - ""
   - events.k8s.io
@@ -107,6 +100,7 @@ rules:
   - poddisruptionbudgets
   verbs:
   - create
+  - delete
   - get
   - list
   - patch

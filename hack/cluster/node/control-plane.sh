@@ -31,7 +31,9 @@ run_apiserver() {
 		--service-account-issuer=https://kubernetes.default.svc
 		--service-account-key-file="$CERTIFICATES/service-accounts.pub"
 		--service-account-signing-key-file="$CERTIFICATES/service-accounts.key"
-		--authorization-mode=Node,RBAC --enable-admission-plugins=NodeRestriction --allow-privileged=true
+		--authorization-mode=Node,RBAC --allow-privileged=true
+		# The second is on in OpenShift, and asks more of the operator's role.
+		--enable-admission-plugins=NodeRestriction,OwnerReferencesPermissionEnforcement
 		--kubelet-client-certificate="$CERTIFICATES/apiserver-to-kubelet.crt"
 		--kubelet-client-key="$CERTIFICATES/apiserver-to-kubelet.key"
 		--kubelet-certificate-authority="$CERTIFICATES/ca.crt"
