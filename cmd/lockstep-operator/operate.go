@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net/http"
 	"os"
 	"time"
 
@@ -20,7 +19,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	controllerconfig "sigs.k8s.io/controller-runtime/pkg/config"
-	"sigs.k8s.io/controller-runtime/pkg/healthz"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
@@ -54,10 +52,17 @@ func operate(ctx context.Context, f flags, stderr io.Writer) error {
 	config.UserAgent = "lockstep-operator/" + instance.Version
 	config.Dial = dialAPIServer
 
+	probes := &health{}
+	stop, err := probes.serve(f.healthAddress)
+	if err != nil {
+		return err
+	}
+	defer stop()
+
 	counters := controllers.NewMetrics(metrics.Registry)
 	for {
 		logger.Info("start", "version", instance.Version, "instanceImage", f.instanceImage, "namespaces", f.namespaces)
-		err := manage(log.IntoContext(ctx, logger), config, f, counters)
+		err := manage(log.IntoContext(ctx, logger), config, f, counters, probes)
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -71,7 +76,7 @@ func operate(ctx context.Context, f flags, stderr io.Writer) error {
 }
 
 // manage runs one manager, until it loses the lock.
-func manage(ctx context.Context, config *rest.Config, f flags, counters *controllers.Metrics) error {
+func manage(ctx context.Context, config *rest.Config, f flags, counters *controllers.Metrics, probes *health) error {
 	leadership := controllers.NewLeadership(0, time.Now)
 	if f.leaderElect {
 		leadership = controllers.NewLeadership(lockDuration, time.Now)
@@ -109,6 +114,8 @@ func manage(ctx context.Context, config *rest.Config, f flags, counters *control
 	if err := reconciler.AddTo(mgr); err != nil {
 		return err
 	}
+	probes.follow(mgr.GetCache().WaitForCacheSync)
+	defer probes.follow(nil)
 	return reconciler.Run(ctx, mgr)
 }
 
@@ -175,7 +182,6 @@ func newManager(config *rest.Config, f flags, leadership *controllers.Leadership
 		Controller:                    controllerconfig.Controller{SkipNameValidation: &sameNames},
 		Scheme:                        scheme,
 		Metrics:                       metricsserver.Options{BindAddress: f.metricsAddress},
-		HealthProbeBindAddress:        f.healthAddress,
 		GracefulShutdownTimeout:       &shutdown,
 		Client:                        client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
 		Cache:                         cache.Options{ByObject: ownObjects, DefaultNamespaces: namespaceConfig(f.namespaces)},
@@ -194,18 +200,6 @@ func newManager(config *rest.Config, f flags, leadership *controllers.Leadership
 	mgr, err := ctrl.NewManager(config, options)
 	if err != nil {
 		return nil, fmt.Errorf("set the manager up: %w", err)
-	}
-	if err := mgr.AddHealthzCheck("ping", healthz.Ping); err != nil {
-		return nil, fmt.Errorf("add health check: %w", err)
-	}
-	ready := func(r *http.Request) error {
-		if !mgr.GetCache().WaitForCacheSync(r.Context()) {
-			return fmt.Errorf("the caches are not filled yet")
-		}
-		return nil
-	}
-	if err := mgr.AddReadyzCheck("caches", ready); err != nil {
-		return nil, fmt.Errorf("add readiness check: %w", err)
 	}
 	return mgr, nil
 }
