@@ -27,6 +27,9 @@ const fieldOwner = client.FieldOwner(desired.ManagedBy)
 // belongs to somebody else. The operator leaves it alone.
 var errNotOwned = errors.New("an object of this name exists and does not belong to the cluster")
 
+// errClusterDeleted says that the cluster has been deleted, and the cache does not show that yet.
+var errClusterDeleted = errors.New("the cluster has been deleted")
+
 // appliedObject remembers what the operator applied and what resulted, so that it
 // applies an object again only when one of the two has changed.
 type appliedObject struct {
@@ -92,6 +95,10 @@ func (p *pass) apply(ctx context.Context, object client.Object) error {
 	case err == nil && known.unchanged(string(asked), present):
 		p.memory.applied[id] = known
 		return nil
+	case err == nil && !metav1.IsControlledBy(present, p.c):
+		if err := p.mayAdopt(ctx); err != nil {
+			return fmt.Errorf("adopt %s %s: %w", gvk.Kind, object.GetName(), err)
+		}
 	case client.IgnoreNotFound(err) != nil:
 		return fmt.Errorf("get %s %s: %w", gvk.Kind, object.GetName(), err)
 	}
@@ -156,11 +163,29 @@ func (p *pass) findPod(ctx context.Context, name string) (found bool, err error)
 	return true, nil
 }
 
+// mayAdopt asks the API server whether the cluster may become the owner of an object that exists. After a deletion with
+// --cascade=orphan the caches may show the object without its owner before they show the deletion, and Kubernetes would
+// delete an object that got this owner back. The answer holds only for objects that were read before it.
+func (p *pass) mayAdopt(ctx context.Context) error {
+	live := &v1alpha1.LockstepCluster{}
+	err := p.Live.Get(ctx, client.ObjectKeyFromObject(p.c), live)
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("get cluster: %w", err)
+	}
+	if err != nil || live.UID != p.c.UID || live.DeletionTimestamp != nil {
+		return errClusterDeleted
+	}
+	return nil
+}
+
 // adoptPods makes the cluster the owner of pods that have lost theirs.
 func (p *pass) adoptPods(ctx context.Context) error {
 	for name, pod := range p.objects.pods {
 		if metav1.IsControlledBy(pod, p.c) {
 			continue
+		}
+		if err := p.mayAdopt(ctx); err != nil {
+			return fmt.Errorf("adopt pod %s: %w", name, err)
 		}
 		adopted := pod.DeepCopy()
 		adopted.OwnerReferences = append(adopted.OwnerReferences, desired.Owner(p.c))

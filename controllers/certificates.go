@@ -90,6 +90,9 @@ func (p *pass) writeSecret(ctx context.Context, have, want *corev1.Secret) error
 	next := have.DeepCopy()
 	next.Data = want.Data
 	if !owned { // it had lost its owner
+		if err := p.mayAdopt(ctx); err != nil {
+			return fmt.Errorf("adopt secret %s: %w", want.Name, err)
+		}
 		next.OwnerReferences = append(next.OwnerReferences, desired.Owner(p.c))
 	}
 	if err := p.Client.Update(ctx, next); err != nil {

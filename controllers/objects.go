@@ -99,6 +99,11 @@ func (p *pass) updateClaim(ctx context.Context, instance string, wanted bool, ha
 		return nil // the next reconcile after it is gone makes a new one
 	}
 	if next := desired.Adopted(p.c, instance, have); next != nil {
+		if metav1.IsControlledBy(next, p.c) && !metav1.IsControlledBy(have, p.c) {
+			if err := p.mayAdopt(ctx); err != nil {
+				return fmt.Errorf("adopt volume claim %s: %w", have.Name, err)
+			}
+		}
 		if err := p.Client.Patch(ctx, next, client.MergeFrom(have)); err != nil {
 			return fmt.Errorf("adopt volume claim %s: %w", have.Name, err)
 		}

@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -269,6 +270,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		return reconcile.Result{RequeueAfter: seenEvery}, nil
 	}
 	if err := p.run(ctx); err != nil {
+		if errors.Is(err, errClusterDeleted) {
+			return reconcile.Result{}, nil // the next reconcile comes when the cache shows it
+		}
 		if apierrors.IsConflict(err) {
 			return p.afterConflict(ctx)
 		}
