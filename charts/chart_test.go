@@ -404,6 +404,20 @@ func TestTheNotesSayHowToGoOn(t *testing.T) {
 	}
 }
 
+// TestTheExampleInTheNotesCanBePasted: a shell ends a here-document only at a line that holds nothing but its word.
+func TestTheExampleInTheNotesCanBePasted(t *testing.T) {
+	files, err := render(t, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, rest, _ := strings.Cut(files["lockstep/templates/NOTES.txt"], "<<END\n")
+	manifest, _, ended := strings.Cut(rest, "\nEND\n")
+	if !ended {
+		t.Fatalf("the here-document does not end:\n%s", rest)
+	}
+	find[map[string]any](t, parse(t, "the example", manifest), "LockstepCluster", "demo")
+}
+
 // TestAnotherChartCanHaveThisOneAsADependency that can be switched off: Helm then hands "enabled" on to it.
 func TestAnotherChartCanHaveThisOneAsADependency(t *testing.T) {
 	if _, err := render(t, "{enabled: true, global: {imageRegistry: registry.example.com}}"); err != nil {
