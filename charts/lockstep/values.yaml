@@ -33,7 +33,8 @@ crds:
 serviceAccount:
   # -- Create the operator's service account.
   create: true
-  # -- Its name; empty means the release's name.
+  # -- Its name; empty means that of the operator's deployment, which is
+  # lockstep-operator for a release called lockstep. Required if create is false.
   name: ""
   # -- Annotations of the service account.
   annotations: {}
