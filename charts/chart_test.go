@@ -203,6 +203,7 @@ func TestTheOperatorCanNotListSecretsNorDoEverything(t *testing.T) {
 func TestKustomizeInstallsTheSameOperator(t *testing.T) {
 	manifest := find[appsv1.Deployment](t, readManifests(t, "../config/manager/operator.yaml"), "Deployment", "lockstep-operator")
 	chart := find[appsv1.Deployment](t, objects(t, ""), "Deployment", "lockstep-operator")
+	resolveInstanceImage(&manifest.Spec.Template)
 	// The chart's labels also name the release.
 	selector := manifest.Spec.Selector
 	chart.Spec.Template.Spec.Affinity.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution[0].PodAffinityTerm.LabelSelector = selector

@@ -20,6 +20,8 @@ spec:
         app.kubernetes.io/component: operator
       annotations:
         kubectl.kubernetes.io/default-container: operator
+        # Here kustomize finds it: see image_fields.yaml.
+        lockstep.dev/instance-image: ghcr.io/lockstep-db/lockstep:0.1.0
         prometheus.io/scrape: "true"
         prometheus.io/port: "8080"
         prometheus.io/path: /metrics
@@ -47,7 +49,9 @@ spec:
         - --log-level=info
         env:
         - name: INSTANCE_IMAGE
-          value: ghcr.io/lockstep-db/lockstep:0.1.0
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.annotations['lockstep.dev/instance-image']
         - name: POD_NAME
           valueFrom:
             fieldRef:
