@@ -146,6 +146,13 @@ func (c *checker) damaged(path string, damage error, would string, mend func() (
 	return nil
 }
 
+// ruined reports damage before which there is nothing to keep.
+func (c *checker) ruined(path string, damage error) {
+	c.bad = true
+	c.tell(path, "DAMAGED: %v", damage)
+	c.tell(path, "cannot be repaired, because not even its beginning can be read: put a backup in its place. If another instance has the data, start this one empty instead: it takes a copy")
+}
+
 // alone prevents servers from starting while files are repaired. Without a repair it only warns,
 // since a file that a server is writing may seem to be damaged.
 func (c *checker) alone(path string) (release func(), err error) {

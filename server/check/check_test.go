@@ -345,3 +345,34 @@ func TestADirectoryWithAnyNameIsExamined(t *testing.T) {
 		t.Error(report)
 	}
 }
+
+// refusesRepair checks that damage is reported, that no repair is promised, and that none changes the file.
+func refusesRepair(t *testing.T, examined, path string) {
+	t.Helper()
+	before, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, repair := range []bool{false, true} {
+		if good, report := run(t, examined, repair); good || !strings.Contains(report, "DAMAGED") || !strings.Contains(report, "cannot be repaired") {
+			t.Errorf("repair: %v, good: %v\n%s", repair, good, report)
+		}
+	}
+	if after, err := os.ReadFile(path); err != nil || !bytes.Equal(after, before) {
+		t.Errorf("%d bytes are left of %d: %v", len(after), len(before), err)
+	}
+}
+
+// TestABaseWithADamagedBeginningIsLeftAlone: it was read as commands and cut to nothing, with which no server starts.
+func TestABaseWithADamagedBeginningIsLeftAlone(t *testing.T) {
+	dir := written(t)
+	base, tail := file(t, dir, "*.base.rdb"), file(t, dir, "*.incr.aof")
+	spoil(t, base, "REDIS")
+	refusesRepair(t, dir, base)
+	if _, err := os.Stat(tail); err != nil {
+		t.Errorf("the commands behind it: %v", err)
+	}
+	if _, err := seed.Fill(t.TempDir(), dir, time.Now(), ""); err == nil || !strings.Contains(err.Error(), "not an RDB file") {
+		t.Errorf("going back in time: %v", err)
+	}
+}

@@ -64,6 +64,9 @@ func (c *checker) base(found *aof.Stored) (length int64, good bool, err error) {
 	case damage == nil:
 		c.tell(path, "good: a snapshot of %s%s", counted(contents.Keys, "key"), placed(contents.Position))
 		return contents.Bytes, true, nil
+	case !contents.Salvageable():
+		c.ruined(path, damage)
+		return 0, false, nil
 	}
 	return 0, false, c.damaged(path, damage, counted(contents.Keys, "key")+" and nothing of the log behind them", func() ([]string, error) {
 		return found.Repair(path, func(to io.Writer) error { return salvage(contents, path, to) })

@@ -25,6 +25,10 @@ func (c *checker) snapshot(path string) error {
 		c.tell(path, "good: a snapshot of %s%s", counted(contents.Keys, "key"), placed(contents.Position))
 		return nil
 	}
+	if !contents.Salvageable() {
+		c.ruined(path, damage)
+		return nil
+	}
 	return c.damaged(path, damage, counted(contents.Keys, "key"), func() ([]string, error) {
 		original, err := aof.SetAside(path, aof.Disk{}.Link)
 		if err != nil {

@@ -75,7 +75,7 @@ func find(log *aof.Stored, until time.Time) (aof.Moment, error) {
 		}
 		defer f.Close()
 		in := bufio.NewReaderSize(f, 1<<20)
-		if begin, err := in.Peek(rdb.MagicLen); err == nil && rdb.HasMagic(begin) { // Redis may begin with commands
+		if begin, _ := in.Peek(rdb.MagicLen); aof.IsSnapshot(path, begin) { // Redis may begin with commands; the next read meets the same error
 			if contents, err = snapshot.Examine(in); err != nil {
 				return aof.Moment{}, fmt.Errorf("read %s: %w", path, err)
 			}

@@ -69,10 +69,13 @@ func isPosition(note []byte) bool {
 	return false
 }
 
+// Salvageable reports whether Examine got far enough for Salvage to keep anything.
+func (c Contents) Salvageable() bool { return c.whole >= magicAndVersion }
+
 // Salvage writes a good snapshot of the keys that Examine has found complete. It notes no position:
 // nobody may continue from data that lacks something.
 func (c Contents) Salvage(from io.ReadSeeker, to io.Writer) error {
-	if c.whole < magicAndVersion {
+	if !c.Salvageable() {
 		return errors.New("not even its beginning can be read")
 	}
 	out := bufio.NewWriterSize(to, 1<<20)

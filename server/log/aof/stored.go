@@ -41,10 +41,10 @@ func (s *Stored) Unlisted() error {
 }
 
 // IsSnapshot reports whether to read a base as a snapshot, given its path and its first bytes, which are fewer
-// than rdb.MagicLen only if it has no more. An empty file with a snapshot's name is a damaged one, and must not pass
-// for a file without commands.
+// than rdb.MagicLen only if it has no more. A file with a snapshot's name that begins otherwise, or is empty,
+// is a damaged one, and must not pass for a file of commands.
 func IsSnapshot(base string, begin []byte) bool {
-	return rdb.HasMagic(begin) || len(begin) == 0 && strings.HasSuffix(base, ".base.rdb")
+	return rdb.HasMagic(begin) || strings.HasSuffix(base, ".base.rdb")
 }
 
 // Single is one file with commands, without a manifest. A snapshot may come before them.
