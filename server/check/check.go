@@ -84,8 +84,8 @@ func leftOver(path, manifest string) bool {
 	return found != nil && !slices.Contains(found.Files(), filepath.Clean(path))
 }
 
-// file examines a single file. Its first bytes decide how. A part of a log is examined with the rest: what
-// follows damage would not fit the repaired data.
+// file examines a single file. Its suffix decides how, because its first bytes may be damaged; they decide for
+// other names. A part of a log is examined with the rest: what follows damage would not fit the repaired data.
 func (c *checker) file(path string) error {
 	if strings.HasSuffix(path, aof.ManifestSuffix) {
 		return c.log(path)
@@ -104,9 +104,9 @@ func (c *checker) file(path string) error {
 	switch {
 	case err != nil:
 		return err
-	case rdb.HasMagic(begin) && !strings.HasSuffix(path, ".aof"):
+	case strings.HasSuffix(path, ".rdb"), rdb.HasMagic(begin) && !strings.HasSuffix(path, ".aof"):
 		return c.snapshot(path)
-	case rdb.HasMagic(begin), len(begin) > 0 && (begin[0] == '*' || begin[0] == '#'):
+	case len(begin) > 0 && (strings.HasSuffix(path, ".aof") || begin[0] == '*' || begin[0] == '#'):
 		return c.whole(path, aof.Single(aof.Disk{}, path))
 	}
 	return nil

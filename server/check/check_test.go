@@ -376,3 +376,29 @@ func TestABaseWithADamagedBeginningIsLeftAlone(t *testing.T) {
 		t.Errorf("going back in time: %v", err)
 	}
 }
+
+// TestASingleFileWithADamagedBeginningIsDamage: it was taken for a file of another kind, and passed over.
+func TestASingleFileWithADamagedBeginningIsDamage(t *testing.T) {
+	snapshot, err := os.ReadFile(file(t, written(t), "*.base.rdb"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	set := servertest.Request("SET", "key", "value")
+	for _, test := range []struct {
+		name, file string
+		content    []byte
+	}{
+		{"a snapshot", "dump.rdb", snapshot},
+		{"commands", "appendonly.aof", set},
+		{"commands behind a snapshot", "appendonly.aof", slices.Concat(snapshot, set)},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			path := filepath.Join(t.TempDir(), test.file)
+			if err := os.WriteFile(path, slices.Concat([]byte("?"), test.content[1:]), 0o644); err != nil {
+				t.Fatal(err)
+			}
+			refusesRepair(t, path, path)
+			refusesRepair(t, filepath.Dir(path), path)
+		})
+	}
+}

@@ -99,6 +99,8 @@ func (c *checker) stream(name string, found *aof.Stored, from int64) error {
 	})
 	var damage *aof.DamageError
 	switch {
+	case errors.As(err, &damage) && damage.File == found.Base() && damage.At == 0:
+		c.ruined(name, err) // a cut would leave an empty file, with which a server starts without its data
 	case errors.As(err, &damage):
 		return c.damaged(name, err, fmt.Sprintf("everything up to byte %d of %s", damage.At, filepath.Base(damage.File)), func() ([]string, error) {
 			return found.Repair(damage.File, found.CutAt(damage.File, damage.At))
