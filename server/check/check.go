@@ -54,12 +54,13 @@ func (c *checker) directory(dir string) error {
 	if err != nil {
 		return err
 	}
-	for _, m := range aof.ManifestsIn(dir) {
+	manifests := aof.ManifestsIn(dir)
+	for _, m := range manifests {
 		err = errors.Join(err, c.log(m))
 	}
 	for _, e := range entries {
 		switch path := filepath.Join(dir, e.Name()); {
-		case e.IsDir() || manifestOf(path) != "":
+		case e.IsDir() || slices.Contains(manifests, aof.LogOf(path).Manifest()):
 		case strings.HasSuffix(path, ".rdb"):
 			err = errors.Join(err, c.snapshot(path))
 		case strings.HasSuffix(path, ".aof"):

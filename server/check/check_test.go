@@ -402,3 +402,24 @@ func TestASingleFileWithADamagedBeginningIsDamage(t *testing.T) {
 		})
 	}
 }
+
+// TestALogWithoutItsManifestIsDamage: a start refuses it, but the check saw no log, or called each part good.
+func TestALogWithoutItsManifestIsDamage(t *testing.T) {
+	dir := written(t)
+	manifest := file(t, dir, "*.manifest")
+	older := os.Link(file(t, dir, "*.base.rdb"), filepath.Join(dir, "dump.rdb"))
+	if err := errors.Join(older, os.Remove(manifest)); err != nil {
+		t.Fatal(err)
+	}
+	for _, examined := range []string{dir, filepath.Dir(manifest)} {
+		for _, repair := range []bool{false, true} {
+			good, report := run(t, examined, repair)
+			if good || strings.Count(report, "no manifest lists it") != 1 || strings.Contains(report, ".base.rdb: good") {
+				t.Errorf("%s, repair: %v, good: %v\n%s", examined, repair, good, report)
+			}
+		}
+	}
+	if done, err := seed.Fill(t.TempDir(), dir, time.Time{}, ""); err == nil {
+		t.Errorf("the copy lacks the log, and says: %s", done)
+	}
+}

@@ -157,7 +157,8 @@ type Where struct {
 const ManifestSuffix = ".manifest"
 
 // ManifestsIn are the paths of the manifests in a directory, and in those right below it. One that a server was
-// about to put in the place of another is left out, and so are directories that cannot be read.
+// about to put in the place of another is left out, and so are directories that cannot be read. One that is
+// missing beside files with data is included, so that Find reports it and nobody overlooks that log.
 func ManifestsIn(dir string) []string {
 	paths := manifestsOf(dir)
 	below, _ := Disk{}.List(dir)
@@ -174,6 +175,11 @@ func manifestsOf(dir string) (paths []string) {
 		isPart := func(file string) bool { _, is := Where{Name: log}.partNumber(file); return is }
 		if is && (!strings.HasPrefix(log, tempPrefix) || slices.ContainsFunc(names, isPart)) {
 			paths = append(paths, filepath.Join(dir, name))
+		}
+	}
+	for _, name := range names {
+		if log := LogOf(filepath.Join(dir, name)); partName.MatchString(name) && !slices.Contains(paths, log.Manifest()) && log.mayBegin(name) != nil {
+			paths = append(paths, log.Manifest())
 		}
 	}
 	return paths
