@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/check"
+	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/seed"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
@@ -421,5 +422,27 @@ func TestALogWithoutItsManifestIsDamage(t *testing.T) {
 	}
 	if done, err := seed.Fill(t.TempDir(), dir, time.Time{}, ""); err == nil {
 		t.Errorf("the copy lacks the log, and says: %s", done)
+	}
+}
+
+// TestWhatThisServerCannotReadIsNoDamage: a repair cut an intact file at the first key of a type that it does not know.
+func TestWhatThisServerCannotReadIsNoDamage(t *testing.T) {
+	ended := func(p string) []byte { return rdb.AppendEOF([]byte(p), rdb.Checksum(0, []byte(p))) }
+	const key = "\x00\x01k\x01v"
+	for says, content := range map[string][]byte{
+		"made by a newer server":   ended("REDIS0099" + key),
+		"this server cannot store": ended("REDIS0010" + key + key + "\xf6"), // the opcode of a library of a release candidate
+	} {
+		path := filepath.Join(t.TempDir(), "dump.rdb")
+		if err := os.WriteFile(path, content, 0o644); err != nil {
+			t.Fatal(err)
+		}
+		var out bytes.Buffer
+		if _, err := check.Run(&out, path, true); err == nil || !strings.Contains(err.Error(), says) || out.Len() > 0 {
+			t.Errorf("error %v, want one with %q\n%s", err, says, &out)
+		}
+		if after, err := os.ReadFile(path); err != nil || !bytes.Equal(after, content) {
+			t.Errorf("%s: the file was changed: %v", says, err)
+		}
 	}
 }

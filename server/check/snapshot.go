@@ -1,12 +1,14 @@
 package check
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
 
 	"github.com/lockstep-db/lockstep/server/durable"
 	"github.com/lockstep-db/lockstep/server/log/aof"
+	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/snapshot"
 )
 
@@ -53,15 +55,19 @@ func (c *checker) snapshot(path string) error {
 }
 
 // examine reads a snapshot. damage is what is wrong with its content; err is why it cannot be
-// read.
+// read. A file of a newer server, or on a disk that fails, may be intact, and a repair must not cut it.
 func examine(path string) (contents snapshot.Contents, damage, err error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return contents, nil, err
 	}
 	defer f.Close()
-	contents, damage = snapshot.Examine(f)
-	return contents, damage, nil
+	contents, err = snapshot.Examine(f)
+	var format *rdb.FormatError
+	if err == nil || errors.As(err, &format) || errors.Is(err, rdb.ErrChecksum) {
+		return contents, err, nil
+	}
+	return contents, nil, fmt.Errorf("examine %s: %w", path, err)
 }
 
 // salvage writes the undamaged part of the snapshot at path.
