@@ -446,3 +446,20 @@ func TestWhatThisServerCannotReadIsNoDamage(t *testing.T) {
 		}
 	}
 }
+
+// TestARepairSaysThatItKeepsAWrongValue: the new checksum hides it from then on.
+func TestARepairSaysThatItKeepsAWrongValue(t *testing.T) {
+	dir := written(t)
+	base, dump := file(t, dir, "*.base.rdb"), filepath.Join(t.TempDir(), "dump.rdb")
+	spoil(t, base, "value")
+	if err := os.Link(base, dump); err != nil {
+		t.Fatal(err)
+	}
+	for _, examined := range []string{dir, dump} {
+		for _, repair := range []bool{false, true} {
+			if _, report := run(t, examined, repair); !strings.Contains(report, "keeps the damaged key or value") {
+				t.Errorf("%s, repair: %v\n%s", examined, repair, report)
+			}
+		}
+	}
+}

@@ -68,7 +68,7 @@ func (c *checker) base(found *aof.Stored) (length int64, good bool, err error) {
 		c.ruined(path, damage)
 		return 0, false, nil
 	}
-	return 0, false, c.damaged(path, damage, counted(contents.Keys, "key")+" and nothing of the log behind them", func() ([]string, error) {
+	return 0, false, c.damaged(path, withRisk(damage), counted(contents.Keys, "key")+" and nothing of the log behind them", func() ([]string, error) {
 		return found.Repair(path, func(to io.Writer) error { return salvage(contents, path, to) })
 	})
 }

@@ -31,7 +31,7 @@ func (c *checker) snapshot(path string) error {
 		c.ruined(path, damage)
 		return nil
 	}
-	return c.damaged(path, damage, counted(contents.Keys, "key"), func() ([]string, error) {
+	return c.damaged(path, withRisk(damage), counted(contents.Keys, "key"), func() ([]string, error) {
 		original, err := aof.SetAside(path, aof.Disk{}.Link)
 		if err != nil {
 			return nil, err
@@ -68,6 +68,14 @@ func examine(path string) (contents snapshot.Contents, damage, err error) {
 		return contents, err, nil
 	}
 	return contents, nil, fmt.Errorf("examine %s: %w", path, err)
+}
+
+// withRisk adds what a repair cannot mend. A snapshot has one checksum, at its end.
+func withRisk(damage error) error {
+	if errors.Is(damage, rdb.ErrChecksum) {
+		return fmt.Errorf("%w. The checksum does not tell where, so a repair keeps the damaged key or value and gives it a valid checksum: prefer a backup", damage)
+	}
+	return damage
 }
 
 // salvage writes the undamaged part of the snapshot at path.

@@ -73,7 +73,8 @@ func isPosition(note []byte) bool {
 func (c Contents) Salvageable() bool { return c.whole >= magicAndVersion }
 
 // Salvage writes a good snapshot of the keys that Examine has found complete. It notes no position:
-// nobody may continue from data that lacks something.
+// nobody may continue from data that lacks something. The checksum is a new one: a key that was changed, but can
+// still be read, passes for good from then on.
 func (c Contents) Salvage(from io.ReadSeeker, to io.Writer) error {
 	if !c.Salvageable() {
 		return errors.New("not even its beginning can be read")
