@@ -177,3 +177,22 @@ func TestHealthIsServed(t *testing.T) {
 		t.Errorf("metrics: %.500q", got)
 	}
 }
+
+// TestAPrimaryThatRefusesWritesDoesNotCountAsTakingThem: the metric looked at the role alone.
+func TestAPrimaryThatRefusesWritesDoesNotCountAsTakingThem(t *testing.T) {
+	full := &instance.Refusal{Reason: instance.RefusesMemory}
+	for want, status := range map[string]instance.Status{
+		`{verdict="Allowed"} 1`: {Writes: instance.WritesAllowed},
+		`{verdict="Memory"} 0`:  {Writes: instance.WritesAllowed, Refusal: full},
+		`{verdict="Origin"} 0`:  {Writes: instance.WritesOrigin, Refusal: full},
+	} {
+		f := newFake()
+		f.status = status
+		const head = `# HELP lockstep_writes_allowed 1 when the instance takes writes; the label says why it does not when it is 0.
+# TYPE lockstep_writes_allowed gauge
+lockstep_writes_allowed`
+		if err := testutil.CollectAndCompare(newCollector(f, nil), strings.NewReader(head+want+"\n"), "lockstep_writes_allowed"); err != nil {
+			t.Error(err)
+		}
+	}
+}

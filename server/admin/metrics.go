@@ -96,7 +96,11 @@ func collectRole(out sink, s *instance.Status) {
 	for _, role := range []instance.Role{instance.RoleUnassigned, instance.RolePrimary, instance.RoleReplica} {
 		out.gauge(descRole, boolean(s.Role == role), string(role))
 	}
-	out.gauge(descWrites, boolean(s.Writes == instance.WritesAllowed), string(s.Writes))
+	if s.Writes == instance.WritesAllowed && s.Refusal != nil {
+		out.gauge(descWrites, 0, string(s.Refusal.Reason))
+	} else {
+		out.gauge(descWrites, boolean(s.Writes == instance.WritesAllowed), string(s.Writes))
+	}
 	out.gauge(descEpoch, float64(s.Epoch))
 	out.gauge(descRoleEpoch, float64(s.RoleEpoch))
 	out.gauge(descStall, seconds(s.ReactorStallMillis))
