@@ -135,7 +135,8 @@ func (s situation) answerCutover() *Answer {
 		return &Answer{Message: "the cluster follows no other server, so there is nothing to cut over"}
 	}
 	if f := s.obs.Cutover; f != nil && (instance.CodeOf(f.Err) == instance.CodeOrigin || f.Failures >= handoverAttempts) {
-		return &Answer{Message: fmt.Sprintf("%s was not left, and takes writes as before: %v", s.status.Bootstrap.From, f.Err)}
+		// Only the instance knows whether the origin takes writes again, and its error says so if not.
+		return &Answer{Message: fmt.Sprintf("%s was not left: %v", s.status.Bootstrap.From, f.Err)}
 	}
 	if c := s.cutoverReady(s.cutoverMode()); c.Reason == v1alpha1.ReasonWritersGoOn {
 		return &Answer{Message: c.Message}

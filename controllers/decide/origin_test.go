@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -129,5 +130,16 @@ func TestAnyInstanceMayTakeOverWhileTheClusterMovesIn(t *testing.T) {
 	c.Status.Bootstrap.Phase = v1alpha1.BootstrapDone
 	if step := Decide(c, obs, testNow).Step; step.Kind == StepElect {
 		t.Error("data that fits nothing took over after the cutover")
+	}
+}
+
+// TestARefusalDoesNotPromiseThatTheOldServerTakesWrites: it did so even when the fence could not be opened again.
+func TestARefusalDoesNotPromiseThatTheOldServerTakesWrites(t *testing.T) {
+	c, obs := movingCluster()
+	c.Annotations = map[string]string{v1alpha1.AnnotationCutover: v1alpha1.CutoverStopWriters}
+	const why = "it goes on refusing writes"
+	obs.Cutover = &FailedCutover{At: testNow, Failures: 1, Err: &instance.Error{Code: instance.CodeOrigin, Message: why}}
+	if answer := Decide(c, obs, testNow).DropCutover; answer == nil || !strings.Contains(answer.Message, why) || strings.Contains(answer.Message, "takes writes") {
+		t.Errorf("the answer is %+v", answer)
 	}
 }

@@ -107,8 +107,11 @@ func (p *Peer) demote(c Cutover, before time.Time, noConfig error) (remark strin
 		return "", fmt.Errorf("%w, nor make it a replica: %w", noConfig, err)
 	}
 	if !time.Now().Before(before) {
-		_, undo := p.do("REPLICAOF", "NO", "ONE")
-		return "", join(errors.New("it became a replica too late: its writers had waited long enough, and wrote again"), undo)
+		late := errors.New("it became a replica too late: its writers had waited long enough, and wrote again")
+		if _, undo := p.do("REPLICAOF", "NO", "ONE"); undo != nil {
+			return "", fmt.Errorf("%w; and it goes on refusing writes until somebody sends it REPLICAOF NO ONE: %w", late, undo)
+		}
+		return "", late
 	}
 	return fmt.Sprintf("it refuses writes, because it was made a replica of %s:%s", c.Successor[0], c.Successor[1]), nil
 }

@@ -111,3 +111,17 @@ func TestALookDoesNotOpenTheFence(t *testing.T) {
 		}
 	})
 }
+
+// TestAnOriginThatStaysAReplicaIsReported: whoever reads an error expects the origin to take writes as before.
+func TestAnOriginThatStaysAReplicaIsReported(t *testing.T) {
+	var p *Peer
+	p = newFakeOrigin("7.0.0").connect(t, func(command string) {
+		if command == "REPLICAOF NO ONE" {
+			p.conn.Close()
+		}
+	})
+	_, err := p.demote(Cutover{Successor: [2]string{"new", "6379"}}, time.Time{}, nil)
+	if err == nil || !strings.Contains(err.Error(), "refusing writes until somebody sends it REPLICAOF NO ONE") {
+		t.Errorf("the error is %v", err)
+	}
+}
