@@ -136,8 +136,12 @@ func (p *pass) announceMembers() {
 		p.memory.seen[m.Name] = now
 		// Another operator may have reported it, and then the status names it.
 		if now.savedTail != "" && now.savedTail != before.savedTail && now.savedTail != decide.SavedTail(&p.c.Status, m.Name) {
-			p.warnOf(m.Name, "TailSaved", "Follow", "%s had written %d bytes that its new primary does not have: they are kept in its data directory, in %s",
-				m.Name, st.SavedTail.Bytes, st.SavedTail.File)
+			written, kept := st.SavedTail.Bytes, "they"
+			if st.TailBytes > written {
+				written, kept = st.TailBytes, fmt.Sprintf("only the last %d", st.SavedTail.Bytes)
+			}
+			p.warnOf(m.Name, "TailSaved", "Follow", "%s had written %d bytes that its new primary does not have: %s are kept in its data directory, in %s",
+				m.Name, written, kept, st.SavedTail.File)
 		}
 		if known && now.boot == before.boot && now.fullSyncs > before.fullSyncs && m.View.Followed != nil && before.fullSyncs > 0 && !before.announced {
 			p.warnOf(m.Name, "FullResync", "Follow", "%s has taken a full copy again: %s", m.Name, lastLinkError(st))

@@ -140,3 +140,15 @@ func TestASavedTailIsReportedOnceByAllOperators(t *testing.T) {
 		t.Errorf("event %q", e)
 	}
 }
+
+func TestATailThatWasSavedInPartIsReportedWithItsLength(t *testing.T) {
+	c, obs := wellCluster()
+	st := obs.Members[1].View.Status
+	st.SavedTail, st.TailBytes = &instance.SavedTail{File: "diverged-1", Bytes: 7}, 200
+	recorder := events.NewFakeRecorder(10)
+	p := &pass{Reconciler: &Reconciler{Options: Options{Events: recorder}}, c: c, obs: obs, memory: &memory{seen: map[string]seenMember{}}}
+	p.announceMembers()
+	if e := <-recorder.Events; !strings.Contains(e, "had written 200 bytes") || !strings.Contains(e, "only the last 7") {
+		t.Errorf("event %q", e)
+	}
+}

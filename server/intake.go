@@ -124,6 +124,9 @@ func (in *intake) checked(tail *link.Tail, file *os.File, err error, done func(e
 // takeName calls then on the reactor when the snapshot has the name that it is to have.
 func (in *intake) takeName(tail *link.Tail, then func(error)) {
 	s := in.s
+	if tail != nil {
+		s.repl.tailBytes = tail.Length()
+	}
 	if tail != nil && (tail.Bytes != nil || tail.OnDisk) {
 		s.repl.savedTail = savedTail{tailName(tail, "resp"), tail.Through - tail.From + 1}
 		s.log.Warningf("Saved %d bytes that this instance had written and its new primary has not, as %s", s.repl.savedTail.bytes, s.repl.savedTail.file)

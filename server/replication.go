@@ -28,6 +28,7 @@ type replState struct {
 
 	primary   *primaryStream // the commands that the primary sends; nil: there is no link
 	savedTail savedTail      // since the last promotion
+	tailBytes int64          // the length of that tail, with what could not be saved
 
 	snapshot *runningSnapshot // being written
 	load     *snapshot.Load   // being read
@@ -156,7 +157,7 @@ func (s *Server) promoteHistory() {
 		}
 		s.abandonLog() // new writes build on data that its files would not bring back
 	}
-	s.repl.savedTail = savedTail{} // from now on the status is about this term as the primary
+	s.repl.savedTail, s.repl.tailBytes = savedTail{}, 0 // from now on the status is about this term as the primary
 	s.log.setRole('M')
 	s.statusChanged()
 }
@@ -188,6 +189,7 @@ func (s *Server) followTarget(t link.Target) {
 func (s *Server) replicationStatus(st *instance.Status) {
 	s.repl.Describe(st, s.clock.Elapsed())
 	s.diskStatus(st)
+	st.TailBytes = s.repl.tailBytes
 	if t := s.repl.savedTail; t.file != "" {
 		st.SavedTail = &instance.SavedTail{File: t.file, Bytes: t.bytes}
 	}

@@ -180,6 +180,9 @@ type Status struct {
 	// instance that its new primary did not have, since it was last promoted or
 	// joined; nil when there was nothing to save.
 	SavedTail *SavedTail `json:"savedTail,omitempty"`
+	// TailBytes is how long those writes are in the stream, saved or not: the oldest may have
+	// left the window. 0 when there are none, and from servers that do not report it.
+	TailBytes int64 `json:"tailBytes,omitempty"`
 }
 
 // History identifies the stream of commands that made an instance's data.

@@ -249,9 +249,9 @@ func corrected(r *v1alpha1.FailoverReport, old Member) *v1alpha1.FailoverReport 
 		st.Upstream == nil || st.Upstream.State != instance.LinkConnected {
 		return r
 	}
-	tail := int64(0)
+	tail := st.TailBytes
 	if st.SavedTail != nil {
-		tail = st.SavedTail.Bytes
+		tail = max(tail, st.SavedTail.Bytes) // an older server reports only what it has saved
 	}
 	next := r.DeepCopy()
 	switch {

@@ -166,7 +166,12 @@ type Tail struct {
 	Bytes         []byte // nil: they have left the memory
 	// OnDisk: they can be read back. Otherwise, without Bytes, only the data set has their effects.
 	OnDisk bool
+	// Unsaved is how many more bytes before From the primary lacks, which have left the window.
+	Unsaved int64
 }
+
+// Length is how many bytes the primary lacks, saved or not.
+func (t *Tail) Length() int64 { return t.Unsaved + t.Through - t.From + 1 }
 
 // tail finds it. peer is what the primary has told of its stream, if anything.
 func (n *Node) tail(peer *replication.Lineage) *Tail {
@@ -188,12 +193,13 @@ func (n *Node) tail(peer *replication.Lineage) *Tail {
 				from = min(from, shared+1)
 			}
 		}
+		unsaved := int64(0)
 		if first := n.reach().First; from < first {
 			n.Logger.Warningf("Bytes %d to %d, which this instance has written and its new primary may lack, are not saved as commands: neither the memory nor the disk can give them", from, first-1)
-			from = first
+			from, unsaved = first, first-from
 		}
 		if from <= through {
-			t := &Tail{History: n.history.ID, From: from, Through: through}
+			t := &Tail{History: n.history.ID, From: from, Through: through, Unsaved: unsaved}
 			if t.OnDisk = from < n.log.First(); !t.OnDisk {
 				t.Bytes, _ = n.log.Copy(from, through) // the bounds are the log's
 			}

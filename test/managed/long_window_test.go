@@ -114,10 +114,15 @@ func TestAReplicaTakesACopyWhenTheDiskHasLostWhatItNeeds(t *testing.T) {
 // save the tail.
 func TestAFormerPrimaryFollowsWhenTheDiskHasLostItsTail(t *testing.T) {
 	one, two := withLostBacklog(t)
+	fenced := func(st *instance.Status) bool { return st.Epoch == 2 && st.Offset != nil }
+	lost := *one.until("it is fenced", fenced).Offset - *two.until("it is fenced", fenced).Offset
 	two.promote(2, 2)
 	one.follow(2, two)
 	one.connected()
-	one.until("it has saved what its memory had", func(st *instance.Status) bool { return st.SavedTail != nil })
+	st := one.until("it has saved what its memory had", func(st *instance.Status) bool { return st.SavedTail != nil })
+	if st.TailBytes != lost || st.SavedTail.Bytes >= lost {
+		t.Errorf("it reports a tail of %d bytes and has saved %d; want %d, and fewer", st.TailBytes, st.SavedTail.Bytes, lost)
+	}
 	if log := one.Log(); !strings.Contains(log, "are not saved as commands") {
 		t.Errorf("it does not tell of the rest:\n%s", log)
 	}
