@@ -91,12 +91,17 @@ func (m *Metrics) refusedStatus(c types.NamespacedName) {
 	m.refused.WithLabelValues(c.Namespace, c.Name).Inc()
 }
 
-// cluster sets the gauges, and has the counters that people alert on begin at 0: Prometheus sees no
-// increase in the first sample of a series, so it would miss a cluster's first loss.
-func (m *Metrics) cluster(c types.NamespacedName, epoch int64, ready int32) {
+// begin has the counters that people alert on begin at 0: Prometheus sees no increase in the first
+// sample of a series, so it would miss a cluster's first loss. An operator that stands by needs them
+// too, because it may fail over the moment it takes the lock.
+func (m *Metrics) begin(c types.NamespacedName) {
 	for _, counter := range []*prometheus.CounterVec{m.lost, m.unbounded, m.copies, m.refused} {
 		counter.WithLabelValues(c.Namespace, c.Name)
 	}
+}
+
+// cluster sets the gauges.
+func (m *Metrics) cluster(c types.NamespacedName, epoch int64, ready int32) {
 	m.epoch.WithLabelValues(c.Namespace, c.Name).Set(float64(epoch))
 	m.ready.WithLabelValues(c.Namespace, c.Name).Set(float64(ready))
 }

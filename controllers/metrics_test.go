@@ -1,11 +1,15 @@
 package controllers
 
 import (
+	"errors"
 	"testing"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
@@ -22,7 +26,7 @@ func TestTheLossCanBeAlertedOn(t *testing.T) {
 		happen        func()
 		lost, unknown float64
 	}{
-		{"the cluster is seen", func() { m.cluster(demo, 1, 3) }, 0, 0},
+		{"the cluster is seen", func() { m.begin(demo) }, 0, 0},
 		{"it gets its first primary", func() { m.failover(demo, &v1alpha1.FailoverReport{Epoch: 1, To: "demo-1"}) }, 0, 0},
 		{"a failover loses nothing", func() { m.failover(demo, report(2, of(0))) }, 0, 0},
 		{"a failover loses 100 bytes", func() { m.failover(demo, report(3, of(100))) }, 100, 0},
@@ -39,4 +43,25 @@ func TestTheLossCanBeAlertedOn(t *testing.T) {
 			t.Errorf("%s: %v bytes lost and %v unknown losses, want %v and %v", step.name, lost, unknown, step.lost, step.unknown)
 		}
 	}
+}
+
+// TestAnOperatorThatStandsByHasTheCounters: it may fail over the moment it takes the lock, and then a series began with a loss.
+func TestAnOperatorThatStandsByHasTheCounters(t *testing.T) {
+	c, _ := wellCluster()
+	s, m := newSceneInMemory(t), NewMetrics(prometheus.NewRegistry())
+	s.operator.stop()
+	c.Namespace = s.namespace
+	r := NewReconciler(Options{Client: s.client, Live: s.client, Connect: s.world, Leadership: NewLeadership(time.Minute, time.Now), Metrics: m, Now: time.Now})
+	expect := func(after error, want int) {
+		t.Helper()
+		_, err := r.listen(t.Context(), reconcile.Request{NamespacedName: client.ObjectKeyFromObject(c)})
+		if err := errors.Join(after, err); err != nil {
+			t.Fatal(err)
+		}
+		if lost, unknown := testutil.CollectAndCount(m.lost), testutil.CollectAndCount(m.unbounded); lost != want || unknown != want {
+			t.Errorf("the counters have %d and %d series, want %d", lost, unknown, want)
+		}
+	}
+	expect(s.client.Create(t.Context(), c), 1)
+	expect(s.client.Delete(t.Context(), c), 0)
 }

@@ -212,25 +212,30 @@ func (r *Reconciler) addListener(mgr ctrl.Manager) error {
 		For(&v1alpha1.LockstepCluster{}).
 		Owns(&corev1.Pod{}).
 		WithOptions(controller.Options{NeedLeaderElection: &everywhere}).
-		Complete(reconcile.Func(func(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-			c := &v1alpha1.LockstepCluster{}
-			err := r.Client.Get(ctx, req.NamespacedName, c)
-			if apierrors.IsNotFound(err) {
-				r.Fleet.Forget(req.NamespacedName)
-				r.upkeeps.forget(req.NamespacedName) // an operator that stands by has no other occasion
-				return reconcile.Result{}, nil
-			}
-			if err == nil {
-				// This not only aims at the pods: it also fills the caches that a
-				// decision needs, and learns in which containers the processes run.
-				_, _, err = r.observer.observe(ctx, c)
-			}
-			return reconcile.Result{}, err
-		}))
+		Complete(reconcile.Func(r.listen))
 	if err != nil {
 		return fmt.Errorf("build listener: %w", err)
 	}
 	return nil
+}
+
+// listen is what every replica of the operator does about a cluster.
+func (r *Reconciler) listen(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+	c := &v1alpha1.LockstepCluster{}
+	err := r.Client.Get(ctx, req.NamespacedName, c)
+	if apierrors.IsNotFound(err) {
+		r.Fleet.Forget(req.NamespacedName)
+		r.upkeeps.forget(req.NamespacedName) // an operator that stands by has no other occasion
+		r.Metrics.forget(req.NamespacedName)
+		return reconcile.Result{}, nil
+	}
+	if err == nil {
+		r.Metrics.begin(req.NamespacedName)
+		// This not only aims at the pods: it also fills the caches that a
+		// decision needs, and learns in which containers the processes run.
+		_, _, err = r.observer.observe(ctx, c)
+	}
+	return reconcile.Result{}, err
 }
 
 // feed keeps the queue, so that the fleet can trigger reconciles directly.
