@@ -84,6 +84,8 @@ func (c *changes) conclude(ctx context.Context) {
 // Run runs the manager until the context has ended and the changes of primary that were under
 // way are complete, or until the manager fails. It returns when everything has ended.
 func (r *Reconciler) Run(ctx context.Context, mgr ctrl.Manager) error {
+	r.Metrics.resign() // a manager that loses the lock does not wait for its reconciles, which may have set gauges since
+	defer r.Metrics.resign()
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
 	var concluding sync.WaitGroup
 	concluding.Go(func() {

@@ -54,6 +54,7 @@ func (m *memory) otherInstallation(st *v1alpha1.LockstepClusterStatus, own strin
 // leaveTo leaves a cluster alone, and says so once.
 func (p *pass) leaveTo(other string) {
 	p.Leases.Revoke(p.key)
+	p.Metrics.leave(p.key)
 	p.turns.give(p.key)
 	p.changes.done(p.key)
 	p.memory.takenOn = false

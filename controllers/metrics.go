@@ -106,6 +106,18 @@ func (m *Metrics) cluster(c types.NamespacedName, epoch int64, ready int32) {
 	m.ready.WithLabelValues(c.Namespace, c.Name).Set(float64(ready))
 }
 
+// leave drops the gauges of a cluster that another installation looks after.
+func (m *Metrics) leave(c types.NamespacedName) {
+	m.epoch.DeleteLabelValues(c.Namespace, c.Name)
+	m.ready.DeleteLabelValues(c.Namespace, c.Name)
+}
+
+// resign drops all gauges. Only the leader sets them, so those of a former one would contradict its successor's.
+func (m *Metrics) resign() {
+	m.epoch.Reset()
+	m.ready.Reset()
+}
+
 // forget drops a cluster that is gone.
 func (m *Metrics) forget(c types.NamespacedName) {
 	of := prometheus.Labels{"namespace": c.Namespace, "cluster": c.Name}

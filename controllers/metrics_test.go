@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"context"
 	"errors"
 	"testing"
 	"time"
@@ -8,10 +9,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/tools/events"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/decide"
 )
 
 // TestTheLossCanBeAlertedOn: the counters appeared with the first loss, in which Prometheus sees no increase.
@@ -64,4 +69,72 @@ func TestAnOperatorThatStandsByHasTheCounters(t *testing.T) {
 	}
 	expect(s.client.Create(t.Context(), c), 1)
 	expect(s.client.Delete(t.Context(), c), 0)
+}
+
+// reporting is a pass over a cluster whose status writes fail as the hook says.
+func reporting(t *testing.T, c *v1alpha1.LockstepCluster, obs decide.Observation, beforeWrite func(string) error) *pass {
+	t.Helper()
+	kube := fake.NewClientBuilder().WithScheme(testScheme()).WithObjects(c).WithStatusSubresource(c).Build()
+	if err := kube.Get(t.Context(), client.ObjectKeyFromObject(c), c); err != nil {
+		t.Fatal(err)
+	}
+	r := NewReconciler(Options{
+		Client: hooked(kube, beforeWrite), Live: kube, Events: events.NewFakeRecorder(100),
+		Metrics: NewMetrics(prometheus.NewRegistry()), Now: func() time.Time { return testNow },
+	})
+	return &pass{Reconciler: r, key: client.ObjectKeyFromObject(c), memory: r.remember(c), c: c, obs: obs}
+}
+
+// TestACorrectionIsCountedOnce: it was counted again after each status write that failed.
+func TestACorrectionIsCountedOnce(t *testing.T) {
+	c, obs := wellCluster()
+	old, none := obs.Members[1], int64(0)
+	old.View.Status.TailBytes = 30
+	c.Status.LastFailover = &v1alpha1.FailoverReport{Epoch: c.Status.Epoch, From: old.Name, FromBootID: old.View.Status.BootID, To: "demo-1", BytesLost: &none}
+	var failure error
+	p := reporting(t, c, obs, func(string) error { return failure })
+	for _, failure = range []error{errOperatorDied, nil, nil} {
+		if err := p.report(t.Context()); !errors.Is(err, failure) {
+			t.Fatalf("the report ends with %v, want %v", err, failure)
+		}
+	}
+	if lost := testutil.ToFloat64(p.Metrics.lost); lost != 30 {
+		t.Errorf("%v bytes are counted as lost, want 30", lost)
+	}
+}
+
+// deposed is a manager that leads for a while, and loses the lock.
+type deposed struct {
+	ctrl.Manager
+	lead func()
+}
+
+func (d deposed) Start(context.Context) error {
+	d.lead()
+	return errors.New("leader election lost")
+}
+
+// TestOnlyWhoLooksAfterAClusterHasItsGauges: a former leader exported its last values for ever.
+func TestOnlyWhoLooksAfterAClusterHasItsGauges(t *testing.T) {
+	for story, leadAndEnd := range map[string]func(p *pass, lead func()){
+		"it loses the lock": func(p *pass, lead func()) { _ = p.Run(t.Context(), deposed{lead: lead}) },
+		"another installation takes over": func(p *pass, lead func()) {
+			lead()
+			p.leaveTo("there/lockstep-operator")
+		},
+	} {
+		c, obs := wellCluster()
+		p := reporting(t, c, obs, nil)
+		gauges := func() int {
+			return testutil.CollectAndCount(p.Metrics.epoch) + testutil.CollectAndCount(p.Metrics.ready)
+		}
+		leadAndEnd(p, func() {
+			if err := p.report(t.Context()); err != nil || gauges() != 2 {
+				t.Fatalf("the leader has %d gauges: %v", gauges(), err)
+			}
+		})
+		if gauges() != 0 {
+			t.Errorf("%s, and keeps %d gauges", story, gauges())
+		}
+	}
 }

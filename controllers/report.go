@@ -23,14 +23,17 @@ func (p *pass) report(ctx context.Context) error {
 	p.sayPresent(&next.Status)
 	p.announceMembers()
 	p.announceConditions(next)
-	p.Metrics.corrected(p.key, p.c.Status.LastFailover, next.Status.LastFailover)
 	p.Metrics.cluster(p.key, next.Status.Epoch, next.Status.ReadyInstances)
 
 	if !p.worthWriting(next) {
 		return nil
 	}
 	p.memory.offsets = p.Now()
-	return p.store(ctx, next)
+	before := p.c.Status.LastFailover
+	err := p.store(ctx, next)
+	// Only what was stored counts: the next pass finds any other correction again.
+	p.Metrics.corrected(p.key, before, p.c.Status.LastFailover)
+	return err
 }
 
 // worthWriting reports whether the status says anything new. Offsets alone are worth

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -111,6 +112,7 @@ func TestAClusterThatIsLeftToAnotherInstallationGivesItsTurnBack(t *testing.T) {
 	r := &Reconciler{Leases: NewLeaseKeeper(nil, nil)}
 	r.turns.take(left, true, 1, testNow)
 	p := &pass{Reconciler: r, key: left, memory: &memory{leftTo: "elsewhere"}}
+	p.Metrics = NewMetrics(prometheus.NewRegistry())
 	p.leaveTo("elsewhere")
 	if holder, mine := r.turns.take(next, true, 1, testNow); !mine {
 		t.Errorf("still the turn of %s", holder)
