@@ -144,8 +144,16 @@ func (p *pass) cutover(ctx context.Context, step decide.Step) error {
 	return nil
 }
 
-// dropCutover removes the annotation that asked for a cutover, and says why.
+// dropCutover removes the annotation that asked for a cutover, and says why. It stores a refusal
+// first: without the annotation, no later pass would know that an answer is owed.
 func (p *pass) dropCutover(ctx context.Context, answer decide.Answer) error {
+	if decide.MovesIn(&p.c.Status) && p.c.Status.Bootstrap.Remark != answer.Message {
+		next := p.c.DeepCopy()
+		next.Status.Bootstrap.Remark = answer.Message
+		if err := p.store(ctx, next); err != nil {
+			return err
+		}
+	}
 	if err := p.dropAnnotation(ctx, v1alpha1.AnnotationCutover); err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/decide"
 )
 
 // Clusters that move in from a server outside.
@@ -299,5 +300,25 @@ func TestAClusterGivesUpMovingInBeforeItHasFollowed(t *testing.T) {
 	}
 	if err := s.world.write(c.Status.Primary, 1); err != nil {
 		t.Error(err)
+	}
+}
+
+// TestARefusalIsStoredBeforeTheRequestIsRemoved: when the status write failed, nobody learned the answer.
+func TestARefusalIsStoredBeforeTheRequestIsRemoved(t *testing.T) {
+	c, obs := wellCluster()
+	c.Annotations = map[string]string{v1alpha1.AnnotationCutover: v1alpha1.CutoverStopWriters}
+	c.Status.Bootstrap = &v1alpha1.BootstrapStatus{Phase: v1alpha1.BootstrapFollowing, From: "old:6379"}
+	var failure error
+	p := reporting(t, c, obs, func(string) error { return failure })
+	for _, failure = range []error{errOperatorDied, nil} {
+		err := p.dropCutover(t.Context(), decide.Answer{Message: "too slow"})
+		stored := &v1alpha1.LockstepCluster{}
+		if err := p.Live.Get(t.Context(), p.key, stored); err != nil {
+			t.Fatal(err)
+		}
+		_, asked := stored.Annotations[v1alpha1.AnnotationCutover]
+		if remark := stored.Status.Bootstrap.Remark; asked != (failure != nil) || !asked && remark != "too slow" {
+			t.Errorf("the status write ends with %v and the answer with %v; still asked: %v, remark %q", failure, err, asked, remark)
+		}
 	}
 }
