@@ -19,6 +19,10 @@ import (
 // lookAgain is how often the cluster is asked how far the cutover is.
 const lookAgain = 200 * time.Millisecond
 
+// lateAnswer is how long to wait for an outcome once the annotation is gone. The operator may have
+// begun the cutover before somebody removed it, and gives that 11 seconds.
+const lateAnswer = 15 * time.Second
+
 var errNothingToCutOver = errors.New("this cluster follows no other server, so there is nothing to cut over: see spec.bootstrap.replicaOf")
 
 // cutover has a cluster that moves in take over the writes of the old server. The operator
@@ -46,12 +50,11 @@ func cutOver(ctx context.Context, c client.Client, key types.NamespacedName, sto
 		if err := ask(ctx, c, cluster, stopped); err != nil {
 			return err
 		}
-		if cluster, err = answered(ctx, c, key); err != nil {
-			return err
-		}
+	} else if !hasPrimary(cluster) {
+		fmt.Fprintf(stdout, "The cluster has left %s. Waiting for its primary; kubectl lockstep status %s tells why there is none.\n", cluster.Status.Bootstrap.From, cluster.Name)
 	}
-	if cluster.Status.Bootstrap.Phase != v1alpha1.BootstrapDone {
-		return fmt.Errorf("refused: %s", cluster.Status.Bootstrap.Remark)
+	if cluster, err = takenOver(ctx, c, key); err != nil {
+		return err
 	}
 	return printWhereTo(stdout, cluster)
 }
@@ -91,16 +94,32 @@ func ask(ctx context.Context, c client.Client, cluster *v1alpha1.LockstepCluster
 	return nil
 }
 
-// answered waits until the operator has removed the annotation, and reported why.
-func answered(ctx context.Context, c client.Client, key types.NamespacedName) (*v1alpha1.LockstepCluster, error) {
-	for {
+// hasPrimary reports whether an instance has taken the role, and is not only chosen for it.
+func hasPrimary(c *v1alpha1.LockstepCluster) bool {
+	return c.Status.Primary != "" && c.Status.Failover == nil
+}
+
+// takenOver waits until the cluster takes the writes. The error says why it is not going to.
+func takenOver(ctx context.Context, c client.Client, key types.NamespacedName) (*v1alpha1.LockstepCluster, error) {
+	for lastAsked := time.Now(); ; {
 		cluster, err := get(ctx, c, key)
 		if err != nil {
 			return nil, err
 		}
 		_, pending := cluster.Annotations[v1alpha1.AnnotationCutover]
-		if b := cluster.Status.Bootstrap; !pending && (b.Phase == v1alpha1.BootstrapDone && cluster.Status.Primary != "" || b.Remark != "") {
-			return cluster, nil
+		switch b := cluster.Status.Bootstrap; {
+		case b == nil:
+			return nil, errNothingToCutOver
+		case pending:
+			lastAsked = time.Now()
+		case b.Phase == v1alpha1.BootstrapDone:
+			if hasPrimary(cluster) {
+				return cluster, nil
+			}
+		case b.Remark != "":
+			return nil, fmt.Errorf("refused: %s", b.Remark)
+		case time.Since(lastAsked) >= lateAnswer:
+			return nil, fmt.Errorf("the annotation %s was removed without an answer, and the cluster still follows %s: see kubectl describe lsc %s, and run this command again", v1alpha1.AnnotationCutover, b.From, key.Name)
 		}
 		select {
 		case <-ctx.Done():

@@ -2,8 +2,11 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -99,4 +102,59 @@ func TestCutover(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestACutoverEndsOnlyWhenItsOutcomeIsKnown, in each state that the cluster passes through before.
+func TestACutoverEndsOnlyWhenItsOutcomeIsKnown(t *testing.T) {
+	state := func(phase v1alpha1.BootstrapPhase, primary string, failover *v1alpha1.FailoverProgress) *v1alpha1.LockstepCluster {
+		c := following(v1alpha1.ReasonInStep)
+		c.Status.Bootstrap.Phase, c.Status.Primary, c.Status.Failover = phase, primary, failover
+		if phase == v1alpha1.BootstrapDone {
+			c.Status.Bootstrap.Remark = "it refuses writes"
+		}
+		return c
+	}
+	unasked, done := state(v1alpha1.BootstrapFollowing, "demo-1", nil), state(v1alpha1.BootstrapDone, "demo-2", nil)
+	electing := state(v1alpha1.BootstrapDone, "", &v1alpha1.FailoverProgress{})
+	promoting := state(v1alpha1.BootstrapDone, "demo-1", &v1alpha1.FailoverProgress{})
+	for _, tt := range []struct {
+		name string
+		seen []*v1alpha1.LockstepCluster // one for each look; the last one stays
+		says string
+	}{
+		{"it is run again before there is a primary", []*v1alpha1.LockstepCluster{electing, electing, promoting, done}, "Done: demo-2 takes"},
+		{"somebody removes the annotation", []*v1alpha1.LockstepCluster{unasked}, "was removed without an answer"},
+		{"somebody removes it too late", []*v1alpha1.LockstepCluster{unasked, unasked, unasked, electing, done}, "Done: demo-2 takes"},
+		{"the cluster is replaced by another", []*v1alpha1.LockstepCluster{unasked, {}}, "follows no other server"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+				defer cancel()
+				var out strings.Builder
+				err := cutOver(ctx, &scripted{seen: tt.seen}, demo, false, &out)
+				if said := fmt.Sprint(&out, err); !strings.Contains(said, tt.says) {
+					t.Errorf("%q is missing in\n%s", tt.says, said)
+				}
+			})
+		})
+	}
+}
+
+// scripted is an API server that shows one state of a cluster after the other.
+type scripted struct {
+	client.Client
+	seen []*v1alpha1.LockstepCluster
+}
+
+func (s *scripted) Get(_ context.Context, _ client.ObjectKey, into client.Object, _ ...client.GetOption) error {
+	s.seen[0].DeepCopyInto(into.(*v1alpha1.LockstepCluster))
+	if len(s.seen) > 1 {
+		s.seen = s.seen[1:]
+	}
+	return nil
+}
+
+func (*scripted) Patch(context.Context, client.Object, client.Patch, ...client.PatchOption) error {
+	return nil
 }
