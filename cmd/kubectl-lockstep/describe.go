@@ -11,11 +11,18 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
+// operatorGone is how long an operator, which gives a sign every minute, may be silent. Operators allow
+// each other the same, which leaves room for differences between clocks.
+const operatorGone = 3 * time.Minute
+
 // describe prints a cluster's status for people.
-func describe(out io.Writer, c *v1alpha1.LockstepCluster) error {
+func describe(out io.Writer, c *v1alpha1.LockstepCluster, now time.Time) error {
 	w := tabwriter.NewWriter(out, 0, 4, 2, ' ', 0)
 	st := c.Status
 	fmt.Fprintf(w, "Cluster:\t%s/%s\n", c.Namespace, c.Name)
+	if warning := outdated(c, now); warning != "" {
+		fmt.Fprintf(w, "Warning:\t%s\n", warning)
+	}
 	fmt.Fprintf(w, "Status:\t%s\n", orDash(string(st.Phase)))
 	fmt.Fprintf(w, "Primary:\t%s\n", orDash(st.Primary))
 	fmt.Fprintf(w, "Epoch:\t%d\n", st.Epoch)
@@ -39,6 +46,17 @@ func describe(out io.Writer, c *v1alpha1.LockstepCluster) error {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", condition.Type, condition.Status, condition.Reason, strings.ReplaceAll(condition.Message, "\n", " "))
 	}
 	return w.Flush()
+}
+
+// outdated says why the status may not describe the present; empty when nothing suggests that.
+func outdated(c *v1alpha1.LockstepCluster, now time.Time) string {
+	switch st := c.Status; {
+	case st.OperatorSeenAt != nil && now.Sub(st.OperatorSeenAt.Time) > operatorGone:
+		return fmt.Sprintf("the operator %s was last seen %v ago, and what follows may be as old: check that it runs", st.Operator, now.Sub(st.OperatorSeenAt.Time).Round(time.Second))
+	case st.ObservedGeneration < c.Generation:
+		return "the operator has not seen the last change of the spec, so what follows is older: if that lasts, check that it runs"
+	}
+	return ""
 }
 
 // accessInWords says who may connect, and where the password is.

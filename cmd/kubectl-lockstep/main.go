@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -66,7 +67,7 @@ func status(ctx context.Context, args []string, stdout, stderr io.Writer) error 
 	if err != nil {
 		return err
 	}
-	return describe(stdout, cluster)
+	return describe(stdout, cluster, time.Now())
 }
 
 func get(ctx context.Context, c client.Reader, key types.NamespacedName) (*v1alpha1.LockstepCluster, error) {
