@@ -23,31 +23,60 @@ const listenFirst = 10 * time.Second
 // nextOutdated is the next pod to replace; nil while there is none, or while
 // something has to come back first.
 func (s situation) nextOutdated() *PodDeletion {
+	if i := slices.IndexFunc(s.obs.Members, s.outdatedBeforeItRan); i >= 0 {
+		return &PodDeletion{s.obs.Members[i].Name, s.obs.Members[i].Pod.UID, DeleteOutdated}
+	}
 	var outdated, updated []Member
+	oneLingers := false
 	for _, m := range s.obs.Members {
-		if !m.Wanted {
-			continue
-		}
-		if m.Pod.Deleting || s.ready(m) && leaving(m) || m.Pod.State == PodMissing || m.Pod.State == PodUnknown {
+		switch {
+		case !m.Wanted:
+		case lingers(m):
+			oneLingers = true
+		case m.Pod.Deleting || s.ready(m) && leaving(m) || m.Pod.State == PodMissing || m.Pod.State == PodUnknown:
 			return nil
-		}
-		if m.Pod.Outdated {
+		case m.Pod.Outdated:
 			outdated = append(outdated, m)
-		} else {
+		default:
 			updated = append(updated, m)
 		}
 	}
-	if slices.ContainsFunc(updated, s.stuck) {
-		return s.outdatedWithoutPrimary(outdated) // what the spec asks for does not start
+	if s.specFails() {
+		return s.outdatedWithoutPrimary(outdated)
 	}
 	if i := slices.IndexFunc(outdated, s.mayRepair); i >= 0 {
 		return &PodDeletion{outdated[i].Name, outdated[i].Pod.UID, DeleteOutdated}
 	}
 	notReady := func(m Member) bool { return !s.ready(m) }
-	if s.status.Failover != nil || slices.ContainsFunc(updated, notReady) {
+	if oneLingers || s.status.Failover != nil || slices.ContainsFunc(updated, notReady) {
 		return s.outdatedWithoutPrimary(outdated)
 	}
 	return s.nextInTurn(outdated)
+}
+
+// outdatedBeforeItRan reports whether an outdated pod is stuck before its first container has run. It waits for no
+// other pod: nothing is lost with it, and an election may lack only this instance.
+func (s situation) outdatedBeforeItRan(m Member) bool {
+	return m.Wanted && m.Pod.Outdated && !m.Pod.Deleting && m.Pod.State == PodPending && s.stuck(m)
+}
+
+// lingers reports whether a deleted pod stays for as long as its node is silent, which may be for ever.
+func lingers(m Member) bool { return m.Pod.Deleting && m.Pod.NodeLost }
+
+// specFails reports whether what the spec asks for does not start: such a pod is stuck, and none runs. If one
+// runs, the other's trouble is its own, such as a volume that is tied to a dead node.
+func (s situation) specFails() bool {
+	fails := false
+	for _, m := range s.obs.Members {
+		switch {
+		case !m.Wanted || m.Pod.Outdated || m.Pod.Deleting:
+		case s.stuck(m):
+			fails = true
+		case s.up(m) && !m.Pod.Upgrade:
+			return false
+		}
+	}
+	return fails
 }
 
 // nextInTurn is the next pod to replace when all new pods are ready.
@@ -129,10 +158,12 @@ func (s situation) relinks(m Member) bool {
 func (s situation) stuck(m Member) bool { return s.failing(m) || m.Pod.Unschedulable != "" }
 
 // failing reports whether an instance's container does not start or does not stay.
-// Hearing it while it loads its data proves nothing: loading may be what ends it.
-func (s situation) failing(m Member) bool {
-	up := m.View.Heard(s.now, s.silence) && m.View.Status.Loading == nil
-	return m.Pod.Trouble != "" && !up
+func (s situation) failing(m Member) bool { return m.Pod.Trouble != "" && !s.up(m) }
+
+// up reports whether an instance's server has started. Hearing it while it loads its data proves
+// nothing: loading may be what ends it.
+func (s situation) up(m Member) bool {
+	return m.View.Heard(s.now, s.silence) && m.View.Status.Loading == nil
 }
 
 // mayRepair reports whether to replace the pod of an outdated instance out of turn. That is so for one in

@@ -32,6 +32,18 @@ func silent(m *Member, since time.Duration) {
 	m.View.HeardAt, m.View.LostAt = ago(since), ago(since)
 }
 
+// neverStarted is an instance whose pod is stuck before its first container has run.
+func neverStarted(m *Member, trouble, unschedulable string) {
+	m.Pod.State, m.Pod.IP, m.Pod.Trouble, m.Pod.Unschedulable = PodPending, "", trouble, unschedulable
+	m.View = View{ConfirmedAt: testNow}
+}
+
+// terminatesForEver is an instance whose pod was deleted after its node had died.
+func terminatesForEver(m *Member) {
+	m.Pod.Deleting, m.Pod.NodeLost = true, true
+	silent(m, time.Minute)
+}
+
 // failedOver has lost demo-3 as its primary so long ago, and demo-2 does not follow the new one yet.
 func failedOver(since time.Duration) func(*v1alpha1.LockstepCluster, *Observation) {
 	return func(c *v1alpha1.LockstepCluster, o *Observation) {
@@ -190,6 +202,35 @@ func TestWhichPodAnUpdateReplacesNext(t *testing.T) {
 				o.Members[i].Pod.State, o.Members[i].Pod.IP, o.Members[i].View = PodPending, "", View{ConfirmedAt: testNow}
 			}
 		}, "demo-1"},
+		{"a rollback replaces a pod without an image while that of the primary terminates on a dead node", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			outdated(o, "demo-1", "demo-3")
+			lost(o)
+			terminatesForEver(&o.Members[0])
+			neverStarted(&o.Members[1], "ImagePullBackOff", "")
+		}, "demo-2"},
+		{"and while no node is found for the next pod of the primary", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			outdated(o, "demo-1", "demo-3")
+			lost(o)
+			neverStarted(&o.Members[0], "", "0/3 nodes are available")
+			neverStarted(&o.Members[1], "ImagePullBackOff", "")
+		}, "demo-2"},
+		{"a rollback replaces a pod that crash-loops while that of the primary terminates on a dead node", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			outdated(o, "demo-1", "demo-3")
+			lost(o)
+			terminatesForEver(&o.Members[0])
+			crashLooping(&o.Members[1])
+		}, "demo-2"},
+		{"and while no node is found for the next one, since another pod shows that the spec starts", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			outdated(o, "demo-1", "demo-3")
+			lost(o)
+			neverStarted(&o.Members[0], "", "0/3 nodes are available")
+			crashLooping(&o.Members[1])
+		}, "demo-2"},
+		{"a pod that terminates on a dead node keeps the healthy ones, and is not deleted again", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			outdated(o)
+			terminatesForEver(&o.Members[1])
+			neverStarted(&o.Members[1], "ImagePullBackOff", "")
+		}, ""},
 		{"a rollback ends an election for which too few are there", func(c *v1alpha1.LockstepCluster, o *Observation) {
 			electing(c)
 			outdated(o, "demo-3")
