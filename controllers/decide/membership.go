@@ -157,7 +157,11 @@ func (s situation) surplusPod() string {
 		switch {
 		case m.Wanted || m.Pod.State == PodMissing || m.Pod.State == PodUnknown:
 			continue
-		case m.Voter || m.Name == s.status.Primary || m.Pod.Deleting:
+		case m.Voter || m.Name == s.status.Primary:
+			return ""
+		case lingers(m) || m.Pod.Deleting && m.Pod.State == PodEnded:
+			continue // it may stay for ever, and the next one would count in the disruption budget meanwhile
+		case m.Pod.Deleting:
 			return ""
 		}
 		return m.Name

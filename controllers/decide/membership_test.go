@@ -48,3 +48,26 @@ func TestAVoterThatIsScaledAwayIsNotLeftBackedOffWhileThereIsNoPrimary(t *testin
 		t.Errorf("it deletes %v, and the data with it", d)
 	}
 }
+
+// TestAPodThatCannotGoDoesNotKeepTheNextSurplusOne, which ran on without a vote and counted in the disruption budget.
+func TestAPodThatCannotGoDoesNotKeepTheNextSurplusOne(t *testing.T) {
+	for _, tt := range []struct {
+		name   string
+		change func(last *Member)
+		goesOn bool
+	}{
+		{"one that is ending is waited for", func(m *Member) { m.Pod.Deleting = true }, false},
+		{"not one on a dead node", terminatesForEver, true},
+		{"nor one that has ended, and that a finalizer keeps", func(m *Member) { m.Pod.Deleting, m.Pod.State = true, PodEnded }, true},
+		{"but one that still votes", func(m *Member) { terminatesForEver(m); m.Voter = true }, false},
+	} {
+		c, o := wellCluster()
+		for n := 4; n <= 5; n++ {
+			o.Members = append(o.Members, with(follower(n), func(m *Member) { m.Wanted, m.Voter = false, false }))
+		}
+		tt.change(&o.Members[4])
+		if d := Decide(c, o, testNow).DeletePod; (d != nil) != tt.goesOn || d != nil && d.Name != "demo-4" {
+			t.Errorf("%s: it deletes %v", tt.name, d)
+		}
+	}
+}
