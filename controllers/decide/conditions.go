@@ -477,7 +477,11 @@ func (s situation) reconciling(others []metav1.Condition) metav1.Condition {
 	}
 	switch {
 	case surplus > 0 || missing > 0:
-		return condition(kind, true, v1alpha1.ReasonScaling, "%d pods to be made, %d to be removed", missing, surplus)
+		message := fmt.Sprintf("%d pods to be made, %d to be removed", missing, surplus)
+		if waits := s.shrinkingWaits(); waits != "" {
+			message += "; " + waits
+		}
+		return condition(kind, true, v1alpha1.ReasonScaling, "%s", message)
 	case meta.IsStatusConditionTrue(others, v1alpha1.ConditionRollingUpdate):
 		return condition(kind, true, v1alpha1.ReasonUpdating, "pods are being replaced")
 	case !s.allReady() || s.status.Failover != nil:

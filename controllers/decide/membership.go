@@ -44,12 +44,20 @@ func (s situation) newVoter() string {
 	return ""
 }
 
-// surplusVoter is the next instance to leave the voters.
-func (s situation) surplusVoter() string {
+// nextToLeave is the next instance to leave the voters, now or later.
+func (s situation) nextToLeave() (Member, bool) {
 	for _, m := range slices.Backward(s.obs.Members) {
 		if m.Voter && !m.Wanted && m.Name != s.status.Primary {
-			return m.Name
+			return m, true
 		}
+	}
+	return Member{}, false
+}
+
+// surplusVoter is the instance that leaves the voters now; empty when there is none.
+func (s situation) surplusVoter() string {
+	if m, ok := s.nextToLeave(); ok && !s.writesNeed(m) {
+		return m.Name
 	}
 	return ""
 }

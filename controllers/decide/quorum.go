@@ -30,7 +30,8 @@ func (s situation) wantedSync() int {
 	if d.Mode != v1alpha1.DurabilityQuorum || s.movesIn() {
 		return 0
 	}
-	voters := len(s.status.Voters) - oneIf(s.surplusVoter() != "") // those that stay
+	_, oneLeaves := s.nextToLeave()
+	voters := len(s.status.Voters) - oneIf(oneLeaves) // those that stay
 	if d.MinSyncReplicas != nil {
 		return min(int(*d.MinSyncReplicas), max(1, voters-1))
 	}
@@ -49,7 +50,7 @@ func (s situation) syncTerms() *instance.SyncTerms {
 	if want > max(promised, in.Replicas) && s.linkedVoters() < want {
 		want = in.Replicas // clients would wait for replicas that do not exist
 	}
-	return s.syncTermsOf(max(promised, want), in.Instances)
+	return s.syncTermsOf(max(promised, want), s.surplusVoter(), in.Instances)
 }
 
 func (s situation) linkedVoters() int {
@@ -60,14 +61,45 @@ func (s situation) linkedVoters() int {
 	return n
 }
 
-// syncTermsOf names the voters that count, without the primary and without one that is about to
-// leave. known are those that count now: this operator may not have heard all of them yet.
-func (s situation) syncTermsOf(replicas int, known []string) *instance.SyncTerms {
+// writesNeed reports whether a voter that is to leave has to stay for now, because too few others are linked to hold
+// the writes. It need not be linked itself: after a change of primary none is, and an unheard one may well be.
+//
+// A primary that has stopped counting on it never does so again. Its removal from the voters may be on the way to
+// the API server by then, and elections would overlook the writes that it had acknowledged since.
+func (s situation) writesNeed(leaver Member) bool {
+	if s.status.SyncReplicas == 0 || !s.acting() {
+		return false
+	}
+	in, st := s.primary.View.Status.Sync, leaver.View.Status
+	if in == nil || st != nil && !slices.Contains(in.Instances, st.InstanceID) {
+		return false
+	}
+	return s.linkedVoters()-oneIf(s.linked(leaver)) < s.wantedSync()
+}
+
+// shrinkingWaits says for whom the next voter waits before it leaves; empty when it does not.
+func (s situation) shrinkingWaits() string {
+	leaver, ok := s.nextToLeave()
+	if !ok || !s.writesNeed(leaver) {
+		return ""
+	}
+	var awaited []string
+	for _, m := range s.obs.Members {
+		if m.Wanted && m.Name != s.status.Primary && !s.linked(m) {
+			awaited = append(awaited, m.Name)
+		}
+	}
+	return fmt.Sprintf("%s stays until %d other replicas can hold the writes; not linked to %s: %s",
+		leaver.Name, s.wantedSync(), s.status.Primary, strings.Join(awaited, ", "))
+}
+
+// syncTermsOf names the voters that count, without the primary and without the one that leaves,
+// if any. known are those that count now: this operator may not have heard all of them yet.
+func (s situation) syncTermsOf(replicas int, leaves string, known []string) *instance.SyncTerms {
 	t := &instance.SyncTerms{Replicas: replicas}
 	if replicas == 0 {
 		return t
 	}
-	leaves := s.surplusVoter()
 	unheard, heard := 0, map[string]bool{}
 	for _, m := range s.obs.Members {
 		st := m.View.Status
@@ -82,7 +114,7 @@ func (s situation) syncTermsOf(replicas int, known []string) *instance.SyncTerms
 			t.Instances = append(t.Instances, st.InstanceID)
 		}
 	}
-	if s.leaverUnheard() && len(t.Instances) >= replicas {
+	if s.neverHeard(leaves) && len(t.Instances) >= replicas {
 		known = nil // one of them may be its own, and the others are enough
 	}
 	for _, id := range known {
@@ -95,21 +127,21 @@ func (s situation) syncTermsOf(replicas int, known []string) *instance.SyncTerms
 	return t
 }
 
-// leaverUnheard reports whether a voter is about to leave whose ID this operator does not know.
-func (s situation) leaverUnheard() bool {
-	m, leaves := s.obs.Member(s.surplusVoter())
-	return leaves && m.View.Status == nil
+// neverHeard reports whether there is an instance of this name whose ID this operator does not know.
+func (s situation) neverHeard(name string) bool {
+	m, exists := s.obs.Member(name)
+	return exists && m.View.Status == nil
 }
 
 // FirstSyncTerms are those with which a new primary begins: what was promised, or what the spec
-// asks for if it is the first one that takes writes.
+// asks for if it is the first one that takes writes. A voter that is to leave counts too: writes may need it.
 func FirstSyncTerms(c *v1alpha1.LockstepCluster, obs Observation) *instance.SyncTerms {
 	s := situation{cluster: c, status: &c.Status, obs: obs}
 	replicas := int(c.Status.SyncReplicas)
 	if f := c.Status.Failover; f != nil && (f.From == "" || f.Reason == v1alpha1.FailoverCutover) {
 		replicas = max(replicas, s.wantedSync())
 	}
-	return s.syncTermsOf(replicas, nil)
+	return s.syncTermsOf(replicas, "", nil)
 }
 
 func sameSync(in *instance.Sync, want *instance.SyncTerms) bool {
@@ -161,8 +193,8 @@ func (s situation) heldWithout() bool {
 		return false
 	}
 	// An ID of which the operator has not heard could be that of the one that leaves.
-	terms := s.syncTerms()
-	return !s.leaverUnheard() || slices.Equal(terms.Instances, s.syncTermsOf(terms.Replicas, nil).Instances)
+	terms, leaves := s.syncTerms(), s.surplusVoter()
+	return !s.neverHeard(leaves) || slices.Equal(terms.Instances, s.syncTermsOf(terms.Replicas, leaves, nil).Instances)
 }
 
 // mayLose returns why an election could lose acknowledged writes; empty when it cannot, when

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
@@ -316,5 +317,50 @@ func TestQuorumSatisfied(t *testing.T) {
 				t.Errorf("%+v", got)
 			}
 		})
+	}
+}
+
+// TestAVoterStaysWhileWritesNeedIt: with demo-2 down, scaling to two stopped all writes until it was back.
+func TestAVoterStaysWhileWritesNeedIt(t *testing.T) {
+	both, one := []string{"id-demo-2", "id-demo-3"}, []string{"id-demo-2"}
+	for _, tt := range []struct {
+		name   string
+		change func(o *Observation)
+		counts []string
+	}{
+		{"it alone is linked", func(*Observation) {}, both},
+		{"it has not linked to a new primary yet", func(o *Observation) { o.Members[2].View.Status.Upstream = nil }, both},
+		{"a new operator has heard neither yet", func(o *Observation) { o.Members[1].View, o.Members[2].View = View{}, View{} }, both},
+		{"the other one is back", func(o *Observation) { o.Members[1] = follower(2) }, one},
+		{"once it does not count, it never does again: its removal may be on the way to the API server", func(o *Observation) {
+			sync := o.Members[0].View.Status.Sync
+			sync.Instances, sync.Settled = one, false
+		}, one},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			c, o := quorumCluster()
+			c.Spec.Instances, o.Members[2].Wanted = 2, false
+			silent(&o.Members[1], time.Minute)
+			tt.change(&o)
+			o.Members[0].View.SyncTold = ToldSync{} // so that the terms are told in any case
+			d := Decide(c, o, testNow)
+			if d.Voters != nil || d.DeletePod != nil || !slices.Equal(d.Terms.Sync.Instances, tt.counts) {
+				t.Errorf("voters %v, deletes %v, and %v count", d.Voters, d.DeletePod, d.Terms.Sync.Instances)
+			}
+			SetConditions(c, o, d, nil, testNow)
+			said := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReconciling).Message
+			if strings.Contains(said, "demo-3 stays") != (len(tt.counts) == 2) || len(tt.counts) == 2 && !strings.HasSuffix(said, ": demo-2") {
+				t.Errorf("it says: %s", said)
+			}
+		})
+	}
+}
+
+// TestANewPrimaryCountsOnAVoterThatIsToLeave: none is linked yet, so nobody knows whether the others are enough.
+func TestANewPrimaryCountsOnAVoterThatIsToLeave(t *testing.T) {
+	c, o := quorumCluster()
+	c.Spec.Instances, o.Members[2].Wanted = 2, false
+	if got := FirstSyncTerms(c, o).Instances; !slices.Equal(got, []string{"id-demo-2", "id-demo-3"}) {
+		t.Errorf("%v count", got)
 	}
 }
