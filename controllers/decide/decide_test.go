@@ -800,3 +800,45 @@ func TestMembership(t *testing.T) {
 		})
 	}
 }
+
+// TestAPersonMayNameThePrimaryThatCameBackEmpty: in a cluster of one there is no other name, and that was ignored.
+func TestAPersonMayNameThePrimaryThatCameBackEmpty(t *testing.T) {
+	for _, tt := range []struct {
+		name, id  string
+		instances int
+		named     bool
+		want      StepKind
+	}{
+		{"its pod was replaced", "new", 1, true, StepElect},
+		{"only its process was, and has found no data", "id-demo-1", 1, true, StepElect},
+		{"nobody has named it", "new", 1, false, StepWait},
+		{"replicas have the data", "new", 3, true, StepWait},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			c, o := wellCluster()
+			c.Spec.Failover.Automatic = ptr(false)
+			c.Status.Voters, o.Members = c.Status.Voters[:tt.instances], o.Members[:tt.instances]
+			if tt.named {
+				c.Annotations = map[string]string{v1alpha1.AnnotationSwitchover: "demo-1"}
+			}
+			lost(&o)
+			v := &o.Members[0].View
+			v.HeardAt, v.ConfirmedAt = ago(time.Millisecond), testNow
+			v.Status = &instance.Status{
+				InstanceID: tt.id, BootID: "new", Role: instance.RoleUnassigned,
+				History: instance.History{ReplicationID: "X"}, Offset: ptr(int64(0)), Keys: ptr(int64(0)),
+			}
+			step := Decide(c, o, testNow).Step
+			if step.Kind != tt.want || strings.Contains(step.Message, "=demo-1") != (tt.instances == 1 && !tt.named) {
+				t.Fatalf("%s, %s: %s", step.Kind, step.Why, step.Message)
+			}
+			if step.Kind == StepElect {
+				c = Elected(c, step, o, testNow)
+				v.Status.Epoch = step.Epoch
+				if step = Decide(c, o, testNow).Step; step.Kind != StepCommit || step.Choice.Name != "demo-1" {
+					t.Errorf("the election goes on with %s, %s: %s", step.Kind, step.Why, step.Message)
+				}
+			}
+		})
+	}
+}

@@ -225,6 +225,14 @@ func (s situation) electAutomatically(reason v1alpha1.FailoverReason, since time
 		// it its role back.
 		return s.elect(reason, s.status.Primary, since)
 	}
+	if s.backWithoutRival() {
+		if s.switchoverTarget() == s.status.Primary {
+			return s.elect(v1alpha1.FailoverSwitchover, s.status.Primary, since)
+		}
+		return Step{Kind: StepWait, Why: WhyDisabled, Message: fmt.Sprintf(
+			"%s is back, perhaps without its data, no instance in touch can offer more, and spec.failover.automatic is false: to go on with what is left, annotate the cluster with %s=%s",
+			s.status.Primary, v1alpha1.AnnotationSwitchover, s.status.Primary)}
+	}
 	return Step{Kind: StepWait, Why: WhyDisabled, Message: fmt.Sprintf(
 		"%s is lost (%s) and spec.failover.automatic is false: annotate the cluster with %s=INSTANCE to promote another one, or bring %s back",
 		s.status.Primary, reason, v1alpha1.AnnotationSwitchover, s.status.Primary)}
@@ -237,9 +245,20 @@ func (s situation) automatic() bool {
 
 // restartedIsBest reports whether no other instance has more data than the restarted primary. Most of
 // the time its replicas have as much.
-func (s situation) restartedIsBest() bool {
+func (s situation) restartedIsBest() bool { return s.mostData() == s.status.Primary }
+
+// backWithoutRival reports whether another process answers in the primary's place, and no other instance could take
+// over with more. Only then does the primary's own name count in the annotation, which may be from before the loss.
+func (s situation) backWithoutRival() bool {
+	v, best := s.primary.View, s.mostData()
+	return s.up(s.primary) && v.Status.BootID != s.status.PrimaryBootID && (best == "" || best == s.status.Primary)
+}
+
+// mostData is the eligible instance with the most data, among equals the one in the primary's place; empty when
+// none is eligible.
+func (s situation) mostData() string {
 	ballot := s.ballot(s.nextEpoch(), s.status.Primary, s.status.Primary)
 	ballot.OnlyTarget = false
-	best, _, ok := ballot.choose(s.obs.Members, s.now, false)
-	return ok && best.Name == s.status.Primary
+	best, _, _ := ballot.choose(s.obs.Members, s.now, false)
+	return best.Name
 }
