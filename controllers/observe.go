@@ -293,7 +293,7 @@ func (o *observer) podFacts(ctx context.Context, c *v1alpha1.LockstepCluster, na
 	copying := p.State == decide.PodPending && name != c.Status.Primary
 	p.Outdated = p.Outdated || copying && desired.CopiesOtherData(pod, c)
 	for _, s := range serverStatuses(pod) {
-		p.EndedContainers = endedContainers(s)
+		p.EndedContainers, p.Ready = endedContainers(s), s.Ready
 		p.Trouble, p.CrashLoops, p.BackedOff = trouble(s), crashLoops(s), backedOff(s)
 	}
 	for _, s := range pod.Status.InitContainerStatuses {

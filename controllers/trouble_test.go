@@ -155,3 +155,15 @@ func TestWhyAPodHasEnded(t *testing.T) {
 		}
 	}
 }
+
+// The operator replaces a cluster of one that it cannot reach only if the kubelet does not find it serving.
+func TestAPodIsReadyWhenTheKubeletSaysSo(t *testing.T) {
+	c, _ := wellCluster()
+	o := observer{now: func() time.Time { return testNow }}
+	for _, ready := range []bool{false, true} {
+		pod := &corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: desired.ContainerName, Ready: ready}}}}
+		if got, err := o.podFacts(t.Context(), c, "demo-1", objects{pods: map[string]*corev1.Pod{"demo-1": pod}}); err != nil || got.Ready != ready {
+			t.Errorf("the container is ready: %t; the pod is %+v (%v)", ready, got, err)
+		}
+	}
+}

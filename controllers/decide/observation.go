@@ -100,7 +100,9 @@ type Pod struct {
 	Deleting     bool // asked to end; also when it is Missing and its process is still heard
 	// Finalizers keep the pod in the API after its end, until whoever has set them takes them off.
 	Finalizers []string
-	Outdated   bool // differs from what the spec asks for in a way that needs a new pod
+	// Ready: the kubelet finds that its server has a role and serves it.
+	Ready    bool
+	Outdated bool // differs from what the spec asks for in a way that needs a new pod
 	// Upgrade: it is outdated although the spec has not changed since the pod was
 	// made, so the operator has.
 	Upgrade bool

@@ -172,7 +172,14 @@ func (s situation) up(m Member) bool {
 // it, and its volume stays. Without a volume the pod holds the data, which may be the only copy while no
 // primary acts.
 func (s situation) mayRepair(m Member) bool {
-	return m.Pod.State == PodPending || s.stuck(m) && (m.Claim != ClaimEphemeral || s.acting() || s.alone())
+	return m.Pod.State == PodPending || s.stuck(m) && (m.Claim != ClaimEphemeral || s.acting() || s.alone()) || s.aloneOutOfReach(m)
+}
+
+// aloneOutOfReach reports whether the only instance has no role, and gets none because the operator cannot reach it.
+// No primary will ever act, for which its pod could wait. One that serves is left alone: if the fault is not in the
+// pod, the next one would get no role.
+func (s situation) aloneOutOfReach(m Member) bool {
+	return s.alone() && m.Claim.HasVolume() && !m.Pod.Ready && !m.Pod.NodeLost && !m.View.Heard(s.now, s.silence) && s.listenedTo(m)
 }
 
 // listenedTo reports whether the operator has listened to an instance for long enough.

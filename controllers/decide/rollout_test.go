@@ -44,6 +44,16 @@ func terminatesForEver(m *Member) {
 	silent(m, time.Minute)
 }
 
+// aloneAndUnreached is a cluster of one whose outdated pod runs, and has not answered the operator since it was made.
+func aloneAndUnreached(change func(*Member)) func(*v1alpha1.LockstepCluster, *Observation) {
+	return func(c *v1alpha1.LockstepCluster, o *Observation) {
+		c.Status.Voters, o.Members = []string{"demo-1"}, o.Members[:1]
+		outdated(o)
+		o.Members[0].View = View{TryingSince: ago(time.Minute), Failure: instance.FailureTimeout, ConfirmedAt: testNow}
+		change(&o.Members[0])
+	}
+}
+
 // failedOver has lost demo-3 as its primary so long ago, and demo-2 does not follow the new one yet.
 func failedOver(since time.Duration) func(*v1alpha1.LockstepCluster, *Observation) {
 	return func(c *v1alpha1.LockstepCluster, o *Observation) {
@@ -231,6 +241,11 @@ func TestWhichPodAnUpdateReplacesNext(t *testing.T) {
 			terminatesForEver(&o.Members[1])
 			neverStarted(&o.Members[1], "ImagePullBackOff", "")
 		}, ""},
+		{"a rollback repairs a cluster of one that the operator cannot reach", aloneAndUnreached(func(*Member) {}), "demo-1"},
+		{"not while it serves: its next pod might never get the role", aloneAndUnreached(func(m *Member) { m.Pod.Ready = true }), ""},
+		{"not before it has had time to answer", aloneAndUnreached(func(m *Member) { m.View.TryingSince = ago(3 * time.Second) }), ""},
+		{"not when its data would go with it", aloneAndUnreached(func(m *Member) { m.Claim = ClaimEphemeral }), ""},
+		{"not when its node is what is silent", aloneAndUnreached(func(m *Member) { m.Pod.NodeLost = true }), ""},
 		{"a rollback ends an election for which too few are there", func(c *v1alpha1.LockstepCluster, o *Observation) {
 			electing(c)
 			outdated(o, "demo-3")
