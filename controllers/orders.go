@@ -38,10 +38,12 @@ func (p *pass) changePods(ctx context.Context) error {
 			failures = append(failures, err)
 		}
 	}
-	if d := p.decision.DeletePod; d != nil && d.Reason == decide.DeleteOutdated {
-		failures = append(failures, p.deleteOutdatedPod(ctx, *d))
-	} else if d != nil {
-		failures = append(failures, p.deletePod(ctx, *d))
+	if d := p.decision.DeletePod; d != nil {
+		may, err := p.mayDelete(ctx, *d)
+		if may {
+			err = p.deletePod(ctx, *d)
+		}
+		failures = append(failures, err)
 	}
 	if answer := p.decision.DropSwitchover; answer != nil {
 		failures = append(failures, p.dropSwitchover(ctx, *answer))
@@ -53,6 +55,18 @@ func (p *pass) changePods(ctx context.Context) error {
 		failures = append(failures, p.dropAcceptedLoss(ctx))
 	}
 	return errors.Join(failures...)
+}
+
+// mayDelete keeps a pod that may still serve while its successor could not be made, could not start, or might
+// lock a user out. The volume of a pod in back-off keeps the users.
+func (p *pass) mayDelete(ctx context.Context, d decide.PodDeletion) (bool, error) {
+	switch {
+	case d.Reason != decide.DeleteOutdated && d.Reason != decide.DeleteBackedOff:
+		return true, nil
+	case !p.configured(), d.Reason == decide.DeleteOutdated && !p.decidedOnPresentUsers():
+		return false, nil
+	}
+	return p.rehearsePod(ctx, d.Name)
 }
 
 // configured reports whether the configuration and the certificates that a new pod mounts have been stored.
@@ -190,17 +204,6 @@ func (p *pass) createPod(ctx context.Context, name string) error {
 	p.noteOf(name, "PodCreated", "CreatePod", "created pod %s", name)
 	p.warnOfAdditions(pod)
 	return nil
-}
-
-// deleteOutdatedPod leaves the pod alone while its successor could not be made, could not start, or might lock a user out.
-func (p *pass) deleteOutdatedPod(ctx context.Context, d decide.PodDeletion) error {
-	if !p.configured() || !p.decidedOnPresentUsers() {
-		return nil
-	}
-	if accepted, err := p.rehearsePod(ctx, d.Name); !accepted {
-		return err
-	}
-	return p.deletePod(ctx, d)
 }
 
 func (p *pass) deletePod(ctx context.Context, d decide.PodDeletion) error {

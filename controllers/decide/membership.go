@@ -133,7 +133,9 @@ func (s situation) podToDelete() *PodDeletion {
 		if m.Pod.State == PodEnded && !m.Pod.Deleting && !m.Pod.Rejected {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteEnded}
 		}
-		if !s.acting() && s.hasToRun(m) && m.Pod.BackedOff && !m.Pod.Deleting && m.Claim.HasVolume() {
+	}
+	for _, m := range s.obs.Members {
+		if !s.acting() && s.hasToRun(m) && m.Pod.BackedOff && !m.Pod.Deleting && m.Claim.HasVolume() && !s.successorFails(m) {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteBackedOff}
 		}
 	}
@@ -145,6 +147,15 @@ func (s situation) podToDelete() *PodDeletion {
 		return &PodDeletion{m.Name, m.Pod.UID, DeleteSurplus}
 	}
 	return s.nextOutdated()
+}
+
+// successorFails reports whether an instance would get another kind of pod than it has, and one that does not start
+// here, or that waits for its turn after another cluster. The kubelet at least tries the present one again.
+func (s situation) successorFails(m Member) bool {
+	if m.Pod.Outdated {
+		return s.specFails()
+	}
+	return m.Pod.Upgrade
 }
 
 // primaryLeaves reports whether the primary still acts, but is about to end. The others then keep their

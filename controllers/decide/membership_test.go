@@ -71,3 +71,28 @@ func TestAPodThatCannotGoDoesNotKeepTheNextSurplusOne(t *testing.T) {
 		}
 	}
 }
+
+// TestAPodInBackOffIsKeptWhileItsSuccessorWouldNotStart: the kubelet starts the old one again, and the new one never.
+func TestAPodInBackOffIsKeptWhileItsSuccessorWouldNotStart(t *testing.T) {
+	for _, tt := range []struct {
+		name   string
+		change func(o *Observation)
+		want   DeletionReason // empty: no pod is deleted
+	}{
+		{"the update is stuck", func(o *Observation) { outdated(o, "demo-2") }, ""},
+		{"it waits for another cluster, in which an upgrade of the operator fails", func(o *Observation) { o.Members[0].Pod.Upgrade = true }, ""},
+		{"another new pod runs", func(o *Observation) { outdated(o, "demo-2", "demo-3") }, DeleteBackedOff},
+		{"its successor is the same as itself", func(o *Observation) { outdated(o, "demo-1", "demo-2") }, DeleteBackedOff},
+		{"a pod that has ended comes first, since it waits for no configuration", func(o *Observation) { o.Members[2].Pod.State = PodEnded }, DeleteEnded},
+	} {
+		c, o := wellCluster()
+		lost(&o)
+		crashLooping(&o.Members[0])
+		o.Members[0].Pod.BackedOff = true
+		neverStarted(&o.Members[1], "ImagePullBackOff", "")
+		tt.change(&o)
+		if d := Decide(c, o, testNow).DeletePod; (d == nil) != (tt.want == "") || d != nil && d.Reason != tt.want {
+			t.Errorf("%s: it deletes %v", tt.name, d)
+		}
+	}
+}

@@ -1,0 +1,35 @@
+package controllers
+
+import (
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/tools/events"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+
+	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/controllers/desired"
+)
+
+func TestAPodInBackOffStaysUntilItsSuccessorHasAConfiguration(t *testing.T) {
+	for _, stored := range []bool{false, true} {
+		c, obs := wellCluster()
+		pod := desired.Pod(c, "demo-1", desired.PodInputs{})
+		kube := fake.NewClientBuilder().WithScheme(testScheme()).WithObjects(pod).Build()
+		p := &pass{
+			Reconciler: &Reconciler{Options: Options{Client: kube, Events: events.NewFakeRecorder(1)}},
+			c:          c, obs: obs, memory: &memory{applied: map[string]appliedObject{}},
+			decision: decide.Decision{DeletePod: &decide.PodDeletion{Name: pod.Name, UID: string(pod.UID), Reason: decide.DeleteBackedOff}},
+		}
+		if stored {
+			p.memory.applied["ConfigMap/"+desired.ConfigMap(c).Name] = appliedObject{}
+		}
+		if err := p.changePods(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if err := kube.Get(t.Context(), client.ObjectKeyFromObject(pod), &corev1.Pod{}); (err != nil) != stored {
+			t.Errorf("the configuration is stored: %t; looking for the pod: %v", stored, err)
+		}
+	}
+}
