@@ -53,6 +53,13 @@ func (t *turns) noteFailing(cluster types.NamespacedName, failing bool, generati
 	}
 }
 
+// isBroken reports whether the update has left the holder with a pod that does not start.
+func (t *turns) isBroken() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.broken
+}
+
 // give ends the cluster's turn, if it has it.
 func (t *turns) give(cluster types.NamespacedName) {
 	t.mu.Lock()
@@ -63,7 +70,8 @@ func (t *turns) give(cluster types.NamespacedName) {
 }
 
 // awaitTurn ignores pods that are outdated only because the operator has changed,
-// until it is the cluster's turn.
+// until it is the cluster's turn. A pod that needs repair does not wait, unless the new ones are
+// known not to start: this operator may be the rollback that cures it.
 func (p *pass) awaitTurn(obs *decide.Observation) {
 	upgrades, failing := false, false
 	for _, m := range obs.Members {
@@ -83,8 +91,9 @@ func (p *pass) awaitTurn(obs *decide.Observation) {
 		return
 	}
 	obs.UpdatesAfter = holder.String()
-	for i := range obs.Members {
-		if obs.Members[i].Pod.Upgrade {
+	broken := p.turns.isBroken()
+	for i, m := range obs.Members {
+		if m.Pod.Upgrade && (broken || !decide.NeedsRepair(p.c, *obs, m, p.Now())) {
 			obs.Members[i].Pod.Outdated = false
 		}
 	}

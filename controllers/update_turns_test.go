@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 )
@@ -145,5 +146,45 @@ func TestAnEditThatConcernsNoPodDoesNotBringAnUpgradeForward(t *testing.T) {
 		if got := desired.MadeFromPresentSpec(pod, c); got != want {
 			t.Errorf("%s counts as made from the present spec: %v, want %v", name, got, want)
 		}
+	}
+}
+
+// upgraded has an operator look at a cluster whose pods are all of another version, but for what change does to demo-2.
+func upgraded(r *Reconciler, c *v1alpha1.LockstepCluster, change func(*decide.Member)) decide.Observation {
+	_, obs := wellCluster()
+	for i := range obs.Members {
+		obs.Members[i].Pod.Outdated, obs.Members[i].Pod.Upgrade = true, true
+	}
+	change(&obs.Members[1])
+	p := &pass{Reconciler: r, key: client.ObjectKeyFromObject(c), c: c, memory: &memory{}}
+	p.awaitTurn(&obs)
+	return obs
+}
+
+func clusterNamed(name string) *v1alpha1.LockstepCluster {
+	c, _ := wellCluster()
+	c.Name = name
+	return c
+}
+
+func untouched(*decide.Member) {}
+
+func crashing(m *decide.Member) { m.Pod.Trouble, m.View = crashLoop, decide.View{} }
+
+func replacedAndCrashing(m *decide.Member) {
+	crashing(m)
+	m.Pod.Outdated, m.Pod.Upgrade = false, false
+}
+
+// TestABrokenPodWaitsForNoOtherCluster: after a rollback of the operator, a cluster that was down waited for healthy ones.
+func TestABrokenPodWaitsForNoOtherCluster(t *testing.T) {
+	r := &Reconciler{Options: Options{Now: func() time.Time { return testNow }}}
+	upgraded(r, clusterNamed("a"), untouched)
+	if m := upgraded(r, clusterNamed("b"), crashing).Members; !m[1].Pod.Outdated || m[0].Pod.Outdated || m[2].Pod.Outdated {
+		t.Errorf("to be replaced: %t, %t, %t; want the second one only", m[0].Pod.Outdated, m[1].Pod.Outdated, m[2].Pod.Outdated)
+	}
+	upgraded(r, clusterNamed("a"), replacedAndCrashing)
+	if upgraded(r, clusterNamed("b"), crashing).Members[1].Pod.Outdated {
+		t.Error("it is replaced by a pod that is known not to start")
 	}
 }

@@ -215,6 +215,12 @@ func (s situation) onlyPrimaryOutdated() bool {
 	return !s.alone()
 }
 
+// NeedsRepair reports whether an instance cannot become ready with the pod that it has.
+func NeedsRepair(c *v1alpha1.LockstepCluster, obs Observation, m Member, now time.Time) bool {
+	s := newSituation(c, obs, now)
+	return s.stuck(m) || s.aloneOutOfReach(m)
+}
+
 // AllReady reports whether every instance that the spec asks for serves its role.
 func AllReady(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) bool {
 	return newSituation(c, obs, now).allReady()
