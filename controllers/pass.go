@@ -165,7 +165,9 @@ func (p *pass) look(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p.awaitTurn(&obs)
+	if err := p.awaitTurn(ctx, &obs); err != nil {
+		return err
+	}
 	obs.Self.Ending = p.changes.isEnding()
 	p.obs, p.objects = obs, objects
 	p.obs.Handover, p.obs.Yielded, p.obs.Cutover = p.memory.handover, p.memory.yielded, p.memory.cutover

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -31,6 +32,36 @@ type turns struct {
 	generation int64
 	// broken: the update has left the holder with a pod that does not start. Others would fare no better.
 	broken bool
+	// resumed: this operator has looked for a cluster that was broken under the last leader.
+	resumed bool
+}
+
+// resume gives the turn back to a cluster whose status says that the upgrade fails there. It looks once, under
+// the lock: a cluster that is deleted meanwhile then gives the turn up afterwards, and does not keep it for ever.
+func (t *turns) resume(ctx context.Context, caches client.Reader, now time.Time) error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.resumed {
+		return nil
+	}
+	list := &v1alpha1.LockstepClusterList{}
+	if err := caches.List(ctx, list); err != nil {
+		return fmt.Errorf("list clusters: %w", err)
+	}
+	t.resumed = true
+	for i := range list.Items {
+		if c := &list.Items[i]; upgradeFailed(c) {
+			t.holder, t.since, t.ready, t.generation, t.broken = client.ObjectKeyFromObject(c), now, true, c.Generation, true
+			break
+		}
+	}
+	return nil
+}
+
+// upgradeFailed reports whether a cluster was broken when its status was written, and has the same spec still.
+func upgradeFailed(c *v1alpha1.LockstepCluster) bool {
+	update := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionRollingUpdate)
+	return update != nil && update.Reason == v1alpha1.ReasonUpgradeFails && update.ObservedGeneration == c.Generation && c.DeletionTimestamp == nil
 }
 
 // take returns the cluster whose turn it is, and reports whether it is this one's.
@@ -44,13 +75,14 @@ func (t *turns) take(cluster types.NamespacedName, ready bool, generation int64,
 }
 
 // noteFailing records whether an updated pod of a cluster does not start. That is the update's fault only if
-// everything ran before, and nobody has changed the spec since.
-func (t *turns) noteFailing(cluster types.NamespacedName, failing bool, generation int64) {
+// everything ran before, and nobody has changed the spec since. It reports whether it is.
+func (t *turns) noteFailing(cluster types.NamespacedName, failing bool, generation int64) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.holder == cluster {
 		t.broken = failing && t.ready && generation == t.generation
 	}
+	return t.holder == cluster && t.broken
 }
 
 // isBroken reports whether the update has left the holder with a pod that does not start.
@@ -72,23 +104,28 @@ func (t *turns) give(cluster types.NamespacedName) {
 // awaitTurn ignores pods that are outdated only because the operator has changed,
 // until it is the cluster's turn. A pod that needs repair does not wait, unless the new ones are
 // known not to start: this operator may be the rollback that cures it.
-func (p *pass) awaitTurn(obs *decide.Observation) {
+func (p *pass) awaitTurn(ctx context.Context, obs *decide.Observation) error {
 	upgrades, failing := false, false
 	for _, m := range obs.Members {
 		upgrades = upgrades || m.Wanted && m.Pod.Upgrade
 		failing = failing || m.Wanted && !m.Pod.Outdated && m.Pod.Trouble != ""
 	}
-	p.turns.noteFailing(p.key, failing, p.c.Generation)
+	if upgrades || upgradeFailed(p.c) {
+		if err := p.turns.resume(ctx, p.Client, p.Now()); err != nil {
+			return err
+		}
+	}
+	obs.UpgradeFails = p.turns.noteFailing(p.key, failing, p.c.Generation)
 	ready := decide.AllReady(p.c, *obs, p.Now())
 	if !upgrades {
 		if ready {
 			p.turns.give(p.key)
 		}
-		return
+		return nil
 	}
 	holder, mine := p.turns.take(p.key, ready, p.c.Generation, p.Now())
 	if mine {
-		return
+		return nil
 	}
 	obs.UpdatesAfter = holder.String()
 	broken := p.turns.isBroken()
@@ -97,6 +134,7 @@ func (p *pass) awaitTurn(obs *decide.Observation) {
 			obs.Members[i].Pod.Outdated = false
 		}
 	}
+	return nil
 }
 
 // notePresentSpec notes on the pods that they are what the present spec asks for. Without that, every edit that

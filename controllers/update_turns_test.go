@@ -15,9 +15,15 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/desired"
 )
 
+// leaderOf is an operator that has just begun to lead, and finds these clusters.
+func leaderOf(now *time.Time, stored ...client.Object) *Reconciler {
+	kube := fake.NewClientBuilder().WithScheme(testScheme()).WithObjects(stored...).Build()
+	return &Reconciler{Options: Options{Client: kube, Now: func() time.Time { return *now }}}
+}
+
 func TestAnUpgradeOfTheOperatorUpdatesOneClusterAfterTheOther(t *testing.T) {
 	now := testNow
-	r := &Reconciler{Options: Options{Now: func() time.Time { return now }}}
+	r := leaderOf(&now)
 	// updates says whether a cluster's pods are replaced, and for whom it waits.
 	updates := func(name string, outdated, upgrade bool) (replaced bool, waitsFor string) {
 		c, obs := wellCluster()
@@ -26,7 +32,9 @@ func TestAnUpgradeOfTheOperatorUpdatesOneClusterAfterTheOther(t *testing.T) {
 			obs.Members[i].Pod.Outdated, obs.Members[i].Pod.Upgrade = outdated, upgrade
 		}
 		p := &pass{Reconciler: r, key: types.NamespacedName{Namespace: "default", Name: name}, c: c, memory: &memory{}}
-		p.awaitTurn(&obs)
+		if err := p.awaitTurn(t.Context(), &obs); err != nil {
+			t.Fatal(err)
+		}
 		return obs.Members[1].Pod.Outdated, obs.UpdatesAfter
 	}
 	for _, step := range []struct {
@@ -69,7 +77,7 @@ func TestAnImageThatNobodyCanPullReachesOneClusterOnly(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			now := testNow
-			r := &Reconciler{Options: Options{Now: func() time.Time { return now }}}
+			r := leaderOf(&now)
 			turn := func(name string, generation int64, change func(replica *decide.Member)) (waitsFor string) {
 				c, obs := wellCluster()
 				c.Name, c.Generation = name, generation
@@ -78,7 +86,9 @@ func TestAnImageThatNobodyCanPullReachesOneClusterOnly(t *testing.T) {
 				}
 				change(&obs.Members[1])
 				p := &pass{Reconciler: r, key: types.NamespacedName{Namespace: "default", Name: name}, c: c, memory: &memory{}}
-				p.awaitTurn(&obs)
+				if err := p.awaitTurn(t.Context(), &obs); err != nil {
+					t.Fatal(err)
+				}
 				return obs.UpdatesAfter
 			}
 			turn("a", 1, func(m *decide.Member) {
@@ -150,14 +160,16 @@ func TestAnEditThatConcernsNoPodDoesNotBringAnUpgradeForward(t *testing.T) {
 }
 
 // upgraded has an operator look at a cluster whose pods are all of another version, but for what change does to demo-2.
-func upgraded(r *Reconciler, c *v1alpha1.LockstepCluster, change func(*decide.Member)) decide.Observation {
+func upgraded(t *testing.T, r *Reconciler, c *v1alpha1.LockstepCluster, change func(*decide.Member)) decide.Observation {
 	_, obs := wellCluster()
 	for i := range obs.Members {
 		obs.Members[i].Pod.Outdated, obs.Members[i].Pod.Upgrade = true, true
 	}
 	change(&obs.Members[1])
 	p := &pass{Reconciler: r, key: client.ObjectKeyFromObject(c), c: c, memory: &memory{}}
-	p.awaitTurn(&obs)
+	if err := p.awaitTurn(t.Context(), &obs); err != nil {
+		t.Fatal(err)
+	}
 	return obs
 }
 
@@ -178,13 +190,44 @@ func replacedAndCrashing(m *decide.Member) {
 
 // TestABrokenPodWaitsForNoOtherCluster: after a rollback of the operator, a cluster that was down waited for healthy ones.
 func TestABrokenPodWaitsForNoOtherCluster(t *testing.T) {
-	r := &Reconciler{Options: Options{Now: func() time.Time { return testNow }}}
-	upgraded(r, clusterNamed("a"), untouched)
-	if m := upgraded(r, clusterNamed("b"), crashing).Members; !m[1].Pod.Outdated || m[0].Pod.Outdated || m[2].Pod.Outdated {
+	r := leaderOf(&testNow)
+	upgraded(t, r, clusterNamed("a"), untouched)
+	if m := upgraded(t, r, clusterNamed("b"), crashing).Members; !m[1].Pod.Outdated || m[0].Pod.Outdated || m[2].Pod.Outdated {
 		t.Errorf("to be replaced: %t, %t, %t; want the second one only", m[0].Pod.Outdated, m[1].Pod.Outdated, m[2].Pod.Outdated)
 	}
-	upgraded(r, clusterNamed("a"), replacedAndCrashing)
-	if upgraded(r, clusterNamed("b"), crashing).Members[1].Pod.Outdated {
+	upgraded(t, r, clusterNamed("a"), replacedAndCrashing)
+	if upgraded(t, r, clusterNamed("b"), crashing).Members[1].Pod.Outdated {
 		t.Error("it is replaced by a pod that is known not to start")
+	}
+}
+
+// TestTheNextLeaderKnowsThatAnUpgradeFails: each change of leader gave the bad image to one more cluster.
+func TestTheNextLeaderKnowsThatAnUpgradeFails(t *testing.T) {
+	now := testNow
+	a, b, first := clusterNamed("a"), clusterNamed("b"), leaderOf(&now)
+	upgraded(t, first, a, untouched)
+	decide.SetConditions(a, upgraded(t, first, a, replacedAndCrashing), decide.Decision{}, nil, now)
+
+	for _, order := range []string{"the broken one first", "the other one first"} {
+		now = testNow
+		next := leaderOf(&now, a.DeepCopy(), b.DeepCopy())
+		if order == "the other one first" && upgraded(t, next, b, untouched).UpdatesAfter != "default/a" {
+			t.Errorf("%s: it does not wait", order)
+		}
+		upgraded(t, next, a, replacedAndCrashing)
+		now = now.Add(longestTurn)
+		if upgraded(t, next, b, untouched).UpdatesAfter != "default/a" {
+			t.Errorf("%s: the other one waits only for a while", order)
+		}
+		upgraded(t, next, a, crashing) // the operator was rolled back, so the pod is of another version
+		if waitsFor := upgraded(t, next, b, untouched).UpdatesAfter; waitsFor != "" {
+			t.Errorf("%s: after a rollback the other one waits for %s without end", order, waitsFor)
+		}
+	}
+
+	now = testNow
+	a.Generation++
+	if waitsFor := upgraded(t, leaderOf(&now, a.DeepCopy()), b, untouched).UpdatesAfter; waitsFor != "" {
+		t.Errorf("the other one waits for %s, whose spec has changed since", waitsFor)
 	}
 }

@@ -112,6 +112,7 @@ const (
 	ReasonReplacingPods = "ReplacingPods"
 	ReasonUpdateWaiting = "WaitingForReplica"
 	ReasonUpdateLater   = "WaitingForOtherCluster"
+	ReasonUpgradeFails  = "UpgradeFails" // as long as it stands, the operator updates no other cluster to its version
 
 	// CertificateValid
 	ReasonCertificateShown   = "CertificateShown"

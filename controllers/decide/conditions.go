@@ -278,6 +278,10 @@ func (s situation) rollingUpdate() metav1.Condition {
 			awaited = append(awaited, m.Name)
 		}
 	}
+	if s.obs.UpgradeFails {
+		return condition(kind, true, v1alpha1.ReasonUpgradeFails,
+			"the operator was upgraded, and a new pod does not start: other clusters wait until it does; mend what the condition Stalled says, or take the upgrade back")
+	}
 	if len(outdated) == 0 && s.obs.UpdatesAfter != "" {
 		return condition(kind, false, v1alpha1.ReasonUpdateLater, "the operator was upgraded and updates one cluster after the other: %s comes first", s.obs.UpdatesAfter)
 	}

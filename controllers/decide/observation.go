@@ -30,6 +30,9 @@ type Observation struct {
 	// UpdatesAfter is the cluster that is updated to the operator's version before this
 	// one; empty when there is none to wait for.
 	UpdatesAfter string
+	// UpgradeFails: the update to the operator's version has left this cluster with a pod
+	// that does not start, so the others wait.
+	UpgradeFails bool
 	Users        Users
 }
 
