@@ -20,6 +20,9 @@ const (
 	AnnotationGeneration = "lockstep.dev/generation"
 	// AnnotationMadeFor on a volume claim is the UID of the LockstepCluster for which the operator made it.
 	AnnotationMadeFor = "lockstep.dev/made-for"
+	// AnnotationGrowth on a volume claim says since when it has asked for a larger size, as in
+	// "20Gi since 2026-07-01T12:00:00Z". Kubernetes notes that only once the storage begins.
+	AnnotationGrowth = "lockstep.dev/growth"
 	// AnnotationConfigHash on a pod is the hash of the configuration file that
 	// it was started with.
 	AnnotationConfigHash = "lockstep.dev/config-hash"

@@ -77,3 +77,31 @@ func TestWhichPodIsReplacedSoThatItsVolumeGrows(t *testing.T) {
 		t.Error("a pod without a volume claim is replaced")
 	}
 }
+
+// TestAGrowthThatNobodyBeginsIsNoticed: without a resizer the claim gets no condition, so the growth counted as done,
+// and the size could not be taken back.
+func TestAGrowthThatNobodyBeginsIsNoticed(t *testing.T) {
+	for who, asked := range map[string]string{"the operator asks": "1Gi", "somebody else has asked": "5Gi"} {
+		t.Run(who, func(t *testing.T) {
+			now := time.Now()
+			cluster := sample(t, "lockstep_v1alpha1_lockstepcluster.yaml")
+			claim := Claim(cluster, "demo-1")
+			claim.Annotations, claim.Spec.VolumeName = nil, "volume"
+			claim.Spec.Resources.Requests[corev1.ResourceStorage] = resource.MustParse(asked)
+			claim.Status.Capacity = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}
+			for _, size := range []string{"5Gi", "2Gi"} {
+				cluster.Spec.Storage.Size = resource.MustParse(size)
+				if claim = GrowTo(cluster, claim, now); claim == nil || claim.Spec.Resources.Requests.Storage().String() != size {
+					t.Fatalf("for %s the claim becomes %v", size, claim)
+				}
+				if why := FailsToGrow(claim, now.Add(time.Minute)); why != "" {
+					t.Errorf("%s fails after a minute: %s", size, why)
+				}
+				now = now.Add(growsWithin)
+				if again := GrowTo(cluster, claim, now); again != nil || FailsToGrow(claim, now) == "" {
+					t.Fatalf("%s does not fail after %v; the claim becomes %v", size, growsWithin, again)
+				}
+			}
+		})
+	}
+}
