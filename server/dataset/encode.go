@@ -17,8 +17,7 @@ func Encode(enc *rdb.Encoder, e store.Entry, used rdb.Access) {
 	enc.Entry(shapeOf(e), e.Key(), at, used)
 	encodeValue(enc, e)
 	if timed {
-		for next := timeNotes(enc, e.Key(), e.Hash()); !next(); {
-		}
+		encodeTimes(enc, e.Key(), e.Hash())
 	}
 	if e.Type() == store.TypeStream {
 		for next := producerNotes(enc, e.Key(), e.Stream()); !next(); {

@@ -96,16 +96,20 @@ func elements(e store.Entry) (count, weight int) {
 }
 
 func hashParts(enc *rdb.Encoder, e store.Entry) func(n int) bool {
-	times := timesOf{key: bytes.Clone(e.Key())}
 	f := e.Freeze(func(field store.Element) {
 		enc.String(field.Name)
 		enc.String(field.Value)
-		if field.ExpireAt != 0 {
-			times.add(field.Name, field.ExpireAt)
-		}
 	})
+	f.KeepTimes()
+	times := newTimeNotes(enc, e.Key())
 	enc.Count(uint64(f.Len()))
-	return func(n int) bool { return f.More(n) && times.write(enc) }
+	return func(n int) bool {
+		if !f.More(n) || !f.MoreTimes(n, times.add) {
+			return false
+		}
+		times.flush()
+		return true
+	}
 }
 
 func timedHashParts(enc *rdb.Encoder, e store.Entry) func(n int) bool {

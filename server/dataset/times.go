@@ -26,52 +26,44 @@ const (
 
 var errTimesNote = errors.New("a note about the times of fields is damaged")
 
-// timeNotes returns a function that writes the next note about a hash, and reports whether
-// it was the last one. key and h have to stay as they are.
-func timeNotes(enc *rdb.Encoder, key []byte, h store.HashView) (next func() (done bool)) {
-	written, all := 0, h.TimedLen()
-	return func() bool {
-		if written == all {
-			return true
-		}
-		note := appendSized(nil, key)
-		end := min(written+timesPerNote, all)
-		h.EachTime(written, func(field []byte, at int64) bool {
-			note = binary.LittleEndian.AppendUint64(appendSized(note, field), uint64(at))
-			written++
-			return written < end && len(note)-len(key) < bytesPerNote
-		})
-		enc.Buf = rdb.AppendAux(enc.Buf, timesNote, string(note))
-		enc.Raw(nil) // hands over what is enough
-		return written == all
+// timeNotes writes the notes about one hash, after its last field. It holds one note at a time.
+type timeNotes struct {
+	enc    *rdb.Encoder
+	note   []byte
+	head   int // bytes of the key in note
+	fields int // in note
+}
+
+func newTimeNotes(enc *rdb.Encoder, key []byte) *timeNotes {
+	note := appendSized(nil, key)
+	return &timeNotes{enc: enc, note: note, head: len(note)}
+}
+
+func (t *timeNotes) add(field []byte, at int64) {
+	t.note = binary.LittleEndian.AppendUint64(appendSized(t.note, field), uint64(at))
+	if t.fields++; t.fields == timesPerNote || len(t.note)-t.head >= bytesPerNote {
+		t.flush()
 	}
 }
 
-// timesOf collects the times of a hash that is spelled in parts: they follow its last field.
-type timesOf struct {
-	key   []byte
-	notes [][]byte
-	last  int // fields in the last note
-}
-
-func (t *timesOf) add(field []byte, at int64) {
-	if t.last == 0 || t.last == timesPerNote || len(t.notes[len(t.notes)-1])-len(t.key) >= bytesPerNote {
-		t.notes, t.last = append(t.notes, appendSized(nil, t.key)), 0
+// flush writes the note that is begun, if there is one.
+func (t *timeNotes) flush() {
+	if t.fields == 0 {
+		return
 	}
-	note := &t.notes[len(t.notes)-1]
-	*note = binary.LittleEndian.AppendUint64(appendSized(*note, field), uint64(at))
-	t.last++
+	t.enc.Buf = rdb.AppendAux(t.enc.Buf, timesNote, string(t.note))
+	t.enc.Raw(nil) // hands over what is enough
+	t.note, t.fields = t.note[:t.head], 0
 }
 
-// write writes the next note, and reports whether it was the last one.
-func (t *timesOf) write(enc *rdb.Encoder) (done bool) {
-	if len(t.notes) == 0 {
+// encodeTimes writes all notes about a hash at once.
+func encodeTimes(enc *rdb.Encoder, key []byte, h store.HashView) {
+	times := newTimeNotes(enc, key)
+	h.EachTime(0, func(field []byte, at int64) bool {
+		times.add(field, at)
 		return true
-	}
-	enc.Buf = rdb.AppendAux(enc.Buf, timesNote, string(t.notes[0]))
-	enc.Raw(nil) // hands over what is enough
-	t.notes = t.notes[1:]
-	return len(t.notes) == 0
+	})
+	times.flush()
 }
 
 func appendSized(dst, p []byte) []byte {

@@ -135,7 +135,7 @@ func (c *Cut) Enough() { c.enough = true }
 func (c *Cut) Kept() int { return c.ks.arena.loans.queued }
 
 // Settled is about how many bytes of the Go heap hold the names of elements that have changed ahead of the walk
-// through a large collection.
+// through a large collection, and the times that such fields had.
 func (c *Cut) Settled() int { return c.ks.arena.objects.settled }
 
 // Withheld is about how many bytes of MemoryStats.Used would be free without the active cut: collections

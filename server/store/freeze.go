@@ -16,7 +16,7 @@ type Frozen struct {
 	object       uint32
 	orphaned     bool // no entry refers to the object any more
 	withheld     int  // bytes that would be free if it were not frozen
-	settledBytes int  // about what settled takes
+	settledBytes int  // about what settled takes, and the lost times of a frozenTimes
 
 	// Of a hash, a set or a sorted set.
 	length  int
@@ -27,6 +27,7 @@ type Frozen struct {
 	begun   bool                // of a sorted set: the walk has left out or emitted all from this one on
 	score   float64
 	member  []byte
+	times   *frozenTimes // of a hash; nil: they are not kept
 
 	list   *listObject
 	stream *Stream
@@ -106,6 +107,9 @@ func (f *Frozen) Thaw() {
 	delete(o.frozen, f.object)
 	o.withheld -= f.withheld
 	o.settled -= f.settledBytes
+	if f.times != nil {
+		o.settled -= f.times.walk.settledBytes
+	}
 	if f.orphaned {
 		o.remove(f.object)
 	}
@@ -132,7 +136,7 @@ func (f *Frozen) More(n int) (done bool) {
 	case *timedDict:
 		f.walkTable(&obj.members, n)
 	case *sortedSet:
-		f.walkRanking(obj, n)
+		f.walkRanking(&obj.ranking, &obj.members, n, f.emit)
 	}
 	return f.done
 }
@@ -207,22 +211,25 @@ func (f *Frozen) changing(m *members, hash uint64, name []byte, h handle, stays 
 
 // walkRanking goes from the highest score to the lowest. A Redis that loads the snapshot then
 // adds each member in front of the others, which is its fastest case.
-func (f *Frozen) walkRanking(z *sortedSet, n int) {
-	rank := z.ranking.count
+func (f *Frozen) walkRanking(r *ranking, m *members, n int, emit func(Element)) {
+	if f.done {
+		return
+	}
+	rank := r.count
 	if f.begun {
-		rank = z.ranking.rank(f.score, f.member)
+		rank = r.rank(f.score, f.member)
 	}
 	n = min(n, rank)
 	var last item
-	z.ranking.walk(rank-1, n, true, func(it item) bool {
+	r.walk(rank-1, n, true, func(it item) bool {
 		last = it
-		if name := z.members.name(it.member); !f.skip(name) {
-			f.emit(Element{Name: name, Score: it.score})
+		if name := m.name(it.member); !f.skip(name) {
+			emit(Element{Name: name, Score: it.score})
 		}
 		return true
 	})
 	if n > 0 {
-		f.begun, f.score, f.member = true, last.score, append(f.member[:0], z.members.name(last.member)...)
+		f.begun, f.score, f.member = true, last.score, append(f.member[:0], m.name(last.member)...)
 	}
 	f.done = n == rank
 }

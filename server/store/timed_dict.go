@@ -109,6 +109,9 @@ func (t *timedDict) setTimeIf(field []byte, at int64, change func(was int64, fou
 	if at != 0 {
 		var s spot
 		score := scoreOfField(b)
+		if walk := t.timesWalk(); walk != nil {
+			walk.scoring(keyOf(b), nil, score)
+		}
 		t.times.find(&s, score, keyOf(b))
 		t.times.insert(&s, item{score, h})
 	}
@@ -116,6 +119,9 @@ func (t *timedDict) setTimeIf(field []byte, at int64, change func(was int64, fou
 
 // unlist takes the field at b, which has a time, out of the ranking.
 func (t *timedDict) unlist(b []byte) {
+	if walk := t.timesWalk(); walk != nil {
+		walk.leaving(keyOf(b), scoreOfField(b))
+	}
 	var s spot
 	t.times.find(&s, scoreOfField(b), keyOf(b))
 	t.times.remove(&s)
