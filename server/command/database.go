@@ -50,7 +50,8 @@ func runFlushDB(c *Call) {
 	if !parseFlush(c) {
 		return
 	}
-	c.empty(c.DB)
+	c.emptying(c.DB)
+	c.DB.Clear()
 	c.flushed()
 	c.ForceEffect()
 	c.Out.OK()
@@ -64,19 +65,20 @@ func runFlushAll(c *Call) {
 		c.FlushingAll()
 	}
 	for i := range c.Keyspace.Databases() {
-		c.empty(c.Keyspace.DB(i))
+		c.emptying(c.Keyspace.DB(i))
 	}
+	c.Keyspace.FlushAll() // during a snapshot each Clear would look at all databases
 	c.flushed()
 	c.ForceEffect()
 	c.Out.OK()
 }
 
-func (c *Call) empty(db *store.DB) {
+// emptying is called before a database loses its keys.
+func (c *Call) emptying(db *store.DB) {
 	if c.Emptied != nil {
 		c.Emptied(db.Index())
 	}
 	c.Changed(db.Len())
-	db.Clear()
 }
 
 func (c *Call) flushed() {

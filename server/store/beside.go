@@ -15,12 +15,12 @@ func (k *Keyspace) Beside() []*DB {
 // TakeBeside replaces the contents of all databases by those of Beside, which then has none. Memory
 // is given back as after FlushAll.
 func (k *Keyspace) TakeBeside() {
+	old := make([]*space, len(k.dbs))
 	for i, db := range k.Beside() {
-		old := k.dbs[i].space
-		k.dbs[i].space = db.space
-		k.discard(old)
+		old[i], k.dbs[i].space = k.dbs[i].space, db.space
 	}
 	k.beside = nil
+	k.discard(old...)
 }
 
 // DropBeside removes what Beside has got.

@@ -148,33 +148,6 @@ func (k *Keyspace) Withheld() int {
 	return k.arena.objects.withheld + k.cut.cleared
 }
 
-// detach keeps a space that no database refers to any more. Nobody counts the bytes of each space, so it
-// takes a share of all, by samples. That is exact when no other database has keys.
-func (c *Cut) detach(s *space) {
-	k, own := c.ks, s.weigh()
-	all := own
-	for _, db := range k.dbs {
-		all += db.space.weigh()
-	}
-	stats, entries := s.stats(), max(0, k.Entries()-k.Withheld())
-	s.cut.detached = true
-	s.cut.bytes = stats.Table + stats.Index + int(float64(entries)*own/max(1, all))
-	c.cleared += s.cut.bytes
-}
-
-// weigh estimates how many bytes the entries of a space take.
-func (s *space) weigh() float64 {
-	const samples = 64
-	if s.table.count == 0 {
-		return 0
-	}
-	sum := 0
-	for n := range uint64(samples) {
-		sum += Entry{s.ks.arena, s.table.random(mix(n))}.Size()
-	}
-	return float64(sum) / samples * float64(s.table.count)
-}
-
 // release lets go of a value that is not emitted any further.
 func (c *Cut) release(p part) {
 	if p.frozen != nil {

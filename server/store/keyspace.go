@@ -78,9 +78,11 @@ func (k *Keyspace) Swap(i, j int) {
 // FlushAll removes every key of every database (FLUSHALL). Memory is given
 // back by later calls of Step, and by those that add keys.
 func (k *Keyspace) FlushAll() {
-	for _, db := range k.dbs {
-		db.Clear()
+	old := make([]*space, len(k.dbs))
+	for i, db := range k.dbs {
+		old[i], db.space = db.space, k.newSpace()
 	}
+	k.discard(old...)
 }
 
 // Close gives all memory back to the operating system. Nothing reached from
@@ -157,15 +159,33 @@ const (
 	mergeCost = 1
 )
 
-// discard frees a space that no database refers to any more, as soon as no cut needs it.
-func (k *Keyspace) discard(s *space) {
-	if s.cut.waiting {
-		k.cut.detach(s)
-		return
+// discard frees spaces that no database refers to any more, as soon as no cut needs them. A caller that has
+// several passes them at once, see Cut.detach.
+func (k *Keyspace) discard(spaces ...*space) {
+	var needed []*space
+	for _, s := range spaces {
+		switch {
+		case s.cut.waiting:
+			needed = append(needed, s)
+		case s.table.buckets > 0 || s.timed != nil:
+			k.doomed = append(k.doomed, s)
+		}
 	}
-	if s.table.buckets > 0 || s.timed != nil {
-		k.doomed = append(k.doomed, s)
+	if len(needed) > 0 {
+		k.cut.detach(needed)
 	}
+}
+
+// appendFilled appends the spaces of the databases that have keys, also of those of Beside.
+func (k *Keyspace) appendFilled(spaces []*space) []*space {
+	for _, dbs := range [][]*DB{k.dbs, k.beside} {
+		for _, db := range dbs {
+			if db.Len() > 0 {
+				spaces = append(spaces, db.space)
+			}
+		}
+	}
+	return spaces
 }
 
 // reap frees at least one bucket, and up to about budget entries, of a doomed

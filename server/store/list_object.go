@@ -395,6 +395,7 @@ func (l *listObject) Release(budget int) (cost int, done bool) {
 		if l.arena.capacity(h) > maxSlab {
 			cost += dropCost
 		}
+		l.held -= l.arena.capacity(h)
 		l.arena.free(h)
 	}
 	return cost, l.first == l.last

@@ -21,7 +21,7 @@ type Object interface {
 	Clone() Object
 	// Release gives back what the object holds, piece by piece: about budget
 	// pieces (units of Keyspace.Step) a call, returning what it did and whether
-	// that was all. Nothing else is called once Release has been.
+	// that was all. Once Release has been called, only Size is, for what is left.
 	Release(budget int) (cost int, done bool)
 }
 

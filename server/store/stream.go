@@ -160,6 +160,7 @@ func (s *Stream) Release(budget int) (cost int, done bool) {
 			return cost, false
 		}
 		at := s.nodes.last()
+		s.nodeBytes -= int(s.nodes.val(at).room)
 		s.ks.arena.free(s.nodes.val(at).h)
 		s.nodes.remove(at)
 	}
