@@ -4,16 +4,16 @@ package store
 // table refers to an entry, entries can simply be moved together. Among them lie
 // blocks of collections, which say whose they are.
 
-// compact empties one sparse span into others of its class and returns what that
-// cost in units of Step; 0 means that there is nothing worth doing.
-func (k *Keyspace) compact() (cost int) {
+// compact empties one sparse span into others of its class, as far as the budget goes, and returns
+// what that cost in units of Step; 0 means that there is nothing worth doing.
+func (k *Keyspace) compact(budget int) (cost int) {
 	if len(k.doomed) > 0 || len(k.arena.objects.orphans) > 0 {
 		// Tables that are being taken down cannot be searched.
 		return 0
 	}
 	for range numClasses {
 		if id, ok := k.arena.sparse(uint8(k.compactFrom)); ok {
-			return k.evacuate(id)
+			return k.evacuate(id, budget)
 		}
 		k.compactFrom = (k.compactFrom + 1) % numClasses
 	}
@@ -44,23 +44,44 @@ func (a *arena) sparse(class uint8) (id uint32, ok bool) {
 	return id, lowest < per
 }
 
-// evacuate moves all blocks of a span elsewhere and releases it.
-func (k *Keyspace) evacuate(id uint32) (cost int) {
+// evacuate moves all blocks of a span elsewhere and releases it. It stops early when the search for
+// their databases has taken the budget: the moves alone take less than a millisecond, the search can take a second.
+func (k *Keyspace) evacuate(id uint32, budget int) (cost int) {
 	a := k.arena
 	sp := a.span(id)
 	a.dropPartial(sp) // so that nothing is put into it
 	chunk, i := id/spansPerChunk, int(id%spansPerChunk)
 	size := int(classSize[sp.class])
+	k.owners.cost = 0
 	for block := range int(sp.fresh) {
 		offset := i*spanSize + block*size
-		if a.chunks[chunk][offset] != 0 {
-			k.relocate(makeHandle(chunk, offset), sp.class, size)
-			cost += moveCost
+		if a.chunks[chunk][offset] == 0 {
+			continue
 		}
+		if k.owners.cost >= budget {
+			a.putOff(id, block)
+			return cost + k.owners.cost
+		}
+		k.relocate(makeHandle(chunk, offset), sp.class, size)
+		cost += moveCost
 	}
 	a.slabs.tally(sp.class, -int(sp.used))
 	a.releaseSpan(chunk, i)
-	return cost + dropCost
+	return cost + k.owners.cost + dropCost
+}
+
+// putOff frees the first blocks of a span, of which evacuate has moved at least one, and not all. The span
+// becomes the first of its class: sparse always looks at that one, and allocSlab fills it last.
+func (a *arena) putOff(id uint32, blocks int) {
+	sp, chunk := a.span(id), id/spansPerChunk
+	for block := range blocks {
+		if offset := int(id%spansPerChunk)*spanSize + block*int(classSize[sp.class]); a.chunks[chunk][offset] != 0 {
+			a.freeSlab(makeHandle(chunk, offset))
+		}
+	}
+	list := a.slabs.partial[sp.class]
+	list[sp.pos], a.span(list[0]).pos = list[0], sp.pos
+	list[0], sp.pos = id, 0
 }
 
 // relocate moves what is in a block to another one of its class.
@@ -102,24 +123,37 @@ func (k *Keyspace) owner(h handle, b []byte) (s *space, p place) {
 	return s, p
 }
 
+// owners is what compaction knows of the spaces that blocks may belong to.
+type owners struct {
+	last   *space   // had the last block, and so probably has the next one; it may be gone, and then has nothing
+	spaces []*space // all that have keys; empty until a search needs them, and after each Step
+	cost   int      // of asking these for the span under way, in units of Step
+}
+
+// forget is called before the spaces can change.
+func (o *owners) forget() {
+	clear(o.spaces)
+	o.spaces = o.spaces[:0]
+}
+
 // search asks the spaces whether they have something, until one does. Entries and tails do not
-// say which database they belong to; most databases are empty, and asking the others is cheap.
+// say which database they belong to.
 func (k *Keyspace) search(has func(*space) bool) {
-	for _, db := range k.dbs {
-		if has(db.space) {
-			return
-		}
+	o := &k.owners
+	if o.last != nil && has(o.last) {
+		return
 	}
-	for _, db := range k.beside {
-		if has(db.space) {
-			return
-		}
+	if len(o.spaces) == 0 {
+		o.spaces = append(k.appendFilled(o.spaces), k.detached()...)
 	}
-	if k.cut != nil {
-		for _, s := range k.cut.spaces {
-			if has(s) {
-				return
-			}
+	for _, s := range o.spaces {
+		if s == o.last {
+			continue
+		}
+		o.cost += searchCost
+		if has(s) {
+			o.last = s
+			return
 		}
 	}
 	panic("store: an entry belongs to no database")

@@ -17,6 +17,7 @@ type Keyspace struct {
 	Added func(db int, key []byte)
 	// compactFrom is the size class at which Step looks next for sparse spans.
 	compactFrom int
+	owners      owners
 
 	producing     []*Stream // those that remember entries of producers, in no order
 	nextProducing int       // the one of them to look at next for old entries
@@ -114,8 +115,9 @@ func (k *Keyspace) Step(budget int) (more bool) {
 		k.arena.idle.due -= bytes
 		budget -= max(dropCost, bytes/pageSize*pageCost)
 	}
+	defer k.owners.forget()
 	for budget > 0 {
-		cost := k.compact()
+		cost := k.compact(budget)
 		if cost == 0 {
 			return false
 		}
@@ -155,6 +157,8 @@ const (
 	pageCost = 2  // dropping one
 	dropCost = 20 // dropping a span
 	moveCost = 2  // finding and moving an entry
+	// searchCost is that of asking one more database for an entry.
+	searchCost = 1
 	// mergeCost is that of taking a bucket out of a table that has few entries.
 	mergeCost = 1
 )
