@@ -447,6 +447,21 @@ func TestWhatThisServerCannotReadIsNoDamage(t *testing.T) {
 	}
 }
 
+// TestDamageThatLooksLikeAnUnknownTypeIsRepaired: the checksum tells the two apart.
+func TestDamageThatLooksLikeAnUnknownTypeIsRepaired(t *testing.T) {
+	const good = "REDIS0010\x00\x01a\x01v\x00\x01b\x01v\x00\x01c\x01v"
+	content := rdb.AppendEOF([]byte(good), rdb.Checksum(0, []byte(good)))
+	content[len(good)-5] = 0xf6
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "dump.rdb"), content, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if _, report := run(t, dir, true); !strings.Contains(report, "DAMAGED: its checksum is wrong") || !strings.Contains(report, "repaired") {
+		t.Errorf("the report is:\n%s", report)
+	}
+	servertest.Start(t, "--dir", dir).Client(t).Must("v", "GET", "a")
+}
+
 // TestARepairSaysThatItKeepsAWrongValue: the new checksum hides it from then on.
 func TestARepairSaysThatItKeepsAWrongValue(t *testing.T) {
 	dir := written(t)

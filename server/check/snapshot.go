@@ -67,6 +67,9 @@ func examine(path string) (contents snapshot.Contents, damage, err error) {
 	if err == nil || errors.As(err, &format) || errors.Is(err, rdb.ErrChecksum) {
 		return contents, err, nil
 	}
+	if info, statErr := f.Stat(); statErr == nil && snapshot.FailsChecksum(f, info.Size()) {
+		return contents, fmt.Errorf("its checksum is wrong, and behind byte %d it reads as if this were so: %w", contents.Bytes, err), nil
+	}
 	return contents, nil, fmt.Errorf("examine %s: %w", path, err)
 }
 

@@ -2,6 +2,8 @@ package snapshot
 
 import (
 	"bufio"
+	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -98,6 +100,23 @@ func (c Contents) Salvage(from io.ReadSeeker, to io.Writer) error {
 		return err
 	}
 	return out.Flush()
+}
+
+// FailsChecksum reports whether a file of size bytes ends as a snapshot does, with a checksum that is not that of
+// its content. It tells damage from what this server does not know, where Examine cannot come to the end.
+func FailsChecksum(file io.ReaderAt, size int64) bool {
+	got := make([]byte, len(rdb.AppendEOF(nil, 0)))
+	body := size - int64(len(got))
+	if _, err := file.ReadAt(got, body); err != nil {
+		return false
+	}
+	var sum summer
+	if _, err := io.Copy(&sum, io.NewSectionReader(file, 0, body)); err != nil {
+		return false
+	}
+	want := rdb.AppendEOF(nil, uint64(sum))
+	unchecked := binary.LittleEndian.Uint64(got[1:]) == 0 // rdbchecksum no
+	return got[0] == want[0] && !unchecked && !bytes.Equal(got, want) && !bytes.HasSuffix(got, []byte("\r\n")) // or commands follow
 }
 
 // summer takes the checksum of what is written to it.
