@@ -83,9 +83,10 @@ func (s *Server) pollHandover() {
 }
 
 // repliesAreComing reports whether replies wait for other replicas, or for a disk that works. A handover
-// gives them time, because their clients could not be passed on.
+// gives them time, because their clients could not be passed on. Whenever the server looks at the disk,
+// those that wait for it are among the pending writes until the turn ends.
 func (s *Server) repliesAreComing() bool {
-	return len(s.quorum.waiting) > 0 || len(s.aof.waiting) > 0 && !s.aof.failed
+	return len(s.quorum.waiting) > 0 || !s.aof.failed && len(s.aof.waiting)+len(s.pendingWrites) > 0
 }
 
 // breakOffHandover ends a handover because a newer epoch has begun: the role that this instance

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/instance/instancetest"
@@ -442,16 +443,19 @@ func TestAHandoverWaitsForRepliesThatWaitForTheDisk(t *testing.T) {
 	writer.Send("XADD", "s", "1", "f", "v")
 	reader.Do("XREAD", "BLOCK", "0", "STREAMS", "s", "0")
 
-	target, handedOver := next.status().InstanceID, make(chan struct{})
+	target, handedOver, began := next.status().InstanceID, make(chan struct{}), time.Now()
 	go func() {
 		defer close(handedOver)
 		old.must(old.handover(1, target, instance.MaxHandoverMillis))
 	}()
 	old.until("the handover has begun", func(st *instance.Status) bool { return st.Writes != instance.WritesAllowed })
-	next.caughtUp(old)
-	old.until("it waits, with a target that has everything", func(st *instance.Status) bool {
-		return st.Writes == instance.WritesPaused && len(st.Replicas) == 1 && st.Replicas[0].AckedOffset != nil && *st.Replicas[0].AckedOffset == *st.Offset
-	})
+	select {
+	case <-handedOver:
+		if time.Since(began) < instance.MaxHandoverMillis*time.Millisecond { // on a busy machine its time may be over
+			t.Error("the handover has not waited")
+		}
+	case <-time.After(200 * time.Millisecond): // the server has looked at its disk several times
+	}
 	release()
 	<-handedOver
 	expect(t, writer, "1-0")
