@@ -23,6 +23,7 @@ type aofReplay struct {
 	err     error
 	began   time.Duration
 	count   int64
+	passed  int64 // commands that have failed on data of this server's own
 	done    func(error)
 	already bool // the stream has the commands (DEBUG LOADAOF)
 	orderly bool // the last process ended in order
@@ -116,6 +117,9 @@ func (r *aofReplay) replay(p aof.Piece) error {
 	return nil
 }
 
+// passedLogged is how many failed commands are logged one by one.
+const passedLogged = 10
+
 // judge returns an error if the log cannot go on behind the last command, which has failed. It had
 // succeeded on the primary.
 func (r *aofReplay) judge(f *failedCommand) error {
@@ -123,6 +127,10 @@ func (r *aofReplay) judge(f *failedCommand) error {
 	meaning := f.meaning(s.mayHaveOwnData())
 	if meaning == failedOnOwnData {
 		s.aof.bypassed = true // the base has changes that the stream has not
+		if r.passed++; r.passed <= passedLogged {
+			s.log.Warningf("Command %d of the append-only file, %s, fails: %s; the configuration lets this server's data differ from a primary's, so it goes on",
+				r.count, f.name, f.reason)
+		}
 	}
 	if meaning != failedApart {
 		return nil
@@ -141,6 +149,9 @@ func (r *aofReplay) ended(end aof.End, err error) {
 	s.aof.replay = nil
 	if r.err != nil {
 		err = r.err
+	}
+	if r.passed > passedLogged {
+		s.log.Warningf("%d commands of the append-only file have failed in all", r.passed)
 	}
 	if r.already {
 		r.done(err)

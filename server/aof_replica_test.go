@@ -84,7 +84,10 @@ func TestAReplicaWithOwnDataStartsFromItsLog(t *testing.T) {
 			if err == nil || !strings.Contains(string(said), "start with replica-read-only no") {
 				t.Errorf("a start without these settings ends with %v, and says:\n%s", err, said)
 			}
-			servertest.Start(t, options...).Stop(t)
+			i = servertest.Start(t, options...)
+			if i.Stop(t); !strings.Contains(i.Log(), "RENAME, fails: ERR no such key") {
+				t.Errorf("the command is passed over in silence:\n%s", i.Log())
+			}
 			i = startReplicaOf(t, p, options...)
 			c = i.Client(t)
 			c.Must("OK", "REPLICAOF", "NO", "ONE")
