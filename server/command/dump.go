@@ -175,7 +175,7 @@ func (c *Call) restored(e store.Entry, at int64, opts restoreOptions) {
 	}
 	times := c.effectWithTimes(effect)
 	if e.Type() == store.TypeHash {
-		e.Hash().EachTime(0, func(field []byte, at int64) bool {
+		e.Hash().EachTime(func(field []byte, at int64) bool {
 			times.add(bytes.Clone(field), at)
 			return true
 		})

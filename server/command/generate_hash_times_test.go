@@ -100,7 +100,7 @@ func (s withoutTimes) digest(key string) string {
 	e, _ := db.Find(other)
 	if e.Type() == store.TypeHash {
 		var fields [][]byte
-		e.Hash().EachTime(0, func(field []byte, _ int64) bool {
+		e.Hash().EachTime(func(field []byte, _ int64) bool {
 			fields = append(fields, slices.Clone(field))
 			return true
 		})

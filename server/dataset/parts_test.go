@@ -156,7 +156,7 @@ func describe(ks *store.Keyspace) map[string]string {
 			switch e.Type() {
 			case store.TypeHash:
 				times := uint64(0)
-				e.Hash().EachTime(0, func(field []byte, at int64) bool {
+				e.Hash().EachTime(func(field []byte, at int64) bool {
 					times += crc64.Checksum(fmt.Append(field, at), crc64.MakeTable(crc64.ECMA))
 					return true
 				})

@@ -59,7 +59,7 @@ func (t *timeNotes) flush() {
 // encodeTimes writes all notes about a hash at once.
 func encodeTimes(enc *rdb.Encoder, key []byte, h store.HashView) {
 	times := newTimeNotes(enc, key)
-	h.EachTime(0, func(field []byte, at int64) bool {
+	h.EachTime(func(field []byte, at int64) bool {
 		times.add(field, at)
 		return true
 	})

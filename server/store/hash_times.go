@@ -178,7 +178,7 @@ func (v HashView) EachWithTime(visit func(field, value []byte, at int64) bool) {
 // EachExpired visits up to n fields whose time is before now, in Unix milliseconds. visit
 // must not mutate the Keyspace, and keep nothing.
 func (v HashView) EachExpired(now int64, n int, visit func(field []byte)) {
-	v.EachTime(0, func(field []byte, at int64) bool {
+	v.EachTime(func(field []byte, at int64) bool {
 		if at < now {
 			visit(field)
 			n--
@@ -193,7 +193,7 @@ func (v HashView) TimedLen() int {
 		return v.times.count
 	}
 	n := 0
-	v.EachTime(0, func([]byte, int64) bool {
+	v.EachTime(func([]byte, int64) bool {
 		n++
 		return true
 	})
@@ -201,11 +201,10 @@ func (v HashView) TimedLen() int {
 }
 
 // EachTime visits the fields that have a time, hidden ones included, in an order of its own,
-// until visit returns false. It skips the first from of them. visit must not mutate the
-// Keyspace, and keep nothing.
-func (v HashView) EachTime(from int, visit func(field []byte, at int64) bool) {
+// until visit returns false. visit must not mutate the Keyspace, and keep nothing.
+func (v HashView) EachTime(visit func(field []byte, at int64) bool) {
 	if v.times != nil {
-		v.times.walk(from, v.times.count-from, false, func(it item) bool {
+		v.times.walk(0, v.times.count, false, func(it item) bool {
 			return visit(v.large.name(it.member), timeOfScore(it.score))
 		})
 		return
@@ -214,13 +213,7 @@ func (v HashView) EachTime(from int, visit func(field []byte, at int64) bool) {
 		return
 	}
 	v.now = 0
-	v.eachTimed(func(field, _ []byte, at int64) bool {
-		if at == 0 {
-			return true
-		}
-		from--
-		return from >= 0 || visit(field, at)
-	})
+	v.eachTimed(func(field, _ []byte, at int64) bool { return at == 0 || visit(field, at) })
 }
 
 func (w *HashEdit) isTimed() bool { return w.h != 0 && isTimed(w.block()[atKind]) }
@@ -383,7 +376,7 @@ func (w *HashEdit) enlargeTimed() {
 	})
 	w.setObject(TypeHash, EncodingHashtable, d)
 	w.makeTimed()
-	v.EachTime(0, func(field []byte, at int64) bool { return w.SetTime(field, at) })
+	v.EachTime(func(field []byte, at int64) bool { return w.SetTime(field, at) })
 }
 
 // setTimed is Set and Update for a hash with times.

@@ -32,7 +32,7 @@ func timesOf(e Entry) map[string]timedField {
 		all[string(field)] = timedField{value: string(value)}
 		return true
 	})
-	e.Hash().EachTime(0, func(field []byte, at int64) bool {
+	e.Hash().EachTime(func(field []byte, at int64) bool {
 		all[string(field)] = timedField{all[string(field)].value, at}
 		return true
 	})
@@ -239,7 +239,7 @@ func TestALargeHashListsItsFieldsByTime(t *testing.T) {
 	}
 	e, _ := k.DB(0).Find([]byte("h"))
 	last := int64(0)
-	e.Hash().EachTime(0, func(_ []byte, at int64) bool {
+	e.Hash().EachTime(func(_ []byte, at int64) bool {
 		if at != last+1 {
 			t.Fatalf("%d follows %d", at, last)
 		}
