@@ -121,9 +121,9 @@ func (s situation) missingPods() []string {
 // hasToRun reports whether an instance needs a pod: the spec asks for it, or an earlier cluster has left its
 // volume, and the first primary is chosen by what is on all of them. After that it is scaled away.
 // So is a voter that the spec no longer asks for: it can leave only under an acting primary, and the election
-// of one may depend on it.
+// of one may depend on it, as may the writes.
 func (s situation) hasToRun(m Member) bool {
-	return m.Wanted || s.epoch == 0 && m.Claim == ClaimBound || m.Voter && !s.acting()
+	return m.Wanted || s.epoch == 0 && m.Claim == ClaimBound || m.Voter && (!s.acting() || s.writesNeed(m))
 }
 
 // podToDelete returns one pod at most, so that the effect of a deletion is seen

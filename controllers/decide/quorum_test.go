@@ -356,6 +356,22 @@ func TestAVoterStaysWhileWritesNeedIt(t *testing.T) {
 	}
 }
 
+// TestAVoterThatWritesNeedGetsANewPod: after an eviction it got none, and writes stopped although it had its volume.
+func TestAVoterThatWritesNeedGetsANewPod(t *testing.T) {
+	for _, needed := range []bool{true, false} {
+		c, o := quorumCluster()
+		c.Spec.Instances, o.Members[2].Wanted = 2, false
+		silent(&o.Members[2], time.Minute)
+		o.Members[2].Pod = Pod{State: PodMissing}
+		if needed {
+			silent(&o.Members[1], time.Minute)
+		}
+		if made := Decide(c, o, testNow).CreatePods; slices.Contains(made, "demo-3") != needed {
+			t.Errorf("writes need it: %t; the new pods are %v", needed, made)
+		}
+	}
+}
+
 // TestANewPrimaryCountsOnAVoterThatIsToLeave: none is linked yet, so nobody knows whether the others are enough.
 func TestANewPrimaryCountsOnAVoterThatIsToLeave(t *testing.T) {
 	c, o := quorumCluster()
