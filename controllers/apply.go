@@ -104,7 +104,7 @@ func (p *pass) apply(ctx context.Context, object client.Object) error {
 	}
 	version, err := p.applyNow(ctx, object)
 	if refusedForGood(err) {
-		p.problem(v1alpha1.ReasonObjectRefused, "the API server refuses %s %s: %v", gvk.Kind, object.GetName(), err)
+		p.problem(v1alpha1.ReasonObjectRefused, "the API server refuses %s %s: %s", gvk.Kind, object.GetName(), refusalInWords(err))
 		return nil
 	}
 	if err != nil {

@@ -92,7 +92,7 @@ func (p *pass) run(ctx context.Context) error {
 	p.spreadUsers(ctx)
 	err := errors.Join(settled, commanded, ensured, p.changePods(ctx), p.labelRoles(ctx), p.notePresentSpec(ctx))
 	p.noteFailure(err)
-	if p.primaryLost() {
+	if p.interrupted || p.primaryLost() {
 		p.interrupted = true
 		return err
 	}
