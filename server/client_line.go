@@ -88,12 +88,13 @@ const (
 // memory is what the connection occupies, in bytes.
 func (c *conn) memory() int { return c.memoryBesideReplies() + c.replyMemory() }
 
-// requestMemory is what large arguments that are arriving and the commands of an open transaction occupy.
+// requestMemory is what requests occupy outside c.in: the one that is arriving, and those of an open transaction.
 func (c *conn) requestMemory() int {
+	n := c.arriving.have + c.parser.Memory()
 	if c.tx != nil {
-		return c.arriving.have + c.tx.bytes
+		n += c.tx.bytes
 	}
-	return c.arriving.have
+	return n
 }
 
 // memoryBesideReplies is the memory of a connection without the replies that wait for the client.

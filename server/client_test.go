@@ -306,3 +306,30 @@ func TestCommandsOfAClientAreCountedWhenTheyHaveRun(t *testing.T) {
 		}
 	})
 }
+
+// TestManyShortArgumentsCountTowardsTheLimitForClients: only their bytes counted, which are a seventh
+// of what they occupy.
+func TestManyShortArgumentsCountTowardsTheLimitForClients(t *testing.T) {
+	const keys = 50_000 // 350 kB, and 2 MB in the parser
+	request := servertest.Request(append([]string{"EXISTS"}, slices.Repeat([]string{"k"}, keys)...)...)
+	begun, end := request[:len(request)-1], request[len(request)-1:]
+	i := servertest.Start(t, "--client-query-buffer-limit", "1mb")
+	admin, c := i.Client(t), i.Client(t)
+	id := c.Text("CLIENT", "ID")
+	c.Write(begun)
+	servertest.Until(t, "the arguments count", func() error {
+		if n := memoryOf(t, admin, id); n < keys*40 {
+			return fmt.Errorf("tot-mem=%d", n)
+		}
+		return nil
+	})
+	c.Write(end)
+	if got := c.Receive(); got != int64(0) {
+		t.Fatalf("a request below client-query-buffer-limit is answered with %v", got)
+	}
+
+	admin.Must("OK", "CONFIG", "SET", "maxmemory-clients", "1mb")
+	c.Must("PONG", "PING")       // the request that is over does not count any more
+	_, _ = c.Conn().Write(begun) // it may be evicted in the middle
+	admin.AwaitInfo("stats", "evicted_clients", "1")
+}

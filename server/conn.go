@@ -142,7 +142,7 @@ func (s *Server) closeConn(c *conn) {
 	if c.has(flagPassed) {
 		s.endPassage(c)
 	}
-	s.dropped += cap(c.in) + cap(c.out.Buf)
+	s.dropped += cap(c.in) + cap(c.out.Buf) + c.parser.Memory()
 	c.in = nil
 	s.valuesUsed(c)
 	s.dropReplies(c)

@@ -172,7 +172,8 @@ func (s *Server) boundInput(c *conn) {
 }
 
 // received is how many bytes of requests that were not executed yet are kept, including those
-// that MULTI has queued.
+// that MULTI has queued. The parser's memory is left to maxmemory-clients: here it would
+// refuse requests with many arguments that Redis accepts under the same limit.
 func (c *conn) received() int64 {
 	n := int64(len(c.in) + c.arriving.have)
 	if c.tx != nil {

@@ -57,7 +57,7 @@ type memoryUse struct {
 	store    store.MemoryStats
 	clients  int64 // of connections; what several of them share counts once
 	replies  int64 // the part of clients that holds replies
-	requests int64 // the part of clients that holds large arguments as they arrive, and queued commands
+	requests int64 // the part of clients that holds requests: see requestMemory
 	total    int64 // with the log, snapshots and scripts
 }
 

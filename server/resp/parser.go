@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"fmt"
 	"math"
+	"slices"
+	"unsafe"
 )
 
 // Limits bound what one request may ask for before it is refused.
@@ -230,7 +232,7 @@ func (p *Parser) notABulk(buf []byte) error {
 
 // finish turns the spans of a complete request into slices of buf.
 func (p *Parser) finish(buf []byte) [][]byte {
-	args := p.args[:0]
+	args := slices.Grow(p.args[:0], len(p.spans))
 	for _, s := range p.spans {
 		end := s.off + s.n
 		args = append(args, buf[s.off:end:end])
@@ -334,6 +336,12 @@ func (p *Parser) Taken() (bytes, arguments int) {
 		arguments += s.n
 	}
 	return p.pos, arguments
+}
+
+// Memory is how many bytes the parser needs to know where the arguments are, with those that it will
+// take for them when the request is complete. An empty argument has 6 bytes in the request, and 40 here.
+func (p *Parser) Memory() int {
+	return cap(p.spans)*int(unsafe.Sizeof(span{})) + max(cap(p.args), len(p.spans))*int(unsafe.Sizeof(p.args[0]))
 }
 
 // largeBulk is the length from which on Redis gives an argument a buffer of its own.
