@@ -2,6 +2,7 @@ package server
 
 import (
 	"time"
+	"unsafe"
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/resp"
@@ -65,6 +66,9 @@ func keepArgs(args [][]byte) [][]byte {
 	}
 	return kept
 }
+
+// keptBytes is what the result of keepArgs occupies.
+func keptBytes(args [][]byte) int { return argumentBytes(args) + len(args)*int(unsafe.Sizeof(args[0])) }
 
 // century stands for every longer time: adding it to the clock cannot overflow.
 const century = 100 * 365 * 24 * time.Hour

@@ -71,6 +71,7 @@ func (s *Server) awaitKeys(c *conn, call *command.Call, spec *command.Spec, took
 	}
 	w.args = keepArgs(args)
 	s.waits.join(w, c.db)
+	kept := keptBytes(w.args) + argumentBytes(w.wait.Keys) + len(w.places)*interestOverhead
 	w.wait.Keys, w.wait.Args = nil, nil // they alias what was just executed
 	var t *reactor.Timer
 	if at := w.wait.Deadline; at != 0 {
@@ -78,7 +79,7 @@ func (s *Server) awaitKeys(c *conn, call *command.Call, spec *command.Spec, took
 		wait := milliseconds(at - s.clock.UnixMilli)
 		t = s.reactor.After(wait, func() { s.unblock(c, unblockTimeout) })
 	}
-	w.blocking = blocking{kind: "keys", timer: t, keys: w, unblock: func(why unblockReason) { s.keyWaitEnded(w, why) }}
+	w.blocking = blocking{kind: "keys", timer: t, keys: w, bytes: kept, unblock: func(why unblockReason) { s.keyWaitEnded(w, why) }}
 	s.block(c, &w.blocking)
 	s.hookEnv()
 	s.retryAt(w, w.wait.Retry)

@@ -80,7 +80,7 @@ const (
 	// tlsOverhead is the additional cost of encryption, measured with 2,000
 	// connections with client certificates.
 	tlsOverhead = 28 << 10
-	// interestOverhead is roughly what a subscription, a prefix or a watched key
+	// interestOverhead is roughly what a subscription, a prefix, or a key that is watched or waited for
 	// costs besides its name.
 	interestOverhead = 100
 )
@@ -88,18 +88,22 @@ const (
 // memory is what the connection occupies, in bytes.
 func (c *conn) memory() int { return c.memoryBesideReplies() + c.replyMemory() }
 
-// requestMemory is what requests occupy outside c.in: the one that is arriving, and those of an open transaction.
+// requestMemory is what requests occupy outside c.in: the one that is arriving, the one that is blocked,
+// and those of an open transaction.
 func (c *conn) requestMemory() int {
 	n := c.arriving.have + c.parser.Memory()
 	if c.tx != nil {
 		n += c.tx.bytes
+	}
+	if c.blocked != nil {
+		n += c.blocked.bytes
 	}
 	return n
 }
 
 // memoryBesideReplies is the memory of a connection without the replies that wait for the client.
 func (c *conn) memoryBesideReplies() int {
-	n := connOverhead + cap(c.in) + c.requestMemory() + c.interests + len(c.name)
+	n := connOverhead + cap(c.in) + c.requestMemory() + c.interests + len(c.name) + len(c.libName) + len(c.libVer)
 	if c.tls != nil {
 		n += tlsOverhead
 	}

@@ -333,3 +333,31 @@ func TestManyShortArgumentsCountTowardsTheLimitForClients(t *testing.T) {
 	_, _ = c.Conn().Write(begun) // it may be evicted in the middle
 	admin.AwaitInfo("stats", "evicted_clients", "1")
 }
+
+// TestWhatAClientLeavesWithTheServerCountsTowardsItsSize: of these only the name counted, once the request
+// had left the input buffer.
+func TestWhatAClientLeavesWithTheServerCountsTowardsItsSize(t *testing.T) {
+	long := strings.Repeat("x", 300<<10)
+	_, silent := silentTarget(t)
+	for name, request := range map[string][]string{
+		"its name":                   {"CLIENT", "SETNAME", long},
+		"the name of its library":    {"CLIENT", "SETINFO", "lib-name", long},
+		"the version of its library": {"CLIENT", "SETINFO", "lib-ver", long},
+		"a key that it waits for":    {"BLPOP", long, "0"},
+		"the arguments of MIGRATE":   {"MIGRATE", "127.0.0.1", silent, "", "0", "3600000", "KEYS", "k", long},
+	} {
+		t.Run(name, func(t *testing.T) {
+			i := servertest.Start(t)
+			admin, c := i.Client(t), i.Client(t)
+			c.Must("OK", "SET", "k", "v")
+			if request[0] == "CLIENT" {
+				c.Must("OK", request...)
+			} else {
+				c.Send(request...)
+				admin.AwaitBlocked(1)
+			}
+			admin.Must("OK", "CONFIG", "SET", "maxmemory-clients", "200kb")
+			admin.AwaitInfo("stats", "evicted_clients", "1")
+		})
+	}
+}

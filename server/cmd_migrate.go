@@ -163,6 +163,7 @@ func (s *Server) cmdMigrate(call *command.Call) {
 		}
 	})
 	m.blocked = c.blocked
+	m.blocked.bytes = keptBytes(m.args) + keptBytes(m.keys)
 	s.migrating++
 	ctx, target := s.repl.ctx, net.JoinHostPort(string(call.Args[1]), string(call.Args[2]))
 	s.repl.work.Go(func() {

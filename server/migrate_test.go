@@ -15,6 +15,17 @@ func migrateTo(i *servertest.Instance, rest ...string) []string {
 	return append([]string{"MIGRATE", "127.0.0.1", strconv.Itoa(i.Port)}, rest...)
 }
 
+// silentTarget is a port that takes connections, and says nothing by itself.
+func silentTarget(t *testing.T) (listener net.Listener, port string) {
+	t.Helper()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { listener.Close() })
+	return listener, strconv.Itoa(listener.Addr().(*net.TCPAddr).Port)
+}
+
 func TestMigrateMovesKeysOfEveryTypeToRedisAndBack(t *testing.T) {
 	debug := []string{"--enable-debug-command", "yes"}
 	here, there := servertest.Start(t, debug...), servertest.StartRedis(t, debug...)
@@ -90,15 +101,10 @@ func TestMigrateInATransactionIsRefused(t *testing.T) {
 // TestWritesWaitWhileKeysMove: the other server does not answer for a while. Reads go
 // on; a write waits, and is neither lost nor moved.
 func TestWritesWaitWhileKeysMove(t *testing.T) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
+	listener, port := silentTarget(t)
 	i := servertest.Start(t)
 	mover, writer, reader := i.Client(t), i.Client(t), i.Client(t)
 	mover.Must("OK", "SET", "k", "1")
-	_, port, _ := net.SplitHostPort(listener.Addr().String())
 	mover.Send("MIGRATE", "127.0.0.1", port, "k", "0", "20000")
 	link, err := listener.Accept() // the key is on its way
 	if err != nil {
