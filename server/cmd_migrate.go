@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"slices"
@@ -157,7 +158,9 @@ func (s *Server) cmdMigrate(call *command.Call) {
 		return
 	}
 	m.args = keepArgs(call.Args)
+	ctx, cancel := context.WithCancel(s.repl.ctx)
 	s.blockConn(c, waitsForMigration, nil, func(why unblockReason) {
+		cancel() // the keys stay here now, so writes need not wait for the other server
 		if why != unblockClosed {
 			c.out.Error(unblockedByCommand)
 		}
@@ -165,8 +168,9 @@ func (s *Server) cmdMigrate(call *command.Call) {
 	m.blocked = c.blocked
 	m.blocked.bytes = keptBytes(m.args) + keptBytes(m.keys)
 	s.migrating++
-	ctx, target := s.repl.ctx, net.JoinHostPort(string(call.Args[1]), string(call.Args[2]))
+	target := net.JoinHostPort(string(call.Args[1]), string(call.Args[2]))
 	s.repl.work.Go(func() {
+		defer cancel()
 		result := migrate(ctx, target, o.timeout, request)
 		s.reactor.Post(func() { s.migrated(m, result) })
 	})

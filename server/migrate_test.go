@@ -145,3 +145,53 @@ func TestReplicasLearnWhatHasMoved(t *testing.T) {
 		return nil
 	})
 }
+
+// TestWritesGoOnWhenTheClientOfMigrateIsSentAway: they waited for the rest of its timeout.
+func TestWritesGoOnWhenTheClientOfMigrateIsSentAway(t *testing.T) {
+	for _, how := range []string{"CLIENT KILL ID", "CLIENT UNBLOCK"} {
+		t.Run(how, func(t *testing.T) {
+			_, port := silentTarget(t)
+			i := servertest.Start(t)
+			mover, writer, admin := i.Client(t), i.Client(t), i.Client(t)
+			id := mover.Text("CLIENT", "ID")
+			mover.Must("OK", "SET", "k", "1")
+			mover.Send("MIGRATE", "127.0.0.1", port, "k", "0", "3600000")
+			admin.AwaitBlocked(1)
+			writer.Send("INCR", "k")
+			admin.AwaitBlocked(2)
+			admin.Must("1", append(strings.Fields(how), id)...)
+			if got := writer.Receive(); got != int64(2) {
+				t.Errorf("INCR: %v", got)
+			}
+		})
+	}
+}
+
+// TestAPauseEndsForReadsWhileKeysMove: reads that it had held waited for the end of MIGRATE.
+func TestAPauseEndsForReadsWhileKeysMove(t *testing.T) {
+	_, port := silentTarget(t)
+	i := servertest.Start(t)
+	mover, writer, reader, admin := i.Client(t), i.Client(t), i.Client(t), i.Client(t)
+	id := mover.Text("CLIENT", "ID")
+	mover.Must("OK", "SET", "k", "1")
+	mover.Send("MIGRATE", "127.0.0.1", port, "k", "0", "3600000")
+	admin.AwaitBlocked(1)
+	admin.Must("OK", "CLIENT", "PAUSE", "3600000", "ALL")
+	writer.Send("INCR", "k")
+	reader.Send("GET", "k")
+	servertest.Until(t, "all three wait", func() error {
+		if list := admin.Text("CLIENT", "LIST"); strings.Count(list, "flags=b") != 3 {
+			return fmt.Errorf("the clients are %s", list)
+		}
+		return nil
+	})
+	admin.Must("OK", "CLIENT", "UNPAUSE")
+	if got := reader.Receive(); got != "1" {
+		t.Errorf("GET: %v", got)
+	}
+	admin.Must("1", "GET", "k") // the write still waits
+	admin.Must("1", "CLIENT", "UNBLOCK", id)
+	if got := writer.Receive(); got != int64(2) {
+		t.Errorf("INCR: %v", got)
+	}
+}

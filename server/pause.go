@@ -80,10 +80,7 @@ func (s *Server) unpauseClients(purposes ...pausePurpose) {
 		delete(s.pause.of, why)
 	}
 	s.pause.combine()
-	if s.migrating > 0 {
-		return // the end of MIGRATE lets the clients go on
-	}
-	s.releaseHeld()
+	s.releaseHeld() // writes that have to wait for another reason, such as MIGRATE, are held again
 	s.waits.signalPutOff()
 }
 
