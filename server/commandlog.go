@@ -86,7 +86,8 @@ func (s *Server) note(c *conn, call *command.Call, spec *command.Spec, took time
 		event = "fast-command"
 	}
 	s.spike(event, took)
-	if s.hot != nil && s.hot.running && c != &s.scripts.conn { // the log has one entry for the whole script
+	// HOTKEYS counts everything once: a script as a whole, and a transaction by its commands, which have the keys.
+	if s.hot != nil && s.hot.running && c != &s.scripts.conn && spec != s.execCommand {
 		s.hot.count(spec, call, took, int64(call.RequestBytes)+int64(c.out.Since(before)))
 	}
 	if spec.Has(command.SkipSlowlog) {

@@ -72,3 +72,21 @@ func TestMetricsOfHotKeys(t *testing.T) {
 		c.Must("OK", "HOTKEYS", "RESET")
 	}
 }
+
+// TestHotKeysCountATransactionOnce: EXEC added the replies and the time of its commands again.
+func TestHotKeysCountATransactionOnce(t *testing.T) {
+	c := servertest.Start(t).Client(t)
+	value := strings.Repeat("x", 10_000)
+	c.Must("OK", "SET", "k", value)
+	c.Must("OK", "HOTKEYS", "START", "METRICS", "1", "NET")
+	c.Must("OK", "MULTI")
+	c.Must("QUEUED", "GET", "k")
+	c.Do("EXEC")
+	result := asMap(c.Do("HOTKEYS", "GET").([]any)[0])
+	if total := result["total-net-bytes"].(int64); total < len64(value) || total >= 2*len64(value) {
+		t.Errorf("a reply of %d bytes makes a total of %d", len(value), total)
+	}
+	if traffic := result["by-net-bytes"].([]any); len(traffic) != 2 || traffic[1].(int64) < len64(value) {
+		t.Errorf("the traffic of keys is said to be %v", traffic)
+	}
+}
