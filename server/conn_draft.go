@@ -1,6 +1,8 @@
 package server
 
 import (
+	"bytes"
+
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/resp"
 	"github.com/lockstep-db/lockstep/server/store"
@@ -20,9 +22,10 @@ func (a *arrivingValues) under() bool   { return len(a.drafts) > 0 }
 func (a *arrivingValues) missing() bool { return len(a.rest) > 0 }
 func (a *arrivingValues) last() []byte  { return a.drafts[len(a.drafts)-1] }
 
-// filled accounts for n more bytes of the value that is arriving.
-func (c *conn) filled(n int) {
+// valueFilled accounts for n more bytes of the value that is arriving.
+func (s *Server) valueFilled(c *conn, n int) {
 	a := &c.arriving
+	s.unfilled -= n
 	a.rest, a.have = a.rest[n:], a.have+n
 	if !a.missing() {
 		a.rest = nil
@@ -50,8 +53,8 @@ func (v valuePlaces) has(index int) bool {
 	return index == v.first || v.step > 0 && index > v.first && (index-v.first)%v.step == 0
 }
 
-// draftFor returns room for an argument of a request, if it is such a value and large; otherwise nil.
-// earlier returns the arguments before it.
+// draftFor returns room for an argument of a request, if it is such a value and large, and there is
+// memory; otherwise nil. earlier returns the arguments before it.
 func (s *Server) draftFor(index, length int, earlier func(index int) []byte) store.Draft {
 	if length < store.LeastDraft || length > store.MaxLen {
 		return nil
@@ -68,12 +71,27 @@ func (s *Server) draftFor(index, length int, earlier func(index int) []byte) sto
 	return nil
 }
 
+// mostUnfilled is how many bytes of room all clients together get for values that they have only announced.
+// Such room takes no pages, but it takes addresses, of which there may be few (ulimit -v, strict overcommit),
+// and the keyspace cannot go on without them. It is enough for a thousand clients that send 64 KiB each.
+const mostUnfilled = 64 << 20
+
+// deservesRoom reports whether a value gets its place now. If not, it arrives in c.in, until so much of it
+// is there that this buffer might grow to its whole length as well.
+func (s *Server) deservesRoom(length, arrived int) bool {
+	return s.unfilled+length-arrived <= mostUnfilled || length <= argumentGrowth*arrived
+}
+
 // receiveApart gets the beginning of an incomplete request. If that ends within a large value,
 // receiveApart moves the part that has arrived to the value's place, and returns what comes
 // before it.
 func (s *Server) receiveApart(c *conn, begun []byte) []byte {
 	next := c.parser.Arriving()
 	if len(begun) >= next.From+next.Length || c.arriving.missing() || c.has(flagPrimary|flagReplica|flagPassed) {
+		return begun
+	}
+	arrived := len(begun) - next.From
+	if !s.deservesRoom(next.Length, arrived) {
 		return begun
 	}
 	draft := s.draftFor(next.Index, next.Length, func(i int) []byte { return c.parser.Argument(begun, i) })
@@ -84,7 +102,12 @@ func (s *Server) receiveApart(c *conn, begun []byte) []byte {
 		c.ahead = largeValue
 	}
 	c.arriving.drafts, c.arriving.rest = append(c.arriving.drafts, draft), draft
-	c.filled(copy(draft, begun[next.From:]))
+	s.unfilled += len(draft)
+	s.valueFilled(c, copy(draft, begun[next.From:]))
+	if arrived > max(valueChunk, next.From) { // the buffer has grown for the value, and would count beside it
+		s.dropped += cap(c.in)
+		return bytes.Clone(begun[:next.From])
+	}
 	return begun[:next.From]
 }
 
@@ -134,7 +157,7 @@ func (s *Server) receiveValue(c *conn) (n int, more bool) {
 	}
 	more = n == len(rest)+room
 	behind := max(0, n-len(rest))
-	c.filled(n - behind)
+	s.valueFilled(c, n-behind)
 	if s.boundInput(c); behind == 0 || c.has(flagClosed) { // at least a line end is still to come
 		return n, more
 	}
@@ -148,6 +171,7 @@ func (s *Server) receiveValue(c *conn) (n int, more bool) {
 func (s *Server) valuesUsed(c *conn) {
 	s.dropDrafts(c.arriving.drafts)
 	c.parser.Supplied()
+	s.unfilled -= len(c.arriving.rest)
 	c.arriving = arrivingValues{}
 }
 

@@ -161,3 +161,70 @@ func TestAClientIsNotEvictedInTheMiddleOfItsTransaction(t *testing.T) {
 	writer.Receive()
 	admin.Must(value, "GET", "key")
 }
+
+// TestValuesThatAreOnlyAnnouncedGetLittleRoom: each got addresses for all of its length, until there were no more.
+func TestValuesThatAreOnlyAnnouncedGetLittleRoom(t *testing.T) {
+	const size, fit = 15 << 20, 4 // in 64 MiB
+	i := servertest.Start(t)
+	admin := i.Client(t)
+	value := large(size, 1)
+	request := servertest.Request("SET", "k", value)
+	announcement := len(request) - size
+	send := func(c *servertest.Client, id string, part []byte) {
+		t.Helper()
+		received := func() int {
+			_, values := fieldsOf(admin.Text("CLIENT", "LIST", "ID", id))
+			n, _ := strconv.Atoi(values["tot-net-in"])
+			return n
+		}
+		before := received()
+		c.Write(part)
+		servertest.Until(t, "all is received", func() error {
+			if n := received() - before; n != len(part) {
+				return fmt.Errorf("%d of %d bytes", n, len(part))
+			}
+			return nil
+		})
+	}
+	announce := func() (c *servertest.Client, id string) {
+		c = i.Client(t)
+		id = c.Text("CLIENT", "ID")
+		send(c, id, request[:announcement])
+		return c, id
+	}
+	mustHaveRoom := func(values int) {
+		t.Helper()
+		servertest.Until(t, fmt.Sprint(values, " values have room"), func() error {
+			if n, err := strconv.Atoi(admin.Info("memory")["allocator_active"]); err != nil || n/size != values {
+				return fmt.Errorf("%d bytes are reserved (%v)", n, err)
+			}
+			return nil
+		})
+	}
+	for range fit + 2 {
+		announce()
+	}
+	last, id := announce()
+	mustHaveRoom(fit)
+
+	// A client that does send its value gets room all the same, and does not pay for it twice.
+	send(last, id, request[announcement:size/4])
+	mustHaveRoom(fit + 1)
+	if n := memoryOf(t, admin, id); n > size/4+64<<10 {
+		t.Errorf("%d bytes occupy %d", size/4, n)
+	}
+	last.Write(request[size/4:])
+	if got := last.Receive(); got != "OK" {
+		t.Fatalf("SET: %v", got)
+	}
+	if admin.Text("GET", "k") != value {
+		t.Error("the value is not what was sent")
+	}
+
+	// Clients that are gone leave their room to others.
+	admin.Must(strconv.Itoa(fit+3), "CLIENT", "KILL", "TYPE", "normal")
+	admin.Must("OK", "MEMORY", "PURGE")
+	mustHaveRoom(1)
+	announce()
+	mustHaveRoom(2)
+}

@@ -74,6 +74,9 @@ func (c *conn) readSize(room int) int {
 	return min(room, readChunk)
 }
 
+// argumentGrowth is the factor by which c.in grows under an argument whose length is known.
+const argumentGrowth = 8
+
 // roomToRead returns c.in with room behind it. The buffer grows by factors, so that a large
 // argument is moved only a few times. When the argument's length is known, the factor is large.
 // But the server does not allocate the full length at once, because then a client could use up
@@ -89,7 +92,7 @@ func (s *Server) roomToRead(c *conn) []byte {
 	}
 	size := max(want, 2*len(c.in))
 	if need >= want {
-		size = min(need, max(want, 8*len(c.in)))
+		size = min(need, max(want, argumentGrowth*len(c.in)))
 	}
 	all := max(size, need)
 	grown := s.spare.take(all, 2*all) // that memory is there in any case
@@ -264,7 +267,7 @@ func (c *conn) readableTLS(s *Server) {
 	data := s.tls.plaintext[:n]
 	if c.arriving.missing() {
 		taken := copy(c.arriving.rest, data)
-		c.filled(taken)
+		s.valueFilled(c, taken)
 		data = data[taken:]
 	}
 	owned := len(c.in) > 0

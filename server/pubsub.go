@@ -212,18 +212,23 @@ func (p *pubsub) bulk(b []byte) {
 // a topic. They share a large payload.
 func (s *Server) fanOut(t *topic, payload []byte) int {
 	p := &s.pubsub
-	if len(payload) < store.LeastDraft || len(payload) > store.MaxLen {
+	var shared store.Draft
+	switch {
+	case len(payload) < store.LeastDraft || len(payload) > store.MaxLen:
+	case s.keyspace.IsDraft(payload):
+		shared = payload
+	default:
+		if shared = s.keyspace.Draft(store.Unnamed, len(payload)); shared != nil {
+			defer s.keyspace.DropDraft(shared)
+			copy(shared, payload)
+		}
+	}
+	if shared == nil {
 		p.bulk(payload)
 		for _, sub := range t.members {
 			s.push(sub.c, p.message)
 		}
 	} else {
-		shared := store.Draft(payload)
-		if !s.keyspace.IsDraft(payload) {
-			shared = s.keyspace.Draft(store.Unnamed, len(payload))
-			defer s.keyspace.DropDraft(shared)
-			copy(shared, payload)
-		}
 		for _, sub := range t.members {
 			s.pushShared(sub.c, p.message, shared)
 		}

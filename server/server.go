@@ -97,6 +97,7 @@ type Server struct {
 	paused        map[*conn]struct{}
 	resuming      []*conn // may continue with the requests that they sent while they had to wait
 	migrating     int     // MIGRATEs under way
+	unfilled      int     // bytes that are missing in the drafts of all clients; see mostUnfilled
 
 	keyspace  *store.Keyspace
 	env       command.Env

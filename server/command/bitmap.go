@@ -351,11 +351,12 @@ func runBitOp(c *Call) {
 // roomFor is where a command can put together the string for a key: if it is long, at its final
 // place in the keyspace. The bytes are not zero. drop must be called after the string is set.
 func (c *Call) roomFor(key []byte, length int) (value []byte, drop func()) {
-	if length < store.LeastDraft {
-		return make([]byte, length), func() {}
+	if length >= store.LeastDraft {
+		if draft := c.Keyspace.Draft(len(key), length); draft != nil {
+			return draft, func() { c.Keyspace.DropDraft(draft) }
+		}
 	}
-	draft := c.Keyspace.Draft(len(key), length)
-	return draft, func() { c.Keyspace.DropDraft(draft) }
+	return make([]byte, length), func() {}
 }
 
 type bitwise uint8

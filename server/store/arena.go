@@ -196,6 +196,19 @@ func (a *arena) alloc(size int) handle {
 	return h
 }
 
+// tryAlloc is alloc for a caller that is not in the middle of a write, and can do without the block. It
+// returns 0 when the operating system gives no more memory: alloc enters nothing before it has the mapping.
+func (a *arena) tryAlloc(size int) handle {
+	defer func() {
+		switch why := recover().(type) {
+		case nil, *OutOfMemoryError:
+		default:
+			panic(why)
+		}
+	}()
+	return a.alloc(size)
+}
+
 // allocClean is alloc. It reports whether the block is known to hold
 // nothing but zeroes, which then are better left alone: they take no memory as yet.
 func (a *arena) allocClean(size int) (h handle, clean bool) {

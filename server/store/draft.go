@@ -25,9 +25,14 @@ type drafts struct {
 // nameLen bytes. The first string, hash or list that is given the value takes the room over
 // instead of copying, if it suits it; the caller must not write to it from then on. Whether or not
 // that has happened, the bytes stay as they are until DropDraft, which must be called once.
+//
+// Draft returns nil when the operating system refuses the memory.
 func (k *Keyspace) Draft(nameLen, length int) Draft {
 	a, from := k.arena, draftAt(nameLen, length)
-	h := a.alloc(from + length)
+	h := a.tryAlloc(from + length)
+	if h == 0 {
+		return nil
+	}
 	d := Draft(a.block(h)[from:][:length:length])
 	a.drafts.blocks[&d[0]] = h
 	a.drafts.bytes += a.capacity(h)

@@ -105,3 +105,16 @@ func TestCollectionsTakeADraftOverWhichOutlivesThem(t *testing.T) {
 		})
 	}
 }
+
+func TestThereIsNoDraftWhenTheSystemRefusesTheMemory(t *testing.T) {
+	k := New(Options{Databases: 1})
+	defer k.Close()
+	before := k.MemoryStats().Reserved
+	if d := k.Draft(Unnamed, 1<<60); d != nil { // no machine has so many addresses
+		t.Fatalf("got a draft of %d bytes", len(d))
+	}
+	if after := k.MemoryStats().Reserved; after != before {
+		t.Errorf("%d bytes are reserved, and %d were before", after, before)
+	}
+	k.DropDraft(k.Draft(Unnamed, 2<<20))
+}
