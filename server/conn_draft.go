@@ -73,8 +73,9 @@ func (s *Server) draftFor(index, length int, earlier func(index int) []byte) sto
 
 // mostUnfilled is how many bytes of room all clients together get for values that they have only announced.
 // Such room takes no pages, but it takes addresses, of which there may be few (ulimit -v, strict overcommit),
-// and the keyspace cannot go on without them. It is enough for a thousand clients that send 64 KiB each.
-const mostUnfilled = 64 << 20
+// and the keyspace cannot go on without them. Values of 100 MB have to fit: to move an eighth of one would stall
+// the other clients for 5 ms and more.
+const mostUnfilled = 256 << 20
 
 // deservesRoom reports whether a value gets its place now. If not, it arrives in c.in, until so much of it
 // is there that this buffer might grow to its whole length as well.

@@ -164,7 +164,7 @@ func TestAClientIsNotEvictedInTheMiddleOfItsTransaction(t *testing.T) {
 
 // TestValuesThatAreOnlyAnnouncedGetLittleRoom: each got addresses for all of its length, until there were no more.
 func TestValuesThatAreOnlyAnnouncedGetLittleRoom(t *testing.T) {
-	const size, fit = 15 << 20, 4 // in 64 MiB
+	const size, fit = 60 << 20, 4 // in 256 MiB
 	i := servertest.Start(t)
 	admin := i.Client(t)
 	value := large(size, 1)
