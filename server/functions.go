@@ -137,29 +137,25 @@ func (f *functions) replaceAll(libs []*script.Library) error {
 	return nil
 }
 
-// admit makes the functions of libraries callable: all of them, or none.
+// admit makes the functions of libraries callable: all of them, or none. It looks only at these
+// libraries and at those that they replace, because a snapshot calls it for each of its libraries.
 func (f *functions) admit(libs []*script.Library, replace bool) error {
-	libraries := maps.Clone(f.libraries)
-	byName := maps.Clone(f.byName)
-	if libraries == nil {
-		libraries, byName = map[string]*script.Library{}, map[string]*script.Function{}
-	}
+	libraries := map[string]*script.Library{}
 	for _, lib := range libs {
-		old := libraries[lib.Name]
-		if old != nil && !replace {
+		if !replace && (f.libraries[lib.Name] != nil || libraries[lib.Name] != nil) {
 			return fmt.Errorf("Library %s already exists", lib.Name) //nolint:staticcheck // Redis' text
-		}
-		if old != nil {
-			for name := range old.Functions {
-				delete(byName, strings.ToLower(name))
-			}
 		}
 		libraries[lib.Name] = lib
 	}
+	byName := map[string]*script.Function{}
 	for _, lib := range libs {
 		for _, name := range slices.Sorted(maps.Keys(lib.Functions)) {
 			fold := strings.ToLower(name)
-			switch other := byName[fold]; {
+			other := byName[fold]
+			if old := f.byName[fold]; old != nil && libraries[old.Library.Name] == nil {
+				other = old // its library stays
+			}
+			switch {
 			case other == nil:
 				byName[fold] = lib.Functions[name]
 			case other.Library != lib: // within a library, names may differ in case alone
@@ -167,15 +163,15 @@ func (f *functions) admit(libs []*script.Library, replace bool) error {
 			}
 		}
 	}
-	for name, lib := range libraries {
-		if old := f.libraries[name]; old != lib {
-			f.engine.Adopt(lib, true)
-			if old != nil {
-				f.engine.Adopt(old, false)
-			}
-		}
+	if f.libraries == nil {
+		f.libraries, f.byName = map[string]*script.Library{}, map[string]*script.Function{}
 	}
-	f.libraries, f.byName = libraries, byName
+	for name, lib := range libraries {
+		f.remove(name)
+		f.libraries[name] = lib
+		f.engine.Adopt(lib, true)
+	}
+	maps.Copy(f.byName, byName)
 	return nil
 }
 

@@ -648,3 +648,34 @@ func TestFunctionsReachReplicasOfEitherKind(t *testing.T) {
 		to.Do("FLUSHALL")
 	}
 }
+
+func TestLibrariesAreRestoredAllOrNotAtAll(t *testing.T) {
+	t.Parallel()
+	c := servertest.Start(t).Client(t)
+	load := func(library, function string) {
+		t.Helper()
+		c.Must(library, "FUNCTION", "LOAD", fmt.Sprintf("#!lua name=%s\nredis.register_function('%s', function() return '%[1]s' end)", library, function))
+	}
+	load("a", "g")
+	load("b", "f")
+	load("c", "h")
+	dump := c.Text("FUNCTION", "DUMP")
+	c.Must("OK", "FUNCTION", "FLUSH")
+	load("a", "f")
+	load("b", "g")
+	load("d", "H")
+	before := c.Text("FUNCTION", "DUMP")
+	c.Must("ERR Library a already exists", "FUNCTION", "RESTORE", dump)
+	c.Must("ERR Function h already exists", "FUNCTION", "RESTORE", dump, "REPLACE")
+	c.Must("ERR Function g already exists", "FUNCTION", "LOAD", "REPLACE", "#!lua name=a\nredis.register_function('g', function() end)")
+	c.Must(before, "FUNCTION", "DUMP")
+	c.Must("a", "FCALL", "f", "0")
+	c.Must("b", "FCALL", "g", "0")
+
+	c.Must("OK", "FUNCTION", "DELETE", "d")
+	c.Must("OK", "FUNCTION", "RESTORE", dump, "REPLACE") // a and b exchange their functions
+	c.Must("b", "FCALL", "f", "0")
+	c.Must("a", "FCALL", "g", "0")
+	c.Must("a", "FUNCTION", "LOAD", "REPLACE", "#!lua name=a\nredis.register_function('other', function() end)")
+	c.Must("ERR Function not found", "FCALL", "g", "0")
+}
