@@ -552,3 +552,20 @@ func TestTheLogOfDenialsKeepsLittleOfLongNames(t *testing.T) {
 		t.Errorf("one entry takes %d bytes", len(log))
 	}
 }
+
+func TestConnectionsFollowTheirUsersUntilThoseAreDeleted(t *testing.T) {
+	i := servertest.Start(t)
+	admin, a, b := i.Client(t), i.Client(t), i.Client(t)
+	for name, c := range map[string]*servertest.Client{"a": a, "b": b} {
+		admin.Must("OK", "ACL", "SETUSER", name, "on", "nopass", "+@all", "~*", "&*")
+		c.Must("OK", "AUTH", name, "x")
+	}
+	admin.Must("OK", "ACL", "SETUSER", "a", "-get")
+	a.Must("NOPERM User a has no permissions to run the 'get' command", "GET", "k")
+	admin.Must("OK", "ACL", "SETUSER", "a", "-ping")
+	a.Must("NOPERM User a has no permissions to run the 'ping' command", "PING")
+	b.Must("PONG", "PING")
+	admin.Must("2", "ACL", "DELUSER", "a", "nobody", "b", "a")
+	a.AwaitClose()
+	b.AwaitClose()
+}

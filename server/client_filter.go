@@ -167,8 +167,29 @@ func hasLetters(property, letters, all string, of func(*conn) string) (func(*con
 	}, ""
 }
 
+// selected returns the connections that meet the conditions, oldest first. With IDs, it returns them
+// as often as they were asked for, and in that order.
+func (f *clientFilter) selected(s *Server) []*conn {
+	slices.Sort(f.notIDs)
+	if f.ids == nil {
+		return s.connsWhere(f.matches)
+	}
+	var found []*conn
+	for _, id := range f.ids {
+		c := s.conns[id]
+		if p := s.repl.primary; p != nil && p.c.id == id {
+			c = p.c
+		}
+		if c != nil && f.matches(c) {
+			found = append(found, c)
+		}
+	}
+	return found
+}
+
+// matches reports whether c meets the conditions other than ids. notIDs must be sorted.
 func (f *clientFilter) matches(c *conn) bool {
-	if f.ids != nil && !slices.Contains(f.ids, c.id) || slices.Contains(f.notIDs, c.id) {
+	if _, excluded := slices.BinarySearch(f.notIDs, c.id); excluded {
 		return false
 	}
 	for _, holds := range f.must {

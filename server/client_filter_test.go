@@ -2,6 +2,7 @@ package server_test
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -143,4 +144,15 @@ func TestASaveCanBeCancelledWhileItRunsAndWhileItIsDue(t *testing.T) {
 	c.Must("QUEUED", "BGSAVE", "CANCEL")
 	c.Must("[Background saving scheduled Scheduled background saving cancelled]", "EXEC")
 	c.Must(none, "BGSAVE", "CANCEL")
+}
+
+func TestTheLinkToThePrimaryIsFoundByItsID(t *testing.T) {
+	primary := servertest.Start(t, "--repl-diskless-sync-delay", "0")
+	c := servertest.Start(t, "--replicaof", "127.0.0.1 "+strconv.Itoa(primary.Port)).Client(t)
+	c.AwaitInfo("replication", "master_link_status", "up")
+	_, link := fieldsOf(c.Text("CLIENT", "LIST", "TYPE", "master"))
+	if got := c.Text("CLIENT", "LIST", "ID", link["id"], "99999", link["id"]); strings.Count(got, "flags=M") != 2 {
+		t.Errorf("the link is asked for twice, and the list is %q", got)
+	}
+	c.Must("1", "CLIENT", "KILL", "ID", link["id"], "99999", link["id"])
 }

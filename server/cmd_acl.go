@@ -103,20 +103,18 @@ func (s *Server) cmdACLDelUser(call *command.Call) {
 			return
 		}
 	}
-	deleted := 0
+	deleted := map[*acl.User]bool{}
 	for _, name := range call.Args[2:] {
-		u := s.users.Delete(string(name))
-		if u == nil {
-			continue
-		}
-		deleted++
-		for _, c := range s.byID() {
-			if c.user == u {
-				s.expel(c)
-			}
+		if u := s.users.Delete(string(name)); u != nil {
+			deleted[u] = true
 		}
 	}
-	call.Out.Int(int64(deleted))
+	if len(deleted) > 0 {
+		for _, c := range s.connsWhere(func(c *conn) bool { return deleted[c.user] }) {
+			s.expel(c)
+		}
+	}
+	call.Out.Int(int64(len(deleted)))
 }
 
 func (s *Server) cmdACLDryRun(call *command.Call) {

@@ -88,16 +88,21 @@ func clientHelp() *command.Spec {
 }
 
 // byID returns all connections, oldest first, including the link to the primary.
-func (s *Server) byID() []*conn {
-	all := make([]*conn, 0, len(s.conns)+1)
+func (s *Server) byID() []*conn { return s.connsWhere(func(*conn) bool { return true }) }
+
+// connsWhere is byID for the connections that meet a condition. It sorts only those.
+func (s *Server) connsWhere(holds func(*conn) bool) []*conn {
+	var found []*conn
 	for _, c := range s.conns {
-		all = append(all, c)
+		if holds(c) {
+			found = append(found, c)
+		}
 	}
-	if s.repl.primary != nil {
-		all = append(all, s.repl.primary.c)
+	if p := s.repl.primary; p != nil && holds(p.c) {
+		found = append(found, p.c)
 	}
-	slices.SortFunc(all, func(a, b *conn) int { return cmp.Compare(a.id, b.id) })
-	return all
+	slices.SortFunc(found, func(a, b *conn) int { return cmp.Compare(a.id, b.id) })
+	return found
 }
 
 func (s *Server) cmdClientList(call *command.Call) {
@@ -106,17 +111,7 @@ func (s *Server) cmdClientList(call *command.Call) {
 		call.Fail(refusal)
 		return
 	}
-	all := slices.DeleteFunc(s.byID(), func(c *conn) bool { return !f.matches(c) })
-	if f.ids != nil {
-		var chosen []*conn // as often as they were asked for, and in that order
-		for _, id := range f.ids {
-			if at := slices.IndexFunc(all, func(c *conn) bool { return c.id == id }); at >= 0 {
-				chosen = append(chosen, all[at])
-			}
-		}
-		all = chosen
-	}
-	s.replyClients(call, all...)
+	s.replyClients(call, f.selected(s)...)
 }
 
 func (s *Server) replyClients(call *command.Call, clients ...*conn) {

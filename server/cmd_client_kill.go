@@ -2,6 +2,7 @@ package server
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/lockstep-db/lockstep/server/command"
 )
@@ -18,10 +19,9 @@ func (s *Server) cmdClientKill(call *command.Call) {
 		call.Fail(refusal)
 		return
 	}
-	for _, c := range s.byID() {
-		if !f.matches(c) {
-			continue
-		}
+	slices.Sort(f.ids)
+	f.ids = slices.Compact(f.ids) // a client that is named twice counts once
+	for _, c := range f.selected(s) {
 		killed++
 		if c == me {
 			suicide = true
@@ -48,17 +48,15 @@ var errLinkKilled = errors.New("CLIENT KILL was called for the link")
 
 // killByAddress is the old form with one argument.
 func (s *Server) killByAddress(call *command.Call) {
-	for _, c := range s.byID() {
-		if c.peer != string(call.Args[2]) {
-			continue
-		}
-		call.Out.OK()
-		if c == session(call) {
-			s.closeAfterReply(c)
-		} else {
-			s.killConn(c)
-		}
+	found := s.connsWhere(func(c *conn) bool { return c.peer == string(call.Args[2]) })
+	if len(found) == 0 {
+		call.Fail("ERR No such client")
 		return
 	}
-	call.Fail("ERR No such client")
+	call.Out.OK()
+	if c := found[0]; c == session(call) {
+		s.closeAfterReply(c)
+	} else {
+		s.killConn(c)
+	}
 }

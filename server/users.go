@@ -167,15 +167,21 @@ func (c *conn) mayListen(u *acl.User) bool {
 // putUser makes a staged user effective.
 func (s *Server) putUser(staged *acl.User) {
 	u := s.users.Find(staged.Name())
-	if u != nil && channelRules(u) != channelRules(staged) {
-		for _, c := range s.byID() {
-			if c.user == u && !c.mayListen(staged) {
-				s.expel(c)
-			}
+	if u == nil {
+		s.users.Put(staged) // nobody is logged in as a new user
+		return
+	}
+	if channelRules(u) != channelRules(staged) {
+		for _, c := range s.connsWhere(func(c *conn) bool { return c.user == u && !c.mayListen(staged) }) {
+			s.expel(c)
 		}
 	}
+	// Connections point to their user, so they see its new rules. Only what login derives can get stale.
+	stale := u == s.users.Default() || u.Unrestricted() != staged.Unrestricted()
 	s.users.Put(staged)
-	s.usersChanged()
+	if stale {
+		s.usersChanged()
+	}
 }
 
 // expel disconnects a client whose user has changed. If a command of the client is running, such as
