@@ -569,3 +569,29 @@ func TestConnectionsFollowTheirUsersUntilThoseAreDeleted(t *testing.T) {
 	a.AwaitClose()
 	b.AwaitClose()
 }
+
+func TestALoadDisconnectsOnlyWhoLosesAChannel(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "users.acl")
+	allow := func(channels string) {
+		t.Helper()
+		rules := " on nopass +@all resetchannels " + channels + "\n"
+		if err := os.WriteFile(path, []byte("user default"+rules+"user app"+rules), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, user := range []string{"default", "app"} {
+		allow("&a &b")
+		i := servertest.Start(t, "--aclfile", path)
+		stays, goes := i.Client(t), i.Client(t)
+		for channel, c := range map[string]*servertest.Client{"a": stays, "b": goes} {
+			c.Must("OK", "AUTH", user, "x")
+			c.Do("SUBSCRIBE", channel)
+		}
+		allow("&a")
+		i.Client(t).Must("OK", "ACL", "LOAD")
+		goes.AwaitClose()
+		if got := fmt.Sprint(stays.Do("PING")); got != "[pong ]" {
+			t.Errorf("%s may still listen, and reads %s", user, got)
+		}
+	}
+}

@@ -123,15 +123,15 @@ func (f aclFile) read() ([]byte, error) {
 // replaceUsers makes the users of a file effective. It disconnects clients whose user no longer
 // exists, and subscribers that may no longer listen to one of their channels.
 func (s *Server) replaceUsers(loaded *acl.Users) {
-	before := map[*acl.User]string{}
-	channels := map[*acl.User]string{}
+	otherChannels := map[*acl.User]bool{} // once for each user: thousands of connections may share one with long rules
 	for _, u := range s.users.Sorted() {
-		before[u], channels[u] = u.Name(), channelRules(u)
+		next := loaded.Find(u.Name())
+		otherChannels[u] = next != nil && channelRules(next) != channelRules(u)
 	}
 	s.users.Replace(loaded)
 	for _, c := range s.conns { // without the primary's stream, which has no user
-		u := s.users.Find(before[c.user])
-		if u == nil || channelRules(u) != channels[c.user] && !c.mayListen(u) {
+		u := s.users.Find(c.user.Name())
+		if u == nil || otherChannels[c.user] && !c.mayListen(u) {
 			s.expel(c)
 			continue
 		}
