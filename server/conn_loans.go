@@ -112,6 +112,12 @@ func (s *Server) sent(c *conn, n int) {
 
 // forgetLoans takes returned loans off the list.
 func (c *conn) forgetLoans(from, to int) {
+	if from == 0 && len(c.out.Loans)-to > partsPerWrite {
+		// A long list stays where it is: it takes many writes, and each would move all of it.
+		clear(c.out.Loans[:to])
+		c.out.Loans = c.out.Loans[to:]
+		return
+	}
 	left := append(c.out.Loans[:from], c.out.Loans[to:]...)
 	clear(c.out.Loans[len(left):])
 	c.out.Loans = left
@@ -156,12 +162,17 @@ func (s *Server) weighLoans(c *conn) {
 // weighEvery is by how many bytes the memory that loans keep may grow before boundLoans looks whose it is.
 const weighEvery = 1 << 20
 
+// weighShare lets that memory grow by a 16th of what a client keeps already, if that is more. Weighing
+// visits all of its loans, so fixed steps would take quadratic time. A client with a limit of 160 MiB
+// can thus exceed it by 10 MiB.
+const weighShare = 16
+
 // boundLoans holds a client to its output limit that reads large values and changes them by turns. Each
 // of its short requests then leaves an old value behind, and the cron would come too late.
 func (s *Server) boundLoans(c *conn) {
 	kept := s.keyspace.Kept()
 	c.weighedAt = min(c.weighedAt, kept)
-	if kept-c.weighedAt >= weighEvery {
+	if kept-c.weighedAt >= max(weighEvery, c.kept/weighShare) {
 		c.weighedAt = kept
 		s.weighLoans(c)
 		s.checkOutputLimit(c)

@@ -122,3 +122,29 @@ func TestAnEntryWithManyLargeValuesCountsOnceWhenItIsDeleted(t *testing.T) {
 		t.Errorf("the reply is %.80v", got)
 	}
 }
+
+func TestThousandsOfLargeRepliesArriveInOrder(t *testing.T) {
+	c := servertest.Start(t).Client(t)
+	const values = 2000
+	for n := range values {
+		c.Do("RPUSH", "list", large(13_000, n))
+	}
+	c.Write([]byte(strings.Repeat("LPOP list\r\n", values)))
+	for n := range values {
+		if got := c.Receive(); got != large(13_000, n) {
+			t.Fatalf("reply %d is %.40v", n, got)
+		}
+	}
+}
+
+// TestAHighOutputLimitHoldsNearlyExactly, though the server weighs less often the more a client keeps.
+func TestAHighOutputLimitHoldsNearlyExactly(t *testing.T) {
+	i := servertest.Start(t, "--client-output-buffer-limit", "normal 64mb 0 0")
+	admin := i.Client(t)
+	admin.Must("OK", "SET", "k", large(1<<20, 1))
+	i.Client(t).Write([]byte(strings.Repeat("GET k\r\nSETRANGE k 0 x\r\nINCR rounds\r\n", 100)))
+	admin.AwaitInfo("stats", "client_output_buffer_limit_disconnections", "1")
+	if rounds, _ := strconv.Atoi(admin.Text("GET", "rounds")); rounds > 64+64/16 {
+		t.Errorf("the client has left %d MiB behind", rounds)
+	}
+}
