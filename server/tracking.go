@@ -261,29 +261,58 @@ func (s *Server) broadcastInvalid() {
 		if len(w.keys) == 0 {
 			continue
 		}
-		everything := keyList(w.changes(nil)...)
+		keys := w.changes()
+		everything := keyList(keys...)
+		var writers []*conn // only NOLOOP needs them
 		for _, c := range w.members {
-			if !c.tracking.noLoop {
+			if c.tracking.noLoop && writers == nil {
+				writers = w.writers(keys)
+			}
+			if !c.tracking.noLoop || !slices.Contains(writers, c) {
 				s.sendInvalid(c, everything)
-			} else if others := w.changes(c); len(others) > 0 {
+			} else if others := changedByOthers(keys, writers, c); len(others) > 0 {
 				s.sendInvalid(c, keyList(others...))
 			}
 		}
-		clear(w.keys)
+		if len(w.keys) > keepChanges {
+			w.keys = map[string]*conn{}
+		} else {
+			clear(w.keys)
+		}
 	}
 }
 
-// changes returns the changed keys in order, without those that one connection has
-// changed.
-func (w *prefixWatch) changes(without *conn) [][]byte {
-	var keys [][]byte
-	for key, by := range w.keys {
-		if without == nil || by != without {
-			keys = append(keys, []byte(key))
-		}
+// keepChanges is for how many keys a prefix keeps room between turns. A map never shrinks, and each
+// turn visits all of its room, which takes a few microseconds at this size.
+const keepChanges = 1024
+
+// changes returns the changed keys in order.
+func (w *prefixWatch) changes() [][]byte {
+	keys := make([][]byte, 0, len(w.keys))
+	for key := range w.keys {
+		keys = append(keys, []byte(key))
 	}
 	slices.SortFunc(keys, bytes.Compare)
 	return keys
+}
+
+// writers returns for each key the client that has changed it.
+func (w *prefixWatch) writers(keys [][]byte) []*conn {
+	writers := make([]*conn, len(keys))
+	for i, key := range keys {
+		writers[i] = w.keys[string(key)]
+	}
+	return writers
+}
+
+// changedByOthers returns the keys without those that only c has changed.
+func changedByOthers(keys [][]byte, writers []*conn, c *conn) (others [][]byte) {
+	for i, key := range keys {
+		if writers[i] != c {
+			others = append(others, key)
+		}
+	}
+	return others
 }
 
 // startTracking makes c track with the options o, which are valid.

@@ -380,3 +380,24 @@ func TestTheTrackingTableCountsAsMemory(t *testing.T) {
 		t.Errorf("2 MB of names take %d bytes", after-before)
 	}
 }
+
+func TestNoLoopHidesOnlyTheClientsOwnKeysInLargeAndSmallTurns(t *testing.T) {
+	i := servertest.Start(t)
+	writer, reader, worker := i.Client(t), i.Client(t), i.Client(t)
+	for _, c := range []*servertest.Client{writer, reader} {
+		c.Do("HELLO", "3")
+		c.Must("OK", "CLIENT", "TRACKING", "ON", "BCAST", "NOLOOP")
+	}
+	for _, keys := range []int{3000, 2} {
+		worker.Send("BLPOP", "jobs", "0")
+		i.Client(t).AwaitBlocked(1)
+		writer.Send("EVAL", "for n = 1, tonumber(ARGV[1]) do redis.call('SET', 'own' .. n, 1) end redis.call('RPUSH', 'jobs', 1)", "0", strconv.Itoa(keys))
+		worker.Receive()
+		if got := announced(writer); strings.Contains(got, "own") || !strings.Contains(got, "jobs") {
+			t.Errorf("the writer of %d keys hears %.80q", keys, got)
+		}
+		if got := announced(reader); strings.Count(got, "own") != keys || !strings.Contains(got, "jobs") {
+			t.Errorf("another client hears of %d keys, want %d and the list", strings.Count(got, "own"), keys)
+		}
+	}
+}
