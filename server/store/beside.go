@@ -6,7 +6,7 @@ package store
 func (k *Keyspace) Beside() []*DB {
 	if k.beside == nil {
 		for i := range k.dbs {
-			k.beside = append(k.beside, &DB{ks: k, id: i, space: k.newSpace()})
+			k.beside = append(k.beside, &DB{ks: k, id: i, space: k.newSpace(i)})
 		}
 	}
 	return k.beside

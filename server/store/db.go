@@ -98,7 +98,7 @@ func (db *DB) Copy(from []byte, dst *DB, to []byte) bool {
 // later calls of Keyspace.Step, and by those that add keys.
 func (db *DB) Clear() {
 	old := db.space
-	db.space = db.ks.newSpace()
+	db.space = db.ks.newSpace(db.id)
 	db.ks.discard(old)
 }
 

@@ -31,6 +31,7 @@ type space struct {
 	volatile volatileIndex
 	timed    *schedule // nil: no hash has had a field with a time
 	cut      cutProgress
+	id       int // of the database that holds it, or is to hold it, or held it last
 }
 
 // New makes an empty keyspace.
@@ -40,13 +41,14 @@ func New(o Options) *Keyspace {
 	}
 	k := &Keyspace{arena: newArena(), hash: newHasher(o.Seed), Limits: DefaultLimits()}
 	for i := range o.Databases {
-		k.dbs = append(k.dbs, &DB{ks: k, id: i, space: k.newSpace()})
+		k.dbs = append(k.dbs, &DB{ks: k, id: i, space: k.newSpace(i)})
 	}
 	return k
 }
 
-func (k *Keyspace) newSpace() *space {
+func (k *Keyspace) newSpace(id int) *space {
 	return &space{
+		id:       id,
 		ks:       k,
 		table:    table{arena: k.arena, hash: &k.hash},
 		volatile: volatileIndex{arena: k.arena},
@@ -74,6 +76,7 @@ func (k *Keyspace) Hash(key []byte) Hash { return Hash(k.hash.sum(key)) }
 // Swap exchanges the contents of databases i and j (SWAPDB).
 func (k *Keyspace) Swap(i, j int) {
 	k.dbs[i].space, k.dbs[j].space = k.dbs[j].space, k.dbs[i].space
+	k.dbs[i].space.id, k.dbs[j].space.id = i, j
 }
 
 // FlushAll removes every key of every database (FLUSHALL). Memory is given
@@ -81,7 +84,7 @@ func (k *Keyspace) Swap(i, j int) {
 func (k *Keyspace) FlushAll() {
 	old := make([]*space, len(k.dbs))
 	for i, db := range k.dbs {
-		old[i], db.space = db.space, k.newSpace()
+		old[i], db.space = db.space, k.newSpace(i)
 	}
 	k.discard(old...)
 }

@@ -200,10 +200,8 @@ func (s *space) adopt(h handle, key []byte) {
 
 // added reports a new key to Keyspace.Added.
 func (s *space) added(key []byte) {
-	for _, db := range s.ks.dbs {
-		if db.space == s {
-			s.ks.Added(db.id, key)
-		}
+	if s.ks.dbs[s.id].space == s { // not one of Beside
+		s.ks.Added(s.id, key)
 	}
 }
 
