@@ -286,7 +286,7 @@ func (o *observer) podFacts(ctx context.Context, c *v1alpha1.LockstepCluster, na
 		Deleting: pod.DeletionTimestamp != nil, Finalizers: pod.Finalizers, Proxied: proxied(pod),
 		Outdated: desired.Outdated(pod, desired.Pod(c, name, desired.PodInputs{DefaultImage: o.image})),
 	}
-	p.Inherited = pod.CreationTimestamp.Before(&c.CreationTimestamp)
+	p.CreatedAt, p.Inherited = pod.CreationTimestamp.Time, pod.CreationTimestamp.Before(&c.CreationTimestamp)
 	p.Upgrade = p.Outdated && desired.MadeFromPresentSpec(pod, c)
 	p.Outdated = p.Outdated || desired.GrowsWithNewPod(objs.claims[name].claim, pod, o.now())
 	// Once its server has run, the copy is over. That of the primary has, even if the kubelet has not said so yet.

@@ -167,3 +167,13 @@ func TestAPodIsReadyWhenTheKubeletSaysSo(t *testing.T) {
 		}
 	}
 }
+
+// After a rollback the operator tells the mistaken pod from the good ones by their ages.
+func TestAPodIsAsOldAsTheAPIServerSays(t *testing.T) {
+	c, _ := wellCluster()
+	o := observer{now: func() time.Time { return testNow }}
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(testNow.Add(-time.Hour))}}
+	if got, err := o.podFacts(t.Context(), c, "demo-1", objects{pods: map[string]*corev1.Pod{"demo-1": pod}}); err != nil || !got.CreatedAt.Equal(pod.CreationTimestamp.Time) {
+		t.Errorf("the pod is %+v (%v)", got, err)
+	}
+}

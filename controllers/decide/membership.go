@@ -153,7 +153,7 @@ func (s situation) podToDelete() *PodDeletion {
 // here, or that waits for its turn after another cluster. The kubelet at least tries the present one again.
 func (s situation) successorFails(m Member) bool {
 	if m.Pod.Outdated {
-		return s.specFails()
+		return s.specFailsFor(m)
 	}
 	return m.Pod.Upgrade
 }

@@ -81,7 +81,14 @@ func TestAPodInBackOffIsKeptWhileItsSuccessorWouldNotStart(t *testing.T) {
 	}{
 		{"the update is stuck", func(o *Observation) { outdated(o, "demo-2") }, ""},
 		{"it waits for another cluster, in which an upgrade of the operator fails", func(o *Observation) { o.Members[0].Pod.Upgrade = true }, ""},
-		{"another new pod runs", func(o *Observation) { outdated(o, "demo-2", "demo-3") }, DeleteBackedOff},
+		{"another new pod runs, perhaps on the last node with room", func(o *Observation) {
+			outdated(o, "demo-2", "demo-3")
+			madeInOrder(o, 1, 3, 2)
+		}, ""},
+		{"the spec was taken back to that of an older pod, which runs", func(o *Observation) {
+			outdated(o, "demo-2", "demo-3")
+			madeInOrder(o, 3, 1, 2)
+		}, DeleteBackedOff},
 		{"its successor is the same as itself", func(o *Observation) { outdated(o, "demo-1", "demo-2") }, DeleteBackedOff},
 		{"a pod that has ended comes first, since it waits for no configuration", func(o *Observation) { o.Members[2].Pod.State = PodEnded }, DeleteEnded},
 	} {

@@ -109,6 +109,8 @@ type Pod struct {
 	// Upgrade: it is outdated although the spec has not changed since the pod was
 	// made, so the operator has.
 	Upgrade bool
+	// CreatedAt is on the API server's clock, in whole seconds: it is good for telling which of two pods is older.
+	CreatedAt time.Time
 	// Inherited: it is older than the cluster, so an earlier one of this name has left it.
 	Inherited bool
 	// End is how the pod has ended for good, such as "Evicted: ..."; empty while it has not.

@@ -41,11 +41,10 @@ func (s situation) nextOutdated() *PodDeletion {
 			updated = append(updated, m)
 		}
 	}
-	if s.specFails() {
-		return s.outdatedWithoutPrimary(outdated)
-	}
-	if i := slices.IndexFunc(outdated, s.mayRepair); i >= 0 {
-		return &PodDeletion{outdated[i].Name, outdated[i].Pod.UID, DeleteOutdated}
+	for _, m := range outdated {
+		if s.mayRepair(m) && !s.specFailsFor(m) {
+			return &PodDeletion{m.Name, m.Pod.UID, DeleteOutdated}
+		}
 	}
 	notReady := func(m Member) bool { return !s.ready(m) }
 	if oneLingers || s.status.Failover != nil || slices.ContainsFunc(updated, notReady) {
@@ -63,16 +62,17 @@ func (s situation) outdatedBeforeItRan(m Member) bool {
 // lingers reports whether a deleted pod stays for as long as its node is silent, which may be for ever.
 func lingers(m Member) bool { return m.Pod.Deleting && m.Pod.NodeLost }
 
-// specFails reports whether what the spec asks for does not start: such a pod is stuck, and none runs. If one
-// runs, the other's trouble is its own, such as a volume that is tied to a dead node.
-func (s situation) specFails() bool {
+// specFailsFor reports whether the successor of an outdated pod may not start, because a pod that the spec asks for is
+// stuck. That another one runs proves little: it may have taken the last node with room. But if it is older than the
+// outdated pod, the spec was taken back to one that has worked, and the outdated pod is the mistake.
+func (s situation) specFailsFor(outdated Member) bool {
 	fails := false
 	for _, m := range s.obs.Members {
 		switch {
 		case !m.Wanted || m.Pod.Outdated || m.Pod.Deleting:
 		case s.stuck(m):
 			fails = true
-		case s.up(m) && !m.Pod.Upgrade:
+		case s.up(m) && !m.Pod.Upgrade && m.Pod.CreatedAt.Before(outdated.Pod.CreatedAt):
 			return false
 		}
 	}

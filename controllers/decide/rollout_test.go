@@ -21,6 +21,13 @@ func outdated(o *Observation, but ...string) {
 	}
 }
 
+// madeInOrder gives the pods with these ordinals their ages, the oldest first.
+func madeInOrder(o *Observation, ordinals ...int) {
+	for i, ordinal := range ordinals {
+		o.Members[ordinal-1].Pod.CreatedAt = ago(time.Duration(len(ordinals)-i) * time.Hour)
+	}
+}
+
 // crashLooping ends an instance's container again and again.
 func crashLooping(m *Member) {
 	m.Pod.Trouble, m.Pod.CrashLoops = "CrashLoopBackOff: exit code 1", true
@@ -230,12 +237,20 @@ func TestWhichPodAnUpdateReplacesNext(t *testing.T) {
 			terminatesForEver(&o.Members[0])
 			crashLooping(&o.Members[1])
 		}, "demo-2"},
-		{"and while no node is found for the next one, since another pod shows that the spec starts", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+		{"and while no node is found for the next one, since an older pod shows that the spec has worked", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			outdated(o, "demo-1", "demo-3")
+			madeInOrder(o, 3, 2, 1)
 			lost(o)
 			neverStarted(&o.Members[0], "", "0/3 nodes are available")
 			crashLooping(&o.Members[1])
 		}, "demo-2"},
+		{"an old pod that crashes stays when the nodes had room for one new pod only", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			outdated(o, "demo-2", "demo-3")
+			madeInOrder(o, 1, 2, 3)
+			lost(o)
+			crashLooping(&o.Members[0])
+			neverStarted(&o.Members[2], "", "0/3 nodes are available")
+		}, ""},
 		{"a pod that terminates on a dead node keeps the healthy ones, and is not deleted again", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			outdated(o)
 			terminatesForEver(&o.Members[1])
