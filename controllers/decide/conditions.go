@@ -477,7 +477,7 @@ func (s situation) reconciling(others []metav1.Condition) metav1.Condition {
 	surplus, missing := 0, 0
 	for _, m := range s.obs.Members {
 		surplus += oneIf(!m.Wanted && m.Pod.State != PodMissing)
-		missing += oneIf(m.Wanted && m.Pod.State == PodMissing)
+		missing += oneIf(s.hasToRun(m) && m.Pod.State == PodMissing)
 	}
 	switch {
 	case surplus > 0 || missing > 0:

@@ -331,6 +331,10 @@ func TestAVoterStaysWhileWritesNeedIt(t *testing.T) {
 		{"it alone is linked", func(*Observation) {}, both},
 		{"it has not linked to a new primary yet", func(o *Observation) { o.Members[2].View.Status.Upstream = nil }, both},
 		{"a new operator has heard neither yet", func(o *Observation) { o.Members[1].View, o.Members[2].View = View{}, View{} }, both},
+		{"its pod was evicted", func(o *Observation) {
+			silent(&o.Members[2], time.Minute)
+			o.Members[2].Pod = Pod{State: PodMissing}
+		}, both},
 		{"the other one is back", func(o *Observation) { o.Members[1] = follower(2) }, one},
 		{"once it does not count, it never does again: its removal may be on the way to the API server", func(o *Observation) {
 			sync := o.Members[0].View.Status.Sync

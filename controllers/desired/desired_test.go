@@ -429,6 +429,18 @@ func TestADrainTakesOneInstanceAtATime(t *testing.T) {
 	}
 }
 
+// TestADrainReckonsWithVotersThatAreScaledAway: it could evict the one replica that held the writes.
+func TestADrainReckonsWithVotersThatAreScaledAway(t *testing.T) {
+	cluster := sample(t, "lockstep_v1alpha1_lockstepcluster.yaml")
+	cluster.Status.Voters = []string{"demo-1", "demo-2", "demo-3"}
+	for size, stay := range map[int32]int{2: 2, 5: 4} {
+		cluster.Spec.Instances = size
+		if got := DisruptionBudget(cluster).Spec.MinAvailable.IntValue(); got != stay {
+			t.Errorf("on the way from 3 to %d instances %d have to stay, want %d", size, got, stay)
+		}
+	}
+}
+
 // TestAllMemoryTogetherFitsItsLimit: data, backlog and all that can wait for clients and replicas
 // were not counted together, and a container was killed during a snapshot.
 func TestAllMemoryTogetherFitsItsLimit(t *testing.T) {

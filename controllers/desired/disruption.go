@@ -12,9 +12,10 @@ import (
 //
 // It sets how many must stay, because a budget of how many may go works only where
 // the disruption controller can find the cluster's scale. A cluster of one instance
-// can be drained: a budget of one would block the drain for ever.
+// can be drained: a budget of one would block the drain for ever. A voter
+// that is scaled away counts until it has left: the writes may need it.
 func DisruptionBudget(c *v1alpha1.LockstepCluster) *policyv1.PodDisruptionBudget {
-	stay := intstr.FromInt32(max(c.Spec.Instances-1, 0))
+	stay := intstr.FromInt32(max(c.Spec.Instances, int32(len(c.Status.Voters)), 1) - 1)
 	unhealthy := policyv1.AlwaysAllow
 	if c.Spec.Storage.Ephemeral {
 		// An instance that is not ready may hold the only copy of its data.
