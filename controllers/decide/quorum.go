@@ -70,11 +70,27 @@ func (s situation) writesNeed(leaver Member) bool {
 	if s.status.SyncReplicas == 0 || !s.acting() {
 		return false
 	}
-	in, st := s.primary.View.Status.Sync, leaver.View.Status
-	if in == nil || st != nil && !slices.Contains(in.Instances, st.InstanceID) {
+	in := s.primary.View.Status.Sync
+	if in == nil || leftOut(leaver, in) {
 		return false
 	}
 	return s.linkedVoters()-oneIf(s.linked(leaver)) < s.wantedSync()
+}
+
+// leftOut reports whether the primary is known not to count on an instance. It has stopped doing so, or it was
+// promoted before the operator had heard the instance: the operator cannot tell which.
+func leftOut(m Member, in *instance.Sync) bool {
+	return m.View.Status != nil && !slices.Contains(in.Instances, m.View.Status.InstanceID)
+}
+
+// scalingBackHelps is the advice for writes that wait beside a voter that counts no more; empty when there is none.
+// After a change of the spec it may count again, because the API server then refuses a removal that is still on its way.
+func (s situation) scalingBackHelps(in *instance.Sync) string {
+	leaver, ok := s.nextToLeave()
+	if !ok || !leftOut(leaver, in) {
+		return ""
+	}
+	return fmt.Sprintf("; %s is being scaled away and counts no more: to have it hold writes again, set spec.instances back to %d", leaver.Name, leaver.Ordinal)
 }
 
 // shrinkingWaits says for whom the next voter waits before it leaves; empty when it does not.
@@ -283,7 +299,7 @@ func (s situation) quorumSatisfied() metav1.Condition {
 	}
 	switch asked := s.cluster.Spec.Durability.MinSyncReplicas; {
 	case in.Replicas > 0 && linked < in.Replicas:
-		return condition(kind, false, v1alpha1.ReasonTooFewReplicas, "writes wait: %d replicas have to hold them, and %d are linked to %s", in.Replicas, linked, s.status.Primary)
+		return condition(kind, false, v1alpha1.ReasonTooFewReplicas, "writes wait: %d replicas have to hold them, and %d are linked to %s%s", in.Replicas, linked, s.status.Primary, s.scalingBackHelps(in))
 	case asked != nil && int(*asked) > want:
 		return condition(kind, false, v1alpha1.ReasonTooFewReplicas, "minSyncReplicas is %d, and only %d replicas have joined: until more have, a write is acknowledged when %d hold it", *asked, len(s.status.Voters)-1, in.Replicas)
 	case int(s.status.SyncReplicas) < want || in.Replicas < want:

@@ -384,3 +384,23 @@ func TestANewPrimaryCountsOnAVoterThatIsToLeave(t *testing.T) {
 		t.Errorf("%v count", got)
 	}
 }
+
+// TestWritesThatWaitNameAVoterThatCountsNoMore: a new primary had not heard of demo-3, and nothing said how to end the wait.
+func TestWritesThatWaitNameAVoterThatCountsNoMore(t *testing.T) {
+	c, o := quorumCluster()
+	c.Spec.Instances, o.Members[2].Wanted = 2, false
+	silent(&o.Members[1], time.Minute)
+	st := o.Members[0].View.Status
+	st.Sync.Instances, st.Sync.Settled, st.Replicas = []string{"id-demo-2"}, false, st.Replicas[1:]
+	told(&o)
+	if said := newSituation(c, o, testNow).quorumSatisfied().Message; !strings.Contains(said, "demo-3") || !strings.Contains(said, "spec.instances back to 3") {
+		t.Errorf("it says: %s", said)
+	}
+	c.Spec.Instances, o.Members[2].Wanted = 3, true
+	if terms := Decide(c, o, testNow).Terms; terms == nil || !slices.Contains(terms.Sync.Instances, "id-demo-3") {
+		t.Errorf("after that the primary is told %+v", terms)
+	}
+	if said := newSituation(c, o, testNow).quorumSatisfied().Message; strings.Contains(said, "spec.instances") {
+		t.Errorf("after that it says: %s", said)
+	}
+}
