@@ -311,6 +311,9 @@ func (o *observer) podFacts(ctx context.Context, c *v1alpha1.LockstepCluster, na
 		if condition.Type == corev1.PodScheduled && condition.Status == corev1.ConditionFalse {
 			p.Unschedulable = condition.Message
 		}
+		if condition.Type == corev1.PodReady && condition.Status == corev1.ConditionFalse {
+			p.NotReadySince = condition.LastTransitionTime.Time
+		}
 	}
 	if p.Node == "" {
 		return p, nil

@@ -162,7 +162,13 @@ func TestAPodIsReadyWhenTheKubeletSaysSo(t *testing.T) {
 	o := observer{now: func() time.Time { return testNow }}
 	for _, ready := range []bool{false, true} {
 		pod := &corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: desired.ContainerName, Ready: ready}}}}
-		if got, err := o.podFacts(t.Context(), c, "demo-1", objects{pods: map[string]*corev1.Pod{"demo-1": pod}}); err != nil || got.Ready != ready {
+		status, since := corev1.ConditionFalse, testNow
+		if ready {
+			status, since = corev1.ConditionTrue, time.Time{}
+		}
+		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: status, LastTransitionTime: metav1.NewTime(testNow)}}
+		got, err := o.podFacts(t.Context(), c, "demo-1", objects{pods: map[string]*corev1.Pod{"demo-1": pod}})
+		if err != nil || got.Ready != ready || !got.NotReadySince.Equal(since) {
 			t.Errorf("the container is ready: %t; the pod is %+v (%v)", ready, got, err)
 		}
 	}

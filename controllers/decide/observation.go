@@ -104,8 +104,11 @@ type Pod struct {
 	// Finalizers keep the pod in the API after its end, until whoever has set them takes them off.
 	Finalizers []string
 	// Ready: the kubelet finds that its server has a role and serves it.
-	Ready    bool
-	Outdated bool // differs from what the spec asks for in a way that needs a new pod
+	Ready bool
+	// NotReadySince is since when the pod as a whole is not ready, on its node's clock; zero when it is ready, or
+	// when the kubelet has not said.
+	NotReadySince time.Time
+	Outdated      bool // differs from what the spec asks for in a way that needs a new pod
 	// Upgrade: it is outdated although the spec has not changed since the pod was
 	// made, so the operator has.
 	Upgrade bool

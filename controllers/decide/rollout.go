@@ -177,9 +177,10 @@ func (s situation) mayRepair(m Member) bool {
 
 // aloneOutOfReach reports whether the only instance has no role, and gets none because the operator cannot reach it.
 // No primary will ever act, for which its pod could wait. One that serves is left alone: if the fault is not in the
-// pod, the next one would get no role.
+// pod, the next one would get no role. So is one that may only be busy: a slow command also fails the kubelet's probe.
 func (s situation) aloneOutOfReach(m Member) bool {
-	return s.alone() && m.Claim.HasVolume() && !m.Pod.Ready && !m.Pod.NodeLost && !m.View.Heard(s.now, s.silence) && s.listenedTo(m)
+	longUnready := !m.Pod.Ready && !m.Pod.NotReadySince.IsZero() && s.now.Sub(m.Pod.NotReadySince) > s.busy
+	return s.alone() && m.Claim.HasVolume() && longUnready && !m.Pod.NodeLost && !m.View.Heard(s.now, s.silence) && s.listenedTo(m)
 }
 
 // listenedTo reports whether the operator has listened to an instance for long enough.

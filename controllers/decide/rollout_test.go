@@ -57,6 +57,7 @@ func aloneAndUnreached(change func(*Member)) func(*v1alpha1.LockstepCluster, *Ob
 		c.Status.Voters, o.Members = []string{"demo-1"}, o.Members[:1]
 		outdated(o)
 		o.Members[0].View = View{TryingSince: ago(time.Minute), Failure: instance.FailureTimeout, ConfirmedAt: testNow}
+		o.Members[0].Pod.NotReadySince = ago(time.Minute)
 		change(&o.Members[0])
 	}
 }
@@ -258,6 +259,8 @@ func TestWhichPodAnUpdateReplacesNext(t *testing.T) {
 		}, ""},
 		{"a rollback repairs a cluster of one that the operator cannot reach", aloneAndUnreached(func(*Member) {}), "demo-1"},
 		{"not while it serves: its next pod might never get the role", aloneAndUnreached(func(m *Member) { m.Pod.Ready = true }), ""},
+		{"not while one slow command may be why it is not ready", aloneAndUnreached(func(m *Member) { m.Pod.NotReadySince = ago(20 * time.Second) }), ""},
+		{"not before the kubelet says since when it is not", aloneAndUnreached(func(m *Member) { m.Pod.NotReadySince = time.Time{} }), ""},
 		{"not before it has had time to answer", aloneAndUnreached(func(m *Member) { m.View.TryingSince = ago(3 * time.Second) }), ""},
 		{"not when its data would go with it", aloneAndUnreached(func(m *Member) { m.Claim = ClaimEphemeral }), ""},
 		{"not when its node is what is silent", aloneAndUnreached(func(m *Member) { m.Pod.NodeLost = true }), ""},
