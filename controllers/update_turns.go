@@ -3,6 +3,7 @@ package controllers
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -105,11 +106,8 @@ func (t *turns) give(cluster types.NamespacedName) {
 // until it is the cluster's turn. A pod that needs repair does not wait, unless the new ones are
 // known not to start: this operator may be the rollback that cures it.
 func (p *pass) awaitTurn(ctx context.Context, obs *decide.Observation) error {
-	upgrades, failing := false, false
-	for _, m := range obs.Members {
-		upgrades = upgrades || m.Wanted && m.Pod.Upgrade
-		failing = failing || m.Wanted && !m.Pod.Outdated && m.Pod.Trouble != ""
-	}
+	upgrades := slices.ContainsFunc(obs.Members, func(m decide.Member) bool { return m.Wanted && m.Pod.Upgrade })
+	failing := decide.UpdatedPodFails(p.c, *obs, p.Now())
 	if upgrades || upgradeFailed(p.c) {
 		if err := p.turns.resume(ctx, p.Client, p.Now()); err != nil {
 			return err

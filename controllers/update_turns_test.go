@@ -231,3 +231,34 @@ func TestTheNextLeaderKnowsThatAnUpgradeFails(t *testing.T) {
 		t.Errorf("the other one waits for %s, whose spec has changed since", waitsFor)
 	}
 }
+
+// TestAPodThatWaitsForItsVolumeDoesNotStopAGoodUpgrade: it kept all other clusters from their updates and repairs.
+func TestAPodThatWaitsForItsVolumeDoesNotStopAGoodUpgrade(t *testing.T) {
+	for _, tt := range []struct {
+		name   string
+		change func(members []decide.Member)
+		fails  bool
+	}{
+		{"the other new pods run", func([]decide.Member) {}, false},
+		{"only old pods run", func(m []decide.Member) { m[0].Pod.Outdated, m[1].Pod.Outdated = true, true }, true},
+		{"no other pod is heard", func(m []decide.Member) { m[0].View, m[1].View = decide.View{}, decide.View{} }, true},
+		{"its server has run, and crashes", func(m []decide.Member) { m[2].Pod.State, m[2].Pod.Trouble = decide.PodRunning, crashLoop }, true},
+	} {
+		now := testNow
+		r, a := leaderOf(&now), clusterNamed("a")
+		upgraded(t, r, a, untouched)
+		_, obs := wellCluster()
+		obs.Members[2].Pod.State, obs.Members[2].Pod.Trouble, obs.Members[2].View = decide.PodPending, "its volumes are not ready", decide.View{}
+		tt.change(obs.Members)
+		p := &pass{Reconciler: r, key: client.ObjectKeyFromObject(a), c: a, memory: &memory{}}
+		if err := p.awaitTurn(t.Context(), &obs); err != nil {
+			t.Fatal(err)
+		}
+		repaired := upgraded(t, r, clusterNamed("b"), crashing).Members[1].Pod.Outdated
+		now = now.Add(longestTurn)
+		waitsFor := upgraded(t, r, clusterNamed("b"), untouched).UpdatesAfter
+		if obs.UpgradeFails != tt.fails || repaired == tt.fails || (waitsFor != "") != tt.fails {
+			t.Errorf("%s: the upgrade fails: %t; the next cluster is repaired: %t, and waits for %q", tt.name, obs.UpgradeFails, repaired, waitsFor)
+		}
+	}
+}

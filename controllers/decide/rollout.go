@@ -222,6 +222,17 @@ func NeedsRepair(c *v1alpha1.LockstepCluster, obs Observation, m Member, now tim
 	return s.stuck(m) || s.aloneOutOfReach(m)
 }
 
+// UpdatedPodFails reports whether a pod that is up to date does not start. One in which nothing has run yet does not
+// count while another such pod is up: its trouble is its own then, such as a volume that cannot be attached.
+func UpdatedPodFails(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) bool {
+	s := newSituation(c, obs, now)
+	updated := func(m Member) bool { return m.Wanted && !m.Pod.Outdated }
+	oneIsUp := slices.ContainsFunc(obs.Members, func(m Member) bool { return updated(m) && s.up(m) })
+	return slices.ContainsFunc(obs.Members, func(m Member) bool {
+		return updated(m) && m.Pod.Trouble != "" && (m.Pod.State != PodPending || !oneIsUp)
+	})
+}
+
 // AllReady reports whether every instance that the spec asks for serves its role.
 func AllReady(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) bool {
 	return newSituation(c, obs, now).allReady()
