@@ -31,7 +31,9 @@ type turns struct {
 	// ready: all of the holder's instances were, in that moment, and generation is that of its spec.
 	ready      bool
 	generation int64
-	// broken: the update has left the holder with a pod that does not start. Others would fare no better.
+	// failing: an updated pod of the holder does not start, for whatever reason.
+	failing bool
+	// broken: that is the update's fault. Others would fare no better.
 	broken bool
 	// resumed: this operator has looked for a cluster that was broken under the last leader.
 	resumed bool
@@ -52,7 +54,8 @@ func (t *turns) resume(ctx context.Context, caches client.Reader, now time.Time)
 	t.resumed = true
 	for i := range list.Items {
 		if c := &list.Items[i]; upgradeFailed(c) {
-			t.holder, t.since, t.ready, t.generation, t.broken = client.ObjectKeyFromObject(c), now, true, c.Generation, true
+			t.holder, t.since, t.ready, t.generation = client.ObjectKeyFromObject(c), now, true, c.Generation
+			t.failing, t.broken = true, true
 			break
 		}
 	}
@@ -66,11 +69,12 @@ func upgradeFailed(c *v1alpha1.LockstepCluster) bool {
 }
 
 // take returns the cluster whose turn it is, and reports whether it is this one's.
-func (t *turns) take(cluster types.NamespacedName, ready bool, generation int64, now time.Time) (holder types.NamespacedName, mine bool) {
+func (t *turns) take(cluster types.NamespacedName, ready, failing bool, generation int64, now time.Time) (holder types.NamespacedName, mine bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.since.IsZero() || t.holder != cluster && !t.broken && now.Sub(t.since) >= longestTurn {
-		t.holder, t.since, t.ready, t.generation, t.broken = cluster, now, ready, generation, false
+		t.holder, t.since, t.ready, t.generation = cluster, now, ready, generation
+		t.failing, t.broken = failing, false
 	}
 	return t.holder, t.holder == cluster
 }
@@ -81,16 +85,16 @@ func (t *turns) noteFailing(cluster types.NamespacedName, failing bool, generati
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.holder == cluster {
-		t.broken = failing && t.ready && generation == t.generation
+		t.failing, t.broken = failing, failing && t.ready && generation == t.generation
 	}
 	return t.holder == cluster && t.broken
 }
 
-// isBroken reports whether the update has left the holder with a pod that does not start.
-func (t *turns) isBroken() bool {
+// isFailing reports whether an updated pod of the holder does not start.
+func (t *turns) isFailing() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.broken
+	return t.failing
 }
 
 // give ends the cluster's turn, if it has it.
@@ -98,13 +102,13 @@ func (t *turns) give(cluster types.NamespacedName) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.holder == cluster {
-		t.holder, t.since, t.broken = types.NamespacedName{}, time.Time{}, false
+		t.holder, t.since, t.failing, t.broken = types.NamespacedName{}, time.Time{}, false, false
 	}
 }
 
 // awaitTurn ignores pods that are outdated only because the operator has changed,
-// until it is the cluster's turn. A pod that needs repair does not wait, unless the new ones are
-// known not to start: this operator may be the rollback that cures it.
+// until it is the cluster's turn. A pod that needs repair does not wait: this operator may be the rollback that
+// cures it. But it does while a new pod of the holder does not start, even if that may not be the update's fault.
 func (p *pass) awaitTurn(ctx context.Context, obs *decide.Observation) error {
 	upgrades := slices.ContainsFunc(obs.Members, func(m decide.Member) bool { return m.Wanted && m.Pod.Upgrade })
 	failing := decide.UpdatedPodFails(p.c, *obs, p.Now())
@@ -121,14 +125,14 @@ func (p *pass) awaitTurn(ctx context.Context, obs *decide.Observation) error {
 		}
 		return nil
 	}
-	holder, mine := p.turns.take(p.key, ready, p.c.Generation, p.Now())
+	holder, mine := p.turns.take(p.key, ready, failing, p.c.Generation, p.Now())
 	if mine {
 		return nil
 	}
 	obs.UpdatesAfter = holder.String()
-	broken := p.turns.isBroken()
+	holderFails := p.turns.isFailing()
 	for i, m := range obs.Members {
-		if m.Pod.Upgrade && (broken || !decide.NeedsRepair(p.c, *obs, m, p.Now())) {
+		if m.Pod.Upgrade && (holderFails || !decide.NeedsRepair(p.c, *obs, m, p.Now())) {
 			obs.Members[i].Pod.Outdated = false
 		}
 	}

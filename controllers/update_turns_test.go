@@ -121,11 +121,11 @@ func TestAnImageThatNobodyCanPullReachesOneClusterOnly(t *testing.T) {
 func TestAClusterThatIsLeftToAnotherInstallationGivesItsTurnBack(t *testing.T) {
 	left, next := types.NamespacedName{Name: "left"}, types.NamespacedName{Name: "next"}
 	r := &Reconciler{Leases: NewLeaseKeeper(nil, nil)}
-	r.turns.take(left, true, 1, testNow)
+	r.turns.take(left, true, false, 1, testNow)
 	p := &pass{Reconciler: r, key: left, memory: &memory{leftTo: "elsewhere"}}
 	p.Metrics = NewMetrics(prometheus.NewRegistry())
 	p.leaveTo("elsewhere")
-	if holder, mine := r.turns.take(next, true, 1, testNow); !mine {
+	if holder, mine := r.turns.take(next, true, false, 1, testNow); !mine {
 		t.Errorf("still the turn of %s", holder)
 	}
 }
@@ -259,6 +259,26 @@ func TestAPodThatWaitsForItsVolumeDoesNotStopAGoodUpgrade(t *testing.T) {
 		waitsFor := upgraded(t, r, clusterNamed("b"), untouched).UpdatesAfter
 		if obs.UpgradeFails != tt.fails || repaired == tt.fails || (waitsFor != "") != tt.fails {
 			t.Errorf("%s: the upgrade fails: %t; the next cluster is repaired: %t, and waits for %q", tt.name, obs.UpgradeFails, repaired, waitsFor)
+		}
+	}
+}
+
+// TestNoRepairWithAnImageThatFailsInAClusterThatWasNotReady: pods that the kubelet would have started again got it too.
+func TestNoRepairWithAnImageThatFailsInAClusterThatWasNotReady(t *testing.T) {
+	for name, looks := range map[string][]func(*decide.Member){
+		"it was in trouble before":              {crashing, replacedAndCrashing},
+		"a new leader finds it with such a pod": {replacedAndCrashing},
+	} {
+		r := leaderOf(&testNow)
+		for _, look := range looks {
+			upgraded(t, r, clusterNamed("a"), look)
+		}
+		if upgraded(t, r, clusterNamed("b"), crashing).Members[1].Pod.Outdated {
+			t.Errorf("%s: another cluster gets a pod that is known not to start", name)
+		}
+		upgraded(t, r, clusterNamed("a"), func(m *decide.Member) { m.Pod.Outdated, m.Pod.Upgrade = false, false })
+		if !upgraded(t, r, clusterNamed("b"), crashing).Members[1].Pod.Outdated {
+			t.Errorf("%s: the other cluster is not repaired after the new pod has started", name)
 		}
 	}
 }
