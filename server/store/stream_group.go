@@ -21,6 +21,7 @@ type StreamGroup struct {
 	earliest  int64             // as in the blocks of pending, for all of them
 	consumers []*StreamConsumer // by name
 	numbers   []*StreamConsumer // by number; nil: the number is free
+	free      []uint32          // the numbers that are free
 	released  *StreamConsumer   // at whom released entries are pending; nil: there were none
 	releases  int64             // how many there were, or more
 }
@@ -120,13 +121,13 @@ func (g *StreamGroup) AddConsumer(name []byte, seen int64) *StreamConsumer {
 		return nil
 	}
 	c := &StreamConsumer{Seen: seen, Active: -1, name: string(name)}
-	number := slices.Index(g.numbers, nil)
-	if number < 0 {
-		number = len(g.numbers)
-		g.numbers = append(g.numbers, nil)
+	if last := len(g.free) - 1; last >= 0 {
+		c.number, g.free = g.free[last], g.free[:last]
+		g.numbers[c.number] = c
+	} else {
+		c.number = uint32(len(g.numbers))
+		g.numbers = append(g.numbers, c)
 	}
-	g.numbers[number] = c
-	c.number = uint32(number)
 	g.consumers = slices.Insert(g.consumers, i, c)
 	return c
 }
@@ -140,6 +141,7 @@ func (g *StreamGroup) RemoveConsumer(c *StreamConsumer) {
 		}
 	}
 	g.numbers[c.number] = nil
+	g.free = append(g.free, c.number)
 	i, _ := slices.BinarySearchFunc(g.consumers, c.name, func(c *StreamConsumer, name string) int {
 		return cmp.Compare(c.name, name)
 	})
@@ -251,7 +253,7 @@ func (c *StreamConsumer) forget(id StreamID) {
 func (g *StreamGroup) clone() *StreamGroup {
 	c := &StreamGroup{LastID: g.LastID, Read: g.Read, arena: g.arena, name: g.name, pending: g.pending.clone()}
 	c.hold(c.pending.count)
-	c.numbers = make([]*StreamConsumer, len(g.numbers))
+	c.numbers, c.free = make([]*StreamConsumer, len(g.numbers)), slices.Clone(g.free)
 	for _, from := range g.consumers {
 		to := *from
 		to.pending = from.pending.clone()

@@ -538,3 +538,22 @@ func TestEntriesOfAnySizeFitNodesOfAnyLimit(t *testing.T) {
 		}
 	}
 }
+
+func TestANewConsumerGetsTheNumberOfOneThatHasLeft(t *testing.T) {
+	k := New(Options{Databases: 1, Seed: 5})
+	defer k.Close()
+	original := busyStream(k.DB(0), []byte("stream"), 10).Group([]byte("group"))
+	original.RemoveConsumer(original.Consumer([]byte("one")))
+	for _, g := range []*StreamGroup{original, original.clone()} {
+		g.Deliver(StreamID{5, 0}, g.AddConsumer([]byte("a"), 1), 1, 1)
+		g.Deliver(StreamID{6, 0}, g.AddConsumer([]byte("b"), 1), 1, 1)
+		for ms, want := range map[uint64]string{2: "other", 5: "a", 6: "b"} {
+			if got := g.Owner(g.Delivery(StreamID{ms, 0})).Name(); got != want {
+				t.Errorf("entry %d is pending at %s, want %s", ms, got, want)
+			}
+		}
+		if len(g.numbers) != 3 {
+			t.Errorf("three consumers have %d numbers", len(g.numbers))
+		}
+	}
+}
