@@ -117,13 +117,10 @@ func (s *Stream) Each(visit func(*StreamIterator) bool) {
 
 // Size is the number of bytes that the stream takes, about.
 func (s *Stream) Size() int {
-	const (
-		nodeShare  = 32  // of the directory
-		groupBytes = 160 // and as much for a consumer
-	)
+	const nodeShare = 32 // of the directory
 	size := 200 + s.nodeBytes + s.nodes.count*nodeShare
 	for _, g := range s.groups {
-		size += groupBytes*(1+len(g.consumers)) + g.pending.count*pendingBytes
+		size += g.bytes
 	}
 	if p := s.producers; p != nil {
 		size += p.bytes
@@ -151,7 +148,7 @@ func (s *Stream) Clone() Object {
 // Release gives the nodes back. What groups hold is left to the collector.
 func (s *Stream) Release(budget int) (cost int, done bool) {
 	for _, g := range s.groups {
-		g.hold(-g.pending.count)
+		g.hold(-g.bytes)
 	}
 	s.groups = nil
 	s.forgetProducers()

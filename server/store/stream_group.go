@@ -15,7 +15,8 @@ type StreamGroup struct {
 	// UnknownRead.
 	Read int64
 
-	arena     *arena // for its account of what is pending
+	arena     *arena // for its account of bytes
+	bytes     int    // what it takes with its consumers and pending entries, about
 	name      string
 	pending   ordered[StreamDelivery]
 	earliest  int64             // as in the blocks of pending, for all of them
@@ -76,6 +77,7 @@ func (s *Stream) AddGroup(name []byte, last StreamID, read int64) *StreamGroup {
 		return nil
 	}
 	g := &StreamGroup{LastID: last, Read: read, arena: s.ks.arena, name: string(name)}
+	g.hold(groupBytes + len(name))
 	s.groups = slices.Insert(s.groups, i, g)
 	return g
 }
@@ -84,18 +86,28 @@ func (s *Stream) AddGroup(name []byte, last StreamID, read int64) *StreamGroup {
 func (s *Stream) RemoveGroup(name []byte) bool {
 	i, found := s.groupAt(name)
 	if found {
-		s.groups[i].hold(-s.groups[i].pending.count)
+		s.groups[i].hold(-s.groups[i].bytes)
 		s.groups = slices.Delete(s.groups, i, i+1)
 	}
 	return found
 }
 
-// pendingBytes is what a pending entry takes: 16 bytes for its ID in the group and
-// in the consumer each, and the StreamDelivery.
-const pendingBytes = 56
+const (
+	// groupBytes is what a group takes without its name: the StreamGroup, and its place in the stream.
+	groupBytes = 200
+	// consumerBytes is what a consumer takes without its name: the StreamConsumer, its two places
+	// in the group, and the first block for what is pending.
+	consumerBytes = 160
+	// pendingBytes is what a pending entry takes: 16 bytes for its ID in the group and
+	// in the consumer each, and the StreamDelivery.
+	pendingBytes = 56
+)
 
-// hold takes account of so many pending entries more.
-func (g *StreamGroup) hold(entries int) { g.arena.objects.outside += entries * pendingBytes }
+// hold takes account of so many bytes more.
+func (g *StreamGroup) hold(bytes int) {
+	g.bytes += bytes
+	g.arena.objects.outside += bytes
+}
 
 // Consumers are the consumers of the group by name. The slice is the group's own.
 func (g *StreamGroup) Consumers() []*StreamConsumer { return g.consumers }
@@ -128,6 +140,7 @@ func (g *StreamGroup) AddConsumer(name []byte, seen int64) *StreamConsumer {
 		c.number = uint32(len(g.numbers))
 		g.numbers = append(g.numbers, c)
 	}
+	g.hold(consumerBytes + len(name))
 	g.consumers = slices.Insert(g.consumers, i, c)
 	return c
 }
@@ -137,9 +150,10 @@ func (g *StreamGroup) RemoveConsumer(c *StreamConsumer) {
 	for at := (orderedAt{}); !c.pending.ended(at); at = c.pending.next(at) {
 		if p, ok := g.pending.find(c.pending.id(at)); ok {
 			g.pending.remove(p)
-			g.hold(-1)
+			g.hold(-pendingBytes)
 		}
 	}
+	g.hold(-consumerBytes - len(c.name))
 	g.numbers[c.number] = nil
 	g.free = append(g.free, c.number)
 	i, _ := slices.BinarySearchFunc(g.consumers, c.name, func(c *StreamConsumer, name string) int {
@@ -204,7 +218,7 @@ func (g *StreamGroup) Deliver(id StreamID, to *StreamConsumer, time, count int64
 	at, ok := g.pending.find(id)
 	if !ok {
 		g.delivered(g.pending.insert(id, d), time)
-		g.hold(1)
+		g.hold(pendingBytes)
 		to.pending.insert(id, struct{}{})
 		return
 	}
@@ -226,13 +240,13 @@ func (g *StreamGroup) Acknowledge(id StreamID) bool {
 	}
 	g.Owner(g.pending.val(at)).forget(id)
 	g.pending.remove(at)
-	g.hold(-1)
+	g.hold(-pendingBytes)
 	return true
 }
 
 // share returns a copy that stays as the group is now.
 func (g *StreamGroup) share() *StreamGroup {
-	c := &StreamGroup{LastID: g.LastID, Read: g.Read, arena: g.arena, name: g.name, pending: g.pending.share()}
+	c := &StreamGroup{LastID: g.LastID, Read: g.Read, arena: g.arena, bytes: g.bytes, name: g.name, pending: g.pending.share()}
 	for _, from := range g.consumers {
 		to := *from
 		to.pending = from.pending.share()
@@ -252,7 +266,7 @@ func (c *StreamConsumer) forget(id StreamID) {
 
 func (g *StreamGroup) clone() *StreamGroup {
 	c := &StreamGroup{LastID: g.LastID, Read: g.Read, arena: g.arena, name: g.name, pending: g.pending.clone()}
-	c.hold(c.pending.count)
+	c.hold(g.bytes)
 	c.numbers, c.free = make([]*StreamConsumer, len(g.numbers)), slices.Clone(g.free)
 	for _, from := range g.consumers {
 		to := *from

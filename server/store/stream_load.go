@@ -37,7 +37,7 @@ func (g *StreamGroup) LoadPending(id StreamID, time, count int64) bool {
 		return false
 	}
 	g.pending.insert(id, StreamDelivery{Time: max(time, 0), Count: count, consumer: noConsumer})
-	g.hold(1)
+	g.hold(pendingBytes)
 	return true
 }
 

@@ -271,7 +271,7 @@ func TestPendingEntriesBelongToTheConsumerThatGotThemLast(t *testing.T) {
 	}
 	checkGroup(t, g, owners)
 	clone := g.clone()
-	g.hold(-g.Pending())
+	g.hold(-g.bytes)
 	checkGroup(t, clone, owners)
 }
 
@@ -301,7 +301,11 @@ func checkGroup(t *testing.T, g *StreamGroup, owners map[StreamID]string) {
 			}
 		}
 	}
-	if mine != len(owners) || g.arena.objects.outside != len(owners)*pendingBytes {
+	bytes := groupBytes + len(g.Name()) + len(owners)*pendingBytes
+	for _, c := range g.Consumers() {
+		bytes += consumerBytes + len(c.Name())
+	}
+	if mine != len(owners) || g.arena.objects.outside != bytes {
 		t.Fatalf("consumers have %d entries, the group has %d, which take %d bytes", mine, len(owners), g.arena.objects.outside)
 	}
 }
@@ -556,4 +560,35 @@ func TestANewConsumerGetsTheNumberOfOneThatHasLeft(t *testing.T) {
 			t.Errorf("three consumers have %d numbers", len(g.numbers))
 		}
 	}
+}
+
+func TestGroupsAndConsumersCountAsMemoryWhileTheyExist(t *testing.T) {
+	k := New(Options{Databases: 1, Seed: 5})
+	defer k.Close()
+	db, name := k.DB(0), make([]byte, 1000)
+	s := db.CreateStream([]byte("stream"), 0)
+	empty := s.Size()
+	check := func(when string, names int) {
+		t.Helper()
+		if held := k.arena.objects.outside; held < names*1000 || held > names*1300 {
+			t.Errorf("%s, %d bytes are counted for %d names of 1,000 bytes", when, held, names)
+		}
+	}
+	g := s.AddGroup(name, StreamID{}, 0)
+	check("with a group", 1)
+	c := g.AddConsumer(name, 1)
+	check("with a consumer", 2)
+	if size := s.Size() - empty; size != k.arena.objects.outside {
+		t.Errorf("the stream has grown by %d bytes, the keyspace by %d", size, k.arena.objects.outside)
+	}
+	db.Copy([]byte("stream"), db, []byte("copy"))
+	check("with a copy", 4)
+	g.RemoveConsumer(c)
+	check("without the consumer", 3)
+	g.AddConsumer(name, 1)
+	s.RemoveGroup(name)
+	check("without the group", 2)
+	k.FlushAll()
+	checkReleased(t, k)
+	check("without the streams", 0)
 }
