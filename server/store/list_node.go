@@ -211,17 +211,29 @@ func (l *listObject) center(places int) {
 
 // removeNode removes the node with index i, which has no elements any more.
 func (l *listObject) removeNode(i int) {
-	count := l.last - l.first
 	l.free(&l.dir[l.first+i])
-	if i < count/2 {
-		copy(l.dir[l.first+1:], l.dir[l.first:l.first+i])
-		l.first++
-	} else {
-		copy(l.dir[l.first+i:], l.dir[l.first+i+1:l.last])
-		l.last--
+	l.closeGap(i, i+1)
+}
+
+// closeGap takes nodes()[from:to], which have no blocks any more, out of the directory.
+func (l *listObject) closeGap(from, to int) {
+	nodes, gap := l.nodes(), to-from
+	switch {
+	case gap == 0:
+		return
+	case from < len(nodes)-to:
+		copy(nodes[gap:], nodes[:from])
+		l.first += gap
+	default:
+		copy(nodes[from:], nodes[to:])
+		l.last -= gap
 	}
-	if places := len(l.dir); places > 64 && count < places/8 {
-		l.center(places / 2)
+	places := len(l.dir)
+	for places > 64 && len(nodes)-gap < places/8 {
+		places /= 2
+	}
+	if places < len(l.dir) {
+		l.center(places)
 	}
 }
 

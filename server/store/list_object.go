@@ -2,6 +2,7 @@ package store
 
 import (
 	"math"
+	"slices"
 	"sort"
 	"unsafe"
 
@@ -208,11 +209,16 @@ func (l *listObject) replace(index int, p []byte, limit listLimit) {
 	}
 }
 
-// cut removes n elements from the one with an index on. They exist.
+// cut removes n elements from the one with an index on. They exist. At either end of the list it
+// begins with the outermost node, whose removal renumbers and moves no other one.
 func (l *listObject) cut(index, n int) {
 	for n > 0 {
-		i, offset := l.find(index)
-		part := min(n, l.count(i)-offset)
+		i, offset, part := 0, 0, min(n, l.count(0))
+		if index > 0 {
+			i, offset = l.find(index + n - 1)
+			part = min(n, offset+1)
+			offset -= part - 1
+		}
 		l.cutNode(i, offset, part)
 		n -= part
 	}
@@ -268,48 +274,71 @@ func (l *listObject) cutNode(i, offset, n int) {
 // removeAll removes elements equal to p, most at most; from the tail if back is
 // set. It returns how many.
 func (l *listObject) removeAll(p []byte, most int, back bool) (removed int) {
-	i := 0
+	i, step := 0, 1
 	if back {
-		i = len(l.nodes()) - 1
+		i, step = len(l.nodes())-1, -1
 	}
-	for i >= 0 && i < len(l.nodes()) && removed < most {
-		before := len(l.nodes())
-		removed += l.removeFrom(i, p, most-removed, back)
-		switch {
-		case back:
-			i--
-		case len(l.nodes()) == before:
-			i++
+	losses := make([]nodeLoss, 0, 8)
+	for ; i >= 0 && i < len(l.nodes()) && removed < most; i += step {
+		if n := l.removeFrom(i, p, most-removed, back); n > 0 {
+			losses = append(losses, nodeLoss{i, n})
+			removed += n
 		}
+	}
+	if back {
+		slices.Reverse(losses)
+	}
+	if removed > 0 {
+		l.settle(losses)
 	}
 	return removed
 }
 
-// removeFrom is removeAll for one node.
+// A nodeLoss says how many elements have left the node with an index.
+type nodeLoss struct{ node, elements int }
+
+// removeFrom is removeAll for one node. It leaves the positions, and a node that has lost
+// everything, to settle.
 func (l *listObject) removeFrom(i int, p []byte, most int, back bool) int {
-	l.own(&l.dir[l.first+i])
+	n := &l.dir[l.first+i]
+	l.own(n)
 	plain, data := l.data(i)
 	if plain {
 		if string(data) != string(p) {
 			return 0
 		}
-		l.cutNode(i, 0, 1)
 		return 1
 	}
 	stop, removed := squeeze(data, p, most, back)
-	switch {
-	case removed == 0:
-		return 0
-	case removed == l.count(i):
-		l.cutNode(i, 0, removed)
-		return removed
+	if left := l.count(i) - removed; removed > 0 && left > 0 {
+		lp := l.open(n, stop, len(data)-1-stop, 0, listLimit{})
+		listpack.SetHeader(lp, len(lp), left)
+		l.fit(n)
 	}
-	n := &l.dir[l.first+i]
-	lp := l.open(n, stop, len(data)-1-stop, 0, listLimit{})
-	l.renumber(i, -removed)
-	listpack.SetHeader(lp, len(lp), l.count(i))
-	l.fit(n)
 	return removed
+}
+
+// settle corrects the directory after one loss or more, which are in the order of their nodes. It
+// does so in one pass: a pass for each loss would take a time that grows with the square of the nodes.
+func (l *listObject) settle(losses []nodeLoss) {
+	nodes := l.nodes()
+	to, last, gone := losses[0].node, losses[len(losses)-1].node, 0
+	for i := to; i <= last; i++ {
+		lost := 0
+		if losses[0].node == i {
+			lost, losses = losses[0].elements, losses[1:]
+		}
+		if lost == l.count(i) {
+			l.free(&nodes[i])
+		} else {
+			nodes[to] = nodes[i]
+			nodes[to].start -= int64(gone)
+			to++
+		}
+		gone += lost
+	}
+	l.renumber(last, -gone) // to those behind it, the last node has lost them all
+	l.closeGap(to, last+1)
 }
 
 // squeeze removes elements equal to p from a listpack, most at most, the last ones

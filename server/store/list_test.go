@@ -553,3 +553,47 @@ func TestAPackedListWhoseFirstElementFillsANodeCanGrow(t *testing.T) {
 		checkList(t, k.DB(0), string(key), want)
 	}
 }
+
+func TestManyNodesOfAListChangeAtOnce(t *testing.T) {
+	for seed := range uint64(200) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			k := New(Options{Seed: 7})
+			defer k.Close()
+			k.Limits.ListSize = 3
+			db, key, rng := k.DB(0), []byte("list"), rand.New(rand.NewPCG(seed, 1))
+			// In runs, so that some nodes lose all, some a part and some nothing. The last value fills a node.
+			values := []string{"a", "a", "b", strings.Repeat("c", 9000)}
+			var model listModel
+			for len(model) < 400 {
+				model.push(false, slices.Repeat([]string{values[rng.IntN(4)]}, 1+rng.IntN(7))...)
+			}
+			db.ListPush(key, false, asBytes(model)...)
+			was := slices.Clone(model)
+			var frozen *Frozen
+			if seed%2 == 0 {
+				frozen = mustFind(t, db, "list").Freeze(nil)
+			}
+			for step := 0; step < 4 && len(model) > 0; step++ {
+				if n := len(model); rng.IntN(3) == 0 {
+					first, last := rng.IntN(1+n/3), n-1-rng.IntN(1+n/3)
+					model = model[first : last+1]
+					trimList(db, key, first, last)
+				} else {
+					most, v := rng.IntN(2)*(rng.IntN(200)-100), values[rng.IntN(4)]
+					if got, want := db.ListRemove(key, most, []byte(v)), model.remove(most, v); got != want {
+						t.Fatalf("removed %d of up to %d, want %d", got, most, want)
+					}
+				}
+				checkList(t, db, "list", model)
+			}
+			if frozen != nil {
+				if !slices.Equal(readList(frozen.List()), was) {
+					t.Error("the frozen list has changed")
+				}
+				frozen.Thaw()
+			}
+			db.Delete(key)
+			checkReleased(t, k)
+		})
+	}
+}
