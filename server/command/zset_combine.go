@@ -308,6 +308,16 @@ func (x *scoredIndex) add(member []byte, score float64) (i int, added bool) {
 	return x.of.len() - 1, true
 }
 
+func (x *scoredIndex) has(member []byte) bool {
+	hash, mask := uint32(maphash.Bytes(x.seed, member)), uint32(len(x.slots)-1)
+	for at := hash & mask; x.slots[at].number != 0; at = (at + 1) & mask {
+		if x.slots[at].hash == hash && bytes.Equal(x.of.member(int(x.slots[at].number-1)), member) {
+			return true
+		}
+	}
+	return false
+}
+
 func (x *scoredIndex) grow() {
 	old := x.slots
 	x.slots = make([]scoredSlot, 2*len(old))
@@ -342,7 +352,12 @@ func (o *combineOptions) intersect(visit func(member []byte, score float64) bool
 }
 
 func (o *combineOptions) subtract(r *scored) {
-	first, others := &o.sources[0], o.sources[1:]
+	first := &o.sources[0]
+	others := slices.DeleteFunc(o.sources[1:], func(s scoredSource) bool { return !s.found })
+	if quickerToUnite(first, others) {
+		subtractUnion(first, others, r)
+		return
+	}
 	first.each(func(member []byte, score float64) bool {
 		for i := range others {
 			if _, ok := others[i].score(member); ok {
@@ -350,6 +365,34 @@ func (o *combineOptions) subtract(r *scored) {
 			}
 		}
 		r.add(member, score)
+		return true
+	})
+}
+
+// quickerToUnite reports whether subtractUnion is less work than to look each member up in each
+// of the others. It weighs them as quickerToRemove does for sets.
+func quickerToUnite(first *scoredSource, others []scoredSource) bool {
+	const setUp = 32 // making an index takes about as long as so many steps
+	steps := setUp + first.len()
+	for i := range others {
+		steps += others[i].len()
+	}
+	return first.len()*len(others)/2 > steps
+}
+
+// subtractUnion gathers the members of the others, so that one look tells whether any has a member.
+func subtractUnion(first *scoredSource, others []scoredSource, r *scored) {
+	union := newScoredIndex(&scored{}, len(others))
+	for i := range others {
+		others[i].each(func(member []byte, _ float64) bool {
+			union.add(member, 0)
+			return true
+		})
+	}
+	first.each(func(member []byte, score float64) bool {
+		if !union.has(member) {
+			r.add(member, score)
+		}
 		return true
 	})
 }
