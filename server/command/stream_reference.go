@@ -1,6 +1,12 @@
 package command
 
-import "github.com/lockstep-db/lockstep/server/store"
+import (
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/lockstep-db/lockstep/server/store"
+)
 
 // What becomes of an entry that consumer groups still refer to when it is removed from its
 // stream: XDELEX, XACKDEL, and options of XADD and XTRIM. Replicas get XDEL and XACK, which
@@ -97,10 +103,34 @@ func (r *removal) delete(id store.StreamID) (deleted, found bool) {
 		}
 	}
 	if found {
-		r.s.Delete(id)
-		r.deleted = append(r.deleted, r.c.spellID(id))
+		r.remove(id)
 	}
 	return found, found
+}
+
+// remove removes an entry that exists, whoever refers to it.
+func (r *removal) remove(id store.StreamID) {
+	r.s.Delete(id)
+	r.deleted = append(r.deleted, r.c.spellID(id))
+}
+
+// acknowledgeAll has all groups acknowledge entries, whose IDs ascend. It goes by what is
+// pending, so that a group that has none of them costs one look.
+func (r *removal) acknowledgeAll(ids []store.StreamID) {
+	for _, g := range r.s.Groups() {
+		for rest := ids; len(rest) > 0; {
+			id, _, ok := g.NextPending(rest[0])
+			if !ok {
+				break
+			}
+			if id == rest[0] {
+				r.acknowledge(g, id)
+				rest = rest[1:]
+			} else {
+				rest = rest[sort.Search(len(rest), func(i int) bool { return !rest[i].Less(id) }):]
+			}
+		}
+	}
 }
 
 // needed reports whether a group has yet to read an entry, or to acknowledge it.
@@ -128,16 +158,14 @@ func (r *removal) tell(event string) {
 
 func (r *removal) tellReferences() {
 	r.c.Changed(len(r.acked))
-	for _, g := range r.s.Groups() {
+	slices.SortStableFunc(r.acked, func(a, b reference) int { return strings.Compare(a.group.Name(), b.group.Name()) })
+	for rest := r.acked; len(rest) > 0; {
+		g := rest[0].group
 		args := [][]byte{xackCommand, r.key, []byte(g.Name())}
-		for _, ref := range r.acked {
-			if ref.group == g {
-				args = append(args, r.c.spellID(ref.id))
-			}
+		for ; len(rest) > 0 && rest[0].group == g; rest = rest[1:] {
+			args = append(args, r.c.spellID(rest[0].id))
 		}
-		if len(args) > 3 {
-			r.c.Also(args...)
-		}
+		r.c.Also(args...)
 	}
 }
 
@@ -234,10 +262,8 @@ func (r *removal) trimReferenced(t store.StreamTrim) (removed int64) {
 			ids = r.trimmable(t)
 		}
 		removed = r.s.Trim(t)
-		for _, id := range ids[:min(int(removed), len(ids))] {
-			for _, g := range r.s.Groups() {
-				r.acknowledge(g, id)
-			}
+		if ids = ids[:min(int(removed), len(ids))]; len(ids) > 0 {
+			r.acknowledgeAll(ids)
 		}
 		return removed
 	}
@@ -247,18 +273,19 @@ func (r *removal) trimReferenced(t store.StreamTrim) (removed int64) {
 		return 0
 	}
 	var ids []store.StreamID
+	needs := groupNeeds{s: r.s}
 	it := r.s.Range(store.StreamID{}, store.MaxStreamID, false)
 	for it.Next() {
 		id, n := it.ID(), int64(len(ids))
 		if t.Limit > 0 && n == t.Limit || t.MaxLength >= 0 && r.s.Length-n <= t.MaxLength || t.MaxLength < 0 && !id.Less(t.MinID) {
 			break
 		}
-		if !needed(r.s, id) {
+		if !needs.include(id) {
 			ids = append(ids, id)
 		}
 	}
 	for _, id := range ids {
-		r.delete(id)
+		r.remove(id)
 	}
 	return int64(len(ids))
 }
