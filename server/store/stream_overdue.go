@@ -39,17 +39,23 @@ func (s *Stream) Overdue(g *StreamGroup, until int64, n int) (found []OverdueEnt
 		}
 	}
 	slices.SortStableFunc(due, func(a, b *orderedBlock[StreamDelivery]) int { return cmp.Compare(a.earliest, b.earliest) })
+	enough := false // n were found, and until is the time of the last of them
 	for _, b := range due {
-		if n > 0 && len(found) == n && found[n-1].Time <= b.earliest {
-			return found, 0
+		if enough && until <= b.earliest {
+			break
 		}
 		found = s.overdueIn(b, until, found)
 		if b.earliest > until {
 			next = min(next, b.earliest)
 		}
-		if n > 0 && len(found) >= n {
+		// Sorting again only after n more keeps its cost in proportion to what was found.
+		if n > 0 && (len(found)/2 >= n || !enough && len(found) >= n) {
 			found = byDelivery(found)[:n]
+			enough, until = true, found[n-1].Time
 		}
+	}
+	if enough {
+		return byDelivery(found)[:n], 0
 	}
 	if len(found) > 0 {
 		return byDelivery(found), 0

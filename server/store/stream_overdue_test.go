@@ -1,6 +1,7 @@
 package store
 
 import (
+	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -66,6 +67,26 @@ func TestOverdueEntriesAreFoundInTheOrderOfTheirDelivery(t *testing.T) {
 			if len(want) == 0 && (first > 0 && (next <= until || next > first) || next > 0 && next <= until) {
 				t.Fatalf("seed %d, step %d: the next one after %d is expected at %d; it was delivered at %d", seed, step, until, next, first)
 			}
+		}
+	}
+}
+
+func TestTheEarliestOverdueEntriesAreFoundWhenEveryBlockHasSome(t *testing.T) {
+	k := New(Options{Databases: 1, Seed: 5})
+	t.Cleanup(k.Close)
+	s := k.DB(0).CreateStream([]byte("stream"), 0)
+	g := s.AddGroup([]byte("group"), StreamID{}, 0)
+	c := g.AddConsumer([]byte("a"), 0)
+	want := make([]OverdueEntry, 20*orderedMax)
+	for i, time := range rand.New(rand.NewPCG(1, 1)).Perm(len(want)) {
+		id := StreamID{uint64(i), 1}
+		s.Append(id, [][]byte{[]byte("f"), []byte("v")})
+		g.Deliver(id, c, int64(time), 1)
+		want[time] = OverdueEntry{id, int64(time), 1}
+	}
+	for _, n := range []int{1, 10, 300, 1000, 3000, len(want), math.MaxInt} {
+		if found, _ := s.Overdue(g, int64(len(want)), n); !slices.Equal(found, want[:min(n, len(want))]) {
+			t.Errorf("the %d entries that were found are not the earliest %d", len(found), n)
 		}
 	}
 }
