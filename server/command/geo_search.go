@@ -18,6 +18,8 @@ type geoOptions struct {
 	storeDist                        bool
 
 	fromMember, fromPoint, byRadius, byBox bool
+
+	tied bool // the search has cut off a hit that is as near as one that it has kept
 }
 
 func runGeoRadius(c *Call) {
@@ -340,6 +342,7 @@ func (o *geoOptions) best(hits []geoHit) []geoHit {
 		}
 	}
 	if o.count > 0 && int64(len(hits)) > o.count {
+		o.tied = o.tied || hits[o.count-1].meters == hits[o.count].meters
 		hits = hits[:o.count]
 	}
 	return hits
@@ -384,7 +387,7 @@ func (o *geoOptions) storeHits(c *Call, hits []geoHit, members *scored, event st
 	c.storeScored(o.store, &result, event, 0)
 	// The last bit of a sine differs between libraries and processors, and which of the equally near a count cuts off
 	// differs between servers.
-	if o.shape.polygon != nil || o.storeDist || o.count > 0 {
+	if o.shape.polygon != nil || o.storeDist || o.tied {
 		c.tellStored(o.store, &result)
 	}
 }

@@ -186,7 +186,8 @@ func (s *sorting) keep(c *Call) {
 	}
 	list := c.DB.LoadList(s.store, 0)
 	add := list.Add
-	if s.alpha && s.by != nil { // servers order elements with equal texts in their own ways, so replicas get the result
+	// Servers order elements with equal texts in their own ways, unless they sort a whole list. So replicas get the result.
+	if s.alpha && s.by != nil && (s.source != store.TypeList || len(s.order) < len(s.items)) {
 		push := [][]byte{rpushCommand, s.store}
 		add = func(value []byte) {
 			list.Add(value)
