@@ -72,7 +72,7 @@ const (
 )
 
 func (s *Server) aofWhere() aof.Where {
-	where := aof.Where{FS: s.logDisk, Dir: s.dataPath(s.config.AppendDirName), Name: s.config.AppendFilename}
+	where := aof.Where{FS: s.logDisk, Dir: s.dataPath(s.config.AppendDirName), Name: s.config.AppendFilename, Sole: s.config.Managed}
 	if dir := s.config.SharedMemory; dir != "" {
 		where.Memory = aof.SharedMemory{Dir: dir}
 	}

@@ -37,10 +37,14 @@ func (s *Server) replayLog(found *aof.Stored, from int64, already bool, done fun
 	ctx, managed, runFile := s.repl.ctx, s.config.Managed, s.dataPath(lastRunFile)
 	r.orderly = s.aof.orderly
 	synced := s.aof.note.claim == claimsSynced
+	cuts := s.config.AOFLoadTruncated && !already
 	s.repl.work.Go(func() {
 		total := sizeOf(found.Files())
 		s.reactor.Post(func() { r.total = total - from })
 		end, err := found.Replay(from, func(p aof.Piece) error { return r.give(ctx, p) })
+		if err == nil && cuts && end.Torn != nil && end.Torn.Doubtful {
+			s.keepTornEnd(found, end.Torn)
+		}
 		switch { // before this process writes, or the next one would not know
 		case err != nil || !managed || already:
 		case r.mayLackWrites(end):
@@ -50,6 +54,17 @@ func (s *Server) replayLog(found *aof.Stored, from int64, already bool, done fun
 		}
 		s.reactor.Post(func() { r.ended(end, err) })
 	})
+}
+
+// keepTornEnd saves what the start is about to cut. It runs outside the reactor. A failure does not
+// end the start, which has to work on a full disk.
+func (s *Server) keepTornEnd(found *aof.Stored, torn *aof.TornEnd) {
+	path, err := found.Keep(torn)
+	if err != nil {
+		s.log.Warningf("No copy is kept of the torn end of %s: %v", torn.File, err)
+		return
+	}
+	s.log.Warningf("The torn end of the log is kept as %s. If Redis or Valkey ran here last, writes of theirs may be in it; otherwise remove it", path)
 }
 
 // mayLackWrites reports whether the log may have less than the last process had answered, whatever that

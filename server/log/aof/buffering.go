@@ -148,7 +148,8 @@ type recalled struct {
 var errOthers = errors.New("another server has written to the log since")
 
 // recall reads the buffer that the end of the log names, if there is one.
-func (r *replay) recall(memory Memory) error {
+func (r *replay) recall() error {
+	memory := r.memory
 	if memory == nil || r.buffer == "" {
 		return nil
 	}

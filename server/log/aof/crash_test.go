@@ -98,7 +98,7 @@ var mark = []byte("REDIS0011 the data at offset ")
 func snapshotOf(p Position) []byte { return fmt.Appendf(nil, "%s%d", mark, p.Offset) }
 
 func (s *story) where() Where {
-	return Where{FS: s.fs, Memory: s.memory, Dir: "/data/appendonlydir", Name: "appendonly.aof"}
+	return Where{FS: s.fs, Memory: s.memory, Dir: "/data/appendonlydir", Name: "appendonly.aof", Sole: true}
 }
 
 // options has the log fall behind now and then.

@@ -38,13 +38,7 @@ func (r *replay) foreign() error {
 			return r.cutShort(err)
 		}
 		read += int64(len(commands) - before)
-		switch {
-		case bytes.EqualFold(name, []byte("multi")):
-			open = true
-		case bytes.EqualFold(name, []byte("exec")), bytes.EqualFold(name, []byte("discard")):
-			open = false
-		}
-		if !open {
+		if open = inTransaction(open, name); !open {
 			if err := r.show(commands, -1, time.Time{}); err != nil {
 				return err
 			}
@@ -53,6 +47,17 @@ func (r *replay) foreign() error {
 			return r.give(commands, -1)
 		}
 	}
+}
+
+// inTransaction reports whether a transaction is open behind a command of this name.
+func inTransaction(before bool, name []byte) bool {
+	switch {
+	case bytes.EqualFold(name, []byte("multi")):
+		return true
+	case bytes.EqualFold(name, []byte("exec")), bytes.EqualFold(name, []byte("discard")):
+		return false
+	}
+	return before
 }
 
 // command reads one command, appends it to dst, and returns its name as well.

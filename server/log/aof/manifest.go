@@ -151,6 +151,9 @@ type Where struct {
 	Memory Memory
 	Dir    string // of these files alone (appenddirname)
 	Name   string // what their names begin with (appendfilename)
+	// Sole says that Redis and Valkey are not run on these files, as in a cluster. An end that may be theirs
+	// as well as a torn one of ours is then cut, and the log keeps its offset.
+	Sole bool
 }
 
 // ManifestSuffix ends the name of the file that names the others.

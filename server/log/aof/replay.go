@@ -11,7 +11,7 @@ import (
 )
 
 func (s *Stored) replay(baseFrom int64, r *replay) (End, error) {
-	r.end.Offset = -1
+	r.end.Offset, r.memory, r.sole = -1, s.Memory, s.Sole
 	files := s.files.of(tail)
 	baseSeq := int64(0)
 	if b := s.files.of(base); len(b) > 0 {
@@ -35,7 +35,7 @@ func (s *Stored) replay(baseFrom int64, r *replay) (End, error) {
 		}
 	}
 	r.end.Altered = r.repaired || !r.headed || r.others
-	err := r.recall(s.Memory)
+	err := r.recall()
 	return r.end, err
 }
 
@@ -63,6 +63,8 @@ type replay struct {
 	lends bool
 
 	baseName string
+	memory   Memory // see Where
+	sole     bool   // see Where
 
 	// Of the present file.
 	files      FS
@@ -82,7 +84,7 @@ type replay struct {
 var errTorn = errors.New("it ends within a command")
 
 func (r *replay) file(files FS, from int64) error {
-	f, err := files.Open(r.path)
+	f, err := openAt(files, r.path, from)
 	if errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%s is missing, which the manifest names: %w", r.path, err)
 	}
@@ -90,11 +92,6 @@ func (r *replay) file(files FS, from int64) error {
 		return err
 	}
 	defer f.Close()
-	if from > 0 {
-		if _, err := io.CopyN(io.Discard, f, from); err != nil {
-			return fmt.Errorf("read %s: %w", r.path, err)
-		}
-	}
 	r.files = files
 	r.in, r.at = bufio.NewReaderSize(f, 1<<20), from
 	r.headed, r.others, r.some, r.repaired, r.buffer = false, false, false, false, ""
@@ -102,20 +99,8 @@ func (r *replay) file(files FS, from int64) error {
 	if err := r.give(appendSelect(nil, 0), -1); err != nil {
 		return err
 	}
-	for {
-		err := r.next()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		var damage *DamageError
-		if errors.As(err, &damage) {
-			if err = r.torn(damage); err == nil {
-				break
-			}
-		}
-		if err != nil {
-			return err
-		}
+	if err := r.toEnd(); err != nil {
+		return err
 	}
 	if r.name != r.baseName {
 		r.end.bytes += r.at
@@ -125,6 +110,48 @@ func (r *replay) file(files FS, from int64) error {
 		r.end.unused = r.name
 	}
 	return r.flush()
+}
+
+// openAt opens a file for reading from a byte on.
+func openAt(files FS, path string, at int64) (io.ReadCloser, error) {
+	f, err := files.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := io.CopyN(io.Discard, f, at); err != nil {
+		_ = f.Close() // it was only read
+		return nil, fmt.Errorf("read %s: %w", path, err)
+	}
+	return f, nil
+}
+
+// toEnd reads the rest of the present file, as far as it is good.
+func (r *replay) toEnd() error {
+	err := r.next()
+	for err == nil {
+		err = r.next()
+	}
+	var damage *DamageError
+	switch {
+	case errors.Is(err, io.EOF):
+		return nil
+	case !errors.As(err, &damage):
+		return err
+	}
+	switch continued, err := r.continued(damage); {
+	case err != nil:
+		return err
+	case !continued:
+		return r.torn(damage)
+	}
+	f, err := openAt(r.files, r.path, damage.commands.from)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	r.in.Reset(f)
+	r.at = damage.commands.from
+	return r.toEnd()
 }
 
 // next reads one line of this package with the commands that belong to it, or one
@@ -143,6 +170,9 @@ func (r *replay) next() error {
 			err = errTorn
 		}
 		return r.damaged(err)
+	}
+	if i := int64(brokenOff(line)); i > 0 {
+		return r.lacks(r.damaged(errNotOurs), i, 0)
 	}
 	switch {
 	case hasMark(line, headingMark):
@@ -176,7 +206,7 @@ func (r *replay) heading(line []byte) error {
 		return r.cutShort(err)
 	}
 	if string(got) != string(choose) {
-		return r.damaged(errors.New("the SELECT behind a heading is another one"))
+		return r.lacks(r.damaged(errors.New("the SELECT behind a heading is another one")), n, int64(len(choose)))
 	}
 	if r.end.History.ID != "" && r.end.Offset != h.Offset {
 		return r.damaged(fmt.Errorf("the stream goes on at offset %d, but %d comes next", h.Offset, r.end.Offset))
@@ -198,10 +228,10 @@ func (r *replay) frame(line []byte) error {
 	n := int64(len(line))
 	commands, err := r.read(f.length)
 	if err != nil {
-		return r.cutShort(err)
+		return r.lacks(r.cutShort(err), n, f.length)
 	}
 	if crc32.Update(r.salt, castagnoli, commands) != f.sum {
-		return r.damaged(errors.New("the checksum is wrong"))
+		return r.lacks(r.damaged(errors.New("the checksum is wrong")), n, f.length)
 	}
 	if err := r.show(commands, f.offset, time.UnixMilli(f.time)); err != nil {
 		return err
@@ -272,6 +302,15 @@ func (r *replay) flush() error {
 // damaged says that the file is good up to at.
 func (r *replay) damaged(why error) error {
 	return &DamageError{File: r.path, At: r.at, Why: why.Error(), short: errors.Is(why, errTorn)}
+}
+
+// lacks adds to damage that length bytes of commands should follow the line that begins at at.
+func (r *replay) lacks(err error, line, length int64) error {
+	var damage *DamageError
+	if errors.As(err, &damage) {
+		damage.commands = span{r.at + line, r.at + line + length}
+	}
+	return err
 }
 
 // cutShort explains why something was not read as a whole.

@@ -134,6 +134,8 @@ type TornEnd struct {
 	At    int64 // the file is good up to here
 	Bytes int64 // behind it
 	Why   string
+	// Doubtful says that writes of another server may be among these bytes. Keep saves them.
+	Doubtful bool
 
 	name string
 }
@@ -148,7 +150,8 @@ type DamageError struct {
 	At   int64 // the file is good up to here
 	Why  string
 
-	short bool // because the file ends there
+	short    bool // because the file ends there
+	commands span // that the line at At announces; zero: there is no such line
 }
 
 func (e *DamageError) Error() string {

@@ -21,42 +21,67 @@ func (r *replay) torn(d *DamageError) error {
 	if (!r.headed || r.others) && !d.short {
 		return d // the commands of other servers do not say what was synced
 	}
-	size, safe, err := r.examineRest()
+	rest, err := r.examineRest(r.at)
 	if err != nil {
 		return err
 	}
-	if safe > r.end.Offset && r.end.History.ID != "" {
-		d.Why += fmt.Sprintf("; the stream up to offset %d was on the disk, and only offset %d can be reached", safe, r.end.Offset)
+	if rest.safe > r.end.Offset && r.end.History.ID != "" {
+		d.Why += fmt.Sprintf("; the stream up to offset %d was on the disk, and only offset %d can be reached", rest.safe, r.end.Offset)
 		return d
 	}
-	r.end.Torn = &TornEnd{File: r.path, At: r.at, Bytes: size - r.at, Why: d.Why, name: r.name}
+	r.end.Torn = &TornEnd{File: r.path, At: r.at, Bytes: rest.size - r.at, Why: d.Why, Doubtful: rest.selects && !r.sole && !r.others, name: r.name}
 	return nil
 }
 
-// examineRest reads the present file from at on. It returns the file's size, and the
-// highest synced offset that any frame there names; -1 when none does.
-func (r *replay) examineRest() (size, safe int64, err error) {
-	f, err := r.files.Open(r.path)
+// Keep copies a torn end to a file beside the log, and returns its path.
+func (s *Stored) Keep(t *TornEnd) (string, error) {
+	in, err := openAt(s.FS, t.File, t.At)
 	if err != nil {
-		return 0, -1, err
+		return "", err
+	}
+	defer in.Close()
+	path := fmt.Sprintf("%s.cut-at-%d", t.File, t.At)
+	out, err := s.FS.Create(path)
+	if err != nil {
+		return "", err
+	}
+	if _, err = io.Copy(out, in); err == nil {
+		err = out.Sync()
+	}
+	if err = errors.Join(err, out.Close()); err != nil {
+		return "", errors.Join(err, s.FS.Remove(path))
+	}
+	return path, s.FS.SyncDir(s.Dir)
+}
+
+// remainder is what a file has from some byte on.
+type remainder struct {
+	size    int64 // of the whole file
+	safe    int64 // the highest synced offset that any frame there names; -1 when none does
+	selects bool  // a SELECT is there, with which another server would begin
+}
+
+// examineRest reads the present file from a byte on.
+func (r *replay) examineRest(from int64) (remainder, error) {
+	f, err := openAt(r.files, r.path, from)
+	if err != nil {
+		return remainder{}, err
 	}
 	defer f.Close()
-	if size, err = io.CopyN(io.Discard, f, r.at); err != nil {
-		return 0, -1, fmt.Errorf("read %s: %w", r.path, err)
-	}
-	safe = -1
+	rest := remainder{size: from, safe: -1}
 	window := make([]byte, 0, 1<<20)
 	for {
 		n, err := io.ReadFull(f, window[len(window):cap(window)])
 		window = window[:len(window)+n]
-		size += int64(n)
+		rest.size += int64(n)
 		done := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
 		if err != nil && !done {
-			return 0, -1, fmt.Errorf("read %s: %w", r.path, err)
+			return remainder{}, fmt.Errorf("read %s: %w", r.path, err)
 		}
-		safe = max(safe, safeBy(window, r.salt))
+		rest.safe = max(rest.safe, safeBy(window, r.salt))
+		rest.selects = rest.selects || bytes.Contains(window, []byte(selectBegins))
 		if done {
-			return size, safe, nil
+			return rest, nil
 		}
 		// A line may lie across the edge.
 		window = window[:copy(window, window[len(window)-maxLine:])]
