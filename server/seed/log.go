@@ -2,12 +2,14 @@ package seed
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/durable"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/rdb"
@@ -22,7 +24,9 @@ func logIn(dir string) (*aof.Stored, error) {
 	case 0:
 		return nil, nil
 	case 1:
-		return aof.WhereOf(manifests[0]).Find()
+		where := aof.WhereOf(manifests[0])
+		where.Memory = aof.SharedMemory{Dir: config.Default().SharedMemory}
+		return where.Find()
 	}
 	return nil, fmt.Errorf("%s holds more than one log (%s): name the directory of one", dir, strings.Join(manifests, ", "))
 }
@@ -45,11 +49,21 @@ func fromLog(dir string, log *aof.Stored, until time.Time, owner string) (done s
 	}
 	var moment aof.Moment
 	done = "copied " + log.Manifest() + ", " + what
-	if !until.IsZero() {
-		if moment, err = find(log, until); err != nil {
-			return "", err
-		}
+	if until.IsZero() {
+		moment, err = log.Now()
+	} else {
+		moment, err = find(log, until)
 		done += "; " + leftOut(moment)
+	}
+	var damage *aof.DamageError
+	if errors.As(err, &damage) {
+		err = fmt.Errorf("%w. To do without everything behind that byte, run lockstep-server check --repair on a copy of %s, and begin with that", err, log.Dir)
+	}
+	if err != nil {
+		return "", err
+	}
+	if moment.Missing != nil {
+		done += fmt.Sprintf("; the last writes that its server had answered may be missing: %v", moment.Missing)
 	}
 	part := filepath.Join(dir, unfinished)
 	if err := os.RemoveAll(part); err != nil {
@@ -90,6 +104,9 @@ func find(log *aof.Stored, until time.Time) (aof.Moment, error) {
 
 // leftOut says which write is the first after the moment.
 func leftOut(m aof.Moment) string {
+	if m.Untimed {
+		return "the last writes were left out, since they are only in shared memory, which does not say when they were made"
+	}
 	if m.Next.Written.IsZero() {
 		return "nothing was written after that"
 	}

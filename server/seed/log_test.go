@@ -194,3 +194,57 @@ func TestAnEarlierRecoveryDoesNotPassForThisOne(t *testing.T) {
 		}
 	}
 }
+
+// killed is the data directory of a server that was killed when only shared memory had its last command. Before
+// that, at the time between, its file had the key "filed".
+func killed(t *testing.T, last ...string) (options []string, between time.Time) {
+	t.Helper()
+	servertest.Until(t, "a server is killed before it writes to its file", func() error {
+		dir := t.TempDir()
+		// With the slash it is the memory in which a seed looks, and not that of the tests.
+		options = []string{"--dir", dir, "--appendonly", "yes", "--lockstep-shared-memory", "/dev/shm/"}
+		i := servertest.StartProcess(t, options...)
+		c := i.Client(t)
+		c.Must("OK", "SET", "filed", "value")
+		c.Must("[1 0]", "WAITAOF", "1", "0", "0") // from now on writes wait in shared memory
+		awaitNext(time.Millisecond)
+		between = time.Now()
+		c.Must("OK", last...)
+		i.Kill()
+		content, err := os.ReadFile(filepath.Join(dir, "appendonlydir", "appendonly.aof.1.incr.aof"))
+		buffer := regexp.MustCompile(`#LOG:B ([0-9a-f]+)`).FindSubmatch(content)
+		if buffer == nil {
+			t.Skipf("there is no shared memory (%v):\n%s", err, i.Log())
+		}
+		t.Cleanup(func() { aof.SharedMemory{Dir: "/dev/shm"}.Remove(string(buffer[1])) })
+		if bytes.Contains(content, servertest.Request(last...)) {
+			return errors.New("the file has it")
+		}
+		return nil
+	})
+	return options, between
+}
+
+// TestAFlushallInSharedMemoryIsLeftOut: the copy named the memory of the original, and its server emptied itself.
+func TestAFlushallInSharedMemoryIsLeftOut(t *testing.T) {
+	options, between := killed(t, "FLUSHALL")
+	into := t.TempDir()
+	if done, err := seed.Fill(into, options[1], between, ""); err != nil || !strings.Contains(done, "only in shared memory") {
+		t.Errorf("%q, %v", done, err)
+	}
+	servertest.Start(t, append([]string{"--dir", into}, options[2:]...)...).Client(t).Must("1", "DBSIZE")
+}
+
+// TestACopyAndItsOriginalBothHaveWhatWasInSharedMemory: the copy's server took it away.
+func TestACopyAndItsOriginalBothHaveWhatWasInSharedMemory(t *testing.T) {
+	options, _ := killed(t, "SET", "last", "value")
+	into := t.TempDir()
+	if _, err := seed.Fill(into, options[1], time.Time{}, ""); err != nil {
+		t.Fatal(err)
+	}
+	for _, dir := range []string{into, options[1]} {
+		i := servertest.Start(t, append([]string{"--dir", dir}, options[2:]...)...)
+		i.Client(t).Must("value", "GET", "last")
+		i.Stop(t)
+	}
+}

@@ -145,6 +145,12 @@ type recalled struct {
 	commands []byte
 }
 
+// frame spells the commands as their file would have had them, but for the time.
+func (r *recalled) frame() []byte {
+	f := frame{offset: r.offset, length: int64(len(r.commands)), time: time.Now().UnixMilli(), sum: crc32.Update(r.salt, castagnoli, r.commands)}
+	return append(appendFrame(nil, f, r.salt), r.commands...)
+}
+
 var errOthers = errors.New("another server has written to the log since")
 
 // recall reads the buffer that the end of the log names, if there is one.
@@ -184,8 +190,7 @@ func (r *replay) recall() error {
 // putBack appends what was recalled to the file that lacks it. A crash may interrupt that: then the
 // next start does it again.
 func (w *writer) putBack(r *recalled) (size int64, err error) {
-	f := frame{offset: r.offset, length: int64(len(r.commands)), time: time.Now().UnixMilli(), sum: crc32.Update(r.salt, castagnoli, r.commands)}
-	content := append(appendFrame(nil, f, r.salt), r.commands...)
+	content := r.frame()
 	file, err := w.FS.Append(r.path)
 	if err != nil {
 		return 0, err

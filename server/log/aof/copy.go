@@ -14,10 +14,52 @@ const TimeFormat = "2006-01-02T15:04:05.999Z07:00"
 
 // Moment is where a log was at some time.
 type Moment struct {
-	file string // the last one of it
-	size int64  // of that file then
+	file    string // the last one of it; "": the log is only a base
+	size    int64  // of that file then
+	trailer []byte // what a copy has behind that
+
 	// Next is the first frame that is not part of it; its Written is zero when there is none.
 	Next Frame
+	// Untimed says that shared memory has writes behind the last frame, which are not part of it.
+	Untimed bool
+	// Missing is why writes that were answered before it may not be part of it, as in End.
+	Missing error
+}
+
+// noBuffer ends every copy of a file of ours. Otherwise the copy's server would take the shared memory of
+// the original: it would execute what was to be left out, and remove what the original still needs.
+var noBuffer = appendBuffer(nil, "")
+
+// moment is where the replay has come to in its files.
+func (r *replay) moment() Moment {
+	m := Moment{Missing: r.end.Missing}
+	if r.name != r.baseName {
+		m.file, m.size = r.path, r.at
+	}
+	if r.headed {
+		m.trailer = noBuffer
+	}
+	return m
+}
+
+// Now finds the end of the log, with what only shared memory has. That stays where it is.
+func (s *Stored) Now() (Moment, error) {
+	tails := s.files.of(tail)
+	if len(tails) == 0 {
+		return Moment{}, nil
+	}
+	name := tails[len(tails)-1].name // its heading tells all that is needed of those before
+	r := &replay{into: func(Piece) error { return nil }, memory: s.Memory, sole: s.Sole, name: name, path: s.path(name), last: true}
+	r.end.Offset = -1
+	err := r.file(s.FS, 0)
+	if err == nil {
+		err = r.recall()
+	}
+	m := r.moment()
+	if recalled := r.end.recalled; recalled != nil {
+		m.trailer = append(recalled.frame(), m.trailer...)
+	}
+	return m, err
 }
 
 // ErrNoTimes says that commands of another server are in the log, which do not say when they were
@@ -29,36 +71,39 @@ var errReached = errors.New("reached")
 // Before finds the end that the log had at a time. What was written in that millisecond is not part of
 // it, so the time of a command leads to the state before it.
 func (s *Stored) Before(baseFrom int64, at time.Time) (m Moment, err error) {
-	_, err = s.Frames(baseFrom, func(f Frame) error {
+	r := &replay{into: func(Piece) error { return nil }}
+	r.each = func(f Frame) error {
 		switch {
 		case f.Written.IsZero():
 			return fmt.Errorf("%s: %w", f.File, ErrNoTimes)
 		case !f.Written.Before(at):
-			m = Moment{file: f.File, size: f.At, Next: f}
+			m = Moment{file: f.File, size: f.At, trailer: noBuffer, Next: f}
 			return errReached
 		}
 		return nil
-	})
-	if errors.Is(err, errReached) {
-		err = nil
 	}
+	end, err := s.replay(baseFrom, r)
+	if errors.Is(err, errReached) {
+		return m, nil
+	}
+	m = r.moment()
+	m.Untimed = end.recalled != nil
 	return m, err
 }
 
-// CopyTo makes a log in another place, which is empty, with the state that this one had at a moment;
-// the zero Moment is its end. If it is interrupted, there is no manifest, and so no log.
+// CopyTo makes a log in another place, which is empty, with the state that this one had at a moment.
+// If it is interrupted, there is no manifest, and so no log.
 func (s *Stored) CopyTo(to Where, m Moment) error {
 	if err := to.FS.MakeDir(to.Dir); err != nil {
 		return err
 	}
 	var files manifest
-	noBuffer := appendBuffer(nil, "") // what the log's own buffer has would follow a cut, too
 	for _, e := range append(s.files.of(base), s.files.of(tail)...) {
 		size := int64(-1)
 		if s.path(e.name) == m.file {
 			size = m.size
 		}
-		if err := copyFile(s.FS, s.path(e.name), to, e.name, size, noBuffer); err != nil {
+		if err := copyFile(s.FS, s.path(e.name), to, e.name, size, m.trailer); err != nil {
 			return fmt.Errorf("copy %s: %w", s.path(e.name), err)
 		}
 		files = append(files, e)

@@ -82,7 +82,8 @@ func (m SharedMemory) Read(name string) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
-	if err := unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB); errors.Is(err, unix.EWOULDBLOCK) {
+	// The lock is shared, or a copy that is being made would keep the log's own server from its last writes.
+	if err := unix.Flock(int(f.Fd()), unix.LOCK_SH|unix.LOCK_NB); errors.Is(err, unix.EWOULDBLOCK) {
 		return nil, fmt.Errorf("%s: %w", path, errInUse)
 	} else if err != nil {
 		return nil, fmt.Errorf("lock %s: %w", path, err)
