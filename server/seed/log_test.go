@@ -248,3 +248,23 @@ func TestACopyAndItsOriginalBothHaveWhatWasInSharedMemory(t *testing.T) {
 		i.Stop(t)
 	}
 }
+
+// TestALogOfAnotherNameGetsTheUsualOne: its files kept theirs, and a check took them for a log without a manifest.
+func TestALogOfAnotherNameGetsTheUsualOne(t *testing.T) {
+	dir, into := t.TempDir(), t.TempDir()
+	i := servertest.Start(t, "--appendonly", "yes", "--appendfilename", "foo.aof", "--dir", dir)
+	c := i.Client(t)
+	c.Must("OK", "SET", "base", "value")
+	c.Must("Background append only file rewriting started", "BGREWRITEAOF")
+	c.AwaitInfo("persistence", "aof_rewrites", "1")
+	c.Must("OK", "SET", "tail", "value")
+	i.Stop(t)
+	if _, err := seed.Fill(into, dir, time.Time{}, ""); err != nil {
+		t.Fatal(err)
+	}
+	var report bytes.Buffer
+	if good, err := check.Run(&report, into, false); !good {
+		t.Errorf("%v\n%s", err, &report)
+	}
+	servertest.Start(t, "--appendonly", "yes", "--dir", into).Client(t).Must("2", "DBSIZE")
+}

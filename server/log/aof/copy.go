@@ -103,8 +103,10 @@ func (s *Stored) CopyTo(to Where, m Moment) error {
 		if s.path(e.name) == m.file {
 			size = m.size
 		}
-		if err := copyFile(s.FS, s.path(e.name), to, e.name, size, m.trailer); err != nil {
-			return fmt.Errorf("copy %s: %w", s.path(e.name), err)
+		from := s.path(e.name)
+		e.name = to.nameFor(e)
+		if err := copyFile(s.FS, from, to, e.name, size, m.trailer); err != nil {
+			return fmt.Errorf("copy %s: %w", from, err)
 		}
 		files = append(files, e)
 		if size >= 0 {
@@ -112,6 +114,18 @@ func (s *Stored) CopyTo(to Where, m Moment) error {
 		}
 	}
 	return to.putManifest(files)
+}
+
+// nameFor is the name here of a file of another log. Under its own it would seem to belong to a log
+// whose manifest is missing.
+func (w Where) nameFor(e entry) string {
+	switch {
+	case e.part == tail:
+		return w.tailName(e.seq)
+	case IsSnapshot(e.name, nil):
+		return w.baseName(e.seq)
+	}
+	return fmt.Sprintf("%s.%d.base.aof", w.Name, e.seq)
 }
 
 // linkOrCopy gives the log the file at path under a new name. Linux refuses a hard link to another
