@@ -6,6 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"time"
 
 	"github.com/lockstep-db/lockstep/server/durable"
 	"github.com/lockstep-db/lockstep/server/log/aof"
@@ -23,7 +24,7 @@ func (s *Server) loadWithLog(done func(error)) {
 	managed, runFile, claim := s.config.Managed, s.dataPath(lastRunFile), s.configuredClaim()
 	var left lastRun
 	s.openAOF(func(where aof.Where) (found *aof.Stored, err error) {
-		if found, err = findAOF(where, old); err != nil || !managed {
+		if found, err = s.findAOF(where, old); err != nil || !managed {
 			return found, err
 		}
 		if found == nil || found.Empty() { // what the last process has noted was about a log that is gone
@@ -45,18 +46,41 @@ func (s *Server) loadWithLog(done func(error)) {
 	})
 }
 
-// findAOF looks for the log, also in the one file that Redis kept before version 7.
-func findAOF(where aof.Where, old string) (*aof.Stored, error) {
+// findAOF looks for the log, also in the one file that Redis kept before version 7. It runs outside
+// the reactor.
+func (s *Server) findAOF(where aof.Where, old string) (*aof.Stored, error) {
 	switch info, err := os.Stat(old); {
 	case errors.Is(err, fs.ErrNotExist):
 	case err != nil:
 		return nil, err
 	case info.Mode().IsRegular() && info.Size() > 0:
-		if err := where.TakeOver(old); err != nil {
+		err := where.TakeOver(old)
+		if errors.Is(err, aof.ErrOtherFiles) {
+			return s.findBeside(where, old, info.ModTime())
+		}
+		if err != nil {
 			return nil, fmt.Errorf("take over the append-only file %s: %w", old, err)
 		}
 	}
 	return where.Find()
+}
+
+// findBeside goes by the manifest, as Redis does, although the one file of an older Redis is there too. It
+// refuses if that file may have the newer data.
+func (s *Server) findBeside(where aof.Where, old string, written time.Time) (*aof.Stored, error) {
+	found, err := where.Find()
+	if err != nil {
+		return nil, err
+	}
+	listed, err := os.Stat(where.Manifest())
+	if err != nil {
+		return nil, err
+	}
+	if found == nil || found.Empty() || written.After(listed.ModTime()) {
+		return nil, fmt.Errorf("there are two, %s and %s, and the first may have the newer data: move away the one that is not to be loaded", old, where.Dir)
+	}
+	s.log.Warningf("The append-only file %s is not loaded, since the log in %s is newer. To begin with that file instead, stop this server and move the directory away; otherwise remove the file", old, where.Dir)
+	return found, nil
 }
 
 // ignoredLog returns the file with data of a log that a start with appendonly no leaves alone;

@@ -1,11 +1,14 @@
 package server_test
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/servertest"
@@ -75,5 +78,37 @@ func TestALoadShowsItsProgress(t *testing.T) {
 				return nil
 			})
 		})
+	}
+}
+
+// TestAnOldSingleFileDoesNotKeepANewerLogFromLoading: after CONFIG SET appendonly yes, the next start failed.
+func TestAnOldSingleFileDoesNotKeepANewerLogFromLoading(t *testing.T) {
+	dir := t.TempDir()
+	old := filepath.Join(dir, "appendonly.aof")
+	if err := errors.Join(os.WriteFile(old, servertest.Request("SET", "k", "old"), 0o600),
+		os.WriteFile(filepath.Join(dir, "dump.rdb"), snapshotWith("k=saved"), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	i := servertest.Start(t, "--dir", dir)
+	c := i.Client(t)
+	c.Must("OK", "CONFIG", "SET", "appendonly", "yes")
+	c.AwaitInfo("persistence", "aof_rewrites", "1")
+	c.Must("OK", "SET", "k", "new")
+	i.Stop(t)
+
+	logged := []string{"--dir", dir, "--appendonly", "yes"}
+	i = servertest.Start(t, logged...)
+	i.Client(t).Must("new", "GET", "k")
+	i.Stop(t)
+	if !strings.Contains(i.Log(), old+" is not loaded") {
+		t.Errorf("nothing tells of the file:\n%s", i.Log())
+	}
+
+	if err := os.Chtimes(old, time.Time{}, time.Now().Add(time.Hour)); err != nil { // Redis 6 has run since
+		t.Fatal(err)
+	}
+	said, err := servertest.Command(t, servertest.FreePort(t), logged...).CombinedOutput()
+	if err == nil || !strings.Contains(string(said), "move away the one that is not to be loaded") {
+		t.Errorf("the start ends with %v, and says:\n%s", err, said)
 	}
 }

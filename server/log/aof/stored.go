@@ -1,6 +1,7 @@
 package aof
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -53,6 +54,9 @@ func Single(files FS, path string) *Stored {
 	return &Stored{Where: Where{FS: files, Dir: filepath.Dir(path), Name: name}, files: manifest{{name, 1, base}}}
 }
 
+// ErrOtherFiles says that a log is there already, which does not begin with the file to take over.
+var ErrOtherFiles = errors.New("names other files already")
+
 // TakeOver makes the one file in which Redis kept its log before version 7 the base of a log
 // here, as Redis 7 does. It may be repeated after a crash.
 func (w Where) TakeOver(old string) error {
@@ -68,7 +72,7 @@ func (w Where) TakeOver(old string) error {
 			return err
 		}
 	} else if b := m.of(base); len(b) == 0 || b[0].name != w.Name {
-		return fmt.Errorf("%s names other files already", w.Manifest())
+		return fmt.Errorf("%s %w", w.Manifest(), ErrOtherFiles)
 	} else if err := w.mayBegin(w.Name); err != nil { // it was taken over before, and this is another one
 		return err
 	}
