@@ -355,6 +355,7 @@ func (s *Server) switchedOn(lock *durable.Lock, found *aof.Stored, err error) {
 		s.aof.closing = s.freeAOF(nil, lock)
 		if err != nil {
 			s.config.AppendOnly, s.aof.once = false, false
+			s.aof.rewrite.failures++ // the command was answered with OK, so only INFO can tell its client
 			s.log.Warningf("The log on disk stays off: %v", err)
 		}
 		return

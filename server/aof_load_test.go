@@ -112,3 +112,20 @@ func TestAnOldSingleFileDoesNotKeepANewerLogFromLoading(t *testing.T) {
 		t.Errorf("the start ends with %v, and says:\n%s", err, said)
 	}
 }
+
+// TestALogThatCannotBeTurnedOnShowsInINFO: it turned itself off, and every status was ok.
+func TestALogThatCannotBeTurnedOnShowsInINFO(t *testing.T) {
+	i := servertest.Start(t)
+	writeLog(t, i.Dir, map[string]string{"appendonly.aof.1.incr.aof": string(servertest.Request("SET", "k", "v"))})
+	c := i.Client(t)
+	turnOn := func(want string) {
+		t.Helper()
+		c.Must("OK", "CONFIG", "SET", "appendonly", "yes")
+		c.AwaitInfo("persistence", "aof_last_bgrewrite_status", want)
+	}
+	turnOn("err")
+	if err := os.Remove(filepath.Join(i.Dir, "appendonlydir", "appendonly.aof.1.incr.aof")); err != nil {
+		t.Fatal(err)
+	}
+	turnOn("ok")
+}
