@@ -78,6 +78,22 @@ func fromLog(dir string, log *aof.Stored, until time.Time, owner string) (done s
 	return done, durable.SyncDir(dir)
 }
 
+// passedOver warns of a snapshot that is newer than the log; "" when there is none. That is no reason to
+// refuse, because a server that keeps a log also saves after its last write.
+func passedOver(snapshot string, log *aof.Stored) string {
+	files := log.Files()
+	saved, err := os.Stat(snapshot)
+	if err != nil {
+		return ""
+	}
+	logged, err := os.Stat(files[len(files)-1])
+	if err != nil || !saved.ModTime().After(logged.ModTime()) {
+		return ""
+	}
+	return fmt.Sprintf("\nWARNING: %s was not copied, and is newer (%s) than the log (%s). If that server last ran with appendonly no, "+
+		"the log lacks its later writes: empty the new directory, and name the snapshot itself", snapshot, stamp(saved.ModTime()), stamp(logged.ModTime()))
+}
+
 // find looks for the end that a log had at a time. The log begins with a snapshot, and says nothing of
 // the time before that.
 func find(log *aof.Stored, until time.Time) (aof.Moment, error) {

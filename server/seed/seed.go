@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/rdb"
 )
 
@@ -56,7 +57,10 @@ func Fill(dir, source string, until time.Time, owner string) (done string, err e
 			return "", err
 		}
 		if log != nil && !log.Empty() {
-			return fromLog(dir, log, until, owner)
+			if done, err = fromLog(dir, log, until, owner); done != "" {
+				done += passedOver(filepath.Join(source, snapshotName), log)
+			}
+			return done, err
 		}
 		if single := filepath.Join(source, logName); exists(single) {
 			return "", fmt.Errorf("%s is a log of Redis 6 or older, and may be newer than any snapshot: start lockstep-server on a copy of that directory once, with appendonly yes, or name the snapshot itself", single)
@@ -122,11 +126,25 @@ func mark(dir, source, owner string) (there bool, err error) {
 	case has:
 		return false, fmt.Errorf("%s %w: delete its volume claim, or do without the data to begin with", dir, ErrHoldsData)
 	}
+	if err := makeDir(dir); err != nil {
+		return false, fmt.Errorf("make the new data directory: %w", err)
+	}
 	// Before the data: a directory with data and without this mark is somebody else's.
 	if err := durable.Replace(path, []byte(source), 0o640); err != nil {
 		return false, fmt.Errorf("note what the data begins with: %w", err)
 	}
 	return false, nil
+}
+
+// makeDir makes a directory and those above it, durably, unless they are there.
+func makeDir(dir string) error {
+	if dir = filepath.Clean(dir); exists(dir) {
+		return nil
+	}
+	if err := makeDir(filepath.Dir(dir)); err != nil {
+		return err
+	}
+	return aof.Disk{}.MakeDir(dir)
 }
 
 func copyTo(path string, from io.Reader) error {

@@ -138,3 +138,13 @@ func TestALogOfRedis6IsNotPassedOver(t *testing.T) {
 		t.Errorf("error %v; want one that names the log", err)
 	}
 }
+
+func TestTheNewDirectoryIsMade(t *testing.T) {
+	source, dir := filepath.Join(t.TempDir(), "old.rdb"), filepath.Join(t.TempDir(), "new", "data")
+	if err := os.WriteFile(source, []byte("REDIS0011 the rest"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := seed.Fill(dir, source, time.Time{}, ""); err != nil {
+		t.Error(err)
+	}
+}
