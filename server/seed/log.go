@@ -62,6 +62,9 @@ func fromLog(dir string, log *aof.Stored, until time.Time, owner string) (done s
 	if err != nil {
 		return "", err
 	}
+	if moment.Torn != nil {
+		done += fmt.Sprintf("; without its torn end: %s", moment.Torn)
+	}
 	if moment.Missing != nil {
 		done += fmt.Sprintf("; the last writes that its server had answered may be missing: %v", moment.Missing)
 	}

@@ -285,3 +285,19 @@ func TestASnapshotThatIsNewerThanTheLogIsNamed(t *testing.T) {
 		}
 	}
 }
+
+// TestATornEndIsNotCopied: it would hide the line with which a copy ends.
+func TestATornEndIsNotCopied(t *testing.T) {
+	i := servertest.Start(t, "--appendonly", "yes")
+	i.Client(t).Must("OK", "SET", "key", "value")
+	i.Stop(t)
+	file, into := filepath.Join(i.Dir, "appendonlydir", "appendonly.aof.1.incr.aof"), t.TempDir()
+	content, err := os.ReadFile(file)
+	if err := errors.Join(err, os.WriteFile(file, append(content, "#LOG:F 1"...), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	if done, err := seed.Fill(into, i.Dir, time.Time{}, ""); err != nil || !strings.Contains(done, "without its torn end") {
+		t.Errorf("%q, %v", done, err)
+	}
+	servertest.Start(t, "--appendonly", "yes", "--aof-load-truncated", "no", "--dir", into).Client(t).Must("value", "GET", "key")
+}

@@ -24,6 +24,8 @@ type Moment struct {
 	Untimed bool
 	// Missing is why writes that were answered before it may not be part of it, as in End.
 	Missing error
+	// Torn is what follows it in its file, and is not copied; nil: nothing or whole frames.
+	Torn *TornEnd
 }
 
 // noBuffer ends every copy of a file of ours. Otherwise the copy's server would take the shared memory of
@@ -32,7 +34,7 @@ var noBuffer = appendBuffer(nil, "")
 
 // moment is where the replay has come to in its files.
 func (r *replay) moment() Moment {
-	m := Moment{Missing: r.end.Missing}
+	m := Moment{Missing: r.end.Missing, Torn: r.end.Torn}
 	if r.name != r.baseName {
 		m.file, m.size = r.path, r.at
 	}
