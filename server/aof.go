@@ -228,6 +228,7 @@ func (s *Server) commitLog() {
 	}
 	if a.appended > 0 {
 		waiting, kept := a.log.Commit()
+		s.spendRoom(a.appended)
 		a.position, a.appended = s.here(), 0
 		if kept {
 			s.writeSoon(waiting)
@@ -310,7 +311,7 @@ func (s *Server) applyAOF() {
 		a.flush.Stop()
 		s.repl.SetDisk(nil)
 		closing := s.freeAOF(a.log, a.lock)
-		waiting, crowded := a.waiting, a.crowded
+		waiting, crowded := a.waiting, a.crowded || a.rewrite.holds
 		*a = aofState{waiting: waiting, closing: closing, rewrite: a.rewrite.outcome()}
 		s.releaseWaiting()
 		s.refuseDiskWaiters()

@@ -187,6 +187,7 @@ func (s *Server) aofStarted(done func(error)) func(error) {
 			}
 			s.lookAtDisk()
 			done(nil)
+			s.watchVolume() // clients can fill a small one before the next tick
 		})
 	}
 }

@@ -22,6 +22,12 @@ type aofRewrite struct {
 	baseBytes  int64 // size of the present base; 0: there is none
 	err        error // why the last one failed; nil: it did not
 	why        repeated.Line
+
+	needs     int64         // bytes of the volume that are kept for the running one; 0: none are
+	replaces  int64         // and those that it will free
+	tightAt   time.Duration // when the log had taken all the rest; 0: it has not
+	holds     bool          // writes wait for that reason
+	untilLook int64         // bytes of the stream until the server looks at the room without waiting for a tick
 }
 
 // outcome is what remains of the record when the log is switched off.
@@ -32,12 +38,18 @@ func (w *aofRewrite) outcome() aofRewrite {
 // rewriteRetry is how long to wait after a rewrite that has failed.
 const rewriteRetry = 5 * time.Second
 
+// urgentRetry is the same for the first failure on a volume that fills, whose room would be gone after a longer
+// pause. It counts from the end, and lets the failed file be removed.
+const urgentRetry = 100 * time.Millisecond
+
 // pause is how long to wait after the last rewrite. When the disk was too slow for several in a row, the
 // pauses double up to some minutes, because each attempt takes the disk from the log itself.
-func (w *aofRewrite) pause() time.Duration {
+func (w *aofRewrite) pause(volumeFills bool) time.Duration {
 	switch {
 	case w.failures == 0, w.err == nil:
 		return 0
+	case w.failures == 1 && volumeFills:
+		return time.Duration(w.lastMillis)*time.Millisecond + urgentRetry
 	case errors.Is(w.err, errSnapshotOutrun):
 		return rewriteRetry << min(w.failures-1, 5)
 	}
@@ -73,14 +85,16 @@ func (s *Server) aofCron() {
 		s.commitLog()
 		a.log.Rotate(s.here())
 	}
+	s.guardRoom()
 	w := &a.rewrite
 	if w.running || s.snapshotRunning() || s.receivesSnapshot() || s.offStream() {
 		return
 	}
-	if s.clock.Mono-w.began < w.pause() {
+	fills := s.volumeFills(p)
+	if s.clock.Mono-w.began < w.pause(fills) {
 		return
 	}
-	if w.scheduled || !p.Complete || s.logHasGrown(p) && s.baseFits() || s.volumeFills(p) {
+	if w.scheduled || !p.Complete || s.logHasGrown(p) && s.baseFits() || fills {
 		s.rewriteLog()
 	}
 }
@@ -109,9 +123,15 @@ func (s *Server) baseFits() bool {
 // take the room that the base needs. So a volume of twice the data's size is enough, but then the
 // server writes new bases more often.
 func (s *Server) volumeFills(p aof.Progress) bool {
-	next := s.nextSnapshot()
 	left, known := s.roomLeft()
-	return known && left > 0 && left < next/4 && p.TailBytes > next/8
+	return known && roomRunsOut(s.volume.size, left, s.nextSnapshot(), p.TailBytes+s.aof.log.Waiting())
+}
+
+// roomRunsOut decides that for a volume of size bytes, of which left are free beyond the next base. A rewrite
+// frees the tail at most. So it waits until the tail has taken half of the room, or a volume that is always tight
+// would get one base after the other.
+func roomRunsOut(size, left, next, tail int64) bool {
+	return left > 0 && left < max(next/2, size/4) && tail > max(left, next/8)
 }
 
 // keptLog is how many bytes of the log stay although a newer base has made them unnecessary for
@@ -148,10 +168,20 @@ func (s *Server) rewriteLog() {
 	w.scheduled, w.running, w.began = false, true, s.clock.Elapsed()
 	s.commitLog()
 	s.fitBacklog()
+	left, known := s.roomLeft()
+	if known && left > 0 && s.appendOnly() { // otherwise writes would wait in vain
+		w.needs, w.replaces = s.nextSnapshot(), w.baseBytes+s.tailBytes()
+		s.guardRoom()
+	}
 	next := s.aof.log.BeginRewrite(s.here())
+	var awaitRoom func()
+	if known && s.backlogBytes() > max(0, left/2) {
+		// The log removes the backlog before it lists the snapshot. Before reports a failure.
+		awaitRoom = func() { _ = next.AwaitListed(s.repl.ctx) }
+	}
 	var sn *runningSnapshot
 	file := s.snapshotOwner().Create(snapshot.FileOptions{Path: next.Path(), Lock: s.aof.lock.Share(), Adopt: true,
-		Before: func() error { return next.AwaitListed(s.repl.ctx) },
+		AwaitRoom: awaitRoom, Before: func() error { return next.AwaitListed(s.repl.ctx) },
 		Steady: s.config.RDBSaveIncrementalFsync, Failed: func(err error) {
 			if sn != nil {
 				sn.Abort(err)
@@ -180,7 +210,9 @@ func (s *Server) rewriteLog() {
 
 func (s *Server) rewritten(size int64, err error) {
 	w := &s.aof.rewrite
-	w.running = false
+	tight := w.holds
+	w.running, w.needs, w.tightAt = false, 0, 0
+	s.holdForRoom(false)
 	w.lastMillis = (s.clock.Elapsed() - w.began).Milliseconds()
 	if errors.Is(err, snapshot.ErrCancelled) {
 		w.scheduled = true
@@ -199,8 +231,12 @@ func (s *Server) rewritten(size int64, err error) {
 	w.failures, w.why, w.baseBytes = 0, repeated.Line{}, size
 	s.aof.unreadable = false
 	w.count++
+	s.volume.asked = 0 // the files have changed
 	if s.aof.log != nil {
 		s.lookAtDisk()
 	}
 	s.log.Noticef("Background AOF rewrite finished successfully")
+	if tight { // the next base may be due before the writes that have waited take its room
+		s.lookBetweenTicks()
+	}
 }

@@ -149,6 +149,11 @@ func (s *Server) endCrowd() {
 		return
 	}
 	a.crowded = false
+	s.resumeWrites()
+}
+
+// resumeWrites lets the writes go on that have waited, unless something else holds them.
+func (s *Server) resumeWrites() {
 	if !s.writesHeld() {
 		s.releaseHeld()
 		s.waits.signalPutOff()

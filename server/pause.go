@@ -85,9 +85,9 @@ func (s *Server) unpauseClients(purposes ...pausePurpose) {
 }
 
 // writesHeld reports whether writes, or even all commands, have to wait: in a pause, while keys
-// move to another server, or while the disk is behind.
+// move to another server, or while the disk is behind or short of room.
 func (s *Server) writesHeld() bool {
-	return s.pause.active || s.migrating > 0 || s.aof.crowded || s.snapshotBehind()
+	return s.pause.active || s.migrating > 0 || s.aof.crowded || s.aof.rewrite.holds || s.snapshotBehind()
 }
 
 // throttled reports whether c waits although nobody has asked for that: for the work of its own command, or with a

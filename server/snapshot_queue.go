@@ -72,10 +72,8 @@ func (s *Server) lookAtSnapshot() {
 	}
 	if q.holds {
 		s.reactor.After(snapshotLook, s.lookAtSnapshot)
-	} else if held && !s.writesHeld() {
-		s.releaseHeld()
-		s.waits.signalPutOff()
-		s.reactor.Again()
+	} else if held {
+		s.resumeWrites()
 	}
 }
 

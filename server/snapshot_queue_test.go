@@ -180,7 +180,7 @@ func TestRewritesGiveASlowDiskTime(t *testing.T) {
 		{0, nil, 0}, {1, full, 5 * time.Second}, {9, full, 5 * time.Second},
 		{1, errSnapshotOutrun, 5 * time.Second}, {2, errSnapshotOutrun, 10 * time.Second}, {99, errors.Join(errSnapshotOutrun, full), 160 * time.Second},
 	} {
-		if got := (&aofRewrite{failures: row.failures, err: row.err}).pause(); got != row.want {
+		if got := (&aofRewrite{failures: row.failures, err: row.err}).pause(false); got != row.want {
 			t.Errorf("after %d failures, the last one of which was %v, the pause is %v, want %v", row.failures, row.err, got, row.want)
 		}
 	}

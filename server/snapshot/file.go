@@ -34,6 +34,8 @@ type FileOptions struct {
 	// Adopt gives it that name as soon as it is complete. Otherwise it stays under a
 	// temporary one, until TakeName or Remove.
 	Adopt bool
+	// AwaitRoom, unless nil, is called before the file is created. It may block.
+	AwaitRoom func()
 	// Before, unless nil, is called before Adopt takes effect. It may block, and its error is that of the file.
 	Before func() error
 	// Steady has the disk begin to write before the end (rdb-save-incremental-fsync).
@@ -226,6 +228,9 @@ func (w *File) Remove() {
 
 func (w *File) run() {
 	reactor.GiveWay()
+	if w.options.AwaitRoom != nil {
+		w.options.AwaitRoom()
+	}
 	w.open()
 	for {
 		w.mu.Lock()

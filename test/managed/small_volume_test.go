@@ -2,6 +2,7 @@ package managed
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -77,4 +78,26 @@ func TestANoteThatFoundNoRoomIsWrittenLater(t *testing.T) {
 		t.Fatal(err)
 	}
 	m.noted("synced", true)
+}
+
+// TestOverwritesDoNotFillAVolume: the moment for a new base passed between two ticks, or the log took the room
+// of the base under way. Then no base fitted any more, and writes were refused for good.
+func TestOverwritesDoNotFillAVolume(t *testing.T) {
+	for name, keys := range map[string]int{"little data": 10, "more than a third of the volume": 300} {
+		t.Run(name, func(t *testing.T) {
+			i := servertest.Start(t, "--dir", smallVolume(t), "--appendonly", "yes", "--save", "", "--rdbcompression", "no")
+			c, value := i.Client(t), strings.Repeat("v", 10_000)
+			const batch = 20
+			for n := 0; n < 5000; n += batch { // six times the volume
+				for k := range batch {
+					c.Send("SET", strconv.Itoa((n+k)%keys), value)
+				}
+				for range batch {
+					if reply := fmt.Sprint(c.Receive()); reply != "OK" {
+						t.Fatalf("after %d writes: %s\n%s", n, reply, i.Log())
+					}
+				}
+			}
+		})
+	}
 }

@@ -62,6 +62,7 @@ func (w *writer) dropOldest() bool {
 		w.setPast(before)
 		return false
 	}
+	w.publish() // or the owner would count the room twice
 	return true
 }
 
