@@ -6,6 +6,7 @@ import (
 	"hash/crc32"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -429,6 +430,66 @@ func TestALogWithoutABaseKeepsItsFailure(t *testing.T) {
 			t.Errorf("%+v", p)
 		}
 	})
+}
+
+// failWrites has the writes fail for want of room that follow the next so many.
+func (m *memFS) failWrites(after int) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.fail = func(op string) error {
+		if op == "write" {
+			if after--; after < 0 {
+				return syscall.ENOSPC
+			}
+		}
+		return nil
+	}
+}
+
+func (m *memFS) mend() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.fail = nil
+}
+
+// TestAManifestThatFindsNoRoomLeavesTheLogWhole: the log was given up, and then needed room for a whole base.
+func TestAManifestThatFindsNoRoomLeavesTheLogWhole(t *testing.T) {
+	// A rewrite writes a heading, a manifest, the snapshot, and another manifest.
+	for name, writes := range map[string]int{"at the beginning of a rewrite": 1, "at its end": 3} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				m := newMemFS(rand.New(rand.NewPCG(1, 1)))
+				w := Where{FS: m, Dir: "/d", Name: "a"}
+				l := New(Options{Where: w, Policy: Always, MaxWaiting: 64 << 20}, nil)
+				defer l.Close()
+				l.Restart("", origin(), func(error) {})
+				synctest.Wait()
+				m.failWrites(writes)
+				rewrite := l.BeginRewrite(origin())
+				saved := rewrite.AwaitListed(t.Context()) == nil && (&story{fs: m}).save(rewrite.Path(), mark) == nil
+				var failure error
+				rewrite.End(saved, func(err error) { failure = err })
+				synctest.Wait()
+				if p := l.Progress(); !NoRoom(failure) || !p.Complete || p.Err != nil {
+					t.Fatalf("the rewrite has ended with %v, and left %+v", failure, p)
+				}
+				m.mend()
+				l.Append(set("a", "1"))
+				l.Commit()
+				synctest.Wait()
+				if got, _, err := replayed(t, w); got != string(set("a", "1")) || err != nil {
+					t.Errorf("replayed %q, %v", got, err)
+				}
+				found, _ := w.Find()
+				names, _ := m.List(w.Dir)
+				for _, name := range names {
+					if _, is := w.partNumber(name); is && !slices.Contains(found.Files(), w.path(name)) {
+						t.Errorf("%s is left behind", name)
+					}
+				}
+			})
+		})
+	}
 }
 
 func TestAReaderAtTheEndOfAClosedLogIsToldSo(t *testing.T) {

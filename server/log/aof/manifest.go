@@ -231,8 +231,17 @@ func (w Where) manifest() (manifest, error) {
 
 // putManifest replaces the list of files, durably.
 func (w Where) putManifest(m manifest) error {
-	temp := w.path(tempPrefix + w.Name + ManifestSuffix)
-	f, err := w.FS.Create(temp)
+	if err := w.draftManifest(m); err != nil {
+		return err
+	}
+	return w.adoptManifest()
+}
+
+func (w Where) draftPath() string { return w.path(tempPrefix + w.Name + ManifestSuffix) }
+
+// draftManifest writes the next list of files beside the present one, which stays whatever happens.
+func (w Where) draftManifest(m manifest) error {
+	f, err := w.FS.Create(w.draftPath())
 	if err != nil {
 		return err
 	}
@@ -240,10 +249,12 @@ func (w Where) putManifest(m manifest) error {
 	if err == nil {
 		err = f.Sync()
 	}
-	if err = errors.Join(err, f.Close()); err != nil {
-		return err
-	}
-	if err := w.FS.Rename(temp, w.Manifest()); err != nil {
+	return errors.Join(err, f.Close())
+}
+
+// adoptManifest puts the draft in the place of the manifest. After an error the disk may have either.
+func (w Where) adoptManifest() error {
+	if err := w.FS.Rename(w.draftPath(), w.Manifest()); err != nil {
 		return err
 	}
 	return w.FS.SyncDir(w.Dir)

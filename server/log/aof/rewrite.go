@@ -28,22 +28,36 @@ func (w *writer) begin(seq int64, position Position, p part, others manifest, af
 		return nil, err
 	}
 	if err := w.list(append(others[:len(others):len(others)], entry{w.baseName(seq), seq, waste}, entry{next.name, seq, p})); err != nil {
-		return nil, errors.Join(err, next.file.Close())
+		err = errors.Join(err, next.file.Close())
+		if !w.unsure { // no manifest has its name, so nobody else would remove it
+			_ = w.FS.Remove(w.path(next.name)) // best effort: it has a few bytes
+		}
+		return nil, err
 	}
 	return next, nil
 }
 
-// list replaces the manifest. If that fails, the disk may have either one, so nothing
-// more may be added to the files that either names.
+// list replaces the manifest. If that fails so late that the disk may have either one, nothing
+// more may be added to the files that either names. An earlier failure changes nothing.
 func (w *writer) list(m manifest) error {
-	err := w.putManifest(m)
+	renamed := false
+	put := func() error {
+		if err := w.draftManifest(m); err != nil {
+			return err
+		}
+		renamed = true
+		return w.adoptManifest()
+	}
+	err := put()
 	for w.madeRoom(err) {
-		err = w.putManifest(m)
+		err = put()
 	}
 	if err != nil {
 		err = fmt.Errorf("replace %s: %w", w.Manifest(), err)
-		w.giveUp(err)
-		w.unsure = true
+		if renamed {
+			w.giveUp(err)
+			w.unsure = true
+		}
 		return err
 	}
 	w.files, w.unsure = m, false
@@ -139,7 +153,13 @@ func (w *writer) adopt(seq int64, ok bool, err error) error {
 	if !w.complete && !w.syncNow() {
 		return w.err
 	}
-	return w.rebase(seq, w.baseName(seq))
+	if err = w.rebase(seq, w.baseName(seq)); err == nil || w.unsure {
+		return err
+	}
+	if !w.complete {
+		w.giveUp(err)
+	}
+	return errors.Join(err, w.abandon(seq)) // the old manifest is in place, and the snapshot only takes room
 }
 
 // abandon goes on without the new base.
@@ -212,7 +232,9 @@ func (w *writer) clean() error {
 		}
 	}
 	if m := w.removeWaste(w.files, w.inPast); len(m) < len(w.files) {
-		return w.list(m)
+		if err := w.list(m); w.unsure { // otherwise the old list only names waste that is gone
+			return err
+		}
 	}
 	return nil
 }
