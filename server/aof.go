@@ -279,6 +279,12 @@ func (s *Server) bufferLog() {
 	}
 }
 
+// holdsAll reports whether the files lead to the present data. They also do while a start waits for room for
+// its first file, as long as only heartbeats have followed.
+func (a *aofState) holdsAll(p aof.Progress) bool {
+	return p.Complete || p.Start == aof.LacksRoomToGoOn && a.due == 0
+}
+
 // closeAOF makes everything durable at the end of the server.
 func (s *Server) closeAOF() {
 	a := &s.aof
@@ -286,10 +292,12 @@ func (s *Server) closeAOF() {
 	a.flush.Stop()
 	s.repl.SetDisk(nil)
 	if a.log != nil {
-		whole := a.log.Progress().Complete
+		p := a.log.Progress()
 		if err := a.log.Close(); err != nil {
-			s.log.Warningf("The end of the log is not on the disk: %v", err)
-		} else if s.config.Managed && whole && s.repl.CaughtUp() {
+			if p.Complete || !a.holdsAll(p) {
+				s.log.Warningf("The end of the log is not on the disk: %v", err)
+			}
+		} else if s.config.Managed && p.Complete && s.repl.CaughtUp() {
 			if err := noteRun(s.dataPath(lastRunFile), runOrderly); err != nil {
 				s.log.Warningf("%v", err)
 			}

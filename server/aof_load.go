@@ -174,7 +174,7 @@ func (s *Server) removeSuperseded(path string) {
 }
 
 // aofStarted returns a function for the goroutine of the log, which passes the outcome on
-// to the reactor. If the disk is full, the server serves reads until there is room for a new log.
+// to the reactor. If the disk is full, the server serves reads until there is room for the log.
 func (s *Server) aofStarted(done func(error)) func(error) {
 	return func(err error) {
 		s.reactor.Post(func() {

@@ -90,6 +90,9 @@ func (s *Server) aofCron() {
 	if w.running || s.snapshotRunning() || s.receivesSnapshot() || s.offStream() {
 		return
 	}
+	if p.Start != aof.LacksNothing {
+		return // a base would take the room that the log waits for
+	}
 	fills := s.volumeFills(p)
 	if s.clock.Mono-w.began < w.pause(fills) {
 		return

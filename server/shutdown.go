@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/log/aof"
 )
 
 // shutdownOptions is what SHUTDOWN or a signal asked for.
@@ -119,7 +120,7 @@ func (s *Server) shutdownCron() {
 			_ = s.finishShutdown()
 		}
 	case stopAwaitsLog:
-		if why := s.aof.rewrite.err; why != nil && !s.config.Managed {
+		if why := s.logFailure(); why != nil && !s.config.Managed {
 			_ = s.exitUnlessUnsaved(why)
 		} else if why != nil || !s.lacksLog() {
 			_ = s.finishShutdown()
@@ -136,13 +137,24 @@ func (s *Server) lacksLog() bool {
 	if m := s.managed.machine; m != nil && !m.ActingPrimary() {
 		return false
 	}
-	return s.aof.log == nil || !s.aof.log.Progress().Complete
+	return s.aof.log == nil || !s.aof.holdsAll(s.aof.log.Progress())
+}
+
+// logFailure is why the log cannot get the data that a shutdown waits for; nil: it still may.
+func (s *Server) logFailure() error {
+	if log := s.aof.log; log != nil && s.clock.Elapsed() >= s.stopping.deadline {
+		if p := log.Progress(); p.Start != aof.LacksNothing {
+			return p.Err
+		}
+	}
+	return s.aof.rewrite.err
 }
 
 func (s *Server) finishShutdown() error {
 	st := s.stopping
 	if st.step < stopAwaitsLog && !st.force && s.lacksLog() {
-		st.step = stopAwaitsLog
+		// A log that waits for room tries again before the deadline.
+		st.step, st.deadline = stopAwaitsLog, s.clock.Elapsed()+2*diskRetry
 		s.aof.rewrite.err = nil // the disk may work by now: another attempt begins at once, and decides
 		s.log.Noticef("Writing the append-only file before exiting, because it does not have all data yet.")
 		return nil

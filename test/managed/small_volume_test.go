@@ -101,3 +101,57 @@ func TestOverwritesDoNotFillAVolume(t *testing.T) {
 		})
 	}
 }
+
+// TestAStartOnAFullVolumeNeedsNoNewBase: the server neither took writes nor ended until a second snapshot fitted.
+func TestAStartOnAFullVolumeNeedsNoNewBase(t *testing.T) {
+	dir := smallVolume(t)
+	options := []string{"--dir", dir, "--appendonly", "yes", "--save", "", "--rdbcompression", "no"}
+	i := servertest.StartProcess(t, options...)
+	i.Client(t).Must("OK", "SET", "large", strings.Repeat("v", 5<<20))
+	i.Stop(t)
+	filler := filepath.Join(dir, "filler")
+	if err := os.WriteFile(filler, make([]byte, 9<<20), 0o600); !errors.Is(err, syscall.ENOSPC) {
+		t.Fatalf("the volume is not full: %v", err)
+	}
+	servertest.StartProcess(t, options...).Stop(t)
+
+	i = servertest.StartProcess(t, options...)
+	c := i.Client(t)
+	c.AwaitInfo("persistence", "aof_last_write_status", "err")
+	if err := os.Remove(filler); err != nil {
+		t.Fatal(err)
+	}
+	c.AwaitInfo("persistence", "aof_last_write_status", "ok")
+	c.Must("OK", "SET", "small", "v")
+	i.Kill()
+	servertest.Start(t, options...).Client(t).Must("2", "DBSIZE")
+}
+
+// TestAServerStaysForWritesThatOnlySharedMemoryHas: on a full volume a start cannot add them to the file.
+func TestAServerStaysForWritesThatOnlySharedMemoryHas(t *testing.T) {
+	dir := smallVolume(t)
+	options := []string{"--dir", dir, "--appendonly", "yes", "--save", "", "--lockstep-shared-memory", smallVolume(t)}
+	i := servertest.StartProcess(t, options...)
+	c := i.Client(t)
+	for range 2 { // the log has shared memory after the first
+		c.Must("OK", "SET", "k", "old")
+		c.Do("WAITAOF", "1", "0", "0")
+	}
+	filler := filepath.Join(dir, "filler")
+	if err := os.WriteFile(filler, make([]byte, 9<<20), 0o600); !errors.Is(err, syscall.ENOSPC) {
+		t.Fatalf("the volume is not full: %v", err)
+	}
+	c.Must("OK", "SET", "k", strings.Repeat("v", 100_000))
+	i.Kill()
+
+	i = servertest.StartProcess(t, options...)
+	c = i.Client(t)
+	if reply := fmt.Sprint(c.Do("SHUTDOWN")); !strings.Contains(reply, "Errors trying to SHUTDOWN") {
+		t.Errorf("SHUTDOWN: %s", reply)
+	}
+	if err := os.Remove(filler); err != nil {
+		t.Fatal(err)
+	}
+	i.Stop(t)
+	servertest.Start(t, options...).Client(t).Must("100000", "STRLEN", "k")
+}

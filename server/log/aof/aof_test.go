@@ -492,6 +492,59 @@ func TestAManifestThatFindsNoRoomLeavesTheLogWhole(t *testing.T) {
 	}
 }
 
+// TestAStartWaitsForRoom: the log was given up because a heading did not fit, and then needed room for a whole base.
+func TestAStartWaitsForRoom(t *testing.T) {
+	for name, c := range map[string]struct {
+		writes int // that succeed
+		lacks  Lack
+	}{
+		"for what shared memory had": {0, LacksRoomForWrites},
+		"for a heading":              {1, LacksRoomToGoOn},
+		"for a manifest":             {2, LacksRoomToGoOn},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				m := newMemFS(rand.New(rand.NewPCG(1, 1)))
+				o := Options{Where: Where{FS: m, Memory: newMemMemory(), Dir: "/d", Name: "a"}, Retry: time.Second, MaxWaiting: 64 << 20}
+				l := New(o, nil)
+				l.Restart("", origin(), func(error) {})
+				for _, key := range []string{"a", "b"} { // the second one stays in shared memory
+					l.Append(set(key, "1"))
+					l.Commit()
+					synctest.Wait()
+				}
+				m = m.crash(false)
+				_ = l.Close() // it can only end its goroutine
+
+				o.FS = m
+				found, _ := o.Find()
+				_, end, _ := replayed(t, o.Where)
+				m.failWrites(c.writes)
+				l = New(o, found)
+				defer l.Close()
+				var told []error
+				l.Continue(end, end.Position, func(err error) { told = append(told, err) })
+				l.Append(replication.Ping)
+				l.Commit()
+				synctest.Wait()
+				if p := l.Progress(); p.Complete || !NoRoom(p.Err) || p.Start != c.lacks {
+					t.Errorf("on the full disk: %+v", p)
+				}
+				time.Sleep(5 * o.Retry / 2)
+				m.mend()
+				time.Sleep(o.Retry)
+				if p := l.Progress(); !p.Complete || p.Err != nil || p.Start != LacksNothing || len(told) != 1 || !NoRoom(told[0]) {
+					t.Fatalf("with room: %+v, and the owner was told %v", p, told)
+				}
+				want := string(set("a", "1")) + string(set("b", "1")) + string(replication.Ping)
+				if got, end, err := replayed(t, o.Where); got != want || end.Torn != nil || err != nil {
+					t.Errorf("replayed %q, %+v, %v", got, end, err)
+				}
+			})
+		})
+	}
+}
+
 func TestAReaderAtTheEndOfAClosedLogIsToldSo(t *testing.T) {
 	l := New(Options{Where: Where{FS: Disk{}, Dir: t.TempDir() + "/d", Name: "a"}, MaxWaiting: 64 << 20}, nil)
 	l.Restart("", origin(), func(error) {})

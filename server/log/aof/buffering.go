@@ -188,14 +188,23 @@ func (r *replay) recall() error {
 }
 
 // putBack appends what was recalled to the file that lacks it. A crash may interrupt that: then the
-// next start does it again.
-func (w *writer) putBack(r *recalled) (size int64, err error) {
+// next start does it again. It repeats a write that fails if again says so, but never a sync: see syncNow.
+func (w *writer) putBack(r *recalled, again func(error) bool) (size int64, err error) {
 	content := r.frame()
+	before, err := w.FS.Size(r.path)
+	if err != nil {
+		return 0, err
+	}
 	file, err := w.FS.Append(r.path)
 	if err != nil {
 		return 0, err
 	}
 	_, err = file.Write(content)
+	for again(err) {
+		if err = file.Truncate(before); err == nil {
+			_, err = file.Write(content)
+		}
+	}
 	if err == nil {
 		err = file.Sync()
 	}

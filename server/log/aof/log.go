@@ -38,6 +38,16 @@ type Options struct {
 	Keep int64
 }
 
+// Lack is what keeps a log that was found from going on.
+type Lack uint8
+
+// What it can lack.
+const (
+	LacksNothing       Lack = iota // it goes on, or it was given up
+	LacksRoomForWrites             // that the last process had answered, and that only shared memory has
+	LacksRoomToGoOn                // in a new file; the old ones have everything that was loaded, synced
+)
+
 // Progress is how far a log has come.
 type Progress struct {
 	// Complete says that the files lead to where the stream is. Otherwise a start would
@@ -52,6 +62,8 @@ type Progress struct {
 	// Err is why the log cannot be written now; nil: it can. If the log is still
 	// Complete, it recovers by itself when the disk works again.
 	Err error
+	// Start is what Continue waits for. Such a log becomes Complete without a new base.
+	Start Lack
 	// SyncFailed says that the files may lack what was Written. That ends with a new base.
 	SyncFailed bool
 	// Waiting is how long the disk has kept the log from writing, because it writes, syncs or changes
@@ -313,6 +325,13 @@ func (l *Log) mustGiveUp() bool {
 	return l.closing || l.tooFarBehind()
 }
 
+// isLeft reports whether a job in the queue will give up the present files.
+func (l *Log) isLeft() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.leaving > 0 || len(l.queue) > 0 && l.queue[0].gap
+}
+
 // Await makes the log call Changed at the next change. Call Progress after it, not
 // before.
 func (l *Log) Await() { l.awaited.Store(true) }
@@ -332,12 +351,15 @@ func (l *Log) SetPolicy(p Policy) {
 
 // Continue goes on with the log that was found, and that was replayed to its end. It
 // removes the torn end that End describes. The stream goes on at position, perhaps under a
-// new name. It calls done with the outcome on the log's goroutine. After an error the log needs a new
-// base, and Progress has the reason until then.
+// new name. It calls done with the outcome on the log's goroutine. If the disk is full, it calls done with that
+// error and keeps trying: see Progress.Start. After another error the log needs a new base, and Progress has
+// the reason until then.
 func (l *Log) Continue(end End, position Position, done func(error)) {
 	l.seq++
 	seq := l.seq
-	l.change(func() error { return l.writer.orGiveUp(l.writer.resume(seq, end, position)) }, done)
+	var once sync.Once
+	tell := func(err error) { once.Do(func() { done(err) }) }
+	l.change(func() error { return l.writer.orGiveUp(l.writer.resume(seq, end, position, tell)) }, tell)
 	l.end = position.Offset
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
+	"time"
 )
 
 // These functions change which files a log consists of. They run on the log's goroutine.
@@ -270,8 +271,27 @@ func (w *writer) restart(seq int64, snapshot string, take func(path, name string
 	return w.rebase(seq, w.baseName(seq))
 }
 
-// resume continues after the end of the log that was found.
-func (w *writer) resume(seq int64, end End, position Position) error {
+// awaitRoom reports whether a step of resume that has failed with err is to be tried again, and waits until then.
+// It calls waits first. What is appended meanwhile stays in the queue, as behind a write that fails.
+func (w *writer) awaitRoom(err error, lacks Lack, waits func(error)) bool {
+	if !NoRoom(err) || w.unsure || w.log.mustGiveUp() || w.log.isLeft() {
+		return false
+	}
+	w.removeWaste(w.files, w.inPast) // a rewrite that was killed may have left what fills the volume
+	past := w.past
+	w.setPast(nil) // nothing can be read back before the log goes on
+	w.err, w.lacks = err, lacks
+	w.publish()
+	waits(err)
+	w.changing.Store(0)
+	time.Sleep(w.log.o.Retry)
+	w.changing.Store(stamp())
+	w.past, w.err, w.lacks = past, nil, LacksNothing
+	return true
+}
+
+// resume continues after the end of the log that was found. It waits for room, and calls waits each time.
+func (w *writer) resume(seq int64, end End, position Position, waits func(error)) error {
 	w.left = end.left
 	if err := w.unlisted(w.files); err != nil {
 		return err
@@ -282,7 +302,7 @@ func (w *writer) resume(seq int64, end End, position Position) error {
 		}
 	}
 	if r := end.recalled; r != nil {
-		size, err := w.putBack(r)
+		size, err := w.putBack(r, func(err error) bool { return w.awaitRoom(err, LacksRoomForWrites, waits) })
 		if err != nil {
 			return fmt.Errorf("add to %s what its last process had answered: %w", r.path, err)
 		}
@@ -314,6 +334,9 @@ func (w *writer) resume(seq int64, end End, position Position) error {
 	}
 	w.past = before // begin may need their room
 	next, err := w.begin(seq, position, tail, found, after)
+	for w.awaitRoom(err, LacksRoomToGoOn, waits) {
+		next, err = w.begin(seq, position, tail, found, after)
+	}
 	if err != nil {
 		return fmt.Errorf("go on with the log: %w", err)
 	}

@@ -31,6 +31,7 @@ type writer struct {
 	divided    int64 // the number of the rewrite under way, for which the log was divided; 0: none
 	err        error
 	syncFailed bool // see Progress
+	lacks      Lack // see Progress
 
 	line     []byte // scratch
 	wrote    int64  // the time of the last frame
@@ -111,7 +112,7 @@ func (w *writer) beginChange() (end func()) {
 }
 
 func (w *writer) publish() {
-	p := Progress{Complete: w.complete, Err: w.err, SyncFailed: w.syncFailed, TailBytes: w.older + w.size, FileBytes: w.size, DelayedSyncs: w.delayed,
+	p := Progress{Complete: w.complete, Err: w.err, SyncFailed: w.syncFailed, Start: w.lacks, TailBytes: w.older + w.size, FileBytes: w.size, DelayedSyncs: w.delayed,
 		PreallocatedBytes: max(0, w.allocated-w.size), BacklogBytes: w.backlogBytes()}
 	if w.complete {
 		p.Written, p.Synced = w.position.Offset, w.synced
