@@ -142,7 +142,7 @@ func (f *functions) replaceAll(libs []*script.Library) error {
 func (f *functions) admit(libs []*script.Library, replace bool) error {
 	libraries := map[string]*script.Library{}
 	for _, lib := range libs {
-		if !replace && (f.libraries[lib.Name] != nil || libraries[lib.Name] != nil) {
+		if libraries[lib.Name] != nil || !replace && f.libraries[lib.Name] != nil {
 			return fmt.Errorf("Library %s already exists", lib.Name) //nolint:staticcheck // Redis' text
 		}
 		libraries[lib.Name] = lib

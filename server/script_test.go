@@ -1,6 +1,7 @@
 package server_test
 
 import (
+	"encoding/binary"
 	"fmt"
 	"os"
 	"strconv"
@@ -9,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
@@ -678,4 +680,18 @@ func TestLibrariesAreRestoredAllOrNotAtAll(t *testing.T) {
 	c.Must("a", "FCALL", "g", "0")
 	c.Must("a", "FUNCTION", "LOAD", "REPLACE", "#!lua name=a\nredis.register_function('other', function() end)")
 	c.Must("ERR Function not found", "FCALL", "g", "0")
+}
+
+// TestAPayloadThatHasALibraryTwiceIsRefused: the functions of the first one could be called, and were in no library.
+func TestAPayloadThatHasALibraryTwiceIsRefused(t *testing.T) {
+	const version, footer = 2, 10 // bytes: the footer is the version and a checksum
+	c := servertest.Start(t).Client(t)
+	var payload []byte
+	for _, name := range []string{"f", "g"} {
+		c.Must("a", "FUNCTION", "LOAD", "REPLACE", "#!lua name=a\nredis.register_function('"+name+"', function() return 1 end)")
+		dump := c.Text("FUNCTION", "DUMP")
+		payload = append(payload[:max(0, len(payload)-version)], dump[:len(dump)-footer+version]...)
+	}
+	payload = binary.LittleEndian.AppendUint64(payload, rdb.Checksum(0, payload))
+	c.Must("ERR Library a already exists", "FUNCTION", "RESTORE", string(payload), "REPLACE")
 }
