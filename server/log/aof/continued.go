@@ -20,19 +20,23 @@ const (
 // hole is the least that a power loss leaves in the middle of a write. A disk's blocks are larger.
 var hole [64]byte
 
+// leastBlock divides the size of every disk's blocks.
+const leastBlock = 512
+
 // span is where in a file the commands of one of our lines should be.
 type span struct{ from, to int64 }
 
 // sequel is what is there instead.
 type sequel struct {
-	selects bool // a SELECT with a command behind it, as another server begins
-	beyond  bool // whole commands reach further than any line of ours says
-	whole   bool // the file ends behind a whole command or transaction
-	short   bool // it has fewer bytes of commands than the line says
-	holes   bool // some of them may never have reached the disk
-	marked  bool // a frame or a seal follows, so this server has written on behind it
-	ended   bool // a copy or a repair has put its line behind the commands
-	ours    bool // it is known that no other server was here
+	selects  bool // a SELECT with a command behind it, as another server begins
+	beyond   bool // whole commands reach further than any line of ours says
+	whole    bool // the file ends behind a whole command or transaction
+	short    bool // it has fewer bytes of commands than the line says
+	holes    bool // some of them may never have reached the disk
+	marked   bool // a frame or a seal follows, so this server has written on behind it
+	ended    bool // a copy or a repair has put its line behind the commands
+	inBlocks bool // the file ends where a block of the disk does
+	ours     bool // it is known that no other server was here
 }
 
 // reading is what to make of a sequel.
@@ -58,8 +62,8 @@ func (s sequel) reading() reading {
 		// Perhaps our own write has ended exactly there. Then nobody was told of these commands, and
 		// to keep them only costs the offset.
 		return asForeign
-	case !s.short && s.holes:
-		return asTorn // what a power loss usually leaves
+	case s.holes && (!s.short || s.inBlocks):
+		return asTorn // what a power loss usually leaves, or a full disk
 	}
 	return asUnclear
 }
@@ -95,7 +99,7 @@ func (r *replay) examineSequel(of span) (s sequel, err error) {
 	if s, err = scan.sequel(of.to); err != nil {
 		return s, err
 	}
-	s.marked = rest.safe >= 0
+	s.marked, s.inBlocks = rest.safe >= 0, rest.size%leastBlock == 0
 	// A file that a start or a copy has ended is read as it was then.
 	if r.last && s.reading() != asTorn && !s.ended {
 		s.ours = r.sole || r.buffered(of.from, rest.size)

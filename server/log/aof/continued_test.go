@@ -3,6 +3,7 @@ package aof
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"hash/crc32"
 	"math/rand/v2"
 	"slices"
@@ -62,7 +63,17 @@ func TestWhatAnotherServerAppendsToHalfAWriteIsNotCut(t *testing.T) {
 		"nothing, after a power loss":      {file: [][]byte{holed}, torn: true},
 		"nothing, in a cluster":            {file: [][]byte{half, zero, few}, torn: true, sole: true},
 	}
+	filled := func(n int) []byte { return slices.Concat(one, set("c", string(make([]byte, n)))) }
+	for n := 100; n < 100+leastBlock; n++ {
+		cut := bytes.TrimSuffix(framed(100, slices.Concat(filled(n), lost)), lost)
+		if (len(renamed)+len(cut))%leastBlock == 0 {
+			tests["nothing, on a disk that is full"] = test{file: [][]byte{cut}, torn: true}
+		}
+	}
 	for n := 1; n < len(line); n++ {
+		for _, end := range []string{"", "\r\n"} {
+			tests[fmt.Sprintf("a lost block behind %s, up to %q", line[:n], end)] = test{file: [][]byte{line[:n], make([]byte, 4096), []byte(end), one, few}, torn: true}
+		}
 		tests["behind "+string(line[:n])] = test{file: [][]byte{line[:n], zero, few}, want: [][]byte{few}}
 	}
 	for name, tt := range tests {

@@ -2,6 +2,7 @@ package aof
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -170,6 +171,9 @@ func (r *replay) next() error {
 			err = errTorn
 		}
 		return r.damaged(err)
+	}
+	if bytes.IndexByte(line, 0) >= 0 { // a lost block has joined its beginning with the end of some later line
+		return r.damaged(errNotOurs)
 	}
 	if i := int64(brokenOff(line)); i > 0 {
 		return r.lacks(r.damaged(errNotOurs), i, 0)
