@@ -228,8 +228,9 @@ func (s *Server) commitLog() {
 	}
 	if a.appended > 0 {
 		waiting, kept := a.log.Commit()
-		s.spendRoom(a.appended)
+		committed := a.appended
 		a.position, a.appended = s.here(), 0
+		s.spendRoom(committed)
 		if kept {
 			s.writeSoon(waiting)
 		}

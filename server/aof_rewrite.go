@@ -127,7 +127,7 @@ func (s *Server) baseFits() bool {
 // server writes new bases more often.
 func (s *Server) volumeFills(p aof.Progress) bool {
 	left, known := s.roomLeft()
-	return known && roomRunsOut(s.volume.size, left, s.nextSnapshot(), p.TailBytes+s.aof.log.Waiting())
+	return known && roomRunsOut(s.volume.size, left, s.nextSnapshot(), p.TailBytes+p.PendingBytes)
 }
 
 // roomRunsOut decides that for a volume of size bytes, of which left are free beyond the next base. A rewrite

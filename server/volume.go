@@ -74,7 +74,7 @@ func (s *Server) tailBytes() int64 {
 		return 0
 	}
 	p := s.aof.log.Progress()
-	return p.TailBytes + p.PreallocatedBytes + s.aof.log.Waiting()
+	return p.TailBytes + p.PreallocatedBytes + p.PendingBytes + s.aof.appended
 }
 
 // backlogBytes is what the log before its base takes of the volume.
@@ -129,7 +129,7 @@ func (s *Server) guardRoom() {
 	if w.needs == 0 {
 		return
 	}
-	left -= max(0, s.nextSnapshot()-w.replaces) // the data grows, and the base after this one must fit as well
+	left -= max(0, s.nextSnapshot()-max(w.replaces, w.needs)) // the data grows, and the base after this one must fit as well
 	if w.tightAt == 0 && left <= 0 {
 		w.tightAt = s.clock.Mono
 	}
@@ -154,6 +154,7 @@ func (s *Server) spendRoom(bytes int64) {
 		return
 	}
 	if w.untilLook -= bytes; w.untilLook <= 0 {
+		s.guardRoom() // at once: the timer comes behind the writes of the next turn
 		s.reactor.After(0, s.lookBetweenTicks)
 	}
 }
@@ -171,7 +172,7 @@ func (s *Server) nextSnapshot() int64 {
 	size := int64(s.keyspace.MemoryStats().Used())
 	if s.aof.log != nil {
 		if p := s.aof.log.Progress(); p.Complete {
-			size = min(size, s.aof.rewrite.baseBytes+p.TailBytes+s.aof.log.Waiting())
+			size = min(size, s.aof.rewrite.baseBytes+p.TailBytes+p.PendingBytes)
 		}
 	}
 	return size

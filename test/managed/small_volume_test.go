@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
@@ -100,6 +101,20 @@ func TestOverwritesDoNotFillAVolume(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestAFirstBaseThatFitsHoldsNoWrites: its room was counted twice, so all writes waited for it.
+func TestAFirstBaseThatFitsHoldsNoWrites(t *testing.T) {
+	disk := &servertest.Disk{}
+	m := newCluster(t, longLease).startOn("demo-1", disk, "--dir", smallVolume(t))
+	m.promote(1, 1)
+	m.until("it has looked at its volume", func(st *instance.Status) bool { return st.Volume != nil })
+	c := m.Client(t)
+	c.Must("OK", "SET", "large", strings.Repeat("v", 9<<19)) // more than half of the volume
+	defer disk.Hang("rename")()
+	c.Must("OK", "CONFIG", "SET", "appendonly", "yes")
+	c.AwaitInfo("persistence", "aof_rewrite_in_progress", "1")
+	c.Must("OK", "SET", "small", "v")
 }
 
 // TestAStartOnAFullVolumeNeedsNoNewBase: the server neither took writes nor ended until a second snapshot fitted.

@@ -62,6 +62,8 @@ type Progress struct {
 	// Err is why the log cannot be written now; nil: it can. If the log is still
 	// Complete, it recovers by itself when the disk works again.
 	Err error
+	// PendingBytes were committed, and are not among the TailBytes yet.
+	PendingBytes int64
 	// Start is what Continue waits for. Such a log becomes Complete without a new base.
 	Start Lack
 	// SyncFailed says that the files may lack what was Written. That ends with a new base.
@@ -93,6 +95,7 @@ type Log struct {
 	queue    []job
 	due      int   // so many jobs in the queue are to be done now; what is behind them can wait
 	queued   int64 // bytes in queue
+	taken    int64 // bytes that have left it, and that progress does not show yet
 	appends  int   // calls of Append in queue
 	wanted   int   // for how many of them the goroutine waits; 0: it does not
 	largest  int64 // of what was handed over at once since the queue was last empty, in bytes
@@ -246,7 +249,7 @@ func (l *Log) change(files func() error, done func(error)) {
 func (l *Log) Progress() Progress {
 	l.mu.Lock()
 	p := l.progress
-	p.InFile = p.Written
+	p.InFile, p.PendingBytes = p.Written, l.queued+l.taken
 	if l.buffer != nil && p.Complete {
 		p.Written = l.buffer.reach(p.Written)
 	}
@@ -277,7 +280,7 @@ func (l *Log) publish(p Progress) {
 	if l.leaving > 0 {
 		p.Complete, p.Written, p.Synced = false, 0, 0
 	}
-	l.progress = p
+	l.progress, l.taken = p, 0
 	if l.buffer != nil && p.Complete {
 		l.buffer.wrote(p.Written)
 	}
@@ -302,7 +305,8 @@ func (l *Log) next() (j job, some, closing bool) {
 	if l.queue = l.queue[1:]; len(l.queue) == 0 {
 		l.queue = nil
 	}
-	if l.queued -= int64(max(0, len(j.commands)-headroom)); l.queued == 0 {
+	l.taken = int64(max(0, len(j.commands)-headroom))
+	if l.queued -= l.taken; l.queued == 0 {
 		l.largest = 0
 	}
 	return j, true, false
