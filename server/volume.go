@@ -32,7 +32,7 @@ const volumePeriod = 10 * time.Second
 func (s *Server) watchVolume() {
 	v, w := &s.volume, &s.aof.rewrite
 	// The file of a rewrite that has failed goes in the background, so one look is not enough then.
-	fresh := v.asked > 0 && s.clock.Mono-v.asked < volumePeriod && w.failures == 0
+	fresh := v.asked > 0 && s.clock.Mono-v.asked < volumePeriod && (w.failures == 0 || s.aof.log == nil)
 	if v.asking || fresh || s.loading || w.running || s.snapshotRunning() || s.receivesSnapshot() {
 		return
 	}

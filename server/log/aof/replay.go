@@ -119,6 +119,13 @@ func openAt(files FS, path string, at int64) (io.ReadCloser, error) {
 	if err != nil {
 		return nil, err
 	}
+	// A start looks at a torn end several times, and up to 256 MiB may precede it. The last byte
+	// before it is read all the same, since a seek does not notice that the file is shorter.
+	if file, ok := f.(io.Seeker); ok && at > 1 {
+		if _, err := file.Seek(at-1, io.SeekStart); err == nil {
+			at = 1
+		}
+	}
 	if _, err := io.CopyN(io.Discard, f, at); err != nil {
 		_ = f.Close() // it was only read
 		return nil, fmt.Errorf("read %s: %w", path, err)
