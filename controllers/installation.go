@@ -18,9 +18,8 @@ const (
 	// seenEvery is how often an installation reports that it is still there.
 	seenEvery = time.Minute
 	// goneAfter is how long it must have been silent before another one takes its
-	// clusters over. Primaries need no operator meanwhile. It leaves room for
-	// differences between clocks.
-	goneAfter = 3 * time.Minute
+	// clusters over. Primaries need no operator meanwhile.
+	goneAfter = v1alpha1.OperatorGoneAfter
 )
 
 // otherInstallation names the installation that looks after a cluster instead of

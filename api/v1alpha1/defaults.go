@@ -56,14 +56,20 @@ func SetDefaults(c *LockstepCluster) {
 	setDefault(&s.Services.ReadOnly.Type, corev1.ServiceTypeClusterIP)
 }
 
+// OperatorGoneAfter is how old status.operatorSeenAt must be before that operator counts as gone. It
+// gives a sign every minute; the rest leaves room for differences between clocks.
+const OperatorGoneAfter = 3 * time.Minute
+
 // largestDefaultBacklog is the backlog of a pod with room for it, or without a limit.
 const largestDefaultBacklog = 64 << 20
 
 // LargestBacklog is the most that the API server accepts for replication.backlog.memory, in bytes.
 const LargestBacklog = 64 << 30
 
-// serverMemory is what the program and a snapshot take of a pod's memory, in bytes.
-const serverMemory = 48 << 20
+// ServerMemory is what a server needs beside its data, its backlog and its clients, in bytes: 32 MiB for the
+// program and for the garbage that its collector leaves even when memory is short, and 16 MiB for a snapshot's
+// buffers on their way to disk or to a replica.
+const ServerMemory = (32 + 16) << 20
 
 // BacklogBytes is how much of the stream each instance keeps: what the spec says, as far as
 // it fits the pod's memory limit, or a sixteenth of that limit, from 1 MiB to 64 MiB. It is not
@@ -93,13 +99,13 @@ func (s *LockstepClusterSpec) BacklogRoom() int64 {
 	if limit <= 0 {
 		return LargestBacklog
 	}
-	room := (limit/2 - serverMemory) / 9 * 8
+	room := (limit/2 - ServerMemory) / 9 * 8
 	return min(max(room>>20<<20, s.defaultBacklog()), LargestBacklog)
 }
 
 // MemoryLimitFor is a memory limit whose BacklogRoom holds a backlog. Both are in MiB.
 func MemoryLimitFor(backlogMiB int64) int64 {
-	return 2 * (backlogMiB + (backlogMiB+7)/8 + serverMemory>>20)
+	return 2 * (backlogMiB + (backlogMiB+7)/8 + ServerMemory>>20)
 }
 
 // LogFsync says when the disk must have a write; empty when the instances keep no log on disk.

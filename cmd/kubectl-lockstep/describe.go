@@ -11,10 +11,6 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// operatorGone is how long an operator, which gives a sign every minute, may be silent. Operators allow
-// each other the same, which leaves room for differences between clocks.
-const operatorGone = 3 * time.Minute
-
 // describe prints a cluster's status for people.
 func describe(out io.Writer, c *v1alpha1.LockstepCluster, now time.Time) error {
 	w := tabwriter.NewWriter(out, 0, 4, 2, ' ', 0)
@@ -51,7 +47,7 @@ func describe(out io.Writer, c *v1alpha1.LockstepCluster, now time.Time) error {
 // outdated says why the status may not describe the present; empty when nothing suggests that.
 func outdated(c *v1alpha1.LockstepCluster, now time.Time) string {
 	switch st := c.Status; {
-	case st.OperatorSeenAt != nil && now.Sub(st.OperatorSeenAt.Time) > operatorGone:
+	case st.OperatorSeenAt != nil && now.Sub(st.OperatorSeenAt.Time) > v1alpha1.OperatorGoneAfter:
 		return fmt.Sprintf("the operator %s was last seen %v ago, and what follows may be as old: check that it runs", st.Operator, now.Sub(st.OperatorSeenAt.Time).Round(time.Second))
 	case st.ObservedGeneration < c.Generation:
 		return "the operator has not seen the last change of the spec, so what follows is older: if that lasts, check that it runs"

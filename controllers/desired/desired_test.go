@@ -457,7 +457,7 @@ func TestAllMemoryTogetherFitsItsLimit(t *testing.T) {
 			}
 			plan, _ := planMemory(cluster)
 			limit := resource.MustParse(size.limit)
-			all := plan.data + plan.data/8 + plan.clients + plan.replica + plan.disk + cluster.Spec.BacklogBytes()*9/8 + programMemory + snapshotMemory
+			all := plan.data + plan.data/8 + plan.clients + plan.replica + plan.disk + cluster.Spec.BacklogBytes()*9/8 + v1alpha1.ServerMemory
 			if all > limit.Value() || plan.data < limit.Value()/5 {
 				t.Errorf("%+v: %d MiB of %s in all", plan, all>>20, size.limit)
 			}

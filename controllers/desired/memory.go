@@ -6,15 +6,6 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// What a server needs beside its data, its backlog and its clients.
-const (
-	// programMemory is for the program, and for the garbage that its collector leaves
-	// even when memory is short.
-	programMemory = 32 << 20
-	// snapshotMemory is for a snapshot's buffers on their way to disk or to a replica.
-	snapshotMemory = 16 << 20
-)
-
 // memoryPlan divides a container's memory, in bytes. Even if all parts are full at the
 // same time, the kernel has no reason to end the process.
 type memoryPlan struct {
@@ -37,7 +28,7 @@ func planMemory(c *v1alpha1.LockstepCluster) (plan memoryPlan, ok bool) {
 		return memoryPlan{}, false
 	}
 	plan = memoryPlan{clients: limit / 8, replica: limit / 8}
-	rest := limit - programMemory - snapshotMemory - backlog - backlog/8 - plan.clients - plan.replica
+	rest := limit - v1alpha1.ServerMemory - backlog - backlog/8 - plan.clients - plan.replica
 	if c.Spec.LogFsync() != "" {
 		plan.replica = limit / 10
 		plan.disk = plan.replica / 4
