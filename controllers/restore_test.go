@@ -224,11 +224,7 @@ func TestClaimsOutliveTheirClusterUnlessTheSpecSaysOtherwise(t *testing.T) {
 		t.Errorf("the claim would be deleted with the cluster: %v", owners)
 	}
 	c := s.get("demo")
-	patched := c.DeepCopy()
-	patched.Spec.Storage.WhenDeleted = v1alpha1.DeleteClaims
-	if err := s.client.Patch(t.Context(), patched, client.MergeFrom(c)); err != nil {
-		t.Fatal(err)
-	}
+	s.edit(func(spec *v1alpha1.LockstepClusterSpec) { spec.Storage.WhenDeleted = v1alpha1.DeleteClaims })
 	s.eventually("the operator's claims belong to the cluster", func() (bool, string) {
 		claim := s.claim("demo-1")
 		return metav1.IsControlledBy(claim, c), describeOwners(claim)
@@ -237,11 +233,7 @@ func TestClaimsOutliveTheirClusterUnlessTheSpecSaysOtherwise(t *testing.T) {
 		t.Errorf("a claim that somebody else has made would be deleted: %v", owners)
 	}
 
-	retained := patched.DeepCopy()
-	retained.Spec.Storage.WhenDeleted = v1alpha1.RetainClaims
-	if err := s.client.Patch(t.Context(), retained, client.MergeFrom(patched)); err != nil {
-		t.Fatal(err)
-	}
+	s.edit(func(spec *v1alpha1.LockstepClusterSpec) { spec.Storage.WhenDeleted = v1alpha1.RetainClaims })
 	s.eventually("the claims outlive the cluster again", func() (bool, string) {
 		claim := s.claim("demo-1")
 		return len(claim.OwnerReferences) == 0, describeOwners(claim)

@@ -185,18 +185,13 @@ func (s *sorting) keep(c *Call) {
 		return
 	}
 	list := c.DB.LoadList(s.store, 0)
-	add := list.Add
 	// Servers order elements with equal texts in their own ways, unless they sort a whole list. So replicas get the result.
-	if s.alpha && s.by != nil && (s.source != store.TypeList || len(s.order) < len(s.items)) {
-		push := [][]byte{rpushCommand, s.store}
-		add = func(value []byte) {
-			list.Add(value)
-			push = append(push, c.keep(value))
+	tell := s.alpha && s.by != nil && (s.source != store.TypeList || len(s.order) < len(s.items))
+	var told [][]byte
+	add := func(value []byte) {
+		if list.Add(value); tell {
+			told = append(told, c.keep(value))
 		}
-		defer func() {
-			c.Also(delCommand, s.store)
-			c.Rewrite(push...)
-		}()
 	}
 	for _, it := range s.order {
 		element := it.element
@@ -217,4 +212,8 @@ func (s *sorting) keep(c *Call) {
 	c.Touch(s.store)
 	c.notify(EventList, "sortstore", s.store)
 	c.ready(s.store)
+	if tell {
+		c.Also(delCommand, s.store)
+		c.Rewrite(c.concat([][]byte{rpushCommand, s.store}, told)...)
+	}
 }

@@ -115,8 +115,9 @@ func FailsChecksum(file io.ReaderAt, size int64) bool {
 		return false
 	}
 	want := rdb.AppendEOF(nil, uint64(sum))
-	unchecked := binary.LittleEndian.Uint64(got[1:]) == 0                                                      // rdbchecksum no
-	return got[0] == want[0] && !unchecked && !bytes.Equal(got, want) && !bytes.HasSuffix(got, []byte("\r\n")) // or commands follow
+	unchecked := binary.LittleEndian.Uint64(got[1:]) == 0 // rdbchecksum no
+	commandsFollow := bytes.HasSuffix(got, []byte("\r\n"))
+	return got[0] == want[0] && !unchecked && !commandsFollow && !bytes.Equal(got, want)
 }
 
 // summer takes the checksum of what is written to it.
