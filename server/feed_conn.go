@@ -53,11 +53,33 @@ func (r *replicaConn) Detach() {
 // Write implements link.Conn.
 func (r *replicaConn) Write(p []byte) (int, syscall.Errno) {
 	n, errno := r.c.write(p)
+	r.count(n)
+	return n, errno
+}
+
+// WriteParts implements link.Conn. A small backlog has small blocks, and a system call for each would cost
+// more than their bytes do.
+func (r *replicaConn) WriteParts(parts [][]byte) (int, syscall.Errno) {
+	if len(parts) == 1 || r.c.tls != nil {
+		return r.Write(parts[0])
+	}
+	gathered := r.s.parts[:0]
+	for _, p := range parts[:min(len(parts), partsPerWrite)] {
+		gathered = append(gathered, syscall.Iovec{Base: &p[0], Len: uint64(len(p))})
+	}
+	n, errno := reactor.SendParts(r.c.fd, gathered)
+	clear(gathered)
+	r.s.parts = gathered
+	r.count(n)
+	return n, errno
+}
+
+// count adds what a write has returned to the statistics.
+func (r *replicaConn) count(n int) {
 	if n > 0 {
 		r.s.stats.netOutput += int64(n)
 		r.s.repl.output += int64(n)
 	}
-	return n, errno
 }
 
 // Pending implements link.Conn.

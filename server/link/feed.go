@@ -20,6 +20,8 @@ type Conn interface {
 	Detach()
 	// Write takes as many bytes as there is room for, and returns EAGAIN when there is none.
 	Write(p []byte) (int, syscall.Errno)
+	// WriteParts is Write of one or more pieces, of which none is empty. It may take less than there is room for.
+	WriteParts(parts [][]byte) (int, syscall.Errno)
 	// Pending is how many bytes Write has taken that wait for room. Another Write, which may
 	// be one of nothing, sends them.
 	Pending() int
@@ -73,6 +75,7 @@ type Feed struct {
 
 	past    *pastCursor // its position while that is read back from the disk; nil: it is not
 	cursor  *log.Cursor // its position in the stream; nil until the snapshot's moment is known
+	parts   [][]byte    // scratch of one write from the cursor
 	blocked bool        // the socket is full
 	movedAt time.Duration
 	// attachedAt is when the connection became a replica's.
@@ -246,8 +249,8 @@ func (f *Feed) sendPiece() (n int, errno syscall.Errno, more bool) {
 	case f.past != nil && f.Online() && !f.progress.Gated:
 		return f.sendPast()
 	case f.cursor != nil && f.Online() && !f.progress.Gated && f.sendable() > 0:
-		p := f.cursor.Chunk()
-		if n, errno = f.conn.Write(p[:min(int64(len(p)), budget, f.sendable())]); errno == 0 {
+		f.parts = f.cursor.Peek(f.parts[:0], min(budget, f.sendable()))
+		if n, errno = f.conn.WriteParts(f.parts); errno == 0 {
 			f.cursor.Advance(int64(n))
 		}
 	default:

@@ -2,6 +2,7 @@ package link_test
 
 import (
 	"math"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -28,6 +29,10 @@ func (w *wire) Write(p []byte) (int, syscall.Errno) {
 	w.room -= n
 	w.written = append(w.written, p[:n]...)
 	return n, 0
+}
+
+func (w *wire) WriteParts(parts [][]byte) (int, syscall.Errno) {
+	return w.Write(slices.Concat(parts...))
 }
 
 func (w *wire) Pending() int { return 0 }

@@ -6,7 +6,7 @@ import "fmt"
 // until the cursor has passed them or is closed.
 type Cursor struct {
 	log  *Log
-	next int64  // number of the byte that Chunk starts with
+	next int64  // number of the byte that Peek starts with
 	at   *block // the block that holds next, or one before it
 }
 
@@ -31,16 +31,17 @@ func (c *Cursor) Pending() int64 {
 	return c.log.end - c.next + 1
 }
 
-// Chunk returns the bytes at the cursor that lie together in memory; empty when
-// nothing is pending. They are valid until the cursor moves.
-func (c *Cursor) Chunk() []byte {
-	if c.log == nil {
-		return nil
+// Peek appends to parts the pending bytes, but not more than limit of them, in the pieces that lie together in
+// memory. No piece is empty. They are valid until the cursor moves.
+func (c *Cursor) Peek(parts [][]byte, limit int64) [][]byte {
+	next, left := c.next, min(limit, c.Pending())
+	for b := c.at; left > 0; b = b.next {
+		if n := min(left, b.end()-next+1); n > 0 {
+			parts = append(parts, b.data[next-b.start:][:n])
+			next, left = next+n, left-n
+		}
 	}
-	for c.next > c.at.end() && c.at.next != nil {
-		c.at = c.at.next
-	}
-	return c.at.data[c.next-c.at.start:]
+	return parts
 }
 
 // Advance moves the cursor past n bytes, at most Pending.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"math/rand/v2"
+	"slices"
 	"testing"
 )
 
@@ -61,14 +62,13 @@ func play(t *testing.T, script []byte) {
 				continue
 			}
 			c := open[int(arg)%len(open)]
-			got := c.Chunk()
-			if c.Pending() > 0 && len(got) == 0 {
-				t.Fatalf("no chunk at %d although %d bytes are pending", c.Next(), c.Pending())
+			parts, n := c.Peek(nil, arg), min(arg, c.Pending())
+			if slices.ContainsFunc(parts, func(p []byte) bool { return len(p) == 0 }) {
+				t.Fatalf("an empty piece at %d", c.Next())
 			}
-			if want := m.bytes(m.cursors[c]); !bytes.HasPrefix(want, got) {
-				t.Fatalf("chunk at %d differs from the stream", c.Next())
+			if want := m.bytes(m.cursors[c])[:n]; !bytes.Equal(want, slices.Concat(parts...)) {
+				t.Fatalf("the %d bytes at %d differ from the stream", n, c.Next())
 			}
-			n := min(arg, c.Pending())
 			c.Advance(arg)
 			m.cursors[c] += n
 		case 6:
@@ -192,7 +192,7 @@ func BenchmarkAppend(b *testing.B) {
 	b.SetBytes(64)
 	for b.Loop() {
 		l.Append(p)
-		c.Advance(int64(len(c.Chunk())))
+		c.Advance(c.Pending())
 	}
 }
 
@@ -205,9 +205,7 @@ func TestTheBlocksOfABurstServeTheNextOneUntilShrink(t *testing.T) {
 	}
 	burst := func(size int) (held int64) {
 		l.Append(make([]byte, size))
-		for replica.Pending() > 0 {
-			replica.Advance(int64(len(replica.Chunk())))
-		}
+		replica.Advance(replica.Pending())
 		return l.MemoryBytes()
 	}
 	if held := burst(4 << 20); held < 4<<20 {

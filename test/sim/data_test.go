@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -340,6 +341,11 @@ func (c *client) Pending() int                        { return 0 }
 func (c *client) IsClosed() bool                      { return c.socket.closed }
 func (c *client) Peer() string                        { return c.socket.peer.on.ip + ":1" }
 func (c *client) HeardAt() time.Duration              { return c.heardAt }
+
+// WriteParts implements link.Conn.
+func (c *client) WriteParts(parts [][]byte) (int, syscall.Errno) {
+	return c.Write(slices.Concat(parts...))
+}
 
 // AwaitRoom implements link.Conn. There always is room; the others have their turn first.
 func (c *client) AwaitRoom(on bool) {
