@@ -296,26 +296,29 @@ func (x *scoredIndex) add(member []byte, score float64) (i int, added bool) {
 	if x.of.len() >= len(x.slots)*3/4 {
 		x.grow()
 	}
-	hash, mask := uint32(maphash.Bytes(x.seed, member)), uint32(len(x.slots)-1)
-	at := hash & mask
-	for ; x.slots[at].number != 0; at = (at + 1) & mask {
-		if i = int(x.slots[at].number - 1); x.slots[at].hash == hash && bytes.Equal(x.of.member(i), member) {
-			return i, false
-		}
+	slot, hash := x.find(member)
+	if added = slot.number == 0; added {
+		x.of.add(member, score)
+		*slot = scoredSlot{hash, uint32(x.of.len())}
 	}
-	x.of.add(member, score)
-	x.slots[at] = scoredSlot{hash, uint32(x.of.len())}
-	return x.of.len() - 1, true
+	return int(slot.number - 1), added
 }
 
 func (x *scoredIndex) has(member []byte) bool {
-	hash, mask := uint32(maphash.Bytes(x.seed, member)), uint32(len(x.slots)-1)
-	for at := hash & mask; x.slots[at].number != 0; at = (at + 1) & mask {
-		if x.slots[at].hash == hash && bytes.Equal(x.of.member(int(x.slots[at].number-1)), member) {
-			return true
+	slot, _ := x.find(member)
+	return slot.number != 0
+}
+
+// find returns the slot of a member, or the free one that it would get.
+func (x *scoredIndex) find(member []byte) (slot *scoredSlot, hash uint32) {
+	hash = uint32(maphash.Bytes(x.seed, member))
+	mask := uint32(len(x.slots) - 1)
+	for at := hash & mask; ; at = (at + 1) & mask {
+		slot = &x.slots[at]
+		if slot.number == 0 || slot.hash == hash && bytes.Equal(x.of.member(int(slot.number-1)), member) {
+			return slot, hash
 		}
 	}
-	return false
 }
 
 func (x *scoredIndex) grow() {
