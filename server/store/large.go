@@ -69,6 +69,20 @@ func (a *arena) reuse(size int) []byte {
 	return mem
 }
 
+// extendLarge makes block h room bytes long if it is a mapping of its own and shorter than size. The
+// kernel may move its pages, so it must not be lent. The handle stays.
+func (a *arena) extendLarge(h handle, size, room int) {
+	c := h.chunk()
+	if a.info[c].kind != kindLarge || len(a.chunks[c]) >= size {
+		return
+	}
+	room = wholePages(room)
+	more := room - len(a.chunks[c])
+	a.makeUpFor(more)
+	a.chunks[c] = extendMapping(a.chunks[c], room)
+	a.large.bytes += more
+}
+
 func (a *arena) freeLarge(c uint32) {
 	mem := a.chunks[c]
 	a.unnumber(c)

@@ -167,3 +167,30 @@ func TestAStringGrowsThroughAllLayouts(t *testing.T) {
 		}
 	}
 }
+
+// TestALongStringThatGrowsTakesLittleMoreThanItsLength, since its spare room counts towards maxmemory.
+func TestALongStringThatGrowsTakesLittleMoreThanItsLength(t *testing.T) {
+	k := filled(t, 0)
+	db, empty := k.DB(0), k.Entries()
+	want := []byte(strings.Repeat("0123456789", maxRun))
+	db.SetString(key(1), want, 1234)
+	for i := range 20 {
+		more := []byte(strings.Repeat(strconv.Itoa(i%10), maxRun/2))
+		want = append(want, more...)
+		if _, err := db.Append(key(1), more); err != nil {
+			t.Fatal(err)
+		}
+		if used := k.Entries() - empty; used < len(want) || used > len(want)+len(want)/7 {
+			t.Fatalf("a string of %d bytes takes %d", len(want), used)
+		}
+		if idle := k.MemoryStats().Idle; idle != 0 {
+			t.Fatalf("a string of %d bytes has left a block of %d behind", len(want), idle)
+		}
+	}
+	e := must(db.Find(key(1)))
+	if at, _ := e.ExpireAt(); at != 1234 || string(e.StringBytes(nil)) != string(want) {
+		t.Errorf("the string is another one, or expires at %d", at)
+	}
+	k.FlushAll()
+	checkReleased(t, k)
+}

@@ -162,7 +162,9 @@ func (s *space) growString(key []byte, minLen, more int) ([]byte, error) {
 	want := shapeOf(b)
 	if length := want.val; minLen > length {
 		want.val = minLen
-		b = s.ks.arena.block(s.reshape(p, h, want, want.size()+slack(minLen)))
+		room := want.size() + slack(minLen)
+		s.ks.arena.extendLarge(h, want.size(), room)
+		b = s.ks.arena.block(s.reshape(p, h, want, room))
 		clear(valueOf(b)[length : minLen-more])
 	}
 	return valueOf(b), nil
@@ -182,5 +184,6 @@ func (s *space) spellOut(p place, h handle, minLen int) handle {
 
 // slack is how many bytes more than asked for a string gets that has outgrown
 // its block: as many again, so that appending byte by byte costs constant time
-// a byte. Above 64 MiB the copying is rare enough.
-func slack(size int) int { return min(size, 64<<20) }
+// a byte. These bytes count towards maxmemory. So a long string, which grows without a copy,
+// gets only 1 MiB or an eighth.
+func slack(size int) int { return min(size, max(maxRun, size/8)) }
