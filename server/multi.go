@@ -216,6 +216,7 @@ func (s *Server) cmdExec(call *command.Call) {
 		s.run(c, s.executing.queued, q.spec, q.args, q.sent)
 		call.Failed, call.Counted = false, false
 	}
+	s.executing.queued.Args = nil // they may be large, and the next transaction far away
 	s.effects.End()
 	tx := c.tx
 	s.endTransaction(c)

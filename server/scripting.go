@@ -167,7 +167,7 @@ func (sc *scripting) end() {
 	if run.misplaced {
 		s.closeAfterReply(run.c)
 	}
-	sc.current = scriptRun{}
+	sc.current, sc.call.Args = scriptRun{}, nil
 	if cap(sc.conn.out.Buf) > script.KeepBuffer {
 		sc.conn.out.Buf = nil
 	}

@@ -166,6 +166,7 @@ func (t *Table) Execute(c *Call, spec *Spec) {
 	c.left.reset()
 	spec.Run(c)
 	c.deliver()
+	c.left.release()
 }
 
 // Fail replies with an error.

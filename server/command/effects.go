@@ -46,9 +46,18 @@ func (o *outcome) reset() {
 	o.dirty = 0
 	o.own = verbatim
 	o.separate = false
-	if len(o.pending) > outcomeKept || len(o.words) > wordsKept {
+	o.release()
+}
+
+// release forgets the effects. Their arguments may be large, and a Call may not be used again for days.
+func (o *outcome) release() {
+	if len(o.pending) > outcomeKept || max(len(o.words), len(o.rewrite)) > wordsKept || len(o.arena) > arenaKept {
 		// Buffers that one command with very many effects has needed must not stay for ever.
-		o.pending, o.words, o.arena = nil, nil, nil
+		o.pending, o.rewrite, o.words, o.arena = nil, nil, nil, nil
+	}
+	if len(o.rewrite) > 0 {
+		clear(o.rewrite)
+		o.rewrite = o.rewrite[:0]
 	}
 	if len(o.words) > 0 {
 		clear(o.pending)
@@ -64,6 +73,9 @@ const outcomeKept = 1000
 
 // wordsKept is the same for the arguments of these effects.
 const wordsKept = 16 * outcomeKept
+
+// arenaKept is the same in bytes for what was spelled or kept.
+const arenaKept = 1 << 20
 
 // Changed adds to the number of changes. If that stays 0, the command has no effect of its own.
 // Otherwise its effect is the command as it was sent, unless Rewrite or suppress change that.

@@ -32,9 +32,6 @@ func hasTimedFields(e store.Entry) bool { return e.Type() == store.TypeHash && e
 // Dump encodes an entry as the payload of DUMP. It is valid until enc is used again. What only
 // newer versions of Redis can hold makes it a payload for these; see rdb.AppendFooter.
 func Dump(enc *rdb.Encoder, e store.Entry) []byte {
-	if cap(enc.Buf) > 1<<20 {
-		enc.Buf = nil // one huge value must not occupy memory for ever
-	}
 	enc.Buf = enc.Buf[:0]
 	switch {
 	case hasTimedFields(e):
@@ -52,8 +49,7 @@ func Dump(enc *rdb.Encoder, e store.Entry) []byte {
 		enc.Type(shapeOf(e))
 		encodeValue(enc, e)
 	}
-	enc.Buf = rdb.AppendFooter(enc.Buf, 0)
-	return enc.Buf
+	return endPayload(enc)
 }
 
 // DumpPlain is Dump without the times of fields and without producers, for any server from
@@ -62,8 +58,16 @@ func DumpPlain(enc *rdb.Encoder, e store.Entry) []byte {
 	enc.Buf = enc.Buf[:0]
 	enc.Type(shapeOf(e))
 	encodeValue(enc, e)
-	enc.Buf = rdb.AppendFooter(enc.Buf, 0)
-	return enc.Buf
+	return endPayload(enc)
+}
+
+// endPayload completes the payload in enc, and returns it.
+func endPayload(enc *rdb.Encoder) []byte {
+	payload := rdb.AppendFooter(enc.Buf, 0)
+	if enc.Buf = payload; cap(payload) > 1<<20 {
+		enc.Buf = nil // one huge value must not occupy memory for ever
+	}
+	return payload
 }
 
 // shapeOf chooses a spelling that every server from Redis 7.0 on reads: a packed set
