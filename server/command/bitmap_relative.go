@@ -1,5 +1,7 @@
 package command
 
+import "github.com/lockstep-db/lockstep/server/bitop"
+
 // Operations of BITOP that compare the sources with each other: the first one with the rest, or each
 // with all others.
 
@@ -35,16 +37,19 @@ func combineRelative(op bitwise, result []byte, sources [][]byte) {
 
 // exactlyOne finds the bits that are set in one source and in no other.
 func exactlyOne(result []byte, sources [][]byte) {
-	combineBits(bitOr, result, sources)
-	several := make([]byte, len(result)) // set in two sources or more
-	seen := make([]byte, len(result))
-	for _, s := range sources {
-		for i, b := range s {
-			several[i] |= seen[i] & b
-			seen[i] |= b
+	var room, both [bitsPart]byte
+	for from := 0; from < len(result); from += bitsPart {
+		seen := result[from:min(len(result), from+bitsPart)]
+		several := room[:len(seen)] // set in two sources or more
+		clear(seen)
+		clear(several)
+		for _, s := range sources {
+			part := s[min(from, len(s)):min(len(s), from+bitsPart)]
+			n := len(part)
+			bitop.And(both[:], seen[:n], part)
+			bitop.Or(several, several[:n], both[:n])
+			bitop.Or(seen, seen[:n], part)
 		}
-	}
-	for i := range result {
-		result[i] &^= several[i]
+		bitop.Xor(seen, seen, several)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"testing"
 )
@@ -149,6 +150,22 @@ func TestFieldsAreReadAndFlippedAsBitByBit(t *testing.T) {
 			if op.flip(got, mask); !bytes.HasPrefix(want, got) {
 				t.Fatalf("%+v leaves %x, want %x", op, got, want)
 			}
+		}
+	}
+}
+
+func TestBitopNeedsNoMemoryBesideItsResult(t *testing.T) {
+	const length = 1 << 20
+	s := newSubject(t)
+	s.env.Effects = nil
+	s.do([]byte("MSET"), []byte("a"), bytes.Repeat([]byte{3}, length), []byte("b"), bytes.Repeat([]byte{6}, length))
+	for _, op := range []string{"AND", "OR", "XOR", "DIFF", "DIFF1", "ANDOR", "ONE"} {
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		s.do(words(t, "BITOP "+op+" result a b")...)
+		runtime.ReadMemStats(&after)
+		if n := after.TotalAlloc - before.TotalAlloc; n > length/2 {
+			t.Errorf("%s takes %d bytes of the heap", op, n)
 		}
 	}
 }
