@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -320,6 +321,34 @@ func TestWaitNeverBlocksInATransaction(t *testing.T) {
 	c.Do("WAIT", "3", "0")
 	if got := fmt.Sprint(c.Do("EXEC")); got != "[OK 0]" {
 		t.Fatalf("EXEC: %s", got)
+	}
+}
+
+func TestWaitsEndInAnyOrder(t *testing.T) {
+	i := servertest.Start(t, "--repl-diskless-sync-delay", "0")
+	c := i.Client(t)
+	var clients [7]*servertest.Client
+	var ids [len(clients)]string
+	for n := range clients {
+		clients[n] = i.Client(t)
+		ids[n] = fmt.Sprint(clients[n].Do("CLIENT", "ID"))
+		clients[n].Send("WAIT", "1", "0")
+		c.AwaitBlocked(n + 1)
+	}
+	unblocked := []int{1, 6, 4, 0}
+	for _, n := range unblocked {
+		c.Do("CLIENT", "UNBLOCK", ids[n])
+	}
+	servertest.Start(t, "--replicaof", "127.0.0.1 "+strconv.Itoa(i.Port))
+	for n, waiting := range clients {
+		want := "1"
+		if slices.Contains(unblocked, n) {
+			want = "0"
+		}
+		if got := fmt.Sprint(waiting.Receive()); got != want {
+			t.Errorf("client %d is told %s, want %s", n, got, want)
+		}
+		waiting.Must("PONG", "PING")
 	}
 }
 

@@ -34,8 +34,8 @@ type replState struct {
 	load     *snapshot.Load   // being read
 	loads    loadStats
 
-	wantAcks bool // the server appends a GETACK to the stream at the end of this turn
-	waiters  []*waiter
+	wantAcks bool      // the server appends a GETACK to the stream at the end of this turn
+	waiters  []*waiter // in no order
 	failover failover
 
 	input, output int64 // bytes of replication links

@@ -29,6 +29,7 @@ type waiter struct {
 	local  int64 // for disk: 1 if this server must be among them, otherwise 0
 	want   int64 // replicas
 	offset int64 // of the client's last write
+	at     int   // its place among the waiters
 }
 
 // holding is how many servers have the stream up to a waiter's offset.
@@ -117,7 +118,7 @@ func (s *Server) wait(call *command.Call, w *waiter, timeout []byte) {
 		w.reply(have)
 		return
 	}
-	s.repl.waiters = append(s.repl.waiters, w)
+	w.at, s.repl.waiters = len(s.repl.waiters), append(s.repl.waiters, w)
 	var t *reactor.Timer
 	if ms > 0 {
 		t = s.reactor.After(milliseconds(ms), func() { s.unblock(c, unblockTimeout) })
@@ -140,8 +141,16 @@ func (s *Server) waitEnded(w *waiter, why unblockReason) {
 	}
 }
 
+// forgetWaiter gives w's place to the last waiter, because one acknowledgement may end thousands of waits.
 func (s *Server) forgetWaiter(w *waiter) {
-	s.repl.waiters = slices.DeleteFunc(s.repl.waiters, func(o *waiter) bool { return o == w })
+	all := s.repl.waiters
+	last := len(all) - 1
+	if w.at > last || all[w.at] != w {
+		return // its wait has ended already
+	}
+	all[last].at = w.at
+	all[w.at], all[last] = all[last], nil
+	s.repl.waiters = all[:last]
 }
 
 // settleWaiters answers the waiters for which enough servers have the stream now.
