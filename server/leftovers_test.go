@@ -22,6 +22,7 @@ func TestNoCopyOfALargeValueOutlivesItsCommand(t *testing.T) {
 		"the payload of DUMP":           {{"SET", "k", large}, {"DUMP", "k"}},
 		"what SORT tells replicas":      {{"SET", "v1", large}, {"SADD", "s", "1"}, {"SORT", "s", "BY", "w*", "ALPHA", "GET", "v*", "STORE", "d"}},
 		"a rewritten effect":            {{"GEOADD", "k", "1", "1", large}},
+		"an effect rewritten twice":     {{"XADD", "k", "IDMP", "p", "n", "*", "f", large}},
 		"the last one of a transaction": {{"MULTI"}, {"APPEND", "k", large}, {"EXEC"}},
 		"the last one of a script":      {{"EVAL", "return redis.call('SETEX', 'k', 100, ARGV[1])", "0", large}},
 	} {

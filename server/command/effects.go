@@ -42,11 +42,11 @@ const (
 	suppressed
 )
 
+// reset prepares for the next command. The last one has released its effects.
 func (o *outcome) reset() {
 	o.dirty = 0
 	o.own = verbatim
 	o.separate = false
-	o.release()
 }
 
 // release forgets the effects. Their arguments may be large, and a Call may not be used again for days.
@@ -92,7 +92,11 @@ func (c *Call) Dirty() int64 { return c.left.dirty }
 // bytes must not change until Execute returns.
 func (c *Call) Rewrite(args ...[]byte) {
 	c.left.own = rewritten
-	c.left.rewrite = append(c.left.rewrite[:0], args...)
+	earlier := c.left.rewrite
+	c.left.rewrite = append(earlier[:0], args...)
+	if len(earlier) > len(args) {
+		clear(earlier[len(args):]) // release would not see these
+	}
 }
 
 // Also adds an effect in front of the command's own one.
