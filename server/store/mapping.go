@@ -45,7 +45,7 @@ func extendMapping(mem []byte, size int) []byte {
 	address, _, errno := syscall.Syscall6(syscall.SYS_MREMAP, uintptr(unsafe.Pointer(unsafe.SliceData(mem))),
 		uintptr(len(mem)), uintptr(size), mayMove, 0, 0)
 	if errno != 0 {
-		unmapMemory(mem) // the arena has forgotten it, and goes on after tryAlloc
+		unmapMemory(mem) // only tryAlloc goes on after this, and then the arena has forgotten it
 		panic(&OutOfMemoryError{Bytes: size, Cause: errno})
 	}
 	return memoryAt(address, size)
