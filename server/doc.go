@@ -59,7 +59,8 @@
 //	diverged.go  what a replaced primary saves before it loads the snapshot of the next one
 //	aof*.go      the log on disk: handing over, loading, rewriting, and who waits for it
 //	piece_reader.go   what replicas get from the disk, read outside the reactor
-//	volume.go    how much room the data directory has
+//	volume.go    how much room the data directory has. volume_guard.go: keeping enough of it for
+//	             the log's next base
 //	wait.go, failover.go   WAIT; FAILOVER
 //	refusal.go   why a primary refuses writes: disk, memory, too few replicas
 //	quorum.go    replies held until enough replicas have the writes they reveal

@@ -1,0 +1,83 @@
+package server
+
+import (
+	"errors"
+
+	"github.com/lockstep-db/lockstep/server/log/aof"
+)
+
+// The log shrinks only by a new base, so the server keeps the room for one. volume.go says how much there is.
+
+// errNoRoom is why the server does not begin the log's next base: it would fill the volume, and
+// then the log could not continue either.
+var errNoRoom = errors.New("the volume has too little room for the next snapshot of the data beside the present one")
+
+// fitBacklog gives up as much of the backlog on disk as the next snapshot needs, and a quarter more for the
+// writes meanwhile.
+func (s *Server) fitBacklog() {
+	if left, known := s.roomLeft(); known && s.aof.log != nil {
+		s.aof.log.TrimBacklog(left - s.nextSnapshot()/4)
+	}
+}
+
+// dropBacklogAfter gives up the backlog on disk if a snapshot has failed for want of room.
+func (s *Server) dropBacklogAfter(err error) {
+	if aof.NoRoom(err) && s.aof.log != nil {
+		s.aof.log.TrimBacklog(0)
+	}
+}
+
+// leastLookStep is how many bytes of the stream come between two looks at the room at least.
+const leastLookStep = 64 << 10
+
+// guardRoom keeps the log out of the room that its next base needs: the backlog goes, and while the base is under
+// way, writes wait. If the base failed instead, the log would fill the volume, and no other base would ever fit.
+func (s *Server) guardRoom() {
+	a, w := &s.aof, &s.aof.rewrite
+	left, known := s.roomLeft()
+	if !known || a.log == nil {
+		return
+	}
+	left -= min(s.volume.size/16, 8<<20) // for the writes of a turn, and for what the log allocates ahead
+	// An eighth, because the lines of the frames can make small writes three times as large.
+	w.untilLook = max((left-s.backlogBytes())/8, leastLookStep)
+	a.log.TrimBacklog(left)
+	if w.needs == 0 {
+		return
+	}
+	left -= max(0, s.nextSnapshot()-max(w.replaces, w.needs)) // the data grows, and the base after this one must fit as well
+	if w.tightAt == 0 && left <= 0 {
+		w.tightAt = s.clock.Mono
+	}
+	// A primary's stream cannot wait, and no client waits for good for a snapshot whose disk hangs.
+	s.holdForRoom(left <= 0 && !a.failed && !s.isReplica() && s.clock.Mono-w.tightAt < diskBusy)
+}
+
+// holdForRoom has writes wait for the base under way, or go on.
+func (s *Server) holdForRoom(hold bool) {
+	w := &s.aof.rewrite
+	held := w.holds
+	if w.holds = hold; held && !hold {
+		s.resumeWrites()
+	}
+}
+
+// spendRoom is told of bytes that the log gets. Clients can fill a small volume between two ticks, so it
+// has the server look sooner.
+func (s *Server) spendRoom(bytes int64) {
+	w := &s.aof.rewrite
+	if w.untilLook <= 0 {
+		return
+	}
+	if w.untilLook -= bytes; w.untilLook <= 0 {
+		s.guardRoom() // at once: the timer comes behind the writes of the next turn
+		s.reactor.After(0, s.lookBetweenTicks)
+	}
+}
+
+// lookBetweenTicks is aofCron, if a tick would run that now.
+func (s *Server) lookBetweenTicks() {
+	if !s.loading && !s.cronPaused && !s.stopped {
+		s.aofCron()
+	}
+}
