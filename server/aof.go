@@ -168,7 +168,7 @@ func (d aofDisk) Replaced() {
 		return
 	}
 	s.restartLogHere()
-	w, size := &a.rewrite, file.Size()
+	w, size, memory := &a.rewrite, file.Size(), s.dataMemory()
 	w.running, w.began = true, s.clock.Elapsed()
 	a.log.Restart(file.TempPath(), a.position, func(err error) {
 		file.Remove()
@@ -178,7 +178,7 @@ func (d aofDisk) Replaced() {
 				s.log.Warningf("The copy of the primary's data is not the log's base, and another one is made: %v", err)
 				return
 			}
-			w.baseBytes = size
+			w.baseBytes, w.baseMemory = size, memory
 			s.diskMoved()
 		})
 	})

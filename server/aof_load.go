@@ -139,7 +139,7 @@ func (s *Server) foundAOF(lock *durable.Lock, found *aof.Stored, err error, done
 // padding, which a start would take for damaged commands.
 func (s *Server) beginLogWith(file loadedFile, started func(error)) {
 	a, supersedes := &s.aof, s.supersedesSnapshot()
-	a.rewrite.baseBytes = file.length
+	a.rewrite.baseBytes, a.rewrite.baseMemory = file.length, s.dataMemory()
 	done := func(err error) {
 		if err == nil && file.path != "" && supersedes {
 			s.removeSuperseded(file.path)
@@ -226,7 +226,7 @@ func (s *Server) loadSnapshotOfLog(file *os.File, found *aof.Stored, already boo
 			done(err)
 			return
 		}
-		s.aof.rewrite.baseBytes = l.Size
+		s.aof.rewrite.baseBytes, s.aof.rewrite.baseMemory = l.Size, s.dataMemory()
 		s.replayLog(found, l.Consumed, already, done)
 	})
 }

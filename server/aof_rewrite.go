@@ -20,6 +20,7 @@ type aofRewrite struct {
 	count      int64
 	failures   int64 // in a row
 	baseBytes  int64 // size of the present base; 0: there is none
+	baseMemory int64 // what the data of that base took in memory; 0: it is not known
 	err        error // why the last one failed; nil: it did not
 	why        repeated.Line
 
@@ -97,7 +98,7 @@ func (s *Server) aofCron() {
 	if s.clock.Mono-w.began < w.pause(fills) {
 		return
 	}
-	if w.scheduled || !p.Complete || s.logHasGrown(p) && s.baseFits() || fills {
+	if w.scheduled || !p.Complete || fills || s.logHasGrown(p) && s.baseFits() {
 		s.rewriteLog()
 	}
 }
@@ -127,7 +128,11 @@ func (s *Server) baseFits() bool {
 // server writes new bases more often.
 func (s *Server) volumeFills(p aof.Progress) bool {
 	left, known := s.roomLeft()
-	return known && roomRunsOut(s.volume.size, left, s.nextSnapshot(), p.TailBytes+p.PendingBytes)
+	next, tail := s.nextSnapshot(), p.TailBytes+p.PendingBytes
+	if known && left <= 0 {
+		return lastChance(left+next, s.likelySnapshot(), tail)
+	}
+	return known && roomRunsOut(s.volume.size, left, next, tail)
 }
 
 // roomRunsOut decides that for a volume of size bytes, of which left are free beyond the next base. A rewrite
@@ -136,6 +141,10 @@ func (s *Server) volumeFills(p aof.Progress) bool {
 func roomRunsOut(size, left, next, tail int64) bool {
 	return left > 0 && left < max(next/2, size/4) && tail > max(left, next/8)
 }
+
+// lastChance decides the same when the moment of roomRunsOut has passed, in a burst or during another snapshot.
+// A base of the likely size may still fit in the free bytes, and without it the log would fill the volume.
+func lastChance(free, likely, tail int64) bool { return free > likely && tail > likely/8 }
 
 // keptLog is how many bytes of the log stay although a newer base has made them unnecessary for
 // loading. They are at least as many as the backlog in memory has, as far as the volume allows:
@@ -172,8 +181,13 @@ func (s *Server) rewriteLog() {
 	s.commitLog()
 	s.fitBacklog()
 	left, known := s.roomLeft()
-	if known && left > 0 && s.appendOnly() { // otherwise writes would wait in vain
-		w.needs, w.replaces = s.nextSnapshot(), w.baseBytes+s.tailBytes()
+	needs, memory := s.nextSnapshot(), s.dataMemory()
+	room := left + needs
+	if left <= 0 {
+		needs = s.likelySnapshot()
+	}
+	if known && room > needs && s.appendOnly() { // otherwise writes would wait in vain
+		w.needs, w.replaces = needs, w.baseBytes+s.tailBytes()
 		s.guardRoom()
 	}
 	next := s.aof.log.BeginRewrite(s.here())
@@ -196,7 +210,7 @@ func (s *Server) rewriteLog() {
 			size = file.Size()
 		}
 		next.End(err == nil, func(logErr error) {
-			s.reactor.Post(func() { s.rewritten(size, errors.Join(err, logErr)) })
+			s.reactor.Post(func() { s.rewritten(size, memory, errors.Join(err, logErr)) })
 		})
 	}
 	sn, err := s.beginSnapshot(file, rdb.Common, ended)
@@ -211,7 +225,7 @@ func (s *Server) rewriteLog() {
 	}
 }
 
-func (s *Server) rewritten(size int64, err error) {
+func (s *Server) rewritten(size, memory int64, err error) {
 	w := &s.aof.rewrite
 	tight := w.holds
 	w.running, w.needs, w.tightAt = false, 0, 0
@@ -226,12 +240,15 @@ func (s *Server) rewritten(size int64, err error) {
 	if w.err = err; err != nil {
 		w.failures++
 		s.dropBacklogAfter(err)
+		if aof.NoRoom(err) {
+			w.baseMemory = 0 // likelySnapshot may have been wrong, and each attempt fills the volume
+		}
 		if line, due := w.why.Tell(err.Error(), s.clock.Mono); due {
 			s.log.Warningf("Background AOF rewrite error: %s; the log goes on with its old base", line)
 		}
 		return
 	}
-	w.failures, w.why, w.baseBytes = 0, repeated.Line{}, size
+	w.failures, w.why, w.baseBytes, w.baseMemory = 0, repeated.Line{}, size, memory
 	s.aof.unreadable = false
 	w.count++
 	s.volume.asked = 0 // the files have changed

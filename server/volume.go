@@ -94,7 +94,7 @@ func (s *Server) roomLeft() (bytes int64, known bool) {
 // nextSnapshot is about how many bytes the next snapshot takes. It is no larger than the data in
 // memory, and no larger than the present base with everything that was written since.
 func (s *Server) nextSnapshot() int64 {
-	size := int64(s.keyspace.MemoryStats().Used())
+	size := s.dataMemory()
 	if s.aof.log != nil {
 		if p := s.aof.log.Progress(); p.Complete {
 			size = min(size, s.aof.rewrite.baseBytes+p.TailBytes+p.PendingBytes)
@@ -102,6 +102,19 @@ func (s *Server) nextSnapshot() int64 {
 	}
 	return size
 }
+
+// likelySnapshot is at most nextSnapshot. It takes overwrites to leave the size as it is, so that only what
+// the data has gained in memory adds to the present base.
+func (s *Server) likelySnapshot() int64 {
+	size, w := s.nextSnapshot(), &s.aof.rewrite
+	if s.aof.log != nil && s.aof.log.Progress().Complete {
+		size = min(size, w.baseBytes+max(0, s.dataMemory()-w.baseMemory))
+	}
+	return size
+}
+
+// dataMemory is how many bytes the data takes in memory.
+func (s *Server) dataMemory() int64 { return int64(s.keyspace.MemoryStats().Used()) }
 
 // diskStatus describes what is on disk, and how much room there is.
 func (s *Server) diskStatus(st *instance.Status) {

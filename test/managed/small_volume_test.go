@@ -170,3 +170,26 @@ func TestAServerStaysForWritesThatOnlySharedMemoryHas(t *testing.T) {
 	i.Stop(t)
 	servertest.Start(t, options...).Client(t).Must("100000", "STRLEN", "k")
 }
+
+// TestABurstDoesNotEndTheRewrites: behind it the most that a snapshot could take had no room, so none was tried,
+// and the log filled a volume on which a hundred of them fitted.
+func TestABurstDoesNotEndTheRewrites(t *testing.T) {
+	const keys = 450 // more than half of the volume, in memory
+	value := strings.Repeat("v", 10_000)
+	for _, restart := range []bool{false, true} {
+		options := []string{"--dir", smallVolume(t), "--appendonly", "yes", "--save", ""}
+		i := servertest.Start(t, options...)
+		c := i.Client(t)
+		for k := range keys {
+			c.Must("10001", "SETRANGE", strconv.Itoa(k), "10000", "v")
+		}
+		c.Do("BGREWRITEAOF")
+		c.AwaitInfo("persistence", "aof_rewrites", "1")
+		if restart {
+			i.Stop(t)
+			c = servertest.Start(t, options...).Client(t)
+		}
+		c.Must("OK", "EVAL", "for k = 1, ARGV[1] do redis.call('SET', k - 1, ARGV[2]) end return 'OK'", "0", strconv.Itoa(keys), value)
+		c.AwaitInfo("persistence", "aof_rewrites", map[bool]string{false: "2", true: "1"}[restart])
+	}
+}
