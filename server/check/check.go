@@ -70,10 +70,11 @@ func (c *checker) directory(dir string) error {
 	return err
 }
 
-// manifestOf is the manifest of the log to which a file belongs by its name; "" when there is none beside it.
+// manifestOf is the manifest of the log to which a file belongs by its name; "" when there is no such log. It
+// may be missing, as long as parts with data show that there was one.
 func manifestOf(path string) string {
-	manifest := aof.LogOf(path).Manifest()
-	if _, err := os.Stat(manifest); err != nil {
+	manifest := aof.LogOf(filepath.Clean(path)).Manifest()
+	if _, err := os.Stat(manifest); err != nil && !slices.Contains(aof.ManifestsIn(filepath.Dir(path)), manifest) {
 		return ""
 	}
 	return manifest
@@ -82,7 +83,7 @@ func manifestOf(path string) string {
 // leftOver reports whether a start does without a file of a log, such as one that is kept for replicas.
 func leftOver(path, manifest string) bool {
 	found, _ := aof.WhereOf(manifest).Find() // what is wrong with the manifest is said with the log
-	return found != nil && !slices.Contains(found.Files(), filepath.Clean(path))
+	return found != nil && found.Unlisted() == nil && !slices.Contains(found.Files(), filepath.Clean(path))
 }
 
 // file examines a single file. Its suffix decides how, because its first bytes may be damaged; they decide for

@@ -478,3 +478,27 @@ func TestARepairSaysThatItKeepsAWrongValue(t *testing.T) {
 		}
 	}
 }
+
+// TestAPartOfALogIsNotGoodWithoutItsManifest: named by itself it was called good, or was repaired alone.
+func TestAPartOfALogIsNotGoodWithoutItsManifest(t *testing.T) {
+	dir := written(t)
+	base, tail := file(t, dir, "*.base.rdb"), file(t, dir, "*.incr.aof")
+	newer := filepath.Join(filepath.Dir(tail), "appendonly.aof.9.incr.aof")
+	refused := func(path string) {
+		t.Helper()
+		for _, repair := range []bool{false, true} {
+			if good, report := run(t, path, repair); good || !strings.Contains(report, "no manifest lists it") {
+				t.Errorf("%s, repair: %v, good: %v\n%s", filepath.Base(path), repair, good, report)
+			}
+		}
+	}
+	if err := os.Link(tail, newer); err != nil {
+		t.Fatal(err)
+	}
+	refused(newer)
+	if err := os.Remove(file(t, dir, "*.manifest")); err != nil {
+		t.Fatal(err)
+	}
+	refused(base)
+	refused(tail)
+}
