@@ -502,3 +502,28 @@ func TestAPartOfALogIsNotGoodWithoutItsManifest(t *testing.T) {
 	refused(base)
 	refused(tail)
 }
+
+// TestTheLossOfTheOnlyFileBehindTheBaseIsDamage: the server started with the base alone, and said nothing.
+func TestTheLossOfTheOnlyFileBehindTheBaseIsDamage(t *testing.T) {
+	for name, content := range map[string][]byte{"emptied": nil, "zeros": make([]byte, 4096), "half a heading": []byte("#LOG:H 27")} {
+		t.Run(name, func(t *testing.T) {
+			dir := written(t)
+			if err := os.WriteFile(file(t, dir, "*.incr.aof"), content, 0o644); err != nil {
+				t.Fatal(err)
+			}
+			if good, report := run(t, dir, false); good {
+				t.Fatal(report)
+			}
+			if done, err := seed.Fill(t.TempDir(), dir, time.Time{}, ""); err == nil {
+				t.Errorf("the copy lacks the writes, and says: %s", done)
+			}
+			if said, err := startOnce(t, dir); err == nil || !strings.Contains(said, "incr.aof is damaged at byte 0") {
+				t.Errorf("the start ends with %v:\n%s", err, said)
+			}
+			if good, report := run(t, dir, true); !good {
+				t.Fatalf("not repaired:\n%s", report)
+			}
+			servertest.Start(t, append(options, "--dir", dir)...).Client(t).Must("100", "DBSIZE")
+		})
+	}
+}

@@ -203,7 +203,7 @@ func TestCommandsOfOtherServers(t *testing.T) {
 func TestManifest(t *testing.T) {
 	const redis = "file appendonly.aof.2.base.rdb seq 2 type b\nfile appendonly.aof.1.incr.aof seq 1 type h\nfile \"my log.aof.3.incr.aof\" seq 3 type i startoffset 77\n"
 	m, err := parseManifest([]byte(redis))
-	if err != nil || len(m) != 3 || m[2] != (entry{"my log.aof.3.incr.aof", 3, tail}) {
+	if err != nil || len(m) != 3 || m[2] != (entry{"my log.aof.3.incr.aof", 3, tail, false}) {
 		t.Fatalf("%v, %v", m, err)
 	}
 	if again, err := parseManifest(m.append(nil)); err != nil || len(again) != 3 || again[2] != m[2] {
@@ -378,7 +378,7 @@ func FuzzReplay(f *testing.F) {
 	f.Fuzz(func(t *testing.T, content []byte) {
 		m := newMemFS(rand.New(rand.NewPCG(1, 1)))
 		m.names["/d/a"] = &memData{now: content}
-		s := &Stored{Where: Where{FS: m, Dir: "/d", Name: "log"}, files: manifest{{"a", 1, tail}}}
+		s := &Stored{Where: Where{FS: m, Dir: "/d", Name: "log"}, files: manifest{{"a", 1, tail, false}}}
 		total := 0
 		end, err := s.Replay(0, func(p Piece) error {
 			total += len(p.Commands)

@@ -22,7 +22,7 @@ func framed(offset int64, commands []byte) []byte {
 func logOf(content ...[]byte) Where {
 	m := newMemFS(nil)
 	w := Where{FS: m, Dir: "/d", Name: "a"}
-	m.names[w.Manifest()] = &memData{now: manifest{{w.tailName(1), 1, tail}}.append(nil)}
+	m.names[w.Manifest()] = &memData{now: manifest{{w.tailName(1), 1, tail, true}}.append(nil)}
 	m.names[w.path(w.tailName(1))] = &memData{now: append(appendHeading(nil, heading{origin(), 7}), slices.Concat(content...)...)}
 	return w
 }

@@ -50,8 +50,8 @@ func (s *Stored) Now() (Moment, error) {
 	if len(tails) == 0 {
 		return Moment{}, nil
 	}
-	name := tails[len(tails)-1].name // its heading tells all that is needed of those before
-	r := &replay{into: func(Piece) error { return nil }, memory: s.Memory, sole: s.Sole, name: name, path: s.path(name), last: true}
+	e := tails[len(tails)-1] // its heading tells all that is needed of those before
+	r := &replay{into: func(Piece) error { return nil }, memory: s.Memory, sole: s.Sole, name: e.name, path: s.path(e.name), last: true, begun: e.headed}
 	r.end.Offset = -1
 	err := r.file(s.FS, 0)
 	if err == nil {

@@ -29,6 +29,9 @@ type entry struct {
 	name string
 	seq  int64
 	part part
+	// headed says that this server has begun the file, so its heading was on the disk before it was listed. Without
+	// that, one that has lost its content would pass for the empty file with which Redis begins.
+	headed bool
 }
 
 // manifest lists the files of a log in the order in which they are read. It is replaced
@@ -72,7 +75,11 @@ func (m manifest) append(dst []byte) []byte {
 		if strings.ContainsFunc(name, func(r rune) bool { return r <= ' ' || r == '"' || r == '\'' || r == '\\' || r > '~' }) {
 			name = strconv.Quote(name)
 		}
-		dst = fmt.Appendf(dst, "file %s seq %d type %c\n", name, e.seq, e.part)
+		dst = fmt.Appendf(dst, "file %s seq %d type %c", name, e.seq, e.part)
+		if e.headed {
+			dst = append(dst, " headed yes"...) // Redis and Valkey ignore keys that they do not know
+		}
+		dst = append(dst, '\n')
 	}
 	return dst
 }
@@ -132,6 +139,8 @@ func parseEntry(words [][]byte) (e entry, err error) {
 				return e, fmt.Errorf("type %q is none of b, i, h", value)
 			}
 			e.part = part(value[0])
+		case "headed":
+			e.headed = value == "yes"
 		}
 	}
 	switch {

@@ -87,6 +87,7 @@ func (s *Stored) CutAt(path string, at int64) func(io.Writer) error {
 		in := bufio.NewReader(f)
 		begin, _ := in.Peek(len(headingMark)) // the copy meets the same error
 		ours := hasMark(begin, headingMark)   // Redis before 7 knows no remarks
+		ours = ours || slices.ContainsFunc(s.files, func(e entry) bool { return e.headed && s.path(e.name) == path })
 		if _, err = io.CopyN(to, in, at); err == nil && ours {
 			_, err = io.WriteString(to, repairLine)
 		}

@@ -22,7 +22,7 @@ func (s *Stored) replay(baseFrom int64, r *replay) (End, error) {
 		if e.part == base {
 			r.baseName = e.name
 		}
-		r.name, r.path, r.last = e.name, s.path(e.name), i == len(files)-1
+		r.name, r.path, r.last, r.begun = e.name, s.path(e.name), i == len(files)-1, e.headed
 		from := int64(0)
 		if e.part == base {
 			from = baseFrom
@@ -71,6 +71,7 @@ type replay struct {
 	files      FS
 	name, path string
 	last       bool // no file follows
+	begun      bool // by this server, says the manifest
 	in         *bufio.Reader
 	at         int64 // everything before it is read and good
 	salt       uint32
@@ -83,6 +84,9 @@ type replay struct {
 
 // errTorn says that a file ends within something.
 var errTorn = errors.New("it ends within a command")
+
+// errNoHeading says that a file has lost its beginning, which no crash does.
+var errNoHeading = errors.New("it lacks its first line, which was on the disk before the manifest listed it")
 
 func (r *replay) file(files FS, from int64) error {
 	f, err := openAt(files, r.path, from)
@@ -102,6 +106,9 @@ func (r *replay) file(files FS, from int64) error {
 	}
 	if err := r.toEnd(); err != nil {
 		return err
+	}
+	if r.begun && r.last && r.at == 0 { // otherwise the next file shows whether something is missing
+		return r.damaged(errNoHeading)
 	}
 	if r.name != r.baseName {
 		r.end.bytes += r.at

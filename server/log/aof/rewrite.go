@@ -28,7 +28,8 @@ func (w *writer) begin(seq int64, position Position, p part, others manifest, af
 	if err != nil {
 		return nil, err
 	}
-	if err := w.list(append(others[:len(others):len(others)], entry{w.baseName(seq), seq, waste}, entry{next.name, seq, p})); err != nil {
+	added := manifest{{name: w.baseName(seq), seq: seq, part: waste}, {name: next.name, seq: seq, part: p, headed: true}}
+	if err := w.list(slices.Concat(others, added)); err != nil {
 		err = errors.Join(err, next.file.Close())
 		if !w.unsure { // no manifest has its name, so nobody else would remove it
 			_ = w.FS.Remove(w.path(next.name)) // best effort: it has a few bytes
@@ -197,7 +198,7 @@ func (w *writer) dropNextBase() bool {
 func (w *writer) rebase(seq int64, baseName string) error {
 	var m manifest
 	if baseName != "" {
-		m = manifest{{baseName, seq, base}}
+		m = manifest{{name: baseName, seq: seq, part: base}}
 	}
 	for _, e := range w.files {
 		switch {

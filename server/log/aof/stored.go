@@ -51,7 +51,7 @@ func IsSnapshot(base string, begin []byte) bool {
 // Single is one file with commands, without a manifest. A snapshot may come before them.
 func Single(files FS, path string) *Stored {
 	name := filepath.Base(path)
-	return &Stored{Where: Where{FS: files, Dir: filepath.Dir(path), Name: name}, files: manifest{{name, 1, base}}}
+	return &Stored{Where: Where{FS: files, Dir: filepath.Dir(path), Name: name}, files: manifest{{name: name, seq: 1, part: base}}}
 }
 
 // ErrOtherFiles says that a log is there already, which does not begin with the file to take over.
@@ -68,7 +68,7 @@ func (w Where) TakeOver(old string) error {
 		if err := w.FS.MakeDir(w.Dir); err != nil {
 			return err
 		}
-		if err := w.putManifest(manifest{{w.Name, 1, base}}); err != nil {
+		if err := w.putManifest(manifest{{name: w.Name, seq: 1, part: base}}); err != nil {
 			return err
 		}
 	} else if b := m.of(base); len(b) == 0 || b[0].name != w.Name {
