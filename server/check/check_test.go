@@ -527,3 +527,18 @@ func TestTheLossOfTheOnlyFileBehindTheBaseIsDamage(t *testing.T) {
 		})
 	}
 }
+
+// TestAManifestThatLacksTheOnlyFileBehindTheBaseIsDamage: that file has the number of the base, and only higher ones counted.
+func TestAManifestThatLacksTheOnlyFileBehindTheBaseIsDamage(t *testing.T) {
+	dir := written(t)
+	line := fmt.Sprintf("file %s seq 2 type b\n", filepath.Base(file(t, dir, "*.base.rdb")))
+	if err := os.WriteFile(file(t, dir, "*.manifest"), []byte(line), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if good, report := run(t, dir, false); good {
+		t.Fatal(report)
+	}
+	if said, err := startOnce(t, dir); err == nil || !strings.Contains(said, "2.incr.aof holds data") {
+		t.Errorf("the start ends with %v:\n%s", err, said)
+	}
+}

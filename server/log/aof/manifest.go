@@ -49,6 +49,11 @@ func (m manifest) of(p part) []entry {
 	return some
 }
 
+// lists reports whether a file has an entry, whatever its part.
+func (m manifest) lists(name string) bool {
+	return slices.ContainsFunc(m, func(e entry) bool { return e.name == name })
+}
+
 // without leaves out one file.
 func (m manifest) without(name string) manifest {
 	var rest manifest

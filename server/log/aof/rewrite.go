@@ -174,7 +174,7 @@ func (w *writer) abandon(seq int64) error {
 	}
 	// The snapshot is written beside the log's goroutine, and so also when the log could not be divided
 	// for it. Then no list has its name, and nobody else would ever remove it.
-	if name := w.baseName(seq); !slices.ContainsFunc(w.files, func(e entry) bool { return e.name == name }) {
+	if name := w.baseName(seq); !w.files.lists(name) {
 		if err := w.FS.Remove(w.path(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}

@@ -29,7 +29,7 @@ func (w Where) Find() (*Stored, error) {
 	return &Stored{Where: w, files: m}, nil
 }
 
-// Unlisted returns an error if files with data are newer than all in the manifest. A start refuses such a log.
+// Unlisted returns an error if the manifest lacks the newest files with data. A start refuses such a log.
 func (s *Stored) Unlisted() error {
 	err := s.unlisted(s.files)
 	if err != nil {

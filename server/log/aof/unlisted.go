@@ -16,8 +16,9 @@ import (
 // A backup may have been restored without its manifest, or with an older one. Its files then look
 // unused, and a log that began anew under the same names would overwrite them.
 
-// unlisted returns an error if there are files of a log that are newer than all in its manifest, which may
-// be nil. Beside a manifest, a snapshot does not count: an interrupted rewrite can leave one.
+// unlisted returns an error if there are files of a log that its manifest lacks, and that are as new as the newest
+// in it: the first tail has the number of its base. The manifest may be nil. Beside one, a snapshot does not count:
+// an interrupted rewrite can leave one.
 func (w Where) unlisted(m manifest) error {
 	names, err := w.FS.List(w.Dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -27,7 +28,7 @@ func (w Where) unlisted(m manifest) error {
 		return err
 	}
 	for _, name := range names {
-		if seq, is := w.partNumber(name); is && (m == nil || seq > m.lastSeq() && name == w.tailName(seq)) {
+		if seq, is := w.partNumber(name); is && (m == nil || seq >= m.lastSeq() && name == w.tailName(seq) && !m.lists(name)) {
 			if err := w.mayBegin(name); err != nil {
 				return err
 			}
