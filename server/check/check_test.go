@@ -542,3 +542,31 @@ func TestAManifestThatLacksTheOnlyFileBehindTheBaseIsDamage(t *testing.T) {
 		t.Errorf("the start ends with %v:\n%s", err, said)
 	}
 }
+
+// TestARepairLeavesOutWhatNoServerLoads: zeros read as keys without a name, and a changed name may be that of
+// another key. The repair kept them, the start ended with "key occurs twice", and the check called the file good.
+func TestARepairLeavesOutWhatNoServerLoads(t *testing.T) {
+	const first, last = "REDIS0010\x00\x01a\x01v", "\x00\x01z\x01v"
+	for name, test := range map[string]struct{ between, keys string }{
+		"a block of zeros":      {string(make([]byte, 3*200)), "3"},
+		"the name of another":   {"\xfc\x01\x00\x00\x00\x00\x00\x00\x00\x00\x01a\x01w", "2"}, // its time must not pass to the next key
+		"in another database":   {"\xfe\x01\x00\x01a\x01w\xfe\x00", "2"},
+		"zeros within a set":    {"\x02\x01s\x03\x01m\x00\x00", "2"},
+		"a note that is broken": {"\xfa\x14lockstep-field-times\x01\xff", "2"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			if err := os.WriteFile(filepath.Join(dir, "dump.rdb"), rdb.AppendEOF([]byte(first+test.between+last), 1), 0o644); err != nil {
+				t.Fatal(err)
+			}
+			good, report := run(t, dir, true)
+			if !good || strings.Contains(report, "would not load") == (name == "in another database" || name == "a note that is broken") {
+				t.Fatalf("good: %v\n%s", good, report)
+			}
+			c := servertest.Start(t, "--dir", dir).Client(t)
+			c.Must(test.keys, "DBSIZE")
+			c.Must("v", "GET", "a")
+			c.Must("v", "GET", "z")
+		})
+	}
+}

@@ -68,7 +68,11 @@ func (c *checker) base(found *aof.Stored) (length int64, good bool, err error) {
 		c.ruined(path, damage)
 		return 0, false, nil
 	}
-	return 0, false, c.damaged(path, withRisk(damage), counted(contents.Keys, "key")+" and nothing of the log behind them", func() ([]string, error) {
+	keys, err := sift(&contents, path)
+	if err != nil {
+		return 0, false, err
+	}
+	return 0, false, c.damaged(path, withRisk(damage), keys+" and nothing of the log behind them", func() ([]string, error) {
 		return found.Repair(path, func(to io.Writer) error { return salvage(contents, path, to) })
 	})
 }

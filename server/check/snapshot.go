@@ -31,7 +31,11 @@ func (c *checker) snapshot(path string) error {
 		c.ruined(path, damage)
 		return nil
 	}
-	return c.damaged(path, withRisk(damage), counted(contents.Keys, "key"), func() ([]string, error) {
+	keys, err := sift(&contents, path)
+	if err != nil {
+		return err
+	}
+	return c.damaged(path, withRisk(damage), keys, func() ([]string, error) {
 		original, err := aof.SetAside(path, aof.Disk{}.Link)
 		if err != nil {
 			return nil, err
@@ -79,6 +83,23 @@ func withRisk(damage error) error {
 		return fmt.Errorf("%w. The checksum does not tell where, so a repair keeps the damaged key or value and gives it a valid checksum: prefer a backup", damage)
 	}
 	return damage
+}
+
+// sift takes out of a damaged snapshot's contents what would end a start, and says how many keys are left.
+func sift(contents *snapshot.Contents, path string) (keys string, err error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+	refused, err := contents.Sift(f)
+	if err != nil {
+		return "", fmt.Errorf("examine %s: %w", path, err)
+	}
+	if keys = counted(contents.Keys, "key"); refused > 0 {
+		keys += fmt.Sprintf(" (without %d that a server would not load)", refused)
+	}
+	return keys, nil
 }
 
 // salvage writes the undamaged part of the snapshot at path.

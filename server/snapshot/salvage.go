@@ -3,10 +3,12 @@ package snapshot
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"time"
 
@@ -20,8 +22,8 @@ type Contents struct {
 	Created  time.Time // to the second; zero when it does not say
 	Bytes    int64     // of all that was read
 
-	whole int64  // bytes from the beginning to the last key that is complete
-	notes []span // that make up Position
+	whole   int64  // bytes from the beginning to the last key that is complete
+	leftOut []span // by Salvage: the notes that make up Position, and what Sift has found
 }
 
 // span is a run of bytes, the last one not included.
@@ -58,7 +60,7 @@ func Examine(file io.Reader) (c Contents, err error) {
 			}
 		case rec.Kind == rdb.KindAux && isPosition(rec.Key):
 			noted.take(rec.Key, rec.Value.Data)
-			c.notes = append(c.notes, span{max(before, magicAndVersion), r.Consumed()})
+			c.leftOut = append(c.leftOut, span{max(before, magicAndVersion), r.Consumed()})
 		}
 	}
 }
@@ -84,10 +86,9 @@ func (c Contents) Salvage(from io.ReadSeeker, to io.Writer) error {
 	out := bufio.NewWriterSize(to, 1<<20)
 	sum := uint64(0)
 	at := int64(0)
-	for _, skip := range append(c.notes, span{c.whole, c.whole}) {
-		if skip.from > c.whole {
-			continue
-		}
+	skips := slices.DeleteFunc(slices.Clone(c.leftOut), func(s span) bool { return s.from >= c.whole })
+	slices.SortFunc(skips, func(a, b span) int { return cmp.Compare(a.from, b.from) })
+	for _, skip := range append(skips, span{c.whole, c.whole}) {
 		if _, err := from.Seek(at, io.SeekStart); err != nil {
 			return fmt.Errorf("read the damaged snapshot: %w", err)
 		}

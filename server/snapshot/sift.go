@@ -1,0 +1,100 @@
+package snapshot
+
+import (
+	"fmt"
+	"hash/maphash"
+	"io"
+	"math"
+
+	"github.com/lockstep-db/lockstep/server/dataset"
+	"github.com/lockstep-db/lockstep/server/rdb"
+	"github.com/lockstep-db/lockstep/server/store"
+)
+
+// Sift reads a damaged snapshot again, and has Salvage leave out what can be read, but not loaded: a key for the
+// second time, or a value with an element twice. A block of zeros reads as many of them. It returns how
+// many keys that are. Unlike Examine, it needs memory for each key and for the largest value.
+func (c *Contents) Sift(file io.Reader) (refused int64, err error) {
+	scratch := store.New(store.Options{Databases: 1})
+	defer scratch.Close()
+	t := trial{scratch: scratch, seen: map[trialKey]bool{}, seed: maphash.MakeSeed()}
+	defer t.loader.Abandon()
+	var entry int64 // where the last one begins
+	for r := rdb.NewReader(file); r.Consumed() < c.whole; {
+		before := max(r.Consumed(), magicAndVersion)
+		rec, err := r.Next()
+		if err != nil {
+			return 0, fmt.Errorf("read the damaged snapshot again: %w", err)
+		}
+		switch {
+		case rec.Kind == rdb.KindEntry:
+			entry = before
+			t.begin(&rec)
+		case rec.Kind == rdb.KindMore:
+			t.more(&rec)
+		default:
+			if rec.Kind == rdb.KindAux && dataset.IsNote(rec.Key) && !t.takesNote(&rec) {
+				c.leaveOut(span{before, r.Consumed()})
+			}
+			continue
+		}
+		if t.err != nil && !rec.Value.More {
+			c.leaveOut(span{entry, r.Consumed()})
+			refused++
+		}
+	}
+	c.Keys -= refused
+	return refused, nil
+}
+
+// leaveOut joins spans that touch, because zeros make one for every three bytes.
+func (c *Contents) leaveOut(s span) {
+	if n := len(c.leftOut); n > 0 && c.leftOut[n-1].to == s.from {
+		c.leftOut[n-1].to = s.to
+		return
+	}
+	c.leftOut = append(c.leftOut, s)
+}
+
+// trial loads one value after the other as a start would, and keeps only the last.
+type trial struct {
+	scratch *store.Keyspace
+	loader  dataset.Loader
+	seen    map[trialKey]bool
+	seed    maphash.Seed
+
+	key   []byte // of the last value
+	empty bool   // a start passes over it
+	err   error  // why a start refuses it
+}
+
+// trialKey stands for a key, whose name may be long.
+type trialKey struct {
+	db   int
+	name uint64
+}
+
+func (t *trial) begin(rec *rdb.Record) {
+	db := t.scratch.DB(0)
+	db.Delete(t.key)
+	t.scratch.Reclaim(math.MaxInt)
+	t.key, t.empty, t.err = append(t.key[:0], rec.Key...), rec.Value.Empty(), nil
+	switch key := (trialKey{rec.DB, maphash.Bytes(t.seed, rec.Key)}); {
+	case t.empty:
+	case t.seen[key]:
+		t.err = errDuplicateKey
+	default:
+		t.err = t.loader.Load(db, rec.Key, &rec.Value, rec.ExpireAt)
+		t.seen[key] = t.err == nil
+	}
+}
+
+func (t *trial) more(rec *rdb.Record) {
+	if !t.empty && t.err == nil {
+		t.err = t.loader.More(&rec.Value)
+	}
+}
+
+func (t *trial) takesNote(rec *rdb.Record) bool {
+	return t.err == nil && dataset.LoadNote(t.scratch.DB(0), rec.Key, rec.Value.Data) == nil
+}
