@@ -24,6 +24,8 @@ func TestAnInstanceWhoseLogHasLostWritesDoesNotVote(t *testing.T) {
 		"truncated": func(file string, content []byte) error {
 			return os.Truncate(file, int64(bytes.Index(content, []byte("needle"))))
 		},
+		"emptied": func(file string, _ []byte) error { return os.Truncate(file, 0) },
+		"zeros":   func(file string, content []byte) error { return os.WriteFile(file, make([]byte, len(content)), 0o600) },
 		"removed": func(file string, _ []byte) error { return os.RemoveAll(filepath.Dir(file)) },
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -307,6 +307,8 @@ func (s *story) start(atLeast int64) *Log {
 	switch {
 	case err != nil:
 		s.failed("replay: %v (%v)", err, found.files)
+	case errors.Is(end.Missing, errNoHeading): // outside a cluster the start would end
+		s.failed("replay: %v (%v)", end.Missing, found.files)
 	case end.Offset != at:
 		s.failed("it ends at offset %d, and there were commands up to %d", end.Offset, at)
 	case !s.mayBeNamed(end.History.ID, at):

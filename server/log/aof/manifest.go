@@ -166,7 +166,8 @@ type Where struct {
 	Dir    string // of these files alone (appenddirname)
 	Name   string // what their names begin with (appendfilename)
 	// Sole says that Redis and Valkey are not run on these files, as in a cluster. An end that may be theirs
-	// as well as a torn one of ours is then cut, and the log keeps its offset.
+	// as well as a torn one of ours is then cut, and the log keeps its offset. A last file that has lost all of its
+	// content is then no error, and End.Missing tells of it.
 	Sole bool
 }
 

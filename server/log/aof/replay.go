@@ -108,7 +108,11 @@ func (r *replay) file(files FS, from int64) error {
 		return err
 	}
 	if r.begun && r.last && r.at == 0 { // otherwise the next file shows whether something is missing
-		return r.damaged(errNoHeading)
+		if !r.sole {
+			return r.damaged(errNoHeading)
+		}
+		// A repair would keep no more, and a cluster gets the writes back without a person.
+		r.end.Missing = fmt.Errorf("%s: %w", r.path, errNoHeading)
 	}
 	if r.name != r.baseName {
 		r.end.bytes += r.at

@@ -119,7 +119,8 @@ type End struct {
 	Torn    *TornEnd  // nil: the log is whole
 	Written time.Time // when the last frame was; zero when there was none
 	// Missing is why the last writes of the process before may not be there although it had answered
-	// them: it was killed, and the shared memory that held them is of no use. nil: nothing is missing.
+	// them: it was killed, and the shared memory that held them is of no use, or see Where.Sole.
+	// nil: nothing is missing.
 	Missing error
 	// Altered says that the log does not end as a Log has left it: it was repaired, or another server has written to it.
 	Altered bool
