@@ -172,7 +172,17 @@ func (f *Feed) hear(epoch, id string) (reply, refusal string) {
 		return "", "STALEEPOCH " + strconv.FormatUint(ours, 10)
 	}
 	f.hello = &replication.Hello{Epoch: theirs, InstanceID: id}
-	return "OK " + replication.SpellLineage(n.history, n.Offset()), ""
+	return "OK " + replication.SpellLineage(n.leadersHistory(), n.Offset()), ""
+}
+
+// leadersHistory is the stream's history as the server knows it that writes the stream. A former primary that takes
+// its copy here learns from it which of its writes are lost. A replica's own history would make them too many: it
+// leaves the old name where the replica was at the failover, or does not have that name at all.
+func (n *Node) leadersHistory() replication.History {
+	if u := n.uplink; u != nil && u.primaryHistory.ID == n.history.ID {
+		return u.primaryHistory
+	}
+	return n.history
 }
 
 // Acknowledge handles REPLCONF ACK offset [FACK offset] [LEASE received]. words are the

@@ -81,6 +81,8 @@ type Uplink struct {
 	// primaryHad is the end of the primary's stream when this link began; -1: the primary
 	// has not named it.
 	primaryHad int64
+	// primaryHistory is what the primary has last said of its history; empty: nothing.
+	primaryHistory replication.History
 
 	retry   Timer
 	retryAt time.Duration // when the next attempt begins, while retry runs
@@ -231,7 +233,7 @@ func (u *Uplink) greet() {
 // tookOver is called when the target has answered as a primary.
 func (u *Uplink) tookOver() {
 	if peer := u.handshake.Peer; peer != nil && u.to.Source == nil {
-		u.primaryHad = peer.End
+		u.primaryHad, u.primaryHistory = peer.End, peer.History
 	}
 	if tell := u.to.TakeOver; tell != nil {
 		u.to.TakeOver = nil
