@@ -184,14 +184,16 @@ func (n *Node) tail(peer *replication.Lineage) *Tail {
 		shared, known = peer.SharedThrough(n.history.ID, through)
 	}
 	if from := n.ownFrom; from != 0 {
-		if known {
-			from = max(from, shared+1)
-		} else if peer != nil {
-			// The primary may lack bytes from before this server's last promotion, too. If that was
-			// at 500, and the primary left the older history at 400, the tail begins at 401, not 501.
-			if shared, known = peer.SharedThrough(n.history.Second, n.history.SecondNext-1); known {
-				from = min(from, shared+1)
+		if !known && peer != nil {
+			// The primary does not know this server's newest history, but its own bytes begin where it was
+			// promoted. If that was at 400, and this server's last promotion at 500, the tail begins at 401, not 501.
+			if shared, known = peer.SharedThrough(n.history.Second, n.history.SecondNext-1); !known {
+				next := peer.History.SecondNext
+				shared, known = next-1, next > 0 && next < from
 			}
+		}
+		if known {
+			from = shared + 1
 		}
 		unsaved := int64(0)
 		if first := n.reach().First; from < first {

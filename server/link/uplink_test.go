@@ -145,6 +145,34 @@ func TestAPrimaryOfTwoTermsSetsAsideWhatOnlyItHasOfBoth(t *testing.T) {
 	}
 }
 
+// TestAPrimaryOfSeveralTermsSetsAsideAllThatItsSuccessorLacks: only what it had written since its last promotion
+// was saved, if the successor had just learned the newest name of the stream, or knew neither of the last two.
+func TestAPrimaryOfSeveralTermsSetsAsideAllThatItsSuccessorLacks(t *testing.T) {
+	for story, knows := range map[string]int{"the first name": 0, "the second name": 1, "the last name": 2} {
+		t.Run("the successor knows "+story, func(t *testing.T) {
+			s := newServer(t, false)
+			s.Role, s.settings.Managed = &cluster{epoch: 7}, true
+			var names []string
+			for _, command := range []string{"SET x 1", "SET x 2", "SET x 3"} {
+				s.Promote()
+				s.write(command, "SET y 0")
+				names = append(names, s.History().ID)
+			}
+			shared := int64(len(wired("SET x 1")))
+			want := &link.Tail{History: names[2], From: shared + 1, Through: s.Offset()}
+			want.Bytes, _ = s.Log().Copy(want.From, want.Through)
+
+			s.Follow(link.Target{Host: "10.0.0.1", Port: 6379, Hello: &replication.Hello{Epoch: 7, InstanceID: id(5)}})
+			p := s.reached()
+			p.stream = replication.SpellLineage(replication.NewHistory(names[knows]).Promoted(id(9), shared), shared)
+			p.copies(id(9), shared, "SET x 1")
+			if !reflect.DeepEqual(s.tail, want) {
+				t.Fatalf("it set aside %+v, not %+v", s.tail, want)
+			}
+		})
+	}
+}
+
 func TestAReplicaThatCannotApplyACommandNeedsAFullCopy(t *testing.T) {
 	s := newServer(t, false)
 	p := s.follow()
