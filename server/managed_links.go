@@ -86,6 +86,12 @@ type assignment struct {
 	epoch   uint64             // that the hello names
 }
 
+// repeats reports whether an order leaves the link of the one before as it is. An operator that takes over does not know
+// which source its predecessor has named, and a copy that is under way must not begin anew for that.
+func (a assignment) repeats(before assignment) bool {
+	return a.epoch == before.epoch && a.primary == before.primary && (a.source == nil || before.source != nil && *a.source == *before.source)
+}
+
 func (s *Server) followAssigned(a assignment) {
 	m := &s.managed
 	hello := &replication.Hello{Epoch: a.epoch, InstanceID: m.ledger.InstanceID(), User: instance.ReplicationUser, Password: m.users.password}

@@ -3,7 +3,6 @@ package server
 import (
 	"context"
 	"fmt"
-	"reflect"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -192,7 +191,7 @@ func (s *Server) follow(r instance.FollowRequest) *instance.Error {
 	s.forgetOrigin()
 	s.repl.SetLease(time.Duration(r.LeaseMillis) * time.Millisecond)
 	a := assignment{primary: r.Primary, source: r.Source, epoch: r.Epoch}
-	if result.Outcome == role.Unchanged && m.assigned != nil && reflect.DeepEqual(*m.assigned, a) {
+	if result.Outcome == role.Unchanged && m.assigned != nil && a.repeats(*m.assigned) {
 		return nil
 	}
 	m.assigned = &a

@@ -95,7 +95,8 @@ type FollowRequest struct {
 	StatusSeq uint64   `json:"statusSeq,omitempty"` // the status of it on which this was decided
 	Primary   Endpoint `json:"primary"`
 	// Source, when set, is another replica from which to take a full
-	// resynchronization if one is needed; the stream then comes from Primary.
+	// resynchronization if one is needed; the stream then comes from Primary. A request that
+	// is repeated without it leaves that copy alone.
 	Source *Endpoint `json:"source,omitempty"`
 	// LeaseMillis sets how often to acknowledge: at least every quarter of it.
 	LeaseMillis int64 `json:"leaseMillis"`

@@ -6,8 +6,8 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 )
 
-// followThrough has m follow a primary with a full copy from source, and waits until it is connected to the primary.
-func (m *member) followThrough(epoch uint64, primary, source *member) *instance.Status {
+// orderCopy has m follow a primary with a full copy from source.
+func (m *member) orderCopy(epoch uint64, primary, source *member) {
 	m.t.Helper()
 	at := func(m *member) *instance.Endpoint {
 		return &instance.Endpoint{Host: "127.0.0.1", Port: m.Port, TLS: m.status().TLS}
@@ -16,6 +16,12 @@ func (m *member) followThrough(epoch uint64, primary, source *member) *instance.
 	m.must(m.api.Follow(m.ctx(), instance.FollowRequest{
 		Epoch: epoch, BootID: st.BootID, StatusSeq: st.Seq, LeaseMillis: m.lease, Primary: *at(primary), Source: at(source),
 	}))
+}
+
+// followThrough does that, and waits until m is connected to the primary.
+func (m *member) followThrough(epoch uint64, primary, source *member) *instance.Status {
+	m.t.Helper()
+	m.orderCopy(epoch, primary, source)
 	return m.until("it is connected to the primary", func(st *instance.Status) bool {
 		return st.Upstream != nil && st.Upstream.State == instance.LinkConnected && st.Upstream.LastSync == instance.SyncPartial
 	})
@@ -72,5 +78,22 @@ func TestACopyFromAReplicaCountsOnlyWhatThePrimaryLacks(t *testing.T) {
 				t.Errorf("%d bytes are lost; it reports %d, and has saved %+v", lost, st.TailBytes, st.SavedTail)
 			}
 		})
+	}
+}
+
+// TestACopyFromAReplicaOutlastsARepeatedOrder: a new operator repeats the order, and does not know its source. The
+// replica then gave up its copy, however far that was, and took one from the primary.
+func TestACopyFromAReplicaOutlastsARepeatedOrder(t *testing.T) {
+	c := newCluster(t, longLease)
+	primary, source, replica := c.start("demo-1"), c.start("demo-2", "--repl-diskless-sync-delay", "600"), c.start("demo-3")
+	primary.lead(source)
+	replica.orderCopy(1, primary, source)
+	source.until("the replica waits for its copy", func(st *instance.Status) bool { return len(st.Replicas) == 1 })
+
+	replica.follow(1, primary)
+	source.Client(t).Must("OK", "CONFIG", "SET", "repl-diskless-sync-delay", "0")
+	replica.connected()
+	if n := primary.Client(t).Info("stats")["sync_full"]; n != "1" {
+		t.Errorf("the primary has sent %s full copies, want only that of the source", n)
 	}
 }
