@@ -122,8 +122,8 @@ func (s *Server) revealed(c *conn) int64 {
 	if !s.quorum.on {
 		return c.writeOffset
 	}
-	// An offset above the stream's end belongs to an earlier history.
-	return min(max(c.seen, c.writeOffset), s.repl.Offset())
+	// An offset above the last change belongs to an earlier history. Nobody syncs for the heartbeats behind that change.
+	return min(max(c.seen, c.writeOffset), s.repl.LastChange())
 }
 
 // logHas reports whether the log on disk, if there is one, is known to be safe up to an offset.

@@ -143,3 +143,25 @@ func TestQuorumModeIsNotSettledBeforeTheLogHasEarlierWrites(t *testing.T) {
 	release()
 	primary.until("it is settled", func(st *instance.Status) bool { return st.Sync.Settled })
 }
+
+// TestAWriteOfAnEarlierHistoryWaitsForNoHeartbeat: a client that had stayed since an earlier term waited for the very end of
+// the stream. No replica syncs for a heartbeat, so the primary took them for silent, and refused all writes for good.
+func TestAWriteOfAnEarlierHistoryWaitsForNoHeartbeat(t *testing.T) {
+	c, synced := newCluster(t, shortLease), append([]string{"--appendfsync", "always"}, withLog...)
+	one, two := c.start("demo-1", synced...), c.start("demo-2", synced...)
+	one.promote(1, 1) // alone, it needs no lease
+	client := one.Client(t)
+	client.Must("OK", "CLIENT", "CAPA", "redirect")
+	client.Must("OK", "SET", "lost", strings.Repeat("x", 100_000))
+	two.promote(2, 1)
+	one.follow(2, two)
+	one.caughtUp(two)
+
+	two.fence(3)
+	one.promoteSync(3, 1, 1, two)
+	two.follow(3, one)
+	two.connected()
+	end := *one.write("key", 1).Offset
+	one.until("a heartbeat follows", func(st *instance.Status) bool { return *st.Offset > end })
+	client.Must("key", "GET", "key0")
+}
