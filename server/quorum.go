@@ -31,7 +31,7 @@ type quorum struct {
 
 	refs    []command.KeyRef // reused
 	waiting []*conn
-	movedAt time.Duration // when held last grew, or the first reply began to wait
+	movedAt time.Duration // when held last grew, the first reply began to wait, or a long command ended
 	stuck   bool          // movedAt is too long ago: new writes are refused
 }
 
@@ -224,6 +224,9 @@ func (s *Server) settleQuorum() {
 		// primary has its last writes, so it answers nothing.
 		s.giveUpWaiting()
 		return
+	}
+	if s.clock.Mono-s.reactor.TurnBegan() >= s.repl.Lease() {
+		q.movedAt = s.clock.Mono // during a long command it is the server that does not listen
 	}
 	held := s.repl.Held()
 	if held == q.held {

@@ -296,6 +296,24 @@ func TestSilentReplicasDoNotHoldClientsForEver(t *testing.T) {
 	})
 }
 
+// TestALongCommandIsNoSilenceOfReplicas: a primary that had not listened for four leases blamed its replicas. It
+// disconnected the clients that waited for them, and refused writes.
+func TestALongCommandIsNoSilenceOfReplicas(t *testing.T) {
+	c := newCluster(t, shortLease)
+	primary, replica := c.start("demo-1"), c.startProcess("demo-2")
+	primary.promoteSync(1, 1, 1, replica) // the only member needs no lease
+	replica.follow(1, primary)
+	writer, busy := primary.Client(t), primary.Client(t)
+	replica.connected()
+	replica.freeze()
+	writer.Send("SET", "key", "value")
+	primary.awaitWaiting(1)
+	busy.Must("OK", "DEBUG", "SLEEP", fmt.Sprint(4*shortLease/1000.0))
+	busy.Must("PONG", "PING") // the timers that were due have run
+	replica.Signal(t, syscall.SIGCONT)
+	expect(t, writer, "OK")
+}
+
 // TestAPrimaryThatMayBeReplacedAnswersNoReads: in quorum mode a client never reads old data
 // after new.
 func TestAPrimaryThatMayBeReplacedAnswersNoReads(t *testing.T) {
