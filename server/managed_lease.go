@@ -89,10 +89,11 @@ func (s *Server) tendLease() bool {
 }
 
 // checkWrites checks the lease again before replies to writes leave, because it may have
-// run out since they were executed.
+// run out since they were executed. It also does so after a long turn without writes, for
+// those that have arrived meanwhile: the next turn would not know why the lease has run out.
 func (s *Server) checkWrites() {
 	d := &s.managed.doubt
-	if len(s.wrote) == 0 && !d.open {
+	if len(s.wrote) == 0 && !d.open && !s.longTurnWithLease() {
 		return
 	}
 	m := s.managed.machine
@@ -120,6 +121,13 @@ func (s *Server) checkWrites() {
 		}
 		s.endDoubt()
 	}
+}
+
+// longTurnWithLease reports whether this turn began with a lease, and has kept the server from
+// its acknowledgements for a quarter of one.
+func (s *Server) longTurnWithLease() bool {
+	lease, began := s.repl.Lease(), s.reactor.TurnBegan()
+	return lease > 0 && s.clock.Mono-began >= lease/4 && s.managed.machine.MayReply(began)
 }
 
 // doubtful starts the doubt when the lease has just run out, and reports whether there is still

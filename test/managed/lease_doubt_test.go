@@ -240,3 +240,31 @@ func TestWhoWaitsToReadInQuorumModeOutlastsALongCommand(t *testing.T) {
 		[]string{"DEBUG", "SLEEP", fmt.Sprint(2 * shortLease / 1000.0)}, []string{"EXEC"}))
 	expect(t, waiting, "[[s [[1-0 [f v]]]]]")
 }
+
+// duringLongCommand sends a request while a primary executes one that takes longer than its lease, which the operator
+// confirms only when the primary has seen both. before comes ahead of the long command.
+func duringLongCommand(t *testing.T, before, request string) *servertest.Client {
+	t.Helper()
+	const lease = 1200
+	m := newCluster(t, lease).start("demo-1")
+	m.promote(1, 3)
+	busy, client, late := m.Client(t), m.Client(t), m.Client(t)
+	for _, c := range []*servertest.Client{busy, client, late} {
+		c.Must("PONG", "PING")
+	}
+	m.grant(1)
+	busy.Write(fmt.Appendf(nil, "%s\r\nDEBUG SLEEP %v\r\n", before, lease/1000.0))
+	m.until("it is busy", func(st *instance.Status) bool { return st.ReactorStallMillis > 0 })
+	client.Write([]byte(request + "\r\n"))
+	late.Must("PONG", "PING")
+	m.newStatus()
+	m.grant(1)
+	return client
+}
+
+// TestWritesThatArriveDuringALongReadWaitForTheLease: unless a write had come just before the read, they were refused,
+// and their clients disconnected.
+func TestWritesThatArriveDuringALongReadWaitForTheLease(t *testing.T) {
+	t.Parallel() // it sleeps
+	expect(t, duringLongCommand(t, "GET n", "INCR n"), 1)
+}
