@@ -40,6 +40,10 @@ func (s *Server) request(c *conn, args [][]byte, size int) bool {
 		s.enqueue(c, spec, args, size)
 		return true
 	}
+	if (spec.Flags&command.MayReplicate != 0 || c.tx != nil) && s.scriptAwaitsLease(c, spec, args) {
+		s.holdBack(c)
+		return false
+	}
 	if spec.Flags&command.NoAuth != 0 && s.awaitsPassword(c, spec, args) {
 		s.holdBack(c)
 		return false

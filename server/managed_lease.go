@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
@@ -195,4 +196,11 @@ func (s *Server) awaitsLease() bool {
 		return true
 	}
 	return false
+}
+
+// scriptAwaitsLease is awaitsLease for a request that the gates let pass, because nobody knows yet whether it
+// writes: a script without flags, or a transaction with one. Once it runs it cannot wait.
+func (s *Server) scriptAwaitsLease(c *conn, spec *command.Spec, args [][]byte) bool {
+	m := s.managed.machine
+	return m != nil && m.Verdict(s.clock.Mono) == instance.WritesLeaseExpired && s.mayWrite(c, spec, args) && s.awaitsLease()
 }

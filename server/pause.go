@@ -111,6 +111,11 @@ func (s *Server) mustPause(c *conn, spec *command.Spec, args [][]byte) bool {
 		// CLIENT is exempt, so that the client that paused can unpause.
 		return spec.Parent() == nil || spec.Parent().Name != "client"
 	}
+	return s.mayWrite(c, spec, args)
+}
+
+// mayWrite reports whether a request may add to the stream.
+func (s *Server) mayWrite(c *conn, spec *command.Spec, args [][]byte) bool {
 	flags := s.gateFlags(spec, args)
 	if c.tx != nil && spec == s.execCommand {
 		flags |= c.tx.flags

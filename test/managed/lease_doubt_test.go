@@ -268,3 +268,17 @@ func TestWritesThatArriveDuringALongReadWaitForTheLease(t *testing.T) {
 	t.Parallel() // it sleeps
 	expect(t, duringLongCommand(t, "GET n", "INCR n"), 1)
 }
+
+// TestScriptsThatArriveDuringALongCommandWaitForTheLease: one that declares no flags began at once, and was refused its
+// first write.
+func TestScriptsThatArriveDuringALongCommandWaitForTheLease(t *testing.T) {
+	const script = `EVAL "return redis.call('INCR', 'n')" 0`
+	t.Run("alone", func(t *testing.T) {
+		t.Parallel() // they sleep
+		expect(t, duringLongCommand(t, "INCR n", script), 2)
+	})
+	t.Run("in a transaction", func(t *testing.T) {
+		t.Parallel()
+		expect(t, duringLongCommand(t, "INCR n", "MULTI\r\n"+script+"\r\nEXEC"), "OK", "QUEUED", "[2]")
+	})
+}
