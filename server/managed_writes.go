@@ -44,10 +44,14 @@ func (s *Server) managedRefusal() command.ReplyError {
 }
 
 // leaseTime is the moment for which a command needs the lease. A slow script moves the clock, but all
-// commands of a transaction count as of its beginning: it must not fail half-way.
+// commands of a transaction or a script count as of its beginning: it must not fail half-way.
 func (s *Server) leaseTime() time.Duration {
-	if c := s.executing.client; c != nil && c.tx != nil && c.tx.gated != 0 {
+	c := s.executing.client
+	if c != nil && c.tx != nil && c.tx.gated != 0 {
 		return c.tx.gated
+	}
+	if run := s.scripts.run; run != nil && run.c == c {
+		return run.gated
 	}
 	return s.clock.Mono
 }

@@ -45,8 +45,9 @@ type scriptRun struct {
 	killed    bool
 	slow      bool // it has taken longer than busy-reply-threshold
 	started   time.Duration
-	now       int64 // for all its commands, Unix milliseconds
-	effects   int   // where its effects go: script.Replicate...
+	gated     time.Duration // clock.Mono when it passed the gates
+	now       int64         // for all its commands, Unix milliseconds
+	effects   int           // where its effects go: script.Replicate...
 }
 
 const (
@@ -145,7 +146,7 @@ func (s *Server) mayRun(c *conn, flags script.Flags, plain, readOnly bool) comma
 // begin prepares a run; the caller must call end after it.
 func (sc *scripting) begin(call *command.Call, name string, flags script.Flags, plain, readOnly bool) {
 	s, c := sc.server, session(call)
-	sc.current = scriptRun{c: c, name: name, command: call.Args, started: s.beginNow(), now: call.Now, effects: script.ReplicateAll,
+	sc.current = scriptRun{c: c, name: name, command: call.Args, started: s.beginNow(), gated: s.clock.Mono, now: call.Now, effects: script.ReplicateAll,
 		readOnly: readOnly || !plain && flags&script.NoWrites != 0, allowOOM: !plain && flags&script.AllowOOM != 0}
 	sc.run = &sc.current
 	sc.run.overOOM = s.executing.outOfMemory && !c.has(flagPrimary) // a stream has not passed that gate

@@ -282,3 +282,16 @@ func TestScriptsThatArriveDuringALongCommandWaitForTheLease(t *testing.T) {
 		expect(t, duringLongCommand(t, "INCR n", "MULTI\r\n"+script+"\r\nEXEC"), "OK", "QUEUED", "[2]")
 	})
 }
+
+// TestASlowScriptIsNotRefusedHalfWay: the server looks at the clock while it serves others. A script that had only read
+// until then was refused its write, however often it was sent.
+func TestASlowScriptIsNotRefusedHalfWay(t *testing.T) {
+	primary, _ := busyPair(t)
+	client := primary.Client(t)
+	client.Must("OK", "CONFIG", "SET", "busy-reply-threshold", "1")
+	const script = `
+		while not redis.call('INFO', 'lockstep'):find('lockstep_writes:LeaseExpired') do end
+		for i = 1, 1e7 do end
+		return redis.call('INCR', 'n')`
+	client.Must("1", "EVAL", script, "0")
+}
