@@ -31,7 +31,8 @@ type quorum struct {
 
 	refs    []command.KeyRef // reused
 	waiting []*conn
-	movedAt time.Duration // when held last grew, the first reply began to wait, or a long command ended
+	movedAt time.Duration // when held last grew, the first reply began to wait, or the replicas were excused
+	excused bool          // a long command has begun this wait anew
 	stuck   bool          // movedAt is too long ago: new writes are refused
 }
 
@@ -205,7 +206,7 @@ func (s *Server) awaitsQuorum(c *conn) bool {
 	}
 	if !c.has(flagAwaitsQuorum) {
 		if len(q.waiting) == 0 {
-			q.movedAt = s.clock.Mono
+			q.movedAt, q.excused = s.clock.Mono, false
 		}
 		c.flags |= flagAwaitsQuorum
 		q.waiting = append(q.waiting, c)
@@ -225,14 +226,16 @@ func (s *Server) settleQuorum() {
 		s.giveUpWaiting()
 		return
 	}
-	if s.clock.Mono-s.reactor.TurnBegan() >= s.repl.Lease() {
-		q.movedAt = s.clock.Mono // during a long command it is the server that does not listen
+	if now, lease := s.clock.Mono, s.repl.Lease(); now-s.reactor.TurnBegan() >= lease && now-q.movedAt >= quorumPatience*lease && !q.excused {
+		// During a long command it is the server that does not listen. That excuses the replicas only once: the
+		// server reads between two such commands, and a series of them must not keep clients waiting for ever.
+		q.movedAt, q.excused = now, true
 	}
 	held := s.repl.Held()
 	if held == q.held {
 		return
 	}
-	q.held, q.movedAt = held, s.clock.Mono
+	q.held, q.movedAt, q.excused = held, s.clock.Mono, false
 	if q.stuck && held >= q.newest {
 		q.stuck = false
 		s.log.Noticef("Enough replicas acknowledge writes again")

@@ -314,6 +314,31 @@ func TestALongCommandIsNoSilenceOfReplicas(t *testing.T) {
 	expect(t, writer, "OK")
 }
 
+// TestLongCommandsDoNotHideSilentReplicas: each one began the wait for the replicas anew, so clients waited and the
+// status was silent for as long as such commands came.
+func TestLongCommandsDoNotHideSilentReplicas(t *testing.T) {
+	t.Parallel() // it sleeps
+	c := newCluster(t, shortLease)
+	primary, replica := c.start("demo-1"), c.startProcess("demo-2")
+	primary.promoteSync(1, 1, 1, replica) // the only member needs no lease
+	replica.follow(1, primary)
+	writer, busy := primary.Client(t), primary.Client(t)
+	replica.connected()
+	replica.freeze()
+	writer.Send("SET", "key", "value")
+	primary.awaitWaiting(1)
+	for range 2 {
+		busy.Must("OK", "DEBUG", "SLEEP", fmt.Sprint(4*shortLease/1000.0))
+		busy.Must("PONG", "PING") // the timers that were due have run
+	}
+	if st := primary.newStatus(); st.Sync == nil || !st.Sync.Stuck {
+		t.Errorf("the status says %+v", st.Sync)
+	}
+	if rest := writer.AwaitClose(); rest != "" {
+		t.Errorf("the client was told %q", rest)
+	}
+}
+
 // TestAPrimaryThatMayBeReplacedAnswersNoReads: in quorum mode a client never reads old data
 // after new.
 func TestAPrimaryThatMayBeReplacedAnswersNoReads(t *testing.T) {
