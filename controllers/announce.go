@@ -140,7 +140,7 @@ func (p *pass) announceMembers() {
 			if st.TailBytes > written {
 				written, kept = st.TailBytes, fmt.Sprintf("only the last %d", st.SavedTail.Bytes)
 			}
-			p.warnOf(m.Name, "TailSaved", "Follow", "%s had written %d bytes that its new primary does not have: %s are kept in its data directory, in %s",
+			p.warnOf(m.Name, "TailSaved", "Follow", "%s had written %d bytes that its new primary may lack: %s are kept in its data directory, in %s",
 				m.Name, written, kept, st.SavedTail.File)
 		}
 		if known && now.boot == before.boot && now.fullSyncs > before.fullSyncs && m.View.Followed != nil && before.fullSyncs > 0 && !before.announced {

@@ -136,7 +136,7 @@ func TestASavedTailIsReportedOnceByAllOperators(t *testing.T) {
 	if n := len(recorder.Events); n != 1 {
 		t.Errorf("%d events, want 1", n)
 	}
-	if e := <-recorder.Events; !strings.Contains(e, "demo-2 had written 7 bytes") {
+	if e := <-recorder.Events; !strings.Contains(e, "demo-2 had written 7 bytes that its new primary may lack") {
 		t.Errorf("event %q", e)
 	}
 }

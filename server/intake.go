@@ -129,7 +129,7 @@ func (in *intake) takeName(tail *link.Tail, then func(error)) {
 	}
 	if tail != nil && (tail.Bytes != nil || tail.OnDisk) {
 		s.repl.savedTail = savedTail{tailName(tail, "resp"), tail.Through - tail.From + 1}
-		s.log.Warningf("Saved %d bytes that this instance had written and its new primary has not, as %s", s.repl.savedTail.bytes, s.repl.savedTail.file)
+		s.log.Warningf("Saved %d bytes that this instance had written and its new primary may lack, as %s", s.repl.savedTail.bytes, s.repl.savedTail.file)
 	}
 	if in.base = s.aof.log != nil && s.appendOnly(); in.base {
 		then(nil)
@@ -146,14 +146,14 @@ func (in *intake) takeName(tail *link.Tail, then func(error)) {
 	s.onDataFiles(func() (err error) {
 		if tail != nil && tail.Bytes == nil {
 			if kept, err = keepDivergedSnapshot(tail, in.file.Path()); err != nil {
-				s.log.Warningf("The snapshot with %d bytes that the new primary has not cannot be kept: %v", tail.Through-tail.From+1, err)
+				s.log.Warningf("The snapshot with %d bytes that the new primary may lack cannot be kept: %v", tail.Through-tail.From+1, err)
 			}
 		}
 		return in.file.TakeName()
 	}, func(err error) {
 		if kept.file != "" {
 			s.repl.savedTail = kept
-			s.log.Warningf("Kept the snapshot with %d bytes that the new primary has not, as %s", kept.bytes, kept.file)
+			s.log.Warningf("Kept the snapshot with %d bytes that the new primary may lack, as %s", kept.bytes, kept.file)
 		}
 		if err == nil && in.gone {
 			s.saving.scheduled = true // the data file has the primary's data, and this server still its own
