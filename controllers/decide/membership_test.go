@@ -3,6 +3,9 @@ package decide
 import (
 	"slices"
 	"testing"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
 // Only an acting primary lets a voter go, and without that voter there may never be one.
@@ -99,6 +102,47 @@ func TestAPodInBackOffIsKeptWhileItsSuccessorWouldNotStart(t *testing.T) {
 		neverStarted(&o.Members[1], "ImagePullBackOff", "")
 		tt.change(&o)
 		if d := Decide(c, o, testNow).DeletePod; (d == nil) != (tt.want == "") || d != nil && d.Reason != tt.want {
+			t.Errorf("%s: it deletes %v", tt.name, d)
+		}
+	}
+}
+
+// TestAnInstanceThatHasToRunIsRepairedAlthoughTheSpecDoesNotAskForIt: it got its pod from a spec with a mistake, kept
+// it after the correction, and the cluster waited for it for ever.
+func TestAnInstanceThatHasToRunIsRepairedAlthoughTheSpecDoesNotAskForIt(t *testing.T) {
+	noImage := func(m *Member) { neverStarted(m, "ImagePullBackOff", "") }
+	leftBehind := func(c *v1alpha1.LockstepCluster, o *Observation) {
+		c.Status = v1alpha1.LockstepClusterStatus{}
+		for i := range o.Members {
+			o.Members[i].Voter = false
+		}
+	}
+	noPrimary := func(_ *v1alpha1.LockstepCluster, o *Observation) { lost(o) }
+	for _, tt := range []struct {
+		name     string
+		cluster  func(*v1alpha1.LockstepCluster, *Observation)
+		third    func(*Member)
+		replaced bool
+	}{
+		{"an earlier cluster has left its volume, and its image is wrong", leftBehind, noImage, true},
+		{"or its configuration", leftBehind, crashLooping, true},
+		{"or the operator cannot reach it", leftBehind, func(m *Member) { m.View = View{} }, true},
+		{"an election waits for it, and its image is wrong", noPrimary, noImage, true},
+		{"or its configuration", noPrimary, crashLooping, true},
+		{"not if its data would go with its pod, although the spec asks for one instance", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			c.Spec.Instances, o.Members[1].Wanted = 1, false
+			lost(o)
+		}, func(m *Member) { crashLooping(m); m.Claim = ClaimEphemeral }, false},
+		{"not while it runs", noPrimary, func(*Member) {}, false},
+		{"writes wait for it", func(_ *v1alpha1.LockstepCluster, o *Observation) { silent(&o.Members[1], time.Minute) }, crashLooping, true},
+		{"not if it is about to leave anyway", func(*v1alpha1.LockstepCluster, *Observation) {}, crashLooping, false},
+	} {
+		c, o := quorumCluster()
+		c.Spec.Instances, o.Members[2].Wanted, o.Members[2].Claim = 2, false, ClaimBound
+		outdated(&o, "demo-1", "demo-2")
+		tt.cluster(c, &o)
+		tt.third(&o.Members[2])
+		if d := newSituation(c, o, testNow).podToDelete(); (d != nil) != tt.replaced || d != nil && d.Name != "demo-3" {
 			t.Errorf("%s: it deletes %v", tt.name, d)
 		}
 	}

@@ -26,11 +26,15 @@ func (s situation) nextOutdated() *PodDeletion {
 	if i := slices.IndexFunc(s.obs.Members, s.outdatedBeforeItRan); i >= 0 {
 		return &PodDeletion{s.obs.Members[i].Name, s.obs.Members[i].Pod.UID, DeleteOutdated}
 	}
-	var outdated, updated []Member
+	// needed are outdated as well, and have to run although the spec does not ask for them. They are only repaired.
+	var outdated, updated, needed []Member
 	oneLingers := false
 	for _, m := range s.obs.Members {
 		switch {
 		case !m.Wanted:
+			if s.hasToRun(m) && m.Pod.Outdated && !m.Pod.Deleting {
+				needed = append(needed, m)
+			}
 		case lingers(m):
 			oneLingers = true
 		case m.Pod.Deleting || s.ready(m) && leaving(m) || m.Pod.State == PodMissing || m.Pod.State == PodUnknown:
@@ -41,14 +45,14 @@ func (s situation) nextOutdated() *PodDeletion {
 			updated = append(updated, m)
 		}
 	}
-	for _, m := range outdated {
+	for _, m := range slices.Concat(outdated, needed) {
 		if s.mayRepair(m) && !s.specFailsFor(m) {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteOutdated}
 		}
 	}
 	notReady := func(m Member) bool { return !s.ready(m) }
 	if oneLingers || s.status.Failover != nil || slices.ContainsFunc(updated, notReady) {
-		return s.outdatedWithoutPrimary(outdated)
+		return s.outdatedWithoutPrimary(slices.Concat(outdated, needed))
 	}
 	return s.nextInTurn(outdated)
 }
@@ -56,7 +60,7 @@ func (s situation) nextOutdated() *PodDeletion {
 // outdatedBeforeItRan reports whether an outdated pod is stuck before its first container has run. It waits for no
 // other pod: nothing is lost with it, and an election may lack only this instance.
 func (s situation) outdatedBeforeItRan(m Member) bool {
-	return m.Wanted && m.Pod.Outdated && !m.Pod.Deleting && m.Pod.State == PodPending && s.stuck(m)
+	return s.hasToRun(m) && m.Pod.Outdated && !m.Pod.Deleting && m.Pod.State == PodPending && s.stuck(m)
 }
 
 // lingers reports whether a deleted pod stays for as long as its node is silent, which may be for ever.
@@ -172,7 +176,7 @@ func (s situation) up(m Member) bool {
 // it, and its volume stays. Without a volume the pod holds the data, which may be the only copy while no
 // primary acts.
 func (s situation) mayRepair(m Member) bool {
-	return m.Pod.State == PodPending || s.stuck(m) && (m.Claim != ClaimEphemeral || s.acting() || s.alone()) || s.aloneOutOfReach(m)
+	return m.Pod.State == PodPending || s.stuck(m) && (m.Claim != ClaimEphemeral || s.acting() || m.Wanted && s.alone()) || s.aloneOutOfReach(m)
 }
 
 // aloneOutOfReach reports whether the only instance has no role, and gets none because the operator cannot reach it.
@@ -180,7 +184,7 @@ func (s situation) mayRepair(m Member) bool {
 // pod, the next one would get no role. So is one that may only be busy: a slow command also fails the kubelet's probe.
 func (s situation) aloneOutOfReach(m Member) bool {
 	longUnready := !m.Pod.Ready && !m.Pod.NotReadySince.IsZero() && s.now.Sub(m.Pod.NotReadySince) > s.busy
-	return s.alone() && m.Claim.HasVolume() && longUnready && !m.Pod.NodeLost && !m.View.Heard(s.now, s.silence) && s.listenedTo(m)
+	return m.Wanted && s.alone() && m.Claim.HasVolume() && longUnready && !m.Pod.NodeLost && !m.View.Heard(s.now, s.silence) && s.listenedTo(m)
 }
 
 // listenedTo reports whether the operator has listened to an instance for long enough.
