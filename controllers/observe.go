@@ -268,6 +268,9 @@ func claimState(c *v1alpha1.LockstepCluster, instance string, known knownClaim) 
 		if !hadPrimary && desired.MadeFor(c, claim) && !desired.BeginsWithCopy(c, instance) {
 			return decide.ClaimNew
 		}
+		if claim.DeletionTimestamp != nil {
+			return decide.ClaimDeleted
+		}
 		return decide.ClaimBound
 	case !desired.BeginsEmpty(claim), desired.BeginsWithCopy(c, instance):
 		return decide.ClaimPrepared

@@ -1,10 +1,13 @@
 package controllers
 
 import (
+	"strings"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -178,5 +181,57 @@ func TestAPodThatCannotCopyIsReplacedWhenTheSpecIsCorrected(t *testing.T) {
 		if err != nil || got.Outdated != tt.outdated || got.Upgrade {
 			t.Errorf("%s: the pod is %+v (%v)", tt.name, got, err)
 		}
+	}
+}
+
+// TestAPodThatHoldsADeletedClaimMayHoldTheLastCopy: Kubernetes removes such a claim as soon as its pod is gone. The
+// operator replaced the pod as if the volume stayed, and said until then that all was well with the storage.
+func TestAPodThatHoldsADeletedClaimMayHoldTheLastCopy(t *testing.T) {
+	allCrash := func(o *decide.Observation) {
+		for i := range o.Members {
+			m := &o.Members[i]
+			m.Pod.Trouble, m.Pod.CrashLoops, m.View = "CrashLoopBackOff", true, decide.View{ConfirmedAt: testNow}
+		}
+	}
+	for _, tt := range []struct {
+		name      string
+		instances int32
+		change    func(*decide.Observation)
+		kept      bool
+	}{
+		{"it is in back-off, and there is no primary", 3, func(o *decide.Observation) { allCrash(o); o.Members[1].Pod.BackedOff = true }, true},
+		{"it is outdated and crashes, and there is no primary", 3, func(o *decide.Observation) { allCrash(o); outdatePods(o) }, true},
+		{"it is outdated, and the only instance", 1, outdatePods, true},
+		{"it is outdated, and a replica of a primary that acts", 3, outdatePods, false},
+	} {
+		for _, deleted := range []bool{false, true} {
+			c, obs := wellCluster()
+			c.Spec.Instances, c.Status.Voters, obs.Members = tt.instances, c.Status.Voters[:tt.instances], obs.Members[:tt.instances]
+			for i, m := range obs.Members {
+				claim := desired.Claim(c, m.Name)
+				claim.Status.Phase = corev1.ClaimBound
+				if deleted {
+					claim.DeletionTimestamp = &metav1.Time{Time: testNow}
+				}
+				obs.Members[i].Claim = claimState(c, m.Name, knownClaim{claim: claim})
+			}
+			tt.change(&obs)
+			d := decide.Decide(c, obs, testNow)
+			if (d.DeletePod == nil) != (deleted && tt.kept) {
+				t.Errorf("%s; its claim was deleted: %t; the operator deletes %v", tt.name, deleted, d.DeletePod)
+			}
+			decide.SetConditions(c, obs, d, nil, testNow)
+			for _, kind := range []string{v1alpha1.ConditionStorageReady, v1alpha1.ConditionStalled} {
+				if said := meta.FindStatusCondition(c.Status.Conditions, kind).Message; strings.Contains(said, "demo-1-data was deleted") != deleted {
+					t.Errorf("%s; its claim was deleted: %t; %s says: %s", tt.name, deleted, kind, said)
+				}
+			}
+		}
+	}
+}
+
+func outdatePods(o *decide.Observation) {
+	for i := range o.Members {
+		o.Members[i].Pod.Outdated = true
 	}
 }

@@ -146,6 +146,7 @@ const (
 	// StorageReady
 	ReasonVolumesBound      = "VolumesBound"
 	ReasonVolumesPending    = "VolumesPending"
+	ReasonVolumesDeleted    = "VolumesDeleted"
 	ReasonVolumesFailing    = "VolumesFailing"
 	ReasonVolumesTooSmall   = "VolumesTooSmall"
 	ReasonVolumesCannotGrow = "VolumesCannotGrow" // as long as it stands, spec.storage.size may shrink

@@ -319,6 +319,9 @@ func (s situation) storageReady(problems []Problem) metav1.Condition {
 			return condition(kind, false, one.Reason, "%s", one.Message)
 		}
 	}
+	if deleted := s.deletedClaims(); len(deleted) > 0 {
+		return condition(kind, false, v1alpha1.ReasonVolumesDeleted, "%s", strings.Join(deleted, "; "))
+	}
 	var pending []string
 	for _, m := range s.obs.Members {
 		if m.Wanted && !m.Claim.HasVolume() {
@@ -335,6 +338,18 @@ func (s situation) storageReady(problems []Problem) metav1.Condition {
 		return condition(kind, false, v1alpha1.ReasonVolumesTooSmall, "%s", strings.Join(small, "; "))
 	}
 	return condition(kind, true, v1alpha1.ReasonVolumesBound, "every instance has its volume")
+}
+
+// deletedClaims describes each volume claim that was deleted, and that only its pod still holds.
+func (s situation) deletedClaims() []string {
+	var deleted []string
+	for _, m := range s.obs.Members {
+		if m.Wanted && m.Claim == ClaimDeleted && m.Pod.State == PodRunning && !m.Pod.Deleting {
+			deleted = append(deleted, fmt.Sprintf("the volume claim %s was deleted, and goes with the pod %s: delete that pod when the data is elsewhere, or not needed",
+				desired.ClaimName(m.Name), m.Name))
+		}
+	}
+	return deleted
 }
 
 // ephemeralStorageReady warns before the kubelet evicts pods for their snapshots. An instance
@@ -427,6 +442,9 @@ func (s situation) mostUrgentFirst(d Decision, problems []Problem) []Problem {
 	all = append(all, problems...)
 	for _, kept := range s.unwiped() {
 		all = append(all, Problem{v1alpha1.ReasonHoldsData, kept})
+	}
+	for _, deleted := range s.deletedClaims() {
+		all = append(all, Problem{v1alpha1.ReasonVolumesDeleted, deleted})
 	}
 	for _, failing := range s.failingDisks() {
 		all = append(all, Problem{v1alpha1.ReasonVolumesFailing, failing})

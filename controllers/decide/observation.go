@@ -149,6 +149,7 @@ const (
 	ClaimNew       ClaimState = "New"       // there is a volume, made for this cluster, which has had no primary yet
 	ClaimPrepared  ClaimState = "Prepared"  // it has no volume yet, and gets one that may hold data, as when a backup is restored
 	ClaimBound     ClaimState = "Bound"     // there is a volume; only the instance knows what is on it
+	ClaimDeleted   ClaimState = "Deleted"   // the same, but Kubernetes removes it as soon as no pod uses it
 	ClaimLost      ClaimState = "Lost"      // its volume is gone
 )
 

@@ -98,7 +98,7 @@ func (s situation) nextInTurn(outdated []Member) *PodDeletion {
 		return nil
 	}
 	for _, m := range outdated {
-		if m.Name != s.status.Primary && len(s.awaitedInsteadOf(m)) == 0 || s.alone() {
+		if m.Name != s.status.Primary && len(s.awaitedInsteadOf(m)) == 0 || s.alone() && m.Claim != ClaimDeleted {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteOutdated}
 		}
 	}
@@ -173,10 +173,16 @@ func (s situation) up(m Member) bool {
 // mayRepair reports whether to replace the pod of an outdated instance out of turn. That is so for one in
 // which no container has run yet: it may be waiting for something that the spec does not ask for any more,
 // such as a secret to mount. It is also so for one whose server does not start: no running server is lost with
-// it, and its volume stays. Without a volume the pod holds the data, which may be the only copy while no
-// primary acts.
+// it, and its volume stays.
 func (s situation) mayRepair(m Member) bool {
-	return m.Pod.State == PodPending || s.stuck(m) && (m.Claim != ClaimEphemeral || s.acting() || m.Wanted && s.alone()) || s.aloneOutOfReach(m)
+	return m.Pod.State == PodPending || s.stuck(m) && !s.mayHoldLastCopy(m) || s.aloneOutOfReach(m)
+}
+
+// mayHoldLastCopy reports whether data that is nowhere else could go with the pod of an instance that is stuck. Whoever
+// gives a cluster of one ephemeral storage has accepted that, but a claim may have been deleted by mistake.
+func (s situation) mayHoldLastCopy(m Member) bool {
+	accepted := m.Wanted && s.alone()
+	return !s.acting() && (m.Claim == ClaimDeleted || m.Claim == ClaimEphemeral && !accepted)
 }
 
 // aloneOutOfReach reports whether the only instance has no role, and gets none because the operator cannot reach it.
