@@ -241,7 +241,10 @@ func (h hookedClient) Apply(ctx context.Context, o runtime.ApplyConfiguration, o
 }
 
 func (h hookedClient) Create(ctx context.Context, o client.Object, opts ...client.CreateOption) error {
-	if err := h.before(fmt.Sprintf("create %T", o)); err != nil {
+	if err := h.before(fmt.Sprintf("create %T", o)); errors.Is(err, errNoAnswer) {
+		<-ctx.Done()
+		return ctx.Err()
+	} else if err != nil {
 		return err
 	}
 	return h.Client.Create(ctx, o, opts...)

@@ -9,9 +9,9 @@ import (
 )
 
 // upkeeps are the running requests that a failover need not wait for: they apply objects that are
-// mostly correct already. A webhook that hangs, perhaps because it ran on the lost node, can
-// block them for minutes, and with them the workers that every cluster's failover needs. So the
-// loss of a primary interrupts them all, and the operator repeats them afterwards.
+// mostly correct already, and make, label and delete pods. A webhook that hangs, perhaps because it
+// ran on the lost node, can block them for minutes, and with them the workers that every cluster's failover
+// needs. So the loss of a primary interrupts them all, and the operator repeats them afterwards.
 //
 // A lost node may have held the primaries of many clusters. Their failovers then wait for the API
 // server, so upkeep of other clusters does not begin until they are done.

@@ -592,24 +592,36 @@ func TestWritersAreLedFromOnePrimaryToTheNextInOneWrite(t *testing.T) {
 }
 
 func TestAWebhookThatHangsDoesNotDelayAFailover(t *testing.T) {
-	s := newScene(t)
-	s.create("demo", v1alpha1.LockstepClusterSpec{})
-	s.ready()
-	s.operator.stop()
-	var hangs atomic.Bool
-	s.operator = s.startOperator(func(what string) error {
-		if what == "apply ConfigMap" {
-			hangs.Store(true)
-			return errNoAnswer
-		}
-		return nil
-	})
-	s.inTouch(s.operator, 3)
-	s.eventually("the operator waits for the webhook", func() (bool, string) { return hangs.Load(), "" })
-	s.kill("demo-1")
-	s.eventuallyCluster("another primary", func(c *v1alpha1.LockstepCluster) bool {
-		return c.Status.Failover == nil && c.Status.Primary != "" && c.Status.Primary != "demo-1"
-	})
+	for _, tt := range []struct {
+		name, request string
+		cause         func(*v1alpha1.LockstepClusterSpec)
+	}{
+		{"on an object that pods need", "apply ConfigMap", func(*v1alpha1.LockstepClusterSpec) {}},
+		{"on a new pod", "create *v1.Pod", func(spec *v1alpha1.LockstepClusterSpec) { spec.Instances = 4 }},
+		{"on the dry run of a pod", "create *v1.Pod", func(spec *v1alpha1.LockstepClusterSpec) { spec.Image = "localhost/lockstep:next" }},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newScene(t)
+			s.create("demo", v1alpha1.LockstepClusterSpec{})
+			s.ready()
+			s.operator.stop()
+			var hangs atomic.Bool
+			s.operator = s.startOperator(func(what string) error {
+				if what == tt.request {
+					hangs.Store(true)
+					return errNoAnswer
+				}
+				return nil
+			})
+			s.inTouch(s.operator, 3)
+			s.edit(tt.cause)
+			s.eventually("the operator waits for the webhook", func() (bool, string) { return hangs.Load(), "" })
+			s.kill("demo-1")
+			s.eventuallyCluster("another primary", func(c *v1alpha1.LockstepCluster) bool {
+				return c.Status.Failover == nil && c.Status.Primary != "" && c.Status.Primary != "demo-1"
+			})
+		})
+	}
 }
 
 func TestAClusterBelongsToOneInstallationUntilThatIsGone(t *testing.T) {

@@ -84,19 +84,24 @@ func (p *pass) run(ctx context.Context) error {
 		return errors.Join(settled, commanded)
 	}
 	commanded = errors.Join(commanded, p.syncRoutes(ctx))
-	interrupted, ensured := p.upkeeps.run(ctx, p.ensureObjects)
+	interrupted, kept := p.upkeeps.run(ctx, p.keepUp)
 	if interrupted || p.primaryLost() {
 		p.interrupted = true
 		return errors.Join(settled, commanded)
 	}
-	p.spreadUsers(ctx)
-	err := errors.Join(settled, commanded, ensured, p.changePods(ctx), p.labelRoles(ctx), p.notePresentSpec(ctx))
+	err := errors.Join(settled, commanded, kept)
 	p.noteFailure(err)
-	if p.interrupted || p.primaryLost() {
-		p.interrupted = true
-		return err
-	}
 	return errors.Join(err, p.report(ctx))
+}
+
+// keepUp looks after objects, users and pods. A failover may interrupt all of it: most webhooks are about pods.
+func (p *pass) keepUp(ctx context.Context) error {
+	ensured := p.ensureObjects(ctx)
+	if ctx.Err() != nil || p.primaryLost() {
+		return ensured
+	}
+	p.spreadUsers(ctx)
+	return errors.Join(ensured, p.changePods(ctx), p.labelRoles(ctx), p.notePresentSpec(ctx))
 }
 
 // primaryLost reports whether the stream of the cluster's primary has ended since this pass last looked. On a busy

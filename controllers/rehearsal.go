@@ -18,14 +18,8 @@ import (
 // place of an instance's present one. Without asking first, the operator would learn of a mistake in the
 // spec only when it had deleted a healthy pod.
 func (p *pass) rehearsePod(ctx context.Context, name string) (accepted bool, err error) {
-	// A failover does not wait for this: the request may hang in a webhook that was on the lost node.
-	interrupted, err := p.upkeeps.run(ctx, func(ctx context.Context) error {
-		return p.Client.Create(ctx, desired.Pod(p.c, name, desired.PodInputs{DefaultImage: p.Image}), client.DryRunAll)
-	})
+	err = p.Client.Create(ctx, desired.Pod(p.c, name, desired.PodInputs{DefaultImage: p.Image}), client.DryRunAll)
 	switch {
-	case interrupted:
-		p.interrupted = true
-		return false, nil
 	case err == nil, exceedsQuota(err), apierrors.IsAlreadyExists(err):
 		// The present pod gives up its share of the quota and its name. The API server looks at
 		// these two last, so it has found nothing else.

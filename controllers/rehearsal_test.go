@@ -1,11 +1,9 @@
 package controllers
 
 import (
-	"context"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -14,8 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/client/fake"
-	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
@@ -95,19 +91,5 @@ func TestARefusalReadsTheSameWhateverTheOrderOfItsCauses(t *testing.T) {
 	}
 	if one, other := words(a, b), words(b, a); one != other || !strings.Contains(one, `"b b"`) {
 		t.Errorf("once %q, and once %q", one, other)
-	}
-}
-
-func TestAFailoverDoesNotWaitForADryRun(t *testing.T) {
-	c, _ := wellCluster()
-	p := &pass{Reconciler: &Reconciler{}, c: c}
-	p.Client = fake.NewClientBuilder().WithScheme(testScheme()).WithInterceptorFuncs(interceptor.Funcs{
-		Create: func(ctx context.Context, _ client.WithWatch, _ client.Object, _ ...client.CreateOption) error {
-			p.upkeeps.interrupt(p.key, time.Now())
-			return ctx.Err()
-		},
-	}).Build()
-	if accepted, err := p.rehearsePod(t.Context(), "demo-1"); accepted || err != nil || !p.interrupted {
-		t.Errorf("accepted: %t, interrupted: %t, %v", accepted, p.interrupted, err)
 	}
 }
