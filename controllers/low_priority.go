@@ -16,10 +16,9 @@ import (
 // A lost node may have held the primaries of many clusters. Their failovers then wait for the API
 // server, so upkeep of other clusters does not begin until they are done.
 type upkeeps struct {
-	mu        sync.Mutex // guards what follows
-	next      int
-	cancel    map[int]context.CancelFunc
-	failovers map[types.NamespacedName]time.Time // under way, by when they began
+	mu        sync.Mutex                                  // guards what follows
+	cancel    map[types.NamespacedName]context.CancelFunc // a cluster has one reconcile at a time
+	failovers map[types.NamespacedName]time.Time          // under way, by when they began
 	// interrupted is when a cluster has last interrupted the others.
 	interrupted map[types.NamespacedName]time.Time
 }
@@ -68,22 +67,20 @@ func (u *upkeeps) giveWay(cluster types.NamespacedName, now time.Time) bool {
 	return false
 }
 
-// run does the work, and reports whether it was interrupted.
-func (u *upkeeps) run(ctx context.Context, work func(context.Context) error) (interrupted bool, err error) {
+// run does the work for a cluster, and reports whether it was interrupted.
+func (u *upkeeps) run(ctx context.Context, cluster types.NamespacedName, work func(context.Context) error) (interrupted bool, err error) {
 	inner, cancel := context.WithCancel(ctx)
 	defer cancel()
 	u.mu.Lock()
-	id := u.next
-	u.next++
 	if u.cancel == nil {
-		u.cancel = map[int]context.CancelFunc{}
+		u.cancel = map[types.NamespacedName]context.CancelFunc{}
 	}
-	u.cancel[id] = cancel
+	u.cancel[cluster] = cancel
 	u.mu.Unlock()
 	defer func() {
 		u.mu.Lock()
 		defer u.mu.Unlock()
-		delete(u.cancel, id)
+		delete(u.cancel, cluster)
 	}()
 	err = work(inner)
 	return inner.Err() != nil && ctx.Err() == nil, err
@@ -93,6 +90,9 @@ func (u *upkeeps) run(ctx context.Context, work func(context.Context) error) (in
 func (u *upkeeps) interrupt(cluster types.NamespacedName, now time.Time) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
+	if cancel := u.cancel[cluster]; cancel != nil {
+		cancel() // its own, however often: no other worker can take the cluster meanwhile
+	}
 	if last, before := u.interrupted[cluster]; before && now.Sub(last) < interruptedOnceIn {
 		return
 	}

@@ -38,7 +38,7 @@ func TestAPrimaryThatCrashesAgainAndAgainLetsTheUpkeepOfOthersBeDone(t *testing.
 	one, other := types.NamespacedName{Name: "one"}, types.NamespacedName{Name: "other"}
 	check := func(what string, lost types.NamespacedName, now time.Time, want bool) {
 		t.Helper()
-		got, err := u.run(t.Context(), func(ctx context.Context) error {
+		got, err := u.run(t.Context(), types.NamespacedName{Name: "third"}, func(ctx context.Context) error {
 			u.interrupt(lost, now)
 			return ctx.Err()
 		})

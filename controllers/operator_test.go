@@ -624,6 +624,30 @@ func TestAWebhookThatHangsDoesNotDelayAFailover(t *testing.T) {
 	}
 }
 
+// TestAWebhookThatHangsDoesNotDelayASecondFailover: within a minute of the first, it did not interrupt even its own cluster's request.
+func TestAWebhookThatHangsDoesNotDelayASecondFailover(t *testing.T) {
+	s := newScene(t)
+	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 5})
+	s.ready()
+	s.operator.stop()
+	var hangs atomic.Bool
+	s.operator = s.startOperator(func(what string) error {
+		if what == "apply ConfigMap" {
+			hangs.Store(true)
+			return errNoAnswer
+		}
+		return nil
+	})
+	s.inTouch(s.operator, 5)
+	for primary, lost := "demo-1", 0; lost < 2; lost++ {
+		s.eventually("the operator waits for the webhook", func() (bool, string) { return hangs.Swap(false), "" })
+		s.kill(primary)
+		primary = s.eventuallyCluster("another primary than "+primary, func(c *v1alpha1.LockstepCluster) bool {
+			return c.Status.Failover == nil && c.Status.Primary != "" && c.Status.Primary != primary
+		}).Status.Primary
+	}
+}
+
 func TestAClusterBelongsToOneInstallationUntilThatIsGone(t *testing.T) {
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})

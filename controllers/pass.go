@@ -84,7 +84,7 @@ func (p *pass) run(ctx context.Context) error {
 		return errors.Join(settled, commanded)
 	}
 	commanded = errors.Join(commanded, p.syncRoutes(ctx))
-	interrupted, kept := p.upkeeps.run(ctx, p.keepUp)
+	interrupted, kept := p.upkeeps.run(ctx, p.key, p.keepUp)
 	if interrupted || p.primaryLost() {
 		p.interrupted = true
 		return errors.Join(settled, commanded)
