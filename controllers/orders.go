@@ -66,7 +66,16 @@ func (p *pass) mayDelete(ctx context.Context, d decide.PodDeletion) (bool, error
 	case !p.configured(), d.Reason == decide.DeleteOutdated && !p.decidedOnPresentUsers():
 		return false, nil
 	}
-	return p.rehearsePod(ctx, d.Name)
+	accepted, err := p.rehearsePod(ctx, d.Name)
+	return accepted && p.stillDue(d), err
+}
+
+// stillDue decides on a deletion again, by what the instances have said since. A webhook may have held the
+// requests in between for many seconds, in which another replica may have been lost.
+func (p *pass) stillDue(d decide.PodDeletion) bool {
+	views := p.Fleet.Views(p.key, uint64(p.c.Status.Epoch))
+	due := decide.PodToDelete(p.c, p.obs.Seeing(views), p.Now())
+	return due != nil && *due == d
 }
 
 // configured reports whether the configuration and the certificates that a new pod mounts have been stored.

@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/tools/events"
@@ -16,9 +17,11 @@ func TestAPodInBackOffStaysUntilItsSuccessorHasAConfiguration(t *testing.T) {
 	for _, stored := range []bool{false, true} {
 		c, obs := wellCluster()
 		pod := desired.Pod(c, "demo-1", desired.PodInputs{})
+		obs.Members[0].Pod.UID, obs.Members[0].Pod.BackedOff = string(pod.UID), true
+		obs.Members[0].View = decide.View{TryingSince: testNow}
 		kube := fake.NewClientBuilder().WithScheme(testScheme()).WithObjects(pod).Build()
 		p := &pass{
-			Reconciler: &Reconciler{Options: Options{Client: kube, Events: events.NewFakeRecorder(1)}},
+			Reconciler: NewReconciler(Options{Client: kube, Events: events.NewFakeRecorder(1), Now: func() time.Time { return testNow }}),
 			c:          c, obs: obs, memory: &memory{applied: map[string]appliedObject{}},
 			decision: decide.Decision{DeletePod: &decide.PodDeletion{Name: pod.Name, UID: string(pod.UID), Reason: decide.DeleteBackedOff}},
 		}

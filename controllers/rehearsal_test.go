@@ -3,6 +3,7 @@ package controllers
 import (
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -91,5 +92,34 @@ func TestARefusalReadsTheSameWhateverTheOrderOfItsCauses(t *testing.T) {
 	}
 	if one, other := words(a, b), words(b, a); one != other || !strings.Contains(one, `"b b"`) {
 		t.Errorf("once %q, and once %q", one, other)
+	}
+}
+
+// TestNoPodIsDeletedWhenAReplicaWasLostDuringTheDryRun: a slow webhook let the update take the last replica.
+func TestNoPodIsDeletedWhenAReplicaWasLostDuringTheDryRun(t *testing.T) {
+	s := newScene(t)
+	s.create("demo", v1alpha1.LockstepClusterSpec{})
+	s.ready()
+	before := s.podUID("demo-2")
+	s.operator.stop()
+	asked, answered := make(chan struct{}), make(chan struct{})
+	ask, answer := sync.OnceFunc(func() { close(asked) }), sync.OnceFunc(func() { close(answered) })
+	defer answer()
+	s.operator = s.startOperator(func(what string) error {
+		if what == "create *v1.Pod" {
+			ask()
+			<-answered
+		}
+		return nil
+	})
+	s.inTouch(s.operator, 3)
+	s.edit(func(spec *v1alpha1.LockstepClusterSpec) { spec.Image = "localhost/lockstep:next" })
+	<-asked
+	s.kill("demo-3")
+	s.inTouch(s.operator, 2)
+	answer()
+	s.eventuallyCondition(v1alpha1.ConditionRollingUpdate, metav1.ConditionTrue, v1alpha1.ReasonUpdateWaiting, "demo-3")
+	if s.podUID("demo-2") != before {
+		t.Error("the last replica was replaced")
 	}
 }

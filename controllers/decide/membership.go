@@ -2,6 +2,9 @@ package decide
 
 import (
 	"slices"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
 // terms returns the terms that the acting primary's lease should have.
@@ -124,6 +127,12 @@ func (s situation) missingPods() []string {
 // of one may depend on it, as may the writes.
 func (s situation) hasToRun(m Member) bool {
 	return m.Wanted || s.epoch == 0 && m.Claim == ClaimBound || m.Voter && (!s.acting() || s.writesNeed(m))
+}
+
+// PodToDelete is Decision.DeletePod even while a step is due. An election that waits has one due every
+// fenceRetry, and may wait for just this repair.
+func PodToDelete(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) *PodDeletion {
+	return newSituation(c, obs, now).podToDelete()
 }
 
 // podToDelete returns one pod at most, so that the effect of a deletion is seen
