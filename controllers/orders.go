@@ -240,11 +240,12 @@ var deletionInWords = map[decide.DeletionReason]string{
 	decide.DeleteBackedOff: "there is no primary, and its server would not be started again for minutes",
 }
 
-// dropAnnotation removes a request of the user from the cluster.
+// dropAnnotation removes a request of the user from the cluster, unless that has changed: the annotation may hold
+// the next request by now, and the rest of the pass would report on a spec that it has not looked at.
 func (p *pass) dropAnnotation(ctx context.Context, name string) error {
 	without := p.c.DeepCopy()
 	delete(without.Annotations, name)
-	if err := p.Client.Patch(ctx, without, client.MergeFrom(p.c)); err != nil {
+	if err := p.Client.Patch(ctx, without, client.MergeFromWithOptions(p.c, client.MergeFromWithOptimisticLock{})); err != nil {
 		return fmt.Errorf("remove annotation %s: %w", name, err)
 	}
 	p.c = without

@@ -5,10 +5,12 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 )
@@ -34,5 +36,25 @@ func TestAPodInBackOffStaysUntilItsSuccessorHasAConfiguration(t *testing.T) {
 		if err := kube.Get(t.Context(), client.ObjectKeyFromObject(pod), &corev1.Pod{}); (err != nil) != stored {
 			t.Errorf("the configuration is stored: %t; looking for the pod: %v", stored, err)
 		}
+	}
+}
+
+// TestARequestThatArrivesWhileTheLastOneIsAnsweredStays: the operator removed it unseen.
+func TestARequestThatArrivesWhileTheLastOneIsAnsweredStays(t *testing.T) {
+	c, obs := wellCluster()
+	c.Annotations = map[string]string{v1alpha1.AnnotationSwitchover: "demo-1"}
+	p := reporting(t, c, obs, nil)
+	next := c.DeepCopy()
+	next.Annotations[v1alpha1.AnnotationSwitchover] = "demo-2"
+	if err := p.Client.Update(t.Context(), next); err != nil {
+		t.Fatal(err)
+	}
+	dropped := p.dropSwitchover(t.Context(), decide.Answer{Done: true})
+	stored := &v1alpha1.LockstepCluster{}
+	if err := p.Live.Get(t.Context(), p.key, stored); err != nil {
+		t.Fatal(err)
+	}
+	if asked := stored.Annotations[v1alpha1.AnnotationSwitchover]; asked != "demo-2" || !apierrors.IsConflict(dropped) {
+		t.Errorf("the annotation is %q, and the answer ends with %v", asked, dropped)
 	}
 }
