@@ -329,8 +329,8 @@ func (p *pass) handover(ctx context.Context, step decide.Step) error {
 		p.memory.yielded = &decide.PlannedMove{Epoch: step.Epoch, Target: step.Target, Reason: step.Reason, Since: step.Since}
 		return nil
 	}
-	failed := &decide.FailedHandover{At: p.Now(), Target: step.Target, Failures: 1, Err: err}
-	if last := p.memory.handover; last != nil && last.Target == step.Target {
+	failed := &decide.FailedHandover{At: p.Now(), Target: step.Target, Reason: step.Reason, Failures: 1, Err: err}
+	if last := p.memory.handover; last != nil && last.Target == step.Target && last.Reason == step.Reason {
 		failed.Failures += last.Failures
 	}
 	p.memory.handover = failed

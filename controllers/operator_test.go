@@ -21,6 +21,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/decide"
 )
 
 func cacheOf(namespace string) cache.Options {
@@ -214,6 +215,34 @@ func TestAnAcceptedLossThatDidNotComeIsForgotten(t *testing.T) {
 	s.eventuallyEvent("LossNotNeeded", "nothing was lost")
 	if value, there := s.get("demo").Annotations[v1alpha1.AnnotationAcceptLoss]; there {
 		t.Errorf("the annotation is still %q", value)
+	}
+}
+
+// TestASwitchoverIsNotRefusedForTheFailuresOfAnEarlierOne: instead of waiting for its target, it was refused at once.
+func TestASwitchoverIsNotRefusedForTheFailuresOfAnEarlierOne(t *testing.T) {
+	for _, earlier := range []v1alpha1.FailoverReason{v1alpha1.FailoverSwitchover, v1alpha1.FailoverRollingUpdate} {
+		c, obs := wellCluster()
+		obs.Members[1].View.Status.Upstream = nil
+		p := reporting(t, c, obs, nil)
+		fail := func(reason v1alpha1.FailoverReason, times int) {
+			for range times {
+				_ = p.handover(t.Context(), decide.Step{Epoch: 1, Reason: reason, Target: "demo-2"})
+			}
+		}
+		answer := func() *decide.Answer {
+			p.obs.Handover = p.memory.handover
+			return decide.Decide(p.c, p.obs, testNow).DropSwitchover
+		}
+		fail(earlier, 5)
+		p.memory.forgetEndedRequests(p.c)
+		p.c.Annotations = map[string]string{v1alpha1.AnnotationSwitchover: "demo-2"}
+		for attempts := range 6 {
+			p.memory.forgetEndedRequests(p.c)
+			if got := answer(); (got != nil) != (attempts == 5) {
+				t.Errorf("after a %s that failed, and %d attempts of its own, the answer is %v", earlier, attempts, got)
+			}
+			fail(v1alpha1.FailoverSwitchover, 1)
+		}
 	}
 }
 

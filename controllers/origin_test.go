@@ -322,3 +322,18 @@ func TestARefusalIsStoredBeforeTheRequestIsRemoved(t *testing.T) {
 		}
 	}
 }
+
+// TestACutoverIsNotRefusedForOneThatWasTakenBack: its failure was kept, and became the answer to the next request.
+func TestACutoverIsNotRefusedForOneThatWasTakenBack(t *testing.T) {
+	for _, asked := range []bool{true, false} {
+		c, _ := wellCluster()
+		c.Spec.Bootstrap = &v1alpha1.BootstrapSpec{ReplicaOf: &v1alpha1.OriginSpec{}}
+		if asked {
+			c.Annotations = map[string]string{v1alpha1.AnnotationCutover: v1alpha1.CutoverStopWriters}
+		}
+		m := &memory{cutover: &decide.FailedCutover{At: testNow, Failures: 1}}
+		if m.forgetEndedRequests(c); (m.cutover != nil) != asked {
+			t.Errorf("it is still asked for: %t; the operator remembers %v", asked, m.cutover)
+		}
+	}
+}

@@ -175,12 +175,26 @@ func (p *pass) look(ctx context.Context) error {
 	}
 	obs.Self.Ending = p.changes.isEnding()
 	p.obs, p.objects = obs, objects
+	p.memory.forgetEndedRequests(p.c)
 	p.obs.Handover, p.obs.Yielded, p.obs.Cutover = p.memory.handover, p.memory.yielded, p.memory.cutover
 	p.obs.Certificates = p.memory.clientCerts.shown
 	p.obs.Users = p.memory.users.Users
 	p.decision = decide.Decide(p.c, p.obs, p.Now())
 	p.upkeeps.noteFailover(p.key, p.decision.Step.Replaces(p.c), p.Now())
 	return p.grantLease(ctx)
+}
+
+// forgetEndedRequests keeps the failures of a switchover or a cutover that was answered or taken back from
+// becoming the answer to the next one.
+func (m *memory) forgetEndedRequests(c *v1alpha1.LockstepCluster) {
+	if f := m.handover; f != nil && f.Reason == v1alpha1.FailoverSwitchover && c.Annotations[v1alpha1.AnnotationSwitchover] != f.Target {
+		f.Failures = 0 // its time stays, because writes must not wait again at once
+	}
+	_, asked := c.Annotations[v1alpha1.AnnotationCutover]
+	// Removing spec.bootstrap asks for a cutover, too.
+	if b := c.Spec.Bootstrap; !asked && b != nil && b.ReplicaOf != nil {
+		m.cutover = nil
+	}
 }
 
 // afterConflict is for a status write that lost against another write, such as a

@@ -157,7 +157,7 @@ func (s situation) answerSwitchover() *Answer {
 		return &Answer{Done: true, Message: name + " is the primary"}
 	case !known || !m.Wanted:
 		return &Answer{Message: fmt.Sprintf("there is no instance %q; the instances are %v", name, s.wanted())}
-	case f != nil && f.Target == name && f.Failures >= handoverAttempts:
+	case f != nil && f.Target == name && f.Reason == v1alpha1.FailoverSwitchover && f.Failures >= handoverAttempts:
 		return &Answer{Message: fmt.Sprintf("%s could not hand over to %s in %d attempts: %v", s.status.Primary, name, f.Failures, f.Err)}
 	}
 	return nil

@@ -65,7 +65,8 @@ type Self struct {
 type FailedHandover struct {
 	At       time.Time
 	Target   string
-	Failures int // in a row
+	Reason   v1alpha1.FailoverReason
+	Failures int // in a row, with this target and for this reason
 	Err      error
 }
 
