@@ -121,6 +121,10 @@ func (p *pass) syncOrigin(ctx context.Context) error {
 // cutover asks the primary to leave the origin. Afterwards its status says that it has, which
 // leads to the election.
 func (p *pass) cutover(ctx context.Context, step decide.Step) error {
+	// Whoever waits for the outcome would take the last refusal for it if the annotation were removed meanwhile.
+	if err := p.storeRemark(ctx, ""); err != nil {
+		return err
+	}
 	primary, _ := p.obs.Member(p.c.Status.Primary)
 	seen := primary.View.Status
 	ctx, cancel := context.WithTimeout(ctx, cutoverDeadline)
@@ -147,12 +151,8 @@ func (p *pass) cutover(ctx context.Context, step decide.Step) error {
 // dropCutover removes the annotation that asked for a cutover, and says why. It stores a refusal
 // first: without the annotation, no later pass would know that an answer is owed.
 func (p *pass) dropCutover(ctx context.Context, answer decide.Answer) error {
-	if decide.MovesIn(&p.c.Status) && p.c.Status.Bootstrap.Remark != answer.Message {
-		next := p.c.DeepCopy()
-		next.Status.Bootstrap.Remark = answer.Message
-		if err := p.store(ctx, next); err != nil {
-			return err
-		}
+	if err := p.storeRemark(ctx, answer.Message); err != nil {
+		return err
 	}
 	if err := p.dropAnnotation(ctx, v1alpha1.AnnotationCutover); err != nil {
 		return err
@@ -164,4 +164,14 @@ func (p *pass) dropCutover(ctx context.Context, answer decide.Answer) error {
 		p.warn("CutoverRefused", "Cutover", "%s", answer.Message)
 	}
 	return nil
+}
+
+// storeRemark stores why the last cutover was refused, while the cluster still moves in.
+func (p *pass) storeRemark(ctx context.Context, remark string) error {
+	if !decide.MovesIn(&p.c.Status) || p.c.Status.Bootstrap.Remark == remark {
+		return nil
+	}
+	next := p.c.DeepCopy()
+	next.Status.Bootstrap.Remark = remark
+	return p.store(ctx, next)
 }

@@ -337,3 +337,21 @@ func TestACutoverIsNotRefusedForOneThatWasTakenBack(t *testing.T) {
 		}
 	}
 }
+
+// TestACutoverBeginsWithoutTheLastRefusal: if somebody removed the annotation meanwhile, kubectl lockstep cutover
+// printed that refusal, while the cluster took the writes over.
+func TestACutoverBeginsWithoutTheLastRefusal(t *testing.T) {
+	c, obs := wellCluster()
+	c.Status.Bootstrap = &v1alpha1.BootstrapStatus{Phase: v1alpha1.BootstrapFollowing, From: "old:6379", Remark: "too slow"}
+	p := reporting(t, c, obs, nil)
+	if err := p.cutover(t.Context(), decide.Step{Kind: decide.StepCutover, Epoch: 1}); err != nil {
+		t.Fatal(err)
+	}
+	stored := &v1alpha1.LockstepCluster{}
+	if err := p.Live.Get(t.Context(), p.key, stored); err != nil {
+		t.Fatal(err)
+	}
+	if remark := stored.Status.Bootstrap.Remark; remark != "" {
+		t.Errorf("the status still says %q", remark)
+	}
+}
