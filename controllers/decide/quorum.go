@@ -78,7 +78,7 @@ func (s situation) writesNeed(leaver Member) bool {
 }
 
 // leftOut reports whether the primary is known not to count on an instance. It has stopped doing so, or it was
-// promoted before the operator had heard the instance: the operator cannot tell which.
+// promoted while the instance's ID was not known: the operator cannot tell which.
 func leftOut(m Member, in *instance.Sync) bool {
 	return m.View.Status != nil && !slices.Contains(in.Instances, m.View.Status.InstanceID)
 }
@@ -157,7 +157,14 @@ func FirstSyncTerms(c *v1alpha1.LockstepCluster, obs Observation) *instance.Sync
 	if f := c.Status.Failover; f != nil && (f.From == "" || f.Reason == v1alpha1.FailoverCutover) {
 		replicas = max(replicas, s.wantedSync())
 	}
-	return s.syncTermsOf(replicas, "", nil)
+	// The status names those that this operator has not heard yet. One that is to leave could not be added later.
+	var known []string
+	for _, m := range obs.Members {
+		if id := lastReported(&c.Status, m.Name).InstanceID; id != "" && m.Voter && m.View.Status == nil && m.Name != c.Status.Primary {
+			known = append(known, id)
+		}
+	}
+	return s.syncTermsOf(replicas, "", known)
 }
 
 func sameSync(in *instance.Sync, want *instance.SyncTerms) bool {

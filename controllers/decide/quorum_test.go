@@ -404,3 +404,23 @@ func TestWritesThatWaitNameAVoterThatCountsNoMore(t *testing.T) {
 		t.Errorf("after that it says: %s", said)
 	}
 }
+
+// TestANewPrimaryCountsOnAVoterThatOnlyAnEarlierOperatorHasHeard: after a restart of everything in the middle of a
+// scale-down, writes waited for demo-2 although demo-3 was linked, because that one had come up late.
+func TestANewPrimaryCountsOnAVoterThatOnlyAnEarlierOperatorHasHeard(t *testing.T) {
+	c, o := quorumCluster()
+	c.Spec.Instances, o.Members[2].Wanted = 2, false
+	c = Reported(c, o, Decision{}, nil, testNow)
+	o.Members[2].View = View{}
+	c = Reported(c, o, Decision{}, nil, testNow)
+	first := FirstSyncTerms(c, o)
+
+	o.Members[0].View.Status.Sync.SyncTerms, o.Members[0].View.SyncTold = *first, ToldSync{}
+	silent(&o.Members[1], time.Minute)
+	for _, third := range []View{{}, follower(3).View} {
+		o.Members[2].View = third
+		if d := Decide(c, o, testNow); d.Voters != nil || !slices.Equal(d.Terms.Sync.Instances, []string{"id-demo-2", "id-demo-3"}) {
+			t.Errorf("demo-3 was heard: %t; the voters become %v, and %v count", third.Status != nil, d.Voters, d.Terms.Sync.Instances)
+		}
+	}
+}

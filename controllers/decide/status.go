@@ -82,7 +82,8 @@ func (s situation) member(m Member, d Decision) v1alpha1.Member {
 	member.State, member.Message = s.stateOf(m, d)
 	st := m.View.Status
 	if st == nil {
-		member.SavedTail = SavedTail(s.status, m.Name) // an operator that has just started has not heard of it
+		last := lastReported(s.status, m.Name) // an operator that has just started has not heard of it
+		member.InstanceID, member.SavedTail = last.InstanceID, last.SavedTail
 		return member
 	}
 	if st.SavedTail != nil {
@@ -109,12 +110,17 @@ func (s situation) member(m Member, d Decision) v1alpha1.Member {
 // SavedTail is the file with an instance's divergent writes that the status names; empty when it
 // names none.
 func SavedTail(status *v1alpha1.LockstepClusterStatus, instance string) string {
+	return lastReported(status, instance).SavedTail
+}
+
+// lastReported is what the status says of an instance; zero when it says nothing.
+func lastReported(status *v1alpha1.LockstepClusterStatus, instance string) v1alpha1.Member {
 	for _, m := range status.Members {
 		if m.Name == instance {
-			return m.SavedTail
+			return m
 		}
 	}
-	return ""
+	return v1alpha1.Member{}
 }
 
 // inWords spells how long a window lasts; empty when that is not known.

@@ -385,6 +385,8 @@ func (o *operator) read() {
 // may hear of that much later, when it is not the truth any more.
 func (o *operator) store(next *v1alpha1.LockstepCluster, recorded func()) {
 	w, boot, version := o.world, o.boots, o.version
+	// The product reports them on its own. A promotion reads the IDs of instances there.
+	next.Status.Members = decide.Reported(next, o.observe(), decide.Decision{}, nil, o.time()).Status.Members
 	o.begin()
 	done := false
 	w.after(2*time.Second, func() {
