@@ -15,6 +15,10 @@ const acceptsPerEvent = 1000
 // accept accepts the clients that wait at a listening socket.
 func (s *Server) accept(l listener) {
 	for range acceptsPerEvent {
+		if l.kind == listenTLS && !s.roomToShake() {
+			s.holdListener(l)
+			return
+		}
 		fd, sa, err := syscall.Accept4(l.fd, syscall.SOCK_NONBLOCK|syscall.SOCK_CLOEXEC)
 		switch {
 		case errors.Is(err, syscall.EINTR), errors.Is(err, syscall.ECONNABORTED):
@@ -50,14 +54,16 @@ func (s *Server) pauseAccepting(l listener) {
 		s.log.Warningf("Pausing a listening socket: %v", err)
 		return
 	}
-	s.reactor.After(acceptPause, func() {
-		if !slices.Contains(s.listeners, l) {
-			return // closed meanwhile
-		}
-		if err := s.reactor.SetReadable(l.fd, func() { s.accept(l) }); err != nil {
-			s.log.Warningf("Accepting again: %v", err)
-		}
-	})
+	s.reactor.After(acceptPause, func() { s.acceptAgain(l) })
+}
+
+func (s *Server) acceptAgain(l listener) {
+	if !slices.Contains(s.listeners, l) {
+		return // closed meanwhile
+	}
+	if err := s.reactor.SetReadable(l.fd, func() { s.accept(l) }); err != nil {
+		s.log.Warningf("Accepting again: %v", err)
+	}
 }
 
 const protectedModeText = "DENIED Lockstep is running in protected mode because protected mode is enabled and no password is set for the default user. " +

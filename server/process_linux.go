@@ -110,9 +110,6 @@ func (s *Server) raiseFileLimit() {
 		s.config.MaxClients = 1024 - reserved
 		return
 	}
-	if lim.Cur >= want {
-		return
-	}
 	// The kernel does not say how many it would allow, so the server bisects.
 	for try, refused := want, want+1; try > lim.Cur; try = (lim.Cur + refused) / 2 {
 		next := syscall.Rlimit{Cur: try, Max: max(lim.Max, try)}
@@ -122,8 +119,9 @@ func (s *Server) raiseFileLimit() {
 			refused = try
 		}
 	}
+	s.clientFDs = int(lim.Cur) - reserved
 	if lim.Cur < want {
-		s.config.MaxClients = int(lim.Cur) - reserved
+		s.config.MaxClients = s.clientFDs
 		s.log.Warningf("You requested maxclients of %d requiring at least %d max file descriptors. Only %d are allowed, so maxclients has been reduced to %d. Raise the limit with 'ulimit -n'.",
 			want-uint64(reserved), want, lim.Cur, s.config.MaxClients)
 	}

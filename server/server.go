@@ -63,6 +63,7 @@ type Server struct {
 	limits     resp.Limits
 	port       int
 	listeners  []listener
+	clientFDs  int // how many descriptors clients may have; 0: unknown
 	tls        tlsState
 	reactor    *reactor.Reactor
 	clock      reactor.Clock

@@ -3,6 +3,7 @@ package server
 import (
 	"slices"
 	"syscall"
+	"time"
 
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
@@ -15,23 +16,25 @@ import (
 const tlsRecord = 0x16
 
 // undecided is a client that has not sent anything yet. It is not a connection, and counts only
-// towards maxclients.
+// as a handshake under way.
 type undecided struct {
 	fd    int
 	sa    syscall.Sockaddr
+	since time.Duration // on the clock
 	timer *reactor.Timer
 }
 
 // admitEither waits for the first byte of a client.
 func (s *Server) admitEither(fd int, sa syscall.Sockaddr) {
 	t := &s.tls
-	if len(t.undecided) >= maxShaking {
-		s.decide(t.undecided[0])
-	}
-	u := &undecided{fd: fd, sa: sa}
+	u := &undecided{fd: fd, sa: sa, since: s.clock.Elapsed()}
 	u.timer = s.reactor.After(handshakeTime, func() { s.decide(u) })
 	t.undecided = append(t.undecided, u)
-	if err := s.reactor.Watch(fd, func() { s.decide(u) }, nil); err != nil {
+	spoke := func() {
+		s.decide(u)
+		s.admitHeld() // a client that does not encrypt has made room
+	}
+	if err := s.reactor.Watch(fd, spoke, nil); err != nil {
 		s.log.Warningf("Accepting client connection: %v", err)
 		s.decide(u)
 	}

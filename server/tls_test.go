@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
@@ -251,6 +253,53 @@ func TestHandshakesThatDoNotEndDisturbNobody(t *testing.T) {
 	if n := plain.Info("clients")["connected_clients"]; n != "2" {
 		t.Errorf("%s clients are connected", n)
 	}
+}
+
+func TestNewClientsDoNotPushOutHandshakesThatHaveJustBegun(t *testing.T) {
+	for _, plaintext := range []string{"no", "yes"} {
+		t.Run("plaintext "+plaintext, func(t *testing.T) {
+			t.Parallel()
+			e := startTLS(t, newAuthority(t, "server", "client"), "server", "--lockstep-tls-plaintext", plaintext)
+			plain, config := e.Client(t), e.ca.Config(t, "client")
+			mayDrop := time.Now().Add(time.Second)
+			silent := connectSilently(t, e.port, 600) // more than may be under way
+			plain.Must("PONG", "PING")
+			plain.Must("PONG", "PING") // the server has had a whole turn to accept them
+			_ = silent[0].SetDeadline(time.Now().Add(servertest.Deadline))
+			if err := tls.Client(silent[0], config).Handshake(); err != nil && time.Now().Before(mayDrop) {
+				t.Errorf("the first client was dropped at once: %v", err)
+			}
+			e.dial(t, "client").Must("PONG", "PING") // in the place of one that stalls
+		})
+	}
+}
+
+func TestHandshakesLeaveTheServerItsOwnDescriptors(t *testing.T) {
+	t.Parallel()
+	e := encrypted{ca: newAuthority(t, "server", "client"), port: strconv.Itoa(servertest.FreePort(t))}
+	e.Instance = servertest.StartProcess(t, append(e.ca.Directives("server", e.port), "--maxclients", "10", "--loglevel", "verbose")...)
+	if err := unix.Prlimit(e.PID(), unix.RLIMIT_NOFILE, &unix.Rlimit{Cur: 132, Max: 132}, nil); err != nil {
+		t.Fatal(err)
+	}
+	e.Client(t).Must("OK", "CONFIG", "SET", "maxclients", "100") // the server looks at its limit again
+	connectSilently(t, e.port, 90)
+	e.dial(t, "client").Must("PONG", "PING")
+	if strings.Contains(e.Log(), "too many open files") {
+		t.Errorf("handshakes have taken all descriptors:\n%s", e.Log())
+	}
+}
+
+func connectSilently(t *testing.T, port string, n int) (conns []net.Conn) {
+	t.Helper()
+	for range n {
+		conn, err := net.Dial("tcp", "127.0.0.1:"+port)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { conn.Close() })
+		conns = append(conns, conn)
+	}
+	return conns
 }
 
 func TestGarbageAfterTheHandshakeEndsTheConnection(t *testing.T) {

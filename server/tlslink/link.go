@@ -38,10 +38,21 @@ type Link struct {
 	end  error // why there is nothing to read any more; nil while there may be
 }
 
+// Pacer decides when a handshake may compute. The handshake calls it in its own goroutine.
+type Pacer interface {
+	// Pause is called before the handshake waits for its peer.
+	Pause()
+	// Resume is called afterwards, and returns when the handshake may go on. An error ends it.
+	Resume() error
+}
+
 // Server shakes hands with a client on fd, which stays the caller's. ctx bounds the
-// time.
-func Server(ctx context.Context, fd int, config *tls.Config) (*Link, error) {
-	return shakeHands(ctx, fd, func(tr *transport) *tls.Conn { return tls.Server(tr, config) })
+// time. pacer may be nil.
+func Server(ctx context.Context, fd int, config *tls.Config, pacer Pacer) (*Link, error) {
+	return shakeHands(ctx, fd, func(tr *transport) *tls.Conn {
+		tr.pacer = pacer
+		return tls.Server(tr, config)
+	})
 }
 
 // Client shakes hands with a server on fd, which stays the caller's. ctx bounds the
@@ -69,7 +80,7 @@ func shakeHands(ctx context.Context, fd int, over func(*transport) *tls.Conn) (*
 		}
 		return nil, fmt.Errorf("TLS handshake: %w", err)
 	}
-	l.tr.live = true
+	l.tr.live, l.tr.pacer = true, nil
 	return l, nil
 }
 

@@ -62,7 +62,7 @@ func pair(t testing.TB, ca *servertest.Authority) (client, server end) {
 	done := make(chan error, 1)
 	go func() {
 		var err error
-		server.Link, err = tlslink.Server(ctx, fds[1], &tls.Config{Certificates: ca.Config(t, "server").Certificates, DynamicRecordSizingDisabled: true})
+		server.Link, err = tlslink.Server(ctx, fds[1], &tls.Config{Certificates: ca.Config(t, "server").Certificates, DynamicRecordSizingDisabled: true}, nil)
 		done <- err
 	}()
 	client.Link, err = tlslink.Client(ctx, fds[0], ca.Config(t, ""))
@@ -166,7 +166,7 @@ func TestAHandshakeEndsWithItsContext(t *testing.T) {
 	t.Cleanup(func() { _, _ = syscall.Close(fds[0]), syscall.Close(fds[1]) }) // nothing was written that has to last
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Millisecond)
 	defer cancel()
-	if _, err := tlslink.Server(ctx, fds[1], &tls.Config{Certificates: authority(t).Config(t, "server").Certificates}); !errors.Is(err, context.DeadlineExceeded) {
+	if _, err := tlslink.Server(ctx, fds[1], &tls.Config{Certificates: authority(t).Config(t, "server").Certificates}, nil); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("a client that says nothing: %v", err)
 	}
 	if _, err := syscall.Write(fds[1], []byte("x")); err != nil {

@@ -10,8 +10,9 @@ import (
 // transport is what a tls.Conn takes for its connection: the socket itself during the
 // handshake, and buffers from then on.
 type transport struct {
-	file *os.File
-	live bool // the handshake is over
+	file  *os.File
+	pacer Pacer // of the handshake; nil: none
+	live  bool  // the handshake is over
 
 	in   []byte // ciphertext of the Read under way that was not taken yet
 	eof  bool   // nothing follows in
@@ -31,7 +32,7 @@ func (nothing) Temporary() bool { return true }
 func (t *transport) Read(p []byte) (int, error) {
 	switch {
 	case !t.live:
-		return t.file.Read(p)
+		return t.paced(t.file.Read, p)
 	case len(t.in) > 0:
 		n := copy(p, t.in)
 		t.in = t.in[n:]
@@ -44,10 +45,26 @@ func (t *transport) Read(p []byte) (int, error) {
 
 func (t *transport) Write(p []byte) (int, error) {
 	if !t.live {
-		return t.file.Write(p)
+		return t.paced(t.file.Write, p)
 	}
 	t.out = append(t.out, p...)
 	return len(p), nil
+}
+
+// paced reads or writes during the handshake, which may have to wait for the peer.
+func (t *transport) paced(transfer func([]byte) (int, error), p []byte) (int, error) {
+	if t.pacer == nil {
+		return transfer(p)
+	}
+	t.pacer.Pause()
+	n, err := transfer(p)
+	if err != nil {
+		return n, err
+	}
+	if err := t.pacer.Resume(); err != nil {
+		return 0, err
+	}
+	return n, nil
 }
 
 // Close ends the copy of the descriptor, which interrupts a handshake.
