@@ -208,6 +208,8 @@ type Config struct {
 
 	file  string            // absolute path of the file it was read from, or empty
 	inert map[string]string // values of directives that change nothing
+	// included are the values that included files have given. It does not change after Load.
+	included map[string]string
 }
 
 // File is the absolute path of the configuration file, or "".

@@ -302,6 +302,39 @@ dir DIRECTORY
 	}
 }
 
+func TestWhatWasRewrittenWinsOverIncludedFiles(t *testing.T) {
+	included := write(t, "common.conf", "maxmemory 100\nmaxmemory-policy allkeys-lru\nsave 10 1\nreplicaof old-primary 6379\ntimeout 1\nhz 10\n")
+	kept := "include " + included + "\n# ours\ntimeout 2\n"
+	path := write(t, "redis.conf", "maxmemory 50\n"+kept)
+	c, err := Load([]string{path}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if c, _, err = c.Set([]Pair{{"maxmemory", "200"}, {"maxmemory-policy", "noeviction"}, {"save", "20 2"}}, true); err != nil {
+		t.Fatal(err)
+	}
+	c.ReplicaOf = nil // it was promoted
+	want := kept + rewriteMark + "\nmaxmemory 200\nmaxmemory-policy noeviction\ndir " + quote(c.Dir) + "\nsave \"\"\nsave 20 2\nreplicaof no one\n"
+	for range 2 {
+		if err := c.Rewrite(); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := os.ReadFile(path); err != nil || string(got) != want {
+			t.Errorf("got (%v)\n%s\nwant\n%s", err, got, want)
+		}
+		again, err := Load([]string{path}, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for name, d := range byName {
+			if d.get(again) != d.get(c) {
+				t.Errorf("%s reads back as %q, was %q", name, d.get(again), d.get(c))
+			}
+		}
+		c = again
+	}
+}
+
 func TestARewrittenFileLeadsToTheDataFromAnyDirectory(t *testing.T) {
 	data := t.TempDir()
 	path := write(t, "redis.conf", "port 1234\n")

@@ -298,6 +298,9 @@ func (l *loader) words(w []string, depth int) error {
 	if d == nil {
 		return errUnknown
 	}
+	if depth > 0 {
+		defer l.config.noteIncluded(d)
+	}
 	if d.has(repeated) && d.name == "save" {
 		return l.save(d, w[1:])
 	}
