@@ -243,6 +243,27 @@ func TestConfigRewriteOfARunningServer(t *testing.T) {
 	servertest.Start(t, conf).Client(t).Must("[maxclients 77]", "CONFIG", "GET", "maxclients")
 }
 
+func TestTheServerStartsWithTheUsersThatItHasRewritten(t *testing.T) {
+	dir := t.TempDir()
+	conf, included := filepath.Join(dir, "redis.conf"), filepath.Join(dir, "users.conf")
+	for path, text := range map[string]string{conf: "user own on\ninclude " + included + "\n", included: "user included on >old +@all\n"} {
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	args := []string{conf, "--user", "argument", "on", ">secret", "+get"}
+	i := servertest.Start(t, args...)
+	c := i.Client(t)
+	c.Must("OK", "ACL", "SETUSER", "included", "<old", ">new", "-set")
+	c.Must("OK", "ACL", "SETUSER", "long", "~"+strings.Repeat("k", 1<<20))
+	before := fmt.Sprint(c.Do("ACL", "LIST"))
+	c.Must("OK", "CONFIG", "REWRITE")
+	i.Stop(t)
+	if after := fmt.Sprint(servertest.Start(t, args...).Client(t).Do("ACL", "LIST")); after != before {
+		t.Errorf("the users are\n%.600s\nand were\n%.600s", after, before)
+	}
+}
+
 func TestListeningElsewhereWhileRunning(t *testing.T) {
 	i := servertest.Start(t)
 	c := i.Client(t)

@@ -35,7 +35,7 @@ func (s *Server) initUsers() error {
 	if cfg.ACLFile != "" && len(cfg.Users) > 0 {
 		return errUsersTwice
 	}
-	seen := map[string]bool{}
+	seen := map[string]string{}
 	for i := range cfg.Users {
 		u := &cfg.Users[i]
 		if err := s.declareUser(u, seen); err != nil {
@@ -59,14 +59,19 @@ func (s *Server) initUsers() error {
 }
 
 // declareUser creates the user of one line of the configuration. Only the default user
-// exists already.
-func (s *Server) declareUser(u *config.User, seen map[string]bool) error {
-	if seen[u.Name] {
+// exists already. seen has the sources of the earlier lines. A later source wins, because CONFIG REWRITE
+// writes all users into the main file, also those of included files and of the command line.
+func (s *Server) declareUser(u *config.User, seen map[string]string) error {
+	earlier, again := seen[u.Name]
+	if again && earlier == u.Source() {
 		return errDuplicateUser
 	}
-	seen[u.Name] = true
+	if again {
+		s.log.Warningf("The user '%s' is declared twice: the configuration %s replaces the configuration %s", u.Name, u.Source(), earlier)
+	}
+	seen[u.Name] = u.Source()
 	rules := u.Rules
-	if u.Name == acl.DefaultName {
+	if again || u.Name == acl.DefaultName {
 		rules = append([]string{"reset"}, rules...)
 	}
 	if err := s.users.Set(u.Name, rules...); err != nil {

@@ -13,6 +13,9 @@ type User struct {
 	line  LineError // the position of the line
 }
 
+// Source names the file that has the line, or the command line, or standard input.
+func (u *User) Source() string { return u.line.File }
+
 // Wrong makes the report that stops the start because of the line. The rules are
 // not repeated: there may be a password among them.
 func (u *User) Wrong(err error) error {

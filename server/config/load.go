@@ -239,8 +239,9 @@ func (l *loader) file(path string, depth int) error {
 	return l.read(f, "file "+path, depth)
 }
 
-// maxLine bounds one line of a file, in bytes.
-const maxLine = 1 << 20
+// maxLine bounds one line of a file, in bytes. Rewrite puts all rules of a user on one line, and
+// what it has written must be read.
+const maxLine = 1 << 30
 
 func (l *loader) read(r io.Reader, name string, depth int) error {
 	sc := bufio.NewScanner(r)
