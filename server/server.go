@@ -54,6 +54,7 @@ type Server struct {
 	// Commands that the dispatcher treats specially.
 	execCommand, debugCommand, pingCommand, selectCommand *command.Spec
 
+	begun     chan struct{} // closed when functions can be posted to the reactor
 	ready     chan struct{} // closed when clients are served
 	readyPort int           // written once, before ready is closed
 	ended     chan struct{} // closed when the reactor has ended
@@ -153,7 +154,7 @@ func New(o Options) (*Server, error) {
 	s := &Server{
 		config: cfg, ephemeral: o.EphemeralPort, embedded: o.Embedded,
 		runID: randomID(), started: time.Now(), clock: reactor.NewClock(),
-		ready: make(chan struct{}), ended: make(chan struct{}),
+		begun: make(chan struct{}), ready: make(chan struct{}), ended: make(chan struct{}),
 		conns: map[int64]*conn{}, paused: map[*conn]struct{}{},
 		arrivals: newArrivals(), logDisk: o.LogDisk,
 		keyspace: store.New(store.Options{Databases: cfg.Databases}),
@@ -235,6 +236,7 @@ func (s *Server) Run(ctx context.Context) error {
 		s.releaseDataFile()
 		return err
 	}
+	close(s.begun)
 	defer s.reactor.Close()
 	defer s.reactor.LockThread()()
 	if err := s.start(ctx); err != nil {

@@ -298,8 +298,14 @@ func (s *Server) abortShutdown(call *command.Call) {
 	call.Out.OK()
 }
 
-// Signal handles SIGTERM or SIGINT of the process. Any goroutine may call it.
+// Signal handles SIGTERM or SIGINT of the process. Any goroutine may call it; before Run has
+// begun, it waits for that.
 func (s *Server) Signal(name string) {
+	select {
+	case <-s.begun:
+	case <-s.ended:
+		return
+	}
 	s.reactor.Post(func() {
 		words := s.config.ShutdownOnSigterm
 		if name == "SIGINT" {

@@ -3,6 +3,7 @@ package server_test
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"path/filepath"
@@ -12,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server"
+	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/server/servertest/child"
 )
@@ -35,6 +38,26 @@ func TestSignalsThatDoNotEndTheServer(t *testing.T) {
 }
 
 // TestALogCollectorMayEnd: the next line of the log killed the server.
+func TestASignalMayComeBeforeTheServerRuns(t *testing.T) {
+	cfg, err := config.Load([]string{"--port", "0", "--bind", "127.0.0.1", "--save", "", "--dir", t.TempDir()}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := server.New(server.Options{Config: cfg, Output: io.Discard, EphemeralPort: true, Embedded: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	signalling := make(chan struct{})
+	go func() {
+		close(signalling)
+		s.Signal("SIGTERM")
+	}()
+	<-signalling
+	if err := s.Run(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func TestALogCollectorMayEnd(t *testing.T) {
 	port := servertest.FreePort(t)
 	r, w, err := os.Pipe()
