@@ -198,6 +198,22 @@ func TestFilesThatDoNotFitTogetherChangeNothing(t *testing.T) {
 	})
 }
 
+func TestConfigSetReadsFilesAgainWhoseNamesStay(t *testing.T) {
+	ca := newAuthority(t, "server", "client")
+	e := startTLS(t, ca, "server")
+	c, before := e.Client(t), serial(t, e)
+	if err := os.WriteFile(ca.File("server.pem"), []byte("no certificate"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	c.Must("ERR CONFIG SET failed (possibly related to argument 'tls-cert-file') - Unable to update TLS configuration. Check server logs.",
+		"CONFIG", "SET", "tls-cert-file", ca.File("server.pem"))
+	ca.Issue(t, "server")
+	c.Must("OK", "CONFIG", "SET", "tls-cert-file", ca.File("server.pem"))
+	if serial(t, e) == before {
+		t.Errorf("after CONFIG SET the old certificate is shown")
+	}
+}
+
 func TestConfigSetChangesTLSOrNothing(t *testing.T) {
 	ca := newAuthority(t, "server", "client", "second")
 	e := startTLS(t, ca, "server")

@@ -28,6 +28,7 @@ const (
 	list                                 // takes several words
 	repeated                             // several lines add up
 	fileOnly                             // neither CONFIG GET nor CONFIG SET know it
+	reread                               // names files, which CONFIG SET reads again also when the name stays
 )
 
 // directive is one line of the table: what a name means.

@@ -76,8 +76,9 @@ func (e *SetError) Error() string {
 func (e *SetError) Unwrap() error { return e.Err }
 
 // Set checks several new values and returns the configuration with all of them, and the
-// names (never the aliases) of the changed directives. c does not change, so that the
-// caller can go back. local says that the request came from this machine.
+// names (never the aliases) of the changed directives. One that names a file of TLS always counts as
+// changed, because the file may have. c does not change, so that the caller can go back.
+// local says that the request came from this machine.
 func (c *Config) Set(pairs []Pair, local bool) (*Config, []string, error) {
 	next := c.clone()
 	var changed []string
@@ -95,7 +96,7 @@ func (c *Config) Set(pairs []Pair, local bool) (*Config, []string, error) {
 		if err := d.set(next, []string{p.Value}); err != nil {
 			return nil, nil, &SetError{Name: p.Name, Err: err}
 		}
-		if d.get(next) != before {
+		if d.get(next) != before || d.has(reread) {
 			changed = append(changed, d.name)
 		}
 	}
