@@ -15,7 +15,7 @@ const acceptsPerEvent = 1000
 // accept accepts the clients that wait at a listening socket.
 func (s *Server) accept(l listener) {
 	for range acceptsPerEvent {
-		if l.kind == listenTLS && !s.roomToShake() {
+		if l.kind == listenTLS && !s.roomForNewcomer() {
 			s.holdListener(l)
 			return
 		}
@@ -35,12 +35,9 @@ func (s *Server) accept(l listener) {
 		if l.kind != listenUnix {
 			s.tuneAccepted(fd)
 		}
-		switch {
-		case l.kind == listenTLS && s.config.TLSPlaintext:
-			s.admitEither(fd, sa)
-		case l.kind == listenTLS:
-			s.admitTLS(fd, sa)
-		default:
+		if l.kind == listenTLS {
+			s.awaitHello(fd, sa)
+		} else {
 			s.admit(fd, sa, l.kind)
 		}
 	}

@@ -20,7 +20,7 @@ const errMaxClients command.ReplyError = "ERR max number of clients reached"
 const spareConnections = 16
 
 // crowded reports whether maxclients is reached.
-func (s *Server) crowded() bool { return len(s.conns)+len(s.tls.shaking) >= s.config.MaxClients }
+func (s *Server) crowded() bool { return len(s.conns)+s.tls.arriving() >= s.config.MaxClients }
 
 // makeRoom reports whether the server accepts a connection above maxclients. If there are too
 // many strangers already, it disconnects the oldest.

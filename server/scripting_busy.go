@@ -118,7 +118,7 @@ func (s *Server) dispatchOthers(but *conn) {
 				s.clientEvent(c, event)
 			}
 		} else if slices.ContainsFunc(s.listeners, func(l listener) bool { return l.fd == fd }) ||
-			slices.ContainsFunc(s.tls.undecided, func(u *undecided) bool { return u.fd == fd }) {
+			slices.ContainsFunc(s.tls.undecided, func(u *newcomer) bool { return u.fd == fd }) {
 			s.reactor.Call(event)
 		}
 	}

@@ -20,18 +20,20 @@ const tlsFilesPeriod = time.Second
 
 // tlsState is what the server keeps about TLS. The reactor owns it.
 type tlsState struct {
-	set        *tlsconf.Set   // nil: TLS is not in use, neither with clients nor between servers
-	shaking    []*shaking     // clients whose handshake is under way, oldest first
-	undecided  []*undecided   // clients that may or may not encrypt, oldest first
-	held       []listener     // sockets that accept nobody until there is room for handshakes
-	recheck    *reactor.Timer // looks for that room; nil: it does not run
-	turns      chan struct{}  // see tls_pace.go
-	checking   bool           // a goroutine checks the files
-	failed     string         // the stamp of files that the server could not use, so that it logs them only once
-	changes    int            // counts changes by CONFIG SET: files that the server read before the last one are outdated
-	port       int
-	ciphertext []byte // buffer for one read
-	plaintext  []byte // likewise
+	set           *tlsconf.Set   // nil: TLS is not in use, neither with clients nor between servers
+	shaking       []*shaking     // clients whose handshake is under way, oldest first
+	undecided     []*newcomer    // clients that have sent nothing yet, oldest first
+	queued        []*newcomer    // clients that wait for a place among shaking, oldest first
+	held          []listener     // sockets that accept nobody until there is room for newcomers
+	recheck       *reactor.Timer // looks for room while clients wait; nil: it does not run
+	turns         chan struct{}  // see tls_pace.go
+	instanceTurns chan struct{}  // likewise, for other instances of the cluster
+	checking      bool           // a goroutine checks the files
+	failed        string         // the stamp of files that the server could not use, so that it logs them only once
+	changes       int            // counts changes by CONFIG SET: files that the server read before the last one are outdated
+	port          int
+	ciphertext    []byte // buffer for one read
+	plaintext     []byte // likewise
 }
 
 // usesTLS reports whether any directive asks for encryption. An instance of a cluster may have to
@@ -74,7 +76,7 @@ func (s *Server) setTLS(set *tlsconf.Set) {
 	s.tls.set = set
 	if set != nil && s.tls.ciphertext == nil {
 		s.tls.ciphertext, s.tls.plaintext = make([]byte, tlslink.MinRead), make([]byte, tlslink.MinRead)
-		s.tls.turns = newHandshakeTurns()
+		s.tls.turns, s.tls.instanceTurns = newHandshakeTurns(), make(chan struct{}, 1)
 	}
 }
 

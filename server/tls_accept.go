@@ -14,10 +14,13 @@ import (
 const (
 	// handshakeTime is how long a client may take for the TLS handshake.
 	handshakeTime = 10 * time.Second
-	// maxShaking bounds the number of handshakes under way. Further clients wait in the kernel's
-	// queue. If they replaced the oldest, hardly any handshake would reach its end when thousands
-	// of clients connect at once, as they do after a failover.
+	// maxShaking bounds the number of handshakes under way. Further clients wait for a place. If they
+	// replaced the oldest, hardly any handshake would reach its end when thousands of clients
+	// connect at once, as they do after a failover.
 	maxShaking = 512
+	// maxComputing is how many of them may be in need of a processor when another one begins. With
+	// many more, each would take longer on a slow machine than its client waits.
+	maxComputing = 128
 	// stallTime is how long a client may keep its handshake waiting while others need its place.
 	stallTime = time.Second
 )
@@ -37,7 +40,7 @@ type shaking struct {
 }
 
 // admitTLS begins the handshake with a client.
-func (s *Server) admitTLS(fd int, sa syscall.Sockaddr) {
+func (s *Server) admitTLS(fd int, sa syscall.Sockaddr, turns chan struct{}) {
 	t := &s.tls
 	if t.set == nil || t.set.Server == nil || s.crowded() && !s.makeRoom() {
 		reactor.CloseFD(fd) // before the handshake there is no way to tell the client why
@@ -46,7 +49,7 @@ func (s *Server) admitTLS(fd int, sa syscall.Sockaddr) {
 	}
 	s.tuneSocket(fd)
 	ctx, cancel := context.WithTimeout(context.Background(), handshakeTime)
-	h := &shaking{fd: fd, sa: sa, cancel: cancel, pace: handshakePace{ctx: ctx, clock: &s.clock, turns: t.turns}}
+	h := &shaking{fd: fd, sa: sa, cancel: cancel, pace: handshakePace{ctx: ctx, clock: &s.clock, turns: turns}}
 	t.shaking = append(t.shaking, h)
 	config := t.set.Server
 	s.background.Go(func() {
@@ -58,11 +61,27 @@ func (s *Server) admitTLS(fd int, sa syscall.Sockaddr) {
 	})
 }
 
-// roomToShake reports whether one more handshake may begin. Each has two descriptors, but counts as one
-// client, so maxclients alone would let them take those that snapshots and the log need.
-func (s *Server) roomToShake() bool {
-	n := len(s.tls.shaking) + len(s.tls.undecided)
-	return n == 0 || n < maxShaking && (s.clientFDs == 0 || len(s.conns)+2*(n+1) <= s.clientFDs)
+// arriving is the number of clients of the TLS port that are not connections yet.
+func (t *tlsState) arriving() int { return len(t.undecided) + len(t.queued) + len(t.shaking) }
+
+// roomForNewcomer reports whether the TLS port accepts one more client. It does so up to maxclients,
+// because in the kernel's queue a replica would have to wait behind all others. A handshake has two
+// descriptors, but counts as one client, so maxclients alone would let handshakes take those that
+// snapshots and the log need.
+func (s *Server) roomForNewcomer() bool {
+	n := s.tls.arriving()
+	return n == 0 || (n < maxShaking || !s.crowded()) && (s.clientFDs == 0 || len(s.conns)+2*(n+1) <= s.clientFDs)
+}
+
+// freePlaces is how many handshakes of clients may begin now; it may be negative.
+func (t *tlsState) freePlaces() int {
+	computing := 0
+	for _, h := range t.shaking {
+		if !h.pace.awaitsClient() {
+			computing++
+		}
+	}
+	return min(maxShaking-len(t.shaking), maxComputing-computing)
 }
 
 // holdListener leaves the clients of a listening socket in its queue until takeShaken finds room.
@@ -75,22 +94,27 @@ func (s *Server) holdListener(l listener) {
 	s.admitHeld()
 }
 
-// admitHeld accepts again if there is room for handshakes. Otherwise it makes room at the cost of
+// admitHeld lets waiting clients go on as far as there is room. For the others it makes room at the cost of
 // clients that stall.
 func (s *Server) admitHeld() {
 	t := &s.tls
-	if len(t.held) == 0 {
-		return
+	s.shakeQueued()
+	if len(t.held) > 0 && !s.roomForNewcomer() {
+		s.giveUpSilent()
 	}
-	if !s.roomToShake() {
-		s.giveUpStalled()
-	}
-	if s.roomToShake() {
+	if s.roomForNewcomer() {
 		for _, l := range t.held {
 			s.acceptAgain(l)
 		}
 		t.held = nil
-	} else if t.recheck == nil {
+	}
+	if len(t.held) == 0 && len(t.queued) == 0 {
+		return
+	}
+	if len(t.held) > 0 || len(t.shaking) >= maxShaking {
+		s.giveUpStalled()
+	}
+	if t.recheck == nil {
 		t.recheck = s.reactor.After(acceptPause, func() {
 			t.recheck = nil
 			s.admitHeld()
@@ -98,13 +122,17 @@ func (s *Server) admitHeld() {
 	}
 }
 
-// giveUpStalled stops waiting for clients that have been silent for stallTime. The goroutines of
-// their handshakes end soon.
-func (s *Server) giveUpStalled() {
+// giveUpSilent stops waiting for clients that have sent nothing for stallTime.
+func (s *Server) giveUpSilent() {
 	t, now := &s.tls, s.clock.Elapsed()
 	for len(t.undecided) > 0 && now-t.undecided[0].since >= stallTime {
 		s.decide(t.undecided[0])
 	}
+}
+
+// giveUpStalled cancels the handshakes that have waited stallTime for their clients. Their goroutines end soon.
+func (s *Server) giveUpStalled() {
+	t, now := &s.tls, s.clock.Elapsed()
 	for _, h := range t.shaking {
 		if !h.over && h.pace.stalled(now) {
 			h.over = true
@@ -165,8 +193,8 @@ func (s *Server) stopShaking() {
 		reactor.CloseFD(h.fd)
 	}
 	s.tls.shaking = nil
-	for _, u := range s.tls.undecided {
+	for _, u := range slices.Concat(s.tls.undecided, s.tls.queued) {
 		reactor.CloseFD(u.fd)
 	}
-	s.tls.undecided = nil
+	s.tls.undecided, s.tls.queued = nil, nil
 }

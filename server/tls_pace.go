@@ -17,7 +17,7 @@ import (
 func newHandshakeTurns() chan struct{} { return make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2)) }
 
 // handshakePace implements tlslink.Pacer. The goroutine of the handshake owns it; the reactor calls
-// only stalled.
+// only awaitsClient and stalled.
 type handshakePace struct {
 	ctx     context.Context
 	clock   *reactor.Clock
@@ -53,6 +53,8 @@ func (p *handshakePace) endTurn() {
 		<-p.turns
 	}
 }
+
+func (p *handshakePace) awaitsClient() bool { return p.stallsAt.Load() != 0 }
 
 // stalled reports whether the handshake waits for its client, and has done so for stallTime in all.
 func (p *handshakePace) stalled(now time.Duration) bool {

@@ -271,23 +271,32 @@ func TestHandshakesThatDoNotEndDisturbNobody(t *testing.T) {
 	}
 }
 
-func TestNewClientsDoNotPushOutHandshakesThatHaveJustBegun(t *testing.T) {
+func TestSilentClientsTakeNobodysPlace(t *testing.T) {
 	for _, plaintext := range []string{"no", "yes"} {
 		t.Run("plaintext "+plaintext, func(t *testing.T) {
 			t.Parallel()
-			e := startTLS(t, newAuthority(t, "server", "client"), "server", "--lockstep-tls-plaintext", plaintext)
-			plain, config := e.Client(t), e.ca.Config(t, "client")
-			mayDrop := time.Now().Add(time.Second)
-			silent := connectSilently(t, e.port, 600) // more than may be under way
-			plain.Must("PONG", "PING")
-			plain.Must("PONG", "PING") // the server has had a whole turn to accept them
+			e := startTLS(t, newAuthority(t, "server", "client"), "server", "--lockstep-tls-plaintext", plaintext, "--tcp-backlog", "1024")
+			mayDrop := time.Now().Add(10 * time.Second)
+			silent := connectSilently(t, e.port, 600)
+			e.dial(t, "client").Must("PONG", "PING")
 			_ = silent[0].SetDeadline(time.Now().Add(servertest.Deadline))
-			if err := tls.Client(silent[0], config).Handshake(); err != nil && time.Now().Before(mayDrop) {
-				t.Errorf("the first client was dropped at once: %v", err)
+			if err := tls.Client(silent[0], e.ca.Config(t, "client")).Handshake(); err != nil && time.Now().Before(mayDrop) {
+				t.Errorf("the first client had to make room: %v", err)
 			}
-			e.dial(t, "client").Must("PONG", "PING") // in the place of one that stalls
 		})
 	}
+}
+
+func TestAPortThatHoldsClientsBackCanBeMoved(t *testing.T) {
+	t.Parallel()
+	e := startTLS(t, newAuthority(t, "server", "client"), "server", "--maxclients", "520")
+	plain, moved := e.Client(t), strconv.Itoa(servertest.FreePort(t))
+	plain.Must("PONG", "PING")
+	connectSilently(t, e.port, 600)
+	plain.Must("PONG", "PING")
+	plain.Must("OK", "CONFIG", "SET", "tls-port", moved)
+	e.port = moved
+	e.dial(t, "client").Must("PONG", "PING") // in the place of a silent one
 }
 
 func TestHandshakesLeaveTheServerItsOwnDescriptors(t *testing.T) {
@@ -298,10 +307,18 @@ func TestHandshakesLeaveTheServerItsOwnDescriptors(t *testing.T) {
 		t.Fatal(err)
 	}
 	e.Client(t).Must("OK", "CONFIG", "SET", "maxclients", "100") // the server looks at its limit again
-	connectSilently(t, e.port, 90)
+	beginHandshakes(t, e.port, 90)
 	e.dial(t, "client").Must("PONG", "PING")
 	if strings.Contains(e.Log(), "too many open files") {
 		t.Errorf("handshakes have taken all descriptors:\n%s", e.Log())
+	}
+}
+
+// beginHandshakes connects n clients that send the beginning of a hello, and no more.
+func beginHandshakes(t *testing.T, port string, n int) {
+	t.Helper()
+	for _, conn := range connectSilently(t, port, n) {
+		_, _ = conn.Write([]byte{0x16, 3, 1}) // a slow test may have been dropped already
 	}
 }
 
@@ -360,7 +377,7 @@ func TestAClientThatDoesNotReadOverTLSIsHeldToItsLimit(t *testing.T) {
 func TestANewClientKillsAScriptOverTLS(t *testing.T) {
 	for _, plaintext := range []string{"no", "yes"} {
 		t.Run("plaintext "+plaintext, func(t *testing.T) {
-			e := startTLS(t, newAuthority(t, "server", "client"), "server", "--busy-reply-threshold", "1", "--lockstep-tls-plaintext", plaintext)
+			e := startTLS(t, newAuthority(t, "server", "client"), "server", "--busy-reply-threshold", "1", "--lockstep-tls-plaintext", plaintext, "--tcp-backlog", "1024")
 			running, other := e.dial(t, "client"), e.dial(t, "client")
 			other.Must("PONG", "PING")
 			running.Write(servertest.Request("EVAL", "while true do end", "0"))
@@ -371,6 +388,7 @@ func TestANewClientKillsAScriptOverTLS(t *testing.T) {
 				}
 				return nil
 			})
+			beginHandshakes(t, e.port, 520) // they take all places
 			e.dial(t, "client").Must("OK", "SCRIPT", "KILL")
 		})
 	}
