@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"encoding/hex"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -343,6 +344,20 @@ func (s *Server) usersForFile() {
 		return
 	}
 	for _, u := range s.users.Sorted() {
-		s.config.Users = append(s.config.Users, config.User{Name: u.Name(), Rules: strings.Split(u.Describe(), " ")})
+		rules := u.Describe()
+		if other, declared := s.usersElsewhere[u.Name()]; declared {
+			// A needless copy would hide later changes of the declaration, and its removal.
+			if other.from == config.AfterFile || other.rules == rules {
+				continue
+			}
+			rules = "reset " + rules
+		}
+		s.config.Users = append(s.config.Users, config.User{Name: u.Name(), Rules: strings.Split(rules, " ")})
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.usersElsewhere)) {
+		if s.usersElsewhere[name].from == config.Included && s.users.Find(name) == nil {
+			// No line deletes a user, but this one leaves it no rights.
+			s.config.Users = append(s.config.Users, config.User{Name: name, Rules: []string{"reset"}})
+		}
 	}
 }

@@ -264,6 +264,35 @@ func TestTheServerStartsWithTheUsersThatItHasRewritten(t *testing.T) {
 	}
 }
 
+func TestARewriteDoesNotHideLaterChangesOfIncludedUsers(t *testing.T) {
+	dir := t.TempDir()
+	conf, included := filepath.Join(dir, "redis.conf"), filepath.Join(dir, "users.conf")
+	write := func(path, text string) {
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write(conf, "include "+included+"\n")
+	write(included, "user app on >leaked +@all\nuser removed on >p +@all\nuser deleted on >p +@all\n")
+	i := servertest.Start(t, conf, "--user", "once", "on", ">p")
+	i.Client(t).Must("1", "ACL", "DELUSER", "deleted")
+	i.Client(t).Must("OK", "CONFIG", "REWRITE")
+	i.Stop(t)
+
+	write(included, "user app on >new +get\nuser deleted on >p +@all\n")
+	i = servertest.Start(t, conf)
+	for user, password := range map[string]string{"app": "leaked", "removed": "p", "deleted": "p", "once": "p"} {
+		i.Client(t).Must("WRONGPASS invalid username-password pair or user is disabled.", "AUTH", user, password)
+	}
+	i.Client(t).Must("OK", "AUTH", "app", "new")
+	i.Stop(t)
+
+	write(included, "user default off\n") // the rewritten file lets everybody in
+	if err := servertest.TryStart(t, conf); err == nil || !strings.Contains(err.Error(), "Duplicate user") {
+		t.Errorf("a start with two declarations of the default user: %v", err)
+	}
+}
+
 func TestListeningElsewhereWhileRunning(t *testing.T) {
 	i := servertest.Start(t)
 	c := i.Client(t)

@@ -76,9 +76,10 @@ type Server struct {
 	files      fileWork
 	arrivals   arrivals
 
-	users        *acl.Users
-	aclLog       acl.Log
-	authRequired bool // clients must authenticate first; derived from users
+	users          *acl.Users
+	usersElsewhere map[string]userElsewhere // by name; fixed after the start
+	aclLog         acl.Log
+	authRequired   bool // clients must authenticate first; derived from users
 
 	conns         map[int64]*conn // by ID
 	clients       []*conn         // the same by descriptor; nil: not a client's

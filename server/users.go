@@ -25,6 +25,12 @@ var (
 	errDuplicateUser = errors.New("Duplicate user found. A user can only be defined once in config files") //nolint:staticcheck // Redis' text
 )
 
+// userElsewhere is a user that is declared outside the file that CONFIG REWRITE changes.
+type userElsewhere struct {
+	from  config.Origin
+	rules string // as that declaration has made them
+}
+
 // initUsers creates the users that the configuration names, or those of its ACL file.
 func (s *Server) initUsers() error {
 	cfg := s.config
@@ -36,10 +42,14 @@ func (s *Server) initUsers() error {
 		return errUsersTwice
 	}
 	seen := map[string]string{}
+	s.usersElsewhere = map[string]userElsewhere{}
 	for i := range cfg.Users {
 		u := &cfg.Users[i]
 		if err := s.declareUser(u, seen); err != nil {
 			return u.Wrong(fmt.Errorf("Error in user declaration '%s': %w", u.Name, err)) //nolint:staticcheck // Redis' text
+		}
+		if u.From != config.InFile {
+			s.usersElsewhere[u.Name] = userElsewhere{u.From, s.users.Find(u.Name).Describe()}
 		}
 	}
 	if cfg.ACLFile != "" {
@@ -59,11 +69,13 @@ func (s *Server) initUsers() error {
 }
 
 // declareUser creates the user of one line of the configuration. Only the default user
-// exists already. seen has the sources of the earlier lines. A later source wins, because CONFIG REWRITE
-// writes all users into the main file, also those of included files and of the command line.
+// exists already. seen has the sources of the earlier lines. A line of a later source replaces a user only
+// if it begins with reset. Otherwise a line that CONFIG REWRITE once wrote, for the default user without a password
+// for example, would win over one that somebody has added to an included file since.
 func (s *Server) declareUser(u *config.User, seen map[string]string) error {
 	earlier, again := seen[u.Name]
-	if again && earlier == u.Source() {
+	replaces := earlier != u.Source() && len(u.Rules) > 0 && strings.EqualFold(u.Rules[0], "reset")
+	if again && !replaces {
 		return errDuplicateUser
 	}
 	if again {
@@ -71,7 +83,7 @@ func (s *Server) declareUser(u *config.User, seen map[string]string) error {
 	}
 	seen[u.Name] = u.Source()
 	rules := u.Rules
-	if again || u.Name == acl.DefaultName {
+	if u.Name == acl.DefaultName {
 		rules = append([]string{"reset"}, rules...)
 	}
 	if err := s.users.Set(u.Name, rules...); err != nil {

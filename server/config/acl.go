@@ -10,8 +10,19 @@ import (
 type User struct {
 	Name  string
 	Rules []string
+	From  Origin
 	line  LineError // the position of the line
 }
+
+// Origin says where a line stands, seen from the file that Rewrite changes.
+type Origin uint8
+
+// The origins of a line.
+const (
+	InFile    Origin = iota
+	Included         // in a file that it includes
+	AfterFile        // on the command line or on standard input, or in a file that these include
+)
 
 // Source names the file that has the line, or the command line, or standard input.
 func (u *User) Source() string { return u.line.File }
@@ -74,8 +85,15 @@ func quoteRule(word string) string {
 }
 
 // placed records the position of the last user's line.
-func (c *Config) placed(file string, line int) {
+func (l *loader) placed(file string, line, depth int) {
+	c, from := l.config, InFile
+	switch {
+	case l.afterFile:
+		from = AfterFile
+	case depth > 0:
+		from = Included
+	}
 	if n := len(c.Users); n > 0 && c.Users[n-1].line.Line == 0 {
-		c.Users[n-1].line = LineError{File: file, Line: line}
+		c.Users[n-1].From, c.Users[n-1].line = from, LineError{File: file, Line: line}
 	}
 }

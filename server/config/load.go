@@ -99,9 +99,10 @@ func workingDir() string {
 
 // loader reads one configuration from all of its sources.
 type loader struct {
-	config *Config
-	stdin  io.Reader
-	seen   map[string]bool // repeated directives that a source has given already
+	config    *Config
+	stdin     io.Reader
+	seen      map[string]bool // repeated directives that a source has given already
+	afterFile bool            // the configuration file, if there is one, has been read
 }
 
 // Load makes a configuration from the arguments of the program: a file's path
@@ -116,6 +117,7 @@ func Load(args []string, stdin io.Reader) (*Config, error) {
 		}
 		args = args[1:]
 	}
+	l.afterFile = true
 	if n := len(args); n > 0 && args[n-1] == "-" {
 		if err := l.source("-"); err != nil {
 			return nil, err
@@ -126,7 +128,7 @@ func Load(args []string, stdin io.Reader) (*Config, error) {
 		if err := l.line([]byte(line), 0); err != nil {
 			return nil, located(err, "of the command line", i+1, line)
 		}
-		l.config.placed("of the command line", i+1)
+		l.placed("of the command line", i+1, 0)
 	}
 	return l.config, l.config.check()
 }
@@ -254,7 +256,7 @@ func (l *loader) read(r io.Reader, name string, depth int) error {
 		if err := l.line(line, depth); err != nil {
 			return located(err, name, n, string(line))
 		}
-		l.config.placed(name, n)
+		l.placed(name, n, depth)
 	}
 	if err := sc.Err(); err != nil {
 		return fmt.Errorf("read configuration %s: %w", name, err)
