@@ -1,6 +1,7 @@
 package config
 
 import (
+	"bufio"
 	"errors"
 	"fmt"
 	"os"
@@ -299,6 +300,13 @@ dir DIRECTORY
 	}
 	if second, err := os.ReadFile(path); err != nil || string(second) != want {
 		t.Errorf("a second rewrite changed the file (%v):\n%s", err, second)
+	}
+}
+
+func TestALargeFileThatIsNoConfigurationIsNotReadToItsEnd(t *testing.T) {
+	wrong := strings.NewReader(strings.Repeat("x", 4*maxLine))
+	if _, err := Load([]string{"-"}, wrong); !errors.Is(err, bufio.ErrTooLong) || wrong.Len() == 0 {
+		t.Errorf("%d bytes are left, and the error is %.100v", wrong.Len(), err)
 	}
 }
 

@@ -241,13 +241,25 @@ func (l *loader) file(path string, depth int) error {
 	return l.read(f, "file "+path, depth)
 }
 
-// maxLine bounds one line of a file, in bytes. Rewrite puts all rules of a user on one line, and
-// what it has written must be read.
-const maxLine = 1 << 30
+// maxLine and maxUserLine bound one line of a file, in bytes. Rewrite puts all rules of a user on one line,
+// and what it has written must be read. But a large file that was named by mistake must not fill the memory.
+const (
+	maxLine     = 1 << 20
+	maxUserLine = 1 << 30
+)
+
+func scanLine(data []byte, atEOF bool) (advance int, line []byte, err error) {
+	advance, line, err = bufio.ScanLines(data, atEOF)
+	if advance == 0 && len(data) >= maxLine && !bytes.HasPrefix(data, []byte("user ")) {
+		return 0, nil, bufio.ErrTooLong
+	}
+	return advance, line, err
+}
 
 func (l *loader) read(r io.Reader, name string, depth int) error {
 	sc := bufio.NewScanner(r)
-	sc.Buffer(nil, maxLine)
+	sc.Buffer(nil, maxUserLine)
+	sc.Split(scanLine)
 	for n := 1; sc.Scan(); n++ {
 		line := bytes.TrimSpace(sc.Bytes())
 		if len(line) == 0 || line[0] == '#' {
