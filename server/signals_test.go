@@ -37,7 +37,6 @@ func TestSignalsThatDoNotEndTheServer(t *testing.T) {
 	}
 }
 
-// TestALogCollectorMayEnd: the next line of the log killed the server.
 func TestASignalMayComeBeforeTheServerRuns(t *testing.T) {
 	cfg, err := config.Load([]string{"--port", "0", "--bind", "127.0.0.1", "--save", "", "--dir", t.TempDir()}, nil)
 	if err != nil {
@@ -58,6 +57,7 @@ func TestASignalMayComeBeforeTheServerRuns(t *testing.T) {
 	}
 }
 
+// TestALogCollectorMayEnd: the next line of the log killed the server.
 func TestALogCollectorMayEnd(t *testing.T) {
 	port := servertest.FreePort(t)
 	r, w, err := os.Pipe()
