@@ -310,6 +310,15 @@ func TestALargeFileThatIsNoConfigurationIsNotReadToItsEnd(t *testing.T) {
 	}
 }
 
+func TestZerosDoNotPassForMissingLines(t *testing.T) {
+	zeros := strings.Repeat("\x00", 40)
+	for _, text := range []string{zeros, "hz 10\n" + zeros, "# the password" + zeros + "\nhz 10\n", "hz 10" + zeros + "\n"} {
+		if _, err := Load([]string{"-"}, strings.NewReader(text)); !errors.Is(err, errZeroByte) {
+			t.Errorf("%q: the error is %v", text, err)
+		}
+	}
+}
+
 func TestWhatWasRewrittenWinsOverIncludedFiles(t *testing.T) {
 	included := write(t, "common.conf", "maxmemory 100\nmaxmemory-policy allkeys-lru\nsave 10 1\nreplicaof old-primary 6379\ntimeout 1\nhz 10\n")
 	kept := "include " + included + "\n# ours\ntimeout 2\n"

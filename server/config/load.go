@@ -241,6 +241,10 @@ func (l *loader) file(path string, depth int) error {
 	return l.read(f, "file "+path, depth)
 }
 
+// errZeroByte refuses a file whose lines would end at their first zero byte. One that a crash has filled with
+// zeros would pass for empty, and the server would run without its password and its data directory.
+var errZeroByte = errors.New("the line has a zero byte: the file is damaged, or is not saved as UTF-8")
+
 // maxLine and maxUserLine bound one line of a file, in bytes. Rewrite puts all rules of a user on one line,
 // and what it has written must be read. But a large file that was named by mistake must not fill the memory.
 const (
@@ -262,6 +266,9 @@ func (l *loader) read(r io.Reader, name string, depth int) error {
 	sc.Split(scanLine)
 	for n := 1; sc.Scan(); n++ {
 		line := bytes.TrimSpace(sc.Bytes())
+		if before, _, found := bytes.Cut(line, []byte{0}); found {
+			return located(errZeroByte, name, n, string(before))
+		}
 		if len(line) == 0 || line[0] == '#' {
 			continue
 		}
