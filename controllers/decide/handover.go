@@ -30,7 +30,7 @@ func (s situation) plannedMove() (PlannedMove, bool) {
 	case s.switchoverTarget() != "" && s.switchoverTarget() != s.status.Primary:
 		m, _ := s.obs.Member(s.switchoverTarget())
 		switch {
-		case s.canTakeOver(m):
+		case m.Wanted && s.canTakeOver(m):
 			return move(m.Name, v1alpha1.FailoverSwitchover), true
 		case s.diskFails() && s.mayLeaveDisk(): // writes cannot wait for the one that was named
 			return move(s.targetWithDisk(), v1alpha1.FailoverStorageFailed), true

@@ -209,3 +209,13 @@ func TestAPodThatASilentNodeHoldsIsExplained(t *testing.T) {
 		t.Errorf("a pod that ends on a node that is well: %q", message)
 	}
 }
+
+// TestASwitchoverToAnInstanceThatIsScaledAwayIsRefused: while that one was linked, the primary moved there and back.
+func TestASwitchoverToAnInstanceThatIsScaledAwayIsRefused(t *testing.T) {
+	c, o := wellCluster()
+	c.Spec.Instances, o.Members[2].Wanted = 2, false
+	c.Annotations = map[string]string{v1alpha1.AnnotationSwitchover: "demo-3"}
+	if d := Decide(c, o, testNow); d.Step.Acts() || d.DropSwitchover == nil || d.DropSwitchover.Done {
+		t.Errorf("the step is %v, and the answer %v", d.Step.Kind, d.DropSwitchover)
+	}
+}
