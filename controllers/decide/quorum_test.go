@@ -424,3 +424,17 @@ func TestANewPrimaryCountsOnAVoterThatOnlyAnEarlierOperatorHasHeard(t *testing.T
 		}
 	}
 }
+
+// TestTheStatusKeepsTheIDOfALeavingVoterThatWaitsForItsNextPod: when all pods were gone, the status dropped that voter.
+func TestTheStatusKeepsTheIDOfALeavingVoterThatWaitsForItsNextPod(t *testing.T) {
+	c, o := quorumCluster()
+	c.Spec.Instances, o.Members[2].Wanted = 2, false
+	c = Reported(c, o, Decision{}, nil, testNow)
+	for i := range o.Members {
+		o.Members[i].Pod, o.Members[i].View = Pod{State: PodMissing}, View{}
+	}
+	c = Reported(c, o, Decision{}, nil, testNow)
+	if counted := FirstSyncTerms(c, o).Instances; !slices.Contains(counted, "id-demo-3") {
+		t.Errorf("a new primary counts on %v", counted)
+	}
+}

@@ -50,7 +50,7 @@ func (s situation) fillStatus(st *v1alpha1.LockstepClusterStatus, d Decision) {
 		if s.ready(m) && !m.Pod.Deleting {
 			st.ReadyInstances++
 		}
-		if !m.Wanted && m.Pod.State == PodMissing {
+		if !s.hasToRun(m) && m.Pod.State == PodMissing {
 			continue
 		}
 		member := s.member(m, d)
