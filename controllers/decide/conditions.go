@@ -344,7 +344,7 @@ func (s situation) storageReady(problems []Problem) metav1.Condition {
 func (s situation) deletedClaims() []string {
 	var deleted []string
 	for _, m := range s.obs.Members {
-		if m.Wanted && m.Claim == ClaimDeleted && m.Pod.State == PodRunning && !m.Pod.Deleting {
+		if s.hasToRun(m) && m.Claim == ClaimDeleted && m.Pod.State == PodRunning && !m.Pod.Deleting {
 			deleted = append(deleted, fmt.Sprintf("the volume claim %s was deleted, and goes with the pod %s: delete that pod when the data is elsewhere, or not needed",
 				desired.ClaimName(m.Name), m.Name))
 		}

@@ -2,6 +2,7 @@ package decide
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -144,6 +145,31 @@ func TestAnInstanceThatHasToRunIsRepairedAlthoughTheSpecDoesNotAskForIt(t *testi
 		tt.third(&o.Members[2])
 		if d := newSituation(c, o, testNow).podToDelete(); (d != nil) != tt.replaced || d != nil && d.Name != "demo-3" {
 			t.Errorf("%s: it deletes %v", tt.name, d)
+		}
+	}
+}
+
+// TestStalledNamesEachPodThatIsKeptForItsDeletedClaim: an election waited for a leaving voter that was not repaired, and
+// nothing said why. Before the first primary, a pod with a restored volume was replaced all the same.
+func TestStalledNamesEachPodThatIsKeptForItsDeletedClaim(t *testing.T) {
+	for name, change := range map[string]func(*v1alpha1.LockstepCluster, *Observation){
+		"an election waits for a voter that is to leave": func(c *v1alpha1.LockstepCluster, o *Observation) {
+			c.Spec.Instances, o.Members[2].Wanted = 2, false
+			lost(o)
+		},
+		"there has been no primary yet": func(c *v1alpha1.LockstepCluster, _ *Observation) { c.Status = v1alpha1.LockstepClusterStatus{} },
+	} {
+		c, o := quorumCluster()
+		outdated(&o, "demo-1", "demo-2")
+		change(c, &o)
+		crashLooping(&o.Members[2])
+		o.Members[2].Claim = ClaimDeleted
+		s := newSituation(c, o, testNow)
+		if d := s.podToDelete(); d != nil {
+			t.Errorf("%s: it deletes %v", name, d)
+		}
+		if said := s.stalledCondition(Decision{}, nil).Message; !strings.Contains(said, "demo-3-data was deleted") {
+			t.Errorf("%s: Stalled says: %s", name, said)
 		}
 	}
 }

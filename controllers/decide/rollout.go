@@ -206,10 +206,10 @@ func (s situation) listenedTo(m Member) bool {
 }
 
 // outdatedWithoutPrimary replaces a pod of a cluster that has never had a primary:
-// it holds nothing to protect, unless it has served an earlier cluster.
+// it holds nothing to protect, unless it has served an earlier cluster, or a volume with data would go with it.
 func (s situation) outdatedWithoutPrimary(outdated []Member) *PodDeletion {
 	for _, m := range outdated {
-		if s.epoch == 0 && !m.Pod.Inherited {
+		if s.epoch == 0 && !m.Pod.Inherited && m.Claim != ClaimDeleted {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteOutdated}
 		}
 	}
