@@ -70,6 +70,25 @@ func (s situation) copyWouldBeLost(name string) Step {
 		name, name)}
 }
 
+// backupWouldBeLost says why not to begin, if volumes of an earlier cluster hold what was written after a backup on
+// another volume. They contain the backup, so one of them would lead, and bring back what the restore was to undo.
+func (s situation) backupWouldBeLost() string {
+	heard := slices.DeleteFunc(slices.Clone(s.obs.Members), func(m Member) bool { return unreadyForBootstrap(m, 0, false, s.silence, s.now) != "" })
+	for _, backup := range heard {
+		var newer []string
+		for _, m := range heard {
+			if st, old := m.View.Status, backup.View.Status; fromOutside(old) && st.Epoch > 0 && sharesHistory(st, old) && *st.Offset > *old.Offset {
+				newer = append(newer, m.Name)
+			}
+		}
+		if len(newer) > 0 {
+			return fmt.Sprintf("the volume of %s holds a backup, and an earlier cluster has left newer data: delete the volume claims and the pods of %s to begin with the backup, or those of %s to go on with the newer data",
+				backup.Name, strings.Join(newer, ", "), backup.Name)
+		}
+	}
+	return ""
+}
+
 func unreadyForBootstrap(m Member, epoch uint64, fenced bool, silence time.Duration, now time.Time) string {
 	s := m.View.Status
 	switch {

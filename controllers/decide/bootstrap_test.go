@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -112,6 +113,37 @@ func TestDataFromOutsideIsNeverMadeToLookOutdated(t *testing.T) {
 			if !tt.want {
 				t.Errorf("%s: %s is told to follow", tt.name, order.Name)
 			}
+		}
+	}
+}
+
+// TestABackupIsNotUndoneByTheVolumesOfItsCluster: a snapshot names the history that it was taken from. So the volumes
+// that the old cluster had left contained it, one of them became the primary, and the backup was replaced without a word.
+func TestABackupIsNotUndoneByTheVolumesOfItsCluster(t *testing.T) {
+	type volume struct {
+		epoch  uint64
+		offset int64
+	}
+	for _, tt := range []struct {
+		name    string
+		volumes [3]volume
+		inWay   string
+	}{
+		{"the old cluster went on after the backup", [3]volume{{0, 400}, {3, 500}, {3, 490}}, "demo-2, demo-3"},
+		{"only one of its volumes did", [3]volume{{0, 400}, {3, 500}, {3, 300}}, "demo-2"},
+		{"it ended with the backup", [3]volume{{0, 400}, {3, 400}, {3, 400}}, ""},
+		{"all volumes are backups", [3]volume{{0, 400}, {0, 500}, {0, 400}}, ""},
+		{"none is", [3]volume{{3, 400}, {3, 500}, {3, 490}}, ""},
+	} {
+		c, obs := wellCluster()
+		c.Status = v1alpha1.LockstepClusterStatus{}
+		for i, v := range tt.volumes {
+			st := obs.Members[i].View.Status
+			st.Role, st.Epoch, st.RoleEpoch, st.Upstream, st.Offset = instance.RoleUnassigned, v.epoch, 0, nil, ptr(v.offset)
+		}
+		step := Decide(c, obs, testNow).Step
+		if tt.inWay == "" && step.Kind != StepElect || tt.inWay != "" && (step.Why != WhyHoldsData || !strings.Contains(step.Message, "of "+tt.inWay+" ")) {
+			t.Errorf("%s: the next step is %+v", tt.name, step)
 		}
 	}
 }

@@ -64,6 +64,9 @@ func (s situation) beginBootstrap() Step {
 		if s.beginsWithCopy() && !desired.BeginsWithCopy(s.cluster, b.Name) {
 			return s.copyWouldBeLost(b.Name)
 		}
+		if refusal := s.backupWouldBeLost(); refusal != "" {
+			return Step{Kind: StepWait, Why: WhyHoldsData, Message: refusal}
+		}
 	}
 	return Step{Kind: StepElect, Epoch: s.nextEpoch(), Reason: v1alpha1.FailoverBootstrap, Target: b.Name, Since: s.now}
 }
