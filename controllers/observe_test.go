@@ -226,6 +226,9 @@ func TestAPodThatHoldsADeletedClaimMayHoldTheLastCopy(t *testing.T) {
 					t.Errorf("%s; its claim was deleted: %t; %s says: %s", tt.name, deleted, kind, said)
 				}
 			}
+			if update := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionRollingUpdate); (update.Reason == v1alpha1.ReasonReplacingPods) != (d.DeletePod != nil) && tt.instances == 1 {
+				t.Errorf("%s; the operator deletes %v, and RollingUpdate says %s: %s", tt.name, d.DeletePod, update.Reason, update.Message)
+			}
 		}
 	}
 }

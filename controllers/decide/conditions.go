@@ -305,6 +305,10 @@ func (s situation) rollingUpdate() metav1.Condition {
 				strings.Join(outdated, ", "), strings.Join(behind, ", "))
 		}
 	}
+	if first, _ := s.obs.Member(outdated[0]); s.alone() && first.Claim == ClaimDeleted {
+		return condition(kind, true, v1alpha1.ReasonUpdateWaiting, "to be replaced: %s; waiting for a second instance, because the volume claim of this one was deleted and its data would go with its pod",
+			first.Name)
+	}
 	return condition(kind, true, v1alpha1.ReasonReplacingPods, "to be replaced: %s", strings.Join(outdated, ", "))
 }
 
