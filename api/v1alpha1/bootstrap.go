@@ -30,7 +30,7 @@ type BootstrapSpec struct {
 type RecoverySpec struct {
 	// claimName is the volume claim, in the cluster's namespace, of an instance such as
 	// demo-1-data, or a copy of it. It is mounted to read, by the first instance alone, until
-	// the cluster has its first primary.
+	// its pod is replaced after the cluster has had its first primary.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	ClaimName string `json:"claimName"`
@@ -47,7 +47,8 @@ type RecoverySpec struct {
 // SnapshotSpec names a snapshot file on a volume.
 type SnapshotSpec struct {
 	// claimName is the volume claim, in the cluster's namespace, that holds the file. It is
-	// mounted to read, by the first instance alone, until the cluster has its first primary.
+	// mounted to read, by the first instance alone, until its pod is replaced after the cluster
+	// has had its first primary.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	ClaimName string `json:"claimName"`

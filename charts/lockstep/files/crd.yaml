@@ -105,7 +105,7 @@ spec:
                         description: |-
                           claimName is the volume claim, in the cluster's namespace, of an instance such as
                           demo-1-data, or a copy of it. It is mounted to read, by the first instance alone, until
-                          the cluster has its first primary.
+                          its pod is replaced after the cluster has had its first primary.
                         maxLength: 253
                         minLength: 1
                         type: string
@@ -240,7 +240,8 @@ spec:
                       claimName:
                         description: |-
                           claimName is the volume claim, in the cluster's namespace, that holds the file. It is
-                          mounted to read, by the first instance alone, until the cluster has its first primary.
+                          mounted to read, by the first instance alone, until its pod is replaced after the cluster
+                          has had its first primary.
                         maxLength: 253
                         minLength: 1
                         type: string
