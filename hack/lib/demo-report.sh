@@ -74,14 +74,15 @@ loss() {
 }
 
 # gap prints the two ends of the time without an acknowledged write, in
-# microseconds since 1970. A write that was begun after the kill was accepted by
-# somebody else. A pod that is deleted goes on for a moment, so there it is the
-# longest time between two acknowledgements that ends afterwards.
+# microseconds since 1970: the longest time between two acknowledgements that ends
+# after the kill. The search ends with a write that was surely begun after the kill,
+# since somebody else has accepted it; the one before it may come from either primary.
+# A pod that is deleted goes on for a moment, so there the search does not end.
 gap() {
 	awk -v ended="$KILLED_AT" -v at_once="$KILLED_AT_ONCE" '
 		$3 == "ok" && $1 > ended && !found {
-			if (at_once == "yes" && tried > ended) { found = 1; from = last; to = $1 }
-			if (at_once != "yes" && last && $1 - last > longest) { longest = $1 - last; from = last; to = $1 }
+			if (last && $1 - last > longest) { longest = $1 - last; from = last; to = $1 }
+			if (at_once == "yes" && tried > ended) found = 1
 		}
 		$3 == "ok" { last = $1 }
 		{ tried = $1 }
