@@ -3,6 +3,7 @@ package server
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"strconv"
 	"syscall"
 	"time"
@@ -452,6 +453,7 @@ func (s *Server) takeClient(c *conn, words [][]byte) command.ReplyError {
 		c.set(f.flag, bytes.IndexByte(words[3], f.letter) >= 0)
 	}
 	c.name, c.libName, c.libVer = string(words[4]), string(words[5]), string(words[6])
+	c.cursors = []string{"scan", "hscan", "sscan", "zscan"}
 	c.writeOffset = s.repl.LastChange() // what it has written at the old primary is here
 	tell := func() {
 		if !c.has(flagClosed) && c.blocked != nil && c.blocked.keys != nil {
@@ -462,4 +464,18 @@ func (s *Server) takeClient(c *conn, words [][]byte) command.ReplyError {
 	s.reactor.After(end-passingTold, tell)
 	s.reactor.After(end+passingLongest-passingTold, tell) // who has begun to wait since then
 	return ""
+}
+
+// foreignCursor implements command.Env.ForeignCursor. A client that was passed on cannot know that the server
+// has changed. Each command counts by itself, because clients scan a hash in the middle of scanning keys.
+func (s *Server) foreignCursor(call *command.Call) bool {
+	c := s.executing.client // also of a script
+	if c == nil {
+		return false
+	}
+	at := slices.Index(c.cursors, call.Spec.Name)
+	if at >= 0 {
+		c.cursors = slices.Delete(c.cursors, at, at+1)
+	}
+	return at >= 0
 }

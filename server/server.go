@@ -219,6 +219,7 @@ func (s *Server) initEnv() {
 	s.hookEnv()
 	s.env.Dumps.Compress = s.config.RDBCompression
 	s.env.ReadsAll = s.readsAll
+	s.env.ForeignCursor = s.foreignCursor
 	s.env.FlushingAll = s.flushingAll
 	s.applyCollectionLimits()
 	s.applyRemovals()

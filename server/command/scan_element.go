@@ -46,7 +46,7 @@ func scanElements(c *Call, t store.Type, scan elementScan) {
 			n++
 		}
 	}
-	cursor = opts.walk(cursor, &visited, func(cursor uint64) uint64 { return scan(e, cursor, visit) })
+	cursor = opts.walk(c.ownCursor(cursor), &visited, func(cursor uint64) uint64 { return scan(e, cursor, visit) })
 	c.Out.InsertArray(mark, n)
 	c.Out.InsertBulk(mark, strconv.AppendUint(c.digits(), cursor, 10))
 }

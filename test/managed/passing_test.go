@@ -460,3 +460,43 @@ func TestAHandoverWaitsForRepliesThatWaitForTheDisk(t *testing.T) {
 	<-handedOver
 	expect(t, writer, "1-0")
 }
+
+// TestAPassedClientThatScansMissesNothing: it went on with a cursor of the old primary, whose tables have another
+// order, and could not know that it had to begin again.
+func TestAPassedClientThatScansMissesNothing(t *testing.T) {
+	const count = 1000
+	c := newCluster(t, longLease)
+	old, next := c.start("demo-1"), c.start("demo-2")
+	old.lead(next)
+	client := old.Client(t)
+	client.Must("<nil>", "EVAL", `for n = 1, ARGV[1] do
+		redis.call('SET', 'e'..n, '') redis.call('HSET', 'hash', 'e'..n, '') redis.call('SADD', 'set', 'e'..n) redis.call('ZADD', 'zset', n, 'e'..n)
+	end`, "0", strconv.Itoa(count))
+	next.caughtUp(old)
+	old.replicaOnline()
+
+	scans := []string{"SCAN", "HSCAN hash", "SSCAN set", "ZSCAN zset"}
+	cursors, seen := map[string]string{}, map[string]map[string]bool{}
+	step := func(scan string) {
+		reply := client.Do(append(strings.Fields(scan), cursors[scan], "COUNT", strconv.Itoa(count/2))...).([]any)
+		cursors[scan] = reply[0].(string)
+		for _, element := range reply[1].([]any) {
+			if name := element.(string); strings.HasPrefix(name, "e") {
+				seen[scan][name] = true
+			}
+		}
+	}
+	for _, scan := range scans {
+		cursors[scan], seen[scan] = "0", map[string]bool{}
+		step(scan)
+	}
+	changePrimary(old, next)
+	for _, scan := range scans {
+		for cursors[scan] != "0" {
+			step(scan)
+		}
+		if len(seen[scan]) != count {
+			t.Errorf("%s has returned %d of %d", scan, len(seen[scan]), count)
+		}
+	}
+}
