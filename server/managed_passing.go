@@ -33,6 +33,11 @@ type passing struct {
 	count int    // of those that were passed on since the handover
 }
 
+// leadTo says where the passages lead that begin from now on.
+func (p *passing) leadTo(primary instance.Endpoint) {
+	p.to = link.Target{Host: primary.Host, Port: primary.Port, Encrypted: primary.TLS}
+}
+
 // A passage carries the bytes of one client.
 type passage struct {
 	s        *Server
@@ -90,8 +95,8 @@ func (s *Server) beginPassing(to instance.Endpoint) {
 	if open == nil {
 		open = map[*conn]*passage{}
 	}
-	s.passing = passing{to: link.Target{Host: to.Host, Port: to.Port, Encrypted: to.TLS},
-		until: s.clock.Elapsed() + lateClients, open: open, buf: make([]byte, link.ReadSize)}
+	s.passing = passing{until: s.clock.Elapsed() + lateClients, open: open, buf: make([]byte, link.ReadSize)}
+	s.passing.leadTo(to)
 	s.reactor.After(lateClients, s.endPassing)
 }
 

@@ -198,6 +198,8 @@ func (s *Server) follow(r instance.FollowRequest) *instance.Error {
 	s.log.Noticef("Replica of %s in epoch %d", r.Primary.Address(), r.Epoch)
 	if planned {
 		s.beginPassing(a.primary)
+	} else if was == instance.RoleReplica && s.passing.until != 0 {
+		s.passing.leadTo(a.primary) // the role has moved on, and the first successor would refuse the clients
 	}
 	s.followAssigned(a)
 	if was == instance.RolePrimary {

@@ -500,3 +500,26 @@ func TestAPassedClientThatScansMissesNothing(t *testing.T) {
 		}
 	}
 }
+
+// TestClientsOutliveARoleThatMovesOn: who had said nothing since the first change was brought to the second
+// primary, which had become a replica, too, and was refused there.
+func TestClientsOutliveARoleThatMovesOn(t *testing.T) {
+	c := newCluster(t, longLease)
+	first, second, third := c.start("demo-1"), c.start("demo-2"), c.start("demo-3")
+	first.lead(second)
+	second.caughtUp(first)
+	first.replicaOnline()
+	idle := first.Client(t)
+	idle.Must("1", "INCR", "n")
+	third.follow(1, first)
+	third.connected()
+	changePrimaryIn(2, first, second)
+	third.follow(2, second)
+	second.until("its replicas are online", func(st *instance.Status) bool {
+		return len(st.Replicas) == 2 && st.Replicas[0].State == instance.FeedOnline && st.Replicas[1].State == instance.FeedOnline
+	})
+	changePrimaryIn(3, second, third)
+	first.follow(3, third)
+	idle.Must("2", "INCR", "n")
+	first.Client(t).Must("3", "INCR", "n")
+}
