@@ -275,6 +275,12 @@ func (p *passage) send(b []byte) {
 }
 
 func (p *passage) flush() {
+	if p.s.clock.Elapsed() >= p.s.passing.until+passingLongest {
+		// A process that was frozen sees its sockets before its timers. The client has long given up, and
+		// may have written something newer at the successor.
+		p.s.closeConn(p.c)
+		return
+	}
 	n, errno := p.socket.Write(p.out[p.sent:])
 	if errno != 0 && errno != syscall.EAGAIN {
 		p.ended()

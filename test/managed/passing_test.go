@@ -523,3 +523,28 @@ func TestClientsOutliveARoleThatMovesOn(t *testing.T) {
 	idle.Must("2", "INCR", "n")
 	first.Client(t).Must("3", "INCR", "n")
 }
+
+// TestAFrozenServerPassesNothingOnWhenItWakesUp: a write that its client had given up overwrote the newer one.
+func TestAFrozenServerPassesNothingOnWhenItWakesUp(t *testing.T) {
+	c := newCluster(t, longLease)
+	old, next := c.startProcess("demo-1"), c.start("demo-2")
+	old.lead(next)
+	next.caughtUp(old)
+	old.replicaOnline()
+	changePrimary(old, next)
+	client, again := old.Client(t), next.Client(t)
+	client.Must("OK", "SET", "key", "first")
+	old.freeze()
+	client.Send("SET", "key", "given up")
+	again.Do("BLPOP", "nothing", "5.1") // longer than any client is passed on
+	again.Must("OK", "SET", "key", "newer")
+	old.Signal(t, syscall.SIGCONT)
+	client.AwaitClose()
+	servertest.Until(t, "the passage has ended", func() error {
+		if list := again.Text("CLIENT", "LIST", "TYPE", "normal"); strings.Count(list, "\n") > 1 {
+			return fmt.Errorf("clients are %s", list)
+		}
+		return nil
+	})
+	again.Must("newer", "GET", "key")
+}
