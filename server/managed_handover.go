@@ -62,6 +62,8 @@ func (s *Server) pollHandover() {
 	case complete && (!s.repliesAreComing() || s.clock.Elapsed() >= h.deadline):
 		s.vouchForReplies()
 		s.yieldRole("this instance has handed over")
+		// A process that was frozen comes here late. Its clients have given up, so their writes must not be passed on.
+		m.yieldedAt = min(m.yieldedAt, h.deadline)
 		s.log.Noticef("Handed over to instance %s at offset %d; this instance takes no more writes in epoch %d", h.target, acked, m.machine.RoleEpoch())
 		s.endHandover()
 		s.unpauseClients(pauseByClient) // the clients have to move to the successor

@@ -1,6 +1,7 @@
 package managed
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"strconv"
@@ -546,5 +547,41 @@ func TestAFrozenServerPassesNothingOnWhenItWakesUp(t *testing.T) {
 		}
 		return nil
 	})
+	again.Must("newer", "GET", "key")
+}
+
+// TestAHandoverThatWasFrozenPassesNobodyOn: it ended when the process woke up, and counted as one that had just
+// happened. So a write that its client had given up overwrote the newer one.
+func TestAHandoverThatWasFrozenPassesNobodyOn(t *testing.T) {
+	c := newCluster(t, longLease)
+	old, next := c.startProcess("demo-1"), c.startProcess("demo-2")
+	old.lead(next)
+	next.caughtUp(old)
+	old.replicaOnline()
+	client, again, target := old.Client(t), next.Client(t), next.status().InstanceID
+	client.Must("OK", "SET", "key", "first")
+	next.freeze()
+	ended := make(chan error, 1)
+	go func() {
+		_, err := old.handover(1, target, instance.MaxHandoverMillis) // on a busy machine its time may be over
+		ended <- err
+	}()
+	servertest.Until(t, "the handover has begun", func() error {
+		if len(ended) == 0 && old.status().Writes == instance.WritesAllowed {
+			return errors.New("writes are allowed")
+		}
+		return nil
+	})
+	old.freeze()
+	client.Send("SET", "key", "given up")
+	next.Signal(t, syscall.SIGCONT)
+	again.Do("XREAD", "BLOCK", "2600", "STREAMS", "nothing", "$") // longer than a handover and the wait for a successor
+	next.fence(2)
+	next.promote(2, 2)
+	again.Must("OK", "SET", "key", "newer")
+	old.Signal(t, syscall.SIGCONT)
+	<-ended
+	old.follow(2, next)
+	client.AwaitClose()
 	again.Must("newer", "GET", "key")
 }
