@@ -444,7 +444,7 @@ func (s *Server) takeClient(c *conn, words [][]byte) command.ReplyError {
 	if m.machine == nil || !m.users.known || c.user.Name() != instance.ReplicationUser || c.has(flagStranger) {
 		return errNoInstance
 	}
-	if !m.machine.ActingPrimary() {
+	if !m.machine.ActingPrimary() && !s.handedOver() { // one that has just handed over passes the client on in turn
 		return command.ErrReadOnly
 	}
 	const count = 8

@@ -510,8 +510,9 @@ func TestClientsOutliveARoleThatMovesOn(t *testing.T) {
 	first.lead(second)
 	second.caughtUp(first)
 	first.replicaOnline()
-	idle := first.Client(t)
+	idle, between := first.Client(t), first.Client(t)
 	idle.Must("1", "INCR", "n")
+	between.Must("PONG", "PING")
 	third.follow(1, first)
 	third.connected()
 	changePrimaryIn(2, first, second)
@@ -519,10 +520,15 @@ func TestClientsOutliveARoleThatMovesOn(t *testing.T) {
 	second.until("its replicas are online", func(st *instance.Status) bool {
 		return len(st.Replicas) == 2 && st.Replicas[0].State == instance.FeedOnline && st.Replicas[1].State == instance.FeedOnline
 	})
-	changePrimaryIn(3, second, third)
+	second.must(second.handover(2, third.status().InstanceID, instance.MaxHandoverMillis))
+	between.Must("1", "GET", "n") // nobody is the primary
+	third.fence(3)
+	third.promote(3, 2)
+	second.follow(3, third)
 	first.follow(3, third)
 	idle.Must("2", "INCR", "n")
-	first.Client(t).Must("3", "INCR", "n")
+	between.Must("3", "INCR", "n")
+	first.Client(t).Must("4", "INCR", "n")
 }
 
 // TestAFrozenServerPassesNothingOnWhenItWakesUp: a write that its client had given up overwrote the newer one.
