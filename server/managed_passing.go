@@ -134,7 +134,8 @@ func (s *Server) successor(c *conn) (later, known bool) {
 		return false, false
 	}
 	if s.repl.Follows() {
-		return false, s.clock.Elapsed() < s.passing.until
+		// A primary that is moving in follows, too. If the role has come back to it, it has no successor.
+		return false, s.clock.Elapsed() < s.passing.until && !s.managed.machine.ActingPrimary()
 	}
 	return s.handedOver(), false
 }

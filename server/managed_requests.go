@@ -143,7 +143,6 @@ func (s *Server) promote(r instance.PromoteRequest) *instance.Error {
 	s.endSync()
 	s.forgetOrigin()
 	s.promoteHistory()
-	s.keepClients()
 	s.setSync(syncTerms(r.Epoch, r.Sync))
 	s.beginTerm(r, lease)
 	s.releaseHeld() // clients may wait for a successor, which this server has turned out to be itself
@@ -158,6 +157,7 @@ func (s *Server) beginTerm(r instance.PromoteRequest, lease time.Duration) {
 	s.repl.SetLease(0) // bytes that were sent in an earlier role do not extend this lease
 	s.repl.SetLease(lease)
 	m.assigned = nil
+	s.keepClients()
 	m.obeyed = max(m.obeyed, r.Epoch)
 	m.machine.RenewLease(r.Epoch, role.Basis{BootID: r.BootID, Seq: r.StatusSeq})
 }

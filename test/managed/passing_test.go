@@ -533,6 +533,7 @@ func TestClientsOutliveARoleThatMovesOn(t *testing.T) {
 
 // TestAFrozenServerPassesNothingOnWhenItWakesUp: a write that its client had given up overwrote the newer one.
 func TestAFrozenServerPassesNothingOnWhenItWakesUp(t *testing.T) {
+	t.Parallel() // it sleeps
 	c := newCluster(t, longLease)
 	old, next := c.startProcess("demo-1"), c.start("demo-2")
 	old.lead(next)
@@ -559,6 +560,7 @@ func TestAFrozenServerPassesNothingOnWhenItWakesUp(t *testing.T) {
 // TestAHandoverThatWasFrozenPassesNobodyOn: it ended when the process woke up, and counted as one that had just
 // happened. So a write that its client had given up overwrote the newer one.
 func TestAHandoverThatWasFrozenPassesNobodyOn(t *testing.T) {
+	t.Parallel() // it sleeps
 	c := newCluster(t, longLease)
 	old, next := c.startProcess("demo-1"), c.startProcess("demo-2")
 	old.lead(next)
@@ -590,4 +592,31 @@ func TestAHandoverThatWasFrozenPassesNobodyOn(t *testing.T) {
 	old.follow(2, next)
 	client.AwaitClose()
 	again.Must("newer", "GET", "key")
+}
+
+// TestAPrimaryThatMovesInKeepsItsClientsWhenTheRoleComesBack: it went on bringing its readers to the instance that
+// had been the primary in between, which refused them.
+func TestAPrimaryThatMovesInKeepsItsClientsWhenTheRoleComesBack(t *testing.T) {
+	origin := startOldServer(t, "redis-server")
+	origin.Client(t).Must("OK", "SET", "key", "value")
+	c := newCluster(t, longLease)
+	one, other := c.start("demo-1"), c.start("demo-2")
+	one.promoteBehind(1, 2, originOf(origin))
+	one.inStep()
+	other.follow(1, one)
+	other.connected()
+	idle := one.Client(t)
+	idle.Must("value", "GET", "key")
+	change := func(epoch uint64, old, next *member) {
+		old.replicaOnline()
+		old.must(old.handover(epoch-1, next.status().InstanceID, instance.MaxHandoverMillis))
+		next.fence(epoch)
+		next.promoteBehind(epoch, 2, originOf(origin))
+		next.inStep()
+		old.follow(epoch, next)
+	}
+	change(2, one, other)
+	change(3, other, one)
+	idle.Must("value", "GET", "key")
+	one.Client(t).Must("value", "EVAL", "return redis.call('GET', KEYS[1])", "1", "key")
 }
