@@ -127,6 +127,10 @@ func newSituation(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) s
 		lineage: lineageOf(&c.Status),
 	}
 	s.primary, s.assigned = obs.Member(c.Status.Primary)
+	if s.missedPromotion() {
+		// Whoever still has the stored history is behind. Without one, an election hears all, and takes the most complete.
+		s.lineage = Lineage{}
+	}
 	return s
 }
 

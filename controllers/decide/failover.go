@@ -24,8 +24,8 @@ const (
 // nextStep continues where the stored decisions are.
 func (s situation) nextStep() Step {
 	switch f := s.status.Failover; {
-	case s.epoch > 0 && s.epochSeen() > s.epoch:
-		return s.elect(v1alpha1.FailoverEpochConflict, "", s.now)
+	case s.epoch > 0 && s.overtakenBy() != "":
+		return s.overtake()
 	case f != nil && f.Phase == v1alpha1.FailoverElecting:
 		return s.continueElection(f)
 	case s.status.Primary != "":
@@ -378,7 +378,11 @@ func (s situation) nobody(b Bootstrap, all []Candidate) Step {
 	if b.Outcome == BootstrapDiverged {
 		return Step{Kind: StepWait, Why: WhyDiverged, Until: s.now.Add(s.silence), Message: b.Message}
 	}
-	return Step{Kind: StepWait, Why: WhyNoCandidate, Until: s.now.Add(s.silence), Message: s.noCandidate(all)}
+	why := s.noCandidate(all)
+	if b.Outcome == BootstrapWaiting && s.missedPromotion() {
+		why = "there was a later primary than the status knows, as after that was restored from a backup, so " + b.Message
+	}
+	return Step{Kind: StepWait, Why: WhyNoCandidate, Until: s.now.Add(s.silence), Message: why}
 }
 
 func (s situation) commit(name string, standing Standing, proof Ended) Step {

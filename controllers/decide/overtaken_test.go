@@ -1,0 +1,110 @@
+package decide
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+// carryOut takes the steps of an election, with instances that obey at once if they are in touch. It returns
+// the first step that is no part of that: the commitment, or a wait.
+func carryOut(t *testing.T, c *v1alpha1.LockstepCluster, obs Observation) Step {
+	t.Helper()
+	for range 10 {
+		switch step := Decide(c, obs, testNow).Step; step.Kind {
+		case StepConfirm:
+			obs.Members[0].View.ConfirmedAt = testNow
+		case StepElect:
+			*c = *Elected(c, step, obs, testNow)
+		case StepAttest:
+			*c = *Attested(c, step)
+		case StepFence:
+			for _, name := range step.Names {
+				m, _ := obs.Member(name)
+				obs.Members[m.Ordinal-1].View.FenceTriedAt = testNow
+				if m.View.Heard(testNow, time.Second) && MayLearnEpoch(c, obs, name, testNow) {
+					m.View.Status.Epoch = max(m.View.Status.Epoch, step.Epoch)
+				}
+			}
+		default:
+			return step
+		}
+	}
+	t.Fatal("the election does not come to an end")
+	return Step{}
+}
+
+func startsAgain(m *Member) {
+	st := m.View.Status
+	st.BootID, st.Role, st.RoleEpoch, st.Upstream, st.Origin, st.LastAckAgeMillis = "new", instance.RoleUnassigned, 0, nil, nil, nil
+}
+
+// wentOn is what the status does not know: demo-1 was lost and is only now back, and demo-2 has led since.
+func wentOn(o *Observation, epoch uint64, h instance.History) {
+	startsAgain(&o.Members[0])
+	for _, m := range o.Members[1:] {
+		st := m.View.Status
+		st.Epoch, st.RoleEpoch, st.History, st.Offset = epoch, epoch, h, ptr(int64(90_000))
+	}
+	st := o.Members[1].View.Status
+	st.Role, st.Writes, st.Upstream = instance.RolePrimary, instance.WritesAllowed, nil
+}
+
+// TestAStatusFromABackupDoesNotBringOldDataBack: an instance that has been away since the backup was the only one with
+// the history that the status names. It was promoted, and the others gave up all that had been written since.
+func TestAStatusFromABackupDoesNotBringOldDataBack(t *testing.T) {
+	next := instance.History{ReplicationID: "N", SecondReplicationID: "H", SecondValidThrough: 900}
+	for _, tt := range []struct {
+		name   string
+		change func(*v1alpha1.LockstepCluster, *Observation)
+		chosen string
+		why    Why
+	}{
+		{"there was one promotion since", func(_ *v1alpha1.LockstepCluster, o *Observation) { wentOn(o, 2, next) }, "demo-2", ""},
+		{"and all have restarted", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			wentOn(o, 2, next)
+			startsAgain(&o.Members[1])
+			startsAgain(&o.Members[2])
+		}, "demo-2", ""},
+		{"the backup was made during that election", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			electing(c)
+			wentOn(o, 2, next)
+		}, "demo-2", ""},
+		{"the real primary is not reached", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			wentOn(o, 2, next)
+			o.Members[1].View = View{}
+		}, "", WhyNoCandidate},
+		{"there were two promotions, so the histories cannot be compared", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			wentOn(o, 3, instance.History{ReplicationID: "O", SecondReplicationID: "N", SecondValidThrough: 5000})
+		}, "", WhyDiverged},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			c, obs := wellCluster()
+			tt.change(c, &obs)
+			step, chosen := carryOut(t, c, obs), ""
+			if step.Choice != nil {
+				chosen = step.Choice.Name
+			}
+			if chosen != tt.chosen || step.Why != tt.why {
+				t.Errorf("got %s %q %s (%s), want %q %s", step.Kind, chosen, step.Why, step.Message, tt.chosen, tt.why)
+			}
+		})
+	}
+}
+
+// TestAStatusFromBeforeTheCutoverDoesNotMoveInAgain: a full copy of the origin would replace what was written since.
+func TestAStatusFromBeforeTheCutoverDoesNotMoveInAgain(t *testing.T) {
+	c, obs := movingCluster()
+	next := instance.History{ReplicationID: "N", SecondReplicationID: "H", SecondValidThrough: 900}
+	wentOn(&obs, 2, next)
+	if step := carryOut(t, c, obs); step.Why != WhyHoldsData || !strings.Contains(step.Message, "remove spec.bootstrap") {
+		t.Fatalf("got %s %s (%s), want to wait for a person", step.Kind, step.Why, step.Message)
+	}
+	c.Spec.Bootstrap = nil
+	if step := carryOut(t, c, obs); step.Choice == nil || step.Choice.Name != "demo-2" || MovesIn(&c.Status) {
+		t.Errorf("without spec.bootstrap: got %+v and %+v, want demo-2 to take writes", step, c.Status.Bootstrap)
+	}
+}
