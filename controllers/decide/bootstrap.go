@@ -199,7 +199,30 @@ func (s situation) mayLearnEpoch(m Member) bool { return !s.keptOut(m) || s.hold
 
 // keptOut reports whether an instance is an outsider to a cluster that has data of its own.
 func (s situation) keptOut(m Member) bool {
-	return (s.status.ReplicationID != "" || s.status.PreviousReplicationID != "") && outsider(m.View)
+	return (s.status.ReplicationID != "" || s.status.PreviousReplicationID != "") && outsider(m.View) && !s.electionKeepsAll()
+}
+
+// electionKeepsAll reports whether an election is under way whose winner will have all that any outsider holds, as when
+// the volumes were lost and somebody has put a backup on a new one. Nobody could win it if the outsiders stayed out.
+func (s situation) electionKeepsAll() bool {
+	if f := s.status.Failover; f == nil || f.Phase != v1alpha1.FailoverElecting || s.movesIn() {
+		return false
+	}
+	b := bootstrap(s.obs.Members, 0, false, s.silence, s.now)
+	if b.Outcome != BootstrapData {
+		return false
+	}
+	standing := func(m Member) Standing {
+		st := m.View.Status
+		if st == nil || st.Offset == nil {
+			return StandingUnrelated // it is known to be empty
+		}
+		return s.lineage.standingOf(st.InstanceID, st.History, *st.Offset)
+	}
+	// The stored history comes first in an election, even before data that contains it.
+	best, _ := s.obs.Member(b.Name)
+	return best.Voter && standing(best).Eligible() ||
+		!slices.ContainsFunc(s.obs.Members, func(m Member) bool { return standing(m) != StandingUnrelated })
 }
 
 // holdsPartOfOurs reports whether an outsider turns out to hold nothing but a part of the primary's data, so

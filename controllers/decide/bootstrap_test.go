@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 	"time"
@@ -146,4 +147,63 @@ func TestABackupIsNotUndoneByTheVolumesOfItsCluster(t *testing.T) {
 			t.Errorf("%s: the next step is %+v", tt.name, step)
 		}
 	}
+}
+
+// TestABackupLeadsWhenNothingElseIsLeft: all volumes were lost, and somebody has put a backup on a new one. The election
+// waited for ever for that instance to learn of the epoch, which the operator itself kept from it.
+func TestABackupLeadsWhenNothingElseIsLeft(t *testing.T) {
+	newVolume := func(m *Member, history string, keys int64) {
+		startsAgain(m)
+		st := m.View.Status
+		st.InstanceID, st.Epoch, st.History = "new-"+m.Name, 0, instance.History{ReplicationID: history}
+		st.Offset, st.Keys = ptr(keys), ptr(keys)
+	}
+	for _, tt := range []struct {
+		name      string
+		histories []string // of a backup on each volume; "": it is empty
+		chosen    string
+	}{
+		{"the only instance", []string{"backup"}, "demo-1"},
+		{"with a snapshot that the cluster has made", []string{"H"}, "demo-1"},
+		{"one of three", []string{"", "backup", ""}, "demo-2"},
+		{"all three", []string{"H", "H", "H"}, "demo-2"},
+		{"but not one of two different backups", []string{"", "backup", "another"}, ""},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			c, obs := wellCluster()
+			n := len(tt.histories)
+			c.Spec.Instances, c.Status.Voters, obs.Members = int32(n), c.Status.Voters[:n], obs.Members[:n]
+			for i, history := range tt.histories {
+				newVolume(&obs.Members[i], cmp.Or(history, "empty"), int64(70*oneIf(history != "")))
+				obs.Members[i].View.BootHeardAt = ago(time.Minute)
+			}
+			step, chosen := carryOut(t, c, obs), ""
+			if step.Choice != nil {
+				chosen = step.Choice.Name
+			}
+			if chosen != tt.chosen || chosen == "" && step.Why != WhyDiverged {
+				t.Errorf("got %s %q %s (%s), want %q", step.Kind, chosen, step.Why, step.Message, tt.chosen)
+			}
+		})
+	}
+	t.Run("it stays out while another instance has the cluster's data", func(t *testing.T) {
+		for _, heard := range []bool{true, false} {
+			c, obs := wellCluster()
+			startsAgain(&obs.Members[0])
+			electing(c)
+			obs.Members[0].View.Status.Offset, obs.Members[0].View.Status.Keys = ptr(int64(0)), ptr(int64(0))
+			obs.Members[0].View.Status.History.ReplicationID = "empty"
+			newVolume(&obs.Members[2], "backup", 70)
+			if !heard {
+				obs.Members[1].View = View{}
+			}
+			step := carryOut(t, c, obs)
+			if obs.Members[2].View.Status.Epoch != 0 || heard != (step.Choice != nil && step.Choice.Name == "demo-2") {
+				t.Errorf("demo-2 is heard: %t; got %+v, and the backup knows epoch %d", heard, step, obs.Members[2].View.Status.Epoch)
+			}
+			if !heard && !strings.Contains(step.Message, "demo-3: holds 70 keys that are not the cluster's") {
+				t.Errorf("it says: %s", step.Message)
+			}
+		}
+	})
 }

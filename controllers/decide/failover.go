@@ -429,7 +429,11 @@ func (s situation) noMajority(r Revocation) string {
 func (s situation) noCandidate(all []Candidate) string {
 	var words []string
 	for _, c := range all {
-		if c.Name != s.old().Name || c.Standing != StandingUnheard {
+		m, _ := s.obs.Member(c.Name)
+		switch {
+		case c.Standing == StandingUnfenced && s.keptOut(m) && m.View.Status.Keys != nil && m.View.Status.Loading == nil:
+			words = append(words, fmt.Sprintf("%s: holds %s that are not the cluster's, and takes part only if no other instance has other data", c.Name, contentInWords(m.View.Status)))
+		case c.Name != s.old().Name || c.Standing != StandingUnheard:
 			words = append(words, fmt.Sprintf("%s: %s", c.Name, standingInWords[c.Standing]))
 		}
 	}
