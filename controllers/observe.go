@@ -239,7 +239,7 @@ func byOrdinal(c *v1alpha1.LockstepCluster, names []string) []string {
 // withLeftBehind adds the instances of an earlier cluster of the same name, which had more of them, as long as
 // there has been no primary: the last writes may be on one of their volumes.
 func withLeftBehind(c *v1alpha1.LockstepCluster, names []string, claims map[string]knownClaim) []string {
-	if c.Status.Epoch > 0 {
+	if !desired.BeforeFirstPrimary(c) {
 		return names
 	}
 	for name, known := range claims {

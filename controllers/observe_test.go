@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -236,5 +237,54 @@ func TestAPodThatHoldsADeletedClaimMayHoldTheLastCopy(t *testing.T) {
 func outdatePods(o *decide.Observation) {
 	for i := range o.Members {
 		o.Members[i].Pod.Outdated = true
+	}
+}
+
+// TestTheFirstElectionWaitsForDataWhosePodIsGone: the pod is lost after the epoch was stored, and before the first
+// primary is. An empty instance was chosen then, and the other one had to copy it.
+func TestTheFirstElectionWaitsForDataWhosePodIsGone(t *testing.T) {
+	seeded := &v1alpha1.BootstrapSpec{Snapshot: &v1alpha1.SnapshotSpec{ClaimName: "backup", Path: "dump.rdb"}}
+	for _, tt := range []struct {
+		name      string
+		holder    string
+		bootstrap *v1alpha1.BootstrapSpec
+		ephemeral bool
+	}{
+		{"the copy that spec.bootstrap names", "demo-1", seeded, false},
+		{"the same, which a new pod has to make again", "demo-1", seeded, true},
+		{"the volume of an earlier cluster that had more instances", "demo-3", nil, false},
+	} {
+		c, obs := wellCluster()
+		c.UID, c.Spec.Instances, c.Spec.Bootstrap = "this", 2, tt.bootstrap
+		c.Status = v1alpha1.LockstepClusterStatus{Epoch: 1, Failover: &v1alpha1.FailoverProgress{
+			Epoch: 1, Phase: v1alpha1.FailoverElecting, Reason: v1alpha1.FailoverBootstrap, Target: tt.holder,
+		}}
+		claims := map[string]knownClaim{}
+		for _, name := range []string{"demo-1", "demo-2", tt.holder} {
+			claim := desired.Claim(c, name)
+			claim.Status.Phase = corev1.ClaimBound
+			if name == "demo-3" {
+				claim.Annotations[v1alpha1.AnnotationMadeFor] = "earlier"
+			}
+			claims[name] = knownClaim{claim: claim}
+		}
+		c.Spec.Storage.Ephemeral = tt.ephemeral
+		obs.Members = obs.Members[:len(withLeftBehind(c, memberNames(c, nil), claims))]
+		for i := range obs.Members {
+			m := &obs.Members[i]
+			m.Wanted, m.Voter, m.Claim = m.Ordinal <= 2, false, claimState(c, m.Name, claims[m.Name])
+			st := m.View.Status
+			st.Epoch, st.RoleEpoch, st.Offset, st.Keys = 1, 0, new(int64(0)), new(int64(0))
+			if m.Name == tt.holder {
+				m.Pod, m.View = decide.Pod{State: decide.PodMissing}, decide.View{}
+			}
+		}
+		d := decide.Decide(c, obs, testNow)
+		if d.Step.Kind != decide.StepWait || !slices.Contains(d.CreatePods, tt.holder) {
+			t.Errorf("%s: got %s %+v and new pods %v, want to wait for a new pod of %s", tt.name, d.Step.Kind, d.Step.Choice, d.CreatePods, tt.holder)
+		}
+		if copies := len(desired.Pod(c, tt.holder, desired.PodInputs{}).Spec.InitContainers) > 0; copies != (tt.bootstrap != nil) {
+			t.Errorf("%s: the new pod copies: %t", tt.name, copies)
+		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/desired"
 )
 
 // terms returns the terms that the acting primary's lease should have.
@@ -126,7 +127,7 @@ func (s situation) missingPods() []string {
 // So is a voter that the spec no longer asks for: it can leave only under an acting primary, and the election
 // of one may depend on it, as may the writes.
 func (s situation) hasToRun(m Member) bool {
-	return m.Wanted || s.epoch == 0 && m.Claim == ClaimBound || m.Voter && (!s.acting() || s.writesNeed(m))
+	return m.Wanted || desired.BeforeFirstPrimary(s.cluster) && m.Claim == ClaimBound || m.Voter && (!s.acting() || s.writesNeed(m))
 }
 
 // PodToDelete is Decision.DeletePod even while a step is due. An election that waits has one due every

@@ -20,7 +20,14 @@ const (
 // BeginsWithCopy reports whether an instance's first pod copies the data that spec.bootstrap names: the
 // first instance of a cluster that has had no primary yet.
 func BeginsWithCopy(c *v1alpha1.LockstepCluster, instance string) bool {
-	return namesCopy(c.Spec.Bootstrap) && c.Status.Epoch == 0 && instance == InstanceName(c.Name, 1)
+	return namesCopy(c.Spec.Bootstrap) && BeforeFirstPrimary(c) && instance == InstanceName(c.Name, 1)
+}
+
+// BeforeFirstPrimary reports whether no primary of the cluster has been chosen yet. The epoch alone does not tell: it
+// is stored first, and a pod may be lost while that election goes on.
+func BeforeFirstPrimary(c *v1alpha1.LockstepCluster) bool {
+	f := c.Status.Failover
+	return c.Status.Epoch == 0 || f != nil && f.Phase == v1alpha1.FailoverElecting && f.From == ""
 }
 
 func namesCopy(b *v1alpha1.BootstrapSpec) bool {
