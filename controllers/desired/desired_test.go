@@ -11,6 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 	podsecurity "k8s.io/pod-security-admission/api"
 	"k8s.io/pod-security-admission/policy"
@@ -349,6 +350,11 @@ func TestAClaimThatTheOperatorHasNotMadeMayHoldDataAndIsNeverOwned(t *testing.T)
 	foreign.Labels, foreign.OwnerReferences = map[string]string{"app.kubernetes.io/managed-by": "Helm"}, nil
 	if BeginsEmpty(filled) || BeginsEmpty(foreign) {
 		t.Errorf("a claim from a snapshot begins empty: %v; one of somebody else: %v; both may bring data", BeginsEmpty(filled), BeginsEmpty(foreign))
+	}
+	awaited := own.DeepCopy()
+	awaited.Spec.Selector = &metav1.LabelSelector{MatchLabels: map[string]string{"restore": "demo-1-data"}}
+	if BeginsEmpty(awaited) {
+		t.Error("a restored claim that waits for a certain volume begins empty")
 	}
 	adopted := Adopted(cluster, "demo-1", foreign)
 	if adopted == nil || len(adopted.OwnerReferences) > 0 || adopted.Labels["app.kubernetes.io/managed-by"] != "Helm" || adopted.Labels[v1alpha1.LabelCluster] != "demo" {

@@ -52,9 +52,11 @@ func LargestEphemeralSnapshot(c *v1alpha1.LockstepCluster) int64 {
 func made(claim *corev1.PersistentVolumeClaim) bool { return claim.Labels[labelManagedBy] == ManagedBy }
 
 // BeginsEmpty reports whether the volume that a claim will get is empty. A claim that
-// the operator did not make, or that is filled from a snapshot, may bring data.
+// the operator did not make, or that is filled from a snapshot, may bring data. So may one
+// with a selector: a tool such as Velero restores the claim with the operator's labels, and has
+// it wait for the volume that it is still filling.
 func BeginsEmpty(claim *corev1.PersistentVolumeClaim) bool {
-	return made(claim) && claim.Spec.DataSource == nil && claim.Spec.DataSourceRef == nil
+	return made(claim) && claim.Spec.DataSource == nil && claim.Spec.DataSourceRef == nil && claim.Spec.Selector == nil
 }
 
 // Adopted returns the update that makes an existing claim the instance's; nil when
