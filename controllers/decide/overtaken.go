@@ -23,10 +23,10 @@ func (s situation) overtakenBy() string {
 	return ""
 }
 
-// overtake takes an epoch above all that instances know. A cluster that moves in leaves that to a person, unless
-// its primary still acts: the cutover may be among what the status has missed.
+// overtake takes an epoch above all that instances know. A cluster that moves in leaves that to a person, because the
+// cutover may be among what the status has missed. It need not if its primary still acts and has had no successor.
 func (s situation) overtake() Step {
-	if s.movesIn() && s.originSpec() != nil && !s.acting() {
+	if s.movesIn() && s.originSpec() != nil && (!s.acting() || s.missedPromotion()) {
 		return Step{Kind: StepWait, Why: WhyHoldsData, Message: fmt.Sprintf(
 			"%s knows more than the status, as after that was restored from a backup, and may hold writes that moving in from %s would overwrite: remove spec.bootstrap to go on with what the instances have, or delete the cluster and its volume claims and create it again",
 			s.overtakenBy(), s.status.Bootstrap.From)}

@@ -73,6 +73,14 @@ func TestAStatusFromABackupDoesNotBringOldDataBack(t *testing.T) {
 			electing(c)
 			wentOn(o, 2, next)
 		}, "demo-2", ""},
+		{"demo-1 had written more before it was lost", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			wentOn(o, 2, next)
+			o.Members[0].View.Status.Offset = ptr(int64(950))
+		}, "", WhyDiverged},
+		{"in quorum mode, the stored promise says nothing about the later writes", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			c.Spec.Durability.Mode, c.Status.SyncReplicas = v1alpha1.DurabilityQuorum, 1
+			wentOn(o, 2, next)
+		}, "", WhyWouldLose},
 		{"the real primary is not reached", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			wentOn(o, 2, next)
 			o.Members[1].View = View{}
@@ -106,5 +114,30 @@ func TestAStatusFromBeforeTheCutoverDoesNotMoveInAgain(t *testing.T) {
 	c.Spec.Bootstrap = nil
 	if step := carryOut(t, c, obs); step.Choice == nil || step.Choice.Name != "demo-2" || MovesIn(&c.Status) {
 		t.Errorf("without spec.bootstrap: got %+v and %+v, want demo-2 to take writes", step, c.Status.Bootstrap)
+	}
+}
+
+// TestAPrimaryThatMissedTheCutoverDoesNotMoveInAgain: it was cut off from the others, and still follows the origin.
+func TestAPrimaryThatMissedTheCutoverDoesNotMoveInAgain(t *testing.T) {
+	c, obs := movingCluster()
+	before := *obs.Members[0].View.Status
+	wentOn(&obs, 3, instance.History{ReplicationID: "N", SecondReplicationID: "H", SecondValidThrough: 900})
+	obs.Members[0].View.Status = &before
+	if d := Decide(c, obs, testNow); d.Step.Why != WhyHoldsData || len(d.Follow) > 0 {
+		t.Errorf("got %s %s and the orders %v, want to wait for a person", d.Step.Kind, d.Step.Why, d.Follow)
+	}
+}
+
+// TestAVolumeOfAnotherClusterProvesNoLaterPrimary: whatever its epoch, the failover neither waits for all nor takes its data.
+func TestAVolumeOfAnotherClusterProvesNoLaterPrimary(t *testing.T) {
+	c, obs := wellCluster()
+	lost(&obs)
+	startsAgain(&obs.Members[2])
+	obs.Members[2].View.BootHeardAt = ago(time.Minute)
+	obs.Members[1].View.Status.LastAckAgeMillis = ptr(int64(60_000))
+	st := obs.Members[2].View.Status
+	st.Epoch, st.History, st.Offset = 40, instance.History{ReplicationID: "Y", SecondReplicationID: "X"}, ptr(int64(90_000))
+	if step := carryOut(t, c, obs); step.Choice == nil || step.Choice.Name != "demo-2" {
+		t.Errorf("got %+v, want demo-2", step)
 	}
 }
