@@ -202,6 +202,11 @@ func (s situation) keptOut(m Member) bool {
 	return (s.status.ReplicationID != "" || s.status.PreviousReplicationID != "") && outsider(m.View) && !s.electionKeepsAll()
 }
 
+// keptOutForItsData reports whether an instance that is kept out is in touch, and has loaded its data.
+func (s situation) keptOutForItsData(m Member) bool {
+	return s.keptOut(m) && m.View.Heard(s.now, s.silence) && m.View.Status.Keys != nil && m.View.Status.Loading == nil
+}
+
 // electionKeepsAll reports whether an election is under way whose winner will have all that any outsider holds, as when
 // the volumes were lost and somebody has put a backup on a new one. Nobody could win it if the outsiders stayed out.
 func (s situation) electionKeepsAll() bool {

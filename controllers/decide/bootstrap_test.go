@@ -206,4 +206,20 @@ func TestABackupLeadsWhenNothingElseIsLeft(t *testing.T) {
 			}
 		}
 	})
+	t.Run("an election that lacks its vote says why", func(t *testing.T) {
+		for _, heard := range []bool{true, false} {
+			c, obs := wellCluster()
+			lost(&obs)
+			electing(c)
+			newVolume(&obs.Members[2], "backup", 70)
+			if !heard {
+				obs.Members[2].View.HeardAt = ago(time.Minute)
+			}
+			step := carryOut(t, c, obs)
+			if step.Why != WhyNoMajority || strings.Contains(step.Message, "demo-3 is not told, since its volume holds 70 keys") != heard ||
+				strings.Contains(step.Message, "not reached: demo-3") == heard {
+				t.Errorf("demo-3 is heard: %t; got %s (%s)", heard, step.Why, step.Message)
+			}
+		}
+	})
 }

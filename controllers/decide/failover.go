@@ -422,8 +422,20 @@ func (s situation) noMajority(r Revocation) string {
 	if len(r.Missing) == 0 {
 		return fmt.Sprintf("%s is not reached, and no other instance can tell whether it still takes writes: it goes on when %s is back", s.old().Name, s.old().Name)
 	}
-	return fmt.Sprintf("%s may still be taking writes: to end its lease, instances must be told, and too few can be reached; not reached: %s",
-		s.old().Name, strings.Join(r.Missing, ", "))
+	var unreached, words []string
+	for _, name := range r.Missing {
+		if m, _ := s.obs.Member(name); s.keptOutForItsData(m) {
+			words = append(words, fmt.Sprintf("%s is not told, since its volume holds %s that are not the cluster's: delete the volume claim and the pod of %s if you can do without them",
+				name, contentInWords(m.View.Status), name))
+		} else {
+			unreached = append(unreached, name)
+		}
+	}
+	if len(unreached) > 0 {
+		words = slices.Insert(words, 0, "not reached: "+strings.Join(unreached, ", "))
+	}
+	return fmt.Sprintf("%s may still be taking writes: to end its lease, instances must be told, and too few can be; %s",
+		s.old().Name, strings.Join(words, "; "))
 }
 
 func (s situation) noCandidate(all []Candidate) string {
@@ -431,7 +443,7 @@ func (s situation) noCandidate(all []Candidate) string {
 	for _, c := range all {
 		m, _ := s.obs.Member(c.Name)
 		switch {
-		case c.Standing == StandingUnfenced && s.keptOut(m) && m.View.Status.Keys != nil && m.View.Status.Loading == nil:
+		case c.Standing == StandingUnfenced && s.keptOutForItsData(m):
 			words = append(words, fmt.Sprintf("%s: holds %s that are not the cluster's, and takes part only if no other instance has other data", c.Name, contentInWords(m.View.Status)))
 		case c.Name != s.old().Name || c.Standing != StandingUnheard:
 			words = append(words, fmt.Sprintf("%s: %s", c.Name, standingInWords[c.Standing]))
