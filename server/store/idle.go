@@ -7,13 +7,14 @@ import "math/bits"
 // would do so all the time. Such memory is idle. The owner of the Keyspace decides when
 // idle memory must go (GiveBack), and Step gives it back.
 //
-// New memory is offset by idle memory: for each chunk that is taken, as much idle memory
-// is given back. So the memory of the process never exceeds its earlier peak.
+// New memory is offset by idle memory: for the pages that are taken, as much idle memory
+// is given back. So the memory of the process exceeds its earlier peak only while little is idle.
 
 // idle keeps account of the idle memory.
 type idle struct {
 	bytes int    // how much there is
 	due   int    // how much of it Step is to give back; negative when that was too much
+	ahead int    // by how much makeUpForPages has given back more than was taken
 	from  uint32 // the chunk at which to look for it next
 }
 
@@ -40,6 +41,22 @@ func (a *arena) makeUpFor(size int) {
 		given += a.giveBack()
 	}
 	a.idle.due = min(due+size-now, a.idle.bytes)
+}
+
+// gapShare says that idle memory of an eighth of the entries may stay while new pages are taken. Values of
+// mixed sizes always leave gaps, which the next ones fill.
+const gapShare = 8
+
+// makeUpForPages gives back as much idle memory as a span or a run has just taken in new pages. When
+// values of one size replace those of another, as in a cache, the new ones do not fit the gaps that the
+// old ones leave, and the process would need the memory of both.
+func (a *arena) makeUpForPages(bytes int) {
+	gaps := max(chunkSize, (a.slabs.bytes+a.runs.pages*pageSize)/gapShare)
+	ahead := a.idle.ahead - bytes
+	for ahead < 0 && a.idle.bytes > gaps {
+		ahead += a.giveBack()
+	}
+	a.idle.ahead = max(ahead, 0)
 }
 
 // giveBack gives the idle memory of one chunk back, or a piece of a mapping. There is some.

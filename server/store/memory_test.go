@@ -387,3 +387,36 @@ func TestOnlyWholePagesOfTheKernelAreGivenBack(t *testing.T) {
 		t.Errorf("a mapping of its own has %d bytes", size)
 	}
 }
+
+// A cache whose values change their size took the memory of both kinds: the old ones left gaps in
+// every chunk, and only a new chunk made up for one chunk's gaps.
+func TestBlocksOfAnotherSizeDoNotAddToTheGapsOfTheOldOnes(t *testing.T) {
+	const data = 16 * chunkSize
+	for _, sizes := range [][2]int{{3 * pageSize, 60 * pageSize}, {60 * pageSize, spanSize / 8}, {spanSize / 8, 3 * pageSize}} {
+		a := newArena()
+		old, later := sizes[0], sizes[1]
+		var groups [][]handle // of a span at least, since no compaction runs here
+		for range data / max(old, spanSize) {
+			var group []handle
+			for range max(spanSize/old, 1) {
+				group = append(group, a.alloc(old))
+			}
+			groups = append(groups, group)
+		}
+		used := func() int { return a.slabs.spanBytes() + a.runs.pages*pageSize }
+		full, peak := used(), 0
+		for _, i := range rand.New(rand.NewPCG(1, 2)).Perm(len(groups)) {
+			for _, h := range groups[i] {
+				a.free(h)
+			}
+			for used() < full {
+				a.alloc(later)
+			}
+			peak = max(peak, used()+a.idle.bytes)
+		}
+		if peak > full+full/6 {
+			t.Errorf("blocks of %d bytes have replaced those of %d: %d bytes at the peak for %d in use", later, old, peak, full)
+		}
+		a.close()
+	}
+}

@@ -46,6 +46,7 @@ func (a *arena) allocRun(pages int) (h handle, clean bool) {
 	t.length[first] = uint16(pages)
 	a.runs.pages += pages
 	a.relist(c, t)
+	a.makeUpForPages((pages - n) * pageSize)
 	return makeHandle(c, first*pageSize), n == 0
 }
 

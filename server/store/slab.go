@@ -160,9 +160,9 @@ func (a *arena) addSpan(class uint8) {
 	}
 	c := s.vacant[len(s.vacant)-1]
 	t := a.info[c].spans
-	i := bits.TrailingZeros64(t.vacant)
+	i, fresh := bits.TrailingZeros64(t.vacant), spanSize
 	if t.idle != 0 {
-		i = bits.TrailingZeros64(t.idle) // its pages are there already
+		i, fresh = bits.TrailingZeros64(t.idle), 0 // its pages are there already
 		t.idle &^= 1 << i
 		a.idle.bytes -= spanSize
 	}
@@ -174,6 +174,7 @@ func (a *arena) addSpan(class uint8) {
 	t.spans[i] = span{class: class, inUse: true, pos: int32(len(s.partial[class]))}
 	s.partial[class] = append(s.partial[class], c*spansPerChunk+uint32(i))
 	s.count[class]++
+	a.makeUpForPages(fresh)
 }
 
 // dropPartial takes a span off its class's list.
