@@ -125,7 +125,9 @@ func (s *Server) run(c *conn, call *command.Call, spec *command.Spec, args [][]b
 	if s.quorum.on {
 		s.settleChanges() // keys that the server has just evicted, or removed as expired
 	}
+	c.out.Most = s.replyBound(c, spec)
 	s.commands.Execute(call, spec)
+	c.out.Most = 0
 	if c.writeOffset != wrote && spec.Flags&command.ReadOnly != 0 {
 		c.seen, c.writeOffset = c.writeOffset, wrote // it has removed expired keys; only quorum mode waits for that
 	}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -83,6 +84,39 @@ func TestATransactionsReplyIsBounded(t *testing.T) {
 		t.Errorf("the client was sent %d bytes", len(told))
 	}
 	i.Client(t).Must("executed", "GET", "last")
+	checkPeak(t, i)
+}
+
+// The output limit was looked at behind a command only, when its whole reply had been built.
+func TestOneCommandsReplyIsBounded(t *testing.T) {
+	i := servertest.StartProcess(t, "--client-output-buffer-limit", "normal 1mb 0 0")
+	other, value := i.Client(t), strings.Repeat("x", 10_000) // too short to be lent
+	other.Must("OK", "SET", "k", value)
+	other.Must("1", "SADD", "set", value)
+	for _, request := range [][]string{
+		append([]string{"MGET"}, slices.Repeat([]string{"k"}, 50_000)...), // 500 MB
+		{"SRANDMEMBER", "set", "-50000"},
+	} {
+		c := i.Client(t)
+		c.Send(request...)
+		if told := c.AwaitClose(); len(told) > 0 {
+			t.Errorf("%s: the client was sent %d bytes", request[0], len(told))
+		}
+	}
+	checkPeak(t, i)
+
+	// A reply just below the limit is whole, and one that nobody gets costs no connection.
+	if got := other.Do("SRANDMEMBER", "set", "-104").([]any); got[103] != value {
+		t.Error("the last element of a reply of 1,041,046 bytes is wrong")
+	}
+	other.Send("CLIENT", "REPLY", "SKIP")
+	other.Send("SRANDMEMBER", "set", "-1000")
+	other.Must(value, "GET", "k")
+}
+
+// checkPeak fails if the server has ever had hundreds of megabytes.
+func checkPeak(t *testing.T, i *servertest.Instance) {
+	t.Helper()
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", i.PID()))
 	if err != nil {
 		t.Fatal(err)

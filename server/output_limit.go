@@ -1,6 +1,9 @@
 package server
 
 import (
+	"math"
+
+	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
 )
 
@@ -46,6 +49,20 @@ func (s *Server) checkOutputLimit(c *conn) {
 		s.dropReplies(c)
 	}
 	s.wantWrite(c)
+}
+
+// replyBound is the length of c's buffer at which a command may stop writing its reply, because
+// checkOutputLimit will close c afterwards; 0: there is none. Without it one HGETALL of a large hash
+// would take several times the hash's memory, for a reply that nobody gets.
+//
+// Only commands about data have one. Others may change the limit or the client's class, or keep
+// their reply for later, and other clients are served in the middle of a script.
+func (s *Server) replyBound(c *conn, spec *command.Spec) int {
+	hard := s.config.OutputLimits[outputClass(c)].Hard
+	if hard <= 0 || spec.Flags&(command.ReadOnly|command.Write) == 0 || spec.Categories&command.CatScripting != 0 {
+		return 0
+	}
+	return c.sent + int(min(max(hard, outputCheck+1), math.MaxInt/2)) // shorter replies are not checked
 }
 
 // boundReplies keeps the replies of a running transaction below the client's limit. The server

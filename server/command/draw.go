@@ -15,7 +15,7 @@ import (
 func (c *Call) repeat(n int64, begin func(n int), one func()) {
 	mark := c.Out.Mark()
 	begin(int(n))
-	for i := int64(1); i <= n; i++ {
+	for i := int64(1); i <= n && !c.Out.Full(); i++ {
 		one()
 		written := len(c.Out.Buf) - mark
 		if (i >= sampleDraws || written >= sampleBytes) && written > maxRepeated/int(n)*int(i) {

@@ -15,7 +15,13 @@ type Writer struct {
 	// Borrows says that the sender of the replies can take parts of them from Loans.
 	Borrows bool
 	Loans   []Loan // in the order of their places
+	// Most is the length of Buf from which on its replies will never be sent; 0: there is none. The Writer
+	// then leaves out strings, numbers and headers, so what is in Buf is no valid reply. Marks stay valid.
+	Most int
 }
+
+// Full reports whether Buf has reached Most.
+func (w *Writer) Full() bool { return w.Most > 0 && len(w.Buf) >= w.Most }
 
 // A Loan is the content of a string that is part of the replies without being in Buf.
 type Loan struct {
@@ -86,6 +92,9 @@ func (w *Writer) Int(v int64) { w.header(':', v) }
 
 // Bulk appends a string of any bytes.
 func (w *Writer) Bulk(b []byte) {
+	if w.Full() {
+		return
+	}
 	n, at := len(b), len(w.Buf)
 	if n < 100 && cap(w.Buf)-at >= n+len("$99\r\n\r\n") {
 		// Most strings are short, and large replies consist of many: the room is looked at once.
@@ -109,6 +118,9 @@ func (w *Writer) Bulk(b []byte) {
 
 // BulkString is Bulk for a string.
 func (w *Writer) BulkString(s string) {
+	if w.Full() {
+		return
+	}
 	w.header('$', int64(len(s)))
 	w.Buf = append(w.Buf, s...)
 	w.crlf()
@@ -201,6 +213,9 @@ func (w *Writer) Double(v float64) {
 
 // DoubleText is Double for a number that is spelled already.
 func (w *Writer) DoubleText(text []byte) {
+	if w.Full() {
+		return
+	}
 	if w.Proto == 3 {
 		w.Buf = append(w.Buf, ',')
 		w.Buf = append(w.Buf, text...)
@@ -375,7 +390,11 @@ func (w *Writer) insert(mark int, head []byte) {
 
 func (w *Writer) crlf() { w.Buf = append(w.Buf, '\r', '\n') }
 
-func (w *Writer) header(kind byte, v int64) { w.Buf = appendHeader(w.Buf, kind, v) }
+func (w *Writer) header(kind byte, v int64) {
+	if !w.Full() {
+		w.Buf = appendHeader(w.Buf, kind, v)
+	}
+}
 
 func appendHeader(dst []byte, kind byte, v int64) []byte {
 	if v >= 0 && v < 10 {
