@@ -112,12 +112,7 @@ func (a *arena) takeChunk(huge bool) ([]byte, *region) {
 			c := int(r.free[n-1])
 			r.free = r.free[:n-1]
 			mem := r.mem[c*chunkSize : (c+1)*chunkSize : (c+1)*chunkSize]
-			advice := syscall.MADV_NOHUGEPAGE
-			if huge {
-				advice = syscall.MADV_HUGEPAGE
-			}
-			// A kernel without huge pages refuses, which is fine.
-			_ = syscall.Madvise(mem, advice)
+			askForHugePages(mem, huge)
 			return mem, r
 		}
 	}

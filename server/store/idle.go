@@ -87,6 +87,9 @@ func (a *arena) giveBack() (bytes int) {
 // dropSpans gives the idle spans of a chunk back, and the chunk if that was all.
 func (a *arena) dropSpans(c uint32, t *spanTable) (bytes int) {
 	mem := a.chunks[c]
+	if t.vacant != ^uint64(0) {
+		a.setHoles(c, true)
+	}
 	for t.idle != 0 {
 		first := bits.TrailingZeros64(t.idle)
 		n := bits.TrailingZeros64(^(t.idle >> first))

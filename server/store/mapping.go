@@ -51,6 +51,15 @@ func extendMapping(mem []byte, size int) []byte {
 	return memoryAt(address, size)
 }
 
+// askForHugePages tells the kernel whether mem is to have huge pages.
+func askForHugePages(mem []byte, huge bool) {
+	advice := syscall.MADV_NOHUGEPAGE
+	if huge {
+		advice = syscall.MADV_HUGEPAGE
+	}
+	_ = syscall.Madvise(mem, advice) // a kernel without huge pages refuses, which is fine
+}
+
 // dropPages gives the pages of mem back; they read as zeroes afterwards. Where a page of
 // the kernel has only a part in mem, that part is cleared: the kernel would drop the neighbour's bytes, too.
 func dropPages(mem []byte) {

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"strings"
 	"syscall"
 	"testing"
 	"unsafe"
@@ -419,4 +421,52 @@ func TestBlocksOfAnotherSizeDoNotAddToTheGapsOfTheOldOnes(t *testing.T) {
 		}
 		a.close()
 	}
+}
+
+// The kernel made huge pages of chunks whose spans had been given back, and so took those again.
+func TestAChunkWithHolesHasNoHugePages(t *testing.T) {
+	a := newArena()
+	defer a.close()
+	const size, perChunk = spanSize / 8, 8 * spansPerChunk
+	var blocks []handle
+	for range (smallChunks + 1) * perChunk {
+		blocks = append(blocks, a.alloc(size))
+	}
+	blocks = blocks[smallChunks*perChunk:]
+	chunk := a.chunks[blocks[0].chunk()]
+	if !mayHaveHugePages(t, chunk) {
+		t.Skip("the kernel has no huge pages")
+	}
+	for _, h := range blocks[1:] {
+		a.free(h)
+	}
+	giveAllBack(a)
+	if mayHaveHugePages(t, chunk) {
+		t.Error("the kernel may fill the holes")
+	}
+	for range blocks[1:] {
+		a.alloc(size)
+	}
+	if !mayHaveHugePages(t, chunk) {
+		t.Error("the chunk is full again, and gets no huge pages")
+	}
+}
+
+// mayHaveHugePages asks the kernel whether huge pages were requested for mem.
+func mayHaveHugePages(t *testing.T, mem []byte) bool {
+	t.Helper()
+	maps, err := os.ReadFile("/proc/self/smaps")
+	if err != nil {
+		t.Skip(err)
+	}
+	address, within := uintptr(unsafe.Pointer(&mem[0])), false
+	for line := range strings.Lines(string(maps)) {
+		var from, to uintptr
+		if _, err := fmt.Sscanf(line, "%x-%x", &from, &to); err == nil {
+			within = from <= address && address < to
+		} else if within && strings.HasPrefix(line, "VmFlags:") {
+			return strings.Contains(line, " hg")
+		}
+	}
+	return false
 }

@@ -67,6 +67,8 @@ type spanTable struct {
 	vacant uint64 // bit i: spans[i] is not in use
 	idle   uint64 // bit i: spans[i] is vacant, and its pages have not been given back
 	pos    int32  // position in slabs.vacant; -1 if no span is vacant
+	huge   bool   // the chunk is to have huge pages, unless it has holes
+	holes  bool   // spans have been given back since it was last full
 }
 
 func (t *spanTable) at(offset int) *span { return &t.spans[offset/spanSize] }
@@ -153,9 +155,10 @@ func (a *arena) span(id uint32) *span {
 func (a *arena) addSpan(class uint8) {
 	s := &a.slabs
 	if len(s.vacant) == 0 {
-		mem, region := a.takeChunk(s.chunks >= smallChunks)
+		huge := s.chunks >= smallChunks
+		mem, region := a.takeChunk(huge)
 		s.chunks++
-		t := &spanTable{vacant: ^uint64(0), pos: 0}
+		t := &spanTable{vacant: ^uint64(0), pos: 0, huge: huge}
 		s.vacant = append(s.vacant, a.number(mem, chunkInfo{kind: kindSlab, region: region, spans: t}))
 	}
 	c := s.vacant[len(s.vacant)-1]
@@ -170,11 +173,22 @@ func (a *arena) addSpan(class uint8) {
 	if t.vacant == 0 {
 		s.vacant = s.vacant[:len(s.vacant)-1]
 		t.pos = -1
+		a.setHoles(c, false)
 	}
 	t.spans[i] = span{class: class, inUse: true, pos: int32(len(s.partial[class]))}
 	s.partial[class] = append(s.partial[class], c*spansPerChunk+uint32(i))
 	s.count[class]++
 	a.makeUpForPages(fresh)
+}
+
+// setHoles records whether a chunk of spans has holes. With them it does without huge pages: the kernel
+// would fill the holes again within minutes, to make a huge page of every 2 MiB that have one page left.
+func (a *arena) setHoles(c uint32, holes bool) {
+	t := a.info[c].spans
+	if t.huge && t.holes != holes {
+		askForHugePages(a.chunks[c], !holes)
+	}
+	t.holes = holes
 }
 
 // dropPartial takes a span off its class's list.
