@@ -47,7 +47,8 @@ func (s *Server) boundHeap() {
 	if c.container == 0 {
 		return
 	}
-	limit := heapLimit(c.container, int64(s.keyspace.MemoryStats().Reserved)+s.logMemory())
+	data := s.keyspace.MemoryStats()
+	limit := heapLimit(c.container, int64(data.Reserved-data.OnHeap)+s.logMemory())
 	if change := limit - c.limit; max(change, -change) > c.container/64 {
 		c.limit = limit
 		debug.SetMemoryLimit(limit)

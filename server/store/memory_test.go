@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"os"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -469,4 +471,29 @@ func mayHaveHugePages(t *testing.T, mem []byte) bool {
 		}
 	}
 	return false
+}
+
+// A stream of one entry counted with 64 bytes and took 350, so maxmemory let in five times too many.
+func TestTheStructuresOfObjectsCount(t *testing.T) {
+	const streams = 20_000
+	heap := func() int {
+		var m runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&m)
+		return int(m.HeapAlloc)
+	}
+	k := New(Options{Databases: 1})
+	defer k.Close()
+	before := heap()
+	for i := range streams {
+		k.DB(0).CreateStream(key(i), 0)
+	}
+	if taken, counted := heap()-before, k.Entries()-k.arena.slabs.bytes; counted < taken {
+		t.Errorf("the streams take %d bytes of the heap, and %d count", taken, counted)
+	}
+	k.FlushAll()
+	k.Reclaim(math.MaxInt)
+	if left := k.Entries(); left != 0 {
+		t.Errorf("%d bytes count when all are gone", left)
+	}
 }

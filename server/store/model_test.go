@@ -171,7 +171,9 @@ func checkAccounts(t testing.TB, k *Keyspace) {
 	t.Helper()
 	bytes, tails := k.arena.objects.outside, 0
 	for _, o := range k.arena.objects.byNumber {
-		bytes += blocksOf(o)
+		if o != nil {
+			bytes += objectBytes + blocksOf(o)
+		}
 	}
 	spaces := k.detached()
 	for _, db := range slices.Concat(k.dbs, k.beside) {

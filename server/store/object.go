@@ -53,6 +53,15 @@ type objects struct {
 	outside  int                // bytes that objects hold beside the arena's, by their own account
 }
 
+// objectBytes is about what the Go structure of an object takes, with its number and its first slices: 180
+// to 300 bytes, by its type. That is most of what a stream of a few entries needs.
+const objectBytes = 288
+
+// onHeap is about how many bytes of the Go heap all objects take.
+func (o *objects) onHeap() int {
+	return o.outside + objectBytes*(max(len(o.byNumber)-1, 0)-len(o.free))
+}
+
 const objectRefSize = 4 // bytes of an entry's value that refers to an object
 
 func isObject(kind byte) bool { return Encoding(kind&15) >= EncodingQuicklist }

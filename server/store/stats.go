@@ -4,6 +4,7 @@ package store
 type MemoryStats struct {
 	Keys      int // number of keys, all databases
 	Entries   int // blocks that hold keys and their values, and what objects hold beside them
+	OnHeap    int // the part of Entries that is in the Go heap
 	Tables    int // hash tables and the index of volatile keys
 	Free      int // free blocks within spans that are in use
 	Lent      int // strings that belong to no key any more and are still lent, see Keyspace.Lend
@@ -42,6 +43,7 @@ func (k *Keyspace) MemoryStats() MemoryStats {
 	a := k.arena
 	m := MemoryStats{
 		Entries: k.Entries(),
+		OnHeap:  a.objects.onHeap(),
 		Lent:    a.loans.kept,
 		Drafts:  a.drafts.bytes,
 		Idle:    a.idle.bytes,
@@ -71,7 +73,7 @@ func (k *Keyspace) MemoryStats() MemoryStats {
 // takes no time to ask for.
 func (k *Keyspace) Entries() int {
 	a := k.arena
-	return a.slabs.bytes + a.runs.pages*pageSize + a.large.bytes + a.objects.outside - a.loans.kept - a.drafts.bytes - a.tails
+	return a.slabs.bytes + a.runs.pages*pageSize + a.large.bytes + a.objects.onHeap() - a.loans.kept - a.drafts.bytes - a.tails
 }
 
 func (s *space) stats() DBStats {
