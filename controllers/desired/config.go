@@ -89,6 +89,9 @@ func Config(c *v1alpha1.LockstepCluster) string {
 		line("maxmemory", plan.data)
 		line("maxmemory-clients", plan.clients)
 		line("client-output-buffer-limit", fmt.Sprintf("normal %d 0 0 replica %d 0 0", plan.clients, plan.replica))
+		if keys := plan.trackedKeys(); keys < defaultTrackedKeys {
+			line("tracking-table-max-keys", keys)
+		}
 	}
 	if len(c.Spec.Config) > 0 {
 		b.WriteString("# From spec.config.\n")

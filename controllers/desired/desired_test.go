@@ -132,7 +132,10 @@ func TestTheConfigurationFile(t *testing.T) {
 		{
 			name:   "limits what clients and replicas that do not read can occupy when the pod's memory is limited",
 			change: limitMemory("1Gi"),
-			want:   []string{"maxmemory-clients 134217728", "client-output-buffer-limit normal 134217728 0 0 replica 107374182 0 0"},
+			want: []string{
+				"maxmemory-clients 134217728", "client-output-buffer-limit normal 134217728 0 0 replica 107374182 0 0",
+				"tracking-table-max-keys 524288",
+			},
 		},
 		{
 			name:   "has the disk keep up with the writes when the spec says so",

@@ -15,6 +15,17 @@ type memoryPlan struct {
 	disk    int64 // the part that waits for a slow disk: the server allows it a quarter of replica, and 4 MiB at least
 }
 
+// trackedKeys is tracking-table-max-keys: as many keys as take half of what clients may have.
+// Reads fill that table, so maxmemory does not stop it, and a replica has it on top of all
+// of its primary's data.
+func (p memoryPlan) trackedKeys() int64 {
+	const keyBytes = 128                // with a name of 36 bytes and one reader
+	return max(p.clients/2/keyBytes, 1) // 0 would be no limit
+}
+
+// defaultTrackedKeys is the server's own tracking-table-max-keys.
+const defaultTrackedKeys = 1_000_000
+
 // planMemory divides a memory limit; ok is false when the pod has none.
 //
 // The backlog counts once, and its last blocks up to an eighth more. An eighth of the limit

@@ -4,9 +4,9 @@ kind: Pod
 metadata:
   annotations:
     kubectl.kubernetes.io/default-container: server
-    lockstep.dev/config-hash: dd31ec7502
+    lockstep.dev/config-hash: 6457a1ea6b
     lockstep.dev/generation: "0"
-    lockstep.dev/revision: 791f9059de
+    lockstep.dev/revision: b6ee7969a0
     prometheus.io/path: /metrics
     prometheus.io/port: "8080"
     prometheus.io/scrape: "true"
@@ -130,7 +130,7 @@ spec:
       sizeLimit: 6208Mi
     name: data
   - configMap:
-      name: sessions-instances-dd31ec7502
+      name: sessions-instances-6457a1ea6b
     name: config
   - name: tls
     secret:
@@ -157,6 +157,7 @@ data:
     maxmemory 594542592
     maxmemory-clients 134217728
     client-output-buffer-limit normal 134217728 0 0 replica 134217728 0 0
+    tracking-table-max-keys 524288
     # From spec.config.
     save ""
 immutable: true
@@ -168,7 +169,7 @@ metadata:
     app.kubernetes.io/managed-by: lockstep-operator
     app.kubernetes.io/name: lockstep
     lockstep.dev/cluster: sessions
-  name: sessions-instances-dd31ec7502
+  name: sessions-instances-6457a1ea6b
   namespace: default
   ownerReferences:
   - apiVersion: lockstep.dev/v1alpha1
