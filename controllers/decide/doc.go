@@ -15,6 +15,7 @@
 //	revocation.go   has the old one ended; is it revoked; when does its lease end
 //	lease.go        how long that lease can be
 //	bootstrap.go    the first primary, and the one after a loss of everything
+//	overtaken.go    a status that is older than the instances
 //	transition.go   what each step of a change of primary stores, and what the change lost
 //	replication.go  which instances have to follow, and how many may take a full copy at once
 //	membership.go   which instances exist and vote
