@@ -16,7 +16,7 @@ type Writer struct {
 	Borrows bool
 	Loans   []Loan // in the order of their places
 	// Most is the length of Buf from which on its replies will never be sent; 0: there is none. The Writer
-	// then leaves out strings, numbers and headers, so what is in Buf is no valid reply. Marks stay valid.
+	// then may leave out strings, numbers and headers, so what is in Buf is no valid reply. Marks stay valid.
 	Most int
 }
 
@@ -92,9 +92,6 @@ func (w *Writer) Int(v int64) { w.header(':', v) }
 
 // Bulk appends a string of any bytes.
 func (w *Writer) Bulk(b []byte) {
-	if w.Full() {
-		return
-	}
 	n, at := len(b), len(w.Buf)
 	if n < 100 && cap(w.Buf)-at >= n+len("$99\r\n\r\n") {
 		// Most strings are short, and large replies consist of many: the room is looked at once.
@@ -109,6 +106,9 @@ func (w *Writer) Bulk(b []byte) {
 		copy(out[head:], b)
 		out[head+n], out[head+n+1] = '\r', '\n'
 		w.Buf = w.Buf[:at+head+n+2]
+		return
+	}
+	if w.Full() { // the room that Buf has already costs nothing
 		return
 	}
 	w.header('$', int64(len(b)))
