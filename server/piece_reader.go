@@ -14,13 +14,13 @@ import (
 const (
 	// pieceSize is how much of a file goes to the reactor at once, and piecesAhead how many pieces there
 	// are. They are used again and again: a gigabyte of garbage would keep the collector busy.
-	pieceSize   = 256 << 10
-	piecesAhead = 4
+	pieceSize   = 128 << 10
+	piecesAhead = 8
 
 	// The reader pauses after each piece. When the reactor takes a piece more than pieceLate after it
 	// was read, it is as late for clients, and the pause grows by pieceRestStep, up to pieceRest. After
 	// a piece that was in time the pause loses the share pieceRecovers. So on the busiest machine a
-	// replica gets some 100 MB/s.
+	// replica gains some 50 MB/s on what clients write.
 	pieceLate     = 100 * time.Microsecond
 	pieceRestStep = 200 * time.Microsecond
 	pieceRest     = 2 * time.Millisecond
@@ -36,6 +36,7 @@ type pieceReader struct {
 	free   chan []byte // pieces that can be filled; nil stands for one that is not made yet
 	closed chan struct{}
 	late   atomic.Int64 // how long the last piece waited for the reactor, in nanoseconds
+	owed   atomic.Int64 // bytes by which the stream has grown, less the pieces that have made up for them
 
 	// Owned by the goroutine.
 	filling []byte        // the next piece; nil: none is begun
@@ -43,6 +44,7 @@ type pieceReader struct {
 
 	// Owned by the reactor.
 	more   func()
+	offset int64 // of the stream, when owed was last raised
 	pieces [][]byte
 	taken  []byte // what Take has returned last
 	err    error
@@ -51,7 +53,7 @@ type pieceReader struct {
 
 // readPieces runs read, which gives the pieces in order. Take returns the error of read after the last piece.
 func (s *Server) readPieces(more func(), read func(r *pieceReader) error) *pieceReader {
-	r := &pieceReader{s: s, more: more, free: make(chan []byte, piecesAhead), closed: make(chan struct{})}
+	r := &pieceReader{s: s, more: more, offset: s.repl.Offset(), free: make(chan []byte, piecesAhead), closed: make(chan struct{})}
 	for range piecesAhead {
 		r.free <- nil
 	}
@@ -111,22 +113,28 @@ func (r *pieceReader) flush() {
 	began := r.s.clock.Elapsed()
 	r.post(func() {
 		r.late.Store(int64(r.s.clock.Elapsed() - began))
-		r.pieces = append(r.pieces, p)
+		r.owed.Add(max(0, r.s.repl.Offset()-r.offset))
+		r.offset, r.pieces = r.s.repl.Offset(), append(r.pieces, p)
 	})
-	r.takeRest()
+	if rest := r.nextRest(); rest >= pieceRestStep/2 {
+		time.Sleep(rest)
+	}
 }
 
-// takeRest pauses. Otherwise this reader and the replica would keep the processors busy until the replica is
-// level, and clients would wait.
-func (r *pieceReader) takeRest() {
+// nextRest is the pause after a piece. Without it this reader and the replica would keep the processors busy until
+// the replica is level, and clients would wait. A piece that only makes up for new writes has none, or the
+// replica of a busy primary would never be level.
+func (r *pieceReader) nextRest() time.Duration {
+	if r.owed.Load() >= pieceSize {
+		r.owed.Add(-pieceSize)
+		return 0
+	}
 	if time.Duration(r.late.Load()) > pieceLate {
 		r.rest = min(r.rest+pieceRestStep, pieceRest)
 	} else {
 		r.rest -= time.Duration(pieceRecovers * float64(r.rest))
 	}
-	if r.rest >= pieceRestStep/2 {
-		time.Sleep(r.rest)
-	}
+	return r.rest
 }
 
 // wake passes on what was read, and has the feed look again, because the memory may have what comes next.

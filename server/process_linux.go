@@ -158,16 +158,16 @@ func threadTime() time.Duration {
 	return time.Duration(t.Nano())
 }
 
-// shortTimeSlice is how long the reactor's thread may run at once while full copies are under way and
+// shortTimeSlice is how long the reactor's thread may run at once while replicas catch up and
 // another thread wants to run. From Linux 6.12 on, a thread that wakes goes before one with a longer
 // time slice.
 const shortTimeSlice = 200 * time.Microsecond
 
-// applyTimeSlice has clients wait less for a processor while snapshots and replicas that load them
+// applyTimeSlice has clients wait less for a processor while snapshots and replicas that catch up
 // keep all of them busy. At other times a longer time slice is better, since more requests come
 // together.
 func (s *Server) applyTimeSlice() {
-	short := s.snapshotRunning() || s.repl.Copying()
+	short := s.snapshotRunning() || s.repl.Copying() || s.repl.ReadingBack()
 	if s.embedded || short == s.shortSlice {
 		return
 	}

@@ -46,7 +46,7 @@ type pastCursor struct {
 
 // catchUpBudget is how many bytes a replica gains from the disk in one turn of the loop. Clients do
 // not notice that, and it is still more than a network takes.
-const catchUpBudget = 64 << 10
+const catchUpBudget = 32 << 10
 
 // pastBudget is how many bytes from the disk a replica gets in this turn. It has to outrun what clients write.
 func (n *Node) pastBudget() int { return catchUpBudget + int(n.fresh) }

@@ -66,7 +66,7 @@ func TestAReplicaGetsFromTheDiskWhatHasLeftTheMemory(t *testing.T) {
 	r := s.replica()
 	r.asks(s.History().ID, asked)
 	r.got()
-	if len(d.readers) != 1 || s.Stats.Partial != 1 {
+	if len(d.readers) != 1 || s.Stats.Partial != 1 || !s.ReadingBack() {
 		t.Fatalf("%d readers, and %+v", len(d.readers), s.Stats)
 	}
 	got := ""
@@ -76,7 +76,9 @@ func TestAReplicaGetsFromTheDiskWhatHasLeftTheMemory(t *testing.T) {
 			p.reads(1000)
 		}
 	}
-	s.write("SET z 1")
+	if s.write("SET z 1"); s.ReadingBack() {
+		t.Error("the replica still counts as one that is fed from the disk")
+	}
 	if got += r.got(); got != string(d.all[asked-1:]) {
 		t.Fatalf("the replica got %d bytes, and not the %d that it lacked", len(got), len(d.all)-int(asked-1))
 	}

@@ -164,6 +164,11 @@ func (n *Node) Copying() bool {
 	return slices.ContainsFunc(n.feeds, func(f *Feed) bool { return !f.progress.HasAcked && !f.progress.NeverAcks })
 }
 
+// ReadingBack reports whether a replica gets from the disk what it has missed.
+func (n *Node) ReadingBack() bool {
+	return slices.ContainsFunc(n.feeds, func(f *Feed) bool { return f.past != nil })
+}
+
 // Good counts the replicas that are online and near enough for min-replicas-to-write.
 func (n *Node) Good() int {
 	maxLag := time.Duration(n.Host.Config().MinReplicasMaxLag) * time.Second
