@@ -43,9 +43,9 @@ func (a *arena) makeUpFor(size int) {
 	a.idle.due = min(due+size-now, a.idle.bytes)
 }
 
-// gapShare says that idle memory of an eighth of the entries may stay while new pages are taken. Values of
+// gapShare says that idle memory of a quarter of the entries may stay while new pages are taken. Values of
 // mixed sizes always leave gaps, which the next ones fill.
-const gapShare = 8
+const gapShare = 4
 
 // makeUpForPages gives back as much idle memory as a span or a run has just taken in new pages. When
 // values of one size replace those of another, as in a cache, the new ones do not fit the gaps that the

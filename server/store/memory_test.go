@@ -418,7 +418,7 @@ func TestBlocksOfAnotherSizeDoNotAddToTheGapsOfTheOldOnes(t *testing.T) {
 			}
 			peak = max(peak, used()+a.idle.bytes)
 		}
-		if peak > full+full/6 {
+		if peak > full+full/4+chunkSize { // a quarter may be gaps
 			t.Errorf("blocks of %d bytes have replaced those of %d: %d bytes at the peak for %d in use", later, old, peak, full)
 		}
 		a.close()
