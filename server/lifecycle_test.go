@@ -291,6 +291,11 @@ func TestARewriteDoesNotHideLaterChangesOfIncludedUsers(t *testing.T) {
 	if err := servertest.TryStart(t, conf); err == nil || !strings.Contains(err.Error(), "Duplicate user") {
 		t.Errorf("a start with two declarations of the default user: %v", err)
 	}
+
+	write(conf, "user default on >secret +@all\n") // a rewrite would drop it, and the next start would need no password
+	if err := servertest.TryStart(t, conf, "--user", "default", "reset", "on", ">other"); err == nil || !strings.Contains(err.Error(), "Duplicate user") {
+		t.Errorf("a start whose command line replaces a user of the file: %v", err)
+	}
 }
 
 func TestListeningElsewhereWhileRunning(t *testing.T) {

@@ -69,12 +69,13 @@ func (s *Server) initUsers() error {
 }
 
 // declareUser creates the user of one line of the configuration. Only the default user
-// exists already. seen has the sources of the earlier lines. A line of a later source replaces a user only
-// if it begins with reset. Otherwise a line that CONFIG REWRITE once wrote, for the default user without a password
-// for example, would win over one that somebody has added to an included file since.
+// exists already. seen has the sources of the earlier lines. Only a line of the main file replaces a user, and only
+// if it begins with reset: CONFIG REWRITE would drop a line that another source has replaced. Without the reset,
+// a line that CONFIG REWRITE once wrote, for the default user without a password for example, would win over
+// one that somebody has added to an included file since.
 func (s *Server) declareUser(u *config.User, seen map[string]string) error {
 	earlier, again := seen[u.Name]
-	replaces := earlier != u.Source() && len(u.Rules) > 0 && strings.EqualFold(u.Rules[0], "reset")
+	replaces := u.From == config.InFile && earlier != u.Source() && len(u.Rules) > 0 && strings.EqualFold(u.Rules[0], "reset")
 	if again && !replaces {
 		return errDuplicateUser
 	}
