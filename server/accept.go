@@ -14,9 +14,11 @@ const acceptsPerEvent = 1000
 
 // accept accepts the clients that wait at a listening socket.
 func (s *Server) accept(l listener) {
-	for range acceptsPerEvent {
+	for i := range acceptsPerEvent {
 		if l.kind == listenTLS && !s.roomForNewcomer() {
-			s.holdListener(l)
+			if i == 0 { // otherwise the next event tells whether anybody waits
+				s.holdListener(l)
+			}
 			return
 		}
 		fd, sa, err := syscall.Accept4(l.fd, syscall.SOCK_NONBLOCK|syscall.SOCK_CLOEXEC)
@@ -70,7 +72,7 @@ const protectedModeText = "DENIED Lockstep is running in protected mode because 
 
 // admit turns an accepted socket into a client, or answers why not.
 func (s *Server) admit(fd int, sa syscall.Sockaddr, kind listenerKind) {
-	if s.crowded() && !s.makeRoom() {
+	if s.refusesClients() {
 		refuse(fd, string(errMaxClients))
 		s.stats.rejected++
 		return
@@ -92,8 +94,7 @@ func (s *Server) protects(sa syscall.Sockaddr) bool {
 func (s *Server) serve(fd int, sa syscall.Sockaddr, kind listenerKind) *conn {
 	c := s.newConn(fd)
 	if len(s.conns) > s.config.MaxClients {
-		c.flags |= flagStranger
-		s.strangers = append(s.strangers, c)
+		s.addStranger(c)
 	}
 	if kind == listenUnix {
 		c.flags |= flagUnix

@@ -19,21 +19,24 @@ const errMaxClients command.ReplyError = "ERR max number of clients reached"
 // trip, so it has time to do so even when many clients connect at once.
 const spareConnections = 16
 
-// crowded reports whether maxclients is reached.
-func (s *Server) crowded() bool { return len(s.conns)+s.tls.arriving() >= s.config.MaxClients }
+// refusesClients reports whether maxclients is reached, and the server has no spare connections. A client of the TLS
+// port counts from its handshake on, or silent ones would lock others out. Before that it counts only
+// when descriptors are short.
+func (s *Server) refusesClients() bool {
+	full := len(s.conns)+len(s.tls.shaking) >= s.config.MaxClients || s.clientFDs > 0 && len(s.conns)+s.tls.arriving() >= s.clientFDs
+	return full && !s.config.Managed
+}
 
-// makeRoom reports whether the server accepts a connection above maxclients. If there are too
-// many strangers already, it disconnects the oldest.
-func (s *Server) makeRoom() bool {
-	if !s.config.Managed {
-		return false
-	}
+// addStranger takes in a connection above maxclients. If there are too many strangers already, it
+// disconnects the oldest.
+func (s *Server) addStranger(c *conn) {
 	s.strangers = slices.DeleteFunc(s.strangers, func(c *conn) bool { return !c.has(flagStranger) || c.has(flagClosed) })
-	if len(s.strangers)+len(s.tls.shaking) >= spareConnections && len(s.strangers) > 0 {
+	if len(s.strangers) >= spareConnections {
 		s.stats.rejected++
 		s.closeConn(s.strangers[0])
 	}
-	return true
+	c.flags |= flagStranger
+	s.strangers = append(s.strangers, c)
 }
 
 // introducesReplica reports whether a stranger may send this command: replicas

@@ -101,7 +101,7 @@ func pidIn(path string) (int, error) {
 func (s *Server) raiseFileLimit() {
 	reserved := reservedFDs
 	if s.config.Managed {
-		reserved += spareConnections
+		reserved += 3 * spareConnections // strangers, and as many handshakes with two each
 	}
 	want := uint64(s.config.MaxClients + reserved)
 	var lim syscall.Rlimit

@@ -42,7 +42,7 @@ type shaking struct {
 // admitTLS begins the handshake with a client.
 func (s *Server) admitTLS(fd int, sa syscall.Sockaddr, turns chan struct{}) {
 	t := &s.tls
-	if t.set == nil || t.set.Server == nil || s.crowded() && !s.makeRoom() {
+	if t.set == nil || t.set.Server == nil || s.refusesClients() {
 		reactor.CloseFD(fd) // before the handshake there is no way to tell the client why
 		s.stats.rejected++
 		return
@@ -70,7 +70,10 @@ func (t *tlsState) arriving() int { return len(t.undecided) + len(t.queued) + le
 // snapshots and the log need.
 func (s *Server) roomForNewcomer() bool {
 	n := s.tls.arriving()
-	return n == 0 || (n < maxShaking || !s.crowded()) && (s.clientFDs == 0 || len(s.conns)+2*(n+1) <= s.clientFDs)
+	if n == 0 || s.config.Managed && n < spareConnections { // raiseFileLimit has reserved their descriptors
+		return true
+	}
+	return (n < maxShaking || len(s.conns)+n < s.config.MaxClients) && (s.clientFDs == 0 || len(s.conns)+2*(n+1) <= s.clientFDs)
 }
 
 // freePlaces is how many handshakes of clients may begin now; it may be negative.

@@ -287,6 +287,14 @@ func TestSilentClientsTakeNobodysPlace(t *testing.T) {
 	}
 }
 
+func TestSilentClientsDoNotUseUpMaxClients(t *testing.T) {
+	t.Parallel()
+	e := startTLS(t, newAuthority(t, "server", "client"), "server", "--maxclients", "10")
+	connectSilently(t, e.port, 20)
+	e.dial(t, "client").Must("PONG", "PING")
+	e.Client(t).Must("PONG", "PING")
+}
+
 func TestAPortThatHoldsClientsBackCanBeMoved(t *testing.T) {
 	t.Parallel()
 	e := startTLS(t, newAuthority(t, "server", "client"), "server", "--maxclients", "520")

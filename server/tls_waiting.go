@@ -24,8 +24,7 @@ const tlsRecord = 0x16
 // helloPeek is how much of a hello the server looks at. An instance names its peer well before that.
 const helloPeek = 512
 
-// newcomer is a client whose handshake has not begun. It is not a connection yet; it counts only
-// towards maxclients.
+// newcomer is a client whose handshake has not begun. It is not a connection yet.
 type newcomer struct {
 	fd    int
 	sa    syscall.Sockaddr
