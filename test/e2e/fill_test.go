@@ -77,7 +77,8 @@ func (c *cluster) beginLogAnew(addr string) {
 // beginRewrite has a server write a new base for its log.
 func (c *cluster) beginRewrite(addr string) error {
 	c.t.Helper()
-	rdb := redis.NewClient(&redis.Options{Addr: addr, Password: c.password(), DisableIdentity: true})
+	// The server first executes what other clients have sent. With its memory at the limit, that can take long.
+	rdb := redis.NewClient(&redis.Options{Addr: addr, Password: c.password(), ReadTimeout: settle, DisableIdentity: true})
 	defer func() { _ = rdb.Close() }()
 	return rdb.BgRewriteAOF(c.t.Context()).Err()
 }
