@@ -103,7 +103,7 @@ func (o *observer) observe(ctx context.Context, c *v1alpha1.LockstepCluster) (de
 // noteElection remembers when this operator, which may not lead yet, first saw the election
 // that is under way.
 func (o *observer) noteElection(cluster types.NamespacedName, f *v1alpha1.FailoverProgress) {
-	if f == nil || f.From == "" || f.Phase != v1alpha1.FailoverElecting {
+	if !f.Electing() || f.From == "" {
 		return
 	}
 	o.fleet.Note(cluster, f.From, func(v *decide.View) {

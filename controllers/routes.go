@@ -106,7 +106,7 @@ const routeKept = 10 * time.Second
 // one write points the service at the new one when it is committed.
 func (p *pass) keepRoutes() bool {
 	primary := p.c.Status.Primary
-	if f := p.c.Status.Failover; f != nil && f.Phase == v1alpha1.FailoverElecting {
+	if f := p.c.Status.Failover; f.Electing() {
 		primary = f.From
 	}
 	if m, _ := p.obs.Member(primary); m.Pod.IP != "" {

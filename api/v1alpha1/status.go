@@ -428,3 +428,6 @@ type FailoverReport struct {
 	// +optional
 	BytesLostExplanation string `json:"bytesLostExplanation,omitempty"`
 }
+
+// Electing reports whether a change of primary is under way that has not chosen the new one yet. f may be nil.
+func (f *FailoverProgress) Electing() bool { return f != nil && f.Phase == FailoverElecting }

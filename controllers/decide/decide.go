@@ -141,7 +141,7 @@ func lineageOf(status *v1alpha1.LockstepClusterStatus) Lineage {
 	if status.PreviousValidThrough != nil {
 		l.PreviousThrough = *status.PreviousValidThrough
 	}
-	if f := status.Failover; f != nil && f.Phase == v1alpha1.FailoverElecting {
+	if f := status.Failover; f.Electing() {
 		l.Primary = f.FromInstanceID
 	}
 	return l

@@ -26,7 +26,7 @@ func (s situation) nextStep() Step {
 	switch f := s.status.Failover; {
 	case s.epoch > 0 && s.overtakenBy() != "":
 		return s.overtake()
-	case f != nil && f.Phase == v1alpha1.FailoverElecting:
+	case f.Electing():
 		return s.continueElection(f)
 	case s.status.Primary != "":
 		return s.watchPrimary()
@@ -80,7 +80,7 @@ func (s situation) ballot(epoch uint64, from, target string) Ballot {
 
 // old identifies the primary that an election replaces.
 func (s situation) old() OldPrimary {
-	if f := s.status.Failover; f != nil && f.Phase == v1alpha1.FailoverElecting {
+	if f := s.status.Failover; f.Electing() {
 		return OldPrimary{
 			Name: f.From, InstanceID: f.FromInstanceID, BootID: f.FromBootID, Epoch: uint64(f.FromEpoch), Ended: Ended(f.FromEnded),
 		}
@@ -94,7 +94,7 @@ func (s situation) old() OldPrimary {
 func (s situation) leaseBound() time.Duration {
 	m, _ := s.obs.Member(s.old().Name)
 	bound := max(s.lease, storedLease(s.status), m.View.LeaseTold)
-	if f := s.status.Failover; f != nil && f.Phase == v1alpha1.FailoverElecting {
+	if f := s.status.Failover; f.Electing() {
 		bound = max(bound, time.Duration(f.FromLeaseMillis)*time.Millisecond)
 	}
 	if st := m.View.Status; st != nil && st.Lease != nil {
@@ -111,7 +111,7 @@ func (s situation) elect(reason v1alpha1.FailoverReason, target string, since ti
 		since = s.now // this operator has never heard or dialled the primary, so it does not know when the silence began
 	}
 	step := Step{Kind: StepElect, Epoch: s.nextEpoch(), Reason: reason, Target: target, Since: since}
-	if f := s.status.Failover; f != nil && f.Phase == v1alpha1.FailoverElecting {
+	if f := s.status.Failover; f.Electing() {
 		// The election under way needs a higher epoch, but stays the same election.
 		step.Reason, step.Target, step.Since = f.Reason, f.Target, f.StartedAt.Time
 		return step

@@ -13,8 +13,7 @@ import (
 // overtakenBy is the name of an instance beside which the stored epoch cannot be used: it knows a higher one, or
 // has a role in the one for which the status still seeks a primary. It is empty when there is none.
 func (s situation) overtakenBy() string {
-	f := s.status.Failover
-	electing := f != nil && f.Phase == v1alpha1.FailoverElecting
+	electing := s.status.Failover.Electing()
 	for _, m := range s.obs.Members {
 		if st := m.View.Status; st != nil && (st.Epoch > s.epoch || electing && st.RoleEpoch == s.epoch) {
 			return m.Name

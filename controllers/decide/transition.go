@@ -20,7 +20,7 @@ func Elected(c *v1alpha1.LockstepCluster, step Step, obs Observation, now time.T
 	s := newSituation(c, obs, now)
 	next := c.DeepCopy()
 	st := &next.Status
-	if f := st.Failover; f != nil && f.Phase == v1alpha1.FailoverElecting {
+	if f := st.Failover; f.Electing() {
 		// The same election in a higher epoch, because an instance already obeys that
 		// epoch.
 		st.Epoch, f.Epoch = int64(step.Epoch), int64(step.Epoch)

@@ -27,7 +27,7 @@ func BeginsWithCopy(c *v1alpha1.LockstepCluster, instance string) bool {
 // is stored first, and a pod may be lost while that election goes on.
 func BeforeFirstPrimary(c *v1alpha1.LockstepCluster) bool {
 	f := c.Status.Failover
-	return c.Status.Epoch == 0 || f != nil && f.Phase == v1alpha1.FailoverElecting && f.From == ""
+	return c.Status.Epoch == 0 || f.Electing() && f.From == ""
 }
 
 func namesCopy(b *v1alpha1.BootstrapSpec) bool {
