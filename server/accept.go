@@ -49,11 +49,18 @@ func (s *Server) accept(l listener) {
 const acceptPause = 100 * time.Millisecond
 
 func (s *Server) pauseAccepting(l listener) {
-	if err := s.reactor.SetReadable(l.fd, nil); err != nil {
-		s.log.Warningf("Pausing a listening socket: %v", err)
-		return
+	if s.stopAccepting(l) {
+		s.reactor.After(acceptPause, func() { s.acceptAgain(l) })
 	}
-	s.reactor.After(acceptPause, func() { s.acceptAgain(l) })
+}
+
+// stopAccepting leaves new clients in the kernel's queue until acceptAgain, and reports whether that has worked.
+func (s *Server) stopAccepting(l listener) bool {
+	err := s.reactor.SetReadable(l.fd, nil)
+	if err != nil {
+		s.log.Warningf("Pausing a listening socket: %v", err)
+	}
+	return err == nil
 }
 
 func (s *Server) acceptAgain(l listener) {

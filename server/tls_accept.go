@@ -89,12 +89,10 @@ func (t *tlsState) freePlaces() int {
 
 // holdListener leaves the clients of a listening socket in its queue until takeShaken finds room.
 func (s *Server) holdListener(l listener) {
-	if err := s.reactor.SetReadable(l.fd, nil); err != nil {
-		s.log.Warningf("Pausing a listening socket: %v", err)
-		return
+	if s.stopAccepting(l) {
+		s.tls.held = append(s.tls.held, l)
+		s.admitHeld()
 	}
-	s.tls.held = append(s.tls.held, l)
-	s.admitHeld()
 }
 
 // admitHeld lets waiting clients go on as far as there is room. For the others it makes room at the cost of
