@@ -19,8 +19,14 @@ type idle struct {
 }
 
 // GiveBack makes Step return a share of the idle memory to the operating system: half of it if
-// part is 2, all of it if part is 1. Several calls add up.
+// part is 2, all of it if part is 1. Several calls add up. The little room that an empty volatile index
+// has kept goes at once.
 func (k *Keyspace) GiveBack(part int) {
+	for _, db := range k.dbs {
+		if v := &db.space.volatile; v.count == 0 {
+			v.release()
+		}
+	}
 	i := &k.arena.idle
 	if part == 1 {
 		i.due = i.bytes

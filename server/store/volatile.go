@@ -12,6 +12,7 @@ type volatileIndex struct {
 	arena    *arena
 	segments []segment
 	count    int
+	room     int // places that may have pages: count or more, and a multiple of dropIndexes
 }
 
 const (
@@ -30,14 +31,22 @@ func (v *volatileIndex) set(i uint32, h handle) { binary.LittleEndian.PutUint64(
 
 // add appends h and returns its place.
 func (v *volatileIndex) add(h handle) uint32 {
-	if v.count == len(v.segments)*segmentIndexes {
-		mem, region := v.arena.takeChunk(len(v.segments) > 0)
-		v.segments = append(v.segments, segment{mem: mem, region: region})
+	if v.count == v.room {
+		v.grow()
 	}
 	i := uint32(v.count)
 	v.count++
 	v.set(i, h)
 	return i
+}
+
+// grow makes room for dropIndexes more places.
+func (v *volatileIndex) grow() {
+	if v.room == len(v.segments)*segmentIndexes {
+		mem, region := v.arena.takeChunk(len(v.segments) > 0)
+		v.segments = append(v.segments, segment{mem: mem, region: region})
+	}
+	v.room += dropIndexes
 }
 
 // remove takes the entry at place i out; another one may move there, and is told
@@ -50,15 +59,18 @@ func (v *volatileIndex) remove(i uint32) {
 		v.set(i, h)
 		setIndex(v.arena.block(h), i)
 	}
-	if last%dropIndexes == 0 {
-		v.trim(last)
+	// Some room stays. Otherwise a key that comes and goes at a border, such as the only lock of a
+	// database, would cost system calls and a new page each time.
+	if v.room-v.count == 2*dropIndexes {
+		v.trim()
 	}
 }
 
-// trim gives the pages from place i on back; i is a multiple of dropIndexes.
-func (v *volatileIndex) trim(i uint32) {
+// trim gives the pages of the last dropIndexes places back.
+func (v *volatileIndex) trim() {
+	v.room -= dropIndexes
 	s := &v.segments[len(v.segments)-1]
-	at := int(i%segmentIndexes) * indexWidth
+	at := v.room % segmentIndexes * indexWidth
 	dropPages(s.mem[at : at+spanSize])
 	if at == 0 {
 		v.arena.returnChunk(s.mem, s.region)
@@ -72,7 +84,7 @@ func (v *volatileIndex) release() {
 		dropPages(s.mem)
 		v.arena.returnChunk(s.mem, s.region)
 	}
-	v.segments, v.count = nil, 0
+	v.segments, v.count, v.room = nil, 0, 0
 }
 
 func (v *volatileIndex) bytes() int { return v.count * indexWidth }
