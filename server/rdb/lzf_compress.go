@@ -49,18 +49,31 @@ func (c *compressor) append(dst, src []byte, limit int) ([]byte, bool) {
 
 // compress writes src to out, up to the end of the last copy that it finds. Copies have four bytes
 // at least: the format has those of three, too, but between literals they save nothing.
+//
+// Inlined into append it runs out of registers, and takes a tenth longer.
+//
+//go:noinline
 func (c *compressor) compress(out, src []byte) (written, read int) {
-	src = slices.Clip(src)
-	for i := 0; i+lzfWord <= len(src); {
-		word := wordAt(src, i)
-		back := c.note(uint32(word), i)
-		if back > lzfMaxDistance {
+	src, out = slices.Clip(src), slices.Clip(out)
+	for {
+		// The search takes most of the time. As a loop of its own it has few variables to keep.
+		i, back := read, uint64(0)
+		for ; ; i++ {
+			if i > len(src)-lzfWord {
+				return written, read
+			}
+			if back = c.note(binary.LittleEndian.Uint32(src[i:i+4]), i); back <= lzfMaxDistance {
+				break
+			}
 			// The longer nothing repeats, the longer the steps, so that random bytes cost little.
 			// They start over every 1024 bytes: what follows may be of another kind.
-			i += 1 + (i-read)>>5&31
-			continue
+			if i >= read+32 { // a branch, so that the usual step need not wait for this sum
+				i += (i - read) >> 5 & 31
+			}
 		}
-		distance := int(back)
+		word, distance := wordAt(src, i), int(back)
+		// Of the places within the copy only the second is remembered, whose bytes are at hand.
+		c.note(uint32(word>>8), i+1)
 		differ := word ^ wordAt(src, i-distance)
 		n := bits.TrailingZeros64(differ) / 8
 		if differ == 0 {
@@ -74,12 +87,8 @@ func (c *compressor) compress(out, src []byte) (written, read int) {
 			written += 1 + literals
 		}
 		written = putCopy(out, written, distance, n)
-		// Of the places within the copy only the second is remembered, whose bytes are at hand.
-		c.note(uint32(word>>8), i+1)
-		i += n
-		read = i
+		read = i + n
 	}
-	return written, read
 }
 
 // note remembers that four bytes are at i, and returns how far back they were. If it knows only other
