@@ -46,11 +46,17 @@ func packWords(packed, numbers []byte) {
 }
 
 // Histogram counts the numbers by value. It makes a pass for each value up to the highest, some 20
-// of them: with vector instructions, that is faster than one pass that counts byte by byte.
+// of them, or for each four: with vector instructions, that is faster than one pass that counts byte by byte.
 func Histogram(numbers []byte) (seen [64]int) {
+	if !countBlocks(&seen, numbers) {
+		countValues(&seen, numbers)
+	}
+	return seen
+}
+
+func countValues(seen *[64]int, numbers []byte) {
 	for value, left := 0, len(numbers); left > 0; value++ {
 		seen[value] = bytes.Count(numbers, []byte{byte(value)})
 		left -= seen[value]
 	}
-	return seen
 }

@@ -74,3 +74,54 @@ block:
 	JNZ          block
 	VZEROUPPER
 	RET
+
+// COUNT adds 1 to each byte of SEEN where the block in Y0 has the VALUE: a byte that is equal compares as -1.
+#define COUNT(VALUE, SEEN) \
+	VPCMPEQB VALUE, Y0, Y1 \
+	VPSUBB   Y1, SEEN, SEEN
+
+// TOTAL leaves the sum of all bytes of SEEN in AX. Y2 is 0.
+#define TOTAL(SEEN) \
+	VPSADBW      Y2, SEEN, Y0 \
+	VEXTRACTI128 $1, Y0, X1   \
+	VPADDQ       X1, X0, X0   \
+	VPSRLDQ      $8, X0, X1   \
+	VPADDQ       X1, X0, X0   \
+	VMOVQ        X0, AX
+
+// func countAVX2(numbers *byte, blocks, first int) (seen [4]int)
+TEXT ·countAVX2(SB), NOSPLIT, $0-56
+	MOVQ         numbers+0(FP), SI
+	MOVQ         blocks+8(FP), CX
+	MOVQ         first+16(FP), AX
+	VMOVD        AX, X0
+	VPBROADCASTB X0, Y4
+	FILL($0x01010101, Y1)
+	VPADDB       Y1, Y4, Y5
+	VPADDB       Y1, Y5, Y6
+	VPADDB       Y1, Y6, Y7
+	VPXOR        Y2, Y2, Y2
+	VMOVDQA      Y2, Y8
+	VMOVDQA      Y2, Y9
+	VMOVDQA      Y2, Y10
+	VMOVDQA      Y2, Y11
+
+block:
+	VMOVDQU (SI), Y0
+	COUNT(Y4, Y8)
+	COUNT(Y5, Y9)
+	COUNT(Y6, Y10)
+	COUNT(Y7, Y11)
+	ADDQ    $32, SI
+	DECQ    CX
+	JNZ     block
+	TOTAL(Y8)
+	MOVQ    AX, seen_0+24(FP)
+	TOTAL(Y9)
+	MOVQ    AX, seen_1+32(FP)
+	TOTAL(Y10)
+	MOVQ    AX, seen_2+40(FP)
+	TOTAL(Y11)
+	MOVQ    AX, seen_3+48(FP)
+	VZEROUPPER
+	RET

@@ -9,7 +9,7 @@ import (
 func TestManyAtATimeIsTheSameAsOneByOne(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range 500 {
-		n, usual := 32*rng.IntN(20), 1+rng.IntN(64)
+		n, usual := 32*rng.IntN(2<<rng.IntN(10)), 1+rng.IntN(1<<rng.IntN(7))
 		a, b, higher, packed := make([]byte, n), make([]byte, n), make([]byte, n), make([]byte, n/4*3)
 		var seen [64]int
 		for i := range n {
@@ -35,8 +35,22 @@ func TestManyAtATimeIsTheSameAsOneByOne(t *testing.T) {
 				t.Fatalf("%x raised to %x is %x", b, a, got)
 			}
 		}
-		if got := Histogram(a); got != seen {
-			t.Fatalf("the histogram is %v, want %v", got, seen)
+		var plain [64]int
+		if countValues(&plain, a); Histogram(a) != seen || plain != seen {
+			t.Fatalf("the histograms are %v and %v, want %v", Histogram(a), plain, seen)
 		}
+	}
+}
+
+func TestTheRegistersOfACallerStayOnItsStack(t *testing.T) {
+	allocations := testing.AllocsPerRun(10, func() {
+		var numbers [64]byte
+		var packed [48]byte
+		Raise(numbers[:], packed[:])
+		Pack(packed[:], numbers[:])
+		Histogram(numbers[:])
+	})
+	if allocations != 0 {
+		t.Errorf("%v allocations", allocations)
 	}
 }
