@@ -2,7 +2,6 @@ package store
 
 import (
 	"math/bits"
-	"strconv"
 
 	"github.com/lockstep-db/lockstep/server/store/listpack"
 )
@@ -135,7 +134,7 @@ func appendInt(dst []byte, n int64) []byte {
 	if dst == nil {
 		dst = make([]byte, 0, 24)
 	}
-	return strconv.AppendInt(dst[:0], n, 10)
+	return listpack.Spell(dst, n)
 }
 
 // below maps a random number to 0 <= i < n.

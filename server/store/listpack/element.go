@@ -3,6 +3,7 @@ package listpack
 import (
 	"encoding/binary"
 	"math"
+	"math/bits"
 	"strconv"
 )
 
@@ -264,4 +265,20 @@ func ParseInt(p []byte) (n int64, ok bool) {
 	return 0, false
 }
 
-func appendInt(dst []byte, n int64) []byte { return strconv.AppendInt(dst, n, 10) }
+// Spell writes a number in decimal to the beginning of scratch, which is grown if it is too short. It may
+// overwrite all of scratch's capacity.
+func Spell(scratch []byte, n int64) []byte {
+	if n <= 0 || n >= 1e8 || cap(scratch) < 8 {
+		return strconv.AppendInt(scratch[:0], n, 10)
+	}
+	// One word holds all parts of the number, the first lowest, and each step divides them all at once:
+	// 12345678 becomes 1234 and 5678, then 12, 34, 56 and 78, then single digits.
+	fours := uint64(n)/1e4 | uint64(n)%1e4<<32
+	high := fours * 10486 >> 20 & 0x0000007f_0000007f // 10486 / 2^20 is close enough to 1/100
+	twos := high | (fours-100*high)<<16
+	high = twos * 103 >> 10 & 0x000f_000f_000f_000f // and 103 / 2^10 to 1/10
+	digits := high | (twos-10*high)<<8
+	zeros := bits.TrailingZeros64(digits) / 8
+	binary.LittleEndian.PutUint64(scratch[:8], (digits|0x30303030_30303030)>>(8*zeros))
+	return scratch[:8-zeros]
+}

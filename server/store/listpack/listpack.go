@@ -242,7 +242,7 @@ func text(lp []byte, at int) []byte {
 // spelled out in scratch, which is grown if it holds less than 20 bytes.
 func Get(lp []byte, at int, scratch []byte) []byte {
 	if n, ok := Int(lp, at); ok {
-		return appendInt(scratch[:0], n)
+		return Spell(scratch, n)
 	}
 	return text(lp, at)
 }

@@ -266,3 +266,17 @@ func TestLengthsBackwardsAreAdoptedInTheirShortestForm(t *testing.T) {
 		}
 	}
 }
+
+func TestNumbersAreSpelledAsByStrconv(t *testing.T) {
+	numbers := []int64{math.MinInt64, -1, 1e8 - 1, 1e8, math.MaxInt64}
+	for n := range int64(1e4) { // Spell treats the two groups of four digits separately
+		numbers = append(numbers, n, n*1e4, n*1e4+n, n*1e4+9999)
+	}
+	for _, scratch := range [][]byte{nil, make([]byte, 7), make([]byte, 3, 8)} {
+		for _, n := range numbers {
+			if got := Spell(scratch, n); string(got) != strconv.FormatInt(n, 10) {
+				t.Fatalf("%d is spelled %q", n, got)
+			}
+		}
+	}
+}
