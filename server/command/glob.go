@@ -21,7 +21,10 @@ func MatchFold(pattern, s []byte) bool {
 
 // A glob is a pattern that is prepared for many strings. It knows the plain text at both of its ends,
 // by which most strings fail.
-type glob struct{ pattern, prefix, suffix []byte }
+type glob struct {
+	pattern, prefix, suffix []byte
+	inner                   []byte // the text, if the pattern is *text*
+}
 
 func newGlob(pattern []byte) glob {
 	g := glob{pattern: pattern, prefix: pattern}
@@ -31,6 +34,9 @@ func newGlob(pattern []byte) glob {
 	if !bytes.ContainsAny(pattern, `[\`) {
 		g.suffix = pattern[bytes.LastIndexAny(pattern, "*?")+1:]
 	}
+	if inner := bytes.Trim(pattern, "*"); len(g.prefix)+len(g.suffix) == 0 && !bytes.ContainsAny(inner, `*?[\`) {
+		g.inner = inner
+	}
 	return g
 }
 
@@ -38,6 +44,9 @@ func newGlob(pattern []byte) glob {
 func (g *glob) matches(s []byte) bool {
 	if len(g.suffix) > 0 && !bytes.HasSuffix(s, g.suffix) || len(g.prefix) > 0 && !bytes.HasPrefix(s, g.prefix) {
 		return false
+	}
+	if len(g.inner) > 0 {
+		return bytes.Contains(s, g.inner)
 	}
 	known := max(0, len(g.prefix)-1) // one byte stays, since * does not match the empty string
 	return Match(g.pattern[known:], s[known:])
