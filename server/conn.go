@@ -54,6 +54,7 @@ const (
 	flagStranger     // accepted above maxclients: only a replica may stay
 	flagPassword     // has given a right password of the default user
 	flagPassed       // what it sends is for the successor of this primary: see managed_passing.go
+	flagPutOff       // is in s.unfinished
 )
 
 // conn is one client. The reactor owns it.

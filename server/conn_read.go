@@ -49,6 +49,9 @@ func (s *Server) received(c *conn, n int) {
 // hungUp closes a client that will send nothing more. It may still be reading, so
 // its replies are written first.
 func (s *Server) hungUp(c *conn) {
+	if c.has(flagPutOff) {
+		return // continuePipelines comes here again
+	}
 	if len(c.in) > 0 && slices.Contains(s.resuming, c) {
 		return // its last requests run at the end of this turn, and the event comes again
 	}
@@ -202,8 +205,11 @@ func (s *Server) readOn(c *conn) {
 // execute runs the complete requests at the front of data and returns how many
 // bytes they were.
 func (s *Server) execute(c *conn, data []byte) (used int) {
-	looked := 0
+	looked, until := 0, s.executing.began+shareFor(len(data))
 	for used < len(data) && c.blocked == nil && !c.has(flagPaused|flagPassed) {
+		if s.executing.began > until && s.putOff(c) { // each command has read the clock at its end
+			return used
+		}
 		if used > 0 && used >= looked {
 			looked = used + s.prefetchPipeline(c, data[used:])
 		}

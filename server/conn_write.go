@@ -47,7 +47,7 @@ func (c *conn) writable(s *Server) {
 	if c.sent < len(c.out.Buf) {
 		n, errno := s.writeReplies(c)
 		if errno != 0 && errno != syscall.EAGAIN {
-			s.closeConn(c)
+			s.writeFailed(c)
 			return
 		}
 		if n > 0 && errno == 0 {
@@ -180,7 +180,7 @@ func (c *conn) flushed(s *Server) bool {
 	case syscall.EAGAIN:
 		s.connEvents(c)
 	default:
-		s.closeConn(c)
+		s.writeFailed(c)
 	}
 	return false
 }

@@ -23,6 +23,7 @@
 //	listen.go, accept*.go   listening sockets, and which connections become clients
 //	tls*.go      encrypted connections: handshakes outside the reactor, records on it
 //	conn*.go, arrivals.go   one client: reading, parsing, writing, closing
+//	conn_share.go   how long one client's pipeline may keep the others waiting
 //	conn_buffers.go   large buffers, which clients share
 //	conn_draft.go, conn_loans.go   large values, received into and sent from the keyspace
 //	client_*.go, output_limit.go   a line of CLIENT LIST; clients that need too much memory

@@ -7,7 +7,7 @@ import "github.com/lockstep-db/lockstep/server/reactor"
 func (s *Server) loop() {
 	for !s.stopped {
 		events := s.reactor.Wait()
-		commands := s.stats.commands
+		commands, unfinished := s.stats.commands, len(s.unfinished)
 		for _, event := range events {
 			if s.stopped {
 				break // what executed now would not be in the final snapshot
@@ -20,6 +20,9 @@ func (s *Server) loop() {
 			}
 		}
 		s.serveArrivals()
+		if unfinished > 0 {
+			s.continuePipelines(unfinished)
+		}
 		if len(s.pendingWrites) > 0 && s.reactor.TimerDue() {
 			s.endTurn() // replies that are ready must not wait for a slice of a snapshot, or of other slow work
 		}
@@ -135,7 +138,7 @@ func (s *Server) clientAt(fd int) *conn {
 // the lease again before the reply to a write leaves.
 func (s *Server) clientEvent(c *conn, event reactor.Event) {
 	switch {
-	case !event.Readable():
+	case !event.Readable(), c.has(flagPutOff): // the event comes again
 	case !c.has(flagReadStopped):
 		c.readable(s)
 	case event.HungUp(): // the server has not asked for other events, but one may have come in this turn, before it stopped reading

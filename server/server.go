@@ -99,6 +99,7 @@ type Server struct {
 	pause         pause
 	paused        map[*conn]struct{}
 	resuming      []*conn // may continue with the requests that they sent while they had to wait
+	unfinished    []*conn // have had their share of a turn, and have more requests: see conn_share.go
 	migrating     int     // MIGRATEs under way
 	unfilled      int     // bytes that are missing in the drafts of all clients; see mostUnfilled
 

@@ -1,0 +1,54 @@
+package server
+
+import (
+	"slices"
+	"time"
+)
+
+// One read may bring hundreds of slow commands, such as scripts. So a client gets only a share of a turn
+// for its pipeline. The rest stays in c.in for the next turns, and the server reads nothing more from
+// that client until it has caught up.
+
+// pipelineShare is much longer than a chunk of ordinary commands takes, and much shorter than a lease.
+const pipelineShare = 10 * time.Millisecond
+
+// shareFor is the share of a client with so many bytes of requests. It is a nanosecond longer for each: a
+// client that was blocked may have sent hundreds of megabytes, whose rest the server moves after each share.
+func shareFor(bytes int) time.Duration { return pipelineShare + time.Duration(bytes) }
+
+// putOff leaves the rest of c's requests to the next turn, and reports whether it did. A replica's
+// acknowledgements cannot wait. Nor can anybody in the middle of a slow script: it may last until their SCRIPT KILL.
+func (s *Server) putOff(c *conn) bool {
+	if c.has(flagReplica) || s.scripts.run != nil {
+		return false
+	}
+	if !c.has(flagPutOff) {
+		c.flags |= flagPutOff
+		s.unfinished = append(s.unfinished, c)
+	}
+	s.reactor.Again()
+	return true
+}
+
+// continuePipelines gives another share to the first n clients that were put off: those of earlier turns.
+func (s *Server) continuePipelines(n int) {
+	for i := 0; i < n && !s.stopped; i++ {
+		c := s.unfinished[i]
+		c.flags &^= flagPutOff
+		c.lastUsed = s.clock.Mono
+		s.resume(c)
+		if c.tls != nil && !c.has(flagClosed|flagPassed) && c.tls.link.Ended() != nil {
+			s.hungUp(c) // the server has read the end together with the requests, so no event tells of it
+		}
+		s.endLongTurn()
+	}
+	s.unfinished = slices.Delete(s.unfinished, 0, n)
+}
+
+// writeFailed closes a connection that takes no more replies, but not before the requests that the server
+// has read are executed. A client may send a few commands and leave without waiting for their replies.
+func (s *Server) writeFailed(c *conn) {
+	if !c.has(flagPutOff) {
+		s.closeConn(c)
+	}
+}

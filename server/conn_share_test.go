@@ -1,0 +1,65 @@
+package server_test
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/lockstep-db/lockstep/server/servertest"
+)
+
+// slowPipeline counts to n, and each step takes longer than a client's share of a turn.
+func slowPipeline(n int) []byte { return []byte(strings.Repeat("DEBUG SLEEP 0.02\r\nINCR n\r\n", n)) }
+
+// TestOthersAreServedInTheMiddleOfASlowPipeline: they waited for all requests that one read had brought.
+func TestOthersAreServedInTheMiddleOfASlowPipeline(t *testing.T) {
+	t.Parallel()
+	const steps = 500
+	for name, before := range map[string]string{"just sent": "", "sent while blocked": "BLPOP none 0.01\r\n"} {
+		t.Run(name, func(t *testing.T) {
+			i := servertest.Start(t, "--enable-debug-command", "yes")
+			slow := i.Client(t)
+			slow.Write(append([]byte(before), slowPipeline(steps)...))
+			for slow.Receive() != "OK" {
+			}
+			if got := i.Client(t).Text("INCRBY", "n", "0"); got == strconv.Itoa(steps) {
+				t.Errorf("a new client has waited for all %s steps", got)
+			}
+		})
+	}
+}
+
+func TestASlowPipelineOutlastsItsSender(t *testing.T) {
+	t.Parallel()
+	const steps = 5
+	e := startTLS(t, newAuthority(t, "server", "client"), "server", "--enable-debug-command", "yes")
+	observer := e.Client(t)
+	for name, dial := range map[string]func(*testing.T) *servertest.Client{
+		"plain":     func(t *testing.T) *servertest.Client { return e.Client(t) },
+		"encrypted": func(t *testing.T) *servertest.Client { return e.dial(t, "client") },
+	} {
+		t.Run(name+", which still reads", func(t *testing.T) {
+			c := dial(t)
+			c.Do("DEL", "n")
+			hold(observer, func() {
+				c.Write(slowPipeline(steps))
+				if err := c.Conn().(interface{ CloseWrite() error }).CloseWrite(); err != nil {
+					t.Fatal(err)
+				}
+			})
+			observer.Receive()
+			if got := c.AwaitClose(); strings.Count(got, "\r\n") != 2*steps {
+				t.Errorf("the replies: %q", got)
+			}
+		})
+		t.Run(name+", which is gone", func(t *testing.T) {
+			c := dial(t)
+			c.Do("DEL", "n")
+			c.Write(slowPipeline(steps))
+			c.Close()
+			observer.AwaitInfo("clients", "connected_clients", "1")
+			observer.Must(fmt.Sprint(steps), "GET", "n")
+		})
+	}
+}
