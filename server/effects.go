@@ -16,13 +16,23 @@ import (
 // itself, two or more are enclosed in MULTI and EXEC. When the database changes, a
 // SELECT precedes the effect, also within a group, as in Redis from 7.2 on.
 type effects struct {
-	server *Server
-	db     int // the stream's selected database; -1: unknown, select before the next effect
-	depth  int
-	count  int         // effects since the outermost Begin
-	buf    []byte      // their bytes
-	loans  []resp.Loan // large values among them, which are not in buf
+	server       *Server
+	db           int // the stream's selected database; -1: unknown, select before the next effect
+	depth        int
+	count        int            // effects since the outermost Begin
+	effectsPiece                // the last of them
+	earlier      []effectsPiece // those before, if the group is large
 }
+
+// effectsPiece is a part of a group.
+type effectsPiece struct {
+	buf   []byte      // the bytes of its effects
+	loans []resp.Loan // large values among them, which are not in buf
+}
+
+// pieceBytes is about how large the pieces of a large group are. One buffer that grew by quarters would leave
+// four times its size as garbage, which the process holds until the next collection.
+const pieceBytes = 1 << 20
 
 var multiCommand = resp.AppendCommand(nil, []byte("MULTI"))
 
@@ -47,22 +57,59 @@ func (e *effects) End() {
 		e.server.appendToLog(multiCommand)
 		e.buf = append(e.buf, "*1\r\n$4\r\nEXEC\r\n"...)
 	}
+	if len(e.earlier) > 0 {
+		e.appendEarlier()
+	}
+	e.appendTo(e.server)
+	e.forget()
+}
+
+// appendEarlier appends all pieces but the last to the log.
+func (e *effects) appendEarlier() {
+	if log := e.server.aof.log; log != nil {
+		size := e.size()
+		for _, p := range e.earlier {
+			size += p.size()
+		}
+		log.Expect(size)
+	}
+	for _, p := range e.earlier {
+		p.appendTo(e.server)
+	}
+}
+
+func (p *effectsPiece) size() int {
+	n := len(p.buf)
+	for _, l := range p.loans {
+		n += len(l.Data)
+	}
+	return n
+}
+
+func (p *effectsPiece) appendTo(s *Server) {
 	from := 0
-	for _, l := range e.loans {
-		e.server.appendToLog(e.buf[from:l.At])
-		e.server.appendToLog(l.Data)
+	for _, l := range p.loans {
+		s.appendToLog(p.buf[from:l.At])
+		s.appendToLog(l.Data)
 		from = l.At
 	}
-	e.server.appendToLog(e.buf[from:])
-	e.forget()
+	s.appendToLog(p.buf[from:])
+}
+
+func (p *effectsPiece) empty(s *Server) {
+	for _, l := range p.loans {
+		s.keyspace.Return(store.LoanID(l.ID))
+	}
+	p.buf, p.loans = s.emptyScratch(p.buf), nil
 }
 
 // forget empties a group.
 func (e *effects) forget() {
-	for _, l := range e.loans {
-		e.server.keyspace.Return(store.LoanID(l.ID))
+	for _, p := range e.earlier {
+		p.empty(e.server)
 	}
-	e.count, e.buf, e.loans = 0, e.server.emptyScratch(e.buf), nil
+	e.empty(e.server)
+	e.count, e.earlier = 0, nil
 }
 
 // discard drops the effects of a script that SHUTDOWN NOSAVE has ended in the middle: half of its work
@@ -110,7 +157,8 @@ func (e *effects) gather(args [][]byte) {
 	s := e.server
 	e.count++
 	if size := argumentBytes(args); size < store.LeastDraft || !slices.ContainsFunc(args, s.keyspace.IsDraft) {
-		e.buf = resp.AppendCommand(s.withRoom(e.buf, size), args...)
+		e.makeRoom(size + framing*(len(args)+1))
+		e.buf = resp.AppendCommand(e.buf, args...)
 		return
 	}
 	w := resp.Writer{Buf: e.buf, Loans: e.loans, Borrows: true}
@@ -119,6 +167,18 @@ func (e *effects) gather(args [][]byte) {
 		s.writeArgument(&w, arg)
 	}
 	e.buf, e.loans = w.Buf, w.Loans
+}
+
+// framing is the most that the protocol adds to an argument: $536870912 and two line ends.
+const framing = 14
+
+// makeRoom makes room for n more bytes in buf.
+func (e *effects) makeRoom(n int) {
+	if len(e.buf)+n > cap(e.buf) && len(e.buf) >= pieceBytes/2 {
+		e.earlier = append(e.earlier, e.effectsPiece)
+		e.effectsPiece, n = effectsPiece{}, max(n, pieceBytes)
+	}
+	e.buf = e.server.withRoom(e.buf, n)
 }
 
 func appendSelect(dst []byte, db int) []byte {

@@ -162,6 +162,14 @@ func (l *Log) Append(p []byte) {
 	l.turnAppends++
 }
 
+// Expect makes room for n bytes that come in many calls of Append, and for an eighth more: the
+// other commands of the turn must not make the log copy them all.
+func (l *Log) Expect(n int) {
+	if size := headroom + len(l.turn) + n; size > cap(l.turn) {
+		l.turn = append(make([]byte, 0, size+n/8), l.turn...)
+	}
+}
+
 // Commit has the bytes written that were appended. They must be whole commands and
 // transactions. It returns how many bytes wait for the disk now, and whether the stream would reach
 // up to here if the process died now: then they may wait in shared memory until the next Flush.
