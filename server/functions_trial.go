@@ -59,6 +59,9 @@ func (t *libraryTrial) SetReplication(int) {}
 // CountError is part of script.Host.
 func (t *libraryTrial) CountError(string) {}
 
+// ReplyBound is part of script.Host.
+func (t *libraryTrial) ReplyBound() int { return 0 }
+
 // Log is part of script.Host. The trial logs nothing, because the library logs when it is really
 // loaded.
 func (t *libraryTrial) Log(int, string) {}

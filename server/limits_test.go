@@ -114,6 +114,30 @@ func TestOneCommandsReplyIsBounded(t *testing.T) {
 	other.Must(value, "GET", "k")
 }
 
+// TestAScriptsReplyIsBounded: a table that holds one string many times costs the script nothing.
+func TestAScriptsReplyIsBounded(t *testing.T) {
+	i := servertest.StartProcess(t, "--client-output-buffer-limit", "normal 1mb 0 0")
+	const repeat = "local s, t = string.rep('x', 10000), {} for i = 1, %d do t[i] = %s end return t"
+	other := i.Client(t)
+	other.Must("lib", "FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('f', function() "+fmt.Sprintf(repeat, 50_000, "s")+" end)")
+	for _, request := range [][]string{
+		{"EVAL", fmt.Sprintf(repeat, 50_000, "s"), "0"}, // 500 MB
+		{"EVAL", fmt.Sprintf(repeat, 50_000, "{ok = s}"), "0"},
+		{"FCALL", "f", "0"},
+	} {
+		c := i.Client(t)
+		c.Send(request...)
+		if told := c.AwaitClose(); len(told) > 0 {
+			t.Errorf("%s: the client was sent %d bytes", request, len(told))
+		}
+	}
+	checkPeak(t, i)
+
+	if got := other.Do("EVAL", fmt.Sprintf(repeat, 104, "s"), "0").([]any); got[103] != strings.Repeat("x", 10_000) {
+		t.Error("the last element of a reply just below the limit is wrong")
+	}
+}
+
 // checkPeak fails if the server has ever had hundreds of megabytes.
 func checkPeak(t *testing.T, i *servertest.Instance) {
 	t.Helper()

@@ -56,10 +56,19 @@ func (s *Server) checkOutputLimit(c *conn) {
 // would take several times the hash's memory, for a reply that nobody gets.
 //
 // Only commands about data have one. Others may change the limit or the client's class, or keep
-// their reply for later, and other clients are served in the middle of a script.
+// their reply for later. A script gets its bound when it returns, because other clients are served
+// in the middle of it.
 func (s *Server) replyBound(c *conn, spec *command.Spec) int {
+	if spec.Flags&(command.ReadOnly|command.Write) == 0 || spec.Categories&command.CatScripting != 0 {
+		return 0
+	}
+	return s.outputBound(c)
+}
+
+// outputBound is replyBound for a reply that the server writes now.
+func (s *Server) outputBound(c *conn) int {
 	hard := s.config.OutputLimits[outputClass(c)].Hard
-	if hard <= 0 || spec.Flags&(command.ReadOnly|command.Write) == 0 || spec.Categories&command.CatScripting != 0 {
+	if hard <= 0 {
 		return 0
 	}
 	return c.sent + int(min(max(hard, outputCheck+1), math.MaxInt/2)) // shorter replies are not checked

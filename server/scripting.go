@@ -278,6 +278,9 @@ func (sc *scripting) SetReplication(flags int) { sc.run.effects = flags }
 // CountError implements script.Host.
 func (sc *scripting) CountError(text string) { sc.server.stats.countError([]byte("-"+text), true) }
 
+// ReplyBound implements script.Host.
+func (sc *scripting) ReplyBound() int { return sc.server.outputBound(sc.run.c) }
+
 // Log implements script.Host.
 func (sc *scripting) Log(level int, text string) {
 	log := sc.server.log

@@ -194,6 +194,9 @@ const (
 )
 
 func (w *replyWriter) value(v lua.Value, depth int) {
+	if w.out.Full() {
+		return
+	}
 	w.spend(elementCost)
 	switch v.Kind() {
 	case lua.KindString:

@@ -24,6 +24,8 @@ type Host interface {
 	// CountError counts an error in what a script returns; the text begins with the
 	// error's code.
 	CountError(text string)
+	// ReplyBound is resp.Writer.Most for the reply of the script that has just returned.
+	ReplyBound() int
 	// Log writes to the server's log; level counts from 0, debug, to 3, warning.
 	Log(level int, text string)
 	// Interrupt is called every now and then while a script runs. What it returns,
@@ -203,6 +205,7 @@ func (e *Engine) finish(name string, result lua.Value, err *lua.Error, out *resp
 		e.args, e.argBytes = nil, nil
 	}
 	if err == nil {
+		out.Most = e.host.ReplyBound()
 		w := replyWriter{e: e, out: out}
 		w.reply(result)
 		for _, message := range w.errors {

@@ -17,6 +17,7 @@ func (*quietHost) Allowed([][]byte) (allowed bool, invalid string) { return true
 func (*quietHost) SetReplication(int)                              {}
 func (*quietHost) Log(int, string)                                 {}
 func (*quietHost) CountError(string)                               {}
+func (*quietHost) ReplyBound() int                                 { return 0 }
 func (h *quietHost) Interrupt() string {
 	if h.interrupts++; h.interrupts > 50 {
 		return "Script killed"
