@@ -192,13 +192,13 @@ func (f *functions) remove(name string) bool {
 // flush forgets all libraries, and the machine with all that they kept in it.
 func (f *functions) flush() { f.engine, f.libraries, f.byName = nil, nil, nil }
 
-// memory is roughly what libraries occupy, in bytes: the machine, and their code.
+// memory is roughly what libraries occupy, in bytes: the machine with their compiled code, and their texts.
 func (f *functions) memory() (machine, code int64) {
 	if f.engine == nil {
 		return 0, 0
 	}
 	for _, lib := range f.libraries {
-		code += int64(lib.Bytes())
+		code += int64(len(lib.Source))
 	}
 	return int64(f.engine.MemoryBytes()), code
 }

@@ -2,6 +2,7 @@ package server_test
 
 import (
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/lockstep-db/lockstep/server/servertest"
@@ -21,6 +22,25 @@ func TestInfoCountsTheBuffersThatScriptsKeep(t *testing.T) {
 	} {
 		if n, err := strconv.Atoi(info[field]); err != nil || n < buffers*size {
 			t.Errorf("%s is %s, want at least %d", field, info[field], buffers*size)
+		}
+	}
+}
+
+// TestCompiledCodeCountsOnce: it counted for the machine and for the cache, so scripts evicted twice their size of keys.
+func TestCompiledCodeCountsOnce(t *testing.T) {
+	c := servertest.Start(t).Client(t)
+	body := "local a = 0 " + strings.Repeat("a = a + tonumber(redis.call('GET', 'k')) ", 1000)
+	c.Do("SCRIPT", "LOAD", body)
+	c.Must("lib", "FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('f', function() "+body+" end)")
+	info := c.Info("memory")
+	for _, field := range []string{"used_memory_scripts_eval", "used_memory_functions"} {
+		if n, err := strconv.Atoi(info[field]); err != nil || n < len(body) || n > len(body)+1000 {
+			t.Errorf("%s is %s for a text of %d bytes", field, info[field], len(body))
+		}
+	}
+	for _, field := range []string{"used_memory_vm_eval", "used_memory_vm_functions"} {
+		if n, err := strconv.Atoi(info[field]); err != nil || n < 2*len(body) {
+			t.Errorf("%s is %s, which lacks the code", field, info[field])
 		}
 	}
 }

@@ -90,7 +90,8 @@ func (sc *scripting) used(cs *cachedScript) {
 	}
 }
 
-func (cs *cachedScript) bytes() int64 { return int64(len(cs.body)+len(cs.sha)+cs.code.Bytes()) + 200 }
+// bytes leaves out the compiled code, which counts for the machine.
+func (cs *cachedScript) bytes() int64 { return int64(len(cs.body)+len(cs.sha)) + 200 }
 
 // evict bounds the number of scripts that clients generate for a single call.
 func (sc *scripting) evict() {

@@ -143,9 +143,6 @@ type Script struct {
 	bytes int
 }
 
-// Bytes estimates the memory that the code occupies.
-func (s *Script) Bytes() int { return s.bytes }
-
 // Compile compiles the source of a script, without its shebang line. CompileError spells the
 // error for clients.
 func (e *Engine) Compile(body string) (*Script, error) {

@@ -39,11 +39,8 @@ type Library struct {
 	Name      string
 	Source    string // with the shebang line
 	Functions map[string]*Function
-	bytes     int
+	bytes     int // of its compiled code
 }
-
-// Bytes estimates the memory that the library's code occupies.
-func (l *Library) Bytes() int { return l.bytes }
 
 // Function is one function of a library.
 type Function struct {
@@ -105,7 +102,7 @@ func (e *Engine) LoadLibrary(name, source string) (*Library, error) {
 		return nil, fmt.Errorf("Error compiling function: %s", CompileError(err)) //nolint:staticcheck // Redis' text
 	}
 	fn.SetEnv(e.library.env)
-	lib := &Library{Name: name, Source: source, Functions: map[string]*Function{}, bytes: fn.Bytes() + len(source)}
+	lib := &Library{Name: name, Source: source, Functions: map[string]*Function{}, bytes: fn.Bytes()}
 	e.loading = &loading{lib}
 	e.library.use(e.library.loads)
 	_, failed := e.l.Call(fn, nil)
