@@ -44,6 +44,7 @@ type scriptRun struct {
 	misplaced bool
 	killed    bool
 	slow      bool // it has taken longer than busy-reply-threshold
+	signalled bool // the log says that a shutdown waits for it
 	started   time.Duration
 	gated     time.Duration // clock.Mono when it passed the gates
 	now       int64         // for all its commands, Unix milliseconds

@@ -38,6 +38,9 @@ func (sc *scripting) Interrupt() string {
 		return ""
 	}
 	threshold := milliseconds(s.config.BusyReplyThreshold)
+	if now-run.started >= threshold && sc.heedSignals() {
+		return errScriptKilled
+	}
 	if threshold <= 0 || now-run.started < threshold || now-sc.polled < busyPollEvery {
 		return ""
 	}
@@ -57,6 +60,23 @@ func (sc *scripting) Interrupt() string {
 		return errScriptKilled
 	}
 	return ""
+}
+
+// heedSignals reports whether a signal has ended the server in the middle of a slow script. The first one
+// waits for the script, because half of its work cannot be saved. A SIGINT after it insists, as in Redis.
+func (sc *scripting) heedSignals() bool {
+	s := sc.server
+	waiting := s.signals.count.Load()
+	switch {
+	case waiting == 0:
+	case s.signals.lastIsSIGINT.Load() && (waiting > 1 || s.stopping != nil):
+		_ = s.shutdown(shutdownOptions{reason: "received SIGINT in a script", noSave: true, now: true, force: true}) // a forced one cannot fail
+		return s.stopped
+	case !sc.run.signalled:
+		sc.run.signalled = true
+		s.log.Warningf("The shutdown waits for the script that is running. SHUTDOWN NOSAVE or a further SIGINT ends the server without saving.")
+	}
+	return false
 }
 
 // busyRefusal returns why a command may not run while a slow script does; "" when it may.

@@ -54,10 +54,11 @@ type Server struct {
 	// Commands that the dispatcher treats specially.
 	execCommand, debugCommand, pingCommand, selectCommand *command.Spec
 
-	begun     chan struct{} // closed when functions can be posted to the reactor
-	ready     chan struct{} // closed when clients are served
-	readyPort int           // written once, before ready is closed
-	ended     chan struct{} // closed when the reactor has ended
+	begun     chan struct{}  // closed when functions can be posted to the reactor
+	ready     chan struct{}  // closed when clients are served
+	readyPort int            // written once, before ready is closed
+	ended     chan struct{}  // closed when the reactor has ended
+	signals   waitingSignals // shared
 
 	// Owned by the reactor from here on.
 	config     *config.Config

@@ -306,7 +306,11 @@ func (s *Server) Signal(name string) {
 	case <-s.ended:
 		return
 	}
+	s.signals.lastIsSIGINT.Store(false) // a script must not take this one for a repeated SIGINT meanwhile
+	s.signals.count.Add(1)
+	s.signals.lastIsSIGINT.Store(name == "SIGINT")
 	s.reactor.Post(func() {
+		s.signals.count.Add(-1)
 		words := s.config.ShutdownOnSigterm
 		if name == "SIGINT" {
 			words = s.config.ShutdownOnSigint

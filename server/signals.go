@@ -3,13 +3,21 @@ package server
 import (
 	"os"
 	"os/signal"
+	"sync/atomic"
 	"syscall"
 )
+
+// waitingSignals are those that the reactor has yet to handle, which it cannot in the middle of a script.
+type waitingSignals struct {
+	count        atomic.Int32
+	lastIsSIGINT atomic.Bool
+}
 
 // ObeySignals gives the process's signals the meaning that they have for redis-server, until stop
 // is called. SIGTERM and SIGINT end the server in order, as shutdown-on-sigterm and
 // shutdown-on-sigint say; a SIGINT while the server writes its final snapshot ends the process
-// without it. The server ignores SIGHUP, which comes from a closed terminal or a script that
+// without it, and so does one while the shutdown waits for a slow script (heedSignals).
+// The server ignores SIGHUP, which comes from a closed terminal or a script that
 // rotates logs, and SIGPIPE, which comes from a log collector that has ended. Go handles the
 // others: SIGQUIT writes the stacks of all goroutines and ends the process at once, and SIGUSR1
 // and SIGUSR2 are ignored.

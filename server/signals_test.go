@@ -37,6 +37,36 @@ func TestSignalsThatDoNotEndTheServer(t *testing.T) {
 	}
 }
 
+// TestASecondSIGINTEndsAScriptThatDoesNotEnd: signals wait for the script, so Ctrl-C could never end the server.
+func TestASecondSIGINTEndsAScriptThatDoesNotEnd(t *testing.T) {
+	for _, first := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
+		t.Run(first.String(), func(t *testing.T) {
+			i := servertest.StartProcess(t, "--save", "3600 1", "--appendonly", "yes", "--busy-reply-threshold", "1")
+			defer i.Kill()
+			c := i.Client(t)
+			c.Must("OK", "SET", "k", "whole")
+			c.AwaitInfo("persistence", "aof_rewrite_in_progress", "0")
+			c.Send("EVAL", "redis.call('SET', 'k', 'half') while true do end", "0")
+			awaitLine := func(text string) {
+				servertest.Until(t, "the log says: "+text, func() error {
+					if !strings.Contains(i.Log(), text) {
+						return errors.New(i.Log())
+					}
+					return nil
+				})
+			}
+			awaitLine("Slow script detected")
+			i.Signal(t, first)
+			awaitLine("The shutdown waits for the script")
+			i.Signal(t, syscall.SIGINT)
+			if text := awaitExit(t, i); strings.Contains(text, "Saving the final") {
+				t.Errorf("it has saved half of the script's work:\n%s", text)
+			}
+			servertest.Start(t, "--dir", i.Dir, "--appendonly", "yes").Client(t).Must("whole", "GET", "k")
+		})
+	}
+}
+
 func TestASignalMayComeBeforeTheServerRuns(t *testing.T) {
 	cfg, err := config.Load([]string{"--port", "0", "--bind", "127.0.0.1", "--save", "", "--dir", t.TempDir()}, nil)
 	if err != nil {
