@@ -85,7 +85,12 @@ func (e *Engine) mustRun(t *lua.Thread, what string) {
 	}
 }
 
+// commandTurns is how many loop turns a command counts for. It may take any time, so the host gets to end
+// the script after 20 of them, which costs each a few nanoseconds.
+const commandTurns = 500
+
 func (e *Engine) call(t *lua.Thread, raise bool) int {
+	t.Spend(commandTurns)
 	e.mustRun(t, "redis.call/pcall")
 	if why := e.takeArgs(t); why != "" {
 		return e.refuse(t, e.errorTable(why), raise)

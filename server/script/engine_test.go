@@ -293,3 +293,13 @@ func BenchmarkLoop(b *testing.B) {
 		e.Run(s, "sha", nil, nil, &out)
 	}
 }
+
+// TestTheHostIsAskedBetweenSlowCommands: it was asked after 5,000 of them, so a loop around KEYS could not be
+// killed for minutes.
+func TestTheHostIsAskedBetweenSlowCommands(t *testing.T) {
+	e := newTestEngine()
+	eval(t, e, "for i = 1, 100 do redis.call('KEYS', '*') end")
+	if asked := e.host.(*quietHost).interrupts; asked < 4 {
+		t.Errorf("the host was asked %d times in 100 commands", asked)
+	}
+}
