@@ -205,10 +205,13 @@ func (s *Server) readOn(c *conn) {
 // execute runs the complete requests at the front of data and returns how many
 // bytes they were.
 func (s *Server) execute(c *conn, data []byte) (used int) {
-	looked, until := 0, s.executing.began+shareFor(len(data))
+	looked, until, secondHalf := 0, s.executing.began+halfShare(len(data)), false
 	for used < len(data) && c.blocked == nil && !c.has(flagPaused|flagPassed) {
-		if s.executing.began > until && s.putOff(c) { // each command has read the clock at its end
-			return used
+		if s.executing.began > until { // each command has read the clock at its end
+			if secondHalf && s.putOff(c) {
+				return used
+			}
+			until, secondHalf = s.executing.began+halfShare(len(data)), true
 		}
 		if used > 0 && used >= looked {
 			looked = used + s.prefetchPipeline(c, data[used:])

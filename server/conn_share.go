@@ -12,9 +12,12 @@ import (
 // pipelineShare is much longer than a chunk of ordinary commands takes, and much shorter than a lease.
 const pipelineShare = 10 * time.Millisecond
 
-// shareFor is the share of a client with so many bytes of requests. It is a nanosecond longer for each: a
+// halfShare is half the share of a client with so many bytes of requests. A share is a nanosecond longer for each: a
 // client that was blocked may have sent hundreds of megabytes, whose rest the server moves after each share.
-func shareFor(bytes int) time.Duration { return pipelineShare + time.Duration(bytes) }
+//
+// The server times the halves one after the other, so that no single delay uses up a share. Otherwise a
+// process that has lost its processor for a moment would split a packet of two quick commands.
+func halfShare(bytes int) time.Duration { return (pipelineShare + time.Duration(bytes)) / 2 }
 
 // putOff leaves the rest of c's requests to the next turn, and reports whether it did. A replica's
 // acknowledgements cannot wait. Nor can anybody in the middle of a slow script: it may last until their SCRIPT KILL.

@@ -63,3 +63,19 @@ func TestASlowPipelineOutlastsItsSender(t *testing.T) {
 		})
 	}
 }
+
+// TestOneDelayDoesNotSplitAPipeline: on a busy machine, others would get between any two commands of a packet.
+func TestOneDelayDoesNotSplitAPipeline(t *testing.T) {
+	t.Parallel()
+	i := servertest.Start(t, "--enable-debug-command", "yes")
+	sleeper, first, second := i.Client(t), i.Client(t), i.Client(t)
+	first.Do("PING")
+	second.Do("PING")
+	hold(sleeper, func() {
+		first.Write(slowPipeline(1))
+		second.Send("INCR", "n")
+	})
+	if got := fmt.Sprint(second.Receive()); got != "2" {
+		t.Errorf("the second client has counted to %s", got)
+	}
+}
