@@ -1,6 +1,7 @@
 package server_test
 
 import (
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -77,5 +78,29 @@ func TestOneDelayDoesNotSplitAPipeline(t *testing.T) {
 	})
 	if got := fmt.Sprint(second.Receive()); got != "2" {
 		t.Errorf("the second client has counted to %s", got)
+	}
+}
+
+// TestAClientThatWasPutOffCanKillAScript: its next turn comes only after the script, so the server never read the request.
+func TestAClientThatWasPutOffCanKillAScript(t *testing.T) {
+	i := servertest.StartProcess(t, "--enable-debug-command", "yes", "--busy-reply-threshold", "1")
+	defer i.Kill()
+	observer, slow, endless := i.Client(t), i.Client(t), i.Client(t)
+	slow.Do("PING")
+	endless.Do("PING")
+	hold(observer, func() {
+		slow.Write(slowPipeline(3))
+		endless.Send("EVAL", "while true do end", "0")
+	})
+	observer.Receive()
+	servertest.Until(t, "the script runs", func() error {
+		if got := fmt.Sprint(observer.Do("GET", "n")); !strings.HasPrefix(got, "BUSY") {
+			return errors.New(got)
+		}
+		return nil
+	})
+	slow.Send("SCRIPT", "KILL")
+	if got := fmt.Sprint(endless.Receive()); !strings.Contains(got, "Script killed") {
+		t.Errorf("the script: %s", got)
 	}
 }

@@ -138,7 +138,8 @@ func (s *Server) clientAt(fd int) *conn {
 // the lease again before the reply to a write leaves.
 func (s *Server) clientEvent(c *conn, event reactor.Event) {
 	switch {
-	case !event.Readable(), c.has(flagPutOff): // the event comes again
+	case !event.Readable():
+	case c.has(flagPutOff) && s.scripts.run == nil: // the event comes again; but a slow script may wait for c's SCRIPT KILL
 	case !c.has(flagReadStopped):
 		c.readable(s)
 	case event.HungUp(): // the server has not asked for other events, but one may have come in this turn, before it stopped reading
