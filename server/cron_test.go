@@ -28,3 +28,13 @@ func TestASetClockMakesNobodyIdle(t *testing.T) {
 		t.Error("a client that was idle for an hour is still connected")
 	}
 }
+
+// TestAClientThatWasPutOffIsNotIdle: after CLIENT REPLY OFF nothing moves while its requests wait, and they were lost.
+func TestAClientThatWasPutOffIsNotIdle(t *testing.T) {
+	s := stillServer(t)
+	s.config.Timeout = 1
+	c := &conn{fd: -1, flags: flagPutOff, lastUsed: s.clock.Mono - time.Minute}
+	if s.clientCron(c); c.has(flagClosed) {
+		t.Error("it was disconnected")
+	}
+}
