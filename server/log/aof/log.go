@@ -162,11 +162,11 @@ func (l *Log) Append(p []byte) {
 	l.turnAppends++
 }
 
-// Expect makes room for n bytes that come in many calls of Append, and for an eighth more: the
-// other commands of the turn must not make the log copy them all.
+// Expect makes room for n bytes that come in many calls of Append, and lets the buffer grow by a quarter
+// more: the other commands of the turn, and further large groups, must not make the log copy them all.
 func (l *Log) Expect(n int) {
 	if size := headroom + len(l.turn) + n; size > cap(l.turn) {
-		l.turn = append(make([]byte, 0, size+n/8), l.turn...)
+		l.turn = append(make([]byte, 0, size+size/4), l.turn...)
 	}
 }
 
