@@ -1,6 +1,8 @@
 package server
 
 import (
+	"cmp"
+	"errors"
 	"slices"
 	"time"
 
@@ -22,6 +24,9 @@ const (
 	libraryTime = 500 * time.Millisecond
 	// busyEvents is how many events the server handles in one such turn.
 	busyEvents = 128
+	// signalPatience stands in for a busy-reply-threshold of 0 when signals wait. A quick script must not cost
+	// the final snapshot, and nothing else can end an endless one then.
+	signalPatience = 5 * time.Second
 )
 
 const errScriptKilled = "Script killed by user with SCRIPT KILL..."
@@ -38,7 +43,7 @@ func (sc *scripting) Interrupt() string {
 		return ""
 	}
 	threshold := milliseconds(s.config.BusyReplyThreshold)
-	if now-run.started >= threshold && sc.heedSignals() {
+	if now-run.started >= cmp.Or(threshold, signalPatience) && sc.heedSignals() {
 		return errScriptKilled
 	}
 	if threshold <= 0 || now-run.started < threshold || now-sc.polled < busyPollEvery {
@@ -70,11 +75,12 @@ func (sc *scripting) heedSignals() bool {
 	switch {
 	case waiting == 0:
 	case s.signals.lastIsSIGINT.Load() && (waiting > 1 || s.stopping != nil):
+		s.exit = errors.New("ended by SIGINT in the middle of a script, without a final snapshot")
 		_ = s.shutdown(shutdownOptions{reason: "received SIGINT in a script", noSave: true, now: true, force: true}) // a forced one cannot fail
 		return s.stopped
 	case !sc.run.signalled:
 		sc.run.signalled = true
-		s.log.Warningf("The shutdown waits for the script that is running. SHUTDOWN NOSAVE or a further SIGINT ends the server without saving.")
+		s.log.Warningf("The shutdown waits for the script that is running. A further SIGINT ends the server without saving.")
 	}
 	return false
 }

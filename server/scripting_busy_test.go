@@ -35,3 +35,14 @@ func TestOnlyALibraryThatAClientSendsHasToLoadInTime(t *testing.T) {
 		t.Error("a check that nobody waits for any more goes on")
 	}
 }
+
+// TestAQuickScriptDoesNotCostTheFinalSnapshot: with busy-reply-threshold 0, every script counted as slow for signals.
+func TestAQuickScriptDoesNotCostTheFinalSnapshot(t *testing.T) {
+	s := stillServer(t)
+	s.config.BusyReplyThreshold = 0
+	s.signals.count.Store(1)
+	sc := scripting{server: s, run: &scriptRun{started: s.clock.Elapsed()}}
+	if sc.Interrupt(); sc.run.signalled {
+		t.Error("a further SIGINT would end the server without saving")
+	}
+}

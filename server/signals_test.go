@@ -62,6 +62,9 @@ func TestASecondSIGINTEndsAScriptThatDoesNotEnd(t *testing.T) {
 			if text := awaitExit(t, i); strings.Contains(text, "Saving the final") {
 				t.Errorf("it has saved half of the script's work:\n%s", text)
 			}
+			if i.Err() == nil {
+				t.Error("its exit status says that it has ended in order")
+			}
 			servertest.Start(t, "--dir", i.Dir, "--appendonly", "yes").Client(t).Must("whole", "GET", "k")
 		})
 	}

@@ -291,6 +291,9 @@ func (i *Instance) Log() string { return i.output.String() }
 // Ended is closed when the server has ended.
 func (i *Instance) Ended() <-chan struct{} { return i.ended }
 
+// Err is the error with which the server has ended. Ask only after Ended.
+func (i *Instance) Err() error { return i.err }
+
 // Stop ends the server in order and waits for it. It may be called more than
 // once.
 func (i *Instance) Stop(t testing.TB) {
