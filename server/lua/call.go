@@ -429,7 +429,7 @@ func (t *Thread) CheckNumber(i int) float64 {
 	if v := t.Arg(i); v.IsNumber() {
 		return v.n
 	}
-	n, ok := t.Arg(i).ToNumber()
+	n, ok := t.toNumber(t.Arg(i))
 	if !ok {
 		t.TypeError(i, "number")
 	}

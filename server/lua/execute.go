@@ -540,7 +540,7 @@ func (t *Thread) replaceFrame(ci *frame, at, nargs int) {
 // prepareLoop checks what a numeric loop counts with: from, limit, step.
 func (t *Thread) prepareLoop(r []Value) {
 	for i, what := range [...]string{"initial value", "limit", "step"} {
-		n, ok := r[i].ToNumber()
+		n, ok := t.toNumber(r[i])
 		if !ok {
 			t.fail("'for' %s must be a number", what)
 		}

@@ -251,6 +251,7 @@ func baseXpcall(t *Thread) int {
 }
 
 func baseRawequal(t *Thread) int {
+	t.scan(t.Arg(1))
 	t.Push(Bool(Equal(t.CheckAny(1), t.CheckAny(2))))
 	return 1
 }
@@ -287,6 +288,7 @@ func baseSelect(t *Thread) int {
 }
 
 func baseTonumber(t *Thread) int {
+	t.scan(t.Arg(1))
 	base := t.OptInt(2, 10)
 	if base == 10 {
 		if n, ok := t.CheckAny(1).ToNumber(); ok {

@@ -94,6 +94,7 @@ func tableMaxn(t *Thread) int {
 			t.Push(Number(most))
 			return 1
 		}
+		t.Spend(1)
 		if k.IsNumber() {
 			most = max(most, k.n)
 		}

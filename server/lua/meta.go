@@ -158,8 +158,8 @@ func arithmetic(op opcode, a, b float64) float64 {
 
 // arith is arithmetic on values that are not both numbers.
 func (t *Thread) arith(op opcode, a, b Value, regA, regB int) Value {
-	x, ok1 := a.ToNumber()
-	y, ok2 := b.ToNumber()
+	x, ok1 := t.toNumber(a)
+	y, ok2 := t.toNumber(b)
 	ev := evUnm
 	switch {
 	case op == opUnm && ok1:
@@ -262,6 +262,7 @@ func (t *Thread) concatMeta(a, b Value, reg int) Value {
 
 // equals is == for values that are not the same.
 func (t *Thread) equals(a, b Value) bool {
+	t.scan(a)
 	if Equal(a, b) {
 		return true
 	}
@@ -283,6 +284,7 @@ func (t *Thread) less(a, b Value) bool {
 	case ka == KindNumber && kb == KindNumber:
 		return a.n < b.n
 	case ka == KindString && kb == KindString:
+		t.Spend(min(len(a.o.s), len(b.o.s)) / BytesPerTurn)
 		return a.o.s < b.o.s
 	}
 	if r, ok := t.order(evLt, a, b); ok && ka == kb {
@@ -298,6 +300,7 @@ func (t *Thread) lessEqual(a, b Value) bool {
 	case ka == KindNumber && kb == KindNumber:
 		return a.n <= b.n
 	case ka == KindString && kb == KindString:
+		t.Spend(min(len(a.o.s), len(b.o.s)) / BytesPerTurn)
 		return a.o.s <= b.o.s
 	case ka == kb:
 		if r, ok := t.order(evLe, a, b); ok {

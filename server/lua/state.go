@@ -234,6 +234,19 @@ func (t *Thread) Spend(n int) {
 	}
 }
 
+// scan counts the work of looking at all bytes of a string. Other values take none.
+func (t *Thread) scan(v Value) {
+	if v.o != nil && len(v.o.s) >= BytesPerTurn {
+		t.Spend(len(v.o.s) / BytesPerTurn)
+	}
+}
+
+// toNumber is Value.ToNumber, and counts its work.
+func (t *Thread) toNumber(v Value) (n float64, ok bool) {
+	t.scan(v)
+	return v.ToNumber()
+}
+
 // NewUserdata makes a value of which a script knows only whether it is the same.
 func (l *State) NewUserdata() Value {
 	l.serial++

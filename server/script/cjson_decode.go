@@ -61,6 +61,7 @@ func (c *jsonConfig) decode(t *lua.Thread) int {
 		t.ArgError(1, "expected 1 argument")
 	}
 	d := jsonDecoder{c: c, t: t, src: t.CheckString(1)}
+	t.Spend(len(d.src) / lua.BytesPerTurn)
 	if len(d.src) >= 2 && (d.src[0] == 0 || d.src[1] == 0) {
 		t.Errorf("JSON parser does not support UTF-16 or UTF-32")
 	}

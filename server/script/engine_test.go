@@ -303,3 +303,20 @@ func TestTheHostIsAskedBetweenSlowCommands(t *testing.T) {
 		t.Errorf("the host was asked %d times in 100 commands", asked)
 	}
 }
+
+// TestWorkOnLargeValuesCountsByTheirSize: each counted as one turn, so a loop around it kept SCRIPT KILL waiting for minutes.
+func TestWorkOnLargeValuesCountsByTheirSize(t *testing.T) {
+	asked := func(code string) int {
+		e := newTestEngine()
+		eval(t, e, `local a, b, format, list = (' '):rep(1e5) .. 1, (' '):rep(1e5) .. 1, ('b'):rep(1e5), {(' '):rep(2000):byte(1, -1)}
+			for i = 1, 30 do `+code+` end`)
+		return e.host.(*quietHost).interrupts
+	}
+	idle := asked("")
+	for _, code := range []string{"local _ = a < b", "local _ = a <= b", "local _ = a == b", "rawequal(a, b)", "local _ = a + 1", "local _ = 1 + a",
+		"tonumber(a)", "tonumber(a, 16)", "math.abs(a)", "for j = 2, a do end", "cjson.decode(a)", "struct.size(format)", "table.maxn(list)"} {
+		if asked(code) < idle+3 {
+			t.Errorf("%s counts for too little", code)
+		}
+	}
+}

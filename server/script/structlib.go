@@ -30,6 +30,7 @@ type structFormat struct {
 }
 
 func newStructFormat(t *lua.Thread, format string) *structFormat {
+	t.Spend(len(format) / lua.BytesPerTurn)
 	return &structFormat{t: t, rest: format, order: binary.LittleEndian, align: 1}
 }
 
