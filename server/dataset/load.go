@@ -22,11 +22,12 @@ type Loader struct {
 	list *store.ListLoader
 
 	stream streamLoader // of a stream under way
+	long   longString   // under way
 }
 
 // Load gives key the value v with an expiry time in Unix milliseconds (0: none). The key
 // must not exist, and v must not be empty. If v is only the first part of a value, More
-// adds the others; a list appears with the last one. After an error no part of the value
+// adds the others; a list or a string appears with the last one. After an error no part of the value
 // is left.
 func Load(db *store.DB, key []byte, v *rdb.Value, expireAt int64) error {
 	var l Loader
@@ -39,7 +40,7 @@ func (l *Loader) Load(db *store.DB, key []byte, v *rdb.Value, expireAt int64) er
 		l.Abandon()
 		return ErrEnd
 	}
-	if v.Type == rdb.TypeString {
+	if v.Type == rdb.TypeString && !v.More {
 		db.SetString(key, v.Data, expireAt)
 		return nil
 	}
@@ -77,6 +78,7 @@ func (l *Loader) Abandon() {
 		l.list.Drop()
 		l.list = nil
 	}
+	l.long.drop()
 	if l.db != nil {
 		l.db.Delete(l.key)
 		l.db = nil
@@ -86,6 +88,11 @@ func (l *Loader) Abandon() {
 // begin makes the value, packed if it is.
 func (l *Loader) begin(db *store.DB, key []byte, v *rdb.Value, expireAt int64) error {
 	switch v.Type {
+	case rdb.TypeString:
+		if err := l.long.begin(db, key, int(v.Count), expireAt); err != nil {
+			return err
+		}
+		return l.add(db, key, v)
 	case rdb.TypeStream:
 		return l.loadStream(db, key, v, expireAt)
 	case rdb.TypeList:
@@ -127,6 +134,9 @@ func (l *Loader) begin(db *store.DB, key []byte, v *rdb.Value, expireAt int64) e
 // add adds elements to the value at a key.
 func (l *Loader) add(db *store.DB, key []byte, v *rdb.Value) error {
 	switch v.Type {
+	case rdb.TypeString:
+		l.long.add(key, v)
+		return nil
 	case rdb.TypeList:
 		return l.addList(v)
 	case rdb.TypeSet:

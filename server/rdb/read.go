@@ -55,6 +55,7 @@ type Reader struct {
 	// has partBytes bytes.
 	unread    unread
 	partBytes int
+	cutsLong  bool // see CutLongStrings
 
 	// Buffers that are used again for every record.
 	key, value, blob, pack, lzf []byte
@@ -81,6 +82,10 @@ func NewReader(r io.Reader) *Reader {
 func newReader(r io.Reader, size int) *Reader {
 	return &Reader{src: source{r: r, buf: make([]byte, size)}, partBytes: partBytes, ahead: noAttributes}
 }
+
+// CutLongStrings has a long string value come in parts, as a large collection does, unless it is
+// compressed. One string may be all the data that a server has room for.
+func (r *Reader) CutLongStrings() { r.cutsLong = true }
 
 // Consumed is the number of bytes that have been taken apart so far.
 func (r *Reader) Consumed() int64 { return r.src.pos() }

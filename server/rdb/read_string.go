@@ -80,6 +80,11 @@ func (r *Reader) strUpTo(most int64, dst []byte, what string) ([]byte, error) {
 	if err != nil {
 		return dst, err
 	}
+	return r.strBehind(n, special, most, dst, what, at)
+}
+
+// strBehind is strUpTo behind the length, which began at the position at.
+func (r *Reader) strBehind(n uint64, special bool, most int64, dst []byte, what string, at int64) ([]byte, error) {
 	if !special {
 		return r.bytes(dst, n, most, what, at)
 	}

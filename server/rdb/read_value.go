@@ -15,7 +15,7 @@ const partBytes = 256 << 10
 // unread is what is left of a value that is being read.
 type unread struct {
 	wireType    byte
-	count, left int64 // elements, pairs or nodes
+	count, left int64 // elements, pairs or nodes; of a string, bytes
 	first       int64 // the time that those of a wireHashTimed are relative to
 	stream      streamUnread
 }
@@ -42,9 +42,7 @@ func errNoType(wireType byte, at int64) error {
 func (r *Reader) body(wireType byte, key []byte, at int64) (Value, error) {
 	switch wireType {
 	case wireString:
-		var err error
-		r.value, err = r.str(recycled(r.value), "a string value")
-		return Value{Type: TypeString, Data: r.value, Count: 1}, err
+		return r.stringValue()
 	case wireModule, wireModulePreGA:
 		return Value{}, r.refuseModule("a value of module type %s", key, at)
 	case wireArray:
@@ -70,9 +68,37 @@ func (r *Reader) body(wireType byte, key []byte, at int64) (Value, error) {
 	return r.part()
 }
 
+const aStringValue = "a string value"
+
+// stringValue reads a string, or the first part of it.
+func (r *Reader) stringValue() (Value, error) {
+	at := r.src.pos()
+	n, special, err := r.length(aStringValue)
+	if err != nil {
+		return Value{}, err
+	}
+	if r.cutsLong && !special && n > uint64(r.partBytes) && n <= MaxString {
+		r.unread = unread{wireType: wireString, count: int64(n), left: int64(n)}
+		return r.stringPart()
+	}
+	r.value, err = r.strBehind(n, special, MaxString, recycled(r.value), aStringValue, at)
+	return Value{Type: TypeString, Data: r.value, Count: 1}, err
+}
+
+func (r *Reader) stringPart() (v Value, err error) {
+	u := &r.unread
+	n := min(u.left, int64(r.partBytes))
+	u.left -= n
+	r.value, err = r.bytes(recycled(r.value), uint64(n), MaxString, aStringValue, r.src.pos())
+	return Value{Type: TypeString, Data: r.value, Count: u.count, More: u.left > 0}, err
+}
+
 // part reads on in the value under way until it ends or the part is full.
 func (r *Reader) part() (Value, error) {
 	u := &r.unread
+	if u.wireType == wireString {
+		return r.stringPart()
+	}
 	if wireTypes[u.wireType].is == TypeStream {
 		return r.streamPart()
 	}

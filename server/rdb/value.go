@@ -61,7 +61,7 @@ type Value struct {
 	Type Type
 	Form Form
 	// Count is how many elements, pairs or nodes the whole value has. For a value in
-	// parts it is merely what the file claims.
+	// parts it is merely what the file claims. A string in parts has so many bytes.
 	Count int64
 	// Data is valid until the next call of Next.
 	Data []byte

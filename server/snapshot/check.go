@@ -15,6 +15,7 @@ import (
 // with each record. Check ends early with ctx, or when keep fails. Any goroutine may call it.
 func Check(ctx context.Context, snapshot io.Reader, databases int, library func(source string) error, keep func(*rdb.Record) error) error {
 	r := rdb.NewReader(snapshot)
+	r.CutLongStrings()
 	for {
 		rec, err := r.Next()
 		switch {

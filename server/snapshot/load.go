@@ -128,6 +128,7 @@ func (l *Load) parse() (Position, error) {
 	}
 	l.owner.Reactor.Post(func() { l.Size = info.Size() })
 	r, p := rdb.NewReader(l.file), l.parser()
+	r.CutLongStrings()
 	for {
 		rec, err := r.Next()
 		if err != nil {

@@ -13,6 +13,9 @@ type DB struct {
 // Index is the number of the database.
 func (db *DB) Index() int { return db.id }
 
+// Keyspace is the one that the database belongs to.
+func (db *DB) Keyspace() *Keyspace { return db.ks }
+
 // Len is the number of keys, expired ones that nobody has deleted yet included.
 func (db *DB) Len() int { return db.space.table.count }
 

@@ -1,0 +1,79 @@
+package snapshot
+
+import (
+	"bytes"
+	"math/rand/v2"
+	"runtime"
+	"testing"
+
+	"github.com/lockstep-db/lockstep/server/dataset"
+	"github.com/lockstep-db/lockstep/server/rdb"
+)
+
+func (o *owner) snapshot() []byte {
+	o.t.Helper()
+	sink, ended, opts := &memorySink{}, false, options()
+	opts.Compress = true
+	if _, err := o.Begin(opts, sink, func(err error) { ended = err == nil }); err != nil {
+		o.t.Fatal(err)
+	}
+	o.until("the snapshot has ended", func() bool { return ended })
+	return sink.bytes
+}
+
+func noise(n int) []byte {
+	p := make([]byte, n)
+	_, _ = rand.NewChaCha8([32]byte{}).Read(p) // never fails
+	return p
+}
+
+// allocated is how many bytes of the Go heap f takes, garbage included.
+func allocated(f func()) int {
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	f()
+	runtime.ReadMemStats(&after)
+	return int(after.TotalAlloc - before.TotalAlloc)
+}
+
+// A bitmap may be all the data of a full server. A start that copies it does not fit the pod's memory.
+func TestALongStringIsLoadedWithoutACopyOfIt(t *testing.T) {
+	const length = 16<<20 + 1
+	from, to := newOwner(t), newOwner(t)
+	from.Keyspace.DB(0).SetString([]byte("bitmap"), noise(length), 0)
+	from.Keyspace.DB(1).SetString([]byte("text"), bytes.Repeat([]byte("t"), length), 1<<60)
+	from.fill(100)
+	file := from.snapshot()
+	if n := allocated(func() { to.load(file) }); n > length/2 {
+		t.Errorf("the load has taken %d bytes of the heap for strings of %d", n, length)
+	}
+	if got, want := dataset.OfKeyspace(to.Keyspace), dataset.OfKeyspace(from.Keyspace); got != want {
+		t.Errorf("the loaded data set has the digest %s, want %s", got, want)
+	}
+	if got, want := to.Keyspace.MemoryStats(), from.Keyspace.MemoryStats(); got.Used() > want.Used() || got.Drafts+got.Lent != 0 {
+		t.Errorf("the loaded data takes %+v, want no more than %+v", got, want)
+	}
+	var err error
+	if n := allocated(func() { err = Check(t.Context(), bytes.NewReader(file), 4, func(string) error { return nil }, nil) }); err != nil || n > length/2 {
+		t.Errorf("the check has taken %d bytes of the heap for strings of %d (%v)", n, length, err)
+	}
+}
+
+func TestALongStringThatBreaksOffLeavesNothing(t *testing.T) {
+	from, to := newOwner(t), newOwner(t)
+	from.Keyspace.DB(0).SetString([]byte("bitmap"), noise(4<<20), 0)
+	file := from.snapshot()
+	l, keep := to.LoadArriving(LoadOptions{Library: func([]byte) error { return nil }, Access: func(rdb.Access) uint32 { return 0 }})
+	ended := false
+	to.Work.Go(func() {
+		if Check(t.Context(), bytes.NewReader(file[:len(file)/2]), 4, func(string) error { return nil }, keep) == nil {
+			t.Error("half a snapshot has passed the check")
+		}
+		to.Reactor.Post(func() { ended = true })
+	})
+	to.until("the check has ended", func() bool { return ended })
+	l.Cancel()
+	if m := to.Keyspace.MemoryStats(); m.Keys+m.Drafts+m.Lent != 0 {
+		t.Errorf("the load has left %+v", m)
+	}
+}
