@@ -57,7 +57,7 @@ func (s *Server) stopMeasuring(c *conn) {
 	c.measured = 0
 }
 
-// evictClients runs at the end of a batch, and when a request grows beyond the limit.
+// evictClients runs at the end of a batch, and before further requests when the limit is exceeded.
 func (s *Server) evictClients() {
 	for _, c := range s.pendingWrites {
 		if c != nil {

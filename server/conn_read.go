@@ -118,7 +118,8 @@ func (s *Server) consume(c *conn, data []byte, owned bool) {
 // consumeNext is consume directly after other requests: it need not read the clock, which is read
 // at the end of each request.
 func (s *Server) consumeNext(c *conn, data []byte, owned bool) {
-	if owned && s.clientSizes.limit > 0 && !s.affords(c) {
+	// Thousands of clients may have their turn before the batch ends, and each may keep much.
+	if sizes := &s.clientSizes; sizes.limit > 0 && (owned || sizes.total > sizes.limit) && !s.affords(c) {
 		return
 	}
 	borrowed := s.roomForReplies(c)

@@ -1,0 +1,36 @@
+package server
+
+import (
+	"fmt"
+	"syscall"
+	"testing"
+
+	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/resp"
+)
+
+// Clients that block get no reply, so nothing ended their batch early, and all of them were in memory at once.
+func TestClientsAreEvictedWithinABatch(t *testing.T) {
+	s := embeddedServer(t)
+	const limit = 256 << 10
+	request := [][]byte{[]byte("BLPOP")}
+	for i := range 200 {
+		request = append(request, fmt.Append(nil, i)) // the last one is the timeout
+	}
+	onReactor(s, func() {
+		s.config.MaxmemoryClients = limit
+		s.applyClientLimit()
+		for range 50 {
+			fds, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_NONBLOCK|syscall.SOCK_CLOEXEC, 0)
+			if err != nil {
+				t.Error(err)
+				return
+			}
+			t.Cleanup(func() { reactor.CloseFD(fds[0]) })
+			s.consume(s.newConn(fds[1]), resp.AppendCommand(nil, request...), false)
+		}
+		if total := s.clientSizes.total; total < limit/2 || total > limit*3/2 {
+			t.Errorf("clients occupy %d bytes, want about %d", total, limit)
+		}
+	})
+}
