@@ -85,8 +85,11 @@ func sizeOf(paths []string) (total int64) {
 
 var errReplayBroken = errors.New("replay was given up")
 
+// largePiece is the size from which on the memory of a piece matters more than reading ahead, in bytes.
+const largePiece = 4 << 20
+
 // give passes a piece to the reactor, and waits while it has not executed the one before
-// the last.
+// the last. After a large piece it waits for that one: four of them at once may not fit beside the data.
 func (r *aofReplay) give(ctx context.Context, p aof.Piece) error {
 	select {
 	case r.tokens <- struct{}{}:
@@ -96,14 +99,25 @@ func (r *aofReplay) give(ctx context.Context, p aof.Piece) error {
 	if r.broken.Load() {
 		return errReplayBroken
 	}
+	size, executed := len(p.Commands), make(chan struct{})
 	r.s.reactor.Post(func() {
+		defer close(executed)
 		<-r.tokens
 		if r.err == nil {
 			r.err = r.replay(p)
 			r.broken.Store(r.err != nil)
 		}
 	})
-	return nil
+	if size < largePiece {
+		return nil
+	}
+	select {
+	case <-executed:
+		r.s.collector.discarded(size)
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
 }
 
 func (r *aofReplay) replay(p aof.Piece) error {
@@ -125,6 +139,9 @@ func (r *aofReplay) replay(p aof.Piece) error {
 				return err
 			}
 		}
+	}
+	if len(p.Commands) >= largePiece {
+		r.parser.Release()
 	}
 	if p.Offset >= 0 && !r.already {
 		s.repl.Replay(p.Commands, p.Offset)

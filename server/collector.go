@@ -2,6 +2,7 @@ package server
 
 import (
 	"os"
+	"runtime"
 	"runtime/debug"
 )
 
@@ -25,6 +26,7 @@ type collector struct {
 	ballast   []byte
 	container int64 // bytes that the process may occupy before the kernel ends it; 0: no limit is known
 	limit     int64 // the heap's last limit in bytes
+	grown     int64 // bytes of entries and log at which the limit is due again
 }
 
 // tuneCollector makes collections rare, unless the user has set GOGC or GOMEMLIMIT.
@@ -47,11 +49,31 @@ func (s *Server) boundHeap() {
 	if c.container == 0 {
 		return
 	}
+	c.grown = s.entriesAndLog() + c.container/64
 	data := s.keyspace.MemoryStats()
 	limit := heapLimit(c.container, int64(data.Reserved-data.OnHeap)+s.logMemory())
 	if change := limit - c.limit; max(change, -change) > c.container/64 {
 		c.limit = limit
 		debug.SetMemoryLimit(limit)
+	}
+}
+
+// followGrowth lowers the heap's limit as data and log grow. They can fill a container within the
+// second between two samples, as in a load, and garbage would still have the room that it had before.
+func (s *Server) followGrowth() {
+	if c := &s.collector; c.container > 0 && s.entriesAndLog() > c.grown {
+		s.boundHeap()
+	}
+}
+
+func (s *Server) entriesAndLog() int64 { return int64(s.keyspace.Entries()) + s.logMemory() }
+
+// discarded is for goroutines that load data: they have finished with a buffer of so many bytes, and may need
+// another at once. The heap's limit does not hold them back, since the collector only begins when they have
+// passed it. So after a buffer that matters in this container they wait for a collection.
+func (c *collector) discarded(bytes int) {
+	if c.container > 0 && int64(bytes) > c.container/32 {
+		runtime.GC()
 	}
 }
 

@@ -1,6 +1,16 @@
 package server
 
-import "testing"
+import (
+	"context"
+	"errors"
+	"math"
+	"runtime"
+	"runtime/debug"
+	"testing"
+
+	"github.com/lockstep-db/lockstep/server/log/aof"
+	"github.com/lockstep-db/lockstep/server/reactor"
+)
 
 func TestTheHeapGetsWhatDataAndLogLeave(t *testing.T) {
 	for _, tc := range []struct {
@@ -16,5 +26,51 @@ func TestTheHeapGetsWhatDataAndLogLeave(t *testing.T) {
 				t.Errorf("%d, want %d", got, tc.want)
 			}
 		})
+	}
+}
+
+// A start with four pieces of 18 MiB under way did not fit the 256 MiB in which they had been written.
+func TestAReplayDoesNotReadAheadOfALargePiece(t *testing.T) {
+	s := &Server{clock: reactor.NewClock()}
+	var err error
+	if s.reactor, err = reactor.New(&s.clock); err != nil {
+		t.Fatal(err)
+	}
+	defer s.reactor.Close()
+	r := &aofReplay{streamClient: streamClient{s: s}, tokens: make(chan struct{}, 2)}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	given := make(chan error)
+	go func() { given <- r.give(ctx, aof.Piece{Commands: make([]byte, largePiece)}) }()
+	s.reactor.Wait() // until the piece is posted; nobody executes it
+	cancel()
+	if err := <-given; !errors.Is(err, context.Canceled) {
+		t.Errorf("the reader has gone on (%v)", err)
+	}
+}
+
+func TestALoadWaitsForTheCollectorAfterALargeBuffer(t *testing.T) {
+	forced := func(container int64, bytes int) bool {
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		(&collector{container: container}).discarded(bytes)
+		runtime.ReadMemStats(&after)
+		return after.NumForcedGC > before.NumForcedGC
+	}
+	if !forced(256<<20, 18<<20) || forced(256<<20, 1<<20) || forced(0, 18<<20) {
+		t.Error("want a collection after 18 MiB of 256, and none after 1 MiB or without a limit")
+	}
+}
+
+func TestTheHeapsLimitFallsInTheTurnInWhichDataGrows(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(math.MaxInt64))
+	s := stillServer(t)
+	s.collector.container = 1 << 30
+	s.boundHeap()
+	before := s.collector.limit
+	const size = 32 << 20
+	s.keyspace.DB(0).SetString([]byte("k"), make([]byte, size), 0)
+	if s.endTurn(); s.collector.limit > before-size {
+		t.Errorf("the limit has gone from %d to %d for %d bytes of data", before, s.collector.limit, size)
 	}
 }

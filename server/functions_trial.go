@@ -14,7 +14,13 @@ import (
 func (s *Server) checkSnapshot(keep func(*rdb.Record) error) func(context.Context, io.Reader) error {
 	databases := s.keyspace.Databases()
 	return func(ctx context.Context, r io.Reader) error {
-		return snapshot.Check(ctx, r, databases, newLibraryTrial(ctx).load, keep)
+		return snapshot.Check(ctx, r, databases, newLibraryTrial(ctx).load, func(rec *rdb.Record) (err error) {
+			if keep != nil {
+				err = keep(rec)
+			}
+			s.collector.discarded(len(rec.Value.Data))
+			return err
+		})
 	}
 }
 

@@ -79,6 +79,7 @@ func (s *Server) endTurn() {
 		s.writePending()
 	}
 	s.forgetAnswered()
+	s.followGrowth()
 }
 
 // writePending writes the replies of the turn, except to clients that have to wait: for the lease, for

@@ -32,6 +32,7 @@ type runningSnapshot struct {
 func (s *Server) snapshotOwner() *snapshot.Owner {
 	o := &snapshot.Owner{Keyspace: s.keyspace, Reactor: s.reactor, Clock: &s.clock, Context: s.repl.ctx, Work: &s.repl.work}
 	if !s.embedded {
+		o.Discarded = s.collector.discarded
 		o.CPU = snapshot.CPU{Cores: containerCPU(os.DirFS("/")), Used: processorTime, ByThread: threadTime}
 	}
 	return o

@@ -75,12 +75,11 @@ func (r *Reader) node(wireType byte) (err error) {
 	if kind != plainNode && kind != packedNode {
 		return &FormatError{Pos: at, What: fmt.Sprintf("%d is not the kind of a node of a list", kind)}
 	}
+	if kind == plainNode {
+		return r.headed(1, "a node of a list")
+	}
 	if r.blob, err = r.str(recycled(r.blob), "a node of a list"); err != nil {
 		return err
-	}
-	if kind == plainNode {
-		r.value = appendNode(r.value, r.blob, false)
-		return nil
 	}
 	if r.blob, err = listpack.Adopt(r.blob); err == nil && listpack.Len(r.blob) > 0 {
 		r.value = appendNode(r.value, r.blob, true)

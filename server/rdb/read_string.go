@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 )
 
@@ -125,10 +126,24 @@ func (r *Reader) bytes(dst []byte, n uint64, most int64, what string, at int64) 
 		if err != nil {
 			return dst, err
 		}
+		if len(p) > cap(dst)-len(dst) && n > bufferSize {
+			dst = slices.Grow(dst, roomFor(left, int(n)-left+len(p)))
+		}
 		dst = append(dst, p...)
 		left -= len(p)
 	}
 	return dst, nil
+}
+
+// roomFor is how many of the bytes that are left get room when so many have arrived: all of them, or an
+// eighth, or an eighth of that. So the buffers before the last one are small beside it. Those of append
+// would be four times as large together.
+func roomFor(left, arrived int) int {
+	const growth = 8
+	for left > growth*max(arrived, bufferSize) {
+		left /= growth
+	}
+	return left
 }
 
 func (r *Reader) compressed(dst []byte, most int64, what string, at int64) ([]byte, error) {

@@ -142,9 +142,22 @@ func (r *Reader) element(wireType byte) error {
 	return r.plain("an element of a list")
 }
 
-func (r *Reader) plain(what string) (err error) {
-	if r.blob, err = r.str(recycled(r.blob), what); err == nil {
-		r.value = appendElement(r.value, r.blob)
+func (r *Reader) plain(what string) error { return r.headed(0, what) }
+
+// headed appends a string to the value, behind its length, which is shifted by so many bits: see
+// appendElement and appendNode. It may be large, so it is not copied if the file has it as it is.
+func (r *Reader) headed(shift int, what string) error {
+	at := r.src.pos()
+	n, special, err := r.length(what)
+	if err != nil {
+		return err
+	}
+	if !special {
+		r.value, err = r.bytes(binary.AppendUvarint(r.value, n<<shift), n, MaxString, what, at)
+		return err
+	}
+	if r.blob, err = r.strBehind(n, special, MaxString, recycled(r.blob), what, at); err == nil {
+		r.value = append(binary.AppendUvarint(r.value, uint64(len(r.blob))<<shift), r.blob...)
 	}
 	return err
 }

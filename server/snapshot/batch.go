@@ -13,6 +13,7 @@ import (
 type batch struct {
 	arena []byte
 	items []item
+	lent  []byte // the value of the last item, if it is large: it stays in the reader's buffer
 }
 
 type item struct {
@@ -37,18 +38,28 @@ const batches = 3
 // keepArena is how large an arena may be that is used again. A larger one has held a large value.
 const keepArena = 2 * batchBytes
 
+// leastLent is the size from which on a value is not copied into a batch. The parser waits until it is applied,
+// so that a load needs memory for one such value beside the data, and not for one in each batch.
+const leastLent = 1 << 20
+
 // leastEntry is how many bytes an entry takes in a file at least: its type, and the lengths of its
 // key and value.
 const leastEntry = 3
 
-func (b *batch) full() bool { return len(b.items) >= batchItems || len(b.arena) >= batchBytes }
+func (b *batch) full() bool {
+	return len(b.items) >= batchItems || len(b.arena) >= batchBytes || b.lent != nil
+}
 
 func (b *batch) add(rec *rdb.Record) {
 	it := item{kind: rec.Kind, db: rec.DB, value: rec.Value, expireAt: rec.ExpireAt,
 		used: rdb.Access{IdleSeconds: rec.IdleSeconds, Frequency: rec.Frequency}}
 	b.arena = append(b.arena, rec.Key...)
 	it.keyEnd = len(b.arena)
-	b.arena = append(b.arena, rec.Value.Data...)
+	if len(rec.Value.Data) >= leastLent {
+		b.lent = rec.Value.Data
+	} else {
+		b.arena = append(b.arena, rec.Value.Data...)
+	}
 	it.valueEnd = len(b.arena)
 	it.value.Data = nil
 	b.items = append(b.items, it)
@@ -65,6 +76,7 @@ func (b *batch) empty() (garbage int) {
 	if cap(b.arena) > keepArena {
 		garbage, b.arena = cap(b.arena), nil
 	}
+	garbage, b.lent = garbage+cap(b.lent), nil
 	return garbage
 }
 
@@ -77,8 +89,13 @@ func (l *Load) apply(b *batch) {
 		it := &b.items[i]
 		key := b.arena[from:it.keyEnd]
 		it.value.Data = b.arena[it.keyEnd:it.valueEnd]
+		if b.lent != nil && i == len(b.items)-1 {
+			it.value.Data = b.lent
+		}
 		from = it.valueEnd
-		if err := l.applyItem(it, key); err != nil {
+		err := l.applyItem(it, key)
+		it.value.Data = nil // the item is used again, and would keep a large buffer from the collector
+		if err != nil {
 			l.fail(err)
 			return
 		}

@@ -141,6 +141,9 @@ func (l *Load) parse() (Position, error) {
 		if rec.Kind == rdb.KindEnd {
 			return p.noted.position(), nil
 		}
+		if l.owner.Discarded != nil {
+			l.owner.Discarded(len(rec.Value.Data))
+		}
 	}
 }
 
@@ -174,12 +177,30 @@ func (p *parser) take(rec *rdb.Record, most, consumed int64) error {
 		return nil
 	}
 	if p.b.full() {
-		p.l.give(p.b, consumed)
+		return p.nextBatch(consumed)
+	}
+	return nil
+}
+
+// nextBatch passes the batch on, and waits for an empty one. If the reader has lent it a value, that
+// is the same one.
+func (p *parser) nextBatch(consumed int64) error {
+	given, lent := p.b, p.b.lent != nil
+	p.l.give(given, consumed)
+	var others []*batch
+	for {
 		select {
 		case p.b = <-p.l.free:
 		case <-p.l.ended:
 			return errLoadCancelled
 		}
+		if !lent || p.b == given {
+			break
+		}
+		others = append(others, p.b)
+	}
+	for _, b := range others {
+		p.l.free <- b
 	}
 	return nil
 }

@@ -77,3 +77,35 @@ func TestALongStringThatBreaksOffLeavesNothing(t *testing.T) {
 		t.Errorf("the load has left %+v", m)
 	}
 }
+
+func TestLargeElementsAreReadOnceAndOneAtATime(t *testing.T) {
+	const length, each = 4 << 20, 3
+	from, to := newOwner(t), newOwner(t)
+	list, hash := from.Keyspace.DB(0).LoadList([]byte("list"), 0), from.Keyspace.DB(0).EditHash([]byte("hash"))
+	for i := range each {
+		hash.Set([]byte{byte(i)}, noise(length+i))
+	}
+	for i := range each {
+		list.AddPlain(noise(length + i))
+	}
+	list.Done()
+	from.fill(100)
+	file := from.snapshot()
+	discarded := 0
+	to.Discarded = func(bytes int) {
+		// The reactor has applied the element, so it is the reader's turn to look at the keyspace.
+		if bytes >= length {
+			if discarded += length; to.Keyspace.Entries() < discarded {
+				t.Errorf("the reader goes on after %d bytes, of which %d are stored", discarded, to.Keyspace.Entries())
+			}
+		}
+	}
+	const all = 2 * each * length
+	// With the race detector, a slice that grows is allocated twice.
+	if n := allocated(func() { to.load(file) }); n > 3*all || discarded != all {
+		t.Errorf("the load has taken %d bytes of the heap for elements of %d, and has discarded %d", n, all, discarded)
+	}
+	if got, want := dataset.OfKeyspace(to.Keyspace), dataset.OfKeyspace(from.Keyspace); got != want {
+		t.Errorf("the loaded data set has the digest %s, want %s", got, want)
+	}
+}

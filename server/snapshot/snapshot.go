@@ -24,6 +24,8 @@ type Owner struct {
 	Context  context.Context // ends the goroutines that read
 	Work     *sync.WaitGroup // counts the goroutines, so that the owner can wait for them
 	CPU      CPU
+	// Discarded is told the size of each value that a Load has read, on the goroutine that reads; may be nil.
+	Discarded func(bytes int)
 }
 
 const (

@@ -280,18 +280,20 @@ func (r *replay) read(n int64) ([]byte, error) {
 		_, _ = r.in.Discard(len(p)) // they are in the buffer
 		return p, err
 	}
-	const most = 16 << 20
-	p := make([]byte, min(n, most))
-	for have := int64(0); ; {
-		if _, err := io.ReadFull(r.in, p[have:]); err != nil {
+	// Many bytes get their room when an eighth of them is there. So little is in memory twice.
+	const atOnce, growth = 16 << 20, 8
+	var first []byte
+	if n > atOnce {
+		var err error
+		if first, err = r.read(n / growth); err != nil {
 			return nil, err
 		}
-		have = int64(len(p))
-		if have == n {
-			return p, nil
-		}
-		p = append(p, make([]byte, min(n-have, have))...)
 	}
+	p := make([]byte, n)
+	if _, err := io.ReadFull(r.in, p[copy(p, first):]); err != nil {
+		return nil, err
+	}
+	return p, nil
 }
 
 // give hands commands on, together with others of the same kind.
