@@ -24,6 +24,10 @@ type eviction struct {
 	nextDB  int   // where random policies continue
 	waiting bool  // a timer will continue
 
+	// See noteLag. Only the timer ends holds, so it runs while that is set.
+	leastLag int64 // bytes; 0: eviction has not run out of time since memory was last below maxmemory
+	holds    bool  // writes wait for eviction
+
 	evicted  int64
 	since    time.Duration // when more than maxmemory came into use; 0: it is not
 	exceeded time.Duration // all earlier times above the limit
@@ -51,7 +55,7 @@ func (s *Server) applyEviction() {
 	s.env.LFULogFactor, s.env.LFUDecay = s.config.LFULogFactor, s.config.LFUDecayTime
 	s.eviction.policy = p
 	s.eviction.pool = evictionPool{} // scores of different policies do not compare
-	s.eviction.turn = -1
+	s.eviction.turn, s.eviction.leastLag = -1, 0
 	if s.config.Maxmemory == 0 {
 		s.eviction.within(s.clock.Elapsed()) // no longer needed
 	}
@@ -119,6 +123,7 @@ func (s *Server) outOfMemory() bool {
 // within records that memory is below maxmemory from now on; now is a time since
 // the start.
 func (v *eviction) within(now time.Duration) {
+	v.leastLag = 0
 	if v.since != 0 {
 		v.exceeded += now - v.since
 		v.since = 0
@@ -129,6 +134,7 @@ func (v *eviction) within(now time.Duration) {
 // timer continues. It returns false when it can remove nothing.
 func (s *Server) evict() bool {
 	if s.isReplica() && s.config.ReplicaIgnoreMaxmemory {
+		s.eviction.leastLag = 0
 		return true // a replica holds what its primary holds
 	}
 	if s.loading || s.keepsStill() || !s.isReplica() && !s.mayOriginate() {
@@ -146,11 +152,25 @@ func (s *Server) evict() bool {
 			return false
 		}
 		if n%16 == 15 && s.clock.Elapsed()-start > limit {
+			v.noteLag(s.memoryToFree(), s.config.Maxmemory)
 			s.evictLater()
 			return true
 		}
 	}
+	v.leastLag = 0
 	return true
+}
+
+// noteLag takes in how many bytes are still to be freed when the time for eviction is over. A write of
+// 100 KB may need the room of a thousand keys, which takes longer than a command may wait. So one client
+// could fill the memory without end: writes wait while the lag has grown by a part of maxmemory. A lag
+// that only falls, as after maxmemory was lowered, holds nobody up.
+func (v *eviction) noteLag(lag, maxmemory int64) {
+	const part = 32
+	if v.leastLag == 0 || lag < v.leastLag {
+		v.leastLag = max(lag, 1)
+	}
+	v.holds = v.holds || lag-v.leastLag > maxmemory/part
 }
 
 // evictionReclaim is how much is freed between two looks at the clock, in units of
@@ -176,9 +196,13 @@ func (s *Server) evictLater() {
 	}
 	s.eviction.waiting = true
 	s.reactor.After(0, func() {
-		s.eviction.waiting = false
+		held := s.eviction.holds
+		s.eviction.waiting, s.eviction.holds = false, false
 		if s.config.Maxmemory > 0 && !s.stopped {
 			s.outOfMemory()
+		}
+		if held {
+			s.resumeWrites()
 		}
 	})
 }

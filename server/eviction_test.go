@@ -46,6 +46,34 @@ func TestEvictionKeepsMemoryBelowTheLimit(t *testing.T) {
 	}
 }
 
+// Each write got as much time for eviction as a small one, so the data grew until the kernel ended the server.
+func TestLargeWritesDoNotOutrunEviction(t *testing.T) {
+	const limit, size, writes = 8 << 20, 64 << 10, 60
+	c := servertest.Start(t, "--maxmemory", strconv.Itoa(limit), "--maxmemory-policy", "allkeys-random",
+		"--maxmemory-eviction-tenacity", "0", "--enable-debug-command", "yes").Client(t)
+	c.Must("OK", "DEBUG", "POPULATE", "150000")
+	servertest.Until(t, "the data fits", func() error {
+		if used := infoNumber(t, fmt.Sprint(c.Do("INFO", "memory")), "used_memory"); used > limit+size {
+			return fmt.Errorf("%d bytes are in use", used)
+		}
+		return nil
+	})
+	// In one pipeline of short requests, so that no timer comes between them.
+	var pipeline []byte
+	for i := range writes {
+		pipeline = fmt.Appendf(pipeline, "SETRANGE large:%d %d x\r\n", i, size)
+	}
+	c.Write(append(pipeline, "INFO memory\r\n"...))
+	for range writes {
+		if reply := c.Receive(); reply != int64(size+1) {
+			t.Fatalf("SETRANGE has answered %v", reply)
+		}
+	}
+	if used := infoNumber(t, fmt.Sprint(c.Receive()), "used_memory"); used > limit+limit/8 {
+		t.Errorf("%d bytes are in use", used)
+	}
+}
+
 func TestVolatilePoliciesLeaveKeysWithoutAnExpiryTimeAlone(t *testing.T) {
 	for _, policy := range []string{"volatile-lru", "volatile-lfu", "volatile-random", "volatile-ttl"} {
 		t.Run(policy, func(t *testing.T) {

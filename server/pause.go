@@ -84,9 +84,13 @@ func (s *Server) unpauseClients(purposes ...pausePurpose) {
 	s.waits.signalPutOff()
 }
 
-// writesHeld reports whether writes, or even all commands, have to wait: in a pause, while keys
+// writesHeld reports whether writes, or even all commands, have to wait: while all changes do, or
+// while eviction is behind.
+func (s *Server) writesHeld() bool { return s.changesHeld() || s.eviction.holds }
+
+// changesHeld reports whether the server's own changes have to wait as well: in a pause, while keys
 // move to another server, or while the disk is behind or short of room.
-func (s *Server) writesHeld() bool {
+func (s *Server) changesHeld() bool {
 	return s.pause.active || s.migrating > 0 || s.aof.crowded || s.aof.rewrite.holds || s.snapshotBehind()
 }
 
@@ -98,9 +102,9 @@ func (s *Server) throttled(c *conn) bool {
 }
 
 // keepsStill reports whether the server changes nothing by itself: it leaves expired keys where they are, and
-// hides them. It does so while writes wait, and while it refuses them because its disk or its replicas would not
+// hides them. It does so while changes wait, and while it refuses writes because its disk or its replicas would not
 // get them.
-func (s *Server) keepsStill() bool { return s.writesHeld() || s.aof.failed || s.quorum.stuck }
+func (s *Server) keepsStill() bool { return s.changesHeld() || s.aof.failed || s.quorum.stuck }
 
 // mustPause reports whether a command has to wait for the end of the pause.
 func (s *Server) mustPause(c *conn, spec *command.Spec, args [][]byte) bool {
