@@ -146,7 +146,18 @@ func (l *Load) applyItem(it *item, key []byte) error {
 	if err := l.loader.More(&it.value); err != nil {
 		return fmt.Errorf("load key %q into database %d: %w", key, it.db, err)
 	}
+	if !it.value.More {
+		l.setAccess(into[it.db], key)
+	}
 	return nil
+}
+
+// setAccess gives a key the use that the file has noted. It follows the last part, before which a list
+// or a string has no key.
+func (l *Load) setAccess(db *store.DB, key []byte) {
+	if e, ok := db.Find(key); ok {
+		e.SetAccess(l.options.Access(l.used))
+	}
 }
 
 // applyEntry loads a value, or the first part of it.
@@ -174,8 +185,8 @@ func (l *Load) applyEntry(it *item, key []byte) error {
 	if err != nil {
 		return fmt.Errorf("load key %q into database %d: %w", key, it.db, err)
 	}
-	if e, ok := db.Find(key); ok {
-		e.SetAccess(l.options.Access(it.used))
+	if l.used = it.used; !it.value.More {
+		l.setAccess(db, key)
 	}
 	l.Keys++
 	return nil

@@ -50,7 +50,8 @@ type Load struct {
 	cancel    context.CancelFunc
 	began     time.Duration
 	cancelled bool
-	leftOut   bool // the entry whose parts come is left out
+	leftOut   bool       // the entry whose parts come is left out
+	used      rdb.Access // of that entry
 	loader    dataset.Loader
 	err       error // the reactor's own; the parser stops soon after
 }

@@ -8,12 +8,14 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/dataset"
 	"github.com/lockstep-db/lockstep/server/rdb"
+	"github.com/lockstep-db/lockstep/server/store"
 )
 
 func (o *owner) snapshot() []byte {
 	o.t.Helper()
 	sink, ended, opts := &memorySink{}, false, options()
 	opts.Compress = true
+	opts.Access = func(e store.Entry) rdb.Access { return rdb.Access{IdleSeconds: -1, Frequency: int(e.Access())} }
 	if _, err := o.Begin(opts, sink, func(err error) { ended = err == nil }); err != nil {
 		o.t.Fatal(err)
 	}
@@ -107,5 +109,31 @@ func TestLargeElementsAreReadOnceAndOneAtATime(t *testing.T) {
 	}
 	if got, want := dataset.OfKeyspace(to.Keyspace), dataset.OfKeyspace(from.Keyspace); got != want {
 		t.Errorf("the loaded data set has the digest %s, want %s", got, want)
+	}
+}
+
+// Without it, eviction takes the largest keys for the least used ones after every start.
+func TestAValueInPartsKeepsItsUse(t *testing.T) {
+	const frequency = 77
+	from, to := newOwner(t), newOwner(t)
+	db := from.Keyspace.DB(0)
+	db.SetString([]byte("short"), noise(100), 0)
+	db.SetString([]byte("string"), noise(1<<20), 0)
+	list, hash := db.LoadList([]byte("list"), 0), db.EditHash([]byte("hash"))
+	for i := range 4 {
+		hash.Set([]byte{byte(i)}, noise(200<<10))
+		list.AddPlain(noise(200 << 10))
+	}
+	list.Done()
+	keys := []string{"short", "string", "list", "hash"}
+	for i, key := range keys {
+		e, _ := db.Find([]byte(key))
+		e.SetAccess(uint32(frequency + i))
+	}
+	to.load(from.snapshot())
+	for i, key := range keys {
+		if e, _ := to.Keyspace.DB(0).Find([]byte(key)); e.Access() != uint32(frequency+i) {
+			t.Errorf("%s has the frequency %d, want %d", key, e.Access(), frequency+i)
+		}
 	}
 }

@@ -305,7 +305,7 @@ func (o *owner) load(snapshot []byte) (l *Load, libraries []string) {
 	ended := false
 	l = o.Load(file, LoadOptions{
 		Library: func(source []byte) error { libraries = append(libraries, string(source)); return nil },
-		Access:  func(rdb.Access) uint32 { return 0 },
+		Access:  func(used rdb.Access) uint32 { return uint32(max(0, used.Frequency)) },
 	}, func(err error) {
 		if ended = true; err != nil {
 			o.t.Errorf("load: %v", err)
