@@ -17,6 +17,10 @@ type clientSizes struct {
 	total int64
 }
 
+// farAbove reports whether eviction cannot wait for the end of the batch, before which thousands of
+// clients may have their turn. Each eviction sorts all clients, so it must not follow every one of them.
+func (z *clientSizes) farAbove() bool { return z.total > z.limit+z.limit/8 }
+
 // applyClientLimit makes maxmemory-clients effective, which may be a share of
 // maxmemory.
 func (s *Server) applyClientLimit() {
@@ -57,7 +61,8 @@ func (s *Server) stopMeasuring(c *conn) {
 	c.measured = 0
 }
 
-// evictClients runs at the end of a batch, and before further requests when the limit is exceeded.
+// evictClients runs at the end of a batch, and before further requests when the limit is far exceeded
+// or a request grows beyond it.
 func (s *Server) evictClients() {
 	for _, c := range s.pendingWrites {
 		if c != nil {

@@ -12,7 +12,7 @@ import (
 // Clients that block get no reply, so nothing ended their batch early, and all of them were in memory at once.
 func TestClientsAreEvictedWithinABatch(t *testing.T) {
 	s := embeddedServer(t)
-	const limit = 256 << 10
+	const limit = 1 << 20
 	request := [][]byte{[]byte("BLPOP")}
 	for i := range 200 {
 		request = append(request, fmt.Append(nil, i)) // the last one is the timeout
@@ -20,14 +20,22 @@ func TestClientsAreEvictedWithinABatch(t *testing.T) {
 	onReactor(s, func() {
 		s.config.MaxmemoryClients = limit
 		s.applyClientLimit()
-		for range 50 {
+		rounds := int64(0)
+		for range 150 {
 			fds, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_NONBLOCK|syscall.SOCK_CLOEXEC, 0)
 			if err != nil {
 				t.Error(err)
 				return
 			}
 			t.Cleanup(func() { reactor.CloseFD(fds[0]) })
+			before := s.stats.evictedClients
 			s.consume(s.newConn(fds[1]), resp.AppendCommand(nil, request...), false)
+			if s.stats.evictedClients > before {
+				rounds++
+			}
+		}
+		if evicted := s.stats.evictedClients; 2*rounds > evicted {
+			t.Errorf("%d clients were evicted in %d rounds, each of which sorts all clients", evicted, rounds)
 		}
 		if total := s.clientSizes.total; total < limit/2 || total > limit*3/2 {
 			t.Errorf("clients occupy %d bytes, want about %d", total, limit)

@@ -118,8 +118,7 @@ func (s *Server) consume(c *conn, data []byte, owned bool) {
 // consumeNext is consume directly after other requests: it need not read the clock, which is read
 // at the end of each request.
 func (s *Server) consumeNext(c *conn, data []byte, owned bool) {
-	// Thousands of clients may have their turn before the batch ends, and each may keep much.
-	if sizes := &s.clientSizes; sizes.limit > 0 && (owned || sizes.total > sizes.limit) && !s.affords(c) {
+	if s.clientSizes.limit > 0 && (owned || s.clientSizes.farAbove()) && !s.affords(c) {
 		return
 	}
 	borrowed := s.roomForReplies(c)
