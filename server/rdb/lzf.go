@@ -15,12 +15,32 @@ const lzfMaxRatio = 264 / 3
 // distance less one.
 func appendLZF(dst, src []byte, n int) ([]byte, bool) {
 	dst = slices.Grow(dst, n)[:len(dst)+n]
-	return dst, expand(dst[len(dst)-n:], src)
+	return dst, expand(dst[len(dst)-n:], 0, src)
 }
 
-// expand reports whether src stands for exactly as many bytes as out has, and puts them there.
-func expand(out, src []byte) bool {
-	read, written := 0, 0
+// lzfFront finds the whole literals and copies at the front of src that stand for want bytes or a few
+// more, or for as many as there are. It returns how long they are, and what they stand for.
+func lzfFront(src []byte, want int) (packed, n int) {
+	for n < want && packed+1 < len(src) {
+		control := int(src[packed])
+		size, length := 2, control>>5+2
+		if control < 32 {
+			size, length = control+2, control+1
+		} else if control>>5 == 7 {
+			size, length = 3, length+int(src[packed+1])
+		}
+		if packed+size > len(src) {
+			break
+		}
+		packed, n = packed+size, n+length
+	}
+	return packed, n
+}
+
+// expand reports whether src stands for exactly as many bytes as out has behind the written ones, and
+// puts them there.
+func expand(out []byte, written int, src []byte) bool {
+	read := 0
 	for read+1 < len(src) { // nothing is shorter than two bytes
 		control := int(src[read])
 		read++

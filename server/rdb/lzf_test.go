@@ -2,6 +2,7 @@ package rdb
 
 import (
 	"bytes"
+	"encoding/binary"
 	"math"
 	"math/rand/v2"
 	"testing"
@@ -69,6 +70,38 @@ func TestCompressedStringsReadTheSameByteByByteEvenIfDamaged(t *testing.T) {
 				got, ok := appendLZF([]byte("x"), src, n)
 				if ok != (sound && n == len(want)) || ok && string(got) != "x"+string(want) {
 					t.Fatalf("%x as %d bytes is %x, %v", src, n, got, ok)
+				}
+			}
+		}
+	}
+}
+
+// Redis compresses strings of any length, and one may be all the data that a server has room for.
+func TestALongCompressedStringComesInParts(t *testing.T) {
+	rng := rand.New(rand.NewPCG(3, 4))
+	var c compressor
+	for range 100 {
+		data, part := patchwork(rng, 1+rng.IntN(2<<rng.IntN(20))), 1<<rng.IntN(19)
+		packed, _ := c.append(nil, data, math.MaxInt)
+		for _, src := range [][]byte{packed, packed[:len(packed)-1], packed[1:], append(packed, 0xe0, 0), append(packed, 0, 0)} {
+			want, sound := expandPlainly(src)
+			for _, n := range []int{len(want), len(data) + 1, len(data) - 1} {
+				file := append([]byte("REDIS0004"), wireString, 1, 'k', lenSpec|specLZF)
+				file = binary.BigEndian.AppendUint32(append(file, len32), uint32(len(src)))
+				file = binary.BigEndian.AppendUint32(append(file, len32), uint32(n))
+				r := NewReader(bytes.NewReader(append(append(file, src...), opEOF)))
+				r.CutLongStrings()
+				r.partBytes = part
+				var got []byte
+				rec, err := r.Next()
+				for ; err == nil && rec.Kind != KindEnd; rec, err = r.Next() {
+					got = append(got, rec.Value.Data...)
+					if len(rec.Value.Data) >= part+lzfMaxCopy || len(got) > n || rec.Value.More != (len(got) < n) {
+						t.Fatalf("a part has %d bytes, want about %d; %d of %d have come", len(rec.Value.Data), part, len(got), n)
+					}
+				}
+				if (err == nil) != (sound && n == len(want)) || err == nil && !bytes.Equal(got, want) {
+					t.Fatalf("%d bytes that stand for %d (%v) are read as %d of %d: %v", len(src), len(want), sound, len(got), n, err)
 				}
 			}
 		}

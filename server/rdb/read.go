@@ -83,8 +83,8 @@ func newReader(r io.Reader, size int) *Reader {
 	return &Reader{src: source{r: r, buf: make([]byte, size)}, partBytes: partBytes, ahead: noAttributes}
 }
 
-// CutLongStrings has a long string value come in parts, as a large collection does, unless it is
-// compressed. One string may be all the data that a server has room for.
+// CutLongStrings has a long string value come in parts, as a large collection does. One string
+// may be all the data that a server has room for.
 func (r *Reader) CutLongStrings() { r.cutsLong = true }
 
 // Consumed is the number of bytes that have been taken apart so far.

@@ -147,23 +147,39 @@ func roomFor(left, arrived int) int {
 }
 
 func (r *Reader) compressed(dst []byte, most int64, what string, at int64) ([]byte, error) {
-	packed, err := r.count(what)
+	packed, size, err := r.compressedSizes(most, what, at)
 	if err != nil {
 		return dst, err
 	}
-	size, err := r.count(what)
-	if err != nil {
-		return dst, err
+	return r.expanded(dst, packed, size, most, what, at)
+}
+
+// compressedSizes reads how long a compressed string is, and how many bytes it stands for.
+func (r *Reader) compressedSizes(most int64, what string, at int64) (packed, size int64, err error) {
+	if packed, err = r.count(what); err != nil {
+		return 0, 0, err
+	}
+	if size, err = r.count(what); err != nil {
+		return 0, 0, err
 	}
 	if size > most || size/lzfMaxRatio > packed {
-		return dst, &FormatError{Pos: at, What: fmt.Sprintf("%s: %d compressed bytes cannot stand for %d", what, packed, size)}
+		return 0, 0, &FormatError{Pos: at, What: fmt.Sprintf("%s: %d compressed bytes cannot stand for %d", what, packed, size)}
 	}
+	return packed, size, nil
+}
+
+// expanded is compressed behind the sizes.
+func (r *Reader) expanded(dst []byte, packed, size, most int64, what string, at int64) (_ []byte, err error) {
 	if r.lzf, err = r.bytes(recycled(r.lzf), uint64(packed), most, what, at); err != nil {
 		return dst, err
 	}
 	dst, ok := appendLZF(dst, r.lzf, int(size))
 	if !ok {
-		return dst, &FormatError{Pos: at, What: fmt.Sprintf("the compressed bytes of %s are damaged", what)}
+		return dst, errCompressed(what, at)
 	}
 	return dst, nil
+}
+
+func errCompressed(what string, at int64) error {
+	return &FormatError{Pos: at, What: fmt.Sprintf("the compressed bytes of %s are damaged", what)}
 }

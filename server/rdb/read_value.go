@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 )
 
@@ -18,6 +19,8 @@ type unread struct {
 	count, left int64 // elements, pairs or nodes; of a string, bytes
 	first       int64 // the time that those of a wireHashTimed are relative to
 	stream      streamUnread
+	compressed  bool  // the string is
+	packed      int64 // its bytes in the file that are not in Reader.lzf yet
 }
 
 // entry reads a key and its value, or the first part of it.
@@ -81,12 +84,52 @@ func (r *Reader) stringValue() (Value, error) {
 		r.unread = unread{wireType: wireString, count: int64(n), left: int64(n)}
 		return r.stringPart()
 	}
+	if r.cutsLong && special && n == specLZF {
+		return r.compressedValue(at)
+	}
 	r.value, err = r.strBehind(n, special, MaxString, recycled(r.value), aStringValue, at)
 	return Value{Type: TypeString, Data: r.value, Count: 1}, err
 }
 
+// compressedValue is stringValue for a compressed string.
+func (r *Reader) compressedValue(at int64) (Value, error) {
+	packed, size, err := r.compressedSizes(MaxString, aStringValue, at)
+	if err != nil {
+		return Value{}, err
+	}
+	if size <= int64(r.partBytes) {
+		r.value, err = r.expanded(recycled(r.value), packed, size, MaxString, aStringValue, at)
+		return Value{Type: TypeString, Data: r.value, Count: 1}, err
+	}
+	r.unread = unread{wireType: wireString, count: size, left: size, compressed: true, packed: packed}
+	r.value, r.lzf = recycled(r.value), recycled(r.lzf)
+	return r.compressedPart()
+}
+
+// compressedPart expands the next part. The end of the one before stays in front of it, for copies to refer to.
+func (r *Reader) compressedPart() (v Value, err error) {
+	u, at := &r.unread, r.src.pos()
+	more := min(u.packed, int64(bufferSize-len(r.lzf)))
+	if r.lzf, err = r.bytes(r.lzf, uint64(more), MaxString, aStringValue, at); err != nil {
+		return Value{}, err
+	}
+	packed, n := lzfFront(r.lzf, r.partBytes)
+	kept := copy(r.value, r.value[max(0, len(r.value)-lzfMaxDistance):])
+	r.value = slices.Grow(r.value[:kept], n)[:kept+n]
+	sound := n > 0 && expand(r.value, kept, r.lzf[:packed])
+	r.lzf = slices.Delete(r.lzf, 0, packed)
+	u.packed, u.left = u.packed-more, u.left-int64(n)
+	if !sound || u.left < 0 || u.left == 0 && (u.packed > 0 || len(r.lzf) > 0) {
+		return Value{}, errCompressed(aStringValue, at)
+	}
+	return Value{Type: TypeString, Data: r.value[kept:], Count: u.count, More: u.left > 0}, nil
+}
+
 func (r *Reader) stringPart() (v Value, err error) {
 	u := &r.unread
+	if u.compressed {
+		return r.compressedPart()
+	}
 	n := min(u.left, int64(r.partBytes))
 	u.left -= n
 	r.value, err = r.bytes(recycled(r.value), uint64(n), MaxString, aStringValue, r.src.pos())
