@@ -145,6 +145,9 @@ func (r *aofReplay) replay(p aof.Piece) error {
 	}
 	if p.Offset >= 0 && !r.already {
 		s.repl.Replay(p.Commands, p.Offset)
+		if s.markIsDue() {
+			s.markStream(r.c.db)
+		}
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package server
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -30,16 +31,16 @@ func tailName(t *link.Tail, extension string) string {
 	return fmt.Sprintf("diverged-%s-%d-%d.%s", t.History, t.From, t.Through, extension)
 }
 
-// saveTail writes the bytes of a tail durably into dir, if there are any. past reads those that
-// are no longer in memory.
-func saveTail(t *link.Tail, past *aof.Reader, dir string) error {
+// saveTail writes the bytes of a tail durably into dir, if there are any, behind a SELECT. Those in memory
+// begin in database db; past reads those that are no longer there.
+func saveTail(t *link.Tail, db int, past *aof.Reader, dir string) error {
 	var err error
 	switch {
 	case past != nil:
 		defer past.Close()
-		err = copyTail(t, past, filepath.Join(dir, tailName(t, "resp")))
+		err = writeTail(t, dir, func(file io.Writer) error { return copyTail(t, past, file) })
 	case t != nil && t.Bytes != nil:
-		err = durable.Replace(filepath.Join(dir, tailName(t, "resp")), t.Bytes, 0o644)
+		err = writeTail(t, dir, func(file io.Writer) error { return beginTail(file, db, t.Bytes) })
 	}
 	if err != nil {
 		return fmt.Errorf("save divergent tail: %w", err)
@@ -47,31 +48,13 @@ func saveTail(t *link.Tail, past *aof.Reader, dir string) error {
 	return nil
 }
 
-// copyTail copies a tail from the log on disk to a file of its own.
-func copyTail(t *link.Tail, past *aof.Reader, path string) error {
-	file, err := durable.Create(path, 0o644)
+// writeTail makes the file of a tail, with what fill writes.
+func writeTail(t *link.Tail, dir string, fill func(io.Writer) error) error {
+	file, err := durable.Create(filepath.Join(dir, tailName(t, "resp")), 0o644)
 	if err != nil {
 		return err
 	}
-	// The log has been handed all of the tail, and writes the missing part in a moment.
-	left := t.Through - t.From + 1
-	for began := time.Now(); left > 0 && err == nil; {
-		before := left
-		err = past.More(func(p []byte) error {
-			p = p[:min(int64(len(p)), left)]
-			left -= int64(len(p))
-			_, err := file.Write(p)
-			return err
-		})
-		switch {
-		case left < before:
-			began = time.Now()
-		case err == nil && time.Since(began) > diskHangs:
-			err = errDiskHangs
-		default:
-			time.Sleep(pastPause)
-		}
-	}
+	err = fill(file)
 	if err == nil {
 		err = file.Complete()
 	}
@@ -83,6 +66,46 @@ func copyTail(t *link.Tail, past *aof.Reader, path string) error {
 		return err
 	}
 	return durable.SyncDir(file.Dir())
+}
+
+// beginTail writes the first commands of a tail, and their database before them.
+func beginTail(file io.Writer, db int, commands []byte) error {
+	_, err := file.Write(appendSelect(nil, db))
+	if err == nil {
+		_, err = file.Write(commands)
+	}
+	return err
+}
+
+// copyTail copies a tail from the log on disk.
+func copyTail(t *link.Tail, past *aof.Reader, file io.Writer) error {
+	start, err := past.Rewind()
+	// The log has been handed all of the tail, and writes the missing part in a moment.
+	left, length, db := t.Through-start.Offset, t.Through-t.From+1, start.DB
+	for began := time.Now(); left > 0 && err == nil; {
+		before := left
+		err = past.More(func(p []byte) (err error) {
+			earlier := min(int64(len(p)), max(0, left-length)) // bytes before the tail
+			db, left = selectedAfter(db, p[:earlier]), left-earlier
+			p = p[earlier:min(int64(len(p)), earlier+left)]
+			if len(p) > 0 && left == length {
+				err = beginTail(file, db, p)
+			} else if len(p) > 0 {
+				_, err = file.Write(p)
+			}
+			left -= int64(len(p))
+			return err
+		})
+		switch {
+		case left < before:
+			began = time.Now()
+		case err == nil && time.Since(began) > diskHangs:
+			err = errDiskHangs
+		default:
+			time.Sleep(pastPause)
+		}
+	}
+	return err
 }
 
 // divergedSnapshot matches only the names that keepDivergedSnapshot gives.

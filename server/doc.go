@@ -57,7 +57,7 @@
 //	stream_client.go   who executes these commands, and those of the log on disk
 //	intake.go    on a replica: its primary's snapshot, on the way into the data set.
 //	             intake_beside.go: loaded while it arrives
-//	diverged.go  what a replaced primary saves before it loads the snapshot of the next one
+//	diverged*.go  what a replaced primary saves before it loads the snapshot of the next one
 //	aof*.go      the log on disk: handing over, loading, rewriting, and who waits for it
 //	piece_reader.go   what replicas get from the disk, read outside the reactor
 //	volume.go    how much room the data directory has. volume_guard.go: keeping enough of it for

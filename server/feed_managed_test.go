@@ -156,7 +156,7 @@ func TestRolesMoveAndDivergentTailIsSaved(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !bytes.Contains(tail, []byte("alone")) || bytes.Contains(tail, []byte("second")) || int64(len(tail)) != st.SavedTail.Bytes {
+	if !bytes.Contains(tail, []byte("alone")) || bytes.Contains(tail, []byte("second")) || int64(len(tail)-len("*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n")) != st.SavedTail.Bytes {
 		t.Fatalf("the saved tail %s is %q", st.SavedTail.File, tail)
 	}
 }

@@ -68,6 +68,10 @@ func (in *intake) Abandon() {
 
 // Complete implements link.Intake.
 func (in *intake) Complete(tail *link.Tail, completed func(error)) {
+	db := 0
+	if tail != nil && tail.Bytes != nil {
+		db = in.s.tailDatabase(tail)
+	}
 	var past *aof.Reader // reads the tail if it is no longer in memory, also when the log is switched off meanwhile
 	if tail != nil && tail.OnDisk {
 		past = in.s.aof.log.Reader(tail.From)
@@ -83,7 +87,7 @@ func (in *intake) Complete(tail *link.Tail, completed func(error)) {
 		case err == nil && in.reason(nil) != nil:
 			in.named(nil, in.reason(nil), done)
 		case err == nil:
-			in.setAside(tail, past, done)
+			in.setAside(tail, db, past, done)
 		case !in.gone:
 			done(in.reason(err))
 		}
@@ -92,11 +96,11 @@ func (in *intake) Complete(tail *link.Tail, completed func(error)) {
 
 // setAside saves the data that only this server has, before the server gives up its old data. It
 // does so outside the reactor.
-func (in *intake) setAside(tail *link.Tail, past *aof.Reader, done func(error)) {
+func (in *intake) setAside(tail *link.Tail, db int, past *aof.Reader, done func(error)) {
 	s := in.s
 	s.repl.work.Go(func() {
 		var file *os.File
-		err := saveTail(tail, past, filepath.Dir(in.file.Path()))
+		err := saveTail(tail, db, past, filepath.Dir(in.file.Path()))
 		if err == nil {
 			file, err = in.file.Open()
 		}

@@ -43,7 +43,10 @@ func (h linkHost) MayAcknowledge(epoch uint64, extends bool) bool {
 }
 
 // Select implements link.Host.
-func (h linkHost) Select(db int) { h.s.effects.db = db }
+func (h linkHost) Select(db int) {
+	h.s.effects.db = db
+	h.s.markStream(db)
+}
 
 // ListeningPort implements link.Host.
 func (h linkHost) ListeningPort() int {

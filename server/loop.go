@@ -68,6 +68,9 @@ func (s *Server) endTurn() {
 	s.checkWrites()
 	s.askForAcks()
 	s.commitLog()
+	if s.markIsDue() && !s.loading && s.effects.depth == 0 { // a slow script may have selected what is not in the stream yet
+		s.markStream(s.streamDB())
+	}
 	s.repl.FeedReplicas()
 	if s.tracking.changed {
 		s.broadcastInvalid()

@@ -29,6 +29,7 @@ type replState struct {
 	primary   *primaryStream // the commands that the primary sends; nil: there is no link
 	savedTail savedTail      // since the last promotion
 	tailBytes int64          // the length of that tail, with what could not be saved
+	marks     []streamMark   // of the log in memory, oldest first; only in a cluster
 
 	snapshot *runningSnapshot // being written
 	load     *snapshot.Load   // being read

@@ -143,7 +143,7 @@ func TestAReturningPrimarySavesWhatItsSuccessorLacks(t *testing.T) {
 	if st.SavedTail == nil || st.SavedTail.Bytes != *end.Offset-had {
 		t.Fatalf("saved %+v of %d bytes\n%s", st.SavedTail, *end.Offset-had, one.Log())
 	}
-	if text, err := os.ReadFile(filepath.Join(dirs[0], st.SavedTail.File)); err != nil || int64(len(text)) != st.SavedTail.Bytes {
+	if text, err := os.ReadFile(filepath.Join(dirs[0], st.SavedTail.File)); err != nil || int64(len(text)-len(selects(0))) != st.SavedTail.Bytes {
 		t.Errorf("the file has %d bytes: %v", len(text), err)
 	}
 

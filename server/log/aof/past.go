@@ -92,7 +92,38 @@ func (p *Reader) More(into func([]byte) error) error {
 		refused = into(piece)
 		return refused
 	})
-	if err == nil || refused != nil || p.log.closed() {
+	if err == nil || refused != nil {
+		return err
+	}
+	return p.explain(err)
+}
+
+// Rewind goes back to the beginning of the file with the next byte, where the database is known. The pieces
+// of More are whole commands then. It must come before More, and has the same errors.
+func (p *Reader) Rewind() (Position, error) {
+	files := p.log.window().files
+	if len(files) == 0 || p.next <= files[0].from {
+		return Position{}, fmt.Errorf("read from byte %d on: %w", p.next, ErrGone)
+	}
+	position, _, err := p.log.o.begins(fileWith(files, p.next).name)
+	if err != nil {
+		return Position{}, p.explain(fmt.Errorf("read the log back: %w", err))
+	}
+	p.next = position.Offset + 1
+	return position, nil
+}
+
+// fileWith returns the file with byte number next.
+func fileWith(files []pastSegment, next int64) pastSegment {
+	for len(files) > 1 && files[1].from < next {
+		files = files[1:]
+	}
+	return files[0]
+}
+
+// explain adds ErrUnreadable to the error of a read, if the window still has the next byte.
+func (p *Reader) explain(err error) error {
+	if p.log.closed() {
 		return err
 	}
 	// The writer takes a file out of the window before it removes it, so this is not its doing.
@@ -138,11 +169,8 @@ func (p *Reader) more(into func([]byte) error) error {
 
 // open opens the file with the next byte.
 func (p *Reader) open(all window) error {
-	files := all.files
-	for len(files) > 1 && files[1].from < p.next {
-		files = files[1:]
-	}
-	path := p.log.o.path(files[0].name)
+	file := fileWith(all.files, p.next)
+	path := p.log.o.path(file.name)
 	f, err := p.log.o.FS.Open(path)
 	if errors.Is(err, fs.ErrNotExist) { // the window may have moved on since it was looked at
 		return fmt.Errorf("read from byte %d on: %w", p.next, ErrGone)
@@ -150,7 +178,7 @@ func (p *Reader) open(all window) error {
 	if err != nil {
 		return fmt.Errorf("read the log back: %w", err)
 	}
-	p.in, p.from = f, files[0].from
+	p.in, p.from = f, file.from
 	p.replay = &replay{path: path, files: p.log.o.FS, in: bufio.NewReaderSize(f, 1<<20), lends: true}
 	p.replay.end.Offset = -1
 	return nil
