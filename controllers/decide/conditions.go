@@ -335,10 +335,11 @@ func (s situation) storageReady(problems []Problem) metav1.Condition {
 	if len(pending) > 0 {
 		return condition(kind, false, v1alpha1.ReasonVolumesPending, "without a volume: %s", strings.Join(pending, ", "))
 	}
-	if failing := s.failingDisks(); len(failing) > 0 {
-		return condition(kind, false, v1alpha1.ReasonVolumesFailing, "%s", strings.Join(failing, "; "))
+	small := s.smallVolumes()
+	if failing := s.failingDisks(); len(failing) > 0 { // a full volume fails, and then the size is what helps
+		return condition(kind, false, v1alpha1.ReasonVolumesFailing, "%s", strings.Join(append(failing, small...), "; "))
 	}
-	if small := s.smallVolumes(); len(small) > 0 {
+	if len(small) > 0 {
 		return condition(kind, false, v1alpha1.ReasonVolumesTooSmall, "%s", strings.Join(small, "; "))
 	}
 	return condition(kind, true, v1alpha1.ReasonVolumesBound, "every instance has its volume")
@@ -387,7 +388,7 @@ func roundedGi(bytes int64) int64 {
 }
 
 // smallVolumes describes each instance in touch whose next snapshot would not fit its volume. The
-// size that it names has room for three snapshots.
+// size that it names has room for three snapshots, and for the next one beside what the volume holds now.
 func (s situation) smallVolumes() []string {
 	var small []string
 	for _, m := range s.obs.Members {
@@ -398,7 +399,8 @@ func (s situation) smallVolumes() []string {
 		if v == nil || v.FreeBytes >= v.NextSnapshotBytes+v.NextSnapshotBytes/4 {
 			continue
 		}
-		enough := roundedGi(max(3*v.NextSnapshotBytes, v.SizeBytes+1))
+		// A file system is smaller than its claim: without the eighth, 7.8 GiB of an 8Gi claim would get 8Gi again.
+		enough := roundedGi(max(3*v.NextSnapshotBytes, v.SizeBytes+v.SizeBytes/8-v.FreeBytes+v.NextSnapshotBytes+v.NextSnapshotBytes/4))
 		small = append(small, fmt.Sprintf("%s has too little room on its volume for the next snapshot: set spec.storage.size to %dGi", m.Name, enough))
 	}
 	return small

@@ -204,6 +204,9 @@ func TestStorageThatCannotTakeTheNextSnapshotIsNotReady(t *testing.T) {
 	}{
 		{"a volume with room", false, gi, gi / 2, gi / 4, "", v1alpha1.ReasonVolumesBound, ""},
 		{"a volume without", false, gi, gi / 4, gi / 4, "", v1alpha1.ReasonVolumesTooSmall, "to 2Gi"},
+		{"a full volume is told a size, too", false, gi, 0, gi / 4, "no space left", v1alpha1.ReasonVolumesFailing, "to 2Gi"},
+		{"the size is larger than the claim that it has", false, 8*gi - gi/5, gi / 100, gi / 10, "", v1alpha1.ReasonVolumesTooSmall, "to 16Gi"},
+		{"the size has room for a snapshot beside the log", false, 7 * gi, 0, 2 * gi, "", v1alpha1.ReasonVolumesTooSmall, "to 16Gi"},
 		{"ephemeral storage with room", true, 100 * gi, 90 * gi, gi, "", v1alpha1.ReasonEphemeralStorage, ""},
 		{"ephemeral storage is outgrown however large the node's disk is", true, 100 * gi, 90 * gi, 3 * gi, "", v1alpha1.ReasonVolumesTooSmall, "to 4Gi"},
 		{"ephemeral storage can fail", true, 100 * gi, 0, gi, "no space left", v1alpha1.ReasonVolumesFailing, "no space left"},
