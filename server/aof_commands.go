@@ -31,5 +31,5 @@ func (s *Server) aofRefusal() command.ReplyError {
 	if !s.aof.failed {
 		return ""
 	}
-	return command.ReplyError(fmt.Sprintf("MISCONF Errors writing to the AOF file: %v", s.aof.why))
+	return command.ReplyError(fmt.Sprintf("MISCONF Errors writing to the AOF file: %v%s", s.aof.why, s.roomAdvice(s.aof.why)))
 }

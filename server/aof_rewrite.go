@@ -72,7 +72,7 @@ func (s *Server) aofCron() {
 	p := s.lookAtDisk()
 	if p.Err != nil {
 		if line, due := a.failures.Tell(p.Err.Error(), s.clock.Mono); due {
-			s.log.Warningf("The log on disk cannot be written, and writes are refused until it can: %s", line)
+			s.log.Warningf("The log on disk cannot be written, and writes are refused until it can: %s%s", line, s.roomAdvice(p.Err))
 		}
 	} else if a.failures.Told() {
 		a.failures = repeated.Line{}
@@ -114,7 +114,7 @@ func (s *Server) baseFits() bool {
 	if left, known := s.roomLeft(); known && left <= 0 {
 		w.err = errNoRoom
 		if line, due := w.why.Tell(errNoRoom.Error(), s.clock.Mono); due {
-			s.log.Warningf("The log on disk grows on without a new base: %s", line)
+			s.log.Warningf("The log on disk grows on without a new base: %s%s", line, s.roomAdvice(errNoRoom))
 		}
 		return false
 	}
@@ -245,7 +245,7 @@ func (s *Server) rewritten(size, memory int64, err error) {
 			w.baseMemory = 0 // likelySnapshot may have been wrong, and each attempt fills the volume
 		}
 		if line, due := w.why.Tell(err.Error(), s.clock.Mono); due {
-			s.log.Warningf("Background AOF rewrite error: %s; the log goes on with its old base", line)
+			s.log.Warningf("Background AOF rewrite error: %s; the log goes on with its old base%s", line, s.roomAdvice(err))
 		}
 		return
 	}

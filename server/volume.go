@@ -27,7 +27,7 @@ const volumePeriod = 10 * time.Second
 func (s *Server) watchVolume() {
 	v, w := &s.volume, &s.aof.rewrite
 	// The file of a rewrite that has failed goes in the background, so one look is not enough then.
-	fresh := v.asked > 0 && s.clock.Mono-v.asked < volumePeriod && (w.failures == 0 || s.aof.log == nil)
+	fresh := v.asked > 0 && s.clock.Mono-v.asked < volumePeriod && (s.aof.log == nil || w.failures == 0 && !s.awaitsRoom())
 	if v.asking || fresh || s.loading || w.running || s.snapshotRunning() || s.receivesSnapshot() {
 		return
 	}
@@ -48,6 +48,13 @@ func (s *Server) watchVolume() {
 			}
 		})
 	})
+}
+
+// awaitsRoom reports whether the log or its next base lacks room. The server must then notice at once when somebody
+// makes some: writes would take it within a volumePeriod, and the volume would be full again, without a new base.
+func (s *Server) awaitsRoom() bool {
+	left, known := s.roomLeft()
+	return known && left <= 0 || aof.NoRoom(s.aof.why)
 }
 
 // measureVolume returns the state of a volume and that of its log, which may be nil, at the same moment. steady

@@ -2,6 +2,7 @@ package server
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/lockstep-db/lockstep/server/log/aof"
 )
@@ -11,6 +12,17 @@ import (
 // errNoRoom is why the server does not begin the log's next base: it would fill the volume, and
 // then the log could not continue either.
 var errNoRoom = errors.New("the volume has too little room for the next snapshot of the data beside the present one")
+
+// roomAdvice says what a person can do about err, if that is a lack of room; otherwise it is empty. The server
+// can free nothing by itself: until there is a new base, its files may have the only copy of answered writes.
+func (s *Server) roomAdvice(err error) string {
+	if !aof.NoRoom(err) && !errors.Is(err, errNoRoom) {
+		return ""
+	}
+	next := s.nextSnapshot()
+	return fmt.Sprintf(". The log shrinks only by a new snapshot, which needs %d MiB free: grow the volume or remove other files, but none in %s. The server then goes on by itself",
+		(next+next/4)>>20+1, s.config.AppendDirName)
+}
 
 // fitBacklog gives up as much of the backlog on disk as the next snapshot needs, and a quarter more for the
 // writes meanwhile.

@@ -165,6 +165,33 @@ func TestAStartOnAFullVolumeNeedsNoNewBase(t *testing.T) {
 	servertest.Start(t, options...).Client(t).Must("2", "DBSIZE")
 }
 
+// TestTheRoomThatAFullVolumeAsksForGoesToANewBase: writes took it before the server looked at the volume again.
+func TestTheRoomThatAFullVolumeAsksForGoesToANewBase(t *testing.T) {
+	dir := smallVolume(t)
+	m := newCluster(t, longLease).start("demo-1", "--dir", dir, "--appendonly", "yes", "--rdbcompression", "no")
+	m.promote(1, 1)
+	m.until("it has looked at its volume", func(st *instance.Status) bool { return st.Volume != nil })
+	c, value := m.Client(t), strings.Repeat("v", 5<<20) // no snapshot fits beside it
+	c.Must("OK", "SET", "key", value)
+	m.Client(t).Send("SET", "key", value[:3<<20]) // and this does not fit the volume
+	c.AwaitInfo("persistence", "aof_last_write_status", "err")
+	var needs int
+	_, advice, _ := strings.Cut(fmt.Sprint(c.Do("SET", "small", "v")), "which needs ")
+	if _, err := fmt.Sscanf(advice, "%d MiB free", &needs); err != nil {
+		t.Fatalf("the refusal does not say how much room is needed: %q", advice)
+	}
+	if err := syscall.Mount("", dir, "", syscall.MS_REMOUNT, fmt.Sprintf("size=%dm", 8+needs)); err != nil {
+		t.Fatal(err)
+	}
+	c.AwaitInfo("persistence", "aof_last_write_status", "ok")
+	for range 5 { // each of them begins with a look at the volume, if one is due
+		m.newStatus()
+	}
+	for range 4 * (needs + 1) { // more than the new room
+		c.Must("OK", "SET", "other", value[:1<<18])
+	}
+}
+
 // TestAServerStaysForWritesThatOnlySharedMemoryHas: on a full volume a start cannot add them to the file.
 func TestAServerStaysForWritesThatOnlySharedMemoryHas(t *testing.T) {
 	dir := smallVolume(t)
