@@ -89,7 +89,7 @@ func (s *Server) aofCron() {
 	}
 	s.guardRoom()
 	w := &a.rewrite
-	if w.running || s.snapshotRunning() || s.receivesSnapshot() || s.offStream() {
+	if w.running || s.snapshotRunning() && !s.copyGivesWay() || s.receivesSnapshot() || s.offStream() {
 		return
 	}
 	if p.Start != aof.LacksNothing {
@@ -98,6 +98,12 @@ func (s *Server) aofCron() {
 	fills := s.volumeFills(p)
 	if s.clock.Mono-w.began < w.pause(fills) {
 		return
+	}
+	if s.snapshotRunning() {
+		if !fills {
+			return
+		}
+		s.repl.snapshot.Abort(errBaseGoesFirst)
 	}
 	if w.scheduled || !p.Complete || fills || s.logHasGrown(p) && s.baseFits() {
 		s.rewriteLog()

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/lockstep-db/lockstep/server/log/aof"
+	"github.com/lockstep-db/lockstep/server/snapshot"
 )
 
 // The log shrinks only by a new base, so the server keeps the room for one. volume.go says how much there is.
@@ -42,6 +43,20 @@ func (s *Server) dropBacklogAfter(err error) {
 // leastLookStep is how many bytes of the stream come between two looks at the room at least.
 const leastLookStep = 64 << 10
 
+// spareRoom is the bytes that stay free for the writes of a turn, and for what the log allocates ahead.
+func (s *Server) spareRoom() int64 { return min(s.volume.size/16, 8<<20) }
+
+// errBaseGoesFirst is a cancellation, because the snapshot may be a save as well, whose failure would refuse writes.
+var errBaseGoesFirst = fmt.Errorf("%w: the log on disk needs a new base now, or it would fill the volume; a larger volume leaves copies more time", snapshot.ErrCancelled)
+
+// copyGivesWay reports whether the snapshot under way is for replicas, and this is the last moment for a new base.
+// Only one snapshot is made at a time. Replicas ask again, but a volume that is full of log needs a person.
+func (s *Server) copyGivesWay() bool {
+	left, known := s.roomLeft()
+	likely := s.likelySnapshot()
+	return known && s.repl.snapshot.forRepl && left+s.nextSnapshot()-likely <= 2*s.spareRoom()+likely/16
+}
+
 // guardRoom keeps the log out of the room that its next base needs: the backlog goes, and while the base is under
 // way, writes wait. If the base failed instead, the log would fill the volume, and no other base would ever fit.
 func (s *Server) guardRoom() {
@@ -50,7 +65,7 @@ func (s *Server) guardRoom() {
 	if !known || a.log == nil {
 		return
 	}
-	left -= min(s.volume.size/16, 8<<20) // for the writes of a turn, and for what the log allocates ahead
+	left -= s.spareRoom()
 	// An eighth, because the lines of the frames can make small writes three times as large.
 	w.untilLook = max((left-s.backlogBytes())/8, leastLookStep)
 	a.log.TrimBacklog(left)

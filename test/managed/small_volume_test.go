@@ -126,6 +126,32 @@ func TestOverwritesDoNotFillTheVolumeOfAReplica(t *testing.T) {
 	}
 }
 
+// TestASlowCopyDoesNotFillAVolume: no base began while a replica took its snapshot, and none fitted afterwards.
+func TestASlowCopyDoesNotFillAVolume(t *testing.T) {
+	const keys, volume = 20, 64 // MiB, more data than a socket holds
+	dir := smallVolume(t)
+	if err := syscall.Mount("", dir, "", syscall.MS_REMOUNT, fmt.Sprintf("size=%dm", volume)); err != nil {
+		t.Fatal(err)
+	}
+	i := servertest.Start(t, "--dir", dir, "--appendonly", "yes", "--save", "", "--rdbcompression", "no", "--repl-diskless-sync-delay", "0")
+	c, value := i.Client(t), strings.Repeat("v", 1<<20)
+	write := func(n int) {
+		for k := range n {
+			c.Must("OK", "SET", strconv.Itoa(k%keys), value)
+		}
+	}
+	write(keys)
+	c.Do("BGREWRITEAOF")
+	c.AwaitInfo("persistence", "aof_rewrite_in_progress", "0")
+	stalled := i.Client(t)
+	stalled.Must("OK", "REPLCONF", "capa", "eof")
+	stalled.Send("PSYNC", "?", "-1")
+	c.AwaitInfo("persistence", "rdb_bgsave_in_progress", "1")
+	for range volume { // one key, or the snapshot would hand over the others and end
+		c.Must("OK", "SET", "0", value)
+	}
+}
+
 // TestAFirstBaseThatFitsHoldsNoWrites: its room was counted twice, so all writes waited for it.
 func TestAFirstBaseThatFitsHoldsNoWrites(t *testing.T) {
 	disk := &servertest.Disk{}
