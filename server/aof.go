@@ -319,7 +319,6 @@ func (s *Server) applyAOF() {
 		a.patience.Stop()
 		a.flush.Stop()
 		s.repl.SetDisk(nil)
-		s.repl.HoldStream(false)
 		closing := s.freeAOF(a.log, a.lock)
 		waiting, crowded := a.waiting, a.crowded || a.rewrite.holds
 		*a = aofState{waiting: waiting, closing: closing, rewrite: a.rewrite.outcome()}

@@ -27,7 +27,6 @@ type aofRewrite struct {
 	needs     int64         // bytes of the volume that are kept for the running one; 0: none are
 	replaces  int64         // and those that it will free
 	tightAt   time.Duration // when the log had taken all the rest; 0: it has not
-	tightFrom int64         // the offset of the stream then
 	holds     bool          // writes wait for that reason
 	untilLook int64         // bytes of the stream until the server looks at the room without waiting for a tick
 }
@@ -234,7 +233,7 @@ func (s *Server) rewriteLog() {
 
 func (s *Server) rewritten(size, memory int64, err error) {
 	w := &s.aof.rewrite
-	tight := w.tightAt != 0
+	tight := w.holds
 	w.running, w.needs, w.tightAt = false, 0, 0
 	s.holdForRoom(false)
 	w.lastMillis = (s.clock.Elapsed() - w.began).Milliseconds()

@@ -74,19 +74,18 @@ func (s *Server) guardRoom() {
 	}
 	left -= max(0, s.nextSnapshot()-max(w.replaces, w.needs)) // the data grows, and the base after this one must fit as well
 	if w.tightAt == 0 && left <= 0 {
-		w.tightAt, w.tightFrom = s.clock.Mono, s.repl.Offset()
+		w.tightAt = s.clock.Mono
 	}
-	// Nobody waits for good for a snapshot whose disk hangs.
-	s.holdForRoom(left <= 0 && !a.failed && s.clock.Mono-w.tightAt < diskBusy)
+	// A primary's stream cannot wait: all replicas would stop at about the same time, so the primary would lose its
+	// lease, and a failover the writes meanwhile. And no client waits for good for a snapshot whose disk hangs.
+	s.holdForRoom(left <= 0 && !a.failed && !s.isReplica() && s.clock.Mono-w.tightAt < diskBusy)
 }
 
-// holdForRoom has writes wait for the base under way, or go on. On a replica they are the primary's stream. The
-// primary's lease and its quorum may depend on that, so a stream that brings little, such as heartbeats, goes on.
+// holdForRoom has writes wait for the base under way, or go on.
 func (s *Server) holdForRoom(hold bool) {
 	w := &s.aof.rewrite
-	s.repl.HoldStream(hold && s.repl.Offset()-w.tightFrom >= leastLookStep)
 	held := w.holds
-	if w.holds = hold && !s.isReplica(); held && !w.holds {
+	if w.holds = hold; held && !hold {
 		s.resumeWrites()
 	}
 }

@@ -23,10 +23,6 @@ const (
 // left the link as soon as it hears of an election would throw it away.
 func (n *Node) Drain(done func()) {
 	u, began := n.uplink, n.Clock.Now()
-	if u != nil && u.stream != nil {
-		u.stream.drained = true
-		n.HoldStream(false)
-	}
 	var look func()
 	look = func() {
 		now := n.Clock.Now()

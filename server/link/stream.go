@@ -44,10 +44,6 @@ type applied struct {
 	atOnce   bool  // the primary has asked for acknowledgements of everything at once
 	synced   bool  // and for a sync of everything
 	kept     int64 // what was last told to be on the disk
-
-	held      bool          // the host has the stream wait in the socket
-	resumedAt time.Duration // when that has last ended
-	drained   bool          // an election needs what has arrived, so the stream is held no more
 }
 
 func (s *applied) end() {
@@ -115,25 +111,6 @@ func (u *Uplink) readStream() {
 	s.raw = s.raw[:have+n]
 	u.heardAt = u.node.Clock.Now()
 	u.arrived(n)
-}
-
-// HoldStream leaves the primary's stream in the socket, or reads it again. To the primary this server is a slow
-// replica meanwhile: its acknowledgements go on, and do not extend the lease. A new link is not held.
-func (n *Node) HoldStream(hold bool) {
-	u := n.uplink
-	if u == nil || u.stream == nil {
-		return
-	}
-	s := u.stream
-	if hold = hold && !s.drained; hold == s.held {
-		return
-	}
-	if s.held = hold; hold {
-		n.Logger.Noticef("The stream of the primary waits until the log on disk has a new base, since the volume has no room for both")
-	} else {
-		s.resumedAt = n.Clock.Now()
-	}
-	u.read(!hold)
 }
 
 // parsed is where in raw the next command begins: behind what is applied and what

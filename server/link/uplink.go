@@ -368,7 +368,7 @@ func (u *Uplink) Reconnect(why error) { u.lost(replication.LinkLost, why) }
 // tick does the work that the link needs once a second.
 func (u *Uplink) tick() {
 	u.dropBuffer(usualBuffer)
-	silent := u.silence() > time.Duration(u.node.Host.Config().ReplTimeout)*time.Second
+	silent := u.node.Clock.Now()-u.heardAt > time.Duration(u.node.Host.Config().ReplTimeout)*time.Second
 	switch {
 	case u.phase == greeting && silent:
 		u.lost(replication.HandshakeFailed, errSilence)
@@ -380,18 +380,5 @@ func (u *Uplink) tick() {
 		u.lost(replication.LinkLost, errSilence)
 	case u.phase == streaming && u.node.Clock.Now()-u.stream.ackedAt >= time.Second/2: // in a cluster it does so more often
 		u.Acknowledge()
-	}
-}
-
-// silence is how long this server has listened to the primary in vain.
-func (u *Uplink) silence() time.Duration {
-	now := u.node.Clock.Now()
-	switch s := u.stream; {
-	case s == nil:
-		return now - u.heardAt
-	case s.held:
-		return 0
-	default:
-		return now - max(u.heardAt, s.resumedAt)
 	}
 }

@@ -295,37 +295,3 @@ func TestALongLoadIsNoSilenceOfThePrimary(t *testing.T) {
 		t.Fatalf("the link has ended: %s", s.Uplink().LastError())
 	}
 }
-
-func TestAHeldStreamIsNoSilenceOfThePrimary(t *testing.T) {
-	s := newServer(t, false)
-	p := s.follow()
-	p.copies(id(9), 100, "SET a 1")
-	s.HoldStream(true)
-	p.sends(wired("SET b 2"))
-	s.pass(2 * time.Duration(s.settings.ReplTimeout) * time.Second)
-	if s.Offset() != 100 {
-		t.Fatalf("it has read on, up to %d", s.Offset())
-	}
-	s.HoldStream(false)
-	s.pass(time.Second) // a tick may come before the next read
-	p.sends("")
-	if s.Stale() || s.Offset() == 100 {
-		t.Fatalf("at offset %d: %s", s.Offset(), s.Uplink().LastError())
-	}
-}
-
-func TestAnElectionGetsWhatWaitsInAHeldStream(t *testing.T) {
-	s := newServer(t, false)
-	p := s.follow()
-	p.copies(id(9), 100, "SET a 1")
-	s.HoldStream(true)
-	p.sends(wired("SET b 2"))
-	var offset int64
-	s.Drain(func() { offset = s.Offset() })
-	s.HoldStream(true) // the volume is still short of room
-	p.hangsUp()
-	s.pass(time.Second)
-	if want := 100 + int64(len(wired("SET b 2"))); offset != want {
-		t.Fatalf("it answers with offset %d, not %d", offset, want)
-	}
-}

@@ -103,29 +103,6 @@ func TestOverwritesDoNotFillAVolume(t *testing.T) {
 	}
 }
 
-// TestOverwritesDoNotFillTheVolumeOfAReplica: its log took the room of the base under way, and no other one fitted.
-func TestOverwritesDoNotFillTheVolumeOfAReplica(t *testing.T) {
-	const keys = 320 // two fifths of the volume
-	options := []string{"--save", "", "--rdbcompression", "no", "--repl-diskless-sync-delay", "0"}
-	primary := servertest.Start(t, options...)
-	i := servertest.Start(t, append(options, "--dir", smallVolume(t), "--appendonly", "yes", "--replicaof", fmt.Sprint("127.0.0.1 ", primary.Port))...)
-	c, replica, value := primary.Client(t), i.Client(t), strings.Repeat("v", 10_000)
-	replica.AwaitInfo("replication", "master_link_status", "up")
-	for range 5 { // twice the volume
-		for k := range keys {
-			c.Send("SET", strconv.Itoa(k), value)
-		}
-		for range keys {
-			c.Receive()
-		}
-	}
-	c.Must("1", "WAIT", "1", "0")
-	replica.AwaitInfo("persistence", "aof_rewrite_in_progress", "0")
-	if strings.Contains(i.Log(), "no space left") {
-		t.Fatalf("the volume was full:\n%s", i.Log())
-	}
-}
-
 // TestASlowCopyDoesNotFillAVolume: no base began while a replica took its snapshot, and none fitted afterwards.
 func TestASlowCopyDoesNotFillAVolume(t *testing.T) {
 	const keys, volume = 20, 64 // MiB, more data than a socket holds
