@@ -45,7 +45,9 @@ func (h linkHost) MayAcknowledge(epoch uint64, extends bool) bool {
 // Select implements link.Host.
 func (h linkHost) Select(db int) {
 	h.s.effects.db = db
-	h.s.markStream(db)
+	if db >= 0 || h.s.aof.replay == nil { // a replay may go on without a SELECT, and sets marks of its own
+		h.s.markStream(db)
+	}
 }
 
 // ListeningPort implements link.Host.

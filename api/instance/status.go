@@ -331,6 +331,6 @@ type Progress struct {
 
 // SavedTail describes a divergent tail that was set aside.
 type SavedTail struct {
-	File  string `json:"file"` // name within the data directory
-	Bytes int64  `json:"bytes"`
+	File  string `json:"file"`  // name within the data directory
+	Bytes int64  `json:"bytes"` // of the stream; a file of commands has a SELECT before them
 }

@@ -64,3 +64,33 @@ func TestASavedTailNamesItsDatabase(t *testing.T) {
 		})
 	}
 }
+
+// TestASavedTailNamesTheDatabaseOfAReplicasBase: no SELECT follows such a base, and a start took that for database 0.
+func TestASavedTailNamesTheDatabaseOfAReplicasBase(t *testing.T) {
+	c, options := newCluster(t, longLease), []string{"--dir", t.TempDir(), "--appendonly", "yes"}
+	first, ahead, behind := c.start("demo-1"), c.startProcess("demo-2", options...), c.start("demo-3")
+	first.lead(ahead, behind)
+	client, watch := first.Client(t), ahead.Client(t)
+	client.Must("OK", "SELECT", "5")
+	client.Must("OK", "SET", "shared", "v")
+	ahead.caughtUp(first)
+	behind.caughtUp(first)
+	watch.AwaitInfo("persistence", "aof_rewrite_in_progress", "0")
+	watch.Do("BGREWRITEAOF")
+	watch.AwaitInfo("persistence", "aof_rewrite_in_progress", "0")
+	behind.fence(2)
+	client.Must("OK", "SET", "lost", "v")
+	ahead.caughtUp(first)
+	ahead.fence(2)
+	ahead.promote(2, 1)
+	ahead.Client(t).Must("OK", "SET", "own", "v")
+	ahead.Kill()
+	behind.promote(3, 2)
+	ahead = c.startProcess("demo-2", options...)
+	ahead.follow(3, behind)
+	st := ahead.until("it has saved its tail", func(st *instance.Status) bool { return st.SavedTail != nil })
+	content, err := os.ReadFile(filepath.Join(options[1], st.SavedTail.File))
+	if tail := string(content); !strings.HasPrefix(tail, selects(5)) || !strings.Contains(tail, "lost") {
+		t.Fatalf("the tail is %q: %v", tail, err)
+	}
+}
