@@ -187,7 +187,7 @@ func (p *pass) fence(ctx context.Context, step decide.Step) {
 		if !p.mayLearnEpoch(name) {
 			continue
 		}
-		ended := p.sendFence(ctx, p.key, name, step.Epoch)
+		ended := p.sendFence(ctx, p.key, name, instance.FenceRequest{Epoch: step.Epoch, ClusterUID: decide.FenceUID(p.c)})
 		if slices.Contains(inTouch, name) {
 			awaited = append(awaited, ended)
 		}
@@ -207,14 +207,14 @@ func (p *pass) fence(ctx context.Context, step decide.Step) {
 
 // sendFence sends the epoch in the background, and closes the channel when the request has ended.
 // The request may outlive the pass, so it has no access to it.
-func (r *Reconciler) sendFence(ctx context.Context, cluster types.NamespacedName, name string, epoch uint64) <-chan struct{} {
+func (r *Reconciler) sendFence(ctx context.Context, cluster types.NamespacedName, name string, fence instance.FenceRequest) <-chan struct{} {
 	ended := make(chan struct{})
 	r.background.Go(func() {
 		defer close(ended)
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), fenceDeadline)
 		defer cancel()
 		_, _ = r.ask(ctx, cluster, name, func(ctx context.Context, i Instance) (*instance.Status, error) {
-			return i.Fence(ctx, instance.FenceRequest{Epoch: epoch})
+			return i.Fence(ctx, fence)
 		})
 	})
 	return ended
@@ -274,6 +274,7 @@ func (p *pass) promotion(epoch uint64) instance.PromoteRequest {
 		Epoch: epoch, Members: max(1, len(p.c.Status.Voters)),
 		LeaseMillis: decide.FirstLease(p.c).Milliseconds(),
 		BootID:      p.c.Status.PrimaryBootID,
+		ClusterUID:  decide.PromotionUID(p.c, p.obs, p.Now()),
 		Sync:        decide.FirstSyncTerms(p.c, p.obs),
 	}
 }

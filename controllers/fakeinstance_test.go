@@ -43,21 +43,22 @@ type fakeInstance struct {
 	name  string
 	ip    string
 
-	id, boot  string
-	seq       uint64
-	role      instance.Role
-	epoch     uint64
-	roleEpoch uint64
-	yielded   bool
-	history   instance.History
-	offset    int64
-	keys      int64
-	first     int64 // oldest byte in the window
-	capacity  int64
-	members   int
-	held      instance.SyncTerms // its replicas acknowledge at once, so they always hold as well
-	caughtUp  bool
-	lease     time.Duration
+	id, boot   string
+	clusterUID string
+	seq        uint64
+	role       instance.Role
+	epoch      uint64
+	roleEpoch  uint64
+	yielded    bool
+	history    instance.History
+	offset     int64
+	keys       int64
+	first      int64 // oldest byte in the window
+	capacity   int64
+	members    int
+	held       instance.SyncTerms // its replicas acknowledge at once, so they always hold as well
+	caughtUp   bool
+	lease      time.Duration
 	// heardAt is when the operator or a majority was last heard.
 	heardAt time.Time
 	follows string // address
@@ -112,6 +113,7 @@ func (w *fakeWorld) start(name string, kept *fakeInstance) *fakeInstance {
 	}
 	if kept != nil {
 		f.id, f.epoch, f.history, f.offset, f.keys, f.loading = kept.id, kept.epoch, kept.history, kept.offset, kept.keys, kept.loading
+		f.clusterUID = kept.clusterUID
 		if kept.ip != "" {
 			f.ip, kept.ip = kept.ip, ""
 		}
@@ -260,7 +262,7 @@ func (i *fakeInstance) status() *instance.Status {
 	i.seq++
 	offset, keys, rate := i.offset, i.keys, 0.0
 	st := &instance.Status{
-		Seq: i.seq, InstanceID: i.id, BootID: i.boot, Name: i.name, Version: "fake",
+		Seq: i.seq, InstanceID: i.id, BootID: i.boot, Name: i.name, Version: "fake", ClusterUID: i.clusterUID,
 		TLS: i.shows != nil, Role: i.role, Epoch: i.epoch, RoleEpoch: i.roleEpoch, Writes: i.verdict(),
 		History: i.history, Offset: &offset, Keys: &keys,
 		Window: instance.Window{FirstOffset: i.first, Bytes: max(0, i.offset+1-i.first), CapacityBytes: i.capacity, WriteBytesPerSecond: &rate},
@@ -468,12 +470,23 @@ func (i *fakeInstance) obey(epoch uint64) *instance.Error {
 	return nil
 }
 
+// obeyIn is obey for a request that may name the cluster.
+func (i *fakeInstance) obeyIn(epoch uint64, clusterUID string) *instance.Error {
+	if e := i.obey(epoch); e != nil {
+		return e
+	}
+	if clusterUID != "" {
+		i.clusterUID = clusterUID
+	}
+	return nil
+}
+
 func (c fakeConnection) Status(ctx context.Context) (*instance.Status, error) {
 	return c.call(ctx, "status", nil)
 }
 
 func (c fakeConnection) Fence(ctx context.Context, r instance.FenceRequest) (*instance.Status, error) {
-	return c.call(ctx, "fence", func(i *fakeInstance) *instance.Error { return i.obey(r.Epoch) })
+	return c.call(ctx, "fence", func(i *fakeInstance) *instance.Error { return i.obeyIn(r.Epoch, r.ClusterUID) })
 }
 
 func (c fakeConnection) Promote(ctx context.Context, r instance.PromoteRequest) (*instance.Status, error) {
@@ -481,7 +494,7 @@ func (c fakeConnection) Promote(ctx context.Context, r instance.PromoteRequest) 
 		if r.BootID != "" && r.BootID != i.boot {
 			return &instance.Error{Code: instance.CodeConflict, Message: "another process was chosen"}
 		}
-		if e := i.obey(r.Epoch); e != nil {
+		if e := i.obeyIn(r.Epoch, r.ClusterUID); e != nil {
 			return e
 		}
 		if i.roleEpoch == r.Epoch && i.role == instance.RolePrimary && !i.yielded {
@@ -512,7 +525,7 @@ func (c fakeConnection) Promote(ctx context.Context, r instance.PromoteRequest) 
 
 func (c fakeConnection) Follow(ctx context.Context, r instance.FollowRequest) (*instance.Status, error) {
 	return c.call(ctx, "follow", func(i *fakeInstance) *instance.Error {
-		if e := i.obey(r.Epoch); e != nil {
+		if e := i.obeyIn(r.Epoch, r.ClusterUID); e != nil {
 			return e
 		}
 		if i.roleEpoch == r.Epoch && i.role == instance.RolePrimary {

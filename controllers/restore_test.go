@@ -240,6 +240,41 @@ func TestClaimsOutliveTheirClusterUnlessTheSpecSaysOtherwise(t *testing.T) {
 	})
 }
 
+// TestAVolumeOfAnotherClusterIsNotWiped: it brings an epoch along, and passed for a member that had been away. This
+// cluster was made from a copy of that one, so only the first election tells their volumes apart.
+func TestAVolumeOfAnotherClusterIsNotWiped(t *testing.T) {
+	s := newScene(t)
+	s.restore("demo-1", fakeInstance{clusterUID: "other", epoch: 3, history: instance.History{ReplicationID: "G"}, offset: 400, keys: 4})
+	s.leftBehind("demo-2", fakeInstance{clusterUID: "other", epoch: 2, history: instance.History{ReplicationID: "F"}, offset: 100, keys: 1})
+	s.create("demo", v1alpha1.LockstepClusterSpec{})
+	s.everybodyHas(4)
+	s.restore("demo-4", fakeInstance{clusterUID: "other", epoch: 40, history: instance.History{ReplicationID: "X"}, offset: 5000, keys: 70})
+	c := s.get("demo")
+	more := c.DeepCopy()
+	more.Spec.Instances = 4
+	if err := s.client.Patch(t.Context(), more, client.MergeFrom(c)); err != nil {
+		t.Fatal(err)
+	}
+	keptBeside := func(what string, after int64) {
+		t.Helper()
+		c = s.eventuallyCluster(what, func(c *v1alpha1.LockstepCluster) bool {
+			stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
+			return c.Status.Epoch > after && meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionPrimaryAvailable) &&
+				stalled.Reason == v1alpha1.ReasonHoldsData &&
+				containsAll(stalled.Message, []string{"demo-4 does not follow", "holds 70 keys", "delete the volume claim", "begin a new cluster"})
+		})
+		i := s.world.byName("demo-4")
+		s.world.look(func() {
+			if i.keys != 70 || i.clusterUID != "other" {
+				t.Errorf("demo-4 holds %d keys of the cluster %q, want its 70 of the other one", i.keys, i.clusterUID)
+			}
+		})
+	}
+	keptBeside("the cluster serves, and Stalled names the volume", 40)
+	s.kill(c.Status.Primary)
+	keptBeside("the same after a failover", c.Status.Epoch)
+}
+
 // TestABackupThatArrivesLateIsNotWiped: the cluster has a primary already when the volume is bound.
 func TestABackupThatArrivesLateIsNotWiped(t *testing.T) {
 	s := newScene(t)

@@ -25,16 +25,16 @@ func (b managedBackend) SeenEpoch() uint64 { return b.s.managed.ledger.Seen() }
 
 // RecordEpoch implements admin.Backend. After its first line the role machine treats this
 // server as fenced; the rest is about the disk.
-func (b managedBackend) RecordEpoch(epoch uint64) error {
+func (b managedBackend) RecordEpoch(epoch uint64, clusterUID string) error {
 	ledger := b.s.managed.ledger
 	ledger.See(epoch)
 	// The function is posted before the epoch is on disk, because an election may need to know
 	// only that this server accepts nothing more from the old primary.
 	b.s.reactor.Post(b.s.noticeFencing)
-	if epoch <= ledger.Stored() {
+	if ledger.Has(epoch, clusterUID) {
 		return nil
 	}
-	err := ledger.Raise(epoch)
+	err := ledger.RaiseIn(epoch, clusterUID)
 	b.s.reactor.Post(b.s.statusChanged)
 	return err
 }

@@ -228,7 +228,7 @@ func (s *Server) currentStatus() *instance.Status {
 		st.LastAckAgeMillis = &age
 	}
 	if m.ledger != nil {
-		st.Epoch = m.ledger.Stored()
+		st.Epoch, st.ClusterUID = m.ledger.Stored(), m.ledger.ClusterUID()
 		if st.Role != instance.RoleUnassigned && m.ledger.Seen() > st.RoleEpoch {
 			st.Writes = instance.WritesFenced
 		}

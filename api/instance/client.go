@@ -87,6 +87,9 @@ func (c *Client) Status(ctx context.Context) (*Status, error) {
 
 // Fence sends a FenceRequest.
 func (c *Client) Fence(ctx context.Context, r FenceRequest) (*Status, error) {
+	if err := c.dropForLevelZero(ctx, &r.ClusterUID); err != nil {
+		return nil, err
+	}
 	return c.post(ctx, PathFence, r)
 }
 
@@ -96,6 +99,9 @@ func (c *Client) Promote(ctx context.Context, r PromoteRequest) (*Status, error)
 		if err := c.knowsOrigins(ctx); err != nil {
 			return nil, err
 		}
+	}
+	if err := c.dropForLevelZero(ctx, &r.ClusterUID); err != nil {
+		return nil, err
 	}
 	return c.post(ctx, PathPromote, r)
 }

@@ -94,6 +94,19 @@ func (c *Client) toLevelZero(ctx context.Context) (bool, error) {
 	return old, nil
 }
 
+// dropForLevelZero empties a field that a server of level 0 would refuse. Without that field a request
+// waits for no status.
+func (c *Client) dropForLevelZero(ctx context.Context, field *string) error {
+	if *field == "" {
+		return nil
+	}
+	old, err := c.toLevelZero(ctx)
+	if old {
+		*field = ""
+	}
+	return err
+}
+
 // inTurn sends LeaseRequests of level 0 one after the other: a renewal that overtook
 // new terms would bring the old ones back.
 func (c *Client) inTurn(ctx context.Context, request func() LeaseRequest) (*Status, error) {
@@ -107,7 +120,7 @@ func (c *Client) inTurn(ctx context.Context, request func() LeaseRequest) (*Stat
 }
 
 func (r FollowRequest) levelZero() FollowRequest {
-	r.BootID, r.StatusSeq = "", 0
+	r.BootID, r.StatusSeq, r.ClusterUID = "", 0, ""
 	return r
 }
 

@@ -49,13 +49,16 @@ const OrderLife = 3 * time.Second
 // and acknowledge nothing to it any more. The answer is the status after that.
 type FenceRequest struct {
 	Epoch uint64 `json:"epoch"`
+	// ClusterUID, when set, is stored with the epoch, and reported as Status.ClusterUID from then on.
+	ClusterUID string `json:"clusterUID,omitempty"`
 }
 
 // PromoteRequest: become the primary of the epoch. The server draws a new
 // replication ID and keeps the old one as its second ID. Repeating a promotion
 // of the same epoch is harmless and changes nothing.
 type PromoteRequest struct {
-	Epoch uint64 `json:"epoch"`
+	Epoch      uint64 `json:"epoch"`
+	ClusterUID string `json:"clusterUID,omitempty"` // as in FenceRequest
 	// Members is the number of instances of the cluster, this one included
 	// (1 or more). A majority of them keeps the lease alive.
 	Members int `json:"members"`
@@ -90,10 +93,11 @@ type SyncTerms struct {
 
 // FollowRequest: become a replica of Primary.
 type FollowRequest struct {
-	Epoch     uint64   `json:"epoch"`
-	BootID    string   `json:"bootID,omitempty"`    // of the process that is meant
-	StatusSeq uint64   `json:"statusSeq,omitempty"` // the status of it on which this was decided
-	Primary   Endpoint `json:"primary"`
+	Epoch      uint64   `json:"epoch"`
+	ClusterUID string   `json:"clusterUID,omitempty"` // as in FenceRequest
+	BootID     string   `json:"bootID,omitempty"`     // of the process that is meant
+	StatusSeq  uint64   `json:"statusSeq,omitempty"`  // the status of it on which this was decided
+	Primary    Endpoint `json:"primary"`
 	// Source, when set, is another replica from which to take a full
 	// resynchronization if one is needed; the stream then comes from Primary. A request that
 	// is repeated without it leaves that copy alone.

@@ -89,6 +89,9 @@ type Status struct {
 	Name       string `json:"name"`       // the instance's name in its cluster, e.g. "demo-2"
 	Cluster    string `json:"cluster"`    // NAMESPACE/NAME
 	Version    string `json:"version"`    // of the server
+	// ClusterUID says to which cluster the data directory belongs: the last one that a request has
+	// named. It is kept there, so a copy has it too. Empty: none is known.
+	ClusterUID string `json:"clusterUID,omitempty"`
 	// TLS: clients and replicas have to encrypt, or at least may.
 	TLS bool `json:"tls,omitempty"`
 

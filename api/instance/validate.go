@@ -15,6 +15,7 @@ const (
 	MaxHandoverMillis  = 500
 	MinWindowBytes     = 16 << 10
 	idLength           = 40
+	maxUIDLength       = 64 // Kubernetes makes them of 36
 	maxHostNameLength  = 253
 	maxRequestBytes    = 256 << 10 // all users of a cluster, or certificates
 	maxStatusLineBytes = 1 << 20   // a status with a thousand replicas is about 250 KiB
@@ -24,10 +25,25 @@ const (
 const MaxRequestBytes = maxRequestBytes
 
 // Validate returns which field is out of range; nil when none is.
-func (r FenceRequest) Validate() error { return validEpoch(r.Epoch) }
+func (r FenceRequest) Validate() error {
+	if err := validClusterUID(r.ClusterUID); err != nil {
+		return err
+	}
+	return validEpoch(r.Epoch)
+}
+
+func validClusterUID(uid string) error {
+	if len(uid) > maxUIDLength {
+		return fmt.Errorf("clusterUID: %d bytes, want at most %d", len(uid), maxUIDLength)
+	}
+	return nil
+}
 
 // Validate returns which field is out of range; nil when none is.
 func (r PromoteRequest) Validate() error {
+	if err := validClusterUID(r.ClusterUID); err != nil {
+		return err
+	}
 	if err := validEpoch(r.Epoch); err != nil {
 		return err
 	}
@@ -50,6 +66,9 @@ func (r PromoteRequest) Validate() error {
 
 // Validate returns which field is out of range; nil when none is.
 func (r FollowRequest) Validate() error {
+	if err := validClusterUID(r.ClusterUID); err != nil {
+		return err
+	}
 	if err := validOrder(r.Epoch, r.BootID, r.StatusSeq); err != nil {
 		return err
 	}

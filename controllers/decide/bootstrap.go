@@ -77,7 +77,8 @@ func (s situation) backupWouldBeLost() string {
 	for _, backup := range heard {
 		var newer []string
 		for _, m := range heard {
-			if st, old := m.View.Status, backup.View.Status; fromOutside(old) && st.Epoch > 0 && sharesHistory(st, old) && *st.Offset > *old.Offset {
+			if st, old := m.View.Status, backup.View.Status; (fromOutside(old) || hasContent(old) && differ(old.ClusterUID, st.ClusterUID)) && st.Epoch > 0 &&
+				sharesHistory(st, old) && *st.Offset > *old.Offset {
 				newer = append(newer, m.Name)
 			}
 		}
@@ -169,9 +170,10 @@ func contentInWords(s *instance.Status) string {
 //
 // Only the epochs can compare two unrelated histories. An instance that missed an
 // epoch was neither primary nor replica in it, so the cluster has moved on from its
-// data. That says nothing about data that no cluster has had yet, such as a backup.
+// data. That says nothing about data that no cluster has had yet, such as a backup, and the
+// epochs of two clusters say nothing about each other.
 func contains(a, z *instance.Status) bool {
-	return isEmpty(z) || sharesHistory(a, z) || a.Epoch > z.Epoch && !fromOutside(z)
+	return isEmpty(z) || sharesHistory(a, z) || a.Epoch > z.Epoch && !fromOutside(z) && !differ(a.ClusterUID, z.ClusterUID)
 }
 
 // fromOutside reports whether an instance holds data and has never had a part in any

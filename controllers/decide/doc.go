@@ -16,6 +16,7 @@
 //	lease.go        how long that lease can be
 //	bootstrap.go    the first primary, and the one after a loss of everything
 //	overtaken.go    a status that is older than the instances
+//	belonging.go    whether a volume is this cluster's
 //	transition.go   what each step of a change of primary stores, and what the change lost
 //	replication.go  which instances have to follow, and how many may take a full copy at once
 //	membership.go   which instances exist and vote

@@ -229,7 +229,7 @@ func (s situation) continueElection(f *v1alpha1.FailoverProgress) Step {
 func (s situation) toFence(due func(View) bool) []string {
 	var names []string
 	for _, m := range s.obs.Members {
-		if m.Pod.IP != "" && !fencedAt(m, s.epoch) && !s.keptOut(m) && due(m.View) {
+		if m.Pod.IP != "" && (!fencedAt(m, s.epoch) || s.awaitsUID(m)) && !s.keptOut(m) && due(m.View) {
 			names = append(names, m.Name)
 		}
 	}
@@ -269,6 +269,9 @@ func Revoked(c *v1alpha1.LockstepCluster, fence Step, obs Observation, now time.
 // decideElection chooses once the old primary cannot come back.
 func (s situation) decideElection(f *v1alpha1.FailoverProgress) Step {
 	if f.From == "" {
+		if i := slices.IndexFunc(s.obs.Members, func(m Member) bool { return s.awaitsUID(m) && !knownEmpty(m) }); i >= 0 {
+			return Step{Kind: StepWait, Why: WhyBootstrap, Message: s.obs.Members[i].Name + " has not stored yet that its volume is this cluster's"}
+		}
 		b := bootstrap(s.obs.Members, s.epoch, true, s.silence, s.now)
 		switch b.Outcome {
 		case BootstrapWaiting:

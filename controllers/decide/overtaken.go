@@ -36,11 +36,12 @@ func (s situation) overtake() Step {
 // missedPromotion reports whether there was a primary after the last one that the status knows: an instance has a
 // role from a later epoch, or a history that goes on from the stored one. A higher epoch alone proves nothing,
 // because the volume may be from another cluster. And while the cluster moves in, the origin begins histories, too.
+// So does a cluster that was made from a copy of this one.
 func (s situation) missedPromotion() bool {
 	old := s.old()
 	return old.Name != "" && slices.ContainsFunc(s.obs.Members, func(m Member) bool {
 		st := m.View.Status
-		if st == nil || st.Epoch <= old.Epoch {
+		if st == nil || st.Epoch <= old.Epoch || s.ofAnotherCluster(st) {
 			return false
 		}
 		return st.RoleEpoch > old.Epoch || !s.movesIn() && s.lineage.ID != "" && st.History.SecondReplicationID == s.lineage.ID

@@ -39,7 +39,7 @@ func (s situation) planFollowers(d *Decision) {
 	}
 	free := max(1, int(s.cluster.Spec.Replication.MaxConcurrentFullResyncs)) - s.fullCopiesUnderWay()
 	for _, m := range s.obs.Members {
-		if !s.followable(m) || !s.mayLearnEpoch(m) {
+		if !s.followable(m) || !s.mayLearnEpoch(m) || s.wouldWipe(m) {
 			continue
 		}
 		order := FollowOrder{Name: m.Name, Request: s.followRequest(m), Full: needsFullCopy(m.View.Status, s.primary.View.Status)}
@@ -97,8 +97,9 @@ func (s situation) followable(m Member) bool {
 // replace. A volume with a backup can arrive when there is a primary already: bound late, or
 // made for an instance that is added. Only a person knows whether that data is wanted.
 func (s situation) wouldWipe(m Member) bool {
-	return m.Name != s.status.Primary && s.acting() && m.View.Heard(s.now, s.silence) && fromOutside(m.View.Status) &&
-		needsFullCopy(m.View.Status, s.primary.View.Status)
+	st := m.View.Status
+	return m.Name != s.status.Primary && s.acting() && m.View.Heard(s.now, s.silence) &&
+		(fromOutside(st) || hasContent(st) && s.ofAnotherCluster(st)) && needsFullCopy(st, s.primary.View.Status)
 }
 
 // unwiped describes each instance that is not told to follow because of that.
@@ -106,7 +107,8 @@ func (s situation) unwiped() []string {
 	var all []string
 	for _, m := range s.obs.Members {
 		if s.wouldWipe(m) {
-			all = append(all, fmt.Sprintf("%s does not follow %s, since its volume holds %s that are not the cluster's: delete the volume claim and the pod of %s if you can do without them",
+			all = append(all, fmt.Sprintf("%s does not follow %s, since its volume holds %s that are not the cluster's: delete the volume claim and the pod of %s if you can do without them, "+
+				"or begin a new cluster with that volume and no other one to go on with them",
 				m.Name, s.status.Primary, contentInWords(m.View.Status), m.Name))
 		}
 	}
@@ -124,6 +126,7 @@ func (s situation) follows(m Member) bool {
 func (s situation) followRequest(m Member) instance.FollowRequest {
 	return instance.FollowRequest{
 		Epoch:       s.epoch,
+		ClusterUID:  s.ownUID(),
 		BootID:      m.View.Status.BootID,
 		StatusSeq:   m.View.Status.Seq,
 		Primary:     clientEndpoint(s.primary),

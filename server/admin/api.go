@@ -251,7 +251,7 @@ func accept[R interface{ Validate() error }](a *API, k kind[R]) http.HandlerFunc
 			answer(w, http.StatusBadRequest, &instance.Error{Code: instance.CodeInvalidRequest, Message: err.Error()})
 			return
 		}
-		if refusal := a.obey(k.epoch(request)); refusal != nil {
+		if refusal := a.obey(k.epoch(request), clusterUIDOf(request)); refusal != nil {
 			a.refuse(w, r, refusal)
 			return
 		}
@@ -273,13 +273,26 @@ func accept[R interface{ Validate() error }](a *API, k kind[R]) http.HandlerFunc
 	}
 }
 
+// clusterUIDOf is the cluster that a request names; empty when it names none.
+func clusterUIDOf(request any) string {
+	switch r := request.(type) {
+	case instance.FenceRequest:
+		return r.ClusterUID
+	case instance.PromoteRequest:
+		return r.ClusterUID
+	case instance.FollowRequest:
+		return r.ClusterUID
+	}
+	return ""
+}
+
 // obey records the epoch on this goroutine, because the disk may be slow, and the reactor may be
 // busy for longer than the sender can wait.
-func (a *API) obey(epoch uint64) *instance.Error {
+func (a *API) obey(epoch uint64, clusterUID string) *instance.Error {
 	if seen := a.backend.SeenEpoch(); epoch < seen {
 		return &instance.Error{Code: instance.CodeStaleEpoch, Message: fmt.Sprintf("epoch %d is over: this instance obeys epoch %d", epoch, seen)}
 	}
-	if err := a.backend.RecordEpoch(epoch); err != nil {
+	if err := a.backend.RecordEpoch(epoch, clusterUID); err != nil {
 		return &instance.Error{Code: instance.CodeStorage, Message: err.Error()}
 	}
 	return nil

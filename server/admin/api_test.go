@@ -67,7 +67,7 @@ func (f *fake) SeenEpoch() uint64 {
 	return f.seen
 }
 
-func (f *fake) RecordEpoch(epoch uint64) error {
+func (f *fake) RecordEpoch(epoch uint64, _ string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.diskFull {

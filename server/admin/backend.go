@@ -15,8 +15,8 @@ var ErrShutDown = errors.New("the server is shutting down")
 // goroutine.
 type Backend interface {
 	// Status returns the newest published status. The fields that depend on the time and can be
-	// known without the reactor (ReactorStallMillis, LastAckAgeMillis, Epoch) are up to date. It
-	// never blocks. The caller owns the result.
+	// known without the reactor (ReactorStallMillis, LastAckAgeMillis, Epoch, ClusterUID) are up to
+	// date. It never blocks. The caller owns the result.
 	Status() *instance.Status
 	// Published returns a channel that is closed when there is a newer status than the present
 	// one. That happens at once when watchers must learn of it, and otherwise a little more often than every
@@ -25,8 +25,8 @@ type Backend interface {
 	// SeenEpoch is the highest epoch heard of.
 	SeenEpoch() uint64
 	// RecordEpoch makes the instance obey an epoch and returns when that is
-	// durable. It does not wait for the reactor.
-	RecordEpoch(epoch uint64) error
+	// durable. It does not wait for the reactor. A clusterUID that is not empty is stored with the epoch.
+	RecordEpoch(epoch uint64, clusterUID string) error
 	// Apply passes a valid request of api/instance, by value, to the reactor, and returns the
 	// status after it. When ctx ends first, the error wraps that of ctx, and the reactor may
 	// still carry out the request. The error is ErrShutDown when the server has ended. Refusals

@@ -40,8 +40,8 @@ type record struct {
 // instance ID from newID (40 hex digits).
 //
 // A directory that is a copy of another instance's gets an ID of its own, as when several volumes are made from
-// one snapshot. Otherwise a primary would take its replicas for one and the same, or for itself. The data and
-// the epoch stay.
+// one snapshot. Otherwise a primary would take its replicas for one and the same, or for itself. The data,
+// the epoch and the cluster's UID stay.
 func OpenFile(dir, name string, newID func() string) (*File, State, error) {
 	f := &File{dir: dir, name: name}
 	path := filepath.Join(dir, FileName)
@@ -91,7 +91,7 @@ func validID(id string) bool {
 	return len(id) == 40 && strings.Trim(id, "0123456789abcdef") == ""
 }
 
-// recordSize is the length of the file, in bytes. The object takes 90 and the name, which has 52 letters
+// recordSize is the length of the file, in bytes. The object takes 150 and the name, which has 52 letters
 // at most in Kubernetes. Spaces fill the rest, so that a new epoch can be written over the old one.
 const recordSize = 256
 

@@ -1,6 +1,7 @@
 package role
 
 import (
+	"cmp"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -10,6 +11,9 @@ import (
 type State struct {
 	InstanceID string `json:"instanceID"` // 40 hex digits; drawn once, never changed
 	Epoch      uint64 `json:"epoch"`      // the highest that was ever obeyed; 0 before the first
+	// ClusterUID is the cluster to which the data belongs, as the operator has last named it; empty when
+	// none has, or when an earlier version has written the file since.
+	ClusterUID string `json:"clusterUID,omitempty"`
 }
 
 // Store keeps a State. Save returns only when a crash can no longer undo it; when
@@ -27,7 +31,8 @@ type Ledger struct {
 	instanceID string // fixed
 	seen       atomic.Uint64
 	stored     atomic.Uint64
-	failure    atomic.Pointer[error] // of the last attempt to save; nil when that went well
+	clusterUID atomic.Pointer[string] // the stored one
+	failure    atomic.Pointer[error]  // of the last attempt to save; nil when that went well
 
 	mu    sync.Mutex // held while saving, so that a lower epoch never overwrites a higher
 	store Store
@@ -38,11 +43,15 @@ func NewLedger(kept State, store Store) *Ledger {
 	l := &Ledger{instanceID: kept.InstanceID, store: store}
 	l.seen.Store(kept.Epoch)
 	l.stored.Store(kept.Epoch)
+	l.clusterUID.Store(&kept.ClusterUID)
 	return l
 }
 
 // InstanceID is this instance's identity.
 func (l *Ledger) InstanceID() string { return l.instanceID }
+
+// ClusterUID is the stored one; empty when there is none.
+func (l *Ledger) ClusterUID() string { return *l.clusterUID.Load() }
 
 // Seen is the highest epoch that this instance has heard of. From the moment at which See
 // or Raise is called, an instance whose role has a lower epoch is fenced.
@@ -71,21 +80,33 @@ func (l *Ledger) See(epoch uint64) {
 
 // Raise takes notice of an epoch at once and returns when it is durable. Epochs
 // at or below the stored one cost nothing.
-func (l *Ledger) Raise(epoch uint64) error {
+func (l *Ledger) Raise(epoch uint64) error { return l.RaiseIn(epoch, "") }
+
+// Has reports whether RaiseIn has nothing to store.
+func (l *Ledger) Has(epoch uint64, clusterUID string) bool {
+	stored := l.stored.Load()
+	return epoch < stored || epoch == stored && (clusterUID == "" || clusterUID == l.ClusterUID())
+}
+
+// RaiseIn is Raise, and stores with the epoch whose it is, unless clusterUID is empty. An epoch that is
+// over changes nothing, because it may come late from an earlier cluster.
+func (l *Ledger) RaiseIn(epoch uint64, clusterUID string) error {
 	l.See(epoch)
-	if epoch <= l.stored.Load() {
+	if l.Has(epoch, clusterUID) {
 		return nil
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if epoch <= l.stored.Load() {
+	if l.Has(epoch, clusterUID) {
 		return nil
 	}
-	if err := l.store.Save(State{InstanceID: l.instanceID, Epoch: epoch}); err != nil {
+	next := State{InstanceID: l.instanceID, Epoch: epoch, ClusterUID: cmp.Or(clusterUID, l.ClusterUID())}
+	if err := l.store.Save(next); err != nil {
 		l.failure.Store(&err)
 		return fmt.Errorf("store epoch %d: %w", epoch, err)
 	}
 	l.failure.Store(nil)
+	l.clusterUID.Store(&next.ClusterUID)
 	l.stored.Store(epoch)
 	return nil
 }

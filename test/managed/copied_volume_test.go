@@ -44,3 +44,33 @@ func TestVolumesFromOneSnapshotAreDifferentInstances(t *testing.T) {
 		}
 	}
 }
+
+// TestACopyOfAVolumeTellsWhoseItIs: by that the operator tells somebody's restore from a member that has been away.
+func TestACopyOfAVolumeTellsWhoseItIs(t *testing.T) {
+	c := newCluster(t, longLease)
+	original, copied := t.TempDir(), t.TempDir()
+	m := c.startDurable("demo-1", original)
+	belongs := func(when string, st *instance.Status, want string) {
+		t.Helper()
+		if st.ClusterUID != want {
+			t.Errorf("%s: the volume is of the cluster %q, want %q", when, st.ClusterUID, want)
+		}
+	}
+	m.fence(1)
+	belongs("named in an epoch that it had", m.must(m.api.Fence(m.ctx(), instance.FenceRequest{Epoch: 1, ClusterUID: "a"})), "a")
+	belongs("promoted", m.must(m.api.Promote(m.ctx(), instance.PromoteRequest{Epoch: 2, ClusterUID: "b", Members: 1, LeaseMillis: m.lease})), "b")
+	belongs("fenced without a name", m.fence(3), "b")
+	if _, err := m.api.Fence(m.ctx(), instance.FenceRequest{Epoch: 2, ClusterUID: "late"}); err == nil {
+		t.Error("an epoch that is over was accepted")
+	}
+	m.Kill()
+
+	if err := os.CopyFS(copied, os.DirFS(original)); err != nil {
+		t.Fatal(err)
+	}
+	m = c.startDurable("demo-2", copied)
+	belongs("copied", m.status(), "b")
+	belongs("told to follow", m.must(m.api.Follow(m.ctx(), instance.FollowRequest{
+		Epoch: 3, ClusterUID: "c", LeaseMillis: m.lease, Primary: instance.Endpoint{Host: "127.0.0.1", Port: 1},
+	})), "c")
+}

@@ -1,0 +1,56 @@
+package decide
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+// A copy of a whole volume brings an epoch along, so it looks like a member that has been away. To tell the two apart,
+// each volume carries the UID of its cluster. docs/decisions/volumes-know-their-cluster.md has the reasons.
+
+// differ reports whether two UIDs are known to be those of different clusters.
+func differ(a, z string) bool { return a != "" && z != "" && a != z }
+
+// ownUID is the UID on the volumes that hold the cluster's data; empty when none is known. It is not that of the
+// resource after a tool has restored that with its status.
+func (s situation) ownUID() string {
+	old, stored, uid := s.old(), lineageOf(s.status), ""
+	for _, m := range s.obs.Members {
+		switch st := m.View.Status; {
+		case st == nil || st.ClusterUID == "":
+		case st.BootID == old.BootID:
+			return st.ClusterUID
+		case st.Offset != nil && stored.standingOf(st.InstanceID, st.History, *st.Offset).Eligible():
+			uid = cmp.Or(uid, st.ClusterUID)
+		}
+	}
+	return uid
+}
+
+// ofAnotherCluster reports whether an instance has the volume of another cluster, or of an earlier one of this name.
+func (s situation) ofAnotherCluster(st *instance.Status) bool {
+	return differ(st.ClusterUID, s.ownUID())
+}
+
+// PromotionUID is the UID for the committed primary: the one that its data has, or else the resource's.
+func PromotionUID(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) string {
+	return cmp.Or(newSituation(c, obs, now).ownUID(), string(c.UID))
+}
+
+// FenceUID is the UID for a fence. The first election gives the resource's to every volume, because it has compared
+// the data on all of them. Later ones name none: they also fence volumes that nobody has decided about.
+func FenceUID(c *v1alpha1.LockstepCluster) string {
+	if f := c.Status.Failover; f.Electing() && f.From == "" {
+		return string(c.UID)
+	}
+	return ""
+}
+
+// awaitsUID reports whether the first election has yet to make an instance's volume its own. Another request than the
+// fence may have brought the epoch there.
+func (s situation) awaitsUID(m Member) bool {
+	return m.View.Status != nil && differ(m.View.Status.ClusterUID, FenceUID(s.cluster))
+}
