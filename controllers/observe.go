@@ -264,7 +264,7 @@ func claimState(c *v1alpha1.LockstepCluster, instance string, known knownClaim) 
 	case claim.Status.Phase == corev1.ClaimLost:
 		return decide.ClaimLost
 	case claim.Status.Phase == corev1.ClaimBound || claim.Spec.VolumeName != "":
-		hadPrimary := c.Status.ReplicationID != "" || c.Status.PreviousReplicationID != ""
+		hadPrimary := decide.HadPrimary(&c.Status)
 		if !hadPrimary && desired.MadeFor(c, claim) && !desired.BeginsWithCopy(c, instance) {
 			return decide.ClaimNew
 		}

@@ -17,17 +17,21 @@ func differ(a, z string) bool { return a != "" && z != "" && a != z }
 // ownUID is the UID on the volumes that hold the cluster's data; empty when none is known. It is not that of the
 // resource after a tool has restored that with its status.
 func (s situation) ownUID() string {
-	old, stored, uid := s.old(), lineageOf(s.status), ""
+	old, stored := s.old(), lineageOf(s.status)
+	var within, beyond string
 	for _, m := range s.obs.Members {
 		switch st := m.View.Status; {
 		case st == nil || st.ClusterUID == "":
 		case st.BootID == old.BootID:
 			return st.ClusterUID
-		case st.Offset != nil && stored.standingOf(st.InstanceID, st.History, *st.Offset).Eligible():
-			uid = cmp.Or(uid, st.ClusterUID)
+		case st.Offset == nil:
+		case stored.standingOf(st.InstanceID, st.History, *st.Offset).Eligible():
+			within = cmp.Or(within, st.ClusterUID)
+		case stored.standingOf(st.InstanceID, st.History, *st.Offset) == StandingDiverged:
+			beyond = cmp.Or(beyond, st.ClusterUID) // less sure: the cluster from which this one was copied has such data, too
 		}
 	}
-	return uid
+	return cmp.Or(within, beyond)
 }
 
 // ofAnotherCluster reports whether an instance has the volume of another cluster, or of an earlier one of this name.

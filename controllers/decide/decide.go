@@ -114,6 +114,9 @@ type situation struct {
 	lineage  Lineage
 	primary  Member // the committed one; zero when there is none
 	assigned bool   // a primary is committed
+	// superseded: the status is older than the instances, so its primary may have a successor that takes writes. It must get
+	// neither a lease nor replicas, whose acknowledgements would give it one.
+	superseded bool
 }
 
 func newSituation(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) situation {
@@ -127,6 +130,7 @@ func newSituation(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) s
 		lineage: lineageOf(&c.Status),
 	}
 	s.primary, s.assigned = obs.Member(c.Status.Primary)
+	s.superseded = s.statusIsOld()
 	if s.missedPromotion() {
 		// Whoever still has the stored history is behind. Without one, an election hears all, and takes the most complete.
 		s.lineage = Lineage{}
@@ -173,7 +177,7 @@ func Decide(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) Decisio
 // the present epoch, with its history stored.
 func (s situation) acting() bool {
 	v := s.primary.View
-	return s.assigned && v.Heard(s.now, s.silence) && s.isPrimaryOfEpoch(v.Status) &&
+	return s.assigned && !s.superseded && v.Heard(s.now, s.silence) && s.isPrimaryOfEpoch(v.Status) &&
 		s.status.ReplicationID == v.Status.History.ReplicationID
 }
 
@@ -188,7 +192,7 @@ func (s situation) isPrimaryOfEpoch(st *instance.Status) bool {
 // renewal needs a newer status from it, so a silent primary gets none.
 func (s situation) leaseAssignment() *LeaseAssignment {
 	st := s.primary.View.Status
-	if !s.assigned || st == nil || !s.isPrimaryOfEpoch(st) || st.Writes == instance.WritesFenced {
+	if !s.assigned || s.superseded || st == nil || !s.isPrimaryOfEpoch(st) || st.Writes == instance.WritesFenced {
 		return nil
 	}
 	a := &LeaseAssignment{Name: s.primary.Name, BootID: st.BootID, Epoch: s.epoch, Duration: s.lease}

@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -33,17 +34,37 @@ func (s situation) overtake() Step {
 	return s.elect(v1alpha1.FailoverEpochConflict, "", s.now)
 }
 
-// missedPromotion reports whether there was a primary after the last one that the status knows: an instance has a
-// role from a later epoch, or a history that goes on from the stored one. A higher epoch alone proves nothing,
-// because the volume may be from another cluster. And while the cluster moves in, the origin begins histories, too.
-// So does a cluster that was made from a copy of this one.
-func (s situation) missedPromotion() bool {
+// statusIsOld reports whether an instance proves that the cluster has gone on after the status: it has a role from a
+// later epoch than the old primary's, or an epoch that the status does not know. That epoch proves something only on
+// a volume that is known to be this cluster's.
+func (s situation) statusIsOld() bool {
 	old := s.old()
 	return old.Name != "" && slices.ContainsFunc(s.obs.Members, func(m Member) bool {
 		st := m.View.Status
-		if st == nil || st.Epoch <= old.Epoch || s.ofAnotherCluster(st) {
-			return false
-		}
-		return st.RoleEpoch > old.Epoch || !s.movesIn() && s.lineage.ID != "" && st.History.SecondReplicationID == s.lineage.ID
+		return st != nil && (st.RoleEpoch > old.Epoch ||
+			st.Epoch > s.epoch && st.ClusterUID != "" && st.ClusterUID == cmp.Or(s.ownUID(), string(s.cluster.UID)))
 	})
+}
+
+// missedPromotion reports whether there may have been a primary after the last one that the status knows. Besides
+// statusIsOld, a history that goes on from the stored one shows that. But while the cluster moves in, the origin begins
+// histories, too, and so does a cluster that was made from a copy of this one.
+func (s situation) missedPromotion() bool {
+	old, stored := s.old(), lineageOf(s.status)
+	forgotten := s.status.Failover.Electing() && stored.ID == "" && stored.Previous == "" // by forgetLineage
+	return old.Name != "" && (forgotten || s.statusIsOld() || slices.ContainsFunc(s.obs.Members, func(m Member) bool {
+		st := m.View.Status
+		return st != nil && st.Epoch > old.Epoch && !s.movesIn() && stored.ID != "" && st.History.SecondReplicationID == stored.ID && !s.ofAnotherCluster(st)
+	}))
+}
+
+// forgetLineage stores with an election that the history in the status is not the one to continue. The signs of that
+// do not last: the election overtakes the epochs, and an instance that restarts forgets its role.
+func forgetLineage(status *v1alpha1.LockstepClusterStatus) {
+	status.ReplicationID, status.PreviousReplicationID, status.PreviousValidThrough = "", "", nil
+}
+
+// HadPrimary reports whether a primary was ever committed, so that the cluster has data of its own.
+func HadPrimary(status *v1alpha1.LockstepClusterStatus) bool {
+	return status.ReplicationID != "" || status.PreviousReplicationID != "" || status.Failover.Electing() && status.Failover.From != ""
 }

@@ -88,6 +88,19 @@ func TestAStatusFromABackupDoesNotBringOldDataBack(t *testing.T) {
 		{"there were two promotions, so the histories cannot be compared", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			wentOn(o, 3, instance.History{ReplicationID: "O", SecondReplicationID: "N", SecondValidThrough: 5000})
 		}, "", WhyDiverged},
+		{"and all have restarted, so that only their epochs tell", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			wentOn(o, 3, instance.History{ReplicationID: "O", SecondReplicationID: "N", SecondValidThrough: 5000})
+			startsAgain(&o.Members[1])
+			startsAgain(&o.Members[2])
+			belongTo(*o, "a", "a", "a")
+		}, "", WhyDiverged},
+		{"and the backup was made during an election, which overtakes those epochs", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			electing(c)
+			wentOn(o, 3, instance.History{ReplicationID: "O", SecondReplicationID: "N", SecondValidThrough: 5000})
+			startsAgain(&o.Members[1])
+			startsAgain(&o.Members[2])
+			belongTo(*o, "a", "a", "a")
+		}, "", WhyDiverged},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			c, obs := wellCluster()
@@ -100,6 +113,20 @@ func TestAStatusFromABackupDoesNotBringOldDataBack(t *testing.T) {
 				t.Errorf("got %s %q %s (%s), want %q %s", step.Kind, chosen, step.Why, step.Message, tt.chosen, tt.why)
 			}
 		})
+	}
+}
+
+// TestAPrimaryThatHasASuccessorGetsNoLease: it was cut off, and has not heard of that. While the election waited,
+// the operator renewed its lease and gave it replicas, and two primaries took writes.
+func TestAPrimaryThatHasASuccessorGetsNoLease(t *testing.T) {
+	c, obs := wellCluster()
+	before := *obs.Members[0].View.Status
+	wentOn(&obs, 2, instance.History{ReplicationID: "N", SecondReplicationID: "H", SecondValidThrough: 800})
+	obs.Members[0].View.Status = &before
+	obs.Members = append(obs.Members, follower(4))
+	startsAgain(&obs.Members[3])
+	if d := Decide(c, obs, testNow); d.Step.Kind != StepWait || d.Lease != nil || len(d.Follow) > 0 {
+		t.Errorf("got %s %s, the lease %+v and the orders %+v, want to wait without any", d.Step.Kind, d.Step.Why, d.Lease, d.Follow)
 	}
 }
 

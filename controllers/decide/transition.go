@@ -20,6 +20,9 @@ func Elected(c *v1alpha1.LockstepCluster, step Step, obs Observation, now time.T
 	s := newSituation(c, obs, now)
 	next := c.DeepCopy()
 	st := &next.Status
+	if s.missedPromotion() {
+		forgetLineage(st)
+	}
 	if f := st.Failover; f.Electing() {
 		// The same election in a higher epoch, because an instance already obeys that
 		// epoch.
@@ -33,7 +36,7 @@ func Elected(c *v1alpha1.LockstepCluster, step Step, obs Observation, now time.T
 		From:              st.Primary,
 		FromInstanceID:    st.PrimaryInstanceID,
 		FromBootID:        st.PrimaryBootID,
-		FromReplicationID: st.ReplicationID,
+		FromReplicationID: c.Status.ReplicationID,
 		FromEpoch:         st.Epoch,
 		Target:            step.Target,
 		StartedAt:         metav1.NewMicroTime(step.Since),

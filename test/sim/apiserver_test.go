@@ -28,7 +28,7 @@ const (
 )
 
 func newAPIServer(w *world, instances int32) *apiServer {
-	c := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "demo", Generation: 1}}
+	c := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "demo", UID: "first", Generation: 1}}
 	c.Spec.Instances = instances
 	v1alpha1.SetDefaults(c)
 	return &apiServer{world: w, cluster: c}
@@ -67,6 +67,12 @@ func (a *apiServer) change(f func(*v1alpha1.LockstepCluster)) {
 	f(a.cluster)
 	a.cluster.Generation++
 	a.version++
+}
+
+// restore brings back an earlier status, under another UID, as a tool does. The lock is as in the backup, too.
+func (a *apiServer) restore(status *v1alpha1.LockstepClusterStatus) {
+	a.change(func(c *v1alpha1.LockstepCluster) { c.UID, c.Status = "restored", *status })
+	a.holder, a.renewed = "an operator of that time", a.world.now
 }
 
 // promise changes what an acknowledged write promises.

@@ -13,6 +13,7 @@
 //	sim_test.go        the faults, and the mistakes that have to be caught
 //	invariants_test.go what has to hold after each event
 //	quorum_test.go     the same in quorum mode, and its own mistakes
+//	backups_test.go    the same with a status that goes back to a backup
 //	stories_test.go    short stories of replication, without an operator
 //	world_test.go      time, events and messages
 //	network_test.go    connections between servers

@@ -57,6 +57,9 @@ func (w *world) committed(step decide.Step) {
 		w.clients.givenUp[step.Epoch] = true
 	}
 	if !c.Standing.Eligible() {
+		if w.restored {
+			w.keepsTheMost(s, step.Epoch)
+		}
 		// A first primary, or what is left after the history was lost on every
 		// disk: the line begins anew.
 		w.clients.line = append([]int(nil), s.writes...)

@@ -439,12 +439,13 @@ func (o *operator) take(step decide.Step, obs decide.Observation) {
 		w.say("%s elects epoch %d: %s", o.name, step.Epoch, step.Reason)
 		o.store(decide.Elected(o.cluster, step, obs, o.time()), nil)
 	case decide.StepFence:
+		r := instance.FenceRequest{Epoch: step.Epoch, ClusterUID: decide.FenceUID(o.cluster)}
 		for _, name := range step.Names {
 			s := w.server(name)
 			o.views[name].FenceTriedAt, o.fenceEpoch[name] = o.time(), step.Epoch
 			o.begin()
 			o.askFor(s, 500*time.Millisecond, func(s *server, answer func(*instance.Error)) {
-				s.fence(instance.FenceRequest{Epoch: step.Epoch}, answer)
+				s.fence(r, answer)
 			}, func(*instance.Error, bool) { o.end() })
 		}
 	case decide.StepAttest:
@@ -507,6 +508,7 @@ func (o *operator) promote(step decide.Step) {
 	r := instance.PromoteRequest{
 		Epoch: step.Epoch, Members: max(1, len(o.cluster.Status.Voters)), LeaseMillis: decide.FirstLease(o.cluster).Milliseconds(),
 		BootID: o.cluster.Status.PrimaryBootID, Sync: decide.FirstSyncTerms(o.cluster, o.observe()),
+		ClusterUID: decide.PromotionUID(o.cluster, o.observe(), o.time()),
 	}
 	if o.mayGrant() {
 		o.granted(v.HeardAt)

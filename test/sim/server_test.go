@@ -19,6 +19,7 @@ type server struct {
 	boot    string
 	disk    disk
 	hasPod  bool // false: scaled away; its volume is kept
+	ledger  *role.Ledger
 	machine *role.Machine
 	node    *link.Node
 	sockets map[*socket]struct{}
@@ -65,7 +66,8 @@ func (s *server) start() {
 	s.alive, s.frozen = true, 0
 	s.boots++
 	s.boot = hexID(fmt.Sprintf("%s boot %04d", s.name, s.boots))
-	s.machine = role.New(role.NewLedger(s.disk.state, &s.disk), s.boot)
+	s.ledger = role.NewLedger(s.disk.state, &s.disk)
+	s.machine = role.New(s.ledger, s.boot)
 	s.sockets, s.follows, s.hasAcked = map[*socket]struct{}{}, "", false
 	s.obeyed, s.draining, s.fences = s.disk.state.Epoch, false, nil
 	s.data = data{}
@@ -167,7 +169,7 @@ func (s *server) status() *instance.Status {
 	m, now := s.machine, s.clock()
 	keys, rate := int64(len(s.writes)), peakRate
 	st := &instance.Status{
-		Seq: m.StatusMade(now), InstanceID: s.id, BootID: s.boot, Name: s.name,
+		Seq: m.StatusMade(now), InstanceID: s.id, BootID: s.boot, Name: s.name, ClusterUID: s.ledger.ClusterUID(),
 		Role: m.Role(), Epoch: m.Epoch(), ObeyedEpoch: s.obeyed, RoleEpoch: m.RoleEpoch(), Writes: m.Verdict(now), Keys: &keys,
 	}
 	s.node.Describe(st, now)
@@ -205,12 +207,18 @@ func refusal(r role.Result) *instance.Error {
 
 func (s *server) fence(r instance.FenceRequest, answer func(*instance.Error)) {
 	result := s.machine.Fence(r.Epoch)
+	s.belong(r.Epoch, r.ClusterUID)
 	s.noticeFencing()
 	if !s.draining {
 		answer(refusal(result))
 		return
 	}
 	s.fences = append(s.fences, func() { answer(refusal(result)) })
+}
+
+// belong stores whose the volume is.
+func (s *server) belong(epoch uint64, clusterUID string) {
+	_ = s.ledger.RaiseIn(epoch, clusterUID) // this disk never fails
 }
 
 // noticeFencing has a replica take in what its old primary has sent, and then obey.
@@ -252,6 +260,7 @@ func (s *server) promote(r instance.PromoteRequest) *instance.Error {
 	}
 	result := s.machine.Promote(r.Epoch, r.Members, millis(r.LeaseMillis), s.clock())
 	if result.Outcome == role.Applied {
+		s.belong(r.Epoch, r.ClusterUID)
 		s.obeyed = r.Epoch
 		s.node.Promote()
 		s.setSync(r.Epoch, r.Sync)
@@ -270,6 +279,7 @@ func (s *server) follow(r instance.FollowRequest) *instance.Error {
 	if !result.Accepted() {
 		return refusal(result)
 	}
+	s.belong(r.Epoch, r.ClusterUID)
 	s.obeyed = max(s.obeyed, r.Epoch)
 	s.node.SetLease(millis(r.LeaseMillis))
 	if result.Outcome == role.Applied || s.follows != r.Primary.Address() {

@@ -46,6 +46,8 @@ type mutation struct {
 	leases bool
 	// Nor are these: a primary syncs each write, all servers lose their power once, all volumes go back once.
 	syncsWrites, losesPower, rollsBack bool
+	// Nor is this: the status is restored from a backup once.
+	restoresStatus bool
 }
 
 func (m mutation) decide(c *v1alpha1.LockstepCluster, obs decide.Observation, now time.Time) decide.Decision {
@@ -99,6 +101,10 @@ func run(seed uint64, m mutation) *world {
 	if m.losesPower {
 		w.after(w.upTo(20*time.Second), w.blackout)
 	}
+	if m.restoresStatus {
+		w.after(w.upTo(10*time.Second), w.backUpStatus)
+		w.regularly(3*time.Second, w.chooseData)
+	}
 	w.every(700*time.Millisecond, w.fault)
 	w.every(4*time.Second, w.scale)
 	if m.quorum {
@@ -144,7 +150,7 @@ const (
 
 // fault does something to the world.
 func (w *world) fault() {
-	if w.now >= peaceFrom || w.chance(w.calm) {
+	if w.now >= peaceFrom || w.now < w.quietUntil || w.chance(w.calm) {
 		return
 	}
 	s := w.servers[w.rng.IntN(len(w.servers))]

@@ -15,18 +15,20 @@ type world struct {
 	events eventQueue
 	nextID int
 
-	api       *apiServer
-	servers   []*server
-	operators []*operator
-	cut       map[[2]string]bool // pairs of processes that cannot talk
-	congested time.Duration      // until then many messages take long
-	calm      int                // percent of the moments for a random fault at which none comes
+	api        *apiServer
+	servers    []*server
+	operators  []*operator
+	cut        map[[2]string]bool // pairs of processes that cannot talk
+	congested  time.Duration      // until then many messages take long
+	quietUntil time.Duration      // no random fault comes before
+	calm       int                // percent of the moments for a random fault at which none comes
 
 	clients    clients
 	transcript []string
 	undecided  bool   // it ended with contradicting data, and a question to a human
 	broken     string // the first invariant that did not hold
 	mutation   mutation
+	restored   bool // the status has gone back to a backup
 }
 
 type event struct {
