@@ -305,7 +305,7 @@ func (o *observer) podFacts(ctx context.Context, c *v1alpha1.LockstepCluster, na
 		}
 	}
 	if p.State == decide.PodEnded {
-		p.End, p.Rejected = podEnd(pod), rejected(pod, o.now())
+		p.End, p.Rejected, p.Kept = podEnd(pod), rejected(pod, o.now()), kept(pod, o.now())
 	}
 	if p.Trouble == "" && p.State == decide.PodPending {
 		p.Trouble = unprepared(pod, o.now())

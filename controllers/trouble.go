@@ -80,6 +80,14 @@ func rejected(ended *corev1.Pod, now time.Time) bool {
 	return age >= 0 && age < rejectedWithin
 }
 
+// cleanUp is how long the owner of a finalizer may take. Most take theirs off within a second, which is no problem to report.
+const cleanUp = 30 * time.Second
+
+// kept reports whether finalizers keep a pod that has ended and was deleted. Its successor needs its name.
+func kept(ended *corev1.Pod, now time.Time) bool {
+	return ended.DeletionTimestamp != nil && len(ended.Finalizers) > 0 && now.Sub(ended.DeletionTimestamp.Time) >= cleanUp
+}
+
 // crashLoops reports whether a container ends again and again. The kubelet says so only
 // between two attempts. One that runs, or has just ended, will most likely end again.
 func crashLoops(s corev1.ContainerStatus) bool {

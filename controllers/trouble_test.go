@@ -156,6 +156,19 @@ func TestWhyAPodHasEnded(t *testing.T) {
 	}
 }
 
+func TestAFinalizerHasTimeToCleanUp(t *testing.T) {
+	for since, want := range map[time.Duration]bool{time.Second: false, time.Minute: true} {
+		deleted := metav1.NewTime(testNow.Add(-since))
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: &deleted, Finalizers: []string{"example.com/backup"}}}
+		pod.Status.Phase = corev1.PodSucceeded
+		o := observer{now: func() time.Time { return testNow }}
+		facts, err := o.podFacts(t.Context(), &v1alpha1.LockstepCluster{}, "demo-1", objects{pods: map[string]*corev1.Pod{"demo-1": pod}})
+		if err != nil || facts.Kept != want {
+			t.Errorf("deleted %v ago: kept %v (%v), want %v", since, facts.Kept, err, want)
+		}
+	}
+}
+
 // The operator replaces a cluster of one that it cannot reach only if the kubelet does not find it serving.
 func TestAPodIsReadyWhenTheKubeletSaysSo(t *testing.T) {
 	c, _ := wellCluster()

@@ -458,6 +458,9 @@ func (s situation) mostUrgentFirst(d Decision, problems []Problem) []Problem {
 	for _, m := range s.obs.Members {
 		switch failed := (Problem{v1alpha1.ReasonPodsCanNotStart, m.Name + ": " + m.Pod.Trouble}); {
 		case !s.hasToRun(m):
+		case m.Pod.Kept:
+			_, message := s.stateOf(m, d)
+			all = append(all, Problem{v1alpha1.ReasonPodsCanNotStart, m.Name + ": " + message})
 		case s.failing(m) && m.Pod.CrashLoops:
 			crashing = append(crashing, failed)
 		case s.failing(m):

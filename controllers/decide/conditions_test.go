@@ -75,6 +75,26 @@ func TestAPodThatAFinalizerKeepsIsExplained(t *testing.T) {
 	}
 }
 
+// TestAPodThatAFinalizerKeepsForLongStallsOnlyItself: no condition said that a person was needed, and a corrected
+// spec repaired no other pod.
+func TestAPodThatAFinalizerKeepsForLongStallsOnlyItself(t *testing.T) {
+	for _, long := range []bool{false, true} {
+		c, obs := wellCluster()
+		m := &obs.Members[2]
+		m.Pod.State, m.Pod.Deleting, m.Pod.Finalizers, m.Pod.Kept = PodEnded, true, []string{"example.com/backup"}, long
+		silent(m, time.Minute)
+		stalled := newSituation(c, obs, testNow).stalledCondition(Decide(c, obs, testNow), nil)
+		if named := strings.Contains(stalled.Message, "demo-3: its pod has ended") && strings.Contains(stalled.Message, "example.com/backup"); named != long {
+			t.Errorf("kept for long: %v; Stalled says %q", long, stalled.Message)
+		}
+		outdated(&obs)
+		crashLooping(&obs.Members[1])
+		if got := Decide(c, obs, testNow).DeletePod; (got != nil && got.Name == "demo-2") != long {
+			t.Errorf("kept for long: %v; the pod to delete is %+v", long, got)
+		}
+	}
+}
+
 func TestASwitchoverToAnInstanceThatCanNotTakeOverSaysForWhatItWaits(t *testing.T) {
 	for _, tt := range []struct {
 		name   string

@@ -104,6 +104,8 @@ type Pod struct {
 	Deleting     bool // asked to end; also when it is Missing and its process is still heard
 	// Finalizers keep the pod in the API after its end, until whoever has set them takes them off.
 	Finalizers []string
+	// Kept: it has ended, and they have kept it for longer than it takes to clean up after a pod.
+	Kept bool
 	// Ready: the kubelet finds that its server has a role and serves it.
 	Ready bool
 	// NotReadySince is since when the pod as a whole is not ready, on its node's clock; zero when it is ready, or

@@ -63,8 +63,8 @@ func (s situation) outdatedBeforeItRan(m Member) bool {
 	return s.hasToRun(m) && m.Pod.Outdated && !m.Pod.Deleting && m.Pod.State == PodPending && s.stuck(m)
 }
 
-// lingers reports whether a deleted pod stays for as long as its node is silent, which may be for ever.
-func lingers(m Member) bool { return m.Pod.Deleting && m.Pod.NodeLost }
+// lingers reports whether a deleted pod stays for as long as its node is silent, or a finalizer keeps it, which may be for ever.
+func lingers(m Member) bool { return m.Pod.Deleting && (m.Pod.NodeLost || m.Pod.Kept) }
 
 // specFailsFor reports whether the successor of an outdated pod may not start, because a pod that the spec asks for is
 // stuck. That another one runs proves little: it may have taken the last node with room. But if it is older than the
