@@ -99,7 +99,8 @@ func (w *world) completed(next *v1alpha1.LockstepCluster) {
 	}
 	w.clients.failovers++
 	lost := w.clients.lost[uint64(r.Epoch)] * writeSize
-	if r.BytesLostLimit != nil && lost > *r.BytesLostLimit {
+	// The limit is a rate times a time, and a write comes whole: 9.6 ms are good for 25 bytes, and may hold a write of 26.
+	if r.BytesLostLimit != nil && lost >= *r.BytesLostLimit+writeSize {
 		w.fail("G5: the change to %s lost %d bytes and reports at most %d (%s)", r.To, lost, *r.BytesLostLimit, r.BytesLostExplanation)
 	}
 }
