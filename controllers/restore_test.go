@@ -131,6 +131,24 @@ func TestAClusterThatIsCreatedAgainWithFewerInstancesHasTheNewestData(t *testing
 	})
 }
 
+// TestAClusterThatIsCreatedAgainGrowsOntoItsOldVolumes: one that still had the earlier cluster's UID would be taken for
+// somebody's restore, and wait for a person.
+func TestAClusterThatIsCreatedAgainGrowsOntoItsOldVolumes(t *testing.T) {
+	s := newScene(t)
+	s.leftBehind("demo-1", fakeInstance{clusterUID: "earlier", epoch: 3, history: instance.History{ReplicationID: "H"}, offset: 900, keys: 9})
+	s.leftBehind("demo-3", fakeInstance{clusterUID: "earlier", epoch: 1, history: instance.History{ReplicationID: "F"}, offset: 400, keys: 4})
+	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1})
+	c := s.eventuallyCluster("one instance", func(c *v1alpha1.LockstepCluster) bool { return c.Status.Instances == 1 && isReady(c) })
+	s.world.look(func() {
+		if uid := s.world.volumes["demo-3"].clusterUID; uid != string(c.UID) {
+			t.Errorf("the volume of demo-3 is of the cluster %q, want %q", uid, c.UID)
+		}
+	})
+	s.scale(3)
+	s.eventuallyCluster("three voters", func(c *v1alpha1.LockstepCluster) bool { return len(c.Status.Voters) == 3 })
+	s.everybodyHas(9)
+}
+
 // TestARecoveryIsNotUndoneByWhatItLeavesOut: people create the cluster again under its name, with what was there
 // before a FLUSHALL. The volumes of its other instances are still there, and know more of the same history.
 func TestARecoveryIsNotUndoneByWhatItLeavesOut(t *testing.T) {

@@ -65,6 +65,13 @@ func TestThePresentOperatorLooksAfterOldServers(t *testing.T) {
 	for _, m := range []*member{old, other} {
 		m.until("the stream of the new primary", func(st *instance.Status) bool { return st.Keys != nil && *st.Keys == 2 })
 	}
+
+	// The operator names the cluster in these three, and an old server refuses fields that it does not know.
+	old.must(old.api.Fence(old.ctx(), instance.FenceRequest{Epoch: 3, ClusterUID: "a"}))
+	old.must(old.api.Promote(old.ctx(), instance.PromoteRequest{Epoch: 3, ClusterUID: "a", Members: 3, LeaseMillis: longLease}))
+	other.must(other.api.Follow(other.ctx(), instance.FollowRequest{
+		Epoch: 3, ClusterUID: "a", Primary: instance.Endpoint{Host: "127.0.0.1", Port: old.Port}, LeaseMillis: longLease,
+	}))
 }
 
 // After an upgrade was taken back, an operator of level 0 finds servers of this version.
