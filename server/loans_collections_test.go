@@ -144,7 +144,9 @@ func TestAHighOutputLimitHoldsNearlyExactly(t *testing.T) {
 	admin.Must("OK", "SET", "k", large(1<<20, 1))
 	i.Client(t).Write([]byte(strings.Repeat("GET k\r\nSETRANGE k 0 x\r\nINCR rounds\r\n", 100)))
 	admin.AwaitInfo("stats", "client_output_buffer_limit_disconnections", "1")
-	if rounds, _ := strconv.Atoi(admin.Text("GET", "rounds")); rounds > 64+64/16 {
-		t.Errorf("the client has left %d MiB behind", rounds)
+	rounds, _ := strconv.Atoi(admin.Text("GET", "rounds"))
+	sent, _ := strconv.Atoi(admin.Info("stats")["total_net_output_bytes"]) // the socket takes some between two shares
+	if left := rounds - sent>>20; left > 64+64/16 {
+		t.Errorf("the client has left %d MiB behind", left)
 	}
 }
