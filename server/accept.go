@@ -6,6 +6,8 @@ import (
 	"syscall"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
@@ -148,7 +150,17 @@ func (s *Server) tuneAccepted(fd int) {
 	}
 }
 
-// tuneSocket turns off Nagle's algorithm and has the kernel probe silent peers.
+// mostUnsent is how many bytes the kernel keeps for a client that has no room for them yet, if maxmemory-clients
+// is set. By itself it keeps up to 4 MiB for each, which that limit does not see, and that of a container does. Replies
+// of 1 MiB take a twelfth more time with it.
+const mostUnsent = 128 << 10
+
+// limitUnsent sets that for a socket; 0 leaves it to the kernel. Bytes on their way do not count, so a long link is no slower.
+func limitUnsent(fd, bytes int) {
+	_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, bytes) // the socket works without it
+}
+
+// tuneSocket turns off Nagle's algorithm, has the kernel probe silent peers, and bounds what waits in it.
 // A socket that refuses an option still works, so errors are not fatal.
 func (s *Server) tuneSocket(fd int) {
 	idle := s.config.TCPKeepalive
@@ -157,6 +169,11 @@ func (s *Server) tuneSocket(fd int) {
 		_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_KEEPIDLE, idle)
 		_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_KEEPINTVL, max(1, idle/3))
 		_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_KEEPCNT, 3)
+	}
+	if s.config.ClientMemoryLimit() > 0 {
+		limitUnsent(fd, mostUnsent)
+	} else {
+		limitUnsent(fd, 0)
 	}
 	// The last one, since tuneAccepted takes it as a sign that the others are set.
 	_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_NODELAY, 1)

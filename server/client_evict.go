@@ -29,6 +29,7 @@ func (s *Server) applyClientLimit() {
 		return
 	}
 	s.clientSizes = clientSizes{limit: limit}
+	s.tuneListeners() // see mostUnsent
 	for _, c := range s.conns {
 		c.measured = 0
 		s.measure(c)

@@ -2,6 +2,7 @@ package server_test
 
 import (
 	"fmt"
+	"net"
 	"slices"
 	"strconv"
 	"strings"
@@ -358,6 +359,30 @@ func TestWhatAClientLeavesWithTheServerCountsTowardsItsSize(t *testing.T) {
 			}
 			admin.Must("OK", "CONFIG", "SET", "maxmemory-clients", "200kb")
 			admin.AwaitInfo("stats", "evicted_clients", "1")
+		})
+	}
+}
+
+// TestRepliesThatNobodyReadsDoNotHideInTheKernel: there maxmemory-clients would not see them, and a
+// container's limit would.
+func TestRepliesThatNobodyReadsDoNotHideInTheKernel(t *testing.T) {
+	for name, args := range map[string][]string{"from the start": {"--maxmemory-clients", "1gb"}, "after CONFIG SET": nil} {
+		t.Run(name, func(t *testing.T) {
+			i := servertest.Start(t, args...)
+			admin := i.Client(t)
+			admin.Must("OK", "CONFIG", "SET", "maxmemory-clients", "1gb")
+			admin.Must("OK", "SET", "k", strings.Repeat("v", 8<<20))
+			slow := i.Client(t)
+			if err := slow.Conn().(*net.TCPConn).SetReadBuffer(64 << 10); err != nil {
+				t.Fatal(err)
+			}
+			slow.Send("GET", "k")
+			if _, err := slow.Conn().Read(make([]byte, 1)); err != nil {
+				t.Fatal(err)
+			}
+			if sent, _ := strconv.Atoi(admin.Info("stats")["total_net_output_bytes"]); sent > 512<<10 {
+				t.Errorf("the kernel has taken %d bytes", sent)
+			}
 		})
 	}
 }

@@ -45,6 +45,7 @@ func (s *Server) feedSpoke(c *conn) {
 func (r *replicaConn) Detach() {
 	r.hold = r.s.closeEarly(r.c.fd)
 	r.s.detachForReplication(r.c)
+	limitUnsent(r.c.fd, 0) // what the kernel has reaches the replica even if this process is killed
 	if r.s.config.ReplDisableTCPNodelay {
 		_ = syscall.SetsockoptInt(r.c.fd, syscall.IPPROTO_TCP, syscall.TCP_NODELAY, 0) // a slower link, not a broken one
 	}
