@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/log/aof"
+	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
 // A replica that was disconnected for longer than the memory reaches back gets what it has missed
@@ -27,6 +28,7 @@ func (d aofDisk) First() int64 {
 func (d aofDisk) ReadBack(next int64, more func()) link.PieceReader {
 	s := d.s
 	past := s.aof.log.Reader(next)
+	past.Rest = func() { reactor.Nap(time.Microsecond) } // clients go first, also in the middle of a large frame
 	return s.readPieces(more, func(r *pieceReader) error {
 		defer past.Close()
 		for {

@@ -14,16 +14,16 @@ import (
 const (
 	// pieceSize is how much of a file goes to the reactor at once, and piecesAhead how many pieces there
 	// are. They are used again and again: a gigabyte of garbage would keep the collector busy.
-	pieceSize   = 128 << 10
+	pieceSize   = 64 << 10
 	piecesAhead = 8
 
 	// The reader pauses after each piece. When the reactor takes a piece more than pieceLate after it
 	// was read, it is as late for clients, and the pause grows by pieceRestStep, up to pieceRest. After
-	// a piece that was in time the pause loses the share pieceRecovers. So on the busiest machine a
-	// replica gains some 50 MB/s on what clients write.
+	// a piece that was in time the pause loses the share pieceRecovers, down to pieceRestStep. So a replica
+	// gains some 50 MB/s on what clients write on the busiest machine, and 300 on an idle one.
 	pieceLate     = 100 * time.Microsecond
-	pieceRestStep = 200 * time.Microsecond
-	pieceRest     = 2 * time.Millisecond
+	pieceRestStep = 100 * time.Microsecond
+	pieceRest     = time.Millisecond
 	pieceRecovers = 0.05
 )
 
@@ -116,8 +116,8 @@ func (r *pieceReader) flush() {
 		r.owed.Add(max(0, r.s.repl.Offset()-r.offset))
 		r.offset, r.pieces = r.s.repl.Offset(), append(r.pieces, p)
 	})
-	if rest := r.nextRest(); rest >= pieceRestStep/2 {
-		time.Sleep(rest)
+	if rest := r.nextRest(); rest > 0 {
+		reactor.Nap(rest)
 	}
 }
 
@@ -134,7 +134,7 @@ func (r *pieceReader) nextRest() time.Duration {
 	} else {
 		r.rest -= time.Duration(pieceRecovers * float64(r.rest))
 	}
-	return r.rest
+	return max(r.rest, pieceRestStep)
 }
 
 // wake passes on what was read, and has the feed look again, because the memory may have what comes next.

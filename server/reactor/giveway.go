@@ -3,6 +3,7 @@ package reactor
 import (
 	"runtime"
 	"syscall"
+	"time"
 )
 
 // backgroundNice has the kernel give a thread a tenth of the time of another one that wants to run.
@@ -15,4 +16,11 @@ const backgroundNice = 10
 func GiveWay() {
 	runtime.LockOSThread() // for good: the thread could not go back, so it ends with the goroutine
 	_ = syscall.Setpriority(syscall.PRIO_PROCESS, 0, backgroundNice)
+}
+
+// Nap is time.Sleep for a goroutine that gives way, and for less than a millisecond, to which the runtime of an
+// idle process would round up. The kernel adds some 50 µs, and a signal may end the nap early.
+func Nap(d time.Duration) {
+	t := syscall.NsecToTimespec(int64(d))
+	_ = syscall.Nanosleep(&t, nil)
 }

@@ -65,6 +65,9 @@ func (l *Log) closed() bool {
 // Reader reads the stream back from the files. It is for one goroutine, and blocks as long as the
 // disk does.
 type Reader struct {
+	// Rest is called before each read from a file, which takes readStep bytes at most; may be nil.
+	Rest func()
+
 	log    *Log
 	next   int64 // number of the byte that comes next
 	from   int64 // of the present file
@@ -179,9 +182,25 @@ func (p *Reader) open(all window) error {
 		return fmt.Errorf("read the log back: %w", err)
 	}
 	p.in, p.from = f, file.from
-	p.replay = &replay{path: path, files: p.log.o.FS, in: bufio.NewReaderSize(f, 1<<20), lends: true}
+	p.replay = &replay{path: path, files: p.log.o.FS, in: bufio.NewReaderSize(inSteps{f, p.Rest}, 2*maxFrame), lends: true}
 	p.replay.end.Offset = -1
 	return nil
+}
+
+// readStep is what the kernel copies in some 30 µs. A whole frame would take its processor for ten times as long.
+const readStep = 128 << 10
+
+// inSteps reads readStep bytes at a time.
+type inSteps struct {
+	file io.Reader
+	rest func()
+}
+
+func (s inSteps) Read(p []byte) (int, error) {
+	if s.rest != nil {
+		s.rest()
+	}
+	return s.file.Read(p[:min(len(p), readStep)])
 }
 
 // read gives the present file's bytes up to number end to into.
