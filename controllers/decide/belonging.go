@@ -34,6 +34,25 @@ func (s situation) ownUID() string {
 	return cmp.Or(within, beyond)
 }
 
+// provenUID is the cluster's UID by a witness that no copy from another cluster can be: the process of the last primary,
+// or a voter that has the resource's UID. It is empty when there is none. Without that process, ownUID goes by
+// histories, and the snapshot from which the cluster was made has the right one.
+func (s situation) provenUID() string {
+	old := s.old()
+	m, _ := s.obs.Member(old.Name)
+	for _, st := range []*instance.Status{m.View.Status, m.View.LastBoot} {
+		if st != nil && st.BootID == old.BootID {
+			return st.ClusterUID
+		}
+	}
+	for _, m := range s.obs.Members {
+		if st := m.View.Status; m.Voter && st != nil && st.ClusterUID == string(s.cluster.UID) {
+			return st.ClusterUID
+		}
+	}
+	return ""
+}
+
 // ofAnotherCluster reports whether an instance has the volume of another cluster, or of an earlier one of this name.
 func (s situation) ofAnotherCluster(st *instance.Status) bool {
 	return differ(st.ClusterUID, s.ownUID())

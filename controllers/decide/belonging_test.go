@@ -110,3 +110,77 @@ func TestAVolumeOfACloneProvesNoLaterPrimary(t *testing.T) {
 		t.Errorf("got %+v with %+v, want demo-2", step, step.Choice)
 	}
 }
+
+// killed ends the primary's process for all to see.
+func killed(o *Observation) {
+	lost(o)
+	m := &o.Members[0]
+	m.View.Severed, m.View.Container, m.Pod.EndedContainers = true, "c1", []string{"c1"}
+}
+
+// neverHeardPrimary is what an operator knows that has started after the primary's end.
+func neverHeardPrimary(c *v1alpha1.LockstepCluster, o *Observation) {
+	electing(c)
+	c.Status.Failover.FromEnded = string(EndedKernel)
+	o.Members[0].View = View{}
+}
+
+// chosen is whom an election commits; empty when it waits.
+func chosen(step Step) string {
+	if step.Choice == nil {
+		return ""
+	}
+	return step.Choice.Name
+}
+
+// TestTheSnapshotThatAClusterBeganWithDoesNotTakeItOver: it holds the history that the first primary took over. It was
+// promoted, and the cluster's own volumes counted as another cluster's from then on.
+func TestTheSnapshotThatAClusterBeganWithDoesNotTakeItOver(t *testing.T) {
+	type cluster = v1alpha1.LockstepCluster
+	for _, tt := range []struct {
+		name   string
+		uid    string // of demo-2, which holds that history; demo-3 is loading
+		change func(*cluster, *Observation)
+		chosen string
+	}{
+		{"a replica of its own takes over", "b", func(*cluster, *Observation) {}, "demo-2"},
+		{"also one without a UID", "", func(*cluster, *Observation) {}, "demo-2"},
+		{"also beside another cluster's volume", "b", func(c *cluster, o *Observation) {
+			neverHeardPrimary(c, o)
+			o.Members[2].View.Status.ClusterUID = "a"
+		}, "demo-2"},
+		{"also when a tool has restored the resource", "b", func(c *cluster, o *Observation) {
+			neverHeardPrimary(c, o)
+			c.UID = "restored"
+		}, "demo-2"},
+		{"the snapshot does not, by the primary's UID", "a", func(c *cluster, _ *Observation) { c.UID = "restored" }, ""},
+		{"nor when the primary has started again, and loads", "a", func(c *cluster, o *Observation) {
+			c.UID = "restored"
+			v := &o.Members[0].View
+			v.LastBoot, v.HeardAt = ptr(*v.Status), testNow
+			startsAgain(&o.Members[0])
+			v.Status.Offset = nil
+		}, ""},
+		{"nor by another voter's UID", "a", neverHeardPrimary, ""},
+		{"unless no other data is left", "a", func(_ *cluster, o *Observation) {
+			o.Members[0].Claim = ClaimMissing
+			st := o.Members[2].View.Status
+			st.History.ReplicationID, st.Offset, st.Keys = "E", ptr(int64(0)), ptr(int64(0))
+		}, "demo-2"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			c, obs := wellCluster()
+			c.UID = "b"
+			belongTo(obs, "b", tt.uid, "b")
+			killed(&obs)
+			startsAgain(&obs.Members[1])
+			st := obs.Members[1].View.Status
+			st.History.ReplicationID, st.Offset = "G", ptr(int64(500))
+			obs.Members[2].View.Status.Offset = nil
+			tt.change(c, &obs)
+			if step := carryOut(t, c, obs); chosen(step) != tt.chosen || tt.chosen == "" && step.Why != WhyNoCandidate {
+				t.Errorf("got %s %q (%s: %s), want %q", step.Kind, chosen(step), step.Why, step.Message, tt.chosen)
+			}
+		})
+	}
+}

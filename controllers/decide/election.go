@@ -48,7 +48,7 @@ const (
 	StandingNoOffset  Standing = "NoOffset"  // loading, or in the middle of a full resynchronization
 	StandingApart     Standing = "Apart"     // it could not apply what the lost primary had sent
 	StandingDiverged  Standing = "Diverged"  // it holds bytes that the lost primary did not take over
-	StandingUnrelated Standing = "Unrelated" // its data is of another history
+	StandingUnrelated Standing = "Unrelated" // its data is of another history, or of another cluster
 	StandingNotChosen Standing = "NotChosen" // a user has named another one
 	StandingStopping  Standing = "Stopping"  // it has been told to end, and accepts no new role
 	StandingNotJoined Standing = "NotJoined" // it has not followed the lost primary yet: its volume may be from long ago
@@ -91,6 +91,7 @@ func (l Lineage) standingOf(instanceID string, h instance.History, offset int64)
 type Ballot struct {
 	Epoch   uint64
 	Lineage Lineage
+	UID     string // on the cluster's own volumes; empty when that is not proven
 	From    string // name of the old primary; empty at a bootstrap
 	Target  string // the instance that a planned move prefers; empty without preference
 	// OnlyTarget: only the target may be chosen, because any other choice would
@@ -133,6 +134,9 @@ func (b Ballot) assess(m Member, now time.Time, fenced bool) Candidate {
 		c.Standing = b.Lineage.standingOf(s.InstanceID, s.History, c.Offset)
 	}
 	switch {
+	case c.Standing == StandingBefore && differ(s.ClusterUID, b.UID):
+		// The snapshot from which the cluster was made. As the primary it would make all other volumes another cluster's.
+		c.Standing = StandingUnrelated
 	case !c.Standing.Eligible() || m.Name == b.Target:
 	case b.OnlyTarget:
 		c.Standing = StandingNotChosen

@@ -73,7 +73,7 @@ func (s situation) beginBootstrap() Step {
 
 func (s situation) ballot(epoch uint64, from, target string) Ballot {
 	return Ballot{
-		Epoch: epoch, Lineage: s.lineage, From: from, Target: target, Silence: s.silence,
+		Epoch: epoch, Lineage: s.lineage, UID: s.provenUID(), From: from, Target: target, Silence: s.silence,
 		OnlyTarget: target != "" && !s.automatic(),
 	}
 }
