@@ -148,6 +148,7 @@ func (s situation) successor(b Ballot, members []Member) (best Candidate, all []
 	if ok {
 		return best, all, nil
 	}
+	members = slices.DeleteFunc(slices.Clone(members), s.originWouldWipe)
 	instead := s.bootstrapInstead(all, members, b.Epoch)
 	if instead.Name == "" {
 		instead.Name = s.substitute(members, b.Epoch)
@@ -363,14 +364,14 @@ func (s situation) bootstrapInstead(all []Candidate, members []Member, epoch uin
 		}
 	}
 	b := bootstrap(members, epoch, true, s.silence, s.now)
-	if b.Outcome == BootstrapWaiting || len(diverged) == 0 {
-		return b
-	}
 	var closest []Member
 	for _, m := range members {
 		if diverged[m.Name] {
 			closest = append(closest, m)
 		}
+	}
+	if b.Outcome == BootstrapWaiting || len(closest) == 0 {
+		return b
 	}
 	return mostComplete(closest)
 }
@@ -448,6 +449,8 @@ func (s situation) noCandidate(all []Candidate) string {
 		switch {
 		case c.Standing == StandingUnfenced && s.keptOutForItsData(m):
 			words = append(words, fmt.Sprintf("%s: holds %s that are not the cluster's, and takes part only if no other instance has other data", c.Name, contentInWords(m.View.Status)))
+		case c.Standing == StandingUnrelated && s.originWouldWipe(m):
+			words = append(words, fmt.Sprintf("%s: holds %s of another cluster, which moving in would overwrite; delete its volume claim and its pod if you can do without them", c.Name, contentInWords(m.View.Status)))
 		case c.Name != s.old().Name || c.Standing != StandingUnheard:
 			words = append(words, fmt.Sprintf("%s: %s", c.Name, standingInWords[c.Standing]))
 		}

@@ -57,6 +57,13 @@ func (s situation) holdsData(name string) Step {
 		name, contentInWords(m.View.Status), originAddress(s.originSpec()))}
 }
 
+// originWouldWipe reports whether an instance holds data of another cluster, which it would replace with the origin's
+// if it became the primary.
+func (s situation) originWouldWipe(m Member) bool {
+	st := m.View.Status
+	return s.movesIn() && s.originSpec() != nil && st != nil && hasContent(st) && differ(st.ClusterUID, s.provenUID())
+}
+
 // originLeft reports whether the committed primary has given its role up because it has
 // everything from the origin.
 func (s situation) originLeft() bool {

@@ -143,3 +143,44 @@ func TestARefusalDoesNotPromiseThatTheOldServerTakesWrites(t *testing.T) {
 		t.Errorf("the answer is %+v", answer)
 	}
 }
+
+// TestMovingInOverwritesNoVolumeOfAnotherCluster: it had the most data, so it was promoted, and took a full copy of the origin.
+func TestMovingInOverwritesNoVolumeOfAnotherCluster(t *testing.T) {
+	type cluster = v1alpha1.LockstepCluster
+	for _, tt := range []struct {
+		name   string
+		uid    string // of demo-2, which holds other data; demo-3 is empty
+		change func(*cluster, *Observation)
+		chosen string
+	}{
+		{"a volume of its own takes over", "b", func(*cluster, *Observation) {}, "demo-2"},
+		{"also when a tool has restored the resource", "b", func(c *cluster, o *Observation) {
+			neverHeardPrimary(c, o)
+			c.UID, o.Members[2].View.Status.Loading = "restored", &instance.Progress{}
+		}, "demo-2"},
+		{"another cluster's does not", "a", func(*cluster, *Observation) {}, "demo-3"},
+		{"nor under a new operator", "a", neverHeardPrimary, "demo-3"},
+		{"nor when the primary's volume is gone", "a", func(_ *cluster, o *Observation) { o.Members[0].Claim = ClaimMissing }, "demo-3"},
+		{"nor when it has gone on from the same data", "a", func(_ *cluster, o *Observation) {
+			o.Members[0].Claim, o.Members[1].View.Status.History.ReplicationID = ClaimMissing, "G"
+		}, "demo-3"},
+		{"nor when no other one is ready", "a", func(_ *cluster, o *Observation) { o.Members[2].View.Status.Loading = &instance.Progress{} }, ""},
+		{"unless the cluster is to go on without the origin", "a", func(c *cluster, o *Observation) {
+			c.Spec.Bootstrap, o.Members[0].Claim = nil, ClaimMissing
+		}, "demo-2"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			c, obs := movingCluster()
+			c.UID = "b"
+			belongTo(obs, "b", tt.uid, "b")
+			killed(&obs)
+			obs.Members[1].View.Status.History.ReplicationID = "X"
+			st := obs.Members[2].View.Status
+			st.History.ReplicationID, st.Offset, st.Keys = "E", ptr(int64(0)), ptr(int64(0))
+			tt.change(c, &obs)
+			if step := carryOut(t, c, obs); chosen(step) != tt.chosen || tt.chosen == "" && !strings.Contains(step.Message, "would overwrite") {
+				t.Errorf("got %s %q (%s: %s), want %q", step.Kind, chosen(step), step.Why, step.Message, tt.chosen)
+			}
+		})
+	}
+}
