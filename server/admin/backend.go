@@ -25,7 +25,8 @@ type Backend interface {
 	// SeenEpoch is the highest epoch heard of.
 	SeenEpoch() uint64
 	// RecordEpoch makes the instance obey an epoch and returns when that is
-	// durable. It does not wait for the reactor. A clusterUID that is not empty is stored with the epoch.
+	// durable. It does not wait for the reactor. A clusterUID that is not empty is stored with the epoch,
+	// as far as role.Ledger.RaiseIn promises that.
 	RecordEpoch(epoch uint64, clusterUID string) error
 	// Apply passes a valid request of api/instance, by value, to the reactor, and returns the
 	// status after it. When ctx ends first, the error wraps that of ctx, and the reactor may

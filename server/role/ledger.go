@@ -90,6 +90,9 @@ func (l *Ledger) Has(epoch uint64, clusterUID string) bool {
 
 // RaiseIn is Raise, and stores with the epoch whose it is, unless clusterUID is empty. An epoch that is
 // over changes nothing, because it may come late from an earlier cluster.
+//
+// If nothing but a first UID is to be stored and the disk fails, the volume stays without one. A candidate would
+// otherwise refuse its promotion for ever, because the operator passes over only those that cannot store the epoch.
 func (l *Ledger) RaiseIn(epoch uint64, clusterUID string) error {
 	l.See(epoch)
 	if l.Has(epoch, clusterUID) {
@@ -102,6 +105,9 @@ func (l *Ledger) RaiseIn(epoch uint64, clusterUID string) error {
 	}
 	next := State{InstanceID: l.instanceID, Epoch: epoch, ClusterUID: cmp.Or(clusterUID, l.ClusterUID())}
 	if err := l.store.Save(next); err != nil {
+		if epoch == l.Stored() && l.ClusterUID() == "" {
+			return nil // and no failure is kept, since no request may come that would clear it
+		}
 		l.failure.Store(&err)
 		return fmt.Errorf("store epoch %d: %w", epoch, err)
 	}

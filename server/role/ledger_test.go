@@ -56,3 +56,30 @@ func TestAnEpochThatWasOnlySeenIsStoredByTheNextRaise(t *testing.T) {
 		t.Errorf("%d saves, %v", d.saves, err)
 	}
 }
+
+// TestAFirstUIDThatCannotBeStoredRefusesNoRole: a candidate whose disk failed after the fence refused its promotion
+// for ever, and was not passed over, since it had stored the epoch.
+func TestAFirstUIDThatCannotBeStoredRefusesNoRole(t *testing.T) {
+	for _, tt := range []struct {
+		name    string
+		kept    State
+		refused bool
+	}{
+		{"only a first UID is to be stored", State{Epoch: 2}, false},
+		{"the epoch is, too", State{Epoch: 1}, true},
+		{"the volume would go on naming another cluster", State{Epoch: 2, ClusterUID: "b"}, true},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			d := &disk{broken: true}
+			l := NewLedger(tt.kept, d)
+			err := l.RaiseIn(2, "a")
+			if (err != nil) != tt.refused || (l.Failure() != nil) != tt.refused || l.ClusterUID() != tt.kept.ClusterUID {
+				t.Errorf("got %v, the failure %v and the UID %q; want a refusal: %v", err, l.Failure(), l.ClusterUID(), tt.refused)
+			}
+			d.broken = false
+			if err := l.RaiseIn(2, "a"); err != nil || d.kept.ClusterUID != "a" {
+				t.Errorf("with a disk that works again: %v, and it keeps %+v", err, d.kept)
+			}
+		})
+	}
+}
