@@ -48,8 +48,9 @@ func (s *Server) continuePipelines(n int) {
 	s.unfinished = slices.Delete(s.unfinished, 0, n)
 }
 
-// writeFailed closes a connection that takes no more replies, but not before the requests that the server
-// has read are executed. A client may send a few commands and leave without waiting for their replies.
+// writeFailed closes a connection that takes no more replies, unless the server has put off some of its
+// requests: a client may send a few commands and leave without waiting for their replies. Writes that have to
+// wait for another reason, such as a pause, go with the connection.
 func (s *Server) writeFailed(c *conn) {
 	if !c.has(flagPutOff) {
 		s.closeConn(c)
