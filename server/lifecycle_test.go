@@ -550,9 +550,15 @@ func TestTwoSignalsDuringAScriptSaveOnce(t *testing.T) {
 		return nil
 	}
 	servertest.Until(t, "the script has others wait", busy)
-	i.Signal(t, syscall.SIGTERM)
 	i.Signal(t, syscall.SIGINT)
-	for range 100 { // time for both to arrive
+	servertest.Until(t, "the first signal has arrived", func() error { // as the second one, SIGINT would insist
+		if !strings.Contains(i.Log(), "The shutdown waits for the script") {
+			return errors.New(i.Log())
+		}
+		return nil
+	})
+	i.Signal(t, syscall.SIGTERM)
+	for range 100 { // time for it to arrive
 		if err := busy(); err != nil {
 			t.Fatal(err)
 		}
