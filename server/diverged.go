@@ -50,22 +50,7 @@ func saveTail(t *link.Tail, db int, past *aof.Reader, dir string) error {
 
 // writeTail makes the file of a tail, with what fill writes.
 func writeTail(t *link.Tail, dir string, fill func(io.Writer) error) error {
-	file, err := durable.Create(filepath.Join(dir, tailName(t, "resp")), 0o644)
-	if err != nil {
-		return err
-	}
-	err = fill(file)
-	if err == nil {
-		err = file.Complete()
-	}
-	if err == nil {
-		err = file.TakeName()
-	}
-	if err != nil {
-		file.Discard()
-		return err
-	}
-	return durable.SyncDir(file.Dir())
+	return durable.ReplaceWith(filepath.Join(dir, tailName(t, "resp")), 0o644, fill)
 }
 
 // beginTail writes the first commands of a tail, and their database before them.

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -80,11 +81,19 @@ func (f *File) Dir() string { return filepath.Dir(f.path) }
 // Replace writes a file as a whole and returns when a power loss can no longer bring
 // the old content back. After an error the old file is there. perm is as for Create.
 func Replace(path string, content []byte, perm fs.FileMode) error {
+	return ReplaceWith(path, perm, func(f io.Writer) error {
+		_, err := f.Write(content)
+		return err
+	})
+}
+
+// ReplaceWith is Replace for content that fill writes. If fill fails, that is the error.
+func ReplaceWith(path string, perm fs.FileMode, fill func(io.Writer) error) error {
 	f, err := Create(path, perm)
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(content)
+	err = fill(f)
 	if err == nil {
 		err = f.Complete()
 	}

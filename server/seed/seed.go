@@ -151,21 +151,10 @@ func copyTo(path string, from io.Reader) error {
 	if err := durable.RemoveLeftovers(path); err != nil { // no server runs here yet
 		return fmt.Errorf("remove what an interrupted copy has left: %w", err)
 	}
-	to, err := durable.Create(path, 0o640)
-	if err == nil {
-		_, err = io.Copy(to, from)
-		if err == nil {
-			err = to.Complete()
-		}
-		if err == nil {
-			err = to.TakeName()
-		}
-		if err != nil {
-			to.Discard()
-		} else {
-			err = durable.SyncDir(to.Dir())
-		}
-	}
+	err := durable.ReplaceWith(path, 0o640, func(to io.Writer) error {
+		_, err := io.Copy(to, from)
+		return err
+	})
 	if err != nil {
 		return fmt.Errorf("copy snapshot: %w", err)
 	}
