@@ -64,7 +64,7 @@ func (r *Reader) node(wireType byte) (err error) {
 			return err
 		}
 		if r.pack, err = appendZiplist(recycled(r.pack), r.blob); err == nil && listpack.Len(r.pack) > 0 {
-			r.value = appendNode(r.value, r.pack, true)
+			r.value = appendNode(r.value, r.pack)
 		}
 		return inBlob(err, "list", at)
 	}
@@ -82,7 +82,7 @@ func (r *Reader) node(wireType byte) (err error) {
 		return err
 	}
 	if r.blob, err = listpack.Adopt(r.blob); err == nil && listpack.Len(r.blob) > 0 {
-		r.value = appendNode(r.value, r.blob, true)
+		r.value = appendNode(r.value, r.blob)
 	}
 	return inBlob(err, "list", at)
 }
@@ -102,7 +102,7 @@ func (r *Reader) checkPacked(v *Value) error {
 		r.pack = append(recycled(r.pack), r.value...)
 		r.value = recycled(r.value)
 		if n > 0 {
-			r.value = appendNode(r.value, r.pack, true)
+			r.value = appendNode(r.value, r.pack)
 		}
 		v.Form, v.Count = FormNodes, 1
 		return nil

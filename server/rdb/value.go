@@ -205,13 +205,9 @@ func cutElement(p []byte) (element, rest []byte) {
 	return p[size:end:end], p[end:]
 }
 
-// appendNode is the other side of Nodes.
-func appendNode(dst, p []byte, packed bool) []byte {
-	head := uint64(len(p)) << 1
-	if packed {
-		head |= 1
-	}
-	return append(binary.AppendUvarint(dst, head), p...)
+// appendNode is the other side of Nodes for a packed node. A plain one, which Reader.headed appends, has 0 in the lowest bit.
+func appendNode(dst, p []byte) []byte {
+	return append(binary.AppendUvarint(dst, uint64(len(p))<<1|1), p...)
 }
 
 func eachPacked(lp []byte, yield func([]byte) bool) bool {
