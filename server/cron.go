@@ -6,9 +6,9 @@ import (
 )
 
 const (
-	// Work that can wait gets so much time at once, and then leaves clients as much before it
-	// continues. The clock decides: a unit of the store's Step may take 100 ns, or three times as
-	// long when nothing that it touches is in the processor's caches.
+	// Work that can wait gets so much time at once, or more in a long turn (Reactor.Share). The clock
+	// decides: a unit of the store's Step may take 100 ns, or three times as long when nothing that it
+	// touches is in the processor's caches.
 	storeSlice     = 500 * time.Microsecond
 	storeStepUnits = 1000 // between two looks at the clock
 	// How many producers of streams, and how many of their entries, are checked for old ones at a
@@ -86,9 +86,10 @@ func (s *Server) storeWork() {
 	if s.storeTimer != nil {
 		return // its timer continues
 	}
-	for until := s.clock.Elapsed() + storeSlice; s.keyspace.Step(storeStepUnits); {
+	slice, rest := s.reactor.Share(storeSlice)
+	for until := s.clock.Elapsed() + slice; s.keyspace.Step(storeStepUnits); {
 		if s.clock.Elapsed() > until {
-			s.storeTimer = s.reactor.After(storeSlice, func() {
+			s.storeTimer = s.reactor.After(rest, func() {
 				s.storeTimer = nil
 				s.storeWork()
 			})

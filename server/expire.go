@@ -13,7 +13,8 @@ import (
 // sample had. Hashes with expiring fields are in a list ordered by time, so they need no search.
 //
 // No client waits for longer than one slice, however many keys expire together: the cycle works
-// for one slice, and then leaves clients as much time before it continues.
+// for one slice, and then leaves clients as much time before it continues. Clients that keep the
+// server busy also write many keys, so the slice grows with their turn (Reactor.Share).
 
 const (
 	expireSlice     = 500 * time.Microsecond
@@ -53,8 +54,12 @@ func (e *expireCycle) slice(s *Server) {
 		return
 	}
 	start, before := s.clock.Elapsed(), s.env.Stats
-	moreKeys := e.keys(s, start+expireSlice/2)
-	moreFields := e.fields(s, start+expireSlice)
+	slice, rest := s.reactor.Share(expireSlice)
+	moreFields := e.fields(s, start+slice/2)
+	moreKeys := e.keys(s, start+slice)
+	if moreFields && !moreKeys {
+		moreFields = e.fields(s, start+slice)
+	}
 	took := s.clock.Elapsed() - start
 	e.spent += took
 	e.removedKeys += s.env.Stats.Expired - before.Expired
@@ -62,7 +67,7 @@ func (e *expireCycle) slice(s *Server) {
 	s.spike("expire-cycle", took)
 	if moreKeys || moreFields {
 		e.timeCapReached++
-		e.timer = s.reactor.After(expireSlice, func() { e.slice(s) })
+		e.timer = s.reactor.After(rest, func() { e.slice(s) })
 	}
 }
 

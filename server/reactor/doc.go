@@ -22,6 +22,7 @@
 //	post.go      functions from other goroutines
 //	giveway.go   how those that work for long leave the processor to it
 //	timer.go     functions for later
+//	share.go     how much of a turn those get that work a slice at a time
 //	clock.go     the time of this turn
 //	socket.go    listening, connecting, addresses
 //	syscall_linux.go   reading, writing and waiting by raw system calls

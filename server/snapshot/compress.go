@@ -30,8 +30,9 @@ const (
 	// compressAtMost bounds what clients can add meanwhile, by changing entries. What is above it
 	// stays uncompressed, and then takes no longer than a copy.
 	compressAtMost = 4 << 20
-	// compressPieces is how many pieces the goroutine is given in advance.
-	compressPieces = 4
+	// compressPieces is how many pieces the goroutine is given in advance. It gets more only in the reactor's
+	// next turn, which may be far away, and pieces may be small.
+	compressPieces = 64
 )
 
 func (sn *Snapshot) startCompression() {

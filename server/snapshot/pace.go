@@ -33,7 +33,7 @@ const (
 // A request that arrives during a slice of the walk waits for its end.
 const (
 	shortestSlice = 100 * time.Microsecond
-	longestSlice  = 500 * time.Microsecond
+	scarceSlice   = 500 * time.Microsecond // while the allowance is used up
 )
 
 // pace has the walk pause when the process uses too much of its allowance, or other threads want to
@@ -75,13 +75,13 @@ func (p *pace) pause(now time.Duration) time.Duration {
 	return time.Duration(float64(-p.left) / rate)
 }
 
-// slice is how long the walk keeps the reactor in a turn that has taken so long already. It takes more where
-// clients wait for each other anyway, or use up the allowance: otherwise it would hardly move.
-func (p *pace) slice(turn time.Duration) time.Duration {
+// slice is how long the walk keeps the reactor in a short turn. It takes more where clients use up the
+// allowance: between its pauses it would hardly move otherwise.
+func (p *pace) slice() time.Duration {
 	if p.left < 0 {
-		return longestSlice
+		return scarceSlice
 	}
-	return min(max(turn/3, shortestSlice), longestSlice)
+	return shortestSlice
 }
 
 // begins notes that a slice does.

@@ -288,7 +288,7 @@ func (sn *Snapshot) give(p rdb.Piece) {
 // walk takes one slice and arranges for the next.
 func (sn *Snapshot) walk() {
 	sn.timer = nil
-	if sn.ended || sn.walked || sn.sink.Full(sn.resume) || sn.compression != nil && sn.compression.behind() {
+	if sn.ended || sn.walked || sn.heldUp() {
 		return
 	}
 	begin := sn.owner.Clock.Elapsed()
@@ -297,7 +297,9 @@ func (sn *Snapshot) walk() {
 		return
 	}
 	sn.pace.begins(begin)
-	for end := begin + sn.pace.slice(begin-sn.owner.Reactor.TurnBegan()); ; {
+	slice, _ := sn.owner.Reactor.Share(sn.pace.slice()) // the pace knows better when to rest
+	for end := begin + slice; ; {
+		handed := sn.handed
 		if sn.step() {
 			sn.walked = true
 			sn.handOn()
@@ -308,7 +310,15 @@ func (sn *Snapshot) walk() {
 			sn.timer = sn.owner.Reactor.After(sn.pace.rest(now), sn.walk)
 			return
 		}
+		if sn.handed > handed && sn.heldUp() { // a long slice could hand on tens of megabytes
+			return
+		}
 	}
+}
+
+// heldUp reports whether the walk has to wait for the sink or the compression, which then calls resume.
+func (sn *Snapshot) heldUp() bool {
+	return sn.sink.Full(sn.resume) || sn.compression != nil && sn.compression.behind()
 }
 
 // finish ends the sink when it has everything.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -356,6 +357,30 @@ func TestAFullSinkPausesTheWalkAndNobodyElse(t *testing.T) {
 	o.until("the snapshot has ended", func() bool { return ended })
 	if keys, _ := sn.Progress(); keys != 20_001 {
 		t.Errorf("%d keys were written, want 20001", keys)
+	}
+}
+
+// With half a millisecond in each turn of a hundred busy clients, a million keys took more than a minute. A
+// slice cannot end before its time, so a slow machine does not fail this.
+func TestTheWalkGetsMoreOfALongTurnUnlessItsSinkIsFull(t *testing.T) {
+	for _, room := range []int{math.MaxInt, chunk} {
+		o, sink := newOwner(t), &memorySink{}
+		o.fill(50_000)
+		sink.full = func() bool { return len(sink.bytes) >= room }
+		sn, err := o.Begin(options(), sink, func(error) {})
+		if err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(3 * reactor.LongestSlice) // the turn began with the reactor
+		began := o.Clock.Elapsed()
+		sn.walk()
+		if took := o.Clock.Elapsed() - began; !sn.walked && !sink.full() && took < reactor.LongestSlice {
+			t.Errorf("the slice has ended after %v, want %v", took, reactor.LongestSlice)
+		}
+		if over := len(sink.bytes) - room; over > 2*chunk {
+			t.Errorf("a full sink has got %d more bytes", over)
+		}
+		sn.Abort(ErrCancelled)
 	}
 }
 
