@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -32,9 +31,13 @@ func push(ctx context.Context, c *redis.Client, r *rand.Rand) error {
 	return c.RPush(ctx, anyQueue(r), jobs...).Err()
 }
 
+// briefly is how many seconds a worker waits for a job. The client's own methods would make that a whole
+// second, and print a warning each time.
+const briefly = "0.02"
+
 // awaitOne takes a job to do and puts it where it is kept until it is done.
 func awaitOne(ctx context.Context, c *redis.Client, r *rand.Rand) error {
-	job, err := c.BLMove(ctx, anyQueue(r), "doing", "RIGHT", "LEFT", 20*time.Millisecond).Result()
+	job, err := c.Do(ctx, "BLMOVE", anyQueue(r), "doing", "RIGHT", "LEFT", briefly).Text()
 	if err != nil || r.IntN(4) == 0 {
 		return err // is not done and stays
 	}
@@ -45,13 +48,13 @@ func awaitOne(ctx context.Context, c *redis.Client, r *rand.Rand) error {
 func awaitAny(ctx context.Context, c *redis.Client, r *rand.Rand) error {
 	switch r.IntN(4) {
 	case 0:
-		return c.Do(ctx, "BRPOPLPUSH", "doing", anyQueue(r), "0.02").Err()
+		return c.Do(ctx, "BRPOPLPUSH", "doing", anyQueue(r), briefly).Err()
 	case 1:
-		return c.BLPop(ctx, 20*time.Millisecond, anyQueue(r), anyQueue(r)).Err()
+		return c.Do(ctx, "BLPOP", anyQueue(r), anyQueue(r), briefly).Err()
 	case 2:
-		return c.BRPop(ctx, 20*time.Millisecond, anyQueue(r), "doing").Err()
+		return c.Do(ctx, "BRPOP", anyQueue(r), "doing", briefly).Err()
 	}
-	return c.BLMPop(ctx, 20*time.Millisecond, "left", int64(1+r.IntN(30)), anyQueue(r), anyQueue(r)).Err()
+	return c.Do(ctx, "BLMPOP", briefly, 2, anyQueue(r), anyQueue(r), "LEFT", "COUNT", 1+r.IntN(30)).Err()
 }
 
 // tidy changes queues in the middle and keeps them short.
