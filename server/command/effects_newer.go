@@ -24,10 +24,12 @@ const (
 	// fields, and what a stream remembers of its producers.
 	tolerant = "redis.pcall(ARGV[1],KEYS[1],unpack(ARGV,2))"
 
-	// releasing runs the XNACK of alsoRelease. A server that does not know it makes the entries
+	// releasing runs the XNACK of releases. A server that does not know it makes the entries
 	// pending at a consumer without a name, and there other consumers can claim them at once.
+	// An entry that is gone from the stream stays where it is: after XCLAIM it would not be pending at all.
 	releasing = "if type(redis.pcall(ARGV[1],KEYS[1],unpack(ARGV,2)))=='table' then for i=6,#ARGV-3 do " +
-		"redis.call('XCLAIM',KEYS[1],ARGV[2],'',0,ARGV[i],'TIME',0,'RETRYCOUNT',ARGV[#ARGV-1],'FORCE','JUSTID') end end"
+		"if #redis.call('XRANGE',KEYS[1],ARGV[i],ARGV[i])==1 then " +
+		"redis.call('XCLAIM',KEYS[1],ARGV[2],'',0,ARGV[i],'TIME',0,'RETRYCOUNT',ARGV[#ARGV-1],'FORCE','JUSTID') end end end"
 )
 
 // Tolerated returns the calls of EVAL that take the place of a Newer effect.

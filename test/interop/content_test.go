@@ -145,12 +145,18 @@ func (x content) difference(y content) string {
 
 func around(s string, at int) string { return s[max(0, at-100):min(len(s), at+200)] }
 
-// holdsTheSame waits until two servers stand at one offset and hold the same. Keys and
-// fields whose time is over go a little later than the last write.
+// holdsTheSame is agreesWith for a test that has written keys of all kinds.
 func (n *node) holdsTheSame(primary *node, fieldTimes bool) {
 	n.t.Helper()
-	n.caughtUp(primary)
-	size := 0
+	if size := n.agreesWith(primary, fieldTimes); size < len(kinds) {
+		n.t.Fatalf("there are %d keys: nothing was tested", size)
+	}
+}
+
+// agreesWith waits until two servers stand at one offset and hold the same, and returns how many keys
+// that is. Keys and fields whose time is over go a little later than the last write.
+func (n *node) agreesWith(primary *node, fieldTimes bool) (size int) {
+	n.t.Helper()
 	n.until("the content of "+primary.kind, func() (bool, string) {
 		n.caughtUp(primary)
 		there, here := contentOf(n.t, primary, fieldTimes), contentOf(n.t, n, fieldTimes)
@@ -158,7 +164,5 @@ func (n *node) holdsTheSame(primary *node, fieldTimes bool) {
 		seen := there.difference(here)
 		return seen == "", seen
 	})
-	if size < len(kinds) {
-		n.t.Fatalf("there are %d keys: nothing was tested", size)
-	}
+	return size
 }

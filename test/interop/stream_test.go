@@ -242,3 +242,24 @@ func TestStreamsUnderWorkAreReplicated(t *testing.T) {
 		assertSameStreams(t, primary, replica)
 	})
 }
+
+// A server without XNACK gets an XCLAIM in its place, which took deleted entries off what is pending.
+func TestAReleasedEntryThatIsGoneStaysPendingAtOlderReplicas(t *testing.T) {
+	primary, replica := start(t, lockstep), start(t, real)
+	replica.follow(primary.port)
+	primary.do("XGROUP", "CREATE", "jobs", "g", "0", "MKSTREAM")
+	for _, id := range []string{"1-0", "2-0", "3-0"} {
+		primary.do("XADD", "jobs", id, "f", "v")
+	}
+	primary.do("XREADGROUP", "GROUP", "g", "c", "STREAMS", "jobs", ">")
+	primary.do("XNACK", "jobs", "g", "FAIL", "IDS", 2, "1-0", "2-0")
+	primary.do("XDEL", "jobs", "1-0", "3-0")
+	primary.do("RESTORE", "copy", 0, primary.do("DUMP", "jobs"))
+	replica.agreesWith(primary, false)
+
+	primary.do("XNACK", "jobs", "g", "FAIL", "IDS", 1, "3-0")
+	replica.caughtUp(primary)
+	if pending := replica.do("XPENDING", "jobs", "g", "3-0", "3-0", 1).([]any); len(pending) != 1 {
+		t.Error("an entry that was deleted and then released is not pending at the replica")
+	}
+}
