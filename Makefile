@@ -23,6 +23,7 @@ RUNS ?= 3
 SECONDS ?= 60
 FUZZTIME ?= 30s
 CRASHES ?= 3000
+COMPARISONS ?= 1000
 SOAK ?= 1h
 
 ##@ Start here
@@ -130,6 +131,11 @@ newest: ## The same with the newest Redis and Valkey, whose table in docs/compat
 	for peer in $(PEERS); do hack/get-peer $$peer; done
 	go test -timeout 30m -run '^TestBridge' ./test/interop -args -table $(CURDIR)/docs/compatibility.md
 	go test -timeout 30m -run 'Newest|OnRedis8|OnValkey' ./server ./server/command
+
+.PHONY: agreement
+agreement: ## Random commands at a primary whose replica is a real server, or the reverse, compared COMPARISONS times
+	for peer in $(PEERS); do hack/get-peer $$peer; done
+	go test -timeout 0 -run '^TestReplicasAgreeAllTheTime$$' ./test/interop -args -comparisons $(COMPARISONS) -seed $$RANDOM
 
 .PHONY: clients
 clients: ## What applications do with clients in Go, JavaScript, Python and Rust, redis-cli and Sentinel

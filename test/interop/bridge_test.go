@@ -160,14 +160,9 @@ func cross(t *testing.T, first, second peer) {
 	for range 2 {
 		l = startLoad(t, primary, unblocked...)
 		more(primary)
-		before := replica.counters()
-		primary.do("FAILOVER", "TO", "127.0.0.1", replica.port, "TIMEOUT", patience.Milliseconds())
-		replica.untilField("role", "master")
+		primary.handOverTo(replica)
 		l.halt()
 		primary, replica, first, second = replica, primary, second, first
-		replica.untilField("master_link_status", "up")
-		replica.untilField("master_failover_state", "no-failover")
-		primary.assertSyncs(before, 0, 1)
 		l = startLoad(t, primary, first.groups()...)
 		more(primary)
 		l.halt()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -344,6 +345,9 @@ func groupsOf(t *testing.T, c *redis.Client, stream string) string {
 			t.Fatal(err)
 		}
 		for _, p := range pending {
+			if p.RetryCount < 0 { // a server without XNACK counts on from the largest number, which FATAL has set
+				p.RetryCount = math.MaxInt64
+			}
 			fmt.Fprintf(&b, " %s at %s, %d times", p.ID, p.Consumer, p.RetryCount)
 		}
 	}

@@ -222,6 +222,17 @@ func (n *node) follow(port int) {
 	n.untilField("master_link_status", "up")
 }
 
+// handOverTo has n and its replica change roles, without a full copy.
+func (n *node) handOverTo(replica *node) {
+	n.t.Helper()
+	before := replica.counters()
+	n.do("FAILOVER", "TO", "127.0.0.1", replica.port, "TIMEOUT", patience.Milliseconds())
+	replica.untilField("role", "master")
+	n.untilField("master_link_status", "up")
+	n.untilField("master_failover_state", "no-failover")
+	replica.assertSyncs(before, 0, 1)
+}
+
 // caughtUp waits until n has applied everything that the primary has written.
 func (n *node) caughtUp(primary *node) {
 	n.t.Helper()
