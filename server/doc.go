@@ -53,7 +53,8 @@
 //	replication.go  who follows us, and whom we follow. Package link does the work; linkHost, most
 //	             of it in link_host.go, is what link sees of the server
 //	feed_conn.go on a primary: the connection of a replica
-//	uplink_*.go  on a replica: the commands of its primary
+//	peer_socket.go   a connection that this server makes to another one
+//	uplink_*.go  on a replica: the socket and the commands of its primary
 //	stream_client.go   who executes these commands, and those of the log on disk
 //	intake.go    on a replica: its primary's snapshot, on the way into the data set.
 //	             intake_beside.go: loaded while it arrives

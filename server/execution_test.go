@@ -19,7 +19,7 @@ func TestWhatWasNoCommandCountsForNone(t *testing.T) {
 			s.resume(c)
 		},
 		"primary": func(s *Server, _ *conn) {
-			p := linkHost{s}.Execute("the primary", &peerSocket{s: s, fd: -1})
+			p := linkHost{s}.Execute("the primary", &primarySocket{peerSocket: &peerSocket{s: s, fd: -1}})
 			p.Received(len(request))
 			if err := p.Execute([][]byte{[]byte("SET"), []byte("k"), []byte("v")}, len(request), 0); err != nil {
 				t.Error(err)

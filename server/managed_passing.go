@@ -183,13 +183,13 @@ func (s *Server) passOn(c *conn, args [][]byte) {
 	}
 	s.passing.open[c] = p
 	s.passing.count++
-	p.cancel = linkHost{s}.Dial(s.passing.to, p.dialed)
+	p.cancel = s.dialPeer(s.passing.to, p.dialed)
 }
 
-func (p *passage) dialed(socket link.Socket, err error) {
+func (p *passage) dialed(socket *peerSocket, err error) {
 	p.cancel = nil
 	if err == nil {
-		p.socket = socket.(*peerSocket)
+		p.socket = socket
 		err = socket.SetReadable(p.answered)
 	}
 	if err != nil {

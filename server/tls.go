@@ -122,13 +122,19 @@ func (s *Server) tlsFilesRead(set *tlsconf.Set, stamp string, err error) {
 
 // tlsSocket is the encryption of a connection that the reactor serves.
 type tlsSocket struct {
-	link *tlslink.Link
-	fd   int
+	link   *tlslink.Link
+	fd     int
+	filled bool // the last read from the socket has taken all that it had room for
 }
 
 // link reads and writes the socket through these two methods.
 
-func (t *tlsSocket) Read(p []byte) (int, syscall.Errno)  { return reactor.Receive(t.fd, p) }
+func (t *tlsSocket) Read(p []byte) (int, syscall.Errno) {
+	n, errno := reactor.Receive(t.fd, p)
+	t.filled = n == len(p)
+	return n, errno
+}
+
 func (t *tlsSocket) Write(p []byte) (int, syscall.Errno) { return reactor.Send(t.fd, p) }
 
 func (t *tlsSocket) write(p []byte) (int, syscall.Errno) { return t.link.Write(t, p) }

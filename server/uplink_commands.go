@@ -22,7 +22,7 @@ type primaryStream struct {
 // Execute implements link.Host.
 func (h linkHost) Execute(primary string, from link.Socket) link.Commands {
 	s := h.s
-	p := &primaryStream{socket: from.(*peerSocket)}
+	p := &primaryStream{socket: from.(*primarySocket).peerSocket}
 	local := "?:0"
 	if name, err := syscall.Getsockname(p.socket.fd); err == nil {
 		local = reactor.JoinSockaddr(name)
