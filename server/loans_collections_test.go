@@ -101,10 +101,18 @@ func TestOldValuesThatAClientKeepsCountAtOnce(t *testing.T) {
 		admin.Do("DEL", "rounds")
 		i.Client(t).Write([]byte(strings.Repeat(round+"INCR rounds\r\n", 100)))
 		admin.AwaitInfo("stats", "client_output_buffer_limit_disconnections", "1")
-		if rounds, _ := strconv.Atoi(admin.Text("GET", "rounds")); rounds > 6 {
-			t.Errorf("%q was executed %d times", round, rounds)
+		if left := unsentRounds(admin); left > 6 {
+			t.Errorf("%q has left %d MiB behind", round, left)
 		}
 	}
+}
+
+// unsentRounds is the counter "rounds" of a pipeline that reads a MiB in each, less the replies that have left. On a busy
+// machine the pipeline takes several turns, between which the socket takes some.
+func unsentRounds(admin *servertest.Client) int {
+	rounds, _ := strconv.Atoi(admin.Text("GET", "rounds"))
+	sent, _ := strconv.Atoi(admin.Info("stats")["total_net_output_bytes"])
+	return rounds - sent>>20
 }
 
 func TestAnEntryWithManyLargeValuesCountsOnceWhenItIsDeleted(t *testing.T) {
@@ -144,9 +152,7 @@ func TestAHighOutputLimitHoldsNearlyExactly(t *testing.T) {
 	admin.Must("OK", "SET", "k", large(1<<20, 1))
 	i.Client(t).Write([]byte(strings.Repeat("GET k\r\nSETRANGE k 0 x\r\nINCR rounds\r\n", 100)))
 	admin.AwaitInfo("stats", "client_output_buffer_limit_disconnections", "1")
-	rounds, _ := strconv.Atoi(admin.Text("GET", "rounds"))
-	sent, _ := strconv.Atoi(admin.Info("stats")["total_net_output_bytes"]) // the socket takes some between two shares
-	if left := rounds - sent>>20; left > 64+64/16 {
+	if left := unsentRounds(admin); left > 64+64/16 {
 		t.Errorf("the client has left %d MiB behind", left)
 	}
 }
