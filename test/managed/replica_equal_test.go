@@ -101,7 +101,9 @@ func TestASlowScriptLetsNoReplyPassTheReplicas(t *testing.T) {
 	doAll(t, script, "SET k old; WAIT 1 0")
 	worker.Send("BLPOP", "queue", "0")
 	primary.awaitBlocked(1)
-	script.Write([]byte("SET k new\r\nRPUSH queue job\r\nEVAL 'while true do end' 0\r\n"))
+	// Only two requests are sure to run in one turn: a third might begin after SCRIPT KILL.
+	script.Write(requests([]string{"EVAL", "redis.call('SET', 'k', 'new') redis.call('RPUSH', 'queue', 'job')", "0"},
+		[]string{"EVAL", "while true do end", "0"}))
 	defer admin.Do("SCRIPT", "KILL")
 	worker.Receive()
 	replica.awaitValue("k", "new")
