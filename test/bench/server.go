@@ -116,7 +116,7 @@ func (s *server) prepare() (args []string, err error) {
 	if err := writeCertificate(s.dir); err != nil {
 		return nil, err
 	}
-	return []string{"--port", strconv.Itoa(s.port), "--save", "", "--dir", s.dir, "--maxclients", "20000",
+	return []string{"--port", strconv.Itoa(s.port), "--bind", "127.0.0.1", "--save", "", "--dir", s.dir, "--maxclients", "20000",
 		"--tls-port", strconv.Itoa(s.tlsPort), "--tls-cert-file", filepath.Join(s.dir, "cert.pem"),
 		"--tls-key-file", filepath.Join(s.dir, "key.pem"), "--tls-auth-clients", "no"}, nil
 }
