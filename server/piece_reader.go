@@ -13,9 +13,13 @@ import (
 
 const (
 	// pieceSize is how much of a file goes to the reactor at once, and piecesAhead how many pieces there
-	// are. They are used again and again: a gigabyte of garbage would keep the collector busy.
+	// are at first. They are used again and again: a gigabyte of garbage would keep the collector busy.
 	pieceSize   = 64 << 10
 	piecesAhead = 8
+	// A piece goes round once in a turn of the loop, so long turns need more: one for each pieceTurn, besides those
+	// that make up for the turn's writes. mostPieces are more than a socket takes at once.
+	pieceTurn  = 2 * time.Millisecond
+	mostPieces = 128
 
 	// The reader pauses after each piece. When the reactor takes a piece more than pieceLate after it
 	// was read, it is as late for clients, and the pause grows by pieceRestStep, up to pieceRest. After
@@ -44,6 +48,7 @@ type pieceReader struct {
 
 	// Owned by the reactor.
 	more   func()
+	ahead  int   // how many pieces there are
 	offset int64 // of the stream, when owed was last raised
 	pieces [][]byte
 	taken  []byte // what Take has returned last
@@ -53,10 +58,8 @@ type pieceReader struct {
 
 // readPieces runs read, which gives the pieces in order. Take returns the error of read after the last piece.
 func (s *Server) readPieces(more func(), read func(r *pieceReader) error) *pieceReader {
-	r := &pieceReader{s: s, more: more, offset: s.repl.Offset(), free: make(chan []byte, piecesAhead), closed: make(chan struct{})}
-	for range piecesAhead {
-		r.free <- nil
-	}
+	r := &pieceReader{s: s, more: more, offset: s.repl.Offset(), free: make(chan []byte, mostPieces), closed: make(chan struct{})}
+	r.allow(piecesAhead)
 	s.repl.work.Go(func() {
 		reactor.GiveWay()
 		err := read(r)
@@ -64,6 +67,13 @@ func (s *Server) readPieces(more func(), read func(r *pieceReader) error) *piece
 		r.post(func() { r.err = err })
 	})
 	return r
+}
+
+// allow raises the number of pieces to n, or to mostPieces.
+func (r *pieceReader) allow(n int64) {
+	for ; int64(r.ahead) < min(n, mostPieces); r.ahead++ {
+		r.free <- nil
+	}
 }
 
 // readFile reads a file, and closes it.
@@ -111,14 +121,21 @@ func (r *pieceReader) flush() {
 	}
 	r.filling = nil
 	began := r.s.clock.Elapsed()
-	r.post(func() {
-		r.late.Store(int64(r.s.clock.Elapsed() - began))
-		r.owed.Add(max(0, r.s.repl.Offset()-r.offset))
-		r.offset, r.pieces = r.s.repl.Offset(), append(r.pieces, p)
-	})
+	r.post(func() { r.arrived(p, r.s.clock.Elapsed()-began, r.s.repl.Offset()) })
 	if rest := r.nextRest(); rest > 0 {
 		reactor.Nap(rest)
 	}
+}
+
+// arrived takes in a piece that has waited so long for the reactor. The stream ends at offset now.
+func (r *pieceReader) arrived(p []byte, late time.Duration, offset int64) {
+	grown := max(0, offset-r.offset)
+	r.late.Store(int64(late))
+	r.owed.Add(grown)
+	if r.taken == nil && len(r.pieces) == 0 { // otherwise the replica is the slow one, and more would only wait
+		r.allow(piecesAhead + int64(late/pieceTurn) + 2*grown/pieceSize) // twice, because turns differ
+	}
+	r.offset, r.pieces = offset, append(r.pieces, p)
 }
 
 // nextRest is the pause after a piece. Without it this reader and the replica would keep the processors busy until

@@ -3,6 +3,7 @@ package link
 import (
 	"fmt"
 	"syscall"
+	"time"
 
 	"github.com/lockstep-db/lockstep/server/replication"
 )
@@ -42,14 +43,31 @@ type pastCursor struct {
 	from  PieceReader
 	next  int64  // number of the byte that comes next
 	piece []byte // taken and not sent
+
+	credit     int64         // bytes that it may get besides catchUpBudget
+	creditedAt time.Duration // when that was last raised
+	credited   int64         // the stream's end at that time
 }
 
-// catchUpBudget is how many bytes a replica gains from the disk in one turn of the loop. Clients do
-// not notice that, and it is still more than a network takes.
-const catchUpBudget = 32 << 10
+const (
+	// catchUpBudget is how many bytes a replica gains from the disk in one turn of the loop. Clients do
+	// not notice that, and it is still more than a network takes.
+	catchUpBudget = 32 << 10
+	// When clients make a turn long, the replica gains as much again for each catchUpTurn of it: 16 MB/s.
+	catchUpTurn = 2 * time.Millisecond
+	// mostCredit is more than a socket takes at once.
+	mostCredit = 8 << 20
+)
 
-// pastBudget is how many bytes from the disk a replica gets in this turn. It has to outrun what clients write.
-func (n *Node) pastBudget() int { return catchUpBudget + int(n.fresh) }
+// earn raises the credit, given the time and the stream's end. The replica has to outrun what clients write. It
+// keeps what it cannot use now, because the disk's pieces may come later in the turn.
+func (p *pastCursor) earn(now time.Duration, end int64) {
+	earned := max(0, end-p.credited) + int64((now-p.creditedAt)/catchUpTurn)*catchUpBudget
+	p.credit, p.creditedAt, p.credited = min(p.credit+earned, mostCredit), now, end
+}
+
+// budget is how many bytes from the disk the replica may get now.
+func (p *pastCursor) budget() int { return catchUpBudget + int(p.credit) }
 
 // reach is the part of the stream from which a replica can continue: the window in memory, and what
 // the disk has before it.
@@ -65,7 +83,8 @@ func (n *Node) reach() replication.Window {
 
 // lookBack has the replica sent what has left the memory, from byte number next on.
 func (f *Feed) lookBack(next int64) {
-	f.past = &pastCursor{next: next, from: f.node.disk.ReadBack(next, f.kick)}
+	n := f.node
+	f.past = &pastCursor{next: next, from: n.disk.ReadBack(next, f.kick), creditedAt: n.Clock.Now(), credited: n.Offset()}
 }
 
 // sendPast writes what comes from the disk, until the replica can go on from memory.
@@ -89,9 +108,10 @@ func (f *Feed) sendPast() (n int, errno syscall.Errno, more bool) {
 			return 0, 0, false
 		}
 	}
-	if n, errno = f.conn.Write(p.piece[:min(len(p.piece), f.node.pastBudget())]); errno == 0 {
+	if n, errno = f.conn.Write(p.piece[:min(len(p.piece), p.budget())]); errno == 0 {
 		p.piece = p.piece[n:]
 		p.next += int64(n)
+		p.credit = max(0, p.credit-int64(n))
 	}
 	return n, errno, true
 }

@@ -2,8 +2,10 @@ package link_test
 
 import (
 	"io/fs"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/link"
@@ -102,6 +104,36 @@ func TestAReplicaOnTheDiskOutrunsTheWriters(t *testing.T) {
 	d.readers[0].reads(400 << 10)
 	if got, written := len(r.got()), len(wired(large)); got <= written || got >= 400<<10 {
 		t.Errorf("after a turn with %d bytes of writes the replica gets %d bytes, want more, and not all at once", written, got)
+	}
+}
+
+// TestAReplicaOnTheDiskGainsInLongTurns: with 32 KiB in each turn of a hundred busy clients it gained less than
+// 1 MB/s. And only the writes of a turn's last part counted, so it could fall further behind.
+func TestAReplicaOnTheDiskGainsInLongTurns(t *testing.T) {
+	large := "SET large " + strings.Repeat("x", 100<<10)
+	for name, turn := range map[string]func(s *server){
+		"of slow commands": func(s *server) { s.now += 100 * time.Millisecond },
+		"in several parts": func(s *server) {
+			for range 11 {
+				s.write(large)
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, d := newServer(t, true), &disk{written: 1 << 30}
+			s.Keep()
+			s.SetDisk(d)
+			s.write(slices.Repeat([]string{large}, 40)...)
+			r := s.replica()
+			r.asks(s.History().ID, 1)
+			r.got()
+			turn(s)
+			d.readers[0].more() // nothing has been read yet
+			d.readers[0].reads(3 << 20)
+			if got := len(r.got()); got < 1<<20 || got > 2<<20 {
+				t.Errorf("the replica gets %d bytes, want 1 to 2 MiB", got)
+			}
+		})
 	}
 }
 

@@ -196,7 +196,8 @@ func (f *Feed) send(left int) {
 	}
 	f.blocked = false
 	if f.past != nil {
-		left = f.node.pastBudget()
+		f.past.earn(f.node.Clock.Now(), f.node.Offset())
+		left = f.past.budget()
 	}
 	for left > 0 {
 		n, errno, more := f.sendPiece()
