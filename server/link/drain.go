@@ -23,15 +23,25 @@ const (
 // left the link as soon as it hears of an election would throw it away.
 func (n *Node) Drain(done func()) {
 	u, began := n.uplink, n.Clock.Now()
+	lookedAt, received := began, int64(-1) // at the last look
 	var look func()
 	look = func() {
 		now := n.Clock.Now()
-		if u == nil || n.uplink != u || u.phase != streaming ||
-			now >= max(began, u.heardAt)+drainPause || now >= began+drainLimit {
+		if u == nil || n.uplink != u || u.phase != streaming || now >= began+drainLimit {
 			done()
 			return
 		}
-		n.Clock.After(drainPoll, look)
+		// Clients can make one turn longer than the pause. So only a turn that has found nothing shows silence.
+		if u.stream.Received == received && now >= max(began, u.heardAt)+drainPause {
+			done()
+			return
+		}
+		wait := drainPoll
+		if now-lookedAt >= drainPause {
+			wait = 0 // otherwise the timer would miss the next turn, which the election cannot spare
+		}
+		lookedAt, received = now, u.stream.Received
+		n.Clock.After(wait, look)
 	}
 	look()
 }

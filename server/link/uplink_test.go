@@ -295,3 +295,32 @@ func TestALongLoadIsNoSilenceOfThePrimary(t *testing.T) {
 		t.Fatalf("the link has ended: %s", s.Uplink().LastError())
 	}
 }
+
+// A replica with busy readers took their turn for silence, and dropped writes that were waiting in its socket.
+func TestALongTurnIsNoSilenceBeforeAnElection(t *testing.T) {
+	s := newServer(t, false)
+	p := s.follow()
+	p.copies(id(9), 100, "SET a 1")
+	drained := false
+	s.Drain(func() { drained = true })
+	turn := func(arrives string) {
+		began, timers := s.now, slices.Clone(s.timers)
+		p.sent = []byte(arrives)
+		p.readable()
+		s.now += 60 * time.Millisecond // of clients
+		for _, due := range timers {
+			if f := due.f; f != nil && due.at <= began {
+				due.Stop()
+				f()
+			}
+		}
+	}
+	for range 3 {
+		if turn(wired("SET x 1")); drained {
+			t.Fatal("the replica expects nothing more, although its last read has brought something")
+		}
+	}
+	if turn(""); !drained {
+		t.Error("the replica still waits for a primary that is silent")
+	}
+}
