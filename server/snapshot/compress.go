@@ -2,6 +2,7 @@ package snapshot
 
 import (
 	"bytes"
+	"time"
 
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/reactor"
@@ -16,6 +17,7 @@ type compression struct {
 	queue []uncompressed    // for which work has no room yet
 	spare []rdb.Piece       // whose memory can be used again
 	bytes int64             // that have not come back
+	ahead int64             // how many may be, before the walk pauses
 	waits bool              // the walk does, until there are fewer
 }
 
@@ -27,6 +29,10 @@ type uncompressed struct {
 const (
 	// compressAhead is how many bytes may wait to be compressed before the walk pauses.
 	compressAhead = 1 << 20
+	// compressFarAhead takes its place for a slice of longSlice or more. The walk learns only a turn or two later
+	// that they are done, and in long turns the goroutine would mostly be idle.
+	compressFarAhead = 3 << 20
+	longSlice        = 2 * time.Millisecond
 	// compressAtMost bounds what clients can add meanwhile, by changing entries. What is above it
 	// stays uncompressed, and then takes no longer than a copy.
 	compressAtMost = 4 << 20
@@ -36,7 +42,7 @@ const (
 )
 
 func (sn *Snapshot) startCompression() {
-	c := &compression{sn: sn, work: make(chan uncompressed, compressPieces)}
+	c := &compression{sn: sn, ahead: compressAhead, work: make(chan uncompressed, compressPieces)}
 	sn.compression = c
 	sn.owner.Work.Go(c.run)
 }
@@ -85,7 +91,7 @@ func (c *compression) done(size int, out []byte, spare rdb.Piece) {
 		return
 	}
 	c.bytes -= int64(size)
-	if n := cap(spare.Bytes); n >= chunk && n <= 2*bufferSize && len(c.spare) <= compressAhead/chunk {
+	if n := cap(spare.Bytes); n >= chunk && n <= 2*bufferSize && int64(len(c.spare)) <= c.ahead/chunk {
 		c.spare = append(c.spare, spare)
 	}
 	c.feed()
@@ -93,15 +99,23 @@ func (c *compression) done(size int, out []byte, spare rdb.Piece) {
 	switch {
 	case sn.walked:
 		sn.finish()
-	case c.waits && c.bytes <= compressAhead/2:
+	case c.waits && c.bytes <= c.ahead/2:
 		c.waits = false
 		sn.resume()
 	}
 }
 
+// expect is told how long the slice is that begins.
+func (c *compression) expect(slice time.Duration) {
+	c.ahead = compressAhead
+	if slice >= longSlice {
+		c.ahead = compressFarAhead
+	}
+}
+
 // behind reports whether the walk has to pause.
 func (c *compression) behind() bool {
-	c.waits = c.bytes > compressAhead
+	c.waits = c.bytes > c.ahead
 	return c.waits
 }
 

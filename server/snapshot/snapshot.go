@@ -298,6 +298,9 @@ func (sn *Snapshot) walk() {
 	}
 	sn.pace.begins(begin)
 	slice, _ := sn.owner.Reactor.Share(sn.pace.slice()) // the pace knows better when to rest
+	if sn.compression != nil {
+		sn.compression.expect(slice)
+	}
 	for end := begin + slice; ; {
 		handed := sn.handed
 		if sn.step() {

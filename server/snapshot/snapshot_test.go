@@ -384,6 +384,27 @@ func TestTheWalkGetsMoreOfALongTurnUnlessItsSinkIsFull(t *testing.T) {
 	}
 }
 
+// With a megabyte in every second turn of a hundred busy clients, a save of 80 MB took 14 s.
+func TestTheWalkGoesFurtherAheadOfTheCompressionInALongTurn(t *testing.T) {
+	o, opts := newOwner(t), options()
+	opts.Compress = true
+	for i := range 2000 {
+		o.Keyspace.DB(0).SetString(fmt.Append(nil, i), bytes.Repeat([]byte("v"), 4000), 0)
+	}
+	sn, err := o.Begin(opts, &memorySink{}, func(error) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer sn.Abort(ErrCancelled)
+	time.Sleep(3 * longSlice) // the turn began with the reactor
+	for !sn.walked && !sn.heldUp() {
+		sn.walk()
+	}
+	if n := sn.compression.bytes; n <= compressFarAhead || n > compressAtMost {
+		t.Errorf("the walk pauses %d bytes ahead, want %d to %d", n, compressFarAhead, compressAtMost)
+	}
+}
+
 func TestASnapshotThatIsAbortedTellsItsSinkAndItsOwnerOnce(t *testing.T) {
 	o, opts := newOwner(t), options()
 	opts.Compress = true
