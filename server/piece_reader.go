@@ -17,9 +17,9 @@ const (
 	pieceSize   = 64 << 10
 	piecesAhead = 8
 	// A piece goes round once in a turn of the loop, so long turns need more: one for each pieceTurn, besides those
-	// that make up for the turn's writes. mostPieces are more than a socket takes at once.
+	// that make up for the turn's writes. mostPieces are as much as a socket takes at once.
 	pieceTurn  = 2 * time.Millisecond
-	mostPieces = 128
+	mostPieces = 64
 
 	// The reader pauses after each piece. When the reactor takes a piece more than pieceLate after it
 	// was read, it is as late for clients, and the pause grows by pieceRestStep, up to pieceRest. After
