@@ -63,3 +63,11 @@ func TestReplicasAcceptAnImportedRESTOREWhoseTimeOverflows(t *testing.T) {
 	primary.do(append(words(t, "RESTORE k 9223372036854775807"), []byte("\x00\xc0\x0c\x0a\x00<*\xf8Q\\\x04\xbc\xd5"))...)
 	replica.play(t, "PEXPIRETIME k = 1")
 }
+
+// Redis sends ACKED as it is, and does not count what it trims as deleted.
+func TestAReplicaAcceptsXSETIDAfterItsPrimaryHasTrimmedWithACKED(t *testing.T) {
+	for _, trim := range []string{"XTRIM s MAXLEN 0 ACKED = 2", `XADD s ACKED MAXLEN 0 7-1 f v = "7-1"`} {
+		_, replica := newPair(t)
+		replica.play(t, `XADD s 5-1 f v = "5-1"`, `XADD s 6-1 f v = "6-1"`, trim, "XSETID s 1-0 = OK")
+	}
+}

@@ -284,8 +284,14 @@ func (r *removal) trimReferenced(t store.StreamTrim) (removed int64) {
 			ids = append(ids, id)
 		}
 	}
+	maxDeleted := r.s.MaxDeletedID
 	for _, id := range ids {
 		r.remove(id)
+	}
+	if r.c.FromPrimary {
+		// Only Redis sends ACKED, and it does not count these entries as deleted. A replica that
+		// did would refuse an XSETID which its primary has accepted.
+		r.s.MaxDeletedID = maxDeleted
 	}
 	return int64(len(ids))
 }
