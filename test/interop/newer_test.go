@@ -3,10 +3,12 @@ package interop
 // newerTemplates are commands that change data and came after Redis 7.0, by group; see
 // templates.
 var newerTemplates = map[string][]string{
+	// Only count loses its time by PERSIST, and it never has a short one: a replica of Redis 8 drops
+	// a field when HPERSIST reaches it after the old time.
 	"times of fields": {
 		"HEXPIRE {hash} {seconds} FIELDS 2 {member} {member}", "HPEXPIRE {hash} {ms} FIELDS 1 {member}", "HEXPIRE {hash} {seconds} GT FIELDS 1 {member}",
-		"HPERSIST {hash} FIELDS 1 {member}", "HSETEX {hash} EX {seconds} FIELDS 2 {member} {n} {member} {value}", "HSETEX {hash} KEEPTTL FIELDS 1 {member} {n}",
-		"HSETEX {hash} PX {ms} FNX FIELDS 1 {member} {n}", "HGETEX {hash} EX {seconds} FIELDS 1 {member}", "HGETEX {hash} PERSIST FIELDS 1 {member}",
+		"HPERSIST {hash} FIELDS 1 count", "HSETEX {hash} EX {seconds} FIELDS 2 {member} {n} {member} {value}", "HSETEX {hash} KEEPTTL FIELDS 1 {member} {n}",
+		"HSETEX {hash} PX {ms} FNX FIELDS 1 {member} {n}", "HGETEX {hash} EX {seconds} FIELDS 1 {member}", "HGETEX {hash} PERSIST FIELDS 1 count",
 		"HSET {hash} {member} {n}", "HINCRBY {hash} count {n}", "HSETEX {hash} EX {seconds} FIELDS 1 count 1",
 	},
 	// Redis 8.0.2 tells its replicas of HINCRBYFLOAT as an HSET, which takes the time away.
