@@ -122,6 +122,7 @@ func (s *Server) newConn(fd int) *conn {
 	s.nextClientID++
 	c := &conn{fd: fd, id: s.nextClientID, created: s.clock.Mono, lastUsed: s.clock.Mono}
 	c.out.Proto, c.out.Borrows = 2, true
+	c.out.Large = func() { s.mapReplies(c) }
 	c.parser.Limits = s.limits
 	c.loginDefault(s)
 	s.conns[c.id] = c

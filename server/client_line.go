@@ -66,8 +66,8 @@ func (s *Server) appendClientMemory(b []byte, c *conn) []byte {
 	b = appendInt(append(b, " qbuf-free="...), max(0, room))
 	b = appendInt(append(b, " argv-mem="...), arguments)
 	b = appendInt(append(b, " multi-mem="...), queued)
-	b = appendInt(append(b, " rbs="...), cap(c.out.Buf))
-	b = appendInt(append(b, " rbp="...), cap(c.out.Buf))
+	b = appendInt(append(b, " rbs="...), c.outSize())
+	b = appendInt(append(b, " rbp="...), c.outSize())
 	b = appendInt(append(b, " obl="...), c.waiting()-more)
 	b = appendInt(append(b, " oll="...), (more+firstReplies-1)/firstReplies)
 	b = appendInt(append(b, " omem="...), more)
@@ -86,7 +86,13 @@ const (
 )
 
 // memory is what the connection occupies, in bytes.
-func (c *conn) memory() int { return c.memoryBesideReplies() + c.replyMemory() }
+func (c *conn) memory() int {
+	n := connOverhead + cap(c.in) + c.requestMemory() + c.interests + len(c.name) + len(c.libName) + len(c.libVer)
+	if c.tls != nil {
+		n += tlsOverhead
+	}
+	return n + c.replyMemory()
+}
 
 // requestMemory is what requests occupy outside c.in: the one that is arriving, the one that is blocked,
 // and those of an open transaction.
@@ -102,16 +108,10 @@ func (c *conn) requestMemory() int {
 }
 
 // memoryBesideReplies is the memory of a connection without the replies that wait for the client.
-func (c *conn) memoryBesideReplies() int {
-	n := connOverhead + cap(c.in) + c.requestMemory() + c.interests + len(c.name) + len(c.libName) + len(c.libVer)
-	if c.tls != nil {
-		n += tlsOverhead
-	}
-	return n
-}
+func (c *conn) memoryBesideReplies() int { return c.memory() - c.replyMemory() }
 
 // replyMemory is the part of memory that holds replies and messages.
-func (c *conn) replyMemory() int { return cap(c.out.Buf) + c.tls.pending() + c.kept }
+func (c *conn) replyMemory() int { return c.outSize() + c.tls.pending() + c.kept }
 
 func lastCommand(c *conn) string {
 	if c.lastCmd == nil {

@@ -42,7 +42,7 @@ func (s *Server) tuneCollector() {
 	}
 }
 
-// boundHeap limits the heap to what data and log leave of a container's memory. Setting
+// boundHeap limits the heap to what data, log and large replies leave of a container's memory. Setting
 // the limit stops the world for a moment, so it ignores small changes.
 func (s *Server) boundHeap() {
 	c := &s.collector
@@ -51,7 +51,7 @@ func (s *Server) boundHeap() {
 	}
 	c.grown = s.entriesAndLog() + c.container/64
 	data := s.keyspace.MemoryStats()
-	limit := heapLimit(c.container, int64(data.Reserved-data.OnHeap)+s.logMemory())
+	limit := heapLimit(c.container, int64(data.Reserved-data.OnHeap)+s.logMemory()+s.mappedReplies())
 	if change := limit - c.limit; max(change, -change) > c.container/64 {
 		c.limit = limit
 		debug.SetMemoryLimit(limit)

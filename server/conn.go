@@ -55,6 +55,7 @@ const (
 	flagPassword     // has given a right password of the default user
 	flagPassed       // what it sends is for the successor of this primary: see managed_passing.go
 	flagPutOff       // is in s.unfinished
+	flagMapped       // has a mapping for its replies: see conn_mapped.go
 )
 
 // conn is one client. The reactor owns it.
@@ -105,6 +106,8 @@ type conn struct {
 	writeOffset int64      // of the stream after its last write, for WAIT
 	seen        int64      // in quorum mode: its replies to reads depend on the stream up to here
 	mark        replyMark  // how much may leave while the rest waits for replicas or the disk
+
+	mapping []byte // where out.Buf was moved when it became large; nil unless flagMapped
 }
 
 func (c *conn) has(f connFlags) bool { return c.flags&f != 0 }
@@ -144,7 +147,7 @@ func (s *Server) closeConn(c *conn) {
 	if c.has(flagPassed) {
 		s.endPassage(c)
 	}
-	s.dropped += cap(c.in) + cap(c.out.Buf) + c.parser.Memory()
+	s.dropped += cap(c.in) + c.outSize() + c.parser.Memory()
 	c.in = nil
 	s.valuesUsed(c)
 	s.dropReplies(c)

@@ -57,6 +57,15 @@ func (p *spares) remove(i int) []byte {
 // spareBuffer keeps a buffer for the next connection that needs one. Nothing may refer to it any more.
 func (s *Server) spareBuffer(buf []byte) { s.dropped += s.spare.put(buf) }
 
+// releaseOut takes c's reply buffer away, in which nothing waits.
+func (s *Server) releaseOut(c *conn) {
+	if !c.inMapping() {
+		s.spareBuffer(c.out.Buf)
+	}
+	c.out.Buf = nil
+	s.fitMapping(c)
+}
+
 // withRoom returns the bytes of a scratch buffer with room for n more, in a spare one if they are many.
 func (s *Server) withRoom(buf []byte, n int) []byte {
 	size := len(buf) + n

@@ -146,6 +146,7 @@ func (s *Server) cutReplies(c *conn, mark int) {
 func (s *Server) dropReplies(c *conn) {
 	s.cutReplies(c, 0)
 	c.out.Buf, c.sent = nil, 0
+	s.fitMapping(c)
 }
 
 // weighLoans computes how much memory is in use only because c has not yet read values whose

@@ -128,8 +128,7 @@ func (s *Server) consumeNext(c *conn, data []byte, owned bool) {
 	replied := max(0, len(c.out.Buf)-before)
 	s.replied, c.replied = s.replied+replied, max(replied, c.replied/2)
 	if borrowed && len(c.out.Buf) == 0 { // the request is not complete, or waits
-		s.spareBuffer(c.out.Buf)
-		c.out.Buf = nil
+		s.releaseOut(c)
 	}
 	c.reading = 0
 	if c.has(flagClosed) {

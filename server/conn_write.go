@@ -54,7 +54,7 @@ func (c *conn) writable(s *Server) {
 			s.countWrite(c, n)
 		}
 		if c.sent < len(c.out.Buf) {
-			c.compactOut()
+			s.compactOut(c)
 			s.connEvents(c)
 			return
 		}
@@ -64,8 +64,7 @@ func (c *conn) writable(s *Server) {
 	}
 	c.sent = 0
 	if cap(c.out.Buf) > keepOut {
-		s.spareBuffer(c.out.Buf)
-		c.out.Buf = nil
+		s.releaseOut(c)
 	} else {
 		c.out.Buf = c.out.Buf[:0]
 	}
@@ -117,7 +116,7 @@ func (s *Server) sendUpTo(c *conn, end int) {
 		_ = c.tls.flush() // likewise
 	}
 	c.sent += n
-	c.compactOut()
+	s.compactOut(c)
 	s.countWrite(c, n)
 }
 
@@ -141,13 +140,16 @@ func (s *Server) countWrite(c *conn, n int) {
 // compactOut removes the written part of a reply buffer. Otherwise the buffer of a client that
 // always has replies under way would grow for ever. It waits until half of the buffer is written,
 // so that it moves each byte only once on average.
-func (c *conn) compactOut() {
+func (s *Server) compactOut(c *conn) {
 	if c.sent >= len(c.out.Buf)/2 {
 		c.out.Buf = c.out.Buf[:copy(c.out.Buf, c.out.Buf[c.sent:])]
 		for i := range c.out.Loans {
 			c.out.Loans[i].At -= c.sent
 		}
 		c.sent = 0
+		if c.has(flagMapped) {
+			s.fitMapping(c)
+		}
 	}
 }
 

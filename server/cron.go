@@ -146,6 +146,7 @@ func (s *Server) clientCron(c *conn) {
 		s.weighLoans(c)
 	}
 	s.checkOutputLimit(c)
+	s.fitMapping(c)
 	s.measure(c)
 	if idle > 2*time.Second && len(c.out.Buf) == 0 && len(c.in) == 0 {
 		c.out.Buf, c.out.Loans, c.in = nil, nil, nil // an idle client costs no buffers

@@ -258,8 +258,11 @@ func (s *Server) sendReply(c *conn, before int) {
 			s.pushed(c)
 		} else if before < len(c.out.Buf) {
 			s.cutReplies(c, before)
-			if c.has(flagReplica) {
-				s.feedSpoke(c)
+			if c.has(flagReplica | flagMapped) { // one test for two rare cases: a replica's stream passes here
+				s.fitMapping(c)
+				if c.has(flagReplica) {
+					s.feedSpoke(c)
+				}
 			}
 		}
 		c.flags &^= flagReplySkip
@@ -272,6 +275,7 @@ func (s *Server) sendReply(c *conn, before int) {
 		s.wantWrite(c)
 		if len(c.out.Buf)-c.sent > outputCheck {
 			s.checkOutputLimit(c)
+			s.mapBeforeGrowth(c)
 		}
 	}
 }

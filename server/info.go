@@ -161,7 +161,7 @@ func (s *Server) infoClients(b *infoBuilder) {
 		if c.listens() {
 			listeners++
 		}
-		maxIn, maxOut = max(maxIn, cap(c.in)), max(maxOut, cap(c.out.Buf))
+		maxIn, maxOut = max(maxIn, cap(c.in)), max(maxOut, c.outSize())
 	}
 	b.field("connected_clients", clients)
 	b.field("cluster_connections", 0)

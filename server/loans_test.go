@@ -94,6 +94,44 @@ func TestLargeAndSmallRepliesKeepTheirOrder(t *testing.T) {
 	}
 }
 
+// TestRepliesSurviveTheMoveToAMapping, which happens in the middle of one: with lent values around them, headers
+// that are inserted later, parts that are taken back, and a buffer that shrinks while the client reads.
+func TestRepliesSurviveTheMoveToAMapping(t *testing.T) {
+	for name, start := range map[string]func(t *testing.T) *servertest.Client{
+		"plain": func(t *testing.T) *servertest.Client { return servertest.Start(t).Client(t) },
+		"encrypted": func(t *testing.T) *servertest.Client {
+			return startTLS(t, newAuthority(t, "server", "client"), "server").dial(t, "client")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := start(t)
+			var list, stream []any
+			for n := range 1000 {
+				id, value := fmt.Sprint(n+1, "-0"), large(8000, n)
+				if n%100 == 0 {
+					value = large(20_000, n)
+				}
+				c.Do("RPUSH", "l", value)
+				c.Do("XADD", "x", id, "f", value)
+				list, stream = append(list, value), append(stream, []any{id, []any{"f", value}})
+			}
+			for range 2 { // the second time after the first mapping is gone
+				for _, r := range [][]string{
+					{"XRANGE", "x", "-", "+"}, {"CLIENT", "REPLY", "SKIP"}, {"LRANGE", "l", "0", "-1"},
+					{"MULTI"}, {"LRANGE", "l", "0", "-1"}, {"PING"}, {"EXEC"}, {"EVAL", "return redis.call('LRANGE', 'l', 0, -1)", "0"},
+				} {
+					c.Send(r...)
+				}
+				for n, want := range []any{stream, "OK", "QUEUED", "QUEUED", []any{list, "PONG"}, list} {
+					if got := c.Receive(); fmt.Sprint(got) != fmt.Sprint(want) {
+						t.Fatalf("reply %d is not what was stored", n)
+					}
+				}
+			}
+		})
+	}
+}
+
 // TestDeletedStringsThatAreNotReadYetCountForTheirReader: otherwise one that reads, overwrites and
 // never takes its replies would fill the memory unseen.
 func TestDeletedStringsThatAreNotReadYetCountForTheirReader(t *testing.T) {

@@ -79,6 +79,7 @@ func (s *Server) outputBound(c *conn) int {
 func (s *Server) boundReplies(c *conn) {
 	if c.waiting() > outputCheck {
 		s.checkOutputLimit(c)
+		s.mapBeforeGrowth(c)
 	}
 	if c.has(flagCloseNow) {
 		s.dropReplies(c)

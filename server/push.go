@@ -92,6 +92,7 @@ func (s *Server) pushed(c *conn) {
 	s.wantWrite(c)
 	if c.waiting() > outputCheck || c.replyIsLate() {
 		s.checkOutputLimit(c)
+		s.mapBeforeGrowth(c)
 	}
 }
 

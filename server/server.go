@@ -83,6 +83,7 @@ type Server struct {
 	authRequired   bool // clients must authenticate first; derived from users
 
 	conns         map[int64]*conn // by ID
+	mappingRoom   int64           // bytes that further mappings for large replies may span
 	clients       []*conn         // the same by descriptor; nil: not a client's
 	strangers     []*conn         // see accept_reserve.go; some may be closed
 	nextClientID  int64
@@ -158,7 +159,7 @@ func New(o Options) (*Server, error) {
 		config: cfg, ephemeral: o.EphemeralPort, embedded: o.Embedded,
 		runID: randomID(), started: time.Now(), clock: reactor.NewClock(),
 		begun: make(chan struct{}), ready: make(chan struct{}), ended: make(chan struct{}),
-		conns: map[int64]*conn{}, paused: map[*conn]struct{}{},
+		conns: map[int64]*conn{}, paused: map[*conn]struct{}{}, mappingRoom: roomForMappings(),
 		arrivals: newArrivals(), logDisk: o.LogDisk,
 		keyspace: store.New(store.Options{Databases: cfg.Databases}),
 	}

@@ -18,7 +18,12 @@ type Writer struct {
 	// Most is the length of Buf from which on its replies will never be sent; 0: there is none. The Writer
 	// then may leave out strings, numbers and headers, so what is in Buf is no valid reply. Marks stay valid.
 	Most int
+	// Large, if set, is called when a string has no room in a Buf of LargeBuf bytes or more. It may move Buf.
+	Large func()
 }
+
+// LargeBuf is a length from which on it is expensive to let Buf grow.
+const LargeBuf = 4 << 20
 
 // Full reports whether Buf has reached Most.
 func (w *Writer) Full() bool { return w.Most > 0 && len(w.Buf) >= w.Most }
@@ -111,7 +116,10 @@ func (w *Writer) Bulk(b []byte) {
 	if w.Full() { // the room that Buf has already costs nothing
 		return
 	}
-	w.header('$', int64(len(b)))
+	if len(w.Buf) >= LargeBuf {
+		w.askForRoom(n)
+	}
+	w.Buf = appendHeader(w.Buf, '$', int64(n))
 	w.Buf = append(w.Buf, b...)
 	w.crlf()
 }
@@ -121,9 +129,19 @@ func (w *Writer) BulkString(s string) {
 	if w.Full() {
 		return
 	}
-	w.header('$', int64(len(s)))
+	if len(w.Buf) >= LargeBuf {
+		w.askForRoom(len(s))
+	}
+	w.Buf = appendHeader(w.Buf, '$', int64(len(s)))
 	w.Buf = append(w.Buf, s...)
 	w.crlf()
+}
+
+// askForRoom calls Large unless a string of n bytes fits into Buf.
+func (w *Writer) askForRoom(n int) {
+	if cap(w.Buf)-len(w.Buf) < n+len("$9999999999\r\n\r\n") && w.Large != nil {
+		w.Large()
+	}
 }
 
 // BulkInt appends a string that holds a number.

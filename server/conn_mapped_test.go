@@ -1,0 +1,118 @@
+package server
+
+import (
+	"bytes"
+	"runtime"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/resp"
+)
+
+// unreadClient is a connection whose peer reads nothing. It runs on the reactor.
+func unreadClient(t *testing.T, s *Server) *conn {
+	fds, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_NONBLOCK|syscall.SOCK_CLOEXEC, 0)
+	if err != nil {
+		panic(err)
+	}
+	t.Cleanup(func() { reactor.CloseFD(fds[0]) })
+	return s.newConn(fds[1])
+}
+
+// perform executes a request so many times, at once.
+func perform(s *Server, c *conn, times int, words ...string) {
+	var args [][]byte
+	for _, w := range words {
+		args = append(args, []byte(w))
+	}
+	request := resp.AppendCommand(nil, args...)
+	for range times {
+		s.consume(c, request, false)
+	}
+}
+
+// serverWithAList has a string "k" of 4,000 bytes, and a list "l" of 10,000 such strings.
+func serverWithAList(t *testing.T) (s *Server, value string) {
+	if roomForMappings() == 0 {
+		t.Skip("this machine limits addresses, so replies stay on the heap")
+	}
+	s, value = embeddedServer(t), strings.Repeat("x", 4000)
+	onReactor(s, func() {
+		c := unreadClient(t, s)
+		perform(s, c, 1, "CONFIG", "SET", "client-output-buffer-limit", "pubsub 0 0 0")
+		perform(s, c, 1, "SET", "k", value)
+		perform(s, c, 10_000, "RPUSH", "l", value)
+		s.closeConn(c)
+	})
+	return s, value
+}
+
+// A buffer that grows on the heap allocates five times its size.
+func TestLargeRepliesAreNotCopiedAgainAndAgain(t *testing.T) {
+	s, value := serverWithAList(t)
+	for name, ask := range map[string]func(c *conn){
+		"one command": func(c *conn) { perform(s, c, 1, "LRANGE", "l", "0", "-1") },
+		"a pipeline":  func(c *conn) { perform(s, c, 10_000, "GET", "k") },
+		"a transaction": func(c *conn) {
+			perform(s, c, 1, "MULTI")
+			perform(s, c, 10_000, "GET", "k")
+			perform(s, c, 1, "EXEC")
+		},
+		"messages": func(c *conn) {
+			perform(s, c, 1, "SUBSCRIBE", "news")
+			perform(s, unreadClient(t, s), 10_000, "PUBLISH", "news", value)
+		},
+	} {
+		onReactor(s, func() {
+			c := unreadClient(t, s)
+			var before, after runtime.MemStats
+			runtime.ReadMemStats(&before)
+			ask(c)
+			runtime.ReadMemStats(&after)
+			size := len(c.out.Buf)
+			if n := bytes.Count(c.out.Buf, []byte("$4000\r\n"+value+"\r\n")); n != 10_000 {
+				t.Errorf("%s: the replies have %d values", name, n)
+			}
+			if took := after.TotalAlloc - before.TotalAlloc; took > uint64(size) {
+				t.Errorf("%s: %d bytes of replies have allocated %d", name, size, took)
+			}
+			if counted := c.replyMemory(); counted != size {
+				t.Errorf("%s: %d bytes of replies count as %d", name, size, counted)
+			}
+			s.closeConn(c)
+		})
+	}
+}
+
+// The collector does not see mappings, so each way in which replies end has to release them.
+func TestTheMappingOfRepliesGoesWithThem(t *testing.T) {
+	s, _ := serverWithAList(t)
+	list := func(c *conn) { perform(s, c, 1, "LRANGE", "l", "0", "1999") }
+	for name, end := range map[string]func(c *conn){
+		"closed":      func(c *conn) { list(c); s.closeConn(c) },
+		"sent":        func(c *conn) { list(c); s.sent(c, len(c.out.Buf)); c.writable(s) },
+		"not wanted":  func(c *conn) { perform(s, c, 1, "CLIENT", "REPLY", "OFF"); list(c) },
+		"read by Lua": func(c *conn) { perform(s, c, 1, "EVAL", "return #redis.call('LRANGE', 'l', 0, 1999)", "0") },
+		"taken back": func(c *conn) {
+			list(c)
+			c.out.Buf = bytes.Clone(c.out.Buf[:10]) // as SRANDMEMBER does with a reply that gets too long
+			s.clientCron(c)
+		},
+		"over the limit": func(c *conn) {
+			perform(s, c, 1, "CONFIG", "SET", "client-output-buffer-limit", "normal 6mb 0 0")
+			list(c)
+			perform(s, unreadClient(t, s), 1, "CONFIG", "SET", "client-output-buffer-limit", "normal 0 0 0")
+		},
+	} {
+		onReactor(s, func() {
+			c := unreadClient(t, s)
+			end(c)
+			if c.mapping != nil || s.mappingRoom != allMappings {
+				t.Errorf("%s: %d bytes are still mapped", name, allMappings-s.mappingRoom)
+			}
+			s.closeConn(c)
+		})
+	}
+}
