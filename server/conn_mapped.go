@@ -3,7 +3,6 @@ package server
 import (
 	"os"
 	"syscall"
-	"unsafe"
 
 	"github.com/lockstep-db/lockstep/server/resp"
 )
@@ -61,6 +60,8 @@ func (s *Server) mapReplies(c *conn) {
 	if err != nil {
 		return
 	}
+	// The reactor waits while the kernel takes pages back: 100 ms for a GiB of small ones, a tenth for huge ones.
+	_ = syscall.Madvise(mem, syscall.MADV_HUGEPAGE) // a kernel without them refuses, which is fine
 	s.mappingRoom -= size
 	s.dropped += cap(c.out.Buf)
 	c.flags |= flagMapped
@@ -77,7 +78,7 @@ func (s *Server) mapBeforeGrowth(c *conn) {
 
 // inMapping reports whether c's replies are in its mapping. A command may have replaced the buffer.
 func (c *conn) inMapping() bool {
-	return c.has(flagMapped) && unsafe.SliceData(c.out.Buf) == unsafe.SliceData(c.mapping)
+	return c.has(flagMapped) && cap(c.out.Buf) > 0 && &c.out.Buf[:1][0] == &c.mapping[0]
 }
 
 // fitMapping gives back what c's replies do not use of its mapping, if it has one: outSize does not

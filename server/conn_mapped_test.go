@@ -49,7 +49,7 @@ func serverWithAList(t *testing.T) (s *Server, value string) {
 	return s, value
 }
 
-// A buffer that grows on the heap allocates five times its size.
+// A buffer that grows on the heap allocates five times its size. These do so for less than half of the way.
 func TestLargeRepliesAreNotCopiedAgainAndAgain(t *testing.T) {
 	s, value := serverWithAList(t)
 	for name, ask := range map[string]func(c *conn){
@@ -75,7 +75,7 @@ func TestLargeRepliesAreNotCopiedAgainAndAgain(t *testing.T) {
 			if n := bytes.Count(c.out.Buf, []byte("$4000\r\n"+value+"\r\n")); n != 10_000 {
 				t.Errorf("%s: the replies have %d values", name, n)
 			}
-			if took := after.TotalAlloc - before.TotalAlloc; took > uint64(size) {
+			if took := after.TotalAlloc - before.TotalAlloc; took > 3*uint64(size) {
 				t.Errorf("%s: %d bytes of replies have allocated %d", name, size, took)
 			}
 			if counted := c.replyMemory(); counted != size {
@@ -89,19 +89,21 @@ func TestLargeRepliesAreNotCopiedAgainAndAgain(t *testing.T) {
 // The collector does not see mappings, so each way in which replies end has to release them.
 func TestTheMappingOfRepliesGoesWithThem(t *testing.T) {
 	s, _ := serverWithAList(t)
-	list := func(c *conn) { perform(s, c, 1, "LRANGE", "l", "0", "1999") }
+	list := func(c *conn) { perform(s, c, 1, "LRANGE", "l", "0", "-1") }
 	for name, end := range map[string]func(c *conn){
 		"closed":      func(c *conn) { list(c); s.closeConn(c) },
 		"sent":        func(c *conn) { list(c); s.sent(c, len(c.out.Buf)); c.writable(s) },
 		"not wanted":  func(c *conn) { perform(s, c, 1, "CLIENT", "REPLY", "OFF"); list(c) },
-		"read by Lua": func(c *conn) { perform(s, c, 1, "EVAL", "return #redis.call('LRANGE', 'l', 0, 1999)", "0") },
+		"read by Lua": func(c *conn) { perform(s, c, 1, "EVAL", "return #redis.call('LRANGE', 'l', 0, -1)", "0") },
 		"taken back": func(c *conn) {
-			list(c)
+			if list(c); !c.inMapping() {
+				t.Error("the list is too short for a mapping")
+			}
 			c.out.Buf = bytes.Clone(c.out.Buf[:10]) // as SRANDMEMBER does with a reply that gets too long
 			s.clientCron(c)
 		},
 		"over the limit": func(c *conn) {
-			perform(s, c, 1, "CONFIG", "SET", "client-output-buffer-limit", "normal 6mb 0 0")
+			perform(s, c, 1, "CONFIG", "SET", "client-output-buffer-limit", "normal 30mb 0 0")
 			list(c)
 			perform(s, unreadClient(t, s), 1, "CONFIG", "SET", "client-output-buffer-limit", "normal 0 0 0")
 		},

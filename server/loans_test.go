@@ -106,14 +106,17 @@ func TestRepliesSurviveTheMoveToAMapping(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := start(t)
 			var list, stream []any
-			for n := range 1000 {
+			for n := range 3000 {
 				id, value := fmt.Sprint(n+1, "-0"), large(8000, n)
 				if n%100 == 0 {
 					value = large(20_000, n)
 				}
-				c.Do("RPUSH", "l", value)
-				c.Do("XADD", "x", id, "f", value)
+				c.Send("RPUSH", "l", value)
+				c.Send("XADD", "x", id, "f", value)
 				list, stream = append(list, value), append(stream, []any{id, []any{"f", value}})
+			}
+			for range 2 * len(list) {
+				c.Receive()
 			}
 			for range 2 { // the second time after the first mapping is gone
 				for _, r := range [][]string{

@@ -22,8 +22,9 @@ type Writer struct {
 	Large func()
 }
 
-// LargeBuf is a length from which on it is expensive to let Buf grow.
-const LargeBuf = 4 << 20
+// LargeBuf is a length from which on it is expensive to let Buf grow. A shorter one mostly grows into pages
+// that the heap has already, which costs less than fresh ones elsewhere.
+const LargeBuf = 16 << 20
 
 // Full reports whether Buf has reached Most.
 func (w *Writer) Full() bool { return w.Most > 0 && len(w.Buf) >= w.Most }
