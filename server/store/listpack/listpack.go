@@ -198,17 +198,12 @@ func Seek(lp []byte, index int) int {
 		}
 	}
 	if index < 0 {
-		at := Last(lp)
-		for ; index < -1 && at != 0; index++ {
-			at = Prev(lp, at)
-		}
-		return at
+		return skipBack(lp, len(lp)-1, -index)
 	}
-	at := First(lp)
-	for ; index > 0 && at != 0; index-- {
-		at = Next(lp, at)
+	if at := First(lp); at != 0 {
+		return Skip(lp, at, index)
 	}
-	return at
+	return 0
 }
 
 // Int is the element at a position if it is encoded as an integer.

@@ -23,3 +23,18 @@ func Skip(lp []byte, at, n int) int {
 	}
 	return at
 }
+
+// skipBack is Prev n times.
+func skipBack(lp []byte, at, n int) int {
+	for ; n != 0; n-- {
+		if at <= headerSize {
+			return 0
+		}
+		if size := int(lp[at-1]); size < 1<<7 { // most lengths have one byte
+			at -= size + 1
+		} else {
+			at = Prev(lp, at)
+		}
+	}
+	return at
+}
