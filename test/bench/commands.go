@@ -15,6 +15,10 @@ const (
 	// examineFactor is how much longer a row that misses its target runs once more. The kernel tells its
 	// own share in hundredths of a second.
 	examineFactor = 24
+	// Five rounds gave one row ratios from 0.74 to 1.26. So a row that is above closeShare of its target,
+	// whether it has met that or not, is measured anew with closeRounds times as many.
+	closeShare  = 0.85
+	closeRounds = 5
 )
 
 // measureCommands compares the CPU time of all items of the catalog.
@@ -45,8 +49,9 @@ func measureCommands(cfg config, r *report) error {
 	}
 	r.notes = append(r.notes, fmt.Sprintf("A row in backquotes is a line of test/bench/catalog.txt, which explains the notation and has the data. "+
 		"One client sends it up to %d deep. The figure is the server's CPU time for the whole line. Servers that lack a command are left out. "+
+		"A ratio above %.2f is measured anew with %d rounds, and only that counts. "+
 		"A row that misses its target also has the kernel's part of Lockstep's time. Where that is most of it, the reads, writes and polls "+
-		"for one line follow, first those of Lockstep and then those of the fastest other server.", catalogDepth))
+		"for one line follow, first those of Lockstep and then those of the fastest other server.", catalogDepth, closeShare*targets[catalogDepth], closeRounds*cfg.rounds))
 	return nil
 }
 
@@ -68,11 +73,18 @@ func compareItem(cfg config, r *report, servers []*server, it item) error {
 	if err != nil {
 		return err
 	}
-	costs, err := alternate(cfg.rounds, able, func(s *server) (float64, error) { return it.cost(s, times) })
-	if err != nil {
-		return err
+	var best int
+	for _, rounds := range []int{cfg.rounds, closeRounds * cfg.rounds} {
+		costs, err := alternate(rounds, able, func(s *server) (float64, error) { return it.cost(s, times) })
+		if err != nil {
+			return err
+		}
+		best = r.compare(row{name: it.title(), unit: "µs", target: targets[catalogDepth]}, able, costs)
+		if added := r.rows[len(r.rows)-1]; rounds > cfg.rounds || added.ratio <= closeShare*added.target {
+			break
+		}
+		r.rows = r.rows[:len(r.rows)-1]
 	}
-	best := r.compare(row{name: it.title(), unit: "µs", target: targets[catalogDepth]}, able, costs)
 	if added := r.rows[len(r.rows)-1]; added.ratio <= added.target {
 		return nil
 	}
