@@ -54,6 +54,8 @@ func measureSaturated(cfg config, r *report) error {
 		}
 		r.compare(row{name: name, unit: c.unit}, servers, values)
 	}
+	r.notes = append(r.notes, fmt.Sprintf("Clients that never rest are %d, each with %d short scripts at a time; for the copy they are the replica's. "+
+		"Keys live for 100 ms and are written for 5 s, so those of one tick (hz) are 2 %%.", saturatingClients, saturatingDepth))
 	return nil
 }
 
@@ -87,7 +89,8 @@ func saturatedCopy(p program, primary *server) (seconds float64, err error) {
 		return 0, err
 	}
 	defer replica.stop()
-	if err := fill(primary.port, stallKeys, copiedKey); err != nil {
+	// Compressed, these values would be next to nothing to read.
+	if err := errors.Join(primary.do("CONFIG", "SET", "rdbcompression", "no"), fill(primary.port, stallKeys, copiedKey)); err != nil {
 		return 0, err
 	}
 	return saturated(replica, onlyBusy, func() error {
