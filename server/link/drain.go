@@ -31,8 +31,9 @@ func (n *Node) Drain(done func()) {
 			done()
 			return
 		}
-		// Clients can make one turn longer than the pause. So only a turn that has found nothing shows silence.
-		if u.stream.Received == received && now >= max(began, u.heardAt)+drainPause {
+		// Clients can make one turn longer than the pause, and a turn finds only what was there when it began. So
+		// the silence counts up to the last look, and the turns since then must have found nothing.
+		if u.stream.Received == received && lookedAt >= max(began, u.heardAt)+drainPause {
 			done()
 			return
 		}

@@ -305,9 +305,9 @@ func TestALongTurnIsNoSilenceBeforeAnElection(t *testing.T) {
 	s.Drain(func() { drained = true })
 	turn := func(arrives string) {
 		began, timers := s.now, slices.Clone(s.timers)
+		s.now += 60 * time.Millisecond // of clients
 		p.sent = []byte(arrives)
 		p.readable()
-		s.now += 60 * time.Millisecond // of clients
 		for _, due := range timers {
 			if f := due.f; f != nil && due.at <= began {
 				due.Stop()
@@ -315,10 +315,13 @@ func TestALongTurnIsNoSilenceBeforeAnElection(t *testing.T) {
 			}
 		}
 	}
-	for range 3 {
+	for range 2 {
 		if turn(wired("SET x 1")); drained {
 			t.Fatal("the replica expects nothing more, although its last read has brought something")
 		}
+	}
+	if turn(""); drained {
+		t.Fatal("the replica expects nothing more, although this turn has begun right after its last read")
 	}
 	if turn(""); !drained {
 		t.Error("the replica still waits for a primary that is silent")
