@@ -147,9 +147,7 @@ func (s *Server) compactOut(c *conn) {
 			c.out.Loans[i].At -= c.sent
 		}
 		c.sent = 0
-		if c.has(flagMapped) {
-			s.fitMapping(c)
-		}
+		s.fitMapping(c)
 	}
 }
 

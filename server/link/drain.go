@@ -23,7 +23,7 @@ const (
 // left the link as soon as it hears of an election would throw it away.
 func (n *Node) Drain(done func()) {
 	u, began := n.uplink, n.Clock.Now()
-	lookedAt, received := began, int64(-1) // at the last look
+	lookedAt := began
 	var look func()
 	look = func() {
 		now := n.Clock.Now()
@@ -32,8 +32,8 @@ func (n *Node) Drain(done func()) {
 			return
 		}
 		// Clients can make one turn longer than the pause, and a turn finds only what was there when it began. So
-		// the silence counts up to the last look, and the turns since then must have found nothing.
-		if u.stream.Received == received && lookedAt >= max(began, u.heardAt)+drainPause {
+		// the silence counts only up to the last look.
+		if lookedAt >= max(began, u.heardAt)+drainPause {
 			done()
 			return
 		}
@@ -41,7 +41,7 @@ func (n *Node) Drain(done func()) {
 		if now-lookedAt >= drainPause {
 			wait = 0 // otherwise the timer would miss the next turn, which the election cannot spare
 		}
-		lookedAt, received = now, u.stream.Received
+		lookedAt = now
 		n.Clock.After(wait, look)
 	}
 	look()
