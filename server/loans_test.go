@@ -61,14 +61,17 @@ func TestLargeRepliesAreWhatWasThereWhenTheyWereAskedFor(t *testing.T) {
 	}
 }
 
+// plainAndEncrypted start a server, and return a client of it.
+var plainAndEncrypted = map[string]func(t *testing.T) *servertest.Client{
+	"plain": func(t *testing.T) *servertest.Client { return servertest.Start(t).Client(t) },
+	"encrypted": func(t *testing.T) *servertest.Client {
+		return startTLS(t, newAuthority(t, "server", "client"), "server").dial(t, "client")
+	},
+}
+
 // TestLargeAndSmallRepliesKeepTheirOrder, whatever command they come from.
 func TestLargeAndSmallRepliesKeepTheirOrder(t *testing.T) {
-	for name, start := range map[string]func(t *testing.T) *servertest.Client{
-		"plain": func(t *testing.T) *servertest.Client { return servertest.Start(t).Client(t) },
-		"encrypted": func(t *testing.T) *servertest.Client {
-			return startTLS(t, newAuthority(t, "server", "client"), "server").dial(t, "client")
-		},
-	} {
+	for name, start := range plainAndEncrypted {
 		t.Run(name, func(t *testing.T) {
 			c := start(t)
 			a, b := large(20_000, 1), large(300_000, 2)
@@ -97,12 +100,7 @@ func TestLargeAndSmallRepliesKeepTheirOrder(t *testing.T) {
 // TestRepliesSurviveTheMoveToAMapping, which happens in the middle of one: with lent values around them, headers
 // that are inserted later, parts that are taken back, and a buffer that shrinks while the client reads.
 func TestRepliesSurviveTheMoveToAMapping(t *testing.T) {
-	for name, start := range map[string]func(t *testing.T) *servertest.Client{
-		"plain": func(t *testing.T) *servertest.Client { return servertest.Start(t).Client(t) },
-		"encrypted": func(t *testing.T) *servertest.Client {
-			return startTLS(t, newAuthority(t, "server", "client"), "server").dial(t, "client")
-		},
-	} {
+	for name, start := range plainAndEncrypted {
 		t.Run(name, func(t *testing.T) {
 			c := start(t)
 			var list, stream []any

@@ -360,7 +360,7 @@ func TestAFullSinkPausesTheWalkAndNobodyElse(t *testing.T) {
 	}
 }
 
-// With half a millisecond in each turn of a hundred busy clients, a million keys took more than a minute. A
+// With half a millisecond in each turn of a hundred busy clients, a million keys took more than 40 s. A
 // slice cannot end before its time, so a slow machine does not fail this.
 func TestTheWalkGetsMoreOfALongTurnUnlessItsSinkIsFull(t *testing.T) {
 	for _, room := range []int{math.MaxInt, chunk} {

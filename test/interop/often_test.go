@@ -35,12 +35,10 @@ func agree(t *testing.T, first, second peer) {
 	r := rand.New(rand.NewPCG(*firstSeed, 0))
 	l := &load{accepted: map[string]int{}, refusal: map[string]error{}}
 	replica.follow(primary.port)
-	c := dial(primary, 0)
-	defer func() { _ = c.Close() }()
 	for i := range *comparisons {
 		groups := someOf(first.groups(), *firstSeed+uint64(i/switchAfter)<<32)
 		for range pipelines {
-			if err := l.work(context.Background(), c, r, templatesOf(groups[r.IntN(len(groups))])); err != nil {
+			if err := l.work(context.Background(), primary.client, r, templatesOf(groups[r.IntN(len(groups))])); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -48,8 +46,6 @@ func agree(t *testing.T, first, second peer) {
 		if i%switchAfter == switchAfter-1 {
 			primary.handOverTo(replica)
 			primary, replica, first, second = replica, primary, second, first
-			_ = c.Close()
-			c = dial(primary, 0)
 		}
 		if i%(3*switchAfter) == 0 {
 			primary.do("FLUSHALL")
