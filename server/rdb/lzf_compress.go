@@ -18,6 +18,7 @@ type compressor struct {
 
 const (
 	lzfHashBits    = 13 // 64 KiB; with half of that, text becomes 2 to 6 % longer, and no faster
+	lzfHashFactor  = 2654435761
 	lzfMaxDistance = 1 << 13
 	lzfMaxCopy     = 264
 	lzfMaxLiterals = 32
@@ -36,7 +37,7 @@ func (c *compressor) append(dst, src []byte, limit int) ([]byte, bool) {
 		c.base = 0
 	}
 	c.base += lzfMaxDistance + 1
-	dst = slices.Grow(dst, len(src)+len(src)/lzfMaxLiterals+1+lzfShort)
+	dst = slices.Grow(dst, lzfRoom(len(src)))
 	out := dst[len(dst):cap(dst)]
 	written, read := c.compress(out, src)
 	c.base += uint32(len(src))
@@ -47,13 +48,17 @@ func (c *compressor) append(dst, src []byte, limit int) ([]byte, bool) {
 	return dst[:len(dst)+written], written < limit
 }
 
-// compress writes src to out, up to the end of the last copy that it finds. Copies have four bytes
-// at least: the format has those of three, too, but between literals they save nothing.
+// lzfRoom is how many bytes of its output the compressor may touch for a string of n bytes: those of n
+// literals, and a whole run more, which it moves where it needs a part.
+func lzfRoom(n int) int { return n + n/lzfMaxLiterals + 1 + lzfMaxLiterals }
+
+// compressPortable writes src to out, up to the end of the last copy that it finds. Copies have four
+// bytes at least: the format has those of three, too, but between literals they save nothing.
 //
 // Inlined into append it runs out of registers, and takes a tenth longer.
 //
 //go:noinline
-func (c *compressor) compress(out, src []byte) (written, read int) {
+func (c *compressor) compressPortable(out, src []byte) (written, read int) {
 	src, out = slices.Clip(src), slices.Clip(out)
 	for {
 		// The search takes most of the time. As a loop of its own it has few variables to keep.
@@ -67,7 +72,7 @@ func (c *compressor) compress(out, src []byte) (written, read int) {
 			}
 			// The longer nothing repeats, the longer the steps, so that random bytes cost little.
 			// They start over every 1024 bytes: what follows may be of another kind.
-			if i >= read+32 { // a branch, so that the usual step need not wait for this sum
+			if i > read+32 { // a branch, so that the usual step need not wait for this sum
 				i += (i - read) >> 5 & 31
 			}
 		}
@@ -94,7 +99,7 @@ func (c *compressor) compress(out, src []byte) (written, read int) {
 // note remembers that four bytes are at i, and returns how far back they were. If it knows only other
 // bytes with their hash, that is 2^32 or more, since places only grow: so one comparison tells a match.
 func (c *compressor) note(four uint32, i int) (distance uint64) {
-	slot, here := &c.last[four*2654435761>>(32-lzfHashBits)], uint64(four)<<32|uint64(c.base+uint32(i))
+	slot, here := &c.last[four*lzfHashFactor>>(32-lzfHashBits)], uint64(four)<<32|uint64(c.base+uint32(i))
 	distance, *slot = here-*slot, here
 	return distance
 }
