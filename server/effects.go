@@ -57,33 +57,11 @@ func (e *effects) End() {
 		e.server.appendToLog(multiCommand)
 		e.buf = append(e.buf, "*1\r\n$4\r\nEXEC\r\n"...)
 	}
-	if len(e.earlier) > 0 {
-		e.appendEarlier()
-	}
-	e.appendTo(e.server)
-	e.forget()
-}
-
-// appendEarlier appends all pieces but the last to the log.
-func (e *effects) appendEarlier() {
-	if log := e.server.aof.log; log != nil {
-		size := e.size()
-		for _, p := range e.earlier {
-			size += p.size()
-		}
-		log.Expect(size)
-	}
 	for _, p := range e.earlier {
 		p.appendTo(e.server)
 	}
-}
-
-func (p *effectsPiece) size() int {
-	n := len(p.buf)
-	for _, l := range p.loans {
-		n += len(l.Data)
-	}
-	return n
+	e.appendTo(e.server)
+	e.forget()
 }
 
 func (p *effectsPiece) appendTo(s *Server) {

@@ -86,7 +86,7 @@ type Log struct {
 	o Options
 
 	// Owned by the owner.
-	turn        []byte // appended since the last Commit
+	turn        *batch // appended since the last Commit
 	turnAppends int    // by so many calls
 	end         int64  // of the stream, at the last Commit
 	seq         int64  // the number of the newest files
@@ -99,7 +99,6 @@ type Log struct {
 	appends  int   // calls of Append in queue
 	wanted   int   // for how many of them the goroutine waits; 0: it does not
 	largest  int64 // of what was handed over at once since the queue was last empty, in bytes
-	spare    []byte
 	progress Progress
 	readable window
 	leaving  int     // jobs in the queue before which the files hold another stream
@@ -121,14 +120,11 @@ type Log struct {
 
 // job is something for the goroutine to do: write commands, or anything else.
 type job struct {
-	commands []byte // after headroom bytes for the frame's line
+	commands *batch // nil for anything else
 	appends  int    // by how many calls they were appended
 	do       func()
 	gap      bool // do gives the log up, for want of commands that were here
 }
-
-// headroom is longer than a frame's line: three offsets, a time, two checksums.
-const headroom = 128
 
 // maxFrame is about how many bytes are written at once, if there are several commands.
 const maxFrame = 1 << 20
@@ -139,7 +135,7 @@ var errBehind = errors.New("the disk is too far behind; a new base is needed")
 // New makes a log that is not Complete: call Continue, Restart or BeginRewrite next.
 // found is the result of Find, and may be nil.
 func New(o Options, found *Stored) *Log {
-	l := &Log{o: o, wake: make(chan struct{}, 1), ended: make(chan struct{})}
+	l := &Log{o: o, turn: newBatch(), wake: make(chan struct{}, 1), ended: make(chan struct{})}
 	l.policy.Store(int32(o.Policy))
 	l.SetLimits(o.MaxWaiting, o.Keep)
 	l.writer = writer{log: l, Where: o.Where, syncs: make(chan syncResult, 1)}
@@ -155,26 +151,16 @@ func New(o Options, found *Stored) *Log {
 
 // Append adds bytes to the stream.
 func (l *Log) Append(p []byte) {
-	if len(l.turn) == 0 {
-		l.turn = append(l.turn, make([]byte, headroom)...)
-	}
-	l.turn = append(l.turn, p...)
+	l.turn.append(p)
 	l.turnAppends++
-}
-
-// Expect makes room for n bytes that come in many calls of Append, and lets the buffer grow by a quarter
-// more: the other commands of the turn, and further large groups, must not make the log copy them all.
-func (l *Log) Expect(n int) {
-	if size := headroom + len(l.turn) + n; size > cap(l.turn) {
-		l.turn = append(make([]byte, 0, size+size/4), l.turn...)
-	}
 }
 
 // Commit has the bytes written that were appended. They must be whole commands and
 // transactions. It returns how many bytes wait for the disk now, and whether the stream would reach
 // up to here if the process died now: then they may wait in shared memory until the next Flush.
 func (l *Log) Commit() (waiting int64, kept bool) {
-	if len(l.turn) == 0 {
+	size := l.turn.size()
+	if size == 0 {
 		return 0, false
 	}
 	l.mu.Lock()
@@ -182,18 +168,15 @@ func (l *Log) Commit() (waiting int64, kept bool) {
 	if l.tooFarBehind() {
 		l.fallBehind()
 	}
-	kept = l.hold(l.turn[headroom:])
-	size := int64(len(l.turn) - headroom)
+	kept = len(l.turn.more) == 0 && l.hold(l.turn.front())
 	l.end += size
 	l.queued += size
 	l.largest = max(l.largest, size)
-	if n := len(l.queue); n > 0 && l.queue[n-1].do == nil && len(l.queue[n-1].commands) < maxFrame && !empties(l.turn[headroom:]) {
-		last := &l.queue[n-1]
-		last.commands = append(last.commands, l.turn[headroom:]...)
-		l.turn = l.turn[:0]
+	if n := len(l.queue); n > 0 && l.queue[n-1].do == nil && l.queue[n-1].commands.size() < maxFrame && !empties(l.turn.front()) {
+		l.queue[n-1].commands.take(l.turn)
 	} else {
 		l.queue = append(l.queue, job{commands: l.turn})
-		l.turn, l.spare = l.spare, nil
+		l.turn = newBatch()
 	}
 	l.queue[len(l.queue)-1].appends += l.turnAppends
 	l.appends, l.turnAppends = l.appends+l.turnAppends, 0
@@ -313,21 +296,14 @@ func (l *Log) next() (j job, some, closing bool) {
 	if l.queue = l.queue[1:]; len(l.queue) == 0 {
 		l.queue = nil
 	}
-	l.taken = int64(max(0, len(j.commands)-headroom))
+	l.taken = 0
+	if j.commands != nil {
+		l.taken = j.commands.size()
+	}
 	if l.queued -= l.taken; l.queued == 0 {
 		l.largest = 0
 	}
 	return j, true, false
-}
-
-// giveBack lets the owner use a buffer again.
-func (l *Log) giveBack(buf []byte) {
-	if cap(buf) > 1<<20 {
-		return
-	}
-	l.mu.Lock()
-	l.spare = buf[:0]
-	l.mu.Unlock()
 }
 
 // mustGiveUp reports whether a write that fails is not to be tried again.
@@ -497,7 +473,8 @@ func (l *Log) Close() error {
 // Abandon says that the stream goes on at another position, so that later bytes do not
 // follow those in the files. The files stay until there is a new base.
 func (l *Log) Abandon() {
-	l.turn, l.turnAppends = l.turn[:0], 0
+	l.turn.empty()
+	l.turnAppends = 0
 	l.leave(1)
 	l.do(func() {
 		l.writer.giveUp(nil)

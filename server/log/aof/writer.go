@@ -3,7 +3,6 @@ package aof
 import (
 	"bytes"
 	"fmt"
-	"hash/crc32"
 	"sync/atomic"
 	"time"
 
@@ -83,7 +82,7 @@ func (w *writer) run() {
 		case some:
 			w.write(j.commands)
 			w.countForGroup(j)
-			w.log.giveBack(j.commands)
+			j.commands.release()
 		case closing:
 			w.finish()
 			return
@@ -120,47 +119,45 @@ func (w *writer) publish() {
 	w.log.publish(p)
 }
 
-// write appends a frame. The commands follow headroom bytes for its line.
-func (w *writer) write(commands []byte) {
+// write appends a frame.
+func (w *writer) write(commands *batch) {
 	if w.file == nil {
 		return
 	}
-	f := frame{offset: w.position.Offset, length: int64(len(commands) - headroom), synced: w.synced, time: max(time.Now().UnixMilli(), w.wrote),
-		sum: crc32.Update(w.salt, castagnoli, commands[headroom:])}
-	if f.time == w.wrote && empties(commands[headroom:]) {
+	f := frame{offset: w.position.Offset, length: commands.size(), synced: w.synced, time: max(time.Now().UnixMilli(), w.wrote),
+		sum: commands.sum(w.salt)}
+	if f.time == w.wrote && empties(commands.front()) {
 		f.time++
 	}
 	w.wrote = f.time
 	w.line = appendFrame(w.line[:0], f, w.salt)
-	begin := headroom - len(w.line)
-	copy(commands[begin:], w.line)
-	if !w.put(commands[begin:]) {
+	if !w.put(commands.behind(w.line), commands.more...) {
 		return
 	}
 	w.position.Offset += f.length
-	if !bytes.Equal(commands[headroom:], replication.Ping) { // an idle server leaves its disk alone
+	if !bytes.Equal(commands.front(), replication.Ping) { // an idle server leaves its disk alone
 		w.due = w.position.Offset
 		w.preallocate()
 	}
 }
 
-// put writes to the end of the file. It tries until it has succeeded, unless the log is
-// given up.
-func (w *writer) put(p []byte) bool {
+// put writes p and what follows it to the end of the file, all or nothing. It tries until it has succeeded, unless
+// the log is given up.
+func (w *writer) put(p []byte, more ...[]byte) bool {
 	for torn := false; ; {
-		err := error(nil)
+		wrote, err := 0, error(nil)
 		if torn {
 			err = w.file.Truncate(w.size)
 			w.allocated = 0 // that releases them
 		}
 		if err == nil {
 			w.asked.Store(stamp())
-			_, err = w.file.Write(p)
+			wrote, err = writeAll(w.file, p, more)
 			w.asked.Store(0)
 			torn = true
 		}
 		if err == nil {
-			w.size += int64(len(p))
+			w.size += int64(wrote)
 			if w.complete { // otherwise only a base makes this file count
 				w.err = nil
 			}
@@ -178,6 +175,17 @@ func (w *writer) put(p []byte) bool {
 		}
 		time.Sleep(w.log.o.Retry)
 	}
+}
+
+// writeAll writes p and what follows it, up to the first failure.
+func writeAll(file File, p []byte, more [][]byte) (wrote int, err error) {
+	wrote, err = file.Write(p)
+	for i := 0; i < len(more) && err == nil; i++ {
+		var n int
+		n, err = file.Write(more[i])
+		wrote += n
+	}
+	return wrote, err
 }
 
 // giveUp stops writing: the files stay, but no longer reach the present end of the
