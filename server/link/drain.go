@@ -13,6 +13,9 @@ const (
 	drainLimit = 250 * time.Millisecond
 	// drainPoll is how often to look whether the link has ended.
 	drainPoll = time.Millisecond
+	// drainBytes is more than the sockets at both ends of a link usually hold. It stops the last reads
+	// only when a primary goes on sending faster than this server applies.
+	drainBytes = 32 << 20
 )
 
 // Drain calls done once nothing more is to be expected from the primary: now, when no stream
@@ -27,13 +30,14 @@ func (n *Node) Drain(done func()) {
 	var look func()
 	look = func() {
 		now := n.Clock.Now()
-		if u == nil || n.uplink != u || u.phase != streaming || now >= began+drainLimit {
-			done()
-			return
-		}
+		flows := func() bool { return u != nil && n.uplink == u && u.phase == streaming }
 		// Clients can make one turn longer than the pause, and a turn finds only what was there when it began. So
 		// the silence counts only up to the last look.
-		if lookedAt >= max(began, u.heardAt)+drainPause {
+		over := func() bool { return now >= began+drainLimit || lookedAt >= max(began, u.heardAt)+drainPause }
+		if flows() && over() {
+			u.readWaiting(drainBytes) // a turn reads only so much, and among too many sockets it may miss this one
+		}
+		if !flows() || over() {
 			done()
 			return
 		}

@@ -113,6 +113,17 @@ func (u *Uplink) readStream() {
 	u.arrived(n)
 }
 
+// readWaiting applies what is in the socket, without an event. It stops once it has read limit bytes.
+func (u *Uplink) readWaiting(limit int64) {
+	s := u.stream
+	for from := s.Received; u.stream == s && s.Received-from < limit; {
+		before := s.Received
+		if u.readStream(); s.Received == before {
+			return
+		}
+	}
+}
+
 // parsed is where in raw the next command begins: behind what is applied and what
 // an open transaction has queued.
 func (s *applied) parsed() int { return s.start + int(s.Read-s.Applied) }

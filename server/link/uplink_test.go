@@ -327,3 +327,26 @@ func TestALongTurnIsNoSilenceBeforeAnElection(t *testing.T) {
 		t.Error("the replica still waits for a primary that is silent")
 	}
 }
+
+// A turn may miss the primary's socket among too many others, and takes only so much from it. Clients had been told
+// of the writes that stayed there.
+func TestWhatWaitsInTheSocketIsAppliedBeforeAnElection(t *testing.T) {
+	for name, turn := range map[string]time.Duration{"short turns": time.Millisecond, "turns of a second": time.Second} {
+		t.Run(name, func(t *testing.T) {
+			s := newServer(t, false)
+			p := s.follow()
+			p.copies(id(9), 100, "SET a 1")
+			writes := strings.Repeat(wired("SET x 1"), 20_000) // for several reads
+			want, final := s.Offset()+int64(len(writes)), int64(-1)
+			s.Drain(func() { final = s.Offset() })
+			p.sent = []byte(writes)
+			for range 300 {
+				s.now += turn // of clients
+				s.pass(0)
+			}
+			if final != want {
+				t.Errorf("the replica takes part with offset %d, want %d", final, want)
+			}
+		})
+	}
+}
