@@ -39,6 +39,7 @@ func (s *Server) beginHandover(r instance.HandoverRequest, answer func(*instance
 	}
 	timeout := time.Duration(r.TimeoutMillis) * time.Millisecond
 	m.handover = &handover{target: r.TargetInstanceID, deadline: s.clock.Elapsed() + timeout, answer: answer, lease: s.repl.Lease()}
+	s.repl.HandingOver = true // a busy target would be one heartbeat behind for ever
 	if m.machine.FollowsOrigin() {
 		s.pauseOrigin()
 	} else {
@@ -108,7 +109,7 @@ func (s *Server) breakOffHandover() {
 
 func (s *Server) endHandover() {
 	s.managed.handover.timer.Stop()
-	s.managed.handover = nil
+	s.managed.handover, s.repl.HandingOver = nil, false
 	s.unpauseClients(pauseForFailover)
 	s.statusChanged()
 }

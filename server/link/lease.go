@@ -56,7 +56,7 @@ func (n *Node) beat() {
 // does a host that is too busy for its timers.
 func (n *Node) Heartbeat() {
 	h := &n.beats
-	if n.leads && len(n.feeds) > 0 && (n.Offset() == h.beatAt || h.beatAt < 0) {
+	if n.leads && !n.HandingOver && len(n.feeds) > 0 && (n.Offset() == h.beatAt || h.beatAt < 0) {
 		from := n.LastChange()
 		n.Append(replication.Ping)
 		n.quiet = quietEnd{id: n.history.ID, from: from, through: n.Offset()}

@@ -31,6 +31,8 @@ type Node struct {
 
 	// FailingOver is set while FAILOVER waits for its target: the offset has to stand still.
 	FailingOver bool
+	// HandingOver is the same for a handover in a cluster. The operator's grants keep the lease meanwhile.
+	HandingOver bool
 	Stats       Stats
 	// FullCopies and Continuations count how this server has synchronized as a replica.
 	FullCopies, Continuations int64
