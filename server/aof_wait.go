@@ -103,6 +103,9 @@ func (s *Server) lookAtDisk() aof.Progress {
 	if !s.appendOnly() {
 		p.Err = nil // BGREWRITEAOF has files written once. No write relies on them, and rewritten tells how it went
 	}
+	if a.failed || p.Err != nil {
+		s.offerBase(p.Err)
+	}
 	a.failed, a.why = p.Err != nil, p.Err
 	if !p.Complete {
 		a.written = a.position.Offset // only the replicas can still keep the rest

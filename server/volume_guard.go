@@ -20,9 +20,25 @@ func (s *Server) roomAdvice(err error) string {
 	if !aof.NoRoom(err) && !errors.Is(err, errNoRoom) {
 		return ""
 	}
-	next := s.nextSnapshot()
 	return fmt.Sprintf(". The log shrinks only by a new snapshot, which needs %d MiB free: grow the volume or remove other files, but none in %s. The server then goes on by itself",
-		(next+next/4)>>20+1, s.config.AppendDirName)
+		s.baseRoom()>>20, s.config.AppendDirName)
+}
+
+// baseRoom is how many free bytes are surely enough for the next base, and for some writes meanwhile.
+func (s *Server) baseRoom() int64 {
+	next := s.nextSnapshot()
+	return next + next/4 + 1<<20
+}
+
+// offerBase lets a new base take the place of a write that finds no room. A script or a transaction can be larger than
+// the volume and leave little data, and the log would try it for ever. The offer lasts only as long as the failure,
+// because an earlier size of the data would lack that write.
+func (s *Server) offerBase(failure error) {
+	room := int64(0)
+	if aof.NoRoom(failure) && !s.offStream() {
+		room = s.baseRoom()
+	}
+	s.aof.log.OfferBase(room)
 }
 
 // fitBacklog gives up as much of the backlog on disk as the next snapshot needs, and a quarter more for the

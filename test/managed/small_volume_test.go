@@ -246,3 +246,24 @@ func TestABurstDoesNotEndTheRewrites(t *testing.T) {
 		c.AwaitInfo("persistence", "aof_rewrites", map[bool]string{false: "2", true: "1"}[restart])
 	}
 }
+
+// TestAWriteLargerThanTheRoomGoesIntoANewBase: the log tried it for ever, and writes were refused for good, on a
+// volume that had room for the data fifty times.
+func TestAWriteLargerThanTheRoomGoesIntoANewBase(t *testing.T) {
+	for _, fsync := range []string{"everysec", "always"} {
+		t.Run(fsync, func(t *testing.T) {
+			t.Parallel()
+			options := []string{"--dir", smallVolume(t), "--appendonly", "yes", "--appendfsync", fsync, "--save", ""}
+			i := servertest.StartProcess(t, options...)
+			c := i.Client(t)
+			c.Must("OK", "SET", "before", "v")
+			c.Must("OK", "EVAL", "for n = 1, 100 do redis.call('SET', 'key', ARGV[1] .. n) end return 'OK'", "0", strings.Repeat("v", 100_000))
+			c.AwaitInfo("persistence", "aof_rewrites", "1")
+			c.Must("OK", "SET", "after", "v")
+			i.Kill()
+			c = servertest.Start(t, options...).Client(t)
+			c.Must("3", "DBSIZE")
+			c.Must("100003", "STRLEN", "key")
+		})
+	}
+}

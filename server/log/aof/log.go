@@ -114,6 +114,7 @@ type Log struct {
 	policy     atomic.Int32
 	maxWaiting atomic.Int64 // see Options.MaxWaiting
 	keep       atomic.Int64 // see Options.Keep
+	baseRoom   atomic.Int64 // see OfferBase
 
 	writer writer // owned by the goroutine
 }
@@ -311,6 +312,17 @@ func (l *Log) mustGiveUp() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.closing || l.tooFarBehind()
+}
+
+// OfferBase says that a new base, with all that was committed, takes at most room bytes; 0 withdraws that. If a write
+// finds more room than that and still does not fit, the log stops trying, and is not Complete until it has such a base.
+// Its files stay, and so does its shared memory.
+func (l *Log) OfferBase(room int64) { l.baseRoom.Store(room) }
+
+// baseFitsInstead reports whether a write that has failed with err after so many bytes is to leave them to a new base.
+func (l *Log) baseFitsInstead(err error, wrote int) bool {
+	room := l.baseRoom.Load()
+	return NoRoom(err) && room > 0 && int64(wrote) >= room
 }
 
 // isLeft reports whether a job in the queue will give up the present files.

@@ -168,7 +168,7 @@ func (w *writer) put(p []byte, more ...[]byte) bool {
 		}
 		w.err = fmt.Errorf("write %s: %w", w.path(w.name), err)
 		w.publish()
-		if w.log.mustGiveUp() {
+		if w.log.mustGiveUp() || w.log.baseFitsInstead(err, wrote) {
 			_ = w.file.Truncate(w.size) // Redis would append to half a frame; if it stays, the next start deals with it
 			w.giveUp(w.err)
 			return false
