@@ -562,3 +562,30 @@ func TestAReaderAtTheEndOfAClosedLogIsToldSo(t *testing.T) {
 		t.Errorf("at the end: %v", err)
 	}
 }
+
+// TestAFullDiskIsNotCalledSlow: when a replica's stream had outgrown the queue, the reason that people saw no longer
+// said that the volume was full, nor how much room it needed.
+func TestAFullDiskIsNotCalledSlow(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := newMemFS(rand.New(rand.NewPCG(1, 1)))
+		l := New(Options{Where: Where{FS: m, Dir: "/d", Name: "a"}, Retry: time.Second, MaxWaiting: 100}, nil)
+		defer l.Close()
+		l.Restart("", origin(), func(error) {})
+		synctest.Wait()
+		m.mu.Lock()
+		m.fail = func(string) error { return syscall.ENOSPC }
+		m.mu.Unlock()
+		for n := range 7 { // the fifth finds too much in the queue, and the seventh leaves too much again
+			l.Append(set("k", strings.Repeat("v", 60)))
+			l.Commit()
+			synctest.Wait()
+			if err := l.Progress().Err; !NoRoom(err) {
+				t.Errorf("after write %d: %v", n+1, err)
+			}
+		}
+		time.Sleep(2 * time.Second)
+		if p := l.Progress(); p.Complete || !NoRoom(p.Err) {
+			t.Errorf("when the log is given up: %+v", p)
+		}
+	})
+}

@@ -200,7 +200,7 @@ func (l *Log) tooFarBehind() bool { return l.queued-l.largest > l.maxWaiting.Loa
 // they do not fill the memory. It gives the log up before the other jobs in the queue and
 // once more after them, because a file that one of them begins would have a gap.
 func (l *Log) fallBehind() {
-	giveUp := job{do: func() { l.writer.giveUp(errBehind) }, gap: true}
+	giveUp := job{do: func() { l.writer.giveUp(whyBehind(l.writer.err)) }, gap: true}
 	queue := []job{giveUp}
 	for _, j := range l.queue {
 		if j.do != nil && !j.gap {
@@ -209,7 +209,16 @@ func (l *Log) fallBehind() {
 	}
 	l.queue, l.queued, l.appends, l.largest = queue, 0, 0, 0
 	l.writeNow()
-	l.progress.Complete, l.progress.Err = false, errBehind
+	l.progress.Complete, l.progress.Err = false, whyBehind(l.progress.Err)
+}
+
+// whyBehind is the reason for falling behind, given the last failure, if any. A full disk stays the reason, because
+// it says what a person can do.
+func whyBehind(last error) error {
+	if NoRoom(last) {
+		return last
+	}
+	return errBehind
 }
 
 // do queues a function for the log's goroutine, behind everything that was appended
