@@ -119,6 +119,10 @@ func TestNextStep(t *testing.T) {
 			lost(o)
 			o.Members[1].View.Status.Upstream.LastIOMillis, o.Members[2].View.Status.Upstream.LastIOMillis = ptr(int64(5000)), ptr(int64(5000))
 		}, StepElect, ""},
+		{"a replica that is stuck in a command is none, since it repeats what it knew before", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			lost(o)
+			o.Members[2].View.Status.Upstream.LastIOMillis, o.Members[2].View.Status.ReactorStallMillis = ptr(int64(10)), 5000
+		}, StepElect, ""},
 		{"a replica that hears another address is none", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			lost(o)
 			o.Members[2].View.Status.Upstream.LastIOMillis = ptr(int64(400))

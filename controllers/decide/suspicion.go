@@ -186,6 +186,9 @@ func (s situation) vetoedBy() (name string, until time.Time) {
 		if m.Name == s.status.Primary || !m.View.Heard(s.now, s.silence) || st.Upstream == nil || st.Upstream.LastIOMillis == nil {
 			continue
 		}
+		if Stalled(st, silence) {
+			continue // it repeats what it knew before its command began
+		}
 		age := time.Duration(*st.Upstream.LastIOMillis)*time.Millisecond + s.now.Sub(m.View.HeardAt)
 		if st.Upstream.State == instance.LinkConnected && st.RoleEpoch == s.epoch && followsAddress(st, s.primary) && age < silence {
 			return m.Name, s.now.Add(silence - age)
