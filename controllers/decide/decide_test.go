@@ -206,6 +206,25 @@ func TestNextStep(t *testing.T) {
 			oneHasMore(c, o)
 			c.Status.Failover.StartedAt = metav1.NewMicroTime(ago(time.Second))
 		}, StepCommit, ""},
+		{"longer if it has stored the epoch, and its clients keep it from answering", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			electing(c)
+			busyOneHasMore(c, o)
+		}, StepWait, WhyHeldMore},
+		{"or if it has answered, and is busy with one command since", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			electing(c)
+			busyOneHasMore(c, o)
+			o.Members[2].View.Status.ObeyedEpoch, o.Members[2].View.Status.ReactorStallMillis = 2, 1500
+		}, StepWait, WhyHeldMore},
+		{"but not for ever", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			electing(c)
+			busyOneHasMore(c, o)
+			c.Status.Failover.StartedAt = metav1.NewMicroTime(ago(restartGrace))
+		}, StepCommit, ""},
+		{"nor once it has fallen silent", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			electing(c)
+			busyOneHasMore(c, o)
+			o.Members[2].View.HeardAt = ago(time.Second)
+		}, StepCommit, ""},
 		{"nor when the operator that began has a clock that is ahead", func(c *v1alpha1.LockstepCluster, o *Observation) {
 			electing(c)
 			oneHasMore(c, o)
@@ -341,6 +360,13 @@ func oneHasMore(c *v1alpha1.LockstepCluster, o *Observation) {
 	c.Status.Failover.StartedAt, c.Status.Failover.FromEnded = metav1.NewMicroTime(ago(300*time.Millisecond)), string(EndedKernel)
 	slow := &o.Members[2]
 	slow.View.Status.Epoch, slow.View.Status.Offset, slow.View.FenceTriedAt = 1, ptr(int64(905)), ago(10*time.Millisecond)
+}
+
+// busyOneHasMore is the same two seconds later: demo-3 has stored the epoch, and its reactor has not come to it.
+func busyOneHasMore(c *v1alpha1.LockstepCluster, o *Observation) {
+	oneHasMore(c, o)
+	c.Status.Failover.StartedAt = metav1.NewMicroTime(ago(2 * time.Second))
+	o.Members[2].View.Status.Epoch, o.Members[2].View.Status.ObeyedEpoch = 2, 1
 }
 
 // namedOneIsGone is an election after a handover to demo-2, which was lost before it took over.

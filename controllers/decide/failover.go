@@ -301,9 +301,9 @@ func (s situation) decideElection(f *v1alpha1.FailoverProgress) Step {
 	}
 	// The operator that began the election may have another clock.
 	begun := s.now.Sub(f.StartedAt.Time)
-	if name := s.heldMore(ballot, best); name != "" && begun >= 0 && begun < s.silence {
+	if name := s.heldMore(ballot, best, begun); name != "" {
 		return Step{Kind: StepWait, Why: WhyHeldMore, Message: fmt.Sprintf(
-			"%s had more data than %s, and is waited for until it has answered or was silent for %v", name, best.Name, s.silence)}
+			"%s had more data than %s, and is waited for until it has answered or was silent for %v, for %v at most", name, best.Name, s.silence, restartGrace)}
 	}
 	if why := s.mayLose(ballot, best, s.obs.Members); why != "" {
 		return s.wouldLose(why)
@@ -321,18 +321,29 @@ func (s situation) decideElection(f *v1alpha1.FailoverProgress) Step {
 
 // heldMore is the name of an instance that has not answered to the fence, and of which more
 // of the lost primary's history is known than the best candidate has; empty when there is
-// none. On a busy machine it may only be slower than the others.
-func (s situation) heldMore(b Ballot, best Candidate) string {
+// none. On a busy machine it may only be slower than the others. begun is the age of the election.
+func (s situation) heldMore(b Ballot, best Candidate, begun time.Duration) string {
 	for _, m := range s.obs.Members {
 		st := m.View.Status
-		if m.Name == b.From || st == nil || st.Offset == nil || *st.Offset <= best.Offset || Obeys(st, b.Epoch) {
+		if m.Name == b.From || st == nil || st.Offset == nil || *st.Offset <= best.Offset {
 			continue
 		}
-		if b.Lineage.standingOf(st.InstanceID, st.History, *st.Offset).Eligible() {
+		slow := !Obeys(st, b.Epoch) && begun >= 0 && begun < s.silence
+		if (slow || s.keptByClients(b, m, begun)) && b.Lineage.standingOf(st.InstanceID, st.History, *st.Offset).Eligible() {
 			return m.Name
 		}
 	}
 	return ""
+}
+
+// keptByClients reports whether an instance is worth waiting for that has stored the epoch and is in touch,
+// and could be chosen if its reactor had time. Clients can make each turn of that last for seconds.
+func (s situation) keptByClients(b Ballot, m Member, begun time.Duration) bool {
+	if !fencedAt(m, b.Epoch) || begun < 0 || begun >= restartGrace {
+		return false
+	}
+	standing := b.assess(m, s.now, false).Standing
+	return standing == StandingBusy || standing.Eligible() && !Obeys(m.View.Status, b.Epoch)
 }
 
 // comesBackWithMore is until when to wait for the old primary; zero when there is no
