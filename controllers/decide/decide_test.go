@@ -235,6 +235,19 @@ func TestNextStep(t *testing.T) {
 			oneHasMore(c, o)
 			o.Members[2].View.Status.History.ReplicationID = "X"
 		}, StepCommit, ""},
+		{"a switchover waits for a target that its clients keep from answering", busyTarget, StepWait, WhyTargetBusy},
+		{"but not for one that is stuck in a command", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			busyTarget(c, o)
+			o.Members[2].View.Status.ReactorStallMillis = 1000
+		}, StepCommit, ""},
+		{"an update takes another replica instead", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			busyTarget(c, o)
+			c.Status.Failover.Reason = v1alpha1.FailoverRollingUpdate
+		}, StepCommit, ""},
+		{"but not the old primary", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			busyTarget(c, o)
+			c.Status.Failover.Reason, o.Members[1].View.Status.ObeyedEpoch = v1alpha1.FailoverRollingUpdate, 1
+		}, StepWait, WhyTargetBusy},
 		{"without automatic failover it waits for the instance that was named", func(c *v1alpha1.LockstepCluster, o *Observation) {
 			c.Spec.Failover.Automatic = &no
 			namedOneIsGone(c, o)
@@ -367,6 +380,16 @@ func busyOneHasMore(c *v1alpha1.LockstepCluster, o *Observation) {
 	oneHasMore(c, o)
 	c.Status.Failover.StartedAt = metav1.NewMicroTime(ago(2 * time.Second))
 	o.Members[2].View.Status.Epoch, o.Members[2].View.Status.ObeyedEpoch = 2, 1
+}
+
+// busyTarget is an election after a handover to demo-3, which has stored the epoch. The others obey it already.
+func busyTarget(c *v1alpha1.LockstepCluster, o *Observation) {
+	electing(c)
+	fencedIn2(o)
+	f := c.Status.Failover
+	f.Reason, f.Target, f.FromEnded, f.StartedAt = v1alpha1.FailoverSwitchover, "demo-3", string(EndedRole), metav1.NewMicroTime(ago(2*time.Second))
+	o.Members[0].View.Status.Epoch, o.Members[0].View.Status.Writes = 2, instance.WritesFenced
+	o.Members[2].View.Status.ObeyedEpoch = 1
 }
 
 // namedOneIsGone is an election after a handover to demo-2, which was lost before it took over.

@@ -305,6 +305,10 @@ func (s situation) decideElection(f *v1alpha1.FailoverProgress) Step {
 		return Step{Kind: StepWait, Why: WhyHeldMore, Message: fmt.Sprintf(
 			"%s had more data than %s, and is waited for until it has answered or was silent for %v, for %v at most", name, best.Name, s.silence, restartGrace)}
 	}
+	if s.awaitsTarget(f, ballot, best, begun) {
+		return Step{Kind: StepWait, Why: WhyTargetBusy, Message: fmt.Sprintf(
+			"%s is to take over and is busy with its clients: it is waited for, for %v at most", ballot.Target, restartGrace)}
+	}
 	if why := s.mayLose(ballot, best, s.obs.Members); why != "" {
 		return s.wouldLose(why)
 	}
@@ -334,6 +338,14 @@ func (s situation) heldMore(b Ballot, best Candidate, begun time.Duration) strin
 		}
 	}
 	return ""
+}
+
+// awaitsTarget reports whether to wait for the target of a planned move, because with the best candidate
+// the same move would be due again at once. Nobody knows when one long command ends, so that is not waited for.
+func (s situation) awaitsTarget(f *v1alpha1.FailoverProgress, b Ballot, best Candidate, begun time.Duration) bool {
+	m, ok := s.obs.Member(b.Target)
+	inVain := f.Reason == v1alpha1.FailoverSwitchover || best.Name == f.From
+	return ok && inVain && s.keptByClients(b, m, begun) && !Stalled(m.View.Status, s.silence)
 }
 
 // keptByClients reports whether an instance is worth waiting for that has stored the epoch and is in touch,

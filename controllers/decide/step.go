@@ -38,6 +38,7 @@ const (
 	WhyRestart      Why = "Restart"      // instances that may hold more data are still starting
 	WhyLeaseRunning Why = "LeaseRunning" // the old primary may take writes for a moment longer
 	WhyHeldMore     Why = "HeldMore"     // an instance that has not answered had more data than the best candidate
+	WhyTargetBusy   Why = "TargetBusy"   // the target of a planned move has not answered yet
 	WhyBootstrap    Why = "Bootstrap"    // not every instance has been heard
 	WhyDiverged     Why = "Diverged"     // instances hold contradicting data
 	WhyWouldLose    Why = "WouldLose"    // acknowledged writes could be lost

@@ -152,7 +152,7 @@ func (s situation) suspect() bool {
 // but a state to report.
 func (s situation) imminent(step Step) bool {
 	switch step.Why {
-	case WhyLeaseRunning, WhyHeldMore:
+	case WhyLeaseRunning, WhyHeldMore, WhyTargetBusy:
 		return true
 	case WhyVetoed, WhyListening:
 		v := s.primary.View
