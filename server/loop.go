@@ -42,12 +42,12 @@ func (s *Server) loop() {
 const repliesPerTurn = 256 << 10
 
 // endLongTurn runs between two clients. It sends the results before all that has arrived is executed, if they
-// are large, or if the lease cannot wait any longer.
+// are large, or if the lease or the primary cannot wait any longer.
 func (s *Server) endLongTurn() {
 	if s.waits.busy {
 		return
 	}
-	if s.config.Managed && s.tendLease() || s.replied >= repliesPerTurn {
+	if s.config.Managed && (s.tendUplink() || s.tendLease()) || s.replied >= repliesPerTurn {
 		s.endTurn()
 		s.beginNow()
 	}

@@ -89,6 +89,22 @@ func (s *Server) tendLease() bool {
 	return true
 }
 
+// tendUplink is tendLease for a replica: the primary's lease, its clients in quorum mode and a handover wait for
+// acknowledgements, and the operator takes a replica without a new status for one that is stuck in a command.
+func (s *Server) tendUplink() bool {
+	m := &s.managed
+	if s.clock.Mono-max(m.tendedAt, s.reactor.TurnBegan()) < publishInterval || s.stopped || s.loading ||
+		m.machine.Role() != instance.RoleReplica {
+		return false
+	}
+	if u := s.repl.Uplink(); u != nil {
+		u.Tend()
+	}
+	s.publish()
+	m.tendedAt = m.published
+	return true
+}
+
 // checkWrites checks the lease again before replies to writes leave, because it may have
 // run out since they were executed. It also does so after a long turn without writes, for
 // those that have arrived meanwhile: the next turn would not know why the lease has run out.
