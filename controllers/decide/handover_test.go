@@ -219,3 +219,15 @@ func TestASwitchoverToAnInstanceThatIsScaledAwayIsRefused(t *testing.T) {
 		t.Errorf("the step is %v, and the answer %v", d.Step.Kind, d.DropSwitchover)
 	}
 }
+
+// The operator had no target for the election, so another replica took over, and the switchover began again.
+func TestAHandoverThatEndsAfterItsRequestKeepsItsTarget(t *testing.T) {
+	c, obs := wellCluster()
+	c.Annotations = map[string]string{v1alpha1.AnnotationSwitchover: "demo-3"}
+	obs.Handover = &FailedHandover{At: ago(time.Second), Target: "demo-3", Reason: v1alpha1.FailoverSwitchover, Failures: 1, Err: &instance.Error{Code: instance.CodeBusy}}
+	obs.Members[0].View.Status.Writes = instance.WritesFenced
+	obs.Members[2].View.Status.Upstream.State = instance.LinkConnecting // the old primary has dropped its replicas
+	if step := Decide(c, obs, testNow).Step; step.Kind != StepElect || step.Target != "demo-3" {
+		t.Errorf("got %s with the target %q, want an election of demo-3", step.Kind, step.Target)
+	}
+}

@@ -43,6 +43,9 @@ func (s situation) judgeHeard(st *instance.Status) Step {
 			return s.elect(y.Reason, y.Target, y.Since)
 		}
 		move, _ := s.plannedMove()
+		if f := s.obs.Handover; f != nil && f.Reason == move.Reason && instance.CodeOf(f.Err) == instance.CodeBusy {
+			move.Target = f.Target // a busy primary goes on with a handover whose request has timed out
+		}
 		return s.elect(move.Reason, move.Target, s.now)
 	case s.status.Failover != nil || s.status.ReplicationID != st.History.ReplicationID:
 		return Step{Kind: StepComplete, Epoch: s.epoch}
