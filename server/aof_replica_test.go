@@ -191,3 +191,21 @@ func TestFailoverLeavesNothingOfTheStreamBehind(t *testing.T) {
 		t.Errorf("%s full copies", copies)
 	}
 }
+
+// TestAReplicaSaysThatItFollowsInMemoryOnly: it said that writes were refused, while it applied all of them.
+func TestAReplicaSaysThatItFollowsInMemoryOnly(t *testing.T) {
+	primary, disk := servertest.Start(t, "--repl-diskless-sync-delay", "0"), &servertest.Disk{}
+	replica := servertest.StartOn(t, disk, "--appendonly", "yes", "--replicaof", fmt.Sprint("127.0.0.1 ", primary.Port))
+	c := replica.Client(t)
+	c.AwaitInfo("replication", "master_link_status", "up")
+	c.AwaitInfo("persistence", "aof_rewrite_in_progress", "0") // the copy has become the base
+	disk.Fail(syscall.ENOSPC, "write")
+	defer disk.Mend()
+	primary.Client(t).Must("OK", "SET", "key", "v")
+	servertest.Until(t, "the replica has warned", func() error {
+		if log := replica.Log(); !strings.Contains(log, "follows its primary in memory only") {
+			return errors.New(log)
+		}
+		return nil
+	})
+}

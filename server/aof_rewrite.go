@@ -71,7 +71,11 @@ func (s *Server) aofCron() {
 	p := s.lookAtDisk()
 	if p.Err != nil {
 		if line, due := a.failures.Tell(p.Err.Error(), s.clock.Mono); due {
-			s.log.Warningf("The log on disk cannot be written, and writes are refused until it can: %s%s", line, s.roomAdvice(p.Err))
+			meanwhile := "writes are refused"
+			if s.isReplica() {
+				meanwhile = "this replica follows its primary in memory only"
+			}
+			s.log.Warningf("The log on disk cannot be written, and %s until it can: %s%s", meanwhile, line, s.roomAdvice(p.Err))
 		}
 	} else if a.failures.Told() {
 		a.failures = repeated.Line{}
