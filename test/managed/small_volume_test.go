@@ -267,3 +267,15 @@ func TestAWriteLargerThanTheRoomGoesIntoANewBase(t *testing.T) {
 		})
 	}
 }
+
+// TestTheNextBaseIsReckonedWithTheWriteThatFails: the server asked for 1 MiB, gave the write up, and then filled the volume
+// with one failing base after the other.
+func TestTheNextBaseIsReckonedWithTheWriteThatFails(t *testing.T) {
+	i := servertest.Start(t, "--dir", smallVolume(t), "--appendonly", "yes", "--appendfsync", "always", "--save", "", "--rdbcompression", "no")
+	i.Client(t).Send("SET", "key", strings.Repeat("v", 10<<20))
+	c := i.Client(t)
+	c.AwaitInfo("persistence", "aof_last_write_status", "err")
+	if refusal := fmt.Sprint(c.Do("SET", "other", "v")); !strings.Contains(refusal, "needs 13 MiB free") {
+		t.Error(refusal)
+	}
+}

@@ -589,3 +589,32 @@ func TestAFullDiskIsNotCalledSlow(t *testing.T) {
 		}
 	})
 }
+
+// TestAWriteThatFailsIsStillPending: the server reckoned the next base without it, and so had the log give it up for a
+// base that could not fit.
+func TestAWriteThatFailsIsStillPending(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := newMemFS(rand.New(rand.NewPCG(1, 1)))
+		l := New(Options{Where: Where{FS: m, Dir: "/d", Name: "a"}, Retry: time.Second}, nil)
+		defer l.Close()
+		l.Restart("", origin(), func(error) {})
+		synctest.Wait()
+		m.mu.Lock()
+		m.fail = func(string) error { return syscall.ENOSPC }
+		m.mu.Unlock()
+		write := set("k", "v")
+		l.Append(write)
+		l.Commit()
+		synctest.Wait()
+		if p := l.Progress(); !NoRoom(p.Err) || p.PendingBytes != int64(len(write)) {
+			t.Errorf("while the disk is full: %+v", p)
+		}
+		m.mu.Lock()
+		m.fail = nil
+		m.mu.Unlock()
+		time.Sleep(2 * time.Second)
+		if p := l.Progress(); p.Err != nil || p.PendingBytes != 0 {
+			t.Errorf("when it has room: %+v", p)
+		}
+	})
+}

@@ -62,7 +62,7 @@ type Progress struct {
 	// Err is why the log cannot be written now; nil: it can. If the log is still
 	// Complete, it recovers by itself when the disk works again.
 	Err error
-	// PendingBytes were committed, and are not among the TailBytes yet.
+	// PendingBytes were committed, and are not among the TailBytes yet. That includes a write that keeps failing.
 	PendingBytes int64
 	// Start is what Continue waits for. Such a log becomes Complete without a new base.
 	Start Lack
@@ -281,7 +281,7 @@ func (l *Log) publish(p Progress) {
 	if l.leaving > 0 {
 		p.Complete, p.Written, p.Synced = false, 0, 0
 	}
-	l.progress, l.taken = p, 0
+	l.progress, l.taken = p, l.writer.putting
 	if l.buffer != nil && p.Complete {
 		l.buffer.wrote(p.Written)
 	}

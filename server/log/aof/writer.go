@@ -34,6 +34,7 @@ type writer struct {
 
 	line     []byte // scratch
 	wrote    int64  // the time of the last frame
+	putting  int64  // bytes of the stream in the frame that is being written, or tried again
 	syncs    chan syncResult
 	syncing  bool
 	began    time.Time // the last sync that was not waited for
@@ -131,7 +132,10 @@ func (w *writer) write(commands *batch) {
 	}
 	w.wrote = f.time
 	w.line = appendFrame(w.line[:0], f, w.salt)
-	if !w.put(commands.behind(w.line), commands.more...) {
+	w.putting = f.length
+	ok := w.put(commands.behind(w.line), commands.more...)
+	w.putting = 0
+	if !ok {
 		return
 	}
 	w.position.Offset += f.length
