@@ -197,10 +197,15 @@ func (f *functions) memory() (machine, code int64) {
 	if f.engine == nil {
 		return 0, 0
 	}
+	return int64(f.engine.MemoryBytes()), f.codeBytes()
+}
+
+// codeBytes is the size of the libraries' texts.
+func (f *functions) codeBytes() (total int64) {
 	for _, lib := range f.libraries {
-		code += int64(len(lib.Source))
+		total += int64(len(lib.Source))
 	}
-	return int64(f.engine.MemoryBytes()), code
+	return total
 }
 
 // buffers is how many bytes the machine keeps for the next run.

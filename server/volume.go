@@ -120,8 +120,10 @@ func (s *Server) likelySnapshot() int64 {
 	return size
 }
 
-// dataMemory is how many bytes the data takes in memory.
-func (s *Server) dataMemory() int64 { return int64(s.keyspace.MemoryStats().Used()) }
+// dataMemory is how many bytes the data takes in memory. A snapshot has the libraries' texts, too.
+func (s *Server) dataMemory() int64 {
+	return int64(s.keyspace.MemoryStats().Used()) + s.functions.codeBytes()
+}
 
 // diskStatus describes what is on disk, and how much room there is.
 func (s *Server) diskStatus(st *instance.Status) {

@@ -271,11 +271,20 @@ func TestAWriteLargerThanTheRoomGoesIntoANewBase(t *testing.T) {
 // TestTheNextBaseIsReckonedWithTheWriteThatFails: the server asked for 1 MiB, gave the write up, and then filled the volume
 // with one failing base after the other.
 func TestTheNextBaseIsReckonedWithTheWriteThatFails(t *testing.T) {
-	i := servertest.Start(t, "--dir", smallVolume(t), "--appendonly", "yes", "--appendfsync", "always", "--save", "", "--rdbcompression", "no")
-	i.Client(t).Send("SET", "key", strings.Repeat("v", 10<<20))
-	c := i.Client(t)
-	c.AwaitInfo("persistence", "aof_last_write_status", "err")
-	if refusal := fmt.Sprint(c.Do("SET", "other", "v")); !strings.Contains(refusal, "needs 13 MiB free") {
-		t.Error(refusal)
+	large := strings.Repeat("v", 10<<20)
+	for _, write := range [][]string{
+		{"SET", "key", large},
+		{"FUNCTION", "LOAD", "#!lua name=large\nredis.register_function('f', function() end) --" + large},
+	} {
+		t.Run(write[0], func(t *testing.T) {
+			t.Parallel()
+			i := servertest.Start(t, "--dir", smallVolume(t), "--appendonly", "yes", "--appendfsync", "always", "--save", "", "--rdbcompression", "no")
+			i.Client(t).Send(write...)
+			c := i.Client(t)
+			c.AwaitInfo("persistence", "aof_last_write_status", "err")
+			if refusal := fmt.Sprint(c.Do("SET", "other", "v")); !strings.Contains(refusal, "needs 13 MiB free") {
+				t.Error(refusal)
+			}
+		})
 	}
 }
