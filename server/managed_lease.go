@@ -93,7 +93,7 @@ func (s *Server) tendLease() bool {
 // acknowledgements, and the operator takes a replica without a new status for one that is stuck in a command.
 func (s *Server) tendUplink() bool {
 	m := &s.managed
-	if s.clock.Mono-max(m.tendedAt, s.reactor.TurnBegan()) < publishInterval || s.stopped || s.loading ||
+	if s.clock.Mono-max(m.published, s.reactor.TurnBegan()) < publishInterval || s.stopped || s.loading ||
 		m.machine.Role() != instance.RoleReplica {
 		return false
 	}
@@ -101,7 +101,6 @@ func (s *Server) tendUplink() bool {
 		u.Tend()
 	}
 	s.publish()
-	m.tendedAt = m.published
 	return true
 }
 

@@ -52,7 +52,7 @@ type managedState struct {
 	published time.Duration
 	leaseEnd  *reactor.Timer // when the lease ends unless it is renewed
 	doubt     leaseDoubt
-	tendedAt  time.Duration // when tendLease or tendUplink last did something, on the clock
+	tendedAt  time.Duration // when tendLease last did something, on the clock
 	refusal   toldRefusal
 	handover  *handover       // under way, or nil
 	origin    *originFollowed // of this primary, or nil

@@ -35,14 +35,15 @@ func TestNoHeartbeatIsSentDuringAHandover(t *testing.T) {
 }
 
 // TestABusyReplicaFollowsWithinATurn: it read and acknowledged once in a turn, which was too late for a handover.
+// The lease and the commands are short, so that the work for the lease comes first, and must not put that off.
 func TestABusyReplicaFollowsWithinATurn(t *testing.T) {
-	c := newCluster(t, longLease)
+	c := newCluster(t, shortLease)
 	primary, replica := c.start("demo-1"), c.start("demo-2")
 	primary.promote(1, 1)
 	replica.follow(1, primary)
 	replica.caughtUp(primary)
 	var readers []*servertest.Client
-	for range 30 {
+	for range 150 {
 		r := replica.Client(t)
 		r.Must("PONG", "PING")
 		readers = append(readers, r)
@@ -51,7 +52,7 @@ func TestABusyReplicaFollowsWithinATurn(t *testing.T) {
 	first.Send("DEBUG", "SLEEP", "0.5") // so that the next turn finds all the others
 	replica.until("the replica is busy", func(st *instance.Status) bool { return st.ReactorStallMillis > 0 })
 	for _, r := range readers[1 : len(readers)-1] {
-		r.Send("DEBUG", "SLEEP", "0.1")
+		r.Send("DEBUG", "SLEEP", "0.02")
 	}
 	last.Send("GET", "key")
 	expect(t, first, "OK")
