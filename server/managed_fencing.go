@@ -33,6 +33,14 @@ func (s *Server) noticeFencing() {
 	})
 }
 
+// electionIsOver has a replica stop listening to the old primary at once, because it gets a role in the epoch. Other
+// requests, and orders of an earlier epoch, may come while the election still needs all that the replica can read.
+func (s *Server) electionIsOver(epoch uint64) {
+	if epoch >= s.managed.ledger.Seen() {
+		s.obeyFencing()
+	}
+}
+
 // obeyFencing ends what belongs to the old role: from now on this instance accepts nothing from
 // its primary, and feeds no replicas.
 func (s *Server) obeyFencing() {

@@ -71,16 +71,16 @@ func (b managedBackend) ServeEverybody() { b.s.reactor.Post(b.s.serveEverybody) 
 // It carries out a request even if the sender has given up, except for the one that would make
 // clients wait.
 func (s *Server) carryOut(ctx context.Context, request any, answer func(*instance.Status, error)) {
-	if r, ok := request.(instance.FenceRequest); ok {
-		s.fence(r, answer)
-		return
-	}
-	s.obeyFencing() // all other requests come after an election, so this instance stops listening to the old primary
 	var err *instance.Error
 	switch r := request.(type) {
+	case instance.FenceRequest:
+		s.fence(r, answer)
+		return
 	case instance.PromoteRequest:
+		s.electionIsOver(r.Epoch)
 		err = s.promote(r)
 	case instance.FollowRequest:
+		s.electionIsOver(r.Epoch)
 		err = s.follow(r)
 	case instance.LeaseRequest:
 		err = s.renewLease(r)

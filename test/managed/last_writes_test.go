@@ -11,13 +11,31 @@ import (
 // TestWhatAKilledPrimaryHadAnsweredIsNotLost: the writes were in the replica's socket, and
 // the replica, which was busy, left the link to the dead primary before it had read them all.
 func TestWhatAKilledPrimaryHadAnsweredIsNotLost(t *testing.T) {
+	lastWritesSurvive(t, func(replica *member) (*instance.Status, error) {
+		return replica.api.Fence(replica.ctx(), instance.FenceRequest{Epoch: 2})
+	})
+}
+
+// TestOtherRequestsDoNotCostTheLastWrites: the operator also tells users and the size of the window
+// while an election waits, and each request but a fence had the replica leave the link at once.
+func TestOtherRequestsDoNotCostTheLastWrites(t *testing.T) {
+	lastWritesSurvive(t, func(replica *member) (*instance.Status, error) {
+		return replica.api.Resize(replica.ctx(), instance.WindowRequest{Epoch: 2, CapacityBytes: 16 << 20})
+	})
+}
+
+// lastWritesSurvive kills a primary whose writes wait in the socket of a busy replica, which then learns of epoch 2 by tell.
+func lastWritesSurvive(t *testing.T, tell func(replica *member) (*instance.Status, error)) {
 	c := newCluster(t, longLease)
 	primary, replica := c.startProcess("demo-1"), c.startProcess("demo-2")
 	primary.promote(1, 1)
 	replica.follow(1, primary)
 	replica.caughtUp(primary)
 
-	replica.Client(t).Send("DEBUG", "SLEEP", "1")
+	// A client that has waited goes on at the end of a turn. Elsewhere the replica would read its primary right after the sleep.
+	sleeper := replica.Client(t)
+	sleeper.Send("XREAD", "BLOCK", "100", "STREAMS", "none", "$")
+	sleeper.Send("DEBUG", "SLEEP", "1")
 	replica.until("the replica is busy", func(st *instance.Status) bool { return st.ReactorStallMillis > 0 })
 	// More than a replica reads at once, and less than sockets take.
 	const writes = 200
@@ -27,8 +45,8 @@ func TestWhatAKilledPrimaryHadAnsweredIsNotLost(t *testing.T) {
 	}
 	primary.Kill()
 	// It answers that it is busy, or later with what it has; either way it has heard of the epoch.
-	if st, err := replica.api.Fence(replica.ctx(), instance.FenceRequest{Epoch: 2}); err != nil && instance.CodeOf(err) != instance.CodeBusy {
-		t.Fatalf("fence: %v, %v", st, err)
+	if st, err := tell(replica); err != nil && instance.CodeOf(err) != instance.CodeBusy {
+		t.Fatalf("the request: %v, %v", st, err)
 	}
 	replica.until("the replica obeys the new epoch", func(st *instance.Status) bool { return st.ObeyedEpoch == 2 })
 	replica.Client(t).Must(fmt.Sprint(writes), "DBSIZE")
