@@ -18,6 +18,7 @@ type Transfer struct {
 	Received int64 // bytes of the snapshot handed out so far
 	mark     []byte
 	held     []byte // bytes that may be the beginning of the mark
+	joined   []byte // room for them and the next read
 	done     bool
 }
 
@@ -60,18 +61,19 @@ func (t *Transfer) Consume(buf []byte) (payload []byte, n int) {
 // payload before it.
 func (t *Transfer) untilMark(buf []byte) (payload []byte, n int) {
 	before := len(t.held)
-	all := append(t.held, buf...)
+	all := append(append(t.joined[:0], t.held...), buf...)
+	t.joined = all
 	// The mark cannot begin before the bytes that were held back: a mark that was
 	// complete then would have ended the transfer.
 	if at := bytes.Index(all, t.mark); at >= 0 {
 		t.done = true
 		n = at + MarkLen - before
 		payload = all[:at]
-		t.held = nil
+		t.held, t.joined = nil, nil
 	} else {
 		keep := min(len(all), MarkLen-1)
 		payload = all[:len(all)-keep]
-		t.held = append(make([]byte, 0, 4096), all[len(all)-keep:]...)
+		t.held = append(t.held[:0], all[len(all)-keep:]...)
 		n = len(buf)
 	}
 	t.Received += int64(len(payload))
