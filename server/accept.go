@@ -6,8 +6,6 @@ import (
 	"syscall"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
@@ -141,43 +139,6 @@ func (s *Server) newConn(fd int) *conn {
 func refuse(fd int, text string) {
 	reactor.Send(fd, []byte("-"+text+"\r\n"))
 	reactor.CloseFD(fd)
-}
-
-// tuneAccepted is tuneSocket for the socket of a client. Linux has given it the options of the
-// listening socket, so that one look is enough. The kernels of some sandboxes do not do that.
-func (s *Server) tuneAccepted(fd int) {
-	if on, err := syscall.GetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_NODELAY); err != nil || on == 0 {
-		s.tuneSocket(fd)
-	}
-}
-
-// mostUnsent is how many bytes the kernel keeps for a client that has no room for them yet, if maxmemory-clients
-// is set. By itself it keeps up to 4 MiB for each, which that limit does not see, and that of a container does. Replies
-// of 1 MiB take a twelfth more time with it.
-const mostUnsent = 128 << 10
-
-// limitUnsent sets that for a socket; 0 leaves it to the kernel. Bytes on their way do not count, so a long link is no slower.
-func limitUnsent(fd, bytes int) {
-	_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, bytes) // the socket works without it
-}
-
-// tuneSocket turns off Nagle's algorithm, has the kernel probe silent peers, and bounds what waits in it.
-// A socket that refuses an option still works, so errors are not fatal.
-func (s *Server) tuneSocket(fd int) {
-	idle := s.config.TCPKeepalive
-	_ = syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_KEEPALIVE, min(idle, 1))
-	if idle > 0 {
-		_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_KEEPIDLE, idle)
-		_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_KEEPINTVL, max(1, idle/3))
-		_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_KEEPCNT, 3)
-	}
-	if s.config.ClientMemoryLimit() > 0 {
-		limitUnsent(fd, mostUnsent)
-	} else {
-		limitUnsent(fd, 0)
-	}
-	// The last one, since tuneAccepted takes it as a sign that the others are set.
-	_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_NODELAY, 1)
 }
 
 // localAddress is the address that the client has connected to. The server asks the kernel for it

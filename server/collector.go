@@ -26,7 +26,8 @@ type collector struct {
 	ballast   []byte
 	container int64 // bytes that the process may occupy before the kernel ends it; 0: no limit is known
 	limit     int64 // the heap's last limit in bytes
-	grown     int64 // bytes of entries and log at which the limit is due again
+	grown     int64 // the outsideHeap at which the limit is due again
+	senders   int64 // clients that may fill their sockets: see noteSender
 }
 
 // tuneCollector makes collections rare, unless the user has set GOGC or GOMEMLIMIT.
@@ -42,16 +43,16 @@ func (s *Server) tuneCollector() {
 	}
 }
 
-// boundHeap limits the heap to what data, log and large replies leave of a container's memory. Setting
+// boundHeap limits the heap to what data, log, large replies and sockets leave of a container's memory. Setting
 // the limit stops the world for a moment, so it ignores small changes.
 func (s *Server) boundHeap() {
 	c := &s.collector
 	if c.container == 0 {
 		return
 	}
-	c.grown = s.entriesAndLog() + c.container/64
+	c.grown = s.outsideHeap() + c.container/64
 	data := s.keyspace.MemoryStats()
-	limit := heapLimit(c.container, int64(data.Reserved-data.OnHeap)+s.logMemory()+s.mappedReplies())
+	limit := heapLimit(c.container, int64(data.Reserved-data.OnHeap)+s.logMemory()+s.mappedReplies()+s.socketRoom())
 	if change := limit - c.limit; max(change, -change) > c.container/64 {
 		c.limit = limit
 		debug.SetMemoryLimit(limit)
@@ -61,12 +62,29 @@ func (s *Server) boundHeap() {
 // followGrowth lowers the heap's limit as data and log grow. They can fill a container within the
 // second between two samples, as in a load, and garbage would still have the room that it had before.
 func (s *Server) followGrowth() {
-	if c := &s.collector; c.container > 0 && s.entriesAndLog() > c.grown {
+	if c := &s.collector; c.container > 0 && s.outsideHeap() > c.grown {
 		s.boundHeap()
 	}
 }
 
-func (s *Server) entriesAndLog() int64 { return int64(s.keyspace.Entries()) + s.logMemory() }
+// outsideHeap is as much of what boundHeap subtracts as is quickly known, in bytes.
+func (s *Server) outsideHeap() int64 {
+	return int64(s.keyspace.Entries()) + s.logMemory() + s.socketRoom()
+}
+
+// noteSender counts a client that has sent as much as one read takes, until it leaves. Its socket can fill within
+// milliseconds when writers have to wait, and garbage could not make way that quickly.
+func (s *Server) noteSender(c *conn) {
+	c.sendsMuch = true
+	s.collector.senders++
+}
+
+// socketRoom is how many bytes the heap leaves to the sockets of those clients, beside the reserve of heapLimit. It
+// is an eighth of the container at most: with less for the heap, the collector would run all the time.
+func (s *Server) socketRoom() int64 {
+	c := &s.collector
+	return min(c.senders*mostUnread(s.clientSizes.limit), c.container/8)
+}
 
 // discarded is for goroutines that load data: they have finished with a buffer of so many bytes, and may need
 // another at once. The heap's limit does not hold them back, since the collector only begins when they have

@@ -107,7 +107,8 @@ type conn struct {
 	seen        int64      // in quorum mode: its replies to reads depend on the stream up to here
 	mark        replyMark  // how much may leave while the rest waits for replicas or the disk
 
-	mapping []byte // where out.Buf was moved when it became large; nil unless flagMapped
+	mapping   []byte // where out.Buf was moved when it became large; nil unless flagMapped
+	sendsMuch bool   // see noteSender
 }
 
 func (c *conn) has(f connFlags) bool { return c.flags&f != 0 }
@@ -129,6 +130,9 @@ func (s *Server) closeConn(c *conn) {
 	s.pubsub.leave(c)
 	s.stopTracking(c)
 	s.stopMeasuring(c)
+	if c.sendsMuch {
+		s.collector.senders--
+	}
 	delete(s.paused, c)
 	delete(s.managed.users.doubted.until, c)
 	if c.fd >= 0 {

@@ -44,6 +44,9 @@ func (s *Server) received(c *conn, n int) {
 	c.netInput += int64(n)
 	s.stats.reads++
 	c.lastUsed = s.clock.Mono
+	if n >= readChunk && !c.sendsMuch {
+		s.noteSender(c)
+	}
 }
 
 // hungUp closes a client that will send nothing more. It may still be reading, so

@@ -21,6 +21,7 @@
 //	logging.go, log_lines.go, process_linux.go, container.go, supervisor.go, collector.go   log, limits, systemd, heap
 //
 //	listen.go, accept*.go   listening sockets, and which connections become clients
+//	socket_options.go   what the kernel is told about a socket, and how much it may keep in it
 //	tls*.go      encrypted connections: handshakes outside the reactor, records on it
 //	conn*.go, arrivals.go   one client: reading, parsing, writing, closing
 //	conn_share.go   how long one client's pipeline may keep the others waiting

@@ -1,0 +1,82 @@
+package server
+
+import (
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// tuneAccepted is tuneSocket for the socket of a client. Linux has given it the options of the
+// listening socket, so that one look is enough. The kernels of some sandboxes do not do that.
+func (s *Server) tuneAccepted(fd int) {
+	if on, err := syscall.GetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_NODELAY); err != nil || on == 0 {
+		s.tuneSocket(fd)
+	}
+	if bytes := mostUnread(s.config.ClientMemoryLimit()); bytes < ampleUnread {
+		limitUnread(fd, int(bytes))
+	}
+}
+
+// The kernel lets the receive buffer of a client that sends large values grow to 6 MiB, newer ones to 32.
+// The buffers fill whenever the server makes writers wait. maxmemory-clients does not see them, but the memory limit
+// of a container does: with cgroup v2, a hundred such clients ended a server in 256 MiB.
+const (
+	// unreadShares is how many full receive buffers take as much memory as maxmemory-clients allows.
+	unreadShares = 128
+	// leastUnread is the smallest buffer, in bytes. With it a value of 1 MiB takes a third more time.
+	leastUnread = 256 << 10
+	// ampleUnread is the size, in bytes, from which on the kernel may do as it likes. It comes to about the same.
+	ampleUnread = 4 << 20
+	// farAway is the round trip from which on the smallest buffer would hold a client below 25 MB/s.
+	farAway = 5 * time.Millisecond
+)
+
+// mostUnread is the size of a client's receive buffer, given maxmemory-clients, both in bytes.
+func mostUnread(limit int64) int64 {
+	if limit == 0 {
+		return ampleUnread
+	}
+	return max(limit/unreadShares, leastUnread)
+}
+
+// limitUnread gives a new client's socket a receive buffer that does not grow. The kernel caps it at twice
+// net.core.rmem_max. A client that is far away keeps the growing one: that is why the listening socket cannot
+// have the option for all.
+func limitUnread(fd, bytes int) {
+	info, err := unix.GetsockoptTCPInfo(fd, syscall.IPPROTO_TCP, syscall.TCP_INFO)
+	if err == nil && time.Duration(info.Rtt)*time.Microsecond >= farAway {
+		return
+	}
+	// The kernel doubles the number. The socket works without the option.
+	_ = syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_RCVBUF, bytes/2)
+}
+
+// mostUnsent is how many bytes the kernel keeps for a client that has no room for them yet, if maxmemory-clients
+// is set. By itself it keeps up to 4 MiB for each, which that limit does not see, and that of a container does. Replies
+// of 1 MiB take a twelfth more time with it.
+const mostUnsent = 128 << 10
+
+// limitUnsent sets that for a socket; 0 leaves it to the kernel. Bytes on their way do not count, so a long link is no slower.
+func limitUnsent(fd, bytes int) {
+	_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, bytes) // the socket works without it
+}
+
+// tuneSocket turns off Nagle's algorithm, has the kernel probe silent peers, and bounds what waits in it.
+// A socket that refuses an option still works, so errors are not fatal.
+func (s *Server) tuneSocket(fd int) {
+	idle := s.config.TCPKeepalive
+	_ = syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_KEEPALIVE, min(idle, 1))
+	if idle > 0 {
+		_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_KEEPIDLE, idle)
+		_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_KEEPINTVL, max(1, idle/3))
+		_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_KEEPCNT, 3)
+	}
+	if s.config.ClientMemoryLimit() > 0 {
+		limitUnsent(fd, mostUnsent)
+	} else {
+		limitUnsent(fd, 0)
+	}
+	// The last one, since tuneAccepted takes it as a sign that the others are set.
+	_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_NODELAY, 1)
+}
