@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
@@ -57,7 +58,7 @@ func (s *Server) applyEviction() {
 	s.eviction.pool = evictionPool{} // scores of different policies do not compare
 	s.eviction.turn, s.eviction.leastLag = -1, 0
 	if s.config.Maxmemory == 0 {
-		s.eviction.within(s.clock.Elapsed()) // no longer needed
+		s.eviction.within(&s.clock) // no longer needed
 	}
 }
 
@@ -110,7 +111,7 @@ func (s *Server) snapshotOverhang() int64 {
 func (s *Server) outOfMemory() bool {
 	v := &s.eviction
 	if s.memoryToFree() <= 0 {
-		v.within(s.clock.Elapsed())
+		v.within(&s.clock)
 		return false
 	}
 	if v.since == 0 {
@@ -120,12 +121,12 @@ func (s *Server) outOfMemory() bool {
 	return v.stuck
 }
 
-// within records that memory is below maxmemory from now on; now is a time since
-// the start.
-func (v *eviction) within(now time.Duration) {
+// within records that memory is below maxmemory from now on. It runs before most
+// commands, so it reads the clock only when that is news.
+func (v *eviction) within(clock *reactor.Clock) {
 	v.leastLag = 0
 	if v.since != 0 {
-		v.exceeded += now - v.since
+		v.exceeded += clock.Elapsed() - v.since
 		v.since = 0
 	}
 }
@@ -230,14 +231,7 @@ func (s *Server) evictionCandidate() (db *store.DB, key []byte, ok bool) {
 		return s.randomCandidate()
 	}
 	for range maxSampleRounds {
-		total := 0
-		for i := range s.keyspace.Databases() {
-			d := s.keyspace.DB(i)
-			total += s.sampleForEviction(d, s.config.MaxmemorySamples, func(e store.Entry) {
-				v.pool.offer(i, e.Key(), v.policy.choose(s, e))
-			})
-		}
-		if total == 0 {
+		if (v.pool.ahead <= 0 || v.pool.n == 0) && !s.fillPool() {
 			return nil, nil, false
 		}
 		for {
@@ -248,6 +242,7 @@ func (s *Server) evictionCandidate() (db *store.DB, key []byte, ok bool) {
 			d := s.keyspace.DB(c.db)
 			if e, exists := d.Find(c.key); exists {
 				if _, volatile := e.ExpireAt(); volatile || !v.policy.volatile {
+					v.pool.ahead -= v.pool.due
 					return d, c.key, true
 				}
 			}
@@ -260,11 +255,24 @@ func (s *Server) evictionCandidate() (db *store.DB, key []byte, ok bool) {
 // second one always finds a candidate.
 const maxSampleRounds = 4
 
-func (s *Server) sampleForEviction(db *store.DB, n int, visit func(store.Entry)) int {
-	if s.eviction.policy.volatile {
-		return db.SampleVolatile(s.env.Rand(), n, visit)
+// fillPool offers the pool a sample of each database, and reports whether there were any keys.
+func (s *Server) fillPool() bool {
+	v, n := &s.eviction, s.config.MaxmemorySamples
+	v.pool.ahead, v.pool.due = min(v.pool.ahead, 0), 0
+	for i := range s.keyspace.Databases() {
+		db, seen := s.keyspace.DB(i), 0
+		if db.Len() == 0 {
+			continue
+		}
+		offer := func(e store.Entry) { v.pool.offer(i, e.Key(), v.policy.choose(s, e)) }
+		if v.policy.volatile {
+			seen = db.SampleVolatile(s.env.Rand(), n, offer)
+		} else {
+			seen = db.Sample(s.env.Rand(), n, offer)
+		}
+		v.pool.ahead, v.pool.due = v.pool.ahead+seen, v.pool.due+min(seen, n)
 	}
-	return db.Sample(s.env.Rand(), n, visit)
+	return v.pool.due > 0
 }
 
 // randomCandidate takes the databases in turn.
@@ -289,6 +297,10 @@ func (s *Server) randomCandidate() (db *store.DB, key []byte, ok bool) {
 type evictionPool struct {
 	entries [evictionPoolSize]candidate
 	n       int
+
+	// A sample may have more keys than maxmemory-samples asks for, and then serves more than one eviction.
+	due   int // how many keys are to be looked at for each
+	ahead int // how many have been, beyond those for the evictions so far
 }
 
 const evictionPoolSize = 16

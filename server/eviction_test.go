@@ -123,6 +123,23 @@ func TestKeysInUseOutliveOthersUnderLFU(t *testing.T) {
 	}
 }
 
+// With the default number of samples, and keys in use that take half of the memory, as in most caches.
+func TestKeysThatNobodyUsesDoNotStayForEver(t *testing.T) {
+	c := servertest.Start(t, "--maxmemory", "6mb", "--maxmemory-policy", "allkeys-lfu", "--lfu-log-factor", "0", "--lfu-decay-time", "0").Client(t)
+	const hot, old = 2000, 2000
+	fillTo(t, c, "hot:", hot)
+	fillTo(t, c, "old:", old)
+	value := strings.Repeat("x", 1024)
+	// Every later key is used once, and so is worth more than the old ones.
+	c.Must("OK", "EVAL", "for i = 0, 3*ARGV[1]-1 do redis.call('GET', 'hot:'..i%ARGV[1]) end return redis.status_reply('OK')", "0", strconv.Itoa(hot))
+	for i := range 10_000 {
+		c.Must("OK", "EVAL", "redis.call('SET', KEYS[1], ARGV[1]) return redis.call('SET', KEYS[1], ARGV[1])", "1", "new:"+strconv.Itoa(i), value)
+	}
+	if n := exist(c, "old:", old); n > old/100 {
+		t.Errorf("%d of %d keys that nobody uses are left", n, old)
+	}
+}
+
 // TestEvictedKeysVanishFromReplicas: a replica holds what its primary holds, and
 // evicts nothing itself.
 func TestEvictedKeysVanishFromReplicas(t *testing.T) {

@@ -135,9 +135,11 @@ func (db *DB) RandomEntry(r uint64) (Entry, bool) {
 	return Entry{db.ks.arena, h}, h != 0
 }
 
-// Sample visits about n different keys in a few neighbouring groups, and returns how many. r is
-// a random number that chooses the first group. Keys do not have equal chances, because
-// eviction, which calls this, needs speed more. visit must not mutate the Keyspace.
+// Sample visits all keys of a few neighbouring groups, until they are n or more, and returns how many. A group
+// has about nine. r is a random number that chooses the first one. Keys have nearly equal chances: eviction,
+// which calls this, needs speed more. visit must not mutate the Keyspace.
+//
+// It never stops within a group. Keys that are much used would stay in its first places and hide the others.
 func (db *DB) Sample(r uint64, n int, visit func(Entry)) int {
 	t := &db.space.table
 	if t.count == 0 {
@@ -146,12 +148,8 @@ func (db *DB) Sample(r uint64, n int, visit func(Entry)) int {
 	i, _ := bits.Mul64(mix(r), t.buckets)
 	seen := 0
 	for looked := uint64(0); seen < n && looked < t.buckets; looked++ {
-		t.visit(i, func(h handle) {
-			if seen < n {
-				seen++
-				visit(Entry{t.arena, h})
-			}
-		})
+		t.arena.fetched = t.fetch(t.bucket(i))
+		seen += t.visit(i, func(h handle) { visit(Entry{t.arena, h}) })
 		if i++; i == t.buckets {
 			i = 0
 		}

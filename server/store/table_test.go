@@ -353,6 +353,26 @@ func TestVolatileKeysAreSampledWithTheSameChanceAndNeverTwiceAtOnce(t *testing.T
 	}
 }
 
+// When a sample ended within a bucket, keys in use hid those behind them from eviction: they stayed for ever, and a
+// cache missed a third more often.
+func TestNoKeyIsHiddenFromSamples(t *testing.T) {
+	const keys, rounds, n = 1000, 20_000, 5
+	db := filled(t, keys).DB(0)
+	rng := rand.New(rand.NewPCG(8, 9))
+	seen, total := map[string]int{}, 0
+	for range rounds {
+		got := db.Sample(rng.Uint64(), n, func(e Entry) { seen[string(e.Key())]++ })
+		if total += got; got < n {
+			t.Fatalf("sampled %d, want %d or more", got, n)
+		}
+	}
+	for i := range keys {
+		if times, mean := seen[string(key(i))], total/keys; times < mean/2 {
+			t.Fatalf("key %s was sampled %d times, and the mean is %d", key(i), times, mean)
+		}
+	}
+}
+
 func TestPrefetchChangesNothingWhateverItIsAskedFor(t *testing.T) {
 	for _, n := range []int{0, 1, 2000} {
 		k := filled(t, n)

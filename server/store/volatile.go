@@ -105,9 +105,22 @@ func (v *volatileIndex) sample(r uint64, n int, f func(handle)) int {
 		step++
 	}
 	n = min(n, v.count)
-	for range n {
-		f(v.get(uint32(at)))
-		at = (at + step) % length
+	// The processor fetches the places of a whole batch at the same time, and then its entries.
+	var batch [PrefetchBatch]handle
+	for left := n; left > 0; left -= len(batch) {
+		drawn := batch[:min(left, len(batch))]
+		for i := range drawn {
+			drawn[i] = v.get(uint32(at))
+			at = (at + step) % length
+		}
+		var seen byte
+		for _, h := range drawn {
+			seen += v.arena.block(h)[0]
+		}
+		v.arena.fetched = seen
+		for _, h := range drawn {
+			f(h)
+		}
 	}
 	return n
 }
