@@ -59,7 +59,7 @@ func nextLoan(c *conn, from int) int {
 }
 
 // encryptWithLoans is writeWithLoans for an encrypted connection, which accepts one piece after
-// the other.
+// the other. It leaves the last ones pending.
 func (s *Server) encryptWithLoans(c *conn) (written int, errno syscall.Errno) {
 	for c.sent < len(c.out.Buf) {
 		p := c.out.Buf[c.sent:]
@@ -70,7 +70,7 @@ func (s *Server) encryptWithLoans(c *conn) (written int, errno syscall.Errno) {
 				p = next.Data
 			}
 		}
-		n, errno := c.tls.write(p)
+		n, errno := c.tls.link.Gather(c.tls, p)
 		written += n
 		s.sent(c, n)
 		if errno == syscall.EAGAIN && written > 0 {

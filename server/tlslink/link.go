@@ -18,8 +18,8 @@ const (
 	// MaxWrite is how many bytes Write encrypts before it waits for the socket to take them. So
 	// while nothing is pending, it takes this many at once.
 	MaxWrite = 64 << 10
-	// keepOut is how much of a buffer a link keeps between writes.
-	keepOut = 17 << 10
+	// maxGathered is how many bytes of ciphertext Gather lets wait for more.
+	maxGathered = 32 << 10
 )
 
 // errUnread would mean that MinRead is too small.
@@ -126,18 +126,32 @@ func (l *Link) Read(s Socket, p, scratch []byte) (int, error) {
 // Write takes as much of p as the socket does, and a bounded amount more, which is
 // Pending. It returns EAGAIN when it took nothing.
 func (l *Link) Write(s Socket, p []byte) (n int, errno syscall.Errno) {
+	if errno = l.Flush(s); errno == 0 {
+		n, errno = l.Gather(s, p)
+	}
+	if errno == 0 && n == len(p) {
+		errno = l.Flush(s)
+	}
+	if errno == syscall.EAGAIN && n > 0 {
+		errno = 0
+	}
+	return n, errno
+}
+
+// Gather is Write for one of several pieces, which then leave with fewer system calls. The
+// last bytes stay Pending until more follow, or until Flush.
+func (l *Link) Gather(s Socket, p []byte) (n int, errno syscall.Errno) {
 	for n < len(p) {
-		if errno = l.Flush(s); errno != 0 {
-			break
+		if len(l.tr.out) > maxGathered {
+			if errno = l.Flush(s); errno != 0 {
+				break
+			}
 		}
 		k := min(len(p)-n, MaxWrite)
 		if _, err := l.conn.Write(p[n : n+k]); err != nil {
 			return n, syscall.EPIPE // it was closed; the socket itself never fails here
 		}
 		n += k
-	}
-	if errno == 0 {
-		errno = l.Flush(s)
 	}
 	if errno == syscall.EAGAIN && n > 0 {
 		errno = 0
@@ -159,10 +173,7 @@ func (l *Link) Flush(s Socket) syscall.Errno {
 		}
 		t.sent += n
 	}
-	t.sent = 0
-	if t.out = t.out[:0]; cap(t.out) > keepOut {
-		t.out = nil
-	}
+	t.allSent()
 	return 0
 }
 

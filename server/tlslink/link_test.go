@@ -7,6 +7,7 @@ import (
 	"errors"
 	"io"
 	"math/rand/v2"
+	"runtime"
 	"syscall"
 	"testing"
 	"time"
@@ -136,6 +137,46 @@ func TestWriteTakesABoundedAmountMoreThanTheSocket(t *testing.T) {
 	}
 	if p := client.Pending(); p == 0 || p > 2*tlslink.MaxWrite {
 		t.Errorf("%d bytes are pending", p)
+	}
+}
+
+// sink is a socket that takes everything, or nothing.
+type sink struct {
+	tlslink.Socket
+	full          bool
+	writes, bytes int
+}
+
+func (s *sink) Write(p []byte) (int, syscall.Errno) {
+	if s.full {
+		return 0, syscall.EAGAIN
+	}
+	s.writes, s.bytes = s.writes+1, s.bytes+len(p)
+	return len(p), 0
+}
+
+func TestPiecesThatAreGatheredLeaveTogetherAndWithoutNewMemory(t *testing.T) {
+	_, server := pair(t, authority(t))
+	const replies = 1000
+	s, pieces := &sink{}, [][]byte{[]byte("$65536\r\n"), make([]byte, 64<<10), []byte("\r\n")}
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	for i := range replies * len(pieces) {
+		if n, errno := server.Gather(s, pieces[i%len(pieces)]); n != len(pieces[i%len(pieces)]) || errno != 0 {
+			t.Fatalf("piece %d: %d bytes are taken, %v", i, n, errno)
+		}
+	}
+	runtime.ReadMemStats(&after)
+	// With the race detector a pool drops a quarter of what it gets, and that of crypto/tls, too.
+	if took := int(after.TotalAlloc - before.TotalAlloc); s.writes > replies || took > s.bytes*3/2 {
+		t.Errorf("%d replies of %d bytes in all took %d writes, and %d bytes of memory", replies, s.bytes, s.writes, took)
+	}
+	s.full = true
+	for range 10 {
+		_, _ = server.Gather(s, pieces[1])
+	}
+	if n, errno := server.Gather(s, pieces[0]); n != 0 || errno != syscall.EAGAIN || server.Pending() > 2*tlslink.MaxWrite {
+		t.Errorf("with a full socket %d bytes are taken (%v), and %d are pending", n, errno, server.Pending())
 	}
 }
 

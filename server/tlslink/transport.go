@@ -4,6 +4,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"sync"
 	"time"
 )
 
@@ -47,8 +48,32 @@ func (t *transport) Write(p []byte) (int, error) {
 	if !t.live {
 		return t.paced(t.file.Write, p)
 	}
+	if len(t.out)+len(p) > keepOut && cap(t.out) < largeOut {
+		t.out = append(largeOuts.Get().(*[largeOut]byte)[:0], t.out...)
+	}
 	t.out = append(t.out, p...)
 	return len(p), nil
+}
+
+// A link keeps only a small buffer. Links share the large ones, since a new one for each write
+// cost more than to encrypt.
+const (
+	// keepOut is how much of a buffer a link keeps between writes.
+	keepOut = 17 << 10
+	// largeOut has room for what may be pending, with the frames of its records.
+	largeOut = maxGathered + MaxWrite + 4<<10
+)
+
+var largeOuts = sync.Pool{New: func() any { return new([largeOut]byte) }}
+
+// allSent empties out.
+func (t *transport) allSent() {
+	if cap(t.out) == largeOut {
+		largeOuts.Put((*[largeOut]byte)(t.out[:largeOut]))
+	}
+	if t.out, t.sent = t.out[:0], 0; cap(t.out) > keepOut {
+		t.out = nil
+	}
 }
 
 // paced reads or writes during the handshake, which may have to wait for the peer.
