@@ -29,7 +29,7 @@ import (
 var parts = []struct {
 	name    string
 	measure func(config, *report) error
-}{{"cpu", measureCPU}, {"peak", measurePeak}, {"memory", measureMemory}, {"latency", measureLatency}, {"stalls", measureStalls}, {"saturated", measureSaturated},
+}{{"cpu", measureCPU}, {"peak", measurePeak}, {"memory", measureMemory}, {"caches", measureCaches}, {"latency", measureLatency}, {"stalls", measureStalls}, {"saturated", measureSaturated},
 	{"quorum", measureQuorum}, {"frozen", measureFrozen},
 	{"copies", measureCopies}, {"persistence", measurePersistence}, {"behind", measureBehind}, {"links", measureLinks}, {"commands", measureCommands}}
 
@@ -54,7 +54,7 @@ func main() {
 		copied   = flag.Int("copied", 3_000_000, "keys for the measurements of full copies and restarts")
 		only     = flag.String("only", "", "measure only these, separated by commas: "+strings.Join(names, ", "))
 		except   = flag.String("except", "", "measure all parts but this one")
-		named    = flag.String("rows", "", "of CPU time, commands, memory, stalls, saturation, links and full copies, measure only the rows whose name matches this expression, such as \"^(SET|GET), 1 MiB\"")
+		named    = flag.String("rows", "", "of CPU time, commands, memory, caches, stalls, saturation, links and full copies, measure only the rows whose name matches this expression, such as \"^(SET|GET), 1 MiB\"")
 		markdown = flag.String("markdown", "", "write the table to this file as well")
 		profiled = flag.String("profile", "", "compare nothing, but leave a profile for the compiler in this file")
 	)

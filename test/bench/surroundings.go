@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"time"
 )
 
 // surround gives a server its surroundings until leave is called, which must be called also
@@ -13,6 +14,14 @@ func surround(s *server, a surroundings) (leave func(), err error) {
 	leave = func() {
 		for _, c := range conns {
 			_ = c.Close()
+		}
+		if a.log {
+			_ = s.do("CONFIG", "SET", "appendonly", "no") // the next request shows whether the server is gone
+		}
+	}
+	if a.log {
+		if err := s.beginLog(); err != nil {
+			return leave, err
 		}
 	}
 	for i := range a.idle + a.subscribers {
@@ -33,4 +42,18 @@ func surround(s *server, a surroundings) (leave func(), err error) {
 		go func() { _, _ = io.Copy(io.Discard, conn) }() // ends with the connection
 	}
 	return leave, nil
+}
+
+// beginLog gives the server a new log on disk that is never rewritten: the CPU time of a fork would not be counted.
+func (s *server) beginLog() error {
+	if err := s.do("CONFIG", "SET", "auto-aof-rewrite-percentage", "0", "appendonly", "yes"); err != nil {
+		return err
+	}
+	for {
+		now, err := s.info("persistence")
+		if err != nil || now["aof_rewrite_in_progress"] == "0" && now["aof_rewrite_scheduled"] == "0" {
+			return err
+		}
+		time.Sleep(10 * time.Millisecond)
+	}
 }
