@@ -50,6 +50,8 @@ func limitUnread(fd, bytes int) {
 	}
 	// The kernel doubles the number. The socket works without the option.
 	_ = syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_RCVBUF, bytes/2)
+	// Older kernels widen the window only when they enlarge the buffer themselves. It would stay at 64 KiB.
+	_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_WINDOW_CLAMP, bytes)
 }
 
 // mostUnsent is how many bytes the kernel keeps for a client that has no room for them yet, if maxmemory-clients

@@ -37,32 +37,43 @@ func acceptedSocket(t *testing.T) int {
 	return fd
 }
 
+// nearSocket is an acceptedSocket in whose handshake the machine has not paused.
+func nearSocket(t *testing.T) int {
+	t.Helper()
+	for range 100 {
+		fd := acceptedSocket(t)
+		t.Cleanup(func() { _ = syscall.Close(fd) })
+		if info, _ := unix.GetsockoptTCPInfo(fd, syscall.IPPROTO_TCP, syscall.TCP_INFO); int64(info.Rtt) < farAway.Microseconds() {
+			return fd
+		}
+	}
+	t.Fatal("no handshake on loopback was quick")
+	return -1
+}
+
+// receiveRoom is the size of a socket's receive buffer, and the largest window that it may offer.
+func receiveRoom(fd int) (buffer, window int) {
+	buffer, _ = syscall.GetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_RCVBUF)
+	window, _ = syscall.GetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_WINDOW_CLAMP)
+	return buffer, window
+}
+
 func TestRequestsThatWaitDoNotHideInTheKernel(t *testing.T) {
 	s := stillServer(t)
-	// receiveBuffer is the size that a new client's buffer gets; 0 if the server leaves it to the kernel.
-	receiveBuffer := func(limit string) int {
+	// 0: the server leaves the buffer to the kernel.
+	for limit, want := range map[string]int{"0": 0, "1mb": 256 << 10, "48mb": 384 << 10, "512mb": 0} {
 		var err error
 		if s.config, _, err = s.config.Set([]config.Pair{{Name: "maxmemory-clients", Value: limit}}, true); err != nil {
 			t.Fatal(err)
 		}
-		for range 100 {
-			fd := acceptedSocket(t)
-			defer syscall.Close(fd)
-			if info, _ := unix.GetsockoptTCPInfo(fd, syscall.IPPROTO_TCP, syscall.TCP_INFO); int64(info.Rtt) >= farAway.Microseconds() {
-				continue // the machine has paused within the handshake
-			}
-			before, _ := syscall.GetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_RCVBUF)
-			s.tuneAccepted(fd)
-			if after, _ := syscall.GetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_RCVBUF); after != before {
-				return after
-			}
-			break
+		fd := nearSocket(t)
+		wantBuffer, wantWindow := want, want
+		if want == 0 {
+			wantBuffer, wantWindow = receiveRoom(fd)
 		}
-		return 0
-	}
-	for limit, want := range map[string]int{"0": 0, "1mb": 256 << 10, "48mb": 384 << 10, "512mb": 0} {
-		if got := receiveBuffer(limit); got != want {
-			t.Errorf("with maxmemory-clients %s the buffer has %d bytes, want %d", limit, got, want)
+		s.tuneAccepted(fd)
+		if buffer, window := receiveRoom(fd); buffer != wantBuffer || window != wantWindow {
+			t.Errorf("with maxmemory-clients %s the buffer has %d bytes and the window up to %d, want %d and %d", limit, buffer, window, wantBuffer, wantWindow)
 		}
 	}
 }
