@@ -40,7 +40,7 @@ const (
 
 var (
 	small = []int{32, 1024}
-	some  = []int{1024, 4 << 10, 64 << 10, 1 << 20}
+	some  = []int{32, 1024, 4 << 10, 64 << 10, 1 << 20}
 	all   = []int{32, 1024, 4 << 10, 16 << 10, 64 << 10, 1 << 20}
 )
 
@@ -84,9 +84,9 @@ var loads = []load{
 	{name: "PUBLISH to 50 subscribers", args: []string{"PUBLISH", "news", "DATA"}, work: 30, values: small[:1], around: surroundings{subscribers: 50}},
 
 	{name: "GET beside 10,000 idle connections", args: []string{"GET", "key:__rand_int__"}, around: surroundings{idle: 10_000}},
-	{name: "GET over TLS", args: []string{"GET", "key:__rand_int__"}, fill: []string{"SET", "key:__rand_int__", "DATA"}, values: all, around: surroundings{tls: true}},
-	{name: "SET over TLS", args: []string{"SET", "key:__rand_int__", "DATA"}, values: some, around: surroundings{tls: true}},
-	{name: "SET with a log on disk", args: []string{"SET", "key:__rand_int__", "DATA"}, values: some, around: surroundings{log: true}},
+	{name: "GET over TLS", args: []string{"GET", "key:__rand_int__"}, fill: []string{"SET", "key:__rand_int__", "DATA"}, work: 3, values: some, around: surroundings{tls: true}},
+	{name: "SET over TLS", args: []string{"SET", "key:__rand_int__", "DATA"}, work: 3, values: some, around: surroundings{tls: true}},
+	{name: "SET with a log on disk", args: []string{"SET", "key:__rand_int__", "DATA"}, work: 3, values: some, around: surroundings{log: true}},
 	{name: "GET, each over a new connection", args: []string{"GET", "key:__rand_int__"}, work: 5, around: surroundings{reconnect: true}},
 }
 
