@@ -107,10 +107,12 @@ func TestAFailedSyncWithdrawsTheNote(t *testing.T) {
 	m.promote(1, 1)
 	m.noted("lost", false)
 	disk.Fail(syscall.EIO, "sync")
-	m.Client(t).Do("SET", "key", "value")
+	c := m.Client(t)
+	c.Send("SET", "key", "value") // if the sync fails before the reply has left, that waits for a new base
 	m.noted("lost", true)
 	disk.Mend()
 	m.noted("lost", false)
+	c.Receive()
 }
 
 // TestAStartThatEndsEarlyKeepsTheOrderlyEnd: the start after it could not vote, although nothing had been written.
