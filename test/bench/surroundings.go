@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"time"
 )
 
 // surround gives a server its surroundings until leave is called, which must be called also
@@ -49,11 +48,5 @@ func (s *server) beginLog() error {
 	if err := s.do("CONFIG", "SET", "auto-aof-rewrite-percentage", "0", "appendonly", "yes"); err != nil {
 		return err
 	}
-	for {
-		now, err := s.info("persistence")
-		if err != nil || now["aof_rewrite_in_progress"] == "0" && now["aof_rewrite_scheduled"] == "0" {
-			return err
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
+	return awaitLog(s)
 }
