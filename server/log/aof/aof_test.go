@@ -563,18 +563,22 @@ func TestAReaderAtTheEndOfAClosedLogIsToldSo(t *testing.T) {
 	}
 }
 
+// onFullDisk is a new log whose disk has just run out of room. It is for a bubble of synctest.
+func onFullDisk(maxWaiting int64) (*Log, *memFS) {
+	m := newMemFS(rand.New(rand.NewPCG(1, 1)))
+	l := New(Options{Where: Where{FS: m, Dir: "/d", Name: "a"}, Retry: time.Second, MaxWaiting: maxWaiting}, nil)
+	l.Restart("", origin(), func(error) {})
+	synctest.Wait()
+	m.failWith(func(string) error { return syscall.ENOSPC })
+	return l, m
+}
+
 // TestAFullDiskIsNotCalledSlow: when a replica's stream had outgrown the queue, the reason that people saw no longer
 // said that the volume was full, nor how much room it needed.
 func TestAFullDiskIsNotCalledSlow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m := newMemFS(rand.New(rand.NewPCG(1, 1)))
-		l := New(Options{Where: Where{FS: m, Dir: "/d", Name: "a"}, Retry: time.Second, MaxWaiting: 100}, nil)
+		l, _ := onFullDisk(100)
 		defer l.Close()
-		l.Restart("", origin(), func(error) {})
-		synctest.Wait()
-		m.mu.Lock()
-		m.fail = func(string) error { return syscall.ENOSPC }
-		m.mu.Unlock()
 		for n := range 7 { // the fifth finds too much in the queue, and the seventh leaves too much again
 			l.Append(set("k", strings.Repeat("v", 60)))
 			l.Commit()
@@ -594,14 +598,8 @@ func TestAFullDiskIsNotCalledSlow(t *testing.T) {
 // base that could not fit.
 func TestAWriteThatFailsIsStillPending(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m := newMemFS(rand.New(rand.NewPCG(1, 1)))
-		l := New(Options{Where: Where{FS: m, Dir: "/d", Name: "a"}, Retry: time.Second}, nil)
+		l, m := onFullDisk(0)
 		defer l.Close()
-		l.Restart("", origin(), func(error) {})
-		synctest.Wait()
-		m.mu.Lock()
-		m.fail = func(string) error { return syscall.ENOSPC }
-		m.mu.Unlock()
 		write := set("k", "v")
 		l.Append(write)
 		l.Commit()
@@ -609,9 +607,7 @@ func TestAWriteThatFailsIsStillPending(t *testing.T) {
 		if p := l.Progress(); !NoRoom(p.Err) || p.PendingBytes != int64(len(write)) {
 			t.Errorf("while the disk is full: %+v", p)
 		}
-		m.mu.Lock()
-		m.fail = nil
-		m.mu.Unlock()
+		m.failWith(nil)
 		time.Sleep(2 * time.Second)
 		if p := l.Progress(); p.Err != nil || p.PendingBytes != 0 {
 			t.Errorf("when it has room: %+v", p)

@@ -18,8 +18,7 @@ func TestAFrameOfSeveralPartsIsWrittenWholeAfterAFailure(t *testing.T) {
 			m := newMemFS(rand.New(random))
 			w := Where{FS: m, Dir: "/d", Name: "a"}
 			l, writes := begun(w), 0
-			m.mu.Lock()
-			m.fail = func(operation string) error {
+			m.failWith(func(operation string) error {
 				if operation != "write" {
 					return nil
 				}
@@ -27,8 +26,7 @@ func TestAFrameOfSeveralPartsIsWrittenWholeAfterAFailure(t *testing.T) {
 					return errFull
 				}
 				return nil
-			}
-			m.mu.Unlock()
+			})
 			var want strings.Builder
 			for _, size := range []int{3 * partSize, 1, partSize, 2*partSize - overhead, partSize - overhead, 1} {
 				value := make([]byte, size)

@@ -386,3 +386,10 @@ func (f *memFile) Allocate(offset, length int64) error {
 }
 
 func (f *memFile) Close() error { return nil }
+
+// failWith replaces fail while a log may be using the disk.
+func (m *memFS) failWith(fail func(operation string) error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.fail = fail
+}
