@@ -259,7 +259,8 @@ func (s *Server) protocolError(c *conn, err error, data []byte) {
 
 // readableTLS is readable for an encrypted connection.
 func (c *conn) readableTLS(s *Server) {
-	n, errno, err := c.tls.read(s.tls.plaintext, s.tls.ciphertext)
+	value := c.arriving.rest
+	n, errno, err := c.tls.read(value, s.tls.plaintext, s.tls.ciphertext)
 	if c.tls.pending() > 0 { // the protocol itself has answered
 		s.wantWrite(c)
 	}
@@ -275,11 +276,9 @@ func (c *conn) readableTLS(s *Server) {
 		return
 	}
 	s.received(c, n)
-	data := s.tls.plaintext[:n]
+	data := s.tls.plaintext[:max(0, n-len(value))]
 	if c.arriving.missing() {
-		taken := copy(c.arriving.rest, data)
-		s.valueFilled(c, taken)
-		data = data[taken:]
+		s.valueFilled(c, n-len(data))
 	}
 	owned := len(c.in) > 0
 	if owned {

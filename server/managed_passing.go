@@ -254,7 +254,7 @@ func (s *Server) asked(c *conn) {
 		n, errno = reactor.Receive(c.fd, buf)
 	} else {
 		buf = s.tls.plaintext
-		n, errno, _ = c.tls.read(buf, s.tls.ciphertext)
+		n, errno, _ = c.tls.read(nil, buf, s.tls.ciphertext)
 		if c.tls.pending() > 0 { // the protocol itself has answered
 			s.wantWrite(c)
 		}

@@ -76,7 +76,7 @@ func (p *peerSocket) Read(buf []byte) (n int, errno syscall.Errno) {
 		n, errno = reactor.Receive(p.fd, buf)
 	} else {
 		var err error
-		if n, errno, err = p.tls.read(buf, p.s.tls.ciphertext); errno == 0 && n == 0 {
+		if n, errno, err = p.tls.read(nil, buf, p.s.tls.ciphertext); errno == 0 && n == 0 {
 			p.s.log.Verbosef("Encrypted link to the primary has ended: %v", err)
 		}
 	}

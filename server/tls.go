@@ -75,7 +75,7 @@ func (s *Server) setTLS(set *tlsconf.Set) {
 	s.tls.changes++
 	s.tls.set = set
 	if set != nil && s.tls.ciphertext == nil {
-		s.tls.ciphertext, s.tls.plaintext = make([]byte, tlslink.MinRead), make([]byte, tlslink.MinRead)
+		s.tls.ciphertext, s.tls.plaintext = make([]byte, valuesPerEvent), make([]byte, tlslink.MinRead)
 		s.tls.turns, s.tls.instanceTurns = newHandshakeTurns(), make(chan struct{}, 1)
 	}
 }
@@ -149,9 +149,9 @@ func (t *tlsSocket) pending() int {
 	return t.link.Pending()
 }
 
-// read is like reactor.Receive, with 0 and no error at the end.
-func (t *tlsSocket) read(p, scratch []byte) (int, syscall.Errno, error) {
-	n, err := t.link.Read(t, p, scratch)
+// read is like reactor.ReceiveParts, with 0 and no error at the end.
+func (t *tlsSocket) read(first, p, scratch []byte) (int, syscall.Errno, error) {
+	n, err := t.link.Read(t, first, p, scratch)
 	var errno syscall.Errno
 	switch {
 	case err == nil:

@@ -10,11 +10,11 @@ import (
 )
 
 const (
-	// rawChunk is how many bytes of ciphertext are taken from the socket at once.
-	rawChunk = 32 << 10
-	// MinRead is the room that Read needs, in bytes. One chunk may decrypt to its full size,
-	// and may complete a record (at most 16 KiB, and its frame) that began in earlier ones.
-	MinRead = rawChunk + 20<<10
+	// begunRecord is by how many bytes the plaintext of a Read may exceed its ciphertext, which may
+	// complete a record (at most 16 KiB, and its frame) that began earlier.
+	begunRecord = 20 << 10
+	// MinRead is the room that Read needs, in bytes. With more, it takes more from the socket at once.
+	MinRead = 32<<10 + begunRecord
 	// MaxWrite is how many bytes Write encrypts before it waits for the socket to take them. So
 	// while nothing is pending, it takes this many at once.
 	MaxWrite = 64 << 10
@@ -84,15 +84,12 @@ func shakeHands(ctx context.Context, fd int, over func(*transport) *tls.Conn) (*
 	return l, nil
 }
 
-// Read decrypts what the socket has into p, which must have room for MinRead bytes. scratch is
-// room for rawChunk bytes of ciphertext, or nil. The error is EAGAIN when nothing has arrived,
-// and io.EOF at the end; after any other one the connection is unusable. Read may leave bytes
-// to be flushed.
-func (l *Link) Read(s Socket, p, scratch []byte) (int, error) {
-	if len(scratch) < rawChunk {
-		scratch = make([]byte, rawChunk)
-	}
-	got, errno := s.Read(scratch[:rawChunk])
+// Read decrypts what the socket has into first, which may be empty, and the rest into p, which must have
+// room for MinRead bytes. It returns the bytes in both. scratch takes the ciphertext, and must not be empty.
+// The error is EAGAIN when nothing has arrived, and io.EOF at the end; after any other one the connection is
+// unusable. Read may leave bytes to be flushed.
+func (l *Link) Read(s Socket, first, p, scratch []byte) (int, error) {
+	got, errno := s.Read(scratch[:min(len(scratch), len(first)+len(p)-begunRecord)])
 	switch {
 	case errno == syscall.EAGAIN:
 		got = 0 // the handshake may have brought more than it needed
@@ -103,8 +100,12 @@ func (l *Link) Read(s Socket, p, scratch []byte) (int, error) {
 	}
 	l.tr.in = scratch[:got]
 	n := 0
-	for n < len(p) {
-		k, err := l.conn.Read(p[n:])
+	for n < len(first)+len(p) {
+		into := first[min(n, len(first)):]
+		if len(into) == 0 {
+			into = p[n-len(first):]
+		}
+		k, err := l.conn.Read(into)
 		n += k
 		switch {
 		case err == nil:

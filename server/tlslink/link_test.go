@@ -90,7 +90,7 @@ func (e end) send(t *testing.T, p []byte, to end) []byte {
 			t.Fatalf("write after %d bytes: %v", sent, errno)
 		}
 		sent += n
-		n, err := to.Link.Read(to.socket, buf, scratch)
+		n, err := to.Link.Read(to.socket, nil, buf, scratch)
 		if err != nil && !errors.Is(err, syscall.EAGAIN) {
 			t.Fatalf("read after %d bytes: %v", len(got), err)
 		}
@@ -118,6 +118,53 @@ func TestWhatIsSentArrivesHoweverTheSocketCutsIt(t *testing.T) {
 		}
 		if got := server.send(t, p, client); !bytes.Equal(got, p) {
 			t.Errorf("in pieces of %d bytes, backwards: something else arrived", piece)
+		}
+	}
+}
+
+// source is a socket that gives what was written to it, as much at once as the reader has room for.
+type source struct {
+	bytes.Buffer
+	reads int
+}
+
+func (s *source) Write(p []byte) (int, syscall.Errno) {
+	n, _ := s.Buffer.Write(p)
+	return n, 0
+}
+
+func (s *source) Read(p []byte) (int, syscall.Errno) {
+	s.reads++
+	if n, _ := s.Buffer.Read(p); n > 0 {
+		return n, 0
+	}
+	return 0, syscall.EAGAIN
+}
+
+func TestAValueIsDecryptedIntoItsPlaceInFewReads(t *testing.T) {
+	ca := authority(t)
+	data := make([]byte, 2<<20)
+	_, _ = rand.NewChaCha8([32]byte{}).Read(data)
+	for _, size := range []int{1, 16 << 10, 16<<10 + 1, 100_000, 1 << 20} {
+		client, server := pair(t, ca)
+		s := &source{}
+		if n, errno := server.Link.Write(s, data); n != len(data) || errno != 0 {
+			t.Fatal(n, errno)
+		}
+		value, buf, scratch := make([]byte, size), make([]byte, tlslink.MinRead), make([]byte, 256<<10)
+		var behind []byte
+		for missing := value; len(missing) > 0 || s.Len() > 0; {
+			n, err := client.Link.Read(s, missing, buf, scratch)
+			if err != nil {
+				t.Fatalf("a value of %d bytes: %v", size, err)
+			}
+			if len(missing) > 0 && s.reads > 1+size/len(scratch) {
+				t.Fatalf("a value of %d bytes takes more than %d reads", size, s.reads-1)
+			}
+			behind, missing = append(behind, buf[:max(0, n-len(missing))]...), missing[min(n, len(missing)):]
+		}
+		if !bytes.Equal(append(value, behind...), data) {
+			t.Errorf("a value of %d bytes: something else arrived", size)
 		}
 	}
 }
@@ -187,14 +234,14 @@ func TestTheEndIsToldWithTheLastBytes(t *testing.T) {
 	}
 	client.Link.Close(client.socket)
 	buf := make([]byte, tlslink.MinRead)
-	n, err := server.Link.Read(server.socket, buf, nil)
+	n, err := server.Link.Read(server.socket, nil, buf, make([]byte, tlslink.MinRead))
 	if string(buf[:n]) != "last" || err != nil {
 		t.Errorf("read %q, %v", buf[:n], err)
 	}
 	if !errors.Is(server.Ended(), io.EOF) {
 		t.Errorf("Ended: %v", server.Ended())
 	}
-	if _, err := server.Link.Read(server.socket, buf, nil); !errors.Is(err, io.EOF) {
+	if _, err := server.Link.Read(server.socket, nil, buf, make([]byte, tlslink.MinRead)); !errors.Is(err, io.EOF) {
 		t.Errorf("after the end: %v", err)
 	}
 }
@@ -233,7 +280,7 @@ func FuzzRead(f *testing.F) {
 		}
 		buf := make([]byte, tlslink.MinRead)
 		for range 10 {
-			n, err := server.Link.Read(server.socket, buf, nil)
+			n, err := server.Link.Read(server.socket, nil, buf, make([]byte, tlslink.MinRead))
 			if n > 0 {
 				t.Fatalf("%d bytes were taken for data", n)
 			}

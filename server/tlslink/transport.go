@@ -15,6 +15,8 @@ type transport struct {
 	pacer Pacer // of the handshake; nil: none
 	live  bool  // the handshake is over
 
+	taken records // what crypto/tls has read
+
 	in   []byte // ciphertext of the Read under way that was not taken yet
 	eof  bool   // nothing follows in
 	out  []byte // ciphertext to be sent
@@ -33,9 +35,11 @@ func (nothing) Temporary() bool { return true }
 func (t *transport) Read(p []byte) (int, error) {
 	switch {
 	case !t.live:
-		return t.paced(t.file.Read, p)
+		n, err := t.paced(t.file.Read, p)
+		t.taken.passAll(p[:n])
+		return n, err
 	case len(t.in) > 0:
-		n := copy(p, t.in)
+		n := copy(p, t.in[:t.taken.pass(t.in[:min(len(p), len(t.in))])])
 		t.in = t.in[n:]
 		return n, nil
 	case t.eof:
