@@ -81,7 +81,7 @@ func (s *Server) receive(c *conn) {
 	if !s.arrived(c, n, errno) {
 		return
 	}
-	// What a replica sends never waits in the list, because tendLease reads on while that is served.
+	// What a replica sends never waits in the list, because an interlude reads on while that is served.
 	if n >= arrivalLarge || size < readChunk || c.has(flagReplica) {
 		before := c.commands
 		s.consume(c, slot[:n], false)

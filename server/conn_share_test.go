@@ -104,3 +104,28 @@ func TestAClientThatWasPutOffCanKillAScript(t *testing.T) {
 		t.Errorf("the script: %s", got)
 	}
 }
+
+// TestTimersDoNotWaitForAllClients: a turn lasted as long as the requests of all of them together.
+func TestTimersDoNotWaitForAllClients(t *testing.T) {
+	t.Parallel()
+	i := servertest.Start(t, "--enable-debug-command", "yes")
+	clients := make([]*servertest.Client, 40)
+	for n := range clients {
+		clients[n] = i.Client(t)
+		clients[n].Must("PONG", "PING")
+	}
+	i.Client(t).Send("BLPOP", "none", "0.5")
+	hold(i.Client(t), func() {
+		for _, c := range clients {
+			c.Write([]byte("DEBUG SLEEP 0.02\r\nINFO clients\r\n"))
+		}
+	})
+	timedOut := false
+	for _, c := range clients {
+		c.Receive()
+		timedOut = strings.Contains(fmt.Sprint(c.Receive()), "blocked_clients:0") || timedOut
+	}
+	if !timedOut {
+		t.Error("BLPOP has waited for half a second longer than it should")
+	}
+}

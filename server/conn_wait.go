@@ -125,7 +125,7 @@ func (s *Server) resumeLater(c *conn) {
 }
 
 // resumeWaiting executes them. Clients that these requests unblock wait for the next turn, and so
-// do the rest when the lease cannot wait for them.
+// do the rest when these have taken long.
 func (s *Server) resumeWaiting() {
 	n := len(s.resuming)
 	if n == 0 || s.executing.client != nil {
@@ -133,7 +133,7 @@ func (s *Server) resumeWaiting() {
 	}
 	began := s.clock.Mono
 	for i, c := range s.resuming[:n] {
-		if s.resume(c); s.leaseNeglected(began) {
+		if s.resume(c); s.clientsHadTheirTime(began) {
 			n = i + 1
 			break
 		}

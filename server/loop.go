@@ -1,6 +1,10 @@
 package server
 
-import "github.com/lockstep-db/lockstep/server/reactor"
+import (
+	"time"
+
+	"github.com/lockstep-db/lockstep/server/reactor"
+)
 
 // loop serves until the server has stopped. In each turn it executes what has arrived and
 // what is due, and then endTurn sends the results.
@@ -23,11 +27,7 @@ func (s *Server) loop() {
 		if unfinished > 0 {
 			s.continuePipelines(unfinished)
 		}
-		if len(s.pendingWrites) > 0 && s.reactor.TimerDue() {
-			s.endTurn() // replies that are ready must not wait for a slice of a snapshot, or of other slow work
-		}
-		for !s.stopped && s.reactor.RunTimer() { // a timer might change data or stream as well
-		}
+		s.runTimers()
 		s.endTurn()
 		s.stats.turned(s.stats.commands - commands)
 		if s.stats.turns%turnsPerLook == 0 {
@@ -41,15 +41,57 @@ func (s *Server) loop() {
 // processor's caches.
 const repliesPerTurn = 256 << 10
 
+// longestTurn is how long the server executes the requests of clients before it turns to everything else. It is
+// long enough for the work that can wait to get its longest slice, and far below the time that a handover has.
+const longestTurn = 30 * time.Millisecond
+
+// clientsHadTheirTime reports whether longestTurn has passed since a moment on the clock, or an eighth of the lease.
+func (s *Server) clientsHadTheirTime(since time.Duration) bool {
+	took, lease := s.clock.Mono-since, s.repl.Lease()
+	return took >= longestTurn || lease > 0 && took >= lease/8
+}
+
 // endLongTurn runs between two clients. It sends the results before all that has arrived is executed, if they
-// are large, or if the lease or the primary cannot wait any longer.
+// are large or the turn is long.
 func (s *Server) endLongTurn() {
-	if s.waits.busy {
+	switch {
+	case s.waits.busy:
+		return
+	case s.clientsHadTheirTime(s.reactor.TurnBegan()) && !s.stopped:
+		s.endTurn()
+		s.interlude()
+	case s.replied >= repliesPerTurn:
+		s.endTurn()
+	default:
 		return
 	}
-	if s.config.Managed && (s.tendUplink() || s.tendLease()) || s.replied >= repliesPerTurn {
-		s.endTurn()
-		s.beginNow()
+	s.beginNow()
+}
+
+// interlude is a turn for all but clients: the primary, the replicas, the operator, the disk and the timers. The
+// requests of many clients can add up to seconds, and none of these can wait so long. The clients keep their order.
+func (s *Server) interlude() {
+	for _, event := range s.reactor.Interrupt() {
+		switch c := s.clientAt(event.Descriptor()); {
+		case s.stopped:
+		case c == nil:
+			s.reactor.Call(event)
+		case c.has(flagReplica):
+			s.clientEvent(c, event)
+		}
+	}
+	s.runTimers()
+	s.endTurn()
+	s.reactor.Resume()
+}
+
+// runTimers runs those that were due when the turn began. So the server has read what had arrived by
+// then, before it takes a peer for silent.
+func (s *Server) runTimers() {
+	if len(s.pendingWrites) > 0 && s.reactor.TimerDue() {
+		s.endTurn() // replies that are ready must not wait for a slice of a snapshot, or of other slow work
+	}
+	for !s.stopped && s.reactor.RunTimer() { // a timer might change data or stream as well
 	}
 }
 

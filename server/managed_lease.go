@@ -1,7 +1,6 @@
 package server
 
 import (
-	"slices"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -26,82 +25,6 @@ type leaseDoubt struct {
 	until  time.Duration
 	timer  *reactor.Timer
 	parked bool // requests of some clients wait
-}
-
-// leaseNeglected reports whether so much time has passed since a moment on the clock that a server with a
-// lease has to look after it.
-func (s *Server) leaseNeglected(since time.Duration) bool {
-	lease := s.repl.Lease()
-	return lease > 0 && s.clock.Mono-since >= lease/8
-}
-
-// A renewal is the operator's grant of a lease. Other requests wait for the end of a turn, because they may
-// change the role or end connections. A renewal does neither, and it could not wait.
-type renewal struct {
-	request instance.LeaseRequest
-	answer  func(*instance.Status, error)
-}
-
-// maxRenewals is how many can wait for takeRenewals. The operator sends four in one lease.
-const maxRenewals = 16
-
-// offer reports whether takeRenewals is going to find r. Any goroutine may call it.
-func (m *managedState) offer(r renewal) bool {
-	if r.request.SetsTerms() {
-		return false
-	}
-	select {
-	case m.renewals <- r:
-		return true
-	default:
-		return false
-	}
-}
-
-// takeRenewals carries out and answers those that wait.
-func (s *Server) takeRenewals() {
-	for range len(s.managed.renewals) {
-		r := <-s.managed.renewals
-		s.conclude(s.renewLease(r.request), r.answer)
-	}
-}
-
-// tendLease keeps a primary's lease through a turn in which the requests of many clients add up to a long time:
-// it reads what the operator has granted and the replicas have acknowledged, and gives them something new to
-// acknowledge. It reports whether that was due; the caller then has to send it.
-func (s *Server) tendLease() bool {
-	m := &s.managed
-	if !s.leaseNeglected(max(m.tendedAt, s.reactor.TurnBegan())) || s.stopped {
-		return false
-	}
-	m.tendedAt = s.clock.Mono
-	s.takeRenewals()
-	if s.aof.asked {
-		s.diskMoved() // replicas get only what the log has, whose own word comes after this turn
-	}
-	for _, f := range slices.Clone(s.repl.Feeds()) { // reading may close one
-		if c := f.Conn().(*replicaConn).c; !c.has(flagClosed | flagReadStopped) {
-			c.readable(s)
-			s.wantWrite(c) // its socket may have room again
-		}
-	}
-	s.repl.Heartbeat()
-	return true
-}
-
-// tendUplink is tendLease for a replica: the primary's lease, its clients in quorum mode and a handover wait for
-// acknowledgements, and the operator takes a replica without a new status for one that is stuck in a command.
-func (s *Server) tendUplink() bool {
-	m := &s.managed
-	if s.clock.Mono-max(m.published, s.reactor.TurnBegan()) < publishInterval || s.stopped || s.loading ||
-		m.machine.Role() != instance.RoleReplica {
-		return false
-	}
-	if u := s.repl.Uplink(); u != nil {
-		u.Tend()
-	}
-	s.publish()
-	return true
 }
 
 // checkWrites checks the lease again before replies to writes leave, because it may have

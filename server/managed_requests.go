@@ -47,11 +47,7 @@ func (b managedBackend) Apply(ctx context.Context, request any) (*instance.Statu
 	}
 	done := make(chan result, 1) // room for the answer when the caller has given up
 	answer := func(st *instance.Status, err error) { done <- result{st, err} }
-	work := func() { b.s.carryOut(ctx, request, answer) }
-	if r, ok := request.(instance.LeaseRequest); ok && b.s.managed.offer(renewal{r, answer}) {
-		work = b.s.takeRenewals
-	}
-	if !b.s.reactor.Post(work) {
+	if !b.s.reactor.Post(func() { b.s.carryOut(ctx, request, answer) }) {
 		return nil, admin.ErrShutDown
 	}
 	select {

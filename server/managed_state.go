@@ -37,7 +37,6 @@ type managedState struct {
 	board      statusBoard
 	lastAck    atomic.Int64 // nanoseconds on the server's clock, of the last acknowledgement sent to a primary; -1: none
 	beat       atomic.Int64 // nanoseconds on the server's clock, when the reactor last published
-	renewals   chan renewal // that wait for the reactor
 	originTurn origin.Turn  // outlasts a role, as the undoing of a cutover does
 
 	// Owned by the reactor.
@@ -52,7 +51,6 @@ type managedState struct {
 	published time.Duration
 	leaseEnd  *reactor.Timer // when the lease ends unless it is renewed
 	doubt     leaseDoubt
-	tendedAt  time.Duration // when tendLease last did something, on the clock
 	refusal   toldRefusal
 	handover  *handover       // under way, or nil
 	origin    *originFollowed // of this primary, or nil
@@ -74,7 +72,6 @@ func (s *Server) initManaged() error {
 	m := &s.managed
 	m.lastAck.Store(-1)
 	m.board.init()
-	m.renewals = make(chan renewal, maxRenewals)
 	m.originTurn = origin.NewTurn()
 	if !s.config.Managed {
 		return nil

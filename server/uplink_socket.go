@@ -3,14 +3,12 @@ package server
 import (
 	"syscall"
 	"time"
-
-	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
 // primarySocket is the connection to the primary. A client gets one read in a turn. That is not enough for
 // the primary, which sends the writes of all its clients: a replica with many readers would fall further and
 // further behind. So while more is waiting, the primary gets as much time as others have had since its last
-// turn, up to reactor.LongestSlice.
+// turn, up to longestTurn.
 type primarySocket struct {
 	*peerSocket
 	read   func()        // reads once; nil: nobody wants to
@@ -43,7 +41,7 @@ func (p *primarySocket) readable() {
 	clock, until := &p.s.clock, time.Duration(0)
 	if p.filled {
 		now := clock.Elapsed()
-		until = now + min(now-p.leftAt, reactor.LongestSlice)
+		until = now + min(now-p.leftAt, longestTurn)
 	}
 	for {
 		if p.read(); !p.filled || p.s.stopped {

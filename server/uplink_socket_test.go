@@ -42,10 +42,10 @@ func TestThePrimaryGetsAsMuchTimeAsOthersHaveHad(t *testing.T) {
 			if p.readable(); reads != 1 {
 				t.Errorf("%d reads before others have had any time, want 1", reads)
 			}
-			time.Sleep(reactor.LongestSlice) // the turn of the others
+			time.Sleep(longestTurn) // the turn of the others
 			began := s.clock.Elapsed()
 			p.readable()
-			if reads > tt.reads || reads < tt.reads && s.clock.Elapsed()-began < reactor.LongestSlice {
+			if reads > tt.reads || reads < tt.reads && s.clock.Elapsed()-began < longestTurn {
 				t.Errorf("%d reads, want %d", reads, tt.reads)
 			}
 			if s.reactor.Interest(p.fd) != 0 || p.read == nil {

@@ -49,13 +49,6 @@ func (n *Node) beat() {
 		}
 		return
 	}
-	n.Heartbeat()
-}
-
-// Heartbeat has a primary append one, unless its stream has grown since the last call. A timer calls it. So
-// does a host that is too busy for its timers.
-func (n *Node) Heartbeat() {
-	h := &n.beats
 	if n.leads && !n.HandingOver && len(n.feeds) > 0 && (n.Offset() == h.beatAt || h.beatAt < 0) {
 		from := n.LastChange()
 		n.Append(replication.Ping)

@@ -113,20 +113,6 @@ func (u *Uplink) readStream() {
 	u.arrived(n)
 }
 
-// tendBytes is as much as the target of a handover may be behind.
-const tendBytes = 4 << 20
-
-// Tend applies and acknowledges what the primary has sent. A host calls it that is too busy for its events and timers.
-func (u *Uplink) Tend() {
-	if u.phase != streaming {
-		return
-	}
-	u.readWaiting(tendBytes)
-	if s := u.stream; s != nil && s.Applied != s.acked {
-		u.Acknowledge()
-	}
-}
-
 // readWaiting applies what is in the socket, without an event. It stops once it has read limit bytes.
 func (u *Uplink) readWaiting(limit int64) {
 	s := u.stream

@@ -26,6 +26,9 @@ type Reactor struct {
 	missed    int  // how many answers in a row came too late for that
 	skipped   int  // for how many answers Wait has not spun since it last did
 	busy      bool // events follow each other closely
+
+	interrupted time.Duration // how long the turn had taken that Interrupt has ended; 0 after Resume
+	pending     []Event       // for Interrupt
 }
 
 // descriptor holds the watched events of a descriptor, and their callbacks.
@@ -98,9 +101,34 @@ func (r *Reactor) Close() {
 // is set. The events are valid until the next Wait.
 func (r *Reactor) Wait() []Event {
 	n := r.poll()
+	r.beginTurn()
+	return r.events[:n]
+}
+
+// Interrupt is for a turn that takes too long. It begins another one at once, and returns all events that are
+// pending. Those of Wait stay valid, and Resume goes back to them. The caller may leave events alone: they come again.
+func (r *Reactor) Interrupt() []Event {
+	// The kernel puts the events that it has returned last in line. If there were room only for some, the
+	// descriptors that come next could lose their place each time, and Wait would never return them.
+	if len(r.pending) < len(r.watched) {
+		r.pending = make([]Event, cap(r.watched))
+	}
+	events, began := r.Look(r.pending), r.turn
+	r.beginTurn()
+	r.interrupted = r.turn - began
+	return events
+}
+
+// Resume ends the turn of Interrupt, and begins one for the remaining events of Wait. An event
+// that both have returned may be out of date, as Call says.
+func (r *Reactor) Resume() {
+	r.beginTurn()
+	r.interrupted = 0
+}
+
+func (r *Reactor) beginTurn() {
 	r.clock.Update()
 	r.turn = r.clock.Mono
-	return r.events[:n]
 }
 
 // TurnBegan is the clock's Mono when this turn began.

@@ -209,6 +209,42 @@ func TestLookingWithinATurnLeavesItsEventsAlone(t *testing.T) {
 	}
 }
 
+// TestAnInterruptedTurnCostsNobodyItsPlace: were there room only for as many events as Wait returns, then of twice
+// as many busy descriptors Interrupt would always get the one half, and Wait the other.
+func TestAnInterruptedTurnCostsNobodyItsPlace(t *testing.T) {
+	const perTurn = 4
+	r := newReactor(t)
+	r.events = r.events[:perTurn]
+	for range 2 * perTurn {
+		busy, peer := socketPair(t)
+		check(t, r.Add(busy.fd, Readable))
+		Send(peer.fd, []byte("x"))
+	}
+	served := map[int]bool{}
+	for range 2 {
+		events := r.Wait()
+		if pending := r.Interrupt(); len(pending) != 2*perTurn {
+			t.Errorf("%d events are pending, want %d", len(pending), 2*perTurn)
+		}
+		r.Resume()
+		for _, e := range events {
+			served[e.Descriptor()] = true
+		}
+	}
+	if len(served) != 2*perTurn {
+		t.Errorf("two turns have served %d descriptors, want %d", len(served), 2*perTurn)
+	}
+}
+
+func TestWorkThatCanWaitGetsItsShareOfAnInterruptedTurn(t *testing.T) {
+	r := newReactor(t)
+	r.turn -= sharePart * LongestSlice
+	r.Interrupt()
+	if slice, rest := r.Share(time.Millisecond); slice != LongestSlice || rest != 0 {
+		t.Errorf("a slice of %v, and a rest of %v", slice, rest)
+	}
+}
+
 func TestTheClockStandsStillWithinATurn(t *testing.T) {
 	r := newReactor(t)
 	r.After(2*time.Millisecond, func() {})

@@ -17,7 +17,7 @@ const (
 // make a turn take tens of milliseconds. With its usual slice the work would hardly move then, while clients
 // add to it. So the slice grows with the turn, up to LongestSlice, and what clients have had counts as the rest.
 func (r *Reactor) Share(usual time.Duration) (slice, rest time.Duration) {
-	return share(usual, r.clock.Elapsed()-r.turn)
+	return share(usual, r.clock.Elapsed()-r.turn+r.interrupted)
 }
 
 func share(usual, turn time.Duration) (slice, rest time.Duration) {

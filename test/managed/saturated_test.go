@@ -34,28 +34,35 @@ func TestNoHeartbeatIsSentDuringAHandover(t *testing.T) {
 	primary.awaitHeartbeat()
 }
 
-// TestABusyReplicaFollowsWithinATurn: it read and acknowledged once in a turn, which was too late for a handover.
-// The lease and the commands are short, so that the work for the lease comes first, and must not put that off.
-func TestABusyReplicaFollowsWithinATurn(t *testing.T) {
+// lineUpClients gives an instance three seconds of work for many clients, all of which one poll finds. It returns
+// the last client, which has sent the command.
+func lineUpClients(t *testing.T, m *member, command ...string) *servertest.Client {
+	var clients []*servertest.Client
+	for range 150 {
+		c := m.Client(t)
+		c.Must("PONG", "PING")
+		clients = append(clients, c)
+	}
+	first, last := clients[0], clients[len(clients)-1]
+	first.Send("DEBUG", "SLEEP", "0.5") // so that the next turn finds all the others
+	m.until("the instance is busy", func(st *instance.Status) bool { return st.ReactorStallMillis > 0 })
+	for _, c := range clients[1 : len(clients)-1] {
+		c.Send("DEBUG", "SLEEP", "0.02")
+	}
+	last.Send(command...)
+	expect(t, first, "OK")
+	return last
+}
+
+// TestABusyReplicaFollowsBetweenItsClients: it read and acknowledged only after all of them, which was too
+// late for a handover.
+func TestABusyReplicaFollowsBetweenItsClients(t *testing.T) {
 	c := newCluster(t, shortLease)
 	primary, replica := c.start("demo-1"), c.start("demo-2")
 	primary.promote(1, 1)
 	replica.follow(1, primary)
 	replica.caughtUp(primary)
-	var readers []*servertest.Client
-	for range 150 {
-		r := replica.Client(t)
-		r.Must("PONG", "PING")
-		readers = append(readers, r)
-	}
-	first, last := readers[0], readers[len(readers)-1]
-	first.Send("DEBUG", "SLEEP", "0.5") // so that the next turn finds all the others
-	replica.until("the replica is busy", func(st *instance.Status) bool { return st.ReactorStallMillis > 0 })
-	for _, r := range readers[1 : len(readers)-1] {
-		r.Send("DEBUG", "SLEEP", "0.02")
-	}
-	last.Send("GET", "key")
-	expect(t, first, "OK")
+	last := lineUpClients(t, replica, "GET", "key")
 
 	writer := primary.Client(t)
 	writer.Must("OK", "SET", "key", "early")
@@ -63,4 +70,18 @@ func TestABusyReplicaFollowsWithinATurn(t *testing.T) {
 	replica.caughtUp(primary) // its status tells of it as well
 	writer.Must("OK", "SET", "key", "late")
 	expect(t, last, "late")
+}
+
+// TestABusyInstanceObeysBetweenItsClients: each step of a failover waited for all of them.
+func TestABusyInstanceObeysBetweenItsClients(t *testing.T) {
+	c := newCluster(t, shortLease)
+	primary, next := c.start("demo-1"), c.start("demo-2")
+	primary.promote(1, 1)
+	next.follow(1, primary)
+	next.caughtUp(primary)
+	last := lineUpClients(t, next, "SET", "key", "value")
+
+	next.fence(2)
+	next.promote(2, 1)
+	expect(t, last, "OK")
 }
