@@ -30,7 +30,7 @@ var parts = []struct {
 	name    string
 	measure func(config, *report) error
 }{{"cpu", measureCPU}, {"peak", measurePeak}, {"memory", measureMemory}, {"caches", measureCaches}, {"latency", measureLatency}, {"stalls", measureStalls}, {"saturated", measureSaturated},
-	{"quorum", measureQuorum}, {"frozen", measureFrozen},
+	{"handover", measureHandover}, {"quorum", measureQuorum}, {"frozen", measureFrozen},
 	{"copies", measureCopies}, {"persistence", measurePersistence}, {"behind", measureBehind}, {"links", measureLinks}, {"commands", measureCommands}}
 
 func main() {
