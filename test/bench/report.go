@@ -111,15 +111,15 @@ func (r row) cells() []string {
 		return []string{r.name, "", fmt.Sprint(r.ours), "", "0", "", ""}
 	}
 	ours := fmt.Sprintf("%.2f %s", r.ours, r.unit)
-	if r.peer == "" {
-		return []string{r.name, "", ours, "", "", "", ""}
-	}
 	target, kernel := "", ""
 	if r.target > 0 {
 		target = fmt.Sprintf("≤ %.2f", r.target)
 	}
 	if r.limit > 0 {
 		target = fmt.Sprintf("≤ %g %s", r.limit, r.unit)
+	}
+	if r.peer == "" {
+		return []string{r.name, "", ours, "", target, "", ""}
 	}
 	if r.kernel > 0 {
 		kernel = fmt.Sprintf("%.0f %%", 100*r.kernel)
