@@ -8,9 +8,12 @@ import (
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
-// The active expiry cycle removes expired data that no client asks for. It samples keys with an
-// expiry time, deletes those that have expired, and stays with a database as long as many of the
-// sample had. Hashes with expiring fields are in a list ordered by time, so they need no search.
+// The active expiry cycle removes expired data that no client asks for. At each tick it sweeps on through the keys
+// with an expiry time, the further the more it has found last time. Hashes with expiring fields are in a list ordered by
+// time, so they need no search.
+//
+// Redis samples keys instead, and is content when nine of ten live. Beside many keys that live for days, short-lived
+// ones then keep their memory for hours, and their subscribers wait as long for the event.
 //
 // No client waits for longer than one slice, however many keys expire together: the cycle works
 // for one slice, and then leaves clients as much time before it continues. Clients that keep the
@@ -18,25 +21,38 @@ import (
 
 const (
 	expireSlice     = 500 * time.Microsecond
-	expireSample    = 20  // keys per round at effort 1, a quarter more per step of effort
-	expireStale     = 10  // percent of a sample that may be due before another round is worth it
+	expireSample    = 20  // keys for the estimates
 	fieldsPerEffect = 100 // fields of one hash that are removed in one go
+
+	// A cycle passes sweepLeast keys of a database, so a million take three seconds at hz 10. It passes
+	// sweepPerRemoved more for each that the last one has removed, so at most about one in so many is an
+	// expired one. active-expire-effort multiplies both.
+	sweepLeast      = 32 << 10
+	sweepPerRemoved = 64
 )
+
+// expiringDB is what the cycle knows of one database.
+type expiringDB struct {
+	left       int   // keys that the present cycle is still to pass; 0: it is not at this database
+	removed    int   // by the present cycle, or the last one
+	averageTTL int64 // running estimate, in milliseconds
+}
 
 // expireCycle is the state between slices.
 type expireCycle struct {
-	off    bool           // DEBUG SET-ACTIVE-EXPIRE 0
-	timer  *reactor.Timer // not nil: there is more to remove
-	nextDB int
-	due    [][]byte // keys of one sample, reused
-	arena  []byte
+	off       bool           // DEBUG SET-ACTIVE-EXPIRE 0
+	timer     *reactor.Timer // not nil: there is more to remove
+	databases []expiringDB   // nil before the first cycle
+	nextDB    int
+	due       [][]byte // keys of one round, reused
+	arena     []byte
 
 	// What the cycle itself has removed; commands remove what they meet.
 	removedKeys, removedFields int64
 
 	timeCapReached int64
 	spent          time.Duration
-	averageTTL     []int64 // running estimate by database, in milliseconds
+	sampled, stale int     // keys in the samples of this cycle, and expired ones among them
 	stalePercent   float64 // running estimate of how many keys with a time are due
 }
 
@@ -71,57 +87,37 @@ func (e *expireCycle) slice(s *Server) {
 	}
 }
 
-// keys removes expired keys, and reports whether it ran out of time while many were left.
+// keys removes expired keys, and reports whether it ran out of time before the cycle was complete.
 func (e *expireCycle) keys(s *Server, until time.Duration) (more bool) {
-	if e.averageTTL == nil {
-		e.averageTTL = make([]int64, s.keyspace.Databases())
+	if e.databases == nil {
+		e.databases = make([]expiringDB, s.keyspace.Databases())
 	}
-	sampled, due := 0, 0
-	defer func() { e.estimate(sampled, due) }()
-	for range s.keyspace.Databases() {
-		db := s.keyspace.DB(e.nextDB)
+	for ; e.nextDB < len(e.databases); e.nextDB++ {
+		db, d := s.keyspace.DB(e.nextDB), &e.databases[e.nextDB]
 		if db.VolatileLen() == 0 {
-			e.averageTTL[db.Index()] = 0
+			*d = expiringDB{}
+			continue
 		}
-		for db.VolatileLen() > 0 {
-			n, d := e.round(s, db)
-			sampled, due = sampled+n, due+d
-			if d*100 <= n*(expireStale-(s.config.ActiveExpireEffort-1)) {
-				break
-			}
+		if d.left == 0 {
+			d.left, d.removed = s.config.ActiveExpireEffort*(sweepLeast+sweepPerRemoved*d.removed), 0
+			e.sample(s, db)
+		}
+		for e.round(s, db, d); d.left > 0; e.round(s, db, d) {
 			if s.clock.Elapsed() > until {
 				return true
 			}
 		}
-		e.nextDB = (e.nextDB + 1) % s.keyspace.Databases()
 	}
+	e.nextDB = 0
+	e.stalePercent = 0.95*e.stalePercent + 0.05*float64(e.stale)/float64(max(e.sampled, 1))
+	e.sampled, e.stale = 0, 0
 	return false
 }
 
-func (e *expireCycle) estimate(sampled, due int) {
-	now := 0.0
-	if sampled > 0 {
-		now = float64(due) / float64(sampled)
-	}
-	e.stalePercent = now*0.05 + e.stalePercent*0.95
-}
-
-// round samples one database once.
-func (e *expireCycle) round(s *Server, db *store.DB) (sampled, due int) {
+// round sweeps a little further through one database.
+func (e *expireCycle) round(s *Server, db *store.DB, d *expiringDB) {
 	e.due, e.arena = e.due[:0], e.arena[:0]
-	n := expireSample + expireSample/4*(s.config.ActiveExpireEffort-1)
-	now := s.clock.UnixMilli
-	left, living := int64(0), int64(0)
-	sampled = db.SampleVolatile(s.env.Rand(), n, func(entry store.Entry) {
-		at, volatile := entry.ExpireAt()
-		if !volatile {
-			return
-		}
-		if at >= now { // as store.Entry.Expired
-			left += at - now
-			living++
-			return
-		}
+	passed, ended := db.SweepVolatile(s.clock.UnixMilli, min(d.left, sweepLeast), func(entry store.Entry) {
 		from := len(e.arena)
 		e.arena = append(e.arena, entry.Key()...)
 		e.due = append(e.due, e.arena[from:len(e.arena):len(e.arena)])
@@ -129,10 +125,25 @@ func (e *expireCycle) round(s *Server, db *store.DB) (sampled, due int) {
 	for _, key := range e.due {
 		s.expire(db, key)
 	}
-	if living > 0 {
-		e.learnTTL(db.Index(), left/living)
+	if d.left, d.removed = d.left-passed, d.removed+len(e.due); ended {
+		d.left = 0
 	}
-	return sampled, len(e.due)
+}
+
+// sample looks at some keys of a database, for the estimates that INFO gives.
+func (e *expireCycle) sample(s *Server, db *store.DB) {
+	now := s.clock.UnixMilli
+	left, living := int64(0), 0
+	sampled := db.SampleVolatile(s.env.Rand(), expireSample, func(entry store.Entry) {
+		if at, _ := entry.ExpireAt(); at >= now { // as store.Entry.Expired
+			left += at - now
+			living++
+		}
+	})
+	e.sampled, e.stale = e.sampled+sampled, e.stale+sampled-living
+	if living > 0 {
+		e.databases[db.Index()].learnTTL(left / int64(living))
+	}
 }
 
 // fields removes expired fields of hashes, the oldest first, and reports whether it ran out of
@@ -164,22 +175,22 @@ func (s *Server) expiresItself() bool {
 	return !s.stopped && !s.loading && !s.keepsStill() && s.repl.Leads() && !s.importing() && s.mayOriginate()
 }
 
-// learnTTL moves the estimate for a database towards a sample's average: slowly, because a sample
+// learnTTL moves the estimate towards a sample's average: slowly, because a sample
 // is small.
-func (e *expireCycle) learnTTL(db int, sample int64) {
-	if old := e.averageTTL[db]; old != 0 {
+func (d *expiringDB) learnTTL(sample int64) {
+	if old := d.averageTTL; old != 0 {
 		sample = old/50*49 + sample/50
 	}
-	e.averageTTL[db] = sample
+	d.averageTTL = sample
 }
 
 // averageOf estimates how long keys of a database have yet to live, in milliseconds; 0 when that
 // is not known, as on a replica.
 func (e *expireCycle) averageOf(db int) int64 {
-	if e.averageTTL == nil {
+	if e.databases == nil {
 		return 0
 	}
-	return e.averageTTL[db]
+	return e.databases[db].averageTTL
 }
 
 // expire deletes an expired key, and makes replicas do the same.

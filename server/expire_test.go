@@ -1,6 +1,7 @@
 package server
 
 import (
+	"fmt"
 	"io"
 	"testing"
 
@@ -33,7 +34,6 @@ func stillServer(t *testing.T) *Server {
 // expired.
 func TestTheCycleLeavesAKeyItsLastMillisecond(t *testing.T) {
 	s := stillServer(t)
-	s.expiring.averageTTL = make([]int64, s.keyspace.Databases())
 	db := s.keyspace.DB(0)
 	const at = 1_000_000
 	db.SetString([]byte("k"), []byte("v"), at)
@@ -42,8 +42,8 @@ func TestTheCycleLeavesAKeyItsLastMillisecond(t *testing.T) {
 		if e, ok := db.Find([]byte("k")); !ok || e.Expired(now) != (want == 1) {
 			t.Fatalf("at %d the key exists: %v, has expired: %v", now, ok, !ok || e.Expired(now))
 		}
-		if _, due := s.expiring.round(s, db); due != want {
-			t.Errorf("at %d the cycle removed %d keys; want %d", now, due, want)
+		if s.expiring.keys(s, 0); db.Len() != 1-want {
+			t.Errorf("at %d the cycle has left %d keys; want %d", now, db.Len(), 1-want)
 		}
 	}
 }
@@ -93,5 +93,38 @@ func TestNothingExpiresWhileTheRemovalWouldBeLost(t *testing.T) {
 		if got := int(db.Len()); got != step.left {
 			t.Errorf("%s: %d keys are left, want %d", step.name, got, step.left)
 		}
+	}
+}
+
+// TestAFewExpiredKeysAreFoundAmongManyLivingOnes: samples found them only by chance, and a tenth and more of all
+// keys could be expired ones for hours.
+func TestAFewExpiredKeysAreFoundAmongManyLivingOnes(t *testing.T) {
+	const keys, now, day = 4 * sweepLeast, 1_800_000_000_000, 86_400_000
+	for name, tt := range map[string]struct{ oneIn, cycles int }{
+		"a few":                     {10_000, 4},
+		"many make it go on faster": {20, 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := stillServer(t)
+			s.clock.UnixMilli = now
+			db, living := s.keyspace.DB(3), 0
+			for i := range keys {
+				at := int64(now - 1)
+				if i%tt.oneIn != 0 {
+					at, living = now+day, living+1
+				}
+				db.SetString(fmt.Append(nil, i), []byte("v"), at)
+			}
+			for cycle := range tt.cycles {
+				if db.Len() == living {
+					t.Fatalf("%d cycles have passed all keys, which is more work than they should do", cycle)
+				}
+				for s.expiring.keys(s, 0) { // each slice is over after one round
+				}
+			}
+			if db.Len() != living || s.expiring.averageOf(3) < day*9/10 {
+				t.Errorf("%d expired keys are left, and the others live for %d ms", db.Len()-living, s.expiring.averageOf(3))
+			}
+		})
 	}
 }

@@ -158,8 +158,19 @@ func (db *DB) Sample(r uint64, n int, visit func(Entry)) int {
 }
 
 // SampleVolatile visits up to n different keys that have an expiry time, drawn
-// with equal chances given r, a random number (the active expiry cycle). visit
+// with equal chances given r, a random number. visit
 // must not mutate the Keyspace. It returns the number visited.
 func (db *DB) SampleVolatile(r uint64, n int, visit func(Entry)) int {
 	return db.space.volatile.sample(r, n, func(h handle) { visit(Entry{db.ks.arena, h}) })
+}
+
+// SweepVolatile goes on through the keys that have an expiry time, from where the last call has left off. It passes
+// up to n of them, n > 0, which takes nanoseconds each, and visits those whose time is before now (Unix
+// milliseconds): PrefetchBatch at most. visit must not mutate the Keyspace.
+//
+// ended says that the sweep is complete; the next call begins another one. Whatever changes between the calls, a sweep
+// visits each key that had expired when it began, and that is still there. Only a key that expired more than 24 days
+// ago may escape sweeps, for up to 2.3 hours.
+func (db *DB) SweepVolatile(now int64, n int, visit func(Entry)) (passed int, ended bool) {
+	return db.space.volatile.sweep(now, n, func(h handle) { visit(Entry{db.ks.arena, h}) })
 }

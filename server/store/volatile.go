@@ -1,9 +1,6 @@
 package store
 
-import (
-	"encoding/binary"
-	"math/bits"
-)
+import "math/bits"
 
 // A volatileIndex lists the entries of a database that have an expiry time, so
 // that some can be drawn at random however rare they are. An entry knows its
@@ -13,10 +10,11 @@ type volatileIndex struct {
 	segments []segment
 	count    int
 	room     int // places that may have pages: count or more, and a multiple of dropIndexes
+	unswept  int // places that the present sweep has yet to pass
 }
 
 const (
-	indexWidth     = 8 // bytes; a power of two, so that none straddles a segment
+	indexWidth     = 8 // bytes of a cell, a handle and a hint (volatile_sweep.go); a power of two, so that none straddles a segment
 	segmentIndexes = chunkSize / indexWidth
 	dropIndexes    = spanSize / indexWidth
 )
@@ -25,11 +23,14 @@ func (v *volatileIndex) cell(i uint32) []byte {
 	return v.segments[i/segmentIndexes].mem[i%segmentIndexes*indexWidth:]
 }
 
-func (v *volatileIndex) get(i uint32) handle { return handle(binary.LittleEndian.Uint64(v.cell(i))) }
+func (v *volatileIndex) get(i uint32) handle { return v.place(i).handle() }
 
-func (v *volatileIndex) set(i uint32, h handle) { binary.LittleEndian.PutUint64(v.cell(i), uint64(h)) }
+// set leaves the hint as it is.
+func (v *volatileIndex) set(i uint32, h handle) { v.place(i).setHandle(h) }
 
-// add appends h and returns its place.
+func (v *volatileIndex) place(i uint32) place { return place{to: (*[handleBytes]byte)(v.cell(i))} }
+
+// add appends h and returns its place. The caller sets the hint.
 func (v *volatileIndex) add(h handle) uint32 {
 	if v.count == v.room {
 		v.grow()
@@ -55,9 +56,8 @@ func (v *volatileIndex) remove(i uint32) {
 	v.count--
 	last := uint32(v.count)
 	if i != last {
-		h := v.get(last)
-		v.set(i, h)
-		setIndex(v.arena.block(h), i)
+		copy(v.cell(i)[:indexWidth], v.cell(last)[:indexWidth])
+		setIndex(v.arena.block(v.get(last)), i)
 	}
 	// Some room stays. Otherwise a key that comes and goes at a border, such as the only lock of a
 	// database, would cost system calls and a new page each time.

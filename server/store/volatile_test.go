@@ -1,6 +1,10 @@
 package store
 
-import "testing"
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+)
 
 func TestAKeyThatComesAndGoesCostsTheVolatileIndexNoNewPage(t *testing.T) {
 	a := newArena()
@@ -24,4 +28,89 @@ func TestAKeyThatComesAndGoesCostsTheVolatileIndexNoNewPage(t *testing.T) {
 		t.Errorf("an empty index keeps more than one span, in %d segments", len(v.segments))
 	}
 	v.release()
+}
+
+// TestASweepFindsWhatHadExpiredWhenItBegan changes keys and their times between its steps, in every way that
+// moves a cell or may leave a hint untrue.
+func TestASweepFindsWhatHadExpiredWhenItBegan(t *testing.T) {
+	k := New(Options{Databases: 1})
+	defer k.Close()
+	db, rng := k.DB(0), rand.New(rand.NewPCG(1, 2))
+	now := int64(hintMask<<hintShift - 20_000) // hints soon come round
+	times, overdue := map[string]int64{}, map[string]bool{}
+	forget := func(key string) { delete(times, key); delete(overdue, key) }
+	change := func() {
+		key, at := fmt.Sprint(rng.IntN(500)), now+rng.Int64N(1<<rng.IntN(34))-50
+		if rng.IntN(8) == 0 {
+			at = 0
+		}
+		_, exists := times[key]
+		switch other := fmt.Sprint(rng.IntN(500)); rng.IntN(4) {
+		case 0:
+			db.Delete([]byte(key))
+			forget(key)
+			return
+		case 1:
+			if !db.SetExpire([]byte(key), at) {
+				return
+			}
+		case 2:
+			if !exists || other == key {
+				return
+			}
+			db.Rename([]byte(key), []byte(other))
+			at = times[key]
+			forget(key)
+			key = other
+		default:
+			db.SetString([]byte(key), make([]byte, rng.IntN(100)), at)
+		}
+		forget(key)
+		times[key] = at
+	}
+	for range 2000 {
+		now += rng.Int64N(1 << rng.IntN(26))
+		for key, at := range times {
+			if at != 0 && at < now {
+				overdue[key] = true
+			}
+		}
+		for ended := false; !ended; {
+			var due []string
+			_, ended = db.SweepVolatile(now, 1+rng.IntN(50), func(e Entry) { due = append(due, string(e.Key())) })
+			for _, key := range due {
+				if times[key] == 0 || times[key] >= now {
+					t.Fatalf("at %d a key is visited that expires at %d", now, times[key])
+				}
+				db.Delete([]byte(key))
+				forget(key)
+			}
+			for range 5 {
+				change()
+			}
+		}
+		for key := range overdue {
+			t.Fatalf("a sweep at %d has missed a key that expired at %d", now, times[key])
+		}
+	}
+}
+
+func TestASweepNeedsNoEntryOfAKeyThatLivesOn(t *testing.T) {
+	k := New(Options{Databases: 1})
+	defer k.Close()
+	const keys, now, year = segmentIndexes + 100, 1_800_000_000_000, 365 * 86_400_000
+	db := k.DB(0)
+	for i := range int64(keys) {
+		db.SetString(fmt.Append(nil, i), nil, now+1000+i*(year/keys))
+	}
+	calls := func() (n int) {
+		for ended := false; !ended; n++ {
+			_, ended = db.SweepVolatile(now, keys, func(Entry) { t.Fatal("a living key is visited") })
+		}
+		return n
+	}
+	calls() // it corrects the hints that are too far ahead
+	if n := calls(); n != 2 {
+		t.Errorf("%d calls, want one for each segment", n)
+	}
 }

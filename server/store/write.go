@@ -27,8 +27,12 @@ func (s *space) write(key []byte, kind byte, size int, expireAt int64) (handle, 
 	if isTimed(old[atKind]) {
 		s.unschedule(h)
 	}
+	var was int64 // of no concern if the key is to live for ever
+	if expireAt != 0 {
+		was = expiryOf(old)
+	}
 	if expireAt == keepExpiry {
-		expireAt = expiryOf(old)
+		expireAt = was
 	}
 	want := shape{key: len(key), val: size, volatile: expireAt != 0}
 	target := h
@@ -43,6 +47,7 @@ func (s *space) write(key []byte, kind byte, size int, expireAt int64) (handle, 
 	setShape(b, want)
 	if want.volatile {
 		setExpiry(b, want, expireAt, i)
+		s.volatile.retime(i, was, expireAt)
 	}
 	copy(b[want.keyAt():], key)
 	if target != h {
@@ -66,7 +71,9 @@ func (s *space) create(hash uint64, key []byte, kind byte, size int, expireAt in
 	setAccess(b, 0)
 	setShape(b, want)
 	if want.volatile {
-		setExpiry(b, want, expireAt, s.volatile.add(h))
+		i := s.volatile.add(h)
+		setExpiry(b, want, expireAt, i)
+		s.volatile.setHint(i, expireAt)
 	}
 	copy(b[want.keyAt():], key)
 	s.settle(b, hash)
@@ -137,13 +144,15 @@ func (s *space) setExpire(key []byte, expireAt int64) bool {
 		return false
 	}
 	b := s.ks.arena.block(h)
-	want := shapeOf(b)
+	want, was := shapeOf(b), expiryOf(b)
 	if volatile := expireAt != 0; want.volatile != volatile {
 		want.volatile = volatile
 		b = s.ks.arena.block(s.reshape(p, h, want, 0))
 	}
 	if want.volatile {
-		setExpiry(b, want, expireAt, indexOf(b))
+		i := indexOf(b)
+		setExpiry(b, want, expireAt, i)
+		s.volatile.retime(i, was, expireAt)
 	}
 	return true
 }
@@ -185,7 +194,9 @@ func (s *space) adopt(h handle, key []byte) {
 	setShape(b, want)
 	copy(keyOf(b), key)
 	if b[atFlags]&flagVolatile != 0 {
-		setIndex(b, s.volatile.add(h))
+		i := s.volatile.add(h)
+		setIndex(b, i)
+		s.volatile.setHint(i, expiryOf(b))
 	}
 	if isTimed(b[atKind]) {
 		s.schedule(h)
