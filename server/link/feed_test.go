@@ -250,6 +250,22 @@ func TestTheStreamOfAClustersPrimaryNeverStandsStill(t *testing.T) {
 	}
 }
 
+// TestAHeartbeatFollowsALongCommandAtOnce: a write before the command stood in for it, though its lease was nearly over.
+func TestAHeartbeatFollowsALongCommandAtOnce(t *testing.T) {
+	s := newServer(t, true)
+	s.Role, s.settings.Managed = &cluster{}, true
+	s.Keep()
+	s.replica().joins()
+	s.SetLease(time.Second)
+	s.pass(time.Second)
+	s.write("SET x 1")
+	before := s.Offset()
+	s.now += 800 * time.Millisecond
+	if s.pass(0); s.Offset() == before {
+		t.Error("the replicas have nothing new to acknowledge")
+	}
+}
+
 // TestTheFirstReplicaDoesNotGetASaveThatBeganBeforeTheStream: the writes between were neither in that
 // snapshot nor in the stream.
 func TestTheFirstReplicaDoesNotGetASaveThatBeganBeforeTheStream(t *testing.T) {

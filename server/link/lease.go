@@ -13,7 +13,8 @@ type heartbeats struct {
 	lease  time.Duration      // 0: there are none
 	marks  *replication.Marks // when which byte was sent; nil without a lease
 	timer  Timer
-	beatAt int64 // the stream's end at the last heartbeat
+	due    time.Duration // when timer should run
+	beatAt int64         // the stream's end at the last heartbeat
 }
 
 // SetLease sets the duration of the lease. A primary sends a heartbeat at every quarter
@@ -40,16 +41,19 @@ func (n *Node) Lease() time.Duration { return n.beats.lease }
 // acknowledge.
 func (n *Node) beat() {
 	h := &n.beats
+	now := n.Clock.Now()
+	late := now-h.due >= h.lease/8 // after a long command, what was written since the last beat may be too old to help
 	// At multiples of the time between two beats, as other periodic work: see reactor.Next.
-	h.timer = n.Clock.After(h.lease/4-n.Clock.Now()%(h.lease/4), n.beat)
+	h.due = now + h.lease/4 - now%(h.lease/4)
+	h.timer = n.Clock.After(h.due-now, n.beat)
 	if u := n.uplink; u != nil {
 		// It has acknowledged the primary's heartbeats at once.
-		if u.stream == nil || n.Clock.Now()-u.stream.ackedAt >= h.lease/4 {
+		if u.stream == nil || now-u.stream.ackedAt >= h.lease/4 {
 			u.Acknowledge()
 		}
 		return
 	}
-	if n.leads && !n.HandingOver && len(n.feeds) > 0 && (n.Offset() == h.beatAt || h.beatAt < 0) {
+	if n.leads && !n.HandingOver && len(n.feeds) > 0 && (n.Offset() == h.beatAt || h.beatAt < 0 || late) {
 		from := n.LastChange()
 		n.Append(replication.Ping)
 		n.quiet = quietEnd{id: n.history.ID, from: from, through: n.Offset()}
