@@ -32,7 +32,9 @@ type leaseDoubt struct {
 // those that have arrived meanwhile: the next turn would not know why the lease has run out.
 func (s *Server) checkWrites() {
 	d := &s.managed.doubt
-	if len(s.wrote) == 0 && !d.open && !s.longTurnWithLease() {
+	if s.longTurnWithLease() {
+		s.managed.deafUntil = s.clock.Mono + s.repl.Lease()/2
+	} else if len(s.wrote) == 0 && !d.open {
 		return
 	}
 	m := s.managed.machine
@@ -69,13 +71,19 @@ func (s *Server) longTurnWithLease() bool {
 	return lease > 0 && s.clock.Mono-began >= lease/4 && s.managed.machine.MayReply(began)
 }
 
+// deaf reports whether it is the server's own fault if it has no lease now. That lasts beyond a long turn: the next
+// heartbeat may need one turn to pass the disk, and its acknowledgement another one to be read.
+func (s *Server) deaf(now time.Duration) bool {
+	return now-s.reactor.TurnBegan() >= s.repl.Lease()/4 || now < s.managed.deafUntil
+}
+
 // doubtful starts the doubt when the lease has just run out, and reports whether there is still
 // time to confirm the lease.
 func (s *Server) doubtful(now time.Duration) bool {
 	d := &s.managed.doubt
 	if !d.open {
 		lease := s.repl.Lease()
-		*d = leaseDoubt{open: true, deaf: now-s.reactor.TurnBegan() >= lease/4, until: now + lease, parked: d.parked}
+		*d = leaseDoubt{open: true, deaf: s.deaf(now), until: now + lease, parked: d.parked}
 		d.timer = s.reactor.After(lease, func() {}) // so that the loop looks again
 	} else if s.scripts.run != nil {
 		d.until = now + s.repl.Lease() // the server is as busy as before
@@ -126,7 +134,7 @@ func (s *Server) withheld(c *conn) bool { return s.managed.doubt.open && c.has(f
 func (s *Server) awaitsLease() bool {
 	d := &s.managed.doubt
 	now := s.clock.Elapsed()
-	if !d.open && now-s.reactor.TurnBegan() >= s.repl.Lease()/4 {
+	if !d.open && s.deaf(now) {
 		s.doubtful(now)
 	}
 	if d.open && d.deaf {

@@ -51,6 +51,7 @@ type managedState struct {
 	published time.Duration
 	leaseEnd  *reactor.Timer // when the lease ends unless it is renewed
 	doubt     leaseDoubt
+	deafUntil time.Duration // on the clock; see deaf
 	refusal   toldRefusal
 	handover  *handover       // under way, or nil
 	origin    *originFollowed // of this primary, or nil

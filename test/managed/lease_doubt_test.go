@@ -269,6 +269,26 @@ func TestWritesThatArriveDuringALongReadWaitForTheLease(t *testing.T) {
 	expect(t, duringLongCommand(t, "GET n", "INCR n"), 1)
 }
 
+// TestWritesWaitForALeaseThatEndsJustAfterALongCommand: they were refused, although the server had had no time yet to
+// get it confirmed.
+func TestWritesWaitForALeaseThatEndsJustAfterALongCommand(t *testing.T) {
+	t.Parallel() // it sleeps
+	const lease = 3000
+	m := newCluster(t, lease).start("demo-1")
+	m.promote(1, 3)
+	client, late := m.Client(t), m.Client(t)
+	late.Must("PONG", "PING")
+	m.newStatus()
+	m.grant(1)
+	client.Must("OK", "DEBUG", "SLEEP", fmt.Sprint(0.85*lease/1000))
+	m.until("the lease has run out", func(st *instance.Status) bool { return st.Writes == instance.WritesLeaseExpired })
+	client.Send("INCR", "n")
+	late.Must("PONG", "PING")
+	m.newStatus()
+	m.grant(1)
+	expect(t, client, 1)
+}
+
 // TestScriptsThatArriveDuringALongCommandWaitForTheLease: one that declares no flags began at once, and was refused its
 // first write.
 func TestScriptsThatArriveDuringALongCommandWaitForTheLease(t *testing.T) {
