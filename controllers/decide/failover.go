@@ -349,7 +349,7 @@ func (s situation) awaitsTarget(f *v1alpha1.FailoverProgress, b Ballot, best Can
 }
 
 // keptByClients reports whether an instance is worth waiting for that has stored the epoch and is in touch,
-// and could be chosen if its reactor had time. Clients can make each turn of that last for seconds.
+// and could be chosen if its reactor had time. A series of long commands can keep that busy for seconds.
 func (s situation) keptByClients(b Ballot, m Member, begun time.Duration) bool {
 	if !fencedAt(m, b.Epoch) || begun < 0 || begun >= restartGrace {
 		return false
