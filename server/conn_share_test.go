@@ -129,3 +129,13 @@ func TestTimersDoNotWaitForAllClients(t *testing.T) {
 		t.Error("BLPOP has waited for half a second longer than it should")
 	}
 }
+
+// TestWhoWaitsForALongCommandIsNotIdle: the timers ran before the server had come to its request.
+func TestWhoWaitsForALongCommandIsNotIdle(t *testing.T) {
+	t.Parallel()
+	i := servertest.Start(t, "--enable-debug-command", "yes")
+	busy, waiting := i.Client(t), i.Client(t)
+	waiting.Must("PONG", "PING")
+	busy.Write([]byte("CONFIG SET timeout 1\r\nDEBUG SLEEP 1.2\r\n"))
+	waiting.Must("PONG", "PING")
+}

@@ -135,7 +135,7 @@ func (s *Server) clientsCron() {
 func (s *Server) idle(c *conn) time.Duration { return s.clock.Mono - c.lastUsed }
 
 func (s *Server) clientCron(c *conn) {
-	idle := s.idle(c)
+	idle := s.clientsHeard - c.lastUsed // a later request may be waiting for its turn
 	if t := s.config.Timeout; t > 0 && idle > time.Duration(t)*time.Second && c.blocked == nil && !c.listens() &&
 		c.flags&(flagPrimary|flagReplica|flagMonitor|flagPaused|flagPutOff|flagPendingWrite|flagAwaitsDisk|flagAwaitsQuorum) == 0 {
 		s.log.Verbosef("Closing idle client %s", c.peer)

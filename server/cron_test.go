@@ -18,13 +18,13 @@ func TestASetClockMakesNobodyIdle(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := &Server{clock: reactor.NewClock(), config: config.Default(), log: log}
-	s.config.Timeout = 300
+	s.config.Timeout, s.clientsHeard = 300, s.clock.Mono
 	c := &conn{fd: -1, lastUsed: s.clock.Mono}
 	s.clock.UnixMilli += time.Hour.Milliseconds()
 	if s.clientCron(c); c.has(flagClosed) {
 		t.Error("a client that has just sent something was disconnected")
 	}
-	s.clock.Mono += time.Hour
+	s.clientsHeard = s.clock.Mono + time.Hour
 	if s.clientCron(c); !c.has(flagClosed) {
 		t.Error("a client that was idle for an hour is still connected")
 	}
@@ -33,7 +33,7 @@ func TestASetClockMakesNobodyIdle(t *testing.T) {
 // TestAClientThatWasPutOffIsNotIdle: after CLIENT REPLY OFF nothing moves while its requests wait, and they were lost.
 func TestAClientThatWasPutOffIsNotIdle(t *testing.T) {
 	s := stillServer(t)
-	s.config.Timeout = 1
+	s.config.Timeout, s.clientsHeard = 1, s.clock.Mono
 	c := &conn{fd: -1, flags: flagPutOff, lastUsed: s.clock.Mono - time.Minute}
 	if s.clientCron(c); c.has(flagClosed) {
 		t.Error("it was disconnected")

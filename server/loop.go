@@ -11,7 +11,7 @@ import (
 func (s *Server) loop() {
 	for !s.stopped {
 		events := s.reactor.Wait()
-		commands, unfinished := s.stats.commands, len(s.unfinished)
+		began, commands, unfinished := s.clock.Mono, s.stats.commands, len(s.unfinished)
 		for _, event := range events {
 			if s.stopped {
 				break // what executed now would not be in the final snapshot
@@ -24,6 +24,7 @@ func (s *Server) loop() {
 			}
 		}
 		s.serveArrivals()
+		s.clientsHeard = began
 		if unfinished > 0 {
 			s.continuePipelines(unfinished)
 		}
@@ -86,7 +87,7 @@ func (s *Server) interlude() {
 }
 
 // runTimers runs those that were due when the turn began. So the server has read what had arrived by
-// then, before it takes a peer for silent.
+// then, before it takes a peer for silent. In an interlude that is not true of clients: see clientsHeard.
 func (s *Server) runTimers() {
 	if len(s.pendingWrites) > 0 && s.reactor.TimerDue() {
 		s.endTurn() // replies that are ready must not wait for a slice of a snapshot, or of other slow work

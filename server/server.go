@@ -91,8 +91,9 @@ type Server struct {
 	replied       int             // bytes of replies in this turn
 	parts         []syscall.Iovec // scratch of one write
 	spare         spares
-	spareTx       *transaction // an empty one for the next MULTI; nil: there is none
-	wrote         []*conn      // executed a write whose reply has not left; the lease is checked again before it does
+	spareTx       *transaction  // an empty one for the next MULTI; nil: there is none
+	wrote         []*conn       // executed a write whose reply has not left; the lease is checked again before it does
+	clientsHeard  time.Duration // on the clock: the server has served what clients had sent until then
 	monitors      monitors
 	pubsub        pubsub
 	notifications notifications
