@@ -453,6 +453,22 @@ func TestInfoSections(t *testing.T) {
 	}
 }
 
+// TestInfoTellsOfALongTurn: it counted only the time since the server had last set its clock.
+func TestInfoTellsOfALongTurn(t *testing.T) {
+	t.Parallel()
+	c := servertest.Start(t, "--enable-debug-command", "yes").Client(t)
+	for range 100 { // the server times only some turns
+		c.Write([]byte("DEBUG SLEEP 0.04\r\nINFO debug\r\n"))
+		c.Receive()
+		var longest int
+		_, field, _ := strings.Cut(fmt.Sprint(c.Receive()), "eventloop_duration_max:")
+		if _, err := fmt.Sscan(field, &longest); err == nil && longest >= 40_000 {
+			return
+		}
+	}
+	t.Error("no turn has taken as long as its command")
+}
+
 func TestInfoTellsOfTheTurnsOfTheLoop(t *testing.T) {
 	c := servertest.Start(t, "--hz", "100", "--availability-zone", "here").Client(t)
 	for range 10 {

@@ -32,7 +32,7 @@ func (s *Server) loop() {
 		s.endTurn()
 		s.stats.turned(s.stats.commands - commands)
 		if s.stats.turns%turnsPerLook == 0 {
-			s.stats.took(s.clock.Elapsed() - s.clock.Mono)
+			s.stats.took(s.clock.Elapsed() - began)
 		}
 	}
 }
