@@ -26,6 +26,7 @@ type arena struct {
 	large large
 	idle  idle
 	loans loans
+	sweep partSweep
 
 	drafts drafts
 
@@ -216,8 +217,8 @@ func (a *arena) allocClean(size int) (h handle, clean bool) {
 	return a.alloc(size), false
 }
 
-// allocPart is alloc for a part of an object. Compaction leaves such blocks where
-// they are, since only their object knows who refers to them.
+// allocPart is alloc for a part of an object. Such a block does not say whose it is, so
+// compaction asks the objects (partOwner).
 func (a *arena) allocPart(size int) handle {
 	if size <= maxSlab {
 		return a.allocSlab(partClass + classOf(size))

@@ -17,19 +17,23 @@ func (k *Keyspace) compact(budget int) (cost int) {
 		}
 		k.compactFrom = (k.compactFrom + 1) % numClasses
 	}
-	return 0
+	return k.arena.compactParts(budget)
 }
 
-// sparse finds a span worth emptying: more than a quarter of the class's room
-// is free, and the span is among the emptier ones.
-func (a *arena) sparse(class uint8) (id uint32, ok bool) {
-	s := &a.slabs
+// sparse reports whether more than a quarter of a class's room is free.
+func (s *slabs) sparse(class uint8) bool {
 	per := perSpan(class)
 	room := s.count[class] * per
 	free := room - s.used[class]
 	// The entries of one span must fit the others with some room left, lest
 	// the next ones to come need a new span again.
-	if free < per+per/4 || free*4 < room {
+	return free >= per+per/4 && free*4 >= room
+}
+
+// sparse finds a span worth emptying: its class is sparse, and the span is among the emptier ones.
+func (a *arena) sparse(class uint8) (id uint32, ok bool) {
+	s, per := &a.slabs, perSpan(class)
+	if !s.sparse(class) {
 		return 0, false
 	}
 	// Looking at a few is enough: what counts is not to choose a full one.
@@ -79,9 +83,7 @@ func (a *arena) putOff(id uint32, blocks int) {
 			a.freeSlab(makeHandle(chunk, offset))
 		}
 	}
-	list := a.slabs.partial[sp.class]
-	list[sp.pos], a.span(list[0]).pos = list[0], sp.pos
-	list[0], sp.pos = id, 0
+	a.placePartial(id, 0)
 }
 
 // relocate moves what is in a block to another one of its class.

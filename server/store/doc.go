@@ -16,8 +16,8 @@
 // slab.go, runs.go, large.go and idle.go are where it lives; bucket.go, tail.go, segment.go
 // and table.go are how it is found; write.go and strings.go how it changes; cut.go and
 // freeze.go how a snapshot emits it; lend.go and draft.go how it is sent and received
-// without a copy; keyspace.go and compact.go the work put off until Step. Collections are in packed.go,
-// edit.go, object.go, members.go and dict.go, and in files named after their types.
+// without a copy; keyspace.go, compact.go and compact_parts.go the work put off until Step. Collections are in
+// packed.go, edit.go, object.go, members.go and dict.go, and in files named after their types.
 //
 // It must not know commands, connections, replication or files. It imports the
 // standard library only.

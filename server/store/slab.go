@@ -201,6 +201,14 @@ func (a *arena) dropPartial(sp *span) {
 	sp.pos = -1
 }
 
+// placePartial has a span change places with the one at a position of its class's list.
+func (a *arena) placePartial(id uint32, pos int) {
+	sp := a.span(id)
+	list := a.slabs.partial[sp.class]
+	list[sp.pos], a.span(list[pos]).pos = list[pos], sp.pos
+	list[pos], sp.pos = id, int32(pos)
+}
+
 // releaseSpan makes an empty span vacant, which is on no list. Its pages stay for
 // a while, see idle.go.
 func (a *arena) releaseSpan(chunk uint32, i int) {
