@@ -46,6 +46,10 @@ const (
 	// once. Before that it gets a quarter more than it needs.
 	manyNodes = 8
 
+	// endRoom is up to how many bytes the block of a node at an end never shrinks: a small node would
+	// move with each push and pop.
+	endRoom = 1024
+
 	listHeader = listpack.Empty - 1 // bytes before the first element
 )
 
@@ -266,8 +270,11 @@ func (l *listObject) cutNode(i, offset, n int) {
 	lp := l.open(node, from, to-from, 0, listLimit{})
 	l.renumber(i, -n)
 	listpack.SetHeader(lp, len(lp), count-n)
-	if 0 < i && i < l.last-l.first-1 {
-		l.fit(node) // those at the ends are likely to change again
+	// A node at an end is likely to change again. But its room is a large part of a short list, such as
+	// one that LTRIM caps.
+	nodes := l.last - l.first
+	if 0 < i && i < nodes-1 || nodes < manyNodes && l.arena.capacity(node.block) > endRoom {
+		l.fit(node)
 	}
 }
 

@@ -597,3 +597,20 @@ func TestManyNodesOfAListChangeAtOnce(t *testing.T) {
 		})
 	}
 }
+
+// The last node kept all its room while it was trimmed away, which added a third to such lists.
+func TestCappedListsTakeLittleMoreThanTheirBytes(t *testing.T) {
+	const lists, length, size = 100, 100, 100
+	k := New(Options{Databases: 1, Seed: 1})
+	defer k.Close()
+	db := k.DB(0)
+	for i := range lists {
+		for range 2*length + i { // each ends at another point of its last node
+			db.ListPush(key(i), true, make([]byte, size))
+			trimList(db, key(i), 0, length-1)
+		}
+	}
+	if got, bytes := k.Entries(), lists*length*size; got > bytes*14/10 {
+		t.Errorf("%d bytes take %d", bytes, got)
+	}
+}
