@@ -44,13 +44,14 @@ func (s *Server) tuneCollector() {
 }
 
 // boundHeap limits the heap to what data, log, large replies and sockets leave of a container's memory. Setting
-// the limit stops the world for a moment, so it ignores small changes.
+// the limit stops the world for a moment, so it ignores small changes. It also tells the keyspace its room.
 func (s *Server) boundHeap() {
 	c := &s.collector
 	if c.container == 0 {
 		return
 	}
 	c.grown = s.outsideHeap() + c.container/64
+	s.keyspace.SetRoom(int(dataRoom(c.container, s.logMemory())))
 	data := s.keyspace.MemoryStats()
 	limit := heapLimit(c.container, int64(data.Reserved-data.OnHeap)+s.logMemory()+s.mappedReplies()+s.socketRoom())
 	if change := limit - c.limit; max(change, -change) > c.container/64 {
@@ -69,7 +70,7 @@ func (s *Server) followGrowth() {
 
 // outsideHeap is as much of what boundHeap subtracts as is quickly known, in bytes.
 func (s *Server) outsideHeap() int64 {
-	return int64(s.keyspace.Entries()) + s.logMemory() + s.socketRoom()
+	return int64(s.keyspace.Entries()+s.keyspace.Gaps()) + s.logMemory() + s.socketRoom()
 }
 
 // noteSender counts a client that has sent as much as one read takes, until it leaves. Its socket can fill within
@@ -93,6 +94,13 @@ func (c *collector) discarded(bytes int) {
 	if c.container > 0 && int64(bytes) > c.container/32 {
 		runtime.GC()
 	}
+}
+
+// dataRoom is how many bytes the data may take with its gaps, beside a log of so many bytes. When values of one size
+// replace those of another, the gaps would otherwise reach half of the data. Clients, and replicas that fall
+// behind, need their memory faster than compaction could make way, so they keep a part of the container.
+func dataRoom(container, log int64) int64 {
+	return container - container/4 - leastHeap - log
 }
 
 // heapLimit is how large the Go heap may become, ballast included, when the container has a

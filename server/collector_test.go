@@ -74,3 +74,20 @@ func TestTheHeapsLimitFallsInTheTurnInWhichDataGrows(t *testing.T) {
 		t.Errorf("the limit has gone from %d to %d for %d bytes of data", before, s.collector.limit, size)
 	}
 }
+
+func TestFreeMemoryIsNotKeptInAContainerThatIsNearlyFull(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(math.MaxInt64))
+	const size = 32 << 20
+	for container, kept := range map[int64]bool{1 << 30: true, 48 << 20: false} {
+		s := stillServer(t)
+		s.collector.container = container
+		s.keyspace.DB(0).SetString([]byte("k"), make([]byte, size), 0)
+		s.keyspace.DB(0).Delete([]byte("k"))
+		s.endTurn()
+		for s.keyspace.Step(storeStepUnits) {
+		}
+		if idle := s.keyspace.MemoryStats().Idle; idle >= size != kept {
+			t.Errorf("%d bytes are idle in a container of %d", idle, container)
+		}
+	}
+}

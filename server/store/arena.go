@@ -27,6 +27,7 @@ type arena struct {
 	idle  idle
 	loans loans
 	sweep partSweep
+	room  int // how many bytes it should have from the operating system at most; 0: any number. See SetRoom
 
 	drafts drafts
 

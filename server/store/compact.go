@@ -20,20 +20,29 @@ func (k *Keyspace) compact(budget int) (cost int) {
 	return k.arena.compactParts(budget)
 }
 
-// sparse reports whether more than a quarter of a class's room is free.
-func (s *slabs) sparse(class uint8) bool {
+// freeShare says that one part in so many of a class's room may be free. To keep to an eighth, compaction
+// moves more than twice as many blocks for each span that it wins.
+func (a *arena) freeShare() int {
+	if a.crowded() {
+		return 8
+	}
+	return 4
+}
+
+// sparse reports whether more than one part in so many of a class's room is free.
+func (s *slabs) sparse(class uint8, share int) bool {
 	per := perSpan(class)
 	room := s.count[class] * per
 	free := room - s.used[class]
 	// The entries of one span must fit the others with some room left, lest
 	// the next ones to come need a new span again.
-	return free >= per+per/4 && free*4 >= room
+	return free >= per+per/4 && free*share >= room
 }
 
 // sparse finds a span worth emptying: its class is sparse, and the span is among the emptier ones.
 func (a *arena) sparse(class uint8) (id uint32, ok bool) {
 	s, per := &a.slabs, perSpan(class)
-	if !s.sparse(class) {
+	if !s.sparse(class, a.freeShare()) {
 		return 0, false
 	}
 	// Looking at a few is enough: what counts is not to choose a full one.

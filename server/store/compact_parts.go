@@ -79,7 +79,7 @@ func (a *arena) beginSweep() bool {
 	free, looks := 0, len(a.objects.byNumber)
 	for class := uint8(partClass); class < uint8(partClass+numClasses); class++ {
 		looks += s.used[class]
-		if w.sparse[class] = s.sparse(class); w.sparse[class] {
+		if w.sparse[class] = s.sparse(class, a.freeShare()); w.sparse[class] {
 			free += s.count[class]*spanSize - s.used[class]*int(classSize[class])
 		}
 	}
@@ -101,8 +101,9 @@ func (a *arena) movePart(h *handle) (size int) {
 	from := info.spans.at(h.offset())
 	class := from.class
 	list := a.slabs.partial[class]
-	// A sweep leaves an eighth free at most, and the next one waits for a quarter.
-	if !a.sweep.sparse[class] || int(from.used)*8 > perSpan(class)*7 || int(from.pos) == len(list)-1 {
+	// A sweep leaves at most half as much free as the next one waits for.
+	per := perSpan(class)
+	if !a.sweep.sparse[class] || (per-int(from.used))*2*a.freeShare() < per || int(from.pos) == len(list)-1 {
 		return 0
 	}
 	size = int(classSize[class])

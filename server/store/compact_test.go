@@ -1,6 +1,9 @@
 package store
 
-import "testing"
+import (
+	"math/rand/v2"
+	"testing"
+)
 
 // thinOut gives databases keys by turns, and deletes three in four of each.
 func thinOut(k *Keyspace, m *model, keys int, dbs ...int) {
@@ -86,6 +89,41 @@ func TestCompactionIsNoSlowerForTheLastOfManyDatabases(t *testing.T) {
 			}
 			if first, last := steps(tt.first), steps(tt.last); last > first+2 {
 				t.Errorf("it takes %d steps for the first, and %d for the last", first, last)
+			}
+		})
+	}
+}
+
+// A full cache took one and a half times its maxmemory while large values replaced small ones, which
+// was more than its container had.
+func TestGapsMakeWayWhenRoomIsShort(t *testing.T) {
+	const data, size = 16 * chunkSize, 4000
+	for name, put := range map[string]func(db *DB, key []byte){
+		"strings": func(db *DB, key []byte) { db.SetString(key, make([]byte, size), 0) },
+		"streams": func(db *DB, key []byte) {
+			db.CreateStream(key, 0).Append(StreamID{1, 0}, [][]byte{[]byte("field"), make([]byte, size)})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			k := New(Options{Databases: 1, Seed: 1})
+			defer k.Close()
+			db, keys := k.DB(0), 0
+			for ; k.Entries() < data; keys++ {
+				put(db, key(keys))
+			}
+			k.SetRoom(data)
+			for n, i := range rand.New(rand.NewPCG(1, 2)).Perm(keys) {
+				db.Delete(key(i))
+				k.Reclaim(1000)
+				if k.Entries() < data {
+					db.SetString(key(i), make([]byte, 50*size), 0)
+				}
+				if n%100 == 0 {
+					stepToTheEnd(t, k, 1000)
+				}
+				if m := k.MemoryStats(); m.Free > data/6 || m.Idle > 2*chunkSize {
+					t.Fatalf("%d bytes are free and %d idle beside %d", m.Free, m.Idle, m.Used())
+				}
 			}
 		})
 	}

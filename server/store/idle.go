@@ -36,6 +36,26 @@ func (k *Keyspace) GiveBack(part int) {
 	i.due = min(i.due+max(i.bytes/part, least), i.bytes)
 }
 
+// SetRoom says how large MemoryStats.Reserved should become at most, in bytes. That refuses no data, but the gaps
+// between the data make way: idle memory goes at once, and if that is not enough, compaction begins earlier. The owner
+// calls it again from time to time, since it takes tables and the Go heap as they are now.
+func (k *Keyspace) SetRoom(bytes int) {
+	a := k.arena
+	a.room = max(1, bytes-(k.MemoryStats().Reserved-a.inUse()-a.idle.bytes))
+}
+
+// inUse is how many bytes all spans, runs and mappings take that are not idle.
+func (a *arena) inUse() int { return a.slabs.spanBytes() + a.runs.pages*pageSize + a.large.bytes }
+
+// crowded reports whether the arena exceeds its room even without idle memory.
+func (a *arena) crowded() bool { return a.room > 0 && a.inUse() > a.room }
+
+// tooIdle reports whether there is idle memory that has no room. A chunk's worth may always stay, or each
+// value that replaces another would need new pages.
+func (a *arena) tooIdle() bool {
+	return a.room > 0 && a.idle.bytes > max(chunkSize, a.room-a.inUse())
+}
+
 // makeUpFor gives back as much idle memory as is about to be taken: a part at once, and the
 // rest in Step, because the caller does not fill a large block at once either. What is still due from
 // earlier calls goes at once, too: no Step comes between the commands of a pipeline.
@@ -59,7 +79,7 @@ const gapShare = 4
 func (a *arena) makeUpForPages(bytes int) {
 	gaps := max(chunkSize, (a.slabs.bytes+a.runs.pages*pageSize)/gapShare)
 	ahead := a.idle.ahead - bytes
-	for ahead < 0 && a.idle.bytes > gaps {
+	for ahead < 0 && (a.idle.bytes > gaps || a.tooIdle()) {
 		ahead += a.giveBack()
 	}
 	a.idle.ahead = max(ahead, 0)

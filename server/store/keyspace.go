@@ -113,9 +113,11 @@ func (k *Keyspace) Step(budget int) (more bool) {
 			t.release()
 		}
 	}
-	for budget > 0 && k.arena.idle.due > 0 && k.arena.idle.bytes > 0 {
+	for budget > 0 && k.arena.idle.bytes > 0 && (k.arena.idle.due > 0 || k.arena.tooIdle()) {
 		bytes := k.arena.giveBack()
-		k.arena.idle.due -= bytes
+		if k.arena.idle.due > 0 {
+			k.arena.idle.due -= bytes
+		}
 		budget -= max(dropCost, bytes/pageSize*pageCost)
 	}
 	defer k.owners.forget()

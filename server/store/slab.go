@@ -79,6 +79,7 @@ type slabs struct {
 	count   [maxClasses]int      // spans in use
 	used    [maxClasses]int      // blocks handed out
 	bytes   int                  // what these hold
+	spans   int                  // the sum of count
 	chunks  int                  // chunks of kindSlab
 }
 
@@ -178,6 +179,7 @@ func (a *arena) addSpan(class uint8) {
 	t.spans[i] = span{class: class, inUse: true, pos: int32(len(s.partial[class]))}
 	s.partial[class] = append(s.partial[class], c*spansPerChunk+uint32(i))
 	s.count[class]++
+	s.spans++
 	a.makeUpForPages(fresh)
 }
 
@@ -215,6 +217,7 @@ func (a *arena) releaseSpan(chunk uint32, i int) {
 	s := &a.slabs
 	t := a.info[chunk].spans
 	s.count[t.spans[i].class]--
+	s.spans--
 	t.spans[i] = span{pos: -1}
 	t.vacant |= 1 << i
 	t.idle |= 1 << i
@@ -259,10 +262,4 @@ func (a *arena) releaseEmptySpans() int {
 }
 
 // spanBytes is what all spans in use take.
-func (s *slabs) spanBytes() int {
-	n := 0
-	for class := range maxClasses {
-		n += s.count[class] * spanSize
-	}
-	return n
-}
+func (s *slabs) spanBytes() int { return s.spans * spanSize }

@@ -76,6 +76,12 @@ func (k *Keyspace) Entries() int {
 	return a.slabs.bytes + a.runs.pages*pageSize + a.large.bytes + a.objects.onHeap() - a.loans.kept - a.drafts.bytes - a.tails
 }
 
+// Gaps is the sum of MemoryStats.Free and MemoryStats.Idle. It takes no time to ask for either.
+func (k *Keyspace) Gaps() int {
+	a := k.arena
+	return a.slabs.spanBytes() - a.slabs.bytes + a.idle.bytes
+}
+
 func (s *space) stats() DBStats {
 	return DBStats{
 		Keys:     s.table.count,
