@@ -15,10 +15,10 @@ import (
 // 1,024; a pipeline's replies rarely have more than this, and the rest comes next.
 const partsPerWrite = 128
 
-// writeWithLoans writes as much of c's output as its socket takes.
-func (s *Server) writeWithLoans(c *conn) (written int, errno syscall.Errno) {
+// writeWithLoans writes as much of c's output as its socket takes, up to the end of a reply in Buf.
+func (s *Server) writeWithLoans(c *conn, end int) (written int, errno syscall.Errno) {
 	if c.tls != nil {
-		return s.encryptWithLoans(c)
+		return s.encryptWithLoans(c, end)
 	}
 	parts := s.parts[:0]
 	add := func(p []byte) {
@@ -28,16 +28,16 @@ func (s *Server) writeWithLoans(c *conn) (written int, errno syscall.Errno) {
 	}
 	from := c.sent
 	for i := range c.out.Loans {
-		if len(parts) > partsPerWrite-2 {
+		l := &c.out.Loans[i]
+		if len(parts) > partsPerWrite-2 || l.At >= end {
 			break
 		}
-		l := &c.out.Loans[i]
 		add(c.out.Buf[from:l.At])
 		add(l.Data)
 		from = l.At
 	}
 	if len(parts) < partsPerWrite {
-		add(c.out.Buf[from:nextLoan(c, from)])
+		add(c.out.Buf[from:min(nextLoan(c, from), end)])
 	}
 	written, errno = reactor.SendParts(c.fd, parts)
 	clear(parts)
@@ -60,12 +60,12 @@ func nextLoan(c *conn, from int) int {
 
 // encryptWithLoans is writeWithLoans for an encrypted connection, which accepts one piece after
 // the other. It leaves the last ones pending.
-func (s *Server) encryptWithLoans(c *conn) (written int, errno syscall.Errno) {
-	for c.sent < len(c.out.Buf) {
-		p := c.out.Buf[c.sent:]
+func (s *Server) encryptWithLoans(c *conn, end int) (written int, errno syscall.Errno) {
+	for c.sent < end {
+		p := c.out.Buf[c.sent:end]
 		if len(c.out.Loans) > 0 {
 			if next := &c.out.Loans[0]; next.At > c.sent {
-				p = c.out.Buf[c.sent:next.At]
+				p = c.out.Buf[c.sent:min(next.At, end)]
 			} else {
 				p = next.Data
 			}

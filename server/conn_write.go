@@ -45,7 +45,7 @@ func (c *conn) writable(s *Server) {
 	}
 	c.mark = replyMark{} // or they would release later replies
 	if c.sent < len(c.out.Buf) {
-		n, errno := s.writeReplies(c)
+		n, errno := s.writeReplies(c, len(c.out.Buf))
 		if errno != 0 && errno != syscall.EAGAIN {
 			s.writeFailed(c)
 			return
@@ -102,20 +102,18 @@ func (s *Server) sendSafeReplies(c *conn, need int64) {
 	c.mark = replyMark{need, len(c.out.Buf)}
 }
 
-// sendUpTo sends c's replies up to a place in its buffer, as far as the socket has room. If there
-// is a large value among them, they leave together with the rest.
+// sendUpTo sends c's replies up to a place in its buffer, as far as the socket has room.
 func (s *Server) sendUpTo(c *conn, end int) {
-	if len(c.out.Loans) > 0 && c.out.Loans[0].At < end || end <= c.sent || end > len(c.out.Buf) {
+	if end <= c.sent || end > len(c.out.Buf) {
 		return
 	}
-	n, errno := c.write(c.out.Buf[c.sent:end])
+	n, errno := s.writeReplies(c, end)
 	if errno != 0 {
 		return // the next attempt returns the error
 	}
 	if c.tls != nil {
 		_ = c.tls.flush() // likewise
 	}
-	c.sent += n
 	s.compactOut(c)
 	s.countWrite(c, n)
 }
@@ -151,12 +149,12 @@ func (s *Server) compactOut(c *conn) {
 	}
 }
 
-// writeReplies writes as many of the waiting replies as the socket takes.
-func (s *Server) writeReplies(c *conn) (int, syscall.Errno) {
+// writeReplies writes as many of the waiting replies as the socket takes, up to a place in the buffer.
+func (s *Server) writeReplies(c *conn, end int) (int, syscall.Errno) {
 	if len(c.out.Loans) > 0 {
-		return s.writeWithLoans(c)
+		return s.writeWithLoans(c, end)
 	}
-	n, errno := c.write(c.out.Buf[c.sent:])
+	n, errno := c.write(c.out.Buf[c.sent:end])
 	if errno == 0 {
 		c.sent += n
 	}

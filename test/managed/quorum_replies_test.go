@@ -106,6 +106,37 @@ func TestASafeReplyDoesNotWaitForTheNextOne(t *testing.T) {
 	primary.unanswered(writer, "PING")
 }
 
+// TestALargeValueDoesNotWaitForTheNextReply: a client that read such values and never paused with its writes got no
+// replies at all. Later replies must not leave with it.
+func TestALargeValueDoesNotWaitForTheNextReply(t *testing.T) {
+	for _, encrypted := range []bool{false, true} {
+		c, ca := newCluster(t, longLease), newClientAuthority(t)
+		primary, replica := c.startEncrypted("demo-1", ca, "--lockstep-tls-plaintext", "yes"), c.startProcess("demo-2")
+		primary.promoteSync(1, 2, 1, replica)
+		replica.follow(1, primary)
+		writer, large := primary.Client(t), strings.Repeat("v", 32<<10)
+		if encrypted {
+			writer = primary.encryptedOrNot(ca)
+		}
+		writer.Must("OK", "SET", "large", large)
+		primary.syncTerms(&instance.SyncTerms{Replicas: 1, Instances: []string{strings.Repeat("0", 40)}}) // who is not there
+		id := replica.status().InstanceID
+		writer.Write([]byte("GET large\r\nSET first value\r\n"))
+		primary.awaitWaiting(1)
+		end := *primary.newStatus().Offset
+		primary.until("the replica has it", func(st *instance.Status) bool {
+			return len(st.Replicas) == 1 && st.Replicas[0].AckedOffset != nil && *st.Replicas[0].AckedOffset >= end
+		})
+		replica.freeze()
+		writer.Write([]byte("SET second value\r\nGET large\r\n"))
+		primary.until("the second write is there", func(st *instance.Status) bool { return *st.Offset > end })
+		primary.syncTerms(&instance.SyncTerms{Replicas: 1, Instances: []string{id}})
+		expect(t, writer, large)
+		expect(t, writer, "OK")
+		primary.unanswered(writer, "PING")
+	}
+}
+
 // TestReplicasSyncForAPrimaryThatCountsOnlyTheirDisks: when a cluster went from fsync Always to No, the replicas were
 // the first to get that, and the primary's writes stopped.
 func TestReplicasSyncForAPrimaryThatCountsOnlyTheirDisks(t *testing.T) {
