@@ -57,6 +57,9 @@ func (s *Server) request(c *conn, args [][]byte, size int) bool {
 		s.forgetFiles(c)
 	}
 	s.serveReady()
+	if spec.Flags&command.ReadOnly == 0 && !c.has(flagPrimary) {
+		s.limitSurge()
+	}
 	s.keyspace.ReclaimFresh()
 	return true
 }

@@ -67,6 +67,7 @@
 //	wait.go, failover.go   WAIT; FAILOVER
 //	refusal.go   why a primary refuses writes: disk, memory, too few replicas
 //	quorum.go    replies held until enough replicas have the writes they reveal
+//	surge.go     writes held while the stream is too far ahead of disk and replicas
 //	snapshot_*.go, save_point.go, data_file.go   when data is saved and loaded, and for whom.
 //	             Package snapshot makes the snapshot
 //	accept_reserve.go  connections that only replicas get

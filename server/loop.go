@@ -102,6 +102,9 @@ func (s *Server) runTimers() {
 // up before any client learns of it.
 func (s *Server) endTurn() {
 	s.replied = 0
+	if s.surge.holds() {
+		s.endSurge()
+	}
 	s.serveReady() // clients that wait for keys which no command made ready: after a load, the end of a pause, or expiry
 	s.resumeWaiting()
 

@@ -84,9 +84,9 @@ func (s *Server) unpauseClients(purposes ...pausePurpose) {
 	s.waits.signalPutOff()
 }
 
-// writesHeld reports whether writes, or even all commands, have to wait: while all changes do, or
-// while eviction is behind.
-func (s *Server) writesHeld() bool { return s.changesHeld() || s.eviction.holds }
+// writesHeld reports whether writes, or even all commands, have to wait: while all changes do,
+// while eviction is behind, or while the stream is too far ahead.
+func (s *Server) writesHeld() bool { return s.changesHeld() || s.eviction.holds || s.surge.holds() }
 
 // changesHeld reports whether the server's own changes have to wait as well: in a pause, while keys
 // move to another server, or while the disk is behind or short of room.

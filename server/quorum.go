@@ -205,15 +205,20 @@ func (s *Server) awaitsQuorum(c *conn) bool {
 		s.waitForDisk(c) // the oldest replies wait for nothing else
 	}
 	if !c.has(flagAwaitsQuorum) {
-		if len(q.waiting) == 0 {
-			q.movedAt, q.excused = s.clock.Mono, false
-		}
+		q.beginWait(s.clock.Mono)
 		c.flags |= flagAwaitsQuorum
 		q.waiting = append(q.waiting, c)
 		s.expectAck(len(q.waiting))
 	}
 	s.ignoreRoom(c)
 	return true
+}
+
+// beginWait starts the time that replicas have for an answer, unless a reply waits already.
+func (q *quorum) beginWait(now time.Duration) {
+	if len(q.waiting) == 0 {
+		q.movedAt, q.excused = now, false
+	}
 }
 
 // settleQuorum sends the replies whose writes enough replicas have by now.
@@ -275,7 +280,7 @@ func (s *Server) giveUpWaiting() {
 func (s *Server) watchQuorum() {
 	q := &s.quorum
 	patience := quorumPatience * s.repl.Lease()
-	if !q.on || len(q.waiting) == 0 || s.clock.Mono-q.movedAt < patience {
+	if !q.on || len(q.waiting) == 0 && !s.surge.unheld || s.clock.Mono-q.movedAt < patience {
 		return
 	}
 	if !q.stuck {

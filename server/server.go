@@ -134,6 +134,7 @@ type Server struct {
 	supervisor supervisor
 	saving     savePoint
 	unsaved    snapshotQueue
+	surge      surge
 	aof        aofState
 	volume     volume
 	expiring   expireCycle

@@ -39,6 +39,14 @@ func (n *Node) FeedReplicas() {
 	}
 }
 
+// Unfed is how many bytes have been appended to the stream since FeedReplicas.
+func (n *Node) Unfed() int64 {
+	if n.log == nil {
+		return 0
+	}
+	return n.log.End() - n.fed
+}
+
 // LimitSnapshot drops the replicas for which too much of a snapshot waits in memory. coming is how
 // many bytes it has not handed over yet.
 func (n *Node) LimitSnapshot(coming int64) {
