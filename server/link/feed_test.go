@@ -137,6 +137,29 @@ func TestTheSlowestReplicaSetsThePaceOfASharedSnapshot(t *testing.T) {
 	}
 }
 
+func TestABufferOfASnapshotIsReturnedWhenEveryReplicaHasIt(t *testing.T) {
+	s := newServer(t, true)
+	s.settings.ReplDisklessSyncDelay = 1
+	fast, slow := s.replica(), s.replica()
+	fast.asks("?", -1)
+	slow.asks("?", -1)
+	s.pass(time.Second)
+	returned := ""
+	s.sink.ReturnTo(func(p []byte) { returned += string(p) })
+	s.snapshot("first ")
+	slow.room = 0
+	s.snapshot("second ")
+	s.snapshot("third")
+	slow.takes(len("second"))
+	if returned != "first " {
+		t.Errorf("%q was returned while a replica lacked the end of the second", returned)
+	}
+	slow.takes(100)
+	if returned != "first second third" {
+		t.Errorf("in the end %q was returned", returned)
+	}
+}
+
 func TestAReplicaThatTakesNothingOfItsSnapshotIsDroppedAfterReplTimeout(t *testing.T) {
 	s := newServer(t, true)
 	r := s.replica()

@@ -33,6 +33,7 @@ func (n *Node) withdrawSnapshot() {
 
 // Sink takes a snapshot while it is being made. See package snapshot.
 type Sink interface {
+	ReturnTo(back func(p []byte))
 	Take(p []byte)
 	Full(resume func()) bool
 	Finish(done func(error))

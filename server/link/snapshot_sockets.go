@@ -19,6 +19,9 @@ type sockets struct {
 	sum    uint64 // the checksum so far
 	due    bool   // send is going to run
 	resume func() // continues the snapshot that waits for a socket; nil: it does not wait
+
+	out  [][]byte     // the buffers that a replica has yet to be sent; each body is an end of this list
+	back func([]byte) // gets the others; nil: nobody does
 }
 
 // snapshotToSockets begins the snapshot now, and sends it straight to the replicas' sockets.
@@ -57,8 +60,24 @@ func (k *sockets) leave(f *Feed) {
 // wrote is called when f's socket has taken bytes of the snapshot. before is how many had
 // been waiting.
 func (k *sockets) wrote(f *Feed, before int64) {
+	k.giveBack()
 	if before > queue/2 && f.bodyLen <= queue/2 {
 		k.goOn()
+	}
+}
+
+// ReturnTo implements Sink.
+func (k *sockets) ReturnTo(back func([]byte)) { k.back = back }
+
+// giveBack returns the buffers that all sockets have taken.
+func (k *sockets) giveBack() {
+	needed := 0
+	for _, f := range k.feeds {
+		needed = max(needed, len(f.body))
+	}
+	for ; len(k.out) > needed; k.out = k.out[1:] {
+		k.back(k.out[0])
+		k.out[0] = nil
 	}
 }
 
@@ -73,6 +92,9 @@ func (k *sockets) goOn() {
 func (k *sockets) Take(p []byte) {
 	k.sum = rdb.Checksum(k.sum, p)
 	k.queue(p)
+	if k.back != nil {
+		k.out = append(k.out, p)
+	}
 	if !k.due {
 		k.due = true
 		k.node.Clock.After(0, k.send)
@@ -106,6 +128,7 @@ func (k *sockets) Full(resume func()) bool {
 // Finish implements Sink. The snapshot itself is done; the rest waits for the sockets.
 func (k *sockets) Finish(done func(error)) {
 	k.queue(append(rdb.AppendEOF(nil, k.sum), k.mark...))
+	k.out = nil
 	for _, f := range k.feeds {
 		f.bodyDone, f.sockets = true, nil
 	}
@@ -115,6 +138,7 @@ func (k *sockets) Finish(done func(error)) {
 
 // Abandon implements Sink. The replicas are dropped by SnapshotEnded.
 func (k *sockets) Abandon() {
+	k.out = nil
 	for _, f := range k.feeds {
 		f.sockets = nil
 	}

@@ -39,6 +39,8 @@ type Encoder struct {
 	// value, so that large values need no large buffer. It leaves Buf empty.
 	HandOver func()
 	Full     int
+	// Exchange, unless nil, returns an empty buffer for n bytes instead of an empty Buf that is too small.
+	Exchange func(small []byte, n int) []byte
 
 	lzf    *compressor // created when it is needed, because it is large
 	packed []byte

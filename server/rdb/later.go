@@ -30,6 +30,9 @@ func (e *Encoder) makeRoom(n int) {
 	if len(e.Buf) > 0 && len(e.Buf)+n > max(cap(e.Buf), e.Full) {
 		e.HandOver()
 	}
+	if len(e.Buf) == 0 && n > cap(e.Buf) && e.Exchange != nil {
+		e.Buf = e.Exchange(e.Buf, n)
+	}
 }
 
 // Take returns what the encoder has written. It continues in the memory of next.

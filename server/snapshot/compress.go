@@ -1,7 +1,6 @@
 package snapshot
 
 import (
-	"bytes"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/rdb"
@@ -54,9 +53,9 @@ func (c *compression) run() {
 	var buf []byte
 	for u := range c.work {
 		size, out, spare := len(u.piece.Bytes), u.piece.Bytes, rdb.Piece{}
-		if !u.piece.Complete() {
+		if !u.piece.Complete() || size < cap(out)/2 { // as the name before a long string, which must not take a whole buffer along
 			buf = strings.Append(buf[:0], u.piece, !u.stays)
-			out, spare = bytes.Clone(buf), u.piece // the sink may keep many, so they are as small as can be
+			out, spare = c.sn.buffers.clone(buf), u.piece
 		}
 		c.sn.owner.Reactor.Post(func() { c.done(size, out, spare) })
 	}
@@ -91,8 +90,10 @@ func (c *compression) done(size int, out []byte, spare rdb.Piece) {
 		return
 	}
 	c.bytes -= int64(size)
-	if n := cap(spare.Bytes); n >= chunk && n <= 2*bufferSize && int64(len(c.spare)) <= c.ahead/chunk {
+	if n := cap(spare.Bytes); n >= chunk && n <= bufferSize+bufferSize/4 && int64(len(c.spare)) <= c.ahead/chunk {
 		c.spare = append(c.spare, spare)
+	} else {
+		sn.buffers.put(spare.Bytes)
 	}
 	c.feed()
 	sn.sink.Take(out)
@@ -126,5 +127,5 @@ func (c *compression) room() rdb.Piece {
 		c.spare = c.spare[:n-1]
 		return p
 	}
-	return rdb.Piece{Bytes: make([]byte, 0, bufferSize)}
+	return rdb.Piece{Bytes: c.sn.buffers.get(bufferSize)}
 }

@@ -15,6 +15,7 @@
 //	snapshot.go  out: the cut, the walk, and how entries are encoded
 //	pace.go      how much CPU time the walk leaves to others
 //	compress.go  compresses strings beside the reactor
+//	buffers.go   memory that the sink has finished with
 //	sink.go      who receives the bytes
 //	file.go      the Sink that is a file; also for a snapshot that arrives
 //	header.go    what a snapshot begins with, and its position in the replication stream

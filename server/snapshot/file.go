@@ -65,8 +65,9 @@ type File struct {
 	wake   *sync.Cond
 	queue  [][]byte
 	ended  bool
-	gone   bool   // abandoned: remove the file
-	drain  func() // posted once when little is queued; nil: the producer does not wait
+	gone   bool         // abandoned: remove the file
+	back   func([]byte) // gets the buffers that are written; nil: nobody does
+	drain  func()       // posted once when little is queued; nil: the producer does not wait
 	result func(error)
 	waited chan error // instead of result, for a caller that waits
 
@@ -116,6 +117,13 @@ func (w *File) Size() int64 { return w.written }
 
 // Queued is how many bytes wait for the disk. Any goroutine may call it.
 func (w *File) Queued() int64 { return w.queued.Load() }
+
+// ReturnTo is part of Sink.
+func (w *File) ReturnTo(back func([]byte)) {
+	w.mu.Lock()
+	w.back = back
+	w.mu.Unlock()
+}
 
 // Take is part of Sink.
 func (w *File) Take(p []byte) {
@@ -237,11 +245,14 @@ func (w *File) run() {
 		for len(w.queue) == 0 && !w.ended {
 			w.wake.Wait()
 		}
-		batch, ended, gone, result, waited := w.queue, w.ended, w.gone, w.result, w.waited
+		batch, back, ended, gone, result, waited := w.queue, w.back, w.ended, w.gone, w.result, w.waited
 		w.queue = nil
 		w.mu.Unlock()
 		for _, p := range batch {
 			w.put(p)
+			if back != nil {
+				back(p)
+			}
 		}
 		if gone {
 			w.err = errAbandoned

@@ -2,6 +2,9 @@ package snapshot
 
 // Sink takes the bytes of a snapshot. Only the reactor calls it, and it must not wait.
 type Sink interface {
+	// ReturnTo is called before Take. The sink may then give each p that it has taken to back, on any
+	// goroutine, when it has finished with it.
+	ReturnTo(back func(p []byte))
 	// Take gets the next bytes, which belong to the sink from now on. It is also called
 	// from within a command that is about to change an entry, so all it may do is to keep
 	// them.

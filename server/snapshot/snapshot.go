@@ -56,6 +56,7 @@ type Snapshot struct {
 	cut    *store.Cut
 
 	enc         rdb.Encoder
+	buffers     *buffers
 	compression *compression // nil: the walk compresses strings itself, or nobody does
 	handed      int          // bytes
 	large       int          // bytes of large values; the others are too small to matter
@@ -115,9 +116,10 @@ func (o *Owner) cut(opts Options, sink Sink, done func(error)) (*Snapshot, error
 	if err != nil {
 		return nil, err
 	}
-	sn.cut = cut
+	sn.cut, sn.buffers = cut, &buffers{}
+	sink.ReturnTo(sn.buffers.put)
 	cut.Parts = sn.emitParts
-	sn.enc = rdb.Encoder{Compress: opts.Compress, Dialect: opts.Header.Dialect, HandOver: sn.handOn, Full: chunk}
+	sn.enc = rdb.Encoder{Compress: opts.Compress, Dialect: opts.Header.Dialect, HandOver: sn.handOn, Full: chunk, Exchange: sn.buffers.exchange}
 	sn.enc.Buf = opts.Header.Append(make([]byte, 0, bufferSize))
 	sn.total = int64(o.Keyspace.Len())
 	return sn, nil
@@ -272,7 +274,7 @@ func (sn *Snapshot) room() rdb.Piece {
 	if sn.compression != nil {
 		return sn.compression.room()
 	}
-	return rdb.Piece{Bytes: make([]byte, 0, bufferSize)}
+	return rdb.Piece{Bytes: sn.buffers.get(bufferSize)}
 }
 
 func (sn *Snapshot) give(p rdb.Piece) {
@@ -355,6 +357,7 @@ func (sn *Snapshot) end(err error) {
 	}
 	sn.ended = true
 	sn.timer.Stop()
+	sn.buffers.close()
 	if sn.compression != nil {
 		close(sn.compression.work)
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -73,10 +74,17 @@ type memorySink struct {
 	bytes     []byte
 	full      func() bool // nil: never
 	resume    func()
+	back      func([]byte)
 	abandoned int
 }
 
-func (k *memorySink) Take(p []byte) { k.bytes = append(k.bytes, p...) }
+func (k *memorySink) ReturnTo(back func([]byte)) { k.back = back }
+
+func (k *memorySink) Take(p []byte) {
+	k.bytes = append(k.bytes, p...)
+	clear(p) // the snapshot must not need it any more
+	k.back(p)
+}
 
 func (k *memorySink) Full(resume func()) bool {
 	if k.full == nil || !k.full() {
@@ -530,5 +538,34 @@ func TestNotesFillBatchesAsEntriesDo(t *testing.T) {
 	note := rdb.Record{Kind: rdb.KindAux, Key: []byte("lockstep-field-times"), Value: rdb.Value{Data: make([]byte, batchBytes)}}
 	if err := p.take(&note, 0, 0); err != nil || p.b == full {
 		t.Errorf("the parser goes on with a full batch (%v)", err)
+	}
+}
+
+// Each snapshot left its own size as garbage, and twice that with compression.
+func TestASnapshotUsesItsBuffersAgain(t *testing.T) {
+	const size = 96 << 20
+	for _, length := range []int{1000, 200_000, 2 << 20} {
+		from, value := newOwner(t), make([]byte, length)
+		_, _ = rand.NewChaCha8([32]byte{}).Read(value) // it never fails
+		for i := range size / length {
+			from.Keyspace.DB(0).SetString(fmt.Appendf(nil, "key:%d", i), value, 0)
+		}
+		for _, compress := range []bool{false, true} {
+			opts, ended := options(), false
+			opts.Compress = compress
+			file := from.Create(FileOptions{Path: filepath.Join(t.TempDir(), "dump.rdb")})
+			var before, after runtime.MemStats
+			runtime.ReadMemStats(&before)
+			if _, err := from.Begin(opts, file, func(err error) { ended = err == nil }); err != nil {
+				t.Fatal(err)
+			}
+			from.until("the snapshot has ended", func() bool { return ended })
+			runtime.ReadMemStats(&after)
+			file.Remove()
+			n := after.TotalAlloc - before.TotalAlloc
+			if n > size/3 {
+				t.Errorf("values of %d bytes, compression %v: %d MiB were allocated for %d", length, compress, n>>20, size>>20)
+			}
+		}
 	}
 }

@@ -39,6 +39,7 @@ func BenchmarkWalk(b *testing.B) {
 // nowhere is a sink that keeps nothing.
 type nowhere struct{}
 
+func (nowhere) ReturnTo(func([]byte))   {}
 func (nowhere) Take([]byte)             {}
 func (nowhere) Full(func()) bool        { return false }
 func (nowhere) Finish(done func(error)) { done(nil) }
