@@ -84,7 +84,7 @@ func (s *Server) debugHTStats(call *command.Call) {
 		call.Fail("ERR Out of range database")
 		return
 	}
-	db := s.keyspace.MemoryStats().Databases[n]
+	db := s.keyspace.DB(int(n)).Stats()
 	call.Out.Verbatim("txt", "[Dictionary HT]\n"+tableStats(db.Keys, db.Table)+"[Expires HT]\n"+tableStats(db.Volatile, db.Index))
 }
 

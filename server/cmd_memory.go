@@ -107,8 +107,8 @@ func (s *Server) cmdMemoryStats(call *command.Call) {
 	_, libraries := s.functions.memory()
 	number("lua.caches", scripts)
 	number("functions.caches", libraries)
-	for i, db := range m.Databases {
-		if db.Keys > 0 {
+	for i := range s.keyspace.Databases() {
+		if db := s.keyspace.DB(i).Stats(); db.Keys > 0 {
 			out.BulkString(fmt.Sprintf("db.%d", i))
 			out.Map(3)
 			out.BulkString("overhead.hashtable.main")

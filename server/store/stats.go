@@ -2,22 +2,21 @@ package store
 
 // MemoryStats says where the memory of a Keyspace is, in bytes.
 type MemoryStats struct {
-	Keys      int // number of keys, all databases
-	Entries   int // blocks that hold keys and their values, and what objects hold beside them
-	OnHeap    int // the part of Entries that is in the Go heap
-	Tables    int // hash tables and the index of volatile keys
-	Free      int // free blocks within spans that are in use
-	Lent      int // strings that belong to no key any more and are still lent, see Keyspace.Lend
-	Drafts    int // room for values that are being received, see Keyspace.Draft
-	Idle      int // what is free and has yet to be given back, see GiveBack
-	Reserved  int // all of the above: what is taken from the operating system, at most
-	Detached  int // number of keys of cleared databases that Step has yet to free; Entries counts them
-	Orphans   int // number of objects of removed keys that Step has yet to release; Entries counts them
-	Released  int // number of orphans that Step has released so far
-	Databases []DBStats
+	Keys     int // number of keys, all databases
+	Entries  int // blocks that hold keys and their values, and what objects hold beside them
+	OnHeap   int // the part of Entries that is in the Go heap
+	Tables   int // hash tables and the index of volatile keys
+	Free     int // free blocks within spans that are in use
+	Lent     int // strings that belong to no key any more and are still lent, see Keyspace.Lend
+	Drafts   int // room for values that are being received, see Keyspace.Draft
+	Idle     int // what is free and has yet to be given back, see GiveBack
+	Reserved int // all of the above: what is taken from the operating system, at most
+	Detached int // number of keys of cleared databases that Step has yet to free; Entries counts them
+	Orphans  int // number of objects of removed keys that Step has yet to release; Entries counts them
+	Released int // number of orphans that Step has released so far
 }
 
-// DBStats is the per-database part of MemoryStats.
+// DBStats is the part of MemoryStats that belongs to one database.
 type DBStats struct {
 	Keys     int // number of keys
 	Volatile int // number of keys that have an expiry time
@@ -38,7 +37,7 @@ func (m MemoryStats) Fragmentation() float64 {
 }
 
 // MemoryStats reports where the memory is. It takes a time that does not depend
-// on the number of keys.
+// on the number of keys, and leaves no garbage: a server with maxmemory asks in every turn.
 func (k *Keyspace) MemoryStats() MemoryStats {
 	a := k.arena
 	m := MemoryStats{
@@ -53,7 +52,6 @@ func (k *Keyspace) MemoryStats() MemoryStats {
 		d := db.space.stats()
 		m.Keys += d.Keys
 		m.Tables += d.Table + d.Index
-		m.Databases = append(m.Databases, d)
 	}
 	m.Orphans, m.Released = len(a.objects.orphans), a.objects.released
 	for _, db := range k.beside {
@@ -81,6 +79,9 @@ func (k *Keyspace) Gaps() int {
 	a := k.arena
 	return a.slabs.spanBytes() - a.slabs.bytes + a.idle.bytes
 }
+
+// Stats reports where the memory of the database's tables is.
+func (db *DB) Stats() DBStats { return db.space.stats() }
 
 func (s *space) stats() DBStats {
 	return DBStats{

@@ -48,7 +48,7 @@ func TestTheTableNeverNeedsMoreThanAFewBytesForAKey(t *testing.T) {
 	k := filled(t, 0)
 	db := k.DB(0)
 	check := func(what string, n, limit int) {
-		if d := k.MemoryStats().Databases[0]; n >= 100 && d.Table > n*limit {
+		if d := k.DB(0).Stats(); n >= 100 && d.Table > n*limit {
 			t.Fatalf("%s %d keys the table takes %d bytes, more than %d a key", what, n, d.Table, limit)
 		}
 	}
