@@ -246,7 +246,8 @@ func (u *Uplink) Acknowledge() {
 		}
 		ack.Lease, s.told = s.Received, s.Received
 	}
-	u.send(ack.Append(nil))
+	var room [128]byte
+	u.send(ack.Append(room[:0]))
 	s.acked, s.ackedAt = s.Applied, u.node.Clock.Now()
 }
 

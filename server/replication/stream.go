@@ -56,16 +56,17 @@ type Ack struct {
 	Lease   int64 // received, between servers of a cluster: it keeps the primary's lease
 }
 
-// Append spells the acknowledgement.
+// Append spells the acknowledgement. It allocates nothing: in quorum mode there may be one for each write.
 func (a Ack) Append(dst []byte) []byte {
-	words := [][]byte{[]byte("REPLCONF"), []byte("ACK"), strconv.AppendInt(nil, a.Applied, 10)}
+	var digits [3][20]byte
+	words, n := [7][]byte{[]byte("REPLCONF"), []byte("ACK"), strconv.AppendInt(digits[0][:0], a.Applied, 10)}, 3
 	if a.Synced >= 0 {
-		words = append(words, []byte("FACK"), strconv.AppendInt(nil, a.Synced, 10))
+		words[n], words[n+1], n = []byte("FACK"), strconv.AppendInt(digits[1][:0], a.Synced, 10), n+2
 	}
 	if a.Lease >= 0 {
-		words = append(words, []byte("LEASE"), strconv.AppendInt(nil, a.Lease, 10))
+		words[n], words[n+1], n = []byte("LEASE"), strconv.AppendInt(digits[2][:0], a.Lease, 10), n+2
 	}
-	return resp.AppendCommand(dst, words...)
+	return resp.AppendCommand(dst, words[:n]...)
 }
 
 // GetAck is the command that a primary puts into the stream to get an acknowledgement at
