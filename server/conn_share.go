@@ -40,19 +40,21 @@ func (s *Server) continuePipelines(n int) {
 		c.flags &^= flagPutOff
 		c.lastUsed = s.clock.Mono
 		s.resume(c)
-		if c.tls != nil && !c.has(flagClosed|flagPassed) && c.tls.link.Ended() != nil {
-			s.hungUp(c) // the server has read the end together with the requests, so no event tells of it
-		}
 		s.endLongTurn()
 	}
 	s.unfinished = slices.Delete(s.unfinished, 0, n)
 }
 
-// writeFailed closes a connection that takes no more replies, unless the server has put off some of its
-// requests: a client may send a few commands and leave without waiting for their replies. Writes that have to
+// awaitsTurn reports whether c has requests that wait only because this turn has no time or room for them.
+func (s *Server) awaitsTurn(c *conn) bool {
+	return c.has(flagPutOff) || c.has(flagPaused) && s.surge.inTurn
+}
+
+// writeFailed closes a connection that takes no more replies, unless some of its requests wait for the next
+// turn: a client may send a few commands and leave without waiting for their replies. Writes that have to
 // wait for another reason, such as a pause, go with the connection.
 func (s *Server) writeFailed(c *conn) {
-	if !c.has(flagPutOff) {
+	if !s.awaitsTurn(c) {
 		s.closeConn(c)
 	}
 }

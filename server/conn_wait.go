@@ -36,6 +36,9 @@ func (s *Server) resume(c *conn) {
 	if !c.has(flagClosed|flagCloseAfterReply|flagCloseNow) && len(c.in) > 0 {
 		s.consume(c, c.in, true)
 	}
+	if c.tls != nil && !c.has(flagClosed|flagPassed) && c.tls.link.Ended() != nil {
+		s.hungUp(c) // the server has read the end together with the requests, so no event tells of it
+	}
 }
 
 // blockConn makes c wait: nothing more of what it sends is executed until

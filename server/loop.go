@@ -189,7 +189,7 @@ func (s *Server) clientAt(fd int) *conn {
 func (s *Server) clientEvent(c *conn, event reactor.Event) {
 	switch {
 	case !event.Readable():
-	case c.has(flagPutOff) && s.scripts.run == nil: // the event comes again; but a slow script may wait for c's SCRIPT KILL
+	case s.awaitsTurn(c) && s.scripts.run == nil: // the event comes again; but a slow script may wait for c's SCRIPT KILL
 	case !c.has(flagReadStopped):
 		c.readable(s)
 	case event.HungUp(): // the server has not asked for other events, but one may have come in this turn, before it stopped reading
