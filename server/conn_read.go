@@ -3,7 +3,6 @@ package server
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"syscall"
 
 	"github.com/lockstep-db/lockstep/server/reactor"
@@ -55,8 +54,8 @@ func (s *Server) hungUp(c *conn) {
 	if c.has(flagPutOff) {
 		return // continuePipelines comes here again
 	}
-	if len(c.in) > 0 && slices.Contains(s.resuming, c) {
-		return // its last requests run at the end of this turn, and the event comes again
+	if s.resumesSoon(c) {
+		return // the event comes again
 	}
 	if s.throttled(c) {
 		// What it has sent last is still to be done and answered, as for `echo SAVE | nc -N`. Then the
