@@ -36,6 +36,7 @@ type aofState struct {
 	safe, written int64
 	promised      bool           // the log was complete once; until then no client waits for it
 	restarted     bool           // it was, before the stream went on at another position
+	borrows       bool           // more than mayAwaitDisk may wait, see limitLog
 	crowded       bool           // so much waits for the disk that clients have to wait with their writes
 	waiting       []*conn        // whose replies wait
 	asked         bool           // the log will report its next step
@@ -101,10 +102,19 @@ func (s *Server) mayAwaitDisk() int64 {
 }
 
 // limitLog has the log on disk follow what its limits depend on.
+//
+// A replica cannot make writers wait for its disk. But while it feeds nobody, its log may borrow the memory that is meant
+// for slow replicas. The log keeps that until the disk has caught up, or a promotion would cost the new primary its log.
 func (s *Server) limitLog() {
-	if s.aof.log != nil {
-		s.aof.log.SetLimits(s.mayAwaitDisk(), s.keptLog())
+	a := &s.aof
+	if a.log == nil {
+		return
 	}
+	most := s.mayAwaitDisk()
+	if a.borrows = s.repl.Follows() && len(s.repl.Feeds()) == 0 || a.borrows && a.log.Waiting() > most; a.borrows {
+		most += s.config.OutputLimits[config.ClassReplica].Hard
+	}
+	a.log.SetLimits(most, s.keptLog())
 }
 
 func aofPolicy(word string) aof.Policy {

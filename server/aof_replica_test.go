@@ -209,3 +209,27 @@ func TestAReplicaSaysThatItFollowsInMemoryOnly(t *testing.T) {
 		return nil
 	})
 }
+
+// TestAReplicaOutwaitsAStallOfItsDisk: in a small pod a sixth of a second was enough for all replicas to give up
+// their logs, although their memory for slow replicas was unused.
+func TestAReplicaOutwaitsAStallOfItsDisk(t *testing.T) {
+	primary, disk := servertest.Start(t, "--repl-diskless-sync-delay", "0"), &servertest.Disk{}
+	replica := servertest.StartOn(t, disk, "--appendonly", "yes", "--client-output-buffer-limit", "replica 16mb 0 0",
+		"--hz", "500", "--replicaof", fmt.Sprint("127.0.0.1 ", primary.Port))
+	writer, c := primary.Client(t), replica.Client(t)
+	c.AwaitInfo("replication", "master_link_status", "up")
+	writer.Must("OK", "SET", "key", "v")
+	writer.Do("WAITAOF", "0", "1", "0") // the log has its base
+	release := disk.Hang("write")
+	defer release()
+	for range 12 {
+		writer.Must("OK", "SET", "key", strings.Repeat("v", 1<<20))
+		writer.Must("1", "WAIT", "1", "0")
+	}
+	rewrites := c.Info("persistence")["aof_rewrites"]
+	release()
+	writer.Do("WAITAOF", "0", "1", "0")
+	if now := c.Info("persistence")["aof_rewrites"]; now != rewrites || strings.Contains(replica.Log(), "too far behind") {
+		t.Errorf("%s rewrites, after %s:\n%s", now, rewrites, replica.Log())
+	}
+}

@@ -68,6 +68,7 @@ func (s *Server) aofCron() {
 		return
 	}
 	s.applySyncPolicy()
+	s.limitLog()
 	p := s.lookAtDisk()
 	if p.Err != nil {
 		if line, due := a.failures.Tell(p.Err.Error(), s.clock.Mono); due {
