@@ -16,8 +16,10 @@ type rest struct {
 	clock *Clock
 	epoll int        // the reactor's
 	look  func() int // finds events in it, and returns how many
-	// gate is an epoll, too, which the Go runtime watches. It watches the reactor's only while that sleeps:
-	// otherwise every event would wake a thread of the runtime.
+	// gate is an epoll, too, which the Go runtime watches. It asks for the reactor's events only while that
+	// sleeps: otherwise every event would wake a thread of the runtime. But the reactor's epoll stays in it. Before
+	// the kernel adds one epoll to another, it visits all descriptors of the first, under a lock that the whole
+	// machine shares: that takes milliseconds with 10,000 clients.
 	gate int
 	file *os.File // of gate
 	conn syscall.RawConn
@@ -39,7 +41,7 @@ func newRest(clock *Clock, epoll int, look func() int) (*rest, error) {
 		CloseFD(gate)
 		return nil, fmt.Errorf("prepare epoll: %w", err)
 	}
-	r := &rest{clock: clock, epoll: epoll, look: look, gate: gate, file: os.NewFile(uintptr(gate), "epoll"), set: -1}
+	r := &rest{clock: clock, epoll: epoll, look: look, alarm: -1, gate: gate, file: os.NewFile(uintptr(gate), "epoll"), set: -1}
 	r.woke = func(uintptr) bool {
 		r.n = r.look()
 		return r.n > 0 || r.at >= 0 && r.clock.Elapsed() >= r.at
@@ -47,6 +49,10 @@ func newRest(clock *Clock, epoll int, look func() int) (*rest, error) {
 	if r.conn, err = r.file.SyscallConn(); err != nil {
 		r.close()
 		return nil, fmt.Errorf("let the runtime watch epoll: %w", err)
+	}
+	if err := r.control(syscall.EPOLL_CTL_ADD, 0); err != nil {
+		r.close()
+		return nil, fmt.Errorf("let one epoll watch another: %w", err)
 	}
 	if r.alarm, err = timerFD(); err == nil {
 		err = syscall.EpollCtl(gate, syscall.EPOLL_CTL_ADD, r.alarm, &syscall.EpollEvent{Events: syscall.EPOLLIN})
@@ -71,9 +77,13 @@ func (r *rest) until(at time.Duration) int {
 		setTimer(r.alarm, at-r.clock.Elapsed())
 		r.set = at
 	}
-	event := syscall.EpollEvent{Events: syscall.EPOLLIN}
-	_ = syscall.EpollCtl(r.gate, syscall.EPOLL_CTL_ADD, r.epoll, &event) // without it, the next timer ends the sleep
-	_ = r.conn.Read(r.woke)                                              // fails only when it is closed
-	_ = syscall.EpollCtl(r.gate, syscall.EPOLL_CTL_DEL, r.epoll, &event)
+	_ = r.control(syscall.EPOLL_CTL_MOD, syscall.EPOLLIN) // without it, the next timer ends the sleep
+	_ = r.conn.Read(r.woke)                               // fails only when it is closed
+	_ = r.control(syscall.EPOLL_CTL_MOD, 0)
 	return r.n
+}
+
+// control tells gate which events of the reactor's epoll to report.
+func (r *rest) control(op int, events uint32) error {
+	return syscall.EpollCtl(r.gate, op, r.epoll, &syscall.EpollEvent{Events: events})
 }
