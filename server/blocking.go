@@ -18,6 +18,7 @@ import (
 // keyWaits knows which client waits for which key.
 type keyWaits struct {
 	queues map[watchedKey]*waitQueue // of keys that clients wait for; never empty
+	room   mapRoom                   // of queues
 	ready  []*waitQueue              // keys that have changed since serveReady last checked them
 	gone   int                       // waits that end also when a key vanishes
 	timed  int                       // waits with a deadline
@@ -157,7 +158,7 @@ func (k *keyWaits) leave(w *keyWait) {
 			q.gone--
 		}
 		if q.count == 0 {
-			delete(k.queues, q.key)
+			k.queues = without(k.queues, q.key, &k.room)
 		}
 	}
 	if w.wait.Gone {

@@ -43,6 +43,7 @@
 //	pubsub.go    channels and their subscribers. notify.go: keyspace events; notify_fields.go: with
 //	             the fields that they are about
 //	tracking.go  client-side caching
+//	map_room.go  maps of names that shrink when clients have left them
 //	redirect.go  from a replica to the primary, for clients that understand it
 //
 //	cmd_*.go, args.go, docs*.go   the commands about the server, not about keys; COMMAND DOCS

@@ -22,9 +22,10 @@ const (
 // connections get it, and keeps no messages.
 type pubsub struct {
 	topics   [topicKinds]map[string]*topic
-	patterns []*topic // those of topicPattern: every message is matched against each
-	listener int64    // number of subscriptions ever made, which gives their order
-	message  []byte   // the one being delivered; reused
+	room     [topicKinds]mapRoom // of topics
+	patterns []*topic            // those of topicPattern: every message is matched against each
+	listener int64               // number of subscriptions ever made, which gives their order
+	message  []byte              // the one being delivered; reused
 }
 
 // topic is a channel or a pattern that at least one client listens to.
@@ -44,14 +45,17 @@ type subscription struct {
 }
 
 // subscriptions are what a connection listens to.
-type subscriptions [topicKinds]map[string]*subscription
+type subscriptions struct {
+	byName [topicKinds]map[string]*subscription
+	room   [topicKinds]mapRoom
+}
 
 // subscribed is the number of subscriptions of a kind.
 func (c *conn) subscribed(kind topicKind) int {
 	if c.subs == nil {
 		return 0
 	}
-	return len(c.subs[kind])
+	return len(c.subs.byName[kind])
 }
 
 // listens reports whether the connection is in subscriber mode.
@@ -62,7 +66,7 @@ func (p *pubsub) add(c *conn, kind topicKind, name []byte) bool {
 	if c.subs == nil {
 		c.subs = &subscriptions{}
 	}
-	mine := c.subs[kind]
+	mine := c.subs.byName[kind]
 	if mine[string(name)] != nil {
 		return false
 	}
@@ -80,7 +84,7 @@ func (p *pubsub) add(c *conn, kind topicKind, name []byte) bool {
 	}
 	if mine == nil {
 		mine = map[string]*subscription{}
-		c.subs[kind] = mine
+		c.subs.byName[kind] = mine
 	}
 	p.listener++
 	sub := &subscription{c: c, topic: t, at: len(t.members), order: p.listener}
@@ -95,13 +99,13 @@ func (p *pubsub) drop(c *conn, kind topicKind, name []byte) bool {
 	if c.subs == nil {
 		return false
 	}
-	sub := c.subs[kind][string(name)]
+	sub := c.subs.byName[kind][string(name)]
 	if sub == nil {
 		return false
 	}
 	p.end(sub)
-	delete(c.subs[kind], sub.topic.name)
-	for _, left := range c.subs {
+	c.subs.byName[kind] = without(c.subs.byName[kind], sub.topic.name, &c.subs.room[kind])
+	for _, left := range c.subs.byName {
 		if len(left) > 0 {
 			return true
 		}
@@ -122,7 +126,7 @@ func (p *pubsub) end(sub *subscription) {
 	if last > 0 {
 		return
 	}
-	delete(p.topics[t.kind], t.name)
+	p.topics[t.kind] = without(p.topics[t.kind], t.name, &p.room[t.kind])
 	if t.kind == topicPattern {
 		end := len(p.patterns) - 1
 		p.patterns[t.at] = p.patterns[end]
@@ -137,7 +141,7 @@ func (p *pubsub) leave(c *conn) {
 	if c.subs == nil {
 		return
 	}
-	for _, mine := range c.subs {
+	for _, mine := range c.subs.byName {
 		for _, sub := range mine {
 			p.end(sub)
 		}
@@ -150,8 +154,8 @@ func (c *conn) names(kind topicKind) []string {
 	if c.subs == nil {
 		return nil
 	}
-	subs := make([]*subscription, 0, len(c.subs[kind]))
-	for _, sub := range c.subs[kind] {
+	subs := make([]*subscription, 0, len(c.subs.byName[kind]))
+	for _, sub := range c.subs.byName[kind] {
 		subs = append(subs, sub)
 	}
 	slices.SortFunc(subs, func(a, b *subscription) int { return int(a.order - b.order) })

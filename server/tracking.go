@@ -34,6 +34,7 @@ type tracking struct {
 	keys     map[string][]int64 // client IDs, in order
 	items    int                // IDs in keys
 	keyBytes int                // of the names in keys
+	room     mapRoom            // of keys
 	prefixes map[string]*prefixWatch
 	changed  bool // a prefixWatch has keys
 }
@@ -103,8 +104,8 @@ const trackingEvictions = 5000
 // after the limit was lowered.
 func (s *Server) boundTracking() {
 	most := s.config.TrackingTableMaxKeys
-	if most == 0 {
-		return
+	if most == 0 || int64(len(s.tracking.keys)) <= most {
+		return // even to find the first key takes long in a map that was much fuller
 	}
 	evicted := 0
 	for key := range s.tracking.keys {
@@ -148,7 +149,7 @@ func (s *Server) invalidateReaders(key []byte, by *conn) {
 	if !known {
 		return
 	}
-	delete(t.keys, string(key))
+	t.keys = without(t.keys, string(key), &t.room)
 	t.items -= len(ids)
 	t.keyBytes -= len(key)
 	var list []byte
@@ -200,7 +201,7 @@ func (s *Server) forgetAll() {
 			s.sendInvalid(c, noKeys(c))
 		}
 	}
-	s.tracking.keys, s.tracking.items, s.tracking.keyBytes = nil, 0, 0
+	s.tracking.keys, s.tracking.items, s.tracking.keyBytes, s.tracking.room = nil, 0, 0, 0
 }
 
 // releaseInvalid tells c, after the reply, which keys its own command has invalidated.

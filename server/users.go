@@ -173,7 +173,7 @@ func (c *conn) mayListen(u *acl.User) bool {
 		if c.subs == nil {
 			return true
 		}
-		for name := range c.subs[kind] {
+		for name := range c.subs.byName[kind] {
 			if !u.Reaches([]byte(name), kind == topicPattern) {
 				return false
 			}

@@ -32,7 +32,8 @@ func (s *Server) cmdUnwatch(call *command.Call) {
 // not empty.
 type watchTable struct {
 	byKey   map[watchedKey][]*watch
-	clients int // that watch any
+	room    mapRoom // of byKey
+	clients int     // that watch any
 }
 
 type watchedKey struct {
@@ -75,7 +76,7 @@ func (w *watchTable) remove(gone *watch) {
 	all := w.byKey[gone.watchedKey]
 	last := len(all) - 1
 	if last == 0 {
-		delete(w.byKey, gone.watchedKey)
+		w.byKey = without(w.byKey, gone.watchedKey, &w.room)
 		return
 	}
 	all[last].at = gone.at
