@@ -45,7 +45,7 @@ type watchedKey struct {
 type watch struct {
 	watchedKey
 	c       *conn
-	at      int  // among the watches of the key
+	at      int  // among the watches of the key; -1: no longer, because it has failed the transaction
 	expired bool // the key had already expired when the client watched it
 }
 
@@ -73,6 +73,9 @@ func (w *watchTable) add(s *Server, c *conn, db int, key []byte) {
 
 // remove takes a watch off the list of its key.
 func (w *watchTable) remove(gone *watch) {
+	if gone.at < 0 {
+		return
+	}
 	all := w.byKey[gone.watchedKey]
 	last := len(all) - 1
 	if last == 0 {
@@ -126,7 +129,7 @@ func (w *watchTable) change(k watchedKey, what change) {
 	if !what.before && !what.after {
 		return
 	}
-	for _, watch := range w.byKey[k] {
+	for _, watch := range slices.Backward(w.byKey[k]) { // remove moves the last one, which has had its turn
 		switch {
 		case watch.expired && !what.after:
 			watch.expired = false
@@ -135,6 +138,8 @@ func (w *watchTable) change(k watchedKey, what change) {
 			watch.expired = true
 		default:
 			watch.c.flags |= flagDirtyCAS
+			w.remove(watch) // otherwise each further write would visit all who have lost already
+			watch.at = -1
 		}
 	}
 }
