@@ -118,7 +118,7 @@ func (s *Server) endTurn() {
 		s.markStream(s.streamDB())
 	}
 	s.repl.FeedReplicas()
-	if s.tracking.changed {
+	if len(s.tracking.changed) > 0 {
 		s.broadcastInvalid()
 	}
 	if s.clientSizes.limit > 0 {

@@ -2,7 +2,6 @@ package server
 
 import (
 	"bytes"
-	"maps"
 	"slices"
 	"strings"
 
@@ -36,11 +35,27 @@ type tracking struct {
 	keyBytes int                // of the names in keys
 	room     mapRoom            // of keys
 	prefixes map[string]*prefixWatch
-	changed  bool // a prefixWatch has keys
+	lengths  []prefixLength // of the prefixes, ascending: a write looks up its key once for each
+	changed  []*prefixWatch // those that have keys
+}
+
+// prefixLength says how many prefixes have so many bytes.
+type prefixLength struct{ bytes, prefixes int }
+
+// countPrefix notes a prefix that comes (n = 1) or goes (n = -1).
+func (t *tracking) countPrefix(n int, prefix string) {
+	at, known := slices.BinarySearchFunc(t.lengths, len(prefix), func(l prefixLength, bytes int) int { return l.bytes - bytes })
+	if !known {
+		t.lengths = slices.Insert(t.lengths, at, prefixLength{bytes: len(prefix)})
+	}
+	if t.lengths[at].prefixes += n; t.lengths[at].prefixes == 0 {
+		t.lengths = slices.Delete(t.lengths, at, at+1)
+	}
 }
 
 // prefixWatch is a prefix in broadcast mode.
 type prefixWatch struct {
+	prefix  string
 	members []*conn
 	keys    map[string]*conn // keys that changed in this turn, and the client that changed them; nil: several, or the server itself
 }
@@ -124,13 +139,19 @@ func (s *Server) invalidateDropped(key []byte) { s.invalidate(key, nil) }
 // has changed it, or nil.
 func (s *Server) invalidate(key []byte, by *conn) {
 	t := &s.tracking
-	for prefix, w := range t.prefixes {
-		if !strings.HasPrefix(string(key), prefix) {
+	for _, length := range t.lengths {
+		if length.bytes > len(key) {
+			break
+		}
+		w := t.prefixes[string(key[:length.bytes])]
+		if w == nil {
 			continue
+		}
+		if len(w.keys) == 0 {
+			t.changed = append(t.changed, w)
 		}
 		if first, noted := w.keys[string(key)]; !noted {
 			w.keys[string(key)] = by
-			t.changed = true
 		} else if first != nil && first != by {
 			w.keys[string(key)] = nil // with NOLOOP, each has to hear of the other's write
 		}
@@ -256,12 +277,8 @@ func (s *Server) sendInvalid(c *conn, keys []byte) {
 // mode.
 func (s *Server) broadcastInvalid() {
 	t := &s.tracking
-	t.changed = false
-	for _, prefix := range slices.Sorted(maps.Keys(t.prefixes)) {
-		w := t.prefixes[prefix]
-		if len(w.keys) == 0 {
-			continue
-		}
+	slices.SortFunc(t.changed, func(a, b *prefixWatch) int { return strings.Compare(a.prefix, b.prefix) })
+	for _, w := range t.changed {
 		keys := w.changes()
 		everything := keyList(keys...)
 		var writers []*conn // only NOLOOP needs them
@@ -281,6 +298,8 @@ func (s *Server) broadcastInvalid() {
 			clear(w.keys)
 		}
 	}
+	clear(t.changed)
+	t.changed = t.changed[:0]
 }
 
 // keepChanges is for how many keys a prefix keeps room between turns. A map never shrinks, and each
@@ -336,11 +355,12 @@ func (s *Server) startTracking(c *conn, o *tracker) {
 	for _, prefix := range o.prefixes {
 		w := t.prefixes[prefix]
 		if w == nil {
-			w = &prefixWatch{keys: map[string]*conn{}}
+			w = &prefixWatch{prefix: prefix, keys: map[string]*conn{}}
 			if t.prefixes == nil {
 				t.prefixes = map[string]*prefixWatch{}
 			}
 			t.prefixes[prefix] = w
+			t.countPrefix(1, prefix)
 		}
 		if !slices.Contains(w.members, c) {
 			w.members = append(w.members, c)
@@ -366,6 +386,7 @@ func (s *Server) stopTracking(c *conn) {
 		}
 		if len(w.members) == 0 {
 			delete(t.prefixes, prefix)
+			t.countPrefix(-1, prefix)
 		}
 	}
 	c.tracking = nil
