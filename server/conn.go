@@ -143,6 +143,9 @@ func (s *Server) closeConn(c *conn) {
 		s.reactor.Forget(c.fd)
 		reactor.CloseFD(c.fd)
 		delete(s.conns, c.id)
+		if c.has(flagReplica) {
+			s.replicaConns--
+		}
 		s.log.Debugf("Client closed connection %s", c.peer)
 	}
 	if c.replica != nil {
@@ -161,6 +164,9 @@ func (s *Server) closeConn(c *conn) {
 // what it sends (REPLCONF ACK), but everything that c gets comes from its feed.
 func (s *Server) detachForReplication(c *conn) {
 	s.monitors.remove(c)
+	if s.conns[c.id] == c && !c.has(flagReplica) {
+		s.replicaConns++
+	}
 	c.flags = c.flags&^flagMonitor | flagReplica
 	s.stopMeasuring(c)
 	s.endTransaction(c)

@@ -50,7 +50,7 @@
 //	migrate_link.go   what MIGRATE says to the other server
 //	file_needs.go, file_work.go   what commands need from files, and do with them, outside the reactor
 //	info*.go, version.go, stats.go, latency*.go, commandlog.go, hotkeys.go, monitor.go   what the
-//	             server reports
+//	             server reports. census.go: what all connections occupy
 //
 //	replication.go  who follows us, and whom we follow. Package link does the work; linkHost, most
 //	             of it in link_host.go, is what link sees of the server

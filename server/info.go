@@ -151,26 +151,15 @@ func cString[T ~int8 | ~uint8](raw []T) string {
 
 func (s *Server) infoClients(b *infoBuilder) {
 	b.section("Clients")
-	clients, listeners, replicas, maxIn, maxOut := 0, 0, 0, 0, 0
-	for _, c := range s.conns {
-		if c.has(flagReplica) {
-			replicas++
-			continue
-		}
-		clients++
-		if c.listens() {
-			listeners++
-		}
-		maxIn, maxOut = max(maxIn, cap(c.in)), max(maxOut, c.outSize())
-	}
-	b.field("connected_clients", clients)
+	conns := s.takeCensus()
+	b.field("connected_clients", len(s.conns)-s.replicaConns)
 	b.field("cluster_connections", 0)
 	b.field("maxclients", s.config.MaxClients)
-	b.field("client_recent_max_input_buffer", maxIn)
-	b.field("client_recent_max_output_buffer", maxOut)
+	b.field("client_recent_max_input_buffer", conns.mostIn)
+	b.field("client_recent_max_output_buffer", conns.mostOut)
 	b.field("blocked_clients", s.stats.blocked+len(s.paused))
 	b.field("tracking_clients", s.tracking.clients)
-	b.field("pubsub_clients", listeners)
+	b.field("pubsub_clients", s.pubsub.clients)
 	b.field("watching_clients", s.watch.clients)
 	b.field("clients_in_timeout_table", s.waits.timed)
 	b.field("total_watched_keys", len(s.watch.byKey))

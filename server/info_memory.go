@@ -61,16 +61,12 @@ type memoryUse struct {
 	total    int64 // with the log, snapshots and scripts
 }
 
-// memoryUse takes time in proportion to the number of connections only.
+// memoryUse takes no time to speak of, besides that of takeCensus.
 func (s *Server) memoryUse() memoryUse {
 	use := memoryUse{store: s.keyspace.MemoryStats()}
-	use.replies = int64(use.store.Lent)
-	for _, c := range s.conns {
-		use.clients += int64(c.memoryBesideReplies())
-		use.replies += int64(c.replyMemory() - c.kept)
-		use.requests += int64(c.requestMemory())
-	}
-	use.clients += use.replies
+	conns := s.takeCensus()
+	use.replies, use.requests = int64(use.store.Lent)+conns.replies, conns.requests
+	use.clients = conns.besideReplies + use.replies
 	use.total = int64(use.store.Used()) + use.clients + s.tracking.memory() + s.logMemory() + s.snapshotMemory() + s.scriptMemory() + s.scriptBuffers() + baseMemory
 	return use
 }

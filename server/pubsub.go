@@ -24,6 +24,7 @@ type pubsub struct {
 	topics   [topicKinds]map[string]*topic
 	room     [topicKinds]mapRoom // of topics
 	patterns []*topic            // those of topicPattern: every message is matched against each
+	clients  int                 // that listen to any
 	listener int64               // number of subscriptions ever made, which gives their order
 	message  []byte              // the one being delivered; reused
 }
@@ -65,6 +66,7 @@ func (c *conn) listens() bool { return c.subs != nil }
 func (p *pubsub) add(c *conn, kind topicKind, name []byte) bool {
 	if c.subs == nil {
 		c.subs = &subscriptions{}
+		p.clients++
 	}
 	mine := c.subs.byName[kind]
 	if mine[string(name)] != nil {
@@ -111,6 +113,7 @@ func (p *pubsub) drop(c *conn, kind topicKind, name []byte) bool {
 		}
 	}
 	c.subs = nil
+	p.clients--
 	return true
 }
 
@@ -147,6 +150,7 @@ func (p *pubsub) leave(c *conn) {
 		}
 	}
 	c.subs = nil
+	p.clients--
 }
 
 // names are c's topics of a kind in the order in which it has subscribed.

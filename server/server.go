@@ -83,6 +83,7 @@ type Server struct {
 	authRequired   bool // clients must authenticate first; derived from users
 
 	conns         map[int64]*conn // by ID
+	replicaConns  int             // how many of them are replicas
 	mappingRoom   int64           // bytes that further mappings for large replies may span
 	clients       []*conn         // the same by descriptor; nil: not a client's
 	strangers     []*conn         // see accept_reserve.go; some may be closed
@@ -140,6 +141,7 @@ type Server struct {
 	expiring   expireCycle
 	eviction   eviction
 	memory     memoryPeak
+	census     census  // the last one
 	text       []byte  // empty: room for the text of INFO or CLIENT LIST
 	cronPaused bool    // DEBUG PAUSE-CRON
 	shortSlice bool    // the reactor's thread has a short time slice

@@ -1,0 +1,38 @@
+package server
+
+import (
+	"strings"
+	"testing"
+)
+
+// Each INFO visited all connections twice, and client libraries send one on each new connection.
+func TestINFODoesNotVisitManyClientsAgain(t *testing.T) {
+	s := stillServer(t)
+	c, listener, replica := stillClient(t, s), stillClient(t, s), stillClient(t, s)
+	expect := func(lines ...string) {
+		t.Helper()
+		var b infoBuilder
+		s.infoClients(&b)
+		for _, line := range lines {
+			if !strings.Contains(string(b.text), line+"\r\n") {
+				t.Errorf("no %s in %s", line, b.text)
+			}
+		}
+	}
+	expect("connected_clients:3", "pubsub_clients:0")
+	c.in = make([]byte, 0, 111)
+	expect("client_recent_max_input_buffer:111")
+
+	for i := range int64(exactCensus) {
+		s.conns[-1-i] = &conn{fd: -1}
+	}
+	ask(s, listener, "SUBSCRIBE", "a", "b")
+	s.detachForReplication(replica)
+	c.in, s.census.until = make([]byte, 0, 222), s.clock.Mono+censusLasts
+	expect("client_recent_max_input_buffer:111", "connected_clients:1002", "pubsub_clients:1")
+
+	s.clock.Mono += censusLasts
+	s.closeConn(replica)
+	s.closeConn(listener)
+	expect("client_recent_max_input_buffer:222", "connected_clients:1001", "pubsub_clients:0")
+}
