@@ -9,9 +9,20 @@ import "bytes"
 // bytes as signed numbers, and no pattern but the empty one matches the empty
 // string.
 func Match(pattern, s []byte) bool {
+	// Every message meets all patterns of subscribers, and every key those of its user. Most differ from it
+	// in the plain text with which they begin. One byte of s stays, since * does not match the empty string.
+	same := 0
+	for ; same < len(pattern) && same < len(s)-1 && !special[pattern[same]]; same++ {
+		if pattern[same] != s[same] {
+			return false
+		}
+	}
 	g := globber{}
-	return g.match(pattern, s)
+	return g.match(pattern[same:], s[same:])
 }
+
+// special are the bytes that do not stand for themselves in a pattern.
+var special = [256]bool{'*': true, '?': true, '[': true, '\\': true}
 
 // MatchFold is Match without regard to ASCII case.
 func MatchFold(pattern, s []byte) bool {

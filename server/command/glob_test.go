@@ -93,7 +93,7 @@ func TestAPreparedPatternMatchesTheSame(t *testing.T) {
 	}
 	for range 100_000 {
 		g, s := newGlob(draw("aaab**?[]\\\xc3")), draw("aaab*]\xc3")
-		if want := Match(g.pattern, s); g.matches(s) != want {
+		if want := new(globber).match(g.pattern, s); g.matches(s) != want || Match(g.pattern, s) != want {
 			t.Fatalf("%q on %q: want %v", g.pattern, s, want)
 		}
 	}
