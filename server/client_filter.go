@@ -2,6 +2,7 @@ package server
 
 import (
 	"fmt"
+	"maps"
 	"net"
 	"slices"
 	"strings"
@@ -170,9 +171,9 @@ func hasLetters(property, letters, all string, of func(*conn) string) (func(*con
 // selected returns the connections that meet the conditions, oldest first. With IDs, it returns them
 // as often as they were asked for, and in that order.
 func (f *clientFilter) selected(s *Server) []*conn {
-	slices.Sort(f.notIDs)
+	matches := f.matcher()
 	if f.ids == nil {
-		return s.connsWhere(f.matches)
+		return s.connsWhere(matches)
 	}
 	var found []*conn
 	for _, id := range f.ids {
@@ -180,24 +181,21 @@ func (f *clientFilter) selected(s *Server) []*conn {
 		if p := s.repl.primary; p != nil && p.c.id == id {
 			c = p.c
 		}
-		if c != nil && f.matches(c) {
+		if c != nil && matches(c) {
 			found = append(found, c)
 		}
 	}
 	return found
 }
 
-// matches reports whether c meets the conditions other than ids. notIDs must be sorted.
-func (f *clientFilter) matches(c *conn) bool {
-	if _, excluded := slices.BinarySearch(f.notIDs, c.id); excluded {
-		return false
+// matcher returns whether a connection meets the conditions other than ids.
+func (f *clientFilter) matcher() func(*conn) bool {
+	slices.Sort(f.notIDs)
+	must := slices.Collect(maps.Values(f.must)) // to begin a loop over a map takes longer than most conditions
+	return func(c *conn) bool {
+		_, excluded := slices.BinarySearch(f.notIDs, c.id)
+		return !excluded && !slices.ContainsFunc(must, func(holds func(*conn) bool) bool { return !holds(c) })
 	}
-	for _, holds := range f.must {
-		if !holds(c) {
-			return false
-		}
-	}
-	return true
 }
 
 // parseClientType understands the names of a type, including those of other versions.

@@ -213,12 +213,10 @@ func (s *Server) forgetAll() {
 	if s.tracking.clients == 0 {
 		return
 	}
-	for _, c := range s.byID() {
-		switch {
-		case c.tracking == nil:
-		case c == s.executing.client:
+	for _, c := range s.connsWhere(func(c *conn) bool { return c.tracking != nil }) {
+		if c == s.executing.client {
 			s.executing.pushes.invalid = append(s.executing.pushes.invalid, nil)
-		default:
+		} else {
 			s.sendInvalid(c, noKeys(c))
 		}
 	}
