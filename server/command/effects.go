@@ -27,7 +27,7 @@ type outcome struct {
 	pending []effect // effects before the command's own, e.g. DEL for keys that had expired
 	own     ownEffect
 	rewrite [][]byte // valid when own is rewritten
-	words   [][]byte // what the arguments of pending are slices of; reused
+	words   [][]byte // what the arguments of the latest of pending are slices of; reused
 	arena   []byte   // numbers spelled out for rewrites; reused
 	// separate lets a replica apply the effects one by one: the DELs of a SCAN
 	// have nothing to do with each other.
@@ -111,6 +111,10 @@ func (c *Call) alsoExpired(db int, args ...[]byte) {
 
 // concat joins two lists of arguments. The result stays valid until Execute returns.
 func (c *Call) concat(head, tail [][]byte) [][]byte {
+	if n, words := len(head)+len(tail), c.left.words; n > cap(words)-len(words) {
+		// Earlier effects keep the full buffer alive. With append they would keep every copy that it makes.
+		c.left.words = make([][]byte, 0, max(n, min(2*cap(words), wordsKept)))
+	}
 	from := len(c.left.words)
 	c.left.words = append(append(c.left.words, head...), tail...)
 	return c.left.words[from:len(c.left.words):len(c.left.words)]
