@@ -17,12 +17,14 @@ import (
 
 // keyWaits knows which client waits for which key.
 type keyWaits struct {
-	queues map[watchedKey]*waitQueue // of keys that clients wait for; never empty
-	room   mapRoom                   // of queues
-	ready  []*waitQueue              // keys that have changed since serveReady last checked them
-	gone   int                       // waits that end also when a key vanishes
-	timed  int                       // waits with a deadline
-	busy   bool                      // serveReady is running
+	queues   map[watchedKey]*waitQueue // of keys that clients wait for; never empty
+	room     mapRoom                   // of queues
+	ready    []*waitQueue              // keys that have changed since serveReady last checked them
+	gone     int                       // waits that end also when a key vanishes
+	goneKeys int                       // keys for which there is such a wait
+	putOff   bool                      // a queue may be put off
+	timed    int                       // waits with a deadline
+	busy     bool                      // serveReady is running
 }
 
 // waitQueue holds the waits for one key, in the order in which they began.
@@ -130,7 +132,9 @@ func (k *keyWaits) join(w *keyWait, db int) {
 		q.last = p
 		q.count++
 		if w.wait.Gone {
-			q.gone++
+			if q.gone++; q.gone == 1 {
+				k.goneKeys++
+			}
 		}
 	}
 	if w.wait.Gone {
@@ -155,7 +159,9 @@ func (k *keyWaits) leave(w *keyWait) {
 		}
 		q.count--
 		if w.wait.Gone {
-			q.gone--
+			if q.gone--; q.gone == 0 {
+				k.goneKeys--
+			}
 		}
 		if q.count == 0 {
 			k.queues = without(k.queues, q.key, &k.room)
@@ -206,6 +212,10 @@ func (k *keyWaits) signalAll(db int) {
 // signalPutOff signals the keys again that have changed while commands were held back. It leaves the others
 // alone: a wait that ran again might be refused, although nothing has happened to its key.
 func (k *keyWaits) signalPutOff() {
+	if !k.putOff {
+		return
+	}
+	k.putOff = false
 	for _, q := range k.queues {
 		if q.putOff {
 			k.note(q)
@@ -250,7 +260,7 @@ func (s *Server) serveQueue(q *waitQueue) {
 			return // taken by those before
 		}
 		if w := p.wait; (w.wait.Gone || found && e.Type() == w.wait.Type) && !s.tryAgain(w) {
-			q.putOff = true
+			q.putOff, s.waits.putOff = true, true
 		}
 	}
 }
@@ -369,17 +379,4 @@ func (s *Server) redirectSoon(c *conn, w *keyWait) bool {
 		return true
 	}
 	return c.has(flagRedirect) && s.redirects(c, w.spec, w.args) == redirectLater
-}
-
-// keysAwaitedGone is the number of keys whose vanishing ends a wait.
-func (k *keyWaits) keysAwaitedGone() int {
-	n := 0
-	if k.gone > 0 {
-		for _, q := range k.queues {
-			if q.gone > 0 {
-				n++
-			}
-		}
-	}
-	return n
 }

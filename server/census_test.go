@@ -36,3 +36,19 @@ func TestINFODoesNotVisitManyClientsAgain(t *testing.T) {
 	s.closeConn(listener)
 	expect("client_recent_max_input_buffer:222", "connected_clients:1001", "pubsub_clients:0")
 }
+
+func TestKeysWhoseVanishingEndsAWaitAreCountedOnce(t *testing.T) {
+	s := stillServer(t)
+	both, one, plain := stillClient(t, s), stillClient(t, s), stillClient(t, s)
+	ask(s, plain, "XGROUP", "CREATE", "a", "g", "$", "MKSTREAM")
+	ask(s, plain, "XGROUP", "CREATE", "b", "g", "$", "MKSTREAM")
+	ask(s, both, "XREADGROUP", "GROUP", "g", "c", "BLOCK", "0", "STREAMS", "a", "b", "a", ">", ">", ">")
+	ask(s, one, "XREADGROUP", "GROUP", "g", "d", "BLOCK", "0", "STREAMS", "a", ">")
+	ask(s, plain, "XREAD", "BLOCK", "0", "STREAMS", "a", "c", "$", "$")
+	for i, c := range []*conn{both, one, plain} {
+		if got, want := s.waits.goneKeys, 2-i; got != want {
+			t.Errorf("%d keys after %d clients have left, want %d", got, i, want)
+		}
+		s.closeConn(c)
+	}
+}

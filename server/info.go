@@ -164,7 +164,7 @@ func (s *Server) infoClients(b *infoBuilder) {
 	b.field("clients_in_timeout_table", s.waits.timed)
 	b.field("total_watched_keys", len(s.watch.byKey))
 	b.field("total_blocking_keys", len(s.waits.queues))
-	b.field("total_blocking_keys_on_nokey", s.waits.keysAwaitedGone())
+	b.field("total_blocking_keys_on_nokey", s.waits.goneKeys)
 	why, what, left := s.pausedInfo()
 	b.field("paused_reason", why)
 	b.field("paused_actions", what)
