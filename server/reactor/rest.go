@@ -77,6 +77,10 @@ func (r *rest) until(at time.Duration) int {
 		setTimer(r.alarm, at-r.clock.Elapsed())
 		r.set = at
 	}
+	// gVisor announces an event of gate only if the last one of the same descriptor is off gate's list. It takes
+	// that off when somebody asks gate and the event is over. Without this question, no later sleep would end.
+	var over [2]Event
+	_, _ = epollWait(r.gate, over[:], 0)
 	_ = r.control(syscall.EPOLL_CTL_MOD, syscall.EPOLLIN) // without it, the next timer ends the sleep
 	_ = r.conn.Read(r.woke)                               // fails only when it is closed
 	_ = r.control(syscall.EPOLL_CTL_MOD, 0)

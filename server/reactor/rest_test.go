@@ -20,3 +20,20 @@ func TestTheEpollStaysInTheGateBetweenSleeps(t *testing.T) {
 		t.Errorf("adding the epoll to the gate: %v, want it to be there already", err)
 	}
 }
+
+// Linux never failed this. On gVisor the second sleep had no end.
+func TestEachSleepEndsByItsTimeOrByAnEvent(t *testing.T) {
+	r := newReactor(t)
+	for range 3 {
+		if n := r.rest.until(r.clock.Elapsed() + time.Millisecond); n != 0 {
+			t.Fatalf("%d events although nothing has happened", n)
+		}
+	}
+	for range 3 {
+		time.AfterFunc(time.Millisecond, func() { r.Post(func() {}) })
+		if n := r.rest.until(-1); n != 1 {
+			t.Fatalf("%d events after a post", n)
+		}
+		r.Call(r.events[0])
+	}
+}
