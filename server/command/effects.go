@@ -1,7 +1,5 @@
 package command
 
-import "slices"
-
 // Effects receives what commands change, in the order in which a replica has to
 // apply it.
 type Effects interface {
@@ -16,9 +14,8 @@ type Effects interface {
 }
 
 type effect struct {
-	db     int
-	args   [][]byte
-	expiry bool // it removes what has expired
+	db   int
+	args [][]byte
 }
 
 // outcome collects what a command leaves behind until it has ended.
@@ -32,6 +29,7 @@ type outcome struct {
 	// separate lets a replica apply the effects one by one: the DELs of a SCAN
 	// have nothing to do with each other.
 	separate bool
+	begun    bool // the command has passed on effects already, and their group is open
 }
 
 type ownEffect uint8
@@ -46,12 +44,12 @@ const (
 func (o *outcome) reset() {
 	o.dirty = 0
 	o.own = verbatim
-	o.separate = false
+	o.separate, o.begun = false, false
 }
 
 // release forgets the effects. Their arguments may be large, and a Call may not be used again for days.
 func (o *outcome) release() {
-	if len(o.pending) > outcomeKept || max(len(o.words), len(o.rewrite)) > wordsKept || len(o.arena) > arenaKept {
+	if cap(o.pending) > 2*outcomeKept || max(cap(o.words), len(o.rewrite)) > wordsKept || cap(o.arena) > arenaKept {
 		// Buffers that one command with very many effects has needed must not stay for ever.
 		o.pending, o.rewrite, o.words, o.arena = nil, nil, nil, nil
 	}
@@ -60,15 +58,14 @@ func (o *outcome) release() {
 		o.rewrite = o.rewrite[:0]
 	}
 	if len(o.words) > 0 {
-		clear(o.pending)
-		o.pending = o.pending[:0]
 		clear(o.words)
 		o.words = o.words[:0]
 	}
 	o.arena = o.arena[:0]
 }
 
-// outcomeKept is how many further effects a command may have for its buffers to be kept.
+// outcomeKept is how many further effects wait for the end of their command. The buffers for so many
+// are kept; append may have given them up to twice the room.
 const outcomeKept = 1000
 
 // wordsKept is the same for the arguments of these effects.
@@ -100,13 +97,45 @@ func (c *Call) Rewrite(args ...[]byte) {
 }
 
 // Also adds an effect in front of the command's own one.
-func (c *Call) Also(args ...[]byte) {
-	c.left.pending = append(c.left.pending, effect{db: c.DBIndex, args: c.concat(args, nil)})
-}
+func (c *Call) Also(args ...[]byte) { c.also(c.DBIndex, args, false) }
 
 // alsoExpired is Also for the removal of a key or of fields that have expired.
-func (c *Call) alsoExpired(db int, args ...[]byte) {
-	c.left.pending = append(c.left.pending, effect{db: db, args: c.concat(args, nil), expiry: true})
+func (c *Call) alsoExpired(db int, args ...[]byte) { c.also(db, args, true) }
+
+// also keeps an effect until the command has ended, unless there are many: the list of a claim's arguments
+// takes twice as much memory as its bytes in the stream, and one command may claim millions of entries.
+func (c *Call) also(db int, args [][]byte, expiry bool) {
+	o := &c.left
+	if c.Effects == nil || c.Unreplicated && !expiry {
+		return
+	}
+	kept := c.concat(args, nil)
+	if !o.begun && (len(o.pending) < outcomeKept || o.separate) {
+		o.pending = append(o.pending, effect{db, kept})
+		return
+	}
+	if !o.begun {
+		c.beginEffects()
+		c.deliverPending()
+	}
+	c.Effects.Effect(db, kept)
+	clear(kept)
+	o.words = o.words[:len(o.words)-len(kept)]
+}
+
+// beginEffects opens the group of the command's effects, which deliver closes.
+func (c *Call) beginEffects() {
+	c.left.begun = true
+	c.Effects.Begin()
+}
+
+func (c *Call) deliverPending() {
+	o := &c.left
+	for _, e := range o.pending {
+		c.Effects.Effect(e.db, e.args)
+	}
+	clear(o.pending)
+	o.pending = o.pending[:0]
 }
 
 // concat joins two lists of arguments. The result stays valid until Execute returns.
@@ -123,16 +152,25 @@ func (c *Call) concat(head, tail [][]byte) [][]byte {
 // suppress leaves the command without an effect of its own; those of Also stay.
 func (c *Call) suppress() { c.left.own = suppressed }
 
+// arenaRoom makes room for n more bytes in the arena, and returns where they will begin. As in concat,
+// the bytes of a full one stay where they are.
+func (o *outcome) arenaRoom(n int) int {
+	if n > cap(o.arena)-len(o.arena) {
+		o.arena = make([]byte, 0, max(n, min(2*cap(o.arena), arenaKept)))
+	}
+	return len(o.arena)
+}
+
 // spell formats a number. The text stays valid until Execute returns.
 func (c *Call) spell(n int64) []byte {
-	from := len(c.left.arena)
+	from := c.left.arenaRoom(len("-9223372036854775808"))
 	c.left.arena = appendInt(c.left.arena, n)
 	return c.left.arena[from:len(c.left.arena):len(c.left.arena)]
 }
 
 // keep copies bytes that have to stay as they are until Execute returns.
 func (c *Call) keep(b []byte) []byte {
-	from := len(c.left.arena)
+	from := c.left.arenaRoom(len(b))
 	c.left.arena = append(c.left.arena, b...)
 	return c.left.arena[from:len(c.left.arena):len(c.left.arena)]
 }
@@ -141,23 +179,12 @@ func (c *Call) keep(b []byte) []byte {
 func (c *Call) deliver() {
 	o := &c.left
 	c.Stats.Dirty += o.dirty
-	own := (o.dirty > 0 || c.forced) && o.own != suppressed
-	if c.Unreplicated {
-		own, o.pending = false, slices.DeleteFunc(o.pending, func(e effect) bool { return !e.expiry })
-	}
-	n := len(o.pending)
-	if own {
-		n++
-	}
-	if n == 0 || c.Effects == nil {
-		return
-	}
-	if n > 1 && !o.separate {
-		c.Effects.Begin()
-		defer c.Effects.End()
-	}
-	for _, e := range o.pending {
-		c.Effects.Effect(e.db, e.args)
+	own := (o.dirty > 0 || c.forced) && o.own != suppressed && !c.Unreplicated && c.Effects != nil
+	if n := len(o.pending); n > 0 {
+		if (n > 1 || own) && !o.separate {
+			c.beginEffects()
+		}
+		c.deliverPending()
 	}
 	switch {
 	case !own:
@@ -165,5 +192,8 @@ func (c *Call) deliver() {
 		c.Effects.Effect(c.DBIndex, o.rewrite)
 	default:
 		c.Effects.Effect(c.DBIndex, c.Args)
+	}
+	if o.begun {
+		c.Effects.End()
 	}
 }

@@ -1,30 +1,71 @@
 package command
 
 import (
+	"fmt"
 	"runtime"
+	"slices"
 	"testing"
 	"unsafe"
 )
 
+// countedEffects counts effects, and keeps nothing of them.
+type countedEffects struct{ n int }
+
+func (e *countedEffects) Effect(int, [][]byte) { e.n++ }
+func (*countedEffects) Begin()                 {}
+func (*countedEffects) End()                   {}
+
 // An XREADGROUP without COUNT, which has an effect for each entry, took 650 MB for 300,000 entries.
-func TestManyEffectsKeepTheirArgumentsOnce(t *testing.T) {
-	const effects = 20_000
-	var c Call
-	var before, after runtime.MemStats
+func TestManyEffectsDoNotWaitAsListsOfArguments(t *testing.T) {
+	const effects = 50_000
 	args := make([][]byte, 14) // as many as a claim has
+	s, got := newSubject(t), &countedEffects{}
+	s.env.Effects = got
+	s.table.Add(&Spec{Name: "test", Arity: 1, Flags: Write, Run: func(c *Call) {
+		for i := range effects {
+			args[1] = c.spell(int64(i))
+			c.Also(args...)
+		}
+	}})
+	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	for i := range effects {
-		args[1] = c.spell(int64(i))
-		c.Also(args...)
-	}
+	s.do(words(t, "TEST")...)
 	runtime.ReadMemStats(&after)
-	needed := uint64(effects * len(args) * int(unsafe.Sizeof(args[0])))
-	if got := after.TotalAlloc - before.TotalAlloc; got > 2*needed {
-		t.Errorf("%d bytes for arguments that need %d", got, needed)
+	lists := uint64(effects * len(args) * int(unsafe.Sizeof(args[0])))
+	if took := after.TotalAlloc - before.TotalAlloc; took > lists/4 || got.n != effects {
+		t.Errorf("%d effects took %d bytes; want %d in far less than %d", got.n, took, effects, lists)
 	}
-	for i, e := range c.left.pending {
-		if n, _ := parseInt(e.args[1]); n != int64(i) || len(e.args) != len(args) {
-			t.Fatalf("effect %d is %q", i, e.args)
+}
+
+func TestEffectsThatLeaveEarlyAreTheSameEffects(t *testing.T) {
+	for _, n := range []int{outcomeKept - 1, outcomeKept, outcomeKept + 1, 20 * outcomeKept} {
+		for _, mode := range []string{"together", "separate", "unreplicated"} {
+			var want []string
+			s := newSubject(t)
+			s.table.Add(&Spec{Name: "test", Arity: 1, Flags: Write, Run: func(c *Call) {
+				c.left.separate, c.Unreplicated = mode == "separate", mode == "unreplicated"
+				own := c.concat([][]byte{[]byte("OWN"), c.spell(-1)}, nil)
+				for i := range n {
+					c.alsoExpired(1, delCommand, c.spell(int64(i)))
+					want = append(want, fmt.Sprint("1: DEL ", i))
+				}
+				c.Also([]byte("LAST"))
+				c.Changed(1)
+				c.Rewrite(own...)
+			}})
+			for range 2 { // the first call leaves nothing behind
+				want = nil
+				s.do(words(t, "TEST")...)
+				if mode != "unreplicated" {
+					want = append(want, "0: LAST", "0: OWN -1")
+				}
+				if mode != "separate" {
+					want = slices.Concat([]string{"MULTI"}, want, []string{"EXEC"})
+				}
+				if got := s.takeEffects(); !slices.Equal(got, want) {
+					t.Errorf("%d effects, %s: %d arrive, which differ from the expected %d", n, mode, len(got), len(want))
+				}
+			}
 		}
 	}
 }

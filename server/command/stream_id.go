@@ -31,7 +31,7 @@ func (c *Call) replyID(id store.StreamID) {
 
 // spellID formats an ID that stays valid until Execute returns.
 func (c *Call) spellID(id store.StreamID) []byte {
-	from := len(c.left.arena)
+	from := c.left.arenaRoom(maxStreamID)
 	c.left.arena = appendStreamID(c.left.arena, id)
 	return c.left.arena[from:len(c.left.arena):len(c.left.arena)]
 }
