@@ -439,17 +439,18 @@ func AppendCommand(dst []byte, args ...[]byte) []byte {
 	return dst
 }
 
-// longArgument is the length in bytes from which on StreamCommand does not copy an argument.
+// longArgument is the length in bytes from which on StreamCommand does not copy an argument, counted
+// with what waits in front of it.
 const longArgument = 16 << 10
 
 // StreamCommand is AppendCommand for bytes that are written somewhere else in the end: it
-// writes long arguments from where they are, after what is in buf, and returns buf with the
-// rest.
+// writes long arguments from where they are, after what is in buf, and many short ones a part at
+// a time. It returns buf with the rest.
 func StreamCommand(buf []byte, write func([]byte), args ...[]byte) []byte {
 	buf = appendHeader(buf, '*', int64(len(args)))
 	for _, arg := range args {
 		buf = appendHeader(buf, '$', int64(len(arg)))
-		if len(arg) >= longArgument {
+		if len(buf)+len(arg) >= longArgument {
 			write(buf)
 			write(arg)
 			buf = buf[:0]
