@@ -2,6 +2,7 @@ package resp
 
 import (
 	"bytes"
+	"runtime"
 	"slices"
 	"testing"
 )
@@ -17,5 +18,21 @@ func TestManyShortArgumentsAreStreamedInParts(t *testing.T) {
 	}
 	if cap(rest) > 2*longArgument {
 		t.Errorf("the buffer has grown to %d bytes", cap(rest))
+	}
+}
+
+func TestManyArgumentsLeaveLittleGarbageInTheParser(t *testing.T) {
+	var p Parser
+	var before, after runtime.MemStats
+	request := AppendCommand(nil, manyArguments...)
+	runtime.ReadMemStats(&before)
+	args, _, err := p.Next(request)
+	runtime.ReadMemStats(&after)
+	if err != nil || len(args) != len(manyArguments) {
+		t.Fatalf("%d arguments, %v", len(args), err)
+	}
+	const most = 24 + 3*16 // a slice, a span, and up to two spans in the lists that were outgrown
+	if each := int(after.TotalAlloc-before.TotalAlloc) / len(args); each > most {
+		t.Errorf("an argument took %d bytes; want %d at most", each, most)
 	}
 }

@@ -212,12 +212,22 @@ func (p *Parser) bulks(buf []byte) (done bool, err error) {
 		if buf[end] != '\r' || buf[end+1] != '\n' {
 			return false, ErrNoCRLF
 		}
+		if len(p.spans) == cap(p.spans) && len(p.spans) >= retainArgs {
+			p.growSpans()
+		}
 		p.spans = append(p.spans, span{p.pos, p.bulk})
 		p.pos = end + 2
 		p.bulk = -1
 		p.missing--
 	}
 	return true, nil
+}
+
+// growSpans doubles the room for the arguments, up to the number that was announced. append would add a quarter
+// each time, and leave four times the final size as garbage.
+func (p *Parser) growSpans() {
+	n := len(p.spans)
+	p.spans = append(make([]span, 0, n+min(n, p.missing)), p.spans...)
 }
 
 func (p *Parser) notABulk(buf []byte) error {
