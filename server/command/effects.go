@@ -1,5 +1,7 @@
 package command
 
+import "slices"
+
 // Effects receives what commands change, in the order in which a replica has to
 // apply it.
 type Effects interface {
@@ -49,7 +51,7 @@ func (o *outcome) reset() {
 
 // release forgets the effects. Their arguments may be large, and a Call may not be used again for days.
 func (o *outcome) release() {
-	if cap(o.pending) > 2*outcomeKept || max(cap(o.words), len(o.rewrite)) > wordsKept || cap(o.arena) > arenaKept {
+	if cap(o.pending) > 2*outcomeKept || max(cap(o.words), cap(o.rewrite)) > wordsKept || cap(o.arena) > arenaKept {
 		// Buffers that one command with very many effects has needed must not stay for ever.
 		o.pending, o.rewrite, o.words, o.arena = nil, nil, nil, nil
 	}
@@ -95,6 +97,16 @@ func (c *Call) Rewrite(args ...[]byte) {
 		clear(earlier[len(args):]) // release would not see these
 	}
 }
+
+// rewriteLong is Rewrite for an effect of which so many more arguments follow, by rewriteNext. A list
+// that the command grew for Rewrite would take six times the memory.
+func (c *Call) rewriteLong(more int, head ...[]byte) {
+	c.Rewrite(head...)
+	c.left.rewrite = slices.Grow(c.left.rewrite, more)
+}
+
+// rewriteNext adds arguments to the effect that rewriteLong has begun.
+func (c *Call) rewriteNext(args ...[]byte) { c.left.rewrite = append(c.left.rewrite, args...) }
 
 // Also adds an effect in front of the command's own one.
 func (c *Call) Also(args ...[]byte) { c.also(c.DBIndex, args, false) }

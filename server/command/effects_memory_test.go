@@ -69,3 +69,36 @@ func TestEffectsThatLeaveEarlyAreTheSameEffects(t *testing.T) {
 		}
 	}
 }
+
+// Their lists grew by quarters, and were copied once more in the end.
+func TestLongResultsAndRewritesLeaveLittleGarbage(t *testing.T) {
+	const members, sets = 50_000, 100
+	s := newSubject(t)
+	s.env.Effects = &countedEffects{}
+	add, union := words(t, "GEOADD places"), words(t, fmt.Sprint("ZUNIONSTORE to ", sets))
+	for i := range members {
+		member, set := fmt.Appendf(nil, "member:%09d", i), fmt.Appendf(nil, "set%d", i%sets)
+		add = append(add, []byte("1"), []byte("1"), member)
+		s.do(zaddCommand, set, []byte("1"), member)
+		if i < sets {
+			union = append(union, set)
+		}
+	}
+	for _, test := range []struct {
+		args [][]byte
+		most int // bytes for each member
+	}{
+		{add, 110},
+		{union, 220},
+		{words(t, "SORT places BY w* ALPHA STORE to"), 240},
+		{words(t, "GEOSEARCHSTORE to places FROMLONLAT 0 0 BYRADIUS 500 km STOREDIST"), 480},
+	} {
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		reply := s.do(test.args...)
+		runtime.ReadMemStats(&after)
+		if each := int(after.TotalAlloc-before.TotalAlloc) / members; each > test.most || string(reply) != fmt.Sprintf(":%d\r\n", members) {
+			t.Errorf("%s replies %q and takes %d bytes for each member; want %d at most", test.args[0], reply, each, test.most)
+		}
+	}
+}

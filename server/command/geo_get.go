@@ -2,7 +2,6 @@ package command
 
 import (
 	"fmt"
-	"strconv"
 
 	"github.com/lockstep-db/lockstep/server/decimal"
 	"github.com/lockstep-db/lockstep/server/store"
@@ -77,17 +76,16 @@ options:
 		c.Fail(ErrSyntax)
 		return
 	}
-	args := append(make([][]byte, 0, len(c.Args)), zaddCommand)
-	args = append(args, c.Args[1:i]...)
+	c.rewriteLong(i-1+(len(c.Args)-i)/3*2, zaddCommand)
+	c.rewriteNext(c.Args[1:i]...)
 	for ; i < len(c.Args); i += 3 {
 		p, ok := c.pointArg(i)
 		if !ok {
 			return
 		}
-		args = append(args, strconv.AppendInt(nil, geoScore(p), 10), c.Args[i+2])
+		c.rewriteNext(c.spell(geoScore(p)), c.Args[i+2])
 	}
-	zadd(c, args, 0)
-	c.Rewrite(args...)
+	zadd(c, c.left.rewrite, 0)
 }
 
 func runGeoPos(c *Call) {

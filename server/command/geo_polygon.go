@@ -96,10 +96,10 @@ func (c *Call) tellStored(key []byte, r *scored) {
 		c.Rewrite(delCommand, key)
 		return
 	}
-	args := [][]byte{zaddCommand, key}
-	for i := range r.len() {
-		args = append(args, resp.AppendDouble(nil, r.scores[i]), r.member(i))
-	}
 	c.Also(delCommand, key)
-	c.Rewrite(args...)
+	c.rewriteLong(2*r.len(), zaddCommand, key)
+	var text [32]byte
+	for i := range r.len() {
+		c.rewriteNext(c.keep(resp.AppendDouble(text[:0], r.scores[i])), r.member(i))
+	}
 }

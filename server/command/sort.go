@@ -187,10 +187,12 @@ func (s *sorting) keep(c *Call) {
 	list := c.DB.LoadList(s.store, 0)
 	// Servers order elements with equal texts in their own ways, unless they sort a whole list. So replicas get the result.
 	tell := s.alpha && s.by != nil && (s.source != store.TypeList || len(s.order) < len(s.items))
-	var told [][]byte
+	if tell {
+		c.rewriteLong(n, rpushCommand, s.store)
+	}
 	add := func(value []byte) {
 		if list.Add(value); tell {
-			told = append(told, c.keep(value))
+			c.rewriteNext(c.keep(value))
 		}
 	}
 	for _, it := range s.order {
@@ -214,6 +216,5 @@ func (s *sorting) keep(c *Call) {
 	c.ready(s.store)
 	if tell {
 		c.Also(delCommand, s.store)
-		c.Rewrite(c.concat([][]byte{rpushCommand, s.store}, told)...)
 	}
 }

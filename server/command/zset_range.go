@@ -220,9 +220,21 @@ func (r *scored) each(visit func(member []byte, score float64) bool) {
 }
 
 func (r *scored) add(member []byte, score float64) {
+	if n := len(r.scores); n == cap(r.scores) {
+		// append would add a quarter each time, and leave four times the result as garbage.
+		r.names, r.ends, r.scores = doubled(r.names), doubled(r.ends), doubled(r.scores)
+	}
 	r.names = append(r.names, member...)
 	r.ends = append(r.ends, len(r.names))
 	r.scores = append(r.scores, score)
+}
+
+// doubled returns a list with room for at least as many elements again.
+func doubled[T any](list []T) []T {
+	if cap(list) >= 2*len(list) {
+		return list
+	}
+	return append(make([]T, 0, 2*len(list)), list...)
 }
 
 func (r *scored) len() int { return len(r.scores) }
