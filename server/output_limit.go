@@ -57,10 +57,14 @@ func (s *Server) checkOutputLimit(c *conn) {
 //
 // Only commands about data have one. Others may change the limit or the client's class, or keep
 // their reply for later. A script gets its bound when it returns, because other clients are served
-// in the middle of it.
+// in the middle of it. Nobody reads the replies to a primary or to the log on disk, except for errors,
+// which the bound does not cut.
 func (s *Server) replyBound(c *conn, spec *command.Spec) int {
 	if spec.Flags&(command.ReadOnly|command.Write) == 0 || spec.Categories&command.CatScripting != 0 {
 		return 0
+	}
+	if c.has(flagPrimary) {
+		return 1
 	}
 	return s.outputBound(c)
 }

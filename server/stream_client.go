@@ -24,6 +24,9 @@ func (t *streamClient) execute(args [][]byte, size int) *failedCommand {
 	t.dirtyBefore = t.s.env.Stats.Dirty
 	t.s.request(t.c, args, size)
 	t.c.out.Buf, t.c.sent = t.c.out.Buf[:0], 0
+	if cap(t.c.out.Buf) > keepOut {
+		t.c.out.Buf = nil // the cron does not visit this connection
+	}
 	failed := t.failed
 	t.failed = nil
 	return failed
