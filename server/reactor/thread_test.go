@@ -12,7 +12,10 @@ func TestTheTimeOfTheLoopOnlyGrows(t *testing.T) {
 	start := Usage(syscall.RUSAGE_SELF)
 	defer r.LockThread()()
 	var last CPUTime
-	for range 50 {
+	// The kernel may add to a running thread's time only at its ticks, which short turns can all miss.
+	for turns := 0; turns < 50 || last == (CPUTime{}) && turns < 5000; turns++ {
+		for began := time.Now(); time.Since(began) < 200*time.Microsecond; { // the loop's work
+		}
 		go GiveWay() // ends a thread, often the one that the loop has just left
 		r.After(time.Millisecond, func() {})
 		turn(r)
