@@ -23,6 +23,9 @@ func (w *world) backUpStatus() {
 	w.after(w.upTo(20*time.Second), func() {
 		w.say("the status goes back from epoch %d to %d", w.api.cluster.Status.Epoch, backup.Epoch)
 		w.api.restore(backup)
+		if backup.SyncReplicas == 0 {
+			w.clients.answered = nil // no operator can know of a promise that was made after the backup
+		}
 		w.restored, w.congested, w.quietUntil = true, 0, w.now+5*time.Second
 		w.peace()
 		for _, o := range w.operators {
