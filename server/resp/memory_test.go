@@ -31,7 +31,8 @@ func TestManyArgumentsLeaveLittleGarbageInTheParser(t *testing.T) {
 	if err != nil || len(args) != len(manyArguments) {
 		t.Fatalf("%d arguments, %v", len(args), err)
 	}
-	const most = 24 + 3*16 // a slice, a span, and up to two spans in the lists that were outgrown
+	// A slice (with the race detector, slices.Grow makes two), a span, and up to two spans in the lists that were outgrown.
+	const most = 2*24 + 3*16
 	if each := int(after.TotalAlloc-before.TotalAlloc) / len(args); each > most {
 		t.Errorf("an argument took %d bytes; want %d at most", each, most)
 	}
