@@ -92,6 +92,7 @@ type conn struct {
 	cursors []string     // the commands for which it may still have a cursor of the server that has passed it on
 	files   *filesMet    // what its request needs from files; nil: nothing
 	blocked *blocking    // waits for something (WAIT, pause); nil when not
+	inLine  placeInLine  // among those that are held back
 
 	netInput, netOutput int64 // bytes, for CLIENT LIST
 	commands            int64

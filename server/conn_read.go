@@ -284,7 +284,13 @@ func (c *conn) readableTLS(s *Server) {
 		data = s.appendReceived(c, data)
 	}
 	s.consume(c, data, owned)
-	if c.tls.link.Ended() != nil && !c.has(flagClosed) {
+	s.noticeEndOfTLS(c)
+}
+
+// noticeEndOfTLS is called after c's requests have run. The server may have read the end of the stream together
+// with them, and then no event tells of it.
+func (s *Server) noticeEndOfTLS(c *conn) {
+	if !c.has(flagClosed) && c.tls.link.Ended() != nil {
 		s.hungUp(c)
 	}
 }

@@ -36,8 +36,8 @@ func (s *Server) resume(c *conn) {
 	if !c.has(flagClosed|flagCloseAfterReply|flagCloseNow) && len(c.in) > 0 {
 		s.consume(c, c.in, true)
 	}
-	if c.tls != nil && !c.has(flagClosed|flagPassed) && c.tls.link.Ended() != nil {
-		s.hungUp(c) // the server has read the end together with the requests, so no event tells of it
+	if c.tls != nil && !c.has(flagPassed) {
+		s.noticeEndOfTLS(c)
 	}
 }
 
@@ -136,7 +136,12 @@ func (s *Server) resumeWaiting() {
 	}
 	began := s.clock.Mono
 	for i, c := range s.resuming[:n] {
-		if s.resume(c); s.clientsHadTheirTime(began) {
+		place := c.inLine
+		s.resume(c)
+		if c.has(flagPaused) && c.inLine == place {
+			continue // it has run nothing, and those behind it must not overtake it in the next turn
+		}
+		if s.clientsHadTheirTime(began) {
 			n = i + 1
 			break
 		}

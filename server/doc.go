@@ -25,6 +25,7 @@
 //	tls*.go      encrypted connections: handshakes outside the reactor, records on it
 //	conn*.go, arrivals.go   one client: reading, parsing, writing, closing
 //	conn_share.go   how long one client's pipeline may keep the others waiting
+//	conn_hold.go   clients whose next request may not run yet, and in which order they go on
 //	conn_buffers.go   large buffers, which clients share
 //	conn_draft.go, conn_loans.go   large values, received into and sent from the keyspace
 //	client_*.go, output_limit.go   a line of CLIENT LIST; clients that need too much memory

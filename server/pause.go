@@ -126,33 +126,3 @@ func (s *Server) mayWrite(c *conn, spec *command.Spec, args [][]byte) bool {
 	}
 	return flags&(command.Write|command.MayReplicate) != 0
 }
-
-// holdBack makes c wait with the requests that it has sent. If it has not logged in, the server
-// reads nothing more from it meanwhile: strangers must not fill the memory.
-func (s *Server) holdBack(c *conn) {
-	c.flags |= flagPaused
-	s.paused[c] = struct{}{}
-	if c.parser.Unauthenticated {
-		s.readOff(c)
-	}
-}
-
-// release lets a client that was held back go on. Its request passes all gates again.
-func (s *Server) release(c *conn) {
-	if !c.has(flagPaused) || c.has(flagClosed) {
-		return
-	}
-	delete(s.paused, c)
-	c.flags &^= flagPaused
-	if c.has(flagReadStopped) && !c.has(flagCloseAfterReply) {
-		s.readOn(c)
-	}
-	s.resumeLater(c)
-}
-
-// releaseHeld lets the clients continue that were held back.
-func (s *Server) releaseHeld() {
-	for c := range s.paused {
-		s.release(c)
-	}
-}

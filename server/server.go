@@ -102,6 +102,7 @@ type Server struct {
 	clientSizes   clientSizes
 	pause         pause
 	paused        map[*conn]struct{}
+	placesInLine  int64   // how many holdBack has given out
 	resuming      []*conn // may continue with the requests that they sent while they had to wait
 	unfinished    []*conn // have had their share of a turn, and have more requests: see conn_share.go
 	migrating     int     // MIGRATEs under way
