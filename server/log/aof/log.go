@@ -173,8 +173,8 @@ func (l *Log) Commit() (waiting int64, kept bool) {
 	l.end += size
 	l.queued += size
 	l.largest = max(l.largest, size)
-	if n := len(l.queue); n > 0 && l.queue[n-1].do == nil && l.queue[n-1].commands.size() < maxFrame && !empties(l.turn.front()) {
-		l.queue[n-1].commands.take(l.turn)
+	if l.joinsLastFrame() {
+		l.queue[len(l.queue)-1].commands.take(l.turn)
 	} else {
 		l.queue = append(l.queue, job{commands: l.turn})
 		l.turn = newBatch()
@@ -185,6 +185,16 @@ func (l *Log) Commit() (waiting int64, kept bool) {
 		l.writeNow()
 	}
 	return l.queued, kept
+}
+
+// joinsLastFrame reports whether the commands of this turn are copied to the last frame in the queue. For a large
+// turn the copy costs more than a write of its own, unless each write is synced. The caller holds mu.
+func (l *Log) joinsLastFrame() bool {
+	if len(l.queue) == 0 || empties(l.turn.front()) {
+		return false
+	}
+	last := l.queue[len(l.queue)-1]
+	return last.do == nil && last.commands.size() < maxFrame && (l.turn.size() < partSize/2 || Policy(l.policy.Load()) == Always)
 }
 
 // Waiting is how many bytes wait for the disk.
