@@ -9,7 +9,7 @@ import (
 )
 
 // The active expiry cycle removes expired data that no client asks for. At each tick it sweeps on through the keys
-// with an expiry time, the further the more it has found last time. Hashes with expiring fields are in a list ordered by
+// with an expiry time, the further the more has expired. Hashes with expiring fields are in a list ordered by
 // time, so they need no search.
 //
 // Redis samples keys instead, and is content when nine of ten live. Beside many keys that live for days, short-lived
@@ -25,8 +25,8 @@ const (
 	fieldsPerEffect = 100 // fields of one hash that are removed in one go
 
 	// A cycle passes sweepLeast keys of a database, so a million take three seconds at hz 10. It passes
-	// sweepPerRemoved more for each that the last one has removed, so at most about one in so many is an
-	// expired one. active-expire-effort multiplies both.
+	// sweepPerRemoved more for each that the last one has removed, or that a sample says has expired, so at most about
+	// one in so many is an expired one. active-expire-effort multiplies both.
 	sweepLeast      = 32 << 10
 	sweepPerRemoved = 64
 )
@@ -99,8 +99,10 @@ func (e *expireCycle) keys(s *Server, until time.Duration) (more bool) {
 			continue
 		}
 		if d.left == 0 {
-			d.left, d.removed = s.config.ActiveExpireEffort*(sweepLeast+sweepPerRemoved*d.removed), 0
-			e.sample(s, db)
+			// Keys that live long gather at one end of the index. While the sweep is among them, only the sample
+			// tells how many expire at the other.
+			expired := max(d.removed, e.sample(s, db))
+			d.left, d.removed = s.config.ActiveExpireEffort*(sweepLeast+sweepPerRemoved*expired), 0
 		}
 		for e.round(s, db, d); d.left > 0; e.round(s, db, d) {
 			if s.clock.Elapsed() > until {
@@ -130,8 +132,9 @@ func (e *expireCycle) round(s *Server, db *store.DB, d *expiringDB) {
 	}
 }
 
-// sample looks at some keys of a database, for the estimates that INFO gives.
-func (e *expireCycle) sample(s *Server, db *store.DB) {
+// sample looks at some keys of a database that has keys with a time, and estimates how many have expired. It also
+// keeps the estimates that INFO gives.
+func (e *expireCycle) sample(s *Server, db *store.DB) (expired int) {
 	now := s.clock.UnixMilli
 	left, living := int64(0), 0
 	sampled := db.SampleVolatile(s.env.Rand(), expireSample, func(entry store.Entry) {
@@ -144,6 +147,7 @@ func (e *expireCycle) sample(s *Server, db *store.DB) {
 	if living > 0 {
 		e.databases[db.Index()].learnTTL(left / int64(living))
 	}
+	return db.VolatileLen() * (sampled - living) / sampled
 }
 
 // fields removes expired fields of hashes, the oldest first, and reports whether it ran out of

@@ -3,6 +3,7 @@ package server
 import (
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"testing"
 
 	"github.com/lockstep-db/lockstep/server/command"
@@ -102,11 +103,11 @@ func TestAFewExpiredKeysAreFoundAmongManyLivingOnes(t *testing.T) {
 	const keys, now, day = 4 * sweepLeast, 1_800_000_000_000, 86_400_000
 	for name, tt := range map[string]struct{ oneIn, cycles int }{
 		"a few":                     {10_000, 4},
-		"many make it go on faster": {20, 2},
+		"many make it go on faster": {25, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := stillServer(t)
-			s.clock.UnixMilli = now
+			s.clock.UnixMilli, s.env.Rand = now, rand.NewPCG(1, 2).Uint64 // its first sample has no expired key
 			db, living := s.keyspace.DB(3), 0
 			for i := range keys {
 				at := int64(now - 1)
@@ -126,5 +127,30 @@ func TestAFewExpiredKeysAreFoundAmongManyLivingOnes(t *testing.T) {
 				t.Errorf("%d expired keys are left, and the others live for %d ms", db.Len()-living, s.expiring.averageOf(3))
 			}
 		})
+	}
+}
+
+// TestExpiredKeysDoNotPileUpBehindTheSweep: keys that live for days gather at one end of the index, and short-lived
+// ones at the other. While the sweep was among the former, it found no reason to hurry, however many had expired.
+func TestExpiredKeysDoNotPileUpBehindTheSweep(t *testing.T) {
+	const living, now, day = 8 * sweepLeast, 1_800_000_000_000, 86_400_000
+	s := stillServer(t)
+	s.clock.UnixMilli, s.env.Rand = now, rand.NewPCG(1, 2).Uint64
+	db := s.keyspace.DB(0)
+	cycle := func() {
+		for s.expiring.keys(s, 0) {
+		}
+	}
+	for i := range living {
+		db.SetString(fmt.Append(nil, i), nil, now+day)
+	}
+	cycle()
+	for i := range living / 4 {
+		db.SetString(fmt.Append(nil, "short", i), nil, now-1)
+	}
+	cycle() // to the end of the sweep
+	cycle()
+	if left := db.Len() - living; left != 0 {
+		t.Errorf("%d expired keys are left beside %d living ones", left, living)
 	}
 }
