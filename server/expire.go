@@ -92,7 +92,7 @@ func (e *expireCycle) keys(s *Server, until time.Duration) (more bool) {
 	if e.databases == nil {
 		e.databases = make([]expiringDB, s.keyspace.Databases())
 	}
-	for ; e.nextDB < len(e.databases); e.nextDB++ {
+	for worked := false; e.nextDB < len(e.databases); e.nextDB++ {
 		db, d := s.keyspace.DB(e.nextDB), &e.databases[e.nextDB]
 		if db.VolatileLen() == 0 {
 			*d = expiringDB{}
@@ -104,10 +104,11 @@ func (e *expireCycle) keys(s *Server, until time.Duration) (more bool) {
 			expired := max(d.removed, e.sample(s, db))
 			d.left, d.removed = s.config.ActiveExpireEffort*(sweepLeast+sweepPerRemoved*expired), 0
 		}
-		for e.round(s, db, d); d.left > 0; e.round(s, db, d) {
-			if s.clock.Elapsed() > until {
+		for ; d.left > 0; worked = true {
+			if worked && s.clock.Elapsed() > until {
 				return true
 			}
+			e.round(s, db, d)
 		}
 	}
 	e.nextDB = 0

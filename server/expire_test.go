@@ -154,3 +154,20 @@ func TestExpiredKeysDoNotPileUpBehindTheSweep(t *testing.T) {
 		t.Errorf("%d expired keys are left beside %d living ones", left, living)
 	}
 }
+
+// TestASliceEndsBetweenDatabases: the cycle only looked at the clock within a database, so a few expired keys in each of
+// thousands held all clients up.
+func TestASliceEndsBetweenDatabases(t *testing.T) {
+	s := stillServer(t)
+	s.clock.UnixMilli = 1_800_000_000_000
+	databases := s.keyspace.Databases()
+	for i := range databases {
+		s.keyspace.DB(i).SetString([]byte("k"), nil, s.clock.UnixMilli-1)
+	}
+	for want := databases - 1; want >= 0; want-- {
+		// Each slice is over after one round.
+		if more := s.expiring.keys(s, -1); s.keyspace.Len() != want || more != (want > 0) {
+			t.Fatalf("a slice has left %d keys, and says that there are more: %v; want %d", s.keyspace.Len(), more, want)
+		}
+	}
+}
