@@ -169,8 +169,8 @@ func (db *DB) SampleVolatile(r uint64, n int, visit func(Entry)) int {
 // milliseconds): PrefetchBatch at most. visit must not mutate the Keyspace.
 //
 // ended says that the sweep is complete; the next call begins another one. Whatever changes between the calls, a sweep
-// visits each key that had expired when it began, and that is still there. Only a key that expired more than 24 days
-// ago may escape sweeps, for up to 2.3 hours.
+// visits each key that had expired when it began, and that is still there. A key may only escape sweeps, for up to
+// 2.3 hours, if it expired more than 24 days ago, or if sweeps have paused for that long.
 func (db *DB) SweepVolatile(now int64, n int, visit func(Entry)) (passed int, ended bool) {
 	return db.space.volatile.sweep(now, n, func(h handle) { visit(Entry{db.ks.arena, h}) })
 }

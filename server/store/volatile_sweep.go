@@ -4,7 +4,7 @@ import "encoding/binary"
 
 // Samples do not find a few expired keys among many that live long. So a sweep goes through the whole
 // volatileIndex, again and again. It seldom needs an entry: beside the handle each cell has a hint, a time before
-// which the key does not expire. A key whose life is extended keeps its hint until the sweep corrects it.
+// which the key does not expire. A key whose life is extended mostly keeps its hint until the sweep corrects it.
 
 const (
 	// A hint is a time in units of 128 ms, modulo 2²⁴: it comes round every 25 days.
@@ -23,8 +23,11 @@ func (v *volatileIndex) setHint(i uint32, expireAt int64) {
 }
 
 // retime keeps the hint at place i true when the expiry time changes; was is 0 if there was none.
+//
+// Most extensions leave the cell alone, which saves a cache miss. But nobody sweeps on a replica, and there the hint of
+// a key that is extended again and again would come round. So it stays less than hintHorizon behind.
 func (v *volatileIndex) retime(i uint32, was, is int64) {
-	if was == 0 || is < was {
+	if was == 0 || is < was || is>>hintShift/hintHorizon != was>>hintShift/hintHorizon {
 		v.setHint(i, is)
 	}
 }

@@ -114,3 +114,28 @@ func TestASweepNeedsNoEntryOfAKeyThatLivesOn(t *testing.T) {
 		t.Errorf("%d calls, want one for each segment", n)
 	}
 }
+
+// TestASweepFindsAKeyWhoseLifeWasExtendedForWeeks: nobody sweeps on a replica. The hint of a session that was in use for
+// 25 days came round, and after a promotion the key stayed for hours beyond its time.
+func TestASweepFindsAKeyWhoseLifeWasExtendedForWeeks(t *testing.T) {
+	const began, minute, round = 1_800_000_000_000, 60_000, (hintMask + 1) << hintShift
+	key := []byte("session")
+	for name, extend := range map[string]func(*DB, int64){
+		"EXPIRE": func(db *DB, at int64) { db.SetExpire(key, at) },
+		"SET":    func(db *DB, at int64) { db.SetString(key, nil, at) },
+	} {
+		k := New(Options{Databases: 1})
+		defer k.Close()
+		db, at := k.DB(0), int64(began)
+		db.SetString(key, nil, at)
+		for at < began+round-60*minute {
+			at += minute
+			extend(db, at)
+		}
+		found := false
+		db.SweepVolatile(at+1, 1, func(Entry) { found = true })
+		if !found {
+			t.Errorf("%s: the sweep has missed the key", name)
+		}
+	}
+}
