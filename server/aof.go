@@ -3,6 +3,7 @@ package server
 import (
 	"bytes"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/config"
@@ -112,7 +113,7 @@ func (s *Server) limitLog() {
 	}
 	most := s.mayAwaitDisk()
 	if a.borrows = s.repl.Follows() && len(s.repl.Feeds()) == 0 || a.borrows && a.log.Waiting() > most; a.borrows {
-		most += s.config.OutputLimits[config.ClassReplica].Hard
+		most += min(s.config.OutputLimits[config.ClassReplica].Hard, math.MaxInt64-most)
 	}
 	a.log.SetLimits(most, s.keptLog())
 }

@@ -213,8 +213,14 @@ func TestAReplicaSaysThatItFollowsInMemoryOnly(t *testing.T) {
 // TestAReplicaOutwaitsAStallOfItsDisk: in a small pod a sixth of a second was enough for all replicas to give up
 // their logs, although their memory for slow replicas was unused.
 func TestAReplicaOutwaitsAStallOfItsDisk(t *testing.T) {
+	for _, limit := range []string{"16mb", "9223372036854775807"} { // the latter and its quarter overflowed
+		t.Run(limit, func(t *testing.T) { outwaitStall(t, limit) })
+	}
+}
+
+func outwaitStall(t *testing.T, limit string) {
 	primary, disk := servertest.Start(t, "--repl-diskless-sync-delay", "0"), &servertest.Disk{}
-	replica := servertest.StartOn(t, disk, "--appendonly", "yes", "--client-output-buffer-limit", "replica 16mb 0 0",
+	replica := servertest.StartOn(t, disk, "--appendonly", "yes", "--client-output-buffer-limit", "replica "+limit+" 0 0",
 		"--hz", "500", "--replicaof", fmt.Sprint("127.0.0.1 ", primary.Port))
 	writer, c := primary.Client(t), replica.Client(t)
 	c.AwaitInfo("replication", "master_link_status", "up")
