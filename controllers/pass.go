@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -83,6 +84,9 @@ func (p *pass) run(ctx context.Context) error {
 		p.interrupted = true
 		return errors.Join(settled, commanded)
 	}
+	if p.stillDialing() {
+		return errors.Join(settled, commanded) // each first answer or failure triggers a reconcile
+	}
 	commanded = errors.Join(commanded, p.syncRoutes(ctx))
 	interrupted, kept := p.upkeeps.run(ctx, p.key, p.keepUp)
 	if interrupted || p.primaryLost() {
@@ -109,6 +113,16 @@ func (p *pass) keepUp(ctx context.Context) error {
 func (p *pass) primaryLost() bool {
 	m, _ := p.obs.Member(p.c.Status.Primary)
 	return m.View.Open() && !p.Fleet.Views(p.key, 0)[m.Name].Open()
+}
+
+// stillDialing reports whether this operator has just started, and has yet to try an instance of the cluster. With
+// hundreds of clusters that takes seconds, in which it would take healthy replicas out of the readers' services, and report
+// them as lost. Later a new pod must not hold up the rest, so it says no for good once it has said so.
+func (p *pass) stillDialing() bool {
+	p.memory.dialed = p.memory.dialed || !slices.ContainsFunc(p.obs.Members, func(m decide.Member) bool {
+		return m.Pod.IP != "" && m.View.Untried()
+	})
+	return !p.memory.dialed
 }
 
 // observed reports whether there is an observation. Without one there is nothing to

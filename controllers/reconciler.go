@@ -97,6 +97,8 @@ type memory struct {
 	handover  *decide.FailedHandover
 	yielded   *decide.PlannedMove
 	cutover   *decide.FailedCutover
+	// dialed: this operator has tried to reach each instance: see stillDialing.
+	dialed bool
 	// originRead is when the settings of the server to follow were last read.
 	originRead time.Time
 	times      stepTimes

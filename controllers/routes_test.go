@@ -1,12 +1,19 @@
 package controllers
 
 import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 )
@@ -58,4 +65,53 @@ func TestClientsOfEitherFamilyAreLedToThePrimary(t *testing.T) {
 			t.Errorf("%s leads to %d instances, want 1", slice.Name, len(slice.Endpoints))
 		}
 	}
+}
+
+// slowWorld is one in which the operator waits for the certificates, as it does when it starts with hundreds of clusters.
+type slowWorld struct {
+	*fakeWorld
+	read chan struct{} // closed when it has them
+}
+
+func (w slowWorld) Instance(ctx context.Context, cluster types.NamespacedName, ip string) (Instance, error) {
+	select {
+	case <-w.read:
+		return w.fakeWorld.Instance(ctx, cluster, ip)
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+// TestAnOperatorThatStartsDoesNotTakeUntriedInstancesForLost: it led all readers to the primary, and reported healthy
+// clusters as degraded or unavailable.
+func TestAnOperatorThatStartsDoesNotTakeUntriedInstancesForLost(t *testing.T) {
+	s := newSceneInMemory(t)
+	s.create("demo", v1alpha1.LockstepClusterSpec{})
+	s.ready()
+	s.eventuallyRouted("demo-ro", "demo-2", "demo-3")
+	s.operator.stop()
+
+	world, options := slowWorld{s.world, make(chan struct{})}, s.operator.reconciler.Options
+	options.Connect = world
+	r := NewReconciler(options)
+	var listening sync.WaitGroup
+	listening.Go(func() { _ = r.Fleet.Start(t.Context()) })
+	t.Cleanup(listening.Wait)
+	pass := func() {
+		if _, err := r.Reconcile(t.Context(), reconcile.Request{NamespacedName: types.NamespacedName{Namespace: s.namespace, Name: "demo"}}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	pass()
+	if c, readers := s.get("demo"), s.routed("demo-ro"); !isReady(c) || len(readers) != 2 {
+		t.Errorf("readers are led to %v; %s", readers, describe(c))
+	}
+
+	s.kill("demo-3")
+	close(world.read)
+	s.eventually("readers leave the replica that does not answer", func() (bool, string) {
+		pass()
+		readers := s.routed("demo-ro")
+		return slices.Equal(readers, []string{"demo-2"}), fmt.Sprint(readers)
+	})
 }

@@ -313,6 +313,9 @@ func (v View) Open() bool {
 	return v.Status != nil && (v.LostAt.IsZero() || v.LostAt.Before(v.HeardAt))
 }
 
+// Untried reports whether nothing is known of the instance yet, not even that it cannot be reached.
+func (v View) Untried() bool { return v.Status == nil && v.Failure == "" }
+
 // Quiet reports whether the instance, though still in touch, should have sent something by now
 // and has not been asked yet. An answer may take as long as the operator waits for it, so the
 // operator asks early: when the silence has lasted long enough, the loss is then confirmed as
