@@ -66,6 +66,7 @@ type PodConnector struct {
 
 	mu      sync.Mutex // guards what follows
 	configs map[types.NamespacedName]clientConfig
+	reading map[types.NamespacedName]chan struct{} // closed when the read has ended: see firstToRead
 }
 
 type clientConfig struct {
@@ -75,7 +76,7 @@ type clientConfig struct {
 
 // NewPodConnector reads the certificates with reader.
 func NewPodConnector(reader client.Reader) *PodConnector {
-	return &PodConnector{reader: reader, configs: map[types.NamespacedName]clientConfig{}}
+	return &PodConnector{reader: reader, configs: map[types.NamespacedName]clientConfig{}, reading: map[types.NamespacedName]chan struct{}{}}
 }
 
 // Instance connects to the instance API.
@@ -137,7 +138,36 @@ func (p *PodConnector) ShownCertificate(ctx context.Context, ip string) (*x509.C
 	return shown, nil
 }
 
+// firstToRead lets one caller read certificates that are not known yet, and has the others wait for it. An operator that
+// starts dials all instances at once, and cannot fail a cluster over until the API server has got to its request.
+func (p *PodConnector) firstToRead(ctx context.Context, cluster types.NamespacedName) (done func()) {
+	p.mu.Lock()
+	_, known := p.configs[cluster]
+	other := p.reading[cluster]
+	if known || other != nil {
+		p.mu.Unlock()
+		if !known {
+			select {
+			case <-other: // if it has failed, the caller tries for itself
+			case <-ctx.Done():
+			}
+		}
+		return func() {}
+	}
+	own := make(chan struct{})
+	p.reading[cluster] = own
+	p.mu.Unlock()
+	return func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		delete(p.reading, cluster)
+		close(own)
+	}
+}
+
 func (p *PodConnector) config(ctx context.Context, cluster types.NamespacedName) (*tls.Config, error) {
+	done := p.firstToRead(ctx, cluster)
+	defer done()
 	p.mu.Lock()
 	known, ok := p.configs[cluster]
 	p.mu.Unlock()

@@ -6,7 +6,10 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -110,4 +113,38 @@ func TestAnInstanceIsDialedWithTheCertificatesThatWereReadLast(t *testing.T) {
 	if _, err := i.Status(t.Context()); instance.FailureOf(err) == instance.FailureTLS {
 		t.Errorf("with the renewed certificates: %v", err)
 	}
+}
+
+// TestTheInstancesOfAClusterShareOneReadOfItsCertificates: an operator that started read the secret for each of them.
+func TestTheInstancesOfAClusterShareOneReadOfItsCertificates(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, _ := wellCluster()
+		key := client.ObjectKeyFromObject(c)
+		material, _, err := pki.Renew(pki.Cluster(key), pki.Material{}, time.Now())
+		if err != nil {
+			t.Fatal(err)
+		}
+		var reads atomic.Int64
+		answer := make(chan struct{})
+		p := NewPodConnector(fake.NewClientBuilder().WithScheme(testScheme()).WithObjects(desired.Secret(c, desired.OperatorSecretName(c.Name), material.Secrets().Operator)).
+			WithInterceptorFuncs(interceptor.Funcs{Get: func(ctx context.Context, inner client.WithWatch, key client.ObjectKey, o client.Object, opts ...client.GetOption) error {
+				reads.Add(1)
+				<-answer
+				return inner.Get(ctx, key, o, opts...)
+			}}).Build())
+		var dialing sync.WaitGroup
+		for range 3 {
+			dialing.Go(func() {
+				if _, err := p.Instance(t.Context(), key, "127.0.0.1"); err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		synctest.Wait()
+		close(answer)
+		dialing.Wait()
+		if reads.Load() != 1 {
+			t.Errorf("the secret was read %d times", reads.Load())
+		}
+	})
 }
