@@ -40,6 +40,7 @@
 //	installation.go  operators that were installed separately do not share a cluster
 //	shared_lock.go   and say so when they share the leader's lock
 //	update_turns.go  a new operator version updates one cluster after the other
+//	intake.go        a new leader takes in the clusters that are well a few at a time
 //	election_queue.go  the failovers of many clusters take turns
 //	low_priority.go  requests that a failover, of any cluster, interrupts
 //	namespaces.go    nothing is made in a namespace that is being deleted;

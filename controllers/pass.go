@@ -119,10 +119,13 @@ func (p *pass) primaryLost() bool {
 // hundreds of clusters that takes seconds, in which it would take healthy replicas out of the readers' services, and report
 // them as lost. Later a new pod must not hold up the rest, so it says no for good once it has said so.
 func (p *pass) stillDialing() bool {
-	p.memory.dialed = p.memory.dialed || !slices.ContainsFunc(p.obs.Members, func(m decide.Member) bool {
-		return m.Pod.IP != "" && m.View.Untried()
-	})
+	p.memory.dialed = p.memory.dialed || !dialing(p.obs)
 	return !p.memory.dialed
+}
+
+// dialing reports whether an instance that has an address has neither answered nor failed yet.
+func dialing(obs decide.Observation) bool {
+	return slices.ContainsFunc(obs.Members, func(m decide.Member) bool { return m.Pod.IP != "" && m.View.Untried() })
 }
 
 // observed reports whether there is an observation. Without one there is nothing to

@@ -76,6 +76,7 @@ type Reconciler struct {
 	background sync.WaitGroup // requests that outlive the step that sent them
 	upkeeps    upkeeps
 	elections  electionQueue
+	intake     intake
 	turns      turns
 	changes    changes
 
@@ -276,6 +277,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		p.leaveTo(other)
 		return reconcile.Result{RequeueAfter: seenEvery}, nil
 	}
+	if p.awaitsIntake(ctx) {
+		return reconcile.Result{RequeueAfter: longestIntake}, nil
+	}
+	defer p.endIntake()
 	if err := p.run(ctx); err != nil {
 		if errors.Is(err, errClusterDeleted) {
 			return reconcile.Result{}, nil // the next reconcile comes when the cache shows it

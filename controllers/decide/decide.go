@@ -173,6 +173,26 @@ func Decide(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) Decisio
 	return d
 }
 
+// MayWait reports whether a cluster can do without the operator for now: its primary takes writes
+// and is to stay, and nothing suggests that it could need the operator's grants for its lease.
+// A replica that the operator has yet to try suggests nothing.
+func MayWait(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) bool {
+	s := newSituation(c, obs, now)
+	if !s.acting() || s.nextStep().Why != WhyActing {
+		return false
+	}
+	if w := s.primary.View.Status.Writes; w != instance.WritesAllowed && w != instance.WritesOrigin {
+		return false
+	}
+	for _, m := range obs.Members {
+		well := s.ready(m) && m.View.Heard(now, QuietAfter(s.silence))
+		if m.Pod.IP == "" || leaving(m) || !well && !m.View.Untried() {
+			return false
+		}
+	}
+	return true
+}
+
 // acting reports whether the committed primary is in touch and holds the role of
 // the present epoch, with its history stored.
 func (s situation) acting() bool {

@@ -63,6 +63,32 @@ func onlyJustJoined(c *v1alpha1.LockstepCluster, o *Observation) {
 	}
 }
 
+func TestOnlyAClusterThatIsWellMayWait(t *testing.T) {
+	for _, tt := range []struct {
+		name   string
+		change func(*Observation)
+		want   bool
+	}{
+		{"all is well", func(*Observation) {}, true},
+		{"a replica is yet to be tried", func(o *Observation) { o.Members[1].View = View{} }, true},
+		{"the primary is yet to be tried", func(o *Observation) { o.Members[0].View = View{} }, false},
+		{"the primary is lost", lost, false},
+		{"the primary is told to end", func(o *Observation) { stopping(&o.Members[0]) }, false},
+		{"its lease has run out", func(o *Observation) { o.Members[0].View.Status.Writes = instance.WritesLeaseExpired }, false},
+		{"a replica cannot be reached", func(o *Observation) { o.Members[1].View = View{Failure: instance.FailureRefused} }, false},
+		{"a replica has no pod", func(o *Observation) { o.Members[1].Pod, o.Members[1].View = Pod{State: PodMissing}, View{} }, false},
+		{"a replica is unusually quiet", func(o *Observation) { o.Members[1].View.HeardAt = ago(500 * time.Millisecond) }, false},
+		{"a replica has no link", func(o *Observation) { o.Members[1].View.Status.Upstream.State = instance.LinkNone }, false},
+		{"a replica is told to end", func(o *Observation) { stopping(&o.Members[1]) }, false},
+	} {
+		c, obs := wellCluster()
+		tt.change(&obs)
+		if got := MayWait(c, obs, testNow); got != tt.want {
+			t.Errorf("%s: may wait: %v, want %v", tt.name, got, tt.want)
+		}
+	}
+}
+
 func TestNextStep(t *testing.T) {
 	no := false
 	for _, tt := range []struct {
