@@ -24,7 +24,9 @@ func TestANewLeaderKeepsWorkersFreeForClustersThatNeedThem(t *testing.T) {
 		s.create(name, v1alpha1.LockstepClusterSpec{})
 	}
 	for _, name := range names {
-		s.eventually(name+" is ready", func() (bool, string) { return isReady(s.get(name)), describe(s.get(name)) })
+		s.eventually(name+" is healthy", func() (bool, string) {
+			return s.get(name).Status.Phase == v1alpha1.PhaseHealthy, describe(s.get(name))
+		})
 	}
 	s.operator.stop()
 

@@ -173,15 +173,21 @@ func Decide(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) Decisio
 	return d
 }
 
-// MayWait reports whether a cluster can do without the operator for now: its primary takes writes
-// and is to stay, and nothing suggests that it could need the operator's grants for its lease.
+// MayWait reports whether a cluster can do without the operator for now: the last leader has left
+// nothing to do, nobody waits for an answer, its primary takes writes and is to stay, and nothing
+// suggests that it could need the operator's grants for its lease.
 // A replica that the operator has yet to try suggests nothing.
 func MayWait(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) bool {
-	s := newSituation(c, obs, now)
-	if !s.acting() || s.nextStep().Why != WhyActing {
-		return false
+	if c.Status.Phase != v1alpha1.PhaseHealthy {
+		return false // its instances may be well while an update is half done, or a service leads to the wrong one
 	}
-	if w := s.primary.View.Status.Writes; w != instance.WritesAllowed && w != instance.WritesOrigin {
+	for _, request := range []string{v1alpha1.AnnotationSwitchover, v1alpha1.AnnotationCutover, v1alpha1.AnnotationAcceptLoss} {
+		if _, asked := c.Annotations[request]; asked {
+			return false
+		}
+	}
+	s := newSituation(c, obs, now)
+	if !s.acting() || s.nextStep().Why != WhyActing || s.primary.View.Status.Writes != instance.WritesAllowed {
 		return false
 	}
 	for _, m := range obs.Members {

@@ -81,10 +81,37 @@ func TestOnlyAClusterThatIsWellMayWait(t *testing.T) {
 		{"a replica has no link", func(o *Observation) { o.Members[1].View.Status.Upstream.State = instance.LinkNone }, false},
 		{"a replica is told to end", func(o *Observation) { stopping(&o.Members[1]) }, false},
 	} {
-		c, obs := wellCluster()
+		c, obs := leftWell()
 		tt.change(&obs)
 		if got := MayWait(c, obs, testNow); got != tt.want {
 			t.Errorf("%s: may wait: %v, want %v", tt.name, got, tt.want)
+		}
+	}
+}
+
+// leftWell is a cluster in which the last leader has left nothing to do.
+func leftWell() (*v1alpha1.LockstepCluster, Observation) {
+	c, obs := wellCluster()
+	c.Status.Phase = v1alpha1.PhaseHealthy
+	return c, obs
+}
+
+// TestAClusterWithUnfinishedWorkDoesNotWait: all its instances were well, so it waited behind hundreds of others.
+func TestAClusterWithUnfinishedWorkDoesNotWait(t *testing.T) {
+	for _, phase := range []v1alpha1.Phase{v1alpha1.PhaseUpdating, v1alpha1.PhaseDegraded} {
+		c, obs := leftWell()
+		c.Status.Phase = phase
+		if MayWait(c, obs, testNow) {
+			t.Errorf("it waits in the phase %s", phase)
+		}
+	}
+	for request, value := range map[string]string{
+		v1alpha1.AnnotationSwitchover: "demo-9", v1alpha1.AnnotationCutover: v1alpha1.CutoverStopWriters, v1alpha1.AnnotationAcceptLoss: "1",
+	} {
+		c, obs := leftWell()
+		c.Annotations = map[string]string{request: value}
+		if MayWait(c, obs, testNow) {
+			t.Errorf("it waits with %s=%s", request, value)
 		}
 	}
 }
