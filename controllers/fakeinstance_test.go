@@ -288,8 +288,8 @@ func (i *fakeInstance) status() *instance.Status {
 		st.Sync = &instance.Sync{SyncTerms: i.held, HeldOffset: i.offset, Settled: true}
 		for _, r := range i.world.instances {
 			if r.linked() == i {
-				acked := i.offset
-				st.Replicas = append(st.Replicas, instance.Replica{InstanceID: r.id, State: instance.FeedOnline, AckedOffset: &acked})
+				acked, age := i.offset, int64(0)
+				st.Replicas = append(st.Replicas, instance.Replica{InstanceID: r.id, State: instance.FeedOnline, AckedOffset: &acked, LastAckAgeMillis: &age})
 			}
 		}
 	}

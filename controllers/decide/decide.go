@@ -196,7 +196,19 @@ func MayWait(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) bool {
 			return false
 		}
 	}
-	return true
+	return s.acknowledging() >= len(obs.Members)-1 // or it may take writes only by the last leader's grants
+}
+
+// acknowledging counts the instances that keep the acting primary's lease, by its own word. They
+// acknowledge every quarter of the lease, so one that was silent for half of it has missed a turn.
+func (s situation) acknowledging() int {
+	heard := map[string]bool{} // one that has connected again may be listed twice
+	for _, r := range s.primary.View.Status.Replicas {
+		if age := r.LastAckAgeMillis; r.InstanceID != "" && age != nil && *age < (s.lease/2).Milliseconds() {
+			heard[r.InstanceID] = true
+		}
+	}
+	return len(heard)
 }
 
 // acting reports whether the committed primary is in touch and holds the role of

@@ -71,6 +71,13 @@ func TestOnlyAClusterThatIsWellMayWait(t *testing.T) {
 	}{
 		{"all is well", func(*Observation) {}, true},
 		{"a replica is yet to be tried", func(o *Observation) { o.Members[1].View = View{} }, true},
+		{"replicas that are yet to be tried have left the primary", func(o *Observation) {
+			o.Members[1].View, o.Members[2].View, o.Members[0].View.Status.Replicas = View{}, View{}, nil
+		}, false},
+		{"only the operator still hears a replica", func(o *Observation) {
+			o.Members[0].View.Status.Replicas[0].LastAckAgeMillis = ptr(int64(testLease))
+		}, false},
+		{"a server from outside follows in a replica's place", func(o *Observation) { o.Members[0].View.Status.Replicas[0].InstanceID = "" }, false},
 		{"the primary is yet to be tried", func(o *Observation) { o.Members[0].View = View{} }, false},
 		{"the primary is lost", lost, false},
 		{"the primary is told to end", func(o *Observation) { stopping(&o.Members[0]) }, false},
@@ -93,6 +100,10 @@ func TestOnlyAClusterThatIsWellMayWait(t *testing.T) {
 func leftWell() (*v1alpha1.LockstepCluster, Observation) {
 	c, obs := wellCluster()
 	c.Status.Phase = v1alpha1.PhaseHealthy
+	primary := obs.Members[0].View.Status
+	for _, id := range []string{"id-demo-2", "id-demo-3"} {
+		primary.Replicas = append(primary.Replicas, instance.Replica{InstanceID: id, State: instance.FeedOnline, LastAckAgeMillis: ptr(int64(testLease / 4))})
+	}
 	return c, obs
 }
 
