@@ -27,6 +27,8 @@ type table struct {
 	tails    int // bytes of the tails of buckets
 	longest  int // no bucket has more entries than this, with its tail
 	expected int // entries that are about to come; until then the table does not shrink
+
+	crowded *crowding // nil: no bucket has ever been crowded
 }
 
 const (
@@ -248,11 +250,12 @@ func (t *table) empty(b *bucket, c *chain) {
 		}
 	}
 	if b.linked() {
-		l := t.tail(b)
-		for i := 0; l.tag(i) != 0; i++ {
+		l, i := t.tail(b), 0
+		for ; l.tag(i) != 0; i++ {
 			tag, h := l.place(i).get()
 			c.add(slot{h: h, tag: tag})
 		}
+		t.recount(linkSlot+i, 0)
 		t.freeTail(b.handle(linkSlot))
 	}
 	b.reset()

@@ -390,3 +390,40 @@ func TestPrefetchChangesNothingWhateverItIsAskedFor(t *testing.T) {
 		checkAccounts(t, k)
 	}
 }
+
+// A client that copies keys page by page of SCAN adds them in the order of their positions, and one that deletes
+// them so leaves the last ones together. Both crowd a few buckets for a while, and each draw of a random key
+// takes as many attempts as the table believes its longest bucket to have entries.
+func TestDrawsAreCheapAgainAfterKeysCameOrWentInTheOrderOfAScan(t *testing.T) {
+	const n = 40_000
+	k := filled(t, n)
+	from, to := k.DB(0), k.DB(1)
+	var keys [][]byte
+	for cursor, more := uint64(0), true; more; more = cursor != 0 {
+		cursor = from.Scan(cursor, func(e Entry) { keys = append(keys, bytes.Clone(e.Key())) })
+	}
+	check := func(db *DB, what string) (longest int) {
+		table := &db.space.table
+		for i := range table.buckets {
+			longest = max(longest, table.visit(i, func(handle) {}))
+		}
+		if table.longest < longest || table.longest > max(64, 2*longest) {
+			t.Fatalf("%s the longest bucket has %d entries, and draws reckon with %d", what, longest, table.longest)
+		}
+		return longest
+	}
+	var most [2]int
+	for i, key := range keys {
+		to.SetString(key, nil, 0)
+		if i%100 != 0 {
+			from.Delete(key)
+		}
+		if i%97 == 0 || i == n-1 {
+			most[0] = max(most[0], check(from, fmt.Sprintf("after %d deletions", i)))
+			most[1] = max(most[1], check(to, fmt.Sprintf("after %d copies", i)))
+		}
+	}
+	if min(most[0], most[1]) < 130 {
+		t.Errorf("no buckets had more than %d entries: nothing is tested", most)
+	}
+}

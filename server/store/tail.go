@@ -1,5 +1,7 @@
 package store
 
+import "math/bits"
+
 // A tail holds the entries for which a bucket has no slots. Most buckets that need one have few
 // such entries, so it is a small block at first, and moves to larger ones:
 //
@@ -85,7 +87,7 @@ func (t *table) putTail(b *bucket, tag byte, h handle) {
 	}
 	l.place(n).set(tag, h)
 	l.end(n + 1)
-	t.longest = max(t.longest, linkSlot+n+1)
+	t.recount(linkSlot+n, linkSlot+n+1)
 }
 
 // putAll gives a bucket, which is empty, its entries.
@@ -100,7 +102,7 @@ func (t *table) putAll(b *bucket, entries []slot) {
 		}
 		l.end(len(more))
 		b.link(link)
-		t.longest = max(t.longest, linkSlot+len(more))
+		t.recount(0, linkSlot+len(more))
 	}
 	for i, e := range entries {
 		b.set(i, e.tag, e.h)
@@ -113,12 +115,43 @@ func (t *table) cutTail(b *bucket) {
 	l := t.tail(b)
 	n := l.len() - 1
 	l.end(n)
+	t.recount(linkSlot+n+1, linkSlot+n)
 	if n == 1 {
 		link := b.handle(linkSlot)
 		b.unlink()
 		b.place(linkSlot).set(l.place(0).get())
 		t.freeTail(link)
 	}
+}
+
+// crowdedFrom is how many entries make a bucket crowded, a power of two. Chance alone does not bring so many
+// together. A client does that adds or deletes keys in the order of a scan: of 20 million, some 13,000 share a bucket
+// for a while. If table.longest stayed at that, each random draw would take 1,500 attempts from then on.
+const crowdedFrom = 64
+
+// A crowding counts the buckets of a table by how many bits entries/crowdedFrom has: [1] those with 64 to 127
+// entries, [2] those with 128 to 255. [0] has no meaning.
+type crowding [32]int32
+
+// recount is called when the number of entries changes in a bucket that has or had a tail.
+func (t *table) recount(was, now int) {
+	t.longest = max(t.longest, now)
+	if max(was, now) >= crowdedFrom {
+		t.recountCrowded(was, now)
+	}
+}
+
+func (t *table) recountCrowded(was, now int) {
+	if t.crowded == nil {
+		t.crowded = new(crowding)
+	}
+	t.crowded[bits.Len(uint(was/crowdedFrom))]--
+	t.crowded[bits.Len(uint(now/crowdedFrom))]++
+	top := bits.Len(uint(t.longest / crowdedFrom))
+	for top > 0 && t.crowded[top] == 0 {
+		top--
+	}
+	t.longest = min(t.longest, crowdedFrom<<top-1)
 }
 
 // tailMoved is called when compaction has copied a tail from one block to another. It reports
