@@ -284,6 +284,7 @@ func (f *Fleet) hear(l *listener, st *instance.Status, madeAfter time.Time, stre
 	v.NotePeak(st, at)
 	v.NoteLink(st, at)
 	v.NoteLog(st)
+	v.NoteLoad(st, at)
 	reconcile := matters(old, st, l.target.Silence) || v.Failure != ""
 	v.Status, v.HeardAt, v.MadeAfter = st, at, madeAfter
 	if l.quiet != nil && v.LostAt.IsZero() {

@@ -133,7 +133,14 @@ func (s situation) elect(reason v1alpha1.FailoverReason, target string, since ti
 	if why := s.mayLose(ballot, best, supposed); why != "" {
 		return s.wouldLose(why)
 	}
-	if reason == v1alpha1.FailoverPrimaryRestarted && best.Standing.Eligible() && s.worthWaiting(best, all) {
+	if reason != v1alpha1.FailoverPrimaryRestarted || !best.Standing.Eligible() {
+		return step
+	}
+	if m, ok := s.stillLoads(best, all); ok {
+		return Step{Kind: StepWait, Why: WhyRestart, Until: m.View.LoadMovedAt.Add(restartGrace), Message: fmt.Sprintf(
+			"%s is loading its data, and may hold more than %s, which was restarted, too: the operator waits while that load advances", m.Name, best.Name)}
+	}
+	if s.worthWaiting(best, all) {
 		return Step{Kind: StepWait, Why: WhyRestart, Until: since.Add(restartGrace), Message: fmt.Sprintf(
 			"the process of %s has ended; for up to %v the operator waits for instances that may hold more data than %s", old.Name, restartGrace, best.Name)}
 	}
@@ -173,6 +180,30 @@ func (s situation) supposeFenced(epoch uint64) []Member {
 		}
 	}
 	return supposed
+}
+
+// stillLoads finds a voter that is loading its files, and may have answered writes that the best candidate
+// lacks because that was restarted, too. Gigabytes take minutes, so the load is waited for until it has stood still for
+// restartGrace. The last offset that the primary reported does not help: it has answered more since.
+func (s situation) stillLoads(best Candidate, all []Candidate) (Member, bool) {
+	restarted := func(m Member) bool { return m.View.Status.Role == instance.RoleUnassigned }
+	if m, _ := s.obs.Member(best.Name); !restarted(m) {
+		return Member{}, false // an ordinary failover, which must not wait for minutes
+	}
+	if s.status.SyncReplicas > 0 && s.wantedSync() > 0 {
+		return Member{}, false // mayLose has judged that
+	}
+	var loading Member
+	for _, c := range all {
+		switch m, _ := s.obs.Member(c.Name); {
+		case c.Name == s.status.Primary && c.Standing.Eligible() && m.View.Status.Intact:
+			return Member{}, false // nobody has more
+		case c.Standing == StandingNoOffset && m.Voter && restarted(m) && m.View.Status.Loading != nil &&
+			s.now.Sub(m.View.LoadMovedAt) < restartGrace:
+			loading = m
+		}
+	}
+	return loading, loading.Name != ""
 }
 
 // worthWaiting reports whether an instance that is not ready yet may hold more than

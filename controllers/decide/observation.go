@@ -171,6 +171,8 @@ type View struct {
 	MadeAfter time.Time
 	// BootHeardAt is when the first status of Status.BootID arrived.
 	BootHeardAt time.Time
+	// LoadMovedAt is when a status last showed that the instance had begun to load its data, or had come further.
+	LoadMovedAt time.Time
 	// Peak is how fast the offset of this boot has lately grown.
 	Peak PeakRate
 	// LastBoot is the last status of the process before Status.BootID; nil when
@@ -287,6 +289,14 @@ func (v *View) NotePeak(st *instance.Status, at time.Time) {
 		return
 	}
 	v.Peak.Note(float64(*st.Offset-*old.Offset)/apart.Seconds(), at)
+}
+
+// NoteLoad takes in how far a status says that a load has come. It is called before st becomes Status.
+func (v *View) NoteLoad(st *instance.Status, at time.Time) {
+	old := v.Status
+	if st.Loading != nil && (old == nil || old.BootID != st.BootID || old.Loading == nil || old.Loading.DoneBytes != st.Loading.DoneBytes) {
+		v.LoadMovedAt = at
+	}
 }
 
 // NoteLink takes in what a status says of the link to the primary.

@@ -104,6 +104,7 @@ func (o *operator) hear(s *server, st *instance.Status, madeAfter time.Time) {
 	}
 	v.NoteLink(st, o.time())
 	v.NoteLog(st)
+	v.NoteLoad(st, o.time())
 	v.Status, v.HeardAt, v.MadeAfter = st, o.time(), madeAfter
 	v.Severed, v.Closed, v.Failure, v.LostAt, v.PortsClosedAt = false, false, "", time.Time{}, time.Time{}
 }
