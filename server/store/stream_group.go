@@ -147,12 +147,7 @@ func (g *StreamGroup) AddConsumer(name []byte, seen int64) *StreamConsumer {
 
 // RemoveConsumer removes a consumer of the group, and what was delivered to it.
 func (g *StreamGroup) RemoveConsumer(c *StreamConsumer) {
-	for at := (orderedAt{}); !c.pending.ended(at); at = c.pending.next(at) {
-		if p, ok := g.pending.find(c.pending.id(at)); ok {
-			g.pending.remove(p)
-			g.hold(-pendingBytes)
-		}
-	}
+	g.hold(-pendingBytes * g.pending.removeAll(&c.pending))
 	g.hold(-consumerBytes - len(c.name))
 	g.numbers[c.number] = nil
 	g.free = append(g.free, c.number)

@@ -153,16 +153,47 @@ func (o *ordered[V]) remove(at orderedAt) {
 	b.ids = slices.Delete(b.ids, at.i, at.i+1)
 	b.vals = slices.Delete(b.vals, at.i, at.i+1)
 	o.count--
-	if len(b.ids) == 0 {
-		o.drop(at.block)
+	o.shrunk(at.block)
+}
+
+// removeAll takes out the values whose IDs are in which, and returns how many. It goes through each block once:
+// a search and a move for each value would take seconds for a consumer with millions of pending entries.
+func (o *ordered[V]) removeAll(which *ordered[struct{}]) (removed int) {
+	before := o.count
+	for next := (orderedAt{}); !which.ended(next); {
+		at, ok := o.find(which.id(next))
+		if !ok {
+			next = which.next(next)
+			continue
+		}
+		b, kept := o.own(at.block), at.i
+		for i := at.i; i < len(b.ids); i++ {
+			if !which.ended(next) && which.id(next) == b.ids[i] {
+				next = which.next(next)
+				continue
+			}
+			b.ids[kept], b.vals[kept] = b.ids[i], b.vals[i]
+			kept++
+		}
+		o.count -= len(b.ids) - kept
+		b.ids, b.vals = b.ids[:kept], b.vals[:kept]
+		o.shrunk(at.block)
+	}
+	return before - o.count
+}
+
+// shrunk is called when a block has lost values.
+func (o *ordered[V]) shrunk(block int) {
+	if b := o.blocks[block]; len(b.ids) == 0 {
+		o.drop(block)
 		if cap(b.ids) <= orderedSpare {
 			o.spare = b
 		}
 		return
 	}
-	o.join(at.block)
-	if at.block > 0 {
-		o.join(at.block - 1)
+	o.join(block)
+	if block > 0 {
+		o.join(block - 1)
 	}
 }
 
