@@ -166,11 +166,21 @@ func typeNamed(name []byte) store.Type {
 	return 0
 }
 
+// RANDOMKEY gives up when it has drawn so many expired keys: a database full of them must not keep the loop busy.
+const (
+	mostDrawnHidden = 100
+	// mostDrawnRemoved takes about 0.2 s, far less than a lease. All of 20 million keys would take 40 s, after which
+	// the operator replaces a primary.
+	mostDrawnRemoved = 100_000
+)
+
 func runRandomKey(c *Call) {
 	c.left.separate = true
-	// Where expired keys are only hidden, a database full of them must not keep
-	// the loop busy.
-	for tries := 0; tries < 100; tries++ {
+	most := mostDrawnHidden
+	if c.Expiry == ExpireDelete {
+		most = mostDrawnRemoved
+	}
+	for range most {
 		e, ok := c.DB.RandomEntry(c.Rand())
 		if !ok {
 			break
@@ -181,7 +191,6 @@ func runRandomKey(c *Call) {
 		}
 		if c.Expiry == ExpireDelete {
 			c.expire(c.DB, append([]byte(nil), e.Key()...))
-			tries-- // one key less: this ends, too
 		}
 	}
 	c.Out.Null()

@@ -326,6 +326,17 @@ func TestRandomKey(t *testing.T) {
 	}
 }
 
+func TestRandomKeyDoesNotRemoveAWholeDatabaseOfExpiredKeys(t *testing.T) {
+	s := newSubject(t)
+	db := s.env.Keyspace.DB(0)
+	for i := range 100_010 {
+		db.SetString(fmt.Appendf(nil, "key:%d", i), nil, 1)
+	}
+	if got := spellReply(t, s.do(words(t, "RANDOMKEY")...)); got != "(nil)" || db.Len() != 10 {
+		t.Errorf("got %s, and %d keys are left; want (nil) and 10", got, db.Len())
+	}
+}
+
 // Whatever runs on a primary, applying its effects makes the same data of a
 // replica, expiry times included.
 func TestEffectsMakeAReplicaEqual(t *testing.T) {
