@@ -136,9 +136,8 @@ func (s situation) elect(reason v1alpha1.FailoverReason, target string, since ti
 	if reason != v1alpha1.FailoverPrimaryRestarted || !best.Standing.Eligible() {
 		return step
 	}
-	if m, ok := s.stillLoads(best, all); ok {
-		return Step{Kind: StepWait, Why: WhyRestart, Until: m.View.LoadMovedAt.Add(restartGrace), Message: fmt.Sprintf(
-			"%s is loading its data, and may hold more than %s, which was restarted, too: the operator waits while that load advances", m.Name, best.Name)}
+	if wait, ok := s.awaitStarts(ballot, best, all); ok {
+		return wait
 	}
 	if s.worthWaiting(best, all) {
 		return Step{Kind: StepWait, Why: WhyRestart, Until: since.Add(restartGrace), Message: fmt.Sprintf(
@@ -180,30 +179,6 @@ func (s situation) supposeFenced(epoch uint64) []Member {
 		}
 	}
 	return supposed
-}
-
-// stillLoads finds a voter that is loading its files, and may have answered writes that the best candidate
-// lacks because that was restarted, too. Gigabytes take minutes, so the load is waited for until it has stood still for
-// restartGrace. The last offset that the primary reported does not help: it has answered more since.
-func (s situation) stillLoads(best Candidate, all []Candidate) (Member, bool) {
-	restarted := func(m Member) bool { return m.View.Status.Role == instance.RoleUnassigned }
-	if m, _ := s.obs.Member(best.Name); !restarted(m) {
-		return Member{}, false // an ordinary failover, which must not wait for minutes
-	}
-	if s.status.SyncReplicas > 0 && s.wantedSync() > 0 {
-		return Member{}, false // mayLose has judged that
-	}
-	var loading Member
-	for _, c := range all {
-		switch m, _ := s.obs.Member(c.Name); {
-		case c.Name == s.status.Primary && c.Standing.Eligible() && m.View.Status.Intact:
-			return Member{}, false // nobody has more
-		case c.Standing == StandingNoOffset && m.Voter && restarted(m) && m.View.Status.Loading != nil &&
-			s.now.Sub(m.View.LoadMovedAt) < restartGrace:
-			loading = m
-		}
-	}
-	return loading, loading.Name != ""
 }
 
 // worthWaiting reports whether an instance that is not ready yet may hold more than
@@ -326,7 +301,7 @@ func (s situation) decideElection(f *v1alpha1.FailoverProgress) Step {
 	if !r.Enough {
 		return Step{Kind: StepWait, Why: WhyNoMajority, Message: s.noMajority(r)}
 	}
-	best, _, wait := s.successor(ballot, s.obs.Members)
+	best, all, wait := s.successor(ballot, s.obs.Members)
 	if wait != nil {
 		return *wait
 	}
@@ -346,6 +321,9 @@ func (s situation) decideElection(f *v1alpha1.FailoverProgress) Step {
 	if until := s.comesBackWithMore(best); until.After(s.now) {
 		return Step{Kind: StepWait, Why: WhyRestart, Until: until, Message: fmt.Sprintf(
 			"%s has ended in order, with more data than %s: for up to %v the operator waits until it is back", f.From, best.Name, restartGrace)}
+	}
+	if wait, ok := s.awaitStarts(ballot, best, all); ok {
+		return wait
 	}
 	if r.VoidAt.After(s.now) {
 		return Step{Kind: StepWait, Why: WhyLeaseRunning, Until: r.VoidAt, Target: best.Name, Message: fmt.Sprintf(

@@ -171,8 +171,10 @@ type View struct {
 	MadeAfter time.Time
 	// BootHeardAt is when the first status of Status.BootID arrived.
 	BootHeardAt time.Time
-	// LoadMovedAt is when a status last showed that the instance had begun to load its data, or had come further.
+	// LoadMovedAt is when a status last showed that the instance had started, or had come further in loading its data.
 	LoadMovedAt time.Time
+	// Loads is how many processes of the instance were heard since one last had all of its data.
+	Loads int
 	// Peak is how fast the offset of this boot has lately grown.
 	Peak PeakRate
 	// LastBoot is the last status of the process before Status.BootID; nil when
@@ -294,8 +296,15 @@ func (v *View) NotePeak(st *instance.Status, at time.Time) {
 // NoteLoad takes in how far a status says that a load has come. It is called before st becomes Status.
 func (v *View) NoteLoad(st *instance.Status, at time.Time) {
 	old := v.Status
-	if st.Loading != nil && (old == nil || old.BootID != st.BootID || old.Loading == nil || old.Loading.DoneBytes != st.Loading.DoneBytes) {
+	switch {
+	case old == nil || old.BootID != st.BootID:
 		v.LoadMovedAt = at
+		v.Loads++
+	case old.Loading != nil && (st.Loading == nil || st.Loading.DoneBytes != old.Loading.DoneBytes):
+		v.LoadMovedAt = at
+	}
+	if st.Offset != nil {
+		v.Loads = 0
 	}
 }
 
