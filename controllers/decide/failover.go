@@ -318,9 +318,9 @@ func (s situation) decideElection(f *v1alpha1.FailoverProgress) Step {
 	if why := s.mayLose(ballot, best, s.obs.Members); why != "" {
 		return s.wouldLose(why)
 	}
-	if until := s.comesBackWithMore(best); until.After(s.now) {
+	if until := s.comesBackWithMore(ballot, best); until.After(s.now) {
 		return Step{Kind: StepWait, Why: WhyRestart, Until: until, Message: fmt.Sprintf(
-			"%s has ended in order, with more data than %s: for up to %v the operator waits until it is back", f.From, best.Name, restartGrace)}
+			"%s has ended in order, with more data than %s: the operator waits for up to %v until it is back, and then while it loads", f.From, best.Name, restartGrace)}
 	}
 	if wait, ok := s.awaitStarts(ballot, best, all); ok {
 		return wait
@@ -370,14 +370,20 @@ func (s situation) keptByClients(b Ballot, m Member, begun time.Duration) bool {
 // comesBackWithMore is until when to wait for the old primary; zero when there is no
 // reason to. A primary that was told to end, and found no complete successor, saves all
 // of its data. Its last offset is final, and so is that of a fenced candidate, so the
-// two can be compared.
-func (s situation) comesBackWithMore(best Candidate) time.Time {
+// two can be compared. Its next process is heard before it has loaded that data.
+func (s situation) comesBackWithMore(b Ballot, best Candidate) time.Time {
 	old := s.old()
 	m, _ := s.obs.Member(old.Name)
-	if !old.gaveUp(m.View) || !m.View.Status.Stopping || m.View.Status.Offset == nil || best.Offset >= *m.View.Status.Offset {
-		return time.Time{}
+	savedMore := func(st *instance.Status) bool {
+		return old.gaveUp(View{Status: st}) && st.Stopping && st.Offset != nil && *st.Offset > best.Offset
 	}
-	return m.View.HeardAt.Add(restartGrace)
+	switch {
+	case savedMore(m.View.Status):
+		return m.View.HeardAt.Add(restartGrace)
+	case savedMore(m.View.LastBoot):
+		return s.loadsUntil(m, b.assess(m, s.now, true).Standing)
+	}
+	return time.Time{}
 }
 
 // bootstrapInstead is for a cluster in which all instances are heard and none holds

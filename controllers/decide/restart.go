@@ -31,7 +31,8 @@ func (s situation) awaitStarts(b Ballot, best Candidate, all []Candidate) (Step,
 			continue
 		}
 		if until := s.loadsUntil(m, c.Standing); until.After(s.now) {
-			return awaitLoad(m, best, until), true
+			return Step{Kind: StepWait, Why: WhyRestart, Until: until, Message: fmt.Sprintf(
+				"%s was restarted, and may hold more than %s: the operator waits until it has loaded its data, for as long as that advances", m.Name, best.Name)}, true
 		}
 		if until := first.View.BootHeardAt.Add(restartGrace); s.outOfReach(m, c.Standing) && until.After(s.now) {
 			return Step{Kind: StepWait, Why: WhyRestart, Until: until, Message: fmt.Sprintf(
@@ -76,9 +77,4 @@ func (s situation) loadsUntil(m Member, standing Standing) time.Time {
 		return v.LoadMovedAt.Add(max(restartGrace, s.busy))
 	}
 	return time.Time{}
-}
-
-func awaitLoad(m Member, best Candidate, until time.Time) Step {
-	return Step{Kind: StepWait, Why: WhyRestart, Until: until, Message: fmt.Sprintf(
-		"%s was restarted, and may hold more than %s: the operator waits until it has loaded its data, for as long as that advances", m.Name, best.Name)}
 }

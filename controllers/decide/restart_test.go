@@ -157,3 +157,29 @@ func TestARestartedPrimaryGetsItsRoleBackOnlyWhenTheOthersHaveLoaded(t *testing.
 		t.Errorf("got %s %s (%s)", step.Kind, step.Why, step.Message)
 	}
 }
+
+// The primary was told to end while no replica had everything, and has saved. Its next process is heard long before
+// it has loaded that.
+func TestAPrimaryThatHasSavedMoreIsWaitedForWhileItLoads(t *testing.T) {
+	for _, tt := range []struct {
+		name     string
+		replicas int64 // their offset
+		change   func(*Member)
+		want     StepKind
+	}{
+		{"while it comes further", 800, func(m *Member) { loads(m, 2000, ago(time.Second)) }, StepWait},
+		{"not when a replica has everything", 900, func(m *Member) { loads(m, 2000, ago(time.Second)) }, StepCommit},
+		{"not when the load stands still", 800, func(*Member) {}, StepCommit},
+		{"not when it has loaded less", 800, func(m *Member) { loaded(m, 700) }, StepCommit},
+	} {
+		c, obs := handedOver()
+		c.Status.Failover.FromEnded = string(EndedRole)
+		obs.Members[1].View.Status.Offset, obs.Members[2].View.Status.Offset = &tt.replicas, &tt.replicas
+		starts(&obs.Members[0], ago(2*time.Minute))
+		obs.Members[0].View.Status.Epoch = 2
+		tt.change(&obs.Members[0])
+		if step := Decide(c, obs, testNow).Step; step.Kind != tt.want {
+			t.Errorf("%s: got %s %s (%s), want %s", tt.name, step.Kind, step.Why, step.Message, tt.want)
+		}
+	}
+}
