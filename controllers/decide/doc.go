@@ -12,6 +12,7 @@
 //	suspicion.go    is it lost?
 //	failover.go     the next step towards another one
 //	election.go     who may become the primary
+//	restart.go      who is still starting, and may hold more
 //	revocation.go   has the old one ended; is it revoked; when does its lease end
 //	lease.go        how long that lease can be
 //	bootstrap.go    the first primary, and the one after a loss of everything
