@@ -20,18 +20,20 @@ import (
 
 // data is the simplest data set that there is: a list of writes, in their order.
 type data struct {
-	writes  []int
-	loading bool
-	sink    link.Sink  // takes the snapshot under way; nil: there is none
-	tail    *link.Tail // what was set aside when another data set came
-	waiting []unanswered
+	writes       []int
+	loading      bool
+	loadingSince time.Duration // of the load at the start
+	sink         link.Sink     // takes the snapshot under way; nil: there is none
+	tail         *link.Tail    // what was set aside when another data set came
+	waiting      []unanswered
 }
 
 // disk is what survives the process: a snapshot, with its place in the stream.
 type disk struct {
 	state    role.State
-	snapshot []byte // nil: there is none
-	intact   bool   // it has everything that the last process had: a log
+	snapshot []byte        // nil: there is none
+	intact   bool          // it has everything that the last process had: a log
+	loadTime time.Duration // how long a new process takes to read it
 }
 
 // Save implements role.Store.

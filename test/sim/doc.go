@@ -14,6 +14,7 @@
 //	invariants_test.go what has to hold after each event
 //	quorum_test.go     the same in quorum mode, and its own mistakes
 //	backups_test.go    the same with a status that goes back to a backup
+//	outages_test.go    all instances are killed at once, and take long to load
 //	stories_test.go    short stories of replication, without an operator
 //	world_test.go      time, events and messages
 //	network_test.go    connections between servers

@@ -76,11 +76,29 @@ func (s *server) start() {
 		s.world.nextID++
 		return hexID(fmt.Sprintf("%d%s", s.world.nextID, s.name))
 	}})
-	s.restore()
-	s.world.say("%s starts with %d writes of history %.12s, epoch %d", s.name, len(s.writes), s.node.History().ID, s.disk.state.Epoch)
+	s.load()
 	h.every(time.Second, s.node.Tick)
 	h.every(100*time.Millisecond, s.noticeFencing)
 }
+
+// load reads what is on the disk. Meanwhile the server answers the operator.
+func (s *server) load() {
+	loaded := func() {
+		s.loading = false
+		s.restore()
+		s.world.say("%s starts with %d writes of history %.12s, epoch %d", s.name, len(s.writes), s.node.History().ID, s.disk.state.Epoch)
+	}
+	if s.disk.loadTime == 0 {
+		loaded()
+		return
+	}
+	s.world.say("%s loads for %v", s.name, s.disk.loadTime.Round(time.Millisecond))
+	s.loading, s.loadingSince = true, s.world.now
+	host{s.thread()}.After(s.disk.loadTime, loaded)
+}
+
+// starting reports whether the process has yet to load what is on its disk.
+func (s *server) starting() bool { return s.loading && s.machine.Role() == instance.RoleUnassigned }
 
 // thread is the one on which a process of a server does everything.
 type thread struct {
@@ -175,6 +193,9 @@ func (s *server) status() *instance.Status {
 	s.node.Describe(st, now)
 	st.Intact, st.Log = s.disk.intact, s.log()
 	st.Window.WriteBytesPerSecond = &rate
+	if s.starting() {
+		st.Writes, st.Loading = instance.WritesLoading, &instance.Progress{DoneBytes: (s.world.now - s.loadingSince).Milliseconds()}
+	}
 	if l, ok := m.Lease(now); ok {
 		st.Lease = &l
 	}
@@ -275,6 +296,9 @@ func (s *server) promote(r instance.PromoteRequest) *instance.Error {
 }
 
 func (s *server) follow(r instance.FollowRequest) *instance.Error {
+	if s.starting() {
+		return &instance.Error{Code: instance.CodeNotReady, Message: "the data set is being loaded"}
+	}
 	result := s.machine.Follow(r.Epoch, role.Basis{BootID: r.BootID, Seq: r.StatusSeq}, s.clock())
 	if !result.Accepted() {
 		return refusal(result)

@@ -48,6 +48,8 @@ type mutation struct {
 	syncsWrites, losesPower, rollsBack bool
 	// Nor is this: the status is restored from a backup once.
 	restoresStatus bool
+	// Nor is this: all servers are killed once, and no other fault comes.
+	outage bool
 }
 
 func (m mutation) decide(c *v1alpha1.LockstepCluster, obs decide.Observation, now time.Time) decide.Decision {
@@ -57,9 +59,8 @@ func (m mutation) decide(c *v1alpha1.LockstepCluster, obs decide.Observation, no
 	return decide.Decide(c, obs, now)
 }
 
-// run plays a seed: faults for a while, then peace, in which the cluster has to come
-// back by itself.
-func run(seed uint64, m mutation) *world {
+// newWorld has a cluster that is about to begin, two operators and clients. The caller has to end it.
+func newWorld(seed uint64, m mutation) *world {
 	w := &world{rng: rand.New(rand.NewPCG(seed, 7)), cut: map[[2]string]bool{}, mutation: m}
 	w.clients = clients{committed: map[uint64]string{}, promoted: map[uint64]string{}, lost: map[uint64]int64{}, epochs: map[string]uint64{}, givenUp: map[uint64]bool{}}
 	instances := []int{3, 3, 3, 5, 2, 1}[w.rng.IntN(6)]
@@ -72,7 +73,6 @@ func run(seed uint64, m mutation) *world {
 	if m.quorum {
 		w.api.cluster.Spec.Durability.Mode = v1alpha1.DurabilityQuorum
 	}
-	defer w.end()
 	for n := 1; n <= instances+2; n++ {
 		if s := w.addServer(n); n > instances {
 			s.stop()
@@ -91,6 +91,14 @@ func run(seed uint64, m mutation) *world {
 		w.every(2*time.Second, s.save)
 	}
 	w.regularly(writeEvery, w.write)
+	return w
+}
+
+// run plays a seed: faults for a while, then peace, in which the cluster has to come
+// back by itself.
+func run(seed uint64, m mutation) *world {
+	w := newWorld(seed, m)
+	defer w.end()
 	w.run(faultsFrom)
 	if m.rollsBack {
 		w.rollBack()
@@ -241,7 +249,7 @@ func (w *world) votersAdded() {
 // chosen lets a choice often meet with the end of the process that was chosen. The next
 // process of the instance has what its disk has, and that may be less.
 func (w *world) chosen(s *server) {
-	if w.now >= faultsFrom && w.now < peaceFrom && w.chance(20) {
+	if w.now >= faultsFrom && w.now < peaceFrom && !w.mutation.outage && w.chance(20) {
 		w.after(w.upTo(10*time.Millisecond), func() { w.killServer(s) })
 	}
 }
@@ -367,13 +375,16 @@ func (w *world) checkRecovered() {
 
 // waitsForAHuman reports whether the operator says that instances hold contradicting
 // data. It is the end of some stories in which snapshots were lost.
-func (w *world) waitsForAHuman() bool {
+func (w *world) waitsForAHuman() bool { return w.leadersStep().Why == decide.WhyDiverged }
+
+// leadersStep is what the leading operator would do now; zero when none leads.
+func (w *world) leadersStep() decide.Step {
 	for _, o := range w.operators {
 		if o.sure() && o.cluster != nil {
-			return decide.Decide(o.cluster, o.observe(), o.time()).Step.Why == decide.WhyDiverged
+			return decide.Decide(o.cluster, o.observe(), o.time()).Step
 		}
 	}
-	return false
+	return decide.Step{}
 }
 
 func TestGuaranteesHoldThroughRandomFaults(t *testing.T) {
