@@ -76,16 +76,21 @@ type Feed struct {
 	past    *pastCursor // its position while that is read back from the disk; nil: it is not
 	cursor  *log.Cursor // its position in the stream; nil until the snapshot's moment is known
 	parts   [][]byte    // scratch of one write from the cursor
-	blocked bool        // the socket is full
+	blocked bool        // the socket is full, or the replica has had its budget
+	fresh   int64       // bytes that were appended since the last attempt to send
 	movedAt time.Duration
 	// attachedAt is when the connection became a replica's.
 	attachedAt time.Duration
 	softSince  time.Duration // since when more bytes wait than the soft limit allows; 0: fewer do
 }
 
-// budget is how many bytes one replica gets in one turn of the loop, besides those that this
-// turn has appended: they go before the replies do.
+// budget is how many bytes one replica gets at a time, besides the fresh ones: they go before the replies do.
 const budget = 1 << 20
+
+// retryAfter is how many bytes may be appended before a blocked replica is tried again. The event that says that
+// there is room comes only once in a turn, and a turn can append many times the budget. Yet a replica that is
+// really slow must not cost a system call for each small write.
+const retryAfter = 256 << 10
 
 // NewFeed makes the Feed of a connection that introduces itself as a replica's.
 func (n *Node) NewFeed(c Conn) *Feed { return &Feed{node: n, conn: c} }
@@ -180,21 +185,20 @@ func (f *Feed) drop(why string) {
 	f.conn.Close()
 }
 
-// kick sends, unless the socket is known to be full.
+// kick sends, unless the socket is probably full.
 func (f *Feed) kick() {
-	if !f.blocked {
-		f.send(budget + int(f.node.fresh))
+	if !f.blocked || f.fresh >= retryAfter {
+		f.Send()
 	}
 }
 
 // Send writes what waits for the replica, as far as its socket takes it.
-func (f *Feed) Send() { f.send(budget) }
-
-func (f *Feed) send(left int) {
+func (f *Feed) Send() {
 	if f.conn.IsClosed() {
 		return
 	}
-	f.blocked = false
+	left := budget + int(f.fresh)
+	f.blocked, f.fresh = false, 0
 	if f.past != nil {
 		f.past.earn(f.node.Clock.Now(), f.node.Offset())
 		left = f.past.budget()

@@ -50,6 +50,24 @@ func TestASlowReplicaGetsEverythingInItsTimeAndHoldsUpNobody(t *testing.T) {
 	}
 }
 
+// TestAFastReplicaKeepsUpWithLargeTurns: once its socket had been full, it got one MiB in each turn, however much
+// the clients wrote. So it fell behind until it was dropped.
+func TestAFastReplicaKeepsUpWithLargeTurns(t *testing.T) {
+	s := newServer(t, true)
+	s.Keep()
+	r, from := s.replica().joins(), s.Offset()
+	r.room = 0
+	s.write("SET x 1")
+	r.room = 1 << 30 // the event that says so is yet to come
+	if s.write("SET x 2"); len(r.written) > 0 {
+		t.Fatal("a small write has cost a system call for a socket that was full")
+	}
+	s.write("SET x " + strings.Repeat("1", 3<<20))
+	if got, want := int64(len(r.written)), s.Offset()-from; got != want {
+		t.Fatalf("the replica got %d of %d bytes", got, want)
+	}
+}
+
 func TestAReplicaThatFallsTooFarBehindIsDropped(t *testing.T) {
 	large := "SET x " + strings.Repeat("1", 10<<10)
 	for _, test := range []struct {

@@ -19,7 +19,7 @@ func (n *Node) FeedReplicas() {
 	if n.log == nil {
 		return
 	}
-	n.fresh = max(0, n.log.End()-n.fed) // a history that was begun anew may end earlier
+	fresh := max(0, n.log.End()-n.fed) // a history that was begun anew may end earlier
 	n.fed = n.log.End()
 	if len(n.feeds) == 0 {
 		return
@@ -34,6 +34,7 @@ func (n *Node) FeedReplicas() {
 			f.dropTooSlow(f.pending())
 			continue
 		}
+		f.fresh += fresh
 		f.kick()
 		i = min(i, len(n.feeds)) // writing may have closed it
 	}

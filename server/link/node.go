@@ -17,7 +17,6 @@ type Node struct {
 
 	feeds         []*Feed       // the replicas that follow it, oldest first
 	fed           int64         // the stream's end when replicas were last fed
-	fresh         int64         // bytes that were appended between the last two times
 	quietSince    time.Duration // since when it has had no replica
 	pingedAt      time.Duration // the start, 0, counts as a ping, so the first one comes a whole period later
 	beats         heartbeats
