@@ -128,7 +128,7 @@ func (s *Server) resumeLater(c *conn) {
 }
 
 // resumeWaiting executes them. Clients that these requests unblock wait for the next turn, and so
-// do the rest when these have taken long.
+// do the rest when these have taken long, or have written much for the replicas.
 func (s *Server) resumeWaiting() {
 	n := len(s.resuming)
 	if n == 0 || s.executing.client != nil {
@@ -141,7 +141,7 @@ func (s *Server) resumeWaiting() {
 		if c.has(flagPaused) && c.inLine == place {
 			continue // it has run nothing, and those behind it must not overtake it in the next turn
 		}
-		if s.clientsHadTheirTime(began) {
+		if s.clientsHadTheirTime(began) || s.feedingIsDue() {
 			n = i + 1
 			break
 		}

@@ -42,6 +42,15 @@ func (s *Server) loop() {
 // processor's caches.
 const repliesPerTurn = 256 << 10
 
+// streamPerTurn is how many bytes of the stream wait for the end of a turn when there are replicas. A socket takes
+// only so much at once, and would stand empty for the rest of a turn that adds more.
+const streamPerTurn = 512 << 10
+
+// feedingIsDue reports whether the replicas should get what was written before the next client is served.
+func (s *Server) feedingIsDue() bool {
+	return len(s.repl.Feeds()) > 0 && s.repl.Unfed() >= streamPerTurn
+}
+
 // longestTurn is how long the server executes the requests of clients before it turns to everything else. It is
 // long enough for the work that can wait to get its longest slice, and far below the time that a handover has.
 const longestTurn = 30 * time.Millisecond
@@ -61,7 +70,7 @@ func (s *Server) endLongTurn() {
 	case s.clientsHadTheirTime(s.reactor.TurnBegan()) && !s.stopped:
 		s.endTurn()
 		s.interlude()
-	case s.replied >= repliesPerTurn:
+	case s.replied >= repliesPerTurn, s.feedingIsDue():
 		s.endTurn()
 	default:
 		return
