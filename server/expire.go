@@ -44,6 +44,7 @@ type expireCycle struct {
 	timer     *reactor.Timer // not nil: there is more to remove
 	databases []expiringDB   // nil before the first cycle
 	nextDB    int
+	fieldsDB  int      // where the search for fields goes on; each tick begins it anew
 	due       [][]byte // keys of one round, reused
 	arena     []byte
 
@@ -58,6 +59,7 @@ type expireCycle struct {
 
 // begin starts a cycle unless one is under way.
 func (e *expireCycle) begin(s *Server) {
+	e.fieldsDB = 0
 	if e.timer == nil {
 		e.slice(s)
 	}
@@ -152,10 +154,10 @@ func (e *expireCycle) sample(s *Server, db *store.DB) (expired int) {
 }
 
 // fields removes expired fields of hashes, the oldest first, and reports whether it ran out of
-// time before the last one.
+// time before the last one. It goes on where it has stopped: to pass thousands of databases can take a whole slice.
 func (e *expireCycle) fields(s *Server, until time.Duration) (more bool) {
-	for i := range s.keyspace.Databases() {
-		db := s.keyspace.DB(i)
+	for ; e.fieldsDB < s.keyspace.Databases(); e.fieldsDB++ {
+		db := s.keyspace.DB(e.fieldsDB)
 		for {
 			entry, at, ok := db.NextTimed()
 			if !ok || at >= s.clock.UnixMilli {
@@ -168,7 +170,7 @@ func (e *expireCycle) fields(s *Server, until time.Duration) (more bool) {
 			if entry.Expired(s.clock.UnixMilli) {
 				s.expire(db, key)
 			} else {
-				s.effects.Effect(i, s.env.ExpireFields(db, key, s.clock.UnixMilli, fieldsPerEffect))
+				s.effects.Effect(db.Index(), s.env.ExpireFields(db, key, s.clock.UnixMilli, fieldsPerEffect))
 			}
 		}
 	}

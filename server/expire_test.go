@@ -3,12 +3,14 @@ package server
 import (
 	"fmt"
 	"io"
+	"math"
 	"math/rand/v2"
 	"testing"
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/store"
 )
 
 // stillServer is a server that does not run, so that a test can set its clock.
@@ -169,5 +171,30 @@ func TestASliceEndsBetweenDatabases(t *testing.T) {
 		if more := s.expiring.keys(s, -1); s.keyspace.Len() != want || more != (want > 0) {
 			t.Fatalf("a slice has left %d keys, and says that there are more: %v; want %d", s.keyspace.Len(), more, want)
 		}
+	}
+}
+
+// TestTheSearchForFieldsGoesOnWhereItHasStopped: each slice began at the first database. With thousands of them its
+// time was over before it reached the last ones, whose fields stayed.
+func TestTheSearchForFieldsGoesOnWhereItHasStopped(t *testing.T) {
+	s := stillServer(t)
+	s.clock.UnixMilli = 1_800_000_000_000
+	first, last := s.keyspace.DB(0), s.keyspace.DB(s.keyspace.Databases()-1)
+	addExpired := func(db *store.DB) {
+		hash := db.EditHash([]byte("hash"))
+		hash.Set([]byte("field"), []byte("v"))
+		hash.SetTime([]byte("field"), s.clock.UnixMilli-1)
+	}
+	addExpired(last)
+	s.expiring.fields(s, -1) // the time is over when it finds the field
+	addExpired(first)
+	if s.expiring.fields(s, math.MaxInt64); first.Len() != 1 || last.Len() != 0 {
+		t.Fatalf("the next slice has left %d hashes in the first database and %d in the last; want 1 and 0", first.Len(), last.Len())
+	}
+	for s.expiring.begin(s); s.expiring.timer != nil; {
+		s.expiring.slice(s)
+	}
+	if first.Len() != 0 {
+		t.Error("the next tick has not gone back to the first database")
 	}
 }
