@@ -29,12 +29,18 @@ const (
 	// one in so many is an expired one. active-expire-effort multiplies both.
 	sweepLeast      = 32 << 10
 	sweepPerRemoved = 64
+
+	// A visit to a database takes a microsecond or two, which adds up with thousands. So a cycle visits about
+	// quietPerCycle of the small ones in which nothing has expired last time, and the others sit out: never with
+	// fewer than that in use, and for 64 cycles with 16,384.
+	quietPerCycle = 256
 )
 
 // expiringDB is what the cycle knows of one database.
 type expiringDB struct {
 	left       int   // keys that the present cycle is still to pass; 0: it is not at this database
 	removed    int   // by the present cycle, or the last one
+	sitsOut    int   // cycles that are still to pass it by
 	averageTTL int64 // running estimate, in milliseconds
 }
 
@@ -44,6 +50,8 @@ type expireCycle struct {
 	timer     *reactor.Timer // not nil: there is more to remove
 	databases []expiringDB   // nil before the first cycle
 	nextDB    int
+	inUse     int      // databases in which the last cycle has met keys with a time
+	met       int      // the same of the present one, so far
 	fieldsDB  int      // where the search for fields goes on; each tick begins it anew
 	due       [][]byte // keys of one round, reused
 	arena     []byte
@@ -101,6 +109,11 @@ func (e *expireCycle) keys(s *Server, until time.Duration) (more bool) {
 			continue
 		}
 		if d.left == 0 {
+			e.met++
+			if d.sitsOut > 0 && db.VolatileLen() <= sweepLeast {
+				d.sitsOut--
+				continue
+			}
 			// Keys that live long gather at one end of the index. While the sweep is among them, only the sample
 			// tells how many expire at the other.
 			expired := max(d.removed, e.sample(s, db))
@@ -112,8 +125,12 @@ func (e *expireCycle) keys(s *Server, until time.Duration) (more bool) {
 			}
 			e.round(s, db, d)
 		}
+		d.sitsOut = 0
+		if d.removed == 0 {
+			d.sitsOut = e.inUse / quietPerCycle
+		}
 	}
-	e.nextDB = 0
+	e.nextDB, e.inUse, e.met = 0, e.met, 0
 	e.stalePercent = 0.95*e.stalePercent + 0.05*float64(e.stale)/float64(max(e.sampled, 1))
 	e.sampled, e.stale = 0, 0
 	return false

@@ -16,7 +16,11 @@ import (
 // stillServer is a server that does not run, so that a test can set its clock.
 func stillServer(t *testing.T) *Server {
 	t.Helper()
-	cfg := config.Default()
+	return stillServerWith(t, config.Default())
+}
+
+func stillServerWith(t *testing.T, cfg *config.Config) *Server {
+	t.Helper()
 	cfg.Dir = t.TempDir()
 	s, err := New(Options{Config: cfg, Output: io.Discard, Embedded: true})
 	if err != nil {
@@ -196,5 +200,32 @@ func TestTheSearchForFieldsGoesOnWhereItHasStopped(t *testing.T) {
 	}
 	if first.Len() != 0 {
 		t.Error("the next tick has not gone back to the first database")
+	}
+}
+
+// TestThousandsOfQuietDatabasesTakeTurns: each cycle sampled and swept all of them, which kept an idle server busy.
+func TestThousandsOfQuietDatabasesTakeTurns(t *testing.T) {
+	const rest, cycles = 4, 20
+	cfg := config.Default()
+	cfg.Databases = rest * quietPerCycle
+	s := stillServerWith(t, cfg)
+	s.clock.UnixMilli = 1_800_000_000_000
+	for i := range cfg.Databases {
+		s.keyspace.DB(i).SetString([]byte("k"), nil, s.clock.UnixMilli+1000)
+	}
+	run := func(cycles int) (visits int) {
+		for range cycles {
+			for s.expiring.keys(s, -1) { // each slice is over after one round
+				visits++
+			}
+		}
+		return visits
+	}
+	if visits := run(cycles); visits > cycles*cfg.Databases/3 {
+		t.Errorf("%d cycles have made %d visits to %d databases", cycles, visits, cfg.Databases)
+	}
+	s.clock.UnixMilli += 2000
+	if run(rest + 1); s.keyspace.Len() > 0 {
+		t.Errorf("%d expired keys are left", s.keyspace.Len())
 	}
 }
