@@ -162,7 +162,7 @@ lint: ## gofmt, go vet and staticcheck
 	hack/lint
 
 .PHONY: bench
-bench: build ## Side by side with the fastest other servers: CPU per command, memory, latency, stalls (up to an hour, on an idle machine)
+bench: build ## Side by side with the fastest other servers: CPU per command, memory, latency, stalls (over an hour, on an idle machine)
 	for peer in valkey91 redis86; do hack/get-peer $$peer; done
 	go run ./test/bench -only commands -markdown docs/benchmarks-commands.md || missed=1; \
 		go run ./test/bench -except commands -markdown docs/benchmarks.md && exit $${missed:-0}
