@@ -224,13 +224,8 @@ func (s situation) heldWithout() bool {
 // nothing was promised, or when a person has accepted the loss.
 func (s situation) mayLose(ballot Ballot, best Candidate, members []Member) string {
 	promised := int(s.status.SyncReplicas)
-	old := s.old()
-	if promised == 0 || s.wantedSync() == 0 || s.lossAccepted(old) {
+	if !s.keepsQuorum() || s.lossAccepted(s.old()) || s.hasEverything(ballot, best) {
 		return ""
-	}
-	from, _ := s.obs.Member(old.Name)
-	if end := old.finalOffset(from.View, ballot); end != nil && best.Standing.Eligible() && best.Offset >= *end {
-		return "" // it has everything that the old primary had
 	}
 	ballot.OnlyTarget = false
 	var missing []string
@@ -252,6 +247,17 @@ func (s situation) mayLose(ballot Ballot, best Candidate, members []Member) stri
 		return ""
 	}
 	return fmt.Sprintf("each is on %d instances, and of %d voters these cannot help: %s", promised+1, len(s.status.Voters), strings.Join(missing, "; "))
+}
+
+// keepsQuorum reports whether elections go by the promise of quorum mode: it is in force, and still wanted.
+func (s situation) keepsQuorum() bool { return s.status.SyncReplicas != 0 && s.wantedSync() != 0 }
+
+// hasEverything reports whether a candidate is known to hold all that the old primary had.
+func (s situation) hasEverything(b Ballot, c Candidate) bool {
+	old := s.old()
+	from, _ := s.obs.Member(old.Name)
+	end := old.finalOffset(from.View, b)
+	return end != nil && c.Standing.Eligible() && c.Offset >= *end
 }
 
 // finalOffset is where the old primary's stream ends; nil when that is not known. Its process says

@@ -44,11 +44,10 @@ func (s situation) awaitStarts(b Ballot, best Candidate, all []Candidate) (Step,
 
 // needsNobodyElse reports whether an election may go on without the instances that are starting.
 func (s situation) needsNobodyElse(b Ballot, best Candidate, all []Candidate) bool {
-	from, _ := s.obs.Member(b.From)
-	switch end := s.old().finalOffset(from.View, b); {
-	case end != nil && best.Offset >= *end:
+	switch {
+	case s.hasEverything(b, best):
 		return true // nobody has more
-	case s.status.SyncReplicas > 0 && s.wantedSync() > 0:
+	case s.keepsQuorum():
 		return true // mayLose has judged that
 	case b.OnlyTarget && best.Name == s.switchoverTarget():
 		return true // a person has chosen
