@@ -82,7 +82,8 @@ func (s *Server) receive(c *conn) {
 		return
 	}
 	// What a replica sends never waits in the list, because an interlude reads on while that is served.
-	if n >= arrivalLarge || size < readChunk || c.has(flagReplica) {
+	// For a client with Nagle's algorithm the caller has to know whether the request is complete.
+	if n >= arrivalLarge || size < readChunk || c.has(flagReplica) || c.nagles {
 		before := c.commands
 		s.consume(c, slot[:n], false)
 		if n >= readChunk && c.ahead == anything && int64(n) > (c.commands-before)*largeRequest {

@@ -16,6 +16,14 @@ func (c *conn) readable(s *Server) {
 		s.asked(c)
 		return
 	}
+	s.noticeNagle(c)
+	c.readRequests(s)
+	if c.nagles {
+		c.acknowledgeBeginning()
+	}
+}
+
+func (c *conn) readRequests(s *Server) {
 	if c.tls != nil {
 		c.readableTLS(s)
 		return

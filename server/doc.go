@@ -26,6 +26,7 @@
 //	conn*.go, arrivals.go   one client: reading, parsing, writing, closing
 //	conn_share.go   how long one client's pipeline may keep the others waiting
 //	conn_hold.go   clients whose next request may not run yet, and in which order they go on
+//	conn_nagle.go   clients that wait for an acknowledgement in the middle of a request
 //	conn_buffers.go   large buffers, which clients share
 //	conn_draft.go, conn_loans.go   large values, received into and sent from the keyspace
 //	client_*.go, output_limit.go   a line of CLIENT LIST; clients that need too much memory

@@ -64,6 +64,12 @@ func limitUnsent(fd, bytes int) {
 	_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, bytes) // the socket works without it
 }
 
+// acknowledgeNow has the kernel send the acknowledgement that it is delaying. The option does not last: the kernel
+// delays again after the next reply (tcp(7)).
+func acknowledgeNow(fd int) {
+	_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_QUICKACK, 1) // otherwise it leaves later
+}
+
 // tuneSocket turns off Nagle's algorithm, has the kernel probe silent peers, and bounds what waits in it.
 // A socket that refuses an option still works, so errors are not fatal.
 func (s *Server) tuneSocket(fd int) {

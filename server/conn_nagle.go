@@ -1,0 +1,32 @@
+package server
+
+import "time"
+
+// A client that leaves Nagle's algorithm on holds back the end of a request until the beginning is
+// acknowledged. Linux holds that acknowledgement back for the reply to carry it. So a request that is
+// written in parts takes 40 ms, and TLS writes every request above 16 KiB in parts.
+//
+// The server acknowledges at once for a client that has stalled in this way. It does not for the
+// others, since they would pay a system call and a packet for each part.
+
+// nagleStall is the silence within a request that gives such a client away. Linux delays an
+// acknowledgement by 40 ms at least, and the server may have read the beginning a little late.
+const nagleStall = 30 * time.Millisecond
+
+// amidRequest reports whether c has sent something that the server has not executed yet.
+func (c *conn) amidRequest() bool { return len(c.in) > 0 || c.arriving.under() }
+
+// noticeNagle is called before the server reads from c.
+func (s *Server) noticeNagle(c *conn) {
+	if c.amidRequest() && s.clock.Mono-c.lastUsed >= nagleStall && !c.has(flagUnix) {
+		c.nagles = true
+	}
+}
+
+// acknowledgeBeginning is called after the server has read from such a client. A reply that is about to
+// leave carries the acknowledgement by itself.
+func (c *conn) acknowledgeBeginning() {
+	if c.amidRequest() && !c.has(flagClosed|flagPendingWrite) {
+		acknowledgeNow(c.fd)
+	}
+}
