@@ -23,10 +23,9 @@ func (s *Server) noticeNagle(c *conn) {
 	}
 }
 
-// acknowledgeBeginning is called after the server has read from such a client. A reply that is about to
-// leave carries the acknowledgement by itself.
-func (c *conn) acknowledgeBeginning() {
-	if c.amidRequest() && !c.has(flagClosed|flagPendingWrite) {
+// acknowledge tells c's kernel that its bytes have arrived, unless a reply is about to do that.
+func (c *conn) acknowledge() {
+	if !c.has(flagClosed | flagPendingWrite) {
 		acknowledgeNow(c.fd)
 	}
 }

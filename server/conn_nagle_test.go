@@ -26,34 +26,60 @@ func TestAClientThatWaitsForAcknowledgementsGetsThemAtOnce(t *testing.T) {
 				c := dial(t)
 				id, request := c.Text("CLIENT", "ID"), servertest.Request("SET", "k", strings.Repeat("v", size))
 				sent := len(servertest.Request("CLIENT", "ID"))
-				// The server learns from the first rounds. A busy kernel may deliver any single packet late.
-				const rounds = 20
-				atOnce := 0
-				for range rounds {
+				mostly(t, func() error {
 					c.Write(request[:size/2])
-					servertest.Until(t, "the server has read the beginning", func() error {
-						line := observer.Text("CLIENT", "LIST", "ID", id)
-						if !strings.Contains(line, fmt.Sprintf(" tot-net-in=%d ", sent+size/2)) {
-							return errors.New(line)
-						}
-						return nil
-					})
-					if allAcknowledged(c.Conn()) == nil {
-						atOnce++
-					}
+					awaitListed(t, observer, fmt.Sprintf(" tot-net-in=%d ", sent+size/2), "ID", id)
+					late := allAcknowledged(c.Conn())
 					servertest.Until(t, "Nagle's algorithm would go on", func() error { return allAcknowledged(c.Conn()) })
 					c.Write(request[size/2:])
 					if reply := c.RawReply(); reply != "+OK\r\n" {
 						t.Fatalf("SET: %q", reply)
 					}
 					sent += len(request)
-				}
-				if atOnce < rounds/2 {
-					t.Errorf("the beginning of %d of %d requests was acknowledged when the server had read it", atOnce, rounds)
-				}
+					return late
+				})
 			})
 		}
 	}
+}
+
+// The first request of such a client took 43 ms longer than with Valkey, which answers the end of a TLS 1.3
+// handshake with session tickets. Go mostly sends those earlier.
+func TestTheEndOfAHandshakeIsAcknowledgedAtOnce(t *testing.T) {
+	e := startTLS(t, newAuthority(t, "server", "client"), "server")
+	observer := e.Client(t)
+	mostly(t, func() error {
+		conn := e.dial(t, "client").Conn()
+		awaitListed(t, observer, fmt.Sprintf(" addr=%s ", conn.LocalAddr()))
+		return allAcknowledged(conn)
+	})
+}
+
+// mostly fails the test unless attempt succeeds in half of its rounds. The server learns from the first
+// ones, and a busy kernel may deliver any single packet late.
+func mostly(t *testing.T, attempt func() error) {
+	t.Helper()
+	const rounds = 20
+	var failures []error
+	for range rounds {
+		if err := attempt(); err != nil {
+			failures = append(failures, err)
+		}
+	}
+	if len(failures) > rounds/2 {
+		t.Errorf("in %d of %d rounds: %v", len(failures), rounds, failures[len(failures)-1])
+	}
+}
+
+// awaitListed waits until CLIENT LIST with these filters shows a field.
+func awaitListed(t *testing.T, observer *servertest.Client, field string, filters ...string) {
+	t.Helper()
+	servertest.Until(t, "CLIENT LIST shows"+field, func() error {
+		if list := observer.Text(append([]string{"CLIENT", "LIST"}, filters...)...); !strings.Contains(list, field) {
+			return errors.New(list)
+		}
+		return nil
+	})
 }
 
 // allAcknowledged returns nil if the peer has acknowledged everything that was sent on conn.

@@ -18,8 +18,8 @@ func (c *conn) readable(s *Server) {
 	}
 	s.noticeNagle(c)
 	c.readRequests(s)
-	if c.nagles {
-		c.acknowledgeBeginning()
+	if c.nagles && c.amidRequest() {
+		c.acknowledge()
 	}
 }
 

@@ -181,6 +181,8 @@ func (s *Server) shaken(h *shaking) {
 		return
 	}
 	c.readableTLS(s) // its first request may have arrived together with the end of the handshake
+	// Otherwise Nagle's algorithm may be holding it back: often the last message of a handshake gets no answer.
+	c.acknowledge()
 }
 
 // stopShaking cancels all handshakes when the server ends. The reactor no longer runs what their
