@@ -82,8 +82,7 @@ func (s *Server) receive(c *conn) {
 		return
 	}
 	// What a replica sends never waits in the list, because an interlude reads on while that is served.
-	// For a client with Nagle's algorithm the caller has to know whether the request is complete.
-	if n >= arrivalLarge || size < readChunk || c.has(flagReplica) || c.nagles {
+	if n >= arrivalLarge || size < readChunk || c.has(flagReplica) {
 		before := c.commands
 		s.consume(c, slot[:n], false)
 		if n >= readChunk && c.ahead == anything && int64(n) > (c.commands-before)*largeRequest {
@@ -126,6 +125,7 @@ func (s *Server) serveArrivals() {
 		a.next++
 		if !next.c.has(flagClosed | flagCloseAfterReply | flagCloseNow) {
 			s.consumeNext(next.c, next.data, false)
+			next.c.askForRest()
 			s.endLongTurn()
 		}
 	}

@@ -16,10 +16,18 @@ const nagleStall = 30 * time.Millisecond
 // amidRequest reports whether c has sent something that the server has not executed yet.
 func (c *conn) amidRequest() bool { return len(c.in) > 0 || c.arriving.under() }
 
-// noticeNagle is called before the server reads from c.
+// noticeNagle is called before the server reads from c. It also marks a client whose request the server itself has
+// left waiting, which costs that client a system call now and then.
 func (s *Server) noticeNagle(c *conn) {
 	if c.amidRequest() && s.clock.Mono-c.lastUsed >= nagleStall && !c.has(flagUnix) {
 		c.nagles = true
+	}
+}
+
+// askForRest is called when the server has executed what it has read from c.
+func (c *conn) askForRest() {
+	if c.nagles && c.amidRequest() {
+		c.acknowledge()
 	}
 }
 

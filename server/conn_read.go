@@ -18,9 +18,7 @@ func (c *conn) readable(s *Server) {
 	}
 	s.noticeNagle(c)
 	c.readRequests(s)
-	if c.nagles && c.amidRequest() {
-		c.acknowledge()
-	}
+	c.askForRest()
 }
 
 func (c *conn) readRequests(s *Server) {
