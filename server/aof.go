@@ -59,8 +59,10 @@ type aofState struct {
 	failures repeated.Line
 	// lateSyncs warns of syncs that take so long that appendfsync everysec does not mean every second.
 	lateSyncs repeated.Line
-	rewrite   aofRewrite
-	copied    *snapshot.File // a primary's data set, which becomes the next base; nil: there is none
+	// lateRemovals warns of old files that do not go, so that the log gets no new base.
+	lateRemovals repeated.Line
+	rewrite      aofRewrite
+	copied       *snapshot.File // a primary's data set, which becomes the next base; nil: there is none
 }
 
 const (

@@ -60,6 +60,15 @@ func (w *aofRewrite) pause(volumeFills bool) time.Duration {
 // lateSync is what the log says when the disk is slow and nobody has to wait for it.
 var lateSync = fmt.Sprintf("The disk has been syncing the log for more than %v. If the machine lost its power now, all that was written since would be missing", diskHangs)
 
+// lateRemoval is the same for old files.
+var lateRemoval = fmt.Sprintf("The disk has been removing old files of the log for more than %v. Until they are gone, the log grows and gets no new base", diskBusy)
+
+func (s *Server) warnOfDisk(told *repeated.Line, warning string) {
+	if line, due := told.Tell(warning, s.clock.Mono); due {
+		s.log.Warningf("%s", line)
+	}
+}
+
 // aofCron looks after the log on disk.
 func (s *Server) aofCron() {
 	a := &s.aof
@@ -83,9 +92,10 @@ func (s *Server) aofCron() {
 		s.log.Noticef("The log on disk can be written again")
 	}
 	if p.Syncing >= diskHangs {
-		if line, due := a.lateSyncs.Tell(lateSync, s.clock.Mono); due {
-			s.log.Warningf("%s", line)
-		}
+		s.warnOfDisk(&a.lateSyncs, lateSync)
+	}
+	if p.Removing >= diskBusy {
+		s.warnOfDisk(&a.lateRemovals, lateRemoval)
 	}
 	if p.FileBytes > s.longestFile() {
 		s.commitLog()

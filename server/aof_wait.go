@@ -53,7 +53,7 @@ const diskPatience = 30 * time.Millisecond
 const diskHangs = 5 * time.Second
 
 // diskBusy is the same for what takes long on a disk that works: a sync for which nobody waits (appendfsync
-// everysec) while others write much, or the removal of large files.
+// everysec) while others write much, or the removal of large files to make room.
 const diskBusy = 30 * time.Second
 
 var (

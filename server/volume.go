@@ -67,7 +67,7 @@ func measureVolume(dir string, log *aof.Log) (st unix.Statfs_t, p aof.Progress, 
 	before := log.Progress()
 	err = unix.Statfs(dir, &st)
 	p = log.Progress()
-	return st, p, p.BacklogBytes == before.BacklogBytes && p.Waiting <= p.Writing, err
+	return st, p, p.BacklogBytes == before.BacklogBytes && p.Waiting <= p.Writing && before.Removing+p.Removing == 0, err
 }
 
 // tailBytes is what the log behind its base takes of the volume, once it has written what waits.

@@ -84,7 +84,9 @@ func (s *Server) guardRoom() {
 	left -= s.spareRoom()
 	// An eighth, because the lines of the frames can make small writes three times as large.
 	w.untilLook = max((left-s.backlogBytes())/8, leastLookStep)
-	a.log.TrimBacklog(left)
+	if a.log.Progress().Removing == 0 { // otherwise there is more room in a moment
+		a.log.TrimBacklog(left)
+	}
 	if w.needs == 0 {
 		return
 	}

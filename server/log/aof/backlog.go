@@ -12,12 +12,14 @@ import (
 // NoRoom reports whether something could not be written because the disk, or a quota, is full.
 func NoRoom(err error) bool { return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) }
 
-// TrimBacklog has the oldest files before the base removed, until the rest takes at most limit bytes.
+// TrimBacklog has the oldest files before the base removed, until the rest takes at most limit bytes. Writes
+// wait for that, and for a removal that is under way.
 func (l *Log) TrimBacklog(limit int64) {
 	if l.Progress().BacklogBytes <= max(0, limit) {
 		return
 	}
 	l.enqueue(func() {
+		_ = l.writer.finishRemoval() // Progress tells of a failure
 		for l.writer.backlogBytes() > limit {
 			if !l.writer.dropOldest() {
 				return
@@ -67,4 +69,6 @@ func (w *writer) dropOldest() bool {
 }
 
 // madeRoom reports whether what has failed with err is worth another attempt at once.
-func (w *writer) madeRoom(err error) bool { return NoRoom(err) && w.dropOldest() }
+func (w *writer) madeRoom(err error) bool {
+	return NoRoom(err) && (w.awaitRoomOfRemoval() || w.dropOldest())
+}

@@ -1,6 +1,7 @@
 package aof
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -72,6 +73,9 @@ type Progress struct {
 	// its files. Writing is how long it has waited for a single write or sync, and Syncing how long the
 	// sync in the background has taken so far.
 	Waiting, Writing, Syncing time.Duration
+	// Removing is how long the removal of old files in the background has taken so far; 0: none is under way. They
+	// count in the sizes below until all are gone.
+	Removing time.Duration
 
 	BacklogBytes      int64 // size of the files before the base
 	TailBytes         int64 // size of the files behind the base
@@ -101,9 +105,10 @@ type Log struct {
 	largest  int64 // of what was handed over at once since the queue was last empty, in bytes
 	progress Progress
 	readable window
-	leaving  int     // jobs in the queue before which the files hold another stream
-	renaming int     // jobs in the queue that rename the stream
-	buffer   *buffer // nil: commands are safe when the file has them
+	leaving  int          // jobs in the queue before which the files hold another stream
+	renaming int          // jobs in the queue that rename the stream
+	buffer   *buffer      // nil: commands are safe when the file has them
+	removing atomic.Int64 // the stamp of the removal that progress allows for; 0: there is none
 	closing  bool
 
 	wake       chan struct{} // has room for one
@@ -246,13 +251,15 @@ func (l *Log) enqueue(fn func()) {
 	l.writeNow()
 }
 
-// change makes the goroutine change the files, and calls Changed when Progress shows the
+// change makes the goroutine change the files, and calls done when the old ones are gone and Progress shows the
 // result.
 func (l *Log) change(files func() error, done func(error)) {
 	l.do(func() {
+		w := &l.writer
+		_ = w.finishRemoval() // the change goes by the list of files. Progress tells of a failure
 		err := files()
-		l.writer.publish()
-		done(err)
+		w.publish()
+		w.afterRemoval(func(later error) { done(cmp.Or(err, later)) })
 	})
 }
 
@@ -260,7 +267,7 @@ func (l *Log) change(files func() error, done func(error)) {
 func (l *Log) Progress() Progress {
 	l.mu.Lock()
 	p := l.progress
-	p.InFile, p.PendingBytes = p.Written, l.queued+l.taken
+	p.InFile, p.PendingBytes, p.Removing = p.Written, l.queued+l.taken, since(&l.removing)
 	if l.buffer != nil && p.Complete {
 		p.Written = l.buffer.reach(p.Written)
 	}
@@ -292,6 +299,7 @@ func (l *Log) publish(p Progress) {
 		p.Complete, p.Written, p.Synced = false, 0, 0
 	}
 	l.progress, l.taken = p, l.writer.putting
+	l.removing.Store(l.writer.removingSince())
 	if l.buffer != nil && p.Complete {
 		l.buffer.wrote(p.Written)
 	}
@@ -461,7 +469,7 @@ func (l *Log) BeginRewrite(position Position) *Rewrite {
 	r := &Rewrite{log: l, seq: l.seq, path: l.o.path(l.o.baseName(l.seq)), divided: make(chan struct{})}
 	l.do(func() {
 		r.err = l.writer.divide(r.seq, position)
-		close(r.divided)
+		l.writer.afterRemoval(func(error) { close(r.divided) }) // the snapshot may need that room
 	})
 	l.end = position.Offset
 	return r

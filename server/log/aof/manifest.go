@@ -55,10 +55,10 @@ func (m manifest) lists(name string) bool {
 }
 
 // without leaves out one file.
-func (m manifest) without(name string) manifest {
+func (m manifest) without(names ...string) manifest {
 	var rest manifest
 	for _, e := range m {
-		if e.name != name {
+		if !slices.Contains(names, e.name) {
 			rest = append(rest, e)
 		}
 	}
@@ -273,30 +273,4 @@ func (w Where) adoptManifest() error {
 		return err
 	}
 	return w.FS.SyncDir(w.Dir)
-}
-
-// removeWaste removes the files that a manifest lists as such, with what a snapshot that
-// was not completed has left beside them, and returns the manifest without those that are gone. It
-// leaves those that are still used.
-func (w Where) removeWaste(m manifest, used func(name string) bool) manifest {
-	names, err := w.FS.List(w.Dir)
-	if err != nil {
-		return m
-	}
-	for _, e := range m.of(waste) {
-		if used(e.name) {
-			continue
-		}
-		gone := true
-		for _, name := range names {
-			if name == e.name || strings.HasPrefix(name, e.name+".temp-") {
-				err := w.FS.Remove(w.path(name))
-				gone = gone && (err == nil || errors.Is(err, fs.ErrNotExist))
-			}
-		}
-		if gone {
-			m = m.without(e.name)
-		}
-	}
-	return m
 }

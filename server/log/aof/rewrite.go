@@ -138,7 +138,7 @@ func (w *writer) rotate(seq int64, position Position) {
 		return
 	}
 	w.divided = rewriting
-	if rewriting == 0 { // otherwise its file seems to be one that nobody needs
+	if rewriting == 0 && w.removal == nil { // a rewrite's file would seem to be one that nobody needs
 		w.forget()
 		_ = w.clean() // what stays is removed the next time
 	}
@@ -225,22 +225,6 @@ func (w *writer) rebase(seq int64, baseName string) error {
 	return w.clean()
 }
 
-// clean removes the files that are not needed any more. What cannot be removed stays on the
-// list, for the next time.
-func (w *writer) clean() error {
-	if w.unsure { // the manifest on the disk may list files that this one does not need
-		if err := w.list(w.files); err != nil {
-			return err
-		}
-	}
-	if m := w.removeWaste(w.files, w.inPast); len(m) < len(w.files) {
-		if err := w.list(m); w.unsure { // otherwise the old list only names waste that is gone
-			return err
-		}
-	}
-	return nil
-}
-
 // orGiveUp passes on the outcome of a beginning, and gives the log up if that has failed.
 func (w *writer) orGiveUp(err error) error {
 	if err != nil {
@@ -278,7 +262,7 @@ func (w *writer) awaitRoom(err error, lacks Lack, waits func(error)) bool {
 	if !NoRoom(err) || w.unsure || w.log.mustGiveUp() || w.log.isLeft() {
 		return false
 	}
-	w.removeWaste(w.files, w.inPast) // a rewrite that was killed may have left what fills the volume
+	w.removeWaste(w.unused()) // a rewrite that was killed may have left what fills the volume
 	past := w.past
 	w.setPast(nil) // nothing can be read back before the log goes on
 	w.err, w.lacks = err, lacks
@@ -345,7 +329,10 @@ func (w *writer) resume(seq int64, end End, position Position, waits func(error)
 	w.complete, w.older = true, end.bytes
 	w.forgetBuffer()
 	w.forget()
-	return w.clean()
+	if err := w.clean(); err != nil {
+		return err
+	}
+	return w.finishRemoval() // Progress has no earlier sizes to show meanwhile
 }
 
 // rename records that the stream has another name from position on.

@@ -19,8 +19,9 @@ type writer struct {
 	// The file that is being written. Without one what comes is not kept, since a new base
 	// will hold it.
 	segment
-	older int64 // size of the files between the base and this one
-	past  []pastSegment
+	older   int64 // size of the files between the base and this one
+	past    []pastSegment
+	removal *removal // nil: none is under way
 
 	buffer    *buffer // of this log; nil: none is in use
 	bufferErr error   // why there is none; nil: nothing has failed
@@ -67,8 +68,14 @@ type syncResult struct {
 	err     error
 }
 
-// syncPeriod is the time between two syncs of the policy EverySecond.
-const syncPeriod = time.Second
+const (
+	// syncPeriod is the time between two syncs of the policy EverySecond.
+	syncPeriod = time.Second
+	// syncBytes is how much of the stream starts a sync in the background at any time, whatever the policy. Before
+	// the next file begins, the writer has to wait for all that is not synced, and its clients wait with it. A volume
+	// of 125 MB/s takes 34 ms for this much.
+	syncBytes = 4 << 20
+)
 
 func (w *writer) run() {
 	w.tick = time.NewTicker(syncPeriod)
@@ -93,11 +100,17 @@ func (w *writer) run() {
 				continue
 			case r := <-w.syncs:
 				w.syncEnded(r)
+			case <-w.removalEnded():
 			case <-w.tick.C:
 				w.log.Flush() // the owner may be busy for long
 			}
 		}
 		w.keepSynced()
+		select {
+		case <-w.removalEnded():
+			_ = w.finishRemoval() // Progress tells of a failure
+		default:
+		}
 		w.keepBuffer()
 		w.publish()
 	}
@@ -112,13 +125,18 @@ func (w *writer) beginChange() (end func()) {
 }
 
 func (w *writer) publish() {
-	p := Progress{Complete: w.complete, Err: w.err, SyncFailed: w.syncFailed, Start: w.lacks, TailBytes: w.older + w.size, FileBytes: w.size, DelayedSyncs: w.delayed,
+	p := Progress{Complete: w.complete, Err: w.err, SyncFailed: w.syncFailed, Start: w.lacks, TailBytes: w.tailBytes(), FileBytes: w.size, DelayedSyncs: w.delayed,
 		PreallocatedBytes: max(0, w.allocated-w.size), BacklogBytes: w.backlogBytes()}
 	if w.complete {
 		p.Written, p.Synced = w.position.Offset, w.synced
 	}
+	if r := w.removal; r != nil {
+		p.TailBytes, p.BacklogBytes = p.TailBytes+r.tailBytes, max(0, p.BacklogBytes+r.backlogBytes)
+	}
 	w.log.publish(p)
 }
+
+func (w *writer) tailBytes() int64 { return w.older + w.size }
 
 // write appends a frame.
 func (w *writer) write(commands *batch) {
@@ -215,15 +233,13 @@ func (w *writer) keepSynced() {
 	if w.file == nil || w.synced >= w.due {
 		return
 	}
-	switch Policy(w.log.policy.Load()) {
-	case Always:
+	switch policy := Policy(w.log.policy.Load()); {
+	case policy == Always:
 		w.syncGroup()
-	case EverySecond:
-		if now := time.Now(); now.Sub(w.began) >= syncPeriod {
-			w.began = now
-			w.tick.Reset(syncPeriod) // or what is written now could wait for almost two
-			w.syncBeside()
-		}
+	case policy == EverySecond && time.Since(w.began) >= syncPeriod, !w.syncing && w.position.Offset-w.synced >= syncBytes:
+		w.began = time.Now()
+		w.tick.Reset(syncPeriod) // or what is written now could wait for almost two
+		w.syncBeside()
 	}
 }
 
@@ -294,6 +310,7 @@ func (w *writer) finish() {
 		}
 		w.file = nil
 	}
+	_ = w.finishRemoval() // Progress tells of a failure
 	w.publish()
 }
 
