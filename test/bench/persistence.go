@@ -22,6 +22,9 @@ func measurePersistence(cfg config, r *report) error {
 	if err := compareOnSlowDisk(cfg, r, always); err != nil {
 		return err
 	}
+	if err := compareRewrites(cfg, r, quickest); err != nil {
+		return err
+	}
 	return compareRestarts(cfg, r, quickest)
 }
 
