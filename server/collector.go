@@ -53,7 +53,7 @@ func (s *Server) boundHeap() {
 	c.grown = s.outsideHeap() + c.container/64
 	s.keyspace.SetRoom(int(dataRoom(c.container, s.logMemory())))
 	data := s.keyspace.MemoryStats()
-	limit := heapLimit(c.container, int64(data.Reserved-data.OnHeap)+s.logMemory()+s.mappedReplies()+s.socketRoom())
+	limit := heapLimit(c.container, int64(data.Reserved-data.OnHeap)+s.logMemory()+s.replyRoom()+s.socketRoom())
 	if change := limit - c.limit; max(change, -change) > c.container/64 {
 		c.limit = limit
 		debug.SetMemoryLimit(limit)
@@ -71,6 +71,16 @@ func (s *Server) followGrowth() {
 // outsideHeap is as much of what boundHeap subtracts as is quickly known, in bytes.
 func (s *Server) outsideHeap() int64 {
 	return int64(s.keyspace.Entries()+s.keyspace.Gaps()) + s.logMemory() + s.socketRoom()
+}
+
+// replyRoom is how many bytes the heap leaves to the replies outside it. Once there are any, they can reach
+// maxmemory-clients within milliseconds. Like socketRoom, it sets an eighth of the container aside at most.
+func (s *Server) replyRoom() int64 {
+	mapped := s.mappedReplies()
+	if mapped == 0 {
+		return 0
+	}
+	return max(mapped, min(s.clientSizes.limit, s.collector.container/8))
 }
 
 // noteSender counts a client that has sent as much as one read takes, until it leaves. Its socket can fill within

@@ -21,7 +21,19 @@ const (
 	longestMapping = 8 << 30
 	// allMappings leaves most addresses to the data also on machines that have only 512 GiB of them.
 	allMappings = 64 << 30
+	// longestOnHeap is the length in bytes from which on a buffer moves. A shorter one mostly grows into pages
+	// that the heap has already, which costs less than fresh ones elsewhere.
+	longestOnHeap = 16 << 20
 )
+
+// mapsFrom is longestOnHeap, or less in a small container. On its way to 16 MiB a buffer leaves four times as
+// much garbage, faster than the collector takes it back, and that has ended a full server in 256 MiB.
+func (s *Server) mapsFrom() int {
+	if container := s.collector.container; container > 0 {
+		return int(min(max(container/128, resp.LargeBuf), longestOnHeap))
+	}
+	return longestOnHeap
+}
 
 // roomForMappings is how many bytes the mappings of all clients may span. There is no room where
 // untouched pages count towards a limit, because the data would lack them.
@@ -41,7 +53,7 @@ func roomForMappings() int64 {
 
 // mapReplies moves c's replies to a mapping if they are large. Without one they stay on the heap.
 func (s *Server) mapReplies(c *conn) {
-	if len(c.out.Buf) < resp.LargeBuf || c.inMapping() {
+	if len(c.out.Buf) < s.mapsFrom() || c.inMapping() {
 		return
 	}
 	if s.conns[c.id] != c {
@@ -61,11 +73,17 @@ func (s *Server) mapReplies(c *conn) {
 		return
 	}
 	// The reactor waits while the kernel takes pages back: 100 ms for a GiB of small ones, a tenth for huge ones.
-	_ = syscall.Madvise(mem, syscall.MADV_HUGEPAGE) // a kernel without them refuses, which is fine
+	// But each client would then hold up to 2 MiB that nobody counts, which a small container cannot spare.
+	pages := syscall.MADV_HUGEPAGE
+	if s.mapsFrom() < longestOnHeap {
+		pages = syscall.MADV_NOHUGEPAGE
+	}
+	_ = syscall.Madvise(mem, pages) // a kernel without them refuses, which is fine
 	s.mappingRoom -= size
 	s.dropped += cap(c.out.Buf)
 	c.flags |= flagMapped
 	c.mapping, c.out.Buf = mem, append(mem[:0], c.out.Buf...)
+	s.boundHeap()
 }
 
 // mapBeforeGrowth is mapReplies between two replies or messages, for those that the writer appends

@@ -3,6 +3,7 @@ package server
 import (
 	"bytes"
 	"runtime"
+	"runtime/debug"
 	"strings"
 	"syscall"
 	"testing"
@@ -47,6 +48,26 @@ func serverWithAList(t *testing.T) (s *Server, value string) {
 		s.closeConn(c)
 	})
 	return s, value
+}
+
+// Twenty clients that did not read 20 MB each ended a full server in 256 MiB, now and then.
+func TestRepliesLeaveTheHeapEarlyInASmallContainer(t *testing.T) {
+	s, _ := serverWithAList(t)
+	onReactor(s, func() {
+		const container, replies = 256 << 20, 3000 // of 4,000 bytes
+		defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
+		s.collector.container = container
+		defer func() { s.collector.container = 0 }()
+		c := unreadClient(t, s)
+		defer s.closeConn(c)
+		perform(s, c, 1, "CONFIG", "SET", "maxmemory-clients", "32mb")
+		s.boundHeap()
+		before := s.collector.limit
+		perform(s, c, replies, "GET", "k")
+		if left := before - s.collector.limit; !c.inMapping() || left < container/10 {
+			t.Errorf("%d bytes of replies, in a mapping: %v; the heap leaves them %d bytes", len(c.out.Buf), c.inMapping(), left)
+		}
+	})
 }
 
 // A buffer that grows on the heap allocates five times its size. These do so for less than half of the way.

@@ -22,9 +22,8 @@ type Writer struct {
 	Large func()
 }
 
-// LargeBuf is a length from which on it is expensive to let Buf grow. A shorter one mostly grows into pages
-// that the heap has already, which costs less than fresh ones elsewhere.
-const LargeBuf = 16 << 20
+// LargeBuf is the length in bytes from which on the owner of a Writer has a say in where Buf grows.
+const LargeBuf = 1 << 20
 
 // Full reports whether Buf has reached Most.
 func (w *Writer) Full() bool { return w.Most > 0 && len(w.Buf) >= w.Most }
