@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Over TLS the servers' own benchmark reports 40 ms for a SET of 20 kB, and a hundredth of that for one of 16 kB.
+# Over TLS the servers' own benchmark reports 40 ms for a SET of 20 kB, and less than 1 ms for one of 16 kB.
 #
 # Software  Valkey 9.1.2 and Redis 8.6.3, each with its own benchmark program, on Linux.
 # Expected  A value that is a quarter larger takes about a quarter longer.
