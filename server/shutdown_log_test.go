@@ -1,6 +1,9 @@
 package server_test
 
 import (
+	"slices"
+	"strconv"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -42,4 +45,24 @@ func TestAnOldFailureDoesNotKeepAServerFromEnding(t *testing.T) {
 	c.Must("OK", "CONFIG", "SET", "appendonly", "yes")
 	i.Stop(t)
 	servertest.Start(t, "--dir", dir, "--appendonly", "yes").Client(t).Must("v", "GET", "k")
+}
+
+// TestAStopInTheTurnOfAPromotionLeavesAWholeLog: the stop handed the turn's writes to the log before the stream's new
+// name, which belongs in front of them. The next start cut the log there.
+func TestAStopInTheTurnOfAPromotionLeavesAWholeLog(t *testing.T) {
+	args := []string{"--dir", t.TempDir(), "--appendonly", "yes", "--save", ""}
+	i := servertest.StartProcess(t, args...)
+	c := i.Client(t)
+	c.Must("OK", "SET", "before", "1")
+	c.Must("OK", "REPLICAOF", "127.0.0.1", strconv.Itoa(servertest.FreePort(t)))
+	oneTurn := slices.Concat(servertest.Request("REPLICAOF", "NO", "ONE"), servertest.Request("SET", "after", "2"), servertest.Request("SHUTDOWN"))
+	if _, err := c.Conn().Write(oneTurn); err != nil {
+		t.Fatal(err)
+	}
+	awaitExit(t, i)
+	i = servertest.Start(t, args...)
+	i.Client(t).Must("2", "DBSIZE")
+	if strings.Contains(i.Log(), "torn end") {
+		t.Errorf("after a stop in order:\n%s", i.Log())
+	}
 }

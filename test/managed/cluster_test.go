@@ -264,6 +264,9 @@ func spell(st *instance.Status) string {
 	if st.Offset != nil {
 		s += fmt.Sprintf(", offset %d", *st.Offset)
 	}
+	if st.Log != nil {
+		s += fmt.Sprintf(", log %+v", *st.Log)
+	}
 	if st.Upstream != nil {
 		s += fmt.Sprintf(", upstream %+v", *st.Upstream)
 	}

@@ -173,6 +173,7 @@ func (w *worker) compare(server *servertest.Client) error {
 //
 // "make crashes" does it thousands of times.
 func TestCrashesUnderLoad(t *testing.T) {
+	t.Logf("-crash-seed %d", *crashSeed)
 	r := rand.New(rand.NewPCG(*crashSeed, 3))
 	model := servertest.Start(t, "--enable-debug-command", "yes")
 	workers := make([]*worker, 6)

@@ -13,12 +13,12 @@ import (
 func NoRoom(err error) bool { return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) }
 
 // TrimBacklog has the oldest files before the base removed, until the rest takes at most limit bytes. Writes
-// wait for that, and for a removal that is under way.
+// wait for that, and for a removal that is under way: otherwise they could take the room that is meant for a new base.
 func (l *Log) TrimBacklog(limit int64) {
 	if l.Progress().BacklogBytes <= max(0, limit) {
 		return
 	}
-	l.enqueue(func() {
+	l.do(func() {
 		_ = l.writer.finishRemoval() // Progress tells of a failure
 		for l.writer.backlogBytes() > limit {
 			if !l.writer.dropOldest() {

@@ -105,10 +105,10 @@ type Log struct {
 	largest  int64 // of what was handed over at once since the queue was last empty, in bytes
 	progress Progress
 	readable window
-	leaving  int          // jobs in the queue before which the files hold another stream
-	renaming int          // jobs in the queue that rename the stream
-	buffer   *buffer      // nil: commands are safe when the file has them
-	removing atomic.Int64 // the stamp of the removal that progress allows for; 0: there is none
+	leaving  int     // jobs in the queue before which the files hold another stream
+	renaming int     // jobs in the queue that rename the stream
+	buffer   *buffer // nil: commands are safe when the file has them
+	removing int64   // the stamp of the removal that progress allows for; 0: there is none
 	closing  bool
 
 	wake       chan struct{} // has room for one
@@ -155,7 +155,8 @@ func New(o Options, found *Stored) *Log {
 	return l
 }
 
-// Append adds bytes to the stream.
+// Append adds bytes to the stream. They stay with the owner until it calls Commit or Close, or begins a file at a
+// position behind them.
 func (l *Log) Append(p []byte) {
 	l.turn.append(p)
 	l.turnAppends++
@@ -236,15 +237,9 @@ func whyBehind(last error) error {
 	return errBehind
 }
 
-// do queues a function for the log's goroutine, behind everything that was appended
-// before.
+// do queues a function for the log's goroutine. What was appended since the last Commit comes behind it, because
+// the owner may still put a Rename in front of those bytes.
 func (l *Log) do(fn func()) {
-	l.Commit()
-	l.enqueue(fn)
-}
-
-// enqueue is do for any moment of the owner's turn: it leaves alone what was appended since the last Commit.
-func (l *Log) enqueue(fn func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.queue = append(l.queue, job{do: fn})
@@ -267,13 +262,13 @@ func (l *Log) change(files func() error, done func(error)) {
 func (l *Log) Progress() Progress {
 	l.mu.Lock()
 	p := l.progress
-	p.InFile, p.PendingBytes, p.Removing = p.Written, l.queued+l.taken, since(&l.removing)
+	p.InFile, p.PendingBytes, p.Removing = p.Written, l.queued+l.taken, since(l.removing)
 	if l.buffer != nil && p.Complete {
 		p.Written = l.buffer.reach(p.Written)
 	}
 	l.mu.Unlock()
-	p.Writing, p.Syncing = since(&l.writer.asked), since(&l.writer.syncAsked)
-	p.Waiting = max(p.Writing, since(&l.writer.changing))
+	p.Writing, p.Syncing = since(l.writer.asked.Load()), since(l.writer.syncAsked.Load())
+	p.Waiting = max(p.Writing, since(l.writer.changing.Load()))
 	return p
 }
 
@@ -285,11 +280,11 @@ var started = time.Now()
 func stamp() int64 { return int64(time.Since(started)) | 1 }
 
 // since is how long ago a stamp was made; 0 when there is none.
-func since(at *atomic.Int64) time.Duration {
-	if n := at.Load(); n != 0 {
-		return time.Duration(stamp() - n)
+func since(at int64) time.Duration {
+	if at == 0 {
+		return 0
 	}
-	return 0
+	return time.Duration(stamp() - at)
 }
 
 // publish updates Progress.
@@ -298,8 +293,7 @@ func (l *Log) publish(p Progress) {
 	if l.leaving > 0 {
 		p.Complete, p.Written, p.Synced = false, 0, 0
 	}
-	l.progress, l.taken = p, l.writer.putting
-	l.removing.Store(l.writer.removingSince())
+	l.progress, l.taken, l.removing = p, l.writer.putting, l.writer.removingSince()
 	if l.buffer != nil && p.Complete {
 		l.buffer.wrote(p.Written)
 	}
@@ -372,7 +366,7 @@ func (l *Log) SetLimits(maxWaiting, keep int64) {
 // SetPolicy changes when written bytes are synced.
 func (l *Log) SetPolicy(p Policy) {
 	if l.policy.Swap(int32(p)) != int32(p) {
-		l.enqueue(func() {}) // an empty job: the goroutine then checks what to sync
+		l.do(func() {}) // an empty job: the goroutine then checks what to sync
 	}
 }
 
@@ -382,12 +376,18 @@ func (l *Log) SetPolicy(p Policy) {
 // error and keeps trying: see Progress.Start. After another error the log needs a new base, and Progress has
 // the reason until then.
 func (l *Log) Continue(end End, position Position, done func(error)) {
-	l.seq++
-	seq := l.seq
+	seq := l.beginAt(position)
 	var once sync.Once
 	tell := func(err error) { once.Do(func() { done(err) }) }
 	l.change(func() error { return l.writer.orGiveUp(l.writer.resume(seq, end, position, tell)) }, tell)
+}
+
+// beginAt commits what was appended, which belongs in the files before position, and returns the number of the next file.
+func (l *Log) beginAt(position Position) (seq int64) {
+	l.Commit()
 	l.end = position.Offset
+	l.seq++
+	return l.seq
 }
 
 // Restart begins a new log at position, with a complete snapshot of the data there, whose
@@ -403,14 +403,12 @@ func (l *Log) RestartWithCopy(snapshot string, length int64, position Position, 
 }
 
 func (l *Log) restart(snapshot string, take func(path, name string) error, position Position, done func(error)) {
-	l.seq++
-	seq := l.seq
 	l.leave(1)
+	seq := l.beginAt(position)
 	l.change(func() error {
 		defer l.leave(-1)
 		return l.writer.orGiveUp(l.writer.restart(seq, snapshot, take, position))
 	}, done)
-	l.end = position.Offset
 }
 
 // leave notes that the stream goes on somewhere else. What the files hold says nothing about it
@@ -453,8 +451,7 @@ func (l *Log) Rotate(position Position) {
 	if l.rotating.Swap(true) {
 		return
 	}
-	l.seq++
-	seq := l.seq
+	seq := l.beginAt(position)
 	l.do(func() {
 		l.writer.rotate(seq, position)
 		l.writer.publish()
@@ -465,13 +462,12 @@ func (l *Log) Rotate(position Position) {
 // BeginRewrite divides the log at position, which is now. A snapshot of the data at this moment
 // is to be written to the Path, and then End called.
 func (l *Log) BeginRewrite(position Position) *Rewrite {
-	l.seq++
-	r := &Rewrite{log: l, seq: l.seq, path: l.o.path(l.o.baseName(l.seq)), divided: make(chan struct{})}
+	seq := l.beginAt(position)
+	r := &Rewrite{log: l, seq: seq, path: l.o.path(l.o.baseName(seq)), divided: make(chan struct{})}
 	l.do(func() {
 		r.err = l.writer.divide(r.seq, position)
 		l.writer.afterRemoval(func(error) { close(r.divided) }) // the snapshot may need that room
 	})
-	l.end = position.Offset
 	return r
 }
 
@@ -482,8 +478,8 @@ func (r *Rewrite) End(ok bool, done func(error)) {
 	r.log.change(func() error { return r.log.writer.adopt(r.seq, ok, r.err) }, done)
 }
 
-// Rename says that the stream has another history, from the last Commit on or from a position
-// after it.
+// Rename says that the stream has another history from position on, which is that of the last Commit. With any
+// other offset the log is given up, and needs a new base.
 func (l *Log) Rename(position Position) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -108,7 +108,7 @@ func (w *writer) divide(seq int64, position Position) error {
 	p, after := waste, int64(0) // the files do not lead here yet
 	if w.complete {
 		// Whatever is not the last file must be whole.
-		if !w.syncNow() {
+		if !w.reaches(position) || !w.syncNow() {
 			return w.err
 		}
 		p, after = tail, w.seq
@@ -337,11 +337,21 @@ func (w *writer) resume(seq int64, end End, position Position, waits func(error)
 
 // rename records that the stream has another name from position on.
 func (w *writer) rename(position Position) {
-	if w.file == nil {
+	if w.file == nil || !w.reaches(position) {
 		return
 	}
 	if w.put(appendHeading(nil, heading{position, w.salt})) {
 		// Whoever comes from the last primary waits for all of its stream, which may end in heartbeats.
 		w.position, w.due = position, position.Offset
 	}
+}
+
+// reaches reports whether the present file ends at position, and gives the log up if it does not. A start would
+// take a heading with another offset for damage, and all writes behind it would be lost. A new base loses nothing.
+func (w *writer) reaches(position Position) bool {
+	if position.Offset != w.position.Offset {
+		w.giveUp(fmt.Errorf("%s ends at offset %d, and cannot go on at %d; a new base is needed", w.path(w.name), w.position.Offset, position.Offset))
+		return false
+	}
+	return true
 }

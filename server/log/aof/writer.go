@@ -43,7 +43,7 @@ type writer struct {
 	delayed  int64
 	grouping grouping
 
-	asked, syncAsked atomic.Int64 // when the disk was asked for something, in nanoseconds since 1970; 0: it has answered
+	asked, syncAsked atomic.Int64 // when the disk was asked for something, as stamps; 0: it has answered
 	changing         atomic.Int64 // since when the files are being changed, in the same way; 0: they are not
 }
 
