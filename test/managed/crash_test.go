@@ -191,6 +191,9 @@ func TestCrashesUnderLoad(t *testing.T) {
 		// With everysec what was answered is in shared memory, or in the file. A disk that is busy for long
 		// may still lose some of it, as documented, so half of the processes are sure.
 		members[i] = c.startDurable(fmt.Sprint("demo-", i+1), dirs[i], "--appendfsync", []string{"always", "everysec"}[r.IntN(2)], "--auto-aof-rewrite-min-size", "200kb")
+		if r.IntN(2) == 0 {
+			members[i].dawdle()
+		}
 	}
 	start(0)
 	start(1)
@@ -215,6 +218,9 @@ func TestCrashesUnderLoad(t *testing.T) {
 			}
 		}
 		server.Must("OK", "SET", "epoch", fmt.Sprint(epoch)) // with it the stream's new name is on the disk
+		if r.IntN(2) == 0 {
+			replica.Client(t).Do("BGREWRITEAOF") // it ends about when the stream gets its new name
+		}
 		replica.follow(epoch, primary)
 		replica.caughtUp(primary)
 		// Who loses two changes of the primary with what the disk had not taken yet needs a full copy,

@@ -1,0 +1,297 @@
+package coincidence
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/lockstep-db/lockstep/server/servertest"
+)
+
+var (
+	rounds = flag.Int("rounds", 30, "how many rounds TestCoincidences plays")
+	seed   = flag.Uint64("seed", 1, "what its random choices begin with")
+)
+
+func TestMain(m *testing.M) { servertest.Main(m) }
+
+// node is a data directory, and the process that has it now.
+type node struct {
+	name string
+	args []string
+	*servertest.Instance
+	admin *servertest.Client
+	read  int // so much of the process's output has been looked at
+}
+
+// game is three servers, and what they have been told.
+type game struct {
+	t     *testing.T
+	rand  *rand.Rand
+	nodes []*node
+	story []string
+	marks int
+	seen  sightings
+}
+
+func (g *game) tell(format string, args ...any) {
+	g.story = append(g.story, fmt.Sprintf(format, args...))
+}
+
+func (g *game) oneOf(words ...string) string { return words[g.rand.IntN(len(words))] }
+
+func (g *game) start(n *node) {
+	n.Instance = servertest.StartProcess(g.t, n.args...)
+	n.admin, n.read = n.Client(g.t), 0
+	g.tell("%s starts at port %d", n.name, n.Port)
+	n.send(look)
+	g.receive(n, len(look))
+}
+
+// write returns commands that change data. Most give another result when they are executed twice.
+func (g *game) write() []string {
+	n := strconv.Itoa(g.rand.IntN(20))
+	return [][]string{
+		{"INCR number" + n},
+		{"RPUSH list " + n},
+		{"SET large" + n + " " + strings.Repeat("x", 1<<g.rand.IntN(16))},
+		{"SELECT " + g.oneOf("0", "1", "2"), "INCR number" + n},
+		{"MULTI", "INCR number" + n, "SELECT " + g.oneOf("0", "1", "2"), "RPUSH list " + n, "EXEC"},
+		{`EVAL "redis.call('incr', KEYS[1]) redis.call('select', 2) redis.call('incr', KEYS[1])" 1 number` + n},
+		{"XADD stream * field " + n},
+		{"LPOP list"},
+	}[g.rand.IntN(8)]
+}
+
+// event returns commands that change the role, the stream, the files, or all data at once.
+func (g *game) event(at *node) []string {
+	other := g.nodes[g.rand.IntN(len(g.nodes))]
+	for other == at {
+		other = g.nodes[g.rand.IntN(len(g.nodes))]
+	}
+	follow := fmt.Sprint("REPLICAOF 127.0.0.1 ", other.Port)
+	events := [][]string{
+		{follow}, {follow}, {"REPLICAOF NO ONE"}, {"REPLICAOF NO ONE"}, {follow, "REPLICAOF NO ONE"},
+		{"BGREWRITEAOF"}, {"BGREWRITEAOF"}, {"BGSAVE"}, {"SAVE"},
+		{"CONFIG SET appendfsync " + g.oneOf("always", "everysec", "no")},
+		{"CONFIG SET appendonly no", "INCR unlogged", "CONFIG SET appendonly yes"},
+		{"CONFIG SET appendonly " + g.oneOf("no", "yes", "yes")},
+		{"CONFIG SET repl-backlog-size " + g.oneOf("16kb", "10mb")},
+		{"CONFIG SET repl-diskless-sync " + g.oneOf("no", "yes")},
+		{"CONFIG SET repl-diskless-load " + g.oneOf("disabled", "swapdb", "on-empty-db")},
+		{"CLIENT KILL TYPE " + g.oneOf("master", "replica")},
+		{g.oneOf("FLUSHALL", "FLUSHALL ASYNC", "FLUSHDB", "SWAPDB 0 1")},
+		{"DEBUG " + g.oneOf("CHANGE-REPL-ID", "RELOAD")},
+		{"CONFIG SET appendonly yes", "DEBUG LOADAOF"}, // without a log it would load old files
+		{"FAILOVER TIMEOUT 20"},
+	}
+	return events[g.rand.IntN(len(events))]
+}
+
+// mix is what a server gets in one packet. It looks at the data after each step.
+func (g *game) mix(at *node) (commands []string) {
+	var steps []string
+	for range g.rand.IntN(5) {
+		step := g.write()
+		if g.rand.IntN(3) == 0 {
+			step = g.event(at)
+		}
+		commands = slices.Concat(commands, step, look)
+		steps = append(steps, fmt.Sprintf("%.60s", strings.Join(step, ", ")))
+	}
+	g.tell("%s: %s", at.name, strings.Join(steps, "; "))
+	return commands
+}
+
+func (n *node) send(commands []string) {
+	n.admin.Write([]byte(strings.Join(commands, "\r\n") + "\r\n"))
+}
+
+// receive takes so many replies. A refusal is as good as any other outcome.
+func (g *game) receive(n *node, replies int) {
+	for range replies {
+		if err := g.seen.note(n.name, n.admin.Receive()); err != nil {
+			g.t.Fatal(err)
+		}
+	}
+}
+
+// stir gives all servers things to do at the same time. Each packet ends with a sleep, in which the ends of snapshots,
+// news from other servers and the next packet pile up for one turn.
+func (g *game) stir() {
+	for range 1 + g.rand.IntN(8) {
+		replies := make([]int, len(g.nodes))
+		for i, n := range g.nodes {
+			commands := append(g.mix(n), "DEBUG SLEEP "+g.oneOf("0", "0.001", "0.004", "0.02"))
+			n.send(commands)
+			replies[i] = len(commands)
+		}
+		for i, n := range g.nodes {
+			g.receive(n, replies[i])
+		}
+	}
+}
+
+// kill ends a server at once. What it comes back with must be what the stream had at that offset.
+func (g *game) kill(n *node) {
+	g.readLog(n)
+	n.Kill()
+	g.tell("%s is killed", n.name)
+	g.start(n)
+	n.read = len(n.Log()) // a write may have been torn
+}
+
+// must repeats a command until the server takes it: it may be loading, or handing its role over.
+func (g *game) must(n *node, args ...string) string {
+	g.t.Helper()
+	var reply any
+	servertest.Until(g.t, fmt.Sprint(n.name, " takes ", args), func() error {
+		reply = n.admin.Do(args...)
+		err, _ := reply.(error)
+		return err
+	})
+	return fmt.Sprint(reply)
+}
+
+// settle makes one server the primary of the others, which must then have its data.
+func (g *game) settle() {
+	order := g.rand.Perm(len(g.nodes))
+	primary := g.nodes[order[0]]
+	g.tell("%s becomes the primary", primary.name)
+	for _, n := range g.nodes {
+		g.must(n, "CONFIG", "SET", "appendonly", "yes")
+	}
+	g.must(primary, "REPLICAOF", "NO", "ONE")
+	for k, i := range order[1:] {
+		g.must(g.nodes[i], "REPLICAOF", "127.0.0.1", strconv.Itoa(g.nodes[order[g.rand.IntN(k+1)]].Port))
+	}
+	mark := g.newMark()
+	g.must(primary, "SELECT", "0")
+	g.must(primary, "SET", "mark", mark)
+	want := g.must(primary, "DEBUG", "DIGEST")
+	for _, n := range g.nodes {
+		g.must(n, "SELECT", "0")
+		servertest.Until(g.t, n.name+" has the mark, also on disk", func() error {
+			got, info := n.admin.Do("GET", "mark"), n.admin.Info("persistence")
+			if got != mark || info["aof_enabled"]+info["aof_rewrite_in_progress"]+info["aof_rewrite_scheduled"] != "100" {
+				return fmt.Errorf("it has %v, and %v", got, info)
+			}
+			return nil
+		})
+		if got := g.must(n, "DEBUG", "DIGEST"); got != want {
+			g.t.Fatalf("the data of %s differs from that of %s", n.name, primary.name)
+		}
+	}
+}
+
+// restart ends a server whose data stands still, which must come back with the same.
+func (g *game) restart(n *node) {
+	want := g.must(n, "DEBUG", "DIGEST")
+	n.Stop(g.t)
+	g.comeBack(n, want, "DEBUG", "DIGEST")
+}
+
+// stopAmid ends a server in the turn in which it has done other things. The replies of that turn may never
+// leave, so its last write says in the server's output that it was executed.
+func (g *game) stopAmid(n *node) {
+	mark := g.newMark()
+	last := fmt.Sprintf(`EVAL "redis.call('set', 'mark', ARGV[1]) redis.log(redis.LOG_WARNING, 'the last write')" 0 %s`, mark)
+	n.send(append(g.mix(n), "FAILOVER ABORT", "REPLICAOF NO ONE", "CONFIG SET appendonly yes", "SELECT 0", last, "SHUTDOWN"))
+	select {
+	case <-n.Ended():
+	case <-time.After(servertest.Deadline):
+		g.t.Fatalf("%s does not end", n.name)
+	}
+	if strings.Contains(n.Log(), "the last write") {
+		g.comeBack(n, mark, "GET", "mark")
+	} else { // it was loading
+		g.comeBack(n, "PONG", "PING")
+	}
+}
+
+func (g *game) newMark() string {
+	g.marks++
+	return strconv.Itoa(g.marks)
+}
+
+// comeBack starts a server that has ended, which must then give that answer to a question.
+func (g *game) comeBack(n *node, want string, question ...string) {
+	g.t.Helper()
+	g.readLog(n)
+	before := n.Log()
+	g.start(n)
+	if got := g.must(n, question...); got != want {
+		g.t.Fatalf("%s comes back with %s for %q, want %s. Before:\n%s", n.name, got, question, want, lastLines(before))
+	}
+	g.readLog(n)
+}
+
+// alarming is what no server may say, since no disk fails here.
+var alarming = regexp.MustCompile(`(?m)^.*(torn end|damaged|cannot be written|cannot go on|panic|is not on the disk).*$`)
+
+func (g *game) readLog(n *node) {
+	g.t.Helper()
+	log := n.Log()
+	if line := alarming.FindString(log[n.read:]); line != "" {
+		g.t.Fatalf("%s says: %s", n.name, line)
+	}
+	n.read = strings.LastIndexByte(log, '\n') + 1
+}
+
+func lastLines(log string) string {
+	lines := strings.SplitAfter(log, "\n")
+	return strings.Join(lines[max(0, len(lines)-60):], "")
+}
+
+func (g *game) report() {
+	if !g.t.Failed() {
+		return
+	}
+	g.t.Logf("-seed %d:\n%s", *seed, lastLines(strings.Join(g.story, "\n")))
+	for _, n := range g.nodes {
+		g.t.Logf("%s:\n%s", n.name, lastLines(n.Log()))
+	}
+}
+
+// TestCoincidences plays rounds of disorder, after which a server may end and the three may have to agree again.
+//
+// "make crashes" plays hundreds.
+func TestCoincidences(t *testing.T) {
+	g := &game{t: t, rand: rand.New(rand.NewPCG(*seed, 0)), seen: sightings{}}
+	defer g.report()
+	for _, name := range []string{"a", "b", "c"} {
+		n := &node{name: name, args: []string{"--dir", t.TempDir(), "--appendonly", "yes", "--save", "", "--enable-debug-command", "yes",
+			"--repl-diskless-sync-delay", "0", "--auto-aof-rewrite-min-size", "100kb", "--shutdown-timeout", "0"}}
+		g.start(n)
+		g.nodes = append(g.nodes, n)
+	}
+	for range *rounds {
+		g.stir()
+		switch n := g.nodes[g.rand.IntN(len(g.nodes))]; g.rand.IntN(3) {
+		case 0:
+			g.stopAmid(n)
+		case 1:
+			g.kill(n)
+		}
+		for _, n := range g.nodes {
+			n.admin.Do("FAILOVER", "ABORT") // as in Redis, writes wait for ever if the target has ended
+		}
+		if g.rand.IntN(2) == 0 {
+			continue
+		}
+		g.settle()
+		if g.rand.IntN(2) == 0 {
+			g.restart(g.nodes[g.rand.IntN(len(g.nodes))])
+			g.settle()
+		}
+		for _, n := range g.nodes {
+			g.readLog(n)
+		}
+	}
+}
