@@ -1,6 +1,7 @@
 package coincidence
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -56,17 +57,32 @@ func (g *game) start(n *node) {
 
 // write returns commands that change data. Most give another result when they are executed twice.
 func (g *game) write() []string {
-	n := strconv.Itoa(g.rand.IntN(20))
-	return [][]string{
+	n, db := strconv.Itoa(g.rand.IntN(20)), g.oneOf("0", "1", "2")
+	soon := strconv.Itoa(1 + g.rand.IntN(30)) // milliseconds
+	writes := [][]string{
 		{"INCR number" + n},
 		{"RPUSH list " + n},
+		{"LPOP list"},
+		{"BLMOVE list other LEFT RIGHT 0.002"},
 		{"SET large" + n + " " + strings.Repeat("x", 1<<g.rand.IntN(16))},
-		{"SELECT " + g.oneOf("0", "1", "2"), "INCR number" + n},
-		{"MULTI", "INCR number" + n, "SELECT " + g.oneOf("0", "1", "2"), "RPUSH list " + n, "EXEC"},
+		{"SELECT " + db, "INCR number" + n},
+		{"MULTI", "INCR number" + n, "SELECT " + db, "RPUSH list " + n, "EXEC"},
 		{`EVAL "redis.call('incr', KEYS[1]) redis.call('select', 2) redis.call('incr', KEYS[1])" 1 number` + n},
 		{"XADD stream * field " + n},
-		{"LPOP list"},
-	}[g.rand.IntN(8)]
+		{"XGROUP CREATE stream group 0 MKSTREAM", "XREADGROUP GROUP group " + n + " COUNT 2 STREAMS stream >"},
+		{"PEXPIRE number" + n + " " + soon},
+		{"HSET hash " + n + " 1", "HPEXPIRE hash " + soon + " FIELDS 1 " + n},
+		{"HINCRBY hash " + n + " 1"},
+		{"SPOP set 3"},
+		{"MOVE " + g.oneOf("list", "set", "hash", "number"+n) + " " + db},
+		{"RENAME " + g.oneOf("list other", "other list", "many1 many2")},
+		// The server does other things in the middle of this one.
+		{`EVAL "redis.call('select', 1) redis.call('incr', 'slow') for i = 1, 1000000 do end redis.call('incr', 'slow')" 0`},
+		// With these a snapshot takes several turns.
+		{`EVAL "for i = 1, 1000 do redis.call('incr', 'many' .. i) redis.call('sadd', 'set', 'member' .. i) end" 0`},
+		{`EVAL "for i = 1, 30 do redis.call('setrange', 'wide' .. i, 20000, ARGV[1]) end" 0 ` + n},
+	}
+	return writes[g.rand.IntN(len(writes))]
 }
 
 // event returns commands that change the role, the stream, the files, or all data at once.
@@ -90,8 +106,16 @@ func (g *game) event(at *node) []string {
 		{"DEBUG " + g.oneOf("CHANGE-REPL-ID", "RELOAD")},
 		{"CONFIG SET appendonly yes", "DEBUG LOADAOF"}, // without a log it would load old files
 		{"FAILOVER TIMEOUT 20"},
+		{"CONFIG SET maxmemory 1mb", "INCR evicting", "CONFIG SET maxmemory 0"},
+		{"CLIENT PAUSE 3 WRITE"},
 	}
 	return events[g.rand.IntN(len(events))]
+}
+
+// transaction makes one of several steps, which may be transactions themselves.
+func (g *game) transaction(steps ...[]string) []string {
+	inner := slices.DeleteFunc(slices.Concat(steps...), func(command string) bool { return command == "MULTI" || command == "EXEC" })
+	return slices.Concat([]string{"MULTI"}, inner, []string{"EXEC"})
 }
 
 // mix is what a server gets in one packet. It looks at the data after each step.
@@ -99,11 +123,14 @@ func (g *game) mix(at *node) (commands []string) {
 	var steps []string
 	for range g.rand.IntN(5) {
 		step := g.write()
-		if g.rand.IntN(3) == 0 {
+		switch g.rand.IntN(10) {
+		case 0, 1, 2:
 			step = g.event(at)
+		case 3:
+			step = g.transaction(step, g.event(at), g.write())
 		}
 		commands = slices.Concat(commands, step, look)
-		steps = append(steps, fmt.Sprintf("%.60s", strings.Join(step, ", ")))
+		steps = append(steps, fmt.Sprintf("%.50s", step))
 	}
 	g.tell("%s: %s", at.name, strings.Join(steps, "; "))
 	return commands
@@ -159,6 +186,8 @@ func (g *game) must(n *node, args ...string) string {
 	return fmt.Sprint(reply)
 }
 
+var volatile = regexp.MustCompile(`(expires|subexpiry)=[1-9]`)
+
 // settle makes one server the primary of the others, which must then have its data.
 func (g *game) settle() {
 	order := g.rand.Perm(len(g.nodes))
@@ -171,6 +200,12 @@ func (g *game) settle() {
 	for k, i := range order[1:] {
 		g.must(g.nodes[i], "REPLICAOF", "127.0.0.1", strconv.Itoa(g.nodes[order[g.rand.IntN(k+1)]].Port))
 	}
+	servertest.Until(g.t, "all that can expire has", func() error {
+		if keyspace := g.must(primary, "INFO", "keyspace"); volatile.MatchString(keyspace) {
+			return errors.New(keyspace)
+		}
+		return nil
+	})
 	mark := g.newMark()
 	g.must(primary, "SELECT", "0")
 	g.must(primary, "SET", "mark", mark)
@@ -267,7 +302,8 @@ func TestCoincidences(t *testing.T) {
 	defer g.report()
 	for _, name := range []string{"a", "b", "c"} {
 		n := &node{name: name, args: []string{"--dir", t.TempDir(), "--appendonly", "yes", "--save", "", "--enable-debug-command", "yes",
-			"--repl-diskless-sync-delay", "0", "--auto-aof-rewrite-min-size", "100kb", "--shutdown-timeout", "0"}}
+			"--repl-diskless-sync-delay", "0", "--auto-aof-rewrite-min-size", "100kb", "--shutdown-timeout", "0",
+			"--maxmemory-policy", "allkeys-random", "--busy-reply-threshold", "1"}}
 		g.start(n)
 		g.nodes = append(g.nodes, n)
 	}
