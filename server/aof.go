@@ -366,7 +366,18 @@ func (s *Server) openAOF(find func(aof.Where) (*aof.Stored, error), then func(*d
 		if err == nil {
 			found, err = find(where)
 		}
-		if !s.reactor.Post(func() { then(lock, found, err) }) {
+		taken := make(chan struct{})
+		s.reactor.Post(func() {
+			close(taken)
+			then(lock, found, err)
+		})
+		select {
+		case <-taken:
+		case <-s.repl.ctx.Done():
+		}
+		select {
+		case <-taken:
+		default: // the reactor's last turn was over
 			lock.Release()
 		}
 	})

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -231,7 +232,7 @@ func (s *Server) rewriteLog() {
 			size = file.Size()
 		}
 		next.End(err == nil, func(logErr error) {
-			s.reactor.Post(func() { s.rewritten(size, memory, errors.Join(err, logErr)) })
+			s.reactor.Post(func() { s.rewritten(size, memory, bothErrors(err, logErr)) })
 		})
 	}
 	sn, err := s.beginSnapshot(file, rdb.Common, ended)
@@ -244,6 +245,14 @@ func (s *Server) rewriteLog() {
 	if w.failures == 0 { // otherwise the log would have this line every few seconds
 		s.log.Noticef("Background append only file rewriting started")
 	}
+}
+
+// bothErrors joins the error of a snapshot and that of the log in one line. Often the second has caused the first.
+func bothErrors(ofSnapshot, ofLog error) error {
+	if ofSnapshot == nil || ofLog == nil || errors.Is(ofLog, ofSnapshot) {
+		return cmp.Or(ofLog, ofSnapshot)
+	}
+	return fmt.Errorf("%w; %w", ofSnapshot, ofLog)
 }
 
 func (s *Server) rewritten(size, memory int64, err error) {

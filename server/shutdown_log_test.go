@@ -1,6 +1,7 @@
 package server_test
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -65,4 +66,28 @@ func TestAStopInTheTurnOfAPromotionLeavesAWholeLog(t *testing.T) {
 	if strings.Contains(i.Log(), "torn end") {
 		t.Errorf("after a stop in order:\n%s", i.Log())
 	}
+}
+
+// TestAStopWhileTheLogIsLookedForFreesItsFiles: the lock was on its way to the reactor, and stayed with the process.
+func TestAStopWhileTheLogIsLookedForFreesItsFiles(t *testing.T) {
+	dir := t.TempDir()
+	i := servertest.Start(t, "--dir", dir)
+	i.Client(t).Write(slices.Concat(servertest.Request("CONFIG", "SET", "appendonly", "yes"), servertest.Request("SHUTDOWN", "FORCE")))
+	awaitExit(t, i)
+	servertest.Start(t, "--dir", dir, "--appendonly", "yes")
+}
+
+// TestAFailedRewriteGivesItsReasonOnce: the snapshot fails with the log's error, and both were told.
+func TestAFailedRewriteGivesItsReasonOnce(t *testing.T) {
+	disk := &servertest.Disk{}
+	i := servertest.StartOn(t, disk, "--appendonly", "yes")
+	disk.Fail(syscall.EIO, "create")
+	c := i.Client(t)
+	c.Do("BGREWRITEAOF")
+	servertest.Until(t, "the failure is told", func() error {
+		if n := strings.Count(i.Log(), syscall.EIO.Error()); n != 1 {
+			return fmt.Errorf("%d times in\n%s", n, i.Log())
+		}
+		return nil
+	})
 }

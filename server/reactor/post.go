@@ -11,7 +11,8 @@ type mailbox struct {
 }
 
 // Post runs fn on the reactor soon, after everything that was posted before. Any goroutine may
-// call it; it does not wait. After the reactor was closed, it drops fn and returns false.
+// call it; it does not wait. After the reactor was closed, it drops fn and returns false. Closing also
+// drops what has not run by then.
 func (r *Reactor) Post(fn func()) bool {
 	m := &r.mail
 	m.mu.Lock()

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -27,6 +29,7 @@ type node struct {
 	name string
 	args []string
 	*servertest.Instance
+	disk  *servertest.Disk // nil: the server is a process, with the machine's disk
 	admin *servertest.Client
 	read  int // so much of the process's output has been looked at
 }
@@ -48,7 +51,11 @@ func (g *game) tell(format string, args ...any) {
 func (g *game) oneOf(words ...string) string { return words[g.rand.IntN(len(words))] }
 
 func (g *game) start(n *node) {
-	n.Instance = servertest.StartProcess(g.t, n.args...)
+	if n.disk != nil {
+		n.Instance = servertest.StartOn(g.t, n.disk, n.args...)
+	} else {
+		n.Instance = servertest.StartProcess(g.t, n.args...)
+	}
 	n.admin, n.read = n.Client(g.t), 0
 	g.tell("%s starts at port %d", n.name, n.Port)
 	n.send(look)
@@ -154,7 +161,11 @@ func (g *game) receive(n *node, replies int) {
 func (g *game) stir() {
 	for range 1 + g.rand.IntN(8) {
 		replies := make([]int, len(g.nodes))
+		var faults sync.WaitGroup
 		for i, n := range g.nodes {
+			if n.disk != nil && g.rand.IntN(4) == 0 {
+				faults.Go(g.diskFault(n))
+			}
 			commands := append(g.mix(n), "DEBUG SLEEP "+g.oneOf("0", "0.001", "0.004", "0.02"))
 			n.send(commands)
 			replies[i] = len(commands)
@@ -162,14 +173,37 @@ func (g *game) stir() {
 		for i, n := range g.nodes {
 			g.receive(n, replies[i])
 		}
+		faults.Wait()
+	}
+}
+
+// diskFault has some operations of n's disk fail or hang, and returns what ends that after a while.
+func (g *game) diskFault(n *node) (end func()) {
+	operations := strings.Fields(g.oneOf("write", "sync", "create", "link", "rename", "remove", "syncdir", "truncate write", ""))
+	err, mend := []error{syscall.ENOSPC, syscall.EIO, nil}[g.rand.IntN(3)], n.disk.Mend
+	if err != nil {
+		n.disk.Fail(err, operations...)
+	} else {
+		mend = n.disk.Hang(operations...)
+	}
+	lasts := time.Duration(g.rand.IntN(60)) * time.Millisecond
+	g.tell("%s: for %v, %q: %v", n.name, lasts, operations, err)
+	return func() {
+		time.Sleep(lasts) // this is the fault
+		mend()
 	}
 }
 
 // kill ends a server at once. What it comes back with must be what the stream had at that offset.
 func (g *game) kill(n *node) {
 	g.readLog(n)
-	n.Kill()
-	g.tell("%s is killed", n.name)
+	if n.disk == nil {
+		n.Kill()
+	} else { // it runs in this process
+		n.send([]string{"SHUTDOWN NOW FORCE"})
+		g.awaitEnd(n)
+	}
+	g.tell("%s has ended", n.name)
 	g.start(n)
 	n.read = len(n.Log()) // a write may have been torn
 }
@@ -214,7 +248,7 @@ func (g *game) settle() {
 		g.must(n, "SELECT", "0")
 		servertest.Until(g.t, n.name+" has the mark, also on disk", func() error {
 			got, info := n.admin.Do("GET", "mark"), n.admin.Info("persistence")
-			if got != mark || info["aof_enabled"]+info["aof_rewrite_in_progress"]+info["aof_rewrite_scheduled"] != "100" {
+			if got != mark || info["aof_enabled"]+info["aof_rewrite_in_progress"]+info["aof_rewrite_scheduled"]+info["aof_last_write_status"] != "100ok" {
 				return fmt.Errorf("it has %v, and %v", got, info)
 			}
 			return nil
@@ -238,15 +272,20 @@ func (g *game) stopAmid(n *node) {
 	mark := g.newMark()
 	last := fmt.Sprintf(`EVAL "redis.call('set', 'mark', ARGV[1]) redis.log(redis.LOG_WARNING, 'the last write')" 0 %s`, mark)
 	n.send(append(g.mix(n), "FAILOVER ABORT", "REPLICAOF NO ONE", "CONFIG SET appendonly yes", "SELECT 0", last, "SHUTDOWN"))
-	select {
-	case <-n.Ended():
-	case <-time.After(servertest.Deadline):
-		g.t.Fatalf("%s does not end", n.name)
-	}
+	g.awaitEnd(n)
 	if strings.Contains(n.Log(), "the last write") {
 		g.comeBack(n, mark, "GET", "mark")
 	} else { // it was loading
 		g.comeBack(n, "PONG", "PING")
+	}
+}
+
+func (g *game) awaitEnd(n *node) {
+	g.t.Helper()
+	select {
+	case <-n.Ended():
+	case <-time.After(servertest.Deadline):
+		g.t.Fatalf("%s does not end", n.name)
 	}
 }
 
@@ -267,13 +306,20 @@ func (g *game) comeBack(n *node, want string, question ...string) {
 	g.readLog(n)
 }
 
-// alarming is what no server may say, since no disk fails here.
-var alarming = regexp.MustCompile(`(?m)^.*(torn end|damaged|cannot be written|cannot go on|panic|is not on the disk).*$`)
+// alarming is what no server may say, and diskTrouble what only one may say whose disk fails.
+var (
+	alarming    = regexp.MustCompile(`(?m)^.*(damaged|cannot go on at|panic).*$`)
+	diskTrouble = regexp.MustCompile(`(?m)^.*(torn end|cannot be written|is not on the disk).*$`)
+)
 
 func (g *game) readLog(n *node) {
 	g.t.Helper()
 	log := n.Log()
-	if line := alarming.FindString(log[n.read:]); line != "" {
+	line := alarming.FindString(log[n.read:])
+	if line == "" && n.disk == nil {
+		line = diskTrouble.FindString(log[n.read:])
+	}
+	if line != "" {
 		g.t.Fatalf("%s says: %s", n.name, line)
 	}
 	n.read = strings.LastIndexByte(log, '\n') + 1
@@ -297,22 +343,30 @@ func (g *game) report() {
 // TestCoincidences plays rounds of disorder, after which a server may end and the three may have to agree again.
 //
 // "make crashes" plays hundreds.
-func TestCoincidences(t *testing.T) {
+func TestCoincidences(t *testing.T) { play(t, *rounds, false) }
+
+// TestCoincidencesOnFailingDisks has fewer rounds, because a server waits for seconds before it tries its disk again.
+func TestCoincidencesOnFailingDisks(t *testing.T) { play(t, *rounds/5, true) }
+
+func play(t *testing.T, rounds int, disksFail bool) {
 	g := &game{t: t, rand: rand.New(rand.NewPCG(*seed, 0)), seen: sightings{}}
 	defer g.report()
 	for _, name := range []string{"a", "b", "c"} {
 		n := &node{name: name, args: []string{"--dir", t.TempDir(), "--appendonly", "yes", "--save", "", "--enable-debug-command", "yes",
 			"--repl-diskless-sync-delay", "0", "--auto-aof-rewrite-min-size", "100kb", "--shutdown-timeout", "0",
 			"--maxmemory-policy", "allkeys-random", "--busy-reply-threshold", "1"}}
+		if disksFail {
+			n.disk = &servertest.Disk{}
+		}
 		g.start(n)
 		g.nodes = append(g.nodes, n)
 	}
-	for range *rounds {
+	for range rounds {
 		g.stir()
-		switch n := g.nodes[g.rand.IntN(len(g.nodes))]; g.rand.IntN(3) {
-		case 0:
+		switch n, how := g.nodes[g.rand.IntN(len(g.nodes))], g.rand.IntN(3); {
+		case how == 0 && !disksFail: // a server refuses to stop in order while it cannot write its log
 			g.stopAmid(n)
-		case 1:
+		case how <= 1:
 			g.kill(n)
 		}
 		for _, n := range g.nodes {
