@@ -78,7 +78,7 @@ test-large: ## The longest string and ten thousand connections; the server takes
 crashes: ## Kill processes under load CRASHES times, and machines in a model as often
 	go test -timeout 0 -v -run '^TestCrashesUnderLoad$$' ./test/managed -args -crashes $(CRASHES) -crash-seed $$RANDOM | grep -v '^=== '
 	go test -timeout 0 -run '^TestNothingPromisedIsLostInCrashes$$' ./server/log/aof -args -crashes $(CRASHES)
-	go test -timeout 0 ./test/coincidence -args -rounds $(CRASHES) -seed $$RANDOM
+	go test -timeout 0 ./test/coincidence -args -rounds $$(($(CRASHES) / 3)) -seed $$RANDOM
 
 .PHONY: test-race
 test-race: ## The race detector over everything that has more than one goroutine

@@ -39,18 +39,27 @@ func (i *Instance) Client(t testing.TB) *Client {
 // Dial connects to a server at host:port, or at a Unix socket's path.
 func Dial(t testing.TB, addr string) *Client {
 	t.Helper()
+	c, err := TryDial(t, addr)
+	if err != nil {
+		t.Fatalf("connect to %s: %v", addr, err)
+	}
+	t.Cleanup(c.Close)
+	return c
+}
+
+// TryDial is Dial for a server that may be gone. The caller closes the connection. Any goroutine may call it.
+func TryDial(t testing.TB, addr string) (*Client, error) {
 	network := "tcp"
 	if strings.HasPrefix(addr, "/") {
 		network = "unix"
 	}
 	conn, err := net.DialTimeout(network, addr, Deadline)
 	if err != nil {
-		t.Fatalf("connect to %s: %v", addr, err)
+		return nil, err
 	}
-	t.Cleanup(func() { conn.Close() })
 	c := &Client{t: t, conn: conn, raw: &bytes.Buffer{}}
 	c.r = bufio.NewReaderSize(conn, 64<<10)
-	return c
+	return c, nil
 }
 
 // Close hangs up.
