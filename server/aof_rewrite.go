@@ -64,6 +64,16 @@ var lateSync = fmt.Sprintf("The disk has been syncing the log for more than %v. 
 // lateRemoval is the same for old files.
 var lateRemoval = fmt.Sprintf("The disk has been removing old files of the log for more than %v. Until they are gone, the log grows and gets no new base", diskBusy)
 
+// warnOfLateWork tells of what the disk has not finished in the background. No client notices that.
+func (s *Server) warnOfLateWork(p aof.Progress) {
+	if p.Syncing >= diskHangs {
+		s.warnOfDisk(&s.aof.lateSyncs, lateSync)
+	}
+	if p.Removing >= diskBusy {
+		s.warnOfDisk(&s.aof.lateRemovals, lateRemoval)
+	}
+}
+
 func (s *Server) warnOfDisk(told *repeated.Line, warning string) {
 	if line, due := told.Tell(warning, s.clock.Mono); due {
 		s.log.Warningf("%s", line)
@@ -92,12 +102,7 @@ func (s *Server) aofCron() {
 		a.failures = repeated.Line{}
 		s.log.Noticef("The log on disk can be written again")
 	}
-	if p.Syncing >= diskHangs {
-		s.warnOfDisk(&a.lateSyncs, lateSync)
-	}
-	if p.Removing >= diskBusy {
-		s.warnOfDisk(&a.lateRemovals, lateRemoval)
-	}
+	s.warnOfLateWork(p)
 	if p.FileBytes > s.longestFile() {
 		s.commitLog()
 		a.log.Rotate(s.here())

@@ -2,11 +2,32 @@ package server
 
 import (
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/log/aof"
 )
+
+func TestWorkInTheBackgroundThatDoesNotEndIsToldOnce(t *testing.T) {
+	for want, p := range map[string]aof.Progress{
+		"":          {Syncing: 4 * time.Second, Removing: 29 * time.Second},
+		lateSync:    {Syncing: 5 * time.Second},
+		lateRemoval: {Removing: 30 * time.Second},
+	} {
+		var out strings.Builder
+		log, err := newLogger(&out, "", "", "warning")
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := &Server{log: log}
+		s.warnOfLateWork(p)
+		s.warnOfLateWork(p)
+		if _, got, _ := strings.Cut(strings.TrimSpace(out.String()), " # "); got != want {
+			t.Errorf("%+v: the log has %q, want %q", p, got, want)
+		}
+	}
+}
 
 // TestWhenADiskCountsAsFailed: with appendfsync everysec, a disk that never ended a sync seemed to work for as long
 // as the kernel had room for what was written.

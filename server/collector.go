@@ -43,6 +43,14 @@ func (s *Server) tuneCollector() {
 	}
 }
 
+// share is one of so many parts of the container's memory, in bytes. It is most without a container, and never more.
+func (c *collector) share(parts int64, most int) int {
+	if c.container == 0 {
+		return most
+	}
+	return int(min(c.container/parts, int64(most)))
+}
+
 // boundHeap limits the heap to what data, log, large replies and sockets leave of a container's memory. Setting
 // the limit stops the world for a moment, so it ignores small changes. It also tells the keyspace its room.
 func (s *Server) boundHeap() {
@@ -76,11 +84,11 @@ func (s *Server) outsideHeap() int64 {
 // replyRoom is how many bytes the heap leaves to the replies outside it. Once there are any, they can reach
 // maxmemory-clients within milliseconds. Like socketRoom, it sets an eighth of the container aside at most.
 func (s *Server) replyRoom() int64 {
-	mapped := s.mappedReplies()
-	if mapped == 0 {
+	inUse, spare := s.mappings.bytes()
+	if inUse+spare == 0 {
 		return 0
 	}
-	return max(mapped, min(s.clientSizes.limit, s.collector.container/8))
+	return spare + max(inUse, min(s.clientSizes.limit, s.collector.container/8))
 }
 
 // noteSender counts a client that has sent as much as one read takes, until it leaves. Its socket can fill within

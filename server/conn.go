@@ -109,8 +109,8 @@ type conn struct {
 	seen        int64      // in quorum mode: its replies to reads depend on the stream up to here
 	mark        replyMark  // how much may leave while the rest waits for replicas or the disk
 
-	mapping   []byte // where out.Buf was moved when it became large; nil unless flagMapped
-	sendsMuch bool   // see noteSender
+	mapping   mapping // where out.Buf was moved when it became large; zero unless flagMapped
+	sendsMuch bool    // see noteSender
 }
 
 func (c *conn) has(f connFlags) bool { return c.flags&f != 0 }

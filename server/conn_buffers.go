@@ -59,7 +59,9 @@ func (s *Server) spareBuffer(buf []byte) { s.dropped += s.spare.put(buf) }
 
 // releaseOut takes c's reply buffer away, in which nothing waits.
 func (s *Server) releaseOut(c *conn) {
-	if !c.inMapping() {
+	if c.inMapping() {
+		s.keepPages(c)
+	} else {
 		s.spareBuffer(c.out.Buf)
 	}
 	c.out.Buf = nil
@@ -91,9 +93,9 @@ func (s *Server) emptyScratch(buf []byte) []byte {
 // roomForReplies gives c a spare buffer, if one suits it and it has none of its own. A buffer counts
 // towards maxmemory-clients, so it suits only a client whose last replies would fill a good part of it.
 func (s *Server) roomForReplies(c *conn) (borrowed bool) {
-	if c.out.Buf != nil || len(s.spare.list) == 0 {
+	if c.out.Buf != nil {
 		return false
 	}
 	c.out.Buf = s.spare.take(max(keepOut+1, c.replied), 8*c.replied)
-	return c.out.Buf != nil
+	return c.out.Buf != nil || s.borrowMapping(c)
 }

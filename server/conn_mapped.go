@@ -1,89 +1,84 @@
 package server
 
 import (
-	"os"
-	"syscall"
+	"time"
 
 	"github.com/lockstep-db/lockstep/server/resp"
 )
 
 // A reply buffer that grows on the heap is copied at every step, so it takes more than twice its
 // size at that moment, and more with the garbage of earlier steps. The server therefore moves a large
-// one once, to a mapping that is far longer than needed, of which only the written pages take memory.
-// c.out.Buf remains one slice, so every place in it stays valid.
+// one once, to a mapping (reply_mappings.go). c.out.Buf remains one slice, so every place in it stays valid.
 //
-// Unlike the heap, a mapping is gone when it is released: nobody may keep a part of c.out.Buf
+// Unlike the heap, a mapping is gone or another client's when it is released: nobody may keep a part of c.out.Buf
 // across a call that sends or discards c's replies.
 
 const (
-	// longestMapping is for clients without a limit. A buffer that outgrows its mapping goes on
-	// growing on the heap.
-	longestMapping = 8 << 30
-	// allMappings leaves most addresses to the data also on machines that have only 512 GiB of them.
-	allMappings = 64 << 30
-	// longestOnHeap is the length in bytes from which on a buffer moves. A shorter one mostly grows into pages
-	// that the heap has already, which costs less than fresh ones elsewhere.
-	longestOnHeap = 16 << 20
+	// longestOnHeap is the length in bytes from which on a buffer gets a new mapping. A shorter one is still small
+	// enough for the spare buffers when it has grown once more.
+	longestOnHeap = spareBytes / 2 * 3 / 4
+	// mostKept is how many bytes of their pages all mappings keep for later replies.
+	mostKept = 64 << 20
+	// hugePagesFrom is the size of the smallest container that can spare huge pages for replies.
+	hugePagesFrom = 2 << 30
 )
 
-// mapsFrom is longestOnHeap, or less in a small container. On its way to 16 MiB a buffer leaves four times as
-// much garbage, faster than the collector takes it back, and that has ended a full server in 256 MiB.
-func (s *Server) mapsFrom() int {
-	if container := s.collector.container; container > 0 {
-		return int(min(max(container/128, resp.LargeBuf), longestOnHeap))
-	}
-	return longestOnHeap
-}
-
-// roomForMappings is how many bytes the mappings of all clients may span. There is no room where
-// untouched pages count towards a limit, because the data would lack them.
-func roomForMappings() int64 {
-	const strict, unlimited = 2, ^uint64(0)
-	if firstNumber(os.DirFS("/"), "proc/sys/vm/overcommit_memory") == strict {
-		return 0
-	}
-	for _, resource := range []int{syscall.RLIMIT_AS, syscall.RLIMIT_DATA} {
-		var limit syscall.Rlimit
-		if syscall.Getrlimit(resource, &limit) != nil || limit.Cur != unlimited {
-			return 0
-		}
-	}
-	return allMappings
-}
+// mapsFrom is longestOnHeap, or less in a small container. A growing buffer leaves four times its size as
+// garbage, faster than the collector takes it back, and that has ended a full server in 256 MiB.
+func (s *Server) mapsFrom() int { return max(s.collector.share(128, longestOnHeap), resp.LargeBuf) }
 
 // mapReplies moves c's replies to a mapping if they are large. Without one they stay on the heap.
 func (s *Server) mapReplies(c *conn) {
-	if len(c.out.Buf) < s.mapsFrom() || c.inMapping() {
+	if len(c.out.Buf) < resp.LargeBuf || c.inMapping() {
 		return
 	}
 	if s.conns[c.id] != c {
 		return // it is closed, or has no socket: nothing would release the mapping
 	}
 	s.fitMapping(c) // one that the replies have left
-	size := int64(longestMapping)
-	if hard := s.config.OutputLimits[outputClass(c)].Hard; hard > 0 && hard < size/3 {
-		size = 3 * hard // what waits, as much that is written (see compactOut), and the string that passes the limit
-	}
-	if size > s.mappingRoom || size < 2*int64(len(c.out.Buf)) {
+	size := s.mappingSize(c)
+	if size < 2*int64(len(c.out.Buf)) {
 		return
 	}
-	mem, err := syscall.Mmap(-1, 0, int(size), syscall.PROT_READ|syscall.PROT_WRITE,
-		syscall.MAP_ANON|syscall.MAP_PRIVATE|syscall.MAP_NORESERVE)
-	if err != nil {
+	if m, ok := s.mappings.take(size); ok {
+		s.moveReplies(c, m)
 		return
 	}
-	// The reactor waits while the kernel takes pages back: 100 ms for a GiB of small ones, a tenth for huge ones.
-	// But each client would then hold up to 2 MiB that nobody counts, which a small container cannot spare.
-	pages := syscall.MADV_HUGEPAGE
-	if s.mapsFrom() < longestOnHeap {
-		pages = syscall.MADV_NOHUGEPAGE
+	if len(c.out.Buf) < s.mapsFrom() {
+		return
 	}
-	_ = syscall.Madvise(mem, pages) // a kernel without them refuses, which is fine
-	s.mappingRoom -= size
+	container := s.collector.container
+	if m, ok := s.mappings.create(size, container == 0 || container >= hugePagesFrom); ok {
+		s.moveReplies(c, m)
+		s.boundHeap()
+	}
+}
+
+// mappingSize is how many bytes a mapping for c spans.
+func (s *Server) mappingSize(c *conn) int64 {
+	if hard := s.config.OutputLimits[outputClass(c)].Hard; hard > 0 && hard < longestMapping/3 {
+		return 3 * hard // what waits, as much that is written (see compactOut), and the string that passes the limit
+	}
+	return longestMapping
+}
+
+func (s *Server) moveReplies(c *conn, m mapping) {
 	s.dropped += cap(c.out.Buf)
+	s.mappings.users[c] = struct{}{}
 	c.flags |= flagMapped
-	c.mapping, c.out.Buf = mem, append(mem[:0], c.out.Buf...)
-	s.boundHeap()
+	c.mapping, c.out.Buf = m, append(m.mem[:0], c.out.Buf...)
+}
+
+// borrowMapping gives c, which has no buffer, a spare mapping if its last replies were large.
+func (s *Server) borrowMapping(c *conn) bool {
+	if c.replied < resp.LargeBuf || c.has(flagMapped) || s.conns[c.id] != c {
+		return false
+	}
+	m, ok := s.mappings.take(s.mappingSize(c))
+	if ok {
+		s.moveReplies(c, m)
+	}
+	return ok
 }
 
 // mapBeforeGrowth is mapReplies between two replies or messages, for those that the writer appends
@@ -96,46 +91,52 @@ func (s *Server) mapBeforeGrowth(c *conn) {
 
 // inMapping reports whether c's replies are in its mapping. A command may have replaced the buffer.
 func (c *conn) inMapping() bool {
-	return c.has(flagMapped) && cap(c.out.Buf) > 0 && &c.out.Buf[:1][0] == &c.mapping[0]
+	return c.has(flagMapped) && cap(c.out.Buf) > 0 && &c.out.Buf[:1][0] == &c.mapping.mem[0]
 }
 
-// fitMapping gives back what c's replies do not use of its mapping, if it has one: outSize does not
-// count that part.
+// keepPages is called before sent replies leave c's buffer. The client reads what it asks for, so more may follow.
+func (s *Server) keepPages(c *conn) {
+	if !c.inMapping() {
+		return
+	}
+	most := s.collector.share(32, mostKept)
+	if limit := s.clientSizes.limit; limit > 0 { // they count towards it while a client has them
+		most = int(min(int64(most), limit/4))
+	}
+	s.mappings.keep(&c.mapping, len(c.out.Buf), most)
+}
+
+// fitMapping gives back the pages of c's mapping, if it has one, that are neither used nor kept: outSize does not
+// count them.
 func (s *Server) fitMapping(c *conn) {
 	if !c.has(flagMapped) {
 		return
 	}
 	if c.inMapping() {
 		if used := len(c.out.Buf); used > 0 {
-			page := os.Getpagesize()
-			unused := c.mapping[min((used+page-1)/page*page, len(c.mapping)):]
-			_ = syscall.Madvise(unused, syscall.MADV_DONTNEED) // locked pages stay until the mapping goes
+			c.mapping.trim(used)
 			return
 		}
 		c.out.Buf = nil
 	}
-	if err := syscall.Munmap(c.mapping); err != nil {
-		s.log.Warningf("Releasing the reply buffer of a client: %v", err)
-	}
-	s.mappingRoom += int64(len(c.mapping))
+	s.mappings.put(c.mapping)
+	delete(s.mappings.users, c)
 	c.flags &^= flagMapped
-	c.mapping = nil
+	c.mapping = mapping{}
+}
+
+// ageMapping is fitMapping for the cron. A client that has stopped reading does not keep pages from the others.
+func (s *Server) ageMapping(c *conn) {
+	if c.has(flagMapped) && s.idle(c) > time.Second {
+		s.mappings.keepNothing(&c.mapping)
+	}
+	s.fitMapping(c)
 }
 
 // outSize is how many bytes of memory c's reply buffer takes.
 func (c *conn) outSize() int {
 	if c.has(flagMapped) {
-		return len(c.out.Buf)
+		return max(len(c.out.Buf), c.mapping.kept)
 	}
 	return cap(c.out.Buf)
-}
-
-// mappedReplies is how many bytes of replies are outside the heap.
-func (s *Server) mappedReplies() (n int64) {
-	for _, c := range s.conns {
-		if c.inMapping() {
-			n += int64(len(c.out.Buf))
-		}
-	}
-	return n
 }

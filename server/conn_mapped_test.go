@@ -2,11 +2,13 @@ package server
 
 import (
 	"bytes"
+	"os"
 	"runtime"
 	"runtime/debug"
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/resp"
@@ -107,6 +109,63 @@ func TestLargeRepliesAreNotCopiedAgainAndAgain(t *testing.T) {
 	}
 }
 
+// With new pages for each, replies of some megabytes took three times the CPU that Valkey needs.
+func TestLargeRepliesUseTheSamePagesAgain(t *testing.T) {
+	s, _ := serverWithAList(t)
+	onReactor(s, func() {
+		const replies, size = 20, 2000 * 4000
+		clients := []*conn{unreadClient(t, s), unreadClient(t, s)}
+		serve := func(c *conn) {
+			perform(s, c, 1, "LRANGE", "l", "0", "1999")
+			s.sent(c, len(c.out.Buf)*3/4)
+			s.compactOut(c)
+			s.sent(c, len(c.out.Buf))
+			c.writable(s)
+		}
+		for _, c := range clients {
+			defer s.closeConn(c)
+			serve(c)
+		}
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		for i := range replies {
+			serve(clients[i%2])
+		}
+		runtime.ReadMemStats(&after)
+		if took := after.TotalAlloc - before.TotalAlloc; took > size {
+			t.Errorf("%d replies of %d bytes have allocated %d", replies, size, took)
+		}
+		// A page that was given back reads as zeroes.
+		if spare := s.mappings.spare; len(spare) != 1 || bytes.IndexByte(spare[0].mem, 0) < size {
+			t.Errorf("%d spare mappings, which keep %d bytes", len(spare), s.mappings.kept)
+		}
+	})
+}
+
+// A full container must be able to spare the kept pages.
+func TestFewPagesAreKeptAndNotForWhoStopsReading(t *testing.T) {
+	s, _ := serverWithAList(t)
+	onReactor(s, func() {
+		const container = 256 << 20
+		defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
+		s.collector.container = container
+		defer func() { s.collector.container = 0 }()
+		c := unreadClient(t, s)
+		defer s.closeConn(c)
+		perform(s, c, 1, "LRANGE", "l", "0", "-1")
+		s.sent(c, len(c.out.Buf)-1)
+		s.compactOut(c)
+		if resident := bytes.IndexByte(c.mapping.mem, 0); resident != container/32 || c.replyMemory() != resident {
+			t.Errorf("one byte waits, %d are resident, and %d count", resident, c.replyMemory())
+		}
+		c.lastUsed -= time.Minute
+		s.clientCron(c)
+		if resident := bytes.IndexByte(c.mapping.mem, 0); resident != os.Getpagesize() || s.mappings.kept > 0 {
+			t.Errorf("a minute later %d bytes are resident, and %d kept", resident, s.mappings.kept)
+		}
+	})
+}
+
 // The collector does not see mappings, so each way in which replies end has to release them.
 func TestTheMappingOfRepliesGoesWithThem(t *testing.T) {
 	s, _ := serverWithAList(t)
@@ -132,8 +191,11 @@ func TestTheMappingOfRepliesGoesWithThem(t *testing.T) {
 		onReactor(s, func() {
 			c := unreadClient(t, s)
 			end(c)
-			if c.mapping != nil || s.mappingRoom != allMappings {
-				t.Errorf("%s: %d bytes are still mapped", name, allMappings-s.mappingRoom)
+			for range spareTicks {
+				s.sweep()
+			}
+			if all := s.mappings; c.mapping.mem != nil || len(all.users) > 0 || all.kept > 0 || all.room != roomForMappings() {
+				t.Errorf("%s: %d bytes are still mapped, and %d kept", name, roomForMappings()-all.room, all.kept)
 			}
 			s.closeConn(c)
 		})

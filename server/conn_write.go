@@ -140,6 +140,7 @@ func (s *Server) countWrite(c *conn, n int) {
 // so that it moves each byte only once on average.
 func (s *Server) compactOut(c *conn) {
 	if c.sent >= len(c.out.Buf)/2 {
+		s.keepPages(c)
 		c.out.Buf = c.out.Buf[:copy(c.out.Buf, c.out.Buf[c.sent:])]
 		for i := range c.out.Loans {
 			c.out.Loans[i].At -= c.sent

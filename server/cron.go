@@ -65,6 +65,7 @@ const sweepAbove = 64 << 20
 // sweep returns the memory of large buffers to the system, outside the reactor.
 func (s *Server) sweep() {
 	s.spare.dropOldest()
+	s.mappings.tick()
 	if s.dropped < sweepAbove || s.embedded {
 		return
 	}
@@ -146,7 +147,7 @@ func (s *Server) clientCron(c *conn) {
 		s.weighLoans(c)
 	}
 	s.checkOutputLimit(c)
-	s.fitMapping(c)
+	s.ageMapping(c)
 	s.measure(c)
 	if idle > 2*time.Second && len(c.out.Buf) == 0 && len(c.in) == 0 {
 		c.out.Buf, c.out.Loans, c.in = nil, nil, nil // an idle client costs no buffers

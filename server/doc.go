@@ -28,6 +28,7 @@
 //	conn_hold.go   clients whose next request may not run yet, and in which order they go on
 //	conn_nagle.go   clients that wait for an acknowledgement in the middle of a request
 //	conn_buffers.go   large buffers, which clients share
+//	conn_mapped.go, reply_mappings.go   the largest replies, outside the heap
 //	conn_draft.go, conn_loans.go   large values, received into and sent from the keyspace
 //	client_*.go, output_limit.go   a line of CLIENT LIST; clients that need too much memory
 //	users.go     the user that a connection acts as, and what that user may do

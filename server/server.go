@@ -84,7 +84,7 @@ type Server struct {
 
 	conns         map[int64]*conn // by ID
 	replicaConns  int             // how many of them are replicas
-	mappingRoom   int64           // bytes that further mappings for large replies may span
+	mappings      mappings        // for large replies
 	clients       []*conn         // the same by descriptor; nil: not a client's
 	strangers     []*conn         // see accept_reserve.go; some may be closed
 	nextClientID  int64
@@ -164,7 +164,7 @@ func New(o Options) (*Server, error) {
 		config: cfg, ephemeral: o.EphemeralPort, embedded: o.Embedded,
 		runID: randomID(), started: time.Now(), clock: reactor.NewClock(),
 		begun: make(chan struct{}), ready: make(chan struct{}), ended: make(chan struct{}),
-		conns: map[int64]*conn{}, paused: map[*conn]struct{}{}, mappingRoom: roomForMappings(),
+		conns: map[int64]*conn{}, paused: map[*conn]struct{}{}, mappings: newMappings(),
 		arrivals: newArrivals(), logDisk: o.LogDisk,
 		keyspace: store.New(store.Options{Databases: cfg.Databases}),
 	}
@@ -320,6 +320,7 @@ func (s *Server) closeEverything() {
 	for _, c := range s.conns {
 		s.closeConn(c)
 	}
+	s.mappings.dropSpares()
 	s.stopShaking()
 	s.removePidFile()
 	s.closeAOF()

@@ -69,6 +69,7 @@ var loads = []load{
 	{name: "SINTER of two sets of 500", args: []string{"SINTER", "set", "other"},
 		data: [][]string{numbered("SADD", "set", 500, member), numbered("SADD", "other", 500, evenMember)}, work: 40},
 	{name: "LRANGE of 100 in 100,000", args: []string{"LRANGE", "list", "50000", "50099"}, data: hundredTimes(numbered("RPUSH", "list", 1000, member)), work: 5},
+	{name: "LRANGE of 4 MB", args: []string{"LRANGE", "list", "0", "-1"}, data: hundredTimes(numbered("RPUSH", "list", 40, kilobyte)), work: 2000},
 	{name: "ZRANGE of 100 in 10,000", args: []string{"ZRANGE", "zset", "5000", "5099", "WITHSCORES"}, data: [][]string{numbered("ZADD", "zset", 10_000, scored)}, work: 10},
 	{name: "ZRANGEBYSCORE of 100 in 10,000", args: []string{"ZRANGEBYSCORE", "zset", "5000", "5099"}, data: [][]string{numbered("ZADD", "zset", 10_000, scored)}, work: 10},
 	{name: "XRANGE of 100", args: []string{"XRANGE", "stream", "-", "+", "COUNT", "100"}, data: hundredTimes([]string{"XADD", "stream", "*", "field", "value"}), work: 20},
@@ -106,6 +107,7 @@ func field(i int) []string {
 	return []string{fmt.Sprintf("field:%06d", i), fmt.Sprintf("value:%06d", i)}
 }
 func member(i int) []string     { return []string{fmt.Sprintf("member:%06d", i)} }
+func kilobyte(i int) []string   { return []string{fmt.Sprintf("%01000d", i)} }
 func evenMember(i int) []string { return member(2 * i) }
 func scored(i int) []string     { return []string{strconv.Itoa(i), fmt.Sprintf("member:%06d", i)} }
 
