@@ -66,6 +66,9 @@ const (
 func (s *Server) initScripting() {
 	s.scripts.server = s
 	s.scripts.conn = conn{fd: -1, peer: "lua"}
+	out := &s.scripts.conn.out
+	// Append adds a quarter each time, and would copy a large reply five times.
+	out.Large = func() { out.Buf = append(make([]byte, 0, 2*cap(out.Buf)), out.Buf...) }
 	s.scripts.call.Env, s.scripts.call.Scripted = &s.env, true
 	s.functions.server = s
 	s.scripts.flush()

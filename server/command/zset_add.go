@@ -86,6 +86,9 @@ func zaddScores(c *Call, key []byte, o zaddOptions, scores []float64) {
 	}
 	w := c.DB.EditSortedSetFound(key, e, found)
 	w.Expect(len(scores), len(o.pairs[1]))
+	if !found {
+		w.Reserve(len(scores))
+	}
 	var n zaddCount
 	for i, score := range scores {
 		now, out := w.Add(o.pairs[2*i+1], score, o.mode)
@@ -98,6 +101,7 @@ func zaddScores(c *Call, key []byte, o zaddOptions, scores []float64) {
 		}
 	}
 	if !found {
+		w.Fit()
 		c.access(w.Entry())
 	}
 	replyAdded(c, o, n)

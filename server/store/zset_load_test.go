@@ -58,3 +58,15 @@ func TestMembersAreLoadedInAnyOrderAndInParts(t *testing.T) {
 		}
 	}
 }
+
+func TestASortedSetGivesBackTheRoomOfRepeats(t *testing.T) {
+	const n = 30000
+	w := filled(t, 0).DB(0).EditSortedSet(key(0))
+	w.Expect(n, 1)
+	w.Reserve(n)
+	w.Add(key(0), 1, 0)
+	reserved := w.Entry().Size()
+	if w.Fit(); reserved < n || w.Entry().Size() > 3000 {
+		t.Errorf("with one member it takes %d bytes, and then %d", reserved, w.Entry().Size())
+	}
+}

@@ -43,6 +43,22 @@ func (w *SortedSetEdit) Expect(n, bytes int) {
 	}
 }
 
+// Reserve begins a new sorted set with room for n members, if Expect has found it to be a large one. At least one
+// must be added, and then Fit called. That spares the table its splits, a third of the time.
+func (w *SortedSetEdit) Reserve(n int) {
+	if w.h == 0 && w.begin {
+		w.enlarge()
+		w.large().members.table.expect(n)
+	}
+}
+
+// Fit gives back the room of Reserve if far fewer members have come.
+func (w *SortedSetEdit) Fit() {
+	if w.isLarge() {
+		w.large().members.fit()
+	}
+}
+
 // Load adds members that should all be new, and is fastest if they come in rising or falling order.
 // It stops at the first one that is there already, and returns it.
 func (w *SortedSetEdit) Load(members iter.Seq2[[]byte, float64]) (duplicate []byte, ok bool) {
