@@ -95,9 +95,11 @@ func (u *Uplink) beginStream(rest []byte) {
 func (u *Uplink) readStream() {
 	s := u.stream
 	have := len(s.raw)
-	want := max(ReadSize, min(s.parser.Need()-(have-s.parsed()), 4<<20))
-	if cap(s.raw)-have < want {
-		s.compact(want)
+	missing := max(0, s.parser.Need()-(have-s.parsed()))
+	want := max(ReadSize, min(missing, 4<<20))
+	if cap(s.raw)-have < max(want, missing) {
+		// A large value gets all its room at once, since a primary sends what it announces. The last read needs some more.
+		s.compact(missing + ReadSize)
 		have = len(s.raw)
 	}
 	n, errno := u.socket.Read(s.raw[have : have+want])

@@ -3,6 +3,7 @@ package link_test
 import (
 	"errors"
 	"reflect"
+	"runtime"
 	"slices"
 	"strings"
 	"syscall"
@@ -38,6 +39,27 @@ func TestAReplicaThatLosesItsLinkAsksForTheNextByte(t *testing.T) {
 				t.Fatalf("the replica asks %q, not %q", ask, want)
 			}
 		})
+	}
+}
+
+// The buffer doubled its way up to each value of some megabytes, and left three times its size as garbage.
+func TestALargeValueGetsItsRoomAtOnce(t *testing.T) {
+	const size = 9 << 20
+	s := newServer(t, false)
+	p := s.follow()
+	p.copies(id(9), 100, "SET a 1")
+	stream := wired("SET x " + strings.Repeat("v", size))
+	last := len(stream) - 1
+	p.sent = []byte(stream[:last])
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	p.sends("")
+	runtime.ReadMemStats(&after)
+	if took := after.TotalAlloc - before.TotalAlloc; took > size*5/4 {
+		t.Errorf("a value of %d bytes has allocated %d", size, took)
+	}
+	if p.sends(stream[last:]); s.Offset() != 100+int64(len(stream)) {
+		t.Errorf("the replica is at offset %d", s.Offset())
 	}
 }
 
