@@ -73,6 +73,7 @@ func (s *Server) evictClients() {
 	if s.clientSizes.total <= s.clientSizes.limit {
 		return
 	}
+	s.giveUpKeptPages()
 	limit := s.clientSizes.limit
 	for _, c := range s.evictable() {
 		if s.clientSizes.total <= limit {

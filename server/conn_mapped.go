@@ -133,6 +133,17 @@ func (s *Server) ageMapping(c *conn) {
 	s.fitMapping(c)
 }
 
+// giveUpKeptPages is for a server that lacks memory for its clients. None may be evicted for pages that it does not use.
+func (s *Server) giveUpKeptPages() {
+	for c := range s.mappings.users {
+		if c.mapping.kept > len(c.out.Buf) {
+			s.mappings.keepNothing(&c.mapping)
+			s.fitMapping(c)
+			s.measure(c)
+		}
+	}
+}
+
 // outSize is how many bytes of memory c's reply buffer takes.
 func (c *conn) outSize() int {
 	if c.has(flagMapped) {

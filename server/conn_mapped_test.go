@@ -166,6 +166,27 @@ func TestFewPagesAreKeptAndNotForWhoStopsReading(t *testing.T) {
 	})
 }
 
+func TestNoClientIsEvictedForKeptPages(t *testing.T) {
+	s, _ := serverWithAList(t)
+	onReactor(s, func() {
+		reader := unreadClient(t, s)
+		perform(s, reader, 1, "CONFIG", "SET", "maxmemory-clients", "32mb")
+		for range 7 { // with 3.6 MB each
+			perform(s, unreadClient(t, s), 1, "LRANGE", "l", "0", "899")
+		}
+		perform(s, reader, 1, "LRANGE", "l", "0", "1999")
+		s.sent(reader, len(reader.out.Buf))
+		reader.writable(s)
+		perform(s, unreadClient(t, s), 1, "LRANGE", "l", "0", "199")
+		if perform(s, reader, 1, "PING"); !reader.inMapping() {
+			t.Error("the reader has not got its pages again")
+		}
+		if s.evictClients(); s.stats.evictedClients > 0 || string(reader.out.Buf) != "+PONG\r\n" {
+			t.Errorf("%d clients were evicted, and the reader is told %q", s.stats.evictedClients, reader.out.Buf)
+		}
+	})
+}
+
 // The collector does not see mappings, so each way in which replies end has to release them.
 func TestTheMappingOfRepliesGoesWithThem(t *testing.T) {
 	s, _ := serverWithAList(t)
