@@ -180,6 +180,7 @@ func (d aofDisk) Replaced() {
 		s.abandonLog()
 		return
 	}
+	s.dropDiskWaiters()
 	s.restartLogHere()
 	w, size, memory := &a.rewrite, file.Size(), s.dataMemory()
 	w.running, w.began = true, s.clock.Elapsed()
@@ -206,6 +207,7 @@ func (s *Server) noteBypass() {
 
 // abandonLog gives the log a new base, because its files no longer lead to the present data.
 func (s *Server) abandonLog() {
+	s.dropDiskWaiters()
 	s.aof.log.Abandon()
 	s.aof.rewrite.scheduled = true
 	s.restartLogHere()

@@ -64,6 +64,33 @@ func TestAWriteWaitsForTheLogOfAFullCopy(t *testing.T) {
 	}
 }
 
+// TestAWriteThatTheLogLeavesBehindIsNotAnswered: when the log went on with another stream, all replies that waited
+// for the disk left as if it had their writes.
+func TestAWriteThatTheLogLeavesBehindIsNotAnswered(t *testing.T) {
+	for name, leave := range map[string]func(*testing.T, *servertest.Client){
+		"a full copy": func(t *testing.T, admin *servertest.Client) {
+			admin.Must("OK", "REPLICAOF", "127.0.0.1", strconv.Itoa(servertest.Start(t, "--repl-diskless-sync-delay", "0").Port))
+			admin.AwaitInfo("replication", "master_link_status", "up")
+		},
+		"the promotion of a replica with changes of its own": func(t *testing.T, admin *servertest.Client) {
+			admin.Must("OK", "REPLICAOF", "127.0.0.1", strconv.Itoa(servertest.FreePort(t)))
+			admin.Must("OK", "SET", "own", "v")
+			admin.Must("OK", "REPLICAOF", "NO", "ONE")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			disk := &servertest.Disk{}
+			i := servertest.StartOn(t, disk, "--appendonly", "yes", "--appendfsync", "always", "--replica-read-only", "no")
+			admin, writer := i.Client(t), i.Client(t)
+			defer disk.Hang("write")()
+			writer.Send("XADD", "k", "*", "f", "v")
+			admin.Do("XREAD", "BLOCK", "0", "STREAMS", "k", "0")
+			leave(t, admin)
+			unanswered(t, admin, writer)
+		})
+	}
+}
+
 // TestWhoWasAnsweredCanReadWhileTheDiskFails: the server had answered a write without waiting for a slow disk.
 // When the disk then failed, all further replies to that client waited for the same write.
 func TestWhoWasAnsweredCanReadWhileTheDiskFails(t *testing.T) {

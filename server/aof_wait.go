@@ -9,15 +9,10 @@ import (
 
 // awaitsDisk reports whether c's replies have to wait for the disk. It sends those that need not wait.
 func (s *Server) awaitsDisk(c *conn) bool {
-	a, need := &s.aof, s.revealed(c)
-	// An offset above the stream's end is of an earlier history. During a slow script, the log has not got
-	// the writes of this turn yet.
-	current := need <= a.position.Offset+a.appended
-	need = min(need, a.due) // heartbeats may have led beyond such an offset, and nobody syncs for them
-	waits := current && need > a.safe && !c.has(flagReplica) && s.reliesOnDisk()
+	need, waits := s.needOfDisk(c)
 	if waits {
 		s.askDisk()
-		waits = need > a.safe
+		waits = need > s.aof.safe
 	}
 	if !waits {
 		return false
@@ -26,6 +21,28 @@ func (s *Server) awaitsDisk(c *conn) bool {
 	s.waitForDisk(c)
 	s.ignoreRoom(c)
 	return true
+}
+
+// needOfDisk is up to where the log must be safe before c's replies leave. unmet goes by the last look at the disk.
+func (s *Server) needOfDisk(c *conn) (need int64, unmet bool) {
+	a, need := &s.aof, s.revealed(c)
+	// An offset above the stream's end is of an earlier history. During a slow script, the log has not got
+	// the writes of this turn yet.
+	current := need <= a.position.Offset+a.appended
+	need = min(need, a.due) // heartbeats may have led beyond such an offset, and nobody syncs for them
+	return need, current && need > a.safe && !c.has(flagReplica) && s.reliesOnDisk()
+}
+
+// dropDiskWaiters is called before the log leaves its stream. It disconnects the clients whose replies still wait
+// for the disk: nobody will learn whether that has their writes, and an OK would say so.
+func (s *Server) dropDiskWaiters() {
+	s.lookAtDisk()
+	for _, c := range s.conns {
+		if _, unmet := s.needOfDisk(c); unmet && c.waiting() > 0 {
+			c.flags |= flagCloseNow
+			s.wantWrite(c)
+		}
+	}
 }
 
 // waitForDisk has c's replies looked at again when the log has come further.

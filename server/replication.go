@@ -151,6 +151,9 @@ func hostPort(host string, port int) string { return net.JoinHostPort(host, strc
 // promoteHistory makes this server a primary.
 func (s *Server) promoteHistory() {
 	apart := s.aof.bypassed || s.offStream()
+	// An election takes a log with the new name for one that has all of the old stream. So what
+	// this turn has applied goes before that name.
+	s.commitLog()
 	s.repl.Promote()
 	if s.aof.bypassed = false; apart && s.aof.log != nil {
 		if s.aof.rewrite.running {

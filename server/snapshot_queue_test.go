@@ -186,10 +186,13 @@ func TestRewritesGiveASlowDiskTime(t *testing.T) {
 	}
 }
 
-func embeddedServer(t *testing.T) *Server {
+func embeddedServer(t *testing.T, configure ...func(*config.Config)) *Server {
 	t.Helper()
 	c := config.Default()
 	c.Port, c.Dir, c.Save, c.RDBCompression = 0, t.TempDir(), nil, false
+	for _, change := range configure {
+		change(c)
+	}
 	s, err := New(Options{Config: c, EphemeralPort: true, Embedded: true, Output: io.Discard})
 	if err != nil {
 		t.Fatal(err)
