@@ -255,10 +255,15 @@ func (s *Server) reachPosition(ctx context.Context, want origin.Position) error 
 
 // shortOf returns who lacks a part of the origin's stream up to a position; nil when nobody does.
 // Replicas count because this instance may die right after the cutover, and then nobody asks the
-// origin again for what its successor lacks.
+// origin again for what its successor lacks. The log counts for the same reason, as it does for a client's write.
 func (s *Server) shortOf(want origin.Position) error {
 	if at := s.appliedPosition(); at.ID != want.ID || at.Offset < want.Offset {
 		return fmt.Errorf("only %d had arrived", at.Offset)
+	}
+	if a := &s.aof; a.log != nil {
+		if p := s.lookAtDisk(); !p.Complete || a.safe < min(want.Offset, a.due) { // nobody syncs for heartbeats
+			return fmt.Errorf("the log on disk had only %d", min(p.Written, a.safe))
+		}
 	}
 	if f := s.repl.Lacking(want.Offset); f != nil {
 		return fmt.Errorf("instance %s had acknowledged only %d", f.InstanceID(), f.Progress().Confirmed)

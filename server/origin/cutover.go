@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -39,6 +40,9 @@ func (p *Peer) Stop(ctx context.Context, c Cutover) (remark string, err error) {
 	}
 	p.turn.take()
 	defer p.turn.release()
+	if err := p.supersede(); err != nil {
+		return "", fmt.Errorf("end earlier cutovers: %w", err)
+	}
 	f, noConfig := p.findFence()
 	ctx, cancel := context.WithTimeout(ctx, c.Patience) // for reaching positions; the connection must outlast it
 	defer cancel()
@@ -58,6 +62,32 @@ func (p *Peer) Stop(ctx context.Context, c Cutover) (remark string, err error) {
 		return "", fmt.Errorf("%w, and it cannot make writers wait either: %w", noConfig, unpaused)
 	}
 	return p.demote(c, began.Add(length), noConfig)
+}
+
+// cutoverName is what the connection of a cutover is called at the origin.
+const cutoverName = "lockstep-cutover"
+
+// supersede has the origin close the connections of earlier cutovers. A primary that was frozen in one would wake
+// up to find that it has failed, and undo it: the origin would take writes again, beside the cluster.
+//
+// An origin that refuses CLIENT does without that.
+func (p *Peer) supersede() error {
+	var earlier []string
+	err := p.eachLine(func(client string) {
+		if id, rest, _ := strings.Cut(client, " "); strings.Contains(rest, " name="+cutoverName+" ") {
+			earlier = append(earlier, strings.TrimPrefix(id, "id="))
+		}
+	}, "CLIENT", "LIST")
+	for i := 0; i < len(earlier) && err == nil; i++ {
+		_, err = p.do("CLIENT", "KILL", "ID", earlier[i])
+	}
+	if err == nil {
+		_, err = p.do("CLIENT", "SETNAME", cutoverName)
+	}
+	if errors.As(err, new(refusal)) {
+		return nil
+	}
+	return err
 }
 
 // join adds an error to another one. It drops an error that nobody needs to know, because

@@ -15,7 +15,8 @@ import (
 // fakeOrigin is a primary that knows the commands of a cutover.
 type fakeOrigin struct {
 	version string
-	turn    Turn // of those who connect
+	clients string // its CLIENT LIST
+	turn    Turn   // of those who connect
 
 	mu       sync.Mutex // guards what follows
 	replicas string     // min-replicas-to-write
@@ -53,6 +54,8 @@ func (o *fakeOrigin) answer(command string) string {
 	switch command {
 	case "INFO server":
 		return "+redis_version:" + o.version + "\r\n"
+	case "CLIENT LIST":
+		return fmt.Sprintf("$%d\r\n%s\r\n", len(o.clients), o.clients)
 	case "INFO replication":
 		const info = "master_replid:a\r\nmaster_repl_offset:1"
 		return fmt.Sprintf("$%d\r\n%s\r\n", len(info), info)
@@ -123,5 +126,19 @@ func TestAnOriginThatStaysAReplicaIsReported(t *testing.T) {
 	_, err := p.demote(Cutover{Successor: [2]string{"new", "6379"}}, time.Time{}, nil)
 	if err == nil || !strings.Contains(err.Error(), "refusing writes until somebody sends it REPLICAOF NO ONE") {
 		t.Errorf("the error is %v", err)
+	}
+}
+
+// TestEarlierCutoversAreFoundAmongManyClients: the list is longer than any other reply may be.
+func TestEarlierCutoversAreFoundAmongManyClients(t *testing.T) {
+	o, killed := newFakeOrigin("7.0.0"), []string(nil)
+	o.clients = strings.Repeat("id=1 addr=a:1 name=app age=1\n", 50_000) + "id=7 addr=a:2 name=" + cutoverName + " age=1\n"
+	err := o.connect(t, func(command string) {
+		if id, ok := strings.CutPrefix(command, "CLIENT KILL ID "); ok {
+			killed = append(killed, id)
+		}
+	}).supersede()
+	if err != nil || len(killed) != 1 || killed[0] != "7" {
+		t.Errorf("killed: %v; %v", killed, err)
 	}
 }

@@ -25,8 +25,8 @@ type Login struct {
 // patience is how long the origin may take for one reply.
 const patience = 5 * time.Second
 
-// longest bounds a string and the number of elements of an array. No reply that this package asks
-// for comes close.
+// longest bounds a string and the number of elements of an array. No reply that is read as a whole
+// comes close.
 const longest = 1 << 20
 
 // refusal is an error that the origin has answered.
@@ -83,15 +83,8 @@ func (p *Peer) Close() {
 // do sends a command and returns the words of its reply: one for a string or a number, all
 // elements for an array. The error is a refusal when the origin has replied with one.
 func (p *Peer) do(words ...string) ([]string, error) {
-	args := make([][]byte, len(words))
-	for i, w := range words {
-		args[i] = []byte(w)
-	}
-	if err := p.conn.SetDeadline(time.Now().Add(patience)); err != nil {
-		return nil, fmt.Errorf("%s: %w", words[0], err)
-	}
-	if _, err := p.conn.Write(resp.AppendCommand(nil, args...)); err != nil {
-		return nil, fmt.Errorf("%s: %w", words[0], err)
+	if err := p.send(words); err != nil {
+		return nil, err
 	}
 	reply, err := p.reply(nil)
 	var refused refusal
@@ -99,6 +92,41 @@ func (p *Peer) do(words ...string) ([]string, error) {
 		return nil, fmt.Errorf("%s: %w", words[0], err)
 	}
 	return reply, err
+}
+
+// eachLine is do for a command whose reply is a text of any length.
+func (p *Peer) eachLine(visit func(line string), words ...string) error {
+	if err := p.send(words); err != nil {
+		return err
+	}
+	if kind, err := p.in.Peek(1); err != nil || kind[0] != '$' {
+		_, err := p.reply(nil)
+		return err
+	}
+	var length int64
+	if _, err := fmt.Fscanf(p.in, "$%d\n", &length); err != nil {
+		return fmt.Errorf("%s: %w", words[0], err)
+	}
+	lines := bufio.NewScanner(io.LimitReader(p.in, length+int64(len("\r\n"))))
+	lines.Buffer(nil, longest)
+	for lines.Scan() {
+		visit(lines.Text())
+	}
+	return lines.Err()
+}
+
+func (p *Peer) send(words []string) error {
+	args := make([][]byte, len(words))
+	for i, w := range words {
+		args[i] = []byte(w)
+	}
+	if err := p.conn.SetDeadline(time.Now().Add(patience)); err != nil {
+		return fmt.Errorf("%s: %w", words[0], err)
+	}
+	if _, err := p.conn.Write(resp.AppendCommand(nil, args...)); err != nil {
+		return fmt.Errorf("%s: %w", words[0], err)
+	}
+	return nil
 }
 
 // reply appends the words of one reply.

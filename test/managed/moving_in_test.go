@@ -1,6 +1,7 @@
 package managed
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/server/origin"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/server/servertest/peers"
 )
@@ -381,4 +383,52 @@ func TestAnObstacleThatWasRemovedIsForgotten(t *testing.T) {
 	m.until("there is an obstacle", func(st *instance.Status) bool { return st.Origin.Obstacle != "" })
 	old.Client(t).Must("OK", "ACL", "SETUSER", "default", "+config")
 	m.until("there is none", func(st *instance.Status) bool { return st.Origin.Obstacle == "" })
+}
+
+// TestACutoverWaitsForTheDisk: a restart right after it would have lacked the old server's last writes.
+func TestACutoverWaitsForTheDisk(t *testing.T) {
+	old, disk := startOldServer(t, "redis-server"), &servertest.Disk{}
+	m := newCluster(t, longLease).startOn("demo-1", disk, "--appendonly", "yes", "--appendfsync", "always")
+	m.promoteBehind(1, 1, originOf(old))
+	m.inStep()
+	m.until("the copy is the log's base", func(st *instance.Status) bool { return st.Log != nil })
+	release := disk.Hang("sync")
+	defer release()
+	old.Client(t).Must("OK", "SET", "last", "v")
+	if _, err := m.cutover(1, instance.CutoverStop); err == nil || !strings.Contains(err.Error(), "the log on disk had only") {
+		t.Fatalf("the cutover has ended with %v", err)
+	}
+	old.Client(t).Must("OK", "SET", "later", "v")
+	release()
+	if st := m.must(m.cutover(1, instance.CutoverStop)); !st.Origin.Left {
+		t.Errorf("with a disk that works: %s", spell(st))
+	}
+}
+
+// TestAnEarlierCutoverCannotUndoALaterOne: a primary was frozen behind the step that makes the old server refuse writes.
+// It woke up after its successor's cutover, found that it was too late, and had the old server take writes again.
+func TestAnEarlierCutoverCannotUndoALaterOne(t *testing.T) {
+	old := startOldServer(t, "redis-server")
+	stop := func(reach func(context.Context, origin.Position) error) error {
+		peer, err := origin.Dial(t.Context(), origin.Login{Address: old.Addr}, origin.NewTurn())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer peer.Close()
+		_, err = peer.Stop(t.Context(), origin.Cutover{Reach: reach, Patience: time.Second})
+		return err
+	}
+	steps := 0
+	err := stop(func(context.Context, origin.Position) error {
+		if steps++; steps == 1 {
+			return nil
+		}
+		if err := stop(func(context.Context, origin.Position) error { return nil }); err != nil {
+			t.Errorf("the successor's cutover: %v", err)
+		}
+		return context.DeadlineExceeded
+	})
+	if accepted, reply := trySet(old.Client(t), "lost", "v"); err == nil || accepted {
+		t.Errorf("the earlier cutover has ended with %v, and the old server answers a write with %v", err, reply)
+	}
 }
