@@ -180,7 +180,6 @@ func (d aofDisk) Replaced() {
 		s.abandonLog()
 		return
 	}
-	s.dropDiskWaiters()
 	s.restartLogHere()
 	w, size, memory := &a.rewrite, file.Size(), s.dataMemory()
 	w.running, w.began = true, s.clock.Elapsed()

@@ -91,6 +91,36 @@ func TestAWriteThatTheLogLeavesBehindIsNotAnswered(t *testing.T) {
 	}
 }
 
+// TestAFullCopyEndsWhatAClientsOffsetMeant: WAIT confirmed a write that the copy had replaced. And the client's
+// reads hung when the new stream passed that offset while the disk failed.
+func TestAFullCopyEndsWhatAClientsOffsetMeant(t *testing.T) {
+	disk := &servertest.Disk{}
+	other := servertest.Start(t, "--repl-diskless-sync-delay", "0")
+	i := servertest.StartOn(t, disk, "--appendonly", "yes", "--appendfsync", "always", "--repl-diskless-sync-delay", "0")
+	admin, writer, o := i.Client(t), i.Client(t), other.Client(t)
+	writer.Must("OK", "SET", "k", string(make([]byte, 500)))
+	admin.Must("OK", "REPLICAOF", "127.0.0.1", strconv.Itoa(other.Port))
+	admin.AwaitInfo("replication", "master_link_status", "up")
+	admin.AwaitInfo("persistence", "aof_rewrite_in_progress", "0")
+
+	release := disk.Hang("write")
+	defer release()
+	o.Must("OK", "SET", "beyond", string(make([]byte, 2000)))
+	o.Must("1", "WAIT", "1", "0")
+	writer.Must("2000", "STRLEN", "beyond")
+	release()
+
+	admin.Must("OK", "REPLICAOF", "NO", "ONE")
+	o.Must("OK", "REPLICAOF", "127.0.0.1", strconv.Itoa(i.Port))
+	admin.Must("OK", "SET", "new", "v")
+	admin.Must("[1 0]", "WAITAOF", "1", "0", "0")
+	admin.Must("1", "WAIT", "1", "0")
+	writer.Must("0", "WAIT", "1", "0")
+	writer.Must("[0 0]", "WAITAOF", "1", "0", "0")
+	writer.Must("OK", "SET", "k", "again")
+	writer.Must("1", "WAIT", "1", "0")
+}
+
 // TestWhoWasAnsweredCanReadWhileTheDiskFails: the server had answered a write without waiting for a slow disk.
 // When the disk then failed, all further replies to that client waited for the same write.
 func TestWhoWasAnsweredCanReadWhileTheDiskFails(t *testing.T) {

@@ -60,12 +60,13 @@ const (
 
 // conn is one client. The reactor owns it.
 type conn struct {
-	fd     int
-	id     int64
-	flags  connFlags
-	ahead  ahead      // what will probably come next
-	nagles bool       // it waits for acknowledgements within a request: see conn_nagle.go
-	tls    *tlsSocket // nil: not encrypted
+	fd       int
+	id       int64
+	flags    connFlags
+	ahead    ahead      // what will probably come next
+	nagles   bool       // it waits for acknowledgements within a request: see conn_nagle.go
+	wroteOld bool       // it has written to data that a full copy has replaced since
+	tls      *tlsSocket // nil: not encrypted
 
 	parser    resp.Parser
 	in        []byte // received but not consumed; nil when empty

@@ -202,6 +202,7 @@ func (in *intake) Replace(done func(link.Loaded, error)) {
 		}
 	}
 	s.forgetAll()
+	s.forgetWrites()
 	s.ownExpiring = nil
 	s.functions.flush()
 	ended := func(l *snapshot.Load, err error) {

@@ -107,9 +107,14 @@ func (s *Server) wait(call *command.Call, w *waiter, timeout []byte) {
 		return
 	}
 	c := session(call)
-	w.c, w.offset = c, c.writeOffset
+	writer := c
 	if call.Scripted && s.executing.client != nil {
-		w.offset = s.executing.client.writeOffset // the client that called the script
+		writer = s.executing.client // the client that called the script
+	}
+	w.c, w.offset = c, writer.writeOffset
+	if writer.wroteOld && w.offset == 0 {
+		w.reply(holding{}) // no server is known to have its last write, and none will be
+		return
 	}
 	if w.disk && s.aof.log != nil {
 		s.aof.log.Await() // before counting, so that no progress is missed
@@ -176,6 +181,18 @@ func (s *Server) refuseDiskWaiters() {
 			s.forgetWaiter(w)
 			s.answer(w.c, func() { w.c.out.Error(string(errWaitAOFOff)) })
 		}
+	}
+}
+
+// forgetWrites is called before a full copy replaces the data. The offsets of clients' writes mean nothing in the
+// stream that follows: they would confirm writes that are gone, and hold replies for those of others.
+func (s *Server) forgetWrites() {
+	if s.aof.log != nil {
+		s.dropDiskWaiters()
+	}
+	for _, c := range s.conns {
+		c.wroteOld = c.wroteOld || c.writeOffset > 0
+		c.writeOffset, c.seen, c.mark = 0, 0, replyMark{}
 	}
 }
 
