@@ -43,7 +43,8 @@ func Dial(t testing.TB, addr string) *Client {
 	if err != nil {
 		t.Fatalf("connect to %s: %v", addr, err)
 	}
-	t.Cleanup(c.Close)
+	conn := c.conn // the cleanup must not keep the client's last reply on the heap, which some tests measure
+	t.Cleanup(func() { conn.Close() })
 	return c
 }
 
