@@ -175,8 +175,14 @@ func (p *pass) mayAdopt(ctx context.Context) error {
 	if err != nil || live.UID != p.c.UID || live.DeletionTimestamp != nil {
 		return errClusterDeleted
 	}
+	if live.Spec.Storage.WhenDeleted != p.c.Spec.Storage.WhenDeleted {
+		return errRetentionChanged
+	}
 	return nil
 }
+
+// errRetentionChanged keeps a pass with an old spec from giving a claim an owner that the user has just taken from it.
+var errRetentionChanged = errors.New("spec.storage.whenDeleted has changed meanwhile")
 
 // adoptPods makes the cluster the owner of pods that have lost theirs.
 func (p *pass) adoptPods(ctx context.Context) error {

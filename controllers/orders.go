@@ -216,6 +216,14 @@ func (p *pass) createPod(ctx context.Context, name string) error {
 }
 
 func (p *pass) deletePod(ctx context.Context, d decide.PodDeletion) error {
+	// An operator that was frozen would delete a replica that its successor has promoted since.
+	live := &v1alpha1.LockstepCluster{}
+	if err := p.Live.Get(ctx, client.ObjectKeyFromObject(p.c), live); err != nil {
+		return client.IgnoreNotFound(fmt.Errorf("get cluster: %w", err))
+	}
+	if live.Status.Epoch != p.c.Status.Epoch || live.Status.Primary != p.c.Status.Primary {
+		return nil // the next reconcile decides again
+	}
 	uid := types.UID(d.UID)
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: p.c.Namespace, Name: d.Name}}
 	err := p.Client.Delete(ctx, pod, client.Preconditions{UID: &uid})

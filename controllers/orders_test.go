@@ -21,9 +21,9 @@ func TestAPodInBackOffStaysUntilItsSuccessorHasAConfiguration(t *testing.T) {
 		pod := desired.Pod(c, "demo-1", desired.PodInputs{})
 		obs.Members[0].Pod.UID, obs.Members[0].Pod.BackedOff = string(pod.UID), true
 		obs.Members[0].View = decide.View{TryingSince: testNow}
-		kube := fake.NewClientBuilder().WithScheme(testScheme()).WithObjects(pod).Build()
+		kube := fake.NewClientBuilder().WithScheme(testScheme()).WithObjects(c, pod).Build()
 		p := &pass{
-			Reconciler: NewReconciler(Options{Client: kube, Events: events.NewFakeRecorder(1), Now: func() time.Time { return testNow }}),
+			Reconciler: NewReconciler(Options{Client: kube, Live: kube, Events: events.NewFakeRecorder(1), Now: func() time.Time { return testNow }}),
 			c:          c, obs: obs, memory: &memory{applied: map[string]appliedObject{}},
 			decision: decide.Decision{DeletePod: &decide.PodDeletion{Name: pod.Name, UID: string(pod.UID), Reason: decide.DeleteBackedOff}},
 		}

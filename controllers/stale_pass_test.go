@@ -1,0 +1,54 @@
+package controllers
+
+import (
+	"testing"
+	"time"
+
+	"k8s.io/client-go/tools/events"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/controllers/desired"
+)
+
+// passOver is a pass that has read c, while the API server has these objects.
+func passOver(c *v1alpha1.LockstepCluster, obs decide.Observation, stored ...client.Object) *pass {
+	kube := fake.NewClientBuilder().WithScheme(testScheme()).WithObjects(stored...).Build()
+	return &pass{Reconciler: NewReconciler(Options{Client: kube, Live: kube, Events: events.NewFakeRecorder(9), Now: time.Now}), c: c, obs: obs, memory: &memory{}}
+}
+
+// The claim would have gone with the cluster, although the user had just asked to keep it.
+func TestAPassWithAnOldSpecTakesNoClaimThatIsToBeRetained(t *testing.T) {
+	for now, owned := range map[v1alpha1.ClaimPolicy]bool{v1alpha1.RetainClaims: false, v1alpha1.DeleteClaims: true} {
+		c, obs := wellCluster()
+		live, claim := c.DeepCopy(), desired.Claim(c, "demo-1")
+		c.Spec.Storage.WhenDeleted, live.Spec.Storage.WhenDeleted, claim.OwnerReferences = v1alpha1.DeleteClaims, now, nil
+		p := passOver(c, obs, live, claim)
+		err := p.updateClaim(t.Context(), "demo-1", false, claim)
+		if err := p.Client.Get(t.Context(), client.ObjectKeyFromObject(claim), claim); err != nil {
+			t.Fatal(err)
+		}
+		if (len(claim.OwnerReferences) > 0) != owned {
+			t.Errorf("with %s, the claim belongs to %v; %v", now, claim.OwnerReferences, err)
+		}
+	}
+}
+
+func TestAPassFromBeforeAFailoverDeletesNoPod(t *testing.T) {
+	for _, promoted := range []bool{false, true} {
+		c, obs := wellCluster()
+		live, pod := c.DeepCopy(), desired.Pod(c, "demo-3", desired.PodInputs{})
+		if promoted {
+			live.Status.Epoch, live.Status.Primary = live.Status.Epoch+1, pod.Name
+		}
+		p := passOver(c, obs, live, pod)
+		if err := p.deletePod(t.Context(), decide.PodDeletion{Name: pod.Name, Reason: decide.DeleteSurplus}); err != nil {
+			t.Fatal(err)
+		}
+		if there := p.Client.Get(t.Context(), client.ObjectKeyFromObject(pod), pod) == nil; there != promoted {
+			t.Errorf("promoted: %v; the pod is still there: %v", promoted, there)
+		}
+	}
+}
