@@ -136,7 +136,7 @@ func (s *Server) watchOrigin(ctx context.Context, f *originFollowed) {
 		var at *origin.Position
 		fresh := peer == nil
 		if fresh {
-			if p, err := origin.Dial(ctx, f.login, s.managed.originTurn); err == nil {
+			if p, err := origin.Dial(ctx, f.login); err == nil {
 				peer = p
 			}
 		}
@@ -207,7 +207,7 @@ func (s *Server) beginCutover(r instance.CutoverRequest, answer func(*instance.S
 
 // cutOver returns when the cluster has everything of the origin, and nothing more will come.
 func (s *Server) cutOver(ctx context.Context, login origin.Login, r instance.CutoverRequest) (remark string, err error) {
-	peer, err := origin.Dial(s.managed.alive, login, s.managed.originTurn) // the connection outlasts the cutover, so that a failed one can be undone
+	peer, err := origin.Dial(s.managed.alive, login) // the connection outlasts the cutover, so that a failed one can be undone
 	if err != nil {
 		return "", err
 	}
@@ -231,16 +231,18 @@ func (s *Server) cutOver(ctx context.Context, login origin.Login, r instance.Cut
 // reachPosition waits until this instance and its replicas have applied the stream up to a position.
 // It runs on its own goroutine.
 func (s *Server) reachPosition(ctx context.Context, want origin.Position) error {
+	var short error // at the last look
 	for {
 		looked := make(chan error, 1)
 		if !s.reactor.Post(func() { looked <- s.shortOf(want) }) {
 			return errors.New("the server ends")
 		}
-		var short error
 		select {
 		case short = <-looked:
 		case <-ctx.Done():
-			return fmt.Errorf("the server was too busy to tell how far it is: %w", ctx.Err())
+			if short == nil {
+				return fmt.Errorf("the server was too busy to tell how far it is: %w", ctx.Err())
+			}
 		}
 		if short == nil {
 			return nil

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/origin"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/replication"
 	"github.com/lockstep-db/lockstep/server/role"
@@ -34,10 +33,9 @@ type managedState struct {
 	tls    *tls.Config
 
 	// Shared.
-	board      statusBoard
-	lastAck    atomic.Int64 // nanoseconds on the server's clock, of the last acknowledgement sent to a primary; -1: none
-	beat       atomic.Int64 // nanoseconds on the server's clock, when the reactor last published
-	originTurn origin.Turn  // outlasts a role, as the undoing of a cutover does
+	board   statusBoard
+	lastAck atomic.Int64 // nanoseconds on the server's clock, of the last acknowledgement sent to a primary; -1: none
+	beat    atomic.Int64 // nanoseconds on the server's clock, when the reactor last published
 
 	// Owned by the reactor.
 	machine   *role.Machine      // nil: not managed
@@ -73,7 +71,6 @@ func (s *Server) initManaged() error {
 	m := &s.managed
 	m.lastAck.Store(-1)
 	m.board.init()
-	m.originTurn = origin.NewTurn()
 	if !s.config.Managed {
 		return nil
 	}

@@ -191,6 +191,7 @@ func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
 	}
 	if f := s.managed.origin; f != nil {
 		state := f.state
+		state.AwaitsLog = s.aof.log != nil && st.Log == nil
 		st.Origin = &state
 	}
 	if st.Role != instance.RoleReplica && st.Writes != instance.WritesOrigin {

@@ -41,6 +41,9 @@ type OriginState struct {
 	Left bool `json:"left,omitempty"`
 	// Remark is what to know about the Origin after the cutover; empty before it.
 	Remark string `json:"remark,omitempty"`
+	// AwaitsLog: the log on disk does not have the origin's data yet, so a cutover would fail. Older
+	// servers do not report it.
+	AwaitsLog bool `json:"awaitsLog,omitempty"`
 }
 
 // CutoverMode says what becomes of the writers of the Origin.

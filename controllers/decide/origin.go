@@ -171,6 +171,8 @@ func (s situation) cutoverReady(mode instance.CutoverMode) metav1.Condition {
 		return condition(kind, false, v1alpha1.ReasonWouldRefuseWrites, "%s would refuse the writes of %s: %s", name, from, st.Refusal.Message)
 	case st.Origin.Obstacle != "" && mode != instance.CutoverStopped:
 		return condition(kind, false, v1alpha1.ReasonWritersGoOn, "the writers of %s could not be stopped: %s", from, st.Origin.Obstacle)
+	case st.Origin.AwaitsLog:
+		return condition(kind, false, v1alpha1.ReasonCopying, "%s is still writing the copy of %s to its disk", name, from)
 	case *lag > catchUp:
 		return condition(kind, false, v1alpha1.ReasonBehind, "%s is still catching up with %s", name, from)
 	}

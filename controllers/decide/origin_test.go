@@ -53,6 +53,10 @@ func TestWhatACutoverWaitsFor(t *testing.T) {
 			ask(c, v1alpha1.CutoverStopWriters)
 			o.Members[0].View.Status.Upstream.State = instance.LinkSyncing
 		}, v1alpha1.ReasonCopying, StepNone, ""},
+		{"the copy is not on the disk yet", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			ask(c, v1alpha1.CutoverStopWriters)
+			o.Members[0].View.Status.Origin.AwaitsLog = true
+		}, v1alpha1.ReasonCopying, StepNone, ""},
 		{"the link is down", func(c *v1alpha1.LockstepCluster, o *Observation) {
 			ask(c, v1alpha1.CutoverStopWriters)
 			o.Members[0].View.Status.Upstream.State = instance.LinkConnecting

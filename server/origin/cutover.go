@@ -38,8 +38,9 @@ func (p *Peer) Stop(ctx context.Context, c Cutover) (remark string, err error) {
 	if err := p.unstoppable(follows); err != nil {
 		return "", err
 	}
-	p.turn.take()
-	defer p.turn.release()
+	if err := ctx.Err(); err != nil { // a primary that knows of its successor leaves that one's cutover alone
+		return "", err
+	}
 	if err := p.supersede(); err != nil {
 		return "", fmt.Errorf("end earlier cutovers: %w", err)
 	}
@@ -72,17 +73,17 @@ const cutoverName = "lockstep-cutover"
 //
 // An origin that refuses CLIENT does without that.
 func (p *Peer) supersede() error {
-	var earlier []string
-	err := p.eachLine(func(client string) {
-		if id, rest, _ := strings.Cut(client, " "); strings.Contains(rest, " name="+cutoverName+" ") {
-			earlier = append(earlier, strings.TrimPrefix(id, "id="))
-		}
-	}, "CLIENT", "LIST")
-	for i := 0; i < len(earlier) && err == nil; i++ {
-		_, err = p.do("CLIENT", "KILL", "ID", earlier[i])
-	}
+	var named []string
+	_, err := p.do("CLIENT", "SETNAME", cutoverName) // first, so that of two cutovers one at least sees the other
 	if err == nil {
-		_, err = p.do("CLIENT", "SETNAME", cutoverName)
+		err = p.eachLine(func(client string) {
+			if id, rest, _ := strings.Cut(client, " "); strings.Contains(rest, " name="+cutoverName+" ") {
+				named = append(named, strings.TrimPrefix(id, "id="))
+			}
+		}, "CLIENT", "LIST")
+	}
+	for i := 0; i < len(named) && err == nil; i++ {
+		_, err = p.do("CLIENT", "KILL", "ID", named[i], "SKIPME", "yes")
 	}
 	if errors.As(err, new(refusal)) {
 		return nil
@@ -117,7 +118,8 @@ func (p *Peer) refuseWrites(ctx context.Context, c Cutover, f fence) (remark str
 	}
 	if err != nil {
 		if undo := p.openFence(f); undo != nil {
-			return "", fmt.Errorf("%w; and it goes on refusing writes until somebody sends it CONFIG SET %s %s: %w", err, minReplicas, f.replicas, undo)
+			open := strings.Replace(f.replicas, unreachable, "0", 1)
+			return "", fmt.Errorf("%w; and it goes on refusing writes until somebody sends it CONFIG SET %s %s: %w", err, minReplicas, open, undo)
 		}
 		return "", err
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -16,14 +17,13 @@ import (
 type fakeOrigin struct {
 	version string
 	clients string // its CLIENT LIST
-	turn    Turn   // of those who connect
 
 	mu       sync.Mutex // guards what follows
 	replicas string     // min-replicas-to-write
 }
 
 func newFakeOrigin(version string) *fakeOrigin {
-	return &fakeOrigin{version: version, turn: NewTurn(), replicas: "0"}
+	return &fakeOrigin{version: version, replicas: "0"}
 }
 
 // connect opens a connection whose commands each pass through arrives before they are carried out.
@@ -42,13 +42,16 @@ func (o *fakeOrigin) connect(t *testing.T, arrives func(command string)) *Peer {
 			fmt.Fprint(far, o.answer(command))
 		}
 	}()
-	return &Peer{conn: near, in: bufio.NewReader(near), turn: o.turn}
+	return &Peer{conn: near, in: bufio.NewReader(near)}
 }
 
 func (o *fakeOrigin) answer(command string) string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if value, ok := strings.CutPrefix(command, "CONFIG SET "+minReplicas+" "); ok {
+		if _, err := strconv.Atoi(value); err != nil {
+			return "-ERR argument " + notANumber + "\r\n"
+		}
 		o.replicas = value
 	}
 	switch command {
@@ -104,15 +107,29 @@ func TestALookDoesNotOpenTheFence(t *testing.T) {
 		})
 		go looker.Obstacle("")
 		synctest.Wait()
-		stopped := make(chan error, 1)
-		go func() { stopped <- o.stop(t) }()
-		synctest.Wait()
+		err := o.stop(t)
 		close(delayed)
 		synctest.Wait()
-		if err := <-stopped; err != nil || !o.fenced() {
+		if err != nil || !o.fenced() {
 			t.Errorf("the cutover ended with %v; fenced: %v", err, o.fenced())
 		}
 	})
+}
+
+// TestAFailedCutoverLeavesAnotherOnesFenceClosed: it may come from a primary that wakes up after its successor's.
+func TestAFailedCutoverLeavesAnotherOnesFenceClosed(t *testing.T) {
+	for before, fenced := range map[string]bool{"0": false, unreachable: true} {
+		o, outcomes := newFakeOrigin("7.0.0"), []error{nil, context.Canceled}
+		o.replicas = before
+		reach := func(context.Context, Position) (err error) {
+			err, outcomes = outcomes[0], outcomes[1:]
+			return err
+		}
+		_, err := o.connect(t, func(string) {}).Stop(t.Context(), Cutover{Reach: reach, Patience: time.Second})
+		if err == nil || o.fenced() != fenced || strings.Contains(err.Error(), "CONFIG SET "+minReplicas+" 0") != fenced {
+			t.Errorf("%s was %s; fenced: %v, after %v", minReplicas, before, o.fenced(), err)
+		}
+	}
 }
 
 // TestAnOriginThatStaysAReplicaIsReported: whoever reads an error expects the origin to take writes as before.
@@ -135,7 +152,7 @@ func TestEarlierCutoversAreFoundAmongManyClients(t *testing.T) {
 	o.clients = strings.Repeat("id=1 addr=a:1 name=app age=1\n", 50_000) + "id=7 addr=a:2 name=" + cutoverName + " age=1\n"
 	err := o.connect(t, func(command string) {
 		if id, ok := strings.CutPrefix(command, "CLIENT KILL ID "); ok {
-			killed = append(killed, id)
+			killed = append(killed, strings.Fields(id)[0])
 		}
 	}).supersede()
 	if err != nil || len(killed) != 1 || killed[0] != "7" {

@@ -56,26 +56,15 @@ const (
 	maxLag      = "min-replicas-max-lag"
 )
 
-// unreachable is a number of replicas that no server has. If a second cutover finds it, after the
-// first one was interrupted, it also knows that the value before is lost.
+// unreachable is a number of replicas that no server has. A cutover that finds it knows
+// that another one has been here.
 const unreachable = "1000000"
 
 // errNoConfig is returned when the directives can be neither read nor written.
 var errNoConfig = errors.New("its user may not set " + minReplicas)
 
-// Turn lets one Peer at a time deal with the fence. Otherwise one that only looks could write back
-// what it has read before another one closed the fence, and so open it for good.
-type Turn chan struct{}
-
-// NewTurn returns one that nobody holds.
-func NewTurn() Turn { return make(Turn, 1) }
-
-// take needs no deadline, because each command of the holder has one.
-func (t Turn) take()    { t <- struct{}{} }
-func (t Turn) release() { <-t }
-
-// findFence reads the directives, and writes one as it is to find out whether that is
-// allowed. So it changes nothing, as long as the caller holds the turn.
+// findFence reads the directives, and finds out whether they may be set. It changes nothing: to write back what it
+// has read could open a fence that another primary has closed in between.
 func (p *Peer) findFence() (f fence, err error) {
 	if f.replicas, err = p.directive(minReplicas); err != nil {
 		return f, err
@@ -83,14 +72,14 @@ func (p *Peer) findFence() (f fence, err error) {
 	if f.maxLag, err = p.directive(maxLag); err != nil {
 		return f, err
 	}
-	if _, err := p.do("CONFIG", "SET", minReplicas, f.replicas); err != nil {
+	// The origin objects to the value only if it would take a number. Redis and Valkey say that in the same words.
+	if _, err := p.do("CONFIG", "SET", minReplicas, "probe"); err != nil && !strings.Contains(err.Error(), notANumber) {
 		return f, fmt.Errorf("%w: %w", errNoConfig, err)
-	}
-	if f.replicas == unreachable {
-		f.replicas = "0"
 	}
 	return f, nil
 }
+
+const notANumber = "couldn't be parsed into an integer"
 
 func (p *Peer) directive(name string) (value string, err error) {
 	reply, err := p.do("CONFIG", "GET", name)
@@ -113,7 +102,14 @@ func (p *Peer) closeFence(f fence) error {
 	return err
 }
 
+// errFoundClosed is why a fence stays closed that was so before: the cluster may be taking the writes by now.
+var errFoundClosed = errors.New("another cutover has made it refuse them")
+
+// openFence puts the directives back as they were.
 func (p *Peer) openFence(f fence) error {
+	if f.replicas == unreachable {
+		return errFoundClosed
+	}
 	_, first := p.do("CONFIG", "SET", minReplicas, f.replicas)
 	_, second := p.do("CONFIG", "SET", maxLag, f.maxLag)
 	return errors.Join(first, second)
@@ -146,8 +142,6 @@ func (p *Peer) Obstacle(follows string) string {
 	if err := p.unstoppable(follows); err != nil {
 		return err.Error()
 	}
-	p.turn.take()
-	defer p.turn.release()
 	if _, err := p.findFence(); err != nil {
 		return fmt.Sprintf("%v; allow it +config|get and +config|set, or stop the writers yourself and say so", err)
 	}

@@ -39,11 +39,10 @@ type Peer struct {
 	conn net.Conn
 	in   *bufio.Reader
 	stop func() bool // of the context that ends it
-	turn Turn
 }
 
-// Dial connects and logs in. The connection ends with ctx. All connections of a server share one turn.
-func Dial(ctx context.Context, l Login, turn Turn) (*Peer, error) {
+// Dial connects and logs in. The connection ends with ctx.
+func Dial(ctx context.Context, l Login) (*Peer, error) {
 	dialer := net.Dialer{Timeout: patience}
 	conn, err := dialer.DialContext(ctx, "tcp", l.Address)
 	if err != nil {
@@ -59,7 +58,7 @@ func Dial(ctx context.Context, l Login, turn Turn) (*Peer, error) {
 		}
 		conn = secure
 	}
-	p := &Peer{conn: conn, in: bufio.NewReader(conn), turn: turn}
+	p := &Peer{conn: conn, in: bufio.NewReader(conn)}
 	p.stop = context.AfterFunc(ctx, func() { _ = conn.Close() }) // ends what is waited for
 	if l.Password != "" {
 		login := []string{"AUTH", l.Password}
@@ -107,10 +106,14 @@ func (p *Peer) eachLine(visit func(line string), words ...string) error {
 	if _, err := fmt.Fscanf(p.in, "$%d\n", &length); err != nil {
 		return fmt.Errorf("%s: %w", words[0], err)
 	}
-	lines := bufio.NewScanner(io.LimitReader(p.in, length+int64(len("\r\n"))))
+	text := &io.LimitedReader{R: p.in, N: length + int64(len("\r\n"))}
+	lines := bufio.NewScanner(text)
 	lines.Buffer(nil, longest)
 	for lines.Scan() {
 		visit(lines.Text())
+	}
+	if lines.Err() == nil && text.N > 0 {
+		return io.ErrUnexpectedEOF
 	}
 	return lines.Err()
 }

@@ -389,9 +389,13 @@ func TestAnObstacleThatWasRemovedIsForgotten(t *testing.T) {
 func TestACutoverWaitsForTheDisk(t *testing.T) {
 	old, disk := startOldServer(t, "redis-server"), &servertest.Disk{}
 	m := newCluster(t, longLease).startOn("demo-1", disk, "--appendonly", "yes", "--appendfsync", "always")
+	link := disk.Hang("link")
+	defer link()
 	m.promoteBehind(1, 1, originOf(old))
+	m.until("it says that its disk lacks the copy", func(st *instance.Status) bool { return st.Origin != nil && st.Origin.AwaitsLog })
+	link()
 	m.inStep()
-	m.until("the copy is the log's base", func(st *instance.Status) bool { return st.Log != nil })
+	m.until("the copy is the log's base", func(st *instance.Status) bool { return !st.Origin.AwaitsLog })
 	release := disk.Hang("sync")
 	defer release()
 	old.Client(t).Must("OK", "SET", "last", "v")
@@ -410,7 +414,7 @@ func TestACutoverWaitsForTheDisk(t *testing.T) {
 func TestAnEarlierCutoverCannotUndoALaterOne(t *testing.T) {
 	old := startOldServer(t, "redis-server")
 	stop := func(reach func(context.Context, origin.Position) error) error {
-		peer, err := origin.Dial(t.Context(), origin.Login{Address: old.Addr}, origin.NewTurn())
+		peer, err := origin.Dial(t.Context(), origin.Login{Address: old.Addr})
 		if err != nil {
 			t.Fatal(err)
 		}
