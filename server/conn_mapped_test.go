@@ -52,14 +52,22 @@ func serverWithAList(t *testing.T) (s *Server, value string) {
 	return s, value
 }
 
+// inContainer has s take itself for a process with so many bytes of memory, until leave is called. Both run on the reactor.
+func inContainer(s *Server, bytes int64) (leave func()) {
+	limit := debug.SetMemoryLimit(-1)
+	s.collector.container = bytes
+	return func() {
+		s.collector.container = 0
+		debug.SetMemoryLimit(limit)
+	}
+}
+
 // Twenty clients that did not read 20 MB each ended a full server in 256 MiB, now and then.
 func TestRepliesLeaveTheHeapEarlyInASmallContainer(t *testing.T) {
 	s, _ := serverWithAList(t)
 	onReactor(s, func() {
 		const container, replies = 256 << 20, 3000 // of 4,000 bytes
-		defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
-		s.collector.container = container
-		defer func() { s.collector.container = 0 }()
+		defer inContainer(s, container)()
 		c := unreadClient(t, s)
 		defer s.closeConn(c)
 		perform(s, c, 1, "CONFIG", "SET", "maxmemory-clients", "32mb")
@@ -147,9 +155,7 @@ func TestFewPagesAreKeptAndNotForWhoStopsReading(t *testing.T) {
 	s, _ := serverWithAList(t)
 	onReactor(s, func() {
 		const container = 256 << 20
-		defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
-		s.collector.container = container
-		defer func() { s.collector.container = 0 }()
+		defer inContainer(s, container)()
 		c := unreadClient(t, s)
 		defer s.closeConn(c)
 		perform(s, c, 1, "LRANGE", "l", "0", "-1")
