@@ -3,6 +3,7 @@ package controllers
 import (
 	"bytes"
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -15,11 +16,19 @@ import (
 // before another one can take over, and OthersUntil knows by when its leases are over.
 const grantWithin = time.Second
 
+// ErrDeposed stops the manager of a leader that finds its lock in other hands.
+var ErrDeposed = errors.New("another operator has taken the leader's lock over")
+
 // Leadership is what the operator knows about its own leadership. It is safe for
 // concurrent use.
+//
+// It stands for one term at most. The lock's own machinery would let a leader that has lost the lock
+// go on for seconds, and take it again without a word. But all that a leader remembers, from the
+// leases that it renews to when its predecessor stopped granting, is wrong once another has led.
 type Leadership struct {
 	duration time.Duration    // fixed; of the lock; 0: there is no lock, and only one operator
 	now      func() time.Time // fixed
+	deposed  chan struct{}    // closed, under the mutex, when the lock is found lost
 
 	mu      sync.Mutex // guards what follows
 	since   time.Time  // when leading began; zero while not leading
@@ -49,26 +58,31 @@ type Leadership struct {
 // its last renewal. A duration of 0 means that there is no lock, and this operator
 // always leads.
 func NewLeadership(duration time.Duration, now func() time.Time) *Leadership {
-	return &Leadership{duration: duration, now: now}
+	return &Leadership{duration: duration, now: now, deposed: make(chan struct{})}
 }
 
-// Start records that this operator begins to lead, and returns when it ends.
-func (l *Leadership) Start(ctx context.Context) error {
+// Start records that this operator begins to lead, and returns when it ends: with ErrDeposed, which
+// stops the manager, as soon as another operator is found to have taken the lock.
+func (l *Leadership) Start(ctx context.Context) (err error) {
 	l.mu.Lock()
 	l.since = l.now()
 	l.mu.Unlock()
-	<-ctx.Done()
+	select {
+	case <-ctx.Done():
+	case <-l.deposed:
+		err = ErrDeposed
+	}
 	l.mu.Lock()
 	l.since = time.Time{}
 	l.mu.Unlock()
-	return nil
+	return err
 }
 
 // NeedLeaderElection makes the manager call Start when this operator begins to lead.
 func (l *Leadership) NeedLeaderElection() bool { return true }
 
-// OthersUntil is until when another operator may have granted leases: now, if this
-// one does not lead yet.
+// OthersUntil is until when operators that led before this one may have granted leases: now, if
+// this one does not lead. For those that may lead after it, see LedAt.
 func (l *Leadership) OthersUntil() time.Time {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -106,10 +120,20 @@ func (l *Leadership) EarlierUntil() time.Time {
 func (l *Leadership) MayGrant() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.since.IsZero() {
-		return false
-	}
-	return l.duration == 0 || l.now().Sub(l.renewed) < min(grantWithin, l.duration)
+	return l.ledAt(l.now())
+}
+
+// LedAt reports whether this operator leads, and no successor can have had the lock at the time t.
+// For a time that has passed, the next renewal makes it true, however slow the API server is.
+func (l *Leadership) LedAt(t time.Time) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.ledAt(t)
+}
+
+// ledAt is LedAt for a caller that holds the mutex.
+func (l *Leadership) ledAt(t time.Time) bool {
+	return !l.since.IsZero() && (l.duration == 0 || t.Sub(l.renewed) < min(grantWithin, l.duration))
 }
 
 // Lock wraps the lock to record its renewals.
@@ -132,6 +156,10 @@ func (n notedLock) Get(ctx context.Context) (*resourcelock.LeaderElectionRecord,
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.self, l.holder = n.Identity(), record.HolderIdentity
+	if !l.renewed.IsZero() && l.holder != l.self {
+		l.renewed = time.Time{} // for good, because the lock is not written any more
+		close(l.deposed)
+	}
 	if l.recordAt.IsZero() || !bytes.Equal(raw, l.record) {
 		l.record, l.recordAt = raw, l.now()
 	}
@@ -196,24 +224,28 @@ func (l *Leadership) noteEnded(holder string) {
 }
 
 func (n notedLock) Create(ctx context.Context, record resourcelock.LeaderElectionRecord) error {
-	sent := n.leadership.now()
-	return n.note(record, sent, n.Interface.Create(ctx, record))
+	return n.write(ctx, record, n.Interface.Create)
 }
 
 func (n notedLock) Update(ctx context.Context, record resourcelock.LeaderElectionRecord) error {
-	sent := n.leadership.now()
-	return n.note(record, sent, n.Interface.Update(ctx, record))
+	return n.write(ctx, record, n.Interface.Update)
 }
 
-// note records when a write was sent: others count from when they see it, which is
-// later.
-func (n notedLock) note(record resourcelock.LeaderElectionRecord, sent time.Time, err error) error {
-	if err != nil {
+// write records when a write was sent: others count from when they see it, which is
+// later. An operator that has lost the lock writes nothing.
+func (n notedLock) write(ctx context.Context, record resourcelock.LeaderElectionRecord, send func(context.Context, resourcelock.LeaderElectionRecord) error) error {
+	l := n.leadership
+	select {
+	case <-l.deposed:
+		return ErrDeposed
+	default:
+	}
+	sent := l.now()
+	if err := send(ctx, record); err != nil {
 		return err
 	}
-	n.leadership.mu.Lock()
-	defer n.leadership.mu.Unlock()
-	l := n.leadership
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	l.renewed = sent
 	switch before := l.holder; {
 	case record.HolderIdentity != n.Identity():

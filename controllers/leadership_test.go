@@ -2,11 +2,15 @@ package controllers
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/decide"
 )
 
 // memoryLock is a lock that keeps its record.
@@ -126,4 +130,78 @@ func TestBeforeLeadingAnybodyElseMayGrant(t *testing.T) {
 	if l.MayGrant() || !l.OthersUntil().Equal(testNow) {
 		t.Errorf("may grant: %v; others until %v", l.MayGrant(), l.OthersUntil())
 	}
+}
+
+// A leader that came back after it was cut off went on beside its successor, and later took the lock
+// again, with all that it remembered of its first term.
+func TestAnOperatorThatHasLostTheLockEnds(t *testing.T) {
+	for name, holder := range map[string]string{"a successor has it": "successor", "a successor has given it back": ""} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				l, held := NewLeadership(3*time.Second, time.Now), &memoryLock{id: "me"}
+				lock, mine := l.Lock(held), resourcelock.LeaderElectionRecord{HolderIdentity: "me"}
+				if err := lock.Update(t.Context(), mine); err != nil {
+					t.Fatal(err)
+				}
+				ended := make(chan error, 1)
+				go func() { ended <- l.Start(t.Context()) }()
+				read := func() {
+					if _, _, err := lock.Get(t.Context()); err != nil {
+						t.Fatal(err)
+					}
+					synctest.Wait()
+				}
+				if read(); len(ended) > 0 || !l.MayGrant() {
+					t.Fatal("it does not lead after reading its own lock")
+				}
+
+				held.record = &resourcelock.LeaderElectionRecord{HolderIdentity: holder}
+				read()
+				read() // the lock's machinery goes on reading while the manager stops
+				if len(ended) == 0 || !errors.Is(<-ended, ErrDeposed) {
+					t.Error("it goes on leading")
+				}
+				if err := lock.Update(t.Context(), mine); !errors.Is(err, ErrDeposed) || held.record.HolderIdentity != holder {
+					t.Errorf("it has taken the lock again: %v", err)
+				}
+				if l.MayGrant() {
+					t.Error("it may grant leases")
+				}
+			})
+		})
+	}
+}
+
+// A leader that did not know of its successor promoted a replica while the old primary had a lease from that.
+func TestAnElectionWaitsUntilNoSuccessorCanHaveGrantedALease(t *testing.T) {
+	leading(t, "another", func(l *Leadership, lock resourcelock.Interface) {
+		o := &observer{leadership: l, leases: NewLeaseKeeper(nil, l), now: time.Now}
+		election := &v1alpha1.FailoverProgress{Phase: v1alpha1.FailoverElecting, From: "demo-1", FromEpoch: 4}
+		predecessor := l.OthersUntil()
+		check := func(when string, seen, want time.Time) {
+			t.Helper()
+			views := map[string]decide.View{"demo-1": {Replaced: decide.Replacement{Epoch: 4, SeenAt: seen}}}
+			self := o.self(testKey, election, views)
+			if !self.OthersUntil.Equal(want) {
+				t.Errorf("%s: others may have granted until %v, want %v", when, self.OthersUntil, want)
+			}
+			if want != predecessor && !self.EarlierUntil.IsZero() {
+				t.Errorf("%s: it relies on the last leader to have stored the election", when)
+			}
+		}
+		early := time.Now()
+		check("right after a renewal", early, predecessor)
+
+		time.Sleep(2 * time.Second)
+		late := time.Now()
+		check("stored while it was sure to lead", early, predecessor)
+		check("stored 2 s after the last renewal", late, time.Now())
+		check("stored at an unknown time", time.Time{}, time.Now())
+
+		if err := lock.Update(t.Context(), resourcelock.LeaderElectionRecord{HolderIdentity: "me"}); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(2 * time.Second) // on a slow API server, no renewal is ever fresh
+		check("renewed since", late, predecessor)
+	})
 }

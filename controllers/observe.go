@@ -76,9 +76,7 @@ func (o *observer) observe(ctx context.Context, c *v1alpha1.LockstepCluster) (de
 	o.noteElection(key, c.Status.Failover)
 	// Only now, because the API server may have taken a while: an old view looks like silence.
 	views := o.fleet.Views(key, uint64(c.Status.Epoch))
-	obs := decide.Observation{Self: decide.Self{
-		OthersUntil: o.leadership.OthersUntil(), EarlierUntil: o.leadership.EarlierUntil(), GrantedFrom: o.leases.GrantedFrom(key),
-	}}
+	obs := decide.Observation{Self: o.self(key, c.Status.Failover, views)}
 	for _, name := range names {
 		ordinal, _ := desired.Ordinal(c.Name, name)
 		m := decide.Member{
@@ -98,6 +96,26 @@ func (o *observer) observe(ctx context.Context, c *v1alpha1.LockstepCluster) (de
 		obs.Members = append(obs.Members, m)
 	}
 	return obs, objs, nil
+}
+
+// self is what this operator knows of the leases that it and others have granted.
+//
+// An operator that was cut off or suspended reconciles again before it learns that it has a successor.
+// A successor that came after the election was stored has granted the old primary nothing, but one that
+// came before may still be granting. So the election waits until the lock has shown that there was none.
+func (o *observer) self(cluster types.NamespacedName, f *v1alpha1.FailoverProgress, views map[string]decide.View) decide.Self {
+	self := decide.Self{OthersUntil: o.leadership.OthersUntil(), EarlierUntil: o.leadership.EarlierUntil(), GrantedFrom: o.leases.GrantedFrom(cluster)}
+	if !f.Electing() || f.From == "" {
+		return self
+	}
+	storedBy := o.now()
+	if seen := views[f.From].Replaced; seen.Epoch == uint64(f.FromEpoch) && !seen.SeenAt.IsZero() {
+		storedBy = seen.SeenAt
+	}
+	if !o.leadership.LedAt(storedBy) {
+		self.OthersUntil, self.EarlierUntil = o.now(), time.Time{}
+	}
+	return self
 }
 
 // noteElection remembers when this operator, which may not lead yet, first saw the election

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -65,6 +66,11 @@ func operate(ctx context.Context, f flags, stderr io.Writer) error {
 		err := manage(log.IntoContext(ctx, logger), config, f, counters, probes)
 		if ctx.Err() != nil {
 			return nil
+		}
+		if errors.Is(err, controllers.ErrDeposed) {
+			// No pause: the API server answers, and the successor has no standby until this one is back.
+			logger.Info("another operator has taken over, starting again as a standby")
+			continue
 		}
 		logger.Error(err, "stopped, starting again", "in", again.String())
 		select {

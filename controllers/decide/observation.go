@@ -46,8 +46,8 @@ type PlannedMove struct {
 
 // Self is what the operator knows of itself.
 type Self struct {
-	// OthersUntil is until when an operator that led before this one may have
-	// granted leases.
+	// OthersUntil is until when another operator may have granted leases: one that led before
+	// this one, or a successor that this one cannot rule out.
 	OthersUntil time.Time
 	// EarlierUntil is the same for operators that led before the last one of those; zero when
 	// that is not known.

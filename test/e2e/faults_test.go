@@ -3,6 +3,10 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -316,6 +320,38 @@ func operatorLeader(t *testing.T) *corev1.Pod {
 	t.Fatalf("no lease in %s is held by an operator pod", operatorNamespace)
 	return nil
 }
+
+// waitStandby waits until one operator leads and all others know that they do not. One that was cut off
+// as the leader has to start anew first; a fault before that would measure how long the lock takes to run out.
+func waitStandby(t *testing.T) {
+	t.Helper()
+	eventually(t, settle, "the operators to be one leader and its standbys", func() (bool, string) {
+		leader, pods := operatorLeader(t), &corev1.PodList{}
+		if err := kube.List(t.Context(), pods, client.InNamespace(operatorNamespace), client.MatchingLabels(leader.Labels)); err != nil {
+			t.Fatalf("list the operator's pods: %v", err)
+		}
+		for _, pod := range pods.Items {
+			if pod.Name != leader.Name && pod.DeletionTimestamp == nil && !isStandby(pod.Status.PodIP) {
+				return false, pod.Name + " is neither"
+			}
+		}
+		return true, ""
+	})
+}
+
+// isStandby reports whether the operator at an address says in its metrics that it waits for the lock.
+func isStandby(ip string) bool {
+	direct := http.Client{Timeout: time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
+	reply, err := direct.Get("http://" + net.JoinHostPort(ip, "8080") + "/metrics")
+	if err != nil {
+		return false
+	}
+	defer func() { _ = reply.Body.Close() }()
+	metrics, err := io.ReadAll(reply.Body)
+	return err == nil && standbyMetric.Match(metrics)
+}
+
+var standbyMetric = regexp.MustCompile(`(?m)^leader_election_master_status\{.*\} 0$`)
 
 // TestReplicaOutsideWindow: a replica's node is cut off while more is written
 // than the primary keeps, in memory and on its disk. When the replica comes back it

@@ -92,6 +92,7 @@ func awayFromLeader(c *cluster) { c.leadOnPrimaryNode(false) }
 func (c *cluster) leadOnPrimaryNode(together bool) {
 	c.t.Helper()
 	lc := c.waitReady()
+	waitStandby(c.t)
 	node := operatorLeader(c.t).Spec.NodeName
 	if (c.pod(lc.Status.Primary).Spec.NodeName == node) == together {
 		return
