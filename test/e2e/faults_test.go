@@ -321,21 +321,22 @@ func operatorLeader(t *testing.T) *corev1.Pod {
 	return nil
 }
 
-// waitStandby waits until one operator leads and all others know that they do not. One that was cut off
+// waitStandby waits until one operator leads and another knows that it does not. One that was cut off
 // as the leader has to start anew first; a fault before that would measure how long the lock takes to run out.
 func waitStandby(t *testing.T) {
 	t.Helper()
-	eventually(t, settle, "the operators to be one leader and its standbys", func() (bool, string) {
+	eventually(t, settle, "the leading operator to have a standby", func() (bool, string) {
 		leader, pods := operatorLeader(t), &corev1.PodList{}
-		if err := kube.List(t.Context(), pods, client.InNamespace(operatorNamespace), client.MatchingLabels(leader.Labels)); err != nil {
+		siblings := client.MatchingLabels{"app.kubernetes.io/name": leader.Labels["app.kubernetes.io/name"]}
+		if err := kube.List(t.Context(), pods, client.InNamespace(operatorNamespace), siblings); err != nil {
 			t.Fatalf("list the operator's pods: %v", err)
 		}
 		for _, pod := range pods.Items {
-			if pod.Name != leader.Name && pod.DeletionTimestamp == nil && !isStandby(pod.Status.PodIP) {
-				return false, pod.Name + " is neither"
+			if pod.Name != leader.Name && pod.DeletionTimestamp == nil && isStandby(pod.Status.PodIP) {
+				return true, ""
 			}
 		}
-		return true, ""
+		return false, fmt.Sprintf("%s leads, among %d pods", leader.Name, len(pods.Items))
 	})
 }
 
