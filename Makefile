@@ -175,3 +175,6 @@ profile: ## Find out anew where the server spends its time; the compiler reads i
 .PHONY: clean
 clean: ## Remove bin/ and dist/; the build caches stay
 	rm -rf bin dist
+
+# Longer runs, a file for each subject.
+include $(sort $(wildcard hack/make/*.mk))
