@@ -1,0 +1,100 @@
+// Package control is the contract between lockstep-archiver and the operator: the
+// archiver's command line, its HTTP API, and the results of its jobs.
+//
+// It imports only the standard library, so the operator links no cloud SDK.
+// Operator and archiver may be of different releases: fields are only ever added.
+package control
+
+import "time"
+
+// Program is the archiver's name in the image's PATH.
+const Program = "lockstep-archiver"
+
+// The subcommands of Program.
+const (
+	CommandRun     = "run"
+	CommandList    = "list"
+	CommandRestore = "restore" // takes the data directory as its argument
+	CommandVerify  = "verify"
+)
+
+// Flags that locate an archive. A location is a URL that holds any number of archives:
+//
+//	s3://BUCKET/PREFIX?region=REGION&endpoint=URL
+//	gs://BUCKET/PREFIX?endpoint=URL
+//	azblob://CONTAINER/PREFIX?account=NAME&endpoint=URL
+//	file:///DIRECTORY
+const (
+	FlagTo   = "to"   // the location, for run
+	FlagFrom = "from" // the location, for the other subcommands
+	// FlagArchive names one archive of the location. Readers may omit it if there is only one.
+	FlagArchive = "archive"
+	FlagStoreCA = "store-ca-file" // PEM, trusted in addition to the system's roots
+)
+
+// Flags of run.
+const (
+	FlagInterval  = "interval"  // Go duration: how long a write waits for its upload
+	FlagSchedule  = "schedule"  // of bases: five cron fields in UTC, @daily, or @every 6h
+	FlagRetention = "retention" // Go duration, or days as in 30d; 0 keeps everything
+	// FlagEncryption is S3's server-side encryption: AES256, aws:kms or aws:kms:dsse.
+	FlagEncryption = "encryption"
+	// FlagEncryptionKey is a KMS key (S3, Google) or an encryption scope (Azure).
+	FlagEncryptionKey = "encryption-key"
+	FlagListen        = "listen" // address of the API, which requires mutual TLS
+	// FlagTLSDir holds tls.crt, tls.key and ca.crt of the cluster's instances. The
+	// archiver presents that certificate to the operator and to its sources.
+	FlagTLSDir     = "tls-dir"
+	FlagHTTPListen = "http-listen" // address of PathHealth and PathMetrics, without TLS
+)
+
+// Flags of restore. Without one of the first three it restores the latest state.
+const (
+	FlagUntil       = "until" // RFC 3339
+	FlagBeforeFlush = "before-flush"
+	FlagBackup      = "backup"
+	// FlagFor names the owner of the data. A directory that was restored for the
+	// same owner is left alone, without a request to the store.
+	FlagFor = "for"
+	// FlagAllowEmpty succeeds without data if the location can be listed and has no backup.
+	FlagAllowEmpty = "allow-empty"
+	// FlagRDB writes dump.rdb instead of appendonlydir, for a server with appendonly no.
+	// It needs an instance's memory.
+	FlagRDB = "rdb"
+)
+
+// Flags of verify, which needs an instance's memory.
+const (
+	FlagScratch = "scratch" // a directory with space for one restore
+	FlagRecent  = "recent"  // reads only the last two bases and the log behind them
+)
+
+// FlagResultFile is where restore and verify write their Result, also after a failure.
+const FlagResultFile = "result-file"
+
+// Defaults of run.
+const (
+	DefaultInterval  = 5 * time.Second // leaves as long again for the upload, within an RPO of 10 s
+	DefaultSchedule  = "@daily"
+	DefaultRetention = 30 * 24 * time.Hour
+)
+
+// Environment variables with credentials. Without them each SDK looks for a workload identity.
+const (
+	EnvS3AccessKeyID     = "AWS_ACCESS_KEY_ID"
+	EnvS3SecretAccessKey = "AWS_SECRET_ACCESS_KEY"
+	EnvS3SessionToken    = "AWS_SESSION_TOKEN"
+	EnvGoogleCredentials = "GOOGLE_CREDENTIALS" // the content of a service account's JSON key
+	EnvAzureAccount      = "AZURE_STORAGE_ACCOUNT"
+	EnvAzureKey          = "AZURE_STORAGE_KEY"
+	EnvAzureSASToken     = "AZURE_STORAGE_SAS_TOKEN"
+)
+
+// Arg formats a flag with its value.
+func Arg(flag, value string) string { return "--" + flag + "=" + value }
+
+// ArchiveName names the archive of one cluster. A recreated cluster has another UID,
+// so it never writes into the archive that it was restored from.
+func ArchiveName(created time.Time, uid string) string {
+	return created.UTC().Format("20060102T150405Z") + "-" + uid
+}
