@@ -7,7 +7,9 @@ MAKEFLAGS += --no-print-directory
 
 # -trimpath everywhere: with it in some commands and not in others, every
 # package is compiled and cached twice.
-export GOFLAGS := -trimpath
+# The other two flags are for `go test`. Its limit of 10 minutes a package is too near on a slow machine:
+# the limit is only there to end a test that hangs. And `make lint` runs vet.
+export GOFLAGS := -trimpath -timeout=90m -vet=off
 # Nothing here needs C but the race detector; with cgo in some commands and not
 # in others, everything that reaches package net would be compiled twice.
 export CGO_ENABLED := 0
@@ -104,10 +106,10 @@ test-apiserver: ## The operator against a real kube-apiserver and etcd
 
 .PHONY: test-quorum
 test-quorum: ## Whether acknowledged writes survive in quorum mode: ten times the faults of `make test`, and the operator
-	go test -timeout 30m -run 'Quorum' ./test/sim -args -quorum-seeds 600
-	go test -timeout 30m -run '^TestQuorumWritesSurvive$$' ./test/managed -args -fault-rounds 30
+	go test -run 'Quorum' ./test/sim -args -quorum-seeds 600
+	go test -run '^TestQuorumWritesSurvive$$' ./test/managed -args -fault-rounds 30
 	KUBEBUILDER_ASSETS="$$(hack/cluster/cluster envtest-assets)" KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=120s \
-		go test -timeout 30m -run '^TestQuorumWritesSurvive$$' ./test/control -args -faults 60 -fault-seed $$RANDOM
+		go test -run '^TestQuorumWritesSurvive$$' ./test/control -args -faults 60 -fault-seed $$RANDOM
 
 .PHONY: test-e2e
 test-e2e: ## Faults on a real three-node Kubernetes, with a client that writes all the time
@@ -130,8 +132,8 @@ PEERS = valkey81 redis80 valkey91 redis86 redis88
 .PHONY: newest
 newest: ## The same with the newest Redis and Valkey, whose table in docs/compatibility.md is written anew, and random commands there
 	for peer in $(PEERS); do hack/get-peer $$peer; done
-	go test -timeout 30m -run '^TestBridge' ./test/interop -args -table $(CURDIR)/docs/compatibility.md
-	go test -timeout 30m -run 'Newest|OnRedis8|OnValkey' ./server ./server/command
+	go test -run '^TestBridge' ./test/interop -args -table $(CURDIR)/docs/compatibility.md
+	go test -run 'Newest|OnRedis8|OnValkey' ./server ./server/command
 
 .PHONY: agreement
 agreement: ## Random commands at a primary whose replica is a real server, or the reverse, compared COMPARISONS times
@@ -159,7 +161,7 @@ fuzz: ## Run every fuzz target for FUZZTIME
 	hack/fuzz $(FUZZTIME)
 
 .PHONY: lint
-lint: ## gofmt, go vet and staticcheck
+lint: ## gofmt, golangci-lint (with go vet and staticcheck) and shellcheck
 	hack/lint
 
 .PHONY: bench
@@ -171,6 +173,10 @@ bench: build ## Side by side with the fastest other servers: CPU per command, me
 .PHONY: profile
 profile: ## Find out anew where the server spends its time; the compiler reads it, which makes its own code some 7 % faster
 	go run ./test/bench -profile cmd/lockstep-server/default.pgo
+
+include $(sort $(wildcard hack/make/*.mk))
+
+##@ Clean up
 
 .PHONY: clean
 clean: ## Remove bin/ and dist/; the build caches stay
