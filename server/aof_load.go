@@ -8,7 +8,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/snapshot"
@@ -21,24 +22,23 @@ import (
 // loadWithLog loads the data set, and calls done on the reactor when the log goes on.
 func (s *Server) loadWithLog(done func(error)) {
 	old := s.dataPath(s.config.AppendFilename)
-	managed, runFile, claim := s.config.Managed, s.dataPath(lastRunFile), s.configuredClaim()
-	var left lastRun
-	s.openAOF(func(where aof.Where) (found *aof.Stored, err error) {
+	managed, runFile, claim := s.config.Managed, s.dataPath(live.LastRunFile), s.core.ConfiguredClaim()
+	var left live.LastRun
+	s.aof.Open(func(where aof.Where) (found *aof.Stored, err error) {
 		if found, err = s.findAOF(where, old); err != nil || !managed {
 			return found, err
 		}
 		if found == nil || found.Empty() { // what the last process has noted was about a log that is gone
-			return found, noteRun(runFile, runLost)
+			return found, live.NoteClaim(runFile, commit.ClaimsNothing)
 		}
-		left, err = beginRun(runFile, claim == claimsSynced)
+		left, err = live.BeginRun(runFile, claim == commit.ClaimsSynced)
 		return found, err
-	}, func(lock *durable.Lock, found *aof.Stored, err error) {
-		s.aof.intact, s.aof.vouched, s.aof.orderly = left.intact, left.intact, left.orderly
-		if left.intact {
-			s.aof.note = runNote{claim: claim, unsure: true}
+	}, func(found *aof.Stored, err error) {
+		if s.repl.lastRun = left; left.Intact {
+			s.core.FoundIntact()
 		}
-		s.foundAOF(lock, found, err, func(err error) {
-			if left.orderly && s.aof.intact && err == nil {
+		s.foundAOF(found, err, func(err error) {
+			if left.Orderly && s.core.Intact() && err == nil {
 				s.repl.LostNothing()
 			}
 			done(err)
@@ -90,7 +90,7 @@ func (s *Server) ignoredLog() (string, error) {
 	if info, err := os.Stat(old); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
 		return old, nil
 	}
-	found, err := s.aofWhere().Find()
+	found, err := s.aof.Where().Find()
 	if found == nil || err != nil {
 		return "", err
 	}
@@ -112,8 +112,7 @@ func (s *Server) heedLog(haveSnapshot bool) error {
 	return nil
 }
 
-func (s *Server) foundAOF(lock *durable.Lock, found *aof.Stored, err error, done func(error)) {
-	s.aof.lock = lock
+func (s *Server) foundAOF(found *aof.Stored, err error, done func(error)) {
 	switch {
 	case err != nil:
 		done(fmt.Errorf("load the append-only file: %w", err))
@@ -123,8 +122,7 @@ func (s *Server) foundAOF(lock *durable.Lock, found *aof.Stored, err error, done
 				done(err)
 				return
 			}
-			s.startAOF(found)
-			s.beginLogWith(file, s.aofStarted(done))
+			s.beginLogWith(found, file, done)
 		})
 	default:
 		if s.supersedesSnapshot() {
@@ -134,29 +132,21 @@ func (s *Server) foundAOF(lock *durable.Lock, found *aof.Stored, err error, done
 	}
 }
 
-// beginLogWith makes a snapshot the base of a new log, and calls started on the log's goroutine. The log
-// takes a copy of a file that keeps its name, because a user may overwrite that in place, and of one with
-// padding, which a start would take for damaged commands.
-func (s *Server) beginLogWith(file loadedFile, started func(error)) {
-	a, supersedes := &s.aof, s.supersedesSnapshot()
-	a.rewrite.baseBytes, a.rewrite.baseMemory = file.length, s.dataMemory()
-	done := func(err error) {
-		if err == nil && file.path != "" && supersedes {
-			s.removeSuperseded(file.path)
-		}
-		started(err)
+// beginLogWith makes a snapshot the base of a new log. The log takes a copy of a file that keeps its name, because
+// a user may overwrite that in place, and of one with padding, which a start would take for damaged commands.
+func (s *Server) beginLogWith(found *aof.Stored, file loadedFile, done func(error)) {
+	supersedes := s.supersedesSnapshot()
+	base := live.Base{Path: file.path, Length: file.length, Copy: !supersedes || file.padded}
+	if supersedes && file.path != "" {
+		base.Taken = func() { s.removeSuperseded(file.path) }
 	}
-	if supersedes && !file.padded {
-		a.log.Restart(file.path, a.position, done)
-		return
-	}
-	a.log.RestartWithCopy(file.path, file.length, a.position, done)
+	s.aof.Begin(found, base, done)
 }
 
 // tellOfSnapshot logs that the server ignores a snapshot because there is a log. A user may have
 // put the snapshot there to restore it.
 func (s *Server) tellOfSnapshot() {
-	snapshot, log := s.snapshotPath(), s.aofWhere().Dir
+	snapshot, log := s.snapshotPath(), s.aof.Where().Dir
 	s.background.Go(func() {
 		if _, err := os.Stat(snapshot); err == nil {
 			s.log.Warningf("The snapshot %s is not loaded, since there is a log on disk. To begin with the snapshot instead, remove %s", snapshot, log)
@@ -171,25 +161,6 @@ func (s *Server) removeSuperseded(path string) {
 		return
 	}
 	s.log.Noticef("The snapshot %s is part of the log on disk now", path)
-}
-
-// aofStarted returns a function for the goroutine of the log, which passes the outcome on
-// to the reactor. If the disk is full, the server serves reads until there is room for the log.
-func (s *Server) aofStarted(done func(error)) func(error) {
-	return func(err error) {
-		s.reactor.Post(func() {
-			switch {
-			case aof.NoRoom(err):
-				s.aof.vouched = false
-			case err != nil:
-				done(fmt.Errorf("write the append-only file: %w", err))
-				return
-			}
-			s.lookAtDisk()
-			done(nil)
-			s.watchVolume() // clients can fill a small one before the next tick
-		})
-	}
 }
 
 // loadBase loads the files, whose commands the stream has again, or has already.
@@ -226,7 +197,7 @@ func (s *Server) loadSnapshotOfLog(file *os.File, found *aof.Stored, already boo
 			done(err)
 			return
 		}
-		s.aof.rewrite.baseBytes, s.aof.rewrite.baseMemory = l.Size, s.dataMemory()
+		s.aof.BaseLoaded(l.Size)
 		s.replayLog(found, l.Consumed, already, done)
 	})
 }

@@ -16,12 +16,12 @@ func TestTheLogHasTheOldStreamBeforeTheNameOfAPromotion(t *testing.T) {
 	var name string
 	onReactor(s, func() {
 		perform(s, unreadClient(t, s), 1, "SET", "inherited", "v")
-		s.promoteHistory()
+		s.core.Lead()
 		name = s.repl.History().ID
 	})
 	onReactor(s, func() { perform(s, unreadClient(t, s), 1, "SHUTDOWN") })
 	<-s.ended
-	file, err := os.ReadFile(filepath.Join(s.aofWhere().Dir, "appendonly.aof.1.incr.aof"))
+	file, err := os.ReadFile(filepath.Join(s.aof.Where().Dir, "appendonly.aof.1.incr.aof"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
@@ -33,10 +35,10 @@ type aofReplay struct {
 
 func (s *Server) replayLog(found *aof.Stored, from int64, already bool, done func(error)) {
 	r := &aofReplay{streamClient: s.newStreamClient("?:0", "?:0", 0), found: found, tokens: make(chan struct{}, 2), done: done, began: s.clock.Elapsed(), already: already}
-	s.aof.replay = r
-	ctx, managed, runFile := s.repl.ctx, s.config.Managed, s.dataPath(lastRunFile)
-	r.orderly = s.aof.orderly
-	synced := s.aof.note.claim == claimsSynced
+	s.repl.replay = r
+	ctx, managed, runFile := s.repl.ctx, s.config.Managed, s.dataPath(live.LastRunFile)
+	r.orderly = s.repl.lastRun.Orderly
+	claim := s.core.Claimed()
 	cuts := s.config.AOFLoadTruncated && !already
 	s.repl.work.Go(func() {
 		total := sizeOf(found.Files())
@@ -48,9 +50,9 @@ func (s *Server) replayLog(found *aof.Stored, from int64, already bool, done fun
 		switch { // before this process writes, or the next one would not know
 		case err != nil || !managed || already:
 		case r.mayLackWrites(end):
-			err = noteRun(runFile, runLost)
+			err = live.NoteClaim(runFile, commit.ClaimsNothing)
 		case r.orderly:
-			err = noteRunning(runFile, synced)
+			err = live.NoteClaim(runFile, claim)
 		}
 		s.reactor.Post(func() { r.ended(end, err) })
 	})
@@ -145,8 +147,8 @@ func (r *aofReplay) replay(p aof.Piece) error {
 	}
 	if p.Offset >= 0 && !r.already {
 		s.repl.Replay(p.Commands, p.Offset)
-		if s.markIsDue() {
-			s.markStream(r.c.db)
+		if s.aof.MarkIsDue() {
+			s.aof.MarkStream(r.c.db)
 		}
 	}
 	return nil
@@ -161,7 +163,7 @@ func (r *aofReplay) judge(f *failedCommand) error {
 	s := r.s
 	meaning := f.meaning(s.mayHaveOwnData())
 	if meaning == failedOnOwnData {
-		s.aof.bypassed = true // the base has changes that the stream has not
+		s.core.Bypass() // the base has changes that the stream has not
 		if r.passed++; r.passed <= passedLogged {
 			s.log.Warningf("Command %d of the append-only file, %s, fails: %s; the configuration lets this server's data differ from a primary's, so it goes on",
 				r.count, f.name, f.reason)
@@ -181,7 +183,7 @@ func (r *aofReplay) ended(end aof.End, err error) {
 	s := r.s
 	db := r.c.db
 	s.closeConn(r.c)
-	s.aof.replay = nil
+	s.repl.replay = nil
 	if r.err != nil {
 		err = r.err
 	}
@@ -202,7 +204,7 @@ func (r *aofReplay) ended(end aof.End, err error) {
 	var damage *aof.DamageError
 	if errors.As(err, &damage) {
 		err = fmt.Errorf("%w. Nothing was changed. Start a replica's data anew, or restore a copy of the directory; "+
-			"to go on without everything behind that byte, run: lockstep-server check --repair %s", err, s.aofWhere().Dir)
+			"to go on without everything behind that byte, run: lockstep-server check --repair %s", err, s.aof.Where().Dir)
 	}
 	if err != nil {
 		r.done(err)
@@ -211,7 +213,7 @@ func (r *aofReplay) ended(end aof.End, err error) {
 	s.log.Noticef("DB loaded from append only file: %d commands behind its base, up to offset %d, in %.3f seconds",
 		r.count, end.Offset, (s.clock.Elapsed() - r.began).Seconds())
 	if r.mayLackWrites(end) {
-		s.aof.intact, s.aof.vouched = false, false
+		s.core.FoundLoss()
 	}
 	if end.Missing != nil {
 		s.log.Warningf("The last writes that the process before had answered may be missing: %v", end.Missing)
@@ -219,6 +221,5 @@ func (r *aofReplay) ended(end aof.End, err error) {
 	s.env.Stats.Dirty = 0
 	s.waits.signalAll(-1)
 	s.repl.ResumeFrom(end.History, end.Offset, db, end.OwnFrom)
-	s.startAOF(r.found)
-	s.aof.log.Continue(end, s.aof.position, s.aofStarted(r.done))
+	s.aof.Continue(r.found, end, r.done)
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
@@ -279,7 +280,7 @@ func (s *Server) tryAgain(w *keyWait) (tried bool) {
 		switch {
 		case s.redirectSoon(c, w):
 			return false
-		case (refusal == errLeaseOver || refusal == errMayBeStale) && s.awaitsLease():
+		case (refusal == errLeaseOver || refusal == errMayBeStale) && s.core.AwaitsLease():
 			return false // endDoubt signals again
 		case s.refusedForGood(refusal):
 			s.unblock(c, unblockDemoted)
@@ -364,7 +365,7 @@ func (s *Server) dismissKeyWaits(readersStay bool) {
 		}
 	}
 	if stay {
-		s.reactor.After(handoverPatience, func() {
+		s.reactor.After(commit.HandoverPatience, func() {
 			if s.leaderless() {
 				s.dismissKeyWaits(readersStay)
 			}

@@ -65,8 +65,8 @@ func (s *Server) stopMeasuring(c *conn) {
 // evictClients runs at the end of a batch, and before further requests when the limit is far exceeded
 // or a request grows beyond it.
 func (s *Server) evictClients() {
-	for _, c := range s.pendingWrites {
-		if c != nil {
+	for _, session := range s.core.Submitted() {
+		if c := clientOf(session); !c.has(flagClosed) {
 			s.measure(c)
 		}
 	}

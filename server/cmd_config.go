@@ -140,7 +140,7 @@ func (s *Server) apply(name string, old *config.Config) error {
 	case "notify-keyspace-events":
 		s.applyNotify()
 	case "appendonly", "appendfsync":
-		s.applyLogSettings()
+		s.aof.Reconfigured()
 	case "rdbcompression":
 		s.env.Dumps.Compress = cfg.RDBCompression
 	case "loglevel":
@@ -174,7 +174,7 @@ func (s *Server) apply(name string, old *config.Config) error {
 		"commandlog-large-request-max-len", "commandlog-reply-larger-than", "commandlog-large-reply-max-len":
 		s.applyCommandLogs()
 	case "client-output-buffer-limit":
-		s.limitLog()
+		s.aof.ApplyLimits()
 	case "repl-backlog-size":
 		s.resizeWindow(cfg.ReplBacklogSize)
 	case "repl-diskless-sync", "repl-diskless-sync-delay", "repl-diskless-sync-max-replicas":

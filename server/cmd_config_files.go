@@ -32,7 +32,7 @@ var errLogStays = errors.New("the append-only file is in use in the present dire
 // changeFiles returns a function that has the server use the files to which changed directives lead, or why
 // it cannot use them. c has sent the CONFIG SET, and awaitsFiles has read them for it.
 func (s *Server) changeFiles(c *conn, next *config.Config, changed []string) (use func(), err error) {
-	if filepath.Clean(next.Dir) != filepath.Clean(s.config.Dir) && s.usesLogFiles() {
+	if filepath.Clean(next.Dir) != filepath.Clean(s.config.Dir) && s.aof.UsesFiles() {
 		return nil, &config.SetError{Name: "dir", Err: errLogStays}
 	}
 	var certificates certificatesFound

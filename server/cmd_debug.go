@@ -259,7 +259,7 @@ func (s *Server) debugReload(call *command.Call) {
 }
 
 func (s *Server) debugChangeReplID(call *command.Call) {
-	s.repl.Rename() // no replica can continue from its present data then
+	s.core.Rename() // no replica can continue from its present data then
 	call.Out.OK()
 }
 

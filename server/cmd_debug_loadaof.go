@@ -38,29 +38,27 @@ const wholeLogPoll = 5 * time.Millisecond
 
 // awaitWholeLog calls then when the files have everything, and refuses writes from then on.
 func (s *Server) awaitWholeLog(then func(error)) {
-	a := &s.aof
 	if s.stopped {
 		return
 	}
-	if a.log == nil && !s.wantsLog() {
+	if !s.aof.On() && !s.aof.Wanted() {
 		s.loading = true
 		then(nil)
 		return
 	}
-	if a.log != nil {
-		s.commitLog()
-		p := a.log.Progress()
+	if s.aof.On() {
+		s.aof.Flush()
+		p := s.aof.Progress()
 		if p.Err != nil {
 			then(fmt.Errorf("write the append-only file: %w", p.Err))
 			return
 		}
-		if p.Complete && !a.rewrite.running && !a.rewrite.scheduled {
+		if p.Complete && !s.core.BaseRunning() && !s.core.BaseWanted() {
 			s.loading = true
-			if p.InFile >= a.position.Offset {
+			if p.InFile >= s.repl.Offset() {
 				then(nil)
 				return
 			}
-			a.log.Flush()
 		}
 	}
 	s.reactor.After(wholeLogPoll, func() { s.awaitWholeLog(then) })
@@ -68,15 +66,7 @@ func (s *Server) awaitWholeLog(then func(error)) {
 
 // loadLogAgain loads the files into an empty keyspace.
 func (s *Server) loadLogAgain(done func(error)) {
-	where, closing := s.aofWhere(), s.aof.closing
-	where.Memory = nil // the files have everything
-	s.repl.work.Go(func() {
-		if closing != nil {
-			<-closing
-		}
-		found, err := where.Find()
-		s.reactor.Post(func() { s.foundAgain(found, err, done) })
-	})
+	s.aof.Find(func(found *aof.Stored, err error) { s.foundAgain(found, err, done) })
 }
 
 func (s *Server) foundAgain(found *aof.Stored, err error, done func(error)) {

@@ -109,12 +109,12 @@ func (s *Server) unsubscribe(kind topicKind, word string) func(*command.Call) {
 
 func (s *Server) cmdPublish(kind topicKind) func(*command.Call) {
 	return func(call *command.Call) {
-		if call.FromPrimary && s.aof.replay != nil {
+		if call.FromPrimary && s.repl.replay != nil {
 			call.Out.Int(0) // subscribers got the message when it was new
 			return
 		}
 		n := s.publishMessage(kind, call.Args[1], call.Args[2])
-		if s.mayOriginate() && !s.aof.failed {
+		if s.mayOriginate() && s.aofFailure() == nil {
 			// Replicas have subscribers, too. A server that must not lead adds nothing to the
 			// stream, not even for a script. Nor does one whose disk has failed: the reply would wait for that.
 			call.ForceEffect()

@@ -74,7 +74,7 @@ func (s *Server) cmdPSync(call *command.Call) {
 	}
 	if s.repl.TakesOver(ask) {
 		s.log.Warningf("Failover request from the primary: taking over")
-		s.promoteHistory()
+		s.core.Lead()
 		s.config.ReplicaOf = nil
 		ask.Failover = false
 	}
@@ -111,14 +111,14 @@ func (s *Server) cmdReplConf(call *command.Call) {
 	switch {
 	case len(words) > 1 && foldIs(words[0], "ack"):
 		c.replica.Acknowledge(words[1:])
-		s.settleWaiters()
+		s.core.Acknowledged()
 		if s.repl.FailingOver {
 			s.failoverCron()
 		}
 	case len(words) == 2 && foldIs(words[0], "getack"):
 		if p := s.repl.primary; p != nil && c == p.c {
 			s.repl.Uplink().AnswerGetAck(words[1])
-			s.applySyncPolicy()
+			s.core.ApplySyncPolicy()
 		}
 	case len(words) > 0 && foldIs(words[0], passedClient):
 		if refusal := s.takeClient(c, words[1:]); refusal != "" {
@@ -156,7 +156,7 @@ func (s *Server) cmdReplicaOf(call *command.Call) {
 	if foldIs(call.Args[1], "no") && foldIs(port, "one") {
 		if s.isReplica() {
 			s.warnOfPartialCopy()
-			s.promoteHistory()
+			s.core.Lead()
 			s.log.Noticef("MASTER MODE enabled (user request from '%s')", s.clientLine(c))
 		}
 		s.config.ReplicaOf = nil
@@ -183,7 +183,7 @@ func (s *Server) cmdReplicaOf(call *command.Call) {
 	}
 	if tx := c.tx; tx != nil && !s.isReplica() && (s.effects.count > 0 || tx.flags&(command.Write|command.MayReplicate) != 0) {
 		s.config.ReplicaOf = &config.Address{Host: t.Host, Port: t.Port} // CONFIG REWRITE may come next
-		tx.changeRole = func() { s.followTarget(t) }
+		tx.changeRole = func() { s.core.ReplicaOf(t) }
 	} else {
 		s.setReplicaOf(t)
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/acl"
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/resp"
@@ -27,7 +28,6 @@ const (
 	flagClosed          connFlags = 1 << iota // closed; it must not be used any more
 	flagCloseAfterReply                       // read no more, close when out is empty
 	flagCloseNow                              // close at the end of this batch, without writing
-	flagPendingWrite                          // is in s.pendingWrites
 	flagPrimary                               // the stream of our primary: no replies, no gates
 	flagReplica                               // a replica; its output comes from its feed
 	flagMonitor
@@ -43,30 +43,26 @@ const (
 	flagNoTouch
 	flagImporting // CLIENT IMPORT-SOURCE ON
 	flagReadonly
-	flagWrote        // has executed a write in this batch
-	flagUnix         // came in by the Unix socket
-	flagReadStopped  // EPOLLIN is off
-	flagPushReply    // the command's reply is a push, which CLIENT REPLY OFF does not silence
-	flagRestricted   // its user may not do everything
-	flagRedirect     // CLIENT CAPA redirect: understands -REDIRECT
-	flagAwaitsDisk   // is in s.aof.waiting
-	flagAwaitsQuorum // is in s.quorum.waiting
-	flagStranger     // accepted above maxclients: only a replica may stay
-	flagPassword     // has given a right password of the default user
-	flagPassed       // what it sends is for the successor of this primary: see managed_passing.go
-	flagPutOff       // is in s.unfinished
-	flagMapped       // has a mapping for its replies: see conn_mapped.go
+	flagUnix        // came in by the Unix socket
+	flagReadStopped // EPOLLIN is off
+	flagPushReply   // the command's reply is a push, which CLIENT REPLY OFF does not silence
+	flagRestricted  // its user may not do everything
+	flagRedirect    // CLIENT CAPA redirect: understands -REDIRECT
+	flagStranger    // accepted above maxclients: only a replica may stay
+	flagPassword    // has given a right password of the default user
+	flagPassed      // what it sends is for the successor of this primary: see managed_passing.go
+	flagPutOff      // is in s.unfinished
+	flagMapped      // has a mapping for its replies: see conn_mapped.go
 )
 
 // conn is one client. The reactor owns it.
 type conn struct {
-	fd       int
-	id       int64
-	flags    connFlags
-	ahead    ahead      // what will probably come next
-	nagles   bool       // it waits for acknowledgements within a request: see conn_nagle.go
-	wroteOld bool       // it has written to data that a full copy has replaced since
-	tls      *tlsSocket // nil: not encrypted
+	fd     int
+	id     int64
+	flags  connFlags
+	ahead  ahead      // what will probably come next
+	nagles bool       // it waits for acknowledgements within a request: see conn_nagle.go
+	tls    *tlsSocket // nil: not encrypted
 
 	parser    resp.Parser
 	in        []byte // received but not consumed; nil when empty
@@ -105,10 +101,9 @@ type conn struct {
 	subs     *subscriptions // its subscriptions; nil: it is not in subscriber mode
 	tracking *tracker       // client-side caching; nil: off
 
-	replica     *link.Feed // its side of replication, when this is a replica
-	writeOffset int64      // of the stream after its last write, for WAIT
-	seen        int64      // in quorum mode: its replies to reads depend on the stream up to here
-	mark        replyMark  // how much may leave while the rest waits for replicas or the disk
+	replica *link.Feed // its side of replication, when this is a replica
+	session commit.Session
+	mark    int // of out.Buf: see commit.Advance
 
 	mapping   mapping // where out.Buf was moved when it became large; zero unless flagMapped
 	sendsMuch bool    // see noteSender
@@ -125,6 +120,7 @@ func (s *Server) closeConn(c *conn) {
 		s.unblock(c, unblockClosed)
 	}
 	c.flags |= flagClosed
+	s.core.Forget(&c.session)
 	s.endTransaction(c)
 	if c.files != nil {
 		s.forgetFiles(c)
@@ -171,6 +167,8 @@ func (s *Server) detachForReplication(c *conn) {
 		s.replicaConns++
 	}
 	c.flags = c.flags&^flagMonitor | flagReplica
+	c.session.Wrote, c.session.Seen = 0, 0 // the stream waits for no write
+	c.session.Drained()
 	s.stopMeasuring(c)
 	s.endTransaction(c)
 }

@@ -51,3 +51,17 @@ func (s *Server) releaseHeld() {
 		s.release(c)
 	}
 }
+
+// resumeRequests presents all requests again that have waited.
+func (s *Server) resumeRequests() {
+	s.releaseHeld()
+	s.waits.signalPutOff()
+	s.reactor.Again()
+}
+
+// resumeWrites lets the writes go on that have waited, unless something else holds them.
+func (s *Server) resumeWrites() {
+	if !s.writesHeld() {
+		s.resumeRequests()
+	}
+}

@@ -33,7 +33,7 @@ func (c *conn) askForRest() {
 
 // acknowledge tells c's kernel that its bytes have arrived, unless a reply is about to do that.
 func (c *conn) acknowledge() {
-	if !c.has(flagClosed | flagPendingWrite) {
+	if !c.has(flagClosed) && !c.session.Pending() {
 		acknowledgeNow(c.fd)
 	}
 }

@@ -47,7 +47,7 @@ func (s *Server) continuePipelines(n int) {
 
 // awaitsTurn reports whether c has requests that wait only because this turn has no time or room for them.
 func (s *Server) awaitsTurn(c *conn) bool {
-	return c.has(flagPutOff) || c.has(flagPaused) && s.surge.inTurn
+	return c.has(flagPutOff) || c.has(flagPaused) && s.core.TurnIsFull()
 }
 
 // resumesSoon reports whether c has waited, and its further requests run at the end of this turn or the next.

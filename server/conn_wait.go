@@ -10,6 +10,7 @@ type blocking struct {
 	kind    string         // for CLIENT LIST and messages, e.g. "wait"
 	timer   *reactor.Timer // the time-out, or nil
 	keys    *keyWait       // when it waits for keys
+	acks    *waiter        // when it is in WAIT or WAITAOF
 	bytes   int            // what the wait keeps of the request, for maxmemory-clients
 	unblock func(reason unblockReason)
 	late    bool   // the request has been executed, so pushes belong behind its reply

@@ -3,6 +3,7 @@ package server
 import (
 	"syscall"
 
+	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
@@ -11,7 +12,7 @@ func (s *Server) connEvents(c *conn) {
 	if !c.has(flagReadStopped) {
 		interest = reactor.Readable
 	}
-	if (len(c.out.Buf) > c.sent || c.tls.pending() > 0) && !c.has(flagPendingWrite) {
+	if (len(c.out.Buf) > c.sent || c.tls.pending() > 0) && !c.session.Pending() {
 		interest |= reactor.Writable
 	}
 	if err := s.reactor.SetInterest(c.fd, interest); err != nil {
@@ -19,13 +20,18 @@ func (s *Server) connEvents(c *conn) {
 	}
 }
 
-// wantWrite makes sure that c's replies are written at the end of the batch.
-func (s *Server) wantWrite(c *conn) {
-	if c.flags&(flagPendingWrite|flagClosed) == 0 {
-		c.flags |= flagPendingWrite
-		s.pendingWrites = append(s.pendingWrites, c)
+// wantWrite has c's replies written at the end of the turn, if they may leave.
+func (s *Server) wantWrite(c *conn) { s.core.Submit(c.asSession()) }
+
+// asSession is c for the core, and clientOf the way back.
+func (c *conn) asSession() *commit.Session {
+	if c.session.Client == nil {
+		c.session.Client = c
 	}
+	return &c.session
 }
+
+func clientOf(s *commit.Session) *conn { return s.Client.(*conn) }
 
 // closeAfterReply reads nothing more from c and closes it when all replies are written.
 func (s *Server) closeAfterReply(c *conn) {
@@ -43,7 +49,7 @@ func (c *conn) writable(s *Server) {
 		f.Send()
 		return
 	}
-	c.mark = replyMark{} // or they would release later replies
+	c.mark = 0 // or it would release later replies
 	if c.sent < len(c.out.Buf) {
 		n, errno := s.writeReplies(c, len(c.out.Buf))
 		if errno != 0 && errno != syscall.EAGAIN {
@@ -69,37 +75,13 @@ func (c *conn) writable(s *Server) {
 		c.out.Buf = c.out.Buf[:0]
 	}
 	c.softSince = 0
+	c.session.Drained()
 	if s.reactor.Interest(c.fd)&reactor.Writable != 0 {
 		s.connEvents(c)
 	}
 	if c.has(flagCloseAfterReply) && !c.blockedOnFile() {
 		s.closeConn(c)
 	}
-}
-
-// replyMark is how many of a connection's replies may leave when the stream is safe up to an
-// offset.
-type replyMark struct {
-	offset int64
-	out    int // of conn.out.Buf
-}
-
-// sendSafeReplies is called for a client whose replies wait until the stream is safe up to need. It sends the
-// earlier ones that replicas and disk have by now, or a client that never pauses would get none.
-func (s *Server) sendSafeReplies(c *conn, need int64) {
-	if m := c.mark; m.offset > 0 {
-		if s.quorum.on && m.offset > s.quorum.held {
-			return
-		}
-		if !s.logHas(m.offset) {
-			s.askDisk()
-		}
-		if !s.logHas(m.offset) {
-			return
-		}
-		s.sendUpTo(c, m.out)
-	}
-	c.mark = replyMark{need, len(c.out.Buf)}
 }
 
 // sendUpTo sends c's replies up to a place in its buffer, as far as the socket has room.

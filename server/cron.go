@@ -45,7 +45,7 @@ func (s *Server) cron() {
 		s.expireOwn()
 		s.dataFileCron()
 		s.saving.check(s)
-		s.aofCron()
+		s.aof.Tick()
 	}
 	s.giveBack()
 	s.storeWork()
@@ -138,7 +138,7 @@ func (s *Server) idle(c *conn) time.Duration { return s.clock.Mono - c.lastUsed 
 func (s *Server) clientCron(c *conn) {
 	idle := s.clientsHeard - c.lastUsed // a later request may be waiting for its turn
 	if t := s.config.Timeout; t > 0 && idle > time.Duration(t)*time.Second && c.blocked == nil && !c.listens() &&
-		c.flags&(flagPrimary|flagReplica|flagMonitor|flagPaused|flagPutOff|flagPendingWrite|flagAwaitsDisk|flagAwaitsQuorum) == 0 {
+		c.flags&(flagPrimary|flagReplica|flagMonitor|flagPaused|flagPutOff) == 0 && !c.session.Pending() && !c.session.Held() {
 		s.log.Verbosef("Closing idle client %s", c.peer)
 		s.closeConn(c)
 		return

@@ -2,22 +2,16 @@ package server
 
 import (
 	"fmt"
-	"io"
 	"testing"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
 // TestASetClockMakesNobodyIdle: when the wall clock was put forward by an hour, all clients seemed to
 // have been idle for so long, and timeout disconnected them at once.
 func TestASetClockMakesNobodyIdle(t *testing.T) {
-	log, err := newLogger(io.Discard, "", "", "nothing")
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := &Server{clock: reactor.NewClock(), config: config.Default(), log: log}
+	s := stillServer(t)
 	s.config.Timeout, s.clientsHeard = 300, s.clock.Mono
 	c := &conn{fd: -1, lastUsed: s.clock.Mono}
 	s.clock.UnixMilli += time.Hour.Milliseconds()

@@ -24,7 +24,7 @@ func (s *Server) request(c *conn, args [][]byte, size int) bool {
 		s.holdForPrimary(c)
 		return false
 	}
-	if (s.passing.until != 0 || s.managed.yieldedAt != 0) && (mayNeedPrimary(spec) || c.arriving.under()) {
+	if (s.passing.until != 0 || s.core.HasYielded()) && (mayNeedPrimary(spec) || c.arriving.under()) {
 		if helped, again := s.belongsToSuccessor(c, args); helped {
 			return !again
 		}
@@ -58,7 +58,7 @@ func (s *Server) request(c *conn, args [][]byte, size int) bool {
 	}
 	s.serveReady()
 	if spec.Flags&command.ReadOnly == 0 && !c.has(flagPrimary) {
-		s.limitSurge()
+		s.core.Throttle()
 	}
 	s.keyspace.ReclaimFresh()
 	return true
@@ -71,7 +71,7 @@ func (s *Server) refuse(c *conn, spec *command.Spec, args [][]byte, why command.
 	if why == errLeaseOver || why == errMayBeStale {
 		if busy := s.busyRefusal(spec); busy != "" {
 			why = busy // a busy server has read no heartbeats, so this is the real reason
-		} else if s.awaitsLease() {
+		} else if s.core.AwaitsLease() {
 			s.holdBack(c)
 			return false
 		}
@@ -124,20 +124,20 @@ func (s *Server) run(c *conn, call *command.Call, spec *command.Spec, args [][]b
 	again := c.blocked != nil // the command has waited for keys
 	s.prepare(c, call, spec, args, c.db, size)
 
-	whole, wrote := s.executing.enter(c), c.writeOffset
-	if s.quorum.on {
+	whole, wrote := s.executing.enter(c), c.session.Wrote
+	if s.core.Quorum() {
 		s.settleChanges() // keys that the server has just evicted, or removed as expired
 	}
 	c.out.Most = s.replyBound(c, spec)
 	s.commands.Execute(call, spec)
 	c.out.Most = 0
-	if c.writeOffset != wrote && spec.Flags&command.ReadOnly != 0 {
-		c.seen, c.writeOffset = c.writeOffset, wrote // it has removed expired keys; only quorum mode waits for that
+	if c.session.Wrote != wrote && spec.Flags&command.ReadOnly != 0 {
+		c.session.Seen, c.session.Wrote = c.session.Wrote, wrote // it has removed expired keys; only quorum mode waits for that
 	}
 	if s.tracking.clients > 0 {
 		s.track(spec, args)
 	}
-	if s.quorum.on {
+	if s.core.Quorum() {
 		s.noteSeen(spec, args)
 	}
 	s.executing.leave(whole)
@@ -226,9 +226,8 @@ func (s *Server) complete(c *conn, call *command.Call, spec *command.Spec, took 
 
 // hasWritten makes an instance of a cluster check the lease again before c's replies leave.
 func (s *Server) hasWritten(c *conn) {
-	if s.config.Managed && c.flags&(flagWrote|flagPrimary) == 0 {
-		c.flags |= flagWrote
-		s.wrote = append(s.wrote, c)
+	if s.config.Managed && !c.has(flagPrimary|flagReplica) {
+		s.core.NeedLease(c.asSession())
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 type effects struct {
 	server       *Server
 	db           int // the stream's selected database; -1: unknown, select before the next effect
+	dbBefore     int // db at the outermost Begin
 	depth        int
 	count        int            // effects since the outermost Begin
 	effectsPiece                // the last of them
@@ -41,12 +42,19 @@ var multiCommand = resp.AppendCommand(nil, []byte("MULTI"))
 func (e *effects) forceSelect() { e.db = -1 }
 
 // Begin opens a group; groups nest.
-func (e *effects) Begin() { e.depth++ }
+func (e *effects) Begin() {
+	if e.depth++; e.depth == 1 {
+		e.dbBefore = e.db
+		e.server.core.BeginGroup()
+	}
+}
 
 // End closes a group and, when it is the outermost, appends it to the log.
 func (e *effects) End() {
-	e.depth--
-	if e.depth > 0 || e.count == 0 {
+	if e.depth--; e.depth > 0 {
+		return
+	}
+	if e.server.core.EndGroup(); e.count == 0 {
 		return
 	}
 	if e.server.stopped {
@@ -121,11 +129,18 @@ func (e *effects) Effect(db int, args [][]byte) {
 		e.gather(args)
 	default:
 		if aof.Empties(args[0]) {
-			e.server.commitLog() // it begins a frame of its own, so that a restore to its time has all writes before it
+			e.server.core.Commit() // it begins a frame of its own, so that a restore to its time has all writes before it
 		}
 		e.buf = resp.StreamCommand(e.buf, e.server.appendToLog, args...)
 		e.server.appendToLog(e.buf)
 		e.buf = e.server.emptyScratch(e.buf)
+	}
+}
+
+// noteBypass is called for an effect that goes into no stream. It notes those of a writable replica's clients.
+func (s *Server) noteBypass() {
+	if c := s.executing.client; !s.config.ReplicaReadOnly && !s.config.Managed && s.isReplica() && c != nil && !c.has(flagPrimary) {
+		s.core.Bypass()
 	}
 }
 

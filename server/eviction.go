@@ -217,7 +217,9 @@ func (s *Server) evictOne() bool {
 	s.env.TouchDropped(db.Index(), key)
 	db.Delete(key)
 	s.eviction.evicted++
-	s.aof.bypassed = s.aof.bypassed || s.isReplica()
+	if s.isReplica() {
+		s.core.Bypass()
+	}
 	s.effects.Effect(db.Index(), [][]byte{command.RemovalWord(s.config.LazyfreeLazyEviction), key})
 	if s.env.Notify != nil {
 		s.env.Notify(command.EventEvicted, "evicted", db.Index(), key)

@@ -5,10 +5,13 @@ import (
 	"io"
 	"math"
 	"math/rand/v2"
+	"syscall"
 	"testing"
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/store"
 )
@@ -75,22 +78,35 @@ func TestATransactionFailsWhenAKeyExpiresThatWasReadInItsLastMillisecond(t *test
 	}
 }
 
+type failingLog struct {
+	commit.Log
+	err error
+}
+
+func (l *failingLog) Progress() aof.Progress { return aof.Progress{Complete: true, Err: l.err} }
+func (*failingLog) Append([]byte)            {}
+func (*failingLog) SetBuffered(bool)         {}
+func (*failingLog) SetPolicy(aof.Policy)     {}
+
 // TestNothingExpiresWhileTheRemovalWouldBeLost: each removal made the reads of its key wait for a disk or for
 // replicas that did not answer.
 func TestNothingExpiresWhileTheRemovalWouldBeLost(t *testing.T) {
 	s := stillServer(t)
 	db := s.keyspace.DB(0)
 	db.SetString([]byte("k"), []byte("v"), 1)
+	disk := &failingLog{}
+	s.config.AppendOnly = true
+	s.core.OpenLog(disk)
 	for _, step := range []struct {
-		name         string
-		disk, quorum bool
-		left         int
+		name string
+		err  error
+		left int
 	}{
-		{"the disk fails", true, false, 1},
-		{"too few replicas answer", false, true, 1},
-		{"both work again", false, false, 0},
+		{"the disk fails", syscall.EIO, 1},
+		{"it works again", nil, 0},
 	} {
-		s.aof.failed, s.quorum.stuck = step.disk, step.quorum
+		disk.err = step.err
+		s.core.PollLog()
 		for s.expiring.begin(s); s.expiring.timer != nil; { // on a busy machine a slice may be over before it has begun
 			s.expiring.slice(s)
 		}

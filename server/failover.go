@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/replication"
@@ -28,6 +29,7 @@ type failover struct {
 	host   string // empty: whichever replica has everything first
 	port   int
 	wait   replication.FailoverWait
+	writes commit.Ticket // the end of those that the target must have
 	ticker *reactor.Timer
 }
 
@@ -153,7 +155,7 @@ func (s *Server) awaitFailoverTarget() {
 	if fo.state != replication.FailoverWaitingForSync {
 		return // the same transaction has aborted it
 	}
-	fo.wait.Offset = s.repl.Offset()
+	fo.wait.Offset, fo.writes = s.repl.Offset(), s.core.End()
 	// Replicas answer this at once. Otherwise they acknowledge once a second, and writes would wait.
 	s.appendToLog(replication.GetAck)
 	s.log.Noticef("FAILOVER requested to %s at offset %d", orAny(fo.host, fo.port), fo.wait.Offset)
@@ -208,7 +210,7 @@ func (s *Server) caughtUp() *link.Feed {
 			continue
 		}
 		sent := f.Status(s.clock.Mono).SentOffset
-		if p := f.Progress(); f.Online() && p.HasAcked && p.Confirmed >= fo.wait.Offset && sent == s.repl.Offset() {
+		if f.Progress().HasAcked && s.core.Check(fo.writes, commit.Need{Replica: f}) == commit.Safe && sent == s.repl.Offset() {
 			return f
 		}
 	}
@@ -247,7 +249,7 @@ func (s *Server) failoverRefused(err error) {
 func (s *Server) abortFailover(why string) {
 	s.log.Warningf("FAILOVER aborted: %s", why)
 	if s.repl.failover.state == replication.FailoverInProgress {
-		s.promoteHistory()
+		s.core.Lead()
 		s.config.ReplicaOf = nil
 	}
 	s.endFailover()

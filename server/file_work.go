@@ -13,7 +13,6 @@ import (
 type fileWork struct {
 	commands fileQueue // users, configuration, certificates and locks, which may be on any volume
 	data     fileQueue // opens, names and removes snapshots that are loaded
-	lastRun  fileQueue // an election relies on that file, so it waits for nothing else
 }
 
 // fileQueue runs one job after the other, so that of two ACL SAVE the later one wins.

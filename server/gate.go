@@ -47,7 +47,7 @@ func (s *Server) gate(c *conn, spec *command.Spec, args [][]byte) command.ReplyE
 		return command.ErrOutOfMemory
 	}
 	if flags&command.Write != 0 {
-		if refusal := s.writeGate(false); refusal != "" {
+		if refusal := s.writeGate(false); refusal != "" && (!s.makesRoom(c, spec, flags) || !s.onlyDiskRefuses()) {
 			return refusal
 		}
 	} else if flags&(command.PubSub|command.MayReplicate) == command.PubSub|command.MayReplicate {
@@ -112,6 +112,11 @@ func (s *Server) writeGate(script bool) command.ReplyError {
 		return ""
 	}
 	return s.replicasGate()
+}
+
+// onlyDiskRefuses reports whether writeGate has no other reason than the disk.
+func (s *Server) onlyDiskRefuses() bool {
+	return !s.isReplica() && (!s.config.Managed || s.managedRefusal() == "") && s.replicasGate() == ""
 }
 
 // publishGate returns why a message must not be published: a server of a cluster that

@@ -19,7 +19,7 @@ func (s *Server) infoPersistence(b *infoBuilder) {
 	b.field("current_save_keys_processed", processed)
 	b.field("current_save_keys_total", total)
 	b.field("rdb_changes_since_last_save", s.env.Stats.Dirty)
-	b.field("rdb_bgsave_in_progress", flag(p.running || s.snapshotRunning() && !s.aof.rewrite.running))
+	b.field("rdb_bgsave_in_progress", flag(p.running || s.snapshotRunning() && !s.core.BaseRunning()))
 	b.field("rdb_last_save_time", p.lastSave)
 	b.field("rdb_last_bgsave_status", okErr(!p.failed))
 	b.field("rdb_last_bgsave_time_sec", secondsOrNone(p.lastMillis))
@@ -40,33 +40,33 @@ func (s *Server) infoPersistence(b *infoBuilder) {
 }
 
 func (s *Server) infoAOF(b *infoBuilder) {
-	a, w := &s.aof, &s.aof.rewrite
+	w := s.aof.Rewrites()
 	running := int64(-1)
-	if w.running {
-		running = int64((s.clock.Elapsed() - w.began) / time.Second)
+	if s.core.BaseRunning() {
+		running = int64((s.clock.Elapsed() - w.Began) / time.Second)
 	}
 	last := int64(-1)
-	if w.count > 0 || w.failures > 0 {
-		last = secondsOrNone(w.lastMillis)
+	if w.Count > 0 || w.Failures > 0 {
+		last = secondsOrNone(w.LastMillis)
 	}
 	b.field("aof_enabled", flag(s.config.AppendOnly))
-	b.field("aof_rewrite_in_progress", flag(w.running || a.opening)) // scripts wait for its end after CONFIG SET appendonly yes
-	b.field("aof_rewrite_scheduled", flag(w.scheduled))
+	b.field("aof_rewrite_in_progress", flag(s.aof.Rewriting())) // scripts wait for its end after CONFIG SET appendonly yes
+	b.field("aof_rewrite_scheduled", flag(s.core.BaseWanted()))
 	b.field("aof_last_rewrite_time_sec", last)
 	b.field("aof_current_rewrite_time_sec", running)
-	b.field("aof_last_bgrewrite_status", okErr(w.failures == 0))
-	b.field("aof_rewrites", w.count)
-	b.field("aof_rewrites_consecutive_failures", w.failures)
-	b.field("aof_last_write_status", okErr(!a.failed))
+	b.field("aof_last_bgrewrite_status", okErr(w.Failures == 0))
+	b.field("aof_rewrites", w.Count)
+	b.field("aof_rewrites_consecutive_failures", w.Failures)
+	b.field("aof_last_write_status", okErr(s.aofFailure() == nil))
 	b.field("aof_last_cow_size", 0)
-	if a.log == nil {
+	if !s.aof.On() {
 		return
 	}
-	p := s.lookAtDisk()
-	b.field("aof_current_size", w.baseBytes+p.TailBytes)
-	b.field("aof_base_size", w.baseBytes)
+	p := s.aof.Progress()
+	b.field("aof_current_size", w.BaseBytes+p.TailBytes)
+	b.field("aof_base_size", w.BaseBytes)
 	b.field("aof_pending_rewrite", flag(!p.Complete))
-	b.field("aof_buffer_length", waitingBytes(p, a.position.Offset))
+	b.field("aof_buffer_length", waitingBytes(p, s.repl.Offset()))
 	b.field("aof_pending_bio_fsync", flag(p.Syncing > 0))
 	b.field("aof_delayed_fsync", p.DelayedSyncs)
 }
@@ -84,7 +84,7 @@ func (s *Server) infoLoading(b *infoBuilder) {
 	var began int64
 	var took time.Duration
 	done, total := s.loadedBytes()
-	switch l, r := s.repl.load, s.aof.replay; {
+	switch l, r := s.repl.load, s.repl.replay; {
 	case l != nil:
 		began, took = l.StartedAt, l.Took()
 	case r != nil:

@@ -4,8 +4,9 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
 	"github.com/lockstep-db/lockstep/server/link"
-	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/snapshot"
 )
@@ -40,7 +41,7 @@ func (h linkHost) Receive(failed func(error)) link.Intake {
 
 func (in *intake) fail(err error) {
 	if !in.gone {
-		in.s.dropBacklogAfter(err)
+		in.s.aof.CopyFailed(err)
 		in.failed(in.reason(err))
 	}
 }
@@ -68,16 +69,9 @@ func (in *intake) Abandon() {
 
 // Complete implements link.Intake.
 func (in *intake) Complete(tail *link.Tail, completed func(error)) {
-	db := 0
-	if tail != nil && tail.Bytes != nil {
-		db = in.s.tailDatabase(tail)
-	}
-	var past *aof.Reader // reads the tail if it is no longer in memory, also when the log is switched off meanwhile
-	if tail != nil && tail.OnDisk {
-		past = in.s.aof.log.Reader(tail.From)
-	}
+	saveTail := in.s.aof.PrepareTail(tail)
 	done := func(err error) {
-		in.s.dropBacklogAfter(err)
+		in.s.aof.CopyFailed(err)
 		completed(err)
 	}
 	in.file.Finish(func(err error) {
@@ -87,7 +81,7 @@ func (in *intake) Complete(tail *link.Tail, completed func(error)) {
 		case err == nil && in.reason(nil) != nil:
 			in.named(nil, in.reason(nil), done)
 		case err == nil:
-			in.setAside(tail, db, past, done)
+			in.setAside(tail, saveTail, done)
 		case !in.gone:
 			done(in.reason(err))
 		}
@@ -96,18 +90,15 @@ func (in *intake) Complete(tail *link.Tail, completed func(error)) {
 
 // setAside saves the data that only this server has, before the server gives up its old data. It
 // does so outside the reactor.
-func (in *intake) setAside(tail *link.Tail, db int, past *aof.Reader, done func(error)) {
+func (in *intake) setAside(tail *link.Tail, saveTail func(dir string) error, done func(error)) {
 	s := in.s
 	s.repl.work.Go(func() {
 		var file *os.File
-		err := saveTail(tail, db, past, filepath.Dir(in.file.Path()))
+		err := saveTail(filepath.Dir(in.file.Path()))
 		if err == nil {
 			file, err = in.file.Open()
 		}
-		s.reactor.Post(func() {
-			s.noteTailRead(err)
-			in.checked(tail, file, err, done)
-		})
+		s.reactor.Post(func() { in.checked(tail, file, err, done) })
 	})
 }
 
@@ -132,10 +123,10 @@ func (in *intake) takeName(tail *link.Tail, then func(error)) {
 		s.repl.tailBytes = tail.Length()
 	}
 	if tail != nil && (tail.Bytes != nil || tail.OnDisk) {
-		s.repl.savedTail = savedTail{tailName(tail, "resp"), tail.Through - tail.From + 1}
-		s.log.Warningf("Saved %d bytes that this instance had written and its new primary may lack, as %s", s.repl.savedTail.bytes, s.repl.savedTail.file)
+		s.repl.savedTail = &instance.SavedTail{File: live.TailName(tail, "resp"), Bytes: tail.Through - tail.From + 1}
+		s.log.Warningf("Saved %d bytes that this instance had written and its new primary may lack, as %s", s.repl.savedTail.Bytes, s.repl.savedTail.File)
 	}
-	if in.base = s.aof.log != nil && s.appendOnly(); in.base {
+	if in.base = s.aof.On() && s.core.AppendOnly(); in.base {
 		then(nil)
 		return
 	}
@@ -146,18 +137,18 @@ func (in *intake) takeName(tail *link.Tail, then func(error)) {
 		}, then)
 		return
 	}
-	var kept savedTail
+	var kept *instance.SavedTail
 	s.onDataFiles(func() (err error) {
 		if tail != nil && tail.Bytes == nil {
-			if kept, err = keepDivergedSnapshot(tail, in.file.Path()); err != nil {
+			if kept, err = live.KeepDivergedSnapshot(tail, in.file.Path()); err != nil {
 				s.log.Warningf("The snapshot with %d bytes that the new primary may lack cannot be kept: %v", tail.Through-tail.From+1, err)
 			}
 		}
 		return in.file.TakeName()
 	}, func(err error) {
-		if kept.file != "" {
+		if kept != nil {
 			s.repl.savedTail = kept
-			s.log.Warningf("Kept the snapshot with %d bytes that the new primary may lack, as %s", kept.bytes, kept.file)
+			s.log.Warningf("Kept the snapshot with %d bytes that the new primary may lack, as %s", kept.Bytes, kept.File)
 		}
 		if err == nil && in.gone {
 			s.saving.scheduled = true // the data file has the primary's data, and this server still its own
@@ -202,7 +193,6 @@ func (in *intake) Replace(done func(link.Loaded, error)) {
 		}
 	}
 	s.forgetAll()
-	s.forgetWrites()
 	s.ownExpiring = nil
 	s.functions.flush()
 	ended := func(l *snapshot.Load, err error) {
@@ -211,10 +201,7 @@ func (in *intake) Replace(done func(link.Loaded, error)) {
 			s.functions.flush()
 			s.keyspace.FlushAll()
 		}
-		switch {
-		case in.base && err == nil && s.aof.log != nil:
-			s.aof.copied = in.file
-		case in.base:
+		if in.base && (err != nil || !s.aof.OfferCopy(in.file)) {
 			in.remove()
 		}
 		done(link.Loaded{Keys: l.Keys, DB: l.Position.DB}, err)

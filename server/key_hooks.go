@@ -6,7 +6,7 @@ package server
 // hookEnv makes commands report those changes that somebody wants to know of, and no others. It
 // is called when clients begin or stop to watch keys, to wait for them or to cache them.
 func (s *Server) hookEnv() {
-	watched, waited, held := s.watch.clients > 0, len(s.waits.queues) > 0, s.quorum.on
+	watched, waited, held := s.watch.clients > 0, len(s.waits.queues) > 0, s.keyWrites.tracked()
 	e, h := &s.env, &s.hooks
 	e.Touched, e.Emptied, e.Swapped, e.Ready, e.Flushed, e.Dropped = nil, nil, nil, nil, nil, nil
 	if watched || s.waits.gone > 0 || s.tracking.clients > 0 || held || !s.config.ReplicaReadOnly {
@@ -26,8 +26,8 @@ func (s *Server) hookEnv() {
 func (s *Server) touched(db int, key []byte) {
 	s.noteOwn(db, key)
 	s.waits.changed(db, key)
-	if s.quorum.on {
-		s.quorum.changed(s.keyspace.Hash(key))
+	if s.keyWrites.tracked() {
+		s.keyWrites.changed(s.keyspace.Hash(key))
 	}
 	if s.tracking.clients > 0 {
 		s.invalidate(key, s.executing.client)
@@ -41,7 +41,7 @@ func (s *Server) touched(db int, key []byte) {
 // emptied is called before a database loses all its keys. For those who watch them, existing keys
 // change, and missing keys do not.
 func (s *Server) emptied(db int) {
-	s.quorum.emptied = s.quorum.on
+	s.keyWrites.emptied = s.keyWrites.tracked()
 	if s.waits.gone > 0 {
 		s.waits.signalAll(db)
 	}
@@ -66,7 +66,7 @@ func (s *Server) filled() {
 // swapped is called after two databases have traded places. Every watched key that exists in
 // either of them has changed.
 func (s *Server) swapped(a, b int) {
-	s.quorum.emptied = s.quorum.on
+	s.keyWrites.emptied = s.keyWrites.tracked()
 	s.waits.signalAll(a)
 	s.waits.signalAll(b)
 	for k := range s.watch.byKey {

@@ -7,7 +7,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/link"
 )
 
-// linkHost is the server as package link sees it: data, sockets and time for replication.
+// linkHost is the server as the packages link, commit and live see it: data, sockets and time.
 type linkHost struct{ s *Server }
 
 // Config implements link.Host.
@@ -22,26 +22,11 @@ func (h linkHost) Changed() { h.s.statusChanged() }
 // Dropped implements link.Host.
 func (h linkHost) Dropped(bytes int) { h.s.dropped += bytes }
 
-// Introduced implements link.Role.
-func (h linkHost) Introduced(epoch uint64, instanceID string) (link.HelloAnswer, uint64) {
-	return h.s.helloReceived(epoch, instanceID)
-}
-
-// Acknowledged implements link.Role.
-func (h linkHost) Acknowledged(instanceID string, epoch uint64, sentAt time.Duration) {
-	h.s.leaseAcked(instanceID, epoch, sentAt)
-}
-
-// MayAcknowledge implements link.Role.
-func (h linkHost) MayAcknowledge(epoch uint64, extends bool) bool {
-	return h.s.mayAcknowledge(epoch, extends)
-}
-
 // Select implements link.Host.
 func (h linkHost) Select(db int) {
 	h.s.effects.db = db
-	if db >= 0 || h.s.aof.replay == nil { // a replay may go on without a SELECT, and sets marks of its own
-		h.s.markStream(db)
+	if db >= 0 || h.s.repl.replay == nil { // a replay may go on without a SELECT, and sets marks of its own
+		h.s.aof.MarkStream(db)
 	}
 }
 
@@ -73,3 +58,35 @@ func (h linkHost) Dial(to link.Target, then func(link.Socket, error)) (cancel fu
 		then(&primarySocket{peerSocket: p}, nil)
 	})
 }
+
+// Elapsed implements commit.Host.
+func (h linkHost) Elapsed() time.Duration { return h.s.clock.Elapsed() }
+
+// TurnBegan implements commit.Host.
+func (h linkHost) TurnBegan() time.Duration { return h.s.reactor.TurnBegan() }
+
+// StreamDB implements commit.Host. An open group may have selected what is not in the stream yet.
+func (h linkHost) StreamDB() int {
+	if e := &h.s.effects; e.count > 0 {
+		return e.dbBefore
+	}
+	return h.s.streamDB()
+}
+
+// StoreEpoch implements commit.Host.
+func (h linkHost) StoreEpoch(epoch uint64) {
+	m := &h.s.managed
+	m.running.Go(func() {
+		if err := m.ledger.Raise(epoch); err != nil {
+			h.s.log.Warningf("Epoch %d is obeyed, but is not on disk: %v", epoch, err)
+		}
+	})
+}
+
+// PauseWrites implements commit.Host. The pause's own timer ends later than the handover's.
+func (h linkHost) PauseWrites(d time.Duration) {
+	h.s.pauseClients(d+time.Second, false, pauseForFailover)
+}
+
+// UnpauseWrites implements commit.Host.
+func (h linkHost) UnpauseWrites() { h.s.unpauseClients(pauseForFailover) }

@@ -3,6 +3,7 @@ package server
 import (
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
@@ -98,91 +99,94 @@ func (s *Server) interlude() {
 // runTimers runs those that were due when the turn began. So the server has read what had arrived by
 // then, before it takes a peer for silent. In an interlude that is not true of clients: see clientsHeard.
 func (s *Server) runTimers() {
-	if len(s.pendingWrites) > 0 && s.reactor.TimerDue() {
+	if len(s.core.Submitted()) > 0 && s.reactor.TimerDue() {
 		s.endTurn() // replies that are ready must not wait for a slice of a snapshot, or of other slow work
 	}
 	for !s.stopped && s.reactor.RunTimer() { // a timer might change data or stream as well
 	}
 }
 
-// endTurn runs after the server has executed requests, and before it waits for new ones. It
-// checks the lease first, then sends to replicas, and then to clients. So no client learns of a
-// write that this server had no right to make, and the server sends a write to replicas that keep
-// up before any client learns of it.
+// endTurn runs after the server has executed requests, and before it waits for new ones.
 func (s *Server) endTurn() {
 	s.replied = 0
-	if s.surge.holds() {
-		s.endSurge()
+	if s.core.Surging() {
+		s.core.Relieve()
+		s.resumeWrites()
 	}
 	s.serveReady() // clients that wait for keys which no command made ready: after a load, the end of a pause, or expiry
 	s.resumeWaiting()
-
-	if s.quorum.on {
-		s.settleQuorum()
+	if s.core.Quorum() {
+		s.settleChanges() // keys that timers have removed
 	}
-	s.checkWrites()
-	s.askForAcks()
-	s.commitLog()
-	if s.markIsDue() && !s.loading && s.effects.depth == 0 { // a slow script may have selected what is not in the stream yet
-		s.markStream(s.streamDB())
+	if s.core.TurnIsFull() {
+		s.reactor.Again()
 	}
-	s.repl.FeedReplicas()
+	if s.config.Managed && s.aof.MarkIsDue() && !s.loading && s.effects.depth == 0 { // a slow script may have selected what is not in the stream yet
+		s.aof.MarkStream(s.streamDB())
+	}
 	if len(s.tracking.changed) > 0 {
 		s.broadcastInvalid()
 	}
 	if s.clientSizes.limit > 0 {
 		s.evictClients()
 	}
-	if len(s.pendingWrites) > 0 {
-		s.writePending()
-	}
-	s.forgetAnswered()
+	s.commitTurn(nil)
 	s.followGrowth()
 }
 
-// writePending writes the replies of the turn, except to clients that have to wait: for the lease, for
-// enough replicas, or for the disk.
-func (s *Server) writePending() {
-	for i := 0; i < len(s.pendingWrites); i++ {
-		c := s.pendingWrites[i]
-		s.pendingWrites[i] = nil
-		if c == nil || c.has(flagClosed) {
-			continue
+// fewWaiters is for how many waiting clients the reactor spins until the acknowledgement comes. When there are
+// more, something else is always to be done meanwhile.
+const fewWaiters = 4
+
+// commitTurn has the core commit what was executed, and does what that allows. No reply leaves anywhere else.
+// busy is the client of the slow script that is running; nil: there is none.
+func (s *Server) commitTurn(busy *commit.Session) {
+	r := &s.decided
+	for {
+		s.core.Ready(commit.Turn{Busy: busy, Paused: s.pause.active}, r)
+		if r.Announce {
+			s.publish()
 		}
-		c.flags &^= flagPendingWrite
-		if c.has(flagCloseNow) {
-			s.closeConn(c)
-			continue
+		for _, reply := range r.Replies {
+			s.deliver(clientOf(reply.Session), reply.Action)
 		}
-		if s.withheld(c) {
-			s.ignoreRoom(c)
-			continue
+		for _, session := range r.Watched {
+			s.endWait(clientOf(session))
 		}
-		if s.quorum.on && s.awaitsQuorum(c) || s.aof.log != nil && s.awaitsDisk(c) {
-			continue
+		if r.Resume {
+			s.resumeRequests()
 		}
-		c.writable(s)
-		if s.clientSizes.limit > 0 {
-			s.measure(c)
+		if 0 < r.Awaiting && r.Awaiting <= fewWaiters {
+			s.reactor.Expect()
+		}
+		if len(s.core.Submitted()) == 0 || len(r.Replies)+len(r.Watched) == 0 {
+			return
 		}
 	}
-	s.pendingWrites = s.pendingWrites[:0]
 }
 
-// forgetAnswered keeps only those writers that still have unsent replies: the server checks the
-// lease again before it sends the rest. For replies that wait for replicas, settleQuorum does
-// this.
-func (s *Server) forgetAnswered() {
-	waiting := s.wrote[:0]
-	for _, c := range s.wrote {
-		if !c.has(flagClosed|flagAwaitsQuorum) && c.waiting() > 0 {
-			waiting = append(waiting, c)
-		} else {
-			c.flags &^= flagWrote
-		}
+// deliver carries out the decision about c's replies.
+func (s *Server) deliver(c *conn, action commit.Action) {
+	if c.has(flagClosed | flagCloseNow) {
+		action = commit.Drop
 	}
-	clear(s.wrote[len(waiting):])
-	s.wrote = waiting
+	switch action {
+	case commit.Drop:
+		s.closeConn(c)
+		return
+	case commit.Release:
+		if c.writable(s); s.clientSizes.limit > 0 {
+			s.measure(c)
+		}
+		return
+	case commit.Advance:
+		s.sendUpTo(c, c.mark)
+		c.mark = len(c.out.Buf)
+	case commit.Stall:
+		s.holdBack(c)
+	case commit.Hold:
+	}
+	s.ignoreRoom(c)
 }
 
 // clientAt returns the client that has the descriptor, or nil.

@@ -14,6 +14,16 @@ import (
 // each node learns of the new one by itself, most of them within a second or two.
 const lateClients = 3 * time.Second
 
+// moveClients brings the clients of a former primary to the next one.
+func (s *Server) moveClients(planned bool) {
+	if planned {
+		s.passClientsOn()
+	} else {
+		s.sendClientsAway()
+	}
+	s.sendLateClientsAway()
+}
+
 // sendClientsAway closes the clients of a primary that has become a replica. Some of them, like
 // those that waited for keys, have already been sent an error that says why. Their connections
 // close once they have been sent it.

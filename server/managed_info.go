@@ -28,7 +28,7 @@ func (s *Server) infoLockstep(b *infoBuilder) {
 		b.field("lockstep_members", lease.Members)
 		b.field("lockstep_sync_replicas", s.repl.Sync().Replicas)
 		b.field("lockstep_held_offset", s.repl.Held())
-		b.field("lockstep_clients_awaiting_replicas", len(s.quorum.waiting))
+		b.field("lockstep_clients_awaiting_replicas", s.core.AwaitingReplicas())
 	}
 }
 
@@ -44,11 +44,9 @@ func (s *Server) infoWindows(b *infoBuilder) {
 		return int64(float64(bytes) / *rate)
 	}
 	b.field("lockstep_backlog_seconds", lasts(s.config.ReplBacklogSize))
-	first, length := int64(0), int64(0)
-	if s.aof.log != nil {
-		if first = (aofDisk{s}).First(); first > 0 {
-			length = max(0, s.repl.Offset()-first+1)
-		}
+	first, length := s.aof.First(), int64(0)
+	if first > 0 {
+		length = max(0, s.repl.Offset()-first+1)
 	}
 	b.field("lockstep_disk_backlog_size", s.config.DiskBacklogSize)
 	b.field("lockstep_disk_backlog_first_byte_offset", first)

@@ -9,9 +9,8 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/link"
+	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/origin"
-	"github.com/lockstep-db/lockstep/server/role"
 )
 
 // While a cluster moves in, it follows a server outside, its origin. Only the primary does so
@@ -57,47 +56,24 @@ func originLogin(o instance.Origin) (origin.Login, error) {
 	return login, nil
 }
 
-// promoteBehind makes this instance the primary of a cluster that follows an origin, or changes
-// how it follows it. Its data need not be complete, because the origin has all of it.
-func (s *Server) promoteBehind(r instance.PromoteRequest) *instance.Error {
-	m := &s.managed
-	if s.loading {
-		return &instance.Error{Code: instance.CodeNotReady, Message: "the data set is being loaded"}
+// originFollows has the questions to the origin follow a change of the role.
+func (s *Server) originFollows(change commit.RoleChange) {
+	s.leaveOrigin()
+	if change.To == commit.Primary || change.To == commit.Replica {
+		s.managed.origin = nil
 	}
-	login, err := originLogin(*r.Origin)
-	if err != nil {
-		return &instance.Error{Code: instance.CodeInvalidRequest, Message: err.Error()}
+	if change.To != commit.Relay {
+		return
 	}
-	lease := time.Duration(r.LeaseMillis) * time.Millisecond
-	result := m.machine.Promote(r.Epoch, r.Members, lease, s.clock.Mono)
-	switch {
-	case !result.Accepted():
-		return refusal(result)
-	case result.Outcome == role.Applied:
-		m.machine.FollowOrigin()
-		s.endSync() // there are no writes of our own to hold back
-		s.beginTerm(r, lease)
-		s.log.Noticef("Primary of epoch %d, in a cluster of %d that is moving in", r.Epoch, r.Members)
-	case !m.machine.FollowsOrigin():
-		return &instance.Error{Code: instance.CodeConflict, Message: fmt.Sprintf("this primary takes writes in epoch %d; following another server needs a higher epoch", r.Epoch)}
-	case m.origin != nil && (m.origin.settings.Revision == r.Origin.Revision || m.origin.cutover != nil || m.handover != nil):
-		return nil
-	}
-	s.followOrigin(*r.Origin, login)
-	return nil
-}
-
-// followOrigin makes this primary take its data from o, or changes how it does so.
-func (s *Server) followOrigin(o instance.Origin, login origin.Login) {
-	s.forgetOrigin()
+	o := *change.Origin
 	ctx, stop := context.WithCancel(s.managed.alive)
-	f := &originFollowed{settings: o, login: login, watch: stop, state: instance.OriginState{Revision: o.Revision}}
+	f := &originFollowed{settings: o, watch: stop, state: instance.OriginState{Revision: o.Revision},
+		login: origin.Login{Address: o.Address(), User: o.User, Password: o.Password, TLS: change.Target.Login.TLS}}
 	s.managed.origin = f
 	s.managed.running.Go(func() {
 		s.watchOrigin(ctx, f)
 	})
 	s.log.Noticef("Following %s, a server outside the cluster, which takes the writes until the cutover", o.Address())
-	s.followTarget(link.Target{Host: o.Host, Port: o.Port, Login: &link.Login{User: o.User, Password: o.Password, TLS: login.TLS}})
 }
 
 // leaveOrigin stops asking the origin, and ends a cutover that is under way. The status keeps
@@ -112,12 +88,6 @@ func (s *Server) leaveOrigin() {
 		f.cutover()
 	}
 	f.state.Offset, f.state.Obstacle = nil, ""
-}
-
-// forgetOrigin forgets the origin, because this instance gets a new role.
-func (s *Server) forgetOrigin() {
-	s.leaveOrigin()
-	s.managed.origin = nil
 }
 
 // watchOrigin asks the origin how far its stream is, until ctx ends. If the origin does not
@@ -176,22 +146,16 @@ func (s *Server) originSeen(f *originFollowed, at *origin.Position, obstacle str
 	}
 }
 
-// beginCutover calls answer later, exactly once.
-func (s *Server) beginCutover(r instance.CutoverRequest, answer func(*instance.Status, error)) {
+// beginCutover calls answer once, unless the server exits first.
+func (s *Server) beginCutover(r instance.CutoverRequest, answer func(*instance.Error)) {
 	m := &s.managed
 	f := m.origin
-	if result := m.machine.Pause(r.Epoch, role.Basis{BootID: r.BootID, Seq: r.StatusSeq}, s.clock.Elapsed()); !result.Accepted() {
-		answer(nil, refusal(result))
-		return
-	}
-	if !m.machine.FollowsOrigin() || f == nil {
-		m.machine.Resume()
-		answer(nil, &instance.Error{Code: instance.CodeConflict, Message: "this primary follows no server outside the cluster"})
+	if err := s.core.BeginCutover(r); err != nil {
+		answer(err)
 		return
 	}
 	if r.Mode == instance.CutoverLeave {
-		s.originLeft(f, "it was left as it is")
-		answer(s.publish(), nil)
+		answer(s.endCutover(f, r, "it was left as it is", nil))
 		return
 	}
 	ctx, cancel := context.WithCancel(m.alive)
@@ -199,9 +163,7 @@ func (s *Server) beginCutover(r instance.CutoverRequest, answer func(*instance.S
 	s.log.Noticef("Cutover: leaving %s", f.login.Address)
 	m.running.Go(func() {
 		remark, err := s.cutOver(ctx, f.login, r)
-		if !s.reactor.Post(func() { s.endCutover(f, r, remark, err, answer) }) {
-			answer(nil, &instance.Error{Code: instance.CodeShuttingDown, Message: "the server ended during the cutover"})
-		}
+		s.reactor.Post(func() { answer(s.endCutover(f, r, remark, err)) })
 	})
 }
 
@@ -234,7 +196,7 @@ func (s *Server) reachPosition(ctx context.Context, want origin.Position) error 
 	var short error // at the last look
 	for {
 		looked := make(chan error, 1)
-		if !s.reactor.Post(func() { looked <- s.shortOf(want) }) {
+		if !s.reactor.Post(func() { looked <- s.core.ShortOf(want.ID, want.Offset) }) {
 			return errors.New("the server ends")
 		}
 		select {
@@ -248,99 +210,25 @@ func (s *Server) reachPosition(ctx context.Context, want origin.Position) error 
 			return nil
 		}
 		select {
-		case <-time.After(handoverPoll):
+		case <-time.After(commit.HandoverPoll):
 		case <-ctx.Done():
 			return fmt.Errorf("%s is at byte %d of its stream, and %w in time", shortID(want.ID), want.Offset, short)
 		}
 	}
 }
 
-// shortOf returns who lacks a part of the origin's stream up to a position; nil when nobody does.
-// Replicas count because this instance may die right after the cutover, and then nobody asks the
-// origin again for what its successor lacks. The log counts for the same reason, as it does for a client's write.
-func (s *Server) shortOf(want origin.Position) error {
-	if at := s.appliedPosition(); at.ID != want.ID || at.Offset < want.Offset {
-		return fmt.Errorf("only %d had arrived", at.Offset)
-	}
-	if a := &s.aof; a.log != nil {
-		if p := s.lookAtDisk(); !p.Complete || a.safe < min(want.Offset, a.due) { // nobody syncs for heartbeats
-			return fmt.Errorf("the log on disk had only %d", min(p.Written, a.safe))
-		}
-	}
-	if f := s.repl.Lacking(want.Offset); f != nil {
-		return fmt.Errorf("instance %s had acknowledged only %d", f.InstanceID(), f.Progress().Confirmed)
-	}
-	return nil
-}
-
-// appliedPosition is how far this instance has applied the origin's stream; empty while it has not.
-func (s *Server) appliedPosition() origin.Position {
-	if !s.repl.Whole() || !s.repl.Resumable() {
-		return origin.Position{}
-	}
-	return origin.Position{ID: s.repl.History().ID, Offset: s.repl.Offset()}
-}
-
 // shortID is enough of a replication ID to recognize it.
 func shortID(id string) string { return id[:min(8, len(id))] }
 
-// endCutover handles the end of a cutover: this instance has everything, or err says why not.
-func (s *Server) endCutover(f *originFollowed, r instance.CutoverRequest, remark string, err error, answer func(*instance.Status, error)) {
-	m := &s.managed
+// endCutover handles the end of a cutover: this instance has everything, or failure says why not.
+func (s *Server) endCutover(f *originFollowed, r instance.CutoverRequest, remark string, failure error) *instance.Error {
 	if f.cutover != nil {
 		f.cutover()
 		f.cutover = nil
 	}
-	switch {
-	case m.machine.RoleEpoch() != r.Epoch || !m.machine.FollowsOrigin():
-		// The next primary follows the origin as well, and the operator sends it the request
-		// again.
-		answer(nil, &instance.Error{Code: instance.CodeStaleEpoch, Message: "this instance has lost its role during the cutover"})
-		return
-	case err != nil:
-		m.machine.Resume()
-		s.log.Warningf("Cutover: %s was not left: %v", f.login.Address, err)
-		s.publish()
-		answer(nil, &instance.Error{Code: instance.CodeOrigin, Message: err.Error()})
-		return
+	err := s.core.EndCutover(r.Epoch, failure)
+	if err == nil {
+		f.state.Left, f.state.Remark = true, remark
 	}
-	s.originLeft(f, remark)
-	answer(s.publish(), nil)
-}
-
-// pauseOrigin stops the stream for a handover, because the target can catch up only while nothing
-// new arrives.
-func (s *Server) pauseOrigin() {
-	s.leaveOrigin()
-	s.repl.SetLease(0) // no heartbeats: only the origin adds to its stream
-	s.repl.Resign()
-}
-
-// resumeOrigin continues the stream after a handover that has failed.
-func (s *Server) resumeOrigin(lease time.Duration) {
-	if f := s.managed.origin; f != nil && s.managed.machine.FollowsOrigin() {
-		s.repl.SetLease(lease)
-		s.followOrigin(f.settings, f.login)
-	}
-}
-
-// originLeft ends the role, with the data that this instance has.
-func (s *Server) originLeft(f *originFollowed, remark string) {
-	s.log.Noticef("Left %s at offset %d; the next primary of the cluster takes writes", f.login.Address, s.repl.Offset())
-	f.state.Left, f.state.Remark = true, remark
-	s.yieldRole("the cluster has left its origin")
-}
-
-// yieldRole makes this primary accept no more writes for the rest of its epoch, and stops its
-// stream.
-func (s *Server) yieldRole(why string) {
-	m := &s.managed
-	s.leaveOrigin()
-	s.repl.SetLease(0) // no heartbeats: our offset must not run ahead of the successor's
-	m.machine.Yield()
-	m.yieldedAt = s.clock.Elapsed()
-	if s.isReplica() {
-		s.repl.Resign()
-	}
-	s.repl.DropReplicas(why)
+	return err
 }

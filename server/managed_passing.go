@@ -10,6 +10,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/resp"
@@ -31,11 +32,6 @@ type passing struct {
 	open  map[*conn]*passage
 	buf   []byte // for reading what the successor sends
 	count int    // of those that were passed on since the handover
-}
-
-// leadTo says where the passages lead that begin from now on.
-func (p *passing) leadTo(primary instance.Endpoint) {
-	p.to = link.Target{Host: primary.Host, Port: primary.Port, Encrypted: primary.TLS}
 }
 
 // A passage carries the bytes of one client.
@@ -81,22 +77,28 @@ const greetingDone = "+OK\r\n+OK\r\n"
 // notPassed are the states in which a client is not passed on.
 const notPassed = flagClosed | flagCloseAfterReply | flagCloseNow | flagPrimary | flagReplica | flagMonitor | flagMulti |
 	flagReplyOff | flagReplySkip | flagReplySkipNext | flagImporting | flagReadonly | flagUnix | flagRedirect |
-	flagAwaitsDisk | flagAwaitsQuorum | flagStranger
+	flagStranger
 
 // passable reports whether all that the successor has to know of a client can be told.
 func (s *Server) passable(c *conn) bool {
 	return c.flags&(notPassed|flagAuthenticated) == flagAuthenticated && c.tx == nil && c.subs == nil && c.tracking == nil && c.replica == nil &&
-		len(c.watches) == 0 && s.managed.users.password != ""
+		len(c.watches) == 0 && !c.session.Held() && s.managed.users.password != ""
 }
 
-// beginPassing is called before this former primary follows its successor.
-func (s *Server) beginPassing(to instance.Endpoint) {
+// aimPassing says where the passages lead that begin from now on, when this server follows another primary.
+func (s *Server) aimPassing(change commit.RoleChange) {
+	to := link.Target{Host: change.Target.Host, Port: change.Target.Port, Encrypted: change.Target.Encrypted}
+	if !change.Planned {
+		if change.Was == instance.RoleReplica && s.passing.until != 0 {
+			s.passing.to = to // the role has moved on, and the first successor would refuse the clients
+		}
+		return
+	}
 	open := s.passing.open // since an earlier handover: whoever it led to passes these clients on in turn
 	if open == nil {
 		open = map[*conn]*passage{}
 	}
-	s.passing = passing{until: s.clock.Elapsed() + lateClients, open: open, buf: make([]byte, link.ReadSize)}
-	s.passing.leadTo(to)
+	s.passing = passing{to: to, until: s.clock.Elapsed() + lateClients, open: open, buf: make([]byte, link.ReadSize)}
 	s.reactor.After(lateClients, s.endPassing)
 }
 
@@ -137,13 +139,7 @@ func (s *Server) successor(c *conn) (later, known bool) {
 		// A primary that is moving in follows, too. If the role has come back to it, it has no successor.
 		return false, s.clock.Elapsed() < s.passing.until && !s.managed.machine.ActingPrimary()
 	}
-	return s.handedOver(), false
-}
-
-// handedOver reports whether this server has just done so, and will soon be told to follow its successor.
-func (s *Server) handedOver() bool {
-	at := s.managed.yieldedAt
-	return at != 0 && s.clock.Elapsed()-at < handoverPatience && !s.managed.machine.ActingPrimary()
+	return s.core.HandedOver(), false
 }
 
 // belongsToSuccessor handles a request that this server refuses, or that may come to a write that it refuses. It
@@ -445,7 +441,7 @@ func (s *Server) takeClient(c *conn, words [][]byte) command.ReplyError {
 	if m.machine == nil || !m.users.known || c.user.Name() != instance.ReplicationUser || c.has(flagStranger) {
 		return errNoInstance
 	}
-	if !m.machine.ActingPrimary() && !s.handedOver() { // one that has just handed over passes the client on in turn
+	if !m.machine.ActingPrimary() && !s.core.HandedOver() { // one that has just handed over passes the client on in turn
 		return command.ErrReadOnly
 	}
 	const count = 8
@@ -466,7 +462,7 @@ func (s *Server) takeClient(c *conn, words [][]byte) command.ReplyError {
 	}
 	c.name, c.libName, c.libVer = string(words[4]), string(words[5]), string(words[6])
 	c.cursors = []string{"scan", "hscan", "sscan", "zscan"}
-	c.writeOffset = s.repl.LastChange() // what it has written at the old primary is here
+	c.session.Wrote = s.core.LastChange() // what it has written at the old primary is here
 	tell := func() {
 		if !c.has(flagClosed) && c.blocked != nil && c.blocked.keys != nil {
 			s.unblock(c, unblockDemoted)

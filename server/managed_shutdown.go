@@ -26,7 +26,7 @@ const successorSettles = time.Second
 func (s *Server) awaitSuccessor() bool {
 	m, now := &s.managed, s.clock.Elapsed()
 	s.stopping.deadline, s.stopping.tookWrites = now+s.shutdownTimeout(), now // a former primary may get its role back
-	if s.config.ShutdownTimeout != 0 && (s.passing.until != 0 || s.handedOver()) {
+	if s.config.ShutdownTimeout != 0 && (s.passing.until != 0 || s.core.HandedOver()) {
 		return true // clients of this former primary have yet to find its successor
 	}
 	if m.machine == nil || !m.machine.ActingPrimary() || s.config.ShutdownTimeout == 0 || m.alive.Err() != nil {
@@ -67,9 +67,7 @@ func (s *Server) mayBeSucceeded() bool {
 func (s *Server) leaveCluster(save bool) error {
 	st, m := s.stopping, &s.managed
 	if m.machine.ActingPrimary() {
-		s.repl.SetLease(0) // no heartbeats: our offset must not run ahead of the snapshot's
-		m.machine.Yield()
-		s.unpauseClients(pauseByClient, pauseForFailover, pauseForShutdown)
+		s.core.Retire()
 		s.log.Noticef("This instance takes no more writes in epoch %d", m.machine.RoleEpoch())
 	} else {
 		st.force = true // all data here is also at another instance, or on the disk already

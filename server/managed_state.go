@@ -11,7 +11,6 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/reactor"
-	"github.com/lockstep-db/lockstep/server/replication"
 	"github.com/lockstep-db/lockstep/server/role"
 )
 
@@ -33,27 +32,17 @@ type managedState struct {
 	tls    *tls.Config
 
 	// Shared.
-	board   statusBoard
-	lastAck atomic.Int64 // nanoseconds on the server's clock, of the last acknowledgement sent to a primary; -1: none
-	beat    atomic.Int64 // nanoseconds on the server's clock, when the reactor last published
+	board statusBoard
+	beat  atomic.Int64 // nanoseconds on the server's clock, when the reactor last published
 
 	// Owned by the reactor.
-	machine   *role.Machine      // nil: not managed
-	assigned  *assignment        // the last one that was followed
-	hello     *replication.Hello // with which it was followed; nil before the first
+	machine   *role.Machine // the core's, for reading; nil: not managed
 	users     toldUsers
-	obeyed    uint64                          // the newest epoch whose fencing is complete
-	draining  bool                            // this instance is still applying what the old primary has sent, before it obeys a newer epoch
-	fences    []func(*instance.Status, error) // answers that wait for the fencing
-	pending   *reactor.Timer                  // a publication that is due
+	pending   *reactor.Timer // a publication that is due
 	published time.Duration
 	leaseEnd  *reactor.Timer // when the lease ends unless it is renewed
-	doubt     leaseDoubt
-	deafUntil time.Duration // on the clock; see deaf
 	refusal   toldRefusal
-	handover  *handover       // under way, or nil
 	origin    *originFollowed // of this primary, or nil
-	yieldedAt time.Duration   // when it handed over; 0: it has not, or it follows a primary again
 	growth    growth
 	seq       uint64 // of statuses, when there is no machine
 
@@ -69,7 +58,6 @@ type managedState struct {
 // that it cannot read.
 func (s *Server) initManaged() error {
 	m := &s.managed
-	m.lastAck.Store(-1)
 	m.board.init()
 	if !s.config.Managed {
 		return nil
@@ -98,21 +86,6 @@ func (s *Server) initManaged() error {
 		s.log.Noticef("The data directory is a copy of that of %s, so this instance gets an ID of its own", file.CopyOf)
 	}
 	m.ledger = role.NewLedger(kept, file)
-	m.machine = role.New(m.ledger, s.runID)
-	m.obeyed = kept.Epoch
-	s.restoreUsers()
 	s.log.Noticef("Instance %s of cluster %s starts unassigned; the highest epoch it has obeyed is %d", kept.InstanceID, s.config.Cluster, kept.Epoch)
 	return nil
-}
-
-// refusal converts an outcome of the role machine to an error of the instance API.
-func refusal(r role.Result) *instance.Error {
-	codes := map[role.Outcome]instance.Code{
-		role.Stale:         instance.CodeStaleEpoch,
-		role.Conflict:      instance.CodeConflict,
-		role.Outdated:      instance.CodeOutdated,
-		role.NotPrimary:    instance.CodeNotPrimary,
-		role.StorageFailed: instance.CodeStorage,
-	}
-	return &instance.Error{Code: codes[r.Outcome], Message: r.Reason}
 }

@@ -105,11 +105,11 @@ func (s *Server) statusChanged() {
 
 // managedTick runs every publishInterval.
 func (s *Server) managedTick() {
-	s.vouchForLog()
-	s.noticeFencing()
+	s.core.KeepClaim()
+	s.core.NoticeFencing()
 	s.managed.growth.sample(s.clock.Elapsed(), s.repl.Offset())
 	s.managed.board.numbers.Store(s.counters())
-	s.watchVolume()
+	s.aof.WatchVolume()
 	s.publish()
 }
 
@@ -149,7 +149,8 @@ func (s *Server) makeStatus(now time.Duration) *instance.Status {
 	}
 	st.Stopping = s.stopping != nil
 	st.TLS = s.tls.port != 0
-	s.replicationStatus(st)
+	s.core.Describe(st, now)
+	st.Volume, st.TailBytes, st.SavedTail = s.aof.Volume(), s.repl.tailBytes, s.repl.savedTail
 	st.Window.WriteBytesPerSecond = m.growth.perSecond()
 	if m.machine != nil {
 		s.managedStatus(st, now)
@@ -166,39 +167,17 @@ func (s *Server) makeStatus(now time.Duration) *instance.Status {
 	return st
 }
 
-// managedStatus adds what the role machine knows.
+// managedStatus adds what only an operator needs, and the core does not know.
 func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
-	m := s.managed.machine
-	st.Seq = m.StatusMade(now)
-	st.InstanceID = s.managed.ledger.InstanceID()
-	st.Role, st.RoleEpoch, st.Epoch = m.Role(), m.RoleEpoch(), m.Epoch()
-	st.ObeyedEpoch = s.managed.obeyed
-	st.Writes = m.Verdict(now)
 	st.DiskError = s.diskError()
 	st.Users = s.usersState()
 	if st.Writes == instance.WritesAllowed || st.Writes == instance.WritesOrigin {
 		st.Refusal = s.refusal(now)
 	}
-	if lease, ok := m.Lease(now); ok {
-		st.Lease = &lease
-	}
-	st.Intact = s.aof.intact
-	if st.Sync != nil {
-		st.Sync.Stuck = s.quorum.stuck
-		if log := s.aof.log; log != nil && s.quorum.on && log.Progress().InFile < s.quorum.began {
-			st.Sync.Settled = false // writes that were answered before the mode began are not in the log yet
-		}
-	}
 	if f := s.managed.origin; f != nil {
 		state := f.state
-		state.AwaitsLog = s.aof.log != nil && st.Log == nil
+		state.AwaitsLog = s.aof.On() && st.Log == nil
 		st.Origin = &state
-	}
-	if st.Role != instance.RoleReplica && st.Writes != instance.WritesOrigin {
-		st.Upstream = nil
-	} else if st.Upstream == nil {
-		// The link is gone, but not the role.
-		st.Upstream = &instance.Upstream{State: instance.LinkNone}
 	}
 }
 
@@ -224,8 +203,8 @@ func (s *Server) currentStatus() *instance.Status {
 	if stall := now - time.Duration(m.beat.Load()) - publishInterval; stall >= 100*time.Millisecond {
 		st.ReactorStallMillis = stall.Milliseconds()
 	}
-	if at := m.lastAck.Load(); at >= 0 {
-		age := max(0, now-time.Duration(at)).Milliseconds()
+	if at, ever := s.core.LastAck(); ever {
+		age := max(0, now-at).Milliseconds()
 		st.LastAckAgeMillis = &age
 	}
 	if m.ledger != nil {

@@ -112,9 +112,7 @@ func (s *Server) setUsers(r instance.UsersRequest, answer func(*instance.Status,
 	}
 	s.passwordsTold()
 	u.password = r.ReplicationPassword
-	if s.managed.hello != nil {
-		s.managed.hello.Password = u.password // for the next attempt to connect
-	}
+	s.core.SetLogin(instance.ReplicationUser, u.password)
 	u.told = s.publish().Seq
 	s.storeUsers(r.Version, answer)
 }

@@ -24,7 +24,7 @@ const (
 )
 
 // managedRefusal returns why a server of a cluster takes no writes; "" when it does. It
-// uses the time of this turn of the loop, because checkWrites checks again before the
+// uses the time of this turn of the loop, because the core checks again before the
 // replies leave.
 func (s *Server) managedRefusal() command.ReplyError {
 	switch s.managed.machine.Verdict(s.leaseTime()) {
@@ -92,4 +92,11 @@ func (s *Server) mayOriginate() bool {
 func (s *Server) leaderless() bool {
 	m := s.managed.machine
 	return m != nil && !m.ActingPrimary() && !s.repl.Follows()
+}
+
+// scriptAwaitsLease reports whether a request has to wait for the lease that the gates let pass, because nobody knows
+// yet whether it writes: a script without flags, or a transaction with one. Once it runs it cannot wait.
+func (s *Server) scriptAwaitsLease(c *conn, spec *command.Spec, args [][]byte) bool {
+	m := s.managed.machine
+	return m != nil && m.Verdict(s.clock.Mono) == instance.WritesLeaseExpired && s.mayWrite(c, spec, args) && s.core.AwaitsLease()
 }

@@ -64,7 +64,7 @@ func (s *Server) ranInScript(db int, spec *command.Spec, args [][]byte) {
 	if s.tracking.clients > 0 {
 		s.track(spec, args)
 	}
-	if s.quorum.on {
+	if s.core.Quorum() {
 		s.noteSeen(spec, args)
 	}
 }

@@ -191,7 +191,7 @@ func (s *Server) cmdExec(call *command.Call) {
 		return
 	case c.has(flagDirtyCAS) || s.watch.anyExpired(s, c):
 		s.endTransaction(c)
-		s.quorum.seesAll(c)
+		s.keyWrites.seesAll(c)
 		call.Out.NullArray()
 		return
 	}

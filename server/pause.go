@@ -86,12 +86,12 @@ func (s *Server) unpauseClients(purposes ...pausePurpose) {
 
 // writesHeld reports whether writes, or even all commands, have to wait: while all changes do,
 // while eviction is behind, or while the stream is too far ahead.
-func (s *Server) writesHeld() bool { return s.changesHeld() || s.eviction.holds || s.surge.holds() }
+func (s *Server) writesHeld() bool { return s.changesHeld() || s.eviction.holds || s.core.Surging() }
 
 // changesHeld reports whether the server's own changes have to wait as well: in a pause, while keys
 // move to another server, or while the disk is behind or short of room.
 func (s *Server) changesHeld() bool {
-	return s.pause.active || s.migrating > 0 || s.aof.crowded || s.aof.rewrite.holds || s.snapshotBehind()
+	return s.pause.active || s.migrating > 0 || s.core.Crowded() || s.aof.HoldsWrites() || s.snapshotBehind()
 }
 
 // throttled reports whether c waits although nobody has asked for that: for the work of its own command, or with a
@@ -104,7 +104,9 @@ func (s *Server) throttled(c *conn) bool {
 // keepsStill reports whether the server changes nothing by itself: it leaves expired keys where they are, and
 // hides them. It does so while changes wait, and while it refuses writes because its disk or its replicas would not
 // get them.
-func (s *Server) keepsStill() bool { return s.changesHeld() || s.aof.failed || s.quorum.stuck }
+func (s *Server) keepsStill() bool {
+	return s.changesHeld() || s.core.Refuses()
+}
 
 // mustPause reports whether a command has to wait for the end of the pause.
 func (s *Server) mustPause(c *conn, spec *command.Spec, args [][]byte) bool {

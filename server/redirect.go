@@ -3,9 +3,9 @@ package server
 import (
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/replication"
 )
 
@@ -20,11 +20,6 @@ const (
 	redirectNow               // -REDIRECT host:port
 	redirectLater             // the primary is changing: hold the command back until it is known
 )
-
-// handoverPatience is how long this server holds back commands after it has handed over, until it
-// has a primary to follow. The operator sends that order within milliseconds. If the order does
-// not come, the ordinary refusal sends the client away.
-const handoverPatience = 2 * time.Second
 
 const redirectCode = "REDIRECT "
 
@@ -43,7 +38,7 @@ func (s *Server) redirects(c *conn, spec *command.Spec, args [][]byte) redirecti
 	}
 	switch {
 	case !s.repl.Follows():
-		if s.handedOver() && !s.mayOriginate() {
+		if s.core.HandedOver() && !s.mayOriginate() {
 			return redirectLater
 		}
 		return serveHere
@@ -65,8 +60,8 @@ func isRedirect(why command.ReplyError) bool { return strings.HasPrefix(string(w
 // holdForPrimary holds c back until this server knows the primary.
 func (s *Server) holdForPrimary(c *conn) {
 	s.holdBack(c)
-	if s.managed.yieldedAt != 0 {
-		s.reactor.After(handoverPatience, s.releaseHeld)
+	if s.core.HasYielded() {
+		s.reactor.After(commit.HandoverPatience, s.releaseHeld)
 	}
 }
 

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -43,7 +44,7 @@ func (s *Server) refusal(now time.Duration) *instance.Refusal {
 func (s *Server) resourceRefusal() *instance.Refusal {
 	switch {
 	case s.diskGate() != "":
-		if s.aof.failed {
+		if s.aofFailure() != nil {
 			return &instance.Refusal{Reason: instance.RefusesDisk, Message: fmt.Sprintf("the log on disk cannot be written (%s)", s.diskError())}
 		}
 		return &instance.Refusal{Reason: instance.RefusesDisk, Message: fmt.Sprintf(
@@ -51,7 +52,7 @@ func (s *Server) resourceRefusal() *instance.Refusal {
 	case s.config.Maxmemory > 0 && s.memoryToFree() > 0 && (s.eviction.policy.none || s.eviction.stuck):
 		return &instance.Refusal{Reason: instance.RefusesMemory, Message: fmt.Sprintf(
 			"its memory is full: maxmemory is %d bytes, and maxmemory-policy %s leaves nothing to evict", s.config.Maxmemory, s.config.MaxmemoryPolicy)}
-	case s.quorum.stuck:
+	case s.core.Stuck():
 		return &instance.Refusal{Reason: instance.RefusesReplicas, Message: fmt.Sprintf(
 			"fewer than %d replicas acknowledge writes, which durability.mode Quorum asks for", s.repl.Sync().Replicas)}
 	case s.replicasGate() != "":
@@ -64,8 +65,8 @@ func (s *Server) resourceRefusal() *instance.Refusal {
 // diskGate refuses writes while the log on disk cannot be written, and after a snapshot
 // that could not be written.
 func (s *Server) diskGate() command.ReplyError {
-	if s.aof.failed {
-		return s.aofRefusal()
+	if why := s.aofFailure(); why != nil {
+		return s.aofRefusal(why)
 	}
 	if s.saving.failed && s.config.StopWritesOnBgsaveError && len(s.config.Save) > 0 {
 		return errMisconf
@@ -75,7 +76,7 @@ func (s *Server) diskGate() command.ReplyError {
 
 // replicasGate refuses writes when too few replicas would get them.
 func (s *Server) replicasGate() command.ReplyError {
-	if s.quorum.stuck {
+	if s.core.Stuck() {
 		return errNoQuorum
 	}
 	if n := s.config.MinReplicasToWrite; n > 0 && s.config.MinReplicasMaxLag > 0 && s.repl.Good() < n {
@@ -88,13 +89,7 @@ func (s *Server) replicasGate() command.ReplyError {
 // succeeded. The text names no file, because each attempt writes to another one, and the status
 // would change each time.
 func (s *Server) diskError() string {
-	err := s.saving.why
-	if s.aof.rewrite.err != nil {
-		err = s.aof.rewrite.err
-	}
-	if s.aof.failed {
-		err = s.aof.why
-	}
+	err := cmp.Or(s.aofFailure(), s.core.BaseFailure(), s.saving.why)
 	if l := s.managed.ledger; l != nil && l.Failure() != nil {
 		err = l.Failure()
 	}

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
 	"github.com/lockstep-db/lockstep/server/repeated"
 	"github.com/lockstep-db/lockstep/server/snapshot"
 )
@@ -39,7 +41,7 @@ func (p *savePoint) reset(s *Server) {
 
 // check starts a snapshot when a save rule or a client has asked for it.
 func (p *savePoint) check(s *Server) {
-	if p.running || s.snapshotRunning() || s.receivesSnapshot() {
+	if p.running || !s.core.MaySnapshot(commit.ForSave) {
 		return
 	}
 	if p.scheduled {
@@ -104,12 +106,12 @@ func (p *savePoint) ended(s *Server, err error) {
 		p.scheduled = true
 		return
 	}
-	if p.outrun = errors.Is(err, errSnapshotOutrun); !p.outrun {
+	if p.outrun = errors.Is(err, live.ErrOutrun); !p.outrun {
 		p.failed, p.why = err != nil, err // a server that is promoted must not refuse writes for the other reason
 	}
 	if err != nil {
 		p.failedRow++
-		s.dropBacklogAfter(err)
+		s.aof.SnapshotFailed(err)
 		if line, due := p.failures.Tell(err.Error(), s.clock.Mono); due {
 			s.log.Warningf("Background saving error: %s; the previous snapshot is untouched", line)
 		}

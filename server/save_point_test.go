@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/snapshot"
@@ -44,12 +46,9 @@ func TestWhenASaveIsDue(t *testing.T) {
 // took three times the data on disk.
 func TestNoSaveBeginsWhileADataSetArrives(t *testing.T) {
 	p := &halfASnapshot{}
-	log, err := newLogger(io.Discard, "", "", "nothing")
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := &Server{clock: reactor.NewClock(), config: config.Default(), log: log}
-	s.repl.Node = link.New(link.Options{Host: p, Clock: p, Logger: s.log, NewID: randomID})
+	s := stillServer(t)
+	s.core = commit.New(commit.Options{Host: p, Logger: s.log, NewID: randomID})
+	s.repl.Node = s.core.Node()
 	s.repl.Follow(link.Target{Host: "primary"})
 	p.readable()
 	s.saving.scheduled = true
@@ -67,7 +66,7 @@ func TestNoSaveBeginsWhileADataSetArrives(t *testing.T) {
 // halfASnapshot is a primary that closes every link in the middle of a snapshot, and the
 // host of its replica.
 type halfASnapshot struct {
-	link.Host
+	commit.Host
 	readable, retry func()
 	reads           int
 }
@@ -124,7 +123,7 @@ func TestACancelledSaveIsNotAFailedOne(t *testing.T) {
 		{"a save that fails", false, errors.New("no space left on device"), true},
 		{"a cancelled save after a good one", false, snapshot.ErrCancelled, false},
 		{"a cancelled save after a failed one", true, snapshot.ErrCancelled, true},
-		{"a save that the primary's stream has outrun", false, errSnapshotOutrun, false},
+		{"a save that the primary's stream has outrun", false, live.ErrOutrun, false},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			p := savePoint{running: true, failed: row.before}

@@ -124,9 +124,7 @@ func (s *Server) serveWhileBusy() {
 	s.dispatchOthers(sc.run.c)
 	s.serveArrivals()
 	s.arrivals = arrivals
-	s.checkWrites()
-	s.repl.FeedReplicas() // the writes before the script, whose replies leave now
-	s.writeOthers(sc.run.c)
+	s.commitTurn(&sc.run.c.session)
 	s.executing, s.tls.plaintext, s.waits.busy = executing, tls, serving
 }
 
@@ -149,22 +147,6 @@ func (s *Server) dispatchOthers(but *conn) {
 		}
 	}
 	s.takeShaken()
-}
-
-// writeOthers is writePending for all but one connection.
-func (s *Server) writeOthers(but *conn) {
-	waits := but.has(flagPendingWrite)
-	if waits {
-		for i, c := range s.pendingWrites {
-			if c == but {
-				s.pendingWrites[i] = nil
-			}
-		}
-	}
-	s.writePending()
-	if waits {
-		s.pendingWrites = append(s.pendingWrites, but)
-	}
 }
 
 // killScript ends the running script or function, for SCRIPT KILL or FUNCTION KILL.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	mathrand "math/rand/v2"
@@ -18,6 +19,8 @@ import (
 	"github.com/lockstep-db/lockstep/server/acl"
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/resp"
@@ -49,7 +52,6 @@ type Server struct {
 	ephemeral bool
 	embedded  bool
 	log       *logger
-	logDisk   aof.FS
 	commands  *command.Table
 	// Commands that the dispatcher treats specially.
 	execCommand, debugCommand, pingCommand, selectCommand *command.Spec
@@ -88,12 +90,10 @@ type Server struct {
 	clients       []*conn         // the same by descriptor; nil: not a client's
 	strangers     []*conn         // see accept_reserve.go; some may be closed
 	nextClientID  int64
-	pendingWrites []*conn
 	replied       int             // bytes of replies in this turn
 	parts         []syscall.Iovec // scratch of one write
 	spare         spares
 	spareTx       *transaction  // an empty one for the next MULTI; nil: there is none
-	wrote         []*conn       // executed a write whose reply has not left; the lease is checked again before it does
 	clientsHeard  time.Duration // on the clock: the server has served what clients had sent until then
 	monitors      monitors
 	pubsub        pubsub
@@ -111,7 +111,7 @@ type Server struct {
 	keyspace  *store.Keyspace
 	env       command.Env
 	executing execution
-	quorum    quorum
+	keyWrites keyWrites
 	hooks     command.Env // what hookEnv copies into env; its other fields are unused
 	effects   effects
 	watch     watchTable
@@ -136,9 +136,6 @@ type Server struct {
 	supervisor supervisor
 	saving     savePoint
 	unsaved    snapshotQueue
-	surge      surge
-	aof        aofState
-	volume     volume
 	expiring   expireCycle
 	eviction   eviction
 	memory     memoryPeak
@@ -149,6 +146,9 @@ type Server struct {
 	cronQueue  []*conn // connections that the cron has not looked at in this round
 	collector  collector
 
+	core    *commit.Core
+	decided commit.Ready // reused by each turn
+	aof     *live.Log
 	repl    replState    // owned by replication.go
 	managed managedState // owned by managed_*.go
 	passing passing      // owned by managed_passing.go
@@ -165,11 +165,8 @@ func New(o Options) (*Server, error) {
 		runID: randomID(), started: time.Now(), clock: reactor.NewClock(),
 		begun: make(chan struct{}), ready: make(chan struct{}), ended: make(chan struct{}),
 		conns: map[int64]*conn{}, paused: map[*conn]struct{}{}, mappings: newMappings(),
-		arrivals: newArrivals(), logDisk: o.LogDisk,
+		arrivals: newArrivals(),
 		keyspace: store.New(store.Options{Databases: cfg.Databases}),
-	}
-	if s.logDisk == nil {
-		s.logDisk = aof.Disk{}
 	}
 	out := o.Output
 	if out == nil {
@@ -191,7 +188,6 @@ func New(o Options) (*Server, error) {
 	if err := s.initUsers(); err != nil {
 		return nil, err
 	}
-	s.initReplication()
 	if err := s.ownDataFile(); err != nil {
 		return nil, err
 	}
@@ -199,6 +195,7 @@ func New(o Options) (*Server, error) {
 		s.releaseDataFile()
 		return nil, fmt.Errorf("prepare managed mode: %w", err)
 	}
+	s.initReplication(cmp.Or[aof.FS](o.LogDisk, aof.Disk{}))
 	return s, nil
 }
 
@@ -323,7 +320,7 @@ func (s *Server) closeEverything() {
 	s.mappings.dropSpares()
 	s.stopShaking()
 	s.removePidFile()
-	s.closeAOF()
+	s.exit = errors.Join(s.exit, s.aof.Close())
 	s.releaseDataFile()
 	s.keyspace.Close()
 	s.repl.Close()

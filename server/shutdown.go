@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 )
 
@@ -62,7 +63,7 @@ func (s *Server) shutdown(o shutdownOptions) error {
 	}
 	s.log.Warningf("User requested shutdown (%s)...", o.reason)
 	s.stopping = &stopping{shutdownOptions: o}
-	s.bufferLog()
+	s.core.SetStopping(true)
 	s.tellStopping()
 	s.statusChanged()
 	if !o.now && s.awaitSuccessor() {
@@ -128,34 +129,36 @@ func (s *Server) shutdownCron() {
 	}
 }
 
-// lacksLog reports whether a start would find old data or none in the log on disk, because its first
-// base is not complete. A replica of a cluster need not care: others have its data.
+// lacksLog reports whether a start would find old data or none in the log on disk, because it has no
+// base, or its files lack acknowledged writes. A replica of a cluster need not care: others have its data.
 func (s *Server) lacksLog() bool {
-	if !s.config.AppendOnly || s.loading || s.receivesSnapshot() || s.offStream() {
+	if !s.config.AppendOnly || s.loading || s.receivesSnapshot() || s.core.OffStream() {
 		return false
 	}
 	if m := s.managed.machine; m != nil && !m.ActingPrimary() {
 		return false
 	}
-	return s.aof.log == nil || !s.aof.holdsAll(s.aof.log.Progress())
+	s.aof.Drain()
+	return !s.core.LogIsComplete() || s.core.Unfiled() > 0
 }
 
 // logFailure is why the log cannot get the data that a shutdown waits for; nil: it still may.
 func (s *Server) logFailure() error {
-	if log := s.aof.log; log != nil && s.clock.Elapsed() >= s.stopping.deadline {
-		if p := log.Progress(); p.Start != aof.LacksNothing {
-			return p.Err
+	if p := s.aof.Progress(); p.Complete || p.Start != aof.LacksNothing { // no new base will come
+		if s.clock.Elapsed() < s.stopping.deadline {
+			return nil
 		}
+		return s.core.Failure()
 	}
-	return s.aof.rewrite.err
+	return s.core.BaseFailure()
 }
 
 func (s *Server) finishShutdown() error {
 	st := s.stopping
 	if st.step < stopAwaitsLog && !st.force && s.lacksLog() {
 		// A log that waits for room tries again before the deadline.
-		st.step, st.deadline = stopAwaitsLog, s.clock.Elapsed()+2*diskRetry
-		s.aof.rewrite.err = nil // the disk may work by now: another attempt begins at once, and decides
+		st.step, st.deadline = stopAwaitsLog, s.clock.Elapsed()+2*live.Retry
+		s.core.SetBaseFailure(nil) // the disk may work by now: another attempt begins at once, and decides
 		s.log.Noticef("Writing the append-only file before exiting, because it does not have all data yet.")
 		return nil
 	}
@@ -218,7 +221,7 @@ func (s *Server) cancelShutdown() {
 	waiters := s.stopping.waiters
 	s.unpauseClients(pauseForShutdown)
 	s.stopping = nil
-	s.bufferLog()
+	s.core.SetStopping(false)
 	s.saving.final.Store(false)
 	s.statusChanged()
 	for _, c := range waiters {

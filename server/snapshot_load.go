@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/role"
 	"github.com/lockstep-db/lockstep/server/snapshot"
@@ -71,7 +72,7 @@ func (s *Server) loadAtStart(done func(error)) {
 	}
 	_, err := os.Stat(s.snapshotPath())
 	if err = s.heedLog(err == nil); err == nil && s.config.Managed {
-		err = beginRunWithoutLog(s.dataPath(lastRunFile))
+		err = live.BeginRunWithoutLog(s.dataPath(live.LastRunFile))
 	}
 	if err != nil {
 		done(err)
@@ -179,7 +180,9 @@ func (s *Server) reload(o reloading, done func(error)) {
 	s.loading = true
 	end := func(err error) {
 		s.loading = false
-		s.aof.rewrite.scheduled = s.aof.log != nil // the stream does not contain the loaded data
+		if s.aof.On() {
+			s.core.WantBase() // the stream does not contain the loaded data
+		}
 		done(err)
 	}
 	s.repl.work.Go(func() {
@@ -247,7 +250,7 @@ func (s *Server) loadedBytes() (done, total int64) {
 	if l := s.repl.load; l != nil {
 		return l.Consumed, l.Size
 	}
-	if r := s.aof.replay; r != nil {
+	if r := s.repl.replay; r != nil {
 		return r.read, max(r.total, r.read)
 	}
 	return 0, 0

@@ -1,9 +1,11 @@
 package server
 
 import (
-	"errors"
 	"fmt"
 	"time"
+
+	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
 )
 
 // snapshotQueue has clients wait with their writes while too much of a snapshot waits for the disk.
@@ -30,9 +32,7 @@ const (
 	snapshotPart = 8
 )
 
-var errSnapshotHangs = fmt.Errorf("the disk has taken nothing of the snapshot for %v, and more than the memory has room for was waiting", diskHangs)
-
-var errSnapshotOutrun = errors.New("the primary's stream changes the data faster than the disk takes the snapshot, and more than the memory has room for was waiting")
+var errSnapshotHangs = fmt.Errorf("the disk has taken nothing of the snapshot for %v, and more than the memory has room for was waiting", commit.DiskHangs)
 
 // look takes in how many bytes wait for the disk. Above the limit writes wait, until half of it is
 // left. It reports whether they wait in vain, because the disk takes nothing.
@@ -42,7 +42,7 @@ func (q *snapshotQueue) look(waiting int64, now time.Duration) (hangs bool) {
 	}
 	q.waiting = waiting
 	q.holds = waiting > q.limit || q.holds && waiting > q.limit/2
-	return q.holds && now-q.movedAt >= diskHangs
+	return q.holds && now-q.movedAt >= commit.DiskHangs
 }
 
 // snapshotBehind reports whether writes have to wait for the disk to take more of a snapshot.
@@ -58,7 +58,7 @@ func (s *Server) snapshotBehind() bool {
 // of a primary.
 func (s *Server) streamGoesFirst() {
 	if sn := s.repl.snapshot; sn != nil && s.awaitedBySnapshot()-sn.Burst() > s.unsaved.limit {
-		sn.Abort(errSnapshotOutrun)
+		sn.Abort(live.ErrOutrun)
 	}
 }
 
@@ -80,7 +80,7 @@ func (s *Server) lookAtSnapshot() {
 // maySnapshotAwait is how many bytes of a snapshot may wait for the disk: its buffers, and as much
 // more as of the log. The operator reckons with that.
 func (s *Server) maySnapshotAwait() int64 {
-	n := snapshotBuffers + s.mayAwaitDisk()
+	n := snapshotBuffers + s.core.MayAwaitDisk()
 	if s.config.Managed {
 		return n
 	}

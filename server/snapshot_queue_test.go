@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/snapshot"
@@ -60,7 +62,7 @@ func TestOldValuesDoNotFillTheMemoryWhileTheDiskIsSlow(t *testing.T) {
 	}{
 		{"and works again", func(_ *Server, disk chan struct{}) { close(disk) }, nil},
 		{"and hangs", func(s *Server, _ chan struct{}) {
-			onReactor(s, func() { s.unsaved.movedAt -= diskHangs }) // as if it had been so long
+			onReactor(s, func() { s.unsaved.movedAt -= commit.DiskHangs }) // as if it had been so long
 		}, errSnapshotHangs},
 	} {
 		t.Run(row.name, func(t *testing.T) {
@@ -139,7 +141,7 @@ func TestOldValuesDoNotFillTheMemoryOfAReplica(t *testing.T) {
 	}
 	select {
 	case err := <-saved:
-		if !errors.Is(err, errSnapshotOutrun) {
+		if !errors.Is(err, live.ErrOutrun) {
 			t.Errorf("the snapshot ended with %v", err)
 		}
 	default:
@@ -167,22 +169,6 @@ func TestOneLargeElementDoesNotEndTheSnapshotOfAReplica(t *testing.T) {
 	close(disk)
 	if err := <-saved; err != nil {
 		t.Errorf("the snapshot ended with %v", err)
-	}
-}
-
-func TestRewritesGiveASlowDiskTime(t *testing.T) {
-	full := errors.New("no space left on device")
-	for _, row := range []struct {
-		failures int64
-		err      error
-		want     time.Duration
-	}{
-		{0, nil, 0}, {1, full, 5 * time.Second}, {9, full, 5 * time.Second},
-		{1, errSnapshotOutrun, 5 * time.Second}, {2, errSnapshotOutrun, 10 * time.Second}, {99, errors.Join(errSnapshotOutrun, full), 160 * time.Second},
-	} {
-		if got := (&aofRewrite{failures: row.failures, err: row.err}).pause(false); got != row.want {
-			t.Errorf("after %d failures, the last one of which was %v, the pause is %v, want %v", row.failures, row.err, got, row.want)
-		}
 	}
 }
 
@@ -271,7 +257,7 @@ func saveTo(t *testing.T, s *Server, disk <-chan struct{}, saved chan<- error) {
 			_, err := io.Copy(io.Discard, r)
 			return err
 		}})
-		sn, err := s.beginSnapshot(file, rdb.Common, func(err error) { saved <- err })
+		sn, err := s.beginSnapshot(commit.ForSave, file, rdb.Common, func(err error) { saved <- err })
 		if begun = err; err == nil {
 			sn.file, s.unsaved.limit = file, unsavedLimit
 		}

@@ -3,6 +3,7 @@ package server
 import (
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/rdb"
 )
@@ -11,7 +12,7 @@ import (
 // while one replica after another asks for a snapshot.
 func (h linkHost) MayBeginSnapshot() bool {
 	s := h.s
-	if s.snapshotRunning() || s.loading || s.effects.depth > 0 {
+	if s.loading || !s.core.MaySnapshot(commit.ForReplicas) {
 		return false
 	}
 	s.saving.check(s)
@@ -22,7 +23,7 @@ func (h linkHost) MayBeginSnapshot() bool {
 func (h linkHost) BeginSnapshot(sink link.Sink, dialect rdb.Dialect) (*link.Snapshot, error) {
 	s := h.s
 	var sn *runningSnapshot
-	sn, err := s.beginSnapshot(sink, dialect, func(err error) {
+	sn, err := s.beginSnapshot(commit.ForReplicas, sink, dialect, func(err error) {
 		if err == nil {
 			keys, _ := sn.Progress()
 			s.log.Noticef("Snapshot sent to replicas: %d keys in %v", keys, sn.Took().Round(time.Millisecond))
@@ -31,7 +32,6 @@ func (h linkHost) BeginSnapshot(sink link.Sink, dialect rdb.Dialect) (*link.Snap
 	if err != nil {
 		return nil, err
 	}
-	sn.forRepl = true
 	return &sn.offer, nil
 }
 
@@ -47,14 +47,13 @@ func (h linkHost) BeginSnapshotFile(dialect rdb.Dialect) error {
 		s.saving.begin(s)
 		done = func(err error) { s.saving.ended(s, err) }
 	}
-	sn, err := s.snapshotToDisk(keep, dialect, done)
+	sn, err := s.snapshotToDisk(commit.ForReplicas, keep, dialect, done)
 	if err != nil {
 		if keep {
 			done(err)
 		}
 		return err
 	}
-	sn.forRepl = true
 	s.repl.SnapshotBegan(&sn.offer)
 	return nil
 }
@@ -97,7 +96,7 @@ func (s *Server) handOut(sn *runningSnapshot, err error) {
 		for _, f := range takers {
 			file, err := complete.Open()
 			posted := s.reactor.Post(func() {
-				f.SendFile(func(more func()) link.PieceReader { return s.readFile(file, more) }, complete.Size(), err)
+				f.SendFile(func(more func()) link.PieceReader { return s.aof.ReadFile(file, more) }, complete.Size(), err)
 			})
 			if !posted && err == nil {
 				_ = file.Close() // the server has ended, and the file was only read

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/snapshot"
@@ -46,8 +47,8 @@ func (s *Server) createSnapshot(o snapshot.FileOptions) *snapshot.File {
 
 // beginSnapshot makes a snapshot of the present data set, at the stream's present offset. done,
 // unless nil, is called when it has ended.
-func (s *Server) beginSnapshot(sink snapshot.Sink, dialect rdb.Dialect, done func(error)) (*runningSnapshot, error) {
-	sn := &runningSnapshot{offer: link.Snapshot{Offset: s.repl.Offset(), Dialect: dialect, HasFieldTimes: linkHost{s}.HasFieldTimes()}}
+func (s *Server) beginSnapshot(purpose commit.Purpose, sink snapshot.Sink, dialect rdb.Dialect, done func(error)) (*runningSnapshot, error) {
+	sn := &runningSnapshot{forRepl: purpose == commit.ForReplicas, offer: link.Snapshot{Offset: s.repl.Offset(), Dialect: dialect, HasFieldTimes: linkHost{s}.HasFieldTimes()}}
 	options := s.snapshotOptions()
 	options.Header.Dialect = dialect
 	begun, err := s.snapshotOwner().Begin(options, sink, func(err error) {
@@ -60,6 +61,7 @@ func (s *Server) beginSnapshot(sink snapshot.Sink, dialect rdb.Dialect, done fun
 		return nil, err
 	}
 	sn.Snapshot, sn.offer.Burst, s.repl.snapshot = begun, begun.Burst, sn
+	s.core.SetSlot(purpose)
 	if s.config.Maxmemory > 0 {
 		sn.excess = max(0, s.memoryToFree())
 	}
@@ -119,7 +121,7 @@ func (s *Server) saveInBackground(done func(error)) error {
 	if err := s.maySave(); err != nil {
 		return err
 	}
-	sn, err := s.snapshotToDisk(true, rdb.Common, done)
+	sn, err := s.snapshotToDisk(commit.ForSave, true, rdb.Common, done)
 	if err == nil {
 		s.repl.SnapshotBegan(&sn.offer)
 	}
@@ -139,14 +141,14 @@ func (s *Server) maySave() error {
 
 // snapshotToDisk makes the cut now and writes it in the background. With keep, the file
 // becomes the data file; otherwise only the replicas get it.
-func (s *Server) snapshotToDisk(keep bool, dialect rdb.Dialect, done func(error)) (*runningSnapshot, error) {
+func (s *Server) snapshotToDisk(purpose commit.Purpose, keep bool, dialect rdb.Dialect, done func(error)) (*runningSnapshot, error) {
 	var sn *runningSnapshot
 	file := s.createSnapshot(snapshot.FileOptions{Adopt: keep, Failed: func(err error) {
 		if sn != nil {
 			sn.Abort(err)
 		}
 	}})
-	sn, err := s.beginSnapshot(file, dialect, done)
+	sn, err := s.beginSnapshot(purpose, file, dialect, done)
 	if err != nil {
 		file.Abandon()
 		return nil, err
@@ -192,11 +194,7 @@ func (s *Server) yieldDisk() {
 func (s *Server) snapshotRunning() bool { return s.repl.snapshot != nil }
 
 // abortSnapshot ends the one being written, if any.
-func (s *Server) abortSnapshot() {
-	if sn := s.repl.snapshot; sn != nil {
-		sn.Abort(snapshot.ErrCancelled)
-	}
-}
+func (s *Server) abortSnapshot() { linkHost{s}.CancelSnapshot(snapshot.ErrCancelled) }
 
 // flushingAll is called before FLUSHALL does its work.
 func (s *Server) flushingAll() {
@@ -223,6 +221,7 @@ func (s *Server) forgetSnapshot() {
 // for it.
 func (s *Server) snapshotEnded(sn *runningSnapshot, err error) {
 	s.repl.snapshot = nil
+	s.core.SetSlot(commit.NoSnapshot)
 	s.dropped += sn.Garbage()
 	keys, total := sn.Progress()
 	switch {

@@ -71,7 +71,7 @@ func (s *Server) mayHaveOwnData() bool {
 // afterwards. spec is nil when the command is unknown.
 func (s *Server) streamFailed(c *conn, spec *command.Spec, name, reply []byte, refused bool) {
 	var from *streamClient
-	switch p, r := s.repl.primary, s.aof.replay; {
+	switch p, r := s.repl.primary, s.repl.replay; {
 	case r != nil && r.c == c:
 		from = &r.streamClient
 	case p != nil && p.c == c:

@@ -2,9 +2,9 @@ package server
 
 import (
 	"math"
-	"slices"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
@@ -22,41 +22,19 @@ const (
 	unblockedByCommand                    = "UNBLOCKED client unblocked via CLIENT UNBLOCK"
 )
 
-// waiter is a client in WAIT or WAITAOF.
+// waiter is what a client in WAIT or WAITAOF waits for.
 type waiter struct {
-	c      *conn
-	disk   bool  // WAITAOF: it counts servers that have the stream on disk
-	local  int64 // for disk: 1 if this server must be among them, otherwise 0
-	want   int64 // replicas
-	offset int64 // of the client's last write
-	at     int   // its place among the waiters
+	ticket commit.Ticket // of its last write
+	need   commit.Need
 }
 
-// holding is how many servers have the stream up to a waiter's offset.
-type holding struct{ local, replicas int64 }
-
-// holding counts the servers that have what w waits for.
-func (s *Server) holding(w *waiter) holding {
-	if !w.disk {
-		return holding{replicas: s.repl.Holders(w.offset)}
+// replyHolders tells c how many servers have the write.
+func (s *Server) replyHolders(c *conn, w *waiter) {
+	if w.need.OnDisk {
+		c.out.Array(2)
+		c.out.Int(int64(flag(s.core.Synced(w.ticket))))
 	}
-	h := holding{replicas: s.repl.HoldersOnDisk(w.offset)}
-	if s.aof.log != nil {
-		if synced, has := (aofDisk{s}).Synced(); has && synced >= w.offset {
-			h.local = 1
-		}
-	}
-	return h
-}
-
-func (w *waiter) satisfied(h holding) bool { return h.local >= w.local && h.replicas >= w.want }
-
-func (w *waiter) reply(h holding) {
-	if w.disk {
-		w.c.out.Array(2)
-		w.c.out.Int(h.local)
-	}
-	w.c.out.Int(h.replicas)
+	c.out.Int(s.core.Holders(w.ticket, w.need.OnDisk))
 }
 
 func (s *Server) cmdWait(call *command.Call) {
@@ -69,7 +47,7 @@ func (s *Server) cmdWait(call *command.Call) {
 		call.Fail(errNotInteger)
 		return
 	}
-	s.wait(call, &waiter{want: want}, call.Args[2])
+	s.wait(call, commit.Need{Replicas: want}, call.Args[2])
 }
 
 func (s *Server) cmdWaitAOF(call *command.Call) {
@@ -87,13 +65,13 @@ func (s *Server) cmdWaitAOF(call *command.Call) {
 	case local > 0 && !s.config.AppendOnly:
 		call.Fail(errWaitAOFOff)
 	default:
-		s.wait(call, &waiter{disk: true, local: local, want: want}, call.Args[3])
+		s.wait(call, commit.Need{Replicas: want, OnDisk: true, LocalSync: local > 0}, call.Args[3])
 	}
 }
 
-// wait answers w as soon as enough servers have the client's last write, and at the latest after
+// wait answers as soon as enough servers have the client's last write, and at the latest after
 // the timeout.
-func (s *Server) wait(call *command.Call, w *waiter, timeout []byte) {
+func (s *Server) wait(call *command.Call, need commit.Need, timeout []byte) {
 	ms, ok := parseInt(timeout)
 	switch {
 	case !ok:
@@ -111,88 +89,48 @@ func (s *Server) wait(call *command.Call, w *waiter, timeout []byte) {
 	if call.Scripted && s.executing.client != nil {
 		writer = s.executing.client // the client that called the script
 	}
-	w.c, w.offset = c, writer.writeOffset
-	if writer.wroteOld && w.offset == 0 {
-		w.reply(holding{}) // no server is known to have its last write, and none will be
+	w := &waiter{writer.session.Wrote, need}
+	if s.core.Check(w.ticket, need) != commit.Wait || c.has(flagMulti) || call.Scripted {
+		s.replyHolders(c, w)
 		return
 	}
-	if w.disk && s.aof.log != nil {
-		s.aof.log.Await() // before counting, so that no progress is missed
-	}
-	if have := s.holding(w); w.satisfied(have) || c.has(flagMulti) || call.Scripted {
-		w.reply(have)
-		return
-	}
-	w.at, s.repl.waiters = len(s.repl.waiters), append(s.repl.waiters, w)
 	var t *reactor.Timer
 	if ms > 0 {
 		t = s.reactor.After(milliseconds(ms), func() { s.unblock(c, unblockTimeout) })
 	}
-	s.blockConn(c, "wait", t, func(why unblockReason) { s.waitEnded(w, why) })
-	s.repl.wantAcks = true
+	s.block(c, &blocking{kind: "wait", timer: t, acks: w, unblock: func(why unblockReason) { s.waitEnded(c, w, why) }})
+	s.core.Watch(c.asSession(), w.ticket, need)
 }
 
 // waitEnded is called when a wait ends too early. That is no error: the client learns how many
 // servers have its write.
-func (s *Server) waitEnded(w *waiter, why unblockReason) {
-	s.forgetWaiter(w)
+func (s *Server) waitEnded(c *conn, w *waiter, why unblockReason) {
+	s.core.Unwatch(&c.session)
 	switch why {
 	case unblockTimeout:
-		w.reply(s.holding(w))
+		s.replyHolders(c, w)
 	case unblockError:
-		w.c.out.Error(unblockedByCommand)
+		c.out.Error(unblockedByCommand)
 	case unblockDemoted:
-		w.c.out.Error(unblockedByDemote)
+		c.out.Error(unblockedByDemote)
 	}
 }
 
-// forgetWaiter gives w's place to the last waiter, because one acknowledgement may end thousands of waits.
-func (s *Server) forgetWaiter(w *waiter) {
-	all := s.repl.waiters
-	last := len(all) - 1
-	if w.at > last || all[w.at] != w {
-		return // its wait has ended already
-	}
-	all[last].at = w.at
-	all[w.at], all[last] = all[last], nil
-	s.repl.waiters = all[:last]
-}
-
-// settleWaiters answers the waiters for which enough servers have the stream now.
-func (s *Server) settleWaiters() {
-	if len(s.repl.waiters) == 0 {
+// endWait answers a client whose watch the core has ended.
+func (s *Server) endWait(c *conn) {
+	if c.has(flagClosed) {
 		return
 	}
-	if s.aof.log != nil {
-		s.aof.log.Await() // a client may be waiting in WAITAOF
-	}
-	for _, w := range slices.Clone(s.repl.waiters) {
-		if have := s.holding(w); w.satisfied(have) {
-			s.forgetWaiter(w)
-			s.answer(w.c, func() { w.reply(have) })
+	w := c.blocked.acks
+	s.answer(c, func() {
+		if w.need.LocalSync && !s.core.AppendOnly() {
+			c.out.Error(string(errWaitAOFOff))
+			return
 		}
-	}
-}
-
-// refuseDiskWaiters ends the waits for a log on disk that this server no longer has.
-func (s *Server) refuseDiskWaiters() {
-	for _, w := range slices.Clone(s.repl.waiters) {
-		if w.local > 0 {
-			s.forgetWaiter(w)
-			s.answer(w.c, func() { w.c.out.Error(string(errWaitAOFOff)) })
-		}
-	}
-}
-
-// forgetWrites is called before a full copy replaces the data. The offsets of clients' writes mean nothing in the
-// stream that follows: they would confirm writes that are gone, and hold replies for those of others.
-func (s *Server) forgetWrites() {
-	if s.aof.log != nil {
-		s.dropDiskWaiters()
-	}
-	for _, c := range s.conns {
-		c.wroteOld = c.wroteOld || c.writeOffset > 0
-		c.writeOffset, c.seen, c.mark = 0, 0, replyMark{}
+		s.replyHolders(c, w)
+	})
+	if len(c.in) > 0 {
+		s.reactor.Again() // for its next requests
 	}
 }
 
@@ -202,7 +140,7 @@ func (s *Server) forgetWrites() {
 // came for the primary, and find it by connecting again.
 func (s *Server) dismissWaiters(wasReplica bool) {
 	s.dismissKeyWaits(wasReplica)
-	for _, w := range slices.Clone(s.repl.waiters) {
-		s.unblock(w.c, unblockDemoted)
+	for _, session := range s.core.Watchers() {
+		s.unblock(clientOf(session), unblockDemoted)
 	}
 }

@@ -100,6 +100,7 @@ func (u *Uplink) checked(err error) {
 	u.copy.intake = nil
 	n.DropReplicas("the data set is replaced by the primary's")
 	n.Host.AbortSnapshot() // one that has begun since the copy arrived has the old data
+	n.report(Discarding)
 	n.incomplete, n.resumable = true, false
 	n.caughtUp = false // the copy may lack what this instance has acknowledged
 	id, offset := u.copy.id, u.copy.offset
@@ -122,6 +123,7 @@ func (u *Uplink) checked(err error) {
 
 // loaded takes over the primary's history with its data.
 func (n *Node) loaded(id string, offset int64, l Loaded) {
+	n.report(Discarding) // once more: a server that was promoted meanwhile may have appended messages
 	n.incomplete, n.divergence, n.ownFrom = false, nil, 0
 	if n.resumable = id != ""; !n.resumable {
 		id = n.NewID() // no replica can continue from it later, but this server's own replicas need a name
@@ -139,6 +141,7 @@ func (n *Node) loaded(id string, offset int64, l Loaded) {
 	}
 	n.Keep()
 	n.Host.Select(l.DB)
+	n.report(Replaced)
 	if n.disk != nil {
 		n.disk.Replaced()
 	}

@@ -52,6 +52,25 @@ type Options struct {
 	Logger Logger
 	NewID  func() string // draws 40 hex digits
 	Leads  bool          // this server begins as a primary
+	// HistoryChanged, unless nil, hears of each change of the history that follows the load at the start. No
+	// byte is appended between the change and the call.
+	HistoryChanged func(HistoryChange)
+}
+
+// HistoryChange is what has happened to the stream, other than growing.
+type HistoryChange uint8
+
+// The changes.
+const (
+	Renamed    HistoryChange = iota // it goes on with another History or OwnFrom
+	Discarding                      // it is about to be given up for a full resync
+	Replaced                        // it goes on at the position of that resync
+)
+
+func (n *Node) report(change HistoryChange) {
+	if n.HistoryChanged != nil {
+		n.HistoryChanged(change)
+	}
 }
 
 // New makes a Node with an empty stream that follows no primary.
@@ -126,6 +145,11 @@ func (n *Node) Forget() {
 // Rename begins a history without a past, so that no replica can continue from its
 // present data.
 func (n *Node) Rename() {
+	n.forgetHistory()
+	n.report(Renamed)
+}
+
+func (n *Node) forgetHistory() {
 	n.history = replication.NewHistory(n.NewID())
 	n.withdrawSnapshot()
 }
@@ -201,12 +225,13 @@ func (n *Node) Promote() {
 	if n.incomplete || n.divergence != nil {
 		// No other server has this data, so no replica can continue from it. The user has
 		// decided to take writes on it, and from now on it is saved like any data set.
-		n.Rename()
+		n.forgetHistory()
 		n.incomplete, n.divergence = n.Host.Loading(), nil
 	}
 	n.resumable, n.leads = true, true
 	n.quorum, n.caughtUp = quorum{}, true
 	n.ownFrom = n.Offset() + 1
+	n.report(Renamed)
 	n.Host.Select(-1)
 	n.quietSince = n.Clock.Now()
 	n.DropReplicas("the history has a new name")

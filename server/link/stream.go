@@ -55,6 +55,7 @@ func (s *applied) end() {
 func (u *Uplink) continued(id string) {
 	n := u.node
 	n.Logger.Noticef("Successful partial resynchronization with master at offset %d", n.Offset())
+	history, ownFrom := n.history, n.ownFrom
 	if id != "" && id != n.history.ID {
 		// This is the same stream under a new name. This server's replicas learn the name
 		// when they come back.
@@ -63,6 +64,9 @@ func (u *Uplink) continued(id string) {
 	}
 	n.Continuations++
 	n.ownFrom = 0 // the primary has all that this server wrote itself
+	if n.history != history || ownFrom != 0 {
+		n.report(Renamed)
+	}
 	n.Keep()
 	u.lastSync = instance.SyncPartial
 	rest := u.in

@@ -1,4 +1,4 @@
-package server
+package live
 
 import (
 	"errors"
@@ -8,27 +8,42 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"time"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/log/aof"
+	"github.com/lockstep-db/lockstep/server/resp"
 )
 
 // A primary that was replaced may have written what its successor does not have. Before it takes
 // over the successor's data, it saves that part in files named diverged-*.
 
-// savedTail describes the data that was set aside before a full resynchronization
-// replaced it.
-type savedTail struct {
-	file  string
-	bytes int64
+// TailName names the history and the range of bytes that a file holds, as a stream or as
+// a snapshot.
+func TailName(t *link.Tail, extension string) string {
+	return fmt.Sprintf("diverged-%s-%d-%d.%s", t.History, t.From, t.Through, extension)
 }
 
-// tailName names the history and the range of bytes that a file holds, as a stream or as
-// a snapshot.
-func tailName(t *link.Tail, extension string) string {
-	return fmt.Sprintf("diverged-%s-%d-%d.%s", t.History, t.From, t.Through, extension)
+// PrepareTail returns a function that saves a tail durably in a directory, off the event loop. t may be nil, and is
+// cut to what can be saved.
+func (l *Log) PrepareTail(t *link.Tail) (save func(dir string) error) {
+	db := 0
+	if t != nil && t.Bytes != nil {
+		db = l.tailDatabase(t)
+	}
+	var past *aof.Reader // works also when the AOF is switched off meanwhile
+	if t != nil && t.OnDisk {
+		past = l.files.Reader(t.From)
+	}
+	return func(dir string) error {
+		err := saveTail(t, db, past, dir)
+		l.host.Post(func() { l.noteTailRead(err) })
+		return err
+	}
 }
 
 // saveTail writes the bytes of a tail durably into dir, if there are any, behind a SELECT. Those in memory
@@ -50,12 +65,12 @@ func saveTail(t *link.Tail, db int, past *aof.Reader, dir string) error {
 
 // writeTail makes the file of a tail, with what fill writes.
 func writeTail(t *link.Tail, dir string, fill func(io.Writer) error) error {
-	return durable.ReplaceWith(filepath.Join(dir, tailName(t, "resp")), 0o644, fill)
+	return durable.ReplaceWith(filepath.Join(dir, TailName(t, "resp")), 0o644, fill)
 }
 
 // beginTail writes the first commands of a tail, and their database before them.
 func beginTail(file io.Writer, db int, commands []byte) error {
-	_, err := file.Write(appendSelect(nil, db))
+	_, err := file.Write(resp.AppendCommand(nil, []byte("SELECT"), strconv.AppendInt(nil, int64(db), 10)))
 	if err == nil {
 		_, err = file.Write(commands)
 	}
@@ -84,8 +99,8 @@ func copyTail(t *link.Tail, past *aof.Reader, file io.Writer) error {
 		switch {
 		case left < before:
 			began = time.Now()
-		case err == nil && time.Since(began) > diskHangs:
-			err = errDiskHangs
+		case err == nil && time.Since(began) > commit.DiskHangs:
+			err = commit.ErrDiskHangs
 		default:
 			time.Sleep(pastPause)
 		}
@@ -93,25 +108,25 @@ func copyTail(t *link.Tail, past *aof.Reader, file io.Writer) error {
 	return err
 }
 
-// divergedSnapshot matches only the names that keepDivergedSnapshot gives.
+// divergedSnapshot matches only the names that KeepDivergedSnapshot gives.
 var divergedSnapshot = regexp.MustCompile(`^diverged-[0-9a-f]{40}-[0-9]+-[0-9]+\.rdb$`)
 
-// keepDivergedSnapshot gives the snapshot at path, which is about to be replaced, a second name,
+// KeepDivergedSnapshot gives the snapshot at path, which is about to be replaced, a second name,
 // because it is the only copy of the tail. Only the newest such snapshot is kept, since each is as
 // large as the data set. Without a snapshot there it keeps nothing.
-func keepDivergedSnapshot(tail *link.Tail, path string) (savedTail, error) {
-	dir, name := filepath.Dir(path), tailName(tail, "rdb")
+func KeepDivergedSnapshot(tail *link.Tail, path string) (*instance.SavedTail, error) {
+	dir, name := filepath.Dir(path), TailName(tail, "rdb")
 	older, _ := filepath.Glob(filepath.Join(dir, "diverged-*.rdb")) // fails only for a wrong pattern
 	switch err := (aof.Disk{}).Link(path, filepath.Join(dir, name)); {
 	case errors.Is(err, fs.ErrNotExist):
-		return savedTail{}, nil // there never was one
+		return nil, nil // there never was one
 	case err != nil:
-		return savedTail{}, err
+		return nil, err
 	}
 	for _, old := range older {
 		if divergedSnapshot.MatchString(filepath.Base(old)) {
 			_ = os.Remove(old) // best effort: it costs space only
 		}
 	}
-	return savedTail{name, tail.Through - tail.From + 1}, nil
+	return &instance.SavedTail{File: name, Bytes: tail.Through - tail.From + 1}, nil
 }

@@ -1,4 +1,4 @@
-package server
+package live
 
 import (
 	"errors"
@@ -36,7 +36,7 @@ var errNobodyReads = errors.New("nobody wants it any more")
 // pieceReader reads from the disk for one replica, on a goroutine of its own: a disk that is slow, or
 // hangs, holds up that replica alone. See link.PieceReader.
 type pieceReader struct {
-	s      *Server
+	l      *Log
 	free   chan []byte // pieces that can be filled; nil stands for one that is not made yet
 	closed chan struct{}
 	late   atomic.Int64 // how long the last piece waited for the reactor, in nanoseconds
@@ -57,10 +57,10 @@ type pieceReader struct {
 }
 
 // readPieces runs read, which gives the pieces in order. Take returns the error of read after the last piece.
-func (s *Server) readPieces(more func(), read func(r *pieceReader) error) *pieceReader {
-	r := &pieceReader{s: s, more: more, offset: s.repl.Offset(), free: make(chan []byte, mostPieces), closed: make(chan struct{})}
+func (l *Log) readPieces(more func(), read func(r *pieceReader) error) *pieceReader {
+	r := &pieceReader{l: l, more: more, offset: l.node.Offset(), free: make(chan []byte, mostPieces), closed: make(chan struct{})}
 	r.allow(piecesAhead)
-	s.repl.work.Go(func() {
+	l.o.Work.Go(func() {
 		reactor.GiveWay()
 		err := read(r)
 		r.flush()
@@ -76,9 +76,9 @@ func (r *pieceReader) allow(n int64) {
 	}
 }
 
-// readFile reads a file, and closes it.
-func (s *Server) readFile(file *os.File, more func()) link.PieceReader {
-	return s.readPieces(more, func(r *pieceReader) error {
+// ReadFile reads a file, and closes it.
+func (l *Log) ReadFile(file *os.File, more func()) link.PieceReader {
+	return l.readPieces(more, func(r *pieceReader) error {
 		defer file.Close()
 		p := make([]byte, pieceSize)
 		for {
@@ -120,8 +120,8 @@ func (r *pieceReader) flush() {
 		return
 	}
 	r.filling = nil
-	began := r.s.clock.Elapsed()
-	r.post(func() { r.arrived(p, r.s.clock.Elapsed()-began, r.s.repl.Offset()) })
+	began := r.l.host.Elapsed()
+	r.post(func() { r.arrived(p, r.l.host.Elapsed()-began, r.l.node.Offset()) })
 	if rest := r.nextRest(); rest > 0 {
 		reactor.Nap(rest)
 	}
@@ -162,7 +162,7 @@ func (r *pieceReader) wake() {
 
 // post changes what there is to take, and wakes the feed.
 func (r *pieceReader) post(change func()) {
-	r.s.reactor.Post(func() {
+	r.l.host.Post(func() {
 		if !r.gone {
 			change()
 			r.more()

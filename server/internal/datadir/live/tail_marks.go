@@ -1,4 +1,4 @@
-package server
+package live
 
 import (
 	"bytes"
@@ -23,10 +23,10 @@ type streamMark struct {
 // memory does not hold whole loses about as many more.
 const markStep = 64 << 10
 
-// markStream notes that the stream has selected db at its present end, and forgets the marks that it has left.
-func (s *Server) markStream(db int) {
-	log, marks := s.repl.Log(), s.repl.marks
-	if !s.config.Managed || log == nil {
+// MarkStream notes that the stream has selected db at its present end, and forgets the marks that it has left.
+func (l *Log) MarkStream(db int) {
+	log, marks := l.node.Log(), l.marks
+	if !l.host.Config().Managed || log == nil {
 		return
 	}
 	for len(marks) > 0 && marks[0].offset < log.First()-1 {
@@ -35,38 +35,36 @@ func (s *Server) markStream(db int) {
 	for len(marks) > 0 && marks[len(marks)-1].offset >= log.End() { // a full copy may lead to a lower offset
 		marks = marks[:len(marks)-1]
 	}
-	s.repl.marks = append(marks, streamMark{log.End(), max(0, db)}) // after -1 the next write selects one
+	l.marks = append(marks, streamMark{log.End(), max(0, db)}) // after -1 the next write selects one
 }
 
-// markIsDue reports whether the stream has grown by a step since the last mark.
-func (s *Server) markIsDue() bool {
-	marks := s.repl.marks
-	return s.config.Managed && (len(marks) == 0 || s.repl.Offset()-marks[len(marks)-1].offset >= min(markStep, s.config.ReplBacklogSize/16))
+// MarkIsDue reports whether the stream has grown by a step since the last mark.
+func (l *Log) MarkIsDue() bool {
+	marks := l.marks
+	return l.host.Config().Managed && (len(marks) == 0 || l.node.Offset()-marks[len(marks)-1].offset >= min(markStep, l.host.Config().ReplBacklogSize/16))
 }
 
 // tailDatabase returns the database in which the Bytes of a tail begin. If no mark in the memory precedes them, it has the
 // tail read from the disk instead, or begin at the next mark.
-func (s *Server) tailDatabase(t *link.Tail) (db int) {
-	log, marks := s.repl.Log(), s.repl.marks
+func (l *Log) tailDatabase(t *link.Tail) (db int) {
+	log, marks := l.node.Log(), l.marks
 	for _, m := range slices.Backward(marks) {
 		if m.offset < t.From && log.Has(m.offset+1) {
 			before, _ := log.Copy(m.offset+1, t.From-1) // the bounds are the log's
 			return selectedAfter(m.db, before)
 		}
 	}
-	if s.aof.log != nil {
-		if first := (aofDisk{s}).First(); first > 0 && first <= t.From {
-			t.Bytes, t.OnDisk = nil, true
-			return 0
-		}
+	if first := l.First(); first > 0 && first <= t.From {
+		t.Bytes, t.OnDisk = nil, true
+		return 0
 	}
 	i := slices.IndexFunc(marks, func(m streamMark) bool { return m.offset >= t.From && m.offset < t.Through })
 	if i < 0 {
-		s.log.Warningf(unsavedBytes, t.From, t.Through)
+		l.logger.Warningf(unsavedBytes, t.From, t.Through)
 		t.Bytes = nil
 		return 0
 	}
-	s.log.Warningf(unsavedBytes, t.From, marks[i].offset)
+	l.logger.Warningf(unsavedBytes, t.From, marks[i].offset)
 	skipped := marks[i].offset - t.From + 1
 	t.From, t.Unsaved, t.Bytes = t.From+skipped, t.Unsaved+skipped, t.Bytes[skipped:]
 	return marks[i].db

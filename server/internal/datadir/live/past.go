@@ -1,4 +1,4 @@
-package server
+package live
 
 import (
 	"errors"
@@ -15,26 +15,26 @@ import (
 // pastPause is how long to wait for more after reading all that is written.
 const pastPause = 5 * time.Millisecond
 
-// First implements link.Disk.
-func (d aofDisk) First() int64 {
-	if d.s.aof.unreadable {
+// First is the number of the oldest byte that can be read back; 0 when none can.
+func (l *Log) First() int64 {
+	if !l.On() || l.unreadable {
 		return 0
 	}
-	return d.s.aof.log.First()
+	return l.files.First()
 }
 
-// ReadBack implements link.Disk. The server does not offer unreadable files to the next replica, nor to
+// ReadBack does not offer unreadable files to the next replica, nor to
 // this one when it comes back.
-func (d aofDisk) ReadBack(next int64, more func()) link.PieceReader {
-	s := d.s
-	past := s.aof.log.Reader(next)
+func (q queue) ReadBack(next int64, more func()) link.PieceReader {
+	l := q.Log
+	past := l.files.Reader(next)
 	past.Rest = func() { reactor.Nap(time.Microsecond) } // clients go first, also in the middle of a large frame
-	return s.readPieces(more, func(r *pieceReader) error {
+	return l.readPieces(more, func(r *pieceReader) error {
 		defer past.Close()
 		for {
 			if err := past.More(r.give); err != nil {
 				if errors.Is(err, aof.ErrUnreadable) {
-					r.post(func() { s.aof.unreadable = true })
+					r.post(func() { l.unreadable = true })
 				}
 				return err
 			}
@@ -48,17 +48,20 @@ func (d aofDisk) ReadBack(next int64, more func()) link.PieceReader {
 	})
 }
 
+// TryReadingAgain is called when a primary is demoted. Damage that a replica has met may be older than this
+// server's divergent tail.
+func (l *Log) TryReadingAgain() { l.unreadable = false }
+
 // tailTries is how often a tail must have been unreadable before the server gives it up. A read can fail for a
 // passing reason, and the files have the only copy.
 const tailTries = 3
 
 // noteTailRead gives up on the disk's part of a divergent tail in the end, or every later copy would fail for
 // the same bytes.
-func (s *Server) noteTailRead(err error) {
-	a := &s.aof
+func (l *Log) noteTailRead(err error) {
 	if !errors.Is(err, aof.ErrUnreadable) {
-		a.tailFailures = 0
-	} else if a.tailFailures++; a.tailFailures == tailTries {
-		a.unreadable, a.tailFailures = true, 0
+		l.tailFailures = 0
+	} else if l.tailFailures++; l.tailFailures == tailTries {
+		l.unreadable, l.tailFailures = true, 0
 	}
 }

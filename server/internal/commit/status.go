@@ -1,0 +1,48 @@
+package commit
+
+import (
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/server/log/aof"
+)
+
+// Describe fills in what elections go by: the stream, the AOF and, under an operator, the role. It numbers the
+// status, so that orders can refer to it.
+func (c *Core) Describe(st *instance.Status, now time.Duration) {
+	c.node.Describe(st, now)
+	if c.log.queue != nil {
+		c.describeLog(st)
+	}
+	m := c.machine
+	if m == nil {
+		return
+	}
+	st.Seq, st.InstanceID = m.StatusMade(now), c.ledger.InstanceID()
+	st.Role, st.RoleEpoch, st.Epoch, st.ObeyedEpoch = m.Role(), m.RoleEpoch(), m.Epoch(), c.fencing.obeyed
+	st.Writes, st.Intact = m.Verdict(now), c.Intact()
+	if lease, ok := m.Lease(now); ok {
+		st.Lease = &lease
+	}
+	if st.Sync != nil {
+		st.Sync.Stuck = c.Stuck()
+	}
+	if st.Role != instance.RoleReplica && st.Writes != instance.WritesOrigin {
+		st.Upstream = nil
+	} else if st.Upstream == nil { // the link is gone, but not the role
+		st.Upstream = &instance.Upstream{State: instance.LinkNone}
+	}
+}
+
+func (c *Core) describeLog(st *instance.Status) {
+	p := c.log.queue.Progress()
+	if p.Complete {
+		st.Log = &instance.Log{WrittenOffset: p.Written, SyncedOffset: p.Synced, AnswersUnsynced: c.SyncPolicy() != aof.Always}
+	}
+	if first := c.log.queue.First(); first > 0 {
+		st.Window.Disk = &instance.DiskWindow{FirstOffset: first, Bytes: max(0, c.node.Offset()-first+1), CapacityBytes: c.host.Config().DiskBacklogSize}
+	}
+	if st.Sync != nil && c.quorum.on && c.tickets.of(p.InFile) < c.quorum.began {
+		st.Sync.Settled = false // writes that were acknowledged before the mode began are not in the AOF yet
+	}
+}

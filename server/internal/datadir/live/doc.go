@@ -1,0 +1,16 @@
+// Package live does the disk's work for the AOF of a running server.
+//
+// Its promise: what commit.Core queues is carried out in that order, off the event loop, and each job is
+// answered once. It decides what depends on files and free space: when to rotate, when a rewrite is due,
+// what must go on a full volume. Whether a write is safe is not decided here.
+//
+// A Log belongs to the event loop's thread. It sees the data only through Host.
+//
+//	log.go, queue.go   opening and closing the files; the queue that the Core fills
+//	rewrite.go         new bases
+//	volume.go          how much space there is. volume_guard.go: keeping enough for the next base
+//	volume_full.go     the ways out of a full volume
+//	last_run.go        what the next process may expect of the AOF
+//	past.go, piece_reader.go   what replicas get from the disk
+//	tail.go, tail_marks.go     what a replaced primary saves before a full resync
+package live

@@ -1,0 +1,55 @@
+package live
+
+import (
+	"path/filepath"
+	"testing"
+)
+
+func TestALogIsIntactUnlessTheMachineWentDown(t *testing.T) {
+	machine := thisMachine()
+	for _, tt := range []struct {
+		name string
+		last string // what the file has; empty: there is none
+		want LastRun
+	}{
+		{"the process was killed", machine, LastRun{Intact: true}},
+		{"the machine went down, or this is another one", "d9b2d63d-a233-4123-847a-7090d2f2e1a1", LastRun{}},
+		{"the machine went down, and the disk had each write", runSynced, LastRun{Intact: true}},
+		{"the process ended in order, before the machine did", runOrderly, LastRun{Intact: true, Orderly: true}},
+		{"nobody knows", "", LastRun{}},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			path := filepath.Join(t.TempDir(), LastRunFile)
+			if tt.last != "" {
+				if err := noteRun(path, tt.last); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if left, err := BeginRun(path, false); left != tt.want || err != nil {
+				t.Errorf("%+v, %v", left, err)
+			}
+			// What is lost does not come back when the next process is only killed. An orderly end counts until the log is replayed.
+			if left, err := BeginRun(path, false); left != tt.want || err != nil {
+				t.Errorf("a process later: %+v, %v", left, err)
+			}
+			if err := noteRunning(path, false); err != nil {
+				t.Fatal(err)
+			}
+			if left, err := BeginRun(path, false); !left.Intact || err != nil {
+				t.Errorf("after it was level with a primary: %+v, %v", left, err)
+			}
+		})
+	}
+}
+
+func TestWithoutABootIDWritesMayBeLost(t *testing.T) {
+	defer func(was string) { bootIDFile = was }(bootIDFile)
+	bootIDFile = filepath.Join(t.TempDir(), "missing")
+	path := filepath.Join(t.TempDir(), LastRunFile)
+	if err := noteRunning(path, false); err != nil {
+		t.Fatal(err)
+	}
+	if left, err := BeginRun(path, false); left.Intact || err != nil {
+		t.Errorf("%+v, %v; want a start with an AOF that is not intact", left, err)
+	}
+}
