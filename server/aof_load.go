@@ -1,17 +1,13 @@
 package server
 
 import (
-	"errors"
 	"fmt"
-	"io"
-	"io/fs"
 	"os"
-	"time"
 
 	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/internal/datadir"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
 	"github.com/lockstep-db/lockstep/server/log/aof"
-	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/snapshot"
 )
 
@@ -21,11 +17,11 @@ import (
 
 // loadWithLog loads the data set, and calls done on the reactor when the log goes on.
 func (s *Server) loadWithLog(done func(error)) {
-	old := s.dataPath(s.config.AppendFilename)
+	layout := s.layout()
 	managed, runFile, claim := s.config.Managed, s.dataPath(live.LastRunFile), s.core.ConfiguredClaim()
 	var left live.LastRun
-	s.aof.Open(func(where aof.Where) (found *aof.Stored, err error) {
-		if found, err = s.findAOF(where, old); err != nil || !managed {
+	s.aof.Open(func(aof.Where) (found *aof.Stored, err error) {
+		if found, err = s.findAOF(layout); err != nil || !managed {
 			return found, err
 		}
 		if found == nil || found.Empty() { // what the last process has noted was about a log that is gone
@@ -46,70 +42,23 @@ func (s *Server) loadWithLog(done func(error)) {
 	})
 }
 
-// findAOF looks for the log, also in the one file that Redis kept before version 7. It runs outside
-// the reactor.
-func (s *Server) findAOF(where aof.Where, old string) (*aof.Stored, error) {
-	switch info, err := os.Stat(old); {
-	case errors.Is(err, fs.ErrNotExist):
-	case err != nil:
-		return nil, err
-	case info.Mode().IsRegular() && info.Size() > 0:
-		err := where.TakeOver(old)
-		if errors.Is(err, aof.ErrOtherFiles) {
-			return s.findBeside(where, old, info.ModTime())
-		}
-		if err != nil {
-			return nil, fmt.Errorf("take over the append-only file %s: %w", old, err)
-		}
-	}
-	return where.Find()
+// layout is where this server keeps its data.
+func (s *Server) layout() datadir.Layout {
+	return datadir.Layout{Dir: s.dataDir(), Snapshot: s.snapshotPath(), Log: s.aof.Where(), Follows: s.config.Managed || s.config.ReplicaOf != nil}
 }
 
-// findBeside goes by the manifest, as Redis does, although the one file of an older Redis is there too. It
-// refuses if that file may have the newer data.
-func (s *Server) findBeside(where aof.Where, old string, written time.Time) (*aof.Stored, error) {
-	found, err := where.Find()
-	if err != nil {
-		return nil, err
+// heed logs a warning of package datadir, and returns its error. Any goroutine may call it.
+func (s *Server) heed(warning string, err error) error {
+	if warning != "" {
+		s.log.Warningf("%s", warning)
 	}
-	listed, err := os.Stat(where.Manifest())
-	if err != nil {
-		return nil, err
-	}
-	if found == nil || found.Empty() || written.After(listed.ModTime()) {
-		return nil, fmt.Errorf("there are two, %s and %s, and the first may have the newer data: move away the one that is not to be loaded", old, where.Dir)
-	}
-	s.log.Warningf("The append-only file %s is not loaded, since the log in %s is newer. To begin with that file instead, stop this server and move the directory away; otherwise remove the file", old, where.Dir)
-	return found, nil
+	return err
 }
 
-// ignoredLog returns the file with data of a log that a start with appendonly no leaves alone;
-// "" when there is none.
-func (s *Server) ignoredLog() (string, error) {
-	old := s.dataPath(s.config.AppendFilename)
-	if info, err := os.Stat(old); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
-		return old, nil
-	}
-	found, err := s.aof.Where().Find()
-	if found == nil || err != nil {
-		return "", err
-	}
-	return found.Data()
-}
-
-// heedLog handles a log that exists although appendonly is no. Without a snapshot the data would
-// seem to be gone, so that is an error.
-func (s *Server) heedLog(haveSnapshot bool) error {
-	switch path, err := s.ignoredLog(); {
-	case err != nil:
-		s.log.Warningf("An append-only file is there, and is not loaded since appendonly is no: %v", err)
-	case path == "":
-	case haveSnapshot:
-		s.log.Warningf("The append-only file %s is not loaded, since appendonly is no; %s is. If the append-only file is the newer one, stop this server and start it with appendonly yes; otherwise remove it", path, s.snapshotPath())
-	default:
-		return fmt.Errorf("the data is in the append-only file %s, and appendonly is no: set it to yes, or move the file away to begin without data", path)
-	}
-	return nil
+// findAOF looks for the log. It runs outside the reactor.
+func (s *Server) findAOF(layout datadir.Layout) (*aof.Stored, error) {
+	found, err := layout.OpenLog()
+	return found.Log, s.heed(found.Warning, err)
 }
 
 func (s *Server) foundAOF(found *aof.Stored, err error, done func(error)) {
@@ -125,9 +74,6 @@ func (s *Server) foundAOF(found *aof.Stored, err error, done func(error)) {
 			s.beginLogWith(found, file, done)
 		})
 	default:
-		if s.supersedesSnapshot() {
-			s.tellOfSnapshot()
-		}
 		s.loadBase(found, false, done)
 	}
 }
@@ -141,17 +87,6 @@ func (s *Server) beginLogWith(found *aof.Stored, file loadedFile, done func(erro
 		base.Taken = func() { s.removeSuperseded(file.path) }
 	}
 	s.aof.Begin(found, base, done)
-}
-
-// tellOfSnapshot logs that the server ignores a snapshot because there is a log. A user may have
-// put the snapshot there to restore it.
-func (s *Server) tellOfSnapshot() {
-	snapshot, log := s.snapshotPath(), s.aof.Where().Dir
-	s.background.Go(func() {
-		if _, err := os.Stat(snapshot); err == nil {
-			s.log.Warningf("The snapshot %s is not loaded, since there is a log on disk. To begin with the snapshot instead, remove %s", snapshot, log)
-		}
-	})
 }
 
 // removeSuperseded removes a snapshot that has become the base of the log.
@@ -171,7 +106,7 @@ func (s *Server) loadBase(found *aof.Stored, already bool, done func(error)) {
 		return
 	}
 	s.repl.work.Go(func() {
-		file, isSnapshot, err := openBase(path)
+		file, isSnapshot, err := datadir.OpenBase(path)
 		posted := s.reactor.Post(func() {
 			switch {
 			case err != nil:
@@ -200,21 +135,4 @@ func (s *Server) loadSnapshotOfLog(file *os.File, found *aof.Stored, already boo
 		s.aof.BaseLoaded(l.Size)
 		s.replayLog(found, l.Consumed, already, done)
 	})
-}
-
-// openBase opens a file and reports whether it begins with a snapshot.
-func openBase(path string) (file *os.File, isSnapshot bool, err error) {
-	if file, err = os.Open(path); err != nil {
-		return nil, false, err
-	}
-	var magic [rdb.MagicLen]byte
-	n, err := io.ReadFull(file, magic[:])
-	if err == nil || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		_, err = file.Seek(0, io.SeekStart)
-	}
-	if err != nil {
-		_ = file.Close() // it was only read
-		return nil, false, err
-	}
-	return file, aof.IsSnapshot(path, magic[:n]), nil
 }

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
 	"github.com/lockstep-db/lockstep/server/log/aof"
@@ -19,6 +20,7 @@ import (
 type aofReplay struct {
 	streamClient
 	found   *aof.Stored
+	from    int64 // the length of the snapshot before the commands
 	parser  resp.Parser
 	tokens  chan struct{}
 	broken  atomic.Bool // the reactor has given up
@@ -34,16 +36,19 @@ type aofReplay struct {
 }
 
 func (s *Server) replayLog(found *aof.Stored, from int64, already bool, done func(error)) {
-	r := &aofReplay{streamClient: s.newStreamClient("?:0", "?:0", 0), found: found, tokens: make(chan struct{}, 2), done: done, began: s.clock.Elapsed(), already: already}
+	r := &aofReplay{streamClient: s.newStreamClient("?:0", "?:0", 0), found: found, from: from, tokens: make(chan struct{}, 2), done: done, began: s.clock.Elapsed(), already: already}
 	s.repl.replay = r
 	ctx, managed, runFile := s.repl.ctx, s.config.Managed, s.dataPath(live.LastRunFile)
 	r.orderly = s.repl.lastRun.Orderly
 	claim := s.core.Claimed()
-	cuts := s.config.AOFLoadTruncated && !already
+	cuts, layout := s.config.AOFLoadTruncated && !already, s.layout()
 	s.repl.work.Go(func() {
 		total := sizeOf(found.Files())
 		s.reactor.Post(func() { r.total = total - from })
 		end, err := found.Replay(from, func(p aof.Piece) error { return r.give(ctx, p) })
+		if err == nil && !already {
+			err = s.heed(layout.StartFromLog(found, end))
+		}
 		if err == nil && cuts && end.Torn != nil && end.Torn.Doubtful {
 			s.keepTornEnd(found, end.Torn)
 		}
@@ -137,7 +142,7 @@ func (r *aofReplay) replay(p aof.Piece) error {
 		}
 		r.count++
 		if failed := r.execute(args, n); failed != nil {
-			if err := r.judge(failed); err != nil {
+			if err := r.judge(failed, r.read-int64(len(rest)+n)); err != nil {
 				return err
 			}
 		}
@@ -158,25 +163,35 @@ func (r *aofReplay) replay(p aof.Piece) error {
 const passedLogged = 10
 
 // judge returns an error if the log cannot go on behind the last command, which has failed. It had
-// succeeded on the primary.
-func (r *aofReplay) judge(f *failedCommand) error {
+// succeeded on the primary. before is how many bytes of commands precede it.
+func (r *aofReplay) judge(f *failedCommand, before int64) error {
 	s := r.s
 	meaning := f.meaning(s.mayHaveOwnData())
 	if meaning == failedOnOwnData {
 		s.core.Bypass() // the base has changes that the stream has not
 		if r.passed++; r.passed <= passedLogged {
-			s.log.Warningf("Command %d of the append-only file, %s, fails: %s; the configuration lets this server's data differ from a primary's, so it goes on",
-				r.count, f.name, f.reason)
+			s.log.Warningf("A command of the append-only file, %s, fails: %s; the configuration lets this server's data differ from a primary's, so it goes on",
+				f.name, f.reason)
 		}
 	}
 	if meaning != failedApart {
 		return nil
 	}
-	remedy := f.remedy()
-	if remedy == "" && !s.config.Managed {
-		remedy = "; if a replica wrote this log that took writes or evicted keys, start with replica-read-only no, and send BGREWRITEAOF"
+	// The load is over, so nobody minds that this waits for the disk.
+	return fmt.Errorf("the command %s %s fails: %s; %s", f.name, r.found.Locate(r.from, before), f.reason, f.remedyInLog(s.config.Managed))
+}
+
+// remedyInLog says how to get at the data of a log with this command in it.
+func (f *failedCommand) remedyInLog(managed bool) string {
+	switch {
+	case f.refused:
+		return "a newer server or a module has written it: have that server rewrite the file (BGREWRITEAOF), or use a version that knows the command"
+	case f.reason == string(command.ErrDBOutOfRange):
+		return "set the directive databases to the value with which the file was written"
+	case managed:
+		return "delete this instance's volume claim and pod, if another instance has the data"
 	}
-	return fmt.Errorf("command %d of the append-only file, %s, fails: %s%s", r.count, f.name, f.reason, remedy)
+	return "to skip commands that fail, as Redis does, start with replica-read-only no (once; a primary too), and send BGREWRITEAOF"
 }
 
 func (r *aofReplay) ended(end aof.End, err error) {

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/internal/datadir"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/role"
@@ -70,8 +71,8 @@ func (s *Server) loadAtStart(done func(error)) {
 		s.loadWithLog(done)
 		return
 	}
-	_, err := os.Stat(s.snapshotPath())
-	if err = s.heedLog(err == nil); err == nil && s.config.Managed {
+	err := s.heed(s.layout().SnapshotOnly())
+	if err == nil && s.config.Managed {
 		err = live.BeginRunWithoutLog(s.dataPath(live.LastRunFile))
 	}
 	if err != nil {
@@ -136,29 +137,8 @@ func (s *Server) loadOpened(file *os.File, err error, dropExpired bool, done fun
 			return
 		}
 		end, log := l.Consumed, s.dataPath(s.config.AppendFilename)
-		s.onDataFiles(func() error { return s.refuseCommands(path, end, log) }, loaded)
+		s.onDataFiles(func() error { return s.heed(datadir.BehindSnapshot(path, end, log)) }, loaded)
 	})
-}
-
-// refuseCommands returns an error if commands follow the snapshot in its file, as in the append-only
-// file of Redis 4 to 6. They are the newest writes, and the next save would discard them. log is the name
-// that such a file has to have. Any goroutine may call it.
-func (s *Server) refuseCommands(path string, end int64, log string) error {
-	file, err := os.Open(path)
-	if err != nil {
-		return fmt.Errorf("open snapshot: %w", err)
-	}
-	defer file.Close()
-	var first [1]byte
-	if _, err := file.ReadAt(first[:], end); err != nil {
-		return fmt.Errorf("read behind the snapshot: %w", err)
-	}
-	if first[0] != '*' && first[0] != '#' {
-		s.log.Warningf("What follows the snapshot in %s, from byte %d on, is no data, and is not loaded", path, end)
-		return nil
-	}
-	return fmt.Errorf("%s is an append-only file: commands follow its snapshot from byte %d on. To load all of it, rename it to %s and start with appendonly yes",
-		path, end, log)
 }
 
 type expiredKey struct {

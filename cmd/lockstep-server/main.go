@@ -10,8 +10,10 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"time"
 
+	"github.com/lockstep-db/lockstep/internal/timestamp"
 	"github.com/lockstep-db/lockstep/server"
 	"github.com/lockstep-db/lockstep/server/check"
 	"github.com/lockstep-db/lockstep/server/config"
@@ -20,7 +22,7 @@ import (
 
 const usage = `Usage: lockstep-server [/path/to/redis.conf | -] [--directive value ...]
        lockstep-server --seed [--until TIME] [--for NAME] SNAPSHOT|DIRECTORY NEW-DIRECTORY
-       lockstep-server check [--repair] DIRECTORY|FILE
+       lockstep-server check [--repair] [--no-load] DIRECTORY|FILE
        lockstep-server --version
        lockstep-server --help
 
@@ -36,11 +38,14 @@ Examples:
 Directives have Redis' names; CONFIG GET * lists them.
 `
 
-const checkUsage = `Usage: lockstep-server check [--repair] DIRECTORY|FILE
+const checkUsage = `Usage: lockstep-server check [--repair] [--no-load] DIRECTORY|FILE
 
 Says what the snapshots and append-only files there hold, what is damaged, and at which byte.
 With --repair, what is good takes the place of what is damaged, and the original is kept beside
 it. No server may be using the files then.
+
+Files that no server is using are also loaded as by a start, which takes as much memory as the
+server would. --no-load checks only their format and checksums.
 `
 
 const seedUsage = `Usage: lockstep-server --seed [--until TIME] [--for NAME] SNAPSHOT|DIRECTORY NEW-DIRECTORY
@@ -66,10 +71,10 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 			return 0
 		}
 	}
-	if len(args) > 0 && args[0] == "--seed" {
+	if len(args) > 0 && (args[0] == "--seed" || args[0] == "seed" && !isConfiguration(args)) {
 		return fill(args[1:], stdout, stderr)
 	}
-	if len(args) > 0 && args[0] == "check" {
+	if len(args) > 0 && (args[0] == "check" || args[0] == "--check") {
 		return examine(args[1:], stdout, stderr)
 	}
 	cfg, err := config.Load(args, stdin)
@@ -84,6 +89,12 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	return 0
 }
 
+// isConfiguration reports whether the arguments are a configuration file and directives, whatever the file is called.
+func isConfiguration(args []string) bool {
+	_, err := config.Load(args, strings.NewReader(""))
+	return err == nil
+}
+
 // fill begins a data directory with the data of another server.
 func fill(args []string, stdout, stderr io.Writer) int {
 	flags := flag.NewFlagSet("--seed", flag.ContinueOnError)
@@ -91,9 +102,7 @@ func fill(args []string, stdout, stderr io.Writer) int {
 	flags.Usage = func() { fmt.Fprint(stderr, seedUsage) }
 	var until time.Time
 	flags.Func("until", "", func(text string) (err error) {
-		if until, err = time.Parse(time.RFC3339, text); err != nil {
-			err = errors.New("want a time such as 2026-11-30T02:59:31Z")
-		}
+		until, err = timestamp.Parse(text)
 		return err
 	})
 	owner := flags.String("for", "", "")
@@ -121,7 +130,9 @@ func examine(args []string, stdout, stderr io.Writer) int {
 	flags := flag.NewFlagSet("check", flag.ContinueOnError)
 	flags.SetOutput(stderr)
 	flags.Usage = func() { fmt.Fprint(stderr, checkUsage) }
-	repair := flags.Bool("repair", false, "")
+	var options check.Options
+	flags.BoolVar(&options.Repair, "repair", false, "")
+	flags.BoolVar(&options.NoLoad, "no-load", false, "")
 	if err := flags.Parse(args); err != nil {
 		return 2
 	}
@@ -129,7 +140,7 @@ func examine(args []string, stdout, stderr io.Writer) int {
 		flags.Usage()
 		return 2
 	}
-	switch good, err := check.Run(stdout, flags.Arg(0), *repair); {
+	switch good, err := options.Run(stdout, flags.Arg(0)); {
 	case err != nil:
 		fmt.Fprintf(stderr, "lockstep-server check: %v\n", err)
 		return 2

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/internal/datadir"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/rdb"
 )
@@ -24,19 +25,35 @@ var ErrNothing = errors.New("it holds neither a snapshot nor an append-only file
 type checker struct {
 	out    io.Writer
 	repair bool
-	found  bool // something to examine
-	bad    bool // something is damaged, and was not repaired
+	load   bool            // see Options.NoLoad
+	inUse  bool            // by a server
+	layout *datadir.Layout // nil: a single file is examined, or the files of several servers
+	found  bool            // something to examine
+	faults int             // that were found and not repaired
 }
 
 // Run examines a snapshot, an append-only file, or a directory with either, and reports to out.
 // With repair it replaces a damaged file with the undamaged part of it, and keeps the original.
 // good is false when something is still damaged at the end.
 func Run(out io.Writer, path string, repair bool) (good bool, err error) {
+	return Options{Repair: repair}.Run(out, path)
+}
+
+// Options say how far a check goes.
+type Options struct {
+	Repair bool
+	// NoLoad checks only format and checksums. Otherwise the data is also loaded as by a start, which takes
+	// as much memory as a server, unless one is using the files.
+	NoLoad bool
+}
+
+// Run is the function Run with these options.
+func (o Options) Run(out io.Writer, path string) (good bool, err error) {
 	info, err := os.Stat(path)
 	if err != nil {
 		return false, err
 	}
-	c := &checker{out: out, repair: repair}
+	c := &checker{out: out, repair: o.Repair, load: !o.NoLoad}
 	if info.IsDir() {
 		err = c.directory(path)
 	} else {
@@ -45,7 +62,7 @@ func Run(out io.Writer, path string, repair bool) (good bool, err error) {
 	if err == nil && !c.found {
 		err = fmt.Errorf("%s: %w", path, ErrNothing)
 	}
-	return err == nil && !c.bad, err
+	return err == nil && c.faults == 0, err
 }
 
 // directory examines the snapshots in a directory, and the logs in it and one level below.
@@ -53,6 +70,9 @@ func (c *checker) directory(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return err
+	}
+	if layout, err := datadir.Discover(dir); err == nil {
+		c.layout = &layout
 	}
 	manifests := aof.ManifestsIn(dir)
 	for _, m := range manifests {
@@ -66,6 +86,10 @@ func (c *checker) directory(dir string) error {
 		case strings.HasSuffix(path, ".aof"):
 			err = errors.Join(err, c.file(path))
 		}
+	}
+	if err == nil && c.faults == 0 && c.layout != nil {
+		found, refusal := c.layout.Survey()
+		c.heed(dir, found.Warning, refusal)
 	}
 	return err
 }
@@ -135,13 +159,13 @@ func (c *checker) tell(path, format string, args ...any) {
 func (c *checker) damaged(path string, damage error, would string, mend func() (kept []string, err error)) error {
 	c.tell(path, "DAMAGED: %v", damage)
 	if !c.repair {
-		c.bad = true
+		c.faults++
 		c.tell(path, "--repair would keep %s, and the original beside it. If another instance has the data, start this one empty instead: it takes a copy", would)
 		return nil
 	}
 	kept, err := mend()
 	if err != nil {
-		c.bad = true
+		c.faults++
 		return fmt.Errorf("repair %s: %w", path, err)
 	}
 	c.tell(path, "repaired: it has %s now; the original is kept as %s", would, strings.Join(kept, ", "))
@@ -150,7 +174,7 @@ func (c *checker) damaged(path string, damage error, would string, mend func() (
 
 // ruined reports damage before which there is nothing to keep.
 func (c *checker) ruined(path string, damage error) {
-	c.bad = true
+	c.faults++
 	c.tell(path, "DAMAGED: %v", damage)
 	c.tell(path, "cannot be repaired, because not even its beginning can be read: put a backup in its place. If another instance has the data, start this one empty instead: it takes a copy")
 }
@@ -162,6 +186,7 @@ func (c *checker) alone(path string) (release func(), err error) {
 		var held *durable.HeldError
 		lock, err := durable.Acquire(path)
 		if errors.As(err, &held) {
+			c.inUse = true
 			c.tell(path, "a server is using it, so its end may be in the middle of a write (%v)", err)
 		}
 		return lock.Release, nil

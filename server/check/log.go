@@ -5,8 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"path/filepath"
 
+	"github.com/lockstep-db/lockstep/server"
+	"github.com/lockstep-db/lockstep/server/internal/datadir"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
@@ -18,12 +21,30 @@ func (c *checker) log(manifest string) error {
 		return err
 	}
 	defer release()
+	if c.repair {
+		return c.listed(manifest)
+	}
+	var report bytes.Buffer
+	before := *c
+	datadir.Steadily(aof.WhereOf(manifest), func() bool {
+		report.Reset()
+		c.out, c.faults = &report, before.faults
+		err = c.listed(manifest)
+		return err == nil && c.faults == before.faults
+	})
+	c.out = before.out
+	fmt.Fprint(c.out, &report)
+	return err
+}
+
+// listed examines the files that a manifest lists now.
+func (c *checker) listed(manifest string) error {
 	found, err := aof.WhereOf(manifest).Find()
 	if err == nil && found != nil {
 		err = found.Unlisted()
 	}
 	if err != nil {
-		c.bad = true
+		c.faults++
 		c.tell(manifest, "DAMAGED: %v. It lists the files of the log in their order, and cannot be repaired here", err)
 		return nil
 	}
@@ -36,11 +57,15 @@ func (c *checker) log(manifest string) error {
 
 // whole examines a base and the commands behind it.
 func (c *checker) whole(name string, found *aof.Stored) error {
+	before := c.faults
 	from, good, err := c.base(found)
-	if err != nil || !good {
-		return err
+	if err == nil && good {
+		err = c.stream(name, found, from)
 	}
-	return c.stream(name, found, from)
+	if err == nil && c.faults == before {
+		c.try(name, func() (server.Trial, error) { return server.TryLog(found) })
+	}
+	return err
 }
 
 // base examines the base of a log, and returns how long the snapshot in it is. good is false when
@@ -51,13 +76,17 @@ func (c *checker) base(found *aof.Stored) (length int64, good bool, err error) {
 		return 0, true, nil
 	}
 	begin, err := beginning(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		c.ruined(path, err)
+		return 0, false, nil
+	}
 	if err != nil {
 		return 0, false, err
 	}
 	if !aof.IsSnapshot(path, begin) { // commands, as a real server writes them with aof-use-rdb-preamble no
 		return 0, true, nil
 	}
-	contents, damage, err := examine(path)
+	contents, damage, err := datadir.ExamineSnapshot(path)
 	switch {
 	case err != nil:
 		return 0, false, err
@@ -101,6 +130,10 @@ func (c *checker) stream(name string, found *aof.Stored, from int64) error {
 		}
 		return nil
 	})
+	if err == nil && c.layout != nil && !found.Empty() && name == c.layout.Log.Manifest() {
+		passed, refusal := c.layout.PassOverSnapshot(found, end)
+		defer c.heed(name, passed.Warning, refusal)
+	}
 	var damage *aof.DamageError
 	switch {
 	case errors.As(err, &damage) && damage.File == found.Base() && damage.At == 0:

@@ -6,7 +6,9 @@ import (
 	"io"
 	"os"
 
+	"github.com/lockstep-db/lockstep/server"
 	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/internal/datadir"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/snapshot"
@@ -19,12 +21,23 @@ func (c *checker) snapshot(path string) error {
 		return err
 	}
 	defer release()
-	contents, damage, err := examine(path)
+	before := c.faults
+	if err = c.snapshotFormat(path); err == nil && c.faults == before {
+		c.try(path, func() (server.Trial, error) { return server.TrySnapshot(path) })
+	}
+	return err
+}
+
+// snapshotFormat examines and repairs the bytes of a snapshot.
+func (c *checker) snapshotFormat(path string) error {
+	contents, damage, err := datadir.ExamineSnapshot(path)
 	if err != nil {
 		return err
 	}
 	if damage == nil {
 		c.tell(path, "good: a snapshot of %s%s", counted(contents.Keys, "key"), placed(contents.Position))
+		warning, refusal := datadir.BehindSnapshot(path, contents.Bytes, datadir.LogName)
+		c.heed(path, warning, refusal)
 		return nil
 	}
 	if !contents.Salvageable() {
@@ -56,25 +69,6 @@ func (c *checker) snapshot(path string) error {
 		}
 		return []string{original}, durable.SyncDir(f.Dir())
 	})
-}
-
-// examine reads a snapshot. damage is what is wrong with its content; err is why it cannot be
-// read. A file of a newer server, or on a disk that fails, may be intact, and a repair must not cut it.
-func examine(path string) (contents snapshot.Contents, damage, err error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return contents, nil, err
-	}
-	defer f.Close()
-	contents, err = snapshot.Examine(f)
-	var format *rdb.FormatError
-	if err == nil || errors.As(err, &format) || errors.Is(err, rdb.ErrChecksum) {
-		return contents, err, nil
-	}
-	if info, statErr := f.Stat(); statErr == nil && snapshot.FailsChecksum(f, info.Size()) {
-		return contents, fmt.Errorf("its checksum is wrong, and behind byte %d it reads as if this were so: %w", contents.Bytes, err), nil
-	}
-	return contents, nil, fmt.Errorf("examine %s: %w", path, err)
 }
 
 // withRisk adds what a repair cannot mend. A snapshot has one checksum, at its end.

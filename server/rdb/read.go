@@ -57,6 +57,8 @@ type Reader struct {
 	partBytes int
 	cutsLong  bool // see CutLongStrings
 
+	onFlaw func(error) // see SkipFlaws
+
 	// Buffers that are used again for every record.
 	key, value, blob, pack, lzf []byte
 	seen                        seen
@@ -86,6 +88,22 @@ func newReader(r io.Reader, size int) *Reader {
 // CutLongStrings has a long string value come in parts, as a large collection does. One string
 // may be all the data that a server has room for.
 func (r *Reader) CutLongStrings() { r.cutsLong = true }
+
+// SkipFlaws has Next read on after damage within a value whose end is known, and pass the error to report instead.
+// The Value of the record that Next then returns must not be used, but for More; nor may its later parts.
+func (r *Reader) SkipFlaws(report func(error)) { r.onFlaw = report }
+
+// flawed handles such damage.
+func (r *Reader) flawed(err *FormatError) error {
+	if len(r.key) > 0 { // a DUMP payload has none
+		err.What = fmt.Sprintf("%s (key %.100q)", err.What, r.key)
+	}
+	if r.onFlaw == nil {
+		return err
+	}
+	r.onFlaw(err)
+	return nil
+}
 
 // Consumed is the number of bytes that have been taken apart so far.
 func (r *Reader) Consumed() int64 { return r.src.pos() }

@@ -44,16 +44,16 @@ func (r *Reader) packed(wireType byte) (Value, error) {
 		err = r.checkPacked(&v)
 	}
 	v.Data = r.value
-	return v, inBlob(err, wireTypes[wireType].name, at)
+	return v, r.inBlob(err, wireTypes[wireType].name, at)
 }
 
 // inBlob adds to an error where in the data its blob begins.
-func inBlob(err error, name string, at int64) error {
+func (r *Reader) inBlob(err error, name string, at int64) error {
 	switch err.(type) {
 	case nil, *FormatError, *UnsupportedTypeError:
 		return err
 	}
-	return &FormatError{Pos: at, What: fmt.Sprintf("a packed %s is damaged: %v", name, err)}
+	return r.flawed(&FormatError{Pos: at, What: fmt.Sprintf("a packed %s is damaged: %v", name, err)})
 }
 
 // node appends a node of a list. It leaves out empty ones, which servers have written by mistake.
@@ -66,7 +66,7 @@ func (r *Reader) node(wireType byte) (err error) {
 		if r.pack, err = appendZiplist(recycled(r.pack), r.blob); err == nil && listpack.Len(r.pack) > 0 {
 			r.value = appendNode(r.value, r.pack)
 		}
-		return inBlob(err, "list", at)
+		return r.inBlob(err, "list", at)
 	}
 	kind, err := r.count("a kind of node")
 	if err != nil {
@@ -84,7 +84,7 @@ func (r *Reader) node(wireType byte) (err error) {
 	if r.blob, err = listpack.Adopt(r.blob); err == nil && listpack.Len(r.blob) > 0 {
 		r.value = appendNode(r.value, r.blob)
 	}
-	return inBlob(err, "list", at)
+	return r.inBlob(err, "list", at)
 }
 
 // checkPacked finds out what an intact listpack contains as a value of its type, and counts its

@@ -67,11 +67,11 @@ func (r *Reader) triples() (v Value, err error) {
 		return v, err
 	}
 	if r.blob, err = listpack.Adopt(r.blob); err != nil {
-		return v, inBlob(err, "hash", pos)
+		return v, r.inBlob(err, "hash", pos)
 	}
 	n := listpack.Len(r.blob)
 	if n%3 != 0 {
-		return v, inBlob(fmt.Errorf("%d elements do not make fields, values and times", n), "hash", pos)
+		return v, r.inBlob(fmt.Errorf("%d elements do not make fields, values and times", n), "hash", pos)
 	}
 	r.value = recycled(r.value)
 	var scratch [maxIntLen]byte
@@ -82,7 +82,7 @@ func (r *Reader) triples() (v Value, err error) {
 		}
 		time, isInt := listpack.Int(r.blob, at)
 		if !isInt || time < 0 {
-			return v, inBlob(fmt.Errorf("%.40q is not the time of a field", listpack.Get(r.blob, at, scratch[:0])), "hash", pos)
+			return v, r.inBlob(fmt.Errorf("%.40q is not the time of a field", listpack.Get(r.blob, at, scratch[:0])), "hash", pos)
 		}
 		r.value = binary.LittleEndian.AppendUint64(r.value, uint64(time))
 		at = listpack.Next(r.blob, at)

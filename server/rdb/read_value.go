@@ -238,7 +238,7 @@ func (r *Reader) score(asText bool) error {
 		f = math.Float64frombits(binary.LittleEndian.Uint64(p))
 	}
 	if math.IsNaN(f) {
-		return &FormatError{Pos: at, What: "a score is not a number"}
+		return r.flawed(&FormatError{Pos: at, What: "a score is not a number"})
 	}
 	r.value = binary.LittleEndian.AppendUint64(r.value, math.Float64bits(f))
 	return nil

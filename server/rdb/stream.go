@@ -183,7 +183,7 @@ func (r *Reader) streamNode() (err error) {
 	}
 	var entries int64
 	if r.blob, entries, err = checkStreamNode(r.blob); err != nil {
-		return &FormatError{Pos: at, What: "a node of a stream", Err: err}
+		return r.flawed(&FormatError{Pos: at, What: "a node of a stream", Err: err})
 	}
 	r.unread.stream.entries += entries
 	r.value = appendElement(r.value, r.blob)
@@ -214,15 +214,11 @@ func (r *Reader) number(what string) (uint64, error) {
 
 func (r *Reader) streamState() (err error) {
 	r.value = append(r.value, byte(StreamState))
-	at := r.src.pos()
-	length, err := r.count("the length of a stream")
-	if err != nil {
+	if _, err := r.number("the length of a stream"); err != nil {
 		return err
 	}
-	if have := r.unread.stream.entries; length != have {
-		return &FormatError{Pos: at, What: fmt.Sprintf("a stream of %d entries whose nodes have %d", length, have)}
-	}
-	r.value = binary.BigEndian.AppendUint64(r.value, uint64(length))
+	// Redis has written files in which that length is wrong, and loads them. The nodes have the true one.
+	r.value = binary.BigEndian.AppendUint64(r.value, uint64(r.unread.stream.entries))
 	rest := 2 // the last ID
 	if r.unread.wireType != wireStream1 {
 		rest = 7 // also the first ID, the greatest deleted ID, and what was added

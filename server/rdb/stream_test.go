@@ -204,19 +204,6 @@ func TestNodesThatDoNotHoldTogetherAreRefused(t *testing.T) {
 	}
 }
 
-func TestAStreamWithAnotherLengthThanItsNodesIsRefused(t *testing.T) {
-	for _, length := range []int64{0, 2} {
-		e := Encoder{Buf: AppendHeader(nil)}
-		e.Entry(ShapeStream, []byte("key"), 0, NoAccess)
-		e.Count(1)
-		e.StreamNode(StreamID{5, 1}, streamNode(1))
-		e.StreamState(StreamCounters{Length: length})
-		if _, err := describe(bytes.NewReader(e.Buf)); err == nil || !strings.Contains(err.Error(), "whose nodes have 1") {
-			t.Errorf("length %d: %v", length, err)
-		}
-	}
-}
-
 // One XADD may bring two values of 512 MiB. Here the file ends where their bytes would come.
 func TestANodeMayBeLongerThanAnyValue(t *testing.T) {
 	e := Encoder{Buf: AppendHeader(nil)}

@@ -1,7 +1,6 @@
 package seed
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
 	"os"
@@ -9,33 +8,15 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/internal/datadir"
 	"github.com/lockstep-db/lockstep/server/log/aof"
-	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/resp"
 	"github.com/lockstep-db/lockstep/server/snapshot"
 )
 
-// logIn finds the log in a server's data directory; nil when there is none.
-func logIn(dir string) (*aof.Stored, error) {
-	manifests := aof.ManifestsIn(dir)
-	switch len(manifests) {
-	case 0:
-		return nil, nil
-	case 1:
-		where := aof.WhereOf(manifests[0])
-		where.Memory = aof.SharedMemory{Dir: config.Default().SharedMemory}
-		return where.Find()
-	}
-	return nil, fmt.Errorf("%s holds more than one log (%s): name the directory of one", dir, strings.Join(manifests, ", "))
-}
-
-// unfinished is where the log lies until it is complete. Whatever is there was left by an interrupted
-// copy.
-const unfinished = "seed-appendonlydir"
-
-func fromLog(dir string, log *aof.Stored, until time.Time, owner string) (done string, err error) {
+func fromLog(dir string, source datadir.Layout, found datadir.Survey, until time.Time, owner string) (done string, err error) {
+	log := found.Log
 	what := "all of it"
 	if !until.IsZero() {
 		what = "until " + stamp(until)
@@ -47,12 +28,17 @@ func fromLog(dir string, log *aof.Stored, until time.Time, owner string) (done s
 	if err := log.Unlisted(); err != nil {
 		return "", err
 	}
+	base, err := datadir.VerifyBase(log)
+	if err != nil {
+		return "", err
+	}
 	var moment aof.Moment
+	var passed datadir.PassedOver
 	done = "copied " + log.Manifest() + ", " + what
 	if until.IsZero() {
-		moment, err = log.Now()
+		moment, passed, err = findEnd(source, log, base)
 	} else {
-		moment, err = find(log, until)
+		moment, err = find(log, base, until)
 		done += "; " + leftOut(moment)
 	}
 	var damage *aof.DamageError
@@ -68,57 +54,62 @@ func fromLog(dir string, log *aof.Stored, until time.Time, owner string) (done s
 	if moment.Missing != nil {
 		done += fmt.Sprintf("; the last writes that its server had answered may be missing: %v", moment.Missing)
 	}
-	part := filepath.Join(dir, unfinished)
-	if err := os.RemoveAll(part); err != nil {
-		return "", fmt.Errorf("remove what an interrupted copy has left: %w", err)
+	if found.Warning != "" {
+		done += "\nWARNING: " + found.Warning
 	}
-	if err := log.CopyTo(aof.Where{FS: aof.Disk{}, Dir: part, Name: logName}, moment); err != nil {
+	if passed.AtRisk {
+		done += fmt.Sprintf("\nWARNING: %s was not copied, and may have data that the log lacks. To begin with it instead, empty the new directory, and name the snapshot itself", source.Snapshot)
+	}
+	if err := copyLog(dir, log, moment); err != nil {
 		return "", fmt.Errorf("copy log: %w", err)
 	}
-	if err := os.Rename(part, filepath.Join(dir, logDirName)); err != nil {
-		return "", fmt.Errorf("copy log: %w", err)
-	}
-	return done, durable.SyncDir(dir)
+	return done, nil
 }
 
-// passedOver warns of a snapshot that is newer than the log; "" when there is none. That is no reason to
-// refuse, because a server that keeps a log also saves after its last write.
-func passedOver(snapshot string, log *aof.Stored) string {
-	files := log.Files()
-	saved, err := os.Stat(snapshot)
-	if err != nil {
-		return ""
+// copyLog gives the copy its name when it is complete. A failure leaves only the empty directory that keeps
+// a server from starting there.
+func copyLog(dir string, log *aof.Stored, moment aof.Moment) error {
+	part := filepath.Join(dir, datadir.SeedingName)
+	if err := emptyDir(part); err != nil {
+		return err
 	}
-	logged, err := os.Stat(files[len(files)-1])
-	if err != nil || !saved.ModTime().After(logged.ModTime()) {
-		return ""
+	if err := log.CopyTo(aof.Where{FS: aof.Disk{}, Dir: part, Name: datadir.LogName}, moment); err != nil {
+		return errors.Join(err, emptyDir(part))
 	}
-	return fmt.Sprintf("\nWARNING: %s was not copied, and is newer (%s) than the log (%s). If that server last ran with appendonly no, "+
-		"the log lacks its later writes: empty the new directory, and name the snapshot itself", snapshot, stamp(saved.ModTime()), stamp(logged.ModTime()))
+	if err := os.Rename(part, filepath.Join(dir, datadir.LogDirName)); err != nil {
+		return err
+	}
+	return durable.SyncDir(dir)
+}
+
+func emptyDir(dir string) error {
+	entries, err := os.ReadDir(dir)
+	for _, e := range entries {
+		err = errors.Join(err, os.RemoveAll(filepath.Join(dir, e.Name())))
+	}
+	return err
+}
+
+// findEnd reads all of a log, as a start does.
+func findEnd(source datadir.Layout, log *aof.Stored, base snapshot.Contents) (moment aof.Moment, passed datadir.PassedOver, err error) {
+	end, err := log.Replay(base.Bytes, func(aof.Piece) error { return nil })
+	if err == nil {
+		passed, err = source.PassOverSnapshot(log, end)
+	}
+	if err == nil {
+		moment, err = log.Now()
+	}
+	return moment, passed, err
 }
 
 // find looks for the end that a log had at a time. The log begins with a snapshot, and says nothing of
 // the time before that.
-func find(log *aof.Stored, until time.Time) (aof.Moment, error) {
-	contents := snapshot.Contents{}
-	if path := log.Base(); path != "" {
-		f, err := os.Open(path)
-		if err != nil {
-			return aof.Moment{}, fmt.Errorf("read the log's snapshot: %w", err)
-		}
-		defer f.Close()
-		in := bufio.NewReaderSize(f, 1<<20)
-		if begin, _ := in.Peek(rdb.MagicLen); aof.IsSnapshot(path, begin) { // Redis may begin with commands; the next read meets the same error
-			if contents, err = snapshot.Examine(in); err != nil {
-				return aof.Moment{}, fmt.Errorf("read %s: %w", path, err)
-			}
-		}
-		// It was made within that second.
-		if begin := contents.Created.Add(time.Second); until.Before(begin) {
-			return aof.Moment{}, fmt.Errorf("%s goes back to %s, when its snapshot was made, and not to %s: ask for a later time, or begin with an older copy of the volume", log.Manifest(), stamp(begin), stamp(until))
-		}
+func find(log *aof.Stored, base snapshot.Contents, until time.Time) (aof.Moment, error) {
+	// It was made within that second.
+	if begin := base.Created.Add(time.Second); until.Before(begin) {
+		return aof.Moment{}, fmt.Errorf("%s goes back to %s, when its snapshot was made, and not to %s: ask for a later time, or begin with an older copy of the volume", log.Manifest(), stamp(begin), stamp(until))
 	}
-	return log.Before(contents.Bytes, until)
+	return log.Before(base.Bytes, until)
 }
 
 // leftOut says which write is the first after the moment.

@@ -269,23 +269,6 @@ func TestALogOfAnotherNameGetsTheUsualOne(t *testing.T) {
 	servertest.Start(t, "--appendonly", "yes", "--dir", into).Client(t).Must("2", "DBSIZE")
 }
 
-// TestASnapshotThatIsNewerThanTheLogIsNamed: a log that had been off for long was copied as "all of it".
-func TestASnapshotThatIsNewerThanTheLogIsNamed(t *testing.T) {
-	i := servertest.Start(t, "--appendonly", "yes")
-	i.Client(t).Must("OK", "SAVE")
-	i.Stop(t)
-	snapshot := filepath.Join(i.Dir, "dump.rdb")
-	for _, later := range []time.Duration{-time.Hour, time.Hour} {
-		if err := os.Chtimes(snapshot, time.Time{}, time.Now().Add(later)); err != nil {
-			t.Fatal(err)
-		}
-		done, err := seed.Fill(t.TempDir(), i.Dir, time.Time{}, "")
-		if err != nil || strings.Contains(done, "WARNING: "+snapshot) != (later > 0) {
-			t.Errorf("saved %v later: %q, %v", later, done, err)
-		}
-	}
-}
-
 // TestATornEndIsNotCopied: it would hide the line with which a copy ends.
 func TestATornEndIsNotCopied(t *testing.T) {
 	i := servertest.Start(t, "--appendonly", "yes")

@@ -15,19 +15,15 @@ import (
 	"strings"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/internal/datadir"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/rdb"
 )
 
-const (
-	// markName is the file in a data directory that says what its data began with.
-	markName = "seed"
-	// A server that is told no other names has these.
-	snapshotName = "dump.rdb"
-	logDirName   = "appendonlydir"
-	logName      = "appendonly.aof"
-)
+// markName is the file in a data directory that says what its data began with.
+const markName = "seed"
 
 // ErrHoldsData: the directory has data of its own, which Fill does not replace.
 var ErrHoldsData = errors.New("holds data already, and is left as it is")
@@ -51,29 +47,37 @@ func Fill(dir, source string, until time.Time, owner string) (done string, err e
 	if err != nil {
 		return "", fmt.Errorf("look at the data to begin with: %w", err)
 	}
-	if info.IsDir() {
-		log, err := logIn(source)
-		if err != nil {
-			return "", err
-		}
-		if log != nil && !log.Empty() {
-			if done, err = fromLog(dir, log, until, owner); done != "" {
-				done += passedOver(filepath.Join(source, snapshotName), log)
-			}
-			return done, err
-		}
-		if single := filepath.Join(source, logName); exists(single) {
-			return "", fmt.Errorf("%s is a log of Redis 6 or older, and may be newer than any snapshot: start lockstep-server on a copy of that directory once, with appendonly yes, or name the snapshot itself", single)
-		}
-		source = filepath.Join(source, snapshotName)
+	if !info.IsDir() {
+		return fromSnapshot(dir, source, until, owner)
 	}
-	if !until.IsZero() {
-		return "", fmt.Errorf("%s has the data of one moment only: for another one, name the data directory of a server that keeps a log (appendonly yes)", source)
+	layout, err := datadir.Discover(source)
+	if err != nil {
+		return "", err
 	}
-	return fromSnapshot(dir, source, owner)
+	layout.Log.Memory = aof.SharedMemory{Dir: config.Default().SharedMemory}
+	datadir.Steadily(layout.Log, func() bool {
+		done, err = fromDirectory(dir, layout, until, owner)
+		return err == nil
+	})
+	return done, err
 }
 
-func fromSnapshot(dir, path, owner string) (done string, err error) {
+func fromDirectory(dir string, source datadir.Layout, until time.Time, owner string) (done string, err error) {
+	switch found, err := source.Survey(); {
+	case err != nil:
+		return "", err
+	case found.Single != "":
+		return "", fmt.Errorf("%s is a log of Redis 6 or older, and may be newer than any snapshot: start lockstep-server on a copy of that directory once, with appendonly yes, or name the snapshot itself", found.Single)
+	case found.HasLog():
+		return fromLog(dir, source, found, until, owner)
+	}
+	return fromSnapshot(dir, source.Snapshot, until, owner)
+}
+
+func fromSnapshot(dir, path string, until time.Time, owner string) (done string, err error) {
+	if !until.IsZero() {
+		return "", fmt.Errorf("%s has the data of one moment only: for another one, name the data directory of a server that keeps a log (appendonly yes)", path)
+	}
 	from, err := os.Open(path)
 	if err != nil {
 		return "", fmt.Errorf("open snapshot: %w", err)
@@ -94,20 +98,22 @@ func fromSnapshot(dir, path, owner string) (done string, err error) {
 	if there || err != nil {
 		return "", err
 	}
-	return "copied " + path, copyTo(filepath.Join(dir, snapshotName), from)
+	if err := datadir.VerifySnapshot(path); err != nil {
+		return "", err
+	}
+	if err := copyTo(filepath.Join(dir, datadir.SnapshotName), from); err != nil {
+		return "", err
+	}
+	return "copied " + path, os.RemoveAll(filepath.Join(dir, datadir.SeedingName))
 }
 
 // filledFor reports whether the directory was filled for this owner before, and has its data.
 func filledFor(dir, owner string) bool {
 	known, err := os.ReadFile(filepath.Join(dir, markName))
-	return err == nil && owner != "" && strings.HasSuffix(string(known), forLine(owner)) && holdsData(dir)
+	return err == nil && owner != "" && strings.HasSuffix(string(known), forLine(owner)) && datadir.HoldsData(dir)
 }
 
 func forLine(owner string) string { return "for " + owner + "\n" }
-
-func holdsData(dir string) bool {
-	return exists(filepath.Join(dir, snapshotName)) || exists(filepath.Join(dir, logDirName))
-}
 
 // mark notes in a new directory what its data begins with, and whose it is. there reports whether the data
 // from that source is there already, for that owner. What was filled for another one is other data: it has
@@ -117,16 +123,18 @@ func mark(dir, source, owner string) (there bool, err error) {
 		source += forLine(owner)
 	}
 	path := filepath.Join(dir, markName)
-	has := holdsData(dir)
+	has := datadir.HoldsData(dir)
 	switch known, err := os.ReadFile(path); {
 	case err == nil && string(known) == source && has:
 		return true, nil
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return false, fmt.Errorf("read what the data began with: %w", err)
+	case has && owner == "":
+		return false, fmt.Errorf("%s %w: name a new or empty directory", dir, ErrHoldsData)
 	case has:
 		return false, fmt.Errorf("%s %w: delete its volume claim, or do without the data to begin with", dir, ErrHoldsData)
 	}
-	if err := makeDir(dir); err != nil {
+	if err := makeDir(filepath.Join(dir, datadir.SeedingName)); err != nil {
 		return false, fmt.Errorf("make the new data directory: %w", err)
 	}
 	// Before the data: a directory with data and without this mark is somebody else's.

@@ -11,8 +11,11 @@ import (
 	"github.com/lockstep-db/lockstep/server/seed"
 )
 
+// emptySnapshot is whole, and has no checksum.
+const emptySnapshot = "REDIS0011\xff\x00\x00\x00\x00\x00\x00\x00\x00"
+
 func TestASnapshotReplacesNothing(t *testing.T) {
-	const content, other = "REDIS0011 the rest", "REDIS0011 written since"
+	const content, other = emptySnapshot, "REDIS0011 written since"
 	source := filepath.Join(t.TempDir(), "old.rdb")
 	write := func(path, text string) {
 		t.Helper()
@@ -84,7 +87,7 @@ func TestAPodWhoseNodeRestartsDoesNotNeedTheBackupAgain(t *testing.T) {
 		{"another cluster asks for the very same", func() {}, "another", seed.ErrHoldsData},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			write(source, "REDIS0011 yesterday")
+			write(source, emptySnapshot)
 			dir := t.TempDir()
 			if _, err := seed.Fill(dir, source, time.Time{}, "cluster"); err != nil {
 				t.Fatal(err)
@@ -104,7 +107,7 @@ func TestAPodWhoseNodeRestartsDoesNotNeedTheBackupAgain(t *testing.T) {
 // TestInterruptedWorkIsNoData: a log that never got its base hid the snapshot beside it, and each
 // interrupted copy kept its room on the volume.
 func TestInterruptedWorkIsNoData(t *testing.T) {
-	const content = "REDIS0011 the rest"
+	const content = emptySnapshot
 	source, dir := t.TempDir(), t.TempDir()
 	leftover := filepath.Join(dir, "dump.rdb.temp-0123456789abcdef")
 	for path, text := range map[string]string{
@@ -141,7 +144,7 @@ func TestALogOfRedis6IsNotPassedOver(t *testing.T) {
 
 func TestTheNewDirectoryIsMade(t *testing.T) {
 	source, dir := filepath.Join(t.TempDir(), "old.rdb"), filepath.Join(t.TempDir(), "new", "data")
-	if err := os.WriteFile(source, []byte("REDIS0011 the rest"), 0o600); err != nil {
+	if err := os.WriteFile(source, []byte(emptySnapshot), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := seed.Fill(dir, source, time.Time{}, ""); err != nil {

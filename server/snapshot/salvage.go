@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"slices"
 	"strconv"
 	"time"
@@ -33,17 +34,20 @@ type span struct{ from, to int64 }
 const magicAndVersion = rdb.MagicLen + 4
 
 // Examine reads a snapshot to its end. The error says what is wrong and at which byte; c
-// describes what comes before that.
+// describes what comes before that, and what follows damage that is confined to a value.
 func Examine(file io.Reader) (c Contents, err error) {
 	var noted notes
 	r := rdb.NewReader(file)
+	r.CutLongStrings()
+	var flaw error // the first
+	r.SkipFlaws(func(err error) { flaw = cmp.Or(flaw, err) })
 	keys := int64(0) // the last of them perhaps not complete
 	for {
 		before := r.Consumed()
 		rec, err := r.Next()
 		if err != nil && !errors.Is(err, rdb.ErrChecksum) {
 			c.Bytes = r.Consumed()
-			return c, err
+			return c, withFlaw(flaw, err)
 		}
 		if rec.Kind != rdb.KindMore {
 			c.whole, c.Keys = before, keys
@@ -51,7 +55,7 @@ func Examine(file io.Reader) (c Contents, err error) {
 		switch {
 		case err != nil, rec.Kind == rdb.KindEnd:
 			c.Position, c.Bytes = noted.position(), r.Consumed()
-			return c, err
+			return c, withFlaw(flaw, err)
 		case rec.Kind == rdb.KindEntry:
 			keys++
 		case rec.Kind == rdb.KindAux && string(rec.Key) == notedTime:
@@ -63,6 +67,16 @@ func Examine(file io.Reader) (c Contents, err error) {
 			c.leftOut = append(c.leftOut, span{max(before, magicAndVersion), r.Consumed()})
 		}
 	}
+}
+
+// withFlaw puts a damaged value before what has ended the reading; either may be nil. It does not make damage
+// of a disk's error, since a repair would then cut off what could not be read.
+func withFlaw(flaw, end error) error {
+	var unreadable *fs.PathError
+	if flaw == nil || end == nil || errors.As(end, &unreadable) {
+		return cmp.Or(end, flaw)
+	}
+	return fmt.Errorf("%w; and %w", flaw, end)
 }
 
 func isPosition(note []byte) bool {

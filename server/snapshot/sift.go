@@ -12,7 +12,7 @@ import (
 )
 
 // Sift reads a damaged snapshot again, and has Salvage leave out what can be read, but not loaded: a key for the
-// second time, or a value with an element twice. A block of zeros reads as many of them. It returns how
+// second time, a damaged value, or one with an element twice. A block of zeros reads as many of them. It returns how
 // many keys that are. Unlike Examine, it needs memory for each key and for the largest value.
 func (c *Contents) Sift(file io.Reader) (refused int64, err error) {
 	scratch := store.New(store.Options{Databases: 1})
@@ -20,15 +20,23 @@ func (c *Contents) Sift(file io.Reader) (refused int64, err error) {
 	t := trial{scratch: scratch, seen: map[trialKey]bool{}, seed: maphash.MakeSeed()}
 	defer t.loader.Abandon()
 	var entry int64 // where the last one begins
-	for r := rdb.NewReader(file); r.Consumed() < c.whole; {
+	var flaw error  // of the last record
+	r := rdb.NewReader(file)
+	r.SkipFlaws(func(err error) { flaw = err })
+	for ; r.Consumed() < c.whole; flaw = nil {
 		before := max(r.Consumed(), magicAndVersion)
 		rec, err := r.Next()
 		if err != nil {
 			return 0, fmt.Errorf("read the damaged snapshot again: %w", err)
 		}
-		switch {
-		case rec.Kind == rdb.KindEntry:
+		if rec.Kind == rdb.KindEntry {
 			entry = before
+		}
+		switch {
+		case flaw != nil:
+			t.loader.Abandon()
+			t.err = flaw
+		case rec.Kind == rdb.KindEntry:
 			t.begin(&rec)
 		case rec.Kind == rdb.KindMore:
 			t.more(&rec)

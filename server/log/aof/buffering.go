@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"strings"
 	"time"
 )
 
@@ -12,8 +13,8 @@ import (
 // crash can interrupt: the file names the buffer before anything is in it, and until the file has
 // everything.
 
-// bufferName is the length of a buffer's name: 128 random bits, so that neither another server nor
-// another user can have the same.
+// bufferName is the length of a buffer's name: an ownerTag and 96 random bits, so that neither another
+// server nor another user can have the same.
 const bufferName = 32
 
 // SetBuffered says whether commands may wait in shared memory. If not, Written stands still until
@@ -80,7 +81,7 @@ func (w *writer) keepBuffer() {
 func (w *writer) beginBuffer() error {
 	var random [bufferName / 2]byte
 	rand.Read(random[:])
-	name := fmt.Sprintf("%x", random)
+	name := fmt.Sprintf("%s%x", w.ownerTag(), random)[:bufferName]
 	memory, remove, err := w.log.o.Memory.Make(name, bufferSize)
 	if err != nil {
 		return err
@@ -173,7 +174,9 @@ func (r *replay) recall() error {
 		r.end.Missing = err
 		return nil
 	}
-	r.end.left = func() { memory.Remove(r.buffer) }
+	if strings.HasPrefix(r.buffer, r.owner) {
+		r.end.left = func() { memory.Remove(r.buffer) }
+	}
 	if len(commands) == 0 {
 		return nil
 	}

@@ -3,6 +3,7 @@ package aof
 import (
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"os"
 	"path/filepath"
@@ -100,3 +101,12 @@ func (m SharedMemory) Read(name string) ([]byte, error) {
 
 // Remove is part of Memory.
 func (m SharedMemory) Remove(name string) { _ = os.Remove(m.path(name)) } // what stays is 1 MiB until the next boot
+
+// ownerTag tells a log's directory from its copies, whatever it is renamed to. A copy reads the buffer that
+// its files name, but must not remove it: the original needs it too. So a directory that is moved to another
+// file system after a crash leaves its buffer behind, until the next boot.
+func (w Where) ownerTag() string {
+	var info unix.Stat_t
+	_ = unix.Stat(w.Dir, &info) // all directories of an FS that is not the machine's count as one
+	return fmt.Sprintf("%08x", crc32.ChecksumIEEE(fmt.Append(nil, info.Dev, info.Ino)))
+}

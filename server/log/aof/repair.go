@@ -32,6 +32,11 @@ func (s *Stored) Repair(path string, good func(io.Writer) error) (originals []st
 	if i < 0 {
 		return nil, fmt.Errorf("%s is not a file of the log", path)
 	}
+	for _, e := range files[i:] {
+		if err := s.standIn(s.path(e.name)); err != nil {
+			return nil, err
+		}
+	}
 	next := path + ".repaired"
 	f, err := s.FS.Create(next)
 	if err != nil {
@@ -74,6 +79,18 @@ func (s *Stored) Repair(path string, good func(io.Writer) error) (originals []st
 	}
 	s.files = rest
 	return originals, s.FS.SyncDir(s.Dir)
+}
+
+// standIn puts an empty file in the place of a missing one, which is then repaired like any other.
+func (s *Stored) standIn(path string) error {
+	if _, err := s.FS.Size(path); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	f, err := s.FS.Create(path)
+	if err != nil {
+		return err
+	}
+	return f.Close()
 }
 
 // CutAt has Repair keep the first bytes of a file, and note for the next start that there were more.

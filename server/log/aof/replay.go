@@ -12,7 +12,7 @@ import (
 )
 
 func (s *Stored) replay(baseFrom int64, r *replay) (End, error) {
-	r.end.Offset, r.memory, r.sole = -1, s.Memory, s.Sole
+	r.end.Offset, r.memory, r.sole, r.owner = -1, s.Memory, s.Sole, s.ownerTag()
 	files := s.files.of(tail)
 	baseSeq := int64(0)
 	if b := s.files.of(base); len(b) > 0 {
@@ -66,6 +66,7 @@ type replay struct {
 	baseName string
 	memory   Memory // see Where
 	sole     bool   // see Where
+	owner    string // see ownerTag
 
 	// Of the present file.
 	files      FS
@@ -91,7 +92,7 @@ var errNoHeading = errors.New("it lacks its first line, which was on the disk be
 func (r *replay) file(files FS, from int64) error {
 	f, err := openAt(files, r.path, from)
 	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s is missing, which the manifest names: %w", r.path, err)
+		return &DamageError{File: r.path, Why: "it is missing, although the manifest names it", cause: err}
 	}
 	if err != nil {
 		return err
@@ -201,6 +202,8 @@ func (r *replay) next() error {
 		return r.heading(line)
 	case hasMark(line, frameMark):
 		return r.frame(line)
+	case hasMark(line, sealMark):
+		r.end.Closed = true
 	case hasMark(line, repairLine):
 		r.repaired = true
 	case hasMark(line, bufferLine):
@@ -298,6 +301,7 @@ func (r *replay) read(n int64) ([]byte, error) {
 
 // give hands commands on, together with others of the same kind.
 func (r *replay) give(commands []byte, offset int64) error {
+	r.end.Closed = false
 	if r.lends {
 		return r.into(Piece{commands, offset})
 	}

@@ -124,6 +124,8 @@ type End struct {
 	Missing error
 	// Altered says that the log does not end as a Log has left it: it was repaired, or another server has written to it.
 	Altered bool
+	// Closed says that the log ends with the mark of an orderly close, so no crash has shortened it.
+	Closed bool
 
 	unused string // the last file, if it holds nothing
 	bytes  int64  // of the files behind the base
@@ -155,13 +157,16 @@ type DamageError struct {
 	At   int64 // the file is good up to here
 	Why  string
 
-	short    bool // because the file ends there
-	commands span // that the line at At announces; zero: there is no such line
+	cause    error // nil unless the file system has reported it
+	short    bool  // because the file ends there
+	commands span  // that the line at At announces; zero: there is no such line
 }
 
 func (e *DamageError) Error() string {
 	return fmt.Sprintf("%s is damaged at byte %d: %s", e.File, e.At, e.Why)
 }
+
+func (e *DamageError) Unwrap() error { return e.cause }
 
 // Replay reads everything after the base's snapshot, which is baseFrom bytes long, and
 // passes it to into. It changes nothing: Continue removes the torn end that End
@@ -181,4 +186,22 @@ type Frame struct {
 // Frames reads the same as Replay, one frame after the other, and stops when each returns an error.
 func (s *Stored) Frames(baseFrom int64, each func(Frame) error) (End, error) {
 	return s.replay(baseFrom, &replay{each: each, into: func(Piece) error { return nil }})
+}
+
+// Locate says, for people, where a command is that Replay passes on after so many bytes.
+func (s *Stored) Locate(baseFrom, before int64) string {
+	place := "in " + s.Dir
+	r := &replay{lends: true}
+	r.into = func(p Piece) error {
+		if before -= int64(len(p.Commands)); before >= 0 {
+			return nil
+		}
+		place = fmt.Sprintf("at byte %d of %s", r.at+before, r.path) // r.at is behind the piece
+		if r.end.recalled != nil {
+			place = "in the shared memory that continues " + r.path
+		}
+		return errReached
+	}
+	_, _ = s.replay(baseFrom, r) // then the directory has to do
+	return place
 }

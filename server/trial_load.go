@@ -1,0 +1,66 @@
+package server
+
+import (
+	"io"
+	"math"
+	"os"
+
+	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/log/aof"
+	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/snapshot"
+)
+
+// trialDatabases is the most that a configuration can have, since a trial does not know the real one.
+const trialDatabases = 1 << 14
+
+// Trial is what a start would load.
+type Trial struct {
+	Keys      int64 // expired ones included
+	Databases int   // the least value of that directive that has a place for all keys
+}
+
+// TryLog loads a log with the code of a start, and discards the data. It takes as much memory as a server
+// would, opens no port and changes no file.
+func TryLog(log *aof.Stored) (Trial, error) {
+	return tryLoad(func(s *Server, done func(error)) { s.loadBase(log, true, done) })
+}
+
+// TrySnapshot is TryLog for a snapshot.
+func TrySnapshot(path string) (Trial, error) {
+	return tryLoad(func(s *Server, done func(error)) {
+		file, err := os.Open(path)
+		if err != nil {
+			done(err)
+			return
+		}
+		s.startLoad(file, loading{}, func(_ *snapshot.Load, err error) { done(err) })
+	})
+}
+
+func tryLoad(load func(s *Server, done func(error))) (t Trial, err error) {
+	cfg := config.Default()
+	cfg.Dir, cfg.Save = os.DevNull, nil // no file can be made below it
+	cfg.Databases, cfg.ProtoMaxBulkLen = trialDatabases, math.MaxInt32
+	s, err := New(Options{Config: cfg, Output: io.Discard, Embedded: true})
+	if err != nil {
+		return t, err
+	}
+	defer s.log.finish()
+	if s.reactor, err = reactor.New(&s.clock); err != nil {
+		return t, err
+	}
+	defer s.reactor.Close()
+	defer s.reactor.LockThread()()
+	defer s.closeEverything()
+	s.loading = true
+	s.startCron()
+	load(s, func(err error) { s.exit, s.stopped = err, true })
+	s.loop()
+	for db := range s.keyspace.Databases() {
+		if keys := s.keyspace.DB(db).Len(); keys > 0 {
+			t = Trial{Keys: t.Keys + int64(keys), Databases: db + 1}
+		}
+	}
+	return t, s.exit
+}
