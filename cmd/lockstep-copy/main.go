@@ -10,14 +10,18 @@ import (
 	"os/signal"
 	"syscall"
 	"time"
+
+	"github.com/lockstep-db/lockstep/internal/keycopy"
 )
 
-const usage = `usage: lockstep-copy [-prune] FROM TO
+const usage = `usage: lockstep-copy [flags] FROM TO
 
 Copies every key of FROM, with its time to live, and the function libraries to TO,
 where it replaces keys of the same name. Both are URLs, such as
 redis://:PASSWORD@HOST:6379 or, encrypted, rediss://USER:PASSWORD@HOST:6379.
-All databases are copied, so the URLs name none.
+All databases are copied, so the URLs name none. One node of a Redis Cluster stands
+for all of its shards. LOCKSTEP_COPY_FROM_PASSWORD and LOCKSTEP_COPY_TO_PASSWORD in the
+environment keep passwords out of the URLs. At the end both sides are compared.
 
 What is written to FROM meanwhile may be missing. Copy once while clients write, to
 see how long it takes, and once more when they have stopped.
@@ -29,19 +33,45 @@ func main() {
 		fmt.Fprint(os.Stderr, usage)
 		flag.PrintDefaults()
 	}
-	prune := flag.Bool("prune", false, "at the end, delete the keys of TO that FROM does not have")
+	o := keycopy.Options{FromPassword: os.Getenv("LOCKSTEP_COPY_FROM_PASSWORD"), ToPassword: os.Getenv("LOCKSTEP_COPY_TO_PASSWORD")}
+	flag.BoolVar(&o.SingleShard, "single-shard", false, "of a Redis Cluster, copy and prune only the slots of the node FROM")
+	batch := flag.Int64("batch-mib", keycopy.DefaultBatchBytes>>20, "MiB of values to hold at once, from 1 to 1024; a larger value travels alone")
+	period := flag.Duration("progress", 2*time.Second, "how often to show progress on standard error; 0: never")
+	flag.BoolVar(&o.Prune, "prune", false, "at the end, delete the keys of TO that FROM does not have")
 	flag.Parse()
-	if flag.NArg() != 2 {
+	if flag.NArg() != 2 || *batch < 1 || *batch > 1024 {
 		flag.Usage()
 		os.Exit(2)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	begin := time.Now()
-	done, err := copyAll(ctx, flag.Arg(0), flag.Arg(1), *prune)
-	fmt.Printf("%d keys copied, %d deleted, in %v\n", done.copied, done.deleted, time.Since(begin).Round(time.Millisecond))
+	o.From, o.To, o.BatchBytes, o.Progress = flag.Arg(0), flag.Arg(1), *batch<<20, showEvery(*period)
+	done, err := keycopy.Run(ctx, o)
+	fmt.Printf("%d keys copied, %d deleted, in %v\n", done.Copied, done.Deleted, time.Since(begin).Round(time.Millisecond))
+	if done.Compared > 0 {
+		fmt.Fprintf(os.Stderr, "%d keys match on both sides\n", done.Compared)
+	}
+	for _, warning := range done.Warnings {
+		fmt.Fprintln(os.Stderr, "lockstep-copy: warning:", warning)
+	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "lockstep-copy:", err)
 		os.Exit(1)
+	}
+}
+
+func showEvery(period time.Duration) func(keycopy.Result) {
+	shown := time.Now()
+	return func(r keycopy.Result) {
+		if period <= 0 || time.Since(shown) < period {
+			return
+		}
+		shown = time.Now()
+		of := ""
+		if r.Expected > 0 {
+			of = fmt.Sprintf(" of about %d", r.Expected)
+		}
+		fmt.Fprintf(os.Stderr, "copied %d%s keys (%.1f MiB), deleted %d, compared %d\n", r.Copied, of, float64(r.Bytes)/(1<<20), r.Deleted, r.Compared)
 	}
 }

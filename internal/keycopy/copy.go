@@ -1,0 +1,148 @@
+// Package keycopy copies the keys of a Redis, Valkey or Lockstep, or of all shards of a Redis Cluster, to one
+// server with SCAN, DUMP and RESTORE. It succeeds only if a comparison of both sides at the end finds nothing
+// missing, but for what clients have written meanwhile. It asks for more than these commands, and warns of
+// what it cannot know without the answers. It starts no goroutines.
+package keycopy
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// DefaultBatchBytes keeps a fast network busy, and is little beside any server's memory.
+const DefaultBatchBytes = 16 << 20
+
+// Options describe a copy.
+type Options struct {
+	From, To                 string       // URLs, or HOST:PORT
+	FromPassword, ToPassword string       // for a URL that has none
+	Prune                    bool         // delete the target's keys that the source does not have
+	SingleShard              bool         // of a Redis Cluster, copy only the node that From names
+	BatchBytes               int64        // of the values that are held at once; a larger one travels alone. 0: DefaultBatchBytes
+	Progress                 func(Result) // called after each batch; may be nil
+}
+
+// Result is what has been done, also when an error has ended it. SCAN may name a key twice, which then counts twice.
+type Result struct {
+	Expected                  int64 // keys of the source at the beginning; 0: unknown
+	Copied, Deleted, Compared int64 // keys
+	Bytes                     int64 // of the values that were copied
+	Warnings                  []string
+}
+
+// job is one copy.
+type job struct {
+	Options
+	done   Result
+	shards []*end // of the source; a server by itself is one
+	target *end
+	sizes  sizeGuess
+
+	unread, refused, differing, uncompared tally
+}
+
+// Run copies all databases and the function libraries. Keys that one of the servers refuses
+// do not end it; the error names the first of them. No error has a password in it.
+func Run(ctx context.Context, o Options) (Result, error) {
+	o.BatchBytes = cmp.Or(o.BatchBytes, DefaultBatchBytes)
+	j := &job{Options: o}
+	err := j.run(ctx)
+	return j.done, errors.Join(j.unread.err("the source refused %d keys"), j.refused.err("the target refused %d keys"), err)
+}
+
+func (j *job) run(ctx context.Context) error {
+	if err := j.survey(ctx); err != nil {
+		return err
+	}
+	for _, shard := range j.shards {
+		if err := j.eachBatch(ctx, shard, []*end{j.target}, j.transfer); err != nil {
+			return err
+		}
+		if err := j.copyFunctions(ctx, shard); err != nil {
+			return err
+		}
+	}
+	if j.Prune {
+		if err := j.prune(ctx); err != nil {
+			return err
+		}
+	}
+	return j.verify(ctx)
+}
+
+// batch is some keys of one database, with connections to that database.
+type batch struct {
+	keys   []string
+	holder *redis.Client
+	others []*redis.Client
+}
+
+// batchKeys is enough to hide the time on the network.
+const batchKeys = 500
+
+// eachBatch visits all keys of a server, some perhaps more than once.
+func (j *job) eachBatch(ctx context.Context, holder *end, others []*end, visit func(context.Context, batch) error) error {
+	for _, db := range holder.databases {
+		b := batch{holder: holder.client(db)}
+		for _, e := range others {
+			b.others = append(b.others, e.client(db))
+		}
+		err := j.scan(ctx, b, visit)
+		for _, c := range append(b.others, b.holder) {
+			_ = c.Close() // all replies were read
+		}
+		if err != nil {
+			return fmt.Errorf("database %d of %v: %w", db, holder, err)
+		}
+	}
+	return nil
+}
+
+func (j *job) scan(ctx context.Context, b batch, visit func(context.Context, batch) error) (err error) {
+	for cursor := uint64(0); ; {
+		if b.keys, cursor, err = b.holder.Scan(ctx, cursor, "", batchKeys).Result(); err != nil {
+			return fmt.Errorf("SCAN: %w", err)
+		}
+		if err := visit(ctx, b); err != nil || cursor == 0 {
+			return err
+		}
+		j.report()
+	}
+}
+
+func (j *job) report() {
+	if j.Progress != nil {
+		j.Progress(j.done)
+	}
+}
+
+func (j *job) warn(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(j.done.Warnings, text) {
+		j.done.Warnings = append(j.done.Warnings, text)
+	}
+}
+
+// tally counts keys with which something is wrong.
+type tally struct {
+	count int
+	first error
+}
+
+func (t *tally) add(key string, err error) {
+	if t.count++; t.first == nil {
+		t.first = fmt.Errorf("%.200q: %w", key, err)
+	}
+}
+
+// err is nil without such keys. format takes their number.
+func (t *tally) err(format string) error {
+	if t.count == 0 {
+		return nil
+	}
+	return fmt.Errorf(format+", the first of them %w", t.count, t.first)
+}

@@ -1,0 +1,242 @@
+package keycopy
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"strings"
+	"testing"
+
+	"github.com/lockstep-db/lockstep/server/servertest"
+)
+
+func TestMain(m *testing.M) { servertest.Main(m) }
+
+func TestCopiesEverythingAndPrunesTheRest(t *testing.T) {
+	from, to := servertest.Start(t), servertest.Start(t)
+	source, target := from.Client(t), to.Client(t)
+	for i := range 1000 {
+		source.Do("SET", fmt.Sprint("key", i), fmt.Sprint(i))
+	}
+	source.Do("SET", "until", "v", "PXAT", "4102444800000")
+	source.Do("FUNCTION", "LOAD", "#!lua name=work\nredis.register_function('f', function() return 1 end)")
+	source.Do("SELECT", "3")
+	source.Do("RPUSH", "list", "a", "b")
+	target.Do("SET", "key1", "old")
+	target.Do("SET", "gone", "v")
+	url := func(i *servertest.Instance) string { return fmt.Sprintf("redis://127.0.0.1:%d", i.Port) }
+	done, err := copyAll(context.Background(), url(from), url(to), true)
+	if err != nil || done.Copied != 1002 || done.Deleted != 1 || done.Compared != 1002 {
+		t.Fatalf("%+v, %v", done, err)
+	}
+	for _, row := range [][2]string{
+		{"DBSIZE", "1001"}, {"GET key1", "1"}, {"EXISTS gone", "0"}, {"FCALL f 0", "1"}, {"SELECT 3", "OK"}, {"LRANGE list 0 -1", "[a b]"},
+	} {
+		if got := fmt.Sprint(target.Do(strings.Fields(row[0])...)); got != row[1] {
+			t.Errorf("%s: %s; want %s", row[0], got, row[1])
+		}
+	}
+	target.Do("SELECT", "0")
+	if at := target.Do("PEXPIRETIME", "until").(int64); at < 4102444795000 || at > 4102444805000 {
+		t.Errorf("the key expires at %d", at)
+	}
+}
+
+func TestNamesWhatTheTargetRefuses(t *testing.T) {
+	from, to := servertest.Start(t), servertest.Start(t)
+	from.Client(t).Do("SET", "k", "v")
+	to.Client(t).Do("CONFIG", "SET", "maxmemory", "1")
+	_, err := copyAll(context.Background(), fmt.Sprintf("redis://127.0.0.1:%d", from.Port), fmt.Sprintf("redis://127.0.0.1:%d", to.Port), false)
+	if err == nil || !strings.Contains(err.Error(), `refused 1 keys, the first of them "k": OOM`) {
+		t.Errorf("the error is %v", err)
+	}
+}
+
+func TestCopiesWhatTheSourceDoesNotRefuse(t *testing.T) {
+	from, to := servertest.Start(t), servertest.Start(t)
+	source := from.Client(t)
+	for _, key := range []string{"open1", "secret", "open2"} {
+		source.Do("SET", key, "v")
+	}
+	source.Do("ACL", "SETUSER", "reader", "on", ">password", "+@all", "~open*")
+	done, err := copyAll(context.Background(), fmt.Sprintf("redis://reader:password@127.0.0.1:%d", from.Port), fmt.Sprintf("redis://127.0.0.1:%d", to.Port), false)
+	if err == nil || !strings.Contains(err.Error(), `the source refused 1 keys, the first of them "secret": NOPERM`) {
+		t.Errorf("the error is %v", err)
+	}
+	if done.Copied != 2 {
+		t.Errorf("%d keys were copied; want 2", done.Copied)
+	}
+}
+
+// TestATargetThatRefusesTheConnectionHasCopiedNothing: every key counted as written.
+func TestATargetThatRefusesTheConnectionHasCopiedNothing(t *testing.T) {
+	from := servertest.Start(t)
+	source := from.Client(t)
+	source.Do("SELECT", "3")
+	source.Do("SET", "k", "v")
+	for want, directives := range map[string][]string{
+		"WRONGPASS":    {"--requirepass", "another"},
+		"out of range": {"--requirepass", "password", "--databases", "2"},
+	} {
+		to := servertest.Start(t, directives...)
+		done, err := copyAll(context.Background(), fmt.Sprintf("redis://127.0.0.1:%d", from.Port), fmt.Sprintf("redis://:password@127.0.0.1:%d", to.Port), false)
+		if done.Copied != 0 || err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%d keys were copied, and the error is %v; want none, and %s", done.Copied, err, want)
+		}
+	}
+}
+
+// TestADatabaseInTheURLIsRefused: it was ignored, and -prune emptied the other databases of the target.
+func TestADatabaseInTheURLIsRefused(t *testing.T) {
+	for address, refused := range map[string]bool{
+		"redis://old/3": true, "redis://old/0": true, "rediss://old?db=3": true, "unix:///run/redis.sock?db=3": true,
+		"redis://old": false, "redis://old/": false, "unix:///run/redis.sock": false,
+	} {
+		if _, err := parseAddress(address); (err != nil) != refused {
+			t.Errorf("%s: the error is %v", address, err)
+		}
+	}
+}
+
+func copyAll(ctx context.Context, from, to string, prune bool) (Result, error) {
+	return Run(ctx, Options{From: from, To: to, Prune: prune})
+}
+
+func fill(c *servertest.Client, keys, bytes int) {
+	for i := range keys {
+		c.Do("SET", fmt.Sprint("key", i), strings.Repeat("v", bytes))
+	}
+}
+
+func succeeds(t *testing.T, o Options) Result {
+	t.Helper()
+	done, err := Run(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return done
+}
+
+func fails(t *testing.T, o Options, want string) {
+	t.Helper()
+	if _, err := Run(t.Context(), o); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("the error is %v; want %q", err, want)
+	}
+}
+
+func TestTimesThatMeanNeverArrive(t *testing.T) {
+	from, to := servertest.Start(t), servertest.Start(t)
+	times := []int64{11798407986, 253402300799, 20245152061, math.MaxInt64 / 1000}
+	for _, at := range times {
+		from.Client(t).Must("OK", "SET", fmt.Sprint(at), "v", "EXAT", fmt.Sprint(at))
+	}
+	succeeds(t, Options{From: "valkey://" + from.Addr, To: to.Addr})
+	for _, at := range times {
+		if got := to.Client(t).Do("EXPIRETIME", fmt.Sprint(at)).(int64); got < at-300 || got > at+300 {
+			t.Errorf("%d has become %d", at, got)
+		}
+	}
+}
+
+func TestEvictionsAreAFailure(t *testing.T) {
+	from, to := servertest.Start(t), servertest.StartProcess(t, "--maxmemory", "8mb", "--maxmemory-policy", "allkeys-lru")
+	fill(from.Client(t), 200, 100_000)
+	fails(t, Options{From: from.Addr, To: to.Addr}, "has evicted")
+	to.Client(t).Must("OK", "ACL", "SETUSER", "default", "-info")
+	fails(t, Options{From: from.Addr, To: to.Addr}, "the target does not have it")
+}
+
+func TestAReplicaWithoutDataPrunesNothing(t *testing.T) {
+	to := servertest.Start(t, "--requirepass", "a/b")
+	from := servertest.Start(t, "--replicaof", "127.0.0.1", fmt.Sprint(to.Port))
+	target := to.Client(t)
+	target.Must("OK", "AUTH", "a/b")
+	fill(target, 1, 1)
+	o := Options{From: from.Addr, To: to.Addr, ToPassword: "a/b", Prune: true}
+	fails(t, o, "no copy of its primary")
+	from.Client(t).Must("OK", "ACL", "SETUSER", "default", "-info")
+	fails(t, o, "nothing is pruned")
+	target.Must("1", "DBSIZE")
+}
+
+func TestTheComparisonTellsLossFromNewWrites(t *testing.T) {
+	from, to := servertest.Start(t), servertest.Start(t)
+	source, target := from.Client(t), to.Client(t)
+	fill(source, 1, 1)
+	meanwhile := func(c *servertest.Client, prune bool, command ...string) Options {
+		return Options{From: from.Addr, To: to.Addr, Prune: prune, Progress: func(Result) { c.Do(command...) }}
+	}
+	fails(t, meanwhile(target, false, "APPEND", "key0", "x"), "of length")
+	fails(t, meanwhile(target, false, "EXPIRE", "key0", "999"), "PTTL")
+	fails(t, meanwhile(source, true, "APPEND", "key0", "x"), "stop them")
+	if done := succeeds(t, meanwhile(source, false, "APPEND", "key0", "x")); len(done.Warnings) != 1 {
+		t.Errorf("%+v", done)
+	}
+}
+
+func TestFewRightsSufficeAndMemoryStaysBounded(t *testing.T) {
+	from := servertest.Start(t, "--rdbcompression", "no")
+	source := from.Client(t)
+	fill(source, 30, 100_000)
+	source.Must("1", "MOVE", "key0", "5")
+	for rules, want := range map[string]int64{"+@read +info +select": 30, "+scan +dump +pttl +select": 30, "+scan +dump +pttl": 29} {
+		source.Must("OK", strings.Fields("ACL SETUSER u reset on >p ~* "+rules)...)
+		const limit = 500_000
+		var before int64
+		done := succeeds(t, Options{From: "redis://u:p@" + from.Addr, To: servertest.Start(t).Addr, BatchBytes: limit, Progress: func(r Result) {
+			if r.Bytes-before > limit {
+				t.Errorf("%s: %d bytes at once", rules, r.Bytes-before)
+			}
+			before = r.Bytes
+		}})
+		if done.Compared != want || strings.Contains(fmt.Sprint(done.Warnings), "only database 0") != (want < 30) {
+			t.Errorf("%s: %+v", rules, done)
+		}
+	}
+}
+
+func TestAllShardsOfAClusterAreCopied(t *testing.T) {
+	var shards []*servertest.Client
+	var from string
+	for _, slots := range [][2]string{{"0", "4999"}, {"5000", "9999"}, {"10000", "16383"}} {
+		bus := fmt.Sprint(servertest.FreePort(t))
+		node := servertest.StartRedis(t, "--cluster-enabled", "yes", "--cluster-port", bus)
+		for _, other := range shards {
+			other.Must("OK", "CLUSTER", "MEET", "127.0.0.1", fmt.Sprint(node.Port), bus)
+		}
+		from, shards = node.Addr, append(shards, node.Client(t))
+		node.Client(t).Must("OK", "CLUSTER", "ADDSLOTSRANGE", slots[0], slots[1])
+	}
+	for _, shard := range shards {
+		servertest.Until(t, "the cluster has formed", func() error {
+			if state := shard.Text("CLUSTER", "INFO"); !strings.Contains(state, "cluster_state:ok") {
+				return errors.New(state)
+			}
+			return nil
+		})
+		fill(shard, 900, 1) // it takes those of its slots
+	}
+	to := servertest.Start(t)
+	target := to.Client(t)
+	fill(target, 950, 2)
+	if done := succeeds(t, Options{From: from, To: to.Addr, Prune: true}); done.Expected != 900 || done.Compared != 900 || done.Deleted != 50 {
+		t.Errorf("%+v", done)
+	}
+	shards[2].Must("OK", "ACL", "SETUSER", "default", "-cluster", "-info")
+	fails(t, Options{From: from, To: to.Addr}, "one of several shards")
+	succeeds(t, Options{From: from, To: to.Addr, Prune: true, SingleShard: true})
+	target.Must("900", "DBSIZE")
+}
+
+func FuzzAPasswordIsNeverShown(f *testing.F) {
+	for _, password := range []string{"abc/def+g==", "123/4", "12#a", "1?a", "a^b", "100%", "a@b", "a@b/c"} {
+		f.Add(password)
+	}
+	f.Fuzz(func(t *testing.T, password string) {
+		options, err := parseAddress("redis://:" + password + "@old:1")
+		if err == nil && options.Addr != "old:1" || err != nil && !errors.Is(err, errAddress) {
+			t.Errorf("%q gives %+v, %v", password, options, err)
+		}
+	})
+}

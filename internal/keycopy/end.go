@@ -1,0 +1,124 @@
+package keycopy
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// timeout is for one pipeline.
+const timeout = time.Minute
+
+// end is a server at one end of the copy.
+type end struct {
+	name      string // "source" or "target"
+	options   *redis.Options
+	before    info  // when the copy began
+	databases []int // that may have keys
+}
+
+func (e *end) String() string { return fmt.Sprintf("the %s %s", e.name, e.options.Addr) }
+
+func newEnd(name, address, password string) (*end, error) {
+	options, err := parseAddress(address)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	options.Password = cmp.Or(options.Password, password)
+	options.Protocol, options.DisableIdentity = 2, true // an old server knows neither
+	options.ReadTimeout, options.WriteTimeout = timeout, timeout
+	return &end{name: name, options: options}, nil
+}
+
+var errAddress = errors.New("want HOST:PORT, redis://USER:PASSWORD@HOST:PORT, rediss://… or unix://PATH. " +
+	"Percent-encode the password (%2F for /, %23 for #, %3F for ?, %25 for %), or give it in the environment: see -help")
+
+// parseAddress passes on no error of a library, since these quote their input.
+func parseAddress(address string) (*redis.Options, error) {
+	if address = strings.TrimSpace(address); address != "" && !strings.Contains(address, "://") && !strings.HasPrefix(address, "unix:/") {
+		address = "redis://" + address
+	}
+	u, err := url.Parse(address)
+	// An @ behind the host means that a part of the password was taken for the host.
+	if err != nil || u.Scheme != "unix" && strings.Contains(u.Path+u.RawQuery+u.Fragment, "@") {
+		return nil, errAddress
+	}
+	u.Scheme = strings.Replace(u.Scheme, "valkey", "redis", 1)
+	options, err := redis.ParseURL(u.String())
+	if err != nil {
+		return nil, errAddress
+	}
+	if u.Query().Has("db") || u.Scheme != "unix" && strings.Trim(u.Path, "/") != "" {
+		return nil, fmt.Errorf("the URL names database %d, but all databases are copied, and pruned with -prune: leave the number out if you want that", options.DB)
+	}
+	return options, nil
+}
+
+// sibling is another node of the same cluster. One without a host is on the same host.
+func (e *end) sibling(address string) *end {
+	options := *e.options
+	host, port, _ := net.SplitHostPort(address) // go-redis has joined them
+	if host == "" {
+		host, _, _ = net.SplitHostPort(options.Addr)
+	}
+	options.Network, options.Addr = "tcp", net.JoinHostPort(host, port)
+	if options.TLSConfig != nil && net.ParseIP(host) == nil {
+		options.TLSConfig = options.TLSConfig.Clone()
+		options.TLSConfig.ServerName = host
+	}
+	return &end{name: e.name, options: &options}
+}
+
+func (e *end) client(db int) *redis.Client {
+	options := *e.options
+	options.DB = db
+	return redis.NewClient(&options)
+}
+
+// pipeline sends commands at once. Without an error each of them has its own reply, which may be a
+// refusal. A server may also refuse the connection, for its password or its database: then no command
+// was sent, and none of them has an error.
+func pipeline(ctx context.Context, c *redis.Client, commands [][]any) ([]*redis.Cmd, error) {
+	p := c.Pipeline()
+	replies := make([]*redis.Cmd, len(commands))
+	for i, command := range commands {
+		replies[i] = p.Do(ctx, command...)
+	}
+	_, err := p.Exec(ctx)
+	if answered(err) && slices.ContainsFunc(replies, func(r *redis.Cmd) bool { return errors.Is(r.Err(), err) }) {
+		err = nil
+	}
+	for _, r := range replies {
+		if !answered(r.Err()) {
+			err = cmp.Or(err, r.Err())
+		}
+	}
+	return replies, err
+}
+
+// askEach is a pipeline of one command for each key.
+func askEach(ctx context.Context, c *redis.Client, keys []string, command ...any) ([]*redis.Cmd, error) {
+	commands := make([][]any, len(keys))
+	for i, key := range keys {
+		commands[i] = append(slices.Clip(command), key)
+	}
+	return pipeline(ctx, c, commands)
+}
+
+// answered says whether an error is a server's answer, so that the connection can go on.
+func answered(err error) bool {
+	var said redis.Error
+	return errors.As(err, &said)
+}
+
+func redirected(err error) bool {
+	return redis.HasErrorPrefix(err, "MOVED ") || redis.HasErrorPrefix(err, "ASK ")
+}

@@ -1,0 +1,55 @@
+package keycopy
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// prune deletes the target's keys that the source does not have.
+func (j *job) prune(ctx context.Context) error {
+	for _, shard := range j.shards {
+		now, err := shard.info(ctx)
+		switch {
+		case err != nil:
+			return err
+		case now["run_id"] != shard.before["run_id"]:
+			return fmt.Errorf("%v was restarted or replaced during the copy, so nothing is pruned: see that it has its data, and copy again", shard)
+		case j.done.Copied == 0 && now["role"] == "":
+			return fmt.Errorf("%v has given no key, and does not say whether it is a replica without data, so nothing is pruned: FLUSHALL empties the target", shard)
+		}
+	}
+	return j.eachBatch(ctx, j.target, j.shards, func(ctx context.Context, b batch) error {
+		missing, err := missingAt(ctx, b.others, b.keys)
+		if err != nil || len(missing) == 0 {
+			return err
+		}
+		n, err := b.holder.Unlink(ctx, missing...).Result()
+		j.done.Deleted += n
+		return err
+	})
+}
+
+// missingAt returns the keys of which the shard that owns them says that they do not exist.
+func missingAt(ctx context.Context, shards []*redis.Client, keys []string) (missing []string, err error) {
+	for _, shard := range shards {
+		replies, err := askEach(ctx, shard, keys, "PTTL")
+		if err != nil {
+			return nil, fmt.Errorf("read from the source: %w", err)
+		}
+		var elsewhere []string
+		for i, key := range keys {
+			switch ttl, err := replies[i].Int64(); {
+			case redirected(err):
+				elsewhere = append(elsewhere, key)
+			case err != nil:
+				return nil, fmt.Errorf("read from the source: %w", err)
+			case ttl == noKey:
+				missing = append(missing, key)
+			}
+		}
+		keys = elsewhere
+	}
+	return missing, nil
+}
