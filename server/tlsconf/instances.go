@@ -8,7 +8,10 @@ import (
 	"os"
 )
 
-var errNoName = errors.New("the certificate of the instances has no DNS name")
+var errNoName = errors.New("the certificate of the instances has neither a DNS name nor an IP address")
+
+// namelessInstance is what instances ask for whose certificate has only addresses, which a hello cannot carry.
+const namelessInstance = "instance.lockstep.invalid"
 
 // Instances names the files with which the instances of a cluster authenticate each other. They
 // are those of the instance API, so replication between instances is encrypted without a
@@ -24,7 +27,13 @@ func (i Instances) peers() (server, client *tls.Config, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	if len(pair.Leaf.DNSNames) == 0 {
+	var subject, asked string
+	switch leaf := pair.Leaf; {
+	case len(leaf.DNSNames) > 0:
+		subject, asked = leaf.DNSNames[0], leaf.DNSNames[0]
+	case len(leaf.IPAddresses) > 0:
+		subject, asked = leaf.IPAddresses[0].String(), namelessInstance
+	default:
 		return nil, nil, fmt.Errorf("%s: %w", i.Cert, errNoName)
 	}
 	authorities, err := os.ReadFile(i.CA)
@@ -36,7 +45,7 @@ func (i Instances) peers() (server, client *tls.Config, err error) {
 		return nil, nil, fmt.Errorf("read authorities: there is no certificate in %s", i.CA)
 	}
 	// Both sides show this certificate, which is one for servers.
-	wanted := x509.VerifyOptions{Roots: roots, DNSName: pair.Leaf.DNSNames[0], KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}}
+	wanted := x509.VerifyOptions{Roots: roots, DNSName: subject, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}}
 	server = &tls.Config{
 		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{pair}, DynamicRecordSizingDisabled: true,
 		// A resumed session would go on trusting an authority that was removed.
@@ -45,7 +54,7 @@ func (i Instances) peers() (server, client *tls.Config, err error) {
 	}
 	client = server.Clone()
 	server.ClientAuth = tls.RequireAnyClientCert
-	client.ServerName = wanted.DNSName
+	client.ServerName = asked
 	client.InsecureSkipVerify = true // VerifyConnection does it
 	return server, client, nil
 }
