@@ -125,7 +125,7 @@ func (s *Server) cmdACLDryRun(call *command.Call) {
 		call.Fail(command.ReplyError(fmt.Sprintf("ERR User '%s' not found", name)))
 		return
 	}
-	spec, err := s.commands.Lookup(args)
+	spec, err := s.commands.Resolve(args, true)
 	if spec == nil {
 		call.Fail(command.ReplyError(fmt.Sprintf("ERR Command '%s' not found", args[0])))
 		return
@@ -262,7 +262,7 @@ func (s *Server) cmdACLLoad(call *command.Call) {
 	found, err := session(call).file(usersNeeded(file))
 	var loaded *acl.Users
 	if err == nil {
-		loaded, err = s.users.Load(file.name, string(found.(usersFound).content))
+		loaded, err = s.users.LoadWithPassword(file.name, string(found.(usersFound).content), s.config.Requirepass)
 	}
 	if err != nil {
 		call.Fail(command.ReplyError("ERR " + err.Error()))

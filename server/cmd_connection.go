@@ -194,7 +194,7 @@ func (s *Server) greet(call *command.Call, c *conn) {
 	out.BulkString("server")
 	out.BulkString("redis")
 	out.BulkString("version")
-	out.BulkString(compatVersion)
+	out.BulkString(s.config.RedisVersion)
 	out.BulkString("proto")
 	out.Int(int64(c.out.Proto))
 	out.BulkString("id")

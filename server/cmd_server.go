@@ -153,7 +153,7 @@ func (s *Server) cmdLolwut(call *command.Call) {
 		}
 		size[i] = max(1, min(n, 100))
 	}
-	call.Out.Verbatim("txt", fmt.Sprintf("%s\nLockstep ver. %s (Redis %s)\n", s.drawSteps(int(size[0]), int(size[1])), Version(), compatVersion))
+	call.Out.Verbatim("txt", fmt.Sprintf("%s\nLockstep ver. %s (Redis %s)\n", s.drawSteps(int(size[0]), int(size[1])), Version(), s.config.RedisVersion))
 }
 
 // drawSteps draws a flight of stairs with walkers that keep step, each on a

@@ -14,7 +14,7 @@ func (s *Server) request(c *conn, args [][]byte, size int) bool {
 	if s.stopped {
 		return false // the final snapshot is written, and no write may be acknowledged that is not in it
 	}
-	spec, err := s.commands.Lookup(args)
+	spec, err := s.commands.Resolve(args, c.has(flagPrimary))
 	if err != nil {
 		s.rejectMalformed(c, spec, args[0], err)
 		return true

@@ -104,7 +104,7 @@ func (f *functions) compile(code string) (*script.Library, error) {
 		return nil, err
 	}
 	if f.engine == nil {
-		f.engine = script.NewLibraries(&f.server.scripts, scriptVersions())
+		f.engine = script.NewLibraries(&f.server.scripts, scriptVersions(f.server.config.RedisVersion))
 	}
 	f.server.scripts.loadingSince = f.server.clock.Elapsed()
 	return f.engine.LoadLibrary(name, code)

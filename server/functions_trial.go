@@ -12,9 +12,9 @@ import (
 // checkSnapshot returns a function that finds out, outside the reactor, whether this
 // server can load a snapshot. It calls keep, unless that is nil, with each record.
 func (s *Server) checkSnapshot(keep func(*rdb.Record) error) func(context.Context, io.Reader) error {
-	databases := s.keyspace.Databases()
+	databases, version := s.keyspace.Databases(), s.config.RedisVersion
 	return func(ctx context.Context, r io.Reader) error {
-		return snapshot.Check(ctx, r, databases, newLibraryTrial(ctx).load, func(rec *rdb.Record) (err error) {
+		return snapshot.Check(ctx, r, databases, newLibraryTrial(ctx, version).load, func(rec *rdb.Record) (err error) {
 			if keep != nil {
 				err = keep(rec)
 			}
@@ -31,9 +31,9 @@ type libraryTrial struct {
 	functions functions
 }
 
-func newLibraryTrial(ctx context.Context) *libraryTrial {
+func newLibraryTrial(ctx context.Context, version string) *libraryTrial {
 	t := &libraryTrial{ctx: ctx}
-	t.functions.engine = script.NewLibraries(t, scriptVersions())
+	t.functions.engine = script.NewLibraries(t, scriptVersions(version))
 	return t
 }
 

@@ -79,7 +79,7 @@ var thisProcess = sync.OnceValue(func() processFacts {
 func (s *Server) infoServer(b *infoBuilder) {
 	b.section("Server")
 	up, process := seconds(s.clock.Elapsed()), thisProcess()
-	b.field("redis_version", compatVersion)
+	b.field("redis_version", s.config.RedisVersion)
 	b.field("redis_git_sha1", "00000000")
 	b.field("redis_git_dirty", 0)
 	b.field("redis_build_id", "0000000000000000")

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/decimal"
+	"github.com/lockstep-db/lockstep/server/internal/plaintext"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
 
@@ -40,7 +41,7 @@ func (b *infoBuilder) field(name string, value any) {
 	text := b.begin(name)
 	switch v := value.(type) {
 	case string:
-		text = append(text, v...)
+		text = append(text, plaintext.Escape(v, "")...)
 	case int:
 		text = appendInt(text, v)
 	case int64:
@@ -48,13 +49,19 @@ func (b *infoBuilder) field(name string, value any) {
 	case uint64:
 		text = strconv.AppendUint(text, v, 10)
 	default:
-		text = fmt.Append(text, v)
+		text = append(text, plaintext.Escape(fmt.Sprint(v), "")...)
 	}
 	b.end(text)
 }
 
+// fieldf adds a line of the form name:a=1,b=2. The name and the strings among args may come from users.
 func (b *infoBuilder) fieldf(name, format string, args ...any) {
-	b.end(fmt.Appendf(b.begin(name), format, args...))
+	for i, arg := range args {
+		if text, ok := arg.(string); ok {
+			args[i] = plaintext.Escape(text, ",=")
+		}
+	}
+	b.end(fmt.Appendf(b.begin(plaintext.Escape(name, ":")), format, args...))
 }
 
 // fraction adds a number with so many places behind the point.

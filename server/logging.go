@@ -10,6 +10,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/lockstep-db/lockstep/server/internal/plaintext"
 )
 
 // logLevel is Redis' scale.
@@ -126,7 +128,7 @@ func (l *logger) print(level logLevel, text string) {
 		return
 	}
 	line := fmt.Appendf(nil, "%d:%c %s %c %s\n", l.pid, l.role.Load(),
-		l.clock().Format("02 Jan 2006 15:04:05.000"), ".-*#"[level], text)
+		l.clock().Format("02 Jan 2006 15:04:05.000"), ".-*#"[level], plaintext.Escape(text, ""))
 	_, _ = l.out.Write(line) // there is no place to report a log that cannot be written
 }
 

@@ -21,7 +21,7 @@ const reservedFDs = 32
 // prepareProcess applies the settings that concern the whole process.
 func (s *Server) prepareProcess() {
 	s.log.Noticef("oO0OoO0OoO0Oo Lockstep is starting oO0OoO0OoO0Oo")
-	s.log.Noticef("Lockstep version=%s, Redis version=%s, bits=64, pid=%d, just started", Version(), compatVersion, os.Getpid())
+	s.log.Noticef("Lockstep version=%s, Redis version=%s, bits=64, pid=%d, just started", Version(), s.config.RedisVersion, os.Getpid())
 	if s.embedded {
 		return
 	}
@@ -50,7 +50,7 @@ func (s *Server) logo() string {
  /\  /\      Port: %d
 /\  /\       PID: %d
 
-`, Version(), compatVersion, cmp.Or(s.port, s.tls.port), os.Getpid())
+`, Version(), s.config.RedisVersion, cmp.Or(s.port, s.tls.port), os.Getpid())
 }
 
 var errNoPidFile = errors.New("it holds something else than a process ID and is left as it is")

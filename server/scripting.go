@@ -76,7 +76,7 @@ func (s *Server) initScripting() {
 
 func (sc *scripting) machine() *script.Engine {
 	if sc.engine == nil {
-		sc.engine = script.New(sc, scriptVersions())
+		sc.engine = script.New(sc, scriptVersions(sc.server.config.RedisVersion))
 	}
 	return sc.engine
 }
@@ -181,7 +181,7 @@ func (sc *scripting) end() {
 // Call implements script.Host.
 func (sc *scripting) Call(args [][]byte, proto int) (reply []byte, refused string) {
 	s, c := sc.server, &sc.conn
-	spec, err := s.commands.Lookup(args)
+	spec, err := s.commands.Resolve(args, sc.run.c.has(flagPrimary))
 	if spec == nil {
 		return nil, sc.refuse(nil, "Unknown Redis command called from script")
 	}
@@ -265,7 +265,7 @@ func (sc *scripting) refusal(spec *command.Spec, args [][]byte) string {
 
 // Allowed implements script.Host.
 func (sc *scripting) Allowed(args [][]byte) (allowed bool, invalid string) {
-	switch spec, err := sc.server.commands.Lookup(args); {
+	switch spec, err := sc.server.commands.Resolve(args, false); {
 	case spec == nil:
 		return false, script.UnknownToACL
 	case err != nil: // the check looks for keys where a valid request has them

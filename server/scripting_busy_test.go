@@ -27,7 +27,7 @@ func TestOnlyALibraryThatAClientSendsHasToLoadInTime(t *testing.T) {
 		}
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	trial := newLibraryTrial(ctx)
+	trial := newLibraryTrial(ctx, compatVersion)
 	if got := trial.Interrupt(); got != inTime {
 		t.Errorf("while a snapshot is checked: %q", got)
 	}

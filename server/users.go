@@ -34,6 +34,9 @@ type userElsewhere struct {
 // initUsers creates the users that the configuration names, or those of its ACL file.
 func (s *Server) initUsers() error {
 	cfg := s.config
+	if err := s.renameCommands(); err != nil {
+		return err
+	}
 	s.users = acl.New(s.commands, cfg.Databases, cfg.ACLPubSubDefault == "allchannels")
 	if err := s.setDefaultPassword(cfg.Requirepass); err != nil {
 		return err
@@ -57,14 +60,28 @@ func (s *Server) initUsers() error {
 		var loaded *acl.Users
 		content, err := file.read()
 		if err == nil {
-			loaded, err = s.users.Load(file.name, string(content)) // the users in force stay as they are
+			loaded, err = s.users.LoadWithPassword(file.name, string(content), cfg.Requirepass) // the users in force stay as they are
 		}
 		if err != nil {
 			return fmt.Errorf("Aborting startup because of ACL errors: %w", err) //nolint:staticcheck // follows Redis' text
 		}
 		s.users.Replace(loaded)
 	}
+	if cfg.Requirepass != "" && s.users.Default().Enabled() && s.users.Default().NoPass() {
+		s.log.Warningf("requirepass has no effect, and anybody can log in: the user default is declared with nopass")
+	}
 	s.usersChanged()
+	return nil
+}
+
+// renameCommands applies rename-command, which is the older way to keep commands from clients.
+func (s *Server) renameCommands() error {
+	for _, r := range s.config.Renames {
+		err := s.commands.Rename(r.From, r.To)
+		if err != nil && !(errors.Is(err, command.ErrNoSuchCommand) && acl.Foreign(r.From)) {
+			return fmt.Errorf("rename-command %.64q: %w; correct or remove the line", r.From, err)
+		}
+	}
 	return nil
 }
 

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	"github.com/lockstep-db/lockstep/server/internal/plaintext"
 )
 
 // errUnchanged ends the report about a file with mistakes.
@@ -13,11 +15,21 @@ const errUnchanged = "WARNING: ACL errors detected, no change to the previously 
 // messages. After an error the whole file is unusable; the text describes every wrong
 // line, as Redis does. A default user that the file does not mention is as in New.
 func (all *Users) Load(name, content string) (*Users, error) {
+	return all.LoadWithPassword(name, content, "")
+}
+
+// LoadWithPassword is Load, but a default user that the file does not mention needs a password, unless that is empty.
+func (all *Users) LoadWithPassword(name, content, password string) (*Users, error) {
 	loaded := New(all.table, all.databases, all.openChannels)
+	if password != "" {
+		if err := loaded.Set(DefaultName, "resetpass", ">"+password); err != nil {
+			return nil, err
+		}
+	}
 	fallback := loaded.fallback
 	loaded.byName = map[string]*User{}
 	var report strings.Builder
-	for i, line := range strings.Split(content, "\n") {
+	for i, line := range plaintext.Lines(content) {
 		loaded.loadLine(&report, fmt.Sprintf("%s:%d", name, i+1), i+1, strings.Trim(line, " \t\r\n"))
 	}
 	if report.Len() > 0 {
@@ -31,10 +43,10 @@ func (all *Users) Load(name, content string) (*Users, error) {
 }
 
 func (all *Users) loadLine(report *strings.Builder, where string, number int, line string) {
-	if line == "" {
+	if line == "" || line[0] == '#' {
 		return
 	}
-	words := strings.Split(line, " ")
+	words := strings.FieldsFunc(line, func(r rune) bool { return r == ' ' || r == '\t' })
 	switch {
 	case words[0] != "user" || len(words) < 2:
 		fmt.Fprintf(report, "%s should start with user keyword followed by the username. ", where)

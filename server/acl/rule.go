@@ -249,6 +249,10 @@ func (s *selector) applyChannels(pattern string) error {
 // applyCommands applies what follows + or -: a command, a subcommand, a category, or a command
 // with its first argument.
 func (s *selector) applyCommands(name string, allow bool, t *command.Table) error {
+	if _, ours := t.Find([]byte(name)); !ours && Foreign(name) {
+		s.noteRule(lower(name), allow) // ACL SAVE keeps it for a move back
+		return nil
+	}
 	if category, is := strings.CutPrefix(name, "@"); is {
 		bit, known := command.CategoryByName(category)
 		if !known {

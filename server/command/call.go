@@ -165,6 +165,9 @@ type Call struct {
 // over its effects.
 func (t *Table) Execute(c *Call, spec *Spec) {
 	c.Spec = spec
+	if spec.trueName != nil {
+		c.Args = spec.withTrueName(c.Args)
+	}
 	c.Failed, c.Counted, c.forced, c.Waiting = false, false, false, nil
 	c.left.reset()
 	spec.Run(c)

@@ -40,7 +40,7 @@ func sortSpecs() []*Spec {
 // sortKeys finds the source and the destination.
 func sortKeys(args [][]byte) []KeyRef {
 	refs := []KeyRef{{1, KeyRO | KeyAccess}}
-	if at := sortStoreAt(args); at > 0 && equalFold(args[0], "SORT") {
+	if at := sortStoreAt(args); at > 0 && !equalFold(args[0], "SORT_RO") {
 		refs = append(refs, KeyRef{at, KeyOW | KeyUpdate})
 	}
 	return refs

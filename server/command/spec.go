@@ -133,10 +133,11 @@ type Spec struct {
 
 	Doc
 
-	id     int
-	parent *Spec
-	full   string
-	subs   index
+	id       int
+	parent   *Spec
+	full     string
+	subs     index
+	trueName []byte // nil unless Rename has taken it from clients
 }
 
 // Doc is what COMMAND DOCS tells of a command.

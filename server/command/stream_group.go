@@ -147,7 +147,7 @@ func runXGroupCreate(c *Call) {
 		c.created(key)
 		c.Touch(key)
 	}
-	if s.AddGroup(c.Args[3], id, opts.read) == nil {
+	if s.AddGroup(c.Args[3], id, min(opts.read, s.Added)) == nil {
 		c.Fail(errGroupBusy)
 		return
 	}
@@ -174,7 +174,7 @@ func runXGroupSetID(c *Call) {
 			return
 		}
 	}
-	g.LastID, g.Read = id, opts.read
+	g.LastID, g.Read = id, min(opts.read, s.Added)
 	c.Out.OK()
 	c.groupChanged("xgroup-setid", c.Args[2])
 }

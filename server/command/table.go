@@ -8,9 +8,11 @@ import (
 // Table holds all commands of a server. It is filled while the server starts
 // and fixed from then on.
 type Table struct {
-	specs  []*Spec // in the order of Add, containers before their subcommands
-	top    []*Spec // commands without subcommands, in the order of Add
-	lookup index
+	specs        []*Spec // in the order of Add, containers before their subcommands
+	top          []*Spec // commands without subcommands, in the order of Add
+	lookup       index
+	aliases      map[string]*Spec // by the names of Rename, in lower case
+	longestAlias int
 	// The replies to COMMAND and COMMAND DOCS, by version of the protocol, once they have been asked for.
 	described, documented map[int][]byte
 }
@@ -89,7 +91,11 @@ func (t *Table) Sorted() []*Spec {
 // arguments (then the spec is returned with it). Nothing is allocated unless
 // there is an error.
 func (t *Table) Lookup(args [][]byte) (*Spec, error) {
-	s := t.lookup.find(args[0])
+	return t.lookup.find(args[0]).match(args)
+}
+
+// match is the rest of Lookup, for the command that a request names; nil: none.
+func (s *Spec) match(args [][]byte) (*Spec, error) {
 	if s == nil {
 		return nil, errUnknownCommand(args)
 	}

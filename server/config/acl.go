@@ -54,7 +54,7 @@ func userDirective() directive {
 			if len(words) == 0 {
 				return errArgs
 			}
-			c.Users = append(c.Users[:len(c.Users):len(c.Users)], User{Name: words[0], Rules: words[1:]})
+			c.Users = append(c.Users, User{Name: words[0], Rules: words[1:]})
 			return nil
 		}}
 }

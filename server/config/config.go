@@ -58,6 +58,7 @@ type Config struct {
 	EnableDebugCommand   string // yes, no, local
 	EnableModuleCommand  string
 	EnableProtectedConfs string
+	Renames              []Rename // in the order of their lines
 
 	// TLS; package tlsconf describes the possible values.
 	TLSPort              int // 0: do not listen
@@ -205,6 +206,7 @@ type Config struct {
 	DiskBacklogSize int64  // lockstep-disk-backlog-size, bytes of the log that stay for replicas
 	SharedMemory    string // lockstep-shared-memory, where a tmpfs is mounted; empty: the log's clients wait for its file
 	HTTPPort        int    // lockstep-http-port; -1: 8080 when managed, off otherwise
+	RedisVersion    string // lockstep-redis-version, which clients are told
 
 	file  string            // absolute path of the file it was read from, or empty
 	inert map[string]string // values of directives that change nothing

@@ -18,7 +18,7 @@ var (
 	errProtected = errors.New("can't set protected config")
 )
 
-type directiveFlags uint8
+type directiveFlags uint16
 
 const (
 	immutable directiveFlags = 1 << iota // fixed once the server has started
@@ -29,6 +29,7 @@ const (
 	repeated                             // several lines add up
 	fileOnly                             // neither CONFIG GET nor CONFIG SET know it
 	reread                               // names files, which CONFIG SET reads again also when the name stays
+	verbatim                             // CONFIG REWRITE leaves its lines as they are
 )
 
 // directive is one line of the table: what a name means.
@@ -78,7 +79,7 @@ func yesNo(v bool) string {
 }
 
 func parseBool(w string) (bool, error) {
-	switch strings.ToLower(w) {
+	switch synonym(w) {
 	case "yes":
 		return true, nil
 	case "no":
@@ -155,21 +156,6 @@ func memory[T integerField](name, alias string, field func(*Config) *T, low, hig
 		}}
 }
 
-// ParseMemory reads a size in bytes: a number, then b, k, kb, m, mb, g or gb;
-// those with a b count in 1024, those without in 1000.
-func ParseMemory(w string) (int64, error) {
-	digits := strings.TrimRight(strings.ToLower(w), "abcdefghijklmnopqrstuvwxyz%")
-	unit := strings.ToLower(w)[len(digits):]
-	factor, known := map[string]int64{
-		"": 1, "b": 1, "k": 1000, "kb": 1 << 10, "m": 1000 * 1000, "mb": 1 << 20, "g": 1000 * 1000 * 1000, "gb": 1 << 30,
-	}[unit]
-	v, err := strconv.ParseInt(digits, 10, 64)
-	if err != nil || !known || v < 0 || v > math.MaxInt64/factor {
-		return 0, errNotMemory
-	}
-	return v * factor, nil
-}
-
 func text(name, alias string, field func(*Config) *string, flags directiveFlags) directive {
 	return directive{name: name, alias: alias, flags: flags,
 		get: func(c *Config) string { return *field(c) },
@@ -190,7 +176,7 @@ func enum(name, alias string, field func(*Config) *string, flags directiveFlags,
 			return err
 		}
 		for _, choice := range choices {
-			if strings.EqualFold(choice, w) {
+			if means(w, choice) {
 				*field(c) = choice
 				return nil
 			}
@@ -255,7 +241,7 @@ func isMemory(w string) error { _, err := ParseMemory(w); return err }
 func isOneOf(choices ...string) func(string) error {
 	return func(w string) error {
 		for _, choice := range choices {
-			if strings.EqualFold(choice, w) {
+			if means(w, choice) {
 				return nil
 			}
 		}
@@ -284,7 +270,7 @@ func unsupported(name, off, what string) directive {
 	return directive{name: name,
 		get: func(*Config) string { return off },
 		set: func(_ *Config, words []string) error {
-			if value := strings.Join(words, " "); strings.EqualFold(value, off) {
+			if value := strings.Join(words, " "); means(value, off) {
 				return nil
 			}
 			return &UnsupportedError{Directive: name, Off: off, What: what}

@@ -11,8 +11,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/server/internal/plaintext"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
 
@@ -43,10 +45,13 @@ func (e *LineError) Unwrap() error { return e.Err }
 
 // hint says what to do.
 func (e *LineError) hint() string {
-	if !errors.Is(e.Err, errUnknown) {
+	switch {
+	case errors.Is(e.Err, errNotMemory), errors.Is(e.Err, errNotMemoryOrPercent):
+		return " (" + memoryForms + ")"
+	case !errors.Is(e.Err, errUnknown), byName[strings.ToLower(firstWord(e.Text))] != nil:
 		return ""
 	}
-	word, _, _ := strings.Cut(strings.TrimSpace(e.Text), " ")
+	word := firstWord(e.Text)
 	if near := nearest(word); near != "" {
 		return fmt.Sprintf(" (%q is not a directive; did you mean %q?)", word, near)
 	}
@@ -85,7 +90,7 @@ func Default() *Config {
 		ReplicaServeStaleData:   true, ReplicaReadOnly: true, ReplicaIgnoreMaxmemory: true, ReplicaPriority: 100, ReplicaAnnounced: true,
 		ReplDisklessSync: true, ReplDisklessSyncDelay: 5, ReplDisklessLoad: "disabled", ReplPingReplicaPeriod: 10, ReplTimeout: 60,
 		PropagationErrorBehavior: "ignore", ReplBacklogSize: 1 << 20, ReplBacklogTTL: 3600, MinReplicasMaxLag: 10,
-		APIPort: instance.DefaultPort, HTTPPort: httpPortDefault, SharedMemory: "/dev/shm",
+		APIPort: instance.DefaultPort, HTTPPort: httpPortDefault, SharedMemory: "/dev/shm", RedisVersion: redisVersion,
 	}
 }
 
@@ -253,7 +258,7 @@ const (
 )
 
 func scanLine(data []byte, atEOF bool) (advance int, line []byte, err error) {
-	advance, line, err = bufio.ScanLines(data, atEOF)
+	advance, line, err = plaintext.ScanLines(data, atEOF)
 	if advance == 0 && len(data) >= maxLine && !bytes.HasPrefix(data, []byte("user ")) {
 		return 0, nil, bufio.ErrTooLong
 	}
@@ -289,8 +294,7 @@ func located(err error, file string, line int, text string) error {
 	if errors.As(err, &le) {
 		return err
 	}
-	word, _, _ := strings.Cut(text, " ")
-	if Secret(word) {
+	if word := firstWord(text); Secret(word) || errors.Is(err, errUnknown) && Secret(nearest(word)) {
 		text = word + " (hidden)"
 	}
 	return &LineError{File: file, Line: line, Text: text, Err: err}
@@ -308,7 +312,32 @@ func (l *loader) line(line []byte, depth int) error {
 	if len(w) == 0 {
 		return nil
 	}
-	return l.words(w, depth)
+	if err := l.words(w, depth); err != nil {
+		return withSyntaxHint(err, w)
+	}
+	return nil
+}
+
+// firstWord is what a line seems to name, also if it has the syntax of another program.
+func firstWord(line string) string {
+	line = strings.TrimSpace(line)
+	if end := strings.IndexFunc(line, func(r rune) bool { return unicode.IsSpace(r) || r == '=' || r == ':' }); end > 0 {
+		return line[:end]
+	}
+	return line
+}
+
+// withSyntaxHint explains the error of a line that is written as other programs would take it.
+func withSyntaxHint(err error, words []string) error {
+	name := firstWord(words[0])
+	switch {
+	case byName[strings.ToLower(name)] == nil:
+	case name != words[0], len(words) > 2 && words[1] == "=":
+		return fmt.Errorf("%w (only a plain space stands between a directive and its value)", err)
+	case slices.Contains(words, "#"), errors.Is(err, errArgs) && slices.ContainsFunc(words, func(w string) bool { return strings.HasPrefix(w, "#") }):
+		return fmt.Errorf("%w (a comment needs a line of its own)", err)
+	}
+	return err
 }
 
 func (l *loader) words(w []string, depth int) error {
@@ -377,8 +406,9 @@ func (l *loader) include(patterns []string, depth int) error {
 // nearest finds the directive that the user may have meant; "" when none is close.
 func nearest(word string) string {
 	best, closest := "", 3
+	bare := strings.NewReplacer("-", "", "_", "", ".", "").Replace // as in maxMemoryPolicy and MIN_REPLICAS_TO_WRITE
 	for _, name := range slices.Sorted(maps.Keys(byName)) {
-		if d := distance(strings.ToLower(word), name, closest); d < closest {
+		if d := distance(bare(strings.ToLower(word)), bare(name), closest); d < closest {
 			best, closest = name, d
 		}
 	}

@@ -18,6 +18,7 @@ var withoutEffect = []struct{ directives, reason string }{
 		"active-defrag-threshold-lower active-defrag-threshold-upper activerehashing jemalloc-bg-thread",
 		"the server always compacts and releases memory, and resizes tables, in small slices"},
 	{"lazyfree-lazy-user-del lazyfree-lazy-user-flush replica-lazy-flush", "the server always releases deleted data in small slices"},
+	{"list-max-ziplist-entries list-max-ziplist-value lua-replicate-commands", "Redis has retired them"},
 	{"list-compress-depth", "lists are not compressed"},
 	{"aof-disable-auto-gc aof-rewrite-incremental-fsync aof-timestamp-enabled aof-use-rdb-preamble",
 		"files of the log that are not needed any more are always removed, it always begins with a snapshot and always has the time, and `rdb-save-incremental-fsync` is for all snapshots"},
@@ -89,7 +90,7 @@ func unread(t *testing.T) []string {
 		if filepath.Dir(path) == "../config" {
 			table += string(text)
 		}
-		if base := filepath.Base(path); base != "config.go" && base != "load.go" {
+		if base := filepath.Base(path); filepath.Dir(path) != "../config" || base != "config.go" && base != "load.go" {
 			code += string(text)
 		}
 		return err

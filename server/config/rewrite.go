@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/internal/plaintext"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
 
@@ -42,7 +43,7 @@ func (c *Config) rewritten(old string) string {
 	var out []string
 	written := map[string]bool{}
 	marked := false
-	lines, lastInclude := strings.Split(strings.TrimSuffix(old, "\n"), "\n"), -1
+	lines, lastInclude := plaintext.Lines(old), -1
 	for n, line := range lines {
 		if lineName(line) == "include" {
 			lastInclude = n
@@ -52,7 +53,7 @@ func (c *Config) rewritten(old string) string {
 		marked = marked || line == rewriteMark
 		d := byName[lineName(line)]
 		switch {
-		case d == nil:
+		case d == nil, d.has(verbatim):
 			out = append(out, line)
 		case written[d.name]:
 			// All of a repeated directive was written at its first line.
@@ -68,7 +69,7 @@ func (c *Config) rewritten(old string) string {
 		d := &directives[i]
 		// The next start may come from another directory, and would find no data there.
 		differs := d.name == "dir" || d.get(c) != d.get(defaults) || c.overrules(d)
-		if written[d.name] || !differs {
+		if written[d.name] || !differs || d.has(verbatim) {
 			continue
 		}
 		if !marked {
@@ -76,9 +77,6 @@ func (c *Config) rewritten(old string) string {
 			out = append(out, rewriteMark)
 		}
 		out = append(out, c.lines(d, "")...)
-	}
-	for len(out) > 0 && out[0] == "" && old == "" {
-		out = out[1:]
 	}
 	return strings.Join(out, "\n") + "\n"
 }

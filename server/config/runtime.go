@@ -117,6 +117,7 @@ func (c *Config) settable(d *directive, seen map[*directive]bool, local bool) er
 
 func (c *Config) clone() *Config {
 	next := *c
+	next.Users, next.Renames = slices.Clip(c.Users), slices.Clip(c.Renames) // lines are appended in place
 	next.inert = maps.Clone(c.inert)
 	return &next
 }

@@ -14,7 +14,7 @@ const maxInt32 = math.MaxInt32
 
 // directives is the table, in the order in which a new file is written.
 var directives = slices.Concat(networkDirectives(), tlsDirectives(), aclDirectives(), generalDirectives(), memoryDirectives(), collectionDirectives(), clientDirectives(),
-	snapshotDirectives(), replicationDirectives(), ownDirectives(), inertDirectives(), unsupportedDirectives())
+	snapshotDirectives(), replicationDirectives(), ownDirectives(), peerDirectives(), inertDirectives(), unsupportedDirectives())
 
 // byName finds a directive by any of its names.
 var byName = func() map[string]*directive {
@@ -538,7 +538,6 @@ func unsupportedDirectives() []directive {
 		unsupported("rdb-version-check", "strict", "a file of a newer version is refused"),
 		unsupported("watchdog-period", "0", "health and metrics tell of a stalled reactor"),
 		unsupported("loadmodule", "", "modules cannot be loaded"),
-		unsupported("rename-command", "", "commands cannot be renamed"),
 		unsupported("syslog-enabled", "no", "write the log to standard output or a logfile"),
 		unsupported("tls-cluster", "no", "there is no cluster bus"),
 		unsupported("tls-dh-params-file", "", "keys are exchanged over elliptic curves"),

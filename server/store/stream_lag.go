@@ -13,7 +13,7 @@ func (s *Stream) Delivered(g *StreamGroup, id StreamID) {
 	} else if s.Added != 0 {
 		g.Read = s.readUpTo(id)
 	}
-	g.Read = max(g.Read, UnknownRead) // clients can set the counters so high that they wrap around
+	g.Read = max(min(g.Read, s.Added), UnknownRead) // clients can set the counters so high that they wrap around
 	g.LastID = id
 }
 
@@ -27,10 +27,10 @@ func (s *Stream) Lag(g *StreamGroup) (lag int64, ok bool) {
 		// All that is there is still to come, without a gap.
 		return s.Length, true
 	case g.Read != UnknownRead && !s.gapFrom(g.LastID):
-		return s.Added - g.Read, true
+		return max(s.Added-g.Read, 0), true
 	}
 	read := s.readUpTo(g.LastID)
-	return s.Added - read, read != UnknownRead
+	return max(s.Added-read, 0), read != UnknownRead
 }
 
 // gapFrom reports whether an entry with an ID of from or greater was deleted.

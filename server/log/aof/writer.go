@@ -2,7 +2,9 @@ package aof
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
+	"io/fs"
 	"sync/atomic"
 	"time"
 
@@ -188,7 +190,10 @@ func (w *writer) put(p []byte, more ...[]byte) bool {
 		if w.madeRoom(err) || NoRoom(err) && w.dropNextBase() {
 			continue
 		}
-		w.err = fmt.Errorf("write %s: %w", w.path(w.name), err)
+		w.err = err
+		if _, named := errors.AsType[*fs.PathError](err); !named {
+			w.err = fmt.Errorf("write %s: %w", w.path(w.name), err)
+		}
 		w.publish()
 		if w.log.mustGiveUp() || w.log.baseFitsInstead(err, wrote) {
 			_ = w.file.Truncate(w.size) // Redis would append to half a frame; if it stays, the next start deals with it
