@@ -119,7 +119,7 @@ func (e *effects) Effect(db int, args [][]byte) {
 		e.db = db
 	}
 	switch {
-	case (e.depth > 0 || e.server.repl.FollowedByOthers()) && command.Newer(args):
+	case (e.depth > 0 || e.server.repl.FollowedByOthers() || e.server.config.AppendOnly) && command.Newer(args): // Redis may load the log
 		e.Begin() // it may take several commands
 		for words := range command.Tolerated(args) {
 			e.gather(words)

@@ -85,7 +85,7 @@ func (s *Server) selectAnew() {
 // stream.
 func (s *Server) snapshotHeader() snapshot.Header {
 	h := snapshot.Header{Version: compatVersion, Created: s.clock.Unix, Libraries: s.functions.sources()}
-	if r := &s.repl; r.Log() != nil && r.Resumable() {
+	if r := &s.repl; r.Log() != nil && (r.Resumable() || r.Leads()) { // a start compares it with the log on disk
 		h.Position = snapshot.Position{ID: r.History().ID, Offset: r.Offset(), DB: max(0, s.streamDB())}
 	}
 	return h
