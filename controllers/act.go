@@ -255,6 +255,10 @@ func (p *pass) promote(ctx context.Context, step decide.Step) error {
 		return errors.Join(err, p.finishRouting())
 	}
 	p.tellUsers(ctx, name)
+	// A restarted server has the file that its pod was created with, and might evict keys down to an old maxmemory.
+	if err := p.tellConfig(ctx, name); err != nil {
+		return errors.Join(err, p.finishRouting())
+	}
 	tell, cancel := context.WithTimeout(ctx, requestDeadline)
 	defer cancel()
 	_, err = p.order(tell, name, func(ctx context.Context, i Instance) (*instance.Status, error) { return i.Promote(ctx, request) })

@@ -37,18 +37,10 @@ func proxied(pod *corev1.Pod) bool {
 	return len(sidecars(pod)) > 0 || pod.Annotations[ambientMesh] == "enabled"
 }
 
-// warnOfAdditions reports what a new pod has that the spec does not ask for.
+// warnOfAdditions reports what the sidecars of a new pod cost.
 func (p *pass) warnOfAdditions(created *corev1.Pod) {
 	if names := sidecars(created); len(names) > 0 {
-		p.warnOf(created.Name, "SidecarAdded", "CreatePod", "a webhook has added to %s: %s. If that is a proxy, its end looks like that of the server. So when this instance is lost as the primary, the next one waits until its lease has run out or the kubelet confirms its end: keep service meshes out of the pods",
+		p.warnOf(created.Name, "SidecarAdded", "CreatePod", "spec.podTemplate or a webhook has added to %s: %s. If that is a proxy, its end looks like that of the server. So when this instance is lost as the primary, the next one waits until its lease has run out or the kubelet confirms its end: keep service meshes out of the pods",
 			created.Name, strings.Join(names, ", "))
-	}
-	_, known := p.c.Spec.Resources.Limits[corev1.ResourceMemory]
-	for _, c := range created.Spec.Containers {
-		// The server does not keep below a limit that the namespace has given it, and the kernel would end it.
-		if limit, limited := c.Resources.Limits[corev1.ResourceMemory]; c.Name == desired.ContainerName && limited && !known {
-			p.warnOf(created.Name, "MemoryLimitUnknown", "CreatePod", "a LimitRange of the namespace limits the memory of %s to %v, and the kernel ends its server when the data outgrows that: set spec.resources.limits.memory, and the server keeps below it",
-				created.Name, &limit)
-		}
 	}
 }

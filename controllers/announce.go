@@ -3,6 +3,7 @@ package controllers
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/controllers/internal/human"
 )
 
 func (p *pass) problem(reason, format string, args ...any) {
@@ -57,10 +59,22 @@ func (p *pass) podOf(name string) *corev1.Pod {
 
 // announceElection reports the one that this pass has begun, unless that is done.
 func (p *pass) announceElection() {
-	if p.election != "" {
-		p.warn("PrimaryReplaced", "Elect", "%s", p.election)
-		p.election = ""
+	if p.election == "" {
+		return
 	}
+	announce := p.warn
+	if f := p.c.Status.Failover; f != nil && planned(f.Reason) {
+		announce = p.note
+	}
+	announce("PrimaryReplaced", "Elect", "%s", p.election)
+	p.election = ""
+}
+
+// planned reports whether a change of primary is one that the spec or an annotation has asked for.
+func planned(reason v1alpha1.FailoverReason) bool {
+	return slices.Contains([]v1alpha1.FailoverReason{
+		v1alpha1.FailoverSwitchover, v1alpha1.FailoverRollingUpdate, v1alpha1.FailoverScaleDown, v1alpha1.FailoverCutover, v1alpha1.FailoverInstanceFenced,
+	}, reason)
 }
 
 // announceFailover reports a completed change of primary.
@@ -72,8 +86,12 @@ func (p *pass) announceFailover(ctx context.Context, r *v1alpha1.FailoverReport)
 		p.note("PrimaryChosen", "Promote", "%s is the first primary, in epoch %d", r.To, r.Epoch)
 		return
 	}
-	p.note("PrimaryChanged", "Promote", "%s took over from %s in epoch %d (%s) in %v (%s); lost: %s",
-		r.To, r.From, r.Epoch, r.Reason, took, stepsInWords(r.Steps), lossInWords(r))
+	how := "took over from " + r.From
+	if r.From == r.To {
+		how = "is the primary again"
+	}
+	p.note("PrimaryChanged", "Promote", "%s %s in epoch %d (%s) in %v (%s); lost: %s",
+		r.To, how, r.Epoch, r.Reason, took, stepsInWords(r.Steps), lossInWords(r))
 }
 
 func stepsInWords(s v1alpha1.FailoverSteps) string {
@@ -93,10 +111,13 @@ func stepsInWords(s v1alpha1.FailoverSteps) string {
 }
 
 func lossInWords(r *v1alpha1.FailoverReport) string {
+	if r.AcknowledgedWritesKept {
+		return "no acknowledged write"
+	}
 	if r.BytesLost == nil {
 		return "not known, because " + r.BytesLostExplanation
 	}
-	return fmt.Sprintf("%d bytes (%s)", *r.BytesLost, r.BytesLostExplanation)
+	return fmt.Sprintf("%s (%s)", human.Bytes(*r.BytesLost), r.BytesLostExplanation)
 }
 
 // announceFullCopy reports that an instance needs a full copy, and by how much it

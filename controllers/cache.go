@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
@@ -36,6 +37,7 @@ func CachedObjects() (map[client.Object]cache.ByObject, error) {
 		&corev1.ServiceAccount{}:        only,
 		&discoveryv1.EndpointSlice{}:    only,
 		&policyv1.PodDisruptionBudget{}: only,
+		&networkingv1.NetworkPolicy{}:   only,
 		&corev1.Node{}:                  {Transform: withoutDetails},
 	}, nil
 }
@@ -63,15 +65,19 @@ func of(c *v1alpha1.LockstepCluster) client.ListOption {
 	return &client.ListOptions{Namespace: c.Namespace, FieldSelector: fields.OneTermEqualSelector(clusterField, c.Name)}
 }
 
-// withoutDetails keeps of a node whether it is ready and takes pods. The list of the images on it alone has tens of
+// withoutDetails keeps of a node its zone, and whether it is ready and takes pods. The list of the images on it alone has tens of
 // kilobytes.
 func withoutDetails(object any) (any, error) {
 	node, ok := object.(*corev1.Node)
 	if !ok {
 		return object, nil // the last known state of a deleted one
 	}
+	var zone map[string]string
+	if name := node.Labels[corev1.LabelTopologyZone]; name != "" {
+		zone = map[string]string{corev1.LabelTopologyZone: name}
+	}
 	return &corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: node.Name, UID: node.UID, ResourceVersion: node.ResourceVersion},
+		ObjectMeta: metav1.ObjectMeta{Name: node.Name, UID: node.UID, ResourceVersion: node.ResourceVersion, Labels: zone},
 		Spec:       corev1.NodeSpec{Unschedulable: node.Spec.Unschedulable, Taints: node.Spec.Taints},
 		Status:     corev1.NodeStatus{Conditions: node.Status.Conditions},
 	}, nil

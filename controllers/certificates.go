@@ -34,7 +34,7 @@ func (p *pass) podsMayMissSecrets(read time.Time) bool {
 // secrets are read from the API server, and only when something may be due.
 func (p *pass) ensureCertificates(ctx context.Context) error {
 	now := p.Now()
-	if p.memory.certsDue.After(now) && !p.podsMayMissSecrets(p.memory.certsRead) {
+	if p.memory.certsDue.After(now) && p.memory.certsFor == p.c.Generation && !p.podsMayMissSecrets(p.memory.certsRead) {
 		return nil
 	}
 	p.memory.certsRead = now
@@ -71,12 +71,14 @@ func (p *pass) ensureCertificates(ctx context.Context) error {
 	if len(changes) > 0 {
 		p.Connect.Forget(p.key)
 	}
+	p.memory.certsFor = p.c.Generation
 	// At least every hour, so that a deleted secret comes back.
 	p.memory.certsDue = now.Add(min(pki.RenewIn(whom, material, now)+time.Second, time.Hour))
 	return nil
 }
 
 func (p *pass) writeSecret(ctx context.Context, have, want *corev1.Secret) error {
+	desired.Inherit(p.accepted(), &want.ObjectMeta)
 	if have == nil {
 		if err := p.Client.Create(ctx, want); err != nil {
 			return fmt.Errorf("create secret %s: %w", want.Name, err)
@@ -84,10 +86,11 @@ func (p *pass) writeSecret(ctx context.Context, have, want *corev1.Secret) error
 		return nil
 	}
 	owned := metav1.IsControlledBy(have, p.c)
-	if owned && equalData(have.Data, want.Data) {
+	next := have.DeepCopy()
+	desired.Inherit(p.accepted(), &next.ObjectMeta)
+	if owned && equalData(have.Data, want.Data) && sameMetadata(have, next) {
 		return nil
 	}
-	next := have.DeepCopy()
 	next.Data = want.Data
 	if !owned { // it had lost its owner
 		if err := p.mayAdopt(ctx); err != nil {

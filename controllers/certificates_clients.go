@@ -84,7 +84,9 @@ func (p *pass) ensureClientCertificate(ctx context.Context) error {
 			return nil
 		}
 		content[desired.ClientCAKey] = []byte(authorities)
-	} else if m.storedCA && slices.ContainsFunc(p.obs.Members, func(one decide.Member) bool { return one.Pod.Outdated }) {
+	} else if m.storedCA && slices.ContainsFunc(p.obs.Members, func(one decide.Member) bool {
+		return one.Pod.Outdated || one.Pod.Reconfiguring || p.c.Spec.Paused || p.obs.SpecError != ""
+	}) {
 		// The configuration of an old pod may name the file, and its server could not start again.
 		content[desired.ClientCAKey] = presentCA
 	}
@@ -153,9 +155,12 @@ func (p *pass) clientPair(ctx context.Context, present pki.Pair) (pair pki.Pair,
 	return pair, trust, nil
 }
 
-// issuers are the certificates behind the first one of a chain.
+// issuers are the certificates behind the first one of a chain. One that comes alone has to be trusted itself.
 func issuers(chain []byte) []byte {
 	_, rest := pem.Decode(chain)
+	if next, _ := pem.Decode(rest); next == nil {
+		return chain
+	}
 	return rest
 }
 

@@ -13,6 +13,8 @@
 //	act.go         takes the steps about the primary; origin.go: those about the external
 //	               server that a cluster migrates from
 //	orders.go      sends the other orders to instances; makes, labels and deletes pods
+//	accept.go      the spec that objects are built from; in_place.go: changes that replace no pod,
+//	               with package internal/inplace; claims.go: new volumes for replicas
 //	rehearsal.go   the dry run of a pod, before its predecessor is deleted
 //	routes.go      points the services at the instances with the right role;
 //	               foreign_endpoints.go: and keeps Kubernetes from leading clients elsewhere

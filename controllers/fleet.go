@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"fmt"
 	"sync"
 	"time"
 
@@ -249,6 +250,8 @@ type statusGist struct {
 	stopping                 bool
 	users                    string // their version
 	lookups                  uint64 // for new passwords
+	config                   string // its version, and what differs from it
+	backlog                  decide.BacklogPressure
 }
 
 func gist(st *instance.Status, silence time.Duration) statusGist {
@@ -262,6 +265,9 @@ func gist(st *instance.Status, silence time.Duration) statusGist {
 	}
 	if st.Refusal != nil {
 		g.refusal = st.Refusal.Reason // without the message, which may hold growing numbers
+	}
+	if st.Config != nil {
+		g.config, g.backlog = fmt.Sprint(*st.Config), decide.PressureOn(st)
 	}
 	if st.Users != nil {
 		g.users, g.lookups = "known "+st.Users.Version, st.Users.Lookups

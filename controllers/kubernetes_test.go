@@ -406,7 +406,9 @@ func (s *scene) routed(service string) []string {
 	var names []string
 	for _, slice := range list.Items {
 		for _, e := range slice.Endpoints {
-			names = append(names, e.TargetRef.Name)
+			if e.Conditions.Ready == nil || *e.Conditions.Ready {
+				names = append(names, e.TargetRef.Name)
+			}
 		}
 	}
 	slices.Sort(names)

@@ -65,6 +65,7 @@ func (m *Metrics) failover(c types.NamespacedName, r *v1alpha1.FailoverReport) {
 	m.failovers.WithLabelValues(string(r.Reason), c.Namespace, c.Name).Inc()
 	m.duration.WithLabelValues(c.Namespace, c.Name).Observe(r.CompletedAt.Sub(r.StartedAt.Time).Seconds())
 	switch {
+	case r.AcknowledgedWritesKept: // people alert on both counters
 	case r.BytesLost != nil:
 		m.lost.WithLabelValues(c.Namespace, c.Name).Add(float64(*r.BytesLost))
 	case r.From != "":
@@ -75,10 +76,14 @@ func (m *Metrics) failover(c types.NamespacedName, r *v1alpha1.FailoverReport) {
 // corrected adds the further loss that a returning primary has revealed. A counter
 // cannot go down if the first report was too high.
 func (m *Metrics) corrected(c types.NamespacedName, before, after *v1alpha1.FailoverReport) {
-	if before == nil || after == nil || before.Epoch != after.Epoch || before.BytesLost == nil || after.BytesLost == nil {
+	if before == nil || after == nil || before.Epoch != after.Epoch || after.BytesLost == nil || after.AcknowledgedWritesKept {
 		return
 	}
-	if more := *after.BytesLost - *before.BytesLost; more > 0 {
+	more := *after.BytesLost
+	if before.BytesLost != nil {
+		more -= *before.BytesLost
+	}
+	if more > 0 {
 		m.lost.WithLabelValues(c.Namespace, c.Name).Add(float64(more))
 	}
 }

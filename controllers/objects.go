@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -22,8 +24,13 @@ import (
 func (p *pass) ensureObjects(ctx context.Context) error {
 	failures := []error{p.ensureCertificates(ctx), p.ensureClientCertificate(ctx), p.ensureUsers(ctx)}
 	p.lookAtCertificates(ctx)
-	objects := []client.Object{desired.ServiceAccount(p.c), desired.ConfigMap(p.c), desired.DisruptionBudget(p.c)}
-	for _, service := range desired.Services(p.c) {
+	if p.c.Spec.Paused || p.neverAccepted() {
+		return errors.Join(failures...)
+	}
+	c := p.accepted()
+	failures = append(failures, p.ensureNetworkPolicy(ctx))
+	objects := []client.Object{desired.ServiceAccount(c), desired.ConfigMap(c), desired.DisruptionBudget(c)}
+	for _, service := range desired.Services(c) {
 		objects = append(objects, service)
 	}
 	for _, object := range objects {
@@ -32,10 +39,27 @@ func (p *pass) ensureObjects(ctx context.Context) error {
 	return errors.Join(append(failures, p.guardServices(ctx), p.ensureClaims(ctx), p.dropOldConfigs(ctx))...)
 }
 
+// ensureNetworkPolicy creates the policy that the spec asks for, and deletes one that it no longer does.
+func (p *pass) ensureNetworkPolicy(ctx context.Context) error {
+	if p.c.Spec.NetworkPolicy != nil {
+		namespace, _, _ := strings.Cut(p.Installation, "/")
+		return p.apply(ctx, desired.NetworkPolicy(p.accepted(), namespace))
+	}
+	old := &networkingv1.NetworkPolicy{}
+	err := p.Client.Get(ctx, client.ObjectKey{Namespace: p.c.Namespace, Name: desired.HeadlessName(p.c.Name)}, old)
+	if err == nil && desired.Owns(p.c, old) {
+		err = p.Client.Delete(ctx, old)
+	}
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("delete network policy: %w", err)
+	}
+	return nil
+}
+
 // dropOldConfigs deletes configurations that no pod uses any more. New pods always
 // get the present one.
 func (p *pass) dropOldConfigs(ctx context.Context) error {
-	used := map[string]bool{desired.ConfigMap(p.c).Name: true}
+	used := map[string]bool{desired.ConfigMap(p.accepted()).Name: true}
 	for _, pod := range p.objects.pods {
 		for _, v := range pod.Spec.Volumes {
 			if v.ConfigMap != nil {
@@ -84,7 +108,7 @@ func (p *pass) ensureClaims(ctx context.Context) error {
 }
 
 func (p *pass) createClaim(ctx context.Context, instance string) error {
-	err := p.Client.Create(ctx, desired.Claim(p.c, instance))
+	err := p.Client.Create(ctx, p.newClaim(instance))
 	switch {
 	case refusedForGood(err):
 		p.problem(v1alpha1.ReasonObjectRefused, "the API server refuses the volume claim of %s: %v", instance, err)
@@ -98,7 +122,7 @@ func (p *pass) updateClaim(ctx context.Context, instance string, wanted bool, ha
 	if have.DeletionTimestamp != nil {
 		return nil // the next reconcile after it is gone makes a new one
 	}
-	if next := desired.Adopted(p.c, instance, have); next != nil {
+	if next := desired.Adopted(p.accepted(), instance, have); next != nil {
 		if metav1.IsControlledBy(next, p.c) && !metav1.IsControlledBy(have, p.c) {
 			if err := p.mayAdopt(ctx); err != nil {
 				return fmt.Errorf("adopt volume claim %s: %w", have.Name, err)
@@ -112,11 +136,19 @@ func (p *pass) updateClaim(ctx context.Context, instance string, wanted bool, ha
 		}
 		have = next
 	}
+	if wanted && have.Spec.VolumeName == "" {
+		if desired.ClassChanged(p.c, have) && desired.BeginsEmpty(have) {
+			return p.deleteClaim(ctx, have, client.Preconditions{ResourceVersion: &have.ResourceVersion}) // unless it has got a volume since
+		}
+		if m, _ := p.obs.Member(instance); m.Pod.Unschedulable != "" {
+			p.checkClass(ctx, have.Spec.StorageClassName)
+		}
+	}
 	if wrong := desired.AsksForAnother(p.c, have); wrong != "" && wanted {
 		p.problem(v1alpha1.ReasonVolumesPending, "the volume claim %s is from an earlier cluster and has no volume; it asks for %s: delete it, and the operator makes another: kubectl delete pvc --namespace %s %s",
 			have.Name, wrong, have.Namespace, have.Name)
 	}
-	if !wanted {
+	if !wanted || desired.ClassChanged(p.c, have) {
 		return nil
 	}
 	return p.growClaim(ctx, instance, have)
@@ -133,6 +165,9 @@ func (p *pass) growClaim(ctx context.Context, instance string, have *corev1.Pers
 		return nil
 	}
 	err := p.Client.Update(ctx, grown)
+	if refusedForGood(err) && size.Cmp(has) <= 0 {
+		return nil // before 1.32 Kubernetes lets no claim ask for less, but the volume has what the spec asks for
+	}
 	if refusedForGood(err) {
 		p.problem(v1alpha1.ReasonVolumesCannotGrow, "the volume of %s cannot grow to %v; set spec.storage.size back to what it was, unless its storage class can be made to expand volumes: %v", instance, &size, err)
 	} else if err != nil && !apierrors.IsConflict(err) {

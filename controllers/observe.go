@@ -16,25 +16,28 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/inplace"
 )
 
 // observer collects what is known of a cluster. It reads from caches and from the
 // fleet, so it is quick, and it changes only which instances the fleet listens to.
 type observer struct {
-	reader     client.Reader
-	live       client.Reader // the API server itself, for what the caches do not hold
-	fleet      *Fleet
-	leases     *LeaseKeeper
-	leadership *Leadership
-	image      string // for specs that name none
-	now        func() time.Time
+	reader      client.Reader
+	live        client.Reader // the API server itself, for what the caches do not hold
+	fleet       *Fleet
+	leases      *LeaseKeeper
+	leadership  *Leadership
+	image       string // for specs that name none
+	now         func() time.Time
+	checkConfig func(file string) error // see Options
 }
 
 // objects are the Kubernetes objects behind an observation, for the code that
 // changes them.
 type objects struct {
-	pods   map[string]*corev1.Pod
-	claims map[string]knownClaim // by the instance's name
+	pods    map[string]*corev1.Pod
+	claims  map[string]knownClaim     // by the instance's name
+	changes map[string]inplace.Change // the same
 }
 
 // aim points the fleet at the existing pods.
@@ -64,7 +67,7 @@ func (o *observer) observe(ctx context.Context, c *v1alpha1.LockstepCluster) (de
 	if err != nil {
 		return decide.Observation{}, objects{}, err
 	}
-	objs := objects{pods: pods}
+	objs := objects{pods: pods, changes: map[string]inplace.Change{}}
 	names := memberNames(c, pods)
 	if !c.Spec.Storage.Ephemeral {
 		live := !justLost(c, o.fleet.Views(key, uint64(c.Status.Epoch)), o.now())
@@ -76,7 +79,7 @@ func (o *observer) observe(ctx context.Context, c *v1alpha1.LockstepCluster) (de
 	o.noteElection(key, c.Status.Failover)
 	// Only now, because the API server may have taken a while: an old view looks like silence.
 	views := o.fleet.Views(key, uint64(c.Status.Epoch))
-	obs := decide.Observation{Self: o.self(key, c.Status.Failover, views)}
+	obs := decide.Observation{Self: o.self(key, c.Status.Failover, views), SpecError: o.specError(c, pods)}
 	for _, name := range names {
 		ordinal, _ := desired.Ordinal(c.Name, name)
 		m := decide.Member{
@@ -89,6 +92,7 @@ func (o *observer) observe(ctx context.Context, c *v1alpha1.LockstepCluster) (de
 		if m.Pod, err = o.podFacts(ctx, c, name, objs); err != nil {
 			return decide.Observation{}, objects{}, err
 		}
+		objs.changes[name] = o.compare(c, &m, objs, obs.SpecError != "")
 		if m.Pod.State == decide.PodMissing && m.View.Outlives != "" {
 			m.Pod.IP, m.Pod.Deleting = m.View.Outlives, true
 		}
@@ -96,6 +100,35 @@ func (o *observer) observe(ctx context.Context, c *v1alpha1.LockstepCluster) (de
 		obs.Members = append(obs.Members, m)
 	}
 	return obs, objs, nil
+}
+
+// compare adds to a member how its pod and its volume differ from the spec, and returns what to change in place.
+// Nothing differs from a spec that is refused or paused.
+func (o *observer) compare(c *v1alpha1.LockstepCluster, m *decide.Member, objs objects, refused bool) inplace.Change {
+	held := refused || c.Spec.Paused
+	if c.Spec.Paused && len(c.Status.Voters) > 0 {
+		m.Wanted = m.Voter
+	}
+	if claim := objs.claims[m.Name].claim; claim != nil {
+		m.Volume = decide.Volume{
+			Bytes:       max(claim.Spec.Resources.Requests.Storage().Value(), claim.Status.Capacity.Storage().Value()),
+			Replaceable: desired.Replaceable(claim), Outdated: !held && desired.ClassChanged(c, claim),
+		}
+	}
+	pod := objs.pods[m.Name]
+	if pod == nil {
+		return inplace.Change{}
+	}
+	m.Pod.Live = m.View.Status != nil && m.View.Status.Config != nil
+	if held {
+		m.Pod.Outdated = false
+		return inplace.Change{}
+	}
+	change := inplace.Plan(c, pod, desired.Pod(c, m.Name, desired.PodInputs{DefaultImage: o.image}), *m, o.now())
+	m.Pod.Upgrade = change.Replace && !change.Failed && desired.MadeFromPresentSpec(pod, c)
+	m.Pod.Outdated = m.Pod.Outdated || change.Replace
+	m.Pod.Resizing, m.Pod.Reconfiguring = change.Resize || change.Resizing, change.Reconfiguring
+	return change
 }
 
 // self is what this operator knows of the leases that it and others have granted.
@@ -305,11 +338,10 @@ func (o *observer) podFacts(ctx context.Context, c *v1alpha1.LockstepCluster, na
 	p := decide.Pod{
 		State: podState(pod), UID: string(pod.UID), IP: pod.Status.PodIP, Node: pod.Spec.NodeName,
 		Deleting: pod.DeletionTimestamp != nil, Finalizers: pod.Finalizers, Proxied: proxied(pod),
-		Outdated: desired.Outdated(pod, desired.Pod(c, name, desired.PodInputs{DefaultImage: o.image})),
+		MemoryLimit: desired.MemoryLimit(pod),
 	}
 	p.CreatedAt, p.Inherited = pod.CreationTimestamp.Time, pod.CreationTimestamp.Before(&c.CreationTimestamp)
-	p.Upgrade = p.Outdated && desired.MadeFromPresentSpec(pod, c)
-	p.Outdated = p.Outdated || desired.GrowsWithNewPod(objs.claims[name].claim, pod, o.now())
+	p.Outdated = desired.RestartAsked(c, pod) || desired.GrowsWithNewPod(objs.claims[name].claim, pod, o.now())
 	// Once its server has run, the copy is over. That of the primary has, even if the kubelet has not said so yet.
 	copying := p.State == decide.PodPending && name != c.Status.Primary
 	p.Outdated = p.Outdated || copying && desired.CopiesOtherData(pod, c)
@@ -330,7 +362,7 @@ func (o *observer) podFacts(ctx context.Context, c *v1alpha1.LockstepCluster, na
 	}
 	for _, condition := range pod.Status.Conditions {
 		if condition.Type == corev1.PodScheduled && condition.Status == corev1.ConditionFalse {
-			p.Unschedulable = condition.Message
+			p.Unschedulable, p.UnschedulableSince = condition.Message, condition.LastTransitionTime.Time
 		}
 		if condition.Type == corev1.PodReady && condition.Status == corev1.ConditionFalse {
 			p.NotReadySince = condition.LastTransitionTime.Time
@@ -348,6 +380,7 @@ func (o *observer) podFacts(ctx context.Context, c *v1alpha1.LockstepCluster, na
 	if err != nil {
 		return decide.Pod{}, fmt.Errorf("get node %s: %w", p.Node, err)
 	}
+	p.Zone = node.Labels[corev1.LabelTopologyZone]
 	p.NodeLost, p.NodeCordoned = nodeLost(node), nodeCordoned(node, pod)
 	return p, nil
 }

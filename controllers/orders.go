@@ -26,7 +26,7 @@ func (p *pass) command(ctx context.Context) error {
 	return errors.Join(p.syncOrigin(ctx), p.changeVoters(ctx, p.decision))
 }
 
-// changePods makes and deletes pods, and answers a request for a switchover.
+// changePods makes and deletes pods.
 func (p *pass) changePods(ctx context.Context) error {
 	failures := []error{p.adoptPods(ctx)}
 	for _, name := range p.decision.CreatePods {
@@ -45,6 +45,15 @@ func (p *pass) changePods(ctx context.Context) error {
 		}
 		failures = append(failures, err)
 	}
+	return errors.Join(failures...)
+}
+
+// answerRequests removes the annotations whose requests are done or refused.
+func (p *pass) answerRequests(ctx context.Context) error {
+	var failures []error
+	if why := p.decision.RefuseResync; why != "" {
+		failures = append(failures, p.refuseResync(ctx, why))
+	}
 	if answer := p.decision.DropSwitchover; answer != nil {
 		failures = append(failures, p.dropSwitchover(ctx, *answer))
 	}
@@ -61,7 +70,9 @@ func (p *pass) changePods(ctx context.Context) error {
 // lock a user out. The volume of a pod in back-off keeps the users.
 func (p *pass) mayDelete(ctx context.Context, d decide.PodDeletion) (bool, error) {
 	switch {
-	case d.Reason != decide.DeleteOutdated && d.Reason != decide.DeleteBackedOff:
+	case d.Reason == decide.DeleteRebuilt && !p.rehearseClaim(ctx, d.Name):
+		return false, nil
+	case d.Reason != decide.DeleteOutdated && d.Reason != decide.DeleteBackedOff && d.Reason != decide.DeleteRebuilt:
 		return true, nil
 	case !p.configured(), d.Reason == decide.DeleteOutdated && !p.decidedOnPresentUsers():
 		return false, nil
@@ -80,7 +91,7 @@ func (p *pass) stillDue(d decide.PodDeletion) bool {
 
 // configured reports whether the configuration and the certificates that a new pod mounts have been stored.
 func (p *pass) configured() bool {
-	_, stored := p.memory.applied["ConfigMap/"+desired.ConfigMap(p.c).Name]
+	_, stored := p.memory.applied["ConfigMap/"+desired.ConfigMap(p.accepted()).Name]
 	return stored && p.memory.clientCerts.serves(p.c.Spec.TLS)
 }
 
@@ -92,6 +103,7 @@ func (p *pass) tellFollowers(ctx context.Context, orders []decide.FollowOrder) {
 	for n, order := range orders {
 		wg.Go(func() {
 			p.tellUsers(ctx, order.Name)
+			_ = p.tellConfig(ctx, order.Name) // a replica can do without, and spreadConfig tries again
 			st, err := p.order(ctx, order.Name, func(ctx context.Context, i Instance) (*instance.Status, error) { return i.Follow(ctx, order.Request) })
 			if err != nil {
 				log.FromContext(ctx).Info("follow", "instance", order.Name, "error", err.Error())
@@ -194,8 +206,10 @@ func (p *pass) tellTerms(ctx context.Context, terms decide.Terms) bool {
 }
 
 func (p *pass) createPod(ctx context.Context, name string) error {
-	pod := desired.Pod(p.c, name, desired.PodInputs{DefaultImage: p.Image})
-	err := p.Client.Create(ctx, pod)
+	if p.neverAccepted() {
+		return nil
+	}
+	pod, err := p.submitPod(ctx, name)
 	switch {
 	case apierrors.IsAlreadyExists(err):
 		_, err := p.findPod(ctx, name)
@@ -238,12 +252,17 @@ func (p *pass) deletePod(ctx context.Context, d decide.PodDeletion) error {
 		why += ": " + m.Pod.End // nobody can look it up any more
 	}
 	p.noteOf(d.Name, "PodDeleted", "DeletePod", "deleted pod %s: %s", d.Name, why)
+	if d.Reason == decide.DeleteRebuilt {
+		return p.discardVolume(ctx, d.Name)
+	}
 	return nil
 }
 
 var deletionInWords = map[decide.DeletionReason]string{
 	decide.DeleteOutdated:  "the spec asks for another one",
 	decide.DeleteSurplus:   "the cluster was scaled down; its volume claim is kept",
+	decide.DeleteStopped:   "the instance is fenced or the cluster hibernated; its volume claim is kept",
+	decide.DeleteRebuilt:   "the replica gets an empty volume and a full resync",
 	decide.DeleteEnded:     "it has ended and does not come back by itself",
 	decide.DeleteBackedOff: "there is no primary, and its server would not be started again for minutes",
 }

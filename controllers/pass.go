@@ -66,7 +66,7 @@ func (p *pass) run(ctx context.Context) error {
 	if err := p.takeOn(ctx); err != nil {
 		return err
 	}
-	settled := p.settle(ctx)
+	settled := errors.Join(p.dropForeignRoutes(ctx), p.settle(ctx))
 	if step := p.decision.Step; step.Why == decide.WhyLeaseRunning {
 		p.leadWriters(ctx, step.Target)
 	}
@@ -100,12 +100,22 @@ func (p *pass) run(ctx context.Context) error {
 
 // keepUp looks after objects, users and pods. A failover may interrupt all of it: most webhooks are about pods.
 func (p *pass) keepUp(ctx context.Context) error {
-	ensured := p.ensureObjects(ctx)
+	stored := p.storeSettings(ctx)
+	if apierrors.IsConflict(stored) {
+		return stored
+	}
+	ensured := errors.Join(stored, p.ensureObjects(ctx))
 	if ctx.Err() != nil || p.primaryLost() {
 		return ensured
 	}
 	p.spreadUsers(ctx)
-	return errors.Join(ensured, p.changePods(ctx), p.labelRoles(ctx), p.notePresentSpec(ctx))
+	if p.c.Spec.Paused {
+		p.spreadConfig(ctx)
+		return errors.Join(ensured, p.answerRequests(ctx), p.labelRoles(ctx))
+	}
+	ensured = errors.Join(ensured, p.changeInPlace(ctx))
+	p.spreadConfig(ctx)
+	return errors.Join(ensured, p.changePods(ctx), p.answerRequests(ctx), p.labelRoles(ctx), p.notePresentSpec(ctx))
 }
 
 // primaryLost reports whether the stream of the cluster's primary has ended since this pass last looked. On a busy
@@ -229,7 +239,7 @@ func (p *pass) afterConflict(ctx context.Context) (reconcile.Result, error) {
 // again is when to reconcile next if nothing happens before.
 func (p *pass) again() time.Duration {
 	after := lookAgain
-	if len(p.problems) > 0 || !p.allWell() {
+	if len(p.problems) > 0 || !p.allWell() || p.proxying() != "" {
 		after = lookSoon
 	}
 	if wake := p.decision.Wake; !wake.IsZero() && p.decision.Step.Kind == decide.StepWait {

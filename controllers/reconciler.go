@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
@@ -64,6 +65,9 @@ type Options struct {
 	PasswordsEvery time.Duration
 	// Workers is how many clusters are reconciled at the same time.
 	Workers int
+	// CheckConfig returns why the server would refuse a configuration file, in one line. With nil, the
+	// instances find the mistakes.
+	CheckConfig func(file string) error
 }
 
 // Reconciler reconciles LockstepClusters.
@@ -108,6 +112,7 @@ type memory struct {
 	applied    map[string]appliedObject
 	certsDue   time.Time
 	certsRead  time.Time // when the secrets with the certificates were last read
+	certsFor   int64     // the generation for which they were
 	users      knownUsers
 	seen       map[string]seenMember
 	offsets    time.Time // when offsets were last refreshed in the status
@@ -148,7 +153,7 @@ func NewReconciler(o Options) *Reconciler {
 	r.Leases = NewLeaseKeeper(r.Fleet, o.Leadership)
 	r.Fleet.changed = r.trigger
 	r.Fleet.lostPrimary = func(cluster types.NamespacedName) { r.upkeeps.interrupt(cluster, r.Now()) }
-	r.observer = observer{reader: o.Client, live: o.Live, fleet: r.Fleet, leases: r.Leases, leadership: o.Leadership, image: o.Image, now: o.Now}
+	r.observer = observer{reader: o.Client, live: o.Live, fleet: r.Fleet, leases: r.Leases, leadership: o.Leadership, image: o.Image, checkConfig: o.CheckConfig, now: o.Now}
 	return r
 }
 
@@ -180,6 +185,7 @@ func (r *Reconciler) AddTo(mgr ctrl.Manager) error {
 		Owns(&corev1.ServiceAccount{}).
 		// Kubernetes may make some for the cluster's services, too: see guardServices.
 		Watches(&discoveryv1.EndpointSlice{}, handler.EnqueueRequestsFromMapFunc(labelledCluster)).
+		Owns(&networkingv1.NetworkPolicy{}).
 		Owns(&policyv1.PodDisruptionBudget{}).
 		WatchesRawSource(source.Func(r.feed)).
 		WithOptions(controller.Options{

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -18,7 +20,7 @@ import (
 // place of an instance's present one. Without asking first, the operator would learn of a mistake in the
 // spec only when it had deleted a healthy pod.
 func (p *pass) rehearsePod(ctx context.Context, name string) (accepted bool, err error) {
-	err = p.Client.Create(ctx, desired.Pod(p.c, name, desired.PodInputs{DefaultImage: p.Image}), client.DryRunAll)
+	_, err = p.submitPod(ctx, name, client.DryRunAll)
 	switch {
 	case err == nil, exceedsQuota(err), apierrors.IsAlreadyExists(err):
 		// The present pod gives up its share of the quota and its name. The API server looks at
@@ -30,6 +32,21 @@ func (p *pass) rehearsePod(ctx context.Context, name string) (accepted bool, err
 		return false, nil
 	}
 	return false, fmt.Errorf("try out the next pod of %s: %w", name, err)
+}
+
+// submitPod creates an instance's pod. The default requests give way to a LimitRange or a quota that refuses them.
+func (p *pass) submitPod(ctx context.Context, name string, opts ...client.CreateOption) (*corev1.Pod, error) {
+	c := p.accepted()
+	pod := desired.Pod(c, name, desired.PodInputs{DefaultImage: p.Image})
+	plain := pod.DeepCopy()
+	desired.Server(plain).Resources = desired.StatedResources(c)
+	err := p.Client.Create(ctx, pod, opts...)
+	if refusedForGood(err) && !equality.Semantic.DeepEqual(pod.Spec, plain.Spec) {
+		if err := p.Client.Create(ctx, plain, opts...); !refusedForGood(err) {
+			return plain, err
+		}
+	}
+	return pod, err
 }
 
 // exceedsQuota has to read the text, because nothing else tells a quota's refusal from a policy's.

@@ -67,13 +67,14 @@ func withoutOffsets(status v1alpha1.LockstepClusterStatus) v1alpha1.LockstepClus
 
 // allWell reports whether there is nothing to keep an eye on.
 func (p *pass) allWell() bool {
-	return p.c.Status.Phase == v1alpha1.PhaseHealthy
+	return p.c.Status.Phase == v1alpha1.PhaseHealthy || p.c.Status.Phase == v1alpha1.PhaseHibernated
 }
 
 // announceConditions writes an event when a condition that people act on has
 // changed.
 func (p *pass) announceConditions(next *v1alpha1.LockstepCluster) {
-	for _, kind := range []string{v1alpha1.ConditionBacklogSufficient, v1alpha1.ConditionStalled, v1alpha1.ConditionReplicationHealthy} {
+	for _, kind := range []string{v1alpha1.ConditionBacklogSufficient, v1alpha1.ConditionStalled, v1alpha1.ConditionReplicationHealthy,
+		v1alpha1.ConditionConfigApplied, v1alpha1.ConditionMemoryBounded} {
 		before, now := meta.FindStatusCondition(p.c.Status.Conditions, kind), meta.FindStatusCondition(next.Status.Conditions, kind)
 		if before == nil || before.Status == now.Status && before.Reason == now.Reason {
 			continue
@@ -83,6 +84,8 @@ func (p *pass) announceConditions(next *v1alpha1.LockstepCluster) {
 			bad = now.Status == metav1.ConditionTrue
 		}
 		switch {
+		case now.Reason == v1alpha1.ReasonConfigPending, bad && kind == v1alpha1.ConditionReplicationHealthy && p.changesAsPlanned(next):
+			p.note(now.Reason, "Observe", "%s", now.Message)
 		case bad:
 			p.warn(now.Reason, "Observe", "%s", now.Message)
 		case now.Status != metav1.ConditionUnknown && before.Status != metav1.ConditionUnknown:
@@ -90,6 +93,14 @@ func (p *pass) announceConditions(next *v1alpha1.LockstepCluster) {
 		}
 	}
 	p.announceWaitingSwitchover(next)
+}
+
+// changesAsPlanned reports whether replicas are expected to lose their links now.
+func (p *pass) changesAsPlanned(next *v1alpha1.LockstepCluster) bool {
+	const relinking = 10 * time.Second
+	last := next.Status.LastFailover
+	return p.c.Status.Phase == v1alpha1.PhaseUpdating || next.Status.Phase == v1alpha1.PhaseUpdating ||
+		last != nil && planned(last.Reason) && p.Now().Sub(last.CompletedAt.Time) < relinking
 }
 
 // announceWaitingSwitchover reports once that a switchover has to wait: the user

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -41,14 +43,69 @@ func (p *pass) leadWriters(ctx context.Context, name string) {
 	}
 	_ = p.finishRouting() // to another instance; where the service leads now is what counts
 	m, _ := p.obs.Member(name)
-	routes := desired.Route([]desired.Backend{p.backend(m, true, false)})
+	backends := []desired.Backend{p.backend(m, true, false)}
+	if old, ok := p.obs.Member(p.proxying()); ok && old.Name != name {
+		backends = append(backends, p.backend(old, false, false))
+	}
+	routes := desired.Route(backends)
 	service := desired.ReadWriteName(p.c.Name)
 	r := &routing{to: name, done: make(chan struct{})}
-	for _, slice := range desired.EndpointSlices(p.c, service, p.families(ctx, service), routes.ReadWrite) {
+	for _, slice := range desired.EndpointSlices(p.accepted(), service, p.families(ctx, service), routes.ReadWrite) {
 		r.slices = append(r.slices, slice)
 	}
 	p.memory.routing = r
 	p.sendRouting(ctx, r)
+}
+
+// longestProxying is how long an old primary may proxy its clients: three seconds, two more for the busy ones, and
+// one until it is told its successor.
+const longestProxying = 6 * time.Second
+
+// proxying is the instance that has handed the primary's role over, and may still proxy its clients to the new
+// one; empty when there is none.
+func (p *pass) proxying() string {
+	var name, boot string
+	var epoch int64
+	if f, last := p.c.Status.Failover, p.c.Status.LastFailover; f != nil {
+		name, boot, epoch = f.From, f.FromBootID, f.Epoch
+	} else if last != nil && p.Now().Sub(last.CompletedAt.Time) < longestProxying {
+		name, boot, epoch = last.From, last.FromBootID, last.Epoch
+	}
+	m, _ := p.obs.Member(name)
+	if y := p.memory.yielded; y == nil || int64(y.Epoch) != epoch-1 || !m.View.Open() || m.View.Status.BootID != boot {
+		return ""
+	}
+	return name
+}
+
+// dropForeignRoutes takes the endpoints out of restored slices that are not this cluster's pods. They may be those of
+// the original, which has the same password. Pods that were orphaned by an earlier cluster keep their clients.
+func (p *pass) dropForeignRoutes(ctx context.Context) error {
+	list := &discoveryv1.EndpointSliceList{}
+	if err := p.Client.List(ctx, list, of(p.c), client.MatchingLabels{discoveryv1.LabelManagedBy: desired.ManagedBy}); err != nil {
+		return fmt.Errorf("list endpoint slices: %w", err)
+	}
+	for i := range list.Items {
+		slice := &list.Items[i]
+		if p.c.Status.Epoch > 0 && metav1.IsControlledBy(slice, p.c) {
+			continue
+		}
+		pods, err := p.observer.pods(ctx, p.c)
+		if err != nil {
+			return err
+		}
+		own := slice.DeepCopy()
+		own.Endpoints = slices.DeleteFunc(own.Endpoints, func(e discoveryv1.Endpoint) bool {
+			return e.TargetRef == nil || pods[e.TargetRef.Name] == nil || pods[e.TargetRef.Name].UID != e.TargetRef.UID
+		})
+		if len(own.Endpoints) == len(slice.Endpoints) {
+			continue
+		}
+		if err := p.Client.Patch(ctx, own, client.MergeFromWithOptions(slice, client.MergeFromWithOptimisticLock{})); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("drop foreign endpoints of %s: %w", slice.Name, err)
+		}
+	}
+	return nil
 }
 
 // sendRouting applies the slices in the background. That may outlive the pass, so it has no access to it.
@@ -138,7 +195,7 @@ func (p *pass) syncRoutes(ctx context.Context) error {
 		lead[desired.ReadOnlyName(p.c.Name)], lead[desired.ReadName(p.c.Name)] = routes.ReadOnly, routes.Read
 	}
 	for name, to := range lead {
-		for _, slice := range desired.EndpointSlices(p.c, name, p.families(ctx, name), to) {
+		for _, slice := range desired.EndpointSlices(p.accepted(), name, p.families(ctx, name), to) {
 			failures = append(failures, p.apply(ctx, slice))
 		}
 	}
@@ -180,6 +237,7 @@ func (r readable) keeps(m decide.Member, serves bool, now time.Time) bool {
 
 func (p *pass) backend(m decide.Member, primary, readyReplica bool) desired.Backend {
 	b := desired.Backend{Instance: m.Name, PodUID: types.UID(m.Pod.UID), Node: m.Pod.Node, Primary: primary, ReadyReplica: readyReplica}
+	b.Terminating = !primary && m.Name == p.proxying()
 	addresses := []string{m.Pod.IP}
 	if pod := p.objects.pods[m.Name]; pod != nil && len(pod.Status.PodIPs) > 0 { // the first one is the same
 		addresses = nil

@@ -37,8 +37,8 @@ func trouble(s corev1.ContainerStatus) string {
 }
 
 // preparation is how long a node may take until the volumes and the network of a pod are ready. A volume that comes
-// from another node has to be detached there first, which takes a minute or so.
-const preparation = 2 * time.Minute
+// from another node has to be detached there first, and Kubernetes waits six minutes for a node that is dead.
+const preparation = 8 * time.Minute
 
 // unprepared returns what is wrong with a pod that has waited for its volumes or its network for too long; empty when
 // it has not. The reason is only in its events, which the operator does not read.
@@ -124,7 +124,10 @@ func lastEnd(s corev1.ContainerStatus) *corev1.ContainerStateTerminated {
 func endInWords(t *corev1.ContainerStateTerminated) string {
 	how := fmt.Sprintf("the server ended with code %d", t.ExitCode)
 	if t.Reason != "" && t.Reason != "Error" && t.Reason != "Completed" {
-		how += " (" + t.Reason + ")" // such as OOMKilled
+		how += " (" + t.Reason + ")"
+	}
+	if t.Reason == "OOMKilled" { // its last line is about something else
+		return how + ": raise spec.resources.limits.memory"
 	}
 	if word := lastWord(t.Message); word != "" {
 		how += ": " + word

@@ -55,7 +55,7 @@ func TestWhyAContainerDoesNotStart(t *testing.T) {
 			`CrashLoopBackOff: the server ended with code 1: 'maxclient 1': Bad directive or wrong number of arguments ("maxclient" is not a directive; did you mean "maxclients"?)`},
 		{"a server that said nothing has ended all the same",
 			corev1.ContainerStatus{State: waiting(crashLoop, backOff), LastTerminationState: ended(137, "OOMKilled", "")},
-			"CrashLoopBackOff: the server ended with code 137 (OOMKilled)"},
+			"CrashLoopBackOff: the server ended with code 137 (OOMKilled): raise spec.resources.limits.memory"},
 		{"a crash loop whose last end is not known is told in the kubelet's words",
 			corev1.ContainerStatus{State: waiting(crashLoop, backOff)}, "CrashLoopBackOff: " + backOff},
 		{"a container that runs for a moment between two crashes is in the same trouble",
@@ -142,7 +142,7 @@ func TestWhyAPodHasEnded(t *testing.T) {
 		{"evicted", corev1.PodStatus{Reason: "Evicted", Message: "The node was low on resource: memory."}, time.Hour, "Evicted: The node was low on resource: memory.", false},
 		{"its node did not take it", corev1.PodStatus{Reason: "TopologyAffinityError"}, time.Second, "TopologyAffinityError", true},
 		{"the operator's clock is behind", corev1.PodStatus{Reason: "NodeShutdown"}, -time.Minute, "NodeShutdown", false},
-		{"only the container says something", corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{killed}}, time.Hour, "the server ended with code 137 (OOMKilled)", false},
+		{"only the container says something", corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{killed}}, time.Hour, "the server ended with code 137 (OOMKilled): raise spec.resources.limits.memory", false},
 		{"nobody says anything", corev1.PodStatus{}, time.Hour, "nobody says why", false},
 	} {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(testNow.Add(-tt.age))}, Status: tt.status}

@@ -145,7 +145,7 @@ func (p *pass) awaitTurn(ctx context.Context, obs *decide.Observation) error {
 func (p *pass) notePresentSpec(ctx context.Context) error {
 	for _, m := range p.obs.Members {
 		pod := p.objects.pods[m.Name]
-		if pod == nil || m.Pod.Outdated || m.Pod.Upgrade || pod.DeletionTimestamp != nil || desired.MadeFromPresentSpec(pod, p.c) {
+		if pod == nil || m.Pod.Outdated || m.Pod.Upgrade || m.Pod.Resizing || m.Pod.Reconfiguring || p.obs.SpecError != "" || pod.DeletionTimestamp != nil || desired.MadeFromPresentSpec(pod, p.c) {
 			continue
 		}
 		noted := pod.DeepCopy()

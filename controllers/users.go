@@ -6,14 +6,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -22,6 +21,7 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/credentials"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/human"
 )
 
 // passwordsEvery is how often the operator looks for new passwords. It cannot watch the
@@ -76,7 +76,11 @@ func (p *pass) ensureUsers(ctx context.Context) error {
 		log.FromContext(ctx).Error(err, "old passwords end at once")
 		book = credentials.Book{}
 	}
-	wrong, err := p.readPasswords(ctx, book)
+	app, err := p.ensureAppSecret(ctx, data[desired.KeyAppSecretProvided] != nil)
+	if err != nil {
+		return err
+	}
+	wrong, err := p.readPasswords(ctx, book, app)
 	if err != nil {
 		return err
 	}
@@ -85,8 +89,12 @@ func (p *pass) ensureUsers(ctx context.Context) error {
 		replication = credentials.New()
 	}
 	access := decide.Access(p.c, p.obs, v1alpha1.AccessMode(data[desired.KeyAccess]), now)
+	next := desired.CredentialsSecret(p.c, access, replication, book)
+	if app.provided {
+		next.Data[desired.KeyAppSecretProvided] = []byte("true")
+	}
 	// First what another operator has to know, then what instances are told.
-	if err := p.writeSecret(ctx, kept, desired.CredentialsSecret(p.c, access, replication, book)); err != nil {
+	if err := p.writeSecret(ctx, kept, next); err != nil {
 		return err
 	}
 	if access != p.c.Status.Access {
@@ -100,6 +108,9 @@ func (p *pass) ensureUsers(ctx context.Context) error {
 	request := instance.UsersRequest{Users: desired.Users(p.c, access, valid), ReplicationPassword: replication}
 	request.Version = versionOf(request)
 	due := now.Add(cmp.Or(p.PasswordsEvery, passwordsEvery))
+	if soon := now.Add(mountedAgain); len(wrong) > 0 && soon.Before(due) {
+		due = soon // a secrets controller is probably about to create it
+	}
 	if end := book.NextEnd(); !end.IsZero() && end.Before(due) {
 		due = end
 	}
@@ -125,7 +136,7 @@ func versionOf(r instance.UsersRequest) string {
 
 // readPasswords brings the book up to date, and says whose password is missing. Such a user
 // keeps the one that it had.
-func (p *pass) readPasswords(ctx context.Context, book credentials.Book) (wrong []string, err error) {
+func (p *pass) readPasswords(ctx context.Context, book credentials.Book, app appSecret) (wrong []string, err error) {
 	overlap := v1alpha1.DefaultPasswordOverlap
 	if asked := p.c.Spec.PasswordOverlap; asked != nil {
 		overlap = asked.Duration
@@ -142,14 +153,13 @@ func (p *pass) readPasswords(ctx context.Context, book credentials.Book) (wrong 
 			if strings.HasSuffix(password, "\n") {
 				wrong = append(wrong, fmt.Sprintf("the password of user %s ends with a line break, which is part of it: mend the key %q of Secret %s", user, key, secret))
 			}
+			if valid := book.Valid(user, p.Now()); len(valid) > 0 && !slices.Contains(valid, credentials.Hash(password)) {
+				p.note("PasswordChanged", "ReadPassword", "Secret %s has a new password for user %s; the old one works for another %s", secret, user, human.Duration(overlap))
+			}
 			book.Set(user, password, overlap, p.Now())
 		}
 	}
-	app, err := p.ensureAppSecret(ctx)
-	if err != nil {
-		return nil, err
-	}
-	read(v1alpha1.DefaultUser, desired.AppSecretName(p.c.Name), corev1.BasicAuthPasswordKey, app)
+	read(v1alpha1.DefaultUser, app.name, app.key, app.data)
 	for _, u := range p.c.Spec.Users {
 		if u.PasswordSecret == nil {
 			continue
@@ -167,37 +177,6 @@ func (p *pass) readPasswords(ctx context.Context, book credentials.Book) (wrong 
 	}
 	book.Retain(names)
 	return wrong, nil
-}
-
-// ensureAppSecret makes the secret for programs, and returns what is in it. Whoever changes
-// the password there finds it in the URI as well. A secret that somebody else has put there
-// is taken as it is.
-func (p *pass) ensureAppSecret(ctx context.Context) (map[string][]byte, error) {
-	have, err := p.secret(ctx, desired.AppSecretName(p.c.Name))
-	if err != nil {
-		return nil, err
-	}
-	password := credentials.New()
-	if have != nil {
-		owner := metav1.GetControllerOf(have)
-		switch {
-		case owner != nil && owner.Kind == v1alpha1.Kind && owner.UID != p.c.UID:
-			p.notOwned("Secret", have)
-			return nil, nil
-		case !desired.Owns(p.c, have):
-			return have.Data, nil
-		}
-		if given := have.Data[corev1.BasicAuthPasswordKey]; len(given) > 0 {
-			password = string(given)
-		}
-	}
-	want := desired.AppSecret(p.c, password)
-	if have != nil {
-		all := maps.Clone(have.Data)
-		maps.Copy(all, want.Data)
-		want.Data = all
-	}
-	return want.Data, p.writeSecret(ctx, have, want)
 }
 
 // secret reads one from the API server; nil when there is none.

@@ -79,8 +79,7 @@ func configAfter(now *config.Config, pairs []config.Pair, local bool) (next *con
 
 // setConfig makes all of the values effective that c has sent, or none of them.
 func (s *Server) setConfig(c *conn, pairs []config.Pair) error {
-	old := s.config
-	next, changed, err := configAfter(old, pairs, c.isLocal())
+	next, changed, err := configAfter(s.config, pairs, c.isLocal())
 	if err != nil {
 		return err
 	}
@@ -92,6 +91,19 @@ func (s *Server) setConfig(c *conn, pairs []config.Pair) error {
 	if i := slices.Index(changed, "requirepass"); i >= 0 {
 		changed = append(slices.Delete(changed, i, i+1), "requirepass")
 	}
+	if err := s.switchConfig(next, changed); err != nil {
+		return err
+	}
+	useFiles()
+	if u := s.repl.Uplink(); u != nil && len(changed) > 0 {
+		u.Hurry()
+	}
+	return nil
+}
+
+// switchConfig applies the changed directives of the next configuration, or goes back to the present one.
+func (s *Server) switchConfig(next *config.Config, changed []string) error {
+	old := s.config
 	s.config = next
 	for i, name := range changed {
 		if err := s.apply(name, old); err != nil {
@@ -103,10 +115,6 @@ func (s *Server) setConfig(c *conn, pairs []config.Pair) error {
 			}
 			return &config.SetError{Name: name, Err: err}
 		}
-	}
-	useFiles()
-	if u := s.repl.Uplink(); u != nil && len(changed) > 0 {
-		u.Hurry()
 	}
 	return nil
 }
@@ -173,7 +181,7 @@ func (s *Server) apply(name string, old *config.Config) error {
 	case "slowlog-log-slower-than", "slowlog-max-len", "latency-monitor-threshold", "commandlog-request-larger-than",
 		"commandlog-large-request-max-len", "commandlog-reply-larger-than", "commandlog-large-reply-max-len":
 		s.applyCommandLogs()
-	case "client-output-buffer-limit":
+	case "client-output-buffer-limit", "lockstep-disk-backlog-size":
 		s.aof.ApplyLimits()
 	case "repl-backlog-size":
 		s.resizeWindow(cfg.ReplBacklogSize)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"syscall"
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
@@ -18,6 +19,8 @@ func (s *Server) cmdConfigRewrite(call *command.Call) {
 		case err == nil:
 			s.log.Noticef("CONFIG REWRITE executed with success.")
 			return ""
+		case now.Managed && errors.Is(err, syscall.EROFS):
+			return errConfigDeclared
 		case !errors.Is(err, config.ErrNoFile):
 			s.log.Warningf("CONFIG REWRITE failed: %v", err)
 			err = fmt.Errorf("Rewriting config file: %w", err) //nolint:staticcheck // Redis' text

@@ -4,6 +4,7 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
+	"sync/atomic"
 )
 
 // The Go heap holds connections and their buffers, and little else: the data and the
@@ -40,6 +41,17 @@ func (s *Server) tuneCollector() {
 	}
 	if n := s.collector.container; n > 0 {
 		s.log.Noticef("The memory of this process and its neighbours in the control group is limited to %s", humanBytes(n))
+	}
+}
+
+// followContainer takes in a memory limit that has changed since the start.
+func (s *Server) followContainer() {
+	if s.collector.container == 0 {
+		return
+	}
+	if n := containerMemory(os.DirFS("/")); n > 0 {
+		atomic.StoreInt64(&s.collector.container, n) // see discarded
+		s.boundHeap()
 	}
 }
 
@@ -109,7 +121,7 @@ func (s *Server) socketRoom() int64 {
 // another at once. The heap's limit does not hold them back, since the collector only begins when they have
 // passed it. So after a buffer that matters in this container they wait for a collection.
 func (c *collector) discarded(bytes int) {
-	if c.container > 0 && int64(bytes) > c.container/32 {
+	if n := atomic.LoadInt64(&c.container); n > 0 && int64(bytes) > n/32 {
 		runtime.GC()
 	}
 }

@@ -15,6 +15,9 @@ import (
 // metrics, so that they answer while the data set is still being loaded.
 func (s *Server) startManaged(ctx context.Context) error {
 	m := &s.managed
+	if m.machine != nil {
+		m.declared = declaredAtStart(s.config) // only now, because the limit of open files may have lowered maxclients
+	}
 	ctx, m.stop = context.WithCancel(ctx)
 	m.alive = ctx
 	s.publish()

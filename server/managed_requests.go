@@ -82,6 +82,8 @@ func (s *Server) carryOut(ctx context.Context, request any, answer func(*instanc
 		err = s.core.SetTerms(r)
 	case instance.WindowRequest:
 		err = s.resize(r)
+	case instance.ConfigRequest:
+		err = s.reconfigure(r)
 	case instance.UsersRequest:
 		s.setUsers(r, answer)
 		return

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/server/internal/declared"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/role"
 )
@@ -38,7 +39,8 @@ type managedState struct {
 	// Owned by the reactor.
 	machine   *role.Machine // the core's, for reading; nil: not managed
 	users     toldUsers
-	pending   *reactor.Timer // a publication that is due
+	declared  *declared.Config // nil: not managed, or not started
+	pending   *reactor.Timer   // a publication that is due
 	published time.Duration
 	leaseEnd  *reactor.Timer // when the lease ends unless it is renewed
 	refusal   toldRefusal

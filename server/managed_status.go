@@ -171,6 +171,10 @@ func (s *Server) makeStatus(now time.Duration) *instance.Status {
 func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
 	st.DiskError = s.diskError()
 	st.Users = s.usersState()
+	if declared := s.managed.declared; declared != nil {
+		st.Config = declared.State(s.config)
+	}
+	st.Memory = &instance.Memory{UsedBytes: int64(s.keyspace.Entries()), MaxBytes: s.config.Maxmemory}
 	if st.Writes == instance.WritesAllowed || st.Writes == instance.WritesOrigin {
 		st.Refusal = s.refusal(now)
 	}

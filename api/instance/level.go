@@ -81,6 +81,12 @@ func (p *peer) isOld() (old, known bool) {
 	return p.level == 0, p.known
 }
 
+// AtLevelZero reports whether the server has answered, and has level 0.
+func (c *Client) AtLevelZero() bool {
+	old, known := c.peer.isOld()
+	return old && known
+}
+
 // toLevelZero reports whether the server wants requests of level 0. It asks for a status
 // if the server has not answered anything yet.
 func (c *Client) toLevelZero(ctx context.Context) (bool, error) {

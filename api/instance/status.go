@@ -164,6 +164,10 @@ type Status struct {
 	// Users is nil from servers that do not know users of a cluster: they serve everybody.
 	Users *UsersState `json:"users,omitempty"`
 
+	// Config and Memory are nil from servers that take no ConfigRequest.
+	Config *ConfigState `json:"config,omitempty"`
+	Memory *Memory      `json:"memory,omitempty"`
+
 	Replicas []Replica `json:"replicas,omitempty"`
 	// Sync is what holds for acknowledging writes; nil unless the role is primary, and from
 	// servers that do not know SyncTerms.

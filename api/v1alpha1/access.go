@@ -25,7 +25,7 @@ const DefaultUser = "default"
 // UserSpec is a user of the cluster.
 //
 // +kubebuilder:validation:XValidation:rule="self.name == 'default' || has(self.passwordSecret)",message="users: passwordSecret is missing: name a Secret of this namespace and the key in it that holds the user's password"
-// +kubebuilder:validation:XValidation:rule="self.name != 'default' || !has(self.passwordSecret)",message="users: the password of user default is in the Secret NAME-app: change it there, and leave passwordSecret out"
+// +kubebuilder:validation:XValidation:rule="self.name != 'default' || !has(self.passwordSecret)",message="users: the password of user default is in the Secret NAME-app: change it there, and leave passwordSecret out; spec.passwordSecret names another Secret for it"
 type UserSpec struct {
 	// name with which the user logs in. An entry "default" changes the rules of the user
 	// of the Secret NAME-app, who may otherwise do everything.

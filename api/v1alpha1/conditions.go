@@ -4,7 +4,7 @@ package v1alpha1
 // conventions of kstatus; each of the others answers one question. Every condition
 // carries the observedGeneration that it describes.
 const (
-	// ConditionReady: the primary takes writes and every instance is ready.
+	// ConditionReady: the primary takes writes and every instance is ready and up to date.
 	ConditionReady = "Ready"
 	// ConditionReconciling: the cluster is on its way to what the spec asks for.
 	ConditionReconciling = "Reconciling"
@@ -38,6 +38,10 @@ const (
 	// ConditionCutoverReady: the cluster has the data of the server that it moves in from,
 	// and can take over its writes. Absent when the cluster follows no server.
 	ConditionCutoverReady = "CutoverReady"
+	// ConditionConfigApplied: the spec is valid, and every instance runs with its directives and resources.
+	ConditionConfigApplied = "ConfigApplied"
+	// ConditionMemoryBounded: the servers keep below the memory limits of their pods. Unknown without a limit.
+	ConditionMemoryBounded = "MemoryBounded"
 )
 
 // Reasons of the conditions. They are stable: scripts may match them.
@@ -64,6 +68,22 @@ const (
 	ReasonRequestsFail        = "RequestsFail"
 	ReasonPortClosed          = "PortClosed"
 
+	// Ready, Reconciling
+	ReasonHibernated = "Hibernated"
+	ReasonPaused     = "Paused"
+
+	// ConfigApplied
+	ReasonConfigInForce     = "ConfigInForce"
+	ReasonConfigPending     = "ConfigPending"
+	ReasonConfigDrift       = "ConfigDrift"
+	ReasonDurabilityReduced = "DurabilityReduced"
+	ReasonSpecInvalid       = "SpecInvalid"
+
+	// MemoryBounded
+	ReasonWithinLimit      = "WithinLimit"
+	ReasonNoMemoryLimit    = "NoMemoryLimit"
+	ReasonMaxmemoryTooHigh = "MaxmemoryTooHigh"
+
 	// PrimaryAvailable
 	ReasonPrimaryTakesWrites   = "PrimaryTakesWrites"
 	ReasonPrimaryBusy          = "PrimaryBusy"
@@ -76,6 +96,7 @@ const (
 	// ReplicationHealthy
 	ReasonAllReplicasConnected  = "AllReplicasConnected"
 	ReasonReplicasShareNode     = "ReplicasShareNode"
+	ReasonReplicasShareZone     = "ReplicasShareZone"
 	ReasonReplicaDisconnected   = "ReplicaDisconnected"
 	ReasonReplicaResyncing      = "ReplicaResynchronising"
 	ReasonReplicaOutsideWindow  = "ReplicaOutsideWindow"
@@ -94,6 +115,7 @@ const (
 	ReasonWindowSufficient = "WindowSufficient"
 	ReasonWindowTooShort   = "WindowTooShort"
 	ReasonWindowUnknown    = "WindowUnknown"
+	ReasonReplicaNearEnd   = "ReplicaNearEnd"
 	ReasonBacklogTooLarge  = "BacklogTooLarge"
 
 	// FailoverInProgress
@@ -144,11 +166,12 @@ const (
 	ReasonUsersPending    = "UsersPending"
 
 	// StorageReady
-	ReasonVolumesBound      = "VolumesBound"
-	ReasonVolumesPending    = "VolumesPending"
-	ReasonVolumesDeleted    = "VolumesDeleted"
-	ReasonVolumesFailing    = "VolumesFailing"
-	ReasonVolumesTooSmall   = "VolumesTooSmall"
-	ReasonVolumesCannotGrow = "VolumesCannotGrow" // as long as it stands, spec.storage.size may shrink
-	ReasonEphemeralStorage  = "EphemeralStorage"
+	ReasonVolumesBound        = "VolumesBound"
+	ReasonVolumesPending      = "VolumesPending"
+	ReasonVolumesDeleted      = "VolumesDeleted"
+	ReasonVolumesFailing      = "VolumesFailing"
+	ReasonVolumesTooSmall     = "VolumesTooSmall"
+	ReasonVolumesCannotGrow   = "VolumesCannotGrow" // as long as it stands, spec.storage.size may shrink
+	ReasonStorageClassMissing = "StorageClassMissing"
+	ReasonEphemeralStorage    = "EphemeralStorage"
 )

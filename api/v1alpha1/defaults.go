@@ -26,10 +26,10 @@ const (
 // SetDefaults fills every unset field of the spec as the API server does. It is for
 // objects that did not come from an API server: in simulations, tests and tools.
 func SetDefaults(c *LockstepCluster) {
+	setDefault(&c.Status.ObservedGeneration, -1)
 	s := &c.Spec
 	setDefault(&s.Instances, DefaultInstances)
 	setDefault(&s.ImagePullPolicy, corev1.PullIfNotPresent)
-	setDefaultQuantity(&s.Storage.Size, DefaultStorageSize)
 	setDefault(&s.Storage.WhenDeleted, RetainClaims)
 	if s.TLS != nil {
 		setDefault(&s.TLS.ClientCertificates, ClientCertificatesNone)
@@ -108,6 +108,20 @@ func MemoryLimitFor(backlogMiB int64) int64 {
 	return 2 * (backlogMiB + (backlogMiB+7)/8 + ServerMemory>>20)
 }
 
+// VolumeSize is storage.size, or the size of a new volume when that is left out. The data takes up to two thirds
+// of the memory limit, and a volume has to hold it three times.
+func (s *LockstepClusterSpec) VolumeSize() resource.Quantity {
+	switch {
+	case !s.Storage.Size.IsZero():
+		return s.Storage.Size
+	case s.Storage.Ephemeral:
+		return resource.MustParse(DefaultStorageSize)
+	}
+	const gi, most = 1 << 30, 1 << 60 // more would overflow
+	bytes := max(2*min(s.Resources.Limits.Memory().Value(), most), gi) + min(s.Replication.Backlog.Disk.Value(), most)
+	return *resource.NewQuantity((bytes+gi-1)/gi*gi, resource.BinarySI)
+}
+
 // LogFsync says when the disk must have a write; empty when the instances keep no log on disk.
 // It is not a default of the schema, because it depends on the storage.
 func (s *LockstepClusterSpec) LogFsync() FsyncPolicy {
@@ -124,12 +138,6 @@ func setDefault[T comparable](field *T, value T) {
 	var unset T
 	if *field == unset {
 		*field = value
-	}
-}
-
-func setDefaultQuantity(field *resource.Quantity, value string) {
-	if field.IsZero() {
-		*field = resource.MustParse(value)
 	}
 }
 

@@ -34,6 +34,14 @@ const (
 	// move is done or refused.
 	AnnotationSwitchover = "lockstep.dev/switchover-to"
 
+	// AnnotationRestart on a LockstepCluster asks for a rolling restart whenever it gets a new value, such as
+	// the time. Pods carry the value that they were created with.
+	AnnotationRestart = "lockstep.dev/restarted-at"
+
+	// AnnotationResync on a LockstepCluster names a replica that gets a new pod and an empty volume, and so a
+	// full resync. The operator removes it when that has begun or is refused.
+	AnnotationResync = "lockstep.dev/resync"
+
 	// AnnotationAcceptLoss on a LockstepCluster lets a failover go on that could lose
 	// acknowledged writes. Its value is the epoch of the lost primary, and the operator removes it if that
 	// primary comes back: so it never counts for another loss.

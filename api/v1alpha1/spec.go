@@ -34,7 +34,7 @@ import (
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name must begin with a letter and hold only lower case letters, digits and '-': the names of services are made from it"
 // +kubebuilder:validation:XValidation:rule="!has(self.spec.bootstrap) || !has(self.spec.bootstrap.recovery) || !self.spec.bootstrap.recovery.claimName.matches('-[1-9]-data$') || self.spec.bootstrap.recovery.claimName.substring(0, size(self.spec.bootstrap.recovery.claimName) - 7) != self.metadata.name",message="bootstrap.recovery.claimName is a volume of this cluster itself, which is never overwritten: name a copy of it or give the new cluster another name; to go on with everything that is on its volumes, leave bootstrap out"
 // +kubebuilder:validation:XValidation:rule="!has(self.spec.bootstrap) || !has(self.spec.bootstrap.snapshot) || !self.spec.bootstrap.snapshot.claimName.matches('-[1-9]-data$') || self.spec.bootstrap.snapshot.claimName.substring(0, size(self.spec.bootstrap.snapshot.claimName) - 7) != self.metadata.name",message="bootstrap.snapshot.claimName is a volume of this cluster itself, which is never overwritten: name a copy of it or give the new cluster another name; to go on with everything that is on its volumes, leave bootstrap out"
-// +kubebuilder:validation:XValidation:rule="self.spec.storage.ephemeral || type(self.spec.storage.size) == string && self.spec.storage.size.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.spec.storage.size)) || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size))) >= 0 || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.type == 'StorageReady' && c.reason == 'VolumesCannotGrow')",message="storage.size can grow but not shrink: a volume cannot be made smaller; keep the present size, or create a second cluster and move the data there"
+// +kubebuilder:validation:XValidation:rule="self.spec.storage.ephemeral || !has(self.spec.storage.size) || !has(oldSelf.spec.storage.size) || type(self.spec.storage.size) == string && self.spec.storage.size.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.spec.storage.size)) || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size))) >= 0 || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.type == 'StorageReady' && c.reason == 'VolumesCannotGrow')",message="storage.size can grow but not shrink: a volume cannot be made smaller; keep the present size, or create a second cluster and move the data there"
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.status) || !has(oldSelf.status.epoch) || (has(self.status) && has(self.status.epoch) && self.status.epoch >= oldSelf.status.epoch)",message="status.epoch only grows: with an older one, one epoch could get two primaries"
 type LockstepCluster struct {
 	metav1.TypeMeta   `json:",inline"`
@@ -47,9 +47,11 @@ type LockstepCluster struct {
 
 	// Only the operator writes the status, and as a whole. So the API server need not keep who wrote which of its
 	// fields: that list was as large as all the rest, and every step of a failover waited for its checks.
+	// Without the default, Helm and Flux would take a cluster that the operator has not seen yet for a finished one.
 
 	// status is what the operator has decided and seen.
 	// +structType=atomic
+	// +kubebuilder:default={}
 	// +optional
 	Status LockstepClusterStatus `json:"status,omitzero"`
 }
@@ -69,8 +71,9 @@ type LockstepClusterList struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.minSyncReplicas) || !has(self.instances) || self.durability.minSyncReplicas < self.instances",message="durability.minSyncReplicas must be less than instances: the primary is not one of its own replicas"
 // +kubebuilder:validation:XValidation:rule="!has(self.bootstrap) || has(oldSelf.bootstrap)",message="bootstrap can be set only when the cluster is created: a cluster that has data must not be overwritten; create a second cluster for the move"
 // +kubebuilder:validation:XValidation:rule="!has(self.replication) || !has(self.replication.backlog) || !has(self.replication.backlog.disk) || !has(self.storage) || !self.storage.ephemeral",message="replication.backlog.disk has no meaning with storage.ephemeral, which keeps no log of writes: leave one of them out"
-// +kubebuilder:validation:XValidation:rule="!has(self.replication) || !has(self.replication.backlog) || !has(self.replication.backlog.disk) || type(self.replication.backlog.disk) == string && self.replication.backlog.disk.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.replication.backlog.disk)) || !has(self.storage) || type(self.storage.size) == string && self.storage.size.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.storage.size)) || quantity(string(self.replication.backlog.disk)).compareTo(quantity(string(self.storage.size))) < 0",message="replication.backlog.disk must be smaller than storage.size: it is part of that volume, beside the data"
+// +kubebuilder:validation:XValidation:rule="!has(self.replication) || !has(self.replication.backlog) || !has(self.replication.backlog.disk) || type(self.replication.backlog.disk) == string && self.replication.backlog.disk.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.replication.backlog.disk)) || !has(self.storage) || !has(self.storage.size) || type(self.storage.size) == string && self.storage.size.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.storage.size)) || quantity(string(self.replication.backlog.disk)).compareTo(quantity(string(self.storage.size))) < 0",message="replication.backlog.disk must be smaller than storage.size: it is part of that volume, beside the data"
 // +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.fsync) || !has(self.storage) || !self.storage.ephemeral",message="durability.fsync has no meaning with storage.ephemeral, which keeps no log of writes: leave one of them out"
+// +kubebuilder:validation:XValidation:rule="!has(self.hibernated) || !self.hibernated || !has(self.storage) || !self.storage.ephemeral",message="hibernated cannot be used with storage.ephemeral: the data would go with the pods"
 type LockstepClusterSpec struct {
 	// instances is the number of servers, the primary included. With 3 or more,
 	// the loss of one leaves a majority; with 2, an isolated primary depends on
@@ -103,7 +106,11 @@ type LockstepClusterSpec struct {
 	// resources of each instance. The operator derives the server's maxmemory from
 	// the memory limit, unless config.maxmemory is set, so that a full store
 	// refuses writes before the kernel ends its process.
+	// Running pods are resized in place where Kubernetes can; a lower memory limit replaces them.
 	// +kubebuilder:validation:XValidation:rule="!has(self.claims) || size(self.claims) == 0 || oldSelf.hasValue() && has(oldSelf.value().claims)",optionalOldSelf=true,message="resources.claims cannot be used: the pods have no resource claims that it could name; remove it"
+	// +kubebuilder:validation:XValidation:rule="!has(self.limits) || !('memory' in self.limits) || type(self.limits['memory']) == string && self.limits['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.limits['memory'])) || quantity(string(self.limits['memory'])).compareTo(quantity('0')) == 0 || quantity(string(self.limits['memory'])).compareTo(quantity('16Mi')) >= 0 || oldSelf.hasValue() && has(oldSelf.value().limits) && 'memory' in oldSelf.value().limits && oldSelf.value().limits['memory'] == self.limits['memory']",optionalOldSelf=true,message="resources.limits.memory must be at least 16Mi: write 512Mi, because 512m is half a byte and 512 is 512 bytes"
+	// +kubebuilder:validation:XValidation:rule="!has(self.limits) || !has(self.requests) || !('memory' in self.limits) || !('memory' in self.requests) || type(self.limits['memory']) == string && self.limits['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.limits['memory'])) || type(self.requests['memory']) == string && self.requests['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.requests['memory'])) || quantity(string(self.requests['memory'])).compareTo(quantity(string(self.limits['memory']))) <= 0 || oldSelf.hasValue() && has(oldSelf.value().limits) && 'memory' in oldSelf.value().limits && oldSelf.value().limits['memory'] == self.limits['memory'] && has(oldSelf.value().requests) && 'memory' in oldSelf.value().requests && oldSelf.value().requests['memory'] == self.requests['memory']",optionalOldSelf=true,message="resources.requests.memory must not be above resources.limits.memory"
+	// +kubebuilder:validation:XValidation:rule="!has(self.limits) || !has(self.requests) || !('cpu' in self.limits) || !('cpu' in self.requests) || type(self.limits['cpu']) == string && self.limits['cpu'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.limits['cpu'])) || type(self.requests['cpu']) == string && self.requests['cpu'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.requests['cpu'])) || quantity(string(self.requests['cpu'])).compareTo(quantity(string(self.limits['cpu']))) <= 0 || oldSelf.hasValue() && has(oldSelf.value().limits) && 'cpu' in oldSelf.value().limits && oldSelf.value().limits['cpu'] == self.limits['cpu'] && has(oldSelf.value().requests) && 'cpu' in oldSelf.value().requests && oldSelf.value().requests['cpu'] == self.requests['cpu']",optionalOldSelf=true,message="resources.requests.cpu must not be above resources.limits.cpu"
 	// +optional
 	Resources corev1.ResourceRequirements `json:"resources,omitzero"`
 
@@ -118,7 +125,7 @@ type LockstepClusterSpec struct {
 	TLS *TLSSpec `json:"tls,omitempty"`
 
 	// storage of each instance.
-	// +kubebuilder:default={size: "1Gi", ephemeral: false}
+	// +kubebuilder:default={ephemeral: false}
 	// +optional
 	Storage StorageSpec `json:"storage,omitzero"`
 
@@ -138,21 +145,22 @@ type LockstepClusterSpec struct {
 	Failover FailoverSpec `json:"failover,omitzero"`
 
 	// config holds server directives by their redis.conf names, such as
-	// "timeout: '300'". Directives that the operator manages are
-	// refused. A directive that the server does not know stops the first instance
-	// that is updated, and the update with it.
+	// "timeout: 300". Quote "yes" and "no". Directives that the operator manages are
+	// refused. Changes are applied without a restart where the server can; the condition
+	// ConfigApplied names a mistake, and no pod is changed until it is corrected.
 	// +kubebuilder:validation:MaxProperties=64
 	// +kubebuilder:validation:XValidation:rule="self.all(k, k.matches('^[a-z][a-z0-9_-]{0,63}$'))",message="config: the names of directives are written in lower case letters, digits, '-' and '_', such as maxmemory-samples"
-	// +kubebuilder:validation:XValidation:rule="self.all(k, !self[k].matches('[\\r\\n]'))",message="config: the value of a directive must be a single line; write each directive as a key of its own"
+	// +kubebuilder:validation:XValidation:rule="self.all(k, type(self[k]) == int || !self[k].matches('[\\r\\n]'))",message="config: the value of a directive must be a single line; write each directive as a key of its own"
 	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k.startsWith('lockstep-'))",message="config: the lockstep-* directives are set by the operator; use the fields of spec instead"
 	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k in ['port','bind','bind-source-addr','protected-mode','unixsocket','unixsocketperm','cluster-enabled'])",message="config: port, bind, bind-source-addr, protected-mode, unixsocket, unixsocketperm and cluster-enabled are set by the operator: clients connect to port 6379 of the services NAME-rw and NAME-ro; see spec.services"
-	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k in ['dir','dbfilename','appenddirname','appendfilename','appendonly'])",message="config: dir, dbfilename and the append* directives are set by the operator; use spec.storage for the size and class of the volume"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k in ['dir','dbfilename','appenddirname','appendfilename','appendonly'])",message="config: dir, dbfilename and the append* directives are set by the operator; use spec.storage for the size and class of the volume, and spec.durability for what is synced to it"
 	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k == 'appendfsync')",message="config: set spec.durability.fsync instead of appendfsync"
 	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k in ['replicaof','slaveof','replica-read-only','slave-read-only','replica-announce-ip','replica-announce-port','slave-announce-ip','slave-announce-port','replica-priority','slave-priority','replica-announced'])",message="config: replicaof and the replica-* directives about roles and addresses are set by the operator: it assigns the roles; annotate the cluster with lockstep.dev/switchover-to=INSTANCE to move the primary"
 	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k == 'repl-backlog-size')",message="config: set spec.replication.backlog.memory instead of repl-backlog-size"
 	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k in ['requirepass','masterauth','masteruser','user','aclfile'])",message="config: requirepass, masterauth, masteruser, user and aclfile cannot be set: the password of your programs is in the Secret NAME-app; use spec.users for more users"
 	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k.startsWith('tls-'))",message="config: tls-* cannot be set: use spec.tls"
-	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k in ['include','daemonize','pidfile','logfile','supervised','loadmodule','rename-command','enable-debug-command'] || k.startsWith('syslog-'))",message="config: include, daemonize, pidfile, logfile, supervised, syslog-*, loadmodule, rename-command and enable-debug-command cannot be used in a container that the operator runs; logs go to the container's output"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k in ['include','daemonize','pidfile','logfile','supervised','loadmodule','enable-debug-command'] || k.startsWith('syslog-'))",message="config: include, daemonize, pidfile, logfile, supervised, syslog-*, loadmodule and enable-debug-command cannot be used in a container that the operator runs; logs go to the container's output"
+	// +kubebuilder:validation:XValidation:rule="!('rename-command' in self)",message="config: rename-command cannot be set: take commands away in spec.users, with rules such as '~* &* +@all -flushall' for the user default"
 	// +kubebuilder:validation:XValidation:rule="!('io-threads' in self)",message="config: io-threads is not available: one thread executes and serves; remove it"
 	// +kubebuilder:validation:XValidation:rule="self.all(k, !(k in ['replica-ignore-maxmemory','slave-ignore-maxmemory']) || oldSelf.hasValue() && k in oldSelf.value() && oldSelf.value()[k] == self[k])",optionalOldSelf=true,message="config: replica-ignore-maxmemory cannot be set: a replica that evicts keys by itself lacks them when it becomes the primary; remove it"
 	// +kubebuilder:validation:XValidation:rule="self.all(k, !(k in ['aof-load-corrupt-tail-max-size','hash-seed','key-memory-histograms','log-timestamp-format','lua-enable-deprecated-api','lua-enable-insecure-api','mptcp','rdb-version-check','rdma-bind','rdma-port','repl-mptcp','socket-mark-id','watchdog-period']) || oldSelf.hasValue() && k in oldSelf.value() && oldSelf.value()[k] == self[k])",optionalOldSelf=true,message="config: aof-load-corrupt-tail-max-size, hash-seed, key-memory-histograms, log-timestamp-format, lua-enable-deprecated-api, lua-enable-insecure-api, mptcp, rdb-version-check, rdma-bind, rdma-port, repl-mptcp, socket-mark-id and watchdog-period ask for features that the server does not have; remove them"
@@ -166,6 +174,13 @@ type LockstepClusterSpec struct {
 	// +kubebuilder:validation:Enum=Closed;Open
 	// +optional
 	Access AccessMode `json:"access,omitempty"`
+
+	// passwordSecret is a Secret of your own with the password of the user default, and the key
+	// in it. The operator waits for it, and never creates or changes it. Unless it is NAME-app
+	// itself, NAME-app repeats the password, beside host, port and uri.
+	// +kubebuilder:validation:XValidation:rule="has(self.name) && size(self.name) > 0 && size(self.key) > 0",message="passwordSecret needs the name of a Secret and the key in it"
+	// +optional
+	PasswordSecret *corev1.SecretKeySelector `json:"passwordSecret,omitempty"`
 
 	// users besides the one of the Secret NAME-app.
 	// +listType=map
@@ -194,6 +209,37 @@ type LockstepClusterSpec struct {
 	// +optional
 	PodSecurityContext *corev1.PodSecurityContext `json:"podSecurityContext,omitempty"`
 
+	// inheritedMetadata are labels and annotations of every object that the operator creates
+	// for the cluster. A change is applied in place.
+	// +optional
+	InheritedMetadata Metadata `json:"inheritedMetadata,omitzero"`
+
+	// podTemplate adds to the pods of the instances.
+	// +optional
+	PodTemplate PodTemplate `json:"podTemplate,omitzero"`
+
+	// networkPolicy has the operator create a NetworkPolicy for connections to the instances.
+	// "networkPolicy: {}" admits clients of the same namespace.
+	// +optional
+	NetworkPolicy *NetworkPolicySpec `json:"networkPolicy,omitempty"`
+
+	// fencedInstances are stopped, such as "demo-2": they have no pod, and their volumes stay
+	// as they are. A primary switches over first. For majorities they count as lost instances.
+	// +kubebuilder:validation:MaxItems=9
+	// +kubebuilder:validation:items:MaxLength=63
+	// +listType=set
+	// +optional
+	FencedInstances []string `json:"fencedInstances,omitempty"`
+
+	// hibernated stops all instances and keeps their volumes, the Services and the Secrets.
+	// +optional
+	Hibernated bool `json:"hibernated,omitempty"`
+
+	// paused keeps the operator from creating, changing and deleting pods, volume claims and
+	// Services. Failovers, routing, certificates, passwords and the status go on.
+	// +optional
+	Paused bool `json:"paused,omitempty"`
+
 	// services that clients connect to.
 	// +kubebuilder:default={}
 	// +optional
@@ -208,13 +254,13 @@ type LockstepClusterSpec struct {
 // DirectiveValue is what stands behind a directive's name in the configuration
 // file: one line, several arguments separated by spaces.
 //
+// +kubebuilder:validation:XIntOrString
 // +kubebuilder:validation:MaxLength=1024
 type DirectiveValue string
 
 // StorageSpec says where an instance keeps its snapshots and its state.
 //
 // +kubebuilder:validation:XValidation:rule="self.ephemeral == oldSelf.ephemeral",message="storage.ephemeral cannot be changed: create a second cluster and move the data there"
-// +kubebuilder:validation:XValidation:rule="has(self.className) == has(oldSelf.className) && (!has(self.className) || self.className == oldSelf.className)",message="storage.className cannot be changed: create a second cluster with the other class and move the data there"
 // +kubebuilder:validation:XValidation:rule="!self.ephemeral || !has(self.className)",message="storage.className has no meaning with storage.ephemeral: leave one of them out"
 type StorageSpec struct {
 	// size of each instance's volume. It holds a snapshot, the writes since then, which may
@@ -223,13 +269,15 @@ type StorageSpec struct {
 	// The size can grow later, when the storage class allows it. With ephemeral storage it is
 	// the size of the largest snapshot: the pod gets room for three, of this size or of its memory
 	// limit if that is larger.
-	// +kubebuilder:default="1Gi"
+	// Left out, a new volume gets twice the memory limit and replication.backlog.disk, at least
+	// 1Gi, and existing volumes stay as they are.
 	// +kubebuilder:validation:XValidation:rule="(type(self) == int || !self.matches('[eE][+-]?[0-9]{3}')) && isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi')) >= 0",message="storage.size must be a quantity of at least 64Mi, such as 10Gi"
 	// +optional
 	Size resource.Quantity `json:"size,omitzero"`
 
 	// className is the storage class of the volumes. Without it, the default
 	// class of the Kubernetes cluster is used.
+	// With another class the replicas get new volumes one at a time, each by a full resync.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
@@ -331,13 +379,14 @@ type BacklogSpec struct {
 	// memory that each instance reserves for the newest part of the stream. Left out, it
 	// is a sixteenth of the pod's memory limit, at most 64Mi. Instances keep no more than fits
 	// that limit, which is less than half of it; the condition BacklogSufficient tells when that is so.
+	// With ephemeral storage, the operator grows one that is left out into unused memory.
 	// +kubebuilder:validation:XValidation:rule="(type(self) == int || !self.matches('[eE][+-]?[0-9]{3}')) && isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0 && quantity(string(self)).compareTo(quantity('64Gi')) <= 0",message="replication.backlog.memory must be a quantity between 1Mi and 64Gi, such as 256Mi"
 	// +optional
 	Memory resource.Quantity `json:"memory,omitzero"`
 
 	// disk is how much of the stream each instance keeps on its volume beyond that, for
 	// replicas that were away for long: they continue from there instead of taking a full
-	// copy. Left out, only what was written since the last snapshot is there.
+	// copy. Left out, the operator grows it to hold minWindow, as far as the volume allows.
 	// +kubebuilder:validation:XValidation:rule="(type(self) == int || !self.matches('[eE][+-]?[0-9]{3}')) && isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi')) >= 0",message="replication.backlog.disk must be a quantity of at least 64Mi, such as 4Gi"
 	// +optional
 	Disk resource.Quantity `json:"disk,omitzero"`
@@ -443,6 +492,9 @@ type ServicesSpec struct {
 }
 
 // ServiceSpec is what can be changed in a service.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.type) && self.type == 'LoadBalancer' || !has(self.loadBalancerSourceRanges) && !has(self.loadBalancerClass)",message="loadBalancerSourceRanges and loadBalancerClass need type LoadBalancer"
+// +kubebuilder:validation:XValidation:rule="has(self.type) && self.type != 'ClusterIP' || !has(self.nodePort) && !has(self.externalTrafficPolicy)",message="nodePort and externalTrafficPolicy need type NodePort or LoadBalancer"
 type ServiceSpec struct {
 	// type of the service: ClusterIP, NodePort or LoadBalancer.
 	// +kubebuilder:default=ClusterIP
@@ -452,6 +504,26 @@ type ServiceSpec struct {
 	// annotations of the service, for load balancers and DNS.
 	// +optional
 	Annotations map[string]string `json:"annotations,omitempty"`
+	// labels of the service.
+	// +optional
+	Labels map[string]string `json:"labels,omitempty"`
+	// loadBalancerSourceRanges are the CIDRs from which a load balancer accepts clients.
+	// +listType=atomic
+	// +optional
+	LoadBalancerSourceRanges []string `json:"loadBalancerSourceRanges,omitempty"`
+	// loadBalancerClass chooses the implementation of the load balancer.
+	// +optional
+	LoadBalancerClass *string `json:"loadBalancerClass,omitempty"`
+	// nodePort of the service. Left out, Kubernetes chooses one.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=65535
+	// +optional
+	NodePort int32 `json:"nodePort,omitempty"`
+	// externalTrafficPolicy of the service. With Local, clients also wait for the load
+	// balancer's health checks after a change of primary.
+	// +kubebuilder:validation:Enum=Cluster;Local
+	// +optional
+	ExternalTrafficPolicy corev1.ServiceExternalTrafficPolicy `json:"externalTrafficPolicy,omitempty"`
 }
 
 // MonitoringSpec configures metrics.

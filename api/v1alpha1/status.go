@@ -5,7 +5,9 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // LockstepClusterStatus is what the operator has decided and what it has seen.
 // Only the operator writes it.
 type LockstepClusterStatus struct {
-	// observedGeneration is the generation of the spec that this status describes.
+	// observedGeneration is the generation of the spec that this status describes;
+	// -1 until the operator has reported.
+	// +kubebuilder:default=-1
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
@@ -105,6 +107,25 @@ type LockstepClusterStatus struct {
 	// +optional
 	Bootstrap *BootstrapStatus `json:"bootstrap,omitempty"`
 
+	// accepted is what the operator last found valid. While the spec has a mistake, a lost
+	// pod is created from this. A decision.
+	// +optional
+	Accepted *AcceptedSpec `json:"accepted,omitempty"`
+
+	// backlog is what the operator has grown the backlog to. A decision.
+	// +optional
+	Backlog GrownBacklog `json:"backlog,omitzero"`
+
+	// hibernated is true from the beginning of a hibernation until the last primary is back.
+	// No primary is elected meanwhile. A decision.
+	// +optional
+	Hibernated bool `json:"hibernated,omitempty"`
+
+	// imageWithoutAOF is an image whose server was found to have no append-only file.
+	// Instances that run it keep snapshots instead. A decision.
+	// +optional
+	ImageWithoutAOF string `json:"imageWithoutAOF,omitempty"`
+
 	// instances is the number of instances that exist.
 	// +optional
 	Instances int32 `json:"instances"`
@@ -171,11 +192,13 @@ const (
 	PhaseCreating    Phase = "Creating"    // no primary yet
 	PhaseFollowing   Phase = "Following"   // it moves in: the server that it follows takes the writes
 	PhaseHealthy     Phase = "Healthy"     // Ready is true, and nothing is stalled
-	PhaseDegraded    Phase = "Degraded"    // the primary takes writes, an instance is missing
+	PhaseDegraded    Phase = "Degraded"    // the primary takes writes, an instance is missing or runs with unsafe settings
 	PhaseFailingOver Phase = "FailingOver" // an election or a promotion is under way
 	PhaseUnavailable Phase = "Unavailable" // no primary takes writes, and no election can run
 	PhaseUpdating    Phase = "Updating"    // pods are being replaced, or their number changed
 	PhaseStalled     Phase = "Stalled"     // a person has to act
+	PhaseHibernated  Phase = "Hibernated"  // no instance has a pod, as the spec asks
+	PhasePaused      Phase = "Paused"      // the primary takes writes, and the operator leaves the pods alone
 	PhaseDeleting    Phase = "Deleting"
 )
 
@@ -248,6 +271,7 @@ const (
 	MemberUnreachable MemberState = "Unreachable" // runs, and cannot be reached
 	MemberFailed      MemberState = "Failed"      // its process ends again and again
 	MemberTerminating MemberState = "Terminating"
+	MemberStopped     MemberState = "Stopped" // has no pod, because of spec.fencedInstances or spec.hibernated
 	MemberMissing     MemberState = "Missing" // has no pod
 )
 
@@ -278,6 +302,7 @@ const (
 	FailoverSwitchover         FailoverReason = "Switchover" // a user asked for it
 	FailoverRollingUpdate      FailoverReason = "RollingUpdate"
 	FailoverScaleDown          FailoverReason = "ScaleDown"
+	FailoverInstanceFenced     FailoverReason = "InstanceFenced"
 	FailoverNodeDrain          FailoverReason = "NodeDrain"
 	FailoverStorageFailed      FailoverReason = "StorageFailed" // the primary could not write its data to disk, and refused writes
 	FailoverCutover            FailoverReason = "Cutover"       // the cluster has left the server whose data it moved in
@@ -333,6 +358,9 @@ type FailoverProgress struct {
 	// lostBeforeUnknown: there was such a change, and its loss is not known.
 	// +optional
 	LostBeforeUnknown bool `json:"lostBeforeUnknown,omitempty"`
+	// acknowledgedWritesKept: the candidate holds every acknowledged write, by the quorum.
+	// +optional
+	AcknowledgedWritesKept bool `json:"acknowledgedWritesKept,omitempty"`
 	// fromEpoch is the epoch in which the old primary was committed.
 	// +optional
 	FromEpoch int64 `json:"fromEpoch,omitempty"`
@@ -424,6 +452,10 @@ type FailoverReport struct {
 	// when no bound is known.
 	// +optional
 	BytesLostLimit *int64 `json:"bytesLostLimit,omitempty"`
+	// acknowledgedWritesKept: the quorum proves that the new primary holds every acknowledged
+	// write, so bytesLost counts only writes that no client was told had succeeded.
+	// +optional
+	AcknowledgedWritesKept bool `json:"acknowledgedWritesKept,omitempty"`
 	// bytesLostExplanation says how both were obtained, or why they are not known.
 	// +optional
 	BytesLostExplanation string `json:"bytesLostExplanation,omitempty"`

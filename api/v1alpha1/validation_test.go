@@ -63,7 +63,7 @@ var creations = []struct {
 	{"fsync has its own field", cluster("config: {appendfsync: always}"), "set spec.durability.fsync instead"},
 	{"the log on disk is the operator's", cluster("config: {appendonly: 'no'}"), "set by the operator"},
 	{"a backlog on disk is allowed", cluster("storage: {size: 10Gi}\nreplication: {backlog: {disk: 1Gi}}"), ""},
-	{"a backlog on disk must fit the disk", cluster("replication: {backlog: {disk: 1Gi}}"), "replication.backlog.disk must be smaller than storage.size"},
+	{"a backlog on disk must fit the disk", cluster("{storage: {size: 1Gi}, replication: {backlog: {disk: 1Gi}}}"), "replication.backlog.disk must be smaller than storage.size"},
 	{"a backlog on a disk that is not kept has no meaning", cluster("storage: {ephemeral: true}\nreplication: {backlog: {disk: 64Mi}}"), "replication.backlog.disk has no meaning with storage.ephemeral"},
 	{"a backlog on disk that is smaller than the one in memory is refused", cluster("replication: {backlog: {disk: 1Mi}}"), "must be a quantity of at least 64Mi"},
 
@@ -112,7 +112,19 @@ var creations = []struct {
 	{"nor under the old name", cluster("config: {slave-ignore-maxmemory: 'no'}"), "replica-ignore-maxmemory cannot be set"},
 	{"several arguments stand in one value", cluster(`config: {save: "900 1 300 10", client-output-buffer-limit: "replica 256mb 64mb 60"}`), ""},
 	{"an empty value is allowed", cluster(`config: {save: ""}`), ""},
-	{"a number as a value must be quoted", cluster("config: {timeout: 0}"), "must be of type string"},
+	{"a number as a value needs no quotes", cluster("config: {timeout: 300}"), ""},
+	{"a bare yes is shown in quotes", cluster("config: {activerehashing: yes}"), `supported values: "yes", "no"`},
+	{"a quoted yes is fine", cluster("config: {activerehashing: 'yes'}"), ""},
+	{"commands are taken away from users", cluster("config: {rename-command: FLUSHALL x}"), "take commands away in spec.users"},
+	{"appendonly is about durability", cluster("config: {appendonly: 'no'}"), "spec.durability"},
+	{"512m is no memory limit", cluster("resources: {limits: {memory: 512m}}"), "write 512Mi"},
+	{"nor is 512", cluster("resources: {limits: {memory: 512}}"), "write 512Mi"},
+	{"a request of memory is within its limit", cluster("resources: {requests: {memory: 2Gi}, limits: {memory: 1Gi}}"), "requests.memory must not be above"},
+	{"so is one of CPU", cluster("resources: {requests: {cpu: 2}, limits: {cpu: 500m}}"), "requests.cpu must not be above"},
+	{"ephemeral data does not hibernate", cluster("{hibernated: true, storage: {ephemeral: true}}"), "the data would go with the pods"},
+	{"source ranges need a load balancer", cluster("services: {readWrite: {loadBalancerSourceRanges: [10.0.0.0/8]}}"), "need type LoadBalancer"},
+	{"a node port needs its type", cluster("services: {readOnly: {nodePort: 30000}}"), "need type NodePort"},
+	{"a password's Secret has a name", cluster("passwordSecret: {key: password}"), "needs the name of a Secret"},
 	{"the port is not the user's", cluster(`config: {port: "7000"}`), "clients connect to port 6379 of the services"},
 	{"the directory is not the user's", cluster("config: {dir: /tmp}"), "use spec.storage"},
 	{"roles are not the user's", cluster(`config: {replicaof: "10.0.0.1 6379"}`), "it assigns the roles"},
@@ -180,11 +192,9 @@ var changes = []struct {
 	{"storage can grow", "storage: {size: 1Gi}", "storage: {size: 2Gi}", ""},
 	{"storage can be written in another unit", "storage: {size: 1Gi}", "storage: {size: 1024Mi}", ""},
 	{"storage cannot shrink", "storage: {size: 2Gi}", "storage: {size: 1Gi}", "storage.size can grow but not shrink"},
-	{"leaving the size out means the default, which is smaller", "storage: {size: 2Gi}", "{}", "storage.size can grow but not shrink"},
+	{"leaving the size out leaves the volumes alone", "storage: {size: 2Gi}", "{}", ""},
 	{"a growth to something unreadable is one plain message", "storage: {size: 1Gi}", "storage: {size: huge}", "must be a quantity of at least 64Mi"},
-	{"the class cannot change", "storage: {className: slow}", "storage: {className: fast}", "storage.className cannot be changed"},
-	{"the class cannot be dropped", "storage: {className: slow}", "{}", "storage.className cannot be changed"},
-	{"the class cannot be set later", "{}", "storage: {className: fast}", "storage.className cannot be changed"},
+	{"the class can change", "storage: {className: slow}", "storage: {className: fast}", ""},
 	{"a volume cannot become ephemeral", "{}", "storage: {ephemeral: true}", "storage.ephemeral cannot be changed"},
 	{"the limit of ephemeral storage can shrink", "storage: {ephemeral: true, size: 2Gi}", "storage: {ephemeral: true, size: 1Gi}", ""},
 	{"a cluster with data cannot begin anew as a replica", "{}", "bootstrap: {replicaOf: {host: old.example}}", "bootstrap can be set only when the cluster is created"},
@@ -226,7 +236,8 @@ func TestASizeThatVolumesCannotGrowToIsTakenBack(t *testing.T) {
 // when the status is written, and the operator could store no failover.
 func TestWhatAnEarlierDefinitionAcceptedMayStay(t *testing.T) {
 	admission := newAdmission(t)
-	for _, spec := range []string{"config: {replica-ignore-maxmemory: 'no'}", "config: {watchdog-period: '0'}", "resources: {claims: [{name: gpu}]}"} {
+	for _, spec := range []string{"config: {replica-ignore-maxmemory: 'no'}", "config: {watchdog-period: '0'}", "resources: {claims: [{name: gpu}]}",
+		"resources: {limits: {memory: 512m}}", "resources: {requests: {cpu: 2, memory: 2Gi}, limits: {cpu: 1, memory: 1Gi}}"} {
 		old, _ := admission.admit(t, cluster(spec), nil)
 		_, answer := admission.admit(t, cluster(spec)+"status: {instances: 3, readyInstances: 3, epoch: 2}\n", old)
 		checkAnswer(t, answer, "")

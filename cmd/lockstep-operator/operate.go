@@ -27,6 +27,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers"
+	"github.com/lockstep-db/lockstep/internal/configcheck"
 )
 
 // again is how long to wait before starting anew.
@@ -116,6 +117,7 @@ func manage(ctx context.Context, config *rest.Config, f flags, counters *control
 
 		Installation: installation,
 		Workers:      f.workers,
+		CheckConfig:  configcheck.File,
 	})
 	if err := reconciler.AddTo(mgr); err != nil {
 		return err

@@ -13,6 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/human"
 )
 
 // longestMessage limits a condition's message, in bytes. The API server accepts 32
@@ -55,6 +56,7 @@ func (s situation) conditions(d Decision, problems []Problem) []metav1.Condition
 	conditions := []metav1.Condition{
 		s.primaryAvailable(d), s.replicationHealthy(d), s.quorumSatisfied(), s.backlogSufficient(), s.failoverInProgress(d),
 		s.rollingUpdate(), s.storageReady(problems), s.accessClosed(), s.usersReady(), s.stalledCondition(d, problems),
+		s.configApplied(), s.memoryBounded(),
 	}
 	if s.cluster.Spec.TLS != nil {
 		conditions = append(conditions, s.certificateValid())
@@ -62,7 +64,7 @@ func (s situation) conditions(d Decision, problems []Problem) []metav1.Condition
 	if s.movesIn() {
 		conditions = append(conditions, s.cutoverReady(instance.CutoverStop))
 	}
-	conditions = append(conditions, s.readyCondition(d), s.reconciling(conditions))
+	conditions = append(conditions, s.readyCondition(d, conditions), s.reconciling(conditions))
 	return conditions
 }
 
@@ -93,6 +95,8 @@ func (s situation) primaryTakesWrites(d Decision) metav1.Condition {
 	const kind = v1alpha1.ConditionPrimaryAvailable
 	st := s.primary.View.Status
 	switch {
+	case d.Step.Why == WhyHibernated:
+		return condition(kind, false, v1alpha1.ReasonHibernated, "%s", d.Step.Message)
 	case s.status.Failover != nil:
 		return condition(kind, false, v1alpha1.ReasonElectionInProgress, "epoch %d: %s", s.epoch, orElse(d.Step.Message, "a primary is being chosen"))
 	case s.status.Primary == "":
@@ -159,19 +163,35 @@ func (s situation) replicationHealthy(d Decision) metav1.Condition {
 		return condition(kind, false, v1alpha1.ReasonReplicaOutsideWindow, "%s: outside the window of %s, waiting for their turn to take a full copy", strings.Join(outside, ", "), s.status.Primary)
 	}
 	follow := fmt.Sprintf("%d of %d replicas follow %s", replicas, replicas, s.status.Primary)
-	if shared := s.tooManyBesidePrimary(); shared != nil {
+	if shared := s.tooManyBesidePrimary(func(p Pod) string { return p.Node }); shared != nil {
 		return condition(kind, true, v1alpha1.ReasonReplicasShareNode, "%s, but it shares the node %s with %s: if that node is lost, too few are left for an automatic failover; "+
 			"give each instance a node of its own, or move the primary", follow, s.primary.Pod.Node, strings.Join(shared, ", "))
+	}
+	if zone, names := s.crowdedZone(); names != nil {
+		return condition(kind, true, v1alpha1.ReasonReplicasShareZone, "%s, but %s are in the zone %s: if it is lost with the primary, too few are left for an automatic failover; "+
+			"spread them over three zones with spec.scheduling.topologySpreadConstraints, and move a replica with the annotation %s", follow, strings.Join(names, ", "), zone, v1alpha1.AnnotationResync)
 	}
 	return condition(kind, true, v1alpha1.ReasonAllReplicasConnected, "%s", follow)
 }
 
-// tooManyBesidePrimary returns the voters on the primary's node, if they alone can keep its lease alive (see
+// crowdedZone returns a zone with too many voters, and their names. Any of them may be the primary one day.
+func (s situation) crowdedZone() (zone string, names []string) {
+	for _, m := range s.obs.Members {
+		supposed := s
+		supposed.primary = m
+		if others := supposed.tooManyBesidePrimary(func(p Pod) string { return p.Zone }); m.Voter && others != nil {
+			return m.Pod.Zone, append([]string{m.Name}, others...)
+		}
+	}
+	return "", nil
+}
+
+// tooManyBesidePrimary returns the voters in the primary's place, if they alone can keep its lease alive (see
 // revocation) or be the only holders of an acknowledged write; otherwise nil. The scheduler only prefers
 // separate nodes, and does not move a pod back after a drain.
-func (s situation) tooManyBesidePrimary() (names []string) {
+func (s situation) tooManyBesidePrimary(place func(Pod) string) (names []string) {
 	for _, m := range s.obs.Members {
-		if m.Voter && m.Name != s.primary.Name && m.Pod.Node != "" && m.Pod.Node == s.primary.Pod.Node {
+		if m.Voter && m.Name != s.primary.Name && place(m.Pod) != "" && place(m.Pod) == place(s.primary.Pod) {
 			names = append(names, m.Name)
 		}
 	}
@@ -206,7 +226,10 @@ func (s situation) backlogSufficient() metav1.Condition {
 	case unlimited:
 		return condition(kind, true, v1alpha1.ReasonWindowSufficient, "nothing is being written")
 	}
-	now := fmt.Sprintf("%d bytes last %v at %.0f bytes a second", bytes, length.Round(time.Second), *w.WriteBytesPerSecond)
+	now := fmt.Sprintf("%s last %s at %s a second", human.Bytes(bytes), human.Duration(length), human.Bytes(int64(*w.WriteBytesPerSecond)))
+	if name, lag := s.nearBacklogEnd(bytes); name != "" && length >= want {
+		return condition(kind, false, v1alpha1.ReasonReplicaNearEnd, "%s, and %s is %s behind, so it will soon need a full resync: %s", now, name, human.Bytes(lag), s.backlogAdvice(2*bytes>>20))
+	}
 	if length >= want {
 		return condition(kind, true, v1alpha1.ReasonWindowSufficient, "%s", now)
 	}
@@ -220,7 +243,7 @@ func (s situation) backlogAdvice(miB int64) string {
 	case !spec.Storage.Ephemeral:
 		miB = max(miB, 64) // the API server accepts no less
 		advice := fmt.Sprintf("set spec.replication.backlog.disk to %dMi or more", miB)
-		if miB<<20 >= spec.Storage.Size.Value() {
+		if size := spec.VolumeSize(); miB<<20 >= size.Value() || s.primary.Pod.Live && miB<<20 > s.diskRoom() {
 			advice += ", and add as much to spec.storage.size"
 		}
 		return advice
@@ -271,7 +294,7 @@ func (s situation) rollingUpdate() metav1.Condition {
 	const kind = v1alpha1.ConditionRollingUpdate
 	var outdated, awaited []string
 	for _, m := range s.obs.Members {
-		if m.Wanted && m.Pod.Outdated {
+		if m.Wanted && (m.Pod.Outdated || m.Volume.Outdated) {
 			outdated = append(outdated, m.Name)
 		}
 		if m.Wanted && !s.ready(m) {
@@ -309,6 +332,9 @@ func (s situation) rollingUpdate() metav1.Condition {
 		return condition(kind, true, v1alpha1.ReasonUpdateWaiting, "to be replaced: %s; waiting for a second instance, because the volume claim of this one was deleted and its data would go with its pod",
 			first.Name)
 	}
+	if s.alone() && s.primary.Volume.Outdated {
+		return condition(kind, true, v1alpha1.ReasonUpdateWaiting, "to be replaced: %s; waiting for a second instance, which takes the data to the new storage class: set spec.instances to 2 for the move", s.primary.Name)
+	}
 	return condition(kind, true, v1alpha1.ReasonReplacingPods, "to be replaced: %s", strings.Join(outdated, ", "))
 }
 
@@ -319,7 +345,7 @@ func (s situation) storageReady(problems []Problem) metav1.Condition {
 	}
 	// This reason comes first, because only with it does the API server let the size be taken back.
 	for _, one := range problems {
-		if one.Reason == v1alpha1.ReasonVolumesCannotGrow {
+		if one.Reason == v1alpha1.ReasonVolumesCannotGrow || one.Reason == v1alpha1.ReasonStorageClassMissing {
 			return condition(kind, false, one.Reason, "%s", one.Message)
 		}
 	}
@@ -341,6 +367,9 @@ func (s situation) storageReady(problems []Problem) metav1.Condition {
 	}
 	if len(small) > 0 {
 		return condition(kind, false, v1alpha1.ReasonVolumesTooSmall, "%s", strings.Join(small, "; "))
+	}
+	if why := s.volumeBelowMemory(); why != "" {
+		return condition(kind, false, v1alpha1.ReasonVolumesTooSmall, "%s", why)
 	}
 	return condition(kind, true, v1alpha1.ReasonVolumesBound, "every instance has its volume")
 }
@@ -441,9 +470,14 @@ func (s situation) mostUrgentFirst(d Decision, problems []Problem) []Problem {
 	var all, crashing, homeless []Problem
 	switch d.Step.Why {
 	case WhyDisabled, WhyNoCandidate, WhyNoMajority, WhyDiverged, WhyWouldLose:
-		all = append(all, Problem{v1alpha1.ReasonFailoverRefused, d.Step.Message})
+		if !s.onlyInstanceStarts() {
+			all = append(all, Problem{v1alpha1.ReasonFailoverRefused, d.Step.Message})
+		}
 	case WhyHoldsData:
 		all = append(all, Problem{v1alpha1.ReasonHoldsData, d.Step.Message})
+	}
+	if why := s.specMistake(); why != "" {
+		all = append(all, Problem{v1alpha1.ReasonSpecInvalid, why})
 	}
 	all = append(all, problems...)
 	for _, kept := range s.unwiped() {
@@ -468,22 +502,45 @@ func (s situation) mostUrgentFirst(d Decision, problems []Problem) []Problem {
 		case m.View.Status == nil && m.Pod.State == PodRunning && s.unanswered(m):
 			_, message := s.stateOf(m, d)
 			all = append(all, Problem{v1alpha1.ReasonPortClosed, message})
-		case m.Pod.Unschedulable != "":
+		case m.Pod.Unschedulable != "" && s.now.Sub(m.Pod.UnschedulableSince) >= schedulingPatience:
 			homeless = append(homeless, Problem{v1alpha1.ReasonPodsUnschedulable, m.Name + ": " + m.Pod.Unschedulable})
 		}
 	}
 	return slices.Concat(all, crashing, homeless)
 }
 
-func (s situation) readyCondition(d Decision) metav1.Condition {
+// schedulingPatience is how long a pod may wait for an autoscaler's new node or for its volume. Helm and Flux
+// take Stalled for a failure, and roll back.
+const schedulingPatience = 5 * time.Minute
+
+// onlyInstanceStarts reports whether a cluster of one lacks its primary because the pod is being replaced or its
+// server started. Nobody expects a failover then, and what keeps the pod from starting is reported by itself.
+func (s situation) onlyInstanceStarts() bool {
+	if len(s.obs.Members) != 1 {
+		return false
+	}
+	m := s.obs.Members[0]
+	starting := m.Pod.State != PodRunning || m.Pod.Deleting || s.failing(m) || !m.Pod.Ready && s.now.Sub(m.Pod.CreatedAt) < schedulingPatience && !s.up(m)
+	return !m.Pod.NodeLost && (starting || m.View.Heard(s.now, s.silence) && m.View.Status.Loading != nil)
+}
+
+// withReason returns the first of the conditions that has one of the reasons; nil when none has.
+func withReason(conditions []metav1.Condition, reasons ...string) *metav1.Condition {
+	if i := slices.IndexFunc(conditions, func(c metav1.Condition) bool { return slices.Contains(reasons, c.Reason) }); i >= 0 {
+		return &conditions[i]
+	}
+	return nil
+}
+
+func (s situation) readyCondition(d Decision, others []metav1.Condition) metav1.Condition {
 	const kind = v1alpha1.ConditionReady
 	available := s.primaryAvailable(d)
 	if available.Status != metav1.ConditionTrue {
 		if s.epoch == 0 {
 			return condition(kind, false, v1alpha1.ReasonCreating, "%s", available.Message)
 		}
-		if available.Reason == v1alpha1.ReasonMovingIn {
-			return condition(kind, false, v1alpha1.ReasonMovingIn, "%s", available.Message)
+		if available.Reason == v1alpha1.ReasonMovingIn || available.Reason == v1alpha1.ReasonHibernated {
+			return condition(kind, false, available.Reason, "%s", available.Message)
 		}
 		return condition(kind, false, v1alpha1.ReasonNoPrimary, "%s", available.Message)
 	}
@@ -495,6 +552,11 @@ func (s situation) readyCondition(d Decision) metav1.Condition {
 	if ready < wanted {
 		return condition(kind, false, v1alpha1.ReasonInstancesNotReady, "%d of %d instances are ready", ready, wanted)
 	}
+	// Pipelines wait for this condition after a change.
+	if c := withReason(others, v1alpha1.ReasonSpecInvalid, v1alpha1.ReasonDurabilityReduced, v1alpha1.ReasonPasswordMissing,
+		v1alpha1.ReasonReplacingPods, v1alpha1.ReasonUpdateWaiting, v1alpha1.ReasonConfigPending); c != nil {
+		return condition(kind, false, c.Reason, "%s", c.Message)
+	}
 	return condition(kind, true, v1alpha1.ReasonAllInstancesReady, "%d of %d instances are ready, and %s takes writes", ready, wanted, s.status.Primary)
 }
 
@@ -503,10 +565,14 @@ func (s situation) reconciling(others []metav1.Condition) metav1.Condition {
 	const kind = v1alpha1.ConditionReconciling
 	surplus, missing := 0, 0
 	for _, m := range s.obs.Members {
-		surplus += oneIf(!m.Wanted && m.Pod.State != PodMissing)
-		missing += oneIf(s.hasToRun(m) && m.Pod.State == PodMissing)
+		surplus += oneIf((!m.Wanted || s.stopped(m)) && m.Pod.State != PodMissing)
+		missing += oneIf(s.hasToRun(m) && !s.stopped(m) && m.Pod.State == PodMissing)
 	}
 	switch {
+	case s.cluster.Spec.Paused:
+		return condition(kind, false, v1alpha1.ReasonPaused, "spec.paused is true: pods, volume claims and services are left as they are")
+	case s.cluster.Spec.Hibernated && surplus == 0:
+		return condition(kind, false, v1alpha1.ReasonHibernated, "all instances are stopped, and their volumes are kept")
 	case surplus > 0 || missing > 0:
 		message := fmt.Sprintf("%d pods to be made, %d to be removed", missing, surplus)
 		if waits := s.shrinkingWaits(); waits != "" {
@@ -518,6 +584,9 @@ func (s situation) reconciling(others []metav1.Condition) metav1.Condition {
 	case !s.allReady() || s.status.Failover != nil:
 		return condition(kind, true, v1alpha1.ReasonProgressing, "instances are on their way to being ready")
 	}
+	if c := withReason(others, v1alpha1.ReasonConfigPending, v1alpha1.ReasonPasswordMissing); c != nil {
+		return condition(kind, true, c.Reason, "%s", c.Message)
+	}
 	return condition(kind, false, v1alpha1.ReasonUpToDate, "the cluster is what the spec asks for")
 }
 
@@ -527,7 +596,14 @@ func phaseOf(c *v1alpha1.LockstepCluster) v1alpha1.Phase {
 	switch {
 	case c.DeletionTimestamp != nil:
 		return v1alpha1.PhaseDeleting
-	case is(v1alpha1.ConditionReady) && !is(v1alpha1.ConditionRollingUpdate) && !is(v1alpha1.ConditionReconciling) && !is(v1alpha1.ConditionStalled):
+	case c.Spec.Hibernated && !is(v1alpha1.ConditionReconciling) && !c.Spec.Paused:
+		return v1alpha1.PhaseHibernated
+	case c.Status.Hibernated && !is(v1alpha1.ConditionStalled):
+		return v1alpha1.PhaseUpdating
+	case c.Spec.Paused && is(v1alpha1.ConditionPrimaryAvailable):
+		return v1alpha1.PhasePaused
+	case is(v1alpha1.ConditionReady) && !is(v1alpha1.ConditionRollingUpdate) && !is(v1alpha1.ConditionReconciling) && !is(v1alpha1.ConditionStalled) &&
+		withReason(c.Status.Conditions, v1alpha1.ReasonMaxmemoryTooHigh) == nil:
 		return v1alpha1.PhaseHealthy
 	case is(v1alpha1.ConditionStalled) && !is(v1alpha1.ConditionPrimaryAvailable):
 		return v1alpha1.PhaseStalled
@@ -541,7 +617,7 @@ func phaseOf(c *v1alpha1.LockstepCluster) v1alpha1.Phase {
 		return v1alpha1.PhaseUnavailable
 	case is(v1alpha1.ConditionStalled):
 		return v1alpha1.PhaseStalled
-	case is(v1alpha1.ConditionRollingUpdate):
+	case is(v1alpha1.ConditionRollingUpdate), withReason(c.Status.Conditions, v1alpha1.ReasonConfigPending) != nil:
 		return v1alpha1.PhaseUpdating
 	}
 	return v1alpha1.PhaseDegraded

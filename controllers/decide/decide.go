@@ -46,6 +46,8 @@ type Decision struct {
 	DropSwitchover *Answer
 	// DropCutover is the same for a cutover.
 	DropCutover *Answer
+	// RefuseResync says why the resync that the user has asked for is refused; empty when it is not.
+	RefuseResync string
 	// DropAcceptedLoss says to remove the annotation with which the user has accepted a loss that did not come.
 	DropAcceptedLoss bool
 	// Wake is when to decide again if nothing happens before; zero: no need.
@@ -93,6 +95,8 @@ const (
 	// DeleteBackedOff: there is no primary, and the kubelet would wait for minutes before
 	// it starts the server again. A new pod starts at once, with the same volume.
 	DeleteBackedOff DeletionReason = "BackedOff"
+	DeleteStopped   DeletionReason = "Stopped" // the instance is fenced, or the cluster hibernated
+	DeleteRebuilt   DeletionReason = "Rebuilt" // its volume claim goes with it
 )
 
 // Answer ends a switchover or a cutover that the user asked for.
@@ -181,7 +185,7 @@ func MayWait(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) bool {
 	if c.Status.Phase != v1alpha1.PhaseHealthy {
 		return false // its instances may be well while an update is half done, or a service leads to the wrong one
 	}
-	for _, request := range []string{v1alpha1.AnnotationSwitchover, v1alpha1.AnnotationCutover, v1alpha1.AnnotationAcceptLoss} {
+	for _, request := range []string{v1alpha1.AnnotationSwitchover, v1alpha1.AnnotationCutover, v1alpha1.AnnotationAcceptLoss, v1alpha1.AnnotationResync} {
 		if _, asked := c.Annotations[request]; asked {
 			return false
 		}

@@ -28,6 +28,10 @@
 //	certificates.go whether clients see a valid certificate
 //	origin.go       clusters that move in from a server outside, and their cutover
 //	rollout.go      which pod is replaced next
+//	rebuild.go      which replica gets a new volume
+//	stop.go         fenced instances, hibernation and pause
+//	config.go       whether the instances run with the spec's directives, and within their memory
+//	backlog.go      how large the backlog has to be
 //	status.go       what the status says of each instance; conditions.go: of the cluster
 //
 // Decide names the next step and everything that may be done at the same time. The

@@ -24,6 +24,8 @@ const (
 // nextStep continues where the stored decisions are.
 func (s situation) nextStep() Step {
 	switch f := s.status.Failover; {
+	case s.hibernated():
+		return s.awaitWake()
 	case s.epoch > 0 && s.overtakenBy() != "":
 		return s.overtake()
 	case f.Electing():

@@ -36,9 +36,11 @@ func (s situation) plannedMove() (PlannedMove, bool) {
 			return move(s.targetWithDisk(), v1alpha1.FailoverStorageFailed), true
 		}
 		return move("", v1alpha1.FailoverSwitchover), true
+	case s.stopped(s.primary) && !s.cluster.Spec.Paused:
+		return move(s.bestTarget(), v1alpha1.FailoverInstanceFenced), true
 	case !s.primary.Wanted:
 		return move(s.bestTarget(), v1alpha1.FailoverScaleDown), true
-	case pod.Outdated && s.onlyPrimaryOutdated() && len(s.mistakesInTheWay()) == 0:
+	case (pod.Outdated || s.primary.Volume.Outdated) && s.onlyPrimaryOutdated() && len(s.mistakesInTheWay()) == 0:
 		return move(s.bestTarget(), v1alpha1.FailoverRollingUpdate), true
 	case s.diskFails() && s.mayLeaveDisk():
 		return move(s.targetWithDisk(), v1alpha1.FailoverStorageFailed), true
@@ -127,7 +129,7 @@ const catchUp = 4 << 20
 // canTakeOver reports whether a handover to an instance can be expected to work.
 func (s situation) canTakeOver(m Member) bool {
 	lag := s.lagOf(m)
-	return m.Name != s.status.Primary && !leaving(m) && s.linked(m) && lag != nil && *lag <= catchUp
+	return m.Name != s.status.Primary && !leaving(m) && !s.stopped(m) && s.linked(m) && lag != nil && *lag <= catchUp
 }
 
 // handover asks the primary to hand over, unless that has just failed. Writes may have

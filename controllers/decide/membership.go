@@ -107,6 +107,7 @@ func (s situation) planMembership(d *Decision) {
 	d.DropSwitchover = s.answerSwitchover()
 	d.DropCutover = s.answerCutover()
 	d.DropAcceptedLoss = s.lossAverted(d.Step)
+	d.RefuseResync = s.resyncRefusal()
 	d.DeletePod = s.podToDelete()
 }
 
@@ -115,7 +116,7 @@ func (s situation) missingPods() []string {
 	for _, m := range s.obs.Members {
 		// While the process of a pod that was deleted by force is heard, a new one would
 		// run beside it, on the same volume.
-		if s.hasToRun(m) && m.Pod.State == PodMissing && !m.Pod.Deleting {
+		if s.hasToRun(m) && m.Pod.State == PodMissing && !m.Pod.Deleting && !s.stopped(m) && !s.cluster.Spec.Paused {
 			names = append(names, m.Name)
 		}
 	}
@@ -139,6 +140,12 @@ func PodToDelete(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) *P
 // podToDelete returns one pod at most, so that the effect of a deletion is seen
 // before the next.
 func (s situation) podToDelete() *PodDeletion {
+	if s.cluster.Spec.Paused {
+		return nil
+	}
+	if next := s.nextToStop(); next != nil || s.cluster.Spec.Hibernated {
+		return next
+	}
 	for _, m := range s.obs.Members {
 		if m.Pod.State == PodEnded && !m.Pod.Deleting && !m.Pod.Rejected {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteEnded}
@@ -155,6 +162,9 @@ func (s situation) podToDelete() *PodDeletion {
 	if name := s.surplusPod(); name != "" {
 		m, _ := s.obs.Member(name)
 		return &PodDeletion{m.Name, m.Pod.UID, DeleteSurplus}
+	}
+	if next := s.nextToRebuild(); next != nil {
+		return next
 	}
 	return s.nextOutdated()
 }

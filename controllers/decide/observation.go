@@ -34,6 +34,8 @@ type Observation struct {
 	// that does not start, so the others wait.
 	UpgradeFails bool
 	Users        Users
+	// SpecError is the mistake for which the operator refuses the spec; empty when there is none.
+	SpecError string
 }
 
 // PlannedMove is a planned change of primary.
@@ -78,7 +80,15 @@ type Member struct {
 	Voter   bool // in status.voters
 	Pod     Pod
 	Claim   ClaimState
+	Volume  Volume
 	View    View
+}
+
+// Volume is what is known of an instance's volume claim besides its state.
+type Volume struct {
+	Bytes       int64 // its capacity, or what it asks for if that is more; 0 when there is none
+	Replaceable bool  // the operator has created it, and may delete it
+	Outdated    bool  // the spec names another storage class
 }
 
 // PodState is what is known of an instance's pod.
@@ -98,6 +108,7 @@ type Pod struct {
 	UID      string
 	IP       string // empty until it has one
 	Node     string // empty until it is scheduled
+	Zone     string // of the node; empty when it has none
 	NodeLost bool   // the API server says that the node is not ready
 	// NodeCordoned: the node would not take this pod again, as when it is being drained.
 	NodeCordoned bool
@@ -139,6 +150,14 @@ type Pod struct {
 	// CrashLoops: the trouble is that the server ends again and again.
 	CrashLoops    bool
 	Unschedulable string // why no node is found for it; empty when there is one
+	// UnschedulableSince is since when that is so, on the scheduler's clock.
+	UnschedulableSince time.Time
+	// MemoryLimit is the limit in force for its server, whoever has set it, in bytes; 0 when there is none.
+	MemoryLimit int64
+	// Live: its server takes new directives while it runs.
+	Live bool
+	// Resizing and Reconfiguring: its resources, or its directives, are being changed in place.
+	Resizing, Reconfiguring bool
 }
 
 // ClaimState is what is known of an instance's volume.

@@ -296,6 +296,9 @@ func (s situation) wouldLose(why string) Step {
 func (s situation) quorumSatisfied() metav1.Condition {
 	const kind = v1alpha1.ConditionQuorumSatisfied
 	want := s.wantedSync()
+	if want == 0 && s.cluster.Spec.Durability.MinSyncReplicas != nil {
+		return condition(kind, false, v1alpha1.ReasonQuorumNotAsked, "durability.minSyncReplicas has no effect, and writes wait for no replica: set durability.mode to Quorum, or remove it")
+	}
 	if want == 0 {
 		return condition(kind, true, v1alpha1.ReasonQuorumNotAsked, "durability.mode is Async: a write is acknowledged when the primary has it")
 	}

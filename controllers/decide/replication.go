@@ -255,10 +255,11 @@ func (s situation) lagOf(m Member) *int64 {
 // planWindows finds windows that are not of the size that the spec asks for. All
 // instances keep one of the same size, since each may be the next primary. The window of an outdated
 // pod does not grow: its memory was divided for the old one, and the kernel would end all such pods at once.
+// A server that takes directives while it runs gets the size with those.
 func (s situation) planWindows(d *Decision) {
 	want := s.cluster.Spec.BacklogBytes()
 	for _, m := range s.obs.Members {
-		if want == 0 || !m.View.Heard(s.now, s.silence) || m.View.Status.Epoch != s.epoch {
+		if want == 0 || m.Pod.Live || !m.View.Heard(s.now, s.silence) || m.View.Status.Epoch != s.epoch {
 			continue
 		}
 		if has := m.View.Status.Window.CapacityBytes; want < has || want > has && !m.Pod.Outdated {

@@ -219,7 +219,7 @@ func (s situation) outdatedWithoutPrimary(outdated []Member) *PodDeletion {
 // onlyPrimaryOutdated reports whether the rolling update has reached the primary.
 func (s situation) onlyPrimaryOutdated() bool {
 	for _, m := range s.obs.Members {
-		if m.Wanted && m.Name != s.status.Primary && (m.Pod.Outdated || m.Pod.Deleting || !s.ready(m)) {
+		if m.Wanted && m.Name != s.status.Primary && (m.Pod.Outdated || m.Volume.Outdated || m.Pod.Deleting || !s.ready(m)) {
 			return false
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/human"
 )
 
 // Reported is the cluster with everything that was seen in its status and conditions.
@@ -131,7 +132,7 @@ func inWords(length time.Duration, unlimited, known bool) string {
 	case unlimited:
 		return "unlimited"
 	}
-	return length.Round(time.Second).String()
+	return human.Duration(length)
 }
 
 // stateOf returns an instance's state as a word, and what is wrong with it as a
@@ -140,6 +141,8 @@ func (s situation) stateOf(m Member, d Decision) (v1alpha1.MemberState, string) 
 	st := m.View.Status
 	heard := m.View.Heard(s.now, s.silence)
 	switch {
+	case m.Pod.State == PodMissing && s.stopped(m):
+		return v1alpha1.MemberStopped, ""
 	case m.Pod.State == PodMissing:
 		return v1alpha1.MemberMissing, "it has no pod"
 	case m.Pod.State == PodEnded && m.Pod.Deleting && len(m.Pod.Finalizers) > 0:
@@ -258,5 +261,5 @@ func transferInWords(t *instance.Progress) string {
 	if *t.TotalBytes > 0 {
 		tenths = int(10 * t.DoneBytes / *t.TotalBytes)
 	}
-	return fmt.Sprintf("it takes a full copy of %d bytes: %d0%%", *t.TotalBytes, tenths)
+	return fmt.Sprintf("it takes a full copy of %s: %d%%", human.Bytes(*t.TotalBytes), 10*tenths)
 }

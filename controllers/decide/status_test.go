@@ -16,11 +16,11 @@ func TestTheStatusHasBothWindowsInTimeAndInBytes(t *testing.T) {
 	window := &obs.Members[0].View.Status.Window
 	window.WriteBytesPerSecond = ptr(float64(1 << 20))
 	window.Disk = &instance.DiskWindow{FirstOffset: 1, Bytes: 900, CapacityBytes: 600 << 20}
-	if st := reported(); st.Window != "1m4s" || *st.WindowBytes != 64<<20 || st.DiskWindow != "10m0s" || *st.DiskWindowBytes != 600<<20 {
+	if st := reported(); st.Window != "1m4s" || *st.WindowBytes != 64<<20 || st.DiskWindow != "10m" || *st.DiskWindowBytes != 600<<20 {
 		t.Errorf("%s and %d bytes in memory, %s and %d bytes on disk", st.Window, *st.WindowBytes, st.DiskWindow, *st.DiskWindowBytes)
 	}
 	window.Disk.Bytes = 1200 << 20 // no snapshot has taken its place yet
-	if st := reported(); st.DiskWindow != "20m0s" || *st.DiskWindowBytes != 1200<<20 {
+	if st := reported(); st.DiskWindow != "20m" || *st.DiskWindowBytes != 1200<<20 {
 		t.Errorf("%s and %d bytes on disk", st.DiskWindow, *st.DiskWindowBytes)
 	}
 	window.Disk = nil

@@ -42,6 +42,7 @@ const (
 	WhyBootstrap    Why = "Bootstrap"    // not every instance has been heard
 	WhyDiverged     Why = "Diverged"     // instances hold contradicting data
 	WhyWouldLose    Why = "WouldLose"    // acknowledged writes could be lost
+	WhyHibernated   Why = "Hibernated"   // the cluster is hibernated, or its last primary is not back yet
 	WhyHoldsData    Why = "HoldsData"    // moving in would overwrite data
 )
 

@@ -135,6 +135,8 @@ func Committed(c *v1alpha1.LockstepCluster, step Step, obs Observation, fenced, 
 	st.LeaseMillis = c.Spec.Failover.LeaseDuration.Milliseconds()
 	f := st.Failover
 	f.Phase = v1alpha1.FailoverPromoting
+	s := newSituation(c, obs, now)
+	f.AcknowledgedWritesKept = s.keepsQuorum() && !s.lossAccepted(s.old()) && choice.Standing.Eligible() && f.LostBefore == nil && !f.LostBeforeUnknown
 	f.Candidate, f.CandidateInstanceID, f.CandidateOffset = choice.Name, choice.InstanceID, &offset
 	// Compute anew how far the old primary came, because its lease has ended only
 	// now. An operator that has never heard it does not know.
@@ -195,6 +197,7 @@ func Completed(c *v1alpha1.LockstepCluster, obs Observation, promoted, routed, n
 	}
 	lost := lossOf(f)
 	report.BytesLost, report.BytesLostLimit, report.BytesLostExplanation = lost.seen, lost.limit, lost.words
+	report.AcknowledgedWritesKept = f.AcknowledgedWritesKept
 	if f.LostBefore == nil && !f.LostBeforeUnknown {
 		report.FromBootID = f.FromBootID // otherwise it could correct only a part of the loss
 	}
@@ -262,7 +265,7 @@ func corrected(r *v1alpha1.FailoverReport, old Member) *v1alpha1.FailoverReport 
 		limit := tail
 		next.BytesLost, next.BytesLostLimit = &tail, &limit
 		next.BytesLostExplanation = fmt.Sprintf("%s came back and had written %d bytes that %s does not have", r.From, tail, r.To)
-	case r.BytesLost != nil && tail > *r.BytesLost:
+	case r.BytesLost == nil && tail > 0, r.BytesLost != nil && tail > *r.BytesLost:
 		next.BytesLost = &tail
 		if r.BytesLostLimit != nil {
 			limit := max(tail, *r.BytesLostLimit)

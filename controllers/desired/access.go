@@ -43,6 +43,9 @@ const (
 	// KeyAccess repeats status.access, which an operator or a CRD of an older version
 	// would drop.
 	KeyAccess = "access"
+	// KeyAppSecretProvided is there once somebody else has provided the Secret NAME-app. The
+	// operator then waits for it when it is missing.
+	KeyAppSecretProvided = "app-secret-provided"
 )
 
 // CredentialsSecret holds what the operator has to remember of passwords.

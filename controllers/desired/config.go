@@ -36,6 +36,11 @@ func ConfigMap(c *v1alpha1.LockstepCluster) *corev1.ConfigMap {
 	}
 }
 
+// LacksAOF reports whether the spec names an image whose server refuses the directives of the append-only file.
+func LacksAOF(c *v1alpha1.LockstepCluster) bool {
+	return c.Spec.Image != "" && c.Spec.Image == c.Status.ImageWithoutAOF
+}
+
 // appendFsync has the server's words.
 var appendFsync = map[v1alpha1.FsyncPolicy]string{
 	v1alpha1.FsyncAlways: "always", v1alpha1.FsyncEverySecond: "everysec", v1alpha1.FsyncNo: "no",
@@ -64,12 +69,13 @@ func Config(c *v1alpha1.LockstepCluster) string {
 	// snapshot. The operator lets replicas synchronize one after the other, and a
 	// snapshot costs no fork, so waiting would only keep a replica away for longer.
 	line("repl-diskless-sync-delay", 0)
-	if fsync := c.Spec.LogFsync(); fsync != "" {
+	if fsync := c.Spec.LogFsync(); fsync != "" && !LacksAOF(c) {
+		volume := c.Spec.VolumeSize()
 		line("appendonly", "yes")
 		line("appendfsync", appendFsync[fsync])
 		// The log gets a new base when it is as large as the data. The default would also wait
 		// until it has 64 MB, which is too much for a small volume.
-		line("auto-aof-rewrite-min-size", min(64<<20, c.Spec.Storage.Size.Value()/8))
+		line("auto-aof-rewrite-min-size", min(64<<20, volume.Value()/8))
 		if disk := c.Spec.Replication.Backlog.Disk; !disk.IsZero() {
 			line("lockstep-disk-backlog-size", disk.Value())
 		}

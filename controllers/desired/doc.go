@@ -11,6 +11,9 @@
 //	config.go     lockstep.conf, and the config map that holds it
 //	memory.go     how much of a pod's memory is for data, log and clients
 //	pod.go        an instance's pod; revision.go when it has to be replaced
+//	template.go   what a platform adds to a pod; resources.go: its CPU and memory, and their resize
+//	live.go       the configuration of a running pod; inherit.go: the metadata of existing objects
+//	network.go    the network policy
 //	storage.go    an instance's volume claim; growth.go: how it grows; seed.go: the data that a cluster
 //	              begins with
 //	service.go    the services; endpoints.go the instances behind them

@@ -25,11 +25,14 @@ type Backend struct {
 	// ReadyReplica: it follows that primary, and is loaded and close enough
 	// behind it to be read from.
 	ReadyReplica bool
+	// Terminating: it was the primary, and still proxies its clients to the new one. It gets no
+	// new connections, but Cilium resets the open ones of a backend that its service does not list.
+	Terminating bool
 }
 
 // Routes are the backends of each service, ordered by instance name.
 type Routes struct {
-	ReadWrite []Backend // the primary, or none
+	ReadWrite []Backend // the primary, or none; then the terminating one
 	ReadOnly  []Backend // the ready replicas; the primary while there are none
 	Read      []Backend // the primary and the ready replicas
 }
@@ -41,6 +44,7 @@ func Route(backends []Backend) Routes {
 	slices.SortFunc(sorted, func(a, b Backend) int { return strings.Compare(a.Instance, b.Instance) })
 	var routes Routes
 	for _, backend := range sorted {
+		backend.Terminating = false // for readers it is a replica like any other
 		switch {
 		case backend.Primary:
 			routes.ReadWrite = append(routes.ReadWrite, backend)
@@ -53,6 +57,11 @@ func Route(backends []Backend) Routes {
 	}
 	if len(routes.ReadOnly) == 0 {
 		routes.ReadOnly = routes.ReadWrite
+	}
+	for _, backend := range sorted {
+		if backend.Terminating && len(routes.ReadWrite) > 0 {
+			routes.ReadWrite = append(slices.Clip(routes.ReadWrite), backend)
+		}
 	}
 	return routes
 }
@@ -75,6 +84,8 @@ func endpointSlice(c *v1alpha1.LockstepCluster, service string, family corev1.IP
 	meta := object(c, service+"-"+strings.ToLower(string(family)), ComponentServer)
 	meta.Labels[discoveryv1.LabelServiceName] = service
 	meta.Labels[discoveryv1.LabelManagedBy] = ManagedBy
+	// A restored slice would lead the clients of a copy to the original.
+	meta.Labels["velero.io/exclude-from-backup"] = "true"
 	name, protocol, port := PortNameRedis, corev1.ProtocolTCP, int32(ClientPort)
 	slice := &discoveryv1.EndpointSlice{
 		ObjectMeta:  meta,
@@ -100,10 +111,9 @@ func familyOf(address netip.Addr) corev1.IPFamily {
 }
 
 func endpoint(c *v1alpha1.LockstepCluster, backend Backend, address netip.Addr) discoveryv1.Endpoint {
-	yes, no := true, false
 	out := discoveryv1.Endpoint{
 		Addresses:  []string{address.Unmap().String()},
-		Conditions: discoveryv1.EndpointConditions{Ready: &yes, Serving: &yes, Terminating: &no},
+		Conditions: discoveryv1.EndpointConditions{Ready: new(!backend.Terminating), Serving: new(true), Terminating: &backend.Terminating},
 		TargetRef: &corev1.ObjectReference{
 			Kind:      "Pod",
 			Namespace: c.Namespace,

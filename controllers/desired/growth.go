@@ -25,6 +25,9 @@ const growsWithin = 5 * time.Minute
 func GrowTo(c *v1alpha1.LockstepCluster, claim *corev1.PersistentVolumeClaim, now time.Time) *corev1.PersistentVolumeClaim {
 	asked, has := claim.Spec.Resources.Requests[corev1.ResourceStorage], claim.Status.Capacity[corev1.ResourceStorage]
 	size := c.Spec.Storage.Size
+	if size.IsZero() {
+		return nil // the default size is for new volumes only
+	}
 	if size.Cmp(asked) < 0 && FailsToGrow(claim, now) != "" {
 		if least := *resource.NewQuantity(has.Value()+1, resource.BinarySI); size.Cmp(least) < 0 {
 			size = least

@@ -52,6 +52,13 @@ func Selector(c *v1alpha1.LockstepCluster) string {
 // object is the metadata of an object that the cluster owns: Kubernetes deletes it
 // with the cluster.
 func object(c *v1alpha1.LockstepCluster, name, component string) metav1.ObjectMeta {
+	meta := ownObject(c, name, component)
+	inherit(&meta, c.Spec.InheritedMetadata)
+	return meta
+}
+
+// ownObject is the same without inherited metadata.
+func ownObject(c *v1alpha1.LockstepCluster, name, component string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{
 		Name:            name,
 		Namespace:       c.Namespace,
@@ -76,7 +83,10 @@ func Owns(c *v1alpha1.LockstepCluster, object metav1.Object) bool {
 	return has[labelManagedBy] == ManagedBy && has[v1alpha1.LabelCluster] == c.Name && object.GetDeletionTimestamp() == nil
 }
 
-func with(base map[string]string, more map[string]string) map[string]string {
+func with[M ~map[K]V, K comparable, V any](base, more M) M {
+	if len(base) == 0 {
+		return maps.Clone(more)
+	}
 	merged := maps.Clone(base)
 	maps.Copy(merged, more)
 	return merged

@@ -45,7 +45,7 @@ type PodInputs struct {
 // and has no access to the Kubernetes API. It carries no role: the operator adds
 // that label once the instance has one.
 func Pod(c *v1alpha1.LockstepCluster, instance string, in PodInputs) *corev1.Pod {
-	meta := object(c, instance, ComponentServer)
+	meta := ownObject(c, instance, ComponentServer)
 	meta.Labels[v1alpha1.LabelInstance] = instance
 	for name, value := range c.Spec.Monitoring.PodLabels {
 		meta.Labels[name] = string(value)
@@ -56,7 +56,18 @@ func Pod(c *v1alpha1.LockstepCluster, instance string, in PodInputs) *corev1.Pod
 	if c.Spec.TLS != nil {
 		mountClientCerts(c, &pod.Spec)
 	}
+	if patched, err := withTemplate(pod.Spec, c.Spec.PodTemplate); err == nil { // CheckPlatform reports the error
+		pod.Spec = patched
+	}
 	pod.Annotations[v1alpha1.AnnotationRevision] = revision(pod)
+	// What follows is not part of the revision, so that pods of earlier operators keep theirs.
+	pod.Annotations[annotationShape] = shape(pod)
+	Server(pod).Resources = resources(c)
+	pod.Annotations[annotationResources] = resourcesHash(c)
+	if restart := c.Annotations[v1alpha1.AnnotationRestart]; restart != "" {
+		pod.Annotations[v1alpha1.AnnotationRestart] = restart
+	}
+	InheritPod(c, pod)
 	if BeginsWithCopy(c, instance) {
 		// After the revision: the pod need not be replaced when this is over.
 		seed(c, pod)
@@ -65,11 +76,26 @@ func Pod(c *v1alpha1.LockstepCluster, instance string, in PodInputs) *corev1.Pod
 	return pod
 }
 
+// Server is the server's container in a pod; an empty one when there is none.
+func Server(pod *corev1.Pod) *corev1.Container {
+	for i := range pod.Spec.Containers {
+		if pod.Spec.Containers[i].Name == ContainerName {
+			return &pod.Spec.Containers[i]
+		}
+	}
+	return &corev1.Container{}
+}
+
 func podAnnotations(c *v1alpha1.LockstepCluster, config *corev1.ConfigMap) map[string]string {
 	annotations := map[string]string{
 		v1alpha1.AnnotationConfigHash:             hash(config.Data[configFile]),
 		"kubectl.kubernetes.io/default-container": ContainerName,
 	}
+	return with(annotations, scrapeAnnotations(c))
+}
+
+func scrapeAnnotations(c *v1alpha1.LockstepCluster) map[string]string {
+	annotations := map[string]string{}
 	if scrape := c.Spec.Monitoring.ScrapeAnnotations; scrape != nil && *scrape {
 		annotations["prometheus.io/scrape"] = "true"
 		annotations["prometheus.io/port"] = strconv.Itoa(HTTPPort)
@@ -173,7 +199,7 @@ func container(c *v1alpha1.LockstepCluster, instance string, in PodInputs) corev
 			{Name: PortNameInstance, ContainerPort: InstancePort, Protocol: corev1.ProtocolTCP},
 			{Name: PortNameHTTP, ContainerPort: HTTPPort, Protocol: corev1.ProtocolTCP},
 		},
-		Resources: resources(c),
+		Resources: StatedResources(c),
 		VolumeMounts: []corev1.VolumeMount{
 			{Name: volumeData, MountPath: dataDirectory},
 			{Name: volumeConfig, MountPath: configDirectory, ReadOnly: true},
@@ -236,21 +262,6 @@ func httpGet(path string) corev1.ProbeHandler {
 		Path:   path,
 		Port:   intstr.FromString(PortNameHTTP),
 		Scheme: corev1.URISchemeHTTP,
-	}}
-}
-
-// resources are the spec's, or a small request: without any request, the kernel
-// would end the database first when memory runs out.
-func resources(c *v1alpha1.LockstepCluster) corev1.ResourceRequirements {
-	r := c.Spec.Resources
-	if len(r.Requests) > 0 || len(r.Limits) > 0 || len(r.Claims) > 0 {
-		return r
-	}
-	memory := resource.MustParse("64Mi")
-	memory.Add(*resource.NewQuantity(c.Spec.BacklogBytes(), resource.BinarySI))
-	return corev1.ResourceRequirements{Requests: corev1.ResourceList{
-		corev1.ResourceCPU:    resource.MustParse("100m"),
-		corev1.ResourceMemory: memory,
 	}}
 }
 

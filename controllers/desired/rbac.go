@@ -7,8 +7,9 @@ package desired
 // names it made itself, and those that a spec names for passwords. It deletes only
 // what it can make again, apart from the ephemeral data of pods.
 //
-// The operator never deletes a volume claim, service, service account, secret or disruption
-// budget. It has the verb because the admission plugin OwnerReferencesPermissionEnforcement,
+// The operator deletes a volume claim only to give a replica another one, and never a service,
+// service account, secret or disruption budget. It has the verb for those because
+// the admission plugin OwnerReferencesPermissionEnforcement,
 // which OpenShift turns on, lets only those change an object's owners who may delete it.
 //
 // OpenShift lets only those lead a Service to a pod by themselves who have the permission for
@@ -18,6 +19,9 @@ package desired
 // +kubebuilder:rbac:groups=lockstep.dev,resources=lockstepclusters/status,verbs=update
 // +kubebuilder:rbac:groups=lockstep.dev,resources=lockstepclusters/finalizers,verbs=update
 // +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;create;patch;delete
+// +kubebuilder:rbac:groups="",resources=pods/resize,verbs=patch
+// +kubebuilder:rbac:groups=storage.k8s.io,resources=storageclasses,verbs=get
+// +kubebuilder:rbac:groups=networking.k8s.io,resources=networkpolicies,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=get;list;watch;create;update;patch;delete
 // +kubebuilder:rbac:groups="",resources=services,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups="",resources=configmaps,verbs=get;list;watch;create;patch;delete

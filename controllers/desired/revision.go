@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
@@ -19,7 +20,7 @@ func hash(text string) string {
 	return hex.EncodeToString(sum[:])[:10]
 }
 
-// revision is a hash of everything in a pod that only a new pod can change. That
+// revision is a hash of what the spec says about a pod. That
 // includes the instance's name, so compare revisions only for the same instance.
 func revision(pod *corev1.Pod) string {
 	text, err := json.Marshal(struct {
@@ -34,6 +35,27 @@ func revision(pod *corev1.Pod) string {
 	return hash(string(text))
 }
 
+// annotationShape on a pod is a hash of what only a new pod can change. Pods of earlier operators lack it.
+const annotationShape = "lockstep.dev/shape"
+
+func shape(pod *corev1.Pod) string {
+	bare := &corev1.Pod{Spec: *pod.Spec.DeepCopy()}
+	Server(bare).Resources = corev1.ResourceRequirements{}
+	bare.Spec.Volumes = slices.DeleteFunc(bare.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == volumeConfig })
+	return revision(bare)
+}
+
+// ChangesInPlace reports whether a pod differs from the wanted one at most in metadata, resources and directives.
+func ChangesInPlace(running, wanted *corev1.Pod) bool {
+	return running.Annotations[annotationShape] == wanted.Annotations[annotationShape]
+}
+
+// RestartAsked reports whether somebody has asked for a restart since a pod was created.
+func RestartAsked(c *v1alpha1.LockstepCluster, pod *corev1.Pod) bool {
+	asked := c.Annotations[v1alpha1.AnnotationRestart]
+	return asked != "" && asked != pod.Annotations[v1alpha1.AnnotationRestart]
+}
+
 // MadeFromPresentSpec reports whether the spec is unchanged since a pod was made. For
 // pods of earlier versions of the operator this is not known, and assumed.
 func MadeFromPresentSpec(pod *corev1.Pod, c *v1alpha1.LockstepCluster) bool {
@@ -41,7 +63,7 @@ func MadeFromPresentSpec(pod *corev1.Pod, c *v1alpha1.LockstepCluster) bool {
 	return made == "" || made == strconv.FormatInt(c.Generation, 10)
 }
 
-// Outdated reports whether a pod has to be replaced to match the spec. wanted comes
+// Outdated reports whether a pod was created from another spec. wanted comes
 // from Pod, for the same instance.
 //
 // Changes that others have made to a running pod do not count: the API server's

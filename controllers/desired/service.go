@@ -44,9 +44,8 @@ func ReadService(c *v1alpha1.LockstepCluster) *corev1.Service {
 
 func clientService(c *v1alpha1.LockstepCluster, name string, spec v1alpha1.ServiceSpec) *corev1.Service {
 	meta := object(c, name, ComponentServer)
-	if len(spec.Annotations) > 0 {
-		meta.Annotations = with(spec.Annotations, nil)
-	}
+	meta.Annotations = with(meta.Annotations, spec.Annotations)
+	meta.Labels = with(with(meta.Labels, spec.Labels), Labels(c, ComponentServer))
 	kind := spec.Type
 	if kind == "" {
 		kind = corev1.ServiceTypeClusterIP
@@ -54,12 +53,16 @@ func clientService(c *v1alpha1.LockstepCluster, name string, spec v1alpha1.Servi
 	return &corev1.Service{
 		ObjectMeta: meta,
 		Spec: corev1.ServiceSpec{
-			Type: kind,
+			Type:                     kind,
+			LoadBalancerSourceRanges: spec.LoadBalancerSourceRanges,
+			LoadBalancerClass:        spec.LoadBalancerClass,
+			ExternalTrafficPolicy:    spec.ExternalTrafficPolicy,
 			Ports: []corev1.ServicePort{{
 				Name:       PortNameRedis,
 				Protocol:   corev1.ProtocolTCP,
 				Port:       ClientPort,
 				TargetPort: intstr.FromInt32(ClientPort),
+				NodePort:   spec.NodePort,
 			}},
 		},
 	}

@@ -24,7 +24,7 @@ func Claim(c *v1alpha1.LockstepCluster, instance string) *corev1.PersistentVolum
 	meta := object(c, ClaimName(instance), ComponentServer)
 	meta.Labels[v1alpha1.LabelInstance] = instance
 	delete(meta.Labels, labelInstance)
-	meta.Annotations = map[string]string{v1alpha1.AnnotationMadeFor: string(c.UID)}
+	meta.Annotations = with(meta.Annotations, map[string]string{v1alpha1.AnnotationMadeFor: string(c.UID), annotationClass: className(c.Spec.Storage.ClassName)})
 	if c.Spec.Storage.WhenDeleted != v1alpha1.DeleteClaims {
 		meta.OwnerReferences = nil
 	}
@@ -34,7 +34,7 @@ func Claim(c *v1alpha1.LockstepCluster, instance string) *corev1.PersistentVolum
 			AccessModes:      []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			StorageClassName: c.Spec.Storage.ClassName,
 			Resources: corev1.VolumeResourceRequirements{
-				Requests: corev1.ResourceList{corev1.ResourceStorage: c.Spec.Storage.Size},
+				Requests: corev1.ResourceList{corev1.ResourceStorage: c.Spec.VolumeSize()},
 			},
 		},
 	}
@@ -44,7 +44,8 @@ func Claim(c *v1alpha1.LockstepCluster, instance string) *corev1.PersistentVolum
 // for. It is at least the memory limit: all instances save the same data, so the kubelet would
 // evict all of them if a user raised only that limit, and the data would be gone.
 func LargestEphemeralSnapshot(c *v1alpha1.LockstepCluster) int64 {
-	return max(c.Spec.Storage.Size.Value(), c.Spec.Resources.Limits.Memory().Value())
+	size := c.Spec.VolumeSize()
+	return max(size.Value(), c.Spec.Resources.Limits.Memory().Value())
 }
 
 // made reports whether the operator has made a claim. A claim that it has only adopted
@@ -71,7 +72,11 @@ func Adopted(c *v1alpha1.LockstepCluster, instance string, claim *corev1.Persist
 	next.Labels[v1alpha1.LabelCluster], next.Labels[v1alpha1.LabelInstance] = c.Name, instance
 	if made(claim) {
 		delete(next.Labels, labelInstance) // earlier versions of the operator had set it
+		if _, noted := next.Annotations[annotationClass]; !noted {
+			metav1.SetMetaDataAnnotation(&next.ObjectMeta, annotationClass, className(c.Spec.Storage.ClassName))
+		}
 	}
+	inherit(&next.ObjectMeta, c.Spec.InheritedMetadata)
 	owned := metav1.IsControlledBy(claim, c)
 	switch wanted := made(claim) && c.Spec.Storage.WhenDeleted == v1alpha1.DeleteClaims; {
 	case wanted && metav1.GetControllerOf(claim) == nil:
@@ -83,6 +88,31 @@ func Adopted(c *v1alpha1.LockstepCluster, instance string, claim *corev1.Persist
 		return nil
 	}
 	return next
+}
+
+// annotationClass on a claim is spec.storage.className when the operator created or first saw it. Only a change of
+// the spec moves data: a claim may have another class because it was restored, or by a webhook.
+const annotationClass = "lockstep.dev/storage-class"
+
+func className(name *string) string {
+	if name == nil {
+		return ""
+	}
+	return *name
+}
+
+// Replaceable reports whether the operator may delete a claim to give its instance another one.
+func Replaceable(claim *corev1.PersistentVolumeClaim) bool { return claim != nil && made(claim) }
+
+// ClassChanged reports whether a claim has to be replaced because the spec names another storage class now. A
+// class that was taken out of the spec counts only for a claim without a volume: it may be the default one.
+func ClassChanged(c *v1alpha1.LockstepCluster, claim *corev1.PersistentVolumeClaim) bool {
+	if !Replaceable(claim) {
+		return false
+	}
+	want := className(c.Spec.Storage.ClassName)
+	was, noted := claim.Annotations[annotationClass]
+	return noted && was != want && className(claim.Spec.StorageClassName) != want && (want != "" || claim.Spec.VolumeName == "")
 }
 
 // MadeFor reports whether the operator has made a claim for this very cluster, and not for an earlier one of its
@@ -100,7 +130,7 @@ func AsksForAnother(c *v1alpha1.LockstepCluster, claim *corev1.PersistentVolumeC
 	if class, want := claim.Spec.StorageClassName, c.Spec.Storage.ClassName; class != nil && want != nil && *class != *want {
 		return fmt.Sprintf("the storage class %q, and spec.storage for %q", *class, *want)
 	}
-	if size := claim.Spec.Resources.Requests[corev1.ResourceStorage]; size.Cmp(c.Spec.Storage.Size) > 0 {
+	if size := claim.Spec.Resources.Requests[corev1.ResourceStorage]; !c.Spec.Storage.Size.IsZero() && size.Cmp(c.Spec.Storage.Size) > 0 {
 		return fmt.Sprintf("%v, and spec.storage for %v", &size, &c.Spec.Storage.Size)
 	}
 	return ""

@@ -74,6 +74,14 @@ func narrow(schema map[string]any) {
 	switch {
 	case schema["x-kubernetes-int-or-string"] == true && schema["pattern"] != nil: // only a quantity has both
 		schema["pattern"], schema["maxLength"] = quantityPattern, longestQuantity
+	case schema["x-kubernetes-int-or-string"] == true && schema["type"] == "string": // the value of a directive
+		delete(schema, "type")
+		// YAML reads a bare yes as a boolean, which no schema with rules can admit beside strings. This
+		// refuses nothing more, and makes the refusal say: supported values: "yes", "no".
+		schema["oneOf"] = []any{
+			map[string]any{"enum": []any{"yes", "no"}},
+			map[string]any{"not": map[string]any{"enum": []any{"yes", "no", true, false}}},
+		}
 	case schema["format"] == "date-time":
 		unlessSet("pattern", timePattern)
 	case schema["format"] == "int32": // older API servers ignore this format

@@ -124,6 +124,7 @@ func (a *API) paths() http.Handler {
 	mux.HandleFunc(instance.PathResize, only(http.MethodPost, accept(a, resize)))
 	mux.HandleFunc(instance.PathCutover, only(http.MethodPost, accept(a, cutover)))
 	mux.HandleFunc(instance.PathUsers, only(http.MethodPost, accept(a, users)))
+	mux.HandleFunc(instance.PathConfig, only(http.MethodPost, accept(a, configure)))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		answer(w, http.StatusNotFound, &instance.Error{Code: instance.CodeInvalidRequest, Message: fmt.Sprintf("no such path: %.100q", r.URL.Path)})
 	})
@@ -218,13 +219,14 @@ type kind[R any] struct {
 }
 
 var (
-	fence   = kind[instance.FenceRequest]{epoch: func(r instance.FenceRequest) uint64 { return r.Epoch }}
-	promote = kind[instance.PromoteRequest]{epoch: func(r instance.PromoteRequest) uint64 { return r.Epoch }}
-	follow  = kind[instance.FollowRequest]{epoch: func(r instance.FollowRequest) uint64 { return r.Epoch }}
-	lease   = kind[instance.LeaseRequest]{epoch: func(r instance.LeaseRequest) uint64 { return r.Epoch }}
-	terms   = kind[instance.TermsRequest]{epoch: func(r instance.TermsRequest) uint64 { return r.Epoch }}
-	resize  = kind[instance.WindowRequest]{epoch: func(r instance.WindowRequest) uint64 { return r.Epoch }}
-	users   = kind[instance.UsersRequest]{
+	fence     = kind[instance.FenceRequest]{epoch: func(r instance.FenceRequest) uint64 { return r.Epoch }}
+	promote   = kind[instance.PromoteRequest]{epoch: func(r instance.PromoteRequest) uint64 { return r.Epoch }}
+	follow    = kind[instance.FollowRequest]{epoch: func(r instance.FollowRequest) uint64 { return r.Epoch }}
+	lease     = kind[instance.LeaseRequest]{epoch: func(r instance.LeaseRequest) uint64 { return r.Epoch }}
+	terms     = kind[instance.TermsRequest]{epoch: func(r instance.TermsRequest) uint64 { return r.Epoch }}
+	resize    = kind[instance.WindowRequest]{epoch: func(r instance.WindowRequest) uint64 { return r.Epoch }}
+	configure = kind[instance.ConfigRequest]{epoch: func(r instance.ConfigRequest) uint64 { return r.Epoch }}
+	users     = kind[instance.UsersRequest]{
 		epoch:    func(r instance.UsersRequest) uint64 { return r.Epoch },
 		patience: func(instance.UsersRequest) time.Duration { return diskPatience },
 	}

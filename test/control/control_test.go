@@ -36,6 +36,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/api/v1alpha1/admissiontest"
 	"github.com/lockstep-db/lockstep/controllers"
+	"github.com/lockstep-db/lockstep/internal/configcheck"
 	"github.com/lockstep-db/lockstep/server/servertest/scratch"
 )
 
@@ -168,7 +169,7 @@ func (c *cluster) operate(ctx context.Context, wg *sync.WaitGroup) {
 	r := controllers.NewReconciler(controllers.Options{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connect: controllers.NewPodConnector(mgr.GetAPIReader()),
 		Leadership: leadership, Events: mgr.GetEventRecorder("lockstep-operator"),
-		Metrics: controllers.NewMetrics(prometheus.NewRegistry()), Image: "played", Now: time.Now, Workers: 2,
+		Metrics: controllers.NewMetrics(prometheus.NewRegistry()), Image: "played", Now: time.Now, Workers: 2, CheckConfig: configcheck.File,
 	})
 	if err := r.AddTo(mgr); err != nil {
 		c.t.Fatalf("add to manager: %v", err)
@@ -399,7 +400,7 @@ func TestScaleAndUpdate(t *testing.T) {
 	})
 	o = c.get()
 	patched = o.DeepCopy()
-	patched.Spec.Config = map[string]v1alpha1.DirectiveValue{"timeout": "300"}
+	patched.Spec.Config = map[string]v1alpha1.DirectiveValue{"databases": "32"}
 	if err := stage.client.Patch(t.Context(), patched, client.MergeFrom(o)); err != nil {
 		t.Fatal(err)
 	}

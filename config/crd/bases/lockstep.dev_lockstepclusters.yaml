@@ -274,12 +274,22 @@ spec:
                     DirectiveValue is what stands behind a directive's name in the configuration
                     file: one line, several arguments separated by spaces.
                   maxLength: 1024
-                  type: string
+                  oneOf:
+                  - enum:
+                    - "yes"
+                    - "no"
+                  - not:
+                      enum:
+                      - "yes"
+                      - "no"
+                      - true
+                      - false
+                  x-kubernetes-int-or-string: true
                 description: |-
                   config holds server directives by their redis.conf names, such as
-                  "timeout: '300'". Directives that the operator manages are
-                  refused. A directive that the server does not know stops the first instance
-                  that is updated, and the update with it.
+                  "timeout: 300". Quote "yes" and "no". Directives that the operator manages are
+                  refused. Changes are applied without a restart where the server can; the condition
+                  ConfigApplied names a mistake, and no pod is changed until it is corrected.
                 maxProperties: 64
                 type: object
                 x-kubernetes-validations:
@@ -288,7 +298,7 @@ spec:
                   rule: self.all(k, k.matches('^[a-z][a-z0-9_-]{0,63}$'))
                 - message: 'config: the value of a directive must be a single line;
                     write each directive as a key of its own'
-                  rule: self.all(k, !self[k].matches('[\r\n]'))
+                  rule: self.all(k, type(self[k]) == int || !self[k].matches('[\r\n]'))
                 - message: 'config: the lockstep-* directives are set by the operator;
                     use the fields of spec instead'
                   rule: '!self.exists(k, k.startsWith(''lockstep-''))'
@@ -299,7 +309,7 @@ spec:
                   rule: '!self.exists(k, k in [''port'',''bind'',''bind-source-addr'',''protected-mode'',''unixsocket'',''unixsocketperm'',''cluster-enabled''])'
                 - message: 'config: dir, dbfilename and the append* directives are
                     set by the operator; use spec.storage for the size and class of
-                    the volume'
+                    the volume, and spec.durability for what is synced to it'
                   rule: '!self.exists(k, k in [''dir'',''dbfilename'',''appenddirname'',''appendfilename'',''appendonly''])'
                 - message: 'config: set spec.durability.fsync instead of appendfsync'
                   rule: '!self.exists(k, k == ''appendfsync'')'
@@ -318,11 +328,15 @@ spec:
                 - message: 'config: tls-* cannot be set: use spec.tls'
                   rule: '!self.exists(k, k.startsWith(''tls-''))'
                 - message: 'config: include, daemonize, pidfile, logfile, supervised,
-                    syslog-*, loadmodule, rename-command and enable-debug-command
-                    cannot be used in a container that the operator runs; logs go
-                    to the container''s output'
-                  rule: '!self.exists(k, k in [''include'',''daemonize'',''pidfile'',''logfile'',''supervised'',''loadmodule'',''rename-command'',''enable-debug-command'']
+                    syslog-*, loadmodule and enable-debug-command cannot be used in
+                    a container that the operator runs; logs go to the container''s
+                    output'
+                  rule: '!self.exists(k, k in [''include'',''daemonize'',''pidfile'',''logfile'',''supervised'',''loadmodule'',''enable-debug-command'']
                     || k.startsWith(''syslog-''))'
+                - message: 'config: rename-command cannot be set: take commands away
+                    in spec.users, with rules such as ''~* &* +@all -flushall'' for
+                    the user default'
+                  rule: '!(''rename-command'' in self)'
                 - message: 'config: io-threads is not available: one thread executes
                     and serves; remove it'
                   rule: '!(''io-threads'' in self)'
@@ -454,6 +468,20 @@ spec:
                     a busy primary is given more time than a silent one'
                   rule: '[self.detectionTimeout, self.busyTimeout].exists(d, !d.matches(''^([0-9]+([.][0-9]+)?(ms|s|m|h))+$''))
                     || duration(self.busyTimeout) >= duration(self.detectionTimeout)'
+              fencedInstances:
+                description: |-
+                  fencedInstances are stopped, such as "demo-2": they have no pod, and their volumes stay
+                  as they are. A primary switches over first. For majorities they count as lost instances.
+                items:
+                  maxLength: 63
+                  type: string
+                maxItems: 9
+                type: array
+                x-kubernetes-list-type: set
+              hibernated:
+                description: hibernated stops all instances and keeps their volumes,
+                  the Services and the Secrets.
+                type: boolean
               image:
                 description: |-
                   image that the instances run. By default it is the operator's own, which
@@ -497,6 +525,24 @@ spec:
                 maxItems: 16
                 type: array
                 x-kubernetes-list-type: atomic
+              inheritedMetadata:
+                description: |-
+                  inheritedMetadata are labels and annotations of every object that the operator creates
+                  for the cluster. A change is applied in place.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: annotations of the objects.
+                    maxProperties: 64
+                    type: object
+                  labels:
+                    additionalProperties:
+                      type: string
+                    description: labels of the objects.
+                    maxProperties: 64
+                    type: object
+                type: object
               instances:
                 default: 3
                 description: |-
@@ -537,6 +583,288 @@ spec:
                       which many Prometheus installations look for.
                     type: boolean
                 type: object
+              networkPolicy:
+                description: |-
+                  networkPolicy has the operator create a NetworkPolicy for connections to the instances.
+                  "networkPolicy: {}" admits clients of the same namespace.
+                properties:
+                  clients:
+                    description: clients may connect to the ports for applications.
+                      Left out, the pods of the cluster's namespace may.
+                    items:
+                      description: |-
+                        NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
+                        fields are allowed
+                      properties:
+                        ipBlock:
+                          description: |-
+                            ipBlock defines policy on a particular IPBlock. If this field is set then
+                            neither of the other fields can be.
+                          properties:
+                            cidr:
+                              description: |-
+                                cidr is a string representing the IPBlock
+                                Valid examples are "192.168.1.0/24" or "2001:db8::/64"
+                              type: string
+                            except:
+                              description: |-
+                                except is a slice of CIDRs that should not be included within an IPBlock
+                                Valid examples are "192.168.1.0/24" or "2001:db8::/64"
+                                Except values will be rejected if they are outside the cidr range
+                              items:
+                                type: string
+                              type: array
+                              x-kubernetes-list-type: atomic
+                          required:
+                          - cidr
+                          type: object
+                        namespaceSelector:
+                          description: |-
+                            namespaceSelector selects namespaces using cluster-scoped labels. This field follows
+                            standard label selector semantics; if present but empty, it selects all namespaces.
+
+                            If podSelector is also set, then the NetworkPolicyPeer as a whole selects
+                            the pods matching podSelector in the namespaces selected by namespaceSelector.
+                            Otherwise it selects all pods in the namespaces selected by namespaceSelector.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                        podSelector:
+                          description: |-
+                            podSelector is a label selector which selects pods. This field follows standard label
+                            selector semantics; if present but empty, it selects all pods.
+
+                            If namespaceSelector is also set, then the NetworkPolicyPeer as a whole selects
+                            the pods matching podSelector in the Namespaces selected by NamespaceSelector.
+                            Otherwise it selects the pods matching podSelector in the policy's own namespace.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  metrics:
+                    description: metrics may connect to the port of metrics and health
+                      checks. Left out, everybody may.
+                    items:
+                      description: |-
+                        NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
+                        fields are allowed
+                      properties:
+                        ipBlock:
+                          description: |-
+                            ipBlock defines policy on a particular IPBlock. If this field is set then
+                            neither of the other fields can be.
+                          properties:
+                            cidr:
+                              description: |-
+                                cidr is a string representing the IPBlock
+                                Valid examples are "192.168.1.0/24" or "2001:db8::/64"
+                              type: string
+                            except:
+                              description: |-
+                                except is a slice of CIDRs that should not be included within an IPBlock
+                                Valid examples are "192.168.1.0/24" or "2001:db8::/64"
+                                Except values will be rejected if they are outside the cidr range
+                              items:
+                                type: string
+                              type: array
+                              x-kubernetes-list-type: atomic
+                          required:
+                          - cidr
+                          type: object
+                        namespaceSelector:
+                          description: |-
+                            namespaceSelector selects namespaces using cluster-scoped labels. This field follows
+                            standard label selector semantics; if present but empty, it selects all namespaces.
+
+                            If podSelector is also set, then the NetworkPolicyPeer as a whole selects
+                            the pods matching podSelector in the namespaces selected by namespaceSelector.
+                            Otherwise it selects all pods in the namespaces selected by namespaceSelector.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                        podSelector:
+                          description: |-
+                            podSelector is a label selector which selects pods. This field follows standard label
+                            selector semantics; if present but empty, it selects all pods.
+
+                            If namespaceSelector is also set, then the NetworkPolicyPeer as a whole selects
+                            the pods matching podSelector in the Namespaces selected by NamespaceSelector.
+                            Otherwise it selects the pods matching podSelector in the policy's own namespace.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               passwordOverlap:
                 default: 1h
                 description: |-
@@ -550,6 +878,42 @@ spec:
                 - message: passwordOverlap must be 720h or less
                   rule: '!self.matches(''^([0-9]+([.][0-9]+)?(ms|s|m|h))+$'') || duration(self)
                     <= duration(''720h'')'
+              passwordSecret:
+                description: |-
+                  passwordSecret is a Secret of your own with the password of the user default, and the key
+                  in it. The operator waits for it, and never creates or changes it. Unless it is NAME-app
+                  itself, NAME-app repeats the password, beside host, port and uri.
+                properties:
+                  key:
+                    description: The key of the secret to select from.  Must be a
+                      valid secret key.
+                    type: string
+                  name:
+                    default: ""
+                    description: |-
+                      Name of the referent.
+                      This field is effectively required, but due to backwards compatibility is
+                      allowed to be empty. Instances of this type with an empty value here are
+                      almost certainly wrong.
+                      More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                    type: string
+                  optional:
+                    description: Specify whether the Secret or its key must be defined
+                    type: boolean
+                required:
+                - key
+                type: object
+                x-kubernetes-map-type: atomic
+                x-kubernetes-validations:
+                - message: passwordSecret needs the name of a Secret and the key in
+                    it
+                  rule: has(self.name) && size(self.name) > 0 && size(self.key) >
+                    0
+              paused:
+                description: |-
+                  paused keeps the operator from creating, changing and deleting pods, volume claims and
+                  Services. Failovers, routing, certificates, passwords and the status go on.
+                type: boolean
               podSecurityContext:
                 description: |-
                   podSecurityContext of the pods. Set, it replaces the default, which is user and
@@ -782,6 +1146,36 @@ spec:
                         type: string
                     type: object
                 type: object
+              podTemplate:
+                description: podTemplate adds to the pods of the instances.
+                properties:
+                  metadata:
+                    description: metadata of the pods alone. A change is applied in
+                      place.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: annotations of the objects.
+                        maxProperties: 64
+                        type: object
+                      labels:
+                        additionalProperties:
+                          type: string
+                        description: labels of the objects.
+                        maxProperties: 64
+                        type: object
+                    type: object
+                  spec:
+                    description: |-
+                      spec is a strategic merge patch of the pod's spec, in which the server's container is
+                      named "server". It can add env, sidecars, init containers and volumes, and set the service
+                      account, security contexts and the grace period. The condition ConfigApplied says when it
+                      is refused because it would break a guarantee. A change replaces the pods.
+                      With a sidecar, the failover from a killed primary waits for its lease to expire.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                type: object
               replication:
                 default: {}
                 description: replication between the instances.
@@ -799,7 +1193,7 @@ spec:
                         description: |-
                           disk is how much of the stream each instance keeps on its volume beyond that, for
                           replicas that were away for long: they continue from there instead of taking a full
-                          copy. Left out, only what was written since the last snapshot is there.
+                          copy. Left out, the operator grows it to hold minWindow, as far as the volume allows.
                         maxLength: 64
                         pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$
                         x-kubernetes-int-or-string: true
@@ -817,6 +1211,7 @@ spec:
                           memory that each instance reserves for the newest part of the stream. Left out, it
                           is a sixteenth of the pod's memory limit, at most 64Mi. Instances keep no more than fits
                           that limit, which is less than half of it; the condition BacklogSufficient tells when that is so.
+                          With ephemeral storage, the operator grows one that is left out into unused memory.
                         maxLength: 64
                         pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$
                         x-kubernetes-int-or-string: true
@@ -865,6 +1260,7 @@ spec:
                   resources of each instance. The operator derives the server's maxmemory from
                   the memory limit, unless config.maxmemory is set, so that a full store
                   refuses writes before the kernel ends its process.
+                  Running pods are resized in place where Kubernetes can; a lower memory limit replaces them.
                 properties:
                   claims:
                     description: |-
@@ -930,6 +1326,42 @@ spec:
                   optionalOldSelf: true
                   rule: '!has(self.claims) || size(self.claims) == 0 || oldSelf.hasValue()
                     && has(oldSelf.value().claims)'
+                - message: 'resources.limits.memory must be at least 16Mi: write 512Mi,
+                    because 512m is half a byte and 512 is 512 bytes'
+                  optionalOldSelf: true
+                  rule: '!has(self.limits) || !(''memory'' in self.limits) || type(self.limits[''memory''])
+                    == string && self.limits[''memory''].matches(''[eE][+-]?[0-9]{3}'')
+                    || !isQuantity(string(self.limits[''memory''])) || quantity(string(self.limits[''memory''])).compareTo(quantity(''0''))
+                    == 0 || quantity(string(self.limits[''memory''])).compareTo(quantity(''16Mi''))
+                    >= 0 || oldSelf.hasValue() && has(oldSelf.value().limits) && ''memory''
+                    in oldSelf.value().limits && oldSelf.value().limits[''memory'']
+                    == self.limits[''memory'']'
+                - message: resources.requests.memory must not be above resources.limits.memory
+                  optionalOldSelf: true
+                  rule: '!has(self.limits) || !has(self.requests) || !(''memory''
+                    in self.limits) || !(''memory'' in self.requests) || type(self.limits[''memory''])
+                    == string && self.limits[''memory''].matches(''[eE][+-]?[0-9]{3}'')
+                    || !isQuantity(string(self.limits[''memory''])) || type(self.requests[''memory''])
+                    == string && self.requests[''memory''].matches(''[eE][+-]?[0-9]{3}'')
+                    || !isQuantity(string(self.requests[''memory''])) || quantity(string(self.requests[''memory''])).compareTo(quantity(string(self.limits[''memory''])))
+                    <= 0 || oldSelf.hasValue() && has(oldSelf.value().limits) && ''memory''
+                    in oldSelf.value().limits && oldSelf.value().limits[''memory'']
+                    == self.limits[''memory''] && has(oldSelf.value().requests) &&
+                    ''memory'' in oldSelf.value().requests && oldSelf.value().requests[''memory'']
+                    == self.requests[''memory'']'
+                - message: resources.requests.cpu must not be above resources.limits.cpu
+                  optionalOldSelf: true
+                  rule: '!has(self.limits) || !has(self.requests) || !(''cpu'' in
+                    self.limits) || !(''cpu'' in self.requests) || type(self.limits[''cpu''])
+                    == string && self.limits[''cpu''].matches(''[eE][+-]?[0-9]{3}'')
+                    || !isQuantity(string(self.limits[''cpu''])) || type(self.requests[''cpu''])
+                    == string && self.requests[''cpu''].matches(''[eE][+-]?[0-9]{3}'')
+                    || !isQuantity(string(self.requests[''cpu''])) || quantity(string(self.requests[''cpu''])).compareTo(quantity(string(self.limits[''cpu''])))
+                    <= 0 || oldSelf.hasValue() && has(oldSelf.value().limits) && ''cpu''
+                    in oldSelf.value().limits && oldSelf.value().limits[''cpu''] ==
+                    self.limits[''cpu''] && has(oldSelf.value().requests) && ''cpu''
+                    in oldSelf.value().requests && oldSelf.value().requests[''cpu'']
+                    == self.requests[''cpu'']'
               scheduling:
                 description: scheduling of the pods. Without it they are spread over
                   the nodes.
@@ -2110,6 +2542,37 @@ spec:
                         description: annotations of the service, for load balancers
                           and DNS.
                         type: object
+                      externalTrafficPolicy:
+                        description: |-
+                          externalTrafficPolicy of the service. With Local, clients also wait for the load
+                          balancer's health checks after a change of primary.
+                        enum:
+                        - Cluster
+                        - Local
+                        type: string
+                      labels:
+                        additionalProperties:
+                          type: string
+                        description: labels of the service.
+                        type: object
+                      loadBalancerClass:
+                        description: loadBalancerClass chooses the implementation
+                          of the load balancer.
+                        type: string
+                      loadBalancerSourceRanges:
+                        description: loadBalancerSourceRanges are the CIDRs from which
+                          a load balancer accepts clients.
+                        items:
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      nodePort:
+                        description: nodePort of the service. Left out, Kubernetes
+                          chooses one.
+                        format: int32
+                        maximum: 65535
+                        minimum: 1
+                        type: integer
                       type:
                         default: ClusterIP
                         description: 'type of the service: ClusterIP, NodePort or
@@ -2120,6 +2583,15 @@ spec:
                         - LoadBalancer
                         type: string
                     type: object
+                    x-kubernetes-validations:
+                    - message: loadBalancerSourceRanges and loadBalancerClass need
+                        type LoadBalancer
+                      rule: has(self.type) && self.type == 'LoadBalancer' || !has(self.loadBalancerSourceRanges)
+                        && !has(self.loadBalancerClass)
+                    - message: nodePort and externalTrafficPolicy need type NodePort
+                        or LoadBalancer
+                      rule: has(self.type) && self.type != 'ClusterIP' || !has(self.nodePort)
+                        && !has(self.externalTrafficPolicy)
                   readWrite:
                     default: {}
                     description: readWrite is the service NAME-rw, which leads to
@@ -2131,6 +2603,37 @@ spec:
                         description: annotations of the service, for load balancers
                           and DNS.
                         type: object
+                      externalTrafficPolicy:
+                        description: |-
+                          externalTrafficPolicy of the service. With Local, clients also wait for the load
+                          balancer's health checks after a change of primary.
+                        enum:
+                        - Cluster
+                        - Local
+                        type: string
+                      labels:
+                        additionalProperties:
+                          type: string
+                        description: labels of the service.
+                        type: object
+                      loadBalancerClass:
+                        description: loadBalancerClass chooses the implementation
+                          of the load balancer.
+                        type: string
+                      loadBalancerSourceRanges:
+                        description: loadBalancerSourceRanges are the CIDRs from which
+                          a load balancer accepts clients.
+                        items:
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      nodePort:
+                        description: nodePort of the service. Left out, Kubernetes
+                          chooses one.
+                        format: int32
+                        maximum: 65535
+                        minimum: 1
+                        type: integer
                       type:
                         default: ClusterIP
                         description: 'type of the service: ClusterIP, NodePort or
@@ -2141,17 +2644,26 @@ spec:
                         - LoadBalancer
                         type: string
                     type: object
+                    x-kubernetes-validations:
+                    - message: loadBalancerSourceRanges and loadBalancerClass need
+                        type LoadBalancer
+                      rule: has(self.type) && self.type == 'LoadBalancer' || !has(self.loadBalancerSourceRanges)
+                        && !has(self.loadBalancerClass)
+                    - message: nodePort and externalTrafficPolicy need type NodePort
+                        or LoadBalancer
+                      rule: has(self.type) && self.type != 'ClusterIP' || !has(self.nodePort)
+                        && !has(self.externalTrafficPolicy)
                 type: object
               storage:
                 default:
                   ephemeral: false
-                  size: 1Gi
                 description: storage of each instance.
                 properties:
                   className:
                     description: |-
                       className is the storage class of the volumes. Without it, the default
                       class of the Kubernetes cluster is used.
+                      With another class the replicas get new volumes one at a time, each by a full resync.
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -2165,7 +2677,6 @@ spec:
                     anyOf:
                     - type: integer
                     - type: string
-                    default: 1Gi
                     description: |-
                       size of each instance's volume. It holds a snapshot, the writes since then, which may
                       take as much again, and the next snapshot while it is written: so leave room for three
@@ -2173,6 +2684,8 @@ spec:
                       The size can grow later, when the storage class allows it. With ephemeral storage it is
                       the size of the largest snapshot: the pod gets room for three, of this size or of its memory
                       limit if that is larger.
+                      Left out, a new volume gets twice the memory limit and replication.backlog.disk, at least
+                      1Gi, and existing volumes stay as they are.
                     maxLength: 64
                     pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$
                     x-kubernetes-int-or-string: true
@@ -2198,10 +2711,6 @@ spec:
                 - message: 'storage.ephemeral cannot be changed: create a second cluster
                     and move the data there'
                   rule: self.ephemeral == oldSelf.ephemeral
-                - message: 'storage.className cannot be changed: create a second cluster
-                    with the other class and move the data there'
-                  rule: has(self.className) == has(oldSelf.className) && (!has(self.className)
-                    || self.className == oldSelf.className)
                 - message: 'storage.className has no meaning with storage.ephemeral:
                     leave one of them out'
                   rule: '!self.ephemeral || !has(self.className)'
@@ -2374,7 +2883,8 @@ spec:
                       namespace and the key in it that holds the user''s password'
                     rule: self.name == 'default' || has(self.passwordSecret)
                   - message: 'users: the password of user default is in the Secret
-                      NAME-app: change it there, and leave passwordSecret out'
+                      NAME-app: change it there, and leave passwordSecret out; spec.passwordSecret
+                      names another Secret for it'
                     rule: self.name != 'default' || !has(self.passwordSecret)
                 maxItems: 32
                 type: array
@@ -2404,19 +2914,110 @@ spec:
               rule: '!has(self.replication) || !has(self.replication.backlog) || !has(self.replication.backlog.disk)
                 || type(self.replication.backlog.disk) == string && self.replication.backlog.disk.matches(''[eE][+-]?[0-9]{3}'')
                 || !isQuantity(string(self.replication.backlog.disk)) || !has(self.storage)
-                || type(self.storage.size) == string && self.storage.size.matches(''[eE][+-]?[0-9]{3}'')
-                || !isQuantity(string(self.storage.size)) || quantity(string(self.replication.backlog.disk)).compareTo(quantity(string(self.storage.size)))
+                || !has(self.storage.size) || type(self.storage.size) == string &&
+                self.storage.size.matches(''[eE][+-]?[0-9]{3}'') || !isQuantity(string(self.storage.size))
+                || quantity(string(self.replication.backlog.disk)).compareTo(quantity(string(self.storage.size)))
                 < 0'
             - message: 'durability.fsync has no meaning with storage.ephemeral, which
                 keeps no log of writes: leave one of them out'
               rule: '!has(self.durability) || !has(self.durability.fsync) || !has(self.storage)
                 || !self.storage.ephemeral'
+            - message: 'hibernated cannot be used with storage.ephemeral: the data
+                would go with the pods'
+              rule: '!has(self.hibernated) || !self.hibernated || !has(self.storage)
+                || !self.storage.ephemeral'
           status:
+            default: {}
             description: status is what the operator has decided and seen.
             properties:
+              accepted:
+                description: |-
+                  accepted is what the operator last found valid. While the spec has a mistake, a lost
+                  pod is created from this. A decision.
+                properties:
+                  config:
+                    additionalProperties:
+                      description: |-
+                        DirectiveValue is what stands behind a directive's name in the configuration
+                        file: one line, several arguments separated by spaces.
+                      maxLength: 1024
+                      oneOf:
+                      - enum:
+                        - "yes"
+                        - "no"
+                      - not:
+                          enum:
+                          - "yes"
+                          - "no"
+                          - true
+                          - false
+                      x-kubernetes-int-or-string: true
+                    description: config is spec.config.
+                    type: object
+                  inheritedMetadata:
+                    description: inheritedMetadata is spec.inheritedMetadata.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: annotations of the objects.
+                        maxProperties: 64
+                        type: object
+                      labels:
+                        additionalProperties:
+                          type: string
+                        description: labels of the objects.
+                        maxProperties: 64
+                        type: object
+                    type: object
+                  podTemplate:
+                    description: podTemplate is spec.podTemplate.
+                    properties:
+                      metadata:
+                        description: metadata of the pods alone. A change is applied
+                          in place.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: annotations of the objects.
+                            maxProperties: 64
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: labels of the objects.
+                            maxProperties: 64
+                            type: object
+                        type: object
+                      spec:
+                        description: |-
+                          spec is a strategic merge patch of the pod's spec, in which the server's container is
+                          named "server". It can add env, sidecars, init containers and volumes, and set the service
+                          account, security contexts and the grace period. The condition ConfigApplied says when it
+                          is refused because it would break a guarantee. A change replaces the pods.
+                          With a sidecar, the failover from a killed primary waits for its lease to expire.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                    type: object
+                type: object
               access:
                 description: access is who may connect to the instances. A decision.
                 type: string
+              backlog:
+                description: backlog is what the operator has grown the backlog to.
+                  A decision.
+                properties:
+                  diskBytes:
+                    description: diskBytes stands in for spec.replication.backlog.disk.
+                    format: int64
+                    type: integer
+                  memoryBytes:
+                    description: memoryBytes stands in for spec.replication.backlog.memory,
+                      with ephemeral storage.
+                    format: int64
+                    type: integer
+                type: object
               bootstrap:
                 description: bootstrap is how far the cluster is with moving in; absent
                   when it did not.
@@ -2533,6 +3134,10 @@ spec:
                   failover is the change of primary under way; absent when there is none. An
                   operator that takes over continues from it. A decision.
                 properties:
+                  acknowledgedWritesKept:
+                    description: 'acknowledgedWritesKept: the candidate holds every
+                      acknowledged write, by the quorum.'
+                    type: boolean
                   candidate:
                     description: candidate is the name of the new primary, once it
                       is committed.
@@ -2668,6 +3273,16 @@ spec:
                 - reason
                 - startedAt
                 type: object
+              hibernated:
+                description: |-
+                  hibernated is true from the beginning of a hibernation until the last primary is back.
+                  No primary is elected meanwhile. A decision.
+                type: boolean
+              imageWithoutAOF:
+                description: |-
+                  imageWithoutAOF is an image whose server was found to have no append-only file.
+                  Instances that run it keep snapshots instead. A decision.
+                type: string
               instances:
                 description: instances is the number of instances that exist.
                 format: int32
@@ -2683,6 +3298,11 @@ spec:
               lastFailover:
                 description: lastFailover reports the last completed change of primary.
                 properties:
+                  acknowledgedWritesKept:
+                    description: |-
+                      acknowledgedWritesKept: the quorum proves that the new primary holds every acknowledged
+                      write, so bytesLost counts only writes that no client was told had succeeded.
+                    type: boolean
                   bytesLost:
                     description: |-
                       bytesLost is how many bytes of the replication stream the old primary is known
@@ -2855,8 +3475,10 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               observedGeneration:
-                description: observedGeneration is the generation of the spec that
-                  this status describes.
+                default: -1
+                description: |-
+                  observedGeneration is the generation of the spec that this status describes;
+                  -1 until the operator has reported.
                 format: int64
                 type: integer
               operator:
@@ -2990,9 +3612,9 @@ spec:
         - message: 'storage.size can grow but not shrink: a volume cannot be made
             smaller; keep the present size, or create a second cluster and move the
             data there'
-          rule: self.spec.storage.ephemeral || type(self.spec.storage.size) == string
-            && self.spec.storage.size.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.spec.storage.size))
-            || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size)))
+          rule: self.spec.storage.ephemeral || !has(self.spec.storage.size) || !has(oldSelf.spec.storage.size)
+            || type(self.spec.storage.size) == string && self.spec.storage.size.matches('[eE][+-]?[0-9]{3}')
+            || !isQuantity(string(self.spec.storage.size)) || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size)))
             >= 0 || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c,
             c.type == 'StorageReady' && c.reason == 'VolumesCannotGrow')
         - message: 'status.epoch only grows: with an older one, one epoch could get

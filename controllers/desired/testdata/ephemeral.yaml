@@ -6,7 +6,10 @@ metadata:
     kubectl.kubernetes.io/default-container: server
     lockstep.dev/config-hash: 6457a1ea6b
     lockstep.dev/generation: "0"
+    lockstep.dev/inherited-annotations: prometheus.io/path,prometheus.io/port,prometheus.io/scrape
+    lockstep.dev/resources: 810684b81d-9bb7e74778
     lockstep.dev/revision: b6ee7969a0
+    lockstep.dev/shape: ba7d622e3b
     prometheus.io/path: /metrics
     prometheus.io/port: "8080"
     prometheus.io/scrape: "true"
@@ -329,6 +332,7 @@ metadata:
     endpointslice.kubernetes.io/managed-by: lockstep-operator
     kubernetes.io/service-name: sessions-rw
     lockstep.dev/cluster: sessions
+    velero.io/exclude-from-backup: "true"
   name: sessions-rw-ipv4
   namespace: default
   ownerReferences:

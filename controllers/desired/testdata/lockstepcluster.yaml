@@ -3,10 +3,14 @@ apiVersion: v1
 kind: Pod
 metadata:
   annotations:
+    cluster-autoscaler.kubernetes.io/safe-to-evict: "true"
     kubectl.kubernetes.io/default-container: server
     lockstep.dev/config-hash: a9bda92243
     lockstep.dev/generation: "0"
+    lockstep.dev/inherited-annotations: cluster-autoscaler.kubernetes.io/safe-to-evict,prometheus.io/path,prometheus.io/port,prometheus.io/scrape
+    lockstep.dev/resources: 9f0b9145ff-a84613c8ae
     lockstep.dev/revision: 74d0947dec
+    lockstep.dev/shape: 1e8b2b201a
     prometheus.io/path: /metrics
     prometheus.io/port: "8080"
     prometheus.io/scrape: "true"
@@ -141,6 +145,7 @@ kind: PersistentVolumeClaim
 metadata:
   annotations:
     lockstep.dev/made-for: 5f0c5a2e-0000-4000-8000-000000000001
+    lockstep.dev/storage-class: ""
   labels:
     app.kubernetes.io/component: server
     app.kubernetes.io/managed-by: lockstep-operator
@@ -346,6 +351,7 @@ metadata:
     endpointslice.kubernetes.io/managed-by: lockstep-operator
     kubernetes.io/service-name: demo-rw
     lockstep.dev/cluster: demo
+    velero.io/exclude-from-backup: "true"
   name: demo-rw-ipv4
   namespace: default
   ownerReferences:

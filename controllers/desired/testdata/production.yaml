@@ -3,10 +3,14 @@ apiVersion: v1
 kind: Pod
 metadata:
   annotations:
+    cluster-autoscaler.kubernetes.io/safe-to-evict: "true"
     kubectl.kubernetes.io/default-container: server
     lockstep.dev/config-hash: 1c384e1872
     lockstep.dev/generation: "0"
+    lockstep.dev/inherited-annotations: cluster-autoscaler.kubernetes.io/safe-to-evict,prometheus.io/path,prometheus.io/port,prometheus.io/scrape
+    lockstep.dev/resources: 810684b81d-2a4db1ce75
     lockstep.dev/revision: 039ab8b78b
+    lockstep.dev/shape: 958476071d
     prometheus.io/path: /metrics
     prometheus.io/port: "8080"
     prometheus.io/scrape: "true"
@@ -148,6 +152,7 @@ kind: PersistentVolumeClaim
 metadata:
   annotations:
     lockstep.dev/made-for: 5f0c5a2e-0000-4000-8000-000000000001
+    lockstep.dev/storage-class: fast
   labels:
     app.kubernetes.io/component: server
     app.kubernetes.io/managed-by: lockstep-operator
@@ -363,6 +368,7 @@ metadata:
     endpointslice.kubernetes.io/managed-by: lockstep-operator
     kubernetes.io/service-name: orders-rw
     lockstep.dev/cluster: orders
+    velero.io/exclude-from-backup: "true"
   name: orders-rw-ipv4
   namespace: default
   ownerReferences:

@@ -1,0 +1,66 @@
+package instance
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+)
+
+// PathConfig takes a ConfigRequest by POST and returns a Status. Servers whose status has no Config do not serve it.
+const PathConfig = "/v1/config"
+
+// ConfigRequest replaces the configuration file that the process was started with, until it exits. The server
+// applies the directives in which the two differ, as far as it can while running, and leaves all others alone, also
+// those that a client has changed with CONFIG SET.
+type ConfigRequest struct {
+	Epoch     uint64 `json:"epoch"`     // 0 before the first election
+	BootID    string `json:"bootID"`    // of the process that is meant
+	StatusSeq uint64 `json:"statusSeq"` // the status of it on which this was decided
+	File      string `json:"file"`      // in the syntax of redis.conf
+}
+
+// Validate says which field is out of range; nil when none is.
+func (r ConfigRequest) Validate() error {
+	if r.File == "" {
+		return errors.New("file is empty: want the text of a configuration file")
+	}
+	return validBasis(r.BootID, r.StatusSeq)
+}
+
+// ConfigVersion identifies the text of a configuration file, in ten hex digits.
+func ConfigVersion(file string) string {
+	sum := sha256.Sum256([]byte(file))
+	return hex.EncodeToString(sum[:5])
+}
+
+// ConfigState compares the running configuration with the declared one: that of the last ConfigRequest, or the
+// file that the process was started with.
+type ConfigState struct {
+	// Version is the ConfigVersion of the declared configuration.
+	Version string `json:"version"`
+	// Error says why the server cannot parse it, in which case it has applied none of it.
+	Error string `json:"error,omitempty"`
+	// PendingRestart are the directives whose declared values need a new process, sorted.
+	PendingRestart []string `json:"pendingRestart,omitempty"`
+	// Drift are the directives that clients have changed with CONFIG SET, sorted by name.
+	Drift []Drift `json:"drift,omitempty"`
+}
+
+// Drift is a directive whose running value is not the declared one. Secret values are hidden, and long ones cut.
+type Drift struct {
+	Name     string `json:"name"`
+	Running  string `json:"running"`
+	Declared string `json:"declared"`
+}
+
+// Memory is how much the data set takes and may take, in bytes.
+type Memory struct {
+	UsedBytes int64 `json:"usedBytes"`
+	MaxBytes  int64 `json:"maxBytes"` // maxmemory; 0: there is no limit
+}
+
+// Configure sends a ConfigRequest.
+func (c *Client) Configure(ctx context.Context, r ConfigRequest) (*Status, error) {
+	return c.post(ctx, PathConfig, r)
+}

@@ -1,0 +1,123 @@
+package decide
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/human"
+)
+
+// configOf is what an instance says of its directives; zero when it is not in touch, or does not say.
+func (s situation) configOf(m Member) instance.ConfigState {
+	if !m.View.Heard(s.now, s.silence) || m.View.Status.Config == nil {
+		return instance.ConfigState{}
+	}
+	return *m.View.Status.Config
+}
+
+// specMistake says what the operator or a server refuses in the spec; empty when there is nothing.
+func (s situation) specMistake() string {
+	if s.obs.SpecError != "" {
+		return s.obs.SpecError + "; no pod is changed until that is corrected"
+	}
+	if name := s.unknownFenced(); name != "" {
+		return fmt.Sprintf("spec.fencedInstances: there is no instance %q; the instances are %v", name, s.wanted())
+	}
+	for _, m := range s.obs.Members {
+		if why := s.configOf(m).Error; why != "" && !m.Pod.Reconfiguring && !m.Pod.Outdated {
+			return fmt.Sprintf("spec.config: %s refuses it, and goes on as before: %s", m.Name, strings.ReplaceAll(why, "\n", " "))
+		}
+	}
+	return ""
+}
+
+func (s situation) configApplied() metav1.Condition {
+	const kind = v1alpha1.ConditionConfigApplied
+	if why := s.specMistake(); why != "" {
+		return condition(kind, false, v1alpha1.ReasonSpecInvalid, "%s", why)
+	}
+	var pending, drift []string
+	reason := v1alpha1.ReasonConfigDrift
+	for _, m := range s.obs.Members {
+		if m.Wanted && (m.Pod.Resizing || m.Pod.Reconfiguring) && m.View.Heard(s.now, s.silence) {
+			pending = append(pending, m.Name)
+		}
+		for _, d := range s.configOf(m).Drift {
+			drift = append(drift, fmt.Sprintf("%s has %s %q instead of %q", m.Name, d.Name, d.Running, d.Declared))
+			if reducesDurability(d) {
+				reason = v1alpha1.ReasonDurabilityReduced
+			}
+		}
+	}
+	switch {
+	case len(pending) > 0:
+		return condition(kind, false, v1alpha1.ReasonConfigPending, "being changed in place: %s", strings.Join(pending, ", "))
+	case len(drift) > 0:
+		return condition(kind, false, reason, "CONFIG SET holds for one process only, so put the change into the spec or set it back: %s", strings.Join(drift, "; "))
+	}
+	return condition(kind, true, v1alpha1.ReasonConfigInForce, "no instance reports a directive that differs from the spec")
+}
+
+// reducesDurability reports whether a drift lets writes be lost that the spec would keep.
+func reducesDurability(d instance.Drift) bool {
+	switch d.Name {
+	case "appendonly", "stop-writes-on-bgsave-error", "replica-ignore-maxmemory", "replica-read-only":
+		return d.Running == "no"
+	case "appendfsync":
+		weakestFirst := []string{"no", "everysec", "always"}
+		return slices.Index(weakestFirst, d.Running) < slices.Index(weakestFirst, d.Declared)
+	case "save":
+		return d.Running == ""
+	case "min-replicas-to-write":
+		return d.Running == "0"
+	}
+	return false
+}
+
+func (s situation) memoryBounded() metav1.Condition {
+	const kind = v1alpha1.ConditionMemoryBounded
+	bounded := condition(kind, false, v1alpha1.ReasonNoMemoryLimit, "no running pod has a memory limit: with spec.resources.limits.memory the data cannot outgrow its node")
+	bounded.Status = metav1.ConditionUnknown
+	for _, m := range s.obs.Members {
+		limit, st := m.Pod.MemoryLimit, m.View.Status
+		if limit == 0 || st == nil {
+			continue
+		}
+		data, backlog, _ := desired.MemoryShares(s.cluster, limit)
+		_, stated := s.cluster.Spec.Config["maxmemory"]
+		switch {
+		case m.Pod.Resizing || m.Pod.Reconfiguring || m.Pod.Outdated:
+		case st.Memory == nil && !stated && s.cluster.Spec.Resources.Limits.Memory().IsZero():
+			return condition(kind, false, v1alpha1.ReasonMaxmemoryTooHigh,
+				"%s has a memory limit of %s that its server is too old to be told, so it can be OOM-killed: set spec.resources.limits.memory", m.Name, human.Bytes(limit))
+		case st.Memory != nil && (st.Memory.MaxBytes == 0 || st.Memory.MaxBytes > max(data, limit-backlog-v1alpha1.ServerMemory)):
+			return condition(kind, false, v1alpha1.ReasonMaxmemoryTooHigh,
+				"maxmemory of %s (%s) does not keep it below its memory limit of %s, so all instances can be OOM-killed together: leave maxmemory to the operator, which sets %s, or raise spec.resources.limits.memory",
+				m.Name, human.Bytes(st.Memory.MaxBytes), human.Bytes(limit), human.Bytes(data))
+		}
+		bounded = condition(kind, true, v1alpha1.ReasonWithinLimit, "the servers keep below the memory limit of %s", human.Bytes(limit))
+	}
+	return bounded
+}
+
+// volumeBelowMemory warns of a volume that the data is allowed to outgrow, long before it does: not all storage can
+// be expanded. It is empty when there is none.
+func (s situation) volumeBelowMemory() string {
+	for _, m := range s.obs.Members {
+		data, _, _ := desired.MemoryShares(s.cluster, m.Pod.MemoryLimit)
+		if st := m.View.Status; st != nil && st.Memory != nil {
+			data = st.Memory.MaxBytes
+		}
+		if m.Wanted && m.Volume.Bytes > 0 && m.Volume.Bytes/3 < data {
+			return fmt.Sprintf("%s may hold %s of data, and its volume of %s has to hold that three times: set spec.storage.size to %dGi",
+				m.Name, human.Bytes(data), human.Bytes(m.Volume.Bytes), (data>>20*3)>>10+1)
+		}
+	}
+	return ""
+}
