@@ -104,6 +104,10 @@ type FollowRequest struct {
 	Source *Endpoint `json:"source,omitempty"`
 	// LeaseMillis sets how often to acknowledge: at least every quarter of it.
 	LeaseMillis int64 `json:"leaseMillis"`
+	// ResyncFull makes the replica take a full resynchronization, each time it is sent.
+	//
+	// Deprecated: a replica asks for one by itself when its data cannot be continued.
+	ResyncFull bool `json:"resyncFull,omitempty"`
 }
 
 // Endpoint is where an instance serves its clients and replicas.

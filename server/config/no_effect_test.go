@@ -90,7 +90,7 @@ func unread(t *testing.T) []string {
 		if filepath.Dir(path) == "../config" {
 			table += string(text)
 		}
-		if base := filepath.Base(path); filepath.Dir(path) != "../config" || base != "config.go" && base != "load.go" {
+		if base := filepath.Base(path); base != "config.go" && base != "load.go" {
 			code += string(text)
 		}
 		return err
@@ -127,7 +127,7 @@ func reads(code, field string) bool {
 		}
 		before, after := rest[:at], rest[at+1+len(field):]
 		value := strings.TrimRightFunc(before, inWord)
-		if value != before && !strings.HasSuffix(value, "&") && (after == "" || !inWord(rune(after[0]))) {
+		if (value != before || strings.HasSuffix(before, "()")) && !strings.HasSuffix(value, "&") && (after == "" || !inWord(rune(after[0]))) {
 			return true
 		}
 		rest = after

@@ -200,7 +200,7 @@ func ownDirectives() []directive {
 		httpPortDirective(),
 		boolean("lockstep-tls-plaintext", "", func(c *Config) *bool { return &c.TLSPlaintext }, immutable),
 		text("lockstep-shared-memory", "", func(c *Config) *string { return &c.SharedMemory }, immutable),
-		memory("lockstep-disk-backlog-size", "", func(c *Config) *int64 { return &c.DiskBacklogSize }, 0, math.MaxInt64, immutable),
+		memory("lockstep-disk-backlog-size", "", func(c *Config) *int64 { return &c.DiskBacklogSize }, 0, math.MaxInt64, 0),
 	}
 }
 

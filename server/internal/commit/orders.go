@@ -122,12 +122,13 @@ func (c *Core) Follow(r instance.FollowRequest) *instance.Error {
 	}
 	c.fencing.obeyed = max(c.fencing.obeyed, r.Epoch)
 	o := &c.orders
-	if repeats(r, o.followed) {
+	full := r.ResyncFull //nolint:staticcheck // released, so it goes on working
+	if !full && repeats(r, o.followed) {
 		c.node.SetLease(t.lease)
 		return nil
 	}
 	o.hello = &replication.Hello{Epoch: r.Epoch, InstanceID: c.ledger.InstanceID(), User: o.user, Password: o.password}
-	t.Target = link.Target{Host: r.Primary.Host, Port: r.Primary.Port, Hello: o.hello, Encrypted: r.Primary.TLS}
+	t.Target = link.Target{Host: r.Primary.Host, Port: r.Primary.Port, Hello: o.hello, Encrypted: r.Primary.TLS, Full: full}
 	if from := r.Source; from != nil {
 		t.Target.Source = &link.Target{Host: from.Host, Port: from.Port, Hello: o.hello, Encrypted: from.TLS}
 	}
