@@ -44,7 +44,7 @@ demo-down: ## Remove what `make demo` started
 	@hack/demo down
 
 .PHONY: test
-test: packages test-fast test-large differential-short interop clients test-race test-apiserver test-e2e ## All tests; installs what they need
+test: packages test-fast test-compat test-large differential-short interop clients test-race test-apiserver test-e2e ## All tests; installs what they need
 	@echo "make test: all passed"
 
 ##@ Build
@@ -85,19 +85,6 @@ crashes: ## Kill processes under load CRASHES times, and machines in a model as 
 .PHONY: test-race
 test-race: ## The race detector over everything that has more than one goroutine
 	CGO_ENABLED=1 go test -short -race $$(go list ./server/... ./controllers/... ./api/... | grep -v -e /server/command -e /server/dataset -e /server/store -e /server/rdb -e /server/lua)
-
-# The last version whose servers refuse fields that they do not know, and the last without passwords.
-OLD_VERSION = 7df572e
-OPEN_VERSION = 4adef77
-
-.PHONY: test-upgrade
-test-upgrade: ## The present operator's requests to servers of old versions, which are built first
-	dir=$$(mktemp -d) && trap 'rm -rf "$$dir"' EXIT && for version in $(OLD_VERSION) $(OPEN_VERSION); do \
-		mkdir "$$dir/$$version" && git archive $$version | tar -x -C "$$dir/$$version" && \
-		(cd "$$dir/$$version" && go build -o ../server-$$version ./cmd/lockstep-server) || exit; done && \
-		LOCKSTEP_TEST_OLD_SERVER="$$dir/server-$(OLD_VERSION)" go test -run OldServers ./test/managed && \
-		LOCKSTEP_TEST_OLD_SERVER="$$dir/server-$(OPEN_VERSION)" KUBEBUILDER_ASSETS="$$(hack/cluster/cluster envtest-assets)" \
-		KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=120s go test -run Upgrade ./test/control
 
 .PHONY: test-apiserver
 test-apiserver: ## The operator against a real kube-apiserver and etcd

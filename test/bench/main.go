@@ -21,6 +21,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/lockstep-db/lockstep/server/servertest/peers"
 )
@@ -57,8 +58,19 @@ func main() {
 		named    = flag.String("rows", "", "of CPU time, commands, memory, caches, stalls, saturation, links and full copies, measure only the rows whose name matches this expression, such as \"^(SET|GET), 1 MiB\"")
 		markdown = flag.String("markdown", "", "write the table to this file as well")
 		profiled = flag.String("profile", "", "compare nothing, but leave a profile for the compiler in this file")
+		baseline = flag.String("baseline", "", "compare GET and SET only, with this other build of lockstep-server")
+		limit    = flag.Duration("for", 3*time.Minute, "how long to compare with -baseline; four times as long halves the noise")
 	)
 	flag.Parse()
+	if *baseline != "" {
+		switch ok, err := compareBuilds(*baseline, *ours, *limit); {
+		case err != nil:
+			log.Fatalf("bench: %v", err)
+		case !ok:
+			os.Exit(1)
+		}
+		return
+	}
 
 	expression, err := regexp.Compile("(?i)" + *named)
 	if err != nil {

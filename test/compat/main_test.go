@@ -1,0 +1,74 @@
+package compat
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/lockstep-db/lockstep/server/servertest"
+)
+
+// releases are the commits that were released, the newest first.
+var releases = []string{"fca52b6a", "7df572e"}
+
+// present is the root of this clone.
+const present = "../.."
+
+func TestMain(m *testing.M) { servertest.Main(m) }
+
+// released returns the root of a release's source, which has its server in bin/.
+func released(t *testing.T, commit string) string {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("builds earlier releases: run make test-compat")
+	}
+	if exec.Command("git", "cat-file", "-e", commit).Run() != nil {
+		t.Skipf("this clone does not have %s: run git fetch --unshallow", commit)
+	}
+	return run(t, present, "hack/released", commit)
+}
+
+func run(t *testing.T, dir, program string, args ...string) string {
+	t.Helper()
+	var complaints strings.Builder
+	command := exec.Command(program, args...)
+	command.Dir, command.Stderr = dir, &complaints
+	out, err := command.Output()
+	if err != nil {
+		t.Fatalf("%v: %v\n%s", command, err, &complaints)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+func read(t *testing.T, path ...string) []byte {
+	t.Helper()
+	content, err := os.ReadFile(filepath.Join(path...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return content
+}
+
+// surface is a set of facts that programs can rely on.
+type surface map[string]bool
+
+func (s surface) add(format string, args ...any) { s[fmt.Sprintf(format, args...)] = true }
+
+// keptIn fails unless all facts still hold. An empty surface means that it was looked for in the wrong place.
+func (s surface) keptIn(t *testing.T, now surface) {
+	t.Helper()
+	if len(s) == 0 {
+		t.Error("nothing was found in the release")
+	}
+	for _, fact := range slices.Sorted(maps.Keys(s)) {
+		if !now[fact] {
+			t.Errorf("gone or changed: %s", fact)
+		}
+	}
+	t.Logf("%d facts were compared", len(s))
+}

@@ -1,0 +1,145 @@
+package compat
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"io/fs"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestGoNames(t *testing.T) {
+	released(t, releases[0])
+	apidiff := run(t, present, "go", "tool", "-modfile=hack/tools/go.mod", "-n", "apidiff")
+	export := func(root string) string {
+		file := filepath.Join(t.TempDir(), "api")
+		run(t, root, apidiff, "-m", "-w", file, "github.com/lockstep-db/lockstep")
+		return file
+	}
+	now := export(present)
+	// What had changed when fca52b6a was released can no longer be as in both. This list never grows.
+	excused := map[string][]string{"7df572e": strings.Fields(string(read(t, "testdata/changed-after-7df572e.txt")))}
+	for _, commit := range releases {
+		for line := range strings.Lines(run(t, present, apidiff, "-m", "-incompatible", export(released(t, commit)), now)) {
+			if name, _, _ := strings.Cut(strings.TrimPrefix(line, "- ./"), ":"); !slices.Contains(excused[commit], name) {
+				t.Errorf("since %s %s", commit, strings.TrimSpace(line))
+			}
+		}
+	}
+}
+
+// inspect visits the code below dir, without tests.
+func inspect(t *testing.T, dir string, visit func(ast.Node)) {
+	t.Helper()
+	err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") || strings.Contains(path, "testdata") {
+			return err
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
+		if err != nil {
+			return err
+		}
+		for node := range ast.Preorder(file) {
+			visit(node)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// callOf returns a call if the function matches.
+func callOf(node ast.Node, function *regexp.Regexp) (call *ast.CallExpr, ok bool) {
+	call, ok = node.(*ast.CallExpr)
+	return call, ok && len(call.Args) > 0 && function.MatchString(types.ExprString(call.Fun))
+}
+
+// names returns the string literals within a node that are single words.
+func names(node ast.Node) (words []string) {
+	for n := range ast.Preorder(node) {
+		if literal, ok := n.(*ast.BasicLit); ok && literal.Kind == token.STRING && !strings.Contains(literal.Value, " ") {
+			words = append(words, strings.Trim(literal.Value, `"`))
+		}
+	}
+	return words
+}
+
+var (
+	declaresMetric = regexp.MustCompile(`^desc$|^prometheus\.New(Counter|Gauge|Histogram)`)
+	declaresRoute  = regexp.MustCompile(`\.Handle(Func)?$`)
+	declaresFlag   = regexp.MustCompile(`^(set|flags?)\.(Bool|String|Int|Int64|Duration|Func)(Var)?$`)
+)
+
+// TestWhatTheCodeDeclares reads the source, because no one run shows all metrics and conditions. TestGoNames
+// holds the values of the constants.
+func TestWhatTheCodeDeclares(t *testing.T) {
+	for kind, find := range map[string]func(ast.Node) string{
+		"metrics": func(n ast.Node) string {
+			if call, ok := callOf(n, declaresMetric); ok {
+				return fmt.Sprint(types.ExprString(call.Fun), names(call))
+			}
+			return ""
+		},
+		"routes": func(n ast.Node) string {
+			if call, ok := callOf(n, declaresRoute); ok {
+				return types.ExprString(call.Args[0])
+			}
+			return ""
+		},
+		"conditions": func(n ast.Node) string {
+			if s, ok := n.(*ast.SelectorExpr); ok && strings.HasPrefix(types.ExprString(s), "v1alpha1.Condition") {
+				return s.Sel.Name
+			}
+			return ""
+		},
+	} {
+		t.Run(kind, func(t *testing.T) {
+			declared := func(root string) surface {
+				s := surface{}
+				for _, dir := range []string{"server", "controllers", "cmd/lockstep-operator"} {
+					inspect(t, filepath.Join(root, dir), func(n ast.Node) {
+						if fact := find(n); fact != "" {
+							s.add("%s in %s", fact, dir)
+						}
+					})
+				}
+				return s
+			}
+			declared(released(t, releases[0])).keptIn(t, declared(present))
+		})
+	}
+}
+
+// TestFlags looks for the flags that a release declares in the help of the programs in bin/.
+func TestFlags(t *testing.T) {
+	root, flag := released(t, releases[0]), regexp.MustCompile(`[\s\[]--?([a-z][a-z-]*)`)
+	for program, calls := range map[string][]string{
+		"lockstep-server": {"--seed --help", "check --help"}, "lockstep-operator": {"--help"}, "lockstep-copy": {"--help"},
+		"kubectl-lockstep": {"status --help", "cutover --help"},
+	} {
+		then, now := surface{}, surface{}
+		inspect(t, filepath.Join(root, "cmd", program), func(n ast.Node) {
+			if call, ok := callOf(n, declaresFlag); ok {
+				then.add("%s -%s", program, names(call)[0])
+			}
+		})
+		for _, args := range calls {
+			help, err := exec.Command(filepath.Join(present, "bin", program), strings.Fields(args)...).CombinedOutput()
+			if len(help) == 0 {
+				t.Fatalf("%s %s: %v; run make build", program, args, err)
+			}
+			for _, m := range flag.FindAllSubmatch(help, -1) {
+				now.add("%s -%s", program, m[1])
+			}
+		}
+		then.keptIn(t, now)
+	}
+}

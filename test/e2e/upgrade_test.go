@@ -1,0 +1,72 @@
+package e2e
+
+import (
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/test/chaos"
+)
+
+// TestUpgrade finds the operator of a release installed, and upgrades it as a user does.
+func TestUpgrade(t *testing.T) {
+	image := os.Getenv("LOCKSTEP_UPGRADE_IMAGE")
+	if image == "" {
+		t.Skip("needs the operator of a release: run make test-upgrade")
+	}
+	released := operatorLeader(t).Spec.Containers[0].Image
+	clusters := map[*cluster]string{ // with the image that each is to end with
+		newCluster(t, "upgrade-async", nil): image,
+		newCluster(t, "upgrade-quorum", func(lc *v1alpha1.LockstepCluster) { lc.Spec.Durability.Mode = v1alpha1.DurabilityQuorum }): image,
+		newCluster(t, "upgrade-pinned", func(lc *v1alpha1.LockstepCluster) { lc.Spec.Image = released }):                            released,
+	}
+	writers := map[*cluster]*chaos.Writer{}
+	for c := range clusters {
+		writers[c] = chaos.Start(t.Context(), c.service("rw"), chaos.Options{Password: c.password(), Prefix: c.name})
+		c.waitWrites(writers[c], steady)
+	}
+
+	start := time.Now()
+	repository, tag, _ := strings.Cut(image, ":")
+	if out, err := exec.Command("helm", "upgrade", "lockstep", "charts/lockstep", "--namespace", "lockstep-system", "--wait",
+		"--set-string", "image.repository="+repository+",image.tag="+tag).CombinedOutput(); err != nil {
+		t.Fatalf("helm upgrade: %v\n%s", err, out)
+	}
+	for c, want := range clusters {
+		c.waitImage(want)
+	}
+	for c, writer := range writers {
+		after := c.waitReady()
+		c.waitWrites(writer, writer.Acknowledged()+steady)
+		history := writer.Stop()
+		c.waitSameData()
+		lost := c.checkLoss(history, after)
+		if lost > 0 || len(history.Overlaps()) > 0 {
+			t.Errorf("%s: %d acknowledged writes are lost; two primaries: %v", c.name, lost, history.Overlaps())
+		}
+		record(c.name+", longest gap", history.GapAfter(start).Length(), len(history.Acked), lost)
+	}
+}
+
+func (c *cluster) waitImage(image string) {
+	c.t.Helper()
+	eventually(c.t, 4*settle, "all instances of "+c.name+" to run "+image, func() (bool, string) {
+		members := c.get().Status.Members
+		for _, m := range members {
+			pod := &corev1.Pod{}
+			if err := kube.Get(c.t.Context(), types.NamespacedName{Namespace: c.namespace, Name: m.Name}, pod); err != nil {
+				return false, err.Error()
+			}
+			if has := pod.Spec.Containers[0].Image; has != image {
+				return false, m.Name + " runs " + has
+			}
+		}
+		return len(members) > 0, "no members"
+	})
+}
