@@ -32,7 +32,7 @@ func (w *world) backUpStatus() {
 			o.start()
 		}
 		if w.chance(50) {
-			w.restartAll(func(s *server) { s.disk.intact = false }) // they forget their roles, as after a disaster
+			w.restartAll(func(*server) {}) // they forget their roles, as after a disaster
 		}
 		// An epoch that the status has forgotten can be given to another primary, if the first one has ended.
 		maps.DeleteFunc(w.clients.promoted, func(epoch uint64, name string) bool {

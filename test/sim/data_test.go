@@ -15,65 +15,22 @@ import (
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/replication"
 	"github.com/lockstep-db/lockstep/server/resp"
-	"github.com/lockstep-db/lockstep/server/role"
+	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
 // data is the simplest data set that there is: a list of writes, in their order.
 type data struct {
 	writes       []int
+	newest       servertest.Ticket // of the last of them, if this primary has made it; otherwise 0
+	bypassed     bool              // some are in no stream
 	loading      bool
 	loadingSince time.Duration // of the load at the start
-	sink         link.Sink     // takes the snapshot under way; nil: there is none
+	abort        func()        // ends the snapshot under way; nil: there is none
 	tail         *link.Tail    // what was set aside when another data set came
-	waiting      []unanswered
-}
-
-// disk is what survives the process: a snapshot, with its place in the stream.
-type disk struct {
-	state    role.State
-	snapshot []byte        // nil: there is none
-	intact   bool          // it has everything that the last process had: a log
-	loadTime time.Duration // how long a new process takes to read it
-}
-
-// Save implements role.Store.
-func (d *disk) Save(s role.State) error {
-	d.state = s
-	return nil
-}
-
-// save is a snapshot reaching the disk.
-func (s *server) save() {
-	if s.alive && !s.stopped() && s.node.Whole() && s.node.Resumable() {
-		s.disk.snapshot = s.spell()
-	}
-}
-
-// restore loads it.
-func (s *server) restore() {
-	if s.disk.snapshot == nil {
-		s.node.Keep()
-		return
-	}
-	id, offset, writes := parse(s.disk.snapshot)
-	s.writes = writes
-	s.node.Resume(id, offset, 0)
 }
 
 // writeSize is how many bytes of the stream a write has.
 const writeSize = 26
-
-// take executes a write of a client.
-func (s *server) take(write int) {
-	s.writes = append(s.writes, write)
-	s.node.Append(resp.AppendCommand(nil, []byte("W"), []byte(fmt.Sprintf("%09d", write))))
-	s.waiting = append(s.waiting, unanswered{write, s.node.Offset()})
-	if s.world.mutation.syncsWrites {
-		s.save()
-	}
-	s.node.FeedReplicas()
-	s.thread().answer()
-}
 
 // spell makes a snapshot.
 func (s *server) spell() []byte {
@@ -97,16 +54,18 @@ func parse(snapshot []byte) (id string, offset int64, writes []int) {
 	return id, offset, writes
 }
 
-// host is a server as package link sees it.
+// host is a server as the core sees it.
 type host struct{ thread }
 
-var settings = func() *config.Config {
-	c := config.Default()
-	c.Managed, c.ReplDisklessSyncDelay, c.ReplBacklogSize = true, 0, 1<<20
-	return c
-}()
+var defaults = config.Default()
 
-func (h host) Config() *config.Config { return settings }
+func settings(appendOnly bool, fsync string) config.Config {
+	c := *defaults
+	c.Managed, c.ReplDisklessSyncDelay, c.ReplBacklogSize, c.AppendOnly, c.AppendFsync = true, 0, 1<<20, appendOnly, fsync
+	return c
+}
+
+func (h host) Config() *config.Config { return &h.config }
 func (h host) ListeningPort() int     { return 6379 }
 func (h host) Loading() bool          { return h.loading }
 func (h host) Changed()               {}
@@ -141,35 +100,32 @@ func (h host) After(d time.Duration, f func()) link.Timer {
 	return t
 }
 
-func (h host) Verbosef(string, ...any)             {}
-func (h host) Noticef(format string, args ...any)  { h.world.say(h.name+" logs: "+format, args...) }
-func (h host) Warningf(format string, args ...any) { h.world.say(h.name+" logs: "+format, args...) }
+func (h host) Verbosef(string, ...any)            {}
+func (h host) Noticef(format string, args ...any) { h.world.say(h.name+" logs: "+format, args...) }
 
-// Introduced implements link.Role.
-func (h host) Introduced(epoch uint64, _ string) (link.HelloAnswer, uint64) {
-	switch ours := h.machine.Epoch(); {
-	case epoch < ours:
-		return link.HelloStale, ours
-	case epoch > ours:
-		h.machine.ObserveEpoch(epoch)
-		h.After(0, h.noticeFencing)
-		return link.HelloNewer, epoch
+func (h host) Warningf(format string, args ...any) {
+	h.Noticef(format, args...)
+	if text := fmt.Sprintf(format, args...); strings.Contains(text, "invariant") {
+		h.world.fail("%s: %s", h.name, text)
 	}
-	return link.HelloSame, epoch
 }
 
-// Acknowledged implements link.Role.
-func (h host) Acknowledged(instanceID string, epoch uint64, sentAt time.Duration) {
-	h.machine.AckedBy(instanceID, epoch, sentAt)
-}
+func (h host) Elapsed() time.Duration    { return h.clock() }
+func (h host) TurnBegan() time.Duration  { return h.clock() }
+func (h host) StreamDB() int             { return 0 }
+func (h host) QuorumChanged()            { h.newest = 0 }
+func (h host) PauseWrites(time.Duration) { h.paused = true }
+func (h host) UnpauseWrites()            { h.paused = false }
+func (h host) StoreEpoch(epoch uint64)   { h.Post(func() { h.belong(epoch, "") }) }
 
-// MayAcknowledge implements link.Role.
-func (h host) MayAcknowledge(epoch uint64, news bool) bool {
-	may := h.machine.Acknowledges(epoch)
-	if may && news {
-		h.lastAck, h.hasAcked = h.clock(), true
+// RoleChanged implements commit.Host.
+func (h host) RoleChanged(change servertest.RoleChange) {
+	if change.To == servertest.Yielded {
+		h.handedOver = true
 	}
-	return may
+	if change.To == servertest.Primary {
+		h.inherited[h.node.History().ID], h.bypassed = slices.Clone(h.writes), false
+	}
 }
 
 // commands applies what a primary sends.
@@ -190,15 +146,19 @@ func (c commands) Execute(args [][]byte, _ int, _ int64) error {
 			return err
 		}
 		c.writes = append(c.writes, n)
+		c.applied(n)
 	case "REPLCONF": // GETACK
 		c.node.Uplink().AnswerGetAck(args[2])
+		c.core.ApplySyncPolicy()
 	}
 	return nil
 }
 
 var errCancelled = errors.New("cancelled")
 
-func (h host) MayBeginSnapshot() bool              { return h.sink == nil && !h.loading }
+func (h host) MayBeginSnapshot() bool {
+	return h.core.MaySnapshot(servertest.ForReplicas) && !h.loading
+}
 func (h host) BeginSnapshotFile(rdb.Dialect) error { return errors.New("there is no disk for that") }
 func (h host) EmptySnapshot() []byte               { return nil }
 func (h host) HasFieldTimes() bool                 { return false }
@@ -208,25 +168,37 @@ func (h host) HasFieldTimes() bool                 { return false }
 func (h host) BeginSnapshot(sink link.Sink, dialect rdb.Dialect) (*link.Snapshot, error) {
 	snapshot := h.spell()
 	h.world.congest(time.Second + h.world.upTo(2*time.Second))
-	h.sink = sink
-	h.After(0, func() {
-		if h.sink == sink {
-			sink.Take(snapshot)
-			sink.Finish(func(err error) {
-				h.sink = nil
-				h.node.SnapshotEnded(0, err)
-			})
-		}
+	timer := h.After(0, func() {
+		sink.Take(snapshot)
+		sink.Finish(h.snapshotEnded)
+	})
+	h.snapshotBegan(servertest.ForReplicas, func() {
+		timer.Stop()
+		sink.Abandon()
 	})
 	return &link.Snapshot{Offset: h.node.Offset(), Dialect: dialect}, nil
 }
 
+func (h host) snapshotBegan(purpose servertest.Purpose, abort func()) {
+	if h.abort != nil {
+		h.world.fail("%s makes two snapshots at once", h.name)
+	}
+	h.abort = abort
+	h.core.SetSlot(purpose)
+}
+
+func (h host) snapshotEnded(err error) {
+	h.abort = nil
+	h.core.SetSlot(servertest.NoSnapshot)
+	h.node.SnapshotEnded(0, err)
+}
+
 // AbortSnapshot implements link.Host.
 func (h host) AbortSnapshot() {
-	if sink := h.sink; sink != nil {
-		h.sink = nil
-		sink.Abandon()
-		h.node.SnapshotEnded(0, errCancelled)
+	if abort := h.abort; abort != nil {
+		h.abort = nil
+		abort()
+		h.snapshotEnded(errCancelled)
 	}
 }
 
@@ -244,13 +216,15 @@ func (in *intake) Write(p []byte)   { in.snapshot = append(in.snapshot, p...) }
 func (in *intake) Full(func()) bool { return false }
 func (in *intake) Abandon()         { in.gone = true }
 
-// Complete implements link.Intake. From then on a new process finds it.
+// Complete implements link.Intake. Without an AOF, a new process finds it from then on.
 func (in *intake) Complete(tail *link.Tail, done func(error)) {
 	in.tail = tail
 	in.After(in.world.upTo(20*time.Millisecond), func() {
 		if !in.gone {
 			in.snapshot = in.snapshot[:len(in.snapshot)-rdbEnd]
-			in.disk.snapshot = in.snapshot
+			if in.aof == nil {
+				in.disk.snapshot = in.snapshot
+			}
 			done(nil)
 		}
 	})
@@ -261,10 +235,14 @@ const rdbEnd = 9
 
 // Replace implements link.Intake.
 func (in *intake) Replace(done func(link.Loaded, error)) {
-	in.loading, in.writes = true, nil
+	in.noteResync()
+	in.loading, in.writes, in.bypassed = true, nil, false
 	in.After(in.world.upTo(20*time.Millisecond), func() {
 		in.loading = false
 		_, _, in.writes = parse(in.snapshot)
+		if in.applied(in.writes...); in.aof != nil {
+			in.aof.Copy = in.snapshot
+		}
 		done(link.Loaded{Keys: int64(len(in.writes))}, nil)
 	})
 }
@@ -319,9 +297,10 @@ func (c *client) execute(name string, words [][]byte) {
 		reply = "PONG"
 	case name == "REPLCONF" && string(words[0]) == "ACK":
 		c.feed.Acknowledge(words[1:])
+		c.core.Acknowledged()
 	case name == "REPLCONF":
 		reply, refusal = c.feed.Introduce(words)
-	case name == "PSYNC" && !c.machine.ActingPrimary() && !c.node.Follows():
+	case name == "PSYNC" && c.machine != nil && !c.machine.ActingPrimary() && !c.node.Follows():
 		refusal = "NOMASTERLINK this instance is not the primary"
 	case name == "PSYNC":
 		next, _ := resp.ParseInt(words[1])

@@ -36,11 +36,19 @@ const (
 // write lets a client try every server.
 func (w *world) write() {
 	for _, s := range w.servers {
-		if !s.canWrite() || w.now < w.clients.pausedUntil {
+		if !s.takesWrites() || w.now < w.clients.pausedUntil {
 			continue
 		}
 		w.clients.next++
-		s.take(w.clients.next)
+		s.thread().run(func() {
+			someone := func() *connection { return s.client(w.rng.IntN(len(s.connected))) }
+			if w.chance(3) {
+				s.wait(someone())
+			}
+			if s.take(someone(), w.clients.next); w.chance(20) {
+				s.read(someone())
+			}
+		})
 		if s != w.clients.primary || s.machine.RoleEpoch() != w.clients.epoch {
 			w.fail("G2: %s took a write in epoch %d, after %s was promoted in epoch %d", s.name, s.machine.RoleEpoch(), w.clients.primary.name, w.clients.epoch)
 			return

@@ -6,56 +6,45 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
 // The operator remembers how far it has seen each log. That has to stop an election if a volume
 // has gone back in time, and never otherwise.
-
-// log is what a server tells of its log. The last snapshot stands for what is synced.
-func (s *server) log() *instance.Log {
-	if s.disk.snapshot == nil {
-		return nil
-	}
-	id, synced := position(s.disk.snapshot)
-	if id != s.node.History().ID {
-		return nil
-	}
-	return &instance.Log{WrittenOffset: s.node.Offset(), SyncedOffset: synced, AnswersUnsynced: !s.world.mutation.syncsWrites}
-}
 
 // blackout has all servers lose their power at once. Clients pause before, so that the stream
 // ends with heartbeats, which no server syncs.
 func (w *world) blackout() {
 	w.clients.pausedUntil = w.now + time.Second
 	w.after(time.Second, func() {
-		w.restartAll(func(s *server) {
-			s.disk.intact = w.mutation.syncsWrites && s.machine.ActingPrimary() && s.log() != nil
-		})
+		w.restartAll(func(*server) {})
 	})
 }
 
 // rollBack puts all volumes back to what they hold now, a while later. The servers cannot tell.
 func (w *world) rollBack() {
-	earlier := map[*server][]byte{}
+	earlier := map[*server]servertest.ModelDisk{}
 	for _, s := range w.servers {
-		earlier[s] = s.disk.snapshot
+		earlier[s] = s.disk.aof.Clone()
 	}
 	w.after(3*time.Second, func() {
-		w.restartAll(func(s *server) { s.disk.snapshot, s.disk.intact = earlier[s], true })
+		w.restartAll(func(s *server) {
+			s.disk.aof = earlier[s]
+			s.disk.aof.Suffer(servertest.Kill, 0)
+		})
 	})
 }
 
-// restartAll kills the servers, and starts them with what leave has left on their disks.
+// restartAll cuts the power of the servers, and starts them with what leave has left on their disks.
 func (w *world) restartAll(leave func(*server)) {
 	for _, s := range w.servers {
 		if !s.alive {
 			continue
 		}
+		s.crash(servertest.PowerLoss)
 		leave(s)
-		s.kill()
 		w.after(time.Second, func() {
 			if !s.alive && s.hasPod {
 				s.start()

@@ -123,6 +123,7 @@ func (k *socket) move() {
 // so that this is rarer than messages that take long.
 func (w *world) travel() time.Duration {
 	switch {
+	case w.smooth:
 	case w.rng.IntN(1000) == 0:
 		return w.upTo(1500 * time.Millisecond)
 	case w.chance(5):

@@ -338,7 +338,7 @@ func (o *operator) changeVoters(d decide.Decision) {
 		Members: d.Terms.Members, LeaseMillis: d.Terms.Duration.Milliseconds(), Sync: d.Terms.Sync,
 	}
 	o.begin()
-	o.ask(w.server(o.cluster.Status.Primary), time.Second, func(s *server) *instance.Error { return s.terms(r) }, func(err *instance.Error, answered bool) {
+	o.ask(w.server(o.cluster.Status.Primary), time.Second, func(s *server) *instance.Error { return s.setTerms(r) }, func(err *instance.Error, answered bool) {
 		if answered && err == nil {
 			v.LeaseTold, v.SyncTold = 0, decide.ToldSync{Epoch: r.Epoch, Terms: r.Sync}
 			store()
@@ -473,7 +473,7 @@ func (o *operator) handOver(step decide.Step) {
 	seen := o.views[primary].Status
 	r := instance.HandoverRequest{Epoch: step.Epoch, BootID: seen.BootID, StatusSeq: seen.Seq, TargetInstanceID: target.InstanceID, TimeoutMillis: 500}
 	o.begin()
-	o.askFor(o.world.server(primary), 1500*time.Millisecond, func(s *server, answer func(*instance.Error)) { s.handover(r, answer) }, func(err *instance.Error, answered bool) {
+	o.askFor(o.world.server(primary), 1500*time.Millisecond, func(s *server, answer func(*instance.Error)) { s.core.Handover(r, answer) }, func(err *instance.Error, answered bool) {
 		o.handover = nil
 		switch {
 		case !answered:
@@ -550,9 +550,9 @@ func (o *operator) renew() {
 			r.StatusSeq = s.status().Seq
 		}
 		if o.world.mutation.obeysLateTerms && members > 0 {
-			_ = s.terms(instance.TermsRequest{Epoch: r.Epoch, BootID: r.BootID, Members: members, LeaseMillis: a.Duration.Milliseconds()})
+			_ = s.setTerms(instance.TermsRequest{Epoch: r.Epoch, BootID: r.BootID, Members: members, LeaseMillis: a.Duration.Milliseconds()})
 		}
-		return s.lease(r)
+		return s.core.RenewLease(r)
 	}, func(*instance.Error, bool) {})
 }
 

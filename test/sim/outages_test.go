@@ -49,10 +49,9 @@ func outage(seed uint64, m mutation) (w *world, afterLoads bool) {
 	spread := w.upTo(3 * time.Second) // often an election has begun before the last one is killed
 	for _, s := range servers {
 		w.after(w.upTo(spread), func() {
-			if fates[s] == comesBack {
-				most = max(most, len(s.writes))
+			if w.killWithLog(s, fates[s]); fates[s] == comesBack {
+				most = max(most, len(writesOn(&s.disk.aof)))
 			}
-			w.killWithLog(s, fates[s])
 		})
 	}
 	for _, o := range w.operators {
@@ -88,10 +87,9 @@ func (w *world) runUntil(done func() bool) bool {
 	return done()
 }
 
-// killWithLog ends a process whose disk has all that it had.
+// killWithLog ends a process whose AOF takes long to load.
 func (w *world) killWithLog(s *server, f fate) {
-	s.save()
-	s.disk.intact, s.disk.loadTime = s.node.CaughtUp(), time.Second+w.upTo(time.Minute)
+	s.disk.loadTime = time.Second + w.upTo(time.Minute)
 	s.kill()
 	var start func()
 	start = func() {

@@ -25,35 +25,6 @@ type promises struct {
 	given    int   // how often a loss was accepted
 }
 
-// unanswered is a write whose client waits.
-type unanswered struct {
-	write  int
-	offset int64 // of the stream behind it
-}
-
-// answer tells clients of the writes that are held by now.
-func (t thread) answer() {
-	s, w := t.server, t.world
-	if len(s.waiting) == 0 {
-		return
-	}
-	if !s.machine.ActingPrimary() {
-		s.waiting = nil // their connections are closed
-		return
-	}
-	if !s.machine.MayReply(s.clock()) {
-		return
-	}
-	held := s.node.Held()
-	if w.mutation.answersEarly {
-		held = s.node.Offset()
-	}
-	for len(s.waiting) > 0 && s.waiting[0].offset <= held {
-		w.answered(s, s.waiting[0].write)
-		s.waiting = s.waiting[1:]
-	}
-}
-
 // promising reports whether an answer is a promise: the mode is in force, and elections go by it.
 func (w *world) promising() bool {
 	if w.api == nil {
@@ -71,8 +42,9 @@ func (w *world) answered(s *server, write int) {
 	if s != c.primary && len(missing([]int{write}, c.line)) > 0 {
 		w.fail("G4: %s acknowledged write %d, which %s, the primary since, does not have", s.name, write, c.primary.name)
 	}
-	at, _ := slices.BinarySearch(c.answered, write) // two primaries may answer by turns
-	c.answered = slices.Insert(c.answered, at, write)
+	if at, known := slices.BinarySearch(c.answered, write); !known { // two primaries may answer by turns
+		c.answered = slices.Insert(c.answered, at, write)
+	}
 }
 
 // missing are those of some writes that are not among others. Both are in their order.

@@ -5,36 +5,53 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/link"
-	"github.com/lockstep-db/lockstep/server/replication"
 	"github.com/lockstep-db/lockstep/server/role"
+	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
-// server is one instance: the real role machine and the real replication. The data is
-// simulated; see data_test.go.
+// server is one instance: the real commit core, with its role machine and replication. The data and the disk are
+// simulated; see data_test.go and disk_test.go.
 type server struct {
 	process
-	id      string
-	ip      string
+	id        string
+	ip        string
+	bit       uint8 // stands for it in a set of servers
+	disk      disk
+	hasPod    bool             // false: scaled away; its volume is kept
+	inherited map[string][]int // the data at each of its promotions, by the new history
+	memory
+}
+
+// memory is what ends with the process.
+type memory struct {
 	boot    string
-	disk    disk
-	hasPod  bool // false: scaled away; its volume is kept
-	ledger  *role.Ledger
-	machine *role.Machine
-	node    *link.Node
+	config  config.Config
+	core    *servertest.Core
+	ledger  *role.Ledger         // nil: standalone
+	machine *role.Machine        // the core's, for reading
+	node    *link.Node           // likewise
+	aof     *servertest.ModelLog // nil: there is none
 	sockets map[*socket]struct{}
 	data
 
-	obeyed   uint64 // the newest epoch whose fencing was carried out
-	draining bool   // before that, what the old primary has sent is taken in
-	fences   []func()
-	follows  string // address of the primary; empty: nobody
-	lastAck  time.Duration
-	hasAcked bool
+	connected  [3]*connection // nil: the client connects when it next has something to say
+	decided    servertest.Decisions
+	turnIsOpen bool // more events come before the end of this iteration
+	paused     bool
+	diskWorks  bool
+
+	// For checkReply.
+	terms                 int // counts the changes of what a reply promises
+	syncReplicas          int
+	handedOver            bool // it has vouched for replies that leave without a lease
+	excusedAt, resyncedAt time.Duration
+	keptAtResync          map[int]bool
 }
 
 func (w *world) addServer(n int) *server {
-	s := &server{id: hexID(fmt.Sprintf("id%d", n)), ip: fmt.Sprintf("10.0.0.%d", n)}
+	s := &server{id: hexID(fmt.Sprintf("id%d", n)), ip: fmt.Sprintf("10.0.0.%d", n), bit: 1 << n, inherited: map[string][]int{}}
 	s.process = process{world: w, name: fmt.Sprintf("demo-%d", n), skew: w.upTo(time.Hour)}
 	s.disk.state.InstanceID = s.id
 	w.servers = append(w.servers, s)
@@ -65,20 +82,23 @@ func hexID(name string) string {
 func (s *server) start() {
 	s.alive, s.frozen = true, 0
 	s.boots++
-	s.boot = hexID(fmt.Sprintf("%s boot %04d", s.name, s.boots))
-	s.ledger = role.NewLedger(s.disk.state, &s.disk)
-	s.machine = role.New(s.ledger, s.boot)
-	s.sockets, s.follows, s.hasAcked = map[*socket]struct{}{}, "", false
-	s.obeyed, s.draining, s.fences = s.disk.state.Epoch, false, nil
-	s.data = data{}
+	s.memory = memory{boot: hexID(fmt.Sprintf("%s boot %04d", s.name, s.boots)), config: s.world.settings, sockets: map[*socket]struct{}{}}
+	if s.config.Managed {
+		s.ledger = role.NewLedger(s.disk.state, &s.disk)
+	}
 	h := host{s.thread()}
-	s.node = link.New(link.Options{Host: h, Role: h, Clock: h, Logger: h, NewID: func() string {
+	s.core = servertest.NewCore(servertest.CoreOptions{Host: h, Logger: h, Ledger: s.ledger, BootID: s.boot, NewID: func() string {
 		s.world.nextID++
 		return hexID(fmt.Sprintf("%d%s", s.world.nextID, s.name))
 	}})
+	s.machine, s.node = s.core.Machine(), s.core.Node()
 	s.load()
-	h.every(time.Second, s.node.Tick)
-	h.every(100*time.Millisecond, s.noticeFencing)
+	h.every(time.Second, s.core.Tick)
+	h.every(2*time.Second, s.syncLog)
+	h.every(200*time.Millisecond, func() {
+		s.core.NoticeFencing()
+		s.tendLog()
+	})
 }
 
 // load reads what is on the disk. Meanwhile the server answers the operator.
@@ -118,9 +138,21 @@ func (t thread) run(f func()) {
 	case t.stopped():
 		t.world.after(t.frozen-t.world.now+t.world.upTo(5*time.Millisecond), func() { t.run(f) })
 	default:
+		t.noteExcuses()
 		f()
-		t.node.FeedReplicas()
-		t.answer()
+		t.mayEndTurn()
+	}
+}
+
+// mayEndTurn ends the iteration, or now and then lets it go on for the events of the next moments.
+func (t thread) mayEndTurn() {
+	switch w := t.world; {
+	case t.turnIsOpen:
+	case !w.smooth && w.chance(3):
+		t.turnIsOpen = true
+		host{t}.After(w.upTo(3*time.Millisecond), func() { t.turnIsOpen = false })
+	default:
+		t.endTurn()
 	}
 }
 
@@ -133,9 +165,12 @@ func (t thread) every(d time.Duration, f func()) {
 	})
 }
 
-// kill ends the process. Its kernel closes its connections.
-func (s *server) kill() {
+func (s *server) kill() { s.crash(servertest.Kill) }
+
+// crash ends the process. Its kernel closes its connections.
+func (s *server) crash(how servertest.Crash) {
 	w := s.world
+	s.disk.aof.Suffer(how, w.rng.IntN(3))
 	w.say("%s is killed", s.name)
 	s.alive = false
 	for _, k := range s.connections() {
@@ -171,201 +206,95 @@ func (s *server) resetLinks(to *server) {
 // stop ends the process in order, because its pod is deleted.
 func (s *server) stop() {
 	s.hasPod = false
-	if s.alive {
-		s.save()
-		s.kill()
+	if !s.alive {
+		return
 	}
+	if s.save(); s.aof != nil {
+		s.core.SetStopping(true)
+		s.core.Commit()
+		for more := true; more; {
+			more = s.aof.Step()
+		}
+		s.aof.Sync()
+		p := s.aof.Progress()
+		s.disk.orderly = p.Complete && p.Err == nil && s.node.CaughtUp()
+	}
+	s.crash(servertest.PodLoss)
 }
 
-func (s *server) canWrite() bool { return s.alive && !s.stopped() && s.machine.CanWrite(s.clock()) }
+func (s *server) canWrite() bool {
+	return s.alive && !s.stopped() && s.machine != nil && s.machine.CanWrite(s.clock())
+}
+
+// takesWrites reports whether, besides the role, disk and replicas allow writes.
+func (s *server) takesWrites() bool { return s.canWrite() && !s.core.Refuses() }
 
 // linked reports whether the server follows another one and is connected.
 func (s *server) linked() bool { return s.alive && s.node.Follows() && !s.node.Stale() }
 
 // status is what the server tells of itself.
 func (s *server) status() *instance.Status {
-	m, now := s.machine, s.clock()
-	keys, rate := int64(len(s.writes)), peakRate
-	st := &instance.Status{
-		Seq: m.StatusMade(now), InstanceID: s.id, BootID: s.boot, Name: s.name, ClusterUID: s.ledger.ClusterUID(),
-		Role: m.Role(), Epoch: m.Epoch(), ObeyedEpoch: s.obeyed, RoleEpoch: m.RoleEpoch(), Writes: m.Verdict(now), Keys: &keys,
-	}
-	s.node.Describe(st, now)
-	st.Intact, st.Log = s.disk.intact, s.log()
+	keys, rate, now := int64(len(s.writes)), peakRate, s.clock()
+	st := &instance.Status{BootID: s.boot, Name: s.name, ClusterUID: s.ledger.ClusterUID(), Keys: &keys}
+	s.core.Describe(st, now)
 	st.Window.WriteBytesPerSecond = &rate
 	if s.starting() {
 		st.Writes, st.Loading = instance.WritesLoading, &instance.Progress{DoneBytes: (s.world.now - s.loadingSince).Milliseconds()}
 	}
-	if l, ok := m.Lease(now); ok {
-		st.Lease = &l
+	if at, ever := s.core.LastAck(); ever {
+		st.LastAckAgeMillis = new((now - at).Milliseconds())
 	}
-	if s.hasAcked {
-		age := (now - s.lastAck).Milliseconds()
-		st.LastAckAgeMillis = &age
-	}
-	if st.Role != instance.RoleReplica {
-		st.Upstream = nil
-	} else if st.Upstream == nil {
-		st.Upstream = &instance.Upstream{State: instance.LinkNone}
+	if err := s.core.Failure(); err != nil {
+		if st.DiskError = err.Error(); st.Writes == instance.WritesAllowed {
+			st.Refusal = &instance.Refusal{Reason: instance.RefusesDisk, Message: st.DiskError}
+		}
 	}
 	return st
 }
 
-// refusal turns an outcome of the machine into the answer to a request.
-func refusal(r role.Result) *instance.Error {
-	codes := map[role.Outcome]instance.Code{
-		role.Stale: instance.CodeStaleEpoch, role.Conflict: instance.CodeConflict, role.NotPrimary: instance.CodeNotPrimary,
-		role.Outdated: instance.CodeOutdated,
-	}
-	if r.Accepted() {
-		return nil
-	}
-	return &instance.Error{Code: codes[r.Outcome], Message: r.Reason}
-}
+// The core carries out the operator's requests. As the instance API does, these functions store the epoch first.
 
-// The requests of the operator are carried out as in the product: the machine decides, and
-// then replication is told.
+// belong stores an epoch, and whose the volume is.
+func (s *server) belong(epoch uint64, clusterUID string) {
+	_ = s.ledger.RaiseIn(epoch, clusterUID) // that file never fails
+}
 
 func (s *server) fence(r instance.FenceRequest, answer func(*instance.Error)) {
-	result := s.machine.Fence(r.Epoch)
 	s.belong(r.Epoch, r.ClusterUID)
-	s.noticeFencing()
-	if !s.draining {
-		answer(refusal(result))
-		return
-	}
-	s.fences = append(s.fences, func() { answer(refusal(result)) })
-}
-
-// belong stores whose the volume is.
-func (s *server) belong(epoch uint64, clusterUID string) {
-	_ = s.ledger.RaiseIn(epoch, clusterUID) // this disk never fails
-}
-
-// noticeFencing has a replica take in what its old primary has sent, and then obey.
-func (s *server) noticeFencing() {
-	if s.obeyed >= s.machine.Epoch() || s.draining {
-		return
-	}
-	s.draining = true
-	s.node.Drain(func() {
-		s.draining = false
-		s.obeyFencing()
-		for _, answer := range s.fences {
-			answer()
-		}
-		s.fences = nil
-	})
-}
-
-// obeyFencing ends what a fenced instance must not go on with.
-func (s *server) obeyFencing() {
-	if s.obeyed >= s.machine.Epoch() {
-		return
-	}
-	s.obeyed = s.machine.Epoch()
-	if s.machine.Fenced() {
-		s.node.SetLease(0)
-		s.node.Resign()
-		s.node.DropReplicas("this instance has been fenced")
-		s.follows = ""
-	}
+	s.core.Fence(r, answer)
 }
 
 func (s *server) promote(r instance.PromoteRequest) *instance.Error {
-	if r.BootID != "" && r.BootID != s.boot {
-		return &instance.Error{Code: instance.CodeConflict, Message: "another process was chosen"}
+	s.belong(r.Epoch, r.ClusterUID)
+	before := s.machine.RoleEpoch()
+	err := s.core.Promote(r, nil)
+	if s.machine.RoleEpoch() != before {
+		s.noteTerms()
+		if s.world.api != nil {
+			s.world.promoted(s, r.Epoch)
+		}
 	}
-	if !s.node.Whole() && s.machine.RoleEpoch() != r.Epoch {
-		return &instance.Error{Code: instance.CodeNotReady, Message: "the data set is not complete"}
-	}
-	result := s.machine.Promote(r.Epoch, r.Members, millis(r.LeaseMillis), s.clock())
-	if result.Outcome == role.Applied {
-		s.belong(r.Epoch, r.ClusterUID)
-		s.obeyed = r.Epoch
-		s.node.Promote()
-		s.setSync(r.Epoch, r.Sync)
-		s.node.SetLease(0)
-		s.node.SetLease(millis(r.LeaseMillis))
-		s.follows = ""
-		s.world.say("%s is the primary of epoch %d from byte %d on, history %.12s", s.name, r.Epoch, s.node.Offset(), s.node.History().ID)
-		s.world.promoted(s, r.Epoch)
-		s.machine.RenewLease(r.Epoch, role.Basis{BootID: r.BootID, Seq: r.StatusSeq})
-	}
-	return refusal(result)
+	return err
 }
 
 func (s *server) follow(r instance.FollowRequest) *instance.Error {
-	if s.starting() {
-		return &instance.Error{Code: instance.CodeNotReady, Message: "the data set is being loaded"}
-	}
-	result := s.machine.Follow(r.Epoch, role.Basis{BootID: r.BootID, Seq: r.StatusSeq}, s.clock())
-	if !result.Accepted() {
-		return refusal(result)
-	}
 	s.belong(r.Epoch, r.ClusterUID)
-	s.obeyed = max(s.obeyed, r.Epoch)
-	s.node.SetLease(millis(r.LeaseMillis))
-	if result.Outcome == role.Applied || s.follows != r.Primary.Address() {
-		s.follows = r.Primary.Address()
-		s.node.Follow(link.Target{Host: r.Primary.Host, Port: r.Primary.Port, Hello: &replication.Hello{Epoch: r.Epoch, InstanceID: s.id}})
-	}
-	return nil
+	return s.core.Follow(r)
 }
 
-func (s *server) lease(r instance.LeaseRequest) *instance.Error {
-	return refusal(s.machine.RenewLease(r.Epoch, role.Basis{BootID: r.BootID, Seq: r.StatusSeq}))
-}
-
-func (s *server) terms(r instance.TermsRequest) *instance.Error {
+func (s *server) setTerms(r instance.TermsRequest) *instance.Error {
 	if s.world.mutation.obeysLateTerms {
 		r.StatusSeq = s.status().Seq
 	}
-	result := s.machine.SetTerms(r.Epoch, role.Basis{BootID: r.BootID, Seq: r.StatusSeq}, r.Members, millis(r.LeaseMillis), s.clock())
-	if result.Accepted() {
-		s.node.SetLease(millis(r.LeaseMillis))
-		s.setSync(r.Epoch, r.Sync)
+	err := s.core.SetTerms(r)
+	if err == nil {
+		s.noteTerms()
 	}
-	return refusal(result)
+	return err
 }
 
-func (s *server) setSync(epoch uint64, t *instance.SyncTerms) {
-	if t != nil {
-		s.node.SetSync(link.SyncTerms{Replicas: t.Replicas, Instances: t.Instances, Epoch: epoch})
+func (s *server) noteTerms() {
+	if n := s.node.Sync().Replicas; n != s.syncReplicas {
+		s.syncReplicas, s.terms = n, s.terms+1
 	}
 }
-
-// handover holds writes back until the target has everything, and gives the role up.
-func (s *server) handover(r instance.HandoverRequest, answer func(*instance.Error)) {
-	if result := s.machine.Pause(r.Epoch, role.Basis{BootID: r.BootID, Seq: r.StatusSeq}, s.clock()); !result.Accepted() {
-		answer(refusal(result))
-		return
-	}
-	s.node.Append(replication.GetAck)
-	deadline := s.clock() + millis(r.TimeoutMillis)
-	var poll func()
-	poll = func() {
-		online, complete := false, false
-		for _, f := range s.node.Feeds() {
-			if p := f.Progress(); f.InstanceID() == r.TargetInstanceID && f.Online() {
-				online, complete = true, p.Holds(s.node.Offset())
-			}
-		}
-		switch {
-		case complete:
-			s.node.SetLease(0)
-			s.machine.Yield()
-			s.node.DropReplicas("this instance has handed over")
-			s.world.say("%s hands over at byte %d", s.name, s.node.Offset())
-			answer(nil)
-		case !online || s.clock() >= deadline:
-			s.machine.Resume()
-			answer(&instance.Error{Code: instance.CodeHandoverTimeout, Message: "the target did not catch up in time"})
-		default:
-			host{s.thread()}.After(5*time.Millisecond, poll)
-		}
-	}
-	poll()
-}
-
-func millis(ms int64) time.Duration { return time.Duration(ms) * time.Millisecond }

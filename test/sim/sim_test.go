@@ -10,6 +10,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
 var (
@@ -50,6 +51,10 @@ type mutation struct {
 	restoresStatus bool
 	// Nor is this: all servers are killed once, and no other fault comes.
 	outage bool
+	// appendOnly gives the servers an AOF for sure. Otherwise most seeds do.
+	appendOnly bool
+	// script has the faults of a kept transcript; nil: they are random.
+	script []fault
 }
 
 func (m mutation) decide(c *v1alpha1.LockstepCluster, obs decide.Observation, now time.Time) decide.Decision {
@@ -62,13 +67,18 @@ func (m mutation) decide(c *v1alpha1.LockstepCluster, obs decide.Observation, no
 // newWorld has a cluster that is about to begin, two operators and clients. The caller has to end it.
 func newWorld(seed uint64, m mutation) *world {
 	w := &world{rng: rand.New(rand.NewPCG(seed, 7)), cut: map[[2]string]bool{}, mutation: m}
+	w.transcript, w.faultDice = []string{m.heading(seed)}, rand.New(rand.NewPCG(seed, 8))
+	w.settings = settings(m.appendOnly || m.quorum || m.outage || w.chance(60), "everysec")
+	if m.syncsWrites || w.chance(30) {
+		w.settings.AppendFsync = "always"
+	}
 	w.clients = clients{committed: map[uint64]string{}, promoted: map[uint64]string{}, lost: map[uint64]int64{}, epochs: map[string]uint64{}, givenUp: map[uint64]bool{}}
 	instances := []int{3, 3, 3, 5, 2, 1}[w.rng.IntN(6)]
 	if m.quorum {
 		instances = max(2, instances)
 	}
 	// Where faults are rare, the cluster gets further with changes of its size.
-	w.calm = []int{40, 92}[w.rng.IntN(2)]
+	w.calm = []int{25, 90}[w.rng.IntN(2)]
 	w.api = newAPIServer(w, int32(instances))
 	if m.quorum {
 		w.api.cluster.Spec.Durability.Mode = v1alpha1.DurabilityQuorum
@@ -88,7 +98,7 @@ func newWorld(seed uint64, m mutation) *world {
 		}
 	}
 	for _, s := range w.servers {
-		w.every(2*time.Second, s.save)
+		w.every(map[bool]time.Duration{false: 2 * time.Second, true: 20 * time.Second}[w.settings.AppendOnly], s.save)
 	}
 	w.regularly(writeEvery, w.write)
 	return w
@@ -113,7 +123,7 @@ func run(seed uint64, m mutation) *world {
 		w.after(w.upTo(10*time.Second), w.backUpStatus)
 		w.regularly(3*time.Second, w.chooseData)
 	}
-	w.every(700*time.Millisecond, w.fault)
+	w.every(700*time.Millisecond, w.nextFaults)
 	w.every(4*time.Second, w.scale)
 	if m.quorum {
 		w.every(6*time.Second, w.changeDurability)
@@ -127,6 +137,9 @@ func run(seed uint64, m mutation) *world {
 	w.run(75 * time.Second)
 	if w.broken == "" {
 		w.checkRecovered()
+	}
+	if w.smooth = true; w.broken == "" && !w.undecided {
+		w.checkAtRest(4 * time.Second)
 	}
 	return w
 }
@@ -155,58 +168,6 @@ const (
 	faultsFrom = 8 * time.Second
 	peaceFrom  = 40 * time.Second
 )
-
-// fault does something to the world.
-func (w *world) fault() {
-	if w.now >= peaceFrom || w.now < w.quietUntil || w.chance(w.calm) {
-		return
-	}
-	s := w.servers[w.rng.IntN(len(w.servers))]
-	if w.clients.primary != nil && w.chance(50) {
-		s = w.clients.primary
-	}
-	switch w.rng.IntN(7) {
-	case 0, 1:
-		w.killServer(s)
-	case 2:
-		w.freeze(&s.process, w.upTo(6*time.Second))
-	case 3:
-		w.partition()
-	case 4:
-		o := w.operators[w.rng.IntN(len(w.operators))]
-		if w.chance(50) {
-			w.freeze(&o.process, w.upTo(6*time.Second))
-		} else if o.alive {
-			w.say("%s is killed", o.name)
-			o.alive = false
-			w.after(w.upTo(3*time.Second), o.start)
-		}
-	case 5:
-		w.isolate(s.name)
-	case 6:
-		w.reject(s)
-	}
-}
-
-// reject puts a firewall before a server that answers for it: it resets what is open
-// and refuses what is new. The process lives on.
-func (w *world) reject(s *server) {
-	if !s.alive {
-		return
-	}
-	d := w.upTo(6 * time.Second)
-	w.say("a firewall rejects what comes to %s", s.name)
-	for _, r := range w.servers {
-		if r != s {
-			s.resetLinks(r)
-			w.cutPair(s.name, r.name, d)
-		}
-	}
-	for _, o := range w.operators {
-		o.rejected(s)
-		w.cutPair(s.name, o.name, d)
-	}
-}
 
 // scale changes the number of instances by one or two. Orders that arrive late are
 // hard on that.
@@ -250,86 +211,8 @@ func (w *world) votersAdded() {
 // process of the instance has what its disk has, and that may be less.
 func (w *world) chosen(s *server) {
 	if w.now >= faultsFrom && w.now < peaceFrom && !w.mutation.outage && w.chance(20) {
-		w.after(w.upTo(10*time.Millisecond), func() { w.killServer(s) })
+		w.after(w.upTo(10*time.Millisecond), func() { w.crashServer(s, servertest.PowerLoss) })
 	}
-}
-
-// split divides the network in two. The primary is left alone, or with a few replicas.
-func (w *world) split(primary *server, d time.Duration) {
-	with := map[string]bool{primary.name: true}
-	for _, s := range w.servers {
-		if w.chance(30) {
-			with[s.name] = true
-		}
-	}
-	for i, p := range w.processes() {
-		for _, q := range w.processes()[:i] {
-			if with[p.name] != with[q.name] {
-				w.cutPair(p.name, q.name, d)
-			}
-		}
-	}
-}
-
-// killServer ends a process and starts it again, in most cases with what is on its
-// disk.
-func (w *world) killServer(s *server) {
-	if !s.alive {
-		return
-	}
-	// A log keeps everything, but not what an earlier process has lost.
-	if s.disk.intact = w.mutation.quorum && w.chance(50) && (s.disk.intact || s.node.CaughtUp()) && s.node.Whole() && s.node.Resumable(); s.disk.intact {
-		s.disk.snapshot = s.spell()
-	}
-	s.kill()
-	w.after(20*time.Millisecond+w.upTo(w.upTo(4*time.Second)), func() {
-		if s.alive || !s.hasPod {
-			return
-		}
-		if w.chance(20) {
-			w.say("the snapshot of %s is lost", s.name)
-			s.disk.snapshot, s.disk.intact = nil, false
-		}
-		s.start()
-	})
-}
-
-func (w *world) freeze(p *process, d time.Duration) {
-	if p.alive && !p.stopped() {
-		w.say("%s is stopped for %v", p.name, d.Round(time.Millisecond))
-		p.frozen = w.now + d
-	}
-}
-
-// partition cuts one pair of processes.
-func (w *world) partition() {
-	all := w.processes()
-	a, b := all[w.rng.IntN(len(all))].name, all[w.rng.IntN(len(all))].name
-	if w.chance(15) {
-		b = apiName
-	}
-	if a != b {
-		w.cutPair(a, b, w.upTo(6*time.Second))
-	}
-}
-
-// isolate cuts one process from all or most others.
-func (w *world) isolate(name string) {
-	d := w.upTo(6 * time.Second)
-	for _, p := range w.processes() {
-		if p.name != name && w.chance(85) {
-			w.cutPair(name, p.name, d)
-		}
-	}
-}
-
-func (w *world) cutPair(a, b string, d time.Duration) {
-	if w.cut[pair(a, b)] {
-		return
-	}
-	w.say("%s and %s cannot reach each other for %v", a, b, d.Round(time.Millisecond))
-	w.cut[pair(a, b)] = true
-	w.after(d, func() { delete(w.cut, pair(a, b)) })
 }
 
 // peace ends all faults.
@@ -355,7 +238,7 @@ func (w *world) peace() {
 func (w *world) checkRecovered() {
 	writers, linked := 0, 0
 	for _, s := range w.servers {
-		if s.canWrite() {
+		if s.takesWrites() {
 			writers++
 		}
 		if s.linked() {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/role"
+	"github.com/lockstep-db/lockstep/server/config"
 )
 
 // These stories are told without an operator: the test says who leads and who follows.
@@ -18,21 +18,25 @@ type story struct {
 }
 
 func newStory(t *testing.T, servers int) *story {
-	w := &world{rng: rand.New(rand.NewPCG(1, 7)), cut: map[[2]string]bool{}}
+	s := storyWith(t, servers, settings(false, "everysec"))
+	t.Cleanup(s.end)
+	return s
+}
+
+func storyWith(t *testing.T, servers int, settings config.Config) *story {
+	w := &world{rng: rand.New(rand.NewPCG(1, 7)), cut: map[[2]string]bool{}, settings: settings, smooth: true}
 	w.clients.epochs = map[string]uint64{}
 	for n := 1; n <= servers; n++ {
 		w.addServer(n)
 	}
-	t.Cleanup(w.end)
 	return &story{w, t}
 }
 
 func (s *story) leads(p *server, epoch uint64) {
 	s.t.Helper()
-	if r := p.machine.Promote(epoch, 1, time.Second, p.clock()); r.Outcome != role.Applied {
-		s.t.Fatalf("promote %s: %s", p.name, r.Reason)
+	if err := p.promote(instance.PromoteRequest{Epoch: epoch, Members: 1}); err != nil {
+		s.t.Fatalf("promote %s: %v", p.name, err)
 	}
-	p.node.Promote()
 }
 
 func (s *story) follows(r, p *server, epoch uint64) {
@@ -59,7 +63,7 @@ func (s *story) fences(r *server, epoch uint64) (answer *instance.Status) {
 
 func (s *story) writes(p *server, from, through int) {
 	for n := from; n <= through; n++ {
-		p.take(n)
+		p.thread().run(func() { p.take(p.client(0), n) })
 	}
 }
 
@@ -169,7 +173,7 @@ func TestAFenceIsAnsweredAlsoWhenTheOldPrimaryLivesOn(t *testing.T) {
 		{"and is frozen", func(s *story, old *server) { s.freeze(&old.process, time.Minute) }},
 		{"and goes on sending", func(s *story, old *server) {
 			n := 10
-			s.every(5*time.Millisecond, func() { n++; old.take(n) })
+			s.every(5*time.Millisecond, func() { n++; s.writes(old, n, n) })
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"time"
+
+	"github.com/lockstep-db/lockstep/server/config"
 )
 
 // world is the clock, the network and the transcript. Everything happens in events,
@@ -23,6 +25,11 @@ type world struct {
 	quietUntil time.Duration      // no random fault comes before
 	calm       int                // percent of the moments for a random fault at which none comes
 
+	faultDice *rand.Rand
+	smooth    bool          // nothing takes long by chance
+	settings  config.Config // with which servers start
+
+	reached    []uint8 // by write: the servers that have had it as replicas
 	clients    clients
 	transcript []string
 	undecided  bool   // it ended with contradicting data, and a question to a human
@@ -75,7 +82,7 @@ func (w *world) regularly(d time.Duration, f func()) {
 }
 
 func (w *world) say(format string, args ...any) {
-	w.transcript = append(w.transcript, fmt.Sprintf("%9.3fs  ", w.now.Seconds())+fmt.Sprintf(format, args...))
+	w.transcript = append(w.transcript, fmt.Sprintf("%11.6fs  ", w.now.Truncate(time.Microsecond).Seconds())+fmt.Sprintf(format, args...))
 }
 
 // fail notes the first invariant that is broken.
@@ -109,6 +116,7 @@ func (w *world) chance(percent int) bool { return w.rng.IntN(100) < percent }
 // delay is how long a message is under way. Now and then one takes long.
 func (w *world) delay() time.Duration {
 	switch {
+	case w.smooth:
 	case w.now < w.congested && w.chance(30), w.chance(1):
 		return w.upTo(1500 * time.Millisecond)
 	case w.chance(10):

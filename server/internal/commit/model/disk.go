@@ -1,0 +1,111 @@
+// Package model is an AOF without files or goroutines, for tests of package commit and for the simulation. Its
+// disk delays, fails, fills and loses what was not synced. A contract test in package live holds it and the real
+// AOF to the same behaviour.
+package model
+
+import (
+	"slices"
+
+	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/log/aof"
+)
+
+// Crash is how a process ends. Each loses what the ones before it lose.
+type Crash uint8
+
+// The crashes.
+const (
+	Kill      Crash = iota // the kernel and shared memory keep what they have
+	PodLoss                // shared memory is gone
+	PowerLoss              // so is what was not synced
+)
+
+// record is a frame of commands, or a heading if it has none.
+type record struct {
+	commands []byte
+	end      aof.Position
+}
+
+// files are a base and what follows it.
+type files struct {
+	base    []byte
+	from    aof.Position
+	records []record
+	synced  int // so many of the records
+}
+
+func (f *files) endOf(records int) aof.Position {
+	if records == 0 {
+		return f.from
+	}
+	return f.records[records-1].end
+}
+
+func (f *files) end() aof.Position { return f.endOf(len(f.records)) }
+
+func (f *files) append(commands []byte) {
+	end := f.end()
+	end.Offset += int64(len(commands))
+	f.records = append(f.records, record{commands, end})
+}
+
+// Disk is what outlives a process. The zero value is empty.
+type Disk struct {
+	files
+	memory     [][]byte // frames behind the files, in shared memory
+	usesMemory bool     // the files say that there may be some
+
+	// Claim is the stored one.
+	Claim commit.Claim
+}
+
+// Exists reports whether there is an AOF.
+func (d *Disk) Exists() bool { return d.from.History.ID != "" }
+
+// Clone returns a snapshot of the volume.
+func (d *Disk) Clone() Disk {
+	c := *d
+	c.records, c.memory = slices.Clone(d.records), slices.Clone(d.memory)
+	return c
+}
+
+// Suffer leaves what the next process finds after a crash. After a PowerLoss the disk has by chance written lucky
+// records more than were synced.
+func (d *Disk) Suffer(c Crash, lucky int) {
+	if c == Kill {
+		for _, commands := range d.memory {
+			d.append(commands)
+		}
+	} else if d.usesMemory || c == PowerLoss && d.Claim != commit.ClaimsSynced {
+		d.Claim = commit.ClaimsNothing
+	}
+	if c == PowerLoss {
+		d.records = d.records[:min(len(d.records), d.synced+lucky)]
+	}
+	d.memory, d.usesMemory = nil, false
+}
+
+// Read returns the base, the commands behind it, and where they end.
+func (d *Disk) Read() (base, commands []byte, end aof.Position) {
+	for _, r := range d.records {
+		commands = append(commands, r.commands...)
+	}
+	return d.base, commands, d.end()
+}
+
+// Keeps reports whether a frame, or the base, that would survive a crash now matches. It tries the newest first.
+func (d *Disk) Keeps(c Crash, frame, base func([]byte) bool) bool {
+	records := d.records
+	if c == PowerLoss {
+		records = records[:d.synced]
+	}
+	if c == Kill && slices.ContainsFunc(d.memory, frame) {
+		return true
+	}
+	for _, r := range slices.Backward(records) {
+		if frame(r.commands) {
+			return true
+		}
+	}
+	return d.Exists() && base(d.base)
+}
