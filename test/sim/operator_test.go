@@ -31,6 +31,7 @@ type operator struct {
 	leadsSince  time.Time
 	lockSent    time.Duration // when the last successful renewal was sent
 	busy        int           // requests under way; no decision meanwhile
+	restsUntil  time.Duration
 	renewing    *decide.LeaseAssignment
 	renewed     uint64 // the status that was last granted upon
 	grantedFrom time.Time
@@ -219,8 +220,10 @@ func (o *operator) tick() {
 		o.start()
 		return
 	}
-	if o.sure() && o.busy == 0 {
-		o.work()
+	if o.sure() && o.busy == 0 && o.world.now >= o.restsUntil {
+		if o.work(); o.busy == 0 && o.cluster != nil && o.cluster.Status.Failover == nil {
+			o.restsUntil = o.world.now + o.world.upTo(100*time.Millisecond) // deciding nothing would take half of a run's time
+		}
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -17,6 +18,11 @@ var (
 	seedFlag = flag.Uint64("seed", 0, "run this seed alone, and print its transcript")
 	seeds    = flag.Int("seeds", 200, "how many seeds to run")
 )
+
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(1000) // the heap is tiny, and would be collected all the time
+	m.Run()
+}
 
 // mutation is a way of being wrong. The zero value is the product as it is.
 type mutation struct {
@@ -134,7 +140,9 @@ func run(seed uint64, m mutation) *world {
 	}
 	w.run(40 * time.Second)
 	w.peace()
-	w.run(75 * time.Second)
+	for w.run(46 * time.Second); w.now < 75*time.Second && !w.isWhole(); { // the longest fault lasts six seconds
+		w.run(w.now + time.Second)
+	}
 	if w.broken == "" {
 		w.checkRecovered()
 	}
@@ -234,9 +242,14 @@ func (w *world) peace() {
 	}
 }
 
-// checkRecovered asks whether the cluster is whole again.
-func (w *world) checkRecovered() {
-	writers, linked := 0, 0
+// isWhole reports whether the cluster has recovered, and the operator has nothing left to do.
+func (w *world) isWhole() bool {
+	writers, linked := w.census()
+	c := w.api.cluster
+	return writers == 1 && linked == int(c.Spec.Instances)-1 && len(c.Status.Voters) == linked+1 && c.Status.Failover == nil && !w.leadersStep().Acts()
+}
+
+func (w *world) census() (writers, linked int) {
 	for _, s := range w.servers {
 		if s.takesWrites() {
 			writers++
@@ -245,6 +258,12 @@ func (w *world) checkRecovered() {
 			linked++
 		}
 	}
+	return writers, linked
+}
+
+// checkRecovered asks whether the cluster is whole again.
+func (w *world) checkRecovered() {
+	writers, linked := w.census()
 	instances := int(w.api.cluster.Spec.Instances)
 	if w.waitsForAHuman() {
 		w.undecided = true
