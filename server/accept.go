@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
@@ -15,7 +16,7 @@ const acceptsPerEvent = 1000
 // accept accepts the clients that wait at a listening socket.
 func (s *Server) accept(l listener) {
 	for i := range acceptsPerEvent {
-		if l.kind == listenTLS && !s.roomForNewcomer() {
+		if l.kind == listenTLS && !(linkHost{s}).RoomForNewcomer() {
 			if i == 0 { // otherwise the next event tells whether anybody waits
 				s.holdListener(l)
 			}
@@ -35,10 +36,10 @@ func (s *Server) accept(l listener) {
 			return
 		}
 		if l.kind != listenUnix {
-			s.tuneAccepted(fd)
+			wire.TuneAccepted(fd, s.config)
 		}
 		if l.kind == listenTLS {
-			s.awaitHello(fd, sa)
+			s.tls.Accept(fd, sa)
 		} else {
 			s.admit(fd, sa, l.kind)
 		}
@@ -118,9 +119,9 @@ func (s *Server) serve(fd int, sa syscall.Sockaddr, kind listenerKind) *conn {
 // newConn registers a connected socket as a client.
 func (s *Server) newConn(fd int) *conn {
 	s.nextClientID++
-	c := &conn{fd: fd, id: s.nextClientID, created: s.clock.Mono, lastUsed: s.clock.Mono}
+	c := &conn{Socket: wire.Socket{FD: fd}, id: s.nextClientID, created: s.clock.Mono, lastUsed: s.clock.Mono}
 	c.out.Proto, c.out.Borrows = 2, true
-	c.out.Large = func() { s.mapReplies(c) }
+	s.allowMapping(c)
 	c.parser.Limits = s.limits
 	c.loginDefault(s)
 	s.conns[c.id] = c
@@ -144,8 +145,8 @@ func refuse(fd int, text string) {
 // localAddress is the address that the client has connected to. The server asks the kernel for it
 // only when somebody wants to know.
 func (c *conn) localAddress() string {
-	if c.local == "" && c.fd >= 0 && !c.has(flagClosed) {
-		c.local = reactor.LocalAddress(c.fd)
+	if c.local == "" && c.FD >= 0 && !c.has(flagClosed) {
+		c.local = reactor.LocalAddress(c.FD)
 	}
 	return c.local
 }

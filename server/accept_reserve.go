@@ -23,7 +23,7 @@ const spareConnections = 16
 // port counts from its handshake on, or silent ones would lock others out. Before that it counts only
 // when descriptors are short.
 func (s *Server) refusesClients() bool {
-	full := len(s.conns)+len(s.tls.shaking) >= s.config.MaxClients || s.clientFDs > 0 && len(s.conns)+s.tls.arriving() >= s.clientFDs
+	full := len(s.conns)+s.tls.Handshakes() >= s.config.MaxClients || s.clientFDs > 0 && len(s.conns)+s.tls.Arriving() >= s.clientFDs
 	return full && !s.config.Managed
 }
 

@@ -3,7 +3,6 @@ package server
 import (
 	"syscall"
 
-	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/resp"
 	"github.com/lockstep-db/lockstep/server/store"
 )
@@ -77,7 +76,7 @@ func (s *Server) receive(c *conn) {
 	size := min(c.ahead.read(), len(room))
 	c.ahead = anything
 	slot := room[:size:size]
-	n, errno := reactor.Receive(c.fd, slot)
+	n, errno := c.Read(slot)
 	if !s.arrived(c, n, errno) {
 		return
 	}

@@ -27,10 +27,10 @@ func (s *Server) takeCensus() census {
 	n := census{until: s.clock.Mono + censusLasts}
 	for _, c := range s.conns {
 		n.besideReplies += int64(c.memoryBesideReplies())
-		n.replies += int64(c.replyMemory() - c.kept)
+		n.replies += int64(c.replyMemory() - c.out.Kept)
 		n.requests += int64(c.requestMemory())
 		if !c.has(flagReplica) {
-			n.mostIn, n.mostOut = max(n.mostIn, cap(c.in)), max(n.mostOut, c.outSize())
+			n.mostIn, n.mostOut = max(n.mostIn, cap(c.in)), max(n.mostOut, c.out.Size())
 		}
 	}
 	s.census = n

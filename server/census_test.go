@@ -3,6 +3,8 @@ package server
 import (
 	"strings"
 	"testing"
+
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 )
 
 // Each INFO visited all connections twice, and client libraries send one on each new connection.
@@ -24,7 +26,7 @@ func TestINFODoesNotVisitManyClientsAgain(t *testing.T) {
 	expect("client_recent_max_input_buffer:111")
 
 	for i := range int64(exactCensus) {
-		s.conns[-1-i] = &conn{fd: -1}
+		s.conns[-1-i] = &conn{Socket: wire.Socket{FD: -1}}
 	}
 	ask(s, listener, "SUBSCRIBE", "a", "b")
 	s.detachForReplication(replica)

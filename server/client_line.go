@@ -13,9 +13,9 @@ func (s *Server) appendClientLine(b []byte, c *conn) []byte {
 	if c.has(flagMulti) {
 		multi = len(c.tx.queue)
 	}
-	fd := c.fd
+	fd := c.FD
 	if p := s.repl.primary; p != nil && p.c == c {
-		fd = p.socket.fd
+		fd = p.socket.FD
 	}
 	b = appendInt(append(b, "id="...), c.id)
 	b = append(append(b, " addr="...), c.peer...)
@@ -66,8 +66,8 @@ func (s *Server) appendClientMemory(b []byte, c *conn) []byte {
 	b = appendInt(append(b, " qbuf-free="...), max(0, room))
 	b = appendInt(append(b, " argv-mem="...), arguments)
 	b = appendInt(append(b, " multi-mem="...), queued)
-	b = appendInt(append(b, " rbs="...), c.outSize())
-	b = appendInt(append(b, " rbp="...), c.outSize())
+	b = appendInt(append(b, " rbs="...), c.out.Size())
+	b = appendInt(append(b, " rbp="...), c.out.Size())
 	b = appendInt(append(b, " obl="...), c.waiting()-more)
 	b = appendInt(append(b, " oll="...), (more+firstReplies-1)/firstReplies)
 	b = appendInt(append(b, " omem="...), more)
@@ -88,7 +88,7 @@ const (
 // memory is what the connection occupies, in bytes.
 func (c *conn) memory() int {
 	n := connOverhead + cap(c.in) + c.requestMemory() + c.interests + len(c.name) + len(c.libName) + len(c.libVer)
-	if c.tls != nil {
+	if c.Encrypted() {
 		n += tlsOverhead
 	}
 	return n + c.replyMemory()
@@ -111,7 +111,7 @@ func (c *conn) requestMemory() int {
 func (c *conn) memoryBesideReplies() int { return c.memory() - c.replyMemory() }
 
 // replyMemory is the part of memory that holds replies and messages.
-func (c *conn) replyMemory() int { return c.outSize() + c.tls.pending() + c.kept }
+func (c *conn) replyMemory() int { return c.out.Size() + c.Pending() + c.out.Kept }
 
 func lastCommand(c *conn) string {
 	if c.lastCmd == nil {

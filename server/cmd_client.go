@@ -115,7 +115,7 @@ func (s *Server) cmdClientList(call *command.Call) {
 }
 
 func (s *Server) replyClients(call *command.Call, clients ...*conn) {
-	text := s.withRoom(s.text, len(clients)*clientLineBytes)
+	text := s.buffers.Grow(s.text, len(clients)*clientLineBytes)
 	for _, c := range clients {
 		text = append(s.appendClientLine(text, c), '\n')
 	}

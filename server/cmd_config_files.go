@@ -62,7 +62,7 @@ func (s *Server) changeFiles(c *conn, next *config.Config, changed []string) (us
 	}
 	return func() {
 		if slices.ContainsFunc(changed, isTLS) {
-			s.setTLS(certificates.set)
+			s.tls.Use(certificates.set)
 		}
 		if dataFile != nil {
 			_ = s.lockedDataFile(dataFile.lock.Share(), dataFile.err) // another server does not hold it

@@ -5,6 +5,8 @@ import (
 	"runtime"
 	"runtime/debug"
 	"sync/atomic"
+
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 )
 
 // The Go heap holds connections and their buffers, and little else: the data and the
@@ -55,14 +57,6 @@ func (s *Server) followContainer() {
 	}
 }
 
-// share is one of so many parts of the container's memory, in bytes. It is most without a container, and never more.
-func (c *collector) share(parts int64, most int) int {
-	if c.container == 0 {
-		return most
-	}
-	return int(min(c.container/parts, int64(most)))
-}
-
 // boundHeap limits the heap to what data, log, large replies and sockets leave of a container's memory. Setting
 // the limit stops the world for a moment, so it ignores small changes. It also tells the keyspace its room.
 func (s *Server) boundHeap() {
@@ -96,7 +90,7 @@ func (s *Server) outsideHeap() int64 {
 // replyRoom is how many bytes the heap leaves to the replies outside it. Once there are any, they can reach
 // maxmemory-clients within milliseconds. Like socketRoom, it sets an eighth of the container aside at most.
 func (s *Server) replyRoom() int64 {
-	inUse, spare := s.mappings.bytes()
+	inUse, spare := s.buffers.MappedBytes()
 	if inUse+spare == 0 {
 		return 0
 	}
@@ -114,7 +108,7 @@ func (s *Server) noteSender(c *conn) {
 // is an eighth of the container at most: with less for the heap, the collector would run all the time.
 func (s *Server) socketRoom() int64 {
 	c := &s.collector
-	return min(c.senders*mostUnread(s.clientSizes.limit), c.container/8)
+	return min(c.senders*wire.MostUnread(s.clientSizes.limit), c.container/8)
 }
 
 // discarded is for goroutines that load data: they have finished with a buffer of so many bytes, and may need

@@ -8,6 +8,7 @@ import (
 	"runtime/debug"
 	"testing"
 
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
@@ -89,5 +90,35 @@ func TestFreeMemoryIsNotKeptInAContainerThatIsNearlyFull(t *testing.T) {
 		if idle := s.keyspace.MemoryStats().Idle; idle >= size != kept {
 			t.Errorf("%d bytes are idle in a container of %d", idle, container)
 		}
+	}
+}
+
+func TestTheHeapLeavesRoomForTheSocketsOfClientsThatSendMuch(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(math.MaxInt64))
+	s := stillServer(t)
+	s.collector.container, s.clientSizes.limit = 256<<20, 32<<20
+	s.boundHeap()
+	before := s.collector.limit
+	var clients []*conn
+	arrive := func(n, bytes int, want int64) {
+		t.Helper()
+		for range n {
+			c := &conn{Socket: wire.Socket{FD: -1}}
+			clients = append(clients, c)
+			s.received(c, bytes)
+			s.received(c, bytes)
+		}
+		if s.endTurn(); before-s.collector.limit != want {
+			t.Errorf("after %d clients with reads of %d bytes the limit has fallen by %d, want %d", n, bytes, before-s.collector.limit, want)
+		}
+	}
+	arrive(1000, readChunk-1, 0)
+	arrive(100, readChunk, 100*wire.MostUnread(1))
+	arrive(100, readChunk, 32<<20)
+	for _, c := range clients {
+		s.closeConn(c)
+	}
+	if s.boundHeap(); s.collector.limit != before {
+		t.Errorf("without the clients the limit is %d, want %d as before", s.collector.limit, before)
 	}
 }

@@ -6,19 +6,13 @@ import (
 	"github.com/lockstep-db/lockstep/server/acl"
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/link"
-	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
 
 const (
 	readChunk = 32 << 10 // bytes taken from a socket per event, so that no client starves the others
-	// keepOut is how much of a reply buffer a connection keeps between replies, unless it is
-	// idle. It has room for 16 replies of 1 KiB, so that a pipeline of them does not need a new
-	// buffer every time.
-	keepOut = 64 << 10
-	// keepIn is the same for received bytes.
-	keepIn = 32 << 10
 )
 
 // connFlags are the special states of a connection.
@@ -52,26 +46,21 @@ const (
 	flagPassword    // has given a right password of the default user
 	flagPassed      // what it sends is for the successor of this primary: see managed_passing.go
 	flagPutOff      // is in s.unfinished
-	flagMapped      // has a mapping for its replies: see conn_mapped.go
 )
 
 // conn is one client. The reactor owns it.
 type conn struct {
-	fd     int
-	id     int64
-	flags  connFlags
-	ahead  ahead      // what will probably come next
-	nagles bool       // it waits for acknowledgements within a request: see conn_nagle.go
-	tls    *tlsSocket // nil: not encrypted
+	wire.Socket // FD is -1 for the commands of a stream or a script
+	id          int64
+	flags       connFlags
+	ahead       ahead // what will probably come next
+	nagles      bool  // it waits for acknowledgements within a request: see conn_nagle.go
 
-	parser    resp.Parser
-	in        []byte // received but not consumed; nil when empty
-	arriving  arrivingValues
-	out       resp.Writer
-	sent      int // out.Buf[:sent] is written
-	replied   int // about how many bytes its last batches of requests have added to out
-	kept      int // bytes in use only for loans of out, when last weighed
-	weighedAt int // the same of all clients, when boundLoans last weighed
+	parser   resp.Parser
+	in       []byte // received but not consumed; nil when empty
+	arriving arrivingValues
+	out      wire.Output
+	replied  int // about how many bytes its last batches of requests have added to out
 
 	db        int
 	user      *acl.User // nil: the stream of a primary, which may do anything
@@ -103,10 +92,8 @@ type conn struct {
 
 	replica *link.Feed // its side of replication, when this is a replica
 	session commit.Session
-	mark    int // of out.Buf: see commit.Advance
 
-	mapping   mapping // where out.Buf was moved when it became large; zero unless flagMapped
-	sendsMuch bool    // see noteSender
+	sendsMuch bool // see noteSender
 }
 
 func (c *conn) has(f connFlags) bool { return c.flags&f != 0 }
@@ -134,13 +121,10 @@ func (s *Server) closeConn(c *conn) {
 	}
 	delete(s.paused, c)
 	delete(s.managed.users.doubted.until, c)
-	if c.fd >= 0 {
-		if c.tls != nil {
-			c.tls.close()
-		}
-		s.clients[c.fd] = nil
-		s.reactor.Forget(c.fd)
-		reactor.CloseFD(c.fd)
+	if c.FD >= 0 {
+		s.clients[c.FD] = nil
+		s.reactor.Forget(c.FD)
+		c.Close()
 		delete(s.conns, c.id)
 		if c.has(flagReplica) {
 			s.replicaConns--
@@ -153,10 +137,11 @@ func (s *Server) closeConn(c *conn) {
 	if c.has(flagPassed) {
 		s.endPassage(c)
 	}
-	s.dropped += cap(c.in) + c.outSize() + c.parser.Memory()
+	s.dropped += cap(c.in) + c.out.Size() + c.parser.Memory()
 	c.in = nil
 	s.valuesUsed(c)
-	s.dropReplies(c)
+	s.buffers.Discard(&c.out)
+	c.out.HardLimit = nil // nothing would release another mapping
 }
 
 // detachForReplication turns c into a replica's connection: the server still parses and executes

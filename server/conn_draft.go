@@ -3,7 +3,6 @@ package server
 import (
 	"bytes"
 
-	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/resp"
 	"github.com/lockstep-db/lockstep/server/store"
 )
@@ -152,7 +151,7 @@ func (s *Server) receiveValue(c *conn) (n int, more bool) {
 	} else {
 		rest = rest[:min(len(rest), valueChunk)]
 	}
-	n, errno := reactor.ReceiveParts(c.fd, rest, data[begun:begun+room])
+	n, errno := c.ReadParts(rest, data[begun:begun+room])
 	if !s.arrived(c, n, errno) {
 		return 0, false
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
@@ -23,6 +24,28 @@ func unreadClient(t *testing.T, s *Server) *conn {
 	t.Cleanup(func() { reactor.CloseFD(fds[0]) })
 	return s.newConn(fds[1])
 }
+
+// read sends c's replies, but for some bytes at their end, to a peer that discards them.
+func read(t *testing.T, s *Server, c *conn, but int) {
+	fds, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_NONBLOCK|syscall.SOCK_CLOEXEC, 0)
+	if err != nil {
+		t.Error(err)
+		return
+	}
+	near, far := wire.Socket{FD: fds[0]}, wire.Socket{FD: fds[1]}
+	defer near.Close()
+	defer far.Close()
+	all := c.out.Buf
+	c.out.Buf = all[:len(all)-but]
+	c.out.Release()
+	c.out.Buf = all
+	for errno := syscall.EAGAIN; errno == syscall.EAGAIN; _, _ = far.Read(s.arrivals.room()) {
+		_, errno = s.buffers.Send(&near, &c.out)
+	}
+}
+
+// resident is how many bytes of c's mapping have their pages.
+func resident(c *conn) int { return bytes.IndexByte(c.out.Buf[:cap(c.out.Buf)], 0) }
 
 // perform executes a request so many times, at once.
 func perform(s *Server, c *conn, times int, words ...string) {
@@ -38,7 +61,7 @@ func perform(s *Server, c *conn, times int, words ...string) {
 
 // serverWithAList has a string "k" of 4,000 bytes, and a list "l" of 10,000 such strings.
 func serverWithAList(t *testing.T) (s *Server, value string) {
-	if roomForMappings() == 0 {
+	if wire.NewPool(nil, nil).MappingRoom() == 0 {
 		t.Skip("this machine limits addresses, so replies stay on the heap")
 	}
 	s, value = embeddedServer(t), strings.Repeat("x", 4000)
@@ -74,8 +97,8 @@ func TestRepliesLeaveTheHeapEarlyInASmallContainer(t *testing.T) {
 		s.boundHeap()
 		before := s.collector.limit
 		perform(s, c, replies, "GET", "k")
-		if left := before - s.collector.limit; !c.inMapping() || left < container/10 {
-			t.Errorf("%d bytes of replies, in a mapping: %v; the heap leaves them %d bytes", len(c.out.Buf), c.inMapping(), left)
+		if left := before - s.collector.limit; !c.out.InMapping() || left < container/10 {
+			t.Errorf("%d bytes of replies, in a mapping: %v; the heap leaves them %d bytes", len(c.out.Buf), c.out.InMapping(), left)
 		}
 	})
 }
@@ -125,10 +148,7 @@ func TestLargeRepliesUseTheSamePagesAgain(t *testing.T) {
 		clients := []*conn{unreadClient(t, s), unreadClient(t, s)}
 		serve := func(c *conn) {
 			perform(s, c, 1, "LRANGE", "l", "0", "1999")
-			s.sent(c, len(c.out.Buf)*3/4)
-			s.compactOut(c)
-			s.sent(c, len(c.out.Buf))
-			c.writable(s)
+			read(t, s, c, 0)
 		}
 		for _, c := range clients {
 			defer s.closeConn(c)
@@ -144,8 +164,8 @@ func TestLargeRepliesUseTheSamePagesAgain(t *testing.T) {
 			t.Errorf("%d replies of %d bytes have allocated %d", replies, size, took)
 		}
 		// A page that was given back reads as zeroes.
-		if spare := s.mappings.spare; len(spare) != 1 || bytes.IndexByte(spare[0].mem, 0) < size {
-			t.Errorf("%d spare mappings, which keep %d bytes", len(spare), s.mappings.kept)
+		if _, kept := s.buffers.MappedBytes(); kept >= 2*size || !s.buffers.Lend(&clients[0].out, size) || resident(clients[0]) < size {
+			t.Errorf("spare mappings keep %d bytes", kept)
 		}
 	})
 }
@@ -159,15 +179,14 @@ func TestFewPagesAreKeptAndNotForWhoStopsReading(t *testing.T) {
 		c := unreadClient(t, s)
 		defer s.closeConn(c)
 		perform(s, c, 1, "LRANGE", "l", "0", "-1")
-		s.sent(c, len(c.out.Buf)-1)
-		s.compactOut(c)
-		if resident := bytes.IndexByte(c.mapping.mem, 0); resident != container/32 || c.replyMemory() != resident {
+		read(t, s, c, 1)
+		if resident := resident(c); resident != container/32 || c.replyMemory() != resident {
 			t.Errorf("one byte waits, %d are resident, and %d count", resident, c.replyMemory())
 		}
 		c.lastUsed -= time.Minute
 		s.clientCron(c)
-		if resident := bytes.IndexByte(c.mapping.mem, 0); resident != os.Getpagesize() || s.mappings.kept > 0 {
-			t.Errorf("a minute later %d bytes are resident, and %d kept", resident, s.mappings.kept)
+		if resident := resident(c); resident != os.Getpagesize() || c.replyMemory() != 1 {
+			t.Errorf("a minute later %d bytes are resident, and %d count", resident, c.replyMemory())
 		}
 	})
 }
@@ -181,10 +200,9 @@ func TestNoClientIsEvictedForKeptPages(t *testing.T) {
 			perform(s, unreadClient(t, s), 1, "LRANGE", "l", "0", "899")
 		}
 		perform(s, reader, 1, "LRANGE", "l", "0", "1999")
-		s.sent(reader, len(reader.out.Buf))
-		reader.writable(s)
+		read(t, s, reader, 0)
 		perform(s, unreadClient(t, s), 1, "LRANGE", "l", "0", "199")
-		if perform(s, reader, 1, "PING"); !reader.inMapping() {
+		if perform(s, reader, 1, "PING"); !reader.out.InMapping() {
 			t.Error("the reader has not got its pages again")
 		}
 		if s.evictClients(); s.stats.evictedClients > 0 || string(reader.out.Buf) != "+PONG\r\n" {
@@ -199,11 +217,11 @@ func TestTheMappingOfRepliesGoesWithThem(t *testing.T) {
 	list := func(c *conn) { perform(s, c, 1, "LRANGE", "l", "0", "-1") }
 	for name, end := range map[string]func(c *conn){
 		"closed":      func(c *conn) { list(c); s.closeConn(c) },
-		"sent":        func(c *conn) { list(c); s.sent(c, len(c.out.Buf)); c.writable(s) },
+		"sent":        func(c *conn) { list(c); read(t, s, c, 0) },
 		"not wanted":  func(c *conn) { perform(s, c, 1, "CLIENT", "REPLY", "OFF"); list(c) },
 		"read by Lua": func(c *conn) { perform(s, c, 1, "EVAL", "return #redis.call('LRANGE', 'l', 0, -1)", "0") },
 		"taken back": func(c *conn) {
-			if list(c); !c.inMapping() {
+			if list(c); !c.out.InMapping() {
 				t.Error("the list is too short for a mapping")
 			}
 			c.out.Buf = bytes.Clone(c.out.Buf[:10]) // as SRANDMEMBER does with a reply that gets too long
@@ -218,11 +236,12 @@ func TestTheMappingOfRepliesGoesWithThem(t *testing.T) {
 		onReactor(s, func() {
 			c := unreadClient(t, s)
 			end(c)
-			for range spareTicks {
+			for range 10 {
 				s.sweep()
 			}
-			if all := s.mappings; c.mapping.mem != nil || len(all.users) > 0 || all.kept > 0 || all.room != roomForMappings() {
-				t.Errorf("%s: %d bytes are still mapped, and %d kept", name, roomForMappings()-all.room, all.kept)
+			inUse, kept := s.buffers.MappedBytes()
+			if mapped := wire.NewPool(nil, nil).MappingRoom() - s.buffers.MappingRoom(); c.out.HasMapping() || inUse+kept+mapped > 0 {
+				t.Errorf("%s: %d bytes are still mapped, and %d kept", name, mapped, kept)
 			}
 			s.closeConn(c)
 		})

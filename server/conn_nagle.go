@@ -1,6 +1,10 @@
 package server
 
-import "time"
+import (
+	"time"
+
+	"github.com/lockstep-db/lockstep/server/internal/wire"
+)
 
 // A client that leaves Nagle's algorithm on holds back the end of a request until the beginning is
 // acknowledged. Linux holds that acknowledgement back for the reply to carry it. So a request that is
@@ -34,6 +38,6 @@ func (c *conn) askForRest() {
 // acknowledge tells c's kernel that its bytes have arrived, unless a reply is about to do that.
 func (c *conn) acknowledge() {
 	if !c.has(flagClosed) && !c.session.Pending() {
-		acknowledgeNow(c.fd)
+		wire.AcknowledgeNow(c.FD)
 	}
 }

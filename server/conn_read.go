@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"syscall"
 
-	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
 
@@ -22,7 +22,7 @@ func (c *conn) readable(s *Server) {
 }
 
 func (c *conn) readRequests(s *Server) {
-	if c.tls != nil {
+	if c.Encrypted() {
 		c.readableTLS(s)
 		return
 	}
@@ -37,7 +37,7 @@ func (c *conn) readRequests(s *Server) {
 		return
 	}
 	buf := s.roomToRead(c)
-	n, errno := reactor.Receive(c.fd, buf[have:cap(buf)][:c.readSize(cap(buf)-have)])
+	n, errno := c.Read(buf[have:cap(buf)][:c.readSize(cap(buf)-have)])
 	if s.arrived(c, n, errno) {
 		s.consume(c, buf[:have+n], true)
 	}
@@ -98,7 +98,7 @@ func (s *Server) roomToRead(c *conn) []byte {
 		return c.in
 	}
 	need := c.parser.Need()
-	if need > keepIn && need > len(c.in) && cap(c.in) >= need {
+	if need > wire.KeepIn && need > len(c.in) && cap(c.in) >= need {
 		return c.in // the end of a large argument: the next request gets a smaller buffer
 	}
 	size := max(want, 2*len(c.in))
@@ -106,12 +106,12 @@ func (s *Server) roomToRead(c *conn) []byte {
 		size = min(need, max(want, argumentGrowth*len(c.in)))
 	}
 	all := max(size, need)
-	grown := s.spare.take(all, 2*all) // that memory is there in any case
+	grown := s.buffers.Take(all, 2*all) // that memory is there in any case
 	if grown == nil {
 		grown = make([]byte, 0, size)
 	}
 	grown = append(grown, c.in...)
-	s.spareBuffer(c.in)
+	s.buffers.Put(c.in)
 	c.in = grown
 	return c.in
 }
@@ -129,14 +129,14 @@ func (s *Server) consumeNext(c *conn, data []byte, owned bool) {
 	if s.clientSizes.limit > 0 && (owned || s.clientSizes.farAbove()) && !s.affords(c) {
 		return
 	}
-	borrowed := s.roomForReplies(c)
+	borrowed := s.buffers.Lend(&c.out, c.replied)
 	c.reading = len(data)
 	before := len(c.out.Buf)
 	used := s.execute(c, data)
 	replied := max(0, len(c.out.Buf)-before)
 	s.replied, c.replied = s.replied+replied, max(replied, c.replied/2)
 	if borrowed && len(c.out.Buf) == 0 { // the request is not complete, or waits
-		s.releaseOut(c)
+		s.buffers.Reclaim(&c.out)
 	}
 	c.reading = 0
 	if c.has(flagClosed) {
@@ -148,8 +148,8 @@ func (s *Server) consumeNext(c *conn, data []byte, owned bool) {
 	}
 	switch {
 	case len(rest) == 0:
-		if cap(c.in) > keepIn {
-			s.spareBuffer(c.in)
+		if cap(c.in) > wire.KeepIn {
+			s.buffers.Put(c.in)
 			c.in = nil
 			c.parser.Release()
 		} else {
@@ -265,8 +265,8 @@ func (s *Server) protocolError(c *conn, err error, data []byte) {
 // readableTLS is readable for an encrypted connection.
 func (c *conn) readableTLS(s *Server) {
 	value := c.arriving.rest
-	n, errno, err := c.tls.read(value, s.tls.plaintext, s.tls.ciphertext)
-	if c.tls.pending() > 0 { // the protocol itself has answered
+	n, errno := c.ReadParts(value, s.tls.plaintext)
+	if c.Pending() > 0 { // the protocol itself has answered
 		s.wantWrite(c)
 	}
 	switch {
@@ -276,7 +276,7 @@ func (c *conn) readableTLS(s *Server) {
 		s.closeConn(c)
 		return
 	case n == 0:
-		s.log.Debugf("Encrypted connection of %s has ended: %v", c.peer, err)
+		s.log.Debugf("Encrypted connection of %s has ended: %v", c.peer, c.Ended())
 		s.hungUp(c)
 		return
 	}
@@ -296,7 +296,7 @@ func (c *conn) readableTLS(s *Server) {
 // noticeEndOfTLS is called after c's requests have run. The server may have read the end of the stream together
 // with them, and then no event tells of it.
 func (s *Server) noticeEndOfTLS(c *conn) {
-	if !c.has(flagClosed) && c.tls.link.Ended() != nil {
+	if !c.has(flagClosed) && c.Ended() != nil {
 		s.hungUp(c)
 	}
 }

@@ -37,7 +37,7 @@ func (s *Server) resume(c *conn) {
 	if !c.has(flagClosed|flagCloseAfterReply|flagCloseNow) && len(c.in) > 0 {
 		s.consume(c, c.in, true)
 	}
-	if c.tls != nil && !c.has(flagPassed) {
+	if c.Encrypted() && !c.has(flagPassed) {
 		s.noticeEndOfTLS(c)
 	}
 }

@@ -64,8 +64,7 @@ const sweepAbove = 64 << 20
 
 // sweep returns the memory of large buffers to the system, outside the reactor.
 func (s *Server) sweep() {
-	s.spare.dropOldest()
-	s.mappings.tick()
+	s.buffers.Tick()
 	if s.dropped < sweepAbove || s.embedded {
 		return
 	}
@@ -144,10 +143,14 @@ func (s *Server) clientCron(c *conn) {
 		return
 	}
 	if len(c.out.Loans) > 0 {
-		s.weighLoans(c)
+		s.buffers.WeighLoans(&c.out)
 	}
 	s.checkOutputLimit(c)
-	s.ageMapping(c)
+	if s.idle(c) > time.Second { // a client that has stopped reading does not keep pages from the others
+		s.buffers.Shrink(&c.out)
+	} else {
+		s.buffers.Fit(&c.out)
+	}
 	s.measure(c)
 	if idle > 2*time.Second && len(c.out.Buf) == 0 && len(c.in) == 0 {
 		c.out.Buf, c.out.Loans, c.in = nil, nil, nil // an idle client costs no buffers

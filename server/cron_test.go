@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
@@ -13,7 +14,7 @@ import (
 func TestASetClockMakesNobodyIdle(t *testing.T) {
 	s := stillServer(t)
 	s.config.Timeout, s.clientsHeard = 300, s.clock.Mono
-	c := &conn{fd: -1, lastUsed: s.clock.Mono}
+	c := &conn{Socket: wire.Socket{FD: -1}, lastUsed: s.clock.Mono}
 	s.clock.UnixMilli += time.Hour.Milliseconds()
 	if s.clientCron(c); c.has(flagClosed) {
 		t.Error("a client that has just sent something was disconnected")
@@ -28,7 +29,7 @@ func TestASetClockMakesNobodyIdle(t *testing.T) {
 func TestAClientThatWasPutOffIsNotIdle(t *testing.T) {
 	s := stillServer(t)
 	s.config.Timeout, s.clientsHeard = 1, s.clock.Mono
-	c := &conn{fd: -1, flags: flagPutOff, lastUsed: s.clock.Mono - time.Minute}
+	c := &conn{Socket: wire.Socket{FD: -1}, flags: flagPutOff, lastUsed: s.clock.Mono - time.Minute}
 	if s.clientCron(c); c.has(flagClosed) {
 		t.Error("it was disconnected")
 	}

@@ -176,7 +176,7 @@ const clockStep = time.Millisecond
 func (s *Server) prepare(c *conn, call *command.Call, spec *command.Spec, args [][]byte, db, size int) {
 	call.Args, call.RequestBytes = args, size
 	call.DBIndex, call.DB = db, s.keyspace.DB(db)
-	call.Out = &c.out
+	call.Out = &c.out.Writer
 	call.Now = s.clock.UnixMilli
 	call.Session = c
 	call.FromPrimary = c.has(flagPrimary)
@@ -219,8 +219,8 @@ func (s *Server) complete(c *conn, call *command.Call, spec *command.Spec, took 
 	case c.blocked == nil: // otherwise the reply comes later
 		s.sendReply(c, before)
 	}
-	if len(c.out.Loans) > 0 {
-		s.boundLoans(c)
+	if len(c.out.Loans) > 0 && s.buffers.LoansHaveGrown(&c.out) {
+		s.checkOutputLimit(c)
 	}
 }
 
@@ -259,12 +259,12 @@ func (s *Server) sendReply(c *conn, before int) {
 			c.flags &^= flagPushReply
 			s.pushed(c)
 		} else if before < len(c.out.Buf) {
-			s.cutReplies(c, before)
-			if c.has(flagReplica | flagMapped) { // one test for two rare cases: a replica's stream passes here
-				s.fitMapping(c)
-				if c.has(flagReplica) {
-					s.feedSpoke(c)
-				}
+			s.buffers.Cut(&c.out, before)
+			if c.out.HasMapping() {
+				s.buffers.Fit(&c.out)
+			}
+			if c.has(flagReplica) {
+				s.feedSpoke(c)
 			}
 		}
 		c.flags &^= flagReplySkip
@@ -273,11 +273,11 @@ func (s *Server) sendReply(c *conn, before int) {
 		}
 		return
 	}
-	if len(c.out.Buf) > c.sent {
+	if c.out.Unsent() > 0 {
 		s.wantWrite(c)
-		if len(c.out.Buf)-c.sent > outputCheck {
+		if c.out.Unsent() > outputCheck {
 			s.checkOutputLimit(c)
-			s.mapBeforeGrowth(c)
+			s.buffers.MapBeforeGrowth(&c.out)
 		}
 	}
 }

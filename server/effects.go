@@ -86,7 +86,7 @@ func (p *effectsPiece) empty(s *Server) {
 	for _, l := range p.loans {
 		s.keyspace.Return(store.LoanID(l.ID))
 	}
-	p.buf, p.loans = s.emptyScratch(p.buf), nil
+	p.buf, p.loans = s.buffers.Empty(p.buf), nil
 }
 
 // forget empties a group.
@@ -133,7 +133,7 @@ func (e *effects) Effect(db int, args [][]byte) {
 		}
 		e.buf = resp.StreamCommand(e.buf, e.server.appendToLog, args...)
 		e.server.appendToLog(e.buf)
-		e.buf = e.server.emptyScratch(e.buf)
+		e.buf = e.server.buffers.Empty(e.buf)
 	}
 }
 
@@ -171,7 +171,7 @@ func (e *effects) makeRoom(n int) {
 		e.earlier = append(e.earlier, e.effectsPiece)
 		e.effectsPiece, n = effectsPiece{}, max(n, pieceBytes)
 	}
-	e.buf = e.server.withRoom(e.buf, n)
+	e.buf = e.server.buffers.Grow(e.buf, n)
 }
 
 func appendSelect(dst []byte, db int) []byte {

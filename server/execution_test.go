@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 )
 
 // A replica that had been idle counted the time since its last command as that of the next
@@ -19,7 +20,7 @@ func TestWhatWasNoCommandCountsForNone(t *testing.T) {
 			s.resume(c)
 		},
 		"primary": func(s *Server, _ *conn) {
-			p := linkHost{s}.Execute("the primary", &primarySocket{peerSocket: &peerSocket{s: s, fd: -1}})
+			p := linkHost{s}.Execute("the primary", &primarySocket{peerSocket: &peerSocket{s: s, Socket: wire.Socket{FD: -1}}})
 			p.Received(len(request))
 			if err := p.Execute([][]byte{[]byte("SET"), []byte("k"), []byte("v")}, len(request), 0); err != nil {
 				t.Error(err)
@@ -36,7 +37,7 @@ func TestWhatWasNoCommandCountsForNone(t *testing.T) {
 			defer s.releaseDataFile()
 			const idle = time.Hour
 			s.executing.began = -idle
-			executes(s, &conn{fd: -1, flags: flagAuthenticated, user: s.users.Default()})
+			executes(s, &conn{Socket: wire.Socket{FD: -1}, flags: flagAuthenticated, user: s.users.Default()})
 			spec, _ := s.commands.Find([]byte("set"))
 			if got := s.stats.perCommand[spec.ID()]; got.calls != 1 || got.time >= idle {
 				t.Errorf("%d calls of SET took %s", got.calls, got.time)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/earlyclose"
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
@@ -43,17 +44,17 @@ func (s *Server) feedSpoke(c *conn) {
 
 // Detach implements link.Conn.
 func (r *replicaConn) Detach() {
-	r.hold = r.s.closeEarly(r.c.fd)
+	r.hold = r.s.closeEarly(r.c.FD)
 	r.s.detachForReplication(r.c)
-	limitUnsent(r.c.fd, 0) // what the kernel has reaches the replica even if this process is killed
+	wire.LimitUnsent(r.c.FD, 0) // what the kernel has reaches the replica even if this process is killed
 	if r.s.config.ReplDisableTCPNodelay {
-		_ = syscall.SetsockoptInt(r.c.fd, syscall.IPPROTO_TCP, syscall.TCP_NODELAY, 0) // a slower link, not a broken one
+		_ = syscall.SetsockoptInt(r.c.FD, syscall.IPPROTO_TCP, syscall.TCP_NODELAY, 0) // a slower link, not a broken one
 	}
 }
 
 // Write implements link.Conn.
 func (r *replicaConn) Write(p []byte) (int, syscall.Errno) {
-	n, errno := r.c.write(p)
+	n, errno := r.c.Write(p)
 	r.count(n)
 	return n, errno
 }
@@ -61,16 +62,7 @@ func (r *replicaConn) Write(p []byte) (int, syscall.Errno) {
 // WriteParts implements link.Conn. A small backlog has small blocks, and a system call for each would cost
 // more than their bytes do.
 func (r *replicaConn) WriteParts(parts [][]byte) (int, syscall.Errno) {
-	if len(parts) == 1 || r.c.tls != nil {
-		return r.Write(parts[0])
-	}
-	gathered := r.s.parts[:0]
-	for _, p := range parts[:min(len(parts), partsPerWrite)] {
-		gathered = append(gathered, syscall.Iovec{Base: &p[0], Len: uint64(len(p))})
-	}
-	n, errno := reactor.SendParts(r.c.fd, gathered)
-	clear(gathered)
-	r.s.parts = gathered
+	n, errno := r.s.buffers.WriteParts(&r.c.Socket, parts)
 	r.count(n)
 	return n, errno
 }
@@ -84,7 +76,7 @@ func (r *replicaConn) count(n int) {
 }
 
 // Pending implements link.Conn.
-func (r *replicaConn) Pending() int { return r.c.tls.pending() }
+func (r *replicaConn) Pending() int { return r.c.Pending() }
 
 // AwaitRoom implements link.Conn.
 func (r *replicaConn) AwaitRoom(on bool) {
@@ -92,7 +84,7 @@ func (r *replicaConn) AwaitRoom(on bool) {
 	if on {
 		interest |= reactor.Writable
 	}
-	if err := r.s.reactor.SetInterest(r.c.fd, interest); err != nil {
+	if err := r.s.reactor.SetInterest(r.c.FD, interest); err != nil {
 		r.s.closeConn(r.c)
 	}
 }

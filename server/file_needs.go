@@ -11,6 +11,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/tlsconf"
 )
 
@@ -213,8 +214,8 @@ func (f *filesMet) refuses(needs []fileNeed) bool {
 
 // configNeeds returns what a changed configuration needs, given the data file that this server has locked.
 func configNeeds(next *config.Config, changed []string, locked string) (needs []fileNeed) {
-	if slices.ContainsFunc(changed, isTLS) && usesTLS(next) {
-		needs = append(needs, certificatesNeeded(tlsSettings(next)))
+	if slices.ContainsFunc(changed, isTLS) && wire.UsesTLS(next) {
+		needs = append(needs, certificatesNeeded(wire.TLSSettings(next)))
 	}
 	if slices.ContainsFunc(changed, movesDataFile) && filepath.Join(next.Dir, next.DBFilename) != locked {
 		needs = append(needs, dataFileNeeded{next.Dir, next.DBFilename})

@@ -17,7 +17,7 @@ func (s *Server) replyText(out *resp.Writer, text []byte) {
 	} else {
 		out.Bulk(text)
 	}
-	s.text = s.emptyScratch(text)
+	s.text = s.buffers.Empty(text)
 }
 
 // infoBuilder writes the text of INFO. Most of its some 250 lines do without fmt, which takes four

@@ -13,6 +13,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/earlyclose"
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
@@ -37,7 +38,7 @@ type listener struct {
 // listen opens the sockets that the configuration names.
 func (s *Server) listen() error {
 	cfg := s.config
-	if err := s.loadTLS(); err != nil {
+	if err := s.tls.Load(); err != nil {
 		return fmt.Errorf("configure TLS: %w", err)
 	}
 	if cfg.Port != 0 || s.ephemeral {
@@ -88,7 +89,7 @@ func (s *Server) bindAll(kind listenerKind, bind []string, port int) (int, error
 		if port == 0 {
 			port = bound
 		}
-		s.tuneSocket(fd) // and so its clients, see tuneAccepted
+		wire.Tune(fd, s.config) // and so its clients, see wire.TuneAccepted
 		if err := s.addListener(listener{fd, kind, s.closeEarly(fd)}); err != nil {
 			return 0, err
 		}
@@ -122,7 +123,7 @@ func (s *Server) addListener(l listener) error {
 func (s *Server) tuneListeners() {
 	for _, l := range s.listeners {
 		if l.kind != listenUnix {
-			s.tuneSocket(l.fd)
+			wire.Tune(l.fd, s.config)
 		}
 	}
 }

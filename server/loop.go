@@ -175,13 +175,14 @@ func (s *Server) deliver(c *conn, action commit.Action) {
 		s.closeConn(c)
 		return
 	case commit.Release:
+		c.out.Release()
 		if c.writable(s); s.clientSizes.limit > 0 {
 			s.measure(c)
 		}
 		return
 	case commit.Advance:
-		s.sendUpTo(c, c.mark)
-		c.mark = len(c.out.Buf)
+		c.out.Advance()
+		_ = s.send(c) // a failure comes again when the rest is released
 	case commit.Stall:
 		s.holdBack(c)
 	case commit.Hold:

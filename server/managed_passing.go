@@ -11,8 +11,8 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/link"
-	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
 
@@ -244,16 +244,12 @@ func (s *Server) asked(c *conn) {
 		return
 	}
 	buf := s.arrivals.room()
-	var n int
-	var errno syscall.Errno
-	if c.tls == nil {
-		n, errno = reactor.Receive(c.fd, buf)
-	} else {
+	if c.Encrypted() {
 		buf = s.tls.plaintext
-		n, errno, _ = c.tls.read(nil, buf, s.tls.ciphertext)
-		if c.tls.pending() > 0 { // the protocol itself has answered
-			s.wantWrite(c)
-		}
+	}
+	n, errno := c.Read(buf)
+	if c.Pending() > 0 { // TLS itself has answered
+		s.wantWrite(c)
 	}
 	if errno == 0 && n == 0 {
 		p.finish() // it may still be reading
@@ -288,7 +284,7 @@ func (p *passage) flush() {
 	}
 	if p.sent == len(p.out) {
 		p.sent, p.out = 0, p.out[:0]
-		if cap(p.out) > keepIn {
+		if cap(p.out) > wire.KeepIn {
 			p.out = nil
 		}
 	}

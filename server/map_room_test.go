@@ -33,7 +33,7 @@ func ask(s *Server, c *conn, words ...string) string {
 	}
 	s.request(c, args, len(resp.AppendCommand(nil, args...)))
 	got := string(c.out.Buf)
-	s.dropReplies(c)
+	s.buffers.Discard(&c.out)
 	return got
 }
 

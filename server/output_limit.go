@@ -46,7 +46,7 @@ func (s *Server) checkOutputLimit(c *conn) {
 	if c == s.executing.client {
 		s.executing.pushes = heldPushes{} // the replies stay for now: its command may refer to places in them
 	} else {
-		s.dropReplies(c)
+		s.buffers.Discard(&c.out)
 	}
 	s.wantWrite(c)
 }
@@ -75,7 +75,7 @@ func (s *Server) outputBound(c *conn) int {
 	if hard <= 0 {
 		return 0
 	}
-	return c.sent + int(min(max(hard, outputCheck+1), math.MaxInt/2)) // shorter replies are not checked
+	return c.out.Sent() + int(min(max(hard, outputCheck+1), math.MaxInt/2)) // shorter replies are not checked
 }
 
 // boundReplies keeps the replies of a running transaction below the client's limit. The server
@@ -83,10 +83,10 @@ func (s *Server) outputBound(c *conn) int {
 func (s *Server) boundReplies(c *conn) {
 	if c.waiting() > outputCheck {
 		s.checkOutputLimit(c)
-		s.mapBeforeGrowth(c)
+		s.buffers.MapBeforeGrowth(&c.out)
 	}
 	if c.has(flagCloseNow) {
-		s.dropReplies(c)
+		s.buffers.Discard(&c.out)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/tlslink"
@@ -21,9 +22,9 @@ func (s *Server) dialPeer(to link.Target, then func(*peerSocket, error)) (cancel
 	case to.Login != nil:
 		secure = to.Login.TLS
 	case to.Encrypted:
-		secure = s.tls.set.Peers
-	case s.config.TLSReplication && s.tls.set != nil:
-		secure = s.tls.set.Client
+		secure = s.tls.Configs().Peers
+	case s.config.TLSReplication && s.tls.Configs() != nil:
+		secure = s.tls.Configs().Client
 	}
 	s.repl.work.Go(func() {
 		defer stop()
@@ -41,7 +42,8 @@ func (s *Server) dialPeer(to link.Target, then func(*peerSocket, error)) (cancel
 			case err != nil:
 				then(nil, err)
 			default:
-				then(s.newPeerSocket(fd, encrypted), nil)
+				wire.Tune(fd, s.config)
+				then(&peerSocket{s: s, Socket: s.tls.Socket(fd, encrypted)}, nil)
 			}
 		}) {
 			reactor.CloseFD(fd)
@@ -55,30 +57,15 @@ func (s *Server) dialPeer(to link.Target, then func(*peerSocket, error)) (cancel
 
 // peerSocket is a connection to another server that the reactor watches.
 type peerSocket struct {
-	s       *Server
-	fd      int
-	tls     *tlsSocket // nil: not encrypted
+	s *Server
+	wire.Socket
 	watched bool
-}
-
-func (s *Server) newPeerSocket(fd int, encrypted *tlslink.Link) *peerSocket {
-	s.tuneSocket(fd)
-	p := &peerSocket{s: s, fd: fd}
-	if encrypted != nil {
-		p.tls = &tlsSocket{link: encrypted, fd: fd}
-	}
-	return p
 }
 
 // Read implements link.Socket.
 func (p *peerSocket) Read(buf []byte) (n int, errno syscall.Errno) {
-	if p.tls == nil {
-		n, errno = reactor.Receive(p.fd, buf)
-	} else {
-		var err error
-		if n, errno, err = p.tls.read(nil, buf, p.s.tls.ciphertext); errno == 0 && n == 0 {
-			p.s.log.Verbosef("Encrypted link to the primary has ended: %v", err)
-		}
+	if n, errno = p.Socket.Read(buf); errno == 0 && n == 0 && p.Encrypted() {
+		p.s.log.Verbosef("Encrypted link to the primary has ended: %v", p.Ended())
 	}
 	if errno == 0 {
 		p.s.stats.netInput += int64(n)
@@ -89,11 +76,7 @@ func (p *peerSocket) Read(buf []byte) (n int, errno syscall.Errno) {
 
 // Write implements link.Socket.
 func (p *peerSocket) Write(b []byte) (n int, errno syscall.Errno) {
-	if p.tls == nil {
-		n, errno = reactor.Send(p.fd, b)
-	} else {
-		n, errno = p.tls.write(b)
-	}
+	n, errno = p.Socket.Write(b)
 	if errno == 0 {
 		p.s.stats.netOutput += int64(n)
 		p.s.repl.output += int64(n)
@@ -101,26 +84,23 @@ func (p *peerSocket) Write(b []byte) (n int, errno syscall.Errno) {
 	return n, errno
 }
 
-// Pending implements link.Socket.
-func (p *peerSocket) Pending() int { return p.tls.pending() }
-
 // SetReadable implements link.Socket.
 func (p *peerSocket) SetReadable(f func()) error {
 	if !p.watched {
 		p.watched = true
-		return p.s.reactor.Watch(p.fd, f, nil)
+		return p.s.reactor.Watch(p.FD, f, nil)
 	}
-	return p.s.reactor.SetReadable(p.fd, f)
+	return p.s.reactor.SetReadable(p.FD, f)
 }
 
 // SetWritable implements link.Socket.
-func (p *peerSocket) SetWritable(f func()) error { return p.s.reactor.SetWritable(p.fd, f) }
+func (p *peerSocket) SetWritable(f func()) error { return p.s.reactor.SetWritable(p.FD, f) }
 
 // CloseWrite has the peer see the end of what was written. A broken socket reports itself to the reader.
-func (p *peerSocket) CloseWrite() { _ = syscall.Shutdown(p.fd, syscall.SHUT_WR) }
+func (p *peerSocket) CloseWrite() { _ = syscall.Shutdown(p.FD, syscall.SHUT_WR) }
 
 // Close implements link.Socket.
 func (p *peerSocket) Close() {
-	p.s.reactor.Forget(p.fd)
-	reactor.CloseFD(p.fd)
+	p.s.reactor.Forget(p.FD)
+	reactor.CloseFD(p.FD)
 }

@@ -241,7 +241,7 @@ func (s *Server) fanOut(t *topic, payload []byte) int {
 			s.pushShared(sub.c, p.message, shared)
 		}
 	}
-	p.message = s.emptyScratch(p.message)
+	p.message = s.buffers.Empty(p.message)
 	return len(t.members)
 }
 

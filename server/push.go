@@ -54,7 +54,7 @@ func (s *Server) pushShared(c *conn, begun []byte, last store.Draft) {
 		loan := s.keyspace.LendDraft(last)
 		c.out.Buf = appendPush(c.out.Buf, begun, c)
 		c.out.BulkLoan(last, uint64(loan))
-		c.kept += s.keyspace.KeptFor(loan)
+		c.out.Kept += s.keyspace.KeptFor(loan)
 		s.pushed(c)
 	}
 }
@@ -92,7 +92,7 @@ func (s *Server) pushed(c *conn) {
 	s.wantWrite(c)
 	if c.waiting() > outputCheck || c.replyIsLate() {
 		s.checkOutputLimit(c)
-		s.mapBeforeGrowth(c)
+		s.buffers.MapBeforeGrowth(&c.out)
 	}
 }
 
@@ -110,6 +110,6 @@ func (s *Server) releasePushes(c *conn) {
 			*buf = append(*buf, h.messages...)
 			s.pushed(c)
 		}
-		h.messages = s.emptyScratch(h.messages)
+		h.messages = s.buffers.Empty(h.messages)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/script"
 )
 
@@ -65,8 +66,8 @@ const (
 
 func (s *Server) initScripting() {
 	s.scripts.server = s
-	s.scripts.conn = conn{fd: -1, peer: "lua"}
-	out := &s.scripts.conn.out
+	s.scripts.conn = conn{Socket: wire.Socket{FD: -1}, peer: "lua"}
+	out := &s.scripts.conn.out.Writer
 	// Append adds a quarter each time, and would copy a large reply five times.
 	out.Large = func() { out.Buf = append(make([]byte, 0, 2*cap(out.Buf)), out.Buf...) }
 	s.scripts.call.Env, s.scripts.call.Scripted = &s.env, true

@@ -112,9 +112,6 @@ func (s *Server) serveWhileBusy() {
 	if sc.spareTLS == nil {
 		sc.spareArrivals, sc.spareTLS = newArrivals(), make([]byte, len(tls))
 	}
-	if len(sc.spareTLS) != len(tls) {
-		sc.spareTLS = make([]byte, len(tls))
-	}
 	s.executing, s.waits.busy = s.newExecution(), true
 	s.tls.plaintext = sc.spareTLS
 	s.clock.Update()
@@ -142,11 +139,11 @@ func (s *Server) dispatchOthers(but *conn) {
 				s.clientEvent(c, event)
 			}
 		} else if slices.ContainsFunc(s.listeners, func(l listener) bool { return l.fd == fd }) ||
-			slices.ContainsFunc(s.tls.undecided, func(u *newcomer) bool { return u.fd == fd }) {
+			s.tls.Awaits(fd) {
 			s.reactor.Call(event)
 		}
 	}
-	s.takeShaken()
+	s.tls.TakeShaken()
 }
 
 // killScript ends the running script or function, for SCRIPT KILL or FUNCTION KILL.

@@ -13,7 +13,6 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/acl"
@@ -21,10 +20,12 @@ import (
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/resp"
 	"github.com/lockstep-db/lockstep/server/store"
+	"github.com/lockstep-db/lockstep/server/tlslink"
 )
 
 // Options configure a new Server.
@@ -86,13 +87,11 @@ type Server struct {
 
 	conns         map[int64]*conn // by ID
 	replicaConns  int             // how many of them are replicas
-	mappings      mappings        // for large replies
 	clients       []*conn         // the same by descriptor; nil: not a client's
 	strangers     []*conn         // see accept_reserve.go; some may be closed
 	nextClientID  int64
-	replied       int             // bytes of replies in this turn
-	parts         []syscall.Iovec // scratch of one write
-	spare         spares
+	replied       int // bytes of replies in this turn
+	buffers       *wire.Pool
 	spareTx       *transaction  // an empty one for the next MULTI; nil: there is none
 	clientsHeard  time.Duration // on the clock: the server has served what clients had sent until then
 	monitors      monitors
@@ -164,7 +163,7 @@ func New(o Options) (*Server, error) {
 		config: cfg, ephemeral: o.EphemeralPort, embedded: o.Embedded,
 		runID: randomID(), started: time.Now(), clock: reactor.NewClock(),
 		begun: make(chan struct{}), ready: make(chan struct{}), ended: make(chan struct{}),
-		conns: map[int64]*conn{}, paused: map[*conn]struct{}{}, mappings: newMappings(),
+		conns: map[int64]*conn{}, paused: map[*conn]struct{}{},
 		arrivals: newArrivals(),
 		keyspace: store.New(store.Options{Databases: cfg.Databases}),
 	}
@@ -179,6 +178,8 @@ func New(o Options) (*Server, error) {
 	if s.log, err = newLogger(out, cfg.LogFile, cfg.LogFormat, cfg.LogLevel); err != nil {
 		return nil, err
 	}
+	s.buffers = wire.NewPool(linkHost{s}, s.keyspace)
+	s.tls.Port, s.tls.Clock, s.tls.Logger, s.tls.plaintext = linkHost{s}, &s.clock, s.log, make([]byte, tlslink.MinRead)
 	s.applyLimits()
 	s.commands = s.newTable()
 	s.stats.init(s.commands.Len())
@@ -243,6 +244,7 @@ func (s *Server) Run(ctx context.Context) error {
 		s.releaseDataFile()
 		return err
 	}
+	s.tls.Reactor = s.reactor
 	close(s.begun)
 	defer s.reactor.Close()
 	defer s.reactor.LockThread()()
@@ -279,7 +281,7 @@ func (s *Server) start(ctx context.Context) error {
 		return fmt.Errorf("start managed mode: %w", err)
 	}
 	s.startCron()
-	s.reactor.Every(tlsFilesPeriod, s.watchTLSFiles)
+	s.reactor.Every(wire.TLSFilesPeriod, s.tls.WatchFiles)
 	s.loadAtStart(s.loaded)
 	return nil
 }
@@ -317,8 +319,9 @@ func (s *Server) closeEverything() {
 	for _, c := range s.conns {
 		s.closeConn(c)
 	}
-	s.mappings.dropSpares()
-	s.stopShaking()
+	s.buffers.Close()
+	s.tls.Close()
+	s.background.Wait()
 	s.removePidFile()
 	s.exit = errors.Join(s.exit, s.aof.Close())
 	s.releaseDataFile()

@@ -1,6 +1,9 @@
 package server
 
-import "github.com/lockstep-db/lockstep/server/resp"
+import (
+	"github.com/lockstep-db/lockstep/server/internal/wire"
+	"github.com/lockstep-db/lockstep/server/resp"
+)
 
 // streamClient executes the commands of a stream: the primary's, or the one in the log on disk. To
 // the server they come from a connection that has no socket and passes all gates.
@@ -14,8 +17,8 @@ type streamClient struct {
 // newStreamClient calls the two ends of the stream as CLIENT LIST shows them.
 func (s *Server) newStreamClient(peer, local string, db int) streamClient {
 	s.nextClientID++
-	return streamClient{s: s, c: &conn{fd: -1, id: s.nextClientID, flags: flagPrimary | flagAuthenticated, db: db, peer: peer, local: local,
-		created: s.clock.Mono, lastUsed: s.clock.Mono, out: resp.Writer{Proto: 2}}}
+	return streamClient{s: s, c: &conn{Socket: wire.Socket{FD: -1}, id: s.nextClientID, flags: flagPrimary | flagAuthenticated, db: db, peer: peer, local: local,
+		created: s.clock.Mono, lastUsed: s.clock.Mono, out: wire.Output{Writer: resp.Writer{Proto: 2}}}}
 }
 
 // execute executes a request, which was sent as size bytes, and returns the command that has failed in
@@ -23,8 +26,8 @@ func (s *Server) newStreamClient(peer, local string, db int) streamClient {
 func (t *streamClient) execute(args [][]byte, size int) *failedCommand {
 	t.dirtyBefore = t.s.env.Stats.Dirty
 	t.s.request(t.c, args, size)
-	t.c.out.Buf, t.c.sent = t.c.out.Buf[:0], 0
-	if cap(t.c.out.Buf) > keepOut {
+	t.c.out.Buf = t.c.out.Buf[:0]
+	if cap(t.c.out.Buf) > wire.KeepOut {
 		t.c.out.Buf = nil // the cron does not visit this connection
 	}
 	failed := t.failed

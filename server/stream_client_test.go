@@ -5,6 +5,8 @@ import (
 	"runtime"
 	"slices"
 	"testing"
+
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 )
 
 // A replica built the reply to each LPOP of its primary, and kept the buffer of the largest for as long as the link.
@@ -32,7 +34,7 @@ func TestRepliesThatNobodyReadsTakeNoMemory(t *testing.T) {
 
 	do("SET string", make([]byte, size))
 	do("GETSET string short")
-	if kept := cap(stream.c.out.Buf); kept > keepOut {
+	if kept := cap(stream.c.out.Buf); kept > wire.KeepOut {
 		t.Errorf("a buffer of %d bytes is kept for replies", kept)
 	}
 }

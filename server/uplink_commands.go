@@ -24,7 +24,7 @@ func (h linkHost) Execute(primary string, from link.Socket) link.Commands {
 	s := h.s
 	p := &primaryStream{socket: from.(*primarySocket).peerSocket}
 	local := "?:0"
-	if name, err := syscall.Getsockname(p.socket.fd); err == nil {
+	if name, err := syscall.Getsockname(p.socket.FD); err == nil {
 		local = reactor.JoinSockaddr(name)
 	}
 	db := max(0, s.effects.db)

@@ -19,7 +19,7 @@ type primarySocket struct {
 // Read implements link.Socket.
 func (p *primarySocket) Read(buf []byte) (int, syscall.Errno) {
 	n, errno := p.peerSocket.Read(buf)
-	p.filled = errno == 0 && (n == len(buf) || p.tls != nil && p.tls.filled)
+	p.filled = errno == 0 && (n == len(buf) || p.Filled())
 	return n, errno
 }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
@@ -27,7 +28,7 @@ func TestThePrimaryGetsAsMuchTimeAsOthersHaveHad(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer reactor.CloseFD(fds[1])
-			p, piece, reads := &primarySocket{peerSocket: &peerSocket{s: s, fd: fds[0]}}, make([]byte, 100), 0
+			p, piece, reads := &primarySocket{peerSocket: &peerSocket{s: s, Socket: wire.Socket{FD: fds[0]}}}, make([]byte, 100), 0
 			if _, err := syscall.Write(fds[1], make([]byte, pieces*len(piece))); err != nil {
 				t.Fatal(err)
 			}
@@ -48,7 +49,7 @@ func TestThePrimaryGetsAsMuchTimeAsOthersHaveHad(t *testing.T) {
 			if reads > tt.reads || reads < tt.reads && s.clock.Elapsed()-began < longestTurn {
 				t.Errorf("%d reads, want %d", reads, tt.reads)
 			}
-			if s.reactor.Interest(p.fd) != 0 || p.read == nil {
+			if s.reactor.Interest(p.FD) != 0 || p.read == nil {
 				p.Close()
 			}
 		})

@@ -1,19 +1,20 @@
-package server
+package wire
 
 import (
 	"syscall"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/config"
 	"golang.org/x/sys/unix"
 )
 
-// tuneAccepted is tuneSocket for the socket of a client. Linux has given it the options of the
+// TuneAccepted is Tune for the socket of a client. Linux has given it the options of the
 // listening socket, so that one look is enough. The kernels of some sandboxes do not do that.
-func (s *Server) tuneAccepted(fd int) {
+func TuneAccepted(fd int, c *config.Config) {
 	if on, err := syscall.GetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_NODELAY); err != nil || on == 0 {
-		s.tuneSocket(fd)
+		Tune(fd, c)
 	}
-	if bytes := mostUnread(s.config.ClientMemoryLimit()); bytes < ampleUnread {
+	if bytes := MostUnread(c.ClientMemoryLimit()); bytes < ampleUnread {
 		limitUnread(fd, int(bytes))
 	}
 }
@@ -32,8 +33,8 @@ const (
 	farAway = 5 * time.Millisecond
 )
 
-// mostUnread is the size of a client's receive buffer, given maxmemory-clients, both in bytes.
-func mostUnread(limit int64) int64 {
+// MostUnread is the size of a client's receive buffer, given maxmemory-clients, both in bytes.
+func MostUnread(limit int64) int64 {
 	if limit == 0 {
 		return ampleUnread
 	}
@@ -59,32 +60,32 @@ func limitUnread(fd, bytes int) {
 // of 1 MiB take a twelfth more time with it.
 const mostUnsent = 128 << 10
 
-// limitUnsent sets that for a socket; 0 leaves it to the kernel. Bytes on their way do not count, so a long link is no slower.
-func limitUnsent(fd, bytes int) {
+// LimitUnsent sets that for a socket; 0 leaves it to the kernel. Bytes on their way do not count, so a long link is no slower.
+func LimitUnsent(fd, bytes int) {
 	_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, bytes) // the socket works without it
 }
 
-// acknowledgeNow has the kernel send the acknowledgement that it is delaying. The option does not last: the kernel
+// AcknowledgeNow has the kernel send the acknowledgement that it is delaying. The option does not last: the kernel
 // delays again after the next reply (tcp(7)).
-func acknowledgeNow(fd int) {
+func AcknowledgeNow(fd int) {
 	_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_QUICKACK, 1) // otherwise it leaves later
 }
 
-// tuneSocket turns off Nagle's algorithm, has the kernel probe silent peers, and bounds what waits in it.
+// Tune turns off Nagle's algorithm, has the kernel probe silent peers, and bounds what waits in it.
 // A socket that refuses an option still works, so errors are not fatal.
-func (s *Server) tuneSocket(fd int) {
-	idle := s.config.TCPKeepalive
+func Tune(fd int, c *config.Config) {
+	idle := c.TCPKeepalive
 	_ = syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_KEEPALIVE, min(idle, 1))
 	if idle > 0 {
 		_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_KEEPIDLE, idle)
 		_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_KEEPINTVL, max(1, idle/3))
 		_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_KEEPCNT, 3)
 	}
-	if s.config.ClientMemoryLimit() > 0 {
-		limitUnsent(fd, mostUnsent)
+	if c.ClientMemoryLimit() > 0 {
+		LimitUnsent(fd, mostUnsent)
 	} else {
-		limitUnsent(fd, 0)
+		LimitUnsent(fd, 0)
 	}
-	// The last one, since tuneAccepted takes it as a sign that the others are set.
+	// The last one, since TuneAccepted takes it as a sign that the others are set.
 	_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_NODELAY, 1)
 }

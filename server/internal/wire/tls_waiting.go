@@ -1,4 +1,4 @@
-package server
+package wire
 
 import (
 	"bytes"
@@ -32,22 +32,26 @@ type newcomer struct {
 	timer *reactor.Timer // ends its wait
 }
 
-// awaitHello waits for the first bytes of a client.
-func (s *Server) awaitHello(fd int, sa syscall.Sockaddr) {
-	t := &s.tls
-	u := &newcomer{fd: fd, sa: sa, since: s.clock.Elapsed()}
-	u.timer = s.reactor.After(handshakeTime, func() { s.decide(u) })
+// Accept waits for the first bytes of a client.
+func (t *TLS) Accept(fd int, sa syscall.Sockaddr) {
+	u := &newcomer{fd: fd, sa: sa, since: t.Clock.Elapsed()}
+	u.timer = t.Reactor.After(handshakeTime, func() { t.decide(u) })
 	t.undecided = append(t.undecided, u)
 	spoke := func() {
 		if _, silent := peek(fd, make([]byte, 1)); !silent { // the event may be for an earlier owner of fd
-			s.decide(u)
-			s.admitHeld() // the client may have made room, or may need some
+			t.decide(u)
+			t.admitHeld() // the client may have made room, or may need some
 		}
 	}
-	if err := s.reactor.Watch(fd, spoke, nil); err != nil {
-		s.log.Warningf("Accepting client connection: %v", err)
-		s.decide(u)
+	if err := t.Reactor.Watch(fd, spoke, nil); err != nil {
+		t.Logger.Warningf("Accepting client connection: %v", err)
+		t.decide(u)
 	}
+}
+
+// Awaits reports whether a descriptor is that of a client that has sent nothing yet.
+func (t *TLS) Awaits(fd int) bool {
+	return slices.ContainsFunc(t.undecided, func(u *newcomer) bool { return u.fd == fd })
 }
 
 // peek returns the first bytes that have arrived, and leaves them in the socket. silent says that there
@@ -58,33 +62,32 @@ func peek(fd int, buffer []byte) (first []byte, silent bool) {
 }
 
 // decide ends the wait for the first bytes. A client that has been silent until now does not encrypt.
-func (s *Server) decide(u *newcomer) {
-	t := &s.tls
+func (t *TLS) decide(u *newcomer) {
 	u.timer.Stop()
-	s.reactor.Forget(u.fd)
+	t.Reactor.Forget(u.fd)
 	t.undecided = withoutNewcomer(t.undecided, u)
 	first, silent := peek(u.fd, make([]byte, helloPeek))
 	switch {
-	case s.config.TLSPlaintext && (len(first) == 0 || first[0] != tlsRecord):
-		s.admit(u.fd, u.sa, listenTCP)
+	case t.Port.Config().TLSPlaintext && (len(first) == 0 || first[0] != tlsRecord):
+		t.Port.Arrived(Socket{FD: u.fd}, u.sa)
 	case silent:
-		s.dropNewcomer(u, "it has sent nothing")
-	case t.asksForInstance(first) && len(t.shaking) < maxShaking+spareConnections:
-		s.admitTLS(u.fd, u.sa, t.instanceTurns)
+		t.dropNewcomer(u, "it has sent nothing")
+	case t.asksForInstance(first) && len(t.shaking) < MaxHandshakes+instancePlaces:
+		t.admitTLS(u.fd, u.sa, t.instanceTurns)
 	case t.freePlaces() > 0:
-		s.admitTLS(u.fd, u.sa, t.turns)
+		t.admitTLS(u.fd, u.sa, t.turns)
 	default:
 		t.queued = append(t.queued, u)
-		u.timer = s.reactor.After(handshakeTime, func() {
+		u.timer = t.Reactor.After(handshakeTime, func() {
 			t.queued = withoutNewcomer(t.queued, u)
-			s.dropNewcomer(u, "too many handshakes are under way")
+			t.dropNewcomer(u, "too many handshakes are under way")
 		})
 	}
 }
 
 // asksForInstance reports whether a hello has the name for which only instances of the cluster ask. Whoever
 // pretends that gains a place in the queue, and fails the handshake.
-func (t *tlsState) asksForInstance(hello []byte) bool {
+func (t *TLS) asksForInstance(hello []byte) bool {
 	if t.set == nil || t.set.Peers == nil {
 		return false
 	}
@@ -94,19 +97,18 @@ func (t *tlsState) asksForInstance(hello []byte) bool {
 
 // shakeQueued gives the free places to clients that wait for one. The newest go first, because after a
 // long wait a client has probably given up, and is back with another connection.
-func (s *Server) shakeQueued() {
-	t := &s.tls
+func (t *TLS) shakeQueued() {
 	for range min(len(t.queued), t.freePlaces()) {
 		last := len(t.queued) - 1
 		u := t.queued[last]
 		t.queued = slices.Delete(t.queued, last, last+1)
 		u.timer.Stop()
-		s.admitTLS(u.fd, u.sa, t.turns)
+		t.admitTLS(u.fd, u.sa, t.turns)
 	}
 }
 
-func (s *Server) dropNewcomer(u *newcomer, why string) {
-	s.log.Verbosef("Error accepting a client connection: %s (addr=%s)", why, reactor.JoinSockaddr(u.sa))
+func (t *TLS) dropNewcomer(u *newcomer, why string) {
+	t.Logger.Verbosef("Error accepting a client connection: %s (addr=%s)", why, reactor.JoinSockaddr(u.sa))
 	reactor.CloseFD(u.fd)
 }
 

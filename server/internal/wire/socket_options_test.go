@@ -1,9 +1,7 @@
-package server
+package wire
 
 import (
-	"math"
 	"net"
-	"runtime/debug"
 	"syscall"
 	"testing"
 
@@ -59,11 +57,11 @@ func receiveRoom(fd int) (buffer, window int) {
 }
 
 func TestRequestsThatWaitDoNotHideInTheKernel(t *testing.T) {
-	s := stillServer(t)
+	c := config.Default()
 	// 0: the server leaves the buffer to the kernel.
 	for limit, want := range map[string]int{"0": 0, "1mb": 256 << 10, "48mb": 384 << 10, "512mb": 0} {
 		var err error
-		if s.config, _, err = s.config.Set([]config.Pair{{Name: "maxmemory-clients", Value: limit}}, true); err != nil {
+		if c, _, err = c.Set([]config.Pair{{Name: "maxmemory-clients", Value: limit}}, true); err != nil {
 			t.Fatal(err)
 		}
 		fd := nearSocket(t)
@@ -71,39 +69,9 @@ func TestRequestsThatWaitDoNotHideInTheKernel(t *testing.T) {
 		if want == 0 {
 			wantBuffer, wantWindow = receiveRoom(fd)
 		}
-		s.tuneAccepted(fd)
+		TuneAccepted(fd, c)
 		if buffer, window := receiveRoom(fd); buffer != wantBuffer || window != wantWindow {
 			t.Errorf("with maxmemory-clients %s the buffer has %d bytes and the window up to %d, want %d and %d", limit, buffer, window, wantBuffer, wantWindow)
 		}
-	}
-}
-
-func TestTheHeapLeavesRoomForTheSocketsOfClientsThatSendMuch(t *testing.T) {
-	defer debug.SetMemoryLimit(debug.SetMemoryLimit(math.MaxInt64))
-	s := stillServer(t)
-	s.collector.container, s.clientSizes.limit = 256<<20, 32<<20
-	s.boundHeap()
-	before := s.collector.limit
-	var clients []*conn
-	arrive := func(n, bytes int, want int64) {
-		t.Helper()
-		for range n {
-			c := &conn{fd: -1}
-			clients = append(clients, c)
-			s.received(c, bytes)
-			s.received(c, bytes)
-		}
-		if s.endTurn(); before-s.collector.limit != want {
-			t.Errorf("after %d clients with reads of %d bytes the limit has fallen by %d, want %d", n, bytes, before-s.collector.limit, want)
-		}
-	}
-	arrive(1000, readChunk-1, 0)
-	arrive(100, readChunk, 100*leastUnread)
-	arrive(100, readChunk, 32<<20)
-	for _, c := range clients {
-		s.closeConn(c)
-	}
-	if s.boundHeap(); s.collector.limit != before {
-		t.Errorf("without the clients the limit is %d, want %d as before", s.collector.limit, before)
 	}
 }

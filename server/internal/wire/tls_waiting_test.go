@@ -1,4 +1,4 @@
-package server
+package wire
 
 import (
 	"crypto/tls"
@@ -15,39 +15,39 @@ import (
 // TestInstancesDoNotWaitBehindTheHandshakesOfClients: after a failover all clients come at once, and
 // the new primary needs its replicas for the quorum and the lease.
 func TestInstancesDoNotWaitBehindTheHandshakesOfClients(t *testing.T) {
-	s := &Server{config: config.Default(), clock: reactor.NewClock()}
+	s := &TLS{Port: openPort{}, Clock: new(reactor.NewClock())}
 	var err error
-	if s.reactor, err = reactor.New(&s.clock); err != nil {
+	if s.Reactor, err = reactor.New(s.Clock); err != nil {
 		t.Fatal(err)
 	}
-	defer s.reactor.Close()
-	defer s.stopShaking()
-	s.setTLS(&tlsconf.Set{Server: &tls.Config{}, Peers: &tls.Config{ServerName: "instance.test"}})
+	defer s.Reactor.Close()
+	defer s.Close()
+	s.Use(&tlsconf.Set{Server: &tls.Config{}, Peers: &tls.Config{ServerName: "instance.test"}})
 	for range maxComputing {
-		s.tls.shaking = append(s.tls.shaking, &shaking{fd: -1, cancel: func() {}})
+		s.shaking = append(s.shaking, &shaking{fd: -1, cancel: func() {}})
 	}
 	arrive := func(name string) (fd int) {
 		fd = socketWithHello(t, name)
-		s.awaitHello(fd, nil)
-		s.decide(s.tls.undecided[0])
+		s.Accept(fd, nil)
+		s.decide(s.undecided[0])
 		return fd
 	}
 	turnsOf := func(fd int) chan struct{} {
-		if i := slices.IndexFunc(s.tls.shaking, func(h *shaking) bool { return h.fd == fd }); i >= 0 {
-			return s.tls.shaking[i].pace.turns
+		if i := slices.IndexFunc(s.shaking, func(h *shaking) bool { return h.fd == fd }); i >= 0 {
+			return s.shaking[i].pace.turns
 		}
 		return nil
 	}
 	older, newer, instance := arrive("service.test"), arrive("my.instance.test"), arrive("instance.test")
-	if turnsOf(older) != nil || turnsOf(newer) != nil || turnsOf(instance) != s.tls.instanceTurns {
+	if turnsOf(older) != nil || turnsOf(newer) != nil || turnsOf(instance) != s.instanceTurns {
 		t.Error("the instance, and no other, is to begin at once, with turns of its own")
 	}
-	s.tls.shaking[len(s.tls.shaking)-1].cancel()
-	s.background.Wait()
-	s.tls.shaking = s.tls.shaking[1:maxComputing] // one place is free
+	s.shaking[len(s.shaking)-1].cancel()
+	s.work.Wait()
+	s.shaking = s.shaking[1:maxComputing] // one place is free
 	reactor.CloseFD(instance)
 	s.admitHeld()
-	if turnsOf(older) != nil || turnsOf(newer) != s.tls.turns {
+	if turnsOf(older) != nil || turnsOf(newer) != s.turns {
 		t.Error("the newer client, and no other, is to get the place")
 	}
 }
@@ -73,3 +73,9 @@ func socketWithHello(t *testing.T, name string) int {
 	}
 	return fds[1]
 }
+
+type openPort struct{ Port }
+
+func (openPort) Config() *config.Config { return config.Default() }
+func (openPort) RoomForNewcomer() bool  { return true }
+func (openPort) Rejects() bool          { return false }
