@@ -73,7 +73,8 @@ func (w *world) committed(step decide.Step) {
 		w.clients.line = append([]int(nil), s.writes...)
 		return
 	}
-	if same := commonPrefix(s.writes, w.clients.line); same < len(s.writes) {
+	// A later process than the chosen one may have older data, and will refuse the role.
+	if same := commonPrefix(s.writes, w.clients.line); s.boot == c.BootID && same < len(s.writes) {
 		w.fail("G6: %s is to be the primary of epoch %d with %d writes, of which the lost primary had only the first %d", s.name, step.Epoch, len(s.writes), same)
 	}
 }

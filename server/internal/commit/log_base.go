@@ -56,7 +56,7 @@ func (c *Core) BaseDone(job Job, err error, retry bool) (current bool) {
 	return true
 }
 
-// settleLog is called before the AOF leaves its stream.
+// settleLog is called before replies stop waiting for the AOF, although it may lack their writes.
 func (c *Core) settleLog() {
 	if c.log.queue != nil {
 		c.Commit()

@@ -85,6 +85,9 @@ func (c *Core) become(t transition) {
 // leaveTerms ends what outlasts a role until the next one begins. So long a former primary in quorum mode
 // refuses reads, and one that has handed over holds its clients for the successor.
 func (c *Core) leaveTerms() {
+	if c.quorum.on {
+		c.settleLog() // without the mode, less would be asked of the AOF than those clients were promised
+	}
 	c.setSync(link.SyncTerms{})
 	c.orders.yieldedAt = 0
 }

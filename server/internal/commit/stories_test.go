@@ -1,0 +1,110 @@
+package commit_test
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/lockstep-db/lockstep/server/internal/commit"
+)
+
+// Each story is a list of steps, of which those with "=" are expectations. "reply=" ends an iteration, and says
+// what the core decides about the client; "none" is no new decision.
+func TestStories(t *testing.T) {
+	for name, story := range map[string]string{
+		"without an AOF a write is acknowledged at once": "standalone write reply=release",
+		"with everysec shared memory is enough":          "standalone everysec write reply=release kill=1 power=0",
+		"during a shutdown it is not":                    "standalone everysec stopping write reply=advance disk reply=release pod=1",
+		"with always a write waits for its sync":         "standalone always write reply=advance step reply=none step reply=release power=1",
+		"however long that takes":                        "standalone always write reply=advance 1s reply=none",
+		"everysec does not wait for a slow disk":         "standalone everysec stopping write reply=advance 40ms reply=release",
+		"but for one that fails":                         "standalone everysec stopping disk fails write reply=advance disk 40ms reply=none refuses=true works disk reply=release refuses=false",
+		"who was answered can read while it fails":       "standalone everysec stopping write reply=advance 40ms reply=release fails disk poll ping reply=release",
+		"a disk that hangs counts as failed":             "standalone always write reply=advance 4s poll refuses=false 1s poll refuses=true",
+		"a client that never pauses gets its replies":    "standalone always write reply=advance write reply=hold step step reply=advance power=1 disk reply=release",
+		"nobody waits for an AOF that is off":            "standalone always write reply=advance off reply=release",
+		"a slow script's own client gets nothing":        "standalone write busy=none reply=release",
+		"no base is cut within a script":                 "standalone always group rewrite rewriting=false",
+
+		"a write that the AOF leaves behind is not acknowledged": "standalone always write reply=advance bypass lead reply=drop",
+		"the next one waits for the new base":                    "standalone always bypass lead write reply=advance disk rewrite disk reply=none snapshot disk reply=release",
+		"writes are refused if that fails":                       "standalone always bypass lead rewrite disk fails snapshot disk refuses=true",
+		"the end of an old rewrite is not the new one's":         "standalone always rewrite bypass lead rewrite disk rewriting=true",
+
+		"WAIT ends with the acknowledgement": "cluster write wait reply=release watched=false ack reply=none watched=true",
+
+		"replicas are fed before the client is answered":       "cluster everysec disk write reply=release fed=true",
+		"and not before the AOF has the write":                 "cluster always disk write reply=advance fed=false disk reply=release fed=true",
+		"a newer epoch ends a reply that was about to leave":   "cluster write epoch reply=drop",
+		"so does a later term of the same server":              "cluster write elect reply=drop",
+		"a lease that is confirmed late lets the writes stand": "cluster write 1100ms reply=stall grant reply=release resumed=true",
+		"but nobody waits longer than one more lease":          "cluster write 1100ms reply=stall 900ms reply=none 100ms reply=drop",
+		"nor for the disk without a lease":                     "cluster always write reply=advance 1100ms reply=stall 1s reply=drop",
+		"after a long command writes wait for the lease":       "cluster long reply=none 1ms awaits=true",
+		"without one they are refused":                         "cluster 1100ms reply=none awaits=false",
+
+		"in quorum mode a write waits for a replica": "cluster quorum write reply=advance ack reply=release",
+		"and so does who reads it":                   "cluster quorum other read reply=advance ack reply=release",
+		"both wait for the primary's own file, too":  "cluster everysec quorum other read reply=advance 40ms reply=none ack reply=hold disk reply=release pod=1",
+		"nobody waits for a heartbeat":               "cluster quorum write reply=advance ack reply=release 300ms 300ms read reply=release",
+		"a fenced primary cannot know":               "cluster quorum write reply=advance epoch reply=drop",
+		"silent replicas have writes refused":        "cluster quorum write reply=advance 3s tick reply=none 1s tick reply=drop refuses=true ack reply=none refuses=false",
+		"leaving the mode lets replies go":           "cluster quorum write reply=advance async reply=release",
+		"the mode is in force when the file has all": "cluster everysec disk write reply=release quorum reply=none 40ms reply=none ack settled=false disk settled=true",
+
+		"a handover waits for the target":                "cluster write handover reply=release 1ms yielded=false ack 1ms yielded=true",
+		"and gives up in time":                           "cluster write handover reply=release 500ms yielded=false write reply=release",
+		"replies that it has outwaited leave afterwards": "cluster always write handover reply=advance 40ms reply=none ack 1ms yielded=false 500ms yielded=true disk reply=release",
+		"but not on weaker terms":                        "cluster everysec quorum write handover reply=advance 40ms reply=none ack 500ms yielded=true follow 40ms reply=drop",
+		"a cutover waits for the disk":                   "cluster always other reply=none 40ms reply=none ack short=true disk short=false",
+		"and for the replicas":                           "cluster other reply=none short=true ack short=false",
+
+		"a claim is raised when it holds for earlier writes": "cluster everysec disk claim claim=written write reply=release fsync-always claim claim=written disk claim claim=synced",
+		"and kept until a lower one is stored":               "cluster always disk claim claim=synced fails fsync-everysec claim works write reply=advance step reply=none",
+		"a failed sync withdraws it":                         "cluster everysec disk claim claim=written write reply=release 100ms disk sync-fails claim claim=nothing",
+
+		"a broken invariant refuses writes, and acknowledges none": "standalone everysec write tamper reply=drop refuses=true",
+	} {
+		t.Run(name, func(t *testing.T) {
+			steps := strings.Fields(story)
+			r := newRig(t, steps[0] == "cluster")
+			for i, step := range steps[1:] {
+				if what, want, expects := strings.Cut(step, "="); expects {
+					if got := fmt.Sprint(observations[what](r)); got != want {
+						t.Fatalf("after %s: %s is %s, want %s", steps[:i+1], what, got, want)
+					}
+				} else if d, err := time.ParseDuration(step); err == nil {
+					r.Pass(d)
+				} else {
+					actions[step](r)
+				}
+			}
+			if err := cmp.Or(r.Misuse, r.Core.Failure()); r.Misuse != nil || errors.Is(err, commit.ErrInvariant) != strings.Contains(story, "tamper") {
+				t.Errorf("in the end: %v", err)
+			}
+		})
+	}
+}
+
+func TestWhoGetsTheSnapshotSlot(t *testing.T) {
+	r := newRig(t, false)
+	r.openLog("everysec")
+	for holder := commit.NoSnapshot; holder <= commit.ForBase; holder++ {
+		r.Core.SetSlot(holder)
+		for p := commit.ForSave; p <= commit.ForUrgentBase; p++ {
+			if want := holder == commit.NoSnapshot || holder == commit.ForReplicas && p == commit.ForUrgentBase; r.Core.MaySnapshot(p) != want {
+				t.Errorf("purpose %d gets the slot from %d: %v", p, holder, !want)
+			}
+		}
+	}
+}
+
+func TestAWriteAllocatesNothing(t *testing.T) {
+	r := newRig(t, true)
+	if n := testing.AllocsPerRun(100, func() { actions["write"](r); r.Core.Ready(commit.Turn{}, &r.ready) }); n > 0 {
+		t.Errorf("%v allocations", n)
+	}
+}
