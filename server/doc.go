@@ -15,21 +15,18 @@
 // may block runs in a goroutine that belongs to Run and posts its result.
 //
 //	server.go    making and running a server. shutdown.go, signals.go: ending it in order
-//	loop.go      one turn: read, execute, check the lease, feed replicas, reply. Package
+//	loop.go      one turn: read, execute, and do what package commit allows. Package
 //	             reactor waits for descriptors and timers
 //	cron.go      periodic work
 //	logging.go, log_lines.go, process_linux.go, container.go, supervisor.go, collector.go   log, limits, systemd, heap
 //
 //	listen.go, accept*.go   listening sockets, and which connections become clients
-//	socket_options.go   what the kernel is told about a socket, and how much it may keep in it
-//	tls*.go      encrypted connections: handshakes outside the reactor, records on it
 //	conn*.go, arrivals.go   one client: reading, parsing, writing, closing
 //	conn_share.go   how long one client's pipeline may keep the others waiting
 //	conn_hold.go   clients whose next request may not run yet, and in which order they go on
 //	conn_nagle.go   clients that wait for an acknowledgement in the middle of a request
-//	conn_buffers.go   large buffers, which clients share
-//	conn_mapped.go, reply_mappings.go   the largest replies, outside the heap
-//	conn_draft.go, conn_loans.go   large values, received into and sent from the keyspace
+//	conn_buffers.go   what package wire, which has sockets, TLS and reply buffers, sees of the server
+//	conn_draft.go   large values, received into the keyspace
 //	client_*.go, output_limit.go   a line of CLIENT LIST; clients that need too much memory
 //	users.go     the user that a connection acts as, and what that user may do
 //
@@ -63,19 +60,14 @@
 //	stream_client.go   who executes these commands, and those of the log on disk
 //	intake.go    on a replica: its primary's snapshot, on the way into the data set.
 //	             intake_beside.go: loaded while it arrives
-//	diverged*.go  what a replaced primary saves before it loads the snapshot of the next one
-//	aof*.go      the log on disk: handing over, loading, rewriting, and who waits for it
-//	piece_reader.go   what replicas get from the disk, read outside the reactor
-//	volume.go    how much room the data directory has. volume_guard.go: keeping enough of it for
-//	             the log's next base
+//	aof*.go      the AOF: loading it, and what package live, which writes it, sees of the server
 //	wait.go, failover.go   WAIT; FAILOVER
 //	refusal.go   why a primary refuses writes: disk, memory, too few replicas
-//	quorum.go    replies held until enough replicas have the writes they reveal
-//	surge.go     writes held while the stream is too far ahead of disk and replicas
+//	quorum.go    which writes a reply reveals
 //	snapshot_*.go, save_point.go, data_file.go   when data is saved and loaded, and for whom.
 //	             Package snapshot makes the snapshot
 //	accept_reserve.go  connections that only replicas get
-//	managed_*.go    the role under an operator: assignment, lease, fencing, users, and clients
+//	managed_*.go    the role under an operator: its requests, status, users, and clients
 //	             that are passed on to the next primary
 //
 // The package must not know about Kubernetes. Commands about keys are in

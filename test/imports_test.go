@@ -6,10 +6,8 @@ package test
 import (
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -209,6 +207,27 @@ var rules = []struct {
 		why:    "a Host has the data and may wait; that is what lets the simulation drive several servers on one thread",
 	},
 	{
+		name:   "the commit core has no goroutines, files, sockets or data",
+		from:   "server/internal/commit",
+		never:  either(exactly("context", "net", "os", "sync", "syscall"), below(module+"/server/reactor", module+"/server/store", module+"/server/command", module+"/server/snapshot", module+"/server/internal")),
+		itself: true,
+		why:    "the simulation runs the very code that decides whether a write is safe",
+	},
+	{
+		name:   "the AOF's disk work knows neither clients nor keys",
+		from:   "server/internal/datadir/live",
+		never:  exactly("net", module+"/server/command", module+"/server/store", module+"/server/role", module+"/server/internal/wire"),
+		itself: true,
+		why:    "it carries out what the commit core queues, and sees the data through an interface",
+	},
+	{
+		name:   "the wire knows neither commands nor whether a write is safe",
+		from:   "server/internal/wire",
+		never:  exactly(module+"/server/command", module+"/server/internal/commit", module+"/server/log/aof"),
+		itself: true,
+		why:    "it sends what was released, and decides nothing",
+	},
+	{
 		name:   "the role machine sees no sockets",
 		from:   "server/role",
 		never:  exactly("net", "net/http"),
@@ -238,26 +257,16 @@ func TestImportRules(t *testing.T) {
 // moments and durations come from.
 func TestDecisionsReadNoClock(t *testing.T) {
 	clock := []string{"Now", "Since", "Until", "Sleep", "After", "AfterFunc", "Tick", "NewTimer", "NewTicker"}
-	files, err := filepath.Glob("../controllers/decide/*.go")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("found %d files: %v", len(files), err)
-	}
-	for _, name := range files {
-		if strings.HasSuffix(name, "_test.go") {
-			continue
-		}
-		positions := token.NewFileSet()
-		file, err := parser.ParseFile(positions, name, nil, parser.SkipObjectResolution)
-		if err != nil {
-			t.Fatal(err)
-		}
-		ast.Inspect(file, func(n ast.Node) bool {
+	for _, dir := range []string{"controllers/decide", "server/internal/commit"} {
+		inspect(t, dir, func(n ast.Node, at token.Position) {
+			if _, ok := n.(*ast.GoStmt); ok {
+				t.Errorf("%s starts a goroutine", at)
+			}
 			if s, ok := n.(*ast.SelectorExpr); ok && slices.Contains(clock, s.Sel.Name) {
 				if pkg, ok := s.X.(*ast.Ident); ok && pkg.Name == "time" {
-					t.Errorf("%s uses time.%s; the present is an argument of every decision", positions.Position(s.Pos()), s.Sel.Name)
+					t.Errorf("%s uses time.%s; the present is an argument of every decision", at, s.Sel.Name)
 				}
 			}
-			return true
 		})
 	}
 }
