@@ -79,6 +79,9 @@ func (p *pass) storeSettings(ctx context.Context) error {
 		return nil
 	}
 	was := p.c.Status.Backlog
+	if st.ImageWithoutAOF != p.c.Status.ImageWithoutAOF {
+		p.decision.DeletePod = nil // it was decided by comparing with pods that this image cannot run
+	}
 	if err := p.store(ctx, next); err != nil {
 		return err
 	}

@@ -188,7 +188,9 @@ func TestAClaimThatNeverGetsAVolumeIsNamed(t *testing.T) {
 	wrong := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "demo"}}
 	wrong.Spec.Storage.ClassName = new("fsat")
 	v1alpha1.SetDefaults(wrong)
-	if err := s.client.Create(t.Context(), desired.Claim(wrong, "demo-2")); err != nil {
+	left := desired.Claim(wrong, "demo-2")
+	left.Annotations = nil // of an earlier operator; this one would replace its own
+	if err := s.client.Create(t.Context(), left); err != nil {
 		t.Fatal(err)
 	}
 	s.create("demo", v1alpha1.LockstepClusterSpec{Storage: v1alpha1.StorageSpec{ClassName: new("fast")}})

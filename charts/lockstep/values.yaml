@@ -54,6 +54,9 @@ log:
 metrics:
   # -- Create a headless service, by which Prometheus finds the operator's metrics (port 8080, /metrics).
   service: true
+  # -- Also create lockstep-operator-metrics, which has a cluster IP. Switch it off if nothing scrapes
+  # that name: when an operator pod ends with a primary, kube-proxy may reroute writers a second later.
+  clusterIPService: true
   # -- Mark the operator's pods with prometheus.io/scrape.
   scrapeAnnotations: true
 
@@ -79,6 +82,18 @@ podSecurityContext:
   seccompProfile:
     type: RuntimeDefault
 
+# -- Additional labels of the chart's objects, apart from the CRD.
+commonLabels: {}
+# -- Annotations of the operator's Deployment.
+deploymentAnnotations: {}
+# -- Additional arguments of the operator, such as --workers=16.
+extraArgs: []
+# -- Additional environment variables, volumes and mounts of the operator.
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+# -- Topology spread constraints of the operator's pods.
+topologySpreadConstraints: []
 # -- Additional annotations of the operator's pods.
 podAnnotations: {}
 # -- Additional labels of the operator's pods.

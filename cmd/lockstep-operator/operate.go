@@ -160,9 +160,9 @@ func newLogger(f flags, out io.Writer) (logr.Logger, error) {
 	}
 	options := &slog.HandlerOptions{Level: level}
 	if f.logFormat == "text" {
-		return logr.FromSlogHandler(slog.NewTextHandler(out, options)), nil
+		return logr.FromSlogHandler(lostRaces{slog.NewTextHandler(out, options)}), nil
 	}
-	return logr.FromSlogHandler(slog.NewJSONHandler(out, options)), nil
+	return logr.FromSlogHandler(lostRaces{slog.NewJSONHandler(out, options)}), nil
 }
 
 func newScheme() (*runtime.Scheme, error) {

@@ -151,3 +151,21 @@ spec:
     port: 8080
     protocol: TCP
     targetPort: metrics
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: lockstep-operator-metrics
+  namespace: lockstep-system
+  labels:
+    app.kubernetes.io/name: lockstep
+    app.kubernetes.io/component: metrics
+spec:
+  selector:
+    app.kubernetes.io/name: lockstep
+    app.kubernetes.io/component: operator
+  ports:
+  - name: metrics
+    port: 8080
+    protocol: TCP
+    targetPort: metrics

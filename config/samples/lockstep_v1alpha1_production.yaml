@@ -1,5 +1,5 @@
 # What a production cluster usually says: resources, a storage class, a backlog
-# for a busy stream, spread over zones, and a load balancer for the primary.
+# for a busy stream, spread over zones, TLS and a network policy.
 apiVersion: lockstep.dev/v1alpha1
 kind: LockstepCluster
 metadata:
@@ -11,7 +11,7 @@ spec:
     limits: {memory: 8Gi}
   storage:
     size: 20Gi
-    className: fast
+    className: fast # one that kubectl get storageclass lists
   durability:
     fsync: EverySecond # what a loss of power costs; Always: nothing, and writes wait for the disk
   replication:
@@ -34,8 +34,6 @@ spec:
       - topologyKey: topology.kubernetes.io/zone
         maxSkew: 1
         whenUnsatisfiable: DoNotSchedule
-  services:
-    readWrite:
-      type: LoadBalancer
-      annotations:
-        service.beta.kubernetes.io/aws-load-balancer-internal: "true"
+  # The Services have cluster IPs only. docs/production.md says how to expose one safely.
+  tls: {}
+  networkPolicy: {} # clients of this namespace only

@@ -269,10 +269,16 @@ func (k *kubelet) report(ctx context.Context, pod *corev1.Pod, p *process, runni
 	fresh.Status.PodIP, fresh.Status.PodIPs = p.ip, []corev1.PodIP{{IP: p.ip}}
 	id := fmt.Sprintf("played://%s-%d", pod.UID, p.starts)
 	state := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
+	var restarts int32
 	if !running {
 		state = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ContainerID: id, ExitCode: 137}}
+		if p.cmd.ProcessState.ExitCode() == 1 { // it has refused to start, and says why
+			log, _ := os.ReadFile(filepath.Join(k.dir, pod.Name, "log"))
+			state.Terminated.ExitCode, state.Terminated.Message = 1, string(log[max(0, len(log)-2048):])
+			restarts = int32(p.starts)
+		}
 	}
-	fresh.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: desired.ContainerName, ContainerID: id, State: state}}
+	fresh.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: desired.ContainerName, ContainerID: id, State: state, RestartCount: restarts}}
 	if err := k.client.Status().Patch(ctx, fresh, client.MergeFrom(before)); err != nil && ctx.Err() == nil {
 		k.t.Logf("kubelet: report %s: %v", pod.Name, err)
 	}

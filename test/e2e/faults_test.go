@@ -361,6 +361,7 @@ var standbyMetric = regexp.MustCompile(`(?m)^leader_election_master_status\{.*\}
 func TestReplicaOutsideWindow(t *testing.T) {
 	c := newCluster(t, "window", func(lc *v1alpha1.LockstepCluster) {
 		lc.Spec.Replication.Backlog.Memory = *quantity("4Mi")
+		lc.Spec.Replication.Backlog.Disk = *quantity("64Mi") // or the operator would grow it
 		// For so long the primary keeps what a silent replica still needs.
 		lc.Spec.Config = map[string]v1alpha1.DirectiveValue{"repl-timeout": "5"}
 	})
@@ -474,7 +475,7 @@ func (c *cluster) update(change func(*v1alpha1.LockstepCluster)) {
 	}
 }
 
-// TestRollingUpdate: a changed directive replaces all pods, replicas first and
+// TestRollingUpdate: a directive that needs a restart replaces all pods, replicas first and
 // the primary last, by a handover that loses nothing.
 func TestRollingUpdate(t *testing.T) {
 	c := newCluster(t, "rollout", nil)
@@ -488,7 +489,7 @@ func TestRollingUpdate(t *testing.T) {
 
 	start := time.Now()
 	c.update(func(lc *v1alpha1.LockstepCluster) {
-		lc.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceMemory: *quantity("40Mi")}
+		lc.Spec.Config = map[string]v1alpha1.DirectiveValue{"databases": "32"}
 	})
 	eventually(t, 2*settle, "all pods to be replaced", func() (bool, string) {
 		old := 0

@@ -44,6 +44,10 @@ app.kubernetes.io/component: operator
 {{- end -}}
 
 {{- define "lockstep.labels" -}}
+{{- toYaml (merge (include "lockstep.ownLabels" . | fromYaml) (default (dict) (get .Values "commonLabels"))) -}}
+{{- end -}}
+
+{{- define "lockstep.ownLabels" -}}
 {{ include "lockstep.selectorLabels" . }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}

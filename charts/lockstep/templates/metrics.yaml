@@ -18,4 +18,23 @@ spec:
     port: 8080
     protocol: TCP
     targetPort: metrics
+{{- if dig "clusterIPService" true .Values.metrics }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  # For scrapes by this name. With a component of its own, a selector finds each pod only once.
+  name: {{ include "lockstep.serviceName" . | trimSuffix "-pods" | trunc 55 }}-metrics
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- toYaml (set (include "lockstep.labels" . | fromYaml) "app.kubernetes.io/component" "metrics") | nindent 4 }}
+spec:
+  selector:
+    {{- include "lockstep.selectorLabels" . | nindent 4 }}
+  ports:
+  - name: metrics
+    port: 8080
+    protocol: TCP
+    targetPort: metrics
+{{- end }}
 {{- end }}

@@ -5,12 +5,12 @@ metadata:
   annotations:
     cluster-autoscaler.kubernetes.io/safe-to-evict: "true"
     kubectl.kubernetes.io/default-container: server
-    lockstep.dev/config-hash: 1c384e1872
+    lockstep.dev/config-hash: f96432b0c4
     lockstep.dev/generation: "0"
     lockstep.dev/inherited-annotations: cluster-autoscaler.kubernetes.io/safe-to-evict,prometheus.io/path,prometheus.io/port,prometheus.io/scrape
     lockstep.dev/resources: 810684b81d-2a4db1ce75
-    lockstep.dev/revision: 039ab8b78b
-    lockstep.dev/shape: 958476071d
+    lockstep.dev/revision: 061c452446
+    lockstep.dev/shape: 2681c512bc
     prometheus.io/path: /metrics
     prometheus.io/port: "8080"
     prometheus.io/scrape: "true"
@@ -106,6 +106,9 @@ spec:
     - mountPath: /etc/lockstep-tls
       name: tls
       readOnly: true
+    - mountPath: /etc/lockstep-client-tls
+      name: client-tls
+      readOnly: true
     workingDir: /data
   enableServiceLinks: false
   hostname: orders-1
@@ -139,12 +142,16 @@ spec:
     persistentVolumeClaim:
       claimName: orders-1-data
   - configMap:
-      name: orders-instances-1c384e1872
+      name: orders-instances-f96432b0c4
     name: config
   - name: tls
     secret:
       defaultMode: 288
       secretName: orders-server-tls
+  - name: client-tls
+    secret:
+      defaultMode: 288
+      secretName: orders-client-cert
 status: {}
 ---
 apiVersion: v1
@@ -174,7 +181,11 @@ apiVersion: v1
 data:
   lockstep.conf: |
     # Written by the Lockstep operator from the LockstepCluster's spec.
-    port 6379
+    port 0
+    tls-port 6379
+    tls-cert-file /etc/lockstep-client-tls/tls.crt
+    tls-key-file /etc/lockstep-client-tls/tls.key
+    tls-auth-clients no
     protected-mode no
     dir /data
     repl-backlog-size 536870912
@@ -206,7 +217,7 @@ metadata:
     app.kubernetes.io/managed-by: lockstep-operator
     app.kubernetes.io/name: lockstep
     lockstep.dev/cluster: orders
-  name: orders-instances-1c384e1872
+  name: orders-instances-f96432b0c4
   namespace: default
   ownerReferences:
   - apiVersion: lockstep.dev/v1alpha1
@@ -219,8 +230,6 @@ metadata:
 apiVersion: v1
 kind: Service
 metadata:
-  annotations:
-    service.beta.kubernetes.io/aws-load-balancer-internal: "true"
   labels:
     app.kubernetes.io/component: server
     app.kubernetes.io/instance: orders
@@ -242,7 +251,7 @@ spec:
     port: 6379
     protocol: TCP
     targetPort: 6379
-  type: LoadBalancer
+  type: ClusterIP
 status:
   loadBalancer: {}
 ---
@@ -439,7 +448,7 @@ data:
   host: b3JkZXJzLXJ3LmRlZmF1bHQuc3Zj
   password: ZHJhd24tYnktdGhlLW9wZXJhdG9y
   port: NjM3OQ==
-  uri: cmVkaXM6Ly9kZWZhdWx0OmRyYXduLWJ5LXRoZS1vcGVyYXRvckBvcmRlcnMtcncuZGVmYXVsdC5zdmM6NjM3OQ==
+  uri: cmVkaXNzOi8vZGVmYXVsdDpkcmF3bi1ieS10aGUtb3BlcmF0b3JAb3JkZXJzLXJ3LmRlZmF1bHQuc3ZjOjYzNzk=
   username: ZGVmYXVsdA==
 kind: Secret
 metadata:

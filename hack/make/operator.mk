@@ -1,0 +1,19 @@
+##@ The operator on other platforms
+
+.PHONY: test-oldest-kubernetes
+test-oldest-kubernetes: ## The operator's API tests on Kubernetes 1.30, the oldest that the chart admits (needs micromamba)
+	@command -v micromamba >/dev/null || { echo "micromamba installs this Kubernetes from conda-forge: put it on the PATH" >&2; exit 1; }
+	dir=$${XDG_CACHE_HOME:-$$HOME/.cache}/lockstep/kubernetes-1.30 && \
+		{ [[ -x $$dir/bin/kube-apiserver ]] || micromamba create -qy -p "$$dir" -c conda-forge kubernetes-server=1.30 kubernetes-client=1.30 etcd; } && \
+		KUBEBUILDER_ASSETS="$$dir/bin" KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=120s go test ./controllers/... ./api/v1alpha1/... ./charts/...
+
+.PHONY: test-first-image
+test-first-image: ## A cluster whose spec.image is the first release, which is built first
+	dir=$$(mktemp -d) && trap 'rm -rf "$$dir"' EXIT && git archive 7df572e | tar -x -C "$$dir" && \
+		go build -C "$$dir" -pgo=off ./cmd/lockstep-server && \
+		LOCKSTEP_TEST_FIRST_SERVER="$$dir/lockstep-server" KUBEBUILDER_ASSETS="$$(hack/cluster/cluster envtest-assets)" \
+		KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=120s go test -run FirstRelease ./test/control
+
+.PHONY: test-cgroup2
+test-cgroup2: ## The operator's memory plan under cgroup v2, in a virtual machine (Debian, amd64; installs qemu)
+	test/cgroup2/run
