@@ -27,36 +27,34 @@ func (p *pass) changeInPlace(ctx context.Context) error {
 		if pod == nil || m.Pod.Deleting {
 			continue
 		}
+		if m.Name == resize {
+			failures = append(failures, p.resizePod(ctx, pod))
+			continue
+		}
 		next := pod.DeepCopy()
 		desired.InheritPod(p.accepted(), next)
-		if m.Name == resize {
-			failures = append(failures, p.resizePod(ctx, next))
-		}
 		if file := p.objects.changes[m.Name].Config; file != "" && !inplace.AwaitsMemory(p.obs.Members, m) {
 			desired.DeclareConfig(next, file)
 		}
 		if sameMetadata(pod, next) {
 			continue
 		}
-		if err := p.Client.Patch(ctx, next, client.MergeFrom(withoutUID(pod))); client.IgnoreNotFound(err) != nil {
+		// The cache may show an earlier pod, whose configuration must not reach its successor.
+		unchanged := client.MergeFromWithOptions(pod, client.MergeFromWithOptimisticLock{})
+		if err := p.Client.Patch(ctx, next, unchanged); refusedForGood(err) {
+			p.problem(v1alpha1.ReasonObjectRefused, "pod %s is not updated, because the API server refuses it: %s", m.Name, refusalInWords(err))
+		} else if client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
 			failures = append(failures, fmt.Errorf("update metadata of pod %s: %w", m.Name, err))
 		}
 	}
 	return errors.Join(failures...)
 }
 
-// withoutUID is the base for a patch that names the pod's UID, and so cannot hit its successor.
-func withoutUID(pod *corev1.Pod) *corev1.Pod {
-	base := pod.DeepCopy()
-	base.UID = ""
-	return base
-}
-
 func sameMetadata(a, b client.Object) bool {
 	return maps.Equal(a.GetLabels(), b.GetLabels()) && maps.Equal(a.GetAnnotations(), b.GetAnnotations())
 }
 
-// resizePod asks for the spec's resources, and notes the answer in the metadata of pod.
+// resizePod asks for the spec's resources, and notes the answer on the pod.
 func (p *pass) resizePod(ctx context.Context, pod *corev1.Pod) error {
 	err := p.Client.SubResource("resize").Patch(ctx, desired.Resized(p.c, pod), client.StrategicMergeFrom(pod))
 	switch {
@@ -70,7 +68,11 @@ func (p *pass) resizePod(ctx context.Context, pod *corev1.Pod) error {
 	default:
 		return fmt.Errorf("resize pod %s: %w", pod.Name, err)
 	}
-	desired.NoteResize(p.c, pod, err == nil)
+	noted := pod.DeepCopy()
+	desired.NoteResize(p.c, noted, err == nil)
+	if err := p.Client.Patch(ctx, noted, client.MergeFrom(pod)); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("note the resize on pod %s: %w", pod.Name, err)
+	}
 	return nil
 }
 
