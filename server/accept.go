@@ -82,12 +82,12 @@ const protectedModeText = "DENIED Lockstep is running in protected mode because 
 func (s *Server) admit(fd int, sa syscall.Sockaddr, kind listenerKind) {
 	if s.refusesClients() {
 		refuse(fd, string(errMaxClients))
-		s.stats.rejected++
+		s.stats.Rejected++
 		return
 	}
 	if kind != listenUnix && s.protects(sa) {
 		refuse(fd, protectedModeText)
-		s.stats.rejected++
+		s.stats.Rejected++
 		return
 	}
 	s.serve(fd, sa, kind)
@@ -111,7 +111,7 @@ func (s *Server) serve(fd int, sa syscall.Sockaddr, kind listenerKind) *conn {
 	} else {
 		c.peer = reactor.JoinSockaddr(sa)
 	}
-	s.stats.connections++
+	s.stats.Connections++
 	s.log.Debugf("Accepted %s", c.peer)
 	return c
 }

@@ -23,7 +23,7 @@ const spareConnections = 16
 // port counts from its handshake on, or silent ones would lock others out. Before that it counts only
 // when descriptors are short.
 func (s *Server) refusesClients() bool {
-	full := len(s.conns)+s.tls.Handshakes() >= s.config.MaxClients || s.clientFDs > 0 && len(s.conns)+s.tls.Arriving() >= s.clientFDs
+	full := len(s.conns)+s.tls.Handshakes() >= s.config.MaxClients || s.process.ClientFDs > 0 && len(s.conns)+s.tls.Arriving() >= s.process.ClientFDs
 	return full && !s.config.Managed
 }
 
@@ -32,7 +32,7 @@ func (s *Server) refusesClients() bool {
 func (s *Server) addStranger(c *conn) {
 	s.strangers = slices.DeleteFunc(s.strangers, func(c *conn) bool { return !c.has(flagStranger) || c.has(flagClosed) })
 	if len(s.strangers) >= spareConnections {
-		s.stats.rejected++
+		s.stats.Rejected++
 		s.closeConn(s.strangers[0])
 	}
 	c.flags |= flagStranger

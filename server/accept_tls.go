@@ -29,7 +29,7 @@ func (h linkHost) RoomForNewcomer() bool {
 	if n == 0 || s.config.Managed && n < spareConnections { // raiseFileLimit has reserved their descriptors
 		return true
 	}
-	return (n < wire.MaxHandshakes || len(s.conns)+n < s.config.MaxClients) && (s.clientFDs == 0 || len(s.conns)+2*(n+1) <= s.clientFDs)
+	return (n < wire.MaxHandshakes || len(s.conns)+n < s.config.MaxClients) && (s.process.ClientFDs == 0 || len(s.conns)+2*(n+1) <= s.process.ClientFDs)
 }
 
 // Rejects implements wire.Port.
@@ -38,7 +38,7 @@ func (h linkHost) Rejects() bool {
 	if set := s.tls.Configs(); set != nil && set.Server != nil && !s.refusesClients() {
 		return false
 	}
-	s.stats.rejected++
+	s.stats.Rejected++
 	return true
 }
 
@@ -56,7 +56,7 @@ func (h linkHost) Arrived(k wire.Socket, from syscall.Sockaddr) {
 	c.Socket = k
 	if s.protects(from) {
 		c.out.Error(protectedModeText)
-		s.stats.rejected++
+		s.stats.Rejected++
 		s.closeAfterReply(c)
 		return
 	}

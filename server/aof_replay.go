@@ -120,7 +120,7 @@ func (r *aofReplay) give(ctx context.Context, p aof.Piece) error {
 	}
 	select {
 	case <-executed:
-		r.s.collector.discarded(size)
+		r.s.process.Heap.Discarded(size)
 		return nil
 	case <-ctx.Done():
 		return context.Cause(ctx)

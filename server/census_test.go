@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/internal/wire"
 )
 
@@ -13,11 +14,11 @@ func TestINFODoesNotVisitManyClientsAgain(t *testing.T) {
 	c, listener, replica := stillClient(t, s), stillClient(t, s), stillClient(t, s)
 	expect := func(lines ...string) {
 		t.Helper()
-		var b infoBuilder
+		var b telemetry.Info
 		s.infoClients(&b)
 		for _, line := range lines {
-			if !strings.Contains(string(b.text), line+"\r\n") {
-				t.Errorf("no %s in %s", line, b.text)
+			if !strings.Contains(string(b.Text), line+"\r\n") {
+				t.Errorf("no %s in %s", line, b.Text)
 			}
 		}
 	}

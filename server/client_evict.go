@@ -86,7 +86,7 @@ func (s *Server) evictClients() {
 			continue
 		}
 		s.log.Noticef("Evicting client: %s", s.clientLine(c))
-		s.stats.evictedClients++
+		s.stats.EvictedClients++
 		s.closeConn(c)
 	}
 }

@@ -28,13 +28,13 @@ func TestClientsAreEvictedWithinABatch(t *testing.T) {
 				return
 			}
 			t.Cleanup(func() { reactor.CloseFD(fds[0]) })
-			before := s.stats.evictedClients
+			before := s.stats.EvictedClients
 			s.consume(s.newConn(fds[1]), resp.AppendCommand(nil, request...), false)
-			if s.stats.evictedClients > before {
+			if s.stats.EvictedClients > before {
 				rounds++
 			}
 		}
-		if evicted := s.stats.evictedClients; 2*rounds > evicted {
+		if evicted := s.stats.EvictedClients; 2*rounds > evicted {
 			t.Errorf("%d clients were evicted in %d rounds, each of which sorts all clients", evicted, rounds)
 		}
 		if total := s.clientSizes.total; total < limit/2 || total > limit*3/2 {

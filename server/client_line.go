@@ -1,6 +1,9 @@
 package server
 
-import "github.com/lockstep-db/lockstep/server/reactor"
+import (
+	"github.com/lockstep-db/lockstep/server/internal/telemetry"
+	"github.com/lockstep-db/lockstep/server/reactor"
+)
 
 // clientLine describes a connection as CLIENT LIST does.
 func (s *Server) clientLine(c *conn) string { return string(s.appendClientLine(nil, c)) }
@@ -17,33 +20,33 @@ func (s *Server) appendClientLine(b []byte, c *conn) []byte {
 	if p := s.repl.primary; p != nil && p.c == c {
 		fd = p.socket.FD
 	}
-	b = appendInt(append(b, "id="...), c.id)
+	b = telemetry.AppendInt(append(b, "id="...), c.id)
 	b = append(append(b, " addr="...), c.peer...)
 	b = append(append(b, " laddr="...), c.localAddress()...)
-	b = appendInt(append(b, " fd="...), fd)
+	b = telemetry.AppendInt(append(b, " fd="...), fd)
 	b = append(append(b, " name="...), c.name...)
-	b = appendInt(append(b, " age="...), seconds(s.clock.Mono-c.created))
-	b = appendInt(append(b, " idle="...), seconds(s.idle(c)))
+	b = telemetry.AppendInt(append(b, " age="...), seconds(s.clock.Mono-c.created))
+	b = telemetry.AppendInt(append(b, " idle="...), seconds(s.idle(c)))
 	b = append(append(b, " flags="...), clientFlags(c)...)
 	b = append(append(b, " capa="...), clientCapabilities(c)...)
-	b = appendInt(append(b, " db="...), c.db)
-	b = appendInt(append(b, " sub="...), c.subscribed(topicChannel))
-	b = appendInt(append(b, " psub="...), c.subscribed(topicPattern))
-	b = appendInt(append(b, " ssub="...), c.subscribed(topicShard))
-	b = appendInt(append(b, " multi="...), multi)
-	b = appendInt(append(b, " watch="...), len(c.watches))
+	b = telemetry.AppendInt(append(b, " db="...), c.db)
+	b = telemetry.AppendInt(append(b, " sub="...), c.subscribed(topicChannel))
+	b = telemetry.AppendInt(append(b, " psub="...), c.subscribed(topicPattern))
+	b = telemetry.AppendInt(append(b, " ssub="...), c.subscribed(topicShard))
+	b = telemetry.AppendInt(append(b, " multi="...), multi)
+	b = telemetry.AppendInt(append(b, " watch="...), len(c.watches))
 	b = s.appendClientMemory(b, c)
 	b = append(append(b, " events="...), s.eventLetters(fd, c)...)
 	b = append(append(b, " cmd="...), lastCommand(c)...)
 	b = append(append(b, " user="...), c.user.Name()...)
-	b = appendInt(append(b, " redir="...), c.redirection())
-	b = appendInt(append(b, " resp="...), max(c.out.Proto, 2))
+	b = telemetry.AppendInt(append(b, " redir="...), c.redirection())
+	b = telemetry.AppendInt(append(b, " resp="...), max(c.out.Proto, 2))
 	b = append(append(b, " lib-name="...), c.libName...)
 	b = append(append(b, " lib-ver="...), c.libVer...)
-	b = appendInt(append(b, " io-thread="...), 0)
-	b = appendInt(append(b, " tot-net-in="...), c.netInput)
-	b = appendInt(append(b, " tot-net-out="...), c.netOutput)
-	return appendInt(append(b, " tot-cmds="...), c.commands)
+	b = telemetry.AppendInt(append(b, " io-thread="...), 0)
+	b = telemetry.AppendInt(append(b, " tot-net-in="...), c.netInput)
+	b = telemetry.AppendInt(append(b, " tot-net-out="...), c.netOutput)
+	return telemetry.AppendInt(append(b, " tot-cmds="...), c.commands)
 }
 
 // appendClientMemory appends the part of the line that is about buffers.
@@ -62,16 +65,16 @@ func (s *Server) appendClientMemory(b []byte, c *conn) []byte {
 		queries, room = c.reading, readChunk-c.reading
 	}
 	more := c.waitingMore()
-	b = appendInt(append(b, " qbuf="...), queries)
-	b = appendInt(append(b, " qbuf-free="...), max(0, room))
-	b = appendInt(append(b, " argv-mem="...), arguments)
-	b = appendInt(append(b, " multi-mem="...), queued)
-	b = appendInt(append(b, " rbs="...), c.out.Size())
-	b = appendInt(append(b, " rbp="...), c.out.Size())
-	b = appendInt(append(b, " obl="...), c.waiting()-more)
-	b = appendInt(append(b, " oll="...), (more+firstReplies-1)/firstReplies)
-	b = appendInt(append(b, " omem="...), more)
-	return appendInt(append(b, " tot-mem="...), c.memory())
+	b = telemetry.AppendInt(append(b, " qbuf="...), queries)
+	b = telemetry.AppendInt(append(b, " qbuf-free="...), max(0, room))
+	b = telemetry.AppendInt(append(b, " argv-mem="...), arguments)
+	b = telemetry.AppendInt(append(b, " multi-mem="...), queued)
+	b = telemetry.AppendInt(append(b, " rbs="...), c.out.Size())
+	b = telemetry.AppendInt(append(b, " rbp="...), c.out.Size())
+	b = telemetry.AppendInt(append(b, " obl="...), c.waiting()-more)
+	b = telemetry.AppendInt(append(b, " oll="...), (more+firstReplies-1)/firstReplies)
+	b = telemetry.AppendInt(append(b, " omem="...), more)
+	return telemetry.AppendInt(append(b, " tot-mem="...), c.memory())
 }
 
 const (

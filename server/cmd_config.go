@@ -152,7 +152,7 @@ func (s *Server) apply(name string, old *config.Config) error {
 	case "rdbcompression":
 		s.env.Dumps.Compress = cfg.RDBCompression
 	case "loglevel":
-		s.log.setLevel(cfg.LogLevel)
+		s.log.SetLevel(cfg.LogLevel)
 	case "tcp-keepalive":
 		s.tuneListeners()
 	case "maxclients":
@@ -177,10 +177,10 @@ func (s *Server) apply(name string, old *config.Config) error {
 	case "tracking-table-max-keys":
 		s.boundTracking()
 	case "latency-tracking":
-		s.stats.timed = cfg.LatencyTracking
+		s.stats.Timed = cfg.LatencyTracking
 	case "slowlog-log-slower-than", "slowlog-max-len", "latency-monitor-threshold", "commandlog-request-larger-than",
 		"commandlog-large-request-max-len", "commandlog-reply-larger-than", "commandlog-large-reply-max-len":
-		s.applyCommandLogs()
+		s.telemetry.Configure()
 	case "client-output-buffer-limit", "lockstep-disk-backlog-size":
 		s.aof.ApplyLimits()
 	case "repl-backlog-size":
@@ -230,7 +230,7 @@ func (s *Server) listenKinds(cfg *config.Config, kinds []listenerKind) error {
 
 // growClients raises the limit of open files for more clients.
 func (s *Server) growClients(old int) error {
-	if s.embedded || s.config.MaxClients <= old {
+	if s.process.Embedded || s.config.MaxClients <= old {
 		return nil
 	}
 	want := s.config.MaxClients
@@ -241,8 +241,8 @@ func (s *Server) growClients(old int) error {
 }
 
 func (s *Server) cmdConfigResetstat(call *command.Call) {
-	s.stats.reset()
-	s.stats.releasedBefore = s.keyspace.MemoryStats().Released
+	s.stats.Reset()
+	s.stats.ReleasedBefore = s.keyspace.MemoryStats().Released
 	s.saving.saves = 0
 	s.eviction.evicted, s.eviction.exceeded, s.eviction.since = 0, 0, 0
 	s.scripts.evicted = 0

@@ -172,12 +172,12 @@ func (s *Server) debugReplicate(call *command.Call) {
 
 // debugCrash ends the process as a crash would, without saving or telling anyone.
 func (s *Server) debugCrash(call *command.Call) {
-	if s.embedded {
+	if s.process.Embedded {
 		call.Fail("ERR this server shares its process with others, and does not end it")
 		return
 	}
 	s.log.Warningf("DEBUG %s from %s: crashing", strings.ToUpper(string(call.Args[1])), session(call).peer)
-	s.log.finish()
+	s.log.Finish()
 	_ = syscall.Kill(os.Getpid(), syscall.SIGKILL) // cannot fail for oneself
 }
 

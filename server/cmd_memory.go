@@ -5,6 +5,7 @@ import (
 	"runtime/debug"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 )
 
 func (s *Server) memorySpec() *command.Spec {
@@ -62,7 +63,7 @@ func (s *Server) cmdMemoryDoctor(call *command.Call) {
 		text = "There is too little data to judge: this server holds less than 5 MB."
 	case ratio(s.memory.resident, s.memoryUse().total) > 1.5:
 		text = fmt.Sprintf("The process occupies %s for %s of data. MEMORY PURGE gives free memory back to the system.",
-			humanBytes(s.memory.resident), humanBytes(used))
+			telemetry.HumanBytes(s.memory.resident), telemetry.HumanBytes(used))
 	default:
 		text = "Nothing unusual was found."
 	}

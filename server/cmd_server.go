@@ -25,10 +25,6 @@ func (s *Server) serverSpecs() []*command.Spec {
 		s.configSpec(),
 		s.debugCommand,
 		s.memorySpec(),
-		s.slowlogSpec(),
-		s.commandlogSpec(),
-		s.hotkeysSpec(),
-		s.latencySpec(),
 	}
 }
 

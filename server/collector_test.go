@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"math"
-	"runtime"
 	"runtime/debug"
 	"testing"
 
@@ -12,23 +11,6 @@ import (
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
-
-func TestTheHeapGetsWhatDataAndLogLeave(t *testing.T) {
-	for _, tc := range []struct {
-		name                     string
-		container, outside, want int64
-	}{
-		{"an empty server in 256 MiB", 256 << 20, 0, ballastSize + 224<<20},
-		{"one with 200 MiB of data", 256 << 20, 200 << 20, ballastSize + 24<<20},
-		{"one that is full keeps enough for its connections", 256 << 20, 250 << 20, ballastSize + leastHeap},
-	} {
-		t.Run(tc.name, func(t *testing.T) {
-			if got := heapLimit(tc.container, tc.outside); got != tc.want {
-				t.Errorf("%d, want %d", got, tc.want)
-			}
-		})
-	}
-}
 
 // A start with four pieces of 18 MiB under way did not fit the 256 MiB in which they had been written.
 func TestAReplayDoesNotReadAheadOfALargePiece(t *testing.T) {
@@ -50,29 +32,16 @@ func TestAReplayDoesNotReadAheadOfALargePiece(t *testing.T) {
 	}
 }
 
-func TestALoadWaitsForTheCollectorAfterALargeBuffer(t *testing.T) {
-	forced := func(container int64, bytes int) bool {
-		var before, after runtime.MemStats
-		runtime.ReadMemStats(&before)
-		(&collector{container: container}).discarded(bytes)
-		runtime.ReadMemStats(&after)
-		return after.NumForcedGC > before.NumForcedGC
-	}
-	if !forced(256<<20, 18<<20) || forced(256<<20, 1<<20) || forced(0, 18<<20) {
-		t.Error("want a collection after 18 MiB of 256, and none after 1 MiB or without a limit")
-	}
-}
-
 func TestTheHeapsLimitFallsInTheTurnInWhichDataGrows(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(math.MaxInt64))
 	s := stillServer(t)
-	s.collector.container = 1 << 30
+	s.process.Heap.Container = 1 << 30
 	s.boundHeap()
-	before := s.collector.limit
+	before := s.process.Heap.Limit()
 	const size = 32 << 20
 	s.keyspace.DB(0).SetString([]byte("k"), make([]byte, size), 0)
-	if s.endTurn(); s.collector.limit > before-size {
-		t.Errorf("the limit has gone from %d to %d for %d bytes of data", before, s.collector.limit, size)
+	if s.endTurn(); s.process.Heap.Limit() > before-size {
+		t.Errorf("the limit has gone from %d to %d for %d bytes of data", before, s.process.Heap.Limit(), size)
 	}
 }
 
@@ -81,7 +50,7 @@ func TestFreeMemoryIsNotKeptInAContainerThatIsNearlyFull(t *testing.T) {
 	const size = 32 << 20
 	for container, kept := range map[int64]bool{1 << 30: true, 48 << 20: false} {
 		s := stillServer(t)
-		s.collector.container = container
+		s.process.Heap.Container = container
 		s.keyspace.DB(0).SetString([]byte("k"), make([]byte, size), 0)
 		s.keyspace.DB(0).Delete([]byte("k"))
 		s.endTurn()
@@ -96,9 +65,9 @@ func TestFreeMemoryIsNotKeptInAContainerThatIsNearlyFull(t *testing.T) {
 func TestTheHeapLeavesRoomForTheSocketsOfClientsThatSendMuch(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(math.MaxInt64))
 	s := stillServer(t)
-	s.collector.container, s.clientSizes.limit = 256<<20, 32<<20
+	s.process.Heap.Container, s.clientSizes.limit = 256<<20, 32<<20
 	s.boundHeap()
-	before := s.collector.limit
+	before := s.process.Heap.Limit()
 	var clients []*conn
 	arrive := func(n, bytes int, want int64) {
 		t.Helper()
@@ -108,8 +77,8 @@ func TestTheHeapLeavesRoomForTheSocketsOfClientsThatSendMuch(t *testing.T) {
 			s.received(c, bytes)
 			s.received(c, bytes)
 		}
-		if s.endTurn(); before-s.collector.limit != want {
-			t.Errorf("after %d clients with reads of %d bytes the limit has fallen by %d, want %d", n, bytes, before-s.collector.limit, want)
+		if s.endTurn(); before-s.process.Heap.Limit() != want {
+			t.Errorf("after %d clients with reads of %d bytes the limit has fallen by %d, want %d", n, bytes, before-s.process.Heap.Limit(), want)
 		}
 	}
 	arrive(1000, readChunk-1, 0)
@@ -118,7 +87,7 @@ func TestTheHeapLeavesRoomForTheSocketsOfClientsThatSendMuch(t *testing.T) {
 	for _, c := range clients {
 		s.closeConn(c)
 	}
-	if s.boundHeap(); s.collector.limit != before {
-		t.Errorf("without the clients the limit is %d, want %d as before", s.collector.limit, before)
+	if s.boundHeap(); s.process.Heap.Limit() != before {
+		t.Errorf("without the clients the limit is %d, want %d as before", s.process.Heap.Limit(), before)
 	}
 }

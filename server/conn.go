@@ -117,7 +117,7 @@ func (s *Server) closeConn(c *conn) {
 	s.stopTracking(c)
 	s.stopMeasuring(c)
 	if c.sendsMuch {
-		s.collector.senders--
+		s.process.Heap.Senders--
 	}
 	delete(s.paused, c)
 	delete(s.managed.users.doubted.until, c)

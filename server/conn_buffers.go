@@ -4,7 +4,7 @@ package server
 
 // Limits implements wire.Memory.
 func (h linkHost) Limits() (container, clients int64) {
-	return h.s.collector.container, h.s.clientSizes.limit
+	return h.s.process.Heap.Container, h.s.clientSizes.limit
 }
 
 // Mapped implements wire.Memory.

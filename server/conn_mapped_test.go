@@ -78,9 +78,9 @@ func serverWithAList(t *testing.T) (s *Server, value string) {
 // inContainer has s take itself for a process with so many bytes of memory, until leave is called. Both run on the reactor.
 func inContainer(s *Server, bytes int64) (leave func()) {
 	limit := debug.SetMemoryLimit(-1)
-	s.collector.container = bytes
+	s.process.Heap.Container = bytes
 	return func() {
-		s.collector.container = 0
+		s.process.Heap.Container = 0
 		debug.SetMemoryLimit(limit)
 	}
 }
@@ -95,9 +95,9 @@ func TestRepliesLeaveTheHeapEarlyInASmallContainer(t *testing.T) {
 		defer s.closeConn(c)
 		perform(s, c, 1, "CONFIG", "SET", "maxmemory-clients", "32mb")
 		s.boundHeap()
-		before := s.collector.limit
+		before := s.process.Heap.Limit()
 		perform(s, c, replies, "GET", "k")
-		if left := before - s.collector.limit; !c.out.InMapping() || left < container/10 {
+		if left := before - s.process.Heap.Limit(); !c.out.InMapping() || left < container/10 {
 			t.Errorf("%d bytes of replies, in a mapping: %v; the heap leaves them %d bytes", len(c.out.Buf), c.out.InMapping(), left)
 		}
 	})
@@ -205,8 +205,8 @@ func TestNoClientIsEvictedForKeptPages(t *testing.T) {
 		if perform(s, reader, 1, "PING"); !reader.out.InMapping() {
 			t.Error("the reader has not got its pages again")
 		}
-		if s.evictClients(); s.stats.evictedClients > 0 || string(reader.out.Buf) != "+PONG\r\n" {
-			t.Errorf("%d clients were evicted, and the reader is told %q", s.stats.evictedClients, reader.out.Buf)
+		if s.evictClients(); s.stats.EvictedClients > 0 || string(reader.out.Buf) != "+PONG\r\n" {
+			t.Errorf("%d clients were evicted, and the reader is told %q", s.stats.EvictedClients, reader.out.Buf)
 		}
 	})
 }

@@ -45,9 +45,9 @@ func (c *conn) readRequests(s *Server) {
 
 // received counts n bytes of requests.
 func (s *Server) received(c *conn, n int) {
-	s.stats.netInput += int64(n)
+	s.stats.NetInput += int64(n)
 	c.netInput += int64(n)
-	s.stats.reads++
+	s.stats.Reads++
 	c.lastUsed = s.clock.Mono
 	if n >= readChunk && !c.sendsMuch {
 		s.noteSender(c)
@@ -178,7 +178,7 @@ func (s *Server) boundInput(c *conn) {
 		s.measure(c)
 	}
 	if c.received() > s.config.ClientQueryBuffer && !c.has(flagPrimary) {
-		s.stats.queryLimitHits++
+		s.stats.QueryLimitHits++
 		s.log.Warningf("Closing client that reached max query buffer length: %s", s.clientLine(c))
 		s.closeConn(c)
 	}

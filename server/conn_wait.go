@@ -52,7 +52,7 @@ func (s *Server) blockConn(c *conn, kind string, t *reactor.Timer, fn func(unblo
 
 func (s *Server) block(c *conn, b *blocking) {
 	c.blocked = b
-	s.stats.blocked++
+	s.stats.Blocked++
 }
 
 // unblock ends c's wait for the given reason.
@@ -63,7 +63,7 @@ func (s *Server) unblock(c *conn, why unblockReason) {
 	}
 	c.blocked = nil
 	b.timer.Stop()
-	s.stats.blocked--
+	s.stats.Blocked--
 	before := len(c.out.Buf)
 	b.unblock(why)
 	if why != unblockClosed {
@@ -106,7 +106,7 @@ func (s *Server) replyOutcome(c *conn, failure command.ReplyError) {
 	}
 	before := len(c.out.Buf)
 	c.out.Error(string(failure))
-	s.stats.countError(c.out.Buf[before:], false)
+	s.stats.CountError(c.out.Buf[before:], false)
 }
 
 // unblocked ends c's wait because what it waited for has happened. The caller appends the reply, and
@@ -115,7 +115,7 @@ func (s *Server) unblocked(c *conn) {
 	if b := c.blocked; b != nil {
 		c.blocked = nil
 		b.timer.Stop()
-		s.stats.blocked--
+		s.stats.Blocked--
 		s.wantWrite(c)
 		s.resumeLater(c)
 	}

@@ -80,9 +80,9 @@ func (s *Server) ignoreRoom(c *conn) {
 func (s *Server) send(c *conn) syscall.Errno {
 	n, errno := s.buffers.Send(&c.Socket, &c.out)
 	if n > 0 {
-		s.stats.netOutput += int64(n)
+		s.stats.NetOutput += int64(n)
 		c.netOutput += int64(n)
-		s.stats.writes++
+		s.stats.Writes++
 		c.lastUsed = s.clock.Mono
 	}
 	return errno

@@ -24,7 +24,7 @@ const (
 
 // startCron begins the periodic work.
 func (s *Server) startCron() {
-	s.applyCommandLogs()
+	s.telemetry.Configure()
 	var tick func()
 	tick = func() {
 		s.cron()
@@ -38,7 +38,7 @@ func (s *Server) cron() {
 		return
 	}
 	begun := s.clock.Elapsed()
-	defer func() { s.stats.cronTime += s.clock.Elapsed() - begun }()
+	defer func() { s.stats.CronTime += s.clock.Elapsed() - begun }()
 	if !s.loading {
 		s.expiring.begin(s)
 		s.keyspace.ForgetProduced(s.clock.UnixMilli, producersPerCron)
@@ -65,7 +65,7 @@ const sweepAbove = 64 << 20
 // sweep returns the memory of large buffers to the system, outside the reactor.
 func (s *Server) sweep() {
 	s.buffers.Tick()
-	if s.dropped < sweepAbove || s.embedded {
+	if s.dropped < sweepAbove || s.process.Embedded {
 		return
 	}
 	s.dropped = 0
@@ -99,17 +99,7 @@ func (s *Server) storeWork() {
 }
 
 func (s *Server) sampleRates() {
-	now := s.clock.Elapsed()
-	if now-s.stats.rates[rateCommands].at < statsInterval*9/10 {
-		return // hz is high
-	}
-	s.stats.rates[rateCommands].sample(s.stats.commands, now)
-	s.stats.rates[rateInput].sample(s.stats.netInput, now)
-	s.stats.rates[rateOutput].sample(s.stats.netOutput, now)
-	s.stats.rates[rateLinkInput].sample(s.repl.input, now)
-	s.stats.rates[rateLinkOutput].sample(s.repl.output, now)
-	s.stats.rates[rateTurns].sample(s.stats.turns, now)
-	s.stats.rates[rateTurnTime].sample(int64(s.stats.turnTime/time.Microsecond), now)
+	s.stats.Sample(s.clock.Elapsed(), statsInterval, s.repl.input, s.repl.output)
 }
 
 // clientsCron checks a part of the connections, so that it checks each about once a second.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 )
 
 // request takes one request of size bytes through the gates to its command. It returns false when
@@ -234,21 +235,31 @@ func (s *Server) hasWritten(c *conn) {
 // account counts a command after its reply, which begins at before. A command that had to wait
 // counts once, without the time of the wait.
 func (s *Server) account(c *conn, call *command.Call, spec *command.Spec, took time.Duration, before int) {
-	s.stats.ran(spec.ID(), took, call.Failed)
+	s.stats.Ran(spec.ID(), took, call.Failed)
 	c.commands++
 	if call.Failed {
 		reply := c.out.Buf[min(before, len(c.out.Buf)):]
 		if !call.Counted {
-			s.stats.countError(reply, spec.Categories&command.CatScripting != 0)
+			s.stats.CountError(reply, spec.Categories&command.CatScripting != 0)
 		}
 		if c.has(flagPrimary) {
 			s.streamFailed(c, spec, nil, reply, false)
 		}
 	}
-	// The bitwise OR is never less than the larger size, so one comparison rules out both.
-	if took >= s.notable || call.RequestBytes|c.out.Since(before) >= s.sizeable {
-		s.note(c, call, spec, took, before)
+	if replied := c.out.Since(before); s.telemetry.Notable(took, call.RequestBytes, replied) {
+		s.note(c, telemetry.Execution{Call: call, Spec: spec, Took: took, ReplyBytes: replied})
 	}
+}
+
+// note adds who has sent a notable command.
+func (s *Server) note(c *conn, e telemetry.Execution) {
+	scripted := c == &s.scripts.conn
+	e.Duplicate, e.Muted = scripted || e.Spec == s.execCommand, c.flags&(flagReplyOff|flagReplySkip|flagPrimary|flagReplica) != 0
+	if scripted && s.executing.client != nil {
+		c = s.executing.client
+	}
+	e.Peer, e.Name = c.peer, c.name
+	s.telemetry.Note(e)
 }
 
 // sendReply arranges for the reply that begins at before to be written, or removes it if c must
@@ -297,7 +308,7 @@ func (s *Server) afterReply(c *conn, spec *command.Spec) {
 func (s *Server) reject(c *conn, spec *command.Spec, why command.ReplyError) {
 	before := len(c.out.Buf)
 	if spec != nil {
-		s.stats.rejectedCalls(spec.ID())
+		s.stats.RejectedCalls(spec.ID())
 		if spec == s.execCommand && isRedirect(why) {
 			s.endTransaction(c) // errors about the role stay as they are, so that the client turns to the primary
 		} else if spec == s.execCommand {
@@ -312,7 +323,7 @@ func (s *Server) reject(c *conn, spec *command.Spec, why command.ReplyError) {
 		s.forgetFiles(c) // the next command may need what is in the files then
 	}
 	c.out.Error(string(why))
-	s.stats.countError(c.out.Buf[before:], false)
+	s.stats.CountError(c.out.Buf[before:], false)
 	s.sendReply(c, before)
 	if c.tracking != nil {
 		c.cachingUsed(spec)

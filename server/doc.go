@@ -18,7 +18,7 @@
 //	loop.go      one turn: read, execute, and do what package commit allows. Package
 //	             reactor waits for descriptors and timers
 //	cron.go      periodic work
-//	logging.go, log_lines.go, process_linux.go, container.go, supervisor.go, collector.go   log, limits, systemd, heap
+//	process.go   what package process has to know to fit the server to its container
 //
 //	listen.go, accept*.go   listening sockets, and which connections become clients
 //	conn*.go, arrivals.go   one client: reading, parsing, writing, closing
@@ -49,7 +49,7 @@
 //	cmd_*.go, args.go, docs*.go   the commands about the server, not about keys; COMMAND DOCS
 //	migrate_link.go   what MIGRATE says to the other server
 //	file_needs.go, file_work.go   what commands need from files, and do with them, outside the reactor
-//	info*.go, version.go, stats.go, latency*.go, commandlog.go, hotkeys.go, monitor.go   what the
+//	info*.go, version.go, monitor.go   what the
 //	             server reports. census.go: what all connections occupy
 //
 //	replication.go  who follows us, and whom we follow. Package link does the work; linkHost, most

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/store"
 )
@@ -88,8 +89,8 @@ func (s *Server) nearness(e store.Entry) uint64 {
 func (s *Server) memoryToFree() int64 {
 	v := &s.eviction
 	entries := int64(s.keyspace.Entries())
-	if v.turn != s.stats.turns {
-		v.turn = s.stats.turns
+	if v.turn != s.stats.Turns {
+		v.turn = s.stats.Turns
 		v.fixed = int64(s.keyspace.MemoryStats().Used()) - entries + s.memory.clients + s.tracking.memory() + s.scriptMemory() + baseMemory
 	}
 	return entries - int64(s.keyspace.Withheld()) + v.fixed - s.config.Maxmemory
@@ -143,7 +144,7 @@ func (s *Server) evict() bool {
 	}
 	v := &s.eviction
 	start := s.clock.Elapsed()
-	defer func() { s.spike("eviction-cycle", s.clock.Elapsed()-start) }()
+	defer func() { s.telemetry.Spike("eviction-cycle", s.clock.Elapsed()-start) }()
 	limit := evictionTime(s.config.MaxmemoryTenacity)
 	for n := 0; s.memoryToFree() > 0; n++ {
 		// Memory of deleted data comes first.
@@ -348,12 +349,12 @@ func (p *evictionPool) take() (candidate, bool) {
 	return p.entries[p.n], true
 }
 
-func (s *Server) infoEviction(b *infoBuilder) {
+func (s *Server) infoEviction(b *telemetry.Info) {
 	v := &s.eviction
 	now := time.Duration(0)
 	if v.since != 0 {
 		now = s.clock.Elapsed() - v.since
 	}
-	b.field("total_eviction_exceeded_time", (v.exceeded + now).Milliseconds())
-	b.field("current_eviction_exceeded_time", now.Milliseconds())
+	b.Field("total_eviction_exceeded_time", (v.exceeded + now).Milliseconds())
+	b.Field("current_eviction_exceeded_time", now.Milliseconds())
 }

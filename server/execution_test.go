@@ -39,8 +39,8 @@ func TestWhatWasNoCommandCountsForNone(t *testing.T) {
 			s.executing.began = -idle
 			executes(s, &conn{Socket: wire.Socket{FD: -1}, flags: flagAuthenticated, user: s.users.Default()})
 			spec, _ := s.commands.Find([]byte("set"))
-			if got := s.stats.perCommand[spec.ID()]; got.calls != 1 || got.time >= idle {
-				t.Errorf("%d calls of SET took %s", got.calls, got.time)
+			if calls, took := s.stats.Command(spec.ID()); calls != 1 || took >= idle {
+				t.Errorf("%d calls of SET took %s", calls, took)
 			}
 		})
 	}

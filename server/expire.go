@@ -90,7 +90,7 @@ func (e *expireCycle) slice(s *Server) {
 	e.spent += took
 	e.removedKeys += s.env.Stats.Expired - before.Expired
 	e.removedFields += s.env.Stats.ExpiredFields - before.ExpiredFields
-	s.spike("expire-cycle", took)
+	s.telemetry.Spike("expire-cycle", took)
 	if moreKeys || moreFields {
 		e.timeCapReached++
 		e.timer = s.reactor.After(rest, func() { e.slice(s) })

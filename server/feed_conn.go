@@ -70,7 +70,7 @@ func (r *replicaConn) WriteParts(parts [][]byte) (int, syscall.Errno) {
 // count adds what a write has returned to the statistics.
 func (r *replicaConn) count(n int) {
 	if n > 0 {
-		r.s.stats.netOutput += int64(n)
+		r.s.stats.NetOutput += int64(n)
 		r.s.repl.output += int64(n)
 	}
 }

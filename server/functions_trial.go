@@ -18,7 +18,7 @@ func (s *Server) checkSnapshot(keep func(*rdb.Record) error) func(context.Contex
 			if keep != nil {
 				err = keep(rec)
 			}
-			s.collector.discarded(len(rec.Value.Data))
+			s.process.Heap.Discarded(len(rec.Value.Data))
 			return err
 		})
 	}

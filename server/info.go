@@ -11,13 +11,15 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/resp"
 )
 
 type infoSection struct {
 	name     string
 	standard bool // part of a plain INFO
-	write    func(s *Server, b *infoBuilder)
+	write    func(s *Server, b *telemetry.Info)
 }
 
 // infoSections are in the order in which Redis prints them.
@@ -30,12 +32,12 @@ var infoSections = []infoSection{
 	{"replication", true, (*Server).infoReplicationSection},
 	{"lockstep", true, (*Server).infoLockstep},
 	{"cpu", true, (*Server).infoCPU},
-	{"hotkeys", false, (*Server).infoHotkeys},
-	{"modules", true, func(_ *Server, b *infoBuilder) { b.section("Modules") }},
-	{"commandstats", false, (*Server).infoCommandstats},
-	{"errorstats", true, (*Server).infoErrorstats},
-	{"latencystats", false, (*Server).infoLatencystats},
-	{"cluster", true, func(_ *Server, b *infoBuilder) { b.section("Cluster"); b.field("cluster_enabled", 0) }},
+	{"hotkeys", false, func(s *Server, b *telemetry.Info) { s.telemetry.InfoHotkeys(b) }},
+	{"modules", true, func(_ *Server, b *telemetry.Info) { b.Section("Modules") }},
+	{"commandstats", false, func(s *Server, b *telemetry.Info) { s.telemetry.InfoCommandstats(b) }},
+	{"errorstats", true, func(s *Server, b *telemetry.Info) { s.telemetry.InfoErrorstats(b) }},
+	{"latencystats", false, func(s *Server, b *telemetry.Info) { s.telemetry.InfoLatencystats(b) }},
+	{"cluster", true, func(_ *Server, b *telemetry.Info) { b.Section("Cluster"); b.Field("cluster_enabled", 0) }},
 	{"keyspace", true, (*Server).infoKeyspace},
 	{"keysizes", false, (*Server).infoKeysizes},
 	{"debug", false, (*Server).infoDebug},
@@ -48,13 +50,13 @@ func (sec *infoSection) selectedBy(arg []byte) bool {
 }
 
 func (s *Server) cmdInfo(call *command.Call) {
-	b, names := infoBuilder{s.text}, call.Args[1:]
+	b, names := telemetry.Info{Text: s.text}, call.Args[1:]
 	for i := range infoSections {
 		if sec := &infoSections[i]; len(names) == 0 && sec.standard || slices.ContainsFunc(names, sec.selectedBy) {
 			sec.write(s, &b)
 		}
 	}
-	s.replyText(call.Out, b.text)
+	s.replyText(call.Out, b.Text)
 }
 
 // processFacts stay the same as long as the process runs.
@@ -76,54 +78,54 @@ var thisProcess = sync.OnceValue(func() processFacts {
 	return p
 })
 
-func (s *Server) infoServer(b *infoBuilder) {
-	b.section("Server")
+func (s *Server) infoServer(b *telemetry.Info) {
+	b.Section("Server")
 	up, process := seconds(s.clock.Elapsed()), thisProcess()
-	b.field("redis_version", s.config.RedisVersion)
-	b.field("redis_git_sha1", "00000000")
-	b.field("redis_git_dirty", 0)
-	b.field("redis_build_id", "0000000000000000")
-	b.field("redis_mode", "standalone")
-	b.field("server_mode", "standalone") // as Valkey 9 calls it
-	b.field("lockstep_version", Version())
-	b.field("os", process.system)
-	b.field("arch_bits", 64)
-	b.field("monotonic_clock", "POSIX clock_gettime")
-	b.field("multiplexing_api", "epoll")
-	b.field("atomicvar_api", "go-builtin")
-	b.field("go_version", runtime.Version())
-	b.field("process_id", process.id)
-	b.field("process_supervised", "no")
-	b.field("run_id", s.runID)
-	b.field("tcp_port", cmp.Or(s.port, s.tls.port))
-	b.field("server_time_usec", time.Now().UnixMicro())
-	b.field("uptime_in_seconds", up)
-	b.field("uptime_in_days", up/86400)
-	b.field("hz", s.config.Hz)
-	b.field("configured_hz", s.config.Hz)
-	b.field("lru_clock", s.clock.Unix&0xffffff)
-	b.field("executable", process.executable)
-	b.field("config_file", s.config.File())
-	b.field("io_threads_active", 0)
-	b.field("availability_zone", s.config.AvailabilityZone)
+	b.Field("redis_version", s.config.RedisVersion)
+	b.Field("redis_git_sha1", "00000000")
+	b.Field("redis_git_dirty", 0)
+	b.Field("redis_build_id", "0000000000000000")
+	b.Field("redis_mode", "standalone")
+	b.Field("server_mode", "standalone") // as Valkey 9 calls it
+	b.Field("lockstep_version", Version())
+	b.Field("os", process.system)
+	b.Field("arch_bits", 64)
+	b.Field("monotonic_clock", "POSIX clock_gettime")
+	b.Field("multiplexing_api", "epoll")
+	b.Field("atomicvar_api", "go-builtin")
+	b.Field("go_version", runtime.Version())
+	b.Field("process_id", process.id)
+	b.Field("process_supervised", "no")
+	b.Field("run_id", s.runID)
+	b.Field("tcp_port", cmp.Or(s.port, s.tls.port))
+	b.Field("server_time_usec", time.Now().UnixMicro())
+	b.Field("uptime_in_seconds", up)
+	b.Field("uptime_in_days", up/86400)
+	b.Field("hz", s.config.Hz)
+	b.Field("configured_hz", s.config.Hz)
+	b.Field("lru_clock", s.clock.Unix&0xffffff)
+	b.Field("executable", process.executable)
+	b.Field("config_file", s.config.File())
+	b.Field("io_threads_active", 0)
+	b.Field("availability_zone", s.config.AvailabilityZone)
 	s.infoListeners(b)
 	if st := s.stopping; st != nil {
-		b.field("shutdown_in_milliseconds", max(0, st.deadline-s.clock.Elapsed()).Milliseconds())
+		b.Field("shutdown_in_milliseconds", max(0, st.deadline-s.clock.Elapsed()).Milliseconds())
 	}
 }
 
 // infoListeners lists the listening sockets, a line for each kind.
-func (s *Server) infoListeners(b *infoBuilder) {
+func (s *Server) infoListeners(b *telemetry.Info) {
 	n := 0
 	add := func(name string, bind []string, port int) {
-		line := append(append(b.begin("listener"+strconv.Itoa(n)), "name="...), name...)
+		line := append(append(b.Begin("listener"+strconv.Itoa(n)), "name="...), name...)
 		for _, address := range bind {
 			line = append(append(line, ",bind="...), address...)
 		}
 		if port != 0 {
-			line = appendInt(append(line, ",port="...), port)
+			line = telemetry.AppendInt(append(line, ",port="...), port)
 		}
-		b.end(line)
+		b.End(line)
 		n++
 	}
 	if s.port != 0 {
@@ -149,52 +151,88 @@ func cString[T ~int8 | ~uint8](raw []T) string {
 	return string(b)
 }
 
-func (s *Server) infoClients(b *infoBuilder) {
-	b.section("Clients")
+func (s *Server) infoClients(b *telemetry.Info) {
+	b.Section("Clients")
 	conns := s.takeCensus()
-	b.field("connected_clients", len(s.conns)-s.replicaConns)
-	b.field("cluster_connections", 0)
-	b.field("maxclients", s.config.MaxClients)
-	b.field("client_recent_max_input_buffer", conns.mostIn)
-	b.field("client_recent_max_output_buffer", conns.mostOut)
-	b.field("blocked_clients", s.stats.blocked+len(s.paused))
-	b.field("tracking_clients", s.tracking.clients)
-	b.field("pubsub_clients", s.pubsub.clients)
-	b.field("watching_clients", s.watch.clients)
-	b.field("clients_in_timeout_table", s.waits.timed)
-	b.field("total_watched_keys", len(s.watch.byKey))
-	b.field("total_blocking_keys", len(s.waits.queues))
-	b.field("total_blocking_keys_on_nokey", s.waits.goneKeys)
+	b.Field("connected_clients", len(s.conns)-s.replicaConns)
+	b.Field("cluster_connections", 0)
+	b.Field("maxclients", s.config.MaxClients)
+	b.Field("client_recent_max_input_buffer", conns.mostIn)
+	b.Field("client_recent_max_output_buffer", conns.mostOut)
+	b.Field("blocked_clients", s.stats.Blocked+len(s.paused))
+	b.Field("tracking_clients", s.tracking.clients)
+	b.Field("pubsub_clients", s.pubsub.clients)
+	b.Field("watching_clients", s.watch.clients)
+	b.Field("clients_in_timeout_table", s.waits.timed)
+	b.Field("total_watched_keys", len(s.watch.byKey))
+	b.Field("total_blocking_keys", len(s.waits.queues))
+	b.Field("total_blocking_keys_on_nokey", s.waits.goneKeys)
 	why, what, left := s.pausedInfo()
-	b.field("paused_reason", why)
-	b.field("paused_actions", what)
-	b.field("paused_timeout_milliseconds", left.Milliseconds())
+	b.Field("paused_reason", why)
+	b.Field("paused_actions", what)
+	b.Field("paused_timeout_milliseconds", left.Milliseconds())
 }
 
-func (s *Server) infoReplicationSection(b *infoBuilder) {
-	b.section("Replication")
+func (s *Server) infoReplicationSection(b *telemetry.Info) {
+	b.Section("Replication")
 	s.infoReplication(b)
 }
 
-func (s *Server) infoCPU(b *infoBuilder) {
-	b.section("CPU")
+func (s *Server) infoCPU(b *telemetry.Info) {
+	b.Section("CPU")
 	for _, who := range []struct {
 		name string
 		used reactor.CPUTime
 	}{{"", reactor.Usage(syscall.RUSAGE_SELF)}, {"_children", reactor.Usage(syscall.RUSAGE_CHILDREN)}, {"_main_thread", s.reactor.CPU()}} {
-		b.fraction("used_cpu_sys"+who.name, who.used.System.Seconds(), 6)
-		b.fraction("used_cpu_user"+who.name, who.used.User.Seconds(), 6)
+		b.Fraction("used_cpu_sys"+who.name, who.used.System.Seconds(), 6)
+		b.Fraction("used_cpu_user"+who.name, who.used.User.Seconds(), 6)
 	}
 }
 
-func (s *Server) infoKeyspace(b *infoBuilder) {
-	b.section("Keyspace")
+func (s *Server) infoKeyspace(b *telemetry.Info) {
+	b.Section("Keyspace")
 	for i := range s.keyspace.Databases() {
 		if db := s.keyspace.DB(i); db.Len() > 0 {
-			line := appendInt(append(b.begin("db"+strconv.Itoa(i)), "keys="...), db.Len())
-			line = appendInt(append(line, ",expires="...), db.VolatileLen())
-			line = appendInt(append(line, ",avg_ttl="...), s.expiring.averageOf(i))
-			b.end(appendInt(append(line, ",subexpiry="...), db.TimedLen()))
+			line := telemetry.AppendInt(append(b.Begin("db"+strconv.Itoa(i)), "keys="...), db.Len())
+			line = telemetry.AppendInt(append(line, ",expires="...), db.VolatileLen())
+			line = telemetry.AppendInt(append(line, ",avg_ttl="...), s.expiring.averageOf(i))
+			b.End(telemetry.AppendInt(append(line, ",subexpiry="...), db.TimedLen()))
 		}
 	}
 }
+
+// replyText replies with a text that was appended to s.text, and keeps the buffer for the next one.
+func (s *Server) replyText(out *resp.Writer, text []byte) {
+	if out.RESP3() {
+		out.Verbatim("txt", string(text))
+	} else {
+		out.Bulk(text)
+	}
+	s.text = s.buffers.Empty(text)
+}
+
+// flag is how INFO spells a boolean.
+func flag(on bool) int {
+	if on {
+		return 1
+	}
+	return 0
+}
+
+func okErr(ok bool) string {
+	if ok {
+		return "ok"
+	}
+	return "err"
+}
+
+// secondsOrNone converts milliseconds; -1 stands for a time that is not known.
+func secondsOrNone(ms int64) int64 {
+	if ms < 0 {
+		return -1
+	}
+	return ms / 1000
+}
+
+// seconds is a duration in INFO's unit.
+func seconds(d time.Duration) int64 { return int64(d / time.Second) }

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"strings"
 
+	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
@@ -19,8 +20,8 @@ const sizeClasses = 64
 // infoKeysizes tells for each database and type how many keys have how many bytes or items, by
 // powers of two: 4=7 stands for seven keys with 4 to 7. If there are more keys than mostSized, the
 // numbers are estimated from that many, which are drawn at random.
-func (s *Server) infoKeysizes(b *infoBuilder) {
-	b.section("Keysizes")
+func (s *Server) infoKeysizes(b *telemetry.Info) {
+	b.Section("Keysizes")
 	used := 0
 	for i := range s.keyspace.Databases() {
 		if s.keyspace.DB(i).Len() > 0 {
@@ -46,7 +47,7 @@ func (s *Server) infoKeysizes(b *infoBuilder) {
 			{store.TypeSortedSet, "zsets_items"}, {store.TypeHash, "hashes_items"},
 		} {
 			if text := distribution(&sizes[t.of], db.Len(), seen); text != "" {
-				b.field(fmt.Sprintf("db%d_distrib_%s", i, t.name), text)
+				b.Field(fmt.Sprintf("db%d_distrib_%s", i, t.name), text)
 			}
 		}
 	}
@@ -82,11 +83,4 @@ func distribution(classes *[sizeClasses]int, all, seen int) string {
 		parts = append(parts, fmt.Sprintf("%s=%d", least, (n*all+seen/2)/seen))
 	}
 	return strings.Join(parts, ",")
-}
-
-func (s *Server) infoHotkeys(b *infoBuilder) {
-	b.section("Hotkeys")
-	if s.hot != nil {
-		b.field("hotkeys-tracking-active", flag(s.hot.running))
-	}
 }

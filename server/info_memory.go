@@ -4,6 +4,8 @@ import (
 	"runtime/metrics"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/internal/process"
+	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
@@ -37,7 +39,7 @@ func (m *memoryPeak) askKernel(s *Server, every time.Duration) bool {
 	if m.sampled != 0 && now-m.sampled < every {
 		return false
 	}
-	m.sampled, m.resident, m.system = now, residentMemory(), systemMemory()
+	m.sampled, m.resident, m.system = now, process.ResidentMemory(), process.SystemMemory()
 	s.boundHeap()
 	return true
 }
@@ -106,7 +108,7 @@ func (s *Server) replicaMemory() int64 {
 // the difference.
 const infoReclaim = 100_000
 
-func (s *Server) infoMemory(b *infoBuilder) {
+func (s *Server) infoMemory(b *telemetry.Info) {
 	s.keyspace.Reclaim(infoReclaim)
 	m, use := &s.memory, s.memoryUse()
 	m.askKernel(s, residentForInfo)
@@ -115,64 +117,64 @@ func (s *Server) infoMemory(b *infoBuilder) {
 	used, data := use.total, int64(store.Used())
 	overhead := used - int64(store.Entries)
 	clients, replicas := use.clients, s.replicaMemory()
-	b.section("Memory")
-	b.size("used_memory", used)
-	b.size("used_memory_rss", m.resident)
-	b.size("used_memory_peak", m.peak)
-	b.field("used_memory_peak_time", m.peakAt)
-	b.percentage("used_memory_peak_perc", percent(used, m.peak))
-	b.field("used_memory_overhead", overhead)
-	b.field("used_memory_startup", m.startup)
-	b.field("used_memory_dataset", used-overhead)
-	b.percentage("used_memory_dataset_perc", percent(used-overhead, used-m.startup))
-	b.field("allocator_allocated", data)
-	b.field("allocator_active", store.Reserved)
-	b.field("allocator_resident", store.Reserved)
-	b.size("total_system_memory", m.system)
+	b.Section("Memory")
+	b.Size("used_memory", used)
+	b.Size("used_memory_rss", m.resident)
+	b.Size("used_memory_peak", m.peak)
+	b.Field("used_memory_peak_time", m.peakAt)
+	b.Percentage("used_memory_peak_perc", percent(used, m.peak))
+	b.Field("used_memory_overhead", overhead)
+	b.Field("used_memory_startup", m.startup)
+	b.Field("used_memory_dataset", used-overhead)
+	b.Percentage("used_memory_dataset_perc", percent(used-overhead, used-m.startup))
+	b.Field("allocator_allocated", data)
+	b.Field("allocator_active", store.Reserved)
+	b.Field("allocator_resident", store.Reserved)
+	b.Size("total_system_memory", m.system)
 	s.infoScripts(b)
-	b.size("maxmemory", s.config.Maxmemory)
-	b.field("maxmemory_policy", s.config.MaxmemoryPolicy)
-	b.fraction("allocator_frag_ratio", ratio(int64(store.Reserved), data), 2)
-	b.field("allocator_frag_bytes", store.Free)
-	b.fraction("allocator_rss_ratio", 1.0, 2)
-	b.field("allocator_rss_bytes", 0)
-	b.fraction("rss_overhead_ratio", ratio(m.resident, int64(store.Reserved)), 2)
-	b.field("rss_overhead_bytes", m.resident-int64(store.Reserved))
-	b.fraction("mem_fragmentation_ratio", ratio(m.resident, used), 2)
-	b.field("mem_fragmentation_bytes", m.resident-used)
-	b.field("mem_not_counted_for_evict", s.logMemory()+s.snapshotMemory()+use.replies+use.requests+s.scriptBuffers())
-	b.field("mem_snapshot_buffers", s.snapshotMemory())
-	b.field("mem_replication_backlog", s.logMemory())
-	b.field("mem_total_replication_buffers", s.logMemory())
-	b.field("mem_clients_slaves", replicas)
-	b.field("mem_clients_normal", clients-replicas)
-	b.field("mem_cluster_links", 0)
-	b.field("mem_aof_buffer", 0)
-	b.field("mem_allocator", "lockstep-slab")
-	b.field("active_defrag_running", 0)
-	b.field("mem_overhead_db_hashtable_rehashing", 0)
-	b.field("lazyfree_pending_objects", store.Detached+store.Orphans)
-	b.field("lazyfreed_objects", store.Released-s.stats.releasedBefore)
+	b.Size("maxmemory", s.config.Maxmemory)
+	b.Field("maxmemory_policy", s.config.MaxmemoryPolicy)
+	b.Fraction("allocator_frag_ratio", ratio(int64(store.Reserved), data), 2)
+	b.Field("allocator_frag_bytes", store.Free)
+	b.Fraction("allocator_rss_ratio", 1.0, 2)
+	b.Field("allocator_rss_bytes", 0)
+	b.Fraction("rss_overhead_ratio", ratio(m.resident, int64(store.Reserved)), 2)
+	b.Field("rss_overhead_bytes", m.resident-int64(store.Reserved))
+	b.Fraction("mem_fragmentation_ratio", ratio(m.resident, used), 2)
+	b.Field("mem_fragmentation_bytes", m.resident-used)
+	b.Field("mem_not_counted_for_evict", s.logMemory()+s.snapshotMemory()+use.replies+use.requests+s.scriptBuffers())
+	b.Field("mem_snapshot_buffers", s.snapshotMemory())
+	b.Field("mem_replication_backlog", s.logMemory())
+	b.Field("mem_total_replication_buffers", s.logMemory())
+	b.Field("mem_clients_slaves", replicas)
+	b.Field("mem_clients_normal", clients-replicas)
+	b.Field("mem_cluster_links", 0)
+	b.Field("mem_aof_buffer", 0)
+	b.Field("mem_allocator", "lockstep-slab")
+	b.Field("active_defrag_running", 0)
+	b.Field("mem_overhead_db_hashtable_rehashing", 0)
+	b.Field("lazyfree_pending_objects", store.Detached+store.Orphans)
+	b.Field("lazyfreed_objects", store.Released-s.stats.ReleasedBefore)
 	s.infoCollector(b)
 }
 
 // infoScripts reports the memory of scripts and functions: the machines that they
 // run in, and what was loaded into them.
-func (s *Server) infoScripts(b *infoBuilder) {
+func (s *Server) infoScripts(b *telemetry.Info) {
 	eval, scripts := s.scripts.memory()
 	functions, libraries := s.functions.memory()
 	eval += s.scripts.buffers()
 	functions += s.functions.buffers()
-	b.size("used_memory_lua", eval)
-	b.field("used_memory_vm_eval", eval)
-	b.field("used_memory_scripts_eval", scripts)
-	b.field("number_of_cached_scripts", len(s.scripts.bySHA))
-	b.field("number_of_functions", s.functions.count())
-	b.field("number_of_libraries", len(s.functions.libraries))
-	b.field("used_memory_vm_functions", functions)
-	b.size("used_memory_vm_total", eval+functions)
-	b.field("used_memory_functions", libraries)
-	b.size("used_memory_scripts", scripts+libraries)
+	b.Size("used_memory_lua", eval)
+	b.Field("used_memory_vm_eval", eval)
+	b.Field("used_memory_scripts_eval", scripts)
+	b.Field("number_of_cached_scripts", len(s.scripts.bySHA))
+	b.Field("number_of_functions", s.functions.count())
+	b.Field("number_of_libraries", len(s.functions.libraries))
+	b.Field("used_memory_vm_functions", functions)
+	b.Size("used_memory_vm_total", eval+functions)
+	b.Field("used_memory_functions", libraries)
+	b.Size("used_memory_scripts", scripts+libraries)
 }
 
 // scriptMemory is what scripts and functions occupy without their buffers, in bytes.
@@ -188,7 +190,7 @@ func (s *Server) scriptBuffers() int64 { return s.scripts.buffers() + s.function
 
 // infoCollector reports about the Go heap, which holds no data. Reading these
 // numbers does not stop the world.
-func (s *Server) infoCollector(b *infoBuilder) {
+func (s *Server) infoCollector(b *telemetry.Info) {
 	samples := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/gc/cycles/total:gc-cycles"}}
 	metrics.Read(samples)
 	for i, name := range []string{"go_heap_bytes", "go_gc_cycles"} {
@@ -197,9 +199,9 @@ func (s *Server) infoCollector(b *infoBuilder) {
 		}
 		n := samples[i].Value.Uint64()
 		if i == 0 {
-			n -= uint64(len(s.collector.ballast))
+			n -= uint64(s.process.Heap.Ballast())
 		}
-		b.field(name, n)
+		b.Field(name, n)
 	}
 }
 

@@ -3,28 +3,29 @@ package server
 import (
 	"strconv"
 
+	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/link"
 )
 
 // infoReplication writes the section with the names that clients, sentinels and operators look
 // for.
-func (s *Server) infoReplication(b *infoBuilder) {
+func (s *Server) infoReplication(b *telemetry.Info) {
 	r := &s.repl
 	role := "master"
 	if r.Follows() || s.leaderless() {
 		role = "slave"
 	}
-	b.field("role", role)
+	b.Field("role", role)
 	if u := r.Uplink(); u != nil {
 		s.infoUplink(b, u)
 	} else if s.leaderless() {
-		b.field("master_host", "")
-		b.field("master_port", 0)
-		b.field("master_link_status", "down")
+		b.Field("master_host", "")
+		b.Field("master_port", 0)
+		b.Field("master_link_status", "down")
 	}
-	b.field("connected_slaves", len(r.Feeds()))
+	b.Field("connected_slaves", len(r.Feeds()))
 	if s.config.MinReplicasToWrite > 0 && s.config.MinReplicasMaxLag > 0 {
-		b.field("min_slaves_good_slaves", s.repl.Good())
+		b.Field("min_slaves_good_slaves", s.repl.Good())
 	}
 	for i, f := range r.Feeds() {
 		host, port := f.Address()
@@ -33,75 +34,75 @@ func (s *Server) infoReplication(b *infoBuilder) {
 		if f.Online() {
 			lag = seconds(p.Lag(s.clock.Mono))
 		}
-		b.fieldf("slave"+strconv.Itoa(i), "ip=%s,port=%d,state=%s,offset=%d,lag=%d", host, port, p.Phase.Wire(), p.Confirmed, lag)
+		b.Fieldf("slave"+strconv.Itoa(i), "ip=%s,port=%d,state=%s,offset=%d,lag=%d", host, port, p.Phase.Wire(), p.Confirmed, lag)
 	}
-	b.field("master_failover_state", r.failover.state.String())
+	b.Field("master_failover_state", r.failover.state.String())
 	h := r.History()
-	b.field("master_replid", h.ID)
-	b.field("master_replid2", h.Second)
-	b.field("master_repl_offset", r.Offset())
-	b.field("second_repl_offset", h.SecondNext)
-	b.field("repl_backlog_active", flag(r.Log() != nil))
-	b.field("repl_backlog_size", s.config.ReplBacklogSize)
+	b.Field("master_replid", h.ID)
+	b.Field("master_replid2", h.Second)
+	b.Field("master_repl_offset", r.Offset())
+	b.Field("second_repl_offset", h.SecondNext)
+	b.Field("repl_backlog_active", flag(r.Log() != nil))
+	b.Field("repl_backlog_size", s.config.ReplBacklogSize)
 	first, length := int64(0), int64(0)
 	if log := r.Log(); log != nil {
 		first, length = log.First(), log.Len()
 	}
-	b.field("repl_backlog_first_byte_offset", first)
-	b.field("repl_backlog_histlen", length)
+	b.Field("repl_backlog_first_byte_offset", first)
+	b.Field("repl_backlog_histlen", length)
 }
 
-func (s *Server) infoUplink(b *infoBuilder, u *link.Uplink) {
+func (s *Server) infoUplink(b *telemetry.Info, u *link.Uplink) {
 	now, t := s.clock.Mono, u.Transfer()
-	b.field("master_host", u.Target().Host)
-	b.field("master_port", u.Target().Port)
+	b.Field("master_host", u.Target().Host)
+	b.Field("master_port", u.Target().Port)
 	status, lastIO := "down", int64(-1)
 	if u.Connected() {
 		status, lastIO = "up", seconds(now-u.HeardAt())
 	}
-	b.field("master_link_status", status)
-	b.field("master_last_io_seconds_ago", lastIO)
-	b.field("master_sync_in_progress", flag(t != nil))
-	b.field("slave_read_repl_offset", u.Received())
-	b.field("slave_repl_offset", s.repl.Offset())
+	b.Field("master_link_status", status)
+	b.Field("master_last_io_seconds_ago", lastIO)
+	b.Field("master_sync_in_progress", flag(t != nil))
+	b.Field("slave_read_repl_offset", u.Received())
+	b.Field("slave_repl_offset", s.repl.Offset())
 	if t != nil {
 		total := max(0, t.Total)
 		perc := 0.0
 		if total > 0 {
 			perc = float64(t.Received) / float64(total) * 100
 		}
-		b.field("master_sync_total_bytes", total)
-		b.field("master_sync_read_bytes", t.Received)
-		b.field("master_sync_left_bytes", max(0, total-t.Received))
-		b.fraction("master_sync_perc", perc, 2)
-		b.field("master_sync_last_io_seconds_ago", seconds(now-u.HeardAt()))
+		b.Field("master_sync_total_bytes", total)
+		b.Field("master_sync_read_bytes", t.Received)
+		b.Field("master_sync_left_bytes", max(0, total-t.Received))
+		b.Fraction("master_sync_perc", perc, 2)
+		b.Field("master_sync_last_io_seconds_ago", seconds(now-u.HeardAt()))
 	}
 	if u.Connected() {
-		b.field("master_link_up_since_seconds", seconds(now-u.UpSince()))
+		b.Field("master_link_up_since_seconds", seconds(now-u.UpSince()))
 	} else {
 		down := int64(-1)
 		if u.WasUp() {
 			down = seconds(now - u.LostAt())
 		}
-		b.field("master_link_down_since_seconds", down)
+		b.Field("master_link_down_since_seconds", down)
 	}
 	priority := s.config.ReplicaPriority
 	if s.repl.Incomplete() || s.repl.Divergence() != nil {
 		priority = 0 // Sentinel promotes no replica with priority 0
 	}
-	b.field("slave_priority", priority)
-	b.field("slave_read_only", flag(s.config.ReplicaReadOnly))
-	b.field("replica_announced", flag(s.config.ReplicaAnnounced))
+	b.Field("slave_priority", priority)
+	b.Field("slave_read_only", flag(s.config.ReplicaReadOnly))
+	b.Field("replica_announced", flag(s.config.ReplicaAnnounced))
 }
 
 // infoReplicationStats are the counters of replication in the section Stats.
-func (s *Server) infoReplicationStats(b *infoBuilder) {
+func (s *Server) infoReplicationStats(b *telemetry.Info) {
 	st := &s.repl.Stats
-	b.field("total_net_repl_input_bytes", s.repl.input)
-	b.field("total_net_repl_output_bytes", s.repl.output)
-	b.field("sync_full", st.Full)
-	b.field("sync_partial_ok", st.Partial)
-	b.field("sync_partial_err", st.Refused)
+	b.Field("total_net_repl_input_bytes", s.repl.input)
+	b.Field("total_net_repl_output_bytes", s.repl.output)
+	b.Field("sync_full", st.Full)
+	b.Field("sync_partial_ok", st.Partial)
+	b.Field("sync_partial_err", st.Refused)
 }
 
 // logMemory is what the replication log occupies, in bytes.

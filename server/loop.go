@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
@@ -12,7 +13,7 @@ import (
 func (s *Server) loop() {
 	for !s.stopped {
 		events := s.reactor.Wait()
-		began, commands, unfinished := s.clock.Mono, s.stats.commands, len(s.unfinished)
+		began, commands, unfinished := s.clock.Mono, s.stats.Commands, len(s.unfinished)
 		for _, event := range events {
 			if s.stopped {
 				break // what executed now would not be in the final snapshot
@@ -31,9 +32,9 @@ func (s *Server) loop() {
 		}
 		s.runTimers()
 		s.endTurn()
-		s.stats.turned(s.stats.commands - commands)
-		if s.stats.turns%turnsPerLook == 0 {
-			s.stats.took(s.clock.Elapsed() - began)
+		s.stats.Turned(s.stats.Commands - commands)
+		if s.stats.Turns%telemetry.TurnsPerLook == 0 {
+			s.stats.Took(s.clock.Elapsed() - began)
 		}
 	}
 }

@@ -3,7 +3,6 @@ package server
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"net"
 	"strconv"
 
@@ -23,7 +22,7 @@ func (s *Server) startManaged(ctx context.Context) error {
 	s.publish()
 	s.reactor.Every(publishInterval, s.managedTick)
 	s.reactor.Every(announceEvery, s.managed.board.announce)
-	log := slog.New(&slogHandler{log: s.log})
+	log := s.log.Structured()
 	if m.machine != nil {
 		listeners, err := listenAll(s.config.APIBind, s.portFor(s.config.APIPort))
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/admin"
+	"github.com/lockstep-db/lockstep/server/internal/process"
 )
 
 const (
@@ -63,7 +64,7 @@ func (b *statusBoard) announce() {
 // because that is a system call that only a scrape needs.
 func (b *statusBoard) counters() admin.Counters {
 	c := *b.numbers.Load()
-	c.ResidentBytes = residentMemory()
+	c.ResidentBytes = process.ResidentMemory()
 	return c
 }
 
@@ -223,12 +224,12 @@ func (s *Server) currentStatus() *instance.Status {
 // counters gathers the numbers of the metrics.
 func (s *Server) counters() *admin.Counters {
 	c := &admin.Counters{
-		Commands:            s.stats.commands,
-		ConnectionsAccepted: s.stats.connections,
-		ConnectionsRefused:  s.stats.rejected,
+		Commands:            s.stats.Commands,
+		ConnectionsAccepted: s.stats.Connections,
+		ConnectionsRefused:  s.stats.Rejected,
 		Connections:         int64(len(s.conns)),
-		BytesIn:             s.stats.netInput,
-		BytesOut:            s.stats.netOutput,
+		BytesIn:             s.stats.NetInput,
+		BytesOut:            s.stats.NetOutput,
 		KeysExpired:         s.env.Stats.Expired,
 		KeyspaceHits:        s.env.Stats.Hits,
 		KeyspaceMisses:      s.env.Stats.Misses,

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 )
 
 // monitors are the connections that see every command.
@@ -77,7 +78,7 @@ func (s *Server) writeMonitors(source string, db int, spec *command.Spec, args [
 	line := fmt.Appendf(nil, "+%d.%06d [%d %s]", us/1e6, us%1e6, db, source)
 	for i, a := range args {
 		line = append(line, ' ')
-		if i > 0 && secretArg(spec, args, i) {
+		if i > 0 && telemetry.SecretArg(spec, args, i) {
 			line = append(line, `"(redacted)"`...)
 			continue
 		}

@@ -41,7 +41,7 @@ func (s *Server) checkOutputLimit(c *conn) {
 		return
 	}
 	s.log.Warningf("Client %s scheduled to be closed ASAP for overcoming of output buffer limits.", s.clientLine(c))
-	s.stats.outputLimits++
+	s.stats.OutputLimits++
 	c.flags |= flagCloseNow
 	if c == s.executing.client {
 		s.executing.pushes = heldPushes{} // the replies stay for now: its command may refer to places in them

@@ -68,7 +68,7 @@ func (p *peerSocket) Read(buf []byte) (n int, errno syscall.Errno) {
 		p.s.log.Verbosef("Encrypted link to the primary has ended: %v", p.Ended())
 	}
 	if errno == 0 {
-		p.s.stats.netInput += int64(n)
+		p.s.stats.NetInput += int64(n)
 		p.s.repl.input += int64(n)
 	}
 	return n, errno
@@ -78,7 +78,7 @@ func (p *peerSocket) Read(buf []byte) (n int, errno syscall.Errno) {
 func (p *peerSocket) Write(b []byte) (n int, errno syscall.Errno) {
 	n, errno = p.Socket.Write(b)
 	if errno == 0 {
-		p.s.stats.netOutput += int64(n)
+		p.s.stats.NetOutput += int64(n)
 		p.s.repl.output += int64(n)
 	}
 	return n, errno

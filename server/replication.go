@@ -55,7 +55,7 @@ func (s *Server) initReplication(disk aof.FS) {
 		s.restoreUsers()
 	}
 	if s.config.ReplicaOf != nil {
-		s.log.setRole('S')
+		s.log.SetRole('S')
 	}
 }
 
@@ -136,7 +136,7 @@ func (h linkHost) RoleChanged(change commit.RoleChange) {
 	switch change.To {
 	case commit.Primary:
 		s.repl.savedTail, s.repl.tailBytes = nil, 0 // from now on the status is about this term as the primary
-		s.log.setRole('M')
+		s.log.SetRole('M')
 		s.keepClients()
 		s.releaseHeld() // clients may wait for a successor, which this server has turned out to be itself
 	case commit.Relay:
@@ -162,7 +162,7 @@ func (s *Server) beganToFollow(change commit.RoleChange) {
 	if change.Led {
 		s.aof.TryReadingAgain()
 	}
-	s.log.setRole('S')
+	s.log.SetRole('S')
 	// While the target of a FAILOVER may still refuse, clients wait for what will come of it.
 	if s.repl.failover.state != replication.FailoverInProgress {
 		s.releaseHeld() // the primary is known now, so the clients can be redirected

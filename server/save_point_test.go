@@ -11,6 +11,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
+	"github.com/lockstep-db/lockstep/server/internal/process"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/snapshot"
@@ -127,7 +128,7 @@ func TestACancelledSaveIsNotAFailedOne(t *testing.T) {
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			p := savePoint{running: true, failed: row.before}
-			log, err := newLogger(io.Discard, "", "text", "notice")
+			log, err := process.NewLogger(io.Discard, "", "text", "notice")
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -211,12 +211,12 @@ func (sc *scripting) Call(args [][]byte, proto int) (reply []byte, refused strin
 func (sc *scripting) refuse(spec *command.Spec, why string) string {
 	s := sc.server
 	if spec != nil {
-		s.stats.rejectedCalls(spec.ID())
+		s.stats.RejectedCalls(spec.ID())
 	}
 	if why[0] == '-' {
-		s.stats.countError([]byte(why), false)
+		s.stats.CountError([]byte(why), false)
 	} else {
-		s.stats.countError([]byte("-ERR "), false)
+		s.stats.CountError([]byte("-ERR "), false)
 	}
 	return why
 }
@@ -281,7 +281,7 @@ func (sc *scripting) Allowed(args [][]byte) (allowed bool, invalid string) {
 func (sc *scripting) SetReplication(flags int) { sc.run.effects = flags }
 
 // CountError implements script.Host.
-func (sc *scripting) CountError(text string) { sc.server.stats.countError([]byte("-"+text), true) }
+func (sc *scripting) CountError(text string) { sc.server.stats.CountError([]byte("-"+text), true) }
 
 // ReplyBound implements script.Host.
 func (sc *scripting) ReplyBound() int { return sc.server.outputBound(sc.run.c) }

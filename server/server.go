@@ -20,6 +20,8 @@ import (
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
+	"github.com/lockstep-db/lockstep/server/internal/process"
+	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/reactor"
@@ -51,8 +53,7 @@ type Server struct {
 	runID     string // 40 hex digits, new at every start
 	started   time.Time
 	ephemeral bool
-	embedded  bool
-	log       *logger
+	log       *process.Logger
 	commands  *command.Table
 	// Commands that the dispatcher treats specially.
 	execCommand, debugCommand, pingCommand, selectCommand *command.Spec
@@ -68,7 +69,6 @@ type Server struct {
 	limits     resp.Limits
 	port       int
 	listeners  []listener
-	clientFDs  int // how many descriptors clients may have; 0: unknown
 	tls        tlsState
 	reactor    *reactor.Reactor
 	clock      reactor.Clock
@@ -122,17 +122,12 @@ type Server struct {
 	loading     bool // the data set is being loaded: few commands are allowed
 	reloading   bool // DEBUG RELOAD or LOADAOF is under way, or waits to begin
 
-	stats      stats
-	logs       [logKinds]commandLog
-	notable    time.Duration // commands that take this long go to the slow log or the latency monitor
-	sizeable   int           // requests and replies of this many bytes go to the command log
-	latency    latencyMonitor
-	hot        *hotkeys       // what HOTKEYS has measured; nil: nothing
+	stats      telemetry.Stats
+	telemetry  telemetry.Recorder
 	storeTimer *reactor.Timer // not nil: the keyspace has more deferred work
 	gaveBack   time.Duration  // on the clock: when free memory was last given back
 	dataFile   dataFile
 	unixSocket os.FileInfo // of the socket that this server has made; nil: none
-	supervisor supervisor
 	saving     savePoint
 	unsaved    snapshotQueue
 	expiring   expireCycle
@@ -141,9 +136,8 @@ type Server struct {
 	census     census  // the last one
 	text       []byte  // empty: room for the text of INFO or CLIENT LIST
 	cronPaused bool    // DEBUG PAUSE-CRON
-	shortSlice bool    // the reactor's thread has a short time slice
 	cronQueue  []*conn // connections that the cron has not looked at in this round
-	collector  collector
+	process    process.Process
 
 	core    *commit.Core
 	decided commit.Ready // reused by each turn
@@ -160,7 +154,7 @@ func New(o Options) (*Server, error) {
 		cfg = config.Default()
 	}
 	s := &Server{
-		config: cfg, ephemeral: o.EphemeralPort, embedded: o.Embedded,
+		config: cfg, ephemeral: o.EphemeralPort,
 		runID: randomID(), started: time.Now(), clock: reactor.NewClock(),
 		begun: make(chan struct{}), ready: make(chan struct{}), ended: make(chan struct{}),
 		conns: map[int64]*conn{}, paused: map[*conn]struct{}{},
@@ -175,15 +169,16 @@ func New(o Options) (*Server, error) {
 	if cfg.Dir, err = filepath.Abs(cfg.Dir); err != nil {
 		return nil, fmt.Errorf("find data directory: %w", err)
 	}
-	if s.log, err = newLogger(out, cfg.LogFile, cfg.LogFormat, cfg.LogLevel); err != nil {
+	if s.log, err = process.NewLogger(out, cfg.LogFile, cfg.LogFormat, cfg.LogLevel); err != nil {
 		return nil, err
 	}
 	s.buffers = wire.NewPool(linkHost{s}, s.keyspace)
 	s.tls.Port, s.tls.Clock, s.tls.Logger, s.tls.plaintext = linkHost{s}, &s.clock, s.log, make([]byte, tlslink.MinRead)
+	s.process.Log, s.process.Embedded = s.log, o.Embedded
 	s.applyLimits()
 	s.commands = s.newTable()
-	s.stats.init(s.commands.Len())
-	s.stats.timed = s.config.LatencyTracking
+	s.stats.Init(s.commands.Len())
+	s.stats.Timed = s.config.LatencyTracking
 	s.initEnv()
 	s.initScripting()
 	if err := s.initUsers(); err != nil {
@@ -202,7 +197,10 @@ func New(o Options) (*Server, error) {
 
 func (s *Server) newTable() *command.Table {
 	t := command.NewTable()
-	t.Add(describe(slices.Concat(s.connectionSpecs(), s.transactionSpecs(), s.scriptSpecs(), s.serverSpecs(), s.clusterSpecs(), s.pubsubSpecs(), s.replicationSpecs(), s.absentSpecs()))...)
+	s.telemetry = telemetry.NewRecorder(telemetry.Host{Commands: t, Stats: &s.stats, Clock: &s.clock,
+		Config: func() *config.Config { return s.config },
+		After:  func(d time.Duration, f func()) *reactor.Timer { return s.reactor.After(d, f) }})
+	t.Add(describe(slices.Concat(s.connectionSpecs(), s.transactionSpecs(), s.scriptSpecs(), s.serverSpecs(), s.telemetry.Specs(), s.clusterSpecs(), s.pubsubSpecs(), s.replicationSpecs(), s.absentSpecs()))...)
 	s.pingCommand, _ = t.Find([]byte("ping"))
 	s.selectCommand, _ = t.Find([]byte("select"))
 	return t
@@ -238,7 +236,7 @@ func (s *Server) initEnv() {
 // it returns nil. It must be called once.
 func (s *Server) Run(ctx context.Context) error {
 	defer close(s.ended)
-	defer s.log.finish()
+	defer s.log.Finish()
 	var err error
 	if s.reactor, err = reactor.New(&s.clock); err != nil {
 		s.releaseDataFile()
@@ -270,10 +268,10 @@ func (s *Server) start(ctx context.Context) error {
 	if err := s.listen(); err != nil {
 		return err
 	}
-	s.writePidFile() // after listen, so that a second server that was started by mistake does not replace the file
-	s.startSupervised()
+	s.process.WritePidFile(s.config.PidFile) // after listen, so that a second server that was started by mistake does not replace the file
+	s.process.StartSupervised(s.config.Supervised)
 	if s.config.AlwaysShowLogo {
-		s.log.banner(s.logo())
+		s.log.Banner(s.logo())
 	}
 	s.log.Noticef("Server initialized")
 	s.loading = true // before any client can ask, and take the loaded part for all the data
@@ -309,7 +307,7 @@ func (s *Server) loaded(err error) {
 	s.readyPort = cmp.Or(s.port, s.tls.port)
 	s.publish()
 	close(s.ready)
-	s.tellReady()
+	s.process.TellReady()
 }
 
 func (s *Server) closeEverything() {
@@ -322,12 +320,12 @@ func (s *Server) closeEverything() {
 	s.buffers.Close()
 	s.tls.Close()
 	s.background.Wait()
-	s.removePidFile()
+	s.process.RemovePidFile(s.config.PidFile)
 	s.exit = errors.Join(s.exit, s.aof.Close())
 	s.releaseDataFile()
 	s.keyspace.Close()
 	s.repl.Close()
-	s.stopSupervised()
+	s.process.StopSupervised()
 }
 
 // Ready is closed when the data set is loaded and clients are served.

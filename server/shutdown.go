@@ -64,7 +64,7 @@ func (s *Server) shutdown(o shutdownOptions) error {
 	s.log.Warningf("User requested shutdown (%s)...", o.reason)
 	s.stopping = &stopping{shutdownOptions: o}
 	s.core.SetStopping(true)
-	s.tellStopping()
+	s.process.TellStopping()
 	s.statusChanged()
 	if !o.now && s.awaitSuccessor() {
 		return nil

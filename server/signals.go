@@ -32,7 +32,7 @@ func (s *Server) ObeySignals() (stop func()) {
 				s.Signal("SIGTERM")
 			case s.saving.final.Load():
 				s.log.Warningf("Received SIGINT again: exiting now, without the final snapshot. The previous one is untouched.")
-				s.log.finish()
+				s.log.Finish()
 				os.Exit(1)
 			default:
 				s.Signal("SIGINT")

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
+	"github.com/lockstep-db/lockstep/server/internal/process"
 )
 
 // snapshotQueue has clients wait with their writes while too much of a snapshot waits for the disk.
@@ -84,8 +85,8 @@ func (s *Server) maySnapshotAwait() int64 {
 	if s.config.Managed {
 		return n
 	}
-	memory := systemMemory()
-	if c := s.collector.container; c > 0 {
+	memory := process.SystemMemory()
+	if c := s.process.Heap.Container; c > 0 {
 		memory = min(memory, c)
 	}
 	return max(n, memory/snapshotPart)

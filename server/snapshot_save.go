@@ -8,6 +8,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/internal/process"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/snapshot"
@@ -32,9 +33,9 @@ type runningSnapshot struct {
 // snapshotOwner is the part of this server that package snapshot sees.
 func (s *Server) snapshotOwner() *snapshot.Owner {
 	o := &snapshot.Owner{Keyspace: s.keyspace, Reactor: s.reactor, Clock: &s.clock, Context: s.repl.ctx, Work: &s.repl.work}
-	if !s.embedded {
-		o.Discarded = s.collector.discarded
-		o.CPU = snapshot.CPU{Cores: containerCPU(os.DirFS("/")), Used: processorTime, ByThread: threadTime}
+	if !s.process.Embedded {
+		o.Discarded = s.process.Heap.Discarded
+		o.CPU = snapshot.CPU{Cores: process.ContainerCPU(os.DirFS("/")), Used: process.ProcessorTime, ByThread: process.ThreadTime}
 	}
 	return o
 }

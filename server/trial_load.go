@@ -46,7 +46,7 @@ func tryLoad(load func(s *Server, done func(error))) (t Trial, err error) {
 	if err != nil {
 		return t, err
 	}
-	defer s.log.finish()
+	defer s.log.Finish()
 	if s.reactor, err = reactor.New(&s.clock); err != nil {
 		return t, err
 	}

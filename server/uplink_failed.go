@@ -113,7 +113,7 @@ func (f *failedCommand) remedy() string {
 // error if the stream cannot go on.
 func (p *primaryStream) judge(f *failedCommand, offset int64) error {
 	s := p.s
-	s.stats.unexpectedErrors++
+	s.stats.UnexpectedErrors++
 	what := fmt.Sprintf("%s of the primary's stream failed at offset %d, in database %d: %s", f.name, offset, p.c.db, f.reason)
 	if s.config.ReplicaReadOnly && s.config.PropagationErrorBehavior != "ignore" {
 		s.log.Warningf("The server ends, as propagation-error-behavior asks for: %s%s", what, f.remedy())

@@ -261,7 +261,7 @@ func (s *Server) admission(c *conn, spec *command.Spec, args [][]byte) command.R
 	case c.has(flagPrimary):
 		return ""
 	case c.has(flagStranger) && !s.introducesReplica(c, spec, args):
-		s.stats.rejected++
+		s.stats.Rejected++
 		s.closeAfterReply(c)
 		return errMaxClients
 	case s.awaitsLogin(c) && !spec.Has(command.NoAuth):
@@ -352,7 +352,7 @@ func (s *Server) noteDenial(c *conn, d acl.Denial, context string, spec *command
 }
 
 func (s *Server) logDenial(c *conn, e acl.Entry) {
-	s.stats.denied[e.Reason]++
+	s.stats.Denied[e.Reason]++
 	client := c
 	if s.executing.client != nil {
 		client = s.executing.client

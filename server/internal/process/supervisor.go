@@ -1,4 +1,4 @@
-package server
+package process
 
 import (
 	"os"
@@ -26,13 +26,13 @@ const (
 	patience       = "EXTEND_TIMEOUT_USEC=30000000"
 )
 
-// startSupervised finds the supervisor, if there is one, and tells it that the server is
-// starting.
-func (s *Server) startSupervised() {
-	v := &s.supervisor
+// StartSupervised finds the supervisor, if there is one, and tells it that the server is
+// starting. want is the directive supervised.
+func (p *Process) StartSupervised(want string) {
+	v := &p.supervisor
 	systemd, upstart := os.Getenv("NOTIFY_SOCKET") != "", os.Getenv("UPSTART_JOB") != ""
-	switch want := s.config.Supervised; {
-	case s.embedded || want == "no":
+	switch {
+	case p.Embedded || want == "no":
 		v.kind = "no"
 	case want != "upstart" && systemd:
 		v.kind = "systemd"
@@ -41,16 +41,16 @@ func (s *Server) startSupervised() {
 	default:
 		v.kind = "no"
 		if want != "auto" {
-			s.log.Warningf("supervised is %s, but the environment has no NOTIFY_SOCKET or UPSTART_JOB: the server cannot report that it is ready", want)
+			p.Log.Warningf("supervised is %s, but the environment has no NOTIFY_SOCKET or UPSTART_JOB: the server cannot report that it is ready", want)
 		}
 	}
 	if v.kind != "systemd" {
 		return
 	}
-	s.log.Noticef("supervised by systemd, will signal readiness")
+	p.Log.Noticef("supervised by systemd, will signal readiness")
 	v.quit, v.ended = make(chan struct{}), make(chan struct{})
 	v.waiting.Store(true)
-	s.tellSystemd("STATUS=Loading the data set\n" + patience)
+	p.tellSystemd("STATUS=Loading the data set\n" + patience)
 	go func() {
 		defer close(v.ended)
 		tick := time.NewTicker(patiencePeriod)
@@ -61,44 +61,45 @@ func (s *Server) startSupervised() {
 				return
 			case <-tick.C:
 				if v.waiting.Load() {
-					s.tellSystemd(patience)
+					p.tellSystemd(patience)
 				}
 			}
 		}
 	}()
 }
 
-// tellReady reports that clients are served.
-func (s *Server) tellReady() {
-	switch s.supervisor.kind {
+// TellReady reports that clients are served.
+func (p *Process) TellReady() {
+	switch p.supervisor.kind {
 	case "systemd":
-		s.supervisor.waiting.Store(false)
-		s.tellSystemd(daemon.SdNotifyReady + "\nSTATUS=Ready to accept connections")
+		p.supervisor.waiting.Store(false)
+		p.tellSystemd(daemon.SdNotifyReady + "\nSTATUS=Ready to accept connections")
 	case "upstart":
-		s.log.Noticef("supervised by upstart, will stop to signal readiness")
+		p.Log.Noticef("supervised by upstart, will stop to signal readiness")
 		if err := syscall.Kill(os.Getpid(), syscall.SIGSTOP); err != nil {
-			s.log.Warningf("Signalling readiness to upstart: %v", err)
+			p.Log.Warningf("Signalling readiness to upstart: %v", err)
 		}
 	}
 }
 
-// tellStopping reports that the server is about to end, which may take a while.
-func (s *Server) tellStopping() {
-	if s.supervisor.kind == "systemd" {
-		s.supervisor.waiting.Store(true)
-		s.tellSystemd(daemon.SdNotifyStopping + "\nSTATUS=Shutting down\n" + patience)
+// TellStopping reports that the server is about to end, which may take a while.
+func (p *Process) TellStopping() {
+	if p.supervisor.kind == "systemd" {
+		p.supervisor.waiting.Store(true)
+		p.tellSystemd(daemon.SdNotifyStopping + "\nSTATUS=Shutting down\n" + patience)
 	}
 }
 
-func (s *Server) stopSupervised() {
-	if v := &s.supervisor; v.quit != nil {
+// StopSupervised ends what StartSupervised has begun.
+func (p *Process) StopSupervised() {
+	if v := &p.supervisor; v.quit != nil {
 		close(v.quit)
 		<-v.ended
 	}
 }
 
-func (s *Server) tellSystemd(state string) {
+func (p *Process) tellSystemd(state string) {
 	if _, err := daemon.SdNotify(false, state); err != nil {
-		s.log.Warningf("Notifying systemd: %v", err)
+		p.Log.Warningf("Notifying systemd: %v", err)
 	}
 }

@@ -1,4 +1,4 @@
-package server
+package telemetry
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/resp"
 )
 
 // logKind is the reason to log a command.
@@ -38,22 +39,22 @@ type logEntry struct {
 	name  string
 }
 
-// applyCommandLogs makes the directives about the logs effective. It combines their thresholds,
+// Configure makes the directives about the logs effective. It combines their thresholds,
 // so that the server finds out with one comparison of times and one of sizes whether a command
 // belongs into any log.
-func (s *Server) applyCommandLogs() {
-	cfg := s.config
-	s.logs[logSlow].configure(cfg.SlowlogLogSlowerThan, cfg.SlowlogMaxLen)
-	s.logs[logLargeRequest].configure(cfg.CommandlogRequestLargerThan, cfg.CommandlogLargeRequestMaxLen)
-	s.logs[logLargeReply].configure(cfg.CommandlogReplyLargerThan, cfg.CommandlogLargeReplyMaxLen)
-	s.notable = time.Duration(min(s.logs[logSlow].least, math.MaxInt64/int64(time.Microsecond))) * time.Microsecond
+func (r *Recorder) Configure() {
+	cfg := r.host.Config()
+	r.logs[logSlow].configure(cfg.SlowlogLogSlowerThan, cfg.SlowlogMaxLen)
+	r.logs[logLargeRequest].configure(cfg.CommandlogRequestLargerThan, cfg.CommandlogLargeRequestMaxLen)
+	r.logs[logLargeReply].configure(cfg.CommandlogReplyLargerThan, cfg.CommandlogLargeReplyMaxLen)
+	r.notable = time.Duration(min(r.logs[logSlow].least, math.MaxInt64/int64(time.Microsecond))) * time.Microsecond
 	if ms := cfg.LatencyMonitorThreshold; ms > 0 {
-		s.notable = min(s.notable, milliseconds(ms))
+		r.notable = min(r.notable, time.Duration(min(ms, math.MaxInt64/int64(time.Millisecond)))*time.Millisecond)
 	}
-	if s.hot != nil && s.hot.running {
-		s.notable = 0
+	if r.hot != nil && r.hot.running {
+		r.notable = 0
 	}
-	s.sizeable = int(min(s.logs[logLargeRequest].least, s.logs[logLargeReply].least))
+	r.sizeable = int(min(r.logs[logLargeRequest].least, r.logs[logLargeReply].least))
 }
 
 func (l *commandLog) configure(least, most int64) {
@@ -78,39 +79,52 @@ func (l *commandLog) trim() {
 	}
 }
 
-// note logs a command if its time or a size exceeds a threshold. Its reply begins at
-// before.
-func (s *Server) note(c *conn, call *command.Call, spec *command.Spec, took time.Duration, before int) {
+// Execution is a command that has run.
+type Execution struct {
+	Call       *command.Call
+	Spec       *command.Spec
+	Took       time.Duration
+	ReplyBytes int
+	Muted      bool   // the reply does not reach the client
+	Peer, Name string // of the client; for a script's command, of the script's
+	// Duplicate says that others account for its cost: a script counts as a whole, and a transaction by its
+	// commands, which have the keys.
+	Duplicate bool
+}
+
+// Notable reports whether a command has to be passed to Note. The bitwise OR is never less than the larger size,
+// so one comparison rules out both.
+func (r *Recorder) Notable(took time.Duration, requestBytes, replyBytes int) bool {
+	return took >= r.notable || requestBytes|replyBytes >= r.sizeable
+}
+
+// Note logs a command if its time or a size exceeds a threshold.
+func (r *Recorder) Note(e Execution) {
+	call, spec, took := e.Call, e.Spec, e.Took
 	event := "command"
 	if spec.Has(command.Fast) {
 		event = "fast-command"
 	}
-	s.spike(event, took)
-	// HOTKEYS counts everything once: a script as a whole, and a transaction by its commands, which have the keys.
-	if s.hot != nil && s.hot.running && c != &s.scripts.conn && spec != s.execCommand {
-		s.hot.count(spec, call, took, int64(call.RequestBytes)+int64(c.out.Since(before)))
+	r.Spike(event, took)
+	if r.hot != nil && r.hot.running && !e.Duplicate {
+		r.hot.count(spec, call, took, int64(call.RequestBytes)+int64(e.ReplyBytes))
 	}
 	if spec.Has(command.SkipSlowlog) {
 		return
 	}
-	values := [logKinds]int64{took.Microseconds(), int64(call.RequestBytes), int64(c.out.Since(before))}
-	if c.flags&(flagReplyOff|flagReplySkip|flagPrimary|flagReplica) != 0 {
-		values[logLargeReply] = 0 // it does not reach the client
-	}
-	if c == &s.scripts.conn {
-		if s.executing.client != nil {
-			c = s.executing.client // the client that called the script
-		}
+	values := [logKinds]int64{took.Microseconds(), int64(call.RequestBytes), int64(e.ReplyBytes)}
+	if e.Muted {
+		values[logLargeReply] = 0
 	}
 	var args []string
-	for kind := range s.logs {
-		if values[kind] < s.logs[kind].least {
+	for kind := range r.logs {
+		if values[kind] < r.logs[kind].least {
 			continue
 		}
 		if args == nil {
-			args = abridge(spec, call.Args, s.config.SlowlogEntryMaxArgc, s.config.SlowlogEntryMaxStringLen)
+			args = abridge(spec, call.Args, r.host.Config().SlowlogEntryMaxArgc, r.host.Config().SlowlogEntryMaxStringLen)
 		}
-		s.logs[kind].add(logEntry{at: s.clock.Unix, value: values[kind], args: args, peer: c.peer, name: c.name})
+		r.logs[kind].add(logEntry{at: r.host.Clock.Unix, value: values[kind], args: args, peer: e.Peer, name: e.Name})
 	}
 }
 
@@ -123,7 +137,7 @@ func abridge(spec *command.Spec, args [][]byte, most int, longest int64) []strin
 		switch {
 		case i == most-1 && len(args) > most:
 			out[i] = fmt.Sprintf("... (%d more arguments)", len(args)-most+1)
-		case i > 0 && secretArg(spec, args, i):
+		case i > 0 && SecretArg(spec, args, i):
 			out[i] = "(redacted)"
 		case int64(len(a)) > longest:
 			out[i] = fmt.Sprintf("%s... (%d more bytes)", a[:longest], int64(len(a))-longest)
@@ -134,8 +148,8 @@ func abridge(spec *command.Spec, args [][]byte, most int, longest int64) []strin
 	return out
 }
 
-// secretArg reports whether an argument is, or may be, a password.
-func secretArg(spec *command.Spec, args [][]byte, i int) bool {
+// SecretArg reports whether an argument is, or may be, a password.
+func SecretArg(spec *command.Spec, args [][]byte, i int) bool {
 	switch spec.FullName() {
 	case "auth":
 		return true
@@ -152,15 +166,15 @@ func secretArg(spec *command.Spec, args [][]byte, i int) bool {
 }
 
 // slowlogSpec is the older command for the first of the logs.
-func (s *Server) slowlogSpec() *command.Spec {
+func (r *Recorder) slowlogSpec() *command.Spec {
 	flags := command.Admin | command.Loading | command.Stale
-	slow := &s.logs[logSlow]
+	slow := &r.logs[logSlow]
 	sub := func(name string, arity int, run func(*command.Call)) *command.Spec {
 		return &command.Spec{Name: name, Arity: arity, Flags: flags, Run: run}
 	}
 	return &command.Spec{Name: "slowlog", Arity: -2,
 		Subcommands: []*command.Spec{
-			sub("get", -2, s.cmdSlowlogGet),
+			sub("get", -2, r.cmdSlowlogGet),
 			sub("len", 2, func(c *command.Call) { c.Out.Int(int64(len(slow.entries))) }),
 			sub("reset", 2,
 				func(c *command.Call) { slow.entries = nil; c.Out.OK() }),
@@ -177,16 +191,16 @@ func (s *Server) slowlogSpec() *command.Spec {
 		}}
 }
 
-func (s *Server) commandlogSpec() *command.Spec {
+func (r *Recorder) commandlogSpec() *command.Spec {
 	flags := command.Admin | command.Loading | command.Stale
 	sub := func(name string, arity int, run func(*command.Call)) *command.Spec {
 		return &command.Spec{Name: name, Arity: arity, Flags: flags, Run: run}
 	}
 	return &command.Spec{Name: "commandlog", Arity: -2,
 		Subcommands: []*command.Spec{
-			sub("get", 4, s.cmdCommandlogGet),
-			sub("len", 3, s.cmdCommandlogLen),
-			sub("reset", 3, s.cmdCommandlogReset),
+			sub("get", 4, r.cmdCommandlogGet),
+			sub("len", 3, r.cmdCommandlogLen),
+			sub("reset", 3, r.cmdCommandlogReset),
 			helpSpec(
 				"GET <count> <type>",
 				"    Return top <count> entries of the specified <type> from the commandlog (-1 mean all).",
@@ -204,7 +218,7 @@ func (s *Server) commandlogSpec() *command.Spec {
 		}}
 }
 
-func (s *Server) cmdSlowlogGet(call *command.Call) {
+func (r *Recorder) cmdSlowlogGet(call *command.Call) {
 	if len(call.Args) > 3 {
 		call.FailSubcommand()
 		return
@@ -214,28 +228,28 @@ func (s *Server) cmdSlowlogGet(call *command.Call) {
 		count, ok = logCount(call)
 	}
 	if ok {
-		s.logs[logSlow].reply(call, count)
+		r.logs[logSlow].reply(call, count)
 	}
 }
 
-func (s *Server) cmdCommandlogGet(call *command.Call) {
+func (r *Recorder) cmdCommandlogGet(call *command.Call) {
 	count, ok := logCount(call)
 	if !ok {
 		return
 	}
-	if l := s.namedLog(call, call.Args[3]); l != nil {
+	if l := r.namedLog(call, call.Args[3]); l != nil {
 		l.reply(call, count)
 	}
 }
 
-func (s *Server) cmdCommandlogLen(call *command.Call) {
-	if l := s.namedLog(call, call.Args[2]); l != nil {
+func (r *Recorder) cmdCommandlogLen(call *command.Call) {
+	if l := r.namedLog(call, call.Args[2]); l != nil {
 		call.Out.Int(int64(len(l.entries)))
 	}
 }
 
-func (s *Server) cmdCommandlogReset(call *command.Call) {
-	if l := s.namedLog(call, call.Args[2]); l != nil {
+func (r *Recorder) cmdCommandlogReset(call *command.Call) {
+	if l := r.namedLog(call, call.Args[2]); l != nil {
 		l.entries = nil
 		call.Out.OK()
 	}
@@ -243,7 +257,7 @@ func (s *Server) cmdCommandlogReset(call *command.Call) {
 
 // logCount reads how many entries the client asks for; -1 is all of them.
 func logCount(call *command.Call) (count int64, ok bool) {
-	count, ok = parseInt(call.Args[2])
+	count, ok = resp.ParseInt(call.Args[2])
 	if !ok || count < -1 {
 		call.Fail("ERR count should be greater than or equal to -1")
 		return 0, false
@@ -252,10 +266,10 @@ func logCount(call *command.Call) (count int64, ok bool) {
 }
 
 // namedLog finds a log by its name. It has replied with an error when it returns none.
-func (s *Server) namedLog(call *command.Call, name []byte) *commandLog {
-	for kind := range s.logs {
+func (r *Recorder) namedLog(call *command.Call, name []byte) *commandLog {
+	for kind := range r.logs {
 		if foldIs(name, logNames[kind]) {
-			return &s.logs[kind]
+			return &r.logs[kind]
 		}
 	}
 	call.Fail("ERR type should be one of the following: slow, large-request, large-reply")

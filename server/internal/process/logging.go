@@ -1,4 +1,4 @@
-package server
+package process
 
 import (
 	"context"
@@ -29,9 +29,9 @@ var logLevels = map[string]logLevel{
 	"debug": logDebug, "verbose": logVerbose, "notice": logNotice, "warning": logWarning, "nothing": logNothing,
 }
 
-// logger writes the server's log: as Redis does, "pid:role date level message",
+// Logger writes the server's log: as Redis does, "pid:role date level message",
 // since tools read it, or as a JSON object per line. Any goroutine may use it.
-type logger struct {
+type Logger struct {
 	level atomic.Int32
 	role  atomic.Int32 // the letter in front of the date: M, S, C, X
 
@@ -43,9 +43,10 @@ type logger struct {
 	pid   int
 }
 
-func newLogger(out io.Writer, file, format, level string) (*logger, error) {
-	l := &logger{out: &syncWriter{out: out}, file: file, clock: time.Now, pid: os.Getpid()}
-	l.setLevel(level)
+// NewLogger takes the directives logfile, log-format and loglevel. Without a file it writes to out.
+func NewLogger(out io.Writer, file, format, level string) (*Logger, error) {
+	l := &Logger{out: &syncWriter{out: out}, file: file, clock: time.Now, pid: os.Getpid()}
+	l.SetLevel(level)
 	l.role.Store('M')
 	if file != "" {
 		// If the log cannot be written, the user must learn that at startup.
@@ -99,17 +100,17 @@ func (w *syncWriter) Write(line []byte) (int, error) {
 	return w.out.Write(line)
 }
 
-func (l *logger) setLevel(level string) { l.level.Store(int32(logLevels[level])) }
+func (l *Logger) SetLevel(level string) { l.level.Store(int32(logLevels[level])) }
 
-// setRole sets the letter for the role of the process: M for a primary, S for a replica.
-func (l *logger) setRole(letter byte) { l.role.Store(int32(letter)) }
+// SetRole sets the letter for the role of the process: M for a primary, S for a replica.
+func (l *Logger) SetRole(letter byte) { l.role.Store(int32(letter)) }
 
-func (l *logger) Debugf(format string, args ...any)   { l.logf(logDebug, format, args...) }
-func (l *logger) Verbosef(format string, args ...any) { l.logf(logVerbose, format, args...) }
-func (l *logger) Noticef(format string, args ...any)  { l.logf(logNotice, format, args...) }
-func (l *logger) Warningf(format string, args ...any) { l.logf(logWarning, format, args...) }
+func (l *Logger) Debugf(format string, args ...any)   { l.logf(logDebug, format, args...) }
+func (l *Logger) Verbosef(format string, args ...any) { l.logf(logVerbose, format, args...) }
+func (l *Logger) Noticef(format string, args ...any)  { l.logf(logNotice, format, args...) }
+func (l *Logger) Warningf(format string, args ...any) { l.logf(logWarning, format, args...) }
 
-func (l *logger) logf(level logLevel, format string, args ...any) {
+func (l *Logger) logf(level logLevel, format string, args ...any) {
 	if level < logLevel(l.level.Load()) {
 		return
 	}
@@ -121,7 +122,7 @@ func (l *logger) logf(level logLevel, format string, args ...any) {
 	l.print(level, fmt.Sprintf(format, args...))
 }
 
-func (l *logger) print(level logLevel, text string) {
+func (l *Logger) print(level logLevel, text string) {
 	if l.json != nil {
 		slogLevel := [...]slog.Level{slog.LevelDebug, slogVerbose, slog.LevelInfo, slog.LevelWarn}[level]
 		l.json.Log(context.Background(), slogLevel, text, "pid", l.pid, "role", roleName(byte(l.role.Load())))
@@ -132,15 +133,15 @@ func (l *logger) print(level logLevel, text string) {
 	_, _ = l.out.Write(line) // there is no place to report a log that cannot be written
 }
 
-// banner writes text that has lines of its own. A log of JSON objects has no place for it.
-func (l *logger) banner(text string) {
+// Banner writes text that has lines of its own. A log of JSON objects has no place for it.
+func (l *Logger) Banner(text string) {
 	if l.json == nil {
 		_, _ = io.WriteString(l.out, text)
 	}
 }
 
-// finish gives the last lines a moment to be written.
-func (l *logger) finish() {
+// Finish gives the last lines a moment to be written.
+func (l *Logger) Finish() {
 	if l.lines != nil {
 		l.lines.await(logFarewell)
 	}
@@ -157,7 +158,7 @@ func roleName(letter byte) string {
 }
 
 // append writes to the end of the file.
-func (l *logger) append(line []byte) (int, error) {
+func (l *Logger) append(line []byte) (int, error) {
 	f, err := os.OpenFile(l.file, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
 	if err != nil {
 		return 0, err
@@ -168,7 +169,7 @@ func (l *logger) append(line []byte) (int, error) {
 
 // slogHandler writes the records of the instance API to the server's log.
 type slogHandler struct {
-	log   *logger
+	log   *Logger
 	attrs string
 }
 
@@ -199,3 +200,6 @@ func (h *slogHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
 }
 
 func (h *slogHandler) WithGroup(string) slog.Handler { return h }
+
+// Structured returns a logger that writes to this one.
+func (l *Logger) Structured() *slog.Logger { return slog.New(&slogHandler{log: l}) }

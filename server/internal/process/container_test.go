@@ -1,4 +1,4 @@
-package server
+package process
 
 import (
 	"testing"
@@ -26,7 +26,7 @@ func TestTheMemoryLimitOfAContainerIsFound(t *testing.T) {
 		{"no control groups", fstest.MapFS{}, 0},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			if got := containerMemory(tc.root); got != tc.want {
+			if got := ContainerMemory(tc.root); got != tc.want {
 				t.Errorf("%d, want %d", got, tc.want)
 			}
 		})
@@ -55,7 +55,7 @@ func TestTheCPULimitOfAContainerIsFound(t *testing.T) {
 			"sys/fs/cgroup/cpu/cpu.cfs_quota_us": file("-1"), "sys/fs/cgroup/cpu/cpu.cfs_period_us": file("100000")}, 0},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			if got := containerCPU(tc.root); got != tc.want {
+			if got := ContainerCPU(tc.root); got != tc.want {
 				t.Errorf("%v, want %v", got, tc.want)
 			}
 		})

@@ -1,4 +1,4 @@
-package server
+package telemetry
 
 import (
 	"fmt"
@@ -21,14 +21,14 @@ const (
 // it reaches; below it there are bars.
 var graphMarks = []byte("_o#")
 
-func (s *Server) cmdLatencyGraph(call *command.Call) {
+func (r *Recorder) cmdLatencyGraph(call *command.Call) {
 	name := string(call.Args[2])
-	series := s.latency.events[name]
+	series := r.latency.events[name]
 	if series == nil {
 		call.Fail(command.ReplyError(fmt.Sprintf("ERR No samples available for event '%s'", name)))
 		return
 	}
-	call.Out.Verbatim("txt", series.graph(name, s.clock.Unix))
+	call.Out.Verbatim("txt", series.graph(name, r.host.Clock.Unix))
 }
 
 // graph draws the samples from the oldest to the newest, and below each how long
@@ -121,9 +121,9 @@ func (l *latencySeries) summary(now int64) latencySummary {
 	return m
 }
 
-func (s *Server) cmdLatencyDoctor(call *command.Call) {
-	threshold := s.config.LatencyMonitorThreshold
-	names := slices.Sorted(maps.Keys(s.latency.events))
+func (r *Recorder) cmdLatencyDoctor(call *command.Call) {
+	threshold := r.host.Config().LatencyMonitorThreshold
+	names := slices.Sorted(maps.Keys(r.latency.events))
 	var b strings.Builder
 	switch {
 	case len(names) == 0 && threshold == 0:
@@ -134,13 +134,13 @@ func (s *Server) cmdLatencyDoctor(call *command.Call) {
 	default:
 		fmt.Fprintf(&b, "These took %d ms or longer:\n\n", threshold)
 		for i, name := range names {
-			series := s.latency.events[name]
-			m := series.summary(s.clock.Unix)
+			series := r.latency.events[name]
+			m := series.summary(r.host.Clock.Unix)
 			fmt.Fprintf(&b, "%d. %s: %d seconds with a spike (on average %d ms, mean deviation %d ms, one every %.2f seconds), the worst ever %d ms.\n",
 				i+1, name, m.count, m.average, m.deviation, m.period, series.worst)
 		}
 		b.WriteString("\nWhat to do:\n\n")
-		for _, advice := range s.latencyAdvice(names) {
+		for _, advice := range r.latencyAdvice(names) {
 			fmt.Fprintf(&b, "- %s\n", advice)
 		}
 	}
@@ -148,11 +148,11 @@ func (s *Server) cmdLatencyDoctor(call *command.Call) {
 }
 
 // latencyAdvice suggests what helps against the recorded events.
-func (s *Server) latencyAdvice(names []string) []string {
+func (r *Recorder) latencyAdvice(names []string) []string {
 	var advice []string
 	if slices.Contains(names, "command") {
-		slow := s.config.SlowlogLogSlowerThan
-		if threshold := s.config.LatencyMonitorThreshold * int64(time.Millisecond/time.Microsecond); slow < 0 || slow > threshold {
+		slow := r.host.Config().SlowlogLogSlowerThan
+		if threshold := r.host.Config().LatencyMonitorThreshold * int64(time.Millisecond/time.Microsecond); slow < 0 || slow > threshold {
 			advice = append(advice, fmt.Sprintf("The slow log would show the commands, but it does not note all of them: CONFIG SET slowlog-log-slower-than %d.", max(1, threshold)))
 		}
 		advice = append(advice, "SLOWLOG GET shows slow commands with their arguments. KEYS, SMEMBERS, HGETALL, LRANGE and SORT take a time that grows with what they "+

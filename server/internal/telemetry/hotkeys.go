@@ -1,4 +1,4 @@
-package server
+package telemetry
 
 import (
 	"cmp"
@@ -9,10 +9,11 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/resp"
 )
 
 // HOTKEYS finds out which keys use most of the server's time and network. While it collects, the
-// server notes every command (see applyCommandLogs); otherwise it costs nothing.
+// server notes every command (see Configure); otherwise it costs nothing.
 
 const (
 	errHotkeysRunning    command.ReplyError = "ERR hotkey tracking session already in progress"
@@ -53,16 +54,16 @@ type hotkeysOptions struct {
 	duration    time.Duration // 0: until it is stopped
 }
 
-func (s *Server) hotkeysSpec() *command.Spec {
+func (r *Recorder) hotkeysSpec() *command.Spec {
 	sub := func(name string, arity int, run func(*command.Call)) *command.Spec {
 		return &command.Spec{Name: name, Arity: arity, Flags: command.Admin | command.NoScript, Run: run}
 	}
 	return &command.Spec{Name: "hotkeys", Arity: -2,
 		Subcommands: []*command.Spec{
-			sub("start", -2, s.cmdHotkeysStart),
-			sub("stop", 2, s.cmdHotkeysStop),
-			sub("get", 2, s.cmdHotkeysGet),
-			sub("reset", 2, s.cmdHotkeysReset),
+			sub("start", -2, r.cmdHotkeysStart),
+			sub("stop", 2, r.cmdHotkeysStop),
+			sub("get", 2, r.cmdHotkeysGet),
+			sub("reset", 2, r.cmdHotkeysReset),
 			helpSpec(
 				"START METRICS <count> [CPU] [NET] [COUNT <k>] [DURATION <seconds>] [SAMPLE <ratio>]",
 				"    Begin to measure processor time (CPU), traffic (NET) or both (count is 2).",
@@ -85,9 +86,9 @@ func parseHotkeys(args [][]byte) (o hotkeysOptions, refusal command.ReplyError) 
 	}
 	for i := from; i < len(args); i += 2 {
 		if i+1 == len(args) {
-			return o, errSyntax
+			return o, command.ErrSyntax
 		}
-		n, isInt := parseInt(args[i+1])
+		n, isInt := resp.ParseInt(args[i+1])
 		switch name := args[i]; {
 		case foldIs(name, "count"):
 			if !isInt || n < 1 || n > 64 {
@@ -107,7 +108,7 @@ func parseHotkeys(args [][]byte) (o hotkeysOptions, refusal command.ReplyError) 
 		case foldIs(name, "slots"):
 			return o, errHotkeysNoClusters
 		default:
-			return o, errSyntax
+			return o, command.ErrSyntax
 		}
 	}
 	return o, ""
@@ -119,7 +120,7 @@ func (o *hotkeysOptions) parseMetrics(args [][]byte) (end int, refusal command.R
 	if len(args) < 2 || !foldIs(args[0], "metrics") {
 		return 0, errHotkeysMetrics
 	}
-	n, isInt := parseInt(args[1])
+	n, isInt := resp.ParseInt(args[1])
 	if !isInt || n < 1 || n > 2 {
 		return 0, errHotkeysMany
 	}
@@ -143,8 +144,8 @@ func (o *hotkeysOptions) parseMetrics(args [][]byte) (end int, refusal command.R
 	return end, ""
 }
 
-func (s *Server) cmdHotkeysStart(call *command.Call) {
-	if s.hot != nil && s.hot.running {
+func (r *Recorder) cmdHotkeysStart(call *command.Call) {
+	if r.hot != nil && r.hot.running {
 		call.Fail(errHotkeysRunning)
 		return
 	}
@@ -153,26 +154,26 @@ func (s *Server) cmdHotkeysStart(call *command.Call) {
 		call.Fail(refusal)
 		return
 	}
-	h := &hotkeys{options: o, running: true, beganAt: s.clock.UnixMilli, began: s.clock.Elapsed()}
+	h := &hotkeys{options: o, running: true, beganAt: r.host.Clock.UnixMilli, began: r.host.Clock.Elapsed()}
 	h.byTime.most, h.byBytes.most = hotterThan*o.count, hotterThan*o.count
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &h.rusage) // cannot fail, here and below
 	if o.duration > 0 {
-		h.timer = s.reactor.After(o.duration, func() { s.endHotkeys() })
+		h.timer = r.host.After(o.duration, func() { r.endHotkeys() })
 	}
-	s.hot = h
-	s.applyCommandLogs()
+	r.hot = h
+	r.Configure()
 	call.Out.OK()
 }
 
 // endHotkeys ends the collection that runs.
-func (s *Server) endHotkeys() {
-	h := s.hot
+func (r *Recorder) endHotkeys() {
+	h := r.hot
 	h.timer.Stop()
-	h.running, h.took = false, s.clock.Elapsed()-h.began
+	h.running, h.took = false, r.host.Clock.Elapsed()-h.began
 	var now syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &now)
 	h.rusage = usedSince(now, h.rusage)
-	s.applyCommandLogs()
+	r.Configure()
 }
 
 func usedSince(now, before syscall.Rusage) (used syscall.Rusage) {
@@ -181,33 +182,33 @@ func usedSince(now, before syscall.Rusage) (used syscall.Rusage) {
 	return used
 }
 
-func (s *Server) cmdHotkeysStop(call *command.Call) {
-	if s.hot == nil || !s.hot.running {
+func (r *Recorder) cmdHotkeysStop(call *command.Call) {
+	if r.hot == nil || !r.hot.running {
 		call.Out.Null()
 		return
 	}
-	s.endHotkeys()
+	r.endHotkeys()
 	call.Out.OK()
 }
 
-func (s *Server) cmdHotkeysReset(call *command.Call) {
-	if s.hot != nil && s.hot.running {
+func (r *Recorder) cmdHotkeysReset(call *command.Call) {
+	if r.hot != nil && r.hot.running {
 		call.Fail(errHotkeysReset)
 		return
 	}
-	s.hot = nil
+	r.hot = nil
 	call.Out.OK()
 }
 
-func (s *Server) cmdHotkeysGet(call *command.Call) {
-	h := s.hot
+func (r *Recorder) cmdHotkeysGet(call *command.Call) {
+	h := r.hot
 	if h == nil {
 		call.Out.Null()
 		return
 	}
 	took, used := h.took, h.rusage
 	if h.running {
-		took = s.clock.Elapsed() - h.began
+		took = r.host.Clock.Elapsed() - h.began
 		var now syscall.Rusage
 		_ = syscall.Getrusage(syscall.RUSAGE_SELF, &now)
 		used = usedSince(now, h.rusage)
@@ -226,7 +227,7 @@ func (s *Server) cmdHotkeysGet(call *command.Call) {
 		out.BulkString(name)
 		out.Int(n)
 	}
-	number("tracking-active", int64(flag(h.running)))
+	number("tracking-active", h.active())
 	number("sample-ratio", h.options.sample)
 	out.BulkString("selected-slots")
 	out.Array(1)
@@ -344,4 +345,12 @@ func (h *hotHeap) Pop() any { // never used: keys are replaced
 	last := (*h)[len(*h)-1]
 	*h = (*h)[:len(*h)-1]
 	return last
+}
+
+// active is 1 while the collection runs, and otherwise 0.
+func (h *hotkeys) active() int64 {
+	if h.running {
+		return 1
+	}
+	return 0
 }

@@ -1,7 +1,9 @@
-package server
+package process
 
 import (
 	"bufio"
+	"bytes"
+	"encoding/json"
 	"os"
 	"strings"
 	"testing"
@@ -17,7 +19,7 @@ func TestALogThatNobodyReadsHoldsUpNobody(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			l, err := newLogger(out, "", format, "notice")
+			l, err := NewLogger(out, "", format, "notice")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -44,13 +46,44 @@ func TestALogThatNobodyReadsHoldsUpNobody(t *testing.T) {
 				}
 				told <- missing
 			}()
-			l.finish()
+			l.Finish()
 			l.Noticef("the collector reads again")
-			l.finish()
+			l.Finish()
 			_ = out.Close() // ends the collector
 			if n := <-told; n != 1 {
 				t.Errorf("the log tells %d times that lines are missing, want once", n)
 			}
 		})
+	}
+}
+
+func TestLogLines(t *testing.T) {
+	at := func() time.Time { return time.Date(2026, 3, 4, 5, 6, 7, 8e6, time.UTC) }
+	var out bytes.Buffer
+	l, err := NewLogger(&out, "", "text", "notice")
+	if err != nil {
+		t.Fatal(err)
+	}
+	l.clock, l.pid = at, 42
+	l.Verbosef("not shown")
+	l.Noticef("hello %d", 1)
+	l.SetRole('S')
+	l.Warningf("careful")
+	want := "42:M 04 Mar 2026 05:06:07.008 * hello 1\n42:S 04 Mar 2026 05:06:07.008 # careful\n"
+	if out.String() != want {
+		t.Errorf("got %q, want %q", out.String(), want)
+	}
+
+	out.Reset()
+	if l, err = NewLogger(&out, "", "json", "debug"); err != nil {
+		t.Fatal(err)
+	}
+	l.Debugf("a \"quoted\" word")
+	var line struct{ TS, Level, Msg, Role string }
+	if err := json.Unmarshal(out.Bytes(), &line); err != nil {
+		t.Fatalf("%v: %s", err, out.String())
+	}
+	if line.Level != "debug" || line.Msg != `a "quoted" word` || line.Role != "primary" || line.TS == "" {
+		t.Errorf("got %+v", line)
 	}
 }

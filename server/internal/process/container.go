@@ -1,4 +1,4 @@
-package server
+package process
 
 import (
 	"io/fs"
@@ -41,8 +41,8 @@ func controlGroups(root fs.FS, controller string, look func(version int, dir str
 	}
 }
 
-// containerMemory is how many bytes the process may have; 0 when there is no limit.
-func containerMemory(root fs.FS) (least int64) {
+// ContainerMemory is how many bytes the process may have; 0 when there is no limit.
+func ContainerMemory(root fs.FS) (least int64) {
 	controlGroups(root, "memory", func(version int, dir string) {
 		file := map[int]string{1: "memory.limit_in_bytes", 2: "memory.max"}[version]
 		n := firstNumber(root, path.Join(dir, file))
@@ -53,8 +53,8 @@ func containerMemory(root fs.FS) (least int64) {
 	return least
 }
 
-// containerCPU is how many cores the process may use; 0 when there is no limit.
-func containerCPU(root fs.FS) (least float64) {
+// ContainerCPU is how many cores the process may use; 0 when there is no limit.
+func ContainerCPU(root fs.FS) (least float64) {
 	controlGroups(root, "cpu", func(version int, dir string) {
 		var quota, period int64 // microseconds
 		if version == 1 {

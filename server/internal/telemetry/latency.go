@@ -1,4 +1,4 @@
-package server
+package telemetry
 
 import (
 	"maps"
@@ -27,14 +27,14 @@ type latencySample struct {
 	ms int64
 }
 
-// spike records that an event took long, if it did.
-func (s *Server) spike(event string, took time.Duration) {
-	limit := s.config.LatencyMonitorThreshold
+// Spike records that an event took long, if it did.
+func (r *Recorder) Spike(event string, took time.Duration) {
+	limit := r.host.Config().LatencyMonitorThreshold
 	ms := took.Milliseconds()
 	if limit <= 0 || ms < limit {
 		return
 	}
-	l := &s.latency
+	l := &r.latency
 	if l.events == nil {
 		l.events = map[string]*latencySeries{}
 	}
@@ -44,29 +44,29 @@ func (s *Server) spike(event string, took time.Duration) {
 		l.events[event] = series
 	}
 	series.worst = max(series.worst, ms)
-	if n := len(series.samples); n > 0 && series.samples[n-1].at == s.clock.Unix {
+	if n := len(series.samples); n > 0 && series.samples[n-1].at == r.host.Clock.Unix {
 		series.samples[n-1].ms = max(series.samples[n-1].ms, ms)
 		return
 	}
-	series.samples = append(series.samples, latencySample{s.clock.Unix, ms})
+	series.samples = append(series.samples, latencySample{r.host.Clock.Unix, ms})
 	if over := len(series.samples) - latencySamples; over > 0 {
 		series.samples = append(series.samples[:0], series.samples[over:]...)
 	}
 }
 
-func (s *Server) latencySpec() *command.Spec {
+func (r *Recorder) latencySpec() *command.Spec {
 	flags := command.Admin | command.NoScript | command.Loading | command.Stale
 	sub := func(name string, arity int, run func(*command.Call)) *command.Spec {
 		return &command.Spec{Name: name, Arity: arity, Flags: flags, Run: run}
 	}
 	return &command.Spec{Name: "latency", Arity: -2,
 		Subcommands: []*command.Spec{
-			sub("doctor", 2, s.cmdLatencyDoctor),
-			sub("graph", 3, s.cmdLatencyGraph),
-			sub("history", 3, s.cmdLatencyHistory),
-			sub("latest", 2, s.cmdLatencyLatest),
-			sub("reset", -2, s.cmdLatencyReset),
-			sub("histogram", -2, s.cmdLatencyHistogram),
+			sub("doctor", 2, r.cmdLatencyDoctor),
+			sub("graph", 3, r.cmdLatencyGraph),
+			sub("history", 3, r.cmdLatencyHistory),
+			sub("latest", 2, r.cmdLatencyLatest),
+			sub("reset", -2, r.cmdLatencyReset),
+			sub("histogram", -2, r.cmdLatencyHistogram),
 			helpSpec(
 				"DOCTOR", "    Return a human readable latency analysis report.",
 				"GRAPH <event>", "    Return an ASCII latency graph for the <event> class.",
@@ -79,8 +79,8 @@ func (s *Server) latencySpec() *command.Spec {
 		}}
 }
 
-func (s *Server) cmdLatencyHistory(call *command.Call) {
-	series := s.latency.events[string(call.Args[2])]
+func (r *Recorder) cmdLatencyHistory(call *command.Call) {
+	series := r.latency.events[string(call.Args[2])]
 	if series == nil {
 		call.Out.Array(0)
 		return
@@ -93,11 +93,11 @@ func (s *Server) cmdLatencyHistory(call *command.Call) {
 	}
 }
 
-func (s *Server) cmdLatencyLatest(call *command.Call) {
-	names := slices.Sorted(maps.Keys(s.latency.events))
+func (r *Recorder) cmdLatencyLatest(call *command.Call) {
+	names := slices.Sorted(maps.Keys(r.latency.events))
 	call.Out.Array(len(names))
 	for _, name := range names {
-		series := s.latency.events[name]
+		series := r.latency.events[name]
 		last := series.samples[len(series.samples)-1]
 		call.Out.Array(4)
 		call.Out.BulkString(name)
@@ -107,25 +107,25 @@ func (s *Server) cmdLatencyLatest(call *command.Call) {
 	}
 }
 
-func (s *Server) cmdLatencyReset(call *command.Call) {
+func (r *Recorder) cmdLatencyReset(call *command.Call) {
 	n := 0
 	if len(call.Args) == 2 {
-		n = len(s.latency.events)
-		s.latency.events = nil
+		n = len(r.latency.events)
+		r.latency.events = nil
 	}
 	for _, name := range call.Args[2:] {
-		if _, known := s.latency.events[string(name)]; known {
-			delete(s.latency.events, string(name))
+		if _, known := r.latency.events[string(name)]; known {
+			delete(r.latency.events, string(name))
 			n++
 		}
 	}
 	call.Out.Int(int64(n))
 }
 
-func (s *Server) cmdLatencyHistogram(call *command.Call) {
+func (r *Recorder) cmdLatencyHistogram(call *command.Call) {
 	mark, n := call.Out.Mark(), 0
 	reply := func(spec *command.Spec) {
-		hist := s.stats.perCommand[spec.ID()].hist
+		hist := r.host.Stats.perCommand[spec.ID()].hist
 		if hist == nil {
 			return
 		}
@@ -138,7 +138,7 @@ func (s *Server) cmdLatencyHistogram(call *command.Call) {
 		hist.write(call)
 	}
 	for _, name := range call.Args[2:] {
-		if spec, known := s.commands.Find(name); known {
+		if spec, known := r.host.Commands.Find(name); known {
 			reply(spec)
 			for _, sub := range spec.Subcommands {
 				reply(sub)
@@ -146,7 +146,7 @@ func (s *Server) cmdLatencyHistogram(call *command.Call) {
 		}
 	}
 	if len(call.Args) == 2 {
-		for _, spec := range s.commands.Sorted() {
+		for _, spec := range r.host.Commands.Sorted() {
 			reply(spec)
 		}
 	}

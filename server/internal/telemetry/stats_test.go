@@ -1,8 +1,6 @@
-package server
+package telemetry
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
 	"math"
 	"strings"
@@ -67,70 +65,33 @@ func TestRateIsAnAverageOfTheLastSamples(t *testing.T) {
 	}
 }
 
-func TestLogLines(t *testing.T) {
-	at := func() time.Time { return time.Date(2026, 3, 4, 5, 6, 7, 8e6, time.UTC) }
-	var out bytes.Buffer
-	l, err := newLogger(&out, "", "text", "notice")
-	if err != nil {
-		t.Fatal(err)
-	}
-	l.clock, l.pid = at, 42
-	l.Verbosef("not shown")
-	l.Noticef("hello %d", 1)
-	l.setRole('S')
-	l.Warningf("careful")
-	want := "42:M 04 Mar 2026 05:06:07.008 * hello 1\n42:S 04 Mar 2026 05:06:07.008 # careful\n"
-	if out.String() != want {
-		t.Errorf("got %q, want %q", out.String(), want)
-	}
-
-	out.Reset()
-	if l, err = newLogger(&out, "", "json", "debug"); err != nil {
-		t.Fatal(err)
-	}
-	l.Debugf("a \"quoted\" word")
-	var line struct{ TS, Level, Msg, Role string }
-	if err := json.Unmarshal(out.Bytes(), &line); err != nil {
-		t.Fatalf("%v: %s", err, out.String())
-	}
-	if line.Level != "debug" || line.Msg != `a "quoted" word` || line.Role != "primary" || line.TS == "" {
-		t.Errorf("got %+v", line)
-	}
-}
-
-func TestQuotingForMonitors(t *testing.T) {
-	if got, want := string(appendQuoted(nil, []byte("a\"\\\n\r\t\a\b\x01\xff"))), `"a\"\\\n\r\t\a\b\x01\xff"`; got != want {
-		t.Errorf("got %s, want %s", got, want)
-	}
-}
-
 func TestHumanBytes(t *testing.T) {
 	for _, row := range []struct {
 		n    int64
 		want string
 	}{{0, "0B"}, {1023, "1023B"}, {1024, "1.00K"}, {1536 << 10, "1.50M"}, {3 << 30, "3.00G"}, {1 << 40, "1.00T"}} {
-		if got := humanBytes(row.n); got != row.want {
+		if got := HumanBytes(row.n); got != row.want {
 			t.Errorf("%d is %s, want %s", row.n, got, row.want)
 		}
 	}
 }
 
 func TestErrorCodesAreCountedToALimit(t *testing.T) {
-	var st stats
-	st.init(0)
+	var st Stats
+	st.Init(0)
 	for n := range 2 * maxErrorCodes {
-		st.countError(fmt.Appendf(nil, "-CODE%d something\r\n", n), true)
+		st.CountError(fmt.Appendf(nil, "-CODE%d something\r\n", n), true)
 	}
-	st.countError([]byte("-CODE0 again\r\n"), true)
-	st.countError([]byte("-WRONGTYPE of the server itself\r\n"), false)
+	st.CountError([]byte("-CODE0 again\r\n"), true)
+	st.CountError([]byte("-WRONGTYPE of the server itself\r\n"), false)
 	if len(st.errors) != maxErrorCodes+2 || st.errors["CODE0"] != 2 || st.errors["WRONGTYPE"] != 1 ||
-		st.errors["ERRORSTATS_OVERFLOW"] != maxErrorCodes || st.errorReplies != 2*maxErrorCodes+2 {
+		st.errors["ERRORSTATS_OVERFLOW"] != maxErrorCodes || st.ErrorReplies != 2*maxErrorCodes+2 {
 		t.Errorf("%d codes, CODE0 %d times, WRONGTYPE %d times, %d others, %d in all", len(st.errors), st.errors["CODE0"],
-			st.errors["WRONGTYPE"], st.errors["ERRORSTATS_OVERFLOW"], st.errorReplies)
+			st.errors["WRONGTYPE"], st.errors["ERRORSTATS_OVERFLOW"], st.ErrorReplies)
 	}
-	st.init(0)
+	st.Init(0)
 	for _, withoutCode := range []string{"-Alone\r\n", "-" + strings.Repeat("l", longestCode) + " word\r\n"} {
-		st.countError([]byte(withoutCode), false)
+		st.CountError([]byte(withoutCode), false)
 	}
 	if len(st.errors) != 1 || st.errors["ERR"] != 2 {
 		t.Errorf("errors without a code count as %v", st.errors)

@@ -1,0 +1,51 @@
+// Package telemetry records what commands cost, and decides nothing: the counters of INFO, the command logs, the
+// latency monitor and hot keys, with the commands that show them.
+//
+// The reactor owns all of its state. It knows neither connections nor replication.
+package telemetry
+
+import (
+	"strings"
+	"time"
+
+	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/reactor"
+)
+
+// Host is what a Recorder reads of its server.
+type Host struct {
+	Config   func() *config.Config // the one in force
+	Commands *command.Table
+	Stats    *Stats
+	Clock    *reactor.Clock
+	After    func(time.Duration, func()) *reactor.Timer
+}
+
+// Recorder keeps the commands and events that stand out.
+type Recorder struct {
+	notable  time.Duration // commands that take this long go to the slow log or the latency monitor
+	sizeable int           // requests and replies of this many bytes go to the command log
+
+	host    Host
+	logs    [logKinds]commandLog
+	latency latencyMonitor
+	hot     *hotkeys // what HOTKEYS has measured; nil: nothing
+}
+
+// NewRecorder returns a value, so that Notable follows no pointer. Call Configure before the first command.
+func NewRecorder(host Host) Recorder { return Recorder{host: host} }
+
+// Specs are the commands that show what was recorded. The Recorder must not move afterwards.
+func (r *Recorder) Specs() []*command.Spec {
+	return []*command.Spec{r.slowlogSpec(), r.commandlogSpec(), r.hotkeysSpec(), r.latencySpec()}
+}
+
+func helpSpec(lines ...string) *command.Spec {
+	return &command.Spec{Name: "help", Arity: 2, Flags: command.Loading | command.Stale,
+		Run: func(call *command.Call) { call.ReplyHelp(lines...) }}
+}
+
+func foldIs(arg []byte, word string) bool {
+	return len(arg) == len(word) && strings.EqualFold(string(arg), word)
+}
