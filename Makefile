@@ -74,7 +74,7 @@ test-fast: ## Tests that need neither Kubernetes nor the end-to-end cluster: a f
 
 .PHONY: test-large
 test-large: ## The longest string and ten thousand connections; the server takes more than a gigabyte
-	go test -run 'LongestString|TenThousandConnections' ./server
+	go test -run 'LongestString|TenThousandConnections' ./test/server/connections
 
 .PHONY: crashes
 crashes: ## Kill processes under load CRASHES times, and machines in a model as often
@@ -84,7 +84,7 @@ crashes: ## Kill processes under load CRASHES times, and machines in a model as 
 
 .PHONY: test-race
 test-race: ## The race detector over everything that has more than one goroutine
-	CGO_ENABLED=1 go test -short -race $$(go list ./server/... ./controllers/... ./api/... | grep -v -e /server/command -e /server/dataset -e /server/store -e /server/rdb -e /server/lua)
+	CGO_ENABLED=1 go test -short -race $$(go list ./server/... ./test/server/... ./internal/... ./controllers/... ./api/... | grep -v -e /server/command -e /server/dataset -e /server/store -e /server/rdb -e /server/lua)
 
 .PHONY: test-apiserver
 test-apiserver: ## The operator against a real kube-apiserver and etcd
@@ -120,7 +120,7 @@ PEERS = valkey81 redis80 valkey91 redis86 redis88
 newest: ## The same with the newest Redis and Valkey, whose table in docs/compatibility.md is written anew, and random commands there
 	for peer in $(PEERS); do hack/get-peer $$peer; done
 	go test -run '^TestBridge' ./test/interop -args -table $(CURDIR)/docs/compatibility.md
-	go test -run 'Newest|OnRedis8|OnValkey' ./server ./server/command
+	go test -run 'Newest|OnRedis8|OnValkey' ./test/server/... ./server/command
 
 .PHONY: agreement
 agreement: ## Random commands at a primary whose replica is a real server, or the reverse, compared COMPARISONS times
