@@ -9,6 +9,7 @@
 // run the same code. Events go in as method calls; at the end of each event-loop iteration, Ready
 // says what may leave.
 //
+//	core.go        the Core, and what it needs of the server
 //	ticket.go      positions that never go back
 //	verdict.go     whether a ticket meets its terms
 //	session.go     what a client waits for. ready.go: what may leave
