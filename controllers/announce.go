@@ -136,6 +136,15 @@ func (p *pass) announceFullCopy(order decide.FollowOrder) {
 	p.memory.seen[order.Name] = seen
 }
 
+// announceSlowLoadBalancer warns, once for each spec, of a load balancer that makes every failover take minutes.
+func (p *pass) announceSlowLoadBalancer() {
+	const aws = "service.beta.kubernetes.io/aws-load-balancer-"
+	asked := p.c.Spec.Services.ReadWrite.Annotations
+	if p.c.Status.ObservedGeneration != p.c.Generation && (asked[aws+"nlb-target-type"] == "ip" || asked[aws+"type"] == "nlb-ip") {
+		p.warn("SlowLoadBalancer", "Observe", "spec.services.readWrite asks AWS for IP targets, which take minutes to register after each change of primary: use instance targets")
+	}
+}
+
 // seenMember is what was last seen of an instance, to find out what has changed.
 type seenMember struct {
 	boot      string

@@ -19,7 +19,8 @@
 //	routes.go      points the services at the instances with the right role;
 //	               foreign_endpoints.go: and keeps Kubernetes from leading clients elsewhere
 //	objects.go     makes the objects that pods need, with apply.go and certificates*.go
-//	users.go       reads passwords from secrets, and tells the instances who may log in
+//	users.go       reads passwords from secrets, and tells the instances who may log in;
+//	               app_secret.go: the secret for applications
 //	report.go      writes the status when it has changed, by store.go; definition.go: whether
 //	               the API server keeps all of it; announce.go: events;
 //	               metrics.go: the operator's own metrics

@@ -51,6 +51,14 @@ func (s *scene) resize(size string) {
 	}
 }
 
+// claimsNeverAskForLess is so before Kubernetes 1.32.
+func (s *scene) claimsNeverAskForLess() bool {
+	claim := s.claim("demo-1")
+	less := claim.DeepCopy()
+	less.Spec.Resources.Requests[corev1.ResourceStorage] = resource.MustParse("2Gi")
+	return refusedForGood(s.client.Patch(s.t.Context(), less, client.MergeFrom(claim), client.DryRunAll))
+}
+
 func (s *scene) eventuallyAsksFor(instance, size string) {
 	s.t.Helper()
 	s.eventually("the claim of "+instance+" asks for "+size, func() (bool, string) {
@@ -81,6 +89,11 @@ func TestATypoInTheSizeIsMendedWithASmallerOne(t *testing.T) {
 		ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStorageReady)
 		return ready.Reason == v1alpha1.ReasonVolumesCannotGrow && containsAll(ready.Message, []string{"demo-1", "1Gi", "500Ti", "the largest volume has 64Ti"})
 	})
+	if s.claimsNeverAskForLess() {
+		s.resize("1Gi")
+		s.ready()
+		return
+	}
 	s.resize("500Gi")
 	s.eventuallyAsksFor("demo-1", "500Gi")
 	s.eventuallyCluster("StorageReady says the same of the smaller size", func(c *v1alpha1.LockstepCluster) bool {

@@ -47,8 +47,10 @@ func TestALoadBalancerAndAPolicyComeAndGo(t *testing.T) {
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1, NetworkPolicy: &v1alpha1.NetworkPolicySpec{}, Services: v1alpha1.ServicesSpec{ReadWrite: v1alpha1.ServiceSpec{
 		Type: corev1.ServiceTypeLoadBalancer, LoadBalancerSourceRanges: []string{"10.0.0.0/8"}, LoadBalancerClass: new("example.com/internal"), Labels: map[string]string{"a": "b"},
+		Annotations: map[string]string{"service.beta.kubernetes.io/aws-load-balancer-nlb-target-type": "ip"},
 	}}})
 	s.ready()
+	s.eventuallyEvent("SlowLoadBalancer", "instance targets")
 	service, policy := &corev1.Service{}, &networkingv1.NetworkPolicy{}
 	s.succeeds(s.client.Get(t.Context(), client.ObjectKey{Namespace: s.namespace, Name: "demo-rw"}, service))
 	s.succeeds(s.client.Get(t.Context(), client.ObjectKey{Namespace: s.namespace, Name: "demo-instances"}, policy))

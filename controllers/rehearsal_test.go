@@ -24,9 +24,9 @@ func (s *scene) podUIDs() []string {
 func TestNoPodIsDeletedForOneThatTheAPIServerRefuses(t *testing.T) {
 	startAPIServer(t)
 	for says, mistake := range map[string]func(*v1alpha1.LockstepClusterSpec){
-		"must be less than or equal to cpu limit": func(spec *v1alpha1.LockstepClusterSpec) {
-			spec.Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("2")}
-			spec.Resources.Limits = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("1")}
+		"must be less than or equal to ephemeral-storage limit": func(spec *v1alpha1.LockstepClusterSpec) {
+			spec.Resources.Requests = corev1.ResourceList{corev1.ResourceEphemeralStorage: resource.MustParse("2")}
+			spec.Resources.Limits = corev1.ResourceList{corev1.ResourceEphemeralStorage: resource.MustParse("1")}
 		},
 		"metadata.labels": func(spec *v1alpha1.LockstepClusterSpec) {
 			spec.Monitoring.PodLabels = map[string]v1alpha1.LabelValue{"team": "two words"}

@@ -22,6 +22,7 @@ func (p *pass) report(ctx context.Context) error {
 	next := decide.Reported(p.c, p.obs, p.decision, p.problems, p.Now())
 	p.sayPresent(&next.Status)
 	p.announceMembers()
+	p.announceSlowLoadBalancer()
 	p.announceConditions(next)
 	p.Metrics.cluster(p.key, next.Status.Epoch, next.Status.ReadyInstances)
 

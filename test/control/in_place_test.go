@@ -1,6 +1,7 @@
 package control
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
 	"os"
@@ -110,6 +111,26 @@ func TestDirectivesChangeWithoutANewPod(t *testing.T) {
 	c.allRunWith("timeout", "0")
 }
 
+// argoHealth runs the health check of the docs, for which the server lends its Lua.
+func (c *cluster) argoHealth() string {
+	c.t.Helper()
+	page, err := os.ReadFile("../../docs/production.md")
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	_, check, _ := strings.Cut(string(page), "lockstep.dev_LockstepCluster: |")
+	check, _, _ = strings.Cut(check, "```")
+	object, err := json.Marshal(c.get())
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	health, err := c.clientOf("demo-1").Eval(c.t.Context(), "return (function(obj)"+check+"end)(cjson.decode(ARGV[1])).status", nil, object).Text()
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return health
+}
+
 func TestConfigSetIsNamedInTheStatus(t *testing.T) {
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{Instances: 1})
 	c.ready()
@@ -127,6 +148,9 @@ func TestConfigSetIsNamedInTheStatus(t *testing.T) {
 		}
 		c.says(v1alpha1.ConditionConfigApplied, step.reason, `demo-1 has maxmemory-policy "allkeys-lru" instead of "noeviction"`)
 		c.eventually(string(step.phase), func(o *v1alpha1.LockstepCluster) bool { return o.Status.Phase == step.phase })
+		if got := c.argoHealth(); got != string(step.phase) {
+			t.Errorf("Argo CD would say %s in the phase %s", got, step.phase)
+		}
 	}
 }
 
