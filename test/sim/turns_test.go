@@ -106,7 +106,8 @@ func newStage(t *testing.T, managed, leads bool, fsync string) *stage {
 		s.writes(s.stranger, 11, 20)
 	}
 	s.passes(100 * time.Millisecond)
-	s.writes(primary, 1, 3)
+	primary.take(primary.client(2), 1) // this client stays idle, with a ticket that may be outlived
+	s.writes(primary, 2, 3)
 	s.passes(20 * time.Millisecond)
 	s.writes(primary, 4, 4) // this one is on its way
 	s.clients.next = 20
