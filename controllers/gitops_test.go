@@ -47,7 +47,7 @@ func (s *scene) helmWait() {
 		}
 		return result.Status == kstatus.CurrentStatus, result.Message
 	})
-	if c := s.get("demo"); c.Status.ReadyInstances != c.Spec.Instances {
+	if c := s.get("demo"); !isReady(c) {
 		s.t.Errorf("Current too early: %s", describe(c))
 	}
 }

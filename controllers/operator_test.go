@@ -391,7 +391,7 @@ func TestAMistakeThatLeavesNothingToMountReplacesNoPod(t *testing.T) {
 	})
 }
 
-// TestALimitThatTheNamespaceSetsIsReported: the server's maxmemory follows from the spec, so nothing kept the data
+// TestALimitThatTheNamespaceSetsIsReported: a server that takes no directives while it runs does not keep
 // below a limit that the spec does not name.
 func TestALimitThatTheNamespaceSetsIsReported(t *testing.T) {
 	startAPIServer(t)
@@ -402,8 +402,7 @@ func TestALimitThatTheNamespaceSetsIsReported(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1})
-	s.ready()
-	s.eventuallyEvent("MemoryLimitUnknown", "demo-1", "512Mi", "spec.resources.limits.memory")
+	s.eventuallyCondition(v1alpha1.ConditionMemoryBounded, metav1.ConditionFalse, v1alpha1.ReasonMaxmemoryTooHigh, "demo-1", "512Mi", "spec.resources.limits.memory")
 }
 
 func (s *scene) podUID(name string) string {
@@ -610,6 +609,7 @@ func TestWritersAreLedFromOnePrimaryToTheNextInOneWrite(t *testing.T) {
 	s.eventuallyRouted("demo-rw", c.Status.Primary)
 	for {
 		slice := (<-watch.ResultChan()).Object.(*discoveryv1.EndpointSlice)
+		slice.Endpoints = slices.DeleteFunc(slice.Endpoints, func(e discoveryv1.Endpoint) bool { return *e.Conditions.Terminating })
 		if len(slice.Endpoints) != 1 {
 			t.Fatalf("the slice had %d endpoints in between", len(slice.Endpoints))
 		}
