@@ -68,6 +68,15 @@ generate: ## Regenerate deep copies, CRD and RBAC from the Go types
 packages: ## Install the system packages that the tests need, when missing
 	@hack/install-packages
 
+# Packages whose tests start no server and wait for nothing.
+PURE = ./api/instance/history ./controllers/decide ./controllers/credentials ./internal/timestamp \
+	$(addprefix ./server/,acl config link log replication resp role internal/commit/... internal/plaintext internal/telemetry)
+
+.PHONY: check
+check: ## The inner loop: pure packages and a short simulation
+	go test -short $(PURE)
+	go test -skip Caught ./test/sim -args -seeds 8 -quorum-seeds 6 -outage-seeds 4 -turn-events 3
+
 .PHONY: test-fast
 test-fast: ## Tests that need neither Kubernetes nor the end-to-end cluster: a few minutes
 	go test -short $$(go list ./... | grep -v -e /test/interop -e /test/clients)

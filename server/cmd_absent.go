@@ -26,18 +26,3 @@ func (s *Server) absentSpecs() []*command.Spec {
 		}},
 	}
 }
-
-func absentDocs() map[string]command.Doc {
-	path := text("path")
-	return map[string]command.Doc{
-		"module":      {Since: "4.0.0", Summary: "Commands about modules, which this server cannot load", Complexity: costVaries},
-		"module|list": {Since: "4.0.0", Summary: "Returns the loaded modules: none", Tips: []string{"nondeterministic_output_order"}},
-		"module|load": {Since: "4.0.0", Summary: "Is not supported",
-			Args: []command.Arg{path, text("arg").Opt().Many()}},
-		"module|loadex": {Since: "7.0.0", Summary: "Is not supported",
-			Args: []command.Arg{path, manyAfter("CONFIG", command.Block("configs", text("name"), text("value"))).Opt(),
-				command.Block("args", text("arg")).After("ARGS").Opt().Many()}},
-		"module|unload": {Since: "4.0.0", Summary: "Is not supported", Args: []command.Arg{text("name")}},
-		"module|help":   {Since: "5.0.0", Summary: "Lists the subcommands"},
-	}
-}

@@ -46,7 +46,7 @@
 //	map_room.go  maps of names that shrink when clients have left them
 //	redirect.go  from a replica to the primary, for clients that understand it
 //
-//	cmd_*.go, args.go, docs*.go   the commands about the server, not about keys; COMMAND DOCS
+//	cmd_*.go, args.go   the commands about the server, not about keys
 //	migrate_link.go   what MIGRATE says to the other server
 //	file_needs.go, file_work.go   what commands need from files, and do with them, outside the reactor
 //	info*.go, version.go, monitor.go   what the
@@ -66,6 +66,7 @@
 //	quorum.go    which writes a reply reveals
 //	snapshot_*.go, save_point.go, data_file.go   when data is saved and loaded, and for whom.
 //	             Package snapshot makes the snapshot
+//	trial_load.go   a load without a server, for package check
 //	accept_reserve.go  connections that only replicas get
 //	managed_*.go    the role under an operator: its requests, status, users, and clients
 //	             that are passed on to the next primary

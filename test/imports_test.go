@@ -118,6 +118,24 @@ var rules = []struct {
 		why:   "it runs before the server, and beside the one whose files it reads",
 	},
 	{
+		name:  "the judge of data directories knows neither a server nor commands",
+		from:  "server/internal/datadir",
+		never: exactly(module+"/server", module+"/server/command", module+"/server/config", module+"/server/link"),
+		why:   "the start, check and --seed must get the same answer from the same files",
+	},
+	{
+		name:  "telemetry knows neither connections nor replication",
+		from:  "server/internal/telemetry",
+		never: exactly(module+"/server", module+"/server/link", module+"/server/internal/commit", module+"/server/internal/wire"),
+		why:   "it records what commands cost, and decides nothing",
+	},
+	{
+		name:  "what tunes the process knows neither data nor clients",
+		from:  "server/internal/process",
+		never: exactly(module+"/server", module+"/server/command", module+"/server/config", module+"/server/reactor", module+"/server/store"),
+		why:   "it is told their sizes",
+	},
+	{
 		name:  "scripts see the server through an interface",
 		from:  "server/script",
 		never: below(module+"/server/command", module+"/server/store", module+"/server/replication"),

@@ -15,5 +15,6 @@
 //	database.go  which databases a command uses
 //	file.go      users in a file, one per line
 //	declare.go   all users at once, as the operator of a cluster tells them
+//	foreign.go   names that only Redis or Valkey have
 //	log.go       the recent denials
 package acl

@@ -10,6 +10,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/check"
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/server/servertest/scratch"
 )
 
 func startReleased(t *testing.T, commit string, directives ...string) *servertest.Instance {
@@ -99,7 +100,15 @@ func TestDataDirectoriesOpenWhole(t *testing.T) {
 		{"fca52b6a", "no", "no", false}, {"fca52b6a", "no", "yes", false}, {"fca52b6a", "yes", "yes", false}, {"fca52b6a", "yes", "yes", true},
 	} {
 		t.Run(fmt.Sprintf("%+v", tt), func(t *testing.T) {
+			memory, remove, err := scratch.Memory() // servertest gives only present servers some of their own
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(remove)
 			directives := []string{"--dir", t.TempDir(), "--save", "3600 1", "--enable-debug-command", "yes", "--appendonly"}
+			if tt.killed {
+				directives = append([]string{"--lockstep-shared-memory", memory}, directives...)
+			}
 			old := startReleased(t, tt.commit, append(directives, tt.wrote)...)
 			c := old.Client(t)
 			reads := populate(t, c, "0")

@@ -1,4 +1,4 @@
-package server
+package commanddoc
 
 import "github.com/lockstep-db/lockstep/server/command"
 

@@ -1,4 +1,6 @@
-package server
+// Package commanddoc is what COMMAND DOCS and COMMAND INFO report about the commands of package server, apart from
+// the specs, which the server itself uses. It has no state.
+package commanddoc
 
 import (
 	"strings"
@@ -6,11 +8,8 @@ import (
 	"github.com/lockstep-db/lockstep/server/command"
 )
 
-// What COMMAND DOCS and COMMAND INFO report about the commands of this package,
-// apart from the specs, which the server itself uses.
-
 // docs returns the documentation of each command, by its full name.
-func docs() map[string]command.Doc {
+func docs(specs []*command.Spec) map[string]command.Doc {
 	all := map[string]command.Doc{}
 	add := func(group string, entries map[string]command.Doc) {
 		for name, d := range entries {
@@ -29,7 +28,7 @@ func docs() map[string]command.Doc {
 	add("server", diagnosticDocs())
 	add("scripting", scriptingDocs())
 	add("pubsub", pubsubDocs())
-	add("cluster", clusterDocs())
+	add("cluster", clusterDocs(specs))
 	add("generic", migrateDocs())
 	replication := replicationDocs()
 	add("server", replication)
@@ -197,10 +196,10 @@ func diagnosticDocs() map[string]command.Doc {
 	}
 }
 
-// describe gives specs their documentation. It panics when there is none: an
+// Describe gives specs their documentation. It panics when there is none: an
 // undocumented command is a mistake in the program.
-func describe(specs []*command.Spec) []*command.Spec {
-	all := docs()
+func Describe(specs []*command.Spec) []*command.Spec {
+	all := docs(specs)
 	var give func(prefix string, specs []*command.Spec)
 	give = func(prefix string, specs []*command.Spec) {
 		for _, s := range specs {

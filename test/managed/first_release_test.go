@@ -1,0 +1,55 @@
+package managed
+
+import (
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"net"
+	"os"
+	"path/filepath"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/server/servertest"
+)
+
+func TestAFullResyncCanBeAskedFor(t *testing.T) {
+	c := newCluster(t, longLease)
+	primary, replica := c.start("demo-1"), c.start("demo-2")
+	primary.promote(1, 1)
+	replica.follow(1, primary)
+	replica.until("a link", func(st *instance.Status) bool {
+		return st.Upstream != nil && st.Upstream.State == instance.LinkConnected
+	})
+	st := replica.status()
+	replica.must(replica.api.Follow(replica.ctx(), instance.FollowRequest{
+		Epoch: 1, BootID: st.BootID, StatusSeq: st.Seq, LeaseMillis: longLease,
+		Primary: instance.Endpoint{Host: "127.0.0.1", Port: primary.Port}, ResyncFull: true,
+	}))
+	primary.Client(t).AwaitInfo("stats", "sync_full", "2")
+}
+
+func TestACertificateMayHaveOnlyAddresses(t *testing.T) {
+	public, private, _ := ed25519.GenerateKey(nil)
+	template := &x509.Certificate{IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, NotAfter: time.Now().Add(time.Hour)}
+	cert, certErr := x509.CreateCertificate(rand.Reader, template, template, public, private)
+	key, keyErr := x509.MarshalPKCS8PrivateKey(private)
+	both := append(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert}), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})...)
+	file := filepath.Join(t.TempDir(), "instance.pem")
+	operator, tlsErr := instance.ClientTLS(instance.PEM{Cert: both, Key: both, CA: both}, "127.0.0.1")
+	if err := errors.Join(certErr, keyErr, tlsErr, os.WriteFile(file, both, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	port := strconv.Itoa(servertest.FreePort(t))
+	servertest.Start(t, "--lockstep-managed", "yes", "--lockstep-cluster", "default/demo", "--lockstep-instance-name", "demo-1", "--lockstep-http-port", "0",
+		"--lockstep-api-port", port, "--lockstep-api-cert-file", file, "--lockstep-api-key-file", file, "--lockstep-api-ca-file", file)
+	api := instance.NewClient("127.0.0.1:"+port, operator)
+	defer api.Close()
+	if st, err := api.Status(t.Context()); err != nil || st.Name != "demo-1" {
+		t.Errorf("%+v, %v", st, err)
+	}
+}
