@@ -1,7 +1,10 @@
 package controllers
 
 import (
+	"sync"
+
 	"github.com/prometheus/client_golang/prometheus"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
@@ -9,20 +12,44 @@ import (
 
 // Metrics are the operator's counters. All carry the cluster's namespace and name.
 type Metrics struct {
-	failovers *prometheus.CounterVec
-	duration  *prometheus.HistogramVec
-	lost      *prometheus.CounterVec
-	unbounded *prometheus.CounterVec
-	copies    *prometheus.CounterVec
-	refused   *prometheus.CounterVec
-	epoch     *prometheus.GaugeVec
-	ready     *prometheus.GaugeVec
+	failovers  *prometheus.CounterVec
+	duration   *prometheus.HistogramVec
+	lost       *prometheus.CounterVec
+	unbounded  *prometheus.CounterVec
+	copies     *prometheus.CounterVec
+	refused    *prometheus.CounterVec
+	epoch      *prometheus.GaugeVec
+	ready      *prometheus.GaugeVec
+	conditions *conditionMetrics
+}
+
+// conditionMetrics has one series for each condition of each cluster. With a GaugeVec, a scrape could come between
+// the deletion of the old reason and the creation of the new one, and restart an alert's timer.
+type conditionMetrics struct {
+	latest sync.Map // types.NamespacedName -> []metav1.Condition, which is never changed
+}
+
+var conditionDesc = prometheus.NewDesc("lockstep_operator_cluster_condition", "1 for the present status and reason of each condition.",
+	[]string{"namespace", "cluster", "condition", "status", "reason"}, nil)
+
+// Describe implements prometheus.Collector.
+func (m *conditionMetrics) Describe(out chan<- *prometheus.Desc) { out <- conditionDesc }
+
+// Collect implements prometheus.Collector.
+func (m *conditionMetrics) Collect(out chan<- prometheus.Metric) {
+	for key, conditions := range m.latest.Range {
+		cluster := key.(types.NamespacedName)
+		for _, c := range conditions.([]metav1.Condition) {
+			out <- prometheus.MustNewConstMetric(conditionDesc, prometheus.GaugeValue, 1, cluster.Namespace, cluster.Name, c.Type, string(c.Status), c.Reason)
+		}
+	}
 }
 
 // NewMetrics registers the metrics.
 func NewMetrics(registry prometheus.Registerer) *Metrics {
 	labels := []string{"namespace", "cluster"}
 	m := &Metrics{
+		conditions: &conditionMetrics{},
 		failovers: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "lockstep_operator_failovers_total",
 			Help: "Completed changes of primary, planned ones included, by reason.",
@@ -57,7 +84,7 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 			Help: "Instances that serve their role.",
 		}, labels),
 	}
-	registry.MustRegister(m.failovers, m.duration, m.lost, m.unbounded, m.copies, m.refused, m.epoch, m.ready)
+	registry.MustRegister(m.failovers, m.duration, m.lost, m.unbounded, m.copies, m.refused, m.epoch, m.ready, m.conditions)
 	return m
 }
 
@@ -113,18 +140,21 @@ func (m *Metrics) cluster(c types.NamespacedName, epoch int64, ready int32) {
 
 // leave drops the gauges of a cluster that another installation looks after.
 func (m *Metrics) leave(c types.NamespacedName) {
+	m.conditions.latest.Delete(c)
 	m.epoch.DeleteLabelValues(c.Namespace, c.Name)
 	m.ready.DeleteLabelValues(c.Namespace, c.Name)
 }
 
 // resign drops all gauges. Only the leader sets them, so those of a former one would contradict its successor's.
 func (m *Metrics) resign() {
+	m.conditions.latest.Clear()
 	m.epoch.Reset()
 	m.ready.Reset()
 }
 
 // forget drops a cluster that is gone.
 func (m *Metrics) forget(c types.NamespacedName) {
+	m.conditions.latest.Delete(c)
 	of := prometheus.Labels{"namespace": c.Namespace, "cluster": c.Name}
 	for _, vec := range []interface {
 		DeletePartialMatch(prometheus.Labels) int

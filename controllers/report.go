@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -25,6 +26,7 @@ func (p *pass) report(ctx context.Context) error {
 	p.announceSlowLoadBalancer()
 	p.announceConditions(next)
 	p.Metrics.cluster(p.key, next.Status.Epoch, next.Status.ReadyInstances)
+	p.Metrics.conditions.latest.Store(p.key, slices.Clone(next.Status.Conditions))
 
 	if !p.worthWriting(next) {
 		return nil

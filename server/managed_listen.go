@@ -40,7 +40,7 @@ func (s *Server) startManaged(ctx context.Context) error {
 		}
 		m.httpAddr = listeners[0].Addr()
 		for _, l := range listeners {
-			s.serveBeside(ctx, admin.NewHealth(managedBackend{s}, m.machine != nil, admin.DefaultLimits, m.board.counters, log), l)
+			s.serveBeside(ctx, admin.NewHealth(managedBackend{s}, m.machine != nil, admin.DefaultLimits, s.scrape, log), l)
 		}
 	}
 	return nil

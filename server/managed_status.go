@@ -248,6 +248,27 @@ func (s *Server) counters() *admin.Counters {
 	return c
 }
 
+// scrapePatience is how long a scrape waits for a busy reactor before it goes without the usage.
+const scrapePatience = time.Second
+
+// scrape returns the numbers of the metrics, with those that are too many to gather at every tick. Any goroutine
+// may call it.
+func (s *Server) scrape() admin.Counters {
+	c, usage := s.managed.board.counters(), make(chan *admin.Usage, 1)
+	s.reactor.Post(func() {
+		u := s.telemetry.Usage()
+		u.UsedMemoryBytes, u.MaxMemoryBytes = s.memoryToFree()+s.config.Maxmemory, s.config.Maxmemory
+		u.EvictedKeys, u.EvictedClients = s.eviction.evicted, s.stats.EvictedClients
+		u.BlockedClients, u.MaxClients = int64(s.stats.Blocked), int64(s.config.MaxClients)
+		usage <- u
+	})
+	select {
+	case c.Usage = <-usage:
+	case <-time.After(scrapePatience):
+	}
+	return c
+}
+
 // growth measures how fast the stream grows, over about ten seconds.
 type growth struct {
 	ends [growthSamples]int64

@@ -60,6 +60,27 @@ metrics:
   # -- Mark the operator's pods with prometheus.io/scrape.
   scrapeAnnotations: true
 
+# See docs/monitoring.md. podMonitor and rules need the CRDs of the Prometheus Operator.
+monitoring:
+  # -- Labels of these objects, by which Prometheus selects them.
+  labels: {}
+  podMonitor:
+    # -- Scrape the operator and the instances of all its clusters.
+    create: false
+    interval: 30s
+  rules:
+    # -- Create a PrometheusRule with the alerts.
+    create: false
+    # -- Names of alerts to leave out.
+    disabled: []
+    # -- Additional labels of every alert.
+    labels: {}
+  dashboard:
+    # -- Create a ConfigMap with the dashboard, for Grafana's sidecar.
+    create: false
+    # -- Its namespace; empty means the release's.
+    namespace: ""
+
 resources:
   requests:
     # The operator uses far less, most of the time. But the request is its share of a busy node, and

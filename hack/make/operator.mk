@@ -17,3 +17,15 @@ test-first-image: ## A cluster whose spec.image is the first release, which is b
 .PHONY: test-cgroup2
 test-cgroup2: ## The operator's memory plan under cgroup v2, in a virtual machine (Debian, amd64; installs qemu)
 	test/cgroup2/run
+
+test: test-alerts
+
+.PHONY: test-alerts
+test-alerts: ## The chart's alerts on made-up series, with promtool
+	hack/install-packages promtool
+	promtool test rules charts/testdata/rules_test.yaml
+
+.PHONY: test-monitoring
+test-monitoring: test-alerts ## A real Prometheus scrapes a cluster through faults: alerts fire and clear, and every panel has data
+	LOCKSTEP_TEST_PROMETHEUS=prometheus KUBEBUILDER_ASSETS="$$(hack/cluster/cluster envtest-assets)" KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=120s \
+		go test -exec 'unshare --map-root-user --mount' -v -run Prometheus ./test/control

@@ -56,6 +56,7 @@ type Counters struct {
 	SyncsRefused        int64 // partial ones that replicas asked for and could not get
 	Databases           []DatabaseCounters
 	Started             time.Time
+	Usage               *Usage // nil while the reactor is busy
 }
 
 // DatabaseCounters are about one database that is not empty.

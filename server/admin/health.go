@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -36,7 +37,7 @@ type Health struct{ http *http.Server }
 // server belongs to a cluster. counters may be nil.
 func NewHealth(backend Backend, managed bool, limits Limits, counters func() Counters, log *slog.Logger) *Health {
 	registry := prometheus.NewRegistry()
-	registry.MustRegister(newCollector(backend, counters))
+	registry.MustRegister(newCollector(backend, counters), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, r *http.Request) {
 		check(w, alive(backend.Status(), limits.of(r)))

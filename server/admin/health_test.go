@@ -74,7 +74,8 @@ func fullStatus() instance.Status {
 }
 
 func fullCounters() Counters {
-	return Counters{Commands: 7, Connections: 2, Started: time.Unix(1000, 0), Databases: []DatabaseCounters{{0, 5, 1}, {3, 1, 0}}}
+	usage := &Usage{Commands: map[string]CommandUsage{"get": {Calls: 7}}, Errors: map[string]int64{"\xff": 1, "\xfe": 2}} // codes that a script has made up
+	return Counters{Commands: 7, Usage: usage, Connections: 2, Started: time.Unix(1000, 0), Databases: []DatabaseCounters{{0, 5, 1}, {3, 1, 0}}}
 }
 
 func TestMetricsAreWellFormed(t *testing.T) {

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -65,7 +66,7 @@ var (
 
 // Describe implements prometheus.Collector.
 func (c *collector) Describe(out chan<- *prometheus.Desc) {
-	for _, d := range allDescriptors {
+	for _, d := range slices.Concat(allDescriptors, usageDescriptors) {
 		out <- d
 	}
 }
@@ -86,6 +87,7 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 	status := c.backend.Status()
 	collectRole(out, status)
 	collectReplication(out, status)
+	collectVolume(out, status.Volume)
 	if c.counters != nil {
 		collectCounters(out, c.counters())
 	}
@@ -149,6 +151,7 @@ func collectReplicas(out sink, s *instance.Status) {
 }
 
 func collectCounters(out sink, c Counters) {
+	collectUsage(out, c.Usage)
 	out.count(descCommands, c.Commands)
 	out.gauge(descConns, float64(c.Connections))
 	out.count(descAccepted, c.ConnectionsAccepted)

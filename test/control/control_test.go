@@ -114,6 +114,7 @@ type cluster struct {
 	namespace string
 	kubelet   *kubelet
 	key       types.NamespacedName
+	metrics   *prometheus.Registry // the operator's
 }
 
 // before is called when the object is there and the operator is not.
@@ -165,11 +166,12 @@ func (c *cluster) operate(ctx context.Context, wg *sync.WaitGroup) {
 	if err != nil {
 		c.t.Fatalf("new manager: %v", err)
 	}
+	c.metrics = prometheus.NewRegistry()
 	leadership := controllers.NewLeadership(0, time.Now)
 	r := controllers.NewReconciler(controllers.Options{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connect: controllers.NewPodConnector(mgr.GetAPIReader()),
 		Leadership: leadership, Events: mgr.GetEventRecorder("lockstep-operator"),
-		Metrics: controllers.NewMetrics(prometheus.NewRegistry()), Image: "played", Now: time.Now, Workers: 2, CheckConfig: configcheck.File,
+		Metrics: controllers.NewMetrics(c.metrics), Image: "played", Now: time.Now, Workers: 2, CheckConfig: configcheck.File,
 	})
 	if err := r.AddTo(mgr); err != nil {
 		c.t.Fatalf("add to manager: %v", err)

@@ -168,7 +168,10 @@ func (k *kubelet) start(ctx context.Context, pod *corev1.Pod, p *process) (*exec
 		return nil, err
 	}
 	defer func() { _ = log.Close() }()
-	args = append(args, "--bind", p.ip, "--lockstep-api-bind", p.ip, "--lockstep-http-port", "0")
+	args = append(args, "--bind", p.ip, "--lockstep-api-bind", p.ip)
+	if pod.Labels[scrapedLabel] == "" {
+		args = append(args, "--lockstep-http-port", "0")
+	}
 	program := k.program(pod)
 	if program == k.server { // an old one may not know the directive
 		args = append(args, "--lockstep-shared-memory", stage.memory)

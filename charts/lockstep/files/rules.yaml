@@ -1,0 +1,94 @@
+# A rule file for Prometheus. Instances need the target labels namespace, cluster and pod.
+groups:
+- name: lockstep
+  rules:
+  - alert: LockstepNoPrimary
+    expr: |-
+      max by (namespace, cluster) (lockstep_operator_cluster_condition{condition="PrimaryAvailable", status="False", reason!~"Hibernated|MovingIn|WaitingForInstances"})
+    for: 30s
+    labels: {severity: critical}
+    annotations:
+      summary: "{{ $labels.namespace }}/{{ $labels.cluster }} takes no writes"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepnoprimary
+  - alert: LockstepWritesLost
+    expr: |-
+      sum by (namespace, cluster) (increase(lockstep_operator_failover_lost_bytes_total[10m]) + increase(lockstep_operator_failover_unknown_loss_total[10m])) > 0
+    labels: {severity: critical}
+    annotations:
+      summary: "A failover of {{ $labels.namespace }}/{{ $labels.cluster }} may have lost acknowledged writes"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepwriteslost
+  - alert: LockstepStalled
+    expr: |-
+      max by (namespace, cluster) (lockstep_operator_cluster_condition{condition="Stalled", status="True"})
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.namespace }}/{{ $labels.cluster }} waits for somebody to act"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepstalled
+  - alert: LockstepNotReady
+    expr: |-
+      max by (namespace, cluster) (lockstep_operator_cluster_condition{condition="Ready", status="False", reason!~"Hibernated|MovingIn"})
+    for: 30m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.namespace }}/{{ $labels.cluster }} is not ready"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepnotready
+  - alert: LockstepReplicaLagging
+    expr: |-
+      max by (namespace, cluster) (lockstep_replica_lag_bytes) > 4 * 1024 * 1024
+      or max by (namespace, cluster) (lockstep_link_up == 0)
+    for: 2m
+    labels: {severity: warning}
+    annotations:
+      summary: "A replica of {{ $labels.namespace }}/{{ $labels.cluster }} is behind or disconnected"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepreplicalagging
+  - alert: LockstepVolumeFull
+    expr: |-
+      min by (namespace, cluster, pod) (lockstep_volume_free_bytes / lockstep_volume_size_bytes) < 0.1
+    for: 2m
+    labels: {severity: critical}
+    annotations:
+      summary: "The volume of {{ $labels.namespace }}/{{ $labels.pod }} is nearly full"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepvolumefull
+  - alert: LockstepMemoryFull
+    expr: |-
+      max by (namespace, cluster) (lockstep_memory_used_bytes / (lockstep_memory_max_bytes > 0)) > 0.9
+      unless max by (namespace, cluster) (increase(lockstep_evicted_keys_total[15m])) > 0
+    for: 2m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.namespace }}/{{ $labels.cluster }} is near maxmemory and evicts nothing"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepmemoryfull
+  - alert: LockstepTooManyConnections
+    expr: |-
+      max by (namespace, cluster, pod) (lockstep_connections / lockstep_connections_max) > 0.9
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.namespace }}/{{ $labels.pod }} is near maxclients"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#locksteptoomanyconnections
+  - alert: LockstepBackupStale
+    expr: |-
+      max by (namespace, cluster) (lockstep_operator_cluster_condition{condition="BackupCurrent", status="False"})
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: "The backup of {{ $labels.namespace }}/{{ $labels.cluster }} is out of date"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepbackupstale
+  - alert: LockstepConditionFalse
+    expr: |-
+      max by (namespace, cluster, condition) (lockstep_operator_cluster_condition{condition=~"BacklogSufficient|CertificateValid|ConfigApplied|MemoryBounded|QuorumSatisfied|StorageReady|UsersReady", status="False"})
+      unless on (namespace, cluster) lockstep_operator_cluster_condition{reason="Hibernated"}
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.condition }} of {{ $labels.namespace }}/{{ $labels.cluster }} is false"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepconditionfalse
+  - alert: LockstepNoOperator
+    expr: |-
+      max by (namespace, cluster) (lockstep_epoch) unless max by (namespace, cluster) (lockstep_operator_cluster_epoch)
+    for: 10m
+    labels: {severity: critical}
+    annotations:
+      summary: "No operator reports on {{ $labels.namespace }}/{{ $labels.cluster }}"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepnooperator

@@ -1,0 +1,127 @@
+# For promtool test rules. Each fault lasts 40 minutes: its alert fires by then, and has cleared 20 minutes later.
+rule_files: [../lockstep/files/rules.yaml]
+tests:
+- name: LockstepNoPrimary
+  interval: 1m
+  input_series:
+  - series: lockstep_operator_cluster_condition{namespace="n",cluster="c",condition="PrimaryAvailable",status="False",reason="PrimaryUnreachable"}
+    values: 1x40 stale
+  - series: lockstep_operator_cluster_condition{namespace="n",cluster="asleep",condition="PrimaryAvailable",status="False",reason="Hibernated"}
+    values: 1x80
+  promql_expr_test:
+  - expr: count by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepNoPrimary",namespace="n",cluster="c"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepWritesLost
+  interval: 1m
+  input_series:
+  - series: lockstep_operator_failover_lost_bytes_total{namespace="n",cluster="c",pod="p"}
+    values: 0x35 588x45
+  - series: lockstep_operator_failover_unknown_loss_total{namespace="n",cluster="c",pod="p"}
+    values: 0x80
+  promql_expr_test:
+  - expr: count by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepWritesLost",namespace="n",cluster="c"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepStalled
+  interval: 1m
+  input_series:
+  - series: lockstep_operator_cluster_condition{namespace="n",cluster="c",condition="Stalled",status="True",reason="SpecInvalid"}
+    values: 1x40 stale
+  promql_expr_test:
+  - expr: count by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepStalled",namespace="n",cluster="c"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepNotReady
+  interval: 1m
+  input_series:
+  - series: lockstep_operator_cluster_condition{namespace="n",cluster="c",condition="Ready",status="False",reason="InstancesNotReady"}
+    values: 1x40 stale
+  promql_expr_test:
+  - expr: count by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepNotReady",namespace="n",cluster="c"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepReplicaLagging
+  interval: 1m
+  input_series:
+  - series: lockstep_replica_lag_bytes{namespace="n",cluster="c",pod="p"}
+    values: 9000000x40 100x40
+  promql_expr_test:
+  - expr: count by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepReplicaLagging",namespace="n",cluster="c"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepVolumeFull
+  interval: 1m
+  input_series:
+  - series: lockstep_volume_free_bytes{namespace="n",cluster="c",pod="p"}
+    values: 5x40 50x40
+  - series: lockstep_volume_size_bytes{namespace="n",cluster="c",pod="p"}
+    values: 100x80
+  promql_expr_test:
+  - expr: count by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepVolumeFull",namespace="n",cluster="c"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepMemoryFull
+  interval: 1m
+  input_series:
+  - series: lockstep_memory_used_bytes{namespace="n",cluster="c",pod="p"}
+    values: 95x80
+  - series: lockstep_memory_max_bytes{namespace="n",cluster="c",pod="p"}
+    values: 100x80
+  - series: lockstep_evicted_keys_total{namespace="n",cluster="c",pod="p"}
+    values: 0x40 1+1x40
+  promql_expr_test:
+  - expr: count by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepMemoryFull",namespace="n",cluster="c"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepTooManyConnections
+  interval: 1m
+  input_series:
+  - series: lockstep_connections{namespace="n",cluster="c",pod="p"}
+    values: 95x40 5x40
+  - series: lockstep_connections_max{namespace="n",cluster="c",pod="p"}
+    values: 100x80
+  promql_expr_test:
+  - expr: count by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepTooManyConnections",namespace="n",cluster="c"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepBackupStale
+  interval: 1m
+  input_series:
+  - series: lockstep_operator_cluster_condition{namespace="n",cluster="c",condition="BackupCurrent",status="False",reason="Stale"}
+    values: 1x40 stale
+  promql_expr_test:
+  - expr: count by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepBackupStale",namespace="n",cluster="c"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepConditionFalse
+  interval: 1m
+  input_series:
+  - series: lockstep_operator_cluster_condition{namespace="n",cluster="c",condition="UsersReady",status="False",reason="PasswordMissing"}
+    values: 1x40 stale
+  promql_expr_test:
+  - expr: count by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepConditionFalse",namespace="n",cluster="c"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepNoOperator
+  interval: 1m
+  input_series:
+  - series: lockstep_epoch{namespace="n",cluster="c",pod="p"}
+    values: 1x80
+  - series: lockstep_operator_cluster_epoch{namespace="n",cluster="c",pod="p"}
+    values: _x41 1x40
+  promql_expr_test:
+  - expr: count by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepNoOperator",namespace="n",cluster="c"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}

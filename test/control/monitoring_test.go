@@ -1,0 +1,147 @@
+package control
+
+import (
+	"encoding/json"
+	"fmt"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/server/servertest/child"
+)
+
+const (
+	scrapedLabel      = "scraped"        // on pods whose servers serve metrics
+	prometheusAddress = "127.0.0.1:9090" // in the tests' own network namespace
+	chartFiles        = "../../charts/lockstep/files/"
+)
+
+func TestPrometheusSeesFaultsComeAndGo(t *testing.T) {
+	program := os.Getenv("LOCKSTEP_TEST_PROMETHEUS")
+	if program == "" {
+		t.Skip("needs Prometheus and a mount namespace: run make test-monitoring")
+	}
+	c := newCluster(t, v1alpha1.LockstepClusterSpec{
+		Paused:            true, // until the volumes are mounted
+		InheritedMetadata: v1alpha1.Metadata{Labels: map[string]string{scrapedLabel: "yes"}},
+		Failover:          v1alpha1.FailoverSpec{Automatic: new(false)},
+		Config:            map[string]v1alpha1.DirectiveValue{"maxmemory": "64mb"},
+	})
+	volumes := c.kubelet.dir
+	c.succeeds(syscall.Mount("volumes", volumes, "tmpfs", 0, "size=400m"))
+	t.Cleanup(func() { c.succeeds(syscall.Unmount(volumes, syscall.MNT_DETACH)) })
+	c.mergeSpec(`{"paused": false}`)
+	primary, replica := c.ready().Status.Primary, "demo-3"
+	if primary == replica {
+		replica = "demo-2"
+	}
+	c.startPrometheus(program)
+	signal := func(name string, sig syscall.Signal) func() {
+		return func() { c.succeeds(c.kubelet.signal(name, sig)) }
+	}
+	maxmemory := func(size string) func() {
+		return func() { c.mergeSpec(`{"config": {"maxmemory": "` + size + `"}}`) }
+	}
+	filler := filepath.Join(volumes, "filler")
+
+	c.alerts("LockstepReplicaLagging", func() {
+		signal(replica, syscall.SIGSTOP)()
+		c.succeeds(c.clientOf(primary).Set(t.Context(), "large", strings.Repeat("x", 8<<20), 0).Err())
+	}, signal(replica, syscall.SIGCONT))
+	c.alerts("LockstepNoPrimary", signal(primary, syscall.SIGSTOP), signal(primary, syscall.SIGCONT))
+	c.alerts("LockstepMemoryFull", maxmemory("8mb"), maxmemory("64mb"))
+	c.alerts("LockstepVolumeFull", func() {
+		_ = os.WriteFile(filler, make([]byte, 400<<20), 0o600) // it fails when the volume is full
+	}, func() { c.succeeds(os.Remove(filler)) })
+
+	if c.clientOf(primary).Incr(t.Context(), "large").Err() == nil {
+		t.Error("no error reply for the dashboard to show")
+	}
+	c.everyPanelHasData()
+}
+
+func (c *cluster) succeeds(err error) {
+	c.t.Helper()
+	if err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+// startPrometheus runs the chart's rules without their delays, on targets with the labels that its PodMonitors give.
+func (c *cluster) startPrometheus(program string) {
+	operator := httptest.NewServer(promhttp.HandlerFor(c.metrics, promhttp.HandlerOpts{}))
+	c.t.Cleanup(operator.Close)
+	config := fmt.Sprintf(`
+global: {scrape_interval: 1s, evaluation_interval: 1s}
+rule_files: [rules.yaml]
+scrape_configs:
+- {job_name: lockstep-operator, honor_labels: true, static_configs: [{targets: [%q], labels: {namespace: lockstep-system}}]}
+- job_name: lockstep
+  static_configs:
+`, operator.Listener.Addr())
+	for _, m := range c.get().Status.Members {
+		host, _, err := net.SplitHostPort(c.kubelet.clientAddress(m.Name))
+		c.succeeds(err)
+		config += fmt.Sprintf("  - {targets: ['%s:8080'], labels: {namespace: %s, cluster: demo, pod: %s}}\n", host, c.namespace, m.Name)
+	}
+	rules, err := os.ReadFile(chartFiles + "rules.yaml")
+	c.succeeds(err)
+	server := exec.Command(program, "--config.file=config.yaml", "--storage.tsdb.path=data", "--web.listen-address="+prometheusAddress, "--log.level=warn")
+	server.Dir, server.Stderr = c.t.TempDir(), os.Stderr
+	c.succeeds(os.WriteFile(filepath.Join(server.Dir, "config.yaml"), []byte(config), 0o600))
+	c.succeeds(os.WriteFile(filepath.Join(server.Dir, "rules.yaml"), regexp.MustCompile(`for: \w+`).ReplaceAll(rules, []byte("for: 1s")), 0o600))
+	c.succeeds(child.Start(server))
+	c.t.Cleanup(func() { _, _ = server.Process.Kill(), server.Wait() })
+	c.hasData("sum(up) == 4")
+}
+
+// hasData waits until Prometheus answers a query with a series.
+func (c *cluster) hasData(query string) {
+	c.t.Helper()
+	c.eventually("data for "+query, func(*v1alpha1.LockstepCluster) bool {
+		reply, err := http.PostForm("http://"+prometheusAddress+"/api/v1/query", url.Values{"query": {query}})
+		if err != nil {
+			return false
+		}
+		defer reply.Body.Close()
+		var answer struct{ Data struct{ Result []any } }
+		return json.NewDecoder(reply.Body).Decode(&answer) == nil && len(answer.Data.Result) > 0
+	})
+}
+
+func (c *cluster) alerts(name string, fault, repair func()) {
+	c.t.Helper()
+	c.hasData("absent(ALERTS)")
+	fault()
+	c.hasData(fmt.Sprintf(`ALERTS{alertname=%q, alertstate="firing", namespace=%q, cluster="demo"}`, name, c.namespace))
+	repair()
+	c.hasData("absent(ALERTS)")
+	c.t.Logf("%s fired and cleared", name)
+}
+
+func (c *cluster) everyPanelHasData() {
+	text, err := os.ReadFile(chartFiles + "dashboard.json")
+	c.succeeds(err)
+	var dashboard struct {
+		Panels []struct{ Targets []struct{ Expr string } }
+	}
+	c.succeeds(json.Unmarshal(text, &dashboard))
+	variables := strings.NewReplacer("$namespace", c.namespace, "$cluster", "demo", "$__rate_interval", "5m")
+	for _, panel := range dashboard.Panels {
+		for _, target := range panel.Targets {
+			c.hasData("(" + variables.Replace(target.Expr) + ") >= 0") // and not NaN
+		}
+	}
+	c.t.Logf("%d panels have data", len(dashboard.Panels))
+}
