@@ -170,10 +170,6 @@ bench: build ## Side by side with the fastest other servers: CPU per command, me
 profile: ## Find out anew where the server spends its time; the compiler reads it, which makes its own code some 7 % faster
 	go run ./test/bench -profile cmd/lockstep-server/default.pgo
 
-include $(sort $(wildcard hack/make/*.mk))
-
-##@ Clean up
-
 .PHONY: clean
 clean: ## Remove bin/ and dist/; the build caches stay
 	rm -rf bin dist

@@ -91,7 +91,11 @@ func startIn(mode string, p program) (primary *server, stop func(), err error) {
 		p = p.fsync("everysec")
 	}
 	if mode == "quorum" {
-		return startPair(p)
+		c, err := startCluster(p, 2, 2*time.Second) // a replica is known to have caught up after a quarter of the lease
+		if err != nil {
+			return nil, c.stop, err
+		}
+		return c.members[0].server, c.stop, nil
 	}
 	if primary, err = start(p); err != nil {
 		return nil, func() {}, err

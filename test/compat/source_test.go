@@ -28,6 +28,9 @@ func TestGoNames(t *testing.T) {
 	excused := map[string][]string{"7df572e": strings.Fields(string(read(t, "testdata/changed-after-7df572e.txt")))}
 	for _, commit := range releases {
 		for line := range strings.Lines(run(t, present, apidiff, "-m", "-incompatible", export(released(t, commit)), now)) {
+			if commit == "7df572e" && strings.Contains(line, "controllers/decide.") {
+				continue // apidiff takes an alias of another package's type for a change
+			}
 			if name, _, _ := strings.Cut(strings.TrimPrefix(line, "- ./"), ":"); !slices.Contains(excused[commit], name) {
 				t.Errorf("since %s %s", commit, strings.TrimSpace(line))
 			}

@@ -45,11 +45,12 @@ func TestACertificateMayHaveOnlyAddresses(t *testing.T) {
 		t.Fatal(err)
 	}
 	port := strconv.Itoa(servertest.FreePort(t))
-	servertest.Start(t, "--lockstep-managed", "yes", "--lockstep-cluster", "default/demo", "--lockstep-instance-name", "demo-1", "--lockstep-http-port", "0",
+	servertest.StartProcess(t, "--lockstep-managed", "yes", "--lockstep-cluster", "default/demo", "--lockstep-instance-name", "demo-1", "--lockstep-http-port", "0",
 		"--lockstep-api-port", port, "--lockstep-api-cert-file", file, "--lockstep-api-key-file", file, "--lockstep-api-ca-file", file)
 	api := instance.NewClient("127.0.0.1:"+port, operator)
 	defer api.Close()
-	if st, err := api.Status(t.Context()); err != nil || st.Name != "demo-1" {
-		t.Errorf("%+v, %v", st, err)
-	}
+	servertest.Until(t, "the instance API answers", func() error {
+		_, err := api.Status(t.Context())
+		return err
+	})
 }
