@@ -43,12 +43,14 @@ var actions = map[string]func(*rig){
 		r.client.Seen = r.Core.LastChange()
 		r.answer()
 	},
-	"other": func(r *rig) { r.Core.Append(write) },
-	"ping":  func(r *rig) { r.Core.Submit(&r.client) },
-	"wait":  func(r *rig) { r.Core.Watch(&r.client, r.client.Wrote, commit.Need{Replicas: 1}) },
-	"group": func(r *rig) { r.Core.BeginGroup() },
-	"long":  func(r *rig) { r.Time += 2 * time.Second },
-	"tick":  func(r *rig) { r.Core.Tick() },
+	"other":  func(r *rig) { r.Core.Append(write) },
+	"ping":   func(r *rig) { r.Core.Submit(&r.client) },
+	"wait":   func(r *rig) { r.Core.Watch(&r.client, r.client.Wrote, commit.Need{Replicas: 1}) },
+	"group":  func(r *rig) { r.Core.BeginGroup() },
+	"long":   func(r *rig) { r.Time += 2 * time.Second },
+	"select": func(r *rig) { r.DB++ },
+	"rotate": func(r *rig) { r.Core.RotateLog() },
+	"tick":   func(r *rig) { r.Core.Tick() },
 
 	"everysec":       func(r *rig) { r.openLog("everysec") },
 	"always":         func(r *rig) { r.openLog("always") },
@@ -103,6 +105,7 @@ var observations = map[string]func(*rig) any{
 	"claim":     func(r *rig) any { return []string{"nothing", "written", "synced"}[r.disk.Claim] },
 	"fed":       func(r *rig) any { return r.replica.Status(0).SentOffset == r.Core.Node().Offset() },
 	"short":     func(r *rig) any { return r.Core.ShortOf(r.Core.Node().History().ID, r.Core.Node().Offset()) != nil },
+	"database":  func(r *rig) any { _, _, end := r.disk.Read(); return end.DB },
 	"kill":      func(r *rig) any { return r.survivors(model.Kill) },
 	"pod":       func(r *rig) any { return r.survivors(model.PodLoss) },
 	"power":     func(r *rig) any { return r.survivors(model.PowerLoss) },

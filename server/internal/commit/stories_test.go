@@ -34,6 +34,8 @@ func TestStories(t *testing.T) {
 		"writes are refused if that fails":                       "standalone always bypass lead rewrite disk fails snapshot disk refuses=true",
 		"the end of an old rewrite is not the new one's":         "standalone always rewrite bypass lead rewrite disk rewriting=true",
 
+		"each heading has the stream's database": "standalone always select write rotate disk database=1 select write rewrite snapshot disk database=2 select write lead disk database=3",
+
 		"WAIT ends with the acknowledgement": "cluster write wait reply=release watched=false ack reply=none watched=true",
 
 		"replicas are fed before the client is answered":       "cluster everysec disk write reply=release fed=true",

@@ -19,6 +19,8 @@ type Host struct {
 	Settings *config.Config
 	// Time is the present, and Began the beginning of the event-loop iteration.
 	Time, Began time.Duration
+	// DB is the database that the stream has selected.
+	DB int
 	// Misuse is the last error that Misused has got.
 	Misuse error
 
@@ -101,7 +103,7 @@ func (*Host) Dial(link.Target, func(link.Socket, error)) func() { return func() 
 func (*Host) Loading() bool                 { return false }
 func (*Host) HasFieldTimes() bool           { return false }
 func (*Host) MayBeginSnapshot() bool        { return false }
-func (*Host) StreamDB() int                 { return 0 }
+func (h *Host) StreamDB() int               { return h.DB }
 func (*Host) WakeDisk()                     {}
 func (*Host) Changed()                      {}
 func (*Host) Select(int)                    {}
