@@ -137,13 +137,15 @@ func collectReplication(out sink, s *instance.Status) {
 
 func collectReplicas(out sink, s *instance.Status) {
 	states := map[instance.FeedState]int{instance.FeedWaitingSnapshot: 0, instance.FeedSendingSnapshot: 0, instance.FeedOnline: 0}
-	told := map[string]bool{} // a duplicate name would make the whole scrape invalid
+	lags := map[string]int64{} // a duplicate name would make the whole scrape invalid
 	for _, r := range s.Replicas {
 		states[r.State]++
-		if s.Offset != nil && r.AckedOffset != nil && !told[r.Address] {
-			told[r.Address] = true
-			out.gauge(descLag, float64(*s.Offset-*r.AckedOffset), r.Address)
+		if s.Offset != nil && r.AckedOffset != nil {
+			lags[r.Address] = max(lags[r.Address], *s.Offset-*r.AckedOffset)
 		}
+	}
+	for address, lag := range lags {
+		out.gauge(descLag, float64(lag), address)
 	}
 	for state, n := range states {
 		out.gauge(descReplicas, float64(n), string(state))

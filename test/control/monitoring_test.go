@@ -58,6 +58,7 @@ func TestPrometheusSeesFaultsComeAndGo(t *testing.T) {
 	c.alerts("LockstepReplicaLagging", func() {
 		signal(replica, syscall.SIGSTOP)()
 		c.succeeds(c.clientOf(primary).Set(t.Context(), "large", strings.Repeat("x", 8<<20), 0).Err())
+		c.hasData("lockstep_replica_lag_bytes > 8e6")
 	}, signal(replica, syscall.SIGCONT))
 	c.alerts("LockstepNoPrimary", signal(primary, syscall.SIGSTOP), signal(primary, syscall.SIGCONT))
 	c.alerts("LockstepMemoryFull", maxmemory("8mb"), maxmemory("64mb"))
@@ -122,11 +123,13 @@ func (c *cluster) hasData(query string) {
 
 func (c *cluster) alerts(name string, fault, repair func()) {
 	c.t.Helper()
-	c.hasData("absent(ALERTS)")
+	firing := fmt.Sprintf(`ALERTS{alertname=%q, alertstate="firing", namespace=%q, cluster="demo"}`, name, c.namespace)
+	c.ready()
+	c.hasData("absent(" + firing + ")")
 	fault()
-	c.hasData(fmt.Sprintf(`ALERTS{alertname=%q, alertstate="firing", namespace=%q, cluster="demo"}`, name, c.namespace))
+	c.hasData(firing)
 	repair()
-	c.hasData("absent(ALERTS)")
+	c.hasData("absent(" + firing + ")")
 	c.t.Logf("%s fired and cleared", name)
 }
 

@@ -4,7 +4,7 @@ groups:
   rules:
   - alert: LockstepNoPrimary
     expr: |-
-      max by (namespace, cluster) (lockstep_operator_cluster_condition{condition="PrimaryAvailable", status="False", reason!~"Hibernated|MovingIn|WaitingForInstances"})
+      max by (namespace, cluster) (lockstep_operator_cluster_condition{condition="PrimaryAvailable", status="False", reason!~"Hibernated|MovingIn|Standby|WaitingForInstances"})
     for: 30s
     labels: {severity: critical}
     annotations:
@@ -27,7 +27,7 @@ groups:
       runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepstalled
   - alert: LockstepNotReady
     expr: |-
-      max by (namespace, cluster) (lockstep_operator_cluster_condition{condition="Ready", status="False", reason!~"Hibernated|MovingIn"})
+      max by (namespace, cluster) (lockstep_operator_cluster_condition{condition="Ready", status="False", reason!~"Hibernated|MovingIn|Standby"})
     for: 30m
     labels: {severity: warning}
     annotations:
@@ -36,7 +36,7 @@ groups:
   - alert: LockstepReplicaLagging
     expr: |-
       max by (namespace, cluster) (lockstep_replica_lag_bytes) > 4 * 1024 * 1024
-      or max by (namespace, cluster) (lockstep_link_up == 0)
+      or max by (namespace, cluster) (lockstep_operator_cluster_condition{condition="ReplicationHealthy", status="False", reason!="ReplicationNotStarted"})
     for: 2m
     labels: {severity: warning}
     annotations:
@@ -77,7 +77,7 @@ groups:
       runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepbackupstale
   - alert: LockstepConditionFalse
     expr: |-
-      max by (namespace, cluster, condition) (lockstep_operator_cluster_condition{condition=~"BacklogSufficient|CertificateValid|ConfigApplied|MemoryBounded|QuorumSatisfied|StorageReady|UsersReady", status="False"})
+      max by (namespace, cluster, condition) (lockstep_operator_cluster_condition{condition=~"BacklogSufficient|CertificateValid|ConfigApplied|MemoryBounded|QuorumSatisfied|StorageReady|UsersReady|BackupVerified|StandbyInSync", status="False"})
       unless on (namespace, cluster) lockstep_operator_cluster_condition{reason="Hibernated"}
     for: 15m
     labels: {severity: warning}
