@@ -104,7 +104,7 @@ const clusterSlots = 16384
 func (e *end) shards(ctx context.Context) ([]*end, error) {
 	c := e.client(0)
 	defer c.Close()
-	ranges, err := c.ClusterSlots(ctx).Result()
+	ranges, err := c.ClusterSlots(ctx).Result() //nolint:staticcheck // Redis before 7.0 has no CLUSTER SHARDS
 	if answered(err) {
 		return []*end{e}, holdsAllSlots(ctx, c, err)
 	}

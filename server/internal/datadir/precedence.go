@@ -52,7 +52,7 @@ func (e evidence) standing() standing {
 		return covered
 	case earlier && at.Offset < e.end.Offset && e.end.Closed && e.saved.After(e.logged):
 		return doubtful // a backup of this very server
-	case earlier:
+	case earlier, level && !arrivedLater:
 		return covered
 	case e.logEmpty && e.end.Offset == 0:
 		return newer
