@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/internal/backup"
 )
 
 // Metrics are the operator's counters. All carry the cluster's namespace and name.
@@ -21,6 +22,7 @@ type Metrics struct {
 	epoch      *prometheus.GaugeVec
 	ready      *prometheus.GaugeVec
 	conditions *conditionMetrics
+	backups    backup.Metrics
 }
 
 // conditionMetrics has one series for each condition of each cluster. With a GaugeVec, a scrape could come between
@@ -84,7 +86,7 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 			Help: "Instances that serve their role.",
 		}, labels),
 	}
-	registry.MustRegister(m.failovers, m.duration, m.lost, m.unbounded, m.copies, m.refused, m.epoch, m.ready, m.conditions)
+	registry.MustRegister(m.failovers, m.duration, m.lost, m.unbounded, m.copies, m.refused, m.epoch, m.ready, m.conditions, &m.backups)
 	return m
 }
 

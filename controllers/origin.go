@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"time"
 
@@ -24,17 +25,17 @@ const (
 	cutoverPause = time.Second
 	// cutoverDeadline is how long the whole of it may take, with the questions before.
 	cutoverDeadline = cutoverPause + 10*time.Second
-	// originEvery is how often the operator reads the secrets behind spec.bootstrap, because it
+	// originEvery is how often the operator reads the secrets of an origin, because it
 	// cannot watch them.
 	originEvery = 10 * time.Second
 )
 
-// origin is what an instance is told of the server to follow: nil unless the cluster moves in.
+// origin is what an instance is told of the server to follow: nil unless the cluster moves in or is a standby.
 func (p *pass) origin(ctx context.Context) (*instance.Origin, error) {
-	if !decide.MovesIn(&p.c.Status) || p.c.Spec.Bootstrap == nil || p.c.Spec.Bootstrap.ReplicaOf == nil {
+	spec, originField := decide.Followed(p.c)
+	if spec == nil {
 		return nil, nil
 	}
-	spec := p.c.Spec.Bootstrap.ReplicaOf
 	o := &instance.Origin{Endpoint: instance.Endpoint{Host: spec.Host, Port: int(spec.Port)}, User: spec.Username}
 	var err error
 	if o.Password, err = p.secretKey(ctx, originField, spec.PasswordSecret); err != nil {
@@ -57,16 +58,23 @@ func (p *pass) origin(ctx context.Context) (*instance.Origin, error) {
 			}
 		}
 	}
+	if !decide.MovesIn(&p.c.Status) {
+		if primary, _ := p.obs.Member(p.c.Status.Primary); primary.View.Status == nil || !primary.View.Status.KnowsStandby {
+			return nil, errors.New("spec.standby needs newer servers: remove it until the instances are updated")
+		}
+		o.Standby = &instance.StandbyTerms{Discard: p.c.Spec.Standby.DiscardHistory}
+	}
 	settings, err := json.Marshal(o)
 	if err != nil {
 		return nil, fmt.Errorf("encode origin: %w", err)
 	}
 	sum := sha256.Sum256(append(settings, p.c.UID...))
 	o.Revision = hex.EncodeToString(sum[:8])
+	if st := p.c.Status.Standby; o.Standby != nil { // after the revision: a link that has begun need not begin again
+		o.Standby.KeepData = st.Phase == v1alpha1.StandbyWaiting || st.Source != o.Address()
+	}
 	return o, nil
 }
-
-const originField = "spec.bootstrap.replicaOf"
 
 // secretKey reads one key of a secret from the API server; empty when none is named. A key
 // that does not exist is also a problem for the status, which names the field that needs it.
@@ -91,12 +99,12 @@ func (p *pass) secretKey(ctx context.Context, field string, from *corev1.SecretK
 	return "", fmt.Errorf("%s", missing)
 }
 
-// syncOrigin tells the primary of a cluster that moves in when the settings of its link have
+// syncOrigin tells the primary that follows an origin when the settings of its link have
 // changed, such as a password.
 func (p *pass) syncOrigin(ctx context.Context) error {
 	primary, _ := p.obs.Member(p.c.Status.Primary)
 	st := primary.View.Status
-	if !decide.MovesIn(&p.c.Status) || st == nil || st.Origin == nil || st.Origin.Left || p.Now().Sub(p.memory.originRead) < originEvery {
+	if st == nil || st.Origin == nil || st.Origin.Left || p.Now().Sub(p.memory.originRead) < originEvery {
 		return nil
 	}
 	o, err := p.origin(ctx)
@@ -129,7 +137,7 @@ func (p *pass) cutover(ctx context.Context, step decide.Step) error {
 	seen := primary.View.Status
 	ctx, cancel := context.WithTimeout(ctx, cutoverDeadline)
 	defer cancel()
-	log.FromContext(ctx).Info("cutover", "epoch", step.Epoch, "mode", step.Mode, "from", p.c.Status.Bootstrap.From)
+	log.FromContext(ctx).Info("cutover", "epoch", step.Epoch, "mode", step.Mode)
 	_, err := p.order(ctx, primary.Name, func(ctx context.Context, i Instance) (*instance.Status, error) {
 		return i.Cutover(ctx, instance.CutoverRequest{
 			Epoch: step.Epoch, BootID: seen.BootID, StatusSeq: seen.Seq, Mode: step.Mode, TimeoutMillis: cutoverPause.Milliseconds(),

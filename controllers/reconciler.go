@@ -25,6 +25,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/backup"
 )
 
 const (
@@ -170,6 +172,13 @@ func (r *Reconciler) AddTo(mgr ctrl.Manager) error {
 		if err := mgr.Add(runnable); err != nil {
 			return fmt.Errorf("add to manager: %w", err)
 		}
+	}
+	backups := &backup.Controller{
+		Client: r.Client, Live: r.Live, Events: r.Events, Metrics: &r.Metrics.backups, Now: r.Now,
+		Pods: desired.PodInputs{DefaultImage: r.Image}, Of: of, Installation: r.Installation,
+	}
+	if err := backups.AddTo(mgr); err != nil {
+		return err
 	}
 	if err := r.addListener(mgr); err != nil {
 		return err

@@ -56,6 +56,9 @@ func withoutOffsets(status v1alpha1.LockstepClusterStatus) v1alpha1.LockstepClus
 	if out.Bootstrap != nil {
 		out.Bootstrap.LagBytes = nil
 	}
+	if s := out.Standby; s != nil {
+		s.CurrentAsOf, s.LagSeconds, s.LagBytes = nil, nil, nil
+	}
 	out.LagBytes, out.Window, out.DiskWindow, out.DiskWindowBytes = nil, "", "", nil
 	for i := range out.Members {
 		out.Members[i].Offset, out.Members[i].LagBytes, out.Members[i].Window = nil, nil, ""

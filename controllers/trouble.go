@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
 // A container is in a crash loop from its second restart on, unless its last run was
@@ -122,6 +123,9 @@ func lastEnd(s corev1.ContainerStatus) *corev1.ContainerStateTerminated {
 // endInWords says how a container ended: the kubelet's reason, and the server's last
 // words. The kubelet's own message about a crash loop has neither.
 func endInWords(t *corev1.ContainerStateTerminated) string {
+	if result, err := control.ParseResult(t.Message); err == nil {
+		return "the recovery failed: " + result.Message
+	}
 	how := fmt.Sprintf("the server ended with code %d", t.ExitCode)
 	if t.Reason != "" && t.Reason != "Error" && t.Reason != "Completed" {
 		how += " (" + t.Reason + ")"

@@ -3,6 +3,7 @@ package server
 import (
 	"strconv"
 
+	"github.com/lockstep-db/lockstep/server/internal/standby"
 	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/link"
 )
@@ -35,6 +36,9 @@ func (s *Server) infoReplication(b *telemetry.Info) {
 			lag = seconds(p.Lag(s.clock.Mono))
 		}
 		b.Fieldf("slave"+strconv.Itoa(i), "ip=%s,port=%d,state=%s,offset=%d,lag=%d", host, port, p.Phase.Wire(), p.Confirmed, lag)
+	}
+	if s.core.Held() {
+		b.Field(standby.DemotedField, 1)
 	}
 	b.Field("master_failover_state", r.failover.state.String())
 	h := r.History()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/internal/standby"
 	"github.com/lockstep-db/lockstep/server/origin"
 )
 
@@ -26,6 +27,7 @@ type originFollowed struct {
 	settings instance.Origin
 	login    origin.Login
 	state    instance.OriginState
+	source   standby.Tracker    // of a standby
 	watch    context.CancelFunc // ends the questions
 	cutover  context.CancelFunc // ends the cutover under way; nil: there is none
 }
@@ -70,6 +72,11 @@ func (s *Server) originFollows(change commit.RoleChange) {
 	f := &originFollowed{settings: o, watch: stop, state: instance.OriginState{Revision: o.Revision},
 		login: origin.Login{Address: o.Address(), User: o.User, Password: o.Password, TLS: change.Target.Login.TLS}}
 	s.managed.origin = f
+	if o.Standby != nil {
+		s.log.Noticef("Standby of %s", o.Address())
+		s.managed.running.Go(func() { s.watchSource(ctx, f) })
+		return
+	}
 	s.managed.running.Go(func() {
 		s.watchOrigin(ctx, f)
 	})
@@ -146,6 +153,54 @@ func (s *Server) originSeen(f *originFollowed, at *origin.Position, obstacle str
 	}
 }
 
+// watchSource is watchOrigin for a standby. It lets a held link begin when that loses nothing.
+func (s *Server) watchSource(ctx context.Context, f *originFollowed) {
+	standby.Watch(ctx, f.login, func(source standby.Source, failure error, asked time.Time) {
+		s.reactor.Post(func() {
+			if ctx.Err() != nil {
+				return
+			}
+			f.source.Note(source, failure, s.clock.Elapsed()-time.Since(asked))
+			if s.standbyState(f).Waits == "" {
+				s.core.ReleaseRelay()
+			}
+			s.statusChanged()
+		})
+	})
+}
+
+func (s *Server) standbyState(f *originFollowed) instance.StandbyState {
+	own := standby.Own{Empty: true}
+	if s.repl.Whole() {
+		own = standby.Own{ID: s.repl.History().ID, Offset: s.repl.Offset(), Empty: s.keyspace.Len() == 0 && len(s.functions.libraries) == 0}
+	}
+	state := f.source.State(own, s.clock.Elapsed())
+	state.Drained = f.state.Standby.Drained
+	if s.core.Held() {
+		state.Waits, state.Diverged = f.source.Obstacle(own, f.settings.Standby.Discard)
+	}
+	return state
+}
+
+// drainSource is cutOver for a standby, which changes nothing at its source.
+func (s *Server) drainSource(ctx context.Context, login origin.Login, r instance.CutoverRequest) (remark string, err error) {
+	peer, err := origin.Dial(ctx, login)
+	if err != nil {
+		return "", err
+	}
+	defer peer.Close()
+	source, err := standby.Ask(peer)
+	if err != nil {
+		return "", err
+	}
+	if !source.Demoted {
+		return "", errors.New("the source has not stopped its writes")
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Duration(r.TimeoutMillis)*time.Millisecond)
+	defer cancel()
+	return "it is a standby", s.reachPosition(ctx, origin.Position{ID: source.Stream.ID, Offset: source.Offset})
+}
+
 // beginCutover calls answer once, unless the server exits first.
 func (s *Server) beginCutover(r instance.CutoverRequest, answer func(*instance.Error)) {
 	m := &s.managed
@@ -161,8 +216,12 @@ func (s *Server) beginCutover(r instance.CutoverRequest, answer func(*instance.E
 	ctx, cancel := context.WithCancel(m.alive)
 	f.cutover = cancel
 	s.log.Noticef("Cutover: leaving %s", f.login.Address)
+	leave := s.cutOver
+	if f.settings.Standby != nil {
+		leave = s.drainSource
+	}
 	m.running.Go(func() {
-		remark, err := s.cutOver(ctx, f.login, r)
+		remark, err := leave(ctx, f.login, r)
 		s.reactor.Post(func() { answer(s.endCutover(f, r, remark, err)) })
 	})
 }
@@ -229,6 +288,7 @@ func (s *Server) endCutover(f *originFollowed, r instance.CutoverRequest, remark
 	err := s.core.EndCutover(r.Epoch, failure)
 	if err == nil {
 		f.state.Left, f.state.Remark = true, remark
+		f.state.Standby.Drained = f.settings.Standby != nil && r.Mode != instance.CutoverLeave
 	}
 	return err
 }

@@ -78,7 +78,8 @@ func sameStanding(a, b *instance.Status) bool {
 		a.CaughtUp != b.CaughtUp || (a.Upstream == nil) != (b.Upstream == nil) || len(a.Replicas) != len(b.Replicas) || !a.Sync.SameStanding(b.Sync) || !reflect.DeepEqual(a.Users, b.Users) {
 		return false
 	}
-	if (a.Origin == nil) != (b.Origin == nil) || a.Origin != nil && (a.Origin.Left != b.Origin.Left || a.Origin.Obstacle != b.Origin.Obstacle || a.Origin.Revision != b.Origin.Revision) {
+	if (a.Origin == nil) != (b.Origin == nil) || a.Origin != nil && (a.Origin.Left != b.Origin.Left || a.Origin.Standby.SourceDemoted != b.Origin.Standby.SourceDemoted ||
+		a.Origin.Obstacle != b.Origin.Obstacle || a.Origin.Revision != b.Origin.Revision) {
 		return false
 	}
 	if a.Upstream != nil && (a.Upstream.State != b.Upstream.State || a.Upstream.Address != b.Upstream.Address ||
@@ -182,8 +183,12 @@ func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
 	if f := s.managed.origin; f != nil {
 		state := f.state
 		state.AwaitsLog = s.aof.On() && st.Log == nil
+		if f.settings.Standby != nil {
+			state.Standby = s.standbyState(f)
+		}
 		st.Origin = &state
 	}
+	st.KnowsStandby = true
 }
 
 // standaloneStatus fills in the role of a server without an operator.

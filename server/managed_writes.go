@@ -18,7 +18,8 @@ const (
 	errNoRole    command.ReplyError = "READONLY This instance has not been given a role since it started. The operator decides which instance is the primary; connect again to reach it."
 	errLeaseOver command.ReplyError = "READONLY This primary has heard neither from a majority of its cluster nor from the operator, so another one may have taken over. Connect again to reach the primary."
 
-	errOriginWrites command.ReplyError = "READONLY This cluster still follows the server whose data it moves in, and writes belong there. They are accepted here after the cutover."
+	errStandbyWrites command.ReplyError = "READONLY This cluster is a standby. It accepts writes once it is promoted."
+	errOriginWrites  command.ReplyError = "READONLY This cluster still follows the server whose data it moves in, and writes belong there. They are accepted here after the cutover."
 
 	errNoRoleRead command.ReplyError = "MASTERDOWN This instance has not been given a role since it started, so its data may be old."
 )
@@ -37,6 +38,9 @@ func (s *Server) managedRefusal() command.ReplyError {
 	case instance.WritesLeaseExpired:
 		return errLeaseOver
 	case instance.WritesOrigin:
+		if f := s.managed.origin; f != nil && f.settings.Standby != nil {
+			return errStandbyWrites
+		}
 		return errOriginWrites
 	}
 	m := s.managed.machine

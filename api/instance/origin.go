@@ -16,6 +16,8 @@ type Origin struct {
 	// Revision names these settings. The status repeats it, so that the operator knows
 	// which ones are in use.
 	Revision string `json:"revision"`
+	// Standby is nil for a migration. Only a server with Status.KnowsStandby obeys it.
+	Standby *StandbyTerms `json:"standby,omitempty"`
 }
 
 // OriginTLS says how to encrypt the links to an Origin.
@@ -44,6 +46,8 @@ type OriginState struct {
 	// AwaitsLog: the log on disk does not have the origin's data yet, so a cutover would fail. Older
 	// servers do not report it.
 	AwaitsLog bool `json:"awaitsLog,omitempty"`
+	// Standby is zero without Origin.Standby.
+	Standby StandbyState `json:"standby,omitzero"`
 }
 
 // CutoverMode says what becomes of the writers of the Origin.

@@ -4,7 +4,7 @@ import corev1 "k8s.io/api/core/v1"
 
 // BootstrapSpec says where the data of a new cluster comes from.
 //
-// +kubebuilder:validation:XValidation:rule="[has(self.replicaOf), has(self.snapshot), has(self.recovery)].exists_one(given, given)",message="bootstrap needs one of replicaOf, snapshot and recovery; leave bootstrap out for a cluster that begins empty"
+// +kubebuilder:validation:XValidation:rule="[has(self.replicaOf), has(self.snapshot), has(self.recovery), has(self.upload)].exists_one(given, given)",message="bootstrap needs one of replicaOf, snapshot and recovery, or upload; leave bootstrap out for a cluster that begins empty"
 // +kubebuilder:validation:XValidation:rule="has(self.replicaOf) == has(oldSelf.replicaOf)",message="bootstrap.replicaOf cannot be exchanged with snapshot or recovery: create a second cluster for the other beginning; to leave the old server for good, remove bootstrap"
 type BootstrapSpec struct {
 	// replicaOf names a server whose data the cluster moves in: a Redis, a Valkey or a
@@ -20,35 +20,59 @@ type BootstrapSpec struct {
 	// +optional
 	Snapshot *SnapshotSpec `json:"snapshot,omitempty"`
 
-	// recovery is the volume of another cluster's instance, with whose data the first instance
+	// recovery is the archive or a volume of another cluster, with whose data the first instance
 	// begins: all of it, or what was there at an earlier time. The others copy from it.
 	// +optional
 	Recovery *RecoverySpec `json:"recovery,omitempty"`
+
+	// upload makes the first instance wait for an RDB file, which "kubectl lockstep restore
+	// NAME --from-file FILE" sends it. Write "upload: {}".
+	// +optional
+	Upload *UploadSpec `json:"upload,omitempty"`
 }
 
-// RecoverySpec names the volume of an instance, and the time to go back to.
+// UploadSpec has no settings.
+type UploadSpec struct{}
+
+// RecoverySpec names an archive or the volume of an instance, and the time to go back to.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.claimName) != has(self.archive)",message="bootstrap.recovery needs one of claimName and archive"
+// +kubebuilder:validation:XValidation:rule="has(self.archive) || !has(self.backup) && !(has(self.beforeFlush) && self.beforeFlush)",message="bootstrap.recovery.backup and beforeFlush need an archive; with claimName, use until"
+// +kubebuilder:validation:XValidation:rule="[has(self.until), has(self.backup), has(self.beforeFlush) && self.beforeFlush].filter(given, given).size() <= 1",message="bootstrap.recovery takes only one of until, backup and beforeFlush"
 type RecoverySpec struct {
 	// claimName is the volume claim, in the cluster's namespace, of an instance such as
 	// demo-1-data, or a copy of it. It is mounted to read, by the first instance alone, until
-	// its pod is replaced after the cluster has had its first primary.
+	// its pod is replaced after the cluster has had its first primary. The kubelet gives its files
+	// the pod's fsGroup.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
-	ClaimName string `json:"claimName"`
+	// +optional
+	ClaimName string `json:"claimName,omitempty"`
 	// until leaves out what was written at this time and later, such as
-	// "2026-11-30T02:59:31.5Z". It cannot be earlier than the snapshot with which the log on the
-	// volume begins. Left out, nothing is.
+	// "2026-11-30T02:59:31.5Z". A time that cannot be reached fails the
+	// recovery. Left out, nothing is.
 	//
 	// It is a text because Kubernetes' own type for times loses the fraction of the second.
 	// +kubebuilder:validation:Format=date-time
 	// +optional
 	Until string `json:"until,omitempty"`
+	// archive is what a cluster with spec.backup has written.
+	// +optional
+	Archive *ArchiveSource `json:"archive,omitempty"`
+	// backup is the name of a LockstepBackup in the archive. The resource need not exist any more.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	Backup string `json:"backup,omitempty"`
+	// beforeFlush goes back to the write before the archive's last FLUSHALL or FLUSHDB.
+	// +optional
+	BeforeFlush bool `json:"beforeFlush,omitempty"`
 }
 
 // SnapshotSpec names a snapshot file on a volume.
 type SnapshotSpec struct {
 	// claimName is the volume claim, in the cluster's namespace, that holds the file. It is
 	// mounted to read, by the first instance alone, until its pod is replaced after the cluster
-	// has had its first primary.
+	// has had its first primary. The kubelet gives its files the pod's fsGroup.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	ClaimName string `json:"claimName"`
@@ -64,7 +88,7 @@ type SnapshotSpec struct {
 type OriginSpec struct {
 	// host name or IP address of the server.
 	// +kubebuilder:validation:MaxLength=253
-	// +kubebuilder:validation:XValidation:rule="self.matches('^[A-Za-z0-9._:-]+$')",message="bootstrap.replicaOf.host must be a host name or an IP address, without a scheme or a port"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[A-Za-z0-9._:-]+$')",message="host must be a host name or an IP address, without a scheme or a port"
 	Host string `json:"host"`
 	// port of the server.
 	// +kubebuilder:default=6379

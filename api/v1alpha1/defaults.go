@@ -41,6 +41,9 @@ func SetDefaults(c *LockstepCluster) {
 	if s.Bootstrap != nil && s.Bootstrap.ReplicaOf != nil {
 		setDefault(&s.Bootstrap.ReplicaOf.Port, DefaultOriginPort)
 	}
+	if s.Standby != nil {
+		setDefault(&s.Standby.Port, DefaultOriginPort)
+	}
 	setDefault(&s.Durability.Mode, DurabilityAsync)
 	setDefault(&s.Replication.Backlog.MinWindow, metav1.Duration{Duration: DefaultMinWindow})
 	setDefault(&s.Replication.MaxConcurrentFullResyncs, DefaultMaxConcurrentFullResyncs)

@@ -9,12 +9,12 @@ import (
 // GroupVersion of every type in this package.
 var GroupVersion = schema.GroupVersion{Group: "lockstep.dev", Version: "v1alpha1"}
 
-// Kind is the kind of the one resource of this group.
+// Kind is the kind of a LockstepCluster.
 const Kind = "LockstepCluster"
 
 // AddToScheme makes the types known to a scheme.
 func AddToScheme(scheme *runtime.Scheme) error {
-	scheme.AddKnownTypes(GroupVersion, &LockstepCluster{}, &LockstepClusterList{})
+	scheme.AddKnownTypes(GroupVersion, &LockstepCluster{}, &LockstepClusterList{}, &LockstepBackup{}, &LockstepBackupList{})
 	metav1.AddToGroupVersion(scheme, GroupVersion)
 	return nil
 }

@@ -32,7 +32,7 @@ import (
 // +kubebuilder:printcolumn:name="Version",type=string,JSONPath=`.status.version`,priority=1
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 50",message="metadata.name must have 50 characters or fewer: the names of pods and services are made from it"
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name must begin with a letter and hold only lower case letters, digits and '-': the names of services are made from it"
-// +kubebuilder:validation:XValidation:rule="!has(self.spec.bootstrap) || !has(self.spec.bootstrap.recovery) || !self.spec.bootstrap.recovery.claimName.matches('-[1-9]-data$') || self.spec.bootstrap.recovery.claimName.substring(0, size(self.spec.bootstrap.recovery.claimName) - 7) != self.metadata.name",message="bootstrap.recovery.claimName is a volume of this cluster itself, which is never overwritten: name a copy of it or give the new cluster another name; to go on with everything that is on its volumes, leave bootstrap out"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.bootstrap) || !has(self.spec.bootstrap.recovery) || !has(self.spec.bootstrap.recovery.claimName) || !self.spec.bootstrap.recovery.claimName.matches('-[1-9]-data$') || self.spec.bootstrap.recovery.claimName.substring(0, size(self.spec.bootstrap.recovery.claimName) - 7) != self.metadata.name",message="bootstrap.recovery.claimName is a volume of this cluster itself, which is never overwritten: name a copy of it or give the new cluster another name; to go on with everything that is on its volumes, leave bootstrap out"
 // +kubebuilder:validation:XValidation:rule="!has(self.spec.bootstrap) || !has(self.spec.bootstrap.snapshot) || !self.spec.bootstrap.snapshot.claimName.matches('-[1-9]-data$') || self.spec.bootstrap.snapshot.claimName.substring(0, size(self.spec.bootstrap.snapshot.claimName) - 7) != self.metadata.name",message="bootstrap.snapshot.claimName is a volume of this cluster itself, which is never overwritten: name a copy of it or give the new cluster another name; to go on with everything that is on its volumes, leave bootstrap out"
 // +kubebuilder:validation:XValidation:rule="self.spec.storage.ephemeral || !has(self.spec.storage.size) || !has(oldSelf.spec.storage.size) || type(self.spec.storage.size) == string && self.spec.storage.size.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.spec.storage.size)) || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size))) >= 0 || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.type == 'StorageReady' && c.reason == 'VolumesCannotGrow')",message="storage.size can grow but not shrink: a volume cannot be made smaller; keep the present size, or create a second cluster and move the data there"
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.status) || !has(oldSelf.status.epoch) || (has(self.status) && has(self.status.epoch) && self.status.epoch >= oldSelf.status.epoch)",message="status.epoch only grows: with an older one, one epoch could get two primaries"
@@ -74,6 +74,7 @@ type LockstepClusterList struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.replication) || !has(self.replication.backlog) || !has(self.replication.backlog.disk) || type(self.replication.backlog.disk) == string && self.replication.backlog.disk.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.replication.backlog.disk)) || !has(self.storage) || !has(self.storage.size) || type(self.storage.size) == string && self.storage.size.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.storage.size)) || quantity(string(self.replication.backlog.disk)).compareTo(quantity(string(self.storage.size))) < 0",message="replication.backlog.disk must be smaller than storage.size: it is part of that volume, beside the data"
 // +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.fsync) || !has(self.storage) || !self.storage.ephemeral",message="durability.fsync has no meaning with storage.ephemeral, which keeps no log of writes: leave one of them out"
 // +kubebuilder:validation:XValidation:rule="!has(self.hibernated) || !self.hibernated || !has(self.storage) || !self.storage.ephemeral",message="hibernated cannot be used with storage.ephemeral: the data would go with the pods"
+// +kubebuilder:validation:XValidation:rule="!has(self.standby) || !has(self.bootstrap) || !has(self.bootstrap.replicaOf)",message="standby and bootstrap.replicaOf both name a server to follow: remove one of them"
 type LockstepClusterSpec struct {
 	// instances is the number of servers, the primary included. With 3 or more,
 	// the loss of one leaves a majority; with 2, an isolated primary depends on
@@ -118,6 +119,16 @@ type LockstepClusterSpec struct {
 	// begins empty, or with what is on its volumes.
 	// +optional
 	Bootstrap *BootstrapSpec `json:"bootstrap,omitempty"`
+
+	// backup archives every write to an object store, for recovery to any point in time.
+	// +optional
+	Backup *BackupSpec `json:"backup,omitempty"`
+
+	// standby makes this cluster follow one elsewhere, and refuse writes until a person
+	// promotes it. Set on a running cluster, it stops that cluster's writes. Removing it
+	// is a forced promotion.
+	// +optional
+	Standby *StandbySpec `json:"standby,omitempty"`
 
 	// tls encrypts the connections of clients, and those between instances. "tls: {}" is
 	// enough.

@@ -107,6 +107,14 @@ type LockstepClusterStatus struct {
 	// +optional
 	Bootstrap *BootstrapStatus `json:"bootstrap,omitempty"`
 
+	// backup describes the archive; absent without spec.backup.
+	// +optional
+	Backup *BackupStatus `json:"backup,omitempty"`
+
+	// standby is absent on a cluster that has never been one.
+	// +optional
+	Standby *StandbyStatus `json:"standby,omitempty"`
+
 	// accepted is what the operator last found valid. While the spec has a mistake, a lost
 	// pod is created from this. A decision.
 	// +optional

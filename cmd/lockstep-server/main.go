@@ -55,6 +55,7 @@ server that has never run. With --until it gets what the other one had before th
 2026-11-30T02:59:31.5Z; the other one must keep a log (appendonly yes), and may be running.
 "lockstep-server check DIRECTORY" says when FLUSHALL or FLUSHDB has emptied it. A directory that was
 filled --for the same NAME before stays as it is, whatever has become of the source since.
+The SNAPSHOT "-" is read from standard input.
 `
 
 func main() { os.Exit(run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) }
@@ -72,7 +73,7 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		}
 	}
 	if len(args) > 0 && (args[0] == "--seed" || args[0] == "seed" && !isConfiguration(args)) {
-		return fill(args[1:], stdout, stderr)
+		return fill(args[1:], stdin, stdout, stderr)
 	}
 	if len(args) > 0 && (args[0] == "check" || args[0] == "--check") {
 		return examine(args[1:], stdout, stderr)
@@ -96,7 +97,7 @@ func isConfiguration(args []string) bool {
 }
 
 // fill begins a data directory with the data of another server.
-func fill(args []string, stdout, stderr io.Writer) int {
+func fill(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	flags := flag.NewFlagSet("--seed", flag.ContinueOnError)
 	flags.SetOutput(stderr)
 	flags.Usage = func() { fmt.Fprint(stderr, seedUsage) }
@@ -113,7 +114,13 @@ func fill(args []string, stdout, stderr io.Writer) int {
 		flags.Usage()
 		return 2
 	}
-	done, err := seed.Fill(flags.Arg(1), flags.Arg(0), until, *owner)
+	var done string
+	var err error
+	if flags.Arg(0) == "-" && until.IsZero() {
+		done, err = seed.Receive(flags.Arg(1), stdin, *owner)
+	} else {
+		done, err = seed.Fill(flags.Arg(1), flags.Arg(0), until, *owner)
+	}
 	if err != nil {
 		fmt.Fprintf(stderr, "lockstep-server: %v\n", err)
 		return 1

@@ -2,3 +2,4 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
 - bases/lockstep.dev_lockstepclusters.yaml
+- bases/lockstep.dev_lockstepbackups.yaml

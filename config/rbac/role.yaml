@@ -87,19 +87,28 @@ rules:
 - apiGroups:
   - lockstep.dev
   resources:
+  - lockstepbackups
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - lockstep.dev
+  resources:
+  - lockstepbackups/status
+  - lockstepclusters/finalizers
+  - lockstepclusters/status
+  verbs:
+  - update
+- apiGroups:
+  - lockstep.dev
+  resources:
   - lockstepclusters
   verbs:
   - get
   - list
   - patch
   - watch
-- apiGroups:
-  - lockstep.dev
-  resources:
-  - lockstepclusters/finalizers
-  - lockstepclusters/status
-  verbs:
-  - update
 - apiGroups:
   - networking.k8s.io
   resources:

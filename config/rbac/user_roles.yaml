@@ -8,7 +8,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
 - apiGroups: [lockstep.dev]
-  resources: [lockstepclusters]
+  resources: [lockstepclusters, lockstepbackups]
   verbs: [get, list, watch, create, update, patch, delete]
 - apiGroups: [lockstep.dev]
   resources: [lockstepclusters/scale]
@@ -25,5 +25,5 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
 - apiGroups: [lockstep.dev]
-  resources: [lockstepclusters, lockstepclusters/scale, lockstepclusters/status]
+  resources: [lockstepclusters, lockstepclusters/scale, lockstepclusters/status, lockstepbackups]
   verbs: [get, list, watch]

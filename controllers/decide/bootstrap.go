@@ -212,7 +212,7 @@ func (s situation) keptOutForItsData(m Member) bool {
 // electionKeepsAll reports whether an election is under way whose winner will have all that any outsider holds, as when
 // the volumes were lost and somebody has put a backup on a new one. Nobody could win it if the outsiders stayed out.
 func (s situation) electionKeepsAll() bool {
-	if !s.status.Failover.Electing() || s.movesIn() {
+	if !s.status.Failover.Electing() || s.followsOrigin() {
 		return false
 	}
 	b := bootstrap(s.obs.Members, 0, false, s.silence, s.now)

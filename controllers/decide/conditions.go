@@ -36,6 +36,9 @@ func SetConditions(c *v1alpha1.LockstepCluster, obs Observation, d Decision, pro
 	if c.Spec.TLS == nil {
 		meta.RemoveStatusCondition(&c.Status.Conditions, v1alpha1.ConditionCertificateValid)
 	}
+	if !standsBy(&c.Status) {
+		meta.RemoveStatusCondition(&c.Status.Conditions, v1alpha1.ConditionStandbyInSync)
+	}
 	if !MovesIn(&c.Status) {
 		meta.RemoveStatusCondition(&c.Status.Conditions, v1alpha1.ConditionCutoverReady)
 	}
@@ -60,6 +63,9 @@ func (s situation) conditions(d Decision, problems []Problem) []metav1.Condition
 	}
 	if s.cluster.Spec.TLS != nil {
 		conditions = append(conditions, s.certificateValid())
+	}
+	if s.standsBy() {
+		conditions = append(conditions, s.standbyInSync())
 	}
 	if s.movesIn() {
 		conditions = append(conditions, s.cutoverReady(instance.CutoverStop))
@@ -105,6 +111,8 @@ func (s situation) primaryTakesWrites(d Decision) metav1.Condition {
 		return condition(kind, false, v1alpha1.ReasonPrimaryUnreachable, "%s", orElse(d.Step.Message, s.status.Primary+" is not reached"))
 	case Stalled(st, s.silence):
 		return condition(kind, false, v1alpha1.ReasonPrimaryBusy, "%s", orElse(d.Step.Message, s.status.Primary+" is busy"))
+	case s.standsBy() && s.acting() && st.Writes == instance.WritesOrigin:
+		return condition(kind, false, v1alpha1.ReasonStandby, "the cluster is a standby of %s, and takes no writes", s.status.Standby.Source)
 	case s.movesIn() && s.acting() && st.Writes == instance.WritesOrigin:
 		return condition(kind, false, v1alpha1.ReasonMovingIn, "%s follows %s, which takes the writes until the cutover", s.status.Primary, s.status.Bootstrap.From)
 	case !s.acting() || st.Writes != instance.WritesAllowed && st.Writes != instance.WritesPaused:
@@ -535,7 +543,13 @@ func withReason(conditions []metav1.Condition, reasons ...string) *metav1.Condit
 func (s situation) readyCondition(d Decision, others []metav1.Condition) metav1.Condition {
 	const kind = v1alpha1.ConditionReady
 	available := s.primaryAvailable(d)
-	if available.Status != metav1.ConditionTrue {
+	serves := "takes writes"
+	if available.Reason == v1alpha1.ReasonStandby {
+		if inSync := s.standbyInSync(); inSync.Status != metav1.ConditionTrue {
+			return condition(kind, false, v1alpha1.ReasonStandby, "%s", inSync.Message)
+		}
+		serves = "follows " + s.status.Standby.Source
+	} else if available.Status != metav1.ConditionTrue {
 		if s.epoch == 0 {
 			return condition(kind, false, v1alpha1.ReasonCreating, "%s", available.Message)
 		}
@@ -557,7 +571,7 @@ func (s situation) readyCondition(d Decision, others []metav1.Condition) metav1.
 		v1alpha1.ReasonReplacingPods, v1alpha1.ReasonUpdateWaiting, v1alpha1.ReasonConfigPending); c != nil {
 		return condition(kind, false, c.Reason, "%s", c.Message)
 	}
-	return condition(kind, true, v1alpha1.ReasonAllInstancesReady, "%d of %d instances are ready, and %s takes writes", ready, wanted, s.status.Primary)
+	return condition(kind, true, v1alpha1.ReasonAllInstancesReady, "%d of %d instances are ready, and %s %s", ready, wanted, s.status.Primary, serves)
 }
 
 // reconciling is true while the cluster is on its way to what the spec asks for.
@@ -593,6 +607,7 @@ func (s situation) reconciling(others []metav1.Condition) metav1.Condition {
 // phaseOf sums the conditions up for people.
 func phaseOf(c *v1alpha1.LockstepCluster) v1alpha1.Phase {
 	is := func(kind string) bool { return meta.IsStatusConditionTrue(c.Status.Conditions, kind) }
+	serves := is(v1alpha1.ConditionPrimaryAvailable) || withReason(c.Status.Conditions, v1alpha1.ReasonStandby) != nil
 	switch {
 	case c.DeletionTimestamp != nil:
 		return v1alpha1.PhaseDeleting
@@ -600,10 +615,13 @@ func phaseOf(c *v1alpha1.LockstepCluster) v1alpha1.Phase {
 		return v1alpha1.PhaseHibernated
 	case c.Status.Hibernated && !is(v1alpha1.ConditionStalled):
 		return v1alpha1.PhaseUpdating
-	case c.Spec.Paused && is(v1alpha1.ConditionPrimaryAvailable):
+	case c.Spec.Paused && serves:
 		return v1alpha1.PhasePaused
 	case is(v1alpha1.ConditionReady) && !is(v1alpha1.ConditionRollingUpdate) && !is(v1alpha1.ConditionReconciling) && !is(v1alpha1.ConditionStalled) &&
 		withReason(c.Status.Conditions, v1alpha1.ReasonMaxmemoryTooHigh) == nil:
+		if standsBy(&c.Status) {
+			return v1alpha1.PhaseStandby
+		}
 		return v1alpha1.PhaseHealthy
 	case is(v1alpha1.ConditionStalled) && !is(v1alpha1.ConditionPrimaryAvailable):
 		return v1alpha1.PhaseStalled
@@ -613,7 +631,7 @@ func phaseOf(c *v1alpha1.LockstepCluster) v1alpha1.Phase {
 		return v1alpha1.PhaseFailingOver
 	case MovesIn(&c.Status) && !is(v1alpha1.ConditionStalled):
 		return v1alpha1.PhaseFollowing
-	case !is(v1alpha1.ConditionPrimaryAvailable):
+	case !serves:
 		return v1alpha1.PhaseUnavailable
 	case is(v1alpha1.ConditionStalled):
 		return v1alpha1.PhaseStalled

@@ -27,6 +27,7 @@
 //	access.go       whether clients need a password
 //	certificates.go whether clients see a valid certificate
 //	origin.go       clusters that move in from a server outside, and their cutover
+//	standby.go      clusters that follow another for good: demotion, lag, promotion
 //	rollout.go      which pod is replaced next
 //	rebuild.go      which replica gets a new volume
 //	stop.go         fenced instances, hibernation and pause

@@ -61,14 +61,14 @@ func (s situation) holdsData(name string) Step {
 // if it became the primary.
 func (s situation) originWouldWipe(m Member) bool {
 	st := m.View.Status
-	return s.movesIn() && s.originSpec() != nil && st != nil && hasContent(st) && differ(st.ClusterUID, s.provenUID())
+	return s.followsOrigin() && !s.forsakesOrigin() && st != nil && hasContent(st) && differ(st.ClusterUID, s.provenUID())
 }
 
 // originLeft reports whether the committed primary has given its role up because it has
 // everything from the origin.
 func (s situation) originLeft() bool {
 	st := s.primary.View.Status
-	return s.movesIn() && st != nil && st.Origin != nil && st.Origin.Left && s.isPrimaryOfEpoch(st)
+	return s.followsOrigin() && st != nil && st.Origin != nil && st.Origin.Left && s.isPrimaryOfEpoch(st)
 }
 
 // bootstrapAfter is how far moving in is once an election has begun.
@@ -76,7 +76,7 @@ func (s situation) bootstrapAfter() *v1alpha1.BootstrapStatus {
 	switch now := s.status.Bootstrap; {
 	case s.toMoveIn():
 		return &v1alpha1.BootstrapStatus{Phase: v1alpha1.BootstrapFollowing, From: originAddress(s.originSpec())}
-	case s.originLeft():
+	case s.movesIn() && s.originLeft():
 		return &v1alpha1.BootstrapStatus{Phase: v1alpha1.BootstrapDone, From: now.From, Remark: s.primary.View.Status.Origin.Remark}
 	case s.movesIn() && s.originSpec() == nil:
 		return &v1alpha1.BootstrapStatus{Phase: v1alpha1.BootstrapDone, From: now.From}
@@ -105,6 +105,8 @@ func (s situation) originLag() *int64 {
 // cutoverMode is what the user asks for; empty when the cluster is to go on following.
 func (s situation) cutoverMode() instance.CutoverMode {
 	switch wish, asked := s.cluster.Annotations[v1alpha1.AnnotationCutover]; {
+	case s.standsBy():
+		return s.promotionMode()
 	case !s.movesIn():
 		return ""
 	case s.originSpec() == nil:
@@ -120,7 +122,7 @@ func (s situation) cutoverMode() instance.CutoverMode {
 // cutover is the next step of a cutover; ok is false when there is none to take now.
 func (s situation) cutover() (step Step, ok bool) {
 	mode := s.cutoverMode()
-	if mode == "" || mode != instance.CutoverLeave && s.cutoverReady(mode).Status != metav1.ConditionTrue {
+	if mode == "" || s.movesIn() && mode != instance.CutoverLeave && s.cutoverReady(mode).Status != metav1.ConditionTrue {
 		return Step{}, false
 	}
 	if f := s.obs.Cutover; f != nil && s.now.Sub(f.At) < handoverRetry {
@@ -134,6 +136,9 @@ func (s situation) cutover() (step Step, ok bool) {
 func (s situation) answerCutover() *Answer {
 	if _, asked := s.cluster.Annotations[v1alpha1.AnnotationCutover]; !asked || !s.acting() || s.status.Failover != nil {
 		return nil
+	}
+	if s.standsBy() {
+		return &Answer{Message: "the cluster is a standby: set spec.standby.promote instead"}
 	}
 	if !s.movesIn() {
 		if b := s.status.Bootstrap; b != nil {

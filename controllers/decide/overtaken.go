@@ -54,7 +54,7 @@ func (s situation) missedPromotion() bool {
 	forgotten := s.status.Failover.Electing() && stored.ID == "" && stored.Previous == "" // by forgetLineage
 	return old.Name != "" && (forgotten || s.statusIsOld() || slices.ContainsFunc(s.obs.Members, func(m Member) bool {
 		st := m.View.Status
-		return st != nil && st.Epoch > old.Epoch && !s.movesIn() && stored.ID != "" && st.History.SecondReplicationID == stored.ID && !s.ofAnotherCluster(st)
+		return st != nil && st.Epoch > old.Epoch && !s.followsOrigin() && stored.ID != "" && st.History.SecondReplicationID == stored.ID && !s.ofAnotherCluster(st)
 	}))
 }
 

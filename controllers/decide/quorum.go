@@ -27,7 +27,7 @@ import (
 // and while clients write to a server outside.
 func (s situation) wantedSync() int {
 	d := s.cluster.Spec.Durability
-	if d.Mode != v1alpha1.DurabilityQuorum || s.movesIn() {
+	if d.Mode != v1alpha1.DurabilityQuorum || s.followsOrigin() {
 		return 0
 	}
 	_, oneLeaves := s.nextToLeave()

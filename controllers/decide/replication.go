@@ -34,7 +34,7 @@ func (s situation) planFollowers(d *Decision) {
 	if s.primary.Pod.IP == "" {
 		return
 	}
-	if s.movesIn() && !s.originLinked() {
+	if s.followsOrigin() && !s.originLinked() {
 		return // it has nothing yet to pass on
 	}
 	free := max(1, int(s.cluster.Spec.Replication.MaxConcurrentFullResyncs)) - s.fullCopiesUnderWay()

@@ -30,6 +30,7 @@ func (s situation) fillStatus(st *v1alpha1.LockstepClusterStatus, d Decision) {
 		old, _ := s.obs.Member(st.LastFailover.From)
 		st.LastFailover = corrected(st.LastFailover, old)
 	}
+	st.Standby = s.standbySeen()
 	if s.movesIn() {
 		st.Bootstrap.Link, st.Bootstrap.LagBytes = "", s.originLag()
 		if u := s.primary.View.Status; s.acting() && u.Upstream != nil {

@@ -49,7 +49,9 @@ func (s situation) judgeHeard(st *instance.Status) Step {
 		return s.elect(move.Reason, move.Target, s.now)
 	case s.status.Failover != nil || s.status.ReplicationID != st.History.ReplicationID:
 		return Step{Kind: StepComplete, Epoch: s.epoch}
-	case s.movesIn() && s.originSpec() == nil && st.Origin == nil:
+	case s.toStandBy():
+		return s.elect(v1alpha1.FailoverDemotion, s.status.Primary, s.now)
+	case s.forsakesOrigin() && st.Origin == nil:
 		// spec.bootstrap was removed between its election and its promotion, so it has no
 		// origin to leave. Only an election stores that moving in is over.
 		return s.elect(v1alpha1.FailoverCutover, s.status.Primary, s.now)

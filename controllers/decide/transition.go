@@ -51,7 +51,7 @@ func Elected(c *v1alpha1.LockstepCluster, step Step, obs Observation, now time.T
 	}
 	f.Steps.ElectedMillis = millisSince(step.Since, now)
 	carryLoss(st.Failover, f)
-	st.Bootstrap = s.bootstrapAfter()
+	st.Bootstrap, st.Standby = s.bootstrapAfter(), s.standbyAfter()
 	if st.Access == "" && st.Epoch == 0 {
 		st.Access = Access(c, obs, "", now) // from the next epoch on, nobody could tell that the cluster is new
 	}

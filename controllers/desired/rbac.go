@@ -18,6 +18,8 @@ package desired
 // +kubebuilder:rbac:groups=lockstep.dev,resources=lockstepclusters,verbs=get;list;watch;patch
 // +kubebuilder:rbac:groups=lockstep.dev,resources=lockstepclusters/status,verbs=update
 // +kubebuilder:rbac:groups=lockstep.dev,resources=lockstepclusters/finalizers,verbs=update
+// +kubebuilder:rbac:groups=lockstep.dev,resources=lockstepbackups,verbs=get;list;watch
+// +kubebuilder:rbac:groups=lockstep.dev,resources=lockstepbackups/status,verbs=update
 // +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups="",resources=pods/resize,verbs=patch
 // +kubebuilder:rbac:groups=storage.k8s.io,resources=storageclasses,verbs=get

@@ -1,17 +1,20 @@
 package desired
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
 	"path"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
 const (
-	// seedContainerName is the container that copies data to begin with before the server starts.
-	seedContainerName = "seed"
+	// SeedContainerName is the container that copies data to begin with before the server starts.
+	SeedContainerName = "seed"
 
 	volumeSeed    = "seed"
 	seedDirectory = "/seed"
@@ -31,7 +34,7 @@ func BeforeFirstPrimary(c *v1alpha1.LockstepCluster) bool {
 }
 
 func namesCopy(b *v1alpha1.BootstrapSpec) bool {
-	return b != nil && (b.Snapshot != nil || b.Recovery != nil)
+	return b != nil && (b.Snapshot != nil || b.Recovery != nil || b.Upload != nil)
 }
 
 // CopiesOtherData reports whether a pod was made to copy data that spec.bootstrap names no longer. The
@@ -43,33 +46,50 @@ func CopiesOtherData(pod *corev1.Pod, c *v1alpha1.LockstepCluster) bool {
 }
 
 func seedHash(b *v1alpha1.BootstrapSpec) string {
+	if b.Upload != nil || b.Recovery != nil && b.Recovery.Archive != nil {
+		text, _ := json.Marshal(b) // strings and booleans always encode
+		return hash(string(text))
+	}
 	claim, arguments := seedSource(b)
 	return hash(fmt.Sprintf("%s %q", claim, arguments))
 }
 
-// seed has a pod copy that data. The same program does it, so the image needs no other.
+// seed has a pod fetch that data before its server starts. Unlike a Job, that works with ephemeral storage too.
 func seed(c *v1alpha1.LockstepCluster, pod *corev1.Pod) {
-	pod.Annotations[v1alpha1.AnnotationSeed] = seedHash(c.Spec.Bootstrap)
-	spec := &pod.Spec
-	claim, from := seedSource(c.Spec.Bootstrap)
-	spec.Volumes = append(spec.Volumes, corev1.Volume{Name: volumeSeed, VolumeSource: corev1.VolumeSource{
-		PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim},
-	}})
-	server := spec.Containers[0]
-	spec.InitContainers = append(spec.InitContainers, corev1.Container{
-		Name:            seedContainerName,
-		Image:           server.Image,
-		ImagePullPolicy: server.ImagePullPolicy,
-		Command:         server.Command,
-		Args:            append(append([]string{"--seed", "--for", string(c.UID)}, from...), dataDirectory),
-		Resources:       server.Resources,
-		VolumeMounts: []corev1.VolumeMount{
-			{Name: volumeData, MountPath: dataDirectory},
-			{Name: volumeSeed, MountPath: seedDirectory, ReadOnly: true},
-		},
-		TerminationMessagePolicy: server.TerminationMessagePolicy,
-		SecurityContext:          server.SecurityContext,
-	})
+	b, server := c.Spec.Bootstrap, Server(pod)
+	pod.Annotations[v1alpha1.AnnotationSeed] = seedHash(b)
+	seeder := sibling(server, SeedContainerName, server.Command[0], "--seed", "--for", string(c.UID))
+	seeder.Resources = server.Resources
+	seeder.VolumeMounts = []corev1.VolumeMount{{Name: volumeData, MountPath: dataDirectory}}
+	switch {
+	case b.Upload != nil:
+		seeder.Args, seeder.Stdin, seeder.StdinOnce = append(seeder.Args, "-"), true, true
+	case b.Recovery != nil && b.Recovery.Archive != nil:
+		restoreArchive(c, pod, &seeder)
+	default:
+		claim, from := seedSource(b)
+		seeder.Args = append(seeder.Args, from...)
+		mount(pod, &seeder, volumeSeed, seedDirectory, corev1.VolumeSource{
+			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim},
+		})
+	}
+	seeder.Args = append(seeder.Args, dataDirectory)
+	pod.Spec.InitContainers = append(pod.Spec.InitContainers, seeder)
+}
+
+func restoreArchive(c *v1alpha1.LockstepCluster, pod *corev1.Pod, seeder *corev1.Container) {
+	r := c.Spec.Bootstrap.Recovery
+	seeder.Command, seeder.Args = []string{control.Program}, []string{control.CommandRestore}
+	addArg(seeder, control.FlagFrom, ArchiveLocation(r.Archive.Source, cmp.Or(r.Archive.ClusterName, c.Name)))
+	addArg(seeder, control.FlagArchive, r.Archive.ID)
+	addArg(seeder, control.FlagFor, string(c.UID))
+	addArg(seeder, control.FlagResultFile, corev1.TerminationMessagePathDefault)
+	addArg(seeder, control.FlagUntil, r.Until)
+	addArg(seeder, control.FlagBackup, r.Backup)
+	addSwitch(seeder, control.FlagBeforeFlush, r.BeforeFlush)
+	addSwitch(seeder, control.FlagAllowEmpty, r.Archive.IfEmpty == v1alpha1.IfEmptyCreate)
+	addSwitch(seeder, control.FlagRDB, c.Spec.LogFsync() == "")
+	admitToStore(pod, seeder, r.Archive.StoreAccess)
 }
 
 // seedSource is the volume claim with the data to begin with, and how to say which of it.

@@ -28,6 +28,9 @@ func (p *Peer) info(section string) (map[string]string, error) {
 	return fields, nil
 }
 
+// Replication returns the fields of INFO replication.
+func (p *Peer) Replication() (map[string]string, error) { return p.info("replication") }
+
 // Position asks how far the origin's stream has come. follows names the server that the origin
 // itself follows; it is empty when it follows none.
 func (p *Peer) Position() (at Position, follows string, err error) {

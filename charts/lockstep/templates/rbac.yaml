@@ -98,7 +98,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
 - apiGroups: [lockstep.dev]
-  resources: [lockstepclusters]
+  resources: [lockstepclusters, lockstepbackups]
   verbs: [get, list, watch, create, update, patch, delete]
 - apiGroups: [lockstep.dev]
   resources: [lockstepclusters/scale]
@@ -116,7 +116,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
 - apiGroups: [lockstep.dev]
-  resources: [lockstepclusters, lockstepclusters/scale, lockstepclusters/status]
+  resources: [lockstepclusters, lockstepclusters/scale, lockstepclusters/status, lockstepbackups]
   verbs: [get, list, watch]
 {{- end }}
 {{- end }}

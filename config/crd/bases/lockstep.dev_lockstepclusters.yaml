@@ -91,6 +91,199 @@ spec:
                 - Closed
                 - Open
                 type: string
+              backup:
+                description: backup archives every write to an object store, for recovery
+                  to any point in time.
+                properties:
+                  caSecret:
+                    description: caSecret is the key of a Secret with the store's
+                      private CA, in PEM form.
+                    properties:
+                      key:
+                        description: The key of the secret to select from.  Must be
+                          a valid secret key.
+                        type: string
+                      name:
+                        default: ""
+                        description: |-
+                          Name of the referent.
+                          This field is effectively required, but due to backwards compatibility is
+                          allowed to be empty. Instances of this type with an empty value here are
+                          almost certainly wrong.
+                          More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                        type: string
+                      optional:
+                        description: Specify whether the Secret or its key must be
+                          defined
+                        type: boolean
+                    required:
+                    - key
+                    type: object
+                    x-kubernetes-map-type: atomic
+                  credentialsSecret:
+                    description: |-
+                      credentialsSecret is a Secret whose keys become environment variables:
+                      AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, GOOGLE_CREDENTIALS, or
+                      AZURE_STORAGE_ACCOUNT with AZURE_STORAGE_KEY. Leave it out for workload identity.
+                    properties:
+                      name:
+                        default: ""
+                        description: |-
+                          Name of the referent.
+                          This field is effectively required, but due to backwards compatibility is
+                          allowed to be empty. Instances of this type with an empty value here are
+                          almost certainly wrong.
+                          More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                        type: string
+                    type: object
+                    x-kubernetes-map-type: atomic
+                  destination:
+                    description: |-
+                      destination is the bucket and prefix, such as s3://backups/prod?region=eu-west-1.
+                      The cluster's archive goes below DESTINATION/NAME, and outlives the cluster.
+                    maxLength: 1024
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be a URL such as s3://BUCKET/PREFIX, gs://BUCKET/PREFIX
+                        or azblob://CONTAINER/PREFIX; keys belong in credentialsSecret
+                      rule: 'self.matches(''^(s3|gs|azblob)://[A-Za-z0-9._-]+([/?][^
+                        #]*)?$'')'
+                  drillSchedule:
+                    description: |-
+                      drillSchedule says when a pod with an instance's resources restores the archive and
+                      compares digests; written like schedule, or Never. Left out, it is "0 4 * * *". The
+                      first drill follows the first base backup.
+                    maxLength: 128
+                    type: string
+                    x-kubernetes-validations:
+                    - message: backup.drillSchedule must be five cron fields such
+                        as '0 4 * * *', or @daily, or '@every 6h', or Never
+                      rule: self.matches('^(Never|@[a-z]+|@every [0-9hms]+|[^ ]+(
+                        +[^ ]+){4})$')
+                  encryption:
+                    description: encryption asks the store to encrypt objects otherwise
+                      than the bucket's default.
+                    properties:
+                      algorithm:
+                        description: 'algorithm is for S3: AES256, aws:kms or aws:kms:dsse.'
+                        enum:
+                        - AES256
+                        - aws:kms
+                        - aws:kms:dsse
+                        type: string
+                      key:
+                        description: key names a KMS key (S3, Google) or an encryption
+                          scope (Azure).
+                        maxLength: 1024
+                        type: string
+                    type: object
+                  interval:
+                    description: interval is how long a write waits for its upload.
+                      Left out, it is 5s.
+                    maxLength: 32
+                    type: string
+                    x-kubernetes-validations:
+                    - message: backup.interval must be a duration between 1s and 5m
+                      rule: self.matches('^([0-9]+(s|m))+$') && duration(self) >=
+                        duration('1s') && duration(self) <= duration('5m')
+                  podLabels:
+                    additionalProperties:
+                      description: LabelValue is the value of a label.
+                      maxLength: 63
+                      type: string
+                    description: podLabels go on the pods that reach the store, such
+                      as azure.workload.identity/use.
+                    maxProperties: 16
+                    type: object
+                  resources:
+                    description: resources of the archiver. Left out, it requests
+                      50m and 128Mi, with a limit of 256Mi.
+                    properties:
+                      claims:
+                        description: |-
+                          Claims lists the names of resources, defined in spec.resourceClaims,
+                          that are used by this container.
+
+                          This field depends on the
+                          DynamicResourceAllocation feature gate.
+
+                          This field is immutable. It can only be set for containers.
+                        items:
+                          description: ResourceClaim references one entry in PodSpec.ResourceClaims.
+                          properties:
+                            name:
+                              description: |-
+                                Name must match the name of one entry in pod.spec.resourceClaims of
+                                the Pod where this field is used. It makes that resource available
+                                inside a container.
+                              type: string
+                            request:
+                              description: |-
+                                Request is the name chosen for a request in the referenced claim.
+                                If empty, everything from the claim is made available, otherwise
+                                only the result of this request.
+                              type: string
+                          required:
+                          - name
+                          type: object
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      limits:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          maxLength: 64
+                          pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$
+                          x-kubernetes-int-or-string: true
+                        description: |-
+                          Limits describes the maximum amount of compute resources allowed.
+                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        type: object
+                      requests:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          maxLength: 64
+                          pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$
+                          x-kubernetes-int-or-string: true
+                        description: |-
+                          Requests describes the minimum amount of compute resources required.
+                          If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
+                          otherwise to an implementation-defined value. Requests cannot exceed Limits.
+                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        type: object
+                    type: object
+                  retention:
+                    description: |-
+                      retention is how far back a restore can go, such as 7d or 36h; 0d keeps everything.
+                      Left out, it is 30d.
+                    maxLength: 8
+                    type: string
+                    x-kubernetes-validations:
+                    - message: backup.retention must be days or hours, such as 30d
+                        or 36h
+                      rule: self.matches('^[0-9]{1,4}[dh]$')
+                  schedule:
+                    description: 'schedule of base backups: five cron fields in UTC,
+                      or "@every 6h". Left out, it is @daily.'
+                    maxLength: 128
+                    type: string
+                    x-kubernetes-validations:
+                    - message: backup.schedule must be five cron fields such as '0
+                        3 * * *', or @daily, or '@every 6h'
+                      rule: self.matches('^(@[a-z]+|@every [0-9hms]+|[^ ]+( +[^ ]+){4})$')
+                  serviceAccountName:
+                    description: serviceAccountName is an account of yours that has
+                      a workload identity.
+                    maxLength: 253
+                    type: string
+                required:
+                - destination
+                type: object
               bootstrap:
                 description: |-
                   bootstrap says where the data of a new cluster comes from. Without it the cluster
@@ -98,30 +291,141 @@ spec:
                 properties:
                   recovery:
                     description: |-
-                      recovery is the volume of another cluster's instance, with whose data the first instance
+                      recovery is the archive or a volume of another cluster, with whose data the first instance
                       begins: all of it, or what was there at an earlier time. The others copy from it.
                     properties:
+                      archive:
+                        description: archive is what a cluster with spec.backup has
+                          written.
+                        properties:
+                          caSecret:
+                            description: caSecret is the key of a Secret with the
+                              store's private CA, in PEM form.
+                            properties:
+                              key:
+                                description: The key of the secret to select from.  Must
+                                  be a valid secret key.
+                                type: string
+                              name:
+                                default: ""
+                                description: |-
+                                  Name of the referent.
+                                  This field is effectively required, but due to backwards compatibility is
+                                  allowed to be empty. Instances of this type with an empty value here are
+                                  almost certainly wrong.
+                                  More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                                type: string
+                              optional:
+                                description: Specify whether the Secret or its key
+                                  must be defined
+                                type: boolean
+                            required:
+                            - key
+                            type: object
+                            x-kubernetes-map-type: atomic
+                          clusterName:
+                            description: clusterName is the cluster that wrote the
+                              archive. Left out, it is this cluster's name.
+                            maxLength: 50
+                            pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
+                            type: string
+                          credentialsSecret:
+                            description: |-
+                              credentialsSecret is a Secret whose keys become environment variables:
+                              AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, GOOGLE_CREDENTIALS, or
+                              AZURE_STORAGE_ACCOUNT with AZURE_STORAGE_KEY. Leave it out for workload identity.
+                            properties:
+                              name:
+                                default: ""
+                                description: |-
+                                  Name of the referent.
+                                  This field is effectively required, but due to backwards compatibility is
+                                  allowed to be empty. Instances of this type with an empty value here are
+                                  almost certainly wrong.
+                                  More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                                type: string
+                            type: object
+                            x-kubernetes-map-type: atomic
+                          id:
+                            description: |-
+                              id chooses among the archives of several clusters of that name. Without it such a
+                              restore fails, and lists them.
+                            maxLength: 128
+                            type: string
+                          ifEmpty:
+                            description: |-
+                              ifEmpty says what happens if the store answers and has no backup: Fail, which is the
+                              default, or Create an empty cluster.
+                            enum:
+                            - Fail
+                            - Create
+                            type: string
+                          podLabels:
+                            additionalProperties:
+                              description: LabelValue is the value of a label.
+                              maxLength: 63
+                              type: string
+                            description: podLabels go on the pods that reach the store,
+                              such as azure.workload.identity/use.
+                            maxProperties: 16
+                            type: object
+                          serviceAccountName:
+                            description: serviceAccountName is an account of yours
+                              that has a workload identity.
+                            maxLength: 253
+                            type: string
+                          source:
+                            description: source is what the cluster had as spec.backup.destination.
+                            maxLength: 1024
+                            type: string
+                            x-kubernetes-validations:
+                            - message: must be a URL such as s3://BUCKET/PREFIX, gs://BUCKET/PREFIX
+                                or azblob://CONTAINER/PREFIX; keys belong in credentialsSecret
+                              rule: 'self.matches(''^(s3|gs|azblob)://[A-Za-z0-9._-]+([/?][^
+                                #]*)?$'')'
+                        required:
+                        - source
+                        type: object
+                      backup:
+                        description: backup is the name of a LockstepBackup in the
+                          archive. The resource need not exist any more.
+                        maxLength: 253
+                        type: string
+                      beforeFlush:
+                        description: beforeFlush goes back to the write before the
+                          archive's last FLUSHALL or FLUSHDB.
+                        type: boolean
                       claimName:
                         description: |-
                           claimName is the volume claim, in the cluster's namespace, of an instance such as
                           demo-1-data, or a copy of it. It is mounted to read, by the first instance alone, until
-                          its pod is replaced after the cluster has had its first primary.
+                          its pod is replaced after the cluster has had its first primary. The kubelet gives its files
+                          the pod's fsGroup.
                         maxLength: 253
                         minLength: 1
                         type: string
                       until:
                         description: |-
                           until leaves out what was written at this time and later, such as
-                          "2026-11-30T02:59:31.5Z". It cannot be earlier than the snapshot with which the log on the
-                          volume begins. Left out, nothing is.
+                          "2026-11-30T02:59:31.5Z". A time that cannot be reached fails the
+                          recovery. Left out, nothing is.
 
                           It is a text because Kubernetes' own type for times loses the fraction of the second.
                         format: date-time
                         pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                         type: string
-                    required:
-                    - claimName
                     type: object
+                    x-kubernetes-validations:
+                    - message: bootstrap.recovery needs one of claimName and archive
+                      rule: has(self.claimName) != has(self.archive)
+                    - message: bootstrap.recovery.backup and beforeFlush need an archive;
+                        with claimName, use until
+                      rule: has(self.archive) || !has(self.backup) && !(has(self.beforeFlush)
+                        && self.beforeFlush)
+                    - message: bootstrap.recovery takes only one of until, backup
+                        and beforeFlush
+                      rule: '[has(self.until), has(self.backup), has(self.beforeFlush)
+                        && self.beforeFlush].filter(given, given).size() <= 1'
                   replicaOf:
                     description: |-
                       replicaOf names a server whose data the cluster moves in: a Redis, a Valkey or a
@@ -135,8 +439,8 @@ spec:
                         maxLength: 253
                         type: string
                         x-kubernetes-validations:
-                        - message: bootstrap.replicaOf.host must be a host name or
-                            an IP address, without a scheme or a port
+                        - message: host must be a host name or an IP address, without
+                            a scheme or a port
                           rule: self.matches('^[A-Za-z0-9._:-]+$')
                       passwordSecret:
                         description: |-
@@ -241,7 +545,7 @@ spec:
                         description: |-
                           claimName is the volume claim, in the cluster's namespace, that holds the file. It is
                           mounted to read, by the first instance alone, until its pod is replaced after the cluster
-                          has had its first primary.
+                          has had its first primary. The kubelet gives its files the pod's fsGroup.
                         maxLength: 253
                         minLength: 1
                         type: string
@@ -258,12 +562,17 @@ spec:
                     required:
                     - claimName
                     type: object
+                  upload:
+                    description: |-
+                      upload makes the first instance wait for an RDB file, which "kubectl lockstep restore
+                      NAME --from-file FILE" sends it. Write "upload: {}".
+                    type: object
                 type: object
                 x-kubernetes-validations:
-                - message: bootstrap needs one of replicaOf, snapshot and recovery;
-                    leave bootstrap out for a cluster that begins empty
-                  rule: '[has(self.replicaOf), has(self.snapshot), has(self.recovery)].exists_one(given,
-                    given)'
+                - message: bootstrap needs one of replicaOf, snapshot and recovery,
+                    or upload; leave bootstrap out for a cluster that begins empty
+                  rule: '[has(self.replicaOf), has(self.snapshot), has(self.recovery),
+                    has(self.upload)].exists_one(given, given)'
                 - message: 'bootstrap.replicaOf cannot be exchanged with snapshot
                     or recovery: create a second cluster for the other beginning;
                     to leave the old server for good, remove bootstrap'
@@ -2654,6 +2963,129 @@ spec:
                       rule: has(self.type) && self.type != 'ClusterIP' || !has(self.nodePort)
                         && !has(self.externalTrafficPolicy)
                 type: object
+              standby:
+                description: |-
+                  standby makes this cluster follow one elsewhere, and refuse writes until a person
+                  promotes it. Set on a running cluster, it stops that cluster's writes. Removing it
+                  is a forced promotion.
+                properties:
+                  discardHistory:
+                    description: |-
+                      discardHistory lets the source's data replace this cluster's although that loses writes,
+                      as on a former primary after a forced promotion. It is the replication ID that the
+                      condition StandbyInSync names, so it never counts for a later loss.
+                    pattern: ^[0-9a-f]{40}$
+                    type: string
+                  host:
+                    description: host name or IP address of the server.
+                    maxLength: 253
+                    type: string
+                    x-kubernetes-validations:
+                    - message: host must be a host name or an IP address, without
+                        a scheme or a port
+                      rule: self.matches('^[A-Za-z0-9._:-]+$')
+                  passwordSecret:
+                    description: |-
+                      passwordSecret is the key of a Secret in the cluster's namespace that holds the
+                      password. Left out, the instances do not log in.
+                    properties:
+                      key:
+                        description: The key of the secret to select from.  Must be
+                          a valid secret key.
+                        type: string
+                      name:
+                        default: ""
+                        description: |-
+                          Name of the referent.
+                          This field is effectively required, but due to backwards compatibility is
+                          allowed to be empty. Instances of this type with an empty value here are
+                          almost certainly wrong.
+                          More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                        type: string
+                      optional:
+                        description: Specify whether the Secret or its key must be
+                          defined
+                        type: boolean
+                    required:
+                    - key
+                    type: object
+                    x-kubernetes-map-type: atomic
+                  port:
+                    default: 6379
+                    description: port of the server.
+                    format: int32
+                    maximum: 65535
+                    minimum: 1
+                    type: integer
+                  promote:
+                    description: |-
+                      promote makes this cluster take writes. Planned waits until the source has been made a
+                      standby itself and its last write is here. Forced does not wait, and reports the loss.
+                    enum:
+                    - Planned
+                    - Forced
+                    type: string
+                  tls:
+                    description: tls encrypts the links to the server.
+                    properties:
+                      caSecret:
+                        description: |-
+                          caSecret is the key of a Secret that holds the certificates of the authorities to
+                          trust, in PEM form, such as ca.crt.
+                        properties:
+                          key:
+                            description: The key of the secret to select from.  Must
+                              be a valid secret key.
+                            type: string
+                          name:
+                            default: ""
+                            description: |-
+                              Name of the referent.
+                              This field is effectively required, but due to backwards compatibility is
+                              allowed to be empty. Instances of this type with an empty value here are
+                              almost certainly wrong.
+                              More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                            type: string
+                          optional:
+                            description: Specify whether the Secret or its key must
+                              be defined
+                            type: boolean
+                        required:
+                        - key
+                        type: object
+                        x-kubernetes-map-type: atomic
+                      clientCertificateSecret:
+                        description: |-
+                          clientCertificateSecret is a Secret with tls.crt and tls.key, for a server that asks
+                          its replicas for a certificate.
+                        properties:
+                          name:
+                            default: ""
+                            description: |-
+                              Name of the referent.
+                              This field is effectively required, but due to backwards compatibility is
+                              allowed to be empty. Instances of this type with an empty value here are
+                              almost certainly wrong.
+                              More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                            type: string
+                        type: object
+                        x-kubernetes-map-type: atomic
+                      serverName:
+                        description: serverName that the server's certificate must
+                          have. Left out, it is the host.
+                        maxLength: 253
+                        type: string
+                    required:
+                    - caSecret
+                    type: object
+                  username:
+                    description: username to log in with; left out, it is the default
+                      user.
+                    maxLength: 256
+                    type: string
+                required:
+                - host
+                type: object
               storage:
                 default:
                   ephemeral: false
@@ -2926,6 +3358,9 @@ spec:
                 would go with the pods'
               rule: '!has(self.hibernated) || !self.hibernated || !has(self.storage)
                 || !self.storage.ephemeral'
+            - message: 'standby and bootstrap.replicaOf both name a server to follow:
+                remove one of them'
+              rule: '!has(self.standby) || !has(self.bootstrap) || !has(self.bootstrap.replicaOf)'
           status:
             default: {}
             description: status is what the operator has decided and seen.
@@ -3017,6 +3452,70 @@ spec:
                       with ephemeral storage.
                     format: int64
                     type: integer
+                type: object
+              backup:
+                description: backup describes the archive; absent without spec.backup.
+                properties:
+                  archive:
+                    description: archive is the ID of this cluster's archive in that
+                      location.
+                    type: string
+                  currentAsOf:
+                    description: currentAsOf is the time before which every write
+                      can be restored.
+                    format: date-time
+                    pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  lastBase:
+                    description: lastBase is the time of the newest base backup.
+                    format: date-time
+                    pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  lastDrill:
+                    description: lastDrill is when the last restore drill ended.
+                    format: date-time
+                    pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  lastVerified:
+                    description: lastVerified is when the last successful one ended.
+                    format: date-time
+                    pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  lastWrite:
+                    description: lastWrite is the time of the last archived write.
+                    format: date-time
+                    pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  location:
+                    description: location is the URL to give to lockstep-archiver
+                      --from.
+                    type: string
+                  ranges:
+                    description: ranges are the newest periods in which any time can
+                      be restored, oldest first.
+                    items:
+                      description: TimeRange is a period.
+                      properties:
+                        from:
+                          description: from is its first moment.
+                          format: date-time
+                          pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                          type: string
+                        to:
+                          description: to is its last moment.
+                          format: date-time
+                          pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                          type: string
+                      required:
+                      - from
+                      - to
+                      type: object
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
+                required:
+                - archive
+                - location
                 type: object
               bootstrap:
                 description: bootstrap is how far the cluster is with moving in; absent
@@ -3547,6 +4046,44 @@ spec:
                   selector selects the cluster's pods, in the form that the scale
                   sub-resource asks for.
                 type: string
+              standby:
+                description: standby is absent on a cluster that has never been one.
+                properties:
+                  currentAsOf:
+                    description: |-
+                      currentAsOf is the time before which every write of the source is here. Absent while
+                      it is not known. Refreshed sparingly.
+                    format: date-time
+                    pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  lagBytes:
+                    description: lagBytes is how much of the stream the source is
+                      known to have and this cluster lacks.
+                    format: int64
+                    type: integer
+                  lagSeconds:
+                    description: lagSeconds is the age of currentAsOf. It grows while
+                      the source is unreachable.
+                    format: int64
+                    type: integer
+                  message:
+                    description: message says what a promotion waits for, or what
+                      it has lost.
+                    type: string
+                  phase:
+                    description: phase is Waiting, Following or Promoted. A decision.
+                    type: string
+                  promotion:
+                    description: 'promotion is how the cluster was promoted: Planned
+                      or Forced.'
+                    type: string
+                  source:
+                    description: source is the cluster that is followed, as host:port.
+                    type: string
+                required:
+                - phase
+                - source
+                type: object
               syncReplicas:
                 description: |-
                   syncReplicas is how many voters besides the primary hold each acknowledged write. An
@@ -3600,8 +4137,9 @@ spec:
             another name; to go on with everything that is on its volumes, leave bootstrap
             out'
           rule: '!has(self.spec.bootstrap) || !has(self.spec.bootstrap.recovery) ||
-            !self.spec.bootstrap.recovery.claimName.matches(''-[1-9]-data$'') || self.spec.bootstrap.recovery.claimName.substring(0,
-            size(self.spec.bootstrap.recovery.claimName) - 7) != self.metadata.name'
+            !has(self.spec.bootstrap.recovery.claimName) || !self.spec.bootstrap.recovery.claimName.matches(''-[1-9]-data$'')
+            || self.spec.bootstrap.recovery.claimName.substring(0, size(self.spec.bootstrap.recovery.claimName)
+            - 7) != self.metadata.name'
         - message: 'bootstrap.snapshot.claimName is a volume of this cluster itself,
             which is never overwritten: name a copy of it or give the new cluster
             another name; to go on with everything that is on its volumes, leave bootstrap

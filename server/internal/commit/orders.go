@@ -58,6 +58,7 @@ func (c *Core) Promote(r instance.PromoteRequest, login *link.Login) *instance.E
 	t := transition{RoleChange: RoleChange{To: Primary, Was: c.machine.Role()}, lease: millis(r.LeaseMillis), sync: syncTerms(r.Epoch, r.Sync)}
 	if o := r.Origin; o != nil {
 		t.To, t.Origin, t.Target = Relay, o, link.Target{Host: o.Host, Port: o.Port, Login: login}
+		t.Held = o.Standby != nil && o.Standby.KeepData
 	}
 	switch result := c.machine.Promote(r.Epoch, r.Members, t.lease, c.host.Now()); {
 	case result.Outcome == role.Unchanged && t.To == Relay:
@@ -67,7 +68,7 @@ func (c *Core) Promote(r instance.PromoteRequest, login *link.Login) *instance.E
 	case t.To == Relay:
 		c.machine.FollowOrigin()
 		c.orders.relay, c.orders.cuttingOver = t.RoleChange, false
-		c.logger.Noticef("Primary of epoch %d, in a cluster of %d that is moving in", r.Epoch, r.Members)
+		c.logger.Noticef("Primary of epoch %d, in a cluster of %d that follows another", r.Epoch, r.Members)
 		c.become(t)
 	default:
 		c.become(t)
@@ -108,6 +109,19 @@ func (c *Core) changeOrigin(to RoleChange) *instance.Error {
 		c.become(transition{RoleChange: to, lease: c.node.Lease()})
 	}
 	return nil
+}
+
+// Held reports whether this instance is a Relay that does not follow its origin yet.
+func (c *Core) Held() bool {
+	return c.state == Relay && c.orders.relay.Held && c.machine.FollowsOrigin()
+}
+
+// ReleaseRelay lets a held Relay follow.
+func (c *Core) ReleaseRelay() {
+	if o := &c.orders; c.Held() && !o.cuttingOver {
+		o.relay.Held = false
+		c.become(transition{RoleChange: o.relay, lease: c.node.Lease()})
+	}
 }
 
 // Follow makes this instance a replica.

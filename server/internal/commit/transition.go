@@ -31,6 +31,8 @@ type RoleChange struct {
 	Target link.Target
 	// Origin is the order behind the Target of a Relay.
 	Origin *instance.Origin
+	// Held keeps a Relay from following until ReleaseRelay. Its stream has ended, and others can read it.
+	Held bool
 	// Was is the role that the operator had assigned before; empty if this is no new assignment.
 	Was instance.Role
 	// Planned says that a Replica follows the successor to which it has just handed over.
@@ -60,7 +62,11 @@ func (c *Core) become(t transition) {
 		c.setSync(t.sync)
 	case Replica, Relay:
 		c.leaveTerms()
-		c.node.Follow(t.Target)
+		if t.Held {
+			c.node.Resign()
+		} else {
+			c.node.Follow(t.Target)
+		}
 	case Unassigned, RelayPaused:
 		c.node.Resign()
 	case Yielded:

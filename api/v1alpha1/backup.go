@@ -1,0 +1,261 @@
+package v1alpha1
+
+import (
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// Conditions about backups. The last two also use the archiver's outcomes as reasons.
+const (
+	// ConditionBackupCurrent: the archive has all but the last seconds of writes. Absent without spec.backup.
+	ConditionBackupCurrent = "BackupCurrent"
+	// ConditionBackupVerified: the last restore drill succeeded. Absent without drills.
+	ConditionBackupVerified = "BackupVerified"
+	// ConditionRecovered: the first instance has restored spec.bootstrap.recovery.archive.
+	ConditionRecovered = "Recovered"
+)
+
+// Reasons of those conditions.
+const (
+	ReasonArchiving           = "Archiving"
+	ReasonArchiverUnavailable = "ArchiverUnavailable"
+	ReasonArchiveBehind       = "ArchiveBehind"
+	ReasonStoreFailing        = "StoreFailing"
+	ReasonNoBase              = "NoBase"
+	ReasonBackupSuspended     = "Suspended"
+	ReasonInvalidSchedule     = "InvalidSchedule"
+	ReasonDrillPending        = "DrillPending"
+	ReasonRestoring           = "Restoring"
+)
+
+// ScheduleNever turns the restore drill off.
+const ScheduleNever = "Never"
+
+// StoreURL locates archives: s3://BUCKET/PREFIX?region=REGION&endpoint=URL,
+// gs://BUCKET/PREFIX or azblob://CONTAINER/PREFIX?account=NAME.
+//
+// +kubebuilder:validation:MaxLength=1024
+// +kubebuilder:validation:XValidation:rule="self.matches('^(s3|gs|azblob)://[A-Za-z0-9._-]+([/?][^ #]*)?$')",message="must be a URL such as s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or azblob://CONTAINER/PREFIX; keys belong in credentialsSecret"
+type StoreURL string
+
+// StoreAccess says how a pod is admitted to an object store.
+type StoreAccess struct {
+	// credentialsSecret is a Secret whose keys become environment variables:
+	// AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, GOOGLE_CREDENTIALS, or
+	// AZURE_STORAGE_ACCOUNT with AZURE_STORAGE_KEY. Leave it out for workload identity.
+	// +optional
+	CredentialsSecret *corev1.LocalObjectReference `json:"credentialsSecret,omitempty"`
+	// serviceAccountName is an account of yours that has a workload identity.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	ServiceAccountName string `json:"serviceAccountName,omitempty"`
+	// podLabels go on the pods that reach the store, such as azure.workload.identity/use.
+	// +kubebuilder:validation:MaxProperties=16
+	// +optional
+	PodLabels map[string]LabelValue `json:"podLabels,omitempty"`
+	// caSecret is the key of a Secret with the store's private CA, in PEM form.
+	// +optional
+	CASecret *corev1.SecretKeySelector `json:"caSecret,omitempty"`
+}
+
+// BackupSpec configures continuous backup. No change of it replaces an instance.
+type BackupSpec struct {
+	// destination is the bucket and prefix, such as s3://backups/prod?region=eu-west-1.
+	// The cluster's archive goes below DESTINATION/NAME, and outlives the cluster.
+	Destination StoreURL `json:"destination"`
+
+	StoreAccess `json:",inline"`
+
+	// encryption asks the store to encrypt objects otherwise than the bucket's default.
+	// +optional
+	Encryption StoreEncryption `json:"encryption,omitzero"`
+	// interval is how long a write waits for its upload. Left out, it is 5s.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:MaxLength=32
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+(s|m))+$') && duration(self) >= duration('1s') && duration(self) <= duration('5m')",message="backup.interval must be a duration between 1s and 5m"
+	// +optional
+	Interval *metav1.Duration `json:"interval,omitempty"`
+	// schedule of base backups: five cron fields in UTC, or "@every 6h". Left out, it is @daily.
+	// +kubebuilder:validation:MaxLength=128
+	// +kubebuilder:validation:XValidation:rule="self.matches('^(@[a-z]+|@every [0-9hms]+|[^ ]+( +[^ ]+){4})$')",message="backup.schedule must be five cron fields such as '0 3 * * *', or @daily, or '@every 6h'"
+	// +optional
+	Schedule string `json:"schedule,omitempty"`
+	// retention is how far back a restore can go, such as 7d or 36h; 0d keeps everything.
+	// Left out, it is 30d.
+	// +kubebuilder:validation:MaxLength=8
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[0-9]{1,4}[dh]$')",message="backup.retention must be days or hours, such as 30d or 36h"
+	// +optional
+	Retention string `json:"retention,omitempty"`
+	// drillSchedule says when a pod with an instance's resources restores the archive and
+	// compares digests; written like schedule, or Never. Left out, it is "0 4 * * *". The
+	// first drill follows the first base backup.
+	// +kubebuilder:validation:MaxLength=128
+	// +kubebuilder:validation:XValidation:rule="self.matches('^(Never|@[a-z]+|@every [0-9hms]+|[^ ]+( +[^ ]+){4})$')",message="backup.drillSchedule must be five cron fields such as '0 4 * * *', or @daily, or '@every 6h', or Never"
+	// +optional
+	DrillSchedule string `json:"drillSchedule,omitempty"`
+	// resources of the archiver. Left out, it requests 50m and 128Mi, with a limit of 256Mi.
+	// +optional
+	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
+}
+
+// StoreEncryption is server-side encryption.
+type StoreEncryption struct {
+	// algorithm is for S3: AES256, aws:kms or aws:kms:dsse.
+	// +kubebuilder:validation:Enum=AES256;"aws:kms";"aws:kms:dsse"
+	// +optional
+	Algorithm string `json:"algorithm,omitempty"`
+	// key names a KMS key (S3, Google) or an encryption scope (Azure).
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	Key string `json:"key,omitempty"`
+}
+
+// ArchiveSource is an archive to restore. Nothing but the bucket has to be left of its cluster.
+type ArchiveSource struct {
+	// source is what the cluster had as spec.backup.destination.
+	Source StoreURL `json:"source"`
+
+	StoreAccess `json:",inline"`
+
+	// clusterName is the cluster that wrote the archive. Left out, it is this cluster's name.
+	// +kubebuilder:validation:MaxLength=50
+	// +kubebuilder:validation:Pattern=`^[a-z]([-a-z0-9]*[a-z0-9])?$`
+	// +optional
+	ClusterName string `json:"clusterName,omitempty"`
+	// id chooses among the archives of several clusters of that name. Without it such a
+	// restore fails, and lists them.
+	// +kubebuilder:validation:MaxLength=128
+	// +optional
+	ID string `json:"id,omitempty"`
+	// ifEmpty says what happens if the store answers and has no backup: Fail, which is the
+	// default, or Create an empty cluster.
+	// +kubebuilder:validation:Enum=Fail;Create
+	// +optional
+	IfEmpty EmptyArchivePolicy `json:"ifEmpty,omitempty"`
+}
+
+// EmptyArchivePolicy says what a recovery does without a backup.
+type EmptyArchivePolicy string
+
+// The values of ArchiveSource.IfEmpty.
+const (
+	IfEmptyFail   EmptyArchivePolicy = "Fail"
+	IfEmptyCreate EmptyArchivePolicy = "Create"
+)
+
+// BackupStatus describes the cluster's archive. Its times are refreshed sparingly.
+type BackupStatus struct {
+	// location is the URL to give to lockstep-archiver --from.
+	Location string `json:"location"`
+	// archive is the ID of this cluster's archive in that location.
+	Archive string `json:"archive"`
+	// currentAsOf is the time before which every write can be restored.
+	// +optional
+	CurrentAsOf *metav1.Time `json:"currentAsOf,omitempty"`
+	// lastWrite is the time of the last archived write.
+	// +optional
+	LastWrite *metav1.Time `json:"lastWrite,omitempty"`
+	// lastBase is the time of the newest base backup.
+	// +optional
+	LastBase *metav1.Time `json:"lastBase,omitempty"`
+	// ranges are the newest periods in which any time can be restored, oldest first.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	// +optional
+	Ranges []TimeRange `json:"ranges,omitempty"`
+	// lastDrill is when the last restore drill ended.
+	// +optional
+	LastDrill *metav1.Time `json:"lastDrill,omitempty"`
+	// lastVerified is when the last successful one ended.
+	// +optional
+	LastVerified *metav1.Time `json:"lastVerified,omitempty"`
+}
+
+// TimeRange is a period.
+type TimeRange struct {
+	// from is its first moment.
+	From metav1.Time `json:"from"`
+	// to is its last moment.
+	To metav1.Time `json:"to"`
+}
+
+// LockstepBackup asks for one named base backup now, in the archive of a cluster with
+// spec.backup. Deleting it deletes nothing in the store: backups expire by retention.
+//
+// +kubebuilder:object:root=true
+// +kubebuilder:subresource:status
+// +kubebuilder:resource:path=lockstepbackups,singular=lockstepbackup,shortName=lsb
+// +kubebuilder:printcolumn:name="Cluster",type=string,JSONPath=`.spec.clusterName`
+// +kubebuilder:printcolumn:name="Status",type=string,JSONPath=`.status.phase`
+// +kubebuilder:printcolumn:name="Keys",type=integer,JSONPath=`.status.keys`
+// +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
+// +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.message`,priority=1
+type LockstepBackup struct {
+	metav1.TypeMeta   `json:",inline"`
+	metav1.ObjectMeta `json:"metadata,omitempty"`
+
+	// spec names the cluster.
+	Spec LockstepBackupSpec `json:"spec"`
+	// status is how far the backup is.
+	// +optional
+	Status LockstepBackupStatus `json:"status,omitzero"`
+}
+
+// LockstepBackupList is a list of backups.
+//
+// +kubebuilder:object:root=true
+type LockstepBackupList struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata,omitempty"`
+	Items           []LockstepBackup `json:"items"`
+}
+
+// LockstepBackupSpec says what to back up.
+type LockstepBackupSpec struct {
+	// clusterName is a LockstepCluster in the same namespace.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=50
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="clusterName cannot be changed: create another LockstepBackup"
+	ClusterName string `json:"clusterName"`
+}
+
+// BackupPhase is how far a LockstepBackup is. Failures are retried, so none is final but Completed.
+type BackupPhase string
+
+// The phases of a LockstepBackup.
+const (
+	BackupPending   BackupPhase = "Pending"
+	BackupRunning   BackupPhase = "Running"
+	BackupCompleted BackupPhase = "Completed"
+)
+
+// LockstepBackupStatus is how far a backup is, and where to find it.
+type LockstepBackupStatus struct {
+	// phase is Pending, Running or Completed.
+	// +optional
+	Phase BackupPhase `json:"phase,omitempty"`
+	// message says what the backup waits for.
+	// +optional
+	Message string `json:"message,omitempty"`
+	// location is the URL to give to lockstep-archiver --from.
+	// +optional
+	Location string `json:"location,omitempty"`
+	// archive is the ID of the archive in that location.
+	// +optional
+	Archive string `json:"archive,omitempty"`
+	// replicationID is the history that offset counts in.
+	// +optional
+	ReplicationID string `json:"replicationID,omitempty"`
+	// offset is the position of the backup; while it is Running, the least that it must reach.
+	// +optional
+	Offset int64 `json:"offset,omitempty"`
+	// time is the moment whose data the backup holds.
+	// +optional
+	Time *metav1.Time `json:"time,omitempty"`
+	// keys is the number of keys in it.
+	// +optional
+	Keys *int64 `json:"keys,omitempty"`
+	// bytes is its size as an RDB file.
+	// +optional
+	Bytes int64 `json:"bytes,omitempty"`
+}

@@ -1,0 +1,112 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/robfig/cron/v3"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/internal/archive/control"
+)
+
+const (
+	// defaultDrillSchedule leaves the base backup of midnight four hours.
+	defaultDrillSchedule = "0 4 * * *"
+	// drillRetry keeps a short outage of the store from standing as a failure for a day.
+	drillRetry = time.Hour
+	// drillStart is how long a drill's pod may be pending. Its deadline counts only once it runs.
+	drillStart = 15 * time.Minute
+)
+
+var errNeverDue = errors.New("there is no such day")
+
+// drill starts a restore drill when one is due, and reports on the last. Its pod stays until the
+// next one, for its log.
+func (r *Controller) drill(ctx context.Context, c *v1alpha1.LockstepCluster, pod *corev1.Pod) error {
+	const kind = v1alpha1.ConditionBackupVerified
+	text, st := cmp.Or(c.Spec.Backup.DrillSchedule, defaultDrillSchedule), c.Status.Backup
+	if text == v1alpha1.ScheduleNever {
+		meta.RemoveStatusCondition(&c.Status.Conditions, kind)
+		return r.remove(ctx, c, pod)
+	}
+	schedule, err := cron.ParseStandard("TZ=UTC " + text)
+	if err == nil && schedule.Next(r.Now()).IsZero() {
+		err = errNeverDue
+	}
+	if err != nil {
+		setCondition(c, kind, verdict(false, v1alpha1.ReasonInvalidSchedule, fmt.Sprintf("spec.backup.drillSchedule %q: %v", text, err)))
+		return nil
+	}
+	if last := meta.FindStatusCondition(c.Status.Conditions, kind); last == nil || last.Reason == v1alpha1.ReasonInvalidSchedule {
+		st.LastDrill = nil
+		setCondition(c, kind, unknown(v1alpha1.ReasonDrillPending, "the first drill follows the first base backup"))
+	}
+	wanted := desired.DrillPod(c, r.Pods)
+	if pod != nil {
+		if !sameRevision(pod, wanted) {
+			return r.remove(ctx, c, pod) // it may be about another archive
+		}
+		result, ended := drillResult(pod, r.Now())
+		if ended.IsZero() {
+			return nil
+		}
+		if st.LastDrill == nil || st.LastDrill.Before(stamp(ended)) {
+			reportDrill(c, result, ended)
+			return nil // the pod may go once that is stored
+		}
+	}
+	switch {
+	case c.Spec.Paused || !drillDue(st, schedule, r.Now()):
+		return nil
+	case pod != nil:
+		return r.remove(ctx, c, pod)
+	}
+	if err := r.Client.Create(ctx, wanted); client.IgnoreAlreadyExists(err) != nil {
+		setCondition(c, kind, verdict(false, string(control.Failed), fmt.Sprintf("create the drill's pod: %v", err)))
+	}
+	return nil
+}
+
+func drillDue(st *v1alpha1.BackupStatus, schedule cron.Schedule, now time.Time) bool {
+	if st.LastBase == nil || st.LastDrill == nil {
+		return st.LastBase != nil
+	}
+	failed := !st.LastDrill.Equal(st.LastVerified)
+	return !now.Before(schedule.Next(st.LastDrill.Time)) || failed && now.Sub(st.LastDrill.Time) >= drillRetry
+}
+
+// drillResult says how and when a drill ended; ended is zero while it goes on.
+func drillResult(pod *corev1.Pod, now time.Time) (result control.Result, ended time.Time) {
+	created := pod.CreationTimestamp.Time
+	if exit := containerOf(pod, desired.ComponentDrill).State.Terminated; exit != nil {
+		if exit.FinishedAt.After(created) {
+			return resultOf(exit), exit.FinishedAt.Time
+		}
+		return resultOf(exit), created
+	}
+	result = control.Result{Outcome: control.Failed, Message: whyNotRunning(pod, desired.ComponentDrill)}
+	switch {
+	case finished(pod):
+		ended = created
+	case pod.Status.Phase == corev1.PodPending && now.Sub(created) >= drillStart:
+		ended = created.Add(drillStart)
+	}
+	return result, ended
+}
+
+func reportDrill(c *v1alpha1.LockstepCluster, result control.Result, ended time.Time) {
+	st, verified := c.Status.Backup, result.Outcome == control.Verified
+	st.LastDrill = stamp(ended)
+	if verified {
+		st.LastVerified = st.LastDrill
+	}
+	setCondition(c, v1alpha1.ConditionBackupVerified, verdict(verified, string(result.Outcome), result.Message))
+}

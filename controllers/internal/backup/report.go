@@ -1,0 +1,200 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/internal/archive/control"
+)
+
+const (
+	// refreshEvery is how often times and messages alone are worth a write. Times move all the
+	// while, errors differ in a port or a request ID, and each write triggers the next reconcile.
+	refreshEvery = 30 * time.Second
+	// tolerance is how far the archive may be behind its interval: a refresh, and a failover or a new archiver.
+	tolerance = time.Minute
+
+	mostRanges     = 16 // as in the CRD
+	longestMessage = 4096
+)
+
+var conditions = []string{v1alpha1.ConditionBackupCurrent, v1alpha1.ConditionBackupVerified, v1alpha1.ConditionRecovered}
+
+// beginReport drops what the status says of another archive than the spec's.
+func beginReport(c *v1alpha1.LockstepCluster) {
+	var fresh *v1alpha1.BackupStatus
+	if b := c.Spec.Backup; b != nil {
+		fresh = &v1alpha1.BackupStatus{Location: desired.ArchiveLocation(b.Destination, c.Name), Archive: desired.ArchiveID(c)}
+		if st := c.Status.Backup; st != nil && st.Location == fresh.Location && st.Archive == fresh.Archive {
+			return
+		}
+	}
+	c.Status.Backup = fresh
+	meta.RemoveStatusCondition(&c.Status.Conditions, v1alpha1.ConditionBackupCurrent)
+	meta.RemoveStatusCondition(&c.Status.Conditions, v1alpha1.ConditionBackupVerified)
+}
+
+// reportArchive keeps what an archiver does not know yet after its start.
+func reportArchive(st *v1alpha1.BackupStatus, archiver control.Status) {
+	st.CurrentAsOf = cmp.Or(stamp(archiver.CurrentAsOf), st.CurrentAsOf)
+	st.LastWrite = cmp.Or(stamp(archiver.LastWrite), st.LastWrite)
+	if archiver.LastBase == nil {
+		return
+	}
+	st.LastBase, st.Ranges = stamp(archiver.LastBase.Time), nil
+	for _, r := range archiver.Ranges[max(0, len(archiver.Ranges)-mostRanges):] {
+		// The API keeps whole seconds. Rounded inwards, both ends can be restored.
+		from, to := r.From.Add(time.Second-1).Truncate(time.Second), r.To.Truncate(time.Second)
+		if !from.After(to) {
+			st.Ranges = append(st.Ranges, v1alpha1.TimeRange{From: metav1.NewTime(from), To: metav1.NewTime(to)})
+		}
+	}
+}
+
+// judgeArchive is the condition BackupCurrent. The archive's age decides; errors only explain it.
+func judgeArchive(c *v1alpha1.LockstepCluster, archiver control.Status, unavailable error, now time.Time) metav1.Condition {
+	st, limit := c.Status.Backup, control.DefaultInterval+tolerance
+	if interval := c.Spec.Backup.Interval; interval != nil {
+		limit = interval.Duration + tolerance
+	}
+	switch {
+	case st.LastBase != nil && st.CurrentAsOf != nil && now.Sub(st.CurrentAsOf.Time) <= limit:
+		message := "writes are archived to " + st.Location
+		if failure := cmp.Or(archiver.StoreError, archiver.BaseError, archiver.RetentionError); failure != "" {
+			message += "; last failure: " + failure
+		}
+		return verdict(true, v1alpha1.ReasonArchiving, message)
+	case unavailable != nil:
+		return verdict(false, v1alpha1.ReasonArchiverUnavailable, unavailable.Error())
+	case archiver.StoreError != "":
+		return verdict(false, v1alpha1.ReasonStoreFailing, archiver.StoreError)
+	case st.LastBase == nil:
+		return verdict(false, v1alpha1.ReasonNoBase, cmp.Or(archiver.BaseError, archiver.SourceError, "the first base backup is under way"))
+	}
+	return verdict(false, v1alpha1.ReasonArchiveBehind, fmt.Sprintf("the archive is more than %v behind: %s",
+		limit, cmp.Or(archiver.SourceError, archiver.BaseError, "the archiver is catching up")))
+}
+
+// reportRecovery sets the condition Recovered from the first instance's pod, which may be nil. A success is final.
+func reportRecovery(c *v1alpha1.LockstepCluster, pod *corev1.Pod) {
+	const kind = v1alpha1.ConditionRecovered
+	switch b := c.Spec.Bootstrap; {
+	case meta.IsStatusConditionTrue(c.Status.Conditions, kind):
+		return
+	case b == nil || b.Recovery == nil || b.Recovery.Archive == nil:
+		meta.RemoveStatusCondition(&c.Status.Conditions, kind)
+		return
+	case pod == nil || pod.Annotations[v1alpha1.AnnotationSeed] == "" || desired.CopiesOtherData(pod, c):
+		return
+	}
+	seeder := containerOf(pod, desired.SeedContainerName)
+	switch exit := lastExit(seeder); {
+	case exit != nil:
+		result := resultOf(exit)
+		setCondition(c, kind, verdict(result.Outcome.Succeeded(), string(result.Outcome), result.Message))
+	case seeder.State.Running != nil:
+		setCondition(c, kind, unknown(v1alpha1.ReasonRestoring, fmt.Sprintf("for the progress: kubectl logs -f -n %s %s -c %s", pod.Namespace, pod.Name, seeder.Name)))
+	default:
+		setCondition(c, kind, unknown(v1alpha1.ReasonRestoring, whyNotRunning(pod, desired.SeedContainerName)))
+	}
+}
+
+// store writes the status if that is worth it, and announces changed conditions.
+func (r *Controller) store(ctx context.Context, stored, c *v1alpha1.LockstepCluster, refresh bool) error {
+	// A write now could make a step of the election lose its compare-and-swap.
+	if f := c.Status.Failover; f != nil && r.Now().Sub(f.StartedAt.Time) < refreshEvery {
+		return nil
+	}
+	if equality.Semantic.DeepEqual(stored.Status, c.Status) || equality.Semantic.DeepEqual(essence(stored), essence(c)) && !refresh {
+		return nil
+	}
+	if err := r.updateStatus(ctx, c); err != nil || c.ResourceVersion == stored.ResourceVersion {
+		return err
+	}
+	for _, kind := range conditions {
+		was, is := meta.FindStatusCondition(stored.Status.Conditions, kind), meta.FindStatusCondition(c.Status.Conditions, kind)
+		if is == nil || is.Status == metav1.ConditionUnknown || was != nil && was.Reason == is.Reason {
+			continue
+		}
+		severity := corev1.EventTypeWarning
+		beginning := kind == v1alpha1.ConditionBackupCurrent && is.Reason != v1alpha1.ReasonStoreFailing && (c.Status.Backup == nil || c.Status.Backup.LastBase == nil)
+		if is.Status == metav1.ConditionTrue || beginning {
+			severity = corev1.EventTypeNormal
+		}
+		r.Events.Eventf(c, nil, severity, is.Reason, kind, "%s", decide.Shorten(is.Message, 1024))
+	}
+	return nil
+}
+
+// updateStatus ignores a conflict: the version that has won triggers the next reconcile.
+func (r *Controller) updateStatus(ctx context.Context, o client.Object) error {
+	if err := r.Client.Status().Update(ctx, o); client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
+		return fmt.Errorf("write the status of %s: %w", o.GetName(), err)
+	}
+	return nil
+}
+
+// refreshDue reports whether this reconcile is the one in refreshEvery that writes times and messages.
+func (r *Controller) refreshDue(key client.ObjectKey) bool {
+	if last, ok := r.refreshed.Load(key); ok && r.Now().Sub(last.(time.Time)) < refreshEvery {
+		return false
+	}
+	r.refreshed.Store(key, r.Now())
+	return true
+}
+
+// essence is the status without what waits for a refresh.
+func essence(c *v1alpha1.LockstepCluster) *v1alpha1.LockstepClusterStatus {
+	st := c.Status.DeepCopy()
+	if b := st.Backup; b != nil {
+		b.CurrentAsOf, b.LastWrite = nil, nil
+		for i := range b.Ranges {
+			b.Ranges[i].To = metav1.Time{}
+		}
+	}
+	if current := meta.FindStatusCondition(st.Conditions, v1alpha1.ConditionBackupCurrent); current != nil {
+		current.Message = ""
+	}
+	return st
+}
+
+func verdict(ok bool, reason, message string) metav1.Condition {
+	if ok {
+		return metav1.Condition{Status: metav1.ConditionTrue, Reason: reason, Message: message}
+	}
+	return metav1.Condition{Status: metav1.ConditionFalse, Reason: reason, Message: message}
+}
+
+func unknown(reason, message string) metav1.Condition {
+	return metav1.Condition{Status: metav1.ConditionUnknown, Reason: reason, Message: message}
+}
+
+// setCondition gives a generation only to BackupCurrent. The others tell of a past event, and
+// kubectl wait would ignore them after any change of the spec.
+func setCondition(c *v1alpha1.LockstepCluster, kind string, to metav1.Condition) {
+	to.Type, to.Message = kind, decide.Shorten(to.Message, longestMessage)
+	if kind == v1alpha1.ConditionBackupCurrent {
+		to.ObservedGeneration = c.Generation
+	}
+	meta.SetStatusCondition(&c.Status.Conditions, to)
+}
+
+// stamp is a time as the API server keeps it; nil for the zero time.
+func stamp(t time.Time) *metav1.Time {
+	if t.IsZero() {
+		return nil
+	}
+	return &metav1.Time{Time: t.Truncate(time.Second)}
+}

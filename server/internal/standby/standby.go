@@ -1,0 +1,111 @@
+// Package standby judges the source of a standby cluster by what its INFO replication says:
+// whether following it would lose data, and how far behind the standby is.
+//
+// Watch asks on a goroutine of its own. The reactor owns the Tracker, which has no connection and no clock.
+package standby
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/instance/history"
+)
+
+// DemotedField is in INFO replication, as 1, while a primary has stopped its stream to become a standby.
+const DemotedField = "lockstep_demoted"
+
+// Source is one reply of the source.
+type Source struct {
+	Stream  history.Stream
+	Offset  int64
+	Replica bool
+	Demoted bool
+}
+
+// ParseSource reads the fields of INFO replication.
+func ParseSource(info map[string]string) (Source, error) {
+	s := Source{Replica: info["role"] != "master", Demoted: info[DemotedField] == "1"}
+	var err error
+	if s.Offset, err = strconv.ParseInt(info["master_repl_offset"], 10, 64); err != nil {
+		return s, fmt.Errorf("INFO replication: master_repl_offset: %w", err)
+	}
+	s.Stream = history.Stream{ID: info["master_replid"], SecondThrough: -1}
+	if next, err := strconv.ParseInt(info["second_repl_offset"], 10, 64); err == nil && next > 0 {
+		s.Stream.Second, s.Stream.SecondThrough = info["master_replid2"], next-1
+	}
+	return s, nil
+}
+
+// Own is the data of this instance.
+type Own struct {
+	ID     string // empty while the data is at no position
+	Offset int64
+	Empty  bool // no keys and no functions
+}
+
+// mostSamples is a quarter of an hour of replies. Beyond it the lag is overstated.
+const mostSamples = 3600
+
+type sample struct {
+	id     string
+	offset int64
+	asked  time.Duration
+}
+
+// Tracker remembers the replies of one source. Times are readings of one monotonic clock, so
+// the clocks of two regions need not agree. The zero value knows nothing.
+type Tracker struct {
+	last    *Source
+	failure error    // of the last question
+	ahead   []sample // positions that have not been reached, oldest first
+	reached *sample  // the newest that has
+}
+
+// Note records the reply to a question that was sent at asked, or its failure.
+func (t *Tracker) Note(s Source, failure error, asked time.Duration) {
+	if t.failure = failure; failure == nil {
+		t.last = &s
+		t.ahead = append(t.ahead[:min(len(t.ahead), mostSamples-1)], sample{s.Stream.ID, s.Offset, asked})
+	}
+}
+
+// Obstacle says why an instance that has to keep its data must not follow yet; empty when it may.
+func (t *Tracker) Obstacle(own Own, discard string) (why string, diverged bool) {
+	switch s := t.last; {
+	case t.failure != nil:
+		return "it does not answer: " + t.failure.Error(), false
+	case s == nil:
+		return "it has not answered yet", false
+	case own.Empty && own.Offset == 0:
+		return "", false
+	case s.Replica || s.Demoted:
+		// It may be following this instance, and still need the end of its stream.
+		return "it has not been promoted", false
+	case own.Empty, discard != "" && own.ID == discard, s.Stream.Relation(own.ID, own.Offset).Belongs() && own.Offset <= s.Offset:
+		return "", false
+	case s.Stream.Second == own.ID:
+		return fmt.Sprintf("it lacks the last %d bytes of this cluster's stream", own.Offset-s.Stream.SecondThrough), true
+	}
+	return "its data is not known to contain this cluster's", true
+}
+
+// State is how far the instance is behind at now.
+func (t *Tracker) State(own Own, now time.Duration) (st instance.StandbyState) {
+	for i, s := range slices.Backward(t.ahead) {
+		if s.id == own.ID && s.offset <= own.Offset {
+			t.reached, t.ahead = &s, t.ahead[i+1:]
+			break
+		}
+	}
+	if t.reached != nil {
+		st.LagMillis = new(max(0, now-t.reached.asked).Milliseconds())
+	}
+	if t.last != nil && t.last.Stream.ID == own.ID {
+		st.LagBytes = new(max(0, t.last.Offset-own.Offset))
+	}
+	st.SourceDemoted = t.last != nil && t.failure == nil && t.last.Demoted
+	return st
+}

@@ -1,0 +1,169 @@
+package control
+
+import (
+	"context"
+	"io"
+	"net"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+// exposed plays a load balancer in front of the cluster's primary. It returns how a standby in
+// another namespace follows that, and a function that cuts it off for good.
+func (c *cluster) exposed(to *cluster) (*v1alpha1.StandbySpec, func()) {
+	c.t.Helper()
+	listener, err := net.Listen("tcp", podNetwork+".0.1:0")
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(c.t.Context())
+	var running sync.WaitGroup
+	cut := func() { cancel(); _ = listener.Close(); running.Wait() }
+	c.t.Cleanup(cut)
+	running.Go(func() {
+		for {
+			in, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			out, err := net.Dial("tcp", c.primaryAddress())
+			if err != nil {
+				_ = in.Close()
+				continue
+			}
+			hangUp := func() { _, _ = in.Close(), out.Close() }
+			context.AfterFunc(ctx, hangUp)
+			running.Go(func() { _, _ = io.Copy(in, out); hangUp() })
+			running.Go(func() { _, _ = io.Copy(out, in); hangUp() })
+		}
+	})
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: to.namespace, GenerateName: "source-"}, StringData: map[string]string{"password": c.password()}}
+	if err := stage.client.Create(ctx, secret); err != nil {
+		c.t.Fatal(err)
+	}
+	return &v1alpha1.StandbySpec{OriginSpec: v1alpha1.OriginSpec{
+		Host: podNetwork + ".0.1", Port: int32(listener.Addr().(*net.TCPAddr).Port),
+		PasswordSecret: &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: secret.Name}, Key: "password"},
+	}}, cut
+}
+
+func (c *cluster) setStandby(spec *v1alpha1.StandbySpec) {
+	c.t.Helper()
+	o := c.get()
+	next := o.DeepCopy()
+	next.Spec.Standby = spec.DeepCopy()
+	if err := stage.client.Patch(c.t.Context(), next, client.MergeFrom(o)); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+func (c *cluster) awaitStandby(reason string) *v1alpha1.LockstepCluster {
+	c.t.Helper()
+	return c.eventually("a standby that is "+reason, func(o *v1alpha1.LockstepCluster) bool {
+		is := meta.FindStatusCondition(o.Status.Conditions, v1alpha1.ConditionStandbyInSync)
+		return is != nil && is.Reason == reason && (reason != v1alpha1.ReasonInStep || o.Status.Phase == v1alpha1.PhaseStandby && o.Status.Standby.LagSeconds != nil)
+	})
+}
+
+func (c *cluster) failOver() {
+	c.t.Helper()
+	before := c.get().Status
+	if err := c.kubelet.signal(before.Primary, syscall.SIGKILL); err != nil {
+		c.t.Fatal(err)
+	}
+	c.eventually("the next primary", func(o *v1alpha1.LockstepCluster) bool { return o.Status.Epoch > before.Epoch && o.Status.Failover == nil })
+}
+
+func (c *cluster) mustRefuseAsStandby() {
+	c.t.Helper()
+	c.eventually("a write is refused", func(*v1alpha1.LockstepCluster) bool {
+		reply, _ := c.command(c.primaryAddress(), "SET stray 1")
+		if reply == "+OK" {
+			c.t.Fatal("a standby took a write")
+		}
+		return strings.HasPrefix(reply, "-READONLY This cluster is a standby")
+	})
+}
+
+func TestAStandbyIsPromotedAsPlannedAndThenByForce(t *testing.T) {
+	east := newCluster(t, v1alpha1.LockstepClusterSpec{Durability: v1alpha1.DurabilitySpec{Mode: v1alpha1.DurabilityQuorum}})
+	west := newCluster(t, v1alpha1.LockstepClusterSpec{})
+	east.eventually("writes are on a quorum", func(o *v1alpha1.LockstepCluster) bool { return o.Status.SyncReplicas > 0 })
+	west.ready()
+	ofEast, _ := east.exposed(west)
+	ofWest, cutWest := west.exposed(east)
+	west.setStandby(ofEast)
+	west.awaitStandby(v1alpha1.ReasonInStep)
+	west.mustRefuseAsStandby()
+
+	ctx, stop := context.WithCancel(t.Context())
+	var w writer
+	var running sync.WaitGroup
+	defer running.Wait()
+	defer stop()
+	running.Go(func() { w.run(ctx, east.writers, west.writers) })
+	writeOn := func() {
+		before := w.count()
+		east.eventually("the writer goes on", func(*v1alpha1.LockstepCluster) bool { return w.count() > before+50 })
+	}
+	writeOn()
+	east.failOver()
+	west.failOver()
+	writeOn()
+	east.ready()
+
+	t.Log("a planned promotion waits while the source takes writes")
+	ofEast.Promote = v1alpha1.PromotePlanned
+	west.setStandby(ofEast)
+	west.eventually("it says so", func(o *v1alpha1.LockstepCluster) bool { return strings.Contains(o.Status.Standby.Message, "has stopped its writes") })
+	ofEast.Promote = ""
+	west.setStandby(ofEast)
+
+	t.Log("a demotion outlasts a failover")
+	east.setStandby(ofWest)
+	east.awaitStandby(v1alpha1.ReasonWaitingForSource)
+	east.failOver()
+	east.mustRefuseAsStandby()
+
+	t.Log("the planned promotion loses nothing, and the former primary follows")
+	ofEast.Promote = v1alpha1.PromotePlanned
+	west.setStandby(ofEast)
+	if st := west.ready().Status.Standby; st.Promotion != v1alpha1.PromotePlanned {
+		t.Errorf("after a planned promotion: %+v", st)
+	}
+	writeOn()
+	stop()
+	running.Wait()
+	east.awaitStandby(v1alpha1.ReasonInStep)
+	west.mustHoldAll(w.count())
+	east.mustHoldAll(w.count())
+
+	t.Log("a forced promotion reports its loss")
+	cutWest()
+	west.write("stranded", "1")
+	ofWest.Promote = v1alpha1.PromoteForced
+	east.setStandby(ofWest)
+	if st := east.ready().Status.Standby; st.Promotion != v1alpha1.PromoteForced || !strings.Contains(st.Message, "may be lost") {
+		t.Errorf("after a forced promotion: %+v", st)
+	}
+	east.write("stranded", "2")
+
+	t.Log("the other side keeps its stranded writes until a person gives them up")
+	ofEast.Promote = ""
+	west.setStandby(ofEast)
+	diverged := west.awaitStandby(v1alpha1.ReasonHistoryDiverged).Status
+	west.mustHold(diverged.Primary, "stranded", "1")
+	ofEast.DiscardHistory = diverged.ReplicationID
+	west.setStandby(ofEast)
+	west.awaitStandby(v1alpha1.ReasonInStep)
+	west.mustHold("demo-3", "stranded", "2")
+}
