@@ -26,6 +26,39 @@ func TryLog(log *aof.Stored) (Trial, error) {
 	return tryLoad(func(s *Server, done func(error)) { s.loadBase(log, true, done) })
 }
 
+// DigestLog loads a log like TryLog, and returns the DEBUG DIGEST of its data, expired keys included.
+func DigestLog(log *aof.Stored) (digest string, err error) {
+	err = withLog(log, func(s *Server) error {
+		digest = s.keyspaceDigest()
+		return nil
+	})
+	return digest, err
+}
+
+// SaveLog loads a log like TryLog, and saves its data as a snapshot at path.
+func SaveLog(log *aof.Stored, path string) error {
+	return withLog(log, func(s *Server) error {
+		file := s.snapshotOwner().Create(snapshot.FileOptions{Path: path, Adopt: true})
+		made, err := s.snapshotOwner().BeginNow(s.snapshotOptions(), file)
+		if made == nil {
+			file.Abandon()
+		}
+		return err
+	})
+}
+
+func withLog(log *aof.Stored, use func(*Server) error) error {
+	_, err := tryLoad(func(s *Server, done func(error)) {
+		s.loadBase(log, true, func(err error) {
+			if err == nil {
+				err = use(s)
+			}
+			done(err)
+		})
+	})
+	return err
+}
+
 // TrySnapshot is TryLog for a snapshot.
 func TrySnapshot(path string) (Trial, error) {
 	return tryLoad(func(s *Server, done func(error)) {

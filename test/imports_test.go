@@ -33,6 +33,24 @@ var rules = []struct {
 		why:   "a server has no access to the Kubernetes API and must start in milliseconds",
 	},
 	{
+		name:  "the server links no cloud SDK",
+		from:  "cmd/lockstep-server",
+		never: below("gocloud.dev", "github.com/aws", "github.com/Azure/azure-sdk-for-go", "cloud.google.com"),
+		why:   "only the archiver has the store's credentials, and the memory for its clients",
+	},
+	{
+		name:  "the operator links no cloud SDK",
+		from:  "cmd/lockstep-operator",
+		never: below("gocloud.dev", "github.com/aws", "github.com/Azure/azure-sdk-for-go", "cloud.google.com"),
+		why:   "only the archiver has the store's credentials, and the memory for its clients",
+	},
+	{
+		name:  "the contract with the archiver is standard library only",
+		from:  "internal/archive/control",
+		never: outsideStandardLibrary,
+		why:   "the operator links it",
+	},
+	{
 		name:  "the server does not import the operator",
 		from:  "server/...",
 		never: below(module + "/controllers"),

@@ -43,7 +43,9 @@ func (c *cloud) openGoogle(ctx context.Context, u *url.URL, o Options) error {
 		}
 		return nil
 	}}
-	c.create = func(ctx context.Context, key string, data []byte) error { return c.blobs.WriteAll(ctx, key, data, write) }
+	c.create = func(ctx context.Context, key string, data []byte) error {
+		return c.blobs.WriteAll(ctx, key, data, write)
+	}
 	c.blobs, err = gcsblob.OpenBucket(ctx, client, u.Host, &gcsblob.Options{ClientOptions: options})
 	return err
 }

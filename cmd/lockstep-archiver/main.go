@@ -1,0 +1,53 @@
+// Command lockstep-archiver backs a server up continuously to an object store, and
+// restores it to any point in time. See docs/archiver.md.
+package main
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"os"
+	"os/signal"
+	"runtime/debug"
+	"syscall"
+
+	"github.com/spf13/cobra"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/archive/control"
+)
+
+func main() {
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
+	context.AfterFunc(ctx, stop) // a second signal kills
+	if err := newCommand().ExecuteContext(ctx); err != nil {
+		fmt.Fprintf(os.Stderr, "%s: %v\n", control.Program, err)
+		os.Exit(1)
+	}
+}
+
+func newCommand() *cobra.Command {
+	root := &cobra.Command{
+		Use: control.Program,
+		Long: `Continuous backup and point-in-time recovery.
+
+A location is a directory or one of these URLs, with credentials in the environment:
+  s3://BUCKET/PREFIX[?region=REGION&endpoint=URL]
+  gs://BUCKET/PREFIX
+  azblob://CONTAINER/PREFIX?account=NAME`,
+		Version: instance.Version, SilenceUsage: true, SilenceErrors: true,
+	}
+	root.AddCommand(newRunCommand(), newListCommand(), newRestoreCommand(), newVerifyCommand())
+	return root
+}
+
+func logger(cmd *cobra.Command) *slog.Logger {
+	return slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), nil))
+}
+
+// limitHeap makes the collector keep the process near the size of its fixed buffers.
+func limitHeap() {
+	if os.Getenv("GOMEMLIMIT") == "" {
+		debug.SetMemoryLimit(72 << 20)
+	}
+}

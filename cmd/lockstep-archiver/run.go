@@ -1,0 +1,109 @@
+package main
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"log/slog"
+	"net"
+	"net/http"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/archive"
+	"github.com/lockstep-db/lockstep/internal/archive/archiver"
+	"github.com/lockstep-db/lockstep/internal/archive/bucket"
+	"github.com/lockstep-db/lockstep/internal/archive/control"
+)
+
+type runFlags struct {
+	sources                    []string
+	sourceFiles                instance.Files
+	to, archive, backup        string
+	store                      bucket.Options
+	interval                   time.Duration
+	schedule, retention        string
+	listen, tlsDir, httpListen string
+}
+
+func newRunCommand() *cobra.Command {
+	r := runFlags{store: bucket.Options{Create: true}}
+	cmd := &cobra.Command{
+		Use: control.CommandRun + " --source URL --to URL", Args: cobra.NoArgs,
+		Short:   "Follow a server and archive its writes until SIGTERM",
+		Example: "  lockstep-archiver run --source redis://replica:6379 --to s3://backups/shop",
+		RunE:    func(cmd *cobra.Command, _ []string) error { return r.run(cmd.Context(), logger(cmd)) },
+	}
+	f := cmd.Flags()
+	f.StringArrayVar(&r.sources, "source", nil, "redis[s]://[USER[:PASSWORD]@]HOST[:PORT]; repeat it for fallbacks. The password may be in $"+passwordVariable)
+	f.StringVar(&r.sourceFiles.CA, "source-ca-file", "", "the CA of a rediss:// source, in PEM")
+	f.StringVar(&r.sourceFiles.Cert, "source-cert-file", "", "a client certificate for the source")
+	f.StringVar(&r.sourceFiles.Key, "source-key-file", "", "the key of that certificate")
+	f.StringVar(&r.to, control.FlagTo, "", "the location to write")
+	f.StringVar(&r.archive, control.FlagArchive, "default", "the archive within the location; one for each data set")
+	f.StringVar(&r.backup, control.FlagBackup, "", "take a backup of this name, unless the archive has one")
+	f.StringVar(&r.store.CAFile, control.FlagStoreCA, "", "a private CA of the store, in PEM")
+	f.StringVar(&r.store.Encryption, control.FlagEncryption, "", "S3's server-side encryption: AES256, aws:kms or aws:kms:dsse")
+	f.StringVar(&r.store.EncryptionKey, control.FlagEncryptionKey, "", "a KMS key (S3, Google) or an encryption scope (Azure)")
+	f.DurationVar(&r.interval, control.FlagInterval, control.DefaultInterval, "how long a write waits for its upload")
+	f.StringVar(&r.schedule, control.FlagSchedule, control.DefaultSchedule, "when to take a base: a cron expression in UTC")
+	f.StringVar(&r.retention, control.FlagRetention, control.DefaultRetention.String(), "how far back restores reach, such as 7d; 0 keeps everything")
+	f.StringVar(&r.httpListen, control.FlagHTTPListen, "", "serve /healthz and /metrics at this address")
+	f.StringVar(&r.listen, control.FlagListen, "", "take sources from the operator at this address")
+	f.StringVar(&r.tlsDir, control.FlagTLSDir, "", "the directory with the certificate of the cluster's instances")
+	cobra.CheckErr(cmd.MarkFlagRequired(control.FlagTo))
+	cmd.MarkFlagsOneRequired("source", control.FlagListen)
+	cmd.MarkFlagsRequiredTogether(control.FlagListen, control.FlagTLSDir)
+	cmd.MarkFlagsRequiredTogether("source-cert-file", "source-key-file")
+	return cmd
+}
+
+func (r *runFlags) run(ctx context.Context, log *slog.Logger) error {
+	options, assignment, err := r.parse()
+	if err != nil {
+		return err
+	}
+	limitHeap()
+	store, err := bucket.Open(ctx, r.to, r.store)
+	if err != nil {
+		return err
+	}
+	defer store.Close()
+	options.Archive, options.Log = archive.Archive{Bucket: store, Name: r.archive}, log
+	a := archiver.New(options)
+	if err := a.Assign(assignment); err != nil {
+		return err
+	}
+	group, ctx := errgroup.WithContext(ctx)
+	if r.listen != "" {
+		config, err := instance.ServerTLS(r.instanceFiles(), func(err error) { log.Warn("keeping the old certificate", "error", err) })
+		if err != nil {
+			return err
+		}
+		group.Go(func() error { return serve(ctx, r.listen, config, a.API()) })
+	}
+	if r.httpListen != "" {
+		group.Go(func() error { return serve(ctx, r.httpListen, nil, a.Health()) })
+	}
+	group.Go(func() error { return a.Run(ctx) })
+	return group.Wait()
+}
+
+func serve(ctx context.Context, address string, config *tls.Config, handler http.Handler) error {
+	listener, err := net.Listen("tcp", address)
+	if err != nil {
+		return err
+	}
+	if config != nil {
+		listener = tls.NewListener(listener, config)
+	}
+	server := &http.Server{Handler: handler, ReadTimeout: 10 * time.Second, WriteTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute}
+	defer context.AfterFunc(ctx, func() { server.Close() })()
+	if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
+		return err
+	}
+	return nil
+}

@@ -1,0 +1,194 @@
+package archiver
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"github.com/lockstep-db/lockstep/internal/archive"
+	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/streamclock"
+	"github.com/lockstep-db/lockstep/server/replication"
+	"github.com/lockstep-db/lockstep/server/snapshot"
+)
+
+const (
+	// minLogPerBase keeps a small, busy data set from getting one base after another.
+	minLogPerBase = 256 << 20
+	// partTimeout bounds the retries of one part, during which the source holds its snapshot open.
+	partTimeout    = time.Minute
+	maxBaseBackoff = 5 * time.Minute
+)
+
+// baseJob is a base that is due.
+type baseJob struct {
+	control.Assignment
+	request  control.BackupRequest // zero unless it is named
+	timeline *archive.Timeline     // nil: the base begins one
+}
+
+func (a *Archiver) takeBases(ctx context.Context) {
+	for wait := time.Duration(0); sleep(ctx, wait); {
+		job, due := a.dueBase(time.Now())
+		if !due {
+			wait = pollInterval
+			continue
+		}
+		began, err := a.takeBase(ctx, job)
+		a.report(&a.status.BaseError, "the base backup", cmp.Or(ctx.Err(), err))
+		switch {
+		case err == nil:
+			wait = pollInterval
+		case began: // each attempt costs the source a snapshot
+			wait = min(2*wait+time.Second, maxBaseBackoff)
+		default:
+			wait = time.Second
+		}
+	}
+}
+
+func (a *Archiver) dueBase(now time.Time) (baseJob, bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	job := baseJob{Assignment: a.assignment, timeline: a.timeline}
+	if len(job.Sources) == 0 || a.timeline != nil && a.status.Source == "" || a.unstored > 0 && a.status.StoreError != "" {
+		return job, false
+	}
+	for _, request := range job.Backups {
+		if _, done := a.completed(request); !done {
+			job.request = request
+			return job, true
+		}
+	}
+	base, current := newestBase(a.catalog)
+	if a.timeline == nil || !current || a.timeline.Parent == "" && a.timeline.Generation > a.catalog.Head().Generation {
+		return job, true
+	}
+	last, readable := a.bases[base.Key()]
+	// The stream's clock decides: by the archiver's, a source that lags would be asked again and again.
+	scheduled := !archive.Time(min(now.UnixMilli(), a.received.Time)).Before(a.NextBase(last.Time))
+	return job, !readable || scheduled || a.received.Offset-base.Offset > max(last.Bytes, minLogPerBase)
+}
+
+// takeBase uses the first source that is fit. began says that one has made a snapshot.
+func (a *Archiver) takeBase(ctx context.Context, job baseJob) (began bool, failures error) {
+	for _, source := range job.Sources {
+		l, err := a.dial(ctx, source)
+		if err == nil {
+			var base archive.Base
+			if base, err = a.beginBase(ctx, l, source, job); err == nil {
+				return true, a.storeBase(ctx, l, base, job.request)
+			}
+			l.close()
+		}
+		failures = errors.Join(failures, fmt.Errorf("%s: %w", source.Address, err))
+	}
+	return false, failures
+}
+
+var errOtherHistory = errors.New("its replication ID is not the one being archived")
+
+func (a *Archiver) beginBase(ctx context.Context, l *link, source control.Source, job baseJob) (archive.Base, error) {
+	base := archive.Base{Timeline: job.timeline, Nonce: rand.Uint32(), Named: job.request.Name != ""}
+	switch info, after := l.info, job.request.After; {
+	case info == nil:
+	case info.Primary && !job.SnapshotOnPrimary:
+		return base, errors.New("it is the primary, and bases are taken from replicas")
+	case job.timeline != nil && info.ID != job.timeline.ID:
+		return base, errOtherHistory
+	case info.ID == after.ID && info.Offset < after.Offset:
+		return base, errors.New("it has not caught up with the request")
+	}
+	if _, err := l.call("REPLCONF", "rdb-only", "1"); err != nil {
+		return base, err
+	}
+	step, err := l.psync("?", -1)
+	switch {
+	case err != nil:
+		return base, err
+	case step.Event != replication.FullResync || step.Offset < 0:
+		return base, fmt.Errorf("it refused a snapshot: %s", step.Warning)
+	case job.timeline != nil && step.ID != job.timeline.ID:
+		return base, errOtherHistory
+	}
+	base.Offset = step.Offset
+	if base.Time, err = a.streamTime(ctx, source); err == nil && job.timeline == nil {
+		// The base's time is an upper bound, and must not delay the timestamps that follow.
+		base.Timeline = a.beginTimeline(l, step.ID, "", archive.Mark{Offset: base.Offset, Time: base.Time - streamclock.Tick})
+	}
+	return base, err
+}
+
+// streamTime returns a time that is later than all writes that a source has now.
+func (a *Archiver) streamTime(ctx context.Context, source control.Source) (int64, error) {
+	l, err := a.dial(ctx, source)
+	if err != nil {
+		return 0, err
+	}
+	defer l.close()
+	if l.info != nil && l.info.Time != 0 {
+		return l.info.Time, nil
+	}
+	return time.Now().UnixMilli() + 1, nil
+}
+
+// storeBase uploads the snapshot that l is sending, reads it back, and completes it. It closes l.
+func (a *Archiver) storeBase(ctx context.Context, l *link, base archive.Base, request control.BackupRequest) error {
+	a.Log.Info("taking a base", "offset", base.Offset, "name", request.Name)
+	a.locked(func() { a.wanted = base.Offset })
+	parts := &partWriter{ctx: ctx, archiver: a, base: base, logged: time.Now()}
+	buffer := bufio.NewWriterSize(parts, archive.MaxPayload)
+	err := l.copySnapshot(buffer)
+	l.close()
+	if err == nil {
+		err = buffer.Flush()
+	}
+	var contents snapshot.Contents
+	if err == nil {
+		contents, err = a.Archive.Examine(ctx, base, parts.count)
+	}
+	if err != nil {
+		_ = a.Archive.DeleteParts(ctx, base, parts.count) // retention removes what stays
+		return err
+	}
+	m := archive.Manifest{Name: request.Name, UID: request.UID, Parts: parts.count, Bytes: parts.bytes, Keys: contents.Keys, DB: contents.Position.DB}
+	if err := a.retryStore(ctx, func() error { return a.Archive.WriteManifest(ctx, base, m) }); err != nil {
+		return err
+	}
+	a.locked(func() {
+		a.catalog.AddBase(base)
+		a.bases[base.Key()] = base.Describe(m)
+	})
+	a.Log.Info("base complete", "keys", m.Keys, "bytes", m.Bytes, "name", m.Name)
+	return nil
+}
+
+// partWriter stores each write as the next part of a base.
+type partWriter struct {
+	ctx      context.Context
+	archiver *Archiver
+	base     archive.Base
+	count    int
+	bytes    int64
+	logged   time.Time
+}
+
+func (w *partWriter) Write(p []byte) (int, error) {
+	ctx, cancel := context.WithTimeout(w.ctx, partTimeout)
+	defer cancel()
+	a := w.archiver
+	if err := a.retryStore(ctx, func() error { return a.Archive.WritePart(ctx, w.base, w.count, p) }); err != nil {
+		return 0, err
+	}
+	w.count++
+	w.bytes += int64(len(p))
+	if time.Since(w.logged) >= 5*time.Second {
+		w.logged = time.Now()
+		a.Log.Info("uploading the base", "bytes", w.bytes)
+	}
+	return len(p), nil
+}

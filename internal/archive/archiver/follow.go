@@ -1,0 +1,191 @@
+package archiver
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/lockstep-db/lockstep/internal/archive"
+	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/archive/upstream"
+	"github.com/lockstep-db/lockstep/server/replication"
+)
+
+var errCannotContinue = errors.New("its backlog does not reach the end of the archive")
+
+// stallTimeout is how long a source may have to buffer the stream for a slow store.
+const stallTimeout = 2 * time.Second
+
+func (a *Archiver) follow(ctx context.Context) {
+	defer close(a.uploads)
+	for wait := time.Duration(0); sleep(ctx, wait); {
+		var sources []control.Source
+		var timeline *archive.Timeline
+		var at archive.Mark
+		a.locked(func() { sources, timeline, at = a.assignment.Sources, a.timeline, a.received })
+		if timeline == nil || len(sources) == 0 || a.followAny(ctx, sources, timeline, at) {
+			wait = pollInterval / 10 // a new base's offset may soon leave a small backlog
+		} else {
+			wait = min(wait+pollInterval, time.Second)
+		}
+	}
+}
+
+// followAny follows the first source that can continue, and reports whether there was one.
+func (a *Archiver) followAny(ctx context.Context, sources []control.Source, timeline *archive.Timeline, at archive.Mark) bool {
+	var failures error
+	for _, source := range sources {
+		l, s, err := a.resume(ctx, source, timeline, at)
+		if err != nil {
+			failures = errors.Join(failures, fmt.Errorf("%s: %w", source.Address, err))
+			continue
+		}
+		a.Log.Info("following", "source", source.Address, "id", s.timeline.ID, "offset", s.from)
+		a.report(&a.status.SourceError, "replication", nil)
+		a.locked(func() { a.status.Source = source.Address })
+		err = a.receive(ctx, l, s, sources)
+		l.close()
+		a.locked(func() { a.status.Source, a.received = "", s.whole })
+		a.report(&a.status.SourceError, "replication", cmp.Or(ctx.Err(), err))
+		if s.hasUnits() {
+			a.enqueue(l, s.cut())
+		}
+		return true
+	}
+	a.report(&a.status.SourceError, "replication", cmp.Or(ctx.Err(), failures))
+	if errors.Is(failures, errCannotContinue) {
+		a.Log.Warn("the archive has a gap until the next base", "after", archive.Time(at.Time))
+		a.locked(func() { a.timeline = nil })
+	}
+	return false
+}
+
+// resumePoint decides what to ask a source for. An archive that is ahead of a
+// promoted replica goes back to the fork.
+func resumePoint(source *upstream.Info, t *archive.Timeline, offset int64) (control.Position, error) {
+	if source == nil {
+		return control.Position{ID: t.ID, Offset: offset}, nil
+	}
+	shared, related := source.Shared(t.ID, offset)
+	_, relatedToParent := source.Shared(t.Parent, 0)
+	switch {
+	case !related && relatedToParent && source.Epoch != 0 && source.Epoch < t.Epoch:
+		return control.Position{}, fmt.Errorf("it is in epoch %d, and the archive in epoch %d", source.Epoch, t.Epoch)
+	case !related: // its answer tells whether it has another history, or is not ready
+		return control.Position{ID: t.ID, Offset: offset}, nil
+	case shared > source.Offset:
+		return control.Position{}, errors.New("it has not caught up with the archive")
+	}
+	return control.Position{ID: source.ID, Offset: shared}, nil
+}
+
+// resume connects to a source, and begins a timeline if the replication ID has changed.
+func (a *Archiver) resume(ctx context.Context, source control.Source, t *archive.Timeline, at archive.Mark) (_ *link, _ *segmenter, err error) {
+	l, err := a.dial(ctx, source)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer func() {
+		if err != nil {
+			l.close()
+		}
+	}()
+	from, err := resumePoint(l.info, t, at.Offset)
+	if err != nil {
+		return nil, nil, err
+	}
+	step, err := l.psync(from.ID, from.Offset+1)
+	if err != nil {
+		return nil, nil, err
+	}
+	if step.Event != replication.Continue {
+		return nil, nil, errCannotContinue
+	}
+	at.Offset = from.Offset
+	if id := cmp.Or(step.ID, from.ID); id != t.ID {
+		t = a.beginTimeline(l, id, t.ID, at)
+		// An empty segment records the fork at once: until then a restore would include lost writes.
+		a.enqueue(l, upload{segment: archive.Segment{Timeline: t, From: at.Offset, To: at.Offset, Time: at.Time}})
+	}
+	return l, &segmenter{
+		timeline: t, interval: a.Interval, buffer: make([]byte, 0, archive.MaxPayload),
+		from: at.Offset, whole: at, clocked: l.info != nil && l.info.Time != 0,
+	}, nil
+}
+
+func (a *Archiver) beginTimeline(l *link, id, parent string, at archive.Mark) *archive.Timeline {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.generation++
+	a.timeline, a.received = &archive.Timeline{Generation: a.generation, ID: id, Start: at.Offset, Parent: parent}, at
+	if l.info != nil {
+		a.timeline.Epoch = l.info.Epoch
+	}
+	return a.timeline
+}
+
+// receive reads the stream until the link fails, the sources change or ctx ends.
+func (a *Archiver) receive(ctx context.Context, l *link, s *segmenter, sources []control.Source) error {
+	l.stop() // after ctx has ended, the socket may still hold writes
+	patience := silenceTimeout
+	if len(sources) > 1 {
+		patience = answerTimeout
+	}
+	var acknowledged time.Time
+	heard, running := time.Now(), time.Now()
+	for !a.reassigned(sources) {
+		stopping := ctx.Err() != nil
+		if err := l.conn.SetReadDeadline(time.Now().Add(pollInterval)); err != nil {
+			return err
+		}
+		n, err := l.in.Read(s.space())
+		now := time.Now()
+		if n > 0 {
+			heard, err = now, s.received(n, now)
+		}
+		if err != nil && (!errors.Is(err, os.ErrDeadlineExceeded) || now.Sub(heard) > patience) {
+			return fmt.Errorf("receive the stream: %w", err)
+		}
+		if !stopping {
+			running = now
+		} else if n == 0 || now.Sub(running) > time.Second {
+			return nil
+		}
+		if awaited := a.advance(s); (awaited || s.ready(now)) && !a.enqueue(l, s.cut()) {
+			return errors.New("disconnected while the store was behind")
+		}
+		if now.Sub(acknowledged) >= time.Second {
+			acknowledged = now
+			_ = l.acknowledge(s.whole.Offset) // the next read fails too, after what has arrived
+		}
+	}
+	return nil
+}
+
+// advance publishes the follower's progress, and reports whether a base waits for what it holds.
+func (a *Archiver) advance(s *segmenter) (awaited bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.received = s.whole
+	if head := a.catalog.Head(); s.lastWrite == 0 && a.unstored == 0 && head != nil && *head == *s.timeline {
+		a.storedTime = s.whole.Time
+	}
+	if awaited = a.wanted > 0 && s.whole.Offset >= a.wanted; awaited {
+		a.wanted = 0
+	}
+	return awaited && s.hasUnits()
+}
+
+// enqueue hands a segment to the uploader, and reports whether the link is still open.
+func (a *Archiver) enqueue(l *link, u upload) bool {
+	a.locked(func() { a.unstored++ })
+	hangUp := time.AfterFunc(stallTimeout, func() {
+		l.close()
+		a.locked(func() { a.status.Source = "" })
+	})
+	a.uploads <- u
+	return hangUp.Stop()
+}

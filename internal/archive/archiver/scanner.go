@@ -1,0 +1,106 @@
+package archiver
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+
+	"github.com/lockstep-db/lockstep/internal/streamclock"
+	"github.com/lockstep-db/lockstep/server/log/aof"
+)
+
+// unit is a command outside a transaction, or a whole transaction.
+type unit struct {
+	timestamp int64  // if it is one
+	ping      bool   // a heartbeat without a time
+	writes    bool   // it may change data
+	flush     string // the name of a flush in it
+}
+
+// scanner finds the units of a stream in constant memory. resp.Parser needs a whole
+// command at once, and one value can be larger than the archiver's pod.
+type scanner struct {
+	words   int64 // of the current command that have not begun
+	skip    int64 // bytes left of the current word, with its line end
+	number  int64 // of the current header line, so far
+	inLine  bool
+	inMulti bool
+	size    int // of the current command, so far
+	head    [streamclock.Size]byte
+	unit    unit
+}
+
+// scan consumes p up to the end of the next unit, or all of it.
+func (s *scanner) scan(p []byte) (n int, u unit, complete bool, err error) {
+	for n < len(p) {
+		used, ended, err := s.command(p[n:])
+		if err != nil {
+			return n, unit{}, false, err
+		}
+		copy(s.head[min(s.size, len(s.head)):], p[n:n+used])
+		s.size += used
+		n += used
+		if !ended {
+			break
+		}
+		s.classify()
+		if s.size = 0; !s.inMulti {
+			u, s.unit = s.unit, unit{}
+			return n, u, true, nil
+		}
+	}
+	return n, unit{}, false, nil
+}
+
+// command consumes p up to the end of the current command.
+func (s *scanner) command(p []byte) (n int, ended bool, err error) {
+	for n < len(p) {
+		if s.skip > 0 {
+			step := min(s.skip, int64(len(p)-n))
+			n += int(step)
+			if s.skip -= step; s.skip == 0 && s.words == 0 {
+				return n, true, nil
+			}
+			continue
+		}
+		switch c := p[n]; {
+		case !s.inLine && (c == '*' && s.words == 0 || c == '$' && s.words > 0):
+			s.inLine, s.number = true, 0
+		case s.inLine && c >= '0' && c <= '9' && s.number < 1<<40:
+			s.number = s.number*10 + int64(c-'0')
+		case s.inLine && c == '\r':
+		case s.inLine && c == '\n' && s.words > 0:
+			s.inLine, s.skip, s.words = false, s.number+2, s.words-1
+		case s.inLine && c == '\n' && s.number > 0:
+			s.inLine, s.words = false, s.number
+		default:
+			return n, false, fmt.Errorf("unexpected byte %q", c)
+		}
+		n++
+	}
+	return n, false, nil
+}
+
+func (s *scanner) classify() {
+	head := s.head[:min(s.size, len(s.head))]
+	name := head
+	for range 2 { // "*3\r\n$3\r\n"
+		name = name[bytes.IndexByte(name, '\n')+1:]
+	}
+	name = name[:max(0, bytes.IndexByte(name, '\r'))]
+	is := func(word string) bool { return len(name) == len(word) && bytes.EqualFold(name, []byte(word)) }
+	switch {
+	case is("multi"):
+		s.inMulti = true
+	case is("exec"), is("discard"):
+		s.inMulti = false
+	case is("ping") && !s.inMulti:
+		millis, timed := streamclock.Parse(head)
+		s.unit.timestamp, s.unit.ping = millis, !timed
+	case is("replconf"), is("select"):
+	case aof.Empties(name):
+		s.unit.writes, s.unit.flush = true, strings.ToUpper(string(name))
+	default:
+		s.unit.writes = true
+	}
+}
