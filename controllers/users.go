@@ -80,7 +80,7 @@ func (p *pass) ensureUsers(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	wrong, err := p.readPasswords(ctx, book, app)
+	users, err := p.readPasswords(ctx, book, app)
 	if err != nil {
 		return err
 	}
@@ -108,13 +108,14 @@ func (p *pass) ensureUsers(ctx context.Context) error {
 	request := instance.UsersRequest{Users: desired.Users(p.c, access, valid), ReplicationPassword: replication}
 	request.Version = versionOf(request)
 	due := now.Add(cmp.Or(p.PasswordsEvery, passwordsEvery))
-	if soon := now.Add(mountedAgain); len(wrong) > 0 && soon.Before(due) {
+	if soon := now.Add(mountedAgain); users.Missing && soon.Before(due) {
 		due = soon // a secrets controller is probably about to create it
 	}
 	if end := book.NextEnd(); !end.IsZero() && end.Before(due) {
 		due = end
 	}
-	*known = knownUsers{Users: decide.Users{Version: request.Version, Wrong: wrong}, request: request, due: due, lookups: lookups, generation: p.c.Generation}
+	users.Version = request.Version
+	*known = knownUsers{Users: users, request: request, due: due, lookups: lookups, generation: p.c.Generation}
 	return nil
 }
 
@@ -136,7 +137,7 @@ func versionOf(r instance.UsersRequest) string {
 
 // readPasswords brings the book up to date, and says whose password is missing. Such a user
 // keeps the one that it had.
-func (p *pass) readPasswords(ctx context.Context, book credentials.Book, app appSecret) (wrong []string, err error) {
+func (p *pass) readPasswords(ctx context.Context, book credentials.Book, app appSecret) (users decide.Users, err error) {
 	overlap := v1alpha1.DefaultPasswordOverlap
 	if asked := p.c.Spec.PasswordOverlap; asked != nil {
 		overlap = asked.Duration
@@ -144,14 +145,15 @@ func (p *pass) readPasswords(ctx context.Context, book credentials.Book, app app
 	names := []string{v1alpha1.DefaultUser}
 	read := func(user, secret, key string, data map[string][]byte) {
 		password := string(data[key])
+		users.Missing = users.Missing || password == ""
 		switch {
 		case data == nil:
-			wrong = append(wrong, fmt.Sprintf("the password of user %s cannot be read: there is no Secret %s", user, secret))
+			users.Wrong = append(users.Wrong, fmt.Sprintf("the password of user %s cannot be read: there is no Secret %s", user, secret))
 		case password == "":
-			wrong = append(wrong, fmt.Sprintf("the password of user %s cannot be read: Secret %s has nothing under the key %q", user, secret, key))
+			users.Wrong = append(users.Wrong, fmt.Sprintf("the password of user %s cannot be read: Secret %s has nothing under the key %q", user, secret, key))
 		default:
 			if strings.HasSuffix(password, "\n") {
-				wrong = append(wrong, fmt.Sprintf("the password of user %s ends with a line break, which is part of it: mend the key %q of Secret %s", user, key, secret))
+				users.Wrong = append(users.Wrong, fmt.Sprintf("the password of user %s ends with a line break, which is part of it: mend the key %q of Secret %s", user, key, secret))
 			}
 			if valid := book.Valid(user, p.Now()); len(valid) > 0 && !slices.Contains(valid, credentials.Hash(password)) {
 				p.note("PasswordChanged", "ReadPassword", "Secret %s has a new password for user %s; the old one works for another %s", secret, user, human.Duration(overlap))
@@ -167,7 +169,7 @@ func (p *pass) readPasswords(ctx context.Context, book credentials.Book, app app
 		names = append(names, u.Name)
 		secret, err := p.secret(ctx, u.PasswordSecret.Name)
 		if err != nil {
-			return nil, err
+			return users, err
 		}
 		var data map[string][]byte
 		if secret != nil {
@@ -176,7 +178,7 @@ func (p *pass) readPasswords(ctx context.Context, book credentials.Book, app app
 		read(u.Name, u.PasswordSecret.Name, u.PasswordSecret.Key, data)
 	}
 	book.Retain(names)
-	return wrong, nil
+	return users, nil
 }
 
 // secret reads one from the API server; nil when there is none.

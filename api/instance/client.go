@@ -103,6 +103,10 @@ func (c *Client) Promote(ctx context.Context, r PromoteRequest) (*Status, error)
 	if err := c.dropForLevelZero(ctx, &r.ClusterUID); err != nil {
 		return nil, err
 	}
+	// Terms that ask for nothing are what a server of level 0 keeps anyway. It refuses any others, as it must.
+	if r.Sync != nil && r.Sync.Replicas == 0 && c.AtLevelZero() {
+		r.Sync = nil
+	}
 	return c.post(ctx, PathPromote, r)
 }
 

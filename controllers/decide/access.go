@@ -19,6 +19,8 @@ type Users struct {
 	Version string
 	// Wrong says whose password cannot be read, and where it should be.
 	Wrong []string
+	// Missing: one of them cannot be read at all. The others work, but perhaps not as they were meant.
+	Missing bool
 }
 
 // Access decides who may connect to the instances from now on. kept is what was decided before,
@@ -105,6 +107,14 @@ func (s situation) usersReported() (mistakes, behind []string) {
 		}
 	}
 	return mistakes, behind
+}
+
+// awaitedPassword says which password the cluster waits for; empty when there is none.
+func (s situation) awaitedPassword() string {
+	if !s.obs.Users.Missing {
+		return ""
+	}
+	return strings.Join(s.obs.Users.Wrong, "; ")
 }
 
 func (s situation) usersReady() metav1.Condition {

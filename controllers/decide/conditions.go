@@ -566,8 +566,11 @@ func (s situation) readyCondition(d Decision, others []metav1.Condition) metav1.
 	if ready < wanted {
 		return condition(kind, false, v1alpha1.ReasonInstancesNotReady, "%d of %d instances are ready", ready, wanted)
 	}
+	if why := s.awaitedPassword(); why != "" {
+		return condition(kind, false, v1alpha1.ReasonPasswordMissing, "%s", why)
+	}
 	// Pipelines wait for this condition after a change.
-	if c := withReason(others, v1alpha1.ReasonSpecInvalid, v1alpha1.ReasonDurabilityReduced, v1alpha1.ReasonPasswordMissing,
+	if c := withReason(others, v1alpha1.ReasonSpecInvalid, v1alpha1.ReasonDurabilityReduced,
 		v1alpha1.ReasonReplacingPods, v1alpha1.ReasonUpdateWaiting, v1alpha1.ReasonConfigPending); c != nil {
 		return condition(kind, false, c.Reason, "%s", c.Message)
 	}
@@ -598,8 +601,11 @@ func (s situation) reconciling(others []metav1.Condition) metav1.Condition {
 	case !s.allReady() || s.status.Failover != nil:
 		return condition(kind, true, v1alpha1.ReasonProgressing, "instances are on their way to being ready")
 	}
-	if c := withReason(others, v1alpha1.ReasonConfigPending, v1alpha1.ReasonPasswordMissing); c != nil {
+	if c := withReason(others, v1alpha1.ReasonConfigPending); c != nil {
 		return condition(kind, true, c.Reason, "%s", c.Message)
+	}
+	if why := s.awaitedPassword(); why != "" {
+		return condition(kind, true, v1alpha1.ReasonPasswordMissing, "%s", why)
 	}
 	return condition(kind, false, v1alpha1.ReasonUpToDate, "the cluster is what the spec asks for")
 }

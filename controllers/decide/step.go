@@ -93,6 +93,9 @@ func (s Step) Replaces(c *v1alpha1.LockstepCluster) bool {
 	case StepNone, StepComplete, StepHandover, StepCutover:
 		return false
 	}
+	if s.Why == WhyHibernated {
+		return false
+	}
 	f := c.Status.Failover
 	return c.Status.Primary != "" || f != nil && f.From != ""
 }

@@ -9,9 +9,7 @@ test-oldest-kubernetes: ## The operator's API tests on Kubernetes 1.30, the olde
 
 .PHONY: test-first-image
 test-first-image: ## A cluster whose spec.image is the first release, which is built first
-	dir=$$(mktemp -d) && trap 'rm -rf "$$dir"' EXIT && git archive 7df572e | tar -x -C "$$dir" && \
-		go build -C "$$dir" -pgo=off ./cmd/lockstep-server && \
-		LOCKSTEP_TEST_FIRST_SERVER="$$dir/lockstep-server" KUBEBUILDER_ASSETS="$$(hack/cluster/cluster envtest-assets)" \
+	old=$$(hack/released 7df572e) && LOCKSTEP_TEST_FIRST_SERVER="$$old/bin/lockstep-server" KUBEBUILDER_ASSETS="$$(hack/cluster/cluster envtest-assets)" \
 		KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=120s go test -run FirstRelease ./test/control
 
 .PHONY: test-cgroup2
