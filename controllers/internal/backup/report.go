@@ -181,11 +181,11 @@ func unknown(reason, message string) metav1.Condition {
 	return metav1.Condition{Status: metav1.ConditionUnknown, Reason: reason, Message: message}
 }
 
-// setCondition gives a generation only to BackupCurrent. The others tell of a past event, and
-// kubectl wait would ignore them after any change of the spec.
+// setCondition gives no generation to a condition that tells of a past event: kubectl wait would
+// ignore it after any change of the spec.
 func setCondition(c *v1alpha1.LockstepCluster, kind string, to metav1.Condition) {
 	to.Type, to.Message = kind, decide.Shorten(to.Message, longestMessage)
-	if kind == v1alpha1.ConditionBackupCurrent {
+	if kind == v1alpha1.ConditionBackupCurrent || kind == v1alpha1.ConditionRecovered && to.Status != metav1.ConditionTrue {
 		to.ObservedGeneration = c.Generation
 	}
 	meta.SetStatusCondition(&c.Status.Conditions, to)

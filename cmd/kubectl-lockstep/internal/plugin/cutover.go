@@ -1,13 +1,13 @@
-package main
+package plugin
 
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"time"
 
+	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -16,7 +16,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// lookAgain is how often the cluster is asked how far the cutover is.
+// lookAgain is how often the cluster is asked how far an action is.
 const lookAgain = 200 * time.Millisecond
 
 // lateAnswer is how long to wait for an outcome once the annotation is gone. The operator may have
@@ -25,16 +25,20 @@ const lateAnswer = 15 * time.Second
 
 var errNothingToCutOver = errors.New("this cluster follows no other server, so there is nothing to cut over: see spec.bootstrap.replicaOf")
 
-// cutover has a cluster that moves in take over the writes of the old server. The operator
-// does the work, so it comes to its end without this program, too.
-func cutover(ctx context.Context, args []string, stdout, stderr io.Writer) error {
-	set := flag.NewFlagSet("cutover", flag.ContinueOnError)
-	stopped := set.Bool("writers-stopped", false, "nobody writes to the old server any more, and it need not be told to refuse writes")
-	c, key, err := find(set, args, stderr)
-	if err != nil {
-		return err
-	}
-	return cutOver(ctx, c, key, *stopped, stdout)
+func (p *plugin) cutoverCommand() *cobra.Command {
+	var stopped bool
+	cmd := p.verb("cutover NAME", "End a migration: take over the writes of the old server", func(ctx context.Context, args []string) error {
+		if err := cutOver(ctx, p.client, p.key(args[0]), stopped, p.progress()); err != nil || p.output == "" {
+			return err
+		}
+		c, err := get(ctx, p.client, p.key(args[0]))
+		if err != nil {
+			return err
+		}
+		return p.printer().PrintObj(c, p.Out)
+	}, "cutover demo")
+	cmd.Flags().BoolVar(&stopped, "writers-stopped", false, "nobody writes to the old server any more, and it need not be told to refuse writes")
+	return p.withOutput(cmd)
 }
 
 func cutOver(ctx context.Context, c client.Client, key types.NamespacedName, stopped bool, stdout io.Writer) error {
@@ -140,7 +144,7 @@ Point your clients to
   %s  for reads and writes
   %s  for reads alone
 with the password in Secret %s, and remove spec.bootstrap from the manifest when you like. The way back is in docs/moving-in.md.
-`, host("rw"), host("ro"), c.Name+"-app")
+`, host("rw"), host("ro"), appPassword(c).Name)
 	_, err := io.WriteString(out, text)
 	return err
 }

@@ -1,4 +1,4 @@
-package main
+package plugin
 
 import (
 	"fmt"
@@ -7,6 +7,8 @@ import (
 	"strings"
 	"text/tabwriter"
 	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
@@ -29,6 +31,7 @@ func describe(out io.Writer, c *v1alpha1.LockstepCluster, now time.Time) error {
 	if b := st.Bootstrap; b != nil && b.Phase == v1alpha1.BootstrapFollowing {
 		fmt.Fprintf(w, "Moving in from:\t%s, link %s, %s bytes behind\n", b.From, orDash(b.Link), number(b.LagBytes))
 	}
+	describeRecovery(w, c)
 	if f := st.LastFailover; f != nil && f.From != "" {
 		fmt.Fprintf(w, "Last change:\t%s to %s at %s (%s), %v; lost: %s\n", f.From, f.To, f.CompletedAt.Format(time.RFC3339),
 			f.Reason, f.CompletedAt.Sub(f.StartedAt.Time).Round(time.Millisecond), lost(f))
@@ -37,11 +40,78 @@ func describe(out io.Writer, c *v1alpha1.LockstepCluster, now time.Time) error {
 	for _, m := range st.Members {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", m.Name, m.Role, m.State, orDash(m.Node), number(m.Epoch), number(m.Offset), number(m.LagBytes), m.Message)
 	}
+	describeReplication(w, c)
 	fmt.Fprintln(w, "\nCONDITION\tSTATUS\tREASON\tMESSAGE")
 	for _, condition := range st.Conditions {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", condition.Type, condition.Status, condition.Reason, strings.ReplaceAll(condition.Message, "\n", " "))
 	}
 	return w.Flush()
+}
+
+// describeRecovery prints what would be left after a disaster.
+func describeRecovery(w io.Writer, c *v1alpha1.LockstepCluster) {
+	if s := c.Status.Standby; isStandby(c) {
+		fmt.Fprintf(w, "Standby of:\t%s (%s), %s seconds behind\n", s.Source, s.Phase, number(s.LagSeconds))
+	}
+	if s := c.Status.Standby; s != nil && s.Message != "" {
+		fmt.Fprintf(w, "Promotion:\t%s\n", s.Message)
+	}
+	b := c.Status.Backup
+	if b == nil {
+		return
+	}
+	fmt.Fprintf(w, "Archive:\t%s in %s\n", b.Archive, b.Location)
+	fmt.Fprintf(w, "Backup:\tcurrent as of %s; last base %s; last verified %s\n", moment(b.CurrentAsOf), moment(b.LastBase), moment(b.LastVerified))
+	for _, r := range b.Ranges {
+		fmt.Fprintf(w, "Restorable:\t%s to %s\n", moment(&r.From), moment(&r.To))
+	}
+}
+
+func describeReplication(w io.Writer, c *v1alpha1.LockstepCluster) {
+	fmt.Fprintln(w, "\nREPLICATION\tFOLLOWS\tREPLICATION ID\tBACKLOG LEFT")
+	for _, m := range c.Status.Members {
+		fmt.Fprintf(w, "  %s\t%s\t%s\t%s\n", m.Name, orDash(upstream(c, m)), orDash(m.ReplicationID), backlogLeft(c, m))
+	}
+}
+
+// upstream is whom an instance follows; empty for nobody, or when that is not known.
+func upstream(c *v1alpha1.LockstepCluster, m v1alpha1.Member) string {
+	switch st := c.Status; {
+	case m.Role == v1alpha1.MemberReplica && m.State != v1alpha1.MemberFenced && m.Epoch != nil && *m.Epoch == st.Epoch:
+		return st.Primary
+	case m.Name != st.Primary:
+	case st.Standby != nil && st.Standby.Phase == v1alpha1.StandbyFollowing:
+		return st.Standby.Source
+	case st.Bootstrap != nil && st.Bootstrap.Phase == v1alpha1.BootstrapFollowing:
+		return st.Bootstrap.From
+	}
+	return ""
+}
+
+// backlogLeft is how much further a replica may fall behind and still resync partially.
+func backlogLeft(c *v1alpha1.LockstepCluster, m v1alpha1.Member) string {
+	st, lag := c.Status, m.LagBytes
+	if primary, err := member(c, st.Primary); lag == nil && err == nil && primary.Offset != nil && m.Offset != nil && m.ReplicationID == primary.ReplicationID {
+		lag = new(max(0, *primary.Offset-*m.Offset))
+	}
+	if m.Name == st.Primary || lag == nil || st.WindowBytes == nil {
+		return "-"
+	}
+	backlog := max(1, *st.WindowBytes)
+	if st.DiskWindowBytes != nil {
+		backlog = max(backlog, *st.DiskWindowBytes)
+	}
+	if *lag > backlog {
+		return "none: a reconnect needs a full resync"
+	}
+	return fmt.Sprintf("%d%% (%s)", 100*(backlog-*lag)/backlog, size(backlog-*lag))
+}
+
+func moment(t *metav1.Time) string {
+	if t == nil {
+		return "-"
+	}
+	return t.UTC().Format(time.RFC3339)
 }
 
 // outdated says why the status may not describe the present; empty when nothing suggests that.
@@ -58,12 +128,15 @@ func outdated(c *v1alpha1.LockstepCluster, now time.Time) string {
 // accessInWords says who may connect, and where the password is.
 func accessInWords(c *v1alpha1.LockstepCluster) string {
 	if c.Status.Access == v1alpha1.AccessClosed {
-		return fmt.Sprintf("%s; the password is in Secret %s-app", c.Status.Access, c.Name)
+		return fmt.Sprintf("%s; the password is in Secret %s", c.Status.Access, appPassword(c).Name)
 	}
 	return orDash(string(c.Status.Access))
 }
 
 func lost(f *v1alpha1.FailoverReport) string {
+	if f.AcknowledgedWritesKept {
+		return "no acknowledged write"
+	}
 	if f.BytesLost == nil {
 		return "not known, " + f.BytesLostExplanation
 	}

@@ -1,7 +1,6 @@
-package main
+package plugin
 
 import (
-	"flag"
 	"strings"
 	"testing"
 	"time"
@@ -63,30 +62,6 @@ func TestALongWindowIsRounded(t *testing.T) {
 		if got := windowInWords(given); got != want {
 			t.Errorf("%q is printed as %q, want %q", given, got, want)
 		}
-	}
-}
-
-func TestArguments(t *testing.T) {
-	for _, tt := range []struct {
-		name, args, want, err string
-	}{
-		{"a name alone", "demo", "demo ", ""},
-		{"flags before the name", "-n prod demo", "demo prod", ""},
-		{"flags after the name", "demo -n prod", "demo prod", ""},
-		{"no name", "-n prod", "", "which cluster?"},
-		{"two names", "demo other", "", `"other" is not understood`},
-	} {
-		t.Run(tt.name, func(t *testing.T) {
-			set := flag.NewFlagSet("status", flag.ContinueOnError)
-			namespace := set.String("n", "", "")
-			name, err := parse(set, strings.Fields(tt.args))
-			switch {
-			case tt.err != "" && (err == nil || !strings.Contains(err.Error(), tt.err)):
-				t.Errorf("error %v, want %q", err, tt.err)
-			case tt.err == "" && (err != nil || name+" "+*namespace != tt.want):
-				t.Errorf("got %q %q %v, want %q", name, *namespace, err, tt.want)
-			}
-		})
 	}
 }
 

@@ -1,0 +1,77 @@
+package plugin
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/console"
+)
+
+func (p *plugin) backupCommand() *cobra.Command {
+	var name, path string
+	var l login
+	cmd := p.action(p.verb("backup NAME", "Take a named backup in the archive, or download an RDB file", p.onCluster(func(ctx context.Context, c *v1alpha1.LockstepCluster, _ []string) error {
+		if path != "" {
+			return p.download(ctx, c, l, path)
+		}
+		return p.backup(ctx, c, cmp.Or(name, nameOfNow(c.Name)))
+	}), "backup demo --name before-upgrade", "backup demo --to-file dump.rdb"))
+	cmd.Flags().StringVar(&name, "name", "", "name of the LockstepBackup; by default NAME-TIME")
+	cmd.Flags().StringVar(&path, "to-file", "", "download a snapshot from a replica instead; needs no spec.backup")
+	l.addFlags(cmd)
+	for _, other := range []string{"name", "output", "wait"} {
+		cmd.MarkFlagsMutuallyExclusive("to-file", other)
+	}
+	return cmd
+}
+
+func (p *plugin) backup(ctx context.Context, c *v1alpha1.LockstepCluster, name string) error {
+	if c.Spec.Backup == nil {
+		return fmt.Errorf("%s has no archive: set spec.backup.destination, or use --to-file", c.Name)
+	}
+	b := &v1alpha1.LockstepBackup{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name}, Spec: v1alpha1.LockstepBackupSpec{ClusterName: c.Name}}
+	if err := p.client.Create(ctx, b); err != nil {
+		return fmt.Errorf("ask for the backup: %w", err)
+	}
+	p.say("Created LockstepBackup %s.", name)
+	if p.wait {
+		err := p.poll(ctx, func() ([]string, bool, error) {
+			b = &v1alpha1.LockstepBackup{}
+			err := p.client.Get(ctx, p.key(name), b)
+			line := strings.TrimSpace(fmt.Sprint(cmp.Or(b.Status.Phase, v1alpha1.BackupPending), "  ", b.Status.Message))
+			return []string{line}, b.Status.Phase == v1alpha1.BackupCompleted, err
+		})
+		if err != nil {
+			return err
+		}
+		p.say("Done: %s keys, %s. To restore it: kubectl lockstep restore NEW --from %s --backup %s", number(b.Status.Keys), size(b.Status.Bytes), c.Name, name)
+	}
+	return p.printer().PrintObj(b, p.Out)
+}
+
+func (p *plugin) download(ctx context.Context, c *v1alpha1.LockstepCluster, l login, path string) error {
+	if l.instance == "" && c.Spec.Instances > 1 {
+		replica, err := bestReplica(c)
+		if err != nil {
+			return cmp.Or(awake(c), fmt.Errorf("%w; or name the primary with --instance", err))
+		}
+		l.instance = replica.Name
+	}
+	meter := p.meter()
+	err := createFile(path, func(file io.Writer) error {
+		p.say("Downloading a snapshot from %s.", cmp.Or(l.instance, c.Status.Primary))
+		return p.withConsole(ctx, c, l, func(server *console.Console) error { return server.Snapshot(io.MultiWriter(file, meter)) })
+	})
+	if err != nil {
+		return cmp.Or(context.Cause(ctx), err)
+	}
+	p.say("Done: %s, %s.", path, size(meter.bytes))
+	return nil
+}

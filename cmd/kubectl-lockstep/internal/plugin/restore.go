@@ -1,0 +1,207 @@
+package plugin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/yaml"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/internal/timestamp"
+)
+
+// restoreOptions are the flags of restore.
+type restoreOptions struct {
+	from, file, manifest string
+	credentials, ca      string
+	archive              v1alpha1.ArchiveSource
+	target               v1alpha1.RecoverySpec
+	dryRun               bool
+}
+
+func (p *plugin) restoreCommand() *cobra.Command {
+	var o restoreOptions
+	cmd := p.verb("restore NAME", "Create a cluster from an archive or an RDB file", func(ctx context.Context, args []string) error { return p.restore(ctx, args[0], o) },
+		"restore undone --from demo --before-flush",
+		"restore earlier --from demo --until 2026-11-30T02:59:31Z",
+		"restore demo --from s3://backups/prod --credentials-secret s3 -f demo.yaml   # only the bucket is left",
+		"restore demo --from-file dump.rdb")
+	f := cmd.Flags()
+	f.StringVar(&o.from, "from", "", "a cluster with spec.backup, or the URL that was its destination")
+	f.StringVar(&o.file, "from-file", "", "an RDB file on this machine")
+	f.StringVar(&o.target.Until, "until", "", "leave out what was written at this time and later")
+	f.StringVar(&o.target.Backup, "backup", "", "restore the backup of this name")
+	f.BoolVar(&o.target.BeforeFlush, "before-flush", false, "go back to the write before the last FLUSHALL or FLUSHDB")
+	f.StringVarP(&o.manifest, "filename", "f", "", "manifest of the new cluster; by default it is like the cluster of --from, or has the defaults")
+	f.StringVar(&o.archive.ClusterName, "source-name", "", "with a URL: the cluster that wrote the archive; by default NAME")
+	f.StringVar(&o.archive.ID, "archive", "", "the archive's ID, if several clusters have had that name")
+	f.StringVar(&o.credentials, "credentials-secret", "", "Secret with the store's keys")
+	f.StringVar(&o.ca, "ca-secret", "", "Secret with the store's CA, under the key ca.crt")
+	f.StringVar(&o.archive.ServiceAccountName, "service-account", "", "account with a workload identity for the store")
+	f.BoolVar(&o.dryRun, "dry-run", false, "only print the manifest")
+	cmd.MarkFlagsOneRequired("from", "from-file")
+	cmd.MarkFlagsMutuallyExclusive("from", "from-file")
+	cmd.MarkFlagsMutuallyExclusive("until", "backup", "before-flush", "from-file")
+	return p.action(cmd)
+}
+
+func (p *plugin) restore(ctx context.Context, name string, o restoreOptions) (err error) {
+	var source *v1alpha1.LockstepCluster
+	if o.file != "" {
+		err = checkSnapshot(o.file)
+	} else if !strings.Contains(o.from, "://") {
+		if source, err = get(ctx, p.client, p.key(o.from)); apierrors.IsNotFound(err) {
+			err = fmt.Errorf("%w; if it is gone, give --from the URL of its spec.backup.destination", err)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	c, err := o.cluster(source)
+	if err != nil {
+		return err
+	}
+	c.Namespace, c.Name = p.namespace, name
+	if o.dryRun {
+		p.output = cmp.Or(p.output, "yaml")
+		return p.printer().PrintObj(c, p.Out)
+	}
+	if err := p.create(ctx, c, source); err != nil {
+		return err
+	}
+	if o.file != "" {
+		if err := p.upload(ctx, c, o.file); err != nil {
+			return fmt.Errorf("%w\n%s", err, tryAgain(c))
+		}
+	}
+	return p.await(ctx, c, restored)
+}
+
+// cluster is the one to create, without its name. source is nil unless --from names a cluster.
+func (o restoreOptions) cluster(source *v1alpha1.LockstepCluster) (*v1alpha1.LockstepCluster, error) {
+	c := &v1alpha1.LockstepCluster{}
+	if o.manifest != "" {
+		text, err := os.ReadFile(o.manifest)
+		if err := cmp.Or(err, yaml.UnmarshalStrict(text, c)); err != nil {
+			return nil, fmt.Errorf("read the LockstepCluster in %s: %w", o.manifest, err)
+		}
+		c = &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Labels: c.Labels, Annotations: c.Annotations}, Spec: c.Spec}
+	} else if source != nil {
+		// Not its role, its state, or its services, whose node ports and DNS names are taken.
+		c.Spec = *source.Spec.DeepCopy()
+		c.Spec.Standby, c.Spec.FencedInstances, c.Spec.Hibernated, c.Spec.Paused = nil, nil, false, false
+		c.Spec.Services = v1alpha1.ServicesSpec{}
+	}
+	if o.file != "" {
+		c.Spec.Bootstrap = &v1alpha1.BootstrapSpec{Upload: &v1alpha1.UploadSpec{}}
+		return c, nil
+	}
+	recovery, err := o.recovery(source)
+	c.Spec.Bootstrap = &v1alpha1.BootstrapSpec{Recovery: recovery}
+	return c, err
+}
+
+func (o restoreOptions) recovery(source *v1alpha1.LockstepCluster) (*v1alpha1.RecoverySpec, error) {
+	r, a := o.target, o.archive
+	r.Archive, a.Source = &a, v1alpha1.StoreURL(o.from)
+	if source != nil {
+		b := source.Spec.Backup
+		if b == nil {
+			return nil, fmt.Errorf("%s has no spec.backup, and so no archive; spec.bootstrap.recovery.claimName recovers from a volume", source.Name)
+		}
+		a = v1alpha1.ArchiveSource{Source: b.Destination, StoreAccess: b.StoreAccess, ClusterName: source.Name, ID: cmp.Or(a.ID, desired.ArchiveID(source))}
+	}
+	a.ServiceAccountName = cmp.Or(o.archive.ServiceAccountName, a.ServiceAccountName)
+	a.CASecret = cmp.Or(secretKey(o.ca, desired.TrustKey), a.CASecret)
+	if o.credentials != "" {
+		a.CredentialsSecret = &corev1.LocalObjectReference{Name: o.credentials}
+	}
+	if r.Until != "" {
+		until, err := timestamp.Parse(r.Until)
+		if err != nil {
+			return nil, fmt.Errorf("--until: %w", err)
+		}
+		r.Until = until.UTC().Format(time.RFC3339Nano)
+	}
+	return &r, nil
+}
+
+// create also corrects an earlier restore that has not succeeded. It never touches a cluster that has had data.
+func (p *plugin) create(ctx context.Context, c, source *v1alpha1.LockstepCluster) error {
+	earlier, err := get(ctx, p.client, p.key(c.Name))
+	switch {
+	case apierrors.IsNotFound(err):
+	case err != nil:
+		return err
+	case earlier.Status.Epoch > 0 || earlier.Spec.Bootstrap == nil || meta.IsStatusConditionTrue(earlier.Status.Conditions, v1alpha1.ConditionRecovered):
+		return fmt.Errorf("cluster %s exists, and a restore never overwrites one: choose another name", c.Name)
+	}
+	bootstrap := c.Spec.Bootstrap
+	if source != nil && bootstrap.Recovery.Backup == "" {
+		if err := p.awaitArchive(ctx, source.Name, bootstrap.Recovery.Until); err != nil {
+			return err
+		}
+	}
+	if earlier != nil {
+		p.say("Continuing the restore of %s.", c.Name)
+		return p.edit(ctx, c, func() { c.Spec.Bootstrap = bootstrap })
+	}
+	if err := p.client.Create(ctx, c); err != nil {
+		return fmt.Errorf("create cluster: %w", err)
+	}
+	p.say("Created LockstepCluster %s.", c.Name)
+	return nil
+}
+
+// awaitArchive waits until a running cluster's archive has reached the target, or the present.
+// Right after a FLUSHALL, the archive's last flush would be an earlier one.
+func (p *plugin) awaitArchive(ctx context.Context, name, until string) error {
+	goal := time.Now()
+	if t, err := time.Parse(time.RFC3339Nano, until); err == nil && t.Before(goal) {
+		goal = t
+	}
+	err := p.poll(ctx, func() ([]string, bool, error) {
+		c, err := get(ctx, p.client, p.key(name))
+		switch {
+		case err != nil:
+			return nil, false, err
+		case c.Status.Backup != nil && c.Status.Backup.CurrentAsOf != nil && c.Status.Backup.CurrentAsOf.After(goal):
+			return nil, true, nil
+		case !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionBackupCurrent):
+			return []string{"the archive of " + name + " is not current, and may lack its last writes"}, true, nil
+		}
+		return []string{"waiting until the status of " + name + " shows its last writes as archived"}, false, nil
+	})
+	if ctx.Err() != nil {
+		return errors.Join(context.Cause(ctx), errors.New("nothing was created"))
+	}
+	return err
+}
+
+func restored(c *v1alpha1.LockstepCluster) (string, error) {
+	what := "the data is restored"
+	if r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionRecovered); r != nil {
+		if r.Status == metav1.ConditionFalse && r.ObservedGeneration == c.Generation {
+			return "", fmt.Errorf("%s: %s\n%s", r.Reason, r.Message, tryAgain(c))
+		}
+		if r.Status == metav1.ConditionTrue {
+			what = strings.TrimSuffix(r.Message, ".")
+		}
+	}
+	return when(settled(c), "%s.\nConnect to %s:%d with the password in Secret %s", what, desired.WriterHost(c), desired.ClientPort, appPassword(c).Name)
+}
+
+func tryAgain(c *v1alpha1.LockstepCluster) string {
+	return fmt.Sprintf("Correct the command and run it again, or give up: kubectl delete lsc -n %s %s", c.Namespace, c.Name)
+}
