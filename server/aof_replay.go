@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/lockstep-db/lockstep/internal/streamclock"
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
@@ -136,8 +137,13 @@ func (r *aofReplay) replay(p aof.Piece) error {
 		if err != nil || n == 0 {
 			return fmt.Errorf("the append-only file has what is no command: %w", err)
 		}
+		raw := rest[:n]
 		rest = rest[n:]
 		if len(args) == 0 {
+			continue
+		}
+		s.repl.Observe(args[0], raw)
+		if _, timestamp := streamclock.Parse(raw); timestamp {
 			continue
 		}
 		r.count++

@@ -3,6 +3,7 @@ package server
 import (
 	"strconv"
 
+	"github.com/lockstep-db/lockstep/internal/archive/upstream"
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/link"
@@ -115,6 +116,12 @@ func (s *Server) cmdReplConf(call *command.Call) {
 		if s.repl.FailingOver {
 			s.failoverCron()
 		}
+	case len(words) == 2 && foldIs(words[0], upstream.Option):
+		epoch, primary := uint64(0), s.repl.Leads()
+		if m := s.managed.machine; m != nil {
+			epoch, primary = m.RoleEpoch(), m.ActingPrimary()
+		}
+		call.Out.Simple(s.feedOf(c).IntroduceArchiver(epoch, primary))
 	case len(words) == 2 && foldIs(words[0], "getack"):
 		if p := s.repl.primary; p != nil && c == p.c {
 			s.repl.Uplink().AnswerGetAck(words[1])
@@ -251,7 +258,7 @@ func (s *Server) cmdRole(call *command.Call) {
 	out.BulkString("master")
 	out.Int(s.repl.Offset())
 	var online []*link.Feed
-	for _, f := range s.repl.Feeds() {
+	for _, f := range s.repl.Replicas() {
 		if f.Online() {
 			online = append(online, f)
 		}

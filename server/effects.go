@@ -21,6 +21,7 @@ type effects struct {
 	dbBefore     int // db at the outermost Begin
 	depth        int
 	count        int            // effects since the outermost Begin
+	flushes      bool           // one of them is a FLUSHALL or FLUSHDB
 	effectsPiece                // the last of them
 	earlier      []effectsPiece // those before, if the group is large
 }
@@ -61,6 +62,7 @@ func (e *effects) End() {
 		e.discard()
 		return
 	}
+	e.server.repl.Stamp(e.flushes)
 	if e.count > 1 {
 		e.server.appendToLog(multiCommand)
 		e.buf = append(e.buf, "*1\r\n$4\r\nEXEC\r\n"...)
@@ -95,7 +97,7 @@ func (e *effects) forget() {
 		p.empty(e.server)
 	}
 	e.empty(e.server)
-	e.count, e.earlier = 0, nil
+	e.count, e.flushes, e.earlier = 0, false, nil
 }
 
 // discard drops the effects of a script that SHUTDOWN NOSAVE has ended in the middle: half of its work
@@ -128,9 +130,11 @@ func (e *effects) Effect(db int, args [][]byte) {
 	case e.depth > 0:
 		e.gather(args)
 	default:
-		if aof.Empties(args[0]) {
+		flush := aof.Empties(args[0])
+		if flush {
 			e.server.core.Commit() // it begins a frame of its own, so that a restore to its time has all writes before it
 		}
+		e.server.repl.Stamp(flush)
 		e.buf = resp.StreamCommand(e.buf, e.server.appendToLog, args...)
 		e.server.appendToLog(e.buf)
 		e.buf = e.server.buffers.Empty(e.buf)
@@ -149,6 +153,7 @@ func (s *Server) noteBypass() {
 func (e *effects) gather(args [][]byte) {
 	s := e.server
 	e.count++
+	e.flushes = e.flushes || aof.Empties(args[0])
 	if size := argumentBytes(args); size < store.LeastDraft || !slices.ContainsFunc(args, s.keyspace.IsDraft) {
 		e.makeRoom(size + framing*(len(args)+1))
 		e.buf = resp.AppendCommand(e.buf, args...)

@@ -112,7 +112,7 @@ func (s *Server) failoverGate(o failoverOptions) command.ReplyError {
 		return errFailoverRunning
 	case s.config.ReplicaOf != nil:
 		return errFailoverReplica
-	case len(r.Feeds()) == 0:
+	case len(r.Replicas()) == 0:
 		return errFailoverNobody
 	case o.force && (!o.hasTimeout || o.host == ""):
 		return errFailoverForce
@@ -130,7 +130,7 @@ func (s *Server) failoverGate(o failoverOptions) command.ReplyError {
 }
 
 func (s *Server) feedAt(host string, port int) *link.Feed {
-	for _, f := range s.repl.Feeds() {
+	for _, f := range s.repl.Replicas() {
 		if h, p := f.Address(); strings.EqualFold(h, host) && p == port {
 			return f
 		}
@@ -205,7 +205,7 @@ func (s *Server) failoverCron() {
 // left, which waits for the disk: a target that is promoted without it could not let this server continue.
 func (s *Server) caughtUp() *link.Feed {
 	fo := &s.repl.failover
-	for _, f := range s.repl.Feeds() {
+	for _, f := range s.repl.Replicas() {
 		if h, p := f.Address(); fo.host != "" && (!strings.EqualFold(h, fo.host) || p != fo.port) {
 			continue
 		}

@@ -50,6 +50,7 @@ func (s *Server) initReplication(disk aof.FS) {
 	s.core = commit.New(commit.Options{Host: host, Logger: s.log, NewID: randomID, Ledger: s.managed.ledger, BootID: s.runID})
 	s.aof = live.New(live.Options{Host: host, Core: s.core, Logger: s.log, FS: disk, Context: r.ctx, Work: &r.work, Background: &s.background})
 	r.Node, s.managed.machine = s.core.Node(), s.core.Machine()
+	r.WallClock = func() int64 { return s.clock.UnixMilli }
 	if s.config.Managed {
 		s.core.SetLogin(instance.ReplicationUser, "")
 		s.restoreUsers()

@@ -200,7 +200,7 @@ func (s *Server) exitUnlessUnsaved(err error) error {
 
 // logReplicas logs which replicas have everything at the end.
 func (s *Server) logReplicas() {
-	all := s.repl.Feeds()
+	all := s.repl.Replicas()
 	if s.isReplica() || len(all) == 0 {
 		return
 	}

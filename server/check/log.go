@@ -7,7 +7,9 @@ import (
 	"io"
 	"io/fs"
 	"path/filepath"
+	"time"
 
+	"github.com/lockstep-db/lockstep/internal/streamclock"
 	"github.com/lockstep-db/lockstep/server"
 	"github.com/lockstep-db/lockstep/server/internal/datadir"
 	"github.com/lockstep-db/lockstep/server/log/aof"
@@ -111,6 +113,7 @@ func (c *checker) base(found *aof.Stored) (length int64, good bool, err error) {
 func (c *checker) stream(name string, found *aof.Stored, from int64) error {
 	commands, first := int64(0), int64(-1)
 	var parser resp.Parser
+	var clock flushClock
 	end, err := found.Frames(from, func(f aof.Frame) error {
 		if f.Offset < 0 {
 			return nil
@@ -118,13 +121,18 @@ func (c *checker) stream(name string, found *aof.Stored, from int64) error {
 		if first < 0 {
 			first = f.Offset
 		}
-		for rest := f.Commands; len(rest) > 0; commands++ {
+		for rest := f.Commands; len(rest) > 0; {
 			words, n, err := parser.Next(rest)
 			if err != nil || n == 0 {
 				return fmt.Errorf("what is behind offset %d is no command: %w", f.Offset, err)
 			}
-			if len(words) > 0 && aof.Empties(words[0]) {
-				c.tell(name, "%s at %s", bytes.ToUpper(words[0]), f.Written.UTC().Format(aof.TimeFormat))
+			if millis, ok := streamclock.Parse(rest[:n]); ok {
+				clock.stamp = time.UnixMilli(millis)
+			} else if len(words) > 0 {
+				commands++
+				if at := clock.timeOf(words[0], f.Written); aof.Empties(words[0]) {
+					c.tell(name, "%s at %s", bytes.ToUpper(words[0]), at.UTC().Format(aof.TimeFormat))
+				}
 			}
 			rest = rest[n:]
 		}
@@ -158,6 +166,24 @@ func (c *checker) stream(name string, found *aof.Stored, from int64) error {
 		c.tell(name, "good: %s, from offset %d to %d of history %s%s", counted(commands, "command"), max(first, 0), end.Offset, end.History.ID, written(end))
 	}
 	return nil
+}
+
+// flushClock dates a flush by the timestamp right before it or its transaction.
+type flushClock struct {
+	stamp   time.Time // zero: none precedes the next command
+	inMulti bool
+}
+
+// timeOf is called for each command. written is the time of its frame, which serves without a timestamp.
+func (c *flushClock) timeOf(name []byte, written time.Time) time.Time {
+	if !c.stamp.IsZero() {
+		written = c.stamp
+	}
+	c.inMulti = bytes.EqualFold(name, []byte("multi")) || c.inMulti && !bytes.EqualFold(name, []byte("exec"))
+	if !c.inMulti && !bytes.EqualFold(name, []byte("select")) {
+		c.stamp = time.Time{}
+	}
+	return written
 }
 
 func written(end aof.End) string {

@@ -203,6 +203,8 @@ type Config struct {
 	APIKeyFile      string
 	APICAFile       string
 	TLSPlaintext    bool   // lockstep-tls-plaintext
+	StreamClock     string // lockstep-stream-clock: auto, yes or no
+	FlushRetention  int    // lockstep-flush-retention, seconds
 	DiskBacklogSize int64  // lockstep-disk-backlog-size, bytes of the log that stay for replicas
 	SharedMemory    string // lockstep-shared-memory, where a tmpfs is mounted; empty: the log's clients wait for its file
 	HTTPPort        int    // lockstep-http-port; -1: 8080 when managed, off otherwise

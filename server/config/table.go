@@ -200,6 +200,8 @@ func ownDirectives() []directive {
 		httpPortDirective(),
 		boolean("lockstep-tls-plaintext", "", func(c *Config) *bool { return &c.TLSPlaintext }, immutable),
 		text("lockstep-shared-memory", "", func(c *Config) *string { return &c.SharedMemory }, immutable),
+		enum("lockstep-stream-clock", "", func(c *Config) *string { return &c.StreamClock }, immutable, "auto", "yes", "no"),
+		integer("lockstep-flush-retention", "", func(c *Config) *int { return &c.FlushRetention }, 0, maxInt32, 0),
 		memory("lockstep-disk-backlog-size", "", func(c *Config) *int64 { return &c.DiskBacklogSize }, 0, math.MaxInt64, 0),
 	}
 }

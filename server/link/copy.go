@@ -129,6 +129,7 @@ func (n *Node) loaded(id string, offset int64, l Loaded) {
 		id = n.NewID() // no replica can continue from it later, but this server's own replicas need a name
 	}
 	n.history = replication.NewHistory(id)
+	n.time = streamClock{needed: n.time.needed}
 	n.base = max(0, offset)
 	if n.leads {
 		// It was promoted while it loaded: the stream goes on under a name of its own.

@@ -50,6 +50,7 @@ type Feed struct {
 	eof        bool
 	psync2     bool
 	rdbOnly    bool
+	archiver   bool // it holds no data, and counts for nothing
 	fieldTimes fieldTimes
 	noData     bool               // rdb-filter-only excludes all data that exists here
 	hello      *replication.Hello // of an instance of our cluster; nil otherwise

@@ -135,7 +135,7 @@ func (n *Node) newer(f *Feed) *Feed {
 // count returns for how many replicas has is true. An instance with two connections counts once, by the newer one.
 func (n *Node) count(has func(*Feed) bool) (replicas int64) {
 	for _, f := range n.feeds {
-		if has(f) && n.newer(f) == nil {
+		if !f.archiver && has(f) && n.newer(f) == nil {
 			replicas++
 		}
 	}
@@ -153,7 +153,7 @@ func (n *Node) ping(now time.Duration) {
 		return // the offset must stand still for a handover; in a cluster, beat does this
 	}
 	n.pingedAt = now
-	n.Append(replication.Ping)
+	n.Append(n.heartbeat())
 }
 
 // expire frees a primary's log when no replica has needed it for repl-backlog-ttl. A
@@ -208,7 +208,7 @@ func (n *Node) Behind() bool {
 		return false
 	}
 	for _, f := range n.feeds {
-		if f.Online() && !f.progress.NeverAcks && !f.progress.Holds(n.Offset()) {
+		if f.Online() && !f.archiver && !f.progress.NeverAcks && !f.progress.Holds(n.Offset()) {
 			return true
 		}
 	}

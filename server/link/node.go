@@ -28,6 +28,11 @@ type Node struct {
 	others        bool      // a replica that is not a Lockstep server has followed
 	planTimer     Timer     // ends the time in which more replicas may join the next snapshot
 
+	time    streamClock
+	earlier []replication.History // that the stream has had, oldest first
+	// WallClock returns the Unix time in milliseconds; nil: this server writes no timestamps.
+	WallClock func() int64
+
 	// FailingOver is set while FAILOVER waits for its target: the offset has to stand still.
 	FailingOver bool
 	// HandingOver is the same for a handover in a cluster. The operator's grants keep the lease meanwhile.
@@ -221,7 +226,7 @@ func (n *Node) Resign() {
 func (n *Node) Promote() {
 	n.Leave("it is primary now")
 	n.Keep()
-	n.history = n.history.Promoted(n.NewID(), n.Offset())
+	n.succeed(n.history, n.NewID(), n.Offset())
 	if n.incomplete || n.divergence != nil {
 		// No other server has this data, so no replica can continue from it. The user has
 		// decided to take writes on it, and from now on it is saved like any data set.

@@ -41,6 +41,9 @@ func (f *Feed) PSync(ask replication.Ask) (refusal string) {
 	case replication.AnswerContinue:
 		f.goOn(ask, why)
 	case replication.AnswerFull:
+		if f.archiver && !f.rdbOnly { // it may prefer another server for the snapshot
+			return "ERR The stream cannot be continued (" + why.String() + ")"
+		}
 		n.Logger.Noticef("Replica %s asks for synchronization with history %s from byte %d: %s", f, ask.ID, ask.Next, why)
 		if why != replication.FullAsked {
 			n.Stats.Refused++

@@ -73,6 +73,10 @@ func (f *Feed) join(sn *Snapshot) bool {
 		return false
 	}
 	f.cursor, f.snapshot = cursor, sn
+	if f.archiver { // it gets the stream on another connection, so a slow upload pins none of it
+		cursor.Close()
+		f.cursor = nil
+	}
 	f.progress.SendSnapshot(!sn.ToFile)
 	if !f.legacy {
 		f.head = replication.AppendFullResync(f.head, n.history, sn.Offset)

@@ -59,7 +59,7 @@ func (u *Uplink) continued(id string) {
 	if id != "" && id != n.history.ID {
 		// This is the same stream under a new name. This server's replicas learn the name
 		// when they come back.
-		n.history = n.history.Promoted(id, n.Offset())
+		n.succeed(n.history, id, n.Offset())
 		n.DropReplicas("the history has a new name")
 	}
 	n.Continuations++
@@ -213,6 +213,7 @@ func (s *applied) next() (args [][]byte, size int, err error) {
 // exactly as the primary has sent them, so that all servers agree on every offset.
 func (u *Uplink) took(name []byte, size int) {
 	s := u.stream
+	u.node.Observe(name, s.raw[s.parsed():][:size])
 	// Took may look at the name, which aliases raw: both stay as they are until here.
 	if n := int(s.Took(name, size)); n > 0 {
 		u.node.append(s.raw[s.start : s.start+n])

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"strconv"
 
+	"github.com/lockstep-db/lockstep/internal/streamclock"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
 
@@ -89,3 +90,9 @@ var (
 
 // Ping is the heartbeat of a stream without writes.
 var Ping = command("ping")
+
+// IsHeartbeat reports whether a command is Ping or a timestamp, which change no data.
+func IsHeartbeat(command []byte) bool {
+	_, timestamp := streamclock.Parse(command)
+	return timestamp || bytes.Equal(command, Ping)
+}

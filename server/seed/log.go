@@ -105,11 +105,12 @@ func findEnd(source datadir.Layout, log *aof.Stored, base snapshot.Contents) (mo
 // find looks for the end that a log had at a time. The log begins with a snapshot, and says nothing of
 // the time before that.
 func find(log *aof.Stored, base snapshot.Contents, until time.Time) (aof.Moment, error) {
+	moment, err := log.Before(base.Bytes, until)
 	// It was made within that second.
-	if begin := base.Created.Add(time.Second); until.Before(begin) {
+	if begin := base.Created.Add(time.Second); until.Before(begin) && !moment.AfterBase {
 		return aof.Moment{}, fmt.Errorf("%s goes back to %s, when its snapshot was made, and not to %s: ask for a later time, or begin with an older copy of the volume", log.Manifest(), stamp(begin), stamp(until))
 	}
-	return log.Before(base.Bytes, until)
+	return moment, err
 }
 
 // leftOut says which write is the first after the moment.
@@ -131,7 +132,7 @@ func firstWrite(commands []byte) string {
 		if err != nil || n == 0 {
 			return "a command"
 		}
-		if name := strings.ToUpper(string(words[0])); name != "SELECT" && name != "MULTI" {
+		if name := strings.ToUpper(string(words[0])); name != "SELECT" && name != "MULTI" && name != "PING" {
 			return name
 		}
 		commands = commands[n:]

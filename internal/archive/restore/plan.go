@@ -104,8 +104,14 @@ func (r reader) planUntil(ctx context.Context, until int64) (plan, error) {
 // offsetAt finds the cut for a time within a range.
 func (r reader) offsetAt(ctx context.Context, span archive.Range, until int64) (int64, error) {
 	cut, offset := streamclock.Cut{Until: until}, span.End()
+	var from int64 // a wrong clock before the last suitable base must not end the search
+	for _, b := range span.Bases {
+		if b.Time <= until {
+			from = b.Offset
+		}
+	}
 	for _, s := range span.Log {
-		if s.Segment.Time < streamclock.TickStart(until) {
+		if s.To <= from || s.Segment.Time < streamclock.TickStart(until) {
 			continue
 		}
 		index, _, err := r.ReadSlice(ctx, s)

@@ -1,7 +1,6 @@
 package commit
 
 import (
-	"bytes"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/link"
@@ -196,7 +195,7 @@ func (d disk) Append(commands []byte) {
 	l := &d.c.log
 	l.queue.Append(commands)
 	l.appended += int64(len(commands))
-	if !bytes.Equal(commands, replication.Ping) {
+	if !replication.IsHeartbeat(commands) {
 		l.due = d.c.tickets.of(l.at.Offset + l.appended)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"io"
 	"io/fs"
 	"syscall"
-	"time"
 )
 
 // TimeFormat spells the times of a log as exactly as it has them.
@@ -20,6 +19,8 @@ type Moment struct {
 
 	// Next is the first frame that is not part of it; its Written is zero when there is none.
 	Next Frame
+	// AfterBase says that a timestamp of the primary proves the base to be no newer.
+	AfterBase bool
 	// Untimed says that shared memory has writes behind the last frame, which are not part of it.
 	Untimed bool
 	// Missing is why writes that were answered before it may not be part of it, as in End.
@@ -69,29 +70,6 @@ func (s *Stored) Now() (Moment, error) {
 var ErrNoTimes = errors.New("commands of another server are in the log, which do not say when they were written")
 
 var errReached = errors.New("reached")
-
-// Before finds the end that the log had at a time. What was written in that millisecond is not part of
-// it, so the time of a command leads to the state before it.
-func (s *Stored) Before(baseFrom int64, at time.Time) (m Moment, err error) {
-	r := &replay{into: func(Piece) error { return nil }}
-	r.each = func(f Frame) error {
-		switch {
-		case f.Written.IsZero():
-			return fmt.Errorf("%s: %w", f.File, ErrNoTimes)
-		case !f.Written.Before(at):
-			m = Moment{file: f.File, size: f.At, trailer: noBuffer, Next: f}
-			return errReached
-		}
-		return nil
-	}
-	end, err := s.replay(baseFrom, r)
-	if errors.Is(err, errReached) {
-		return m, nil
-	}
-	m = r.moment()
-	m.Untimed = end.recalled != nil
-	return m, err
-}
 
 // CopyTo makes a log in another place, which is empty, with the state that this one had at a moment.
 // If it is interrupted, there is no manifest, and so no log.

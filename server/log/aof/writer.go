@@ -1,7 +1,6 @@
 package aof
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -159,7 +158,7 @@ func (w *writer) write(commands *batch) {
 		return
 	}
 	w.position.Offset += f.length
-	if !bytes.Equal(commands.front(), replication.Ping) { // an idle server leaves its disk alone
+	if !replication.IsHeartbeat(commands.front()) { // an idle server leaves its disk alone
 		w.due = w.position.Offset
 		w.preallocate()
 	}
