@@ -24,11 +24,11 @@ func (s *Server) infoReplication(b *telemetry.Info) {
 		b.Field("master_port", 0)
 		b.Field("master_link_status", "down")
 	}
-	b.Field("connected_slaves", len(r.Feeds()))
+	b.Field("connected_slaves", len(r.Replicas()))
 	if s.config.MinReplicasToWrite > 0 && s.config.MinReplicasMaxLag > 0 {
 		b.Field("min_slaves_good_slaves", s.repl.Good())
 	}
-	for i, f := range r.Feeds() {
+	for i, f := range r.Replicas() {
 		host, port := f.Address()
 		p := f.Progress()
 		lag := int64(0)
