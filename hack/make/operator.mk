@@ -25,5 +25,7 @@ test-alerts: ## The chart's alerts on made-up series, with promtool
 
 .PHONY: test-monitoring
 test-monitoring: test-alerts ## A real Prometheus scrapes a cluster through faults: alerts fire and clear, and every panel has data
-	LOCKSTEP_TEST_PROMETHEUS=prometheus KUBEBUILDER_ASSETS="$$(hack/cluster/cluster envtest-assets)" KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=120s \
+	go build -o bin/ ./cmd/lockstep-archiver
+	LOCKSTEP_TEST_PROMETHEUS=prometheus LOCKSTEP_TEST_ARCHIVER=$(CURDIR)/bin/lockstep-archiver \
+		KUBEBUILDER_ASSETS="$$(hack/cluster/cluster envtest-assets)" KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=120s \
 		go test -exec 'unshare --map-root-user --mount' -v -run Prometheus ./test/control

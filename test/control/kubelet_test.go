@@ -177,6 +177,9 @@ func (k *kubelet) start(ctx context.Context, pod *corev1.Pod, p *process) (*exec
 		args = append(args, "--lockstep-shared-memory", stage.memory)
 	}
 	cmd := exec.Command(program, args...)
+	if container := pod.Spec.Containers[0]; container.Name == desired.ComponentArchiver {
+		cmd = archiverCommand(container, p.ip, dir)
+	}
 	cmd.Stdout, cmd.Stderr = log, log
 	if err := child.Start(cmd); err != nil {
 		return nil, err
@@ -281,7 +284,7 @@ func (k *kubelet) report(ctx context.Context, pod *corev1.Pod, p *process, runni
 			restarts = int32(p.starts)
 		}
 	}
-	fresh.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: desired.ContainerName, ContainerID: id, State: state, RestartCount: restarts}}
+	fresh.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: pod.Spec.Containers[0].Name, ContainerID: id, State: state, RestartCount: restarts}}
 	if err := k.client.Status().Patch(ctx, fresh, client.MergeFrom(before)); err != nil && ctx.Err() == nil {
 		k.t.Logf("kubelet: report %s: %v", pod.Name, err)
 	}

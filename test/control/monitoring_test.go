@@ -3,6 +3,7 @@ package control
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -11,13 +12,16 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/server/servertest/child"
 )
 
@@ -66,6 +70,12 @@ func TestPrometheusSeesFaultsComeAndGo(t *testing.T) {
 		_ = os.WriteFile(filler, make([]byte, 400<<20), 0o600) // it fails when the volume is full
 	}, func() { c.succeeds(os.Remove(filler)) })
 
+	archiver := c.startBackup()
+	c.alerts("LockstepBackupStale", func() {
+		signal(archiver, syscall.SIGSTOP)()
+		c.hasData("time() - lockstep_operator_backup_current_timestamp_seconds > 45")
+	}, signal(archiver, syscall.SIGCONT))
+
 	if c.clientOf(primary).Incr(t.Context(), "large").Err() == nil {
 		t.Error("no error reply for the dashboard to show")
 	}
@@ -77,6 +87,22 @@ func (c *cluster) succeeds(err error) {
 	if err != nil {
 		c.t.Fatal(err)
 	}
+}
+
+// startBackup returns the name of the archiver's pod, once the archive is current.
+func (c *cluster) startBackup() string {
+	c.mergeSpec(`{"backup": {"destination": "s3://unused?endpoint=http://127.0.0.1:1", "drillSchedule": "Never"}}`)
+	c.says(v1alpha1.ConditionBackupCurrent, v1alpha1.ReasonArchiving, "")
+	pods := slices.Collect(maps.Values(c.podsByUID()))
+	return pods[slices.IndexFunc(pods, func(name string) bool { return strings.Contains(name, desired.ComponentArchiver) })]
+}
+
+// archiverCommand runs the archiver's container, with a directory of its pod in the place of the bucket.
+func archiverCommand(container corev1.Container, ip, dir string) *exec.Cmd {
+	return exec.Command(os.Getenv("LOCKSTEP_TEST_ARCHIVER"), slices.Concat(container.Args, []string{
+		"--to=file://" + filepath.Join(dir, "data"), "--tls-dir=" + filepath.Join(dir, "tls"),
+		fmt.Sprintf("--listen=%s:%d", ip, desired.InstancePort), "--http-listen=",
+	})...)
 }
 
 // startPrometheus runs the chart's rules without their delays, on targets with the labels that its PodMonitors give.
