@@ -111,7 +111,7 @@ func (p *pass) confirm(ctx context.Context, step decide.Step) {
 // elect stores the next epoch. It first stops the renewals of the old primary's
 // lease: none may be sent once the election is decided.
 func (p *pass) elect(ctx context.Context, step decide.Step) error {
-	if step.Replaces(p.c) && !p.handedOver(step) && p.elections.enter(ctx, p) {
+	if step.Replaces(p.c) && !p.handedOver(step) && p.schedule.BeginElection(ctx, p.key) {
 		return nil // the primary may be back by now, so the pass decides anew
 	}
 	p.Leases.Revoke(p.key)
@@ -292,9 +292,9 @@ func (p *pass) complete(ctx context.Context) error {
 	if err := p.finishRouting(); err != nil && p.memory.failureTold.IsZero() {
 		return err
 	}
-	p.elections.leave(p)
+	p.schedule.EndElection(p.key)
 	if p.servesAlone() {
-		p.elections.giveWay(ctx)
+		p.schedule.YieldToElections(ctx)
 	}
 	p.announceElection()
 	changing := p.c.Status.Failover != nil

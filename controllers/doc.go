@@ -43,10 +43,8 @@
 //	ending.go        a leader that is told to end completes the changes of primary that it is in
 //	installation.go  operators that were installed separately do not share a cluster
 //	shared_lock.go   and say so when they share the leader's lock
-//	update_turns.go  a new operator version updates one cluster after the other
-//	intake.go        a new leader takes in the clusters that are well a few at a time
-//	election_queue.go  the failovers of many clusters take turns
-//	low_priority.go  requests that a failover, of any cluster, interrupts
+//	internal/schedule  which cluster's work goes next, by one table; intake.go and update_turns.go
+//	                 tell it which clusters can wait for a new leader, and for an upgrade
 //	namespaces.go    nothing is made in a namespace that is being deleted;
 //	                 closed_namespaces.go: and one that is gone does not hold up the others
 //

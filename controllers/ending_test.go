@@ -12,17 +12,16 @@ import (
 
 // toldToEnd is the moment in which the operator learns that it is to end.
 func (o *runningOperator) toldToEnd() {
-	changes := &o.reconciler.changes
-	changes.mu.Lock()
-	defer changes.mu.Unlock()
-	changes.ending = true
+	ended, cancel := context.WithCancel(context.Background())
+	cancel()
+	o.reconciler.schedule.Drain(ended)
 }
 
 // retire lets the operator end as it does when its pod is deleted.
 func (o *runningOperator) retire() {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	o.reconciler.changes.conclude(ctx)
+	o.reconciler.schedule.Drain(ctx)
 	o.stop()
 }
 

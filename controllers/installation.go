@@ -54,8 +54,7 @@ func (m *memory) otherInstallation(st *v1alpha1.LockstepClusterStatus, own strin
 func (p *pass) leaveTo(other string) {
 	p.Leases.Revoke(p.key)
 	p.Metrics.leave(p.key)
-	p.turns.give(p.key)
-	p.changes.done(p.key)
+	p.schedule.Forget(p.key)
 	p.memory.takenOn = false
 	if p.memory.leftTo == other {
 		return

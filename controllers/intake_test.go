@@ -104,14 +104,3 @@ func TestANewLeaderKeepsWorkersFreeForClustersThatNeedThem(t *testing.T) {
 		t.Error("the cluster still waits")
 	}
 }
-
-func TestAFirstReconcileThatHangsDoesNotKeepTheOthersWaiting(t *testing.T) {
-	var i intake
-	hangs, next, now := types.NamespacedName{Name: "hangs"}, types.NamespacedName{Name: "next"}, time.Now()
-	if !i.enter(hangs, 1, now) || i.enter(next, 1, now) {
-		t.Fatal("want one at a time")
-	}
-	if !i.enter(next, 1, now.Add(longestIntake)) {
-		t.Error("the next one still waits")
-	}
-}

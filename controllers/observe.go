@@ -17,6 +17,7 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/controllers/internal/inplace"
+	"github.com/lockstep-db/lockstep/controllers/internal/schedule"
 )
 
 // observer collects what is known of a cluster. It reads from caches and from the
@@ -172,7 +173,7 @@ func justLost(c *v1alpha1.LockstepCluster, views map[string]decide.View, now tim
 		primary = f.From
 	}
 	v := views[primary]
-	return !v.Open() && now.Sub(v.LostAt) < longestPrecedence
+	return !v.Open() && now.Sub(v.LostAt) < schedule.FailoverHold
 }
 
 // pods are the cluster's own, by name. Those without an owner are among them from the beginning: their servers may hold

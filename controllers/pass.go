@@ -76,9 +76,9 @@ func (p *pass) run(ctx context.Context) error {
 	settled = errors.Join(settled, p.finishRouting())
 	commanded := p.command(ctx)
 	if settled == nil {
-		p.changes.done(p.key)
+		p.schedule.EndChange(p.key)
 	}
-	if p.upkeeps.giveWay(p.key, p.Now()) || p.primaryLost() {
+	if p.schedule.UpkeepYields(p.key, p.Now()) || p.primaryLost() {
 		// The readers' services wait as well: each change of a service delays the nodes in
 		// taking in the next one, which may lead another cluster's writers to their primary.
 		p.interrupted = true
@@ -88,7 +88,7 @@ func (p *pass) run(ctx context.Context) error {
 		return errors.Join(settled, commanded) // each first answer or failure triggers a reconcile
 	}
 	commanded = errors.Join(commanded, p.syncRoutes(ctx))
-	interrupted, kept := p.upkeeps.run(ctx, p.key, p.keepUp)
+	interrupted, kept := p.schedule.RunUpkeep(ctx, p.key, p.keepUp)
 	if interrupted || p.primaryLost() {
 		p.interrupted = true
 		return errors.Join(settled, commanded)
@@ -171,7 +171,7 @@ func (p *pass) noteFailure(err error) {
 // settle takes the steps about the primary, one after the other without a pause.
 func (p *pass) settle(ctx context.Context) error {
 	defer p.announceElection()
-	defer p.elections.leave(p) // one that waits for a lease holds nobody up
+	defer p.schedule.EndElection(p.key) // one that waits for a lease holds nobody up
 	for range mostSteps {
 		if err := p.look(ctx); err != nil {
 			return err
@@ -180,7 +180,8 @@ func (p *pass) settle(ctx context.Context) error {
 		if !step.Acts() {
 			return nil
 		}
-		if !p.changes.begin(p.key, step) {
+		// A confirmation is no change yet: the primary may turn out to be well.
+		if step.Kind != decide.StepConfirm && !p.schedule.BeginChange(p.key, step.Plans()) {
 			continue // this operator was told to end meanwhile, and decides otherwise now
 		}
 		log.FromContext(ctx).V(1).Info("step", "kind", step.Kind, "epoch", step.Epoch, "names", step.Names)
@@ -200,14 +201,14 @@ func (p *pass) look(ctx context.Context) error {
 	if err := p.awaitTurn(ctx, &obs); err != nil {
 		return err
 	}
-	obs.Self.Ending = p.changes.isEnding()
+	obs.Self.Ending = p.schedule.Draining()
 	p.obs, p.objects = obs, objects
 	p.memory.forgetEndedRequests(p.c)
 	p.obs.Handover, p.obs.Yielded, p.obs.Cutover = p.memory.handover, p.memory.yielded, p.memory.cutover
 	p.obs.Certificates = p.memory.clientCerts.shown
 	p.obs.Users = p.memory.users.Users
 	p.decision = decide.Decide(p.c, p.obs, p.Now())
-	p.upkeeps.noteFailover(p.key, p.decision.Step.Replaces(p.c), p.Now())
+	p.schedule.NoteFailover(p.key, p.decision.Step.Replaces(p.c), p.Now())
 	return p.grantLease(ctx)
 }
 

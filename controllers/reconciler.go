@@ -19,6 +19,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
@@ -27,6 +28,7 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/controllers/internal/backup"
+	"github.com/lockstep-db/lockstep/controllers/internal/schedule"
 )
 
 const (
@@ -80,11 +82,7 @@ type Reconciler struct {
 	Leases   *LeaseKeeper // fixed; to be added to the manager
 
 	background sync.WaitGroup // requests that outlive the step that sent them
-	upkeeps    upkeeps
-	elections  electionQueue
-	intake     intake
-	turns      turns
-	changes    changes
+	schedule   schedule.Scheduler
 
 	mu     sync.Mutex // guards what follows
 	memory map[types.NamespacedName]*memory
@@ -154,7 +152,8 @@ func NewReconciler(o Options) *Reconciler {
 	r.Fleet = NewFleet(o.Connect, o.Now)
 	r.Leases = NewLeaseKeeper(r.Fleet, o.Leadership)
 	r.Fleet.changed = r.trigger
-	r.Fleet.lostPrimary = func(cluster types.NamespacedName) { r.upkeeps.interrupt(cluster, r.Now()) }
+	r.Fleet.lostPrimary = r.primaryStreamEnded
+	r.schedule.Workers = o.Workers
 	r.observer = observer{reader: o.Client, live: o.Live, fleet: r.Fleet, leases: r.Leases, leadership: o.Leadership, image: o.Image, checkConfig: o.CheckConfig, now: o.Now}
 	return r
 }
@@ -243,7 +242,7 @@ func (r *Reconciler) listen(ctx context.Context, req reconcile.Request) (reconci
 	err := r.Client.Get(ctx, req.NamespacedName, c)
 	if apierrors.IsNotFound(err) {
 		r.Fleet.Forget(req.NamespacedName)
-		r.upkeeps.forget(req.NamespacedName) // an operator that stands by has no other occasion
+		r.schedule.Forget(req.NamespacedName) // an operator that stands by has no other occasion
 		r.Metrics.forget(req.NamespacedName)
 		return reconcile.Result{}, nil
 	}
@@ -264,12 +263,23 @@ func (r *Reconciler) feed(_ context.Context, queue workqueue.TypedRateLimitingIn
 	return nil
 }
 
-func (r *Reconciler) trigger(cluster types.NamespacedName) {
+func (r *Reconciler) trigger(cluster types.NamespacedName) { r.enqueue(cluster, schedule.Routine) }
+
+// primaryStreamEnded frees the workers, and puts the cluster before all that wait for one.
+func (r *Reconciler) primaryStreamEnded(cluster types.NamespacedName) {
+	r.schedule.PrimaryLost(cluster, r.Now())
+	r.enqueue(cluster, schedule.Urgent)
+}
+
+func (r *Reconciler) enqueue(cluster types.NamespacedName, priority int) {
 	r.mu.Lock()
 	queue := r.queue
 	r.mu.Unlock()
-	if queue != nil {
-		queue.Add(reconcile.Request{NamespacedName: cluster})
+	request := reconcile.Request{NamespacedName: cluster}
+	if ordered, ok := queue.(priorityqueue.PriorityQueue[reconcile.Request]); ok {
+		ordered.AddWithOpts(priorityqueue.AddOpts{Priority: &priority}, request)
+	} else if queue != nil {
+		queue.Add(request)
 	}
 }
 
@@ -293,7 +303,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		return reconcile.Result{RequeueAfter: seenEvery}, nil
 	}
 	if p.awaitsIntake(ctx) {
-		return reconcile.Result{RequeueAfter: longestIntake}, nil
+		return reconcile.Result{RequeueAfter: schedule.IntakeHold, Priority: new(schedule.Routine)}, nil
 	}
 	defer p.endIntake()
 	if err := p.run(ctx); err != nil {
@@ -305,16 +315,14 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		}
 		return reconcile.Result{}, err
 	}
-	return reconcile.Result{RequeueAfter: p.again()}, nil
+	return reconcile.Result{RequeueAfter: p.again(), Priority: new(r.schedule.Priority(p.key, r.Now()))}, nil
 }
 
 func (r *Reconciler) forget(key types.NamespacedName) {
 	r.Leases.Forget(key)
 	r.Fleet.Forget(key)
 	r.Metrics.forget(key)
-	r.turns.give(key)
-	r.upkeeps.forget(key)
-	r.changes.done(key)
+	r.schedule.Forget(key)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.memory, key)

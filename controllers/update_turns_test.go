@@ -13,6 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/schedule"
 )
 
 // leaderOf is an operator that has just begun to lead, and finds these clusters.
@@ -51,7 +52,7 @@ func TestAnUpgradeOfTheOperatorUpdatesOneClusterAfterTheOther(t *testing.T) {
 		{"the first one is done", "a", false, false, false, "", 0},
 		{"the second one begins", "b", true, true, true, "", 0},
 		{"a third one waits", "d", true, true, false, "default/b", 0},
-		{"but not for ever", "d", true, true, true, "", longestTurn},
+		{"but not for ever", "d", true, true, true, "", schedule.UpgradeHold},
 	} {
 		now = now.Add(step.after)
 		if replaced, waitsFor := updates(step.cluster, step.outdated, step.upgrade); replaced != step.replaced || waitsFor != step.waitsFor {
@@ -109,7 +110,7 @@ func TestAnImageThatNobodyCanPullReachesOneClusterOnly(t *testing.T) {
 			if tt.repaired {
 				turn("a", generation, replaced(""))
 			}
-			now = now.Add(longestTurn)
+			now = now.Add(schedule.UpgradeHold)
 			if waitsFor := turn("b", 1, func(*decide.Member) {}); (waitsFor == "") != tt.want {
 				t.Errorf("the next cluster waits for %q; want it updated: %t", waitsFor, tt.want)
 			}
@@ -121,11 +122,11 @@ func TestAnImageThatNobodyCanPullReachesOneClusterOnly(t *testing.T) {
 func TestAClusterThatIsLeftToAnotherInstallationGivesItsTurnBack(t *testing.T) {
 	left, next := types.NamespacedName{Name: "left"}, types.NamespacedName{Name: "next"}
 	r := &Reconciler{Leases: NewLeaseKeeper(nil, nil)}
-	r.turns.take(left, true, false, 1, testNow)
+	r.schedule.BeginUpgrade(left, schedule.Health{Ready: true}, testNow)
 	p := &pass{Reconciler: r, key: left, memory: &memory{leftTo: "elsewhere"}}
 	p.Metrics = NewMetrics(prometheus.NewRegistry())
 	p.leaveTo("elsewhere")
-	if holder, mine := r.turns.take(next, true, false, 1, testNow); !mine {
+	if holder, _ := r.schedule.BeginUpgrade(next, schedule.Health{Ready: true}, testNow); holder != next {
 		t.Errorf("still the turn of %s", holder)
 	}
 }
@@ -215,7 +216,7 @@ func TestTheNextLeaderKnowsThatAnUpgradeFails(t *testing.T) {
 			t.Errorf("%s: it does not wait", order)
 		}
 		upgraded(t, next, a, replacedAndCrashing)
-		now = now.Add(longestTurn)
+		now = now.Add(schedule.UpgradeHold)
 		if upgraded(t, next, b, untouched).UpdatesAfter != "default/a" {
 			t.Errorf("%s: the other one waits only for a while", order)
 		}
@@ -255,7 +256,7 @@ func TestAPodThatWaitsForItsVolumeDoesNotStopAGoodUpgrade(t *testing.T) {
 			t.Fatal(err)
 		}
 		repaired := upgraded(t, r, clusterNamed("b"), crashing).Members[1].Pod.Outdated
-		now = now.Add(longestTurn)
+		now = now.Add(schedule.UpgradeHold)
 		waitsFor := upgraded(t, r, clusterNamed("b"), untouched).UpdatesAfter
 		if obs.UpgradeFails != tt.fails || repaired == tt.fails || (waitsFor != "") != tt.fails {
 			t.Errorf("%s: the upgrade fails: %t; the next cluster is repaired: %t, and waits for %q", tt.name, obs.UpgradeFails, repaired, waitsFor)
