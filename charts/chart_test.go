@@ -128,9 +128,14 @@ func find[T any](t *testing.T, all []*unstructured.Unstructured, kind, nameEnd s
 }
 
 func TestTheChartInstallsTheGeneratedDefinitionAndKeepsIt(t *testing.T) {
-	const generated = "../config/crd/bases/lockstep.dev_lockstepclusters.yaml"
+	installsAndKeeps(t, "../config/crd/bases/lockstep.dev_lockstepclusters.yaml")
+	installsAndKeeps(t, "../config/crd/bases/lockstep.dev_lockstepbackups.yaml")
+}
+
+func installsAndKeeps(t *testing.T, generated string) {
+	t.Helper()
 	want := readManifests(t, generated)[0]
-	got := find[map[string]any](t, objects(t, ""), "CustomResourceDefinition", "")
+	got := find[map[string]any](t, objects(t, ""), "CustomResourceDefinition", want.GetName())
 	object := &unstructured.Unstructured{Object: *got}
 	annotations := object.GetAnnotations()
 	if annotations["helm.sh/resource-policy"] != "keep" {

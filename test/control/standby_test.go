@@ -80,7 +80,9 @@ func (c *cluster) failOver() {
 	if err := c.kubelet.signal(before.Primary, syscall.SIGKILL); err != nil {
 		c.t.Fatal(err)
 	}
-	c.eventually("the next primary", func(o *v1alpha1.LockstepCluster) bool { return o.Status.Epoch > before.Epoch && o.Status.Failover == nil })
+	c.eventually("the next primary", func(o *v1alpha1.LockstepCluster) bool {
+		return o.Status.Epoch > before.Epoch && o.Status.Failover == nil
+	})
 }
 
 func (c *cluster) mustRefuseAsStandby() {
@@ -124,7 +126,9 @@ func TestAStandbyIsPromotedAsPlannedAndThenByForce(t *testing.T) {
 	t.Log("a planned promotion waits while the source takes writes")
 	ofEast.Promote = v1alpha1.PromotePlanned
 	west.setStandby(ofEast)
-	west.eventually("it says so", func(o *v1alpha1.LockstepCluster) bool { return strings.Contains(o.Status.Standby.Message, "has stopped its writes") })
+	west.eventually("it says so", func(o *v1alpha1.LockstepCluster) bool {
+		return strings.Contains(o.Status.Standby.Message, "has stopped its writes")
+	})
 	ofEast.Promote = ""
 	west.setStandby(ofEast)
 

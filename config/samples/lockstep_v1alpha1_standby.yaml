@@ -1,0 +1,11 @@
+# A standby of the cluster "east". The two Secrets are copies of that cluster's.
+apiVersion: lockstep.dev/v1alpha1
+kind: LockstepCluster
+metadata:
+  name: west
+spec:
+  standby:
+    host: east.example.com
+    passwordSecret: {name: east-app, key: password}
+    tls:
+      caSecret: {name: east-trust, key: ca.crt}
