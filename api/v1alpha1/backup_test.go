@@ -16,7 +16,7 @@ func TestRulesOfBackupRecoveryAndStandby(t *testing.T) {
 		"bootstrap: {recovery: {claimName: c, archive: {source: 's3://b'}}}":                 "one of claimName and archive",
 		"bootstrap: {recovery: {claimName: c, beforeFlush: true}}":                           "need an archive",
 		"bootstrap: {recovery: {archive: {source: 's3://b'}, backup: b, beforeFlush: true}}": "only one of",
-		"standby: {host: a}, bootstrap: {replicaOf: {host: b}}":                              "remove one of them",
+		"{standby: {host: a}, bootstrap: {replicaOf: {host: b}}}":                            "remove one of them",
 	} {
 		t.Run(spec, func(t *testing.T) {
 			_, answer := admission.admit(t, cluster(spec), nil)

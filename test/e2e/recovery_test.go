@@ -11,7 +11,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// TestUndoAFlushall takes the steps that docs/operations.md describes: it asks when the data was
+// TestUndoAFlushall takes the steps that docs/backup-recovery.md describes: it asks when the data was
 // emptied, and has a new cluster begin with what was there before.
 func TestUndoAFlushall(t *testing.T) {
 	old := newCluster(t, "undo", nil)

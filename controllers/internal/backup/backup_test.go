@@ -2,6 +2,7 @@ package backup
 
 import (
 	"errors"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -108,7 +109,7 @@ func TestOnlyThePodsThatReachTheStoreGetItsIdentity(t *testing.T) {
 	if args := archiver.Spec.Containers[0].Args; !slices.Contains(args, "--encryption-key=$$(KEY)") {
 		t.Errorf("the key does not arrive as it was written: %q", args)
 	}
-	if after := desired.Pod(c, "demo-1", desired.PodInputs{}); after.String() != before.String() {
+	if after := desired.Pod(c, "demo-1", desired.PodInputs{}); !reflect.DeepEqual(after, before) {
 		t.Error("an instance's pod has changed")
 	}
 }
