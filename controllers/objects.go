@@ -29,6 +29,9 @@ func (p *pass) ensureObjects(ctx context.Context) error {
 	}
 	c := p.accepted()
 	failures = append(failures, p.ensureNetworkPolicy(ctx))
+	if c.Spec.Services.Sentinel == nil {
+		failures = append(failures, p.dropUnwanted(ctx, &corev1.Service{}, desired.SentinelName(c.Name)))
+	}
 	objects := []client.Object{desired.ServiceAccount(c), desired.ConfigMap(c), desired.DisruptionBudget(c)}
 	for _, service := range desired.Services(c) {
 		objects = append(objects, service)
@@ -45,13 +48,17 @@ func (p *pass) ensureNetworkPolicy(ctx context.Context) error {
 		namespace, _, _ := strings.Cut(p.Installation, "/")
 		return p.apply(ctx, desired.NetworkPolicy(p.accepted(), namespace))
 	}
-	old := &networkingv1.NetworkPolicy{}
-	err := p.Client.Get(ctx, client.ObjectKey{Namespace: p.c.Namespace, Name: desired.HeadlessName(p.c.Name)}, old)
+	return p.dropUnwanted(ctx, &networkingv1.NetworkPolicy{}, desired.HeadlessName(p.c.Name))
+}
+
+// dropUnwanted deletes an object of this cluster that the spec no longer asks for, if it exists.
+func (p *pass) dropUnwanted(ctx context.Context, old client.Object, name string) error {
+	err := p.Client.Get(ctx, client.ObjectKey{Namespace: p.c.Namespace, Name: name}, old)
 	if err == nil && desired.Owns(p.c, old) {
 		err = p.Client.Delete(ctx, old)
 	}
 	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("delete network policy: %w", err)
+		return fmt.Errorf("delete %T %s: %w", old, name, err)
 	}
 	return nil
 }

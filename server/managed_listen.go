@@ -43,7 +43,7 @@ func (s *Server) startManaged(ctx context.Context) error {
 			s.serveBeside(ctx, admin.NewHealth(managedBackend{s}, m.machine != nil, admin.DefaultLimits, s.scrape, log), l)
 		}
 	}
-	return nil
+	return s.startSentinel(ctx)
 }
 
 // closeEarly makes the kernel close this socket before those of the clients when the process is

@@ -116,6 +116,8 @@ type Endpoint struct {
 	Port int    `json:"port"` // 1 to 65535
 	// TLS: the instance encrypts, and expects its replicas to do so. Status.TLS says it.
 	TLS bool `json:"tls,omitempty"`
+	// Name is the host that Sentinel's clients are told; empty: Host. The instance itself needs no DNS.
+	Name string `json:"name,omitempty"`
 }
 
 // LeaseRequest: the operator's renewal of the lease.

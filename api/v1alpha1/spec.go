@@ -500,6 +500,10 @@ type ServicesSpec struct {
 	// +kubebuilder:default={}
 	// +optional
 	ReadOnly ServiceSpec `json:"readOnly,omitzero"`
+	// sentinel is the service NAME-sentinel, for clients that find the primary through
+	// Redis Sentinel. Left out, there is none.
+	// +optional
+	Sentinel *SentinelSpec `json:"sentinel,omitempty"`
 }
 
 // ServiceSpec is what can be changed in a service.

@@ -9,6 +9,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/instance/history"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/desired"
 )
 
 // planReplication tells the instances to follow the acting primary, and keeps the
@@ -124,12 +125,14 @@ func (s situation) follows(m Member) bool {
 }
 
 func (s situation) followRequest(m Member) instance.FollowRequest {
+	primary := clientEndpoint(s.primary)
+	primary.Name = desired.AnnouncedHost(s.cluster, s.primary.Name)
 	return instance.FollowRequest{
 		Epoch:       s.epoch,
 		ClusterUID:  s.ownUID(),
 		BootID:      m.View.Status.BootID,
 		StatusSeq:   m.View.Status.Seq,
-		Primary:     clientEndpoint(s.primary),
+		Primary:     primary,
 		LeaseMillis: s.lease.Milliseconds(),
 	}
 }

@@ -18,6 +18,7 @@
 //	storage.go    an instance's volume claim; growth.go: how it grows; seed.go: the data that a cluster
 //	              begins with
 //	service.go    the services; endpoints.go the instances behind them
+//	sentinel.go   what the clients of Sentinel need
 //	secret.go     the secrets that hold certificates; access.go: the one for applications
 //	disruption.go how many instances a drain may take; account.go the pods' account
 //	rbac.go       the permissions that the operator needs for all of these

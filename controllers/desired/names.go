@@ -82,7 +82,11 @@ func TrustSecretName(cluster string) string { return cluster + "-trust" }
 // DNSNames are the names by which clients reach the instances.
 func DNSNames(c *v1alpha1.LockstepCluster) []string {
 	var names []string
-	for _, service := range []string{ReadWriteName(c.Name), ReadOnlyName(c.Name), ReadName(c.Name), "*." + HeadlessName(c.Name)} {
+	services := []string{ReadWriteName(c.Name), ReadOnlyName(c.Name), ReadName(c.Name), "*." + HeadlessName(c.Name)}
+	if c.Spec.Services.Sentinel != nil {
+		services = append(services, SentinelName(c.Name))
+	}
+	for _, service := range services {
 		local := service + "." + c.Namespace
 		names = append(names, local, local+".svc", local+".svc.cluster.local")
 		if !strings.HasPrefix(service, "*") {

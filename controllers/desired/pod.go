@@ -109,6 +109,8 @@ func podSpec(c *v1alpha1.LockstepCluster, instance, config string, in PodInputs)
 	grace := int64(terminationGraceSeconds)
 	readableByGroup := int32(0o440)
 	scheduling := c.Spec.Scheduling
+	server := container(c, instance, in)
+	addSentinel(c, instance, &server)
 	return corev1.PodSpec{
 		// The names under which the headless service publishes the pod.
 		Hostname:  instance,
@@ -131,7 +133,7 @@ func podSpec(c *v1alpha1.LockstepCluster, instance, config string, in PodInputs)
 		Affinity:                  affinity(c),
 		TopologySpreadConstraints: spread(c),
 
-		Containers: []corev1.Container{container(c, instance, in)},
+		Containers: []corev1.Container{server},
 		Volumes: []corev1.Volume{
 			dataVolume(c, instance),
 			{Name: volumeConfig, VolumeSource: corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{

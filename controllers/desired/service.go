@@ -24,7 +24,11 @@ const (
 // selector: the operator writes their endpoints, because an instance's role
 // decides, not its labels.
 func Services(c *v1alpha1.LockstepCluster) []*corev1.Service {
-	return []*corev1.Service{ReadWriteService(c), ReadOnlyService(c), ReadService(c), HeadlessService(c)}
+	all := []*corev1.Service{ReadWriteService(c), ReadOnlyService(c), ReadService(c), HeadlessService(c)}
+	if c.Spec.Services.Sentinel != nil {
+		all = append(all, sentinelService(c))
+	}
+	return all
 }
 
 // ReadWriteService leads to the primary.

@@ -210,6 +210,12 @@ type Config struct {
 	HTTPPort        int    // lockstep-http-port; -1: 8080 when managed, off otherwise
 	RedisVersion    string // lockstep-redis-version, which clients are told
 
+	SentinelPort        int    // lockstep-sentinel-port; 0: the server does not answer as Sentinel
+	SentinelName        string // lockstep-sentinel-name
+	SentinelAnonymous   bool   // lockstep-sentinel-anonymous
+	SentinelPrimaryHost string // lockstep-sentinel-primary-host; empty: the primary's own
+	SentinelPrimaryPort int    // lockstep-sentinel-primary-port; 0: likewise
+
 	file  string            // absolute path of the file it was read from, or empty
 	inert map[string]string // values of directives that change nothing
 	// included are the values that included files have given. It does not change after Load.

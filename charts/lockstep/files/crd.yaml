@@ -2962,6 +2962,93 @@ spec:
                         or LoadBalancer
                       rule: has(self.type) && self.type != 'ClusterIP' || !has(self.nodePort)
                         && !has(self.externalTrafficPolicy)
+                  sentinel:
+                    description: |-
+                      sentinel is the service NAME-sentinel, for clients that find the primary through
+                      Redis Sentinel. Left out, there is none.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: annotations of the service, for load balancers
+                          and DNS.
+                        type: object
+                      anonymous:
+                        description: |-
+                          anonymous lets clients ask without a password and without TLS, as most do unless
+                          they are told otherwise. They learn addresses only.
+                        type: boolean
+                      externalTrafficPolicy:
+                        description: |-
+                          externalTrafficPolicy of the service. With Local, clients also wait for the load
+                          balancer's health checks after a change of primary.
+                        enum:
+                        - Cluster
+                        - Local
+                        type: string
+                      labels:
+                        additionalProperties:
+                          type: string
+                        description: labels of the service.
+                        type: object
+                      loadBalancerClass:
+                        description: loadBalancerClass chooses the implementation
+                          of the load balancer.
+                        type: string
+                      loadBalancerSourceRanges:
+                        description: loadBalancerSourceRanges are the CIDRs from which
+                          a load balancer accepts clients.
+                        items:
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      masterName:
+                        default: mymaster
+                        description: masterName is the name by which clients ask for
+                          the primary.
+                        pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]{0,127}$
+                        type: string
+                      nodePort:
+                        description: nodePort of the service. Left out, Kubernetes
+                          chooses one.
+                        format: int32
+                        maximum: 65535
+                        minimum: 1
+                        type: integer
+                      primaryHost:
+                        description: |-
+                          primaryHost is named instead of the primary's pod, for clients outside Kubernetes:
+                          the address of the service NAME-rw as they reach it. No replicas are named then.
+                        pattern: ^[A-Za-z0-9][A-Za-z0-9.:-]{0,252}$
+                        type: string
+                      primaryPort:
+                        description: primaryPort is the port at primaryHost. Left
+                          out, it is 6379.
+                        format: int32
+                        maximum: 65535
+                        minimum: 1
+                        type: integer
+                      type:
+                        default: ClusterIP
+                        description: 'type of the service: ClusterIP, NodePort or
+                          LoadBalancer.'
+                        enum:
+                        - ClusterIP
+                        - NodePort
+                        - LoadBalancer
+                        type: string
+                    type: object
+                    x-kubernetes-validations:
+                    - message: primaryPort needs primaryHost
+                      rule: has(self.primaryHost) || !has(self.primaryPort)
+                    - message: loadBalancerSourceRanges and loadBalancerClass need
+                        type LoadBalancer
+                      rule: has(self.type) && self.type == 'LoadBalancer' || !has(self.loadBalancerSourceRanges)
+                        && !has(self.loadBalancerClass)
+                    - message: nodePort and externalTrafficPolicy need type NodePort
+                        or LoadBalancer
+                      rule: has(self.type) && self.type != 'ClusterIP' || !has(self.nodePort)
+                        && !has(self.externalTrafficPolicy)
                 type: object
               standby:
                 description: |-

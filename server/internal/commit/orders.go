@@ -152,6 +152,14 @@ func (c *Core) Follow(r instance.FollowRequest) *instance.Error {
 	return nil
 }
 
+// Followed returns the primary of a Replica in a cluster.
+func (c *Core) Followed() (primary instance.Endpoint, ok bool) {
+	if c.orders.followed == nil {
+		return primary, false
+	}
+	return c.orders.followed.Primary, true
+}
+
 // repeats reports whether an order leaves the link of the one before as it is. An operator that takes over does not know
 // which source its predecessor has named, and a full resync that is under way must not begin anew for that.
 func repeats(r instance.FollowRequest, before *instance.FollowRequest) bool {
