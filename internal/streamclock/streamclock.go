@@ -1,5 +1,5 @@
 // Package streamclock defines the timestamps that a primary puts into its
-// replication stream, and the one rule by which a stream is cut at a time.
+// replication stream, and how to cut a stream by them at a time.
 //
 // A timestamp is PING with the Unix time in milliseconds, which every replica and
 // every reader of an AOF ignores. One precedes the first write of each Tick, and

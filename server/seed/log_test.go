@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockstep-db/lockstep/internal/streamclock"
 	"github.com/lockstep-db/lockstep/server/check"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/seed"
@@ -42,7 +43,7 @@ func emptied(t *testing.T) (dir string, since time.Time) {
 	fill("tail:", 50)
 	awaitNext(time.Millisecond)
 	c.Must("OK", "FLUSHALL")
-	awaitNext(time.Millisecond)
+	awaitNext(streamclock.Tick * time.Millisecond)
 	c.Must("OK", "SET", "after", "value")
 	return dir, since
 }
@@ -70,7 +71,7 @@ func TestWhatAFlushallHasDeletedComesBack(t *testing.T) {
 		keys  string
 	}{
 		{"before it", when, "the first write that was left out is FLUSHALL, at " + found[1], "150"},
-		{"a moment later", when.Add(time.Millisecond), "the first write that was left out is SET", "0"},
+		{"a moment later", time.UnixMilli(streamclock.TickEnd(when.UnixMilli())), "the first write that was left out is SET", "0"},
 		{"later than everything", time.Now().Add(time.Hour), "nothing was written after that", "1"},
 		{"all of it", time.Time{}, "all of it", "1"},
 	} {

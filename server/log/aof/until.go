@@ -17,7 +17,7 @@ import (
 // instances share; where the stream has none, the times at which this server wrote its frames.
 func (s *Stored) Before(baseFrom int64, at time.Time) (Moment, error) {
 	r := &replay{into: func(Piece) error { return nil }}
-	search := &timeSearch{replay: r, at: at, cut: streamclock.Cut{Until: at.UnixMilli()}}
+	search := &timeSearch{replay: r, at: at}
 	r.each = search.frame
 	end, err := s.replay(baseFrom, r)
 	m := r.moment()
@@ -34,7 +34,6 @@ type timeSearch struct {
 	replay    *replay
 	parser    resp.Parser
 	at        time.Time
-	cut       streamclock.Cut
 	stampedID string  // the history of the last timestamp; the next primary may send none
 	found     *Moment // the best cut so far
 	afterBase bool
@@ -68,14 +67,17 @@ func (s *timeSearch) frame(f Frame) error {
 
 // timestamp handles the one at byte i of a frame, and reports whether the search is over.
 func (s *timeSearch) timestamp(f Frame, i int, millis int64) bool {
-	if millis <= s.cut.Until { // so is all before it, however late a replica has written it
+	until := s.at.UnixMilli()
+	if millis <= until { // so is all before it, however late a replica has written it
 		s.found, s.afterBase = nil, true
 	}
-	here, final := s.cut.See(millis)
-	if here && s.found == nil {
+	if streamclock.TickEnd(millis) > until { // within a tick, the frames' own times tell more
+		s.stampedID = ""
+	}
+	if millis >= until && s.found == nil {
 		s.cutAt(f, i, time.UnixMilli(millis))
 	}
-	return final
+	return millis >= until
 }
 
 // cutAt ends the log before byte i of a frame. The commands before that get a frame of their own.

@@ -1,0 +1,7 @@
+.PHONY: test-stores
+test-stores: ## The archive against the emulators of Azure and Google, and 30 random histories
+	go test -run 'TestAzure|TestGoogle|TestRandomHistories' ./test/archive -args -emulators -histories 30
+
+.PHONY: bench-archive
+bench-archive: ## The archiver's memory, pace and restore time at 300 MB and 3 GB
+	go test -timeout 0 -run '^$$' -bench Archive -benchtime 1x ./test/archive

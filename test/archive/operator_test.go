@@ -1,0 +1,104 @@
+package archive_test
+
+import (
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/instance/instancetest"
+	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/server/servertest"
+)
+
+// certificates writes the instances' certificate as a pod mounts it.
+func certificates(t *testing.T) (*instancetest.Authority, string) {
+	authority, certs := instancetest.New(t), t.TempDir()
+	pem := authority.Server()
+	for name, content := range map[string][]byte{"tls.crt": pem.Cert, "tls.key": pem.Key, "ca.crt": pem.CA} {
+		must(t, os.WriteFile(filepath.Join(certs, name), content, 0o600))
+	}
+	return authority, certs
+}
+
+func TestASingleManagedInstanceWithTLS(t *testing.T) {
+	t.Parallel()
+	authority, certs := certificates(t)
+	ca, l, address := servertest.NewAuthority(t), newDirectory(t), freeAddress(t)
+	ca.Issue(t, "clients")
+	_, port, _ := strings.Cut(address, ":")
+	source := startServer(t, append(ca.Directives("clients", port), "--shutdown-timeout", "0",
+		"--lockstep-managed", "yes", "--lockstep-cluster", "default/demo", "--lockstep-instance-name", "demo-1",
+		"--lockstep-api-cert-file", certs+"/tls.crt", "--lockstep-api-key-file", certs+"/tls.key", "--lockstep-api-ca-file", certs+"/ca.crt")...)
+	api := instance.NewClient(source.Server.APIAddr().String(), authority.ClientTLS())
+	defer api.Close()
+	status, err := instancetest.Admit(t.Context(), api)
+	must(t, err)
+	_, err = api.Promote(t.Context(), instance.PromoteRequest{Epoch: 1, Members: 1, LeaseMillis: 30000, BootID: status.BootID, StatusSeq: status.Seq})
+	must(t, err)
+	l.start("--listen", freeAddress(t), "--tls-dir", certs,
+		"--source", "rediss://"+instance.ReplicationUser+":"+instancetest.ReplicationPassword+"@"+address).await("base complete")
+	c := source.Client(t)
+	c.Must("OK", "SET", "k", "v")
+	l.settle(c)
+	l.restore().Must("v", "GET", "k")
+}
+
+func TestTheOperatorDirectsTheArchiver(t *testing.T) {
+	t.Parallel()
+	authority, certs := certificates(t)
+	primary, replica, l, health := startServer(t), startServer(t), newDirectory(t), freeAddress(t)
+	follow(t, replica, primary)
+	replica.Client(t).Must("OK", "ACL", "SETUSER", instance.ReplicationUser, "on", ">secret", "+ping", "+replconf", "+psync")
+	client := control.Client{HTTP: &http.Client{Transport: &http.Transport{TLSClientConfig: authority.ClientTLS()}}, Address: freeAddress(t)}
+	l.start("--listen", client.Address, "--tls-dir", certs, "--http-listen", health, "--interval", "1h")
+	assignment := control.Assignment{Sources: []control.Source{{Address: primary.Addr}}}
+	until := func(what string, ok func(control.Status) bool) {
+		t.Helper()
+		servertest.Until(t, what, func() error {
+			status, err := client.Assign(t.Context(), assignment)
+			return unless(err == nil && ok(status), []any{status, err})
+		})
+	}
+	until("the primary is refused", func(s control.Status) bool { return strings.Contains(s.BaseError, "it is the primary") })
+
+	assignment.Sources = append(assignment.Sources, control.Source{Address: replica.Addr, User: instance.ReplicationUser, Password: "secret"})
+	until("there is a base", func(s control.Status) bool { return s.LastBase != nil && s.BaseError == "" })
+	c := primary.Client(t)
+	c.Must("OK", "SET", "k", "v")
+	assignment.Backups = []control.BackupRequest{{Name: "now", After: control.Position{ID: c.Info("replication")["master_replid"], Offset: offsetOf(t, c)}}}
+	until("the log reaches the backup", func(s control.Status) bool { return len(s.Backups) == 1 && len(s.Ranges) == 1 && !s.LastWrite.IsZero() })
+	idle := time.Now()
+	until("an idle archive stays current", func(s control.Status) bool { return s.CurrentAsOf.After(idle) })
+	l.restore("--backup", "now").Must("v", "GET", "k")
+	c.AwaitInfo("stats", "sync_full", "1") // for its replica
+	c.AwaitInfo("replication", "connected_slaves", "1")
+
+	reply, err := http.Get("http://" + health + control.PathMetrics)
+	must(t, err)
+	defer reply.Body.Close()
+	if metrics, _ := io.ReadAll(reply.Body); !strings.Contains(string(metrics), "e+09") {
+		t.Errorf("no time among the metrics:\n%s", metrics)
+	}
+	anonymous := authority.ClientTLS()
+	anonymous.Certificates = nil
+	client.HTTP = &http.Client{Transport: &http.Transport{TLSClientConfig: anonymous}}
+	if _, err := client.Status(t.Context()); err == nil {
+		t.Error("the API answered without a client certificate")
+	}
+}
+
+func TestASourceWithTLSAndAPassword(t *testing.T) {
+	t.Parallel()
+	ca, l, address := servertest.NewAuthority(t), newDirectory(t), freeAddress(t)
+	ca.Issue(t, "both")
+	_, port, _ := strings.Cut(address, ":")
+	pipeline(startServer(t, ca.Directives("both", port)...).Client(t), "SET k v\nCONFIG SET requirepass a/b\n")
+	l.start("--source", "rediss://:a%2Fb@"+address, "--source-ca-file", ca.File("ca.pem"),
+		"--source-cert-file", ca.File("both.pem"), "--source-key-file", ca.File("both.key")).await("base complete")
+	l.restore().Must("v", "GET", "k")
+}
