@@ -86,7 +86,9 @@ func (p *PodConnector) Instance(ctx context.Context, cluster types.NamespacedNam
 		return nil, err
 	}
 	at := instance.Endpoint{Host: ip, Port: desired.InstancePort}
-	return instance.NewRenewingClient(at.Address(), p.newest(cluster, config)), nil
+	c := instance.NewRenewingClient(at.Address(), p.newest(cluster, config))
+	c.AcceptDeltas()
+	return c, nil
 }
 
 // newest returns a function that gives the certificates that were read last, and never waits for the API server:

@@ -36,6 +36,7 @@ type Client struct {
 	dialer  net.Dialer
 	http    *http.Client
 	peer    peer
+	deltas  bool // see AcceptDeltas
 	// leaseTurn holds a value while a LeaseRequest of level 0 is under way.
 	leaseTurn chan struct{}
 }
@@ -59,9 +60,16 @@ func NewRenewingClient(address string, present func() *tls.Config) *Client {
 		MaxIdleConnsPerHost: 2,
 		IdleConnTimeout:     IdleConnections,
 		DisableCompression:  true,
+		// Messages are small, TLS has buffers of its own, and an operator has thousands of connections.
+		ReadBufferSize:  1 << 10,
+		WriteBufferSize: 1 << 10,
 	}}
 	return c
 }
+
+// AcceptDeltas makes Watch ask for a DeltaStream, which is much cheaper to read. Successive statuses then share
+// memory, so the caller must not change them. Call it before the client is used.
+func (c *Client) AcceptDeltas() { c.deltas = true }
 
 // Address is the host:port that the client dials.
 func (c *Client) Address() string { return c.address }
@@ -170,12 +178,14 @@ func (c *Client) Watch(ctx context.Context, silence time.Duration, each func(*St
 	if err == nil {
 		defer func() { _ = body.Close() }() // read only
 		lines := bufio.NewScanner(body)
-		lines.Buffer(make([]byte, 0, 16<<10), maxStatusLineBytes)
+		lines.Buffer(make([]byte, 0, 2<<10), maxStatusLineBytes)
+		var last *Status
 		for lines.Scan() {
-			status, err := decodeStatus(lines.Bytes())
+			status, err := decodeLine(last, lines.Bytes())
 			if err != nil {
 				return &TransportError{c.address, FailureProtocol, err}
 			}
+			last = status
 			c.peer.noteStatus(status)
 			if err := each(status); err != nil {
 				return err
@@ -225,6 +235,9 @@ func (c *Client) open(ctx context.Context, method, path string, request []byte) 
 		return nil, err
 	}
 	r.Close = path == PathWatch // see untilSilence
+	if path == PathWatch && c.deltas {
+		r.Header.Set("Accept", DeltaStream)
+	}
 	r.Header.Set(LevelHeader, strconv.Itoa(Level))
 	if request != nil {
 		r.Header.Set("Content-Type", "application/json")

@@ -151,6 +151,10 @@ func (a *API) status(w http.ResponseWriter, _ *http.Request) {
 func (a *API) watch(w http.ResponseWriter, r *http.Request) {
 	out := http.NewResponseController(w)
 	w.Header().Set("Content-Type", "application/x-ndjson")
+	lines := &instance.StreamEncoder{Deltas: r.Header.Get("Accept") == instance.DeltaStream}
+	if lines.Deltas {
+		w.Header().Set("Content-Type", instance.DeltaStream)
+	}
 	// The read deadline of the request must not end a stream that only writes.
 	if err := out.SetReadDeadline(time.Time{}); err != nil {
 		a.log.Error("instance API: cannot stream", "error", err)
@@ -162,7 +166,7 @@ func (a *API) watch(w http.ResponseWriter, r *http.Request) {
 		// The channel is fetched before the status. So a change in between is not lost; at worst
 		// it is reported twice.
 		published := a.backend.Published()
-		if err := a.writeLine(out, w, a.backend.Status()); err != nil {
+		if err := a.writeLine(out, w, lines); err != nil {
 			return // the watcher is gone
 		}
 		written := time.Now()
@@ -179,18 +183,18 @@ func (a *API) watch(w http.ResponseWriter, r *http.Request) {
 	}
 	// The last line of a stream that ends in order says that the instance takes no more
 	// writes. So the operator need not wait for its lease.
-	_ = a.writeLine(out, w, a.backend.Status()) // the watcher may be gone
+	_ = a.writeLine(out, w, lines) // the watcher may be gone
 }
 
-func (a *API) writeLine(out *http.ResponseController, w io.Writer, status *instance.Status) error {
-	line, err := json.Marshal(status)
+func (a *API) writeLine(out *http.ResponseController, w io.Writer, lines *instance.StreamEncoder) error {
+	line, err := lines.Line(a.backend.Status())
 	if err != nil {
-		return fmt.Errorf("encode status: %w", err)
+		return err
 	}
 	if err := out.SetWriteDeadline(time.Now().Add(watchPatience)); err != nil {
 		return err
 	}
-	if _, err := w.Write(append(line, '\n')); err != nil {
+	if _, err := w.Write(line); err != nil {
 		return err
 	}
 	return out.Flush()
