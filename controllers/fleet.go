@@ -2,7 +2,7 @@ package controllers
 
 import (
 	"context"
-	"fmt"
+	"reflect"
 	"sync"
 	"time"
 
@@ -36,12 +36,13 @@ type Fleet struct {
 	// must not block. Set before Start.
 	lostPrimary func(cluster types.NamespacedName)
 
-	mu       sync.Mutex // guards what follows
-	running  context.Context
-	clusters map[types.NamespacedName]map[string]*listener
-	uids     map[types.NamespacedName]types.UID // see Identify
-	heard    chan struct{}                      // closed, and replaced, when a view has changed: see Await
-	wg       sync.WaitGroup
+	mu          sync.Mutex // guards what follows
+	running     context.Context
+	clusters    map[types.NamespacedName]map[string]*listener
+	uids        map[types.NamespacedName]types.UID // see Identify
+	heard       signals                            // a view has changed
+	unsustained signals                            // decide.View.Sustained has ended for one
+	wg          sync.WaitGroup
 }
 
 // NewFleet makes a fleet that listens to no instance yet.
@@ -53,7 +54,8 @@ func NewFleet(connect Connector, now func() time.Time) *Fleet {
 		lostPrimary: func(types.NamespacedName) {},
 		clusters:    map[types.NamespacedName]map[string]*listener{},
 		uids:        map[types.NamespacedName]types.UID{},
-		heard:       make(chan struct{}),
+		heard:       signals{},
+		unsustained: signals{},
 	}
 }
 
@@ -103,6 +105,7 @@ func (f *Fleet) Track(cluster types.NamespacedName, targets []Target) {
 		if !named[name] {
 			f.silenceListener(l)
 			delete(listeners, name)
+			f.unsustained.raise(cluster)
 		}
 	}
 }
@@ -132,13 +135,43 @@ func (f *Fleet) forget(cluster types.NamespacedName) {
 	}
 	delete(f.clusters, cluster)
 	delete(f.uids, cluster)
+	f.heard.raise(cluster)
+	f.unsustained.raise(cluster)
 	f.connect.Forget(cluster)
 }
 
-// tellWaiters makes Await check again. The caller holds the mutex.
-func (f *Fleet) tellWaiters() {
-	close(f.heard)
-	f.heard = make(chan struct{})
+// signals wake those who wait for something to happen to one cluster. The Fleet's mutex guards them.
+type signals map[types.NamespacedName]chan struct{}
+
+// next returns a channel that the next raise closes.
+func (s signals) next(cluster types.NamespacedName) <-chan struct{} {
+	if s[cluster] == nil {
+		s[cluster] = make(chan struct{})
+	}
+	return s[cluster]
+}
+
+func (s signals) raise(cluster types.NamespacedName) {
+	if waiting := s[cluster]; waiting != nil {
+		close(waiting)
+		delete(s, cluster)
+	}
+}
+
+// awaitDue returns when a lease may need renewals or ctx ends, and reports whether it had to wait.
+func (f *Fleet) awaitDue(ctx context.Context, cluster types.NamespacedName, a decide.LeaseAssignment) (waited bool) {
+	f.mu.Lock()
+	if l := f.clusters[cluster][a.Name]; l == nil || a.Due(l.view) {
+		f.mu.Unlock()
+		return false
+	}
+	due := f.unsustained.next(cluster)
+	f.mu.Unlock()
+	select {
+	case <-ctx.Done():
+	case <-due:
+	}
+	return true
 }
 
 // Record stores the status in the answer to a request that was sent at sentAt.
@@ -174,7 +207,7 @@ func (f *Fleet) Views(cluster types.NamespacedName, epoch uint64) map[string]dec
 func (f *Fleet) Await(cluster types.NamespacedName, done <-chan struct{}, holds func(map[string]decide.View) bool) {
 	for {
 		f.mu.Lock()
-		heard := f.heard
+		heard := f.heard.next(cluster)
 		f.mu.Unlock()
 		if holds(f.Views(cluster, 0)) {
 			return
@@ -223,7 +256,7 @@ func matters(old, st *instance.Status, silence time.Duration) bool {
 	if old == nil {
 		return true
 	}
-	return gist(old, silence) != gist(st, silence)
+	return gist(old, silence) != gist(st, silence) || old.Config != st.Config && !reflect.DeepEqual(old.Config, st.Config)
 }
 
 // statusGist is the part of a status whose change matters at once.
@@ -247,10 +280,9 @@ type statusGist struct {
 	savedTail                string
 	refusal                  instance.RefusalReason
 	diskFails                bool
-	stopping                 bool
+	stopping, knowsUsers     bool
 	users                    string // their version
 	lookups                  uint64 // for new passwords
-	config                   string // its version, and what differs from it
 	backlog                  decide.BacklogPressure
 }
 
@@ -267,10 +299,10 @@ func gist(st *instance.Status, silence time.Duration) statusGist {
 		g.refusal = st.Refusal.Reason // without the message, which may hold growing numbers
 	}
 	if st.Config != nil {
-		g.config, g.backlog = fmt.Sprint(*st.Config), decide.PressureOn(st)
+		g.backlog = decide.PressureOn(st)
 	}
 	if st.Users != nil {
-		g.users, g.lookups = "known "+st.Users.Version, st.Users.Lookups
+		g.knowsUsers, g.users, g.lookups = true, st.Users.Version, st.Users.Lookups
 	}
 	if u := st.Upstream; u != nil {
 		g.linkAddress, g.link, g.linkDown = u.Address, u.State, u.DownMillis != nil

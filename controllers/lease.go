@@ -13,7 +13,7 @@ import (
 
 // LeaseKeeper renews the leases of primaries, each every quarter of its duration,
 // in parallel to the reconciles: a slow reconcile must not cost a primary its
-// lease.
+// lease. It pauses while a primary's replicas keep the lease: see decide.LeaseAssignment.Due.
 //
 // A renewal names the last status that was received of the primary, and grants time
 // from the moment at which that status was made. So however late a renewal arrives,
@@ -164,6 +164,9 @@ func (k *LeaseKeeper) keep(ctx context.Context, cluster types.NamespacedName, a 
 	tick := time.NewTicker(interval)
 	defer tick.Stop()
 	for {
+		if k.fleet.awaitDue(ctx, cluster, a) {
+			tick.Reset(interval)
+		}
 		if request, client, ok := k.begin(ctx, cluster, a); ok {
 			k.send(ctx, cluster, a, client, request, interval)
 		}

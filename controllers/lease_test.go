@@ -21,19 +21,25 @@ var testKey = types.NamespacedName{Namespace: "default", Name: "demo"}
 // leaseStub is an instance that streams statuses and counts renewals.
 type leaseStub struct {
 	Instance
-	seq      atomic.Uint64
-	renewals atomic.Int64
-	hang     atomic.Bool // it answers nothing
-	mu       sync.Mutex
-	last     instance.LeaseRequest
+	seq       atomic.Uint64
+	renewals  atomic.Int64
+	sustained atomic.Bool // its replicas keep its lease
+	broken    atomic.Bool // its stream fails
+	hang      atomic.Bool // it answers nothing
+	mu        sync.Mutex
+	last      instance.LeaseRequest
 }
 
 func (s *leaseStub) status() *instance.Status {
-	return &instance.Status{Seq: s.seq.Add(1), InstanceID: "id", BootID: "boot", Role: instance.RolePrimary, Epoch: 1, RoleEpoch: 1}
+	return &instance.Status{Seq: s.seq.Add(1), InstanceID: "id", BootID: "boot", Role: instance.RolePrimary, Epoch: 1, RoleEpoch: 1,
+		Lease: &instance.Lease{Sustained: s.sustained.Load()}}
 }
 
 func (s *leaseStub) Watch(ctx context.Context, _ time.Duration, each func(*instance.Status) error) error {
 	for {
+		if s.broken.Load() {
+			return &instance.TransportError{Failure: instance.FailureReset, Err: errors.New("reset")}
+		}
 		if err := each(s.status()); err != nil {
 			return err
 		}
@@ -122,6 +128,39 @@ func TestALeaseIsRenewedEveryQuarterOnNewerStatuses(t *testing.T) {
 		if stub.last.StatusSeq == 0 || stub.last.BootID != "boot" {
 			t.Errorf("the last renewal was %+v", stub.last)
 		}
+	})
+}
+
+func TestALeaseIsRenewedOnlyWhileTheReplicasMayNotKeepIt(t *testing.T) {
+	keeping(t, func(t *testing.T, k *LeaseKeeper, stub *leaseStub, leadership *Leadership) {
+		check := func(what string, statuses int, want int64) {
+			t.Helper()
+			for range statuses {
+				time.Sleep(100 * time.Millisecond)
+				leadership.hold()
+			}
+			synctest.Wait()
+			if got := stub.renewals.Swap(0); got != want {
+				t.Errorf("%s: %d renewals, want %d", what, got, want)
+			}
+		}
+		stub.sustained.Store(true)
+		check("not assigned", 1, 0)
+		onDemand := testAssignment
+		onDemand.OnDemand = true
+		k.Assign(testKey, onDemand)
+		check("the replicas keep it", 22, 0)
+		stub.sustained.Store(false)
+		check("the first status says that they do not", 1, 1)
+		check("they still do not", 11, 2)
+		stub.sustained.Store(true)
+		check("they are back", 20, 0)
+		stub.broken.Store(true)
+		check("the primary could not call for help", 1, 1)
+		stub.broken.Store(false)
+		check("it can again", 20, 0)
+		k.Assign(testKey, testAssignment)
+		check("its terms are about to change", 11, 3)
 	})
 }
 

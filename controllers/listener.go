@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"math/rand/v2"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -156,7 +157,8 @@ func (f *Fleet) listenOnce(ctx context.Context, l *listener, heard *bool) error 
 // It keeps the certificates fresh, too. A stream outlives the one with which it was opened, so nothing would
 // show that this has run out until a failover needs a new connection.
 func (f *Fleet) keepConnected(ctx context.Context, cluster types.NamespacedName, client Instance) {
-	again := time.NewTicker(instance.IdleConnections / 2)
+	// A new operator opens all streams in the same moment, and their requests should not stay in step.
+	again := time.NewTimer(instance.IdleConnections/2 - rand.N(instance.IdleConnections/4))
 	defer again.Stop()
 	for {
 		asking, cancel := context.WithTimeout(ctx, requestDeadline)
@@ -167,6 +169,7 @@ func (f *Fleet) keepConnected(ctx context.Context, cluster types.NamespacedName,
 			return
 		case <-again.C:
 		}
+		again.Reset(instance.IdleConnections / 2)
 		reading, cancel := context.WithTimeout(ctx, instance.IdleConnections/4)
 		f.connect.Refresh(reading, cluster)
 		cancel()
@@ -184,6 +187,9 @@ func (f *Fleet) broken(l *listener, err error, heard bool) (ended bool) {
 	}
 	reconcile := heard || l.view.Failure != failure
 	if heard {
+		if l.view.Sustained() {
+			f.unsustained.raise(l.cluster)
+		}
 		l.view.LostAt = f.now()
 		l.view.Severed, l.view.Closed = instance.Severed(err), instance.KernelClosed(err)
 		l.view.PortsClosedAt = time.Time{}
@@ -248,7 +254,7 @@ func (f *Fleet) awaitClosedPorts(ctx context.Context, l *listener) {
 		same := l.view.Closed && l.view.LostAt.Equal(lostAt)
 		if same && closed {
 			l.view.PortsClosedAt = f.now()
-			f.tellWaiters()
+			f.heard.raise(l.cluster)
 		}
 		f.mu.Unlock()
 		if closed && same {
@@ -272,7 +278,7 @@ func (f *Fleet) hear(l *listener, st *instance.Status, madeAfter time.Time, stre
 	f.mu.Lock()
 	at := f.now()
 	v := &l.view
-	old := v.Status
+	old, sustained := v.Status, v.Sustained()
 	if old != nil && old.BootID == st.BootID && st.Seq < old.Seq {
 		f.mu.Unlock()
 		return
@@ -294,7 +300,10 @@ func (f *Fleet) hear(l *listener, st *instance.Status, madeAfter time.Time, stre
 	if stream {
 		v.LostAt = time.Time{}
 	}
-	f.tellWaiters()
+	if sustained && !v.Sustained() {
+		f.unsustained.raise(l.cluster)
+	}
+	f.heard.raise(l.cluster)
 	f.mu.Unlock()
 	if reconcile {
 		f.changed(l.cluster)

@@ -78,6 +78,9 @@ func sameStanding(a, b *instance.Status) bool {
 		a.CaughtUp != b.CaughtUp || (a.Upstream == nil) != (b.Upstream == nil) || len(a.Replicas) != len(b.Replicas) || !a.Sync.SameStanding(b.Sync) || !reflect.DeepEqual(a.Users, b.Users) {
 		return false
 	}
+	if a.Lease != nil && b.Lease != nil && a.Lease.Sustained && !b.Lease.Sustained {
+		return false // the operator has to renew the lease now
+	}
 	if (a.Origin == nil) != (b.Origin == nil) || a.Origin != nil && (a.Origin.Left != b.Origin.Left || a.Origin.Standby.SourceDemoted != b.Origin.Standby.SourceDemoted ||
 		a.Origin.Obstacle != b.Origin.Obstacle || a.Origin.Revision != b.Origin.Revision) {
 		return false

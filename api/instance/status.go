@@ -77,7 +77,7 @@ const (
 )
 
 // Status is everything that an instance reports about itself. GET status returns
-// one; GET watch streams one as a JSON line at every change and at least every
+// one; GET watch streams one as a line (see DeltaStream) at every change and at least every
 // WatchInterval.
 type Status struct {
 	// Seq grows by one with every status of one boot. A lease renewal names
@@ -225,6 +225,10 @@ type Window struct {
 	Disk *DiskWindow `json:"disk,omitempty"`
 }
 
+// Idle reports whether the stream has lately grown by hardly more than heartbeats. Those are 14 bytes at every quarter
+// of the lease: 47 bytes a second with the default lease, and 56 with one of a second.
+func (w Window) Idle() bool { return w.WriteBytesPerSecond != nil && *w.WriteBytesPerSecond < 64 }
+
 // DiskWindow is the part of the stream that the log on disk has.
 type DiskWindow struct {
 	FirstOffset int64 `json:"firstOffset"` // the number of the oldest byte
@@ -309,6 +313,9 @@ type Lease struct {
 	RemainingMillis int64 `json:"remainingMillis"` // 0 when it has run out
 	// Members is the number of instances whose majority keeps the lease.
 	Members int `json:"members"`
+	// Sustained: all other members acknowledge in time, so the primary needs no LeaseRequest. When that ends, it
+	// sends a status while about half of the lease is left. False from servers that do not report it.
+	Sustained bool `json:"sustained,omitempty"`
 }
 
 // Sync is how far writes are held as the terms ask.

@@ -69,6 +69,8 @@ type LeaseAssignment struct {
 	// Duration of the lease. It is renewed every quarter of that, as often as
 	// replicas acknowledge, so that three renewals may be lost.
 	Duration time.Duration
+	// OnDemand: no change of the members or the duration is ahead, which could end the lease at once. See Due.
+	OnDemand bool
 }
 
 // FollowOrder tells an instance to follow the primary.
@@ -240,6 +242,7 @@ func (s situation) leaseAssignment() *LeaseAssignment {
 	a := &LeaseAssignment{Name: s.primary.Name, BootID: st.BootID, Epoch: s.epoch, Duration: s.lease}
 	if st.Lease != nil { // until it learns of a longer one, it uses this
 		a.Duration = min(a.Duration, time.Duration(st.Lease.DurationMillis)*time.Millisecond)
+		a.OnDemand = st.Lease.Members == int(s.cluster.Spec.Instances) && st.Lease.DurationMillis == s.lease.Milliseconds()
 	}
 	return a
 }

@@ -24,3 +24,14 @@ func FirstLease(c *v1alpha1.LockstepCluster) time.Duration {
 	}
 	return c.Spec.Failover.LeaseDuration.Duration
 }
+
+// Due reports whether the primary, of which v is the view, needs renewals now. To leave one out is always safe: it
+// only shortens the lease.
+func (a LeaseAssignment) Due(v View) bool { return !a.OnDemand || !v.Sustained() }
+
+// Sustained reports whether the instance is a primary whose replicas keep its lease, and which would say so in time if
+// they stopped. It could not with a broken stream or a stalled reactor.
+func (v View) Sustained() bool {
+	st := v.Status
+	return st != nil && st.Lease != nil && st.Lease.Sustained && st.ReactorStallMillis == 0 && v.LostAt.IsZero()
+}

@@ -99,6 +99,21 @@ func (l *lease) remaining(now time.Duration) time.Duration {
 	return l.end - now
 }
 
+// shortestSustained is the shortest lease that leaves time to ask the operator for help when replicas fall silent.
+const shortestSustained = time.Second
+
+// sustained reports whether all other members acknowledge in time. Heartbeats leave at every quarter of the lease, so
+// after three eighths one has gone unanswered: with 1.2 s that is after 450 ms, when 750 ms are left.
+func (l *lease) sustained(now time.Duration) bool {
+	recent := 0
+	for _, at := range l.confirmed {
+		if now-at < l.duration*3/8 {
+			recent++
+		}
+	}
+	return l.members == 1 || l.duration >= shortestSustained && recent >= l.members-1
+}
+
 // statusTimes remembers when the newest statuses were made, in a ring indexed by their numbers.
 type statusTimes struct {
 	newest uint64

@@ -303,6 +303,7 @@ func (m *Machine) Lease(now time.Duration) (status instance.Lease, ok bool) {
 		DurationMillis:  m.lease.duration.Milliseconds(),
 		RemainingMillis: min(m.lease.remaining(now), m.lease.duration).Milliseconds(),
 		Members:         m.lease.members,
+		Sustained:       m.Verdict(now) == instance.WritesAllowed && m.lease.sustained(now),
 	}, true
 }
 

@@ -530,3 +530,23 @@ func BenchmarkVerdict(b *testing.B) {
 		}
 	}
 }
+
+func TestALeaseIsSustainedWhileAllMembersAcknowledgeInTime(t *testing.T) {
+	w := newWorld()
+	check := func(what string, want bool) {
+		t.Helper()
+		if got, _ := w.Lease(w.now); got.Sustained != want {
+			t.Errorf("%s: %+v", what, got)
+		}
+	}
+	w.lead(1, 3)
+	w.ack(1, "r1")
+	check("a bare majority", false)
+	w.ack(1, "r2")
+	w.sleep(term / 4)
+	check("the next heartbeat is due", true)
+	w.sleep(term / 8)
+	check("it has gone unanswered", false)
+	w.lead(2, 1)
+	check("a cluster of one", true)
+}

@@ -538,7 +538,7 @@ func (o *operator) renew() {
 		return
 	}
 	v := o.views[a.Name]
-	if v.Status == nil || v.Status.BootID != a.BootID || v.Status.Seq <= o.renewed {
+	if v.Status == nil || v.Status.BootID != a.BootID || v.Status.Seq <= o.renewed || !a.Due(*v) {
 		return
 	}
 	o.renewed = v.Status.Seq
