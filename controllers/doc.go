@@ -5,7 +5,8 @@
 //
 //	fleet.go       listens to every instance all the time, on every operator replica;
 //	               listener.go: to one of them
-//	observe.go     puts what is known into one Observation; "unknown" is a value in it
+//	observe.go     puts what is known into one Observation; "unknown" is a value in it;
+//	               wanted_pods.go: the pods that it compares with
 //	trouble.go     why a container does not start, in its server's words
 //	additions.go   what others add to pods, such as the proxies of service meshes
 //	decide         a package of its own, without a clock or a client:
@@ -33,7 +34,7 @@
 //
 // pass.go is the loop around it, reconciler.go starts it, connect.go connects to instances, and cache.go limits
 // what the operator keeps of the API server's objects. Beside the reconciles, lease.go renews
-// the primary's lease. It stops before an election is decided, and never waits for a reconcile.
+// the primary's lease when its replicas do not. It stops before an election is decided, and never waits for a reconcile.
 // deprecated.go forwards the names of earlier releases.
 //
 // Several clusters and several operators must not get in each other's way:

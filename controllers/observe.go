@@ -31,6 +31,7 @@ type observer struct {
 	image       string // for specs that name none
 	now         func() time.Time
 	checkConfig func(file string) error // see Options
+	wanted      wantedPods
 }
 
 // objects are the Kubernetes objects behind an observation, for the code that
@@ -125,7 +126,7 @@ func (o *observer) compare(c *v1alpha1.LockstepCluster, m *decide.Member, objs o
 		m.Pod.Outdated = false
 		return inplace.Change{}
 	}
-	change := inplace.Plan(c, pod, desired.Pod(c, m.Name, desired.PodInputs{DefaultImage: o.image}), *m, o.now())
+	change := inplace.Plan(c, pod, o.wanted.get(c, m.Name, desired.PodInputs{DefaultImage: o.image}), *m, o.now())
 	m.Pod.Upgrade = change.Replace && !change.Failed && desired.MadeFromPresentSpec(pod, c)
 	m.Pod.Outdated = m.Pod.Outdated || change.Replace
 	m.Pod.Resizing, m.Pod.Reconfiguring = change.Resize || change.Resizing, change.Reconfiguring

@@ -243,6 +243,7 @@ func (r *Reconciler) listen(ctx context.Context, req reconcile.Request) (reconci
 	if apierrors.IsNotFound(err) {
 		r.Fleet.Forget(req.NamespacedName)
 		r.schedule.Forget(req.NamespacedName) // an operator that stands by has no other occasion
+		r.observer.wanted.forget(req.NamespacedName)
 		r.Metrics.forget(req.NamespacedName)
 		return reconcile.Result{}, nil
 	}
@@ -323,6 +324,7 @@ func (r *Reconciler) forget(key types.NamespacedName) {
 	r.Fleet.Forget(key)
 	r.Metrics.forget(key)
 	r.schedule.Forget(key)
+	r.observer.wanted.forget(key)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.memory, key)

@@ -45,7 +45,11 @@ func (p *pass) worthWriting(next *v1alpha1.LockstepCluster) bool {
 	if equality.Semantic.DeepEqual(p.c.Status, next.Status) {
 		return false
 	}
-	if p.Now().Sub(p.memory.offsets) >= offsetsEvery {
+	every := offsetsEvery
+	if m, _ := p.obs.Member(next.Status.Primary); m.View.Sustained() && m.View.Status.Window.Idle() {
+		every = seenEvery // only heartbeats move them, so they go with the write of sayPresent
+	}
+	if p.Now().Sub(p.memory.offsets) >= every {
 		return true
 	}
 	return !equality.Semantic.DeepEqual(withoutOffsets(p.c.Status), withoutOffsets(next.Status))

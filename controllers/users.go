@@ -39,6 +39,25 @@ type knownUsers struct {
 	due        time.Time
 	lookups    uint64 // that instances had asked for by then
 	generation int64
+	// own is the operator's own Secret with the valid passwords, as it was read at ownRead; nil when it has to be read.
+	own     *corev1.Secret
+	ownRead time.Time
+}
+
+// pollsPerOwnRead is for how many looks at the passwords one read of the operator's own Secret serves. Nobody else
+// writes it, so the read only finds out that it was deleted, and an update fails if the copy is stale.
+const pollsPerOwnRead = 10
+
+// credentialsSecret returns the Secret with the valid passwords, or nil, and when it was read.
+func (p *pass) credentialsSecret(ctx context.Context, routine bool) (*corev1.Secret, time.Time, error) {
+	known := &p.memory.users
+	own := known.own
+	known.own = nil // until this look has succeeded
+	if routine && own != nil && p.Now().Sub(known.ownRead) < pollsPerOwnRead*cmp.Or(p.PasswordsEvery, passwordsEvery) {
+		return own, known.ownRead, nil
+	}
+	own, err := p.secret(ctx, desired.CredentialsSecretName(p.c.Name))
+	return own, p.Now(), err
 }
 
 // lookupsAsked is how often instances have asked for a look at the passwords.
@@ -56,10 +75,11 @@ func (p *pass) lookupsAsked() uint64 {
 // those whose time is over.
 func (p *pass) ensureUsers(ctx context.Context) error {
 	now, known, lookups := p.Now(), &p.memory.users, p.lookupsAsked()
-	if known.due.After(now) && known.generation == p.c.Generation && known.lookups == lookups {
+	routine := known.generation == p.c.Generation && known.lookups == lookups
+	if routine && known.due.After(now) {
 		return nil
 	}
-	kept, err := p.secret(ctx, desired.CredentialsSecretName(p.c.Name))
+	kept, keptRead, err := p.credentialsSecret(ctx, routine && p.allWell())
 	if err != nil {
 		return err
 	}
@@ -116,6 +136,9 @@ func (p *pass) ensureUsers(ctx context.Context) error {
 	}
 	users.Version = request.Version
 	*known = knownUsers{Users: users, request: request, due: due, lookups: lookups, generation: p.c.Generation}
+	if routine && equalData(data, next.Data) {
+		known.own, known.ownRead = kept, keptRead
+	}
 	return nil
 }
 

@@ -44,6 +44,7 @@ type flags struct {
 	logLevel       string
 	namespaces     []string
 	workers        int
+	secretsEvery   time.Duration
 	version        bool
 }
 
@@ -86,6 +87,7 @@ func parseFlags(args []string, getenv func(string) string, stderr io.Writer) (fl
 	set.StringVar(&f.logLevel, "log-level", "info", "debug, info, warn or error")
 	set.StringVar(&namespaces, "namespaces", "", "namespaces to look after, separated by commas; by default all")
 	set.IntVar(&f.workers, "workers", 64, "how many clusters to work on at the same time")
+	set.DurationVar(&f.secretsEvery, "secret-poll-interval", 30*time.Second, "how often to read each cluster's Secrets for new passwords and client certificates")
 	set.BoolVar(&f.version, "version", false, "print the version and end")
 	if err := set.Parse(args); err != nil {
 		return flags{}, err
@@ -121,6 +123,8 @@ func (f flags) check(set *flag.FlagSet) error {
 		return errors.New("no namespace for the leader's lock: give --leader-elect-namespace, or POD_NAMESPACE in the environment")
 	case f.logFormat != "json" && f.logFormat != "text":
 		return fmt.Errorf("--log-format %q: want json or text", f.logFormat)
+	case f.secretsEvery < time.Second:
+		return fmt.Errorf("--secret-poll-interval %v: want 1s or more", f.secretsEvery)
 	case f.workers < 1:
 		return fmt.Errorf("--workers %d: want 1 or more", f.workers)
 	}

@@ -115,9 +115,10 @@ func manage(ctx context.Context, config *rest.Config, f flags, counters *control
 		Image:      f.instanceImage,
 		Now:        time.Now,
 
-		Installation: installation,
-		Workers:      f.workers,
-		CheckConfig:  configcheck.File,
+		Installation:   installation,
+		Workers:        f.workers,
+		PasswordsEvery: f.secretsEvery,
+		CheckConfig:    configcheck.File,
 	})
 	if err := reconciler.AddTo(mgr); err != nil {
 		return err
