@@ -1,0 +1,105 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/lockstep-db/lockstep/server/servertest/child"
+)
+
+// process is an operator or a real server.
+type process struct {
+	cmd     *exec.Cmd
+	metrics string // an operator's host:port
+	cleanup func()
+}
+
+func startProcess(logFile string, env []string, program string, args ...string) (*process, error) {
+	log, err := os.OpenFile(logFile, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = log.Close() }() // the child has its own descriptor
+	cmd := exec.Command(program, args...)
+	cmd.Stdout, cmd.Stderr, cmd.Env = log, log, append(os.Environ(), env...)
+	if err := child.Start(cmd); err != nil {
+		return nil, fmt.Errorf("start %s: %w", program, err)
+	}
+	return &process{cmd: cmd, cleanup: func() {}}, nil
+}
+
+func killAll(processes []*process) {
+	for _, p := range processes {
+		_ = p.cmd.Process.Kill() // it may have exited
+		_ = p.cmd.Wait()         // reports the signal
+		p.cleanup()
+	}
+}
+
+// cpu is the user and system time of the processes so far. The 10 ms ticks of /proc are too coarse for idle ones.
+func cpu(processes []*process) (sum time.Duration, err error) {
+	for _, p := range processes {
+		var t unix.Timespec
+		clock := ^int32(p.cmd.Process.Pid)<<3 | 2 // as clock_getcpuclockid(3) makes it
+		if err := unix.ClockGettime(clock, &t); err != nil {
+			return 0, fmt.Errorf("read CPU time of %s: %w", p.cmd.Path, err)
+		}
+		sum += time.Duration(t.Nano())
+	}
+	return sum, nil
+}
+
+// millicores measures each set of processes over the same span of time.
+func millicores(ctx context.Context, span time.Duration, sets ...[]*process) ([]float64, error) {
+	used := make([]float64, len(sets))
+	add := func(sign float64) error {
+		for i, set := range sets {
+			t, err := cpu(set)
+			if err != nil {
+				return err
+			}
+			used[i] += sign * 1000 * t.Seconds() / span.Seconds()
+		}
+		return nil
+	}
+	if err := add(-1); err != nil {
+		return nil, err
+	}
+	if err := pause(ctx, span); err != nil {
+		return nil, err
+	}
+	return used, add(1)
+}
+
+// mebibytes sums up a line of /proc/PID/status, such as VmRSS.
+func mebibytes(processes []*process, field string) (sum float64, err error) {
+	for _, p := range processes {
+		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
+		if err != nil {
+			return 0, err
+		}
+		var kib float64
+		_, rest, _ := strings.Cut(string(status), field+":")
+		if _, err := fmt.Sscan(rest, &kib); err != nil {
+			return 0, fmt.Errorf("read %s of %s: %w", field, p.cmd.Path, err)
+		}
+		sum += kib / 1024
+	}
+	return sum, nil
+}
+
+// loadAverage is that of the last minute.
+func loadAverage() string {
+	text, err := os.ReadFile("/proc/loadavg")
+	if err != nil {
+		return "unknown"
+	}
+	load, _, _ := strings.Cut(string(text), " ")
+	return load
+}
