@@ -225,9 +225,9 @@ type Window struct {
 	Disk *DiskWindow `json:"disk,omitempty"`
 }
 
-// Idle reports whether the stream has lately grown by hardly more than heartbeats. Those are 14 bytes at every quarter
-// of the lease: 47 bytes a second with the default lease, and 56 with one of a second.
-func (w Window) Idle() bool { return w.WriteBytesPerSecond != nil && *w.WriteBytesPerSecond < 64 }
+// Idle reports whether the stream has lately grown by hardly more than heartbeats. Those are 34 bytes at every quarter
+// of the lease: 113 bytes a second with the default lease, and 136 with one of a second.
+func (w Window) Idle() bool { return w.WriteBytesPerSecond != nil && *w.WriteBytesPerSecond < 160 }
 
 // DiskWindow is the part of the stream that the log on disk has.
 type DiskWindow struct {

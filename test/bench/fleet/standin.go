@@ -19,7 +19,7 @@ const (
 	// announceEvery is how often a real server sends its status.
 	announceEvery = 400 * time.Millisecond
 	// pingBytes is what a heartbeat adds to the replication offset of an idle cluster.
-	pingBytes = 14
+	pingBytes = 34
 )
 
 // pod is what outlasts a process.
