@@ -3,6 +3,8 @@ package server
 import (
 	"runtime/debug"
 	"time"
+
+	"github.com/lockstep-db/lockstep/server/internal/idle"
 )
 
 const (
@@ -25,12 +27,16 @@ const (
 // startCron begins the periodic work.
 func (s *Server) startCron() {
 	s.telemetry.Configure()
-	var tick func()
-	tick = func() {
-		s.cron()
-		s.reactor.Next(time.Second/time.Duration(max(1, s.config.Hz)), tick)
-	}
-	s.reactor.After(time.Millisecond, tick)
+	s.reactor.After(time.Millisecond, s.cron)
+	s.every(s.cronPeriod, s.cron)
+}
+
+func (s *Server) cronPeriod() time.Duration { return time.Second / time.Duration(max(1, s.config.Hz)) }
+
+// every runs periodic work that may be less frequent while the server is idle: see settle.
+func (s *Server) every(period func() time.Duration, fn func()) {
+	s.pacer.Next = func(d time.Duration, fn func()) idle.Timer { return s.reactor.Next(d, fn) }
+	s.pacer.Every(period, fn)
 }
 
 func (s *Server) cron() {
@@ -76,7 +82,7 @@ func (s *Server) sweep() {
 func (s *Server) giveBack() {
 	if now := s.clock.Elapsed(); now-s.gaveBack >= giveBackInterval*9/10 {
 		s.gaveBack = now
-		s.keyspace.GiveBack(giveBackPart)
+		s.keyspace.GiveBack(giveBackPart / int(s.pacer.Stretch(giveBackInterval)/giveBackInterval))
 	}
 }
 
@@ -109,7 +115,7 @@ func (s *Server) clientsCron() {
 			s.cronQueue = append(s.cronQueue, c)
 		}
 	}
-	n := min(len(s.cronQueue), max(5, len(s.conns)/max(1, s.config.Hz)))
+	n := min(len(s.cronQueue), max(5, len(s.conns)/int(time.Second/s.pacer.Stretch(s.cronPeriod()))))
 	part := s.cronQueue[len(s.cronQueue)-n:]
 	for i, c := range part {
 		part[i] = nil

@@ -17,7 +17,7 @@
 //	server.go    making and running a server. shutdown.go, signals.go: ending it in order
 //	loop.go      one turn: read, execute, and do what package commit allows. Package
 //	             reactor waits for descriptors and timers
-//	cron.go      periodic work
+//	cron.go      periodic work; idle.go: less of it while nobody uses the server
 //	process.go   what package process has to know to fit the server to its container
 //
 //	listen.go, accept*.go   listening sockets, and which connections become clients

@@ -202,6 +202,9 @@ func (s *Server) clientAt(fd int) *conn {
 // clientEvent reads from a client. It does not write: endTurn does, because the server must check
 // the lease again before the reply to a write leaves.
 func (s *Server) clientEvent(c *conn, event reactor.Event) {
+	if !c.has(flagReplica) {
+		s.pacer.Wake()
+	}
 	switch {
 	case !event.Readable():
 	case s.awaitsTurn(c) && s.scripts.run == nil: // the event comes again; but a slow script may wait for c's SCRIPT KILL

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"strconv"
+	"time"
 
 	"github.com/lockstep-db/lockstep/server/admin"
 	"github.com/lockstep-db/lockstep/server/earlyclose"
@@ -20,8 +21,8 @@ func (s *Server) startManaged(ctx context.Context) error {
 	ctx, m.stop = context.WithCancel(ctx)
 	m.alive = ctx
 	s.publish()
-	s.reactor.Every(publishInterval, s.managedTick)
-	s.reactor.Every(announceEvery, s.managed.board.announce)
+	s.every(func() time.Duration { return publishInterval }, s.managedTick)
+	s.reactor.Every(announceEvery, s.announce)
 	log := s.log.Structured()
 	if m.machine != nil {
 		listeners, err := listenAll(s.config.APIBind, s.portFor(s.config.APIPort))

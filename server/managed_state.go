@@ -34,7 +34,7 @@ type managedState struct {
 
 	// Shared.
 	board statusBoard
-	beat  atomic.Int64 // nanoseconds on the server's clock, when the reactor last published
+	beat  atomic.Int64 // nanoseconds on the server's clock, by when the reactor is to publish again
 
 	// Owned by the reactor.
 	machine   *role.Machine // the core's, for reading; nil: not managed

@@ -12,11 +12,11 @@ import (
 )
 
 const (
-	// publishInterval is how old a published status can be while the reactor is not busy.
+	// publishInterval is how old a published status can be while the reactor is neither busy nor idle.
 	publishInterval = 100 * time.Millisecond
 	// announceEvery is how often watchers get a status in which only numbers are new. It is shorter than
 	// instance.WatchInterval, so that even a busy machine sends its line in time, and a multiple of
-	// publishInterval, so that an idle server does not wake up for it alone.
+	// publishInterval, so that a server with few requests does not wake up for it alone.
 	announceEvery = 4 * publishInterval
 	// publishPause is the shortest time between two publications: a busy server changes
 	// more often than any reader can follow.
@@ -100,6 +100,7 @@ func sameStanding(a, b *instance.Status) bool {
 
 // statusChanged has a new status published in this turn of the loop or soon after.
 func (s *Server) statusChanged() {
+	s.pacer.Wake()
 	m := &s.managed
 	if m.pending != nil || m.stop == nil {
 		return
@@ -108,14 +109,28 @@ func (s *Server) statusChanged() {
 	m.pending = s.reactor.After(wait, func() { s.publish() })
 }
 
-// managedTick runs every publishInterval.
+// managedTick runs every publishInterval, or less often while the server is idle.
 func (s *Server) managedTick() {
 	s.core.KeepClaim()
 	s.core.NoticeFencing()
 	s.managed.growth.sample(s.clock.Elapsed(), s.repl.Offset())
 	s.managed.board.numbers.Store(s.counters())
 	s.aof.WatchVolume()
-	s.publish()
+	s.settle(s.publish())
+	s.expectTick(s.managed.published) // settle may have put it off
+}
+
+// expectTick records from when on the reactor counts as stalled, unless it publishes.
+func (s *Server) expectTick(published time.Duration) {
+	s.managed.beat.Store(int64(published + s.pacer.Stretch(publishInterval)))
+}
+
+// announce sends the watchers a status of this moment, which an idle server has yet to make.
+func (s *Server) announce() {
+	if s.managed.published < s.reactor.TurnBegan() {
+		s.publish()
+	}
+	s.managed.board.announce()
 }
 
 // publish makes a status of this moment and returns a copy that the caller owns.
@@ -125,7 +140,7 @@ func (s *Server) publish() *instance.Status {
 	m.pending = nil
 	now := s.clock.Elapsed()
 	m.published = now
-	m.beat.Store(int64(now))
+	s.expectTick(now)
 	st := s.makeStatus(now)
 	m.board.put(st)
 	s.awaitLeaseEnd(now)
@@ -211,9 +226,7 @@ func (s *Server) currentStatus() *instance.Status {
 	m := &s.managed
 	st := *m.board.status.Load()
 	now := s.clock.Elapsed()
-	// The reactor publishes a status every publishInterval. If the last one is older, the reactor
-	// has been stalled for the rest.
-	if stall := now - time.Duration(m.beat.Load()) - publishInterval; stall >= 100*time.Millisecond {
+	if stall := now - time.Duration(m.beat.Load()); stall >= 100*time.Millisecond {
 		st.ReactorStallMillis = stall.Milliseconds()
 	}
 	if at, ever := s.core.LastAck(); ever {
@@ -303,6 +316,9 @@ func (g *growth) perSecond() *float64 {
 	newest, oldest := (g.n-1)%growthSamples, 0
 	if g.n > growthSamples {
 		oldest = g.n % growthSamples
+	}
+	for g.at[newest]-g.at[(oldest+1)%growthSamples] >= growthSamples*publishInterval {
+		oldest = (oldest + 1) % growthSamples // the samples of an idle server reach further back
 	}
 	span := g.at[newest] - g.at[oldest]
 	if span < time.Second {

@@ -21,6 +21,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/internal/commanddoc"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
+	"github.com/lockstep-db/lockstep/server/internal/idle"
 	"github.com/lockstep-db/lockstep/server/internal/process"
 	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/internal/wire"
@@ -126,6 +127,7 @@ type Server struct {
 	stats      telemetry.Stats
 	telemetry  telemetry.Recorder
 	storeTimer *reactor.Timer // not nil: the keyspace has more deferred work
+	pacer      idle.Pacer     // runs the periodic work
 	gaveBack   time.Duration  // on the clock: when free memory was last given back
 	dataFile   dataFile
 	unixSocket os.FileInfo // of the socket that this server has made; nil: none

@@ -19,7 +19,7 @@ const (
 	// patience bounds each wait for a condition.
 	patience = 3 * time.Minute
 	// createdAtOnce is how many new clusters may be on their way to Healthy.
-	createdAtOnce = 20
+	createdAtOnce = 10
 )
 
 type bench struct {
