@@ -11,8 +11,8 @@
 #
 # XACK within a script tells who was first: it returns 1 to one worker only.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install valkey81 8.1.1
 start server

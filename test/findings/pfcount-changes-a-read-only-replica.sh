@@ -11,8 +11,8 @@
 # Whoever compares a replica with its primary by DUMP, DEBUG DIGEST or snapshots has to
 # leave bytes 8 to 15 of a HyperLogLog out.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install valkey81 8.1.1
 readonly port=27391 # of the primary, for the replica; clients use sockets

@@ -10,8 +10,8 @@
 #
 # Something has to start them again, such as systemd or Kubernetes.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install redis88 8.8.0
 readonly port=27408 replica_port=27409

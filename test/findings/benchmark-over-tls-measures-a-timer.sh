@@ -8,8 +8,8 @@
 #           measures with, and its kernel holds the second part until the first is acknowledged. The server's kernel
 #           delays that for a reply. Without TLS the request is one write, and there is no such step.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 # median BYTES OPTION... prints how many whole milliseconds a SET takes.
 median() {

@@ -10,8 +10,8 @@
 #
 # A script that looks and deletes in one step is safe.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/kvrocks.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/kvrocks.sh
 
 install_kvrocks 2.14.0
 start_kvrocks kvrocks 27407

@@ -8,8 +8,8 @@
 #
 # Whoever needs them has to name all classes one by one instead of A, or not to use CONFIG REWRITE.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install valkey81 8.1.1
 start server

@@ -11,8 +11,8 @@
 #
 # A rewrite of the log (BGREWRITEAOF) right before a planned restart keeps the values.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install redis88 8.8.0
 start server --appendonly yes --appendfsync always

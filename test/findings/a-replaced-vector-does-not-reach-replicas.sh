@@ -10,8 +10,8 @@
 #
 # Whoever replaces vectors has to do it by VREM and VADD within one transaction.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install redis88 8.8.0
 readonly port=27392 # of the primary, for the replica; clients use sockets

@@ -10,8 +10,8 @@
 #
 # HEXPIRE with a time far away reaches a late replica as it should.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install redis88 8.8.0
 readonly port=27398 # of the primary, for the replica; clients use sockets

@@ -11,8 +11,8 @@
 #
 # The old primary has to close its clients' connections (CLIENT KILL TYPE normal) when its role ends.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install valkey81 8.1.1
 readonly port=27396 replica_port=27397

@@ -10,8 +10,8 @@
 #
 # The new server needs CONFIG REWRITE after FAILOVER, or REPLICAOF as a command in place of the directive.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install valkey81 8.1.1
 readonly old=27401 new=27402

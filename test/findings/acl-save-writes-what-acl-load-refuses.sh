@@ -9,8 +9,8 @@
 #
 # Lockstep writes %RW~* there, which Valkey loads as well.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install valkey91 9.1.2
 touch "$work/users"

@@ -9,8 +9,8 @@
 #
 # Keys that begin with SET or APPEND are not affected, so an empty string has to be there first.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/kvrocks.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/kvrocks.sh
 
 install_kvrocks 2.14.0
 start_kvrocks kvrocks 27406

@@ -11,8 +11,8 @@
 #
 # A cache that uses NOLOOP needs a table that never fills, or times to live of its own.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install valkey81 8.1.1
 start server --tracking-table-max-keys 2

@@ -11,8 +11,8 @@
 #
 # A FLUSHDB of any database behind SWAPDB, even of an empty one, empties the caches.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install valkey81 8.1.1
 start server

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # A kvrocks for the findings, beside the servers that they have already. To be sourced from the repository's root.
 
-source findings/lib/servers.sh
+source test/findings/lib/servers.sh
 
 # install_kvrocks VERSION gets that kvrocks from conda-forge, and Redis 8.8.0 beside it.
 install_kvrocks() {

@@ -9,8 +9,8 @@
 #
 # Lockstep replicates the ranks that it has removed.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install valkey81 8.1.1
 readonly port=27397 # of the primary, for the replica; clients use sockets

@@ -7,8 +7,8 @@
 #           acknowledgement that a replica sends once a second. After a write right behind one of these,
 #           the pause is nearly a second. REPLCONF GETACK, sent to the replica by any client, ends it at once.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 # acknowledged NAME: its replica has told it that it has everything.
 acknowledged() {

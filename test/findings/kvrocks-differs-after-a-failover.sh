@@ -10,8 +10,8 @@
 #
 # With use-rsid-psync yes on both servers, the old primary gets a full copy.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/kvrocks.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/kvrocks.sh
 
 install_kvrocks 2.14.0
 readonly old=27404 new=27405

@@ -12,8 +12,8 @@
 #
 # Whoever wants to return has to compare the data first, or to use no command that arrives as HSETEX.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install valkey81 8.1.1
 readonly old=27399 new=27400

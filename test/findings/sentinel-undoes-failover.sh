@@ -11,8 +11,8 @@
 #
 # Where Sentinels watch, they have to be told to forget the primary before (SENTINEL REMOVE).
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install valkey81 8.1.1
 readonly primary=27393 chosen=27394 other=27395

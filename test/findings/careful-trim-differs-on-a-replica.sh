@@ -9,8 +9,8 @@
 #
 # Lockstep tells its replicas the length that is left.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install redis88 8.8.0
 readonly port=27401 # of the primary, for the replica; clients use sockets

@@ -9,8 +9,8 @@
 #
 # The benchmark of caches therefore takes refusals.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install redis86 8.6.3
 start cache --maxmemory 64mb --maxmemory-policy allkeys-lru

@@ -12,8 +12,8 @@
 # A script that needs the setting has to fill holes with cjson.null, and to switch the
 # setting off at its end.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install redis88 8.8.0
 start server

@@ -9,8 +9,8 @@
 # The script turns the removal of expired fields off, to widen a moment that otherwise lasts until the
 # server's next cycle.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install valkey91 9.1.2
 readonly port=27402 # of the primary, for the replica; clients use sockets

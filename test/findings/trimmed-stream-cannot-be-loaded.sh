@@ -8,8 +8,8 @@
 #
 # Lockstep leaves such a node out of what it writes, so that Redis 8.8 can follow it.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-source findings/lib/servers.sh
+cd "$(dirname "$0")/../.."
+source test/findings/lib/servers.sh
 
 install redis88 8.8.0
 start server
