@@ -34,7 +34,13 @@ func S3(t testing.TB, ip string) Store {
 	for _, flag := range []string{"master.port", "master.port.grpc", "volume.port", "volume.port.grpc", "filer.port", "filer.port.grpc", "s3.port.grpc"} {
 		args = append(args, fmt.Sprintf("-%s=%d", flag, servertest.FreePort(t)))
 	}
-	s.Start(t, func() error { return prepareS3(t.Context(), s.Endpoint) }, program, args...)
+	s.Start(t, func() error {
+		if err := prepareS3(t.Context(), s.Endpoint); err != nil {
+			return err
+		}
+		// SeaweedFS stalls its second write for some 13 s, which must not count against a test's deadline.
+		return prepareS3(t.Context(), s.Endpoint)
+	}, program, args...)
 	return s
 }
 
@@ -47,9 +53,10 @@ func prepareS3(ctx context.Context, endpoint string) error {
 		Credentials: credentials.NewStaticCredentialsProvider(accessKey, secretKey, ""),
 	})
 	_, created := client.CreateBucket(ctx, &s3.CreateBucketInput{Bucket: new(Bucket)}) // an earlier attempt may have
-	if _, err := client.PutObject(ctx, &s3.PutObjectInput{Bucket: new(Bucket), Key: new("probe"), Body: strings.NewReader("probe")}); err != nil {
-		return errors.Join(created, err)
+	_, put := client.PutObject(ctx, &s3.PutObjectInput{Bucket: new(Bucket), Key: new("probe"), Body: strings.NewReader("probe"), IfNoneMatch: new("*")})
+	_, deleted := client.DeleteObject(ctx, &s3.DeleteObjectInput{Bucket: new(Bucket), Key: new("probe")})
+	if put != nil {
+		return errors.Join(created, put)
 	}
-	_, err := client.DeleteObject(ctx, &s3.DeleteObjectInput{Bucket: new(Bucket), Key: new("probe")})
-	return err
+	return deleted
 }
