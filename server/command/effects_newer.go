@@ -12,8 +12,8 @@ import (
 
 // Newer reports whether an effect is such a command.
 func Newer(effect [][]byte) bool {
-	switch string(effect[0]) {
-	case string(hpexpireatCommand), string(hpersistCommand), string(xcfgsetCommand), string(xidmprecordCommand), string(xnackCommand):
+	switch string(effect[0]) { // it runs for every write, and only constants are compared without a copy
+	case "HPEXPIREAT", "HPERSIST", "XCFGSET", "XIDMPRECORD", "XNACK":
 		return true
 	}
 	return false
