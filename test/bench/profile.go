@@ -59,12 +59,29 @@ func profile(cfg config, path string) (err error) {
 	if err := pprof.StartCPUProfile(f); err != nil {
 		return errors.Join(err, f.Close())
 	}
-	err = errors.Join(sendLoads(cfg, s), sendCatalog(s))
+	err = errors.Join(sendWithAOF(s), sendLoads(cfg, s), sendCatalog(s))
 	pprof.StopCPUProfile()
 	if err = errors.Join(err, f.Close()); err != nil {
 		return fmt.Errorf("profile: %w", err)
 	}
 	return nil
+}
+
+// sendWithAOF exercises the commit path, which every instance of a cluster takes and a server without AOF or replicas skips.
+func sendWithAOF(s *server) error {
+	if err := s.do("CONFIG", "SET", "appendonly", "yes"); err != nil {
+		return err
+	}
+	const repeats = 150
+	for _, b := range bursts {
+		requests := b.requests()
+		for range repeats {
+			if _, err := b.cost(s, requests); err != nil {
+				return err
+			}
+		}
+	}
+	return errors.Join(s.do("CONFIG", "SET", "appendonly", "no"), s.do("FLUSHALL"))
 }
 
 func sendLoads(cfg config, s *server) error {
