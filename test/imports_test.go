@@ -51,6 +51,13 @@ var rules = []struct {
 		why:   "the operator links it",
 	},
 	{
+		name:   "the answers to Sentinel's clients change nothing",
+		from:   "server/internal/sentinel",
+		never:  exactly(module+"/server", module+"/server/link", module+"/server/role", module+"/server/store"),
+		itself: true,
+		why:    "they report what the operator has decided; a second party that elects would risk split brain",
+	},
+	{
 		name:  "the server does not import the operator",
 		from:  "server/...",
 		never: below(module + "/controllers"),
