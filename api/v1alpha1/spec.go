@@ -161,7 +161,6 @@ type LockstepClusterSpec struct {
 	// ConfigApplied names a mistake, and no pod is changed until it is corrected.
 	// +kubebuilder:validation:MaxProperties=64
 	// +kubebuilder:validation:XValidation:rule="self.all(k, k.matches('^[a-z][a-z0-9_-]{0,63}$'))",message="config: the names of directives are written in lower case letters, digits, '-' and '_', such as maxmemory-samples"
-	// +kubebuilder:validation:XValidation:rule="self.all(k, type(self[k]) == int || !self[k].matches('[\\r\\n]'))",message="config: the value of a directive must be a single line; write each directive as a key of its own"
 	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k.startsWith('lockstep-'))",message="config: the lockstep-* directives are set by the operator; use the fields of spec instead"
 	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k in ['port','bind','bind-source-addr','protected-mode','unixsocket','unixsocketperm','cluster-enabled'])",message="config: port, bind, bind-source-addr, protected-mode, unixsocket, unixsocketperm and cluster-enabled are set by the operator: clients connect to port 6379 of the services NAME-rw and NAME-ro; see spec.services"
 	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k in ['dir','dbfilename','appenddirname','appendfilename','appendonly'])",message="config: dir, dbfilename and the append* directives are set by the operator; use spec.storage for the size and class of the volume, and spec.durability for what is synced to it"

@@ -163,7 +163,7 @@ var creations = []struct {
 	{"old passwords do not live for ever", cluster("passwordOverlap: 10000h"), "passwordOverlap must be 720h or less"},
 	{"another file cannot be included", cluster("config: {include: /etc/passwd}"), "cannot be used in a container"},
 	{"a directive in capitals does not get past the rules", cluster(`config: {PORT: "7000"}`), "written in lower case letters"},
-	{"a second line does not smuggle in a directive", cluster(`config: {timeout: "0\nport 7000"}`), "must be a single line"},
+	{"a second line does not smuggle in a directive", cluster(`config: {timeout: "0\nport 7000"}`), "must_be_a_single_line"},
 	{"a directive's name with a space does not smuggle in another", cluster(`config: {"timeout 0": "1"}`), "written in lower case letters"},
 
 	{"a service of an unknown type names the known ones", cluster("services: {readWrite: {type: ExternalName}}"), `supported values: "ClusterIP", "NodePort", "LoadBalancer"`},

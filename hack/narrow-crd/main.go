@@ -76,6 +76,9 @@ func narrow(schema map[string]any) {
 		schema["pattern"], schema["maxLength"] = quantityPattern, longestQuantity
 	case schema["x-kubernetes-int-or-string"] == true && schema["type"] == "string": // the value of a directive
 		delete(schema, "type")
+		// Kubernetes 1.30 ignores maxLength here, and would find a rule about the text too expensive. The
+		// group's name is all the message that a pattern can have.
+		schema["pattern"] = `^(?P<must_be_a_single_line>[^\r\n]*)$`
 		// YAML reads a bare yes as a boolean, which no schema with rules can admit beside strings. This
 		// refuses nothing more, and makes the refusal say: supported values: "yes", "no".
 		schema["oneOf"] = []any{

@@ -593,6 +593,7 @@ spec:
                       - "no"
                       - true
                       - false
+                  pattern: ^(?P<must_be_a_single_line>[^\r\n]*)$
                   x-kubernetes-int-or-string: true
                 description: |-
                   config holds server directives by their redis.conf names, such as
@@ -605,9 +606,6 @@ spec:
                 - message: 'config: the names of directives are written in lower case
                     letters, digits, ''-'' and ''_'', such as maxmemory-samples'
                   rule: self.all(k, k.matches('^[a-z][a-z0-9_-]{0,63}$'))
-                - message: 'config: the value of a directive must be a single line;
-                    write each directive as a key of its own'
-                  rule: self.all(k, type(self[k]) == int || !self[k].matches('[\r\n]'))
                 - message: 'config: the lockstep-* directives are set by the operator;
                     use the fields of spec instead'
                   rule: '!self.exists(k, k.startsWith(''lockstep-''))'
@@ -3473,6 +3471,7 @@ spec:
                           - "no"
                           - true
                           - false
+                      pattern: ^(?P<must_be_a_single_line>[^\r\n]*)$
                       x-kubernetes-int-or-string: true
                     description: config is spec.config.
                     type: object
