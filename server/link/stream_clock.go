@@ -11,10 +11,10 @@ import (
 
 // streamClock is the primary's clock as the stream carries it, in Unix milliseconds.
 type streamClock struct {
-	needed     bool  // an AOF or an archiver has read this server's stream
-	last       int64 // the last timestamp; 0: the stream has none
-	firstFlush int64 // see FirstFlush
-	scratch    [streamclock.Size]byte
+	needed  bool  // an AOF or an archiver has read this server's stream
+	last    int64 // the last timestamp; 0: the stream has none
+	flushed int64 // when the last retention period began; 0: the AOF has no flush
+	scratch [streamclock.Size]byte
 }
 
 // maxClockLead is how far, in milliseconds, the stream may be ahead of a primary's clock
@@ -71,18 +71,27 @@ func (n *Node) Observe(name, command []byte) {
 	}
 }
 
+// noteFlush begins a retention period, but extends none, and leaves a second between two.
+// Otherwise an application that flushes regularly would never get an AOF rewrite.
 func (n *Node) noteFlush() {
-	if n.WallClock != nil {
-		now := n.WallClock()
-		n.time.firstFlush = cmp.Or(n.time.firstFlush, min(n.time.last, now), now)
+	if n.WallClock == nil {
+		return
+	}
+	now := n.WallClock()
+	if at := cmp.Or(min(n.time.last, now), now); n.time.flushed == 0 || at > n.retainedUntil()+1000 {
+		n.time.flushed = at
 	}
 }
 
-// FirstFlush is the time of the first flush since ForgetFlushes, in Unix milliseconds; 0: there was none.
-func (n *Node) FirstFlush() int64 { return n.time.firstFlush }
+func (n *Node) retainedUntil() int64 {
+	return n.time.flushed + int64(n.Host.Config().FlushRetention)*1000
+}
+
+// RetainsFlushed reports whether the AOF should keep its files, so that a flush can be undone.
+func (n *Node) RetainsFlushed() bool { return n.time.flushed != 0 && n.WallClock() < n.retainedUntil() }
 
 // ForgetFlushes is called when the data from before them is given up.
-func (n *Node) ForgetFlushes() { n.time.firstFlush = 0 }
+func (n *Node) ForgetFlushes() { n.time.flushed = 0 }
 
 // StreamTime is later than every write in the stream, in Unix milliseconds by the
 // primary's clock; 0 if the stream has no timestamps.

@@ -46,6 +46,8 @@ func TestRedisFollowsAStreamWithTimestamps(t *testing.T) {
 func TestAFlushPostponesRewritesAlsoAcrossARestart(t *testing.T) {
 	t.Parallel()
 	first := startServer(t)
+	first.Client(t).Must("OK", "FLUSHALL")
+	time.Sleep(3100 * time.Millisecond) // an earlier flush, whose retention has ended
 	before := time.Now()
 	pipeline(first.Client(t), "SET k v\nFLUSHALL\n")
 	first.Stop(t)

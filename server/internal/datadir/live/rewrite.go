@@ -128,17 +128,10 @@ func (l *Log) rewriteIfDue(p aof.Progress) {
 	if !l.core.MaySnapshot(purpose) || l.host.Now()-w.began < w.pause(l.core.BaseFailure(), fills) {
 		return
 	}
-	if l.core.BaseWanted() || !p.Complete || fills || l.logHasGrown(p) && !l.keepsFlushed() && l.baseFits() {
+	if l.core.BaseWanted() || !p.Complete || fills || l.logHasGrown(p) && !l.node.RetainsFlushed() && l.baseFits() {
 		l.host.CancelSnapshot(errBaseGoesFirst)
 		l.core.Rewrite()
 	}
-}
-
-// keepsFlushed reports whether the files have to stay so that a flush can be undone. The time counts from the
-// first flush in them, or an application that flushes regularly would never get a rewrite.
-func (l *Log) keepsFlushed() bool {
-	at := l.node.FirstFlush()
-	return at != 0 && l.node.WallClock()-at < int64(l.host.Config().FlushRetention)*1000
 }
 
 // Rewriting reports whether a new base is under way, or the files for the first one are being opened.
