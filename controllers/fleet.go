@@ -35,6 +35,9 @@ type Fleet struct {
 	// lostPrimary is called, without the mutex, when the stream of a primary has ended. It
 	// must not block. Set before Start.
 	lostPrimary func(cluster types.NamespacedName)
+	// mayBeLate reports, without the mutex, that nothing is to be done when a status of an instance is late, until its
+	// stream ends. Set before Start.
+	mayBeLate func(cluster types.NamespacedName, name string) bool
 
 	mu          sync.Mutex // guards what follows
 	running     context.Context
@@ -52,6 +55,7 @@ func NewFleet(connect Connector, now func() time.Time) *Fleet {
 		now:         now,
 		changed:     func(types.NamespacedName) {},
 		lostPrimary: func(types.NamespacedName) {},
+		mayBeLate:   func(types.NamespacedName, string) bool { return false },
 		clusters:    map[types.NamespacedName]map[string]*listener{},
 		uids:        map[types.NamespacedName]types.UID{},
 		heard:       signals{},

@@ -94,6 +94,14 @@ func (k *LeaseKeeper) Revoke(cluster types.NamespacedName) {
 	}
 }
 
+// keepsAnother reports whether the lease is assigned to another instance of the cluster.
+func (k *LeaseKeeper) keepsAnother(cluster types.NamespacedName, name string) bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	l := k.leases[cluster]
+	return l != nil && l.stop != nil && l.assignment.Name != name
+}
+
 // Forget is for a cluster that is gone.
 func (k *LeaseKeeper) Forget(cluster types.NamespacedName) {
 	k.Revoke(cluster)

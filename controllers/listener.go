@@ -130,7 +130,11 @@ func (f *Fleet) listenOnce(ctx context.Context, l *listener, heard *bool) error 
 		}
 		f.mu.Unlock()
 	}
-	quiet := time.AfterFunc(decide.QuietAfter(target.Silence), func() { f.changed(l.cluster) })
+	quiet := time.AfterFunc(decide.QuietAfter(target.Silence), func() {
+		if !f.mayBeLate(l.cluster, target.Name) {
+			f.changed(l.cluster)
+		}
+	})
 	f.mu.Lock()
 	l.quiet = quiet
 	f.mu.Unlock()
