@@ -39,6 +39,8 @@ type Client struct {
 	deltas  bool // see AcceptDeltas
 	// leaseTurn holds a value while a LeaseRequest of level 0 is under way.
 	leaseTurn chan struct{}
+	// handshakes holds a value for each TLS handshake under way.
+	handshakes chan struct{}
 }
 
 // NewClient talks to the instance at address (host:port). The config is one that
@@ -50,7 +52,7 @@ func NewClient(address string, config *tls.Config) *Client {
 // NewRenewingClient is NewClient for a client that may outlive its certificate. It calls present for each new
 // connection, from any goroutine.
 func NewRenewingClient(address string, present func() *tls.Config) *Client {
-	c := &Client{address: address, leaseTurn: make(chan struct{}, 1)}
+	c := &Client{address: address, leaseTurn: make(chan struct{}, 1), handshakes: make(chan struct{}, handshakesAtOnce)}
 	c.http = &http.Client{Transport: &http.Transport{
 		DialTLSContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
 			config := present().Clone()
@@ -230,6 +232,7 @@ func (c *Client) call(ctx context.Context, method, path string, request []byte) 
 // open sends a request and returns the body of a good answer. A refusal is
 // returned as *Error.
 func (c *Client) open(ctx context.Context, method, path string, request []byte) (io.ReadCloser, error) {
+	ctx = context.WithValue(ctx, requestEnd{}, ctx.Done())
 	r, err := http.NewRequestWithContext(ctx, method, "https://"+c.address+path, bytes.NewReader(request))
 	if err != nil {
 		return nil, err
@@ -289,7 +292,7 @@ func (c *Client) dialTLS(ctx context.Context, network, addr string, config *tls.
 	}
 	socket := &socketConn{Conn: raw}
 	conn := tls.Client(socket, config)
-	if err := conn.HandshakeContext(ctx); err != nil {
+	if err := c.handshake(ctx, conn); err != nil {
 		_ = raw.Close() // the handshake's error says more
 		return nil, err
 	}
