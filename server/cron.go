@@ -24,6 +24,13 @@ const (
 	statsInterval = 100 * time.Millisecond
 )
 
+// periodic is the state of the periodic work.
+type periodic struct {
+	idle.Pacer
+	gaveBack time.Duration // on the clock: when free memory was last given back
+	clients  []*conn       // that clientsCron has not looked at in this round
+}
+
 // startCron begins the periodic work.
 func (s *Server) startCron() {
 	s.telemetry.Configure()
@@ -35,8 +42,8 @@ func (s *Server) cronPeriod() time.Duration { return time.Second / time.Duration
 
 // every runs periodic work that may be less frequent while the server is idle: see settle.
 func (s *Server) every(period func() time.Duration, fn func()) {
-	s.pacer.Next = func(d time.Duration, fn func()) idle.Timer { return s.reactor.Next(d, fn) }
-	s.pacer.Every(period, fn)
+	s.periodic.Next = func(d time.Duration, fn func()) idle.Timer { return s.reactor.Next(d, fn) }
+	s.periodic.Every(period, fn)
 }
 
 func (s *Server) cron() {
@@ -80,9 +87,9 @@ func (s *Server) sweep() {
 
 // giveBack returns a part of the store's free memory to the system.
 func (s *Server) giveBack() {
-	if now := s.clock.Elapsed(); now-s.gaveBack >= giveBackInterval*9/10 {
-		s.gaveBack = now
-		s.keyspace.GiveBack(giveBackPart / int(s.pacer.Stretch(giveBackInterval)/giveBackInterval))
+	if now := s.clock.Elapsed(); now-s.periodic.gaveBack >= giveBackInterval*9/10 {
+		s.periodic.gaveBack = now
+		s.keyspace.GiveBack(giveBackPart / int(s.periodic.Stretch(giveBackInterval)/giveBackInterval))
 	}
 }
 
@@ -110,20 +117,20 @@ func (s *Server) sampleRates() {
 
 // clientsCron checks a part of the connections, so that it checks each about once a second.
 func (s *Server) clientsCron() {
-	if len(s.cronQueue) == 0 {
+	if len(s.periodic.clients) == 0 {
 		for _, c := range s.conns {
-			s.cronQueue = append(s.cronQueue, c)
+			s.periodic.clients = append(s.periodic.clients, c)
 		}
 	}
-	n := min(len(s.cronQueue), max(5, len(s.conns)/int(time.Second/s.pacer.Stretch(s.cronPeriod()))))
-	part := s.cronQueue[len(s.cronQueue)-n:]
+	n := min(len(s.periodic.clients), max(5, len(s.conns)/int(time.Second/s.periodic.Stretch(s.cronPeriod()))))
+	part := s.periodic.clients[len(s.periodic.clients)-n:]
 	for i, c := range part {
 		part[i] = nil
 		if !c.has(flagClosed) {
 			s.clientCron(c)
 		}
 	}
-	s.cronQueue = s.cronQueue[:len(s.cronQueue)-n]
+	s.periodic.clients = s.periodic.clients[:len(s.periodic.clients)-n]
 }
 
 // idle is how long ago a connection was last in use. It is not measured on the wall clock:

@@ -11,9 +11,9 @@ import (
 func (s *Server) settle(st *instance.Status) {
 	lease := s.repl.Lease()
 	if !atRest(st, lease) || s.awaitsExpiry() {
-		s.pacer.Wake()
+		s.periodic.Wake()
 	}
-	s.pacer.Settle(s.clock.Elapsed(), min(lease/4, announceEvery))
+	s.periodic.Settle(s.clock.Elapsed(), min(lease/4, announceEvery))
 }
 
 // atRest reports whether an instance exchanges heartbeats in time, and nothing else. One that misses a heartbeat wakes

@@ -203,7 +203,7 @@ func (s *Server) clientAt(fd int) *conn {
 // the lease again before the reply to a write leaves.
 func (s *Server) clientEvent(c *conn, event reactor.Event) {
 	if !c.has(flagReplica) {
-		s.pacer.Wake()
+		s.periodic.Wake()
 	}
 	switch {
 	case !event.Readable():

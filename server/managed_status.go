@@ -100,7 +100,7 @@ func sameStanding(a, b *instance.Status) bool {
 
 // statusChanged has a new status published in this turn of the loop or soon after.
 func (s *Server) statusChanged() {
-	s.pacer.Wake()
+	s.periodic.Wake()
 	m := &s.managed
 	if m.pending != nil || m.stop == nil {
 		return
@@ -122,7 +122,7 @@ func (s *Server) managedTick() {
 
 // expectTick records from when on the reactor counts as stalled, unless it publishes.
 func (s *Server) expectTick(published time.Duration) {
-	s.managed.beat.Store(int64(published + s.pacer.Stretch(publishInterval)))
+	s.managed.beat.Store(int64(published + s.periodic.Stretch(publishInterval)))
 }
 
 // announce sends the watchers a status of this moment, which an idle server has yet to make.

@@ -21,7 +21,6 @@ import (
 	"github.com/lockstep-db/lockstep/server/internal/commanddoc"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
-	"github.com/lockstep-db/lockstep/server/internal/idle"
 	"github.com/lockstep-db/lockstep/server/internal/process"
 	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/internal/wire"
@@ -127,8 +126,7 @@ type Server struct {
 	stats      telemetry.Stats
 	telemetry  telemetry.Recorder
 	storeTimer *reactor.Timer // not nil: the keyspace has more deferred work
-	pacer      idle.Pacer     // runs the periodic work
-	gaveBack   time.Duration  // on the clock: when free memory was last given back
+	periodic   periodic
 	dataFile   dataFile
 	unixSocket os.FileInfo // of the socket that this server has made; nil: none
 	saving     savePoint
@@ -136,11 +134,11 @@ type Server struct {
 	expiring   expireCycle
 	eviction   eviction
 	memory     memoryPeak
-	census     census  // the last one
-	text       []byte  // empty: room for the text of INFO or CLIENT LIST
-	cronPaused bool    // DEBUG PAUSE-CRON
-	cronQueue  []*conn // connections that the cron has not looked at in this round
-	process    process.Process
+	census     census // the last one
+	text       []byte // empty: room for the text of INFO or CLIENT LIST
+	cronPaused bool   // DEBUG PAUSE-CRON
+
+	process process.Process
 
 	core    *commit.Core
 	decided commit.Ready // reused by each turn
