@@ -63,6 +63,10 @@ func outage(seed uint64, m mutation) (w *world, afterLoads bool) {
 	}
 
 	w.runUntil(func() bool { return len(w.clients.committed) > before })
+	if w.api.cluster.Status.Primary == "" {
+		w.fail("no primary is chosen four minutes after the outage: %s", w.leadersStep().Message)
+		return w, false
+	}
 	chosen := w.server(w.api.cluster.Status.Primary)
 	afterLoads = chosen.boots > 1 && chosen.boot == w.api.cluster.Status.PrimaryBootID
 	if afterLoads && !m.quorum && len(chosen.writes) < most { // in quorum mode only answered writes count: see keptPromises
