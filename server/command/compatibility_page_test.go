@@ -9,14 +9,14 @@ import (
 // The page tells users what differs from Redis; its table is the one that the
 // comparison with a real server goes by.
 func TestTheCompatibilityPageListsEveryIntendedDifference(t *testing.T) {
-	page, err := os.ReadFile("../../docs/compatibility.md")
+	page, err := os.ReadFile("../../docs/reference/differences.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, rest, _ := strings.Cut(string(page), "| commands | why replies or effects differ |\n|---|---|\n")
 	table, _, _ := strings.Cut(rest, "\n\n")
 	if want := differencesTable(); table != want {
-		t.Errorf("docs/compatibility.md has another table of differences; it should be:\n%s", want)
+		t.Errorf("docs/reference/differences.md has another table of differences; it should be:\n%s", want)
 	}
 }
 

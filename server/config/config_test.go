@@ -419,13 +419,13 @@ func FuzzLoad(f *testing.F) {
 }
 
 func TestTheDocumentationNamesWhatIsOursAndWhatIsRefused(t *testing.T) {
-	page, err := os.ReadFile("../../docs/configuration.md")
+	page, err := os.ReadFile("../../docs/reference/configuration.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, d := range append(ownDirectives(), unsupportedDirectives()...) {
 		if !strings.Contains(string(page), "`"+d.name+"`") {
-			t.Errorf("docs/configuration.md does not mention %s", d.name)
+			t.Errorf("docs/reference/configuration.md does not mention %s", d.name)
 		}
 	}
 }

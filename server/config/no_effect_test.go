@@ -12,7 +12,7 @@ import (
 )
 
 // withoutEffect are the directives that are accepted and change nothing, and why
-// nobody misses the effect. docs/configuration.md has this as a table.
+// nobody misses the effect. docs/reference/configuration.md has this as a table.
 var withoutEffect = []struct{ directives, reason string }{
 	{"activedefrag active-defrag-cycle-max active-defrag-cycle-min active-defrag-cycle-us active-defrag-ignore-bytes active-defrag-max-scan-fields " +
 		"active-defrag-threshold-lower active-defrag-threshold-upper activerehashing jemalloc-bg-thread",
@@ -137,7 +137,7 @@ func reads(code, field string) bool {
 func inWord(r rune) bool { return r == '_' || unicode.IsLetter(r) || unicode.IsDigit(r) }
 
 func TestTheConfigurationPageListsWhatHasNoEffect(t *testing.T) {
-	page, err := os.ReadFile("../../docs/configuration.md")
+	page, err := os.ReadFile("../../docs/reference/configuration.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -148,6 +148,6 @@ func TestTheConfigurationPageListsWhatHasNoEffect(t *testing.T) {
 		want = append(want, "| `"+strings.Join(strings.Fields(row.directives), "`, `")+"` | "+row.reason+" |")
 	}
 	if want := strings.Join(want, "\n"); strings.TrimSpace(table) != want {
-		t.Errorf("docs/configuration.md has another table; it should be:\n%s", want)
+		t.Errorf("docs/reference/configuration.md has another table; it should be:\n%s", want)
 	}
 }

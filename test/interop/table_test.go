@@ -40,7 +40,7 @@ func (b *bridgeTable) equal(version string, follows, fieldTimes bool) {
 	if follows {
 		column = 1
 		if !fieldTimes {
-			cell = "equal but for times of hash fields"
+			cell = "equal but for field TTLs"
 		}
 	}
 	b.mu.Lock()
