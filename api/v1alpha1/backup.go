@@ -15,7 +15,7 @@ const (
 	ConditionRecovered = "Recovered"
 )
 
-// Reasons of those conditions.
+// Reasons of BackupCurrent, BackupVerified and Recovered.
 const (
 	ReasonArchiving           = "Archiving"
 	ReasonArchiverUnavailable = "ArchiverUnavailable"
