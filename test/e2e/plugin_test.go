@@ -194,7 +194,7 @@ func TestPluginMovesData(t *testing.T) {
 	c.succeeds("cli west SET side west GET", "^east\n$")
 	c.waitTrue(v1alpha1.ConditionStandbyInSync)
 	c.succeeds("cli east INFO replication", "role:slave")
-	c.succeeds("cli west INFO stats", "sync_partial_ok:[1-9]")
+	c.succeeds("cli west INFO stats", "sync_partial_ok:[2-9]") // its own replica, and east
 	c.succeeds("hibernate west", "Done")
 	c.succeeds("promote east --force", "may be lost")
 	c.succeeds("cli east SET side east GET", "^west\n$")

@@ -121,6 +121,7 @@ func (r *Controller) store(ctx context.Context, stored, c *v1alpha1.LockstepClus
 		return nil
 	}
 	if err := r.updateStatus(ctx, c); err != nil || c.ResourceVersion == stored.ResourceVersion {
+		r.refreshed.Delete(client.ObjectKeyFromObject(c)) // it is still due
 		return err
 	}
 	for _, kind := range conditions {

@@ -77,7 +77,7 @@ func (p *plugin) restore(ctx context.Context, name string, o restoreOptions) (er
 		p.output = cmp.Or(p.output, "yaml")
 		return p.printer().PrintObj(c, p.Out)
 	}
-	if err := p.create(ctx, c, source); err != nil {
+	if err := p.create(ctx, c, source, o.manifest != ""); err != nil {
 		return err
 	}
 	if o.file != "" {
@@ -137,8 +137,9 @@ func (o restoreOptions) recovery(source *v1alpha1.LockstepCluster) (*v1alpha1.Re
 	return &r, nil
 }
 
-// create also corrects an earlier restore that has not succeeded. It never touches a cluster that has had data.
-func (p *plugin) create(ctx context.Context, c, source *v1alpha1.LockstepCluster) error {
+// create also corrects an earlier restore that has not succeeded: its bootstrap, or its whole spec.
+// It never touches a cluster that has had data.
+func (p *plugin) create(ctx context.Context, c, source *v1alpha1.LockstepCluster, wholeSpec bool) error {
 	earlier, err := get(ctx, p.client, p.key(c.Name))
 	switch {
 	case apierrors.IsNotFound(err):
@@ -147,7 +148,7 @@ func (p *plugin) create(ctx context.Context, c, source *v1alpha1.LockstepCluster
 	case earlier.Status.Epoch > 0 || earlier.Spec.Bootstrap == nil || meta.IsStatusConditionTrue(earlier.Status.Conditions, v1alpha1.ConditionRecovered):
 		return fmt.Errorf("cluster %s exists, and a restore never overwrites one: choose another name", c.Name)
 	}
-	bootstrap := c.Spec.Bootstrap
+	spec, bootstrap := c.Spec, c.Spec.Bootstrap
 	if source != nil && bootstrap.Recovery.Backup == "" {
 		if err := p.awaitArchive(ctx, source.Name, bootstrap.Recovery.Until); err != nil {
 			return err
@@ -155,7 +156,12 @@ func (p *plugin) create(ctx context.Context, c, source *v1alpha1.LockstepCluster
 	}
 	if earlier != nil {
 		p.say("Continuing the restore of %s.", c.Name)
-		return p.edit(ctx, c, func() { c.Spec.Bootstrap = bootstrap })
+		return p.edit(ctx, c, func() {
+			if wholeSpec {
+				c.Spec = spec
+			}
+			c.Spec.Bootstrap = bootstrap
+		})
 	}
 	if err := p.client.Create(ctx, c); err != nil {
 		return fmt.Errorf("create cluster: %w", err)
