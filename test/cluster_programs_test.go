@@ -99,7 +99,7 @@ func inClusterScripts(t *testing.T, site, call string) (string, error) {
 			t.Skip(err)
 		}
 	}
-	script := `set -euo pipefail; for part in settings say download build; do source "$HERE/lib/$part.sh"; done; ` + call
+	script := `set -euo pipefail; for part in settings say download conda build; do source "$HERE/lib/$part.sh"; done; ` + call
 	command := exec.Command("bash", "-c", script)
 	here, err := filepath.Abs("../hack/cluster")
 	if err != nil {
@@ -156,8 +156,8 @@ func TestPageOfAProxyIsNotTakenForAReleaseSite(t *testing.T) {
 	defer proxy.Close()
 	if output, err := inClusterScripts(t, proxy.URL, "! wants_download"); err != nil {
 		t.Errorf("%v\n%s", err, output)
-	} else if !strings.Contains(output, "so the programs are compiled") {
-		t.Errorf("nobody says why the programs are compiled: %q", output)
+	} else if !strings.Contains(output, "the release sites cannot be reached") {
+		t.Errorf("nobody says why nothing is downloaded: %q", output)
 	}
 }
 
@@ -187,5 +187,28 @@ func TestProgramsOfAnotherKubernetesAreUsedBesideTheBuiltOnes(t *testing.T) {
 	}
 	if output, err := replace("build"); err == nil || !strings.Contains(output, "there is no program kube-apiserver in that folder") {
 		t.Errorf("a folder without Kubernetes: %v\n%s", err, output)
+	}
+}
+
+func TestCondaForgeComesBetweenTheReleaseSitesAndTheCompiler(t *testing.T) {
+	blocked := httptest.NewServer(http.NotFoundHandler())
+	defer blocked.Close()
+	const compiler = `with_progress() { "${@:2}"; }; make_missing() { :; }
+		make_all() { mkdir "$1/programs" && echo compiled >"$1/programs/kubelet"; }; `
+	const installs = `until [[ $1 == --prefix ]]; do shift; done; mkdir -p "$2/bin"
+		for name in "${KUBERNETES_PROGRAMS[@]}" etcd helm; do echo packaged >"$2/bin/$name"; done`
+	for name, test := range map[string]struct{ micromamba, want string }{
+		"it has everything":  {installs, "packaged"},
+		"it lacks a program": {installs + `; rm "$2/bin/helm"`, "compiled"},
+		"it is out of reach": {"false", "compiled"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv("XDG_CACHE_HOME", t.TempDir())
+			t.Setenv("CLUSTER_KUBERNETES", "")
+			output, err := inClusterScripts(t, blocked.URL, compiler+"micromamba() { "+test.micromamba+`; }; build; build; cat "$BUILD/programs/kubelet"`)
+			if err != nil || !strings.HasSuffix(output, test.want+"\n") || strings.Count(output, "] built\n") != 1 {
+				t.Errorf("want one build with a %s kubelet: %v\n%s", test.want, err, output)
+			}
+		})
 	}
 }

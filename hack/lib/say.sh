@@ -1,6 +1,8 @@
 # shellcheck shell=bash
 # What the person at the terminal sees of the scripts in hack/.
 
+PROGRESS=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)/progress.awk
+
 # say TEXT prints a line of progress with the seconds since the start.
 say() { printf '[%4ds] %s\n' "$SECONDS" "$*" >&2; }
 
@@ -29,7 +31,7 @@ wait_for() {
 }
 
 # with_progress LOG COMMAND... runs it with its output in the log, and says every
-# ten seconds how far it is: `go build -v` writes a line for each package.
+# ten seconds how far it is.
 with_progress() {
 	local log=$1 job began=$SECONDS
 	shift
@@ -40,11 +42,7 @@ with_progress() {
 	while sleep 0.5; kill -0 "$job" 2>/dev/null; do
 		((SECONDS - began >= 10)) || continue
 		began=$SECONDS
-		if [[ -s $log ]]; then
-			say "$(wc -l <"$log") packages compiled, the last one $(tail -n 1 "$log" | cut -c 1-80)"
-		else
-			say "waiting for the first package"
-		fi
+		say "$(awk -f "$PROGRESS" "$log")"
 	done
 	wait "$job" || {
 		tail -n 20 "$log" >&2

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # Provides what the cluster runs, once for each version of the module beside this
-# file: released programs where they can be downloaded (download.sh), else compiled
-# from that module. Sets BUILD, the folder of the finished build.
+# file: released programs (download.sh), conda-forge's (conda.sh), or compiled from
+# that module. Sets BUILD, the folder of the finished build.
 
-# CLUSTER_PROGRAMS=download or =compile wants one of the two; without it, the
-# programs are compiled when the release sites cannot be reached.
+# CLUSTER_PROGRAMS=download, =conda or =compile insists on one source; without it,
+# the first of them that can be reached is used.
 readonly CLUSTER_PROGRAMS=${CLUSTER_PROGRAMS:-any}
 
 # CLUSTER_KUBERNETES is the folder of another Kubernetes, whose programs are used
@@ -28,10 +28,22 @@ build_hash() {
 	)
 }
 
+# find_build sets BUILD, and succeeds if it is finished. conda-forge has other versions
+# than go.mod, so its build has a folder of its own, which the other sources never take.
+find_build() {
+	BUILD=$CACHE/$(build_hash)
+	case $CLUSTER_PROGRAMS in
+	download | compile) ;;
+	conda) BUILD=$(conda_build) ;;
+	any) [[ -d $BUILD || ! -d $(conda_build) ]] || BUILD=$(conda_build) ;;
+	*) fail "CLUSTER_PROGRAMS=$CLUSTER_PROGRAMS: it is download, conda or compile" ;;
+	esac
+	[[ -d $BUILD ]]
+}
+
 # build makes BUILD unless it is there. Of several at once, one builds.
 build() {
-	BUILD=$CACHE/$(build_hash)
-	if [[ ! -d $BUILD ]]; then
+	if ! find_build; then
 		command -v go >/dev/null || fail "building the cluster takes Go, and there is no go on the PATH"
 		mkdir -p "$CACHE"
 		(
@@ -39,8 +51,9 @@ build() {
 				say "another build is running, waiting for it"
 				flock 8
 			}
-			[[ -d $BUILD ]] || build_anew
+			find_build || build_anew
 		) 8>"$CACHE/lock"
+		find_build || fail "the cluster's programs could not be provided"
 	fi
 	touch "$BUILD" # the date of its last use
 	[[ -z $CLUSTER_KUBERNETES ]] || replace_kubernetes
@@ -73,14 +86,17 @@ build_anew() {
 	rm -rf "$new"
 	mkdir -p "$new"
 	find "$CACHE" -mindepth 1 -maxdepth 1 -type d -mtime +30 -exec rm -rf {} +
-	local make=make_all
+	local make=make_missing
 	if wants_download; then
 		say "downloading the released Kubernetes, etcd, containerd, CoreDNS and Helm into $BUILD (some 500 MB)"
 		mkdir "$new/programs"
 		download_programs "$new/programs"
-		make=make_own
+	elif install_from_conda "$new"; then
+		BUILD=$(conda_build)
+		say "compiling containerd and CoreDNS into $BUILD"
 	else
 		say "compiling Kubernetes, etcd, containerd, CoreDNS and Helm into $BUILD (the first time takes 10 to 20 minutes on two cores)"
+		make=make_all
 	fi
 	with_progress "$log" "$make" "$new" || {
 		show_tail "$log"
@@ -90,22 +106,17 @@ build_anew() {
 	say "built"
 }
 
-# wants_download decides between the two ways, and says why when it was not told.
+# wants_download succeeds when the release sites are the source.
 wants_download() {
-	case $CLUSTER_PROGRAMS in
-	download) return 0 ;;
-	compile) return 1 ;;
-	any)
-		releases_are_reachable && return
-		say "the release sites cannot be reached from here, so the programs are compiled"
-		return 1
-		;;
-	*) fail "CLUSTER_PROGRAMS=$CLUSTER_PROGRAMS: it is download or compile" ;;
-	esac
+	[[ $CLUSTER_PROGRAMS != download ]] || return 0
+	[[ $CLUSTER_PROGRAMS == any ]] || return 1
+	releases_are_reachable && return
+	say "the release sites cannot be reached from here"
+	return 1
 }
 
 # with_progress LOG COMMAND... runs it with its output in the log, and says every
-# ten seconds how far it is. `go build -v` writes a line for each package.
+# ten seconds how far it is.
 with_progress() {
 	local log=$1 job began=$SECONDS
 	shift
@@ -113,9 +124,14 @@ with_progress() {
 	"$@" >"$log" 2>&1 &
 	job=$!
 	while sleep 1; kill -0 "$job" 2>/dev/null; do
-		(((SECONDS - began) % 10)) || say "building: $(wc -l <"$log") packages done, the last one $(tail -n 1 "$log" | cut -c 1-80)"
+		(((SECONDS - began) % 10)) || say "$(awk -f "$HERE/../lib/progress.awk" "$log")"
 	done
 	wait "$job"
+}
+
+# announce PACKAGE... tells with_progress how many packages Go's cache lacks.
+announce() {
+	echo "to compile: $(go list -C "$HERE" -buildvcs=false -tags "$BUILD_TAGS" -deps -f '{{if .Stale}}.{{end}}' "$@" | wc -l)"
 }
 
 module_version() { go list -C "$HERE" -m -f '{{.Version}}' "$1"; }
@@ -135,11 +151,16 @@ link_flags() {
 
 # Bash ignores -e in functions whose result is looked at, so that these
 # have to name every step that can fail.
-make_all() { make_programs "$1" && make_images "$1"; }
+make_all() { announce "${PROGRAMS_BUILT[@]}" && make_programs "$1" && make_images "$1"; }
 
-# make_own adds to downloaded programs the two that nobody releases.
-make_own() {
-	(cd "$HERE" && go build -v -buildvcs=false -ldflags '-s -w' -o "$1/programs/" ./cmd/provisioner ./cmd/pause) &&
+# make_missing compiles the programs that no quicker source has brought.
+make_missing() {
+	local package missing=()
+	for package in ./cmd/{provisioner,pause,coredns} github.com/containerd/containerd/v2/cmd/{containerd,containerd-shim-runc-v2,ctr}; do
+		[[ -x $1/programs/${package##*/} ]] || missing+=("$package")
+	done
+	announce "${missing[@]}" &&
+		go build -C "$HERE" -v -buildvcs=false -tags "$BUILD_TAGS" -ldflags "$(link_flags)" -o "$1/programs/" "${missing[@]}" &&
 		make_images "$1"
 }
 

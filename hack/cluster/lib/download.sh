@@ -2,7 +2,7 @@
 # Gets the programs of Kubernetes, etcd, containerd, CoreDNS and Helm as their
 # projects release them, each checked by the checksum that its project publishes
 # beside it. It needs a network that reaches the release sites; without one,
-# build.sh compiles the same versions.
+# build.sh takes another source.
 
 # Where releases are: a test points these at a server of its own.
 readonly KUBERNETES_RELEASES=${KUBERNETES_RELEASES:-https://dl.k8s.io}
