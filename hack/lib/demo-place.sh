@@ -39,7 +39,7 @@ place_up() {
 			make_namespace no
 			return
 		fi
-		[[ -n ${IMAGE:-} ]] || fail "CLUSTER=current takes IMAGE=NAME:TAG, an image of lockstep that the cluster's nodes can pull: 'docker build -t NAME:TAG . && docker push NAME:TAG' makes one"
+		[[ -n ${IMAGE:-} ]] || fail "CLUSTER=current takes IMAGE=NAME:TAG, an image of lockstep that the cluster's nodes can pull: 'make push REGISTRY=HOST/PATH' makes one"
 		;;
 	esac
 	make_namespace yes
@@ -199,5 +199,5 @@ place_down() {
 	uninstall_operator
 	# The chart leaves the definition in place, for the clusters that there may be.
 	[[ -n $(in_cluster kubectl get lockstepclusters --all-namespaces --output name) ]] ||
-		in_cluster kubectl delete customresourcedefinition lockstepclusters.lockstep.dev >/dev/null
+		in_cluster kubectl delete customresourcedefinition {lockstepclusters,lockstepbackups}.lockstep.dev >/dev/null
 }

@@ -7,6 +7,7 @@ readonly INSTANCES=3
 create_cluster() {
 	say "applying $SAMPLE"
 	kube apply -f - <"$SAMPLE" >/dev/null
+	restore_spec
 	wait_for 300 "three instances to be Ready" cluster_is_ready
 	say "the cluster is Ready"
 }
@@ -73,7 +74,7 @@ stop_writer() {
 	[[ -n ${WRITER:-} ]] || return 0
 	local child
 	# The pod's client ends with the connection; here it is a child of ours.
-	for child in $(pgrep --parent "$WRITER" 2>/dev/null) "$WRITER"; do
+	for child in $(pgrep -P "$WRITER" 2>/dev/null) "$WRITER"; do
 		kill "$child" 2>/dev/null || true
 	done
 	wait "$WRITER" 2>/dev/null || true
