@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/keycopy"
 )
 
@@ -38,7 +39,12 @@ func main() {
 	batch := flag.Int64("batch-mib", keycopy.DefaultBatchBytes>>20, "MiB of values to hold at once, from 1 to 1024; a larger value travels alone")
 	period := flag.Duration("progress", 2*time.Second, "how often to show progress on standard error; 0: never")
 	flag.BoolVar(&o.Prune, "prune", false, "at the end, delete the keys of TO that FROM does not have")
+	version := flag.Bool("version", false, "print the version and exit")
 	flag.Parse()
+	if *version {
+		fmt.Println("lockstep-copy", instance.Version)
+		return
+	}
 	if flag.NArg() != 2 || *batch < 1 || *batch > 1024 {
 		flag.Usage()
 		os.Exit(2)

@@ -17,7 +17,7 @@ import (
 const promptAck = 5 * time.Millisecond
 
 // lateAck is how long after applying bytes a replica outside a cluster acknowledges them. FAILOVER of Redis and
-// Valkey pauses writes until that happens, and does not ask for it: see findings/failover-waits-for-a-tick.sh.
+// Valkey pauses writes until that happens, and does not ask for it: see test/findings/failover-waits-for-a-tick.sh.
 const lateAck = 50 * time.Millisecond
 
 // Diverged says that a command of the primary could not be applied. This server's data no
