@@ -1,0 +1,26 @@
+name: Long tests
+on:
+  schedule:
+  - cron: "17 2 * * 6"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  long:
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [simulate, crashes, differential, fuzz, soak, test-quorum, test-upgrade, test-stores, test-e2e-backup, test-e2e-plugin, test-monitoring, test-release, demo]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    steps:
+    - uses: actions/checkout@v5
+      with:
+        fetch-depth: 0 # earlier releases are built from the history
+        persist-credentials: false
+    - uses: actions/setup-go@v6
+      with:
+        go-version: "1.26"
+        check-latest: true
+        cache-dependency-path: "**/go.sum"
+    - run: sudo --preserve-env env "PATH=$PATH" make packages ${{ matrix.target }}
