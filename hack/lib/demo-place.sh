@@ -50,9 +50,9 @@ place_up() {
 # that uses it. The demonstration never does so unasked: it kills processes.
 name_other_places() {
 	local context missing=
-	if command -v docker >/dev/null && docker info >/dev/null 2>&1; then
+	if command -v docker >/dev/null; then
 		command -v kind >/dev/null || missing=" (once kind is installed)"
-		say "Docker runs here: 'make demo CLUSTER=kind' uses it$missing instead of making a local cluster"
+		say "Docker is installed: 'make demo CLUSTER=kind' uses it$missing instead of making a local cluster"
 	fi
 	context=$(kubectl config current-context 2>/dev/null) || return 0
 	say "kubectl knows the cluster '$context': 'make demo CLUSTER=current IMAGE=NAME:TAG' uses that one instead"
