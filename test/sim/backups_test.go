@@ -106,7 +106,7 @@ func TestGuaranteesHoldWhenTheStatusGoesBack(t *testing.T) {
 
 func TestMistakesAfterARestoreAreCaught(t *testing.T) {
 	catch(t, []mutation{
-		{name: "an epoch that the status does not know proves nothing", from: 68, restoresStatus: true, wrong: withoutUIDs},
+		{name: "an epoch that the status does not know proves nothing", from: 104, restoresStatus: true, wrong: withoutUIDs},
 	})
 }
 

@@ -324,12 +324,12 @@ func TestMistakesAreCaught(t *testing.T) {
 	catch(t, []mutation{
 		{name: "the lease of the old primary is not waited out", from: 147, wrong: withoutLeaseWait},
 		{name: "instances are believed to be fenced that were not told", from: 9, wrong: withoutFencing},
-		{name: "offsets are compared before lineage", from: 31, wrong: offsetBeforeLineage},
+		{name: "offsets are compared before lineage", from: 40, wrong: offsetBeforeLineage},
 		{name: "a primary that was restarted gets its role back without an election", wrong: restartedStays},
-		{name: "renewals count from their arrival, and go on in an election", from: 398, keepsGranting: true, grantsFromArrival: true},
+		{name: "renewals count from their arrival, and go on in an election", from: 546, keepsGranting: true, grantsFromArrival: true},
 		{name: "resets from a firewall are taken for the end of a process", from: 25, trustsResets: true},
-		{name: "terms of the lease that come late are put back", from: 129, obeysLateTerms: true},
-		{name: "a promotion is obeyed by a process that was not chosen", from: 107, promotesAnyBoot: true},
+		{name: "terms of the lease that come late are put back", from: 139, obeysLateTerms: true},
+		{name: "a promotion is obeyed by a process that was not chosen", from: 117, promotesAnyBoot: true},
 	})
 }
 

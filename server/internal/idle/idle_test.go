@@ -30,7 +30,7 @@ func TestJobsSlowDownWhileNobodyUsesTheServer(t *testing.T) {
 	check := func(what string, span time.Duration, want int) {
 		t.Helper()
 		runs = 0
-		for range span / period {
+		for end := now + span; now < end; {
 			now += period
 			for _, timer := range timers {
 				if timer.at == now {
