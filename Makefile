@@ -13,7 +13,7 @@ export GOFLAGS := -trimpath -timeout=90m -vet=off
 # Nothing here needs C but the race detector; with cgo in some commands and not
 # in others, everything that reaches package net would be compiled twice.
 export CGO_ENABLED := 0
-VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
+VERSION ?= $(patsubst v%,%,$(shell git describe --tags --always --dirty 2>/dev/null || echo dev))
 LDFLAGS := -s -w -X github.com/lockstep-db/lockstep/api/instance.Version=$(VERSION)
 IMAGE ?= localhost/lockstep:dev
 
@@ -36,7 +36,7 @@ help: ## Print this
 	@echo
 
 .PHONY: demo
-demo: ## A three-instance cluster on a real Kubernetes loses its primary and recovers (CLUSTER=local|current|kind)
+demo: ## A failover, a partial and a full resync on a real Kubernetes (CLUSTER=local|current|kind)
 	@hack/demo up
 
 .PHONY: demo-down
@@ -50,8 +50,8 @@ test: packages test-fast test-compat test-large differential-short interop clien
 ##@ Build
 
 .PHONY: build
-build: ## Build the programs into bin/
-	go build -ldflags '$(LDFLAGS)' -o bin/ ./cmd/...
+build: ## Build the programs into bin/; on macOS and Windows, the plugin and lockstep-copy
+	go build -ldflags '$(LDFLAGS)' -o bin/ $(if $(filter linux,$(shell go env GOOS)),./cmd/...,./cmd/kubectl-lockstep ./cmd/lockstep-copy)
 
 .PHONY: image
 image: ## Build the image without Docker into dist/lockstep.tar
