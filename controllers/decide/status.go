@@ -148,7 +148,7 @@ func (s situation) stateOf(m Member, d Decision) (v1alpha1.MemberState, string) 
 		return v1alpha1.MemberMissing, "it has no pod"
 	case m.Pod.State == PodEnded && m.Pod.Deleting && len(m.Pod.Finalizers) > 0:
 		return v1alpha1.MemberTerminating, fmt.Sprintf("its pod has ended, and can only be replaced when these finalizers are taken off it: %s", strings.Join(m.Pod.Finalizers, ", "))
-	case m.Pod.State == PodEnded:
+	case m.Pod.State == PodEnded && !m.Pod.Deleting:
 		return v1alpha1.MemberFailed, "its pod has ended and is replaced: " + m.Pod.End
 	case m.Pod.Deleting:
 		return v1alpha1.MemberTerminating, s.heldBySilentNode(m)
