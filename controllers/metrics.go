@@ -22,7 +22,7 @@ type Metrics struct {
 	epoch      *prometheus.GaugeVec
 	ready      *prometheus.GaugeVec
 	conditions *conditionMetrics
-	backups    backup.Metrics
+	backups    *backup.Metrics
 }
 
 // conditionMetrics has one series for each condition of each cluster. With a GaugeVec, a scrape could come between
@@ -51,6 +51,7 @@ func (m *conditionMetrics) Collect(out chan<- prometheus.Metric) {
 func NewMetrics(registry prometheus.Registerer) *Metrics {
 	labels := []string{"namespace", "cluster"}
 	m := &Metrics{
+		backups:    &backup.Metrics{},
 		conditions: &conditionMetrics{},
 		failovers: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "lockstep_operator_failovers_total",
@@ -86,7 +87,7 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 			Help: "Instances that serve their role.",
 		}, labels),
 	}
-	registry.MustRegister(m.failovers, m.duration, m.lost, m.unbounded, m.copies, m.refused, m.epoch, m.ready, m.conditions, &m.backups)
+	registry.MustRegister(m.failovers, m.duration, m.lost, m.unbounded, m.copies, m.refused, m.epoch, m.ready, m.conditions, m.backups)
 	return m
 }
 

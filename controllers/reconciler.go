@@ -176,7 +176,7 @@ func (r *Reconciler) AddTo(mgr ctrl.Manager) error {
 		}
 	}
 	backups := &backup.Controller{
-		Client: r.Client, Live: r.Live, Events: r.Events, Metrics: &r.Metrics.backups, Now: r.Now,
+		Client: r.Client, Live: r.Live, Events: r.Events, Metrics: r.Metrics.backups, Now: r.Now,
 		Pods: desired.PodInputs{DefaultImage: r.Image}, Of: of, Installation: r.Installation,
 	}
 	if err := backups.AddTo(mgr); err != nil {

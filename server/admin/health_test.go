@@ -114,7 +114,7 @@ lockstep_keys{db="db3"} 1
 lockstep_lease_remaining_seconds 1.5
 # HELP lockstep_replica_lag_bytes Bytes of the stream that a replica has not acknowledged, as the primary sees it.
 # TYPE lockstep_replica_lag_bytes gauge
-lockstep_replica_lag_bytes{replica="10.0.0.2:6379"} 999
+lockstep_replica_lag_bytes{replica="10.0.0.2:6379"} 10
 # HELP lockstep_replication_unheld_bytes Bytes of the stream that fewer replicas have acknowledged than quorum mode asks for. Replies about them wait.
 # TYPE lockstep_replication_unheld_bytes gauge
 lockstep_replication_unheld_bytes 7

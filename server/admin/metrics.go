@@ -138,9 +138,11 @@ func collectReplication(out sink, s *instance.Status) {
 func collectReplicas(out sink, s *instance.Status) {
 	states := map[instance.FeedState]int{instance.FeedWaitingSnapshot: 0, instance.FeedSendingSnapshot: 0, instance.FeedOnline: 0}
 	lags := map[string]int64{} // a duplicate name would make the whole scrape invalid
+	seen := map[string]bool{}  // one that reconnects is listed twice, but behind a NAT several share an address
 	for _, r := range s.Replicas {
 		states[r.State]++
-		if s.Offset != nil && r.AckedOffset != nil {
+		if s.Offset != nil && r.AckedOffset != nil && !seen[r.InstanceID+r.Address] {
+			seen[r.InstanceID+r.Address] = true
 			lags[r.Address] = max(lags[r.Address], *s.Offset-*r.AckedOffset)
 		}
 	}
