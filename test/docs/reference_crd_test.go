@@ -3,6 +3,7 @@ package docs
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -84,7 +85,7 @@ func typeOf(s schema) string {
 		return "integer or string"
 	case s.Format == "date-time":
 		return "time"
-	case s.Minimum != nil && s.Maximum != nil:
+	case s.Minimum != nil && s.Maximum != nil && *s.Maximum < math.MaxInt32: // not the mere range of the type
 		return fmt.Sprintf("%s, %.0f to %.0f", s.Type, *s.Minimum, *s.Maximum)
 	case len(s.Enum) > 0:
 		var values []string
