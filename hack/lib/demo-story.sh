@@ -28,7 +28,7 @@ cluster_is_ready() {
 			return 1
 		}
 	done
-	echo "${seen#@(True|False|Unknown) }"
+	echo "${seen#[TFU]* }"
 	[[ $seen == "True $INSTANCES of $INSTANCES instances ready"* ]]
 }
 
