@@ -247,8 +247,8 @@ func (q queue) Rewrite(job commit.Job, at aof.Position) {
 	}
 	next := l.files.BeginRewrite(at)
 	var awaitRoom func()
-	if known && l.backlogBytes() > max(0, left/2) {
-		// The log removes the backlog before it lists the snapshot. Before reports a failure.
+	if !l.files.Progress().Complete || known && l.backlogBytes() > max(0, left/2) {
+		// The log makes its directory and removes the backlog before it lists the snapshot. Before reports a failure.
 		awaitRoom = func() { _ = next.AwaitListed(l.o.Context) }
 	}
 	to := snapshot.FileOptions{Path: next.Path(), Lock: l.lock.Share(), Adopt: true, Steady: l.host.Config().RDBSaveIncrementalFsync,
