@@ -3,7 +3,7 @@ package store
 // The buckets of a table lie in segments. A database's table has segments of
 // 4 MiB, a chunk each, whose pages are given back as they fall idle. That of a
 // collection grows in small steps: its first segment is one block, which moves
-// to a larger one while the table is small, and the others are blocks of 64 KiB.
+// to a larger one while the table is small, and the others are blocks of 16 KiB.
 type segment struct {
 	mem    []byte
 	region *region // of a chunk
@@ -12,7 +12,10 @@ type segment struct {
 
 const (
 	chunkShift = 16 // log2 of the buckets in a chunk
-	blockShift = 10 // log2 of the buckets in a full block
+
+	// blockShift is log2 of the buckets in a full block. Half of a table's last block is unused on
+	// average, so it is the smallest above maxSlab: compaction can move only the first segment.
+	blockShift = 8
 
 	// dropBuckets is how many buckets at the end of a database's table must
 	// fall idle before their pages are given back, 64 KiB at a time.
