@@ -163,8 +163,8 @@ lint: ## gofmt, golangci-lint (with go vet and staticcheck) and shellcheck
 .PHONY: bench
 bench: build ## Side by side with the fastest other servers: CPU per command, memory, latency, stalls (over an hour, on an idle machine)
 	for peer in valkey91 redis86; do hack/get-peer $$peer; done
-	go run ./test/bench -only commands -markdown docs/benchmarks-commands.md || missed=1; \
-		go run ./test/bench -except commands -markdown docs/benchmarks.md && exit $${missed:-0}
+	go run ./test/bench -only commands -markdown docs/reference/benchmarks-commands.md || missed=1; \
+		go run ./test/bench -except commands -markdown docs/reference/benchmarks-server.md && exit $${missed:-0}
 
 .PHONY: profile
 profile: ## Find out anew where the server spends its time; the compiler reads it, which makes its own code some 7 % faster

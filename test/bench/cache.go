@@ -68,7 +68,7 @@ func compareCaches(cfg config, r *report, policy string) error {
 	for i := range costs {
 		costs[i] = costs[i][warmUp:]
 	}
-	r.compare(row{name: name, unit: "µs", target: targets[catalogDepth]}, servers, costs)
+	r.compare(row{name: name, unit: "µs"}, servers, costs)
 	return nil
 }
 

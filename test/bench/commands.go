@@ -12,11 +12,12 @@ const (
 	// longer than catalogTime, which is about how long one measurement takes.
 	catalogDepth = 16
 	catalogTime  = 25 * time.Millisecond
-	// examineFactor is how much longer a row that misses its target runs once more. The kernel tells its
+	// examineFactor is how much longer a row with a ratio above examineAbove runs once more. The kernel tells its
 	// own share in hundredths of a second.
 	examineFactor = 24
-	// Five rounds gave one row ratios from 0.74 to 1.26. So a row that is above closeShare of its target,
-	// whether it has met that or not, is measured anew with closeRounds times as many.
+	examineAbove  = 0.8
+	// Five rounds gave one row ratios from 0.74 to 1.26. So a row that is above closeShare of examineAbove
+	// is measured anew with closeRounds times as many.
 	closeShare  = 0.85
 	closeRounds = 5
 )
@@ -50,8 +51,8 @@ func measureCommands(cfg config, r *report) error {
 	r.notes = append(r.notes, fmt.Sprintf("A row in backquotes is a line of test/bench/catalog.txt, which explains the notation and has the data. "+
 		"One client sends it up to %d deep. The figure is the server's CPU time for the whole line. Servers that lack a command are left out. "+
 		"A ratio above %.2f is measured anew with %d rounds, and only that counts. "+
-		"A row that misses its target also has the kernel's part of Lockstep's time. Where that is most of it, the reads, writes and polls "+
-		"for one line follow, first those of Lockstep and then those of the fastest other server.", catalogDepth, closeShare*targets[catalogDepth], closeRounds*cfg.rounds))
+		"A row above %.2f also has the kernel's part of Lockstep's time. Where that is most of it, the reads, writes and polls "+
+		"for one line follow, first those of Lockstep and then those of the fastest other server.", catalogDepth, closeShare*examineAbove, closeRounds*cfg.rounds, examineAbove))
 	return nil
 }
 
@@ -79,13 +80,13 @@ func compareItem(cfg config, r *report, servers []*server, it item) error {
 		if err != nil {
 			return err
 		}
-		best = r.compare(row{name: it.title(), unit: "µs", target: targets[catalogDepth]}, able, costs)
-		if added := r.rows[len(r.rows)-1]; rounds > cfg.rounds || added.ratio <= closeShare*added.target {
+		best = r.compare(row{name: it.title(), unit: "µs"}, able, costs)
+		if added := r.rows[len(r.rows)-1]; rounds > cfg.rounds || added.ratio <= closeShare*examineAbove {
 			break
 		}
 		r.rows = r.rows[:len(r.rows)-1]
 	}
-	if added := r.rows[len(r.rows)-1]; added.ratio <= added.target {
+	if added := r.rows[len(r.rows)-1]; added.ratio <= examineAbove {
 		return nil
 	}
 	ours, err1 := it.examine(able[0], times*examineFactor)

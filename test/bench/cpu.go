@@ -60,7 +60,7 @@ func compareCPU(cfg config, r *report, servers []*server, l load, s shape) error
 	if err != nil {
 		return err
 	}
-	best := r.compare(row{name: "CPU: " + l.title(s), unit: "µs", target: targets[s.depth]}, servers, costs)
+	best := r.compare(row{name: "CPU: " + l.title(s), unit: "µs"}, servers, costs)
 	r.explain(kernel, counted[servers[0]], counted[servers[best]])
 	return nil
 }

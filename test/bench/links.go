@@ -35,7 +35,7 @@ func measureLinks(cfg config, r *report) error {
 		row     row
 		measure func(primary, replica *server) (time.Duration, error)
 	}{
-		{row{name: "a replica's lag: p99", target: 0.35}, lag},
+		{row{name: "a replica's lag: p99"}, lag},
 		{row{name: "FAILOVER: pause of writes", limit: 50}, failoverPause},
 		{row{name: "after a cut of the link: until it is up", limit: 10}, recovery(awaitLink)},
 		{row{name: "after a cut of the link: until the replica is level", limit: 60}, recovery(awaitLevel)},

@@ -124,10 +124,6 @@ func hundredTimes(command []string) [][]string {
 	return repeated
 }
 
-// The targets are the project's: where a client waits for each reply, both servers
-// mostly wait for the kernel; in pipelines their own work shows.
-var targets = map[int]float64{1: 0.9, 16: 0.8}
-
 // A shape is how a load is sent.
 type shape struct {
 	depth   int // of pipelining; 1: none

@@ -158,7 +158,10 @@ func run(cfg config, ours string, others []string, save func(*report) error) (*r
 		cfg.programs = append(cfg.programs, p)
 		names = append(names, p.name)
 	}
-	r := &report{machine: machine(names), notes: []string{fmt.Sprintf("A ratio of times is the median of %d rounds. Repeated, it differs by a tenth and more.", cfg.rounds)}}
+	r := &report{title: "Benchmarks of one server", machine: machine(names), notes: []string{fmt.Sprintf("A ratio of times is the median of %d rounds. Repeated, it differs by a tenth and more.", cfg.rounds)}}
+	if slices.Equal(cfg.only, []string{"commands"}) {
+		r.title = "Benchmarks of every command"
+	}
 	for _, part := range parts {
 		if !slices.Contains(cfg.only, part.name) {
 			continue

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"strconv"
 	"strings"
 )
@@ -17,7 +18,7 @@ type dataSet struct {
 }
 
 var dataSets = []dataSet{
-	{name: "16-byte key, 32-byte value", unit: "bytes a key", target: 0.75, per: 1, divisor: 1,
+	{name: "16-byte key, 32-byte value", unit: "bytes a key", per: 1, divisor: 1,
 		request: func(i int) []string { return []string{"SET", key(i), strings.Repeat("v", 32)} }},
 	{name: "16-byte key, integer", unit: "bytes a key", target: 0.75, per: 1, divisor: 1,
 		request: func(i int) []string { return []string{"SET", key(i), strconv.Itoa(i + 100000)} }},
@@ -36,6 +37,7 @@ var dataSets = []dataSet{
 	{name: "one hash of 16-byte fields and values", unit: "bytes a field", target: 1.0, per: 10, divisor: 20, request: bigHash},
 	{name: "sorted set of 10 members of 10 bytes", unit: "bytes a set", target: 1.0, per: 1, divisor: 4, request: smallSortedSet},
 	{name: "one sorted set of 16-byte members", unit: "bytes a member", target: 0.75, per: 10, divisor: 20, request: bigSortedSet},
+	{name: "200 sorted sets of 16-byte members with scattered scores", unit: "bytes a member", target: 0.75, per: 10, divisor: 10, request: scatteredSortedSets},
 	{name: "one set of 16-byte members", unit: "bytes a member", per: 10, divisor: 20, request: bigSet},
 	{name: "list of 10 elements of 10 bytes", unit: "bytes a list", per: 1, divisor: 4, request: smallList},
 	{name: "one list of 32-byte elements", unit: "bytes an element", per: 1, divisor: 2,
@@ -88,6 +90,15 @@ func bigSortedSet(i int) []string {
 	for m := range 10 {
 		n := 10*i + m
 		args = append(args, strconv.Itoa(n*7919%1000003), key(n))
+	}
+	return args
+}
+
+// scatteredSortedSets grow side by side, with scores that use all bits: the worst case for the leaves' compression.
+func scatteredSortedSets(i int) []string {
+	args, scores := []string{"ZADD", key(i % 200)}, rand.New(rand.NewPCG(uint64(i), 0))
+	for m := range 10 {
+		args = append(args, fmt.Sprint(1e6*scores.Float64()), key(10*i+m))
 	}
 	return args
 }

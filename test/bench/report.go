@@ -28,6 +28,7 @@ func (r row) missed() bool {
 func (r row) behind() bool { return r.peer != "" && r.ratio > 1 }
 
 type report struct {
+	title   string
 	machine string
 	rows    []row
 	notes   []string
@@ -49,23 +50,23 @@ type section struct {
 }
 
 func (r *report) sections() []section {
-	all := []section{{title: "Another server is ahead"}, {title: "Ahead, by less than the target"}, {title: "Ahead"}, {title: "Lockstep alone"}}
+	all := []section{{title: "Another server is ahead"}, {title: "Lockstep is ahead or equal"}, {title: "Lockstep against itself"}, {title: "Lockstep alone"}}
 	for _, row := range r.rows {
-		at := 2
+		at := 1
 		switch {
 		case row.peer == "":
 			at = 3
+		case strings.HasPrefix(row.peer, "Lockstep"):
+			at = 2
 		case row.behind():
 			at = 0
-		case row.missed():
-			at = 1
 		}
 		all[at].rows = append(all[at].rows, row)
 	}
 	return all
 }
 
-var columns = []string{"what", "fastest other", "Lockstep", "ratio", "target", "kernel", "reads, writes, polls"}
+var columns = []string{"what", "compared with", "Lockstep", "ratio", "kernel", "reads, writes, polls"}
 
 func (r *report) text() string {
 	var b strings.Builder
@@ -84,12 +85,20 @@ func (r *report) text() string {
 	for _, n := range r.notes {
 		fmt.Fprintln(&b, n)
 	}
+	for _, row := range r.rows {
+		if row.missed() {
+			fmt.Fprintf(&b, "Above its target of %s: %s\n", row.bound(), row.name)
+		}
+	}
 	return b.String()
 }
 
+const aboutRatios = "A ratio is Lockstep's figure to the best other's; lower is better. It is the median of the ratios within each round, " +
+	"while the figures beside it are each server's own median, so dividing those can give another number."
+
 func (r *report) markdown() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "# Benchmarks\n\nRegenerate with `make bench`. %s\n", r.machine)
+	fmt.Fprintf(&b, "# %s\n\nMeasured by `make bench`: %s\n\n%s\n", r.title, r.machine, aboutRatios)
 	for _, s := range r.sections() {
 		if len(s.rows) == 0 {
 			continue
@@ -106,23 +115,24 @@ func (r *report) markdown() string {
 	return b.String()
 }
 
+func (r row) bound() string {
+	if r.limit > 0 {
+		return fmt.Sprint(r.limit, " ", r.unit)
+	}
+	return fmt.Sprint(r.target)
+}
+
 func (r row) cells() []string {
 	if r.none {
-		return []string{r.name, "", fmt.Sprint(r.ours), "", "0", "", ""}
+		return []string{r.name, "", fmt.Sprint(r.ours), "", "", ""}
 	}
 	ours := fmt.Sprintf("%.2f %s", r.ours, r.unit)
-	target, kernel := "", ""
-	if r.target > 0 {
-		target = fmt.Sprintf("≤ %.2f", r.target)
-	}
-	if r.limit > 0 {
-		target = fmt.Sprintf("≤ %g %s", r.limit, r.unit)
-	}
+	kernel := ""
 	if r.peer == "" {
-		return []string{r.name, "", ours, "", target, "", ""}
+		return []string{r.name, "", ours, "", "", ""}
 	}
 	if r.kernel > 0 {
 		kernel = fmt.Sprintf("%.0f %%", 100*r.kernel)
 	}
-	return []string{r.name, fmt.Sprintf("%.2f %s (%s)", r.theirs, r.unit, r.peer), ours, fmt.Sprintf("%.2f", r.ratio), target, kernel, r.calls}
+	return []string{r.name, fmt.Sprintf("%.2f %s (%s)", r.theirs, r.unit, r.peer), ours, fmt.Sprintf("%.2f", r.ratio), kernel, r.calls}
 }

@@ -1,0 +1,145 @@
+package control
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"flag"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/server/servertest/peers"
+	"github.com/lockstep-db/lockstep/test/internal/deployed"
+)
+
+var (
+	deployedPeers     = flag.String("deployed.peers", "", "run TestDeployed beside these servers of hack/get-peer, separated by commas")
+	deployedRows      = flag.String("deployed.rows", "", "measure only what matches, such as 'SET 64|memory|killed'")
+	deployedRounds    = flag.Int("deployed.rounds", 8, "rounds of each workload")
+	deployedFailovers = flag.Int("deployed.failovers", 2, "failovers for each setup and kind of fault")
+	deployedDocs      = flag.String("deployed.docs", "", "publish the figures and the chart in this directory")
+)
+
+// TestDeployed is `make bench-deployed`. No figure fails it.
+func TestDeployed(t *testing.T) {
+	if *deployedPeers == "" {
+		t.Skip("a benchmark: run `make bench-deployed`")
+	}
+	rows, err := regexp.Compile(*deployedRows)
+	if err != nil {
+		t.Fatalf("-deployed.rows: %v", err)
+	}
+	if *deployedRounds < 2 {
+		t.Fatal("-deployed.rounds: a confidence interval needs at least 2")
+	}
+	report := deployed.Report{Plan: deployed.Plan{Rounds: *deployedRounds, Burst: 250 * time.Millisecond, Keys: 1_000_000, Failovers: *deployedFailovers, Rows: rows}}
+	if testing.Short() {
+		report.Plan = deployed.Plan{Rounds: 3, Burst: 100 * time.Millisecond, Keys: 100_000, Failovers: 1, Rows: rows}
+	}
+	measured := 0
+	for _, setup := range deployed.Setups {
+		t.Run(strings.ReplaceAll(setup.String(), ", ", ""), func(t *testing.T) {
+			if err := report.Measure(t.Context(), setup, deployContestants(t, setup)); err != nil {
+				t.Fatal(err)
+			}
+			measured++
+		})
+	}
+	fmt.Printf("%s\n%s", report.Details(), report.Summary())
+	if *deployedDocs != "" && measured == len(deployed.Setups) {
+		if err := report.Publish(*deployedDocs); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func deployContestants(t *testing.T, setup deployed.Setup) []*deployed.Contestant {
+	var spec v1alpha1.LockstepClusterSpec
+	spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1Gi")}
+	if setup.Quorum {
+		spec.Durability.Mode = v1alpha1.DurabilityQuorum
+	}
+	if setup.TLS {
+		spec.TLS = &v1alpha1.TLSSpec{}
+	}
+	c := newCluster(t, spec)
+	object := c.ready()
+	v1alpha1.SetDefaults(object)
+	ours := &deployed.Contestant{Cluster: operated{c}, Name: "Lockstep", Password: c.password()}
+	peer := deployed.Peer{Setup: setup, Config: desired.Config(object), DownAfter: object.Spec.Failover.DetectionTimeout.Duration}
+	if setup.TLS {
+		ours.TLS = c.shareCertificate(&peer)
+	}
+	all := []*deployed.Contestant{ours}
+	for i, name := range strings.Split(*deployedPeers, ",") {
+		program, err := peers.Server(name)
+		c.succeeds(err)
+		peer.Program, peer.Dir, peer.Host = program, t.TempDir(), fmt.Sprintf("%s.%d.%d", podNetwork, c.kubelet.index, 200+i)
+		theirs, stop, err := peer.Start(t.Context(), ours)
+		t.Cleanup(stop)
+		c.succeeds(err)
+		all = append(all, theirs)
+	}
+	return all
+}
+
+// shareCertificate gives a peer the certificate that the operator has issued, and returns what clients need to check it.
+func (c *cluster) shareCertificate(peer *deployed.Peer) *tls.Config {
+	export := func(name, key string) (file string, content []byte) {
+		var secret corev1.Secret
+		c.succeeds(stage.client.Get(c.t.Context(), types.NamespacedName{Namespace: c.namespace, Name: name}, &secret))
+		file = filepath.Join(c.t.TempDir(), key)
+		c.succeeds(os.WriteFile(file, secret.Data[key], 0o600))
+		return file, secret.Data[key]
+	}
+	var ca []byte
+	peer.CertFile, _ = export(desired.ClientSecretName("demo"), corev1.TLSCertKey)
+	peer.KeyFile, _ = export(desired.ClientSecretName("demo"), corev1.TLSPrivateKeyKey)
+	peer.CAFile, ca = export(desired.TrustSecretName("demo"), desired.TrustKey)
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(ca)
+	return &tls.Config{RootCAs: roots, ServerName: fmt.Sprintf("demo-rw.%s.svc", c.namespace)}
+}
+
+// operated is a cluster as the benchmark sees it.
+type operated struct{ *cluster }
+
+func (o operated) Primary() string { return o.primaryAddress() }
+
+// Rejoin is the work of kubelet and operator.
+func (operated) Rejoin(deployed.Instance) error { return nil }
+
+func (o operated) Instances() (all []deployed.Instance) {
+	o.kubelet.mu.Lock()
+	defer o.kubelet.mu.Unlock()
+	for _, p := range o.kubelet.pods {
+		if p.cmd != nil {
+			all = append(all, deployed.Instance{Address: net.JoinHostPort(p.ip, fmt.Sprint(desired.ClientPort)), PID: p.cmd.Process.Pid})
+		}
+	}
+	return all
+}
+
+func (o operated) Ready() error {
+	var object v1alpha1.LockstepCluster
+	if err := stage.client.Get(o.t.Context(), o.key, &object); err != nil {
+		return err
+	}
+	quorum := object.Spec.Durability.Mode == v1alpha1.DurabilityQuorum
+	if s := object.Status; s.Phase != v1alpha1.PhaseHealthy || len(s.Voters) != 3 || quorum && s.SyncReplicas != 1 {
+		return errors.New(inWords(&object))
+	}
+	return nil
+}

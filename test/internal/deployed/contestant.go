@@ -1,0 +1,110 @@
+package deployed
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/prometheus/procfs"
+	"golang.org/x/sys/unix"
+)
+
+// An Instance is a server's process.
+type Instance struct {
+	Address string
+	PID     int
+}
+
+// A Cluster is three instances, and whatever replaces their primary.
+type Cluster interface {
+	Instances() []Instance
+	// Primary is the address that clients are given for writes; empty if there is none.
+	Primary() string
+	// Rejoin makes a replica of a replaced primary, whose process has been killed.
+	Rejoin(Instance) error
+	// Ready says why the cluster could not fail over now.
+	Ready() error
+}
+
+// A Contestant is a cluster, and how clients speak to it.
+type Contestant struct {
+	Cluster
+	Name     string
+	Password string
+	TLS      *tls.Config // nil: plaintext
+
+	waits bool // a write counts as acknowledged only after WAIT
+}
+
+// settle waits until nothing is left to do for the writes so far: both replicas have them, and no AOF is being rewritten.
+func (c *Contestant) settle(ctx context.Context) error {
+	return await(ctx, func() error {
+		replicas, err := c.ask(ctx, c.Primary(), []string{"SET", "settled", "1"}, []string{"WAIT", "2", "1000"})
+		if err != nil {
+			return err
+		}
+		if replicas != "2" {
+			return fmt.Errorf("%s replicas of %s have caught up, not 2", replicas, c.Name)
+		}
+		for _, in := range c.Instances() {
+			info, err := c.ask(ctx, in.Address, []string{"INFO", "persistence"})
+			if err != nil {
+				return err
+			}
+			if !strings.Contains(info, "aof_enabled:1") || !strings.Contains(info, "aof_rewrite_in_progress:0") {
+				return fmt.Errorf("the AOF of %s at %s is off or being rewritten", c.Name, in.Address)
+			}
+		}
+		return nil
+	})
+}
+
+// reset leaves a healthy cluster without data.
+func (c *Contestant) reset(ctx context.Context) error {
+	if err := await(ctx, func() error {
+		_, err := c.ask(ctx, c.Primary(), []string{"FLUSHALL", "SYNC"})
+		return err
+	}); err != nil {
+		return err
+	}
+	return errors.Join(c.settle(ctx), await(ctx, c.Ready))
+}
+
+// cpu is the user and system time of all instances so far, with that of the forks that have rewritten their AOFs.
+func (c *Contestant) cpu() (sum time.Duration, err error) {
+	const tick = 10 * time.Millisecond // USER_HZ
+	for _, in := range c.Instances() {
+		var own unix.Timespec
+		clock := ^int32(in.PID)<<3 | 2 // as clock_getcpuclockid(3) makes it
+		stat, err := in.stat()
+		if err := errors.Join(err, unix.ClockGettime(clock, &own)); err != nil {
+			return 0, fmt.Errorf("read CPU time of %s: %w", c.Name, err)
+		}
+		sum += time.Duration(own.Nano()) + time.Duration(stat.CUTime+stat.CSTime)*tick
+	}
+	return sum, nil
+}
+
+// residentMiB is the memory of all instances.
+func (c *Contestant) residentMiB() (sum float64, err error) {
+	for _, in := range c.Instances() {
+		stat, err := in.stat()
+		if err != nil {
+			return 0, fmt.Errorf("read memory of %s: %w", c.Name, err)
+		}
+		sum += float64(stat.RSS*os.Getpagesize()) / (1 << 20)
+	}
+	return sum, nil
+}
+
+func (in Instance) stat() (procfs.ProcStat, error) {
+	p, err := procfs.NewProc(in.PID)
+	if err != nil {
+		return procfs.ProcStat{}, err
+	}
+	return p.Stat()
+}

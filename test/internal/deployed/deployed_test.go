@@ -1,0 +1,73 @@
+package deployed
+
+import (
+	"bufio"
+	"encoding/xml"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestRatios(t *testing.T) {
+	three := [][]float64{{1, 1}, {4, 4}, {2, 2}}
+	for _, c := range []struct {
+		name string
+		got  ratio
+		want string
+	}{
+		{"a slow round that hits both is no noise", ratioOf([]float64{1, 5, 1}, []float64{2, 10, 2}), "0.50 ± 0.00"},
+		{"the margin is t times the standard error", ratioOf([]float64{9, 10, 11}, []float64{10, 10, 10}), "1.00 ± 0.25"},
+		{"noise is not printed", ratioOf([]float64{1, 9, 2}, []float64{5, 1, 5}), "too noisy"},
+		{"a cost is compared with the lowest", againstBest(three, slices.Min), "0.50 ± 0.00"},
+		{"a rate is compared with the highest", againstBest(three, slices.Max), "0.25 ± 0.00"},
+		{"relative margins add in quadrature", geometricMean([]ratio{{0.5, 0.15}, {2, 0.8}}), "1.00 ± 0.25"},
+	} {
+		if c.got.String() != c.want {
+			t.Errorf("%s: got %v, want %s", c.name, c.got, c.want)
+		}
+	}
+}
+
+func TestTheLedgerFindsTheGapAndLostWrites(t *testing.T) {
+	var l ledger
+	l.acknowledge("1", time.Unix(100, 0))
+	l.acknowledge("2", time.Unix(103, 0))
+	l.acknowledge("10", time.Unix(104, 0))
+	if lost := l.missingFrom([]string{"7", "10", "1"}); lost != 1 || l.gap != 3*time.Second {
+		t.Errorf("%d lost in a gap of %v, want 1 in 3s", lost, l.gap)
+	}
+}
+
+func TestRepliesAreFlattenedAndRefusalsAreErrors(t *testing.T) {
+	c := client{in: bufio.NewReader(strings.NewReader("*2\r\n$2\r\nab\r\n:7\r\n-OOM\r\n"))}
+	if err := c.readReply(); err != nil || string(c.last) != "ab 7 " {
+		t.Errorf("got %q, %v", c.last, err)
+	}
+	if c.readReply() == nil {
+		t.Error("a refusal was taken for a reply")
+	}
+}
+
+func TestPublishingReplacesOnlyTheSummary(t *testing.T) {
+	docs, samples := t.TempDir(), [][]float64{{1, 1}, {4, 4}}
+	file := filepath.Join(docs, "benchmarks.md")
+	r := Report{names: []string{"Lockstep", "A & B"}, loads: []loadRow{{workload: workloads[0], cpu: samples, rate: samples, p99: samples}}}
+	if err := errors.Join(os.Mkdir(filepath.Join(docs, "reference"), 0o700),
+		os.WriteFile(file, []byte("head\n"+summaryBegins+"stale"+summaryEnds+"tail"), 0o600), r.Publish(docs)); err != nil {
+		t.Fatal(err)
+	}
+	got, err := os.ReadFile(file)
+	if err != nil || string(got) != "head\n"+summaryBegins+r.Summary()+summaryEnds+"tail" || !strings.Contains(string(got), "| all | 0.25 ± 0.00 |") {
+		t.Errorf("got %s, %v", got, err)
+	}
+	var chart struct {
+		Text []string `xml:"text"`
+	}
+	if err := xml.Unmarshal([]byte(r.chart()), &chart); err != nil || !slices.Contains(chart.Text, "0.25") {
+		t.Errorf("the chart says %q, %v", chart.Text, err)
+	}
+}
