@@ -159,6 +159,8 @@ func (s *Server) consumeNext(c *conn, data []byte, owned bool) {
 		c.in = rest
 	case owned:
 		c.in = c.in[:copy(c.in[:cap(c.in)], rest)]
+	case len(rest) > max(cap(c.in), wire.KeepIn): // a long pipeline comes here in every turn
+		c.in = append(s.buffers.Take(len(rest), 2*len(rest)), rest...)
 	default:
 		c.in = append(c.in[:0], rest...)
 	}

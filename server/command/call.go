@@ -158,6 +158,7 @@ type Call struct {
 	scratch []byte      // buffer for the text of integers in the keyspace; reused
 	hll     hyperLogLog // scratch of PFADD and the like
 	near    geoResults  // of GEOSEARCH and the like
+	scores  []float64   // of ZADD; empty
 	toSort  []sortItem  // of SORT; empty, and all of its room is zero
 }
 

@@ -1,6 +1,14 @@
 package command
 
-import "github.com/lockstep-db/lockstep/server/store"
+import (
+	"slices"
+
+	"github.com/lockstep-db/lockstep/server/store"
+)
+
+// keptScores bounds the buffer that one ZADD leaves to the next, at 128 KiB. Without one, a bulk
+// load leaves 8 bytes of garbage for each member, which stay resident.
+const keptScores = 16 << 10
 
 func runZAdd(c *Call)    { zadd(c, c.Args, 0) }
 func runZIncrBy(c *Call) { zadd(c, c.Args, store.AddIncrement) }
@@ -60,10 +68,9 @@ func zadd(c *Call, args [][]byte, mode store.AddMode) {
 		return
 	}
 	// All scores are read before anything changes.
-	var few [16]float64
-	scores := few[:0]
-	if n := len(o.pairs) / 2; n > len(few) {
-		scores = make([]float64, 0, n)
+	scores := slices.Grow(c.scores, len(o.pairs)/2)
+	if cap(scores) <= keptScores {
+		c.scores = scores
 	}
 	for i := 0; i < len(o.pairs); i += 2 {
 		score, ok := c.doubleArg(o.pairs[i], ErrNotFloat)

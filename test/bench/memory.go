@@ -38,6 +38,7 @@ var dataSets = []dataSet{
 	{name: "sorted set of 10 members of 10 bytes", unit: "bytes a set", target: 1.0, per: 1, divisor: 4, request: smallSortedSet},
 	{name: "one sorted set of 16-byte members", unit: "bytes a member", target: 0.75, per: 10, divisor: 20, request: bigSortedSet},
 	{name: "200 sorted sets of 16-byte members with scattered scores", unit: "bytes a member", target: 0.75, per: 10, divisor: 10, request: scatteredSortedSets},
+	{name: "200 sorted sets of short members with scattered scores, loaded in bulk", unit: "bytes a member", per: 100, divisor: 100, request: bulkSortedSets},
 	{name: "one set of 16-byte members", unit: "bytes a member", per: 10, divisor: 20, request: bigSet},
 	{name: "list of 10 elements of 10 bytes", unit: "bytes a list", per: 1, divisor: 4, request: smallList},
 	{name: "one list of 32-byte elements", unit: "bytes an element", per: 1, divisor: 2,
@@ -99,6 +100,15 @@ func scatteredSortedSets(i int) []string {
 	args, scores := []string{"ZADD", key(i % 200)}, rand.New(rand.NewPCG(uint64(i), 0))
 	for m := range 10 {
 		args = append(args, fmt.Sprint(1e6*scores.Float64()), key(10*i+m))
+	}
+	return args
+}
+
+// bulkSortedSets get 10,000 members each, one set after the other.
+func bulkSortedSets(i int) []string {
+	args, scores := []string{"ZADD", key(i / 100)}, rand.New(rand.NewPCG(uint64(i), 0))
+	for m := range 100 {
+		args = append(args, fmt.Sprint(1e6*scores.Float64()), fmt.Sprint("member:", i%100*100+m))
 	}
 	return args
 }
