@@ -38,6 +38,7 @@ type Contestant struct {
 	TLS      *tls.Config // nil: plaintext
 
 	waits bool // a write counts as acknowledged only after WAIT
+	keys  int  // how many the last fill has written
 }
 
 // settle waits until nothing is left to do for the writes so far: both replicas have them, and no AOF is being rewritten.
@@ -63,10 +64,18 @@ func (c *Contestant) settle(ctx context.Context) error {
 	})
 }
 
-// reset leaves a healthy cluster without data.
+// reset leaves a healthy cluster without data. After a FLUSHALL, Lockstep alone would postpone its AOF rewrites.
 func (c *Contestant) reset(ctx context.Context) error {
+	deletions := [][]string{{"DEL", ledgerKey}}
+	for c.keys > 0 {
+		command := []string{"DEL"}
+		for ; c.keys > 0 && len(command) < 1000; c.keys-- {
+			command = append(command, key(c.keys-1))
+		}
+		deletions = append(deletions, command)
+	}
 	if err := await(ctx, func() error {
-		_, err := c.ask(ctx, c.Primary(), []string{"FLUSHALL", "SYNC"})
+		_, err := c.ask(ctx, c.Primary(), deletions...)
 		return err
 	}); err != nil {
 		return err

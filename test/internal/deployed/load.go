@@ -68,6 +68,7 @@ func (c *Contestant) fill(ctx context.Context, keys, size int) error {
 	if err := c.reset(ctx); err != nil {
 		return err
 	}
+	c.keys = keys
 	const batch = 10_000
 	v := value(size)
 	for from := 0; from < keys; from += batch {
