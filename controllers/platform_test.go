@@ -135,9 +135,11 @@ func TestAClaimWithoutAVolumeFollowsACorrectedClass(t *testing.T) {
 	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1, Storage: v1alpha1.StorageSpec{ClassName: new("fsat")}})
 	s.ready()
 	s.edit(func(spec *v1alpha1.LockstepClusterSpec) { spec.Storage.ClassName = new("fast") })
-	if s.ready(); *s.claim("demo-1").Spec.StorageClassName != "fast" {
-		t.Error("the claim still has the wrong class")
-	}
+	s.eventually("a new claim has the right class", func() (bool, string) {
+		claim := &corev1.PersistentVolumeClaim{}
+		err := s.client.Get(t.Context(), client.ObjectKey{Namespace: s.namespace, Name: "demo-1-data"}, claim)
+		return err == nil && *claim.Spec.StorageClassName == "fast", fmt.Sprint(claim, err)
+	})
 }
 
 func TestTheVolumeFollowsTheMemoryOfANewClusterOnly(t *testing.T) {
