@@ -17,7 +17,7 @@ func TestJobsSlowDownWhileNobodyUsesTheServer(t *testing.T) {
 	var now time.Duration
 	var timers []*fakeTimer
 	p := Pacer{Next: func(d time.Duration, fn func()) Timer {
-		timers = append(timers, &fakeTimer{(now/d + 1) * d, fn})
+		timers = append(timers, &fakeTimer{now.Truncate(d) + d, fn})
 		return timers[len(timers)-1]
 	}}
 	runs, busy := 0, false
