@@ -118,8 +118,8 @@ func (g *game) ask(n *node, patience time.Duration, commands ...string) (replies
 }
 
 // askAll gives each server its packet at the same time, and compares the looks in them. A refusal is as good as
-// any other reply. The error tells of replies that have not come.
-func (g *game) askAll(patience time.Duration, packet func(*node) []string) error {
+// any other reply. The errors, one for each node, tell of replies that have not come.
+func (g *game) askAll(patience time.Duration, packet func(*node) []string) []error {
 	g.t.Helper()
 	replies, errs := make([][]any, len(g.nodes)), make([]error, len(g.nodes))
 	var all sync.WaitGroup
@@ -131,7 +131,7 @@ func (g *game) askAll(patience time.Duration, packet func(*node) []string) error
 	for i, n := range g.nodes {
 		g.note(n, replies[i])
 	}
-	return errors.Join(errs...)
+	return errs
 }
 
 func (g *game) note(n *node, replies []any) {

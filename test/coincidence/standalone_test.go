@@ -1,7 +1,9 @@
 package coincidence
 
 import (
+	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"sync"
 	"syscall"
@@ -70,10 +72,27 @@ func (g *game) diskFault(n *node, disk *servertest.Disk) (end func()) {
 	}
 }
 
+// stir expects every reply, but for one case: a client is disconnected if a full resync replaces a write of
+// its own that the AOF did not have yet.
 func (g *game) stir() {
 	g.t.Helper()
-	if err := g.askAll(servertest.Deadline, g.standalonePacket); err != nil {
-		g.t.Fatal(err)
+	logged := make([]int, len(g.nodes))
+	for i, n := range g.nodes {
+		logged[i] = len(n.Log())
+	}
+	for i, err := range g.askAll(servertest.Deadline, g.standalonePacket) {
+		if err == nil {
+			continue
+		}
+		if !errors.Is(err, io.EOF) && !errors.Is(err, syscall.ECONNRESET) {
+			g.t.Fatal(err)
+		}
+		servertest.Until(g.t, "a full resync explains the disconnection", func() error {
+			if strings.Contains(g.nodes[i].Log()[logged[i]:], "Flushing old data") {
+				return nil
+			}
+			return err
+		})
 	}
 }
 
