@@ -245,9 +245,10 @@ func (q queue) Rewrite(job commit.Job, at aof.Position) {
 		w.needs, w.replaces = needs, w.baseBytes+l.tailBytes()
 		l.guardRoom()
 	}
+	p := l.files.Progress()
 	next := l.files.BeginRewrite(at)
 	var awaitRoom func()
-	if !l.files.Progress().Complete || known && l.backlogBytes() > max(0, left/2) {
+	if lost := !p.Complete && p.Err != nil; lost || known && l.backlogBytes() > max(0, left/2) {
 		// The log makes its directory and removes the backlog before it lists the snapshot. Before reports a failure.
 		awaitRoom = func() { _ = next.AwaitListed(l.o.Context) }
 	}
