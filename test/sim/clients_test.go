@@ -200,6 +200,7 @@ func (s *server) noteExcuses() {
 
 // noteResync remembers the unsent replies that the AOF has met, before a full resync replaces it.
 func (s *server) noteResync() {
+	earlier := s.keptAtResync // a reply may wait through several
 	s.resyncedAt, s.keptAtResync = s.world.now, map[int]bool{}
 	survives := servertest.Kill
 	if s.config.AppendFsync == "always" {
@@ -208,7 +209,7 @@ func (s *server) noteResync() {
 	for _, c := range s.connected {
 		if c != nil {
 			for _, r := range c.replies {
-				s.keptAtResync[r.write] = s.keeps(r.write, survives)
+				s.keptAtResync[r.write] = earlier[r.write] || s.keeps(r.write, survives)
 			}
 		}
 	}
