@@ -75,6 +75,8 @@ func startAPIServer(t *testing.T) {
 		}
 		// As on OpenShift: only those may change an object's owners who may delete it.
 		environment.ControlPlane.GetAPIServer().Configure().Append("enable-admission-plugins", "OwnerReferencesPermissionEnforcement")
+		// Nothing collects the Services of tests that have ended, and they outnumber the default range.
+		environment.ControlPlane.GetAPIServer().Configure().Set("service-cluster-ip-range", "10.0.0.0/16")
 		if apiServer.config, apiServer.err = admissiontest.Start(environment); apiServer.err != nil {
 			return
 		}
