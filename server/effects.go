@@ -121,7 +121,7 @@ func (e *effects) Effect(db int, args [][]byte) {
 		e.db = db
 	}
 	switch {
-	case (e.depth > 0 || e.server.repl.FollowedByOthers() || e.server.config.AppendOnly) && command.Newer(args): // Redis may load the log
+	case command.Newer(args) && (e.depth > 0 || e.server.repl.FollowedByOthers() || e.server.config.AppendOnly): // Redis may load the log
 		e.Begin() // it may take several commands
 		for words := range command.Tolerated(args) {
 			e.gather(words)
@@ -134,7 +134,9 @@ func (e *effects) Effect(db int, args [][]byte) {
 		if flush {
 			e.server.core.Commit() // it begins a frame of its own, so that a restore to its time has all writes before it
 		}
-		e.server.repl.Stamp(flush)
+		if flush || !e.server.repl.Stamped(e.server.clock.UnixMilli) {
+			e.server.repl.Stamp(flush)
+		}
 		e.buf = resp.StreamCommand(e.buf, e.server.appendToLog, args...)
 		e.server.appendToLog(e.buf)
 		e.buf = e.server.buffers.Empty(e.buf)

@@ -42,6 +42,11 @@ func (n *Node) Stamp(flush bool) {
 	}
 }
 
+// Stamped reports whether the last timestamp also holds for a write at now. It spares most writes the call of Stamp.
+func (n *Node) Stamped(now int64) bool {
+	return n.time.last <= now && now < streamclock.TickEnd(n.time.last)
+}
+
 func (n *Node) advanceTime(flush bool) (moved bool) {
 	last, now := n.time.last, n.WallClock()
 	if n.time.last = streamclock.Next(last, now, flush); last > now+maxClockLead {

@@ -93,6 +93,10 @@ var Ping = command("ping")
 
 // IsHeartbeat reports whether a command is Ping or a timestamp, which change no data.
 func IsHeartbeat(command []byte) bool {
+	return len(command) <= streamclock.Size && isPing(command) // most writes are spared the call
+}
+
+func isPing(command []byte) bool {
 	_, timestamp := streamclock.Parse(command)
 	return timestamp || bytes.Equal(command, Ping)
 }
