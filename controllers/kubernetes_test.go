@@ -38,7 +38,7 @@ import (
 // The tests of this file run the operator against a real kube-apiserver and etcd,
 // with fakeWorld in the place of the servers and the kubelet.
 
-const patience = 20 * time.Second
+const patience = time.Minute
 
 var apiServer struct {
 	once   sync.Once
@@ -271,15 +271,20 @@ func (h hookedStatus) Update(ctx context.Context, o client.Object, opts ...clien
 // kubelet runs an instance for each pod, and ends it when the pod is deleted.
 func (s *scene) kubelet(ctx context.Context) {
 	running := map[types.UID]*fakeInstance{}
+	// The client in memory lists under a lock, and slowly with the race detector: steady polling would starve the operator.
+	var listing time.Duration
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(20 * time.Millisecond):
+		case <-time.After(max(20*time.Millisecond, min(4*listing, 500*time.Millisecond))):
 		}
-		pods := &corev1.PodList{}
+		pods, began := &corev1.PodList{}, time.Now()
 		if err := s.client.List(ctx, pods, client.InNamespace(s.namespace)); err != nil {
 			continue
+		}
+		if s.inMemory {
+			listing = time.Since(began)
 		}
 		there := map[types.UID]bool{}
 		for i := range pods.Items {
