@@ -135,10 +135,6 @@ func (s *Server) endTurn() {
 	s.followGrowth()
 }
 
-// fewWaiters is for how many waiting clients the reactor spins until the acknowledgement comes. When there are
-// more, something else is always to be done meanwhile.
-const fewWaiters = 4
-
 // commitTurn has the core commit what was executed, and does what that allows. No reply leaves anywhere else.
 // busy is the client of the slow script that is running; nil: there is none.
 func (s *Server) commitTurn(busy *commit.Session) {
@@ -156,9 +152,6 @@ func (s *Server) commitTurn(busy *commit.Session) {
 		}
 		if r.Resume {
 			s.resumeRequests()
-		}
-		if 0 < r.Awaiting && r.Awaiting <= fewWaiters {
-			s.reactor.Expect()
 		}
 		if len(s.core.Submitted()) == 0 || len(r.Replies)+len(r.Watched) == 0 {
 			return

@@ -22,9 +22,6 @@ type Reactor struct {
 	watched   []descriptor // by number
 	timers    timerHeap
 	immediate bool // the next Wait must not wait
-	expected  bool // an answer is on its way, for which the next Wait spins
-	missed    int  // how many answers in a row came too late for that
-	skipped   int  // for how many answers Wait has not spun since it last did
 	busy      bool // events follow each other closely
 
 	interrupted time.Duration // how long the turn had taken that Interrupt has ended; 0 after Resume
@@ -136,16 +133,9 @@ func (r *Reactor) TurnBegan() time.Duration { return r.turn }
 
 // poll waits for events. See rawPollWait for why in two steps.
 func (r *Reactor) poll() int {
-	expected := r.expected
-	r.expected = false
 	if r.immediate {
 		r.immediate = false
 		return r.look()
-	}
-	if expected {
-		if n := r.spin(); n > 0 {
-			return n
-		}
 	}
 	if wait := r.untilTimer(); r.busy || wait == 0 {
 		short := rawPollWait
@@ -178,30 +168,10 @@ func (r *Reactor) look() int {
 	return n
 }
 
-// spinFor is how long Wait spins for an expected answer: it looks again and again, and does not sleep. From another
-// process of the same machine the answer takes half of that time; through a data centre it mostly takes longer.
-const spinFor = 60 * time.Microsecond
-
-// Expect says that this turn has sent something, and that a client waits until the answer is here. The next Wait
-// then spins before it sleeps, because to fall asleep and to wake up takes as long as a fast answer.
-func (r *Reactor) Expect() { r.expected = true }
-
-// spin returns how many events have come within spinFor. The more answers in a row were late, the less often it tries.
-func (r *Reactor) spin() int {
-	if r.skipped < r.missed {
-		r.skipped++
-		return 0
-	}
-	r.skipped = 0
-	for began := r.clock.Elapsed(); r.clock.Elapsed()-began < spinFor; {
-		if n := r.look(); n > 0 {
-			r.missed = 0
-			return n
-		}
-	}
-	r.missed = min(2*r.missed+1, 1000)
-	return 0
-}
+// Expect does nothing.
+//
+// Deprecated: spinning for an expected answer makes no request faster.
+func (r *Reactor) Expect() {}
 
 // Again makes the next Wait return at once, because there is work left that no event will
 // announce.

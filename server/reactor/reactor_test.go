@@ -2,7 +2,6 @@ package reactor
 
 import (
 	"slices"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -252,63 +251,5 @@ func TestTheClockStandsStillWithinATurn(t *testing.T) {
 	turn(r)
 	if now := r.clock.Mono; now < before+2*time.Millisecond || now != r.TurnBegan() {
 		t.Errorf("began at %v, 2 ms later it is %v, and the turn began at %v", before, now, r.TurnBegan())
-	}
-}
-
-// TestExpectedAnswers: whether it comes at once, late, or never, Wait returns what it would have without Expect.
-func TestExpectedAnswers(t *testing.T) {
-	r := newReactor(t)
-	ours, theirs := socketPair(t)
-	var got []byte
-	buffer := make([]byte, 16)
-	check(t, r.Watch(ours.fd, func() {
-		n, _ := read(ours.fd, buffer)
-		got = append(got, buffer[:n]...)
-	}, nil))
-	answer := func(b byte) {
-		if _, errno := write(theirs.fd, []byte{b}); errno != 0 {
-			t.Error(errno)
-		}
-	}
-
-	r.Expect()
-	answer('a') // is there before Wait begins to spin
-	turn(r)
-	for range 3 {
-		r.Expect()
-		var late sync.WaitGroup
-		late.Go(func() {
-			time.Sleep(2 * spinFor)
-			answer('b')
-		})
-		turn(r)
-		late.Wait()
-	}
-	if string(got) != "abbb" {
-		t.Errorf("answers: %q", got)
-	}
-
-	due := false
-	r.After(10*spinFor, func() { due = true })
-	for !due { // no answer comes: a timer is still due
-		r.Expect()
-		turn(r)
-	}
-}
-
-// TestTheReactorSeldomSpinsForAnswersThatComeLate: an answer that never comes in time must not cost a processor.
-func TestTheReactorSeldomSpinsForAnswersThatComeLate(t *testing.T) {
-	r := newReactor(t)
-	tries := 0
-	for range 3000 {
-		if r.skipped >= r.missed {
-			tries++
-		}
-		if n := r.spin(); n != 0 {
-			t.Fatalf("%d events", n)
-		}
-	}
-	if tries < 2 || tries > 20 {
-		t.Errorf("spun for %d of 3000 answers that came late", tries)
 	}
 }

@@ -43,8 +43,6 @@ type Ready struct {
 	Watched []*Session
 	// Resume lets the requests go on that the Core has had wait.
 	Resume bool
-	// Awaiting is how many clients wait for an acknowledgement, if one has just begun to.
-	Awaiting int
 }
 
 // Ready ends an event-loop iteration. The AOF gets the new bytes first, then the replicas, and then r says
@@ -52,11 +50,10 @@ type Ready struct {
 func (c *Core) Ready(t Turn, r *Ready) {
 	clear(r.Replies)
 	clear(r.Watched)
-	r.Replies, r.Watched, r.Awaiting = r.Replies[:0], r.Watched[:0], 0
+	r.Replies, r.Watched = r.Replies[:0], r.Watched[:0]
 	all := &c.sessions
 	if all.wantAcks && len(c.node.Feeds()) > 0 && !t.Paused {
 		c.Append(replication.GetAck)
-		r.Awaiting = all.watches
 	}
 	all.wantAcks = false
 
@@ -122,9 +119,6 @@ func (c *Core) decide(busy *Session, r *Ready) {
 		c.hold(s, why)
 		if why != nothing {
 			c.park(s)
-		}
-		if why == byQuorum {
-			r.Awaiting = all.held[byQuorum]
 		}
 		r.Replies = append(r.Replies, Reply{s, action})
 	}
