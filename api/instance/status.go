@@ -258,6 +258,8 @@ type Log struct {
 	SyncedOffset  int64 `json:"syncedOffset"`
 	// AnswersUnsynced: replies to writes do not wait for a sync, since appendfsync is not always.
 	AnswersUnsynced bool `json:"answersUnsynced,omitempty"`
+	// HeartbeatBytes is how much at the end of WrittenOffset stays unsynced, because it is only heartbeats.
+	HeartbeatBytes int64 `json:"heartbeatBytes,omitempty"`
 }
 
 // Volume says how much room there is for data on disk, in bytes.

@@ -17,7 +17,7 @@ import (
 
 // DeltaStream is the media type of a watch stream with deltas. A change to withNumbers needs a new one. A new field of
 // Status does not: a status in which it changes is sent whole.
-const DeltaStream = "application/vnd.lockstep.status-deltas.v1"
+const DeltaStream = "application/vnd.lockstep.status-deltas.v2"
 
 const deltaMark = '+'
 
@@ -108,7 +108,7 @@ func withNumbers(from *Status, next func(int64) int64) *Status {
 		set(&d.FirstOffset, &d.Bytes, &d.CapacityBytes)
 	}
 	if l := detach(&st.Log); l != nil {
-		set(&l.WrittenOffset, &l.SyncedOffset)
+		set(&l.WrittenOffset, &l.SyncedOffset, &l.HeartbeatBytes)
 	}
 	if v := detach(&st.Volume); v != nil {
 		set(&v.FreeBytes, &v.NextSnapshotBytes)

@@ -17,7 +17,7 @@ func (v *View) NoteLog(st *instance.Status) {
 	}
 	kept := st.Log.SyncedOffset
 	if st.Sync != nil && st.Sync.Replicas > 0 && st.Log.AnswersUnsynced {
-		kept = max(kept, min(st.Sync.HeldOffset, st.Log.WrittenOffset)) // clients were answered up to there
+		kept = max(kept, min(st.Sync.HeldOffset, st.Log.WrittenOffset-st.Log.HeartbeatBytes)) // clients were answered up to there
 	}
 	if kept >= v.Watermark.Offset || v.Watermark.supersededBy(st) {
 		v.Watermark = Watermark{st.History, min(kept, *st.Offset)}

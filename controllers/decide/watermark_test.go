@@ -26,6 +26,8 @@ func TestWhichLogHasGoneBack(t *testing.T) {
 		st.Log.SyncedOffset, st.Log.AnswersUnsynced = 800, answersUnsynced
 		return st
 	}
+	idles := leads(true)
+	idles.Log.HeartbeatBytes = 14
 	type seen = []*instance.Status
 	for _, tt := range []struct {
 		name string
@@ -34,6 +36,8 @@ func TestWhichLogHasGoneBack(t *testing.T) {
 	}{
 		{"one without writes that were answered", seen{leads(true), started("H", 800)}, true},
 		{"not one without what still waited for a sync", seen{leads(false), started("H", 800)}, false},
+		{"not one without the last heartbeats", seen{idles, started("H", 886)}, false},
+		{"one without the write before them", seen{idles, started("H", 885)}, true},
 		{"one that had a divergent tail, and lacks more than that", seen{started("G", 600), started("G", 499)}, true},
 		{"not one that lacks only the tail", seen{started("G", 600), started("G", 500)}, false},
 		{"one that has only begun to follow the next primary", seen{started("G", 500), started("G", 10), follows("G", 20)}, true},

@@ -38,6 +38,7 @@ func (c *Core) describeLog(st *instance.Status) {
 	p := c.log.queue.Progress()
 	if p.Complete {
 		st.Log = &instance.Log{WrittenOffset: p.Written, SyncedOffset: p.Synced, AnswersUnsynced: c.SyncPolicy() != aof.Always}
+		st.Log.HeartbeatBytes = max(0, p.Written-max(p.Synced, c.tickets.offset(c.log.due)))
 	}
 	if first := c.log.queue.First(); first > 0 {
 		st.Window.Disk = &instance.DiskWindow{FirstOffset: first, Bytes: max(0, c.node.Offset()-first+1), CapacityBytes: c.host.Config().DiskBacklogSize}
