@@ -183,6 +183,16 @@ func TestNextStep(t *testing.T) {
 			lost(o)
 			o.Members[1].View.Status.Upstream.LastIOMillis, o.Members[2].View.Status.Upstream.LastIOMillis = ptr(int64(5000)), ptr(int64(5000))
 		}, StepElect, ""},
+		{"a veto does not run out because the operator reads late", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			lost(o)
+			for i := 1; i <= 2; i++ {
+				o.Members[i].View.HeardAt, o.Members[i].View.Status.Upstream.LastIOMillis = ago(800*time.Millisecond), ptr(int64(250))
+			}
+		}, StepConfirm, ""},
+		{"but when another replica reports the loss", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			lost(o)
+			o.Members[2].View.HeardAt, o.Members[2].View.Status.Upstream.LastIOMillis = ago(800*time.Millisecond), ptr(int64(250))
+		}, StepElect, ""},
 		{"a replica that is stuck in a command is none, since it repeats what it knew before", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			lost(o)
 			o.Members[2].View.Status.Upstream.LastIOMillis, o.Members[2].View.Status.ReactorStallMillis = ptr(int64(10)), 5000

@@ -106,9 +106,8 @@ func (s situation) judgeSilent() Step {
 	if v.ConfirmedAt.Before(v.SilentSince()) || v.Severed && v.ConfirmedAt.Before(v.LostAt) || s.now.Sub(v.ConfirmedAt) >= s.silence {
 		return Step{Kind: StepConfirm, Names: s.confirmers()}
 	}
-	if name, until := s.vetoedBy(); name != "" {
-		return Step{Kind: StepWait, Why: WhyVetoed, Until: until, Message: fmt.Sprintf(
-			"the operator cannot reach %s, but %s still hears it: it stays the primary", s.status.Primary, name)}
+	if step, vetoed := s.veto(); vetoed {
+		return step
 	}
 	if until := v.SilentSince().Add(lonePatience * s.silence); until.After(s.now) && s.aloneHasData() {
 		return Step{Kind: StepWait, Why: WhyListening, Until: until, Message: fmt.Sprintf(
@@ -176,30 +175,6 @@ func (s situation) confirmers() []string {
 		}
 	}
 	return names
-}
-
-// vetoedBy is the name of a replica that still hears the primary, and when its veto
-// expires unless it hears more; empty when no replica does. With a veto, it is the
-// operator that has lost touch.
-//
-// A primary without writes is heard at every quarter of the lease, so half a lease without a sign
-// is no silence. Waiting for it costs no time, since a new primary has to wait for the whole lease.
-func (s situation) vetoedBy() (name string, until time.Time) {
-	silence := max(s.silence, s.lease/2, storedLease(s.status)/2)
-	for _, m := range s.obs.Members {
-		st := m.View.Status
-		if m.Name == s.status.Primary || !m.View.Heard(s.now, s.silence) || st.Upstream == nil || st.Upstream.LastIOMillis == nil {
-			continue
-		}
-		if Stalled(st, silence) {
-			continue // it repeats what it knew before its command began
-		}
-		age := time.Duration(*st.Upstream.LastIOMillis)*time.Millisecond + s.now.Sub(m.View.HeardAt)
-		if st.Upstream.State == instance.LinkConnected && st.RoleEpoch == s.epoch && followsAddress(st, s.primary) && age < silence {
-			return m.Name, s.now.Add(silence - age)
-		}
-	}
-	return "", time.Time{}
 }
 
 // lossReason returns the reason for a failover that fits what is known of the lost primary.

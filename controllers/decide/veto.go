@@ -1,0 +1,50 @@
+package decide
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+)
+
+// statusAge is how old a status may be when an instance sends it.
+const statusAge = 100 * time.Millisecond
+
+// veto keeps a silent primary that a replica still hears: then it is the operator that has lost touch.
+//
+// Time alone does not end a veto, because an operator that is short of CPU reads all statuses late. Some replica
+// has to report the loss itself. If none has, the one that was heard last is asked again.
+func (s situation) veto() (Step, bool) {
+	// A primary without writes is heard at every quarter of the lease, so half a lease without a sign
+	// is no silence. Waiting for it costs no time, since a new primary has to wait for the whole lease.
+	silence := max(s.silence, s.lease/2, storedLease(s.status)/2)
+	var latest Member
+	reported := false
+	for _, m := range s.obs.Members {
+		if !s.witnesses(m, silence) {
+			continue
+		}
+		quiet := time.Duration(*m.View.Status.Upstream.LastIOMillis) * time.Millisecond
+		switch until := m.View.HeardAt.Add(silence - quiet); {
+		case until.After(s.now):
+			return Step{Kind: StepWait, Why: WhyVetoed, Until: until, Message: fmt.Sprintf(
+				"the operator cannot reach %s, but %s still hears it: it stays the primary", s.status.Primary, m.Name)}, true
+		case quiet+statusAge >= silence:
+			reported = true
+		case m.View.HeardAt.After(latest.View.HeardAt):
+			latest = m
+		}
+	}
+	if reported || latest.Name == "" {
+		return Step{}, false
+	}
+	return Step{Kind: StepConfirm, Names: []string{latest.Name}}, true
+}
+
+// witnesses reports whether a member can tell when the primary was last heard. One that is stuck in a command
+// cannot: it repeats what it knew before.
+func (s situation) witnesses(m Member, silence time.Duration) bool {
+	st := m.View.Status
+	return m.Name != s.status.Primary && m.View.Heard(s.now, s.silence) && !Stalled(st, silence) && st.RoleEpoch == s.epoch &&
+		st.Upstream != nil && st.Upstream.State == instance.LinkConnected && st.Upstream.LastIOMillis != nil && followsAddress(st, s.primary)
+}
