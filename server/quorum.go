@@ -69,8 +69,8 @@ func (q *keyWrites) settle(end commit.Ticket) {
 
 // settleChanges does that, except within a transaction or a script, whose effects are not in the stream yet.
 func (s *Server) settleChanges() {
-	if s.effects.depth == 0 {
-		s.keyWrites.settle(s.core.LastChange())
+	if q := &s.keyWrites; (len(q.fresh) > 0 || q.emptied) && s.effects.depth == 0 {
+		q.settle(s.core.LastChange())
 	}
 }
 
@@ -94,8 +94,8 @@ func (s *Server) noteSeen(spec *command.Spec, args [][]byte) {
 		return
 	}
 	s.hasWritten(c) // a replaced primary must not show old data, either
-	if s.core.Settled(q.newest) || c.session.Wrote >= q.newest {
-		return // all writes are safe; or the reply waits for all writes anyway
+	if c.session.Wrote >= q.newest || s.core.Settled(q.newest) {
+		return // the reply waits for all writes anyway, or they are safe
 	}
 	if libraries {
 		c.session.Seen = max(c.session.Seen, q.all, q.written[quorumLibraries])

@@ -448,7 +448,14 @@ const longArgument = 16 << 10
 func StreamCommand(buf []byte, write func([]byte), args ...[]byte) []byte {
 	buf = appendHeader(buf, '*', int64(len(args)))
 	for _, arg := range args {
-		buf = appendHeader(buf, '$', int64(len(arg)))
+		switch n := uint(len(arg)); { // every replicated write comes by here, and appendHeader is too large to be inlined
+		case n < 10:
+			buf = append(buf, '$', byte('0'+n), '\r', '\n')
+		case n < 100:
+			buf = append(buf, '$', byte('0'+n/10), byte('0'+n%10), '\r', '\n')
+		default:
+			buf = appendHeader(buf, '$', int64(n))
+		}
 		if len(buf)+len(arg) >= longArgument {
 			write(buf)
 			write(arg)

@@ -47,8 +47,8 @@ func (c *Core) TurnIsFull() bool { return c.surge.inTurn }
 
 // Throttle is called after a request that may have added to the stream.
 func (c *Core) Throttle() {
-	if c.node.Unfed() <= leastDiskWait/2 && !c.quorum.on {
-		return
+	if c.node.Unfed() <= leastDiskWait/2 && (!c.quorum.on || c.End()-c.quorum.held <= leastDiskWait) {
+		return // below any limit
 	}
 	u, most := &c.surge, c.MayAwaitDisk()
 	u.inTurn = u.inTurn || c.node.Unfed() > most/2 // with the other half waiting, the AOF is Crowded
