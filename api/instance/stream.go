@@ -28,17 +28,15 @@ type StreamEncoder struct {
 	// Deltas says that the watcher accepts DeltaStream.
 	Deltas bool
 
-	last         *Status
-	numbers      []int64 // reused, as what follows
-	packed, line []byte
+	shape        *Status // the last one with all its numbers zero
+	numbers      []int64 // those numbers
+	packed, line []byte  // reused
 }
 
 // Line encodes the next status, with its line break. The result is valid until the next call. The encoder keeps
 // the status, so the caller must not change it.
 func (e *StreamEncoder) Line(st *Status) ([]byte, error) {
-	last := e.last
-	e.last = st
-	if e.Deltas && last != nil && e.pack(last, st) {
+	if e.Deltas && e.pack(st) {
 		e.line = append(base64.RawStdEncoding.AppendEncode(append(e.line[:0], deltaMark), e.packed), '\n')
 		return e.line, nil
 	}
@@ -49,22 +47,20 @@ func (e *StreamEncoder) Line(st *Status) ([]byte, error) {
 	return append(line, '\n'), nil
 }
 
-// pack makes the delta, and reports whether it leads from last to exactly st.
-func (e *StreamEncoder) pack(last, st *Status) bool {
-	e.numbers, e.packed = e.numbers[:0], e.packed[:0]
-	withNumbers(st, func(n int64) int64 {
-		e.numbers = append(e.numbers, n)
-		return n
-	})
-	left := e.numbers
-	rebuilt := withNumbers(last, func(old int64) (n int64) {
-		if len(left) > 0 {
-			n, left = left[0], left[1:]
+// pack makes the delta, and reports whether it leads from the last status to exactly st.
+func (e *StreamEncoder) pack(st *Status) bool {
+	last, i := e.shape, 0
+	e.packed = e.packed[:0]
+	e.shape = withNumbers(st, func(n int64) int64 {
+		if i == len(e.numbers) {
+			e.numbers = append(e.numbers, 0)
 		}
-		e.packed = binary.AppendVarint(e.packed, n-old)
-		return n
+		e.packed = binary.AppendVarint(e.packed, n-e.numbers[i])
+		e.numbers[i] = n
+		i++
+		return 0
 	})
-	return reflect.DeepEqual(rebuilt, st)
+	return reflect.DeepEqual(last, e.shape)
 }
 
 // decodeLine returns the status that follows last, which is nil at the start of a stream. The two may share memory.

@@ -107,7 +107,7 @@ func everyNumber() *Status {
 }
 
 // countingDelta adds 1 to the first number of everyNumber, 2 to the second, and so on.
-const countingDelta = "+AgQGCAoMDhASFBYYGhweICIkJigqLC4"
+const countingDelta = "+AgQGCAoMDhASFBYYGhweICIkJigqLC4w"
 
 // Operators and servers of different releases rely on the order.
 func TestTheOrderOfNumbersInADeltaIsFixed(t *testing.T) {
@@ -118,7 +118,7 @@ func TestTheOrderOfNumbersInADeltaIsFixed(t *testing.T) {
 	w, r := st.Window, st.Replicas[0]
 	for i, n := range []int64{
 		int64(st.Seq), *st.Offset, *st.LastAckAgeMillis, *st.Keys, st.ReactorStallMillis, w.FirstOffset, w.Bytes, int64(math.Float64bits(*w.WriteBytesPerSecond)),
-		w.Disk.FirstOffset, w.Disk.Bytes, w.Disk.CapacityBytes, st.Log.WrittenOffset, st.Log.SyncedOffset, st.Volume.FreeBytes, st.Volume.NextSnapshotBytes,
+		w.Disk.FirstOffset, w.Disk.Bytes, w.Disk.CapacityBytes, st.Log.WrittenOffset, st.Log.SyncedOffset, st.Log.HeartbeatBytes, st.Volume.FreeBytes, st.Volume.NextSnapshotBytes,
 		*st.Upstream.LastIOMillis, st.Memory.UsedBytes, st.Sync.HeldOffset, st.Lease.RemainingMillis, r.SentOffset, *r.AckedOffset, *r.SyncedOffset, *r.LastAckAgeMillis,
 	} {
 		if n != int64(i+1) {
