@@ -68,8 +68,8 @@ func (p *pass) storeSettings(ctx context.Context) error {
 	if p.obs.SpecError == "" {
 		st.Accepted = unchecked(next).DeepCopy()
 	}
-	st.Hibernated = decide.Hibernated(p.c, p.obs, p.Now())
-	st.Backlog = decide.Backlog(p.c, p.obs, p.Now())
+	st.Hibernated = decide.Hibernated(p.c, p.obs, p.observedAt())
+	st.Backlog = decide.Backlog(p.c, p.obs, p.observedAt())
 	if p.imageLacksAOF() {
 		st.ImageWithoutAOF = p.c.Spec.Image
 	} else {

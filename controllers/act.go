@@ -93,9 +93,12 @@ func (r *Reconciler) ask(ctx context.Context, cluster types.NamespacedName, name
 	return st, err
 }
 
+// confirmDeadline is how long a suspected primary has for an answer.
+func confirmDeadline(silence time.Duration) time.Duration { return min(fenceDeadline, silence/2) }
+
 // confirm asks the suspected primary and the other instances about it, all at once.
 func (p *pass) confirm(ctx context.Context, step decide.Step) {
-	ctx, cancel := context.WithTimeout(ctx, min(fenceDeadline, p.c.Spec.Failover.DetectionTimeout.Duration/2))
+	ctx, cancel := context.WithTimeout(ctx, confirmDeadline(p.c.Spec.Failover.DetectionTimeout.Duration))
 	defer cancel()
 	var wg sync.WaitGroup
 	for _, name := range step.Names {

@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -33,9 +34,9 @@ var errClusterDeleted = errors.New("the cluster has been deleted")
 // appliedObject remembers what the operator applied and what resulted, so that it
 // applies an object again only when one of the two has changed.
 type appliedObject struct {
-	asked   string // JSON
+	asked   string // a digest
 	version string // the resulting resource version
-	content string // of that version, without its status; empty until the cache has shown it
+	content string // a digest of that version, without its status; empty until the cache has shown it
 }
 
 // unchanged reports whether an object in the cache is as it was applied. Its status does
@@ -55,7 +56,7 @@ func (a *appliedObject) unchanged(asked string, present client.Object) bool {
 	return true
 }
 
-// withoutStatus is everything in the object but its status, as JSON.
+// withoutStatus is a digest of everything in the object but its status.
 func withoutStatus(object client.Object) (string, error) {
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)
 	if err != nil {
@@ -65,7 +66,12 @@ func withoutStatus(object client.Object) (string, error) {
 	unstructured.RemoveNestedField(fields, "metadata", "resourceVersion")
 	unstructured.RemoveNestedField(fields, "metadata", "managedFields")
 	content, err := json.Marshal(fields)
-	return string(content), err
+	return digest(content), err
+}
+
+func digest(encoded []byte) string {
+	sum := sha256.Sum256(encoded)
+	return string(sum[:])
 }
 
 // apply brings an object to the desired state by server-side apply, unless it is
@@ -92,7 +98,7 @@ func (p *pass) apply(ctx context.Context, object client.Object) error {
 	case err == nil && !desired.Owns(p.c, present):
 		p.notOwned(gvk.Kind, present)
 		return nil
-	case err == nil && known.unchanged(string(asked), present):
+	case err == nil && known.unchanged(digest(asked), present):
 		p.memory.applied[id] = known
 		return nil
 	case err == nil && !metav1.IsControlledBy(present, p.c):
@@ -110,7 +116,7 @@ func (p *pass) apply(ctx context.Context, object client.Object) error {
 	if err != nil {
 		return fmt.Errorf("apply %s %s: %w", gvk.Kind, object.GetName(), err)
 	}
-	p.memory.applied[id] = appliedObject{asked: string(asked), version: version}
+	p.memory.applied[id] = appliedObject{asked: digest(asked), version: version}
 	return nil
 }
 

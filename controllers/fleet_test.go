@@ -76,20 +76,29 @@ func TestAKilledProcessIsSeveredAtOnceAndASilentOneIsNot(t *testing.T) {
 	listened(t, func(t *testing.T, f *Fleet, w *fakeWorld, i *fakeInstance, news *atomic.Int64) {
 		before := news.Load()
 		w.change(func() { i.frozen = true })
-		time.Sleep(400 * time.Millisecond)
+		time.Sleep(900 * time.Millisecond)
 		synctest.Wait()
 		if news.Load() != before {
-			t.Error("a silence of 400 ms is news already")
+			t.Error("a status that is only late has triggered a reconcile")
 		}
 		time.Sleep(200 * time.Millisecond)
 		synctest.Wait()
-		if news.Load() != before+1 {
-			t.Errorf("%d reconciles to ask about a silence of 600 ms, want 1", news.Load()-before)
-		}
-		time.Sleep(500 * time.Millisecond)
-		synctest.Wait()
 		if v := view(f); v.Severed || v.Failure != instance.FailureSilence || news.Load() == before {
 			t.Errorf("after a second of silence: severed=%v failure=%s news=%d", v.Severed, v.Failure, news.Load()-before)
+		}
+	})
+}
+
+func TestASilentPrimaryIsAskedBeforeItsStreamTimesOut(t *testing.T) {
+	listened(t, func(t *testing.T, f *Fleet, w *fakeWorld, i *fakeInstance, news *atomic.Int64) {
+		w.change(func() { i.role = instance.RolePrimary })
+		synctest.Wait()
+		before := news.Load()
+		w.change(func() { i.frozen = true })
+		time.Sleep(990 * time.Millisecond)
+		synctest.Wait()
+		if v := view(f); !v.Open() || !v.ConfirmedAt.After(v.HeardAt) || news.Load() != before {
+			t.Errorf("open: %v, confirmed %v after the last status, %d reconciles", v.Open(), v.ConfirmedAt.Sub(v.HeardAt), news.Load()-before)
 		}
 	})
 }

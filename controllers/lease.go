@@ -94,12 +94,12 @@ func (k *LeaseKeeper) Revoke(cluster types.NamespacedName) {
 	}
 }
 
-// keepsAnother reports whether the lease is assigned to another instance of the cluster.
-func (k *LeaseKeeper) keepsAnother(cluster types.NamespacedName, name string) bool {
+// assigned reports whether a lease of the cluster is renewed when it has to be.
+func (k *LeaseKeeper) assigned(cluster types.NamespacedName) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	l := k.leases[cluster]
-	return l != nil && l.stop != nil && l.assignment.Name != name
+	return l != nil && l.stop != nil
 }
 
 // Forget is for a cluster that is gone.

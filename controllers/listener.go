@@ -24,18 +24,20 @@ const (
 // ended.
 const transit = 100 * time.Millisecond
 
-// listener is one instance and the goroutine that listens to it, guarded by the
-// Fleet's mutex.
+// listener is one instance and the goroutine that listens to it, guarded by its
+// shard's mutex.
 type listener struct {
-	cluster    types.NamespacedName
+	shard      *shard               // fixed
+	cluster    types.NamespacedName // fixed
 	target     Target
 	view       decide.View
 	fenceEpoch uint64 // of view.FenceTriedAt
 	client     Instance
 	stop       context.CancelFunc // of the goroutine; nil while none runs
-	// quiet triggers a reconcile when the instance has been silent for a while, both
+	// quiet fires when the instance has been silent for a while, both
 	// on the stream and in answers to requests; nil before the first stream.
-	quiet *time.Timer
+	quiet   *time.Timer
+	probing bool // see late
 }
 
 // aim points a listener at a target. The caller holds the mutex.
@@ -65,10 +67,10 @@ func (f *Fleet) aim(l *listener, target Target) {
 
 // listen starts the goroutine of a listener. The caller holds the mutex.
 func (f *Fleet) listen(l *listener) {
-	if l.stop != nil || f.running == nil || l.target.IP == "" {
+	if l.stop != nil || l.shard.running == nil || l.target.IP == "" {
 		return
 	}
-	ctx, stop := context.WithCancel(f.running)
+	ctx, stop := context.WithCancel(l.shard.running)
 	l.stop = stop
 	f.wg.Add(1)
 	go func() {
@@ -116,37 +118,35 @@ func (f *Fleet) keepListening(ctx context.Context, l *listener) {
 }
 
 func (f *Fleet) listenOnce(ctx context.Context, l *listener, heard *bool) error {
-	f.mu.Lock()
+	l.shard.mu.Lock()
 	target, client := l.target, l.client
-	f.mu.Unlock()
+	l.shard.mu.Unlock()
 	if client == nil {
 		var err error
 		if client, err = f.connect.Instance(ctx, l.cluster, target.IP); err != nil {
 			return err
 		}
-		f.mu.Lock()
+		l.shard.mu.Lock()
 		if ctx.Err() == nil {
 			l.client = client
 		}
-		f.mu.Unlock()
+		l.shard.mu.Unlock()
 	}
-	quiet := time.AfterFunc(decide.QuietAfter(target.Silence), func() {
-		if !f.mayBeLate(l.cluster, target.Name) {
-			f.changed(l.cluster)
-		}
-	})
-	f.mu.Lock()
-	l.quiet = quiet
-	f.mu.Unlock()
-	defer quiet.Stop()
+	dialed := f.dials.Begin(ctx)
+	defer dialed()
 	watching, stop := context.WithCancel(ctx)
 	defer stop()
+	quiet := time.AfterFunc(decide.QuietAfter(target.Silence), func() { f.late(ctx, l) })
+	l.shard.mu.Lock()
+	l.quiet = quiet
+	l.shard.mu.Unlock()
+	defer quiet.Stop()
 	return client.Watch(ctx, target.Silence, func(st *instance.Status) error {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 		if !*heard { // not before: each attempt to reach an instance that is away would dial twice
-			f.wg.Go(func() { f.keepConnected(watching, l.cluster, client) })
+			f.wg.Go(func() { f.keepConnected(watching, l.cluster, client, dialed) })
 		}
 		*heard = true
 		f.hear(l, st, f.now().Add(-transit), true)
@@ -159,15 +159,16 @@ func (f *Fleet) listenOnce(ctx context.Context, l *listener, heard *bool) error 
 // requests, and to open a connection takes longer than to answer one.
 //
 // It keeps the certificates fresh, too. A stream outlives the one with which it was opened, so nothing would
-// show that this has run out until a failover needs a new connection.
-func (f *Fleet) keepConnected(ctx context.Context, cluster types.NamespacedName, client Instance) {
+// show that this has run out until a failover needs a new connection. dialed is called when there is the first.
+func (f *Fleet) keepConnected(ctx context.Context, cluster types.NamespacedName, client Instance, dialed func()) {
 	// A new operator opens all streams in the same moment, and their requests should not stay in step.
 	again := time.NewTimer(instance.IdleConnections/2 - rand.N(instance.IdleConnections/4))
 	defer again.Stop()
 	for {
-		asking, cancel := context.WithTimeout(ctx, requestDeadline)
+		asking, cancel := context.WithTimeout(ctx, probeDeadline)
 		_, _ = client.Status(asking) // the stream reports the status, and also any failure
 		cancel()
+		dialed()
 		select {
 		case <-ctx.Done():
 			return
@@ -184,7 +185,7 @@ func (f *Fleet) keepConnected(ctx context.Context, cluster types.NamespacedName,
 // whether it had carried any status. It reports whether the process has probably
 // ended.
 func (f *Fleet) broken(l *listener, err error, heard bool) (ended bool) {
-	f.mu.Lock()
+	l.shard.mu.Lock()
 	failure := instance.FailureOf(err)
 	if failure == "" {
 		failure = instance.FailureProtocol
@@ -192,7 +193,7 @@ func (f *Fleet) broken(l *listener, err error, heard bool) (ended bool) {
 	reconcile := heard || l.view.Failure != failure
 	if heard {
 		if l.view.Sustained() {
-			f.unsustained.raise(l.cluster)
+			l.shard.unsustained.raise(l.cluster)
 		}
 		l.view.LostAt = f.now()
 		l.view.Severed, l.view.Closed = instance.Severed(err), instance.KernelClosed(err)
@@ -213,7 +214,7 @@ func (f *Fleet) broken(l *listener, err error, heard bool) (ended bool) {
 		l.client = nil
 		f.connect.Forget(l.cluster)
 	}
-	f.mu.Unlock()
+	l.shard.mu.Unlock()
 	if primary {
 		f.lostPrimary(l.cluster)
 	}
@@ -237,9 +238,9 @@ const (
 // ports of the process refuse. It begins at once, in parallel to the failover, so that
 // an election seldom has to wait for this proof.
 func (f *Fleet) awaitClosedPorts(ctx context.Context, l *listener) {
-	f.mu.Lock()
+	l.shard.mu.Lock()
 	client, ip, lostAt := l.client, l.target.IP, l.view.LostAt
-	f.mu.Unlock()
+	l.shard.mu.Unlock()
 	if client == nil {
 		return
 	}
@@ -254,13 +255,13 @@ func (f *Fleet) awaitClosedPorts(ctx context.Context, l *listener) {
 	defer again.Stop()
 	for {
 		closed := refuses(client.Dial) && refuses(func(ctx context.Context) error { return f.connect.DialClientPort(ctx, ip) })
-		f.mu.Lock()
+		l.shard.mu.Lock()
 		same := l.view.Closed && l.view.LostAt.Equal(lostAt)
 		if same && closed {
 			l.view.PortsClosedAt = f.now()
-			f.heard.raise(l.cluster)
+			l.shard.heard.raise(l.cluster)
 		}
-		f.mu.Unlock()
+		l.shard.mu.Unlock()
 		if closed && same {
 			f.changed(l.cluster)
 		}
@@ -279,12 +280,12 @@ func (f *Fleet) awaitClosedPorts(ctx context.Context, l *listener) {
 // than the last: answers to requests do not come on the stream's connection, so
 // they may overtake each other.
 func (f *Fleet) hear(l *listener, st *instance.Status, madeAfter time.Time, stream bool) {
-	f.mu.Lock()
+	l.shard.mu.Lock()
 	at := f.now()
 	v := &l.view
 	old, sustained := v.Status, v.Sustained()
 	if old != nil && old.BootID == st.BootID && st.Seq < old.Seq {
-		f.mu.Unlock()
+		l.shard.mu.Unlock()
 		return
 	}
 	if old == nil || old.BootID != st.BootID {
@@ -304,11 +305,15 @@ func (f *Fleet) hear(l *listener, st *instance.Status, madeAfter time.Time, stre
 	if stream {
 		v.LostAt = time.Time{}
 	}
-	if sustained && !v.Sustained() {
-		f.unsustained.raise(l.cluster)
+	atRisk := sustained && !v.Sustained()
+	if atRisk {
+		l.shard.unsustained.raise(l.cluster)
 	}
-	f.heard.raise(l.cluster)
-	f.mu.Unlock()
+	l.shard.heard.raise(l.cluster)
+	l.shard.mu.Unlock()
+	if atRisk {
+		f.leaseAtRisk(l.cluster)
+	}
 	if reconcile {
 		f.changed(l.cluster)
 	}

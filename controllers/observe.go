@@ -81,7 +81,7 @@ func (o *observer) observe(ctx context.Context, c *v1alpha1.LockstepCluster) (de
 	o.noteElection(key, c.Status.Failover)
 	// Only now, because the API server may have taken a while: an old view looks like silence.
 	views := o.fleet.Views(key, uint64(c.Status.Epoch))
-	obs := decide.Observation{Self: o.self(key, c.Status.Failover, views), SpecError: o.specError(c, pods)}
+	obs := decide.Observation{At: o.now(), Self: o.self(key, c.Status.Failover, views), SpecError: o.specError(c, pods)}
 	for _, name := range names {
 		ordinal, _ := desired.Ordinal(c.Name, name)
 		m := decide.Member{

@@ -309,7 +309,7 @@ func (p *pass) dropSwitchover(ctx context.Context, answer decide.Answer) error {
 
 // labelRoles shows the roles on the pods, for people.
 func (p *pass) labelRoles(ctx context.Context) error {
-	for name, role := range decide.Roles(p.c, p.obs, p.Now()) {
+	for name, role := range decide.Roles(p.c, p.obs, p.observedAt()) {
 		pod := p.objects.pods[name]
 		if pod == nil || pod.DeletionTimestamp != nil || pod.Labels[v1alpha1.LabelRole] == role {
 			continue

@@ -78,7 +78,7 @@ func (p *pass) run(ctx context.Context) error {
 	if settled == nil {
 		p.schedule.EndChange(p.key)
 	}
-	if p.schedule.UpkeepYields(p.key, p.Now()) || p.primaryLost() {
+	if p.schedule.UpkeepYields(p.key, p.Now()) || p.primaryLost() || p.readsLate() {
 		// The readers' services wait as well: each change of a service delays the nodes in
 		// taking in the next one, which may lead another cluster's writers to their primary.
 		p.interrupted = true
@@ -136,6 +136,24 @@ func (p *pass) stillDialing() bool {
 // dialing reports whether an instance that has an address has neither answered nor failed yet.
 func dialing(obs decide.Observation) bool {
 	return slices.ContainsFunc(obs.Members, func(m decide.Member) bool { return m.Pod.IP != "" && m.View.Untried() })
+}
+
+// readsLate reports whether statuses wait in a socket for an operator that is short of CPU. The stream of an instance
+// that is silent would have ended.
+func (p *pass) readsLate() bool {
+	return slices.ContainsFunc(p.obs.Members, func(m decide.Member) bool {
+		v := m.View
+		return m.Pod.IP != "" && v.Open() && v.LostAt.IsZero() && v.Failure == "" && !v.Heard(p.observedAt(), p.c.Spec.Failover.DetectionTimeout.Duration)
+	})
+}
+
+// observedAt is the time by which to tell who was in touch. By the clock, all instances would look silent after a
+// slow request to the API server.
+func (p *pass) observedAt() time.Time {
+	if p.obs.At.IsZero() {
+		return p.Now()
+	}
+	return p.obs.At
 }
 
 // observed reports whether there is an observation. Without one there is nothing to

@@ -152,9 +152,12 @@ func NewReconciler(o Options) *Reconciler {
 	r.Fleet = NewFleet(o.Connect, o.Now)
 	r.Leases = NewLeaseKeeper(r.Fleet, o.Leadership)
 	r.Fleet.changed = r.trigger
-	// A late replica matters only because its primary may need the lease. An operator that is short of CPU hears
-	// all of them late, and a reconcile for each would make that worse.
-	r.Fleet.mayBeLate = r.Leases.keepsAnother
+	r.Fleet.leads = o.Leadership.MayGrant
+	r.Fleet.leaseAtRisk = func(cluster types.NamespacedName) {
+		if !r.Leases.assigned(cluster) { // a new leader may not have come to it yet
+			r.trigger(cluster)
+		}
+	}
 	r.Fleet.lostPrimary = r.primaryStreamEnded
 	r.schedule.Workers = o.Workers
 	r.observer = observer{reader: o.Client, live: o.Live, fleet: r.Fleet, leases: r.Leases, leadership: o.Leadership, image: o.Image, checkConfig: o.CheckConfig, now: o.Now}

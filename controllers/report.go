@@ -20,7 +20,7 @@ const offsetsEvery = 30 * time.Second
 // report writes the status once, from the last observation, and writes events about
 // what is new.
 func (p *pass) report(ctx context.Context) error {
-	next := decide.Reported(p.c, p.obs, p.decision, p.problems, p.Now())
+	next := decide.Reported(p.c, p.obs, p.decision, p.problems, p.observedAt())
 	p.sayPresent(&next.Status)
 	p.announceMembers()
 	p.announceSlowLoadBalancer()

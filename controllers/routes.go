@@ -144,7 +144,7 @@ func (p *pass) finishRouting() error {
 			return fmt.Errorf("route %s to %s: %w", desired.ReadWriteName(p.c.Name), r.to, err)
 		default:
 			if asked, err := json.Marshal(slice); err == nil {
-				p.memory.applied["EndpointSlice/"+slice.GetName()] = appliedObject{asked: string(asked), version: r.versions[i]}
+				p.memory.applied["EndpointSlice/"+slice.GetName()] = appliedObject{asked: digest(asked), version: r.versions[i]}
 			}
 		}
 	}
@@ -182,7 +182,7 @@ func (p *pass) syncRoutes(ctx context.Context) error {
 	if p.c.Status.Epoch == 0 || p.keepRoutes() {
 		return nil
 	}
-	serving := decide.Serving(p.c, p.obs, p.Now())
+	serving := decide.Serving(p.c, p.obs, p.observedAt())
 	var backends []desired.Backend
 	for _, m := range p.obs.Members {
 		primary := m.Name == p.c.Status.Primary

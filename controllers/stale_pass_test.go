@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -50,5 +51,33 @@ func TestAPassFromBeforeAFailoverDeletesNoPod(t *testing.T) {
 		if there := p.Client.Get(t.Context(), client.ObjectKeyFromObject(pod), pod) == nil; there != promoted {
 			t.Errorf("promoted: %v; the pod is still there: %v", promoted, there)
 		}
+	}
+}
+
+func TestASlowPassReportsWhatItHasObserved(t *testing.T) {
+	c, obs := wellCluster()
+	obs.At = testNow
+	p := passOver(c, obs)
+	p.Client = fake.NewClientBuilder().WithScheme(testScheme()).WithObjects(c).WithStatusSubresource(c).Build()
+	p.Metrics, p.memory = NewMetrics(prometheus.NewRegistry()), p.remember(c)
+	p.decision = decide.Decide(c, obs, testNow)
+	p.Now = func() time.Time { return testNow.Add(5 * time.Second) }
+	if err := p.report(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if st := p.c.Status; st.ReadyInstances != 3 || p.readsLate() {
+		t.Errorf("the cluster is %s with %d ready instances", st.Phase, st.ReadyInstances)
+	}
+}
+
+func TestOnlyTheEndOfAStreamIsReportedAsSilence(t *testing.T) {
+	c, obs := wellCluster()
+	obs.At = testNow
+	v := &obs.Members[1].View
+	if v.HeardAt = testNow.Add(-2 * time.Second); !passOver(c, obs).readsLate() {
+		t.Error("an instance whose stream is open would be reported as lost")
+	}
+	if v.LostAt = testNow; passOver(c, obs).readsLate() {
+		t.Error("an instance whose stream has ended holds up the report")
 	}
 }

@@ -49,7 +49,7 @@ func (p *pass) write(ctx context.Context, next *v1alpha1.LockstepCluster) error 
 // storeStep stores a decision together with the conditions that follow from it, so
 // that nobody reads "Ready" beside an election.
 func (p *pass) storeStep(ctx context.Context, next *v1alpha1.LockstepCluster) error {
-	decide.SetConditions(next, p.obs, decide.Decision{}, p.problems, p.Now())
+	decide.SetConditions(next, p.obs, decide.Decision{}, p.problems, p.observedAt())
 	return p.store(ctx, next)
 }
 

@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -24,7 +25,8 @@ type podsOfVersion struct {
 	pods    map[string]*corev1.Pod
 }
 
-// get is desired.Pod for a cluster as the API server has returned it. The caller must not change the pod.
+// get is desired.Pod for a cluster as the API server has returned it, with nothing but the annotations that hold its
+// hashes. The caller must not change it.
 func (w *wantedPods) get(c *v1alpha1.LockstepCluster, name string, in desired.PodInputs) *corev1.Pod {
 	entry, _ := w.clusters.LoadOrStore(client.ObjectKeyFromObject(c), &podsOfVersion{})
 	known := entry.(*podsOfVersion)
@@ -34,7 +36,7 @@ func (w *wantedPods) get(c *v1alpha1.LockstepCluster, name string, in desired.Po
 		known.uid, known.version, known.pods = c.UID, c.ResourceVersion, map[string]*corev1.Pod{}
 	}
 	if known.pods[name] == nil {
-		known.pods[name] = desired.Pod(c, name, in)
+		known.pods[name] = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: desired.Pod(c, name, in).Annotations}}
 	}
 	return known.pods[name]
 }

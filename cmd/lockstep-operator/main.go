@@ -40,6 +40,7 @@ type flags struct {
 	instanceImage  string
 	metricsAddress string
 	healthAddress  string
+	pprofAddress   string
 	logFormat      string
 	logLevel       string
 	namespaces     []string
@@ -83,6 +84,7 @@ func parseFlags(args []string, getenv func(string) string, stderr io.Writer) (fl
 	set.StringVar(&f.instanceImage, "instance-image", getenv("LOCKSTEP_IMAGE"), "image of instances whose spec names none; by default LOCKSTEP_IMAGE from the environment")
 	set.StringVar(&f.metricsAddress, "metrics-address", ":8080", "host:port of the metrics, 0 for none")
 	set.StringVar(&f.healthAddress, "health-address", ":8081", "host:port of /healthz and /readyz, 0 for none")
+	set.StringVar(&f.pprofAddress, "pprof-address", "0", "host:port of Go's profiles, which anybody who reaches it may read; 0 for none")
 	set.StringVar(&f.logFormat, "log-format", "json", "json or text")
 	set.StringVar(&f.logLevel, "log-level", "info", "debug, info, warn or error")
 	set.StringVar(&namespaces, "namespaces", "", "namespaces to look after, separated by commas; by default all")

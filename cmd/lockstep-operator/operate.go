@@ -191,6 +191,7 @@ func newManager(config *rest.Config, f flags, leadership *controllers.Leadership
 		Controller:                    controllerconfig.Controller{SkipNameValidation: &sameNames},
 		Scheme:                        scheme,
 		Metrics:                       metricsserver.Options{BindAddress: f.metricsAddress},
+		PprofBindAddress:              f.pprofAddress,
 		GracefulShutdownTimeout:       &shutdown,
 		Client:                        client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
 		Cache:                         cache.Options{ByObject: ownObjects, DefaultNamespaces: namespaceConfig(f.namespaces)},

@@ -182,7 +182,7 @@ func Decide(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) Decisio
 // MayWait reports whether a cluster can do without the operator for now: the last leader has left
 // nothing to do, nobody waits for an answer, its primary takes writes and is to stay, and nothing
 // suggests that it could need the operator's grants for its lease.
-// A replica that the operator has yet to try suggests nothing.
+// An instance that the operator has yet to try suggests nothing.
 func MayWait(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) bool {
 	if c.Status.Phase != v1alpha1.PhaseHealthy {
 		return false // its instances may be well while an update is half done, or a service leads to the wrong one
@@ -193,11 +193,14 @@ func MayWait(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) bool {
 		}
 	}
 	s := newSituation(c, obs, now)
+	if s.primary.Pod.State == PodRunning && s.primary.Pod.IP != "" && s.primary.View.Untried() {
+		return true
+	}
 	if !s.acting() || s.nextStep().Why != WhyActing || s.primary.View.Status.Writes != instance.WritesAllowed {
 		return false
 	}
 	for _, m := range obs.Members {
-		well := s.ready(m) && m.View.Heard(now, QuietAfter(s.silence))
+		well := s.ready(m) && (s.primary.View.Sustained() || m.View.Heard(now, QuietAfter(s.silence)))
 		if m.Pod.IP == "" || leaving(m) || !well && !m.View.Untried() {
 			return false
 		}

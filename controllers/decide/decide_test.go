@@ -78,7 +78,8 @@ func TestOnlyAClusterThatIsWellMayWait(t *testing.T) {
 			o.Members[0].View.Status.Replicas[0].LastAckAgeMillis = ptr(int64(testLease))
 		}, false},
 		{"a server from outside follows in a replica's place", func(o *Observation) { o.Members[0].View.Status.Replicas[0].InstanceID = "" }, false},
-		{"the primary is yet to be tried", func(o *Observation) { o.Members[0].View = View{} }, false},
+		{"the primary is yet to be tried", func(o *Observation) { o.Members[0].View = View{} }, true},
+		{"it was tried in vain", func(o *Observation) { o.Members[0].View = View{Failure: instance.FailureRefused} }, false},
 		{"the primary is lost", lost, false},
 		{"the primary is told to end", func(o *Observation) { stopping(&o.Members[0]) }, false},
 		{"its lease has run out", func(o *Observation) { o.Members[0].View.Status.Writes = instance.WritesLeaseExpired }, false},

@@ -12,6 +12,8 @@ import (
 // spec and its earlier decisions. Times are on the operator's own clock and carry
 // its monotonic reading; instances report only how long ago something was.
 type Observation struct {
+	// At is when the views were taken; zero when that is not known.
+	At time.Time
 	// Members are the instances that exist, vote or are wanted, in the order of
 	// their ordinals.
 	Members []Member
