@@ -2,4 +2,4 @@
 
 .PHONY: bench-fleet
 bench-fleet: build ## The operator with 10, 100 and 1,000 simulated clusters, and an idle real one (needs more than two cores); FLEET=-help lists options
-	KUBEBUILDER_ASSETS="$$(hack/cluster/cluster envtest-assets)" go run ./test/bench/fleet $(FLEET)
+	kwok=$$(hack/get-tool kwok) && KUBEBUILDER_ASSETS="$$(hack/cluster/cluster envtest-assets)" go run ./test/bench/fleet -kwok "$$kwok" $(FLEET)

@@ -1,6 +1,6 @@
 // Command fleet measures what many clusters cost the operator, and what an idle cluster costs its nodes.
 //
-// The operator, kube-apiserver and etcd are the real programs. Nodes are simulated (nodes.go), and so are the servers
+// The operator, kube-apiserver and etcd are the real programs. Nodes are simulated by kwok, and servers by stand-ins
 // (standin.go), except those of the one cluster whose own cost is measured (server.go). Everything runs in a network
 // namespace of its own. docs/fleet.md explains the figures.
 package main
@@ -26,9 +26,10 @@ type options struct {
 	sizes            []int // ascending: the fleet grows from one to the next
 	operator, server string
 	operatorArgs     string
+	kwok             string
 	installations    int
 	standby          bool
-	idle             time.Duration
+	idle, soak       time.Duration
 	failovers        int
 }
 
@@ -58,9 +59,11 @@ func parseFlags() (options, error) {
 	flag.StringVar(&o.operator, "operator", "bin/lockstep-operator", "the operator's program")
 	flag.StringVar(&o.operatorArgs, "operator-args", "", "more flags for it, separated by spaces")
 	flag.StringVar(&o.server, "server", "bin/lockstep-server", "the program of the one real cluster; empty for none")
+	flag.StringVar(&o.kwok, "kwok", "kwok", "the program that simulates nodes")
 	flag.IntVar(&o.installations, "installations", 1, "how many installations of the operator divide the fleet, by namespace")
 	flag.BoolVar(&o.standby, "standby", true, "run a standby beside each leader")
-	flag.DurationVar(&o.idle, "idle", 2*time.Minute, "how long to measure each idle fleet; periodic work repeats every minute")
+	flag.DurationVar(&o.idle, "idle", time.Minute, "how long to measure each idle fleet; periodic work repeats every minute")
+	flag.DurationVar(&o.soak, "soak", 10*time.Minute, "the same for the largest fleet, if it is longer")
 	flag.IntVar(&o.failovers, "failovers", 100, "how many primaries to kill one by one, and then at once; at most one for each cluster")
 	flag.Parse()
 	for _, word := range strings.FieldsFunc(*sizes, func(r rune) bool { return r == ',' }) {

@@ -54,6 +54,11 @@ func measure(ctx context.Context, o options) (err error) {
 	if b.nodes, err = addNodes(ctx, mgr, b.dir, o.server); err != nil {
 		return err
 	}
+	kwok, err := startKwok(o.kwok, b.dir)
+	if err != nil {
+		return err
+	}
+	defer killAll([]*process{kwok})
 	ctx, cancel := context.WithCancelCause(ctx)
 	var running sync.WaitGroup
 	running.Go(func() { cancel(mgr.Start(ctx)) })
@@ -93,6 +98,8 @@ func (b *bench) run(ctx context.Context) error {
 }
 
 func (b *bench) grow(ctx context.Context, size int) error {
+	killAll(b.standbys) // their CPU is better spent on new clusters
+	b.standbys = nil
 	for ; b.clusters < size; b.clusters++ {
 		if b.clusters%100 == 0 {
 			progress("creating clusters: %d of %d", b.clusters, size)
@@ -108,7 +115,15 @@ func (b *bench) grow(ctx context.Context, size int) error {
 	if _, err := b.awaitHealthy(ctx, size); err != nil {
 		return err
 	}
-	return pause(ctx, warmUp)
+	return b.settle(ctx)
+}
+
+// settle starts the standbys, and gives them time to dial all instances.
+func (b *bench) settle(ctx context.Context) error {
+	if err := b.startStandbys(ctx); err != nil {
+		return err
+	}
+	return pause(ctx, warmUp+time.Duration(b.clusters)*30*time.Millisecond)
 }
 
 func (b *bench) awaitHealthy(ctx context.Context, want int) (sum census, err error) {
@@ -139,9 +154,14 @@ func (b *bench) countElections(ctx context.Context, row string, phase func() err
 
 func (b *bench) measureIdle(ctx context.Context) error {
 	const requests = "rest_client_requests_total"
-	return b.countElections(ctx, fmt.Sprint("needless failovers in ", b.idle), func() error {
+	span := b.idle
+	if b.clusters == slices.Max(b.sizes) {
+		span = max(span, b.soak)
+	}
+	b.table.add("idle for, minutes", "%g", span.Minutes())
+	return b.countElections(ctx, "needless failovers while idle", func() error {
 		before, errBefore := metric(ctx, b.leaders, requests)
-		used, errCPU := millicores(ctx, b.idle, b.leaders, b.standbys)
+		used, errCPU := millicores(ctx, span, b.leaders, b.standbys)
 		after, errAfter := metric(ctx, b.leaders, requests)
 		resident, errResident := mebibytes(b.leaders, "VmRSS")
 		if err := errors.Join(errBefore, errCPU, errAfter, errResident, b.checkLeaders(ctx)); err != nil {
@@ -153,7 +173,7 @@ func (b *bench) measureIdle(ctx context.Context) error {
 			b.table.add("standby: CPU, millicores", "%.0f", used[1]/each)
 		}
 		b.table.add("leader: resident memory, MiB", "%.0f", resident/each)
-		b.table.add("leader: API requests a minute, with its lock", "%.0f", (after-before)/b.idle.Minutes()/each)
+		b.table.add("leader: API requests a minute, with its lock", "%.0f", (after-before)/span.Minutes()/each)
 		b.table.add("load average", "%s", loadAverage())
 		return nil
 	})
@@ -217,10 +237,7 @@ func (b *bench) measureRestart(ctx context.Context) error {
 			}
 		}
 		b.table.add("restart until all instances are watched, s", "%.1f", time.Since(began).Seconds())
-		if err := b.startStandbys(ctx); err != nil {
-			return err
-		}
-		return pause(ctx, warmUp)
+		return b.settle(ctx)
 	})
 }
 

@@ -17,31 +17,29 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
 )
 
 // nodeCount keeps a thousand clusters below Kubernetes' usual 110 pods on a node.
 const nodeCount = 30
 
-// nodes plays the scheduler and all kubelets: it binds each pod, starts its server and reports it as running.
+// nodes does what kwok leaves out: it binds each pod to a node, and starts a server at the address that kwok gives it.
 type nodes struct {
 	client client.Client
 	dir    string
 	server string // the program for the pods of realCluster
 
-	mu        sync.Mutex // guards what follows
-	addresses map[types.UID]string
-	groups    map[client.ObjectKey]*group
-	servers   []*process
+	mu      sync.Mutex // guards what follows
+	started map[types.UID]bool
+	groups  map[client.ObjectKey]*group
+	servers []*process
 }
 
 func nodeName(i int) string { return fmt.Sprint("node-", i%nodeCount) }
 
 func addNodes(ctx context.Context, mgr ctrl.Manager, dir, server string) (*nodes, error) {
-	n := &nodes{client: mgr.GetClient(), dir: dir, server: server, addresses: map[types.UID]string{}, groups: map[client.ObjectKey]*group{}}
+	n := &nodes{client: mgr.GetClient(), dir: dir, server: server, started: map[types.UID]bool{}, groups: map[client.ObjectKey]*group{}}
 	for i := range nodeCount {
 		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: nodeName(i)}}
-		node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
 		if err := n.client.Create(ctx, node); err != nil {
 			return nil, fmt.Errorf("create node: %w", err)
 		}
@@ -53,10 +51,10 @@ func addNodes(ctx context.Context, mgr ctrl.Manager, dir, server string) (*nodes
 	return n, ctrl.NewControllerManagedBy(mgr).For(&corev1.Pod{}).WithOptions(controller.Options{MaxConcurrentReconciles: 8}).Complete(n)
 }
 
-// Reconcile runs a pod that has no address yet.
+// Reconcile binds a new pod, and runs one that has an address.
 func (n *nodes) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	pod := &corev1.Pod{}
-	if err := n.client.Get(ctx, req.NamespacedName, pod); err != nil || pod.Status.PodIP != "" {
+	if err := n.client.Get(ctx, req.NamespacedName, pod); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
 	if pod.Spec.NodeName == "" {
@@ -67,22 +65,20 @@ func (n *nodes) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, e
 		binding := &corev1.Binding{ObjectMeta: metav1.ObjectMeta{Name: pod.Name}, Target: corev1.ObjectReference{Name: nodeName(sum)}}
 		return ctrl.Result{}, n.client.SubResource("binding").Create(ctx, pod, binding)
 	}
-	files, err := n.mount(ctx, pod)
-	if err != nil {
-		return ctrl.Result{}, err
+	if pod.Status.PodIP == "" {
+		return ctrl.Result{}, nil
 	}
-	ip, err := n.start(pod, files)
-	if err != nil {
+	err := n.start(ctx, pod)
+	if client.IgnoreNotFound(err) != nil { // the cache may be behind with what the pod mounts
 		progress("start %s: %v", pod.Name, err)
-		return ctrl.Result{}, err
 	}
-	before := pod.DeepCopy()
-	pod.Status.Phase, pod.Status.PodIP, pod.Status.PodIPs = corev1.PodRunning, ip, []corev1.PodIP{{IP: ip}}
-	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
-		Name: desired.ContainerName, ContainerID: "simulated://" + string(pod.UID), Ready: true,
-		State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}},
-	}}
-	return ctrl.Result{}, n.client.Status().Patch(ctx, pod, client.MergeFrom(before))
+	return ctrl.Result{}, err
+}
+
+// startKwok starts the kubelets of all nodes.
+func startKwok(program, dir string) (*process, error) {
+	return startProcess(filepath.Join(dir, "kwok.log"), []string{"KWOK_WORKDIR=" + dir}, program, "--kubeconfig", filepath.Join(dir, "kubeconfig"),
+		"--config=test/bench/fleet/stages.yaml", "--manage-all-nodes", "--node-lease-duration-seconds=40", "--cidr="+podNetwork+".1.1/16")
 }
 
 // mounts is a directory with the files of a pod's ConfigMap and Secret.
@@ -117,31 +113,34 @@ func (n *nodes) mount(ctx context.Context, pod *corev1.Pod) (mounts, error) {
 	return m, errors.Join(failures...)
 }
 
-// start starts the server of a pod unless it runs, and returns its address.
-func (n *nodes) start(pod *corev1.Pod, files mounts) (string, error) {
+// start starts the server of a pod unless it runs.
+func (n *nodes) start(ctx context.Context, pod *corev1.Pod) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if ip, runs := n.addresses[pod.UID]; runs {
-		return ip, nil
+	if n.started[pod.UID] {
+		return nil
 	}
-	ip := fmt.Sprintf("%s.%d.%d", podNetwork, 1+len(n.addresses)/250, 1+len(n.addresses)%250)
+	files, err := n.mount(ctx, pod)
+	if err != nil {
+		return err
+	}
 	key := client.ObjectKey{Namespace: pod.Namespace, Name: pod.Labels[v1alpha1.LabelCluster]}
 	if key.Name == realCluster {
-		server, err := startServer(n.server, pod.Name, ip, files)
+		server, err := startServer(n.server, pod.Name, pod.Status.PodIP, files)
 		if err != nil {
-			return "", err
+			return err
 		}
 		n.servers = append(n.servers, server)
 	} else {
 		if n.groups[key] == nil {
 			n.groups[key] = &group{name: key.String()}
 		}
-		if err := n.groups[key].add(pod.Name, ip, files); err != nil {
-			return "", err
+		if err := n.groups[key].add(pod.Name, pod.Status.PodIP, files); err != nil {
+			return err
 		}
 	}
-	n.addresses[pod.UID] = ip
-	return ip, nil
+	n.started[pod.UID] = true
+	return nil
 }
 
 // simulated returns the clusters of stand-ins, in random order.

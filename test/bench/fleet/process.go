@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"strconv"
 	"strings"
 	"time"
 
@@ -13,7 +15,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/servertest/child"
 )
 
-// process is an operator or a real server.
+// process is an operator, a real server or kwok.
 type process struct {
 	cmd     *exec.Cmd
 	metrics string // an operator's host:port
@@ -102,4 +104,19 @@ func loadAverage() string {
 	}
 	load, _, _ := strings.Cut(string(text), " ")
 	return load
+}
+
+// demoteChildren lets the stand-ins go before all processes that this one has started. Real servers have nodes of their
+// own: they do not all fall silent because the control plane is busy.
+func demoteChildren() {
+	const niceness = 10
+	ours := fmt.Sprintf("\nPPid:\t%d\n", os.Getpid())
+	// Errors are of threads that have exited meanwhile.
+	threads, _ := filepath.Glob("/proc/[0-9]*/task/*")
+	for _, thread := range threads {
+		status, _ := os.ReadFile(thread + "/status")
+		if id, err := strconv.Atoi(filepath.Base(thread)); err == nil && strings.Contains(string(status), ours) {
+			_ = unix.Setpriority(unix.PRIO_PROCESS, id, niceness)
+		}
+	}
 }
