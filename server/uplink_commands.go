@@ -43,6 +43,9 @@ func (p *primaryStream) Received(bytes int) {
 	p.s.beginNow()
 }
 
+// Prefetch treats the stream as the pipeline that it is.
+func (p *primaryStream) Prefetch(stream []byte) int { return p.s.prefetchPipeline(p.c, stream) }
+
 // Execute implements link.Commands.
 func (p *primaryStream) Execute(args [][]byte, size int, offset int64) error {
 	p.s.streamGoesFirst()

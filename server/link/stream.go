@@ -152,7 +152,11 @@ func (u *Uplink) arrived(n int) {
 	s := u.stream
 	s.Receive(n)
 	s.commands.Received(n)
-	for {
+	ahead, _ := s.commands.(prefetcher)
+	for fetched := s.Read; ; {
+		if ahead != nil && s.Read >= fetched {
+			fetched = s.Read + int64(ahead.Prefetch(s.raw[s.parsed():]))
+		}
 		args, size, err := s.next()
 		if err != nil {
 			u.node.resumable = false // the position in the stream is no longer known
@@ -275,4 +279,10 @@ func (u *Uplink) acknowledgeSoon() {
 		return
 	}
 	s.ackTimer = u.node.Clock.After(wait, u.Acknowledge)
+}
+
+// prefetcher is Commands that can load the keys of several commands into the processor's cache at once.
+type prefetcher interface {
+	// Prefetch returns how many bytes at the front of stream it has looked at.
+	Prefetch(stream []byte) int
 }
