@@ -21,7 +21,27 @@ const samplesPerSecond = 1000
 //
 // The server runs in this process, since the profiler sees no other; redis-benchmark is a
 // process of its own and not in the profile.
-func profile(cfg config, path string) (err error) {
+func profile(cfg config, path string) error {
+	return inThisProcess(func(s *server) error {
+		f, err := os.Create(path)
+		if err != nil {
+			return err
+		}
+		runtime.SetCPUProfileRate(samplesPerSecond) // StartCPUProfile complains that it cannot set its own, and goes on
+		if err := pprof.StartCPUProfile(f); err != nil {
+			return errors.Join(err, f.Close())
+		}
+		err = errors.Join(sendReplicated(), sendLoads(cfg, s), sendCatalog(s))
+		pprof.StopCPUProfile()
+		if err = errors.Join(err, f.Close()); err != nil {
+			return fmt.Errorf("profile: %w", err)
+		}
+		return nil
+	})
+}
+
+// inThisProcess runs a server until use returns.
+func inThisProcess(use func(*server) error) (err error) {
 	dir, err := os.MkdirTemp("", "lockstep-profile")
 	if err != nil {
 		return err
@@ -50,38 +70,25 @@ func profile(cfg config, path string) (err error) {
 	if err := s.waitReady(); err != nil {
 		return err
 	}
-
-	f, err := os.Create(path)
-	if err != nil {
-		return err
-	}
-	runtime.SetCPUProfileRate(samplesPerSecond) // StartCPUProfile complains that it cannot set its own, and goes on
-	if err := pprof.StartCPUProfile(f); err != nil {
-		return errors.Join(err, f.Close())
-	}
-	err = errors.Join(sendWithAOF(s), sendLoads(cfg, s), sendCatalog(s))
-	pprof.StopCPUProfile()
-	if err = errors.Join(err, f.Close()); err != nil {
-		return fmt.Errorf("profile: %w", err)
-	}
-	return nil
+	return use(s)
 }
 
-// sendWithAOF exercises the commit path, which every instance of a cluster takes and a server without AOF or replicas skips.
-func sendWithAOF(s *server) error {
-	if err := s.do("CONFIG", "SET", "appendonly", "yes"); err != nil {
-		return err
-	}
-	const repeats = 150
-	for _, b := range bursts {
-		requests := b.requests()
-		for range repeats {
-			if _, err := b.cost(s, requests); err != nil {
-				return err
+// sendReplicated exercises the paths that every instance of a cluster takes, and a server without AOF or replicas skips.
+func sendReplicated() error {
+	return inThisProcess(func(primary *server) error {
+		return inThisProcess(func(replica *server) error {
+			err := errors.Join(primary.do("CONFIG", "SET", "appendonly", "yes", "repl-diskless-sync-delay", "0"),
+				replica.do("CONFIG", "SET", "appendonly", "yes"), replica.do("REPLICAOF", "127.0.0.1", fmt.Sprint(primary.port)))
+			const repeats = 150
+			for _, b := range bursts {
+				requests := b.requests()
+				for i := 0; i < repeats && err == nil; i++ {
+					_, err = b.cost(primary, requests)
+				}
 			}
-		}
-	}
-	return errors.Join(s.do("CONFIG", "SET", "appendonly", "no"), s.do("FLUSHALL"))
+			return err
+		})
+	})
 }
 
 func sendLoads(cfg config, s *server) error {
