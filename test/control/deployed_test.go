@@ -27,7 +27,7 @@ import (
 var (
 	deployedPeers     = flag.String("deployed.peers", "", "run TestDeployed beside these servers of hack/get-peer, separated by commas")
 	deployedRows      = flag.String("deployed.rows", "", "measure only what matches, such as 'SET 64|memory|killed'")
-	deployedRounds    = flag.Int("deployed.rounds", 8, "rounds of each workload")
+	deployedRounds    = flag.Int("deployed.rounds", 14, "rounds of each workload")
 	deployedFailovers = flag.Int("deployed.failovers", 2, "failovers for each setup and kind of fault")
 	deployedDocs      = flag.String("deployed.docs", "", "publish the figures and the chart in this directory")
 )
