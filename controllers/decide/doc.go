@@ -10,6 +10,7 @@
 //	decide.go       (spec and decisions so far, Observation, now) -> Decision
 //	step.go         what can be done about the primary
 //	suspicion.go    is it lost?
+//	veto.go         replicas that still hear a silent primary
 //	failover.go     the next step towards another one
 //	election.go     who may become the primary
 //	restart.go      who is still starting, and may hold more
