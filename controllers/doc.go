@@ -4,9 +4,9 @@
 // The story of one reconcile, in the order in which to read the files:
 //
 //	fleet.go       listens to every instance all the time, on every operator replica;
-//	               listener.go: to one of them
-//	gist.go  which changes of a status trigger a reconcile
-//	late_status.go  what happens when a status is overdue
+//	               listener.go: to one of them;
+//	               gist.go: which changes of a status trigger a reconcile;
+//	               late_status.go: what happens when a status is overdue
 //	observe.go     puts what is known into one Observation; "unknown" is a value in it;
 //	               wanted_pods.go: the pods that it compares with
 //	trouble.go     why a container does not start, in its server's words

@@ -37,7 +37,7 @@ func (f *Fleet) late(ctx context.Context, l *listener) {
 // and the election need not wait for another request: see decide.View.Quiet.
 func (f *Fleet) probe(ctx context.Context, l *listener, client Instance, target Target) {
 	sentAt := f.now()
-	patience := confirmDeadline(target.Silence) * 7 / 8
+	patience := confirmDeadline(target.Silence) * 7 / 8 // all of it would end together with the stream
 	unanswered := time.AfterFunc(patience, func() {
 		f.Note(l.cluster, target.Name, func(v *decide.View) {
 			if !v.HeardAt.After(sentAt) {

@@ -37,7 +37,7 @@ type listener struct {
 	// quiet fires when the instance has been silent for a while, both
 	// on the stream and in answers to requests; nil before the first stream.
 	quiet   *time.Timer
-	probing bool // see late
+	probing bool // a probe is under way
 }
 
 // aim points a listener at a target. The caller holds the mutex.
@@ -159,7 +159,9 @@ func (f *Fleet) listenOnce(ctx context.Context, l *listener, heard *bool) error 
 // requests, and to open a connection takes longer than to answer one.
 //
 // It keeps the certificates fresh, too. A stream outlives the one with which it was opened, so nothing would
-// show that this has run out until a failover needs a new connection. dialed is called when there is the first.
+// show that this has run out until a failover needs a new connection.
+//
+// It calls dialed after each request, so that the first one's handshake is within the stream's turn to dial.
 func (f *Fleet) keepConnected(ctx context.Context, cluster types.NamespacedName, client Instance, dialed func()) {
 	// A new operator opens all streams in the same moment, and their requests should not stay in step.
 	again := time.NewTimer(instance.IdleConnections/2 - rand.N(instance.IdleConnections/4))
