@@ -25,6 +25,7 @@ type leaseStub struct {
 	renewals  atomic.Int64
 	sustained atomic.Bool // its replicas keep its lease
 	broken    atomic.Bool // its stream fails
+	silent    atomic.Bool // its stream stays open without statuses
 	hang      atomic.Bool // it answers nothing
 	mu        sync.Mutex
 	last      instance.LeaseRequest
@@ -40,8 +41,10 @@ func (s *leaseStub) Watch(ctx context.Context, _ time.Duration, each func(*insta
 		if s.broken.Load() {
 			return &instance.TransportError{Failure: instance.FailureReset, Err: errors.New("reset")}
 		}
-		if err := each(s.status()); err != nil {
-			return err
+		if !s.silent.Load() {
+			if err := each(s.status()); err != nil {
+				return err
+			}
 		}
 		select {
 		case <-ctx.Done():

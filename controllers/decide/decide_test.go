@@ -86,6 +86,10 @@ func TestOnlyAClusterThatIsWellMayWait(t *testing.T) {
 		{"a replica cannot be reached", func(o *Observation) { o.Members[1].View = View{Failure: instance.FailureRefused} }, false},
 		{"a replica has no pod", func(o *Observation) { o.Members[1].Pod, o.Members[1].View = Pod{State: PodMissing}, View{} }, false},
 		{"a replica is unusually quiet", func(o *Observation) { o.Members[1].View.HeardAt = ago(500 * time.Millisecond) }, false},
+		{"it is quiet, but sustains the primary's lease", func(o *Observation) {
+			o.Members[1].View.HeardAt = ago(500 * time.Millisecond)
+			o.Members[0].View.Status.Lease = &instance.Lease{Sustained: true}
+		}, true},
 		{"a replica has no link", func(o *Observation) { o.Members[1].View.Status.Upstream.State = instance.LinkNone }, false},
 		{"a replica is told to end", func(o *Observation) { stopping(&o.Members[1]) }, false},
 	} {
