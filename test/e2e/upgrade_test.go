@@ -14,17 +14,19 @@ import (
 	"github.com/lockstep-db/lockstep/test/chaos"
 )
 
-// TestUpgrade finds the operator of a release installed, and upgrades it as a user does.
+// TestUpgrade finds the operator of a release installed, and upgrades it as a user does. A cluster that keeps
+// the released servers still fails over.
 func TestUpgrade(t *testing.T) {
 	image := os.Getenv("LOCKSTEP_UPGRADE_IMAGE")
 	if image == "" {
 		t.Skip("needs the operator of a release: run make test-upgrade")
 	}
 	released := operatorLeader(t).Spec.Containers[0].Image
+	pinned := newCluster(t, "upgrade-pinned", func(lc *v1alpha1.LockstepCluster) { lc.Spec.Image = released })
 	clusters := map[*cluster]string{ // with the image that each is to end with
 		newCluster(t, "upgrade-async", nil): image,
 		newCluster(t, "upgrade-quorum", func(lc *v1alpha1.LockstepCluster) { lc.Spec.Durability.Mode = v1alpha1.DurabilityQuorum }): image,
-		newCluster(t, "upgrade-pinned", func(lc *v1alpha1.LockstepCluster) { lc.Spec.Image = released }):                            released,
+		pinned: released,
 	}
 	writers := map[*cluster]*chaos.Writer{}
 	for c := range clusters {
@@ -52,6 +54,8 @@ func TestUpgrade(t *testing.T) {
 		}
 		record(c.name+", longest gap", history.GapAfter(start).Length(), len(history.Acked), lost)
 	}
+	pinned.loseAndRecover(fault{name: "released server killed", strike: killProcess}, 0)
+	pinned.loseAndRecover(fault{name: "released server frozen", strike: freezeProcess}, 0)
 }
 
 func (c *cluster) waitImage(image string) {
