@@ -28,7 +28,7 @@ type options struct {
 	operatorArgs     string
 	kwok             string
 	installations    int
-	standby          bool
+	standby, pprof   bool
 	idle, soak       time.Duration
 	failovers        int
 }
@@ -62,6 +62,7 @@ func parseFlags() (options, error) {
 	flag.StringVar(&o.kwok, "kwok", "kwok", "the program that simulates nodes")
 	flag.IntVar(&o.installations, "installations", 1, "how many installations of the operator divide the fleet, by namespace")
 	flag.BoolVar(&o.standby, "standby", true, "run a standby beside each leader")
+	flag.BoolVar(&o.pprof, "pprof", false, "let the operators serve profiles; the first leader on port 20002 of the benchmark's network namespace")
 	flag.DurationVar(&o.idle, "idle", time.Minute, "how long to measure each idle fleet; periodic work repeats every minute")
 	flag.DurationVar(&o.soak, "soak", 10*time.Minute, "the same for the largest fleet, if it is longer")
 	flag.IntVar(&o.failovers, "failovers", 100, "how many primaries to kill one by one, and then at once; at most one for each cluster")

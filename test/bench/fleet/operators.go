@@ -17,7 +17,10 @@ func (b *bench) startOperators(replicas *[]*process, role string, firstPort int)
 		name, metrics := fmt.Sprint(role, i), fmt.Sprint("127.0.0.1:", firstPort+3*i)
 		env := []string{"KUBECONFIG=" + filepath.Join(b.dir, "kubeconfig"), "POD_NAME=" + name, "POD_IP=127.0.0.1", "POD_NAMESPACE=" + namespace(i)}
 		args := []string{"--leader-elect", "--instance-image=lockstep:bench", "--namespaces=" + namespace(i),
-			"--metrics-address=" + metrics, fmt.Sprint("--health-address=127.0.0.1:", firstPort+3*i+1), fmt.Sprint("--pprof-address=127.0.0.1:", firstPort+3*i+2)}
+			"--metrics-address=" + metrics, fmt.Sprint("--health-address=127.0.0.1:", firstPort+3*i+1)}
+		if b.pprof {
+			args = append(args, fmt.Sprint("--pprof-address=127.0.0.1:", firstPort+3*i+2))
+		}
 		p, err := startProcess(filepath.Join(b.dir, name+".log"), env, b.operator, append(args, strings.Fields(b.operatorArgs)...)...)
 		if err != nil {
 			return err
