@@ -23,7 +23,7 @@ builds:
   id: plugin
   main: ./cmd/kubectl-lockstep
   binary: kubectl-lockstep
-  targets: [linux_amd64, linux_arm64, darwin_arm64, windows_amd64]
+  targets: [linux_amd64, linux_arm64, darwin_amd64, darwin_arm64, windows_amd64]
 - {<<: *portable, id: copy, main: ./cmd/lockstep-copy, binary: lockstep-copy}
 
 archives:
