@@ -5,6 +5,8 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -206,9 +208,22 @@ func (g *game) kill(n *node) {
 	} else { // it runs in this process
 		g.endWith(n, "SHUTDOWN NOW FORCE")
 	}
+	g.chooseAOF(n)
 	g.readLog(n)
 	g.start(n)
 	n.read = len(n.Log()) // a write may have been torn
+}
+
+// chooseAOF removes the snapshot of a stopped server whose AOF was switched off since it was last known to be
+// complete. The snapshot may be newer, and a start then rightly asks the user to choose.
+func (g *game) chooseAOF(n *node) {
+	g.t.Helper()
+	if !strings.Contains(n.Log()[n.read:], "The log on disk is off") {
+		return
+	}
+	if err := os.Remove(filepath.Join(n.Dir, "dump.rdb")); err != nil && !errors.Is(err, os.ErrNotExist) {
+		g.t.Fatal(err)
+	}
 }
 
 // endWith sends commands that end a server, and waits for that.

@@ -125,6 +125,7 @@ func (g *game) stopAmid(n *node) {
 	if strings.Contains(n.Log(), "the last write") {
 		g.comeBack(n, "GET mark", mark)
 	} else { // it was loading
+		g.chooseAOF(n)
 		g.comeBack(n, "PING", "PONG")
 	}
 }
