@@ -597,7 +597,13 @@ func TestWritersAreLedFromOnePrimaryToTheNextInOneWrite(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	watch, err := watching.Watch(t.Context(), &discoveryv1.EndpointSliceList{}, client.InNamespace(s.namespace), client.MatchingLabels{discoveryv1.LabelServiceName: "demo-rw"})
+	// On etcd 3.4.16, a watch without a resource version times out while the API server waits for its cache.
+	present := &discoveryv1.EndpointSliceList{}
+	namespace, service := client.InNamespace(s.namespace), client.MatchingLabels{discoveryv1.LabelServiceName: "demo-rw"}
+	if err := watching.List(t.Context(), present, namespace, service); err != nil {
+		t.Fatal(err)
+	}
+	watch, err := watching.Watch(t.Context(), present, namespace, service, &client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: present.ResourceVersion}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -608,7 +614,11 @@ func TestWritersAreLedFromOnePrimaryToTheNextInOneWrite(t *testing.T) {
 	c := s.eventuallyCluster("another primary", func(c *v1alpha1.LockstepCluster) bool { return c.Status.Epoch == 2 && isReady(c) })
 	s.eventuallyRouted("demo-rw", c.Status.Primary)
 	for {
-		slice := (<-watch.ResultChan()).Object.(*discoveryv1.EndpointSlice)
+		event := <-watch.ResultChan()
+		slice, ok := event.Object.(*discoveryv1.EndpointSlice)
+		if !ok {
+			t.Fatalf("the watch has ended: %v", event.Object)
+		}
 		slice.Endpoints = slices.DeleteFunc(slice.Endpoints, func(e discoveryv1.Endpoint) bool { return *e.Conditions.Terminating })
 		if len(slice.Endpoints) != 1 {
 			t.Fatalf("the slice had %d endpoints in between", len(slice.Endpoints))
