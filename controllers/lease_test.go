@@ -90,21 +90,8 @@ func (c stubConnector) Forget(types.NamespacedName) {}
 func keeping(t *testing.T, test func(t *testing.T, k *LeaseKeeper, stub *leaseStub, leadership *Leadership)) {
 	synctest.Test(t, func(t *testing.T) {
 		stub := &leaseStub{}
-		fleet := NewFleet(stubConnector{stub}, time.Now)
-		leadership := NewLeadership(3*time.Second, time.Now)
-		k := NewLeaseKeeper(fleet, leadership)
-		ctx, cancel := context.WithCancel(t.Context())
-		var wg sync.WaitGroup
-		for _, start := range []func(context.Context) error{fleet.Start, leadership.Start, k.Start} {
-			wg.Go(func() { _ = start(ctx) })
-		}
-		synctest.Wait()
-		leadership.hold()
-		fleet.Track(testKey, []Target{{Name: "demo-1", IP: "10.0.0.1", Silence: time.Second}})
-		synctest.Wait()
-		test(t, k, stub, leadership)
-		cancel()
-		wg.Wait()
+		r := leaderWatching(t, stub)
+		test(t, r.Leases, stub, r.Leadership)
 	})
 }
 
