@@ -150,7 +150,14 @@ type seenMember struct {
 	boot      string
 	fullSyncs int64
 	savedTail string
+	synced    bool // the process has completed a resync, full or partial
 	announced bool // there was an event about the full copy that it is taking
+}
+
+// resyncedUnasked reports whether a replica has taken a full resync that no order explains; its first sync always
+// follows one. It goes by the replica's own counters, since another leader may have given that order.
+func (s seenMember) resyncedUnasked(before seenMember) bool {
+	return s.boot == before.boot && s.fullSyncs > before.fullSyncs && before.synced && !before.announced
 }
 
 // announceMembers reports what has happened to instances since the last reconcile.
@@ -160,8 +167,7 @@ func (p *pass) announceMembers() {
 		if st == nil {
 			continue
 		}
-		before, known := p.memory.seen[m.Name]
-		now := seenOf(st)
+		before, now := p.memory.seen[m.Name], seenOf(st)
 		now.announced = before.announced && now.boot == before.boot && (st.Upstream == nil || st.Upstream.State != instance.LinkConnected)
 		p.memory.seen[m.Name] = now
 		// Another operator may have reported it, and then the status names it.
@@ -173,7 +179,7 @@ func (p *pass) announceMembers() {
 			p.warnOf(m.Name, "TailSaved", "Follow", "%s had written %d bytes that its new primary may lack: %s are kept in its data directory, in %s",
 				m.Name, written, kept, st.SavedTail.File)
 		}
-		if known && now.boot == before.boot && now.fullSyncs > before.fullSyncs && m.View.Followed != nil && before.fullSyncs > 0 && !before.announced {
+		if m.Name != p.c.Status.Primary && now.resyncedUnasked(before) {
 			p.warnOf(m.Name, "FullResync", "Follow", "%s has taken a full copy again: %s", m.Name, lastLinkError(st))
 		}
 	}
@@ -181,8 +187,8 @@ func (p *pass) announceMembers() {
 
 func seenOf(st *instance.Status) seenMember {
 	s := seenMember{boot: st.BootID}
-	if st.Upstream != nil {
-		s.fullSyncs = st.Upstream.FullSyncs
+	if u := st.Upstream; u != nil {
+		s.fullSyncs, s.synced = u.FullSyncs, u.FullSyncs+u.PartialSyncs > 0
 	}
 	if st.SavedTail != nil {
 		s.savedTail = st.SavedTail.File

@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -78,7 +79,7 @@ func TestAWaitingSwitchoverIsAnnouncedOnce(t *testing.T) {
 		p := &pass{Reconciler: &Reconciler{Options: Options{Events: recorder}}, c: c}
 		next := c.DeepCopy()
 		meta.SetStatusCondition(&next.Status.Conditions, waits)
-		p.announceWaitingSwitchover(next)
+		p.announceWaitingSwitchover(c, next)
 		c = next
 	}
 	if len(recorder.Events) != 1 {
@@ -98,7 +99,7 @@ func TestAFullCopyIsAnnouncedOnce(t *testing.T) {
 	p := &pass{
 		Reconciler: &Reconciler{Options: Options{Events: recorder, Metrics: NewMetrics(prometheus.NewRegistry())}},
 		c:          &v1alpha1.LockstepCluster{}, memory: &memory{seen: map[string]seenMember{}},
-		obs: decide.Observation{Members: []decide.Member{{Name: "demo-2", View: decide.View{Status: replica, Followed: &instance.FollowRequest{}}}}},
+		obs: decide.Observation{Members: []decide.Member{{Name: "demo-2", View: decide.View{Status: replica}}}},
 	}
 	look := func(state instance.LinkState, copies int64) {
 		replica.Upstream.State, replica.Upstream.FullSyncs = state, copies
@@ -121,6 +122,58 @@ func TestAFullCopyIsAnnouncedOnce(t *testing.T) {
 	look(instance.LinkSyncing, 2) // it has lost its link, and fallen out of the window
 	look(instance.LinkConnected, 3)
 	expect(2)
+}
+
+// TestAFullResyncWithoutAnOrderIsAnnounced: the operator is a new leader, which has told the instance nothing yet.
+func TestAFullResyncWithoutAnOrderIsAnnounced(t *testing.T) {
+	synced := func(boot string, full, partial int64) *instance.Status {
+		return &instance.Status{BootID: boot, Upstream: &instance.Upstream{FullSyncs: full, PartialSyncs: partial}}
+	}
+	for name, tc := range map[string]struct {
+		member        string
+		before, after *instance.Status
+		want          int
+	}{
+		"after a full resync":        {"demo-2", synced("a", 1, 0), synced("a", 2, 0), 1},
+		"after partial resyncs only": {"demo-2", synced("a", 0, 1), synced("a", 1, 1), 1},
+		"a partial resync":           {"demo-2", synced("a", 1, 0), synced("a", 1, 1), 0},
+		"the first sync":             {"demo-2", synced("a", 0, 0), synced("a", 1, 0), 0},
+		"the first of a new process": {"demo-2", synced("a", 0, 1), synced("b", 1, 0), 0},
+		"before it was first heard":  {"demo-2", nil, synced("a", 2, 0), 0},
+		"of a migrating primary":     {"demo-1", synced("a", 1, 0), synced("a", 2, 0), 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c, _ := wellCluster()
+			recorder := events.NewFakeRecorder(10)
+			p := &pass{Reconciler: &Reconciler{Options: Options{Events: recorder}}, c: c, memory: &memory{seen: map[string]seenMember{}}}
+			for _, st := range []*instance.Status{tc.before, tc.after, tc.after} {
+				p.obs.Members = []decide.Member{{Name: tc.member, View: decide.View{Status: st}}}
+				p.announceMembers()
+			}
+			if n := len(recorder.Events); n != tc.want {
+				t.Errorf("%d events, want %d", n, tc.want)
+			}
+		})
+	}
+}
+
+func TestAConditionIsAnnouncedOnlyOnceItIsStored(t *testing.T) {
+	c, obs := wellCluster()
+	c = decide.Reported(c, obs, decide.Decision{}, nil, testNow)
+	obs.Members[1].View.Status.Upstream.State = instance.LinkConnecting
+	var failure error
+	p := reporting(t, c, obs, func(string) error { return failure })
+	recorder := events.NewFakeRecorder(10)
+	p.Events = recorder
+	for n, step := range []struct {
+		failure error
+		events  int
+	}{{errOperatorDied, 0}, {nil, 1}, {nil, 1}} {
+		failure = step.failure
+		if err := p.report(t.Context()); !errors.Is(err, failure) || len(recorder.Events) != step.events {
+			t.Fatalf("report %d ends with %v and %d events, want %v and %d", n+1, err, len(recorder.Events), failure, step.events)
+		}
+	}
 }
 
 // TestASavedTailIsReportedOnceByAllOperators: the next leader hears of it as well.

@@ -24,7 +24,6 @@ func (p *pass) report(ctx context.Context) error {
 	p.sayPresent(&next.Status)
 	p.announceMembers()
 	p.announceSlowLoadBalancer()
-	p.announceConditions(next)
 	p.Metrics.cluster(p.key, next.Status.Epoch, next.Status.ReadyInstances)
 	p.Metrics.conditions.latest.Store(p.key, slices.Clone(next.Status.Conditions))
 
@@ -32,10 +31,14 @@ func (p *pass) report(ctx context.Context) error {
 		return nil
 	}
 	p.memory.offsets = p.Now()
-	before := p.c.Status.LastFailover
+	was := p.c
 	err := p.store(ctx, next)
-	// Only what was stored counts: the next pass finds any other correction again.
-	p.Metrics.corrected(p.key, before, p.c.Status.LastFailover)
+	// Only what was stored counts: the next pass finds any other change again. A leader that is cut off sees every
+	// instance as lost, and its events would still be delivered when it is back.
+	p.Metrics.corrected(p.key, was.Status.LastFailover, p.c.Status.LastFailover)
+	if err == nil {
+		p.announceConditions(was, next)
+	}
 	return err
 }
 
@@ -82,10 +85,10 @@ func (p *pass) allWell() bool {
 
 // announceConditions writes an event when a condition that people act on has
 // changed.
-func (p *pass) announceConditions(next *v1alpha1.LockstepCluster) {
+func (p *pass) announceConditions(was, next *v1alpha1.LockstepCluster) {
 	for _, kind := range []string{v1alpha1.ConditionBacklogSufficient, v1alpha1.ConditionStalled, v1alpha1.ConditionReplicationHealthy,
 		v1alpha1.ConditionConfigApplied, v1alpha1.ConditionMemoryBounded} {
-		before, now := meta.FindStatusCondition(p.c.Status.Conditions, kind), meta.FindStatusCondition(next.Status.Conditions, kind)
+		before, now := meta.FindStatusCondition(was.Status.Conditions, kind), meta.FindStatusCondition(next.Status.Conditions, kind)
 		if before == nil || before.Status == now.Status && before.Reason == now.Reason {
 			continue
 		}
@@ -94,7 +97,7 @@ func (p *pass) announceConditions(next *v1alpha1.LockstepCluster) {
 			bad = now.Status == metav1.ConditionTrue
 		}
 		switch {
-		case now.Reason == v1alpha1.ReasonConfigPending, bad && kind == v1alpha1.ConditionReplicationHealthy && p.changesAsPlanned(next):
+		case now.Reason == v1alpha1.ReasonConfigPending, bad && kind == v1alpha1.ConditionReplicationHealthy && p.changesAsPlanned(was, next):
 			p.note(now.Reason, "Observe", "%s", now.Message)
 		case bad:
 			p.warn(now.Reason, "Observe", "%s", now.Message)
@@ -102,22 +105,22 @@ func (p *pass) announceConditions(next *v1alpha1.LockstepCluster) {
 			p.note(now.Reason, "Observe", "%s", now.Message)
 		}
 	}
-	p.announceWaitingSwitchover(next)
+	p.announceWaitingSwitchover(was, next)
 }
 
 // changesAsPlanned reports whether replicas are expected to lose their links now.
-func (p *pass) changesAsPlanned(next *v1alpha1.LockstepCluster) bool {
+func (p *pass) changesAsPlanned(was, next *v1alpha1.LockstepCluster) bool {
 	const relinking = 10 * time.Second
 	last := next.Status.LastFailover
-	return p.c.Status.Phase == v1alpha1.PhaseUpdating || next.Status.Phase == v1alpha1.PhaseUpdating ||
+	return was.Status.Phase == v1alpha1.PhaseUpdating || next.Status.Phase == v1alpha1.PhaseUpdating ||
 		last != nil && planned(last.Reason) && p.Now().Sub(last.CompletedAt.Time) < relinking
 }
 
 // announceWaitingSwitchover reports once that a switchover has to wait: the user
 // who asked for it looks at the events for an answer.
-func (p *pass) announceWaitingSwitchover(next *v1alpha1.LockstepCluster) {
+func (p *pass) announceWaitingSwitchover(was, next *v1alpha1.LockstepCluster) {
 	const kind = v1alpha1.ConditionFailoverInProgress
-	before, now := meta.FindStatusCondition(p.c.Status.Conditions, kind), meta.FindStatusCondition(next.Status.Conditions, kind)
+	before, now := meta.FindStatusCondition(was.Status.Conditions, kind), meta.FindStatusCondition(next.Status.Conditions, kind)
 	if now.Reason == v1alpha1.ReasonSwitchoverWaiting && (before == nil || before.Reason != now.Reason) {
 		p.warn(now.Reason, "Switchover", "%s", now.Message)
 	}

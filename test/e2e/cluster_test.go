@@ -180,6 +180,18 @@ func (c *cluster) replicas(lc *v1alpha1.LockstepCluster) []string {
 	return names
 }
 
+// instanceOn returns the name of the instance that runs on a node.
+func (c *cluster) instanceOn(node string) string {
+	c.t.Helper()
+	for _, m := range c.get().Status.Members {
+		if m.Node == node {
+			return m.Name
+		}
+	}
+	c.t.Fatalf("no instance of %s is on the node %s", c.name, node)
+	return ""
+}
+
 // waitSameData waits until every instance reports the primary's offset, with
 // nobody writing.
 func (c *cluster) waitSameData() {

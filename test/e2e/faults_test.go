@@ -357,16 +357,19 @@ var standbyMetric = regexp.MustCompile(`(?m)^leader_election_master_status\{.*\}
 // TestReplicaOutsideWindow: a replica's node is cut off while more is written
 // than the primary keeps, in memory and on its disk. When the replica comes back it
 // cannot continue; it takes a full resynchronization by itself, the operator says so,
-// and the primary's clients notice nothing.
+// and the primary's clients notice nothing. The leading operator is on that node too, so the
+// one that reports the resync has never given the replica an order.
 func TestReplicaOutsideWindow(t *testing.T) {
+	waitStandby(t) // which then hears the replica from its start
 	c := newCluster(t, "window", func(lc *v1alpha1.LockstepCluster) {
 		lc.Spec.Replication.Backlog.Memory = *quantity("4Mi")
 		lc.Spec.Replication.Backlog.Disk = *quantity("64Mi") // or the operator would grow it
 		// For so long the primary keeps what a silent replica still needs.
 		lc.Spec.Config = map[string]v1alpha1.DirectiveValue{"repl-timeout": "5"}
 	})
-	before := c.get()
-	lost := c.pod(c.replicas(before)[0])
+	awayFromLeader(c)
+	before := c.waitReady()
+	lost := c.pod(c.instanceOn(operatorLeader(t).Spec.NodeName))
 	primary := c.address(before.Status.Primary)
 	writer := chaos.Start(t.Context(), c.service("rw"), chaos.Options{Password: c.password(), Prefix: "window"})
 	c.waitWrites(writer, steady)
@@ -382,6 +385,10 @@ func TestReplicaOutsideWindow(t *testing.T) {
 	eventually(t, settle, before.Status.Primary+" to give up "+lost.Name, func() (bool, string) {
 		n := c.replicationField(primary, "connected_slaves")
 		return n == "1", n + " replicas"
+	})
+	eventually(t, settle, "the next leader to miss "+lost.Name, func() (bool, string) {
+		n := c.get().Status.ReadyInstances
+		return n == 2, fmt.Sprintf("%d instances are ready", n)
 	})
 	c.leaveBehind(primary)
 	tool(t, "node", "start", lost.Spec.NodeName)
