@@ -31,6 +31,9 @@ type Assignment struct {
 	SnapshotOnPrimary bool `json:"snapshotOnPrimary,omitempty"`
 	// Backups are taken unless the archive already has them.
 	Backups []BackupRequest `json:"backups,omitempty"`
+	// AcceptHistory says that the sources begin an unrelated history only when a person has agreed.
+	// Otherwise a restore of the latest state asks which history is meant.
+	AcceptHistory bool `json:"acceptHistory,omitempty"`
 }
 
 // Source is a server to follow.
@@ -74,6 +77,10 @@ type Status struct {
 	LastBase  *Base     `json:"lastBase,omitempty"`
 	// Backups are the completed ones among those of the Assignment. The others are retried.
 	Backups []Base `json:"backups,omitempty"`
+	// Unproven is set until this process has written an object to the store, which it tries at its start.
+	Unproven bool `json:"unproven,omitempty"`
+	// Warnings say what a restore would trip over, such as a command that Lockstep cannot replay.
+	Warnings []string `json:"warnings,omitempty"`
 
 	// Why the last attempt at each job failed; empty after a success.
 	SourceError    string `json:"sourceError,omitempty"`

@@ -16,6 +16,10 @@ const (
 	CommandList    = "list"
 	CommandRestore = "restore" // takes the data directory as its argument
 	CommandVerify  = "verify"
+	// CommandSearch finds writes in the log. It needs little memory, and no disk.
+	CommandSearch = "search"
+	// CommandRestoreKeys brings keys back into a running server. Like verify, it needs an instance's memory and FlagScratch.
+	CommandRestoreKeys = "restore-keys"
 )
 
 // Flags that locate an archive. A location is a URL that holds any number of archives:
@@ -30,7 +34,17 @@ const (
 	// FlagArchive names one archive of the location. Readers may omit it if there is only one.
 	FlagArchive = "archive"
 	FlagStoreCA = "store-ca-file" // PEM, trusted in addition to the system's roots
+	// FlagHistory chooses within an archive: a History's ID, the beginning of one, or NewestHistory.
+	FlagHistory = "history"
+	// FlagNamespace is recorded by run. Readers prefer the archives of that namespace.
+	FlagNamespace = "namespace"
 )
+
+// NewestHistory is the history that was archived last, whatever came before it.
+const NewestHistory = "newest"
+
+// EnvNamespace is the default of FlagNamespace. Unlike the flag, an older archiver ignores it.
+const EnvNamespace = "LOCKSTEP_ARCHIVE_NAMESPACE"
 
 // Flags of run.
 const (
@@ -57,11 +71,36 @@ const (
 	// same owner is left alone, without a request to the store.
 	FlagFor = "for"
 	// FlagAllowEmpty succeeds without data if the location can be listed and has no backup.
+	// With FlagFor and the latest state as the target, a directory that holds data is Kept.
 	FlagAllowEmpty = "allow-empty"
 	// FlagRDB writes dump.rdb instead of appendonlydir, for a server with appendonly no.
 	// It needs an instance's memory.
 	FlagRDB = "rdb"
+	// FlagInPlace restores for the archive's own source, which has lost its data. It takes the
+	// NewestHistory and keeps its replication ID and offset, so that archiver and standby see
+	// the same history go on. A directory that holds data is Kept.
+	FlagInPlace = "in-place"
 )
+
+// Flags of search and restore-keys. Both take FlagUntil, and restore-keys the other targets too.
+const (
+	FlagMatch   = "match"   // a pattern of keys, as for SCAN; may be repeated
+	FlagDB      = "db"      // only this database
+	FlagCommand = "command" // search: a command's name; may be repeated
+	FlagSince   = "since"   // search: RFC 3339, or a duration before the archive's end
+	FlagLimit   = "limit"   // search: how many writes to show
+
+	FlagInto      = "into" // redis[s]://[USER@]HOST:PORT of the primary; FlagTLSDir applies
+	FlagDryRun    = "dry-run"
+	FlagReplace   = "replace"    // overwrites keys that exist
+	FlagShiftTTLs = "shift-ttls" // gives each key the TTL that it had left at the target
+)
+
+// EnvTargetPassword has the password for FlagInto.
+const EnvTargetPassword = "LOCKSTEP_TARGET_PASSWORD"
+
+// FlagJSON makes list print []Listing, search Findings and restore-keys a Result, as one line.
+const FlagJSON = "json"
 
 // Flags of verify, which needs an instance's memory.
 const (
@@ -69,7 +108,7 @@ const (
 	FlagRecent  = "recent"  // reads only the last two bases and the log behind them
 )
 
-// FlagResultFile is where restore and verify write their Result, also after a failure.
+// FlagResultFile is where restore, restore-keys and verify write their Result, also after a failure.
 const FlagResultFile = "result-file"
 
 // Defaults of run.

@@ -3,29 +3,34 @@ package control
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 )
 
 // Outcome says how a restore or a verification ended. It can be a condition's reason.
 type Outcome string
 
-// The outcomes. The exit status is 0 for the first three.
+// The outcomes. The exit status is 0 for the first four.
 const (
 	Restored Outcome = "Restored"
 	Verified Outcome = "Verified"
 	Empty    Outcome = "Empty" // no backup, with FlagAllowEmpty
+	Kept     Outcome = "Kept"  // the directory has data, which the server is to go on with
 
 	NoBackup          Outcome = "NoBackup"
 	AmbiguousArchive  Outcome = "AmbiguousArchive"  // the message lists the archives
+	AmbiguousHistory  Outcome = "AmbiguousHistory"  // the message lists the histories of one archive
+	WrongLocation     Outcome = "WrongLocation"     // it holds something else; the message names the likely one
+	StoreUnreachable  Outcome = "StoreUnreachable"  // it is down or refuses access, so nothing is known of backups
 	TargetUnreachable Outcome = "TargetUnreachable" // the message names the nearest targets
 	Damaged           Outcome = "Damaged"           // the message names the object
 	DigestMismatch    Outcome = "DigestMismatch"
 	HoldsData         Outcome = "HoldsData" // the directory has other data
-	Failed            Outcome = "Failed"    // anything else, such as a store that is down
+	Failed            Outcome = "Failed"    // anything else
 )
 
 // Succeeded reports whether the job did its work.
-func (o Outcome) Succeeded() bool { return o == Restored || o == Verified || o == Empty }
+func (o Outcome) Succeeded() bool { return o == Restored || o == Verified || o == Empty || o == Kept }
 
 // Result is the termination message of restore and verify.
 type Result struct {
@@ -37,21 +42,52 @@ type Result struct {
 	// Digest is set if verify found that a base plus the log equals the next base.
 	// With a single base it can only check that the archive loads.
 	Digest string `json:"digest,omitempty"`
+
+	Namespace string `json:"namespace,omitempty"` // of the archive, if it was recorded
+	// BaseKeys counts the keys of the base, to which the log was added.
+	BaseKeys int64      `json:"baseKeys,omitempty"`
+	Flush    *Flush     `json:"flush,omitempty"` // that FlagBeforeFlush has chosen
+	Keys     *KeyCounts `json:"keys,omitempty"`  // of restore-keys
+	// Warnings say what was passed over: damage, other flushes, histories and archives.
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// KeyCounts says what restore-keys did with the keys that matched, or would do in a dry run.
+type KeyCounts struct {
+	Created  int64 `json:"created"`
+	Replaced int64 `json:"replaced"`
+	Kept     int64 `json:"kept"`    // they exist, and were left alone
+	Expired  int64 `json:"expired"` // since the target, and were left out
 }
 
 // maxResult is the kubelet's limit on a termination message, in a pod of up to six containers.
 const maxResult = 2048
 
-// Encode returns r as JSON, with the message shortened to fit a termination message.
+// minText is the length below which a shortened sentence says too little.
+const minText = 160
+
+// Encode returns r as JSON, with its texts shortened to fit a termination message.
 func (r Result) Encode() ([]byte, error) {
-	message := []rune(r.Message)
+	r.Warnings = slices.Clone(r.Warnings)
 	for {
 		encoded, err := json.Marshal(r)
-		if err != nil || len(encoded) <= maxResult || len(message) == 0 {
+		if err != nil || len(encoded) <= maxResult {
 			return encoded, err
 		}
-		message = message[:len(message)*3/4]
-		r.Message = string(message) + "…"
+		longest := &r.Message
+		for i := range r.Warnings {
+			if len(r.Warnings[i]) > len(*longest) {
+				longest = &r.Warnings[i]
+			}
+		}
+		switch text := []rune(*longest); {
+		case len(text) > minText:
+			*longest = string(text[:len(text)*3/4]) + "…"
+		case len(r.Warnings) > 0:
+			r.Warnings = r.Warnings[:len(r.Warnings)-1]
+		default:
+			return encoded, nil
+		}
 	}
 }
 

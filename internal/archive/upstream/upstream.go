@@ -1,6 +1,8 @@
 // Package upstream is what a server tells an archiver that introduces itself.
 package upstream
 
+import "github.com/lockstep-db/lockstep/internal/lineage"
+
 // Option is the REPLCONF option by which an archiver introduces itself. The server
 // replies "+OK " and an Info in JSON, and never counts the connection as a replica.
 const Option = "lockstep-archiver"
@@ -19,10 +21,7 @@ type Info struct {
 }
 
 // Ancestor is a history whose first Through bytes are also the stream's.
-type Ancestor struct {
-	ID      string `json:"id"`
-	Through int64  `json:"through"`
-}
+type Ancestor = lineage.Ancestor
 
 // Shared returns how many of the first offset bytes of history id are the stream's too.
 func (i Info) Shared(id string, offset int64) (through int64, related bool) {
