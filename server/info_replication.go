@@ -90,13 +90,14 @@ func (s *Server) infoUplink(b *telemetry.Info, u *link.Uplink) {
 		}
 		b.Field("master_link_down_since_seconds", down)
 	}
+	// The Sentinels of a migration's source find a managed instance among its replicas, but only the operator can promote it.
 	priority := s.config.ReplicaPriority
-	if s.repl.Incomplete() || s.repl.Divergence() != nil {
+	if s.config.Managed || s.repl.Incomplete() || s.repl.Divergence() != nil {
 		priority = 0 // Sentinel promotes no replica with priority 0
 	}
 	b.Field("slave_priority", priority)
 	b.Field("slave_read_only", flag(s.config.ReplicaReadOnly))
-	b.Field("replica_announced", flag(s.config.ReplicaAnnounced))
+	b.Field("replica_announced", flag(s.config.ReplicaAnnounced && !s.config.Managed))
 }
 
 // infoReplicationStats are the counters of replication in the section Stats.

@@ -8,7 +8,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/internal/sentinel"
+	"github.com/lockstep-db/lockstep/server/origin"
 )
 
 var errSentinelAlone = errors.New("lockstep-sentinel-port needs lockstep-managed yes, and replica-announce-ip with the name by which clients reach this instance")
@@ -39,6 +41,7 @@ func (s *Server) startSentinel(ctx context.Context) error {
 		o.MaxClients = min(o.MaxClients, int(limit/sentinelClientBytes)+1)
 	}
 	answers := sentinel.New(o)
+	s.managed.running.Go(func() { answers.Relay(ctx) })
 	for _, l := range listeners {
 		s.serveBeside(ctx, answers, l)
 	}
@@ -70,8 +73,21 @@ func (i sentinelInstance) View() sentinel.View {
 		if host := s.config.SentinelPrimaryHost; host != "" {
 			return v.Behind(sentinel.Address{Host: host, Port: cmp.Or(s.config.SentinelPrimaryPort, self.Port)})
 		}
+		if to, follows := s.core.Followed(); follows && v.Epoch != 0 && v.Primary != self {
+			v.Upstream = i.loginAt(to)
+		}
 		return v
 	})
+}
+
+// loginAt says how to reach the Sentinel port of another instance. It runs on the reactor.
+func (i sentinelInstance) loginAt(peer instance.Endpoint) *origin.Login {
+	peer.Port = i.s.config.SentinelPort
+	login := &origin.Login{Address: peer.Address(), User: instance.ReplicationUser, Password: i.s.managed.users.password}
+	if peer.TLS {
+		login.TLS = i.s.tls.Configs().Peers
+	}
+	return login
 }
 
 // Admits waits for a busy reactor, because clients take a refused password for final.

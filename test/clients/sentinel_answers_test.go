@@ -54,7 +54,7 @@ func newSentinelCluster(t *testing.T, secure bool) *sentinelCluster {
 			"--lockstep-api-cert-file", files.Cert, "--lockstep-api-key-file", files.Key, "--lockstep-api-ca-file", files.CA,
 			"--lockstep-api-bind", host, "--lockstep-api-port", api, "--lockstep-http-port", "0", "--repl-diskless-sync-delay", "0", "--shutdown-timeout", "0",
 			"--lockstep-sentinel-port", c.port, "--replica-announce-ip", host}
-		m := &sentinelMember{at: instance.Endpoint{Host: "127.0.0.1", Name: host, TLS: secure}, api: instance.NewClient(net.JoinHostPort(host, api), operator.ClientTLS())}
+		m := &sentinelMember{at: instance.Endpoint{Host: host, Name: host, TLS: secure}, api: instance.NewClient(net.JoinHostPort(host, api), operator.ClientTLS())}
 		t.Cleanup(m.api.Close)
 		if secure {
 			c.ca, c.tls, m.at.Port = authority.File("ca.pem"), authority.Config(t, "server"), servertest.FreePort(t)
@@ -185,6 +185,28 @@ func TestSentinelClientsFollowAKillAndASwitchover(t *testing.T) {
 			second.Kill()
 			c.awaitWriters(third)
 		})
+	}
+}
+
+func TestEveryInstanceListsAllReplicas(t *testing.T) {
+	for _, secure := range []bool{false, true} {
+		c := newSentinelCluster(t, secure)
+		await := func(members []*sentinelMember) {
+			for _, m := range members {
+				client := redis.NewSentinelClient(&redis.Options{Addr: net.JoinHostPort(m.at.Name, c.port), Password: clusterPassword, TLSConfig: c.tls})
+				defer client.Close()
+				servertest.Until(t, m.at.Name+" lists the others", func() error {
+					replicas, peers := client.Replicas(t.Context(), "mymaster"), client.Sentinels(t.Context(), "mymaster")
+					if want := len(members) - 1; len(replicas.Val()) != want || len(peers.Val()) != want {
+						return fmt.Errorf("%v, %v", replicas, peers)
+					}
+					return nil
+				})
+			}
+		}
+		await(c.members)
+		c.members[2].Kill()
+		await(c.members[:2])
 	}
 }
 

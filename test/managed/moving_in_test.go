@@ -120,6 +120,16 @@ func (w *mover) more(t *testing.T) {
 	})
 }
 
+func TestTheSourcesSentinelsNeitherPromoteNorAnnounceAnInstance(t *testing.T) {
+	m := newCluster(t, longLease).startProcess("demo-1")
+	m.promoteBehind(1, 1, originOf(startOldServer(t, "lockstep")))
+	m.inStep()
+	info := m.Client(t).Text("INFO", "replication")
+	if !strings.Contains(info, "slave_priority:0\r") || !strings.Contains(info, "replica_announced:0\r") {
+		t.Error(info)
+	}
+}
+
 func TestAClusterMovesInWithoutLosingAWrite(t *testing.T) {
 	for _, name := range oldServers {
 		t.Run(name, func(t *testing.T) {

@@ -145,6 +145,6 @@ func (c *client) info([][]byte) {
 		status = "sdown"
 	}
 	c.out.Verbatim("txt", fmt.Sprintf("# Server\r\nredis_version:%s\r\nredis_mode:sentinel\r\ntcp_port:%d\r\n\r\n"+
-		"# Sentinel\r\nsentinel_masters:1\r\nmaster0:name=%s,status=%s,address=%s,slaves=%d,sentinels=%d\r\n",
-		c.Version, c.Port, c.Name, status, v.Primary, len(v.Replicas), len(v.Peers)+1))
+		"# Sentinel\r\nsentinel_masters:1\r\nmaster0:name=%s,status=%s,address=%s,slaves=%d,sentinels=%d\r\n%s:%s\r\n",
+		c.Version, c.Port, c.Name, status, v.Primary, len(v.Replicas), len(v.Peers)+1, replicasField, formatAddresses(v.Replicas)))
 }

@@ -1,8 +1,9 @@
 // Package sentinel answers the questions that clients ask a Redis Sentinel, so that applications written for one
 // find the primary of a cluster.
 //
-// It decides nothing and watches nobody: each answer is the instance's own view at that moment. It reveals addresses
-// only. Each client has a goroutine of its own, and reaches the server through Instance.
+// It decides nothing: each answer is the instance's own view at that moment, to which a replica adds its primary's
+// list of replicas. It reveals addresses only.
+// Each client has a goroutine of its own, and reaches the server through Instance.
 package sentinel
 
 import (
@@ -14,7 +15,10 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
+
+	"github.com/lockstep-db/lockstep/server/origin"
 )
 
 // Address is where clients reach an instance.
@@ -33,6 +37,8 @@ type View struct {
 	Epoch    uint64
 	Replicas []Address // those that are known to follow it
 	Peers    []string  // the hosts of other instances, which answer on the same port
+	// Upstream is how a replica reaches the Sentinel port of its primary; nil on other instances.
+	Upstream *origin.Login
 }
 
 func (v View) known() bool { return v.Primary != Address{} }
@@ -62,12 +68,13 @@ type Options struct {
 // Sentinel serves one instance's clients.
 type Sentinel struct {
 	Options
-	places chan struct{} // has an element for each client
+	places  chan struct{}        // has an element for each client
+	relayed atomic.Pointer[View] // Epoch and Replicas, as the primary has last named them
 
 	mu          sync.Mutex
-	named       View      // the last one that had a primary
-	namedAt     time.Time // when that was last true
-	subscribers map[*client]struct{}
+	named       View             // the last one that had a primary
+	namedAt     time.Time        // when that was last true
+	subscribers map[*client]bool // whether it has been told the primary
 }
 
 const (
@@ -82,7 +89,7 @@ const (
 
 // New returns a Sentinel that serves nobody yet.
 func New(o Options) *Sentinel {
-	return &Sentinel{Options: o, places: make(chan struct{}, o.MaxClients), subscribers: map[*client]struct{}{}, namedAt: time.Now()}
+	return &Sentinel{Options: o, places: make(chan struct{}, o.MaxClients), subscribers: map[*client]bool{}, namedAt: time.Now()}
 }
 
 // Serve answers the clients of l until ctx ends, and then closes both.
@@ -117,25 +124,19 @@ func (s *Sentinel) Serve(ctx context.Context, l net.Listener) error {
 }
 
 func (s *Sentinel) watch(ctx context.Context) {
-	tick := time.NewTicker(lookEvery)
-	defer tick.Stop()
 	for ctx.Err() == nil {
 		changed := s.Instance.Changed()
 		if len(s.places) > 0 {
 			s.look()
 		}
-		select {
-		case <-changed:
-		case <-tick.C:
-		case <-ctx.Done():
-		}
+		await(ctx, changed)
 	}
 }
 
 // look returns the present View. It tells subscribers what is new, so that no event
 // comes before the answer that goes with it.
 func (s *Sentinel) look() View {
-	now := s.Instance.View()
+	now := s.Instance.View().with(s.relayed.Load())
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {
@@ -145,6 +146,7 @@ func (s *Sentinel) look() View {
 				c.notify(e)
 			}
 		}
+		s.greet(now.Primary)
 		s.named, s.namedAt = now, time.Now()
 	case time.Since(s.namedAt) > patience:
 		for c := range s.subscribers {
@@ -155,11 +157,22 @@ func (s *Sentinel) look() View {
 	return now
 }
 
+// greet tells new subscribers the primary, and requires mu. Lettuce asks only after an event, and may have missed
+// one while it reconnected. The event is not +switch-master, at which ioredis reconnects and subscribes again.
+func (s *Sentinel) greet(primary Address) {
+	for c, told := range s.subscribers {
+		if !told {
+			c.notify(event{"+reset-master", fmt.Sprintf("master %s %s %d", s.Name, primary.Host, primary.Port)})
+			s.subscribers[c] = true
+		}
+	}
+}
+
 func (s *Sentinel) setSubscribed(c *client, on bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if on {
-		s.subscribers[c] = struct{}{}
+		s.subscribers[c] = false
 	} else {
 		delete(s.subscribers, c)
 	}

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"net"
 	"regexp"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -99,6 +100,31 @@ func TestSubscribersHearOfTheNextPrimaryOrAreSentAway(t *testing.T) {
 		s.look()
 		if got := ask(""); got != "" {
 			t.Errorf("got %q, want the end of the connection", got)
+		}
+	})
+}
+
+func TestANewSubscriberIsToldThePrimaryOnce(t *testing.T) {
+	s, instance := newSentinel(true)
+	s.look()
+	ask := dial(t, s)
+	ask("SUBSCRIBE +switch-master +reset-master")
+	s.look()
+	s.look()
+	instance.view.Store(&View{Primary: Address{"two", 6379}, Epoch: 2})
+	s.look()
+	for _, want := range []string{"+reset-master master m one 6379", "+switch-master m one 6379 two 6379"} {
+		if got := ask(""); got != "*3 message "+want {
+			t.Errorf("got %q, want %s", got, want)
+		}
+	}
+}
+
+func FuzzAddressesSurviveTheRelay(f *testing.F) {
+	f.Add("demo-1.demo-instances.prod.svc:6379 [::1]:1 portless")
+	f.Fuzz(func(t *testing.T, text string) {
+		if all := parseAddresses(text); !slices.Equal(parseAddresses(formatAddresses(all)), all) {
+			t.Errorf("%q gives %v", text, all)
 		}
 	})
 }
