@@ -3,13 +3,17 @@
 package main
 
 import (
+	"bufio"
 	"context"
 	"flag"
 	"fmt"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 	"time"
+
+	"golang.org/x/term"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/keycopy"
@@ -39,6 +43,7 @@ func main() {
 	batch := flag.Int64("batch-mib", keycopy.DefaultBatchBytes>>20, "MiB of values to hold at once, from 1 to 1024; a larger value travels alone")
 	period := flag.Duration("progress", 2*time.Second, "how often to show progress on standard error; 0: never")
 	flag.BoolVar(&o.Prune, "prune", false, "at the end, delete the keys of TO that FROM does not have")
+	yes := flag.Bool("yes", false, "do not ask on a terminal before -prune deletes nearly all keys of TO")
 	version := flag.Bool("version", false, "print the version and exit")
 	flag.Parse()
 	if *version {
@@ -51,6 +56,9 @@ func main() {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
+	if !*yes && term.IsTerminal(int(os.Stdin.Fd())) && term.IsTerminal(int(os.Stderr.Fd())) {
+		o.Confirm = func(doubt string) bool { return confirm(ctx, doubt) }
+	}
 	begin := time.Now()
 	o.From, o.To, o.BatchBytes, o.Progress = flag.Arg(0), flag.Arg(1), *batch<<20, showEvery(*period)
 	done, err := keycopy.Run(ctx, o)
@@ -64,6 +72,22 @@ func main() {
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "lockstep-copy:", err)
 		os.Exit(1)
+	}
+}
+
+// confirm asks on the terminal. Ctrl-C, which ends ctx, means no.
+func confirm(ctx context.Context, doubt string) bool {
+	fmt.Fprintf(os.Stderr, "lockstep-copy: %s. Go on? [y/N] ", doubt)
+	answered := make(chan string, 1)
+	go func() {
+		line, _ := bufio.NewReader(os.Stdin).ReadString('\n') // no answer means no
+		answered <- strings.ToLower(strings.TrimSpace(line))
+	}()
+	select {
+	case answer := <-answered:
+		return answer == "y" || answer == "yes"
+	case <-ctx.Done():
+		return false
 	}
 }
 

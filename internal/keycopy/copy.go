@@ -1,6 +1,6 @@
 // Package keycopy copies the keys of a Redis, Valkey or Lockstep, or of all shards of a Redis Cluster, to one
-// server with SCAN, DUMP and RESTORE. It succeeds only if a comparison of both sides at the end finds nothing
-// missing, but for what clients have written meanwhile. It asks for more than these commands, and warns of
+// server with SCAN, DUMP and RESTORE. It succeeds only if a comparison of both sides at the end finds no
+// difference, but for what clients have written meanwhile. It asks for more than these commands, and warns of
 // what it cannot know without the answers. It starts no goroutines.
 package keycopy
 
@@ -25,6 +25,8 @@ type Options struct {
 	SingleShard              bool         // of a Redis Cluster, copy only the node that From names
 	BatchBytes               int64        // of the values that are held at once; a larger one travels alone. 0: DefaultBatchBytes
 	Progress                 func(Result) // called after each batch; may be nil
+	// Confirm is asked before anything is changed, if Prune would delete nearly all keys. Without it there is a warning.
+	Confirm func(doubt string) bool
 }
 
 // Result is what has been done, also when an error has ended it. SCAN may name a key twice, which then counts twice.
@@ -39,8 +41,10 @@ type Result struct {
 type job struct {
 	Options
 	done   Result
+	source *end   // as From names it
 	shards []*end // of the source; a server by itself is one
 	target *end
+	slots  string // which shard had which at the beginning
 	sizes  sizeGuess
 
 	unread, refused, differing, uncompared tally
@@ -60,7 +64,7 @@ func (j *job) run(ctx context.Context) error {
 		return err
 	}
 	for _, shard := range j.shards {
-		if err := j.eachBatch(ctx, shard, []*end{j.target}, j.transfer); err != nil {
+		if err := j.eachBatch(ctx, shard, []*end{j.target}, j.inParts(j.transfer)); err != nil {
 			return err
 		}
 		if err := j.copyFunctions(ctx, shard); err != nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/lockstep-db/lockstep/server/servertest"
@@ -175,6 +176,55 @@ func TestTheComparisonTellsLossFromNewWrites(t *testing.T) {
 	}
 }
 
+func TestValuesAreComparedWhateverTheirEncoding(t *testing.T) {
+	from := servertest.StartRedis(t, "--hash-max-listpack-entries", "0", "--zset-max-listpack-entries", "0", "--set-max-intset-entries", "0", "--list-max-listpack-size", "1")
+	source, o := from.Client(t), Options{From: from.Addr, To: servertest.Start(t).Addr, Prune: true}
+	run := func(commands string) {
+		for command := range strings.SplitSeq(commands, ";") {
+			source.Do(strings.Fields(command)...)
+		}
+	}
+	run("ACL SETUSER default -info; SET n 1000000; RPUSH l a b; SADD s 1 2 3; HSET h a 1 b 2; ZADD z -0 a 0.1 b; XADD x 1 f v; XGROUP CREATE x g 0")
+	for _, change := range []string{"INCR n", "LMOVE l l LEFT RIGHT", "SREM s 1; SADD s 4", "HSET h a 2 b 1", "ZINCRBY z 1 b", "XREADGROUP GROUP g c STREAMS x >", "XACK x g 1"} {
+		o.Progress = nil
+		if done := succeeds(t, o); done.Compared != 6 {
+			t.Errorf("%+v", done)
+		}
+		once := sync.OnceFunc(func() { run(change) })
+		o.Progress = func(Result) { once() }
+		fails(t, o, "another value")
+	}
+}
+
+func TestAnyKnownWriteFailsACopyThatPrunes(t *testing.T) {
+	from := servertest.Start(t)
+	source := from.Client(t)
+	fill(source, 1, 1)
+	fails(t, Options{From: from.Addr, To: servertest.Start(t).Addr, Prune: true, Progress: func(Result) { fill(source, 1, 1) }}, "stop them")
+}
+
+func TestExchangedAddressesAreDoubted(t *testing.T) {
+	to := servertest.Start(t)
+	fill(to.Client(t), 151, 1)
+	o := Options{From: servertest.Start(t).Addr, To: to.Addr, Prune: true, Confirm: func(string) bool { return false }}
+	fails(t, o, "nothing was changed")
+	o.Confirm = nil
+	if done := succeeds(t, o); done.Deleted != 151 || !strings.Contains(fmt.Sprint(done.Warnings), "has only 0 keys") {
+		t.Errorf("%+v", done)
+	}
+}
+
+func TestAValueThatClosesTheConnectionIsNamedAndTheRestCopied(t *testing.T) {
+	from := servertest.Start(t, "--rdbcompression", "no")
+	fill(from.Client(t), 8, 1)
+	from.Client(t).Must("1", "RPUSH", "large", strings.Repeat("v", 3<<20))
+	for _, limit := range []string{"--proto-max-bulk-len", "--client-query-buffer-limit"} {
+		to := servertest.Start(t, limit, "1mb")
+		fails(t, Options{From: from.Addr, To: to.Addr}, `the target refused 1 keys, the first of them "large"`)
+		to.Client(t).Must("8", "DBSIZE")
+	}
+}
+
 func TestFewRightsSufficeAndMemoryStaysBounded(t *testing.T) {
 	from := servertest.Start(t, "--rdbcompression", "no")
 	source := from.Client(t)
@@ -223,6 +273,11 @@ func TestAllShardsOfAClusterAreCopied(t *testing.T) {
 	if done := succeeds(t, Options{From: from, To: to.Addr, Prune: true}); done.Expected != 900 || done.Compared != 900 || done.Deleted != 50 {
 		t.Errorf("%+v", done)
 	}
+	fails(t, Options{From: from, To: to.Addr, Progress: func(Result) {
+		for _, shard := range shards {
+			shard.Must("OK", "CLUSTER", "SETSLOT", "16383", "NODE", shards[0].Text("CLUSTER", "MYID"))
+		}
+	}}, "slots of the source have moved")
 	shards[2].Must("OK", "ACL", "SETUSER", "default", "-cluster", "-info")
 	fails(t, Options{From: from, To: to.Addr}, "one of several shards")
 	succeeds(t, Options{From: from, To: to.Addr, Prune: true, SingleShard: true})

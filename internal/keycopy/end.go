@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -102,6 +103,28 @@ func pipeline(ctx context.Context, c *redis.Client, commands [][]any) ([]*redis.
 		}
 	}
 	return replies, err
+}
+
+// pipelineOfValues is pipeline for commands that carry values, and can be repeated. A server refuses a value that
+// is too large by closing the connection. If it is still there afterwards, only that command has failed.
+func pipelineOfValues(ctx context.Context, c *redis.Client, commands [][]any) ([]*redis.Cmd, error) {
+	replies, err := pipeline(ctx, c, commands)
+	if err == nil || os.IsTimeout(err) {
+		return replies, err
+	}
+	if _, gone := pipeline(ctx, c, [][]any{{"PING"}}); gone != nil {
+		return nil, err
+	}
+	if len(commands) == 1 {
+		replies[0].SetErr(fmt.Errorf("the connection is closed at this value: raise the server's proto-max-bulk-len and client buffer limits (%w)", err))
+		return replies, nil
+	}
+	first, err := pipelineOfValues(ctx, c, commands[:len(commands)/2])
+	if err != nil {
+		return nil, err
+	}
+	rest, err := pipelineOfValues(ctx, c, commands[len(first):])
+	return append(first, rest...), err
 }
 
 // askEach is a pipeline of one command for each key.

@@ -61,3 +61,11 @@ func (i info) keyspace() map[int]int64 {
 	}
 	return all
 }
+
+// keys is their number in all databases.
+func (i info) keys() (all int64) {
+	for _, n := range i.keyspace() {
+		all += n
+	}
+	return all
+}

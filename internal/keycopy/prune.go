@@ -2,10 +2,29 @@ package keycopy
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/redis/go-redis/v9"
 )
+
+// confirmPrune doubts a source with under a tenth of the target's keys: the two may have been exchanged. A single
+// shard is doubted only if it is empty.
+func (j *job) confirmPrune() error {
+	source, target := j.done.Expected, j.target.before.keys()
+	counted := j.shards[0].before["role"] != ""
+	lopsided := source*10 < target && (source == 0 || !j.SingleShard) || source == 0 && j.target.before["role"] == ""
+	if !j.Prune || !counted || !lopsided {
+		return nil
+	}
+	doubt := fmt.Sprintf("%v has only %d keys, and -prune deletes all others of %v", j.source, source, j.target)
+	if j.Confirm == nil {
+		j.warn("%s", doubt)
+	} else if !j.Confirm(doubt) {
+		return errors.New("nothing was changed; the source comes first, and then the target")
+	}
+	return nil
+}
 
 // prune deletes the target's keys that the source does not have.
 func (j *job) prune(ctx context.Context) error {

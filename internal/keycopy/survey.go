@@ -3,11 +3,13 @@ package keycopy
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"sort"
 	"strconv"
+	"strings"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -19,6 +21,10 @@ func (j *job) survey(ctx context.Context) error {
 		return err
 	}
 	if j.target, err = newEnd("target", j.To, j.ToPassword); err != nil {
+		return err
+	}
+	j.source = source
+	if j.slots, err = source.slotMap(ctx); err != nil {
 		return err
 	}
 	if j.shards = []*end{source}; !j.SingleShard {
@@ -39,14 +45,11 @@ func (j *job) survey(ctx context.Context) error {
 			return err
 		}
 	}
-	return nil
+	return j.confirmPrune()
 }
 
 func (j *job) admit(shard *end) error {
-	state, keys := shard.before, int64(0)
-	for _, n := range state.keyspace() {
-		keys += n
-	}
+	state, keys := shard.before, shard.before.keys()
 	j.done.Expected += keys
 	switch {
 	case state["run_id"] != "" && state["run_id"] == j.target.before["run_id"]:
@@ -99,6 +102,35 @@ func (e *end) countDatabases(ctx context.Context) (count int, err error) {
 }
 
 const clusterSlots = 16384
+
+var errSlotsMoved = errors.New("slots of the source have moved during the copy, so keys may be missing: copy again when its resharding or failover is over")
+
+// slotMap says which primary has which slots; empty for a server that does not tell.
+func (e *end) slotMap(ctx context.Context) (string, error) {
+	c := e.client(0)
+	defer c.Close()
+	ranges, err := c.ClusterSlots(ctx).Result() //nolint:staticcheck // as in shards
+	if err != nil && !answered(err) {
+		return "", fmt.Errorf("%v: %w", e, err)
+	}
+	var lines []string
+	for _, r := range ranges {
+		if len(r.Nodes) > 0 {
+			lines = append(lines, fmt.Sprintln(r.Start, r.End, cmp.Or(r.Nodes[0].ID, r.Nodes[0].Addr)))
+		}
+	}
+	slices.Sort(lines)
+	return strings.Join(lines, ""), nil
+}
+
+// checkSlots fails if keys may have moved to a shard that was scanned already.
+func (j *job) checkSlots(ctx context.Context) error {
+	now, err := j.source.slotMap(ctx)
+	if err == nil && now != j.slots {
+		return errSlotsMoved
+	}
+	return err
+}
 
 // shards returns the primaries of the Redis Cluster to which a server belongs, or else the server.
 func (e *end) shards(ctx context.Context) ([]*end, error) {

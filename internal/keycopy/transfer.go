@@ -18,21 +18,23 @@ const (
 	noExpiry = -1
 )
 
-// transfer copies a batch in parts that fit into BatchBytes.
-func (j *job) transfer(ctx context.Context, b batch) error {
-	sizes, err := askEach(ctx, b.holder, b.keys, "MEMORY", "USAGE")
-	if err != nil {
-		return fmt.Errorf("read from the source: %w", err)
-	}
-	for keys := b.keys; len(keys) > 0; {
-		n := j.sizes.fitting(sizes, j.BatchBytes)
-		if err := j.transferAtOnce(ctx, b.holder, b.others[0], keys[:n]); err != nil {
-			return err
+// inParts has visit take a batch in parts whose values fit into BatchBytes.
+func (j *job) inParts(visit func(context.Context, batch) error) func(context.Context, batch) error {
+	return func(ctx context.Context, b batch) error {
+		sizes, err := askEach(ctx, b.holder, b.keys, "MEMORY", "USAGE")
+		if err != nil {
+			return fmt.Errorf("read from the source: %w", err)
 		}
-		keys, sizes = keys[n:], sizes[n:]
-		j.report()
+		for keys := b.keys; len(keys) > 0; {
+			n := j.sizes.fitting(sizes, j.BatchBytes)
+			b.keys, keys, sizes = keys[:n], keys[n:], sizes[n:]
+			if err := visit(ctx, b); err != nil {
+				return err
+			}
+			j.report()
+		}
+		return nil
 	}
-	return nil
 }
 
 // sizeGuess stands in for MEMORY USAGE where a server refuses that: parts begin with one key, double, and
@@ -59,13 +61,14 @@ func (g *sizeGuess) fitting(sizes []*redis.Cmd, limit int64) int {
 	return len(sizes)
 }
 
-// transferAtOnce leaves out keys that have gone since they were named.
-func (j *job) transferAtOnce(ctx context.Context, from, to *redis.Client, keys []string) error {
+// transfer leaves out keys that have gone since they were named.
+func (j *job) transfer(ctx context.Context, b batch) error {
+	from, to, keys := b.holder, b.others[0], b.keys
 	var reads, restores [][]any
 	for _, key := range keys {
 		reads = append(reads, []any{"DUMP", key}, []any{"PTTL", key})
 	}
-	replies, err := pipeline(ctx, from, reads)
+	replies, err := pipelineOfValues(ctx, from, reads)
 	if err != nil {
 		return fmt.Errorf("read from the source: %w", err)
 	}
@@ -83,7 +86,7 @@ func (j *job) transferAtOnce(ctx context.Context, from, to *redis.Client, keys [
 			j.done.Bytes += int64(len(payload))
 		}
 	}
-	if replies, err = pipeline(ctx, to, restores); err != nil {
+	if replies, err = pipelineOfValues(ctx, to, restores); err != nil {
 		return fmt.Errorf("write to the target: %w", err)
 	}
 	for i, reply := range replies {

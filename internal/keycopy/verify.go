@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -14,14 +15,20 @@ import (
 func (j *job) verify(ctx context.Context) error {
 	written := false
 	for _, shard := range j.shards {
-		if err := errors.Join(j.findDatabases(ctx, shard), j.eachBatch(ctx, shard, []*end{j.target}, j.compare)); err != nil {
+		if err := errors.Join(j.findDatabases(ctx, shard), j.eachBatch(ctx, shard, []*end{j.target}, j.inParts(j.compare))); err != nil {
 			return fmt.Errorf("compare: %w", err)
 		}
 		now, err := shard.info(ctx)
 		if err != nil {
 			return err
 		}
+		if now["run_id"] != shard.before["run_id"] {
+			return fmt.Errorf("%v was restarted or replaced during the copy: see that it has its data, and copy again", shard)
+		}
 		written = written || now.writtenSince(shard.before)
+	}
+	if err := j.checkSlots(ctx); err != nil {
+		return err
 	}
 	now, err := j.target.info(ctx)
 	if err != nil {
@@ -36,10 +43,10 @@ func (j *job) verify(ctx context.Context) error {
 		return errors.Join(fmt.Errorf("the target has evicted %d keys during the copy: raise its maxmemory, and copy again", evicted), differences)
 	case now["run_id"] != j.target.before["run_id"]:
 		return errors.Join(errors.New("the target was restarted or replaced during the copy: copy again"), differences)
-	case written && differences != nil && j.Prune:
-		return fmt.Errorf("%w. Clients have written to the source meanwhile: stop them, and copy again", differences)
+	case written && j.Prune: // also without a difference: a key may have changed after its comparison
+		return errors.Join(differences, errors.New("clients have written to the source meanwhile: stop them, and copy again"))
 	case written:
-		j.warn("clients have written to the source meanwhile, and at least %d keys differ: stop them, and copy again", j.differing.count)
+		j.warn("clients have written to the source meanwhile (%d keys differed when they were compared): stop them, and copy again", j.differing.count)
 		return nil
 	}
 	return differences
@@ -49,17 +56,27 @@ func (j *job) verify(ctx context.Context) error {
 func (j *job) compare(ctx context.Context, b batch) error {
 	keys := b.keys
 	for _, last := range []bool{false, true} {
-		copies, err := outlines(ctx, b.others[0], keys) // first: what has expired there has at the source too
+		soon := time.Now().Add(timeout).UnixMilli()
+		copies, err := outlines(ctx, b.others[0], keys, soon) // first: what has expired there has at the source too
 		if err != nil {
 			return err
 		}
-		originals, err := outlines(ctx, b.holder, keys)
+		originals, err := outlines(ctx, b.holder, keys, soon)
 		if err != nil {
 			return err
 		}
 		var again []string
 		for i, key := range keys {
-			switch unknown, difference := cmp.Or(originals[i].err, copies[i].err), originals[i].against(copies[i]); {
+			original, copied := originals[i], copies[i]
+			j.sizes.note(original.bytes)
+			unknown, difference := cmp.Or(original.err, copied.err), original.against(copied)
+			if unknown == nil && difference == nil {
+				unknown = cmp.Or(original.unread, copied.unread)
+			}
+			switch {
+			case redirected(unknown):
+				return fmt.Errorf("%.200q: %w", key, errSlotsMoved)
+			case original.ttl == noKey: // it has expired, or was deleted
 			case unknown != nil:
 				j.uncompared.add(key, unknown)
 			case difference == nil:
@@ -75,13 +92,15 @@ func (j *job) compare(ctx context.Context, b batch) error {
 	return nil
 }
 
-// outline is what is compared of a key. Equal values can have different DUMP payloads, and the checksum that
-// RESTORE verifies protects the content.
+// outline is what is compared of a key.
 type outline struct {
 	err    error // why nothing is known
 	ttl    int64
 	kind   string // "": kind and length are unknown
 	length int64
+	bytes  int // of its DUMP
+	digest uint64
+	unread error // why the digest is unknown
 }
 
 // ttlTolerance is more than a value can be under way.
@@ -96,13 +115,15 @@ func (o outline) against(copied outline) error {
 		return fmt.Errorf("its PTTL is %d, and %d at the target", o.ttl, copied.ttl)
 	case o.kind != "" && copied.kind != "" && (o.kind != copied.kind || o.length != copied.length):
 		return fmt.Errorf("it is a %s of length %d, and a %s of length %d at the target", o.kind, o.length, copied.kind, copied.length)
+	case o.unread == nil && copied.unread == nil && o.digest != copied.digest:
+		return errors.New("the target has another value")
 	}
 	return nil
 }
 
 var lengthCommands = map[string]string{"string": "STRLEN", "list": "LLEN", "hash": "HLEN", "set": "SCARD", "zset": "ZCARD", "stream": "XLEN"}
 
-func outlines(ctx context.Context, c *redis.Client, keys []string) ([]outline, error) {
+func outlines(ctx context.Context, c *redis.Client, keys []string, soon int64) ([]outline, error) {
 	kinds, err := askEach(ctx, c, keys, "TYPE")
 	if err != nil {
 		return nil, err
@@ -113,9 +134,9 @@ func outlines(ctx context.Context, c *redis.Client, keys []string) ([]outline, e
 		if kind, _ := kinds[i].Text(); lengthCommands[kind] != "" {
 			all[i].kind, commands = kind, append(commands, []any{lengthCommands[kind], key})
 		}
-		commands = append(commands, []any{"PTTL", key})
+		commands = append(commands, []any{"DUMP", key}, []any{"PTTL", key})
 	}
-	replies, err := pipeline(ctx, c, commands)
+	replies, err := pipelineOfValues(ctx, c, commands)
 	if err != nil {
 		return nil, err
 	}
@@ -127,8 +148,13 @@ func outlines(ctx context.Context, c *redis.Client, keys []string) ([]outline, e
 			}
 			replies = replies[1:]
 		}
-		o.ttl, o.err = replies[0].Int64()
-		replies = replies[1:]
+		var payload string
+		if payload, o.unread = replies[0].Text(); o.unread == nil {
+			o.digest, o.unread = digest([]byte(payload), soon)
+		}
+		o.bytes = len(payload)
+		o.ttl, o.err = replies[1].Int64()
+		replies = replies[2:]
 	}
 	return all, nil
 }
