@@ -3,6 +3,7 @@ package charts
 import (
 	"encoding/json"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -80,5 +81,21 @@ func TestGrafanasSidecarFindsTheDashboard(t *testing.T) {
 	m := find[corev1.ConfigMap](t, objects(t, "monitoring: {dashboard: {create: true, namespace: grafana}}"), "ConfigMap", "dashboard")
 	if m.Namespace != "grafana" || m.Labels["grafana_dashboard"] != "1" || !json.Valid([]byte(m.Data["lockstep.json"])) {
 		t.Errorf("%v", m)
+	}
+}
+
+func TestMonitoringWhereNamespacesAreConfinedAndClusterIsTaken(t *testing.T) {
+	all := objects(t, "monitoring: {namespaces: [shop], clusterLabel: lockstep_cluster, podMonitor: {create: true}, rules: {create: true}, dashboard: {create: true}}")
+	for _, tt := range []struct{ kind, name, want, never string }{
+		{"PodMonitor", "instances", `"namespace":"shop".*"targetLabel":"lockstep_cluster"`, `"any"`},
+		{"PodMonitor", "operator", `"targetLabel":"lockstep_cluster"`, `"honorLabels":true`},
+		{"PrometheusRule", "instances", `"namespace":"shop".*ReplicaLagging.*VolumeFull.*\(namespace, lockstep_cluster`, `lockstep_operator_|\bcluster\b`},
+		{"PrometheusRule", "operator", `NoPrimary.*\(exported_namespace, lockstep_cluster.*ReplicaLagging.*NoOperator.*runbook_url.*absent`, `[(.]namespace|lockstep_epoch|VolumeFull`},
+		{"ConfigMap", "dashboard", `lockstep_role\{namespace\S+ lockstep_cluster=\W+cluster.*_condition\{exported_namespace`, `, cluster`},
+	} {
+		text, err := json.Marshal(find[map[string]any](t, all, tt.kind, tt.name))
+		if err != nil || !regexp.MustCompile(tt.want).Match(text) || regexp.MustCompile(tt.never).Match(text) {
+			t.Errorf("%+v (%v): %s", tt, err, text)
+		}
 	}
 }

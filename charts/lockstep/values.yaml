@@ -64,6 +64,12 @@ metrics:
 monitoring:
   # -- Labels of these objects, by which Prometheus selects them.
   labels: {}
+  # -- The label by which alerts and dashboard tell clusters apart. Take lockstep_cluster where
+  # cluster is overwritten with the Kubernetes cluster's name, as is common with Thanos.
+  clusterLabel: cluster
+  # -- Namespaces that get a PodMonitor and rules of their own. Only for a Prometheus that confines
+  # both to their namespace, as OpenShift's for user workloads does.
+  namespaces: []
   podMonitor:
     # -- Scrape the operator and the instances of all its clusters.
     create: false
