@@ -18,6 +18,7 @@ const (
 // Reasons of BackupCurrent, BackupVerified and Recovered.
 const (
 	ReasonArchiving           = "Archiving"
+	ReasonOldSettings         = "OldSettings"
 	ReasonArchiverUnavailable = "ArchiverUnavailable"
 	ReasonArchiveBehind       = "ArchiveBehind"
 	ReasonStoreFailing        = "StoreFailing"
@@ -94,8 +95,15 @@ type BackupSpec struct {
 	// +optional
 	DrillSchedule string `json:"drillSchedule,omitempty"`
 	// resources of the archiver. Left out, it requests 50m and 128Mi, with a limit of 256Mi.
+	// +kubebuilder:validation:XValidation:rule="!has(self.limits) || !('memory' in self.limits) || type(self.limits['memory']) == string && self.limits['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.limits['memory'])) || quantity(string(self.limits['memory'])).compareTo(quantity('0')) == 0 || quantity(string(self.limits['memory'])).compareTo(quantity('16Mi')) >= 0 || oldSelf.hasValue() && has(oldSelf.value().limits) && 'memory' in oldSelf.value().limits && oldSelf.value().limits['memory'] == self.limits['memory']",optionalOldSelf=true,message="backup.resources.limits.memory must be at least 16Mi: write 512Mi, because 512m is half a byte and 512 is 512 bytes"
+	// +kubebuilder:validation:XValidation:rule="!has(self.requests) || !('memory' in self.requests) || type(self.requests['memory']) == string && self.requests['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.requests['memory'])) || quantity(string(self.requests['memory'])).compareTo(quantity('0')) == 0 || quantity(string(self.requests['memory'])).compareTo(quantity('1M')) >= 0 || oldSelf.hasValue() && has(oldSelf.value().requests) && 'memory' in oldSelf.value().requests && oldSelf.value().requests['memory'] == self.requests['memory']",optionalOldSelf=true,message="backup.resources.requests.memory must be at least 1M: write 512Mi, because 512m is half a byte and 512 is 512 bytes"
 	// +optional
 	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
+	// scratchClassName is a storage class from which the drill gets a volume for its restore.
+	// Left out, it requests that space on its node's disk.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	ScratchClassName string `json:"scratchClassName,omitempty"`
 }
 
 // StoreEncryption is server-side encryption.
@@ -122,11 +130,16 @@ type ArchiveSource struct {
 	// +kubebuilder:validation:Pattern=`^[a-z]([-a-z0-9]*[a-z0-9])?$`
 	// +optional
 	ClusterName string `json:"clusterName,omitempty"`
-	// id chooses among the archives of several clusters of that name. Without it such a
-	// restore fails, and lists them.
+	// id chooses among the archives of several clusters of that name. Without it the last of a
+	// line of restores is taken; among unrelated ones the restore fails, and lists them.
 	// +kubebuilder:validation:MaxLength=128
 	// +optional
 	ID string `json:"id,omitempty"`
+	// history chooses among the histories of one archive, by its ID or as "newest", for example
+	// one that a failover has abandoned. "kubectl lockstep archives" lists them.
+	// +kubebuilder:validation:Pattern=`^(newest|[0-9a-f]{1,40})$`
+	// +optional
+	History string `json:"history,omitempty"`
 	// ifEmpty says what happens if the store answers and has no backup: Fail, which is the
 	// default, or Create an empty cluster.
 	// +kubebuilder:validation:Enum=Fail;Create
@@ -163,6 +176,14 @@ type BackupStatus struct {
 	// +kubebuilder:validation:MaxItems=16
 	// +optional
 	Ranges []TimeRange `json:"ranges,omitempty"`
+	// restoreBytes is the most disk space that a restore has needed since the last successful drill.
+	// +optional
+	RestoreBytes int64 `json:"restoreBytes,omitempty"`
+	// warnings are what to know before a restore, such as an earlier archive of this name.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	// +optional
+	Warnings []string `json:"warnings,omitempty"`
 	// lastDrill is when the last restore drill ended.
 	// +optional
 	LastDrill *metav1.Time `json:"lastDrill,omitempty"`

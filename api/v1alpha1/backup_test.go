@@ -24,3 +24,17 @@ func TestRulesOfBackupRecoveryAndStandby(t *testing.T) {
 		})
 	}
 }
+
+func TestMemoryWithoutAUnitIsRefusedUnlessItIsStoredAlready(t *testing.T) {
+	admission := newAdmission(t)
+	for _, spec := range []string{
+		"resources: {requests: {memory: 512m}}",
+		"backup: {destination: 's3://b', resources: {limits: {memory: 256m}}}",
+		"backup: {destination: 's3://b', resources: {requests: {memory: 128}}}",
+	} {
+		stored, answer := admission.admit(t, cluster(spec), nil)
+		checkAnswer(t, answer, "write 512Mi")
+		_, answer = admission.admit(t, cluster("{instances: 5, "+spec+"}"), stored)
+		checkAnswer(t, answer, "")
+	}
+}

@@ -25,6 +25,7 @@ import (
 // +kubebuilder:printcolumn:name="Ready",type=integer,JSONPath=`.status.readyInstances`
 // +kubebuilder:printcolumn:name="Primary",type=string,JSONPath=`.status.primary`
 // +kubebuilder:printcolumn:name="Status",type=string,JSONPath=`.status.phase`
+// +kubebuilder:printcolumn:name="Backup",type=string,JSONPath=`.status.conditions[?(@.type=="BackupCurrent")].reason`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:printcolumn:name="Epoch",type=integer,JSONPath=`.status.epoch`,priority=1
 // +kubebuilder:printcolumn:name="Lag",type=integer,JSONPath=`.status.lagBytes`,priority=1
@@ -112,6 +113,7 @@ type LockstepClusterSpec struct {
 	// +kubebuilder:validation:XValidation:rule="!has(self.limits) || !('memory' in self.limits) || type(self.limits['memory']) == string && self.limits['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.limits['memory'])) || quantity(string(self.limits['memory'])).compareTo(quantity('0')) == 0 || quantity(string(self.limits['memory'])).compareTo(quantity('16Mi')) >= 0 || oldSelf.hasValue() && has(oldSelf.value().limits) && 'memory' in oldSelf.value().limits && oldSelf.value().limits['memory'] == self.limits['memory']",optionalOldSelf=true,message="resources.limits.memory must be at least 16Mi: write 512Mi, because 512m is half a byte and 512 is 512 bytes"
 	// +kubebuilder:validation:XValidation:rule="!has(self.limits) || !has(self.requests) || !('memory' in self.limits) || !('memory' in self.requests) || type(self.limits['memory']) == string && self.limits['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.limits['memory'])) || type(self.requests['memory']) == string && self.requests['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.requests['memory'])) || quantity(string(self.requests['memory'])).compareTo(quantity(string(self.limits['memory']))) <= 0 || oldSelf.hasValue() && has(oldSelf.value().limits) && 'memory' in oldSelf.value().limits && oldSelf.value().limits['memory'] == self.limits['memory'] && has(oldSelf.value().requests) && 'memory' in oldSelf.value().requests && oldSelf.value().requests['memory'] == self.requests['memory']",optionalOldSelf=true,message="resources.requests.memory must not be above resources.limits.memory"
 	// +kubebuilder:validation:XValidation:rule="!has(self.limits) || !has(self.requests) || !('cpu' in self.limits) || !('cpu' in self.requests) || type(self.limits['cpu']) == string && self.limits['cpu'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.limits['cpu'])) || type(self.requests['cpu']) == string && self.requests['cpu'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.requests['cpu'])) || quantity(string(self.requests['cpu'])).compareTo(quantity(string(self.limits['cpu']))) <= 0 || oldSelf.hasValue() && has(oldSelf.value().limits) && 'cpu' in oldSelf.value().limits && oldSelf.value().limits['cpu'] == self.limits['cpu'] && has(oldSelf.value().requests) && 'cpu' in oldSelf.value().requests && oldSelf.value().requests['cpu'] == self.requests['cpu']",optionalOldSelf=true,message="resources.requests.cpu must not be above resources.limits.cpu"
+	// +kubebuilder:validation:XValidation:rule="!has(self.requests) || !('memory' in self.requests) || type(self.requests['memory']) == string && self.requests['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.requests['memory'])) || quantity(string(self.requests['memory'])).compareTo(quantity('0')) == 0 || quantity(string(self.requests['memory'])).compareTo(quantity('1M')) >= 0 || oldSelf.hasValue() && has(oldSelf.value().requests) && 'memory' in oldSelf.value().requests && oldSelf.value().requests['memory'] == self.requests['memory']",optionalOldSelf=true,message="resources.requests.memory must be at least 1M: write 512Mi, because 512m is half a byte and 512 is 512 bytes"
 	// +optional
 	Resources corev1.ResourceRequirements `json:"resources,omitzero"`
 
@@ -224,11 +226,11 @@ type LockstepClusterSpec struct {
 	// +optional
 	InheritedMetadata Metadata `json:"inheritedMetadata,omitzero"`
 
-	// podTemplate adds to the pods of the instances.
+	// podTemplate adds to the pods of the instances. Its metadata also goes on the archiver and the drill.
 	// +optional
 	PodTemplate PodTemplate `json:"podTemplate,omitzero"`
 
-	// networkPolicy has the operator create a NetworkPolicy for connections to the instances.
+	// networkPolicy has the operator create a NetworkPolicy for connections to the instances and the archiver.
 	// "networkPolicy: {}" admits clients of the same namespace.
 	// +optional
 	NetworkPolicy *NetworkPolicySpec `json:"networkPolicy,omitempty"`
@@ -246,7 +248,7 @@ type LockstepClusterSpec struct {
 	Hibernated bool `json:"hibernated,omitempty"`
 
 	// paused keeps the operator from creating, changing and deleting pods, volume claims and
-	// Services. Failovers, routing, certificates, passwords and the status go on.
+	// Services. Failovers, routing, certificates, passwords, backups and the status go on.
 	// +optional
 	Paused bool `json:"paused,omitempty"`
 

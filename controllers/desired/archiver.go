@@ -2,6 +2,7 @@ package desired
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -16,14 +17,18 @@ import (
 const (
 	ComponentArchiver = "archiver"
 	ComponentDrill    = "drill"
+	ComponentReader   = "archive-reader"
 )
 
 const (
 	volumeStoreCA    = "store-ca"
 	storeCADirectory = "/etc/lockstep-store"
 
-	// drillDeadlineSeconds ends a drill that hangs, well before the next daily one.
-	drillDeadlineSeconds = 6 * 60 * 60
+	// labelAzureIdentity selects the pods to which Azure's webhook gives a token.
+	labelAzureIdentity = "azure.workload.identity/use"
+
+	// jobDeadlineSeconds ends a drill that hangs, well before the next daily one.
+	jobDeadlineSeconds = 6 * 60 * 60
 )
 
 // ArchiveLocation is the URL of the archives that clusters of this name have below a destination.
@@ -49,9 +54,9 @@ func ArchiverPod(c *v1alpha1.LockstepCluster, in PodInputs, secrets string) *cor
 	pod := storePod(c, ComponentArchiver, in, control.CommandRun, control.FlagTo)
 	pod.Name, pod.GenerateName = "", pod.Name+"-"
 	archiver := &pod.Spec.Containers[0]
+	addArg(archiver, control.FlagArchive, ArchiveID(c))
 	addArg(archiver, control.FlagListen, ":"+strconv.Itoa(InstancePort))
 	addArg(archiver, control.FlagHTTPListen, ":"+strconv.Itoa(HTTPPort))
-	addArg(archiver, control.FlagTLSDir, certsDirectory)
 	addArg(archiver, control.FlagSchedule, b.Schedule)
 	addArg(archiver, control.FlagRetention, b.Retention)
 	addArg(archiver, control.FlagEncryption, b.Encryption.Algorithm)
@@ -61,13 +66,7 @@ func ArchiverPod(c *v1alpha1.LockstepCluster, in PodInputs, secrets string) *cor
 	}
 	archiver.Ports = []corev1.ContainerPort{{Name: PortNameInstance, ContainerPort: InstancePort}, {Name: PortNameHTTP, ContainerPort: HTTPPort}}
 	archiver.LivenessProbe = &corev1.Probe{ProbeHandler: httpGet(control.PathHealth), TimeoutSeconds: 5}
-	archiver.Resources = *cmp.Or(b.Resources, &corev1.ResourceRequirements{
-		Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("128Mi")},
-		Limits:   corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("256Mi")},
-	})
-	mount(pod, archiver, volumeCerts, certsDirectory, corev1.VolumeSource{
-		Secret: &corev1.SecretVolumeSource{SecretName: ServerSecretName(c.Name), DefaultMode: new(int32(0o440))},
-	})
+	mountCertificates(c, pod)
 	pod.Annotations = with(scrapeAnnotations(c), pod.Annotations)
 	pod.Annotations[v1alpha1.AnnotationRevision] = hash(revision(pod) + secrets)
 	return pod
@@ -75,22 +74,62 @@ func ArchiverPod(c *v1alpha1.LockstepCluster, in PodInputs, secrets string) *cor
 
 // DrillPod restores the cluster's archive once and compares digests; spec.backup must be set.
 func DrillPod(c *v1alpha1.LockstepCluster, in PodInputs) *corev1.Pod {
-	pod := storePod(c, ComponentDrill, in, control.CommandVerify, control.FlagFrom)
-	pod.Spec.RestartPolicy, pod.Spec.ActiveDeadlineSeconds = corev1.RestartPolicyNever, new(int64(drillDeadlineSeconds))
+	pod := jobPod(c, ComponentDrill, in, control.CommandVerify)
 	drill := &pod.Spec.Containers[0]
 	drill.Resources = resources(c)
+	addArg(drill, control.FlagArchive, ArchiveID(c))
 	addSwitch(drill, control.FlagRecent, true)
-	addArg(drill, control.FlagScratch, dataDirectory)
 	addArg(drill, control.FlagResultFile, corev1.TerminationMessagePathDefault)
-	mount(pod, drill, volumeData, dataDirectory, corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}})
-	pod.Annotations[v1alpha1.AnnotationRevision] = revision(pod)
+	pod.Annotations[v1alpha1.AnnotationRevision] = hash(revision(pod) + c.Spec.Backup.ScratchClassName)
+	addScratch(c, pod) // its size changes with every write, which must not end a drill
 	return pod
 }
 
-// storePod runs a subcommand on the cluster's own archive, on the nodes that its instances may use.
+// jobPod reads the cluster's archives once.
+func jobPod(c *v1alpha1.LockstepCluster, component string, in PodInputs, command string) *corev1.Pod {
+	pod := storePod(c, component, in, command, control.FlagFrom)
+	pod.Spec.RestartPolicy, pod.Spec.ActiveDeadlineSeconds = corev1.RestartPolicyNever, new(int64(jobDeadlineSeconds))
+	return pod
+}
+
+// addScratch gives a pod the disk space for one restore, and a quarter more. The first GiB needs no request: every
+// platform grants that much, and some nodes report no ephemeral storage at all.
+func addScratch(c *v1alpha1.LockstepCluster, pod *corev1.Pod) {
+	const gi = 1 << 30
+	main, bytes := &pod.Spec.Containers[0], int64(gi)
+	if st := c.Status.Backup; st != nil {
+		bytes += (st.RestoreBytes + st.RestoreBytes/4) / gi * gi
+	}
+	size, source := *resource.NewQuantity(bytes, resource.BinarySI), corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}
+	if class := c.Spec.Backup.ScratchClassName; class != "" {
+		source = corev1.VolumeSource{Ephemeral: &corev1.EphemeralVolumeSource{VolumeClaimTemplate: &corev1.PersistentVolumeClaimTemplate{
+			Spec: corev1.PersistentVolumeClaimSpec{
+				AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}, StorageClassName: &class,
+				Resources: corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: size}},
+			},
+		}}}
+	} else if stated := main.Resources.Requests.StorageEphemeral().Value(); bytes > cmp.Or(stated, gi) {
+		main.Resources.Requests[corev1.ResourceEphemeralStorage] = size
+		if limit, limited := main.Resources.Limits[corev1.ResourceEphemeralStorage]; limited && limit.Value() < bytes {
+			main.Resources.Limits[corev1.ResourceEphemeralStorage] = size
+		}
+	}
+	addArg(main, control.FlagScratch, dataDirectory)
+	mount(pod, main, volumeData, dataDirectory, source)
+}
+
+func mountCertificates(c *v1alpha1.LockstepCluster, pod *corev1.Pod) {
+	main := &pod.Spec.Containers[0]
+	addArg(main, control.FlagTLSDir, certsDirectory)
+	mount(pod, main, volumeCerts, certsDirectory, corev1.VolumeSource{
+		Secret: &corev1.SecretVolumeSource{SecretName: ServerSecretName(c.Name), DefaultMode: new(int32(0o440))},
+	})
+}
+
+// storePod runs a subcommand on the cluster's location, on the nodes that its instances may use.
 func storePod(c *v1alpha1.LockstepCluster, component string, in PodInputs, command, locationFlag string) *corev1.Pod {
 	server, scheduling := container(c, "", in), c.Spec.Scheduling
-	pod := &corev1.Pod{ObjectMeta: object(c, c.Name+"-"+component, component), Spec: corev1.PodSpec{
+	pod := &corev1.Pod{ObjectMeta: ownObject(c, c.Name+"-"+component, component), Spec: corev1.PodSpec{
 		ServiceAccountName:           AccountName(c.Name),
 		AutomountServiceAccountToken: new(false), // workload identity mounts a token of its own
 		EnableServiceLinks:           new(false),
@@ -104,10 +143,18 @@ func storePod(c *v1alpha1.LockstepCluster, component string, in PodInputs, comma
 	if a := scheduling.Affinity; a != nil && a.NodeAffinity != nil {
 		pod.Spec.Affinity = &corev1.Affinity{NodeAffinity: a.NodeAffinity}
 	}
+	all, template := c.Spec.InheritedMetadata, c.Spec.PodTemplate.Metadata
+	if accepted := c.Status.Accepted; accepted != nil { // a mistake in them must not keep a lost archiver away
+		all, template = accepted.InheritedMetadata, accepted.PodTemplate.Metadata
+	}
+	inherit(&pod.ObjectMeta, v1alpha1.Metadata{Labels: with(all.Labels, template.Labels), Annotations: with(all.Annotations, template.Annotations)})
 	pod.Annotations = with(map[string]string{"cluster-autoscaler.kubernetes.io/safe-to-evict": "true"}, pod.Annotations)
 	main := &pod.Spec.Containers[0]
 	addArg(main, locationFlag, ArchiveLocation(c.Spec.Backup.Destination, c.Name))
-	addArg(main, control.FlagArchive, ArchiveID(c))
+	main.Resources = *cmp.Or(c.Spec.Backup.Resources, &corev1.ResourceRequirements{
+		Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("128Mi")},
+		Limits:   corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("256Mi")},
+	})
 	admitToStore(pod, main, c.Spec.Backup.StoreAccess)
 	return pod
 }
@@ -122,9 +169,15 @@ func sibling(server *corev1.Container, name, program string, args ...string) cor
 	}
 }
 
-// admitToStore gives the credentials to one container. A workload identity is the whole pod's.
+// admitToStore gives the credentials to one container, whose arguments name the store already.
+// A workload identity is the whole pod's.
 func admitToStore(pod *corev1.Pod, to *corev1.Container, access v1alpha1.StoreAccess) {
 	pod.Spec.ServiceAccountName = cmp.Or(access.ServiceAccountName, pod.Spec.ServiceAccountName)
+	to.Env = append(to.Env, corev1.EnvVar{Name: control.EnvNamespace, Value: pod.Namespace})
+	onAzure := slices.ContainsFunc(to.Args, func(arg string) bool { return strings.Contains(arg, "=azblob://") })
+	if onAzure && access.ServiceAccountName != "" && access.CredentialsSecret == nil {
+		access.PodLabels = with(map[string]v1alpha1.LabelValue{labelAzureIdentity: "true"}, access.PodLabels)
+	}
 	for name, value := range access.PodLabels {
 		if _, taken := pod.Labels[name]; !taken {
 			pod.Labels[name] = string(value)
@@ -144,7 +197,7 @@ func admitToStore(pod *corev1.Pod, to *corev1.Container, access v1alpha1.StoreAc
 // mount adds a volume. Only scratch space is writable.
 func mount(pod *corev1.Pod, in *corev1.Container, name, path string, source corev1.VolumeSource) {
 	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: name, VolumeSource: source})
-	in.VolumeMounts = append(in.VolumeMounts, corev1.VolumeMount{Name: name, MountPath: path, ReadOnly: source.EmptyDir == nil})
+	in.VolumeMounts = append(in.VolumeMounts, corev1.VolumeMount{Name: name, MountPath: path, ReadOnly: source.EmptyDir == nil && source.Ephemeral == nil})
 }
 
 // addArg adds a flag unless its value is empty. The kubelet would replace $(NAME) in it with a credential.

@@ -14,7 +14,7 @@
 //	template.go   what a platform adds to a pod; resources.go: its CPU and memory, and their resize
 //	live.go       the configuration of a running pod; inherit.go: the metadata of existing objects
 //	network.go    the network policy
-//	archiver.go   the pods that reach the object store
+//	archiver.go   the pods that reach the object store; reader.go: those that the plugin starts
 //	storage.go    an instance's volume claim; growth.go: how it grows; seed.go: the data that a cluster
 //	              begins with
 //	service.go    the services; endpoints.go the instances behind them

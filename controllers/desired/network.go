@@ -10,6 +10,7 @@ import (
 )
 
 // NetworkPolicy admits the operator, the cluster's own pods and whom spec.networkPolicy names, which must be set.
+// It covers the archiver too, which the operator could not reach under a default deny.
 // With an empty operatorNamespace it admits operators of any namespace. It leaves egress alone.
 func NetworkPolicy(c *v1alpha1.LockstepCluster, operatorNamespace string) *networkingv1.NetworkPolicy {
 	operator := networkingv1.NetworkPolicyPeer{
@@ -32,7 +33,9 @@ func NetworkPolicy(c *v1alpha1.LockstepCluster, operatorNamespace string) *netwo
 	return &networkingv1.NetworkPolicy{
 		ObjectMeta: object(c, HeadlessName(c.Name), ComponentServer),
 		Spec: networkingv1.NetworkPolicySpec{
-			PodSelector: metav1.LabelSelector{MatchLabels: PodLabels(c)},
+			PodSelector: metav1.LabelSelector{MatchLabels: own.PodSelector.MatchLabels, MatchExpressions: []metav1.LabelSelectorRequirement{
+				{Key: labelComponent, Operator: metav1.LabelSelectorOpIn, Values: []string{ComponentServer, ComponentArchiver}},
+			}},
 			PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
 			Ingress: []networkingv1.NetworkPolicyIngressRule{
 				{From: []networkingv1.NetworkPolicyPeer{operator, own}},

@@ -31,6 +31,9 @@ spec:
     - jsonPath: .status.phase
       name: Status
       type: string
+    - jsonPath: .status.conditions[?(@.type=="BackupCurrent")].reason
+      name: Backup
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -257,6 +260,28 @@ spec:
                           More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                         type: object
                     type: object
+                    x-kubernetes-validations:
+                    - message: 'backup.resources.limits.memory must be at least 16Mi:
+                        write 512Mi, because 512m is half a byte and 512 is 512 bytes'
+                      optionalOldSelf: true
+                      rule: '!has(self.limits) || !(''memory'' in self.limits) ||
+                        type(self.limits[''memory'']) == string && self.limits[''memory''].matches(''[eE][+-]?[0-9]{3}'')
+                        || !isQuantity(string(self.limits[''memory''])) || quantity(string(self.limits[''memory''])).compareTo(quantity(''0''))
+                        == 0 || quantity(string(self.limits[''memory''])).compareTo(quantity(''16Mi''))
+                        >= 0 || oldSelf.hasValue() && has(oldSelf.value().limits)
+                        && ''memory'' in oldSelf.value().limits && oldSelf.value().limits[''memory'']
+                        == self.limits[''memory'']'
+                    - message: 'backup.resources.requests.memory must be at least
+                        1M: write 512Mi, because 512m is half a byte and 512 is 512
+                        bytes'
+                      optionalOldSelf: true
+                      rule: '!has(self.requests) || !(''memory'' in self.requests)
+                        || type(self.requests[''memory'']) == string && self.requests[''memory''].matches(''[eE][+-]?[0-9]{3}'')
+                        || !isQuantity(string(self.requests[''memory''])) || quantity(string(self.requests[''memory''])).compareTo(quantity(''0''))
+                        == 0 || quantity(string(self.requests[''memory''])).compareTo(quantity(''1M''))
+                        >= 0 || oldSelf.hasValue() && has(oldSelf.value().requests)
+                        && ''memory'' in oldSelf.value().requests && oldSelf.value().requests[''memory'']
+                        == self.requests[''memory'']'
                   retention:
                     description: |-
                       retention is how far back a restore can go, such as 7d or 36h; 0d keeps everything.
@@ -276,6 +301,12 @@ spec:
                     - message: backup.schedule must be five cron fields such as '0
                         3 * * *', or @daily, or '@every 6h'
                       rule: self.matches('^(@[a-z]+|@every [0-9hms]+|[^ ]+( +[^ ]+){4})$')
+                  scratchClassName:
+                    description: |-
+                      scratchClassName is a storage class from which the drill gets a volume for its restore.
+                      Left out, it requests that space on its node's disk.
+                    maxLength: 253
+                    type: string
                   serviceAccountName:
                     description: serviceAccountName is an account of yours that has
                       a workload identity.
@@ -346,10 +377,16 @@ spec:
                                 type: string
                             type: object
                             x-kubernetes-map-type: atomic
+                          history:
+                            description: |-
+                              history chooses among the histories of one archive, by its ID or as "newest", for example
+                              one that a failover has abandoned. "kubectl lockstep archives" lists them.
+                            pattern: ^(newest|[0-9a-f]{1,40})$
+                            type: string
                           id:
                             description: |-
-                              id chooses among the archives of several clusters of that name. Without it such a
-                              restore fails, and lists them.
+                              id chooses among the archives of several clusters of that name. Without it the last of a
+                              line of restores is taken; among unrelated ones the restore fails, and lists them.
                             maxLength: 128
                             type: string
                           ifEmpty:
@@ -892,7 +929,7 @@ spec:
                 type: object
               networkPolicy:
                 description: |-
-                  networkPolicy has the operator create a NetworkPolicy for connections to the instances.
+                  networkPolicy has the operator create a NetworkPolicy for connections to the instances and the archiver.
                   "networkPolicy: {}" admits clients of the same namespace.
                 properties:
                   clients:
@@ -1219,7 +1256,7 @@ spec:
               paused:
                 description: |-
                   paused keeps the operator from creating, changing and deleting pods, volume claims and
-                  Services. Failovers, routing, certificates, passwords and the status go on.
+                  Services. Failovers, routing, certificates, passwords, backups and the status go on.
                 type: boolean
               podSecurityContext:
                 description: |-
@@ -1454,7 +1491,8 @@ spec:
                     type: object
                 type: object
               podTemplate:
-                description: podTemplate adds to the pods of the instances.
+                description: podTemplate adds to the pods of the instances. Its metadata
+                  also goes on the archiver and the drill.
                 properties:
                   metadata:
                     description: metadata of the pods alone. A change is applied in
@@ -1669,6 +1707,16 @@ spec:
                     self.limits[''cpu''] && has(oldSelf.value().requests) && ''cpu''
                     in oldSelf.value().requests && oldSelf.value().requests[''cpu'']
                     == self.requests[''cpu'']'
+                - message: 'resources.requests.memory must be at least 1M: write 512Mi,
+                    because 512m is half a byte and 512 is 512 bytes'
+                  optionalOldSelf: true
+                  rule: '!has(self.requests) || !(''memory'' in self.requests) ||
+                    type(self.requests[''memory'']) == string && self.requests[''memory''].matches(''[eE][+-]?[0-9]{3}'')
+                    || !isQuantity(string(self.requests[''memory''])) || quantity(string(self.requests[''memory''])).compareTo(quantity(''0''))
+                    == 0 || quantity(string(self.requests[''memory''])).compareTo(quantity(''1M''))
+                    >= 0 || oldSelf.hasValue() && has(oldSelf.value().requests) &&
+                    ''memory'' in oldSelf.value().requests && oldSelf.value().requests[''memory'']
+                    == self.requests[''memory'']'
               scheduling:
                 description: scheduling of the pods. Without it they are spread over
                   the nodes.
@@ -3596,6 +3644,19 @@ spec:
                       - from
                       - to
                       type: object
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  restoreBytes:
+                    description: restoreBytes is the most disk space that a restore
+                      has needed since the last successful drill.
+                    format: int64
+                    type: integer
+                  warnings:
+                    description: warnings are what to know before a restore, such
+                      as an earlier archive of this name.
+                    items:
+                      type: string
                     maxItems: 16
                     type: array
                     x-kubernetes-list-type: atomic

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -24,46 +25,84 @@ const (
 	shortestLife = 10 * time.Second
 )
 
-var (
-	errPaused   = errors.New("the cluster is paused, so it gets no new archiver")
-	errStarting = errors.New("the archiver is starting")
-)
+var errStarting = errors.New("the archiver is starting")
 
-// assign makes sure that an archiver runs and knows its work. The error says why none does.
+// answer is what the archiver that does the work has said.
+type answer struct {
+	control.Status
+	unavailable error // why none has answered
+	notApplied  error // why it is not the one with the spec's settings; nil while that one is only starting
+}
+
+// works reports whether the archiver follows the cluster, and has shown that it may write to the store.
+func (a answer) works() bool {
+	return a.unavailable == nil && a.Source != "" && a.StoreError == "" && !a.Unproven
+}
+
+// assign makes sure that an archiver runs and knows its work.
 //
-// An outdated archiver goes on until its successor answers. Two at once only overlap, and a
-// mistake in the spec or a missing Secret does not stop the backup.
-func (r *Controller) assign(ctx context.Context, c *v1alpha1.LockstepCluster, pods pods, requests []*v1alpha1.LockstepBackup) (control.Status, error) {
+// An outdated archiver goes on until its successor works. Two at once only overlap, and a
+// mistake in the spec or in a Secret does not stop the backup.
+func (r *Controller) assign(ctx context.Context, c *v1alpha1.LockstepCluster, pods pods, requests []*v1alpha1.LockstepBackup) answer {
 	s, err := r.session(ctx, c)
 	if err != nil {
-		return control.Status{}, err
+		return answer{unavailable: err}
 	}
-	wanted := desired.ArchiverPod(c, r.Pods, s.storeSecrets)
+	wanted, primary := desired.ArchiverPod(c, r.Pods, s.storeSecrets), pods.instances[c.Status.Primary]
 	current, outdated, useless := sortArchivers(pods.archivers, wanted, r.Now())
-	work := assignment(c, pods.instances, s.password)
-	if current == nil && c.Spec.Paused {
+	if current == nil && c.Spec.Paused { // it is replaced only when it is lost
 		current, outdated = outdated, nil
 	}
-	if outdated != nil {
-		_, _ = s.tell(ctx, outdated, work) // the status is about its successor
-	}
-	var status control.Status
+	work := assignment(c, pods.instances, s.password, append(r.startRequests(ctx, s, primary, requests), repairs(c)...))
+	_, badSchedule := parseSchedule("schedule", cmp.Or(c.Spec.Backup.Schedule, control.DefaultSchedule), r.Now())
+	mistake := cmp.Or(s.storeErr, badSchedule)
+
+	var got answer
 	switch {
-	case s.storeErr != nil:
-		err = s.storeErr
 	case current == nil:
-		err = cmp.Or(r.createArchiver(ctx, c, wanted), errStarting)
+		if mistake == nil {
+			mistake = r.createArchiver(ctx, c, placed(wanted, primary))
+		}
+		got.unavailable = cmp.Or(mistake, errStarting)
+	case outdated != nil:
+		got = s.tell(ctx, current, work)
 	default:
-		work.Backups = r.startRequests(ctx, s, pods.instances[c.Status.Primary], requests)
-		status, err = s.tell(ctx, current, work)
+		if got = s.tell(ctx, current, work); silent(got.unavailable) {
+			got = s.tell(ctx, current, work) // one connection may have been lost
+		}
+		if next := successor(c, wanted, current, primary, got); next != nil && mistake == nil {
+			err = r.createArchiver(ctx, c, next)
+		}
 	}
-	if err == nil && status.Source != "" && status.StoreError == "" {
+	if got.works() {
 		useless = append(useless, outdated)
+	} else if outdated != nil {
+		if old := s.tell(ctx, outdated, work); old.works() && sameLocation(outdated, wanted) {
+			old.notApplied = cmp.Or(mistake, failureOf(current, got, r.Now()))
+			got = old
+		}
 	}
-	if err := r.remove(ctx, c, useless...); err != nil {
-		log.FromContext(ctx).Error(err, "remove old archivers")
+	if err = errors.Join(err, r.delete(ctx, useless...)); err != nil {
+		log.FromContext(ctx).Error(err, "replace the archiver")
 	}
-	return status, err
+	return got
+}
+
+// failureOf says why a new archiver does not work; nil while it may still be starting. pod may be nil.
+func failureOf(pod *corev1.Pod, got answer, now time.Time) error {
+	switch {
+	case got.StoreError != "":
+		return errors.New(got.StoreError)
+	case pod != nil && now.Sub(pod.CreationTimestamp.Time) > tolerance:
+		return got.unavailable
+	}
+	return nil
+}
+
+func sameLocation(a, b *corev1.Pod) bool {
+	return slices.ContainsFunc(a.Spec.Containers[0].Args, func(arg string) bool {
+		return strings.HasPrefix(arg, control.Arg(control.FlagTo, "")) && slices.Contains(b.Spec.Containers[0].Args, arg)
+	})
 }
 
 // sortArchivers finds the pod that is as wanted and one that runs otherwise, each nil if there is none.
@@ -73,7 +112,7 @@ func sortArchivers(all []*corev1.Pod, wanted *corev1.Pod, now time.Time) (curren
 		case pod.DeletionTimestamp != nil:
 		case onLostNode(pod), finished(pod) && now.Sub(pod.CreationTimestamp.Time) >= shortestLife:
 			useless = append(useless, pod)
-		case current == nil && sameRevision(pod, wanted):
+		case current == nil && sameRevision(pod, wanted) && !replaces(wanted, pod) && !replaced(pod, all):
 			current = pod
 		case outdated == nil && containerOf(pod, desired.ComponentArchiver).State.Running != nil:
 			outdated = pod // the oldest is the last that was seen to work
@@ -85,9 +124,6 @@ func sortArchivers(all []*corev1.Pod, wanted *corev1.Pod, now time.Time) (curren
 }
 
 func (r *Controller) createArchiver(ctx context.Context, c *v1alpha1.LockstepCluster, wanted *corev1.Pod) error {
-	if c.Spec.Paused {
-		return errPaused
-	}
 	// The name is generated, so only the API server can tell whether the last reconcile has created one.
 	live, err := listPods(ctx, r.Live, c, client.MatchingLabels(desired.Labels(c, desired.ComponentArchiver)))
 	if err != nil {
@@ -101,18 +137,19 @@ func (r *Controller) createArchiver(ctx context.Context, c *v1alpha1.LockstepClu
 	return nil
 }
 
-func (s *session) tell(ctx context.Context, pod *corev1.Pod, work control.Assignment) (control.Status, error) {
+func (s *session) tell(ctx context.Context, pod *corev1.Pod, work control.Assignment) (got answer) {
 	if containerOf(pod, desired.ComponentArchiver).State.Running == nil || pod.Status.PodIP == "" {
-		return control.Status{}, errors.New(whyNotRunning(pod, desired.ComponentArchiver))
+		return answer{unavailable: errors.New(whyNotRunning(pod, desired.ComponentArchiver))}
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	return control.Client{HTTP: s.http, Address: address(pod, desired.InstancePort)}.Assign(ctx, work)
+	got.Status, got.unavailable = control.Client{HTTP: s.http, Address: address(pod, desired.InstancePort)}.Assign(ctx, work)
+	return got
 }
 
 // assignment lists the replicas by name and then the primary. A fenced or unreachable instance is
 // left out: it may hold writes that the cluster has given up.
-func assignment(c *v1alpha1.LockstepCluster, instances map[string]*corev1.Pod, password string) control.Assignment {
+func assignment(c *v1alpha1.LockstepCluster, instances map[string]*corev1.Pod, password string, backups []control.BackupRequest) control.Assignment {
 	var replicas, primary []control.Source
 	for _, m := range c.Status.Members {
 		pod := instances[m.Name]
@@ -127,7 +164,9 @@ func assignment(c *v1alpha1.LockstepCluster, instances map[string]*corev1.Pod, p
 			replicas = append(replicas, source)
 		}
 	}
-	return control.Assignment{Sources: append(replicas, primary...), SnapshotOnPrimary: c.Spec.Instances == 1}
+	// A scheduled base can wait for a replica that is on its way. One that somebody has asked for cannot.
+	cannotWait := len(replicas) == 0 && (len(backups) > 0 || len(c.Spec.FencedInstances) > 0)
+	return control.Assignment{Sources: append(replicas, primary...), SnapshotOnPrimary: c.Spec.Instances == 1 || cannotWait, Backups: backups, AcceptHistory: true}
 }
 
 // servesTLS goes by the pod, which differs from the spec during a rolling update.

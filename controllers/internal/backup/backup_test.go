@@ -46,7 +46,7 @@ func TestTheAgeOfTheArchiveDecidesAndErrorsExplain(t *testing.T) {
 		c := backedUp()
 		reportArchive(c.Status.Backup, tt.archiver)
 		reportArchive(c.Status.Backup, control.Status{}) // a restarted archiver erases nothing
-		if got := judgeArchive(c, tt.archiver, tt.unavailable, noon); got.Reason != tt.reason {
+		if got := judgeArchive(c, answer{Status: tt.archiver, unavailable: tt.unavailable}, noon); got.Reason != tt.reason {
 			t.Errorf("got %+v, want %s", got, tt.reason)
 		}
 	}
@@ -85,8 +85,12 @@ func TestSourcesAreReadyReplicasAndThenThePrimary(t *testing.T) {
 	for _, m := range c.Status.Members {
 		instances[m.Name] = &corev1.Pod{Status: corev1.PodStatus{PodIP: m.Name}}
 	}
-	if got := assignment(c, instances, ""); len(got.Sources) != 2 || got.Sources[0].Address != "c:6379" || got.SnapshotOnPrimary {
+	if got := assignment(c, instances, "", nil); len(got.Sources) != 2 || got.Sources[0].Address != "c:6379" || got.SnapshotOnPrimary {
 		t.Errorf("got %+v", got)
+	}
+	delete(instances, "c")
+	if assignment(c, instances, "", nil).SnapshotOnPrimary || !assignment(c, instances, "", []control.BackupRequest{{Name: "now"}}).SnapshotOnPrimary {
+		t.Error("without a replica, the primary is to supply a named backup, and only that")
 	}
 }
 
@@ -143,6 +147,9 @@ func TestDrillsFollowTheScheduleAndAFailureIsRepeatedSooner(t *testing.T) {
 	after(0, good, "Verified")
 	after(15*time.Hour, bad, "Verified")
 	after(time.Hour, bad, "DigestMismatch")
+	if len(repairs(c)) != 1 {
+		t.Error("no base is asked for after the damage")
+	}
 	after(time.Minute, good, "DigestMismatch")
 	after(time.Hour, "killed before it had a result", "Failed")
 	if got := c.Status.Backup.LastVerified; !got.Equal(stamp(noon)) {

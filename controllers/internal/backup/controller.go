@@ -120,36 +120,16 @@ func (r *Controller) backUp(ctx context.Context, c *v1alpha1.LockstepCluster, po
 	key := client.ObjectKeyFromObject(c)
 	beginReport(c)
 	if why := suspended(c); why != "" {
-		r.sessions.Delete(key)
-		if c.Spec.Backup != nil {
-			setCondition(c, v1alpha1.ConditionBackupCurrent, unknown(v1alpha1.ReasonBackupSuspended, why))
-		}
-		return errors.Join(r.remove(ctx, c, append(pods.archivers, pods.drill)...), r.holdRequests(ctx, key, why))
+		return errors.Join(r.suspend(ctx, c, pods, why), r.holdRequests(ctx, key, why))
 	}
 	requests, err := r.openRequests(ctx, key)
 	if err != nil {
 		return err
 	}
-	status, unavailable := r.assign(ctx, c, pods, requests)
-	if unavailable == nil {
-		reportArchive(c.Status.Backup, status)
-	}
-	setCondition(c, v1alpha1.ConditionBackupCurrent, judgeArchive(c, status, unavailable, r.Now()))
-	return errors.Join(r.answerRequests(ctx, c, requests, status, unavailable, refresh), r.drill(ctx, c, pods.drill))
-}
-
-// suspended says why the cluster has no archiver; empty when it needs one.
-func suspended(c *v1alpha1.LockstepCluster) string {
-	switch {
-	case c.Spec.Backup == nil:
-		return c.Name + " has no archive: set its spec.backup.destination"
-	case desired.BeforeFirstPrimary(c):
-		// An archive that was begun now would be one more for a recovery from the same location to choose from.
-		return c.Name + " has had no primary yet"
-	case c.Status.Phase == v1alpha1.PhaseHibernated:
-		return c.Name + " is hibernated"
-	}
-	return ""
+	archiver := r.assign(ctx, c, pods, requests)
+	reportArchive(c.Status.Backup, archiver.Status)
+	setCondition(c, v1alpha1.ConditionBackupCurrent, judgeArchive(c, archiver, r.Now()))
+	return errors.Join(r.answerRequests(ctx, c, requests, archiver, refresh), r.drill(ctx, c, pods.drill))
 }
 
 func (r *Controller) forget(key types.NamespacedName) {

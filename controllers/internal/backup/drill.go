@@ -26,7 +26,22 @@ const (
 	drillStart = 15 * time.Minute
 )
 
-var errNeverDue = errors.New("there is no such day")
+var (
+	errSchedule = errors.New("is not a schedule")
+	errNeverDue = errors.New("there is no such day")
+)
+
+// parseSchedule reads a field of spec.backup. Its error is errSchedule.
+func parseSchedule(field, text string, now time.Time) (cron.Schedule, error) {
+	schedule, err := cron.ParseStandard("TZ=UTC " + text)
+	if err == nil && schedule.Next(now).IsZero() {
+		err = errNeverDue
+	}
+	if err != nil {
+		return nil, fmt.Errorf("spec.backup.%s %q %w: %w", field, text, errSchedule, err)
+	}
+	return schedule, nil
+}
 
 // drill starts a restore drill when one is due, and reports on the last. Its pod stays until the
 // next one, for its log.
@@ -37,12 +52,9 @@ func (r *Controller) drill(ctx context.Context, c *v1alpha1.LockstepCluster, pod
 		meta.RemoveStatusCondition(&c.Status.Conditions, kind)
 		return r.remove(ctx, c, pod)
 	}
-	schedule, err := cron.ParseStandard("TZ=UTC " + text)
-	if err == nil && schedule.Next(r.Now()).IsZero() {
-		err = errNeverDue
-	}
+	schedule, err := parseSchedule("drillSchedule", text, r.Now())
 	if err != nil {
-		setCondition(c, kind, verdict(false, v1alpha1.ReasonInvalidSchedule, fmt.Sprintf("spec.backup.drillSchedule %q: %v", text, err)))
+		setCondition(c, kind, verdict(false, v1alpha1.ReasonInvalidSchedule, err.Error()))
 		return nil
 	}
 	if last := meta.FindStatusCondition(c.Status.Conditions, kind); last == nil || last.Reason == v1alpha1.ReasonInvalidSchedule {
@@ -106,7 +118,16 @@ func reportDrill(c *v1alpha1.LockstepCluster, result control.Result, ended time.
 	st, verified := c.Status.Backup, result.Outcome == control.Verified
 	st.LastDrill = stamp(ended)
 	if verified {
-		st.LastVerified = st.LastDrill
+		st.LastVerified, st.RestoreBytes = st.LastDrill, 0
 	}
-	setCondition(c, v1alpha1.ConditionBackupVerified, verdict(verified, string(result.Outcome), result.Message))
+	setCondition(c, v1alpha1.ConditionBackupVerified, verdict(verified, string(result.Outcome), withWarnings(result)))
+}
+
+// repairs asks for one base after each drill that has found damage, so that later times do not depend on it.
+func repairs(c *v1alpha1.LockstepCluster) []control.BackupRequest {
+	last, ended := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionBackupVerified), c.Status.Backup.LastDrill
+	if last == nil || ended == nil || last.Reason != string(control.Damaged) && last.Reason != string(control.DigestMismatch) {
+		return nil
+	}
+	return []control.BackupRequest{{Name: "after-damage", UID: fmt.Sprint(ended.Unix())}}
 }

@@ -49,11 +49,19 @@ func listPods(ctx context.Context, from client.Reader, c *v1alpha1.LockstepClust
 	return found, nil
 }
 
-// remove deletes those of the pods that are not nil, unless the cluster is paused.
+// remove deletes pods unless the cluster is paused.
 func (r *Controller) remove(ctx context.Context, c *v1alpha1.LockstepCluster, pods ...*corev1.Pod) error {
+	if c.Spec.Paused {
+		return nil
+	}
+	return r.delete(ctx, pods...)
+}
+
+// delete passes over pods that are nil.
+func (r *Controller) delete(ctx context.Context, pods ...*corev1.Pod) error {
 	var failures []error
 	for _, pod := range pods {
-		if pod == nil || pod.DeletionTimestamp != nil || c.Spec.Paused {
+		if pod == nil || pod.DeletionTimestamp != nil {
 			continue
 		}
 		if err := r.Client.Delete(ctx, pod, client.Preconditions{UID: &pod.UID}); client.IgnoreNotFound(err) != nil {

@@ -3,7 +3,10 @@ package backup
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -26,7 +29,7 @@ const (
 	// tolerance is how far the archive may be behind its interval: a refresh, and a failover or a new archiver.
 	tolerance = time.Minute
 
-	mostRanges     = 16 // as in the CRD
+	mostItems      = 16 // of a list, as in the CRD
 	longestMessage = 4096
 )
 
@@ -50,11 +53,20 @@ func beginReport(c *v1alpha1.LockstepCluster) {
 func reportArchive(st *v1alpha1.BackupStatus, archiver control.Status) {
 	st.CurrentAsOf = cmp.Or(stamp(archiver.CurrentAsOf), st.CurrentAsOf)
 	st.LastWrite = cmp.Or(stamp(archiver.LastWrite), st.LastWrite)
-	if archiver.LastBase == nil {
+	following := archiver.Source != "" // so it has looked at the store
+	if following {
+		st.Warnings = archiver.Warnings[:min(len(archiver.Warnings), mostItems)]
+	}
+	base := archiver.LastBase
+	if base == nil {
+		if following {
+			st.LastBase, st.CurrentAsOf, st.Ranges = nil, nil, nil
+		}
 		return
 	}
-	st.LastBase, st.Ranges = stamp(archiver.LastBase.Time), nil
-	for _, r := range archiver.Ranges[max(0, len(archiver.Ranges)-mostRanges):] {
+	st.RestoreBytes = max(st.RestoreBytes, base.Bytes+max(0, archiver.Archived.Offset-base.Position.Offset))
+	st.LastBase, st.Ranges = stamp(base.Time), nil
+	for _, r := range archiver.Ranges[max(0, len(archiver.Ranges)-mostItems):] {
 		// The API keeps whole seconds. Rounded inwards, both ends can be restored.
 		from, to := r.From.Add(time.Second-1).Truncate(time.Second), r.To.Truncate(time.Second)
 		if !from.After(to) {
@@ -64,27 +76,32 @@ func reportArchive(st *v1alpha1.BackupStatus, archiver control.Status) {
 }
 
 // judgeArchive is the condition BackupCurrent. The archive's age decides; errors only explain it.
-func judgeArchive(c *v1alpha1.LockstepCluster, archiver control.Status, unavailable error, now time.Time) metav1.Condition {
-	st, limit := c.Status.Backup, control.DefaultInterval+tolerance
-	if interval := c.Spec.Backup.Interval; interval != nil {
-		limit = interval.Duration + tolerance
-	}
-	switch {
-	case st.LastBase != nil && st.CurrentAsOf != nil && now.Sub(st.CurrentAsOf.Time) <= limit:
+func judgeArchive(c *v1alpha1.LockstepCluster, archiver answer, now time.Time) metav1.Condition {
+	st, limit := c.Status.Backup, interval(c)+tolerance
+	switch current := st.LastBase != nil && st.CurrentAsOf != nil && now.Sub(st.CurrentAsOf.Time) <= limit; {
+	case current && archiver.notApplied != nil:
+		return verdict(true, v1alpha1.ReasonOldSettings, "the previous archiver goes on, because a new one fails: "+archiver.notApplied.Error())
+	case current:
 		message := "writes are archived to " + st.Location
 		if failure := cmp.Or(archiver.StoreError, archiver.BaseError, archiver.RetentionError); failure != "" {
 			message += "; last failure: " + failure
 		}
 		return verdict(true, v1alpha1.ReasonArchiving, message)
-	case unavailable != nil:
-		return verdict(false, v1alpha1.ReasonArchiverUnavailable, unavailable.Error())
+	case errors.Is(archiver.unavailable, errSchedule):
+		return verdict(false, v1alpha1.ReasonInvalidSchedule, archiver.unavailable.Error())
+	case archiver.unavailable != nil:
+		return verdict(false, v1alpha1.ReasonArchiverUnavailable, archiver.unavailable.Error())
 	case archiver.StoreError != "":
 		return verdict(false, v1alpha1.ReasonStoreFailing, archiver.StoreError)
 	case st.LastBase == nil:
-		return verdict(false, v1alpha1.ReasonNoBase, cmp.Or(archiver.BaseError, archiver.SourceError, "the first base backup is under way"))
+		return verdict(false, v1alpha1.ReasonNoBase, cmp.Or(archiver.BaseError, archiver.SourceError, "a base backup is under way"))
 	}
 	return verdict(false, v1alpha1.ReasonArchiveBehind, fmt.Sprintf("the archive is more than %v behind: %s",
 		limit, cmp.Or(archiver.SourceError, archiver.BaseError, "the archiver is catching up")))
+}
+
+func interval(c *v1alpha1.LockstepCluster) time.Duration {
+	return cmp.Or(c.Spec.Backup.Interval, &metav1.Duration{Duration: control.DefaultInterval}).Duration
 }
 
 // reportRecovery sets the condition Recovered from the first instance's pod, which may be nil. A success is final.
@@ -103,7 +120,7 @@ func reportRecovery(c *v1alpha1.LockstepCluster, pod *corev1.Pod) {
 	switch exit := lastExit(seeder); {
 	case exit != nil:
 		result := resultOf(exit)
-		setCondition(c, kind, verdict(result.Outcome.Succeeded(), string(result.Outcome), result.Message))
+		setCondition(c, kind, verdict(result.Outcome.Succeeded(), string(result.Outcome), withWarnings(result)))
 	case seeder.State.Running != nil:
 		setCondition(c, kind, unknown(v1alpha1.ReasonRestoring, fmt.Sprintf("for the progress: kubectl logs -f -n %s %s -c %s", pod.Namespace, pod.Name, seeder.Name)))
 	default:
@@ -111,7 +128,11 @@ func reportRecovery(c *v1alpha1.LockstepCluster, pod *corev1.Pod) {
 	}
 }
 
-// store writes the status if that is worth it, and announces changed conditions.
+func withWarnings(result control.Result) string {
+	return strings.Join(append([]string{result.Message}, result.Warnings...), "\nWarning: ")
+}
+
+// store writes the status if that is worth it, and then announces the changes.
 func (r *Controller) store(ctx context.Context, stored, c *v1alpha1.LockstepCluster, refresh bool) error {
 	// A write now could make a step of the election lose its compare-and-swap.
 	if f := c.Status.Failover; f != nil && r.Now().Sub(f.StartedAt.Time) < refreshEvery {
@@ -124,19 +145,28 @@ func (r *Controller) store(ctx context.Context, stored, c *v1alpha1.LockstepClus
 		r.refreshed.Delete(client.ObjectKeyFromObject(c)) // it is still due
 		return err
 	}
+	r.announce(stored, c)
+	return nil
+}
+
+func (r *Controller) announce(stored, c *v1alpha1.LockstepCluster) {
+	before, now := cmp.Or(stored.Status.Backup, &v1alpha1.BackupStatus{}), cmp.Or(c.Status.Backup, &v1alpha1.BackupStatus{})
+	warnings := slices.DeleteFunc(slices.Clone(now.Warnings), func(w string) bool { return slices.Contains(before.Warnings, w) })
+	if len(warnings) > 0 { // in one event: the recorder would take a second one for a repetition
+		r.Events.Eventf(c, nil, corev1.EventTypeWarning, "ArchiveWarning", "ReadArchive", "%s", decide.Shorten(strings.Join(warnings, "; "), 1024))
+	}
 	for _, kind := range conditions {
 		was, is := meta.FindStatusCondition(stored.Status.Conditions, kind), meta.FindStatusCondition(c.Status.Conditions, kind)
 		if is == nil || is.Status == metav1.ConditionUnknown || was != nil && was.Reason == is.Reason {
 			continue
 		}
 		severity := corev1.EventTypeWarning
-		beginning := kind == v1alpha1.ConditionBackupCurrent && is.Reason != v1alpha1.ReasonStoreFailing && (c.Status.Backup == nil || c.Status.Backup.LastBase == nil)
-		if is.Status == metav1.ConditionTrue || beginning {
+		beginning := before.LastBase == nil && (is.Reason == v1alpha1.ReasonNoBase || is.Reason == v1alpha1.ReasonArchiverUnavailable)
+		if is.Status == metav1.ConditionTrue && is.Reason != v1alpha1.ReasonOldSettings || beginning {
 			severity = corev1.EventTypeNormal
 		}
 		r.Events.Eventf(c, nil, severity, is.Reason, kind, "%s", decide.Shorten(is.Message, 1024))
 	}
-	return nil
 }
 
 // updateStatus ignores a conflict: the version that has won triggers the next reconcile.
@@ -160,7 +190,7 @@ func (r *Controller) refreshDue(key client.ObjectKey) bool {
 func essence(c *v1alpha1.LockstepCluster) *v1alpha1.LockstepClusterStatus {
 	st := c.Status.DeepCopy()
 	if b := st.Backup; b != nil {
-		b.CurrentAsOf, b.LastWrite = nil, nil
+		b.CurrentAsOf, b.LastWrite, b.RestoreBytes = nil, nil, 0
 		for i := range b.Ranges {
 			b.Ranges[i].To = metav1.Time{}
 		}

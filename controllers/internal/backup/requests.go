@@ -90,13 +90,13 @@ func (s *session) position(ctx context.Context, primary *corev1.Pod) (control.Po
 }
 
 // answerRequests reports what the archiver has made of the open requests, or why it is unavailable.
-func (r *Controller) answerRequests(ctx context.Context, c *v1alpha1.LockstepCluster, open []*v1alpha1.LockstepBackup, archiver control.Status, unavailable error, refresh bool) (err error) {
+func (r *Controller) answerRequests(ctx context.Context, c *v1alpha1.LockstepCluster, open []*v1alpha1.LockstepBackup, archiver answer, refresh bool) (err error) {
 	for _, b := range open {
 		next := b.Status
 		next.Phase = cmp.Or(next.Phase, v1alpha1.BackupPending)
 		switch i := slices.IndexFunc(archiver.Backups, func(base control.Base) bool { return base.UID == string(b.UID) }); {
-		case unavailable != nil:
-			next.Message = unavailable.Error()
+		case archiver.unavailable != nil:
+			next.Message = archiver.unavailable.Error()
 		case i >= 0:
 			base := archiver.Backups[i]
 			next = v1alpha1.LockstepBackupStatus{

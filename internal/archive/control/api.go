@@ -79,6 +79,8 @@ type Status struct {
 	Backups []Base `json:"backups,omitempty"`
 	// Unproven is set until this process has written an object to the store, which it tries at its start.
 	Unproven bool `json:"unproven,omitempty"`
+	// Pending says that it has received writes which are not in the store yet.
+	Pending bool `json:"pending,omitempty"`
 	// Warnings say what a restore would trip over, such as a command that Lockstep cannot replay.
 	Warnings []string `json:"warnings,omitempty"`
 
