@@ -55,15 +55,24 @@ func (p *plugin) secretValue(ctx context.Context, from *corev1.SecretKeySelector
 
 // password is empty when none is needed.
 func (p *plugin) password(ctx context.Context, c *v1alpha1.LockstepCluster, user string) (string, error) {
+	secret, err := passwordSecret(c, user)
+	if err != nil {
+		return "", err
+	}
+	return p.secretValue(ctx, secret)
+}
+
+// passwordSecret is nil when no password is needed.
+func passwordSecret(c *v1alpha1.LockstepCluster, user string) (*corev1.SecretKeySelector, error) {
 	switch i := slices.IndexFunc(c.Spec.Users, func(u v1alpha1.UserSpec) bool { return u.Name == user }); {
 	case user == v1alpha1.DefaultUser && c.Status.Access != v1alpha1.AccessClosed:
-		return "", nil
+		return nil, nil
 	case user == v1alpha1.DefaultUser:
-		return p.secretValue(ctx, appPassword(c))
+		return appPassword(c), nil
 	case i >= 0:
-		return p.secretValue(ctx, c.Spec.Users[i].PasswordSecret)
+		return c.Spec.Users[i].PasswordSecret, nil
 	}
-	return "", fmt.Errorf("%s has no user %q in spec.users", c.Name, user)
+	return nil, fmt.Errorf("%s has no user %q in spec.users", c.Name, user)
 }
 
 func appPassword(c *v1alpha1.LockstepCluster) *corev1.SecretKeySelector {

@@ -65,6 +65,9 @@ func describeRecovery(w io.Writer, c *v1alpha1.LockstepCluster) {
 	for _, r := range b.Ranges {
 		fmt.Fprintf(w, "Restorable:\t%s to %s\n", moment(&r.From), moment(&r.To))
 	}
+	for _, warning := range b.Warnings {
+		fmt.Fprintf(w, "Warning:\t%s\n", warning)
+	}
 }
 
 func describeReplication(w io.Writer, c *v1alpha1.LockstepCluster) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -186,9 +187,15 @@ func (p *plugin) hibernation(on bool) func(context.Context, *v1alpha1.LockstepCl
 		}
 		return p.act(ctx, c, func() { c.Spec.Hibernated = on }, func(c *v1alpha1.LockstepCluster) (string, error) {
 			if on {
-				return when(c.Status.Phase == v1alpha1.PhaseHibernated, "%s is hibernated", c.Name)
+				return hibernated(c)
 			}
 			return when(settled(c), "%s is the primary", c.Status.Primary)
 		})
 	}
+}
+
+// hibernated also waits for the archiver's last upload: the volumes may be deleted next.
+func hibernated(c *v1alpha1.LockstepCluster) (string, error) {
+	done := c.Status.Phase == v1alpha1.PhaseHibernated && !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionBackupCurrent)
+	return when(done, "%s", strings.Join(append([]string{c.Name + " is hibernated"}, archiveWarning(c)...), ".\n"))
 }

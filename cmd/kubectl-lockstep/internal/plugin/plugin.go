@@ -1,6 +1,7 @@
 // Package plugin is "kubectl lockstep". A verb that changes a cluster only edits its resource and
 // then watches: the operator does the work, so an interrupted command leaves nothing half done.
 // Verbs that need a server reach it through the API server, with the user's own permissions.
+// Verbs that read an archive do so in a pod, so the store's keys stay in Kubernetes.
 package plugin
 
 import (
@@ -98,7 +99,8 @@ func (p *plugin) root() *cobra.Command {
 	group("Inspect", p.statusCommand(), p.logsCommand(), p.reportCommand())
 	group("Connect", p.cliCommand(), p.portForwardCommand())
 	group("Operate", p.switchoverCommand(), p.restartCommand(), p.resyncCommand(), p.fenceCommand(), p.unfenceCommand(), p.hibernateCommand(), p.wakeCommand())
-	group("Back up and move", p.backupCommand(), p.restoreCommand(), p.demoteCommand(), p.promoteCommand(), p.cutoverCommand())
+	group("Back up and move", p.backupCommand(), p.archivesCommand(), p.searchCommand(), p.restoreKeysCommand(), p.restoreCommand(),
+		p.demoteCommand(), p.promoteCommand(), p.cutoverCommand())
 	root.AddCommand(&cobra.Command{Use: "version", Short: "Print the plugin's version", Run: func(*cobra.Command, []string) {
 		fmt.Fprintln(p.Out, "kubectl-lockstep", instance.Version)
 	}})

@@ -92,7 +92,14 @@ func TestMistakesAreExplained(t *testing.T) {
 		"restore new --from demo --until x": "--until",
 		"backup demo --to-file cli.go":      "exists",
 
-		"demote demo --host h --password-secret typo": `"typo" not found`,
+		"archives gone":                                            "the URL",
+		"archives demo":                                            "--image",
+		"search demo --until x":                                    "--until",
+		"search demo --image i --timeout 1ms":                      "not done after 1ms",
+		"restore-keys demo --before-flush":                         `"match" not set`,
+		"restore-keys demo --match *":                              "until backup before-flush",
+		"restore-keys gone --from s3://b --match * --before-flush": "has no primary",
+		"demote demo --host h --password-secret typo":              `"typo" not found`,
 	} {
 		if status, _, errOut := invoke(t, "kubectl-lockstep "+line); status != 1 || !strings.Contains(errOut, want) {
 			t.Errorf("%s: status %d, want %q in %q", line, status, want, errOut)

@@ -10,24 +10,23 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/internal/timestamp"
 )
+
+const adviseURL = "if it is gone, give --from the URL of its spec.backup.destination"
 
 // restoreOptions are the flags of restore.
 type restoreOptions struct {
 	from, file, manifest string
-	credentials, ca      string
-	archive              v1alpha1.ArchiveSource
-	target               v1alpha1.RecoverySpec
-	dryRun               bool
+	storeFlags
+	archive v1alpha1.ArchiveSource
+	target  v1alpha1.RecoverySpec
+	dryRun  bool
 }
 
 func (p *plugin) restoreCommand() *cobra.Command {
@@ -35,7 +34,7 @@ func (p *plugin) restoreCommand() *cobra.Command {
 	cmd := p.verb("restore NAME", "Create a cluster from an archive or an RDB file", func(ctx context.Context, args []string) error { return p.restore(ctx, args[0], o) },
 		"restore undone --from demo --before-flush",
 		"restore earlier --from demo --until 2026-11-30T02:59:31Z",
-		"restore demo --from s3://backups/prod --credentials-secret s3 -f demo.yaml   # only the bucket is left",
+		"restore demo --from 's3://backups/prod?region=eu-west-1' --credentials-secret s3 -f demo.yaml   # only the bucket is left",
 		"restore demo --from-file dump.rdb")
 	f := cmd.Flags()
 	f.StringVar(&o.from, "from", "", "a cluster with spec.backup, or the URL that was its destination")
@@ -46,9 +45,8 @@ func (p *plugin) restoreCommand() *cobra.Command {
 	f.StringVarP(&o.manifest, "filename", "f", "", "manifest of the new cluster; by default it is like the cluster of --from, or has the defaults")
 	f.StringVar(&o.archive.ClusterName, "source-name", "", "with a URL: the cluster that wrote the archive; by default NAME")
 	f.StringVar(&o.archive.ID, "archive", "", "the archive's ID, if several clusters have had that name")
-	f.StringVar(&o.credentials, "credentials-secret", "", "Secret with the store's keys")
-	f.StringVar(&o.ca, "ca-secret", "", "Secret with the store's CA, under the key ca.crt")
-	f.StringVar(&o.archive.ServiceAccountName, "service-account", "", "account with a workload identity for the store")
+	f.StringVar(&o.archive.History, "history", "", "the history's ID, or newest, if the archive has several")
+	o.addFlags(cmd)
 	f.BoolVar(&o.dryRun, "dry-run", false, "only print the manifest")
 	cmd.MarkFlagsOneRequired("from", "from-file")
 	cmd.MarkFlagsMutuallyExclusive("from", "from-file")
@@ -62,7 +60,7 @@ func (p *plugin) restore(ctx context.Context, name string, o restoreOptions) (er
 		err = checkSnapshot(o.file)
 	} else if !strings.Contains(o.from, "://") {
 		if source, err = get(ctx, p.client, p.key(o.from)); apierrors.IsNotFound(err) {
-			err = fmt.Errorf("%w; if it is gone, give --from the URL of its spec.backup.destination", err)
+			err = fmt.Errorf("%w; %s", err, adviseURL)
 		}
 	}
 	if err != nil {
@@ -85,7 +83,7 @@ func (p *plugin) restore(ctx context.Context, name string, o restoreOptions) (er
 			return fmt.Errorf("%w\n%s", err, tryAgain(c))
 		}
 	}
-	return p.await(ctx, c, restored)
+	return p.await(ctx, c, func(c *v1alpha1.LockstepCluster) (string, error) { return p.restored(ctx, c) })
 }
 
 // cluster is the one to create, without its name. source is nil unless --from names a cluster.
@@ -107,34 +105,38 @@ func (o restoreOptions) cluster(source *v1alpha1.LockstepCluster) (*v1alpha1.Loc
 		c.Spec.Bootstrap = &v1alpha1.BootstrapSpec{Upload: &v1alpha1.UploadSpec{}}
 		return c, nil
 	}
-	recovery, err := o.recovery(source)
+	recovery, err := o.recovery(source, c.Spec)
 	c.Spec.Bootstrap = &v1alpha1.BootstrapSpec{Recovery: recovery}
 	return c, err
 }
 
-func (o restoreOptions) recovery(source *v1alpha1.LockstepCluster) (*v1alpha1.RecoverySpec, error) {
+func (o restoreOptions) recovery(source *v1alpha1.LockstepCluster, spec v1alpha1.LockstepClusterSpec) (_ *v1alpha1.RecoverySpec, err error) {
 	r, a := o.target, o.archive
 	r.Archive, a.Source = &a, v1alpha1.StoreURL(o.from)
+	a.StoreAccess = statedAccess(spec, a.Source)
+	if r.Until, err = exactTime(r.Until); err != nil {
+		return nil, err
+	}
 	if source != nil {
 		b := source.Spec.Backup
 		if b == nil {
 			return nil, fmt.Errorf("%s has no spec.backup, and so no archive; spec.bootstrap.recovery.claimName recovers from a volume", source.Name)
 		}
-		a = v1alpha1.ArchiveSource{Source: b.Destination, StoreAccess: b.StoreAccess, ClusterName: source.Name, ID: cmp.Or(a.ID, desired.ArchiveID(source))}
+		a.Source, a.StoreAccess, a.ClusterName, a.ID = b.Destination, b.StoreAccess, source.Name, cmp.Or(a.ID, archiveAt(source, r.Until))
 	}
-	a.ServiceAccountName = cmp.Or(o.archive.ServiceAccountName, a.ServiceAccountName)
-	a.CASecret = cmp.Or(secretKey(o.ca, desired.TrustKey), a.CASecret)
-	if o.credentials != "" {
-		a.CredentialsSecret = &corev1.LocalObjectReference{Name: o.credentials}
-	}
-	if r.Until != "" {
-		until, err := timestamp.Parse(r.Until)
-		if err != nil {
-			return nil, fmt.Errorf("--until: %w", err)
-		}
-		r.Until = until.UTC().Format(time.RFC3339Nano)
-	}
+	a.StoreAccess = o.over(a.StoreAccess)
 	return &r, nil
+}
+
+// statedAccess is how a manifest reaches the store.
+func statedAccess(spec v1alpha1.LockstepClusterSpec, source v1alpha1.StoreURL) v1alpha1.StoreAccess {
+	if b := spec.Bootstrap; b != nil && b.Recovery != nil && b.Recovery.Archive != nil {
+		return b.Recovery.Archive.StoreAccess
+	}
+	if b := spec.Backup; b != nil && b.Destination == source {
+		return b.StoreAccess
+	}
+	return v1alpha1.StoreAccess{}
 }
 
 // create also corrects an earlier restore that has not succeeded: its bootstrap, or its whole spec.
@@ -185,7 +187,7 @@ func (p *plugin) awaitArchive(ctx context.Context, name, until string) error {
 		case c.Status.Backup != nil && c.Status.Backup.CurrentAsOf != nil && c.Status.Backup.CurrentAsOf.After(goal):
 			return nil, true, nil
 		case !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionBackupCurrent):
-			return []string{"the archive of " + name + " is not current, and may lack its last writes"}, true, nil
+			return archiveWarning(c), true, nil
 		}
 		return []string{"waiting until the status of " + name + " shows its last writes as archived"}, false, nil
 	})
@@ -195,19 +197,10 @@ func (p *plugin) awaitArchive(ctx context.Context, name, until string) error {
 	return err
 }
 
-func restored(c *v1alpha1.LockstepCluster) (string, error) {
-	what := "the data is restored"
-	if r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionRecovered); r != nil {
-		if r.Status == metav1.ConditionFalse && r.ObservedGeneration == c.Generation {
-			return "", fmt.Errorf("%s: %s\n%s", r.Reason, r.Message, tryAgain(c))
-		}
-		if r.Status == metav1.ConditionTrue {
-			what = strings.TrimSuffix(r.Message, ".")
-		}
+// archiveWarning says that an archive lacks writes; nil if nothing suggests that.
+func archiveWarning(c *v1alpha1.LockstepCluster) []string {
+	if is := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionBackupCurrent); is != nil && is.Status == metav1.ConditionFalse {
+		return []string{fmt.Sprintf("Warning: the archive of %s is not current: %s", c.Name, is.Message)}
 	}
-	return when(settled(c), "%s.\nConnect to %s:%d with the password in Secret %s", what, desired.WriterHost(c), desired.ClientPort, appPassword(c).Name)
-}
-
-func tryAgain(c *v1alpha1.LockstepCluster) string {
-	return fmt.Sprintf("Correct the command and run it again, or give up: kubectl delete lsc -n %s %s", c.Namespace, c.Name)
+	return nil
 }

@@ -1,0 +1,102 @@
+package plugin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/desired"
+)
+
+// hopeless are the kubelet's reasons for a container that does not start until somebody acts.
+var hopeless = []string{"CreateContainerConfigError", "CreateContainerError", "InvalidImageName", "ImagePullBackOff", "ErrImageNeverPull"}
+
+// readerImage finds an image with the archiver. The plugin does not know the operator's default, but pods show it.
+func (p *plugin) readerImage(ctx context.Context, c *v1alpha1.LockstepCluster) (desired.PodInputs, error) {
+	if c.Spec.Image != "" {
+		return desired.PodInputs{}, nil
+	}
+	anyServer := map[string]string{"app.kubernetes.io/managed-by": desired.ManagedBy, "app.kubernetes.io/component": desired.ComponentServer}
+	for _, labels := range []map[string]string{desired.Labels(c, desired.ComponentArchiver), desired.PodLabels(c), anyServer} {
+		pods, err := p.pods(ctx, labels)
+		if err != nil {
+			return desired.PodInputs{}, err
+		}
+		for _, pod := range pods {
+			for _, container := range pod.Spec.Containers {
+				if container.Name == desired.ComponentArchiver || container.Name == desired.ContainerName {
+					return desired.PodInputs{DefaultImage: container.Image}, nil
+				}
+			}
+		}
+	}
+	return desired.PodInputs{}, errors.New("no pod in this namespace shows which image Lockstep has here: give the operator's with --image")
+}
+
+// runReader runs a pod to its end, prints its log, and deletes it.
+func (p *plugin) runReader(ctx context.Context, pod *corev1.Pod) (err error) {
+	if err := p.client.Create(ctx, pod); err != nil {
+		return fmt.Errorf("create the pod that reads the archive: %w", err)
+	}
+	defer func() {
+		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second) // also after Ctrl-C
+		defer cancel()
+		err = errors.Join(cmp.Or(context.Cause(ctx), err), client.IgnoreNotFound(p.client.Delete(last, pod)))
+	}()
+	if _, err := p.awaitReader(ctx, pod.Name, func(s corev1.ContainerState) bool { return s.Running != nil }); err != nil {
+		return err
+	}
+	log, unread := p.core.Pods(pod.Namespace).GetLogs(pod.Name, &corev1.PodLogOptions{Container: desired.ComponentReader, Follow: true}).Stream(ctx)
+	if unread == nil {
+		defer log.Close()
+		_, unread = io.Copy(p.Out, log)
+	}
+	// A broken connection must not end the work half way.
+	switch exit, err := p.awaitReader(ctx, pod.Name, func(corev1.ContainerState) bool { return false }); {
+	case err != nil:
+		return err
+	case exit.ExitCode != 0:
+		return errors.Join(fmt.Errorf("pod %s has failed with exit code %d (%s)", pod.Name, exit.ExitCode, exit.Reason), unread)
+	case unread != nil:
+		return fmt.Errorf("pod %s has succeeded, but its output is incomplete: %w", pod.Name, unread)
+	}
+	return nil
+}
+
+// awaitReader waits until the container's state is enough, or else until it has exited.
+func (p *plugin) awaitReader(ctx context.Context, name string, enough func(corev1.ContainerState) bool) (exit *corev1.ContainerStateTerminated, err error) {
+	err = p.poll(ctx, func() (lines []string, done bool, err error) {
+		pod := &corev1.Pod{}
+		if err := p.client.Get(ctx, p.key(name), pod); err != nil {
+			return nil, false, err
+		}
+		for _, s := range pod.Status.ContainerStatuses {
+			switch w := s.State.Waiting; {
+			case s.Name != desired.ComponentReader:
+			case w != nil && slices.Contains(hopeless, w.Reason):
+				return nil, false, fmt.Errorf("pod %s cannot start: %s", name, w.Message)
+			case s.State.Terminated != nil || enough(s.State):
+				exit = s.State.Terminated
+				return nil, true, nil
+			}
+		}
+		if pod.Status.Phase == corev1.PodFailed {
+			return nil, false, fmt.Errorf("pod %s has failed: %s", name, pod.Status.Message)
+		}
+		for _, is := range pod.Status.Conditions {
+			if is.Type == corev1.PodScheduled && is.Status == corev1.ConditionFalse {
+				lines = append(lines, fmt.Sprintf("pod %s waits for a node: %s", name, is.Message))
+			}
+		}
+		return lines, false, nil
+	})
+	return exit, err
+}

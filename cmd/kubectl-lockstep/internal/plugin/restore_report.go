@@ -1,0 +1,81 @@
+package plugin
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/console"
+	"github.com/lockstep-db/lockstep/controllers/desired"
+)
+
+// countTimeout keeps a blocked port-forward from holding up the report of a restore that has succeeded.
+const countTimeout = 20 * time.Second
+
+// restored is the outcome of a restore.
+func (p *plugin) restored(ctx context.Context, c *v1alpha1.LockstepCluster) (string, error) {
+	if !settled(c) {
+		return "", restoreFailure(c)
+	}
+	what := "the data is restored"
+	if b := c.Spec.Bootstrap; b != nil && b.Recovery != nil {
+		r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionRecovered)
+		if r == nil || r.Status != metav1.ConditionTrue { // it names the archive and the flush, and has the warnings
+			return "", restoreFailure(c)
+		}
+		what = strings.TrimSuffix(r.Message, ".")
+	}
+	ctx, cancel := context.WithTimeout(ctx, countTimeout)
+	defer cancel()
+	var info strings.Builder
+	err := p.withConsole(ctx, c, login{}, func(server *console.Console) error { return server.Run(&info, "INFO") })
+	count := countKeys(info.String())
+	if err != nil {
+		count = fmt.Sprintf("Warning: the keys were not counted (%v); see kubectl lockstep status %s", err, c.Name)
+	}
+	return fmt.Sprintf("%s.\n%s.\nConnect to %s:%d with the password in Secret %s", what, count, desired.WriterHost(c), desired.ClientPort, appPassword(c).Name), nil
+}
+
+// restoreFailure says why waiting is in vain; nil while it is not.
+func restoreFailure(c *v1alpha1.LockstepCluster) error {
+	r, stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionRecovered), meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
+	switch {
+	case r != nil && r.Status == metav1.ConditionFalse && r.ObservedGeneration == c.Generation:
+		return fmt.Errorf("%s: %s\n%s", r.Reason, r.Message, tryAgain(c))
+	case r != nil && r.Status == metav1.ConditionFalse: // the pod of an earlier attempt is still there
+	case stalled != nil && stalled.Status == metav1.ConditionTrue &&
+		slices.Contains([]string{v1alpha1.ReasonPodsCanNotStart, v1alpha1.ReasonSpecInvalid, v1alpha1.ReasonHoldsData}, stalled.Reason):
+		return fmt.Errorf("%s: %s\nThe operator goes on once that is corrected, for example with: kubectl edit lsc -n %s %s", stalled.Reason, stalled.Message, c.Namespace, c.Name)
+	}
+	return nil
+}
+
+// countKeys reads the INFO of a primary that has just loaded a restore.
+func countKeys(info string) string {
+	numbers, keys := map[string]int64{}, int64(0)
+	for line := range strings.Lines(info) {
+		var db, n int64
+		if _, err := fmt.Sscanf(line, "db%d:keys=%d", &db, &n); err == nil {
+			keys += n
+		}
+		name, value, _ := strings.Cut(strings.TrimSpace(line), ":")
+		numbers[name], _ = strconv.ParseInt(value, 10, 64) // the others are texts
+	}
+	evicted, limit := numbers["evicted_keys"], numbers["maxmemory"]
+	count := fmt.Sprintf("%d keys restored, %d evicted", keys+evicted, evicted)
+	if evicted > 0 || limit > 0 && numbers["used_memory"]-numbers["mem_not_counted_for_evict"] > limit {
+		count += fmt.Sprintf(".\nWarning: the data does not fit below maxmemory (%s): restore again, with a higher memory limit in -f MANIFEST", size(limit))
+	}
+	return count
+}
+
+func tryAgain(c *v1alpha1.LockstepCluster) string {
+	return fmt.Sprintf("Correct the command and run it again, or give up: kubectl delete lsc -n %s %s", c.Namespace, c.Name)
+}
