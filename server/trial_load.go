@@ -6,9 +6,11 @@ import (
 	"os"
 
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/internal/datadir"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/snapshot"
+	"github.com/lockstep-db/lockstep/server/store"
 )
 
 // trialDatabases is the most that a configuration can have, since a trial does not know the real one.
@@ -35,16 +37,27 @@ func DigestLog(log *aof.Stored) (digest string, err error) {
 	return digest, err
 }
 
-// SaveLog loads a log like TryLog, and saves its data as a snapshot at path.
+// SaveLog loads a log like TryLog, and saves its data as a snapshot at path, with the log's replication ID and offset.
 func SaveLog(log *aof.Stored, path string) error {
+	end, err := datadir.EndOf(log)
+	if err != nil {
+		return err
+	}
 	return withLog(log, func(s *Server) error {
 		file := s.snapshotOwner().Create(snapshot.FileOptions{Path: path, Adopt: true})
-		made, err := s.snapshotOwner().BeginNow(s.snapshotOptions(), file)
+		options := s.snapshotOptions()
+		options.Header.Position = end
+		made, err := s.snapshotOwner().BeginNow(options, file)
 		if made == nil {
 			file.Abandon()
 		}
 		return err
 	})
+}
+
+// VisitLog loads a log like TryLog, and lends its data to visit, expired keys included.
+func VisitLog(log *aof.Stored, visit func(*store.Keyspace) error) error {
+	return withLog(log, func(s *Server) error { return visit(s.keyspace) })
 }
 
 func withLog(log *aof.Stored, use func(*Server) error) error {

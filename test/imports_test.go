@@ -45,6 +45,18 @@ var rules = []struct {
 		why:   "only the archiver has the store's credentials, and the memory for its clients",
 	},
 	{
+		name:  "the archive's decisions link no cloud SDK",
+		from:  "internal/archive",
+		never: below("gocloud.dev", "github.com/aws", "github.com/Azure/azure-sdk-for-go", "cloud.google.com"),
+		why:   "the simulation and the quick tests link them",
+	},
+	{
+		name:  "the rule of lineage is standard library only",
+		from:  "internal/lineage",
+		never: outsideStandardLibrary,
+		why:   "server, operator and archiver must get the same verdict from the same data",
+	},
+	{
 		name:  "the contract with the archiver is standard library only",
 		from:  "internal/archive/control",
 		never: outsideStandardLibrary,

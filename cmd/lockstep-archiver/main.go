@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/signal"
 	"runtime/debug"
+	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -20,6 +21,7 @@ import (
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	context.AfterFunc(ctx, stop) // a second signal kills
+	trimCredentials()
 	if err := newCommand().ExecuteContext(ctx); err != nil {
 		fmt.Fprintf(os.Stderr, "%s: %v\n", control.Program, err)
 		os.Exit(1)
@@ -37,8 +39,20 @@ A location is a directory or one of these URLs, with credentials in the environm
   azblob://CONTAINER/PREFIX?account=NAME`,
 		Version: instance.Version, SilenceUsage: true, SilenceErrors: true,
 	}
-	root.AddCommand(newRunCommand(), newListCommand(), newRestoreCommand(), newVerifyCommand())
+	root.AddCommand(newRunCommand(), newListCommand(), newSearchCommand(), newRestoreCommand(), newRestoreKeysCommand(), newVerifyCommand())
 	return root
+}
+
+// trimCredentials removes the newline that echo leaves in a Secret, and that a store reports only as a wrong signature.
+func trimCredentials() {
+	for _, name := range []string{
+		control.EnvS3AccessKeyID, control.EnvS3SecretAccessKey, control.EnvS3SessionToken,
+		control.EnvAzureAccount, control.EnvAzureKey, control.EnvAzureSASToken,
+	} {
+		if value, set := os.LookupEnv(name); set {
+			cobra.CheckErr(os.Setenv(name, strings.TrimSpace(value)))
+		}
+	}
 }
 
 func logger(cmd *cobra.Command) *slog.Logger {

@@ -4,47 +4,30 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/lockstep-db/lockstep/internal/archive"
-	"github.com/lockstep-db/lockstep/internal/archive/bucket"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/archive/restore"
-	"github.com/lockstep-db/lockstep/internal/timestamp"
 )
-
-// readFlags are those of all subcommands that read an archive.
-type readFlags struct {
-	from, archive string
-	store         bucket.Options
-}
-
-func (r *readFlags) register(cmd *cobra.Command) {
-	f := cmd.Flags()
-	f.StringVar(&r.from, control.FlagFrom, "", "the location to read")
-	f.StringVar(&r.archive, control.FlagArchive, "", "which archive, if the location has several")
-	f.StringVar(&r.store.CAFile, control.FlagStoreCA, "", "a private CA of the store, in PEM")
-	cobra.CheckErr(cmd.MarkFlagRequired(control.FlagFrom))
-}
-
-func (r *readFlags) open(cmd *cobra.Command) (restore.Location, error) {
-	b, err := bucket.Open(cmd.Context(), r.from, r.store)
-	return restore.Location{Bucket: b, Archive: r.archive, Log: logger(cmd)}, err
-}
 
 // runAsJob makes cmd run job and report its result.
 func runAsJob(cmd *cobra.Command, job func(args []string) (control.Result, error)) {
 	path := cmd.Flags().String(control.FlagResultFile, "", "write the result to this file as JSON, also after a failure")
+	asJSON := cmd.Flags().Bool(control.FlagJSON, false, "print the result as JSON")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		result, failure := job(args)
 		if failure != nil {
-			result = control.Result{Outcome: restore.OutcomeOf(failure), Message: failure.Error()}
-		} else {
+			result = control.Result{Outcome: restore.OutcomeOf(failure), Message: failure.Error(), Keys: result.Keys}
+		}
+		if *asJSON {
+			failure = errors.Join(failure, json.NewEncoder(cmd.OutOrStdout()).Encode(result))
+		} else if failure == nil {
 			fmt.Fprintln(cmd.OutOrStdout(), result.Message)
+			for _, warning := range result.Warnings {
+				fmt.Fprintln(cmd.ErrOrStderr(), "warning:", warning)
+			}
 		}
 		if *path == "" {
 			return failure
@@ -67,28 +50,18 @@ func newRestoreCommand() *cobra.Command {
 	}
 	read.register(cmd)
 	f := cmd.Flags()
-	until := f.String(control.FlagUntil, "", "leave out the writes from this time on, such as 2026-03-01T12:00:00Z")
-	f.BoolVar(&target.BeforeFlush, control.FlagBeforeFlush, false, "stop just before the last FLUSHALL or FLUSHDB")
-	f.StringVar(&target.Backup, control.FlagBackup, "", "restore the backup of this name")
+	parseTarget := targetFlags(cmd, &target)
 	f.BoolVar(&to.RDB, control.FlagRDB, false, "write DIR/dump.rdb instead of an AOF; needs a server's memory")
 	f.StringVar(&to.Owner, control.FlagFor, "", "succeed without a change if DIR was restored for this owner before")
 	f.BoolVar(&to.AllowEmpty, control.FlagAllowEmpty, false, "succeed without data if the location has no backup")
-	cmd.MarkFlagsMutuallyExclusive(control.FlagUntil, control.FlagBeforeFlush, control.FlagBackup)
+	f.BoolVar(&target.InPlace, control.FlagInPlace, false, "restore for the archive's own source, which goes on with the same history")
 	runAsJob(cmd, func(args []string) (control.Result, error) {
 		to.Dir = args[0]
 		if result, done := to.Restored(); done {
 			return result, nil
 		}
-		// An empty value, as from an unset shell variable, must not mean the latest state.
-		if err := archive.CheckName(target.Backup); err != nil && f.Changed(control.FlagBackup) {
-			return control.Result{}, fmt.Errorf("--backup: %w", err)
-		}
-		if f.Changed(control.FlagUntil) {
-			t, err := timestamp.Parse(*until)
-			if err != nil {
-				return control.Result{}, fmt.Errorf("--until: %w", err)
-			}
-			target.Until = &t
+		if err := parseTarget(); err != nil {
+			return control.Result{}, err
 		}
 		location, err := read.open(cmd)
 		if err != nil {
@@ -119,9 +92,9 @@ func newVerifyCommand() *cobra.Command {
 
 func newListCommand() *cobra.Command {
 	var read readFlags
-	cmd := &cobra.Command{Use: control.CommandList + " --from URL", Args: cobra.NoArgs, Short: "Show the restorable ranges, the bases and the last flushes"}
+	cmd := &cobra.Command{Use: control.CommandList + " --from URL", Args: cobra.NoArgs, Short: "Show the restorable ranges, the histories, the bases and the last flushes"}
 	read.register(cmd)
-	asJSON := cmd.Flags().Bool("json", false, "print JSON")
+	asJSON := cmd.Flags().Bool(control.FlagJSON, false, "print JSON")
 	cmd.RunE = func(*cobra.Command, []string) error {
 		location, err := read.open(cmd)
 		if err != nil {
@@ -133,26 +106,9 @@ func newListCommand() *cobra.Command {
 			return json.NewEncoder(cmd.OutOrStdout()).Encode(listings)
 		}
 		for _, l := range listings {
-			printListing(cmd.OutOrStdout(), l)
+			l.Print(cmd.OutOrStdout())
 		}
 		return err
 	}
 	return cmd
-}
-
-func printListing(w io.Writer, l restore.Listing) {
-	format := func(t time.Time) string { return archive.FormatTime(t.UnixMilli()) }
-	fmt.Fprintf(w, "archive %s\n", l.Archive)
-	for _, r := range l.Ranges {
-		fmt.Fprintf(w, "  range   %s to %s\n", format(r.From), format(r.To))
-	}
-	for _, b := range l.Bases {
-		fmt.Fprintf(w, "  base    %s  %d keys, %d bytes  %s\n", format(b.Time), b.Keys, b.Bytes, b.Name)
-	}
-	for _, f := range l.Flushes {
-		fmt.Fprintf(w, "  flush   %s  %s\n", format(f.Time), f.Command)
-	}
-	for _, damage := range l.Damage {
-		fmt.Fprintf(w, "  damage  %s\n", damage)
-	}
 }

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -15,22 +16,23 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/archiver"
-	"github.com/lockstep-db/lockstep/internal/archive/bucket"
+	"github.com/lockstep-db/lockstep/internal/archive/bucket/cloud"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
 type runFlags struct {
-	sources                    []string
-	sourceFiles                instance.Files
-	to, archive, backup        string
-	store                      bucket.Options
-	interval                   time.Duration
-	schedule, retention        string
-	listen, tlsDir, httpListen string
+	sources             []string
+	tls                 tlsFlags
+	namespace           string
+	to, archive, backup string
+	store               cloud.Options
+	interval            time.Duration
+	schedule, retention string
+	listen, httpListen  string
 }
 
 func newRunCommand() *cobra.Command {
-	r := runFlags{store: bucket.Options{Create: true}}
+	r := runFlags{store: cloud.Options{Create: true}}
 	cmd := &cobra.Command{
 		Use: control.CommandRun + " --source URL --to URL", Args: cobra.NoArgs,
 		Short:   "Follow a server and archive its writes until SIGTERM",
@@ -39,9 +41,8 @@ func newRunCommand() *cobra.Command {
 	}
 	f := cmd.Flags()
 	f.StringArrayVar(&r.sources, "source", nil, "redis[s]://[USER[:PASSWORD]@]HOST[:PORT]; repeat it for fallbacks. The password may be in $"+passwordVariable)
-	f.StringVar(&r.sourceFiles.CA, "source-ca-file", "", "the CA of a rediss:// source, in PEM")
-	f.StringVar(&r.sourceFiles.Cert, "source-cert-file", "", "a client certificate for the source")
-	f.StringVar(&r.sourceFiles.Key, "source-key-file", "", "the key of that certificate")
+	r.tls.register(cmd, "source")
+	f.StringVar(&r.namespace, control.FlagNamespace, os.Getenv(control.EnvNamespace), "record this as the source's namespace")
 	f.StringVar(&r.to, control.FlagTo, "", "the location to write")
 	f.StringVar(&r.archive, control.FlagArchive, "default", "the archive within the location; one for each data set")
 	f.StringVar(&r.backup, control.FlagBackup, "", "take a backup of this name, unless the archive has one")
@@ -53,11 +54,9 @@ func newRunCommand() *cobra.Command {
 	f.StringVar(&r.retention, control.FlagRetention, control.DefaultRetention.String(), "how far back restores reach, such as 7d; 0 keeps everything")
 	f.StringVar(&r.httpListen, control.FlagHTTPListen, "", "serve /healthz and /metrics at this address")
 	f.StringVar(&r.listen, control.FlagListen, "", "take sources from the operator at this address")
-	f.StringVar(&r.tlsDir, control.FlagTLSDir, "", "the directory with the certificate of the cluster's instances")
 	cobra.CheckErr(cmd.MarkFlagRequired(control.FlagTo))
 	cmd.MarkFlagsOneRequired("source", control.FlagListen)
 	cmd.MarkFlagsRequiredTogether(control.FlagListen, control.FlagTLSDir)
-	cmd.MarkFlagsRequiredTogether("source-cert-file", "source-key-file")
 	return cmd
 }
 
@@ -67,7 +66,8 @@ func (r *runFlags) run(ctx context.Context, log *slog.Logger) error {
 		return err
 	}
 	limitHeap()
-	store, err := bucket.Open(ctx, r.to, r.store)
+	r.store.Log = log
+	store, err := cloud.Open(ctx, r.to, r.store)
 	if err != nil {
 		return err
 	}
@@ -79,7 +79,7 @@ func (r *runFlags) run(ctx context.Context, log *slog.Logger) error {
 	}
 	group, ctx := errgroup.WithContext(ctx)
 	if r.listen != "" {
-		config, err := instance.ServerTLS(r.instanceFiles(), func(err error) { log.Warn("keeping the old certificate", "error", err) })
+		config, err := instance.ServerTLS(r.tls.instanceFiles(), func(err error) { log.Warn("keeping the old certificate", "error", err) })
 		if err != nil {
 			return err
 		}

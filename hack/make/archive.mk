@@ -3,5 +3,5 @@ test-stores: ## The archive against the emulators of Azure and Google, and 30 ra
 	go test -run 'TestAzure|TestGoogle|TestRandomHistories' ./test/archive -args -emulators -histories 30
 
 .PHONY: bench-archive
-bench-archive: ## The archiver's memory, pace and restore time at 300 MB and 3 GB
-	go test -timeout 0 -run '^$$' -bench Archive -benchtime 1x ./test/archive
+bench-archive: ## The archiver's memory, pace and restore time at 300 MB and 3 GB, and with a month in a slow store
+	go test -timeout 0 -run '^$$' -bench 'Archive|Month' -benchtime 1x ./test/archive

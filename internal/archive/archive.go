@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/archive/bucket"
+	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
 // Format is the version that this package reads and writes.
@@ -30,6 +31,12 @@ type DamageError struct {
 }
 
 func (e *DamageError) Error() string { return "object " + e.Key + " " + e.Why }
+
+// IsDamage reports whether err is a DamageError.
+func IsDamage(err error) bool {
+	_, ok := errors.AsType[*DamageError](err)
+	return ok
+}
 
 // Archive is one folder of a location. It is safe for concurrent use.
 type Archive struct {
@@ -51,31 +58,35 @@ func CheckName(name string) error {
 	return nil
 }
 
-// Init creates the archive, or checks the format of an existing one.
-func (a Archive) Init(ctx context.Context) error {
-	if err := a.checkFormat(ctx); !errors.Is(err, bucket.ErrNotFound) {
+// Init creates the archive, or checks the format of an existing one. It proves that objects can be
+// written and read by leaving a small one, which retention removes: a locked bucket would refuse a deletion now.
+func (a Archive) Init(ctx context.Context, now time.Time) error {
+	missing, err := a.checkFormat(ctx)
+	if err == nil && missing {
+		err = a.Bucket.Put(ctx, a.key(markerKey), fmt.Appendf(nil, "{\"format\":%d}\n", Format))
+	}
+	if err != nil && !errors.Is(err, bucket.ErrExists) {
 		return err
 	}
-	err := a.Bucket.Put(ctx, a.key(markerKey), fmt.Appendf(nil, "{\"format\":%d}\n", Format))
-	if errors.Is(err, bucket.ErrExists) {
-		return a.checkFormat(ctx)
+	probe, err := encode(probeKey(now.UnixMilli()), Index{}, nil)
+	if err == nil {
+		err = a.Write(ctx, probe)
+	}
+	if err == nil {
+		_, _, err = a.readObject(ctx, probe.key)
 	}
 	return err
 }
 
-func (a Archive) checkFormat(ctx context.Context) error {
+// checkFormat fails only for a newer format. The marker is the oldest object, and so
+// the first that a lifecycle rule removes or takes offline; nothing else depends on it.
+func (a Archive) checkFormat(ctx context.Context) (missing bool, _ error) {
 	data, err := a.Bucket.Get(ctx, a.key(markerKey))
-	if err != nil {
-		return err
-	}
 	var m marker
-	if err := json.Unmarshal(data, &m); err != nil || m.Format < 1 {
-		return a.damaged(markerKey, errors.New("it names no format"))
+	if err == nil && json.Unmarshal(data, &m) == nil && m.Format > Format {
+		return false, fmt.Errorf("archive %s has format %d, and this program knows format %d: use a newer lockstep-archiver", a.Name, m.Format, Format)
 	}
-	if m.Format > Format {
-		return fmt.Errorf("archive %s has format %d, and this program knows format %d: use a newer lockstep-archiver", a.Name, m.Format, Format)
-	}
-	return nil
+	return errors.Is(err, bucket.ErrNotFound), nil
 }
 
 func (a Archive) key(relative string) string { return a.Name + "/" + relative }
@@ -92,6 +103,8 @@ func (a Archive) get(ctx context.Context, key string) ([]byte, error) {
 		return nil, &DamageError{Key: a.key(key), Why: "is missing"}
 	case errors.Is(err, bucket.ErrTooLarge):
 		return nil, a.damaged(key, bucket.ErrTooLarge)
+	case errors.Is(err, bucket.ErrOffline):
+		return nil, &DamageError{Key: a.key(key), Why: "is in an offline storage class: bring it back with the store's tools"}
 	}
 	return data, err
 }
@@ -105,4 +118,4 @@ func Time(millis int64) time.Time {
 }
 
 // FormatTime formats a time as --until takes it.
-func FormatTime(millis int64) string { return Time(millis).Format("2006-01-02T15:04:05.000Z") }
+func FormatTime(millis int64) string { return Time(millis).Format(control.TimeFormat) }

@@ -8,7 +8,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
+	"strings"
 
+	"github.com/lockstep-db/lockstep/internal/archive/bucket"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/server/snapshot"
 )
@@ -21,6 +24,7 @@ type Manifest struct {
 	Bytes int64  `json:"bytes"`
 	Keys  int64  `json:"keys"`
 	DB    int    `json:"db"` // that the stream has selected at the base's offset
+	Provenance
 }
 
 // sealedManifest keeps the manifest's bytes, so that its checksum survives added fields.
@@ -37,15 +41,44 @@ func (b Base) Describe(m Manifest) control.Base {
 	}
 }
 
-// WritePart stores part i of a base, counted from 0. It may be repeated.
-func (a Archive) WritePart(ctx context.Context, b Base, i int, data []byte) error {
-	return a.writeObject(ctx, b.partKey(i), Index{}, data)
+// Caused reports whether err is damage to one of the base's objects.
+func (b Base) Caused(err error) bool {
+	damage, ok := errors.AsType[*DamageError](err)
+	return ok && strings.Contains(damage.Key, b.folder())
 }
 
-// ReadPart returns part i of a base.
-func (a Archive) ReadPart(ctx context.Context, b Base, i int) ([]byte, error) {
-	_, data, err := a.readObject(ctx, b.partKey(i))
-	return data, err
+// EncodePart makes the object of part i of a base, counted from 0. It does not keep data.
+func (b Base) EncodePart(i int, data []byte) (Object, error) {
+	return encode(b.partKey(i), Index{}, data)
+}
+
+// ReadParts yields the parts of a base in order. It downloads up to ahead bytes in advance.
+func (a Archive) ReadParts(ctx context.Context, b Base, parts int, ahead int64) iter.Seq2[[]byte, error] {
+	return Prefetch(ctx, parts, ahead, func(int) int64 { return MaxPayload }, func(ctx context.Context, i int) ([]byte, error) {
+		_, data, err := a.readObject(ctx, b.partKey(i))
+		return data, err
+	})
+}
+
+// CheckParts checks that a base has its manifest and all parts, without downloading those.
+func (a Archive) CheckParts(ctx context.Context, b Base) error {
+	m, err := a.ReadManifest(ctx, b)
+	if err != nil {
+		return err
+	}
+	found := 0
+	for key, err := range a.Bucket.List(ctx, bucket.Query{Folder: a.key(b.folder())}) {
+		if err != nil {
+			return err
+		}
+		if key == a.key(b.partKey(found)) {
+			found++
+		}
+	}
+	if found < m.Parts {
+		return &DamageError{Key: a.key(b.partKey(found)), Why: "is missing"}
+	}
+	return nil
 }
 
 // DeleteParts removes the parts of a base that has no manifest.
@@ -60,7 +93,9 @@ func (a Archive) DeleteParts(ctx context.Context, b Base, parts int) error {
 
 // Examine reads a base back and parses it, without holding its data.
 func (a Archive) Examine(ctx context.Context, b Base, parts int) (snapshot.Contents, error) {
-	r := &partReader{parts: parts, read: func(i int) ([]byte, error) { return a.ReadPart(ctx, b, i) }}
+	next, stop := iter.Pull2(a.ReadParts(ctx, b, parts, 3*MaxPayload))
+	defer stop()
+	r := &partReader{next: next}
 	contents, err := snapshot.Examine(r)
 	if err != nil && r.err == nil {
 		return contents, a.damaged(b.folder(), err)
@@ -69,21 +104,20 @@ func (a Archive) Examine(ctx context.Context, b Base, parts int) (snapshot.Conte
 }
 
 type partReader struct {
-	read        func(int) ([]byte, error)
-	next, parts int
-	rest        []byte
-	err         error
+	next func() ([]byte, error, bool)
+	rest []byte
+	err  error
 }
 
 func (r *partReader) Read(p []byte) (int, error) {
 	for len(r.rest) == 0 {
-		if r.next >= r.parts {
-			return 0, io.EOF
-		}
-		if r.rest, r.err = r.read(r.next); r.err != nil {
+		if r.err != nil {
 			return 0, r.err
 		}
-		r.next++
+		var more bool
+		if r.rest, r.err, more = r.next(); !more {
+			return 0, io.EOF
+		}
 	}
 	n := copy(p, r.rest)
 	r.rest = r.rest[n:]
@@ -120,4 +154,21 @@ func (a Archive) ReadManifest(ctx context.Context, b Base) (Manifest, error) {
 		return Manifest{}, a.damaged(b.Key(), errChecksum)
 	}
 	return m, nil
+}
+
+// ReadManifests reads the manifests of bases in parallel, and leaves out the damaged ones.
+func (a Archive) ReadManifests(ctx context.Context, bases []Base) (manifests map[Base]Manifest, damage []error, _ error) {
+	manifests = map[Base]Manifest{}
+	read := func(ctx context.Context, i int) (Manifest, error) { return a.ReadManifest(ctx, bases[i]) }
+	for m, err := range Prefetch(ctx, len(bases), 1, func(int) int64 { return 0 }, read) {
+		switch {
+		case IsDamage(err):
+			damage = append(damage, err)
+		case err != nil:
+			return nil, nil, err
+		default:
+			manifests[bases[len(manifests)+len(damage)]] = m
+		}
+	}
+	return manifests, damage, nil
 }

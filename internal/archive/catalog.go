@@ -2,15 +2,12 @@ package archive
 
 import (
 	"cmp"
-	"context"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
-	"github.com/lockstep-db/lockstep/internal/archive/bucket"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/streamclock"
 )
 
 // Catalog is what the keys of an archive say. It is not safe for concurrent use.
@@ -18,35 +15,9 @@ type Catalog struct {
 	Timelines []*Timeline // by generation
 	Bases     []Base
 	segments  []Segment
-	summary   bool
-}
-
-// Catalog lists the archive.
-func (a Archive) Catalog(ctx context.Context) (*Catalog, error) { return a.load(ctx, &Catalog{}) }
-
-// Summary is a Catalog whose size does not grow with the log: adjacent segments are
-// merged. It has the same ranges, but their slices cannot be read.
-func (a Archive) Summary(ctx context.Context) (*Catalog, error) {
-	return a.load(ctx, &Catalog{summary: true})
-}
-
-func (a Archive) load(ctx context.Context, c *Catalog) (*Catalog, error) {
-	// The marker is the oldest object, and the first that a lifecycle rule removes.
-	if err := a.checkFormat(ctx); err != nil && !errors.Is(err, bucket.ErrNotFound) {
-		return nil, err
-	}
-	return c, a.list(ctx, func(key string) error {
-		if s, ok := parseSegment(key); ok {
-			c.AddSegment(s)
-		} else if b, ok := parseBase(key); ok && key == b.Key() {
-			c.AddBase(b)
-		}
-		return nil
-	})
-}
-
-func (a Archive) list(ctx context.Context, visit func(key string) error) error {
-	return a.Bucket.List(ctx, a.key(""), func(key string) error { return visit(strings.TrimPrefix(key, a.key(""))) })
+	// summary merges adjacent segments, so that the size does not grow with the log.
+	// Only those with a flush can then be read; Archive.Expand finds the others.
+	summary bool
 }
 
 func (c *Catalog) intern(t *Timeline) *Timeline {
@@ -70,14 +41,38 @@ func (c *Catalog) AddBase(b Base) {
 // AddSegment records a stored segment.
 func (c *Catalog) AddSegment(s Segment) {
 	s.Timeline = c.intern(s.Timeline)
-	for c.summary && !s.Open && len(c.segments) > 0 {
+	for c.summary && !s.Open && !s.Flush && len(c.segments) > 0 {
 		last := c.segments[len(c.segments)-1]
-		if last.Timeline != s.Timeline || s.From > last.To || s.To < last.To {
+		if last.Timeline != s.Timeline || last.Flush || s.From > last.To || s.To < last.To {
 			break
 		}
 		s.From, c.segments = min(s.From, last.From), c.segments[:len(c.segments)-1]
 	}
 	c.segments = append(c.segments, s)
+}
+
+// RemoveBases forgets bases that have expired or were lost.
+func (c *Catalog) RemoveBases(gone ...Base) {
+	c.Bases = slices.DeleteFunc(c.Bases, func(b Base) bool { return slices.Contains(gone, b) })
+}
+
+// RemoveLog forgets the Head's history between two offsets, which was lost.
+func (c *Catalog) RemoveLog(from Mark, to int64) {
+	shared := c.lineageOf(c.Head().ID)
+	var kept []Segment
+	for _, s := range c.segments {
+		if s.From >= to || min(s.To, shared[s.Timeline.ID]) <= from.Offset {
+			kept = append(kept, s)
+			continue
+		}
+		if s.From < from.Offset {
+			kept = append(kept, Segment{Timeline: s.Timeline, From: s.From, To: from.Offset, Time: from.Time})
+		}
+		if s.From = to; s.To >= to {
+			kept = append(kept, s)
+		}
+	}
+	c.segments = kept
 }
 
 // Head is the newest timeline; nil in an empty archive.
@@ -99,13 +94,13 @@ func (c *Catalog) End() Mark {
 	return end
 }
 
-// lineage says, for each related replication ID, how many bytes it shares with one history.
-type lineage map[string]int64
+// overlap says, for each related replication ID, how many bytes it shares with one history.
+type overlap map[string]int64
 
 // lineageOf follows the forks. If C left B at 200 and B left A at 100, C shares 200
 // bytes with B and 100 with A; whatever those wrote later was lost in the failover.
-func (c *Catalog) lineageOf(id string) lineage {
-	shared := lineage{id: math.MaxInt64}
+func (c *Catalog) lineageOf(id string) overlap {
+	shared := overlap{id: math.MaxInt64}
 	for grown := true; grown; {
 		grown = false
 		for _, t := range slices.Backward(c.Timelines) {
@@ -117,7 +112,7 @@ func (c *Catalog) lineageOf(id string) lineage {
 	return shared
 }
 
-func (l lineage) extend(from, to string, fork int64) bool {
+func (l overlap) extend(from, to string, fork int64) bool {
 	through, related := l[from]
 	if old, known := l[to]; !related || known && old >= min(through, fork) {
 		return false
@@ -143,7 +138,7 @@ type Range struct {
 // From is the earliest time that can be restored.
 func (r Range) From() int64 { return r.Bases[0].Time }
 
-// To is the latest time that can be restored.
+// To is the last timestamp: the range has every write before it.
 func (r Range) To() int64 {
 	for _, s := range slices.Backward(r.Log) {
 		if s.To == s.Segment.To { // otherwise its time is from behind a fork
@@ -153,8 +148,22 @@ func (r Range) To() int64 {
 	return r.From()
 }
 
-// Period is From and To.
-func (r Range) Period() control.Range { return control.Range{From: Time(r.From()), To: Time(r.To())} }
+// Until is the time that restores the whole range. The writes behind its last timestamp
+// were made within that tick, so a restore until To would leave them out.
+func (r Range) Until() int64 {
+	if len(r.Log) == 0 {
+		return r.To()
+	}
+	return streamclock.TickEnd(r.To())
+}
+
+// Period is From and Until.
+func (r Range) Period() control.Range {
+	return control.Range{From: Time(r.From()), To: Time(r.Until())}
+}
+
+// LastBase is the base with the highest offset.
+func (r Range) LastBase() Base { return r.Bases[len(r.Bases)-1] }
 
 // End is the offset at which the range ends.
 func (r Range) End() int64 {
@@ -171,29 +180,19 @@ func (a Archive) Missing(r Range) error {
 	if s == nil || s.From == s.Timeline.Start && s.Timeline.Parent == "" {
 		return nil
 	}
-	return &DamageError{
-		Key: a.key(fmt.Sprintf("log/*/%018d-*", r.End())),
-		Why: fmt.Sprintf("is missing: the log breaks off at %s and resumes with %s", FormatTime(r.To()), s.Key()),
-	}
+	return a.brokenAfter(r)
 }
 
-// Ranges returns what can be restored, oldest first.
-func (c *Catalog) Ranges() []Range {
-	var ranges []Range
-	seen := map[string]bool{}
-	for _, t := range slices.Backward(c.Timelines) {
-		if seen[t.ID] {
-			continue
+func (a Archive) brokenAfter(r Range) error {
+	return &DamageError{Key: a.key(fmt.Sprintf("log/*/%018d-*", r.End())), Why: "is missing: the log breaks off at " + FormatTime(r.Until())}
+}
+
+// Ranges returns what can be restored, oldest first, without abandoned branches.
+func (c *Catalog) Ranges() (ranges []Range) {
+	for _, h := range c.Histories() {
+		if !h.Abandoned {
+			ranges = append(ranges, h.Ranges...)
 		}
-		shared := c.lineageOf(t.ID)
-		own := c.rangesOf(shared)
-		if len(own) == 0 {
-			continue // an abandoned branch may have the only base
-		}
-		for id := range shared {
-			seen[id] = true
-		}
-		ranges = append(own, ranges...)
 	}
 	return ranges
 }
@@ -212,7 +211,7 @@ func (c *Catalog) Current() (Range, bool) {
 	return last, last.End() >= c.End().Offset
 }
 
-func (c *Catalog) rangesOf(shared lineage) (ranges []Range) {
+func (c *Catalog) rangesOf(shared overlap) (ranges []Range) {
 	var log []Slice
 	for _, s := range c.segments {
 		if to := min(s.To, shared[s.Timeline.ID]); to > s.From {

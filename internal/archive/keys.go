@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"strconv"
+	"strings"
 )
 
 // Timeline is a run of the stream under one replication ID. It is part of every
@@ -69,20 +70,55 @@ func (b Base) Key() string { return b.folder() + manifestName }
 
 func (b Base) partKey(i int) string { return fmt.Sprintf("%s%06d.rdb.zst", b.folder(), i+1) }
 
+func probeKey(time int64) string { return fmt.Sprintf("%s%013d.zst", probeFolder, time) }
+
+const probeFolder = "probe/"
+
+// Locate returns the path of the archive that a key of a bucket belongs to, with a trailing slash unless it is empty.
+func Locate(key string) (path string, ok bool) {
+	m := anyPattern.FindStringSubmatch(key)
+	if m == nil {
+		return "", false
+	}
+	return m[1], true
+}
+
 const timelinePattern = `(\d{8})-(\d{1,18})-([0-9a-f]{40})-(\d{1,18})(?:-([0-9a-f]{40}))?/`
 
 var (
-	segmentPattern = regexp.MustCompile(`^log/` + timelinePattern + `(\d{18})-(\d{18})-(\d{1,13})(-open)?(-flush)?\.aof\.zst$`)
+	anyPattern     = regexp.MustCompile(`^(|.*/)(?:archive\.json$|probe/\d{13}\.zst$|(?:base|log)/` + timelinePattern + `)`)
+	folderPattern  = regexp.MustCompile(`^` + timelinePattern + `$`)
+	segmentPattern = regexp.MustCompile(`^(\d{18})-(\d{18})-(0|[1-9]\d{0,12})(-open)?(-flush)?\.aof\.zst$`)
 	basePattern    = regexp.MustCompile(`^base/` + timelinePattern + `(\d{18})-(\d{1,13})-(\d{10})(-named)?/(?:manifest\.json|\d{6}\.rdb\.zst)$`)
 )
 
-func parseSegment(key string) (Segment, bool) {
-	m := segmentPattern.FindStringSubmatch(key)
+// parseSegment takes the key of a segment of t, without its folder.
+func (t *Timeline) parseSegment(name string) (Segment, bool) {
+	m := segmentPattern.FindStringSubmatch(name)
 	if m == nil {
 		return Segment{}, false
 	}
-	s := Segment{Timeline: parseTimeline(m), From: number(m[6]), To: number(m[7]), Time: number(m[8]), Open: m[9] != "", Flush: m[10] != ""}
-	return s, s.From <= s.To && s.Key() == key
+	s := Segment{Timeline: t, From: number(m[1]), To: number(m[2]), Time: number(m[3]), Open: m[4] != "", Flush: m[5] != ""}
+	return s, s.From <= s.To
+}
+
+// parseFolder takes the name of a timeline's folder.
+func parseFolder(name string) (*Timeline, bool) {
+	m := folderPattern.FindStringSubmatch(name + "/")
+	if m == nil {
+		return nil, false
+	}
+	t := parseTimeline(m)
+	return t, t.String() == name
+}
+
+func parseSegment(key string) (Segment, bool) {
+	rest, inLog := strings.CutPrefix(key, "log/")
+	folder, name, _ := strings.Cut(rest, "/")
+	if t, ok := parseFolder(folder); ok && inLog {
+		return t.parseSegment(name)
+	}
+	return Segment{}, false
 }
 
 // parseBase takes the key of a manifest or a part.

@@ -29,7 +29,11 @@ const (
 // Index says when the commands that end in a segment were written.
 type Index struct {
 	Marks   []Mark  `json:"marks,omitempty"`
-	Flushes []Flush `json:"flushes,omitempty"`
+	Flushes []Event `json:"flushes,omitempty"`
+	// Unsupported is the first command that a Lockstep server cannot replay.
+	Unsupported *Event `json:"unsupported,omitempty"`
+	// InFlight counts the bytes before the segment that were still being uploaded when its own upload began.
+	InFlight int64 `json:"inFlight,omitempty"`
 }
 
 // Mark is a timestamp at an offset between two commands, outside any transaction.
@@ -38,8 +42,8 @@ type Mark struct {
 	Time   int64 `json:"t"`
 }
 
-// Flush is the mark before a FLUSHALL or FLUSHDB, or before its transaction.
-type Flush struct {
+// Event is the mark before a command, or before its transaction.
+type Event struct {
 	Mark
 	Command string `json:"command"`
 }
@@ -111,32 +115,45 @@ func (a Archive) readObject(ctx context.Context, key string) (Index, []byte, err
 	return index, payload, nil
 }
 
-// writeObject accepts an existing object with the same payload: that of an attempt
-// whose reply was lost, or of a second archiver.
-func (a Archive) writeObject(ctx context.Context, key string, index Index, payload []byte) error {
-	object, err := encodeObject(key, index, payload)
+// Object is a segment or a part of a base, compressed and ready for Write.
+type Object struct {
+	key  string
+	data []byte
+}
+
+func encode(key string, index Index, payload []byte) (Object, error) {
+	data, err := encodeObject(key, index, payload)
 	if err != nil {
-		return fmt.Errorf("encode %s: %w", key, err)
+		return Object{}, fmt.Errorf("encode %s: %w", key, err)
 	}
-	refusal := a.Bucket.Put(ctx, a.key(key), object)
+	return Object{key, data}, nil
+}
+
+// Encode makes the object of a segment. It does not keep stream.
+func (s Segment) Encode(index Index, stream []byte) (Object, error) {
+	return encode(s.Key(), index, stream)
+}
+
+// Write stores an object. It accepts an existing one with the same payload: that of
+// an attempt whose reply was lost, or of a second archiver.
+func (a Archive) Write(ctx context.Context, o Object) error {
+	refusal := a.Bucket.Put(ctx, a.key(o.key), o.data)
 	if refusal == nil {
 		return nil
 	}
 	// Stores differ in how they refuse a second write, so any failure gets a look.
-	switch _, stored, err := a.readObject(ctx, key); {
+	_, stored, err := a.readObject(ctx, o.key)
+	switch {
 	case err != nil && errors.Is(refusal, bucket.ErrExists):
 		return err
 	case err != nil:
 		return refusal
-	case !bytes.Equal(stored, payload):
-		return &DamageError{Key: a.key(key), Why: "exists with other data"}
 	}
-	return nil
-}
-
-// WriteSegment stores a part of the stream. It may be repeated.
-func (a Archive) WriteSegment(ctx context.Context, s Segment, index Index, stream []byte) error {
-	return a.writeObject(ctx, s.Key(), index, stream)
+	_, payload, err := decodeObject(o.key, o.data)
+	if err == nil && !bytes.Equal(stored, payload) {
+		return &DamageError{Key: a.key(o.key), Why: "exists with other data"}
+	}
+	return err
 }
 
 // ReadSlice returns the bytes of a slice, and the index of its segment up to the slice's end.
@@ -149,6 +166,9 @@ func (a Archive) ReadSlice(ctx context.Context, s Slice) (Index, []byte, error) 
 		return Index{}, nil, a.damaged(s.Segment.Key(), fmt.Errorf("it has %d bytes", len(stream)))
 	}
 	var index Index
+	if u := all.Unsupported; u != nil && u.Offset >= s.From && u.Offset < s.To {
+		index.Unsupported = u
+	}
 	for _, m := range all.Marks {
 		if m.Offset < s.To {
 			index.Marks = append(index.Marks, m)

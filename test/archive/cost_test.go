@@ -16,11 +16,14 @@ import (
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
-// peakMiB is the most resident memory that the process has had, its program included.
+// peakMiB is the most resident memory that the process has had, its program included; 0 once it has exited.
 func (p *process) peakMiB() float64 {
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
 	must(p.t, err)
-	_, rest, _ := strings.Cut(string(status), "VmHWM:")
+	_, rest, alive := strings.Cut(string(status), "VmHWM:")
+	if !alive {
+		return 0
+	}
 	kib, err := strconv.ParseFloat(strings.Fields(rest)[0], 64)
 	must(p.t, err)
 	return kib / 1024

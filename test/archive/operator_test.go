@@ -16,13 +16,52 @@ import (
 )
 
 // certificates writes the instances' certificate as a pod mounts it.
-func certificates(t *testing.T) (*instancetest.Authority, string) {
+func certificates(t testing.TB) (*instancetest.Authority, string) {
 	authority, certs := instancetest.New(t), t.TempDir()
 	pem := authority.Server()
 	for name, content := range map[string][]byte{"tls.crt": pem.Cert, "tls.key": pem.Key, "ca.crt": pem.CA} {
 		must(t, os.WriteFile(filepath.Join(certs, name), content, 0o600))
 	}
 	return authority, certs
+}
+
+// managed is an archiver, and what its operator assigns to it.
+type managed struct {
+	*process
+	control.Assignment
+	authority *instancetest.Authority
+	client    control.Client
+}
+
+func (l location) startManaged(flags ...string) *managed {
+	authority, certs := certificates(l.t)
+	client := control.Client{HTTP: &http.Client{Transport: &http.Transport{TLSClientConfig: authority.ClientTLS()}}, Address: freeAddress(l.t)}
+	return &managed{process: l.start(append(flags, "--listen", client.Address, "--tls-dir", certs)...), authority: authority, client: client}
+}
+
+func (m *managed) until(what string, ok func(control.Status) bool) {
+	m.t.Helper()
+	servertest.Until(m.t, what, func() error {
+		status, err := m.client.Assign(m.t.Context(), m.Assignment)
+		return unless(err == nil && ok(status), []any{status, err})
+	})
+}
+
+func TestAnAcceptedHistoryIsArchivedToItsLastWrite(t *testing.T) {
+	t.Parallel()
+	source, l := startServer(t), newDirectory(t)
+	l.archiveKeys(startServer(t), "old", 10)
+	operator := l.startManaged("--interval", "1h")
+	operator.Assignment = control.Assignment{Sources: []control.Source{{Address: source.Addr}}, SnapshotOnPrimary: true, AcceptHistory: true}
+	operator.until("it has a base", func(s control.Status) bool { return len(s.Ranges) == 2 && s.Source != "" && !s.Pending })
+	fill(source.Client(t), "new", 1)
+	operator.until("a write waits", func(s control.Status) bool { return s.Pending })
+	operator.Sources = nil
+	operator.until("it is stored", func(s control.Status) bool { return !s.Pending })
+	l.restore().Must("1", "DBSIZE")
+
+	must(t, os.RemoveAll(l.objects("")[0]))
+	operator.until("the status follows the store", func(s control.Status) bool { return len(s.Ranges) == 0 && s.CurrentAsOf.IsZero() && s.LastBase == nil })
 }
 
 func TestASingleManagedInstanceWithTLS(t *testing.T) {
@@ -50,30 +89,21 @@ func TestASingleManagedInstanceWithTLS(t *testing.T) {
 
 func TestTheOperatorDirectsTheArchiver(t *testing.T) {
 	t.Parallel()
-	authority, certs := certificates(t)
 	primary, replica, l, health := startServer(t), startServer(t), newDirectory(t), freeAddress(t)
 	follow(t, replica, primary)
 	replica.Client(t).Must("OK", "ACL", "SETUSER", instance.ReplicationUser, "on", ">secret", "+ping", "+replconf", "+psync")
-	client := control.Client{HTTP: &http.Client{Transport: &http.Transport{TLSClientConfig: authority.ClientTLS()}}, Address: freeAddress(t)}
-	l.start("--listen", client.Address, "--tls-dir", certs, "--http-listen", health, "--interval", "1h")
-	assignment := control.Assignment{Sources: []control.Source{{Address: primary.Addr}}}
-	until := func(what string, ok func(control.Status) bool) {
-		t.Helper()
-		servertest.Until(t, what, func() error {
-			status, err := client.Assign(t.Context(), assignment)
-			return unless(err == nil && ok(status), []any{status, err})
-		})
-	}
-	until("the primary is refused", func(s control.Status) bool { return strings.Contains(s.BaseError, "it is the primary") })
+	operator := l.startManaged("--http-listen", health, "--interval", "1h")
+	operator.Sources = []control.Source{{Address: primary.Addr}}
+	operator.until("the primary is refused", func(s control.Status) bool { return strings.Contains(s.BaseError, "it is the primary") })
 
-	assignment.Sources = append(assignment.Sources, control.Source{Address: replica.Addr, User: instance.ReplicationUser, Password: "secret"})
-	until("there is a base", func(s control.Status) bool { return s.LastBase != nil && s.BaseError == "" })
+	operator.Sources = append(operator.Sources, control.Source{Address: replica.Addr, User: instance.ReplicationUser, Password: "secret"})
+	operator.until("there is a base", func(s control.Status) bool { return s.LastBase != nil && s.BaseError == "" })
 	c := primary.Client(t)
 	c.Must("OK", "SET", "k", "v")
-	assignment.Backups = []control.BackupRequest{{Name: "now", After: control.Position{ID: c.Info("replication")["master_replid"], Offset: offsetOf(t, c)}}}
-	until("the log reaches the backup", func(s control.Status) bool { return len(s.Backups) == 1 && len(s.Ranges) == 1 && !s.LastWrite.IsZero() })
+	operator.Backups = []control.BackupRequest{{Name: "now", After: control.Position{ID: c.Info("replication")["master_replid"], Offset: offsetOf(t, c)}}}
+	operator.until("the log reaches the backup", func(s control.Status) bool { return len(s.Backups) == 1 && len(s.Ranges) == 1 && !s.LastWrite.IsZero() })
 	idle := time.Now()
-	until("an idle archive stays current", func(s control.Status) bool { return s.CurrentAsOf.After(idle) })
+	operator.until("an idle archive stays current", func(s control.Status) bool { return s.CurrentAsOf.After(idle) })
 	l.restore("--backup", "now").Must("v", "GET", "k")
 	c.AwaitInfo("stats", "sync_full", "1") // for its replica
 	c.AwaitInfo("replication", "connected_slaves", "1")
@@ -84,7 +114,7 @@ func TestTheOperatorDirectsTheArchiver(t *testing.T) {
 	if metrics, _ := io.ReadAll(reply.Body); !strings.Contains(string(metrics), "e+09") {
 		t.Errorf("no time among the metrics:\n%s", metrics)
 	}
-	anonymous := authority.ClientTLS()
+	client, anonymous := operator.client, operator.authority.ClientTLS()
 	anonymous.Certificates = nil
 	client.HTTP = &http.Client{Transport: &http.Transport{TLSClientConfig: anonymous}}
 	if _, err := client.Status(t.Context()); err == nil {

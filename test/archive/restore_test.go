@@ -2,6 +2,7 @@ package archive_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,7 +13,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/lockstep-db/lockstep/internal/archive"
-	"github.com/lockstep-db/lockstep/internal/archive/bucket"
+	"github.com/lockstep-db/lockstep/internal/archive/bucket/directory"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
@@ -149,28 +150,30 @@ func TestTheDrillNamesADamagedObject(t *testing.T) {
 
 func TestAMissingObjectFailsTheRestore(t *testing.T) {
 	t.Parallel()
-	for _, pattern := range []string{"log/*/*-flush.*", "base/*/*-named/*.zst"} {
-		l, dir := formatOne(t), t.TempDir()
-		must(t, os.Remove(l.objects(pattern)[0]))
-		l.expect(control.Damaged, "is missing", "restore", dir)
-		l.expect(control.Damaged, "is missing", "restore", dir, "--before-flush")
-		l.expect(control.Damaged, "is missing", "verify")
-	}
+	l, dir := formatOne(t), t.TempDir()
+	must(t, os.Remove(l.objects("log/*/*-flush.*")[0]))
+	l.expect(control.Damaged, "is missing", "restore", dir)
+	l.expect(control.Damaged, "is missing", "restore", dir, "--before-flush")
+	l.expect(control.Damaged, "is missing", "verify")
 }
 
 func TestTheDrillNoticesALogThatDoesNotLeadToTheNextBase(t *testing.T) {
 	t.Parallel()
 	l := formatOne(t)
-	store, err := bucket.Open(t.Context(), l.url, bucket.Options{})
+	store, err := directory.Open(l.url, false)
 	must(t, err)
 	a := archive.Archive{Bucket: store, Name: "default"}
-	catalog, err := a.Catalog(t.Context())
+	catalog, err := a.Outline(t.Context())
 	must(t, err)
-	for _, s := range catalog.Ranges()[0].Log {
+	span := catalog.Ranges()[0]
+	span, err = a.Expand(t.Context(), span, span.Bases[0], archive.Mark{Offset: span.End()})
+	must(t, err)
+	for _, s := range span.Log {
 		index, stream, err := a.ReadSlice(t.Context(), archive.Slice{Segment: s.Segment, From: s.Segment.From, To: s.Segment.To})
 		must(t, err)
 		must(t, store.Delete(t.Context(), "default/"+s.Segment.Key()))
-		must(t, a.WriteSegment(t.Context(), s.Segment, index, bytes.ReplaceAll(stream, []byte("INCR"), []byte("DECR"))))
+		object, err := s.Segment.Encode(index, bytes.ReplaceAll(stream, []byte("INCR"), []byte("DECR")))
+		must(t, errors.Join(err, a.Write(t.Context(), object)))
 	}
 	l.expect(control.DigestMismatch, "", "verify")
 }

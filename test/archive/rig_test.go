@@ -19,7 +19,6 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/archive/control"
-	"github.com/lockstep-db/lockstep/internal/archive/restore"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/server/servertest/child"
@@ -165,18 +164,21 @@ func (p *process) stop() {
 	must(p.t, p.wait())
 }
 
-func (l location) list() ([]restore.Listing, error) {
-	out, err := l.command("list", "--json", "--from", l.url).CombinedOutput()
+func (l location) list() ([]control.Listing, error) {
+	var stderr bytes.Buffer
+	cmd := l.command("list", "--json", "--from", l.url)
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("%w: %s", err, out)
+		return nil, fmt.Errorf("%w: %s", err, &stderr)
 	}
-	var listings []restore.Listing
+	var listings []control.Listing
 	err = json.Unmarshal(out, &listings)
 	return listings, err
 }
 
 // settle waits until the archive covers all writes to a primary so far.
-func (l location) settle(primary *servertest.Client) (listing restore.Listing) {
+func (l location) settle(primary *servertest.Client) (listing control.Listing) {
 	l.t.Helper()
 	now, err := time.Parse(time.RFC3339, moment())
 	must(l.t, err)

@@ -21,6 +21,7 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/internal/archive/bucket"
+	"github.com/lockstep-db/lockstep/internal/archive/bucket/cloud"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/archive/storetest"
 	"github.com/lockstep-db/lockstep/server/servertest"
@@ -32,7 +33,7 @@ func contract(l location) {
 	for name, value := range l.env {
 		t.Setenv(name, value)
 	}
-	b, err := bucket.Open(ctx, l.url, bucket.Options{})
+	b, err := cloud.Open(ctx, l.url, cloud.Options{})
 	must(t, err)
 	defer b.Close()
 	for _, key := range []string{"a/2", "a/1/x", "ab/1"} {
@@ -44,13 +45,15 @@ func contract(l location) {
 	if data, err := b.Get(ctx, "a/2"); string(data) != "a/2" {
 		t.Errorf("Get: %q, %v", data, err)
 	}
-	listed, err := b.Folders(ctx)
+	listed, err := b.Folders(ctx, "")
 	must(t, err)
-	must(t, b.List(ctx, "a/", func(key string) error {
-		listed = append(listed, key)
-		return nil
-	}))
-	if !slices.Equal(listed, []string{"a", "ab", "a/1/x", "a/2"}) {
+	for _, q := range []bucket.Query{{Folder: "a/"}, {After: "a/1/x", Limit: 1}, {Before: "a/2"}} {
+		for key, err := range b.List(ctx, q) {
+			must(t, err)
+			listed = append(listed, key)
+		}
+	}
+	if !slices.Equal(listed, []string{"a", "ab", "a/1/x", "a/2", "a/2", "a/1/x"}) {
 		t.Errorf("folders and keys: %q", listed)
 	}
 	must(t, errors.Join(b.Delete(ctx, "a/2"), b.Delete(ctx, "a/2")))
@@ -67,14 +70,15 @@ func noise(size int) string {
 }
 
 // roundTrip has a value of several objects in the base, and one in the log.
-func roundTrip(l location, flags ...string) {
+func roundTrip(l location, flags ...string) *process {
 	source := startServer(l.t)
 	c := source.Client(l.t)
 	c.Must("OK", "SET", "base", noise(5<<20))
-	l.begin(source, flags...)
+	a := l.begin(source, flags...)
 	c.Must("OK", "SET", "log", noise(9<<20))
 	l.settle(c)
 	l.restore().Must(c.Text("DEBUG", "DIGEST"), "DEBUG", "DIGEST")
+	return a
 }
 
 func TestDirectory(t *testing.T) { contract(newDirectory(t)) }
@@ -106,8 +110,9 @@ func TestS3(t *testing.T) {
 	for name, test := range map[string]func(*testing.T, storetest.Store){
 		"a strict and locked store":            strictStore,
 		"a store without conditional writes":   unconditionalStore,
+		"a key that ends with a newline":       keyWithNewline,
 		"lost replies":                         lostReplies,
-		"no listing in the steady state":       noListing,
+		"uploads need no listing":              noListing,
 		"an outage holds nothing up":           outage,
 		"workload identity":                    workloadIdentity,
 		"encryption is asked for":              encryption,
@@ -165,7 +170,7 @@ func noListing(t *testing.T, s storetest.Store) {
 		return 0
 	})
 	source := startServer(t)
-	l.begin(source, "--schedule", "@every 1s")
+	l.begin(source, "--schedule", "@every 1s", "--interval", "1s")
 	c, atStart := source.Client(t), listings.Load()
 	servertest.Until(t, "bases follow on schedule", func() error {
 		c.Do("INCR", "n")
@@ -237,5 +242,11 @@ func encryption(t *testing.T, s storetest.Store) {
 
 func missingBucket(t *testing.T, s storetest.Store) {
 	l := location{t: t, url: strings.Replace(s.URL("x"), storetest.Bucket, "absent", 1), env: s.Env}
-	l.expect(control.Failed, "NoSuchBucket", "restore", t.TempDir(), "--allow-empty")
+	l.expect(control.StoreUnreachable, "NoSuchBucket", "restore", t.TempDir(), "--allow-empty")
+}
+
+func keyWithNewline(t *testing.T, s storetest.Store) {
+	l := location{t: t, url: s.URL("newline"), env: maps.Clone(s.Env)}
+	l.env[control.EnvS3SecretAccessKey] += "\n"
+	l.expect(control.NoBackup, "", "restore", t.TempDir())
 }

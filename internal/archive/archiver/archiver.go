@@ -2,24 +2,27 @@
 // keyspace and no disk, and its buffers are fixed. When the store stalls it
 // disconnects, so that the source never holds anything on its behalf.
 //
-// Run starts four goroutines, which share the state under Archiver.mu:
+// Run starts five goroutines, which share the state under Archiver.mu:
 //
 //	follow.go     receives the stream; scanner.go and segmenter.go cut it into segments
-//	upload.go     stores the segments in order, so that a kill leaves no hole
-//	base.go       takes snapshots over a second connection
+//	upload.go     stores the segments
+//	base.go       takes snapshots over a second connection; provenance.go records their lineage
+//	audit.go      notices what the store has lost
 //	retention.go  deletes what has expired
 package archiver
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net"
 	"slices"
 	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
@@ -34,6 +37,7 @@ const (
 // Options configure an Archiver.
 type Options struct {
 	Archive   archive.Archive
+	Namespace string                         // is recorded with each base
 	Interval  time.Duration                  // how long a write waits for its upload
 	NextBase  func(last time.Time) time.Time // the schedule
 	Retention time.Duration                  // 0 keeps everything
@@ -48,22 +52,29 @@ type Archiver struct {
 
 	mu         sync.Mutex // guards what follows
 	assignment control.Assignment
-	catalog    *archive.Catalog        // nil until the store was listed
+	catalog    *archive.Catalog        // nil until the store was listed and written to
 	bases      map[string]control.Base // by key: the newest base, and the named ones
 	status     control.Status          // the fields that the catalog does not give
 	// timeline is nil when the stream cannot be continued. The follower then waits
 	// for the next base to set timeline and received; otherwise it alone sets them.
 	timeline   *archive.Timeline
 	received   archive.Mark
-	generation int64 // the highest in use
-	unstored   int   // segments that were cut and are not in the store
-	wanted     int64 // a base waits for the log to pass this offset; 0: none does
-	storedTime int64 // every write before it is in a stored segment
+	generation int64    // the highest in use
+	unstored   int      // segments that were cut and are not in the store
+	wanted     int64    // a base waits for the log to pass this offset; 0: none does
+	storedTime int64    // every write before it is in a stored segment
+	buffered   bool     // the follower holds writes that are in no segment yet
+	baseLost   bool     // the newest base was lost, and is not replaced yet
+	origin     []string // see archive.Provenance; nil before the first base
+	// unsupported is the first command since the newest base that a restore could not replay.
+	unsupported     *archive.Event
+	lastUnsupported archive.Segment // the last one with such a command
+	warnings        [warningKinds]string
 }
 
 // New returns an archiver that idles until it has an assignment.
 func New(o Options) *Archiver {
-	return &Archiver{Options: o, uploads: make(chan upload, 2), bases: map[string]control.Base{}}
+	return &Archiver{Options: o, uploads: make(chan upload), bases: map[string]control.Base{}}
 }
 
 // Assign replaces the sources and the requested backups.
@@ -83,7 +94,7 @@ func (a *Archiver) Assign(assignment control.Assignment) error {
 }
 
 // Run archives until ctx ends, and then uploads what it has received. It retries
-// every failure; the error says that this last upload did not succeed.
+// every failure; the error says that this last upload did not succeed, or that there is no backup.
 func (a *Archiver) Run(ctx context.Context) error {
 	if err := a.retryStore(ctx, func() error { return a.open(ctx) }); err != nil {
 		return fmt.Errorf("open archive: %w", err)
@@ -92,6 +103,8 @@ func (a *Archiver) Run(ctx context.Context) error {
 	defer abort()
 	var workers sync.WaitGroup
 	var err error
+	continued := a.timeline != nil
+	workers.Go(func() { a.watchStore(ctx, continued) })
 	workers.Go(func() { err = a.uploadSegments(drain) })
 	workers.Go(func() { a.follow(ctx) })
 	workers.Go(func() { a.takeBases(ctx) })
@@ -99,36 +112,42 @@ func (a *Archiver) Run(ctx context.Context) error {
 	<-ctx.Done()
 	defer time.AfterFunc(drainTimeout, abort).Stop()
 	workers.Wait()
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if _, current := a.catalog.Current(); err == nil && len(a.assignment.Sources) > 0 && (!current || a.timeline == nil) {
+		return fmt.Errorf("the source's data is not backed up: %s", cmp.Or(a.status.BaseError, a.status.StoreError, "no base was completed"))
+	}
 	return err
 }
 
 // open finds out where the last archiver has stopped.
 func (a *Archiver) open(ctx context.Context) error {
-	if err := a.Archive.Init(ctx); err != nil {
+	var catalog *archive.Catalog
+	group, running := errgroup.WithContext(ctx)
+	group.Go(func() error { return a.Archive.Init(running, time.Now()) })
+	group.Go(func() (err error) { catalog, err = a.Archive.Outline(running); return err })
+	if err := group.Wait(); err != nil {
 		return err
 	}
-	catalog, err := a.Archive.Summary(ctx)
+	newest, _ := newestBase(catalog)
+	needed := slices.DeleteFunc(slices.Clone(catalog.Bases), func(b archive.Base) bool {
+		return !b.Named && b != newest && b != catalog.Bases[0] // the oldest has the origin too
+	})
+	manifests, damage, err := a.Archive.ReadManifests(ctx, needed)
 	if err != nil {
 		return err
 	}
-	bases := map[string]control.Base{}
-	newest, _ := newestBase(catalog)
-	for _, b := range catalog.Bases {
-		if !b.Named && b != newest {
-			continue
-		}
-		m, err := a.Archive.ReadManifest(ctx, b)
-		if _, damaged := errors.AsType[*archive.DamageError](err); damaged {
-			a.Log.Warn("ignoring a base", "error", err)
-			continue
-		}
-		if err != nil {
-			return err
-		}
-		bases[b.Key()] = b.Describe(m)
+	for _, err := range damage {
+		a.Log.Warn("ignoring a base", "error", err)
 	}
+	a.warnOfShard(manifests[newest].Provenance)
 	a.locked(func() {
-		a.catalog, a.bases = catalog, bases
+		a.catalog = catalog
+		for b, m := range manifests {
+			if a.bases[b.Key()] = b.Describe(m); m.Origin != nil {
+				a.origin = m.Origin
+			}
+		}
 		if head := catalog.Head(); head != nil {
 			a.timeline, a.generation, a.received = head, head.Generation, catalog.End()
 		}
@@ -142,44 +161,7 @@ func newestBase(c *archive.Catalog) (archive.Base, bool) {
 	if !ok {
 		return archive.Base{}, false
 	}
-	return r.Bases[len(r.Bases)-1], true
-}
-
-// Status reports the archiver's state, without a request to the store.
-func (a *Archiver) Status() control.Status {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	s := a.status
-	s.Archive = a.Archive.Name
-	if a.catalog == nil || a.catalog.Head() == nil {
-		return s
-	}
-	s.Archived = control.Position{ID: a.catalog.Head().ID, Offset: a.catalog.End().Offset}
-	for _, r := range a.catalog.Ranges() {
-		s.Ranges, s.CurrentAsOf = append(s.Ranges, r.Period()), archive.Time(r.To())
-		if base, known := a.bases[r.Bases[len(r.Bases)-1].Key()]; known {
-			s.LastBase = &base
-		}
-	}
-	if r, current := a.catalog.Current(); current {
-		s.CurrentAsOf = archive.Time(max(r.To(), a.storedTime))
-	}
-	for _, request := range a.assignment.Backups {
-		if base, done := a.completed(request); done {
-			s.Backups = append(s.Backups, base)
-		}
-	}
-	return s
-}
-
-// completed requires mu.
-func (a *Archiver) completed(request control.BackupRequest) (control.Base, bool) {
-	for _, base := range a.bases {
-		if base.Name == request.Name && base.UID == request.UID {
-			return base, true
-		}
-	}
-	return control.Base{}, false
+	return r.LastBase(), true
 }
 
 func (a *Archiver) locked(f func()) {
@@ -191,25 +173,6 @@ func (a *Archiver) locked(f func()) {
 func (a *Archiver) reassigned(from []control.Source) (changed bool) {
 	a.locked(func() { changed = !slices.Equal(from, a.assignment.Sources) })
 	return changed
-}
-
-// report puts the outcome of a job into its field of the status, and logs a change.
-func (a *Archiver) report(field *string, job string, err error) {
-	if errors.Is(err, context.Canceled) {
-		return
-	}
-	var before, now string
-	if err != nil {
-		now = err.Error()
-	}
-	a.locked(func() { before, *field = *field, now })
-	switch {
-	case now == before:
-	case err != nil:
-		a.Log.Warn(job+" failed, and will be retried", "error", err)
-	default:
-		a.Log.Info(job + " works again")
-	}
 }
 
 // sleep reports false if ctx has ended.

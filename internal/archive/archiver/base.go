@@ -9,6 +9,8 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
@@ -20,7 +22,8 @@ const (
 	// minLogPerBase keeps a small, busy data set from getting one base after another.
 	minLogPerBase = 256 << 20
 	// partTimeout bounds the retries of one part, during which the source holds its snapshot open.
-	partTimeout    = time.Minute
+	partTimeout    = parallelParts * time.Minute
+	parallelParts  = 4
 	maxBaseBackoff = 5 * time.Minute
 )
 
@@ -71,7 +74,7 @@ func (a *Archiver) dueBase(now time.Time) (baseJob, bool) {
 	last, readable := a.bases[base.Key()]
 	// The stream's clock decides: by the archiver's, a source that lags would be asked again and again.
 	scheduled := !archive.Time(min(now.UnixMilli(), a.received.Time)).Before(a.NextBase(last.Time))
-	return job, !readable || scheduled || a.received.Offset-base.Offset > max(last.Bytes, minLogPerBase)
+	return job, !readable || a.baseLost || scheduled || a.received.Offset-base.Offset > max(last.Bytes, minLogPerBase)
 }
 
 // takeBase uses the first source that is fit. began says that one has made a snapshot.
@@ -81,7 +84,7 @@ func (a *Archiver) takeBase(ctx context.Context, job baseJob) (began bool, failu
 		if err == nil {
 			var base archive.Base
 			if base, err = a.beginBase(ctx, l, source, job); err == nil {
-				return true, a.storeBase(ctx, l, base, job.request)
+				return true, a.storeBase(ctx, l, base, job)
 			}
 			l.close()
 		}
@@ -137,16 +140,23 @@ func (a *Archiver) streamTime(ctx context.Context, source control.Source) (int64
 }
 
 // storeBase uploads the snapshot that l is sending, reads it back, and completes it. It closes l.
-func (a *Archiver) storeBase(ctx context.Context, l *link, base archive.Base, request control.BackupRequest) error {
+func (a *Archiver) storeBase(ctx context.Context, l *link, base archive.Base, job baseJob) error {
+	request := job.request
 	a.Log.Info("taking a base", "offset", base.Offset, "name", request.Name)
 	a.locked(func() { a.wanted = base.Offset })
-	parts := &partWriter{ctx: ctx, archiver: a, base: base, logged: time.Now()}
+	traced := make(chan archive.Provenance, 1) // beside the transfer, since a source that is down takes seconds
+	go func() { traced <- a.trace(ctx, job.Assignment, base.Timeline.ID) }()
+	parts := &partWriter{archiver: a, base: base, logged: time.Now()}
+	parts.uploads, parts.ctx = errgroup.WithContext(ctx)
+	parts.uploads.SetLimit(parallelParts)
 	buffer := bufio.NewWriterSize(parts, archive.MaxPayload)
 	err := l.copySnapshot(buffer)
 	l.close()
 	if err == nil {
 		err = buffer.Flush()
 	}
+	err = cmp.Or(parts.uploads.Wait(), err)
+	provenance := <-traced
 	var contents snapshot.Contents
 	if err == nil {
 		contents, err = a.Archive.Examine(ctx, base, parts.count)
@@ -155,13 +165,17 @@ func (a *Archiver) storeBase(ctx context.Context, l *link, base archive.Base, re
 		_ = a.Archive.DeleteParts(ctx, base, parts.count) // retention removes what stays
 		return err
 	}
-	m := archive.Manifest{Name: request.Name, UID: request.UID, Parts: parts.count, Bytes: parts.bytes, Keys: contents.Keys, DB: contents.Position.DB}
+	m := archive.Manifest{Name: request.Name, UID: request.UID, Parts: parts.count, Bytes: parts.bytes, Keys: contents.Keys, DB: contents.Position.DB, Provenance: provenance}
 	if err := a.retryStore(ctx, func() error { return a.Archive.WriteManifest(ctx, base, m) }); err != nil {
 		return err
 	}
 	a.locked(func() {
 		a.catalog.AddBase(base)
 		a.bases[base.Key()] = base.Describe(m)
+		a.baseLost = false
+		if u := a.lastUnsupported; u.Timeline != base.Timeline && u.Time < base.Time || u.To <= base.Offset {
+			a.unsupported, a.warnings[warnUnsupported] = nil, ""
+		}
 	})
 	a.Log.Info("base complete", "keys", m.Keys, "bytes", m.Bytes, "name", m.Name)
 	return nil
@@ -170,6 +184,7 @@ func (a *Archiver) storeBase(ctx context.Context, l *link, base archive.Base, re
 // partWriter stores each write as the next part of a base.
 type partWriter struct {
 	ctx      context.Context
+	uploads  *errgroup.Group
 	archiver *Archiver
 	base     archive.Base
 	count    int
@@ -178,12 +193,16 @@ type partWriter struct {
 }
 
 func (w *partWriter) Write(p []byte) (int, error) {
-	ctx, cancel := context.WithTimeout(w.ctx, partTimeout)
-	defer cancel()
 	a := w.archiver
-	if err := a.retryStore(ctx, func() error { return a.Archive.WritePart(ctx, w.base, w.count, p) }); err != nil {
+	object, err := w.base.EncodePart(w.count, p)
+	if err := cmp.Or(err, w.ctx.Err()); err != nil {
 		return 0, err
 	}
+	w.uploads.Go(func() error {
+		ctx, cancel := context.WithTimeout(w.ctx, partTimeout)
+		defer cancel()
+		return a.write(ctx, object)
+	})
 	w.count++
 	w.bytes += int64(len(p))
 	if time.Since(w.logged) >= 5*time.Second {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
-	"github.com/lockstep-db/lockstep/internal/archive/upstream"
+	"github.com/lockstep-db/lockstep/internal/lineage"
 	"github.com/lockstep-db/lockstep/server/replication"
 )
 
@@ -63,25 +63,6 @@ func (a *Archiver) followAny(ctx context.Context, sources []control.Source, time
 	return false
 }
 
-// resumePoint decides what to ask a source for. An archive that is ahead of a
-// promoted replica goes back to the fork.
-func resumePoint(source *upstream.Info, t *archive.Timeline, offset int64) (control.Position, error) {
-	if source == nil {
-		return control.Position{ID: t.ID, Offset: offset}, nil
-	}
-	shared, related := source.Shared(t.ID, offset)
-	_, relatedToParent := source.Shared(t.Parent, 0)
-	switch {
-	case !related && relatedToParent && source.Epoch != 0 && source.Epoch < t.Epoch:
-		return control.Position{}, fmt.Errorf("it is in epoch %d, and the archive in epoch %d", source.Epoch, t.Epoch)
-	case !related: // its answer tells whether it has another history, or is not ready
-		return control.Position{ID: t.ID, Offset: offset}, nil
-	case shared > source.Offset:
-		return control.Position{}, errors.New("it has not caught up with the archive")
-	}
-	return control.Position{ID: source.ID, Offset: shared}, nil
-}
-
 // resume connects to a source, and begins a timeline if the replication ID has changed.
 func (a *Archiver) resume(ctx context.Context, source control.Source, t *archive.Timeline, at archive.Mark) (_ *link, _ *segmenter, err error) {
 	l, err := a.dial(ctx, source)
@@ -93,7 +74,7 @@ func (a *Archiver) resume(ctx context.Context, source control.Source, t *archive
 			l.close()
 		}
 	}()
-	from, err := resumePoint(l.info, t, at.Offset)
+	from, err := archive.ResumePoint(l.info, t, at.Offset)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -102,7 +83,14 @@ func (a *Archiver) resume(ctx context.Context, source control.Source, t *archive
 		return nil, nil, err
 	}
 	if step.Event != replication.Continue {
+		if l.info != nil && archive.Judge(l.info, t, at.Offset).Relation == lineage.Unrelated {
+			return nil, nil, fmt.Errorf("%w: its history is unrelated to %.12s, which stays restorable", errCannotContinue, t.ID)
+		}
 		return nil, nil, errCannotContinue
+	}
+	if from.Offset < at.Offset {
+		a.Log.Warn("the source lacks archived writes, which stay restorable as an abandoned branch",
+			"source", archive.Judge(l.info, t, at.Offset).String(), "history", t.ID, "until", archive.Time(at.Time))
 	}
 	at.Offset = from.Offset
 	if id := cmp.Or(step.ID, from.ID); id != t.ID {
@@ -112,7 +100,7 @@ func (a *Archiver) resume(ctx context.Context, source control.Source, t *archive
 	}
 	return l, &segmenter{
 		timeline: t, interval: a.Interval, buffer: make([]byte, 0, archive.MaxPayload),
-		from: at.Offset, whole: at, clocked: l.info != nil && l.info.Time != 0,
+		from: at.Offset, whole: at, clocked: l.info != nil && l.info.Time != 0, scanner: scanner{foreign: l.info == nil},
 	}, nil
 }
 
@@ -130,11 +118,7 @@ func (a *Archiver) beginTimeline(l *link, id, parent string, at archive.Mark) *a
 // receive reads the stream until the link fails, the sources change or ctx ends.
 func (a *Archiver) receive(ctx context.Context, l *link, s *segmenter, sources []control.Source) error {
 	l.stop() // after ctx has ended, the socket may still hold writes
-	patience := silenceTimeout
-	if len(sources) > 1 {
-		patience = answerTimeout
-	}
-	var acknowledged time.Time
+	var acknowledged, probed time.Time
 	heard, running := time.Now(), time.Now()
 	for !a.reassigned(sources) {
 		stopping := ctx.Err() != nil
@@ -146,8 +130,14 @@ func (a *Archiver) receive(ctx context.Context, l *link, s *segmenter, sources [
 		if n > 0 {
 			heard, err = now, s.received(n, now)
 		}
-		if err != nil && (!errors.Is(err, os.ErrDeadlineExceeded) || now.Sub(heard) > patience) {
+		if err != nil && (!errors.Is(err, os.ErrDeadlineExceeded) || now.Sub(heard) > silenceTimeout) {
 			return fmt.Errorf("receive the stream: %w", err)
+		}
+		if len(sources) > 1 && !stopping && min(now.Sub(heard), now.Sub(probed)) > answerTimeout {
+			if err := a.checkIdle(ctx, l, s.whole.Offset); err != nil {
+				return fmt.Errorf("the stream is silent: %w", err)
+			}
+			probed = now
 		}
 		if !stopping {
 			running = now
@@ -165,11 +155,28 @@ func (a *Archiver) receive(ctx context.Context, l *link, s *segmenter, sources [
 	return nil
 }
 
+// checkIdle tells a source without writes from one that is lost, since heartbeats can be 10 s apart.
+func (a *Archiver) checkIdle(ctx context.Context, l *link, received int64) error {
+	probe, err := a.dial(ctx, l.source)
+	if err != nil {
+		return err
+	}
+	probe.close()
+	if probe.info == nil || probe.info.Offset == received {
+		return nil
+	}
+	if err := l.conn.SetReadDeadline(time.Now().Add(time.Second)); err != nil {
+		return err
+	}
+	_, err = l.in.Peek(1)
+	return err
+}
+
 // advance publishes the follower's progress, and reports whether a base waits for what it holds.
 func (a *Archiver) advance(s *segmenter) (awaited bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.received = s.whole
+	a.received, a.buffered = s.whole, s.lastWrite != 0
 	if head := a.catalog.Head(); s.lastWrite == 0 && a.unstored == 0 && head != nil && *head == *s.timeline {
 		a.storedTime = s.whole.Time
 	}
@@ -181,7 +188,10 @@ func (a *Archiver) advance(s *segmenter) (awaited bool) {
 
 // enqueue hands a segment to the uploader, and reports whether the link is still open.
 func (a *Archiver) enqueue(l *link, u upload) bool {
-	a.locked(func() { a.unstored++ })
+	if u.index.Unsupported != nil {
+		a.noteUnsupported(u)
+	}
+	a.locked(func() { a.unstored, a.buffered = a.unstored+1, false })
 	hangUp := time.AfterFunc(stallTimeout, func() {
 		l.close()
 		a.locked(func() { a.status.Source = "" })

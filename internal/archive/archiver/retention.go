@@ -2,7 +2,7 @@ package archiver
 
 import (
 	"context"
-	"slices"
+	"fmt"
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/archive"
@@ -11,8 +11,15 @@ import (
 // deletionDelay lets a restore finish that began just within the retention period.
 const deletionDelay = 24 * time.Hour
 
+// startDelay leaves time to stop an archiver that was started with too short a retention.
+const startDelay = 15 * time.Minute
+
 func (a *Archiver) enforceRetention(ctx context.Context) {
-	for wait := time.Duration(0); a.Retention > 0 && sleep(ctx, wait); wait = time.Hour {
+	if a.Retention == 0 {
+		return
+	}
+	a.announceRetention(time.Now().Add(startDelay))
+	for wait := startDelay; sleep(ctx, wait); wait = time.Hour {
 		a.report(&a.status.RetentionError, "retention", a.prune(ctx, time.Now()))
 	}
 }
@@ -23,13 +30,30 @@ func (a *Archiver) prune(ctx context.Context, now time.Time) error {
 	if err := a.Archive.Prune(ctx, expiry); err != nil {
 		return err
 	}
-	a.locked(func() {
-		a.catalog.Bases = slices.DeleteFunc(a.catalog.Bases, func(b archive.Base) bool { return slices.Contains(expiry.Bases, b) })
-		for _, b := range expiry.Bases {
-			if !b.Named { // or a request that is still assigned would be served again
-				delete(a.bases, b.Key())
-			}
-		}
-	})
+	a.forget(expiry.Bases...)
 	return nil
+}
+
+func (a *Archiver) announceRetention(first time.Time) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	text := "the retention is " + inWords(a.Retention)
+	expiring := a.catalog.Expire(first.Add(-a.Retention - deletionDelay).UnixMilli()).Bases
+	if len(expiring) == 0 {
+		a.Log.Info(text)
+		return
+	}
+	a.Log.Warn(fmt.Sprintf("%s: in %s it deletes %d of %d bases, from %s to %s, and their log; to keep them, restart with a longer retention",
+		text, inWords(startDelay), len(expiring), len(a.catalog.Bases), archive.FormatTime(expiring[0].Time), archive.FormatTime(expiring[len(expiring)-1].Time)))
+}
+
+// inWords spells the unit out, since 6m is easily taken for months.
+func inWords(d time.Duration) string {
+	switch {
+	case d >= 48*time.Hour:
+		return fmt.Sprintf("%.5g days", d.Hours()/24)
+	case d >= 2*time.Hour:
+		return fmt.Sprintf("%.3g hours", d.Hours())
+	}
+	return fmt.Sprintf("%.3g minutes", d.Minutes())
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/bucket"
+	"github.com/lockstep-db/lockstep/internal/archive/bucket/directory"
 	"github.com/lockstep-db/lockstep/server/rdb"
 )
 
@@ -25,19 +26,20 @@ const dayMillis = 24 * 3600 * 1000
 // 7 days. On day 3 another history begins, with lower offsets.
 func fourDays(t *testing.T) *Archiver {
 	ctx := t.Context()
-	store, err := bucket.Open(ctx, t.TempDir(), bucket.Options{})
+	store, err := directory.Open(t.TempDir(), false)
 	if err != nil {
 		t.Fatal(err)
 	}
 	a := New(Options{Archive: archive.Archive{Bucket: store, Name: "a"}, Retention: 7 * 24 * time.Hour, Log: slog.New(slog.DiscardHandler)})
+	write := func(o archive.Object, err error) error { return errors.Join(err, a.Archive.Write(ctx, o)) }
 	empty := rdb.Common.AppendHeader(nil)
 	empty = rdb.AppendEOF(empty, rdb.Checksum(0, empty))
 	timelines := []*archive.Timeline{{Generation: 1, ID: strings.Repeat("b", 40), Start: 900}, {Generation: 2, ID: strings.Repeat("a", 40)}}
 	for i := range int64(4) {
 		b := archive.Base{Timeline: timelines[i/2], Offset: timelines[i/2].Start + i%2, Time: (i + 1) * dayMillis}
 		s := archive.Segment{Timeline: b.Timeline, From: b.Offset, To: b.Offset + 1, Time: b.Time + 1}
-		err = errors.Join(err, a.Archive.WritePart(ctx, b, 0, empty), a.Archive.WriteManifest(ctx, b, archive.Manifest{Parts: 1}),
-			a.Archive.WriteSegment(ctx, s, archive.Index{}, []byte("x")))
+		err = errors.Join(err, write(b.EncodePart(0, empty)), a.Archive.WriteManifest(ctx, b, archive.Manifest{Parts: 1}),
+			write(s.Encode(archive.Index{}, []byte("x"))))
 	}
 	if err := errors.Join(err, a.open(ctx)); err != nil {
 		t.Fatal(err)
@@ -75,7 +77,12 @@ func TestRetention(t *testing.T) {
 				t.Fatalf("prune: %v", err)
 			}
 			objects := 0
-			if err := errors.Join(a.open(ctx), a.Archive.Bucket.List(ctx, "a/", func(string) error { objects++; return nil })); err != nil {
+			for key := range a.Archive.Bucket.List(ctx, bucket.Query{}) {
+				if !strings.HasPrefix(key, "a/probe/") {
+					objects++
+				}
+			}
+			if err := a.open(ctx); err != nil {
 				t.Fatal(err)
 			}
 			var days []int64

@@ -2,24 +2,30 @@ package archiver
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
+	"sync"
 
 	"github.com/lockstep-db/lockstep/internal/streamclock"
+	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 )
 
 // unit is a command outside a transaction, or a whole transaction.
 type unit struct {
-	timestamp int64  // if it is one
-	ping      bool   // a heartbeat without a time
-	writes    bool   // it may change data
-	flush     string // the name of a flush in it
+	timestamp   int64  // if it is one
+	ping        bool   // a heartbeat without a time
+	writes      bool   // it may change data
+	flush       string // the name of a flush in it
+	unsupported string // the name of a command in it that Lockstep lacks
 }
 
 // scanner finds the units of a stream in constant memory. resp.Parser needs a whole
 // command at once, and one value can be larger than the archiver's pod.
 type scanner struct {
+	foreign bool  // the source is not Lockstep
 	words   int64 // of the current command that have not begun
 	skip    int64 // bytes left of the current word, with its line end
 	number  int64 // of the current header line, so far
@@ -102,5 +108,18 @@ func (s *scanner) classify() {
 		s.unit.writes, s.unit.flush = true, strings.ToUpper(string(name))
 	default:
 		s.unit.writes = true
+		if s.foreign && !supported(name) {
+			s.unit.unsupported = cmp.Or(strings.ToUpper(string(name)), "a command with a long name")
+		}
 	}
+}
+
+var dataCommands = sync.OnceValue(command.NewTable)
+
+// serverCommands are the others that a replication stream can have.
+var serverCommands = []string{"publish", "spublish", "function", "script", "eval", "evalsha", "ping"}
+
+func supported(name []byte) bool {
+	_, found := dataCommands().Find(name)
+	return found || slices.Contains(serverCommands, strings.ToLower(string(name)))
 }

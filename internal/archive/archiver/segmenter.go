@@ -73,7 +73,7 @@ func (s *segmenter) received(n int, now time.Time) error {
 func (s *segmenter) note(u unit, now int64) {
 	s.clocked = u.timestamp != 0 || s.clocked && !u.ping
 	if !s.clocked && (u.writes || u.ping) {
-		if next := streamclock.Next(s.whole.Time, now, u.flush != ""); next != s.whole.Time {
+		if next := streamclock.Next(s.whole.Time, now, u.flush != "" || u.unsupported != "" && s.index.Unsupported == nil); next != s.whole.Time {
 			u.timestamp = next
 		}
 	}
@@ -82,7 +82,10 @@ func (s *segmenter) note(u unit, now int64) {
 		s.index.Marks = append(s.index.Marks, s.whole)
 	}
 	if u.flush != "" {
-		s.index.Flushes = append(s.index.Flushes, archive.Flush{Mark: s.whole, Command: u.flush})
+		s.index.Flushes = append(s.index.Flushes, archive.Event{Mark: s.whole, Command: u.flush})
+	}
+	if u.unsupported != "" && s.index.Unsupported == nil {
+		s.index.Unsupported = &archive.Event{Mark: s.whole, Command: u.unsupported}
 	}
 	if u.writes {
 		s.lastWrite = max(s.whole.Time, 1)

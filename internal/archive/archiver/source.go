@@ -28,6 +28,7 @@ const (
 
 // link is a connection to a source. It is closed when its context ends.
 type link struct {
+	source    control.Source
 	conn      net.Conn
 	in        *bufio.Reader
 	stop      func() bool
@@ -49,7 +50,7 @@ func (a *Archiver) dial(ctx context.Context, source control.Source) (*link, erro
 	if err != nil {
 		return nil, err
 	}
-	l := &link{conn: conn, in: bufio.NewReaderSize(conn, 64<<10)}
+	l := &link{source: source, conn: conn, in: bufio.NewReaderSize(conn, 64<<10)}
 	l.stop = context.AfterFunc(ctx, func() { conn.Close() })
 	if err := l.introduce(source); err != nil {
 		l.close()

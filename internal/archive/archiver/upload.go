@@ -10,26 +10,82 @@ import (
 
 const maxStoreBackoff = 5 * time.Second
 
-// uploadSegments runs until the follower closes the queue. Once a segment is given
-// up it discards the rest, which would lie behind a hole.
+// transfer is a segment that is being uploaded.
+type transfer struct {
+	segment   archive.Segment
+	lastWrite int64
+	done      chan error
+}
+
+// uploadSegments runs until the follower closes the queue. It uploads in parallel, but records
+// segments in order. Once one is given up it discards the rest, which would lie behind a hole.
 func (a *Archiver) uploadSegments(ctx context.Context) (failure error) {
-	for u := range a.uploads {
-		if failure != nil {
-			continue
+	var running []transfer
+	finish := func(err error) {
+		if t := running[0]; failure == nil && err != nil {
+			failure = fmt.Errorf("the stream behind offset %d is not archived: %w", t.segment.From, err)
+		} else if failure == nil {
+			a.stored(t)
 		}
-		if err := a.retryStore(ctx, func() error { return a.Archive.WriteSegment(ctx, u.segment, u.index, u.stream) }); err != nil {
-			failure = fmt.Errorf("the stream behind offset %d is not archived: %w", u.segment.From, err)
-			continue
+		running = running[1:]
+	}
+	for open := true; open || len(running) > 0; {
+		var oldest <-chan error
+		var queue <-chan upload
+		if len(running) > 0 {
+			oldest = running[0].done
 		}
-		a.locked(func() {
-			a.catalog.AddSegment(u.segment)
-			a.unstored--
-			if u.lastWrite != 0 {
-				a.status.LastWrite = archive.Time(u.lastWrite)
+		if open && len(running) < archive.ParallelUploads {
+			queue = a.uploads
+		}
+		var u upload
+		select {
+		case err := <-oldest:
+			finish(err)
+		case u, open = <-queue:
+			// A reader can tell an unfinished upload from a lost segment only within one run of a timeline.
+			for len(running) > 0 && !u.follows(running[len(running)-1].segment) {
+				finish(<-running[0].done)
 			}
-		})
+			if open && failure == nil {
+				running = append(running, a.startTransfer(ctx, u, running))
+			}
+		}
 	}
 	return failure
+}
+
+func (u upload) follows(s archive.Segment) bool {
+	return u.segment.Timeline == s.Timeline && u.segment.From == s.To
+}
+
+// startTransfer compresses first, so that a slow store holds no uncompressed data in memory.
+func (a *Archiver) startTransfer(ctx context.Context, u upload, running []transfer) transfer {
+	if len(running) > 0 {
+		u.index.InFlight = u.segment.From - running[0].segment.From
+	}
+	t := transfer{segment: u.segment, lastWrite: u.lastWrite, done: make(chan error, 1)}
+	if object, err := u.segment.Encode(u.index, u.stream); err != nil {
+		t.done <- err
+	} else {
+		go func() { t.done <- a.write(ctx, object) }()
+	}
+	return t
+}
+
+func (a *Archiver) stored(t transfer) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	t.segment.Flush = false // lets the catalog merge it
+	a.catalog.AddSegment(t.segment)
+	a.unstored--
+	if t.lastWrite != 0 {
+		a.status.LastWrite = archive.Time(t.lastWrite)
+	}
+}
+
+func (a *Archiver) write(ctx context.Context, o archive.Object) error {
+	return a.retryStore(ctx, func() error { return a.Archive.Write(ctx, o) })
 }
 
 // retryStore repeats a request until it succeeds or ctx ends.

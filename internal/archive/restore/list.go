@@ -3,88 +3,63 @@ package restore
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
-// listedFlushes bounds the downloads for an application that flushes all the time.
+// listedFlushes is how many of each command a listing has.
 const listedFlushes = 20
 
-// Listing is what one archive can restore.
-type Listing struct {
-	Archive string          `json:"archive"`
-	Ranges  []control.Range `json:"ranges"`
-	Bases   []control.Base  `json:"bases"`
-	Flushes []Flush         `json:"flushes,omitempty"` // the newest, oldest first
-	Damage  []string        `json:"damage,omitempty"`  // that the listing came across
-}
-
-// Flush is a FLUSHALL or FLUSHDB. A restore until its time has exactly the writes before it.
-type Flush struct {
-	Command string    `json:"command"`
-	Time    time.Time `json:"time"`
-}
-
-// List describes the location's archives.
-func (l Location) List(ctx context.Context) ([]Listing, error) {
+// List describes the location's archives. It lists all their keys, so its ranges have no hidden hole.
+func (l Location) List(ctx context.Context) ([]control.Listing, error) {
+	l.thorough = true
 	readers, err := l.readers(ctx)
 	if err != nil {
 		return nil, err
 	}
-	listings := make([]Listing, len(readers))
+	listings := make([]control.Listing, len(readers))
 	for i, r := range readers {
-		var failures []error
-		listings[i], failures = r.list(ctx)
-		for _, err := range failures {
-			if OutcomeOf(err) != control.Damaged {
-				return nil, err
-			}
-			listings[i].Damage = append(listings[i].Damage, err.Error())
+		if listings[i], err = r.list(ctx); err != nil {
+			return nil, err
 		}
 	}
 	return listings, nil
 }
 
-func (r reader) list(ctx context.Context) (l Listing, failures []error) {
-	l.Archive = r.Name
+func (r *reader) list(ctx context.Context) (control.Listing, error) {
+	l := control.Listing{Archive: r.Name, Namespace: r.provenance.Namespace}
+	if n := len(r.ancestors); n > 0 {
+		l.Parent = r.ancestors[n-1].Name
+	}
+	for _, h := range r.histories {
+		l.Histories = append(l.Histories, control.History{ID: h.ID, State: r.state(h), Range: h.Period()})
+	}
+	manifests, failures, err := r.ReadManifests(ctx, r.catalog.Bases)
+	if err != nil {
+		return l, err
+	}
 	for _, b := range r.catalog.Bases {
-		if m, err := r.ReadManifest(ctx, b); err != nil {
-			failures = append(failures, err)
-		} else {
+		if m, readable := manifests[b]; readable {
 			l.Bases = append(l.Bases, b.Describe(m))
 		}
 	}
-	for _, span := range slices.Backward(r.ranges) {
-		l.Ranges = append(l.Ranges, span.Period())
-		flushes, err := r.flushes(ctx, span, listedFlushes-len(l.Flushes))
-		failures = append(failures, err, r.Missing(span))
-		for _, f := range flushes {
-			l.Flushes = append(l.Flushes, Flush{Command: f.Command, Time: archive.Time(f.Time)})
+	var flushes []archive.Event
+	for _, span := range r.catalog.Ranges() {
+		found, more, err := r.flushes(ctx, span)
+		l.Ranges, l.MoreFlushes = append(l.Ranges, span.Period()), l.MoreFlushes || more
+		flushes, failures = append(found, flushes...), append(failures, err, r.Missing(span))
+	}
+	for _, f := range slices.Backward(newestOfEach(flushes, listedFlushes)) {
+		l.Flushes = append(l.Flushes, control.Flush{Command: f.Command, Time: archive.Time(f.Time)})
+	}
+	l.MoreFlushes = l.MoreFlushes || len(l.Flushes) < len(flushes)
+	for _, err := range failures {
+		if archive.IsDamage(err) {
+			l.Damage = append(l.Damage, err.Error())
+		} else if err != nil {
+			return l, err
 		}
 	}
-	slices.Reverse(l.Ranges)
-	slices.Reverse(l.Flushes)
-	return l, slices.DeleteFunc(failures, func(err error) bool { return err == nil })
-}
-
-// flushes returns up to limit flushes of a range, newest first.
-func (r reader) flushes(ctx context.Context, span archive.Range, limit int) (found []archive.Flush, err error) {
-	before := span.End() // segments may overlap
-	for _, s := range slices.Backward(span.Log) {
-		if !s.Segment.Flush || len(found) == limit {
-			continue
-		}
-		index, _, err := r.ReadSlice(ctx, s)
-		if err != nil {
-			return found, err
-		}
-		for _, f := range slices.Backward(index.Flushes) {
-			if f.Offset < before && f.Offset >= span.Bases[0].Offset && len(found) < limit {
-				found, before = append(found, f), f.Offset
-			}
-		}
-	}
-	return found, nil
+	return l, nil
 }

@@ -1,13 +1,16 @@
-// Package restore reads archives: it lists what they hold, rebuilds a data
+// Package restore reads archives: it lists and searches them, rebuilds a data
 // directory, and verifies them. It never writes to the store, and it either
 // reaches its target or fails.
 package restore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"path"
+	"slices"
 	"strings"
 
 	"github.com/lockstep-db/lockstep/internal/archive"
@@ -17,17 +20,24 @@ import (
 
 // Location is where to read from.
 type Location struct {
-	Bucket  bucket.Bucket
-	Archive string // empty: all that there are
-	Log     *slog.Logger
+	Bucket    bucket.Bucket
+	Archive   string // empty: all that there are
+	Namespace string // whose archives are preferred; may be empty
+	Log       *slog.Logger
+
+	thorough bool // list every key, not only an outline
 }
 
 // reader is one archive with its listing.
 type reader struct {
 	archive.Archive
-	catalog *archive.Catalog
-	ranges  []archive.Range
-	log     *slog.Logger
+	catalog    *archive.Catalog
+	histories  []archive.History                 // at least one
+	manifests  map[archive.Base]archive.Manifest // of the first and last base of each history, unless damaged
+	provenance archive.Provenance                // of the newest of those
+	ancestors  []*reader                         // the archives that its data came from, oldest first
+	warnings   []string
+	log        *slog.Logger
 }
 
 // refusal is a failure with an outcome of its own.
@@ -47,50 +57,95 @@ func OutcomeOf(err error) control.Outcome {
 	if r, ok := errors.AsType[*refusal](err); ok {
 		return r.outcome
 	}
-	if _, ok := errors.AsType[*archive.DamageError](err); ok {
+	if archive.IsDamage(err) {
 		return control.Damaged
+	}
+	if errors.Is(err, bucket.ErrUnreachable) {
+		return control.StoreUnreachable
 	}
 	return control.Failed
 }
 
 // readers returns the archives that have a base, of which there is at least one.
-func (l Location) readers(ctx context.Context) (found []reader, err error) {
-	names, err := l.Bucket.Folders(ctx)
+func (l Location) readers(ctx context.Context) (found []*reader, _ error) {
+	names, err := l.Bucket.Folders(ctx, "")
 	if err != nil {
 		return nil, err
 	}
-	none := refuse(control.NoBackup, "the location has no backup (its folders: %q)", names)
-	for _, name := range names {
-		if l.Archive != "" && name != l.Archive {
-			none = refuse(control.TargetUnreachable, "the location has no backup in archive %q (its folders: %q)", l.Archive, names)
-			continue
-		}
-		r := reader{Archive: archive.Archive{Bucket: l.Bucket, Name: name}, log: l.Log}
-		if r.catalog, err = r.Catalog(ctx); err != nil {
+	var damage error
+	for _, name := range filter(names, func(name string) bool { return l.Archive == "" || name == l.Archive }) {
+		switch r, err := l.open(ctx, name); {
+		case err != nil:
 			return nil, err
-		}
-		if r.ranges = r.catalog.Ranges(); len(r.ranges) > 0 {
+		case len(r.histories) > 0:
 			found = append(found, r)
-		} else if r.catalog.Head() != nil { // not to be taken for an empty location
-			none = &archive.DamageError{Key: name + "/base/*/manifest.json", Why: "is missing: the archive has a log, but no complete base"}
+		case r.catalog.Head() != nil: // not to be taken for an empty location
+			damage = &archive.DamageError{Key: name + "/base/*/manifest.json", Why: "is missing: the archive has a log, but no complete base"}
 		}
 	}
 	if len(found) == 0 {
-		return nil, none
+		return nil, cmp.Or(damage, l.explainAbsence(ctx, names))
 	}
+	for _, r := range found {
+		if damage != nil {
+			r.warn("another archive was passed over: %v", damage)
+		}
+	}
+	relate(found)
 	return found, nil
 }
 
-// only refuses to guess among archives: the newest may be that of an empty cluster made by accident.
-func only(readers []reader) (reader, error) {
-	if len(readers) == 1 {
-		return readers[0], nil
+func (l Location) open(ctx context.Context, name string) (_ *reader, err error) {
+	r := &reader{Archive: archive.Archive{Bucket: l.Bucket, Name: name}, log: l.Log}
+	load := r.Outline
+	if l.thorough {
+		load = r.Summary
 	}
-	var choices []string
-	for _, r := range readers {
-		choices = append(choices, fmt.Sprintf("%s (%s to %s)", r.Name, archive.FormatTime(r.ranges[0].From()), archive.FormatTime(r.last().To())))
+	if r.catalog, err = load(ctx); err != nil {
+		return nil, err
 	}
-	return reader{}, refuse(control.AmbiguousArchive, "the location has several archives; name one of %s", strings.Join(choices, ", "))
+	r.histories = r.catalog.Histories()
+	var bases []archive.Base
+	for _, h := range r.histories {
+		bases = append(bases, h.Ranges[0].Bases[0], h.Last().LastBase())
+	}
+	bases = filter(r.catalog.Bases, func(b archive.Base) bool { return slices.Contains(bases, b) })
+	r.manifests, _, err = r.ReadManifests(ctx, bases) // damage is reported by what needs the base
+	for _, b := range bases {
+		if m := r.manifests[b]; m.Origin != nil {
+			r.provenance = m.Provenance
+		}
+	}
+	return r, err
 }
 
-func (r reader) last() archive.Range { return r.ranges[len(r.ranges)-1] }
+// explainAbsence says NoBackup, which may start a server empty, only if the location holds nothing else either.
+func (l Location) explainAbsence(ctx context.Context, folders []string) error {
+	var other error
+	for key, err := range l.Bucket.List(ctx, bucket.Query{Limit: 1000}) {
+		switch folder, inArchive := archive.Locate(key); {
+		case err != nil:
+			return err
+		case inArchive && folder == "":
+			return refuse(control.WrongLocation, "the location is the folder of one archive: leave out the last part of its path, and give that as --archive")
+		case inArchive && strings.Count(folder, "/") > 1:
+			return refuse(control.WrongLocation, "the location has no backup, but there is one further down: add %q to its path", "/"+path.Dir(path.Clean(folder)))
+		case !inArchive && other == nil && !strings.HasSuffix(key, "/") && !strings.HasPrefix(path.Base(key), "."): // consoles make such placeholders
+			other = refuse(control.WrongLocation, "the location has no backup, but it is not empty: it holds %.200q", key)
+		}
+	}
+	if l.Archive != "" && slices.ContainsFunc(folders, func(name string) bool { return name != l.Archive }) {
+		return refuse(control.TargetUnreachable, "the location has no backup in archive %q (its folders: %q)", l.Archive, folders)
+	}
+	return cmp.Or(other, refuse(control.NoBackup, "the location has no backup (its folders: %q)", folders))
+}
+
+func (r *reader) newest() archive.History { return r.histories[len(r.histories)-1] }
+
+func (r *reader) from() int64 { return r.histories[0].Ranges[0].From() }
+
+func (r *reader) warn(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(r.warnings, text) {
+		r.warnings = append(r.warnings, text)
+	}
+}

@@ -4,16 +4,15 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 
-	"github.com/lockstep-db/lockstep/internal/archive"
-	"github.com/lockstep-db/lockstep/internal/archive/bucket"
+	"github.com/lockstep-db/lockstep/internal/archive/bucket/directory"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/server"
 	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/log/aof"
+	"github.com/lockstep-db/lockstep/server/seed"
 )
 
 // Names in a data directory.
@@ -52,18 +51,11 @@ func (d Destination) Restored() (control.Result, bool) {
 
 func (d Destination) path(name string) string { return filepath.Join(d.Dir, name) }
 
-func (d Destination) holdsData() bool {
-	for _, name := range []string{snapshotName, logDirName, logName} {
-		if _, err := os.Lstat(d.path(name)); !errors.Is(err, fs.ErrNotExist) {
-			return true
-		}
-	}
-	return false
-}
+func (d Destination) holdsData() bool { return !seed.IsBlank(d.Dir) }
 
 // Restore fills a directory. It never replaces data, and may be interrupted and repeated.
 func (l Location) Restore(ctx context.Context, target Target, d Destination) (control.Result, error) {
-	if err := bucket.MakeDir(d.Dir); err != nil {
+	if err := directory.MakeDir(d.Dir); err != nil {
 		return control.Result{}, err
 	}
 	lock, err := durable.Acquire(d.path(receiptName))
@@ -71,23 +63,41 @@ func (l Location) Restore(ctx context.Context, target Target, d Destination) (co
 		return control.Result{}, err
 	}
 	defer lock.Release()
+	// Such a restore runs before each start of its server, which in turn waits for its success.
+	automatic := target.latest() && (target.InPlace || d.AllowEmpty && d.Owner != "")
 	if d.holdsData() {
+		if automatic {
+			return control.Result{Outcome: control.Kept, Message: "the data directory holds data, so nothing was restored"}, nil
+		}
 		return control.Result{}, refuse(control.HoldsData, "%s holds data already, and is left as it is: restore into an empty directory", d.Dir)
 	}
+	staging := d.path(stagingName)
+	_, absent := os.Lstat(staging)
+	if err := directory.MakeDir(staging); err != nil {
+		return control.Result{}, err
+	}
+	var result control.Result
 	p, err := l.plan(ctx, target)
-	if d.AllowEmpty && OutcomeOf(err) == control.NoBackup {
-		result := control.Result{Outcome: control.Empty, Message: "the location has no backup, so nothing was restored"}
-		return result, d.record(result)
+	untouched := err != nil && ctx.Err() == nil && absent != nil
+	if err == nil {
+		result, err = d.fill(ctx, p)
+	} else if d.AllowEmpty && OutcomeOf(err) == control.NoBackup {
+		result = control.Result{Outcome: control.Empty, Message: "the location has no backup, so nothing was restored"}
+		err = d.record(result)
 	}
+	if err == nil || untouched || automatic {
+		err = errors.Join(err, os.RemoveAll(staging), durable.SyncDir(d.Dir))
+	}
+	return result, err
+}
+
+// Fetch writes the target as an AOF into dir, which has to exist and is emptied first.
+func (l Location) Fetch(ctx context.Context, target Target, dir string) (*aof.Stored, control.Result, error) {
+	p, err := l.plan(ctx, target)
 	if err != nil {
-		return control.Result{}, err
+		return nil, control.Result{}, err
 	}
-	result := p.result(control.Restored, fmt.Sprintf("restored archive %s as of %s, from the base of %s and %d bytes of log",
-		p.Name, archive.FormatTime(p.end.Time), archive.FormatTime(p.base.Time), p.end.Offset-p.base.Offset))
-	if err := d.record(result); err != nil { // first: data without a receipt is somebody else's
-		return control.Result{}, err
-	}
-	return result, d.fill(ctx, p)
+	return p.restore(ctx, dir)
 }
 
 func (d Destination) record(result control.Result) error {
@@ -101,22 +111,20 @@ func (d Destination) record(result control.Result) error {
 	return durable.Replace(d.path(receiptName), data, 0o640)
 }
 
-func (d Destination) fill(ctx context.Context, p plan) error {
-	staging := d.path(stagingName)
-	if err := os.RemoveAll(staging); err != nil {
-		return err
+func (d Destination) fill(ctx context.Context, p plan) (control.Result, error) {
+	log, result, err := p.restore(ctx, d.path(stagingName))
+	if err == nil {
+		err = seed.RemoveBlank(d.Dir)
 	}
-	log, err := p.build(ctx, staging)
-	switch {
-	case err != nil:
-	case d.RDB:
-		p.log.Info("replaying the log into a snapshot")
-		err = server.SaveLog(log, d.path(snapshotName))
-	default:
-		err = os.Rename(staging, d.path(logDirName))
+	if err == nil {
+		err = d.record(result) // first: data without a receipt is somebody else's
 	}
 	if err != nil {
-		return err
+		return result, err
 	}
-	return errors.Join(os.RemoveAll(staging), durable.SyncDir(d.Dir))
+	if d.RDB {
+		p.log.Info("replaying the log into a snapshot")
+		return result, server.SaveLog(log, d.path(snapshotName))
+	}
+	return result, os.Rename(d.path(stagingName), d.path(logDirName))
 }

@@ -1,11 +1,14 @@
 package restore
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"os"
 	"runtime/debug"
+	"slices"
+	"time"
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
@@ -21,14 +24,18 @@ func (l Location) Verify(ctx context.Context, scratch string, recent bool) (cont
 	if err != nil {
 		return control.Result{}, err
 	}
-	r, err := only(readers)
+	r, err := l.choose(readers)
+	if err == nil {
+		err = r.checkCurrent()
+	}
+	if err == nil && !recent {
+		err = r.checkObjects(ctx)
+	}
 	if err != nil {
 		return control.Result{}, err
 	}
-	if err := r.checkObjects(ctx, recent); err != nil {
-		return control.Result{}, err
-	}
-	latest, err := r.planLatest()
+	r.mentionOthers()
+	latest, err := r.planEnd(ctx, r.newest())
 	if err != nil {
 		return control.Result{}, err
 	}
@@ -44,15 +51,7 @@ func (l Location) Verify(ctx context.Context, scratch string, recent bool) (cont
 	return result, err
 }
 
-func (r reader) checkObjects(ctx context.Context, namesOnly bool) error {
-	for _, span := range r.ranges {
-		if err := r.Missing(span); err != nil {
-			return err
-		}
-	}
-	if namesOnly {
-		return nil
-	}
+func (r *reader) checkObjects(ctx context.Context) error {
 	for _, b := range r.catalog.Bases {
 		m, err := r.ReadManifest(ctx, b)
 		if err == nil {
@@ -62,23 +61,48 @@ func (r reader) checkObjects(ctx context.Context, namesOnly bool) error {
 			return err
 		}
 	}
-	for _, span := range r.ranges {
-		if err := r.fetchLog(ctx, span.Log, func(int, download) error { return nil }); err != nil {
-			return err
+	for _, h := range r.histories {
+		for _, span := range h.Ranges {
+			if err := cmp.Or(r.Missing(span), r.checkLog(ctx, span, h.Fork)); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
 }
 
+// checkLog reads the log of a range from base to base, except for stretches that end by offset shared.
+func (r *reader) checkLog(ctx context.Context, span archive.Range, shared int64) error {
+	end := span.End()
+	for _, b := range slices.Backward(span.Bases) {
+		if end <= shared {
+			break
+		}
+		p, err := r.planFrom(ctx, span, b, archive.Mark{Offset: end})
+		if err == nil {
+			err = p.copyLog(ctx, func([]byte, time.Time) error { return nil })
+		}
+		if err != nil {
+			return err
+		}
+		end = b.Offset
+	}
+	return nil
+}
+
 // compareBases returns no digest if the newest range has a single base.
-func (r reader) compareBases(ctx context.Context, scratch string) (string, error) {
-	span := r.last()
+func (r *reader) compareBases(ctx context.Context, scratch string) (string, error) {
+	span := r.newest().Last()
 	n := len(span.Bases)
 	if n < 2 {
 		return "", nil
 	}
 	previous, newest := span.Bases[n-2], r.planBase(span.Bases[n-1])
-	replayed, err := r.planFrom(previous, span, newest.end).digest(ctx, scratch)
+	joined, err := r.planFrom(ctx, span, previous, newest.end)
+	if err != nil {
+		return "", err
+	}
+	replayed, err := joined.digest(ctx, scratch)
 	if err != nil {
 		return "", err
 	}

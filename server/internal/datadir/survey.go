@@ -98,7 +98,7 @@ func (l Layout) withoutLog() (warning string, err error) {
 		return "", nil
 	}
 	if path := filepath.Join(l.Dir, SeedingName); exists(path) {
-		return "", fmt.Errorf("a seed of %s has failed or is still running, so the data is not there: run lockstep-server --seed again, or remove %s to begin without data", l.Dir, path)
+		return "", fmt.Errorf("a seed or restore of %s has failed or is still running, so the data is not there: run lockstep-server --seed again or repeat the restore, or remove %s to begin without data", l.Dir, path)
 	}
 	others, _ := snapshotsIn(l.Dir) // a server need not be able to list its directory
 	others = append(others, slices.DeleteFunc(aof.ManifestsIn(l.Dir), func(m string) bool { return m == l.Log.Manifest() })...)

@@ -1,15 +1,20 @@
-package bucket
+// Package directory keeps a bucket in a file system.
+package directory
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
+	"iter"
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
+	"github.com/lockstep-db/lockstep/internal/archive/bucket"
 	"github.com/lockstep-db/lockstep/server/durable"
 )
 
@@ -20,11 +25,9 @@ type directory string
 // partialPrefix marks a file that is still being written.
 const partialPrefix = ".partial-"
 
-func openDirectory(root string, o Options) (Bucket, error) {
-	if o.EncryptionKey != "" {
-		return nil, errors.New("a directory has no server-side encryption: encrypt its volume")
-	}
-	if o.Create {
+// Open opens the bucket at root. With create it makes a missing directory.
+func Open(root string, create bool) (bucket.Bucket, error) {
+	if create {
 		if err := MakeDir(root); err != nil {
 			return nil, err
 		}
@@ -69,7 +72,7 @@ func (d directory) Put(ctx context.Context, key string, data []byte) error {
 	}
 	switch err := os.Link(f.Name(), name); {
 	case errors.Is(err, fs.ErrExist):
-		return fmt.Errorf("write %s: %w", key, ErrExists)
+		return fmt.Errorf("write %s: %w", key, bucket.ErrExists)
 	case err != nil: // some network file systems have no hard links
 		if err := os.Rename(f.Name(), name); err != nil {
 			return err
@@ -84,7 +87,7 @@ func (d directory) Get(ctx context.Context, key string) ([]byte, error) {
 	}
 	f, err := os.Open(d.path(key))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("read %s: %w", key, ErrNotFound)
+		return nil, fmt.Errorf("read %s: %w", key, bucket.ErrNotFound)
 	}
 	if err != nil {
 		return nil, err
@@ -94,28 +97,72 @@ func (d directory) Get(ctx context.Context, key string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return readObject(key, f, info.Size())
+	return bucket.ReadObject(key, f, info.Size())
 }
 
-func (d directory) List(ctx context.Context, folder string, visit func(string) error) error {
-	return fs.WalkDir(os.DirFS(string(d)), path.Clean(folder), func(key string, entry fs.DirEntry, err error) error {
-		switch {
-		case errors.Is(err, fs.ErrNotExist): // like a prefix without objects
-			return nil
-		case err != nil:
-			return fmt.Errorf("list %s: %w", d, err)
-		case entry.IsDir(), strings.HasPrefix(entry.Name(), partialPrefix):
-			return ctx.Err()
+func (d directory) List(ctx context.Context, q bucket.Query) iter.Seq2[string, error] {
+	return func(yield func(string, error) bool) {
+		for pending, n := []string{q.Folder}, 0; len(pending) > 0 && (q.Limit == 0 || n < q.Limit); {
+			key := pending[0]
+			if pending = pending[1:]; !isFolder(key) {
+				if n++; !yield(key, nil) {
+					return
+				}
+				continue
+			}
+			children, err := d.children(key, q)
+			if err := errors.Join(err, ctx.Err()); err != nil {
+				yield("", err)
+				return
+			}
+			pending = append(children, pending...)
 		}
-		return visit(key)
-	})
+	}
 }
 
-func (d directory) Folders(context.Context) (names []string, err error) {
-	entries, err := os.ReadDir(string(d))
-	for _, entry := range entries {
-		if entry.IsDir() {
-			names = append(names, entry.Name())
+func isFolder(key string) bool { return key == "" || strings.HasSuffix(key, "/") }
+
+// children returns the sorted keys and subfolders of a folder that q may need.
+// It reads in batches, since a month's log is half a million files.
+func (d directory) children(folder string, q bucket.Query) ([]string, error) {
+	f, err := os.Open(d.path(folder))
+	if errors.Is(err, fs.ErrNotExist) { // like a prefix without objects
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	var keys, folders []string
+	for {
+		entries, err := f.ReadDir(4096)
+		if errors.Is(err, io.EOF) {
+			return slices.Sorted(slices.Values(append(keys, folders...))), nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		for _, entry := range entries {
+			switch key := folder + entry.Name(); {
+			case key == "lost+found", strings.HasPrefix(entry.Name(), partialPrefix):
+			case entry.IsDir():
+				folders = append(folders, key+"/")
+			case key > q.After && (q.Before == "" || key < q.Before):
+				keys = append(keys, key)
+			}
+		}
+		if q.Limit > 0 && len(keys) > q.Limit {
+			slices.Sort(keys)
+			keys, q.Before = keys[:q.Limit], keys[q.Limit]
+		}
+	}
+}
+
+func (d directory) Folders(_ context.Context, folder string) (names []string, err error) {
+	children, err := d.children(folder, bucket.Query{})
+	for _, key := range children {
+		if isFolder(key) {
+			names = append(names, path.Base(key))
 		}
 	}
 	return names, err

@@ -1,4 +1,4 @@
-package bucket
+package cloud
 
 import (
 	"bytes"
@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"sync/atomic"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	awshttp "github.com/aws/aws-sdk-go-v2/aws/transport/http"
@@ -18,10 +19,12 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/aws-sdk-go-v2/service/s3/types"
 	"gocloud.dev/blob/s3blob"
+
+	"github.com/lockstep-db/lockstep/internal/archive/bucket"
 )
 
 func (c *cloud) openS3(ctx context.Context, u *url.URL, o Options) error {
-	template := s3.PutObjectInput{Bucket: &u.Host, ContentType: new(contentType), IfNoneMatch: new("*")}
+	template := s3.PutObjectInput{Bucket: &u.Host, ContentType: new(contentType)}
 	if err := encryptS3(&template, o); err != nil {
 		return err
 	}
@@ -29,11 +32,22 @@ func (c *cloud) openS3(ctx context.Context, u *url.URL, o Options) error {
 	if err != nil {
 		return err
 	}
-	c.create = func(ctx context.Context, key string, data []byte) error {
-		return putS3(ctx, client, template, key, data)
+	c.useRegion = func(region string) error {
+		w := &s3Writer{client: s3.New(client.Options(), func(o *s3.Options) { o.Region = region }), template: template}
+		blobs, err := s3blob.OpenBucket(ctx, w.client, u.Host, nil)
+		if err == nil {
+			c.driver.Store(&driver{blobs, w.put, startS3})
+		}
+		return err
 	}
-	c.blobs, err = s3blob.OpenBucket(ctx, client, u.Host, nil)
-	return err
+	return c.useRegion(client.Options().Region)
+}
+
+func startS3(as func(any) bool, key string) {
+	var input *s3.ListObjectsV2Input
+	if as(&input) && input.ContinuationToken == nil {
+		input.StartAfter = &key
+	}
 }
 
 func (c *cloud) s3Client(ctx context.Context, query url.Values) (*s3.Client, error) {
@@ -44,6 +58,7 @@ func (c *cloud) s3Client(ctx context.Context, query url.Values) (*s3.Client, err
 	// The credential providers get the private CA too: a store may run its own STS.
 	httpClient := awshttp.NewBuildableClient().WithTransportOptions(func(t *http.Transport) {
 		t.TLSClientConfig = c.transport.TLSClientConfig.Clone()
+		t.MaxIdleConnsPerHost, t.Protocols = c.transport.MaxIdleConnsPerHost, c.transport.Protocols
 	})
 	settings, err := config.LoadDefaultConfig(ctx, config.WithHTTPClient(httpClient),
 		config.WithRegion(query.Get("region")), config.WithDefaultRegion("us-east-1"))
@@ -54,6 +69,7 @@ func (c *cloud) s3Client(ctx context.Context, query url.Values) (*s3.Client, err
 		if endpoint != "" {
 			o.BaseEndpoint = &endpoint
 		}
+		o.HTTPClient, o.RetryMaxAttempts = watched(o.HTTPClient.Do), 1 // cloud.do retries
 		o.UsePathStyle = addressing == "path" || addressing == "" && o.BaseEndpoint != nil
 		// Many compatible stores reject the SDK's default checksums.
 		o.RequestChecksumCalculation = aws.RequestChecksumCalculationWhenRequired
@@ -76,26 +92,45 @@ func encryptS3(input *s3.PutObjectInput, o Options) error {
 	return nil
 }
 
-// putS3 bypasses the driver's writer, which buffers a copy for multipart uploads and
+type s3Writer struct {
+	client        *s3.Client
+	template      s3.PutObjectInput
+	unconditional atomic.Bool // the store has refused If-None-Match
+}
+
+// put bypasses the driver's writer, which buffers a copy for multipart uploads and
 // omits the Content-MD5 that buckets with Object Lock require.
-func putS3(ctx context.Context, client *s3.Client, input s3.PutObjectInput, key string, data []byte) error {
+func (w *s3Writer) put(ctx context.Context, key string, data []byte) error {
+	input := w.template
+	if w.unconditional.Load() {
+		// Looking first leaves a race, which is harmless: writers of one key write the same data.
+		_, err := w.client.HeadObject(ctx, &s3.HeadObjectInput{Bucket: input.Bucket, Key: &key})
+		if httpStatus(err) != http.StatusNotFound {
+			return cmp.Or(err, bucket.ErrExists)
+		}
+	} else {
+		input.IfNoneMatch = new("*")
+	}
 	sum := md5.Sum(data) //nolint:gosec // see the import
 	input.Key, input.Body, input.ContentMD5 = &key, bytes.NewReader(data), new(base64.StdEncoding.EncodeToString(sum[:]))
-	_, err := client.PutObject(ctx, &input)
+	_, err := w.client.PutObject(ctx, &input)
 	switch status := httpStatus(err); {
 	case status == http.StatusPreconditionFailed:
-		return ErrExists
+		return bucket.ErrExists
 	case status == http.StatusNotImplemented && input.IfNoneMatch != nil:
-		// The store has no conditional writes. Looking first leaves a race, which is
-		// harmless: writers of one key write the same data.
-		_, err = client.HeadObject(ctx, &s3.HeadObjectInput{Bucket: input.Bucket, Key: &key})
-		if httpStatus(err) != http.StatusNotFound {
-			return cmp.Or(err, ErrExists)
-		}
-		input.IfNoneMatch = nil
-		return putS3(ctx, client, input, key, data)
+		w.unconditional.Store(true)
+		return w.put(ctx, key, data)
 	}
 	return err
+}
+
+// s3Code is the store's word for an error, such as AccessDenied; empty for other errors.
+func s3Code(err error) string {
+	var reply interface{ ErrorCode() string }
+	if errors.As(err, &reply) {
+		return reply.ErrorCode()
+	}
+	return ""
 }
 
 // httpStatus is 0 unless err is the store's reply.

@@ -1,9 +1,8 @@
-package archiver
+package archive
 
 import (
 	"testing"
 
-	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/archive/upstream"
 )
@@ -22,7 +21,7 @@ func TestWhereAnArchiveAtOffset100Resumes(t *testing.T) {
 		"not at a lagging replica": {source: &upstream.Info{ID: "b", Offset: 99}},
 		"not at a deposed primary": {source: &upstream.Info{ID: "a", Offset: 500, Epoch: 1}},
 	} {
-		got, err := resumePoint(c.source, &archive.Timeline{ID: "b", Parent: "a", Epoch: 2}, 100)
+		got, err := ResumePoint(c.source, &Timeline{ID: "b", Parent: "a", Epoch: 2}, 100)
 		if got != c.want || (err == nil) != (c.want.ID != "") {
 			t.Errorf("%s: %v, %v; want %v", name, got, err, c.want)
 		}

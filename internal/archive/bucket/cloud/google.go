@@ -1,4 +1,4 @@
-package bucket
+package cloud
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"os"
 	"strings"
+	"time"
 
 	"cloud.google.com/go/storage"
 	"gocloud.dev/blob"
@@ -21,12 +22,12 @@ import (
 
 func (c *cloud) openGoogle(ctx context.Context, u *url.URL, o Options) error {
 	// Tokens are refreshed under this context, also for the last upload after SIGTERM.
-	ctx = context.WithValue(context.WithoutCancel(ctx), oauth2.HTTPClient, &http.Client{Transport: c.transport, Timeout: requestTimeout})
+	ctx = context.WithValue(context.WithoutCancel(ctx), oauth2.HTTPClient, &http.Client{Transport: c.transport, Timeout: time.Minute})
 	tokens, err := googleTokens(ctx)
 	if err != nil {
 		return err
 	}
-	client, err := gcp.NewHTTPClient(c.transport, tokens)
+	client, err := gcp.NewHTTPClient(watched(c.transport.RoundTrip), tokens)
 	if err != nil {
 		return err
 	}
@@ -43,11 +44,17 @@ func (c *cloud) openGoogle(ctx context.Context, u *url.URL, o Options) error {
 		}
 		return nil
 	}}
-	c.create = func(ctx context.Context, key string, data []byte) error {
-		return c.blobs.WriteAll(ctx, key, data, write)
-	}
-	c.blobs, err = gcsblob.OpenBucket(ctx, client, u.Host, &gcsblob.Options{ClientOptions: options})
+	blobs, err := gcsblob.OpenBucket(ctx, client, u.Host, &gcsblob.Options{ClientOptions: options})
+	create := func(ctx context.Context, key string, data []byte) error { return blobs.WriteAll(ctx, key, data, write) }
+	c.driver.Store(&driver{blobs, create, startGoogle})
 	return err
+}
+
+func startGoogle(as func(any) bool, key string) {
+	var query *storage.Query
+	if as(&query) {
+		query.StartOffset = key
+	}
 }
 
 func googleTokens(ctx context.Context) (oauth2.TokenSource, error) {

@@ -1,4 +1,4 @@
-package bucket
+package cloud
 
 import (
 	"cmp"
@@ -31,14 +31,22 @@ func (c *cloud) openAzure(ctx context.Context, u *url.URL, o Options) error {
 		}
 		return nil
 	}
-	c.create = func(ctx context.Context, key string, data []byte) error {
+	blobs, err := azureblob.OpenBucket(ctx, client, nil)
+	create := func(ctx context.Context, key string, data []byte) error {
 		// With a block larger than the object, the SDK sends a single request.
-		return c.blobs.WriteAll(ctx, key, data, &blob.WriterOptions{
+		return blobs.WriteAll(ctx, key, data, &blob.WriterOptions{
 			IfNotExist: true, ContentType: contentType, BufferSize: len(data) + 1, MaxConcurrency: 1, BeforeWrite: encrypt,
 		})
 	}
-	c.blobs, err = azureblob.OpenBucket(ctx, client, nil)
+	c.driver.Store(&driver{blobs, create, startAzure})
 	return err
+}
+
+func startAzure(as func(any) bool, key string) {
+	var options *container.ListBlobsHierarchyOptions
+	if as(&options) && (options.Marker == nil || *options.Marker == "") {
+		options.StartFrom = &key
+	}
 }
 
 func (c *cloud) azureClient(u *url.URL) (*container.Client, error) {
@@ -49,7 +57,7 @@ func (c *cloud) azureClient(u *url.URL) (*container.Client, error) {
 	service := cmp.Or(u.Query().Get("endpoint"), "https://"+account+".blob.core.windows.net")
 	address := strings.TrimSuffix(service, "/") + "/" + u.Host
 	options := &container.ClientOptions{}
-	options.Transport, options.Telemetry.Disabled = &http.Client{Transport: c.transport}, true
+	options.Transport, options.Telemetry.Disabled = &http.Client{Transport: watched(c.transport.RoundTrip)}, true
 
 	if key := os.Getenv(control.EnvAzureKey); key != "" {
 		credential, err := container.NewSharedKeyCredential(account, key)
@@ -59,7 +67,7 @@ func (c *cloud) azureClient(u *url.URL) (*container.Client, error) {
 		return container.NewClientWithSharedKeyCredential(address, credential, options)
 	}
 	if token := os.Getenv(control.EnvAzureSASToken); token != "" {
-		options.Transport = &http.Client{Transport: sasTransport{strings.TrimPrefix(token, "?"), c.transport}}
+		options.Transport = &http.Client{Transport: sasTransport{strings.TrimPrefix(token, "?"), watched(c.transport.RoundTrip)}}
 		return container.NewClientWithNoCredential(address, options)
 	}
 	identity, err := azidentity.NewDefaultAzureCredential(&azidentity.DefaultAzureCredentialOptions{ClientOptions: options.ClientOptions})

@@ -1,0 +1,50 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/archive/keyrestore"
+)
+
+func newRestoreKeysCommand() *cobra.Command {
+	var (
+		read   readFlags
+		secure tlsFlags
+		job    keyrestore.Job
+	)
+	cmd := &cobra.Command{
+		Use: control.CommandRestoreKeys + " --from URL --match PATTERN --until TIME --into URL", Args: cobra.NoArgs,
+		Short:   "Bring keys back into a running server, as they were at a time",
+		Example: "  lockstep-archiver restore-keys --from s3://backups/shop --match 'user:*' --until 2026-03-01T12:00:00Z --into redis://primary --dry-run",
+	}
+	read.register(cmd)
+	secure.register(cmd, "target")
+	keyFlags(cmd, &job.Keys)
+	parseTarget := targetFlags(cmd, &job.Target)
+	f := cmd.Flags()
+	into := f.String(control.FlagInto, "", "the primary: redis[s]://[USER[:PASSWORD]@]HOST[:PORT]. The password may be in $"+control.EnvTargetPassword)
+	f.BoolVar(&job.DryRun, control.FlagDryRun, false, "only count what would be done")
+	f.BoolVar(&job.Replace, control.FlagReplace, false, "overwrite keys that exist")
+	f.BoolVar(&job.ShiftTTLs, control.FlagShiftTTLs, false, "give keys and fields the TTL that they had left at that time")
+	f.StringVar(&job.Scratch, control.FlagScratch, "", "a directory with space for one restore (default $TMPDIR)")
+	cobra.CheckErr(errors.Join(cmd.MarkFlagRequired(control.FlagMatch), cmd.MarkFlagRequired(control.FlagInto)))
+	cmd.MarkFlagsOneRequired(control.FlagUntil, control.FlagBeforeFlush, control.FlagBackup, control.FlagHistory)
+	runAsJob(cmd, func([]string) (_ control.Result, err error) {
+		if job.Into, err = parseServer(control.FlagInto, *into, control.EnvTargetPassword); job.Into.TLS {
+			job.TLS, err = secure.config()
+		}
+		if err := cmp.Or(err, parseTarget()); err != nil {
+			return control.Result{}, err
+		}
+		if job.From, err = read.open(cmd); err != nil {
+			return control.Result{}, err
+		}
+		defer job.From.Bucket.Close()
+		return job.Run(cmd.Context())
+	})
+	return cmd
+}

@@ -1,0 +1,71 @@
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/archive/restore"
+)
+
+func newSearchCommand() *cobra.Command {
+	var (
+		read readFlags
+		q    restore.Query
+	)
+	cmd := &cobra.Command{
+		Use: control.CommandSearch + " --from URL [--match PATTERN] [--command NAME] [--since TIME]", Args: cobra.NoArgs,
+		Short:   "Find writes by key, command and time",
+		Example: "  lockstep-archiver search --from s3://backups/shop --match 'user:*' --command DEL,UNLINK --since 2h",
+	}
+	read.register(cmd)
+	keyFlags(cmd, &q.Keys)
+	f := cmd.Flags()
+	f.StringSliceVar(&q.Commands, control.FlagCommand, nil, "only these commands, as replicas get them")
+	since := f.String(control.FlagSince, "24h", "where to begin: a time, or a period before the end such as 2h or 7d")
+	f.String(control.FlagUntil, "", "where to end (default: the end of the archive)")
+	f.StringVar(&q.History, control.FlagHistory, "", historyUsage)
+	f.IntVar(&q.Limit, control.FlagLimit, 20, "how many writes to show; all are counted")
+	asJSON := f.Bool(control.FlagJSON, false, "print JSON")
+	cmd.RunE = func(*cobra.Command, []string) error {
+		if err := completeQuery(cmd, &q, *since); err != nil {
+			return err
+		}
+		location, err := read.open(cmd)
+		if err != nil {
+			return err
+		}
+		defer location.Bucket.Close()
+		found, err := location.Search(cmd.Context(), q)
+		if err != nil {
+			return err
+		}
+		if *asJSON {
+			return json.NewEncoder(cmd.OutOrStdout()).Encode(found)
+		}
+		found.Print(cmd.OutOrStdout())
+		return nil
+	}
+	return cmd
+}
+
+func completeQuery(cmd *cobra.Command, q *restore.Query, since string) error {
+	var isPeriod bool
+	if q.Last, isPeriod = parsePeriod(since); !isPeriod {
+		if err := parseTime(cmd, control.FlagSince, &q.Since); err != nil {
+			return fmt.Errorf("%w, or a period such as 2h or 7d", err)
+		}
+	}
+	switch err := parseTime(cmd, control.FlagUntil, &q.Until); {
+	case err != nil:
+		return err
+	case q.Since != nil && q.Until != nil && !q.Since.Before(*q.Until):
+		return errors.New("--since must be earlier than --until")
+	case q.Limit < 0:
+		return fmt.Errorf("--limit is %d: want 0 or more", q.Limit)
+	}
+	return nil
+}

@@ -1,0 +1,83 @@
+package main
+
+import (
+	"cmp"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/server/tlsconf"
+)
+
+// parseServer never quotes its input, which may hold a password.
+func parseServer(flag, text, passwordVariable string) (control.Source, error) {
+	u, err := url.Parse(text)
+	if err != nil || !slices.Contains([]string{"redis", "rediss", "valkey", "valkeys"}, u.Scheme) || u.Hostname() == "" ||
+		!slices.Contains([]string{"", "/", "/0"}, u.Path) || u.RawQuery != "" || u.Fragment != "" {
+		return control.Source{}, errors.New("--" + flag + ": want redis[s]://[USER[:PASSWORD]@]HOST[:PORT], with the password percent-encoded or in $" + passwordVariable)
+	}
+	password, _ := u.User.Password()
+	return control.Source{
+		Address: net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "6379")), TLS: u.Scheme == "rediss" || u.Scheme == "valkeys",
+		User: u.User.Username(), Password: cmp.Or(password, os.Getenv(passwordVariable)),
+	}, nil
+}
+
+// tlsFlags are those for a rediss:// server.
+type tlsFlags struct {
+	role  string // begins their names
+	files instance.Files
+	dir   string
+}
+
+func (t *tlsFlags) register(cmd *cobra.Command, role string) {
+	t.role = role
+	f := cmd.Flags()
+	f.StringVar(&t.files.CA, role+"-ca-file", "", "the CA of a rediss:// "+role+", in PEM")
+	f.StringVar(&t.files.Cert, role+"-cert-file", "", "a client certificate for the "+role)
+	f.StringVar(&t.files.Key, role+"-key-file", "", "the key of that certificate")
+	f.StringVar(&t.dir, control.FlagTLSDir, "", "the directory with the certificate of the cluster's instances")
+	cmd.MarkFlagsRequiredTogether(role+"-cert-file", role+"-key-file")
+}
+
+func (t *tlsFlags) instanceFiles() instance.Files {
+	return instance.Files{Cert: filepath.Join(t.dir, "tls.crt"), Key: filepath.Join(t.dir, "tls.key"), CA: filepath.Join(t.dir, "ca.crt")}
+}
+
+func (t *tlsFlags) config() (*tls.Config, error) {
+	if t.dir != "" {
+		set, err := tlsconf.Load(tlsconf.Settings{Instances: tlsconf.Instances(t.instanceFiles()), OnlyInstances: true})
+		if err != nil {
+			return nil, fmt.Errorf("--tls-dir: %w", err)
+		}
+		return set.Peers, nil
+	}
+	config, files := &tls.Config{MinVersion: tls.VersionTLS12}, t.files
+	if files.CA != "" {
+		pem, err := os.ReadFile(files.CA)
+		if err != nil {
+			return nil, fmt.Errorf("--%s-ca-file: %w", t.role, err)
+		}
+		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(pem) {
+			return nil, fmt.Errorf("--%s-ca-file: %s has no PEM certificate", t.role, files.CA)
+		}
+	}
+	if files.Cert != "" {
+		pair, err := tls.LoadX509KeyPair(files.Cert, files.Key)
+		if err != nil {
+			return nil, fmt.Errorf("--%s-cert-file: %w", t.role, err)
+		}
+		config.Certificates = []tls.Certificate{pair}
+	}
+	return config, nil
+}

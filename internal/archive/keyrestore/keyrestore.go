@@ -1,0 +1,165 @@
+// Package keyrestore brings keys from an archive back into a running server.
+//
+// A key's value can depend on any other, as by RENAME or SUNIONSTORE, so it loads the whole
+// past state with the server's own code. Then it sends the chosen keys by RESTORE, which
+// creates a key atomically or leaves an existing one alone. It deletes nothing.
+package keyrestore
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/lockstep-db/lockstep/internal/archive"
+	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/archive/restore"
+	"github.com/lockstep-db/lockstep/server"
+	"github.com/lockstep-db/lockstep/server/dataset"
+	"github.com/lockstep-db/lockstep/server/rdb"
+	"github.com/lockstep-db/lockstep/server/store"
+)
+
+// Job is one restore of keys.
+type Job struct {
+	From    restore.Location
+	Target  restore.Target
+	Keys    restore.Keys
+	Scratch string // a directory with space for one restore; empty: the system's
+
+	Into control.Source
+	TLS  *tls.Config // nil: none
+
+	DryRun    bool
+	Replace   bool // keys that exist
+	ShiftTTLs bool // by the time that has passed since the target
+}
+
+// Run may be interrupted and repeated. Once it has begun to send, the result has its counts also after a failure.
+func (j Job) Run(ctx context.Context) (control.Result, error) {
+	if err := j.checkServer(ctx); err != nil { // before a download that may take long
+		return control.Result{}, fmt.Errorf("connect to %s: %w", j.Into.Address, err)
+	}
+	dir, err := os.MkdirTemp(j.Scratch, "lockstep-keys-")
+	if err != nil {
+		return control.Result{}, err
+	}
+	defer os.RemoveAll(dir)
+	log, result, err := j.From.Fetch(ctx, j.Target, dir)
+	if err != nil {
+		return control.Result{}, err
+	}
+	s := &sender{Job: j, asOf: result.Time.UnixMilli()}
+	err = server.VisitLog(log, func(past *store.Keyspace) error {
+		for i := range past.Databases() {
+			if db := past.DB(i); db.Len() > 0 && j.Keys.InDB(i) {
+				if err := s.sendDB(ctx, db); err != nil {
+					return fmt.Errorf("database %d: %w", i, err)
+				}
+			}
+		}
+		return nil
+	})
+	result.Keys, result.Message = &s.counts, s.summary(result)
+	if s.refused > 0 {
+		err = errors.Join(err, fmt.Errorf("the server refused %d keys, first %w", s.refused, s.firstRefusal))
+	}
+	if err != nil {
+		return result, fmt.Errorf("%w; %s", err, result.Message)
+	}
+	if s.counts == (control.KeyCounts{}) {
+		result.Warnings = append(result.Warnings, fmt.Sprintf("no key matched %q at that time", j.Keys.Patterns))
+	}
+	return result, nil
+}
+
+func (s *sender) summary(r control.Result) string {
+	verb, c := "restored", s.counts
+	if s.DryRun {
+		verb = "dry run: would restore"
+	}
+	text := fmt.Sprintf("%s %d keys of archive %s as of %s", verb, c.Created+c.Replaced, r.Archive, archive.FormatTime(s.asOf))
+	if r.Flush != nil {
+		text += ", just before a " + r.Flush.Command
+	}
+	if len(s.examples) > 0 {
+		text += ", such as " + strings.Join(s.examples, ", ")
+	}
+	if c.Replaced > 0 {
+		text += fmt.Sprintf("; %d of them replace existing keys", c.Replaced)
+	}
+	if c.Kept > 0 {
+		text += fmt.Sprintf("; %d exist and are kept (see --%s)", c.Kept, control.FlagReplace)
+	}
+	if c.Expired > 0 {
+		text += fmt.Sprintf("; %d have expired since (see --%s)", c.Expired, control.FlagShiftTTLs)
+	}
+	return text
+}
+
+// sendDB sends the chosen keys that were alive at the target.
+func (s *sender) sendDB(ctx context.Context, db *store.DB) (err error) {
+	s.client = s.connect(db.Index())
+	defer s.client.Close()
+	chosen := func(e store.Entry) bool { return s.Keys.Match(e.Key()) && !expired(e, s.asOf) }
+	var shift int64
+	if s.ShiftTTLs {
+		shift = max(0, time.Now().UnixMilli()-s.asOf)
+	}
+	var encoder rdb.Encoder
+	send := func(e store.Entry) error {
+		at, volatile := e.ExpireAt()
+		if volatile {
+			at += min(shift, math.MaxInt64-at)
+		}
+		if now := time.Now().UnixMilli(); volatile && at <= now || hasFieldTTLs(e) && e.AllFieldsExpired(now) {
+			s.counts.Expired++ // RESTORE REPLACE would delete a key that exists
+			return nil
+		}
+		return s.add(ctx, item{key: string(e.Key()), expireAt: at, payload: string(dataset.Dump(&encoder, e))})
+	}
+	var toShift [][]byte // a hash cannot be changed during the walk
+	db.Each(func(e store.Entry) bool {
+		switch {
+		case !chosen(e):
+		case shift > 0 && hasFieldTTLs(e):
+			toShift = append(toShift, bytes.Clone(e.Key()))
+		default:
+			err = send(e)
+		}
+		return err == nil
+	})
+	for i := 0; i < len(toShift) && err == nil; i++ {
+		err = send(shiftFields(db, toShift[i], shift))
+	}
+	if err != nil {
+		return err
+	}
+	return s.flush(ctx)
+}
+
+func hasFieldTTLs(e store.Entry) bool { return e.Type() == store.TypeHash && e.Hash().TimedLen() > 0 }
+
+func expired(e store.Entry, at int64) bool {
+	return e.Expired(at) || hasFieldTTLs(e) && e.AllFieldsExpired(at)
+}
+
+func shiftFields(db *store.DB, key []byte, millis int64) store.Entry {
+	times := map[string]int64{}
+	e, _ := db.Find(key)
+	e.Hash().EachTime(func(field []byte, at int64) bool {
+		times[string(field)] = min(at+millis, store.MaxFieldTime)
+		return true
+	})
+	hash := db.EditHash(key)
+	for field, at := range times {
+		hash.SetTime([]byte(field), at)
+	}
+	e, _ = db.Find(key)
+	return e
+}

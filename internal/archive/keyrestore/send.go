@@ -1,0 +1,121 @@
+package keyrestore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/lockstep-db/lockstep/internal/archive/control"
+)
+
+const (
+	// A batch is small enough not to hold up the server's other clients.
+	batchKeys     = 256
+	batchBytes    = 1 << 20
+	replyTimeout  = time.Minute
+	shownExamples = 3
+)
+
+type item struct {
+	key, payload string
+	expireAt     int64 // Unix milliseconds; 0: never
+}
+
+// sender pipelines keys to the server, and counts what became of them.
+type sender struct {
+	Job
+	asOf   int64
+	client *redis.Client
+	batch  []item
+	bytes  int
+
+	counts       control.KeyCounts
+	examples     []string
+	refused      int64
+	firstRefusal error
+}
+
+// connect makes a client that does not retry: a repeated RESTORE would count its own key as kept.
+func (j Job) connect(db int) *redis.Client {
+	return redis.NewClient(&redis.Options{
+		Addr: j.Into.Address, Username: j.Into.User, Password: j.Into.Password, TLSConfig: j.TLS, DB: db,
+		Protocol: 2, DisableIdentity: true, MaxRetries: -1, ReadTimeout: replyTimeout, WriteTimeout: replyTimeout,
+	})
+}
+
+func (j Job) checkServer(ctx context.Context) error {
+	client := j.connect(0)
+	defer client.Close()
+	hello, err := client.Do(ctx, "HELLO").Slice()
+	if err == nil && slices.Contains(hello, any("replica")) {
+		return errors.New("it is a replica: name the primary")
+	}
+	return err
+}
+
+func (s *sender) add(ctx context.Context, it item) error {
+	if len(it.payload) >= batchBytes { // it goes alone, so that its refusal takes no other key along
+		if err := s.flush(ctx); err != nil {
+			return err
+		}
+	}
+	if s.batch, s.bytes = append(s.batch, it), s.bytes+len(it.payload); len(s.batch) < batchKeys && s.bytes < batchBytes {
+		return nil
+	}
+	return s.flush(ctx)
+}
+
+// flush asks first which keys exist, so that it sends no value in vain.
+func (s *sender) flush(ctx context.Context) error {
+	batch, pipe := s.batch, s.client.Pipeline()
+	s.batch, s.bytes = nil, 0
+	exists := make([]*redis.IntCmd, len(batch))
+	for i, it := range batch {
+		exists[i] = pipe.Exists(ctx, it.key)
+	}
+	if _, err := pipe.Exec(ctx); err != nil {
+		return fmt.Errorf("look for existing keys: %w", err)
+	}
+	replies := map[int]*redis.Cmd{}
+	for i, it := range batch {
+		switch existed := exists[i].Val() > 0; {
+		case existed && !s.Replace:
+			s.counts.Kept++
+		case s.DryRun:
+			s.count(it, existed)
+		case s.Replace:
+			replies[i] = pipe.Do(ctx, "RESTORE", it.key, it.expireAt, it.payload, "ABSTTL", "REPLACE")
+		default:
+			replies[i] = pipe.Do(ctx, "RESTORE", it.key, it.expireAt, it.payload, "ABSTTL")
+		}
+	}
+	_, failure := pipe.Exec(ctx)
+	for i, reply := range replies {
+		switch err := cmp.Or(reply.Err(), failure); {
+		case reply.Val() == "OK":
+			s.count(batch[i], exists[i].Val() > 0)
+		case redis.HasErrorPrefix(err, "BUSYKEY"): // a client has made it meanwhile
+			s.counts.Kept++
+		default: // also a closed connection, which is how a server refuses too large a value
+			s.refused++
+			s.firstRefusal = cmp.Or(s.firstRefusal, fmt.Errorf("%.100q: %w", batch[i].key, err))
+		}
+	}
+	return nil
+}
+
+func (s *sender) count(it item, existed bool) {
+	if existed {
+		s.counts.Replaced++
+	} else {
+		s.counts.Created++
+	}
+	if len(s.examples) < shownExamples {
+		s.examples = append(s.examples, fmt.Sprintf("%.60q", it.key))
+	}
+}
