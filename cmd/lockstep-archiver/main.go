@@ -65,3 +65,10 @@ func limitHeap() {
 		debug.SetMemoryLimit(72 << 20)
 	}
 }
+
+// collectEarly trades CPU for memory, for a job that waits for the store within a small instance's memory limit.
+func collectEarly() {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(40)
+	}
+}

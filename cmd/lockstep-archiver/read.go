@@ -68,6 +68,7 @@ func newRestoreCommand() *cobra.Command {
 			return control.Result{}, err
 		}
 		defer location.Bucket.Close()
+		collectEarly()
 		return location.Restore(cmd.Context(), target, to)
 	})
 	return cmd

@@ -19,6 +19,9 @@ import (
 // upload for it, and a few such buffers fit in a small pod.
 const MaxPayload = 4 << 20
 
+// Compressors is how many objects can be encoded at once.
+const Compressors = 2
+
 // An object begins with a frame that zstd skips: magic, length, SHA-256, index.
 const (
 	skippableMagic = 0x184D2A50
@@ -50,7 +53,7 @@ type Event struct {
 
 var (
 	encoder = sync.OnceValues(func() (*zstd.Encoder, error) {
-		return zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(2), zstd.WithWindowSize(1<<20))
+		return zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(Compressors), zstd.WithWindowSize(1<<20))
 	})
 	decoder = sync.OnceValues(func() (*zstd.Decoder, error) {
 		return zstd.NewReader(nil, zstd.WithDecoderMaxMemory(MaxPayload))

@@ -16,6 +16,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/bucket/directory"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/server/snapshot"
 )
 
 // pipeline sends commands in one write.
@@ -194,5 +195,16 @@ func TestBadFlagsAreExplainedWithoutSecrets(t *testing.T) {
 		if text := fmt.Sprintf("%v: %s", err, out); err == nil || !strings.Contains(text, want) || strings.Contains(text, "hunter2") {
 			t.Errorf("%s: %s, want %q", flag, text, want)
 		}
+	}
+}
+
+func TestARestoredSnapshotHasItsPosition(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	end := formatOne(t).expect(control.Restored, "", "restore", dir, "--in-place", "--rdb").Position
+	data, err := os.ReadFile(filepath.Join(dir, "dump.rdb"))
+	must(t, err)
+	if c, err := snapshot.Examine(bytes.NewReader(data)); c.Position != (snapshot.Position{ID: end.ID, Offset: end.Offset, DB: 3}) {
+		t.Errorf("it is at %+v (%v), want %+v in database 3", c.Position, err, end)
 	}
 }

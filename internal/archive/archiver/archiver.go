@@ -48,7 +48,8 @@ type Options struct {
 // Archiver writes one archive.
 type Archiver struct {
 	Options
-	uploads chan upload
+	uploads     chan upload
+	compressing chan struct{} // a semaphore
 
 	mu         sync.Mutex // guards what follows
 	assignment control.Assignment
@@ -74,7 +75,7 @@ type Archiver struct {
 
 // New returns an archiver that idles until it has an assignment.
 func New(o Options) *Archiver {
-	return &Archiver{Options: o, uploads: make(chan upload), bases: map[string]control.Base{}}
+	return &Archiver{Options: o, uploads: make(chan upload), compressing: make(chan struct{}, archive.Compressors), bases: map[string]control.Base{}}
 }
 
 // Assign replaces the sources and the requested backups.

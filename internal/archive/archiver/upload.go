@@ -65,11 +65,15 @@ func (a *Archiver) startTransfer(ctx context.Context, u upload, running []transf
 		u.index.InFlight = u.segment.From - running[0].segment.From
 	}
 	t := transfer{segment: u.segment, lastWrite: u.lastWrite, done: make(chan error, 1)}
-	if object, err := u.segment.Encode(u.index, u.stream); err != nil {
+	a.compressing <- struct{}{}
+	go func() {
+		object, err := u.segment.Encode(u.index, u.stream)
+		u.stream = nil
+		if <-a.compressing; err == nil {
+			err = a.write(ctx, object)
+		}
 		t.done <- err
-	} else {
-		go func() { t.done <- a.write(ctx, object) }()
-	}
+	}()
 	return t
 }
 
