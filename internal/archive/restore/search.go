@@ -71,7 +71,7 @@ func (l Location) Search(ctx context.Context, q Query) (control.Findings, error)
 	s.since = cmp.Or(q.Since, new(time.UnixMilli(s.until).Add(-q.Last))).UnixMilli()
 	within := filter(ranges, func(span archive.Range) bool { return span.From() <= s.until && span.Until() >= s.since })
 	if len(within) == 0 {
-		return control.Findings{}, r.unreachable(ranges, s.since)
+		return control.Findings{}, r.unreachable(ranges, max(s.since, s.until))
 	}
 	s.found = control.Findings{Archive: r.Name, Writes: []control.Write{}, Searched: control.Range{From: archive.Time(max(s.since, within[0].From())), To: archive.Time(s.until)}}
 	for i, span := range within {
