@@ -17,6 +17,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 	"github.com/lockstep-db/lockstep/controllers/pki"
 )
 
@@ -85,7 +86,7 @@ func (p *pass) ensureClientCertificate(ctx context.Context) error {
 		}
 		content[desired.ClientCAKey] = []byte(authorities)
 	} else if m.storedCA && slices.ContainsFunc(p.obs.Members, func(one decide.Member) bool {
-		return one.Pod.Outdated || one.Pod.Reconfiguring || p.c.Spec.Paused || p.obs.SpecError != ""
+		return one.Pod.Outdated || one.Pod.Reconfiguring || lifecycle.Paused(p.c) || p.obs.SpecError != ""
 	}) {
 		// The configuration of an old pod may name the file, and its server could not start again.
 		content[desired.ClientCAKey] = presentCA

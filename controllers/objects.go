@@ -17,6 +17,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 )
 
 // ensureObjects makes everything that the pods need before they are made. If one
@@ -24,7 +25,7 @@ import (
 func (p *pass) ensureObjects(ctx context.Context) error {
 	failures := []error{p.ensureCertificates(ctx), p.ensureClientCertificate(ctx), p.ensureUsers(ctx)}
 	p.lookAtCertificates(ctx)
-	if p.c.Spec.Paused || p.neverAccepted() {
+	if lifecycle.Paused(p.c) || p.neverAccepted() {
 		return errors.Join(failures...)
 	}
 	c := p.accepted()

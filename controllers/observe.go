@@ -17,6 +17,7 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/controllers/internal/inplace"
+	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 	"github.com/lockstep-db/lockstep/controllers/internal/schedule"
 )
 
@@ -107,8 +108,8 @@ func (o *observer) observe(ctx context.Context, c *v1alpha1.LockstepCluster) (de
 // compare adds to a member how its pod and its volume differ from the spec, and returns what to change in place.
 // Nothing differs from a spec that is refused or paused.
 func (o *observer) compare(c *v1alpha1.LockstepCluster, m *decide.Member, objs objects, refused bool) inplace.Change {
-	held := refused || c.Spec.Paused
-	if c.Spec.Paused && len(c.Status.Voters) > 0 {
+	held := refused || lifecycle.Paused(c)
+	if lifecycle.Paused(c) && len(c.Status.Voters) > 0 {
 		m.Wanted = m.Voter
 	}
 	if claim := objs.claims[m.Name].claim; claim != nil {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 )
 
 // pass is one reconcile of one cluster.
@@ -109,7 +110,7 @@ func (p *pass) keepUp(ctx context.Context) error {
 		return ensured
 	}
 	p.spreadUsers(ctx)
-	if p.c.Spec.Paused {
+	if lifecycle.Paused(p.c) {
 		p.spreadConfig(ctx)
 		return errors.Join(ensured, p.answerRequests(ctx), p.labelRoles(ctx))
 	}
@@ -224,7 +225,7 @@ func (p *pass) look(ctx context.Context) error {
 	p.memory.forgetEndedRequests(p.c)
 	p.obs.Handover, p.obs.Yielded, p.obs.Cutover = p.memory.handover, p.memory.yielded, p.memory.cutover
 	p.obs.Certificates = p.memory.clientCerts.shown
-	p.obs.Users = p.memory.users.Users
+	p.obs.Users, p.obs.Unrouted = p.memory.users.Users, p.memory.unrouted
 	p.decision = decide.Decide(p.c, p.obs, p.Now())
 	p.schedule.NoteFailover(p.key, p.decision.Step.Replaces(p.c), p.Now())
 	return p.grantLease(ctx)

@@ -119,6 +119,7 @@ type memory struct {
 	switched   int64     // the epoch of the last switchover that was announced as done
 	// addressLost is since when the primary's pod has had no address; zero while it has.
 	addressLost time.Time
+	unrouted    bool // see decide.Observation
 	// leftTo is the installation to which this one last left the cluster; takenOn:
 	// this one has stored that it looks after the cluster.
 	leftTo      string

@@ -135,6 +135,8 @@ func (p *pass) finishRouting() error {
 	<-r.done
 	times := p.timesOfEpoch()
 	times.routedTo = ""
+	p.memory.unrouted = errors.Join(r.errs...) != nil
+	p.obs.Unrouted = p.memory.unrouted
 	for i, slice := range r.slices {
 		switch err := r.errs[i]; {
 		case refusedForGood(err):
@@ -195,8 +197,13 @@ func (p *pass) syncRoutes(ctx context.Context) error {
 		lead[desired.ReadOnlyName(p.c.Name)], lead[desired.ReadName(p.c.Name)] = routes.ReadOnly, routes.Read
 	}
 	for name, to := range lead {
+		failed, refused := len(failures), len(p.problems)
 		for _, slice := range desired.EndpointSlices(p.accepted(), name, p.families(ctx, name), to) {
 			failures = append(failures, p.apply(ctx, slice))
+		}
+		if name == desired.ReadWriteName(p.c.Name) {
+			p.memory.unrouted = len(p.problems) > refused || errors.Join(failures[failed:]...) != nil
+			p.obs.Unrouted = p.memory.unrouted
 		}
 	}
 	return errors.Join(failures...)

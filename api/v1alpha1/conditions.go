@@ -51,6 +51,7 @@ const (
 	ReasonInstancesNotReady = "InstancesNotReady"
 	ReasonNoPrimary         = "NoPrimary"
 	ReasonCreating          = "Creating"
+	ReasonNoRoute           = "NoRoute"
 
 	// Reconciling, Stalled
 	ReasonUpToDate            = "UpToDate"
@@ -67,6 +68,7 @@ const (
 	ReasonStatusRefused       = "StatusRefused"
 	ReasonRequestsFail        = "RequestsFail"
 	ReasonPortClosed          = "PortClosed"
+	ReasonInstanceStopped     = "InstanceStopped"
 
 	// Ready, Reconciling
 	ReasonHibernated = "Hibernated"
@@ -92,6 +94,7 @@ const (
 	ReasonElectionInProgress   = "ElectionInProgress"
 	ReasonMovingIn             = "MovingIn"
 	ReasonWaitingForInstances  = "WaitingForInstances"
+	ReasonWaking               = "Waking"
 
 	// ReplicationHealthy
 	ReasonAllReplicasConnected  = "AllReplicasConnected"

@@ -200,7 +200,7 @@ const (
 	PhaseCreating    Phase = "Creating"    // no primary yet
 	PhaseFollowing   Phase = "Following"   // it moves in: the server that it follows takes the writes
 	PhaseHealthy     Phase = "Healthy"     // Ready is true, and nothing is stalled
-	PhaseDegraded    Phase = "Degraded"    // the primary takes writes, an instance is missing or runs with unsafe settings
+	PhaseDegraded    Phase = "Degraded"    // the primary takes writes, but an instance is missing, a setting is unsafe or the backup fails
 	PhaseFailingOver Phase = "FailingOver" // an election or a promotion is under way
 	PhaseUnavailable Phase = "Unavailable" // no primary takes writes, and no election can run
 	PhaseUpdating    Phase = "Updating"    // pods are being replaced, or their number changed

@@ -20,7 +20,7 @@ const largestUnlimitedBacklog = 256 << 20
 func Backlog(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) v1alpha1.GrownBacklog {
 	s := newSituation(c, obs, now)
 	was, spec := c.Status.Backlog, c.Spec.Replication.Backlog
-	if !s.acting() || !s.primary.Pod.Live || s.primary.View.Status.Window.WriteBytesPerSecond == nil || c.Spec.Paused {
+	if !s.acting() || !s.primary.Pod.Live || s.primary.View.Status.Window.WriteBytesPerSecond == nil || s.life.Paused {
 		return was
 	}
 	// Twice what the rate asks for, because the operator looks again only when that has doubled.

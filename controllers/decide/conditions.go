@@ -14,6 +14,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/controllers/internal/human"
+	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 )
 
 // longestMessage limits a condition's message, in bytes. The API server accepts 32
@@ -29,7 +30,8 @@ type Problem struct {
 // SetConditions derives the conditions of a cluster from what was seen, and the phase
 // that sums them up.
 func SetConditions(c *v1alpha1.LockstepCluster, obs Observation, d Decision, problems []Problem, now time.Time) {
-	for _, condition := range newSituation(c, obs, now).conditions(d, problems) {
+	s := newSituation(c, obs, now)
+	for _, condition := range s.conditions(d, problems) {
 		condition.ObservedGeneration = c.Generation
 		meta.SetStatusCondition(&c.Status.Conditions, condition)
 	}
@@ -42,7 +44,7 @@ func SetConditions(c *v1alpha1.LockstepCluster, obs Observation, d Decision, pro
 	if !MovesIn(&c.Status) {
 		meta.RemoveStatusCondition(&c.Status.Conditions, v1alpha1.ConditionCutoverReady)
 	}
-	c.Status.Phase = phaseOf(c)
+	c.Status.Phase = phaseOf(c, s.life, backupFails(c, now))
 }
 
 // SetRefused is for a status that the API server accepts only without its
@@ -51,7 +53,7 @@ func SetRefused(c *v1alpha1.LockstepCluster, message string) {
 	stalled := condition(v1alpha1.ConditionStalled, true, v1alpha1.ReasonStatusRefused, "%s", message)
 	stalled.ObservedGeneration = c.Generation
 	meta.SetStatusCondition(&c.Status.Conditions, stalled)
-	c.Status.Phase = phaseOf(c)
+	c.Status.Phase = phaseOf(c, lifecycle.Stored(c), false) // Stalled outranks a failing backup
 }
 
 // conditions derives all conditions from what was seen.
@@ -101,6 +103,8 @@ func (s situation) primaryTakesWrites(d Decision) metav1.Condition {
 	const kind = v1alpha1.ConditionPrimaryAvailable
 	st := s.primary.View.Status
 	switch {
+	case s.life.Stage == lifecycle.Waking:
+		return condition(kind, false, v1alpha1.ReasonWaking, "%s", s.awaitWake().Message)
 	case d.Step.Why == WhyHibernated:
 		return condition(kind, false, v1alpha1.ReasonHibernated, "%s", d.Step.Message)
 	case s.status.Failover != nil:
@@ -302,7 +306,7 @@ func (s situation) rollingUpdate() metav1.Condition {
 	const kind = v1alpha1.ConditionRollingUpdate
 	var outdated, awaited []string
 	for _, m := range s.obs.Members {
-		if m.Wanted && (m.Pod.Outdated || m.Volume.Outdated) {
+		if m.Wanted && !s.stopped(m) && (m.Pod.Outdated || m.Volume.Outdated) {
 			outdated = append(outdated, m.Name)
 		}
 		if m.Wanted && !s.ready(m) {
@@ -335,6 +339,9 @@ func (s situation) rollingUpdate() metav1.Condition {
 			return condition(kind, true, v1alpha1.ReasonUpdateWaiting, "to be replaced: %s; waiting for replicas to catch up with the primary: %s",
 				strings.Join(outdated, ", "), strings.Join(behind, ", "))
 		}
+	}
+	if s.onlyPrimaryOutdated() && s.addressMayBeCached() {
+		return condition(kind, true, v1alpha1.ReasonUpdateWaiting, "to be replaced: %s; waiting %v for DNS caches to forget the replicas' former addresses, which Sentinel's clients would dial", s.status.Primary, dnsTTL)
 	}
 	if first, _ := s.obs.Member(outdated[0]); s.alone() && first.Claim == ClaimDeleted {
 		return condition(kind, true, v1alpha1.ReasonUpdateWaiting, "to be replaced: %s; waiting for a second instance, because the volume claim of this one was deleted and its data would go with its pod",
@@ -454,84 +461,6 @@ func (s situation) failingDisks() []string {
 	return failing
 }
 
-// stalledCondition is true when waiting alone will not help. It has the reason of
-// the most urgent problem, and the messages of all.
-func (s situation) stalledCondition(d Decision, problems []Problem) metav1.Condition {
-	const kind = v1alpha1.ConditionStalled
-	all := s.mostUrgentFirst(d, problems)
-	if len(all) == 0 {
-		return condition(kind, false, v1alpha1.ReasonNotStalled, "nothing waits for anybody's help")
-	}
-	var messages []string
-	for _, one := range all {
-		if !slices.Contains(messages, one.Message) {
-			messages = append(messages, one.Message)
-		}
-	}
-	return condition(kind, true, all[0].Reason, "%s", strings.Join(messages, "; also: "))
-}
-
-// mostUrgentFirst lists everything that a person has to mend: a missing primary,
-// then problems met while acting, then instances that do not start. Those that have
-// never started come before those that crash, because a wrong pod explains more.
-func (s situation) mostUrgentFirst(d Decision, problems []Problem) []Problem {
-	var all, crashing, homeless []Problem
-	switch d.Step.Why {
-	case WhyDisabled, WhyNoCandidate, WhyNoMajority, WhyDiverged, WhyWouldLose:
-		if !s.onlyInstanceStarts() {
-			all = append(all, Problem{v1alpha1.ReasonFailoverRefused, d.Step.Message})
-		}
-	case WhyHoldsData:
-		all = append(all, Problem{v1alpha1.ReasonHoldsData, d.Step.Message})
-	}
-	if why := s.specMistake(); why != "" {
-		all = append(all, Problem{v1alpha1.ReasonSpecInvalid, why})
-	}
-	all = append(all, problems...)
-	for _, kept := range s.unwiped() {
-		all = append(all, Problem{v1alpha1.ReasonHoldsData, kept})
-	}
-	for _, deleted := range s.deletedClaims() {
-		all = append(all, Problem{v1alpha1.ReasonVolumesDeleted, deleted})
-	}
-	for _, failing := range s.failingDisks() {
-		all = append(all, Problem{v1alpha1.ReasonVolumesFailing, failing})
-	}
-	for _, m := range s.obs.Members {
-		switch failed := (Problem{v1alpha1.ReasonPodsCanNotStart, m.Name + ": " + m.Pod.Trouble}); {
-		case !s.hasToRun(m):
-		case m.Pod.Kept:
-			_, message := s.stateOf(m, d)
-			all = append(all, Problem{v1alpha1.ReasonPodsCanNotStart, m.Name + ": " + message})
-		case s.failing(m) && m.Pod.CrashLoops:
-			crashing = append(crashing, failed)
-		case s.failing(m):
-			all = append(all, failed)
-		case m.View.Status == nil && m.Pod.State == PodRunning && s.unanswered(m):
-			_, message := s.stateOf(m, d)
-			all = append(all, Problem{v1alpha1.ReasonPortClosed, message})
-		case m.Pod.Unschedulable != "" && s.now.Sub(m.Pod.UnschedulableSince) >= schedulingPatience:
-			homeless = append(homeless, Problem{v1alpha1.ReasonPodsUnschedulable, m.Name + ": " + m.Pod.Unschedulable})
-		}
-	}
-	return slices.Concat(all, crashing, homeless)
-}
-
-// schedulingPatience is how long a pod may wait for an autoscaler's new node or for its volume. Helm and Flux
-// take Stalled for a failure, and roll back.
-const schedulingPatience = 5 * time.Minute
-
-// onlyInstanceStarts reports whether a cluster of one lacks its primary because the pod is being replaced or its
-// server started. Nobody expects a failover then, and what keeps the pod from starting is reported by itself.
-func (s situation) onlyInstanceStarts() bool {
-	if len(s.obs.Members) != 1 {
-		return false
-	}
-	m := s.obs.Members[0]
-	starting := m.Pod.State != PodRunning || m.Pod.Deleting || s.failing(m) || !m.Pod.Ready && s.now.Sub(m.Pod.CreatedAt) < schedulingPatience && !s.up(m)
-	return !m.Pod.NodeLost && (starting || m.View.Heard(s.now, s.silence) && m.View.Status.Loading != nil)
-}
-
 // withReason returns the first of the conditions that has one of the reasons; nil when none has.
 func withReason(conditions []metav1.Condition, reasons ...string) *metav1.Condition {
 	if i := slices.IndexFunc(conditions, func(c metav1.Condition) bool { return slices.Contains(reasons, c.Reason) }); i >= 0 {
@@ -553,10 +482,13 @@ func (s situation) readyCondition(d Decision, others []metav1.Condition) metav1.
 		if s.epoch == 0 {
 			return condition(kind, false, v1alpha1.ReasonCreating, "%s", available.Message)
 		}
-		if available.Reason == v1alpha1.ReasonMovingIn || available.Reason == v1alpha1.ReasonHibernated {
+		if available.Reason == v1alpha1.ReasonMovingIn || s.life.Stage != lifecycle.Running {
 			return condition(kind, false, available.Reason, "%s", available.Message)
 		}
 		return condition(kind, false, v1alpha1.ReasonNoPrimary, "%s", available.Message)
+	}
+	if s.obs.Unrouted {
+		return condition(kind, false, v1alpha1.ReasonNoRoute, "the Service %s could not be pointed at %s; the condition Stalled says why", desired.ReadWriteName(s.cluster.Name), s.status.Primary)
 	}
 	ready, wanted := 0, 0
 	for _, m := range s.obs.Members {
@@ -586,9 +518,9 @@ func (s situation) reconciling(others []metav1.Condition) metav1.Condition {
 		missing += oneIf(s.hasToRun(m) && !s.stopped(m) && m.Pod.State == PodMissing)
 	}
 	switch {
-	case s.cluster.Spec.Paused:
+	case s.life.Paused:
 		return condition(kind, false, v1alpha1.ReasonPaused, "spec.paused is true: pods, volume claims and services are left as they are")
-	case s.cluster.Spec.Hibernated && surplus == 0:
+	case s.life.Stage == lifecycle.Hibernated:
 		return condition(kind, false, v1alpha1.ReasonHibernated, "all instances are stopped, and their volumes are kept")
 	case surplus > 0 || missing > 0:
 		message := fmt.Sprintf("%d pods to be made, %d to be removed", missing, surplus)
@@ -608,43 +540,6 @@ func (s situation) reconciling(others []metav1.Condition) metav1.Condition {
 		return condition(kind, true, v1alpha1.ReasonPasswordMissing, "%s", why)
 	}
 	return condition(kind, false, v1alpha1.ReasonUpToDate, "the cluster is what the spec asks for")
-}
-
-// phaseOf sums the conditions up for people.
-func phaseOf(c *v1alpha1.LockstepCluster) v1alpha1.Phase {
-	is := func(kind string) bool { return meta.IsStatusConditionTrue(c.Status.Conditions, kind) }
-	serves := is(v1alpha1.ConditionPrimaryAvailable) || withReason(c.Status.Conditions, v1alpha1.ReasonStandby) != nil
-	switch {
-	case c.DeletionTimestamp != nil:
-		return v1alpha1.PhaseDeleting
-	case c.Spec.Hibernated && !is(v1alpha1.ConditionReconciling) && !c.Spec.Paused:
-		return v1alpha1.PhaseHibernated
-	case c.Status.Hibernated && !is(v1alpha1.ConditionStalled):
-		return v1alpha1.PhaseUpdating
-	case c.Spec.Paused && serves:
-		return v1alpha1.PhasePaused
-	case is(v1alpha1.ConditionReady) && !is(v1alpha1.ConditionRollingUpdate) && !is(v1alpha1.ConditionReconciling) && !is(v1alpha1.ConditionStalled) &&
-		withReason(c.Status.Conditions, v1alpha1.ReasonMaxmemoryTooHigh) == nil:
-		if standsBy(&c.Status) {
-			return v1alpha1.PhaseStandby
-		}
-		return v1alpha1.PhaseHealthy
-	case is(v1alpha1.ConditionStalled) && !is(v1alpha1.ConditionPrimaryAvailable):
-		return v1alpha1.PhaseStalled
-	case c.Status.Epoch == 0 || c.Status.Failover != nil && c.Status.Failover.From == "":
-		return v1alpha1.PhaseCreating
-	case c.Status.Failover != nil:
-		return v1alpha1.PhaseFailingOver
-	case MovesIn(&c.Status) && !is(v1alpha1.ConditionStalled):
-		return v1alpha1.PhaseFollowing
-	case !serves:
-		return v1alpha1.PhaseUnavailable
-	case is(v1alpha1.ConditionStalled):
-		return v1alpha1.PhaseStalled
-	case is(v1alpha1.ConditionRollingUpdate), withReason(c.Status.Conditions, v1alpha1.ReasonConfigPending) != nil:
-		return v1alpha1.PhaseUpdating
-	}
-	return v1alpha1.PhaseDegraded
 }
 
 // Shorten ends a text that is longer than limit bytes, between two characters.

@@ -6,6 +6,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 )
 
 // Decision is what to do now. The caller may do everything in it at once and in any
@@ -117,6 +118,7 @@ type situation struct {
 	silence  time.Duration // after which an instance is out of touch
 	lease    time.Duration
 	busy     time.Duration
+	life     lifecycle.Lifecycle
 	lineage  Lineage
 	primary  Member // the committed one; zero when there is none
 	assigned bool   // a primary is committed
@@ -136,6 +138,7 @@ func newSituation(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) s
 		lineage: lineageOf(&c.Status),
 	}
 	s.primary, s.assigned = obs.Member(c.Status.Primary)
+	s.life = lifecycle.Of(c, s.lifecycleFacts())
 	s.superseded = s.statusIsOld()
 	if s.missedPromotion() {
 		// Whoever still has the stored history is behind. Without one, an election hears all, and takes the most complete.

@@ -35,6 +35,7 @@
 //	config.go       whether the instances run with the spec's directives, and within their memory
 //	backlog.go      how large the backlog has to be
 //	status.go       what the status says of each instance; conditions.go: of the cluster
+//	stalled.go      what a person has to mend; phase.go: all conditions in one word
 //
 // Decide names the next step and everything that may be done at the same time. The
 // functions named after a completed step (Elected, Attested, Committed, Completed,

@@ -9,6 +9,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 )
 
 const (
@@ -24,7 +25,7 @@ const (
 // nextStep continues where the stored decisions are.
 func (s situation) nextStep() Step {
 	switch f := s.status.Failover; {
-	case s.hibernated():
+	case s.life.Stage != lifecycle.Running:
 		return s.awaitWake()
 	case s.epoch > 0 && s.overtakenBy() != "":
 		return s.overtake()

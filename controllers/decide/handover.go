@@ -2,6 +2,7 @@ package decide
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -36,16 +37,28 @@ func (s situation) plannedMove() (PlannedMove, bool) {
 			return move(s.targetWithDisk(), v1alpha1.FailoverStorageFailed), true
 		}
 		return move("", v1alpha1.FailoverSwitchover), true
-	case s.stopped(s.primary) && !s.cluster.Spec.Paused:
+	case s.stopped(s.primary):
 		return move(s.bestTarget(), v1alpha1.FailoverInstanceFenced), true
 	case !s.primary.Wanted:
 		return move(s.bestTarget(), v1alpha1.FailoverScaleDown), true
-	case (pod.Outdated || s.primary.Volume.Outdated) && s.onlyPrimaryOutdated() && len(s.mistakesInTheWay()) == 0:
+	case (pod.Outdated || s.primary.Volume.Outdated) && s.onlyPrimaryOutdated() && len(s.mistakesInTheWay()) == 0 && !s.addressMayBeCached():
 		return move(s.bestTarget(), v1alpha1.FailoverRollingUpdate), true
 	case s.diskFails() && s.mayLeaveDisk():
 		return move(s.targetWithDisk(), v1alpha1.FailoverStorageFailed), true
 	}
 	return move("", v1alpha1.FailoverSwitchover), false
+}
+
+// dnsTTL is how long CoreDNS, as kubeadm configures it, may answer with a pod's former address.
+const dnsTTL = 30 * time.Second
+
+// addressMayBeCached reports whether Sentinel's clients, which dial the primary by its pod's name, could still get the
+// address that a replica had before it was replaced.
+func (s situation) addressMayBeCached() bool {
+	sentinel := s.cluster.Spec.Services.Sentinel
+	return sentinel != nil && sentinel.PrimaryHost == "" && slices.ContainsFunc(s.obs.Members, func(m Member) bool {
+		return m.Wanted && m.Name != s.status.Primary && s.now.Sub(m.View.TryingSince) < dnsTTL
+	})
 }
 
 // leaving reports whether an instance is about to end. Its server often says so before

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 )
 
 // terms returns the terms that the acting primary's lease should have.
@@ -116,7 +117,7 @@ func (s situation) missingPods() []string {
 	for _, m := range s.obs.Members {
 		// While the process of a pod that was deleted by force is heard, a new one would
 		// run beside it, on the same volume.
-		if s.hasToRun(m) && m.Pod.State == PodMissing && !m.Pod.Deleting && !s.stopped(m) && !s.cluster.Spec.Paused {
+		if s.hasToRun(m) && m.Pod.State == PodMissing && !m.Pod.Deleting && s.intent(m) == lifecycle.Run {
 			names = append(names, m.Name)
 		}
 	}
@@ -140,10 +141,10 @@ func PodToDelete(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) *P
 // podToDelete returns one pod at most, so that the effect of a deletion is seen
 // before the next.
 func (s situation) podToDelete() *PodDeletion {
-	if s.cluster.Spec.Paused {
+	if s.life.Paused {
 		return nil
 	}
-	if next := s.nextToStop(); next != nil || s.cluster.Spec.Hibernated {
+	if next := s.nextToStop(); next != nil || s.life.StopsAll() {
 		return next
 	}
 	for _, m := range s.obs.Members {

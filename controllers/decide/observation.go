@@ -38,6 +38,8 @@ type Observation struct {
 	Users        Users
 	// SpecError is the mistake for which the operator refuses the spec; empty when there is none.
 	SpecError string
+	// Unrouted: the last attempt to point the writers' Service at the primary has failed.
+	Unrouted bool
 }
 
 // PlannedMove is a planned change of primary.

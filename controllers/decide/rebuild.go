@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 )
 
 // A rebuilt replica loses its pod and its volume, and takes a full resync. That moves it to another storage class
@@ -49,7 +50,7 @@ func (s situation) resyncRefusal() string {
 		return fmt.Sprintf("there is no instance %q; the instances are %v", name, s.wanted())
 	case name == s.old().Name:
 		return name + " is the primary: switch over first"
-	case s.stopped(m) || s.cluster.Spec.Paused:
+	case s.intent(m) != lifecycle.Run:
 		return name + " is fenced, or the cluster is hibernated or paused"
 	case m.Volume.Bytes > 0 && !m.Volume.Replaceable:
 		return fmt.Sprintf("the operator has not created the volume claim %s, and never deletes it: delete the claim and the pod yourself", desired.ClaimName(name))
