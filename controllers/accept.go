@@ -20,12 +20,15 @@ func unchecked(c *v1alpha1.LockstepCluster) *v1alpha1.AcceptedSpec {
 }
 
 // specError is the mistake in those parts; empty when there is none.
-func (o *observer) specError(c *v1alpha1.LockstepCluster, pods map[string]*corev1.Pod) string {
+func (o *observer) specError(c *v1alpha1.LockstepCluster, pods map[string]*corev1.Pod, views map[string]decide.View) string {
 	if equality.Semantic.DeepEqual(unchecked(c), c.Status.Accepted) {
 		return ""
 	}
 	if err := desired.CheckPlatform(c); err != nil {
 		return err.Error()
+	}
+	if why := decide.TooFewDatabases(c, views); why != "" {
+		return why
 	}
 	if o.checkConfig == nil {
 		return ""

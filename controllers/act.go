@@ -48,6 +48,8 @@ func (p *pass) take(ctx context.Context, step decide.Step) error {
 		return nil
 	case decide.StepAttest:
 		return p.storeStep(ctx, decide.Attested(p.c, step))
+	case decide.StepRestore:
+		return p.storeStep(ctx, decide.Restoring(p.c, step))
 	case decide.StepCommit:
 		return p.commit(ctx, step)
 	case decide.StepPromote:
@@ -282,6 +284,7 @@ func (p *pass) promotion(epoch uint64) instance.PromoteRequest {
 		LeaseMillis: decide.FirstLease(p.c).Milliseconds(),
 		BootID:      p.c.Status.PrimaryBootID,
 		ClusterUID:  decide.PromotionUID(p.c, p.obs, p.Now()),
+		Ancestors:   decide.Ancestors(&p.c.Status),
 		Sync:        decide.FirstSyncTerms(p.c, p.obs),
 	}
 }

@@ -120,6 +120,29 @@ func lossInWords(r *v1alpha1.FailoverReport) string {
 	return fmt.Sprintf("%s (%s)", human.Bytes(*r.BytesLost), r.BytesLostExplanation)
 }
 
+// announceRecovery reports what is new in the stored status.recovery.
+func (p *pass) announceRecovery(was *v1alpha1.RecoveryStatus) {
+	r := p.c.Status.Recovery
+	switch {
+	case r == nil:
+		return
+	case was != nil && was.Epoch == r.Epoch && was.Phase == r.Phase:
+		if was.EvictedKeys == 0 && r.EvictedKeys > 0 {
+			p.warn("RestoredKeysEvicted", "Restore", "the primary evicts keys right after the restore, %d so far: the data does not fit below maxmemory", r.EvictedKeys)
+		}
+		return
+	case r.Phase == v1alpha1.RecoveryRestoring:
+		p.warn("VolumesLost", "Restore", "%s", r.Message)
+	case r.Epoch == 0:
+		p.note(string(r.Phase), "Restore", "%s", r.Message)
+	default:
+		p.warn(string(r.Phase), "Restore", "%s", r.Message)
+	}
+	if len(r.Warnings) > 0 {
+		p.warn("RestoreWarning", "Restore", "%s", strings.Join(r.Warnings, "; "))
+	}
+}
+
 // announceFullCopy reports that an instance needs a full copy, and by how much it
 // has missed the window. An empty instance is not worth an event.
 func (p *pass) announceFullCopy(order decide.FollowOrder) {

@@ -82,7 +82,7 @@ func (o *observer) observe(ctx context.Context, c *v1alpha1.LockstepCluster) (de
 	o.noteElection(key, c.Status.Failover)
 	// Only now, because the API server may have taken a while: an old view looks like silence.
 	views := o.fleet.Views(key, uint64(c.Status.Epoch))
-	obs := decide.Observation{At: o.now(), Self: o.self(key, c.Status.Failover, views), SpecError: o.specError(c, pods)}
+	obs := decide.Observation{At: o.now(), Self: o.self(key, c.Status.Failover, views), SpecError: o.specError(c, pods, views)}
 	for _, name := range names {
 		ordinal, _ := desired.Ordinal(c.Name, name)
 		m := decide.Member{
@@ -352,7 +352,11 @@ func (o *observer) podFacts(ctx context.Context, c *v1alpha1.LockstepCluster, na
 		p.EndedContainers, p.Ready = endedContainers(s), s.Ready
 		p.Trouble, p.CrashLoops, p.BackedOff = trouble(s), crashLoops(s), backedOff(s)
 	}
+	p.Seed = decide.Seed{ID: pod.Annotations[v1alpha1.AnnotationSeed], FromArchive: desired.RestoresArchive(pod)}
 	for _, s := range pod.Status.InitContainerStatuses {
+		if end := lastEnd(s); end != nil && s.Name == desired.SeedContainerName && p.Seed.FromArchive {
+			p.Seed.Result = restoreResult(end)
+		}
 		if why := trouble(s); why != "" && !s.Ready {
 			p.Trouble = why // the server does not start before
 		}

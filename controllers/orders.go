@@ -263,6 +263,7 @@ var deletionInWords = map[decide.DeletionReason]string{
 	decide.DeleteSurplus:   "the cluster was scaled down; its volume claim is kept",
 	decide.DeleteStopped:   "the instance is fenced or the cluster hibernated; its volume claim is kept",
 	decide.DeleteRebuilt:   "the replica gets an empty volume and a full resync",
+	decide.DeleteRestore:   "it holds no data, and the restore from the archive begins, changes or is called off",
 	decide.DeleteEnded:     "it has ended and does not come back by itself",
 	decide.DeleteBackedOff: "there is no primary, and its server would not be started again for minutes",
 }

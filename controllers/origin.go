@@ -58,7 +58,9 @@ func (p *pass) origin(ctx context.Context) (*instance.Origin, error) {
 			}
 		}
 	}
-	if !decide.MovesIn(&p.c.Status) {
+	if decide.MovesIn(&p.c.Status) {
+		o.Discard = p.c.Spec.Bootstrap.DiscardHistory
+	} else {
 		if primary, _ := p.obs.Member(p.c.Status.Primary); primary.View.Status == nil || !primary.View.Status.KnowsStandby {
 			return nil, errors.New("spec.standby needs newer servers: remove it until the instances are updated")
 		}

@@ -63,6 +63,9 @@ func withoutOffsets(status v1alpha1.LockstepClusterStatus) v1alpha1.LockstepClus
 	if out.Bootstrap != nil {
 		out.Bootstrap.LagBytes = nil
 	}
+	if r := out.Recovery; r != nil {
+		r.EvictedKeys = min(r.EvictedKeys, 1)
+	}
 	if s := out.Standby; s != nil {
 		s.CurrentAsOf, s.LagSeconds, s.LagBytes = nil, nil, nil
 	}

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -114,4 +116,20 @@ func TestAnOperatorThatStartsDoesNotTakeUntriedInstancesForLost(t *testing.T) {
 		readers := s.routed("demo-ro")
 		return slices.Equal(readers, []string{"demo-2"}), fmt.Sprint(readers)
 	})
+}
+
+func TestAClusterIsNotReadyUntilItsWritersHaveARoute(t *testing.T) {
+	s := newSceneInMemory(t)
+	s.operator.stop()
+	var admitted atomic.Bool
+	s.operator = s.startOperator(func(what string) error {
+		if what == "apply EndpointSlice" && !admitted.Load() {
+			return apierrors.NewBadRequest("may not be in the loopback range")
+		}
+		return nil
+	})
+	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1})
+	s.eventuallyCondition(v1alpha1.ConditionReady, "False", v1alpha1.ReasonNoRoute, "demo-rw")
+	admitted.Store(true)
+	s.ready()
 }

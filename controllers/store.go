@@ -41,7 +41,9 @@ func (p *pass) write(ctx context.Context, next *v1alpha1.LockstepCluster) error 
 	if err := p.Client.Status().Update(ctx, next); err != nil {
 		return fmt.Errorf("write status: %w", err)
 	}
+	was := p.c.Status.Recovery
 	p.c = next
+	p.announceRecovery(was)
 	p.memory.written, p.memory.uncertain = next.DeepCopy(), false
 	return p.noteDropped(ctx, sent, &next.Status)
 }

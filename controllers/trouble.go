@@ -139,6 +139,19 @@ func endInWords(t *corev1.ContainerStateTerminated) string {
 	return how
 }
 
+// restoreResult is the report of a restore that has ended, or a substitute if it has left none.
+func restoreResult(t *corev1.ContainerStateTerminated) *control.Result {
+	result, err := control.ParseResult(t.Message)
+	switch {
+	case err == nil:
+	case t.ExitCode == 0:
+		result = control.Result{Outcome: control.Restored, Message: "the restore has left no report"}
+	default:
+		result = control.Result{Outcome: control.Failed, Message: fmt.Sprintf("exit code %d (%s): %s", t.ExitCode, t.Reason, lastWord(t.Message))}
+	}
+	return &result
+}
+
 // longestWord limits the part of a server's last line that a condition shows, in
 // bytes: a few lines of a terminal.
 const longestWord = 300

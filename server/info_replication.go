@@ -3,6 +3,7 @@ package server
 import (
 	"strconv"
 
+	"github.com/lockstep-db/lockstep/internal/lineage"
 	"github.com/lockstep-db/lockstep/server/internal/standby"
 	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/link"
@@ -39,6 +40,9 @@ func (s *Server) infoReplication(b *telemetry.Info) {
 	}
 	if s.core.Held() {
 		b.Field(standby.DemotedField, 1)
+	}
+	if ancestors := r.ToldAncestors(); ancestors != nil {
+		b.Field(standby.AncestorsField, lineage.FormatAncestors(ancestors))
 	}
 	b.Field("master_failover_state", r.failover.state.String())
 	h := r.History()

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/lineage"
+	"github.com/lockstep-db/lockstep/internal/resync"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/standby"
 	"github.com/lockstep-db/lockstep/server/origin"
@@ -27,9 +29,19 @@ type originFollowed struct {
 	settings instance.Origin
 	login    origin.Login
 	state    instance.OriginState
-	source   standby.Tracker    // of a standby
+	source   standby.Tracker
+	guard    resync.Guard
 	watch    context.CancelFunc // ends the questions
 	cutover  context.CancelFunc // ends the cutover under way; nil: there is none
+}
+
+// note records the origin's reply to a question that was sent at asked, or its failure.
+func (f *originFollowed) note(source standby.Source, failure error, asked time.Duration) {
+	f.source.Note(source, failure, asked)
+	f.state.LoginRefused = errors.Is(failure, origin.ErrPassword)
+	if failure == nil {
+		f.guard.Note(f.source.History())
+	}
 }
 
 // originLogin reads an order's description of an origin.
@@ -71,8 +83,12 @@ func (s *Server) originFollows(change commit.RoleChange) {
 	ctx, stop := context.WithCancel(s.managed.alive)
 	f := &originFollowed{settings: o, watch: stop, state: instance.OriginState{Revision: o.Revision},
 		login: origin.Login{Address: o.Address(), User: o.User, Password: o.Password, TLS: change.Target.Login.TLS}}
-	s.managed.origin = f
+	f.guard = resync.Guard{Discard: o.Discard, Own: func() lineage.Copy {
+		return s.repl.AsCopy(s.keyspace.Len() == 0 && len(s.functions.libraries) == 0)
+	}}
+	s.managed.origin, s.repl.Guard = f, &f.guard
 	if o.Standby != nil {
+		f.guard.Discard = o.Standby.Discard
 		s.log.Noticef("Standby of %s", o.Address())
 		s.managed.running.Go(func() { s.watchSource(ctx, f) })
 		return
@@ -113,12 +129,16 @@ func (s *Server) watchOrigin(ctx context.Context, f *originFollowed) {
 		var at *origin.Position
 		fresh := peer == nil
 		if fresh {
-			if p, err := origin.Dial(ctx, f.login); err == nil {
-				peer = p
+			var err error
+			if peer, err = origin.Dial(ctx, f.login); err != nil {
+				s.reactor.Post(func() { f.note(standby.Source{}, err, 0) })
 			}
 		}
 		if peer != nil {
 			position, follows, err := peer.Position()
+			if err == nil {
+				err = s.askOrigin(f, peer)
+			}
 			if err != nil {
 				peer.Close()
 				peer, obstacle = nil, err.Error()
@@ -136,6 +156,14 @@ func (s *Server) watchOrigin(ctx context.Context, f *originFollowed) {
 		case <-ctx.Done():
 		}
 	}
+}
+
+// askOrigin has the origin describe its history to the guard.
+func (s *Server) askOrigin(f *originFollowed, peer *origin.Peer) error {
+	asked := time.Now()
+	source, err := standby.Ask(peer)
+	s.reactor.Post(func() { f.note(source, err, s.clock.Elapsed()-time.Since(asked)) })
+	return err
 }
 
 // originSeen records the origin's answer; at is nil when there is none.
@@ -160,7 +188,7 @@ func (s *Server) watchSource(ctx context.Context, f *originFollowed) {
 			if ctx.Err() != nil {
 				return
 			}
-			f.source.Note(source, failure, s.clock.Elapsed()-time.Since(asked))
+			f.note(source, failure, s.clock.Elapsed()-time.Since(asked))
 			if s.standbyState(f).Waits == "" {
 				s.core.ReleaseRelay()
 			}
@@ -172,7 +200,7 @@ func (s *Server) watchSource(ctx context.Context, f *originFollowed) {
 func (s *Server) standbyState(f *originFollowed) instance.StandbyState {
 	own := standby.Own{Empty: true}
 	if s.repl.Whole() {
-		own = standby.Own{ID: s.repl.History().ID, Offset: s.repl.Offset(), Empty: s.keyspace.Len() == 0 && len(s.functions.libraries) == 0}
+		own = standby.Own{ID: s.repl.History().ID, Offset: s.repl.Offset(), Empty: f.guard.Own().Empty}
 	}
 	state := f.source.State(own, s.clock.Elapsed())
 	state.Drained = f.state.Standby.Drained

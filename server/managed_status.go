@@ -194,12 +194,17 @@ func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
 	if declared := s.managed.declared; declared != nil {
 		st.Config = declared.State(s.config)
 	}
-	st.Memory = &instance.Memory{UsedBytes: int64(s.keyspace.Entries()), MaxBytes: s.config.Maxmemory}
+	st.Memory = &instance.Memory{UsedBytes: int64(s.keyspace.Entries()), MaxBytes: s.config.Maxmemory, EvictedKeys: s.eviction.evicted}
+	st.HighestDatabase = s.keyspace.Databases() - 1
+	for st.HighestDatabase > 0 && s.keyspace.DB(st.HighestDatabase).Len() == 0 {
+		st.HighestDatabase--
+	}
 	if st.Writes == instance.WritesAllowed || st.Writes == instance.WritesOrigin {
 		st.Refusal = s.refusal(now)
 	}
 	if f := s.managed.origin; f != nil {
 		state := f.state
+		state.Refusal = f.guard.Refusal()
 		state.AwaitsLog = s.aof.On() && st.Log == nil
 		if f.settings.Standby != nil {
 			state.Standby = s.standbyState(f)

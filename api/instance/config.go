@@ -56,8 +56,9 @@ type Drift struct {
 
 // Memory is how much the data set takes and may take, in bytes.
 type Memory struct {
-	UsedBytes int64 `json:"usedBytes"`
-	MaxBytes  int64 `json:"maxBytes"` // maxmemory; 0: there is no limit
+	UsedBytes   int64 `json:"usedBytes"`
+	MaxBytes    int64 `json:"maxBytes"`              // maxmemory; 0: there is no limit
+	EvictedKeys int64 `json:"evictedKeys,omitempty"` // as in INFO stats
 }
 
 // Configure sends a ConfigRequest.

@@ -16,6 +16,8 @@ type Origin struct {
 	// Revision names these settings. The status repeats it, so that the operator knows
 	// which ones are in use.
 	Revision string `json:"revision"`
+	// Discard is a replication ID whose data an unrelated or rolled-back history of the Origin may replace.
+	Discard string `json:"discard,omitempty"`
 	// Standby is nil for a migration. Only a server with Status.KnowsStandby obeys it.
 	Standby *StandbyTerms `json:"standby,omitempty"`
 }
@@ -46,6 +48,10 @@ type OriginState struct {
 	// AwaitsLog: the log on disk does not have the origin's data yet, so a cutover would fail. Older
 	// servers do not report it.
 	AwaitsLog bool `json:"awaitsLog,omitempty"`
+	// Refusal says why the Origin's full resync is refused; empty when it is not. See Origin.Discard.
+	Refusal string `json:"refusal,omitempty"`
+	// LoginRefused: the Origin refuses the password. A link that was made earlier may still work.
+	LoginRefused bool `json:"loginRefused,omitempty"`
 	// Standby is zero without Origin.Standby.
 	Standby StandbyState `json:"standby,omitzero"`
 }

@@ -82,6 +82,9 @@ type PromoteRequest struct {
 	// history of the data is the Origin's then, and no new one begins. A promotion that is
 	// repeated with another Revision changes the settings of the link.
 	Origin *Origin `json:"origin,omitempty"`
+	// Ancestors are those of the history that begins, oldest first, each as ID/OFFSET/failover or
+	// ID/OFFSET/reloaded, with spaces between them. Standbys and archivers learn them from the instance.
+	Ancestors string `json:"ancestors,omitempty"`
 }
 
 // SyncTerms say what an acknowledged write promises: so many of these instances hold it,
@@ -104,6 +107,9 @@ type FollowRequest struct {
 	Source *Endpoint `json:"source,omitempty"`
 	// LeaseMillis sets how often to acknowledge: at least every quarter of it.
 	LeaseMillis int64 `json:"leaseMillis"`
+	// ReplicationID and Ancestors are the primary's; see PromoteRequest.
+	ReplicationID string `json:"replicationID,omitempty"`
+	Ancestors     string `json:"ancestors,omitempty"`
 	// ResyncFull makes the replica take a full resynchronization, each time it is sent.
 	//
 	// Deprecated: a replica asks for one by itself when its data cannot be continued.

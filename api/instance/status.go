@@ -142,6 +142,8 @@ type Status struct {
 	// Origin is what a primary knows of the server outside the cluster that it follows, or
 	// has followed in this role; nil when there is none.
 	Origin *OriginState `json:"origin,omitempty"`
+	// HighestDatabase is the number of the last database that has keys.
+	HighestDatabase int `json:"highestDatabase,omitempty"`
 	// KnowsStandby: the server obeys Origin.Standby.
 	KnowsStandby bool `json:"knowsStandby,omitempty"`
 	// LastAckAgeMillis is how long ago this instance last acknowledged new bytes to

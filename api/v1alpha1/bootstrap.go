@@ -15,6 +15,13 @@ type BootstrapSpec struct {
 	// +optional
 	ReplicaOf *OriginSpec `json:"replicaOf,omitempty"`
 
+	// discardHistory lets the server of replicaOf replace this cluster's data although it has lost
+	// writes or begun anew. It is the replication ID that the condition Stalled names, so it never
+	// counts for a later loss.
+	// +kubebuilder:validation:Pattern=`^[0-9a-f]{40}$`
+	// +optional
+	DiscardHistory string `json:"discardHistory,omitempty"`
+
 	// snapshot is a file with which the first instance begins, such as a dump.rdb of Redis or
 	// Valkey. The others copy from it.
 	// +optional

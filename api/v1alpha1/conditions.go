@@ -68,6 +68,7 @@ const (
 	ReasonStatusRefused       = "StatusRefused"
 	ReasonRequestsFail        = "RequestsFail"
 	ReasonPortClosed          = "PortClosed"
+	ReasonRestoreFailing      = "RestoreFailing"
 	ReasonInstanceStopped     = "InstanceStopped"
 
 	// Ready, Reconciling

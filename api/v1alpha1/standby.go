@@ -10,6 +10,7 @@ const (
 	ReasonStandby          = "Standby" // of PrimaryAvailable and Ready
 	ReasonWaitingForSource = "WaitingForSource"
 	ReasonHistoryDiverged  = "HistoryDiverged"
+	ReasonPasswordRefused  = "PasswordRefused"
 )
 
 // PhaseStandby is the phase of a standby whose instances are all ready.
@@ -29,7 +30,7 @@ type StandbySpec struct {
 	Promote PromotionMode `json:"promote,omitempty"`
 
 	// discardHistory lets the source's data replace this cluster's although that loses writes,
-	// as on a former primary after a forced promotion. It is the replication ID that the
+	// as after a forced promotion or when the source has lost data. It is the replication ID that the
 	// condition StandbyInSync names, so it never counts for a later loss.
 	// +kubebuilder:validation:Pattern=`^[0-9a-f]{40}$`
 	// +optional

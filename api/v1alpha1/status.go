@@ -103,6 +103,17 @@ type LockstepClusterStatus struct {
 	// +optional
 	ReplicationID string `json:"replicationID,omitempty"`
 
+	// ancestors are the last histories before replicationID, oldest first. Standbys tell by them
+	// whether this cluster has failed over or has gone back to older data. A decision.
+	// +listType=atomic
+	// +optional
+	Ancestors []Ancestor `json:"ancestors,omitempty"`
+
+	// recovery is the last restore from an archive, or the last loss of all data. A decision
+	// while its phase is Restoring.
+	// +optional
+	Recovery *RecoveryStatus `json:"recovery,omitempty"`
+
 	// bootstrap is how far the cluster is with moving in; absent when it did not.
 	// +optional
 	Bootstrap *BootstrapStatus `json:"bootstrap,omitempty"`
@@ -202,6 +213,7 @@ const (
 	PhaseHealthy     Phase = "Healthy"     // Ready is true, and nothing is stalled
 	PhaseDegraded    Phase = "Degraded"    // the primary takes writes, but an instance is missing, a setting is unsafe or the backup fails
 	PhaseFailingOver Phase = "FailingOver" // an election or a promotion is under way
+	PhaseRestoring   Phase = "Restoring"   // all volumes were lost, and the archive is being restored
 	PhaseUnavailable Phase = "Unavailable" // no primary takes writes, and no election can run
 	PhaseUpdating    Phase = "Updating"    // pods are being replaced, or their number changed
 	PhaseStalled     Phase = "Stalled"     // a person has to act

@@ -99,6 +99,7 @@ const (
 	// it starts the server again. A new pod starts at once, with the same volume.
 	DeleteBackedOff DeletionReason = "BackedOff"
 	DeleteStopped   DeletionReason = "Stopped" // the instance is fenced, or the cluster hibernated
+	DeleteRestore   DeletionReason = "Restore" // it is empty, and is to restore the archive or to stop trying
 	DeleteRebuilt   DeletionReason = "Rebuilt" // its volume claim goes with it
 )
 

@@ -17,6 +17,8 @@
 //	revocation.go   has the old one ended; is it revoked; when does its lease end
 //	lease.go        how long that lease can be
 //	bootstrap.go    the first primary, and the one after a loss of everything
+//	recovery.go     the restore from the archive after such a loss, and its report
+//	ancestors.go    the record by which a standby tells a failover from a rollback
 //	overtaken.go    a status that is older than the instances
 //	belonging.go    whether a volume is this cluster's
 //	transition.go   what each step of a change of primary stores, and what the change lost

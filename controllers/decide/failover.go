@@ -54,7 +54,7 @@ func (s situation) epochSeen() uint64 {
 func (s situation) nextEpoch() uint64 { return max(s.epoch, s.epochSeen()) + 1 }
 
 func (s situation) beginBootstrap() Step {
-	b := bootstrap(s.obs.Members, 0, false, s.silence, s.now)
+	b := bootstrap(s.withoutNeedlessRestore(), 0, false, s.silence, s.now)
 	switch b.Outcome {
 	case BootstrapWaiting:
 		return Step{Kind: StepWait, Why: WhyBootstrap, Message: b.Message}
@@ -64,7 +64,7 @@ func (s situation) beginBootstrap() Step {
 		if s.toMoveIn() {
 			return s.holdsData(b.Name)
 		}
-		if s.beginsWithCopy() && !desired.BeginsWithCopy(s.cluster, b.Name) {
+		if s.beginsWithCopy() && !desired.ResumesLatest(s.cluster) && !desired.BeginsWithCopy(s.cluster, b.Name) {
 			return s.copyWouldBeLost(b.Name)
 		}
 		if refusal := s.backupWouldBeLost(); refusal != "" {
@@ -218,7 +218,7 @@ func (s situation) continueElection(f *v1alpha1.FailoverProgress) Step {
 	if names := s.toFence(func(v View) bool { return v.FenceTriedAt.IsZero() }); len(names) > 0 {
 		return Step{Kind: StepFence, Epoch: s.epoch, Names: names}
 	}
-	step := s.decideElection(f)
+	step := s.withRecovery(s.decideElection(f))
 	if step.Kind != StepWait || step.Why == WhyLeaseRunning {
 		return step
 	}

@@ -129,7 +129,7 @@ func (s situation) missingPods() []string {
 // So is a voter that the spec no longer asks for: it can leave only under an acting primary, and the election
 // of one may depend on it, as may the writes.
 func (s situation) hasToRun(m Member) bool {
-	return m.Wanted || desired.BeforeFirstPrimary(s.cluster) && m.Claim == ClaimBound || m.Voter && (!s.acting() || s.writesNeed(m))
+	return m.Wanted || s.restores(m) || desired.BeforeFirstPrimary(s.cluster) && m.Claim == ClaimBound || m.Voter && (!s.acting() || s.writesNeed(m))
 }
 
 // PodToDelete is Decision.DeletePod even while a step is due. An election that waits has one due every
@@ -145,6 +145,9 @@ func (s situation) podToDelete() *PodDeletion {
 		return nil
 	}
 	if next := s.nextToStop(); next != nil || s.life.StopsAll() {
+		return next
+	}
+	if next := s.nextToReseed(); next != nil {
 		return next
 	}
 	for _, m := range s.obs.Members {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
 // Observation is everything that one decision may look at besides the cluster's
@@ -162,6 +163,14 @@ type Pod struct {
 	Live bool
 	// Resizing and Reconfiguring: its resources, or its directives, are being changed in place.
 	Resizing, Reconfiguring bool
+	Seed                    Seed
+}
+
+// Seed is the init container that fills a pod's volume; zero when it has none.
+type Seed struct {
+	ID          string // the value of v1alpha1.AnnotationSeed
+	FromArchive bool
+	Result      *control.Result // of the last attempt to restore an archive; nil while none has ended
 }
 
 // ClaimState is what is known of an instance's volume.

@@ -91,6 +91,32 @@ func (s situation) originLinked() bool {
 	return st != nil && st.Upstream != nil && st.Upstream.State == instance.LinkConnected && st.Offset != nil
 }
 
+// originProblems are the reasons for which the primary cannot follow its origin without a person.
+func (s situation) originProblems() (all []Problem) {
+	origin, field := Followed(s.cluster)
+	st := s.primary.View.Status
+	if origin == nil || !s.acting() || st.Origin == nil {
+		return nil
+	}
+	why, keep := st.Origin.Refusal, "force its promotion"
+	if st.Origin.Standby.Diverged {
+		why = st.Origin.Standby.Waits
+	}
+	if s.movesIn() {
+		field, keep = "spec.bootstrap", "remove spec.bootstrap"
+	}
+	if why != "" {
+		all = append(all, Problem{v1alpha1.ReasonHistoryDiverged, fmt.Sprintf(
+			"%s is not followed, because %s. To go on with this cluster's data, %s. To give that data up, save what you need, then set %s.discardHistory to %s",
+			originAddress(origin), why, keep, field, st.History.ReplicationID)})
+	}
+	if secret := origin.PasswordSecret; st.Origin.LoginRefused && secret != nil {
+		all = append(all, Problem{v1alpha1.ReasonPasswordRefused, fmt.Sprintf(
+			"%s refuses the password in the key %q of Secret %s, so no new connection can be made: put the current password there", originAddress(origin), secret.Key, secret.Name)})
+	}
+	return all
+}
+
 // originLag is how many bytes of the origin's stream have not arrived; nil when it is not
 // known.
 func (s situation) originLag() *int64 {
@@ -160,10 +186,12 @@ func (s situation) answerCutover() *Answer {
 func (s situation) cutoverReady(mode instance.CutoverMode) metav1.Condition {
 	const kind = v1alpha1.ConditionCutoverReady
 	from, name, st := s.status.Bootstrap.From, s.status.Primary, s.primary.View.Status
-	lag := s.originLag()
+	lag, problems := s.originLag(), s.originProblems()
 	switch {
 	case s.status.Failover != nil || !s.acting() || st.Upstream == nil:
 		return condition(kind, false, v1alpha1.ReasonNotLinked, "no instance follows %s at the moment", from)
+	case len(problems) > 0 && (st.Origin.Refusal != "" || s.originLinked()):
+		return condition(kind, false, problems[0].Reason, "%s", problems[0].Message)
 	case st.Upstream.State == instance.LinkSyncing:
 		return condition(kind, false, v1alpha1.ReasonCopying, "%s takes a full copy of %s", name, from)
 	case !s.originLinked() && st.Upstream.LastError != "":
@@ -221,6 +249,9 @@ func (s situation) substitute(members []Member, epoch uint64) string {
 		if !s.movesIn() || !m.View.Heard(s.now, s.silence) || !Obeys(st, epoch) || st.Stopping || Stalled(st, s.silence) || st.Loading != nil {
 			continue
 		}
+		if !hasContent(st) && slices.ContainsFunc(members, s.mayOutliveOrigin) {
+			continue // it would take whatever the origin has by now, and pass that on to the other one
+		}
 		offset := int64(-1)
 		if st.Offset != nil {
 			offset = *st.Offset
@@ -230,4 +261,12 @@ func (s situation) substitute(members []Member, epoch uint64) string {
 		}
 	}
 	return best
+}
+
+// mayOutliveOrigin reports whether an instance may have data that the origin has lost. The lost primary has none
+// unless its link was last seen to be down.
+func (s situation) mayOutliveOrigin(m Member) bool {
+	st := m.View.Status
+	return st != nil && hasContent(st) && !knownEmpty(m) &&
+		(m.Name != s.old().Name || st.Upstream != nil && st.Upstream.State != instance.LinkConnected)
 }

@@ -287,9 +287,13 @@ func (s situation) lossAverted(step Step) bool {
 
 // wouldLose is the step that waits for instances, or for a person.
 func (s situation) wouldLose(why string) Step {
+	way := "accept the loss"
+	if s.heals() && s.allEmpty() {
+		way = "restore the backup in place, without the last seconds of writes,"
+	}
 	return Step{Kind: StepWait, Why: WhyWouldLose, Until: s.now.Add(s.silence), Message: fmt.Sprintf(
-		"%s is lost, and a change of primary could lose acknowledged writes: %s. It goes on when enough of them are back. To accept the loss instead: kubectl annotate lsc %s -n %s --overwrite %s=%d",
-		s.old().Name, why, s.cluster.Name, s.cluster.Namespace, v1alpha1.AnnotationAcceptLoss, s.old().Epoch)}
+		"%s is lost, and a change of primary could lose acknowledged writes: %s. It goes on when enough of them are back. To %s instead: kubectl annotate lsc %s -n %s --overwrite %s=%d",
+		s.old().Name, why, way, s.cluster.Name, s.cluster.Namespace, v1alpha1.AnnotationAcceptLoss, s.old().Epoch)}
 }
 
 // quorumSatisfied reports whether acknowledged writes are where the spec asks for them.

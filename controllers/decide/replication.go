@@ -134,6 +134,9 @@ func (s situation) followRequest(m Member) instance.FollowRequest {
 		StatusSeq:   m.View.Status.Seq,
 		Primary:     primary,
 		LeaseMillis: s.lease.Milliseconds(),
+
+		ReplicationID: s.status.ReplicationID,
+		Ancestors:     Ancestors(s.status),
 	}
 }
 

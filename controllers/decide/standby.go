@@ -150,13 +150,12 @@ func (s situation) promotionMode() instance.CutoverMode {
 
 func (s situation) standbyInSync() metav1.Condition {
 	const kind = v1alpha1.ConditionStandbyInSync
-	from, st := s.status.Standby.Source, s.primary.View.Status
+	from, st, problems := s.status.Standby.Source, s.primary.View.Status, s.originProblems()
 	switch source, ok := s.source(); {
 	case !ok || !s.acting() || st.Upstream == nil:
 		return condition(kind, false, v1alpha1.ReasonNotLinked, "no instance follows %s at the moment", from)
-	case source.Diverged:
-		return condition(kind, false, v1alpha1.ReasonHistoryDiverged, "%s is not followed, because %s: save what you need from this cluster, then set spec.standby.discardHistory to %s",
-			from, source.Waits, st.History.ReplicationID)
+	case len(problems) > 0:
+		return condition(kind, false, problems[0].Reason, "%s", problems[0].Message)
 	case source.Waits != "":
 		return condition(kind, false, v1alpha1.ReasonWaitingForSource, "writes are stopped, and %s is not followed yet, because %s", from, source.Waits)
 	case st.Upstream.State == instance.LinkSyncing:

@@ -31,6 +31,7 @@ func (s situation) fillStatus(st *v1alpha1.LockstepClusterStatus, d Decision) {
 		st.LastFailover = corrected(st.LastFailover, old)
 	}
 	st.Standby = s.standbySeen()
+	s.countEvictions(st.Recovery)
 	if s.movesIn() {
 		st.Bootstrap.Link, st.Bootstrap.LagBytes = "", s.originLag()
 		if u := s.primary.View.Status; s.acting() && u.Upstream != nil {

@@ -17,6 +17,7 @@ const (
 	StepElect    StepKind = "Elect"    // store the next epoch, without a primary
 	StepFence    StepKind = "Fence"    // tell instances of the epoch
 	StepAttest   StepKind = "Attest"   // store the proof that the old primary has ended
+	StepRestore  StepKind = "Restore"  // store that the Target is to restore the cluster's archive
 	StepCommit   StepKind = "Commit"   // store the new primary
 	StepPromote  StepKind = "Promote"  // tell it, and point the services at it
 	StepComplete StepKind = "Complete" // store the history that it has begun, and report
@@ -43,6 +44,7 @@ const (
 	WhyDiverged     Why = "Diverged"     // instances hold contradicting data
 	WhyWouldLose    Why = "WouldLose"    // acknowledged writes could be lost
 	WhyHibernated   Why = "Hibernated"   // the cluster is hibernated, or its last primary is not back yet
+	WhyRestoring    Why = "Restoring"    // all data is lost, and an instance restores the archive
 	WhyHoldsData    Why = "HoldsData"    // moving in would overwrite data
 )
 
@@ -93,7 +95,7 @@ func (s Step) Replaces(c *v1alpha1.LockstepCluster) bool {
 	case StepNone, StepComplete, StepHandover, StepCutover:
 		return false
 	}
-	if s.Why == WhyHibernated {
+	if s.Why == WhyHibernated || s.Why == WhyRestoring {
 		return false
 	}
 	f := c.Status.Failover

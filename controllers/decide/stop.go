@@ -69,6 +69,8 @@ func (s situation) waitsFor(m Member, step Step) bool {
 	switch {
 	case s.life.Stage == lifecycle.Waking:
 		return m.Name == s.old().Name
+	case step.Why == WhyRestoring:
+		return s.restores(m)
 	case step.Why == WhyBootstrap:
 		return !knownEmpty(m) || !slices.ContainsFunc(s.obs.Members, func(o Member) bool { return !s.keptAway(o) })
 	case s.acting() && s.primary.View.Status.Sync != nil:

@@ -16,7 +16,7 @@
 //	network.go    the network policy
 //	archiver.go   the pods that reach the object store; reader.go: those that the plugin starts
 //	storage.go    an instance's volume claim; growth.go: how it grows; seed.go: the data that a cluster
-//	              begins with
+//	              begins with; heal.go: the restore after a loss of all volumes
 //	service.go    the services; endpoints.go the instances behind them
 //	sentinel.go   what the clients of Sentinel need
 //	secret.go     the secrets that hold certificates; access.go: the one for applications

@@ -71,6 +71,8 @@ func Pod(c *v1alpha1.LockstepCluster, instance string, in PodInputs) *corev1.Pod
 	if BeginsWithCopy(c, instance) {
 		// After the revision: the pod need not be replaced when this is over.
 		seed(c, pod)
+	} else if id := HealingSeed(c, instance); id != "" {
+		heal(c, pod, id)
 	}
 	pod.Annotations[v1alpha1.AnnotationGeneration] = strconv.FormatInt(c.Generation, 10)
 	return pod

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"path"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -42,7 +43,25 @@ func namesCopy(b *v1alpha1.BootstrapSpec) bool {
 // become the first primary while this pod still tries.
 func CopiesOtherData(pod *corev1.Pod, c *v1alpha1.LockstepCluster) bool {
 	made := pod.Annotations[v1alpha1.AnnotationSeed]
-	return made != "" && (!namesCopy(c.Spec.Bootstrap) || made != seedHash(c.Spec.Bootstrap))
+	return made != "" && !IsHealingSeed(made) && (!namesCopy(c.Spec.Bootstrap) || made != seedHash(c.Spec.Bootstrap))
+}
+
+// RestoresArchive reports whether a pod restores an archive before its server starts.
+func RestoresArchive(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool {
+		return c.Name == SeedContainerName && slices.Contains(c.Command, control.Program)
+	})
+}
+
+// ResumesLatest reports whether spec.bootstrap asks for the latest state, if there is one: the form that stays in a
+// manifest for good. Volumes that an earlier cluster has left are newer than its archive, and are used instead.
+func ResumesLatest(c *v1alpha1.LockstepCluster) bool {
+	b := c.Spec.Bootstrap
+	if b == nil || b.Recovery == nil || b.Recovery.Archive == nil {
+		return false
+	}
+	r := b.Recovery
+	return r.Archive.IfEmpty == v1alpha1.IfEmptyCreate && r.Archive.History == "" && r.Until == "" && r.Backup == "" && !r.BeforeFlush
 }
 
 func seedHash(b *v1alpha1.BootstrapSpec) string {
@@ -58,9 +77,7 @@ func seedHash(b *v1alpha1.BootstrapSpec) string {
 func seed(c *v1alpha1.LockstepCluster, pod *corev1.Pod) {
 	b, server := c.Spec.Bootstrap, Server(pod)
 	pod.Annotations[v1alpha1.AnnotationSeed] = seedHash(b)
-	seeder := sibling(server, SeedContainerName, server.Command[0], "--seed", "--for", string(c.UID))
-	seeder.Resources = server.Resources
-	seeder.VolumeMounts = []corev1.VolumeMount{{Name: volumeData, MountPath: dataDirectory}}
+	seeder := seedContainer(server, server.Command[0], "--seed", "--for", string(c.UID))
 	switch {
 	case b.Upload != nil:
 		seeder.Args, seeder.Stdin, seeder.StdinOnce = append(seeder.Args, "-"), true, true
@@ -75,6 +92,13 @@ func seed(c *v1alpha1.LockstepCluster, pod *corev1.Pod) {
 	}
 	seeder.Args = append(seeder.Args, dataDirectory)
 	pod.Spec.InitContainers = append(pod.Spec.InitContainers, seeder)
+}
+
+func seedContainer(server *corev1.Container, program string, args ...string) corev1.Container {
+	seeder := sibling(server, SeedContainerName, program, args...)
+	seeder.Resources = server.Resources
+	seeder.VolumeMounts = []corev1.VolumeMount{{Name: volumeData, MountPath: dataDirectory}}
+	return seeder
 }
 
 func restoreArchive(c *v1alpha1.LockstepCluster, pod *corev1.Pod, seeder *corev1.Container) {

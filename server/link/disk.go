@@ -167,7 +167,7 @@ func (n *Node) ResumeFrom(h replication.History, offset int64, db int, ownFrom i
 	n.resumable = true
 	if n.leads {
 		// Replicas may have received bytes that the disk does not have.
-		n.succeed(h, n.NewID(), offset)
+		n.fork(h, offset, true)
 		n.Host.Select(-1)
 		return
 	}

@@ -43,7 +43,8 @@
 //	quorum.go    how much of the stream enough replicas hold
 //	drain.go     before a new epoch: applying what the old primary has already sent
 //	stream_clock.go  the primary's timestamps in the stream
-//	archiver.go  a follower that is no replica, and the chain of histories that it needs
+//	archiver.go  a follower that is no replica
+//	ancestry.go  the chain of histories, and the guard against a full resync from an unrelated one
 //	status.go    status reporting
 //	host.go      what this package needs of the server
 package link

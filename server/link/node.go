@@ -28,8 +28,11 @@ type Node struct {
 	others        bool      // a replica that is not a Lockstep server has followed
 	planTimer     Timer     // ends the time in which more replicas may join the next snapshot
 
-	time    streamClock
-	earlier []replication.History // that the stream has had, oldest first
+	time streamClock
+	past ancestry
+
+	// Guard protects the data from a primary outside the cluster; nil: any full resync is taken.
+	Guard Guard
 	// WallClock returns the Unix time in milliseconds; nil: this server writes no timestamps.
 	WallClock func() int64
 
@@ -183,7 +186,7 @@ func (n *Node) Resume(id string, offset int64, db int) {
 	}
 	// A primary that was restarted may have lost what it wrote last: it goes on
 	// under a new name, from which those who had less can continue.
-	n.history = replication.NewHistory(id).Promoted(n.NewID(), offset)
+	n.fork(replication.NewHistory(id), offset, true)
 	n.Keep()
 }
 
@@ -226,7 +229,7 @@ func (n *Node) Resign() {
 func (n *Node) Promote() {
 	n.Leave("it is primary now")
 	n.Keep()
-	n.succeed(n.history, n.NewID(), n.Offset())
+	n.fork(n.history, n.Offset(), !n.leads && n.FullCopies == 0 && n.Continuations == 0 && n.past.earlier == nil)
 	if n.incomplete || n.divergence != nil {
 		// No other server has this data, so no replica can continue from it. The user has
 		// decided to take writes on it, and from now on it is saved like any data set.

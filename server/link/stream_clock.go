@@ -14,6 +14,7 @@ type streamClock struct {
 	needed  bool  // an AOF or an archiver has read this server's stream
 	last    int64 // the last timestamp; 0: the stream has none
 	flushed int64 // when the last retention period began; 0: the AOF has no flush
+	idle    int64 // bytes at the end of what was applied or replayed that change no data
 	scratch [streamclock.Size]byte
 }
 
@@ -71,9 +72,15 @@ func (n *Node) Observe(name, command []byte) {
 		n.time.last = millis
 	case bytes.Equal(command, replication.Ping):
 		n.time.last = 0
+	case string(name) == "REPLCONF":
 	case aof.Empties(name):
 		n.noteFlush()
+		fallthrough
+	default:
+		n.time.idle = 0
+		return
 	}
+	n.time.idle += int64(len(command))
 }
 
 // noteFlush begins a retention period, but extends none, and leaves a second between two.

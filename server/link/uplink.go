@@ -111,7 +111,7 @@ func newUplink(n *Node, t Target) *Uplink {
 func (u *Uplink) connect() {
 	n := u.node
 	u.retry, u.promised = nil, false
-	if n.Host.Loading() {
+	if n.Host.Loading() || u.guarded() && n.Guard.Holds() {
 		u.retry = n.Clock.After(100*time.Millisecond, u.connect) // the data that is being loaded decides what to ask for
 		return
 	}
@@ -215,6 +215,12 @@ func (u *Uplink) greet() {
 			u.tookOver()
 			u.continued(step.ID)
 		case replication.FullResync:
+			if u.guarded() {
+				if err := u.node.Guard.Admit(step.ID, step.Offset); err != nil {
+					u.lost(replication.HandshakeFailed, err)
+					return
+				}
+			}
 			u.node.Logger.Noticef("Full resync from master: %s:%d", step.ID, step.Offset)
 			u.promised = true
 			u.copy = fullCopy{id: step.ID, offset: step.Offset, peer: u.handshake.Peer}

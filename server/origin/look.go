@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // Position is how far a stream has come: a history, and a replication offset in bytes.
@@ -30,6 +31,15 @@ func (p *Peer) info(section string) (map[string]string, error) {
 
 // Replication returns the fields of INFO replication.
 func (p *Peer) Replication() (map[string]string, error) { return p.info("replication") }
+
+// Uptime asks how long the origin's process has run, in whole seconds.
+func (p *Peer) Uptime() (time.Duration, error) {
+	fields, err := p.info("server")
+	if err != nil {
+		return 0, err
+	}
+	return time.ParseDuration(fields["uptime_in_seconds"] + "s")
+}
 
 // Position asks how far the origin's stream has come. follows names the server that the origin
 // itself follows; it is empty when it follows none.

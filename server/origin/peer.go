@@ -15,6 +15,9 @@ import (
 	"github.com/lockstep-db/lockstep/server/resp"
 )
 
+// ErrPassword says that the origin has answered the login with the error code WRONGPASS.
+var ErrPassword = errors.New("the password is refused")
+
 // Login is where the origin is, and how to be admitted.
 type Login struct {
 	Address        string // host:port
@@ -67,6 +70,9 @@ func Dial(ctx context.Context, l Login) (*Peer, error) {
 		}
 		if _, err := p.do(login...); err != nil {
 			p.Close()
+			if _, refused := errors.AsType[refusal](err); refused && strings.HasPrefix(err.Error(), "WRONGPASS") {
+				err = fmt.Errorf("%w: %w", ErrPassword, err)
+			}
 			return nil, fmt.Errorf("log in to the origin: %w", err)
 		}
 	}

@@ -320,6 +320,13 @@ spec:
                   bootstrap says where the data of a new cluster comes from. Without it the cluster
                   begins empty, or with what is on its volumes.
                 properties:
+                  discardHistory:
+                    description: |-
+                      discardHistory lets the server of replicaOf replace this cluster's data although it has lost
+                      writes or begun anew. It is the replication ID that the condition Stalled names, so it never
+                      counts for a later loss.
+                    pattern: ^[0-9a-f]{40}$
+                    type: string
                   recovery:
                     description: |-
                       recovery is the archive or a volume of another cluster, with whose data the first instance
@@ -3105,7 +3112,7 @@ spec:
                   discardHistory:
                     description: |-
                       discardHistory lets the source's data replace this cluster's although that loses writes,
-                      as on a former primary after a forced promotion. It is the replication ID that the
+                      as after a forced promotion or when the source has lost data. It is the replication ID that the
                       condition StandbyInSync names, so it never counts for a later loss.
                     pattern: ^[0-9a-f]{40}$
                     type: string
@@ -3573,6 +3580,32 @@ spec:
               access:
                 description: access is who may connect to the instances. A decision.
                 type: string
+              ancestors:
+                description: |-
+                  ancestors are the last histories before replicationID, oldest first. Standbys tell by them
+                  whether this cluster has failed over or has gone back to older data. A decision.
+                items:
+                  description: Ancestor is an earlier history of the cluster's data.
+                  properties:
+                    id:
+                      description: id is its replication ID.
+                      type: string
+                    reloaded:
+                      description: |-
+                        reloaded says that the cluster went on with data from a volume or an archive that may have
+                        been old. Otherwise it was a failover or a switchover.
+                      type: boolean
+                    through:
+                      description: through is the offset at which the cluster has
+                        left it.
+                      format: int64
+                      type: integer
+                  required:
+                  - id
+                  - through
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               backlog:
                 description: backlog is what the operator has grown the backlog to.
                   A decision.
@@ -4182,6 +4215,61 @@ spec:
                 maximum: 2147483647
                 minimum: -2147483648
                 type: integer
+              recovery:
+                description: |-
+                  recovery is the last restore from an archive, or the last loss of all data. A decision
+                  while its phase is Restoring.
+                properties:
+                  archive:
+                    description: archive is the ID of the archive that was restored.
+                    type: string
+                  asOf:
+                    description: asOf is the time of the restored state.
+                    format: date-time
+                    pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  completedAt:
+                    description: completedAt is when the instance was chosen as the
+                      primary.
+                    format: date-time
+                    pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  epoch:
+                    description: epoch is that of the last primary before the loss;
+                      0 for the restore of spec.bootstrap.
+                    format: int64
+                    type: integer
+                  evictedKeys:
+                    description: evictedKeys is how many keys it evicted in the following
+                      minute.
+                    format: int64
+                    type: integer
+                  instance:
+                    description: instance is the one that restores. The others copy
+                      from it.
+                    type: string
+                  keys:
+                    description: keys is how many keys it had then.
+                    format: int64
+                    type: integer
+                  message:
+                    description: message says what was restored and what is lost.
+                    type: string
+                  phase:
+                    description: phase is Restoring, Restored or StartedEmpty.
+                    type: string
+                  warnings:
+                    description: warnings name what the restore passed over, an archive
+                      of another namespace, or too little memory.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                required:
+                - epoch
+                - instance
+                - phase
+                type: object
               replicationID:
                 description: |-
                   replicationID is the replication ID of the primary, 40 hex digits; empty from

@@ -72,6 +72,7 @@ func (c *Core) Promote(r instance.PromoteRequest, login *link.Login) *instance.E
 		c.become(t)
 	default:
 		c.become(t)
+		c.node.TellAncestors(c.node.History().ID, r.Ancestors)
 		c.logger.Noticef("Primary of epoch %d, at offset %d, in a cluster of %d", r.Epoch, c.node.Offset(), r.Members)
 	}
 	c.fencing.obeyed = max(c.fencing.obeyed, r.Epoch)
@@ -136,6 +137,7 @@ func (c *Core) Follow(r instance.FollowRequest) *instance.Error {
 	}
 	c.fencing.obeyed = max(c.fencing.obeyed, r.Epoch)
 	o := &c.orders
+	c.node.TellAncestors(r.ReplicationID, r.Ancestors)
 	full := r.ResyncFull //nolint:staticcheck // released, so it goes on working
 	if !full && repeats(r, o.followed) {
 		c.node.SetLease(t.lease)

@@ -48,6 +48,7 @@ var actions = map[string]func(*rig){
 	"wait":   func(r *rig) { r.Core.Watch(&r.client, r.client.Wrote, commit.Need{Replicas: 1}) },
 	"group":  func(r *rig) { r.Core.BeginGroup() },
 	"long":   func(r *rig) { r.Time += 2 * time.Second },
+	"freeze": func(r *rig) { r.Frozen += 2 * time.Second },
 	"select": func(r *rig) { r.DB++ },
 	"rotate": func(r *rig) { r.Core.RotateLog() },
 	"tick":   func(r *rig) { r.Core.Tick() },

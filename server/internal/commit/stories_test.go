@@ -43,6 +43,7 @@ func TestStories(t *testing.T) {
 		"a newer epoch ends a reply that was about to leave":   "cluster write epoch reply=drop",
 		"so does a later term of the same server":              "cluster write elect reply=drop",
 		"a lease that is confirmed late lets the writes stand": "cluster write 1100ms reply=stall grant reply=release resumed=true",
+		"a freeze before the reply uses the lease up":          "cluster write freeze reply=stall",
 		"but nobody waits longer than one more lease":          "cluster write 1100ms reply=stall 900ms reply=none 100ms reply=drop",
 		"nor for the disk without a lease":                     "cluster always write reply=advance 1100ms reply=stall 1s reply=drop",
 		"after a long command writes wait for the lease":       "cluster long reply=none 1ms awaits=true",
@@ -61,6 +62,8 @@ func TestStories(t *testing.T) {
 		"and gives up in time":                           "cluster write handover reply=release 500ms yielded=false write reply=release",
 		"replies that it has outwaited leave afterwards": "cluster always write handover reply=advance 40ms reply=none ack 1ms yielded=false 500ms yielded=true disk reply=release",
 		"but not on weaker terms":                        "cluster everysec quorum write handover reply=advance 40ms reply=none ack 500ms yielded=true follow 40ms reply=drop",
+		"nor if the lease ran out before it yielded":     "cluster always write handover reply=advance 40ms reply=none ack 2s yielded=true disk reply=drop",
+		"a freeze before it yields does the same":        "cluster always write handover reply=advance 40ms reply=none ack freeze 1ms yielded=true disk reply=drop",
 		"a cutover waits for the disk":                   "cluster always other reply=none 40ms reply=none ack short=true disk short=false",
 		"and for the replicas":                           "cluster other reply=none short=true ack short=false",
 

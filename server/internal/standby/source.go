@@ -19,7 +19,11 @@ func Ask(peer *origin.Peer) (Source, error) {
 	if err != nil {
 		return Source{}, err
 	}
-	return ParseSource(info)
+	s, err := ParseSource(info)
+	if err == nil && s.Ancestors == nil && s.Stream.Second != "" {
+		s.Uptime, _ = peer.Uptime() // without it the fork counts as a restart, which asks a person
+	}
+	return s, err
 }
 
 // Watch asks the source until ctx ends, and calls each with every reply or failure.

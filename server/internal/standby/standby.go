@@ -12,10 +12,14 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/instance/history"
+	"github.com/lockstep-db/lockstep/internal/lineage"
 )
 
 // DemotedField is in INFO replication, as 1, while a primary has stopped its stream to become a standby.
 const DemotedField = "lockstep_demoted"
+
+// AncestorsField is in INFO replication of a cluster's instances, in the text form of package lineage.
+const AncestorsField = "lockstep_ancestors"
 
 // Source is one reply of the source.
 type Source struct {
@@ -23,6 +27,9 @@ type Source struct {
 	Offset  int64
 	Replica bool
 	Demoted bool
+	// Ancestors is nil unless the source is an instance of a cluster. Others are judged by their Uptime.
+	Ancestors []lineage.Ancestor
+	Uptime    time.Duration
 }
 
 // ParseSource reads the fields of INFO replication.
@@ -35,6 +42,9 @@ func ParseSource(info map[string]string) (Source, error) {
 	s.Stream = history.Stream{ID: info["master_replid"], SecondThrough: -1}
 	if next, err := strconv.ParseInt(info["second_repl_offset"], 10, 64); err == nil && next > 0 {
 		s.Stream.Second, s.Stream.SecondThrough = info["master_replid2"], next-1
+	}
+	if s.Ancestors, err = lineage.ParseAncestors(info[AncestorsField]); err != nil {
+		return s, fmt.Errorf("INFO replication: %s: %w", AncestorsField, err)
 	}
 	return s, nil
 }
@@ -59,17 +69,37 @@ type sample struct {
 // the clocks of two regions need not agree. The zero value knows nothing.
 type Tracker struct {
 	last    *Source
-	failure error    // of the last question
-	ahead   []sample // positions that have not been reached, oldest first
-	reached *sample  // the newest that has
+	askedAt time.Duration // for last
+	parent  sample        // the last reply under the replication ID before that of last
+	failure error         // of the last question
+	ahead   []sample      // positions that have not been reached, oldest first
+	reached *sample       // the newest that has
 }
 
 // Note records the reply to a question that was sent at asked, or its failure.
 func (t *Tracker) Note(s Source, failure error, asked time.Duration) {
 	if t.failure = failure; failure == nil {
-		t.last = &s
+		if t.last != nil && t.last.Stream.ID != s.Stream.ID {
+			t.parent = sample{t.last.Stream.ID, t.last.Offset, t.askedAt}
+		}
+		t.last, t.askedAt = &s, asked
 		t.ahead = append(t.ahead[:min(len(t.ahead), mostSamples-1)], sample{s.Stream.ID, s.Offset, asked})
 	}
+}
+
+// History is that of the last reply, of which there must be one.
+//
+// Redis describes a restart from an old snapshot just like a failover. It was a failover if the process already ran
+// while the earlier history was served; a second is added because its uptime is rounded.
+func (t *Tracker) History() lineage.History {
+	s := t.last
+	h := lineage.FromStream(s.Stream, s.Offset)
+	if s.Ancestors != nil {
+		h.Ancestors = s.Ancestors
+	} else if h.Ancestors != nil {
+		h.Ancestors[0].Reloaded = t.parent.id != s.Stream.Second || t.askedAt-s.Uptime+time.Second > t.parent.asked
+	}
+	return h
 }
 
 // Obstacle says why an instance that has to keep its data must not follow yet; empty when it may.
@@ -84,10 +114,13 @@ func (t *Tracker) Obstacle(own Own, discard string) (why string, diverged bool) 
 	case s.Replica || s.Demoted:
 		// It may be following this instance, and still need the end of its stream.
 		return "it has not been promoted", false
-	case own.Empty, discard != "" && own.ID == discard, s.Stream.Relation(own.ID, own.Offset).Belongs() && own.Offset <= s.Offset:
+	}
+	// Unlike a follower, a former primary does not give up a lost tail: those writes were its own.
+	switch v := lineage.Judge(lineage.Copy{History: lineage.History{ID: own.ID, Offset: own.Offset}}, t.History()); {
+	case own.Empty, discard != "" && own.ID == discard, v.Relation == lineage.Continues:
 		return "", false
-	case s.Stream.Second == own.ID:
-		return fmt.Sprintf("it lacks the last %d bytes of this cluster's stream", own.Offset-s.Stream.SecondThrough), true
+	case v.Relation != lineage.Unrelated && own.ID != t.last.Stream.ID:
+		return fmt.Sprintf("it lacks the last %d bytes of this cluster's stream", v.Lost), true
 	}
 	return "its data is not known to contain this cluster's", true
 }

@@ -57,3 +57,16 @@ func TestTheLagIsTheAgeOfTheNewestPositionReached(t *testing.T) {
 		t.Errorf("without the source: %d ms, demoted %v; want 56000, false", *st.LagMillis, st.SourceDemoted)
 	}
 }
+
+func TestARestartOfRedisIsToldFromAFailoverByItsUptime(t *testing.T) {
+	for uptime, reloaded := range map[time.Duration]bool{0: true, 10 * time.Second: true, time.Hour: false} {
+		forked := Source{Stream: history.Stream{ID: "b", Second: "a", SecondThrough: 50}, Uptime: uptime}
+		var witness, newcomer Tracker
+		witness.Note(Source{Stream: history.Stream{ID: "a"}}, nil, time.Minute)
+		witness.Note(forked, nil, time.Minute+10*time.Second)
+		newcomer.Note(forked, nil, time.Minute)
+		if witness.History().Ancestors[0].Reloaded != reloaded || !newcomer.History().Ancestors[0].Reloaded {
+			t.Errorf("up for %v: %+v, and without a witness %+v", uptime, witness.History(), newcomer.History())
+		}
+	}
+}

@@ -19,6 +19,8 @@ type Host struct {
 	Settings *config.Config
 	// Time is the present, and Began the beginning of the event-loop iteration.
 	Time, Began time.Duration
+	// Frozen is how long the process has stood still since it read Time. Only Elapsed shows that, until the next Pass.
+	Frozen time.Duration
 	// DB is the database that the stream has selected.
 	DB int
 	// Misuse is the last error that Misused has got.
@@ -47,8 +49,8 @@ func NewHost(settings *config.Config, ledger *role.Ledger) *Host {
 
 // Pass begins an iteration d later, and runs the timers that are due then.
 func (h *Host) Pass(d time.Duration) {
-	h.Time += d
-	h.Began = h.Time
+	h.Time += h.Frozen + d
+	h.Began, h.Frozen = h.Time, 0
 	timers := h.timers
 	h.timers = nil
 	for _, t := range timers {
@@ -93,7 +95,7 @@ func (h *Host) EndSnapshot(ok bool) {
 func (h *Host) AbortSnapshot()           { h.EndSnapshot(false) }
 func (h *Host) Config() *config.Config   { return h.Settings }
 func (h *Host) Now() time.Duration       { return h.Time }
-func (h *Host) Elapsed() time.Duration   { return h.Time }
+func (h *Host) Elapsed() time.Duration   { return h.Time + h.Frozen }
 func (h *Host) TurnBegan() time.Duration { return h.Began }
 func (h *Host) Post(f func())            { h.After(0, f) }
 func (h *Host) Misused(err error)        { h.Misuse = err }

@@ -1,0 +1,74 @@
+package v1alpha1
+
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+const (
+	// AnnotationStartEmpty on a LockstepCluster that has lost all its data calls the restore from its archive off.
+	// Its value is status.recovery.epoch, so it never counts for another loss.
+	AnnotationStartEmpty = "lockstep.dev/start-empty"
+)
+
+// Ancestor is an earlier history of the cluster's data.
+type Ancestor struct {
+	// id is its replication ID.
+	ID string `json:"id"`
+
+	// through is the offset at which the cluster has left it.
+	Through int64 `json:"through"`
+
+	// reloaded says that the cluster went on with data from a volume or an archive that may have
+	// been old. Otherwise it was a failover or a switchover.
+	// +optional
+	Reloaded bool `json:"reloaded,omitempty"`
+}
+
+// RecoveryPhase is how far a cluster is with getting its data back.
+type RecoveryPhase string
+
+// The phases of a recovery.
+const (
+	RecoveryRestoring    RecoveryPhase = "Restoring"
+	RecoveryRestored     RecoveryPhase = "Restored"
+	RecoveryStartedEmpty RecoveryPhase = "StartedEmpty"
+)
+
+// RecoveryStatus reports a restore from an archive, or a loss of all data.
+type RecoveryStatus struct {
+	// phase is Restoring, Restored or StartedEmpty.
+	Phase RecoveryPhase `json:"phase"`
+
+	// epoch is that of the last primary before the loss; 0 for the restore of spec.bootstrap.
+	Epoch int64 `json:"epoch"`
+
+	// instance is the one that restores. The others copy from it.
+	Instance string `json:"instance"`
+
+	// archive is the ID of the archive that was restored.
+	// +optional
+	Archive string `json:"archive,omitempty"`
+
+	// asOf is the time of the restored state.
+	// +optional
+	AsOf *metav1.Time `json:"asOf,omitempty"`
+
+	// completedAt is when the instance was chosen as the primary.
+	// +optional
+	CompletedAt *metav1.Time `json:"completedAt,omitempty"`
+
+	// keys is how many keys it had then.
+	// +optional
+	Keys *int64 `json:"keys,omitempty"`
+
+	// evictedKeys is how many keys it evicted in the following minute.
+	// +optional
+	EvictedKeys int64 `json:"evictedKeys,omitempty"`
+
+	// message says what was restored and what is lost.
+	// +optional
+	Message string `json:"message,omitempty"`
+
+	// warnings name what the restore passed over, an archive of another namespace, or too little memory.
+	// +listType=atomic
+	// +optional
+	Warnings []string `json:"warnings,omitempty"`
+}
