@@ -99,7 +99,7 @@ func inClusterScripts(t *testing.T, site, call string) (string, error) {
 			t.Skip(err)
 		}
 	}
-	script := `set -euo pipefail; for part in settings say download conda build; do source "$HERE/lib/$part.sh"; done; ` + call
+	script := `set -euo pipefail; for part in settings say download conda build control-plane; do source "$HERE/lib/$part.sh"; done; ` + call
 	command := exec.Command("bash", "-c", script)
 	here, err := filepath.Abs("../hack/cluster")
 	if err != nil {
@@ -131,6 +131,16 @@ func TestReleasedProgramsOfTheLocalClusterAreDownloaded(t *testing.T) {
 	}
 	if left, _ := filepath.Glob(filepath.Join(folder, "download.*")); len(left) != 0 {
 		t.Errorf("archives were left behind: %v", left)
+	}
+}
+
+func TestAControlPlaneComesWithoutTheProgramsOfNodes(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	t.Setenv("CLUSTER_KUBERNETES", "")
+	site := releaseSite(t, func(_ string, content []byte) []byte { return content })
+	output, err := inClusterScripts(t, site.URL, `provide_control_plane; cd "$(provide_control_plane)"; LC_ALL=C; echo *`)
+	if err != nil || !strings.HasSuffix(output, "\netcd helm kube-apiserver kubectl\n") || strings.Count(output, "] downloading") != 4 {
+		t.Errorf("%v\n%s", err, output)
 	}
 }
 

@@ -25,24 +25,45 @@ is_checksum() { [[ $1 =~ ^[0-9a-f]{64}$ ]]; }
 # kubernetes_release prints the address of the folder of Kubernetes' programs.
 kubernetes_release() { echo "$KUBERNETES_RELEASES/$(module_version k8s.io/kubernetes)/bin/linux/$(go env GOARCH)"; }
 
-# download_programs FOLDER puts all released programs there. It ends the command
-# when a file does not match its checksum: that is never a reason to go on in
-# another way without a word.
-download_programs() {
-	local programs=$1 arch work kubernetes release name etcd containerd coredns helm
+# download_kubernetes FOLDER PROGRAM...
+download_kubernetes() {
+	local release name
+	release=$(kubernetes_release)
+	for name in "${@:2}"; do
+		[[ -e $1/$name ]] || download "$release/$name" "$release/$name.sha256" "$1/$name"
+		chmod 755 "$1/$name"
+	done
+}
+
+# download_control_plane FOLDER is download_programs without what only nodes need.
+download_control_plane() {
+	local programs=$1 arch work release name etcd helm
 	arch=$(go env GOARCH)
 	work=$(mktemp -d "$programs/download.XXXXXX")
-	kubernetes=$(kubernetes_release)
-	for name in "${KUBERNETES_PROGRAMS[@]}"; do
-		download "$kubernetes/$name" "$kubernetes/$name.sha256" "$programs/$name"
-		chmod 755 "$programs/$name"
-	done
+	download_kubernetes "$programs" kube-apiserver kubectl
 
 	etcd=$(module_version go.etcd.io/etcd/server/v3)
 	release=$GITHUB_RELEASES/etcd-io/etcd/releases/download/$etcd
 	name=etcd-$etcd-linux-$arch
 	download "$release/$name.tar.gz" "$release/SHA256SUMS" "$work/etcd.tar.gz"
 	unpack "$work/etcd.tar.gz" "$programs" "$name/etcd"
+
+	helm=$(module_version helm.sh/helm/v4)
+	name=helm-$helm-linux-$arch.tar.gz
+	download "$HELM_RELEASES/$name" "$HELM_RELEASES/$name.sha256sum" "$work/helm.tar.gz"
+	unpack "$work/helm.tar.gz" "$programs" "linux-$arch/helm"
+	rm -rf "$work"
+}
+
+# download_programs FOLDER puts all released programs there. It ends the command
+# when a file does not match its checksum: that is never a reason to go on in
+# another way without a word.
+download_programs() {
+	local programs=$1 arch work release name containerd coredns
+	arch=$(go env GOARCH)
+	work=$(mktemp -d "$programs/download.XXXXXX")
+	download_control_plane "$programs"
+	download_kubernetes "$programs" "${KUBERNETES_PROGRAMS[@]}"
 
 	containerd=$(module_version github.com/containerd/containerd/v2)
 	release=$GITHUB_RELEASES/containerd/containerd/releases/download/$containerd
@@ -55,11 +76,6 @@ download_programs() {
 	name=coredns_${coredns#v}_linux_$arch.tgz
 	download "$release/$name" "$release/$name.sha256" "$work/coredns.tgz"
 	unpack "$work/coredns.tgz" "$programs" coredns
-
-	helm=$(module_version helm.sh/helm/v4)
-	name=helm-$helm-linux-$arch.tar.gz
-	download "$HELM_RELEASES/$name" "$HELM_RELEASES/$name.sha256sum" "$work/helm.tar.gz"
-	unpack "$work/helm.tar.gz" "$programs" "linux-$arch/helm"
 	rm -rf "$work"
 }
 

@@ -1,17 +1,12 @@
 # shellcheck shell=bash
-# What the cluster needs of the machine, and what it must give back: settings
-# of the kernel that no namespace keeps apart, and empty mount points.
+# What the cluster needs of the machine, and what it must give back.
 
-readonly PACKAGES=(iproute2 iptables nftables runc containernetworking-plugins
-	jq openssl procps util-linux kmod ca-certificates)
-readonly COMMANDS=(ip bridge iptables nft runc jq openssl pgrep nsenter unshare flock)
+# Each command with the Debian package that has it.
+readonly COMMANDS=(ip:iproute2 bridge:iproute2 iptables:iptables nft:nftables runc:runc jq:jq openssl:openssl
+	pgrep:procps modprobe:kmod nsenter:util-linux unshare:util-linux flock:util-linux)
 readonly CNI_PLUGINS=/usr/lib/cni
 
-readonly ALTERNATIVES="CLUSTER=current uses the cluster of your kubeconfig, CLUSTER=kind a kind cluster where Docker runs"
-
-# kubelet sets these for the whole machine.
-readonly MACHINE_SYSCTLS=(kernel.panic kernel.panic_on_oops vm.overcommit_memory
-	vm.panic_on_oom kernel.keys.root_maxkeys kernel.keys.root_maxbytes)
+readonly ALTERNATIVES="CLUSTER=embedded needs no privileges, CLUSTER=current uses the cluster of your kubeconfig, CLUSTER=kind a kind cluster where Docker runs"
 
 # A node mounts its own folders over these, so they must exist on the machine.
 # (The last one ip makes by itself, but then nobody would remove it.)
@@ -35,54 +30,40 @@ require_machine() {
 		bash -c 'mount -t proc proc /proc && mount -t tmpfs tmpfs /mnt' 2>&1) ||
 		cannot "namespaces can't be made (${reason:-no reason given})"
 	cgroup_trial || cannot "cgroups can't be made or mounted (read-only in this container?)"
-	grep -qw overlay /proc/filesystems || modprobe overlay 2>/dev/null ||
+	grep -qw overlay /proc/filesystems || modprobe --dry-run overlay 2>/dev/null ||
 		cannot "the kernel has no overlay file system"
 }
 
-missing_commands() {
-	local command missing=()
-	for command in "${COMMANDS[@]}"; do
-		command -v "$command" >/dev/null || missing+=("$command")
-	done
-	[[ -x $CNI_PLUGINS/ptp && -x $CNI_PLUGINS/host-local ]] || missing+=("$CNI_PLUGINS/ptp")
+# missing_packages names no package whose commands are there: Docker, for one, brings a runc of its
+# own, and conflicts with Debian's.
+missing_packages() {
+	local entry
+	for entry in "${COMMANDS[@]}"; do
+		command -v "${entry%:*}" >/dev/null || echo "${entry#*:}"
+	done | uniq
+	[[ -x $CNI_PLUGINS/ptp && -x $CNI_PLUGINS/host-local ]] || echo containernetworking-plugins
 	# Without these Go fetches no module. Elsewhere than on Debian they have other names.
-	[[ -e /etc/ssl/certs/ca-certificates.crt || ! -e /etc/debian_version ]] || missing+=(certificates)
-	echo "${missing[*]}"
+	[[ -e /etc/ssl/certs/ca-certificates.crt || ! -e /etc/debian_version ]] || echo ca-certificates
 }
 
-# install_packages installs what is missing, where the machine has apt-get.
 install_packages() {
 	local missing
-	missing=$(missing_commands)
-	[[ -z $missing ]] && return
-	command -v apt-get >/dev/null ||
-		fail "these are missing: $missing; there is no apt-get here to install them with (Debian calls the packages ${PACKAGES[*]})"
-	say "installing Debian packages for: $missing"
-	local log
-	log=$(mktemp)
-	export DEBIAN_FRONTEND=noninteractive
-	# An old package list may name files that are gone, so a failure is tried once more on a new one.
-	if ! apt-get install -y --no-install-recommends "${PACKAGES[@]}" >"$log" 2>&1; then
-		if ! { apt-get update && apt-get install -y --no-install-recommends "${PACKAGES[@]}"; } >"$log" 2>&1; then
-			show_tail "$log"
-			rm -f "$log"
-			fail "apt-get could not install ${PACKAGES[*]}"
-		fi
-	fi
-	rm -f "$log"
-	missing=$(missing_commands)
-	[[ -z $missing ]] || fail "these are still missing after the installation: $missing"
+	mapfile -t missing < <(missing_packages)
+	((${#missing[@]} == 0)) || install_with_apt "${missing[@]}"
 }
 
-# borrow_machine notes how the machine is, once, before the first change.
+# prepare_machine ends the command unless a cluster can run here, and may.
+prepare_machine() {
+	require_machine
+	[[ -d $STATE ]] || consent "The local Kubernetes adds network namespaces and cgroups named $NAMESPACE_PREFIX*, the folder $STATE, and
+empty mount points such as ${MOUNT_POINTS[0]}. 'hack/cluster/cluster down' removes them. The kernel loads its
+modules for overlays, bridges and nftables. The machine's firewall and sysctls stay as they are." || cannot "it was declined"
+	install_packages
+}
+
 borrow_machine() {
-	local name point
-	if [[ ! -f $STATE/sysctls ]]; then
-		for name in "${MACHINE_SYSCTLS[@]}"; do
-			printf '%s=%s\n' "$name" "$(sysctl -n "$name")"
-		done >"$STATE/sysctls.new"
-		mv "$STATE/sysctls.new" "$STATE/sysctls"
-	fi
+	local point
+	grep -qw overlay /proc/filesystems || modprobe overlay
 	for point in "${MOUNT_POINTS[@]}"; do
 		make_mount_point "$point"
 	done
@@ -99,6 +80,7 @@ make_mount_point() {
 # return_machine undoes borrow_machine.
 return_machine() {
 	local line folder
+	# A cluster that an earlier release started has changed sysctls.
 	if [[ -f $STATE/sysctls ]]; then
 		while read -r line; do
 			sysctl -q -w "$line" || true

@@ -22,9 +22,9 @@ show_tail() {
 
 # wait_for SECONDS WHAT LOG COMMAND... runs the command until it succeeds. When
 # it has not within the time, it says what it waited for, shows the end of the
-# log that most likely knows why, and ends the command.
+# log that most likely knows why, and ends the command. CLUSTER_PATIENCE multiplies the time.
 wait_for() {
-	local limit=$1 what=$2 log=$3
+	local limit=$(($1 * ${CLUSTER_PATIENCE:-1})) what=$2 log=$3
 	shift 3
 	local end=$((SECONDS + limit))
 	until "$@" >/dev/null 2>&1; do
