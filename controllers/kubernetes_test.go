@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -26,13 +25,12 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/config"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/api/v1alpha1/admissiontest"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/internal/rig/apiserver"
 )
 
 // The tests of this file run the operator against a real kube-apiserver and etcd,
@@ -65,26 +63,17 @@ func TestMain(m *testing.M) {
 // startAPIServer starts one API server for all tests that need it.
 func startAPIServer(t *testing.T) {
 	t.Helper()
-	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
-		t.Skip("needs kube-apiserver and etcd: set KUBEBUILDER_ASSETS to the folder that `hack/cluster/cluster envtest-assets` prints")
-	}
+	apiserver.Require(t)
 	apiServer.once.Do(func() {
-		environment := &envtest.Environment{
-			CRDDirectoryPaths:     []string{filepath.Join("..", "config", "crd", "bases")},
-			ErrorIfCRDPathMissing: true,
-		}
-		// As on OpenShift: only those may change an object's owners who may delete it.
-		environment.ControlPlane.GetAPIServer().Configure().Append("enable-admission-plugins", "OwnerReferencesPermissionEnforcement")
-		// Nothing collects the Services of tests that have ended, and they outnumber the default range.
-		environment.ControlPlane.GetAPIServer().Configure().Set("service-cluster-ip-range", "10.0.0.0/16")
-		if apiServer.config, apiServer.err = admissiontest.Start(environment); apiServer.err != nil {
+		server, err := apiserver.Start(apiserver.Options{
+			Scheme: testScheme(), CRDFolders: []string{"../config/crd/bases"},
+			// As on OpenShift: only those may change an object's owners who may delete it.
+			Flags: map[string]string{"enable-admission-plugins": "OwnerReferencesPermissionEnforcement"},
+		})
+		if apiServer.err = err; err != nil {
 			return
 		}
-		apiServer.stop, apiServer.file = environment.Stop, environment.KubeConfig
-		apiServer.config.QPS, apiServer.config.Burst = 500, 1000
-		if apiServer.client, apiServer.err = client.New(apiServer.config, client.Options{Scheme: testScheme()}); apiServer.err != nil {
-			return
-		}
+		apiServer.config, apiServer.client, apiServer.file, apiServer.stop = server.Config, server.Client, server.Kubeconfig, server.Stop
 		apiServer.operator, apiServer.err = withTheRoleOfTheOperator(t.Context(), apiServer.config, apiServer.client)
 	})
 	if apiServer.err != nil {
@@ -114,7 +103,7 @@ type scene struct {
 
 func newScene(t *testing.T) *scene {
 	t.Helper()
-	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
+	if !apiserver.Available() {
 		return newSceneInMemory(t)
 	}
 	startAPIServer(t)

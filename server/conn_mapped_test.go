@@ -62,7 +62,7 @@ func perform(s *Server, c *conn, times int, words ...string) {
 // serverWithAList has a string "k" of 4,000 bytes, and a list "l" of 10,000 such strings.
 func serverWithAList(t *testing.T) (s *Server, value string) {
 	if wire.NewPool(nil, nil).MappingRoom() == 0 {
-		t.Skip("this machine limits addresses, so replies stay on the heap")
+		t.Skip("not applicable: this machine limits addresses, so replies stay on the heap")
 	}
 	s, value = embeddedServer(t), strings.Repeat("x", 4000)
 	onReactor(s, func() {

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"net"
 	"net/http"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/instance/instancetest"
+	"github.com/lockstep-db/lockstep/internal/rig/proxy"
 )
 
 // patience is far above what anything here takes, so that only a broken thing
@@ -464,23 +464,23 @@ func TestHowAWatchEnds(t *testing.T) {
 	enough := errors.New("seen enough")
 	tests := []struct {
 		name   string
-		cut    func(p *proxy, stop func(), cancel func())
+		cut    func(p *proxy.Proxy, stop func(), cancel func())
 		want   instance.Failure
 		kernel bool
 	}{
-		{"the process ends in order", func(_ *proxy, stop, _ func()) { stop() }, instance.FailureEnded, false},
-		{"the process is killed: its kernel says FIN", func(p *proxy, _, _ func()) { p.closeAll(false) }, instance.FailureClosed, true},
-		{"the process is killed with data unread, or a firewall rejects: somebody says RST", func(p *proxy, _, _ func()) { p.closeAll(true) }, instance.FailureReset, false},
-		{"the network is cut: nobody says anything", func(p *proxy, _, _ func()) { p.freeze() }, instance.FailureSilence, false},
-		{"the caller has lost interest", func(_ *proxy, _, cancel func()) { cancel() }, instance.FailureCancelled, false},
+		{"the process ends in order", func(_ *proxy.Proxy, stop, _ func()) { stop() }, instance.FailureEnded, false},
+		{"the process is killed: its kernel says FIN", func(p *proxy.Proxy, _, _ func()) { p.Cut() }, instance.FailureClosed, true},
+		{"the process is killed with data unread, or a firewall rejects: somebody says RST", func(p *proxy.Proxy, _, _ func()) { p.Reset() }, instance.FailureReset, false},
+		{"the network is cut: nobody says anything", func(p *proxy.Proxy, _, _ func()) { p.Freeze() }, instance.FailureSilence, false},
+		{"the caller has lost interest", func(_ *proxy.Proxy, _, cancel func()) { cancel() }, instance.FailureCancelled, false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			address, stop := serveAPI(t, newFake(), config)
-			p := newProxy(t, address)
+			p := proxy.Start(t, address)
 			ctx, cancel := context.WithCancel(deadline(t))
 			defer cancel()
-			c := instance.NewClient(p.address(), authority.ClientTLS())
+			c := instance.NewClient(p.Addr(), authority.ClientTLS())
 			defer c.Close()
 			w := watch(ctx, c, 3*instance.WatchInterval)
 			w.until(t, "the beginning", func(instance.Status) bool { return true })
@@ -518,88 +518,6 @@ func TestHowAWatchEnds(t *testing.T) {
 			t.Errorf("ended with %v", err)
 		}
 	})
-}
-
-// proxy stands between a client and the server, as the network does.
-type proxy struct {
-	l      net.Listener
-	mu     sync.Mutex
-	conns  []*net.TCPConn // of the client's side
-	frozen bool
-}
-
-func newProxy(t *testing.T, to string) *proxy {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	p := &proxy{l: l}
-	var running sync.WaitGroup
-	running.Go(func() {
-		for {
-			client, err := l.Accept()
-			if err != nil {
-				return
-			}
-			server, err := net.Dial("tcp", to)
-			if err != nil {
-				_ = client.Close()
-				continue
-			}
-			p.mu.Lock()
-			p.conns = append(p.conns, client.(*net.TCPConn))
-			p.mu.Unlock()
-			running.Go(func() { _, _ = io.Copy(server, client); _ = server.Close() })
-			running.Go(func() { p.pump(client, server) })
-		}
-	})
-	t.Cleanup(func() {
-		_ = l.Close()
-		p.closeAll(false)
-		running.Wait()
-	})
-	return p
-}
-
-// pump carries what the server says to the client.
-func (p *proxy) pump(client, server net.Conn) {
-	buf := make([]byte, 32<<10)
-	for {
-		n, err := server.Read(buf)
-		p.mu.Lock()
-		frozen := p.frozen
-		p.mu.Unlock()
-		if !frozen && n > 0 {
-			_, _ = client.Write(buf[:n])
-		}
-		if err != nil {
-			if !frozen {
-				_ = client.Close()
-			}
-			return
-		}
-	}
-}
-
-func (p *proxy) address() string { return p.l.Addr().String() }
-
-func (p *proxy) freeze() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.frozen = true
-}
-
-// closeAll closes the client's side of every connection, by FIN or by RST.
-func (p *proxy) closeAll(reset bool) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, c := range p.conns {
-		if reset {
-			_ = c.SetLinger(0)
-		}
-		_ = c.Close()
-	}
 }
 
 func TestWhyAnInstanceCanNotBeAsked(t *testing.T) {

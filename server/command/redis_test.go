@@ -6,16 +6,12 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/servertest/child"
-	"github.com/lockstep-db/lockstep/server/servertest/peers"
+	"github.com/lockstep-db/lockstep/internal/rig"
 )
 
 // redisServer is a real redis-server with a client and, after attach, a replica
@@ -37,80 +33,19 @@ type redisServer struct {
 
 const redisDeadline = 30 * time.Second
 
-// startRedis starts a server of its own for the test. Without redis-server the
-// test is skipped, unless LOCKSTEP_REQUIRE_REDIS says that this must not happen.
+// startRedis starts Redis 7.0 for the test, or skips it.
 func startRedis(t testing.TB) *redisServer {
 	t.Helper()
-	path, err := exec.LookPath("redis-server")
-	if err != nil {
-		if os.Getenv("LOCKSTEP_REQUIRE_REDIS") != "" {
-			t.Fatalf("redis-server is required: %v", err)
-		}
-		t.Skipf("compares with a real redis-server: %v", err)
-	}
-	return startReal(t, path)
+	return startPeer(t, rig.Redis)
 }
 
-// startPeer is startRedis for a newer server that hack/get-peer has unpacked, such as
-// redis86. Without it the test is skipped.
+// startPeer is startRedis for any version that hack/get-peer knows, such as redis86.
 func startPeer(t testing.TB, name string) *redisServer {
 	t.Helper()
-	path, err := peers.Server(name)
-	if err != nil {
-		t.Skip(err)
-	}
-	return startReal(t, path)
-}
-
-func startReal(t testing.TB, path string) *redisServer {
-	t.Helper()
-	dir := t.TempDir()
-	for attempt := 0; attempt < 5; attempt++ {
-		if r := tryRedis(t, path, dir); r != nil {
-			return r
-		}
-	}
-	log, _ := os.ReadFile(filepath.Join(dir, "redis.log"))
-	t.Fatalf("redis-server did not start; its log:\n%s", log)
-	return nil
-}
-
-func tryRedis(t testing.TB, path, dir string) *redisServer {
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	port := free.Addr().(*net.TCPAddr).Port
-	_ = free.Close()
-	cmd := exec.Command(path, "--port", strconv.Itoa(port), "--bind", "127.0.0.1", "--save", "",
-		"--dir", dir, "--logfile", "redis.log", "--enable-debug-command", "yes",
+	s := rig.StartServer(t, rig.Peer(t, name), "--enable-debug-command", "yes",
 		"--repl-diskless-sync", "no", "--repl-ping-replica-period", "3600",
 		"--repl-timeout", "3600") // who reads its stream acknowledges nothing
-	if err := child.Start(cmd); err != nil {
-		t.Fatalf("start redis-server: %v", err)
-	}
-	ended := make(chan struct{})
-	go func() {
-		_ = cmd.Wait()
-		close(ended)
-	}()
-	r := &redisServer{t: t, addr: fmt.Sprintf("127.0.0.1:%d", port), stop: func() {
-		_ = cmd.Process.Kill()
-		<-ended
-	}}
-	t.Cleanup(r.stop)
-	for deadline := time.Now().Add(redisDeadline); time.Now().Before(deadline); {
-		select {
-		case <-ended: // somebody else took the port
-			return nil
-		default:
-		}
-		if r.dial() == nil {
-			return r
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
-	return nil
+	return onServer(t, s.Addr(), s.Kill)
 }
 
 // onServer is the same with a server that runs already: ours.

@@ -44,7 +44,7 @@ func TestScriptsOnRedis(t *testing.T) {
 		for _, sc := range group.scripts {
 			t.Run(group.name+"/"+sc.name, func(t *testing.T) {
 				if sc.differs != "" {
-					t.Skip(sc.differs)
+					t.Skip("not applicable: " + sc.differs)
 				}
 				redis.must("FLUSHALL")
 				redis.must("SELECT 0")

@@ -399,7 +399,7 @@ func FuzzLoad(f *testing.F) {
 	f.Add("client-output-buffer-limit normal 1 2 3 replica 1k 2 3\n")
 	f.Fuzz(func(t *testing.T, text string) {
 		if strings.Contains(strings.ToLower(text), "include") {
-			t.Skip("would read other files")
+			t.Skip("not applicable: would read other files")
 		}
 		c, err := Load([]string{"-"}, strings.NewReader(text))
 		if err != nil {

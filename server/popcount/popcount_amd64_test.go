@@ -25,7 +25,7 @@ func TestBothFunctionsInAssemblyCountEveryBit(t *testing.T) {
 	} {
 		t.Run(f.name, func(t *testing.T) {
 			if !f.here {
-				t.Skip("this processor cannot do it")
+				t.Skip("not applicable: this processor cannot do it")
 			}
 			for _, from := range []int{0, 1} {
 				want := 0

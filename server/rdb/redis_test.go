@@ -1,8 +1,6 @@
 package rdb
 
 import (
-	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -12,49 +10,19 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/lockstep-db/lockstep/server/servertest/child"
+	"github.com/lockstep-db/lockstep/internal/rig"
 )
 
-// startRedis runs the real redis-server on the data in dir, reachable by a Unix
-// socket alone.
+// startRedis runs Redis 7.0 on the data in dir.
 func startRedis(t *testing.T, dir string, args ...string) *redis.Client {
 	t.Helper()
-	binary, err := exec.LookPath("redis-server")
-	if err != nil {
-		t.Skip("redis-server is not installed")
-	}
-	socket := filepath.Join(dir, "redis.sock")
-	var log bytes.Buffer
-	cmd := exec.Command(binary, append([]string{"--port", "0", "--unixsocket", socket, "--dir", dir, "--save", "", "--appendonly", "no", "--databases", "16"}, args...)...)
-	cmd.Stdout, cmd.Stderr = &log, &log
-	if err := child.Start(cmd); err != nil {
-		t.Fatal(err)
-	}
-	client := redis.NewClient(&redis.Options{Network: "unix", Addr: socket, MaxRetries: -1})
-	t.Cleanup(func() {
-		_ = client.Close()
-		_ = cmd.Process.Kill()
-		_ = cmd.Wait()
-		if t.Failed() {
-			t.Logf("redis-server said:\n%s", log.String())
-		}
-	})
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
-	defer cancel()
-	for {
-		err := client.Ping(ctx).Err()
-		if err == nil {
-			return client
-		}
-		if ctx.Err() != nil {
-			t.Fatalf("redis-server does not answer: %v\n%s", err, log.String())
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
+	s := rig.StartServer(t, rig.Peer(t, rig.Redis), append([]string{"--dir", dir}, args...)...)
+	client := redis.NewClient(&redis.Options{Addr: s.Addr(), MaxRetries: -1})
+	t.Cleanup(func() { _ = client.Close() })
+	return client
 }
 
 func do(t *testing.T, c *redis.Client, args ...any) any {
@@ -151,11 +119,12 @@ func TestRedisReadsWhatWeWrite(t *testing.T) {
 			if err := os.WriteFile(path, w.end(), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			if checker, err := exec.LookPath("redis-check-rdb"); err == nil {
+			t.Run("redis-check-rdb", func(t *testing.T) {
+				checker := rig.RedisTool(t, "redis-check-rdb")
 				if out, err := exec.Command(checker, path).CombinedOutput(); err != nil || !strings.Contains(string(out), "looks OK") {
 					t.Errorf("redis-check-rdb: %v\n%s", err, out)
 				}
-			}
+			})
 			c := startRedis(t, dir)
 			got := map[string]string{}
 			for _, db := range []int{0, 7, 15} {

@@ -1,12 +1,9 @@
 package servertest
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
@@ -14,20 +11,19 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/server"
 	"github.com/lockstep-db/lockstep/server/config"
-	"github.com/lockstep-db/lockstep/server/servertest/child"
 	"github.com/lockstep-db/lockstep/server/servertest/scratch"
 )
 
 // Deadline bounds every wait in this package. It is long, because tests share
 // small machines; nothing waits for it unless it fails.
-const Deadline = 20 * time.Second
+const Deadline = rig.Deadline
 
 // Instance is a running server.
 type Instance struct {
@@ -37,11 +33,11 @@ type Instance struct {
 
 	Server *server.Server // nil unless it runs in this process
 
-	output *Output
-	cmd    *exec.Cmd // nil when it runs in this process
-	cancel context.CancelFunc
-	ended  chan struct{} // closed when it has ended
-	err    error         // why; valid after ended
+	output  *rig.Output
+	process *rig.Process // nil when it runs in this process
+	cancel  context.CancelFunc
+	ended   <-chan struct{} // closed when it has ended
+	err     error           // why one in this process has; valid after ended
 }
 
 // Start runs the server in this process. Directives are arguments as the binary
@@ -55,8 +51,9 @@ func Start(t testing.TB, directives ...string) *Instance {
 // StartOn is Start with a disk for the log that may fail; nil is the machine's.
 func StartOn(t testing.TB, disk *Disk, directives ...string) *Instance {
 	t.Helper()
-	i := &Instance{Dir: dirOf(t, directives), output: &Output{}, ended: make(chan struct{})}
-	cfg, err := load(arguments(0, i.Dir, directives), strings.NewReader(""))
+	ended := make(chan struct{})
+	i := &Instance{Dir: dirOf(t, directives), output: &rig.Output{}, ended: ended}
+	cfg, err := load(rig.Arguments(0, i.Dir, directives), strings.NewReader(""))
 	if err != nil {
 		t.Fatalf("configure server: %v", err)
 	}
@@ -72,7 +69,7 @@ func StartOn(t testing.TB, disk *Disk, directives ...string) *Instance {
 	i.cancel = cancel
 	go func() {
 		i.err = i.Server.Run(ctx)
-		close(i.ended)
+		close(ended)
 	}()
 	t.Cleanup(func() { i.Stop(t) })
 	select {
@@ -91,7 +88,7 @@ func StartOn(t testing.TB, disk *Disk, directives ...string) *Instance {
 // that was not possible.
 func TryStart(t testing.TB, directives ...string) error {
 	t.Helper()
-	cfg, err := load(arguments(0, dirOf(t, directives), directives), strings.NewReader(""))
+	cfg, err := load(rig.Arguments(0, dirOf(t, directives), directives), strings.NewReader(""))
 	if err != nil {
 		return err
 	}
@@ -102,17 +99,6 @@ func TryStart(t testing.TB, directives ...string) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	return s.Run(ctx)
-}
-
-// arguments puts what a test's server needs in front of the directives, and a
-// configuration file, if they begin with one, in front of all.
-func arguments(port int, dir string, directives []string) []string {
-	var args []string
-	if len(directives) > 0 && !strings.HasPrefix(directives[0], "--") {
-		args, directives = append(args, directives[0]), directives[1:]
-	}
-	args = append(args, "--port", strconv.Itoa(port), "--bind", "127.0.0.1", "--save", "", "--dir", dir)
-	return append(args, directives...)
 }
 
 // dirOf is the directory that the directives name, or a new one.
@@ -200,51 +186,19 @@ func StartBinary(t testing.TB, path string, directives ...string) *Instance {
 	return Loopback().startCommand(t, path, nil, directives)
 }
 
-// StartRedis runs the real redis-server, and skips the test where it is not
-// installed.
+// StartRedis runs the real Redis 7.0, and skips the test where that version is missing.
 func StartRedis(t testing.TB, directives ...string) *Instance {
 	t.Helper()
-	path, err := exec.LookPath("redis-server")
-	if err != nil {
-		t.Skip("redis-server is not installed (apt-get install redis-server)")
-	}
-	return Loopback().startCommand(t, path, nil, directives)
+	return StartBinary(t, rig.Peer(t, rig.Redis), directives...)
 }
 
 func (h Host) startCommand(t testing.TB, path string, env, directives []string) *Instance {
 	t.Helper()
-	// Between finding a free port and using it somebody else may take it.
-	const tries = 5
-	var last error
-	for range tries {
-		i, err := h.tryCommand(t, path, env, directives)
-		if err == nil {
-			return i
-		}
-		last = err
-	}
-	t.Fatalf("start %s: %v", path, last)
-	return nil
-}
-
-func (h Host) tryCommand(t testing.TB, path string, env, directives []string) (*Instance, error) {
-	i := &Instance{Dir: dirOf(t, directives), Port: FreePort(t), output: &Output{}, ended: make(chan struct{})}
-	i.Addr = net.JoinHostPort(h.IP, strconv.Itoa(i.Port))
-	i.cmd = command(h, path, env, arguments(i.Port, i.Dir, directives))
-	i.cmd.Stdout, i.cmd.Stderr = i.output, i.output
-	if err := child.Start(i.cmd); err != nil {
-		return nil, err
-	}
-	go func() {
-		i.err = i.cmd.Wait()
-		close(i.ended)
-	}()
-	if err := i.awaitReady(); err != nil {
-		i.Kill()
-		return nil, err
-	}
+	dir := dirOf(t, directives)
+	s := rig.StartOnFreePort(t, func(port int) *exec.Cmd { return command(h, path, env, rig.Arguments(port, dir, directives)) })
+	i := &Instance{Addr: net.JoinHostPort(h.IP, strconv.Itoa(s.Port)), Port: s.Port, Dir: dir, output: &s.Output, process: s.Process, ended: s.Ended()}
 	t.Cleanup(func() { i.Stop(t) })
-	return i, nil
+	return i
 }
 
 func command(h Host, path string, env, args []string) *exec.Cmd {
@@ -262,28 +216,11 @@ func Command(t testing.TB, port int, directives ...string) *exec.Cmd {
 	if err != nil {
 		t.Fatalf("find test binary: %v", err)
 	}
-	return command(Loopback(), self, []string{childVariable + "=1"}, arguments(port, dirOf(t, directives), directives))
-}
-
-// awaitReady waits until the server says so.
-func (i *Instance) awaitReady() error {
-	deadline := time.Now().Add(Deadline)
-	for time.Now().Before(deadline) {
-		select {
-		case <-i.ended:
-			return fmt.Errorf("ended while starting: %w\n%s", i.err, i.Log())
-		default:
-		}
-		if strings.Contains(i.Log(), "eady to accept connections") {
-			return nil
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
-	return fmt.Errorf("not ready after %v\n%s", Deadline, i.Log())
+	return command(Loopback(), self, []string{childVariable + "=1"}, rig.Arguments(port, dirOf(t, directives), directives))
 }
 
 // PID is the process ID of a server that has a process of its own.
-func (i *Instance) PID() int { return i.cmd.Process.Pid }
+func (i *Instance) PID() int { return i.process.Cmd.Process.Pid }
 
 // Log is what the server has written so far.
 func (i *Instance) Log() string { return i.output.String() }
@@ -292,22 +229,25 @@ func (i *Instance) Log() string { return i.output.String() }
 func (i *Instance) Ended() <-chan struct{} { return i.ended }
 
 // Err is the error with which the server has ended. Ask only after Ended.
-func (i *Instance) Err() error { return i.err }
+func (i *Instance) Err() error {
+	if i.process != nil {
+		return i.process.Wait()
+	}
+	return i.err
+}
 
 // Stop ends the server in order and waits for it. It may be called more than
 // once.
 func (i *Instance) Stop(t testing.TB) {
 	t.Helper()
-	if i.cmd != nil {
-		_ = i.cmd.Process.Signal(syscall.SIGTERM) // fails only when it has ended
-		_ = i.cmd.Process.Signal(syscall.SIGCONT) // a stopped process would never notice
-	} else {
-		i.cancel()
+	if i.process != nil {
+		i.process.Stop(t)
+		return
 	}
+	i.cancel()
 	select {
 	case <-i.ended:
 	case <-time.After(Deadline):
-		i.Kill()
 		t.Errorf("server at %s did not stop\n%s", i.Addr, i.Log())
 	}
 }
@@ -315,18 +255,16 @@ func (i *Instance) Stop(t testing.TB) {
 // Kill ends the server's process at once (SIGKILL) and waits for it. A server in
 // this process cannot be killed.
 func (i *Instance) Kill() {
-	if i.cmd == nil {
-		return
+	if i.process != nil {
+		i.process.Kill()
 	}
-	_ = i.cmd.Process.Kill() // fails only when it has ended
-	<-i.ended
 }
 
 // Signal sends a signal to the server's process. After SIGSTOP it waits until the process stands still: on a
 // busy machine, its other threads go on until one of them has got the signal.
 func (i *Instance) Signal(t testing.TB, sig syscall.Signal) {
 	t.Helper()
-	if err := i.cmd.Process.Signal(sig); err != nil {
+	if err := i.process.Cmd.Process.Signal(sig); err != nil {
 		t.Fatalf("signal process %d: %v", i.PID(), err)
 	}
 	if sig == syscall.SIGSTOP {
@@ -353,67 +291,24 @@ func (i *Instance) stopped() error {
 }
 
 // FreePort reserves a TCP port on the loopback address until the test ends, so that a
-// server may be stopped and started again there. It is below those that the kernel gives
-// to outgoing connections, one of which could have it just when a server wants to listen;
-// a UDP socket of the same number tells other processes that test.
+// server may be stopped and started again there.
 func FreePort(t testing.TB) int {
 	t.Helper()
-	const lowest, highest = 10000, 29999
-	var last error
-	for range 100 {
-		addr := net.JoinHostPort("127.0.0.1", strconv.Itoa(lowest+rand.IntN(highest-lowest+1)))
-		mark, err := net.ListenPacket("udp4", addr)
-		if err != nil {
-			last = err
-			continue
-		}
-		l, err := net.Listen("tcp4", addr)
-		if err != nil {
-			last = err
-			mark.Close()
-			continue
-		}
-		l.Close()
-		t.Cleanup(func() { mark.Close() })
-		return l.Addr().(*net.TCPAddr).Port
-	}
-	t.Fatalf("find free port: %v", last)
-	return 0
+	return rig.FreePort(t)
 }
 
 // Until polls check until it returns nil; the test fails with its last error.
 func Until(t testing.TB, what string, check func() error) {
 	t.Helper()
-	deadline := time.Now().Add(Deadline)
-	err := errors.New("never checked")
-	for time.Now().Before(deadline) {
-		if err = check(); err == nil {
-			return
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
-	t.Fatalf("waiting until %s: %v", what, err)
+	rig.Until(t, what, check)
 }
 
 // Output collects what a server writes, for the report of a failed test. It may be
 // read while the server still writes. The zero value is ready to use.
-type Output struct {
-	mu  sync.Mutex
-	buf bytes.Buffer
-}
-
-var _ io.Writer = (*Output)(nil)
+type Output struct{ output rig.Output }
 
 // Write implements io.Writer; it does not fail.
-func (o *Output) Write(b []byte) (int, error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.buf.Write(b)
-}
+func (o *Output) Write(b []byte) (int, error) { return o.output.Write(b) }
 
 // String returns what was written so far.
-func (o *Output) String() string {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.buf.String()
-}
+func (o *Output) String() string { return o.output.String() }

@@ -437,7 +437,7 @@ func TestAChunkWithHolesHasNoHugePages(t *testing.T) {
 	blocks = blocks[smallChunks*perChunk:]
 	chunk := a.chunks[blocks[0].chunk()]
 	if !mayHaveHugePages(t, chunk) {
-		t.Skip("the kernel has no huge pages")
+		t.Skip("not applicable: the kernel has no huge pages")
 	}
 	for _, h := range blocks[1:] {
 		a.free(h)

@@ -275,7 +275,7 @@ func FuzzKeyspaceBehavesLikeAMap(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, in []byte) {
 		if len(in) > 1<<14 {
-			t.Skip("longer inputs show nothing new")
+			t.Skip("not applicable: longer inputs show nothing new")
 		}
 		x := newMachine(t, in)
 		x.sizes = 1

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/server/servertest/child"
 )
@@ -20,7 +21,7 @@ func cli(t *testing.T, server *servertest.Instance, stdin string, args ...string
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, require(t, "redis-cli"), append([]string{"-p", strconv.Itoa(server.Port)}, args...)...)
+	cmd := exec.CommandContext(ctx, rig.RedisTool(t, "redis-cli"), append([]string{"-p", strconv.Itoa(server.Port)}, args...)...)
 	cmd.Stdin = strings.NewReader(stdin)
 	out, err := cmd.CombinedOutput()
 	if err != nil {
@@ -126,7 +127,7 @@ func TestRedisCliFollowsAsAReplica(t *testing.T) {
 	onBoth(t, func(t *testing.T, server *servertest.Instance) {
 		ctx, cancel := context.WithTimeout(context.Background(), limit)
 		defer cancel()
-		cmd := exec.CommandContext(ctx, require(t, "redis-cli"), "-p", strconv.Itoa(server.Port), "--replica")
+		cmd := exec.CommandContext(ctx, rig.RedisTool(t, "redis-cli"), "-p", strconv.Itoa(server.Port), "--replica")
 		out := &servertest.Output{}
 		cmd.Stdout, cmd.Stderr = out, out
 		if err := child.Start(cmd); err != nil {

@@ -6,5 +6,5 @@
 // Every test also runs on the real redis-server, which proves its expectations
 // right. The tests install the packages of the folder node from their lock file
 // into a cache (~/.cache/lockstep/clients), once per lock file. They skip clients
-// that the machine does not have, by name, unless LOCKSTEP_REQUIRE_CLIENTS is set.
+// that the machine does not have, by name.
 package clients

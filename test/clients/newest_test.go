@@ -8,8 +8,8 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/server/servertest"
-	"github.com/lockstep-db/lockstep/server/servertest/peers"
 )
 
 // onNewest runs a test on this project's server and on those newer real ones that
@@ -19,11 +19,7 @@ func onNewest(t *testing.T, test func(t *testing.T, server *servertest.Instance)
 	t.Run("lockstep", func(t *testing.T) { test(t, servertest.StartProcess(t)) })
 	for _, name := range newest {
 		t.Run(name, func(t *testing.T) {
-			path, err := peers.Server(name)
-			if err != nil {
-				t.Skip(err)
-			}
-			test(t, servertest.StartBinary(t, path))
+			test(t, servertest.StartBinary(t, rig.Peer(t, name)))
 		})
 	}
 }

@@ -41,9 +41,6 @@ func pythonWith(t *testing.T, modules ...string) string {
 		}
 		why = fmt.Sprintf("%v\n%s", err, out)
 	}
-	if os.Getenv("LOCKSTEP_REQUIRE_CLIENTS") != "" {
-		t.Fatalf("Python with %s is required: %s", strings.Join(modules, ", "), why)
-	}
 	t.Skipf("needs Python with %s: %s", strings.Join(modules, ", "), why)
 	return ""
 }

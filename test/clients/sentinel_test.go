@@ -7,14 +7,13 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/server/servertest"
-	"github.com/lockstep-db/lockstep/server/servertest/child"
 )
 
 // TestSentinelFailsOver: three real Sentinels find the replicas of a primary, and
@@ -100,7 +99,7 @@ func sentinelFailsOver(t *testing.T, start func(testing.TB, ...string) *serverte
 // addresses.
 func startSentinels(t *testing.T, primary int) []string {
 	t.Helper()
-	program := require(t, "redis-server")
+	program := rig.Peer(t, rig.Redis)
 	var addrs []string
 	for range 3 {
 		port := servertest.FreePort(t)
@@ -110,25 +109,7 @@ func startSentinels(t *testing.T, primary int) []string {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		cmd := exec.Command(program, file, "--sentinel")
-		out := &servertest.Output{}
-		cmd.Stdout, cmd.Stderr = out, out
-		if err := child.Start(cmd); err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() {
-			_ = cmd.Process.Kill()
-			_ = cmd.Wait()
-			if t.Failed() {
-				t.Logf("a Sentinel:\n%s", out)
-			}
-		})
-		servertest.Until(t, "a Sentinel watches", func() error {
-			if !strings.Contains(out.String(), "+monitor master") {
-				return fmt.Errorf("it says:\n%s", out)
-			}
-			return nil
-		})
+		rig.Start(t, exec.Command(program, file, "--sentinel"), "+monitor master")
 		addrs = append(addrs, "127.0.0.1:"+strconv.Itoa(port))
 	}
 	return addrs

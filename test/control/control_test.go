@@ -3,11 +3,10 @@ package control
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"sync"
 	"syscall"
@@ -18,40 +17,36 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/redis/go-redis/v9/logging"
 	corev1 "k8s.io/api/core/v1"
-	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
-	"k8s.io/client-go/rest"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/config"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/api/v1alpha1/admissiontest"
 	"github.com/lockstep-db/lockstep/controllers"
 	"github.com/lockstep-db/lockstep/internal/configcheck"
+	"github.com/lockstep-db/lockstep/internal/rig"
+	"github.com/lockstep-db/lockstep/internal/rig/apiserver"
+	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
 	"github.com/lockstep-db/lockstep/server/servertest/scratch"
 )
-
-// clusters counts those that tests have made; tests run one after the other.
-var clusters int
 
 // patience is long, because the machine may have much else to do.
 const patience = 90 * time.Second
 
-// stage is what all tests share: an API server and the server's program.
+// stage is what all tests share: an API server and a network.
 var stage struct {
 	once    sync.Once
-	config  *rest.Config
+	api     *apiserver.Server
+	network *kubelet.Network
 	client  client.Client
-	server  string
 	memory  string // where servers have their shared memory; what killed ones leave there goes with it
 	cleanup []func()
 	err     error
@@ -60,8 +55,14 @@ var stage struct {
 func TestMain(m *testing.M) {
 	log.SetLogger(logr.Discard())
 	logging.Disable() // each dial that fails would be a line
-	if os.Getenv("KUBEBUILDER_ASSETS") != "" && os.Getenv(insideMarker) == "" {
-		os.Exit(inNetworkNamespace())
+	// Where there are no namespaces, pods run on loopback.
+	if apiserver.Available() && !kubelet.Isolated() {
+		if err := kubelet.Isolate(context.Background()); err == nil {
+			return
+		} else if !errors.Is(err, kubelet.ErrNoNamespace) {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
 	}
 	code := m.Run()
 	for _, f := range stage.cleanup {
@@ -70,31 +71,36 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-func setStage() {
-	dir, err := os.MkdirTemp("", "lockstep-control-")
-	if stage.err = err; err != nil {
-		return
-	}
-	stage.cleanup = append(stage.cleanup, func() { _ = os.RemoveAll(dir) })
+func setStage() (err error) {
 	if memory, remove, err := scratch.Memory(); err == nil { // without it, clients wait for the log's file
 		stage.memory = memory
 		stage.cleanup = append(stage.cleanup, remove)
 	}
-	stage.server = filepath.Join(dir, "lockstep-server")
-	build := exec.Command("go", "build", "-o", stage.server, "github.com/lockstep-db/lockstep/cmd/lockstep-server")
-	if out, err := build.CombinedOutput(); err != nil {
-		stage.err = fmt.Errorf("build the server: %w: %s", err, out)
-		return
+	if _, err := rig.Build("lockstep-server"); err != nil { // before any test begins to wait
+		return err
 	}
-	environment := &envtest.Environment{CRDDirectoryPaths: []string{filepath.Join("..", "..", "config", "crd", "bases")}, ErrorIfCRDPathMissing: true}
-	// It would look for the address of the default route, and there is none.
-	environment.ControlPlane.GetAPIServer().Configure().Set("advertise-address", podNetwork+".0.1")
-	if stage.config, stage.err = admissiontest.Start(environment); stage.err != nil {
-		return
+	stage.api, err = apiserver.Start(apiserver.Options{Scheme: scheme(), CRDFolders: []string{"../../config/crd/bases"}, Flags: kubelet.APIServerFlags()})
+	if err != nil {
+		return err
 	}
-	stage.cleanup = append(stage.cleanup, func() { _ = environment.Stop() })
-	stage.config.QPS, stage.config.Burst = 500, 1000
-	stage.client, stage.err = client.New(stage.config, client.Options{Scheme: scheme()})
+	stage.client = stage.api.Client
+	stage.cleanup = append(stage.cleanup, func() { _ = stage.api.Stop() })
+	if stage.network, err = kubelet.NewNetwork(context.Background(), stage.client); err == nil {
+		stage.cleanup = append(stage.cleanup, stage.network.Close)
+	}
+	return err
+}
+
+// enterStage sets it if need be, or skips the test.
+func enterStage(t *testing.T) {
+	t.Helper()
+	apiserver.Require(t)
+	stage.once.Do(func() { stage.err = setStage() })
+	if errors.Is(stage.err, kubelet.ErrPortTaken) {
+		t.Skip(stage.err)
+	} else if stage.err != nil {
+		t.Fatal(stage.err)
+	}
 }
 
 func scheme() *runtime.Scheme {
@@ -112,7 +118,7 @@ func scheme() *runtime.Scheme {
 type cluster struct {
 	t         *testing.T
 	namespace string
-	kubelet   *kubelet
+	kubelet   *node
 	key       types.NamespacedName
 	metrics   *prometheus.Registry // the operator's
 }
@@ -120,19 +126,13 @@ type cluster struct {
 // before is called when the object is there and the operator is not.
 func newCluster(t *testing.T, spec v1alpha1.LockstepClusterSpec, before ...func(*v1alpha1.LockstepCluster)) *cluster {
 	t.Helper()
-	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
-		t.Skip("needs kube-apiserver and etcd: set KUBEBUILDER_ASSETS to the folder that `hack/cluster/cluster envtest-assets` prints")
-	}
-	if stage.once.Do(setStage); stage.err != nil {
-		t.Fatal(stage.err)
-	}
+	enterStage(t)
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "control-"}}
 	if err := stage.client.Create(t.Context(), ns); err != nil {
 		t.Fatalf("create namespace: %v", err)
 	}
 	c := &cluster{t: t, namespace: ns.Name, key: types.NamespacedName{Namespace: ns.Name, Name: "demo"}}
-	clusters++
-	c.kubelet = &kubelet{index: clusters, t: t, client: stage.client, namespace: ns.Name, server: stage.server, dir: t.TempDir(), pods: map[types.UID]*process{}}
+	c.kubelet = newNode(t, ns.Name)
 	object := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: ns.Name, Name: "demo"}, Spec: spec}
 	if err := stage.client.Create(t.Context(), object); err != nil {
 		t.Fatalf("create cluster: %v", err)
@@ -142,13 +142,17 @@ func newCluster(t *testing.T, spec v1alpha1.LockstepClusterSpec, before ...func(
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
-	wg.Go(func() { c.kubelet.run(ctx) })
+	wg.Go(func() {
+		if err := c.kubelet.Run(ctx); err != nil {
+			t.Errorf("kubelet: %v", err)
+		}
+	})
 	c.operate(ctx, &wg)
 	t.Cleanup(func() {
 		cancel()
 		wg.Wait()
 		if t.Failed() {
-			c.printLogs()
+			c.kubelet.printLogs()
 		}
 	})
 	return c
@@ -157,7 +161,7 @@ func newCluster(t *testing.T, spec v1alpha1.LockstepClusterSpec, before ...func(
 func (c *cluster) operate(ctx context.Context, wg *sync.WaitGroup) {
 	c.t.Helper()
 	skip := true
-	mgr, err := ctrl.NewManager(stage.config, ctrl.Options{
+	mgr, err := ctrl.NewManager(stage.api.Config, ctrl.Options{
 		Scheme: scheme(), Metrics: metricsserver.Options{BindAddress: "0"}, Logger: logr.Discard(),
 		Controller: config.Controller{SkipNameValidation: &skip},
 		Cache:      cache.Options{DefaultNamespaces: map[string]cache.Config{c.namespace: {}}},
@@ -181,15 +185,6 @@ func (c *cluster) operate(ctx context.Context, wg *sync.WaitGroup) {
 			c.t.Errorf("operator: %v", err)
 		}
 	})
-}
-
-func (c *cluster) printLogs() {
-	for _, name := range []string{"demo-1", "demo-2", "demo-3"} {
-		text, err := os.ReadFile(filepath.Join(c.kubelet.dir, name, "log"))
-		if err == nil {
-			c.t.Logf("log of %s:\n%s", name, text)
-		}
-	}
 }
 
 func (c *cluster) get() *v1alpha1.LockstepCluster {
@@ -239,17 +234,8 @@ func (c *cluster) ready() *v1alpha1.LockstepCluster {
 
 // primaryAddress is where the writers' service leads to; empty when nowhere.
 func (c *cluster) primaryAddress() string {
-	slices := &discoveryv1.EndpointSliceList{}
-	labels := client.MatchingLabels{discoveryv1.LabelServiceName: "demo-rw"}
-	if err := stage.client.List(c.t.Context(), slices, client.InNamespace(c.namespace), labels); err != nil {
-		return ""
-	}
-	for _, slice := range slices.Items {
-		for _, e := range slice.Endpoints {
-			return net.JoinHostPort(e.Addresses[0], "6379")
-		}
-	}
-	return ""
+	address, _ := stage.network.Route(c.t.Context(), c.namespace, "demo-rw") // callers ask again
+	return address
 }
 
 // password is the one that the operator has made for programs; empty before it has.

@@ -83,10 +83,10 @@ func deployContestants(t *testing.T, setup deployed.Setup) []*deployed.Contestan
 		ours.TLS = c.shareCertificate(&peer)
 	}
 	all := []*deployed.Contestant{ours}
-	for i, name := range strings.Split(*deployedPeers, ",") {
+	for name := range strings.SplitSeq(*deployedPeers, ",") {
 		program, err := peers.Server(name)
 		c.succeeds(err)
-		peer.Program, peer.Dir, peer.Host = program, t.TempDir(), fmt.Sprintf("%s.%d.%d", podNetwork, c.kubelet.index, 200+i)
+		peer.Program, peer.Dir, peer.Host = program, t.TempDir(), stage.network.NewAddress()
 		theirs, stop, err := peer.Start(t.Context(), ours)
 		t.Cleanup(stop)
 		c.succeeds(err)
@@ -122,11 +122,9 @@ func (o operated) Primary() string { return o.primaryAddress() }
 func (operated) Rejoin(deployed.Instance) error { return nil }
 
 func (o operated) Instances() (all []deployed.Instance) {
-	o.kubelet.mu.Lock()
-	defer o.kubelet.mu.Unlock()
-	for _, p := range o.kubelet.pods {
-		if p.cmd != nil {
-			all = append(all, deployed.Instance{Address: net.JoinHostPort(p.ip, fmt.Sprint(desired.ClientPort)), PID: p.cmd.Process.Pid})
+	for _, p := range o.kubelet.Pods() {
+		if p.Process != nil {
+			all = append(all, deployed.Instance{Address: net.JoinHostPort(p.IP, fmt.Sprint(desired.ClientPort)), PID: p.Process.Pid})
 		}
 	}
 	return all

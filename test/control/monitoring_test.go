@@ -18,31 +18,30 @@ import (
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/server/servertest/child"
+	"github.com/lockstep-db/lockstep/internal/rig"
+	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
 )
 
 const (
-	scrapedLabel      = "scraped"        // on pods whose servers serve metrics
 	prometheusAddress = "127.0.0.1:9090" // in the tests' own network namespace
 	chartFiles        = "../../charts/lockstep/files/"
 )
 
 func TestPrometheusSeesFaultsComeAndGo(t *testing.T) {
 	program := os.Getenv("LOCKSTEP_TEST_PROMETHEUS")
-	if program == "" {
+	if program == "" || !kubelet.Isolated() {
 		t.Skip("needs Prometheus and a mount namespace: run make test-monitoring")
 	}
+	rig.Program(t, "lockstep-archiver")
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{
-		Paused:            true, // until the volumes are mounted
-		InheritedMetadata: v1alpha1.Metadata{Labels: map[string]string{scrapedLabel: "yes"}},
-		Failover:          v1alpha1.FailoverSpec{Automatic: new(false)},
-		Config:            map[string]v1alpha1.DirectiveValue{"maxmemory": "64mb"},
+		Paused:   true, // until the volumes are mounted
+		Failover: v1alpha1.FailoverSpec{Automatic: new(false)},
+		Config:   map[string]v1alpha1.DirectiveValue{"maxmemory": "64mb"},
 	})
-	volumes := c.kubelet.dir
+	volumes := c.kubelet.Dir
 	c.succeeds(syscall.Mount("volumes", volumes, "tmpfs", 0, "size=400m"))
 	t.Cleanup(func() { c.succeeds(syscall.Unmount(volumes, syscall.MNT_DETACH)) })
 	c.mergeSpec(`{"paused": false}`)
@@ -97,14 +96,6 @@ func (c *cluster) startBackup() string {
 	return pods[slices.IndexFunc(pods, func(name string) bool { return strings.Contains(name, desired.ComponentArchiver) })]
 }
 
-// archiverCommand runs the archiver's container, with a directory of its pod in the place of the bucket.
-func archiverCommand(container corev1.Container, ip, dir string) *exec.Cmd {
-	return exec.Command(os.Getenv("LOCKSTEP_TEST_ARCHIVER"), slices.Concat(container.Args, []string{
-		"--to=file://" + filepath.Join(dir, "data"), "--tls-dir=" + filepath.Join(dir, "tls"),
-		fmt.Sprintf("--listen=%s:%d", ip, desired.InstancePort), "--http-listen=",
-	})...)
-}
-
 // startPrometheus runs the chart's rules without their delays, on targets with the labels that its PodMonitors give.
 func (c *cluster) startPrometheus(program string) {
 	operator := httptest.NewServer(promhttp.HandlerFor(c.metrics, promhttp.HandlerOpts{}))
@@ -125,11 +116,10 @@ scrape_configs:
 	rules, err := os.ReadFile(chartFiles + "rules.yaml")
 	c.succeeds(err)
 	server := exec.Command(program, "--config.file=config.yaml", "--storage.tsdb.path=data", "--web.listen-address="+prometheusAddress, "--log.level=warn")
-	server.Dir, server.Stderr = c.t.TempDir(), os.Stderr
+	server.Dir = c.t.TempDir()
 	c.succeeds(os.WriteFile(filepath.Join(server.Dir, "config.yaml"), []byte(config), 0o600))
 	c.succeeds(os.WriteFile(filepath.Join(server.Dir, "rules.yaml"), regexp.MustCompile(`for: \w+`).ReplaceAll(rules, []byte("for: 1s")), 0o600))
-	c.succeeds(child.Start(server))
-	c.t.Cleanup(func() { _, _ = server.Process.Kill(), server.Wait() })
+	rig.Start(c.t, server, "")
 	c.hasData("sum(up) == 4")
 }
 

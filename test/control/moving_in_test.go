@@ -6,7 +6,6 @@ import (
 	"crypto/x509"
 	"fmt"
 	"net"
-	"os/exec"
 	"strconv"
 	"sync"
 	"testing"
@@ -21,27 +20,15 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/server/servertest/child"
+	"github.com/lockstep-db/lockstep/internal/rig"
 )
 
-// startOldServer runs a real redis-server outside the cluster, and returns its port.
-func startOldServer(t *testing.T) int {
+// startOldServer runs a real Redis outside the cluster.
+func startOldServer(t *testing.T) (host string, port int) {
 	t.Helper()
-	program, err := exec.LookPath("redis-server")
-	if err != nil {
-		t.Skip("redis-server is not installed (apt-get install redis-server)")
-	}
-	const port = 7000 // the network namespace is the tests' own
-	old := exec.Command(program, "--bind", podNetwork+".0.1", "--port", strconv.Itoa(port), "--save", "", "--dir", t.TempDir(),
-		"--requirepass", "old-password", "--repl-diskless-sync-delay", "0")
-	if err := child.Start(old); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		_ = old.Process.Kill()
-		_ = old.Wait() // it was killed
-	})
-	return port
+	enterStage(t)
+	host = stage.network.NewAddress()
+	return host, rig.StartServer(t, rig.Peer(t, rig.Redis), "--bind", host, "--requirepass", "old-password", "--repl-diskless-sync-delay", "0").Port
 }
 
 // writePace is the pause of a client between two commands. Without it the clients would take the
@@ -120,9 +107,9 @@ func (c *cluster) annotate(key, value string) {
 // TestMovingIn: a cluster takes over from a server whose writer never stops. Nothing that either of
 // them has acknowledged is lost.
 func TestMovingIn(t *testing.T) {
-	port := startOldServer(t)
+	host, port := startOldServer(t)
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{Bootstrap: &v1alpha1.BootstrapSpec{ReplicaOf: &v1alpha1.OriginSpec{
-		Host: podNetwork + ".0.1", Port: int32(port),
+		Host: host, Port: int32(port),
 		PasswordSecret: &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "old"}, Key: "password"},
 	}}}, func(o *v1alpha1.LockstepCluster) {
 		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: o.Namespace, Name: "old"}, Data: map[string][]byte{"password": []byte("old-password")}}
@@ -138,7 +125,7 @@ func TestMovingIn(t *testing.T) {
 	running.Go(func() {
 		w.run(ctx,
 			func() *redis.Client {
-				return redis.NewClient(options(net.JoinHostPort(podNetwork+".0.1", strconv.Itoa(port)), "old-password"))
+				return redis.NewClient(options(net.JoinHostPort(host, strconv.Itoa(port)), "old-password"))
 			},
 			func() *redis.Client { return c.writers() })
 	})

@@ -16,6 +16,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/internal/rig/apiserver"
+	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
 	"github.com/lockstep-db/lockstep/test/chaos"
 )
 
@@ -28,6 +30,10 @@ var (
 // were killed, stopped or cut off, or whose pods were deleted. Whatever clients are told has to fit into one order of all
 // commands.
 func TestQuorumWritesSurvive(t *testing.T) {
+	apiserver.Require(t)
+	if !kubelet.Isolated() {
+		t.Skip("needs a network namespace, to cut instances off")
+	}
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{Durability: v1alpha1.DurabilitySpec{Mode: v1alpha1.DurabilityQuorum}})
 	held := func() *v1alpha1.LockstepCluster {
 		t.Helper()
@@ -40,7 +46,7 @@ func TestQuorumWritesSurvive(t *testing.T) {
 		if address := c.primaryAddress(); address != "" {
 			return address
 		}
-		return net.JoinHostPort(podNetwork+".0.1", "1") // nobody is there
+		return net.JoinHostPort("127.0.0.1", "1") // nobody is there
 	}})
 	rng := rand.New(rand.NewPCG(*faultSeed, 0))
 	for range *faults {
@@ -86,7 +92,7 @@ func TestQuorumWritesSurvive(t *testing.T) {
 }
 
 // cutOff has nothing reach an instance any more, nor anything that it sends, until mend is called.
-func (k *kubelet) cutOff(name string) (mend func()) {
+func (k *node) cutOff(name string) (mend func()) {
 	k.t.Helper()
 	host, _, err := net.SplitHostPort(k.clientAddress(name))
 	if err != nil {

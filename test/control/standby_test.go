@@ -2,8 +2,6 @@ package control
 
 import (
 	"context"
-	"io"
-	"net"
 	"strings"
 	"sync"
 	"syscall"
@@ -15,45 +13,25 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/internal/rig/proxy"
 )
 
 // exposed plays a load balancer in front of the cluster's primary. It returns how a standby in
 // another namespace follows that, and a function that cuts it off for good.
 func (c *cluster) exposed(to *cluster) (*v1alpha1.StandbySpec, func()) {
 	c.t.Helper()
-	listener, err := net.Listen("tcp", podNetwork+".0.1:0")
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	ctx, cancel := context.WithCancel(c.t.Context())
-	var running sync.WaitGroup
-	cut := func() { cancel(); _ = listener.Close(); running.Wait() }
-	c.t.Cleanup(cut)
-	running.Go(func() {
-		for {
-			in, err := listener.Accept()
-			if err != nil {
-				return
-			}
-			out, err := net.Dial("tcp", c.primaryAddress())
-			if err != nil {
-				_ = in.Close()
-				continue
-			}
-			hangUp := func() { _, _ = in.Close(), out.Close() }
-			context.AfterFunc(ctx, hangUp)
-			running.Go(func() { _, _ = io.Copy(in, out); hangUp() })
-			running.Go(func() { _, _ = io.Copy(out, in); hangUp() })
-		}
-	})
+	host := stage.network.NewAddress()
+	balancer, err := proxy.Listen(host+":0", c.primaryAddress)
+	c.succeeds(err)
+	c.t.Cleanup(balancer.Close)
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: to.namespace, GenerateName: "source-"}, StringData: map[string]string{"password": c.password()}}
-	if err := stage.client.Create(ctx, secret); err != nil {
+	if err := stage.client.Create(c.t.Context(), secret); err != nil {
 		c.t.Fatal(err)
 	}
 	return &v1alpha1.StandbySpec{OriginSpec: v1alpha1.OriginSpec{
-		Host: podNetwork + ".0.1", Port: int32(listener.Addr().(*net.TCPAddr).Port),
+		Host: host, Port: int32(balancer.Port()),
 		PasswordSecret: &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: secret.Name}, Key: "password"},
-	}}, cut
+	}}, balancer.Close
 }
 
 func (c *cluster) setStandby(spec *v1alpha1.StandbySpec) {

@@ -44,10 +44,7 @@ func (p peer) groups() []string { return append(slices.Sorted(maps.Keys(template
 // version is how a server names itself, such as "Redis 7.0.15".
 func (p peer) version(t *testing.T) string {
 	t.Helper()
-	binary, err := binaryOf(p.kind)
-	if err != nil {
-		t.Skip(err)
-	}
+	binary := binaryOf(t, p.kind)
 	out, err := exec.Command(binary, "--version").Output()
 	if err != nil {
 		t.Fatalf("%s --version: %v", binary, err)
@@ -130,26 +127,26 @@ func cross(t *testing.T, first, second peer) {
 		n.until("work to be done", func() (bool, string) { return t.Failed() || l.count() > before+300, fmt.Sprint(l.count()) })
 	}
 	more(primary)
-	replica.follow(link.port())
+	replica.follow(link.Port())
 	more(primary)
 
 	before := primary.counters()
-	link.cut()
+	link.Cut()
 	replica.untilField("master_link_status", "down")
 	more(primary)
-	link.heal()
+	link.Heal()
 	replica.untilField("master_link_status", "up")
 	primary.assertSyncs(before, 0, 1)
 
 	primary.do("CONFIG", "SET", "repl-backlog-size", "16kb")
-	link.cut()
+	link.Cut()
 	replica.untilField("master_link_status", "down")
 	end := primary.number("master_repl_offset")
 	primary.until("a window that has moved on", func() (bool, string) {
 		at := primary.number("repl_backlog_first_byte_offset")
 		return at > end+64<<10, fmt.Sprint(at, " of ", end)
 	})
-	link.heal()
+	link.Heal()
 	replica.untilField("master_link_status", "up")
 	primary.assertSyncs(before, 1, 1)
 	primary.do("CONFIG", "SET", "repl-backlog-size", "256mb")

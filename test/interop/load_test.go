@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/lockstep-db/lockstep/internal/rig/proxy"
 )
 
 // templates are commands that change data, by group. A word in braces is drawn anew
@@ -399,25 +401,25 @@ func TestEveryTypeTravelsThroughAChain(t *testing.T) {
 					top.until("work to be done", func() (bool, string) { return t.Failed() || l.count() > n+300, fmt.Sprint(l.count()) })
 				}
 				more()
-				middle.follow(upper.port())
-				bottom.follow(lower.port())
+				middle.follow(upper.Port())
+				bottom.follow(lower.Port())
 				more()
 				for _, cut := range []struct {
-					link         *proxy
+					link         *proxy.Proxy
 					above, below *node
 				}{{upper, top, middle}, {lower, middle, bottom}} {
 					before := cut.above.counters()
-					cut.link.cut()
+					cut.link.Cut()
 					cut.below.untilField("master_link_status", "down")
 					more()
-					cut.link.heal()
+					cut.link.Heal()
 					cut.below.untilField("master_link_status", "up")
 					cut.above.assertSyncs(before, 0, 1)
 				}
 				before := middle.counters()
 				bottom.shutdown()
 				more()
-				bottom.launch("--replicaof", "127.0.0.1 "+strconv.Itoa(lower.port()))
+				bottom.launch("--replicaof", "127.0.0.1 "+strconv.Itoa(lower.Port()))
 				bottom.untilField("master_link_status", "up")
 				middle.assertSyncs(before, 0, 1)
 				compare := func() {
@@ -434,11 +436,11 @@ func TestEveryTypeTravelsThroughAChain(t *testing.T) {
 
 				top.do("CONFIG", "SET", "repl-backlog-size", "16kb")
 				before = top.counters()
-				upper.cut()
+				upper.Cut()
 				middle.untilField("master_link_status", "down")
 				l = startLoad(t, top, row.groups...)
 				more()
-				upper.heal()
+				upper.Heal()
 				middle.untilField("master_link_status", "up")
 				l.halt()
 				top.assertSyncs(before, 1, 0)

@@ -5,112 +5,69 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"os/exec"
-	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/lockstep-db/lockstep/server/servertest"
-	"github.com/lockstep-db/lockstep/server/servertest/child"
-	"github.com/lockstep-db/lockstep/server/servertest/peers"
+	"github.com/lockstep-db/lockstep/internal/rig"
+	"github.com/lockstep-db/lockstep/internal/rig/proxy"
 )
 
 const (
 	lockstep = "lockstep" // our server
-	real     = "redis"    // Debian's redis-server
+	real     = "redis"    // Redis 7.0
 )
-
-var lockstepBinary string
-
-func TestMain(m *testing.M) {
-	for _, name := range []string{"redis-server", "redis-cli"} {
-		if _, err := exec.LookPath(name); err != nil {
-			fmt.Println("interop: skipped, because", name, "is not installed")
-			os.Exit(0)
-		}
-	}
-	dir, err := os.MkdirTemp("", "interop")
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
-	}
-	lockstepBinary = filepath.Join(dir, "lockstep-server")
-	build := exec.Command("go", "build", "-o", lockstepBinary, "github.com/lockstep-db/lockstep/cmd/lockstep-server")
-	build.Stderr = os.Stderr
-	code := 1
-	if err := build.Run(); err == nil {
-		code = m.Run()
-	}
-	if err := os.RemoveAll(dir); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-	}
-	os.Exit(code)
-}
 
 // node is one server process.
 type node struct {
-	t      *testing.T
-	kind   string
-	dir    string
-	port   int
-	args   []string
-	cmd    *exec.Cmd
-	out    *servertest.Output
-	client *redis.Client
+	t       *testing.T
+	kind    string
+	dir     string
+	port    int
+	args    []string
+	process *rig.Process
+	client  *redis.Client
 }
 
 // start runs a server. Its data directory survives restart.
 func start(t *testing.T, kind string, args ...string) *node {
 	t.Helper()
-	n := &node{t: t, kind: kind, dir: t.TempDir(), port: servertest.FreePort(t), args: args, out: &servertest.Output{}}
+	n := &node{t: t, kind: kind, dir: t.TempDir(), port: rig.FreePort(t), args: args}
 	n.launch()
-	t.Cleanup(func() {
-		n.kill()
-		for _, bad := range []string{"== CRITICAL ==", "DATA RACE", "panic:"} {
-			if strings.Contains(n.out.String(), bad) {
-				t.Errorf("%s on port %d logged %q", n.kind, n.port, bad)
-			}
-		}
-		if t.Failed() {
-			t.Logf("--- log of %s on port %d:\n%s", n.kind, n.port, n.out)
-		}
-	})
 	return n
 }
 
-// binaryOf returns the program of a kind of server: lockstep, real, or one that
-// hack/get-peer unpacks.
-func binaryOf(kind string) (string, error) {
+// binaryOf returns the program of a kind of server: lockstep, real, or one that hack/get-peer unpacks.
+func binaryOf(t *testing.T, kind string) string {
+	t.Helper()
 	switch kind {
 	case lockstep:
-		return lockstepBinary, nil
+		return rig.Program(t, "lockstep-server")
 	case real:
-		return "redis-server", nil
+		return rig.Peer(t, rig.Redis)
 	}
-	return peers.Server(kind)
+	return rig.Peer(t, kind)
 }
 
 func (n *node) launch(more ...string) {
 	n.t.Helper()
-	binary, err := binaryOf(n.kind)
-	if err != nil {
-		n.t.Skip(err)
-	}
-	args := []string{"--port", strconv.Itoa(n.port), "--bind", "127.0.0.1", "--dir", n.dir, "--save", "",
-		"--repl-diskless-sync-delay", "0", "--enable-debug-command", "yes"}
-	args = append(append(args, n.args...), more...)
-	n.cmd = exec.Command(binary, args...)
-	n.cmd.Stdout, n.cmd.Stderr = n.out, n.out
-	if err := child.Start(n.cmd); err != nil {
-		n.t.Fatal(err)
-	}
+	directives := slices.Concat([]string{"--repl-diskless-sync-delay", "0", "--enable-debug-command", "yes"}, n.args, more)
+	process := rig.Start(n.t, exec.Command(binaryOf(n.t, n.kind), rig.Arguments(n.port, n.dir, directives)...), "")
+	n.process = process
+	n.t.Cleanup(func() {
+		n.kill()
+		for _, bad := range []string{"== CRITICAL ==", "DATA RACE", "panic:"} {
+			if strings.Contains(process.Output.String(), bad) {
+				n.t.Errorf("%s on port %d logged %q", n.kind, n.port, bad)
+			}
+		}
+	})
 	n.client = dial(n, 0)
 	n.until("answers PING", func() (bool, string) {
 		err := n.client.Ping(context.Background()).Err()
@@ -130,13 +87,8 @@ func (n *node) addr() string { return net.JoinHostPort("127.0.0.1", strconv.Itoa
 
 // kill ends the process at once, as kill -9 does.
 func (n *node) kill() {
-	if n.cmd == nil {
-		return
-	}
-	_ = n.client.Close()
-	_ = n.cmd.Process.Kill()
-	_ = n.cmd.Wait() // "signal: killed" is what was asked for
-	n.cmd = nil
+	_ = n.client.Close() // fails only the second time
+	n.process.Kill()
 }
 
 // shutdown ends the process in order, with a snapshot.
@@ -146,15 +98,12 @@ func (n *node) shutdown() {
 	if err != nil && !errors.Is(err, syscall.ECONNRESET) && !strings.Contains(err.Error(), "EOF") {
 		n.t.Fatalf("SHUTDOWN SAVE: %v", err)
 	}
-	done := make(chan error, 1)
-	go func() { done <- n.cmd.Wait() }()
 	select {
-	case <-done:
+	case <-n.process.Ended():
 	case <-time.After(20 * time.Second):
 		n.t.Fatalf("%s did not end after SHUTDOWN", n.kind)
 	}
 	_ = n.client.Close()
-	n.cmd = nil
 }
 
 func (n *node) do(args ...any) any {
@@ -258,100 +207,5 @@ func (n *node) assertSyncs(before counters, full, partial int64) {
 	}
 }
 
-// proxy stands between a replica and its primary, so that a test can cut the link.
-type proxy struct {
-	l      net.Listener
-	target string
-
-	mu    sync.Mutex
-	down  bool
-	conns map[net.Conn]struct{}
-	work  sync.WaitGroup
-}
-
-func newProxy(t *testing.T, target *node) *proxy {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	p := &proxy{l: l, target: target.addr(), conns: map[net.Conn]struct{}{}}
-	p.work.Add(1)
-	go p.accept()
-	t.Cleanup(func() {
-		_ = l.Close()
-		p.cut()
-		p.work.Wait()
-	})
-	return p
-}
-
-func (p *proxy) port() int { return p.l.Addr().(*net.TCPAddr).Port }
-
-func (p *proxy) accept() {
-	defer p.work.Done()
-	for {
-		c, err := p.l.Accept()
-		if err != nil {
-			return
-		}
-		up, err := net.Dial("tcp", p.target)
-		if err != nil || !p.keep(c, up) {
-			_ = c.Close()
-			if up != nil {
-				_ = up.Close()
-			}
-			continue
-		}
-		p.work.Add(2)
-		go p.copy(c, up)
-		go p.copy(up, c)
-	}
-}
-
-func (p *proxy) keep(conns ...net.Conn) bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.down {
-		return false
-	}
-	for _, c := range conns {
-		p.conns[c] = struct{}{}
-	}
-	return true
-}
-
-func (p *proxy) copy(dst, src net.Conn) {
-	defer p.work.Done()
-	buf := make([]byte, 64<<10)
-	for {
-		n, err := src.Read(buf)
-		if n > 0 {
-			if _, werr := dst.Write(buf[:n]); werr != nil {
-				break
-			}
-		}
-		if err != nil {
-			break
-		}
-	}
-	_ = dst.Close()
-	_ = src.Close()
-}
-
-// cut drops every connection and refuses new ones until heal.
-func (p *proxy) cut() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.down = true
-	for c := range p.conns {
-		_ = c.Close()
-	}
-	p.conns = map[net.Conn]struct{}{}
-}
-
-func (p *proxy) heal() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.down = false
-}
+// newProxy stands between a replica and its primary, so that a test can cut the link.
+func newProxy(t *testing.T, target *node) *proxy.Proxy { return proxy.Start(t, target.addr()) }

@@ -16,7 +16,7 @@ var (
 // one fails only now and then. This test has little data and looks after every few hundred commands.
 func TestReplicasAgreeAllTheTime(t *testing.T) {
 	if *comparisons == 0 {
-		t.Skip("it needs -comparisons; see make agreement")
+		t.Skip("it needs -comparisons; run make agreement")
 	}
 	for _, p := range bridgedNow() {
 		t.Run(p.kind, func(t *testing.T) {

@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockstep-db/lockstep/internal/rig"
+	"github.com/lockstep-db/lockstep/internal/rig/proxy"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/server/servertest/child"
 )
@@ -61,14 +63,14 @@ func TestCutLinkIsPartial(t *testing.T) {
 		primary := start(t, p, "--repl-backlog-size", "256mb")
 		replica := start(t, r)
 		link := newProxy(t, primary)
-		replica.follow(link.port())
+		replica.follow(link.Port())
 		w := write(t, primary)
 		before := primary.counters()
 		for range 3 {
-			link.cut()
+			link.Cut()
 			replica.untilField("master_link_status", "down")
 			w.more(1000)
-			link.heal()
+			link.Heal()
 			replica.untilField("master_link_status", "up")
 		}
 		w.halt()
@@ -84,10 +86,10 @@ func TestOverrunBacklogIsFull(t *testing.T) {
 		primary := start(t, p, "--repl-backlog-size", "16kb")
 		replica := start(t, r)
 		link := newProxy(t, primary)
-		replica.follow(link.port())
+		replica.follow(link.Port())
 		w := write(t, primary)
 		before := primary.counters()
-		link.cut()
+		link.Cut()
 		replica.untilField("master_link_status", "down")
 		end := primary.number("master_repl_offset")
 		// Redis trims in blocks: well beyond the window and one of its blocks.
@@ -95,7 +97,7 @@ func TestOverrunBacklogIsFull(t *testing.T) {
 			first := primary.number("repl_backlog_first_byte_offset")
 			return first > end+64<<10, fmt.Sprint(first, " of ", end)
 		})
-		link.heal()
+		link.Heal()
 		replica.untilField("master_link_status", "up")
 		w.halt()
 		replica.caughtUp(primary)
@@ -121,13 +123,13 @@ func TestChain(t *testing.T) {
 			bottom := start(t, kinds[2])
 			link := newProxy(t, top)
 			fill(t, top, 5000, 20)
-			middle.follow(link.port())
+			middle.follow(link.Port())
 			bottom.follow(middle.port)
 			w := write(t, top)
 			for range 2 {
-				link.cut()
+				link.Cut()
 				middle.untilField("master_link_status", "down")
-				link.heal()
+				link.Heal()
 				middle.untilField("master_link_status", "up")
 			}
 			w.halt()
@@ -322,7 +324,7 @@ func TestRedisCLITakesASnapshot(t *testing.T) {
 			other := start(t, real)
 			other.shutdown()
 			path := filepath.Join(other.dir, "dump.rdb")
-			out, err := exec.Command("redis-cli", "-p", strconv.Itoa(primary.port), "--rdb", path).CombinedOutput()
+			out, err := exec.Command(rig.RedisTool(t, "redis-cli"), "-p", strconv.Itoa(primary.port), "--rdb", path).CombinedOutput()
 			if err != nil {
 				t.Fatalf("redis-cli --rdb: %v: %s", err, out)
 			}
@@ -337,7 +339,7 @@ func TestRedisCLIPrintsTheStream(t *testing.T) {
 	primary := start(t, lockstep)
 	fill(t, primary, 10, 5)
 	var out servertest.Output
-	cmd := exec.Command("redis-cli", "-p", strconv.Itoa(primary.port), "--replica")
+	cmd := exec.Command(rig.RedisTool(t, "redis-cli"), "-p", strconv.Itoa(primary.port), "--replica")
 	cmd.Stdout, cmd.Stderr = &out, &out
 	if err := child.Start(cmd); err != nil {
 		t.Fatal(err)
@@ -359,7 +361,7 @@ func TestWait(t *testing.T) {
 		primary := start(t, p)
 		replica := start(t, r)
 		link := newProxy(t, primary)
-		replica.follow(link.port())
+		replica.follow(link.Port())
 		ctx := context.Background()
 		c := primary.client.Conn()
 		defer c.Close()
@@ -371,7 +373,7 @@ func TestWait(t *testing.T) {
 		if n, err := c.Wait(ctx, 1, 5*time.Second).Result(); n != 1 || err != nil {
 			t.Fatalf("WAIT with a replica: %d, %v", n, err)
 		}
-		link.cut()
+		link.Cut()
 		primary.untilField("connected_slaves", "0")
 		c.Set(ctx, "k", "w", 0)
 		if n, err := c.Wait(ctx, 1, 100*time.Millisecond).Result(); n != 0 || err != nil {
@@ -467,13 +469,13 @@ func TestCutTransferKeepsTheOldData(t *testing.T) {
 	replica := start(t, lockstep)
 	replica.do("SET", "mine", "1")
 	link := newProxy(t, primary)
-	replica.do("REPLICAOF", "127.0.0.1", link.port())
+	replica.do("REPLICAOF", "127.0.0.1", link.Port())
 	replica.until("a transfer under way", func() (bool, string) {
 		v := replica.info("master_sync_read_bytes")
 		n, err := strconv.Atoi(v)
 		return err == nil && n > 100000, v
 	})
-	link.cut()
+	link.Cut()
 	replica.until("the end of the transfer", func() (bool, string) {
 		v := replica.info("master_sync_in_progress")
 		return v == "0", v
@@ -503,17 +505,17 @@ func TestCutsAtArbitraryMoments(t *testing.T) {
 		bottom := start(t, p)
 		upper, lower := newProxy(t, primary), newProxy(t, middle)
 		fill(t, primary, 20000, 50)
-		middle.do("REPLICAOF", "127.0.0.1", upper.port())
-		bottom.do("REPLICAOF", "127.0.0.1", lower.port())
+		middle.do("REPLICAOF", "127.0.0.1", upper.Port())
+		bottom.do("REPLICAOF", "127.0.0.1", lower.Port())
 		w := write(t, primary)
 		rnd := rand.New(rand.NewPCG(uint64(len(p)), uint64(len(r))))
 		for range 16 {
 			k := rnd.IntN(2)
-			link, below := []*proxy{upper, lower}[k], []*node{middle, bottom}[k]
+			link, below := []*proxy.Proxy{upper, lower}[k], []*node{middle, bottom}[k]
 			w.more(rnd.IntN(2000))
-			link.cut()
+			link.Cut()
 			w.more(rnd.IntN(1500))
-			link.heal()
+			link.Heal()
 			if rnd.IntN(4) > 0 {
 				below.untilField("master_link_status", "up")
 			}

@@ -90,16 +90,16 @@ func TestFunctionsWriteWhileAReplicaFollows(t *testing.T) {
 			}()
 		}
 		link := newProxy(t, primary)
-		replica.follow(link.port())
+		replica.follow(link.Port())
 		for range 2 {
 			before := primary.number("total_commands_processed")
 			primary.until("more calls", func() (bool, string) {
 				n := primary.number("total_commands_processed")
 				return n > before+5000, fmt.Sprint(n - before)
 			})
-			link.cut()
+			link.Cut()
 			replica.untilField("master_link_status", "down")
-			link.heal()
+			link.Heal()
 			replica.untilField("master_link_status", "up")
 		}
 		close(stop)

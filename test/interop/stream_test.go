@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/lockstep-db/lockstep/internal/rig/proxy"
 )
 
 const (
@@ -72,18 +74,18 @@ func (w *workers) count() int {
 
 // goOnWhileFollowed lets the work go on, for so many jobs to begin with, while a
 // replica begins to follow, is cut off, and comes back.
-func (w *workers) goOnWhileFollowed(primary, replica *node, link *proxy, first int) {
+func (w *workers) goOnWhileFollowed(primary, replica *node, link *proxy.Proxy, first int) {
 	more := func(jobs int) {
 		n := w.count()
 		primary.until("work to be done", func() (bool, string) { return primary.t.Failed() || w.count() > n+jobs, fmt.Sprint(w.count()) })
 	}
 	more(first)
-	replica.follow(link.port())
+	replica.follow(link.Port())
 	more(1000)
-	link.cut()
+	link.Cut()
 	replica.untilField("master_link_status", "down")
 	more(500)
-	link.heal()
+	link.Heal()
 	replica.untilField("master_link_status", "up")
 	more(1000)
 }

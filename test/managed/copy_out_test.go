@@ -6,15 +6,14 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
 // TestASnapshotIsTakenOutOfACluster as the documentation tells: with redis-cli --rdb,
 // from a primary as well as from a replica.
 func TestASnapshotIsTakenOutOfACluster(t *testing.T) {
-	if _, err := exec.LookPath("redis-cli"); err != nil {
-		t.Skip("redis-cli is not installed")
-	}
+	cli := rig.RedisTool(t, "redis-cli")
 	c := newCluster(t, longLease)
 	primary, replica := c.start("demo-1"), c.start("demo-2")
 	primary.lead(replica)
@@ -22,7 +21,7 @@ func TestASnapshotIsTakenOutOfACluster(t *testing.T) {
 	replica.caughtUp(primary)
 	for name, m := range map[string]*member{"the primary": primary, "a replica": replica} {
 		dir := t.TempDir()
-		out, err := exec.Command("redis-cli", "-p", strconv.Itoa(m.Port), "--rdb", filepath.Join(dir, "dump.rdb")).CombinedOutput()
+		out, err := exec.Command(cli, "-p", strconv.Itoa(m.Port), "--rdb", filepath.Join(dir, "dump.rdb")).CombinedOutput()
 		if err != nil {
 			t.Fatalf("from %s: %v\n%s", name, err, out)
 		}

@@ -94,7 +94,7 @@ func TestClientsAreSentAwayWhileTheLastSnapshotIsWritten(t *testing.T) {
 	})
 	reply := old.Client(t).Do("SET", "key", "value")
 	if strings.Contains(old.Log(), "DB saved on disk") {
-		t.Skip("the snapshot was written before the client came")
+		t.Skip("not applicable: the snapshot was written before the client came")
 	}
 	if !refused(reply, "READONLY") {
 		t.Errorf("a write was answered with %v", reply)

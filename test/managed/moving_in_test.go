@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/server/origin"
 	"github.com/lockstep-db/lockstep/server/servertest"
-	"github.com/lockstep-db/lockstep/server/servertest/peers"
 )
 
 // How a cluster moves in from a live server outside: its primary follows that server until
@@ -32,11 +32,7 @@ func startOldServer(t *testing.T, name string, directives ...string) *servertest
 	case "lockstep":
 		return servertest.StartProcess(t, directives...)
 	}
-	path, err := peers.Server(name)
-	if err != nil {
-		t.Skip(err)
-	}
-	return servertest.StartBinary(t, path, directives...)
+	return servertest.StartBinary(t, rig.Peer(t, name), directives...)
 }
 
 func originOf(old *servertest.Instance) *instance.Origin {

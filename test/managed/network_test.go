@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/rig/proxy"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/server/servertest/child"
 )
@@ -24,16 +25,22 @@ type network interface {
 }
 
 // relayed is a network on loopback, with a relay before each member. It needs no privileges.
-type relayed [3]*relay
+type relayed [3]*proxy.Proxy
 
 func (*relayed) host(int) servertest.Host { return servertest.Loopback() }
 
 func (r *relayed) endpoint(i int, m *member) instance.Endpoint {
-	r[i] = newRelay(m.t, m.Addr)
-	return instance.Endpoint{Host: "127.0.0.1", Port: r[i].port()}
+	r[i] = proxy.Start(m.t, m.Addr)
+	return instance.Endpoint{Host: "127.0.0.1", Port: r[i].Port()}
 }
 
-func (r *relayed) cut(primary int, cut bool) { r[primary].set(cut) }
+func (r *relayed) cut(primary int, cut bool) {
+	if cut {
+		r[primary].Freeze()
+	} else {
+		r[primary].Heal()
+	}
+}
 
 // bridged is a network namespace for each member, and a bridge between them in that of the test.
 type bridged struct {

@@ -99,7 +99,7 @@ func TestATranscriptTellsItsStoryAgain(t *testing.T) {
 // TestHistories is the long run of `make simulate`. All servers have an AOF.
 func TestHistories(t *testing.T) {
 	if *histories == 0 {
-		t.Skip("needs -histories")
+		t.Skip("needs -histories: run make simulate")
 	}
 	scenarios := []mutation{{appendOnly: true}, {quorum: true}, {appendOnly: true, leases: true}, {quorum: true, losesPower: true}}
 	for i, m := range scenarios {

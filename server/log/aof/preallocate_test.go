@@ -117,7 +117,7 @@ func TestBlocksAheadOnTheRealDisk(t *testing.T) {
 	must(err)
 	defer f.Close()
 	if err = f.Allocate(0, preallocation); errors.Is(err, errors.ErrUnsupported) {
-		t.Skip("the log does not preallocate on this file system")
+		t.Skip("not applicable: the log does not preallocate on this file system")
 	}
 	must(err)
 	_, err = f.Write([]byte("data"))

@@ -1,26 +1,32 @@
-// Package peers finds the real servers that hack/get-peer has unpacked beside the
-// installed redis-server.
+// Package peers finds Redis and Valkey by version: where hack/get-peer has put them, or on the PATH.
 package peers
 
 import (
+	"bytes"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
 )
 
+var peerName = regexp.MustCompile(`^([a-z]+)(\d+)(\d)$`)
+
 // Server returns the path of a server's program. name is one that hack/get-peer takes,
-// such as "valkey91". The error says how to get a server that is missing.
+// such as "valkey91" for Valkey 9.1. The error says how to get a server that is missing.
 func Server(name string) (string, error) {
-	cache, err := os.UserCacheDir()
-	if err != nil {
-		return "", fmt.Errorf("look for %s: %w", name, err)
+	if cache, err := os.UserCacheDir(); err == nil {
+		// hack/get-peer has checked the version.
+		if found, _ := filepath.Glob(filepath.Join(cache, "lockstep-peers", name, "run", "*-server")); len(found) == 1 {
+			return found[0], nil
+		}
 	}
-	found, err := filepath.Glob(filepath.Join(cache, "lockstep-peers", name, "run", "*-server"))
-	if err != nil {
-		return "", fmt.Errorf("look for %s: %w", name, err)
+	if m := peerName.FindStringSubmatch(name); m != nil {
+		installed := exec.Command(m[1]+"-server", "--version")
+		// Some distributions install Valkey as redis-server.
+		if out, err := installed.Output(); err == nil && bytes.HasPrefix(bytes.ToLower(out), fmt.Appendf(nil, "%s server v=%s.%s.", m[1], m[2], m[3])) {
+			return installed.Path, nil
+		}
 	}
-	if len(found) != 1 {
-		return "", fmt.Errorf("%s is not here: `hack/get-peer %s` unpacks it", name, name)
-	}
-	return found[0], nil
+	return "", fmt.Errorf("%s is not here: `hack/get-peer %s` unpacks it", name, name)
 }

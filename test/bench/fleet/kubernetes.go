@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"time"
+	"sync"
 
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
@@ -16,40 +16,56 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/api/v1alpha1/admissiontest"
+	"github.com/lockstep-db/lockstep/internal/rig/apiserver"
+	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
+	"github.com/lockstep-db/lockstep/server/servertest/scratch"
 )
 
-// startKubernetes starts kube-apiserver and etcd, and writes a kubeconfig into dir. The manager is yet to be started.
-func startKubernetes(dir string) (mgr ctrl.Manager, stop func() error, err error) {
+// onKubernetes calls run while kube-apiserver, etcd and the nodes are up. Their kubeconfig is in b.dir.
+func (b *bench) onKubernetes(ctx context.Context, run func(context.Context) error) (err error) {
 	ctrl.SetLogger(logr.Discard())
-	environment := &envtest.Environment{
-		CRDDirectoryPaths: []string{"config/crd/bases"}, ErrorIfCRDPathMissing: true, UseExistingCluster: new(false),
-		ControlPlaneStartTimeout: 3 * time.Minute, ControlPlaneStopTimeout: time.Minute,
-	}
-	environment.ControlPlane.GetAPIServer().Configure().
-		Set("advertise-address", podNetwork+".0.1"). // there is no default route to take it from
-		Set("service-cluster-ip-range", "10.96.0.0/12")
-	config, err := admissiontest.Start(environment)
-	if err != nil {
-		return nil, nil, fmt.Errorf("start the API server: %w", err)
-	}
-	config.QPS = -1
 	scheme := runtime.NewScheme()
-	err = errors.Join(clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme), os.WriteFile(filepath.Join(dir, "kubeconfig"), environment.KubeConfig, 0o600))
-	if err == nil {
-		mgr, err = ctrl.NewManager(config, ctrl.Options{
-			Scheme: scheme, Metrics: metricsserver.Options{BindAddress: "0"},
-			Cache: cache.Options{DefaultTransform: cache.TransformStripManagedFields()},
-		})
+	if err := errors.Join(clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
+		return err
 	}
+	api, err := apiserver.Start(apiserver.Options{Scheme: scheme, CRDFolders: []string{"config/crd/bases"}, Flags: kubelet.APIServerFlags()})
 	if err != nil {
-		return nil, nil, errors.Join(err, environment.Stop())
+		return err
 	}
-	return mgr, environment.Stop, nil
+	defer func() { err = errors.Join(err, api.Stop()) }()
+	mgr, err := ctrl.NewManager(api.Config, ctrl.Options{
+		Scheme: scheme, Metrics: metricsserver.Options{BindAddress: "0"},
+		Cache: cache.Options{DefaultTransform: cache.TransformStripManagedFields()},
+	})
+	if err := errors.Join(err, os.WriteFile(filepath.Join(b.dir, "kubeconfig"), api.Kubeconfig, 0o600)); err != nil {
+		return err
+	}
+	network, err := kubelet.NewNetwork(ctx, api.Client)
+	if err != nil {
+		return err
+	}
+	defer network.Close()
+	memory, remove, err := scratch.Memory()
+	if err != nil {
+		return err
+	}
+	defer remove()
+	b.client, b.nodes = mgr.GetClient(), &nodes{groups: map[client.ObjectKey]*group{}}
+	b.nodes.Kubelet = &kubelet.Kubelet{
+		API: api, Network: network, Dir: b.dir, Nodes: nodeCount, SharedMemory: memory, Logf: progress, Simulate: b.nodes.simulate,
+		Program: func(_, _ string) (string, error) { return filepath.Abs(b.server) },
+	}
+
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	running.Go(func() { cancel(mgr.Start(ctx)) })
+	running.Go(func() { cancel(b.nodes.Run(ctx)) })
+	return run(ctx)
 }
 
 // namespace holds the lock and the clusters of one installation of the operator.

@@ -1,6 +1,6 @@
 // Command fleet measures what many clusters cost the operator, and what an idle cluster costs its nodes.
 //
-// The operator, kube-apiserver and etcd are the real programs. Nodes are simulated by kwok, and servers by stand-ins
+// The operator, kube-apiserver and etcd are the real programs. Nodes are simulated by internal/rig/kubelet, and servers by stand-ins
 // (standin.go), except those of the one cluster whose own cost is measured (server.go). Everything runs in a network
 // namespace of its own. docs/fleet.md explains the figures.
 package main
@@ -11,7 +11,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"os/signal"
 	"slices"
 	"strconv"
@@ -19,14 +18,14 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/servertest/child"
+	"github.com/lockstep-db/lockstep/internal/rig/apiserver"
+	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
 )
 
 type options struct {
 	sizes            []int // ascending: the fleet grows from one to the next
 	operator, server string
 	operatorArgs     string
-	kwok             string
 	installations    int
 	standby, pprof   bool
 	idle, soak       time.Duration
@@ -47,8 +46,8 @@ func run() error {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
-	if os.Getenv(insideMarker) == "" {
-		return inNetworkNamespace(ctx)
+	if !kubelet.Isolated() {
+		return kubelet.Isolate(ctx)
 	}
 	return measure(ctx, o)
 }
@@ -59,7 +58,6 @@ func parseFlags() (options, error) {
 	flag.StringVar(&o.operator, "operator", "bin/lockstep-operator", "the operator's program")
 	flag.StringVar(&o.operatorArgs, "operator-args", "", "more flags for it, separated by spaces")
 	flag.StringVar(&o.server, "server", "bin/lockstep-server", "the program of the one real cluster; empty for none")
-	flag.StringVar(&o.kwok, "kwok", "kwok", "the program that simulates nodes")
 	flag.IntVar(&o.installations, "installations", 1, "how many installations of the operator divide the fleet, by namespace")
 	flag.BoolVar(&o.standby, "standby", true, "run a standby beside each leader")
 	flag.BoolVar(&o.pprof, "pprof", false, "let the operators serve profiles; the first leader on port 20002 of the benchmark's network namespace")
@@ -78,29 +76,11 @@ func parseFlags() (options, error) {
 	switch {
 	case o.installations < 1 || o.failovers < 1 || o.idle <= 0:
 		return o, errors.New("-installations, -failovers and -idle must be positive")
-	case os.Getenv("KUBEBUILDER_ASSETS") == "":
+	case !apiserver.Available():
 		return o, errors.New("no kube-apiserver and etcd: run `make bench-fleet`, or set KUBEBUILDER_ASSETS")
 	}
 	return o, nil
 }
 
-const (
-	insideMarker = "LOCKSTEP_FLEET_INSIDE"
-	// podNetwork begins the pods' addresses, because EndpointSlices refuse those of 127.0.0.0/8.
-	podNetwork = "10.77"
-	// mostClusters fit into that network.
-	mostClusters = 20000
-)
-
-// inNetworkNamespace runs this program again where every pod's address belongs to the loopback interface.
-func inNetworkNamespace(ctx context.Context) error {
-	script := "ip link set lo up && ip address add " + podNetwork + `.0.1/16 dev lo && exec "$@"`
-	cmd := exec.CommandContext(ctx, "unshare", append([]string{"--map-root-user", "--net", "sh", "-c", script, "sh"}, os.Args...)...)
-	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
-	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
-	cmd.Env = append(os.Environ(), insideMarker+"=yes")
-	if err := child.Start(cmd); err != nil {
-		return fmt.Errorf("enter a network namespace: %w", err)
-	}
-	return cmd.Wait()
-}
+// mostClusters fit into the pods' network.
+const mostClusters = 20000

@@ -7,7 +7,6 @@ import (
 	"os"
 	"runtime/debug"
 	"slices"
-	"sync"
 	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -45,33 +44,12 @@ func measure(ctx context.Context, o options) (err error) {
 		}
 		err = os.RemoveAll(b.dir)
 	}()
-	mgr, stopKubernetes, err := startKubernetes(b.dir)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, stopKubernetes()) }()
-	b.client = mgr.GetClient()
-	if b.nodes, err = addNodes(ctx, mgr, b.dir, o.server); err != nil {
-		return err
-	}
-	kwok, err := startKwok(o.kwok, b.dir)
-	if err != nil {
-		return err
-	}
-	defer killAll([]*process{kwok})
-	ctx, cancel := context.WithCancelCause(ctx)
-	var running sync.WaitGroup
-	running.Go(func() { cancel(mgr.Start(ctx)) })
-	err = b.run(ctx)
-	b.table.print()
-	b.stopOperators()
-	cancel(nil)
-	running.Wait()
-	killAll(b.nodes.takeServers())
-	return err
+	return b.onKubernetes(ctx, b.run)
 }
 
 func (b *bench) run(ctx context.Context) error {
+	defer b.stopOperators()
+	defer b.table.print()
 	if err := errors.Join(createNamespaces(ctx, b.client, b.installations), b.startLeaders()); err != nil {
 		return err
 	}

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
-	"syscall"
 )
 
 // startOperators starts one more replica for each installation. They listen on ports from firstPort on.
@@ -54,8 +53,7 @@ func (b *bench) checkLeaders(ctx context.Context) error {
 func (b *bench) stopOperators() {
 	killAll(b.standbys)
 	for _, p := range b.leaders {
-		_ = p.cmd.Process.Signal(syscall.SIGTERM) // it may have exited
-		_ = p.cmd.Wait()
+		p.Terminate(patience)
 	}
 	b.leaders, b.standbys = nil, nil
 }

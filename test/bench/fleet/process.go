@@ -12,14 +12,14 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/lockstep-db/lockstep/server/servertest/child"
+	"github.com/lockstep-db/lockstep/internal/rig"
 )
 
-// process is an operator, a real server or kwok.
+// process is an operator, or a real server, of which only the pid is known.
 type process struct {
-	cmd     *exec.Cmd
-	metrics string // an operator's host:port
-	cleanup func()
+	*rig.Process
+	pid     int
+	metrics string // host:port
 }
 
 func startProcess(logFile string, env []string, program string, args ...string) (*process, error) {
@@ -30,17 +30,16 @@ func startProcess(logFile string, env []string, program string, args ...string) 
 	defer func() { _ = log.Close() }() // the child has its own descriptor
 	cmd := exec.Command(program, args...)
 	cmd.Stdout, cmd.Stderr, cmd.Env = log, log, append(os.Environ(), env...)
-	if err := child.Start(cmd); err != nil {
-		return nil, fmt.Errorf("start %s: %w", program, err)
+	p, err := rig.Launch(cmd, "")
+	if err != nil {
+		return nil, err
 	}
-	return &process{cmd: cmd, cleanup: func() {}}, nil
+	return &process{Process: p, pid: cmd.Process.Pid}, nil
 }
 
 func killAll(processes []*process) {
 	for _, p := range processes {
-		_ = p.cmd.Process.Kill() // it may have exited
-		_ = p.cmd.Wait()         // reports the signal
-		p.cleanup()
+		p.Kill()
 	}
 }
 
@@ -48,9 +47,9 @@ func killAll(processes []*process) {
 func cpu(processes []*process) (sum time.Duration, err error) {
 	for _, p := range processes {
 		var t unix.Timespec
-		clock := ^int32(p.cmd.Process.Pid)<<3 | 2 // as clock_getcpuclockid(3) makes it
+		clock := ^int32(p.pid)<<3 | 2 // as clock_getcpuclockid(3) makes it
 		if err := unix.ClockGettime(clock, &t); err != nil {
-			return 0, fmt.Errorf("read CPU time of %s: %w", p.cmd.Path, err)
+			return 0, fmt.Errorf("read CPU time of process %d: %w", p.pid, err)
 		}
 		sum += time.Duration(t.Nano())
 	}
@@ -82,14 +81,14 @@ func millicores(ctx context.Context, span time.Duration, sets ...[]*process) ([]
 // mebibytes sums up a line of /proc/PID/status, such as VmRSS.
 func mebibytes(processes []*process, field string) (sum float64, err error) {
 	for _, p := range processes {
-		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
+		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.pid))
 		if err != nil {
 			return 0, err
 		}
 		var kib float64
 		_, rest, _ := strings.Cut(string(status), field+":")
 		if _, err := fmt.Sscan(rest, &kib); err != nil {
-			return 0, fmt.Errorf("read %s of %s: %w", field, p.cmd.Path, err)
+			return 0, fmt.Errorf("read %s of process %d: %w", field, p.pid, err)
 		}
 		sum += kib / 1024
 	}

@@ -169,7 +169,7 @@ func TestAHundredThousandCommandsInOneWrite(t *testing.T) {
 // TestTheLongestStringTravelsBothWays sends and reads it in pieces.
 func TestTheLongestStringTravelsBothWays(t *testing.T) {
 	if testing.Short() {
-		t.Skip("the server needs more than a gigabyte for it")
+		t.Skip("the server needs more than a gigabyte for it: run make test-large")
 	}
 	i := servertest.StartProcess(t)
 	const length, piece = 512 << 20, 1 << 20
@@ -247,7 +247,7 @@ func TestDeepNestingIsRefused(t *testing.T) {
 // TestAScriptCannotWriteMoreThanTheLongestString: no replica, log or snapshot could be read with it.
 func TestAScriptCannotWriteMoreThanTheLongestString(t *testing.T) {
 	if testing.Short() {
-		t.Skip("the server needs more than half a gigabyte for it")
+		t.Skip("the server needs more than half a gigabyte for it: run make test-large")
 	}
 	c := servertest.StartProcess(t).Client(t)
 	if reply := fmt.Sprint(c.Do("EVAL", "return redis.call('RPUSH', 'list', string.rep('x', 512 * 1024 * 1024 + 1))", "0")); !strings.Contains(reply, "longer than 512 MB") {

@@ -156,7 +156,7 @@ func checkPeak(t *testing.T, i *servertest.Instance) {
 // server's, so where the limit allows fewer, there are fewer.
 func TestTenThousandConnections(t *testing.T) {
 	if testing.Short() {
-		t.Skip("opens thousands of sockets")
+		t.Skip("opens thousands of sockets: run make test-large")
 	}
 	want := 10_000
 	var lim syscall.Rlimit

@@ -55,10 +55,7 @@ func TestClientsAreServedOverTLS(t *testing.T) {
 }
 
 func TestRedisCliSpeaksTLS(t *testing.T) {
-	cli, err := exec.LookPath("redis-cli")
-	if err != nil {
-		t.Skip("redis-cli is not installed")
-	}
+	cli := rig.RedisTool(t, "redis-cli")
 	e := rig.StartTLS(t, rig.NewAuthority(t, "server", "client"), "server")
 	run := func(input string, args ...string) string {
 		t.Helper()

@@ -134,13 +134,7 @@ func TestTheLogCanBeJSON(t *testing.T) {
 
 // TestTheBinaryRefusesAWrongConfiguration runs the command itself.
 func TestTheBinaryRefusesAWrongConfiguration(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the binary")
-	}
-	bin := filepath.Join(t.TempDir(), "lockstep-server")
-	if out, err := exec.Command("go", "build", "-o", bin, "../../../cmd/lockstep-server").CombinedOutput(); err != nil {
-		t.Fatalf("build: %v\n%s", err, out)
-	}
+	bin := rig.Program(t, "lockstep-server")
 	conf := filepath.Join(t.TempDir(), "redis.conf")
 	if err := os.WriteFile(conf, []byte("port 0\nmaxclientz 5\n"), 0o600); err != nil {
 		t.Fatal(err)

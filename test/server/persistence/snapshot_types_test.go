@@ -69,11 +69,12 @@ func TestRedisLoadsFilesWithEveryType(t *testing.T) {
 			rig.SameData(t, ours, back)
 			ours.Must("OK", "SAVE")
 			path := filepath.Join(dir, "dump.rdb")
-			if checker, err := exec.LookPath("redis-check-rdb"); err == nil {
+			t.Run("redis-check-rdb", func(t *testing.T) {
+				checker := rig.RedisTool(t, "redis-check-rdb")
 				if out, err := exec.Command(checker, path).CombinedOutput(); err != nil || !strings.Contains(string(out), "looks OK") {
 					t.Errorf("redis-check-rdb: %v\n%s", err, out)
 				}
-			}
+			})
 			rig.SameData(t, ours, startRedisFor(t, dir))
 			ours.Must("OK", "DEBUG", "RELOAD")
 			rig.SameData(t, ours, source)

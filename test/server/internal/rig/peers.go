@@ -3,18 +3,14 @@ package rig
 import (
 	"testing"
 
+	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/server/servertest"
-	"github.com/lockstep-db/lockstep/server/servertest/peers"
 )
 
 // StartPeer runs a server that hack/get-peer has unpacked, and skips the test without it.
 func StartPeer(t *testing.T, name string, directives ...string) *servertest.Instance {
 	t.Helper()
-	path, err := peers.Server(name)
-	if err != nil {
-		t.Skip(err)
-	}
-	return servertest.StartBinary(t, path, directives...)
+	return servertest.StartBinary(t, rig.Peer(t, name), directives...)
 }
 
 // WithPeers runs a test on this server, and on real ones by the names that hack/get-peer has for them.
@@ -24,3 +20,9 @@ func WithPeers(t *testing.T, peers []string, test func(*testing.T, *servertest.I
 		t.Run(peer, func(t *testing.T) { test(t, StartPeer(t, peer)) })
 	}
 }
+
+// RedisTool returns a program of Redis 7.0, such as redis-cli, or skips the test.
+var RedisTool = rig.RedisTool
+
+// Program builds one of this module's programs.
+var Program = rig.Program

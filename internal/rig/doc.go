@@ -1,0 +1,10 @@
+// Package rig starts what tests run against, and ends it with them. It imports nothing of the product, so
+// that the tests of every package can use it; package servertest adds servers within the test's process.
+//
+//	process.go   any process, with its output
+//	server.go    a server that is configured like redis-server, on a free port
+//	programs.go  this module's programs, and Redis and Valkey by version
+//	wait.go      polling
+//
+// Below it, proxy is a network that can fail, apiserver a real Kubernetes API, and kubelet runs its pods.
+package rig
