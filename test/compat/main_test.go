@@ -14,7 +14,7 @@ import (
 )
 
 // releases are the commits that were released, the newest first.
-var releases = []string{"fca52b6a", "7df572e"}
+var releases = []string{"3b3996ba", "fca52b6a", "7df572e"}
 
 // present is the root of this clone.
 const present = "../.."
@@ -31,6 +31,13 @@ func released(t *testing.T, commit string) string {
 		t.Skipf("this clone does not have %s: run git fetch --unshallow", commit)
 	}
 	return run(t, present, "hack/released", commit)
+}
+
+// releasedProgram returns the path of one of a release's programs.
+func releasedProgram(t *testing.T, commit, name string) string {
+	t.Helper()
+	released(t, commit)
+	return filepath.Join(run(t, present, "hack/released", commit, name), "bin", name)
 }
 
 func run(t *testing.T, dir, program string, args ...string) string {

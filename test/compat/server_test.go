@@ -91,6 +91,29 @@ func populate(t *testing.T, c *servertest.Client, db string) (reads [][]string) 
 	return reads
 }
 
+// content is what a server has replied to reads.
+type content struct {
+	reads   [][]string
+	replies []string
+}
+
+func remember(c *servertest.Client, reads [][]string) content {
+	seen := content{reads: append(slices.Clone(reads), []string{"DEBUG", "DIGEST"})}
+	for _, command := range seen.reads {
+		seen.replies = append(seen.replies, c.Raw(command...))
+	}
+	return seen
+}
+
+func (want content) heldBy(t *testing.T, c *servertest.Client) {
+	t.Helper()
+	for i, command := range want.reads {
+		if got := c.Raw(command...); got != want.replies[i] {
+			t.Errorf("%s: %.200q, want %.200q", command, got, want.replies[i])
+		}
+	}
+}
+
 func TestDataDirectoriesOpenWhole(t *testing.T) {
 	for _, tt := range []struct {
 		commit, wrote, opens string // the last two are values of appendonly
@@ -98,6 +121,7 @@ func TestDataDirectoriesOpenWhole(t *testing.T) {
 	}{
 		{"7df572e", "no", "no", false}, {"7df572e", "no", "yes", false},
 		{"fca52b6a", "no", "no", false}, {"fca52b6a", "no", "yes", false}, {"fca52b6a", "yes", "yes", false}, {"fca52b6a", "yes", "yes", true},
+		{"3b3996ba", "no", "no", false}, {"3b3996ba", "no", "yes", false}, {"3b3996ba", "yes", "yes", false}, {"3b3996ba", "yes", "yes", true},
 	} {
 		t.Run(fmt.Sprintf("%+v", tt), func(t *testing.T) {
 			memory, remove, err := scratch.Memory() // servertest gives only present servers some of their own
@@ -117,11 +141,7 @@ func TestDataDirectoriesOpenWhole(t *testing.T) {
 				c.Do("BGREWRITEAOF")
 				c.AwaitInfo("persistence", "aof_rewrites", "1")
 			}
-			reads = append(append(reads, populate(t, c, "9")...), []string{"DEBUG", "DIGEST"})
-			var want []string
-			for _, command := range reads {
-				want = append(want, c.Raw(command...))
-			}
+			want := remember(c, append(reads, populate(t, c, "9")...))
 			if tt.killed {
 				old.Kill()
 			} else {
@@ -133,12 +153,7 @@ func TestDataDirectoriesOpenWhole(t *testing.T) {
 			}
 			for range 2 { // the second start finds what the first has made of it
 				s := servertest.Start(t, append(directives, tt.opens)...)
-				c := s.Client(t)
-				for i, command := range reads {
-					if got := c.Raw(command...); got != want[i] {
-						t.Errorf("%s: %.200q, want %.200q", command, got, want[i])
-					}
-				}
+				want.heldBy(t, s.Client(t))
 				s.Stop(t)
 			}
 		})

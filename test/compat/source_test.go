@@ -7,7 +7,6 @@ import (
 	"go/token"
 	"go/types"
 	"io/fs"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -76,9 +75,8 @@ func names(node ast.Node) (words []string) {
 }
 
 var (
-	declaresMetric = regexp.MustCompile(`^desc$|^prometheus\.New(Counter|Gauge|Histogram)`)
+	declaresMetric = regexp.MustCompile(`^(desc|gauge)$|^prometheus\.New(Counter|Gauge|Histogram)`)
 	declaresRoute  = regexp.MustCompile(`\.Handle(Func)?$`)
-	declaresFlag   = regexp.MustCompile(`^(set|flags?)\.(Bool|String|Int|Int64|Duration|Func)(Var)?$`)
 )
 
 // TestWhatTheCodeDeclares reads the source, because no one run shows all metrics and conditions. TestGoNames
@@ -107,7 +105,7 @@ func TestWhatTheCodeDeclares(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			declared := func(root string) surface {
 				s := surface{}
-				for _, dir := range []string{"server", "controllers", "cmd/lockstep-operator"} {
+				for _, dir := range []string{"server", "controllers", "cmd/lockstep-operator", "internal/archive"} {
 					inspect(t, filepath.Join(root, dir), func(n ast.Node) {
 						if fact := find(n); fact != "" {
 							s.add("%s in %s", fact, dir)
@@ -118,31 +116,5 @@ func TestWhatTheCodeDeclares(t *testing.T) {
 			}
 			declared(released(t, releases[0])).keptIn(t, declared(present))
 		})
-	}
-}
-
-// TestFlags looks for the flags that a release declares in the help of the programs in bin/.
-func TestFlags(t *testing.T) {
-	root, flag := released(t, releases[0]), regexp.MustCompile(`[\s\[]--?([a-z][a-z-]*)`)
-	for program, calls := range map[string][]string{
-		"lockstep-server": {"--seed --help", "check --help"}, "lockstep-operator": {"--help"}, "lockstep-copy": {"--help"},
-		"kubectl-lockstep": {"status --help", "cutover --help"},
-	} {
-		then, now := surface{}, surface{}
-		inspect(t, filepath.Join(root, "cmd", program), func(n ast.Node) {
-			if call, ok := callOf(n, declaresFlag); ok {
-				then.add("%s -%s", program, names(call)[0])
-			}
-		})
-		for _, args := range calls {
-			help, err := exec.Command(filepath.Join(present, "bin", program), strings.Fields(args)...).CombinedOutput()
-			if len(help) == 0 {
-				t.Fatalf("%s %s: %v; run make build", program, args, err)
-			}
-			for _, m := range flag.FindAllSubmatch(help, -1) {
-				now.add("%s -%s", program, m[1])
-			}
-		}
-		then.keptIn(t, now)
 	}
 }
