@@ -1,32 +1,30 @@
 # shellcheck shell=bash
-# Whether the demonstration can run on this machine, and if not, which way can. It asks
-# no daemon and no network, so that the answer comes at once, and keeps to macOS's bash 3.
-
-readonly SHELL_TOOLS="bash 5 and GNU coreutils first on the PATH (on macOS: brew install bash coreutils)"
+# Which Kubernetes the demonstration uses on this machine. It asks no daemon and no network, so
+# that the answer comes at once, and keeps to macOS's bash 3.
 
 check_machine() {
-	if [[ $CLUSTER == local ]]; then
-		[[ $(uname -s) == Linux ]] || fail "the local Kubernetes needs Linux, and this is $(uname -s). $(other_ways)"
-		((EUID == 0)) || fail "the local Kubernetes needs root. $(other_ways)"
+	[[ $(uname -s) == Linux || $CLUSTER == kind || $CLUSTER == current ]] ||
+		fail "the servers need Linux, and this is $(uname -s). Use 'make demo CLUSTER=kind', or a container as README.md shows"
+	if [[ -z ${EPOCHREALTIME:-} ]] || ! date --date @0 >/dev/null 2>&1; then
+		fail "this needs bash 5 and GNU coreutils first on the PATH (on macOS: brew install bash coreutils)"
 	fi
-	has_shell_tools || fail "this needs $SHELL_TOOLS"
 }
 
-has_shell_tools() { [[ -n ${EPOCHREALTIME:-} ]] && date --date @0 >/dev/null 2>&1; }
-
-other_ways() {
-	printf 'Use one of these:\n\n'
-	[[ $(uname -s) != Linux ]] || way "sudo env \"PATH=\$PATH\" make demo" "the local Kubernetes" sudo go
-	way "make demo CLUSTER=kind" "a new kind cluster" docker kind kubectl go
-	way "make demo CLUSTER=current IMAGE=NAME:TAG" "your kubeconfig's cluster, after 'make push'" kubectl go
-	has_shell_tools || printf '\nEach needs %s.\n' "$SHELL_TOOLS"
-}
-
-# way COMMAND WHERE PROGRAM... prints one way, with the programs that it lacks here.
-way() {
-	local program missing=
-	for program in "${@:3}"; do
-		command -v "$program" >/dev/null || missing="$missing $program"
-	done
-	printf '  %-42s %s%s\n' "$1" "$2" "${missing:+ (first install:$missing)}"
+# choose_cluster up|down sets CLUSTER: to the one that is there already, or else to the local one if it can and may run.
+choose_cluster() {
+	CLUSTER=embedded
+	if [[ -d dist/embedded ]] || ((EUID != 0)); then
+		return
+	elif hack/cluster/cluster kubeconfig >/dev/null 2>&1; then
+		CLUSTER=local
+	elif [[ $1 != up ]]; then
+		return
+	elif [[ -e /sys/fs/cgroup/cgroup.controllers ]]; then
+		say "the demo runs embedded, because the local Kubernetes is not proven on cgroup v2; CLUSTER=local tries it"
+	elif hack/cluster/cluster prepare; then
+		CLUSTER=local
+		export LOCKSTEP_CLUSTER_PREPARED=yes
+	else
+		say "so the demo runs embedded"
+	fi
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Where the demonstration takes place. The story (demo-story.sh) asks for:
 #   place_up        a cluster with the operator in it
-#   place_client    a place where redis-cli runs and reaches the cluster's services
+#   place_client    sets CLI, a redis-cli, and makes a place where it runs and reaches the cluster's services
 #   client COMMAND  runs a command there
 #   place_kill POD  ends the server's process in the pod; sets KILLED_AT
 #                   (microseconds since 1970), KILLED_HOW, and KILLED_AT_ONCE to
@@ -13,18 +13,29 @@ readonly OPERATOR_MARK=lockstep.dev/demo-installed-operator
 
 case $CLUSTER in
 local) source hack/lib/local.sh ;;
+embedded) source hack/lib/embedded.sh ;;
 current | kind) source hack/lib/elsewhere.sh ;;
-*) fail "CLUSTER=$CLUSTER: it is local, current or kind" ;;
+*) fail "CLUSTER=$CLUSTER: it is local, embedded, current or kind" ;;
 esac
+
+on_this_machine() { [[ $CLUSTER == local || $CLUSTER == embedded ]]; }
+
+# build_programs PACKAGE... puts them into DEMO_PROGRAMS. With the server's profile, the standard library would be compiled twice.
+build_programs() {
+	say "building ${*##*/}"
+	with_progress dist/demo-build.log go build -v -pgo=off -buildvcs=false -ldflags '-s -w' -o "$DEMO_PROGRAMS/" "$@" ||
+		fail "the build failed; all of its output is in dist/demo-build.log"
+}
 
 place_up() {
 	case $CLUSTER in
+	embedded) embedded_up ;;
 	local)
-		hack/install-packages redis-cli
 		local_exists || name_other_places
 		"$CLUSTER_TOOL" up
 		build_image
 		local_load_image
+		build_programs ./hack/demo-client
 		;;
 	kind)
 		use_kind
@@ -74,8 +85,9 @@ make_namespace() {
 }
 
 place_client() {
-	if [[ $CLUSTER == local ]]; then
-		# redis-cli reads this variable.
+	CLI=redis-cli
+	if on_this_machine; then
+		CLI=$DEMO_PROGRAMS/demo-client
 		REDISCLI_AUTH=$(kube get secret "$NAME-app" --output 'go-template={{.data.password | base64decode}}')
 		return
 	fi
@@ -101,10 +113,22 @@ place_client() {
 }
 
 client() {
-	if [[ $CLUSTER == local ]]; then
+	if on_this_machine; then
 		in_cluster env "REDISCLI_AUTH=$REDISCLI_AUTH" "$@"
 	else
 		kube exec --stdin client -- "$@"
+	fi
+}
+
+# cli HOST [COMMAND...] sends the command, or else each line of its input.
+cli() { client "$CLI" -h "$@"; }
+
+# server_process POD UID prints its process ID on this machine.
+server_process() {
+	if [[ $CLUSTER == local ]]; then
+		local_process "$2" lockstep-server
+	else
+		kube get pod "$1" --output 'jsonpath={.status.containerStatuses[?(@.state.running)].containerID}' | grep -oE '[0-9]+$'
 	fi
 }
 
@@ -113,9 +137,9 @@ place_kill() {
 	uid=$(kube get pod "$1" --output 'jsonpath={.metadata.uid}')
 	node=$(kube get pod "$1" --output 'jsonpath={.spec.nodeName}')
 	KILLED_AT_ONCE=yes
-	if [[ $CLUSTER == local ]]; then
+	if on_this_machine; then
 		local process
-		process=$(local_process "$uid" lockstep-server) || fail "pod $1 has no process lockstep-server on this machine"
+		process=$(server_process "$1" "$uid") || fail "pod $1 has no process lockstep-server on this machine"
 		KILLED_HOW="process $process of $1 on node $node killed with SIGKILL"
 		KILLED_AT=${EPOCHREALTIME/[.,]/}
 		kill -9 "$process"
@@ -177,6 +201,10 @@ to_json() {
 
 place_down() {
 	case $CLUSTER in
+	embedded)
+		embedded_down
+		return
+		;;
 	local)
 		"$CLUSTER_TOOL" down
 		return

@@ -34,7 +34,7 @@ reason {{.reason}}
 	printf '  bytes lost           %s\n' "$(loss "$failover")"
 	printf '  acknowledged writes  %d; missing now: %d\n' "$ACKNOWLEDGED" "$MISSING"
 	printf '  loaded keys          %d; missing now: %d\n' "$KEYS" "$MISSING_LOADED"
-	[[ $CLUSTER == local ]] || printf '  (the times of the kill, of the operator and of the client are of the clocks of their nodes)\n'
+	on_this_machine || printf '  (the times of the kill, of the operator and of the client are of the clocks of their nodes)\n'
 }
 
 # row MICROSECONDS TEXT: a line of the report, by the time since the kill.
@@ -115,11 +115,18 @@ print_usage() {
 	# kubectl takes no options in front of a plugin's name.
 	local plugin="kubectl lockstep status $NAME -n $NAMESPACE"
 	local kubectl="kubectl" redis="kubectl --namespace $NAMESPACE exec -it client -- redis-cli"
+	local password="-n $NAMESPACE get secret $NAME-app -o go-template='{{.data.password | base64decode}}'" note=
 	case $CLUSTER in
+	embedded)
+		kubectl="dist/demo/kubectl --kubeconfig dist/embedded/kubeconfig"
+		plugin="dist/demo/$plugin --kubeconfig dist/embedded/kubeconfig"
+		redis="REDISCLI_AUTH=\$($kubectl $password) dist/demo/demo-client"
+		note=" Any Redis client reaches its primary at $SERVICE:6379."$'\n'"The nodes are simulated: the pods' logs are in dist/embedded, and kubectl logs, exec and port-forward do not work."
+		;;
 	local)
 		kubectl="hack/cluster/cluster kubectl"
 		plugin="hack/cluster/cluster $plugin"
-		redis="hack/cluster/cluster run env REDISCLI_AUTH=\$($kubectl -n $NAMESPACE get secret $NAME-app -o go-template='{{.data.password | base64decode}}') redis-cli"
+		redis="hack/cluster/cluster run env REDISCLI_AUTH=\$($kubectl $password) dist/demo/demo-client"
 		;;
 	kind)
 		kubectl="kubectl --kubeconfig $KIND_KUBECONFIG"
@@ -127,15 +134,14 @@ print_usage() {
 		redis=${redis/kubectl/$kubectl}
 		;;
 	esac
-	local with=''
-	[[ $CLUSTER == local ]] || with=" CLUSTER=$CLUSTER"
+	local with=" CLUSTER=$CLUSTER"
 	cat <<-TEXT
 
-		The cluster is left running.
+		The cluster is left running.$note
 
 		  $kubectl --namespace $NAMESPACE get lsc $NAME --output wide
 		  $kubectl --namespace $NAMESPACE describe lsc $NAME
-		  $redis -h $SERVICE
+		  $redis -h $SERVICE DBSIZE
 		  make build && PATH=\$PWD/bin:\$PATH $plugin
 
 		Again:      make demo$with$([[ $CLUSTER != current || -z ${IMAGE:-} ]] || echo " IMAGE=$IMAGE")

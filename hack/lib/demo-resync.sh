@@ -21,7 +21,7 @@ show_full_resync() {
 	resume_replica "Full resync" sync_full
 	kube get events --field-selector reason=FullResync --sort-by .metadata.creationTimestamp \
 		--output 'go-template={{range .items}}  event {{.reason}}: {{.message}}{{"\n"}}{{end}}' | tail -n 1
-	client redis-cli -h "$SERVICE" DEL demo:filler >/dev/null
+	cli "$SERVICE" DEL demo:filler >/dev/null
 	restore_spec
 	wait_for 120 "the default backlog" cluster_is_ready
 }
@@ -32,7 +32,7 @@ patch_spec() { kube patch lockstepcluster "$NAME" --type merge --patch "{\"spec\
 restore_spec() { patch_spec '{"fencedInstances": null, "replication": {"backlog": {"memory": null, "disk": null}}}'; }
 
 # info HOST FIELD prints a field of that server's INFO.
-info() { client redis-cli -h "$1" INFO everything | tr -d '\r' | sed -n "s/^$2://p"; }
+info() { cli "$1" INFO everything | tr -d '\r' | sed -n "s/^$2://p"; }
 
 replica_address() { kube get pod "$REPLICA" --output 'jsonpath={.status.podIP}'; }
 
@@ -88,7 +88,8 @@ resume_replica() {
 
 # write_mebibytes COUNT overwrites one key, so that the stream grows and the data set does not.
 write_mebibytes() {
-	printf '%065536d' 0 | client redis-cli -e -h "$SERVICE" -r $(($1 * 16)) -x SET demo:filler >/dev/null
+	# shellcheck disable=SC2046 # one line for each number
+	printf 'SET demo:filler %065536d\n' $(seq $(($1 * 16))) | write_all
 }
 
 # backlog_start prints the oldest offset that the primary has, in memory or on disk.
@@ -103,7 +104,7 @@ backlog_start() {
 overrun_backlog() {
 	local start
 	write_mebibytes 24 || return
-	client redis-cli -h "$SERVICE" BGREWRITEAOF >/dev/null
+	cli "$SERVICE" BGREWRITEAOF >/dev/null
 	start=$(backlog_start)
 	echo "it holds offsets $start to $(info "$SERVICE" master_repl_offset)"
 	((start > STOPPED_AT + 1))

@@ -32,22 +32,28 @@ cluster_is_ready() {
 	[[ $seen == "True $INSTANCES of $INSTANCES instances ready"* ]]
 }
 
-# load_data writes keys by redis-cli's mass insertion. Each value is 100 bytes.
+# load_data writes values of 100 bytes, a hundred at a time.
 load_data() {
-	say "loading $KEYS keys through the service $NAME-rw with redis-cli"
-	local output
-	output=$(awk -v keys="$KEYS" 'BEGIN {
-		for (n = 1; n <= keys; n++) printf "SET demo:key:%d %0100d\r\n", n, n
-	}' | client redis-cli -h "$SERVICE" --pipe 2>&1) || fail "redis-cli could not load the data: $output"
-	[[ $output == *"errors: 0, replies: $KEYS"* ]] || fail "redis-cli could not load the data: $output"
+	say "loading $KEYS keys through the service $NAME-rw"
+	awk -v keys="$KEYS" 'BEGIN {
+		for (n = 1; n <= keys; n++) printf "%s demo:key:%d %0100d%s", n % 100 == 1 ? "MSET" : "", n, n, n % 100 ? "" : "\n"
+	}' | write_all || fail "the data could not be loaded"
 	wait_for 60 "the replicas to have it" replicas_have "$KEYS"
+}
+
+# write_all sends each line of its input to the primary, and fails unless every reply is OK.
+write_all() {
+	local replies
+	replies=$(cli "$SERVICE" 2>&1 | sort -u) && [[ $replies == OK ]] && return
+	echo "$replies" >&2
+	return 1
 }
 
 # replicas_have COUNT: every instance holds at least so many keys. Asked of the
 # primary by WAIT, so that nothing has to reach the instances one by one.
 replicas_have() {
 	local acknowledged
-	acknowledged=$(client redis-cli -h "$SERVICE" WAIT $((INSTANCES - 1)) 1000) || return 1
+	acknowledged=$(cli "$SERVICE" WAIT $((INSTANCES - 1)) 1000) || return 1
 	echo "${acknowledged:-no} replicas have acknowledged $1 keys"
 	[[ $acknowledged == "$((INSTANCES - 1))" ]]
 }
@@ -57,7 +63,7 @@ replicas_have() {
 start_writer() {
 	TICKS=tick:$(date +%s)
 	say "a client begins to write through $NAME-rw, about thirty times a second"
-	client bash -c "$(cat hack/lib/writer.sh)" writer "$SERVICE" "$TICKS" >"$work/writes" 2>"$work/writer-errors" &
+	client bash -c "$(cat hack/lib/writer.sh)" writer "$CLI" "$SERVICE" "$TICKS" >"$work/writes" 2>"$work/writer-errors" &
 	WRITER=$!
 	wait_for 30 "the client's first writes" written_after 0 30
 }
@@ -127,5 +133,5 @@ count_present() {
 		{ line = line " " prefix ":" $1 }
 		NR % 500 == 0 { print "EXISTS" line; line = "" }
 		END { if (line != "") print "EXISTS" line }' |
-		client redis-cli -h "$SERVICE" | awk '{ sum += $1 } END { print sum + 0 }'
+		cli "$SERVICE" | awk '{ sum += $1 } END { print sum + 0 }'
 }

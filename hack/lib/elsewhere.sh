@@ -40,7 +40,7 @@ use_kind() {
 
 need_program() {
 	command -v "$1" >/dev/null ||
-		fail "this takes $1, which is not on the PATH${CLUSTER:+; CLUSTER=local needs nothing but root on Linux}"
+		fail "this takes $1, which is not on the PATH${CLUSTER:+; CLUSTER=embedded needs nothing but Linux}"
 }
 
 # provide_helm uses the machine's Helm, or builds the one that hack/cluster pins.

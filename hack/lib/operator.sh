@@ -31,7 +31,7 @@ install_operator() {
 	log=$(mktemp)
 	in_cluster helm upgrade --install "$RELEASE" charts/lockstep \
 		--namespace "$OPERATOR_NAMESPACE" --create-namespace \
-		--set "image.repository=${IMAGE%:*},image.tag=${IMAGE##*:}" "$@" >"$log" 2>&1 || {
+		--set-string "image.repository=${IMAGE%:*},image.tag=${IMAGE##*:}" "$@" >"$log" 2>&1 || {
 		cat "$log" >&2
 		fail "helm could not install charts/lockstep; its output is above"
 	}
