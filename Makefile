@@ -28,15 +28,26 @@ CRASHES ?= 3000
 COMPARISONS ?= 1000
 SOAK ?= 1h
 
+# go test, with a record for the report of hack/stages. The server's profile would compile the standard library
+# again. Most tests wait more than they compute, so more of them run at once than there are cores.
+GO_TEST = "$$(hack/get-tool gotestsum)" --format-hide-empty-pkg --hide-summary skipped --jsonfile dist/stages/$@.json -- -pgo=off -parallel 4
+# In front of a command whose tests need a kube-apiserver, or also cert-manager.
+WITH_APISERVER = KUBEBUILDER_ASSETS=$${KUBEBUILDER_ASSETS:-$$(hack/cluster/cluster envtest-assets)} && export KUBEBUILDER_ASSETS &&
+WITH_CERT_MANAGER = $(WITH_APISERVER) CERT_MANAGER_ASSETS=$$(controllers/testdata/cert-manager/build) && export CERT_MANAGER_ASSETS &&
+
+TEST_STAGES = test-fast test-failover
+MORE_STAGES = test-compat test-large test-s3 differential-short interop clients test-alerts test-apiserver test-demo test-race test-e2e
+CI_STAGES = lint lint-release build $(MORE_STAGES)
+
 ##@ Start here
 
 .PHONY: help
 help: ## Print this
-	@awk 'BEGIN {FS = ":.*## "} /^##@/ {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9-]+:.*## / {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk 'BEGIN {FS = ":.*## "} /^##@/ {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9-]+:.*## / {printf "  make %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 	@echo
 
 .PHONY: demo
-demo: ## A failover, a partial and a full resync on a real Kubernetes (CLUSTER=local|current|kind)
+demo: ## A failover, a partial and a full resync on Kubernetes (CLUSTER=embedded|local|current|kind)
 	@hack/demo up
 
 .PHONY: demo-down
@@ -44,8 +55,17 @@ demo-down: ## Remove what `make demo` started
 	@hack/demo down
 
 .PHONY: test
-test: packages test-fast test-compat test-large differential-short interop clients test-race test-apiserver test-e2e ## All tests; installs what they need
-	@echo "make test: all passed"
+test: ## Unit and socket tests, a short simulation, and the operator through a failover; needs no root
+	@go run ./hack/stages $(TEST_STAGES)
+
+.PHONY: test-all
+test-all: ## Also real peers and clients, releases, the race detector and the local Kubernetes; needs root, and installs packages
+	@go run ./hack/stages packages peers $(TEST_STAGES) $(MORE_STAGES)
+
+# What .ci/run does after `make test`.
+.PHONY: ci-rest
+ci-rest:
+	@go run ./hack/stages -continue -no-skips $(CI_STAGES)
 
 ##@ Build
 
@@ -65,8 +85,16 @@ generate: ## Regenerate deep copies, CRD and RBAC from the Go types
 ##@ Test
 
 .PHONY: packages
-packages: ## Install the system packages that the tests need, when missing
+packages: ## Install the system packages that test-all needs, when missing
 	@hack/install-packages
+
+PEERS = redis70 valkey81 redis80 valkey91 redis86 redis88
+
+.PHONY: peers
+peers: $(addprefix peer-,$(PEERS)) ## Get the versions of Redis and Valkey that tests compare with; needs no root
+
+peer-%:
+	@hack/get-peer $* >/dev/null
 
 # Packages whose tests start no server and wait for nothing.
 PURE = ./api/instance/history ./controllers/decide ./controllers/credentials ./internal/timestamp \
@@ -79,11 +107,23 @@ check: ## The inner loop: pure packages and a short simulation
 
 .PHONY: test-fast
 test-fast: ## Tests that need neither Kubernetes nor the end-to-end cluster: a few minutes
-	go test -short $$(go list ./... | grep -v -e /test/interop -e /test/clients)
+	KUBEBUILDER_ASSETS= $(GO_TEST) -short $$(go list ./... | grep -v -e /test/interop -e /test/clients -e /test/e2e)
+
+.PHONY: test-failover
+test-failover: ## The operator with a real kube-apiserver and real servers, through failovers and a resync
+	$(WITH_APISERVER) $(GO_TEST) -count=1 -run '^Test(KilledPrimary|FrozenPrimary|Switchover|AStoppedReplicaResyncsPartially)$$' ./test/control
+
+.PHONY: test-demo
+test-demo: ## The embedded demo, which is removed afterwards
+	export CLUSTER=embedded; trap 'hack/demo down' EXIT; hack/demo up
+
+.PHONY: test-stranger
+test-stranger: ## make demo and make test as a new user of a minimal Debian 13; needs root
+	test/stranger
 
 .PHONY: test-large
 test-large: ## The longest string and ten thousand connections; the server takes more than a gigabyte
-	go test -run 'LongestString|TenThousandConnections' ./test/server/connections
+	$(GO_TEST) -run 'LongestString|TenThousandConnections' ./test/server/connections
 
 .PHONY: crashes
 crashes: ## Kill processes under load CRASHES times, and machines in a model as often
@@ -93,60 +133,51 @@ crashes: ## Kill processes under load CRASHES times, and machines in a model as 
 
 .PHONY: test-race
 test-race: ## The race detector over everything that has more than one goroutine
-	CGO_ENABLED=1 go test -short -race $$(go list ./server/... ./test/server/... ./internal/... ./controllers/... ./api/... | grep -v -e /server/command -e /server/dataset -e /server/store -e /server/rdb -e /server/lua)
+	KUBEBUILDER_ASSETS= CGO_ENABLED=1 $(GO_TEST) -short -race $$(go list ./server/... ./test/server/... ./internal/... ./controllers/... ./api/... | grep -v -e /server/command -e /server/dataset -e /server/store -e /server/rdb -e /server/lua)
 
 .PHONY: test-apiserver
 test-apiserver: ## The operator against a real kube-apiserver and etcd
-	KUBEBUILDER_ASSETS="$$(hack/cluster/cluster envtest-assets)" KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=120s \
-		CERT_MANAGER_ASSETS="$$(controllers/testdata/cert-manager/build)" go test ./controllers/... ./api/v1alpha1/... ./charts/... ./test/control/...
+	$(WITH_CERT_MANAGER) $(GO_TEST) ./controllers/... ./api/v1alpha1/... ./charts/... ./cmd/... ./test/control/... ./test/docs
 
 .PHONY: test-quorum
 test-quorum: ## Whether acknowledged writes survive in quorum mode: ten times the faults of `make test`, and the operator
 	go test -run 'Quorum' ./test/sim -args -quorum-seeds 600
 	go test -run '^TestQuorumWritesSurvive$$' ./test/managed -args -fault-rounds 30
-	KUBEBUILDER_ASSETS="$$(hack/cluster/cluster envtest-assets)" KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=120s \
-		go test -run '^TestQuorumWritesSurvive$$' ./test/control -args -faults 60 -fault-seed $$RANDOM
+	$(WITH_APISERVER) go test -run '^TestQuorumWritesSurvive$$' ./test/control -args -faults 60 -fault-seed $$RANDOM
 
 .PHONY: test-e2e
 test-e2e: ## Faults on a real three-node Kubernetes, with a client that writes all the time
-	RUNS=$(RUNS) hack/e2e
+	@mkdir -p dist/stages
+	trap 'go tool test2json -p test/e2e <dist/e2e.log >dist/stages/$@.json' EXIT; RUNS=$(RUNS) hack/e2e | tee dist/e2e.log
 
 .PHONY: soak
 soak: ## SOAK (1h) beside 20 processes that never rest: no primary may be replaced, and no instance restarted
 	SOAK=$(SOAK) E2E_TIMEOUT=0 hack/e2e -test.run '^TestNothingMovesOnABusyMachine$$'
 
-# Redis 8.8 comes by micromamba. CI has it where that is installed, and else does without.
 .PHONY: interop
-interop: ## Replication with the real redis-server and Valkey, in both directions
-	hack/get-peer valkey81
-	hack/get-peer redis88 || echo "The tests with Redis 8.8 are skipped."
-	go test -short ./test/interop/...
-
-# Valkey is not in the stable Debian before 13, so it is unpacked.
-PEERS = valkey81 redis80 valkey91 redis86 redis88
+interop: peer-redis70 peer-valkey81 peer-redis88 ## Replication with the real redis-server and Valkey, in both directions
+	$(GO_TEST) -parallel 2 -count=1 -short ./test/interop/...
 
 .PHONY: newest
-newest: ## The same with the newest Redis and Valkey, whose table in docs/compatibility.md is written anew, and random commands there
-	for peer in $(PEERS); do hack/get-peer $$peer; done
+newest: peers ## The same with the newest Redis and Valkey, whose table in docs/compatibility.md is written anew, and random commands there
 	go test -run '^TestBridge' ./test/interop -args -table $(CURDIR)/docs/compatibility.md
 	go test -run 'Newest|OnRedis8|OnValkey' ./test/server/... ./server/command
 
 .PHONY: agreement
-agreement: ## Random commands at a primary whose replica is a real server, or the reverse, compared COMPARISONS times
-	for peer in $(PEERS); do hack/get-peer $$peer; done
+agreement: peers ## Random commands at a primary whose replica is a real server, or the reverse, compared COMPARISONS times
 	go test -timeout 0 -run '^TestReplicasAgreeAllTheTime$$' ./test/interop -args -comparisons $(COMPARISONS) -seed $$RANDOM
 
 .PHONY: clients
-clients: ## What applications do with clients in Go, JavaScript, Python and Rust, redis-cli and Sentinel
-	go test -short ./test/clients/...
+clients: peer-redis70 ## What applications do with clients in Go, JavaScript, Python and Rust, redis-cli and Sentinel
+	$(GO_TEST) -count=1 -short ./test/clients/...
 
 .PHONY: differential
-differential: ## Random commands of all groups, here and on redis-server, for SECONDS each way: new seeds every time
+differential: peer-redis70 ## Random commands of all groups, here and on redis-server, for SECONDS each way: new seeds every time
 	$(call random-commands,$(SECONDS),,)
 
 # The same seeds every time, so that a change is judged by what it changes.
 .PHONY: differential-short
-differential-short:
+differential-short: peer-redis70
 	$(call random-commands,45,1,30)
 
 random-commands = LOCKSTEP_SECONDS=$(1) LOCKSTEP_FIRST_SEED=$(2) LOCKSTEP_LAST_SEED=$(3) \

@@ -22,4 +22,7 @@ jobs:
         go-version: "1.26"
         check-latest: true
         cache-dependency-path: "**/go.sum"
+    - uses: mamba-org/setup-micromamba@v2 # linters and peers come built
+      with:
+        init-shell: none
     - run: sudo --preserve-env env "PATH=$PATH" .ci/run

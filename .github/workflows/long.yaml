@@ -10,7 +10,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [simulate, crashes, differential, fuzz, soak, test-quorum, test-upgrade, test-stores, test-e2e-backup, test-e2e-plugin, test-monitoring, test-release, demo]
+        target: [
+          check, simulate, crashes, differential, newest, agreement, fuzz, soak, demo,
+          test-quorum, test-upgrade, test-first-image, test-oldest-kubernetes, test-stores, test-monitoring,
+          test-e2e-backup, test-e2e-plugin, test-release, test-cgroup2, test-cgroup2-cluster, test-stranger]
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     steps:
@@ -23,4 +26,7 @@ jobs:
         go-version: "1.26"
         check-latest: true
         cache-dependency-path: "**/go.sum"
+    - uses: mamba-org/setup-micromamba@v2 # linters and peers come built
+      with:
+        init-shell: none
     - run: sudo --preserve-env env "PATH=$PATH" make packages ${{ matrix.target }}

@@ -1,3 +1,8 @@
+.PHONY: test-s3
+test-s3: ## The archive against a real S3 server
+	hack/get-tool weed >/dev/null
+	$(GO_TEST) -run S3 ./test/archive
+
 .PHONY: test-stores
 test-stores: ## The archive against the emulators of Azure and Google, and 30 random histories
 	go test -run 'TestAzure|TestGoogle|TestRandomHistories' ./test/archive -args -emulators -histories 30

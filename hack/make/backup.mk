@@ -2,7 +2,7 @@
 
 .PHONY: test-e2e-backup
 test-e2e-backup: ## Failovers, FLUSHALL, a deleted namespace, and the restore from a real S3 server
-	hack/get-store seaweedfs >/dev/null
+	hack/get-tool weed >/dev/null
 	go build -o dist/plugin/ ./cmd/kubectl-lockstep
 	LOCKSTEP_PLUGIN_DIR=$(CURDIR)/dist/plugin hack/e2e -test.run '^TestBackup'
 

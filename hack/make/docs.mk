@@ -15,9 +15,6 @@ test-e2e: quickstart-plugin
 quickstart-plugin:
 	go build -o dist/plugin/ ./cmd/kubectl-lockstep
 
-test-apiserver: test-manifests
-
 .PHONY: test-manifests
 test-manifests: ## Every manifest of the manual against a real kube-apiserver; a part of test-apiserver
-	KUBEBUILDER_ASSETS="$$(hack/cluster/cluster envtest-assets)" KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=120s \
-		CERT_MANAGER_ASSETS="$$(controllers/testdata/cert-manager/build)" go test -run Manifest ./test/docs
+	$(WITH_CERT_MANAGER) $(GO_TEST) -run Manifest ./test/docs

@@ -5,18 +5,19 @@ test-oldest-kubernetes: ## The operator's API tests on Kubernetes 1.30, the olde
 	@command -v micromamba >/dev/null || { echo "micromamba installs this Kubernetes from conda-forge: put it on the PATH" >&2; exit 1; }
 	dir=$${XDG_CACHE_HOME:-$$HOME/.cache}/lockstep/kubernetes-1.30 && \
 		{ [[ -x $$dir/bin/kube-apiserver ]] || micromamba create -qy -p "$$dir" -c conda-forge kubernetes-server=1.30 kubernetes-client=1.30 etcd; } && \
-		KUBEBUILDER_ASSETS="$$dir/bin" KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=120s go test ./controllers/... ./api/v1alpha1/... ./charts/...
+		KUBEBUILDER_ASSETS="$$dir/bin" go test ./controllers/... ./api/v1alpha1/... ./charts/...
 
 .PHONY: test-first-image
 test-first-image: ## A cluster whose spec.image is the first release, which is built first
-	old=$$(hack/released 7df572e) && LOCKSTEP_TEST_FIRST_SERVER="$$old/bin/lockstep-server" KUBEBUILDER_ASSETS="$$(hack/cluster/cluster envtest-assets)" \
-		KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=120s go test -run FirstRelease ./test/control
+	$(WITH_APISERVER) old=$$(hack/released 7df572e) && LOCKSTEP_TEST_FIRST_SERVER="$$old/bin/lockstep-server" go test -run FirstRelease ./test/control
 
 .PHONY: test-cgroup2
-test-cgroup2: ## The operator's memory plan under cgroup v2, in a virtual machine (Debian, amd64; installs qemu)
-	test/cgroup2/run
+test-cgroup2: ## The operator's memory plan under cgroup v2, in a virtual machine (root, amd64; installs qemu and debootstrap)
+	test/cgroup2/run memory
 
-test: test-alerts
+.PHONY: test-cgroup2-cluster
+test-cgroup2-cluster: ## Start and remove the local Kubernetes in that machine
+	test/cgroup2/run cluster
 
 .PHONY: test-alerts
 test-alerts: ## The chart's alerts on made-up series, with promtool
@@ -25,7 +26,5 @@ test-alerts: ## The chart's alerts on made-up series, with promtool
 
 .PHONY: test-monitoring
 test-monitoring: test-alerts ## A real Prometheus scrapes a cluster through faults: alerts fire and clear, and every panel has data
-	go build -o bin/ ./cmd/lockstep-archiver
-	LOCKSTEP_TEST_PROMETHEUS=prometheus LOCKSTEP_TEST_ARCHIVER=$(CURDIR)/bin/lockstep-archiver \
-		KUBEBUILDER_ASSETS="$$(hack/cluster/cluster envtest-assets)" KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=120s \
-		go test -exec 'unshare --map-root-user --mount' -v -run Prometheus ./test/control
+	hack/install-packages prometheus
+	$(WITH_APISERVER) LOCKSTEP_TEST_PROMETHEUS=prometheus go test -exec 'unshare --map-root-user --mount' -v -run Prometheus ./test/control

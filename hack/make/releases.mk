@@ -1,22 +1,23 @@
 ##@ Against earlier releases
 
-RELEASED = fca52b6a
+# The newest first.
+RELEASED = 3b3996ba fca52b6a
 # The last version whose servers refuse fields that they do not know, and the last without passwords.
 OLD_VERSION = 7df572e
 OPEN_VERSION = 4adef77
 
 .PHONY: test-compat
-test-compat: build ## Whatever was released is still there, and its data directories open whole
-	go test -count=1 -v ./test/compat | grep -v '^=== '
+test-compat: ## Whatever was released is still there, and its data directories and archives open whole
+	$(GO_TEST) -count=1 ./test/compat
 
 .PHONY: test-upgrade
-test-upgrade: ## Clusters of the last release get the present operator and image under writes; requests to older servers
+test-upgrade: ## Clusters of the last releases get the present operator and image under writes; requests to older servers
 	old=$$(hack/released $(OLD_VERSION)) && LOCKSTEP_TEST_OLD_SERVER="$$old/bin/lockstep-server" go test -run OldServers ./test/managed
-	old=$$(hack/released $(OPEN_VERSION)) && LOCKSTEP_TEST_OLD_SERVER="$$old/bin/lockstep-server" \
-		KUBEBUILDER_ASSETS="$$(hack/cluster/cluster envtest-assets)" KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=120s go test -run Upgrade ./test/control
-	UPGRADE_FROM=$(RELEASED) hack/e2e -test.run '^TestUpgrade$$'
+	$(WITH_APISERVER) old=$$(hack/released $(OPEN_VERSION)) && LOCKSTEP_TEST_OLD_SERVER="$$old/bin/lockstep-server" \
+		go test -run Upgrade ./test/control
+	for release in $(RELEASED); do UPGRADE_FROM=$$release hack/e2e -test.run '^TestUpgrade$$'; done
 
-BASELINE ?= $(RELEASED)
+BASELINE ?= $(firstword $(RELEASED))
 FOR ?= 3m
 # A profile fits the code that it was taken of. PGO=auto is fair after `make profile`.
 PGO ?= off

@@ -44,6 +44,9 @@ func (s Store) Setenv(t testing.TB) {
 // the test if the tool for that is missing.
 func Install(t testing.TB, name string) string {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("fetches an object store: run make test-s3")
+	}
 	module, err := exec.CommandContext(t.Context(), "go", "env", "GOMOD").Output()
 	if err != nil {
 		t.Fatalf("find the module: %v", err)
