@@ -24,7 +24,7 @@ func TestPassGainsNoMethods(t *testing.T) {
 
 func TestOnlyTheLifecycleReadsItsFlags(t *testing.T) {
 	flag := regexp.MustCompile(`[sS]pec\.(Paused|Hibernated)$`)
-	for _, dir := range []string{"controllers", "controllers/decide", "controllers/desired"} {
+	for _, dir := range []string{"controllers", "controllers/decide", "controllers/desired", "controllers/internal/backup"} {
 		inspect(t, dir, func(n ast.Node, at token.Position) {
 			if s, ok := n.(*ast.SelectorExpr); ok && flag.MatchString(types.ExprString(s)) {
 				t.Errorf("%s reads spec.%s: ask controllers/internal/lifecycle, which knows how the modes combine", at, s.Sel.Name)

@@ -16,6 +16,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
@@ -50,7 +51,7 @@ func (r *Controller) assign(ctx context.Context, c *v1alpha1.LockstepCluster, po
 	}
 	wanted, primary := desired.ArchiverPod(c, r.Pods, s.storeSecrets), pods.instances[c.Status.Primary]
 	current, outdated, useless := sortArchivers(pods.archivers, wanted, r.Now())
-	if current == nil && c.Spec.Paused { // it is replaced only when it is lost
+	if current == nil && lifecycle.Paused(c) { // it is replaced only when it is lost
 		current, outdated = outdated, nil
 	}
 	work := assignment(c, pods.instances, s.password, append(r.startRequests(ctx, s, primary, requests), repairs(c)...))

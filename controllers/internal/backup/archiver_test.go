@@ -191,13 +191,15 @@ func TestHibernationWarnsOfAnArchiveThatEndsEarly(t *testing.T) {
 	for reason, end := range map[string]time.Duration{v1alpha1.ReasonBackupSuspended: 9 * time.Second, v1alpha1.ReasonArchiveBehind: time.Second} {
 		s := newStory(t)
 		s.now, s.says["first"].Pending = noon.Add(9*time.Second), true
-		s.c.Spec.Hibernated, s.c.Status.Hibernated, s.c.Status.Phase = true, true, v1alpha1.PhaseHibernated
+		s.c.Spec.Hibernated, s.c.Status.Hibernated = true, true
 		s.c.Status.Conditions = append(s.c.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionPrimaryAvailable, LastTransitionTime: *stamp(s.now)})
 		s.expect(v1alpha1.ReasonArchiving, "first")
 		s.now = s.now.Add(lastUpload)
 		s.expect(v1alpha1.ReasonArchiveBehind, "first")
 		s.warnedOnce("ArchiveBehind demo is hibernated, and its archive lacks")
 		s.says["first"].Pending, s.says["first"].CurrentAsOf = false, noon.Add(end)
+		s.expect(reason)
+		s.c.Spec.Paused, s.c.Status.Phase = true, v1alpha1.PhasePaused
 		s.expect(reason)
 	}
 }

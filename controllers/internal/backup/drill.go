@@ -14,6 +14,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
@@ -76,7 +77,7 @@ func (r *Controller) drill(ctx context.Context, c *v1alpha1.LockstepCluster, pod
 		}
 	}
 	switch {
-	case c.Spec.Paused || !drillDue(st, schedule, r.Now()):
+	case lifecycle.Paused(c) || !drillDue(st, schedule, r.Now()):
 		return nil
 	case pod != nil:
 		return r.remove(ctx, c, pod)

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 )
 
 // Annotations of an archiver's pod.
@@ -42,7 +43,7 @@ func successor(c *v1alpha1.LockstepCluster, wanted, current, primary *corev1.Pod
 	case silent(got.unavailable):
 		avoid(next, node, weightSilent)
 		return next
-	case got.works() && !c.Spec.Paused && c.Status.Failover == nil && node == next.Annotations[annotationAvoids] && node != current.Annotations[annotationAvoids]:
+	case got.works() && !lifecycle.Paused(c) && c.Status.Failover == nil && node == next.Annotations[annotationAvoids] && node != current.Annotations[annotationAvoids]:
 		return next
 	}
 	return nil

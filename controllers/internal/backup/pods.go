@@ -13,6 +13,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
@@ -51,7 +52,7 @@ func listPods(ctx context.Context, from client.Reader, c *v1alpha1.LockstepClust
 
 // remove deletes pods unless the cluster is paused.
 func (r *Controller) remove(ctx context.Context, c *v1alpha1.LockstepCluster, pods ...*corev1.Pod) error {
-	if c.Spec.Paused {
+	if lifecycle.Paused(c) {
 		return nil
 	}
 	return r.delete(ctx, pods...)

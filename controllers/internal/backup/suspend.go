@@ -11,6 +11,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
@@ -29,7 +30,7 @@ func suspended(c *v1alpha1.LockstepCluster) string {
 	case desired.BeforeFirstPrimary(c):
 		// An archive that was begun now would be one more for a recovery from the same location to choose from.
 		return c.Name + " has had no primary yet"
-	case c.Status.Phase == v1alpha1.PhaseHibernated:
+	case lifecycle.Stored(c).Stage == lifecycle.Hibernated:
 		return c.Name + " is hibernated"
 	}
 	return ""

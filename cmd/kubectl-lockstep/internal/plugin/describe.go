@@ -56,6 +56,10 @@ func describeRecovery(w io.Writer, c *v1alpha1.LockstepCluster) {
 	if s := c.Status.Standby; s != nil && s.Message != "" {
 		fmt.Fprintf(w, "Promotion:\t%s\n", s.Message)
 	}
+	if r := c.Status.Recovery; r != nil {
+		fmt.Fprintf(w, "Recovery:\t%s, %s keys, %d evicted: %s\n", r.Phase, number(r.Keys), r.EvictedKeys, r.Message)
+		describeWarnings(w, r.Warnings)
+	}
 	b := c.Status.Backup
 	if b == nil {
 		return
@@ -65,7 +69,11 @@ func describeRecovery(w io.Writer, c *v1alpha1.LockstepCluster) {
 	for _, r := range b.Ranges {
 		fmt.Fprintf(w, "Restorable:\t%s to %s\n", moment(&r.From), moment(&r.To))
 	}
-	for _, warning := range b.Warnings {
+	describeWarnings(w, b.Warnings)
+}
+
+func describeWarnings(w io.Writer, warnings []string) {
+	for _, warning := range warnings {
 		fmt.Fprintf(w, "Warning:\t%s\n", warning)
 	}
 }

@@ -25,12 +25,10 @@ func (p *plugin) restored(ctx context.Context, c *v1alpha1.LockstepCluster) (str
 		return "", restoreFailure(c)
 	}
 	what := "the data is restored"
-	if b := c.Spec.Bootstrap; b != nil && b.Recovery != nil {
-		r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionRecovered)
-		if r == nil || r.Status != metav1.ConditionTrue { // it names the archive and the flush, and has the warnings
-			return "", restoreFailure(c)
-		}
+	if r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionRecovered); r != nil && r.Status == metav1.ConditionTrue {
 		what = strings.TrimSuffix(r.Message, ".")
+	} else if r := c.Status.Recovery; r != nil { // the condition can come a moment later
+		what = strings.Join(append([]string{r.Message}, r.Warnings...), "\nWarning: ")
 	}
 	ctx, cancel := context.WithTimeout(ctx, countTimeout)
 	defer cancel()
