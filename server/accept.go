@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/internal/admit"
 	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
@@ -81,7 +82,7 @@ const protectedModeText = "DENIED Lockstep is running in protected mode because 
 // admit turns an accepted socket into a client, or answers why not.
 func (s *Server) admit(fd int, sa syscall.Sockaddr, kind listenerKind) {
 	if s.refusesClients() {
-		refuse(fd, string(errMaxClients))
+		refuse(fd, string(admit.ErrMaxClients))
 		s.stats.Rejected++
 		return
 	}
@@ -119,7 +120,7 @@ func (s *Server) serve(fd int, sa syscall.Sockaddr, kind listenerKind) *conn {
 // newConn registers a connected socket as a client.
 func (s *Server) newConn(fd int) *conn {
 	s.nextClientID++
-	c := &conn{Socket: wire.Socket{FD: fd}, id: s.nextClientID, created: s.clock.Mono, lastUsed: s.clock.Mono}
+	c := &conn{server: s, Socket: wire.Socket{FD: fd}, id: s.nextClientID, created: s.clock.Mono, lastUsed: s.clock.Mono}
 	c.out.Proto, c.out.Borrows = 2, true
 	s.allowMapping(c)
 	c.parser.Limits = s.limits

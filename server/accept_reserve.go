@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/proxy"
 )
 
 // Replicas must not have to compete with applications for connections: a pool that takes every
@@ -12,8 +13,6 @@ import (
 // replica, which replicas do with their first request. The server answers every other request of
 // a stranger as Redis does at maxclients, and disconnects a silent stranger when the next one
 // comes.
-
-const errMaxClients command.ReplyError = "ERR max number of clients reached"
 
 // spareConnections is how many strangers there can be. A replica introduces itself within a round
 // trip, so it has time to do so even when many clients connect at once.
@@ -47,7 +46,7 @@ func (s *Server) introducesReplica(c *conn, spec *command.Spec, args [][]byte) b
 	case "ping", "auth":
 		return true
 	case "replconf", "psync", "sync":
-		if !s.awaitsLogin(c) && s.aclCheck(c, spec, args) == "" && (len(args) < 2 || !foldIs(args[1], passedClient)) {
+		if !s.awaitsLogin(c) && s.aclCheck(c, spec, args) == "" && (len(args) < 2 || !foldIs(args[1], proxy.Option)) {
 			c.flags &^= flagStranger
 		}
 		return true

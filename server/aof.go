@@ -17,12 +17,12 @@ func (h linkHost) LoadsData() bool { return h.s.loading }
 
 // DataMemory implements live.Host. A snapshot has the libraries' texts, too.
 func (h linkHost) DataMemory() int64 {
-	return int64(h.s.keyspace.MemoryStats().Used()) + h.s.functions.codeBytes()
+	return int64(h.s.keyspace.MemoryStats().Used()) + h.s.functions.CodeBytes()
 }
 
 // DataIsEmpty implements live.Host.
 func (h linkHost) DataIsEmpty() bool {
-	return h.s.keyspace.Len() == 0 && len(h.s.functions.libraries) == 0
+	return h.s.keyspace.Len() == 0 && h.s.functions.Libraries() == 0
 }
 
 // CutBase implements live.Host.

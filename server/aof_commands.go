@@ -49,5 +49,5 @@ func (s *Server) makesRoom(c *conn, spec *command.Spec, flags command.Flags) boo
 		return s.aof.Full() != nil && flags&command.DenyOOM == 0
 	}
 	empties := spec.Name == "flushall" || spec.Name == "flushdb" && int(s.keyspace.DB(c.db).Len()) == int(s.keyspace.Len())
-	return empties && len(s.functions.libraries) == 0 && s.aof.FlushMakesRoom()
+	return empties && s.functions.Libraries() == 0 && s.aof.FlushMakesRoom()
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
+	"github.com/lockstep-db/lockstep/server/internal/keys"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
@@ -240,7 +241,7 @@ func (r *aofReplay) ended(end aof.End, err error) {
 		s.log.Warningf("The last writes that the process before had answered may be missing: %v", end.Missing)
 	}
 	s.env.Stats.Dirty = 0
-	s.waits.signalAll(-1)
+	s.observers.Blocked.SignalAll(keys.All)
 	s.repl.ResumeFrom(end.History, end.Offset, db, end.OwnFrom)
 	s.aof.Continue(r.found, end, r.done)
 }

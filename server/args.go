@@ -5,6 +5,7 @@ import (
 	"unsafe"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/arg"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
 
@@ -14,39 +15,12 @@ const (
 	errNotInteger = command.ErrNotInteger
 )
 
-// foldIs compares an argument with a lower-case word, without regard to case.
-func foldIs(arg []byte, word string) bool {
-	if len(arg) != len(word) {
-		return false
-	}
-	for i := range len(word) {
-		ch := arg[i]
-		if ch >= 'A' && ch <= 'Z' {
-			ch += 'a' - 'A'
-		}
-		if ch != word[i] {
-			return false
-		}
-	}
-	return true
-}
+func foldIs(given []byte, word string) bool { return arg.Is(given, word) }
 
 func parseInt(arg []byte) (int64, bool) { return resp.ParseInt(arg) }
 
-// helpSpec makes the HELP subcommand of a container from its lines.
-func helpSpec(lines ...string) *command.Spec {
-	return &command.Spec{Name: "help", Arity: 2, Flags: command.Loading | command.Stale,
-		Run: func(call *command.Call) { call.ReplyHelp(lines...) }}
-}
-
 // session is the connection that a command runs for.
 func session(call *command.Call) *conn { return call.Session.(*conn) }
-
-// flushMode reads the optional SYNC or ASYNC. Both do the same here: the garbage collector frees
-// the memory.
-func flushMode(args [][]byte) bool {
-	return len(args) == 2 || len(args) == 3 && (foldIs(args[2], "sync") || foldIs(args[2], "async"))
-}
 
 // argumentBytes is the length of all arguments together.
 func argumentBytes(args [][]byte) (n int) {

@@ -27,7 +27,7 @@ func TestINFODoesNotVisitManyClientsAgain(t *testing.T) {
 	expect("client_recent_max_input_buffer:111")
 
 	for i := range int64(exactCensus) {
-		s.conns[-1-i] = &conn{Socket: wire.Socket{FD: -1}}
+		s.conns[-1-i] = &conn{server: s, Socket: wire.Socket{FD: -1}}
 	}
 	ask(s, listener, "SUBSCRIBE", "a", "b")
 	s.detachForReplication(replica)
@@ -49,7 +49,7 @@ func TestKeysWhoseVanishingEndsAWaitAreCountedOnce(t *testing.T) {
 	ask(s, one, "XREADGROUP", "GROUP", "g", "d", "BLOCK", "0", "STREAMS", "a", ">")
 	ask(s, plain, "XREAD", "BLOCK", "0", "STREAMS", "a", "c", "$", "$")
 	for i, c := range []*conn{both, one, plain} {
-		if got, want := s.waits.goneKeys, 2-i; got != want {
+		if got, want := s.observers.Blocked.GoneKeys(), 2-i; got != want {
 			t.Errorf("%d keys after %d clients have left, want %d", got, i, want)
 		}
 		s.closeConn(c)

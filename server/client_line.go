@@ -1,6 +1,7 @@
 package server
 
 import (
+	"github.com/lockstep-db/lockstep/server/internal/pubsub"
 	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
@@ -30,16 +31,16 @@ func (s *Server) appendClientLine(b []byte, c *conn) []byte {
 	b = append(append(b, " flags="...), clientFlags(c)...)
 	b = append(append(b, " capa="...), clientCapabilities(c)...)
 	b = telemetry.AppendInt(append(b, " db="...), c.db)
-	b = telemetry.AppendInt(append(b, " sub="...), c.subscribed(topicChannel))
-	b = telemetry.AppendInt(append(b, " psub="...), c.subscribed(topicPattern))
-	b = telemetry.AppendInt(append(b, " ssub="...), c.subscribed(topicShard))
+	b = telemetry.AppendInt(append(b, " sub="...), c.subs.Count(pubsub.Channel))
+	b = telemetry.AppendInt(append(b, " psub="...), c.subs.Count(pubsub.Pattern))
+	b = telemetry.AppendInt(append(b, " ssub="...), c.subs.Count(pubsub.Shard))
 	b = telemetry.AppendInt(append(b, " multi="...), multi)
-	b = telemetry.AppendInt(append(b, " watch="...), len(c.watches))
+	b = telemetry.AppendInt(append(b, " watch="...), c.watches.Len())
 	b = s.appendClientMemory(b, c)
 	b = append(append(b, " events="...), s.eventLetters(fd, c)...)
 	b = append(append(b, " cmd="...), lastCommand(c)...)
 	b = append(append(b, " user="...), c.user.Name()...)
-	b = telemetry.AppendInt(append(b, " redir="...), c.redirection())
+	b = telemetry.AppendInt(append(b, " redir="...), c.tracker().Redirection())
 	b = telemetry.AppendInt(append(b, " resp="...), max(c.out.Proto, 2))
 	b = append(append(b, " lib-name="...), c.libName...)
 	b = append(append(b, " lib-ver="...), c.libVer...)
@@ -83,14 +84,11 @@ const (
 	// tlsOverhead is the additional cost of encryption, measured with 2,000
 	// connections with client certificates.
 	tlsOverhead = 28 << 10
-	// interestOverhead is roughly what a subscription, a prefix, or a key that is watched or waited for
-	// costs besides its name.
-	interestOverhead = 100
 )
 
 // memory is what the connection occupies, in bytes.
 func (c *conn) memory() int {
-	n := connOverhead + cap(c.in) + c.requestMemory() + c.interests + len(c.name) + len(c.libName) + len(c.libVer)
+	n := connOverhead + cap(c.in) + c.requestMemory() + c.subs.Bytes() + c.watches.Bytes() + c.tracker().Bytes() + len(c.name) + len(c.libName) + len(c.libVer)
 	if c.Encrypted() {
 		n += tlsOverhead
 	}
@@ -147,9 +145,9 @@ func clientFlags(c *conn) string {
 		letter byte
 	}{
 		{c.has(flagMonitor), 'O'}, {c.has(flagReplica) && !c.has(flagMonitor), 'S'}, {c.has(flagPrimary), 'M'},
-		{c.listens(), 'P'}, {c.has(flagMulti), 'x'}, {c.blocked != nil || c.has(flagPaused), 'b'},
-		{c.tracking != nil, 't'}, {c.tracking != nil && c.tracking.broken, 'R'}, {c.tracking != nil && c.tracking.broadcast, 'B'},
-		{c.has(flagDirtyCAS), 'd'}, {c.has(flagCloseAfterReply), 'c'}, {c.has(flagCloseNow), 'A'}, {c.has(flagUnix), 'U'},
+		{c.Listens(), 'P'}, {c.has(flagMulti), 'x'}, {c.blocked != nil || c.has(flagPaused), 'b'},
+		{c.tracker() != nil, 't'}, {c.tracker().Broken(), 'R'}, {c.tracker().Broadcasts(), 'B'},
+		{c.watches.Dirty(), 'd'}, {c.has(flagCloseAfterReply), 'c'}, {c.has(flagCloseNow), 'A'}, {c.has(flagUnix), 'U'},
 		{c.has(flagReadonly), 'r'}, {c.has(flagNoEvict), 'e'}, {c.has(flagNoTouch), 'T'}, {c.has(flagImporting), 'I'},
 	} {
 		if f.on {
@@ -177,7 +175,7 @@ func clientType(c *conn) string {
 		return "master"
 	case c.has(flagReplica):
 		return "replica"
-	case c.listens():
+	case c.Listens():
 		return "pubsub"
 	}
 	return "normal"

@@ -1,6 +1,9 @@
 package server
 
-import "github.com/lockstep-db/lockstep/server/command"
+import (
+	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/arg"
+)
 
 // Commands of Redis for features that this server does not have. It knows their
 // names, so that its refusal does not look like a reply to a misspelled command.
@@ -20,7 +23,7 @@ func (s *Server) absentSpecs() []*command.Spec {
 			{Name: "load", Arity: -3, Flags: load, Run: refuse(errNoModules)},
 			{Name: "loadex", Arity: -3, Flags: load, Run: refuse(errNoModules)},
 			{Name: "unload", Arity: 3, Flags: load, Run: refuse(errNoModules)},
-			helpSpec(
+			arg.HelpSpec(
 				"LIST", "    Return a list of loaded modules.",
 				"LOAD, LOADEX, UNLOAD", "    Not supported."),
 		}},

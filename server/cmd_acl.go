@@ -12,6 +12,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/internal/arg"
 )
 
 const (
@@ -51,7 +52,7 @@ func (s *Server) aclSpec() *command.Spec {
 }
 
 func aclHelp() *command.Spec {
-	return helpSpec(
+	return arg.HelpSpec(
 		"CAT [<category>]", "    List all commands that belong to <category>, or all command categories", "    when no category is specified.",
 		"DELUSER <username> [<username> ...]", "    Delete a list of users.",
 		"DRYRUN <username> <command> [<arg> ...]", "    Returns whether the user can execute the given command without executing the command.",

@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/arg"
+	"github.com/lockstep-db/lockstep/server/internal/pause"
 )
 
 func (s *Server) clientSpec() *command.Spec {
@@ -17,10 +19,10 @@ func (s *Server) clientSpec() *command.Spec {
 	admin := open | command.Admin
 	return &command.Spec{Name: "client", Arity: -2,
 		Subcommands: []*command.Spec{
-			sub("caching", 3, open, s.cmdClientCaching),
+			sub("caching", 3, open, s.observers.Tracking.CmdCaching),
 			sub("capa", -3, open, cmdClientCapa),
 			sub("getname", 2, open, s.cmdClientGetName),
-			sub("getredir", 2, open, s.cmdClientGetRedir),
+			sub("getredir", 2, open, s.observers.Tracking.CmdGetRedir),
 			sub("id", 2, open,
 				func(c *command.Call) { c.Out.Int(session(c).id) }),
 			sub("import-source", 3, open, s.cmdClientImportSource),
@@ -34,17 +36,17 @@ func (s *Server) clientSpec() *command.Spec {
 			sub("reply", 3, open, s.cmdClientReply),
 			sub("setinfo", 4, open, s.cmdClientSetInfo),
 			sub("setname", 3, open, s.cmdClientSetName),
-			sub("tracking", -3, open, s.cmdClientTracking),
-			sub("trackinginfo", 2, open, s.cmdClientTrackingInfo),
+			sub("tracking", -3, open, s.observers.Tracking.CmdTracking),
+			sub("trackinginfo", 2, open, s.observers.Tracking.CmdTrackingInfo),
 			sub("unblock", -3, admin, s.cmdClientUnblock),
 			sub("unpause", 2, admin,
-				func(c *command.Call) { s.unpauseClients(pauseByClient); c.Out.OK() }),
+				func(c *command.Call) { s.pause.End(pause.ByClient); c.Out.OK() }),
 			clientHelp(),
 		}}
 }
 
 func clientHelp() *command.Spec {
-	help := helpSpec(
+	help := arg.HelpSpec(
 		"GETNAME", "    Return the name of the current connection.",
 		"GETREDIR", "    Return the client ID we are redirecting to when tracking is enabled.",
 		"ID", "    Return the ID of the current connection.",
@@ -261,7 +263,7 @@ func (s *Server) cmdClientPause(call *command.Call) {
 		call.Fail("ERR timeout is out of range")
 		return
 	}
-	s.pauseClients(milliseconds(ms), all, pauseByClient)
+	s.pause.Begin(milliseconds(ms), all, pause.ByClient)
 	call.Out.OK()
 }
 
@@ -291,4 +293,15 @@ func (s *Server) cmdClientUnblock(call *command.Call) {
 	}
 	s.unblock(c, why)
 	call.Out.Int(1)
+}
+
+// cmdClientCapa records the capabilities of the client. It ignores unknown ones, because
+// the client must work without them too.
+func cmdClientCapa(call *command.Call) {
+	for _, capability := range call.Args[2:] {
+		if foldIs(capability, "redirect") {
+			session(call).flags |= flagRedirect
+		}
+	}
+	call.Out.OK()
 }

@@ -42,3 +42,18 @@ func clusterSubcommands() []*command.Spec {
 	}
 	return specs
 }
+
+// cmdReadonly and cmdReadwrite set whether the client accepts a replica's data. Without cluster
+// mode, only a client that understands redirects has the choice.
+func cmdReadonly(call *command.Call)  { setReadonly(call, true) }
+func cmdReadwrite(call *command.Call) { setReadonly(call, false) }
+
+func setReadonly(call *command.Call, on bool) {
+	c := session(call)
+	if !c.has(flagRedirect) {
+		call.Fail(errClusterOff)
+		return
+	}
+	c.set(flagReadonly, on)
+	call.Out.OK()
+}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/internal/arg"
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
@@ -22,7 +23,7 @@ func (s *Server) configSpec() *command.Spec {
 			sub("set", -4, s.cmdConfigSet),
 			sub("resetstat", 2, s.cmdConfigResetstat),
 			sub("rewrite", 2, s.cmdConfigRewrite),
-			helpSpec(
+			arg.HelpSpec(
 				"GET <pattern>", "    Return parameters matching the glob-like <pattern> and their values.",
 				"SET <directive> <value>", "    Set the configuration <directive> to <value>.",
 				"RESETSTAT", "    Reset statistics reported by the INFO command.",
@@ -138,13 +139,13 @@ func (s *Server) apply(name string, old *config.Config) error {
 	case "maxmemory-clients":
 		s.applyClientLimit()
 	case "maxmemory", "maxmemory-policy", "lfu-log-factor", "lfu-decay-time", "maxmemory-samples", "maxmemory-eviction-tenacity":
-		s.applyEviction()
+		s.eviction.Configure()
 		s.applyClientLimit() // it may be a share of maxmemory
-		s.evictLater()       // because no command may arrive for a long time
+		s.eviction.Soon()    // because no command may arrive for a long time
 	case "lazyfree-lazy-expire", "lazyfree-lazy-server-del":
 		s.applyRemovals()
 	case "replica-read-only":
-		s.hookEnv()
+		s.applyReplicaReadOnly()
 	case "notify-keyspace-events":
 		s.applyNotify()
 	case "appendonly", "appendfsync":
@@ -175,7 +176,7 @@ func (s *Server) apply(name string, old *config.Config) error {
 	case "acl-pubsub-default":
 		s.users.OpenChannels(cfg.ACLPubSubDefault == "allchannels")
 	case "tracking-table-max-keys":
-		s.boundTracking()
+		s.observers.Tracking.Trim()
 	case "latency-tracking":
 		s.stats.Timed = cfg.LatencyTracking
 	case "slowlog-log-slower-than", "slowlog-max-len", "latency-monitor-threshold", "commandlog-request-larger-than",
@@ -244,12 +245,11 @@ func (s *Server) cmdConfigResetstat(call *command.Call) {
 	s.stats.Reset()
 	s.stats.ReleasedBefore = s.keyspace.MemoryStats().Released
 	s.saving.saves = 0
-	s.eviction.evicted, s.eviction.exceeded, s.eviction.since = 0, 0, 0
-	s.scripts.evicted = 0
+	s.eviction.ResetStats()
+	s.scripts.cache.Evicted = 0
 	env := &s.env.Stats
 	env.Hits, env.Misses, env.Expired, env.ExpiredFields = 0, 0, 0, 0
-	s.expiring.removedKeys, s.expiring.removedFields = 0, 0
-	s.expiring.timeCapReached, s.expiring.spent, s.expiring.stalePercent = 0, 0, 0
+	s.expiring.ResetStats()
 	s.resetReplicationStats()
 	call.Out.OK()
 }

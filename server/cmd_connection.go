@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/acl"
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/admit"
 )
 
 const (
@@ -33,7 +34,7 @@ func (s *Server) connectionSpecs() []*command.Spec {
 }
 
 func (s *Server) cmdPing(call *command.Call) {
-	if c := session(call); c.listens() && !c.out.RESP3() && len(call.Args) <= 2 {
+	if c := session(call); c.Listens() && !c.out.RESP3() && len(call.Args) <= 2 {
 		// A client in subscriber mode expects only messages.
 		call.Out.Array(2)
 		call.Out.BulkString("pong")
@@ -72,8 +73,8 @@ func (s *Server) cmdReset(call *command.Call) {
 	}
 	s.endTransaction(c)
 	s.monitors.remove(c)
-	s.pubsub.leave(c)
-	s.stopTracking(c)
+	s.pubsub.Leave(&c.subs)
+	s.observers.Tracking.Stop(c.id)
 	c.flags &^= flagMonitor | flagReplyOff | flagReplySkip | flagReplySkipNext | flagReadonly | flagNoTouch | flagNoEvict | flagImporting | flagPassword
 	c.db, c.name = 0, ""
 	c.out.Proto = 2
@@ -103,7 +104,7 @@ func (s *Server) cmdAuth(call *command.Call) {
 // authenticate logs the connection in as a user, or answers that it may not.
 func (s *Server) authenticate(call *command.Call, name, password []byte) {
 	if s.managed.users.awaited {
-		call.Fail(errUsersAwaited)
+		call.Fail(admit.ErrNoUsers)
 		return
 	}
 	c, u := session(call), s.users.Find(string(name))

@@ -11,6 +11,8 @@ import (
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/dataset"
+	"github.com/lockstep-db/lockstep/server/internal/admit"
+	"github.com/lockstep-db/lockstep/server/internal/keys"
 )
 
 func (s *Server) debugSpec() *command.Spec {
@@ -179,7 +181,7 @@ func (s *Server) debugPopulate(call *command.Call) {
 }
 
 func (s *Server) debugSetActiveExpire(call *command.Call) {
-	s.expiring.off = string(call.Args[2]) == "0"
+	s.expiring.Off = string(call.Args[2]) == "0"
 	call.Out.OK()
 }
 
@@ -192,10 +194,10 @@ func (s *Server) beginReload(call *command.Call) (answer func(command.ReplyError
 	uplink := s.repl.Uplink()
 	switch {
 	case !call.MayWait:
-		call.Fail(errNotInMulti)
+		call.Fail(admit.ErrNotInMulti)
 		return nil, false
 	case s.loading || s.reloading || uplink != nil && uplink.Transfer() != nil:
-		call.Fail(errLoading)
+		call.Fail(admit.ErrLoading)
 		return nil, false
 	}
 	s.reloading = true
@@ -250,7 +252,7 @@ func (s *Server) debugReload(call *command.Call) {
 	s.saveFor(func(failure command.ReplyError) {
 		if failure != "" {
 			s.loading = false
-			s.waits.signalAll(-1)
+			s.observers.Blocked.SignalAll(keys.All)
 			answer(failure)
 			return
 		}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/keys"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 )
 
@@ -90,7 +91,7 @@ func (s *Server) foundAgain(found *aof.Stored, err error, done func(error)) {
 // logLoadedAgain returns to normal service. Its result is the client's error, "" if there is none.
 func (s *Server) logLoadedAgain(err error) command.ReplyError {
 	s.loading = false
-	s.waits.signalAll(-1)
+	s.observers.Blocked.SignalAll(keys.All)
 	if err != nil {
 		s.log.Warningf("DEBUG LOADAOF: %v", err)
 		return asReply(err)

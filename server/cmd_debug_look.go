@@ -164,7 +164,7 @@ func (s *Server) debugPauseCron(call *command.Call) {
 
 // debugReplicate appends a command to the stream without executing it here.
 func (s *Server) debugReplicate(call *command.Call) {
-	if s.mayOriginate() {
+	if s.state().Originates() {
 		call.Also(call.Args[2:]...)
 	}
 	call.Out.OK()

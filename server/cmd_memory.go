@@ -5,6 +5,7 @@ import (
 	"runtime/debug"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/arg"
 	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 )
 
@@ -22,7 +23,7 @@ func (s *Server) memorySpec() *command.Spec {
 			sub("malloc-stats", 2, 0, s.cmdMallocStats),
 			sub("purge", 2, 0, s.cmdMemoryPurge),
 			sub("stats", 2, 0, s.cmdMemoryStats),
-			helpSpec(
+			arg.HelpSpec(
 				"DOCTOR", "    Return memory problems reports.",
 				"MALLOC-STATS", "    Return internal statistics report from the memory allocator.",
 				"PURGE", "    Attempt to purge dirty pages for reclamation by the allocator.",
@@ -104,8 +105,8 @@ func (s *Server) cmdMemoryStats(call *command.Call) {
 	number("clients.normal", use.clients-s.replicaMemory())
 	number("cluster.links", 0)
 	number("aof.buffer", 0)
-	_, scripts := s.scripts.memory()
-	_, libraries := s.functions.memory()
+	_, scripts := s.scripts.cache.Memory()
+	_, libraries := s.functions.Memory()
 	number("lua.caches", scripts)
 	number("functions.caches", libraries)
 	for i := range s.keyspace.Databases() {

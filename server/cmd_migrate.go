@@ -9,6 +9,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/dataset"
+	"github.com/lockstep-db/lockstep/server/internal/admit"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
 
@@ -185,33 +186,27 @@ func (s *Server) migrateRequest(call *command.Call, m *migration, o migrateOptio
 
 // migrated ends a MIGRATE: it removes the keys that the other server has confirmed.
 func (s *Server) migrated(m *migration, r migrateResult) {
-	if s.migrating--; s.migrating == 0 && !s.pause.active {
+	if s.migrating--; s.migrating == 0 && s.pause.State() == 0 {
 		s.releaseHeld()
-		defer s.waits.signalPutOff()
+		defer s.observers.Blocked.SignalPutOff()
 	}
 	c := m.c
 	if c.blocked == nil || c.blocked != m.blocked {
 		return // the client no longer waits, so the keys stay here
 	}
-	reply := r.reply
-	if len(r.restored) > 0 && !m.copy && (s.pause.active || s.gate(c, m.spec, m.args) != "") {
-		reply, r.restored = errMigrateKept, nil
-	}
-	before := len(c.out.Buf)
-	call := s.executing.call
-	s.prepare(c, call, m.spec, m.args, m.db, 0)
-	whole := s.executing.enter(c)
-	s.commands.Execute(call, &command.Spec{Name: "migrate", Flags: command.Write, Run: func(call *command.Call) {
-		m.remove(call, r.restored)
-		if reply != "" {
-			call.Fail(reply)
+	inv, before := s.executing.call, len(c.out.Buf)
+	if len(r.restored) > 0 && !m.copy {
+		if v := s.verdict(inv, admit.MigrateEnd, c, m.spec, m.args); v.Action == admit.Run {
+			end := *m.spec
+			end.Run = func(call *command.Call) { m.remove(call, r.restored) }
+			s.prepare(c, inv, m.args, m.db, 0)
+			s.execute(c, inv, v, &end)
 		} else {
-			call.Out.OK()
+			r.reply = errMigrateKept
 		}
-	}})
-	s.executing.leave(whole)
+	}
+	s.replyOutcome(c, r.reply)
 	s.unblocked(c)
-	s.hasWritten(c)
 	s.sendReply(c, before)
 	s.afterReply(c, m.spec)
 	s.afterWait(c, m.blocked)
@@ -219,9 +214,6 @@ func (s *Server) migrated(m *migration, r migrateResult) {
 
 // remove removes the keys that have moved. Replicas get a DEL.
 func (m *migration) remove(call *command.Call, restored []int) {
-	if m.copy {
-		return
-	}
 	effect := [][]byte{[]byte("DEL")}
 	for _, i := range restored {
 		if call.Remove(m.keys[i]) {

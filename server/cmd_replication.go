@@ -6,6 +6,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/upstream"
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/internal/proxy"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/replication"
@@ -127,7 +128,7 @@ func (s *Server) cmdReplConf(call *command.Call) {
 			s.repl.Uplink().AnswerGetAck(words[1])
 			s.core.ApplySyncPolicy()
 		}
-	case len(words) > 0 && foldIs(words[0], passedClient):
+	case len(words) > 0 && foldIs(words[0], proxy.Option):
 		if refusal := s.takeClient(c, words[1:]); refusal != "" {
 			call.Fail(refusal)
 			return

@@ -9,7 +9,6 @@ import (
 // serverSpecs are the commands about the process.
 func (s *Server) serverSpecs() []*command.Spec {
 	open := command.Loading | command.Stale
-	s.debugCommand = s.debugSpec()
 	return []*command.Spec{
 		{Name: "time", Arity: 1, Flags: open | command.Fast, Run: s.cmdTime},
 		{Name: "info", Arity: -1, Flags: open, Categories: command.CatDangerous, Run: s.cmdInfo},
@@ -23,7 +22,7 @@ func (s *Server) serverSpecs() []*command.Spec {
 		s.aclSpec(),
 		s.migrateSpec(),
 		s.configSpec(),
-		s.debugCommand,
+		s.debugSpec(),
 		s.memorySpec(),
 	}
 }

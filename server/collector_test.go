@@ -72,7 +72,7 @@ func TestTheHeapLeavesRoomForTheSocketsOfClientsThatSendMuch(t *testing.T) {
 	arrive := func(n, bytes int, want int64) {
 		t.Helper()
 		for range n {
-			c := &conn{Socket: wire.Socket{FD: -1}}
+			c := &conn{server: s, Socket: wire.Socket{FD: -1}}
 			clients = append(clients, c)
 			s.received(c, bytes)
 			s.received(c, bytes)

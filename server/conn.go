@@ -6,6 +6,8 @@ import (
 	"github.com/lockstep-db/lockstep/server/acl"
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/internal/pubsub"
+	"github.com/lockstep-db/lockstep/server/internal/watch"
 	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/resp"
@@ -27,7 +29,6 @@ const (
 	flagMonitor
 	flagMulti     // between MULTI and EXEC
 	flagDirtyExec // a command could not be queued: EXEC fails
-	flagDirtyCAS  // a watched key was touched: EXEC does nothing
 	flagAuthenticated
 	flagPaused        // waits for the end of CLIENT PAUSE
 	flagReplyOff      // CLIENT REPLY OFF
@@ -51,6 +52,7 @@ const (
 // conn is one client. The reactor owns it.
 type conn struct {
 	wire.Socket // FD is -1 for the commands of a stream or a script
+	server      *Server
 	id          int64
 	flags       connFlags
 	ahead       ahead // what will probably come next
@@ -75,7 +77,7 @@ type conn struct {
 	lastCmd   *command.Spec
 
 	tx      *transaction // MULTI's queue; nil when unused
-	watches []*watch     // WATCH's keys
+	watches watch.Set    // WATCH's keys
 	cursors []string     // the commands for which it may still have a cursor of the server that has passed it on
 	files   *filesMet    // what its request needs from files; nil: nothing
 	blocked *blocking    // waits for something (WAIT, pause); nil when not
@@ -84,11 +86,9 @@ type conn struct {
 	netInput, netOutput int64 // bytes, for CLIENT LIST
 	commands            int64
 	reading             int   // bytes of requests that are being executed
-	interests           int   // bytes that subscriptions, watched keys and the like occupy
 	measured            int64 // its size in bytes when last measured; see clientSizes
 
-	subs     *subscriptions // its subscriptions; nil: it is not in subscriber mode
-	tracking *tracker       // client-side caching; nil: off
+	subs pubsub.Subscriber
 
 	replica *link.Feed // its side of replication, when this is a replica
 	session commit.Session
@@ -113,8 +113,8 @@ func (s *Server) closeConn(c *conn) {
 		s.forgetFiles(c)
 	}
 	s.monitors.remove(c)
-	s.pubsub.leave(c)
-	s.stopTracking(c)
+	s.pubsub.Leave(&c.subs)
+	s.observers.Tracking.Stop(c.id)
 	s.stopMeasuring(c)
 	if c.sendsMuch {
 		s.process.Heap.Senders--
@@ -135,7 +135,7 @@ func (s *Server) closeConn(c *conn) {
 		s.replicaClosed(c)
 	}
 	if c.has(flagPassed) {
-		s.endPassage(c)
+		s.proxy.End(c)
 	}
 	s.dropped += cap(c.in) + c.out.Size() + c.parser.Memory()
 	c.in = nil
@@ -165,7 +165,3 @@ func (c *conn) set(f connFlags, on bool) {
 		c.flags &^= f
 	}
 }
-
-// interested adds (n = 1) or removes (n = -1) the memory of something that a
-// connection has asked to be notified of.
-func (c *conn) interested(n int, name string) { c.interests += n * (len(name) + interestOverhead) }

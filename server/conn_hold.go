@@ -55,13 +55,20 @@ func (s *Server) releaseHeld() {
 // resumeRequests presents all requests again that have waited.
 func (s *Server) resumeRequests() {
 	s.releaseHeld()
-	s.waits.signalPutOff()
+	s.observers.Blocked.SignalPutOff()
 	s.reactor.Again()
 }
 
 // resumeWrites lets the writes go on that have waited, unless something else holds them.
 func (s *Server) resumeWrites() {
-	if !s.writesHeld() {
+	if !s.state().HoldsWrites() {
 		s.resumeRequests()
 	}
+}
+
+// throttled reports whether c waits although nobody has asked for that: for the work of its own command, or with a
+// write that the server holds back. To the client that must look like a slow server, and no different.
+func (s *Server) throttled(c *conn) bool {
+	return c.blocked.forWork() || c.files != nil && c.files.reading ||
+		c.has(flagPaused) && s.pause.State() == 0 && s.state().HoldsWrites()
 }

@@ -132,7 +132,7 @@ func (s *Server) consumeNext(c *conn, data []byte, owned bool) {
 	borrowed := s.buffers.Lend(&c.out, c.replied)
 	c.reading = len(data)
 	before := len(c.out.Buf)
-	used := s.execute(c, data)
+	used := s.runRequests(c, data)
 	replied := max(0, len(c.out.Buf)-before)
 	s.replied, c.replied = s.replied+replied, max(replied, c.replied/2)
 	if borrowed && len(c.out.Buf) == 0 { // the request is not complete, or waits
@@ -164,7 +164,7 @@ func (s *Server) consumeNext(c *conn, data []byte, owned bool) {
 	default:
 		c.in = append(c.in[:0], rest...)
 	}
-	if c.has(flagPassed) && len(c.in) > 0 && s.passing.open[c] == nil {
+	if c.has(flagPassed) && len(c.in) > 0 && !s.proxy.Carries(c) {
 		s.passOn(c, nil) // it had arrived before the order to follow the successor
 	}
 	s.boundInput(c)
@@ -211,9 +211,9 @@ func (s *Server) readOn(c *conn) {
 	s.connEvents(c)
 }
 
-// execute runs the complete requests at the front of data and returns how many
+// runRequests runs the complete requests at the front of data and returns how many
 // bytes they were.
-func (s *Server) execute(c *conn, data []byte) (used int) {
+func (s *Server) runRequests(c *conn, data []byte) (used int) {
 	looked, until, secondHalf := 0, s.executing.began+halfShare(len(data)), false
 	for used < len(data) && c.blocked == nil && !c.has(flagPaused|flagPassed) {
 		if s.executing.began > until { // each command has read the clock at its end

@@ -53,9 +53,8 @@ func (s *Server) cron() {
 	begun := s.clock.Elapsed()
 	defer func() { s.stats.CronTime += s.clock.Elapsed() - begun }()
 	if !s.loading {
-		s.expiring.begin(s)
+		s.expiring.Tick()
 		s.keyspace.ForgetProduced(s.clock.UnixMilli, producersPerCron)
-		s.expireOwn()
 		s.dataFileCron()
 		s.saving.check(s)
 		s.aof.Tick()
@@ -64,7 +63,7 @@ func (s *Server) cron() {
 	s.storeWork()
 	s.sweep()
 	s.clientsCron()
-	s.boundTracking()
+	s.observers.Tracking.Trim()
 	s.sampleRates()
 	s.memory.sample(s)
 	s.shutdownCron()
@@ -139,7 +138,7 @@ func (s *Server) idle(c *conn) time.Duration { return s.clock.Mono - c.lastUsed 
 
 func (s *Server) clientCron(c *conn) {
 	idle := s.clientsHeard - c.lastUsed // a later request may be waiting for its turn
-	if t := s.config.Timeout; t > 0 && idle > time.Duration(t)*time.Second && c.blocked == nil && !c.listens() &&
+	if t := s.config.Timeout; t > 0 && idle > time.Duration(t)*time.Second && c.blocked == nil && !c.Listens() &&
 		c.flags&(flagPrimary|flagReplica|flagMonitor|flagPaused|flagPutOff) == 0 && !c.session.Pending() && !c.session.Held() {
 		s.log.Verbosef("Closing idle client %s", c.peer)
 		s.closeConn(c)

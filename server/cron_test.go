@@ -14,7 +14,7 @@ import (
 func TestASetClockMakesNobodyIdle(t *testing.T) {
 	s := stillServer(t)
 	s.config.Timeout, s.clientsHeard = 300, s.clock.Mono
-	c := &conn{Socket: wire.Socket{FD: -1}, lastUsed: s.clock.Mono}
+	c := &conn{server: s, Socket: wire.Socket{FD: -1}, lastUsed: s.clock.Mono}
 	s.clock.UnixMilli += time.Hour.Milliseconds()
 	if s.clientCron(c); c.has(flagClosed) {
 		t.Error("a client that has just sent something was disconnected")
@@ -29,7 +29,7 @@ func TestASetClockMakesNobodyIdle(t *testing.T) {
 func TestAClientThatWasPutOffIsNotIdle(t *testing.T) {
 	s := stillServer(t)
 	s.config.Timeout, s.clientsHeard = 1, s.clock.Mono
-	c := &conn{Socket: wire.Socket{FD: -1}, flags: flagPutOff, lastUsed: s.clock.Mono - time.Minute}
+	c := &conn{server: s, Socket: wire.Socket{FD: -1}, flags: flagPutOff, lastUsed: s.clock.Mono - time.Minute}
 	if s.clientCron(c); c.has(flagClosed) {
 		t.Error("it was disconnected")
 	}
@@ -41,8 +41,8 @@ func TestWorkThatCanWaitGetsMoreOfALongTurn(t *testing.T) {
 	const keys = 200_000
 	for name, slice := range map[string]func(s *Server) (left bool){
 		"expiry": func(s *Server) bool {
-			s.expiring.slice(s)
-			return s.expiring.timer != nil
+			s.expiring.Tick()
+			return s.keyspace.DB(0).Len() > 0
 		},
 		"deleted data": func(s *Server) bool {
 			s.keyspace.FlushAll()

@@ -30,21 +30,16 @@
 //	client_*.go, output_limit.go   a line of CLIENT LIST; clients that need too much memory
 //	users.go     the user that a connection acts as, and what that user may do
 //
-//	dispatch.go  from a request to its command, and on to its reply. gate.go: whether the command
-//	             may run now
-//	execution.go the command that is being executed
+//	dispatch.go  from a request to its command, and on to its reply
+//	admission.go what package admit is asked before any command. rejection.go: what a client is told then
+//	execution.go the one place where commands run
 //	effects.go   from a command's effects to the log
-//	multi.go     MULTI, EXEC, DISCARD. watch.go: WATCH
-//	key_hooks.go who else must learn that a key has changed
-//	blocking.go  commands that wait for keys. pause.go: clients that wait for a pause's end
-//	scripting*.go, functions*.go   scripts, and what other clients may do meanwhile
-//	expire*.go, eviction.go   keys that the server removes by itself
+//	multi.go     MULTI, EXEC, DISCARD, WATCH
+//	blocking.go  commands that wait for keys
+//	scripting*.go   running a script, and what other clients may do meanwhile
 //	push.go      messages to clients that no request asked for
-//	pubsub.go    channels and their subscribers. notify.go: keyspace events; notify_fields.go: with
-//	             the fields that they are about
-//	tracking.go  client-side caching
-//	map_room.go  maps of names that shrink when clients have left them
-//	redirect.go  from a replica to the primary, for clients that understand it
+//	parts_host.go, parts_client.go   the server and a connection as the packages see them that have
+//	             subscriptions, tracking, expiry, eviction, pauses and the proxy
 //
 //	cmd_*.go, args.go   the commands about the server, not about keys
 //	migrate_link.go   what MIGRATE says to the other server
@@ -63,7 +58,6 @@
 //	aof*.go      the AOF: loading it, and what package live, which writes it, sees of the server
 //	wait.go, failover.go   WAIT; FAILOVER
 //	refusal.go   why a primary refuses writes: disk, memory, too few replicas
-//	quorum.go    which writes a reply reveals
 //	snapshot_*.go, save_point.go, data_file.go   when data is saved and loaded, and for whom.
 //	             Package snapshot makes the snapshot
 //	trial_load.go   a load without a server, for package check

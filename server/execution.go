@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/admit"
+	"github.com/lockstep-db/lockstep/server/internal/keys"
 )
 
 // execution is the command that is being executed. Commands that are a part of it, those
@@ -13,30 +15,85 @@ import (
 // their own, so that this one stays as it is (serveWhileBusy).
 type execution struct {
 	client *conn         // the client that sent it; nil between two commands
-	call   *command.Call // reused for every command, and so is queued
-	queued *command.Call // for the commands of a transaction, while call is EXEC
+	call   *invocation   // reused for every command, and so is queued
+	queued *invocation   // for the commands of a transaction, while call is EXEC
 	began  time.Duration // when the command began, on clock.Elapsed
-	pushes heldPushes    // for client, once it has its reply
-	// outOfMemory is what the gate found before the command. Its scripts go by that, as in Redis: to look again
+	pushes []byte        // messages for client, which must not come before or within its reply
+	// outOfMemory is what eviction found before the command. Its scripts go by that, as in Redis: to look again
 	// would evict keys in the middle of a transaction, or refuse its second half.
 	outOfMemory bool
 }
 
 func (s *Server) newExecution() execution {
-	return execution{call: &command.Call{Env: &s.env}, queued: &command.Call{Env: &s.env}}
+	return execution{call: s.newInvocation(), queued: s.newInvocation()}
 }
 
-// enter begins to execute for c, and reports whether it is a command of its own, not a
-// part of another one. leave ends that.
-func (e *execution) enter(c *conn) (whole bool) {
-	whole = e.client == nil
-	e.client = c
-	return whole
+// invocation is a call with its keys, which admission, tracking and the quorum share.
+type invocation struct {
+	command.Call
+	keys keys.Refs
 }
 
-func (e *execution) leave(whole bool) {
-	if whole {
-		e.client = nil
+func (s *Server) newInvocation() *invocation { return &invocation{Call: command.Call{Env: &s.env}} }
+
+// prepare fills a call with everything that a command may ask about the request, the connection
+// and the time.
+func (s *Server) prepare(c *conn, call *invocation, args [][]byte, db, size int) {
+	call.Args, call.RequestBytes = args, size
+	call.DBIndex, call.DB = db, s.keyspace.DB(db)
+	call.Out = &c.out.Writer
+	call.Now = s.clock.UnixMilli
+	call.Session = c
+	call.FromPrimary = c.has(flagPrimary)
+	call.NoTouch = c.has(flagNoTouch)
+	call.Importing = s.config.ImportMode && !s.isReplica()
+	call.MayWait = s.executing.client == nil && c.flags&(flagPrimary|flagReplica) == 0
+}
+
+// execute runs a prepared command for a client, and tells the core what the reply must wait for. No
+// command runs anywhere else.
+func (s *Server) execute(c *conn, inv *invocation, v admit.Verdict, spec *command.Spec) {
+	if v.Action != admit.Run {
+		panic("a command was not admitted: " + spec.FullName())
+	}
+	outer, wrote := s.executing.client, c.session.Wrote
+	s.executing.client, inv.Expiry = c, v.Expiry
+	s.settleChanges() // keys that the server has just evicted, or removed as expired
+	s.commands.Execute(&inv.Call, spec)
+	if c.session.Wrote != wrote && spec.Flags&command.ReadOnly != 0 {
+		c.session.Seen, c.session.Wrote = c.session.Wrote, wrote // it has removed expired keys; only quorum mode waits for that
+	}
+	if t := s.observers.Tracking; t.Clients() > 0 {
+		t.Ran(c.id, spec, inv.Args, &inv.keys)
+	}
+	if s.observers.Revealed.Recording() {
+		s.noteRevealed(c, inv, v)
+	}
+	if v.Reply&admit.Lease != 0 && inv.Waiting == nil {
+		s.core.NeedLease(c.asSession())
+	}
+	s.executing.client = outer
+}
+
+// noteRevealed records how much of the stream the client has seen. That happens also within
+// transactions and scripts, because the reply of the whole depends on all their commands.
+func (s *Server) noteRevealed(c *conn, inv *invocation, v admit.Verdict) {
+	w, class := &s.observers.Revealed, s.classes[inv.Spec.ID()]
+	if class&admit.Writes != 0 {
+		w.Wrote(class, &inv.Call, &inv.keys)
+	}
+	s.settleChanges()
+	// The keys do not matter if the reply waits for all writes anyway, or if they are safe.
+	if v.Reply&admit.Revealed != 0 && c.session.Wrote < w.Newest() && !s.core.Settled(w.Newest()) {
+		c.session.Seen = max(c.session.Seen, w.By(class, &inv.Call, &inv.keys))
+	}
+}
+
+// settleChanges gives changed keys their place in the stream, except within a transaction or a script,
+// whose effects are not there yet.
+func (s *Server) settleChanges() {
+	if s.observers.Revealed.Unsettled() && s.effects.depth == 0 {
+		s.observers.Revealed.Settle(s.core.LastChange())
 	}
 }
 

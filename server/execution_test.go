@@ -37,7 +37,7 @@ func TestWhatWasNoCommandCountsForNone(t *testing.T) {
 			defer s.releaseDataFile()
 			const idle = time.Hour
 			s.executing.began = -idle
-			executes(s, &conn{Socket: wire.Socket{FD: -1}, flags: flagAuthenticated, user: s.users.Default()})
+			executes(s, &conn{server: s, Socket: wire.Socket{FD: -1}, flags: flagAuthenticated, user: s.users.Default()})
 			spec, _ := s.commands.Find([]byte("set"))
 			if calls, took := s.stats.Command(spec.ID()); calls != 1 || took >= idle {
 				t.Errorf("%d calls of SET took %s", calls, took)

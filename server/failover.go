@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/internal/pause"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/replication"
@@ -146,7 +147,7 @@ func (s *Server) beginFailover(o failoverOptions) {
 	if o.hasTimeout {
 		fo.wait.Deadline = s.clock.Elapsed() + o.timeout
 	}
-	s.pauseClients(century, false, pauseForFailover)
+	s.pause.Begin(century, false, pause.ForFailover)
 }
 
 // awaitFailoverTarget begins to wait until the target has all writes so far.
@@ -259,5 +260,5 @@ func (s *Server) endFailover() {
 	s.repl.failover.ticker.Stop()
 	s.repl.failover = failover{}
 	s.repl.FailingOver = false
-	s.unpauseClients(pauseForFailover)
+	s.pause.End(pause.ForFailover)
 }

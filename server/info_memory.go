@@ -69,7 +69,7 @@ func (s *Server) memoryUse() memoryUse {
 	conns := s.takeCensus()
 	use.replies, use.requests = int64(use.store.Lent)+conns.replies, conns.requests
 	use.clients = conns.besideReplies + use.replies
-	use.total = int64(use.store.Used()) + use.clients + s.tracking.memory() + s.logMemory() + s.snapshotMemory() + s.scriptMemory() + s.scriptBuffers() + baseMemory
+	use.total = int64(use.store.Used()) + use.clients + s.observers.Tracking.Memory() + s.logMemory() + s.snapshotMemory() + s.scriptMemory() + s.scriptBuffers() + baseMemory
 	return use
 }
 
@@ -161,16 +161,16 @@ func (s *Server) infoMemory(b *telemetry.Info) {
 // infoScripts reports the memory of scripts and functions: the machines that they
 // run in, and what was loaded into them.
 func (s *Server) infoScripts(b *telemetry.Info) {
-	eval, scripts := s.scripts.memory()
-	functions, libraries := s.functions.memory()
+	eval, scripts := s.scripts.cache.Memory()
+	functions, libraries := s.functions.Memory()
 	eval += s.scripts.buffers()
-	functions += s.functions.buffers()
+	functions += s.functions.Buffers()
 	b.Size("used_memory_lua", eval)
 	b.Field("used_memory_vm_eval", eval)
 	b.Field("used_memory_scripts_eval", scripts)
-	b.Field("number_of_cached_scripts", len(s.scripts.bySHA))
-	b.Field("number_of_functions", s.functions.count())
-	b.Field("number_of_libraries", len(s.functions.libraries))
+	b.Field("number_of_cached_scripts", s.scripts.cache.Len())
+	b.Field("number_of_functions", s.functions.Count())
+	b.Field("number_of_libraries", s.functions.Libraries())
 	b.Field("used_memory_vm_functions", functions)
 	b.Size("used_memory_vm_total", eval+functions)
 	b.Field("used_memory_functions", libraries)
@@ -179,14 +179,14 @@ func (s *Server) infoScripts(b *telemetry.Info) {
 
 // scriptMemory is what scripts and functions occupy without their buffers, in bytes.
 func (s *Server) scriptMemory() int64 {
-	eval, scripts := s.scripts.memory()
-	functions, libraries := s.functions.memory()
+	eval, scripts := s.scripts.cache.Memory()
+	functions, libraries := s.functions.Memory()
 	return eval + scripts + functions + libraries
 }
 
 // scriptBuffers is what scripts and functions keep for their next run, in bytes. As replies, it is
 // no reason to evict data.
-func (s *Server) scriptBuffers() int64 { return s.scripts.buffers() + s.functions.buffers() }
+func (s *Server) scriptBuffers() int64 { return s.scripts.buffers() + s.functions.Buffers() }
 
 // infoCollector reports about the Go heap, which holds no data. Reading these
 // numbers does not stop the world.

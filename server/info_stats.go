@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/acl"
+	"github.com/lockstep-db/lockstep/server/internal/pubsub"
 	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 )
 
@@ -24,24 +25,20 @@ func (s *Server) infoStats(b *telemetry.Info) {
 	b.Field("expired_keys", env.Expired)
 	b.Field("expired_fields", env.ExpiredFields)  // as Valkey calls it
 	b.Field("expired_subkeys", env.ExpiredFields) // as Redis does
-	b.Field("expired_keys_active", s.expiring.removedKeys)
-	b.Field("expired_subkeys_active", s.expiring.removedFields)
-	b.Fraction("expired_stale_perc", s.expiring.stalePercent*100, 2)
-	b.Field("expired_time_cap_reached_count", s.expiring.timeCapReached)
-	b.Field("expire_cycle_cpu_milliseconds", int64(s.expiring.spent/time.Millisecond))
-	b.Field("evicted_keys", s.eviction.evicted)
+	s.expiring.Info(b)
+	b.Field("evicted_keys", s.eviction.Evicted())
 	b.Field("evicted_clients", st.EvictedClients)
-	b.Field("evicted_scripts", s.scripts.evicted)
-	s.infoEviction(b)
+	b.Field("evicted_scripts", s.scripts.cache.Evicted)
+	s.eviction.Info(b)
 	b.Field("keyspace_hits", env.Hits)
 	b.Field("keyspace_misses", env.Misses)
-	b.Field("pubsub_channels", len(s.pubsub.topics[topicChannel]))
-	b.Field("pubsub_patterns", len(s.pubsub.patterns))
-	b.Field("pubsubshard_channels", len(s.pubsub.topics[topicShard]))
+	b.Field("pubsub_channels", s.pubsub.Topics(pubsub.Channel))
+	b.Field("pubsub_patterns", s.pubsub.Topics(pubsub.Pattern))
+	b.Field("pubsubshard_channels", s.pubsub.Topics(pubsub.Shard))
 	b.Field("latest_fork_usec", 0)
 	b.Field("total_forks", 0)
 	b.Field("migrate_cached_sockets", 0)
-	b.Field("slave_expires_tracked_keys", len(s.ownExpiring))
+	b.Field("slave_expires_tracked_keys", s.expiring.Own())
 	for _, absent := range []string{ // monitoring expects these names, though their features do not exist here
 		"active_defrag_running", "active_defrag_hits", "active_defrag_misses", "active_defrag_key_hits", "active_defrag_key_misses",
 		"total_active_defrag_time", "current_active_defrag_time",
@@ -49,9 +46,10 @@ func (s *Server) infoStats(b *telemetry.Info) {
 	} {
 		b.Field(absent, 0)
 	}
-	b.Field("tracking_total_keys", len(s.tracking.keys))
-	b.Field("tracking_total_items", s.tracking.items)
-	b.Field("tracking_total_prefixes", len(s.tracking.prefixes))
+	tracked, readers, prefixes := s.observers.Tracking.Size()
+	b.Field("tracking_total_keys", tracked)
+	b.Field("tracking_total_items", readers)
+	b.Field("tracking_total_prefixes", prefixes)
 	b.Field("unexpected_error_replies", st.UnexpectedErrors)
 	b.Field("total_error_replies", st.ErrorReplies)
 	b.Field("dump_payload_sanitizations", 0)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
+	"github.com/lockstep-db/lockstep/server/internal/keys"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/snapshot"
@@ -187,18 +188,13 @@ func (in *intake) Replace(done func(link.Loaded, error)) {
 	s := in.s
 	s.log.Noticef("MASTER <-> REPLICA sync: Flushing old data")
 	s.loading = true
-	if s.env.Emptied != nil {
-		for i := range s.keyspace.Databases() {
-			s.env.Emptied(i)
-		}
-	}
-	s.forgetAll()
-	s.ownExpiring = nil
-	s.functions.flush()
+	s.observers.Removing(keys.All)
+	s.expiring.ForgetOwn()
+	s.functions.Flush()
 	ended := func(l *snapshot.Load, err error) {
 		s.loading = false
 		if err != nil {
-			s.functions.flush()
+			s.functions.Flush()
 			s.keyspace.FlushAll()
 		}
 		if in.base && (err != nil || !s.aof.OfferCopy(in.file)) {

@@ -42,7 +42,7 @@ func (b *besideLoad) take() (*snapshot.Load, error) {
 	var err error
 	for _, source := range b.libraries {
 		if err == nil {
-			err = b.s.functions.load(source, true)
+			err = b.s.functions.Load(source, true)
 		}
 	}
 	b.s.noteLoad(b.load, err)

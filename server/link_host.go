@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/internal/pause"
+	"github.com/lockstep-db/lockstep/server/internal/revealed"
 	"github.com/lockstep-db/lockstep/server/link"
 )
 
@@ -85,8 +87,17 @@ func (h linkHost) StoreEpoch(epoch uint64) {
 
 // PauseWrites implements commit.Host. The pause's own timer ends later than the handover's.
 func (h linkHost) PauseWrites(d time.Duration) {
-	h.s.pauseClients(d+time.Second, false, pauseForFailover)
+	h.s.pause.Begin(d+time.Second, false, pause.ForFailover)
 }
 
 // UnpauseWrites implements commit.Host.
-func (h linkHost) UnpauseWrites() { h.s.unpauseClients(pauseForFailover) }
+func (h linkHost) UnpauseWrites() { h.s.pause.End(pause.ForFailover) }
+
+// QuorumChanged implements commit.Host.
+func (h linkHost) QuorumChanged() {
+	o := &h.s.observers
+	if o.Revealed = (revealed.Writes{}); h.s.core.Quorum() {
+		o.Revealed = revealed.Since(h.s.keyspace, h.s.core.LastChange())
+	}
+	o.Rehook()
+}

@@ -67,7 +67,7 @@ func (s *Server) clientsHadTheirTime(since time.Duration) bool {
 // are large or the turn is long.
 func (s *Server) endLongTurn() {
 	switch {
-	case s.waits.busy:
+	case s.scripts.run != nil:
 		return
 	case s.clientsHadTheirTime(s.reactor.TurnBegan()) && !s.stopped:
 		s.endTurn()
@@ -116,18 +116,14 @@ func (s *Server) endTurn() {
 	}
 	s.serveReady() // clients that wait for keys which no command made ready: after a load, the end of a pause, or expiry
 	s.resumeWaiting()
-	if s.core.Quorum() {
-		s.settleChanges() // keys that timers have removed
-	}
+	s.settleChanges() // keys that timers have removed
 	if s.core.TurnIsFull() {
 		s.reactor.Again()
 	}
 	if s.config.Managed && s.aof.MarkIsDue() && !s.loading && s.effects.depth == 0 { // a slow script may have selected what is not in the stream yet
 		s.aof.MarkStream(s.streamDB())
 	}
-	if len(s.tracking.changed) > 0 {
-		s.broadcastInvalid()
-	}
+	s.observers.Tracking.Broadcast()
 	if s.clientSizes.limit > 0 {
 		s.evictClients()
 	}
@@ -140,7 +136,7 @@ func (s *Server) endTurn() {
 func (s *Server) commitTurn(busy *commit.Session) {
 	r := &s.decided
 	for {
-		s.core.Ready(commit.Turn{Busy: busy, Paused: s.pause.active}, r)
+		s.core.Ready(commit.Turn{Busy: busy, Paused: s.pause.State() != 0}, r)
 		if r.Announce {
 			s.publish()
 		}

@@ -84,7 +84,7 @@ func (s *Server) originFollows(change commit.RoleChange) {
 	f := &originFollowed{settings: o, watch: stop, state: instance.OriginState{Revision: o.Revision},
 		login: origin.Login{Address: o.Address(), User: o.User, Password: o.Password, TLS: change.Target.Login.TLS}}
 	f.guard = resync.Guard{Discard: o.Discard, Own: func() lineage.Copy {
-		return s.repl.AsCopy(s.keyspace.Len() == 0 && len(s.functions.libraries) == 0)
+		return s.repl.AsCopy(s.keyspace.Len() == 0 && s.functions.Libraries() == 0)
 	}}
 	s.managed.origin, s.repl.Guard = f, &f.guard
 	if o.Standby != nil {

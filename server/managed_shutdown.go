@@ -26,7 +26,7 @@ const successorSettles = time.Second
 func (s *Server) awaitSuccessor() bool {
 	m, now := &s.managed, s.clock.Elapsed()
 	s.stopping.deadline, s.stopping.tookWrites = now+s.shutdownTimeout(), now // a former primary may get its role back
-	if s.config.ShutdownTimeout != 0 && (s.passing.until != 0 || s.core.HandedOver()) {
+	if s.config.ShutdownTimeout != 0 && (s.proxy.Active() || s.core.HandedOver()) {
 		return true // clients of this former primary have yet to find its successor
 	}
 	if m.machine == nil || !m.machine.ActingPrimary() || s.config.ShutdownTimeout == 0 || m.alive.Err() != nil {
@@ -47,7 +47,7 @@ func (s *Server) mayBeSucceeded() bool {
 			st.succeededAt = now
 		}
 		st.tookWrites = now
-		return s.passing.until != 0 || m.Role() == instance.RolePrimary && now-st.succeededAt < successorSettles
+		return s.proxy.Active() || m.Role() == instance.RolePrimary && now-st.succeededAt < successorSettles
 	}
 	st.succeededAt = 0
 	if m.Verdict(now) != instance.WritesLeaseExpired {

@@ -91,3 +91,10 @@ func (s *Server) initManaged() error {
 	s.log.Noticef("Instance %s of cluster %s starts unassigned; the highest epoch it has obeyed is %d", kept.InstanceID, s.config.Cluster, kept.Epoch)
 	return nil
 }
+
+// leaderless reports whether the server neither leads nor follows: it has no role yet, or its
+// role has ended. Tools that only know masters and slaves must not take it for a second master.
+func (s *Server) leaderless() bool {
+	m := s.managed.machine
+	return m != nil && !m.ActingPrimary() && !s.repl.Follows()
+}

@@ -183,7 +183,7 @@ func (s *Server) makeStatus(now time.Duration) *instance.Status {
 		st.Loading = s.loadProgress()
 	}
 	keys := int64(s.keyspace.Len())
-	st.Keys, st.Libraries = &keys, len(s.functions.libraries)
+	st.Keys, st.Libraries = &keys, s.functions.Libraries()
 	return st
 }
 
@@ -194,7 +194,7 @@ func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
 	if declared := s.managed.declared; declared != nil {
 		st.Config = declared.State(s.config)
 	}
-	st.Memory = &instance.Memory{UsedBytes: int64(s.keyspace.Entries()), MaxBytes: s.config.Maxmemory, EvictedKeys: s.eviction.evicted}
+	st.Memory = &instance.Memory{UsedBytes: int64(s.keyspace.Entries()), MaxBytes: s.config.Maxmemory, EvictedKeys: s.eviction.Evicted()}
 	st.HighestDatabase = s.keyspace.Databases() - 1
 	for st.HighestDatabase > 0 && s.keyspace.DB(st.HighestDatabase).Len() == 0 {
 		st.HighestDatabase--
@@ -283,8 +283,8 @@ func (s *Server) scrape() admin.Counters {
 	c, usage := s.managed.board.counters(), make(chan *admin.Usage, 1)
 	s.reactor.Post(func() {
 		u := s.telemetry.Usage()
-		u.UsedMemoryBytes, u.MaxMemoryBytes = s.memoryToFree()+s.config.Maxmemory, s.config.Maxmemory
-		u.EvictedKeys, u.EvictedClients = s.eviction.evicted, s.stats.EvictedClients
+		u.UsedMemoryBytes, u.MaxMemoryBytes = s.eviction.Excess()+s.config.Maxmemory, s.config.Maxmemory
+		u.EvictedKeys, u.EvictedClients = s.eviction.Evicted(), s.stats.EvictedClients
 		u.BlockedClients, u.MaxClients = int64(s.stats.Blocked), int64(s.config.MaxClients)
 		usage <- u
 	})

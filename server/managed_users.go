@@ -26,12 +26,9 @@ import (
 const usersFile = "lockstep-users.acl"
 
 const (
-	// Clients try again when a server says that it is loading, but give up when their password is
-	// wrong.
-	errUsersAwaited command.ReplyError = "LOADING The operator has not told this instance yet who may log in"
-	errUsersTold    command.ReplyError = "ERR The operator of this cluster says who may log in. Change spec.users of the LockstepCluster, or the password in the user's Secret."
-	errNoInstance   command.ReplyError = "NOPERM Only instances of this cluster can introduce themselves as such; they log in as user " + instance.ReplicationUser
-	errNoNewEpoch   command.ReplyError = "STALEEPOCH A newer epoch is believed only from an instance that has logged in as user " + instance.ReplicationUser
+	errUsersTold  command.ReplyError = "ERR The operator of this cluster says who may log in. Change spec.users of the LockstepCluster, or the password in the user's Secret."
+	errNoInstance command.ReplyError = "NOPERM Only instances of this cluster can introduce themselves as such; they log in as user " + instance.ReplicationUser
+	errNoNewEpoch command.ReplyError = "STALEEPOCH A newer epoch is believed only from an instance that has logged in as user " + instance.ReplicationUser
 )
 
 // replicationRules are what an instance may do at another one.

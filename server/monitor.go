@@ -56,20 +56,6 @@ func (s *Server) showMonitors(c *conn, spec *command.Spec, args [][]byte) {
 	s.writeMonitors(source, c.db, spec, args)
 }
 
-// ranInScript is called for every command that a script has run in a database, because monitors
-// and client-side caching treat it like any other command.
-func (s *Server) ranInScript(db int, spec *command.Spec, args [][]byte) {
-	if len(s.monitors) > 0 && spec.Flags&(command.SkipMonitor|command.Admin) == 0 {
-		s.writeMonitors("lua", db, spec, args)
-	}
-	if s.tracking.clients > 0 {
-		s.track(spec, args)
-	}
-	if s.core.Quorum() {
-		s.noteSeen(spec, args)
-	}
-}
-
 func (s *Server) writeMonitors(source string, db int, spec *command.Spec, args [][]byte) {
 	if s.loading {
 		return

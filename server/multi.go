@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/admit"
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
@@ -119,15 +120,6 @@ func (s *Server) transactionSpecs() []*command.Spec {
 	return specs
 }
 
-// queues reports whether a command is queued until EXEC.
-func queues(spec *command.Spec) bool {
-	switch spec.Name {
-	case "exec", "discard", "multi", "watch", "quit", "reset":
-		return spec.Parent() != nil
-	}
-	return true
-}
-
 func (s *Server) enqueue(c *conn, spec *command.Spec, args [][]byte, sent int) {
 	c.tx.queue = append(c.tx.queue, queued{spec, s.keepQueued(c, args), sent})
 	if spec == s.selectCommand {
@@ -135,7 +127,7 @@ func (s *Server) enqueue(c *conn, spec *command.Spec, args [][]byte, sent int) {
 			c.tx.db = int(n)
 		}
 	}
-	flags := s.gateFlags(spec, args)
+	flags := s.flagsOf(spec, args)
 	c.tx.flags |= flags & queuedFlags
 	c.tx.lacks |= ^flags & queuedExemptions
 	c.tx.files = c.tx.files || worksOnFiles(spec)
@@ -169,14 +161,31 @@ func (s *Server) cmdDiscard(call *command.Call) {
 	call.Out.OK()
 }
 
+func (s *Server) cmdWatch(call *command.Call) {
+	c := session(call)
+	if c.has(flagMulti) {
+		call.Fail(errWatchInMulti)
+		return
+	}
+	for _, key := range call.Args[1:] {
+		s.observers.Watches.Add(&c.watches, c.db, key)
+	}
+	call.Out.OK()
+}
+
+func (s *Server) cmdUnwatch(call *command.Call) {
+	s.observers.Watches.Clear(&session(call).watches)
+	call.Out.OK()
+}
+
 // endTransaction forgets the queue and the watched keys.
 func (s *Server) endTransaction(c *conn) {
 	if c.tx != nil {
 		s.dropDrafts(c.tx.drafts)
 	}
 	c.tx = nil
-	c.flags &^= flagMulti | flagDirtyExec | flagDirtyCAS
-	s.unwatchAll(c)
+	c.flags &^= flagMulti | flagDirtyExec
+	s.observers.Watches.Clear(&c.watches)
 }
 
 func (s *Server) cmdExec(call *command.Call) {
@@ -189,15 +198,15 @@ func (s *Server) cmdExec(call *command.Call) {
 		s.endTransaction(c)
 		call.Fail(errExecAbort)
 		return
-	case c.has(flagDirtyCAS) || s.watch.anyExpired(s, c):
+	case s.observers.Watches.Spoiled(&c.watches):
 		s.endTransaction(c)
-		s.keyWrites.seesAll(c)
+		c.session.Seen = max(c.session.Seen, s.observers.Revealed.Newest())
 		call.Out.NullArray()
 		return
 	}
 	queue := c.tx.queue
 	// The transaction's own writes must not invalidate its watches.
-	s.unwatchAll(c)
+	s.observers.Watches.Clear(&c.watches)
 	reply, borrows := call.Out.Mark(), call.Out.Borrows
 	call.Out.Borrows = borrows && !c.tx.files // answerLate may have to copy the reply
 	call.Out.Array(len(queue))
@@ -205,15 +214,16 @@ func (s *Server) cmdExec(call *command.Call) {
 	s.effects.Begin()
 	c.tx.began, c.tx.gated = s.beginNow(), s.clock.Mono
 	for _, q := range queue {
-		if refusal := s.aclCheckExec(c, q); refusal != "" {
+		v := s.verdict(s.executing.queued, admit.Queued, c, q.spec, q.args)
+		if v.Action != admit.Run {
 			before := len(c.out.Buf)
-			c.out.Error(string(refusal))
+			c.out.Error(string(s.refused(s.executing.queued, admit.Queued, c, q.spec, q.args, v.Reason)))
 			s.stats.CountError(c.out.Buf[before:], false)
 			// As in Redis, EXEC has failed when the last command is denied.
 			call.Failed, call.Counted = true, true
 			continue
 		}
-		s.run(c, s.executing.queued, q.spec, q.args, q.sent)
+		s.run(c, s.executing.queued, v, q.spec, q.args, q.sent)
 		call.Failed, call.Counted = false, false
 	}
 	s.executing.queued.Args = nil // they may be large, and the next transaction far away

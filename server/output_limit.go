@@ -19,7 +19,7 @@ const outputBeforeLogin = 1 << 20
 func (s *Server) checkOutputLimit(c *conn) {
 	waiting := int64(c.waitingMore())
 	if c == s.executing.client {
-		waiting += int64(len(s.executing.pushes.messages))
+		waiting += int64(len(s.executing.pushes))
 	}
 	if c.replyIsLate() {
 		waiting += int64(len(c.blocked.pushes))
@@ -44,7 +44,7 @@ func (s *Server) checkOutputLimit(c *conn) {
 	s.stats.OutputLimits++
 	c.flags |= flagCloseNow
 	if c == s.executing.client {
-		s.executing.pushes = heldPushes{} // the replies stay for now: its command may refer to places in them
+		s.executing.pushes = nil // the replies stay for now: its command may refer to places in them
 	} else {
 		s.buffers.Discard(&c.out)
 	}
@@ -95,7 +95,7 @@ func outputClass(c *conn) int {
 	if c.has(flagReplica) {
 		return config.ClassReplica
 	}
-	if c.listens() {
+	if c.Listens() {
 		return config.ClassPubSub
 	}
 	return config.ClassNormal

@@ -8,18 +8,10 @@ import (
 // Messages that a connection gets without a request: those of channels, and invalidations
 // of keys that it caches.
 
-// heldPushes are messages for the connection whose command is being executed. They must not come
-// before or within its reply, so they leave after it.
-type heldPushes struct {
-	invalid  [][]byte // keys; nil stands for all keys
-	messages []byte
-}
-
-func (h *heldPushes) any() bool { return len(h.invalid)+len(h.messages) > 0 }
-
-// push sends an encoded message, which begins with the type byte of a push (RESP3). For a
+// Push sends an encoded message, which begins with the type byte of a push (RESP3). For a
 // connection that speaks RESP2 it becomes an array of the same parts.
-func (s *Server) push(c *conn, message []byte) {
+func (c *conn) Push(message []byte) {
+	s := c.server
 	if c == s.executing.client {
 		s.hold(c, message)
 		return
@@ -33,8 +25,8 @@ func (s *Server) hold(c *conn, message []byte) {
 	if c.has(flagCloseNow) {
 		return
 	}
-	s.executing.pushes.messages = appendPush(s.executing.pushes.messages, message, c)
-	if len(s.executing.pushes.messages) > outputCheck {
+	s.executing.pushes = appendPush(s.executing.pushes, message, c)
+	if len(s.executing.pushes) > outputCheck {
 		s.checkOutputLimit(c)
 	}
 }
@@ -42,14 +34,15 @@ func (s *Server) hold(c *conn, message []byte) {
 // noPushes are the states in which a connection gets none.
 const noPushes = flagClosed | flagCloseNow | flagCloseAfterReply | flagReplica
 
-// pushShared is push for a message whose last part is not copied. That part counts towards the
+// PushShared is Push for a message whose last part is not copied. That part counts towards the
 // output limit of each client that has yet to read it, and once towards the server's memory.
-func (s *Server) pushShared(c *conn, begun []byte, last store.Draft) {
+func (c *conn) PushShared(begun []byte, last store.Draft) {
+	s := c.server
 	switch {
 	case c == s.executing.client || c.replyIsLate() || !c.out.Borrows:
 		whole := resp.Writer{Buf: begun}
 		whole.Bulk(last)
-		s.push(c, whole.Buf)
+		c.Push(whole.Buf)
 	case !c.has(noPushes):
 		loan := s.keyspace.LendDraft(last)
 		c.out.Buf = appendPush(c.out.Buf, begun, c)
@@ -98,18 +91,10 @@ func (s *Server) pushed(c *conn) {
 
 // releasePushes sends the held messages to c, whose command has been answered.
 func (s *Server) releasePushes(c *conn) {
-	h := &s.executing.pushes
-	if len(h.invalid) > 0 {
-		keys := h.invalid
-		h.invalid = nil
-		s.releaseInvalid(c, keys)
+	if c.flags&(flagClosed|flagCloseNow|flagCloseAfterReply) == 0 {
+		buf := c.pushBuffer()
+		*buf = append(*buf, s.executing.pushes...)
+		s.pushed(c)
 	}
-	if len(h.messages) > 0 {
-		if c.flags&(flagClosed|flagCloseNow|flagCloseAfterReply) == 0 {
-			buf := c.pushBuffer()
-			*buf = append(*buf, h.messages...)
-			s.pushed(c)
-		}
-		h.messages = s.buffers.Empty(h.messages)
-	}
+	s.executing.pushes = s.buffers.Empty(s.executing.pushes)
 }

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/admit"
 )
 
 // A primary with a role and a lease can still refuse writes: when its disk fails, when its memory
@@ -42,47 +42,24 @@ func (s *Server) refusal(now time.Duration) *instance.Refusal {
 }
 
 func (s *Server) resourceRefusal() *instance.Refusal {
-	switch {
-	case s.diskGate() != "":
+	switch state := s.state(); {
+	case state.Any(admit.DiskFailing):
 		if s.aofFailure() != nil {
 			return &instance.Refusal{Reason: instance.RefusesDisk, Message: fmt.Sprintf("the log on disk cannot be written (%s)", s.diskError())}
 		}
 		return &instance.Refusal{Reason: instance.RefusesDisk, Message: fmt.Sprintf(
 			"the last snapshot could not be written (%s), and stop-writes-on-bgsave-error is set", s.diskError())}
-	case s.config.Maxmemory > 0 && s.memoryToFree() > 0 && (s.eviction.policy.none || s.eviction.stuck):
+	case s.eviction.Exhausted():
 		return &instance.Refusal{Reason: instance.RefusesMemory, Message: fmt.Sprintf(
 			"its memory is full: maxmemory is %d bytes, and maxmemory-policy %s leaves nothing to evict", s.config.Maxmemory, s.config.MaxmemoryPolicy)}
-	case s.core.Stuck():
+	case state.Any(admit.QuorumLost):
 		return &instance.Refusal{Reason: instance.RefusesReplicas, Message: fmt.Sprintf(
 			"fewer than %d replicas acknowledge writes, which durability.mode Quorum asks for", s.repl.Sync().Replicas)}
-	case s.replicasGate() != "":
+	case state.Any(admit.FewReplicas):
 		return &instance.Refusal{Reason: instance.RefusesReplicas, Message: fmt.Sprintf(
 			"fewer than %d replicas are in step, which min-replicas-to-write asks for", s.config.MinReplicasToWrite)}
 	}
 	return nil
-}
-
-// diskGate refuses writes while the log on disk cannot be written, and after a snapshot
-// that could not be written.
-func (s *Server) diskGate() command.ReplyError {
-	if why := s.aofFailure(); why != nil {
-		return s.aofRefusal(why)
-	}
-	if s.saving.failed && s.config.StopWritesOnBgsaveError && len(s.config.Save) > 0 {
-		return errMisconf
-	}
-	return ""
-}
-
-// replicasGate refuses writes when too few replicas would get them.
-func (s *Server) replicasGate() command.ReplyError {
-	if s.core.Stuck() {
-		return errNoQuorum
-	}
-	if n := s.config.MinReplicasToWrite; n > 0 && s.config.MinReplicasMaxLag > 0 && s.repl.Good() < n {
-		return errNoReplicas
-	}
-	return ""
 }
 
 // diskError returns why the last attempt to write to the data directory failed; "" when it

@@ -14,6 +14,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
+	"github.com/lockstep-db/lockstep/server/internal/pause"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/replication"
@@ -152,9 +153,9 @@ func (h linkHost) RoleChanged(change commit.RoleChange) {
 	case commit.Fenced:
 		s.dismissWaiters(!change.Led) // nobody will acknowledge to this instance any more
 	case commit.Yielded:
-		s.unpauseClients(pauseByClient) // the clients have to move to the successor
+		s.pause.End(pause.ByClient) // the clients have to move to the successor
 	case commit.Retired:
-		s.unpauseClients(pauseByClient, pauseForShutdown)
+		s.pause.End(pause.ByClient, pause.ForShutdown)
 	case commit.Unassigned, commit.RelayPaused:
 	}
 }

@@ -85,15 +85,6 @@ func (sc *scripting) heedSignals() bool {
 	return false
 }
 
-// busyRefusal returns why a command may not run while a slow script does; "" when it may.
-func (s *Server) busyRefusal(spec *command.Spec) command.ReplyError {
-	run := s.scripts.run
-	if run == nil || !run.slow || spec.Flags&command.AllowBusy != 0 {
-		return ""
-	}
-	return run.busy()
-}
-
 // busy returns the error that names how to end the script.
 func (r *scriptRun) busy() command.ReplyError {
 	if r.eval {
@@ -108,11 +99,11 @@ func (r *scriptRun) busy() command.ReplyError {
 // key, because the script may change the key again.
 func (s *Server) serveWhileBusy() {
 	sc := &s.scripts
-	executing, tls, serving := s.executing, s.tls.plaintext, s.waits.busy
+	executing, tls := s.executing, s.tls.plaintext
 	if sc.spareTLS == nil {
 		sc.spareArrivals, sc.spareTLS = newArrivals(), make([]byte, len(tls))
 	}
-	s.executing, s.waits.busy = s.newExecution(), true
+	s.executing = s.newExecution()
 	s.tls.plaintext = sc.spareTLS
 	s.clock.Update()
 	s.serveArrivals() // requests that were read before the script began
@@ -122,7 +113,7 @@ func (s *Server) serveWhileBusy() {
 	s.serveArrivals()
 	s.arrivals = arrivals
 	s.commitTurn(&sc.run.c.session)
-	s.executing, s.tls.plaintext, s.waits.busy = executing, tls, serving
+	s.executing, s.tls.plaintext = executing, tls
 }
 
 // dispatchOthers handles the requests of clients, and new clients, except for one

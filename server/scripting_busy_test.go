@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/internal/scripts"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
@@ -27,7 +28,7 @@ func TestOnlyALibraryThatAClientSendsHasToLoadInTime(t *testing.T) {
 		}
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	trial := newLibraryTrial(ctx, compatVersion)
+	trial := scripts.NewTrial(ctx, scriptVersions(compatVersion))
 	if got := trial.Interrupt(); got != inTime {
 		t.Errorf("while a snapshot is checked: %q", got)
 	}

@@ -18,10 +18,18 @@ import (
 	"github.com/lockstep-db/lockstep/server/acl"
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/internal/admit"
 	"github.com/lockstep-db/lockstep/server/internal/commanddoc"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
+	"github.com/lockstep-db/lockstep/server/internal/eviction"
+	"github.com/lockstep-db/lockstep/server/internal/expiry"
+	"github.com/lockstep-db/lockstep/server/internal/observers"
+	"github.com/lockstep-db/lockstep/server/internal/pause"
 	"github.com/lockstep-db/lockstep/server/internal/process"
+	"github.com/lockstep-db/lockstep/server/internal/proxy"
+	"github.com/lockstep-db/lockstep/server/internal/pubsub"
+	"github.com/lockstep-db/lockstep/server/internal/scripts"
 	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/log/aof"
@@ -56,8 +64,9 @@ type Server struct {
 	ephemeral bool
 	log       *process.Logger
 	commands  *command.Table
+	classes   []admit.Class // by the ID of a command
 	// Commands that the dispatcher treats specially.
-	execCommand, debugCommand, pingCommand, selectCommand *command.Spec
+	execCommand, selectCommand *command.Spec
 
 	begun     chan struct{}  // closed when functions can be posted to the reactor
 	ready     chan struct{}  // closed when clients are served
@@ -86,42 +95,35 @@ type Server struct {
 	aclLog         acl.Log
 	authRequired   bool // clients must authenticate first; derived from users
 
-	conns         map[int64]*conn // by ID
-	replicaConns  int             // how many of them are replicas
-	clients       []*conn         // the same by descriptor; nil: not a client's
-	strangers     []*conn         // see accept_reserve.go; some may be closed
-	nextClientID  int64
-	replied       int // bytes of replies in this turn
-	buffers       *wire.Pool
-	spareTx       *transaction  // an empty one for the next MULTI; nil: there is none
-	clientsHeard  time.Duration // on the clock: the server has served what clients had sent until then
-	monitors      monitors
-	pubsub        pubsub
-	notifications notifications
-	tracking      tracking
-	clientSizes   clientSizes
-	pause         pause
-	paused        map[*conn]struct{}
-	placesInLine  int64   // how many holdBack has given out
-	resuming      []*conn // may continue with the requests that they sent while they had to wait
-	unfinished    []*conn // have had their share of a turn, and have more requests: see conn_share.go
-	migrating     int     // MIGRATEs under way
-	unfilled      int     // bytes that are missing in the drafts of all clients; see mostUnfilled
+	conns        map[int64]*conn // by ID
+	replicaConns int             // how many of them are replicas
+	clients      []*conn         // the same by descriptor; nil: not a client's
+	strangers    []*conn         // see accept_reserve.go; some may be closed
+	nextClientID int64
+	replied      int // bytes of replies in this turn
+	buffers      *wire.Pool
+	spareTx      *transaction  // an empty one for the next MULTI; nil: there is none
+	clientsHeard time.Duration // on the clock: the server has served what clients had sent until then
+	monitors     monitors
+	pubsub       *pubsub.Hub
+	clientSizes  clientSizes
+	pause        pause.Pauses
+	paused       map[*conn]struct{}
+	placesInLine int64   // how many holdBack has given out
+	resuming     []*conn // may continue with the requests that they sent while they had to wait
+	unfinished   []*conn // have had their share of a turn, and have more requests: see conn_share.go
+	migrating    int     // MIGRATEs under way
+	unfilled     int     // bytes that are missing in the drafts of all clients; see mostUnfilled
 
 	keyspace  *store.Keyspace
 	env       command.Env
 	executing execution
-	keyWrites keyWrites
-	hooks     command.Env // what hookEnv copies into env; its other fields are unused
 	effects   effects
-	watch     watchTable
-	// ownExpiring are keys with an expiry time that clients have written to this replica.
-	ownExpiring map[watchedKey]struct{}
-	waits       keyWaits
-	functions   functions
-	scripts     scripting
-	loading     bool // the data set is being loaded: few commands are allowed
-	reloading   bool // DEBUG RELOAD or LOADAOF is under way, or waits to begin
+	observers observers.Observers
+	functions scripts.Functions
+	scripts   scripting
+	loading   bool // the data set is being loaded: few commands are allowed
+	reloading bool // DEBUG RELOAD or LOADAOF is under way, or waits to begin
 
 	stats      telemetry.Stats
 	telemetry  telemetry.Recorder
@@ -131,8 +133,8 @@ type Server struct {
 	unixSocket os.FileInfo // of the socket that this server has made; nil: none
 	saving     savePoint
 	unsaved    snapshotQueue
-	expiring   expireCycle
-	eviction   eviction
+	expiring   *expiry.Cycle
+	eviction   *eviction.Evictor
 	memory     memoryPeak
 	census     census // the last one
 	text       []byte // empty: room for the text of INFO or CLIENT LIST
@@ -145,7 +147,7 @@ type Server struct {
 	aof     *live.Log
 	repl    replState    // owned by replication.go
 	managed managedState // owned by managed_*.go
-	passing passing      // owned by managed_passing.go
+	proxy   *proxy.Proxy
 }
 
 // New prepares a server. It checks everything that it can check without sockets.
@@ -177,11 +179,12 @@ func New(o Options) (*Server, error) {
 	s.tls.Port, s.tls.Clock, s.tls.Logger, s.tls.plaintext = linkHost{s}, &s.clock, s.log, make([]byte, tlslink.MinRead)
 	s.process.Log, s.process.Embedded = s.log, o.Embedded
 	s.applyLimits()
+	s.initEnv()
+	s.initParts()
+	s.initScripting()
 	s.commands = s.newTable()
 	s.stats.Init(s.commands.Len())
 	s.stats.Timed = s.config.LatencyTracking
-	s.initEnv()
-	s.initScripting()
 	if err := s.initUsers(); err != nil {
 		return nil, err
 	}
@@ -201,9 +204,11 @@ func (s *Server) newTable() *command.Table {
 	s.telemetry = telemetry.NewRecorder(telemetry.Host{Commands: t, Stats: &s.stats, Clock: &s.clock,
 		Config: func() *config.Config { return s.config },
 		After:  func(d time.Duration, f func()) *reactor.Timer { return s.reactor.After(d, f) }})
-	t.Add(commanddoc.Describe(slices.Concat(s.connectionSpecs(), s.transactionSpecs(), s.scriptSpecs(), s.serverSpecs(), s.telemetry.Specs(), s.clusterSpecs(), s.pubsubSpecs(), s.replicationSpecs(), s.absentSpecs()))...)
-	s.pingCommand, _ = t.Find([]byte("ping"))
+	t.Add(commanddoc.Describe(slices.Concat(s.connectionSpecs(), s.transactionSpecs(), s.scriptSpecs(), s.serverSpecs(), s.telemetry.Specs(), s.clusterSpecs(), s.pubsub.Specs(), s.replicationSpecs(), s.absentSpecs()))...)
 	s.selectCommand, _ = t.Find([]byte("select"))
+	for id := range t.Len() {
+		s.classes = append(s.classes, admit.Classify(t.ByID(id)))
+	}
 	return t
 }
 
@@ -220,17 +225,13 @@ func (s *Server) initEnv() {
 		MaxBulk:  s.config.ProtoMaxBulkLen,
 	}
 	s.executing = s.newExecution()
-	s.hooks = command.Env{Touched: s.touched, Emptied: s.emptied, Swapped: s.swapped, Ready: s.waits.signal}
-	s.hookEnv()
 	s.env.Dumps.Compress = s.config.RDBCompression
 	s.env.ReadsAll = s.readsAll
 	s.env.ForeignCursor = s.foreignCursor
 	s.env.FlushingAll = s.flushingAll
 	s.applyCollectionLimits()
 	s.applyRemovals()
-	s.applyNotify()
 	s.applyClientLimit()
-	s.applyEviction()
 }
 
 // Run serves until ctx ends or SHUTDOWN; both are an orderly stop, after which

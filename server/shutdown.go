@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
+	"github.com/lockstep-db/lockstep/server/internal/pause"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 )
 
@@ -95,7 +96,7 @@ func (s *Server) awaitReplicas() error {
 		return s.finishShutdown()
 	}
 	st.deadline = s.clock.Elapsed() + s.shutdownTimeout()
-	s.pauseClients(s.shutdownTimeout()+time.Second, false, pauseForShutdown) // the shutdown itself ends the pause
+	s.pause.Begin(s.shutdownTimeout()+time.Second, false, pause.ForShutdown) // the shutdown itself ends the pause
 	s.log.Noticef("Waiting for replicas before shutting down.")
 	return nil
 }
@@ -219,7 +220,7 @@ func (s *Server) logReplicas() {
 // cancelShutdown returns to normal service, and answers the clients whose SHUTDOWN has failed with that.
 func (s *Server) cancelShutdown() {
 	waiters := s.stopping.waiters
-	s.unpauseClients(pauseForShutdown)
+	s.pause.End(pause.ForShutdown)
 	s.stopping = nil
 	s.core.SetStopping(false)
 	s.saving.final.Store(false)

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +12,8 @@ import (
 	"github.com/lockstep-db/lockstep/server/durable"
 	"github.com/lockstep-db/lockstep/server/internal/datadir"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
+	"github.com/lockstep-db/lockstep/server/internal/keys"
+	"github.com/lockstep-db/lockstep/server/internal/scripts"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/role"
 	"github.com/lockstep-db/lockstep/server/snapshot"
@@ -29,7 +32,7 @@ type loading struct {
 func (s *Server) startLoad(file *os.File, o loading, done func(*snapshot.Load, error)) {
 	r := &s.repl
 	r.load = s.snapshotOwner().Load(file, snapshot.LoadOptions{
-		Library: func(source []byte) error { return s.functions.load(source, true) },
+		Library: func(source []byte) error { return s.functions.Load(source, true) },
 		Access:  s.loadedAccess,
 		Expired: o.expired,
 		Replace: o.replace,
@@ -51,7 +54,7 @@ func (s *Server) noteLoad(l *snapshot.Load, err error) {
 	s.dropped += l.Garbage
 	if err == nil {
 		s.repl.loads = loadStats{l.Keys, l.Expired}
-		s.filled()
+		s.observers.Added(keys.All)
 	}
 }
 
@@ -190,21 +193,18 @@ func (s *Server) reloadFrom(file *os.File, o reloading, done func(error)) {
 	if s.repl.Leads() && s.repl.Log() == nil { // otherwise ordinary expiry removes them, which tells replicas and the log
 		onExpired = func(int, []byte) {}
 	}
-	s.forgetAll() // the file may be older than what clients have cached
 	if o.flush {
 		s.empty()
+	} else {
+		s.observers.Overwriting()
 	}
 	s.startLoad(file, loading{expired: onExpired, replace: o.merge}, func(_ *snapshot.Load, err error) { done(err) })
 }
 
 // empty removes all data, before the server loads it again.
 func (s *Server) empty() {
-	if s.env.Emptied != nil {
-		for i := range s.keyspace.Databases() {
-			s.env.Emptied(i)
-		}
-	}
-	s.functions.flush()
+	s.observers.Removing(keys.All)
+	s.functions.Flush()
 	s.keyspace.FlushAll()
 }
 
@@ -234,4 +234,19 @@ func (s *Server) loadedBytes() (done, total int64) {
 		return r.read, max(r.total, r.read)
 	}
 	return 0, 0
+}
+
+// checkSnapshot returns a function that finds out, outside the reactor, whether this
+// server can load a snapshot. It calls keep, unless that is nil, with each record.
+func (s *Server) checkSnapshot(keep func(*rdb.Record) error) func(context.Context, io.Reader) error {
+	databases, version := s.keyspace.Databases(), s.config.RedisVersion
+	return func(ctx context.Context, r io.Reader) error {
+		return snapshot.Check(ctx, r, databases, scripts.NewTrial(ctx, scriptVersions(version)).Load, func(rec *rdb.Record) (err error) {
+			if keep != nil {
+				err = keep(rec)
+			}
+			s.process.Heap.Discarded(len(rec.Value.Data))
+			return err
+		})
+	}
 }

@@ -99,3 +99,14 @@ func (s *Server) awaitedBySnapshot() int64 {
 	}
 	return 0
 }
+
+// snapshotOverhang is for how many bytes of the deleted data that a snapshot still needs there is no room
+// below maxmemory. They count as the snapshot's buffers, whose limits then keep the process within its memory.
+// A snapshot must be under way.
+func (s *Server) snapshotOverhang() int64 {
+	withheld := int64(s.keyspace.Withheld())
+	if withheld == 0 || s.config.Maxmemory == 0 {
+		return 0
+	}
+	return min(withheld, max(0, s.eviction.Excess()+withheld-s.repl.snapshot.excess))
+}

@@ -64,7 +64,7 @@ func (s *Server) beginSnapshot(purpose commit.Purpose, sink snapshot.Sink, diale
 	sn.Snapshot, sn.offer.Burst, s.repl.snapshot = begun, begun.Burst, sn
 	s.core.SetSlot(purpose)
 	if s.config.Maxmemory > 0 {
-		sn.excess = max(0, s.memoryToFree())
+		sn.excess = max(0, s.eviction.Excess())
 	}
 	s.unsaved.limit = s.maySnapshotAwait()
 	s.selectAnew()
@@ -85,7 +85,7 @@ func (s *Server) selectAnew() {
 // snapshotHeader returns the header of a snapshot, with the data set's position in the
 // stream.
 func (s *Server) snapshotHeader() snapshot.Header {
-	h := snapshot.Header{Version: compatVersion, Created: s.clock.Unix, Libraries: s.functions.sources()}
+	h := snapshot.Header{Version: compatVersion, Created: s.clock.Unix, Libraries: s.functions.Sources()}
 	if r := &s.repl; r.Log() != nil && (r.Resumable() || r.Leads()) { // a start compares it with the log on disk
 		h.Position = snapshot.Position{ID: r.History().ID, Offset: r.Offset(), DB: max(0, s.streamDB())}
 	}
@@ -199,7 +199,7 @@ func (s *Server) abortSnapshot() { linkHost{s}.CancelSnapshot(snapshot.ErrCancel
 
 // flushingAll is called before FLUSHALL does its work.
 func (s *Server) flushingAll() {
-	s.ownExpiring = nil
+	s.expiring.ForgetOwn()
 	s.forgetSnapshot()
 }
 

@@ -17,7 +17,7 @@ type streamClient struct {
 // newStreamClient calls the two ends of the stream as CLIENT LIST shows them.
 func (s *Server) newStreamClient(peer, local string, db int) streamClient {
 	s.nextClientID++
-	return streamClient{s: s, c: &conn{Socket: wire.Socket{FD: -1}, id: s.nextClientID, flags: flagPrimary | flagAuthenticated, db: db, peer: peer, local: local,
+	return streamClient{s: s, c: &conn{server: s, Socket: wire.Socket{FD: -1}, id: s.nextClientID, flags: flagPrimary | flagAuthenticated, db: db, peer: peer, local: local,
 		created: s.clock.Mono, lastUsed: s.clock.Mono, out: wire.Output{Writer: resp.Writer{Proto: 2}}}}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/acl"
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/internal/admit"
 )
 
 // Contexts of a denial, as ACL LOG calls them.
@@ -185,19 +186,7 @@ func channelRules(u *acl.User) string {
 }
 
 // mayListen reports whether a user may listen to everything that c listens to.
-func (c *conn) mayListen(u *acl.User) bool {
-	for kind := range topicKinds {
-		if c.subs == nil {
-			return true
-		}
-		for name := range c.subs.byName[kind] {
-			if !u.Reaches([]byte(name), kind == topicPattern) {
-				return false
-			}
-		}
-	}
-	return true
-}
+func (c *conn) mayListen(u *acl.User) bool { return c.subs.Within(u.Reaches) }
 
 // putUser makes a staged user effective.
 func (s *Server) putUser(staged *acl.User) {
@@ -254,34 +243,40 @@ func (c *conn) login(s *Server, u *acl.User, authenticated bool) {
 // awaitsLogin reports whether a connection needs a password that it has not given.
 func (s *Server) awaitsLogin(c *conn) bool { return !c.has(flagAuthenticated) && s.authRequired }
 
-// admission returns why the user of a connection may not run a command; "" when it may. It is
-// called only for connections that are not ordinary in some way.
-func (s *Server) admission(c *conn, spec *command.Spec, args [][]byte) command.ReplyError {
+// denial is what the ACL says of a command. One that is to be queued will find the database that the
+// transaction has selected by then.
+func (s *Server) denial(inv *invocation, entry admit.Entry, c *conn, spec *command.Spec, args [][]byte) acl.Denial {
+	db := c.db
+	if c.tx != nil && entry == admit.Request {
+		db = c.tx.db
+	}
+	return s.users.CheckKeys(c.user, spec, args, db, &inv.keys)
+}
+
+// denied counts and logs a denial, and returns its error.
+func (s *Server) denied(d acl.Denial, entry admit.Entry, c *conn, spec *command.Spec, args [][]byte) command.ReplyError {
+	context, object, text := deniedToplevel, spec.FullName(), d.Text(c.user, spec, args, false)
 	switch {
-	case c.has(flagPrimary):
-		return ""
-	case c.has(flagStranger) && !s.introducesReplica(c, spec, args):
-		s.stats.Rejected++
-		s.closeAfterReply(c)
-		return errMaxClients
-	case s.awaitsLogin(c) && !spec.Has(command.NoAuth):
-		if s.managed.users.awaited {
-			return errUsersAwaited
-		}
-		return command.ErrNoAuth
-	case !c.has(flagRestricted):
-		return ""
+	case entry >= admit.ScriptCall:
+		context, text = deniedInScript, "ACL failure in script: "+text
+	case entry == admit.Queued:
+		context, text = deniedInMulti, "ACLs rules changed between the moment the transaction was accumulated and the EXEC call. "+
+			"This command is no longer allowed for the following reason: "+deniedSinceQueued[d.Reason]
+	case c.tx != nil:
+		context = deniedInMulti
 	}
-	context, db := deniedToplevel, c.db
-	if c.tx != nil {
-		context, db = deniedInMulti, c.tx.db
+	if d.Arg > 0 && d.Reason != acl.DeniedCommand {
+		object = string(args[d.Arg])
 	}
-	d := s.users.Check(c.user, spec, args, db)
-	if d.Reason == acl.Allowed {
-		return ""
-	}
-	s.noteDenial(c, d, context, spec, args)
-	return command.ReplyError("NOPERM " + d.Text(c.user, spec, args, false))
+	s.logDenial(c, acl.Entry{Reason: d.Reason, Context: context, Object: object, UserName: c.user.Name()})
+	return command.ReplyError("NOPERM " + text)
+}
+
+var deniedSinceQueued = [acl.Reasons]string{
+	acl.DeniedCommand:  "no permission to execute the command or subcommand",
+	acl.DeniedKey:      "no permission to touch the specified keys",
+	acl.DeniedDatabase: "no permission",
+	acl.DeniedChannel:  "no permission to access one of the channels used as arguments",
 }
 
 // aclCheck returns the NOPERM error when a connection's user may not run a command; "" when it
@@ -301,54 +296,6 @@ func (s *Server) aclCheck(c *conn, spec *command.Spec, args [][]byte) command.Re
 func (s *Server) readsAll(call *command.Call) bool {
 	c, ok := call.Session.(*conn)
 	return !ok || c == nil || !c.has(flagRestricted) || s.users.ReadsEverything(c.user, call.Spec, call.Args, call.DBIndex)
-}
-
-// aclCheckScript is aclCheck for a command that a script wants to call. It logs a denial and
-// names the script as its context.
-func (s *Server) aclCheckScript(c *conn, spec *command.Spec, args [][]byte) command.ReplyError {
-	if !c.has(flagRestricted) {
-		return ""
-	}
-	d := s.users.Check(c.user, spec, args, c.db)
-	if d.Reason == acl.Allowed {
-		return ""
-	}
-	s.noteDenial(c, d, deniedInScript, spec, args)
-	return command.ReplyError("NOPERM ACL failure in script: " + d.Text(c.user, spec, args, false))
-}
-
-// aclCheckExec checks a queued command again, because the rules may have changed since it was
-// queued.
-func (s *Server) aclCheckExec(c *conn, q queued) command.ReplyError {
-	if !c.has(flagRestricted) {
-		return ""
-	}
-	d := s.users.Check(c.user, q.spec, q.args, c.db)
-	var why string
-	switch d.Reason {
-	case acl.Allowed:
-		return ""
-	case acl.DeniedCommand:
-		why = "no permission to execute the command or subcommand"
-	case acl.DeniedKey:
-		why = "no permission to touch the specified keys"
-	case acl.DeniedDatabase:
-		why = "no permission"
-	default:
-		why = "no permission to access one of the channels used as arguments"
-	}
-	s.noteDenial(c, d, deniedInMulti, q.spec, q.args)
-	return command.ReplyError("NOPERM ACLs rules changed between the moment the transaction was accumulated and the EXEC call. " +
-		"This command is no longer allowed for the following reason: " + why)
-}
-
-// noteDenial counts and logs a command that was denied.
-func (s *Server) noteDenial(c *conn, d acl.Denial, context string, spec *command.Spec, args [][]byte) {
-	object := spec.FullName()
-	if d.Arg > 0 && d.Reason != acl.DeniedCommand {
-		object = string(args[d.Arg])
-	}
-	s.logDenial(c, acl.Entry{Reason: d.Reason, Context: context, Object: object, UserName: c.user.Name()})
 }
 
 func (s *Server) logDenial(c *conn, e acl.Entry) {

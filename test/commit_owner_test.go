@@ -63,3 +63,22 @@ func TestOnlyTheCommitCoreChangesRolesAndReleasesReplies(t *testing.T) {
 		t.Errorf("found %d calls of the core, and %d places that release replies; want some, and the two in deliver", viaCore, released)
 	}
 }
+
+// A second place could run a command without a verdict, or forget what its reply must wait for.
+func TestOneFunctionExecutesCommandsAndTellsTheCore(t *testing.T) {
+	var function string
+	var found []string
+	inspect(t, "server", func(n ast.Node, _ token.Position) {
+		switch n := n.(type) {
+		case *ast.FuncDecl:
+			function = n.Name.Name
+		case *ast.SelectorExpr:
+			if strings.HasSuffix(types.ExprString(n), "commands.Execute") || n.Sel.Name == "NeedLease" {
+				found = append(found, n.Sel.Name+" in "+function)
+			}
+		}
+	})
+	if got, want := strings.Join(found, ", "), "Execute in execute, NeedLease in execute"; got != want {
+		t.Errorf("found %s; want %s", got, want)
+	}
+}

@@ -269,6 +269,13 @@ var rules = []struct {
 		why:    "the simulation runs the very code that decides whether a write is safe",
 	},
 	{
+		name:   "admission sees neither connections nor data",
+		from:   "server/internal/admit",
+		never:  either(exactly("context", "net", "os", "sync", "syscall"), below(module+"/server/reactor", module+"/server/store", module+"/server/config", module+"/server/internal/wire")),
+		itself: true,
+		why:    "same input, same verdict: every entry and the simulation ask the one function",
+	},
+	{
 		name:   "the AOF's disk work knows neither clients nor keys",
 		from:   "server/internal/datadir/live",
 		never:  exactly("net", module+"/server/command", module+"/server/store", module+"/server/role", module+"/server/internal/wire"),
@@ -308,11 +315,28 @@ func TestImportRules(t *testing.T) {
 	}
 }
 
+// The parts know a client through an interface, and changes of keys reach them through package observers alone.
+func TestTheServersPartsKnowNeitherSocketsNorEachOther(t *testing.T) {
+	const internal = module + "/server/internal/"
+	parts := []string{"blocked", "eviction", "expiry", "pause", "proxy", "pubsub", "revealed", "scripts", "tracking", "watch"}
+	imports := importsBelow(t, "server/internal/...")
+	for _, part := range parts {
+		if imports[internal+part] == nil {
+			t.Errorf("there is no package %s", part)
+		}
+		for _, path := range imports[internal+part] {
+			if slices.Contains(parts, strings.TrimPrefix(path, internal)) || exactly("net", "os", "sync", internal+"wire", internal+"observers")(path) {
+				t.Errorf("%s imports %s", part, path)
+			}
+		}
+	}
+}
+
 // TestDecisionsReadNoClock covers what an import cannot tell: package time is also where
 // moments and durations come from.
 func TestDecisionsReadNoClock(t *testing.T) {
 	clock := []string{"Now", "Since", "Until", "Sleep", "After", "AfterFunc", "Tick", "NewTimer", "NewTicker"}
-	for _, dir := range []string{"controllers/decide", "server/internal/commit"} {
+	for _, dir := range []string{"controllers/decide", "server/internal/admit", "server/internal/commit"} {
 		inspect(t, dir, func(n ast.Node, at token.Position) {
 			if _, ok := n.(*ast.GoStmt); ok {
 				t.Errorf("%s starts a goroutine", at)

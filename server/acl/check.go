@@ -78,49 +78,41 @@ func channelUses(t *command.Table) []channelUse {
 // request is a command that is being checked. Its keys are found once, and then checked
 // against each selector.
 type request struct {
-	spec  *command.Spec
-	args  [][]byte
-	use   channelUse
-	keys  []command.KeyRef // empty, with capacity for them, until they are found
-	found bool
+	spec *command.Spec
+	args [][]byte
+	use  channelUse
+	keys KeyFinder
 
 	databases databaseUse
 	database  int // the selected one
 	count     int // of databases
 }
 
-func (r *request) keyRefs() []command.KeyRef {
-	if !r.found {
-		r.found = true
-		r.keys = r.spec.AppendKeyRefs(r.keys[:0], r.args)
-	}
-	return r.keys
-}
+func (r *request) keyRefs() []command.KeyRef { return r.keys.Of(r.spec, r.args) }
 
-// keepKeys is the largest number of keys for which a finished request leaves its buffer to the
-// next.
-const keepKeys = 256
-
-func (all *Users) request(spec *command.Spec, args [][]byte, database int) request {
-	return request{spec: spec, args: args, use: all.uses[spec.ID()], keys: all.room,
+func (all *Users) request(spec *command.Spec, args [][]byte, database int, finder KeyFinder) request {
+	return request{spec: spec, args: args, use: all.uses[spec.ID()], keys: finder,
 		databases: all.databaseUses[spec.ID()], database: database, count: all.databases}
-}
-
-// done leaves the buffer for keys to the next request.
-func (all *Users) done(r *request) {
-	if cap(r.keys) <= keepKeys {
-		all.room = r.keys[:0]
-	}
 }
 
 // Check reports whether a user may run a command with these arguments, whose number
 // was checked before, while a database is selected. A nil user may do anything.
 func (all *Users) Check(u *User, spec *command.Spec, args [][]byte, database int) Denial {
+	all.keys.Reset()
+	return all.CheckKeys(u, spec, args, database, &all.keys)
+}
+
+// KeyFinder finds the keys of one command, however often it is asked.
+type KeyFinder interface {
+	Of(spec *command.Spec, args [][]byte) []command.KeyRef
+}
+
+// CheckKeys is Check for a caller that needs the command's keys as well.
+func (all *Users) CheckKeys(u *User, spec *command.Spec, args [][]byte, database int, finder KeyFinder) Denial {
 	if u == nil {
 		return Denial{}
 	}
-	r := all.request(spec, args, database)
-	defer all.done(&r)
+	r := all.request(spec, args, database, finder)
 	worst := Denial{Reason: DeniedDatabase}
 	for _, s := range u.selectors {
 		d := s.check(&r)
@@ -140,7 +132,8 @@ func (all *Users) ReadsEverything(u *User, spec *command.Spec, args [][]byte, da
 	if u == nil {
 		return true
 	}
-	r := all.request(spec, args, database)
+	all.keys.Reset()
+	r := all.request(spec, args, database, &all.keys)
 	for _, s := range u.selectors {
 		if s.check(&r).Reason == Allowed && s.readsEverything() {
 			return true

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/keys"
 )
 
 // errUserName refuses a name that could not stand in a file.
@@ -14,9 +15,9 @@ var errUserName = errors.New("Usernames can't contain spaces or null characters"
 // Users is the set of all users. It always contains the default user, and the pointer to that
 // never changes.
 type Users struct {
-	table        *command.Table   // fixed, and complete
-	uses         []channelUse     // by command ID
-	room         []command.KeyRef // reused by Check
+	table        *command.Table // fixed, and complete
+	uses         []channelUse   // by command ID
+	keys         keys.Refs      // reused by Check
 	databaseUses []databaseUse
 	databases    int  // of the server
 	openChannels bool // what a new user may do with channels before a rule says so

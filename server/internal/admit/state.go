@@ -34,7 +34,7 @@ const (
 	Congested   // all changes wait: for the disk, for a snapshot, for MIGRATE
 	Throttled   // clients' writes wait: for replicas or for eviction
 
-	// The caller adds these, and more causes of Congested and Throttled.
+	// The caller adds these, and more causes of Congested and Throttled. HandingOver brings WritesPaused along.
 
 	LeasePending    // the lease may only seem over, because the server was too busy to read acknowledgements
 	Proxying        // it knows its successor, and passes clients on
@@ -75,7 +75,7 @@ func Observe(core *commit.Core, now time.Duration) State {
 	case instance.WritesAllowed:
 		return s
 	case instance.WritesPaused:
-		s |= HandingOver
+		s |= HandingOver | WritesPaused
 	case instance.WritesReplica:
 		s |= Replica
 	case instance.WritesUnassigned:

@@ -8,6 +8,7 @@ import (
 
 // Refusals that the server also gives outside Decide.
 const (
+	ErrNotInMulti command.ReplyError = "ERR Command not allowed inside a transaction"
 	ErrLoading    command.ReplyError = "LOADING Redis is loading the dataset in memory"
 	ErrMaxClients command.ReplyError = "ERR max number of clients reached"
 	ErrNoUsers    command.ReplyError = "LOADING The operator has not told this instance yet who may log in"
@@ -17,7 +18,7 @@ const (
 // which makes clients drop the connection and look for the primary again.
 var texts = map[Reason]command.ReplyError{
 	DebugDisabled: "ERR DEBUG command not allowed. If the enable-debug-command option is set to \"local\", you can run it from a local connection, otherwise you need to set this option in the configuration file, and then restart the server.",
-	NotInMulti:    "ERR Command not allowed inside a transaction",
+	NotInMulti:    ErrNotInMulti,
 	MaxClients:    ErrMaxClients,
 	NoUsers:       ErrNoUsers,
 	NoAuth:        command.ErrNoAuth,

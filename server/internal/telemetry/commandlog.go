@@ -7,6 +7,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/internal/arg"
+	"github.com/lockstep-db/lockstep/server/internal/keys"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
 
@@ -83,6 +85,7 @@ func (l *commandLog) trim() {
 type Execution struct {
 	Call       *command.Call
 	Spec       *command.Spec
+	Keys       *keys.Refs
 	Took       time.Duration
 	ReplyBytes int
 	Muted      bool   // the reply does not reach the client
@@ -107,7 +110,7 @@ func (r *Recorder) Note(e Execution) {
 	}
 	r.Spike(event, took)
 	if r.hot != nil && r.hot.running && !e.Duplicate {
-		r.hot.count(spec, call, took, int64(call.RequestBytes)+int64(e.ReplyBytes))
+		r.hot.count(spec, call, e.Keys, took, int64(call.RequestBytes)+int64(e.ReplyBytes))
 	}
 	if spec.Has(command.SkipSlowlog) {
 		return
@@ -154,11 +157,11 @@ func SecretArg(spec *command.Spec, args [][]byte, i int) bool {
 	case "auth":
 		return true
 	case "hello":
-		return i >= 3 && foldIs(args[i-1], "auth") || i >= 4 && foldIs(args[i-2], "auth")
+		return i >= 3 && arg.Is(args[i-1], "auth") || i >= 4 && arg.Is(args[i-2], "auth")
 	case "acl|setuser", "acl|getuser", "acl|deluser":
 		return i >= 2
 	case "migrate":
-		return i > 6 && (foldIs(args[i-1], "auth") || foldIs(args[i-1], "auth2") || foldIs(args[i-2], "auth2"))
+		return i > 6 && (arg.Is(args[i-1], "auth") || arg.Is(args[i-1], "auth2") || arg.Is(args[i-2], "auth2"))
 	case "config|set":
 		return i >= 3 && i%2 == 1 && config.Secret(string(args[i-1]))
 	}
@@ -178,7 +181,7 @@ func (r *Recorder) slowlogSpec() *command.Spec {
 			sub("len", 2, func(c *command.Call) { c.Out.Int(int64(len(slow.entries))) }),
 			sub("reset", 2,
 				func(c *command.Call) { slow.entries = nil; c.Out.OK() }),
-			helpSpec(
+			arg.HelpSpec(
 				"GET [<count>]",
 				"    Return top <count> entries from the slowlog (default: 10, -1 mean all).",
 				"    Entries are made of:",
@@ -201,7 +204,7 @@ func (r *Recorder) commandlogSpec() *command.Spec {
 			sub("get", 4, r.cmdCommandlogGet),
 			sub("len", 3, r.cmdCommandlogLen),
 			sub("reset", 3, r.cmdCommandlogReset),
-			helpSpec(
+			arg.HelpSpec(
 				"GET <count> <type>",
 				"    Return top <count> entries of the specified <type> from the commandlog (-1 mean all).",
 				"    Entries are made of:",
@@ -268,7 +271,7 @@ func logCount(call *command.Call) (count int64, ok bool) {
 // namedLog finds a log by its name. It has replied with an error when it returns none.
 func (r *Recorder) namedLog(call *command.Call, name []byte) *commandLog {
 	for kind := range r.logs {
-		if foldIs(name, logNames[kind]) {
+		if arg.Is(name, logNames[kind]) {
 			return &r.logs[kind]
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/arg"
+	"github.com/lockstep-db/lockstep/server/internal/keys"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
@@ -64,7 +66,7 @@ func (r *Recorder) hotkeysSpec() *command.Spec {
 			sub("stop", 2, r.cmdHotkeysStop),
 			sub("get", 2, r.cmdHotkeysGet),
 			sub("reset", 2, r.cmdHotkeysReset),
-			helpSpec(
+			arg.HelpSpec(
 				"START METRICS <count> [CPU] [NET] [COUNT <k>] [DURATION <seconds>] [SAMPLE <ratio>]",
 				"    Begin to measure processor time (CPU), traffic (NET) or both (count is 2).",
 				"    COUNT: how many keys GET returns (default: 10).",
@@ -90,22 +92,22 @@ func parseHotkeys(args [][]byte) (o hotkeysOptions, refusal command.ReplyError) 
 		}
 		n, isInt := resp.ParseInt(args[i+1])
 		switch name := args[i]; {
-		case foldIs(name, "count"):
+		case arg.Is(name, "count"):
 			if !isInt || n < 1 || n > 64 {
 				return o, errHotkeysCount
 			}
 			o.count = int(n)
-		case foldIs(name, "sample"):
+		case arg.Is(name, "sample"):
 			if !isInt || n < 1 {
 				return o, errHotkeysSample
 			}
 			o.sample = n
-		case foldIs(name, "duration"):
+		case arg.Is(name, "duration"):
 			if !isInt || n < 1 || n > 1_000_000 {
 				return o, errHotkeysDuration
 			}
 			o.duration = time.Duration(n) * time.Second
-		case foldIs(name, "slots"):
+		case arg.Is(name, "slots"):
 			return o, errHotkeysNoClusters
 		default:
 			return o, command.ErrSyntax
@@ -117,7 +119,7 @@ func parseHotkeys(args [][]byte) (o hotkeysOptions, refusal command.ReplyError) 
 // parseMetrics reads METRICS n [CPU] [NET], which comes first, and returns where it ends. As in Redis,
 // it passes over metrics that it does not know, since newer servers may have them.
 func (o *hotkeysOptions) parseMetrics(args [][]byte) (end int, refusal command.ReplyError) {
-	if len(args) < 2 || !foldIs(args[0], "metrics") {
+	if len(args) < 2 || !arg.Is(args[0], "metrics") {
 		return 0, errHotkeysMetrics
 	}
 	n, isInt := resp.ParseInt(args[1])
@@ -130,13 +132,13 @@ func (o *hotkeysOptions) parseMetrics(args [][]byte) (end int, refusal command.R
 	}
 	for _, metric := range args[2:end] {
 		switch {
-		case foldIs(metric, "cpu") && o.time:
+		case arg.Is(metric, "cpu") && o.time:
 			return 0, errHotkeysCPUTwice
-		case foldIs(metric, "net") && o.bytes:
+		case arg.Is(metric, "net") && o.bytes:
 			return 0, errHotkeysNetTwice
 		}
-		o.time = o.time || foldIs(metric, "cpu")
-		o.bytes = o.bytes || foldIs(metric, "net")
+		o.time = o.time || arg.Is(metric, "cpu")
+		o.bytes = o.bytes || arg.Is(metric, "net")
 	}
 	if !o.time && !o.bytes {
 		return 0, errHotkeysNone
@@ -263,13 +265,13 @@ func (r *Recorder) cmdHotkeysGet(call *command.Call) {
 }
 
 // count counts a command that a client has sent and that has run.
-func (h *hotkeys) count(spec *command.Spec, call *command.Call, took time.Duration, bytes int64) {
+func (h *hotkeys) count(spec *command.Spec, call *command.Call, refs *keys.Refs, took time.Duration, bytes int64) {
 	h.time += took
 	h.bytes += bytes
 	if h.commands++; h.commands%h.options.sample != 0 {
 		return
 	}
-	for _, ref := range spec.KeyRefs(call.Args) {
+	for _, ref := range refs.Of(spec, call.Args) {
 		key := call.Args[ref.Index]
 		if h.options.time {
 			h.byTime.add(key, took.Microseconds())

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/arg"
 )
 
 // latencyMonitor keeps the events that took longer than
@@ -67,7 +68,7 @@ func (r *Recorder) latencySpec() *command.Spec {
 			sub("latest", 2, r.cmdLatencyLatest),
 			sub("reset", -2, r.cmdLatencyReset),
 			sub("histogram", -2, r.cmdLatencyHistogram),
-			helpSpec(
+			arg.HelpSpec(
 				"DOCTOR", "    Return a human readable latency analysis report.",
 				"GRAPH <event>", "    Return an ASCII latency graph for the <event> class.",
 				"HISTORY <event>", "    Return time-latency samples for the <event> class.",

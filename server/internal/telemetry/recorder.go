@@ -5,7 +5,6 @@
 package telemetry
 
 import (
-	"strings"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
@@ -39,13 +38,4 @@ func NewRecorder(host Host) Recorder { return Recorder{host: host} }
 // Specs are the commands that show what was recorded. The Recorder must not move afterwards.
 func (r *Recorder) Specs() []*command.Spec {
 	return []*command.Spec{r.slowlogSpec(), r.commandlogSpec(), r.hotkeysSpec(), r.latencySpec()}
-}
-
-func helpSpec(lines ...string) *command.Spec {
-	return &command.Spec{Name: "help", Arity: 2, Flags: command.Loading | command.Stale,
-		Run: func(call *command.Call) { call.ReplyHelp(lines...) }}
-}
-
-func foldIs(arg []byte, word string) bool {
-	return len(arg) == len(word) && strings.EqualFold(string(arg), word)
 }

@@ -1,0 +1,125 @@
+package server
+
+import (
+	"time"
+
+	"github.com/lockstep-db/lockstep/server/acl"
+	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/admit"
+	"github.com/lockstep-db/lockstep/server/replication"
+)
+
+// What package admit is asked: the command, its client, and the server's state.
+
+// verdict decides about the command that inv is to execute for c.
+func (s *Server) verdict(inv *invocation, entry admit.Entry, c *conn, spec *command.Spec, args [][]byte) admit.Verdict {
+	inv.keys.Reset()
+	cmd := admit.Command{Entry: entry, Class: s.classes[spec.ID()], Flags: s.flagsOf(spec, args)}
+	if !entry.Nested() && !c.has(flagPrimary) {
+		// Evict nothing while a script runs: it may be working on those keys.
+		s.executing.outOfMemory = s.config.Maxmemory > 0 && s.scripts.run == nil && s.eviction.OutOfMemory()
+	}
+	state := s.state()
+	if entry >= admit.ScriptCall {
+		cmd = s.scripts.run.script.Calls(cmd)
+		cmd.Session = s.scripts.run.c.standing()
+	} else {
+		cmd.Session = c.standing()
+	}
+	if c.tx != nil && spec == s.execCommand {
+		cmd.Flags = cmd.Flags&^c.tx.lacks | c.tx.flags
+	}
+	if c.has(flagStranger) && !s.introducesReplica(c, spec, args) {
+		cmd.Session |= admit.OverLimit
+	}
+	if c.has(flagRestricted) && s.denial(inv, entry, c, spec, args).Reason != acl.Allowed {
+		cmd.Session |= admit.Forbidden
+	}
+	if cmd.Class&admit.Debug != 0 && s.debugAllowed(c) {
+		cmd.Session |= admit.MayDebug
+	}
+	if state.Any(unsettled) && !entry.Nested() {
+		cmd, state = s.closerLook(cmd, state, c, spec)
+	}
+	return admit.Decide(cmd, state)
+}
+
+// unsettled are the states in which closerLook has something to add.
+const unsettled = admit.DiskFailing | admit.HandedOver | admit.Proxying | admit.LeaseExpired | admit.Unconfirmed
+
+// closerLook adds what matters only in rare states, and is too costly to find out for every command.
+func (s *Server) closerLook(cmd admit.Command, state admit.State, c *conn, spec *command.Spec) (admit.Command, admit.State) {
+	cmd.Class |= flagIf(state.Any(admit.DiskFailing) && s.makesRoom(c, spec, cmd.Flags), admit.FreesDisk)
+	cmd.Class |= flagIf(c.arriving.under(), admit.ForPrimary) // passClientsOn has left it until it is complete
+	cmd.Session |= flagIf(s.passable(c), admit.Portable)
+	// To ask the core makes it wait for acknowledgements, so only a command that lacks the lease does.
+	if admit.Decide(cmd, state|admit.LeasePending).Reason&(admit.NoLease|admit.MayBeStale) != 0 && s.core.AwaitsLease() {
+		state |= admit.LeasePending
+	}
+	return cmd, state
+}
+
+// flagsOf returns the flags by which a command is judged.
+func (s *Server) flagsOf(spec *command.Spec, args [][]byte) command.Flags {
+	if spec.Categories&command.CatScripting != 0 {
+		return s.scriptFlags(spec, args)
+	}
+	return spec.Flags
+}
+
+// standing is what sets c apart, whatever its command.
+func (c *conn) standing() admit.Session {
+	switch {
+	case c.flags&^(flagRestricted|flagPassword|flagUnix) == flagAuthenticated && !c.Listens():
+		return 0
+	case c.has(flagPrimary):
+		return admit.FromStream | flagIf(c.has(flagMulti), admit.InMulti)
+	}
+	return flagIf(c.has(flagReplica), admit.FromReplica) | flagIf(c.has(flagMonitor), admit.Monitoring) |
+		flagIf(c.has(flagMulti), admit.InMulti) | flagIf(c.Listens() && !c.RESP3(), admit.Subscribed) |
+		flagIf(c.server.awaitsLogin(c), admit.Anonymous) | flagIf(c.has(flagRedirect), admit.FollowsRedirects) |
+		flagIf(c.has(flagReadonly), admit.ReadsReplicas) | flagIf(c.has(flagImporting), admit.ImportSource)
+}
+
+// state is what holds for the server. It uses the time of this iteration of the event loop, because
+// the core checks the lease again before replies leave.
+func (s *Server) state() admit.State {
+	cfg := s.config
+	state := admit.Observe(s.core, s.leaseTime()) | s.pause.State() |
+		flagIf(s.migrating > 0 || s.aof.HoldsWrites() || s.snapshotBehind(), admit.Congested) |
+		flagIf(s.eviction.HoldsWrites(), admit.Throttled) |
+		flagIf(s.loading, admit.Loading) |
+		flagIf(s.scripts.run != nil && s.scripts.run.slow, admit.Busy) |
+		flagIf(s.executing.outOfMemory, admit.OutOfMemory) |
+		flagIf(s.aof.Full() != nil, admit.VolumeFull) |
+		flagIf(s.saving.failed && cfg.StopWritesOnBgsaveError && len(cfg.Save) > 0, admit.SaveFailed) |
+		flagIf(cfg.MinReplicasToWrite > 0 && cfg.MinReplicasMaxLag > 0 && s.repl.Good() < cfg.MinReplicasToWrite, admit.FewReplicas) |
+		flagIf(s.managed.users.awaited, admit.UsersUnknown)
+	if !state.Any(admit.Following) {
+		return state | flagIf(cfg.ImportMode, admit.Importing)
+	}
+	return state | flagIf(cfg.ReplicaReadOnly && !cfg.Managed, admit.ReadOnlyReplica) |
+		flagIf(!cfg.ReplicaServeStaleData && s.repl.Stale(), admit.Stale) |
+		flagIf(s.repl.failover.state == replication.FailoverInProgress, admit.FailingOver) |
+		flagIf(!state.Any(admit.Relay) && s.proxy.Accepts(), admit.Proxying) // if the role has come back, there is no successor
+}
+
+// leaseTime is the moment for which a command needs the lease. A slow script moves the clock, but all
+// commands of a transaction or a script count as of its beginning: it must not fail half-way.
+func (s *Server) leaseTime() time.Duration {
+	c := s.executing.client
+	if c != nil && c.tx != nil && c.tx.gated != 0 {
+		return c.tx.gated
+	}
+	if run := s.scripts.run; run != nil && run.c == c {
+		return run.gated
+	}
+	return s.clock.Mono
+}
+
+func flagIf[T admit.State | admit.Session | admit.Class](condition bool, flag T) T {
+	if condition {
+		return flag
+	}
+	return 0
+}

@@ -1,0 +1,92 @@
+package admit
+
+import (
+	"testing"
+
+	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/script"
+)
+
+var (
+	set     = Command{Class: Writes, Flags: command.Write | command.DenyOOM}
+	del     = Command{Class: Writes | FreesDisk, Flags: command.Write}
+	get     = Command{Class: Reads, Flags: command.ReadOnly}
+	ping    = Command{Class: Ping | ForSubscribers}
+	eval    = Command{Class: ForPrimary, Flags: command.MayReplicate | command.NoScript | command.Stale}
+	publish = Command{Class: Publishes | ForPrimary, Flags: command.PubSub | command.MayReplicate}
+)
+
+func (c Command) by(s Session) Command { c.Session = s; return c }
+func (c Command) at(e Entry) Command   { c.Entry = e; return c }
+
+const (
+	replica = Managed | Replica | Following | Passive
+	yielded = Managed | Fenced | Passive | HandedOver
+	expired = Managed | LeaseExpired
+)
+
+func TestVerdicts(t *testing.T) {
+	for _, tt := range []struct {
+		name   string
+		cmd    Command
+		state  State
+		action Action
+		reason Reason
+		reply  Need
+	}{
+		{"without an operator a write needs no lease", set, 0, Run, 0, 0},
+		{"in a cluster it does", set, Managed, Run, 0, Lease},
+		{"so does a message", publish, Managed, Run, 0, Lease},
+		{"but not a replica's", publish, replica, Run, 0, 0},
+		{"an asynchronous read needs none", get, expired, Run, 0, 0},
+		{"a quorum read waits for what it shows", get, Managed | Quorum, Run, 0, Lease | Revealed},
+		{"and is refused without the lease", get, expired | Quorum | Unconfirmed, Refuse, MayBeStale, 0},
+		{"a writer is sent away then", set, expired, Disconnect, NoLease, 0},
+		{"unless acknowledgements are unread", set, expired | LeasePending, Wait, NoLease, 0},
+		{"a script that may write waits as well", eval, expired | LeasePending, Wait, NoLease, 0},
+		{"a stream never waits", eval.by(FromStream), expired | LeasePending | WritesPaused | AllPaused, Run, 0, 0},
+		{"a slow script is the real reason", set, expired | Busy, Refuse, ScriptBusy, 0},
+		{"a stranger learns nothing of the state", set.by(Anonymous), replica | OutOfMemory, Refuse, NoAuth, 0},
+		{"memory comes before the disk", set, OutOfMemory | AOFFailed, Refuse, NoMemory, 0},
+		{"but not in a script", set.at(ScriptCall), OutOfMemory | AOFFailed, Refuse, NoDisk, 0},
+		{"a full volume takes deletions", del, VolumeFull, Run, 0, 0},
+		{"unless replicas are missing", del, VolumeFull | FewReplicas, Refuse, NoDisk, 0},
+		{"Sentinel learns of the disk", ping, SaveFailed, Refuse, NoDisk, 0},
+		{"a write pause lets reads through", get, WritesPaused, Run, 0, 0},
+		{"a transaction queues", set.by(InMulti), 0, Queue, 0, 0},
+		{"a replica redirects", get.by(FollowsRedirects), replica, Redirect, AtPrimary, 0},
+		{"except after READONLY", get.by(FollowsRedirects | ReadsReplicas), replica, Run, 0, 0},
+		{"a write waits for the successor", set.by(Portable), yielded, Wait, PrimaryUnknown, 0},
+		{"and then goes there", set.by(Portable), replica | Proxying, Proxy, 0, 0},
+		{"a blocked read does not", get.by(Portable).at(Unblocked), yielded | Quorum | Unconfirmed, Refuse, MayBeStale, 0},
+		{"a blocked command is refused before it is paused", set.at(Unblocked), WritesPaused | OutOfMemory, Refuse, NoMemory, 0},
+		{"and waits for the address as a request does", get.by(FollowsRedirects).at(Unblocked), Following | FailingOver, Wait, PrimaryUnknown, 0},
+		{"MIGRATE keeps its keys in a pause", del.at(MigrateEnd), WritesPaused, Wait, Pause, 0},
+		{"but not for back pressure", del.at(MigrateEnd), Throttled, Run, 0, 0},
+		{"a script's message disconnects as a client's does", publish.at(ScriptCall), expired, Disconnect, NoLease, 0},
+		{"a script that has written goes on", set.at(ScriptRest), expired | OutOfMemory, Run, 0, Lease},
+		{"within its rights", set.at(ScriptRest).by(Forbidden), 0, Refuse, NoPermission, 0},
+		{"a *_RO command starts no script that writes", Script{ReadOnly: true}.Start(0), 0, Refuse, ScriptMayNotWrite, 0},
+		{"allow-oom holds for the calls", Script{Flags: script.AllowOOM}.Calls(set.at(ScriptCall)), OutOfMemory, Run, 0, 0},
+	} {
+		if v := Decide(tt.cmd, tt.state); v.Action != tt.action || v.Reason != tt.reason || v.Reply != tt.reply {
+			t.Errorf("%s: got %+v, want action %d, reason %d, reply %d", tt.name, v, tt.action, tt.reason, tt.reply)
+		}
+	}
+}
+
+func TestNoEntryAcknowledgesAWriteWithoutTheRole(t *testing.T) {
+	for entry := range Entries {
+		for _, role := range []State{Unassigned, Fenced, Replica, Relay, LeaseExpired} {
+			for by := Session(0); by < 2*Portable; by += 4 { // all clients but streams and replicas
+				v := Decide(del.at(entry).by(by), Managed|role|VolumeFull)
+				if begun := entry == Queued || entry == ScriptRest; v.Action == Run && (!begun || v.Reply&Lease == 0) {
+					t.Fatalf("entry %d, role %b, client %b: %+v", entry, role, by, v)
+				}
+				if entry.Nested() && v.Action != Run && v.Action != Refuse && v.Action != Disconnect {
+					t.Fatalf("the nested entry %d cannot carry out %+v", entry, v)
+				}
+			}
+		}
+	}
+}
