@@ -96,7 +96,7 @@ func (w *keyWait) Retry() (tried bool) {
 
 func (w *keyWait) leave() {
 	w.retry.Stop()
-	w.c.server.observers.Blocked.Leave(&w.places)
+	w.c.server.observers.Blocked.Remove(&w.places)
 }
 
 // dismissal is where the command goes after a change of role.

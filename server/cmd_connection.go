@@ -73,7 +73,7 @@ func (s *Server) cmdReset(call *command.Call) {
 	}
 	s.endTransaction(c)
 	s.monitors.remove(c)
-	s.pubsub.Leave(&c.subs)
+	s.pubsub.UnsubscribeAll(&c.subs)
 	s.observers.Tracking.Stop(c.id)
 	c.flags &^= flagMonitor | flagReplyOff | flagReplySkip | flagReplySkipNext | flagReadonly | flagNoTouch | flagNoEvict | flagImporting | flagPassword
 	c.db, c.name = 0, ""

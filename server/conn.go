@@ -113,7 +113,7 @@ func (s *Server) closeConn(c *conn) {
 		s.forgetFiles(c)
 	}
 	s.monitors.remove(c)
-	s.pubsub.Leave(&c.subs)
+	s.pubsub.UnsubscribeAll(&c.subs)
 	s.observers.Tracking.Stop(c.id)
 	s.stopMeasuring(c)
 	if c.sendsMuch {

@@ -21,7 +21,7 @@ func (c *client) Retry() bool {
 		return false
 	}
 	if c.got = c.host.Do(nil, c.line); c.got != "" {
-		c.table.Leave(&c.wait)
+		c.table.Remove(&c.wait)
 	}
 	return true
 }

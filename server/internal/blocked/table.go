@@ -16,7 +16,7 @@ import (
 
 // Client is who waits.
 type Client interface {
-	// Retry runs its command again, and calls Leave if that ends the wait. It returns false if the
+	// Retry runs its command again, and calls Remove if that ends the wait. It returns false if the
 	// command may not run before SignalPutOff.
 	Retry() (tried bool)
 }
@@ -89,7 +89,7 @@ type waitPlace struct {
 }
 
 // Join puts a client at the end of the queues of the keys that its command waits for. w must not move
-// until Leave. Join returns about how much memory the wait occupies.
+// until Remove. Join returns about how much memory the wait occupies.
 func (k *Table) Join(w *Wait, client Client, db int, what *command.Wait) (bytes int) {
 	defer k.Rehook()
 	*w = Wait{client: client, kind: what.Type, gone: what.Gone, timed: what.Deadline != 0}
@@ -129,8 +129,8 @@ func (k *Table) Join(w *Wait, client Client, db int, what *command.Wait) (bytes 
 	return bytes
 }
 
-// Leave ends a wait.
-func (k *Table) Leave(w *Wait) {
+// Remove ends a wait.
+func (k *Table) Remove(w *Wait) {
 	defer k.Rehook()
 	for i := range w.places {
 		p := &w.places[i]

@@ -134,8 +134,8 @@ func (p *Hub) end(sub *subscription) {
 	}
 }
 
-// Leave ends all subscriptions of c without notifying it.
-func (p *Hub) Leave(c *Subscriber) {
+// UnsubscribeAll ends all subscriptions of c without notifying it.
+func (p *Hub) UnsubscribeAll(c *Subscriber) {
 	if c.subs == nil {
 		return
 	}

@@ -58,7 +58,7 @@ func TestMessagesReachTheirSubscribers(t *testing.T) {
 	if c.subs.Bytes() != keys.Interest("n*")+keys.Interest("news") || c.subs.Within(func(_ []byte, pattern bool) bool { return !pattern }) {
 		t.Errorf("the client does not have a pattern and a channel, but %d bytes", c.subs.Bytes())
 	}
-	if hub.Leave(&c.subs); hub.Clients()+hub.Topics(Pattern)+hub.Topics(Shard)+c.subs.Bytes() != 0 {
+	if hub.UnsubscribeAll(&c.subs); hub.Clients()+hub.Topics(Pattern)+hub.Topics(Shard)+c.subs.Bytes() != 0 {
 		t.Error("something is left of the client")
 	}
 }
