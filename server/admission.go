@@ -6,6 +6,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/acl"
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/admit"
+	"github.com/lockstep-db/lockstep/server/internal/shard"
 	"github.com/lockstep-db/lockstep/server/replication"
 )
 
@@ -29,6 +30,9 @@ func (s *Server) verdict(inv *invocation, entry admit.Entry, c *conn, spec *comm
 	if c.tx != nil && spec == s.execCommand {
 		cmd.Flags = cmd.Flags&^c.tx.lacks | c.tx.flags
 	}
+	if s.shard != nil && !c.has(flagPrimary) {
+		cmd.Class |= s.place(inv, entry, c, spec, args)
+	}
 	if c.has(flagStranger) && !s.introducesReplica(c, spec, args) {
 		cmd.Session |= admit.OverLimit
 	}
@@ -42,6 +46,17 @@ func (s *Server) verdict(inv *invocation, entry admit.Entry, c *conn, spec *comm
 		cmd, state = s.closerLook(cmd, state, c, spec)
 	}
 	return admit.Decide(cmd, state)
+}
+
+// place finds the command's route, and says where that leads.
+func (s *Server) place(inv *invocation, entry admit.Entry, c *conn, spec *command.Spec, args [][]byte) admit.Class {
+	inv.route = shard.Find(spec, args, &inv.keys)
+	if run := s.scripts.run; entry >= admit.ScriptCall {
+		inv.route = s.shard.InScript(run.script, &run.route, spec, inv.route)
+	} else if c.tx != nil && spec == s.execCommand {
+		inv.route = c.tx.route
+	}
+	return s.shard.Place(inv.route)
 }
 
 // unsettled are the states in which closerLook has something to add.

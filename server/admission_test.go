@@ -65,8 +65,8 @@ func TestEveryRefusalHasAText(t *testing.T) {
 	s := stillPrimary(t)
 	s.scripts.run = &scriptRun{}
 	for why := admit.Reason(1); why < admit.Pause; why <<= 1 {
-		const needMore = admit.NoPermission | admit.AtPrimary // a user, and a primary
-		if why&needMore == 0 && s.explain(admit.Command{}, s.execCommand, why) == "" && admit.LuaError(why) == "" {
+		const needMore = admit.NoPermission | admit.AtPrimary | admit.Moved | admit.Unroutable // a user, a primary, a map
+		if why&needMore == 0 && s.explain(s.execCommand, why) == "" && admit.LuaError(why) == "" {
 			t.Errorf("reason %b has none", why)
 		}
 	}

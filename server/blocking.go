@@ -135,7 +135,7 @@ func (s *Server) keyWaitEnded(w *keyWait, why unblockReason) {
 			return
 		}
 		if where == admit.Redirect {
-			call.Fail(s.explain(admit.Command{}, w.spec, admit.AtPrimary))
+			call.Fail(s.explain(w.spec, admit.AtPrimary))
 			break
 		}
 		// The client came for the primary, and finds it by connecting again. That is all it needs to know in a

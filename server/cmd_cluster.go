@@ -6,16 +6,30 @@ const errClusterOff command.ReplyError = "ERR This instance has cluster support 
 
 func refuseCluster(call *command.Call) { call.Fail(errClusterOff) }
 
-// clusterSpecs answer as a server without cluster mode does: clients that look for a cluster
-// learn from the refusal that there is none.
+// mode is the word of INFO and HELLO.
+func (s *Server) mode() string {
+	if s.shard != nil {
+		return "cluster"
+	}
+	return "standalone"
+}
+
+// clusterSpecs are refused unless the server is a shard: clients that look for a cluster learn from that
+// that there is none.
 func (s *Server) clusterSpecs() []*command.Spec {
 	fast := command.Fast | command.Loading | command.Stale
-	conn := command.CatConnection
+	conn, asking, subcommands := command.CatConnection, refuseCluster, clusterSubcommands()
+	if s.shard != nil {
+		asking = func(call *command.Call) { call.Out.OK() } // no slot is ever half moved, so it changes nothing
+		for _, sub := range subcommands {
+			sub.Run = s.shard.Subcommand(sub.Name)
+		}
+	}
 	return []*command.Spec{
 		{Name: "readonly", Arity: 1, Flags: fast, Categories: conn, Run: cmdReadonly},
 		{Name: "readwrite", Arity: 1, Flags: fast, Categories: conn, Run: cmdReadwrite},
-		{Name: "asking", Arity: 1, Flags: command.Fast, Categories: conn, Run: refuseCluster},
-		{Name: "cluster", Arity: -2, Subcommands: clusterSubcommands()},
+		{Name: "asking", Arity: 1, Flags: command.Fast, Categories: conn, Run: asking},
+		{Name: "cluster", Arity: -2, Subcommands: subcommands},
 	}
 }
 
@@ -50,7 +64,7 @@ func cmdReadwrite(call *command.Call) { setReadonly(call, false) }
 
 func setReadonly(call *command.Call, on bool) {
 	c := session(call)
-	if !c.has(flagRedirect) {
+	if !c.has(flagRedirect) && c.server.shard == nil {
 		call.Fail(errClusterOff)
 		return
 	}

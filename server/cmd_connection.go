@@ -201,7 +201,7 @@ func (s *Server) greet(call *command.Call, c *conn) {
 	out.BulkString("id")
 	out.Int(c.id)
 	out.BulkString("mode")
-	out.BulkString("standalone")
+	out.BulkString(s.mode())
 	out.BulkString("role")
 	if s.isReplica() || s.leaderless() {
 		out.BulkString("replica")

@@ -7,6 +7,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/internal/proxy"
+	"github.com/lockstep-db/lockstep/server/internal/shard"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/replication"
@@ -128,6 +129,9 @@ func (s *Server) cmdReplConf(call *command.Call) {
 			s.repl.Uplink().AnswerGetAck(words[1])
 			s.core.ApplySyncPolicy()
 		}
+	case len(words) == 2 && foldIs(words[0], shard.Option) && s.shard != nil:
+		c.flags |= flagShard
+		call.Out.OK()
 	case len(words) > 0 && foldIs(words[0], proxy.Option):
 		if refusal := s.takeClient(c, words[1:]); refusal != "" {
 			call.Fail(refusal)

@@ -47,6 +47,7 @@ const (
 	flagPassword    // has given a right password of the default user
 	flagPassed      // what it sends is for the successor of this primary: see managed_passing.go
 	flagPutOff      // is in s.unfinished
+	flagShard       // forwards the messages of another shard
 )
 
 // conn is one client. The reactor owns it.

@@ -6,6 +6,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/admit"
 	"github.com/lockstep-db/lockstep/server/internal/keys"
+	"github.com/lockstep-db/lockstep/server/internal/shard"
 )
 
 // execution is the command that is being executed. Commands that are a part of it, those
@@ -31,7 +32,8 @@ func (s *Server) newExecution() execution {
 // invocation is a call with its keys, which admission, tracking and the quorum share.
 type invocation struct {
 	command.Call
-	keys keys.Refs
+	keys  keys.Refs
+	route shard.Route // in a shard
 }
 
 func (s *Server) newInvocation() *invocation { return &invocation{Call: command.Call{Env: &s.env}} }

@@ -37,7 +37,10 @@ var infoSections = []infoSection{
 	{"commandstats", false, func(s *Server, b *telemetry.Info) { s.telemetry.InfoCommandstats(b) }},
 	{"errorstats", true, func(s *Server, b *telemetry.Info) { s.telemetry.InfoErrorstats(b) }},
 	{"latencystats", false, func(s *Server, b *telemetry.Info) { s.telemetry.InfoLatencystats(b) }},
-	{"cluster", true, func(_ *Server, b *telemetry.Info) { b.Section("Cluster"); b.Field("cluster_enabled", 0) }},
+	{"cluster", true, func(s *Server, b *telemetry.Info) {
+		b.Section("Cluster")
+		b.Field("cluster_enabled", flag(s.shard != nil))
+	}},
 	{"keyspace", true, (*Server).infoKeyspace},
 	{"keysizes", false, (*Server).infoKeysizes},
 	{"debug", false, (*Server).infoDebug},
@@ -85,8 +88,8 @@ func (s *Server) infoServer(b *telemetry.Info) {
 	b.Field("redis_git_sha1", "00000000")
 	b.Field("redis_git_dirty", 0)
 	b.Field("redis_build_id", "0000000000000000")
-	b.Field("redis_mode", "standalone")
-	b.Field("server_mode", "standalone") // as Valkey 9 calls it
+	b.Field("redis_mode", s.mode())
+	b.Field("server_mode", s.mode()) // as Valkey 9 calls it
 	b.Field("lockstep_version", Version())
 	b.Field("os", process.system)
 	b.Field("arch_bits", 64)

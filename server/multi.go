@@ -7,6 +7,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/admit"
+	"github.com/lockstep-db/lockstep/server/internal/shard"
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
@@ -34,6 +35,7 @@ type transaction struct {
 	db    int           // the one that the next queued command will find selected
 	flags command.Flags // queuedFlags of all queued commands together
 	lacks command.Flags // queuedExemptions that at least one queued command lacks
+	route shard.Route   // of all queued commands together
 	bytes int
 	began time.Duration // when EXEC began, on clock.Elapsed
 	gated time.Duration // clock.Mono when EXEC passed the gates; 0: it has not
@@ -127,6 +129,7 @@ func (s *Server) enqueue(c *conn, spec *command.Spec, args [][]byte, sent int) {
 			c.tx.db = int(n)
 		}
 	}
+	c.tx.route.Join(s.executing.call.route)
 	flags := s.flagsOf(spec, args)
 	c.tx.flags |= flags & queuedFlags
 	c.tx.lacks |= ^flags & queuedExemptions

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
@@ -11,12 +12,13 @@ import (
 	"github.com/lockstep-db/lockstep/server/internal/observers"
 	"github.com/lockstep-db/lockstep/server/internal/proxy"
 	"github.com/lockstep-db/lockstep/server/internal/pubsub"
+	"github.com/lockstep-db/lockstep/server/internal/shard"
 	"github.com/lockstep-db/lockstep/server/internal/tracking"
 	"github.com/lockstep-db/lockstep/server/internal/watch"
 	"github.com/lockstep-db/lockstep/server/link"
 )
 
-// partsHost is the server as its parts see it: pubsub, tracking, expiry, eviction, pause and proxy.
+// partsHost is the server as its parts see it: pubsub, tracking, expiry, eviction, pause, proxy and shard.
 // Their Host interfaces describe the methods.
 type partsHost struct{ linkHost }
 
@@ -32,6 +34,18 @@ func (s *Server) initParts() {
 	s.observers.Attach(&s.env)
 	s.applyNotify()
 	s.applyReplicaReadOnly()
+}
+
+// initShard finds the server's place in lockstep-slots, which has the ports that replicas use.
+func (s *Server) initShard() (err error) {
+	cfg, port := s.config, s.config.Port
+	if port == 0 || cfg.TLSReplication {
+		port = cfg.TLSPort
+	}
+	if s.shard, err = shard.New(partsHost{linkHost{s}}, cmp.Or(cfg.ReplicaAnnouncePort, port)); s.shard != nil {
+		cfg.ReplicaOf = s.shard.Primary()
+	}
+	return err
 }
 
 func (s *Server) applyNotify() {
@@ -80,8 +94,11 @@ func (h partsHost) Unpaused() {
 
 func (h partsHost) Recycle(buf []byte) []byte { return h.s.buffers.Empty(buf) }
 
-func (h partsHost) Propagate(call *command.Call) (fresh bool) {
+func (h partsHost) Propagate(call *command.Call) (deliver bool) {
 	if call.FromPrimary && h.s.repl.replay != nil {
+		return false
+	}
+	if n := h.s.shard; n != nil && call.Spec.Name == "publish" && !session(call).has(flagPrimary|flagShard) && !n.Forward(call.Args[1], call.Args[2]) {
 		return false
 	}
 	if h.s.state().ReplicatesMessages() {
@@ -109,6 +126,14 @@ func (h partsHost) MaxTrackedKeys() int64 { return h.s.config.TrackingTableMaxKe
 func (h partsHost) DialSuccessor(to link.Target, then func(proxy.Socket, error)) (cancel func()) {
 	return h.s.dialPeer(to, func(p *peerSocket, err error) { then(p, err) })
 }
+
+func (h partsHost) DialShard(to link.Target, then func(link.Socket, error)) (cancel func()) {
+	return h.s.dialPeer(to, func(p *peerSocket, err error) { then(p, err) })
+}
+
+func (h partsHost) Offset() int64 { return h.s.repl.Offset() }
+
+func (h partsHost) Warningf(format string, args ...any) { h.s.log.Warningf(format, args...) }
 
 func (h partsHost) InstancePassword() string { return h.s.managed.users.password }
 

@@ -20,17 +20,19 @@ const (
 // refused counts and logs a refusal where that is due, and returns its error.
 func (s *Server) refused(inv *invocation, entry admit.Entry, c *conn, spec *command.Spec, args [][]byte, why admit.Reason) command.ReplyError {
 	switch why {
+	case admit.Moved, admit.Unroutable:
+		return s.shard.Refusal(inv.route, entry)
 	case admit.NoPermission:
 		return s.denied(s.denial(inv, entry, c, spec, args), entry, c, spec, args)
 	case admit.MaxClients:
 		s.stats.Rejected++
 	default:
 	}
-	return s.explain(admit.Command{Entry: entry}, spec, why)
+	return s.explain(spec, why)
 }
 
-// explain returns the error for any reason but the ACL.
-func (s *Server) explain(cmd admit.Command, spec *command.Spec, why admit.Reason) command.ReplyError {
+// explain returns the error for any reason but the ACL and slots.
+func (s *Server) explain(spec *command.Spec, why admit.Reason) command.ReplyError {
 	switch why {
 	case admit.AtPrimary:
 		t := s.repl.Uplink().Target()
@@ -54,7 +56,7 @@ func (s *Server) explain(cmd admit.Command, spec *command.Spec, why admit.Reason
 		return command.ReplyError("ERR Can't execute '" + spec.FullName() +
 			"': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context")
 	default:
-		return admit.Text(cmd, why)
+		return admit.Text(admit.Command{}, why)
 	}
 }
 

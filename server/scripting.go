@@ -7,6 +7,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/admit"
 	"github.com/lockstep-db/lockstep/server/internal/scripts"
+	"github.com/lockstep-db/lockstep/server/internal/shard"
 	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/script"
 )
@@ -35,6 +36,7 @@ type scriptRun struct {
 	command [][]byte
 	eval    bool // a script, not a function
 	script  admit.Script
+	route   shard.Route
 	wrote   bool // the script has changed data, and must not be stopped any more
 	// misplaced: the server refused it a write, because this instance is not the primary.
 	misplaced bool
@@ -106,14 +108,21 @@ func (s *Server) scriptFlags(spec *command.Spec, args [][]byte) command.Flags {
 // begin prepares a run, which the caller must end. If the script may not begin, it fails the call instead.
 func (sc *scripting) begin(call *command.Call, name string, what admit.Script) (ok bool) {
 	s, c := sc.server, session(call)
-	cmd := what.Start(c.standing())
+	cmd, inv := what.Start(c.standing()), s.executing.call
+	if c.tx != nil {
+		inv = s.executing.queued
+	}
+	if s.shard != nil {
+		inv.route = inv.route.ForScript(what)
+		cmd.Class |= s.shard.Place(inv.route)
+	}
 	if v := admit.Decide(cmd, s.state()); v.Action != admit.Run {
-		if call.Fail(s.explain(cmd, call.Spec, v.Reason)); v.Action == admit.Disconnect {
+		if call.Fail(cmp.Or(admit.Text(cmd, v.Reason), s.refused(inv, cmd.Entry, c, call.Spec, call.Args, v.Reason))); v.Action == admit.Disconnect {
 			s.closeAfterReply(c)
 		}
 		return false
 	}
-	sc.current = scriptRun{c: c, name: name, command: call.Args, script: what, started: s.beginNow(), gated: s.clock.Mono, now: call.Now, effects: script.ReplicateAll}
+	sc.current = scriptRun{c: c, name: name, command: call.Args, script: what, route: inv.route, started: s.beginNow(), gated: s.clock.Mono, now: call.Now, effects: script.ReplicateAll}
 	sc.run = &sc.current
 	sc.conn.flags = c.flags & (flagPrimary | flagAuthenticated | flagRestricted | flagNoTouch | flagImporting | flagUnix)
 	sc.conn.user, sc.conn.db, sc.conn.id = c.user, call.DBIndex, c.id

@@ -30,6 +30,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/internal/proxy"
 	"github.com/lockstep-db/lockstep/server/internal/pubsub"
 	"github.com/lockstep-db/lockstep/server/internal/scripts"
+	"github.com/lockstep-db/lockstep/server/internal/shard"
 	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/log/aof"
@@ -148,6 +149,7 @@ type Server struct {
 	repl    replState    // owned by replication.go
 	managed managedState // owned by managed_*.go
 	proxy   *proxy.Proxy
+	shard   *shard.Node // nil: the server has all keys
 }
 
 // New prepares a server. It checks everything that it can check without sockets.
@@ -155,6 +157,9 @@ func New(o Options) (*Server, error) {
 	cfg := o.Config
 	if cfg == nil {
 		cfg = config.Default()
+	}
+	if len(cfg.Slots) > 0 {
+		cfg.Databases = 1
 	}
 	s := &Server{
 		config: cfg, ephemeral: o.EphemeralPort,
@@ -181,6 +186,9 @@ func New(o Options) (*Server, error) {
 	s.applyLimits()
 	s.initEnv()
 	s.initParts()
+	if err := s.initShard(); err != nil {
+		return nil, fmt.Errorf("lockstep-slots: %w", err)
+	}
 	s.initScripting()
 	s.commands = s.newTable()
 	s.stats.Init(s.commands.Len())
@@ -288,6 +296,9 @@ func (s *Server) start(ctx context.Context) error {
 
 // loaded is called once the data set is loaded, or the load has failed.
 func (s *Server) loaded(err error) {
+	if err == nil && s.shard != nil {
+		err = s.shard.CheckData(s.keyspace.DB(0))
+	}
 	if err != nil {
 		s.log.Warningf("Fatal error loading the DB, check server logs. Exiting: %v", err)
 		s.exit = fmt.Errorf("load data set: %w", err)
@@ -314,6 +325,9 @@ func (s *Server) loaded(err error) {
 
 func (s *Server) closeEverything() {
 	s.closeListeners(listenTCP, listenTLS, listenUnix) // first: who loses its connection finds that out by connecting again
+	if s.shard != nil {
+		s.shard.Close()
+	}
 	s.stopReplication()
 	s.stopManaged()
 	for _, c := range s.conns {

@@ -269,6 +269,12 @@ var rules = []struct {
 		why:    "the simulation runs the very code that decides whether a write is safe",
 	},
 	{
+		name:  "slots are standard library only",
+		from:  "internal/slots",
+		never: either(outsideStandardLibrary, othersOfThisModule("internal/slots")),
+		why:   "whoever routes a key must get the same answer as the server",
+	},
+	{
 		name:   "admission sees neither connections nor data",
 		from:   "server/internal/admit",
 		never:  either(exactly("context", "net", "os", "sync", "syscall"), below(module+"/server/reactor", module+"/server/store", module+"/server/config", module+"/server/internal/wire")),

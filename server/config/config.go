@@ -194,10 +194,11 @@ type Config struct {
 	MinReplicasMaxLag        int // seconds
 
 	// Our own.
-	Managed         bool   // lockstep-managed
-	Cluster         string // lockstep-cluster, NAMESPACE/NAME
-	InstanceName    string // lockstep-instance-name
-	APIPort         int    // lockstep-api-port
+	Slots           []string // lockstep-slots; empty: the server is no shard
+	Managed         bool     // lockstep-managed
+	Cluster         string   // lockstep-cluster, NAMESPACE/NAME
+	InstanceName    string   // lockstep-instance-name
+	APIPort         int      // lockstep-api-port
 	APIBind         []string
 	APICertFile     string
 	APIKeyFile      string

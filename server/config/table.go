@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/lockstep-db/lockstep/internal/slots"
 )
 
 const maxInt32 = math.MaxInt32
@@ -189,6 +191,7 @@ func replicationDirectives() []directive {
 // ownDirectives are those that only this server has.
 func ownDirectives() []directive {
 	return []directive{
+		words("lockstep-slots", func(c *Config) *[]string { return &c.Slots }, immutable, checkSlots),
 		boolean("lockstep-managed", "", func(c *Config) *bool { return &c.Managed }, immutable),
 		clusterDirective(),
 		text("lockstep-instance-name", "", func(c *Config) *string { return &c.InstanceName }, immutable),
@@ -239,6 +242,14 @@ func (c *Config) EffectiveHTTPPort() int {
 		return 8080
 	}
 	return 0
+}
+
+func checkSlots(entries []string) error {
+	if len(entries) == 0 {
+		return nil
+	}
+	_, err := slots.ParseMap(entries)
+	return err
 }
 
 func clusterDirective() directive {
@@ -531,7 +542,7 @@ func unsupportedDirectives() []directive {
 	return []directive{
 		deprecated,
 		mark,
-		unsupported("cluster-enabled", "no", "keys are not sharded over servers"),
+		unsupported("cluster-enabled", "no", "there is no cluster bus; lockstep-slots makes a server a shard"),
 		unsupported("aof-load-corrupt-tail-max-size", "0", "only a torn end is cut off, and damage ends the start"),
 		unsupported("hash-seed", "", "a cursor of SCAN means something only to the server that gave it"),
 		unsupported("key-memory-histograms", "no", "INFO has no histograms of keys"),

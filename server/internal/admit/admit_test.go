@@ -90,3 +90,14 @@ func TestNoEntryAcknowledgesAWriteWithoutTheRole(t *testing.T) {
 		}
 	}
 }
+
+func TestNoEntryRunsACommandOfAnotherShard(t *testing.T) {
+	for entry := range Entries {
+		for _, c := range []Command{get, set, publish} {
+			c.Class |= ForeignSlot
+			if v := Decide(c.at(entry), 0); v.Reason != Moved || (v.Action == Redirect) == entry.Nested() {
+				t.Errorf("%+v: %+v", c.at(entry), v)
+			}
+		}
+	}
+}

@@ -55,6 +55,12 @@ const (
 	FreesDisk      // a deletion that a full volume still takes
 	ReadOnlyScript // the script is called by a *_RO command; for its calls, also if it declares no-writes
 	PlainScript    // the script declares no flags
+
+	// In a shard, a command with keys has one of these.
+
+	OwnSlot
+	ForeignSlot
+	NoSlot // its keys are in several, or it cannot run in a shard at all
 )
 
 // Classify returns the classes of a command. They never change, so callers keep them.

@@ -21,7 +21,7 @@ const (
 	Wait              // ask again when the reason may have passed
 	Refuse            // answer with the reason
 	Disconnect        // Refuse, and close the connection after the reply
-	Redirect          // answer with the address of the server that takes it
+	Redirect          // answer with the address of the server that takes it, or that there is none
 	Proxy             // pass it and its client on to this primary's successor
 )
 
@@ -40,7 +40,11 @@ func Decide(c Command, s State) Verdict {
 	switch {
 	case c.Entry.Nested():
 		if all != 0 {
-			return refuse(c.Entry.told(all))
+			v := refuse(c.Entry.told(all))
+			if v.Action == Redirect {
+				v.Action = Refuse // the client would repeat what has run before it
+			}
+			return v
 		}
 	case all != 0 || c.Session&^FromStream != 0 || s.Any(WritesPaused|Congested|Throttled|LeasePending):
 		if v, diverted := divert(c, s, all); diverted {
@@ -103,7 +107,7 @@ func wait(why Reason) Verdict { return Verdict{Action: Wait, Reason: why} }
 
 func refuse(why Reason) Verdict {
 	switch {
-	case why == AtPrimary:
+	case why&(AtPrimary|Moved|Unroutable) != 0:
 		return Verdict{Action: Redirect, Reason: why}
 	case why&(misplaced|MaxClients) != 0:
 		return Verdict{Action: Disconnect, Reason: why}

@@ -26,9 +26,9 @@ type Client interface {
 type Host interface {
 	// Recycle returns a buffer emptied, or nil if it is too large to keep.
 	Recycle(buf []byte) []byte
-	// Propagate passes a PUBLISH on to other servers. It returns false for one from the AOF, which
-	// subscribers got when it was new.
-	Propagate(call *command.Call) (fresh bool)
+	// Propagate passes a PUBLISH on to other servers. It returns false if subscribers must not get it
+	// now: one from the AOF they got when it was new, and a shard's replica gets it back in the stream.
+	Propagate(call *command.Call) (deliver bool)
 }
 
 // Subscriber is what a client listens to. The zero value listens to nothing.

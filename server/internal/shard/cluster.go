@@ -1,0 +1,226 @@
+package shard
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/lockstep-db/lockstep/internal/slots"
+	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/store"
+)
+
+const howToChange = "Slots and roles are fixed by lockstep-slots: change that directive on all servers, and restart them."
+
+// Subcommand returns the function of a subcommand of CLUSTER.
+func (n *Node) Subcommand(name string) func(*command.Call) {
+	if run := map[string]func(*command.Call){
+		"slots": n.cmdSlots, "shards": n.cmdShards, "nodes": n.cmdNodes, "info": n.cmdInfo, "replicas": n.cmdReplicas, "slaves": n.cmdReplicas,
+		"countkeysinslot": cmdCountKeys, "getkeysinslot": cmdGetKeys, "help": cmdHelp, "count-failure-reports": n.cmdFailureReports,
+		"keyslot":   func(c *command.Call) { c.Out.Int(int64(slots.Of(c.Args[2]))) },
+		"myid":      func(c *command.Call) { c.Out.BulkString(nodeID(n.self)) },
+		"myshardid": func(c *command.Call) { c.Out.BulkString(shardID(n.own)) },
+		"links":     func(c *command.Call) { c.Out.Array(0) }, // of the cluster bus, which does not exist
+		"slot-stats": func(c *command.Call) {
+			c.Fail("ERR CLUSTER SLOT-STATS is not supported. Use CLUSTER COUNTKEYSINSLOT, or HOTKEYS.")
+		},
+	}[name]; run != nil {
+		return run
+	}
+	return func(c *command.Call) {
+		c.Fail(command.ReplyError("ERR CLUSTER " + strings.ToUpper(name) + " is not supported. " + howToChange))
+	}
+}
+
+// All nodes derive the same IDs from the map, without talking to each other.
+func nodeID(a slots.Address) string { return digest("node " + a.String()) }
+func shardID(s *slots.Shard) string { return digest("shard " + s.Ranges[0].String()) }
+
+func digest(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:20])
+}
+
+// epoch is a shard's configuration epoch, which tools expect to be unique.
+func (n *Node) epoch(s *slots.Shard) int { return slices.Index(n.slots.Shards, s) + 1 }
+
+func (n *Node) cmdSlots(c *command.Call) {
+	var all []slots.Range
+	for _, s := range n.slots.Shards {
+		all = append(all, s.Ranges...)
+	}
+	slices.SortFunc(all, func(a, b slots.Range) int { return cmp.Compare(a.First, b.First) })
+	c.Out.Array(len(all))
+	for _, r := range all {
+		nodes := n.slots.Owner(r.First).Nodes
+		c.Out.Array(2 + len(nodes))
+		c.Out.Int(int64(r.First))
+		c.Out.Int(int64(r.Last))
+		for _, a := range nodes {
+			c.Out.Array(4)
+			c.Out.BulkString(a.Host)
+			c.Out.Int(int64(a.Port))
+			c.Out.BulkString(nodeID(a))
+			c.Out.Map(0)
+		}
+	}
+}
+
+func (n *Node) cmdShards(c *command.Call) {
+	c.Out.Array(len(n.slots.Shards))
+	for _, s := range n.slots.Shards {
+		c.Out.Map(2)
+		c.Out.BulkString("slots")
+		c.Out.Array(2 * len(s.Ranges))
+		for _, r := range s.Ranges {
+			c.Out.Int(int64(r.First))
+			c.Out.Int(int64(r.Last))
+		}
+		c.Out.BulkString("nodes")
+		c.Out.Array(len(s.Nodes))
+		for _, a := range s.Nodes {
+			n.describe(c.Out, s, a)
+		}
+	}
+}
+
+// describe writes a node of CLUSTER SHARDS. No node knows how the others are, and clients skip one that is not online.
+func (n *Node) describe(out *resp.Writer, s *slots.Shard, a slots.Address) {
+	text := func(words ...string) {
+		for _, word := range words {
+			out.BulkString(word)
+		}
+	}
+	role, port, offset := "replica", "port", int64(0)
+	if a == s.Nodes[0] {
+		role = "master"
+	}
+	if n.host.Config().TLSReplication {
+		port = "tls-port"
+	}
+	if a == n.self {
+		offset = n.host.Offset()
+	}
+	out.Map(7)
+	text("id", nodeID(a), port)
+	out.Int(int64(a.Port))
+	text("ip", a.Host, "endpoint", a.Host, "role", role, "replication-offset")
+	out.Int(offset)
+	text("health", "online")
+}
+
+func (n *Node) lines() (all []string) {
+	for _, s := range n.slots.Shards {
+		for _, a := range s.Nodes {
+			all = append(all, n.line(s, a))
+		}
+	}
+	if !slices.Contains(n.own.Nodes, n.self) {
+		all = append(all, n.line(n.own, n.self))
+	}
+	return all
+}
+
+func (n *Node) line(s *slots.Shard, a slots.Address) string {
+	role, served := "slave "+nodeID(s.Nodes[0]), []byte(nil)
+	if a == s.Nodes[0] {
+		role = "master -"
+		for _, r := range s.Ranges {
+			served = fmt.Append(served, " ", r)
+		}
+	}
+	if a == n.self {
+		role = "myself," + role
+	}
+	return fmt.Sprintf("%s %s:%d@0 %s 0 0 %d connected%s", nodeID(a), a.Host, a.Port, role, n.epoch(s), served)
+}
+
+func (n *Node) cmdNodes(c *command.Call) {
+	c.Out.Verbatim("txt", strings.Join(n.lines(), "\n")+"\n")
+}
+
+// named finds the node whose ID is the argument; otherwise it fails the call, and returns nil.
+func (n *Node) named(c *command.Call) (s *slots.Shard, primary bool) {
+	for _, s := range n.slots.Shards {
+		if i := slices.IndexFunc(s.Nodes, func(a slots.Address) bool { return nodeID(a) == string(c.Args[2]) }); i >= 0 {
+			return s, i == 0
+		}
+	}
+	c.Fail(command.ReplyError(fmt.Sprintf("ERR Unknown node %.128s", c.Args[2])))
+	return nil, false
+}
+
+func (n *Node) cmdReplicas(c *command.Call) {
+	if s, primary := n.named(c); primary {
+		c.Out.Array(len(s.Nodes) - 1)
+		for _, a := range s.Nodes[1:] {
+			c.Out.BulkString(n.line(s, a))
+		}
+	} else if s != nil {
+		c.Fail("ERR The specified node is not a master")
+	}
+}
+
+func (n *Node) cmdFailureReports(c *command.Call) {
+	if s, _ := n.named(c); s != nil {
+		c.Out.Int(0)
+	}
+}
+
+// cmdInfo says ok while other shards are down: clients would otherwise stop using this one.
+func (n *Node) cmdInfo(c *command.Call) {
+	c.Out.Verbatim("txt", fmt.Sprintf("cluster_state:ok\r\ncluster_slots_assigned:%[1]d\r\ncluster_slots_ok:%[1]d\r\n"+
+		"cluster_slots_pfail:0\r\ncluster_slots_fail:0\r\ncluster_known_nodes:%[2]d\r\ncluster_size:%[3]d\r\n"+
+		"cluster_current_epoch:%[3]d\r\ncluster_my_epoch:%[4]d\r\ncluster_stats_messages_publish_dropped:%[5]d\r\n",
+		slots.Count, len(n.lines()), len(n.slots.Shards), n.epoch(n.own), n.dropped))
+}
+
+// keysIn visits up to most keys of a slot, and returns their number. There is no index, so it costs what KEYS does.
+func keysIn(db *store.DB, slot, most int64, visit func(key []byte)) (n int64) {
+	db.Each(func(e store.Entry) bool {
+		if n < most && int64(slots.Of(e.Key())) == slot {
+			visit(e.Key())
+			n++
+		}
+		return n < most
+	})
+	return n
+}
+
+func cmdCountKeys(c *command.Call) {
+	switch slot, ok := resp.ParseInt(c.Args[2]); {
+	case !ok:
+		c.Fail(command.ErrNotInteger)
+	case slot < 0 || slot >= slots.Count:
+		c.Fail("ERR Invalid slot")
+	default:
+		c.Out.Int(keysIn(c.DB, slot, math.MaxInt64, func([]byte) {}))
+	}
+}
+
+func cmdGetKeys(c *command.Call) {
+	slot, ok1 := resp.ParseInt(c.Args[2])
+	switch most, ok2 := resp.ParseInt(c.Args[3]); {
+	case !ok1 || !ok2:
+		c.Fail(command.ErrNotInteger)
+	case slot < 0 || slot >= slots.Count || most < 0:
+		c.Fail("ERR Invalid slot or number of keys")
+	default:
+		mark := c.Out.Mark()
+		c.Out.InsertArray(mark, int(keysIn(c.DB, slot, most, c.Out.Bulk)))
+	}
+}
+
+func cmdHelp(c *command.Call) {
+	c.ReplyHelp(
+		"SLOTS | SHARDS | NODES | INFO", "    Show the map of slots. "+howToChange,
+		"MYID | MYSHARDID", "    Show the ID of this node, or of its shard.",
+		"REPLICAS <node-id>", "    Show the replicas of a primary.",
+		"KEYSLOT <key>", "    Show the slot of a key.",
+		"COUNTKEYSINSLOT <slot> | GETKEYSINSLOT <slot> <count>", "    Count or list the keys of a slot. Both visit all keys.")
+}

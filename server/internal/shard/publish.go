@@ -1,0 +1,146 @@
+package shard
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/lockstep-db/lockstep/internal/slots"
+	"github.com/lockstep-db/lockstep/server/link"
+	"github.com/lockstep-db/lockstep/server/resp"
+)
+
+// Option is the option of REPLCONF by which a node says that the messages on this connection have been
+// sent to every shard, and must not be forwarded again.
+const Option = "lockstep-shard"
+
+const (
+	// mostQueued is how many bytes of messages may wait for one shard before further ones are dropped.
+	mostQueued = 8 << 20
+	// redialAfter is for how long messages for a shard that cannot be reached are dropped without a new attempt.
+	redialAfter = 100 * time.Millisecond
+)
+
+// peer is the way to another primary. Messages arrive at most once, and in order.
+type peer struct {
+	node     *Node
+	to       slots.Address
+	cancel   func()      // ends the dialing; nil: there is none
+	socket   link.Socket // nil: not connected
+	awaited  []byte      // what it has yet to answer to the greeting
+	out      []byte      // messages that wait for that, or for room
+	owed     int64       // messages that it has not answered
+	buf      []byte
+	redialAt time.Duration
+	failing  bool // the log says so
+}
+
+// Forward sends a client's PUBLISH to the other primaries, whose streams bring it to their replicas. It
+// reports whether this server is to deliver the message itself; a replica gets it from its primary.
+func (n *Node) Forward(channel, message []byte) (deliver bool) {
+	for _, p := range n.peers {
+		if len(p.out) >= mostQueued || n.host.Now() < p.redialAt {
+			n.dropped++
+			continue
+		}
+		p.out = resp.AppendCommand(p.out, []byte("PUBLISH"), channel, message)
+		if p.owed++; p.socket != nil {
+			p.sendSoon()
+		} else if p.cancel == nil {
+			p.cancel = n.host.DialShard(link.Target{Host: p.to.Host, Port: p.to.Port}, p.dialed)
+		}
+	}
+	return n.leads()
+}
+
+// Close ends the connections to other shards.
+func (n *Node) Close() {
+	for _, p := range n.peers {
+		p.close()
+	}
+}
+
+func (p *peer) dialed(socket link.Socket, err error) {
+	if p.cancel = nil; err == nil {
+		p.socket, p.buf = socket, make([]byte, link.ReadSize)
+		err = socket.SetReadable(p.read)
+	}
+	if err != nil {
+		p.fail(err)
+		return
+	}
+	var greeting []byte
+	say := func(a, b, c string) {
+		greeting, p.awaited = resp.AppendCommand(greeting, []byte(a), []byte(b), []byte(c)), append(p.awaited, "+OK\r\n"...)
+	}
+	if cfg := p.node.host.Config(); cfg.MasterAuth != "" {
+		say("AUTH", cmp.Or(cfg.MasterUser, "default"), cfg.MasterAuth)
+	}
+	say("REPLCONF", Option, "yes")
+	if n, _ := socket.Write(greeting); n != len(greeting) { // a new socket has room for it
+		p.fail(io.ErrShortWrite)
+	}
+}
+
+// sendSoon writes in the next iteration of the event loop, so that a pipeline's messages share a system
+// call. None leaves before the greeting is accepted: the peer would forward it again, without end.
+func (p *peer) sendSoon() {
+	if len(p.awaited) == 0 {
+		_ = p.socket.SetWritable(p.send) // a broken socket reports itself to read
+	}
+}
+
+func (p *peer) send() {
+	switch n, errno := p.socket.Write(p.out); {
+	case errno == syscall.EAGAIN:
+	case errno != 0:
+		p.fail(errno)
+	default:
+		if p.out = p.out[n:]; len(p.out)+p.socket.Pending() == 0 {
+			p.out = nil
+			_ = p.socket.SetWritable(nil)
+		}
+	}
+}
+
+// read takes the answers. That to a message is a number, on one line.
+func (p *peer) read() {
+	n, errno := p.socket.Read(p.buf)
+	switch got := p.buf[:max(0, n)]; {
+	case errno == syscall.EAGAIN:
+	case errno != 0 || n == 0:
+		p.fail(errors.New("it has closed the connection"))
+	case len(p.awaited) > 0 && bytes.HasPrefix(p.awaited, got):
+		p.awaited = p.awaited[n:]
+		p.sendSoon()
+	case len(p.awaited) > 0 || slices.Contains(got, '-'):
+		p.fail(fmt.Errorf("it answers %.200q; masterauth and masteruser must allow REPLCONF and PUBLISH there", got))
+	default:
+		p.owed, p.failing = p.owed-int64(bytes.Count(got, []byte{'\n'})), false
+	}
+}
+
+func (p *peer) fail(err error) {
+	if n := p.node; p.owed > 0 { // otherwise it has only closed an idle connection
+		if !p.failing {
+			n.host.Warningf("Messages of PUBLISH do not reach %s: %v", p.to, err)
+		}
+		n.dropped, p.failing, p.redialAt = n.dropped+p.owed, true, n.host.Now()+redialAfter
+	}
+	p.close()
+}
+
+func (p *peer) close() {
+	if p.cancel != nil {
+		p.cancel()
+	}
+	if p.socket != nil {
+		p.socket.Close()
+	}
+	*p = peer{node: p.node, to: p.to, redialAt: p.redialAt, failing: p.failing}
+}

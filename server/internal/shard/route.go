@@ -1,0 +1,133 @@
+package shard
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lockstep-db/lockstep/internal/slots"
+	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/admit"
+	"github.com/lockstep-db/lockstep/server/internal/arg"
+	"github.com/lockstep-db/lockstep/server/internal/keys"
+	"github.com/lockstep-db/lockstep/server/script"
+)
+
+// Refusals, as Valkey spells them.
+const (
+	errCrossSlot   command.ReplyError = "CROSSSLOT Keys in request don't hash to the same slot"
+	errSortBy      command.ReplyError = "ERR BY option of SORT denied in Cluster mode when keys formed by the pattern may be in different slots."
+	errSortGet     command.ReplyError = "ERR GET option of SORT denied in Cluster mode when keys formed by the pattern may be in different slots."
+	errScriptSlots command.ReplyError = "ERR Script attempted to access keys that do not hash to the same slot"
+	errScriptShard command.ReplyError = "ERR Script attempted to access a non local key in a cluster node"
+	errNoCluster   command.ReplyError = "ERR Can not run script on cluster, 'no-cluster' flag is set."
+)
+
+// Route is the slot of a command, a transaction or a script. The zero value has no keys.
+type Route struct {
+	slot  slots.Slot
+	keyed bool
+	wrong command.ReplyError // why no node can run it; "": one can
+}
+
+// Join adds the keys of another command.
+func (r *Route) Join(o Route) {
+	if r.keyed && o.keyed && r.slot != o.slot {
+		o.wrong = errCrossSlot
+	}
+	if r.wrong = cmp.Or(r.wrong, o.wrong); !r.keyed {
+		r.slot, r.keyed = o.slot, o.keyed
+	}
+}
+
+func (r *Route) add(key []byte) { r.Join(Route{slot: slots.Of(key), keyed: true}) }
+
+// Find returns the route of one command.
+func Find(spec *command.Spec, args [][]byte, refs *keys.Refs) (r Route) {
+	for _, ref := range refs.Of(spec, args) {
+		r.add(args[ref.Index])
+	}
+	switch spec.Name {
+	case "spublish":
+		r.add(args[1])
+	case "ssubscribe", "sunsubscribe":
+		for _, channel := range args[1:] {
+			r.add(channel)
+		}
+	case "sort", "sort_ro":
+		r.wrong = cmp.Or(r.wrong, sortLeaves(r.slot, args))
+	case "replicaof", "slaveof", "failover":
+		if spec.Parent() == nil { // a replica that made itself a primary would be a second owner of its slots
+			r.wrong = command.ReplyError("ERR " + strings.ToUpper(spec.Name) + " not allowed in cluster mode. " + howToChange)
+		}
+	}
+	return r
+}
+
+// sortLeaves refuses the patterns of SORT that may name keys outside a slot.
+func sortLeaves(slot slots.Slot, args [][]byte) command.ReplyError {
+	for i := 2; i+1 < len(args); i++ {
+		option, pattern := args[i], args[i+1]
+		in, one := slots.OfPattern(pattern)
+		switch leaves := !one || in != slot; {
+		case arg.Is(option, "by") && leaves && slices.Contains(pattern, '*'):
+			return errSortBy
+		case arg.Is(option, "get") && leaves && string(pattern) != "#":
+			return errSortGet
+		case arg.Is(option, "by"), arg.Is(option, "get"), arg.Is(option, "store"):
+			i++
+		}
+	}
+	return ""
+}
+
+// ForScript returns the route with which a script begins, from that of its declared keys.
+func (r Route) ForScript(s admit.Script) Route {
+	if s.Flags&script.NoCluster != 0 {
+		r.wrong = errNoCluster
+	}
+	return r
+}
+
+// InScript returns the route of a script's call. A script with a shebang stays in the slot in which it
+// has begun, or which it has used first, unless it declares otherwise.
+func (n *Node) InScript(s admit.Script, whole *Route, spec *command.Spec, call Route) Route {
+	if call.wrong == errCrossSlot {
+		call.wrong = command.ReplyError("ERR Command '" + spec.FullName() + "' in script attempted to access keys that don't hash to the same slot")
+	}
+	if s.Plain || s.Flags&script.AllowCrossSlotKeys != 0 || n.Place(call) != admit.OwnSlot {
+		return call
+	}
+	if !whole.keyed {
+		*whole = call
+	} else if whole.slot != call.slot {
+		call.wrong = errScriptSlots
+	}
+	return call
+}
+
+// Place says for admission where a route leads; 0: any node can run it.
+func (n *Node) Place(r Route) admit.Class {
+	switch {
+	case r.wrong != "":
+		return admit.NoSlot
+	case !r.keyed:
+		return 0
+	case n.slots.Owner(r.slot) == n.own:
+		return admit.OwnSlot
+	}
+	return admit.ForeignSlot
+}
+
+// Refusal is the error for admit.Moved and admit.Unroutable. A script that has begun cannot be redirected.
+func (n *Node) Refusal(r Route, entry admit.Entry) command.ReplyError {
+	switch {
+	case r.wrong != "":
+		return r.wrong
+	case entry.Nested():
+		return errScriptShard
+	}
+	to := n.slots.Owner(r.slot).Nodes[0]
+	return command.ReplyError(fmt.Sprintf("MOVED %d %s:%d", r.slot, to.Host, to.Port))
+}
