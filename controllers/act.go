@@ -279,6 +279,7 @@ func (p *pass) promote(ctx context.Context, step decide.Step) error {
 
 // promotion is the order to the committed primary, without a first lease.
 func (p *pass) promotion(epoch uint64) instance.PromoteRequest {
+	primary, _ := p.obs.Member(p.c.Status.Primary)
 	return instance.PromoteRequest{
 		Epoch: epoch, Members: max(1, len(p.c.Status.Voters)),
 		LeaseMillis: decide.FirstLease(p.c).Milliseconds(),
@@ -286,6 +287,7 @@ func (p *pass) promotion(epoch uint64) instance.PromoteRequest {
 		ClusterUID:  decide.PromotionUID(p.c, p.obs, p.Now()),
 		Ancestors:   decide.Ancestors(&p.c.Status),
 		Sync:        decide.FirstSyncTerms(p.c, p.obs),
+		Zone:        primary.Pod.Zone,
 	}
 }
 

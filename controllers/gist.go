@@ -31,6 +31,7 @@ type statusGist struct {
 	linkDown                 bool
 	fullSyncs, partialSyncs  int64
 	replicas, online, acking int
+	slowLinks                int
 	leaseMembers             int
 	leaseMillis              int64
 	stalled                  bool
@@ -52,7 +53,7 @@ func gist(st *instance.Status, silence time.Duration) statusGist {
 		history: st.History, knowsOffset: st.Offset != nil, loading: st.Loading != nil,
 		stalled:  decide.Stalled(st, silence),
 		capacity: st.Window.CapacityBytes, rateKnown: st.Window.WriteBytesPerSecond != nil,
-		replicas: len(st.Replicas), stopping: st.Stopping, diskFails: st.DiskError != "",
+		replicas: len(st.Replicas), slowLinks: len(st.SlowLinks), stopping: st.Stopping, diskFails: st.DiskError != "",
 	}
 	if st.Refusal != nil {
 		g.refusal = st.Refusal.Reason // without the message, which may hold growing numbers

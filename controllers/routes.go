@@ -50,7 +50,7 @@ func (p *pass) leadWriters(ctx context.Context, name string) {
 	routes := desired.Route(backends)
 	service := desired.ReadWriteName(p.c.Name)
 	r := &routing{to: name, done: make(chan struct{})}
-	for _, slice := range desired.EndpointSlices(p.accepted(), service, p.families(ctx, service), routes.ReadWrite) {
+	for _, slice := range desired.EndpointSlices(p.accepted(), service, p.serviceSpec(ctx, service).IPFamilies, routes.ReadWrite) {
 		r.slices = append(r.slices, slice)
 	}
 	p.memory.routing = r
@@ -198,7 +198,9 @@ func (p *pass) syncRoutes(ctx context.Context) error {
 	}
 	for name, to := range lead {
 		failed, refused := len(failures), len(p.problems)
-		for _, slice := range desired.EndpointSlices(p.accepted(), name, p.families(ctx, name), to) {
+		service := p.serviceSpec(ctx, name)
+		for _, slice := range desired.EndpointSlices(p.accepted(), name, service.IPFamilies, to) {
+			desired.HintZones(slice, service)
 			failures = append(failures, p.apply(ctx, slice))
 		}
 		if name == desired.ReadWriteName(p.c.Name) {
@@ -243,7 +245,7 @@ func (r readable) keeps(m decide.Member, serves bool, now time.Time) bool {
 }
 
 func (p *pass) backend(m decide.Member, primary, readyReplica bool) desired.Backend {
-	b := desired.Backend{Instance: m.Name, PodUID: types.UID(m.Pod.UID), Node: m.Pod.Node, Primary: primary, ReadyReplica: readyReplica}
+	b := desired.Backend{Instance: m.Name, PodUID: types.UID(m.Pod.UID), Node: m.Pod.Node, Zone: m.Pod.Zone, Primary: primary, ReadyReplica: readyReplica}
 	b.Terminating = !primary && m.Name == p.proxying()
 	addresses := []string{m.Pod.IP}
 	if pod := p.objects.pods[m.Name]; pod != nil && len(pod.Status.PodIPs) > 0 { // the first one is the same
@@ -260,11 +262,11 @@ func (p *pass) backend(m decide.Member, primary, readyReplica bool) desired.Back
 	return b
 }
 
-// families are the address families of a service; nil when it is not known yet.
-func (p *pass) families(ctx context.Context, name string) []corev1.IPFamily {
+// serviceSpec is a service as it is stored, with the defaults of the API server and the changes of others.
+func (p *pass) serviceSpec(ctx context.Context, name string) corev1.ServiceSpec {
 	service := &corev1.Service{}
 	if err := p.Client.Get(ctx, types.NamespacedName{Namespace: p.c.Namespace, Name: name}, service); err != nil {
-		return nil // then it has the default one, and the next reconcile knows
+		return corev1.ServiceSpec{} // then it has the default address family, and the next reconcile knows
 	}
-	return service.Spec.IPFamilies
+	return service.Spec
 }

@@ -37,6 +37,9 @@ func (s *Server) infoReplication(b *telemetry.Info) {
 			lag = seconds(p.Lag(s.clock.Mono))
 		}
 		b.Fieldf("slave"+strconv.Itoa(i), "ip=%s,port=%d,state=%s,offset=%d,lag=%d", host, port, p.Phase.Wire(), p.Confirmed, lag)
+		if plain, wire := f.Sent(); f.Compressed() { // not in that line, whose fields some clients count
+			b.Fieldf("lockstep_compressed_link"+strconv.Itoa(i), "plain_bytes=%d,wire_bytes=%d", plain, wire)
+		}
 	}
 	if s.core.Held() {
 		b.Field(standby.DemotedField, 1)

@@ -42,3 +42,8 @@ func (s *Server) setDeclared(p config.Pair) error {
 	s.log.Noticef("The operator has changed %s", p.Name)
 	return nil
 }
+
+// learnZone takes the zone of the pod's node, which nobody knows yet when the configuration file is written.
+func (s *Server) learnZone(zone string) {
+	s.managed.declared.Supply(config.Pair{Name: "availability-zone", Value: zone}, s.setDeclared)
+}

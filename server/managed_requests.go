@@ -73,8 +73,10 @@ func (s *Server) carryOut(ctx context.Context, request any, answer func(*instanc
 		s.core.Fence(r, later)
 		return
 	case instance.PromoteRequest:
+		s.learnZone(r.Zone)
 		err = s.promote(r)
 	case instance.FollowRequest:
+		s.learnZone(r.Zone)
 		err = s.core.Follow(r)
 	case instance.LeaseRequest:
 		err = s.core.RenewLease(r)

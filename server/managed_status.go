@@ -286,6 +286,11 @@ func (s *Server) scrape() admin.Counters {
 		u.UsedMemoryBytes, u.MaxMemoryBytes = s.eviction.Excess()+s.config.Maxmemory, s.config.Maxmemory
 		u.EvictedKeys, u.EvictedClients = s.eviction.Evicted(), s.stats.EvictedClients
 		u.BlockedClients, u.MaxClients = int64(s.stats.Blocked), int64(s.config.MaxClients)
+		u.Links = map[string]admin.LinkUsage{}
+		for _, f := range s.repl.Replicas() { // oldest first, so one that has reconnected counts by its new link
+			plain, wire := f.Sent()
+			u.Links[f.String()] = admin.LinkUsage{PlainBytes: plain, WireBytes: wire}
+		}
 		usage <- u
 	})
 	select {

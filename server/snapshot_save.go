@@ -52,6 +52,9 @@ func (s *Server) beginSnapshot(purpose commit.Purpose, sink snapshot.Sink, diale
 	sn := &runningSnapshot{forRepl: purpose == commit.ForReplicas, offer: link.Snapshot{Offset: s.repl.Offset(), Dialect: dialect, HasFieldTimes: linkHost{s}.HasFieldTimes()}}
 	options := s.snapshotOptions()
 	options.Header.Dialect = dialect
+	if whole, ok := sink.(interface{ Compresses() bool }); ok && whole.Compresses() {
+		options.Compress = false
+	}
 	begun, err := s.snapshotOwner().Begin(options, sink, func(err error) {
 		s.snapshotEnded(sn, err)
 		if done != nil {

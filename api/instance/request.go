@@ -82,6 +82,8 @@ type PromoteRequest struct {
 	// history of the data is the Origin's then, and no new one begins. A promotion that is
 	// repeated with another Revision changes the settings of the link.
 	Origin *Origin `json:"origin,omitempty"`
+	// Zone is that of the instance's node. It becomes its availability-zone, unless the configuration has one.
+	Zone string `json:"zone,omitempty"`
 	// Ancestors are those of the history that begins, oldest first, each as ID/OFFSET/failover or
 	// ID/OFFSET/reloaded, with spaces between them. Standbys and archivers learn them from the instance.
 	Ancestors string `json:"ancestors,omitempty"`
@@ -110,6 +112,7 @@ type FollowRequest struct {
 	// ReplicationID and Ancestors are the primary's; see PromoteRequest.
 	ReplicationID string `json:"replicationID,omitempty"`
 	Ancestors     string `json:"ancestors,omitempty"`
+	Zone          string `json:"zone,omitempty"` // as in PromoteRequest
 	// ResyncFull makes the replica take a full resynchronization, each time it is sent.
 	//
 	// Deprecated: a replica asks for one by itself when its data cannot be continued.

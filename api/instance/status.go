@@ -173,6 +173,8 @@ type Status struct {
 	Memory *Memory      `json:"memory,omitempty"`
 
 	Replicas []Replica `json:"replicas,omitempty"`
+	// SlowLinks are the replicas that fall behind, or whose full resync waits because they would.
+	SlowLinks []SlowLink `json:"slowLinks,omitempty"`
 	// Sync is what holds for acknowledging writes; nil unless the role is primary, and from
 	// servers that do not know SyncTerms.
 	Sync  *Sync  `json:"sync,omitempty"`

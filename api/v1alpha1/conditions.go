@@ -101,6 +101,7 @@ const (
 	ReasonAllReplicasConnected  = "AllReplicasConnected"
 	ReasonReplicasShareNode     = "ReplicasShareNode"
 	ReasonReplicasShareZone     = "ReplicasShareZone"
+	ReasonLinkTooSlow           = "LinkTooSlow"
 	ReasonReplicaDisconnected   = "ReplicaDisconnected"
 	ReasonReplicaResyncing      = "ReplicaResynchronising"
 	ReasonReplicaOutsideWindow  = "ReplicaOutsideWindow"

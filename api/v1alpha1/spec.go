@@ -384,7 +384,23 @@ type ReplicationSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 8",message="replication.maxConcurrentFullResyncs must be between 1 and 8"
 	// +optional
 	MaxConcurrentFullResyncs int32 `json:"maxConcurrentFullResyncs,omitempty"`
+
+	// compression of replication links. Auto, which is the default, compresses between zones and
+	// to a standby. Always and Never apply to all links; Never also refuses a standby's wish.
+	// +kubebuilder:validation:Enum=Auto;Always;Never
+	// +optional
+	Compression Compression `json:"compression,omitempty"`
 }
+
+// Compression says which replication links are compressed.
+type Compression string
+
+// The values of spec.replication.compression.
+const (
+	CompressionAuto   Compression = "Auto"
+	CompressionAlways Compression = "Always"
+	CompressionNever  Compression = "Never"
+)
 
 // BacklogSpec is the size of the backlog window.
 type BacklogSpec struct {
@@ -501,6 +517,11 @@ type ServicesSpec struct {
 	// +kubebuilder:default={}
 	// +optional
 	ReadOnly ServiceSpec `json:"readOnly,omitzero"`
+	// trafficDistribution of the services NAME-ro and NAME-r. With PreferClose, or PreferSameZone from
+	// Kubernetes 1.34 on, readers stay in their zone while the service has an instance there.
+	// +kubebuilder:validation:Enum=PreferClose;PreferSameZone
+	// +optional
+	TrafficDistribution *string `json:"trafficDistribution,omitempty"`
 	// sentinel is the service NAME-sentinel, for clients that find the primary through
 	// Redis Sentinel. Left out, there is none.
 	// +optional

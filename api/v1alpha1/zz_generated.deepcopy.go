@@ -1088,6 +1088,11 @@ func (in *ServicesSpec) DeepCopyInto(out *ServicesSpec) {
 	*out = *in
 	in.ReadWrite.DeepCopyInto(&out.ReadWrite)
 	in.ReadOnly.DeepCopyInto(&out.ReadOnly)
+	if in.TrafficDistribution != nil {
+		in, out := &in.TrafficDistribution, &out.TrafficDistribution
+		*out = new(string)
+		**out = **in
+	}
 	if in.Sentinel != nil {
 		in, out := &in.Sentinel, &out.Sentinel
 		*out = new(SentinelSpec)

@@ -158,11 +158,13 @@ func (s situation) replicationHealthy(d Decision) metav1.Condition {
 			apart = append(apart, m.Name)
 		}
 	}
-	switch {
+	switch slow := s.slowLinks(); {
 	case replicas == 0:
 		return condition(kind, true, v1alpha1.ReasonNoReplicas, "the cluster has one instance")
 	case len(diverged) > 0:
 		return condition(kind, false, v1alpha1.ReasonReplicaDiverged, "%s; such a replica is never promoted, and needs a full copy", strings.Join(diverged, "; "))
+	case len(slow) > 0:
+		return condition(kind, false, v1alpha1.ReasonLinkTooSlow, "%s: give the replica more bandwidth or CPU, set spec.replication.compression to Always, or write less", strings.Join(slow, "; "))
 	case len(apart) > 0:
 		return condition(kind, false, v1alpha1.ReasonReplicaDisconnected, "%s: not linked to %s", strings.Join(apart, ", "), s.status.Primary)
 	case len(syncing) > 0:

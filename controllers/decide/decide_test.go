@@ -706,6 +706,8 @@ func TestAFullCopyComesFromAnotherReplica(t *testing.T) {
 		want   string // the source's address; "" for the primary
 	}{
 		{"if the data is large", func(_, _ *Member) {}, "10.0.0.2"},
+		{"not if only the primary is in its zone", func(_, r *Member) { r.Pod.Zone = "other" }, ""},
+		{"if neither is", func(p, r *Member) { p.Pod.Zone, r.Pod.Zone = "other", "other" }, "10.0.0.2"},
 		{"not if it is small", func(p, _ *Member) { p.View.Status.Volume.NextSnapshotBytes = 1 << 20 }, ""},
 		{"not if the primary forgets too soon what it writes meanwhile", func(p, _ *Member) { p.View.Status.Window.WriteBytesPerSecond = ptr(1e9) }, ""},
 		{"not if the other replica is not linked", func(_, r *Member) { r.View.Status.Upstream.State = instance.LinkSyncing }, ""},
@@ -720,6 +722,7 @@ func TestAFullCopyComesFromAnotherReplica(t *testing.T) {
 			fresh.View.Status.Role, fresh.View.Status.RoleEpoch, fresh.View.Status.Upstream, fresh.View.Followed = instance.RoleUnassigned, 0, nil, nil
 			fresh.View.Status.History.ReplicationID = "X"
 			tt.change(p, replica)
+			replica.View.Followed.Zone = replica.Pod.Zone
 			d := Decide(c, obs, testNow)
 			if len(d.Follow) != 1 || d.Follow[0].Request.Primary.Host != "10.0.0.1" {
 				t.Fatalf("follow %+v, want demo-3 to follow the primary", d.Follow)

@@ -71,18 +71,33 @@ const smallCopy = 64 << 20
 
 // copySource returns a replica from which another instance takes its full copy, so that clients of
 // the primary do not feel it; ok is false if it has to be the primary. The new replica then
-// continues from the primary, which must still keep what was written during the copy.
+// continues from the primary, which must still keep what was written during the copy. A source in its own
+// zone comes first, even the primary: bytes between zones cost money.
 func (s situation) copySource(to Member) (source Member, ok bool) {
+	near := func(m Member) bool { return m.Pod.Zone == to.Pod.Zone }
 	volume := s.primary.View.Status.Volume
 	if volume == nil || volume.NextSnapshotBytes < smallCopy || s.backlogSufficient().Status != metav1.ConditionTrue {
 		return Member{}, false
 	}
 	for _, m := range s.obs.Members {
-		if m.Name != s.status.Primary && m.Name != to.Name && !leaving(m) && s.ready(m) && !needsFullCopy(m.View.Status, s.primary.View.Status) {
-			return m, true
+		if m.Name != s.status.Primary && m.Name != to.Name && !leaving(m) && s.ready(m) && !needsFullCopy(m.View.Status, s.primary.View.Status) &&
+			(!ok || !near(source) && near(m)) {
+			source, ok = m, true
 		}
 	}
-	return Member{}, false
+	return source, ok && (near(source) || !near(s.primary))
+}
+
+// slowLinks describes the replicas that take the stream more slowly than it grows.
+func (s situation) slowLinks() (all []string) {
+	for _, m := range s.obs.Members {
+		for _, l := range s.primary.View.Status.SlowLinks {
+			if m.Wanted && m.View.Status != nil && m.View.Status.InstanceID == l.InstanceID {
+				all = append(all, m.Name+" "+l.String())
+			}
+		}
+	}
+	return all
 }
 
 // followable reports whether an instance should get an order to follow. One that is
@@ -134,6 +149,7 @@ func (s situation) followRequest(m Member) instance.FollowRequest {
 		StatusSeq:   m.View.Status.Seq,
 		Primary:     primary,
 		LeaseMillis: s.lease.Milliseconds(),
+		Zone:        m.Pod.Zone,
 
 		ReplicationID: s.status.ReplicationID,
 		Ancestors:     Ancestors(s.status),
@@ -143,7 +159,8 @@ func (s situation) followRequest(m Member) instance.FollowRequest {
 // sameOrder reports whether an instance is known to have accepted an order that
 // asks for the same.
 func sameOrder(followed *instance.FollowRequest, want instance.FollowRequest) bool {
-	return followed != nil && followed.Epoch == want.Epoch && followed.Primary == want.Primary && followed.LeaseMillis == want.LeaseMillis
+	return followed != nil && followed.Epoch == want.Epoch && followed.Primary == want.Primary && followed.LeaseMillis == want.LeaseMillis &&
+		(want.Zone == "" || followed.Zone == want.Zone)
 }
 
 // fullCopiesUnderWay counts the replicas that take a full copy, or have been told

@@ -46,6 +46,9 @@ var appendFsync = map[v1alpha1.FsyncPolicy]string{
 	v1alpha1.FsyncAlways: "always", v1alpha1.FsyncEverySecond: "everysec", v1alpha1.FsyncNo: "no",
 }
 
+// replCompression leaves Auto out: it is the server's default, and older servers refuse the directive.
+var replCompression = map[v1alpha1.Compression]string{v1alpha1.CompressionAlways: "yes", v1alpha1.CompressionNever: "no"}
+
 func configMapName(c *v1alpha1.LockstepCluster, text string) string {
 	return HeadlessName(c.Name) + "-" + hash(text)
 }
@@ -80,6 +83,9 @@ func Config(c *v1alpha1.LockstepCluster) string {
 			line("lockstep-disk-backlog-size", disk.Value())
 		}
 		line("save", `""`) // the log has all the data, and a snapshot beside it would take the same room again
+	}
+	if word := replCompression[c.Spec.Replication.Compression]; word != "" {
+		line("lockstep-repl-compression", word)
 	}
 	line("lockstep-managed", "yes")
 	line("lockstep-cluster", c.Namespace+"/"+c.Name)

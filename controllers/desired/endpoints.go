@@ -17,6 +17,7 @@ type Backend struct {
 	Instance string    // "demo-2"
 	PodUID   types.UID // of its pod
 	Node     string    // that the pod runs on
+	Zone     string    // of that node; empty when it has none
 	// Addresses of the pod: one, or one of each family.
 	Addresses []netip.Addr
 	// Primary: it is the committed primary of the present epoch and has taken the
@@ -103,6 +104,16 @@ func endpointSlice(c *v1alpha1.LockstepCluster, service string, family corev1.IP
 	return slice
 }
 
+// HintZones keeps a service's clients in their zone, if its trafficDistribution asks for that. kube-proxy
+// goes by the hints alone, and uses all endpoints in a zone for which there is none.
+func HintZones(slice *discoveryv1.EndpointSlice, service corev1.ServiceSpec) {
+	for i, e := range slice.Endpoints {
+		if service.TrafficDistribution != nil && e.Zone != nil {
+			slice.Endpoints[i].Hints = &discoveryv1.EndpointHints{ForZones: []discoveryv1.ForZone{{Name: *e.Zone}}}
+		}
+	}
+}
+
 func familyOf(address netip.Addr) corev1.IPFamily {
 	if address.Unmap().Is4() {
 		return corev1.IPv4Protocol
@@ -123,6 +134,9 @@ func endpoint(c *v1alpha1.LockstepCluster, backend Backend, address netip.Addr) 
 	}
 	if backend.Node != "" {
 		out.NodeName = &backend.Node
+	}
+	if backend.Zone != "" {
+		out.Zone = &backend.Zone
 	}
 	return out
 }

@@ -38,12 +38,18 @@ func ReadWriteService(c *v1alpha1.LockstepCluster) *corev1.Service {
 
 // ReadOnlyService leads to the ready replicas.
 func ReadOnlyService(c *v1alpha1.LockstepCluster) *corev1.Service {
-	return clientService(c, ReadOnlyName(c.Name), c.Spec.Services.ReadOnly)
+	return readingService(c, ReadOnlyName(c.Name), c.Spec.Services.ReadOnly)
 }
 
 // ReadService leads to any ready instance.
 func ReadService(c *v1alpha1.LockstepCluster) *corev1.Service {
-	return clientService(c, ReadName(c.Name), v1alpha1.ServiceSpec{})
+	return readingService(c, ReadName(c.Name), v1alpha1.ServiceSpec{})
+}
+
+func readingService(c *v1alpha1.LockstepCluster, name string, spec v1alpha1.ServiceSpec) *corev1.Service {
+	service := clientService(c, name, spec)
+	service.Spec.TrafficDistribution = c.Spec.Services.TrafficDistribution
+	return service
 }
 
 func clientService(c *v1alpha1.LockstepCluster, name string, spec v1alpha1.ServiceSpec) *corev1.Service {

@@ -17,7 +17,12 @@ type Usage struct {
 	UsedMemoryBytes, MaxMemoryBytes int64 // the first is what counts against the second; 0: no limit
 	EvictedKeys, EvictedClients     int64
 	BlockedClients, MaxClients      int64
+
+	Links map[string]LinkUsage // by the address of the replica
 }
+
+// LinkUsage counts what a replica was sent on its present connection, before and after compression.
+type LinkUsage struct{ PlainBytes, WireBytes int64 }
 
 // CommandUsage is what INFO commandstats and latencystats say about one command.
 type CommandUsage struct {
@@ -35,13 +40,14 @@ var (
 	descMaxMemory      = desc("memory_max_bytes", "maxmemory; 0 when there is no limit.")
 	descEvictedKeys    = desc("evicted_keys_total", "Keys that were evicted because of maxmemory.")
 	descEvictedClients = desc("evicted_clients_total", "Clients that were disconnected because of maxmemory-clients.")
+	descLinkBytes      = desc("replica_sent_bytes_total", "Bytes sent to a replica since it connected, by stage: plain before compression, or wire after it.", "replica", "stage")
 	descBlocked        = desc("blocked_clients", "Clients that wait in a blocking command.")
 	descMaxClients     = desc("connections_max", "maxclients.")
 	descVolumeSize     = desc("volume_size_bytes", "Size of the file system with the data directory.")
 	descVolumeFree     = desc("volume_free_bytes", "Free space on it.")
 	usageDescriptors   = []*prometheus.Desc{
 		descDuration, descFailures, descErrors, descUsedMemory, descMaxMemory, descEvictedKeys, descEvictedClients,
-		descBlocked, descMaxClients, descVolumeSize, descVolumeFree,
+		descLinkBytes, descBlocked, descMaxClients, descVolumeSize, descVolumeFree,
 	}
 )
 
@@ -55,6 +61,10 @@ func collectVolume(out sink, v *instance.Volume) {
 func collectUsage(out sink, u *Usage) {
 	if u == nil {
 		return
+	}
+	for address, l := range u.Links {
+		out.count(descLinkBytes, l.PlainBytes, address, "plain")
+		out.count(descLinkBytes, l.WireBytes, address, "wire")
 	}
 	for name, c := range u.Commands {
 		out <- prometheus.MustNewConstHistogram(descDuration, uint64(c.Calls), c.Time.Seconds(), c.Buckets, name)

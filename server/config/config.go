@@ -205,6 +205,7 @@ type Config struct {
 	APICAFile       string
 	TLSPlaintext    bool   // lockstep-tls-plaintext
 	StreamClock     string // lockstep-stream-clock: auto, yes or no
+	ReplCompression string // lockstep-repl-compression: auto, yes or no
 	FlushRetention  int    // lockstep-flush-retention, seconds
 	DiskBacklogSize int64  // lockstep-disk-backlog-size, bytes of the log that stay for replicas
 	SharedMemory    string // lockstep-shared-memory, where a tmpfs is mounted; empty: the log's clients wait for its file

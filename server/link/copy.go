@@ -73,8 +73,9 @@ func (u *Uplink) receiveOn() {
 // read begins or stops reading from the primary. It returns false when the link is lost.
 func (u *Uplink) read(on bool) bool {
 	var f func()
-	if on {
+	if u.resting = !on; on {
 		f = u.readable
+		u.readFramesSoon()
 	}
 	if err := u.socket.SetReadable(f); err != nil {
 		u.lost(replication.TransferAborted, err)

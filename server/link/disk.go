@@ -108,7 +108,7 @@ func (f *Feed) sendPast() (n int, errno syscall.Errno, more bool) {
 			return 0, 0, false
 		}
 	}
-	if n, errno = f.conn.Write(p.piece[:min(len(p.piece), p.budget())]); errno == 0 {
+	if n, errno = f.out.Write(p.piece[:min(len(p.piece), p.budget())]); errno == 0 {
 		p.piece = p.piece[n:]
 		p.next += int64(n)
 		p.credit = max(0, p.credit-int64(n))

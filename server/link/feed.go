@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/internal/compression"
 	"github.com/lockstep-db/lockstep/server/log"
 	"github.com/lockstep-db/lockstep/server/replication"
 )
@@ -43,6 +44,7 @@ type Conn interface {
 type Feed struct {
 	node *Node
 	conn Conn
+	out  output
 
 	// What the replica has said before PSYNC.
 	port       int
@@ -52,10 +54,12 @@ type Feed struct {
 	rdbOnly    bool
 	archiver   bool // it holds no data, and counts for nothing
 	fieldTimes fieldTimes
+	offer      compression.Offer
 	noData     bool               // rdb-filter-only excludes all data that exists here
 	hello      *replication.Hello // of an instance of our cluster; nil otherwise
 
 	attached bool
+	resynced bool // the link has begun with a full resync
 	legacy   bool // SYNC: no FULLRESYNC line
 	progress replication.Progress
 	diskNext int64         // the first byte of the stream that it does not have on disk; 0: it has not mentioned a disk
@@ -80,6 +84,10 @@ type Feed struct {
 	blocked bool        // the socket is full, or the replica has had its budget
 	fresh   int64       // bytes that were appended since the last attempt to send
 	movedAt time.Duration
+	fullAt  time.Duration       // when the socket was last full; 0: never
+	sent    int64               // bytes, before compression
+	frames  *compression.Writer // nil: the link is plain
+	pace    pace
 	// attachedAt is when the connection became a replica's.
 	attachedAt time.Duration
 	softSince  time.Duration // since when more bytes wait than the soft limit allows; 0: fewer do
@@ -94,7 +102,7 @@ const budget = 1 << 20
 const retryAfter = 256 << 10
 
 // NewFeed makes the Feed of a connection that introduces itself as a replica's.
-func (n *Node) NewFeed(c Conn) *Feed { return &Feed{node: n, conn: c} }
+func (n *Node) NewFeed(c Conn) *Feed { return &Feed{node: n, conn: c, out: c} }
 
 // Attached reports whether the replica has asked for the stream, so that all output of its
 // connection comes from here.
@@ -143,6 +151,7 @@ func (f *Feed) attach() {
 	f.attached = true
 	f.attachedAt, f.movedAt, f.progress.HeardAt = now, now, now
 	f.conn.Detach()
+	f.negotiate()
 	n.feeds = append(n.feeds, f)
 	if f.fieldTimes != timesInAnyManner && !f.rdbOnly && !f.legacy {
 		n.others = true
@@ -171,6 +180,7 @@ func (f *Feed) Closed() {
 		f.file.Close()
 	}
 	f.body, f.head = nil, nil
+	f.rememberSlowLink()
 	n.Logger.Noticef("Connection with replica %s lost.", f)
 	if len(n.feeds) == 0 {
 		n.quietSince = n.Clock.Now()
@@ -199,6 +209,9 @@ func (f *Feed) Send() {
 		return
 	}
 	left := budget + int(f.fresh)
+	if f.Compressed() {
+		left, f.frames.Allowance = compressedBudget+int(f.fresh), f.allowance()
+	}
 	f.blocked, f.fresh = false, 0
 	if f.past != nil {
 		f.past.earn(f.node.Clock.Now(), f.node.Offset())
@@ -208,10 +221,12 @@ func (f *Feed) Send() {
 		n, errno, more := f.sendPiece()
 		if n > 0 {
 			f.movedAt = f.node.Clock.Now()
+			f.sent += int64(n)
 			left -= n
 		}
 		switch {
 		case errno == syscall.EAGAIN:
+			f.fullAt = f.node.Clock.Now()
 			f.awaitRoom(true)
 			return
 		case errno != 0:
@@ -221,7 +236,7 @@ func (f *Feed) Send() {
 		case f.conn.IsClosed():
 			return
 		case !more:
-			f.awaitRoom(f.conn.Pending() > 0)
+			f.awaitRoom(f.out.Pending() > 0)
 			return
 		}
 	}
@@ -237,14 +252,14 @@ func (f *Feed) awaitRoom(on bool) {
 // send.
 func (f *Feed) sendPiece() (n int, errno syscall.Errno, more bool) {
 	switch {
-	case f.conn.Pending() > 0:
-		_, errno = f.conn.Write(nil)
+	case f.out.Pending() > 0:
+		_, errno = f.out.Write(nil)
 	case len(f.head) > 0:
-		if n, errno = f.conn.Write(f.head); errno == 0 {
+		if n, errno = f.out.Write(f.head); errno == 0 {
 			f.head = f.head[n:]
 		}
 	case len(f.body) > 0:
-		if n, errno = f.conn.Write(f.body[0]); errno == 0 {
+		if n, errno = f.out.Write(f.body[0]); errno == 0 {
 			f.bodyWritten(n)
 		}
 	case f.file != nil:
@@ -256,7 +271,7 @@ func (f *Feed) sendPiece() (n int, errno syscall.Errno, more bool) {
 		return f.sendPast()
 	case f.cursor != nil && f.Online() && !f.progress.Gated && f.sendable() > 0:
 		f.parts = f.cursor.Peek(f.parts[:0], min(budget, f.sendable()))
-		if n, errno = f.conn.WriteParts(f.parts); errno == 0 {
+		if n, errno = f.out.WriteParts(f.parts); errno == 0 {
 			f.cursor.Advance(int64(n))
 		}
 	default:
@@ -288,7 +303,7 @@ func (f *Feed) sendFile() (n int, errno syscall.Errno, more bool) {
 			return 0, 0, false // the reader calls when there is more
 		}
 	}
-	if n, errno = f.conn.Write(f.filePart); errno != 0 {
+	if n, errno = f.out.Write(f.filePart); errno != 0 {
 		return n, errno, true
 	}
 	f.filePart = f.filePart[n:]

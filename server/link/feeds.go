@@ -105,6 +105,8 @@ func (n *Node) tickFeeds() {
 	if n.log != nil {
 		n.log.Shrink()
 	}
+	n.measureLinks(now)
+	n.renegotiate()
 	n.PlanSnapshot()
 	n.ping(now)
 	n.expire(now)

@@ -3,6 +3,7 @@ package link
 import (
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/internal/compression"
 	"github.com/lockstep-db/lockstep/server/log"
 	"github.com/lockstep-db/lockstep/server/replication"
 )
@@ -20,6 +21,8 @@ type Node struct {
 	quietSince    time.Duration // since when it has had no replica
 	pingedAt      time.Duration // the start, 0, counts as a ping, so the first one comes a whole period later
 	beats         heartbeats
+	compressing   compression.Budget
+	slow          slowLinks
 	quiet         quietEnd
 	quorum        quorum
 	askedForSyncs bool // the replicas were last told that only their disks count

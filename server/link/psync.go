@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/lockstep-db/lockstep/server/internal/compression"
 	"github.com/lockstep-db/lockstep/server/replication"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
@@ -44,6 +45,10 @@ func (f *Feed) PSync(ask replication.Ask) (refusal string) {
 		if f.archiver && !f.rdbOnly { // it may prefer another server for the snapshot
 			return "ERR The stream cannot be continued (" + why.String() + ")"
 		}
+		if refusal := f.resyncDeferred(); refusal != "" {
+			return refusal
+		}
+		f.resynced = true
 		n.Logger.Noticef("Replica %s asks for synchronization with history %s from byte %d: %s", f, ask.ID, ask.Next, why)
 		if why != replication.FullAsked {
 			n.Stats.Refused++
@@ -132,6 +137,9 @@ func (f *Feed) option(name string, value []byte) (refusal string) {
 		f.ip = string(value)
 	case "capa":
 		f.learnCapability(string(value))
+		if offer, ok := compression.ParseOffer(string(value)); ok {
+			f.offer = offer
+		}
 	case "rdb-only":
 		if !isInt {
 			return notInteger

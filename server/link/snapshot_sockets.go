@@ -20,13 +20,15 @@ type sockets struct {
 	due    bool   // send is going to run
 	resume func() // continues the snapshot that waits for a socket; nil: it does not wait
 
+	compresses bool
+
 	out  [][]byte     // the buffers that a replica has yet to be sent; each body is an end of this list
 	back func([]byte) // gets the others; nil: nobody does
 }
 
 // snapshotToSockets begins the snapshot now, and sends it straight to the replicas' sockets.
 func (n *Node) snapshotToSockets(feeds []*Feed, dialect rdb.Dialect) {
-	k := &sockets{node: n, mark: n.NewID()[:replication.MarkLen]}
+	k := &sockets{node: n, mark: n.NewID()[:replication.MarkLen], compresses: allCompress(feeds)}
 	sn, err := n.Host.BeginSnapshot(k, dialect)
 	if err != nil {
 		n.notBegun(feeds, err)

@@ -41,6 +41,7 @@ func (n *Node) Describe(st *instance.Status, now time.Duration) {
 	if n.uplink != nil {
 		st.Upstream = n.uplink.Status(now)
 	}
+	st.SlowLinks = n.slowReplicas(now)
 	for _, f := range n.Replicas() {
 		st.Replicas = append(st.Replicas, f.Status(now))
 	}

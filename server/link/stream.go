@@ -106,12 +106,12 @@ func (u *Uplink) readStream() {
 		s.compact(missing + ReadSize)
 		have = len(s.raw)
 	}
-	n, errno := u.socket.Read(s.raw[have : have+want])
+	n, errno := u.readPlain(s.raw[have : have+want])
 	if errno == syscall.EAGAIN {
 		return
 	}
 	if n <= 0 || errno != 0 {
-		u.lost(replication.LinkLost, errClosed)
+		u.lost(replication.LinkLost, u.whyEnded())
 		return
 	}
 	s.raw = s.raw[:have+n]
@@ -121,6 +121,7 @@ func (u *Uplink) readStream() {
 
 // readWaiting applies what is in the socket, without an event. It stops once it has read limit bytes.
 func (u *Uplink) readWaiting(limit int64) {
+	defer u.readFramesSoon()
 	s := u.stream
 	for from := s.Received; u.stream == s && s.Received-from < limit; {
 		before := s.Received

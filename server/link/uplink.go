@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/server/internal/compression"
 	"github.com/lockstep-db/lockstep/server/repeated"
 	"github.com/lockstep-db/lockstep/server/replication"
 )
@@ -70,16 +71,20 @@ type Uplink struct {
 	closed bool // the server has left this target
 
 	// Of the present attempt; empty while idle.
-	cancel    func() // ends the dialing
-	socket    Socket // nil: there is none
-	handshake *replication.Handshake
-	buf       []byte // for reading, before the stream
-	in        []byte // received and not consumed, before the stream
-	out       []byte // to be sent; usually empty
-	copy      fullCopy
-	stream    *applied // not nil while streaming
-	heardAt   time.Duration
-	promised  bool // the primary has begun a full copy for this attempt
+	cancel     func() // ends the dialing
+	socket     Socket // nil: there is none
+	resting    bool   // nothing is to be read from it
+	offered    compression.Offer
+	frames     *compression.Reader // nil: the link is plain
+	moreFrames Timer
+	handshake  *replication.Handshake
+	buf        []byte // for reading, before the stream
+	in         []byte // received and not consumed, before the stream
+	out        []byte // to be sent; usually empty
+	copy       fullCopy
+	stream     *applied // not nil while streaming
+	heardAt    time.Duration
+	promised   bool // the primary has begun a full copy for this attempt
 	// primaryHad is the end of the primary's stream when this link began; -1: the primary
 	// has not named it.
 	primaryHad int64
@@ -138,7 +143,7 @@ func (u *Uplink) dialed(socket Socket, err error) {
 		u.lost(replication.HandshakeFailed, fmt.Errorf("connect to %s: %w", u.via, err))
 		return
 	}
-	u.phase = greeting
+	u.phase, u.offered = greeting, u.offer()
 	u.heardAt = u.node.Clock.Now()
 	u.handshake, u.primaryHad = replication.NewHandshake(u.introduction()), -1
 	u.send(u.handshake.Start())
@@ -153,6 +158,7 @@ func (u *Uplink) introduction() replication.Introduction {
 		User: c.MasterUser, Password: c.MasterAuth,
 		ListeningPort: n.Host.ListeningPort(), AnnounceIP: c.ReplicaAnnounceIP,
 		Hello: u.via.Hello, ID: "?", Next: -1, Failover: u.via.TakeOver != nil,
+		Compression: u.offered.Capability(),
 	}
 	if login := u.via.Login; login != nil {
 		in.User, in.Password = login.User, login.Password
@@ -167,6 +173,11 @@ func (u *Uplink) introduction() replication.Introduction {
 
 // readable reads what the primary has sent.
 func (u *Uplink) readable() {
+	u.readOnce()
+	u.readFrames()
+}
+
+func (u *Uplink) readOnce() {
 	if u.phase == streaming {
 		u.readStream()
 		return
@@ -174,19 +185,19 @@ func (u *Uplink) readable() {
 	if u.buf == nil {
 		u.buf = make([]byte, ReadSize)
 	}
-	got, errno := u.socket.Read(u.buf)
+	got, errno := u.readPlain(u.buf)
 	switch {
 	case errno == syscall.EAGAIN:
 		return
 	case got > 0 && errno == 0:
 	case u.phase == copying:
-		u.lost(replication.TransferAborted, fmt.Errorf("%w after %d bytes of the snapshot", errClosed, u.copy.transfer.Received))
+		u.lost(replication.TransferAborted, fmt.Errorf("%w after %d bytes of the snapshot", u.whyEnded(), u.copy.transfer.Received))
 		return
 	case u.promised:
 		u.lost(replication.HandshakeFailed, errNoSnapshot)
 		return
 	default:
-		u.lost(replication.HandshakeFailed, errClosed)
+		u.lost(replication.HandshakeFailed, u.whyEnded())
 		return
 	}
 	u.heardAt = u.node.Clock.Now()
@@ -202,6 +213,7 @@ func (u *Uplink) readable() {
 // primary decides between a partial and a full copy: see replication.AnswerPSYNC.
 func (u *Uplink) greet() {
 	for u.phase == greeting {
+		u.noticeFrames()
 		n, step := u.handshake.Consume(u.in)
 		u.in = u.in[n:]
 		if step.Warning != "" {
@@ -287,6 +299,8 @@ func (u *Uplink) close() {
 		u.socket.Close()
 		u.socket = nil
 	}
+	stop(&u.moreFrames)
+	u.frames, u.resting = nil, false
 	u.copy.abandon()
 	if u.stream != nil {
 		u.stream.end()
@@ -303,7 +317,9 @@ func (u *Uplink) lost(how replication.Ending, err error) {
 	u.transferFailed = u.transferFailed || was == copying
 	u.lastError = err.Error()
 	pause := time.Second
-	if u.to.Hello != nil {
+	if errors.Is(err, replication.ErrSlowLink) {
+		pause = deferredRetry
+	} else if u.to.Hello != nil {
 		pause = 100 * time.Millisecond // the operator names the next primary soon
 	} else if u.everUp && unreached(err) {
 		pause = replication.RedialPause(now - u.lostAt)

@@ -15,7 +15,11 @@ var (
 	ErrHandshake  = errors.New("handshake with the primary failed")
 	ErrNotNow     = errors.New("the primary cannot serve replicas at the moment")
 	ErrStaleEpoch = errors.New("the primary's epoch and ours differ")
+	ErrSlowLink   = errors.New("the link to the primary is slower than the writes")
 )
+
+// SlowLink begins the refusal of a full resync for that reason. Other replicas know its first word, and try again later.
+const SlowLink = "NOMASTERLINK SLOWLINK"
 
 // readsLike is the oldest Valkey version whose snapshots rdb.Reader can read completely.
 // Valkey from 9.0 on chooses the format by the version that a replica sends: without it,
@@ -42,6 +46,8 @@ type Introduction struct {
 	ID       string
 	Next     int64
 	Failover bool // the primary is the target of a handover
+	// Compression is a further capability, unless it is empty.
+	Compression string
 }
 
 // Hello is the part of the handshake that only servers of one cluster understand.
@@ -179,7 +185,11 @@ func (h *Handshake) introduce() []byte {
 	if h.intro.AnnounceIP != "" {
 		say("REPLCONF", "ip-address", h.intro.AnnounceIP)
 	}
-	say("REPLCONF", "capa", "eof", "capa", "psync2", "capa", ReadsAllDialects)
+	capabilities := []string{"REPLCONF", "capa", "eof", "capa", "psync2", "capa", ReadsAllDialects}
+	if h.intro.Compression != "" {
+		capabilities = append(capabilities, "capa", h.intro.Compression)
+	}
+	say(capabilities...)
 	say("REPLCONF", "version", readsLike)
 	if e := h.intro.Hello; e != nil {
 		say("REPLCONF", "lockstep-hello", strconv.FormatUint(e.Epoch, 10), e.InstanceID)
@@ -248,6 +258,8 @@ func (h *Handshake) psync(line string) Step {
 	case word == "+FULLRESYNC":
 		h.stage = stageHeader
 		return fullResync(rest)
+	case strings.HasPrefix(line, "-"+SlowLink):
+		return h.fail(fmt.Errorf("%w:%s", ErrSlowLink, line[1+len(SlowLink):]))
 	case strings.HasPrefix(line, "-NOMASTERLINK"), strings.HasPrefix(line, "-LOADING"), strings.HasPrefix(line, "-BUSY"):
 		return h.fail(fmt.Errorf("%w: %s", ErrNotNow, line[1:]))
 	case h.intro.Failover:

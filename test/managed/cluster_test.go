@@ -34,7 +34,7 @@ const (
 
 // member is one instance of a cluster, seen by its clients and by the operator.
 type member struct {
-	t *testing.T
+	t testing.TB
 	*servertest.Instance
 	api   *instance.Client
 	lease int64
@@ -42,13 +42,13 @@ type member struct {
 
 // cluster makes the members' certificates.
 type cluster struct {
-	t         *testing.T
+	t         testing.TB
 	authority *instancetest.Authority
 	lease     int64           // milliseconds
 	users     []instance.User // who may log in at members that are started; nil: everybody
 }
 
-func newCluster(t *testing.T, lease int64) *cluster {
+func newCluster(t testing.TB, lease int64) *cluster {
 	t.Helper()
 	return &cluster{t: t, authority: instancetest.New(t), lease: lease}
 }
@@ -61,6 +61,7 @@ func (c *cluster) directives(name string) []string {
 		"--lockstep-api-key-file", files.Key, "--lockstep-api-ca-file", files.CA, "--enable-debug-command", "yes",
 		"--repl-diskless-sync-delay", "0", // nobody else is coming
 		"--shutdown-timeout", "0", // a primary would wait for a successor at the end of each test
+		"--lockstep-repl-compression", *compression,
 	}
 }
 

@@ -1592,6 +1592,15 @@ spec:
                             || (duration(self) >= duration(''1s'') && duration(self)
                             <= duration(''24h''))'
                     type: object
+                  compression:
+                    description: |-
+                      compression of replication links. Auto, which is the default, compresses between zones and
+                      to a standby. Always and Never apply to all links; Never also refuses a standby's wish.
+                    enum:
+                    - Auto
+                    - Always
+                    - Never
+                    type: string
                   maxConcurrentFullResyncs:
                     default: 1
                     description: |-
@@ -3102,6 +3111,14 @@ spec:
                         or LoadBalancer
                       rule: has(self.type) && self.type != 'ClusterIP' || !has(self.nodePort)
                         && !has(self.externalTrafficPolicy)
+                  trafficDistribution:
+                    description: |-
+                      trafficDistribution of the services NAME-ro and NAME-r. With PreferClose, or PreferSameZone from
+                      Kubernetes 1.34 on, readers stay in their zone while the service has an instance there.
+                    enum:
+                    - PreferClose
+                    - PreferSameZone
+                    type: string
                 type: object
               standby:
                 description: |-

@@ -24,10 +24,11 @@ type Proxy struct {
 	target   func() string
 	running  sync.WaitGroup
 
-	mu      sync.Mutex // guards what follows
-	changed sync.Cond
-	state   state
-	links   map[*net.TCPConn]net.Conn // from the client's side to the server's
+	mu       sync.Mutex // guards what follows
+	changed  sync.Cond
+	state    state
+	distance Distance
+	links    map[*net.TCPConn]net.Conn // from the client's side to the server's
 }
 
 // Listen forwards each connection to the address that target returns at that time; empty is nowhere.
@@ -125,7 +126,8 @@ func (p *Proxy) serve(client *net.TCPConn) {
 	p.mu.Unlock()
 }
 
-func (p *Proxy) carry(from, to net.Conn) {
+func (p *Proxy) carry(from, far net.Conn) {
+	to := p.wayTo(far)
 	defer from.Close()
 	defer to.Close()
 	buf := make([]byte, 64<<10)

@@ -60,6 +60,13 @@ func (c *Config) Declare(r instance.ConfigRequest, set func(config.Pair) error) 
 	return true
 }
 
+// Supply calls set for a value that the operator knows apart from the file, unless the file has its own.
+func (c *Config) Supply(p config.Pair, set func(config.Pair) error) {
+	if p.Value != "" && c.applied[p.Name] == "" && c.expected[p.Name] != p.Value && set(p) == nil {
+		c.expected[p.Name] = p.Value
+	}
+}
+
 // needsRestart is for directives that CONFIG SET takes, but that depend on what a pod mounts or would cut off the
 // replicas of all instances at once.
 func needsRestart(name string) bool {

@@ -1,0 +1,17 @@
+package instance
+
+import "fmt"
+
+// SlowLink is a replica that takes the replication stream more slowly than it grows. The network may be
+// the limit, or the replica itself. Both rates count bytes before compression.
+type SlowLink struct {
+	InstanceID          string `json:"instanceID,omitempty"` // empty when the replica is not of this cluster
+	Address             string `json:"address"`              // as announced, host:port
+	LinkBytesPerSecond  int64  `json:"linkBytesPerSecond"`
+	WriteBytesPerSecond int64  `json:"writeBytesPerSecond"`
+}
+
+// String gives both rates, as a sentence about the replica without its subject.
+func (l SlowLink) String() string {
+	return fmt.Sprintf("receives %.2f MB/s while clients write %.2f MB/s", float64(l.LinkBytesPerSecond)/1e6, float64(l.WriteBytesPerSecond)/1e6)
+}

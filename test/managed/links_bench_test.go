@@ -1,0 +1,138 @@
+package managed
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/rig/proxy"
+	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/test/internal/values"
+)
+
+// distantPair is a primary, and a replica that reaches it through a relay. Both are processes, so that each has its own CPU time.
+type distantPair struct {
+	primary, replica *member
+	writer, reader   *servertest.Client
+	relay            *proxy.Proxy
+	requests         [][]byte
+	next             int
+}
+
+const pairKeys = 50_000
+
+func newDistantPair(b *testing.B, compression string, d proxy.Distance, value values.Maker) *distantPair {
+	c := newCluster(b, 60_000)
+	p := &distantPair{primary: c.startProcess("demo-1", "--lockstep-repl-compression", compression), replica: c.startProcess("demo-2")}
+	p.primary.promote(1, 1)
+	p.writer, p.reader, p.relay = p.primary.Client(b), p.replica.Client(b), proxy.Start(b, p.primary.Addr)
+	p.relay.SetDistance(d)
+	random := rand.New(rand.NewPCG(1, 2))
+	for i := range pairKeys {
+		p.requests = append(p.requests, servertest.Request("SET", fmt.Sprint("key:", i), value(random)))
+	}
+	p.write(pairKeys, 100, 0)
+	st := p.replica.status()
+	p.replica.must(p.replica.api.Follow(b.Context(), instance.FollowRequest{Epoch: 1, BootID: st.BootID, StatusSeq: st.Seq, LeaseMillis: c.lease,
+		Primary: instance.Endpoint{Host: "127.0.0.1", Port: p.relay.Port()}}))
+	return p
+}
+
+// write sends n writes in pipelines of a depth, with a fixed time for each write unless that is 0.
+func (p *distantPair) write(n, depth int, each time.Duration) {
+	for began, done := time.Now(), 0; done < n; done += depth {
+		var pipeline []byte
+		for range depth {
+			pipeline, p.next = append(pipeline, p.requests[p.next%pairKeys]...), p.next+1
+		}
+		p.writer.Write(pipeline)
+		for range depth {
+			if reply := p.writer.Receive(); reply != "OK" {
+				p.primary.t.Fatal(reply)
+			}
+		}
+		time.Sleep(time.Until(began.Add(time.Duration(done+depth) * each)))
+	}
+}
+
+// spent returns the bytes on the link so far, and the seconds of CPU of both servers.
+func (p *distantPair) spent() (wire, cpu float64) {
+	p.writer.Do("WAIT", "1", "0")
+	for _, c := range []*servertest.Client{p.writer, p.reader} {
+		info := c.Info("cpu", "stats")
+		number := func(name string) float64 {
+			n, _ := strconv.ParseFloat(info[name], 64)
+			return n
+		}
+		wire, cpu = number("total_net_repl_input_bytes"), cpu+number("used_cpu_user")+number("used_cpu_sys")
+	}
+	return wire, cpu
+}
+
+// BenchmarkCompression alternates between a plain and a compressed link at 10,000 writes a second.
+func BenchmarkCompression(b *testing.B) {
+	const rounds, writes = 10, 5000
+	for _, kind := range slices.Sorted(maps.Keys(values.Kinds)) {
+		for _, depth := range []int{1, 20} {
+			b.Run(fmt.Sprintf("%s/depth=%d", kind, depth), func(b *testing.B) {
+				var pairs [2]*distantPair
+				var resync, before, wire, cpu [2]float64
+				for i, compression := range []string{"no", "yes"} {
+					pairs[i] = newDistantPair(b, compression, proxy.Distance{}, values.Kinds[kind])
+					pairs[i].replica.connected()
+					resync[i], before[i] = pairs[i].spent()
+				}
+				for round := range 2 * rounds {
+					i := round % 2
+					pairs[i].write(writes, depth, 100*time.Microsecond)
+					wire[i], cpu[i] = pairs[i].spent()
+				}
+				b.ReportMetric(resync[1]/resync[0], "resync-bytes/plain")
+				b.ReportMetric((wire[1]-resync[1])/(wire[0]-resync[0]), "stream-bytes/plain")
+				b.ReportMetric((cpu[1]-before[1])/(cpu[0]-before[0]), "cpu/plain")
+				b.ReportMetric((cpu[1]-before[1]-cpu[0]+before[0])*1e6/rounds/writes, "more-µs/write")
+			})
+		}
+	}
+}
+
+// BenchmarkDistance measures a full resync and the lag at 5,000 writes a second, and then how many quorum writes pass.
+func BenchmarkDistance(b *testing.B) {
+	for _, d := range []proxy.Distance{{RoundTrip: time.Millisecond}, {RoundTrip: 80 * time.Millisecond, BytesPerSecond: 12_500_000}} {
+		for _, compression := range []string{"no", "yes"} {
+			b.Run(fmt.Sprintf("%v/compression=%s", d.RoundTrip, compression), func(b *testing.B) {
+				p := newDistantPair(b, compression, d, values.JSON)
+				timed := func(f func()) float64 {
+					began := time.Now()
+					f()
+					return time.Since(began).Seconds()
+				}
+				b.ReportMetric(timed(func() {
+					for i := 0; i < 600 && p.reader.Info("replication")["master_link_status"] != "up"; i++ {
+						p.write(500, 20, 200*time.Microsecond)
+					}
+					p.spent()
+				}), "resync-s")
+				var lags []float64
+				for range 11 {
+					p.write(1000, 20, 200*time.Microsecond)
+					p.write(1, 1, 0)
+					lags = append(lags, timed(func() { p.writer.Do("WAIT", "1", "0") }))
+				}
+				slices.Sort(lags)
+				b.ReportMetric(1000*lags[len(lags)/2], "lag-ms")
+				p.primary.must(p.primary.api.Terms(b.Context(), instance.TermsRequest{Epoch: 1, Members: 2, LeaseMillis: p.primary.lease,
+					Sync: &instance.SyncTerms{Replicas: 1, Instances: []string{p.replica.status().InstanceID}}}))
+				p.primary.grant(1)
+				for _, depth := range []int{1, 2000} {
+					b.ReportMetric(float64(20*depth)/timed(func() { p.write(20*depth, depth, 0) }), fmt.Sprint("quorum-writes/s@", depth))
+				}
+			})
+		}
+	}
+}
