@@ -33,7 +33,7 @@ func phaseOf(c *v1alpha1.LockstepCluster, life lifecycle.Lifecycle, backupFails 
 		return v1alpha1.PhaseStalled
 	case c.Status.Epoch == 0 || c.Status.Failover != nil && c.Status.Failover.From == "":
 		return v1alpha1.PhaseCreating
-	case c.Status.Recovery != nil && c.Status.Recovery.Phase == v1alpha1.RecoveryRestoring:
+	case restoring(&c.Status):
 		return v1alpha1.PhaseRestoring
 	case c.Status.Failover != nil:
 		return v1alpha1.PhaseFailingOver

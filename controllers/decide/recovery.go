@@ -23,6 +23,10 @@ func (s situation) heals() bool {
 	return s.old().Name != "" && !s.followsOrigin() && desired.Heals(s.cluster, int64(s.old().Epoch))
 }
 
+func restoring(status *v1alpha1.LockstepClusterStatus) bool {
+	return status.Recovery != nil && status.Recovery.Phase == v1alpha1.RecoveryRestoring
+}
+
 func (s situation) allEmpty() bool {
 	return bootstrap(s.obs.Members, 0, false, s.silence, s.now).Outcome == BootstrapEmpty
 }
@@ -136,7 +140,7 @@ func (s situation) recoveryAfter(choice *Choice) *v1alpha1.RecoveryStatus {
 	if s.old().Name != "" {
 		next.Epoch = int64(s.old().Epoch)
 	}
-	switch r, last := s.restoreOf(m), s.status.Recovery; {
+	switch r := s.restoreOf(m); {
 	case r != nil && r.Outcome == control.Restored:
 		describeRestore(next, r, m)
 	case s.losesAll(choice):
@@ -144,10 +148,10 @@ func (s situation) recoveryAfter(choice *Choice) *v1alpha1.RecoveryStatus {
 		if s.cluster.Spec.Backup == nil {
 			next.Message += "; with spec.backup it would have restored itself"
 		}
-	case last != nil && last.Phase == v1alpha1.RecoveryRestoring:
+	case restoring(s.status):
 		return nil // a volume has come back
 	default:
-		return last.DeepCopy()
+		return s.status.Recovery.DeepCopy()
 	}
 	return next
 }

@@ -76,6 +76,7 @@ func TestAFailingRestoreWaitsUntilAPersonStartsEmpty(t *testing.T) {
 	s.Annotations = map[string]string{v1alpha1.AnnotationStartEmpty: "7"} // of another loss
 	s.take(t, StepRestore)
 	s.Members[0].View, s.Members[0].Pod = View{}, Pod{State: PodPending, UID: "seeded", Seed: s.healingSeed(control.Result{Outcome: control.StoreUnreachable})}
+	s.Status.Hibernated = true // waking must not hide the failure
 	s.mustReport(t, v1alpha1.ConditionStalled, v1alpha1.ReasonRestoreFailing, "kubectl annotate lsc demo -n default --overwrite lockstep.dev/start-empty=1")
 	s.Annotations[v1alpha1.AnnotationStartEmpty] = "1"
 	if d := s.decide().DeletePod; d == nil || d.UID != "seeded" {

@@ -15,7 +15,7 @@ func (s situation) lifecycleFacts() lifecycle.Facts {
 	last, known := s.obs.Member(s.old().Name)
 	return lifecycle.Facts{
 		HasPods:     slices.ContainsFunc(s.obs.Members, hasPod),
-		PrimaryAway: known && (!s.up(last) || leaving(last)) && s.switchoverTarget() == "",
+		PrimaryAway: known && (!s.up(last) || leaving(last)) && s.switchoverTarget() == "" && !restoring(s.status),
 	}
 }
 

@@ -88,7 +88,7 @@ func (a *apiServer) promise(d v1alpha1.DurabilitySpec) {
 // acceptLoss lets a failover go on that could lose writes.
 func (a *apiServer) acceptLoss(epoch int64) {
 	a.change(func(c *v1alpha1.LockstepCluster) {
-		c.Annotations = map[string]string{v1alpha1.AnnotationAcceptLoss: strconv.FormatInt(epoch, 10)}
+		metav1.SetMetaDataAnnotation(&c.ObjectMeta, v1alpha1.AnnotationAcceptLoss, strconv.FormatInt(epoch, 10))
 	})
 }
 

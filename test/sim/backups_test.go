@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"fmt"
 	"maps"
 	"strings"
 	"testing"
@@ -45,7 +44,7 @@ func (w *world) backUpStatus() {
 // chooseData is a person whom the operator has asked which of two volumes can go, and who knows.
 func (w *world) chooseData() {
 	for _, o := range w.operators {
-		if !w.restored || !o.sure() || o.cluster == nil {
+		if !o.sure() || o.cluster == nil {
 			continue
 		}
 		step := w.mutation.decide(o.cluster, o.observe(), o.time()).Step
@@ -62,8 +61,7 @@ func (w *world) chooseData() {
 		}
 		w.say("a person deletes the volume of %s", a.name)
 		a.kill()
-		a.id, a.disk = hexID(fmt.Sprintf("id %s %d", a.name, a.boots)), disk{}
-		a.disk.state.InstanceID, w.clients.epochs[a.name] = a.id, 0
+		a.wipe()
 		a.start()
 	}
 }

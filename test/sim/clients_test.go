@@ -104,10 +104,13 @@ func (s *server) endWait(c *connection) {
 
 // applied notes that a replica has got writes.
 func (s *server) applied(writes ...int) {
-	w := s.world
+	w, bit := s.world, s.bit
+	if w.source != nil {
+		w, bit = w.source, 1 // to WAIT, the standby is one more replica
+	}
 	for _, n := range writes {
 		w.reached = append(w.reached, make([]uint8, max(0, n+1-len(w.reached)))...)
-		w.reached[n] |= s.bit
+		w.reached[n] |= bit
 	}
 }
 

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -33,10 +34,11 @@ type data struct {
 const writeSize = 26
 
 // spell makes a snapshot.
-func (s *server) spell() []byte {
-	p := append([]byte(nil), s.node.History().ID...)
-	p = binary.BigEndian.AppendUint64(p, uint64(s.node.Offset()))
-	for _, w := range s.writes {
+func (s *server) spell() []byte { return spell(s.node.History().ID, s.node.Offset(), s.writes) }
+
+func spell(id string, offset int64, writes []int) []byte {
+	p := binary.BigEndian.AppendUint64([]byte(id), uint64(offset))
+	for _, w := range writes {
 		p = binary.BigEndian.AppendUint32(p, uint32(w))
 	}
 	return p
@@ -78,7 +80,7 @@ func (h host) Dial(to link.Target, then func(link.Socket, error)) func() {
 }
 
 // Now implements link.Clock.
-func (h host) Now() time.Duration { return h.clock() }
+func (h host) Now() time.Duration { return cmp.Or(h.staleNow, h.clock()) }
 
 type timer struct{ stopped bool }
 
@@ -111,7 +113,7 @@ func (h host) Warningf(format string, args ...any) {
 }
 
 func (h host) Elapsed() time.Duration    { return h.clock() }
-func (h host) TurnBegan() time.Duration  { return h.clock() }
+func (h host) TurnBegan() time.Duration  { return h.Now() }
 func (h host) StreamDB() int             { return 0 }
 func (h host) QuorumChanged()            { h.newest = 0 }
 func (h host) PauseWrites(time.Duration) { h.paused = true }
@@ -120,6 +122,7 @@ func (h host) StoreEpoch(epoch uint64)   { h.Post(func() { h.belong(epoch, "") }
 
 // RoleChanged implements commit.Host.
 func (h host) RoleChanged(change servertest.RoleChange) {
+	h.followOrigin(change.Origin)
 	if change.To == servertest.Yielded {
 		h.handedOver = true
 	}
@@ -236,6 +239,7 @@ const rdbEnd = 9
 // Replace implements link.Intake.
 func (in *intake) Replace(done func(link.Loaded, error)) {
 	in.noteResync()
+	in.checkOverwrite(in.snapshot)
 	in.loading, in.writes, in.bypassed = true, nil, false
 	in.After(in.world.upTo(20*time.Millisecond), func() {
 		in.loading = false

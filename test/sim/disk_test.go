@@ -15,6 +15,7 @@ type disk struct {
 	state    role.State
 	aof      servertest.ModelDisk
 	snapshot []byte        // of a server without an AOF; nil: there is none
+	restored bool          // the snapshot has come from the archive, and no primary has gone on from it yet
 	orderly  bool          // the last process ended in order, and had caught up
 	loadTime time.Duration // how long a new process takes to read it
 
@@ -69,6 +70,11 @@ func (s *server) restore() {
 func writesOn(d *servertest.ModelDisk) []int {
 	base, commands, _ := d.Read()
 	_, _, writes := parse(base)
+	return append(writes, writesIn(commands)...)
+}
+
+// writesIn returns the writes in a part of the stream.
+func writesIn(commands []byte) (writes []int) {
 	for _, rest := range bytes.Split(commands, []byte(writePrefix))[1:] {
 		n, _ := strconv.Atoi(string(rest[:9]))
 		writes = append(writes, n)
@@ -149,7 +155,7 @@ func (h host) WakeDisk() {
 		if h.stopped() || w.now < h.disk.stalledUntil || h.aof.Step() {
 			h.WakeDisk()
 		}
-		if w.smooth { // the process may be killed after any step
+		if w.smooth && !w.mutation.disasters { // the process may be killed after any step
 			h.checkDisk()
 		}
 	})

@@ -16,6 +16,8 @@
 //	quorum_test.go     the same in quorum mode, and its own mistakes
 //	backups_test.go    the same with a status that goes back to a backup
 //	outages_test.go    all instances are killed at once, and take long to load
+//	disasters_test.go  pause, hibernation, fences and lost volumes: the last copy is never lost
+//	pods_test.go       pods and volumes. archive_test.go: the backup. standby_test.go: a second cluster
 //	turns_test.go      every sequence of four events within one event-loop iteration
 //	stories_test.go    short stories of replication, without an operator
 //	world_test.go      time, events and messages

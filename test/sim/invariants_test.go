@@ -21,7 +21,6 @@ type clients struct {
 	committed map[uint64]string // by epoch
 	promoted  map[uint64]string
 	lost      map[uint64]int64 // writes that a promotion has left behind
-	epochs    map[string]uint64
 	failovers int
 
 	promises
@@ -61,6 +60,10 @@ func (w *world) write() {
 func (w *world) committed(step decide.Step) {
 	c := step.Choice
 	s := w.server(c.Name)
+	if w.source != nil {
+		return // a standby has no writes of its own
+	}
+	w.checkChoice(s, c)
 	if f := w.api.cluster.Status.Failover; f != nil && w.clients.accepted != 0 && w.clients.accepted == f.FromEpoch {
 		w.clients.givenUp[step.Epoch] = true
 	}
@@ -128,10 +131,10 @@ func commonPrefix(a, b []int) int {
 func (w *world) checkInvariants() {
 	writers := ""
 	for _, s := range w.servers {
-		if stored := s.disk.state.Epoch; stored < w.clients.epochs[s.name] {
-			w.fail("G2: %s has forgotten epoch %d and obeys %d", s.name, w.clients.epochs[s.name], stored)
+		if stored := s.disk.state.Epoch; stored < s.highestEpoch {
+			w.fail("G2: %s has forgotten epoch %d and obeys %d", s.name, s.highestEpoch, stored)
 		} else {
-			w.clients.epochs[s.name] = stored
+			s.highestEpoch = stored
 		}
 		if !s.canWrite() {
 			continue

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -39,7 +40,7 @@ type operator struct {
 
 func (w *world) addOperator(n int) *operator {
 	o := &operator{}
-	o.process = process{world: w, name: fmt.Sprintf("operator-%d", n), skew: w.upTo(time.Hour)}
+	o.process = process{world: w, name: fmt.Sprintf("%soperator-%d", strings.TrimPrefix(w.name()+"-", "demo-"), n), skew: w.upTo(time.Hour)}
 	w.operators = append(w.operators, o)
 	o.start()
 	return o
@@ -183,6 +184,7 @@ func (o *operator) observe() decide.Observation {
 	obs := decide.Observation{
 		Self:     decide.Self{OthersUntil: o.othersUntil(), GrantedFrom: o.grantedFrom},
 		Handover: o.handover,
+		Members:  make([]decide.Member, 0, len(o.world.servers)),
 	}
 	status := o.cluster.Status
 	for i, s := range o.world.servers {
@@ -198,7 +200,13 @@ func (o *operator) observe() decide.Observation {
 		}
 		m := decide.Member{
 			Name: s.name, Ordinal: i + 1, Wanted: wanted, Voter: voter, Claim: decide.ClaimBound, View: view,
-			Pod: decide.Pod{State: decide.PodRunning, UID: s.name, IP: s.ip},
+			Pod: decide.Pod{State: decide.PodRunning, UID: s.name, IP: s.ip, Seed: s.seed},
+		}
+		if s.seeding() {
+			m.Pod.State = decide.PodPending
+		}
+		if o.cluster.Spec.Storage.Ephemeral {
+			m.Claim = decide.ClaimEphemeral
 		}
 		if !s.hasPod {
 			m.Pod = decide.Pod{State: decide.PodMissing}
@@ -221,8 +229,11 @@ func (o *operator) tick() {
 		return
 	}
 	if o.sure() && o.busy == 0 && o.world.now >= o.restsUntil {
-		if o.work(); o.busy == 0 && o.cluster != nil && o.cluster.Status.Failover == nil {
+		if o.work(); o.busy == 0 && o.cluster != nil && (o.cluster.Status.Failover == nil || o.world.mutation.disasters) {
 			o.restsUntil = o.world.now + o.world.upTo(100*time.Millisecond) // deciding nothing would take half of a run's time
+			if o.world.mutation.disasters {
+				o.restsUntil += o.world.upTo(200 * time.Millisecond)
+			}
 		}
 	}
 }
@@ -263,9 +274,20 @@ func (o *operator) work() {
 	w.checkWatermarks(d, o.cluster, obs, o.time())
 	o.renewing = d.Lease
 	if d.Step.Acts() {
+		if w.mutation.disasters && d.Step.Kind == decide.StepFence { // these fences take so long that one is always due
+			d.DeletePod = decide.PodToDelete(o.cluster, obs, o.time())
+			o.changePods(d)
+		}
 		o.take(d.Step, obs)
 		return
 	}
+	if hibernated := decide.Hibernated(o.cluster, obs, o.time()); hibernated != o.cluster.Status.Hibernated {
+		next := o.cluster.DeepCopy()
+		next.Status.Hibernated = hibernated
+		o.store(next, nil)
+		return
+	}
+	o.syncOrigin(d)
 	for _, order := range d.Follow {
 		s := w.server(order.Name)
 		o.begin()
@@ -277,20 +299,7 @@ func (o *operator) work() {
 		})
 	}
 	o.changeVoters(d)
-	for _, name := range d.CreatePods {
-		w.say("%s makes the pod of %s", o.name, name)
-		s := w.server(name)
-		s.hasPod = true
-		w.after(w.upTo(time.Second), func() {
-			if s.hasPod && !s.alive {
-				s.start()
-			}
-		})
-	}
-	if d.DeletePod != nil {
-		w.say("%s deletes the pod of %s: %s", o.name, d.DeletePod.Name, d.DeletePod.Reason)
-		w.server(d.DeletePod.Name).stop()
-	}
+	o.changePods(d)
 }
 
 // changeVoters is as in the product: what the primary has to accept first is asked
@@ -454,6 +463,9 @@ func (o *operator) take(step decide.Step, obs decide.Observation) {
 		}
 	case decide.StepAttest:
 		o.store(decide.Attested(o.cluster, step), nil)
+	case decide.StepRestore:
+		w.say("%s has %s restore the archive", o.name, step.Target)
+		o.store(decide.Restoring(o.cluster, step), nil)
 	case decide.StepCommit:
 		c := step.Choice
 		w.say("%s commits %s for epoch %d at byte %d (%s, %s)", o.name, c.Name, step.Epoch, c.Offset, c.Standing, c.Proof)
@@ -513,6 +525,7 @@ func (o *operator) promote(step decide.Step) {
 		Epoch: step.Epoch, Members: max(1, len(o.cluster.Status.Voters)), LeaseMillis: decide.FirstLease(o.cluster).Milliseconds(),
 		BootID: o.cluster.Status.PrimaryBootID, Sync: decide.FirstSyncTerms(o.cluster, o.observe()),
 		ClusterUID: decide.PromotionUID(o.cluster, o.observe(), o.time()),
+		Ancestors:  decide.Ancestors(&o.cluster.Status), Origin: o.origin(),
 	}
 	if o.mayGrant() {
 		o.granted(v.HeardAt)

@@ -23,7 +23,7 @@ var (
 // switches names what a scenario consists of.
 func (m *mutation) switches() map[string]*bool {
 	return map[string]*bool{"quorum": &m.quorum, "leases": &m.leases, "always": &m.syncsWrites, "blackout": &m.losesPower,
-		"rollback": &m.rollsBack, "restore": &m.restoresStatus, "outage": &m.outage, "aof": &m.appendOnly}
+		"rollback": &m.rollsBack, "restore": &m.restoresStatus, "outage": &m.outage, "aof": &m.appendOnly, "disasters": &m.disasters}
 }
 
 // heading is the first line of a transcript.
@@ -96,12 +96,13 @@ func TestATranscriptTellsItsStoryAgain(t *testing.T) {
 	}
 }
 
-// TestHistories is the long run of `make simulate`. All servers have an AOF.
+// TestHistories is the long run of `make simulate`.
 func TestHistories(t *testing.T) {
 	if *histories == 0 {
 		t.Skip("needs -histories: run make simulate")
 	}
-	scenarios := []mutation{{appendOnly: true}, {quorum: true}, {appendOnly: true, leases: true}, {quorum: true, losesPower: true}}
+	scenarios := []mutation{{appendOnly: true}, {quorum: true}, {appendOnly: true, leases: true}, {quorum: true, losesPower: true},
+		{disasters: true}, {disasters: true, quorum: true}}
 	for i, m := range scenarios {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
 			t.Parallel()

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/role"
@@ -15,12 +16,15 @@ import (
 // simulated; see data_test.go and disk_test.go.
 type server struct {
 	process
-	id        string
-	ip        string
-	bit       uint8 // stands for it in a set of servers
-	disk      disk
-	hasPod    bool             // false: scaled away; its volume is kept
-	inherited map[string][]int // the data at each of its promotions, by the new history
+	id           string
+	ip           string
+	bit          uint8 // stands for it in a set of servers
+	disk         disk
+	hasPod       bool             // false: scaled away; its volume is kept
+	seed         decide.Seed      // of its pod
+	pods         int              // counts them
+	highestEpoch uint64           // that its volume has ever had
+	inherited    map[string][]int // the data at each of its promotions, by the new history
 	memory
 }
 
@@ -41,6 +45,8 @@ type memory struct {
 	turnIsOpen bool // more events come before the end of this iteration
 	paused     bool
 	diskWorks  bool
+	staleNow   time.Duration // the cached clock of an iteration that a freeze has interrupted; 0: there is none
+	relay      *relay        // nil unless it is the primary of a standby
 
 	// For checkReply.
 	terms                 int // counts the changes of what a reply promises
@@ -52,7 +58,7 @@ type memory struct {
 
 func (w *world) addServer(n int) *server {
 	s := &server{id: hexID(fmt.Sprintf("id%d", n)), ip: fmt.Sprintf("10.0.0.%d", n), bit: 1 << n, inherited: map[string][]int{}}
-	s.process = process{world: w, name: fmt.Sprintf("demo-%d", n), skew: w.upTo(time.Hour)}
+	s.process = process{world: w, name: fmt.Sprintf("%s-%d", w.name(), n), skew: w.upTo(time.Hour)}
 	s.disk.state.InstanceID = s.id
 	w.servers = append(w.servers, s)
 	s.hasPod = true
@@ -61,6 +67,9 @@ func (w *world) addServer(n int) *server {
 }
 
 func (w *world) serverAt(address string) *server {
+	if address == sourceService.Address() {
+		return w.source.routedTo()
+	}
 	for _, s := range w.servers {
 		if (instance.Endpoint{Host: s.ip, Port: 6379}).Address() == address {
 			return s
@@ -80,6 +89,9 @@ func hexID(name string) string {
 
 // start begins a new process with what is on the disk.
 func (s *server) start() {
+	if s.seeding() {
+		return
+	}
 	s.alive, s.frozen = true, 0
 	s.boots++
 	s.memory = memory{boot: hexID(fmt.Sprintf("%s boot %04d", s.name, s.boots)), config: s.world.settings, sockets: map[*socket]struct{}{}}
@@ -139,6 +151,7 @@ func (t thread) run(f func()) {
 		t.world.after(t.frozen-t.world.now+t.world.upTo(5*time.Millisecond), func() { t.run(f) })
 	default:
 		t.noteExcuses()
+		t.endInterruptedTurn()
 		f()
 		t.mayEndTurn()
 	}
@@ -148,11 +161,27 @@ func (t thread) run(f func()) {
 func (t thread) mayEndTurn() {
 	switch w := t.world; {
 	case t.turnIsOpen:
+	case w.mutation.disasters && w.now >= faultsFrom && w.now < peaceFrom && w.rng.IntN(15_000) == 0:
+		t.interruptTurn(w.upTo(4 * time.Second))
 	case !w.smooth && w.chance(3):
 		t.turnIsOpen = true
 		host{t}.After(w.upTo(3*time.Millisecond), func() { t.turnIsOpen = false })
 	default:
 		t.endTurn()
+	}
+}
+
+// interruptTurn freezes the process after it has executed commands, and before it decides about their replies.
+func (t thread) interruptTurn(d time.Duration) {
+	t.staleNow = t.clock()
+	t.world.freeze(&t.process, d)
+	t.run(func() {})
+}
+
+func (t thread) endInterruptedTurn() {
+	if t.staleNow != 0 {
+		t.endTurn()
+		t.staleNow = 0
 	}
 }
 
@@ -172,7 +201,7 @@ func (s *server) crash(how servertest.Crash) {
 	w := s.world
 	s.disk.aof.Suffer(how, w.rng.IntN(3))
 	w.say("%s is killed", s.name)
-	s.alive = false
+	s.alive, w.losses.lastCrash = false, w.now
 	for _, k := range s.connections() {
 		k.Close()
 	}
@@ -184,7 +213,7 @@ func (s *server) crash(how servertest.Crash) {
 
 // connections are the open ones, in an order that follows from the seed.
 func (s *server) connections() (all []*socket) {
-	for _, o := range s.world.servers {
+	for _, o := range s.world.allServers() {
 		for k := range s.sockets {
 			if k.peer.on.server == o {
 				all = append(all, k)
@@ -237,6 +266,7 @@ func (s *server) status() *instance.Status {
 	keys, rate, now := int64(len(s.writes)), peakRate, s.clock()
 	st := &instance.Status{BootID: s.boot, Name: s.name, ClusterUID: s.ledger.ClusterUID(), Keys: &keys}
 	s.core.Describe(st, now)
+	s.describeOrigin(st)
 	st.Window.WriteBytesPerSecond = &rate
 	if s.starting() {
 		st.Writes, st.Loading = instance.WritesLoading, &instance.Progress{DoneBytes: (s.world.now - s.loadingSince).Milliseconds()}
@@ -270,7 +300,7 @@ func (s *server) promote(r instance.PromoteRequest) *instance.Error {
 	err := s.core.Promote(r, nil)
 	if s.machine.RoleEpoch() != before {
 		s.noteTerms()
-		if s.world.api != nil {
+		if s.world.api != nil && r.Origin == nil {
 			s.world.promoted(s, r.Epoch)
 		}
 	}

@@ -57,6 +57,10 @@ type mutation struct {
 	restoresStatus bool
 	// Nor is this: all servers are killed once, and no other fault comes.
 	outage bool
+	// Nor is this: users pause, hibernate and fence, volumes are lost, and there may be an archive and a standby.
+	disasters bool
+	// unguarded: a standby takes any full resync.
+	unguarded bool
 	// appendOnly gives the servers an AOF for sure. Otherwise most seeds do.
 	appendOnly bool
 	// script has the faults of a kept transcript; nil: they are random.
@@ -72,13 +76,13 @@ func (m mutation) decide(c *v1alpha1.LockstepCluster, obs decide.Observation, no
 
 // newWorld has a cluster that is about to begin, two operators and clients. The caller has to end it.
 func newWorld(seed uint64, m mutation) *world {
-	w := &world{rng: rand.New(rand.NewPCG(seed, 7)), cut: map[[2]string]bool{}, mutation: m}
+	w := &world{timeline: &timeline{rng: rand.New(rand.NewPCG(seed, 7))}, cut: map[[2]string]bool{}, mutation: m}
 	w.transcript, w.faultDice = []string{m.heading(seed)}, rand.New(rand.NewPCG(seed, 8))
 	w.settings = settings(m.appendOnly || m.quorum || m.outage || w.chance(60), "everysec")
 	if m.syncsWrites || w.chance(30) {
 		w.settings.AppendFsync = "always"
 	}
-	w.clients = clients{committed: map[uint64]string{}, promoted: map[uint64]string{}, lost: map[uint64]int64{}, epochs: map[string]uint64{}, givenUp: map[uint64]bool{}}
+	w.clients = clients{committed: map[uint64]string{}, promoted: map[uint64]string{}, lost: map[uint64]int64{}, givenUp: map[uint64]bool{}}
 	instances := []int{3, 3, 3, 5, 2, 1}[w.rng.IntN(6)]
 	if m.quorum {
 		instances = max(2, instances)
@@ -89,8 +93,20 @@ func newWorld(seed uint64, m mutation) *world {
 	if m.quorum {
 		w.api.cluster.Spec.Durability.Mode = v1alpha1.DurabilityQuorum
 	}
-	for n := 1; n <= instances+2; n++ {
-		if s := w.addServer(n); n > instances {
+	if m.disasters {
+		w.now = disastersFrom - 2*time.Second
+	} else {
+		instances += 2 // to scale up
+	}
+	w.populate(instances)
+	w.regularly(writeEvery, w.write)
+	return w
+}
+
+// populate adds the operators, and servers of which those run that the spec asks for.
+func (w *world) populate(servers int) {
+	for n := 1; n <= servers; n++ {
+		if s := w.addServer(n); n > int(w.api.cluster.Spec.Instances) {
 			s.stop()
 		}
 	}
@@ -106,13 +122,14 @@ func newWorld(seed uint64, m mutation) *world {
 	for _, s := range w.servers {
 		w.every(map[bool]time.Duration{false: 2 * time.Second, true: 20 * time.Second}[w.settings.AppendOnly], s.save)
 	}
-	w.regularly(writeEvery, w.write)
-	return w
 }
 
 // run plays a seed: faults for a while, then peace, in which the cluster has to come
 // back by itself.
 func run(seed uint64, m mutation) *world {
+	if m.disasters {
+		return disasters(seed, m)
+	}
 	w := newWorld(seed, m)
 	defer w.end()
 	w.run(faultsFrom)
@@ -154,7 +171,7 @@ func run(seed uint64, m mutation) *world {
 
 // end gives back what the servers have.
 func (w *world) end() {
-	for _, s := range w.servers {
+	for _, s := range w.allServers() {
 		if s.alive {
 			s.node.Close()
 		}

@@ -24,8 +24,7 @@ func newStory(t *testing.T, servers int) *story {
 }
 
 func storyWith(t *testing.T, servers int, settings config.Config) *story {
-	w := &world{rng: rand.New(rand.NewPCG(1, 7)), cut: map[[2]string]bool{}, settings: settings, smooth: true}
-	w.clients.epochs = map[string]uint64{}
+	w := &world{timeline: &timeline{rng: rand.New(rand.NewPCG(1, 7))}, cut: map[[2]string]bool{}, settings: settings, smooth: true}
 	for n := 1; n <= servers; n++ {
 		w.addServer(n)
 	}

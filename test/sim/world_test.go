@@ -9,13 +9,23 @@ import (
 	"github.com/lockstep-db/lockstep/server/config"
 )
 
-// world is the clock, the network and the transcript. Everything happens in events,
-// one after the other.
-type world struct {
+// timeline is the clock and the transcript. Everything happens in events, one after the other.
+type timeline struct {
 	rng    *rand.Rand
 	now    time.Duration
 	events eventQueue
 	nextID int
+
+	transcript []string
+	broken     string // the first invariant that did not hold
+}
+
+// world is one cluster with its operators and its network.
+type world struct {
+	*timeline
+	source, standby *world    // the cluster in the other region, if there is one
+	archive         *archiver // nil: there is no backup
+	losses          losses
 
 	api        *apiServer
 	servers    []*server
@@ -29,13 +39,11 @@ type world struct {
 	smooth    bool          // nothing takes long by chance
 	settings  config.Config // with which servers start
 
-	reached    []uint8 // by write: the servers that have had it as replicas
-	clients    clients
-	transcript []string
-	undecided  bool   // it ended with contradicting data, and a question to a human
-	broken     string // the first invariant that did not hold
-	mutation   mutation
-	restored   bool // the status has gone back to a backup
+	reached   []uint8 // by write: the servers that have had it as replicas
+	clients   clients
+	undecided bool // it ended with contradicting data, and a question to a human
+	mutation  mutation
+	restored  bool // the status has gone back to a backup
 }
 
 type event struct {
@@ -62,7 +70,8 @@ func (q *eventQueue) Pop() any {
 // after runs f later.
 func (w *world) after(d time.Duration, f func()) {
 	w.nextID++
-	heap.Push(&w.events, event{w.now + d, w.nextID, f})
+	w.events = append(w.events, event{w.now + d, w.nextID, f})
+	heap.Fix(&w.events, len(w.events)-1) // heap.Push would allocate
 }
 
 // every runs f again and again, at slightly irregular times.

@@ -36,7 +36,7 @@ const (
 // Facts are the observations that a stage depends on.
 type Facts struct {
 	HasPods     bool
-	PrimaryAway bool // the last primary does not run, and nobody has named another
+	PrimaryAway bool // the last primary may have data and does not run, and nobody has named another
 }
 
 // Lifecycle is the stage of one cluster at one moment.

@@ -1,0 +1,81 @@
+package sim
+
+import (
+	"slices"
+
+	"github.com/lockstep-db/lockstep/internal/archive"
+	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/archive/upstream"
+	"github.com/lockstep-db/lockstep/server/servertest"
+)
+
+// archiver keeps an archive in memory. Where it resumes, and what a restore reads, is decided by the product.
+type archiver struct {
+	world    *world
+	down     bool // the store does not answer
+	catalog  archive.Catalog
+	bases    map[archive.Base][]int
+	segments map[string][]byte // by their keys
+	latest   []int             // the source's data at the last upload: what a restore has to give
+}
+
+// upload archives what an instance has got since the last time.
+func (a *archiver) upload() {
+	w := a.world
+	s := w.servers[w.rng.IntN(len(w.servers))]
+	if !s.linked() {
+		s = w.routedTo()
+	}
+	if a.down || !s.linked() && !s.canWrite() || s.loading || int64(s.machine.RoleEpoch()) != w.api.cluster.Status.Epoch {
+		return
+	}
+	own := s.node.AsCopy(false)
+	info := &upstream.Info{ID: own.ID, Offset: own.Offset, Ancestors: own.Ancestors, Epoch: s.machine.RoleEpoch()}
+	t := &archive.Timeline{Generation: int64(len(a.catalog.Timelines)), Epoch: info.Epoch, ID: info.ID, Start: info.Offset}
+	if head := a.catalog.Head(); head != nil {
+		from, err := archive.ResumePoint(info, head, a.catalog.End().Offset)
+		if err != nil {
+			return
+		}
+		if s.node.History().Decide(from.ID, from.Offset+1, s.node.Window()).Partial() {
+			if t.Start, t.Parent = from.Offset, head.ID; t.ID == head.ID {
+				t = head
+			}
+			segment := archive.Segment{Timeline: t, From: from.Offset, To: info.Offset, Time: w.now.Milliseconds()}
+			a.segments[segment.Key()], _ = s.node.Log().Copy(from.Offset+1, info.Offset) // it fails only for no bytes
+			a.catalog.AddSegment(segment)
+		}
+	}
+	a.latest = slices.Clone(s.writes)
+	if _, whole := a.catalog.Current(); !whole || a.catalog.Head() != t || w.chance(5) {
+		base := archive.Base{Timeline: t, Offset: info.Offset, Time: w.now.Milliseconds()}
+		a.bases[base] = a.latest
+		a.catalog.AddBase(base)
+	}
+}
+
+// restore is the init container of a pod that heals its cluster.
+func (a *archiver) restore(s *server) *control.Result {
+	r, whole := a.catalog.Current()
+	switch {
+	case len(s.held()) > 0:
+		return &control.Result{Outcome: control.Kept}
+	case a.down:
+		return &control.Result{Outcome: control.StoreUnreachable}
+	case !whole:
+		return &control.Result{Outcome: control.NoBackup}
+	}
+	base := r.LastBase()
+	writes := slices.Clone(a.bases[base])
+	for _, part := range r.Log {
+		if from, start := max(part.From, base.Offset), part.Segment.From; from < part.To {
+			writes = append(writes, writesIn(a.segments[part.Segment.Key()][from-start:part.To-start])...)
+		}
+	}
+	if same := commonPrefix(writes, a.latest); same < len(a.latest) {
+		a.world.fail("G10: the archive restores %d of the %d writes that it was given", same, len(a.latest))
+	}
+	a.world.say("%s restores %d writes", s.name, len(writes))
+	s.disk.aof, s.disk.snapshot, s.disk.restored = servertest.ModelDisk{}, spell(a.catalog.Head().ID, r.End(), writes), true
+	return &control.Result{Outcome: control.Restored}
+}

@@ -1,0 +1,118 @@
+package sim
+
+import (
+	"cmp"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/internal/lineage"
+	"github.com/lockstep-db/lockstep/internal/resync"
+)
+
+// A standby is a world of its own on the same timeline, with its own operators and faults. It begins empty,
+// and is never promoted.
+
+var sourceService = instance.Endpoint{Host: "demo-rw", Port: 6379}
+
+func (w *world) addStandby() {
+	west := &world{timeline: w.timeline, source: w, cut: map[[2]string]bool{}, settings: w.settings, calm: 95,
+		mutation: mutation{disasters: true}, faultDice: rand.New(rand.NewPCG(w.rng.Uint64(), 8))}
+	west.clients = clients{committed: map[uint64]string{}}
+	instances := 1 + w.rng.IntN(3)
+	west.api = newAPIServer(west, int32(instances))
+	c := west.api.cluster
+	c.Name, c.UID = "west", "west"
+	c.Spec.Standby = &v1alpha1.StandbySpec{OriginSpec: v1alpha1.OriginSpec{Host: sourceService.Host, Port: int32(sourceService.Port)}}
+	w.standby = west
+	west.populate(instances)
+}
+
+func (w *world) name() string {
+	if w.api == nil {
+		return "demo"
+	}
+	return w.api.cluster.Name
+}
+
+// allServers are those of both regions.
+func (w *world) allServers() []*server {
+	if other := cmp.Or(w.source, w.standby); other != nil {
+		return slices.Concat(w.servers, other.servers)
+	}
+	return w.servers
+}
+
+// routedTo is where the writers' Service leads.
+func (w *world) routedTo() *server { return cmp.Or(w.clients.primary, w.servers[0]) }
+
+// origin is nil unless the operator's cluster is a standby.
+func (o *operator) origin() *instance.Origin {
+	if followed, _ := decide.Followed(o.cluster); followed == nil {
+		return nil
+	}
+	discard := o.cluster.Spec.Standby.DiscardHistory
+	return &instance.Origin{Endpoint: sourceService, Revision: discard, Standby: &instance.StandbyTerms{Discard: discard}}
+}
+
+// syncOrigin tells the acting primary of a person's consent.
+func (o *operator) syncOrigin(d decide.Decision) {
+	if want := o.origin(); want != nil && d.Step.Why == decide.WhyActing && o.views[o.cluster.Status.Primary].Status.Origin.Revision != want.Revision {
+		o.promote(decide.Step{Epoch: o.epoch()})
+	}
+}
+
+// relay is what the primary of a standby knows of its source.
+type relay struct {
+	resync.Guard
+	revision string
+}
+
+// followOrigin begins to ask the source for its history, or ends that if o is nil.
+func (h host) followOrigin(o *instance.Origin) {
+	if h.relay = nil; o == nil {
+		return
+	}
+	w := h.world
+	r := &relay{resync.Guard{Discard: o.Standby.Discard, Own: func() lineage.Copy { return h.node.AsCopy(len(h.writes) == 0) }}, o.Revision}
+	if h.relay = r; !w.source.mutation.unguarded {
+		h.node.Guard = r
+	}
+	var ask func()
+	ask = func() {
+		if source := w.source.routedTo(); source.alive && !source.stopped() && w.reachable(h.name, source.name) {
+			history := source.node.AsCopy(false).History
+			h.After(w.travel(), func() { r.Note(history) })
+		}
+		if h.relay == r {
+			h.After(250*time.Millisecond, ask)
+		}
+	}
+	ask()
+}
+
+func (s *server) describeOrigin(st *instance.Status) {
+	if r := s.relay; r != nil {
+		st.Origin = &instance.OriginState{Revision: r.revision, Refusal: r.Refusal()}
+	}
+}
+
+// cutRegions keeps the standby from its source, so that it may be behind the archive.
+func (w *world) cutRegions(d time.Duration) {
+	for _, near := range w.standby.servers {
+		for _, far := range w.servers {
+			near.resetLinks(far)
+			w.standby.cutPair(near.name, far.name, d)
+		}
+	}
+}
+
+// inStep reports whether all instances of a standby have the history of their source.
+func (w *world) inStep() bool {
+	return !slices.ContainsFunc(w.servers, func(s *server) bool {
+		return !s.linked() || s.node.History().ID != w.source.routedTo().node.History().ID
+	})
+}
