@@ -97,13 +97,14 @@ peer-%:
 	@hack/get-peer $* >/dev/null
 
 # Packages whose tests start no server and wait for nothing.
-PURE = ./api/instance/history ./controllers/decide ./controllers/credentials ./internal/timestamp \
+PURE = ./api/instance/history ./controllers/decide ./controllers/credentials ./controllers/internal/lifecycle \
+	$(addprefix ./internal/,timestamp lineage resync archive archive/archiver) \
 	$(addprefix ./server/,acl config link log replication resp role internal/commit/... internal/plaintext internal/telemetry)
 
 .PHONY: check
 check: ## The inner loop: pure packages and a short simulation
 	go test -short $(PURE)
-	go test -skip Caught ./test/sim -args -seeds 8 -quorum-seeds 6 -outage-seeds 4 -turn-events 3
+	go test -skip Caught ./test/sim -args -seeds 8 -quorum-seeds 6 -outage-seeds 4 -disaster-seeds 12 -turn-events 3
 
 .PHONY: test-fast
 test-fast: ## Tests that need neither Kubernetes nor the end-to-end cluster: a few minutes

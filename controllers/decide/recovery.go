@@ -48,6 +48,12 @@ func (s situation) restoreOf(m Member) *control.Result {
 	return nil
 }
 
+// hasRestored reports whether an instance's data is what it was asked to restore.
+func (s situation) hasRestored(m Member) bool {
+	r := s.restoreOf(m)
+	return r != nil && r.Outcome == control.Restored
+}
+
 // withRecovery amends the next step of an election.
 func (s situation) withRecovery(step Step) Step {
 	if step.Kind == StepCommit {
@@ -68,12 +74,19 @@ func (s situation) withRecovery(step Step) Step {
 		return step
 	}
 	m := s.obs.Members[i]
-	if r := s.restoreOf(m); r != nil && r.Outcome.Succeeded() && s.up(m) && !leaving(m) {
+	if r := s.restoreOf(m); r != nil && r.Outcome.Succeeded() && s.up(m) && !leaving(m) && !lacksRestored(m, r) {
 		return step
 	}
 	return Step{Kind: StepWait, Why: WhyRestoring, Message: fmt.Sprintf(
 		"no instance has any data left, and %s restores the backup (kubectl logs -n %s %[1]s -c %[3]s). To start empty instead: kubectl annotate lsc %s -n %[2]s --overwrite %[5]s=%d",
 		m.Name, s.cluster.Namespace, desired.SeedContainerName, s.cluster.Name, v1alpha1.AnnotationStartEmpty, s.status.Recovery.Epoch)}
+}
+
+// lacksRestored reports whether an instance is empty although its restore says otherwise. Its last status may be from
+// the pod before.
+func lacksRestored(m Member, r *control.Result) bool {
+	st := m.View.Status
+	return (st.Offset == nil || isEmpty(st)) && (r.Outcome == control.Kept || r.Position.Offset > 0)
 }
 
 // restorer chooses the instance that restores. The election's target comes first: it may be the only one that can win.
@@ -123,6 +136,8 @@ func (s situation) restoreProblems(step Step) []Problem {
 		why = fmt.Sprintf("the restore has failed (%s), and is tried again: %s", r.Outcome, r.Message)
 	case s.intent(m) != lifecycle.Run && m.Pod.Seed.ID != desired.HealingSeed(s.cluster, m.Name):
 		why = fmt.Sprintf("the restore needs a new pod for %s: %s", m.Name, s.life.Remedy(m.Name))
+	case r != nil && s.up(m) && lacksRestored(m, r):
+		why = m.Name + " is empty after its restore: delete its volume claim and its pod to try again"
 	case m.Pod.NodeLost:
 		why = "the node of " + m.Name + " is not ready"
 	case s.failing(m):
@@ -141,7 +156,7 @@ func (s situation) recoveryAfter(choice *Choice) *v1alpha1.RecoveryStatus {
 		next.Epoch = int64(s.old().Epoch)
 	}
 	switch r := s.restoreOf(m); {
-	case r != nil && r.Outcome == control.Restored:
+	case s.hasRestored(m):
 		describeRestore(next, r, m)
 	case s.losesAll(choice):
 		next.Phase, next.Message = v1alpha1.RecoveryStartedEmpty, "no instance had any data left, and the cluster goes on empty"
@@ -192,7 +207,7 @@ func (s situation) countEvictions(r *v1alpha1.RecoveryStatus) {
 func (s situation) withoutNeedlessRestore() []Member {
 	return slices.DeleteFunc(slices.Clone(s.obs.Members), func(m Member) bool {
 		r := s.restoreOf(m)
-		return desired.ResumesLatest(s.cluster) && r != nil && r.Outcome == control.Restored && slices.ContainsFunc(s.obs.Members, func(o Member) bool {
+		return desired.ResumesLatest(s.cluster) && s.hasRestored(m) && slices.ContainsFunc(s.obs.Members, func(o Member) bool {
 			st := o.View.Status
 			return o.Name != m.Name && s.up(o) && st.Offset != nil && *st.Offset >= r.Position.Offset &&
 				st.History.Stream().Relation(r.Position.ID, r.Position.Offset).Belongs()

@@ -58,6 +58,10 @@ func TestAClusterThatHasLostAllVolumesRestoresItsArchive(t *testing.T) {
 	if d := s.decide(); d.Step.Why != WhyRestoring || d.DeletePod == nil || d.DeletePod.Name != "demo-1" || s.reported().Phase != v1alpha1.PhaseRestoring {
 		t.Fatalf("before the restore: %+v", d)
 	}
+	s.Members[0].Pod.Seed = s.healingSeed(control.Result{Outcome: control.Restored, Position: control.Position{ID: "H", Offset: 800}})
+	if step := s.decide().Step; step.Why != WhyRestoring {
+		t.Fatalf("with the status of the pod before: %+v", step)
+	}
 	m := s.startWith(0, "H", 800)
 	m.Pod.Seed = s.healingSeed(control.Result{Outcome: control.Restored, Archive: "a1", Time: ago(time.Minute), Warnings: []string{"of namespace other"}})
 	m.View.Status.Memory = &instance.Memory{UsedBytes: 200, MaxBytes: 100, EvictedKeys: 282}
@@ -189,5 +193,24 @@ func TestDatabasesWithKeysCannotBeConfiguredAway(t *testing.T) {
 		if why := TooFewDatabases(c, map[string]View{"demo-1": {Status: &instance.Status{HighestDatabase: tt.highest}}, "demo-2": {}}); (why != "") != tt.refused {
 			t.Errorf("%+v: %q", tt, why)
 		}
+	}
+}
+
+func TestAPrimaryThatIsBackWithANewVolumeIsNotWaitedFor(t *testing.T) {
+	s := settingWith(func(s setting) { lost(&s.Observation) })
+	v := &s.startWith(0, "empty", 0).View
+	v.LastBoot, v.ConfirmedAt, v.Status.Epoch = heardMember(1, 901).View.Status, testNow, 0
+	if step := s.decide().Step; step.Kind != StepElect {
+		t.Errorf("the step is %+v", step)
+	}
+}
+
+func TestARestoreWithALostTailIsNoOutsider(t *testing.T) {
+	s := settingWith(allVolumesLost)
+	s.take(t, StepRestore)
+	m := s.startWith(0, "G", 600)
+	m.View.Status.Epoch, m.Pod.Seed = 0, s.healingSeed(control.Result{Outcome: control.Restored})
+	if step := s.decide().Step; step.Kind != StepFence {
+		t.Errorf("the step is %+v", step)
 	}
 }

@@ -130,7 +130,8 @@ const lonePatience = 3
 func (s situation) aloneHasData() bool {
 	v := s.primary.View
 	known := knownOffset(v, s.status.PrimaryBootID)
-	if known == nil || v.Severed || v.SaidGoodBye || v.Failure == instance.FailureRefused || s.primary.Pod.State != PodRunning {
+	// Another process in its place keeps talking, so that this wait would never end.
+	if known == nil || v.Status.BootID != s.status.PrimaryBootID || v.Severed || v.SaidGoodBye || v.Failure == instance.FailureRefused || s.primary.Pod.State != PodRunning {
 		return false
 	}
 	best, _, ok := s.ballot(s.nextEpoch(), s.status.Primary, "").choose(s.supposeFenced(s.nextEpoch()), s.now, true)

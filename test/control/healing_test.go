@@ -16,6 +16,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
@@ -65,14 +66,15 @@ func (c *cluster) healsWith(keys int64) {
 	}
 }
 
-func backedUp(instances int32) v1alpha1.LockstepClusterSpec {
+func backedUp(t *testing.T, instances int32) v1alpha1.LockstepClusterSpec {
+	rig.Program(t, "lockstep-archiver")
 	return v1alpha1.LockstepClusterSpec{Instances: instances, Backup: &v1alpha1.BackupSpec{
 		Destination: "s3://backups?endpoint=http://127.0.0.1:1", DrillSchedule: v1alpha1.ScheduleNever,
 	}}
 }
 
 func TestAClusterHealsTwiceAndItsStandbyOutlivesAnEmptyStart(t *testing.T) {
-	east, west := newCluster(t, backedUp(2)), newCluster(t, v1alpha1.LockstepClusterSpec{Instances: 1})
+	east, west := newCluster(t, backedUp(t, 2)), newCluster(t, v1alpha1.LockstepClusterSpec{Instances: 1})
 	east.ready()
 	west.ready()
 	ofEast, _ := east.exposed(west)
@@ -103,7 +105,7 @@ func TestAClusterHealsTwiceAndItsStandbyOutlivesAnEmptyStart(t *testing.T) {
 }
 
 func TestAnEphemeralClusterHealsAndKeepsItsDatabases(t *testing.T) {
-	spec := backedUp(1)
+	spec := backedUp(t, 1)
 	spec.Storage.Ephemeral = true
 	c := newCluster(t, spec)
 	c.ready()
@@ -115,7 +117,7 @@ func TestAnEphemeralClusterHealsAndKeepsItsDatabases(t *testing.T) {
 }
 
 func TestOneManifestInstallsAndRecovers(t *testing.T) {
-	spec := backedUp(1)
+	spec := backedUp(t, 1)
 	spec.Bootstrap = &v1alpha1.BootstrapSpec{Recovery: &v1alpha1.RecoverySpec{
 		Archive: &v1alpha1.ArchiveSource{Source: spec.Backup.Destination, IfEmpty: v1alpha1.IfEmptyCreate},
 	}}

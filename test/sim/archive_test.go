@@ -77,5 +77,5 @@ func (a *archiver) restore(s *server) *control.Result {
 	}
 	a.world.say("%s restores %d writes", s.name, len(writes))
 	s.disk.aof, s.disk.snapshot, s.disk.restored = servertest.ModelDisk{}, spell(a.catalog.Head().ID, r.End(), writes), true
-	return &control.Result{Outcome: control.Restored}
+	return &control.Result{Outcome: control.Restored, Position: control.Position{ID: a.catalog.Head().ID, Offset: r.End()}}
 }

@@ -47,7 +47,7 @@ func (w *world) chooseData() {
 		if !o.sure() || o.cluster == nil {
 			continue
 		}
-		step := w.mutation.decide(o.cluster, o.observe(), o.time()).Step
+		step := w.mutation.decide(o.cluster, o.observeAtRest(), o.time()).Step
 		if step.Why != decide.WhyDiverged {
 			continue
 		}

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -136,14 +137,21 @@ func (w *world) changeModes(change func(*v1alpha1.LockstepClusterSpec)) {
 	w.say("paused: %v, hibernated: %v, fenced: %v", spec.Paused, spec.Hibernated, spec.FencedInstances)
 }
 
-// reported is what the leading operator says of the cluster; zero when none leads, or while it takes a step.
+// observeAtRest is what the product reports on: the state between two attempts to confirm or to fence.
+func (o *operator) observeAtRest() decide.Observation {
+	obs := o.observe()
+	for i := range obs.Members {
+		v := &obs.Members[i].View
+		v.FenceTriedAt, v.ConfirmedAt = o.time(), o.time()
+	}
+	return obs
+}
+
+// reported is what the leading operator says of the cluster; zero when none leads.
 func (w *world) reported() (status v1alpha1.LockstepClusterStatus, stalled metav1.Condition) {
 	for _, o := range w.operators {
 		if o.sure() && o.cluster != nil {
-			obs := o.observe()
-			for i := range obs.Members {
-				obs.Members[i].View.FenceTriedAt = o.time() // the product reports between two attempts
-			}
+			obs := o.observeAtRest()
 			status = decide.Reported(o.cluster, obs, w.mutation.decide(o.cluster, obs, o.time()), nil, o.time()).Status
 			stalled = *meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionStalled)
 		}
@@ -182,6 +190,10 @@ func (w *world) answer() {
 	case v1alpha1.ReasonFailoverRefused:
 		w.person()
 		w.chooseData()
+	case v1alpha1.ReasonHoldsData: // a restore has ended just after it was called off
+		if s := w.server(strings.Fields(stalled.Message)[0]); s.disk.restored {
+			s.loseVolume()
+		}
 	case v1alpha1.ReasonHistoryDiverged:
 		w.source.note("a person discards the standby's data")
 		w.api.change(func(c *v1alpha1.LockstepCluster) { c.Spec.Standby.DiscardHistory = status.ReplicationID })
@@ -209,7 +221,7 @@ func (w *world) checkChoice(s *server, choice *decide.Choice) {
 	switch {
 	case !w.mutation.disasters || c.Status.Failover.From == "":
 		return
-	case s.disk.restored && s.machine.RoleEpoch() == 0:
+	case s.disk.restored && s.machine.RoleEpoch() == 0 && choice.Offset > 0:
 		w.note("the cluster goes on from its archive")
 	case choice.Offset > 0 || choice.Standing.Eligible():
 		return

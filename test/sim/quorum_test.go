@@ -81,7 +81,7 @@ func (w *world) person() {
 	c := &w.clients
 	epoch := int64(0)
 	for _, o := range w.operators {
-		if o.sure() && o.cluster != nil && decide.Decide(o.cluster, o.observe(), o.time()).Step.Why == decide.WhyWouldLose {
+		if o.sure() && o.cluster != nil && decide.Decide(o.cluster, o.observeAtRest(), o.time()).Step.Why == decide.WhyWouldLose {
 			epoch = o.cluster.Status.Epoch
 			if f := o.cluster.Status.Failover; f != nil && f.Phase == v1alpha1.FailoverElecting {
 				epoch = f.FromEpoch
