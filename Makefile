@@ -99,11 +99,13 @@ peer-%:
 # Packages whose tests start no server and wait for nothing.
 PURE = ./api/instance/history ./controllers/decide ./controllers/credentials ./controllers/internal/lifecycle \
 	$(addprefix ./internal/,timestamp lineage resync archive archive/archiver) \
-	$(addprefix ./server/,acl config link log replication resp role internal/commit/... internal/plaintext internal/telemetry)
+	$(addprefix ./server/,acl config link log replication resp role internal/commit/... internal/plaintext internal/telemetry) \
+	$(addprefix ./server/internal/,admit blocked observers proxy pubsub standby tracking watch)
 
 .PHONY: check
 check: ## The inner loop: pure packages and a short simulation
 	go test -short $(PURE)
+	go test -run 'NoEntry|AnAdvance' ./server
 	go test -skip Caught ./test/sim -args -seeds 8 -quorum-seeds 6 -outage-seeds 4 -disaster-seeds 12 -turn-events 3
 
 .PHONY: test-fast

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/internal/lineage"
 )
 
@@ -31,10 +32,14 @@ func (s situation) ancestorsAfter(choice *Choice) []v1alpha1.Ancestor {
 	switch own := m.View.Status.History; {
 	case at >= 0 && s.lineage.ID != "" && !slices.ContainsFunc(chain[at:], func(a v1alpha1.Ancestor) bool { return a.Through < fork.Through }):
 		fork.ID = s.lineage.ID // its data is a prefix of the lost primary's, under whose ID a standby has it
-	case at >= 0:
+	case at >= 0: // it goes on from a branch that the cluster had left
 		fork.Reloaded = fork.Reloaded || chain[at].Reloaded
 		chain = chain[:at]
 	case choice.Standing.Eligible() && choice.Standing != StandingBefore && len(chain) > 0:
+		// It has the lost primary's own history, so the chain just grows.
+	case s.hasRestored(m) && desired.BeginsWithCopy(s.cluster, m.Name) && s.restoreOf(m).Position.ID != "":
+		from := s.restoreOf(m).Position // the copy has a new ID, and the offsets of the original
+		chain = []v1alpha1.Ancestor{{ID: from.ID, Through: from.Offset, Reloaded: true}}
 	case own.SecondReplicationID != "" && own.SecondValidThrough >= 0:
 		chain = []v1alpha1.Ancestor{{ID: own.SecondReplicationID, Through: own.SecondValidThrough, Reloaded: true}}
 	default:

@@ -214,3 +214,22 @@ func TestARestoreWithALostTailIsNoOutsider(t *testing.T) {
 		t.Errorf("the step is %+v", step)
 	}
 }
+
+func TestARecreatedClusterNamesTheHistoryThatItHasRestored(t *testing.T) {
+	s := settingWith(allVolumesLost)
+	s.Status = v1alpha1.LockstepClusterStatus{Epoch: 2, Failover: &v1alpha1.FailoverProgress{Epoch: 2, Phase: v1alpha1.FailoverElecting}}
+	s.Spec.Bootstrap = &v1alpha1.BootstrapSpec{Recovery: &v1alpha1.RecoverySpec{Archive: &v1alpha1.ArchiveSource{}}}
+	s.startWith(0, "copy", 800).Pod.Seed.Result = &control.Result{Outcome: control.Restored, Position: control.Position{ID: "H", Offset: 800}}
+	if s.take(t, StepCommit); Ancestors(&s.Status) != "H/800/reloaded copy/800/reloaded" || s.Status.Recovery.Epoch != 0 {
+		t.Errorf("the ancestors are %q, and the report is %+v", Ancestors(&s.Status), s.Status.Recovery)
+	}
+}
+
+func TestAMigrationPutsNoEmptyInstanceOverTheLastCopy(t *testing.T) {
+	s := settingWith(allVolumesLost)
+	s.Spec.Bootstrap, s.Status.Bootstrap = &v1alpha1.BootstrapSpec{ReplicaOf: &v1alpha1.OriginSpec{}}, &v1alpha1.BootstrapStatus{Phase: v1alpha1.BootstrapFollowing}
+	s.startWith(2, "H", 900).View.HeardAt = ago(time.Minute)
+	if step := s.decide().Step; step.Why != WhyNoCandidate {
+		t.Errorf("the step is %+v", step)
+	}
+}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"syscall"
+	"slices"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -25,10 +25,13 @@ func (c *cluster) loseAllVolumes() {
 	c.t.Helper()
 	c.mergeSpec(`{"paused": true}`)
 	o := c.says(v1alpha1.ConditionReconciling, v1alpha1.ReasonPaused, "")
+	running := c.kubelet.Pods()
 	c.succeeds(stage.client.DeleteAllOf(c.t.Context(), &corev1.PersistentVolumeClaim{}, client.InNamespace(c.namespace)))
 	c.succeeds(stage.client.DeleteAllOf(c.t.Context(), &corev1.Pod{}, client.InNamespace(c.namespace), client.MatchingLabels(desired.PodLabels(o))))
-	for _, m := range o.Status.Members {
-		_ = c.kubelet.signal(m.Name, syscall.SIGKILL) // it may have exited
+	for _, pod := range running {
+		if slices.Contains(o.Status.Voters, pod.Name) {
+			_ = pod.Process.Kill() // it may have exited
+		}
 	}
 	c.mergeSpec(`{"paused": false}`)
 }
@@ -122,6 +125,7 @@ func TestOneManifestInstallsAndRecovers(t *testing.T) {
 		Archive: &v1alpha1.ArchiveSource{Source: spec.Backup.Destination, IfEmpty: v1alpha1.IfEmptyCreate},
 	}}
 	c := newCluster(t, *spec.DeepCopy())
+	c.succeeds(os.MkdirAll(filepath.Join(c.kubelet.Dir, "buckets", "backups", "demo"), 0o700))
 	c.ready()
 	for round, claimsStay := range []bool{false, true, false} {
 		c.write("round", fmt.Sprint(round))

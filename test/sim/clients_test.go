@@ -54,6 +54,7 @@ func spellWrite(write int) []byte { return fmt.Appendf(nil, "%s%09d\r\n", writeP
 
 // take executes a write of a client.
 func (s *server) take(c *connection, write int) {
+	_, lease, _ := servertest.Admits(s.core, s.clock(), true)
 	s.endWait(c)
 	s.writes = append(s.writes, write)
 	s.newest = s.core.Append(spellWrite(write))
@@ -61,18 +62,25 @@ func (s *server) take(c *connection, write int) {
 	if s.world.mutation.answersEarly {
 		c.session.Wrote = 0
 	}
-	s.core.NeedLease(&c.session)
+	if lease {
+		s.core.NeedLease(&c.session)
+	}
 	s.answer(c, write)
 }
 
 // read shows a client the newest write. Only in quorum mode does that promise anything.
 func (s *server) read(c *connection) {
-	if !s.core.Quorum() || s.newest == 0 || !s.machine.MayReply(s.clock()) {
+	runs, lease, revealed := servertest.Admits(s.core, s.clock(), false)
+	if !runs || !s.core.Quorum() || s.newest == 0 {
 		s.answer(c, 0)
 		return
 	}
-	c.session.Seen = s.newest
-	s.core.NeedLease(&c.session)
+	if revealed {
+		c.session.Seen = s.newest
+	}
+	if lease {
+		s.core.NeedLease(&c.session)
+	}
 	s.answer(c, s.writes[len(s.writes)-1])
 }
 

@@ -255,8 +255,14 @@ func (s *server) canWrite() bool {
 	return s.alive && !s.stopped() && s.machine != nil && s.machine.CanWrite(s.clock())
 }
 
-// takesWrites reports whether, besides the role, disk and replicas allow writes.
-func (s *server) takesWrites() bool { return s.canWrite() && !s.core.Refuses() }
+// takesWrites reports whether the product would admit a write.
+func (s *server) takesWrites() bool {
+	if !s.alive || s.stopped() || s.machine == nil {
+		return false
+	}
+	runs, _, _ := servertest.Admits(s.core, s.clock(), true)
+	return runs
+}
 
 // linked reports whether the server follows another one and is connected.
 func (s *server) linked() bool { return s.alive && s.node.Follows() && !s.node.Stale() }
