@@ -150,7 +150,7 @@ func (s *search) match(w write) (keys []string, _ bool) {
 	case w.name == "FLUSHDB", !s.InDB(w.db):
 		return nil, s.InDB(w.db)
 	}
-	if spec, err := s.table.Lookup(w.args); err == nil && spec.ArityOK(len(w.args)) {
+	if spec, err := s.table.Lookup(w.args); err == nil {
 		for _, ref := range spec.KeyRefs(w.args) {
 			if key := w.args[ref.Index]; len(keys) < shownKeys && s.Match(key) {
 				keys = append(keys, printable(key))
