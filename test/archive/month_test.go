@@ -123,14 +123,16 @@ func BenchmarkMonth(b *testing.B) {
 	values, sources := hex.EncodeToString([]byte(noise(2<<20))), operator.Sources
 	operator.Sources = nil // so that the writer does not compete for the CPU
 	operator.until("it has disconnected", func(s control.Status) bool { return s.Source == "" })
-	end := offsetOf(b, c) + mebibytes<<20
+	start := offsetOf(b, c)
 	for i := range (mebibytes + 8) * 16 {
 		c.Must("OK", "SET", "k", values[i%64<<16:][:1<<16])
 	}
 	operator.Sources = sources
 	operator.until("it follows", func(s control.Status) bool { return s.Source != "" })
 	began, ticks := time.Now(), cpuTicks(b, operator.cmd.Process.Pid)
-	archived(end)
+	for i := range int64(10) { // each step has a deadline of its own
+		archived(start + (i+1)*mebibytes<<20/10)
+	}
 	b.ReportMetric(mebibytes/time.Since(began).Seconds(), "MiB/s")
 	b.ReportMetric(mebibytes*100/(cpuTicks(b, operator.cmd.Process.Pid)-ticks), "MiB/cpu-s")
 	b.ReportMetric(operator.peakMiB(), "MiB-run")

@@ -2,7 +2,6 @@ package archive_test
 
 import (
 	"net/http"
-	"os"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -93,23 +92,23 @@ func TestAnArchiverProvesThatItCanWrite(t *testing.T) {
 
 func TestAKilledRestoreBlocksTheServerAndCanBeRepeated(t *testing.T) {
 	t.Parallel()
-	var victim atomic.Pointer[os.Process]
-	var armed atomic.Bool
+	var asked atomic.Bool
 	l, dir := (&fakeS3{intercept: func(_ http.ResponseWriter, r *http.Request) bool {
-		if p := victim.Swap(nil); p != nil {
-			_ = p.Kill() // Wait tells
-		}
-		return armed.Load() && hang(r)
+		// Only a restore lists the root, and does so first.
+		return r.URL.Query().Has("delimiter") && r.URL.Query().Get("prefix") == "" && !asked.Swap(true) && hang(r)
 	}}).start(t), t.TempDir()
 	l.archiveKeys(startServer(t), "k", 10)
-	armed.Store(true)
 	job := l.command("restore", "--from", l.url, dir)
 	must(t, job.Start())
-	victim.Store(job.Process)
+	servertest.Until(t, "the restore waits for the store", func() error { return unless(asked.Load(), "it has not asked") })
+	must(t, job.Process.Kill())
 	must(t, unless(job.Wait() != nil, "the restore was not killed"))
-	armed.Store(false)
 	for range 2 {
-		must(t, unless(servertest.TryStart(t, "--dir", dir, "--appendonly", "yes") != nil, "the server started empty"))
+		p := &process{t: t, cmd: servertest.Command(t, servertest.FreePort(t), "--dir", dir, "--appendonly", "yes")}
+		p.cmd.Stdout, p.cmd.Stderr, p.wait = &p.log, &p.log, sync.OnceValue(p.cmd.Wait)
+		must(t, p.cmd.Start())
+		t.Cleanup(p.kill)
+		must(t, unless(p.await("repeat the restore").wait() != nil, "the server exited with status 0"))
 	}
 	l.expect(control.Restored, "", "restore", dir)
 	startServer(t, "--dir", dir).Client(t).Must("10", "DBSIZE")
