@@ -169,7 +169,7 @@ func (s *Server) apply(name string, old *config.Config) error {
 			return errUsersTold
 		}
 		// Connections that are authenticated stay so, as in Redis.
-		if err := s.setDefaultPassword(cfg.Requirepass); err != nil {
+		if err := s.users.SetDefaultPassword(cfg.Requirepass); err != nil {
 			return err
 		}
 		s.usersChanged()

@@ -12,7 +12,7 @@ import (
 )
 
 func (s *Server) cmdConfigRewrite(call *command.Call) {
-	s.usersForFile()
+	s.users.PrepareRewrite()
 	now := *s.config // a later CONFIG SET changes the other one
 	s.withFiles(call, now.Rewrite, func(err error) command.ReplyError {
 		switch {

@@ -2,28 +2,23 @@ package server
 
 import (
 	"context"
-	"fmt"
 	"net"
-	"slices"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/dataset"
 	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/internal/migrate"
 )
 
-// MIGRATE moves keys to another server. A goroutine talks to that server (migrate_link.go). Until
+// MIGRATE moves keys to another server. A goroutine talks to that server (package migrate). Until
 // it is done, the client and all writes wait, so that the keys have not changed when this server
 // removes them. Reads continue.
 
 const (
-	errMigrateKey     command.ReplyError = "ERR When using MIGRATE KEYS option, the key argument must be set to the empty string"
-	errMigrateAlone   command.ReplyError = "ERR MIGRATE cannot be part of a transaction or a script: all clients would wait for the other server"
-	errMigrateConnect command.ReplyError = "IOERR error or timeout connecting to the client"
-	errMigrateWrite   command.ReplyError = "IOERR error or timeout writing to target instance"
-	errMigrateRead    command.ReplyError = "IOERR error or timeout reading to target instance"
-	errMigrateKept    command.ReplyError = "ERR the keys were copied, and are kept here: writes are not possible any more"
+	errMigrateKey   command.ReplyError = "ERR When using MIGRATE KEYS option, the key argument must be set to the empty string"
+	errMigrateAlone command.ReplyError = "ERR MIGRATE cannot be part of a transaction or a script: all clients would wait for the other server"
+	errMigrateKept  command.ReplyError = "ERR the keys were copied, and are kept here: writes are not possible any more"
 )
 
 func (s *Server) migrateSpec() *command.Spec {
@@ -132,7 +127,7 @@ func (s *Server) cmdMigrate(call *command.Call) {
 	}
 	c := session(call)
 	m := &migration{c: c, db: call.DBIndex, spec: call.Spec, copy: o.copy}
-	request := s.migrateRequest(call, m, o)
+	request := m.request(call, o)
 	if len(m.keys) == 0 {
 		call.Out.Simple("NOKEY")
 		return
@@ -151,19 +146,14 @@ func (s *Server) cmdMigrate(call *command.Call) {
 	target := net.JoinHostPort(string(call.Args[1]), string(call.Args[2]))
 	s.repl.work.Go(func() {
 		defer cancel()
-		result := migrate(ctx, target, o.timeout, request)
+		result := migrate.Send(ctx, target, o.timeout, request)
 		s.reactor.Post(func() { s.migrated(m, result) })
 	})
 }
 
-// migrateRequest encodes the request to the other server, and records the keys.
-func (s *Server) migrateRequest(call *command.Call, m *migration, o migrateOptions) (r migrateRequest) {
-	if o.auth != nil {
-		r.first++
-		r.preamble = resp.AppendCommand(r.preamble, slices.Concat([][]byte{[]byte("AUTH")}, o.auth)...)
-	}
-	r.first++
-	r.preamble = resp.AppendCommand(r.preamble, []byte("SELECT"), fmt.Append(nil, o.db))
+// request encodes the request to the other server, and records the keys.
+func (m *migration) request(call *command.Call, o migrateOptions) migrate.Request {
+	r := migrate.NewRequest(o.auth, o.db)
 	for _, key := range o.keys {
 		e, found := call.FindRead(key)
 		if !found {
@@ -173,19 +163,14 @@ func (s *Server) migrateRequest(call *command.Call, m *migration, o migrateOptio
 		if at, expires := e.ExpireAt(); expires {
 			ttl = max(1, at-call.Now)
 		}
-		args := [][]byte{[]byte("RESTORE"), key, fmt.Append(nil, ttl), dataset.Dump(&call.Dumps, e)}
-		if o.replace {
-			args = append(args, []byte("REPLACE"))
-		}
-		r.restores = resp.AppendCommand(r.restores, args...)
-		r.keys++
+		r.Add(key, ttl, dataset.Dump(&call.Dumps, e), o.replace)
 		m.keys = append(m.keys, append([]byte(nil), key...))
 	}
 	return r
 }
 
 // migrated ends a MIGRATE: it removes the keys that the other server has confirmed.
-func (s *Server) migrated(m *migration, r migrateResult) {
+func (s *Server) migrated(m *migration, r migrate.Result) {
 	if s.migrating--; s.migrating == 0 && s.pause.State() == 0 {
 		s.releaseHeld()
 		defer s.observers.Blocked.SignalPutOff()
@@ -195,17 +180,17 @@ func (s *Server) migrated(m *migration, r migrateResult) {
 		return // the client no longer waits, so the keys stay here
 	}
 	inv, before := s.executing.call, len(c.out.Buf)
-	if len(r.restored) > 0 && !m.copy {
+	if len(r.Restored) > 0 && !m.copy {
 		if v := s.verdict(inv, admit.MigrateEnd, c, m.spec, m.args); v.Action == admit.Run {
 			end := *m.spec
-			end.Run = func(call *command.Call) { m.remove(call, r.restored) }
+			end.Run = func(call *command.Call) { m.remove(call, r.Restored) }
 			s.prepare(c, inv, m.args, m.db, 0)
 			s.execute(c, inv, v, &end)
 		} else {
-			r.reply = errMigrateKept
+			r.Reply = errMigrateKept
 		}
 	}
-	s.replyOutcome(c, r.reply)
+	s.replyOutcome(c, r.Reply)
 	s.unblocked(c)
 	s.sendReply(c, before)
 	s.afterReply(c, m.spec)

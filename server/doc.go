@@ -42,7 +42,6 @@
 //	             subscriptions, tracking, expiry, eviction, pauses and the proxy
 //
 //	cmd_*.go, args.go   the commands about the server, not about keys
-//	migrate_link.go   what MIGRATE says to the other server
 //	file_needs.go, file_work.go   what commands need from files, and do with them, outside the reactor
 //	info*.go, version.go, monitor.go   what the
 //	             server reports. census.go: what all connections occupy

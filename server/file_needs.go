@@ -11,6 +11,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/internal/accounts"
 	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/tlsconf"
 )
@@ -40,7 +41,7 @@ type filesMet struct {
 var errFilesChange = errors.New("an earlier command of this transaction changes the files that this one needs; send it alone")
 
 // usersNeeded are the users in the ACL file.
-type usersNeeded aclFile
+type usersNeeded accounts.File
 
 type usersFound struct {
 	content []byte
@@ -48,7 +49,7 @@ type usersFound struct {
 }
 
 func (n usersNeeded) meet() fileFound {
-	content, err := aclFile(n).read()
+	content, err := accounts.File(n).Read()
 	return usersFound{content, err}
 }
 
@@ -186,7 +187,7 @@ func (p *needsPlan) add(spec *command.Spec, args [][]byte) {
 	case spec.Name == "save":
 		p.saved = true
 	case spec.Name == "load" && p.config.ACLFile != "" && !p.saved:
-		p.needs = append(p.needs, usersNeeded(aclFileOf(p.config)))
+		p.needs = append(p.needs, usersNeeded(accounts.FileOf(p.config)))
 	case spec.Name == "set":
 		next, changed, err := configAfter(p.config, configPairs(args), p.client.isLocal())
 		if err != nil {

@@ -42,7 +42,7 @@ var infoSections = []infoSection{
 		b.Field("cluster_enabled", flag(s.shard != nil))
 	}},
 	{"keyspace", true, (*Server).infoKeyspace},
-	{"keysizes", false, (*Server).infoKeysizes},
+	{"keysizes", false, func(s *Server, b *telemetry.Info) { b.Keysizes(s.keyspace) }},
 	{"debug", false, (*Server).infoDebug},
 }
 

@@ -1,6 +1,8 @@
 package server
 
 import (
+	"github.com/lockstep-db/lockstep/server/acl"
+	"github.com/lockstep-db/lockstep/server/internal/accounts"
 	"github.com/lockstep-db/lockstep/server/internal/proxy"
 	"github.com/lockstep-db/lockstep/server/internal/pubsub"
 	"github.com/lockstep-db/lockstep/server/internal/tracking"
@@ -9,12 +11,14 @@ import (
 // A connection as the server's parts see it. Their interfaces describe the methods; those that send
 // messages are in push.go.
 var (
+	_ accounts.Client = (*conn)(nil)
 	_ pubsub.Client   = (*conn)(nil)
 	_ tracking.Client = (*conn)(nil)
 	_ proxy.Client    = (*conn)(nil)
 )
 
 func (c *conn) ID() int64                      { return c.id }
+func (c *conn) User() *acl.User                { return c.user }
 func (c *conn) RESP3() bool                    { return c.out.RESP3() }
 func (c *conn) InMulti() bool                  { return c.has(flagMulti) }
 func (c *conn) Subscriber() *pubsub.Subscriber { return &c.subs }

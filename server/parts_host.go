@@ -18,7 +18,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/link"
 )
 
-// partsHost is the server as its parts see it: pubsub, tracking, expiry, eviction, pause, proxy and shard.
+// partsHost is the server as its parts see it: accounts, pubsub, tracking, expiry, eviction, pause, proxy and shard.
 // Their Host interfaces describe the methods.
 type partsHost struct{ linkHost }
 

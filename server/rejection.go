@@ -1,11 +1,11 @@
 package server
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/admit"
+	"github.com/lockstep-db/lockstep/server/internal/arg"
 )
 
 // What a client is told of a command that does not run. These texts name what package admit does not know.
@@ -114,10 +114,4 @@ func (s *Server) rejectMalformed(c *conn, spec *command.Spec, name []byte, err e
 // attacker's page could have chosen what follows.
 func looksLikeHTTP(word []byte) bool { return foldIs(word, "post") || foldIs(word, "host:") }
 
-func asReply(err error) command.ReplyError {
-	var re command.ReplyError
-	if errors.As(err, &re) {
-		return re
-	}
-	return command.ReplyError("ERR " + err.Error())
-}
+func asReply(err error) command.ReplyError { return arg.Reply(err) }

@@ -15,9 +15,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/acl"
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/internal/accounts"
 	"github.com/lockstep-db/lockstep/server/internal/admit"
 	"github.com/lockstep-db/lockstep/server/internal/commanddoc"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
@@ -91,10 +91,8 @@ type Server struct {
 	files      fileWork
 	arrivals   arrivals
 
-	users          *acl.Users
-	usersElsewhere map[string]userElsewhere // by name; fixed after the start
-	aclLog         acl.Log
-	authRequired   bool // clients must authenticate first; derived from users
+	users        accounts.Accounts
+	authRequired bool // clients must authenticate first; derived from users
 
 	conns        map[int64]*conn // by ID
 	replicaConns int             // how many of them are replicas
@@ -193,9 +191,10 @@ func New(o Options) (*Server, error) {
 	s.commands = s.newTable()
 	s.stats.Init(s.commands.Len())
 	s.stats.Timed = s.config.LatencyTracking
-	if err := s.initUsers(); err != nil {
+	if err := s.users.Init(partsHost{linkHost{s}}, s.commands, s.log); err != nil {
 		return nil, err
 	}
+	s.usersChanged()
 	if err := s.ownDataFile(); err != nil {
 		return nil, err
 	}

@@ -1,7 +1,11 @@
 // Package arg has what commands outside package command share in reading their arguments.
 package arg
 
-import "github.com/lockstep-db/lockstep/server/command"
+import (
+	"errors"
+
+	"github.com/lockstep-db/lockstep/server/command"
+)
 
 // Is compares an argument with a lower-case word, without regard to case.
 func Is(arg []byte, word string) bool {
@@ -30,4 +34,13 @@ func HelpSpec(lines ...string) *command.Spec {
 // the memory.
 func FlushMode(args [][]byte) bool {
 	return len(args) == 2 || len(args) == 3 && (Is(args[2], "sync") || Is(args[2], "async"))
+}
+
+// Reply returns the error reply for an error, which may be one already.
+func Reply(err error) command.ReplyError {
+	var re command.ReplyError
+	if errors.As(err, &re) {
+		return re
+	}
+	return command.ReplyError("ERR " + err.Error())
 }

@@ -1,4 +1,4 @@
-package server
+package telemetry
 
 import (
 	"fmt"
@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"strings"
 
-	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
@@ -17,19 +16,19 @@ const mostSized = 8192
 // sizeClasses is one more than the greatest power of two that a size can reach.
 const sizeClasses = 64
 
-// infoKeysizes tells for each database and type how many keys have how many bytes or items, by
+// Keysizes tells for each database and type how many keys have how many bytes or items, by
 // powers of two: 4=7 stands for seven keys with 4 to 7. If there are more keys than mostSized, the
 // numbers are estimated from that many, which are drawn at random.
-func (s *Server) infoKeysizes(b *telemetry.Info) {
+func (b *Info) Keysizes(keyspace *store.Keyspace) {
 	b.Section("Keysizes")
 	used := 0
-	for i := range s.keyspace.Databases() {
-		if s.keyspace.DB(i).Len() > 0 {
+	for i := range keyspace.Databases() {
+		if keyspace.DB(i).Len() > 0 {
 			used++
 		}
 	}
-	for i := range s.keyspace.Databases() {
-		db := s.keyspace.DB(i)
+	for i := range keyspace.Databases() {
+		db := keyspace.DB(i)
 		if db.Len() == 0 {
 			continue
 		}

@@ -1,42 +1,74 @@
-package server
+// Package migrate is what MIGRATE says to the other server. Send waits for the network, so it runs outside
+// the reactor, and knows nothing of this server.
+package migrate
 
 import (
 	"bufio"
 	"context"
 	"errors"
+	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/resp"
 )
 
-// migrateRequest is what a MIGRATE sends.
-type migrateRequest struct {
+const (
+	errMigrateConnect command.ReplyError = "IOERR error or timeout connecting to the client"
+	errMigrateWrite   command.ReplyError = "IOERR error or timeout writing to target instance"
+	errMigrateRead    command.ReplyError = "IOERR error or timeout reading to target instance"
+)
+
+// Request is what a MIGRATE sends.
+type Request struct {
 	preamble []byte // commands in front: AUTH and SELECT
 	first    int    // how many commands preamble has
 	restores []byte // a RESTORE for every key
 	keys     int
 }
 
-// migrateResult is the outcome of a migrateRequest.
-type migrateResult struct {
-	restored []int              // indexes of the RESTOREs that have succeeded
-	reply    command.ReplyError // "" when all is well
+// NewRequest begins one for a database. auth are the arguments of AUTH; nil: there is none.
+func NewRequest(auth [][]byte, db int64) (r Request) {
+	if auth != nil {
+		r.first++
+		r.preamble = resp.AppendCommand(r.preamble, slices.Concat([][]byte{[]byte("AUTH")}, auth)...)
+	}
+	r.first++
+	r.preamble = resp.AppendCommand(r.preamble, []byte("SELECT"), fmt.Append(nil, db))
+	return r
 }
 
-// migrate sends a request and reads the replies. Each step may take as long as timeout. It never
+// Add appends a key with its TTL in milliseconds, 0 for none, and the payload of DUMP.
+func (r *Request) Add(key []byte, ttl int64, payload []byte, replace bool) {
+	args := [][]byte{[]byte("RESTORE"), key, fmt.Append(nil, ttl), payload}
+	if replace {
+		args = append(args, []byte("REPLACE"))
+	}
+	r.restores = resp.AppendCommand(r.restores, args...)
+	r.keys++
+}
+
+// Result is the outcome of a Request.
+type Result struct {
+	Restored []int              // indexes of the RESTOREs that have succeeded
+	Reply    command.ReplyError // "" when all is well
+}
+
+// Send sends a request and reads the replies. Each step may take as long as timeout. It never
 // retries, because the target may already have executed the request.
-func migrate(ctx context.Context, target string, timeout time.Duration, r migrateRequest) (result migrateResult) {
+func Send(ctx context.Context, target string, timeout time.Duration, r Request) (result Result) {
 	dialer := net.Dialer{Timeout: timeout}
 	conn, err := dialer.DialContext(ctx, "tcp", target)
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED): // Redis notices when it writes
-		result.reply = errMigrateWrite
+		result.Reply = errMigrateWrite
 		return result
 	case err != nil:
-		result.reply = errMigrateConnect
+		result.Reply = errMigrateConnect
 		return result
 	}
 	defer conn.Close()
@@ -44,8 +76,8 @@ func migrate(ctx context.Context, target string, timeout time.Duration, r migrat
 	defer stop()
 	link := migrateLink{conn: conn, replies: bufio.NewReader(conn), timeout: timeout}
 	// If the user or the database is wrong, it restores nothing at all.
-	if _, result.reply = link.exchange(r.preamble, r.first); result.reply == "" {
-		result.restored, result.reply = link.exchange(r.restores, r.keys)
+	if _, result.Reply = link.exchange(r.preamble, r.first); result.Reply == "" {
+		result.Restored, result.Reply = link.exchange(r.restores, r.keys)
 	}
 	return result
 }
