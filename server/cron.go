@@ -28,6 +28,7 @@ const (
 type periodic struct {
 	idle.Pacer
 	gaveBack time.Duration // on the clock: when free memory was last given back
+	swept    time.Duration // on the clock: when the heap was last looked at
 	clients  []*conn       // that clientsCron has not looked at in this round
 }
 
@@ -74,10 +75,14 @@ func (s *Server) cron() {
 // would keep it for minutes.
 const sweepAbove = 64 << 20
 
-// sweep returns the memory of large buffers to the system, outside the reactor.
+// sweep returns garbage, such as large buffers, to the system, outside the reactor.
 func (s *Server) sweep() {
 	s.buffers.Tick()
-	if s.dropped < sweepAbove || s.process.Embedded {
+	slack := false
+	if s.clock.Mono-s.periodic.swept >= time.Second {
+		s.periodic.swept, slack = s.clock.Mono, s.process.Heap.Slack()
+	}
+	if !slack && s.dropped < sweepAbove || s.process.Embedded {
 		return
 	}
 	s.dropped = 0

@@ -46,6 +46,7 @@ type Evictor struct {
 	stuck  bool // no key could be removed when memory was last short
 	policy evictionPolicy
 	pool   evictionPool
+	effect [2][]byte // reused, so that a full cache makes no garbage
 
 	turn    int64 // the turn of the loop in which fixed was computed
 	fixed   int64 // bytes in use besides the entries
@@ -254,7 +255,8 @@ func (v *Evictor) evictOne() bool {
 	db.Delete(key)
 	v.evicted++
 	v.host.Evicting()
-	v.env.Effects.Effect(db.Index(), [][]byte{command.RemovalWord(v.host.Config().LazyfreeLazyEviction), key})
+	v.effect = [2][]byte{command.RemovalWord(v.host.Config().LazyfreeLazyEviction), key}
+	v.env.Effects.Effect(db.Index(), v.effect[:])
 	if v.env.Notify != nil {
 		v.env.Notify(command.EventEvicted, "evicted", db.Index(), key)
 	}

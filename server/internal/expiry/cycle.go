@@ -56,10 +56,11 @@ type Cycle struct {
 	unfinished bool         // another slice is to come
 	databases  []expiringDB // nil before the first cycle
 	nextDB     int
-	inUse      int      // databases in which the last cycle has met keys with a time
-	met        int      // the same of the present one, so far
-	fieldsDB   int      // where the search for fields goes on; each tick begins it anew
-	due        [][]byte // keys of one round, reused
+	inUse      int       // databases in which the last cycle has met keys with a time
+	met        int       // the same of the present one, so far
+	fieldsDB   int       // where the search for fields goes on; each tick begins it anew
+	due        [][]byte  // keys of one round, reused
+	effect     [2][]byte // reused
 	arena      []byte
 
 	// What the cycle itself has removed; commands remove what they meet.
@@ -222,5 +223,6 @@ func (e *Cycle) AverageTTL(db int) int64 {
 // remove deletes an expired key, and makes replicas do the same.
 func (e *Cycle) remove(db *store.DB, key []byte) {
 	e.env.Expire(db, key, e.clock.UnixMilli)
-	e.env.Effects.Effect(db.Index(), [][]byte{command.RemovalWord(e.env.LazyExpire), key})
+	e.effect = [2][]byte{command.RemovalWord(e.env.LazyExpire), key}
+	e.env.Effects.Effect(db.Index(), e.effect[:])
 }

@@ -28,6 +28,7 @@ type Heap struct {
 	Container int64 // bytes that the process may occupy before the kernel ends it; 0: no limit is known
 	limit     int64 // the heap's last limit in bytes
 	grown     int64 // the estimate at which the limit is due again
+	cycles    int64 // of the collector, at the last Slack
 	Senders   int64 // clients that may fill their sockets
 }
 

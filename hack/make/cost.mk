@@ -1,4 +1,4 @@
-##@ Replication links
+##@ Bytes and memory
 
 .PHONY: test-compressed
 test-compressed: ## The tests of crashes, partial resyncs and quorum with all links compressed
@@ -7,3 +7,7 @@ test-compressed: ## The tests of crashes, partial resyncs and quorum with all li
 .PHONY: bench-links
 bench-links: ## Bytes and CPU of compression, and replication over a distance (three minutes, on an idle machine)
 	go test -run '^$$' -bench 'Compression|Distance' -benchtime 1x ./test/managed
+
+.PHONY: bench-cache
+bench-cache: peer-valkey91 peer-redis86 ## Resident memory of a full cache, beside Valkey and Redis
+	go test -bench . -benchtime 1x ./test/bench/cache
