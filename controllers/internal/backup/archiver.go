@@ -22,6 +22,8 @@ import (
 
 const (
 	callTimeout = 2 * time.Second
+	// briefTimeout is for an archiver that may be lost already, since its successor waits meanwhile.
+	briefTimeout = time.Second
 	// shortestLife keeps a node that rejects the archiver's pod from causing a loop of new ones.
 	shortestLife = 10 * time.Second
 )
@@ -67,10 +69,10 @@ func (r *Controller) assign(ctx context.Context, c *v1alpha1.LockstepCluster, po
 		}
 		got.unavailable = cmp.Or(mistake, errStarting)
 	case outdated != nil:
-		got = s.tell(ctx, current, work)
+		got = s.tell(ctx, current, work, callTimeout)
 	default:
-		if got = s.tell(ctx, current, work); silent(got.unavailable) {
-			got = s.tell(ctx, current, work) // one connection may have been lost
+		if got = s.tell(ctx, current, work, callTimeout); silent(got.unavailable) {
+			got = s.tell(ctx, current, work, briefTimeout) // one connection may have been lost
 		}
 		if next := successor(c, wanted, current, primary, got); next != nil && mistake == nil {
 			err = r.createArchiver(ctx, c, next)
@@ -79,7 +81,7 @@ func (r *Controller) assign(ctx context.Context, c *v1alpha1.LockstepCluster, po
 	if got.works() {
 		useless = append(useless, outdated)
 	} else if outdated != nil {
-		if old := s.tell(ctx, outdated, work); old.works() && sameLocation(outdated, wanted) {
+		if old := s.tell(ctx, outdated, work, briefTimeout); old.works() && sameLocation(outdated, wanted) {
 			old.notApplied = cmp.Or(mistake, failureOf(current, got, r.Now()))
 			got = old
 		}
@@ -139,11 +141,11 @@ func (r *Controller) createArchiver(ctx context.Context, c *v1alpha1.LockstepClu
 	return nil
 }
 
-func (s *session) tell(ctx context.Context, pod *corev1.Pod, work control.Assignment) (got answer) {
+func (s *session) tell(ctx context.Context, pod *corev1.Pod, work control.Assignment, timeout time.Duration) (got answer) {
 	if containerOf(pod, desired.ComponentArchiver).State.Running == nil || pod.Status.PodIP == "" {
 		return answer{unavailable: errors.New(whyNotRunning(pod, desired.ComponentArchiver))}
 	}
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	got.Status, got.unavailable = control.Client{HTTP: s.http, Address: address(pod, desired.InstancePort)}.Assign(ctx, work)
 	return got

@@ -69,7 +69,7 @@ func (r *Controller) drain(ctx context.Context, c *v1alpha1.LockstepCluster, pod
 		if err != nil {
 			return false, err
 		}
-		if got := s.tell(ctx, pod, control.Assignment{}); !got.Unproven && sameLocation(pod, desired.ArchiverPod(c, r.Pods, "")) {
+		if got := s.tell(ctx, pod, control.Assignment{}, callTimeout); !got.Unproven && sameLocation(pod, desired.ArchiverPod(c, r.Pods, "")) {
 			reportArchive(c.Status.Backup, got.Status)
 			pending = pending || got.Pending
 		}

@@ -83,7 +83,7 @@ func (p *plugin) restore(ctx context.Context, name string, o restoreOptions) (er
 			return fmt.Errorf("%w\n%s", err, tryAgain(c))
 		}
 	}
-	return p.await(ctx, c, func(c *v1alpha1.LockstepCluster) (string, error) { return p.restored(ctx, c) })
+	return p.await(ctx, c, p.restored(ctx))
 }
 
 // cluster is the one to create, without its name. source is nil unless --from names a cluster.

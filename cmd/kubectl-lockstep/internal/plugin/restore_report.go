@@ -16,14 +16,34 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/desired"
 )
 
-// countTimeout keeps a blocked port-forward from holding up the report of a restore that has succeeded.
-const countTimeout = 20 * time.Second
+const (
+	// countTimeout keeps a blocked port-forward from holding up the report of a restore that has succeeded.
+	countTimeout = 20 * time.Second
+	// lastingStall is longer than the operator goes on reporting the pod of an earlier attempt.
+	lastingStall = 10 * time.Second
+)
 
 // restored is the outcome of a restore.
-func (p *plugin) restored(ctx context.Context, c *v1alpha1.LockstepCluster) (string, error) {
-	if !settled(c) {
-		return "", restoreFailure(c)
+func (p *plugin) restored(ctx context.Context) outcome {
+	advanced := time.Now()
+	return func(c *v1alpha1.LockstepCluster) (string, error) {
+		r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionRecovered)
+		failed := r != nil && r.Status == metav1.ConditionFalse
+		switch stall := hopelessStall(c); {
+		case failed && r.ObservedGeneration == c.Generation:
+			return "", fmt.Errorf("%s: %s\n%s", r.Reason, r.Message, tryAgain(c))
+		case settled(c):
+			return p.describeRestore(ctx, c), nil
+		case stall == nil, failed:
+			advanced = time.Now()
+		case time.Since(advanced) > lastingStall:
+			return "", stall
+		}
+		return "", nil
 	}
+}
+
+func (p *plugin) describeRestore(ctx context.Context, c *v1alpha1.LockstepCluster) string {
 	what := "the data is restored"
 	if r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionRecovered); r != nil && r.Status == metav1.ConditionTrue {
 		what = strings.TrimSuffix(r.Message, ".")
@@ -38,18 +58,14 @@ func (p *plugin) restored(ctx context.Context, c *v1alpha1.LockstepCluster) (str
 	if err != nil {
 		count = fmt.Sprintf("Warning: the keys were not counted (%v); see kubectl lockstep status %s", err, c.Name)
 	}
-	return fmt.Sprintf("%s.\n%s.\nConnect to %s:%d with the password in Secret %s", what, count, desired.WriterHost(c), desired.ClientPort, appPassword(c).Name), nil
+	return fmt.Sprintf("%s.\n%s.\nConnect to %s:%d with the password in Secret %s", what, count, desired.WriterHost(c), desired.ClientPort, appPassword(c).Name)
 }
 
-// restoreFailure says why waiting is in vain; nil while it is not.
-func restoreFailure(c *v1alpha1.LockstepCluster) error {
-	r, stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionRecovered), meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
-	switch {
-	case r != nil && r.Status == metav1.ConditionFalse && r.ObservedGeneration == c.Generation:
-		return fmt.Errorf("%s: %s\n%s", r.Reason, r.Message, tryAgain(c))
-	case r != nil && r.Status == metav1.ConditionFalse: // the pod of an earlier attempt is still there
-	case stalled != nil && stalled.Status == metav1.ConditionTrue &&
-		slices.Contains([]string{v1alpha1.ReasonPodsCanNotStart, v1alpha1.ReasonSpecInvalid, v1alpha1.ReasonHoldsData}, stalled.Reason):
+// hopelessStall says why waiting is in vain; nil while it is not. A pod without a node may still get one.
+func hopelessStall(c *v1alpha1.LockstepCluster) error {
+	stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
+	if stalled != nil && stalled.Status == metav1.ConditionTrue &&
+		slices.Contains([]string{v1alpha1.ReasonPodsCanNotStart, v1alpha1.ReasonSpecInvalid, v1alpha1.ReasonHoldsData}, stalled.Reason) {
 		return fmt.Errorf("%s: %s\nThe operator goes on once that is corrected, for example with: kubectl edit lsc -n %s %s", stalled.Reason, stalled.Message, c.Namespace, c.Name)
 	}
 	return nil

@@ -27,7 +27,7 @@ func TestARestoreWaitsOnlyForWhatCanEndByItself(t *testing.T) {
 	for reason, fails := range map[string]bool{v1alpha1.ReasonPodsCanNotStart: true, v1alpha1.ReasonPodsUnschedulable: false} {
 		c := &v1alpha1.LockstepCluster{}
 		c.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionStalled, Status: metav1.ConditionTrue, Reason: reason}}
-		if err := restoreFailure(c); (err != nil) != fails {
+		if err := hopelessStall(c); (err != nil) != fails {
 			t.Errorf("%s: %v", reason, err)
 		}
 	}
