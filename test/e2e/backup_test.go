@@ -76,10 +76,12 @@ func TestBackupOutlivesFailoversAFlushAndItsNamespace(t *testing.T) {
 	needPlugin(t, "test-e2e-backup")
 	store := storetest.S3(t, controlPlane)
 	var acknowledged int64
+	var image string
 	if !t.Run("the life and the deletion of a namespace", func(t *testing.T) {
 		c := newCluster(t, "shop", func(lc *v1alpha1.LockstepCluster) { lc.Spec.Durability.Mode = v1alpha1.DurabilityQuorum })
 		c.waitTrue(v1alpha1.ConditionQuorumSatisfied)
 		primary := c.pod(c.get().Status.Primary)
+		image = primary.Spec.Containers[0].Image
 		snapshots := func() string { return c.infoField(c.address(primary.Name), "stats", "sync_full") }
 		before := snapshots()
 		c.backUpTo(store)
@@ -107,8 +109,9 @@ func TestBackupOutlivesFailoversAFlushAndItsNamespace(t *testing.T) {
 	t.Cleanup(func() { removeNamespace(t, ns) })
 	c.admitTo(store)
 	restore := "restore shop --credentials-secret s3 --from " + store.URL("prod")
+	c.succeeds("archives shop --credentials-secret s3 --image "+image+" --from "+store.URL("prod"), "(?s)namespace e2e-shop.*FLUSHALL")
 	c.fails(restore+" --until 2020-01-01T00:00:00Z", `TargetUnreachable.*`+time.Now().UTC().Format("2006-"))
-	c.succeeds(restore+" --before-flush", "Done")
+	c.succeeds(restore+" --before-flush", fmt.Sprintf("(?s)Done.*FLUSHALL.*Warning.*e2e-shop.*%d keys restored, 0 evicted", acknowledged))
 	keys := make([]string, acknowledged)
 	for i := range keys {
 		keys[i] = strconv.Itoa(i + 1)
@@ -161,6 +164,9 @@ func TestBackupIsDrilledAndRestoredToEachKindOfTarget(t *testing.T) {
 		c.succeeds("restore "+tt.name+" --from cache "+tt.flags, "Done")
 		c.succeeds("cli "+tt.name+" GET state", "^"+tt.name+"\n$")
 	}
+	c.fails("restore-keys cache --match state --backup typo", "typo")
+	c.succeeds("restore-keys cache --match state --backup release --replace", "")
+	c.succeeds("cli cache GET state", "^named\n$")
 	(&cluster{t: t, name: "fresh", namespace: c.namespace}).create(func(lc *v1alpha1.LockstepCluster) {
 		b := c.get().Spec.Backup
 		lc.Spec.Instances, lc.Spec.Bootstrap = 1, &v1alpha1.BootstrapSpec{Recovery: &v1alpha1.RecoverySpec{

@@ -41,18 +41,21 @@ func (c *cluster) plugin(line string) *exec.Cmd {
 	return exec.CommandContext(ctx, "kubectl", append([]string{"lockstep", "-n", c.namespace}, strings.Fields(line)...)...)
 }
 
-func (c *cluster) expect(cmd *exec.Cmd, succeeds bool, pattern string) {
+// expect returns what the pattern's last group has matched.
+func (c *cluster) expect(cmd *exec.Cmd, succeeds bool, pattern string) string {
 	c.t.Helper()
 	out, err := cmd.CombinedOutput()
 	c.t.Logf("$ %s\n%.2500s", strings.Join(cmd.Args, " "), out)
-	if (err == nil) != succeeds || !regexp.MustCompile(pattern).Match(out) {
+	match := regexp.MustCompile(pattern).FindSubmatch(out)
+	if (err == nil) != succeeds || match == nil {
 		c.t.Fatalf("ended with %v; want success %v and %q", err, succeeds, pattern)
 	}
+	return string(match[len(match)-1])
 }
 
-func (c *cluster) succeeds(line, pattern string) {
+func (c *cluster) succeeds(line, pattern string) string {
 	c.t.Helper()
-	c.expect(c.plugin(line), true, pattern)
+	return c.expect(c.plugin(line), true, pattern)
 }
 func (c *cluster) fails(line, pattern string) { c.t.Helper(); c.expect(c.plugin(line), false, pattern) }
 
@@ -158,6 +161,10 @@ func (c *cluster) checkReport() {
 	}
 }
 
+func originNamed(name string) *v1alpha1.OriginSpec {
+	return &v1alpha1.OriginSpec{Host: name + "-rw", PasswordSecret: &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: name + "-app"}, Key: "password"}}
+}
+
 func TestPluginMovesData(t *testing.T) {
 	needPlugin(t, "test-e2e-plugin")
 	t.Chdir(t.TempDir())
@@ -177,12 +184,9 @@ func TestPluginMovesData(t *testing.T) {
 	c.succeeds("restore copy -f one.yaml --from-file dump.rdb", "Done")
 	c.succeeds("cli copy -- GETRANGE large -3 -1", "^end\n$")
 
-	origin := func(name string) *v1alpha1.OriginSpec {
-		return &v1alpha1.OriginSpec{Host: name + "-rw", PasswordSecret: &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: name + "-app"}, Key: "password"}}
-	}
 	west := &cluster{t: t, name: "west", namespace: c.namespace}
 	west.create(func(lc *v1alpha1.LockstepCluster) {
-		lc.Spec.Instances, lc.Spec.Standby = 2, &v1alpha1.StandbySpec{OriginSpec: *origin("east")}
+		lc.Spec.Instances, lc.Spec.Standby = 2, &v1alpha1.StandbySpec{OriginSpec: *originNamed("east")}
 	})
 	c.succeeds("status west", `Standby of: +east-rw:6379 \(Following\), \d+ seconds behind`)
 	c.fails("cli west SET side west", "READONLY")
@@ -200,7 +204,7 @@ func TestPluginMovesData(t *testing.T) {
 	c.succeeds("cli east SET side east GET", "^west\n$")
 
 	moved := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "moved"}}
-	moved.Spec.Instances, moved.Spec.Bootstrap = 1, &v1alpha1.BootstrapSpec{ReplicaOf: origin("copy")}
+	moved.Spec.Instances, moved.Spec.Bootstrap = 1, &v1alpha1.BootstrapSpec{ReplicaOf: originNamed("copy")}
 	if err := kube.Create(t.Context(), moved); err != nil {
 		t.Fatal(err)
 	}
