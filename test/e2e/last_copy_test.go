@@ -172,6 +172,7 @@ func TestBackupAndStandbyKeepTheLastCopy(t *testing.T) {
 	}
 	c.succeeds("status demo", "Recovery: +Restored")
 	c.undoDeletions(app)
+	c.succeeds("hibernate demo", "Done: demo is hibernated.\n$") // under writes too, the archive ends with the last one
 }
 
 // undoDeletions follows "Undo a mistake" in docs/backup-recovery.md.
