@@ -329,7 +329,7 @@ func TestMistakesInDisastersAreCaught(t *testing.T) {
 	catch(t, []mutation{
 		{name: "a standby takes any full resync", disasters: true, unguarded: true},
 		{name: "the archive is forgotten", disasters: true, wrong: believing(func(c *v1alpha1.LockstepCluster, _ []decide.Member) { c.Spec.Backup = nil })},
-		{name: "ephemeral data is believed to outlive its pod", disasters: true, wrong: believing(func(_ *v1alpha1.LockstepCluster, members []decide.Member) {
+		{name: "ephemeral data is believed to outlive its pod", from: 34, disasters: true, wrong: believing(func(_ *v1alpha1.LockstepCluster, members []decide.Member) {
 			for i := range members {
 				members[i].Claim = decide.ClaimBound
 			}

@@ -140,9 +140,9 @@ func TestQuorumWritesSurviveRandomFaults(t *testing.T) {
 func TestMistakesOfQuorumModeAreCaught(t *testing.T) {
 	catch(t, []mutation{
 		{name: "writes are acknowledged before replicas hold them", quorum: true, answersEarly: true},
-		{name: "an election goes on with too few voters", from: 7, quorum: true, wrong: withTooFewVoters},
-		{name: "a vote counts of an instance that was restarted with less", from: 5, quorum: true, wrong: withForgetfulVoters},
-		{name: "more is promised than the primary keeps", from: 4, quorum: true, wrong: withLargePromise},
+		{name: "an election goes on with too few voters", from: 39, quorum: true, wrong: withTooFewVoters},
+		{name: "a vote counts of an instance that was restarted with less", from: 10, quorum: true, wrong: withForgetfulVoters},
+		{name: "more is promised than the primary keeps", from: 5, quorum: true, wrong: withLargePromise},
 	})
 }
 
