@@ -110,11 +110,10 @@ func (c *Client) Promote(ctx context.Context, r PromoteRequest) (*Status, error)
 			return nil, err
 		}
 	}
-	if err := c.dropForLevelZero(ctx, &r.ClusterUID); err != nil {
-		return nil, err
-	}
-	if err := c.dropForLevelZero(ctx, &r.Zone); err != nil {
-		return nil, err
+	for _, field := range []*string{&r.ClusterUID, &r.Zone, &r.Ancestors} {
+		if err := c.dropForLevelZero(ctx, field); err != nil {
+			return nil, err
+		}
 	}
 	// Terms that ask for nothing are what a server of level 0 keeps anyway. It refuses any others, as it must.
 	if r.Sync != nil && r.Sync.Replicas == 0 && c.AtLevelZero() {

@@ -34,13 +34,13 @@ func TestServersThatTellNoLevelGetTheRequestsThatTheyKnow(t *testing.T) {
 		body string
 	}{
 		{"follow", func() (*instance.Status, error) {
-			return c.Follow(ctx, instance.FollowRequest{Epoch: 4, ClusterUID: "u", BootID: boot, StatusSeq: 7, Primary: instance.Endpoint{Host: "10.0.0.1", Port: 6379}, LeaseMillis: 2000})
+			return c.Follow(ctx, instance.FollowRequest{Epoch: 4, ClusterUID: "u", ReplicationID: "b", Ancestors: "a/1/failover", BootID: boot, StatusSeq: 7, Primary: instance.Endpoint{Host: "10.0.0.1", Port: 6379}, LeaseMillis: 2000})
 		}, "/v1/follow", `{"epoch":4,"primary":{"host":"10.0.0.1","port":6379},"leaseMillis":2000}`},
 		{"fence", func() (*instance.Status, error) {
 			return c.Fence(ctx, instance.FenceRequest{Epoch: 4, ClusterUID: "u"})
 		}, "/v1/fence", `{"epoch":4}`},
 		{"promote", func() (*instance.Status, error) {
-			return c.Promote(ctx, instance.PromoteRequest{Epoch: 4, ClusterUID: "u", Members: 3, LeaseMillis: 2000})
+			return c.Promote(ctx, instance.PromoteRequest{Epoch: 4, ClusterUID: "u", Ancestors: "a/1/failover", Members: 3, LeaseMillis: 2000})
 		}, "/v1/promote", `{"epoch":4,"members":3,"leaseMillis":2000}`},
 		{"a renewal repeats the terms in force", func() (*instance.Status, error) {
 			return c.Lease(ctx, instance.LeaseRequest{Epoch: 4, BootID: boot, StatusSeq: 7})
