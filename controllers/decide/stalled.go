@@ -79,8 +79,9 @@ func (s situation) refusesFailover(step Step) bool {
 		return !s.onlyInstanceStarts() && !s.fenceUnderWay()
 	case WhyDisabled, WhyDiverged:
 		return !s.onlyInstanceStarts()
+	default:
+		return false
 	}
-	return false
 }
 
 // fenceUnderWay reports whether a young election has yet to get the answer of an instance that is in touch.

@@ -23,8 +23,8 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/storetest"
 )
 
-// lastSeconds is what a loss of all volumes may cost: the RPO of ten seconds, and as much for a busy machine.
-const lastSeconds = 20 * time.Second
+// mostAtStake is what a loss of all volumes may cost: the RPO of ten seconds, and as much for a busy machine.
+const mostAtStake = 20 * time.Second
 
 // journal is an application that adds the time to a set until the test ends, always with the same address and password.
 type journal struct {
@@ -146,7 +146,7 @@ func TestBackupAndStandbyKeepTheLastCopy(t *testing.T) {
 	// A frozen archiver uploads nothing more, which leaves the standby ahead. One that gets SIGTERM may upload everything.
 	for _, frozen := range []bool{true, false} {
 		began, earlier := time.Now(), entriesAt(t, app.Client)
-		app.since(began, lastSeconds+5*time.Second)
+		app.since(began, mostAtStake+5*time.Second)
 		if frozen {
 			signal(t, processOf(t, c.archiver(), control.Program), syscall.SIGSTOP)
 			app.since(time.Now(), 300*time.Millisecond)
@@ -158,7 +158,7 @@ func TestBackupAndStandbyKeepTheLastCopy(t *testing.T) {
 		want := append(earlier, app.since(began, 0)...)
 		lost := missingAt(t, app.Client, want)
 		t.Logf("back after %v without %d of %d acknowledged writes", time.Since(lostAt).Round(time.Second), len(lost), len(want))
-		if len(lost) > 0 && lostAt.Sub(time.UnixMicro(lost[0])) > lastSeconds {
+		if len(lost) > 0 && lostAt.Sub(time.UnixMicro(lost[0])) > mostAtStake {
 			t.Errorf("a write from %v before the loss is missing", lostAt.Sub(time.UnixMicro(lost[0])))
 		}
 		diverged := west.awaitVerdict(standby, fresh)
