@@ -51,7 +51,7 @@ func (s situation) ancestorsAfter(choice *Choice) []v1alpha1.Ancestor {
 // mayBeOld reports whether a choice may take the cluster back further than a failover does. Data from a volume or an
 // archive can be of any age, unless it reaches what the lost primary was seen to have synced.
 func (s situation) mayBeOld(m Member, choice *Choice) bool {
-	if !choice.Standing.Eligible() || s.restores(m) || s.status.Failover.Reason == v1alpha1.FailoverCutover {
+	if !choice.Standing.Eligible() || restoring(s.status) || s.status.Failover.Reason == v1alpha1.FailoverCutover {
 		return true
 	}
 	if !restarted(m) && m.View.Status.CaughtUp {

@@ -163,6 +163,8 @@ func (s situation) recoveryAfter(choice *Choice) *v1alpha1.RecoveryStatus {
 		if s.cluster.Spec.Backup == nil {
 			next.Message += "; with spec.backup it would have restored itself"
 		}
+	case restoring(s.status) && s.status.Recovery.Instance == m.Name && m.Pod.Seed.Result != nil && m.Pod.Seed.Result.Outcome == control.Restored:
+		describeRestore(next, m.Pod.Seed.Result, m) // it was called off too late
 	case restoring(s.status):
 		return nil // a volume has come back
 	default:
