@@ -143,7 +143,7 @@ test-apiserver: ## The operator against a real kube-apiserver and etcd
 	$(WITH_CERT_MANAGER) $(GO_TEST) ./controllers/... ./api/v1alpha1/... ./charts/... ./cmd/... ./test/control/... ./test/docs
 
 .PHONY: test-quorum
-test-quorum: ## Whether acknowledged writes survive in quorum mode: ten times the faults of `make test`, and the operator
+test-quorum: ## Whether acknowledged writes survive in quorum mode: ten times the faults of `make test-all`, and the operator
 	go test -run 'Quorum' ./test/sim -args -quorum-seeds 600
 	go test -run '^TestQuorumWritesSurvive$$' ./test/managed -args -fault-rounds 30
 	$(WITH_APISERVER) go test -run '^TestQuorumWritesSurvive$$' ./test/control -args -faults 60 -fault-seed $$RANDOM
