@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"flag"
 	"fmt"
 	"maps"
 	"os"
@@ -16,6 +17,8 @@ import (
 // releases are the commits that were released, the newest first.
 var releases = []string{"3b3996ba", "fca52b6a", "7df572e"}
 
+var withReleases = flag.Bool("releases", false, "build earlier releases, which can outlast go test's default time limit")
+
 // present is the root of this clone.
 const present = "../.."
 
@@ -24,7 +27,7 @@ func TestMain(m *testing.M) { servertest.Main(m) }
 // released returns the root of a release's source, which has its server in bin/.
 func released(t *testing.T, commit string) string {
 	t.Helper()
-	if testing.Short() {
+	if !*withReleases {
 		t.Skip("builds earlier releases: run make test-compat")
 	}
 	if exec.Command("git", "cat-file", "-e", commit).Run() != nil {
