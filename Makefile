@@ -136,7 +136,7 @@ crashes: ## Kill processes under load CRASHES times, and machines in a model as 
 
 .PHONY: test-race
 test-race: ## The race detector over everything that has more than one goroutine
-	KUBEBUILDER_ASSETS= CGO_ENABLED=1 $(GO_TEST) -short -race $$(go list ./server/... ./test/server/... ./internal/... ./controllers/... ./api/... | grep -v -e /server/command -e /server/dataset -e /server/store -e /server/rdb -e /server/lua)
+	KUBEBUILDER_ASSETS= CGO_ENABLED=1 $(GO_TEST) -parallel 2 -short -race $$(go list ./server/... ./test/server/... ./internal/... ./controllers/... ./api/... | grep -v -e /server/command -e /server/dataset -e /server/store -e /server/rdb -e /server/lua)
 
 .PHONY: test-apiserver
 test-apiserver: ## The operator against a real kube-apiserver and etcd

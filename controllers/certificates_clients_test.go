@@ -58,6 +58,7 @@ func (s *scene) eventuallyCertificate(reason, says string) {
 }
 
 func TestTLSNeedsNoMoreThanTheField(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{TLS: &v1alpha1.TLSSpec{DNSNames: []string{"redis.example.org"}}})
 	s.ready()
@@ -111,6 +112,7 @@ func (s *scene) writeCertificate(name string, cert, key []byte) {
 }
 
 func TestACertificateFromASecretIsShownOnceItCanBeUsed(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.writeCertificate("own", []byte("half"), []byte("a pair"))
 	s.create("demo", v1alpha1.LockstepClusterSpec{TLS: &v1alpha1.TLSSpec{CertificateSecret: &corev1.LocalObjectReference{Name: "own"}}})
@@ -127,6 +129,7 @@ func TestACertificateFromASecretIsShownOnceItCanBeUsed(t *testing.T) {
 }
 
 func TestTLSIsTurnedOnAndOffByARollingUpdate(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
@@ -182,6 +185,7 @@ func authoritiesIn(secret string) *corev1.SecretKeySelector {
 // TestAuthoritiesOfClientsThatCannotBeReadReplaceNoPod: the secret that pods mount was there from before,
 // and the new pod's server ended for want of the one file.
 func TestAuthoritiesOfClientsThatCannotBeReadReplaceNoPod(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1, TLS: &v1alpha1.TLSSpec{}})
 	s.ready()
@@ -202,6 +206,7 @@ func TestAuthoritiesOfClientsThatCannotBeReadReplaceNoPod(t *testing.T) {
 // TestAuthoritiesOfClientsStayWhileAPodNamesThem: they went with the field, and the server of an old pod could
 // not start again.
 func TestAuthoritiesOfClientsStayWhileAPodNamesThem(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.certificateOf("clients")
 	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1, TLS: &v1alpha1.TLSSpec{ClientCASecret: authoritiesIn("clients")}})

@@ -23,6 +23,7 @@ import (
 // TestAPodWhoseLabelsWereTakenAwayIsFoundAgain: the operator took it for one that was deleted by force, and waited for
 // the end of its server.
 func TestAPodWhoseLabelsWereTakenAwayIsFoundAgain(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
@@ -50,6 +51,7 @@ func TestAPodWhoseLabelsWereTakenAwayIsFoundAgain(t *testing.T) {
 // TestAPodWithoutLabelsIsFoundAlsoWhenTheQuotaIsUsedUp: the API server then refuses to make the pod, and does not say that
 // it exists.
 func TestAPodWithoutLabelsIsFoundAlsoWhenTheQuotaIsUsedUp(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
@@ -80,6 +82,7 @@ func TestAPodWithoutLabelsIsFoundAlsoWhenTheQuotaIsUsedUp(t *testing.T) {
 // TestASelectorDoesNotLeadWritersToReplicas: applying a service again does not take off a selector that somebody has
 // given it, and Kubernetes leads clients to all pods that it selects.
 func TestASelectorDoesNotLeadWritersToReplicas(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
@@ -147,6 +150,7 @@ func (s *scene) canMount(ctx context.Context, pod *corev1.Pod) bool {
 
 // TestASecretThatWasDeletedIsThereWhenAPodNeedsIt: it came back within an hour, and until then no pod could start.
 func TestASecretThatWasDeletedIsThereWhenAPodNeedsIt(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{TLS: &v1alpha1.TLSSpec{ClientCertificates: v1alpha1.ClientCertificatesNone, Plaintext: v1alpha1.PlaintextRefused}})
 	s.ready()
@@ -170,6 +174,7 @@ func TestASecretThatWasDeletedIsThereWhenAPodNeedsIt(t *testing.T) {
 
 // TestWhatClientsTrustComesBack: programs mount it, and could not start for up to an hour after somebody had deleted it.
 func TestWhatClientsTrustComesBack(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{TLS: &v1alpha1.TLSSpec{ClientCertificates: v1alpha1.ClientCertificatesNone, Plaintext: v1alpha1.PlaintextRefused}})
 	s.ready()
@@ -186,6 +191,7 @@ func TestWhatClientsTrustComesBack(t *testing.T) {
 // TestASecretThatHoldsNonsenseIsMadeAnewWhenAServerCannotUseIt: that took up to an hour, in which no container of the cluster
 // could start again.
 func TestASecretThatHoldsNonsenseIsMadeAnewWhenAServerCannotUseIt(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()

@@ -54,8 +54,9 @@ func (s *scene) mustServe(t *testing.T) {
 // requests in the course of the change, one after the other. No other operator goes on.
 func TestAnOperatorThatIsToldToEndCompletesAChangeOfPrimary(t *testing.T) {
 	if testing.Short() {
-		t.Skip("takes a change of primary for each action")
+		t.Skip("takes a change of primary for each action: run make test-apiserver")
 	}
+	t.Parallel()
 	for _, tt := range []struct {
 		name   string
 		first  string // action of the change
@@ -65,6 +66,7 @@ func TestAnOperatorThatIsToldToEndCompletesAChangeOfPrimary(t *testing.T) {
 		{"after a loss", "fence demo-1", func(s *scene) { s.kill("demo-1") }}, // whoever ends before it leaves it to the next one
 	} {
 		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
 			for action := 1; changeWithEnding(t, tt.first, tt.strike, action); action++ {
 				if t.Failed() {
 					return

@@ -53,6 +53,7 @@ func (s *scene) helmWait() {
 }
 
 func TestHelmWaitsForAnInstallationAndAnUpdate(t *testing.T) {
+	t.Parallel()
 	startAPIServer(t)
 	for _, instances := range []int32{1, 3} {
 		t.Run(fmt.Sprint(instances), func(t *testing.T) {
@@ -79,6 +80,7 @@ func TestHelmWaitsForAnInstallationAndAnUpdate(t *testing.T) {
 }
 
 func TestARestoredSliceDoesNotLeadToTheOriginal(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	c, obs := wellCluster()
 	p := &pass{c: c}
@@ -91,6 +93,7 @@ func TestARestoredSliceDoesNotLeadToTheOriginal(t *testing.T) {
 }
 
 func TestAnOldPrimaryStaysListedWhileItProxies(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	old, next := s.ready().Status.Primary, "demo-3"
@@ -120,6 +123,7 @@ func (s *scene) provide(name, password string) *corev1.Secret {
 }
 
 func TestTheOperatorWaitsForANamedSecret(t *testing.T) {
+	t.Parallel()
 	for _, name := range []string{"demo-app", "vault"} {
 		t.Run(name, func(t *testing.T) {
 			s := newScene(t)
@@ -136,6 +140,7 @@ func TestTheOperatorWaitsForANamedSecret(t *testing.T) {
 }
 
 func TestAProvidedSecretIsNotReplacedWhileItIsMissing(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	secret := s.provide("demo-app", "mine")
 	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1})

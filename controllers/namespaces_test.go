@@ -17,6 +17,7 @@ import (
 
 // TestNothingIsMadeInANamespaceThatIsBeingDeleted: the pods are gone before the LockstepCluster.
 func TestNothingIsMadeInANamespaceThatIsBeingDeleted(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()

@@ -29,6 +29,7 @@ func cacheOf(namespace string) cache.Options {
 }
 
 func TestANewClusterBecomesReady(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	c := s.ready()
@@ -49,6 +50,7 @@ func TestANewClusterBecomesReady(t *testing.T) {
 // TestWhoWroteTheStatusIsKeptInAWord: each step of a failover stores the status, and the API server takes the longer
 // for it, the more it keeps about the writers of single fields.
 func TestWhoWroteTheStatusIsKeptInAWord(t *testing.T) {
+	t.Parallel()
 	startAPIServer(t) // the client in memory does not keep who wrote what
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
@@ -64,6 +66,7 @@ func TestWhoWroteTheStatusIsKeptInAWord(t *testing.T) {
 }
 
 func TestAKilledPrimaryIsReplacedWithoutWaitingForItsLease(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	lease := 30 * time.Second // longer than everything else takes on the busiest machine
 	s.create("demo", v1alpha1.LockstepClusterSpec{Failover: v1alpha1.FailoverSpec{LeaseDuration: metav1.Duration{Duration: lease}}})
@@ -94,6 +97,7 @@ func TestAKilledPrimaryIsReplacedWithoutWaitingForItsLease(t *testing.T) {
 }
 
 func TestAFrozenPrimaryIsReplacedOnlyAfterItsLease(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	longerThanAllElse := metav1.Duration{Duration: 3 * time.Second}
 	s.create("demo", v1alpha1.LockstepClusterSpec{Failover: v1alpha1.FailoverSpec{LeaseDuration: longerThanAllElse}})
@@ -123,6 +127,7 @@ func TestAFrozenPrimaryIsReplacedOnlyAfterItsLease(t *testing.T) {
 }
 
 func TestAPrimaryThatOnlyTheOperatorCanNotReachStays(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
@@ -140,6 +145,7 @@ func TestAPrimaryThatOnlyTheOperatorCanNotReachStays(t *testing.T) {
 }
 
 func TestARestartedEmptyPrimaryDoesNotWipeItsReplicas(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
@@ -168,6 +174,7 @@ func TestARestartedEmptyPrimaryDoesNotWipeItsReplicas(t *testing.T) {
 }
 
 func TestADeletedPrimaryPodHandsOverFirst(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
@@ -184,6 +191,7 @@ func TestADeletedPrimaryPodHandsOverFirst(t *testing.T) {
 }
 
 func TestASwitchoverMovesThePrimaryToTheNamedInstance(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
@@ -200,6 +208,7 @@ func TestASwitchoverMovesThePrimaryToTheNamedInstance(t *testing.T) {
 }
 
 func TestASwitchoverToThePrimarySaysThatNothingWasMoved(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
@@ -209,6 +218,7 @@ func TestASwitchoverToThePrimarySaysThatNothingWasMoved(t *testing.T) {
 
 // TestAnAcceptedLossThatDidNotComeIsForgotten: it would have counted weeks later, when the same primary was lost.
 func TestAnAcceptedLossThatDidNotComeIsForgotten(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{Durability: v1alpha1.DurabilitySpec{Mode: v1alpha1.DurabilityQuorum}})
 	s.annotate(v1alpha1.AnnotationAcceptLoss, fmt.Sprint(s.ready().Status.Epoch))
@@ -247,6 +257,7 @@ func TestASwitchoverIsNotRefusedForTheFailuresOfAnEarlierOne(t *testing.T) {
 }
 
 func TestASwitchoverToNobodyIsRefused(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
@@ -270,6 +281,7 @@ func (s *scene) scale(instances int32) {
 // TestQuorumModeReachesThePrimaries: each one that comes, and the one that is there when the mode
 // changes.
 func TestQuorumModeReachesThePrimaries(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{Durability: v1alpha1.DurabilitySpec{Mode: v1alpha1.DurabilityQuorum}})
 	replicas := func(want int) *v1alpha1.LockstepCluster {
@@ -297,6 +309,7 @@ func TestQuorumModeReachesThePrimaries(t *testing.T) {
 }
 
 func TestScalingUpAddsVotersAndScalingDownNeverRemovesThePrimaryFirst(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1})
 	s.ready()
@@ -325,6 +338,7 @@ func TestScalingUpAddsVotersAndScalingDownNeverRemovesThePrimaryFirst(t *testing
 }
 
 func TestARollingUpdateReplacesThePrimaryLast(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	c := s.ready()
@@ -364,6 +378,7 @@ func TestARollingUpdateReplacesThePrimaryLast(t *testing.T) {
 // TestAMistakeThatLeavesNothingToMountReplacesNoPod: the new pod could not start, and a cluster of one would be
 // gone until somebody looks.
 func TestAMistakeThatLeavesNothingToMountReplacesNoPod(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1})
 	c := s.ready()
@@ -394,6 +409,7 @@ func TestAMistakeThatLeavesNothingToMountReplacesNoPod(t *testing.T) {
 // TestALimitThatTheNamespaceSetsIsReported: a server that takes no directives while it runs does not keep
 // below a limit that the spec does not name.
 func TestALimitThatTheNamespaceSetsIsReported(t *testing.T) {
+	t.Parallel()
 	startAPIServer(t)
 	s := newScene(t)
 	limits := &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "defaults"}}
@@ -414,6 +430,7 @@ func (s *scene) podUID(name string) string {
 }
 
 func TestWithoutAutomaticFailoverTheClusterWaitsForAHuman(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	no := false
 	s.create("demo", v1alpha1.LockstepClusterSpec{Failover: v1alpha1.FailoverSpec{Automatic: &no}})
@@ -431,6 +448,7 @@ func TestWithoutAutomaticFailoverTheClusterWaitsForAHuman(t *testing.T) {
 }
 
 func TestAReplicaOutsideTheWindowTakesAFullCopyAndTheEventSaysByHowMuch(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
@@ -450,6 +468,7 @@ func TestAReplicaOutsideTheWindowTakesAFullCopyAndTheEventSaysByHowMuch(t *testi
 }
 
 func TestAnUnusableManifestIsRefusedWithAWordOnWhatToChange(t *testing.T) {
+	t.Parallel()
 	startAPIServer(t)
 	s := newScene(t)
 	c := &v1alpha1.LockstepCluster{
@@ -463,6 +482,7 @@ func TestAnUnusableManifestIsRefusedWithAWordOnWhatToChange(t *testing.T) {
 }
 
 func TestAnObjectOfSomebodyElseIsLeftAlone(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	foreign := &corev1.Service{
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "demo-rw", Labels: map[string]string{"mine": "yes"}},
@@ -488,6 +508,7 @@ func TestAnObjectOfSomebodyElseIsLeftAlone(t *testing.T) {
 // TestAPrimaryThatWentWhileNoOperatorRanIsReplaced: the new operator has never heard
 // the old primary, so it knows neither since when it is silent nor how far it came.
 func TestAPrimaryThatWentWhileNoOperatorRanIsReplaced(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
@@ -509,6 +530,7 @@ func TestAPrimaryThatWentWhileNoOperatorRanIsReplaced(t *testing.T) {
 // TestAClusterOfOneGoesOnWhenItsDataIsGone: its new pod begins with an empty volume, as always with
 // ephemeral storage. Nobody else could tell that the old process has ended.
 func TestAClusterOfOneGoesOnWhenItsDataIsGone(t *testing.T) {
+	t.Parallel()
 	for _, away := range []bool{false, true} {
 		t.Run(fmt.Sprintf("operator_away_%t", away), func(t *testing.T) {
 			s := newScene(t)
@@ -536,6 +558,7 @@ func TestAClusterOfOneGoesOnWhenItsDataIsGone(t *testing.T) {
 // after the loss of the node that it ran on. An operator that has just taken over
 // applies every object anew.
 func TestReplicasFollowWhileNothingElseCanBeApplied(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
@@ -562,6 +585,7 @@ func TestReplicasFollowWhileNothingElseCanBeApplied(t *testing.T) {
 // TestReplicasFollowWhileWritersCannotBeRouted: clients that find the primary without its
 // service would otherwise write to a single copy.
 func TestReplicasFollowWhileWritersCannotBeRouted(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
@@ -588,6 +612,7 @@ func TestReplicasFollowWhileWritersCannotBeRouted(t *testing.T) {
 // TestWritersAreLedFromOnePrimaryToTheNextInOneWrite: kube-proxy needs up to two seconds
 // to take up a slice that was emptied a moment before.
 func TestWritersAreLedFromOnePrimaryToTheNextInOneWrite(t *testing.T) {
+	t.Parallel()
 	startAPIServer(t)
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
@@ -631,6 +656,7 @@ func TestWritersAreLedFromOnePrimaryToTheNextInOneWrite(t *testing.T) {
 }
 
 func TestAWebhookThatHangsDoesNotDelayAFailover(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		name, request string
 		cause         func(*v1alpha1.LockstepClusterSpec)
@@ -665,6 +691,7 @@ func TestAWebhookThatHangsDoesNotDelayAFailover(t *testing.T) {
 
 // TestAWebhookThatHangsDoesNotDelayASecondFailover: within a minute of the first, it did not interrupt even its own cluster's request.
 func TestAWebhookThatHangsDoesNotDelayASecondFailover(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 5})
 	s.ready()
@@ -688,6 +715,7 @@ func TestAWebhookThatHangsDoesNotDelayASecondFailover(t *testing.T) {
 }
 
 func TestAClusterBelongsToOneInstallationUntilThatIsGone(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
@@ -717,8 +745,9 @@ func TestAClusterBelongsToOneInstallationUntilThatIsGone(t *testing.T) {
 // another one go on.
 func TestAFailoverGoesOnWhereAnOperatorDied(t *testing.T) {
 	if testing.Short() {
-		t.Skip("takes a failover for each action")
+		t.Skip("takes a failover for each action: run make test-apiserver")
 	}
+	t.Parallel()
 	for death := 1; ; death++ {
 		died := false
 		t.Run(fmt.Sprintf("before_its_action_%d", death), func(t *testing.T) { died = failoverWithDeath(t, death) })

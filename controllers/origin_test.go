@@ -65,6 +65,7 @@ func (s *scene) annotate(key, value string) {
 }
 
 func TestAClusterFollowsTheOldServerUntilTheCutover(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	old := s.newOrigin()
 	s.create("demo", movingIn())
@@ -115,6 +116,7 @@ func TestAClusterFollowsTheOldServerUntilTheCutover(t *testing.T) {
 }
 
 func TestALostPrimaryIsReplacedWhileTheClusterMovesIn(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	old := s.newOrigin()
 	s.create("demo", movingIn())
@@ -133,6 +135,7 @@ func TestALostPrimaryIsReplacedWhileTheClusterMovesIn(t *testing.T) {
 }
 
 func TestMovingInOverwritesNoDataThatWasThereBefore(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.newOrigin()
 	s.restore("demo-2", fakeInstance{history: instance.History{ReplicationID: randomID(), SecondValidThrough: -1}, offset: 300, keys: 3})
@@ -160,6 +163,7 @@ func (s *scene) leave() {
 }
 
 func TestWithoutBootstrapAClusterLeavesTheOldServerAsItIs(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	old := s.newOrigin()
 	s.create("demo", movingIn())
@@ -180,6 +184,7 @@ func TestWithoutBootstrapAClusterLeavesTheOldServerAsItIs(t *testing.T) {
 }
 
 func TestAMendedPasswordIsToldToThePrimary(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.newOrigin()
 	s.setPassword("a typing error")
@@ -193,6 +198,7 @@ func TestAMendedPasswordIsToldToThePrimary(t *testing.T) {
 }
 
 func TestARefusedCutoverLeavesEverythingAsItWas(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct{ name, obstacle, refuses string }{
 		{"known before", "its user may not set min-replicas-to-write", ""},
 		{"found out on the way", "", "the last byte did not arrive in time"},
@@ -219,6 +225,7 @@ func TestARefusedCutoverLeavesEverythingAsItWas(t *testing.T) {
 
 // TestAnOperatorThatDiesDuringTheCutoverLeavesItToTheNext, at each of its writes.
 func TestAnOperatorThatDiesDuringTheCutoverLeavesItToTheNext(t *testing.T) {
+	t.Parallel()
 	for survived := range 5 {
 		t.Run(fmt.Sprintf("after %d writes", survived), func(t *testing.T) {
 			s := newScene(t)
@@ -282,6 +289,7 @@ func (s *scene) createWithoutSecret() {
 
 // TestAMissingSecretIsNamed, and the cluster goes on when it is there.
 func TestAMissingSecretIsNamed(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.createWithoutSecret()
 	s.setPassword("secret")
@@ -291,6 +299,7 @@ func TestAMissingSecretIsNamed(t *testing.T) {
 // TestAClusterGivesUpMovingInBeforeItHasFollowed: its primary had no origin to leave, so the cluster moved
 // in for ever, without replicas.
 func TestAClusterGivesUpMovingInBeforeItHasFollowed(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.createWithoutSecret()
 	s.leave()

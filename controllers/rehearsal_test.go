@@ -22,6 +22,7 @@ func (s *scene) podUIDs() []string {
 }
 
 func TestNoPodIsDeletedForOneThatTheAPIServerRefuses(t *testing.T) {
+	t.Parallel()
 	startAPIServer(t)
 	for says, mistake := range map[string]func(*v1alpha1.LockstepClusterSpec){
 		"must be less than or equal to ephemeral-storage limit": func(spec *v1alpha1.LockstepClusterSpec) {
@@ -59,6 +60,7 @@ func TestNoPodIsDeletedForOneThatTheAPIServerRefuses(t *testing.T) {
 
 // The old pod makes room for its successor.
 func TestAQuotaThatIsUsedUpHoldsNoUpdate(t *testing.T) {
+	t.Parallel()
 	startAPIServer(t)
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
@@ -97,6 +99,7 @@ func TestARefusalReadsTheSameWhateverTheOrderOfItsCauses(t *testing.T) {
 
 // TestNoPodIsDeletedWhenAReplicaWasLostDuringTheDryRun: a slow webhook let the update take the last replica.
 func TestNoPodIsDeletedWhenAReplicaWasLostDuringTheDryRun(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()

@@ -73,6 +73,7 @@ func (s *scene) everybodyHas(keys int64) {
 }
 
 func TestARestoredVolumeIsNotWipedByInstancesThatStartFaster(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.restore("demo-2", fakeInstance{history: instance.History{ReplicationID: "backup"}, offset: 5000, keys: 70, loading: true})
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
@@ -94,6 +95,7 @@ func TestARestoredVolumeIsNotWipedByInstancesThatStartFaster(t *testing.T) {
 }
 
 func TestOfTwoRestoredVolumesTheNewerDataLives(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		name     string
 		old, new fakeInstance
@@ -116,6 +118,7 @@ func TestOfTwoRestoredVolumesTheNewerDataLives(t *testing.T) {
 // TestAClusterThatIsCreatedAgainWithFewerInstancesHasTheNewestData: the last writes may be on the volume of an
 // instance that the spec does not ask for any more. Once it was scaled up again, they would be overwritten.
 func TestAClusterThatIsCreatedAgainWithFewerInstancesHasTheNewestData(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.leftBehind("demo-1", fakeInstance{history: instance.History{ReplicationID: "H"}, offset: 400, keys: 4, epoch: 3})
 	s.leftBehind("demo-3", fakeInstance{history: instance.History{ReplicationID: "H"}, offset: 900, keys: 9, epoch: 3})
@@ -134,6 +137,7 @@ func TestAClusterThatIsCreatedAgainWithFewerInstancesHasTheNewestData(t *testing
 // TestAClusterThatIsCreatedAgainGrowsOntoItsOldVolumes: one that still had the earlier cluster's UID would be taken for
 // somebody's restore, and wait for a person.
 func TestAClusterThatIsCreatedAgainGrowsOntoItsOldVolumes(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.leftBehind("demo-1", fakeInstance{clusterUID: "earlier", epoch: 3, history: instance.History{ReplicationID: "H"}, offset: 900, keys: 9})
 	s.leftBehind("demo-3", fakeInstance{clusterUID: "earlier", epoch: 1, history: instance.History{ReplicationID: "F"}, offset: 400, keys: 4})
@@ -152,6 +156,7 @@ func TestAClusterThatIsCreatedAgainGrowsOntoItsOldVolumes(t *testing.T) {
 // TestARecoveryIsNotUndoneByWhatItLeavesOut: people create the cluster again under its name, with what was there
 // before a FLUSHALL. The volumes of its other instances are still there, and know more of the same history.
 func TestARecoveryIsNotUndoneByWhatItLeavesOut(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.leftBehind("demo-2", fakeInstance{history: instance.History{ReplicationID: "H"}, offset: 900, keys: 1, epoch: 3})
 	s.world.change(func() {
@@ -168,6 +173,7 @@ func TestARecoveryIsNotUndoneByWhatItLeavesOut(t *testing.T) {
 }
 
 func TestWithContradictingDataTheClusterWaitsForAHuman(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.restore("demo-1", fakeInstance{history: instance.History{ReplicationID: "G"}, offset: 400, keys: 4})
 	s.restore("demo-3", fakeInstance{history: instance.History{ReplicationID: "H"}, offset: 900, keys: 9})
@@ -184,6 +190,7 @@ func TestWithContradictingDataTheClusterWaitsForAHuman(t *testing.T) {
 // TestAClaimThatNeverGetsAVolumeIsNamed: after a mistake in spec.storage people delete the cluster and create it
 // again, with the right values. Its volume claims are still there, and ask for the wrong ones.
 func TestAClaimThatNeverGetsAVolumeIsNamed(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	wrong := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "demo"}}
 	wrong.Spec.Storage.ClassName = new("fsat")
@@ -218,6 +225,7 @@ func TestAClaimThatNeverGetsAVolumeIsNamed(t *testing.T) {
 
 // TestASizeThatTheStorageCannotGiveIsTakenBack: a size cannot shrink, so the cluster stayed stalled for good.
 func TestASizeThatTheStorageCannotGiveIsTakenBack(t *testing.T) {
+	t.Parallel()
 	startAPIServer(t)
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1})
@@ -236,6 +244,7 @@ func TestASizeThatTheStorageCannotGiveIsTakenBack(t *testing.T) {
 }
 
 func TestClaimsOutliveTheirClusterUnlessTheSpecSaysOtherwise(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.restore("demo-2", fakeInstance{})
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
@@ -263,6 +272,7 @@ func TestClaimsOutliveTheirClusterUnlessTheSpecSaysOtherwise(t *testing.T) {
 // TestAVolumeOfAnotherClusterIsNotWiped: it brings an epoch along, and passed for a member that had been away. This
 // cluster was made from a copy of that one, so only the first election tells their volumes apart.
 func TestAVolumeOfAnotherClusterIsNotWiped(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.restore("demo-1", fakeInstance{clusterUID: "other", epoch: 3, history: instance.History{ReplicationID: "G"}, offset: 400, keys: 4})
 	s.leftBehind("demo-2", fakeInstance{clusterUID: "other", epoch: 2, history: instance.History{ReplicationID: "F"}, offset: 100, keys: 1})
@@ -297,6 +307,7 @@ func TestAVolumeOfAnotherClusterIsNotWiped(t *testing.T) {
 
 // TestABackupThatArrivesLateIsNotWiped: the cluster has a primary already when the volume is bound.
 func TestABackupThatArrivesLateIsNotWiped(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	c := s.ready()
@@ -342,6 +353,7 @@ func describeOwners(claim *corev1.PersistentVolumeClaim) string {
 // moves to another definition of the resource deletes with --cascade=orphan. Nothing restarts, and programs can still
 // log in.
 func TestAClusterWhoseObjectsHaveNoOwnerTakesThemBack(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{Storage: v1alpha1.StorageSpec{Ephemeral: true}})
 	s.ready()

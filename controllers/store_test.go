@@ -159,6 +159,7 @@ func knowsNothing(o decide.Observation) decide.Observation {
 // of primary and the report store, each with empty views and zero times, to the API
 // server.
 func TestWhatAnOperatorStoresThatKnowsNothingIsAccepted(t *testing.T) {
+	t.Parallel()
 	well, obs := wellCluster()
 	blind := knowsNothing(obs)
 	// The operator hears the successor alone, and least of all the old primary.

@@ -76,6 +76,7 @@ func (s *scene) eventuallyCondition(kind string, status metav1.ConditionStatus, 
 }
 
 func TestANewClusterIsClosedAndItsSecretOpensIt(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
@@ -100,6 +101,7 @@ func TestANewClusterIsClosedAndItsSecretOpensIt(t *testing.T) {
 }
 
 func TestAPasswordThatIsChangedInTheSecretWorksBesideTheOldOne(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
@@ -130,6 +132,7 @@ func TestAPasswordThatIsChangedInTheSecretWorksBesideTheOldOne(t *testing.T) {
 }
 
 func TestUsersOfTheSpecReachEveryInstance(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	user := func(name, rules string) v1alpha1.UserSpec {
 		return v1alpha1.UserSpec{Name: name, PasswordSecret: &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: name + "-login"}, Key: "password"}, Rules: rules, Databases: []int32{3, 0}}
@@ -170,6 +173,7 @@ func (s *scene) edit(change func(*v1alpha1.LockstepClusterSpec)) {
 // TestAMistakeInAUsersRulesHoldsTheUpdateThatComesWithIt: new pods had no earlier rules to go on with, and
 // one edit locked the user out everywhere.
 func TestAMistakeInAUsersRulesHoldsTheUpdateThatComesWithIt(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1})
 	s.ready()
@@ -189,6 +193,7 @@ func TestAMistakeInAUsersRulesHoldsTheUpdateThatComesWithIt(t *testing.T) {
 
 // A secret of that name may come from a vault, whose tool would fight for it.
 func TestASecretThatSomebodyElseKeepsIsTakenAsItIs(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	own := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "demo-app"}, Data: map[string][]byte{"password": []byte("from a vault")}}
 	if err := s.client.Create(t.Context(), own); err != nil {
@@ -279,6 +284,7 @@ func (s *scene) ipOf(name string) string {
 
 // An operator of an older version drops the field from the status.
 func TestAClosedClusterStaysClosedWhenAnUpgradeIsTakenBackAndRepeated(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
@@ -289,6 +295,7 @@ func TestAClosedClusterStaysClosedWhenAnUpgradeIsTakenBackAndRepeated(t *testing
 }
 
 func TestAnOpenClusterSaysThatItIs(t *testing.T) {
+	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{Access: v1alpha1.AccessOpen})
 	s.ready()

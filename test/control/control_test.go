@@ -316,6 +316,7 @@ func (c *cluster) mustHold(name, key, value string) {
 }
 
 func TestKilledPrimary(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{})
 	old := c.ready().Status.Primary
 	c.write("before", "1")
@@ -333,6 +334,7 @@ func TestKilledPrimary(t *testing.T) {
 }
 
 func TestFrozenPrimary(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{})
 	old := c.ready().Status.Primary
 	c.write("before", "1")
@@ -355,6 +357,7 @@ func TestFrozenPrimary(t *testing.T) {
 }
 
 func TestSwitchover(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{})
 	o := c.ready()
 	c.write("before", "1")
@@ -374,6 +377,7 @@ func TestSwitchover(t *testing.T) {
 }
 
 func TestScaleAndUpdate(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{Instances: 1})
 	c.ready()
 	c.write("before", "1")

@@ -80,6 +80,7 @@ func (c *cluster) healthyAfter(epoch int64) {
 }
 
 func TestDirectivesChangeWithoutANewPod(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{Instances: 1})
 	epoch, pods := c.ready().Status.Epoch, c.podsByUID()
 	c.mergeSpec(`{"config": {"timeout": 300, "maxmemory": "200Mi", "lazyfree-lazy-expire": "true"}}`)
@@ -132,6 +133,7 @@ func (c *cluster) argoHealth() string {
 }
 
 func TestConfigSetIsNamedInTheStatus(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{Instances: 1})
 	c.ready()
 	for _, step := range []struct {
@@ -155,6 +157,7 @@ func TestConfigSetIsNamedInTheStatus(t *testing.T) {
 }
 
 func TestTheLimitOfALimitRangeIsDivided(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{Instances: 1}, func(o *v1alpha1.LockstepCluster) {
 		limits := &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Namespace: o.Namespace, Name: "defaults"}}
 		limits.Spec.Limits = []corev1.LimitRangeItem{{Type: corev1.LimitTypeContainer, Default: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("192Mi")}}}
@@ -172,6 +175,7 @@ func TestTheLimitOfALimitRangeIsDivided(t *testing.T) {
 }
 
 func TestAClusterInQuorumModeWakesWithItsData(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{Durability: v1alpha1.DurabilitySpec{Mode: v1alpha1.DurabilityQuorum}})
 	c.ready()
 	epoch := c.says(v1alpha1.ConditionQuorumSatisfied, v1alpha1.ReasonWritesHeld, "").Status.Epoch

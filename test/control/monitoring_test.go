@@ -71,9 +71,10 @@ func TestPrometheusSeesFaultsComeAndGo(t *testing.T) {
 
 	archiver := c.startBackup()
 	c.alerts("LockstepBackupStale", func() {
-		signal(archiver, syscall.SIGSTOP)()
+		c.mergeSpec(`{"backup": {"credentialsSecret": {"name": "missing"}}}`) // so that it gets no successor
+		_ = c.kubelet.signal(archiver, syscall.SIGSTOP)                       // the operator may have been faster
 		c.hasData("time() - lockstep_operator_backup_current_timestamp_seconds > 45")
-	}, signal(archiver, syscall.SIGCONT))
+	}, func() { c.mergeSpec(`{"backup": {"credentialsSecret": null}}`) })
 
 	if c.clientOf(primary).Incr(t.Context(), "large").Err() == nil {
 		t.Error("no error reply for the dashboard to show")

@@ -157,6 +157,7 @@ func (c *cluster) writers() *redis.Client {
 // TestTLSIsTurnedOnUnderWrites: clients that do not encrypt yet are served on, and those that do
 // trust what the cluster shows.
 func TestTLSIsTurnedOnUnderWrites(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{})
 	o := c.ready()
 	ctx, stop := context.WithCancel(context.Background())

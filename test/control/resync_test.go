@@ -7,6 +7,7 @@ import (
 )
 
 func TestAStoppedReplicaResyncsPartially(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{})
 	const replica = "demo-3"
 	primary := c.clientOf(c.ready().Status.Primary)

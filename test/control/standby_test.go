@@ -75,6 +75,7 @@ func (c *cluster) mustRefuseAsStandby() {
 }
 
 func TestAStandbyIsPromotedAsPlannedAndThenByForce(t *testing.T) {
+	t.Parallel()
 	east := newCluster(t, v1alpha1.LockstepClusterSpec{Durability: v1alpha1.DurabilitySpec{Mode: v1alpha1.DurabilityQuorum}})
 	west := newCluster(t, v1alpha1.LockstepClusterSpec{})
 	east.eventually("writes are on a quorum", func(o *v1alpha1.LockstepCluster) bool { return o.Status.SyncReplicas > 0 })

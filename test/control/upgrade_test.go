@@ -86,6 +86,7 @@ func TestAnUpgradeUnderWritesLeavesAClusterOpen(t *testing.T) {
 // Programs get the password one after the other, and then the cluster is closed. Those that have it
 // notice nothing.
 func TestAnOpenClusterIsClosedWithoutAnOutage(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{Access: v1alpha1.AccessOpen})
 	o := c.ready()
 	ctx, stop := context.WithCancel(t.Context())

@@ -25,6 +25,7 @@ func (m *member) awaitBlocked(n int) {
 // TestWhoWaitsForAKeyIsServedByTheNextPrimary: those whose command takes something away go on waiting there
 // for a while. Others might miss something, and are sent away.
 func TestWhoWaitsForAKeyIsServedByTheNextPrimary(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	old, next := c.start("demo-1"), c.start("demo-2")
 	old.promote(1, 1)
@@ -144,6 +145,7 @@ func TestScriptsWriteOnlyWhereOneMayWrite(t *testing.T) {
 // TestAScriptIsFencedBehindItsBack: it is neither read nor written then, but what has
 // not begun to write does not begin any more, and what has is not acknowledged.
 func TestAScriptIsFencedBehindItsBack(t *testing.T) {
+	t.Parallel()
 	const works = "local n = 0 while n < 2e7 do n = n + 1 end "
 	for _, row := range []struct{ name, script string }{
 		{"before it writes", works + "return redis.call('SET', KEYS[1], 'too late')"},
@@ -186,6 +188,7 @@ func TestAScriptIsFencedBehindItsBack(t *testing.T) {
 // Keys whose time is over, and keys for which there is no room, are deleted by the
 // primary alone: what anybody else deleted would be in no stream.
 func TestOnlyThePrimaryDeletesByItself(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	eviction := []string{"--maxmemory-policy", "allkeys-lru", "--maxmemory-eviction-tenacity", "100"}
 	old, next := c.start("demo-1", eviction...), c.start("demo-2", eviction...)

@@ -11,6 +11,7 @@ import (
 // make a new replica from a copy of another one's. Their primary took them for one instance that came back on
 // another connection again and again.
 func TestVolumesFromOneSnapshotAreDifferentInstances(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	original := t.TempDir()
 	before := c.startDurable("demo-1", original)
@@ -47,6 +48,7 @@ func TestVolumesFromOneSnapshotAreDifferentInstances(t *testing.T) {
 
 // TestACopyOfAVolumeTellsWhoseItIs: by that the operator tells somebody's restore from a member that has been away.
 func TestACopyOfAVolumeTellsWhoseItIs(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	original, copied := t.TempDir(), t.TempDir()
 	m := c.startDurable("demo-1", original)

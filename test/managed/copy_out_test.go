@@ -13,6 +13,7 @@ import (
 // TestASnapshotIsTakenOutOfACluster as the documentation tells: with redis-cli --rdb,
 // from a primary as well as from a replica.
 func TestASnapshotIsTakenOutOfACluster(t *testing.T) {
+	t.Parallel()
 	cli := rig.RedisTool(t, "redis-cli")
 	c := newCluster(t, longLease)
 	primary, replica := c.start("demo-1"), c.start("demo-2")

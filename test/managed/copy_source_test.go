@@ -30,6 +30,7 @@ func (m *member) followThrough(epoch uint64, primary, source *member) *instance.
 // TestAFullCopyIsTakenFromAnotherReplica: the primary sends the new replica only what follows the
 // copy.
 func TestAFullCopyIsTakenFromAnotherReplica(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	one, two, three := c.start("demo-1"), c.start("demo-2"), c.start("demo-3")
 	one.promote(1, 3)
@@ -54,6 +55,7 @@ func TestAFullCopyIsTakenFromAnotherReplica(t *testing.T) {
 // TestACopyFromAReplicaCountsOnlyWhatThePrimaryLacks: a former primary compared its stream with the source's own
 // history. If that did not reach back to the failover, all that it had ever written was saved and reported as lost.
 func TestACopyFromAReplicaCountsOnlyWhatThePrimaryLacks(t *testing.T) {
+	t.Parallel()
 	for story, followed := range map[string]bool{"the source was behind at the failover": true, "the source is new": false} {
 		t.Run(story, func(t *testing.T) {
 			c := newCluster(t, longLease)
@@ -84,6 +86,7 @@ func TestACopyFromAReplicaCountsOnlyWhatThePrimaryLacks(t *testing.T) {
 // TestACopyFromAReplicaOutlastsARepeatedOrder: a new operator repeats the order, and does not know its source. The
 // replica then gave up its copy, however far that was, and took one from the primary.
 func TestACopyFromAReplicaOutlastsARepeatedOrder(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	primary, source, replica := c.start("demo-1"), c.start("demo-2", "--repl-diskless-sync-delay", "600"), c.start("demo-3")
 	primary.lead(source)

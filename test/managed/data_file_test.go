@@ -15,6 +15,7 @@ import (
 // TestAnInstanceWaitsForItsPredecessor: after a pod was deleted by force, its server
 // and the new one had the same data directory for a second.
 func TestAnInstanceWaitsForItsPredecessor(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	dir, file := t.TempDir(), filepath.Join(t.TempDir(), "log")
 	predecessor, err := durable.Acquire(filepath.Join(dir, "dump.rdb"))
@@ -44,6 +45,7 @@ func TestAnInstanceWaitsForItsPredecessor(t *testing.T) {
 
 // TestAnInstanceReportsItsFunctionLibraries: the operator must not take one that holds nothing else for empty.
 func TestAnInstanceReportsItsFunctionLibraries(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	c.users = []instance.User{application("a")}
 	m := c.start("demo-1")

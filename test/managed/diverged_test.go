@@ -16,6 +16,7 @@ func selects(db int) string { return fmt.Sprintf("*2\r\n$6\r\nSELECT\r\n$1\r\n%d
 // TestASavedTailNamesItsDatabase: sent to a server, its first commands went to database 0. And a tail that the
 // memory did not hold whole began in the middle of a value.
 func TestASavedTailNamesItsDatabase(t *testing.T) {
+	t.Parallel()
 	const backlog = 100 // values
 	for _, test := range []struct {
 		story           string
@@ -67,6 +68,7 @@ func TestASavedTailNamesItsDatabase(t *testing.T) {
 
 // TestASavedTailNamesTheDatabaseOfAReplicasBase: no SELECT follows such a base, and a start took that for database 0.
 func TestASavedTailNamesTheDatabaseOfAReplicasBase(t *testing.T) {
+	t.Parallel()
 	c, options := newCluster(t, longLease), []string{"--dir", t.TempDir(), "--appendonly", "yes"}
 	first, ahead, behind := c.start("demo-1"), c.startProcess("demo-2", options...), c.start("demo-3")
 	first.lead(ahead, behind)

@@ -56,6 +56,7 @@ func stands(t *testing.T, got, want *instance.Status) {
 // TestAKilledInstanceComesBackWhereItWas: after kill -9 an instance went back to its last snapshot,
 // and often needed a full copy (G8).
 func TestAKilledInstanceComesBackWhereItWas(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	dirs := []string{t.TempDir(), t.TempDir()}
 	one, two := c.startDurable("demo-1", dirs[0]), c.startDurable("demo-2", dirs[1])
@@ -95,6 +96,7 @@ func TestAKilledInstanceComesBackWhereItWas(t *testing.T) {
 // TestAllInstancesAreKilledAtOnce: each tells truly what it has, so that the one with the most can
 // lead, and the others go on from what they have.
 func TestAllInstancesAreKilledAtOnce(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	dirs := []string{t.TempDir(), t.TempDir()}
 	one, two := c.startDurable("demo-1", dirs[0]), c.startDurable("demo-2", dirs[1])
@@ -121,6 +123,7 @@ func TestAllInstancesAreKilledAtOnce(t *testing.T) {
 // TestAReturningPrimarySavesWhatItsSuccessorLacks: also when it was killed meanwhile, and has the
 // bytes only from its disk.
 func TestAReturningPrimarySavesWhatItsSuccessorLacks(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	dirs := []string{t.TempDir(), t.TempDir()}
 	one, two := c.startDurable("demo-1", dirs[0]), c.startDurable("demo-2", dirs[1])
@@ -163,6 +166,7 @@ func TestAReturningPrimarySavesWhatItsSuccessorLacks(t *testing.T) {
 // TestTheLogBeginsWithTheSnapshotOfBefore: an upgrade of the operator turns the log on, and the
 // instance goes on with its data and its place.
 func TestTheLogBeginsWithTheSnapshotOfBefore(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	dir := t.TempDir()
 	m := c.startProcess("demo-1", "--dir", dir)

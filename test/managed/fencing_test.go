@@ -20,6 +20,7 @@ import (
 // TestAClientCanNotMakeAReplicaTakeOver: PSYNC … FAILOVER is how a primary without
 // an operator hands over. In a cluster any client could have cut a replica off by it.
 func TestAClientCanNotMakeAReplicaTakeOver(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	primary, replica := c.start("demo-1"), c.start("demo-2")
 	primary.promote(1, 1)
@@ -40,6 +41,7 @@ func TestAClientCanNotMakeAReplicaTakeOver(t *testing.T) {
 // began took the newer epoch's role away when its target had caught up at last, and
 // held writes back until then.
 func TestAFenceEndsAHandover(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	m, slow := c.start("demo-1"), c.startProcess("demo-2")
 	m.promote(1, 1)
@@ -72,6 +74,7 @@ func TestAFenceEndsAHandover(t *testing.T) {
 
 // TestAFenceEndsWaits: the acknowledgements that a client waits for will not come.
 func TestAFenceEndsWaits(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	m := c.start("demo-1")
 	m.promote(1, 1)
@@ -92,6 +95,7 @@ func TestAFenceEndsWaits(t *testing.T) {
 // send a hello, and the highest number there is would have left no epoch for a next
 // primary.
 func TestAnEpochThatCanNotBeIsNotObeyed(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	m := c.start("demo-1")
 	m.promote(1, 1)
@@ -135,6 +139,7 @@ func TestAReplyThatWaitsForASlowClientDoesNotOutliveTheLease(t *testing.T) {
 // TestAnInstanceWithoutARoleIsNoMasterInHello: clients that look for the primary by
 // HELLO found one in every instance that had just started.
 func TestAnInstanceWithoutARoleIsNoMasterInHello(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	m := c.start("demo-1")
 	for _, step := range []struct {
@@ -156,6 +161,7 @@ func TestAnInstanceWithoutARoleIsNoMasterInHello(t *testing.T) {
 // TestADivergentTailSurvivesARestart: the bytes were lost with the process, and the
 // snapshot that had their effects was replaced by the new primary's without a word.
 func TestADivergentTailSurvivesARestart(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	dir := t.TempDir()
 	old, next := c.startProcess("demo-1", "--dir", dir), c.start("demo-2")
@@ -183,6 +189,7 @@ func TestADivergentTailSurvivesARestart(t *testing.T) {
 
 // TestASaveBetweenTwoRolesKeepsTheStreamsDatabase: the replica applied what it had missed to database 0.
 func TestASaveBetweenTwoRolesKeepsTheStreamsDatabase(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	primary, replica := c.start("demo-1"), c.start("demo-2")
 	primary.lead(replica)

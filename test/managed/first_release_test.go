@@ -18,6 +18,7 @@ import (
 )
 
 func TestAFullResyncCanBeAskedFor(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	primary, replica := c.start("demo-1"), c.start("demo-2")
 	primary.promote(1, 1)

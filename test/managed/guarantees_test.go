@@ -23,6 +23,7 @@ import (
 // TestNeverBootsAsPrimary: a server that has just started takes no writes, answers
 // no reads and feeds nobody, also when it was the primary before it was killed.
 func TestNeverBootsAsPrimary(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	dir := t.TempDir()
 	m := c.startProcess("demo-1", "--dir", dir)
@@ -74,6 +75,7 @@ func TestNeverBootsAsPrimary(t *testing.T) {
 // TestOnePrimaryPerEpoch: whoever hears of a higher epoch stops at once, also on
 // connections that are open.
 func TestOnePrimaryPerEpoch(t *testing.T) {
+	t.Parallel()
 	ways := []struct {
 		name string
 		tell func(m *member)
@@ -220,6 +222,7 @@ func TestAReplyThatIsTooLateIsNotSent(t *testing.T) {
 // TestABusyPrimaryIsFencedBehindItsBack: the reactor is stuck in a command; the
 // fence is recorded all the same, and obeyed before anything else.
 func TestABusyPrimaryIsFencedBehindItsBack(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	m := c.start("demo-1")
 	m.promote(1, 1)
@@ -241,6 +244,7 @@ func TestABusyPrimaryIsFencedBehindItsBack(t *testing.T) {
 
 // TestFailoverGoesOnFromTheReplica: fence, promote, follow, as the operator does it.
 func TestFailoverGoesOnFromTheReplica(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	old, next, third := c.start("demo-1"), c.start("demo-2"), c.start("demo-3")
 	old.lead(next, third)
@@ -305,6 +309,7 @@ func TestPlannedMovesLoseNothing(t *testing.T) {
 }
 
 func TestAHandoverThatFailsChangesNothing(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	m := c.start("demo-1")
 	m.promote(1, 1)
@@ -332,6 +337,7 @@ func TestAHandoverThatFailsChangesNothing(t *testing.T) {
 // TestADivergentTailIsSaved: what only the old primary has is set aside before it
 // takes the new primary's data.
 func TestADivergentTailIsSaved(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	old, next := c.start("demo-1"), c.start("demo-2")
 	old.lead(next)
@@ -354,6 +360,7 @@ func TestADivergentTailIsSaved(t *testing.T) {
 
 // TestHowAWatchSeesTheEnd: the operator's evidence of a death, from real processes.
 func TestHowAWatchSeesTheEnd(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	tests := []struct {
 		name string
@@ -397,6 +404,7 @@ func TestHowAWatchSeesTheEnd(t *testing.T) {
 
 // TestHealthFollowsTheRole: what the kubelet and Prometheus see.
 func TestHealthFollowsTheRole(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	m := c.start("demo-1")
 	get := func(path string) string {
@@ -435,6 +443,7 @@ func TestHealthFollowsTheRole(t *testing.T) {
 }
 
 func TestTheWindowIsResized(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	m := c.start("demo-1")
 	m.promote(1, 1)
@@ -445,6 +454,7 @@ func TestTheWindowIsResized(t *testing.T) {
 }
 
 func TestWhatStopsTheStart(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	damaged := t.TempDir()
 	if err := os.WriteFile(filepath.Join(damaged, role.FileName), []byte(`{"instanceID":`), 0o600); err != nil {

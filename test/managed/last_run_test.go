@@ -31,6 +31,7 @@ func (m *member) noted(words string, want bool) {
 // TestTheLogKeepsToItsNoteUntilThatIsReplaced: CONFIG SET took effect first, so after a crash the old note
 // vouched for writes that no disk had.
 func TestTheLogKeepsToItsNoteUntilThatIsReplaced(t *testing.T) {
+	t.Parallel()
 	for _, directive := range []string{"appendonly", "appendfsync"} {
 		t.Run(directive, func(t *testing.T) {
 			m := newCluster(t, longLease).start("demo-1", "--appendonly", "yes", "--appendfsync", "always")
@@ -54,6 +55,7 @@ func TestTheLogKeepsToItsNoteUntilThatIsReplaced(t *testing.T) {
 }
 
 func TestTheNoteSaysSyncedOnlyAfterTheSync(t *testing.T) {
+	t.Parallel()
 	disk := &servertest.Disk{}
 	m := newCluster(t, longLease).startOn("demo-1", disk, "--appendonly", "yes", "--appendfsync", "no")
 	m.promote(1, 1)
@@ -74,6 +76,7 @@ func TestTheNoteSaysSyncedOnlyAfterTheSync(t *testing.T) {
 
 // TestALogThatHangsAtExitHoldsUpNobody: clients and the operator learn of the end before the log is closed.
 func TestALogThatHangsAtExitHoldsUpNobody(t *testing.T) {
+	t.Parallel()
 	disk := &servertest.Disk{}
 	m := newCluster(t, longLease).startOn("demo-1", disk, "--appendonly", "yes")
 	m.promote(1, 1)
@@ -90,6 +93,7 @@ func TestALogThatHangsAtExitHoldsUpNobody(t *testing.T) {
 // TestAProcessWithoutALogWithdrawsTheNote: the next process with a log took the old one for intact, although
 // it lacked all writes of the process between.
 func TestAProcessWithoutALogWithdrawsTheNote(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "lockstep-last-run"), []byte("ended in order\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -102,6 +106,7 @@ func TestAProcessWithoutALogWithdrawsTheNote(t *testing.T) {
 
 // TestAFailedSyncWithdrawsTheNote: the kernel may drop what was answered, and the next process called the log intact.
 func TestAFailedSyncWithdrawsTheNote(t *testing.T) {
+	t.Parallel()
 	disk := &servertest.Disk{}
 	m := newCluster(t, longLease).startOn("demo-1", disk, "--appendonly", "yes")
 	m.promote(1, 1)
@@ -117,6 +122,7 @@ func TestAFailedSyncWithdrawsTheNote(t *testing.T) {
 
 // TestAStartThatEndsEarlyKeepsTheOrderlyEnd: the start after it could not vote, although nothing had been written.
 func TestAStartThatEndsEarlyKeepsTheOrderlyEnd(t *testing.T) {
+	t.Parallel()
 	c, dir := newCluster(t, longLease), t.TempDir()
 	options := []string{"--dir", dir, "--appendonly", "yes"}
 	m := c.startProcess("demo-1", options...)

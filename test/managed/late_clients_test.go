@@ -12,6 +12,7 @@ import (
 // different times, so connections to the writers' service arrive at the old one for a
 // while, and a pool keeps them.
 func TestWhoComesForThePrimaryDoesNotStayWithAReplica(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	old, next := c.start("demo-1"), c.start("demo-2")
 	old.promote(1, 1)
@@ -60,6 +61,7 @@ func TestWhoComesForThePrimaryDoesNotStayWithAReplica(t *testing.T) {
 // TestReplicasNeedNotCompeteWithClientsForConnections: a pool that takes all it gets
 // kept a replica away for ever.
 func TestReplicasNeedNotCompeteWithClientsForConnections(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	const most = 20
 	m := c.start("demo-1", "--maxclients", fmt.Sprint(most))

@@ -8,6 +8,7 @@ import (
 )
 
 func TestAFollowerKeepsItsDataWhenItsSourceComesBackWithLess(t *testing.T) {
+	t.Parallel()
 	for name, tt := range map[string]struct {
 		standby      *instance.StandbyTerms
 		fromSnapshot bool
@@ -50,6 +51,7 @@ func TestAFollowerKeepsItsDataWhenItsSourceComesBackWithLess(t *testing.T) {
 }
 
 func TestAStandbyNoticesAStalePasswordWhileItsLinkWorks(t *testing.T) {
+	t.Parallel()
 	old := startOldServer(t, "lockstep")
 	admin := old.Client(t)
 	admin.Must("OK", "CONFIG", "SET", "requirepass", "first")

@@ -16,6 +16,7 @@ import (
 // TestAReplicaThatWasAwayForLongContinuesFromTheDisk: what it had missed had left the memory, and it
 // took a full copy.
 func TestAReplicaThatWasAwayForLongContinuesFromTheDisk(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	dir := t.TempDir()
 	one := c.startDurable("demo-1", t.TempDir(), "--repl-backlog-size", "100kb", "--lockstep-disk-backlog-size", "100mb", "--auto-aof-rewrite-min-size", "1mb")

@@ -117,6 +117,7 @@ func (w *mover) more(t *testing.T) {
 }
 
 func TestTheSourcesSentinelsNeitherPromoteNorAnnounceAnInstance(t *testing.T) {
+	t.Parallel()
 	m := newCluster(t, longLease).startProcess("demo-1")
 	m.promoteBehind(1, 1, originOf(startOldServer(t, "lockstep")))
 	m.inStep()
@@ -127,6 +128,7 @@ func TestTheSourcesSentinelsNeitherPromoteNorAnnounceAnInstance(t *testing.T) {
 }
 
 func TestAClusterMovesInWithoutLosingAWrite(t *testing.T) {
+	t.Parallel()
 	for _, name := range oldServers {
 		t.Run(name, func(t *testing.T) {
 			old := startOldServer(t, name)
@@ -173,6 +175,7 @@ func TestAClusterMovesInWithoutLosingAWrite(t *testing.T) {
 
 // TestAWriteThatWaitsForTheCutoverGoesOnWithThePromotion: it waited for two more seconds.
 func TestAWriteThatWaitsForTheCutoverGoesOnWithThePromotion(t *testing.T) {
+	t.Parallel()
 	m := newCluster(t, longLease).start("demo-1")
 	m.promoteBehind(1, 1, originOf(startOldServer(t, "redis-server")))
 	m.inStep()
@@ -197,6 +200,7 @@ func holdsAll(t *testing.T, m *member, acknowledged int64) {
 
 // TestAFailedCutoverIsUndone: the origin has more than arrives in time, and takes writes again.
 func TestAFailedCutoverIsUndone(t *testing.T) {
+	t.Parallel()
 	old := startOldServer(t, "redis-server")
 	c := newCluster(t, longLease)
 	m := c.startProcess("demo-1")
@@ -227,6 +231,7 @@ func TestAFailedCutoverIsUndone(t *testing.T) {
 // TestACutoverWaitsForTheReplicas: the primary could leave the origin and die, with the only copy of the last
 // writes that the origin had acknowledged.
 func TestACutoverWaitsForTheReplicas(t *testing.T) {
+	t.Parallel()
 	old := startOldServer(t, "redis-server")
 	c := newCluster(t, longLease)
 	first, second := c.startProcess("demo-1"), c.startProcess("demo-2")
@@ -253,6 +258,7 @@ func TestACutoverWaitsForTheReplicas(t *testing.T) {
 
 // TestAnOriginWithoutConfigIsMadeAReplica, which refuses writes as well.
 func TestAnOriginWithoutConfigIsMadeAReplica(t *testing.T) {
+	t.Parallel()
 	old := startOldServer(t, "redis-server")
 	c := newCluster(t, longLease)
 	m := c.startProcess("demo-1")
@@ -273,6 +279,7 @@ func TestAnOriginWithoutConfigIsMadeAReplica(t *testing.T) {
 // TestAPrimaryThatMovesInHandsOver to another instance, which follows the origin from where
 // it is, although the origin is being written to all the time.
 func TestAPrimaryThatMovesInHandsOver(t *testing.T) {
+	t.Parallel()
 	old := startOldServer(t, "redis-server")
 	writer := startMover(t, old)
 	defer writer.stop()
@@ -300,6 +307,7 @@ func TestAPrimaryThatMovesInHandsOver(t *testing.T) {
 
 // TestAClusterMovesInOverTLS, with a password and a certificate of its own.
 func TestAClusterMovesInOverTLS(t *testing.T) {
+	t.Parallel()
 	ca := servertest.NewAuthority(t)
 	ca.Issue(t, "old")
 	ca.Issue(t, "cluster")
@@ -332,6 +340,7 @@ func TestAClusterMovesInOverTLS(t *testing.T) {
 // TestTheWayBack, as docs/moving-in.md tells it: the old server follows the cluster, and gets its
 // role back with everything that was written since.
 func TestTheWayBack(t *testing.T) {
+	t.Parallel()
 	for _, name := range oldServers {
 		t.Run(name, func(t *testing.T) {
 			old := startOldServer(t, name)
@@ -369,6 +378,7 @@ func TestTheWayBack(t *testing.T) {
 // TestDataThatLeavesNoRoomForWritesIsReportedBeforeTheCutover: a replica takes all of it, whatever
 // maxmemory says, and would then refuse the first write as a primary.
 func TestDataThatLeavesNoRoomForWritesIsReportedBeforeTheCutover(t *testing.T) {
+	t.Parallel()
 	old := startOldServer(t, "redis-server")
 	old.Client(t).Must("OK", "SET", "large", strings.Repeat("x", 8<<20))
 	c := newCluster(t, longLease)
@@ -382,6 +392,7 @@ func TestDataThatLeavesNoRoomForWritesIsReportedBeforeTheCutover(t *testing.T) {
 
 // TestAnObstacleThatWasRemovedIsForgotten: the cutover stayed refused after the user had done what the status asked for.
 func TestAnObstacleThatWasRemovedIsForgotten(t *testing.T) {
+	t.Parallel()
 	old := startOldServer(t, "redis-server")
 	old.Client(t).Must("OK", "ACL", "SETUSER", "default", "-config")
 	m := newCluster(t, longLease).start("demo-1")
@@ -393,6 +404,7 @@ func TestAnObstacleThatWasRemovedIsForgotten(t *testing.T) {
 
 // TestACutoverWaitsForTheDisk: a restart right after it would have lacked the old server's last writes.
 func TestACutoverWaitsForTheDisk(t *testing.T) {
+	t.Parallel()
 	old, disk := startOldServer(t, "redis-server"), &servertest.Disk{}
 	m := newCluster(t, longLease).startOn("demo-1", disk, "--appendonly", "yes", "--appendfsync", "always")
 	link := disk.Hang("link")

@@ -33,6 +33,7 @@ func (m *member) unanswered(c *servertest.Client, request string) {
 // TestAnEarlierWaitReleasesNoReply: a client that had waited when quorum mode was switched off got its next reply
 // at once when the mode was on again.
 func TestAnEarlierWaitReleasesNoReply(t *testing.T) {
+	t.Parallel()
 	primary, replica := pair(t, longLease)
 	primary.syncTerms(&instance.SyncTerms{Replicas: 1, Instances: []string{strings.Repeat("0", 40)}}) // who is not there
 	writer := primary.Client(t)
@@ -49,6 +50,7 @@ func TestAnEarlierWaitReleasesNoReply(t *testing.T) {
 // TestScriptsShowNoRemovalThatReplicasLack: they showed that a key was gone which the server had removed just
 // before them, or for them.
 func TestScriptsShowNoRemovalThatReplicasLack(t *testing.T) {
+	t.Parallel()
 	const read = ` "return redis.call('GET', 'key')" 0`
 	t.Run("expired", func(t *testing.T) {
 		primary, replica := pair(t, longLease)
@@ -67,6 +69,7 @@ func TestScriptsShowNoRemovalThatReplicasLack(t *testing.T) {
 // TestNoReadShowsWhatThePrimarysLogLacks: an election trusts the intact log of a killed primary, without the
 // replicas. But with a slow disk, readers saw a write that only a replica had.
 func TestNoReadShowsWhatThePrimarysLogLacks(t *testing.T) {
+	t.Parallel()
 	c, disk := newCluster(t, longLease), &servertest.Disk{}
 	primary, replica := c.startOn("demo-1", disk, "--appendonly", "yes"), c.start("demo-2")
 	primary.promoteSync(1, 2, 1, replica)
@@ -87,6 +90,7 @@ func TestNoReadShowsWhatThePrimarysLogLacks(t *testing.T) {
 // TestASafeReplyDoesNotWaitForTheNextOne: with a disk that was slower than the replica, a client that never
 // paused got no replies at all.
 func TestASafeReplyDoesNotWaitForTheNextOne(t *testing.T) {
+	t.Parallel()
 	c, disk := newCluster(t, longLease), &servertest.Disk{}
 	primary, replica := c.startOn("demo-1", disk, "--appendonly", "yes"), c.startProcess("demo-2")
 	primary.promoteSync(1, 2, 1, replica)
@@ -109,6 +113,7 @@ func TestASafeReplyDoesNotWaitForTheNextOne(t *testing.T) {
 // TestALargeValueDoesNotWaitForTheNextReply: a client that read such values and never paused with its writes got no
 // replies at all. Later replies must not leave with it.
 func TestALargeValueDoesNotWaitForTheNextReply(t *testing.T) {
+	t.Parallel()
 	for _, encrypted := range []bool{false, true} {
 		c, ca := newCluster(t, longLease), newClientAuthority(t)
 		primary, replica := c.startEncrypted("demo-1", ca, "--lockstep-tls-plaintext", "yes"), c.startProcess("demo-2")
@@ -140,6 +145,7 @@ func TestALargeValueDoesNotWaitForTheNextReply(t *testing.T) {
 // TestReplicasSyncForAPrimaryThatCountsOnlyTheirDisks: when a cluster went from fsync Always to No, the replicas were
 // the first to get that, and the primary's writes stopped.
 func TestReplicasSyncForAPrimaryThatCountsOnlyTheirDisks(t *testing.T) {
+	t.Parallel()
 	for _, first := range []string{"always", "no"} {
 		t.Run("it starts with appendfsync "+first, func(t *testing.T) {
 			c := newCluster(t, longLease)
@@ -160,6 +166,7 @@ func TestReplicasSyncForAPrimaryThatCountsOnlyTheirDisks(t *testing.T) {
 
 // TestQuorumModeIsNotSettledBeforeTheLogHasEarlierWrites: an election would trust that log after a kill.
 func TestQuorumModeIsNotSettledBeforeTheLogHasEarlierWrites(t *testing.T) {
+	t.Parallel()
 	c, disk := newCluster(t, longLease), &servertest.Disk{}
 	primary, replica := c.startOn("demo-1", disk, "--appendonly", "yes"), c.start("demo-2")
 	primary.lead(replica)

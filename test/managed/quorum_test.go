@@ -55,6 +55,7 @@ func pair(t *testing.T, lease int64) (primary, replica *member) {
 // TestRepliesWaitForReplicas: with a replica that says nothing, replies to a write and to
 // whatever has seen it wait, in order, and nobody else does.
 func TestRepliesWaitForReplicas(t *testing.T) {
+	t.Parallel()
 	primary, replica := pair(t, longLease)
 	setup := primary.Client(t)
 	setup.Must("OK", "MSET", "other", "there", "v_1", "one", "w_1", "1")
@@ -126,6 +127,7 @@ func TestRepliesWaitForReplicas(t *testing.T) {
 // TestWhatAConsumerGroupKnowsWaitsForReplicas: these writes change a stream without touching it for those
 // who watch it, and were shown before any replica had them.
 func TestWhatAConsumerGroupKnowsWaitsForReplicas(t *testing.T) {
+	t.Parallel()
 	for _, test := range []struct{ write, read, reply string }{
 		{"XACK stream group 1-1", "XPENDING stream group", "[0 <nil> <nil> <nil>]"},
 		{"XCLAIM stream group other 0 1-1 JUSTID", "XPENDING stream group - + 1 other", "1-1 other"},
@@ -155,6 +157,7 @@ func TestWhatAConsumerGroupKnowsWaitsForReplicas(t *testing.T) {
 // TestLibrariesOfFunctionsWaitForReplicas: they were shown, and their functions answered, before any replica
 // had them.
 func TestLibrariesOfFunctionsWaitForReplicas(t *testing.T) {
+	t.Parallel()
 	const library = "#!lua name=%s\nredis.register_function{function_name='%s', callback=function() return 'called' end, flags={'no-writes'}}"
 	code := func(name string) string { return fmt.Sprintf(library, name, name) }
 	primary, replica := pair(t, longLease)
@@ -192,6 +195,7 @@ func TestLibrariesOfFunctionsWaitForReplicas(t *testing.T) {
 // TestAClientThatGoesOnWritingGetsItsReplies: each leaves when its own write is held, and does not
 // wait for the writes behind it.
 func TestAClientThatGoesOnWritingGetsItsReplies(t *testing.T) {
+	t.Parallel()
 	for _, encrypted := range []bool{false, true} {
 		t.Run(fmt.Sprintf("encrypted %v", encrypted), func(t *testing.T) {
 			c, ca := newCluster(t, longLease), newClientAuthority(t)
@@ -249,6 +253,7 @@ func instanceOf(primary *instance.Status, replica *member) string {
 // TestNobodyIsToldOfAWriteWhoseFateIsUnknown: who waits for replicas when the role ends gets no
 // reply at all.
 func TestNobodyIsToldOfAWriteWhoseFateIsUnknown(t *testing.T) {
+	t.Parallel()
 	primary, replica := pair(t, longLease)
 	replica.freeze()
 	writer, reader := primary.Client(t), primary.Client(t)
@@ -361,6 +366,7 @@ func TestAPrimaryThatMayBeReplacedAnswersNoReads(t *testing.T) {
 
 // TestAPromotedInstanceShowsWhatReplicasHold: what it took over may be nowhere else.
 func TestAPromotedInstanceShowsWhatReplicasHold(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	old, next, third := c.start("demo-1"), c.start("demo-2"), c.start("demo-3")
 	old.promote(1, 3)
@@ -382,6 +388,7 @@ func TestAPromotedInstanceShowsWhatReplicasHold(t *testing.T) {
 
 // TestAModeThatChangesLetsEverybodyGo: what waits is acknowledged as in the new mode.
 func TestAModeThatChangesLetsEverybodyGo(t *testing.T) {
+	t.Parallel()
 	primary, replica := pair(t, longLease)
 	replica.freeze()
 	writer := primary.Client(t)
@@ -406,6 +413,7 @@ func TestAModeThatChangesLetsEverybodyGo(t *testing.T) {
 // TestAnInstanceVotesWhenItHasEverythingAgain: a process that has just started may have lost
 // what the one before had acknowledged.
 func TestAnInstanceVotesWhenItHasEverythingAgain(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	primary, dir := c.start("demo-1"), t.TempDir()
 	replica := c.startProcess("demo-2", "--dir", dir)
@@ -432,6 +440,7 @@ func TestAnInstanceVotesWhenItHasEverythingAgain(t *testing.T) {
 // TestTheLogOfAKilledPrimaryIsIntact: when all instances were killed at once, the one that had led
 // can say that it still has everything that it had answered.
 func TestTheLogOfAKilledPrimaryIsIntact(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	dir, replica := t.TempDir(), c.start("demo-2")
 	start := func() *member { return c.startProcess("demo-1", "--dir", dir, "--appendonly", "yes") }
@@ -474,6 +483,7 @@ func TestTheLogOfAKilledPrimaryIsIntact(t *testing.T) {
 // TestWhatIsSaidOfALogFollowsItsSettings: CONFIG SET can switch the log off, or no longer have each write
 // synced. The instance said at its next start that nothing was missing, and an election relied on it.
 func TestWhatIsSaidOfALogFollowsItsSettings(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	dir := t.TempDir()
 	primary := c.startProcess("demo-1", "--dir", dir, "--appendonly", "yes", "--appendfsync", "always")
@@ -495,6 +505,7 @@ func TestWhatIsSaidOfALogFollowsItsSettings(t *testing.T) {
 // TestALogWhoseSharedMemoryIsGone: a pod that is deleted takes with it what the log's file lacked. So
 // its instance must not count as one that has everything; but in quorum mode the file lacks nothing.
 func TestALogWhoseSharedMemoryIsGone(t *testing.T) {
+	t.Parallel()
 	for _, quorum := range []bool{false, true} {
 		t.Run(fmt.Sprintf("quorum mode %v", quorum), func(t *testing.T) {
 			c := newCluster(t, longLease)

@@ -14,6 +14,7 @@ import (
 // TestTheStatusTellsWhyAPrimaryRefusesWrites: such a primary has its role and its
 // lease, and the cluster looked well.
 func TestTheStatusTellsWhyAPrimaryRefusesWrites(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		name       string
 		directives []string

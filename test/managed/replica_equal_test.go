@@ -34,6 +34,7 @@ func leaveExpired(t *testing.T, c *servertest.Client, requests string) {
 // TestWritesOverExpiredDataLeaveReplicasEqual: a replica takes for alive what its primary has not removed. A
 // primary that began to hold back writes in the middle of a transaction only hid such data from the rest of it.
 func TestWritesOverExpiredDataLeaveReplicasEqual(t *testing.T) {
+	t.Parallel()
 	const hash = "HSET h f 5 g 6; HPEXPIRE h 1 FIELDS 1 f"
 	for _, test := range []struct{ setup, write, read string }{
 		{"SET k 5 PX 1", "INCR k", "GET k"},
@@ -61,6 +62,7 @@ func TestWritesOverExpiredDataLeaveReplicasEqual(t *testing.T) {
 
 // TestUnreplicatedScriptsStillRemoveWhatHasExpired: the replica kept the key, and could not apply the next write to it.
 func TestUnreplicatedScriptsStillRemoveWhatHasExpired(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	primary, replica := c.start("demo-1"), c.start("demo-2")
 	primary.lead(replica)
@@ -94,6 +96,7 @@ func TestAScriptThatOutlastsTheLeaseStaysWhole(t *testing.T) {
 // TestASlowScriptLetsNoReplyPassTheReplicas: while it ran, the server answered the writes before it in the same
 // turn, and did not send them to its replicas. The failover that ended the script lost them.
 func TestASlowScriptLetsNoReplyPassTheReplicas(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	primary, replica := c.start("demo-1", "--busy-reply-threshold", "1"), c.start("demo-2")
 	primary.lead(replica)

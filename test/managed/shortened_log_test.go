@@ -15,6 +15,7 @@ import (
 // TestAnInstanceWhoseLogHasLostWritesDoesNotVote: its last process had noted that nothing was missing, and
 // the next ones said so, whatever had happened to the log in between.
 func TestAnInstanceWhoseLogHasLostWritesDoesNotVote(t *testing.T) {
+	t.Parallel()
 	for name, shorten := range map[string]func(file string, content []byte) error{
 		"repaired": func(file string, content []byte) error {
 			damaged := os.WriteFile(file, bytes.Replace(content, []byte("needle"), []byte("needlE"), 1), 0o600)

@@ -41,6 +41,7 @@ func TestABacklogGivesWayToACopy(t *testing.T) {
 
 // TestABacklogLargerThanItsVolumeStopsNoWrite: the files that were kept for replicas filled the volume.
 func TestABacklogLargerThanItsVolumeStopsNoWrite(t *testing.T) {
+	t.Parallel()
 	m := newCluster(t, longLease).start("demo-1", "--dir", smallVolume(t), "--appendonly", "yes", "--appendfsync", "always",
 		"--lockstep-disk-backlog-size", "1gb", "--rdbcompression", "no")
 	m.promote(1, 1)
@@ -61,6 +62,7 @@ func TestABacklogLargerThanItsVolumeStopsNoWrite(t *testing.T) {
 
 // TestANoteThatFoundNoRoomIsWrittenLater: it counted as written, and after the next kill a person had to accept a loss.
 func TestANoteThatFoundNoRoomIsWrittenLater(t *testing.T) {
+	t.Parallel()
 	m := newCluster(t, longLease).start("demo-1", "--dir", smallVolume(t), "--appendonly", "yes")
 	m.promote(1, 1)
 	m.noted("lost", false)
@@ -131,6 +133,7 @@ func TestASlowCopyDoesNotFillAVolume(t *testing.T) {
 
 // TestAFirstBaseThatFitsHoldsNoWrites: its room was counted twice, so all writes waited for it.
 func TestAFirstBaseThatFitsHoldsNoWrites(t *testing.T) {
+	t.Parallel()
 	disk := &servertest.Disk{}
 	m := newCluster(t, longLease).startOn("demo-1", disk, "--dir", smallVolume(t))
 	m.promote(1, 1)
@@ -170,6 +173,7 @@ func TestAStartOnAFullVolumeNeedsNoNewBase(t *testing.T) {
 
 // TestTheRoomThatAFullVolumeAsksForGoesToANewBase: writes took it before the server looked at the volume again.
 func TestTheRoomThatAFullVolumeAsksForGoesToANewBase(t *testing.T) {
+	t.Parallel()
 	dir := smallVolume(t)
 	m := newCluster(t, longLease).start("demo-1", "--dir", dir, "--appendonly", "yes", "--rdbcompression", "no")
 	m.promote(1, 1)

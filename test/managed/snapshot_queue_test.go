@@ -12,6 +12,7 @@ import (
 // TestWritesToLargeStringsWaitForTheSnapshot: each small write hands over the old megabytes first, so
 // it may have to wait for the disk. It is carried out all the same, and the snapshot gets complete.
 func TestWritesToLargeStringsWaitForTheSnapshot(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	one := c.startDurable("demo-1", t.TempDir(), "--client-output-buffer-limit", "replica 4mb 0 0", "--rdbcompression", "no",
 		"--auto-aof-rewrite-percentage", "0") // the one below is the only one

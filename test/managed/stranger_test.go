@@ -25,6 +25,7 @@ import (
 // test finds out by itself which ports, commands and requests there are, so that a new one
 // cannot be forgotten.
 func TestAStrangerCanDoNothingOnAnyPort(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	c.users = []instance.User{application("a"), {Name: "known-user", Passwords: []string{instancetest.Hash("r")}, Rules: []string{"~*", "+get"}}}
 	health := servertest.FreePort(t)

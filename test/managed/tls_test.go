@@ -39,6 +39,7 @@ func newClientAuthority(t *testing.T) *servertest.Authority {
 // TestInstancesFollowEachOtherWhileTLSIsTurnedOnOrOff: a rolling update replaces one after the
 // other, so for a while some encrypt and others do not.
 func TestInstancesFollowEachOtherWhileTLSIsTurnedOnOrOff(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct{ primary, replica bool }{{true, true}, {true, false}, {false, true}} {
 		t.Run(fmt.Sprintf("primary %v, replica %v", tt.primary, tt.replica), func(t *testing.T) {
 			c, ca := newCluster(t, longLease), newClientAuthority(t)
@@ -72,6 +73,7 @@ func (m *member) encryptedOrNot(ca *servertest.Authority) *servertest.Client {
 // TestNobodyPassesForAnInstance: who asks for the name of the instances is taken for one of
 // them, and needs their certificate, even if clients need none.
 func TestNobodyPassesForAnInstance(t *testing.T) {
+	t.Parallel()
 	c, ca := newCluster(t, longLease), newClientAuthority(t)
 	m := c.startEncrypted("demo-1", ca)
 	m.promote(1, 1)
@@ -96,6 +98,7 @@ func TestNobodyPassesForAnInstance(t *testing.T) {
 
 // TestClientsChangeOverOneAfterTheOther: one port serves both kinds.
 func TestClientsChangeOverOneAfterTheOther(t *testing.T) {
+	t.Parallel()
 	c, ca := newCluster(t, longLease), newClientAuthority(t)
 	m := c.startEncrypted("demo-1", ca, "--lockstep-tls-plaintext", "yes")
 	m.promote(1, 1)
@@ -115,6 +118,7 @@ func TestClientsChangeOverOneAfterTheOther(t *testing.T) {
 
 // TestRenewedCertificatesDisturbNobody: connections stay, and new ones see the new certificate.
 func TestRenewedCertificatesDisturbNobody(t *testing.T) {
+	t.Parallel()
 	const renewals = 100
 	c, ca := newCluster(t, longLease), newClientAuthority(t)
 	primary, replica := c.startEncrypted("demo-1", ca), c.startEncrypted("demo-2", ca)
@@ -155,6 +159,7 @@ func TestRenewedCertificatesDisturbNobody(t *testing.T) {
 
 // TestARenewedCertificateIsFoundInItsFiles, without anybody telling the server.
 func TestARenewedCertificateIsFoundInItsFiles(t *testing.T) {
+	t.Parallel()
 	c, ca := newCluster(t, longLease), newClientAuthority(t)
 	m := c.startEncrypted("demo-1", ca)
 	serial := func() string {

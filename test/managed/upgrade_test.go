@@ -28,6 +28,7 @@ func (c *cluster) startOld(name string) *member {
 // While pods are replaced one after the other, old servers feed new ones and the other
 // way round, and the present operator has to grant all of them their leases.
 func TestThePresentOperatorLooksAfterOldServers(t *testing.T) {
+	t.Parallel()
 	if os.Getenv(oldServerVariable) == "" {
 		t.Skip("needs a server of an old version in " + oldServerVariable + ": run make test-upgrade")
 	}
@@ -77,6 +78,7 @@ func TestThePresentOperatorLooksAfterOldServers(t *testing.T) {
 // After an upgrade was taken back, an operator of level 0 finds servers of this version.
 // It names no status with its orders, and changes the lease's terms with its renewals.
 func TestAnOldOperatorLooksAfterPresentServers(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	primary, replica := c.start("demo-1"), c.start("demo-2")
 	primary.promote(1, 1)

@@ -51,6 +51,7 @@ func (c *cluster) threeMembers() [3]*member {
 // Clients that are connected notice nothing, and those that connect find a password that
 // works at any moment, although the instances learn of it one after the other.
 func TestAHundredRotationsOfThePasswordFailNoCommand(t *testing.T) {
+	t.Parallel()
 	const rotations = 100
 	password := func(n int) string { return "password-" + strconv.Itoa(n) }
 	c := newCluster(t, longLease)
@@ -135,6 +136,7 @@ func replies(c *servertest.Client, want string, args ...string) error {
 
 // The operator may be away while a process is started again.
 func TestARestartKnowsTheUsersWithoutTheOperator(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	c.users = []instance.User{application("secret-of-the-app"), {Name: "reader", Passwords: []string{instancetest.Hash("r")}, Rules: []string{"~*", "+@read"}}}
 	dir := t.TempDir()
@@ -182,6 +184,7 @@ func TestARestartKnowsTheUsersWithoutTheOperator(t *testing.T) {
 
 // The operator reads the Secrets now and then, and a program may be faster.
 func TestALoginWithANewPasswordWaitsUntilTheOperatorHasReadIt(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	c.users = []instance.User{application("old")}
 	m := c.startProcess("demo-1")
@@ -232,6 +235,7 @@ func TestWhoeverGuessesPasswordsDoesNotKeepTheOperatorBusy(t *testing.T) {
 }
 
 func TestNobodyLogsInBeforeTheOperatorHasSaidWho(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	m := c.untold(c.process("demo-1"))
 	m.promote(1, 1)
@@ -247,6 +251,7 @@ func TestNobodyLogsInBeforeTheOperatorHasSaidWho(t *testing.T) {
 
 // After an upgrade of the operator was taken back, nobody will ever tell users.
 func TestAnOperatorWithoutUsersHasInstancesThatServeEverybody(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	m := c.untold(c.process("demo-1"))
 	old := http.Client{Transport: &http.Transport{TLSClientConfig: c.authority.ClientTLS()}}
@@ -273,6 +278,7 @@ func TestAnOperatorWithoutUsersHasInstancesThatServeEverybody(t *testing.T) {
 
 // The links between instances are not clients': they stay.
 func TestClosingAClusterDisconnectsThoseWithoutAPassword(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	open := application("a")
 	open.NoPassword = true
@@ -303,6 +309,7 @@ func TestClosingAClusterDisconnectsThoseWithoutAPassword(t *testing.T) {
 
 // One mistake must not keep the others' passwords from being changed.
 func TestAMistakeInARuleIsNamedAndCostsOnlyTheRule(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	m := c.start("demo-1")
 	m.promote(1, 1)
@@ -338,6 +345,7 @@ func TestAMistakeInARuleIsNamedAndCostsOnlyTheRule(t *testing.T) {
 
 // A request that the network has held up must not bring a revoked password back.
 func TestALateRequestDoesNotBringOldUsersBack(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	m := c.start("demo-1")
 	seen := m.status()
@@ -354,6 +362,7 @@ func TestALateRequestDoesNotBringOldUsersBack(t *testing.T) {
 // The instances learn of a new password for replication one after the other, the primary
 // first.
 func TestInstancesLogInWhileTheirOwnPasswordChanges(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	c.users = []instance.User{application("a")}
 	all := c.threeMembers()
@@ -375,6 +384,7 @@ func TestInstancesLogInWhileTheirOwnPasswordChanges(t *testing.T) {
 }
 
 func TestNoSpellingOfAnEpochLetsAClientFenceAnOpenCluster(t *testing.T) {
+	t.Parallel()
 	m := newCluster(t, longLease).start("demo-1")
 	m.lead()
 	for _, epoch := range []string{"2", "02", "+2"} {
@@ -386,6 +396,7 @@ func TestNoSpellingOfAnEpochLetsAClientFenceAnOpenCluster(t *testing.T) {
 }
 
 func TestWhoGaveThePasswordBeforeAClusterWasOpenedStaysWhenItCloses(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	c.users = []instance.User{application("a")}
 	m := c.start("demo-1")
@@ -399,6 +410,7 @@ func TestWhoGaveThePasswordBeforeAClusterWasOpenedStaysWhenItCloses(t *testing.T
 }
 
 func TestAClientWithoutThePasswordDoesNotStayAboveMaxclients(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, longLease)
 	c.users = []instance.User{application("a")}
 	m := c.start("demo-1", "--maxclients", "1")
