@@ -28,9 +28,10 @@ CRASHES ?= 3000
 COMPARISONS ?= 1000
 SOAK ?= 1h
 
-# go test, with a record for the report of hack/stages. The server's profile would compile the standard library
-# again. Most tests wait more than they compute, so more of them run at once than there are cores.
-GO_TEST = "$$(hack/get-tool gotestsum)" --format-hide-empty-pkg --hide-summary skipped --jsonfile dist/stages/$@.json -- -pgo=off -parallel 4
+# go test, with a record for the report of hack/stages. Go's cache of results does not know which peers and programs
+# a test has used. The server's profile would compile the standard library again. Most tests wait more than they
+# compute, so more of them run at once than there are cores.
+GO_TEST = "$$(hack/get-tool gotestsum)" --format-hide-empty-pkg --hide-summary skipped --jsonfile dist/stages/$@.json -- -count=1 -pgo=off -parallel 4
 # In front of a command whose tests need a kube-apiserver, or also cert-manager.
 WITH_APISERVER = KUBEBUILDER_ASSETS=$${KUBEBUILDER_ASSETS:-$$(hack/cluster/cluster envtest-assets)} && export KUBEBUILDER_ASSETS &&
 WITH_CERT_MANAGER = $(WITH_APISERVER) CERT_MANAGER_ASSETS=$$(controllers/testdata/cert-manager/build) && export CERT_MANAGER_ASSETS &&
@@ -114,7 +115,7 @@ test-fast: ## Tests that need neither Kubernetes nor the end-to-end cluster: a f
 
 .PHONY: test-failover
 test-failover: ## The operator with a real kube-apiserver and real servers, through failovers and a resync
-	$(WITH_APISERVER) $(GO_TEST) -count=1 -run '^Test(KilledPrimary|FrozenPrimary|Switchover|AStoppedReplicaResyncsPartially)$$' ./test/control
+	$(WITH_APISERVER) $(GO_TEST) -run '^Test(KilledPrimary|FrozenPrimary|Switchover|AStoppedReplicaResyncsPartially)$$' ./test/control
 
 .PHONY: test-demo
 test-demo: ## The embedded demo, which is removed afterwards
@@ -159,7 +160,7 @@ soak: ## SOAK (1h) beside 20 processes that never rest: no primary may be replac
 
 .PHONY: interop
 interop: peer-redis70 peer-valkey81 peer-redis88 ## Replication with the real redis-server and Valkey, in both directions
-	$(GO_TEST) -parallel 2 -count=1 -short ./test/interop/...
+	$(GO_TEST) -parallel 2 -short ./test/interop/...
 
 .PHONY: newest
 newest: peers ## The same with the newest Redis and Valkey, whose table in docs/compatibility.md is written anew, and random commands there
@@ -172,7 +173,7 @@ agreement: peers ## Random commands at a primary whose replica is a real server,
 
 .PHONY: clients
 clients: peer-redis70 ## What applications do with clients in Go, JavaScript, Python and Rust, redis-cli and Sentinel
-	$(GO_TEST) -count=1 -short ./test/clients/...
+	$(GO_TEST) -short ./test/clients/...
 
 .PHONY: differential
 differential: peer-redis70 ## Random commands of all groups, here and on redis-server, for SECONDS each way: new seeds every time

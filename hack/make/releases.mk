@@ -8,7 +8,7 @@ OPEN_VERSION = 4adef77
 
 .PHONY: test-compat
 test-compat: ## Whatever was released is still there, and its data directories and archives open whole
-	$(GO_TEST) -count=1 ./test/compat -releases
+	$(GO_TEST) ./test/compat -releases
 
 .PHONY: test-upgrade
 test-upgrade: ## Clusters of the last releases get the present operator and image under writes; requests to older servers

@@ -71,7 +71,7 @@ func (n *Network) Close() { n.close() }
 // NewAddress returns one that has not been given out, until some 65,000 have.
 func (n *Network) NewAddress() string {
 	i := n.given.Add(1) - 1
-	return fmt.Sprintf("%s.%d.%d", n.prefix, i/254%256, 1+i%254)
+	return fmt.Sprintf("%s.%d.%d", n.prefix, 1+i/254%255, 1+i%254) // connections come from x.x.0.1
 }
 
 // Route returns the host:port of an instance to which a Service leads; empty when there is none.
