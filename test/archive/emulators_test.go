@@ -26,7 +26,7 @@ var emulators = flag.Bool("emulators", false, "install the emulators of Azure an
 
 func emulator(t *testing.T, name string) (program, port string) {
 	if !*emulators {
-		t.Skip("run by make test-stores")
+		t.Skip("needs the emulators: run make test-stores")
 	}
 	return storetest.Install(t, name), strconv.Itoa(servertest.FreePort(t))
 }
