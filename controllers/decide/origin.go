@@ -9,6 +9,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/internal/lineage"
 )
 
 // A cluster that moves in follows a server outside, its origin. Elections are the same as
@@ -263,10 +264,22 @@ func (s situation) substitute(members []Member, epoch uint64) string {
 	return best
 }
 
-// mayOutliveOrigin reports whether an instance may have data that the origin has lost. The lost primary has none
-// unless its link was last seen to be down.
+// mayOutliveOrigin reports whether an instance may have data that the origin has lost. Nobody waits for the lost primary
+// unless its link was last seen to be down; outlivedOrigin keeps its data when it returns.
 func (s situation) mayOutliveOrigin(m Member) bool {
 	st := m.View.Status
 	return st != nil && hasContent(st) && !knownEmpty(m) &&
 		(m.Name != s.old().Name || st.Upstream != nil && st.Upstream.State != instance.LinkConnected)
+}
+
+// outlivedOrigin reports whether an instance comes back with data that the origin has lost meanwhile: a substitute
+// had nothing to lose, and has taken another history. One that follows already was there when that was judged.
+func (s situation) outlivedOrigin(m Member) bool {
+	st, ps := m.View.Status, s.primary.View.Status
+	if !s.movesIn() || s.originSpec() == nil || !s.originLinked() || !hasContent(st) || st.Offset == nil || s.follows(m) {
+		return false
+	}
+	id, own := st.History.ReplicationID, lineage.Copy{History: lineage.FromStream(st.History.Stream(), *st.Offset)}
+	return id != ps.History.ReplicationID && id != s.cluster.Spec.Bootstrap.DiscardHistory &&
+		!lineage.Judge(own, lineage.FromStream(ps.History.Stream(), *ps.Offset)).MayGiveWay()
 }

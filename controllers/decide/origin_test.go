@@ -188,3 +188,26 @@ func TestMovingInOverwritesNoVolumeOfAnotherCluster(t *testing.T) {
 		})
 	}
 }
+
+// The primary had the only copy, and was away while an empty substitute followed an origin that had lost its data.
+func TestAMigrationKeepsTheCopyThatComesBack(t *testing.T) {
+	for _, tt := range []struct {
+		name, history, discard string
+		kept                   bool
+	}{
+		{"the origin has lost it", "lost", "", true},
+		{"a person gives it up", "lost", "lost", false},
+		{"the origin has only failed over", "earlier", "", false},
+	} {
+		c, obs := movingCluster()
+		c.Spec.Bootstrap.DiscardHistory = tt.discard
+		primary, back := obs.Members[0].View.Status, obs.Members[2].View.Status
+		primary.History.SecondReplicationID, primary.History.SecondValidThrough = "earlier", 10
+		back.Role, back.RoleEpoch, back.Upstream, back.Keys = instance.RoleUnassigned, 0, nil, ptr(int64(500))
+		back.History = instance.History{ReplicationID: tt.history}
+		stalled := conditionOf(c, obs, v1alpha1.ConditionStalled).Message
+		if orders := Decide(c, obs, testNow).Follow; (len(orders) == 0) != tt.kept || strings.Contains(stalled, "demo-3 does not follow") != tt.kept {
+			t.Errorf("%s: the orders are %+v, and Stalled says %q", tt.name, orders, stalled)
+		}
+	}
+}

@@ -115,7 +115,7 @@ func (s situation) followable(m Member) bool {
 func (s situation) wouldWipe(m Member) bool {
 	st := m.View.Status
 	return m.Name != s.status.Primary && s.acting() && m.View.Heard(s.now, s.silence) &&
-		(fromOutside(st) || hasContent(st) && s.ofAnotherCluster(st)) && needsFullCopy(st, s.primary.View.Status)
+		(fromOutside(st) || hasContent(st) && s.ofAnotherCluster(st) || s.outlivedOrigin(m)) && needsFullCopy(st, s.primary.View.Status)
 }
 
 // unwiped describes each instance that is not told to follow because of that.
