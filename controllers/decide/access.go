@@ -48,12 +48,12 @@ func Access(c *v1alpha1.LockstepCluster, obs Observation, kept v1alpha1.AccessMo
 	return asked
 }
 
-// withoutUsers returns the instances in touch whose servers do not know users. They serve
+// withoutUsers returns the instances whose servers did not know users when they were last heard. They serve
 // everybody, and cannot log in at a primary that does not.
 func (s situation) withoutUsers() []string {
 	var old []string
 	for _, m := range s.obs.Members {
-		if m.View.Heard(s.now, s.silence) && m.View.Status.Users == nil {
+		if st := m.View.Status; st != nil && st.Users == nil {
 			old = append(old, m.Name)
 		}
 	}

@@ -2,6 +2,7 @@ package decide
 
 import (
 	"testing"
+	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
@@ -39,6 +40,9 @@ func TestWhoMayConnect(t *testing.T) {
 			}
 			if got := Access(c, obs, tt.kept, testNow); got != tt.want {
 				t.Errorf("%s, want %s", got, tt.want)
+			}
+			if got := Access(c, obs, tt.kept, testNow.Add(time.Minute)); got != tt.want {
+				t.Errorf("while the instances are silent: %s, want %s", got, tt.want)
 			}
 		})
 	}
