@@ -19,24 +19,13 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/server/servertest/child"
 )
 
 func TestMain(m *testing.M) { servertest.Main(m) }
-
-// program stays in dist, so that the next run links only if something has changed.
-var program = sync.OnceValues(func() (string, error) {
-	path, err := filepath.Abs("../../dist/test/" + control.Program)
-	if err != nil {
-		return "", err
-	}
-	if out, err := exec.Command("go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", path, "../../cmd/"+control.Program).CombinedOutput(); err != nil {
-		return "", fmt.Errorf("%w: %s", err, out)
-	}
-	return path, nil
-})
 
 func must(t testing.TB, err error) {
 	t.Helper()
@@ -100,9 +89,7 @@ func newDirectory(t testing.TB) location { return location{t: t, url: t.TempDir(
 
 func (l location) command(args ...string) *exec.Cmd {
 	l.t.Helper()
-	path, err := program()
-	must(l.t, err)
-	cmd := exec.CommandContext(l.t.Context(), path, append(args, l.flags...)...)
+	cmd := exec.CommandContext(l.t.Context(), rig.Program(l.t, control.Program), append(args, l.flags...)...)
 	// Loopback bypasses a proxy, so this one gets exactly the requests that must not be made.
 	fence := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		l.t.Errorf("the archiver tried to reach %s", r.Host)

@@ -15,8 +15,9 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
+
+	"github.com/lockstep-db/lockstep/internal/rig"
 )
 
 // server is one server process under measurement, on a port of its own.
@@ -24,6 +25,7 @@ type server struct {
 	name          string
 	port, tlsPort int
 	cmd           *exec.Cmd
+	running       *rig.Process // of cmd
 	dir           string
 
 	traced  chan struct{} // closed when stderr has ended
@@ -131,15 +133,18 @@ func (s *server) process() int {
 
 // run starts the process, and waits until it listens.
 func (s *server) run() error {
-	stderr, err := s.cmd.StderrPipe()
+	trace, stderr, err := os.Pipe()
 	if err != nil {
 		return err
 	}
-	if err := s.cmd.Start(); err != nil {
-		return fmt.Errorf("start %s: %w", s.cmd.Path, err)
-	}
 	s.traced = make(chan struct{})
-	go s.readTrace(stderr, s.traced)
+	go s.readTrace(trace, s.traced)
+	s.cmd.Stdout, s.cmd.Stderr = stderr, stderr
+	s.running, err = rig.Launch(s.cmd, "")
+	stderr.Close() // the trace ends with the server's copy
+	if err != nil {
+		return err
+	}
 	if err := s.waitReady(); err != nil {
 		s.stop()
 		return err
@@ -188,20 +193,14 @@ func (s *server) waitReady() error {
 // stop ends the process that start began and removes its directory.
 func (s *server) stop() {
 	// In order, if that is quick: a log that was killed leaves shared memory for its next start.
-	_ = s.cmd.Process.Signal(syscall.SIGTERM) // fails only when it has ended
-	select {
-	case <-s.traced:
-	case <-time.After(2 * time.Second):
-	}
-	s.kill()
+	s.running.Terminate(2 * time.Second)
+	<-s.traced
 	_ = os.RemoveAll(s.dir)
 }
 
 func (s *server) kill() {
-	// Errors here mean that it is gone already.
-	_ = s.cmd.Process.Kill()
+	s.running.Kill()
 	<-s.traced
-	_ = s.cmd.Wait()
 }
 
 // A line of the runtime's trace:
@@ -209,7 +208,8 @@ func (s *server) kill() {
 // The first and the third number of the sum are the two pauses.
 var traceLine = regexp.MustCompile(`^gc \d+ @[\d.]+s (\d+)%: ([\d.]+)\+[\d.]+\+([\d.]+) ms clock`)
 
-func (s *server) readTrace(r io.Reader, ended chan<- struct{}) {
+func (s *server) readTrace(r io.ReadCloser, ended chan<- struct{}) {
+	defer r.Close()
 	defer close(ended)
 	lines := bufio.NewScanner(r)
 	for lines.Scan() {

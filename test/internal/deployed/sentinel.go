@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/servertest/child"
+	"github.com/lockstep-db/lockstep/internal/rig"
 )
 
 // A Peer describes a cluster of Redis or Valkey that is set up like a Lockstep cluster.
@@ -40,14 +40,14 @@ type sentinelCluster struct {
 	Peer
 	ask       func(address string, command ...string) (string, error)
 	password  string
-	processes map[int]*exec.Cmd // by port
+	processes map[int]*rig.Process // by port
 }
 
 var versionLine = regexp.MustCompile(`^(\w+) server v=(\S+)`)
 
 // Start starts a contestant with the password and the TLS settings of another. Call stop also after an error.
 func (p Peer) Start(ctx context.Context, like *Contestant) (c *Contestant, stop func(), err error) {
-	s := &sentinelCluster{Peer: p, password: like.Password, processes: map[int]*exec.Cmd{}}
+	s := &sentinelCluster{Peer: p, password: like.Password, processes: map[int]*rig.Process{}}
 	out, err := exec.Command(p.Program, "--version").Output()
 	version := versionLine.FindStringSubmatch(string(out))
 	if version == nil {
@@ -103,19 +103,19 @@ func (s *sentinelCluster) start(port int, config string, args ...string) error {
 		return err
 	}
 	cmd := exec.Command(s.Program, append([]string{file}, args...)...)
-	cmd.Stderr = os.Stderr                                // a refused directive is reported there
+	cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr         // a refused directive is reported there
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that its forks can be killed with it
-	if err := child.Start(cmd); err != nil {
-		return fmt.Errorf("start %s: %w", s.Program, err)
+	process, err := rig.Launch(cmd, "")
+	if err == nil {
+		s.processes[port] = process
 	}
-	s.processes[port] = cmd
-	return nil
+	return err
 }
 
 func (s *sentinelCluster) kill(port int) {
-	cmd := s.processes[port]
-	_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) // it may have exited
-	_ = cmd.Wait()                                      // reports the signal
+	process := s.processes[port]
+	_ = syscall.Kill(-process.Cmd.Process.Pid, syscall.SIGKILL) // it may have exited
+	_ = process.Wait()                                          // reports the signal
 	delete(s.processes, port)
 }
 
@@ -127,7 +127,7 @@ func (s *sentinelCluster) stop() {
 
 func (s *sentinelCluster) Instances() (all []Instance) {
 	for port := firstServerPort; port < firstServerPort+members; port++ {
-		all = append(all, Instance{s.address(port), s.processes[port].Process.Pid})
+		all = append(all, Instance{s.address(port), s.processes[port].Cmd.Process.Pid})
 	}
 	return all
 }
