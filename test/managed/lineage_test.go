@@ -26,6 +26,7 @@ func TestAFollowerKeepsItsDataWhenItsSourceComesBackWithLess(t *testing.T) {
 			m.promoteBehind(1, 1, o)
 			m.connected()
 			if tt.fromSnapshot {
+				old.Client(t).AwaitInfo("persistence", "rdb_bgsave_in_progress", "0") // the child of the full resync
 				old.Client(t).Must("OK", "SAVE")
 			}
 			old.Client(t).Must("OK", "SET", "last", "copy")
