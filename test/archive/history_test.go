@@ -119,8 +119,8 @@ func TestTheLogContinuesAcrossFailoversThatTheArchiverMissed(t *testing.T) {
 	l.restore().Must("3", "GET", "n")
 }
 
+// It is not parallel: the last archiver may have all 40 MiB to compress within one wait.
 func TestAKillAtAnyMomentLeavesNothingThatRestoresWrongly(t *testing.T) {
-	t.Parallel()
 	source, l, r := startServer(t), newDirectory(t), rand.New(rand.NewPCG(1, 0))
 	c := source.Client(t)
 	c.Must("OK", "MSET", "n", "0", "copy", "0", "large", noise(5<<20))
