@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -26,7 +27,7 @@ func startCertManager(t *testing.T) {
 		t.Skip("needs cert-manager: set CERT_MANAGER_ASSETS to the folder that `controllers/testdata/cert-manager/build` prints")
 	}
 	startAPIServer(t)
-	if _, err := envtest.InstallCRDs(apiServer.config, envtest.CRDInstallOptions{Paths: []string{assets}, ErrorIfPathMissing: true}); err != nil {
+	if _, err := envtest.InstallCRDs(apiServer.config, envtest.CRDInstallOptions{Paths: []string{assets}, ErrorIfPathMissing: true, MaxTime: 2 * time.Minute}); err != nil {
 		t.Fatalf("install cert-manager's CRDs: %v", err)
 	}
 	kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
