@@ -45,8 +45,8 @@ async function aFailingJobIsTriedAgain() {
   const job = await q.add('flaky', {}, { attempts: 5, backoff: { type: 'fixed', delay: 20 } });
   assert.equal(await job.waitUntilFinished(ev, 30000), 'at last');
   assert.equal(tries, 3);
-  const hopeless = await q.add('hopeless', {}, { attempts: 1 });
   tries = -10;
+  const hopeless = await q.add('hopeless', {}, { attempts: 1 });
   await assert.rejects(hopeless.waitUntilFinished(ev, 30000), /not yet/);
   assert.equal((await q.getFailed()).length, 1);
 }
