@@ -141,7 +141,7 @@ test-race: ## The race detector over everything that has more than one goroutine
 
 .PHONY: test-apiserver
 test-apiserver: ## The operator against a real kube-apiserver and etcd
-	$(WITH_CERT_MANAGER) $(GO_TEST) ./controllers/... ./api/v1alpha1/... ./charts/... ./test/control/... ./test/docs
+	$(WITH_CERT_MANAGER) $(GO_TEST) -parallel 2 ./controllers/... ./api/v1alpha1/... ./charts/... ./test/control/... ./test/docs
 
 .PHONY: test-quorum
 test-quorum: ## Whether acknowledged writes survive in quorum mode: ten times the faults of `make test-all`, and the operator
