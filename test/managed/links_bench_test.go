@@ -126,7 +126,8 @@ func BenchmarkDistance(b *testing.B) {
 				}
 				slices.Sort(lags)
 				b.ReportMetric(1000*lags[len(lags)/2], "lag-ms")
-				p.primary.must(p.primary.api.Terms(b.Context(), instance.TermsRequest{Epoch: 1, Members: 2, LeaseMillis: p.primary.lease,
+				st := p.primary.status()
+				p.primary.must(p.primary.api.Terms(b.Context(), instance.TermsRequest{Epoch: 1, BootID: st.BootID, StatusSeq: st.Seq, Members: 2, LeaseMillis: p.primary.lease,
 					Sync: &instance.SyncTerms{Replicas: 1, Instances: []string{p.replica.status().InstanceID}}}))
 				p.primary.grant(1)
 				for _, depth := range []int{1, 2000} {
