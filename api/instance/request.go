@@ -87,6 +87,9 @@ type PromoteRequest struct {
 	// Ancestors are those of the history that begins, oldest first, each as ID/OFFSET/failover or
 	// ID/OFFSET/reloaded, with spaces between them. Standbys and archivers learn them from the instance.
 	Ancestors string `json:"ancestors,omitempty"`
+	// SlotFloor, unless 0, says that the cluster is a shard. The primary serves no slot if its ledger is before
+	// this position, as after the loss of all volumes. Servers without Status.Shard ignore it, and must not be elected.
+	SlotFloor int64 `json:"slotFloor,omitempty"`
 }
 
 // SyncTerms say what an acknowledged write promises: so many of these instances hold it,

@@ -172,6 +172,9 @@ type Status struct {
 	Config *ConfigState `json:"config,omitempty"`
 	Memory *Memory      `json:"memory,omitempty"`
 
+	// Shard is nil from servers that cannot be part of a shard.
+	Shard *ShardState `json:"shard,omitempty"`
+
 	Replicas []Replica `json:"replicas,omitempty"`
 	// SlowLinks are the replicas that fall behind, or whose full resync waits because they would.
 	SlowLinks []SlowLink `json:"slowLinks,omitempty"`
