@@ -88,6 +88,11 @@ type LockstepClusterStatus struct {
 	// +optional
 	LeaseMillis int64 `json:"leaseMillis,omitempty"`
 
+	// slotFloor is the last record of a shard's slot ledger that its set has relied on. An instance
+	// that lacks it is not elected, or serves no slot. A decision.
+	// +optional
+	SlotFloor int64 `json:"slotFloor,omitempty"`
+
 	// failover is the change of primary under way; absent when there is none. An
 	// operator that takes over continues from it. A decision.
 	// +optional
