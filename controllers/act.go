@@ -288,6 +288,7 @@ func (p *pass) promotion(epoch uint64) instance.PromoteRequest {
 		Ancestors:   decide.Ancestors(&p.c.Status),
 		Sync:        decide.FirstSyncTerms(p.c, p.obs),
 		Zone:        primary.Pod.Zone,
+		SlotFloor:   p.c.SlotFloor(),
 	}
 }
 

@@ -1,6 +1,9 @@
 package v1alpha1
 
-import "slices"
+import (
+	"math"
+	"slices"
+)
 
 // ShardSetKind is the kind of a LockstepShardSet.
 const ShardSetKind = "LockstepShardSet"
@@ -22,9 +25,18 @@ const (
 // ShardSet is the name of the set that the cluster is a shard of; empty when it is none.
 func (c *LockstepCluster) ShardSet() string { return c.Labels[LabelShardSet] }
 
-// BornShard reports whether the cluster must serve no key until its set has assigned it slots.
-func (c *LockstepCluster) BornShard() bool {
-	return c.ShardSet() != "" && c.Annotations[AnnotationAdopting] == ""
+// SlotFloorUnassigned is how status.slotFloor stores the floor that no ledger reaches. Tools that read JSON
+// numbers as floats would damage the floor itself.
+const SlotFloorUnassigned = -1
+
+// SlotFloor is what every promotion carries: 0 for a cluster that is no shard yet, and the highest number for a
+// shard that must serve no key until its set has assigned it slots.
+func (c *LockstepCluster) SlotFloor() int64 {
+	stored := c.Status.SlotFloor
+	if stored == SlotFloorUnassigned || stored == 0 && c.ShardSet() != "" && c.Annotations[AnnotationAdopting] == "" {
+		return math.MaxInt64
+	}
+	return stored
 }
 
 // Protected reports whether the cluster has FinalizerSlots.

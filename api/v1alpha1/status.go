@@ -89,7 +89,7 @@ type LockstepClusterStatus struct {
 	LeaseMillis int64 `json:"leaseMillis,omitempty"`
 
 	// slotFloor is the last record of a shard's slot ledger that its set has relied on. An instance
-	// that lacks it is not elected, or serves no slot. A decision.
+	// that lacks it is not elected, or serves no slot. With -1 all lack it. A decision.
 	// +optional
 	SlotFloor int64 `json:"slotFloor,omitempty"`
 
