@@ -40,8 +40,8 @@ type Shard struct {
 	Address string `json:"address"`
 	// Replicas has the host:port of each replica that clients may read from, by the instance's name.
 	Replicas map[string]string `json:"replicas,omitempty"`
-	// Primary is where other shards reach the primary; nil while there is none. They log in as ReplicationUser,
-	// whose password all shards share. Under TLS they know each other by it, too.
+	// Primary is where other shards reach the primary; nil while there is none. They log in as ShardUser. Under TLS
+	// both show their instance certificates, which have one CA. Name is that in the primary's; empty: the same as their own.
 	Primary *Endpoint `json:"primary,omitempty"`
 }
 

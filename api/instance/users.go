@@ -11,6 +11,10 @@ import (
 // it can introduce an instance, and so fence another one or extend its lease.
 const ReplicationUser = "lockstep-replication"
 
+// ShardUser is the user as which the shards of a set log in at each other. It is not ReplicationUser, so that a replica
+// whose primary's address has gone to a pod of another shard cannot follow that one.
+const ShardUser = "lockstep-shard"
+
 // DefaultUser is the user of clients that give a password and no name, and of those that
 // give neither.
 const DefaultUser = "default"
@@ -35,6 +39,8 @@ type UsersRequest struct {
 	// ReplicationPassword is that of ReplicationUser, which is not in Users. The instance
 	// logs in with it, and accepts it and the one before.
 	ReplicationPassword string `json:"replicationPassword"`
+	// ShardPassword is that of ShardUser, which is not in Users either; empty: the cluster is in no set.
+	ShardPassword string `json:"shardPassword,omitempty"`
 }
 
 // User is somebody who may log in. DefaultUser cannot unless it is among the users.
@@ -79,7 +85,7 @@ func (r UsersRequest) Validate() error {
 	if r.ReplicationPassword == "" {
 		return fmt.Errorf("replicationPassword is empty: want the password of user %s", ReplicationUser)
 	}
-	seen := map[string]bool{ReplicationUser: true}
+	seen := map[string]bool{ReplicationUser: true, ShardUser: r.ShardPassword != ""}
 	for i, u := range r.Users {
 		if u.Name == "" || strings.ContainsAny(u.Name, " \t\n\v\f\r\x00") {
 			return fmt.Errorf("users[%d].name %q: want a name without spaces", i, u.Name)
