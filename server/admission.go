@@ -36,7 +36,7 @@ func (s *Server) verdict(inv *invocation, entry admit.Entry, c *conn, spec *comm
 	if c.has(flagStranger) && !s.introducesReplica(c, spec, args) {
 		cmd.Session |= admit.OverLimit
 	}
-	if c.has(flagRestricted) && s.denial(inv, entry, c, spec, args).Reason != acl.Allowed {
+	if c.has(flagRestricted) && !c.movesSlots(spec) && s.denial(inv, entry, c, spec, args).Reason != acl.Allowed {
 		cmd.Session |= admit.Forbidden
 	}
 	if cmd.Class&admit.Debug != 0 && s.debugAllowed(c) {
@@ -56,7 +56,7 @@ func (s *Server) place(inv *invocation, entry admit.Entry, c *conn, spec *comman
 	} else if c.tx != nil && spec == s.execCommand {
 		inv.route = c.tx.route
 	}
-	return s.shard.Place(inv.route)
+	return s.shard.Place(&inv.route, spec, entry, c.db)
 }
 
 // unsettled are the states in which closerLook has something to add.

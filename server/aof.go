@@ -51,6 +51,7 @@ func (h linkHost) CutBase(to snapshot.FileOptions, done func(size int64, err err
 
 // CancelSnapshot implements live.Host.
 func (h linkHost) CancelSnapshot(why error) {
+	h.s.managed.mover.ReleaseCut()
 	if sn := h.s.repl.snapshot; sn != nil {
 		sn.Abort(why)
 	}

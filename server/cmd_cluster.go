@@ -4,8 +4,6 @@ import "github.com/lockstep-db/lockstep/server/command"
 
 const errClusterOff command.ReplyError = "ERR This instance has cluster support disabled"
 
-func refuseCluster(call *command.Call) { call.Fail(errClusterOff) }
-
 // mode is the word of INFO and HELLO.
 func (s *Server) mode() string {
 	if s.shard != nil {
@@ -18,12 +16,19 @@ func (s *Server) mode() string {
 // that there is none.
 func (s *Server) clusterSpecs() []*command.Spec {
 	fast := command.Fast | command.Loading | command.Stale
-	conn, asking, subcommands := command.CatConnection, refuseCluster, clusterSubcommands()
-	if s.shard != nil {
-		asking = func(call *command.Call) { call.Out.OK() } // no slot is ever half moved, so it changes nothing
-		for _, sub := range subcommands {
-			sub.Run = s.shard.Subcommand(sub.Name)
+	inShard := func(run func(*command.Call)) func(*command.Call) {
+		return func(call *command.Call) {
+			if s.shard == nil {
+				call.Fail(errClusterOff)
+				return
+			}
+			run(call)
 		}
+	}
+	conn, subcommands := command.CatConnection, clusterSubcommands()
+	asking := inShard(func(call *command.Call) { call.Out.OK() }) // no slot is ever half moved, so it changes nothing
+	for _, sub := range subcommands {
+		sub.Run = inShard(s.managed.node.Subcommand(sub.Name))
 	}
 	return []*command.Spec{
 		{Name: "readonly", Arity: 1, Flags: fast, Categories: conn, Run: cmdReadonly},
@@ -52,7 +57,7 @@ func clusterSubcommands() []*command.Spec {
 		{"reset", -2, look | command.NoScript}, {"saveconfig", 2, change}, {"set-config-epoch", 3, change},
 		{"setslot", -4, change}, {"shards", 2, read}, {"slaves", 3, look}, {"slot-stats", -4, command.Stale | command.Loading}, {"slots", 2, read},
 	} {
-		specs = append(specs, &command.Spec{Name: sub.name, Arity: sub.arity, Flags: sub.flags, Run: refuseCluster})
+		specs = append(specs, &command.Spec{Name: sub.name, Arity: sub.arity, Flags: sub.flags})
 	}
 	return specs
 }

@@ -95,6 +95,9 @@ func parseAsk(args [][]byte) (replication.Ask, bool) {
 
 // syncGate returns why this connection cannot become a replica's.
 func (s *Server) syncGate(c *conn) command.ReplyError {
+	if refusal := s.shardGate(c); refusal != "" {
+		return refusal
+	}
 	if m := s.managed.machine; m != nil && !m.ActingPrimary() && !s.isReplica() {
 		return errNoRoleToFeed
 	}
@@ -130,8 +133,7 @@ func (s *Server) cmdReplConf(call *command.Call) {
 			s.core.ApplySyncPolicy()
 		}
 	case len(words) == 2 && foldIs(words[0], shard.Option) && s.shard != nil:
-		c.flags |= flagShard
-		call.Out.OK()
+		s.greetShard(c, call)
 	case len(words) > 0 && foldIs(words[0], proxy.Option):
 		if refusal := s.takeClient(c, words[1:]); refusal != "" {
 			call.Fail(refusal)

@@ -48,6 +48,7 @@ const (
 	flagPassed      // what it sends is for the successor of this primary: see managed_passing.go
 	flagPutOff      // is in s.unfinished
 	flagShard       // forwards the messages of another shard
+	flagSource      // and may bring its slots
 )
 
 // conn is one client. The reactor owns it.

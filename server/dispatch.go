@@ -7,6 +7,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/internal/admit"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/telemetry"
+	"github.com/lockstep-db/lockstep/server/internal/transfer"
 )
 
 // request takes one request of size bytes through admission to its command. It returns false when
@@ -15,7 +16,7 @@ func (s *Server) request(c *conn, args [][]byte, size int) bool {
 	if s.stopped {
 		return false // the final snapshot is written, and no write may be acknowledged that is not in it
 	}
-	spec, err := s.commands.Resolve(args, c.has(flagPrimary))
+	spec, err := s.commands.Resolve(args, c.has(flagPrimary) || c.has(flagSource) && string(args[0]) == transfer.Command)
 	if err != nil {
 		s.rejectMalformed(c, spec, args[0], err)
 		return true

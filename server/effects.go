@@ -24,6 +24,7 @@ type effects struct {
 	flushes      bool           // one of them is a FLUSHALL or FLUSHDB
 	effectsPiece                // the last of them
 	earlier      []effectsPiece // those before, if the group is large
+	tap          func([][]byte) // gets each effect while slots move; otherwise nil
 }
 
 // effectsPiece is a part of a group.
@@ -115,6 +116,9 @@ func (e *effects) Effect(db int, args [][]byte) {
 	if !e.server.repl.Records() {
 		e.server.noteBypass()
 		return
+	}
+	if e.tap != nil {
+		e.tap(args)
 	}
 	if db != e.db {
 		e.buf = appendSelect(e.buf, db)

@@ -195,9 +195,10 @@ func (s *Server) infoCPU(b *telemetry.Info) {
 func (s *Server) infoKeyspace(b *telemetry.Info) {
 	b.Section("Keyspace")
 	for i := range s.keyspace.Databases() {
-		if db := s.keyspace.DB(i); db.Len() > 0 {
-			line := telemetry.AppendInt(append(b.Begin("db"+strconv.Itoa(i)), "keys="...), db.Len())
-			line = telemetry.AppendInt(append(line, ",expires="...), db.VolatileLen())
+		db := s.keyspace.DB(i)
+		if shown := db.Len() - db.HiddenLen(); shown > 0 {
+			line := telemetry.AppendInt(append(b.Begin("db"+strconv.Itoa(i)), "keys="...), shown)
+			line = telemetry.AppendInt(append(line, ",expires="...), min(shown, db.VolatileLen()))
 			line = telemetry.AppendInt(append(line, ",avg_ttl="...), s.expiring.AverageTTL(i))
 			b.End(telemetry.AppendInt(append(line, ",subexpiry="...), db.TimedLen()))
 		}

@@ -17,7 +17,7 @@ import (
 // notPassed are the states in which a client is not passed on.
 const notPassed = flagClosed | flagCloseAfterReply | flagCloseNow | flagPrimary | flagReplica | flagMonitor | flagMulti |
 	flagReplyOff | flagReplySkip | flagReplySkipNext | flagImporting | flagReadonly | flagUnix | flagRedirect |
-	flagStranger
+	flagStranger | flagShard
 
 // passable reports whether all that the successor has to know of a client can be told.
 func (s *Server) passable(c *conn) bool {

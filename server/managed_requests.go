@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server/admin"
 	"github.com/lockstep-db/lockstep/server/link"
 )
@@ -86,6 +87,10 @@ func (s *Server) carryOut(ctx context.Context, request any, answer func(*instanc
 		err = s.resize(r)
 	case instance.ConfigRequest:
 		err = s.reconfigure(r)
+	case instance.SlotMapRequest:
+		err = s.setSlotMap(r)
+	case instance.SlotOrder:
+		err = s.orderSlots(r)
 	case instance.UsersRequest:
 		s.setUsers(r, answer)
 		return
@@ -120,7 +125,11 @@ func (s *Server) promote(r instance.PromoteRequest) *instance.Error {
 		return &instance.Error{Code: instance.CodeShuttingDown, Message: "the final snapshot is being written, so nothing can be added to the data"}
 	}
 	if r.Origin == nil {
-		return s.core.Promote(r, nil)
+		err := s.core.Promote(r, nil)
+		if err == nil {
+			s.managed.mover.Promoted(r.Epoch, slots.Position(r.SlotFloor))
+		}
+		return err
 	}
 	login, err := originLogin(*r.Origin)
 	if err != nil {

@@ -11,6 +11,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/internal/declared"
+	"github.com/lockstep-db/lockstep/server/internal/shard"
+	"github.com/lockstep-db/lockstep/server/internal/transfer"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/role"
 )
@@ -45,6 +47,8 @@ type managedState struct {
 	leaseEnd  *reactor.Timer // when the lease ends unless it is renewed
 	refusal   toldRefusal
 	origin    *originFollowed // of this primary, or nil
+	node      *shard.Node     // becomes Server.shard when the server has slots
+	mover     *transfer.Mover
 	growth    growth
 	seq       uint64 // of statuses, when there is no machine
 

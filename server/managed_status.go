@@ -75,7 +75,8 @@ func sameStanding(a, b *instance.Status) bool {
 		a.DiskError != b.DiskError || (a.Refusal == nil) != (b.Refusal == nil) || a.Refusal != nil && *a.Refusal != *b.Refusal ||
 		a.Stopping != b.Stopping || a.History != b.History || (a.Offset == nil) != (b.Offset == nil) || (a.Loading == nil) != (b.Loading == nil) ||
 		a.Window.CapacityBytes != b.Window.CapacityBytes || (a.SavedTail == nil) != (b.SavedTail == nil) || a.Divergence != b.Divergence ||
-		a.CaughtUp != b.CaughtUp || (a.Upstream == nil) != (b.Upstream == nil) || len(a.Replicas) != len(b.Replicas) || !a.Sync.SameStanding(b.Sync) || !reflect.DeepEqual(a.Users, b.Users) {
+		a.CaughtUp != b.CaughtUp || (a.Upstream == nil) != (b.Upstream == nil) || len(a.Replicas) != len(b.Replicas) || !a.Sync.SameStanding(b.Sync) || !reflect.DeepEqual(a.Users, b.Users) ||
+		!a.Shard.SameStanding(b.Shard) {
 		return false
 	}
 	if a.Lease != nil && b.Lease != nil && a.Lease.Sustained && !b.Lease.Sustained {
@@ -116,6 +117,7 @@ func (s *Server) managedTick() {
 	s.managed.growth.sample(s.clock.Elapsed(), s.repl.Offset())
 	s.managed.board.numbers.Store(s.counters())
 	s.aof.WatchVolume()
+	s.managed.mover.Tick()
 	s.settle(s.publish())
 	s.expectTick(s.managed.published) // settle may have put it off
 }
@@ -212,6 +214,8 @@ func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
 		st.Origin = &state
 	}
 	st.KnowsStandby = true
+	st.Shard = s.managed.mover.Describe()
+	st.Shard.MapVersion = s.managed.node.MapVersion()
 }
 
 // standaloneStatus fills in the role of a server without an operator.
@@ -290,6 +294,9 @@ func (s *Server) scrape() admin.Counters {
 		for _, f := range s.repl.Replicas() { // oldest first, so one that has reconnected counts by its new link
 			plain, wire := f.Sent()
 			u.Links[f.String()] = admin.LinkUsage{PlainBytes: plain, WireBytes: wire}
+		}
+		if s.shard != nil {
+			u.Shard = s.shard.Usage(s.keyspace.DB(0))
 		}
 		usage <- u
 	})

@@ -46,6 +46,8 @@ type toldUsers struct {
 	replicator []string // hashes of the passwords with which that user may log in here, newest first
 	file       usersWriter
 	doubted    doubtedLogins
+
+	shardPassword string // that of instance.ShardUser; empty: the cluster is in no set
 }
 
 // usersWriter writes the users to disk outside the reactor, always the newest version.
@@ -96,7 +98,11 @@ func (s *Server) setUsers(r instance.UsersRequest, answer func(*instance.Status,
 		answer(nil, &instance.Error{Code: instance.CodeOutdated, Message: fmt.Sprintf("this was decided on status %d of process %s; this is process %s, whose users changed before status %d", r.StatusSeq, r.BootID, s.runID, u.told)})
 		return
 	}
-	next, mistakes := s.users.Declare(append(declarations(r.Users), u.replication(r.ReplicationPassword)))
+	all := append(declarations(r.Users), u.replication(r.ReplicationPassword))
+	if u.shardPassword = r.ShardPassword; r.ShardPassword != "" {
+		all = append(all, acl.Declaration{Name: instance.ShardUser, Passwords: []string{hashOf([]byte(r.ShardPassword))}, Rules: shardRules})
+	}
+	next, mistakes := s.users.Declare(all)
 	u.known, u.awaited, u.version, u.mistakes = true, false, "", nil
 	for _, m := range mistakes {
 		u.mistakes = append(u.mistakes, instance.UserMistake{User: m.User, Message: m.Err.Error()})

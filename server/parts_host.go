@@ -1,7 +1,6 @@
 package server
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
@@ -12,7 +11,6 @@ import (
 	"github.com/lockstep-db/lockstep/server/internal/observers"
 	"github.com/lockstep-db/lockstep/server/internal/proxy"
 	"github.com/lockstep-db/lockstep/server/internal/pubsub"
-	"github.com/lockstep-db/lockstep/server/internal/shard"
 	"github.com/lockstep-db/lockstep/server/internal/tracking"
 	"github.com/lockstep-db/lockstep/server/internal/watch"
 	"github.com/lockstep-db/lockstep/server/link"
@@ -34,18 +32,6 @@ func (s *Server) initParts() {
 	s.observers.Attach(&s.env)
 	s.applyNotify()
 	s.applyReplicaReadOnly()
-}
-
-// initShard finds the server's place in lockstep-slots, which has the ports that replicas use.
-func (s *Server) initShard() (err error) {
-	cfg, port := s.config, s.config.Port
-	if port == 0 || cfg.TLSReplication {
-		port = cfg.TLSPort
-	}
-	if s.shard, err = shard.New(partsHost{linkHost{s}}, cmp.Or(cfg.ReplicaAnnouncePort, port)); s.shard != nil {
-		cfg.ReplicaOf = s.shard.Primary()
-	}
-	return err
 }
 
 func (s *Server) applyNotify() {
@@ -124,10 +110,6 @@ func (h partsHost) Executing() int64 {
 func (h partsHost) MaxTrackedKeys() int64 { return h.s.config.TrackingTableMaxKeys }
 
 func (h partsHost) DialSuccessor(to link.Target, then func(proxy.Socket, error)) (cancel func()) {
-	return h.s.dialPeer(to, func(p *peerSocket, err error) { then(p, err) })
-}
-
-func (h partsHost) DialShard(to link.Target, then func(link.Socket, error)) (cancel func()) {
 	return h.s.dialPeer(to, func(p *peerSocket, err error) { then(p, err) })
 }
 

@@ -20,7 +20,7 @@ const (
 // refused counts and logs a refusal where that is due, and returns its error.
 func (s *Server) refused(inv *invocation, entry admit.Entry, c *conn, spec *command.Spec, args [][]byte, why admit.Reason) command.ReplyError {
 	switch why {
-	case admit.Moved, admit.Unroutable:
+	case admit.Moved, admit.SlotHeld, admit.Unroutable:
 		return s.shard.Refusal(inv.route, entry)
 	case admit.NoPermission:
 		return s.denied(s.denial(inv, entry, c, spec, args), entry, c, spec, args)

@@ -135,6 +135,7 @@ func (s *Server) setReplicaOf(t link.Target) {
 func (h linkHost) RoleChanged(change commit.RoleChange) {
 	s := h.s
 	s.originFollows(change)
+	s.managed.mover.Demoted() // a promotion ends the last term, too
 	switch change.To {
 	case commit.Primary:
 		s.repl.savedTail, s.repl.tailBytes = nil, 0 // from now on the status is about this term as the primary

@@ -114,7 +114,7 @@ func (sc *scripting) begin(call *command.Call, name string, what admit.Script) (
 	}
 	if s.shard != nil {
 		inv.route = inv.route.ForScript(what)
-		cmd.Class |= s.shard.Place(inv.route)
+		cmd.Class |= s.shard.Place(&inv.route, call.Spec, cmd.Entry, c.db)
 	}
 	if v := admit.Decide(cmd, s.state()); v.Action != admit.Run {
 		if call.Fail(cmp.Or(admit.Text(cmd, v.Reason), s.refused(inv, cmd.Entry, c, call.Spec, call.Args, v.Reason))); v.Action == admit.Disconnect {

@@ -212,6 +212,7 @@ func (s *Server) newTable() *command.Table {
 		Config: func() *config.Config { return s.config },
 		After:  func(d time.Duration, f func()) *reactor.Timer { return s.reactor.After(d, f) }})
 	t.Add(commanddoc.Describe(slices.Concat(s.connectionSpecs(), s.transactionSpecs(), s.scriptSpecs(), s.serverSpecs(), s.telemetry.Specs(), s.clusterSpecs(), s.pubsub.Specs(), s.replicationSpecs(), s.absentSpecs()))...)
+	t.AddInternal(s.managed.mover.Specs()...)
 	s.selectCommand, _ = t.Find([]byte("select"))
 	for id := range t.Len() {
 		s.classes = append(s.classes, admit.Classify(t.ByID(id)))
@@ -295,7 +296,7 @@ func (s *Server) start(ctx context.Context) error {
 
 // loaded is called once the data set is loaded, or the load has failed.
 func (s *Server) loaded(err error) {
-	if err == nil && s.shard != nil {
+	if err == nil && len(s.config.Slots) > 0 {
 		err = s.shard.CheckData(s.keyspace.DB(0))
 	}
 	if err != nil {
@@ -324,9 +325,8 @@ func (s *Server) loaded(err error) {
 
 func (s *Server) closeEverything() {
 	s.closeListeners(listenTCP, listenTLS, listenUnix) // first: who loses its connection finds that out by connecting again
-	if s.shard != nil {
-		s.shard.Close()
-	}
+	s.managed.node.Close()
+	s.managed.mover.Close()
 	s.stopReplication()
 	s.stopManaged()
 	for _, c := range s.conns {

@@ -54,6 +54,7 @@ func (s *Server) noteLoad(l *snapshot.Load, err error) {
 	s.dropped += l.Garbage
 	if err == nil {
 		s.repl.loads = loadStats{l.Keys, l.Expired}
+		_ = s.managed.mover.LoadLedger(l.Ledger) // the load has checked it
 		s.observers.Added(keys.All)
 	}
 }

@@ -55,6 +55,7 @@ func (s *Server) beginSnapshot(purpose commit.Purpose, sink snapshot.Sink, diale
 	if whole, ok := sink.(interface{ Compresses() bool }); ok && whole.Compresses() {
 		options.Compress = false
 	}
+	s.managed.mover.ReleaseCut()
 	begun, err := s.snapshotOwner().Begin(options, sink, func(err error) {
 		s.snapshotEnded(sn, err)
 		if done != nil {
@@ -88,7 +89,7 @@ func (s *Server) selectAnew() {
 // snapshotHeader returns the header of a snapshot, with the data set's position in the
 // stream.
 func (s *Server) snapshotHeader() snapshot.Header {
-	h := snapshot.Header{Version: compatVersion, Created: s.clock.Unix, Libraries: s.functions.Sources()}
+	h := snapshot.Header{Version: compatVersion, Created: s.clock.Unix, Libraries: s.functions.Sources(), Ledger: s.managed.mover.Ledger().String()}
 	if r := &s.repl; r.Log() != nil && (r.Resumable() || r.Leads()) { // a start compares it with the log on disk
 		h.Position = snapshot.Position{ID: r.History().ID, Offset: r.Offset(), DB: max(0, s.streamDB())}
 	}
@@ -168,6 +169,7 @@ func (s *Server) saveNow() error {
 		return err
 	}
 	file := s.createSnapshot(snapshot.FileOptions{Adopt: true})
+	s.managed.mover.ReleaseCut()
 	made, err := s.snapshotOwner().BeginNow(s.snapshotOptions(), file)
 	if made == nil {
 		file.Abandon()

@@ -98,6 +98,16 @@ type ShardState struct {
 	Transfer *Transfer `json:"transfer,omitempty"`
 }
 
+// SameStanding reports whether nothing differs but numbers that change all the time.
+func (s *ShardState) SameStanding(o *ShardState) bool {
+	if s == nil || o == nil {
+		return s == o
+	}
+	a, b := s.Transfer, o.Transfer
+	return s.MapVersion == o.MapVersion && s.Ledger == o.Ledger && s.BelowFloor == o.BelowFloor && (s.StrayKeys == 0) == (o.StrayKeys == 0) &&
+		(a == b || a != nil && b != nil && a.Move == b.Move && a.State == b.State)
+}
+
 // TransferState is how far the source of a move has come.
 type TransferState string
 

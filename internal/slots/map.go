@@ -10,7 +10,6 @@ import (
 
 // Map gives each slot to exactly one shard.
 type Map struct {
-	// Shards are in the order of their first slots.
 	Shards []*Shard
 	owner  [Count]*Shard
 }
@@ -18,7 +17,9 @@ type Map struct {
 // Shard is a primary, its replicas, and their slots.
 type Shard struct {
 	Nodes  []Address // the primary first
-	Ranges []Range   // ascending, and not adjacent
+	Ranges Set
+	// Epoch is what clients see as the configuration epoch.
+	Epoch uint64
 }
 
 // Address is where clients reach a server.
@@ -31,6 +32,24 @@ func (a Address) String() string { return net.JoinHostPort(a.Host, strconv.Itoa(
 
 // Owner returns the shard of a slot.
 func (m *Map) Owner(s Slot) *Shard { return m.owner[s] }
+
+// NewMap returns the map of some shards, which must have every slot once. Some may have none.
+func NewMap(shards []*Shard) (*Map, error) {
+	m, missing := &Map{Shards: shards}, All()
+	for _, s := range shards {
+		if twice := s.Ranges.Minus(missing); len(twice) > 0 {
+			return nil, fmt.Errorf("slots %s have two shards", twice)
+		}
+		missing = missing.Minus(s.Ranges)
+		for slot := range s.Ranges.Each() {
+			m.owner[slot] = s
+		}
+	}
+	if len(missing) > 0 {
+		return nil, fmt.Errorf("slots %s have no shard", missing)
+	}
+	return m, nil
+}
 
 // ParseMap reads entries of the form SLOTS PRIMARY [REPLICA ...], such as
 // "0-99,200-16383 a:6379 b:6379 100-199 c:6379". A primary may have several entries.
@@ -55,6 +74,7 @@ func ParseMap(words []string) (*Map, error) {
 		default:
 			if s.Ranges = append(s.Ranges, Range{slot, slot}); len(s.Ranges) == 1 {
 				m.Shards = append(m.Shards, s)
+				s.Epoch = uint64(len(m.Shards)) // tools expect it to be unique
 			}
 		}
 	}
@@ -68,7 +88,7 @@ func (m *Map) add(ranges string, addresses []string, shards map[Address]*Shard) 
 	}
 	var s *Shard
 	for i, text := range addresses {
-		a, err := parseAddress(text)
+		a, err := ParseAddress(text)
 		if err != nil {
 			return err
 		}
@@ -95,7 +115,8 @@ func (m *Map) add(ranges string, addresses []string, shards map[Address]*Shard) 
 	return nil
 }
 
-func parseAddress(text string) (Address, error) {
+// ParseAddress reads HOST:PORT.
+func ParseAddress(text string) (Address, error) {
 	host, digits, err1 := net.SplitHostPort(text)
 	port, err2 := strconv.ParseUint(digits, 10, 16)
 	unfit := func(r rune) bool { return r <= ' ' || r > '~' || r == ',' || r == '@' } // for a line of CLUSTER NODES

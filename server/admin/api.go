@@ -125,6 +125,8 @@ func (a *API) paths() http.Handler {
 	mux.HandleFunc(instance.PathCutover, only(http.MethodPost, accept(a, cutover)))
 	mux.HandleFunc(instance.PathUsers, only(http.MethodPost, accept(a, users)))
 	mux.HandleFunc(instance.PathConfig, only(http.MethodPost, accept(a, configure)))
+	mux.HandleFunc(instance.PathSlotMap, only(http.MethodPost, accept(a, kind[instance.SlotMapRequest]{})))
+	mux.HandleFunc(instance.PathSlotOrder, only(http.MethodPost, accept(a, kind[instance.SlotOrder]{})))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		answer(w, http.StatusNotFound, &instance.Error{Code: instance.CodeInvalidRequest, Message: fmt.Sprintf("no such path: %.100q", r.URL.Path)})
 	})
@@ -218,7 +220,7 @@ func (a *API) pause(ctx context.Context, d time.Duration) bool {
 
 // kind describes one sort of request.
 type kind[R any] struct {
-	epoch    func(R) uint64
+	epoch    func(R) uint64        // nil: the request fences nobody
 	patience func(R) time.Duration // nil: reactorPatience
 }
 
@@ -257,9 +259,11 @@ func accept[R interface{ Validate() error }](a *API, k kind[R]) http.HandlerFunc
 			answer(w, http.StatusBadRequest, &instance.Error{Code: instance.CodeInvalidRequest, Message: err.Error()})
 			return
 		}
-		if refusal := a.obey(k.epoch(request), clusterUIDOf(request)); refusal != nil {
-			a.refuse(w, r, refusal)
-			return
+		if k.epoch != nil {
+			if refusal := a.obey(k.epoch(request), clusterUIDOf(request)); refusal != nil {
+				a.refuse(w, r, refusal)
+				return
+			}
 		}
 		if !instance.SaysWhoMayLogIn(r.Header.Get(instance.LevelHeader)) {
 			a.backend.ServeEverybody()

@@ -19,6 +19,7 @@ type Usage struct {
 	BlockedClients, MaxClients      int64
 
 	Links map[string]LinkUsage // by the address of the replica
+	Shard *ShardUsage          // nil: the server has all keys
 }
 
 // LinkUsage counts what a replica was sent on its present connection, before and after compression.
@@ -48,6 +49,7 @@ var (
 	usageDescriptors   = []*prometheus.Desc{
 		descDuration, descFailures, descErrors, descUsedMemory, descMaxMemory, descEvictedKeys, descEvictedClients,
 		descLinkBytes, descBlocked, descMaxClients, descVolumeSize, descVolumeFree,
+		descSlots, descHiddenKeys, descCrossSlot, descDropped,
 	}
 )
 
@@ -62,6 +64,7 @@ func collectUsage(out sink, u *Usage) {
 	if u == nil {
 		return
 	}
+	collectShard(out, u.Shard)
 	for address, l := range u.Links {
 		out.count(descLinkBytes, l.PlainBytes, address, "plain")
 		out.count(descLinkBytes, l.WireBytes, address, "wire")

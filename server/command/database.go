@@ -87,7 +87,7 @@ func (c *Call) flushed() {
 	}
 }
 
-func runDBSize(c *Call) { c.Out.Int(int64(c.DB.Len())) }
+func runDBSize(c *Call) { c.Out.Int(int64(c.DB.Len() - c.DB.HiddenLen())) }
 
 func runSwapDB(c *Call) {
 	a, ok := c.swapArg(1, errSwapFirst)
@@ -98,7 +98,7 @@ func runSwapDB(c *Call) {
 	if !ok {
 		return
 	}
-	n := int64(c.Keyspace.Databases())
+	n := int64(c.Keyspace.Selectable())
 	if a < 0 || a >= n || b < 0 || b >= n {
 		c.Fail(ErrDBOutOfRange)
 		return

@@ -193,7 +193,7 @@ func (c *Call) DBArg(i int) (*store.DB, bool) {
 	if !ok {
 		return nil, false
 	}
-	if n < 0 || n >= int64(c.Keyspace.Databases()) {
+	if n < 0 || n >= int64(c.Keyspace.Selectable()) {
 		c.Fail(ErrDBOutOfRange)
 		return nil, false
 	}

@@ -31,6 +31,15 @@ func (t *Table) Rename(from, to string) error {
 	return nil
 }
 
+// AddInternal adds commands that only streams can call. Neither COMMAND nor ACL CAT lists them.
+func (t *Table) AddInternal(specs ...*Spec) {
+	t.Add(specs...)
+	t.top = t.top[:len(t.top)-len(specs)]
+	for _, s := range specs {
+		s.trueName, s.Categories = []byte(s.Name), 0
+	}
+}
+
 // ErrNoSuchCommand says that there is nothing to rename.
 var ErrNoSuchCommand = errors.New("there is no such command")
 

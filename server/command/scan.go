@@ -11,7 +11,7 @@ func runKeys(c *Call) {
 	pattern, all := newGlob(c.Args[1]), string(c.Args[1]) == "*"
 	mark, n := c.Out.Mark(), 0
 	c.DB.Each(func(e store.Entry) bool {
-		if (all || pattern.matches(e.Key())) && !c.expired(e) {
+		if (all || pattern.matches(e.Key())) && !c.expired(e) && !c.Keyspace.Hides(e.Key()) {
 			c.Out.Bulk(e.Key())
 			n++
 		}
@@ -127,7 +127,7 @@ func (c *Call) scanPage(cursor uint64, o scanOptions) (next uint64, keys int) {
 	visited, pattern, wanted := int64(0), newGlob(o.pattern), typeNamed(o.typeName)
 	visit := func(e store.Entry) {
 		visited++
-		if o.pattern != nil && !pattern.matches(e.Key()) {
+		if o.pattern != nil && !pattern.matches(e.Key()) || c.Keyspace.Hides(e.Key()) {
 			return
 		}
 		// Redis removes the expired before it filters by type, too.
@@ -184,6 +184,9 @@ func runRandomKey(c *Call) {
 		e, ok := c.DB.RandomEntry(c.Rand())
 		if !ok {
 			break
+		}
+		if c.Keyspace.Hides(e.Key()) {
+			continue
 		}
 		if !c.expired(e) {
 			c.Out.Bulk(e.Key())

@@ -1,6 +1,9 @@
 package dataset
 
-import "github.com/lockstep-db/lockstep/server/store"
+import (
+	"github.com/lockstep-db/lockstep/server/rdb"
+	"github.com/lockstep-db/lockstep/server/store"
+)
 
 // IsNote reports whether an auxiliary field of a snapshot is about the value in front of
 // it. Such notes hold what no encoding of the value can hold that all servers read.
@@ -20,5 +23,15 @@ func LoadNote(db *store.DB, name, note []byte) error {
 	case releasedNote:
 		return loadReleased(db, note)
 	}
+	if string(note) == shardNote {
+		return nil
+	}
 	return loadTimes(db, note)
 }
+
+// shardNote is too short for the length that it begins with.
+const shardNote = "~this is the snapshot of a shard"
+
+// AppendShardNote adds a note that releases without shards cannot read. They would drop the ledger, and serve
+// hidden keys. Redis and Valkey ignore it.
+func AppendShardNote(dst []byte) []byte { return rdb.AppendAux(dst, timesNote, shardNote) }

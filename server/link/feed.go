@@ -108,6 +108,9 @@ func (n *Node) NewFeed(c Conn) *Feed { return &Feed{node: n, conn: c, out: c} }
 // connection comes from here.
 func (f *Feed) Attached() bool { return f != nil && f.attached }
 
+// SnapshotOnly reports whether the client has said that it wants no stream.
+func (f *Feed) SnapshotOnly() bool { return f.rdbOnly }
+
 // Online reports whether the replica has its data set, and gets the stream.
 func (f *Feed) Online() bool { return f.attached && f.progress.Phase == replication.Online }
 

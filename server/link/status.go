@@ -141,12 +141,7 @@ func (f *Feed) Status(now time.Duration) instance.Replica {
 	if f.hello != nil {
 		st.InstanceID = f.hello.InstanceID
 	}
-	switch {
-	case f.past != nil:
-		st.SentOffset = f.past.next - 1
-	case f.cursor != nil:
-		st.SentOffset = f.cursor.Next() - 1
-	}
+	st.SentOffset = f.sentOffset()
 	if f.progress.HasAcked {
 		acked := f.progress.Confirmed
 		st.AckedOffset = &acked
@@ -171,4 +166,24 @@ func progress(t *replication.Transfer) *instance.Progress {
 func millis(d time.Duration) *int64 {
 	ms := max(0, d.Milliseconds())
 	return &ms
+}
+
+// Unsent is the most bytes of the stream that wait for one replica or archiver that is online.
+func (n *Node) Unsent() (most int64) {
+	for _, f := range n.feeds {
+		if f.Online() {
+			most = max(most, n.Offset()-f.sentOffset())
+		}
+	}
+	return most
+}
+
+func (f *Feed) sentOffset() int64 {
+	switch {
+	case f.past != nil:
+		return f.past.next - 1
+	case f.cursor != nil:
+		return f.cursor.Next() - 1
+	}
+	return 0
 }

@@ -43,6 +43,14 @@ func (n *Node) Stamp(flush bool) {
 	}
 }
 
+// StampAfter moves the stream's clock past a time of another stream.
+func (n *Node) StampAfter(millis int64) {
+	if next := streamclock.TickEnd(millis); n.stamps() && next > max(n.time.last, n.WallClock()) {
+		n.time.last = next
+		n.append(streamclock.Append(n.time.scratch[:0], next))
+	}
+}
+
 // Stamped reports whether the last timestamp also holds for a write at now. It spares most writes the call of Stamp.
 func (n *Node) Stamped(now int64) bool {
 	return n.time.last <= now && now < streamclock.TickEnd(n.time.last)

@@ -3,6 +3,7 @@ package snapshot
 import (
 	"fmt"
 
+	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server/dataset"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/store"
@@ -134,6 +135,10 @@ func (l *Load) applyItem(it *item, key []byte) error {
 			return fmt.Errorf("load function library: %w", err)
 		}
 		return nil
+	case it.kind == rdb.KindAux && string(key) == slots.LedgerField:
+		l.Ledger = string(it.value.Data)
+		_, err := slots.ParseLedger(l.Ledger)
+		return err
 	case it.db >= len(into):
 		return fmt.Errorf("load key %q into database %d: %w (0 to %d; see the directive databases)", key, it.db, errNoSuchDB, len(into)-1)
 	case it.kind == rdb.KindEntry:

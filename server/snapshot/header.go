@@ -3,6 +3,8 @@ package snapshot
 import (
 	"strconv"
 
+	"github.com/lockstep-db/lockstep/internal/slots"
+	"github.com/lockstep-db/lockstep/server/dataset"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/replication"
 )
@@ -14,6 +16,7 @@ type Header struct {
 	Created   int64       // in Unix seconds
 	Position  Position
 	Libraries [][]byte // the sources of the function libraries
+	Ledger    string   // of a shard's slots; empty: the data is no shard's
 }
 
 // Append spells the header.
@@ -28,6 +31,9 @@ func (h *Header) Append(dst []byte) []byte {
 		dst = rdb.AppendAux(dst, notedOffset, strconv.FormatInt(p.Offset, 10))
 	}
 	dst = rdb.AppendAux(dst, "aof-base", "0")
+	if h.Ledger != "" {
+		dst = dataset.AppendShardNote(rdb.AppendAux(dst, slots.LedgerField, h.Ledger))
+	}
 	for _, source := range h.Libraries {
 		dst = rdb.AppendFunction(dst, source)
 	}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server/dataset"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/store"
@@ -40,6 +41,7 @@ type Load struct {
 	Garbage   int      // bytes of buffers that were left to the garbage collector
 	StartedAt int64    // in Unix seconds
 	Position  Position // that the snapshot names; known at the end
+	Ledger    string   // as in Header, and valid
 
 	owner     Owner
 	options   LoadOptions
@@ -166,7 +168,7 @@ func (p *parser) take(rec *rdb.Record, most, consumed int64) error {
 	switch rec.Kind {
 	case rdb.KindAux:
 		p.noted.take(rec.Key, rec.Value.Data)
-		if dataset.IsNote(rec.Key) {
+		if dataset.IsNote(rec.Key) || string(rec.Key) == slots.LedgerField {
 			p.b.add(rec)
 		}
 	case rdb.KindResizeDB:

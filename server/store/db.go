@@ -172,5 +172,9 @@ func (db *DB) SampleVolatile(r uint64, n int, visit func(Entry)) int {
 // visits each key that had expired when it began, and that is still there. A key may only escape sweeps, for up to
 // 2.3 hours, if it expired more than 24 days ago, or if sweeps have paused for that long.
 func (db *DB) SweepVolatile(now int64, n int, visit func(Entry)) (passed int, ended bool) {
-	return db.space.volatile.sweep(now, n, func(h handle) { visit(Entry{db.ks.arena, h}) })
+	return db.space.volatile.sweep(now, n, func(h handle) {
+		if e := (Entry{db.ks.arena, h}); !db.ks.Hides(e.Key()) {
+			visit(e)
+		}
+	})
 }

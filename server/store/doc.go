@@ -17,8 +17,8 @@
 // and table.go are how it is found; write.go and strings.go how it changes; cut.go and
 // freeze.go how a snapshot emits it; lend.go and draft.go how it is sent and received
 // without a copy; keyspace.go, compact.go and compact_parts.go the work put off until Step. Collections are in
-// packed.go, edit.go, object.go, members.go and dict.go, and in files named after their types.
+// packed.go, edit.go, object.go, members.go and dict.go, and in files named after their types. slots.go is what a shard adds.
 //
 // It must not know commands, connections, replication or files. It imports the
-// standard library only.
+// standard library and package slots only.
 package store

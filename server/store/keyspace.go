@@ -1,5 +1,7 @@
 package store
 
+import "github.com/lockstep-db/lockstep/internal/slots"
+
 // Keyspace is a set of numbered databases. It is owned by one goroutine.
 type Keyspace struct {
 	arena  *arena
@@ -21,6 +23,9 @@ type Keyspace struct {
 
 	producing     []*Stream // those that remember entries of producers, in no order
 	nextProducing int       // the one of them to look at next for old entries
+
+	sharded bool // see slots.go
+	hidden  slots.Set
 }
 
 // A space is what a database holds. SWAPDB exchanges the spaces of two
@@ -31,7 +36,8 @@ type space struct {
 	volatile volatileIndex
 	timed    *schedule // nil: no hash has had a field with a time
 	cut      cutProgress
-	id       int // of the database that holds it, or is to hold it, or held it last
+	counts   *slotCounts // nil: this is no shard
+	id       int         // of the database that holds it, or is to hold it, or held it last
 }
 
 // New makes an empty keyspace.
@@ -47,12 +53,16 @@ func New(o Options) *Keyspace {
 }
 
 func (k *Keyspace) newSpace(id int) *space {
-	return &space{
+	s := &space{
 		id:       id,
 		ks:       k,
 		table:    table{arena: k.arena, hash: &k.hash},
 		volatile: volatileIndex{arena: k.arena},
 	}
+	if k.sharded && id == 0 {
+		s.counts = &slotCounts{complete: true}
+	}
+	return s
 }
 
 // Databases is the number of databases.
@@ -102,7 +112,7 @@ func (k *Keyspace) Close() {
 // the server calls it from its cron and when it is idle. Entries are void after
 // it.
 func (k *Keyspace) Step(budget int) (more bool) {
-	budget = k.Reclaim(budget)
+	budget = k.countSlots(k.Reclaim(budget))
 	if budget > 0 {
 		budget -= k.arena.releaseEmptySpans() * dropCost
 		for _, db := range k.dbs {

@@ -52,13 +52,16 @@ func (s *space) reschedule(from, to handle) {
 // NextTimed is the hash with the field whose time comes first, and that time in Unix
 // milliseconds, if any field has one.
 func (db *DB) NextTimed() (e Entry, at int64, ok bool) {
-	if db.TimedLen() == 0 {
-		return Entry{}, 0, false
+	const mostHidden = 128 // behind more, fields are removed when they are read, or when the move has ended
+	for rank := range min(db.TimedLen(), mostHidden) {
+		var first spot
+		db.space.timed.seek(&first, rank)
+		it := db.space.timed.item(&first)
+		if e := (Entry{db.ks.arena, it.member}); !db.ks.Hides(e.Key()) {
+			return e, int64(it.score), true
+		}
 	}
-	var first spot
-	db.space.timed.seek(&first, 0)
-	it := db.space.timed.item(&first)
-	return Entry{db.ks.arena, it.member}, int64(it.score), true
+	return Entry{}, 0, false
 }
 
 // TimedLen is the number of hashes with fields that have a time.

@@ -78,6 +78,9 @@ func (s *space) create(hash uint64, key []byte, kind byte, size int, expireAt in
 	copy(b[want.keyAt():], key)
 	s.settle(b, hash)
 	s.table.insert(hash, h)
+	if s.counts != nil {
+		s.counts.add(hash, key, 1)
+	}
 	if s.ks.Added != nil {
 		s.added(key)
 	}
@@ -172,6 +175,9 @@ func (s *space) take(hash uint64, key []byte) handle {
 		s.unschedule(h)
 	}
 	s.table.remove(hash, p)
+	if s.counts != nil {
+		s.counts.add(hash, key, -1)
+	}
 	return h
 }
 
@@ -204,6 +210,9 @@ func (s *space) adopt(h handle, key []byte) {
 	hash := s.ks.hash.sum(key)
 	s.settle(b, hash)
 	s.table.insert(hash, h)
+	if s.counts != nil {
+		s.counts.add(hash, key, 1)
+	}
 	if s.ks.Added != nil {
 		s.added(key)
 	}

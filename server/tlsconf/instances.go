@@ -1,11 +1,13 @@
 package tlsconf
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 )
 
 var errNoName = errors.New("the certificate of the instances has neither a DNS name nor an IP address")
@@ -45,16 +47,35 @@ func (i Instances) peers() (server, client *tls.Config, err error) {
 		return nil, nil, fmt.Errorf("read authorities: there is no certificate in %s", i.CA)
 	}
 	// Both sides show this certificate, which is one for servers.
-	wanted := x509.VerifyOptions{Roots: roots, DNSName: subject, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}}
+	expect := func(state tls.ConnectionState, name string) error {
+		return verify(state, x509.VerifyOptions{Roots: roots, DNSName: name, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}})
+	}
 	server = &tls.Config{
 		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{pair}, DynamicRecordSizingDisabled: true,
 		// A resumed session would go on trusting an authority that was removed.
 		SessionTicketsDisabled: true,
-		VerifyConnection:       func(state tls.ConnectionState) error { return verify(state, wanted) },
+		VerifyConnection:       func(state tls.ConnectionState) error { return expect(state, cmp.Or(siblingName(state), subject)) },
 	}
 	client = server.Clone()
 	server.ClientAuth = tls.RequireAnyClientCert
 	client.ServerName = asked
+	client.VerifyConnection = func(state tls.ConnectionState) error {
+		if state.ServerName == namelessInstance {
+			return expect(state, subject)
+		}
+		return expect(state, state.ServerName) // a link to another shard asks for that one's
+	}
 	client.InsecureSkipVerify = true // VerifyConnection does it
 	return server, client, nil
+}
+
+// siblingName is the name in the other side's certificate if it is that of any cluster's instances. Only the shards of
+// one set share a CA, so only they pass with it.
+func siblingName(state tls.ConnectionState) string {
+	if shown := state.PeerCertificates; len(shown) > 0 && len(shown[0].DNSNames) > 0 {
+		if name := shown[0].DNSNames[0]; strings.HasPrefix(name, "instances.") && strings.HasSuffix(name, ".lockstep.dev") {
+			return name
+		}
+	}
+	return ""
 }

@@ -19,7 +19,7 @@ const (
 	Take              // serve the slots
 )
 
-// Message is a source's request.
+// Message is a source's request. Servers exchange it as JSON, so the names of its fields have to stay.
 type Message struct {
 	Plan
 	Kind Kind

@@ -32,7 +32,7 @@ const (
 func (e Entry) Nested() bool { return e >= Queued }
 
 // Class is what sets a command apart, beyond its flags.
-type Class uint16
+type Class uint32
 
 // The classes that follow from a command's name.
 const (
@@ -60,7 +60,8 @@ const (
 
 	OwnSlot
 	ForeignSlot
-	NoSlot // its keys are in several, or it cannot run in a shard at all
+	HeldSlot // it is being handed to another shard
+	NoSlot   // its keys are in several, or it cannot run in a shard at all
 )
 
 // Classify returns the classes of a command. They never change, so callers keep them.

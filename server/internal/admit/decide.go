@@ -78,13 +78,18 @@ func divert(c Command, s State, all Reason) (v Verdict, diverted bool) {
 func objected(c Command, s State, all Reason) Verdict {
 	why := c.Entry.told(all)
 	leaseless := why&(NoLease|MayBeStale) != 0
+	// The address of a shard is a Service, which may still lead here. A client that kept this connection for it
+	// would be redirected in a circle.
+	toOwnShard := why == Moved && c.Class&OwnSlot != 0 && s.Any(Managed)
 	switch {
 	case leaseless && all&ScriptBusy != 0:
 		return refuse(ScriptBusy) // a busy server has read no heartbeats, so this is the real reason
-	case leaseless && s.Any(LeasePending):
+	case leaseless && s.Any(LeasePending), why == SlotHeld:
 		return wait(why)
-	case why&(misplaced|MayBeStale) != 0 && c.hasSuccessor(s):
+	case (why&(misplaced|MayBeStale) != 0 || toOwnShard) && c.hasSuccessor(s):
 		return toSuccessor(s)
+	case toOwnShard:
+		return Verdict{Action: Disconnect, Reason: why}
 	}
 	return refuse(why)
 }

@@ -20,6 +20,7 @@ const (
 	NoPermission
 	Unroutable
 	Moved     // its slot is served elsewhere
+	SlotHeld  // it waits to learn where
 	AtPrimary // the client is to be redirected
 	NoMemory
 	NoRole
@@ -92,7 +93,7 @@ func objections(c Command, s State) Reason {
 		when(c.Entry >= ScriptCall && c.Flags&command.NoScript != 0, NotInScript)
 	if c.Session&FromStream == 0 {
 		r |= when(c.Class&ReadOnlyScript != 0 && c.mayWrite(), ScriptMayNotWrite)
-		if c.Class&(OwnSlot|ForeignSlot|NoSlot) != 0 {
+		if c.Class&(OwnSlot|ForeignSlot|HeldSlot|NoSlot) != 0 {
 			r |= againstSlot(c, s)
 		}
 		if c.Session != 0 {
@@ -108,7 +109,8 @@ func objections(c Command, s State) Reason {
 // againstSlot lets a replica serve its shard's subscribers, and its reads after READONLY.
 func againstSlot(c Command, s State) Reason {
 	forPrimary := c.Flags&command.Write != 0 || publishes(c.Flags) || c.Session&ReadsReplicas == 0 && c.Class&ForSubscribers == 0
-	return when(c.Class&NoSlot != 0, Unroutable) | when(c.Class&ForeignSlot != 0 || s.Any(Following) && forPrimary, Moved)
+	return when(c.Class&NoSlot != 0, Unroutable) | when(c.Class&HeldSlot != 0, SlotHeld) |
+		when(c.Class&ForeignSlot != 0 || s.Any(Following) && forPrimary, Moved)
 }
 
 func againstClient(c Command, s State) Reason {

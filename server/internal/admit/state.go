@@ -110,3 +110,6 @@ func (s State) Expires() bool { return !s.Any(still | Loading | Passive | Import
 
 // Evicts reports whether the server may delete keys to free memory.
 func (s State) Evicts() bool { return !s.Any(still|Loading) && (s.Any(Following) || s.Originates()) }
+
+// MovesSlots reports whether the server may write a record of its ledger. That is too small to wait for a busy disk.
+func (s State) MovesSlots() bool { return !s.Any(still&^Congested | Loading | Passive | notLeading) }

@@ -9,6 +9,8 @@
 package blocked
 
 import (
+	"slices"
+
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/keys"
 	"github.com/lockstep-db/lockstep/server/store"
@@ -60,10 +62,14 @@ func (k *Table) GoneKeys() int { return k.goneKeys }
 func (k *Table) Timed() int { return k.timed }
 
 // Clients returns those that wait, each once.
-func (k *Table) Clients() (all []Client) {
+func (k *Table) Clients() []Client { return k.ClientsOf(keys.All) }
+
+// ClientsOf returns those that wait for one of some keys, each once.
+func (k *Table) ClientsOf(some keys.Set) (all []Client) {
+	among := func(p waitPlace) bool { return some(p.queue.key) }
 	for _, q := range k.queues {
 		for p := q.first; p != nil; p = p.next {
-			if p == &p.wait.places[0] {
+			if p == &p.wait.places[0] && slices.ContainsFunc(p.wait.places, among) {
 				all = append(all, p.wait.client)
 			}
 		}

@@ -70,6 +70,7 @@ type logState struct {
 	written int64
 	failure error // why the disk does not take writes; nil: it does
 	crowded bool  // so much waits for the disk that writes are held back
+	pinned  bool  // see KeepSyncing
 
 	asked    bool       // LogMoved will be called
 	flush    link.Timer // until what waits in shared memory is written

@@ -64,10 +64,18 @@ func (c *Core) SyncPolicy() aof.Policy {
 	switch word := c.host.Config().AppendFsync; {
 	case word == "always", c.log.claim.stored == ClaimsSynced, c.node.OwesSyncs():
 		return aof.Always
-	case word == "no":
+	case word == "no" && !c.log.pinned:
 		return aof.Never
 	}
 	return aof.EverySecond
+}
+
+// KeepSyncing makes appendfsync no count as everysec. The operator has to know when a shard's ledger is on disk.
+func (c *Core) KeepSyncing() {
+	if !c.log.pinned {
+		c.log.pinned = true
+		c.ApplySyncPolicy()
+	}
 }
 
 // ApplySyncPolicy has the Log follow SyncPolicy.

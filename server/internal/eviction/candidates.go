@@ -7,10 +7,13 @@ import (
 )
 
 func (v *Evictor) evictionCandidate() (db *store.DB, key []byte, ok bool) {
-	if v.policy.choose == nil {
-		return v.randomCandidate()
-	}
 	for range maxSampleRounds {
+		if v.policy.choose == nil {
+			if db, key, ok = v.randomCandidate(); !ok || !v.env.Keyspace.Hides(key) {
+				return db, key, ok
+			}
+			continue
+		}
 		if (v.pool.ahead <= 0 || v.pool.n == 0) && !v.fillPool() {
 			return nil, nil, false
 		}
@@ -20,7 +23,7 @@ func (v *Evictor) evictionCandidate() (db *store.DB, key []byte, ok bool) {
 				break // all candidates were gone, so take new samples
 			}
 			d := v.env.Keyspace.DB(c.db)
-			if e, exists := d.Find(c.key); exists {
+			if e, exists := d.Find(c.key); exists && !v.env.Keyspace.Hides(c.key) {
 				if _, volatile := e.ExpireAt(); volatile || !v.policy.volatile {
 					v.pool.ahead -= v.pool.due
 					return d, c.key, true
@@ -32,8 +35,8 @@ func (v *Evictor) evictionCandidate() (db *store.DB, key []byte, ok bool) {
 }
 
 // maxSampleRounds bounds the search. Each round offers at least one key that exists, so the
-// second one always finds a candidate.
-const maxSampleRounds = 4
+// second one finds a candidate, unless keys are hidden: while slots move, most of them can be.
+const maxSampleRounds = 256
 
 // fillPool offers the pool a sample of each database, and reports whether there were any keys.
 func (v *Evictor) fillPool() bool {

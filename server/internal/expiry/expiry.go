@@ -44,7 +44,7 @@ func (e *Cycle) Live(k keys.Name) (store.Entry, bool) {
 	if !found || !entry.Expired(e.clock.UnixMilli) {
 		return entry, found
 	}
-	if e.host.State().Expires() {
+	if e.host.State().Expires() && !e.env.Keyspace.Hides(entry.Key()) {
 		e.remove(db, []byte(k.Key))
 	}
 	return store.Entry{}, false

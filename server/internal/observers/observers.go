@@ -61,6 +61,12 @@ func (o *Observers) Removing(some keys.Set) {
 	o.Tracking.InvalidateAll()
 }
 
+// Leaving is called when another shard may change a set of keys from now on. Nobody here would learn of that.
+func (o *Observers) Leaving(some keys.Set) {
+	o.Watches.Leaving(some)
+	o.Tracking.InvalidateAll()
+}
+
 // Overwriting is called before keys are loaded over the present ones, and Added afterwards.
 func (o *Observers) Overwriting() { o.Tracking.InvalidateAll() }
 

@@ -148,6 +148,23 @@ func (p *Hub) UnsubscribeAll(c *Subscriber) {
 	p.clients--
 }
 
+// CloseShardChannels ends the subscriptions to some shard channels, and tells their clients, which then subscribe at
+// the new owner of the slot.
+func (p *Hub) CloseShardChannels(some keys.Set) {
+	for name, t := range p.topics[Shard] {
+		for len(t.members) > 0 && some(keys.Name{Key: name}) {
+			c := t.members[0].c
+			p.drop(c.Subscriber(), Shard, []byte(name))
+			w := resp.Writer{Proto: 3}
+			w.Push(3)
+			w.BulkString("sunsubscribe")
+			w.BulkString(name)
+			w.Int(c.Subscriber().confirmed(Shard))
+			c.Push(w.Buf)
+		}
+	}
+}
+
 // Publish sends a message to every subscriber of a channel, and returns the number
 // of copies sent.
 func (p *Hub) Publish(kind Kind, channel, payload []byte) int {

@@ -58,7 +58,7 @@ func (p *Hub) SetEvents(letters string, env *command.Env, loading func() bool) {
 // notify publishes what has happened to a key.
 func (p *Hub) notify(class command.EventClass, event string, db int, key []byte) {
 	n := &p.notifications
-	if class&n.classes == 0 || !p.listened() {
+	if class&n.classes == 0 || !p.listened() || p.keyspace.Hides(key) {
 		return
 	}
 	n.payload = append(n.payload[:0], event...)

@@ -33,7 +33,7 @@ func (f *fieldNotifications) any() bool { return f.byKey || f.byEvent || f.byFie
 
 // notifyFields publishes what has happened to fields of a hash: every step-th of args names one.
 func (p *Hub) notifyFields(event string, db int, key []byte, args [][]byte, step int) {
-	if len(args) == 0 || !p.listened() {
+	if len(args) == 0 || !p.listened() || p.keyspace.Hides(key) {
 		return
 	}
 	n := &p.notifications

@@ -15,16 +15,32 @@ import (
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
-const howToChange = "Slots and roles are fixed by lockstep-slots: change that directive on all servers, and restart them."
+func (n *Node) howToChange() string {
+	if n.host.Config().Managed {
+		return "The operator decides slots and roles: scale the LockstepShardSet, or use kubectl lockstep on one of its shards."
+	}
+	return "Slots and roles are fixed by lockstep-slots: change that directive on all servers, and restart them."
+}
 
 // Subcommand returns the function of a subcommand of CLUSTER.
 func (n *Node) Subcommand(name string) func(*command.Call) {
+	run := n.subcommand(name)
+	return func(c *command.Call) {
+		if n.slots == nil {
+			c.Fail(errNoMap)
+			return
+		}
+		run(c)
+	}
+}
+
+func (n *Node) subcommand(name string) func(*command.Call) {
 	if run := map[string]func(*command.Call){
 		"slots": n.cmdSlots, "shards": n.cmdShards, "nodes": n.cmdNodes, "info": n.cmdInfo, "replicas": n.cmdReplicas, "slaves": n.cmdReplicas,
-		"countkeysinslot": cmdCountKeys, "getkeysinslot": cmdGetKeys, "help": cmdHelp, "count-failure-reports": n.cmdFailureReports,
+		"countkeysinslot": n.cmdCountKeys, "getkeysinslot": n.cmdGetKeys, "help": n.cmdHelp, "count-failure-reports": n.cmdFailureReports,
 		"keyslot":   func(c *command.Call) { c.Out.Int(int64(slots.Of(c.Args[2]))) },
 		"myid":      func(c *command.Call) { c.Out.BulkString(nodeID(n.self)) },
-		"myshardid": func(c *command.Call) { c.Out.BulkString(shardID(n.own)) },
+		"myshardid": func(c *command.Call) { c.Out.BulkString(n.shardID()) },
 		"links":     func(c *command.Call) { c.Out.Array(0) }, // of the cluster bus, which does not exist
 		"slot-stats": func(c *command.Call) {
 			c.Fail("ERR CLUSTER SLOT-STATS is not supported. Use CLUSTER COUNTKEYSINSLOT, or HOTKEYS.")
@@ -33,21 +49,19 @@ func (n *Node) Subcommand(name string) func(*command.Call) {
 		return run
 	}
 	return func(c *command.Call) {
-		c.Fail(command.ReplyError("ERR CLUSTER " + strings.ToUpper(name) + " is not supported. " + howToChange))
+		c.Fail(command.ReplyError("ERR CLUSTER " + strings.ToUpper(name) + " is not supported. " + n.howToChange()))
 	}
 }
 
 // All nodes derive the same IDs from the map, without talking to each other.
 func nodeID(a slots.Address) string { return digest("node " + a.String()) }
-func shardID(s *slots.Shard) string { return digest("shard " + s.Ranges[0].String()) }
+
+func (n *Node) shardID() string { return digest("shard " + cmp.Or(n.told.Self, n.own.Ranges.String())) }
 
 func digest(text string) string {
 	sum := sha256.Sum256([]byte(text))
 	return hex.EncodeToString(sum[:20])
 }
-
-// epoch is a shard's configuration epoch, which tools expect to be unique.
-func (n *Node) epoch(s *slots.Shard) int { return slices.Index(n.slots.Shards, s) + 1 }
 
 func (n *Node) cmdSlots(c *command.Call) {
 	var all []slots.Range
@@ -100,7 +114,7 @@ func (n *Node) describe(out *resp.Writer, s *slots.Shard, a slots.Address) {
 	if a == s.Nodes[0] {
 		role = "master"
 	}
-	if n.host.Config().TLSReplication {
+	if cfg := n.host.Config(); cfg.TLSReplication || cfg.Managed && cfg.TLSPort != 0 {
 		port = "tls-port"
 	}
 	if a == n.self {
@@ -137,7 +151,7 @@ func (n *Node) line(s *slots.Shard, a slots.Address) string {
 	if a == n.self {
 		role = "myself," + role
 	}
-	return fmt.Sprintf("%s %s:%d@0 %s 0 0 %d connected%s", nodeID(a), a.Host, a.Port, role, n.epoch(s), served)
+	return fmt.Sprintf("%s %s:%d@0 %s 0 0 %d connected%s", nodeID(a), a.Host, a.Port, role, s.Epoch, served)
 }
 
 func (n *Node) cmdNodes(c *command.Call) {
@@ -174,14 +188,21 @@ func (n *Node) cmdFailureReports(c *command.Call) {
 
 // cmdInfo says ok while other shards are down: clients would otherwise stop using this one.
 func (n *Node) cmdInfo(c *command.Call) {
+	size, epoch := 0, uint64(0)
+	for _, s := range n.slots.Shards {
+		size, epoch = size+min(1, len(s.Ranges)), max(epoch, s.Epoch)
+	}
 	c.Out.Verbatim("txt", fmt.Sprintf("cluster_state:ok\r\ncluster_slots_assigned:%[1]d\r\ncluster_slots_ok:%[1]d\r\n"+
 		"cluster_slots_pfail:0\r\ncluster_slots_fail:0\r\ncluster_known_nodes:%[2]d\r\ncluster_size:%[3]d\r\n"+
-		"cluster_current_epoch:%[3]d\r\ncluster_my_epoch:%[4]d\r\ncluster_stats_messages_publish_dropped:%[5]d\r\n",
-		slots.Count, len(n.lines()), len(n.slots.Shards), n.epoch(n.own), n.dropped))
+		"cluster_current_epoch:%[6]d\r\ncluster_my_epoch:%[4]d\r\ncluster_stats_messages_publish_dropped:%[5]d\r\n",
+		slots.Count, len(n.lines()), size, n.own.Epoch, n.dropped, epoch))
 }
 
 // keysIn visits up to most keys of a slot, and returns their number. There is no index, so it costs what KEYS does.
 func keysIn(db *store.DB, slot, most int64, visit func(key []byte)) (n int64) {
+	if ks := db.Keyspace(); ks.Counted() {
+		most = min(most, ks.KeysIn(slots.Set{{First: slots.Slot(slot), Last: slots.Slot(slot)}}))
+	}
 	db.Each(func(e store.Entry) bool {
 		if n < most && int64(slots.Of(e.Key())) == slot {
 			visit(e.Key())
@@ -192,35 +213,41 @@ func keysIn(db *store.DB, slot, most int64, visit func(key []byte)) (n int64) {
 	return n
 }
 
-func cmdCountKeys(c *command.Call) {
+func (n *Node) cmdCountKeys(c *command.Call) {
 	switch slot, ok := resp.ParseInt(c.Args[2]); {
 	case !ok:
 		c.Fail(command.ErrNotInteger)
 	case slot < 0 || slot >= slots.Count:
 		c.Fail("ERR Invalid slot")
+	case !n.serves(slots.Slot(slot)):
+		c.Out.Int(0)
+	case c.Keyspace.Counted():
+		c.Out.Int(c.Keyspace.KeysIn(slots.Set{{First: slots.Slot(slot), Last: slots.Slot(slot)}}))
 	default:
 		c.Out.Int(keysIn(c.DB, slot, math.MaxInt64, func([]byte) {}))
 	}
 }
 
-func cmdGetKeys(c *command.Call) {
+func (n *Node) cmdGetKeys(c *command.Call) {
 	slot, ok1 := resp.ParseInt(c.Args[2])
 	switch most, ok2 := resp.ParseInt(c.Args[3]); {
 	case !ok1 || !ok2:
 		c.Fail(command.ErrNotInteger)
 	case slot < 0 || slot >= slots.Count || most < 0:
 		c.Fail("ERR Invalid slot or number of keys")
+	case !n.serves(slots.Slot(slot)):
+		c.Out.Array(0)
 	default:
 		mark := c.Out.Mark()
 		c.Out.InsertArray(mark, int(keysIn(c.DB, slot, most, c.Out.Bulk)))
 	}
 }
 
-func cmdHelp(c *command.Call) {
+func (n *Node) cmdHelp(c *command.Call) {
 	c.ReplyHelp(
-		"SLOTS | SHARDS | NODES | INFO", "    Show the map of slots. "+howToChange,
+		"SLOTS | SHARDS | NODES | INFO", "    Show the map of slots. "+n.howToChange(),
 		"MYID | MYSHARDID", "    Show the ID of this node, or of its shard.",
 		"REPLICAS <node-id>", "    Show the replicas of a primary.",
 		"KEYSLOT <key>", "    Show the slot of a key.",
-		"COUNTKEYSINSLOT <slot> | GETKEYSINSLOT <slot> <count>", "    Count or list the keys of a slot. Both visit all keys.")
+		"COUNTKEYSINSLOT <slot> | GETKEYSINSLOT <slot> <count>", "    Count or list the keys of a slot. Listing may visit all keys.")
 }

@@ -1,9 +1,12 @@
-// Package shard makes a server one node of what clients see as a Redis Cluster. The map of slots is
-// given, so there is no gossip, and no node elects or moves anything. The reactor owns a Node. An
-// unsharded server has none, and computes no slot.
+// Package shard makes a server one node of what clients see as a Redis Cluster. It is told the map of slots and which
+// of them to serve, so there is no gossip, and it elects and moves nothing. The reactor owns a Node. An
+// unsharded server does not ask it, and computes no slot.
 //
-//	node.go      which node of the map this server is
-//	route.go     where a command's keys are, which package admit turns into a verdict
+//	node.go      which slots this server serves
+//	fixed.go     its place in the map of lockstep-slots
+//	managed.go   its place in the operator's map
+//	route.go     in which slot a command's keys are
+//	place.go     where that leads, which package admit turns into a verdict
 //	cluster.go   the command CLUSTER
 //	publish.go   messages on their way to the other shards
 package shard

@@ -2,7 +2,6 @@ package shard
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -10,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/slots"
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
@@ -29,7 +28,7 @@ const (
 // peer is the way to another primary. Messages arrive at most once, and in order.
 type peer struct {
 	node     *Node
-	to       slots.Address
+	to       instance.Endpoint
 	cancel   func()      // ends the dialing; nil: there is none
 	socket   link.Socket // nil: not connected
 	awaited  []byte      // what it has yet to answer to the greeting
@@ -52,17 +51,38 @@ func (n *Node) Forward(channel, message []byte) (deliver bool) {
 		if p.owed++; p.socket != nil {
 			p.sendSoon()
 		} else if p.cancel == nil {
-			p.cancel = n.host.DialShard(link.Target{Host: p.to.Host, Port: p.to.Port}, p.dialed)
+			p.cancel = n.host.DialShard(p.to, p.dialed)
 		}
 	}
-	return n.leads()
+	return n.view.Primary || n.slots == nil
 }
 
 // Close ends the connections to other shards.
-func (n *Node) Close() {
-	for _, p := range n.peers {
-		p.close()
+func (n *Node) Close() { n.setPeers(nil) }
+
+// setPeers keeps the connections to those primaries that it has had before.
+func (n *Node) setPeers(all []instance.Endpoint) {
+	n.peers = slices.DeleteFunc(n.peers, func(p *peer) bool {
+		i := slices.Index(all, p.to)
+		if i >= 0 {
+			all = slices.Delete(all, i, i+1)
+		} else {
+			n.dropped += p.owed
+			p.close()
+		}
+		return i < 0
+	})
+	for _, to := range all {
+		n.peers = append(n.peers, &peer{node: n, to: to})
 	}
+}
+
+// Greeting returns the commands with which a connection to another shard begins. Each is answered with OK.
+func Greeting(d Dialer) (commands []byte, count int) {
+	if user, password := d.ShardLogin(); password != "" {
+		commands, count = resp.AppendCommand(nil, []byte("AUTH"), []byte(user), []byte(password)), 1
+	}
+	return resp.AppendCommand(commands, []byte("REPLCONF"), []byte(Option), []byte("yes")), count + 1
 }
 
 func (p *peer) dialed(socket link.Socket, err error) {
@@ -74,14 +94,8 @@ func (p *peer) dialed(socket link.Socket, err error) {
 		p.fail(err)
 		return
 	}
-	var greeting []byte
-	say := func(a, b, c string) {
-		greeting, p.awaited = resp.AppendCommand(greeting, []byte(a), []byte(b), []byte(c)), append(p.awaited, "+OK\r\n"...)
-	}
-	if cfg := p.node.host.Config(); cfg.MasterAuth != "" {
-		say("AUTH", cmp.Or(cfg.MasterUser, "default"), cfg.MasterAuth)
-	}
-	say("REPLCONF", Option, "yes")
+	greeting, count := Greeting(p.node.host)
+	p.awaited = bytes.Repeat([]byte("+OK\r\n"), count)
 	if n, _ := socket.Write(greeting); n != len(greeting) { // a new socket has room for it
 		p.fail(io.ErrShortWrite)
 	}
@@ -119,7 +133,7 @@ func (p *peer) read() {
 		p.awaited = p.awaited[n:]
 		p.sendSoon()
 	case len(p.awaited) > 0 || slices.Contains(got, '-'):
-		p.fail(fmt.Errorf("it answers %.200q; masterauth and masteruser must allow REPLCONF and PUBLISH there", got))
+		p.fail(fmt.Errorf("it answers %.200q; with lockstep-slots, masterauth and masteruser must allow REPLCONF and PUBLISH there", got))
 	default:
 		p.owed, p.failing = p.owed-int64(bytes.Count(got, []byte{'\n'})), false
 	}
@@ -128,7 +142,7 @@ func (p *peer) read() {
 func (p *peer) fail(err error) {
 	if n := p.node; p.owed > 0 { // otherwise it has only closed an idle connection
 		if !p.failing {
-			n.host.Warningf("Messages of PUBLISH do not reach %s: %v", p.to, err)
+			n.host.Warningf("Messages of PUBLISH do not reach %s:%d: %v", p.to.Host, p.to.Port, err)
 		}
 		n.dropped, p.failing, p.redialAt = n.dropped+p.owed, true, n.host.Now()+redialAfter
 	}

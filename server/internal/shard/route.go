@@ -2,9 +2,7 @@ package shard
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server/command"
@@ -29,13 +27,24 @@ type Route struct {
 	slot  slots.Slot
 	keyed bool
 	wrong command.ReplyError // why no node can run it; "": one can
+	reach reach
 }
+
+// reach is what a command may do to keys that it does not name.
+type reach uint8
+
+const (
+	onlyNamed reach = iota
+	touchesAny
+	removesAll
+)
 
 // Join adds the keys of another command.
 func (r *Route) Join(o Route) {
 	if r.keyed && o.keyed && r.slot != o.slot {
 		o.wrong = errCrossSlot
 	}
+	r.reach = max(r.reach, o.reach)
 	if r.wrong = cmp.Or(r.wrong, o.wrong); !r.keyed {
 		r.slot, r.keyed = o.slot, o.keyed
 	}
@@ -57,10 +66,10 @@ func Find(spec *command.Spec, args [][]byte, refs *keys.Refs) (r Route) {
 		}
 	case "sort", "sort_ro":
 		r.wrong = cmp.Or(r.wrong, sortLeaves(r.slot, args))
-	case "replicaof", "slaveof", "failover":
-		if spec.Parent() == nil { // a replica that made itself a primary would be a second owner of its slots
-			r.wrong = command.ReplyError("ERR " + strings.ToUpper(spec.Name) + " not allowed in cluster mode. " + howToChange)
-		}
+	case "eval", "evalsha", "eval_ro", "evalsha_ro", "fcall", "fcall_ro", "scan", "keys", "dbsize", "randomkey":
+		r.reach = touchesAny
+	case "flushall", "flushdb":
+		r.reach = removesAll
 	}
 	return r
 }
@@ -96,7 +105,7 @@ func (n *Node) InScript(s admit.Script, whole *Route, spec *command.Spec, call R
 	if call.wrong == errCrossSlot {
 		call.wrong = command.ReplyError("ERR Command '" + spec.FullName() + "' in script attempted to access keys that don't hash to the same slot")
 	}
-	if s.Plain || s.Flags&script.AllowCrossSlotKeys != 0 || n.Place(call) != admit.OwnSlot {
+	if s.Plain || s.Flags&script.AllowCrossSlotKeys != 0 || call.wrong != "" || !call.keyed || !n.serves(call.slot) {
 		return call
 	}
 	if !whole.keyed {
@@ -105,29 +114,4 @@ func (n *Node) InScript(s admit.Script, whole *Route, spec *command.Spec, call R
 		call.wrong = errScriptSlots
 	}
 	return call
-}
-
-// Place says for admission where a route leads; 0: any node can run it.
-func (n *Node) Place(r Route) admit.Class {
-	switch {
-	case r.wrong != "":
-		return admit.NoSlot
-	case !r.keyed:
-		return 0
-	case n.slots.Owner(r.slot) == n.own:
-		return admit.OwnSlot
-	}
-	return admit.ForeignSlot
-}
-
-// Refusal is the error for admit.Moved and admit.Unroutable. A script that has begun cannot be redirected.
-func (n *Node) Refusal(r Route, entry admit.Entry) command.ReplyError {
-	switch {
-	case r.wrong != "":
-		return r.wrong
-	case entry.Nested():
-		return errScriptShard
-	}
-	to := n.slots.Owner(r.slot).Nodes[0]
-	return command.ReplyError(fmt.Sprintf("MOVED %d %s:%d", r.slot, to.Host, to.Port))
 }

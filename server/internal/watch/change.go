@@ -24,6 +24,15 @@ func (w *Table) Removing(some keys.Set) {
 	}
 }
 
+// Leaving is called when another server may change some keys, also those that do not exist yet.
+func (w *Table) Leaving(some keys.Set) {
+	for k := range w.byKey {
+		if some(k) {
+			w.change(k, change{before: true, after: true})
+		}
+	}
+}
+
 // Added is called after many keys were loaded. Each of them that exists now has changed.
 func (w *Table) Added(some keys.Set) {
 	for k := range w.byKey {

@@ -32,7 +32,8 @@ func (l *Log) WatchVolume() {
 	v, w := &l.volume, &l.rewrite
 	// The file of a rewrite that has failed goes in the background, so one look is not enough then.
 	fresh := v.asked > 0 && l.host.Now()-v.asked < volumePeriod && (l.files == nil || w.failures == 0 && !l.awaitsRoom())
-	if v.asking || fresh || l.host.LoadsData() || l.full.discarding || l.core.BaseRunning() || l.core.Slot() != commit.NoSnapshot || l.node.Receiving() {
+	saving := l.core.Slot() != commit.NoSnapshot && l.core.Slot() != commit.ForMove
+	if v.asking || fresh || l.host.LoadsData() || l.full.discarding || l.core.BaseRunning() || saving || l.node.Receiving() {
 		return
 	}
 	v.asking, v.asked = true, l.host.Now()
