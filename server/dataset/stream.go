@@ -83,13 +83,16 @@ func (w *streamSpeller) node() int {
 }
 
 func (w *streamSpeller) state() {
-	s := w.s
-	w.enc.StreamState(rdb.StreamCounters{
+	w.enc.StreamState(countersOf(w.s))
+	w.enc.Count(uint64(len(w.s.Groups())))
+	w.beginGroup(0)
+}
+
+func countersOf(s *store.Stream) rdb.StreamCounters {
+	return rdb.StreamCounters{
 		Length: s.Length, Last: rdb.StreamID(s.LastID), First: rdb.StreamID(s.FirstID),
 		MaxDeleted: rdb.StreamID(s.MaxDeletedID), Added: s.Added,
-	})
-	w.enc.Count(uint64(len(s.Groups())))
-	w.beginGroup(0)
+	}
 }
 
 func (w *streamSpeller) beginGroup(i int) {
@@ -154,6 +157,9 @@ type streamLoader struct {
 
 	duration, maxSize int64  // for which, and how much of each, producers are remembered
 	producer          []byte // the last one, likewise
+
+	extends bool // the value is a piece: see Loader.Extend
+	unowned int  // its pending entries whose consumer has yet to come
 }
 
 // loadStream makes the stream, or begins it with its first part.
@@ -164,6 +170,9 @@ func (l *Loader) loadStream(db *store.DB, key []byte, v *rdb.Value, expireAt int
 
 // addStream adds the next part.
 func (l *Loader) addStream(v *rdb.Value) error {
+	if l.stream.extends {
+		return l.addPiece(v)
+	}
 	s := l.stream.s
 	for item := range v.Stream() {
 		if err := l.stream.add(&item); err != nil {

@@ -85,6 +85,12 @@ func newReader(r io.Reader, size int) *Reader {
 	return &Reader{src: source{r: r, buf: make([]byte, size)}, partBytes: partBytes, ahead: noAttributes}
 }
 
+// Reset makes r what NewReader(from) returns, with the buffers that it has.
+func (r *Reader) Reset(from io.Reader) {
+	*r = Reader{src: source{r: from, buf: r.src.buf}, partBytes: partBytes, ahead: noAttributes,
+		key: recycled(r.key), value: recycled(r.value), blob: recycled(r.blob)}
+}
+
 // CutLongStrings has a long string value come in parts, as a large collection does. One string
 // may be all the data that a server has room for.
 func (r *Reader) CutLongStrings() { r.cutsLong = true }

@@ -127,6 +127,9 @@ func (c *Cut) walked() bool {
 	return true
 }
 
+// Advance emits a key now, or begins to, if the cut has yet to. It is no mutation.
+func (c *Cut) Advance(db *DB, key []byte) { db.space.lookup(c.ks.hash.sum(key), key) }
+
 // Enough ends a Step early. emit calls it when it has emitted a lot.
 func (c *Cut) Enough() { c.enough = true }
 
