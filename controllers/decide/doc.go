@@ -13,6 +13,7 @@
 //	veto.go         replicas that still hear a silent primary
 //	failover.go     the next step towards another one
 //	election.go     who may become the primary
+//	floor.go        in a shard: who has the ledger on which its set relies
 //	restart.go      who is still starting, and may hold more
 //	revocation.go   has the old one ended; is it revoked; when does its lease end
 //	lease.go        how long that lease can be

@@ -52,6 +52,9 @@ const (
 	StandingNotChosen Standing = "NotChosen" // a user has named another one
 	StandingStopping  Standing = "Stopping"  // it has been told to end, and accepts no new role
 	StandingNotJoined Standing = "NotJoined" // it has not followed the lost primary yet: its volume may be from long ago
+
+	StandingBelowFloor Standing = "BelowFloor" // it lacks a record of the shard's ledger on which the set has relied
+	StandingNoSlots    Standing = "NoSlots"    // the cluster is a shard, and its server is too old for that
 )
 
 // Eligible reports whether an instance of this standing may become the primary.
@@ -99,6 +102,8 @@ type Ballot struct {
 	OnlyTarget bool
 	// Silence is after how long an instance that says nothing is out of touch.
 	Silence time.Duration
+	// SlotFloor is that of a shard; 0 for any other cluster.
+	SlotFloor int64
 }
 
 // Candidate is an instance with its standing.
@@ -142,6 +147,9 @@ func (b Ballot) assess(m Member, now time.Time, fenced bool) Candidate {
 		c.Standing = StandingNotChosen
 	case b.From != "" && m.Name != b.From && !m.Voter && s.LastAckAgeMillis == nil:
 		c.Standing = StandingNotJoined
+	}
+	if c.Standing.Eligible() {
+		c.Standing = cmp.Or(unfitForFloor(s, b.SlotFloor), c.Standing)
 	}
 	return c
 }

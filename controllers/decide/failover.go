@@ -77,7 +77,7 @@ func (s situation) beginBootstrap() Step {
 func (s situation) ballot(epoch uint64, from, target string) Ballot {
 	return Ballot{
 		Epoch: epoch, Lineage: s.lineage, UID: s.provenUID(), From: from, Target: target, Silence: s.silence,
-		OnlyTarget: target != "" && !s.automatic(),
+		OnlyTarget: target != "" && !s.automatic(), SlotFloor: s.cluster.SlotFloor(),
 	}
 }
 
@@ -154,6 +154,9 @@ func (s situation) elect(reason v1alpha1.FailoverReason, target string, since ti
 // or says why nobody can be chosen.
 func (s situation) successor(b Ballot, members []Member) (best Candidate, all []Candidate, wait *Step) {
 	best, all, ok := b.choose(members, s.now, true)
+	if !ok && anyBelowFloor(all) && s.floorIsLost(b, all, members) {
+		best, all, ok = b.withAnyLedger().choose(members, s.now, true)
+	}
 	if ok {
 		return best, all, nil
 	}
@@ -397,7 +400,7 @@ func (s situation) comesBackWithMore(b Ballot, best Candidate) time.Time {
 func (s situation) bootstrapInstead(all []Candidate, members []Member, epoch uint64) Bootstrap {
 	diverged := map[string]bool{}
 	for _, c := range all {
-		if c.Standing.Eligible() || c.Standing == StandingNotChosen || c.Standing == StandingStopping {
+		if c.Standing.Eligible() || c.Standing == StandingNotChosen || c.Standing == StandingStopping || c.Standing == StandingNoSlots {
 			return Bootstrap{}
 		}
 		if c.Standing == StandingDiverged {
@@ -423,7 +426,7 @@ func (s situation) nobody(b Bootstrap, all []Candidate) Step {
 	if b.Outcome == BootstrapDiverged {
 		return Step{Kind: StepWait, Why: WhyDiverged, Until: s.now.Add(s.silence), Message: b.Message}
 	}
-	why := s.noCandidate(all)
+	why := s.noCandidate(all) + s.wayBelowFloor(all)
 	if b.Outcome == BootstrapWaiting && s.missedPromotion() {
 		why = "there was a later primary than the status knows, as after that was restored from a backup, so " + b.Message
 	}
@@ -433,6 +436,9 @@ func (s situation) nobody(b Bootstrap, all []Candidate) Step {
 func (s situation) commit(name string, standing Standing, proof Ended) Step {
 	m, _ := s.obs.Member(name)
 	st := m.View.Status
+	if unfitForFloor(st, s.cluster.SlotFloor()) == StandingNoSlots { // a bootstrap asks for no standing
+		return Step{Kind: StepWait, Why: WhyNoCandidate, Message: name + " " + standingInWords[StandingNoSlots]}
+	}
 	choice := &Choice{
 		Name: name, InstanceID: st.InstanceID, BootID: st.BootID,
 		History: st.History.ReplicationID, Standing: standing, Proof: proof,
@@ -515,4 +521,7 @@ var standingInWords = map[Standing]string{
 	StandingNotChosen: "was not named; to promote it, name it in the annotation " + v1alpha1.AnnotationSwitchover,
 	StandingStopping:  "is being stopped",
 	StandingNotJoined: "had not joined yet, so its data may be old; to promote it all the same, name it in the annotation " + v1alpha1.AnnotationSwitchover,
+
+	StandingBelowFloor: "has missed a move of slots",
+	StandingNoSlots:    "runs a version of the server that cannot be a shard; set a newer image and delete its pod",
 }

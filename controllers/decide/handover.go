@@ -142,7 +142,8 @@ const catchUp = 4 << 20
 // canTakeOver reports whether a handover to an instance can be expected to work.
 func (s situation) canTakeOver(m Member) bool {
 	lag := s.lagOf(m)
-	return m.Name != s.status.Primary && !leaving(m) && !s.stopped(m) && s.linked(m) && lag != nil && *lag <= catchUp
+	return m.Name != s.status.Primary && !leaving(m) && !s.stopped(m) && s.linked(m) && lag != nil && *lag <= catchUp &&
+		unfitForFloor(m.View.Status, s.cluster.SlotFloor()) == ""
 }
 
 // handover asks the primary to hand over, unless that has just failed. Writes may have
@@ -191,6 +192,8 @@ func (s situation) switchoverWaits() string {
 	switch {
 	case m.Pod.Deleting:
 		why = "is being deleted"
+	case s.ready(m) && unfitForFloor(m.View.Status, s.cluster.SlotFloor()) == StandingNoSlots:
+		why = standingInWords[StandingNoSlots]
 	case s.ready(m):
 		why = "is too far behind"
 	}

@@ -227,7 +227,7 @@ func (s situation) mayLose(ballot Ballot, best Candidate, members []Member) stri
 	if !s.keepsQuorum() || s.lossAccepted(s.old()) || s.hasEverything(ballot, best) {
 		return ""
 	}
-	ballot.OnlyTarget = false
+	ballot.OnlyTarget, ballot.SlotFloor = false, 0 // who may not lead still shows what was acknowledged
 	var missing []string
 	for _, m := range members {
 		c := ballot.assess(m, s.now, true)

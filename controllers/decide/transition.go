@@ -137,7 +137,7 @@ func Committed(c *v1alpha1.LockstepCluster, step Step, obs Observation, fenced, 
 	f.Phase = v1alpha1.FailoverPromoting
 	s := newSituation(c, obs, now)
 	f.AcknowledgedWritesKept = s.keepsQuorum() && !s.lossAccepted(s.old()) && choice.Standing.Eligible() && f.LostBefore == nil && !f.LostBeforeUnknown
-	st.Ancestors, st.Recovery = s.ancestorsAfter(choice), s.recoveryAfter(choice)
+	st.Ancestors, st.Recovery, st.SlotFloor = s.ancestorsAfter(choice), s.recoveryAfter(choice), floorAfter(c, choice)
 	f.Candidate, f.CandidateInstanceID, f.CandidateOffset = choice.Name, choice.InstanceID, &offset
 	// Compute anew how far the old primary came, because its lease has ended only
 	// now. An operator that has never heard it does not know.
