@@ -1,0 +1,66 @@
+package shardset
+
+import (
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/slots"
+)
+
+// Decision is what to do now. If Changed, the caller first stores State by compare-and-swap, does nothing
+// else if that fails, and decides again soon if not. The rest may be done in any order, late, twice or never.
+type Decision struct {
+	State   State
+	Changed bool
+
+	Create []string // clusters to create, with instance.FloorUnassigned
+	Delete []string // clusters to release from their finalizer and delete
+	Update string   // the cluster that gets the template now
+	Pins   []Pin
+	Orders []Order
+
+	// Why and Message say what the set is doing or waiting for.
+	Why     Why
+	Message string
+	// Wake is when to decide again if nothing is observed before; zero: no need.
+	Wake time.Time
+}
+
+// Pin stores a cluster's floor, by compare-and-swap, and only if its status still has this Epoch and the floor Was.
+// Floor may be instance.FloorUnassigned.
+type Pin struct {
+	Shard      string
+	Epoch      uint64
+	Was, Floor slots.Position
+}
+
+// Order is for the primary of a shard. A refusal needs no handling: the next status shows where things are.
+type Order struct {
+	Shard string
+	instance.SlotOrder
+}
+
+// Why names the state of a set. It serves as the reason of a condition.
+type Why string
+
+// The states.
+const (
+	WhyBalanced    Why = "Balanced"    // the wanted shards have even shares, and there are no others
+	WhyWaiting     Why = "Waiting"     // for a shard
+	WhyAssigning   Why = "Assigning"   // ledgers are written for the first time, or repaired
+	WhyMoving      Why = "Moving"      // a move is open
+	WhyRetrying    Why = "Retrying"    // the last move was undone
+	WhyRedirecting Why = "Redirecting" // the shares are even, and an emptied shard has yet to go
+	WhyUpdating    Why = "Updating"    // a shard lacks the template
+	WhyPaused      Why = "Paused"      // there is something to do, and Spec.Paused
+
+	WhyMoveFailing  Why = "MoveFailing"  // several moves in a row were undone
+	WhyDoesNotFit   Why = "DoesNotFit"   // a target lacks memory or disk space
+	WhyCannotAdopt  Why = "CannotAdopt"  // the cluster cannot be a shard as it is
+	WhySlotsMissing Why = "SlotsMissing" // after a restore of the set or of etcd, no known shard has some slots
+)
+
+// Stalled reports whether a person has to act.
+func (w Why) Stalled() bool {
+	return w == WhyMoveFailing || w == WhyDoesNotFit || w == WhyCannotAdopt || w == WhySlotsMissing
+}

@@ -1,0 +1,132 @@
+package shardset
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/lockstep-db/lockstep/internal/slots"
+)
+
+// stalledAfter is how many moves in a row have to fail before a person is asked. One failover undoes one move.
+const stalledAfter = 3
+
+// surpluses says how many slots each shard has above its even share; below it, the number is negative.
+func (s *situation) surpluses() map[*shard]int {
+	surplus := map[*shard]int{}
+	for _, h := range s.shards {
+		surplus[h] = h.Slots.Len()
+	}
+	wanted := s.all(func(h *shard) bool { return h.wanted })
+	for i, h := range wanted {
+		surplus[h] -= share(i, len(wanted))
+	}
+	return surplus
+}
+
+// share is the number of slots of the i-th of n shards. Of 3, they have 5462, 5461 and 5461.
+func share(i, n int) int { return (slots.Count + n - 1 - i) / n }
+
+// plan begins the next move. Slots go only from above a share to below one, so none moves twice, and no shard ever has
+// more than at the beginning or at the end. The fullest gives to the emptiest, so relief comes evenly.
+func (s *situation) plan() {
+	surplus := s.surpluses()
+	sources, targets := s.all(func(h *shard) bool { return surplus[h] > 0 }), s.all(func(h *shard) bool { return surplus[h] < 0 })
+	switch retry := s.State.Retry; {
+	case len(sources) == 0:
+		s.State.Retry = nil
+		s.say(WhyBalanced, "the shards have even shares of the slots")
+		return
+	case s.spec.Paused:
+		s.say(WhyPaused, "slots are to move, and spec.paused is set")
+		return
+	case retry != nil && !s.reached(retry.At):
+		if s.say(WhyRetrying, "the last move was undone, and is tried again: %s", retry.Error); retry.Failures >= stalledAfter {
+			s.Why = WhyMoveFailing
+		}
+		return
+	}
+	from, to := readiest(sources, func(h *shard) int { return surplus[h] }), readiest(targets, func(h *shard) int { return -surplus[h] })
+	for _, h := range []*shard{from, to} {
+		if why := h.unready(); why != "" {
+			s.say(WhyWaiting, "slots are to move from %s to %s, and %s %s", from.Name, to.Name, h.Name, why)
+			return
+		}
+	}
+	n := min(surplus[from], -surplus[to])
+	if size, batch := from.size(n).memory, cmp.Or(s.spec.BatchBytes, DefaultBatchBytes); size > batch {
+		batches := int((size + batch - 1) / batch)
+		n = (n + batches - 1) / batches
+	}
+	// Half a scale-in would fill the targets and free no shard, so the target's whole share has to fit.
+	if lack := cmp.Or(to.lacks(averageSize(sources, surplus, -surplus[to])), to.lacks(from.size(n))); lack != "" {
+		s.say(WhyDoesNotFit, "%s cannot take its share of the slots: %s, or raise spec.shards", to.Name, lack)
+		return
+	}
+	s.State.Move = &Move{
+		ID: s.nextID(), Slots: from.Slots.Highest(n), Phase: Copying, Since: s.now,
+		From: from.Name, FromEpoch: from.Epoch, To: to.Name, ToEpoch: to.Epoch,
+	}
+	s.drive(s.State.Move)
+}
+
+// readiest returns the shard with the greatest need, of those that are ready if any is.
+func readiest(shards []*shard, need func(*shard) int) *shard {
+	if ready := slices.DeleteFunc(slices.Clone(shards), func(h *shard) bool { return h.unready() != "" }); len(ready) > 0 {
+		shards = ready
+	}
+	return slices.MaxFunc(shards, func(a, b *shard) int { return need(a) - need(b) })
+}
+
+// size is what some slots take, in bytes. It is an estimate that takes the slots of a shard to be alike: a target that
+// runs short all the same refuses the move by itself.
+type size struct{ memory, snapshot int64 }
+
+func (z size) part(n, of int) size {
+	return size{z.memory * int64(n) / int64(of), z.snapshot * int64(n) / int64(of)}
+}
+
+// size is that of n of the slots of a shard.
+func (h *shard) size(n int) (z size) {
+	if m := h.Primary.Memory; m != nil {
+		z.memory = m.UsedBytes
+	}
+	if v := h.Primary.Volume; v != nil {
+		z.snapshot = v.NextSnapshotBytes
+	}
+	return z.part(n, h.Slots.Len())
+}
+
+// averageSize is that of n of all the slots that are to move.
+func averageSize(sources []*shard, surplus map[*shard]int, n int) size {
+	sum, count := size{}, 0
+	for _, h := range sources {
+		z := h.size(surplus[h])
+		sum, count = size{sum.memory + z.memory, sum.snapshot + z.snapshot}, count+surplus[h]
+	}
+	return sum.part(n, count)
+}
+
+// lacks says what to raise so that a shard can take more data; empty when it can.
+func (h *shard) lacks(more size) string {
+	if m := h.Primary.Memory; m != nil && m.MaxBytes > 0 && m.UsedBytes+more.memory > m.MaxBytes {
+		return fmt.Sprintf("it would need about %s of memory, and maxmemory is %dMi; raise spec.template.resources.limits.memory (and maxmemory, if the template sets it)",
+			roughly(m.UsedBytes+more.memory), m.MaxBytes>>20)
+	}
+	if v := h.Primary.Volume; v != nil {
+		// What arrives is in the AOF, and once more in the snapshot that is written beside it.
+		if short := v.NextSnapshotBytes + 2*more.snapshot - v.FreeBytes; short > 0 {
+			return fmt.Sprintf("its volumes would need about %s; raise spec.template.storage.size", roughly(v.SizeBytes+short))
+		}
+	}
+	return ""
+}
+
+// roughly rounds up to two digits of mebibytes, so that a condition does not change with each write.
+func roughly(bytes int64) string {
+	unit := int64(1 << 20)
+	for bytes > 100*unit {
+		unit *= 10
+	}
+	return fmt.Sprintf("%dMi", (bytes+unit-1)/unit*unit>>20)
+}

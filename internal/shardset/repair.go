@@ -1,0 +1,182 @@
+package shardset
+
+import (
+	"slices"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/slots"
+)
+
+// A repair goes in rounds: bring the ledgers to rest, find the owners, store them, rewrite the ledgers that differ. A stored
+// assignment is never changed, because its order may be under way. What happens meanwhile is left to the next round.
+
+const (
+	// founding is the ID of the assignment with which a set begins that has no ledgers.
+	founding = 1
+	// sameIncident is for how long further losses are added to a report, and do not replace it.
+	sameIncident = time.Hour
+)
+
+// repair takes the next step. Every shard that may have data has been heard.
+func (s *situation) repair() {
+	s.say(WhyAssigning, "the ledgers of the shards are compared with the map")
+	heard := s.all((*shard).heard)
+	s.overtake(heard)
+	if open := s.all(func(h *shard) bool { return h.Assigning != 0 }); len(open) > 0 {
+		s.say(WhyAssigning, "%s is told which slots it holds", open[0].Name)
+		for _, h := range open {
+			s.assign(h)
+		}
+		return
+	}
+	switch {
+	case s.State.LastMove == 0 && len(s.spec.Restored) == 0:
+		s.found()
+	case s.endMoves(heard) && s.pinAll(heard):
+		s.reassign(heard)
+	}
+}
+
+// overtake goes on above all IDs that the shards know. If they know more than the state, its assignments are long over.
+func (s *situation) overtake(heard []*shard) {
+	stored := s.State.LastMove
+	for _, h := range heard {
+		s.State.LastMove = max(s.State.LastMove, h.ledger.Last.Move, h.reliedOn().Move())
+	}
+	if s.State.LastMove > stored {
+		for _, h := range s.shards {
+			h.Assigning = 0
+		}
+	}
+}
+
+// found divides the slots for the first time. An adopted cluster has the keys of all.
+func (s *situation) found() {
+	founders := s.all(func(h *shard) bool { return h.wanted })
+	if s.spec.Adopt != "" {
+		h := s.named(s.spec.Adopt)
+		switch founders = []*shard{h}; {
+		case h == nil || !h.wanted:
+			s.say(WhyCannotAdopt, "%s does not exist, or is being deleted: correct spec.adopt", s.spec.Adopt)
+			return
+		case h.Primary.HighestDatabase > 0:
+			s.say(WhyCannotAdopt, "%s has keys in database %d, and a shard has only database 0: move or delete them", h.Name, h.Primary.HighestDatabase)
+			return
+		case h.unready() != "":
+			s.say(WhyWaiting, "%s is to be adopted, and %s", h.Name, h.unready())
+			return
+		}
+	}
+	s.State.LastMove = founding
+	rest := slots.All()
+	for i, h := range slices.Backward(founders) {
+		h.Slots, h.Assigning = rest.Highest(share(i, len(founders))), founding
+		rest = rest.Minus(h.Slots)
+	}
+}
+
+// endMoves reports whether no shard can still take slots, and has those refuse that could. The stored move may be
+// outdated, so the ledgers are searched as well.
+func (s *situation) endMoves(heard []*shard) bool {
+	var moves []Move
+	for _, h := range heard {
+		if last := h.ledger.Last; h.handsOver() {
+			moves = append(moves, Move{ID: last.Move, Slots: last.Slots, From: h.Name, To: last.Peer})
+		} else if last.Step == slots.Arriving {
+			moves = append(moves, Move{ID: last.Move, Slots: last.Slots, From: last.Peer, To: h.Name})
+		}
+	}
+	if m := s.State.Move; m != nil {
+		moves = append(moves, *m)
+	}
+	for _, m := range moves {
+		if to := s.named(m.To); to != nil && to.heard() && !to.report.BelowFloor && to.ledger.Position() < slots.At(m.ID, slots.Took) {
+			s.order(to, instance.SlotOrder{Action: instance.OrderRefuse, Move: m.ID, Slots: m.Slots.String(), Peer: m.From})
+			return false
+		}
+	}
+	return true
+}
+
+func (s *situation) pinAll(heard []*shard) bool {
+	pinned := true
+	for _, h := range heard {
+		if !s.pin(h) {
+			pinned = false
+			s.say(WhyAssigning, "the instances of %s have yet to store its ledger", h.Name)
+		}
+	}
+	return pinned
+}
+
+// reassign rebuilds the map from ledgers that are at rest, and opens the assignments.
+func (s *situation) reassign(heard []*shard) {
+	owned, ok := s.owners(heard)
+	if !ok {
+		return
+	}
+	id := s.State.LastMove + 1
+	for _, h := range heard {
+		s.noteLoss(owned[h].Minus(h.ledger.Held()), h.rolledBack(owned[h]))
+		surplus := h.ledger.Held().Minus(owned[h])
+		unarchived := s.first(func(o *shard) bool { return !o.archived() && len(owned[o].Intersect(surplus)) > 0 })
+		switch h.Slots = owned[h]; {
+		case !h.report.BelowFloor && !h.handsOver() && !h.joins() && h.ledger.Held().Equal(h.Slots):
+			h.Position = h.ledger.Position()
+		case !h.report.BelowFloor && h.handsOver() && unarchived != nil:
+			s.say(WhyAssigning, "%s keeps its copy of %d slots until the backup of %s has them", h.Name, surplus.Len(), unarchived.Name)
+		default:
+			h.Assigning, s.State.LastMove = id, id
+		}
+	}
+	s.State.Move = nil
+}
+
+// assign takes the next step of a shard's open assignment.
+func (s *situation) assign(h *shard) {
+	switch {
+	case h.at(h.Assigning, slots.Assigned) && !h.report.BelowFloor && h.ledger.Held().Equal(h.Slots):
+		if s.pin(h) {
+			h.Position, h.Assigning = h.ledger.Position(), 0
+		}
+	case h.ledger.Last.Move >= h.Assigning: // a failover has come before the pin
+		h.Assigning = s.nextID()
+	default:
+		if h.Assigning != founding {
+			s.noteLoss(h.Slots.Minus(h.ledger.Held()), nil)
+		}
+		o := instance.SlotOrder{Action: instance.OrderAssign, Move: h.Assigning, Slots: h.Slots.String()}
+		for _, other := range s.shards {
+			o.After = max(o.After, other.report.LedgerTime)
+		}
+		s.order(h, o)
+	}
+}
+
+// rolledBack returns the slots of which a shard shows that they lack writes, given those that it is to own.
+func (h *shard) rolledBack(owned slots.Set) (back slots.Set) {
+	if h.ledger.Last.Step == slots.Gave && h.Position != 0 { // in a restore it only shows that the clocks differ
+		back = owned.Intersect(h.ledger.Last.Slots)
+	}
+	switch {
+	case !h.report.BelowFloor || h.Position == 0:
+		return back
+	case h.ledger.Position() < h.Position:
+		return back.Union(h.Slots)
+	}
+	return back.Union(h.Slots.Minus(h.ledger.Held()))
+}
+
+func (s *situation) noteLoss(emptied, rolledBack slots.Set) {
+	if len(emptied)+len(rolledBack) == 0 {
+		return
+	}
+	loss := Loss{At: s.now}
+	if last := s.State.Loss; last != nil && s.now.Sub(last.At) < sameIncident {
+		loss = *last
+	}
+	loss.Emptied = loss.Emptied.Union(emptied)
+	loss.RolledBack = loss.RolledBack.Union(rolledBack).Minus(loss.Emptied)
+	s.State.Loss = &loss
+}

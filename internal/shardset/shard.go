@@ -1,0 +1,126 @@
+package shardset
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/slots"
+)
+
+// shard joins what is stored of a shard, in the Decision's State, with what is observed.
+type shard struct {
+	*Shard
+	Cluster
+	wanted bool
+	// silence says why the ledger is not known, as the rest of a sentence. report and ledger are zero then.
+	silence string
+	report  instance.ShardState
+	ledger  slots.Ledger
+}
+
+func newShard(stored *Shard, c Cluster) *shard {
+	h := &shard{Shard: stored, Cluster: c}
+	st := c.Primary
+	if st == nil || st.Role != instance.RolePrimary || st.RoleEpoch != c.Epoch || st.Epoch != c.Epoch || st.Offset == nil {
+		h.silence = "has no primary that is in touch"
+		return h
+	}
+	if st.Shard == nil {
+		h.silence = "runs a version of the server that cannot be a shard: update its image"
+		return h
+	}
+	switch ledger, err := slots.ParseLedger(st.Shard.Ledger); {
+	case err != nil:
+		h.silence = "is not understood: " + err.Error()
+	case !st.Shard.BelowFloor && ledger.Position() < h.reliedOn():
+		h.silence = "has yet to report its latest ledger"
+	default:
+		h.report, h.ledger = *st.Shard, ledger
+	}
+	return h
+}
+
+func (h *shard) heard() bool { return h.silence == "" }
+
+// reliedOn is the latest position that is known to have been pinned.
+func (h *shard) reliedOn() slots.Position {
+	if h.Floor == instance.FloorUnassigned {
+		return h.Position
+	}
+	return max(h.Position, h.Floor)
+}
+
+// joins reports whether a shard has never had a ledger.
+func (h *shard) joins() bool { return h.Position == 0 && h.ledger.Position() == 0 }
+
+// astray reports whether a shard needs a repair: neither the map nor the open move explains its ledger.
+func (h *shard) astray(m *Move) bool {
+	last := h.ledger.Last
+	switch {
+	case !h.heard():
+		return h.Assigning != 0
+	case h.Assigning != 0 || h.report.BelowFloor || h.Position == 0:
+		return true
+	case m != nil && last.Move == m.ID:
+		// A restored etcd can give an ID out again whose first order is still under way.
+		return !last.Slots.Equal(m.Slots) || (h.Name != m.From || last.Peer != m.To) && (h.Name != m.To || last.Peer != m.From)
+	}
+	return h.ledger.Position() != h.Position || h.Floor != h.Position || !h.ledger.Held().Equal(h.Slots)
+}
+
+// at reports whether a shard's last record is this step of a move.
+func (h *shard) at(move int64, step slots.Step) bool {
+	return h.ledger.Position() == slots.At(move, step)
+}
+
+// handsOver reports whether a shard holds slots that its peer may have taken.
+func (h *shard) handsOver() bool {
+	return h.ledger.Last.Step == slots.Leaving || h.ledger.Last.Step == slots.Gave
+}
+
+// pin reports whether every later primary of a shard will have its ledger or serve nothing, and sees to that if not.
+// A shard below its floor gets one that nobody reaches: an old volume could come back after its slots were given away.
+func (s *situation) pin(h *shard) bool {
+	floor := h.ledger.Position()
+	if h.report.BelowFloor {
+		floor = instance.FloorUnassigned
+	}
+	if h.Floor != floor && (h.report.BelowFloor || h.synced()) {
+		s.Pins = append(s.Pins, Pin{Shard: h.Name, Epoch: h.Epoch, Was: h.Floor, Floor: floor})
+	}
+	return h.Floor == floor
+}
+
+// synced reports whether the primary and its linked replicas keep the ledger. With an earlier pin, the loss of the
+// primary would leave nobody to elect.
+func (h *shard) synced() bool {
+	st, offset := h.Primary, h.report.LedgerOffset
+	if st.Log != nil && st.Log.SyncedOffset < offset || st.Sync != nil && st.Sync.Replicas > 0 && st.Sync.HeldOffset < offset {
+		return false
+	}
+	return !slices.ContainsFunc(st.Replicas, func(r instance.Replica) bool {
+		kept := cmp.Or(r.SyncedOffset, r.AckedOffset)
+		return r.InstanceID != "" && r.State == instance.FeedOnline && (kept == nil || *kept < offset)
+	})
+}
+
+// archived reports whether a shard's archive, if it has one, has the ledger.
+func (h *shard) archived() bool {
+	return h.ArchivedUntil == nil || h.heard() && h.ArchivedUntil.UnixMilli() > h.report.LedgerTime
+}
+
+// unready says why a shard cannot begin a move, as the rest of a sentence; empty when it can.
+func (h *shard) unready() string {
+	switch {
+	case !h.heard():
+		return h.silence
+	case !h.Settled || h.Endpoint == nil:
+		return "is not healthy"
+	case h.Outdated && h.Position != 0:
+		return "has yet to get the template"
+	case h.report.StrayKeys > 0:
+		return "still deletes the keys of the last move"
+	}
+	return h.Unready
+}
