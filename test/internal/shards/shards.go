@@ -1,4 +1,3 @@
-// Package shards starts servers that share a fixed map of slots.
 package shards
 
 import (
