@@ -35,6 +35,7 @@ func TestARealAPIServerTakesTheChartAndTheManifests(t *testing.T) {
 	t.Run("the manifests of config", func(t *testing.T) {
 		for _, object := range readManifests(t,
 			"../config/crd/bases/lockstep.dev_lockstepclusters.yaml", "../config/crd/bases/lockstep.dev_lockstepbackups.yaml",
+			"../config/crd/bases/lockstep.dev_lockstepshardsets.yaml",
 			"../config/rbac/service_account.yaml", "../config/rbac/role.yaml", "../config/rbac/role_binding.yaml",
 			"../config/rbac/user_roles.yaml", "../config/manager/operator.yaml",
 		) {

@@ -130,6 +130,7 @@ func find[T any](t *testing.T, all []*unstructured.Unstructured, kind, nameEnd s
 func TestTheChartInstallsTheGeneratedDefinitionAndKeepsIt(t *testing.T) {
 	installsAndKeeps(t, "../config/crd/bases/lockstep.dev_lockstepclusters.yaml")
 	installsAndKeeps(t, "../config/crd/bases/lockstep.dev_lockstepbackups.yaml")
+	installsAndKeeps(t, "../config/crd/bases/lockstep.dev_lockstepshardsets.yaml")
 }
 
 func installsAndKeeps(t *testing.T, generated string) {

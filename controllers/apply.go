@@ -178,7 +178,7 @@ func (p *pass) mayAdopt(ctx context.Context) error {
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("get cluster: %w", err)
 	}
-	if err != nil || live.UID != p.c.UID || live.DeletionTimestamp != nil {
+	if err != nil || live.UID != p.c.UID || live.Deleted() {
 		return errClusterDeleted
 	}
 	if live.Spec.Storage.WhenDeleted != p.c.Spec.Storage.WhenDeleted {

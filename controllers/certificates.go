@@ -55,6 +55,13 @@ func (p *pass) ensureCertificates(ctx context.Context) error {
 		}
 		have[i], data[i] = secret, secret.Data
 	}
+	shared, err := sharedSecret(ctx, p.Live, p.c, desired.AuthoritySecretName)
+	if err != nil {
+		return err
+	}
+	if shared != nil {
+		data[0] = shared
+	}
 	whom := pki.Cluster{Namespace: p.c.Namespace, Name: p.c.Name}
 	old := pki.Secrets{Authority: data[0], Server: data[1], Operator: data[2]}.Material()
 	material, changes, err := pki.Renew(whom, old, now)

@@ -37,6 +37,7 @@
 // pass.go is the loop around it, reconciler.go starts it, connect.go connects to instances, and cache.go limits
 // what the operator keeps of the API server's objects. Beside the reconciles, lease.go renews
 // the primary's lease when its replicas do not. It stops before an election is decided, and never waits for a reconcile.
+// shards.go connects the controller of LockstepShardSet, internal/sets, and has what a cluster takes from its set.
 // deprecated.go forwards the names of earlier releases.
 //
 // Several clusters and several operators must not get in each other's way:

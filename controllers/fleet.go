@@ -33,6 +33,8 @@ type Fleet struct {
 	// changed is called, without the mutex, when something has changed that
 	// matters. It must not block. Set before Start.
 	changed func(cluster types.NamespacedName)
+	// slotsChanged is the same for what matters only to a shard's set.
+	slotsChanged func(cluster types.NamespacedName)
 	// lostPrimary is called, without the mutex, when the stream of a primary has ended. It
 	// must not block. Set before Start.
 	lostPrimary func(cluster types.NamespacedName)
@@ -62,14 +64,15 @@ type shard struct {
 // NewFleet makes a fleet that listens to no instance yet.
 func NewFleet(connect Connector, now func() time.Time) *Fleet {
 	f := &Fleet{
-		connect:     connect,
-		now:         now,
-		changed:     func(types.NamespacedName) {},
-		lostPrimary: func(types.NamespacedName) {},
-		leaseAtRisk: func(types.NamespacedName) {},
-		leads:       func() bool { return true },
-		dials:       schedule.NewDials(),
-		seed:        maphash.MakeSeed(),
+		connect:      connect,
+		now:          now,
+		changed:      func(types.NamespacedName) {},
+		slotsChanged: func(types.NamespacedName) {},
+		lostPrimary:  func(types.NamespacedName) {},
+		leaseAtRisk:  func(types.NamespacedName) {},
+		leads:        func() bool { return true },
+		dials:        schedule.NewDials(),
+		seed:         maphash.MakeSeed(),
 	}
 	for i := range f.shards {
 		f.shards[i] = shard{

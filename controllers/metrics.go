@@ -9,6 +9,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/internal/backup"
+	"github.com/lockstep-db/lockstep/controllers/internal/sets"
 )
 
 // Metrics are the operator's counters. All carry the cluster's namespace and name.
@@ -23,6 +24,7 @@ type Metrics struct {
 	ready      *prometheus.GaugeVec
 	conditions *conditionMetrics
 	backups    *backup.Metrics
+	sets       *sets.Metrics
 }
 
 // conditionMetrics has one series for each condition of each cluster. With a GaugeVec, a scrape could come between
@@ -52,6 +54,7 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 	labels := []string{"namespace", "cluster"}
 	m := &Metrics{
 		backups:    &backup.Metrics{},
+		sets:       sets.NewMetrics(),
 		conditions: &conditionMetrics{},
 		failovers: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "lockstep_operator_failovers_total",
@@ -87,7 +90,7 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 			Help: "Instances that serve their role.",
 		}, labels),
 	}
-	registry.MustRegister(m.failovers, m.duration, m.lost, m.unbounded, m.copies, m.refused, m.epoch, m.ready, m.conditions, m.backups)
+	registry.MustRegister(m.failovers, m.duration, m.lost, m.unbounded, m.copies, m.refused, m.epoch, m.ready, m.conditions, m.backups, m.sets)
 	return m
 }
 
@@ -151,6 +154,7 @@ func (m *Metrics) leave(c types.NamespacedName) {
 // resign drops all gauges. Only the leader sets them, so those of a former one would contradict its successor's.
 func (m *Metrics) resign() {
 	m.conditions.latest.Clear()
+	m.sets.Resign()
 	m.epoch.Reset()
 	m.ready.Reset()
 }

@@ -186,6 +186,9 @@ func (r *Reconciler) AddTo(mgr ctrl.Manager) error {
 	if err := backups.AddTo(mgr); err != nil {
 		return err
 	}
+	if err := r.addSets(mgr); err != nil {
+		return err
+	}
 	if err := r.addListener(mgr); err != nil {
 		return err
 	}
@@ -295,7 +298,7 @@ func (r *Reconciler) enqueue(cluster types.NamespacedName, priority int) {
 func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 	c := &v1alpha1.LockstepCluster{}
 	err := r.Client.Get(ctx, req.NamespacedName, c)
-	if apierrors.IsNotFound(err) || err == nil && c.DeletionTimestamp != nil {
+	if apierrors.IsNotFound(err) || err == nil && c.Deleted() {
 		// Kubernetes deletes what the cluster owns. Without renewals and
 		// acknowledgements the primary stops by itself if its pod lingers.
 		r.forget(req.NamespacedName)
@@ -308,6 +311,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	p.c = p.newest(c)
 	if other := p.memory.otherInstallation(&p.c.Status, p.Installation, p.Now()); other != "" {
 		p.leaveTo(other)
+		return reconcile.Result{RequeueAfter: seenEvery}, nil
+	}
+	if awaitsCreator(p.c, p.Installation, p.Now()) {
 		return reconcile.Result{RequeueAfter: seenEvery}, nil
 	}
 	if p.awaitsIntake(ctx) {

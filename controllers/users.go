@@ -39,6 +39,7 @@ type knownUsers struct {
 	due        time.Time
 	lookups    uint64 // that instances had asked for by then
 	generation int64
+	set        string // that the cluster was a shard of
 	// own is the operator's own Secret with the valid passwords, as it was read at ownRead; nil when it has to be read.
 	own     *corev1.Secret
 	ownRead time.Time
@@ -75,7 +76,7 @@ func (p *pass) lookupsAsked() uint64 {
 // those whose time is over.
 func (p *pass) ensureUsers(ctx context.Context) error {
 	now, known, lookups := p.Now(), &p.memory.users, p.lookupsAsked()
-	routine := known.generation == p.c.Generation && known.lookups == lookups
+	routine := known.generation == p.c.Generation && known.lookups == lookups && known.set == p.c.ShardSet()
 	if routine && known.due.After(now) {
 		return nil
 	}
@@ -83,7 +84,11 @@ func (p *pass) ensureUsers(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var data map[string][]byte
+	shared, err := sharedSecret(ctx, p.Live, p.c, desired.CredentialsSecretName)
+	if err != nil {
+		return err
+	}
+	data := shared // a new shard begins with the passwords that work at the others
 	if kept != nil {
 		if !desired.Owns(p.c, kept) {
 			p.notOwned("Secret", kept)
@@ -113,6 +118,9 @@ func (p *pass) ensureUsers(ctx context.Context) error {
 	if app.provided {
 		next.Data[desired.KeyAppSecretProvided] = []byte("true")
 	}
+	if password := cmp.Or(string(shared[desired.KeyShardPassword]), string(data[desired.KeyShardPassword])); password != "" && p.c.ShardSet() != "" {
+		next.Data[desired.KeyShardPassword] = []byte(password)
+	}
 	// First what another operator has to know, then what instances are told.
 	if err := p.writeSecret(ctx, kept, next); err != nil {
 		return err
@@ -126,6 +134,7 @@ func (p *pass) ensureUsers(ctx context.Context) error {
 	}
 	valid := func(user string) []string { return book.Valid(user, now) }
 	request := instance.UsersRequest{Users: desired.Users(p.c, access, valid), ReplicationPassword: replication}
+	request.ShardPassword = string(next.Data[desired.KeyShardPassword])
 	request.Version = versionOf(request)
 	due := now.Add(cmp.Or(p.PasswordsEvery, passwordsEvery))
 	if soon := now.Add(mountedAgain); users.Missing && soon.Before(due) {
@@ -135,7 +144,7 @@ func (p *pass) ensureUsers(ctx context.Context) error {
 		due = end
 	}
 	users.Version = request.Version
-	*known = knownUsers{Users: users, request: request, due: due, lookups: lookups, generation: p.c.Generation}
+	*known = knownUsers{Users: users, request: request, due: due, lookups: lookups, generation: p.c.Generation, set: p.c.ShardSet()}
 	if routine && equalData(data, next.Data) {
 		known.own, known.ownRead = kept, keptRead
 	}

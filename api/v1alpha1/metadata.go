@@ -34,7 +34,7 @@ const (
 	// move is done or refused.
 	AnnotationSwitchover = "lockstep.dev/switchover-to"
 
-	// AnnotationRestart on a LockstepCluster asks for a rolling restart whenever it gets a new value, such as
+	// AnnotationRestart on a LockstepCluster or a set asks for a rolling restart whenever it gets a new value, such as
 	// the time. Pods carry the value that they were created with.
 	AnnotationRestart = "lockstep.dev/restarted-at"
 
@@ -44,7 +44,8 @@ const (
 
 	// AnnotationAcceptLoss on a LockstepCluster lets a failover go on that could lose
 	// acknowledged writes. Its value is the epoch of the lost primary, and the operator removes it if that
-	// primary comes back: so it never counts for another loss.
+	// primary comes back: so it never counts for another loss. On a LockstepShardSet its value is the slots that
+	// may go on without their data.
 	AnnotationAcceptLoss = "lockstep.dev/accept-data-loss"
 
 	// AnnotationCutover on a LockstepCluster that moves in has it take over the writes of the

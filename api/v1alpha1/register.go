@@ -14,7 +14,8 @@ const Kind = "LockstepCluster"
 
 // AddToScheme makes the types known to a scheme.
 func AddToScheme(scheme *runtime.Scheme) error {
-	scheme.AddKnownTypes(GroupVersion, &LockstepCluster{}, &LockstepClusterList{}, &LockstepBackup{}, &LockstepBackupList{})
+	scheme.AddKnownTypes(GroupVersion, &LockstepCluster{}, &LockstepClusterList{}, &LockstepBackup{}, &LockstepBackupList{},
+		&LockstepShardSet{}, &LockstepShardSetList{})
 	metav1.AddToGroupVersion(scheme, GroupVersion)
 	return nil
 }

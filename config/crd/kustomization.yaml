@@ -3,3 +3,4 @@ kind: Kustomization
 resources:
 - bases/lockstep.dev_lockstepclusters.yaml
 - bases/lockstep.dev_lockstepbackups.yaml
+- bases/lockstep.dev_lockstepshardsets.yaml

@@ -40,6 +40,8 @@ const (
 	KeyPasswords = "passwords.json"
 	// KeyReplication holds the password with which instances log in at each other.
 	KeyReplication = "replication-password"
+	// KeyShardPassword holds the one with which the shards of a set do.
+	KeyShardPassword = "shard-password"
 	// KeyAccess repeats status.access, which an operator or a CRD of an older version
 	// would drop.
 	KeyAccess = "access"

@@ -37,6 +37,7 @@ func InheritPod(c *v1alpha1.LockstepCluster, pod *corev1.Pod) {
 		all.Labels, all.Annotations = with(all.Labels, more.Labels), with(all.Annotations, more.Annotations)
 	}
 	inherit(&pod.ObjectMeta, all)
+	labelShard(c, &pod.ObjectMeta)
 }
 
 // autoscalerAnnotations let a node be scaled down where that costs neither data nor availability. By itself the

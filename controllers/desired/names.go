@@ -86,6 +86,9 @@ func DNSNames(c *v1alpha1.LockstepCluster) []string {
 	if c.Spec.Services.Sentinel != nil {
 		services = append(services, SentinelName(c.Name))
 	}
+	if set := c.ShardSet(); set != "" {
+		services = append(services, ReadWriteName(set))
+	}
 	for _, service := range services {
 		local := service + "." + c.Namespace
 		names = append(names, local, local+".svc", local+".svc.cluster.local")

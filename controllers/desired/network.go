@@ -1,6 +1,8 @@
 package desired
 
 import (
+	"slices"
+
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -24,6 +26,9 @@ func NetworkPolicy(c *v1alpha1.LockstepCluster, operatorNamespace string) *netwo
 	clients := networkingv1.NetworkPolicyIngressRule{From: c.Spec.NetworkPolicy.Clients}
 	if len(clients.From) == 0 {
 		clients.From = []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{}}}
+	}
+	if set := c.ShardSet(); set != "" { // other shards send keys and messages
+		clients.From = append(slices.Clip(clients.From), networkingv1.NetworkPolicyPeer{PodSelector: &metav1.LabelSelector{MatchLabels: setPodLabels(set)}})
 	}
 	for _, port := range Server(Pod(c, InstanceName(c.Name, 1), PodInputs{})).Ports {
 		if port.ContainerPort != InstancePort && port.ContainerPort != HTTPPort {

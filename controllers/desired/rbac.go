@@ -7,7 +7,9 @@ package desired
 // names it made itself, and those that a spec names for passwords. It deletes only
 // what it can make again, apart from the ephemeral data of pods.
 //
-// The operator deletes a volume claim only to give a replica another one, and never a service,
+// The only clusters that it creates and deletes are shards.
+//
+// The operator deletes a volume claim only to give a replica another one or with a shard, and never a service,
 // service account, secret or disruption budget. It has the verb for those because
 // the admission plugin OwnerReferencesPermissionEnforcement,
 // which OpenShift turns on, lets only those change an object's owners who may delete it.
@@ -15,7 +17,9 @@ package desired
 // OpenShift lets only those lead a Service to a pod by themselves who have the permission for
 // endpointslices/restricted; elsewhere it means nothing.
 //
-// +kubebuilder:rbac:groups=lockstep.dev,resources=lockstepclusters,verbs=get;list;watch;patch
+// +kubebuilder:rbac:groups=lockstep.dev,resources=lockstepclusters,verbs=get;list;watch;create;patch;delete
+// +kubebuilder:rbac:groups=lockstep.dev,resources=lockstepshardsets,verbs=get;list;watch;patch
+// +kubebuilder:rbac:groups=lockstep.dev,resources=lockstepshardsets/status;lockstepshardsets/finalizers,verbs=update
 // +kubebuilder:rbac:groups=lockstep.dev,resources=lockstepclusters/status,verbs=update
 // +kubebuilder:rbac:groups=lockstep.dev,resources=lockstepclusters/finalizers,verbs=update
 // +kubebuilder:rbac:groups=lockstep.dev,resources=lockstepbackups,verbs=get;list;watch

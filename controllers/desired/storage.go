@@ -25,7 +25,8 @@ func Claim(c *v1alpha1.LockstepCluster, instance string) *corev1.PersistentVolum
 	meta.Labels[v1alpha1.LabelInstance] = instance
 	delete(meta.Labels, labelInstance)
 	meta.Annotations = with(meta.Annotations, map[string]string{v1alpha1.AnnotationMadeFor: string(c.UID), annotationClass: className(c.Spec.Storage.ClassName)})
-	if c.Spec.Storage.WhenDeleted != v1alpha1.DeleteClaims {
+	labelShard(c, &meta)
+	if !ownsClaims(c) {
 		meta.OwnerReferences = nil
 	}
 	return &corev1.PersistentVolumeClaim{
@@ -38,6 +39,12 @@ func Claim(c *v1alpha1.LockstepCluster, instance string) *corev1.PersistentVolum
 			},
 		},
 	}
+}
+
+// ownsClaims reports whether Kubernetes is to delete the claims with the cluster. A deletion in the foreground would take
+// those of a shard in spite of its finalizer, so its set deletes them instead.
+func ownsClaims(c *v1alpha1.LockstepCluster) bool {
+	return c.Spec.Storage.WhenDeleted == v1alpha1.DeleteClaims && !c.Protected()
 }
 
 // LargestEphemeralSnapshot is the size in bytes of the snapshots that ephemeral storage has room
@@ -77,8 +84,9 @@ func Adopted(c *v1alpha1.LockstepCluster, instance string, claim *corev1.Persist
 		}
 	}
 	inherit(&next.ObjectMeta, c.Spec.InheritedMetadata)
+	labelShard(c, &next.ObjectMeta)
 	owned := metav1.IsControlledBy(claim, c)
-	switch wanted := made(claim) && c.Spec.Storage.WhenDeleted == v1alpha1.DeleteClaims; {
+	switch wanted := made(claim) && ownsClaims(c); {
 	case wanted && metav1.GetControllerOf(claim) == nil:
 		next.OwnerReferences = append(next.OwnerReferences, Owner(c))
 	case !wanted && owned:

@@ -227,5 +227,5 @@ place_down() {
 	uninstall_operator
 	# The chart leaves the definition in place, for the clusters that there may be.
 	[[ -n $(in_cluster kubectl get lockstepclusters --all-namespaces --output name) ]] ||
-		in_cluster kubectl delete customresourcedefinition {lockstepclusters,lockstepbackups}.lockstep.dev >/dev/null
+		in_cluster kubectl delete customresourcedefinition {lockstepclusters,lockstepbackups,lockstepshardsets}.lockstep.dev >/dev/null
 }

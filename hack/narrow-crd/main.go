@@ -44,24 +44,37 @@ func rewrite(file string) error {
 	if err := yaml.Unmarshal(text, &crd); err != nil {
 		return err
 	}
-	walk(crd)
+	walk(crd, narrow)
+	walk(crd, abridge)
 	if text, err = yaml.Marshal(crd); err != nil {
 		return err
 	}
 	return os.WriteFile(file, append([]byte("---\n"), text...), 0o644)
 }
 
-func walk(node any) {
+func walk(node any, visit func(map[string]any)) {
 	switch node := node.(type) {
 	case []any:
 		for _, item := range node {
-			walk(item)
+			walk(item, visit)
 		}
 	case map[string]any:
-		narrow(node)
+		visit(node)
 		for _, value := range node {
-			walk(value)
+			walk(value, visit)
 		}
+	}
+}
+
+// abridge drops the descriptions within a set's template. They repeat those of LockstepCluster, and a Helm release has
+// to hold every CRD twice in one Secret.
+func abridge(properties map[string]any) {
+	if template, ok := properties["template"].(map[string]any); ok {
+		walk(template["properties"], func(schema map[string]any) {
+			if _, text := schema["description"].(string); text {
+				delete(schema, "description")
+			}
+		})
 	}
 }
 

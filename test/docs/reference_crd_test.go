@@ -46,6 +46,8 @@ func describeObject(m *markdown, path string, s schema) {
 		kind, fallback := typeOf(field), ""
 		switch inner := element(field).Properties; {
 		case len(inner) == 0:
+		case name == "template":
+			kind = "[object](lockstepcluster.md#spec)"
 		case slices.Contains(kubernetesFields, name):
 			kind += ", as in Kubernetes"
 		case strings.HasSuffix(name, "Secret"):

@@ -14,13 +14,14 @@ var update = flag.Bool("update", false, "rewrite the generated pages")
 
 func TestTheReferenceIsCurrent(t *testing.T) {
 	for name, generate := range map[string]func(*testing.T, *markdown){
-		"lockstepcluster.md": crdPage("lockstepclusters"),
-		"lockstepbackup.md":  crdPage("lockstepbackups"),
-		"conditions.md":      conditionsPage,
-		"metrics.md":         metricsPage,
-		"flags.md":           flagsPage,
-		"commands.md":        commandsPage,
-		"chart-values.md":    chartPage,
+		"lockstepcluster.md":  crdPage("lockstepclusters"),
+		"lockstepbackup.md":   crdPage("lockstepbackups"),
+		"lockstepshardset.md": crdPage("lockstepshardsets"),
+		"conditions.md":       conditionsPage,
+		"metrics.md":          metricsPage,
+		"flags.md":            flagsPage,
+		"commands.md":         commandsPage,
+		"chart-values.md":     chartPage,
 	} {
 		t.Run(name, func(t *testing.T) {
 			var m markdown

@@ -98,12 +98,25 @@ rules:
   - lockstepbackups/status
   - lockstepclusters/finalizers
   - lockstepclusters/status
+  - lockstepshardsets/finalizers
+  - lockstepshardsets/status
   verbs:
   - update
 - apiGroups:
   - lockstep.dev
   resources:
   - lockstepclusters
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - patch
+  - watch
+- apiGroups:
+  - lockstep.dev
+  resources:
+  - lockstepshardsets
   verbs:
   - get
   - list

@@ -2,7 +2,7 @@
 {{- /* A template and not in crds/: what is there is installed once and never
 upgraded, and an operator that is newer than its resource's definition has rules
 that nobody enforces. */}}
-{{- range $name := list "lockstepclusters.lockstep.dev" "lockstepbackups.lockstep.dev" }}
+{{- range $name := list "lockstepclusters.lockstep.dev" "lockstepbackups.lockstep.dev" "lockstepshardsets.lockstep.dev" }}
 {{- $present := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" $name }}
 {{- if $present }}
 {{- $of := dig "metadata" "annotations" "meta.helm.sh/release-name" "" $present }}
@@ -14,7 +14,7 @@ that nobody enforces. */}}
 {{- end }}
 {{- end }}
 {{- end }}
-{{- range list "files/crd.yaml" "files/crd-backups.yaml" }}
+{{- range list "files/crd.yaml" "files/crd-backups.yaml" "files/crd-shardsets.yaml" }}
 {{ $.Files.Get . | replace "\nmetadata:\n  annotations:\n" "\nmetadata:\n  annotations:\n    helm.sh/resource-policy: keep\n" }}
 {{- end }}
 {{- end }}

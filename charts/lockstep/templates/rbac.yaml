@@ -98,13 +98,13 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
 - apiGroups: [lockstep.dev]
-  resources: [lockstepclusters, lockstepbackups]
+  resources: [lockstepclusters, lockstepbackups, lockstepshardsets]
   verbs: [get, list, watch, create, update, patch, delete]
 - apiGroups: [lockstep.dev]
-  resources: [lockstepclusters/scale]
+  resources: [lockstepclusters/scale, lockstepshardsets/scale]
   verbs: [get, update, patch]
 - apiGroups: [lockstep.dev]
-  resources: [lockstepclusters/status]
+  resources: [lockstepclusters/status, lockstepshardsets/status]
   verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -116,7 +116,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
 - apiGroups: [lockstep.dev]
-  resources: [lockstepclusters, lockstepclusters/scale, lockstepclusters/status, lockstepbackups]
+  resources: [lockstepclusters, lockstepclusters/scale, lockstepclusters/status, lockstepbackups, lockstepshardsets, lockstepshardsets/scale, lockstepshardsets/status]
   verbs: [get, list, watch]
 {{- end }}
 {{- end }}

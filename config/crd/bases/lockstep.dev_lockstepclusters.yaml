@@ -4298,6 +4298,12 @@ spec:
                   selector selects the cluster's pods, in the form that the scale
                   sub-resource asks for.
                 type: string
+              slotFloor:
+                description: |-
+                  slotFloor is the last record of a shard's slot ledger that its set has relied on. An instance
+                  that lacks it is not elected, or serves no slot. With -1 all lack it. A decision.
+                format: int64
+                type: integer
               standby:
                 description: standby is absent on a cluster that has never been one.
                 properties:

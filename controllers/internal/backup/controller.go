@@ -92,7 +92,7 @@ func clusterOfRequest(_ context.Context, o client.Object) []reconcile.Request {
 func (r *Controller) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 	key, stored := req.NamespacedName, &v1alpha1.LockstepCluster{}
 	switch err := r.Client.Get(ctx, key, stored); {
-	case apierrors.IsNotFound(err), err == nil && stored.DeletionTimestamp != nil:
+	case apierrors.IsNotFound(err), err == nil && stored.Deleted():
 		r.forget(key)
 		return reconcile.Result{}, r.holdRequests(ctx, key, fmt.Sprintf("there is no LockstepCluster %s in this namespace", key.Name))
 	case err != nil:

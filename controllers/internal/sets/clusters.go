@@ -1,0 +1,102 @@
+package sets
+
+import (
+	"context"
+	"errors"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/internal/shardset"
+)
+
+// keepClusters deletes, updates and creates the shards' LockstepClusters.
+func (p *pass) keepClusters(ctx context.Context, d shardset.Decision) error {
+	var failures []error
+	for _, name := range d.Delete {
+		if s := p.shards[name]; s != nil {
+			failures = append(failures, p.release(ctx, s.LockstepCluster))
+		}
+	}
+	if s := p.oldest(); s == nil && len(d.Create) == 0 || s != nil && p.candidate(s) {
+		return errors.Join(failures...)
+	}
+	secrets := p.keepSecrets(ctx, len(d.Create) > 0)
+	for _, s := range p.members {
+		if secrets == nil || s.ShardSet() != "" { // nobody joins without them
+			failures = append(failures, p.update(ctx, s, s.Name == d.Update))
+		}
+	}
+	err := secrets
+	for _, name := range d.Create {
+		if err == nil {
+			err = p.create(ctx, name)
+		}
+	}
+	return errors.Join(append(failures, err)...)
+}
+
+func (p *pass) create(ctx context.Context, name string) error {
+	c := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: p.set.Namespace, Name: name}}
+	desired.ApplyTemplate(p.set, c)
+	desired.JoinSet(p.set, c)
+	if p.Installation != "" {
+		c.Annotations[v1alpha1.AnnotationCreatedBy] = p.Installation
+	}
+	err := p.Client.Create(ctx, c)
+	if err == nil {
+		p.note(name, "ShardCreated", "created shard %s", name)
+	}
+	if !apierrors.IsAlreadyExists(err) {
+		return failed("create shard", name, err)
+	}
+	present := &v1alpha1.LockstepCluster{}
+	if err := p.Live.Get(ctx, p.key(name), present); err != nil {
+		return failed("get cluster", name, err)
+	}
+	if !p.belongs(present) {
+		return notOwned(v1alpha1.Kind, name)
+	}
+	// The cache is behind, or another installation was first, and is to create the rest as well.
+	return apierrors.NewConflict(v1alpha1.GroupVersion.WithResource("lockstepclusters").GroupResource(), name, err)
+}
+
+// update gives a shard what all have at all times, and the whole template if it is its turn.
+func (p *pass) update(ctx context.Context, s *shard, turn bool) error {
+	next := &v1alpha1.LockstepCluster{TypeMeta: s.TypeMeta, ObjectMeta: *s.ObjectMeta.DeepCopy(), Spec: *s.Spec.DeepCopy()}
+	if turn {
+		desired.ApplyTemplate(p.set, next)
+	}
+	if p.toAdopt(s.Name) && s.SlotFloor() == 0 {
+		// Its server may yet refuse the slots. Until it has them, deleting the set must not delete the cluster.
+		metav1.SetMetaDataLabel(&next.ObjectMeta, v1alpha1.LabelShardSet, p.set.Name)
+		metav1.SetMetaDataAnnotation(&next.ObjectMeta, v1alpha1.AnnotationAdopting, "true")
+	} else {
+		desired.JoinSet(p.set, next)
+		delete(next.Annotations, v1alpha1.AnnotationAdopting)
+	}
+	if equality.Semantic.DeepEqual(&next.ObjectMeta, &s.ObjectMeta) && equality.Semantic.DeepEqual(&next.Spec, &s.Spec) {
+		return nil
+	}
+	if err := p.mayOwn(ctx, s.LockstepCluster); err != nil {
+		return err
+	}
+	next.Status = *s.Status.DeepCopy()
+	if err := p.patch(ctx, s.LockstepCluster, next); err != nil {
+		return err
+	}
+	s.LockstepCluster = next
+	if turn {
+		p.note(s.Name, "ShardUpdated", "%s gets the present template", s.Name)
+	}
+	return nil
+}
+
+// patch changes that version of a cluster on which the change was decided.
+func (r *Controller) patch(ctx context.Context, was, next *v1alpha1.LockstepCluster) error {
+	return failed("update shard", was.Name, r.Client.Patch(ctx, next, client.MergeFromWithOptions(was, client.MergeFromWithOptimisticLock{})))
+}

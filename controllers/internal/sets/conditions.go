@@ -1,0 +1,114 @@
+package sets
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/internal/shardset"
+)
+
+func condition(kind string, holds bool, reason, message string) metav1.Condition {
+	c := metav1.Condition{Type: kind, Status: metav1.ConditionFalse, Reason: reason, Message: decide.Shorten(message, longestMessage)}
+	if holds {
+		c.Status = metav1.ConditionTrue
+	}
+	return c
+}
+
+func holds(c metav1.Condition) bool { return c.Status == metav1.ConditionTrue }
+
+func (p *pass) slotsServed(state shardset.State, seen survey) metav1.Condition {
+	const kind = v1alpha1.ConditionSlotsServed
+	unassigned := func(s shardset.Shard) bool { return s.Position == 0 && len(s.Slots) > 0 }
+	switch {
+	case len(seen.unserved) == 0:
+		return condition(kind, true, v1alpha1.ReasonAllSlotsServed, "every slot has a primary")
+	case p.set.Spec.Template.Hibernated:
+		return condition(kind, false, v1alpha1.ReasonHibernated, "spec.template.hibernated is true")
+	case state.LastMove == 0 || slices.ContainsFunc(state.Shards, unassigned):
+		return condition(kind, false, v1alpha1.ReasonCreating, "the shards have yet to get their slots")
+	}
+	return condition(kind, false, v1alpha1.ReasonSlotsUnserved,
+		fmt.Sprintf("%d slots of %s are not served: %s", seen.unserved.Len(), cmp.Or(strings.Join(seen.down, ", "), "no shard"), seen.unserved))
+}
+
+func (p *pass) slotsIntact(loss *v1alpha1.SlotLoss) metav1.Condition {
+	if loss == nil || p.Now().Sub(loss.At.Time) >= lossShown {
+		return condition(v1alpha1.ConditionSlotsIntact, true, v1alpha1.ReasonNoLoss, "no shard has lost slots lately")
+	}
+	return condition(v1alpha1.ConditionSlotsIntact, false, v1alpha1.ReasonSlotsLost, lossInWords(loss))
+}
+
+func lossInWords(loss *v1alpha1.SlotLoss) string {
+	text := "a shard has lost data"
+	if loss.Emptied != "" {
+		text += "; slots " + loss.Emptied + " began empty"
+	}
+	if loss.RolledBack != "" {
+		text += "; slots " + loss.RolledBack + " went on from an older copy"
+	}
+	return text
+}
+
+func (p *pass) stalled(d shardset.Decision, seen survey, failure error) metav1.Condition {
+	const kind = v1alpha1.ConditionStalled
+	var lasting *problem
+	switch first := p.shards[p.adopts()]; {
+	case errors.As(failure, &lasting):
+		return condition(kind, true, lasting.reason, lasting.message)
+	case d.Why.Stalled():
+		return condition(kind, true, string(d.Why), d.Message)
+	case first != nil && p.unadoptable(first) != "":
+		return condition(kind, true, v1alpha1.ReasonCannotAdopt, first.Name+" "+p.unadoptable(first))
+	case seen.stalled != "":
+		return condition(kind, true, v1alpha1.ReasonShardStalled, seen.stalled)
+	}
+	return condition(kind, false, v1alpha1.ReasonNotStalled, "nothing needs a person")
+}
+
+// ready does not wait for an emptied shard to go: pipelines wait for this condition after a change.
+func (p *pass) ready(d shardset.Decision, seen survey, served, stalled metav1.Condition) metav1.Condition {
+	const kind = v1alpha1.ConditionReady
+	switch {
+	case holds(stalled):
+		return condition(kind, false, stalled.Reason, stalled.Message)
+	case served.Reason == v1alpha1.ReasonHibernated, served.Reason == v1alpha1.ReasonSlotsUnserved:
+		return condition(kind, false, served.Reason, served.Message)
+	case d.Why != shardset.WhyBalanced && d.Why != shardset.WhyRedirecting:
+		return condition(kind, false, string(d.Why), d.Message)
+	case !holds(served):
+		return condition(kind, false, served.Reason, served.Message)
+	case seen.unready != "":
+		return condition(kind, false, v1alpha1.ReasonWaiting, seen.unready)
+	}
+	return condition(kind, true, string(d.Why), d.Message)
+}
+
+func phase(d shardset.Decision, ready, served, stalled metav1.Condition) v1alpha1.Phase {
+	switch {
+	case holds(ready):
+		return v1alpha1.PhaseHealthy
+	case holds(stalled):
+		return v1alpha1.PhaseStalled
+	case served.Reason == v1alpha1.ReasonHibernated:
+		return v1alpha1.PhaseHibernated
+	case served.Reason == v1alpha1.ReasonCreating:
+		return v1alpha1.PhaseCreating
+	case !holds(served):
+		return v1alpha1.PhaseUnavailable
+	case d.Why == shardset.WhyPaused:
+		return v1alpha1.PhasePaused
+	case d.Why == shardset.WhyUpdating:
+		return v1alpha1.PhaseUpdating
+	case d.Why == shardset.WhyBalanced, d.Why == shardset.WhyRedirecting:
+		return v1alpha1.PhaseDegraded
+	}
+	return v1alpha1.PhaseRebalancing
+}

@@ -1,0 +1,203 @@
+package sets
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/pki"
+	"github.com/lockstep-db/lockstep/internal/shardset"
+	"github.com/lockstep-db/lockstep/internal/slots"
+)
+
+// shard is what is known of one cluster. Its objects belong to the caches, and must not be changed.
+type shard struct {
+	*v1alpha1.LockstepCluster
+	pods  []corev1.Pod // of its instances
+	views map[string]decide.View
+}
+
+// observe reads the stored state and the shards.
+func (p *pass) observe(ctx context.Context) (err error) {
+	if p.state, err = readState(&p.set.Status); err != nil {
+		return err
+	}
+	p.restored, p.template, p.shards = p.set.Status.Restored, desired.TemplateHash(p.set), map[string]*shard{}
+	list := &v1alpha1.LockstepClusterList{}
+	if err := p.Client.List(ctx, list, client.InNamespace(p.set.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+		return fmt.Errorf("list clusters: %w", err)
+	}
+	abandoned := false
+	for i := range list.Items {
+		switch c := &list.Items[i]; {
+		case p.belongs(c):
+			if p.shards[c.Name], err = p.observeShard(ctx, c); err != nil {
+				return err
+			}
+		case c.ShardSet() == p.set.Name:
+			abandoned = true // by an earlier set of this name
+		}
+	}
+	if abandoned {
+		return p.releaseAbandoned(ctx, p.key(p.set.Name))
+	}
+	return nil
+}
+
+// belongs reports whether a cluster is a shard of the set, or is to become one. A tool may have taken the owner or
+// the label from it, or both; but only a set writes a floor.
+func (p *pass) belongs(c *v1alpha1.LockstepCluster) bool {
+	if owner := metav1.GetControllerOfNoCopy(c); owner != nil {
+		return owner.UID == p.set.UID
+	}
+	if c.ShardSet() != "" {
+		return c.ShardSet() == p.set.Name
+	}
+	return p.toAdopt(c.Name) || c.Status.SlotFloor != 0 && p.entry(c.Name).Name != ""
+}
+
+func (p *pass) observeShard(ctx context.Context, c *v1alpha1.LockstepCluster) (*shard, error) {
+	p.setOf.Store(p.key(c.Name), p.key(p.set.Name))
+	pods := &corev1.PodList{}
+	if err := p.Client.List(ctx, pods, p.Of(c), client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list pods of %s: %w", c.Name, err)
+	}
+	other := func(pod corev1.Pod) bool {
+		_, instance := desired.Ordinal(c.Name, pod.Name)
+		return !instance || !desired.Owns(c, &pod)
+	}
+	return &shard{c, slices.DeleteFunc(pods.Items, other), p.Fleet.Views(p.key(c.Name))}, nil
+}
+
+// entry is what the state says of a shard; zero when nothing.
+func (p *pass) entry(name string) shardset.Shard {
+	if i := slices.IndexFunc(p.state.Shards, func(s shardset.Shard) bool { return s.Name == name }); i >= 0 {
+		return p.state.Shards[i]
+	}
+	return shardset.Shard{}
+}
+
+// members visits the shards that exist and stay, oldest first.
+func (p *pass) members(yield func(shardset.Shard, *shard) bool) {
+	for _, entry := range p.state.Shards {
+		if s := p.shards[entry.Name]; s != nil && !entry.Removing && !yield(entry, s) {
+			return
+		}
+	}
+}
+
+// oldest is nil while the set has no shard.
+func (p *pass) oldest() *shard {
+	for _, s := range p.members {
+		return s
+	}
+	return nil
+}
+
+// leftToOther reports whether another installation of the operator looks after the set: that of its oldest shard.
+func (p *pass) leftToOther() bool {
+	s := p.oldest()
+	if s == nil || p.Installation == "" {
+		return false
+	}
+	return cmp.Or(s.Status.Operator, s.Annotations[v1alpha1.AnnotationCreatedBy]) != p.Installation
+}
+
+func (p *pass) observation() shardset.Observation {
+	obs := shardset.Observation{}
+	for name, s := range p.shards {
+		obs[name] = p.describe(s)
+	}
+	return obs
+}
+
+func (p *pass) describe(s *shard) shardset.Cluster {
+	runs := func(pod corev1.Pod) bool { return pod.Status.Phase == corev1.PodRunning }
+	c := shardset.Cluster{
+		Epoch: uint64(s.Status.Epoch), Floor: slots.Position(s.SlotFloor()),
+		Primary: s.primary(p.Now()), Endpoint: s.endpoint(),
+		Unstarted: s.Status.Epoch == 0 && !slices.ContainsFunc(s.pods, runs),
+		Deleting:  s.DeletionTimestamp != nil,
+		Outdated:  s.SlotFloor() != 0 && s.Annotations[v1alpha1.AnnotationTemplate] != p.template,
+		Settled:   s.settled(),
+		Unready:   cmp.Or(p.unadoptable(s), p.lacksMap(s)),
+	}
+	if s.Spec.Backup != nil {
+		c.ArchivedUntil = &time.Time{}
+		if b := s.Status.Backup; b != nil && b.CurrentAsOf != nil {
+			c.ArchivedUntil = &b.CurrentAsOf.Time
+		}
+	}
+	return c
+}
+
+// heard is the status of an instance; nil unless it is in touch.
+func (s *shard) heard(name string, now time.Time) *instance.Status {
+	if v := s.views[name]; v.Heard(now, s.Spec.Failover.DetectionTimeout.Duration) {
+		return v.Status
+	}
+	return nil
+}
+
+// primary is the status of the committed process; nil unless it is in touch.
+func (s *shard) primary(now time.Time) *instance.Status {
+	if st := s.heard(s.Status.Primary, now); st != nil && st.BootID == s.Status.PrimaryBootID {
+		return st
+	}
+	return nil
+}
+
+// pod is nil unless the instance has one with an address.
+func (s *shard) pod(name string) *corev1.Pod {
+	for i := range s.pods {
+		if pod := &s.pods[i]; pod.Name == name && pod.Status.PodIP != "" {
+			return pod
+		}
+	}
+	return nil
+}
+
+// endpoint is where other shards reach the primary; nil when there is none.
+func (s *shard) endpoint() *instance.Endpoint {
+	pod := s.pod(s.Status.Primary)
+	if pod == nil {
+		return nil
+	}
+	e := &instance.Endpoint{
+		Host: pod.Status.PodIP, Port: desired.ClientPort, TLS: s.Spec.TLS != nil,
+		Name: pki.ServerName(pki.Cluster{Namespace: s.Namespace, Name: s.Name}),
+	}
+	if st := s.views[pod.Name].Status; st != nil {
+		e.TLS = st.TLS // an update may not have reached it
+	}
+	return e
+}
+
+// settled reports whether the cluster is ready, and has done all that it was asked. Annotations have no generation.
+func (s *shard) settled() bool {
+	ready := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionReady)
+	return ready != nil && ready.Status == metav1.ConditionTrue && ready.ObservedGeneration == s.Generation &&
+		s.Status.Failover == nil && s.Annotations[v1alpha1.AnnotationSwitchover] == "" &&
+		!slices.ContainsFunc(s.pods, func(pod corev1.Pod) bool { return desired.RestartAsked(s.LockstepCluster, &pod) })
+}
+
+// readyReplicas returns their names.
+func (s *shard) readyReplicas() (names []string) {
+	for _, m := range s.Status.Members {
+		if m.Name != s.Status.Primary && m.Role == v1alpha1.MemberReplica && m.State == v1alpha1.MemberReady {
+			names = append(names, m.Name)
+		}
+	}
+	return names
+}
