@@ -24,9 +24,10 @@ const usage = `usage: lockstep-copy [flags] FROM TO
 Copies every key of FROM, with its time to live, and the function libraries to TO,
 where it replaces keys of the same name. Both are URLs, such as
 redis://:PASSWORD@HOST:6379 or, encrypted, rediss://USER:PASSWORD@HOST:6379.
-All databases are copied, so the URLs name none. One node of a Redis Cluster stands
-for all of its shards. LOCKSTEP_COPY_FROM_PASSWORD and LOCKSTEP_COPY_TO_PASSWORD in the
-environment keep passwords out of the URLs. At the end both sides are compared.
+All databases are copied, so the URLs name none. On either side, one node of a Redis
+Cluster or of a set of shards stands for all shards; these have only database 0.
+LOCKSTEP_COPY_FROM_PASSWORD and LOCKSTEP_COPY_TO_PASSWORD in the environment keep
+passwords out of the URLs. At the end both sides are compared.
 
 What is written to FROM meanwhile may be missing. Copy once while clients write, to
 see how long it takes, and once more when they have stopped.

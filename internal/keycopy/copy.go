@@ -1,5 +1,5 @@
 // Package keycopy copies the keys of a Redis, Valkey or Lockstep, or of all shards of a Redis Cluster, to one
-// server with SCAN, DUMP and RESTORE. It succeeds only if a comparison of both sides at the end finds no
+// server or a set of shards, with SCAN, DUMP and RESTORE. It succeeds only if a comparison of both sides at the end finds no
 // difference, but for what clients have written meanwhile. It asks for more than these commands, and warns of
 // what it cannot know without the answers. It starts no goroutines.
 package keycopy
@@ -43,7 +43,7 @@ type job struct {
 	done   Result
 	source *end   // as From names it
 	shards []*end // of the source; a server by itself is one
-	target *end
+	target *target
 	slots  string // which shard had which at the beginning
 	sizes  sizeGuess
 
@@ -60,11 +60,18 @@ func Run(ctx context.Context, o Options) (Result, error) {
 }
 
 func (j *job) run(ctx context.Context) error {
+	source, badFrom := newEnd("source", j.From, j.FromPassword)
+	to, badTo := newEnd("target", j.To, j.ToPassword)
+	if err := cmp.Or(badFrom, badTo); err != nil {
+		return err
+	}
+	j.source, j.target = source, newTarget(to)
+	defer j.target.close()
 	if err := j.survey(ctx); err != nil {
 		return err
 	}
 	for _, shard := range j.shards {
-		if err := j.eachBatch(ctx, shard, []*end{j.target}, j.inParts(j.transfer)); err != nil {
+		if err := j.eachBatch(ctx, shard, nil, j.inParts(j.transfer)); err != nil {
 			return err
 		}
 		if err := j.copyFunctions(ctx, shard); err != nil {
@@ -84,6 +91,11 @@ type batch struct {
 	keys   []string
 	holder *redis.Client
 	others []*redis.Client
+	target sender
+}
+
+func (b batch) atHolder(ctx context.Context, commands [][]any) ([]*redis.Cmd, error) {
+	return pipelineOfValues(ctx, b.holder, commands)
 }
 
 // batchKeys is enough to hide the time on the network.
@@ -92,7 +104,7 @@ const batchKeys = 500
 // eachBatch visits all keys of a server, some perhaps more than once.
 func (j *job) eachBatch(ctx context.Context, holder *end, others []*end, visit func(context.Context, batch) error) error {
 	for _, db := range holder.databases {
-		b := batch{holder: holder.client(db)}
+		b := batch{holder: holder.client(db), target: j.target.in(db)}
 		for _, e := range others {
 			b.others = append(b.others, e.client(db))
 		}

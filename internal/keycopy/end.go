@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/lockstep-db/lockstep/internal/slots"
 )
 
 // timeout is for one pipeline.
@@ -22,8 +24,9 @@ const timeout = time.Minute
 type end struct {
 	name      string // "source" or "target"
 	options   *redis.Options
-	before    info  // when the copy began
-	databases []int // that may have keys
+	before    info      // when the copy began
+	databases []int     // that may have keys
+	slots     slots.Set // when it was found; none for a server by itself
 }
 
 func (e *end) String() string { return fmt.Sprintf("the %s %s", e.name, e.options.Addr) }
@@ -66,7 +69,8 @@ func parseAddress(address string) (*redis.Options, error) {
 // sibling is another node of the same cluster. One without a host is on the same host.
 func (e *end) sibling(address string) *end {
 	options := *e.options
-	host, port, _ := net.SplitHostPort(address) // go-redis has joined them
+	colon := strings.LastIndexByte(address, ':') // MOVED puts no brackets around IPv6
+	host, port := strings.Trim(address[:max(colon, 0)], "[]"), address[colon+1:]
 	if host == "" {
 		host, _, _ = net.SplitHostPort(options.Addr)
 	}
@@ -129,11 +133,15 @@ func pipelineOfValues(ctx context.Context, c *redis.Client, commands [][]any) ([
 
 // askEach is a pipeline of one command for each key.
 func askEach(ctx context.Context, c *redis.Client, keys []string, command ...any) ([]*redis.Cmd, error) {
+	return pipeline(ctx, c, forEach(keys, command...))
+}
+
+func forEach(keys []string, command ...any) [][]any {
 	commands := make([][]any, len(keys))
 	for i, key := range keys {
 		commands[i] = append(slices.Clip(command), key)
 	}
-	return pipeline(ctx, c, commands)
+	return commands
 }
 
 // answered says whether an error is a server's answer, so that the connection can go on.

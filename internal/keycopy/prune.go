@@ -1,6 +1,7 @@
 package keycopy
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,10 +11,13 @@ import (
 
 // confirmPrune doubts a source with under a tenth of the target's keys: the two may have been exchanged. A single
 // shard is doubted only if it is empty.
-func (j *job) confirmPrune() error {
-	source, target := j.done.Expected, j.target.before.keys()
+func (j *job) confirmPrune(targets []*end) error {
+	source, target := j.done.Expected, int64(0)
+	for _, e := range targets {
+		target += e.before.keys()
+	}
 	counted := j.shards[0].before["role"] != ""
-	lopsided := source*10 < target && (source == 0 || !j.SingleShard) || source == 0 && j.target.before["role"] == ""
+	lopsided := source*10 < target && (source == 0 || !j.SingleShard) || source == 0 && targets[0].before["role"] == ""
 	if !j.Prune || !counted || !lopsided {
 		return nil
 	}
@@ -39,15 +43,43 @@ func (j *job) prune(ctx context.Context) error {
 			return fmt.Errorf("%v has given no key, and does not say whether it is a replica without data, so nothing is pruned: FLUSHALL empties the target", shard)
 		}
 	}
-	return j.eachBatch(ctx, j.target, j.shards, func(ctx context.Context, b batch) error {
-		missing, err := missingAt(ctx, b.others, b.keys)
-		if err != nil || len(missing) == 0 {
+	return j.pruneShards(ctx)
+}
+
+// pruneShards fails if keys may have moved to a shard of the target that was scanned already.
+func (j *job) pruneShards(ctx context.Context) error {
+	before, noMap := j.target.slotMap(ctx)
+	primaries, err := j.target.primaries(ctx)
+	if err := cmp.Or(noMap, err); err != nil {
+		return err
+	}
+	for _, e := range primaries {
+		if err := errors.Join(j.findDatabases(ctx, e), j.eachBatch(ctx, e, j.shards, j.pruneBatch)); err != nil {
 			return err
 		}
-		n, err := b.holder.Unlink(ctx, missing...).Result()
-		j.done.Deleted += n
+	}
+	for _, e := range primaries { // the two shards of a move know of it before the others do
+		if now, err := e.slotMap(ctx); err != nil || now != before {
+			return cmp.Or(err, errors.New("slots of the target have moved while it was pruned, so it may have keys that the source lacks: copy again when its scaling is over"))
+		}
+	}
+	return nil
+}
+
+func (j *job) pruneBatch(ctx context.Context, b batch) error {
+	missing, err := missingAt(ctx, b.others, b.keys)
+	if err != nil {
 		return err
-	})
+	}
+	replies, err := b.target(ctx, forEach(missing, "UNLINK"))
+	if err != nil {
+		return err
+	}
+	for _, reply := range replies {
+		n, refusal := reply.Int64()
+		j.done.Deleted, err = j.done.Deleted+n, cmp.Or(err, refusal)
+	}
+	return err
 }
 
 // missingAt returns the keys of which the shard that owns them says that they do not exist.

@@ -6,24 +6,20 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"sort"
 	"strconv"
 	"strings"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/lockstep-db/lockstep/internal/slots"
 )
 
 // survey finds the shards and the databases, and refuses a source that cannot have the data.
-func (j *job) survey(ctx context.Context) error {
-	source, err := newEnd("source", j.From, j.FromPassword)
-	if err != nil {
-		return err
-	}
-	if j.target, err = newEnd("target", j.To, j.ToPassword); err != nil {
-		return err
-	}
-	j.source = source
+func (j *job) survey(ctx context.Context) (err error) {
+	source := j.source
 	if j.slots, err = source.slotMap(ctx); err != nil {
 		return err
 	}
@@ -32,27 +28,43 @@ func (j *job) survey(ctx context.Context) error {
 			return fmt.Errorf("%v: %w", source, err)
 		}
 	}
-	for _, e := range append([]*end{j.target}, j.shards...) {
+	targets, err := j.target.primaries(ctx)
+	if err != nil {
+		return err
+	}
+	for _, e := range j.shards {
 		if e.before, err = e.info(ctx); err != nil {
 			return err
 		}
 		if err := j.findDatabases(ctx, e); err != nil {
 			return err
 		}
-	}
-	for _, shard := range j.shards {
-		if err := j.admit(shard); err != nil {
+		if err := cmp.Or(j.admit(e, targets), j.checkDatabases(ctx, e)); err != nil {
 			return err
 		}
 	}
-	return j.confirmPrune()
+	return j.confirmPrune(targets)
 }
 
-func (j *job) admit(shard *end) error {
+// checkDatabases refuses a source with keys in a database that shards do not have, before half of it is copied.
+func (j *job) checkDatabases(ctx context.Context, source *end) error {
+	c := j.target.client(0)
+	defer c.Close()
+	for _, db := range source.databases {
+		if keys := source.before.keyspace()[db]; db > 0 && keys > 0 {
+			if err := c.Do(ctx, "SELECT", db).Err(); answered(err) {
+				return fmt.Errorf("%v has %d keys in database %d, which %v refuses (%w), so nothing was copied: MOVE them to database 0, or delete them", source, keys, db, j.target, err)
+			}
+		}
+	}
+	return nil
+}
+
+func (j *job) admit(shard *end, targets []*end) error {
 	state, keys := shard.before, shard.before.keys()
 	j.done.Expected += keys
 	switch {
-	case state["run_id"] != "" && state["run_id"] == j.target.before["run_id"]:
+	case state["run_id"] != "" && slices.ContainsFunc(targets, func(e *end) bool { return e.before["run_id"] == state["run_id"] }):
 		return fmt.Errorf("%v and %v are the same server", shard, j.target)
 	case state["master_link_status"] != "down":
 	case keys == 0, state["master_link_down_since_seconds"] == "-1", state["master_sync_in_progress"] == "1":
@@ -70,7 +82,7 @@ func (j *job) findDatabases(ctx context.Context, e *end) error {
 		return err
 	}
 	listed := state.keyspace()
-	if len(listed) == 0 && (e != j.target || j.Prune) {
+	if len(listed) == 0 {
 		count, err := e.countDatabases(ctx)
 		if redis.HasErrorPrefix(err, "NOPERM") {
 			j.warn("only database 0 of %v was looked at: %v", e, err)
@@ -100,8 +112,6 @@ func (e *end) countDatabases(ctx context.Context) (count int, err error) {
 	})
 	return count % most, err
 }
-
-const clusterSlots = 16384
 
 var errSlotsMoved = errors.New("slots of the source have moved during the copy, so keys may be missing: copy again when its resharding or failover is over")
 
@@ -138,39 +148,53 @@ func (e *end) shards(ctx context.Context) ([]*end, error) {
 	defer c.Close()
 	ranges, err := c.ClusterSlots(ctx).Result() //nolint:staticcheck // Redis before 7.0 has no CLUSTER SHARDS
 	if answered(err) {
-		return []*end{e}, holdsAllSlots(ctx, c, err)
+		return []*end{e}, e.holdsAllSlots(ctx, c, err)
 	}
 	if err != nil {
 		return nil, err
 	}
-	primaries, slots := map[string]bool{}, 0
+	primaries, served := map[string]slots.Set{}, 0
 	for _, r := range ranges {
-		if len(r.Nodes) > 0 {
-			primaries[r.Nodes[0].Addr], slots = true, slots+r.End-r.Start+1
+		if len(r.Nodes) > 0 && 0 <= r.Start && r.Start <= r.End && r.End < slots.Count {
+			address := r.Nodes[0].Addr
+			primaries[address] = primaries[address].Union(slots.Set{{First: slots.Slot(r.Start), Last: slots.Slot(r.End)}})
+			served += r.End - r.Start + 1
 		}
 	}
-	if slots < clusterSlots {
-		return nil, fmt.Errorf("its cluster serves only %d of %d slots: repair it, or copy each node with -single-shard", slots, clusterSlots)
+	if served < slots.Count {
+		return nil, fmt.Errorf("its cluster serves only %d of %d slots: repair it%s", served, slots.Count, e.orOneByOne())
 	}
-	if len(primaries) == 1 { // a proxy may name an address that is out of reach
+	// A proxy may name an address that is out of reach. But where a primary has no slots, e may lead to that one.
+	if len(primaries) == 1 && len(primaryNode.FindAllString(c.ClusterNodes(ctx).Val(), 2)) < 2 {
 		return []*end{e}, nil
 	}
 	var all []*end
 	for _, address := range slices.Sorted(maps.Keys(primaries)) {
-		all = append(all, e.sibling(address))
+		shard := e.sibling(address)
+		shard.slots, all = primaries[address], append(all, shard)
 	}
 	return all, nil
 }
 
+// primaryNode matches the flags of a live primary in CLUSTER NODES.
+var primaryNode = regexp.MustCompile(` (myself,)?master `)
+
+func (e *end) orOneByOne() string {
+	if e.name != "source" {
+		return ""
+	}
+	return ", or copy each shard with -single-shard"
+}
+
 // holdsAllSlots tells a server by itself from a node that only refuses to name its cluster: that redirects most keys.
-func holdsAllSlots(ctx context.Context, c *redis.Client, refusal error) error {
+func (e *end) holdsAllSlots(ctx context.Context, c *redis.Client, refusal error) error {
 	probes := make([]string, 64)
 	for i := range probes {
 		probes[i] = strconv.Itoa(i)
 	}
 	replies, err := askEach(ctx, c, probes, "PTTL")
 	if slices.ContainsFunc(replies, func(r *redis.Cmd) bool { return redirected(r.Err()) }) {
-		return fmt.Errorf("it is one of several shards, and refuses CLUSTER SLOTS (%w): allow that, or copy each shard with -single-shard", refusal)
+		return fmt.Errorf("it is one of several shards, and refuses CLUSTER SLOTS (%w): allow that%s", refusal, e.orOneByOne())
 	}
 	return err
 }

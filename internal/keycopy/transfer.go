@@ -63,12 +63,12 @@ func (g *sizeGuess) fitting(sizes []*redis.Cmd, limit int64) int {
 
 // transfer leaves out keys that have gone since they were named.
 func (j *job) transfer(ctx context.Context, b batch) error {
-	from, to, keys := b.holder, b.others[0], b.keys
+	keys := b.keys
 	var reads, restores [][]any
 	for _, key := range keys {
 		reads = append(reads, []any{"DUMP", key}, []any{"PTTL", key})
 	}
-	replies, err := pipelineOfValues(ctx, from, reads)
+	replies, err := b.atHolder(ctx, reads)
 	if err != nil {
 		return fmt.Errorf("read from the source: %w", err)
 	}
@@ -86,7 +86,7 @@ func (j *job) transfer(ctx context.Context, b batch) error {
 			j.done.Bytes += int64(len(payload))
 		}
 	}
-	if replies, err = pipelineOfValues(ctx, to, restores); err != nil {
+	if replies, err = b.target(ctx, restores); err != nil {
 		return fmt.Errorf("write to the target: %w", err)
 	}
 	for i, reply := range replies {
@@ -110,9 +110,8 @@ func restoreTTL(pttl int64) int64 {
 
 // copyFunctions copies the function libraries, which Redis has since 7.0.
 func (j *job) copyFunctions(ctx context.Context, source *end) error {
-	from, to := source.client(0), j.target.client(0)
+	from := source.client(0)
 	defer from.Close()
-	defer to.Close()
 	libraries, err := from.FunctionList(ctx, redis.FunctionListQuery{WithCode: true}).Result()
 	switch count, known := source.before.number("number_of_libraries"); {
 	case err == nil:
@@ -121,10 +120,5 @@ func (j *job) copyFunctions(ctx context.Context, source *end) error {
 	case !known && !strings.Contains(err.Error(), "unknown command"):
 		j.warn("if %v has function libraries, they were not copied: %v", source, err)
 	}
-	for _, library := range libraries {
-		if err := to.FunctionLoadReplace(ctx, library.Code).Err(); err != nil {
-			return fmt.Errorf("load the function library %s: %w", library.Name, err)
-		}
-	}
-	return nil
+	return j.target.load(ctx, libraries)
 }

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"time"
-
-	"github.com/redis/go-redis/v9"
 )
 
 // verify compares both sides. Keys may differ only if clients are known to have written to the source meanwhile,
@@ -15,7 +13,7 @@ import (
 func (j *job) verify(ctx context.Context) error {
 	written := false
 	for _, shard := range j.shards {
-		if err := errors.Join(j.findDatabases(ctx, shard), j.eachBatch(ctx, shard, []*end{j.target}, j.inParts(j.compare))); err != nil {
+		if err := errors.Join(j.findDatabases(ctx, shard), j.eachBatch(ctx, shard, nil, j.inParts(j.compare))); err != nil {
 			return fmt.Errorf("compare: %w", err)
 		}
 		now, err := shard.info(ctx)
@@ -30,19 +28,13 @@ func (j *job) verify(ctx context.Context) error {
 	if err := j.checkSlots(ctx); err != nil {
 		return err
 	}
-	now, err := j.target.info(ctx)
-	if err != nil {
-		return err
-	}
 	if err := j.uncompared.err("%d keys could not be compared"); err != nil {
 		j.warn("%v", err)
 	}
 	differences := j.differing.err("%d keys differ at the end")
-	switch evicted := now.growth("evicted_keys", j.target.before); {
-	case evicted > 0:
-		return errors.Join(fmt.Errorf("the target has evicted %d keys during the copy: raise its maxmemory, and copy again", evicted), differences)
-	case now["run_id"] != j.target.before["run_id"]:
-		return errors.Join(errors.New("the target was restarted or replaced during the copy: copy again"), differences)
+	switch err := j.target.checkKept(ctx); {
+	case err != nil:
+		return errors.Join(err, differences)
 	case written && j.Prune: // also without a difference: a key may have changed after its comparison
 		return errors.Join(differences, errors.New("clients have written to the source meanwhile: stop them, and copy again"))
 	case written:
@@ -57,11 +49,11 @@ func (j *job) compare(ctx context.Context, b batch) error {
 	keys := b.keys
 	for _, last := range []bool{false, true} {
 		soon := time.Now().Add(timeout).UnixMilli()
-		copies, err := outlines(ctx, b.others[0], keys, soon) // first: what has expired there has at the source too
+		copies, err := outlines(ctx, b.target, keys, soon) // first: what has expired there has at the source too
 		if err != nil {
 			return err
 		}
-		originals, err := outlines(ctx, b.holder, keys, soon)
+		originals, err := outlines(ctx, b.atHolder, keys, soon)
 		if err != nil {
 			return err
 		}
@@ -123,8 +115,8 @@ func (o outline) against(copied outline) error {
 
 var lengthCommands = map[string]string{"string": "STRLEN", "list": "LLEN", "hash": "HLEN", "set": "SCARD", "zset": "ZCARD", "stream": "XLEN"}
 
-func outlines(ctx context.Context, c *redis.Client, keys []string, soon int64) ([]outline, error) {
-	kinds, err := askEach(ctx, c, keys, "TYPE")
+func outlines(ctx context.Context, send sender, keys []string, soon int64) ([]outline, error) {
+	kinds, err := send(ctx, forEach(keys, "TYPE"))
 	if err != nil {
 		return nil, err
 	}
@@ -136,7 +128,7 @@ func outlines(ctx context.Context, c *redis.Client, keys []string, soon int64) (
 		}
 		commands = append(commands, []any{"DUMP", key}, []any{"PTTL", key})
 	}
-	replies, err := pipelineOfValues(ctx, c, commands)
+	replies, err := send(ctx, commands)
 	if err != nil {
 		return nil, err
 	}
