@@ -73,7 +73,20 @@ var nodeOnce = sync.OnceValues(installNode)
 // program exits with 0; its output is the report of a failure.
 func runNode(t *testing.T, program string, server *servertest.Instance) {
 	t.Helper()
-	node := require(t, "node")
+	script := nodeScript(t, program)
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "node", script)
+	cmd.Env = append(os.Environ(), fmt.Sprintf("PORT=%d", server.Port))
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", program, err, out)
+	}
+}
+
+// nodeScript returns the path at which a program of the folder node finds its packages.
+func nodeScript(t *testing.T, program string) string {
+	t.Helper()
+	require(t, "node")
 	require(t, "npm")
 	dir, err := nodeOnce()
 	if err != nil {
@@ -92,18 +105,12 @@ func runNode(t *testing.T, program string, server *servertest.Instance) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer os.RemoveAll(work)
+	t.Cleanup(func() { _ = os.RemoveAll(work) })
 	copied := filepath.Join(work, program)
 	if err := os.WriteFile(copied, text, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), limit)
-	defer cancel()
-	cmd := exec.CommandContext(ctx, node, copied)
-	cmd.Env = append(os.Environ(), fmt.Sprintf("PORT=%d", server.Port))
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%s: %v\n%s", program, err, out)
-	}
+	return copied
 }
 
 // installNode makes a folder in which the packages of the lock file are installed.
