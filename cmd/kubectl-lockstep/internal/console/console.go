@@ -17,13 +17,16 @@ type Refusal string
 
 func (r Refusal) Error() string { return string(r) }
 
-// Console is one connection. It never reconnects: that would drop SELECT and MULTI unnoticed.
+// Console is one connection. It does not replace one that has ended: that would drop SELECT and MULTI unnoticed.
 type Console struct {
 	// Pretty formats replies for a terminal.
 	Pretty bool
+	// Redirect, if set, closes the connection and opens one to the address in a MOVED.
+	Redirect func(address string) (*Console, error)
 
 	conn    io.ReadWriter
 	replies *bufio.Reader
+	session session
 }
 
 // New uses a connection.
@@ -42,9 +45,8 @@ func (c *Console) send(words ...string) error {
 	return nil
 }
 
-// Run sends a command of at least one word, and prints its reply. After a subscription or MONITOR
-// it prints until the connection ends.
-func (c *Console) Run(out io.Writer, words ...string) error {
+// exchange is Run on the present connection.
+func (c *Console) exchange(out io.Writer, words ...string) error {
 	if err := c.send(words...); err != nil {
 		return err
 	}

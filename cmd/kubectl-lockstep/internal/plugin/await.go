@@ -45,8 +45,7 @@ func (p *plugin) act(ctx context.Context, c *v1alpha1.LockstepCluster, change fu
 // await prints what changes in the cluster until there is an outcome.
 func (p *plugin) await(ctx context.Context, c *v1alpha1.LockstepCluster, done outcome) error {
 	if !p.wait {
-		p.say("Requested. To follow it: kubectl lockstep status -n %s %s --watch", c.Namespace, c.Name)
-		return p.printer().PrintObj(c, p.Out)
+		return p.requested(c)
 	}
 	asked, result := c.Generation, ""
 	err := p.poll(ctx, func() (_ []string, _ bool, err error) {
@@ -64,6 +63,12 @@ func (p *plugin) await(ctx context.Context, c *v1alpha1.LockstepCluster, done ou
 	}
 	p.say("Done: %s.", result)
 	return p.printer().PrintObj(c, p.Out)
+}
+
+// requested ends a verb that does not wait.
+func (p *plugin) requested(of client.Object) error {
+	p.say("Requested. To follow it: kubectl lockstep status -n %s %s --watch", of.GetNamespace(), of.GetName())
+	return p.printer().PrintObj(of, p.Out)
 }
 
 // poll calls look until it is done, and prints the lines that it did not return the time before.

@@ -12,6 +12,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"sync"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
@@ -99,35 +100,59 @@ func (l login) tlsConfig(c *v1alpha1.LockstepCluster) (*tls.Config, error) {
 	return config, nil
 }
 
-// withConsole calls use with a connection that is logged in.
+// withConsole calls use with a connection that is logged in. One to the primary of a shard follows redirects.
 func (p *plugin) withConsole(ctx context.Context, c *v1alpha1.LockstepCluster, l login, use func(*console.Console) error) error {
+	server, hangUp, err := p.openConsole(ctx, c, l)
+	if err != nil {
+		return err
+	}
+	if c.ShardSet() != "" && l.instance == "" {
+		server.Redirect = func(address string) (*console.Console, error) {
+			shard, err := p.shardAt(ctx, c.ShardSet(), address)
+			if err := cmp.Or(err, hangUp()); err != nil {
+				return nil, err
+			}
+			if server.Pretty {
+				fmt.Fprintln(p.ErrOut, "-> shard", shard.Name)
+			}
+			next, hangUpNext, err := p.openConsole(ctx, shard, l)
+			if err == nil {
+				hangUp = hangUpNext
+			}
+			return next, err
+		}
+	}
+	err = use(server)
+	return cmp.Or(hangUp(), err)
+}
+
+// openConsole connects and logs in. hangUp returns the tunnel's error, which is the cause of any other.
+func (p *plugin) openConsole(ctx context.Context, c *v1alpha1.LockstepCluster, l login) (_ *console.Console, hangUp func() error, _ error) {
 	if l.instance == "" && c.Status.Primary == "" {
-		return fmt.Errorf("%s has no primary: see kubectl lockstep status %s, or give --instance", c.Name, c.Name)
+		return nil, nil, fmt.Errorf("%s has no primary: see kubectl lockstep status %s, or give --instance", c.Name, c.Name)
 	}
 	user := cmp.Or(l.user, v1alpha1.DefaultUser)
 	m, noMember := member(c, cmp.Or(l.instance, c.Status.Primary))
 	password, noPassword := p.password(ctx, c, user)
 	config, noTLS := l.tlsConfig(c)
 	if err := cmp.Or(awake(c), noMember, noPassword, noTLS); err != nil {
-		return err
+		return nil, nil, err
 	}
-	ctx, hangUp := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(ctx)
 	conn, far := net.Pipe()
 	ended := make(chan error, 1)
-	go func() { ended <- p.tunnel(ctx, m.Name, far) }()
+	go func() { ended <- p.carry(ctx, m.Name, far) }()
+	hangUp = sync.OnceValue(func() error { cancel(); return <-ended })
 	if config != nil {
 		conn = tls.Client(conn, config)
 	}
 	server := console.New(conn)
-	var err error
 	if password != "" {
-		err = server.Run(io.Discard, "AUTH", user, password)
+		if err := server.Run(io.Discard, "AUTH", user, password); err != nil {
+			return nil, nil, cmp.Or(hangUp(), err)
+		}
 	}
-	if err == nil {
-		err = use(server)
-	}
-	hangUp()
-	return cmp.Or(<-ended, err) // the tunnel's error is the cause of the other
+	return server, hangUp, nil
 }
 
 // terminal is the file behind a stream if that is a terminal, and otherwise nil.
@@ -141,7 +166,7 @@ func terminal(stream any) *os.File {
 func (p *plugin) cliCommand() *cobra.Command {
 	var l login
 	var db int
-	cmd := p.verb("cli NAME [-- COMMAND...]", "Open a prompt on the primary, or run one command", p.onCluster(func(ctx context.Context, c *v1alpha1.LockstepCluster, words []string) error {
+	talk := func(ctx context.Context, c *v1alpha1.LockstepCluster, words []string) error {
 		err := p.withConsole(ctx, c, l, func(server *console.Console) error {
 			if db != 0 {
 				if err := server.Run(io.Discard, "SELECT", strconv.Itoa(db)); err != nil {
@@ -151,9 +176,20 @@ func (p *plugin) cliCommand() *cobra.Command {
 			if server.Pretty = terminal(p.Out) != nil; len(words) > 0 {
 				return server.Run(p.Out, words...)
 			}
-			return p.converse(server, cmp.Or(l.instance, c.Status.Primary)+"> ")
+			return p.converse(server, cmp.Or(l.instance, c.ShardSet(), c.Status.Primary)+"> ")
 		})
 		return cmp.Or(context.Cause(ctx), err)
+	}
+	cmd := p.verb("cli NAME [-- COMMAND...]", "Open a prompt on the primary, or run one command", p.onEither(talk, func(ctx context.Context, set *v1alpha1.LockstepShardSet, words []string) error {
+		if l.instance != "" {
+			return needsAShard(ctx, set, words)
+		}
+		c, err := p.entrance(ctx, set)
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(p.ErrOut, "On shard %s. Commands without keys concern only the shard of the last redirect, or this one.\n", c.Name)
+		return talk(ctx, c, words)
 	}), "cli demo", "cli demo -- LRANGE jobs 0 -1", "cli demo --instance demo-2 -- INFO replication", "cli demo < commands.txt")
 	l.addFlags(cmd)
 	cmd.Flags().IntVar(&db, "db", 0, "database to select")

@@ -18,6 +18,9 @@ func describe(out io.Writer, c *v1alpha1.LockstepCluster, now time.Time) error {
 	w := tabwriter.NewWriter(out, 0, 4, 2, ' ', 0)
 	st := c.Status
 	fmt.Fprintf(w, "Cluster:\t%s/%s\n", c.Namespace, c.Name)
+	if set := c.ShardSet(); set != "" {
+		fmt.Fprintf(w, "Shard of:\t%s\n", set)
+	}
 	if warning := outdated(c, now); warning != "" {
 		fmt.Fprintf(w, "Warning:\t%s\n", warning)
 	}
@@ -41,11 +44,15 @@ func describe(out io.Writer, c *v1alpha1.LockstepCluster, now time.Time) error {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", m.Name, m.Role, m.State, orDash(m.Node), number(m.Epoch), number(m.Offset), number(m.LagBytes), m.Message)
 	}
 	describeReplication(w, c)
+	describeConditions(w, st.Conditions)
+	return w.Flush()
+}
+
+func describeConditions(w io.Writer, conditions []metav1.Condition) {
 	fmt.Fprintln(w, "\nCONDITION\tSTATUS\tREASON\tMESSAGE")
-	for _, condition := range st.Conditions {
+	for _, condition := range conditions {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", condition.Type, condition.Status, condition.Reason, strings.ReplaceAll(condition.Message, "\n", " "))
 	}
-	return w.Flush()
 }
 
 // describeRecovery prints what would be left after a disaster.
@@ -125,13 +132,15 @@ func moment(t *metav1.Time) string {
 	return t.UTC().Format(time.RFC3339)
 }
 
+const unseenSpec = "the operator has not seen the last change of the spec, so what follows is older: if that lasts, check that it runs"
+
 // outdated says why the status may not describe the present; empty when nothing suggests that.
 func outdated(c *v1alpha1.LockstepCluster, now time.Time) string {
 	switch st := c.Status; {
 	case st.OperatorSeenAt != nil && now.Sub(st.OperatorSeenAt.Time) > v1alpha1.OperatorGoneAfter:
 		return fmt.Sprintf("the operator %s was last seen %v ago, and what follows may be as old: check that it runs", st.Operator, now.Sub(st.OperatorSeenAt.Time).Round(time.Second))
 	case st.ObservedGeneration < c.Generation:
-		return "the operator has not seen the last change of the spec, so what follows is older: if that lasts, check that it runs"
+		return unseenSpec
 	}
 	return ""
 }

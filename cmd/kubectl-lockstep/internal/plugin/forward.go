@@ -51,7 +51,7 @@ func (p *plugin) forward(ctx context.Context, listener net.Listener, name string
 			defer local.Close()
 			primary, err := p.primary(ctx, name)
 			if err == nil {
-				err = p.tunnel(ctx, primary, local)
+				err = p.carry(ctx, primary, local)
 			}
 			if unlessInterrupted(ctx, err) != nil {
 				fmt.Fprintln(p.ErrOut, "connection dropped:", err)

@@ -44,15 +44,7 @@ func (p *plugin) logsCommand() *cobra.Command {
 	var options corev1.PodLogOptions
 	var tail int64
 	var since time.Duration
-	cmd := p.verb("logs NAME [INSTANCE]", "Print the logs of a cluster's pods, merged by time", p.onCluster(func(ctx context.Context, c *v1alpha1.LockstepCluster, args []string) error {
-		labels := client.MatchingLabels{v1alpha1.LabelCluster: c.Name}
-		if len(args) > 0 {
-			m, err := member(c, args[0])
-			if err != nil {
-				return err
-			}
-			labels[v1alpha1.LabelInstance] = m.Name
-		}
+	show := func(ctx context.Context, labels client.MatchingLabels) error {
 		if tail >= 0 {
 			options.TailLines = &tail
 		}
@@ -63,6 +55,22 @@ func (p *plugin) logsCommand() *cobra.Command {
 			return unlessInterrupted(ctx, p.followLogs(ctx, labels, options))
 		}
 		return p.mergeLogs(ctx, p.Out, labels, options)
+	}
+	cmd := p.verb("logs NAME [INSTANCE]", "Print the logs of a cluster's pods, merged by time", p.onEither(func(ctx context.Context, c *v1alpha1.LockstepCluster, args []string) error {
+		labels := client.MatchingLabels{v1alpha1.LabelCluster: c.Name}
+		if len(args) > 0 {
+			m, err := member(c, args[0])
+			if err != nil {
+				return err
+			}
+			labels[v1alpha1.LabelInstance] = m.Name
+		}
+		return show(ctx, labels)
+	}, func(ctx context.Context, set *v1alpha1.LockstepShardSet, args []string) error {
+		if len(args) > 0 {
+			return needsAShard(ctx, set, args)
+		}
+		return show(ctx, client.MatchingLabels{v1alpha1.LabelShardSet: set.Name})
 	}), "logs demo --since 10m", "logs demo -f", "logs demo demo-2 --previous")
 	cmd.Flags().BoolVarP(&options.Follow, "follow", "f", false, "go on printing, also for new pods")
 	cmd.Flags().BoolVarP(&options.Previous, "previous", "p", false, "print the logs from before the last restart")

@@ -59,7 +59,7 @@ func notPaused(c *v1alpha1.LockstepCluster) error {
 
 func awake(c *v1alpha1.LockstepCluster) error {
 	if c.Spec.Hibernated {
-		return fmt.Errorf("%s is hibernated: kubectl lockstep wake %s", c.Name, c.Name)
+		return fmt.Errorf("%s is hibernated: kubectl lockstep wake %s", c.Name, cmp.Or(c.ShardSet(), c.Name))
 	}
 	return nil
 }
@@ -92,14 +92,18 @@ func (p *plugin) switchover(ctx context.Context, c *v1alpha1.LockstepCluster, ar
 }
 
 func (p *plugin) restartCommand() *cobra.Command {
-	return p.action(p.verb("restart NAME", "Replace the pods one at a time, the primary's last", p.onCluster(p.restart), "restart demo"))
+	return p.action(p.verb("restart NAME", "Replace the pods one at a time, the primary's last", p.onEither(p.restart, p.restartSet), "restart demo"))
 }
 
 func (p *plugin) restart(ctx context.Context, c *v1alpha1.LockstepCluster, _ []string) error {
 	if err := cmp.Or(notPaused(c), awake(c)); err != nil {
 		return err
 	}
-	return p.act(ctx, c, annotate(c, v1alpha1.AnnotationRestart, time.Now().UTC().Format(time.RFC3339Nano)), func(c *v1alpha1.LockstepCluster) (string, error) {
+	return p.act(ctx, c, annotate(c, v1alpha1.AnnotationRestart, time.Now().UTC().Format(time.RFC3339Nano)), p.restarted(ctx))
+}
+
+func (p *plugin) restarted(ctx context.Context) outcome {
+	return func(c *v1alpha1.LockstepCluster) (string, error) {
 		pods, err := p.pods(ctx, desired.PodLabels(c))
 		if err != nil {
 			return "", err
@@ -108,7 +112,7 @@ func (p *plugin) restart(ctx context.Context, c *v1alpha1.LockstepCluster, _ []s
 			return pod.Annotations[v1alpha1.AnnotationRestart] != c.Annotations[v1alpha1.AnnotationRestart] || pod.Status.Phase != corev1.PodRunning
 		})
 		return when(!waits && len(pods) == int(c.Status.ReadyInstances) && settled(c), "every pod is new, and %s is the primary", c.Status.Primary)
-	})
+	}
 }
 
 func (p *plugin) pods(ctx context.Context, labels client.MatchingLabels) ([]corev1.Pod, error) {
@@ -173,15 +177,18 @@ func (p *plugin) fencing(goal v1alpha1.MemberState) func(context.Context, *v1alp
 }
 
 func (p *plugin) hibernateCommand() *cobra.Command {
-	return p.action(p.verb("hibernate NAME", "Stop all instances and keep their volumes", p.onCluster(p.hibernation(true)), "hibernate demo"))
+	return p.action(p.verb("hibernate NAME", "Stop all instances and keep their volumes", p.onEither(p.hibernation(true), p.setHibernation(true)), "hibernate demo"))
 }
 
 func (p *plugin) wakeCommand() *cobra.Command {
-	return p.action(p.verb("wake NAME", "Start a hibernated cluster", p.onCluster(p.hibernation(false)), "wake demo"))
+	return p.action(p.verb("wake NAME", "Start a hibernated cluster", p.onEither(p.hibernation(false), p.setHibernation(false)), "wake demo"))
 }
 
 func (p *plugin) hibernation(on bool) func(context.Context, *v1alpha1.LockstepCluster, []string) error {
 	return func(ctx context.Context, c *v1alpha1.LockstepCluster, _ []string) error {
+		if set := c.ShardSet(); set != "" {
+			return fmt.Errorf("%s is a shard, and hibernates and wakes with its set: name %s", c.Name, set)
+		}
 		if err := notPaused(c); err != nil {
 			return err
 		}

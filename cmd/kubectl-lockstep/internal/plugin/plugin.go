@@ -5,10 +5,12 @@
 package plugin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -36,6 +38,8 @@ type plugin struct {
 	output    string // empty, json or yaml
 	wait      bool
 	timeout   time.Duration
+	// carry takes a connection to a pod's client port.
+	carry func(ctx context.Context, pod string, local net.Conn) error
 
 	// Set by connect.
 	namespace string
@@ -46,7 +50,9 @@ type plugin struct {
 
 // Run executes a command line, whose first word is the program, and returns the exit status.
 func Run(ctx context.Context, argv []string, streams genericiooptions.IOStreams) int {
-	return (&plugin{IOStreams: streams}).execute(ctx, argv)
+	p := &plugin{IOStreams: streams}
+	p.carry = p.tunnel
+	return p.execute(ctx, argv)
 }
 
 func (p *plugin) execute(ctx context.Context, argv []string) int {
@@ -145,13 +151,7 @@ func (p *plugin) verb(use, short string, run func(ctx context.Context, args []st
 
 // onCluster looks up the cluster that the first argument names, and passes the other arguments on.
 func (p *plugin) onCluster(run func(context.Context, *v1alpha1.LockstepCluster, []string) error) func(context.Context, []string) error {
-	return func(ctx context.Context, args []string) error {
-		c, err := get(ctx, p.client, p.key(args[0]))
-		if err != nil {
-			return err
-		}
-		return run(ctx, c, args[1:])
-	}
+	return p.onEither(run, needsAShard)
 }
 
 func (p *plugin) withOutput(cmd *cobra.Command) *cobra.Command {
@@ -207,7 +207,7 @@ func get(ctx context.Context, c client.Reader, key client.ObjectKey) (*v1alpha1.
 	return cluster, nil
 }
 
-// complete offers clusters, and then their instances.
+// complete offers clusters and shard sets, and then the instances of a cluster.
 func (p *plugin) complete(cmd *cobra.Command, args []string, prefix string) (names []string, _ cobra.ShellCompDirective) {
 	list := &v1alpha1.LockstepClusterList{}
 	if p.connect() != nil || p.client.List(cmd.Context(), list, client.InNamespace(p.namespace)) != nil {
@@ -215,12 +215,13 @@ func (p *plugin) complete(cmd *cobra.Command, args []string, prefix string) (nam
 	}
 	for _, c := range list.Items {
 		if len(args) == 0 {
-			names = append(names, c.Name)
+			names = append(names, c.Name, cmp.Or(c.ShardSet(), c.Name))
 		} else if len(args) == 1 && c.Name == args[0] && strings.Contains(cmd.Use, "INSTANCE") {
 			names = instanceNames(&c)
 		}
 	}
-	return slices.DeleteFunc(names, func(name string) bool { return !strings.HasPrefix(name, prefix) }), cobra.ShellCompDirectiveNoFileComp
+	slices.Sort(names)
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return !strings.HasPrefix(name, prefix) }), cobra.ShellCompDirectiveNoFileComp
 }
 
 // progress is where sentences go: out of the way of json and yaml.

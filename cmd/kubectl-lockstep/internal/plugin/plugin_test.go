@@ -25,7 +25,7 @@ users: [{name: me, user: {auth-provider: {name: oidc, config: {idp-issuer-url: "
 `
 
 // invoke runs a command line on an API server in memory, which has the cluster prod/demo and no operator.
-func invoke(t *testing.T, line string) (status int, stdout, stderr string) {
+func invoke(t *testing.T, line string, prepare ...func(*plugin)) (status int, stdout, stderr string) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "config")
 	if err := os.WriteFile(path, []byte(kubeconfig), 0o600); err != nil {
@@ -45,6 +45,10 @@ func invoke(t *testing.T, line string) (status int, stdout, stderr string) {
 	}}
 	streams, _, out, errOut := genericiooptions.NewTestIOStreams()
 	p := &plugin{IOStreams: streams, client: fake.NewClientBuilder().WithScheme(scheme).WithObjects(c).Build()}
+	p.carry = p.tunnel
+	for _, f := range prepare {
+		f(p)
+	}
 	return p.execute(t.Context(), strings.Fields(line)), out.String(), errOut.String()
 }
 

@@ -95,6 +95,15 @@ func (p *plugin) parts(c *v1alpha1.LockstepCluster) []part {
 		{"pods.log", logs(false)}, {"pods-previous.log", logs(true)},
 		{"operator.log", func(ctx context.Context, w io.Writer) error { return p.writeOperatorLog(ctx, w, c) }},
 	}
+	if c.ShardSet() != "" {
+		parts = append(parts, part{"shardset.yaml", func(ctx context.Context, w io.Writer) error {
+			set, err := p.getSet(ctx, c.ShardSet())
+			if err != nil {
+				return err
+			}
+			return writeRedacted(w, set)
+		}})
+	}
 	for _, name := range instanceNames(c) {
 		parts = append(parts, part{"info-" + name + ".txt", func(ctx context.Context, w io.Writer) error {
 			return p.withConsole(ctx, c, login{instance: name}, func(server *console.Console) error { return server.Run(w, "INFO", "everything") })

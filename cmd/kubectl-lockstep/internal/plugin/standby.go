@@ -56,6 +56,9 @@ func (p *plugin) demoteCommand() *cobra.Command {
 	var source v1alpha1.OriginSpec
 	var password, ca string
 	cmd := p.verb("demote NAME", "Stop a cluster's writes, and make it the standby of another", p.onCluster(func(ctx context.Context, c *v1alpha1.LockstepCluster, _ []string) error {
+		if set := c.ShardSet(); set != "" {
+			return fmt.Errorf("%s is a shard of %s, and shards cannot be standbys", c.Name, set)
+		}
 		if source.PasswordSecret = secretKey(password, corev1.BasicAuthPasswordKey); ca != "" {
 			source.TLS = &v1alpha1.OriginTLSSpec{CASecret: *secretKey(ca, desired.TrustKey)}
 		}
