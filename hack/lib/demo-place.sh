@@ -226,6 +226,6 @@ place_down() {
 	[[ $mark == yes ]] && operator_is_installed || return 0
 	uninstall_operator
 	# The chart leaves the definition in place, for the clusters that there may be.
-	[[ -n $(in_cluster kubectl get lockstepclusters --all-namespaces --output name) ]] ||
-		in_cluster kubectl delete customresourcedefinition {lockstepclusters,lockstepbackups,lockstepshardsets}.lockstep.dev >/dev/null
+	[[ -n $(in_cluster kubectl get lockstepclusters,lockstepshardsets --all-namespaces --output name || echo unknown) ]] ||
+		in_cluster kubectl delete customresourcedefinition {lockstepclusters,lockstepshardsets,lockstepbackups}.lockstep.dev >/dev/null
 }

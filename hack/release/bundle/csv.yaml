@@ -10,6 +10,7 @@ metadata:
     operatorframework.io/suggested-namespace: lockstep-system
     alm-examples: |
       [{"apiVersion": "lockstep.dev/v1alpha1", "kind": "LockstepCluster", "metadata": {"name": "demo"}, "spec": {"instances": 3}},
+       {"apiVersion": "lockstep.dev/v1alpha1", "kind": "LockstepShardSet", "metadata": {"name": "big"}, "spec": {"shards": 2}},
        {"apiVersion": "lockstep.dev/v1alpha1", "kind": "LockstepBackup", "metadata": {"name": "before-upgrade"}, "spec": {"clusterName": "demo"}}]
   labels:
     operatorframework.io/os.linux: supported
@@ -41,6 +42,11 @@ spec:
       kind: LockstepCluster
       displayName: Lockstep cluster
       description: A primary and its replicas.
+    - name: lockstepshardsets.lockstep.dev
+      version: v1alpha1
+      kind: LockstepShardSet
+      displayName: Lockstep shard set
+      description: Several clusters that share one keyspace.
     - name: lockstepbackups.lockstep.dev
       version: v1alpha1
       kind: LockstepBackup
