@@ -124,12 +124,9 @@ func (s *Server) promote(r instance.PromoteRequest) *instance.Error {
 	if s.stopping != nil && s.stopping.step == stopSaves {
 		return &instance.Error{Code: instance.CodeShuttingDown, Message: "the final snapshot is being written, so nothing can be added to the data"}
 	}
+	s.managed.slotFloor = slots.Position(r.SlotFloor)
 	if r.Origin == nil {
-		err := s.core.Promote(r, nil)
-		if err == nil {
-			s.managed.mover.Promoted(r.Epoch, slots.Position(r.SlotFloor))
-		}
-		return err
+		return s.core.Promote(r, nil)
 	}
 	login, err := originLogin(*r.Origin)
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server/internal/declared"
 	"github.com/lockstep-db/lockstep/server/internal/shard"
 	"github.com/lockstep-db/lockstep/server/internal/transfer"
@@ -49,6 +50,7 @@ type managedState struct {
 	origin    *originFollowed // of this primary, or nil
 	node      *shard.Node     // becomes Server.shard when the server has slots
 	mover     *transfer.Mover
+	slotFloor slots.Position // of the last PromoteRequest
 	growth    growth
 	seq       uint64 // of statuses, when there is no machine
 

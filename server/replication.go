@@ -135,7 +135,11 @@ func (s *Server) setReplicaOf(t link.Target) {
 func (h linkHost) RoleChanged(change commit.RoleChange) {
 	s := h.s
 	s.originFollows(change)
-	s.managed.mover.Demoted() // a promotion ends the last term, too
+	if m := &s.managed; m.machine != nil && change.To == commit.Primary {
+		m.mover.Promoted(m.machine.RoleEpoch(), m.slotFloor)
+	} else {
+		m.mover.Demoted()
+	}
 	switch change.To {
 	case commit.Primary:
 		s.repl.savedTail, s.repl.tailBytes = nil, 0 // from now on the status is about this term as the primary

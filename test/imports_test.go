@@ -57,6 +57,13 @@ var rules = []struct {
 		why:   "server, operator and archiver must get the same verdict from the same data",
 	},
 	{
+		name:   "the hand-over of slots has neither sockets nor data",
+		from:   "internal/slots/...",
+		never:  below(module+"/server", module+"/controllers", "os"),
+		itself: true,
+		why:    "the simulation must run the same code as the server",
+	},
+	{
 		name:  "the contract with the archiver is standard library only",
 		from:  "internal/archive/control",
 		never: outsideStandardLibrary,

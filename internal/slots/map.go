@@ -3,7 +3,6 @@ package slots
 import (
 	"cmp"
 	"fmt"
-	"net"
 	"strconv"
 	"strings"
 )
@@ -28,7 +27,13 @@ type Address struct {
 	Port int
 }
 
-func (a Address) String() string { return net.JoinHostPort(a.Host, strconv.Itoa(a.Port)) }
+// String does without package net, which the keyspace must not link.
+func (a Address) String() string {
+	if strings.Contains(a.Host, ":") {
+		return fmt.Sprintf("[%s]:%d", a.Host, a.Port)
+	}
+	return fmt.Sprintf("%s:%d", a.Host, a.Port)
+}
 
 // Owner returns the shard of a slot.
 func (m *Map) Owner(s Slot) *Shard { return m.owner[s] }
@@ -117,10 +122,13 @@ func (m *Map) add(ranges string, addresses []string, shards map[Address]*Shard) 
 
 // ParseAddress reads HOST:PORT.
 func ParseAddress(text string) (Address, error) {
-	host, digits, err1 := net.SplitHostPort(text)
-	port, err2 := strconv.ParseUint(digits, 10, 16)
-	unfit := func(r rune) bool { return r <= ' ' || r > '~' || r == ',' || r == '@' } // for a line of CLUSTER NODES
-	if err1 != nil || err2 != nil || host == "" || port == 0 || strings.ContainsFunc(host, unfit) {
+	host, digits, _ := strings.Cut(text, ":")
+	if rest, bracketed := strings.CutPrefix(text, "["); bracketed {
+		host, digits, _ = strings.Cut(rest, "]:")
+	}
+	port, err := strconv.ParseUint(digits, 10, 16)
+	unfit := func(r rune) bool { return r <= ' ' || r > '~' || strings.ContainsRune(",@[]", r) } // for a line of CLUSTER NODES
+	if err != nil || host == "" || port == 0 || strings.ContainsFunc(host, unfit) {
 		return Address{}, fmt.Errorf("%.64q is not HOST:PORT, with a port from 1 to 65535", text)
 	}
 	return Address{strings.ToLower(host), int(port)}, nil

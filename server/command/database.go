@@ -87,6 +87,15 @@ func (c *Call) flushed() {
 	}
 }
 
+// databases is how many a command may name. A stream may select any: clients from before the server became a shard
+// can still publish in theirs.
+func (c *Call) databases() int64 {
+	if c.Keyspace.Sharded() && !c.FromPrimary {
+		return 1
+	}
+	return int64(c.Keyspace.Databases())
+}
+
 func runDBSize(c *Call) { c.Out.Int(int64(c.DB.Len() - c.DB.HiddenLen())) }
 
 func runSwapDB(c *Call) {
@@ -98,7 +107,7 @@ func runSwapDB(c *Call) {
 	if !ok {
 		return
 	}
-	n := int64(c.Keyspace.Selectable())
+	n := c.databases()
 	if a < 0 || a >= n || b < 0 || b >= n {
 		c.Fail(ErrDBOutOfRange)
 		return

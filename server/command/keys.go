@@ -193,7 +193,7 @@ func (c *Call) DBArg(i int) (*store.DB, bool) {
 	if !ok {
 		return nil, false
 	}
-	if n < 0 || n >= int64(c.Keyspace.Selectable()) {
+	if n < 0 || n >= c.databases() {
 		c.Fail(ErrDBOutOfRange)
 		return nil, false
 	}

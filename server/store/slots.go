@@ -29,13 +29,8 @@ func (k *Keyspace) Shard() {
 // Unshard is the reverse of Shard and Hide.
 func (k *Keyspace) Unshard() { k.sharded, k.hidden, k.dbs[0].space.counts = false, nil, nil }
 
-// Selectable is the number of databases that commands may name.
-func (k *Keyspace) Selectable() int {
-	if k.sharded {
-		return 1
-	}
-	return len(k.dbs)
-}
+// Sharded reports whether Shard is in force.
+func (k *Keyspace) Sharded() bool { return k.sharded }
 
 // KeysIn returns the number of keys in some slots, hidden and expired ones too. It is too low unless Counted.
 func (k *Keyspace) KeysIn(set slots.Set) (n int64) {

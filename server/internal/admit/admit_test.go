@@ -101,3 +101,14 @@ func TestNoEntryRunsACommandOfAnotherShard(t *testing.T) {
 		}
 	}
 }
+
+func TestNoEntryRunsACommandWhoseSlotIsHeld(t *testing.T) {
+	for entry := range Entries {
+		for _, c := range []Command{get, set, publish} {
+			c.Class |= HeldSlot
+			if v := Decide(c.at(entry), Managed); v.Reason != SlotHeld || (v.Action == Wait) == entry.Nested() {
+				t.Errorf("%+v: %+v", c.at(entry), v)
+			}
+		}
+	}
+}

@@ -105,7 +105,8 @@ func (n *Node) InScript(s admit.Script, whole *Route, spec *command.Spec, call R
 	if call.wrong == errCrossSlot {
 		call.wrong = command.ReplyError("ERR Command '" + spec.FullName() + "' in script attempted to access keys that don't hash to the same slot")
 	}
-	if s.Plain || s.Flags&script.AllowCrossSlotKeys != 0 || call.wrong != "" || !call.keyed || !n.serves(call.slot) {
+	roams := (s.Plain || s.Flags&script.AllowCrossSlotKeys != 0) && !n.lenient // which counts what a second shard would break
+	if roams || call.wrong != "" || !call.keyed || !n.serves(call.slot) {
 		return call
 	}
 	if !whole.keyed {

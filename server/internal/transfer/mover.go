@@ -120,7 +120,7 @@ func (m *Mover) Order(o instance.SlotOrder) *instance.Error {
 	switch {
 	case !m.host.State().MovesSlots():
 		return &instance.Error{Code: instance.CodeNotPrimary, Message: "this instance may not write now"}
-	case !m.keys.Counted():
+	case !m.keys.Counted() && o.Action != instance.OrderRefuse && o.Action != instance.OrderKeep: // slots in doubt must not wait for that
 		return &instance.Error{Code: instance.CodeBusy, Message: "the keys of each slot are being counted"}
 	}
 	return m.Obey(o)

@@ -22,6 +22,8 @@ const (
 	// silence ends a link. offerSilence does once the slots are offered: nobody here serves them until the operator knows.
 	silence      = 15 * time.Second
 	offerSilence = 2 * time.Second
+	// standstill ends a walk that cannot go on, since AOF rewrites wait for it.
+	standstill = time.Minute
 )
 
 var errCutNeeded = errors.New("a snapshot or a full resync has interrupted the copy")
@@ -35,12 +37,12 @@ type sender struct {
 	total  int64          // keys at the cut
 	limit  int64          // bytes that may wait
 
-	heard     time.Duration
-	walking   bool // it has the keyspace's one cut
-	resting   bool // a timer goes on with the walk
-	scheduled bool // a timer sends what is ready
-	offered   bool
-	closed    bool
+	heard, walked time.Duration // when last
+	walking       bool          // it has the keyspace's one cut
+	resting       bool          // a timer goes on with the walk
+	scheduled     bool          // a timer sends what is ready
+	offered       bool
+	closed        bool
 }
 
 func (m *Mover) newSender(to instance.Endpoint, plan move.Plan) *sender {
@@ -72,7 +74,7 @@ func (s *sender) begin() {
 		return
 	}
 	host.Core().SetSlot(commit.ForMove)
-	s.walking, s.total = true, s.m.keys.KeysIn(s.plan.Slots)
+	s.walking, s.walked, s.total = true, host.Elapsed(), s.m.keys.KeysIn(s.plan.Slots)
 	for _, source := range host.Libraries() {
 		s.export.Append([]byte(functionCommand), []byte("load"), source)
 	}
@@ -85,6 +87,7 @@ func (s *sender) walk() {
 	if !s.walking || s.resting || !s.windowIsOpen() {
 		return
 	}
+	s.walked = s.m.host.Elapsed()
 	slice, rest := s.m.host.Share(workSlice)
 	for until := s.m.host.Elapsed() + slice; s.m.host.Elapsed() < until && s.windowIsOpen(); {
 		if s.export.Step(stepEntries) {
@@ -195,6 +198,10 @@ func (s *sender) poll() {
 func (s *sender) watch() {
 	if quiet := s.m.host.Elapsed() - s.heard; quiet > silence || s.offered && quiet > offerSilence {
 		s.fail(fmt.Errorf("the target has not answered for %v", quiet.Round(time.Second)))
+		return
+	}
+	if s.walking && s.m.host.Elapsed()-s.walked > standstill {
+		s.fail(fmt.Errorf("a replica or the archiver of the target has been behind for %v", standstill))
 		return
 	}
 	s.later(heartbeat, s.watch)

@@ -2,6 +2,9 @@ package moves
 
 import (
 	"fmt"
+	"io"
+	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -165,7 +168,7 @@ func TestARunningClusterBecomesAShard(t *testing.T) {
 
 	set.CountCrossSlot = true
 	s.Assign("0-16383")
-	expect(t, other, "SET k v", "-ERR This server has become a shard")
+	expect(t, other, "SET k v", "-ERR This server has become a shard", "PUBLISH news x", ":0")
 	expect(t, c, "MSET a 1 b 2", "+OK", "CLUSTER SLOTS", "*1", "SELECT 1", "-ERR", "MOVE a 1", "-ERR", "SWAPDB 0 1", "-ERR")
 	expect(t, s.Replicas()[0].Client(), "GET key1", "$1")
 
@@ -177,4 +180,30 @@ func TestARunningClusterBecomesAShard(t *testing.T) {
 		t.Errorf("the shards have %d keys, want 20002", n)
 	}
 	replicasAgree(t, s, second)
+	if d := s.Replicas()[0].Client().Info("stats")["unexpected_error_replies"]; d != "0" {
+		t.Errorf("%q commands of the stream have failed", d)
+	}
+}
+
+func TestAMetricShowsWhatASecondShardWouldBreak(t *testing.T) {
+	port := fmt.Sprint(servertest.FreePort(t))
+	set, s, _ := start(t, shards.Options{Shards: 1, Directives: []string{"--lockstep-http-port", port}})
+	set.CountCrossSlot = true
+	set.SendMap()
+	expect(t, s.Client(), "MSET a 1 b 2", "+OK", "MSET b 1 {b}x 2", "+OK", "EVAL redis.call('get','a') 1 b", "$-1",
+		"MULTI", "+OK", "INCR a", "+QUEUED", "INCR b", "+QUEUED", "EXEC", "*2")
+	servertest.Until(t, "the commands are counted", func() error {
+		answer, err := http.Get("http://127.0.0.1:" + port + "/metrics")
+		if err != nil {
+			return err
+		}
+		defer func() { _ = answer.Body.Close() }()
+		text, _ := io.ReadAll(answer.Body)
+		for _, name := range []string{"mset", "get", "exec"} {
+			if line := fmt.Sprintf("lockstep_shard_cross_slot_commands_total{command=%q} 1\n", name); !strings.Contains(string(text), line) {
+				return fmt.Errorf("%q is missing", line)
+			}
+		}
+		return nil
+	})
 }
