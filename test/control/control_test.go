@@ -126,6 +126,19 @@ type cluster struct {
 // before is called when the object is there and the operator is not.
 func newCluster(t *testing.T, spec v1alpha1.LockstepClusterSpec, before ...func(*v1alpha1.LockstepCluster)) *cluster {
 	t.Helper()
+	c := newNamespace(t)
+	object := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo"}, Spec: spec}
+	if err := stage.client.Create(t.Context(), object); err != nil {
+		t.Fatalf("create cluster: %v", err)
+	}
+	for _, f := range before {
+		f(object)
+	}
+	return c.start()
+}
+
+func newNamespace(t *testing.T) *cluster {
+	t.Helper()
 	enterStage(t)
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "control-"}}
 	if err := stage.client.Create(t.Context(), ns); err != nil {
@@ -133,13 +146,12 @@ func newCluster(t *testing.T, spec v1alpha1.LockstepClusterSpec, before ...func(
 	}
 	c := &cluster{t: t, namespace: ns.Name, key: types.NamespacedName{Namespace: ns.Name, Name: "demo"}}
 	c.kubelet = newNode(t, ns.Name)
-	object := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: ns.Name, Name: "demo"}, Spec: spec}
-	if err := stage.client.Create(t.Context(), object); err != nil {
-		t.Fatalf("create cluster: %v", err)
-	}
-	for _, f := range before {
-		f(object)
-	}
+	return c
+}
+
+// start runs the kubelet and the operator until the test ends.
+func (c *cluster) start() *cluster {
+	t := c.t
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	wg.Go(func() {
