@@ -107,7 +107,7 @@ PURE = ./api/instance/history ./controllers/decide ./internal/shardset ./control
 check: ## The inner loop: pure packages and a short simulation
 	go test -short $(PURE)
 	go test -run 'NoEntry|AnAdvance' ./server
-	go test -skip Caught ./test/sim -args -seeds 8 -quorum-seeds 6 -outage-seeds 4 -disaster-seeds 12 -turn-events 3
+	go test -skip Caught ./test/sim -args -seeds 8 -quorum-seeds 6 -outage-seeds 4 -disaster-seeds 12 -shard-seeds 12 -turn-events 3
 
 .PHONY: test-fast
 test-fast: ## Tests that need neither Kubernetes nor the end-to-end cluster: a few minutes

@@ -26,7 +26,9 @@ func (s *situation) enlist(obs Observation) {
 
 	staying := slices.DeleteFunc(slices.Clone(s.State.Shards), func(h Shard) bool { return h.Removing || obs[h.Name].Deleting })
 	wanted := max(1, s.spec.Shards)
-	for n := len(staying); n < wanted && !adopts && !restores; n++ {
+	// A server may yet refuse its adoption, and no shard is created for nothing.
+	adopting := adopts || slices.ContainsFunc(staying, func(h Shard) bool { return h.Name == s.spec.Adopt && h.Position == 0 })
+	for n := len(staying); n < wanted && !adopting && !restores; n++ {
 		s.add(fmt.Sprintf("%s-%d", s.spec.Name, s.State.NextOrdinal))
 	}
 	for i, stored := range s.State.Shards {

@@ -19,25 +19,27 @@ import (
 // status cannot know better.
 func (w *world) backUpStatus() {
 	backup := w.api.cluster.Status.DeepCopy()
-	w.after(w.upTo(20*time.Second), func() {
-		w.say("the status goes back from epoch %d to %d", w.api.cluster.Status.Epoch, backup.Epoch)
-		w.api.restore(backup)
-		if backup.SyncReplicas == 0 {
-			w.clients.answered = nil // no operator can know of a promise that was made after the backup
-		}
-		w.restored, w.congested, w.quietUntil = true, 0, w.now+5*time.Second
-		w.peace()
-		for _, o := range w.operators {
-			o.start()
-		}
-		if w.chance(50) {
-			w.restartAll(func(*server) {}) // they forget their roles, as after a disaster
-		}
-		// An epoch that the status has forgotten can be given to another primary, if the first one has ended.
-		maps.DeleteFunc(w.clients.promoted, func(epoch uint64, name string) bool {
-			s := w.server(name)
-			return !s.alive || s.machine.RoleEpoch() != epoch
-		})
+	w.after(w.upTo(20*time.Second), func() { w.restoreStatus(backup) })
+}
+
+func (w *world) restoreStatus(backup *v1alpha1.LockstepClusterStatus) {
+	w.say("the status goes back from epoch %d to %d", w.api.cluster.Status.Epoch, backup.Epoch)
+	w.api.restore(backup)
+	if backup.SyncReplicas == 0 {
+		w.clients.answered = nil // no operator can know of a promise that was made after the backup
+	}
+	w.restored, w.congested, w.quietUntil = true, 0, w.now+5*time.Second
+	w.peace()
+	for _, o := range w.operators {
+		o.start()
+	}
+	if w.chance(50) {
+		w.restartAll(func(*server) {}) // they forget their roles, as after a disaster
+	}
+	// An epoch that the status has forgotten can be given to another primary, if the first one has ended.
+	maps.DeleteFunc(w.clients.promoted, func(epoch uint64, name string) bool {
+		s := w.server(name)
+		return !s.alive || s.machine.RoleEpoch() != epoch
 	})
 }
 

@@ -166,6 +166,7 @@ func (s *server) send(c *connection, replies int) {
 		if r.write != 0 {
 			s.checkReply(r)
 			s.world.answered(s, r.write)
+			s.slots.released(r.write)
 		}
 	}
 	c.replies = c.replies[replies:]

@@ -128,6 +128,8 @@ func (h host) RoleChanged(change servertest.RoleChange) {
 	}
 	if change.To == servertest.Primary {
 		h.inherited[h.node.History().ID], h.bypassed = slices.Clone(h.writes), false
+	} else {
+		h.slots.depose()
 	}
 }
 

@@ -24,4 +24,14 @@
 //	network_test.go    connections between servers
 //	server_test.go     one instance. data_test.go, disk_test.go: what the core needs of it
 //	operator_test.go   an operator; apiserver_test.go: what it stores
+//
+// A set of shards is several such clusters on one timeline, with the real shardset.Decide and move.Machine:
+//
+//	shards_test.go           one history, and its faults
+//	shard_set_test.go        the set and its operators
+//	shard_server_test.go     what the move machine needs of a server; shard_link_test.go: of the link to its target
+//	shard_invariants_test.go clients, and what has to hold
+//	shard_restore_test.go    the whole set at any time of its archives
+//	shard_stories_test.go    incidents of other projects, and single disasters
+//	shard_mistakes_test.go   mistakes that are planted in the product's source
 package sim

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"maps"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -67,6 +68,13 @@ func (w *world) committed(step decide.Step) {
 	if f := w.api.cluster.Status.Failover; f != nil && w.clients.accepted != 0 && w.clients.accepted == f.FromEpoch {
 		w.clients.givenUp[step.Epoch] = true
 	}
+	if w.shard != nil && w.restored && step.Epoch <= w.clients.epoch {
+		// Both etcd and the volumes have lost every sign of the last primary. The set has to cope with that.
+		w.note("an epoch is given out again")
+		w.clients.epoch = step.Epoch - 1
+		maps.DeleteFunc(w.clients.promoted, func(epoch uint64, _ string) bool { return epoch >= step.Epoch })
+		return
+	}
 	if !c.Standing.Eligible() {
 		if w.restored {
 			w.keepsTheMost(s, step.Epoch)
@@ -109,7 +117,9 @@ func (w *world) completed(next *v1alpha1.LockstepCluster) {
 	if r == nil || r.Epoch != next.Status.Epoch {
 		return
 	}
-	w.clients.failovers++
+	if w.clients.failovers++; w.shard != nil {
+		return // arriving keys come faster than peakRate
+	}
 	lost := w.clients.lost[uint64(r.Epoch)] * writeSize
 	// The limit is a rate times a time, and a write comes whole: 9.6 ms are good for 25 bytes, and may hold a write of 26.
 	if r.BytesLostLimit != nil && lost >= *r.BytesLostLimit+writeSize {

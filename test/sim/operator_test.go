@@ -525,7 +525,7 @@ func (o *operator) promote(step decide.Step) {
 		Epoch: step.Epoch, Members: max(1, len(o.cluster.Status.Voters)), LeaseMillis: decide.FirstLease(o.cluster).Milliseconds(),
 		BootID: o.cluster.Status.PrimaryBootID, Sync: decide.FirstSyncTerms(o.cluster, o.observe()),
 		ClusterUID: decide.PromotionUID(o.cluster, o.observe(), o.time()),
-		Ancestors:  decide.Ancestors(&o.cluster.Status), Origin: o.origin(),
+		Ancestors:  decide.Ancestors(&o.cluster.Status), Origin: o.origin(), SlotFloor: o.cluster.SlotFloor(),
 	}
 	if o.mayGrant() {
 		o.granted(v.HeardAt)

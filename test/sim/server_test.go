@@ -47,6 +47,7 @@ type memory struct {
 	diskWorks  bool
 	staleNow   time.Duration // the cached clock of an iteration that a freeze has interrupted; 0: there is none
 	relay      *relay        // nil unless it is the primary of a standby
+	slots      *slotHost     // nil unless it is part of a shard
 
 	// For checkReply.
 	terms                 int // counts the changes of what a reply promises
@@ -104,6 +105,7 @@ func (s *server) start() {
 		return hexID(fmt.Sprintf("%d%s", s.world.nextID, s.name))
 	}})
 	s.machine, s.node = s.core.Machine(), s.core.Node()
+	s.joinShard()
 	s.load()
 	h.every(time.Second, s.core.Tick)
 	h.every(2*time.Second, s.syncLog)
@@ -206,6 +208,7 @@ func (s *server) crash(how servertest.Crash) {
 		k.Close()
 	}
 	s.node.Close()
+	s.slots.depose()
 	for _, o := range w.operators {
 		w.deliver(s.name, &o.process, func() { o.severed(s) })
 	}
@@ -273,6 +276,7 @@ func (s *server) status() *instance.Status {
 	st := &instance.Status{BootID: s.boot, Name: s.name, ClusterUID: s.ledger.ClusterUID(), Keys: &keys}
 	s.core.Describe(st, now)
 	s.describeOrigin(st)
+	s.slots.describe(st)
 	st.Window.WriteBytesPerSecond = &rate
 	if s.starting() {
 		st.Writes, st.Loading = instance.WritesLoading, &instance.Progress{DoneBytes: (s.world.now - s.loadingSince).Milliseconds()}
@@ -309,6 +313,9 @@ func (s *server) promote(r instance.PromoteRequest) *instance.Error {
 		if s.world.api != nil && r.Origin == nil {
 			s.world.promoted(s, r.Epoch)
 		}
+	}
+	if err == nil {
+		s.slots.promoted(r)
 	}
 	return err
 }

@@ -26,6 +26,8 @@ type world struct {
 	source, standby *world    // the cluster in the other region, if there is one
 	archive         *archiver // nil: there is no backup
 	losses          losses
+	shard           *shard // nil unless the cluster is one of a set
+	deleted         bool   // its periodic work has ended
 
 	api        *apiServer
 	servers    []*server
@@ -77,8 +79,10 @@ func (w *world) after(d time.Duration, f func()) {
 // every runs f again and again, at slightly irregular times.
 func (w *world) every(d time.Duration, f func()) {
 	w.after(w.upTo(d), func() {
-		f()
-		w.every(d, f)
+		if !w.deleted {
+			f()
+			w.every(d, f)
+		}
 	})
 }
 
