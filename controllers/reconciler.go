@@ -61,6 +61,8 @@ type Options struct {
 	// Installation names this installation of the operator, as NAMESPACE/NAME of its
 	// lock; empty when there is no lock, and only one operator.
 	Installation string
+	// Namespaces are those to which the caches are limited; empty when they are not.
+	Namespaces []string
 	// Image is for specs that name none.
 	Image string
 	Now   func() time.Time // with a monotonic reading

@@ -75,7 +75,7 @@ func TestEachFieldOfATemplateReachesTheShardsOrIsRefused(t *testing.T) {
 		"durability":         {"{mode: Quorum}", inTurn},
 		"replication":        {"{compression: Never}", inTurn},
 		"failover":           {"{automatic: false}", inTurn},
-		"config":             {"{timeout: 5}", inTurn},
+		"config":             {"{timeout: '5'}", inTurn},
 		"scheduling":         {"{priorityClassName: a}", inTurn},
 		"podSecurityContext": {"{runAsUser: 5}", inTurn},
 		"inheritedMetadata":  {"{labels: {a: b}}", inTurn},

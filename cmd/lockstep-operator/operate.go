@@ -116,6 +116,7 @@ func manage(ctx context.Context, config *rest.Config, f flags, counters *control
 		Now:        time.Now,
 
 		Installation:   installation,
+		Namespaces:     f.namespaces,
 		Workers:        f.workers,
 		PasswordsEvery: f.secretsEvery,
 		CheckConfig:    configcheck.File,

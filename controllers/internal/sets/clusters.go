@@ -18,6 +18,7 @@ import (
 func (p *pass) keepClusters(ctx context.Context, d shardset.Decision) error {
 	var failures []error
 	for _, name := range d.Delete {
+		delete(p.memory.checked, name)
 		if s := p.shards[name]; s != nil {
 			failures = append(failures, p.release(ctx, s.LockstepCluster))
 		}
@@ -65,8 +66,18 @@ func (p *pass) create(ctx context.Context, name string) error {
 	return apierrors.NewConflict(v1alpha1.GroupVersion.WithResource("lockstepclusters").GroupResource(), name, err)
 }
 
+// checked are the versions of a set's spec and of a shard between which update has found nothing to do.
+type checked struct {
+	generation int64
+	version    string
+}
+
 // update gives a shard what all have at all times, and the whole template if it is its turn.
 func (p *pass) update(ctx context.Context, s *shard, turn bool) error {
+	versions := checked{p.set.Generation, s.ResourceVersion}
+	if !turn && p.memory.checked[s.Name] == versions {
+		return nil
+	}
 	next := &v1alpha1.LockstepCluster{TypeMeta: s.TypeMeta, ObjectMeta: *s.ObjectMeta.DeepCopy(), Spec: *s.Spec.DeepCopy()}
 	if turn {
 		desired.ApplyTemplate(p.set, next)
@@ -80,6 +91,7 @@ func (p *pass) update(ctx context.Context, s *shard, turn bool) error {
 		delete(next.Annotations, v1alpha1.AnnotationAdopting)
 	}
 	if equality.Semantic.DeepEqual(&next.ObjectMeta, &s.ObjectMeta) && equality.Semantic.DeepEqual(&next.Spec, &s.Spec) {
+		p.memory.checked[s.Name] = versions
 		return nil
 	}
 	if err := p.mayOwn(ctx, s.LockstepCluster); err != nil {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
@@ -74,8 +75,9 @@ func (p *pass) stalled(d shardset.Decision, seen survey, failure error) metav1.C
 }
 
 // ready does not wait for an emptied shard to go: pipelines wait for this condition after a change.
-func (p *pass) ready(d shardset.Decision, seen survey, served, stalled metav1.Condition) metav1.Condition {
+func (p *pass) ready(d shardset.Decision, seen survey, served, stalled metav1.Condition, failure error) metav1.Condition {
 	const kind = v1alpha1.ConditionReady
+	wasReady := p.set.Status.ObservedGeneration == p.set.Generation && meta.IsStatusConditionTrue(p.set.Status.Conditions, kind)
 	switch {
 	case holds(stalled):
 		return condition(kind, false, stalled.Reason, stalled.Message)
@@ -87,6 +89,8 @@ func (p *pass) ready(d shardset.Decision, seen survey, served, stalled metav1.Co
 		return condition(kind, false, served.Reason, served.Message)
 	case seen.unready != "":
 		return condition(kind, false, v1alpha1.ReasonWaiting, seen.unready)
+	case failure != nil && !wasReady:
+		return condition(kind, false, v1alpha1.ReasonUpdating, "objects of the set have yet to be written; if that lasts, the operator's log says why")
 	}
 	return condition(kind, true, string(d.Why), d.Message)
 }
@@ -105,7 +109,7 @@ func phase(d shardset.Decision, ready, served, stalled metav1.Condition) v1alpha
 		return v1alpha1.PhaseUnavailable
 	case d.Why == shardset.WhyPaused:
 		return v1alpha1.PhasePaused
-	case d.Why == shardset.WhyUpdating:
+	case ready.Reason == v1alpha1.ReasonUpdating:
 		return v1alpha1.PhaseUpdating
 	case d.Why == shardset.WhyBalanced, d.Why == shardset.WhyRedirecting:
 		return v1alpha1.PhaseDegraded

@@ -58,6 +58,7 @@ type Controller struct {
 	Of func(*v1alpha1.LockstepCluster) client.ListOption
 	// Installation names this installation of the operator; empty when there is only one.
 	Installation string
+	Namespaces   []string // that the caches hold; empty: all
 	Now          func() time.Time
 
 	queue    atomic.Pointer[queue] // nil until this operator leads
@@ -71,6 +72,7 @@ type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 type memory struct {
 	written    *v1alpha1.LockstepShardSet // the newest version known, which the cache may not show yet
 	applied    map[string]applied         // by name
+	checked    map[string]checked         // by the shard's name
 	switched   map[string]time.Time       // when each shard was last asked to move its primary
 	secretsFor int64                      // the generation for which the Secrets were last checked
 	secretsDue time.Time
@@ -80,13 +82,11 @@ type memory struct {
 
 // AddTo runs the controller while the manager leads.
 func (r *Controller) AddTo(mgr ctrl.Manager) error {
-	// An operator that was upgraded without its CRDs must still fail clusters over.
-	switch _, err := mgr.GetRESTMapper().RESTMapping(v1alpha1.GroupVersion.WithKind(v1alpha1.ShardSetKind).GroupKind()); {
-	case meta.IsNoMatchError(err):
-		mgr.GetLogger().Info("the CRD lockstepshardsets.lockstep.dev is missing: install it and restart the operator to run shards")
+	if why, err := r.unavailable(context.Background()); err != nil {
+		return err
+	} else if why != "" {
+		mgr.GetLogger().Info("shard sets are off: " + why + ", and restart the operator")
 		return nil
-	case err != nil:
-		return fmt.Errorf("look for the CRD of LockstepShardSet: %w", err)
 	}
 	err := ctrl.NewControllerManagedBy(mgr).Named("lockstepshardset").
 		For(&v1alpha1.LockstepShardSet{}).
@@ -106,6 +106,28 @@ func (r *Controller) AddTo(mgr ctrl.Manager) error {
 		return fmt.Errorf("build the controller of shard sets: %w", err)
 	}
 	return nil
+}
+
+// unavailable says what to do if sets cannot be watched. An operator that was upgraded without its CRDs or its role
+// must still fail clusters over, and a watch that never begins would stop it.
+func (r *Controller) unavailable(ctx context.Context) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, lookAgain)
+	defer cancel()
+	namespaces := r.Namespaces
+	if len(namespaces) == 0 {
+		namespaces = []string{corev1.NamespaceAll}
+	}
+	for _, namespace := range namespaces {
+		switch err := r.Live.List(ctx, &v1alpha1.LockstepShardSetList{}, client.InNamespace(namespace), client.Limit(1)); {
+		case meta.IsNoMatchError(err), apierrors.IsNotFound(err):
+			return "install the CRD lockstepshardsets.lockstep.dev", nil
+		case apierrors.IsForbidden(err):
+			return "update the operator's role to config/rbac/role.yaml", nil
+		case err != nil:
+			return "", fmt.Errorf("list shard sets: %w", err)
+		}
+	}
+	return "", nil
 }
 
 func labelledSet(_ context.Context, o client.Object) []reconcile.Request {
@@ -164,7 +186,7 @@ func (r *Controller) remember(set *v1alpha1.LockstepShardSet) *memory {
 	known, _ := r.memories.Load(client.ObjectKeyFromObject(set))
 	m, ok := known.(*memory)
 	if !ok || m.written.UID != set.UID {
-		m = &memory{written: set, applied: map[string]applied{}, switched: map[string]time.Time{}}
+		m = &memory{written: set, applied: map[string]applied{}, checked: map[string]checked{}, switched: map[string]time.Time{}}
 		r.memories.Store(client.ObjectKeyFromObject(set), m)
 	}
 	if order, err := resourceversion.CompareResourceVersion(set.ResourceVersion, m.written.ResourceVersion); err != nil || order >= 0 {

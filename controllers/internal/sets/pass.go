@@ -15,6 +15,9 @@ import (
 	"github.com/lockstep-db/lockstep/internal/slots"
 )
 
+// errNotCarriedOut keeps the status that stores a decision from reporting its result already.
+var errNotCarriedOut = errors.New("the decision has yet to be carried out")
+
 // pass is one reconcile of one set.
 type pass struct {
 	*Controller
@@ -68,7 +71,7 @@ func (p *pass) run(ctx context.Context) error {
 	spec, mistake := p.spec()
 	d := shardset.Decide(spec, p.state, p.observation(), p.Now())
 	if d.Changed {
-		if err := p.report(ctx, d, mistake); err != nil {
+		if err := p.report(ctx, d, errors.Join(mistake, errNotCarriedOut)); err != nil {
 			return err
 		}
 	}

@@ -89,7 +89,7 @@ func (p *pass) status(d shardset.Decision, failure error) v1alpha1.LockstepShard
 	}
 	st.Conditions = slices.Clone(p.set.Status.Conditions)
 	served, stalled := p.slotsServed(d.State, seen), p.stalled(d, seen, failure)
-	ready := p.ready(d, seen, served, stalled)
+	ready := p.ready(d, seen, served, stalled, failure)
 	rests := holds(ready) || holds(stalled) || ready.Reason == v1alpha1.ReasonPaused || ready.Reason == v1alpha1.ReasonHibernated
 	reconciling := condition(v1alpha1.ConditionReconciling, !rests, ready.Reason, ready.Message)
 	for _, c := range []metav1.Condition{ready, reconciling, stalled, served, p.slotsIntact(st.LastLoss)} {

@@ -1,6 +1,7 @@
 package sets
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"reflect"
@@ -10,9 +11,11 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/events"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
@@ -136,6 +139,25 @@ func TestAForeignClusterOfAShardsNameIsLeftAlone(t *testing.T) {
 	must(t, p.Client.Create(t.Context(), &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "big-0"}}))
 	if got := p.stalled(shardset.Decision{}, survey{}, p.create(t.Context(), "big-0")); got.Reason != v1alpha1.ReasonObjectNotOwned {
 		t.Errorf("got %+v", got)
+	}
+}
+
+type refusing struct {
+	client.Reader
+	err error
+}
+
+func (r refusing) List(context.Context, client.ObjectList, ...client.ListOption) error { return r.err }
+
+func TestTheOperatorRunsWithoutTheCRDOrTheRightsForSets(t *testing.T) {
+	for want, refusal := range map[string]error{
+		"install the CRD": &meta.NoKindMatchError{},
+		"role":            apierrors.NewForbidden(corev1.Resource("lockstepshardsets"), "", errors.New("no rule")),
+	} {
+		r := &Controller{Live: refusing{err: refusal}}
+		if why, err := r.unavailable(t.Context()); err != nil || !strings.Contains(why, want) {
+			t.Errorf("after %v: %q, %v", refusal, why, err)
+		}
 	}
 }
 
