@@ -1,6 +1,7 @@
 package control
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -26,8 +27,8 @@ import (
 
 var (
 	deployedPeers     = flag.String("deployed.peers", "", "run TestDeployed beside these servers of hack/get-peer, separated by commas")
-	deployedRows      = flag.String("deployed.rows", "", "measure only what matches, such as 'SET 64|memory|killed'")
-	deployedRounds    = flag.Int("deployed.rounds", 14, "rounds of each workload")
+	deployedRows      = flag.String("deployed.rows", "", "in each setup, measure only what matches, such as 'SET 64|p99|killed'")
+	deployedRounds    = flag.Int("deployed.rounds", 10, "rounds of each workload")
 	deployedFailovers = flag.Int("deployed.failovers", 2, "failovers for each setup and kind of fault")
 	deployedDocs      = flag.String("deployed.docs", "", "publish the figures and the chart in this directory")
 )
@@ -44,29 +45,41 @@ func TestDeployed(t *testing.T) {
 	if *deployedRounds < 2 {
 		t.Fatal("-deployed.rounds: a confidence interval needs at least 2")
 	}
-	report := deployed.Report{Plan: deployed.Plan{Rounds: *deployedRounds, Burst: 250 * time.Millisecond, Keys: 1_000_000, Failovers: *deployedFailovers, Rows: rows}}
+	report := deployed.Report{Plan: deployed.Plan{Rounds: *deployedRounds, Burst: 200 * time.Millisecond, Keys: 1_000_000, Cache: 320 << 20,
+		Rest: 10 * time.Second, Failovers: *deployedFailovers, Rows: rows}}
 	if testing.Short() {
-		report.Plan = deployed.Plan{Rounds: 3, Burst: 100 * time.Millisecond, Keys: 100_000, Failovers: 1, Rows: rows}
+		report.Plan = deployed.Plan{Rounds: 3, Burst: 100 * time.Millisecond, Keys: 100_000, Cache: 96 << 20, Failovers: 1, Rows: rows}
 	}
-	measured := 0
-	for _, setup := range deployed.Setups {
-		t.Run(strings.ReplaceAll(setup.String(), ", ", ""), func(t *testing.T) {
-			if err := report.Measure(t.Context(), setup, deployContestants(t, setup)); err != nil {
+	missing := 0
+	run := func(name string, setup deployed.Setup, spec v1alpha1.LockstepClusterSpec, measure func(context.Context, []*deployed.Contestant) error) {
+		missing++
+		t.Run(name, func(t *testing.T) {
+			if err := measure(t.Context(), deployContestants(t, setup, spec)); err != nil {
 				t.Fatal(err)
 			}
-			measured++
+			missing--
+		})
+	}
+	var plain, compressed, cache v1alpha1.LockstepClusterSpec
+	compressed.Replication.Compression = v1alpha1.CompressionAlways
+	cache.Config = map[string]v1alpha1.DirectiveValue{"maxmemory": v1alpha1.DirectiveValue(fmt.Sprint(report.Plan.Cache)), "maxmemory-policy": "allkeys-lru"}
+	run("Traffic", deployed.Setup{}, compressed, report.MeasureTraffic)
+	run("Memory", deployed.Setup{}, plain, report.MeasureMemory)
+	run("Cache", deployed.Setup{}, cache, report.MeasureCache)
+	for _, setup := range deployed.Setups {
+		run(strings.ReplaceAll(setup.String(), ", ", ""), setup, plain, func(ctx context.Context, all []*deployed.Contestant) error {
+			return report.Measure(ctx, setup, all)
 		})
 	}
 	fmt.Printf("%s\n%s", report.Details(), report.Summary())
-	if *deployedDocs != "" && measured == len(deployed.Setups) {
+	if *deployedDocs != "" && missing == 0 {
 		if err := report.Publish(*deployedDocs); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-func deployContestants(t *testing.T, setup deployed.Setup) []*deployed.Contestant {
-	var spec v1alpha1.LockstepClusterSpec
+func deployContestants(t *testing.T, setup deployed.Setup, spec v1alpha1.LockstepClusterSpec) []*deployed.Contestant {
 	spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1Gi")}
 	if setup.Quorum {
 		spec.Durability.Mode = v1alpha1.DurabilityQuorum
@@ -78,6 +91,7 @@ func deployContestants(t *testing.T, setup deployed.Setup) []*deployed.Contestan
 	object := c.ready()
 	v1alpha1.SetDefaults(object)
 	ours := &deployed.Contestant{Cluster: operated{c}, Name: "Lockstep", Password: c.password()}
+	object.Spec.MemoryPlan = v1alpha1.MemoryBuffered // the same backlog, which the peers can only keep in memory
 	peer := deployed.Peer{Setup: setup, Config: desired.Config(object), DownAfter: object.Spec.Failover.DetectionTimeout.Duration}
 	if setup.TLS {
 		ours.TLS = c.shareCertificate(&peer)

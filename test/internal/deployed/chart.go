@@ -45,7 +45,8 @@ func (r *Report) chart() string {
 		text(chartMargin, chartTop+i*lineHeight+14, "", w.String())
 	}
 	for _, row := range r.loads {
-		x, y := labelWidth+slices.Index(Setups, row.setup)*panelWidth+numberWidth, chartTop+slices.Index(workloads, row.workload)*lineHeight
+		line := slices.IndexFunc(workloads, func(w workload) bool { return w.String() == row.workload.String() })
+		x, y := labelWidth+slices.Index(Setups, row.setup)*panelWidth+numberWidth, chartTop+line*lineHeight
 		cpu := cpuMetric.of(row)
 		if cpu.noise() {
 			text(x, y+14, grey, cpu.String())

@@ -63,6 +63,15 @@ func (c *Contestant) dial(ctx context.Context, address string) (*client, error) 
 	return cl, cl.do(encode([]string{"AUTH", c.Password}))
 }
 
+// dialMany connects clients to the primary.
+func (c *Contestant) dialMany(ctx context.Context, n int) (all []*client, err error) {
+	all, primary := make([]*client, n), c.Primary()
+	for i := 0; i < n && err == nil; i++ {
+		all[i], err = c.dial(ctx, primary)
+	}
+	return all, err
+}
+
 // ask sends commands over a connection of their own, and returns the last reply.
 func (c *Contestant) ask(ctx context.Context, address string, commands ...[]string) (string, error) {
 	ctx, cancel := context.WithCancel(ctx)
@@ -79,8 +88,14 @@ func (c *Contestant) ask(ctx context.Context, address string, commands ...[]stri
 
 // do fails at the first error reply, so that no refusal is counted as work.
 func (c *client) do(r request) error {
-	_, err := c.conn.Write(r.bytes)
-	for i := 0; i < r.replies && err == nil; i++ {
+	if _, err := c.conn.Write(r.bytes); err != nil {
+		return err
+	}
+	return c.receive(r.replies)
+}
+
+func (c *client) receive(replies int) (err error) {
+	for i := 0; i < replies && err == nil; i++ {
 		c.last = c.last[:0]
 		err = c.readReply()
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strconv"
 	"strings"
 	"time"
 
@@ -64,6 +65,17 @@ func (c *Contestant) settle(ctx context.Context) error {
 	})
 }
 
+// infoNumber is a field of the primary's INFO.
+func (c *Contestant) infoNumber(ctx context.Context, field string) (float64, error) {
+	info, err := c.ask(ctx, c.Primary(), []string{"INFO"})
+	if err != nil {
+		return 0, err
+	}
+	_, rest, _ := strings.Cut(info, "\n"+field+":")
+	value, _, _ := strings.Cut(rest, "\r")
+	return strconv.ParseFloat(value, 64)
+}
+
 // reset leaves a healthy cluster without data. After a FLUSHALL, Lockstep alone would postpone its AOF rewrites.
 func (c *Contestant) reset(ctx context.Context) error {
 	deletions := [][]string{{"DEL", ledgerKey}}
@@ -98,14 +110,14 @@ func (c *Contestant) cpu() (sum time.Duration, err error) {
 	return sum, nil
 }
 
-// residentMiB is the memory of all instances.
-func (c *Contestant) residentMiB() (sum float64, err error) {
+// resident is the memory of all instances, in bytes.
+func (c *Contestant) resident() (sum float64, err error) {
 	for _, in := range c.Instances() {
 		stat, err := in.stat()
 		if err != nil {
 			return 0, fmt.Errorf("read memory of %s: %w", c.Name, err)
 		}
-		sum += float64(stat.RSS*os.Getpagesize()) / (1 << 20)
+		sum += float64(stat.RSS * os.Getpagesize())
 	}
 	return sum, nil
 }

@@ -39,8 +39,10 @@ type Plan struct {
 	Rounds    int            // of each workload; at least 2
 	Burst     time.Duration  // how long a contestant is under load in a round
 	Keys      int            // for the memory measurement
+	Cache     int            // maxmemory of the full cache, in bytes
+	Rest      time.Duration  // in which allocators return what a load has left
 	Failovers int            // for each kind of fault
-	Rows      *regexp.Regexp // selects among the workloads, the faults and "memory", by name
+	Rows      *regexp.Regexp // selects among the workloads, the faults and "p99", by name
 }
 
 // A Report collects measurements. Wherever it has one for each contestant, Lockstep's is the first.
@@ -49,7 +51,9 @@ type Report struct {
 
 	names     []string
 	loads     []loadRow
-	memory    []memoryRow
+	latencies []latencyRow
+	memory    []countRow // resident bytes of an instance for a key
+	traffic   []countRow // bytes to a replica for a write
 	failovers []failoverRow
 	repeated  []string  // why workloads were begun again
 	busy      []float64 // the load average after each workload
@@ -57,13 +61,10 @@ type Report struct {
 
 // Measure adds the rows of one setup. The contestants are new and empty, and Lockstep is the first.
 func (r *Report) Measure(ctx context.Context, setup Setup, all []*Contestant) error {
-	r.names = nil
-	for _, c := range all {
-		r.names = append(r.names, c.Name)
-	}
-	if r.Plan.Rows.MatchString("memory") {
-		if err := r.measureMemory(ctx, setup, all); err != nil {
-			return fmt.Errorf("memory: %w", err)
+	r.name(all)
+	if r.Plan.Rows.MatchString("p99") {
+		if err := r.attempt(setup, "p99", func() error { return r.measureLatency(ctx, setup, all) }); err != nil {
+			return err
 		}
 	}
 	for _, w := range workloads {
@@ -71,10 +72,9 @@ func (r *Report) Measure(ctx context.Context, setup Setup, all []*Contestant) er
 		if !r.Plan.Rows.MatchString(w.String()) || setup.Quorum && !w.writes() {
 			continue
 		}
-		if err := r.measureLoad(ctx, setup, w, all); err != nil {
-			return fmt.Errorf("%v: %w", w, err)
+		if err := r.attempt(setup, w.String(), func() error { return r.measureLoad(ctx, setup, w, all) }); err != nil {
+			return err
 		}
-		r.noteLoadAverage()
 	}
 	for _, f := range faults {
 		if !r.Plan.Rows.MatchString(f.name) {
@@ -85,6 +85,26 @@ func (r *Report) Measure(ctx context.Context, setup Setup, all []*Contestant) er
 		}
 	}
 	return nil
+}
+
+func (r *Report) name(all []*Contestant) {
+	r.names = nil
+	for _, c := range all {
+		r.names = append(r.names, c.Name)
+	}
+}
+
+// attempt begins again after an error: on a starved machine any contestant may fail over unasked.
+func (r *Report) attempt(setup Setup, name string, measure func() error) (err error) {
+	const attempts = 3
+	for range attempts {
+		if err = measure(); err == nil {
+			r.noteLoadAverage()
+			return nil
+		}
+		r.repeated = append(r.repeated, fmt.Sprintf("%v, %s: %v", setup, name, err))
+	}
+	return fmt.Errorf("%s: %w", name, err)
 }
 
 func (r *Report) noteLoadAverage() {

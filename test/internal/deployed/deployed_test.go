@@ -4,6 +4,8 @@ import (
 	"bufio"
 	"encoding/xml"
 	"errors"
+	"io"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -24,6 +26,7 @@ func TestRatios(t *testing.T) {
 		{"noise is not printed", ratioOf([]float64{1, 9, 2}, []float64{5, 1, 5}), "too noisy"},
 		{"a cost is compared with the lowest", againstBest(three, slices.Min), "0.50 ± 0.00"},
 		{"a rate is compared with the highest", againstBest(three, slices.Max), "0.25 ± 0.00"},
+		{"latencies are compared by their geometric means", againstLowest([][]float64{{1, 100}, {30, 30}, {2, 200}}), "0.50 ± 0.00"},
 		{"relative margins add in quadrature", geometricMean([]ratio{{0.5, 0.15}, {2, 0.8}}), "1.00 ± 0.25"},
 	} {
 		if c.got.String() != c.want {
@@ -55,7 +58,7 @@ func TestRepliesAreFlattenedAndRefusalsAreErrors(t *testing.T) {
 func TestPublishingReplacesOnlyTheSummary(t *testing.T) {
 	docs, samples := t.TempDir(), [][]float64{{1, 1}, {4, 4}}
 	file := filepath.Join(docs, "benchmarks.md")
-	r := Report{names: []string{"Lockstep", "A & B"}, loads: []loadRow{{workload: workloads[0], cpu: samples, rate: samples, p99: samples}}}
+	r := Report{names: []string{"Lockstep", "A & B"}, loads: []loadRow{{workload: workloads[0], cpu: samples, rate: samples}}}
 	if err := errors.Join(os.Mkdir(filepath.Join(docs, "reference"), 0o700),
 		os.WriteFile(file, []byte("head\n"+summaryBegins+"stale"+summaryEnds+"tail"), 0o600), r.Publish(docs)); err != nil {
 		t.Fatal(err)
@@ -69,5 +72,23 @@ func TestPublishingReplacesOnlyTheSummary(t *testing.T) {
 	}
 	if err := xml.Unmarshal([]byte(r.chart()), &chart); err != nil || !slices.Contains(chart.Text, "0.25") {
 		t.Errorf("the chart says %q, %v", chart.Text, err)
+	}
+}
+
+func TestTheOpenLoopGoesOnSendingToAServerThatStalls(t *testing.T) {
+	const each = 10
+	ping := encode([]string{"PING"})
+	l := openLoop{requests: [2][]request{{ping}, {ping}}}
+	for range 2 {
+		near, far := net.Pipe()
+		defer near.Close()
+		l.clients = append(l.clients, &client{conn: near, in: bufio.NewReader(near)})
+		go func() { // answers only when it has all requests
+			_, _ = io.CopyN(io.Discard, far, int64(each*len(ping.bytes)))
+			_, _ = io.WriteString(far, strings.Repeat("+PONG\r\n", each))
+		}()
+	}
+	if seen, err := l.send(2 * each); err != nil || len(seen[0]) != each || len(seen[1]) != each {
+		t.Errorf("got %v, %v", seen, err)
 	}
 }

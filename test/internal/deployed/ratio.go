@@ -1,6 +1,7 @@
 package deployed
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -41,6 +42,27 @@ func againstBest(samples [][]float64, best func([]float64) float64) ratio {
 		means = append(means, mean(s))
 	}
 	return ratioOf(samples[0], samples[1+slices.Index(means, best(means))])
+}
+
+// typical is the geometric mean, which one round with a hiccup of the machine does not dominate.
+func typical(samples []float64) float64 {
+	logs := 0.0
+	for _, x := range samples {
+		logs += math.Log(x)
+	}
+	return math.Exp(logs / float64(len(samples)))
+}
+
+// againstLowest compares the first contestant's typical sample with the lowest of the others'. The interval of such
+// a ratio is wider above than below; the margin is half of its length.
+func againstLowest(samples [][]float64) ratio {
+	ours, theirs := samples[0], slices.MinFunc(samples[1:], func(a, b []float64) int { return cmp.Compare(typical(a), typical(b)) })
+	n, value, variance := float64(len(ours)), typical(ours)/typical(theirs), 0.0
+	for i := range ours {
+		residual := math.Log(ours[i] / theirs[i] / value)
+		variance += residual * residual / (n - 1)
+	}
+	return ratio{value, value * math.Sinh(student(len(ours)-1)*math.Sqrt(variance/n))}
 }
 
 // geometricMean takes the errors of the ratios to be independent.

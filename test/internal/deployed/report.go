@@ -3,6 +3,7 @@ package deployed
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -23,7 +24,6 @@ var (
 	metrics   = []metric{
 		cpuMetric,
 		{"Throughput, thousand commands per second", func(r loadRow) [][]float64 { return r.rate }, slices.Max[[]float64]},
-		{"p99 latency, ms", func(r loadRow) [][]float64 { return r.p99 }, slices.Min[[]float64]},
 	}
 )
 
@@ -60,21 +60,15 @@ func (r *Report) Summary() string {
 	var p page
 	p.WriteString(r.conditions())
 	p.table("**Writes**, as a ratio to the better peer of each workload (geometric mean, with its 95 % confidence interval):",
-		"setup", "CPU of all three (lower is better)", "throughput (higher is better)", "p99 (lower is better)")
+		"setup", "CPU of all three (lower is better)", "throughput (higher is better)")
 	for _, s := range Setups {
 		r.summarizeWrites(&p, s.String(), s)
 	}
 	r.summarizeWrites(&p, "all", Setups...)
 
-	p.table(fmt.Sprintf("**Resident memory** of all three instances, with %d keys of %d bytes and values of %d:", r.Plan.Keys, len(key(0)), memoryValueSize),
-		slices.Concat([]string{"setup"}, r.names, []string{"ratio"})...)
-	for _, row := range r.memory {
-		cells := []string{row.setup.String()}
-		for _, mib := range row.mib {
-			cells = append(cells, fmt.Sprintf("%.0f MiB", mib))
-		}
-		p.row(append(cells, fmt.Sprintf("%.2f", row.mib[0]/slices.Min(row.mib[1:])))...)
-	}
+	r.summarizeLatency(&p)
+	r.counts(&p, "**Bytes to a replica** for a write, with compression as between zones:", "values", r.traffic)
+	r.counts(&p, "**Resident memory** of an instance, in bytes for a key:", "data", r.memory)
 
 	p.table("**Failover**: the median write gap (and its range), and acknowledged writes that were lost:", append([]string{"fault", "runs"}, r.names...)...)
 	for _, row := range r.failovers {
@@ -85,6 +79,39 @@ func (r *Report) Summary() string {
 		p.row(cells...)
 	}
 	return p.String()
+}
+
+func (r *Report) counts(p *page, title, what string, rows []countRow) {
+	p.table(title, slices.Concat([]string{what}, r.names, []string{"ratio"})...)
+	for _, row := range rows {
+		cells := []string{row.name}
+		for _, n := range row.of {
+			cells = append(cells, fmt.Sprintf("%.0f", n))
+		}
+		p.row(append(cells, fmt.Sprintf("%.2f", row.of[0]/slices.Min(row.of[1:])))...)
+	}
+}
+
+func (r *Report) summarizeLatency(p *page) {
+	p.table(fmt.Sprintf("**p99** at %d requests a second, as a ratio to the better peer (geometric mean of the setups):", fixedRate), "command", "p99 (lower is better)")
+	ratios := map[string][]ratio{}
+	for _, row := range r.latencies {
+		ratios[row.String()] = append(ratios[row.String()], againstLowest(row.p99))
+	}
+	for _, name := range slices.Sorted(maps.Keys(ratios)) {
+		p.row(name, geometricMean(ratios[name]).String())
+	}
+}
+
+func (r *Report) detailLatency(p *page) {
+	p.table(fmt.Sprintf("## p99 at %d requests a second, ms", fixedRate), slices.Concat([]string{"setup", "command"}, r.names, []string{"ratio"})...)
+	for _, row := range r.latencies {
+		cells := []string{row.setup.String(), row.String()}
+		for _, samples := range row.p99 {
+			cells = append(cells, fmt.Sprintf("%.2f", typical(samples)))
+		}
+		p.row(append(cells, againstLowest(row.p99).String())...)
+	}
 }
 
 func (o outages) String() string {
@@ -115,8 +142,8 @@ func (r *Report) summarizeWrites(p *page, name string, setups ...Setup) {
 // Details is a Markdown page with every workload.
 func (r *Report) Details() string {
 	var p page
-	p.WriteString("# Benchmarks of deployed clusters\n\n" + r.conditions() + "\nFigures are means over the rounds. The ratio is Lockstep's to the better peer's, " +
-		"with its 95 % confidence interval. Where that exceeds half of the ratio, the row has no figures. [Summary and method](../benchmarks.md).\n")
+	p.WriteString("# Benchmarks of deployed clusters\n\n" + r.conditions() + "\nFigures are means over the rounds, geometric ones for p99. The ratio is Lockstep's to the better peer's, " +
+		"with its 95 % confidence interval. Where that exceeds half of the ratio, it is left out. [Summary and method](../benchmarks.md).\n")
 	for _, m := range metrics {
 		p.table("## "+m.title, slices.Concat([]string{"setup", "workload"}, r.names, []string{"ratio"})...)
 		for _, row := range r.loads {
@@ -129,6 +156,7 @@ func (r *Report) Details() string {
 			p.row(slices.Concat([]string{row.setup.String(), row.workload.String()}, means, []string{m.of(row).String()})...)
 		}
 	}
+	r.detailLatency(&p)
 	if len(r.repeated) > 0 {
 		p.WriteString("\n## Workloads that were begun again\n\n- " + strings.Join(r.repeated, "\n- ") + "\n")
 	}

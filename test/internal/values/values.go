@@ -42,10 +42,16 @@ func Session(r *rand.Rand) string {
 }
 
 // Random is 800 bytes that are encrypted or compressed already.
-func Random(r *rand.Rand) string {
-	var b []byte
-	for range 100 {
-		b = binary.LittleEndian.AppendUint64(b, r.Uint64())
+func Random(r *rand.Rand) string { return Bytes(800, 800)(r) }
+
+// Bytes makes random values of least to most bytes.
+func Bytes(least, most int) Maker {
+	return func(r *rand.Rand) string {
+		size := least + r.IntN(most-least+1)
+		b := make([]byte, 0, size+8)
+		for len(b) < size {
+			b = binary.LittleEndian.AppendUint64(b, r.Uint64())
+		}
+		return string(b[:size])
 	}
-	return string(b)
 }

@@ -1,0 +1,146 @@
+package deployed
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/lockstep-db/lockstep/test/internal/values"
+)
+
+// Latency is measured in an open loop: a request leaves when it is due, whether or not earlier ones have their replies.
+// So all contestants get the same rate, and a stall counts for every request that it holds up.
+const (
+	fixedRate    = 5000 // requests a second, half of each command
+	fixedClients = 20
+	fixedKeys    = 40_000 // 32 MB, whose rewrite takes a good part of a round
+)
+
+var fixedCommands = [2]string{"GET", "SET"}
+
+// A latencyRow has the p99 in ms, by contestant and round.
+type latencyRow struct {
+	setup   Setup
+	command string
+	rewrite bool // each round begins with an AOF rewrite on the primary
+	p99     [][]float64
+}
+
+func (row latencyRow) String() string {
+	if row.rewrite {
+		return row.command + " through an AOF rewrite"
+	}
+	return row.command
+}
+
+func (r *Report) measureLatency(ctx context.Context, setup Setup, all []*Contestant) error {
+	ctx, disconnect := context.WithCancel(ctx)
+	defer disconnect()
+	var loops []*openLoop
+	for _, c := range all {
+		l, err := newOpenLoop(ctx, c)
+		if err != nil {
+			return fmt.Errorf("%s: %w", c.Name, err)
+		}
+		loops = append(loops, l)
+	}
+	var rows []latencyRow
+	for _, rewrite := range []bool{true, false} { // after a rewrite none is due for long
+		length := r.Plan.Burst
+		if rewrite {
+			length *= 3
+		}
+		p99 := [2][][]float64{make([][]float64, len(all)), make([][]float64, len(all))}
+		for range r.Plan.Rounds {
+			for _, i := range rand.Perm(len(all)) {
+				seen, err := loops[i].round(ctx, length, rewrite)
+				if err != nil {
+					return fmt.Errorf("%s: %w", all[i].Name, err)
+				}
+				for command := range p99 {
+					p99[command][i] = append(p99[command][i], percentile99(seen[command]))
+				}
+			}
+		}
+		for i, command := range fixedCommands {
+			rows = append(rows, latencyRow{setup, command, rewrite, p99[i]})
+		}
+	}
+	r.latencies = append(r.latencies, rows...)
+	return nil
+}
+
+// percentile99 is in milliseconds.
+func percentile99(seen []time.Duration) float64 {
+	slices.Sort(seen)
+	return 1000 * seen[len(seen)*99/100].Seconds()
+}
+
+// An openLoop sends the fixed rate to one contestant. Client i sends fixedCommands[i%2].
+type openLoop struct {
+	to       *Contestant
+	clients  []*client
+	requests [2][]request
+}
+
+func newOpenLoop(ctx context.Context, c *Contestant) (l *openLoop, err error) {
+	if err := c.fill(ctx, fixedKeys, values.JSON); err != nil {
+		return nil, err
+	}
+	l = &openLoop{to: c}
+	for i, command := range fixedCommands {
+		l.requests[i] = workload{command: command, value: values.JSON, depth: 1, keys: fixedKeys}.requests(c)
+	}
+	l.clients, err = c.dialMany(ctx, fixedClients)
+	return l, err
+}
+
+func (l *openLoop) round(ctx context.Context, length time.Duration, rewrite bool) (seen [2][]time.Duration, err error) {
+	var wg sync.WaitGroup
+	var refused error
+	if rewrite { // only there: the replicas would have processors and disks of their own
+		primary := l.to.Primary()
+		wg.Go(func() { _, refused = l.to.ask(ctx, primary, []string{"BGREWRITEAOF"}) })
+	}
+	seen, err = l.send(int(fixedRate * length.Seconds()))
+	wg.Wait()
+	return seen, errors.Join(err, refused, l.to.settle(ctx))
+}
+
+// send returns the latencies of n requests by command. They count from the write to the socket, since this process'
+// timers are late by more than a server takes.
+func (l *openLoop) send(n int) (seen [2][]time.Duration, err error) {
+	var wg sync.WaitGroup
+	sent, took, errs := make([]chan time.Time, len(l.clients)), make([][]time.Duration, len(l.clients)), make([]error, len(l.clients))
+	for i, cl := range l.clients {
+		sent[i] = make(chan time.Time, n/len(l.clients)+1)
+		err = cmp.Or(err, cl.conn.SetDeadline(time.Now().Add(patience)))
+		wg.Go(func() {
+			for at := range sent[i] {
+				if errs[i] = cl.receive(l.requests[i%2][0].replies); errs[i] != nil {
+					return
+				}
+				took[i] = append(took[i], time.Since(at))
+			}
+		})
+	}
+	for next, began := 0, time.Now(); next < n && err == nil; next++ {
+		time.Sleep(time.Until(began.Add(time.Duration(next) * time.Second / fixedRate)))
+		i, requests := next%len(l.clients), l.requests[next%2]
+		sent[i] <- time.Now()
+		_, err = l.clients[i].conn.Write(requests[rand.IntN(len(requests))].bytes)
+	}
+	for _, s := range sent {
+		close(s)
+	}
+	wg.Wait()
+	for i := range took {
+		seen[i%2] = append(seen[i%2], took[i]...)
+	}
+	return seen, cmp.Or(err, cmp.Or(errs...))
+}
