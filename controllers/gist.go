@@ -32,6 +32,7 @@ type statusGist struct {
 	fullSyncs, partialSyncs  int64
 	replicas, online, acking int
 	slowLinks                int
+	standbyLags              bool
 	leaseMembers             int
 	leaseMillis              int64
 	stalled                  bool
@@ -57,6 +58,9 @@ func gist(st *instance.Status, silence time.Duration) statusGist {
 	}
 	if st.Refusal != nil {
 		g.refusal = st.Refusal.Reason // without the message, which may hold growing numbers
+	}
+	if st.Origin != nil {
+		g.standbyLags = decide.Lags(st.Origin.Standby)
 	}
 	if st.Config != nil {
 		g.backlog = decide.PressureOn(st)

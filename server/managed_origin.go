@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -203,6 +204,7 @@ func (s *Server) standbyState(f *originFollowed) instance.StandbyState {
 		own = standby.Own{ID: s.repl.History().ID, Offset: s.repl.Offset(), Empty: f.guard.Own().Empty}
 	}
 	state := f.source.State(own, s.clock.Elapsed())
+	state.TooSlow = cmp.Or(s.repl.Uplink().Deferral(), state.TooSlow)
 	state.Drained = f.state.Standby.Drained
 	if s.core.Held() {
 		state.Waits, state.Diverged = f.source.Obstacle(own, f.settings.Standby.Discard)

@@ -23,4 +23,6 @@ type StandbyState struct {
 	LagMillis *int64 `json:"lagMillis,omitempty"`
 	// LagBytes is what this instance lacks of the source's last known offset; nil when unknown.
 	LagBytes *int64 `json:"lagBytes,omitempty"`
+	// TooSlow begins as SlowLink.String while the lag grows, or while the source defers a full resync for that reason.
+	TooSlow string `json:"tooSlow,omitempty"`
 }

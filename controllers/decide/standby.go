@@ -19,6 +19,11 @@ import (
 // standbyLagLimit is the lag from which a standby is not in sync.
 const standbyLagLimit = 10 * time.Second
 
+// Lags reports whether a standby is not known to be within that limit.
+func Lags(st instance.StandbyState) bool {
+	return st.LagMillis == nil || *st.LagMillis > standbyLagLimit.Milliseconds()
+}
+
 // standsBy reports whether the stored decisions make the cluster a standby.
 func standsBy(status *v1alpha1.LockstepClusterStatus) bool {
 	return status.Standby != nil && status.Standby.Phase != v1alpha1.StandbyPromoted
@@ -160,11 +165,13 @@ func (s situation) standbyInSync() metav1.Condition {
 		return condition(kind, false, v1alpha1.ReasonWaitingForSource, "writes are stopped, and %s is not followed yet, because %s", from, source.Waits)
 	case st.Upstream.State == instance.LinkSyncing:
 		return condition(kind, false, v1alpha1.ReasonCopying, "a full resync from %s is under way", from)
+	case source.TooSlow != "" && (!s.originLinked() || Lags(source)):
+		return condition(kind, false, v1alpha1.ReasonLinkTooSlow, "%s %s: give its link to %s more bandwidth, or write less there", s.status.Primary, source.TooSlow, from)
 	case !s.originLinked():
 		return condition(kind, false, v1alpha1.ReasonNotLinked, "%s is not linked to %s: %s", s.status.Primary, from, orElse(st.Upstream.LastError, "connecting"))
 	case source.LagMillis == nil:
 		return condition(kind, false, v1alpha1.ReasonBehind, "%s is catching up with %s", s.status.Primary, from)
-	case *source.LagMillis > standbyLagLimit.Milliseconds():
+	case Lags(source):
 		return condition(kind, false, v1alpha1.ReasonBehind, "%s is more than %v behind %s", s.status.Primary, standbyLagLimit, from)
 	}
 	return condition(kind, true, v1alpha1.ReasonInStep, "%s follows %s", s.status.Primary, from)

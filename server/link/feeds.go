@@ -67,6 +67,7 @@ func (n *Node) overHardLimit(waiting int64) bool {
 
 func (f *Feed) dropTooSlow(waiting int64) {
 	f.node.Stats.TooSlow++
+	f.measureEarly()
 	f.drop(fmt.Sprintf("%d bytes wait for it, more than client-output-buffer-limit replica allows", waiting))
 }
 

@@ -2,6 +2,7 @@ package link
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -72,12 +73,28 @@ func (f *Feed) measure(now time.Duration) {
 		if took < paceSpan {
 			return
 		}
-		if carried, written := next.sent-p.sent, next.offset-p.offset; carried < written-written/20 { // a burst at the end is no shortfall
-			next.slow = &instance.SlowLink{InstanceID: f.InstanceID(), Address: f.String(),
-				LinkBytesPerSecond: perSecond(carried, took), WriteBytesPerSecond: perSecond(written, took)}
-		}
+		next.slow = f.shortfall(took)
 	}
 	*p = next
+}
+
+// shortfall has the rates of the present span, which has lasted for took; nil: the link keeps up.
+func (f *Feed) shortfall(took time.Duration) *instance.SlowLink {
+	l, slow := instance.MeasureLink(f.sent-f.pace.sent, f.node.Offset()-f.pace.offset, took)
+	if !slow {
+		return nil
+	}
+	l.InstanceID, l.Address = f.InstanceID(), f.String()
+	return &l
+}
+
+// measureEarly is for a replica that is dropped within its first span. The slower a link is beside the writes, the
+// sooner that happens, and it would never count as slow.
+func (f *Feed) measureEarly() {
+	p, now := &f.pace, f.node.Clock.Now()
+	if took := now - p.start; p.slow == nil && p.start != 0 && took > time.Second && now-f.movedAt < took/4 {
+		p.slow = f.shortfall(took)
+	}
 }
 
 // rememberSlowLink is called when a replica's connection has ended.
@@ -103,7 +120,25 @@ func (f *Feed) resyncDeferred() (refusal string) {
 		return ""
 	}
 	d.askedAt = now
-	return fmt.Sprintf("%s this replica %v, so its full resync waits for fewer writes", replication.SlowLink, d.SlowLink)
+	return fmt.Sprintf("%s%s%v, so its full resync waits for fewer writes", replication.SlowLink, deferralSubject, d.SlowLink)
+}
+
+// deferralSubject stands between the code of that refusal and the rates.
+const deferralSubject = " this replica "
+
+// Deferral is the primary's reason for deferring a full resync, from the rates on; "" if it does not.
+func (u *Uplink) Deferral() string {
+	if u == nil || u.phase == copying || u.phase == streaming {
+		return ""
+	}
+	return u.deferral
+}
+
+func deferralIn(err error) (rates string) {
+	if errors.Is(err, replication.ErrSlowLink) {
+		_, rates, _ = strings.Cut(err.Error(), deferralSubject)
+	}
+	return rates
 }
 
 func (s *slowLinks) defers(d *deferral, now time.Duration) bool {

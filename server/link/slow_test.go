@@ -62,3 +62,22 @@ func TestNeitherAFrozenNorAFastReplicaCountsAsSlow(t *testing.T) {
 		}
 	}
 }
+
+func TestALinkThatIsDroppedBeforeItWasMeasuredCountsAsSlow(t *testing.T) {
+	s := newServer(t, true)
+	s.settings.OutputLimits[config.ClassReplica] = config.OutputLimit{Hard: 100_000}
+	r := s.replica()
+	r.asks("?", -1)
+	s.pass(0)
+	s.endSnapshot(nil)
+	r.room = 0
+	for i := 0; i < 30 && !r.closed; i++ {
+		r.acknowledges(0)
+		r.takes(400)
+		s.write(slices.Repeat([]string{kilobyte}, 4)...)
+		s.pass(100 * time.Millisecond)
+	}
+	if refusal := s.replica().asks("?", -1); !strings.HasPrefix(refusal, replication.SlowLink) {
+		t.Errorf("dropped: %v; the next full resync gets %q", r.closed, refusal)
+	}
+}

@@ -101,6 +101,7 @@ type Uplink struct {
 	upSince        time.Duration // of the present stream
 	failure        repeated.Line
 	lastError      string
+	deferral       string // see Deferral
 	lastSync       instance.SyncKind
 	sourceFailed   int
 	transferFailed bool // the last transfer of a snapshot has failed
@@ -315,7 +316,7 @@ func (u *Uplink) lost(how replication.Ending, err error) {
 	was := u.phase
 	u.close()
 	u.transferFailed = u.transferFailed || was == copying
-	u.lastError = err.Error()
+	u.lastError, u.deferral = err.Error(), deferralIn(err)
 	pause := time.Second
 	if errors.Is(err, replication.ErrSlowLink) {
 		pause = deferredRetry

@@ -2,10 +2,12 @@ package control
 
 import (
 	"context"
+	"math/rand/v2"
 	"strings"
 	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -17,8 +19,8 @@ import (
 )
 
 // exposed plays a load balancer in front of the cluster's primary. It returns how a standby in
-// another namespace follows that, and a function that cuts it off for good.
-func (c *cluster) exposed(to *cluster) (*v1alpha1.StandbySpec, func()) {
+// another namespace follows that, and the balancer.
+func (c *cluster) exposed(to *cluster) (*v1alpha1.StandbySpec, *proxy.Proxy) {
 	c.t.Helper()
 	host := stage.network.NewAddress()
 	balancer, err := proxy.Listen(host+":0", c.primaryAddress)
@@ -31,7 +33,7 @@ func (c *cluster) exposed(to *cluster) (*v1alpha1.StandbySpec, func()) {
 	return &v1alpha1.StandbySpec{OriginSpec: v1alpha1.OriginSpec{
 		Host: host, Port: int32(balancer.Port()),
 		PasswordSecret: &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: secret.Name}, Key: "password"},
-	}}, balancer.Close
+	}}, balancer
 }
 
 func (c *cluster) setStandby(spec *v1alpha1.StandbySpec) {
@@ -81,7 +83,7 @@ func TestAStandbyIsPromotedAsPlannedAndThenByForce(t *testing.T) {
 	east.eventually("writes are on a quorum", func(o *v1alpha1.LockstepCluster) bool { return o.Status.SyncReplicas > 0 })
 	west.ready()
 	ofEast, _ := east.exposed(west)
-	ofWest, cutWest := west.exposed(east)
+	ofWest, toWest := west.exposed(east)
 	west.setStandby(ofEast)
 	west.awaitStandby(v1alpha1.ReasonInStep)
 	west.mustRefuseAsStandby()
@@ -131,7 +133,7 @@ func TestAStandbyIsPromotedAsPlannedAndThenByForce(t *testing.T) {
 	east.mustHoldAll(w.count())
 
 	t.Log("a forced promotion reports its loss")
-	cutWest()
+	toWest.Close()
 	west.write("stranded", "1")
 	ofWest.Promote = v1alpha1.PromoteForced
 	east.setStandby(ofWest)
@@ -149,4 +151,29 @@ func TestAStandbyIsPromotedAsPlannedAndThenByForce(t *testing.T) {
 	west.setStandby(ofEast)
 	west.awaitStandby(v1alpha1.ReasonInStep)
 	west.mustHold("demo-3", "stranded", "2")
+}
+
+func TestAStandbyBehindASlowLinkTellsBothRates(t *testing.T) {
+	t.Parallel()
+	east := newCluster(t, v1alpha1.LockstepClusterSpec{Instances: 1, Storage: v1alpha1.StorageSpec{Ephemeral: true}})
+	west := newCluster(t, v1alpha1.LockstepClusterSpec{Instances: 1})
+	primary := east.clientOf(east.ready().Status.Primary)
+	west.ready()
+	ofEast, link := east.exposed(west)
+	link.SetDistance(proxy.Distance{BytesPerSecond: 100_000})
+	west.setStandby(ofEast)
+	west.awaitStandby(v1alpha1.ReasonInStep)
+
+	random, last := rand.NewChaCha8([32]byte{}), time.Now()
+	west.eventually("the link is too slow for 1 MB/s", func(o *v1alpha1.LockstepCluster) bool {
+		for value := make([]byte, 10_000); last.Before(time.Now()); last = last.Add(10 * time.Millisecond) {
+			_, _ = random.Read(value)                           // never fails
+			_ = primary.Set(t.Context(), "key", value, 0).Err() // on a busy machine the lease may lapse
+		}
+		is := meta.FindStatusCondition(o.Status.Conditions, v1alpha1.ConditionStandbyInSync)
+		return is.Reason == v1alpha1.ReasonLinkTooSlow && strings.Contains(is.Message, "MB/s while clients write")
+	})
+	link.SetDistance(proxy.Distance{})
+	link.Heal()
+	west.awaitStandby(v1alpha1.ReasonInStep)
 }

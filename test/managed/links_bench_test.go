@@ -37,9 +37,7 @@ func newDistantPair(b *testing.B, compression string, d proxy.Distance, value va
 		p.requests = append(p.requests, servertest.Request("SET", fmt.Sprint("key:", i), value(random)))
 	}
 	p.write(pairKeys, 100, 0)
-	st := p.replica.status()
-	p.replica.must(p.replica.api.Follow(b.Context(), instance.FollowRequest{Epoch: 1, BootID: st.BootID, StatusSeq: st.Seq, LeaseMillis: c.lease,
-		Primary: instance.Endpoint{Host: "127.0.0.1", Port: p.relay.Port()}}))
+	p.replica.followOver(p.relay)
 	return p
 }
 

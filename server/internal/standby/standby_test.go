@@ -70,3 +70,18 @@ func TestARestartOfRedisIsToldFromAFailoverByItsUptime(t *testing.T) {
 		}
 	}
 }
+
+func TestALinkIsTooSlowWhileItCarriesLessThanIsWritten(t *testing.T) {
+	for rate, want := range map[int64]string{0: "", 1e6: "receives 1.00 MB/s while clients write 3.00 MB/s", 3e6: "", 4e6: ""} {
+		var tracker Tracker
+		var got string
+		for second := range int64(5) {
+			now := time.Duration(second) * time.Second
+			tracker.Note(Source{Stream: history.Stream{ID: "a"}, Offset: 1e9 + 3e6*second}, nil, now)
+			got = tracker.State(Own{ID: "a", Offset: rate * second}, now).TooSlow
+		}
+		if got != want {
+			t.Errorf("at %d bytes a second: %q, want %q", rate, got, want)
+		}
+	}
+}
