@@ -3,6 +3,7 @@ package e2e
 import (
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -22,7 +23,10 @@ func TestUpgrade(t *testing.T) {
 		t.Skip("needs the operator of a release: run make test-upgrade")
 	}
 	released := operatorLeader(t).Spec.Containers[0].Image
-	pinned := newCluster(t, "upgrade-pinned", func(lc *v1alpha1.LockstepCluster) { lc.Spec.Image = released })
+	pinned := newCluster(t, "upgrade-pinned", func(lc *v1alpha1.LockstepCluster) {
+		lc.Spec.Image = released
+		lc.Spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: *quantity("1Gi")} // which a new cluster divides otherwise
+	})
 	clusters := map[*cluster]string{ // with the image that each is to end with
 		newCluster(t, "upgrade-async", nil): image,
 		newCluster(t, "upgrade-quorum", func(lc *v1alpha1.LockstepCluster) { lc.Spec.Durability.Mode = v1alpha1.DurabilityQuorum }): image,
@@ -32,6 +36,11 @@ func TestUpgrade(t *testing.T) {
 	for c := range clusters {
 		writers[c] = chaos.Start(t.Context(), c.service("rw"), chaos.Options{Password: c.password(), Prefix: c.name})
 		c.waitWrites(writers[c], steady)
+	}
+
+	resyncs, pinnedPods := map[*cluster][]string{}, pinned.podUIDs()
+	for c := range clusters {
+		resyncs[c] = c.events("FullResync")
 	}
 
 	start := time.Now()
@@ -52,10 +61,38 @@ func TestUpgrade(t *testing.T) {
 		if lost > 0 || len(history.Overlaps()) > 0 {
 			t.Errorf("%s: %d acknowledged writes are lost; two primaries: %v", c.name, lost, history.Overlaps())
 		}
+		if clusters[c] == image {
+			c.mustHaveResyncedPartially(resyncs[c])
+		}
 		record(c.name+", longest gap", history.GapAfter(start).Length(), len(history.Acked), lost)
+	}
+	if now := pinned.podUIDs(); !slices.Equal(now, pinnedPods) {
+		t.Errorf("the upgrade has replaced pods whose image is pinned: %v, then %v", pinnedPods, now)
 	}
 	pinned.loseAndRecover(fault{name: "released server killed", strike: killProcess}, 0)
 	pinned.loseAndRecover(fault{name: "released server frozen", strike: freezeProcess}, 0)
+}
+
+func (c *cluster) podUIDs() (all []types.UID) {
+	for _, m := range c.get().Status.Members {
+		all = append(all, c.pod(m.Name).UID)
+	}
+	return all
+}
+
+// mustHaveResyncedPartially is for a cluster whose pods are all new. The counters of the old primary have gone
+// with it, so it reads the replicas' side: their logs, and the events beyond the earlier ones.
+func (c *cluster) mustHaveResyncedPartially(earlier []string) {
+	c.t.Helper()
+	if now := c.events("FullResync"); len(now) > len(earlier) {
+		c.t.Errorf("%s: the rolling update has needed a full resync: %q", c.name, now)
+	}
+	for _, m := range c.get().Status.Members {
+		log, err := exec.Command("kubectl", "logs", "--namespace", c.namespace, m.Name).CombinedOutput()
+		if err != nil || !strings.Contains(string(log), "Successful partial resynchronization") || strings.Contains(string(log), "Full resync from master") {
+			c.t.Errorf("%s has not continued with partial resyncs alone (%v):\n%s", m.Name, err, log)
+		}
+	}
 }
 
 func (c *cluster) waitImage(image string) {
