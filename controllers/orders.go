@@ -128,7 +128,7 @@ func (p *pass) tellFollowers(ctx context.Context, orders []decide.FollowOrder) {
 func (p *pass) tellWindows(ctx context.Context, names []string) {
 	ctx, cancel := context.WithTimeout(ctx, requestDeadline)
 	defer cancel()
-	want := p.c.Spec.BacklogBytes()
+	want := desired.BacklogInMemory(p.c)
 	var wg sync.WaitGroup
 	for _, name := range names {
 		wg.Go(func() {

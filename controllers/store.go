@@ -37,6 +37,9 @@ func (p *pass) store(ctx context.Context, next *v1alpha1.LockstepCluster) error 
 }
 
 func (p *pass) write(ctx context.Context, next *v1alpha1.LockstepCluster) error {
+	if plan := p.c.MemoryPlan(); plan == v1alpha1.MemoryDense || p.c.Spec.MemoryPlan != "" {
+		next.Status.MemoryPlan = plan // with the first write, after which the cluster is not new
+	}
 	sent := next.Status.DeepCopy()
 	if err := p.Client.Status().Update(ctx, next); err != nil {
 		return fmt.Errorf("write status: %w", err)

@@ -33,7 +33,7 @@ func TestTheServerTakesWhatTheOperatorWrites(t *testing.T) {
 				t.Errorf("the server listens on %d, %d and %d; services lead to %d, %d and %d", read.Port, read.APIPort, read.EffectiveHTTPPort(),
 					desired.ClientPort, desired.InstancePort, desired.HTTPPort)
 			}
-			if want := cluster.Spec.BacklogBytes(); read.ReplBacklogSize != want {
+			if want := desired.BacklogInMemory(cluster); read.ReplBacklogSize != want {
 				t.Errorf("the backlog is %d bytes, want %d", read.ReplBacklogSize, want)
 			}
 			if read.ProtectedMode {

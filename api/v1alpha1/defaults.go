@@ -111,7 +111,7 @@ func MemoryLimitFor(backlogMiB int64) int64 {
 	return 2 * (backlogMiB + (backlogMiB+7)/8 + ServerMemory>>20)
 }
 
-// VolumeSize is storage.size, or the size of a new volume when that is left out. The data takes up to two thirds
+// VolumeSize is storage.size, or the least size of a new volume when that is left out. The data takes about two thirds
 // of the memory limit, and a volume has to hold it three times.
 func (s *LockstepClusterSpec) VolumeSize() resource.Quantity {
 	switch {

@@ -67,6 +67,7 @@ func TestEachFieldOfATemplateReachesTheShardsOrIsRefused(t *testing.T) {
 		"instances":          {"5", inTurn},
 		"image":              {"lockstep:1", inTurn},
 		"imagePullPolicy":    {"Never", inTurn},
+		"memoryPlan":         {"Dense", inTurn},
 		"imagePullSecrets":   {"[{name: a}]", inTurn},
 		"resources":          {"{limits: {memory: 1Gi}}", inTurn},
 		"backup":             {"{destination: 's3://b'}", inTurn},

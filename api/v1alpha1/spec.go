@@ -117,6 +117,11 @@ type LockstepClusterSpec struct {
 	// +optional
 	Resources corev1.ResourceRequirements `json:"resources,omitzero"`
 
+	// memoryPlan divides a memory limit above 512Mi. Dense gives the data 706Mi of 1Gi. Buffered gives it
+	// 567Mi, and more to clients and lagging replicas. Left out, a cluster keeps status.memoryPlan, and a new one is Dense.
+	// +optional
+	MemoryPlan MemoryPlan `json:"memoryPlan,omitempty"`
+
 	// bootstrap says where the data of a new cluster comes from. Without it the cluster
 	// begins empty, or with what is on its volumes.
 	// +optional
@@ -281,8 +286,8 @@ type StorageSpec struct {
 	// The size can grow later, when the storage class allows it. With ephemeral storage it is
 	// the size of the largest snapshot: the pod gets room for three, of this size or of its memory
 	// limit if that is larger.
-	// Left out, a new volume gets twice the memory limit and replication.backlog.disk, at least
-	// 1Gi, and existing volumes stay as they are.
+	// Left out, a new volume gets twice the memory limit, or three times maxmemory if that is more, and
+	// replication.backlog.disk. That is at least 1Gi, and existing volumes stay as they are.
 	// +kubebuilder:validation:XValidation:rule="(type(self) == int || !self.matches('[eE][+-]?[0-9]{3}')) && isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi')) >= 0",message="storage.size must be a quantity of at least 64Mi, such as 10Gi"
 	// +optional
 	Size resource.Quantity `json:"size,omitzero"`
@@ -405,7 +410,8 @@ const (
 // BacklogSpec is the size of the backlog window.
 type BacklogSpec struct {
 	// memory that each instance reserves for the newest part of the stream. Left out, it
-	// is a sixteenth of the pod's memory limit, at most 64Mi. Instances keep no more than fits
+	// is a sixteenth of the pod's memory limit, at most 64Mi, or 8Mi where memoryPlan Dense has that on the volume.
+	// Instances keep no more than fits
 	// that limit, which is less than half of it; the condition BacklogSufficient tells when that is so.
 	// With ephemeral storage, the operator grows one that is left out into unused memory.
 	// +kubebuilder:validation:XValidation:rule="(type(self) == int || !self.matches('[eE][+-]?[0-9]{3}')) && isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0 && quantity(string(self)).compareTo(quantity('64Gi')) <= 0",message="replication.backlog.memory must be a quantity between 1Mi and 64Gi, such as 256Mi"

@@ -150,6 +150,10 @@ type LockstepClusterStatus struct {
 	// +optional
 	ImageWithoutAOF string `json:"imageWithoutAOF,omitempty"`
 
+	// memoryPlan is the one in force. A cluster that Lockstep 0.2 or earlier has created has none, and is Buffered. A decision.
+	// +optional
+	MemoryPlan MemoryPlan `json:"memoryPlan,omitempty"`
+
 	// instances is the number of instances that exist.
 	// +optional
 	Instances int32 `json:"instances"`

@@ -280,7 +280,7 @@ func (s situation) lagOf(m Member) *int64 {
 // pod does not grow: its memory was divided for the old one, and the kernel would end all such pods at once.
 // A server that takes directives while it runs gets the size with those.
 func (s situation) planWindows(d *Decision) {
-	want := s.cluster.Spec.BacklogBytes()
+	want := desired.BacklogInMemory(s.cluster)
 	for _, m := range s.obs.Members {
 		if want == 0 || m.Pod.Live || !m.View.Heard(s.now, s.silence) || m.View.Status.Epoch != s.epoch {
 			continue

@@ -67,7 +67,8 @@ func Config(c *v1alpha1.LockstepCluster) string {
 	}
 	line("protected-mode", "no")
 	line("dir", dataDirectory)
-	line("repl-backlog-size", c.Spec.BacklogBytes())
+	plan, limited := planMemory(c)
+	line("repl-backlog-size", plan.backlog)
 	// By default a full resynchronization waits 5 s for other replicas to share the
 	// snapshot. The operator lets replicas synchronize one after the other, and a
 	// snapshot costs no fork, so waiting would only keep a replica away for longer.
@@ -79,8 +80,8 @@ func Config(c *v1alpha1.LockstepCluster) string {
 		// The log gets a new base when it is as large as the data. The default would also wait
 		// until it has 64 MB, which is too much for a small volume.
 		line("auto-aof-rewrite-min-size", min(64<<20, volume.Value()/8))
-		if disk := c.Spec.Replication.Backlog.Disk; !disk.IsZero() {
-			line("lockstep-disk-backlog-size", disk.Value())
+		if plan.diskBacklog > 0 {
+			line("lockstep-disk-backlog-size", plan.diskBacklog)
 		}
 		line("save", `""`) // the log has all the data, and a snapshot beside it would take the same room again
 	}
@@ -94,7 +95,7 @@ func Config(c *v1alpha1.LockstepCluster) string {
 	line("lockstep-api-key-file", certsDirectory+"/"+corev1.TLSPrivateKeyKey)
 	line("lockstep-api-ca-file", certsDirectory+"/ca.crt")
 	line("lockstep-http-port", HTTPPort)
-	if plan, limited := planMemory(c); limited {
+	if limited {
 		// By default nothing limits the memory of clients, as in Redis, and a few
 		// clients that do not read their replies would end the instance. spec.config
 		// comes later in the file and wins.

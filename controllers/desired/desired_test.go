@@ -464,11 +464,13 @@ func TestAllMemoryTogetherFitsItsLimit(t *testing.T) {
 			if size.backlog != "" {
 				cluster.Spec.Replication.Backlog.Memory = resource.MustParse(size.backlog)
 			}
-			plan, _ := planMemory(cluster)
-			limit := resource.MustParse(size.limit)
-			all := plan.data + plan.data/8 + plan.clients + plan.replica + plan.disk + cluster.Spec.BacklogBytes()*9/8 + v1alpha1.ServerMemory
-			if all > limit.Value() || plan.data < limit.Value()/5 {
-				t.Errorf("%+v: %d MiB of %s in all", plan, all>>20, size.limit)
+			for _, cluster.Spec.MemoryPlan = range []v1alpha1.MemoryPlan{v1alpha1.MemoryBuffered, v1alpha1.MemoryDense} {
+				plan, _ := planMemory(cluster)
+				limit := resource.MustParse(size.limit)
+				all := plan.data + plan.data/8 + plan.clients + plan.replica + plan.disk + plan.backlog*9/8 + v1alpha1.ServerMemory
+				if all > limit.Value() || plan.data < limit.Value()/5 {
+					t.Errorf("%+v: %d MiB of %s in all", plan, all>>20, size.limit)
+				}
 			}
 		})
 	}

@@ -36,6 +36,7 @@ func sample(t *testing.T, file string) *v1alpha1.LockstepCluster {
 	}
 	cluster.Namespace = "default"
 	cluster.UID = "5f0c5a2e-0000-4000-8000-000000000001"
+	cluster.Status.MemoryPlan = v1alpha1.MemoryBuffered // as released: another file would replace pods
 	v1alpha1.SetDefaults(cluster)
 	return cluster
 }

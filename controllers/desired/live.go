@@ -34,8 +34,8 @@ func LiveConfig(c *v1alpha1.LockstepCluster, limit int64) string {
 	return Config(live)
 }
 
-// MemoryShares divides a memory limit as the spec asks: the bytes for data, which are 0 without a limit, those for
-// the backlog, and the most that the backlog could have.
+// MemoryShares divides a memory limit as the spec asks: the bytes for data, which are 0 without a limit, those of
+// the backlog before it has grown, wherever it is kept, and the most that the backlog could have.
 func MemoryShares(c *v1alpha1.LockstepCluster, limit int64) (data, backlog, largestBacklog int64) {
 	live := withLimit(c, limit)
 	plan, _ := planMemory(live)

@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
@@ -35,7 +36,7 @@ func Claim(c *v1alpha1.LockstepCluster, instance string) *corev1.PersistentVolum
 			AccessModes:      []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			StorageClassName: c.Spec.Storage.ClassName,
 			Resources: corev1.VolumeResourceRequirements{
-				Requests: corev1.ResourceList{corev1.ResourceStorage: c.Spec.VolumeSize()},
+				Requests: corev1.ResourceList{corev1.ResourceStorage: claimSize(c)},
 			},
 		},
 	}
@@ -45,6 +46,18 @@ func Claim(c *v1alpha1.LockstepCluster, instance string) *corev1.PersistentVolum
 // those of a shard in spite of its finalizer, so its set deletes them instead.
 func ownsClaims(c *v1alpha1.LockstepCluster) bool {
 	return c.Spec.Storage.WhenDeleted == v1alpha1.DeleteClaims && !c.Protected()
+}
+
+// claimSize is the spec's, or else large enough to hold the data three times.
+func claimSize(c *v1alpha1.LockstepCluster) resource.Quantity {
+	const gi, most = 1 << 30, 1 << 60 // more would overflow
+	size := c.Spec.VolumeSize()
+	plan, _ := planMemory(c)
+	need := 3*min(plan.data, most) + min(c.Spec.Replication.Backlog.Disk.Value(), most)
+	if !c.Spec.Storage.Size.IsZero() || c.Spec.Storage.Ephemeral || need <= size.Value() {
+		return size
+	}
+	return *resource.NewQuantity((need+gi-1)/gi*gi, resource.BinarySI)
 }
 
 // LargestEphemeralSnapshot is the size in bytes of the snapshots that ephemeral storage has room

@@ -21,7 +21,6 @@ import (
 )
 
 const (
-	limit    = 192 << 20
 	address  = "127.0.0.1:6379"
 	patience = 5 * time.Minute // the processor may be emulated
 )
@@ -31,17 +30,27 @@ func TestAFullServerIsNotOOMKilled(t *testing.T) {
 	if group == "" {
 		t.Skip("needs a machine of its own: run make test-cgroup2")
 	}
+	for _, limit := range []int{192 << 20, 1 << 30} { // the second has the dense plan
+		t.Run(fmt.Sprint(limit>>20, "Mi"), func(t *testing.T) { fillUp(t, group, limit) })
+	}
+}
+
+func fillUp(t *testing.T, group string, limit int) {
 	if err := os.WriteFile(filepath.Join(group, "memory.max"), fmt.Append(nil, limit), 0); err != nil {
 		t.Fatal(err)
 	}
 	client := redis.NewClient(&redis.Options{Addr: address, ReadTimeout: patience})
 	defer client.Close()
-	kill := start(t, group, client)
+	data := t.TempDir()
+	kill := start(t, group, data, limit, client)
 
 	value := make([]byte, 64<<10)
 	_, _ = rand.Read(value) // it never fails
 	writes := 3 * limit / 2 / len(value)
 	for i := range writes {
+		if i == writes/2 {
+			value = append(value, value[:8<<10]...) // fits none of the gaps that evictions leave
+		}
 		if err := client.Set(t.Context(), fmt.Sprint(i), value, 0).Err(); err != nil {
 			t.Fatalf("write %d of %d: %v", i, writes, err)
 		}
@@ -49,6 +58,7 @@ func TestAFullServerIsNotOOMKilled(t *testing.T) {
 			neverRead(t, "PSYNC ? -1\r\n")
 			for range 20 {
 				neverRead(t, strings.Repeat(fmt.Sprintf("GET %d\r\n", i), 200))
+				neverRead(t, strings.Repeat(fmt.Sprintf("GETRANGE %d 1 8000\r\n", i), limit>>21)) // these replies are copies
 			}
 		}
 	}
@@ -57,8 +67,10 @@ func TestAFullServerIsNotOOMKilled(t *testing.T) {
 		t.Errorf("want evictions and AOF rewrites: %v", info)
 	}
 
+	t.Logf("maxmemory %s, resident %s", info.Item("Memory", "maxmemory_human"), info.Item("Memory", "used_memory_rss_human"))
+
 	kill()
-	start(t, group, client)
+	start(t, group, data, limit, client)
 	if got, err := client.Get(t.Context(), fmt.Sprint(writes-1)).Result(); got != string(value) {
 		t.Errorf("the last write has %d bytes after a restart: %v", len(got), err)
 	}
@@ -69,7 +81,7 @@ func TestAFullServerIsNotOOMKilled(t *testing.T) {
 }
 
 // start runs a server in the group, with the operator's file but without an operator, and waits until it has loaded.
-func start(t *testing.T, group string, client *redis.Client) (kill func()) {
+func start(t *testing.T, group, data string, limit int, client *redis.Client) (kill func()) {
 	t.Helper()
 	c := &v1alpha1.LockstepCluster{}
 	c.Namespace, c.Name = "test", "demo"
@@ -79,8 +91,8 @@ func start(t *testing.T, group string, client *redis.Client) (kill func()) {
 		t.Fatal(err)
 	}
 	defer dir.Close()
-	server := exec.Command("lockstep-server", "-", "--lockstep-managed", "no")
-	server.Stdin, server.Stdout, server.Stderr = strings.NewReader(desired.LiveConfig(c, limit)), os.Stdout, os.Stderr
+	server := exec.Command("lockstep-server", "-", "--lockstep-managed", "no", "--dir", data)
+	server.Stdin, server.Stdout, server.Stderr = strings.NewReader(desired.LiveConfig(c, int64(limit))), os.Stdout, os.Stderr
 	server.SysProcAttr = &syscall.SysProcAttr{UseCgroupFD: true, CgroupFD: int(dir.Fd())}
 	if err := server.Start(); err != nil {
 		t.Fatal(err)

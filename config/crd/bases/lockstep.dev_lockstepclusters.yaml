@@ -909,6 +909,14 @@ spec:
                     replicas, so to serve more clients, spread the data over several
                     clusters'
                   rule: self >= 1 && self <= 9
+              memoryPlan:
+                description: |-
+                  memoryPlan divides a memory limit above 512Mi. Dense gives the data 706Mi of 1Gi. Buffered gives it
+                  567Mi, and more to clients and lagging replicas. Left out, a cluster keeps status.memoryPlan, and a new one is Dense.
+                enum:
+                - Dense
+                - Buffered
+                type: string
               monitoring:
                 default: {}
                 description: monitoring of the instances.
@@ -1561,7 +1569,8 @@ spec:
                         - type: string
                         description: |-
                           memory that each instance reserves for the newest part of the stream. Left out, it
-                          is a sixteenth of the pod's memory limit, at most 64Mi. Instances keep no more than fits
+                          is a sixteenth of the pod's memory limit, at most 64Mi, or 8Mi where memoryPlan Dense has that on the volume.
+                          Instances keep no more than fits
                           that limit, which is less than half of it; the condition BacklogSufficient tells when that is so.
                           With ephemeral storage, the operator grows one that is left out into unused memory.
                         maxLength: 64
@@ -3273,8 +3282,8 @@ spec:
                       The size can grow later, when the storage class allows it. With ephemeral storage it is
                       the size of the largest snapshot: the pod gets room for three, of this size or of its memory
                       limit if that is larger.
-                      Left out, a new volume gets twice the memory limit and replication.backlog.disk, at least
-                      1Gi, and existing volumes stay as they are.
+                      Left out, a new volume gets twice the memory limit, or three times maxmemory if that is more, and
+                      replication.backlog.disk. That is at least 1Gi, and existing volumes stay as they are.
                     maxLength: 64
                     pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$
                     x-kubernetes-int-or-string: true
@@ -4170,6 +4179,13 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              memoryPlan:
+                description: memoryPlan is the one in force. A cluster that Lockstep
+                  0.2 or earlier has created has none, and is Buffered. A decision.
+                enum:
+                - Dense
+                - Buffered
+                type: string
               observedGeneration:
                 default: -1
                 description: |-

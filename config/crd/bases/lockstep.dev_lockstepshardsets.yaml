@@ -671,6 +671,11 @@ spec:
                         all replicas, so to serve more clients, spread the data over
                         several clusters'
                       rule: self >= 1 && self <= 9
+                  memoryPlan:
+                    enum:
+                    - Dense
+                    - Buffered
+                    type: string
                   monitoring:
                     default: {}
                     properties:
