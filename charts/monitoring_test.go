@@ -79,7 +79,7 @@ func TestEveryAlertLinksToWhatToDo(t *testing.T) {
 
 func TestGrafanasSidecarFindsTheDashboard(t *testing.T) {
 	m := find[corev1.ConfigMap](t, objects(t, "monitoring: {dashboard: {create: true, namespace: grafana}}"), "ConfigMap", "dashboard")
-	if m.Namespace != "grafana" || m.Labels["grafana_dashboard"] != "1" || !json.Valid([]byte(m.Data["lockstep.json"])) {
+	if m.Namespace != "grafana" || m.Labels["grafana_dashboard"] != "1" || !json.Valid([]byte(m.Data["lockstep.json"])) || !json.Valid([]byte(m.Data["lockstep-shard-sets.json"])) {
 		t.Errorf("%v", m)
 	}
 }
@@ -92,6 +92,7 @@ func TestMonitoringWhereNamespacesAreConfinedAndClusterIsTaken(t *testing.T) {
 		{"PrometheusRule", "instances", `"namespace":"shop".*ReplicaLagging.*VolumeFull.*\(namespace, lockstep_cluster`, `lockstep_operator_|\bcluster\b`},
 		{"PrometheusRule", "operator", `NoPrimary.*\(exported_namespace, lockstep_cluster.*ReplicaLagging.*NoOperator.*runbook_url.*absent`, `[(.]namespace|lockstep_epoch|VolumeFull`},
 		{"ConfigMap", "dashboard", `lockstep_role\{namespace\S+ lockstep_cluster=\W+cluster.*_condition\{exported_namespace`, `, cluster`},
+		{"ConfigMap", "dashboard", `_shard_set_slots\{exported_namespace.*\{\{lockstep_cluster`, `\{cluster`},
 	} {
 		text, err := json.Marshal(find[map[string]any](t, all, tt.kind, tt.name))
 		if err != nil || !regexp.MustCompile(tt.want).Match(text) || regexp.MustCompile(tt.never).Match(text) {

@@ -125,3 +125,49 @@ tests:
     eval_time: 40m
     exp_samples: [{labels: '{alertname="LockstepNoOperator",namespace="n",cluster="c"}', value: 1}]
   - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepSlotsUnserved
+  interval: 1m
+  input_series:
+  - series: lockstep_operator_shard_set_condition{namespace="n",set="s",condition="SlotsServed",status="False",reason="SlotsUnserved"}
+    values: 1x40 stale
+  - series: lockstep_operator_shard_set_condition{namespace="n",set="asleep",condition="SlotsServed",status="False",reason="Hibernated"}
+    values: 1x80
+  promql_expr_test:
+  - expr: count by (alertname, namespace, set) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepSlotsUnserved",namespace="n",set="s"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepSlotsLost
+  interval: 1m
+  input_series:
+  - series: lockstep_operator_shard_set_condition{namespace="n",set="s",condition="SlotsIntact",status="False",reason="SlotsLost"}
+    values: 1x40 stale
+  promql_expr_test:
+  - expr: count by (alertname, namespace, set) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepSlotsLost",namespace="n",set="s"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepShardSetStalled
+  interval: 1m
+  input_series:
+  - series: lockstep_operator_shard_set_condition{namespace="n",set="s",condition="Stalled",status="True",reason="DoesNotFit"}
+    values: 1x40 stale
+  - series: lockstep_operator_shard_set_condition{namespace="n",set="told",condition="Stalled",status="True",reason="ShardStalled"}
+    values: 1x80
+  promql_expr_test:
+  - expr: count by (alertname, namespace, set) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepShardSetStalled",namespace="n",set="s"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepMoveStuck
+  interval: 1m
+  input_series:
+  - series: lockstep_operator_shard_set_move_phase_timestamp_seconds{namespace="n",set="s",phase="Done"}
+    values: 60x40 stale
+  - series: lockstep_operator_shard_set_move_phase_timestamp_seconds{namespace="n",set="busy",phase="Copying"}
+    values: 0+60x80
+  promql_expr_test:
+  - expr: count by (alertname, namespace, set) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepMoveStuck",namespace="n",set="s"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}

@@ -30,11 +30,16 @@ const (
 	chartFiles        = "../../charts/lockstep/files/"
 )
 
-func TestPrometheusSeesFaultsComeAndGo(t *testing.T) {
+func prometheusProgram(t *testing.T) string {
 	program := os.Getenv("LOCKSTEP_TEST_PROMETHEUS")
 	if program == "" || !kubelet.Isolated() {
 		t.Skip("needs Prometheus and a mount namespace: run make test-monitoring")
 	}
+	return program
+}
+
+func TestPrometheusSeesFaultsComeAndGo(t *testing.T) {
+	program := prometheusProgram(t)
 	rig.Program(t, "lockstep-archiver")
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{
 		Paused:   true, // until the volumes are mounted
@@ -79,7 +84,7 @@ func TestPrometheusSeesFaultsComeAndGo(t *testing.T) {
 	if c.clientOf(primary).Incr(t.Context(), "large").Err() == nil {
 		t.Error("no error reply for the dashboard to show")
 	}
-	c.everyPanelHasData()
+	c.everyPanelHasData("dashboard.json")
 }
 
 func (c *cluster) succeeds(err error) {
@@ -112,7 +117,7 @@ scrape_configs:
 	for _, m := range c.get().Status.Members {
 		host, _, err := net.SplitHostPort(c.kubelet.clientAddress(m.Name))
 		c.succeeds(err)
-		config += fmt.Sprintf("  - {targets: ['%s:8080'], labels: {namespace: %s, cluster: demo, pod: %s}}\n", host, c.namespace, m.Name)
+		config += fmt.Sprintf("  - {targets: ['%s:8080'], labels: {namespace: %s, cluster: %s, pod: %s}}\n", host, c.namespace, c.key.Name, m.Name)
 	}
 	rules, err := os.ReadFile(chartFiles + "rules.yaml")
 	c.succeeds(err)
@@ -121,7 +126,7 @@ scrape_configs:
 	c.succeeds(os.WriteFile(filepath.Join(server.Dir, "config.yaml"), []byte(config), 0o600))
 	c.succeeds(os.WriteFile(filepath.Join(server.Dir, "rules.yaml"), regexp.MustCompile(`for: \w+`).ReplaceAll(rules, []byte("for: 1s")), 0o600))
 	rig.Start(c.t, server, "")
-	c.hasData("sum(up) == 4")
+	c.hasData(fmt.Sprint("sum(up) == ", 1+c.get().Spec.Instances))
 }
 
 // hasData waits until Prometheus answers a query with a series.
@@ -150,14 +155,14 @@ func (c *cluster) alerts(name string, fault, repair func()) {
 	c.t.Logf("%s fired and cleared", name)
 }
 
-func (c *cluster) everyPanelHasData() {
-	text, err := os.ReadFile(chartFiles + "dashboard.json")
+func (c *cluster) everyPanelHasData(file string) {
+	text, err := os.ReadFile(chartFiles + file)
 	c.succeeds(err)
 	var dashboard struct {
 		Panels []struct{ Targets []struct{ Expr string } }
 	}
 	c.succeeds(json.Unmarshal(text, &dashboard))
-	variables := strings.NewReplacer("$namespace", c.namespace, "$cluster", "demo", "$__rate_interval", "5m")
+	variables := strings.NewReplacer("$namespace", c.namespace, "$cluster", c.key.Name, "$shard", c.key.Name, "$set", c.get().ShardSet(), "$__rate_interval", "5m")
 	for _, panel := range dashboard.Panels {
 		for _, target := range panel.Targets {
 			c.hasData("(" + variables.Replace(target.Expr) + ") >= 0") // and not NaN

@@ -92,3 +92,34 @@ groups:
     annotations:
       summary: "No operator reports on {{ $labels.namespace }}/{{ $labels.cluster }}"
       runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepnooperator
+  - alert: LockstepSlotsUnserved
+    expr: |-
+      max by (namespace, set) (lockstep_operator_shard_set_condition{condition="SlotsServed", reason="SlotsUnserved"})
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: "Some slots of {{ $labels.namespace }}/{{ $labels.set }} are not served"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepslotsunserved
+  - alert: LockstepSlotsLost
+    expr: |-
+      max by (namespace, set) (lockstep_operator_shard_set_condition{condition="SlotsIntact", status="False"})
+    labels: {severity: critical}
+    annotations:
+      summary: "A shard of {{ $labels.namespace }}/{{ $labels.set }} has lost the data of slots"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepslotslost
+  - alert: LockstepShardSetStalled
+    expr: |-
+      max by (namespace, set) (lockstep_operator_shard_set_condition{condition="Stalled", status="True", reason!="ShardStalled"})
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.namespace }}/{{ $labels.set }} waits for somebody to act"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepshardsetstalled
+  - alert: LockstepMoveStuck
+    expr: |-
+      time() - max by (namespace, set) (lockstep_operator_shard_set_move_phase_timestamp_seconds) > 30 * 60
+    for: 1m
+    labels: {severity: warning}
+    annotations:
+      summary: "A move of slots in {{ $labels.namespace }}/{{ $labels.set }} does not advance"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepmovestuck

@@ -103,10 +103,6 @@ spec:
 {{- end }}
 {{- end }}
 {{- if dig "dashboard" "create" false $monitoring }}
-{{- $dashboard := regexReplaceAll `, cluster\b` (.Files.Get "files/dashboard.json") (print ", " $clusterLabel) }}
-{{- if $confined }}
-{{- $dashboard = regexReplaceAll `(lockstep_operator_\w+\{)` $dashboard "${1}exported_" }}
-{{- end }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -116,6 +112,12 @@ metadata:
   labels:
     {{- toYaml (merge (dict) $labels (dict "grafana_dashboard" "1")) | nindent 4 }}
 data:
-  lockstep.json: |
+  {{- range list "" "-shard-sets" }}
+  {{- $dashboard := regexReplaceAll `(, |\{)cluster\b` ($.Files.Get (printf "files/dashboard%s.json" .)) (print "${1}" $clusterLabel) }}
+  {{- if $confined }}
+  {{- $dashboard = regexReplaceAll `(lockstep_operator_\w+\{)` $dashboard "${1}exported_" }}
+  {{- end }}
+  lockstep{{ . }}.json: |
     {{- $dashboard | nindent 4 }}
+  {{- end }}
 {{- end }}
