@@ -39,7 +39,7 @@ A location is a directory or one of these URLs, with credentials in the environm
   azblob://CONTAINER/PREFIX?account=NAME`,
 		Version: instance.Version, SilenceUsage: true, SilenceErrors: true,
 	}
-	root.AddCommand(newRunCommand(), newListCommand(), newSearchCommand(), newRestoreCommand(), newRestoreKeysCommand(), newVerifyCommand())
+	root.AddCommand(newRunCommand(), newListCommand(), newSearchCommand(), newPlanCommand(), newRestoreCommand(), newRestoreKeysCommand(), newVerifyCommand())
 	return root
 }
 

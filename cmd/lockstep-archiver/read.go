@@ -54,6 +54,7 @@ func newRestoreCommand() *cobra.Command {
 	f.BoolVar(&to.RDB, control.FlagRDB, false, "write DIR/dump.rdb instead of an AOF; needs a server's memory")
 	f.StringVar(&to.Owner, control.FlagFor, "", "succeed without a change if DIR was restored for this owner before")
 	f.BoolVar(&to.AllowEmpty, control.FlagAllowEmpty, false, "succeed without data if the location has no backup")
+	f.StringVar(&read.shardOf, control.FlagShardOf, "", "restore one shard of the set with this ID, with its ledger and the keys that it was hiding")
 	f.BoolVar(&target.InPlace, control.FlagInPlace, false, "restore for the archive's own source, which goes on with the same history")
 	runAsJob(cmd, func(args []string) (control.Result, error) {
 		to.Dir = args[0]
@@ -95,6 +96,7 @@ func newListCommand() *cobra.Command {
 	var read readFlags
 	cmd := &cobra.Command{Use: control.CommandList + " --from URL", Args: cobra.NoArgs, Short: "Show the restorable ranges, the histories, the bases and the last flushes"}
 	read.register(cmd)
+	read.registerSet(cmd)
 	asJSON := cmd.Flags().Bool(control.FlagJSON, false, "print JSON")
 	cmd.RunE = func(*cobra.Command, []string) error {
 		location, err := read.open(cmd)

@@ -22,6 +22,7 @@ func newRestoreKeysCommand() *cobra.Command {
 		Example: "  lockstep-archiver restore-keys --from s3://backups/shop --match 'user:*' --until 2026-03-01T12:00:00Z --into redis://primary --dry-run",
 	}
 	read.register(cmd)
+	read.registerSet(cmd)
 	secure.register(cmd, "target")
 	keyFlags(cmd, &job.Keys)
 	parseTarget := targetFlags(cmd, &job.Target)

@@ -22,6 +22,7 @@ func newSearchCommand() *cobra.Command {
 		Example: "  lockstep-archiver search --from s3://backups/shop --match 'user:*' --command DEL,UNLINK --since 2h",
 	}
 	read.register(cmd)
+	read.registerSet(cmd)
 	keyFlags(cmd, &q.Keys)
 	f := cmd.Flags()
 	f.StringSliceVar(&q.Commands, control.FlagCommand, nil, "only these commands, as replicas get them")

@@ -24,6 +24,8 @@ type Manifest struct {
 	Bytes int64  `json:"bytes"`
 	Keys  int64  `json:"keys"`
 	DB    int    `json:"db"` // that the stream has selected at the base's offset
+	// Ledger is that of a shard's snapshot.
+	Ledger string `json:"ledger,omitempty"`
 	Provenance
 }
 
@@ -36,7 +38,7 @@ type sealedManifest struct {
 // Describe returns a base as status and listings show it.
 func (b Base) Describe(m Manifest) control.Base {
 	return control.Base{
-		Name: m.Name, UID: m.UID, Time: Time(b.Time), Keys: m.Keys, Bytes: m.Bytes,
+		Name: m.Name, UID: m.UID, Time: Time(b.Time), Keys: m.Keys, Bytes: m.Bytes, Set: m.Set,
 		Position: control.Position{ID: b.Timeline.ID, Offset: b.Offset},
 	}
 }

@@ -37,6 +37,8 @@ type Index struct {
 	Unsupported *Event `json:"unsupported,omitempty"`
 	// InFlight counts the bytes before the segment that were still being uploaded when its own upload began.
 	InFlight int64 `json:"inFlight,omitempty"`
+	// Ledgers are only in a segment's companion.
+	Ledgers []LedgerRecord `json:"ledgers,omitempty"`
 }
 
 // Mark is a timestamp at an offset between two commands, outside any transaction.

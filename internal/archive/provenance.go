@@ -4,6 +4,8 @@ import (
 	"crypto/rand"
 	"encoding/hex"
 	"slices"
+
+	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
 // Provenance says where the data of a base came from. It is in every manifest, so that
@@ -20,6 +22,8 @@ type Provenance struct {
 	Accepted bool `json:"accepted,omitempty"`
 	// Shard says that the source is one node of a Redis Cluster.
 	Shard bool `json:"shard,omitempty"`
+	// Set is control.Assignment.Set.
+	Set control.Set `json:"set,omitzero"`
 }
 
 // randomDigits of a restored copy's 40 make its ID unique. The others name the archive.

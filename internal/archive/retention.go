@@ -56,7 +56,7 @@ func (e Expiry) covers(t *Timeline, from, to, time int64) bool {
 }
 
 func (e Expiry) coversKey(key string) bool {
-	if s, ok := parseSegment(key); ok {
+	if s, ok := parseSegment(strings.TrimPrefix(key, ledgerFolder)); ok {
 		return e.covers(s.Timeline, s.From, s.To, s.Time)
 	}
 	if b, ok := parseBase(key); ok {

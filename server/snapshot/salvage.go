@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server/rdb"
 )
 
@@ -21,6 +22,7 @@ type Contents struct {
 	Keys     int64
 	Position Position
 	Created  time.Time // to the second; zero when it does not say
+	Ledger   string    // of a shard
 	Bytes    int64     // of all that was read
 
 	whole   int64  // bytes from the beginning to the last key that is complete
@@ -62,6 +64,8 @@ func Examine(file io.Reader) (c Contents, err error) {
 			if seconds, err := strconv.ParseInt(string(rec.Value.Data), 10, 64); err == nil {
 				c.Created = time.Unix(seconds, 0)
 			}
+		case rec.Kind == rdb.KindAux && string(rec.Key) == slots.LedgerField:
+			c.Ledger = string(rec.Value.Data)
 		case rec.Kind == rdb.KindAux && isPosition(rec.Key):
 			noted.take(rec.Key, rec.Value.Data)
 			c.leftOut = append(c.leftOut, span{max(before, magicAndVersion), r.Consumed()})

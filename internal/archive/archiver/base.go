@@ -74,7 +74,9 @@ func (a *Archiver) dueBase(now time.Time) (baseJob, bool) {
 	last, readable := a.bases[base.Key()]
 	// The stream's clock decides: by the archiver's, a source that lags would be asked again and again.
 	scheduled := !archive.Time(min(now.UnixMilli(), a.received.Time)).Before(a.NextBase(last.Time))
-	return job, !readable || a.baseLost || scheduled || a.received.Offset-base.Offset > max(last.Bytes, minLogPerBase)
+	// A base at the same offset might not count as the newer one.
+	joined := job.Set.ID != "" && job.Set != last.Set && a.received.Offset > base.Offset
+	return job, !readable || a.baseLost || joined || scheduled || a.received.Offset-base.Offset > max(last.Bytes, minLogPerBase)
 }
 
 // takeBase uses the first source that is fit. began says that one has made a snapshot.
@@ -165,7 +167,8 @@ func (a *Archiver) storeBase(ctx context.Context, l *link, base archive.Base, jo
 		_ = a.Archive.DeleteParts(ctx, base, parts.count) // retention removes what stays
 		return err
 	}
-	m := archive.Manifest{Name: request.Name, UID: request.UID, Parts: parts.count, Bytes: parts.bytes, Keys: contents.Keys, DB: contents.Position.DB, Provenance: provenance}
+	m := archive.Manifest{Name: request.Name, UID: request.UID, Parts: parts.count, Bytes: parts.bytes, Keys: contents.Keys, DB: contents.Position.DB,
+		Ledger: contents.Ledger, Provenance: provenance}
 	if err := a.retryStore(ctx, func() error { return a.Archive.WriteManifest(ctx, base, m) }); err != nil {
 		return err
 	}

@@ -13,7 +13,7 @@ import (
 // trace finds out where the history with this ID comes from. It asks all sources,
 // because a replica knows only the failovers that it has seen.
 func (a *Archiver) trace(ctx context.Context, assignment control.Assignment, id string) archive.Provenance {
-	p := archive.Provenance{Namespace: a.Namespace, Accepted: assignment.AcceptHistory}
+	p := archive.Provenance{Namespace: a.Namespace, Accepted: assignment.AcceptHistory, Set: assignment.Set}
 	for _, source := range assignment.Sources {
 		l, err := a.dial(ctx, source)
 		if err != nil {

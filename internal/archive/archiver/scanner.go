@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/log/aof"
@@ -18,6 +19,7 @@ type unit struct {
 	timestamp   int64  // if it is one
 	ping        bool   // a heartbeat without a time
 	writes      bool   // it may change data
+	ledger      bool   // it is a shard's ledger
 	flush       string // the name of a flush in it
 	unsupported string // the name of a command in it that Lockstep lacks
 }
@@ -104,6 +106,8 @@ func (s *scanner) classify() {
 		millis, timed := streamclock.Parse(head)
 		s.unit.timestamp, s.unit.ping = millis, !timed
 	case is("replconf"), is("select"):
+	case is(slots.LedgerCommand):
+		s.unit.writes, s.unit.ledger = true, true
 	case aof.Empties(name):
 		s.unit.writes, s.unit.flush = true, strings.ToUpper(string(name))
 	default:

@@ -6,13 +6,14 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
+	"github.com/lockstep-db/lockstep/server/resp"
 )
 
 const (
 	// idleIntervals is how many intervals heartbeats alone wait for their upload.
 	// They prove that nothing was written, so that a time in an idle period can be restored.
 	idleIntervals = 12
-	// flushDelay is the most that a flush waits: somebody is about to look for it.
+	// flushDelay is the most that a flush waits: somebody is about to look for it. A move waits for a ledger.
 	flushDelay = time.Second
 )
 
@@ -20,6 +21,7 @@ const (
 type upload struct {
 	segment   archive.Segment
 	index     archive.Index
+	ledgers   []archive.LedgerRecord
 	stream    []byte
 	lastWrite int64 // the time of its last write; 0: it has none
 }
@@ -37,6 +39,7 @@ type segmenter struct {
 	clocked bool
 
 	index     archive.Index
+	ledgers   []archive.LedgerRecord
 	lastWrite int64
 	due       time.Time // of the next segment; zero while no unit waits
 }
@@ -55,10 +58,13 @@ func (s *segmenter) received(n int, now time.Time) error {
 		}
 		if at += used; complete {
 			s.note(u, now.UnixMilli())
+			if u.ledger {
+				s.noteLedger(at)
+			}
 			s.whole.Offset = s.from + int64(at)
 		}
 	}
-	if len(s.index.Flushes) > 0 {
+	if len(s.index.Flushes) > 0 || len(s.ledgers) > 0 {
 		wait = min(s.interval, flushDelay)
 	} else if s.lastWrite != 0 {
 		wait = s.interval
@@ -92,6 +98,15 @@ func (s *segmenter) note(u unit, now int64) {
 	}
 }
 
+// noteLedger indexes the ledger that ends at this byte of the buffer. It stands outside transactions, and is far
+// smaller than the buffer, so all of it is there.
+func (s *segmenter) noteLedger(end int) {
+	var parser resp.Parser
+	if args, _, err := parser.Next(s.buffer[max(0, s.whole.Offset-s.from):end]); err == nil && len(args) == 2 {
+		s.ledgers = append(s.ledgers, archive.LedgerRecord{End: s.from + int64(end), Text: string(args[1])})
+	}
+}
+
 func (s *segmenter) hasUnits() bool { return s.whole.Offset > s.from }
 
 func (s *segmenter) ready(now time.Time) bool {
@@ -105,8 +120,8 @@ func (s *segmenter) cut() upload {
 		segment.To, segment.Open = s.from+int64(len(s.buffer)), true
 	}
 	n := segment.To - segment.From
-	u := upload{segment: segment, index: s.index, stream: append([]byte(nil), s.buffer[:n]...), lastWrite: s.lastWrite}
+	u := upload{segment: segment, index: s.index, ledgers: s.ledgers, stream: append([]byte(nil), s.buffer[:n]...), lastWrite: s.lastWrite}
 	s.buffer = s.buffer[:copy(s.buffer, s.buffer[n:])]
-	s.from, s.index, s.lastWrite, s.due = segment.To, archive.Index{}, 0, time.Time{}
+	s.from, s.index, s.ledgers, s.lastWrite, s.due = segment.To, archive.Index{}, nil, 0, time.Time{}
 	return u
 }

@@ -69,12 +69,23 @@ func (a *Archiver) startTransfer(ctx context.Context, u upload, running []transf
 	go func() {
 		object, err := u.segment.Encode(u.index, u.stream)
 		u.stream = nil
-		if <-a.compressing; err == nil {
+		if <-a.compressing; err == nil && len(u.ledgers) > 0 {
+			err = a.writeLedgers(ctx, u)
+		}
+		if err == nil {
 			err = a.write(ctx, object)
 		}
 		t.done <- err
 	}()
 	return t
+}
+
+func (a *Archiver) writeLedgers(ctx context.Context, u upload) error {
+	companion, err := u.segment.EncodeLedgers(u.ledgers)
+	if err != nil {
+		return err
+	}
+	return a.write(ctx, companion)
 }
 
 func (a *Archiver) stored(t transfer) {

@@ -34,6 +34,8 @@ type Assignment struct {
 	// AcceptHistory says that the sources begin an unrelated history only when a person has agreed.
 	// Otherwise a restore of the latest state asks which history is meant.
 	AcceptHistory bool `json:"acceptHistory,omitempty"`
+	// Set is the one that the sources are a shard of. A base is taken at once unless the newest names it.
+	Set Set `json:"set,omitzero"`
 }
 
 // Source is a server to follow.
@@ -105,6 +107,7 @@ type Base struct {
 	Position Position  `json:"position"`
 	Keys     int64     `json:"keys"`
 	Bytes    int64     `json:"bytes"` // of the RDB file
+	Set      Set       `json:"set,omitzero"`
 }
 
 // Client calls one archiver.

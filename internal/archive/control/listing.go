@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -17,6 +18,8 @@ type Listing struct {
 	Archive   string    `json:"archive"`
 	Namespace string    `json:"namespace,omitempty"`
 	Parent    string    `json:"parent,omitempty"` // the archive whose data this one began with
+	Set       Set       `json:"set,omitzero"`
+	Shard     string    `json:"shard,omitempty"` // with FlagSet
 	Ranges    []Range   `json:"ranges"`
 	Histories []History `json:"histories,omitempty"` // oldest first
 	Bases     []Base    `json:"bases"`
@@ -54,6 +57,12 @@ func (l Listing) Print(w io.Writer) {
 	fmt.Fprintf(w, "archive %s\n", l.Archive)
 	if l.Namespace != "" {
 		fmt.Fprintf(w, "  source  namespace %s\n", l.Namespace)
+	}
+	if l.Set.Name != "" {
+		fmt.Fprintf(w, "  set     %s  %s\n", l.Set.Name, l.Set.ID)
+	}
+	if l.Shard != "" {
+		fmt.Fprintf(w, "  shard   %s\n", l.Shard)
 	}
 	if l.Parent != "" {
 		fmt.Fprintf(w, "  parent  %s\n", l.Parent)
@@ -93,6 +102,7 @@ type Findings struct {
 // Write is a command in the log, without its values. A restore until its time does not have it.
 type Write struct {
 	Time    time.Time `json:"time"`
+	Shard   string    `json:"shard,omitempty"` // with FlagSet
 	DB      int       `json:"db"`
 	Command string    `json:"command"`
 	// Keys are the first few that match. One with spaces or unprintable bytes is quoted, as in Go.
@@ -102,7 +112,7 @@ type Write struct {
 // Print writes the findings for people.
 func (f Findings) Print(w io.Writer) {
 	for _, write := range f.Writes {
-		fmt.Fprintf(w, "%s  db %d  %s %s\n", stamp(write.Time), write.DB, write.Command, strings.Join(write.Keys, " "))
+		fmt.Fprintf(w, "%s  %s  %s %s\n", stamp(write.Time), cmp.Or(write.Shard, fmt.Sprint("db ", write.DB)), write.Command, strings.Join(write.Keys, " "))
 	}
 	fmt.Fprintf(w, "%d writes match in archive %s between %s and %s.\n", f.Total, f.Archive, stamp(f.Searched.From), stamp(f.Searched.To))
 	if len(f.Writes) > 0 {

@@ -10,9 +10,10 @@ import (
 // Outcome says how a restore or a verification ended. It can be a condition's reason.
 type Outcome string
 
-// The outcomes. The exit status is 0 for the first four.
+// The outcomes. The exit status is 0 for the first five.
 const (
 	Restored Outcome = "Restored"
+	Planned  Outcome = "Planned"
 	Verified Outcome = "Verified"
 	Empty    Outcome = "Empty" // no backup, with FlagAllowEmpty
 	Kept     Outcome = "Kept"  // the directory has data, which the server is to go on with
@@ -26,11 +27,14 @@ const (
 	Damaged           Outcome = "Damaged"           // the message names the object
 	DigestMismatch    Outcome = "DigestMismatch"
 	HoldsData         Outcome = "HoldsData" // the directory has other data
+	OneShard          Outcome = "OneShard"  // the archive is a part of a set
 	Failed            Outcome = "Failed"    // anything else
 )
 
 // Succeeded reports whether the job did its work.
-func (o Outcome) Succeeded() bool { return o == Restored || o == Verified || o == Empty || o == Kept }
+func (o Outcome) Succeeded() bool {
+	return slices.Contains([]Outcome{Restored, Planned, Verified, Empty, Kept}, o)
+}
 
 // Result is the termination message of restore and verify.
 type Result struct {
@@ -48,6 +52,7 @@ type Result struct {
 	BaseKeys int64      `json:"baseKeys,omitempty"`
 	Flush    *Flush     `json:"flush,omitempty"` // that FlagBeforeFlush has chosen
 	Keys     *KeyCounts `json:"keys,omitempty"`  // of restore-keys
+	Plan     *Plan      `json:"plan,omitempty"`
 	// Warnings say what was passed over: damage, other flushes, histories and archives.
 	Warnings []string `json:"warnings,omitempty"`
 }

@@ -7,18 +7,21 @@ package keyrestore
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
 	"math"
 	"os"
+	"runtime/debug"
 	"strings"
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/archive/restore"
+	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server"
 	"github.com/lockstep-db/lockstep/server/dataset"
 	"github.com/lockstep-db/lockstep/server/rdb"
@@ -42,30 +45,28 @@ type Job struct {
 
 // Run may be interrupted and repeated. Once it has begun to send, the result has its counts also after a failure.
 func (j Job) Run(ctx context.Context) (control.Result, error) {
-	if err := j.checkServer(ctx); err != nil { // before a download that may take long
+	taken, err := j.checkServer(ctx) // before a download that may take long
+	if err != nil {
 		return control.Result{}, fmt.Errorf("connect to %s: %w", j.Into.Address, err)
 	}
-	dir, err := os.MkdirTemp(j.Scratch, "lockstep-keys-")
+	parts, err := j.From.Parts(ctx, j.Target)
 	if err != nil {
 		return control.Result{}, err
 	}
-	defer os.RemoveAll(dir)
-	log, result, err := j.From.Fetch(ctx, j.Target, dir)
-	if err != nil {
-		return control.Result{}, err
-	}
-	s := &sender{Job: j, asOf: result.Time.UnixMilli()}
-	err = server.VisitLog(log, func(past *store.Keyspace) error {
-		for i := range past.Databases() {
-			if db := past.DB(i); db.Len() > 0 && j.Keys.InDB(i) {
-				if err := s.sendDB(ctx, db); err != nil {
-					return fmt.Errorf("database %d: %w", i, err)
-				}
-			}
+	var result control.Result
+	s := &sender{Job: j}
+	for _, part := range parts {
+		if s.slots = part.Slots.Intersect(taken); len(s.slots) > 0 && err == nil {
+			err = s.sendPart(ctx, part, &result)
 		}
-		return nil
-	})
+	}
+	if result.Archive == "" {
+		return control.Result{}, cmp.Or(err, fmt.Errorf("%s serves none of the slots that were archived at that time", j.Into.Address))
+	}
 	result.Keys, result.Message = &s.counts, s.summary(result)
+	if taken.Len() < slots.Count {
+		result.Message += fmt.Sprintf("; only keys of the %d slots that this shard serves", taken.Len())
+	}
 	if s.refused > 0 {
 		err = errors.Join(err, fmt.Errorf("the server refused %d keys, first %w", s.refused, s.firstRefusal))
 	}
@@ -76,6 +77,34 @@ func (j Job) Run(ctx context.Context) (control.Result, error) {
 		result.Warnings = append(result.Warnings, fmt.Sprintf("no key matched %q at that time", j.Keys.Patterns))
 	}
 	return result, nil
+}
+
+// sendPart loads the data of one archive, sends its keys, and adds the archive to result.
+func (s *sender) sendPart(ctx context.Context, part restore.Part, result *control.Result) error {
+	dir, err := os.MkdirTemp(s.Scratch, "lockstep-keys-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	log, fetched, err := part.Fetch(ctx, dir)
+	if err != nil {
+		return err
+	}
+	if result.Archive != "" {
+		fetched.Archive, fetched.Warnings = result.Archive+", "+fetched.Archive, append(result.Warnings, fetched.Warnings...)
+		debug.FreeOSMemory() // the pod is sized for one data set
+	}
+	*result, s.asOf = fetched, fetched.Time.UnixMilli()
+	return server.VisitLog(log, func(past *store.Keyspace) error {
+		for i := range past.Databases() {
+			if db := past.DB(i); db.Len() > 0 && s.Keys.InDB(i) {
+				if err := s.sendDB(ctx, db); err != nil {
+					return fmt.Errorf("database %d: %w", i, err)
+				}
+			}
+		}
+		return nil
+	})
 }
 
 func (s *sender) summary(r control.Result) string {
@@ -106,7 +135,9 @@ func (s *sender) summary(r control.Result) string {
 func (s *sender) sendDB(ctx context.Context, db *store.DB) (err error) {
 	s.client = s.connect(db.Index())
 	defer s.client.Close()
-	chosen := func(e store.Entry) bool { return s.Keys.Match(e.Key()) && !expired(e, s.asOf) }
+	chosen := func(e store.Entry) bool {
+		return s.Keys.Match(e.Key()) && s.slots.Has(slots.Of(e.Key())) && !expired(e, s.asOf)
+	}
 	var shift int64
 	if s.ShiftTTLs {
 		shift = max(0, time.Now().UnixMilli()-s.asOf)

@@ -3,14 +3,13 @@ package keyrestore
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/slots"
 )
 
 const (
@@ -30,6 +29,7 @@ type item struct {
 type sender struct {
 	Job
 	asOf   int64
+	slots  slots.Set // of the part that is being sent
 	client *redis.Client
 	batch  []item
 	bytes  int
@@ -46,16 +46,6 @@ func (j Job) connect(db int) *redis.Client {
 		Addr: j.Into.Address, Username: j.Into.User, Password: j.Into.Password, TLSConfig: j.TLS, DB: db,
 		Protocol: 2, DisableIdentity: true, MaxRetries: -1, ReadTimeout: replyTimeout, WriteTimeout: replyTimeout,
 	})
-}
-
-func (j Job) checkServer(ctx context.Context) error {
-	client := j.connect(0)
-	defer client.Close()
-	hello, err := client.Do(ctx, "HELLO").Slice()
-	if err == nil && slices.Contains(hello, any("replica")) {
-		return errors.New("it is a replica: name the primary")
-	}
-	return err
 }
 
 func (s *sender) add(ctx context.Context, it item) error {

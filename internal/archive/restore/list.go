@@ -14,6 +14,9 @@ const listedFlushes = 20
 // List describes the location's archives. It lists all their keys, so its ranges have no hidden hole.
 func (l Location) List(ctx context.Context) ([]control.Listing, error) {
 	l.thorough = true
+	if l.Set != "" {
+		return l.listSet(ctx)
+	}
 	readers, err := l.readers(ctx)
 	if err != nil {
 		return nil, err
@@ -27,8 +30,25 @@ func (l Location) List(ctx context.Context) ([]control.Listing, error) {
 	return listings, nil
 }
 
+func (l Location) listSet(ctx context.Context) (listings []control.Listing, _ error) {
+	sets, err := l.sets(ctx)
+	for _, set := range sets {
+		for _, h := range set.shards {
+			for _, r := range h.archives {
+				listing, err := r.list(ctx)
+				if err != nil {
+					return nil, err
+				}
+				listing.Set, listing.Shard = set.Set, h.name
+				listings = append(listings, listing)
+			}
+		}
+	}
+	return listings, err
+}
+
 func (r *reader) list(ctx context.Context) (control.Listing, error) {
-	l := control.Listing{Archive: r.Name, Namespace: r.provenance.Namespace}
+	l := control.Listing{Archive: r.Name, Namespace: r.provenance.Namespace, Set: r.provenance.Set}
 	if n := len(r.ancestors); n > 0 {
 		l.Parent = r.ancestors[n-1].Name
 	}

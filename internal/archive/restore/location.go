@@ -23,6 +23,8 @@ type Location struct {
 	Bucket    bucket.Bucket
 	Archive   string // empty: all that there are
 	Namespace string // whose archives are preferred; may be empty
+	Set       string // see control.FlagSet; may be empty
+	ShardOf   string // see control.FlagShardOf; may be empty
 	Log       *slog.Logger
 
 	thorough bool // list every key, not only an outline
@@ -92,6 +94,9 @@ func (l Location) readers(ctx context.Context) (found []*reader, _ error) {
 		}
 	}
 	relate(found)
+	if l.ShardOf != "" {
+		return l.ofSet(ctx, found)
+	}
 	return found, nil
 }
 

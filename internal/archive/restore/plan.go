@@ -41,6 +41,10 @@ func (l Location) plan(ctx context.Context, target Target) (plan, error) {
 	if err != nil {
 		return plan{}, err
 	}
+	return l.planAmong(ctx, readers, target)
+}
+
+func (l Location) planAmong(ctx context.Context, readers []*reader, target Target) (plan, error) {
 	if target.Backup != "" {
 		return l.planBackup(ctx, readers, target.Backup)
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/server"
 	"github.com/lockstep-db/lockstep/server/durable"
-	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/seed"
 )
 
@@ -78,6 +77,9 @@ func (l Location) Restore(ctx context.Context, target Target, d Destination) (co
 	}
 	var result control.Result
 	p, err := l.plan(ctx, target)
+	if err == nil && l.ShardOf == "" && !p.keepsID {
+		err = p.checkUnsharded(ctx)
+	}
 	untouched := err != nil && ctx.Err() == nil && absent != nil
 	if err == nil {
 		result, err = d.fill(ctx, p)
@@ -89,15 +91,6 @@ func (l Location) Restore(ctx context.Context, target Target, d Destination) (co
 		err = errors.Join(err, os.RemoveAll(staging), durable.SyncDir(d.Dir))
 	}
 	return result, err
-}
-
-// Fetch writes the target as an AOF into dir, which has to exist and is emptied first.
-func (l Location) Fetch(ctx context.Context, target Target, dir string) (*aof.Stored, control.Result, error) {
-	p, err := l.plan(ctx, target)
-	if err != nil {
-		return nil, control.Result{}, err
-	}
-	return p.restore(ctx, dir)
 }
 
 func (d Destination) record(result control.Result) error {

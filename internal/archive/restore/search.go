@@ -14,6 +14,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/resp"
@@ -48,6 +49,9 @@ type Query struct {
 
 // Search reads the log of a period, and returns the writes that match. It goes on behind damage, and warns of it.
 func (l Location) Search(ctx context.Context, q Query) (control.Findings, error) {
+	if l.Set != "" {
+		return l.searchSet(ctx, q)
+	}
 	readers, err := l.readers(ctx)
 	if err != nil {
 		return control.Findings{}, err
@@ -56,6 +60,13 @@ func (l Location) Search(ctx context.Context, q Query) (control.Findings, error)
 	if err != nil {
 		return control.Findings{}, err
 	}
+	if set := r.provenance.Set.Name; set != "" {
+		r.warn("this is one shard: name the set %s to search all", set)
+	}
+	return r.search(ctx, q)
+}
+
+func (r *reader) search(ctx context.Context, q Query) (control.Findings, error) {
 	ranges := r.catalog.Ranges()
 	if q.History != "" {
 		h, err := r.named(q.History)
@@ -91,6 +102,7 @@ type search struct {
 	*reader
 	table        *command.Table
 	since, until int64
+	served       slots.Set // where the scan is
 	found        control.Findings
 }
 
@@ -115,6 +127,9 @@ func (s *search) scanRange(ctx context.Context, span archive.Range) error {
 
 func (s *search) scanFrom(ctx context.Context, span archive.Range, b archive.Base, limit archive.Mark) error {
 	m, err := s.ReadManifest(ctx, b)
+	if err == nil {
+		err = s.setLedger(m.Ledger)
+	}
 	if err != nil {
 		return err
 	}
@@ -126,11 +141,14 @@ func (s *search) scanFrom(ctx context.Context, span archive.Range, b archive.Bas
 }
 
 func (s *search) see(w write) error {
+	if string(w.args[0]) == slots.LedgerCommand {
+		return s.setLedger(string(w.args[len(w.args)-1]))
+	}
 	if at := w.time.UnixMilli(); at < streamclock.TickStart(s.since) || at >= s.until {
 		return nil
 	}
 	keys, matches := s.match(w)
-	if !matches {
+	if !matches || s.movesKeys(w) {
 		return nil
 	}
 	s.found.Total++
