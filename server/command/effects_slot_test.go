@@ -19,7 +19,10 @@ func TestEveryEffectStaysInItsCommandsSlotOrIsKeyless(t *testing.T) {
 	tried := map[string]bool{"move": true, "restore-asking": true}
 	m := exporttest.New(t)
 	next, r := command.RandomCommands(1), rand.New(rand.NewPCG(1, 1))
-	for range 600 {
+	for round := range 400 {
+		if round%10 == 0 { // values grow, and comparing them would take most of the time
+			m.Source.Env.Keyspace.DB(0).Clear()
+		}
 		m.Begin()
 		for range 200 {
 			args := next()

@@ -21,6 +21,17 @@ func OnServers(t *testing.T, d Differential, start func(*testing.T) (addr string
 func RandomCommands(seed uint64) func() [][]byte {
 	g := newGenerator(seed)
 	g.groups = slices.Concat(commandGroups, redis86Groups, redis88Groups, valkey91Groups)
+	g.groups = append(g.groups, commandGroup{"one stream", 1, []string{
+		"XADD produced 1-1 f v", "XADD produced IDMP p v * f v", "XCFGSET produced IDMP-MAXSIZE s", "XIDMPRECORD produced p v 1-1",
+		"XGROUP [CREATE|CREATE|SETID] produced all 0", "XGROUP DELCONSUMER produced all me", "XGROUP DESTROY produced all", "DEL produced",
+		"XREADGROUP GROUP all me STREAMS produced >", "XCLAIM produced all me 0 1-1 FORCE", "XNACK produced all FAIL IDS 1 1-1",
+		"XACK produced all 1-1", "XACKDEL produced all IDS 1 1-1", "XADD produced 1-1 f v", "XGROUP CREATE produced all 0 MKSTREAM",
+	}, nil})
 	g.payloads = [][]byte{[]byte("\x00\xc0\x0c\x0a\x00<*\xf8Q\\\x04\xbc\xd5")}
-	return g.command
+	drawn := 0
+	return func() [][]byte {
+		g.only = g.groups[drawn/1000%len(g.groups)].name // most commands change only what their own group has made
+		drawn++
+		return g.command()
+	}
 }
