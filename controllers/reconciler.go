@@ -188,7 +188,7 @@ func (r *Reconciler) AddTo(mgr ctrl.Manager) error {
 	if err := backups.AddTo(mgr); err != nil {
 		return err
 	}
-	if err := r.addSets(mgr); err != nil {
+	if err := r.addSets(mgr, backups); err != nil {
 		return err
 	}
 	if err := r.addListener(mgr); err != nil {

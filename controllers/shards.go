@@ -14,16 +14,17 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/controllers/internal/backup"
 	"github.com/lockstep-db/lockstep/controllers/internal/sets"
 )
 
 var errNoSlots = errors.New("the connection to the instance cannot carry requests about slots")
 
 // addSets runs the controller of shard sets, and has the fleet trigger it.
-func (r *Reconciler) addSets(mgr ctrl.Manager) error {
+func (r *Reconciler) addSets(mgr ctrl.Manager, backups *backup.Controller) error {
 	controller := &sets.Controller{
 		Client: r.Client, Live: r.Live, Fleet: shardFleet{r}, Events: r.Events, Metrics: r.Metrics.sets,
-		Apply: r.applyNow, Of: of, Installation: r.Installation, Namespaces: r.Namespaces, Now: r.Now,
+		Backups: backups, Apply: r.applyNow, Of: of, Installation: r.Installation, Namespaces: r.Namespaces, Now: r.Now,
 	}
 	r.Fleet.slotsChanged = controller.Trigger
 	r.Fleet.changed = func(cluster types.NamespacedName) {

@@ -126,6 +126,7 @@ type ArchiveSource struct {
 	StoreAccess `json:",inline"`
 
 	// clusterName is the cluster that wrote the archive. Left out, it is this cluster's name.
+	// In the template of a shard set it names a set, and id is that set's UID.
 	// +kubebuilder:validation:MaxLength=50
 	// +kubebuilder:validation:Pattern=`^[a-z]([-a-z0-9]*[a-z0-9])?$`
 	// +optional
@@ -162,6 +163,9 @@ type BackupStatus struct {
 	Location string `json:"location"`
 	// archive is the ID of this cluster's archive in that location.
 	Archive string `json:"archive"`
+	// set is the UID of the LockstepShardSet that the newest base backup names.
+	// +optional
+	Set string `json:"set,omitempty"`
 	// currentAsOf is the time before which every write can be restored.
 	// +optional
 	CurrentAsOf *metav1.Time `json:"currentAsOf,omitempty"`

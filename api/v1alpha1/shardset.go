@@ -50,6 +50,7 @@ type LockstepShardSetList struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.template.services.sentinel)",message="template.services.sentinel cannot be used: Sentinel's clients do not follow slots; use a cluster client"
 // +kubebuilder:validation:XValidation:rule="!has(self.template.services.readWrite.nodePort) && !has(self.template.services.readOnly.nodePort)",message="template.services cannot have a nodePort: each shard has Services of its own, and they cannot share one"
 // +kubebuilder:validation:XValidation:rule="!has(self.template.bootstrap) || has(self.template.bootstrap.recovery) && has(self.template.bootstrap.recovery.archive)",message="template.bootstrap takes only recovery.archive: every shard would get all keys; bootstrap a LockstepCluster and adopt it, or use lockstep-copy"
+// +kubebuilder:validation:XValidation:rule="!self.template.?bootstrap.?recovery.?beforeFlush.orValue(false) && !self.template.?bootstrap.?recovery.?archive.?history.hasValue()",message="template.bootstrap.recovery takes neither beforeFlush nor archive.history: each shard has its own flushes and histories; use until, with a time from kubectl lockstep search"
 type LockstepShardSetSpec struct {
 	// shards is the number of shards that serve slots. A change moves slots while clients go on.
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 256",message="shards must be between 1 and 256; to stop all pods, set template.hibernated"

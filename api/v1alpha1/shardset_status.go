@@ -66,6 +66,9 @@ type LockstepShardSetStatus struct {
 	// +listType=atomic
 	// +optional
 	Restored []string `json:"restored,omitempty"`
+	// recovery says which archives those shards began with. A decision.
+	// +optional
+	Recovery *SetRecovery `json:"recovery,omitempty"`
 	// nextOrdinal ends the name of the next shard. A decision.
 	// +optional
 	NextOrdinal int32 `json:"nextOrdinal,omitempty"`

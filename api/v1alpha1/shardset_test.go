@@ -52,6 +52,9 @@ func TestRulesOfAShardSet(t *testing.T) {
 		"shards: 1, template: {services: {readOnly: {type: NodePort, nodePort: 30000}}}": "cannot share one",
 		"shards: 1, template: {bootstrap: {recovery: {archive: {source: 's3://b'}}}}":    "",
 		"shards: 1, template: {bootstrap: {recovery: {claimName: c}}}":                   "only recovery.archive",
+
+		"shards: 1, template: {bootstrap: {recovery: {archive: {source: 's3://b'}, beforeFlush: true}}}": "its own flushes",
+		"shards: 1, template: {bootstrap: {recovery: {archive: {source: 's3://b', history: newest}}}}":   "its own flushes",
 	} {
 		t.Run(spec, func(t *testing.T) {
 			_, answer := admission.admit(t, shardSet(spec), nil)

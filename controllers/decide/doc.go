@@ -21,7 +21,7 @@
 //	recovery.go     the restore from the archive after such a loss, and its report
 //	ancestors.go    the record by which a standby tells a failover from a rollback
 //	overtaken.go    a status that is older than the instances
-//	belonging.go    whether a volume is this cluster's
+//	belonging.go    whether a volume is this cluster's; stray_shard.go: a shard's data outside its set
 //	transition.go   what each step of a change of primary stores, and what the change lost
 //	replication.go  which instances have to follow, and how many may take a full copy at once
 //	membership.go   which instances exist and vote

@@ -19,7 +19,7 @@
 //	              begins with; heal.go: the restore after a loss of all volumes
 //	service.go    the services; endpoints.go the instances behind them
 //	sentinel.go   what the clients of Sentinel need
-//	shard.go      a cluster as the shard of a set; shardset.go: the set's own objects
+//	shard.go      a cluster as the shard of a set; shardset.go: the set's own objects; shard_recovery.go: its restore
 //	secret.go     the secrets that hold certificates; access.go: the one for applications
 //	disruption.go how many instances a drain may take; account.go the pods' account
 //	rbac.go       the permissions that the operator needs for all of these

@@ -106,6 +106,7 @@ func restoreArchive(c *v1alpha1.LockstepCluster, pod *corev1.Pod, seeder *corev1
 	seeder.Command, seeder.Args = []string{control.Program}, []string{control.CommandRestore}
 	addArg(seeder, control.FlagFrom, ArchiveLocation(r.Archive.Source, cmp.Or(r.Archive.ClusterName, c.Name)))
 	addArg(seeder, control.FlagArchive, r.Archive.ID)
+	addArg(seeder, control.FlagShardOf, c.Annotations[v1alpha1.AnnotationRestoredFrom])
 	addArg(seeder, control.FlagHistory, r.Archive.History)
 	addArg(seeder, control.FlagFor, string(c.UID))
 	addArg(seeder, control.FlagResultFile, corev1.TerminationMessagePathDefault)

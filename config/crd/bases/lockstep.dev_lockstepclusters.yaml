@@ -362,8 +362,9 @@ spec:
                             type: object
                             x-kubernetes-map-type: atomic
                           clusterName:
-                            description: clusterName is the cluster that wrote the
-                              archive. Left out, it is this cluster's name.
+                            description: |-
+                              clusterName is the cluster that wrote the archive. Left out, it is this cluster's name.
+                              In the template of a shard set it names a set, and id is that set's UID.
                             maxLength: 50
                             pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                             type: string
@@ -3711,6 +3712,10 @@ spec:
                       has needed since the last successful drill.
                     format: int64
                     type: integer
+                  set:
+                    description: set is the UID of the LockstepShardSet that the newest
+                      base backup names.
+                    type: string
                   warnings:
                     description: warnings are what to know before a restore, such
                       as an earlier archive of this name.

@@ -2103,6 +2103,11 @@ spec:
                 lockstep-copy'
               rule: '!has(self.template.bootstrap) || has(self.template.bootstrap.recovery)
                 && has(self.template.bootstrap.recovery.archive)'
+            - message: 'template.bootstrap.recovery takes neither beforeFlush nor
+                archive.history: each shard has its own flushes and histories; use
+                until, with a time from kubectl lockstep search'
+              rule: '!self.template.?bootstrap.?recovery.?beforeFlush.orValue(false)
+                && !self.template.?bootstrap.?recovery.?archive.?history.hasValue()'
           status:
             default: {}
             description: status is what the operator has decided and seen.
@@ -2278,6 +2283,35 @@ spec:
                 maximum: 2147483647
                 minimum: -2147483648
                 type: integer
+              recovery:
+                description: recovery says which archives those shards began with.
+                  A decision.
+                properties:
+                  backup:
+                    description: backup is the named backup to which each is restored.
+                      Without either, it is its latest state.
+                    type: string
+                  id:
+                    description: id is the UID of the set that wrote the archives.
+                    type: string
+                  message:
+                    description: message describes the restored state, with any warnings.
+                    type: string
+                  sources:
+                    description: sources are its shards that had slots at the target,
+                      one for each of status.restored.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  until:
+                    description: until is the time to which each is restored.
+                    type: string
+                required:
+                - id
+                - message
+                - sources
+                type: object
               restored:
                 description: restored are the shards that began with the volumes or
                   archives of an earlier set. A decision.

@@ -170,7 +170,8 @@ func assignment(c *v1alpha1.LockstepCluster, instances map[string]*corev1.Pod, p
 	}
 	// A scheduled base can wait for a replica that is on its way. One that somebody has asked for cannot.
 	cannotWait := len(replicas) == 0 && (len(backups) > 0 || len(c.Spec.FencedInstances) > 0)
-	return control.Assignment{Sources: append(replicas, primary...), SnapshotOnPrimary: c.Spec.Instances == 1 || cannotWait, Backups: backups, AcceptHistory: true}
+	return control.Assignment{Sources: append(replicas, primary...), SnapshotOnPrimary: c.Spec.Instances == 1 || cannotWait,
+		Backups: backups, AcceptHistory: true, Set: desired.ArchivedSet(c)}
 }
 
 // servesTLS goes by the pod, which differs from the spec during a rolling update.

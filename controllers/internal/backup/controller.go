@@ -53,6 +53,7 @@ type Controller struct {
 	withoutRequests bool     // the CRD of LockstepBackup is missing
 	sessions        sync.Map // of *session by types.NamespacedName; each belongs to its cluster's reconcile
 	refreshed       sync.Map // of time.Time, likewise: see refreshDue
+	reaches         sync.Map // of reach: see ArchivedUntil
 }
 
 // AddTo runs the controller while the manager leads.
@@ -127,6 +128,7 @@ func (r *Controller) backUp(ctx context.Context, c *v1alpha1.LockstepCluster, po
 		return err
 	}
 	archiver := r.assign(ctx, c, pods, requests)
+	r.noteReach(c, archiver)
 	reportArchive(c.Status.Backup, archiver.Status)
 	setCondition(c, v1alpha1.ConditionBackupCurrent, judgeArchive(c, archiver, r.Now()))
 	return errors.Join(r.answerRequests(ctx, c, requests, archiver, refresh), r.drill(ctx, c, pods.drill))
@@ -135,5 +137,6 @@ func (r *Controller) backUp(ctx context.Context, c *v1alpha1.LockstepCluster, po
 func (r *Controller) forget(key types.NamespacedName) {
 	r.sessions.Delete(key)
 	r.refreshed.Delete(key)
+	r.reaches.Delete(key)
 	r.Metrics.clusters.Delete(key)
 }

@@ -60,12 +60,12 @@ func reportArchive(st *v1alpha1.BackupStatus, archiver control.Status) {
 	base := archiver.LastBase
 	if base == nil {
 		if following {
-			st.LastBase, st.CurrentAsOf, st.Ranges = nil, nil, nil
+			st.LastBase, st.CurrentAsOf, st.Ranges, st.Set = nil, nil, nil, ""
 		}
 		return
 	}
 	st.RestoreBytes = max(st.RestoreBytes, base.Bytes+max(0, archiver.Archived.Offset-base.Position.Offset))
-	st.LastBase, st.Ranges = stamp(base.Time), nil
+	st.LastBase, st.Ranges, st.Set = stamp(base.Time), nil, base.Set.ID
 	for _, r := range archiver.Ranges[max(0, len(archiver.Ranges)-mostItems):] {
 		// The API keeps whole seconds. Rounded inwards, both ends can be restored.
 		from, to := r.From.Add(time.Second-1).Truncate(time.Second), r.To.Truncate(time.Second)

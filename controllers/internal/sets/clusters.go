@@ -45,6 +45,7 @@ func (p *pass) create(ctx context.Context, name string) error {
 	c := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: p.set.Namespace, Name: name}}
 	desired.ApplyTemplate(p.set, c)
 	desired.JoinSet(p.set, c)
+	p.restore(c)
 	if p.Installation != "" {
 		c.Annotations[v1alpha1.AnnotationCreatedBy] = p.Installation
 	}

@@ -24,6 +24,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/controllers/internal/backup"
 )
 
 const (
@@ -52,6 +53,7 @@ type Controller struct {
 	Fleet   Fleet
 	Events  events.EventRecorder
 	Metrics *Metrics
+	Backups *backup.Controller
 	// Apply writes an object by server-side apply, and returns its resource version.
 	Apply func(context.Context, client.Object) (string, error)
 	// Of selects a cluster's pods by the cache's index.

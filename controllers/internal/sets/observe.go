@@ -34,6 +34,7 @@ func (p *pass) observe(ctx context.Context) (err error) {
 		return err
 	}
 	p.restored, p.template, p.shards = p.set.Status.Restored, desired.TemplateHash(p.set), map[string]*shard{}
+	p.recovery = p.set.Status.Recovery
 	list := &v1alpha1.LockstepClusterList{}
 	if err := p.Client.List(ctx, list, client.InNamespace(p.set.Namespace), client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("list clusters: %w", err)
@@ -131,13 +132,10 @@ func (p *pass) describe(s *shard) shardset.Cluster {
 		Deleting:  s.DeletionTimestamp != nil,
 		Outdated:  s.SlotFloor() != 0 && s.Annotations[v1alpha1.AnnotationTemplate] != p.template,
 		Settled:   s.settled(),
-		Unready:   cmp.Or(p.unadoptable(s), p.lacksMap(s)),
+		Unready:   cmp.Or(p.unadoptable(s), p.lacksMap(s), p.unlisted(s)),
 	}
 	if s.Spec.Backup != nil {
-		c.ArchivedUntil = &time.Time{}
-		if b := s.Status.Backup; b != nil && b.CurrentAsOf != nil {
-			c.ArchivedUntil = &b.CurrentAsOf.Time
-		}
+		c.ArchivedUntil = new(p.Backups.ArchivedUntil(s.LockstepCluster))
 	}
 	return c
 }

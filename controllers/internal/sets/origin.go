@@ -46,7 +46,7 @@ func (p *pass) discover(ctx context.Context) error {
 	}
 	slices.SortFunc(names, func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) }) // big-9 before big-10
 	p.restored = slices.Compact(names)
-	return nil
+	return p.planRecovery(ctx)
 }
 
 // adopts is spec.adopt, unless an earlier set has carried that out.

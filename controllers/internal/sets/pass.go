@@ -25,6 +25,7 @@ type pass struct {
 	set      *v1alpha1.LockstepShardSet // as it is stored; replaced, never changed
 	state    shardset.State             // as it is stored
 	restored []string                   // for status.restored
+	recovery *v1alpha1.SetRecovery      // for status.recovery
 	shards   map[string]*shard          // the clusters that exist, by name
 	template string                     // see desired.TemplateHash
 	slotMap  instance.SlotMapRequest
@@ -84,7 +85,7 @@ func (p *pass) run(ctx context.Context) error {
 // spec is usable in spite of a mistake.
 func (p *pass) spec() (spec shardset.Spec, mistake error) {
 	asked := &p.set.Spec
-	spec = shardset.Spec{Name: p.set.Name, Shards: int(asked.Shards), Adopt: p.adopts(), Restored: p.restored}
+	spec = shardset.Spec{Name: p.set.Name, Shards: int(asked.Shards), Adopt: p.adopts(), Restored: p.restored, FromArchives: p.recovery != nil}
 	spec.Paused = asked.Paused || asked.Template.Paused || asked.Template.Hibernated
 	if asked.RedirectPeriod != nil {
 		spec.RedirectFor = asked.RedirectPeriod.Duration

@@ -71,6 +71,7 @@ type survey struct {
 func (p *pass) status(d shardset.Decision, failure error) v1alpha1.LockstepShardSetStatus {
 	st := statusOf(d.State)
 	st.ObservedGeneration, st.Selector, st.Restored = p.set.Generation, desired.SetSelector(p.set), p.restored
+	st.Recovery = p.recovery
 	seen := survey{unserved: d.State.Unowned()}
 	for i, entry := range d.State.Shards {
 		s := p.shards[entry.Name]
@@ -96,6 +97,7 @@ func (p *pass) status(d shardset.Decision, failure error) v1alpha1.LockstepShard
 		c.ObservedGeneration = p.set.Generation
 		meta.SetStatusCondition(&st.Conditions, c)
 	}
+	p.reportBackup(&st, d.State)
 	st.Phase = phase(d, ready, served, stalled)
 	return st
 }

@@ -1,0 +1,22 @@
+package v1alpha1
+
+// AnnotationRestoredFrom on a shard is the ID of the set whose archive it began with. Only such a cluster
+// restores a shard's archive.
+const AnnotationRestoredFrom = "lockstep.dev/restored-from"
+
+// SetRecovery is what a set has found in the store for template.bootstrap.recovery.
+type SetRecovery struct {
+	// id is the UID of the set that wrote the archives.
+	ID string `json:"id"`
+	// sources are its shards that had slots at the target, one for each of status.restored.
+	// +listType=atomic
+	Sources []string `json:"sources"`
+	// until is the time to which each is restored.
+	// +optional
+	Until string `json:"until,omitempty"`
+	// backup is the named backup to which each is restored. Without either, it is its latest state.
+	// +optional
+	Backup string `json:"backup,omitempty"`
+	// message describes the restored state, with any warnings.
+	Message string `json:"message"`
+}
