@@ -59,7 +59,7 @@ func archiveAt(c *v1alpha1.LockstepCluster, until string) string {
 // query has the flags of the verbs that read an archive.
 type query struct {
 	storeFlags
-	from, image, login                     string
+	from, image, login, set                string
 	archive, history, since, until, backup string
 	match, commands                        []string
 	db, limit                              int
@@ -93,16 +93,16 @@ func (q *query) args() (args []string) {
 func (p *plugin) readerVerb(use, command, short string, examples ...string) (*cobra.Command, *query) {
 	q := &query{db: -1}
 	cmd := p.verb(use, short, func(ctx context.Context, args []string) error {
-		pod, err := p.readerPod(ctx, args[0], command, q)
-		if err != nil {
-			return err
+		if set := p.setNamed(ctx, args[0]); set != nil {
+			return p.querySet(ctx, set, command, q)
 		}
-		return p.runReader(ctx, pod)
+		return p.query(ctx, args[0], command, q)
 	}, examples...)
 	q.addFlags(cmd)
 	f := cmd.Flags()
 	f.StringVar(&q.from, "from", "", "the URL that was the cluster's destination; by default its spec.backup")
 	f.StringVar(&q.archive, "archive", "", "the archive's ID, if several clusters have had that name")
+	f.StringVar(&q.set, "set", "", "read the archives of the shard set of this name, which need not exist any more")
 	f.StringVar(&q.image, "image", "", "image of the pod that reads the archive; by default the cluster's")
 	f.DurationVar(&p.timeout, "timeout", 0, "give up after this long, such as 5m")
 	if command != control.CommandList {
@@ -145,6 +145,14 @@ func (p *plugin) restoreKeysCommand() *cobra.Command {
 	return cmd
 }
 
+func (p *plugin) query(ctx context.Context, name, command string, q *query) error {
+	pod, err := p.readerPod(ctx, name, command, q)
+	if err != nil {
+		return err
+	}
+	return p.runReader(ctx, pod)
+}
+
 // readerPod is the pod that answers a query, once the archive has what the query is about.
 func (p *plugin) readerPod(ctx context.Context, name, command string, q *query) (_ *corev1.Pod, err error) {
 	if q.until, err = exactTime(q.until); err != nil {
@@ -165,15 +173,15 @@ func (p *plugin) readerPod(ctx context.Context, name, command string, q *query) 
 	if err != nil {
 		return nil, err
 	}
-	if command != control.CommandList && q.from == "" && q.archive == "" {
+	if command != control.CommandList && q.from == "" && q.archive == "" && q.set == "" {
 		if q.archive = archiveAt(c, q.until); q.backup == "" {
 			err = p.awaitArchive(ctx, name, q.until)
 		}
 	}
 	if command == control.CommandRestoreKeys {
-		return desired.RestoreKeysPod(c, image, q.login, password, q.args()), err
+		return desired.RestoreKeysPod(c, image, q.login, password, q.argsFor(c)), err
 	}
-	return desired.ReaderPod(c, image, command, q.args()), err
+	return desired.ReaderPod(c, image, command, q.argsFor(c)), err
 }
 
 // queried is the cluster with the store and the image that the flags name. With --from it need not exist.

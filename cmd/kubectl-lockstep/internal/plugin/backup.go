@@ -17,11 +17,16 @@ import (
 func (p *plugin) backupCommand() *cobra.Command {
 	var name, path string
 	var l login
-	cmd := p.action(p.verb("backup NAME", "Take a named backup in the archive, or download an RDB file", p.onCluster(func(ctx context.Context, c *v1alpha1.LockstepCluster, _ []string) error {
+	cmd := p.action(p.verb("backup NAME", "Take a named backup in the archive, or download an RDB file", p.onEither(func(ctx context.Context, c *v1alpha1.LockstepCluster, _ []string) error {
 		if path != "" {
 			return p.download(ctx, c, l, path)
 		}
 		return p.backup(ctx, c, cmp.Or(name, nameOfNow(c.Name)))
+	}, func(ctx context.Context, set *v1alpha1.LockstepShardSet, _ []string) error {
+		if path != "" {
+			return needsAShard(ctx, set, nil)
+		}
+		return p.backupSet(ctx, set, cmp.Or(name, nameOfNow(set.Name)))
 	}), "backup demo --name before-upgrade", "backup demo --to-file dump.rdb"))
 	cmd.Flags().StringVar(&name, "name", "", "name of the LockstepBackup; by default NAME-TIME")
 	cmd.Flags().StringVar(&path, "to-file", "", "download a snapshot from a replica instead; needs no spec.backup")
@@ -36,24 +41,40 @@ func (p *plugin) backup(ctx context.Context, c *v1alpha1.LockstepCluster, name s
 	if c.Spec.Backup == nil {
 		return fmt.Errorf("%s has no archive: set spec.backup.destination, or use --to-file", c.Name)
 	}
-	b := &v1alpha1.LockstepBackup{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name}, Spec: v1alpha1.LockstepBackupSpec{ClusterName: c.Name}}
-	if err := p.client.Create(ctx, b); err != nil {
-		return fmt.Errorf("ask for the backup: %w", err)
+	if c.SlotFloor() != 0 {
+		return fmt.Errorf("%s is one shard, which cannot be restored alone: back up its set %s", c.Name, c.ShardSet())
 	}
-	p.say("Created LockstepBackup %s.", name)
+	b, err := p.requestBackup(ctx, c.Name, name)
+	if err != nil {
+		return err
+	}
 	if p.wait {
-		err := p.poll(ctx, func() ([]string, bool, error) {
-			b = &v1alpha1.LockstepBackup{}
-			err := p.client.Get(ctx, p.key(name), b)
-			line := strings.TrimSpace(fmt.Sprint(cmp.Or(b.Status.Phase, v1alpha1.BackupPending), "  ", b.Status.Message))
-			return []string{line}, b.Status.Phase == v1alpha1.BackupCompleted, err
-		})
-		if err != nil {
+		if err := p.awaitBackup(ctx, b); err != nil {
 			return err
 		}
 		p.say("Done: %s keys, %s. To restore it: kubectl lockstep restore NEW --from %s --backup %s", number(b.Status.Keys), size(b.Status.Bytes), c.Name, name)
 	}
 	return p.printer().PrintObj(b, p.Out)
+}
+
+func (p *plugin) requestBackup(ctx context.Context, cluster, name string) (*v1alpha1.LockstepBackup, error) {
+	b := &v1alpha1.LockstepBackup{ObjectMeta: metav1.ObjectMeta{Namespace: p.namespace, Name: name}, Spec: v1alpha1.LockstepBackupSpec{ClusterName: cluster}}
+	if err := p.client.Create(ctx, b); err != nil {
+		return nil, fmt.Errorf("ask for the backup: %w", err)
+	}
+	p.say("Created LockstepBackup %s.", name)
+	return b, nil
+}
+
+// awaitBackup leaves the completed backup in b.
+func (p *plugin) awaitBackup(ctx context.Context, b *v1alpha1.LockstepBackup) error {
+	key := p.key(b.Name)
+	return p.poll(ctx, func() ([]string, bool, error) {
+		*b = v1alpha1.LockstepBackup{}
+		err := p.client.Get(ctx, key, b)
+		line := strings.TrimSpace(fmt.Sprint(cmp.Or(b.Status.Phase, v1alpha1.BackupPending), "  ", b.Status.Message))
+		return []string{line}, b.Status.Phase == v1alpha1.BackupCompleted, err
+	})
 }
 
 func (p *plugin) download(ctx context.Context, c *v1alpha1.LockstepCluster, l login, path string) error {

@@ -26,26 +26,31 @@ type restoreOptions struct {
 	storeFlags
 	archive v1alpha1.ArchiveSource
 	target  v1alpha1.RecoverySpec
+	shards  int32
 	dryRun  bool
 }
 
 func (p *plugin) restoreCommand() *cobra.Command {
 	var o restoreOptions
-	cmd := p.verb("restore NAME", "Create a cluster from an archive or an RDB file", func(ctx context.Context, args []string) error { return p.restore(ctx, args[0], o) },
+	cmd := p.verb("restore NAME", "Create a cluster from an archive or an RDB file, or a shard set from its archives", func(ctx context.Context, args []string) error {
+		return p.restoreEither(ctx, args[0], o)
+	},
 		"restore undone --from demo --before-flush",
 		"restore earlier --from demo --until 2026-11-30T02:59:31Z",
 		"restore demo --from 's3://backups/prod?region=eu-west-1' --credentials-secret s3 -f demo.yaml   # only the bucket is left",
+		"restore big --from 's3://backups/prod?region=eu-west-1' --credentials-secret s3 --shards 4",
 		"restore demo --from-file dump.rdb")
 	f := cmd.Flags()
-	f.StringVar(&o.from, "from", "", "a cluster with spec.backup, or the URL that was its destination")
+	f.StringVar(&o.from, "from", "", "a cluster or shard set with a backup, or the URL that was its destination")
 	f.StringVar(&o.file, "from-file", "", "an RDB file on this machine")
 	f.StringVar(&o.target.Until, "until", "", "leave out what was written at this time and later")
 	f.StringVar(&o.target.Backup, "backup", "", "restore the backup of this name")
 	f.BoolVar(&o.target.BeforeFlush, "before-flush", false, "go back to the write before the last FLUSHALL or FLUSHDB")
 	f.StringVarP(&o.manifest, "filename", "f", "", "manifest of the new cluster; by default it is like the cluster of --from, or has the defaults")
-	f.StringVar(&o.archive.ClusterName, "source-name", "", "with a URL: the cluster that wrote the archive; by default NAME")
+	f.StringVar(&o.archive.ClusterName, "source-name", "", "with a URL: the cluster or set that wrote the archive; by default NAME")
 	f.StringVar(&o.archive.ID, "archive", "", "the archive's ID, if several clusters have had that name")
 	f.StringVar(&o.archive.History, "history", "", "the history's ID, or newest, if the archive has several")
+	f.Int32Var(&o.shards, "shards", 0, "restore a shard set, and scale it to this many shards")
 	o.addFlags(cmd)
 	f.BoolVar(&o.dryRun, "dry-run", false, "only print the manifest")
 	cmd.MarkFlagsOneRequired("from", "from-file")
@@ -122,6 +127,9 @@ func (o restoreOptions) recovery(source *v1alpha1.LockstepCluster, spec v1alpha1
 		if b == nil {
 			return nil, fmt.Errorf("%s has no spec.backup, and so no archive; spec.bootstrap.recovery.claimName recovers from a volume", source.Name)
 		}
+		if source.SlotFloor() != 0 && r.Until == "" && r.Backup == "" { // those may be from before an adoption
+			return nil, fmt.Errorf("%s is one shard, which cannot be restored alone: give --from its set %s", source.Name, source.ShardSet())
+		}
 		a.Source, a.StoreAccess, a.ClusterName, a.ID = b.Destination, b.StoreAccess, source.Name, cmp.Or(a.ID, archiveAt(source, r.Until))
 	}
 	a.StoreAccess = o.over(a.StoreAccess)
@@ -179,12 +187,17 @@ func (p *plugin) awaitArchive(ctx context.Context, name, until string) error {
 	if t, err := time.Parse(time.RFC3339Nano, until); err == nil && t.Before(goal) {
 		goal = t
 	}
+	return p.awaitStatus(ctx, name, func(b *v1alpha1.BackupStatus) bool { return b.CurrentAsOf != nil && b.CurrentAsOf.After(goal) })
+}
+
+// awaitStatus waits until a cluster's archive has got far enough, unless it is not current.
+func (p *plugin) awaitStatus(ctx context.Context, name string, enough func(*v1alpha1.BackupStatus) bool) error {
 	err := p.poll(ctx, func() ([]string, bool, error) {
 		c, err := get(ctx, p.client, p.key(name))
 		switch {
 		case err != nil:
 			return nil, false, err
-		case c.Status.Backup != nil && c.Status.Backup.CurrentAsOf != nil && c.Status.Backup.CurrentAsOf.After(goal):
+		case c.Status.Backup != nil && enough(c.Status.Backup):
 			return nil, true, nil
 		case !meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionBackupCurrent):
 			return archiveWarning(c), true, nil

@@ -1,0 +1,151 @@
+package plugin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/desired"
+)
+
+// restoreEither makes a set if --from names one, or if --shards or the manifest asks for one.
+func (p *plugin) restoreEither(ctx context.Context, name string, o restoreOptions) error {
+	var source *v1alpha1.LockstepShardSet
+	fromURL := strings.Contains(o.from, "://")
+	if o.from != "" && !fromURL {
+		source = p.setNamed(ctx, o.from)
+	}
+	switch {
+	case source == nil && o.shards == 0 && kindIn(o.manifest) != v1alpha1.ShardSetKind:
+		return p.restore(ctx, name, o)
+	case source == nil && !fromURL:
+		return errors.New("a set is restored from a set, or from the URL that was its destination. Restore other data as a cluster, which a set can adopt")
+	case o.target.BeforeFlush || o.archive.History != "":
+		return errOneShardsTarget
+	}
+	set, err := o.shardSet(source)
+	if err != nil {
+		return err
+	}
+	set.Namespace, set.Name = p.namespace, name
+	if o.dryRun {
+		p.output = cmp.Or(p.output, "yaml")
+		return p.printer().PrintObj(set, p.Out)
+	}
+	if err := p.createSet(ctx, set, source, o.manifest != ""); err != nil {
+		return err
+	}
+	if !p.wait {
+		return p.requested(set)
+	}
+	if err := p.poll(ctx, func() ([]string, bool, error) { return p.setRestored(ctx, set) }); err != nil {
+		return err
+	}
+	c := desired.AsCluster(set)
+	p.say("Done: %s.\nConnect a cluster client to %s:%d with the password in Secret %s.", set.Status.Recovery.Message, desired.WriterHost(c), desired.ClientPort, appPassword(c).Name)
+	return p.printer().PrintObj(set, p.Out)
+}
+
+// kindIn is empty if the manifest cannot be read. Whoever reads all of it says why.
+func kindIn(path string) string {
+	var head metav1.TypeMeta
+	if text, err := os.ReadFile(path); err != nil || yaml.Unmarshal(text, &head) != nil {
+		return ""
+	}
+	return head.Kind
+}
+
+// shardSet is cluster for a set.
+func (o restoreOptions) shardSet(source *v1alpha1.LockstepShardSet) (*v1alpha1.LockstepShardSet, error) {
+	set := &v1alpha1.LockstepShardSet{}
+	if o.manifest != "" {
+		text, err := os.ReadFile(o.manifest)
+		if err := cmp.Or(err, yaml.UnmarshalStrict(text, set)); err != nil {
+			return nil, fmt.Errorf("read the LockstepShardSet in %s: %w", o.manifest, err)
+		}
+		set = &v1alpha1.LockstepShardSet{ObjectMeta: metav1.ObjectMeta{Labels: set.Labels, Annotations: set.Annotations}, Spec: set.Spec}
+	} else if source != nil {
+		set.Spec = *source.Spec.DeepCopy()
+		set.Spec.Announce, set.Spec.Paused = "", false
+		set.Spec.Template.Services, set.Spec.Template.Hibernated, set.Spec.Template.Paused = v1alpha1.ServicesSpec{}, false, false
+	}
+	r, err := o.recovery(nil, set.Spec.Template)
+	if err != nil {
+		return nil, err
+	}
+	if a := r.Archive; source != nil {
+		b := source.Spec.Template.Backup
+		if b == nil {
+			return nil, fmt.Errorf("%s has no spec.template.backup, and so no archives", source.Name)
+		}
+		a.Source, a.StoreAccess, a.ClusterName, a.ID = b.Destination, o.over(b.StoreAccess), source.Name, cmp.Or(a.ID, setAt(source, r.Until))
+	}
+	set.Spec.Adopt, set.Spec.Shards, set.Spec.Template.Bootstrap = "", cmp.Or(o.shards, set.Spec.Shards), &v1alpha1.BootstrapSpec{Recovery: r}
+	return set, nil
+}
+
+// createSet also corrects an earlier restore that has found no plan.
+func (p *plugin) createSet(ctx context.Context, set, source *v1alpha1.LockstepShardSet, wholeSpec bool) error {
+	if _, err := get(ctx, p.client, p.key(set.Name)); !apierrors.IsNotFound(err) {
+		return cmp.Or(err, fmt.Errorf("cluster %s exists, and a restore never overwrites one: choose another name", set.Name))
+	}
+	earlier, err := p.getSet(ctx, set.Name)
+	switch {
+	case apierrors.IsNotFound(err):
+	case err != nil:
+		return err
+	case len(earlier.Status.Shards) > 0 || earlier.Spec.Template.Bootstrap == nil:
+		return fmt.Errorf("shard set %s exists, and a restore never overwrites one: choose another name", set.Name)
+	}
+	if r := set.Spec.Template.Bootstrap.Recovery; source != nil && r.Backup == "" {
+		if err := p.awaitArchives(ctx, source, r.Until); err != nil {
+			return err
+		}
+	}
+	if spec := set.Spec; earlier != nil {
+		p.say("Continuing the restore of %s.", set.Name)
+		if earlier.DeepCopyInto(set); wholeSpec {
+			set.Spec = spec
+		}
+		set.Spec.Shards, set.Spec.Template.Bootstrap = spec.Shards, spec.Template.Bootstrap
+		return p.client.Patch(ctx, set, client.MergeFromWithOptions(earlier, client.MergeFromWithOptimisticLock{})) // unless it has a plan by now
+	}
+	if err := p.client.Create(ctx, set); err != nil {
+		return fmt.Errorf("create shard set: %w", err)
+	}
+	p.say("Created LockstepShardSet %s.", set.Name)
+	return nil
+}
+
+// setRestored is done when every slot is served. Slots may then still move to another number of shards.
+func (p *plugin) setRestored(ctx context.Context, set *v1alpha1.LockstepShardSet) (lines []string, done bool, err error) {
+	lines, _, err = p.setSteps(ctx, set, func(c *v1alpha1.LockstepCluster) (string, error) {
+		if r := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionRecovered); r != nil && r.Status == metav1.ConditionFalse {
+			return "", fmt.Errorf("%s: %s: %s\nThe operator tries again. For another target, restore under another name", c.Name, r.Reason, r.Message)
+		}
+		if r := c.Status.Recovery; r != nil {
+			return strings.Join(append([]string{r.Message}, r.Warnings...), "\nWarning: "), nil
+		}
+		return "", nil
+	})
+	if err != nil || set.Status.ObservedGeneration < set.Generation {
+		return lines, false, err
+	}
+	if set.Status.Recovery != nil && meta.IsStatusConditionTrue(set.Status.Conditions, v1alpha1.ConditionSlotsServed) {
+		return lines, true, nil
+	}
+	if c := meta.FindStatusCondition(set.Status.Conditions, v1alpha1.ConditionStalled); c != nil && c.Status == metav1.ConditionTrue && c.Reason != v1alpha1.ReasonShardStalled {
+		err = fmt.Errorf("%s\nCorrect that and run the command again, or give up: kubectl delete lss -n %s %s", c.Message, set.Namespace, set.Name)
+	}
+	return lines, false, err
+}
