@@ -162,6 +162,10 @@ func TestHowASetBegins(t *testing.T) {
 		{"and a server that knows slots", func(f *fixture) { adopts(f); f.obs["demo"].Primary.Shard = nil }, "Waiting", "update its image"},
 		{"it does not get the template before it is a shard", func(f *fixture) { adopts(f); f.change("demo", outdated) }, "Assigning; demo gets [0-16383]", ""},
 		{"of restored copies the later wins", restores("2 Leaving 9 s-1 0-16383@1", "2 Took 9 s-0 9@2"), "Assigning; s-0 gets [0-8,10-16383]; s-1 gets [9]", ""},
+		{"but not one whose move was undone", func(f *fixture) {
+			restores("2 Kept 9 s-1 1-16383@1", "2 Took 9 s-0 0@1 9@2")(f)
+			f.FromArchives = true
+		}, "Assigning; s-0 gets [1-16383]; s-1 gets [0]", ""},
 		{"a missing slot fails a restore", restores("2 Gone 0 s-1 1-16383@1", "2 Arriving 0 s-0"), "SlotsMissing", v1alpha1.AnnotationAcceptLoss + "=0"},
 		{"so does a target that is missing", restores("2 Gave 9 s-1 0-16383@1"), "SlotsMissing", "=9"},
 		{"unless its archive was seen to lack them", func(f *fixture) { restores("2 Gave 9 s-1 0-16383@1")(f); f.FromArchives = true }, "Assigning; s-0 gets [0-16383]", ""},

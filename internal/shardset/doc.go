@@ -13,5 +13,5 @@
 //	plan.go         the next move, and whether it fits
 //	move.go         the steps of a move, and its undo
 //	repair.go       makes ledgers and map agree: at first, after a restore, after a loss
-//	owners.go       which copy of a slot prevails then
+//	owners.go       which copy of a slot prevails then; undone.go: an archive that ends with a lost Took
 package shardset

@@ -20,7 +20,7 @@ func (s *situation) owners(heard []*shard) (owned map[*shard]slots.Set, ok bool)
 	for _, claim := range []func(*shard, slots.Holding) slots.Set{s.mayServe, s.mayBeLatest, everything} {
 		claims := make([]slots.Ledger, len(heard))
 		for i, h := range heard {
-			for _, held := range h.ledger.Holdings {
+			for _, held := range s.holdings(h, heard) {
 				claims[i].Holdings = append(claims[i].Holdings, slots.Holding{Slots: claim(h, held), Move: held.Move})
 			}
 		}

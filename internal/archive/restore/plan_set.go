@@ -11,6 +11,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/shardset"
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 )
@@ -167,6 +168,9 @@ func divide(parts []Part) (missing slots.Set) {
 	ledgers := make([]slots.Ledger, len(parts))
 	for i, part := range parts {
 		ledgers[i] = part.ledger
+	}
+	for i, ledger := range ledgers {
+		ledgers[i] = shardset.Amended(ledger, ledgers)
 	}
 	owned, missing := slots.Resolve(ledgers)
 	for i, ledger := range ledgers {

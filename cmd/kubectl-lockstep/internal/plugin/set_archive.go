@@ -68,7 +68,7 @@ func (p *plugin) backupSet(ctx context.Context, set *v1alpha1.LockstepShardSet, 
 			}
 			bytes += list.Items[i].Status.Bytes
 		}
-		p.say("Done: %d shards, %s. To restore it: kubectl lockstep restore NEW --from %s --backup %s", len(list.Items), size(bytes), set.Name, name)
+		p.say("Done: all shards, %s. To restore it: kubectl lockstep restore NEW --from %s --backup %s", size(bytes), set.Name, name)
 	}
 	return p.printer().PrintObj(list, p.Out)
 }
