@@ -102,6 +102,12 @@ type ShardStatus struct {
 	// position is that of its slot ledger after its last move or assignment.
 	// +optional
 	Position int64 `json:"position,omitempty"`
+	// uid is that of the LockstepCluster when its ledger was last compared with the map.
+	// +optional
+	UID string `json:"uid,omitempty"`
+	// settledEpoch is the cluster's epoch at that time. Only a later primary can have lost the ledger.
+	// +optional
+	SettledEpoch int64 `json:"settledEpoch,omitempty"`
 	// assigning is the ID of the assignment that is rewriting its ledger.
 	// +optional
 	Assigning int64 `json:"assigning,omitempty"`

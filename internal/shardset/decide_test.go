@@ -177,7 +177,8 @@ func TestWhichMoveBegins(t *testing.T) {
 		{"the last shard is emptied", func(*fixture) {}, "Moving; Receive s-0 8192-16383", ""},
 		{"or the one that somebody has deleted", func(f *fixture) { f.change("s-0", func(c *Cluster) { c.Deleting = true }) }, "Moving; Receive s-1 0-8191", ""},
 		{"a gigabyte at a time", func(f *fixture) { f.uses(4*gib, 9*gib) }, "Moving; Receive s-0 14336-16383", ""},
-		{"not if only the first batches fit", func(f *fixture) { f.uses(4*gib, 6*gib) }, "DoesNotFit", "8200Mi of memory, and maxmemory is 6144Mi; raise spec.template.resources"},
+		{"not if only the first batches fit", func(f *fixture) { f.uses(4*gib, 6*gib) }, "DoesNotFit", "9200Mi of memory, and maxmemory is 6144Mi; raise spec.template.resources"},
+		{"nor if it only just fits", func(f *fixture) { f.uses(4*gib, 8*gib) }, "DoesNotFit", "9200Mi"},
 		{"nor on a small volume", func(f *fixture) {
 			for _, c := range f.obs {
 				c.Primary.Volume = &instance.Volume{SizeBytes: 3 * gib, FreeBytes: 2 * gib, NextSnapshotBytes: gib}
@@ -242,6 +243,26 @@ func TestRepairs(t *testing.T) {
 		}, "Assigning", "backup of s-0"},
 		{"the slots of a shard that etcd has forgotten wait for a person", gaveToStranger, "SlotsMissing", "=0"},
 		{"who may give them up", func(f *fixture) { gaveToStranger(f); f.AcceptLoss = slots.Set{{}} }, "Assigning; s-0 gets [0-8191]; emptied [0] rolled back []", ""},
+	})
+}
+
+// A former leader had the present state, and the target's status from before its first assignment. It gave the
+// slots back to the source while the target took them.
+func TestAStatusFromBeforeAnAssignmentStartsNoRepair(t *testing.T) {
+	const repair = "Assigning; s-0 gets [0-8191]; s-1 gets [8192-16383]; emptied [0-8191] rolled back []"
+	check(t, func() *fixture {
+		f := halves()
+		f.state.Shards[0].Assigning = 1
+		f.state = f.decide().State
+		f.moving(Handing, slots.Leaving, slots.Arriving)
+		f.unassigned("s-0", "")
+		return f
+	}, []row{
+		{"it is not believed", func(*fixture) {}, "Moving", "s-0 has yet to report"},
+		{"that of a later primary is", func(f *fixture) {
+			f.change("s-0", func(c *Cluster) { c.Epoch, c.Primary.Epoch, c.Primary.RoleEpoch = 2, 2, 2 })
+		}, repair, ""},
+		{"and that of a new cluster", func(f *fixture) { f.change("s-0", func(c *Cluster) { c.UID = "new" }) }, repair, ""},
 	})
 }
 

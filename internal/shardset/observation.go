@@ -37,6 +37,7 @@ type Observation map[string]Cluster
 
 // Cluster is what is known of one shard.
 type Cluster struct {
+	UID string // tells it from an earlier one of its name, whose epochs say nothing
 	// Epoch and Floor are from one version of the cluster's stored status. Floor is what a promotion would carry.
 	Epoch uint64
 	Floor slots.Position

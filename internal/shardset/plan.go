@@ -109,9 +109,12 @@ func averageSize(sources []*shard, surplus map[*shard]int, n int) size {
 
 // lacks says what to raise so that a shard can take more data; empty when it can.
 func (h *shard) lacks(more size) string {
-	if m := h.Primary.Memory; m != nil && m.MaxBytes > 0 && m.UsedBytes+more.memory > m.MaxBytes {
-		return fmt.Sprintf("it would need about %s of memory, and maxmemory is %dMi; raise spec.template.resources.limits.memory (and maxmemory, if the template sets it)",
-			roughly(m.UsedBytes+more.memory), m.MaxBytes>>20)
+	if m := h.Primary.Memory; m != nil && m.MaxBytes > 0 {
+		// A tenth stays free: the target refuses a copy shortly before maxmemory, and that would be tried for ever.
+		if need := (m.UsedBytes + more.memory) * 10 / 9; need > m.MaxBytes {
+			return fmt.Sprintf("it would need about %s of memory, and maxmemory is %dMi; raise spec.template.resources.limits.memory (and maxmemory, if the template sets it)",
+				roughly(need), m.MaxBytes>>20)
+		}
 	}
 	if v := h.Primary.Volume; v != nil {
 		// What arrives is in the AOF, and once more in the snapshot that is written beside it.

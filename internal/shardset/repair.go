@@ -123,7 +123,7 @@ func (s *situation) reassign(heard []*shard) {
 		unarchived := s.first(func(o *shard) bool { return !o.archived() && len(owned[o].Intersect(surplus)) > 0 })
 		switch h.Slots = owned[h]; {
 		case !h.report.BelowFloor && !h.handsOver() && !h.joins() && h.ledger.Held().Equal(h.Slots):
-			h.Position = h.ledger.Position()
+			h.accept()
 		case !h.report.BelowFloor && h.handsOver() && unarchived != nil:
 			s.say(WhyAssigning, "%s keeps its copy of %d slots until the backup of %s has them", h.Name, surplus.Len(), unarchived.Name)
 		default:
@@ -138,7 +138,7 @@ func (s *situation) assign(h *shard) {
 	switch {
 	case h.at(h.Assigning, slots.Assigned) && !h.report.BelowFloor && h.ledger.Held().Equal(h.Slots):
 		if s.pin(h) {
-			h.Position, h.Assigning = h.ledger.Position(), 0
+			h.accept()
 		}
 	case h.ledger.Last.Move >= h.Assigning: // a failover has come before the pin
 		h.Assigning = s.nextID()

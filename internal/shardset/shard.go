@@ -33,7 +33,7 @@ func newShard(stored *Shard, c Cluster) *shard {
 	switch ledger, err := slots.ParseLedger(st.Shard.Ledger); {
 	case err != nil:
 		h.silence = "is not understood: " + err.Error()
-	case !st.Shard.BelowFloor && ledger.Position() < h.reliedOn():
+	case h.predatesState(st.Shard, ledger):
 		h.silence = "has yet to report its latest ledger"
 	default:
 		h.report, h.ledger = *st.Shard, ledger
@@ -42,6 +42,20 @@ func newShard(stored *Shard, c Cluster) *shard {
 }
 
 func (h *shard) heard() bool { return h.silence == "" }
+
+// predatesState reports whether a status is older than what is stored, as that of a former leader can be. A primary
+// that has reached its floor stays there. To believe otherwise would give away slots that it is about to take.
+func (h *shard) predatesState(report *instance.ShardState, ledger slots.Ledger) bool {
+	if report.BelowFloor {
+		return h.Position != 0 && h.Cluster.UID == h.Shard.UID && h.Epoch <= h.SettledEpoch
+	}
+	return ledger.Position() < h.reliedOn()
+}
+
+// accept stores that a shard's pinned ledger agrees with the map.
+func (h *shard) accept() {
+	h.Position, h.Assigning, h.Shard.UID, h.SettledEpoch = h.ledger.Position(), 0, h.Cluster.UID, h.Epoch
+}
 
 // reliedOn is the latest position that is known to have been pinned.
 func (h *shard) reliedOn() slots.Position {

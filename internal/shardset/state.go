@@ -24,6 +24,9 @@ type Shard struct {
 	Slots slots.Set
 	// Position is that of its ledger when its last move or assignment was closed; 0 before the first.
 	Position slots.Position
+	// UID and SettledEpoch name the primary that was last seen to have a ledger in order after a repair.
+	UID          string
+	SettledEpoch uint64
 	// Assigning, unless 0, is the ID of an open assignment: its ledger is being rewritten to Slots.
 	Assigning int64
 	// EmptiedAt is since when it is neither wanted nor has slots. It still redirects clients.

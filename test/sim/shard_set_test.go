@@ -42,6 +42,7 @@ type template struct {
 type shard struct {
 	*world
 	set      *shardSet
+	uid      string
 	ghost    *slotHost // the last one; nil: there is none
 	lastTake move.Message
 
@@ -93,7 +94,7 @@ func (set *shardSet) create(name string) *shard {
 	w.settings = settings(!set.snapshotsOnly, "everysec")
 	w.clients = clients{committed: map[uint64]string{}, promoted: map[uint64]string{}, lost: map[uint64]int64{}, givenUp: map[uint64]bool{}}
 	w.losses = losses{rolledBack: map[int]bool{}, outcomes: set.losses.outcomes}
-	w.api, w.shard = newAPIServer(w, int32(set.instances)), &shard{world: w, set: set}
+	w.api, w.shard = newAPIServer(w, int32(set.instances)), &shard{world: w, set: set, uid: fmt.Sprint(name, set.now)}
 	c := w.api.cluster
 	c.Name, c.Labels = name, map[string]string{v1alpha1.LabelShardSet: set.spec.Name}
 	if set.quorum {
@@ -180,7 +181,7 @@ func (o *setOperator) observe() {
 	for _, sh := range set.shards {
 		c, known := o.seen[sh.name()]
 		if stored := sh.api.cluster; !known || current() && set.reachable(o.name, apiName) {
-			c.Epoch, c.Floor = uint64(stored.Status.Epoch), slots.Position(stored.SlotFloor())
+			c.UID, c.Epoch, c.Floor = sh.uid, uint64(stored.Status.Epoch), slots.Position(stored.SlotFloor())
 			c.Settled, c.ArchivedUntil = stored.Status.Failover == nil, sh.archivedUntil()
 		}
 		switch s := sh.routedTo(); {

@@ -2372,8 +2372,17 @@ spec:
                     removing:
                       description: removing says that its cluster is being deleted.
                       type: boolean
+                    settledEpoch:
+                      description: settledEpoch is the cluster's epoch at that time.
+                        Only a later primary can have lost the ledger.
+                      format: int64
+                      type: integer
                     slots:
                       description: slots that it owns, such as "0-99,200".
+                      type: string
+                    uid:
+                      description: uid is that of the LockstepCluster when its ledger
+                        was last compared with the map.
                       type: string
                     usage:
                       description: usage of its primary. Absent while it is not known.

@@ -126,7 +126,7 @@ func (p *pass) observation() shardset.Observation {
 func (p *pass) describe(s *shard) shardset.Cluster {
 	runs := func(pod corev1.Pod) bool { return pod.Status.Phase == corev1.PodRunning }
 	c := shardset.Cluster{
-		Epoch: uint64(s.Status.Epoch), Floor: slots.Position(s.SlotFloor()),
+		UID: string(s.UID), Epoch: uint64(s.Status.Epoch), Floor: slots.Position(s.SlotFloor()),
 		Primary: s.primary(p.Now()), Endpoint: s.endpoint(),
 		Unstarted: s.Status.Epoch == 0 && !slices.ContainsFunc(s.pods, runs),
 		Deleting:  s.DeletionTimestamp != nil,

@@ -23,6 +23,7 @@ func readState(st *v1alpha1.LockstepShardSetStatus) (state shardset.State, err e
 	state.NextOrdinal, state.LastMove = int(st.NextOrdinal), st.LastMove
 	for _, s := range st.Shards {
 		entry := shardset.Shard{Name: s.Name, Slots: parse(s.Slots), Position: slots.Position(s.Position), Assigning: s.Assigning, Removing: s.Removing}
+		entry.UID, entry.SettledEpoch = s.UID, uint64(s.SettledEpoch)
 		if s.EmptiedAt != nil {
 			entry.EmptiedAt = s.EmptiedAt.Time
 		}
@@ -49,6 +50,7 @@ func statusOf(state shardset.State) v1alpha1.LockstepShardSetStatus {
 	st := v1alpha1.LockstepShardSetStatus{NextOrdinal: int32(state.NextOrdinal), LastMove: state.LastMove}
 	for _, s := range state.Shards {
 		entry := v1alpha1.ShardStatus{Name: s.Name, Slots: s.Slots.String(), Position: int64(s.Position), Assigning: s.Assigning, Removing: s.Removing}
+		entry.UID, entry.SettledEpoch = s.UID, int64(s.SettledEpoch)
 		if !s.EmptiedAt.IsZero() {
 			entry.EmptiedAt = new(at(s.EmptiedAt))
 		}
