@@ -11,7 +11,8 @@ import (
 
 // group is the stand-ins of one cluster. Replication between them is instantaneous.
 type group struct {
-	name string
+	name     string
+	neighbor func(ip string) *group
 
 	mu                   sync.Mutex // guards what follows, and the stand-ins
 	members              []*standIn
@@ -53,7 +54,8 @@ func (g *group) primary() *standIn {
 func (g *group) replicate() {
 	for _, s := range g.members {
 		if s.linked() {
-			s.history, s.offset, s.ackedAt = g.primary().history, g.primary().offset, time.Now()
+			p := g.primary()
+			s.history, s.offset, s.ledger, s.ackedAt = p.history, p.offset, p.ledger, time.Now()
 		}
 	}
 }
@@ -64,6 +66,13 @@ func (g *group) changed() {
 	for _, s := range g.members {
 		s.announce()
 	}
+}
+
+func (g *group) change(f func()) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	f()
+	g.changed()
 }
 
 func (g *group) killPrimary() {

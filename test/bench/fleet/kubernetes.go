@@ -53,7 +53,7 @@ func (b *bench) onKubernetes(ctx context.Context, run func(context.Context) erro
 		return err
 	}
 	defer remove()
-	b.client, b.nodes = mgr.GetClient(), &nodes{groups: map[client.ObjectKey]*group{}}
+	b.client, b.nodes = mgr.GetClient(), &nodes{groups: map[client.ObjectKey]*group{}, byIP: map[string]*group{}}
 	b.nodes.Kubelet = &kubelet.Kubelet{
 		API: api, Network: network, Dir: b.dir, Nodes: nodeCount, SharedMemory: memory, Logf: progress, Simulate: b.nodes.simulate,
 		Program: func(_, _ string) (string, error) { return filepath.Abs(b.server) },

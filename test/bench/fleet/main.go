@@ -30,6 +30,7 @@ type options struct {
 	standby, pprof   bool
 	idle, soak       time.Duration
 	failovers        int
+	shards           int
 }
 
 func main() {
@@ -64,6 +65,7 @@ func parseFlags() (options, error) {
 	flag.DurationVar(&o.idle, "idle", time.Minute, "how long to measure each idle fleet; periodic work repeats every minute")
 	flag.DurationVar(&o.soak, "soak", 10*time.Minute, "the same for the largest fleet, if it is longer")
 	flag.IntVar(&o.failovers, "failovers", 100, "how many primaries to kill one by one, and then at once; at most one for each cluster")
+	flag.IntVar(&o.shards, "shards", 100, "so many clusters are the shards of one set, in fleets that have room for them; 0 for none")
 	flag.Parse()
 	for _, word := range strings.FieldsFunc(*sizes, func(r rune) bool { return r == ',' }) {
 		n, err := strconv.Atoi(word)
@@ -76,6 +78,8 @@ func parseFlags() (options, error) {
 	switch {
 	case o.installations < 1 || o.failovers < 1 || o.idle <= 0:
 		return o, errors.New("-installations, -failovers and -idle must be positive")
+	case o.shards < 0 || o.shards == 1:
+		return o, errors.New("-shards: want 2 or more, or 0")
 	case !apiserver.Available():
 		return o, errors.New("no kube-apiserver and etcd: run `make bench-fleet`, or set KUBEBUILDER_ASSETS")
 	}

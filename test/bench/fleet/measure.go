@@ -28,6 +28,7 @@ type bench struct {
 	nodes             *nodes
 	leaders, standbys []*process
 	clusters          int
+	hasSet            bool
 	table             table
 }
 
@@ -78,6 +79,11 @@ func (b *bench) run(ctx context.Context) error {
 func (b *bench) grow(ctx context.Context, size int) error {
 	killAll(b.standbys) // their CPU is better spent on new clusters
 	b.standbys = nil
+	if b.shards > 0 && b.clusters+b.shards <= size && !b.hasSet {
+		if err := b.addSet(ctx); err != nil {
+			return err
+		}
+	}
 	for ; b.clusters < size; b.clusters++ {
 		if b.clusters%100 == 0 {
 			progress("creating clusters: %d of %d", b.clusters, size)

@@ -21,6 +21,7 @@ type nodes struct {
 
 	mu     sync.Mutex // guards what follows
 	groups map[client.ObjectKey]*group
+	byIP   map[string]*group
 }
 
 // mounts is the directory with a pod's volumes.
@@ -41,9 +42,16 @@ func (n *nodes) simulate(pod *corev1.Pod, ip, dir string) (taken bool, err error
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.groups[key] == nil {
-		n.groups[key] = &group{name: key.String()}
+		n.groups[key] = &group{name: key.String(), neighbor: n.groupAt}
 	}
+	n.byIP[ip] = n.groups[key]
 	return true, n.groups[key].add(pod.Name, ip, mounts(dir))
+}
+
+func (n *nodes) groupAt(ip string) *group {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.byIP[ip]
 }
 
 // simulated returns the clusters of stand-ins, in random order.

@@ -12,6 +12,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/internal/slots"
+	"github.com/lockstep-db/lockstep/internal/slots/move"
 	"github.com/lockstep-db/lockstep/server/admin"
 )
 
@@ -31,6 +33,7 @@ type pod struct {
 	epoch          uint64
 	history        instance.History
 	offset         int64
+	ledger         slots.Ledger
 }
 
 // standIn is one process: the server's real instance API in front of a role and an offset. It has no port for clients.
@@ -47,6 +50,10 @@ type standIn struct {
 	follows            instance.Endpoint
 	backlog            int64
 	ackedAt, watchedAt time.Time
+
+	machine      *move.Machine // used while it is the primary
+	ledgerOffset int64
+	mapVersion   string
 }
 
 func randomID() string {
@@ -62,6 +69,7 @@ func boot(g *group, p pod) (*standIn, error) {
 		return nil, err
 	}
 	s := &standIn{pod: p, group: g, sockets: &sockets{Listener: l}, published: make(chan struct{}), bootID: randomID(), role: instance.RoleUnassigned, backlog: 64 << 20}
+	s.machine = move.New(&shardHost{standIn: s})
 	go func() {
 		_ = admin.NewAPI(s, p.tls, slog.New(slog.DiscardHandler)).Serve(context.Background(), s.sockets) // fails when killed
 	}()
@@ -131,6 +139,7 @@ func (s *standIn) Status() *instance.Status {
 		Log:    &instance.Log{WrittenOffset: s.offset, SyncedOffset: s.offset, AnswersUnsynced: true},
 		Volume: &instance.Volume{SizeBytes: 8 << 30, FreeBytes: 8<<30 - s.offset},
 		Users:  &instance.UsersState{Version: s.users}, Config: &instance.ConfigState{Version: s.config}, Memory: &instance.Memory{MaxBytes: 512 << 20},
+		Shard: s.shardState(),
 	}
 	switch {
 	case s.role == instance.RolePrimary:
@@ -202,9 +211,12 @@ func (s *standIn) apply(request any) error {
 			s.role, s.roleEpoch, s.group.promotedAt = instance.RolePrimary, r.Epoch, time.Now()
 			s.lease = instance.Lease{Members: r.Members, DurationMillis: r.LeaseMillis}
 			s.history = instance.History{ReplicationID: randomID(), SecondReplicationID: s.history.ReplicationID, SecondValidThrough: s.offset}
+			s.machine.Load(s.ledger)
+			s.machine.Promoted(r.Epoch, slots.Position(r.SlotFloor))
 		}
 	case instance.FollowRequest:
 		s.role, s.roleEpoch, s.follows = instance.RoleReplica, r.Epoch, r.Primary
+		s.machine.Demoted()
 	case instance.TermsRequest:
 		s.lease = instance.Lease{Members: r.Members, DurationMillis: r.LeaseMillis}
 	case instance.WindowRequest:
@@ -213,6 +225,14 @@ func (s *standIn) apply(request any) error {
 		s.users = r.Version
 	case instance.ConfigRequest:
 		s.config = instance.ConfigVersion(r.File)
+	case instance.SlotMapRequest:
+		s.mapVersion = r.Version
+		s.announce()
+		return nil
+	case instance.SlotOrder:
+		if err := s.machine.Obey(r); err != nil {
+			return err
+		}
 	default:
 		return &instance.Error{Code: instance.CodeInvalidRequest, Message: fmt.Sprintf("a stand-in takes no %T", request)}
 	}

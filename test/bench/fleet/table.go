@@ -29,7 +29,7 @@ func (t *table) print() {
 		}
 	}
 	if len(*t) > 0 {
-		fmt.Println("\nReal: operator, kube-apiserver, etcd, the instance API over TLS. Simulated: nodes (kwok), and servers behind that API.")
+		fmt.Println("\nReal: operator, kube-apiserver, etcd, the instance API over TLS. Simulated: nodes, and servers behind that API.")
 	}
 }
 

@@ -3,6 +3,7 @@ package shards
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strconv"
 	"sync"
@@ -101,6 +102,24 @@ func (m *Member) Until(what string, ok func(*instance.Status) bool) (st *instanc
 		return nil
 	})
 	return st
+}
+
+// watch is Until for work on millions of keys: it waits longer, and costs the server less than polling.
+func (m *Member) watch(what string, ok func(*instance.Status) bool) (last *instance.Status) {
+	m.t.Helper()
+	ctx, cancel := context.WithTimeout(m.t.Context(), time.Minute)
+	defer cancel()
+	err := m.API.Watch(ctx, servertest.Deadline, func(st *instance.Status) error {
+		if last = st; ok(st) {
+			return errors.New("seen")
+		}
+		return nil
+	})
+	if last == nil || !ok(last) {
+		text, _ := json.Marshal(last) // it came as JSON
+		m.t.Fatalf("%s: waiting until %s: %v; the status is %s", m.Name, what, err, text)
+	}
+	return last
 }
 
 // Ledger is that of Status.

@@ -1,9 +1,6 @@
 package shards
 
 import (
-	"errors"
-	"time"
-
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server/servertest"
@@ -74,28 +71,17 @@ func (m *Move) Order(action instance.SlotAction) {
 	})
 }
 
-// transferLimit is enough for millions of keys on a busy machine.
-const transferLimit = time.Minute
-
-// Await waits until the transfer is in a state. It follows the source's stream of statuses, which costs the
-// source less than polling. A transfer that fails instead fails the test.
+// Await waits until the transfer is in a state. One that fails instead fails the test.
 func (m *Move) Await(state instance.TransferState) instance.Transfer {
 	m.set.t.Helper()
-	var last instance.Transfer
-	errEnough, deadline := errors.New("stopped watching"), time.Now().Add(transferLimit)
-	err := m.From.Primary.API.Watch(m.set.t.Context(), servertest.Deadline, func(st *instance.Status) error {
-		if t := st.Shard.Transfer; t != nil && t.Move == m.ID {
-			last = *t
-		}
-		if last.State == state || last.State == instance.TransferFailed || time.Now().After(deadline) {
-			return errEnough
-		}
-		return nil
-	})
+	last := m.From.Primary.watch("its transfer is "+string(state), func(st *instance.Status) bool {
+		t := st.Shard.Transfer
+		return t != nil && t.Move == m.ID && (t.State == state || t.State == instance.TransferFailed)
+	}).Shard.Transfer
 	if last.State != state {
-		m.set.t.Fatalf("the transfer of move %d is %+v, want %s (%v)", m.ID, last, state, err)
+		m.set.t.Fatalf("the transfer is %+v, want %s", *last, state)
 	}
-	return last
+	return *last
 }
 
 // Begin starts the copy.

@@ -187,7 +187,7 @@ func (s *Shard) Pin() {
 // AwaitClean waits until the primary has deleted the keys of the slots that it does not hold.
 func (s *Shard) AwaitClean() {
 	s.set.t.Helper()
-	s.Primary.Until("it has no stray keys", func(st *instance.Status) bool { return st.Shard.StrayKeys == 0 })
+	s.Primary.watch("it has no stray keys", func(st *instance.Status) bool { return st.Shard.StrayKeys == 0 })
 }
 
 // AwaitReplicas waits until the reachable replicas have all that the primary has now.
