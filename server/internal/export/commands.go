@@ -60,9 +60,9 @@ func (a *arrival) load(args [][]byte) error {
 	}
 	a.reader.Reset(file)
 	defer a.reader.Reset(nil)
+	var rec rdb.Record // it escapes, and would be allocated for each key
 	for ; ; a.records++ {
-		rec, err := a.reader.Next()
-		if err != nil || rec.Kind == rdb.KindEnd {
+		if rec, err = a.reader.Next(); err != nil || rec.Kind == rdb.KindEnd {
 			return err
 		}
 		if err := a.apply(&rec); err != nil {
