@@ -9,7 +9,6 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/controllers/internal/sets"
 )
 
 const (
@@ -319,7 +318,7 @@ func (f *Fleet) hear(l *listener, st *instance.Status, madeAfter time.Time, stre
 	}
 	if reconcile {
 		f.changed(l.cluster)
-	} else if sets.Matters(old.Shard, st.Shard) {
+	} else if !old.Shard.SameStanding(st.Shard) {
 		f.slotsChanged(l.cluster)
 	}
 }

@@ -51,6 +51,8 @@ type Cluster struct {
 	Deleting bool
 	// Outdated: its spec is not the template's. Settled: it has carried out the spec that it has, and is healthy.
 	Outdated, Settled bool
+	// Full: it would be settled, but refuses writes for lack of space. That stops an update, and no move: a move is its cure.
+	Full bool
 	// Unready says what else keeps it from being adopted or beginning a move, as the rest of a sentence that begins
 	// with its name: an instance lacks the map, or the bucket does not list the shard yet.
 	Unready string

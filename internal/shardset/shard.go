@@ -129,7 +129,7 @@ func (h *shard) unready() string {
 	switch {
 	case !h.heard():
 		return h.silence
-	case !h.Settled || h.Endpoint == nil:
+	case !h.Settled && !h.Full || h.Endpoint == nil:
 		return "is not healthy"
 	case h.Outdated && h.Position != 0:
 		return "has yet to get the template"

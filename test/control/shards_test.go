@@ -167,6 +167,31 @@ func TestASetRefusesAMoveThatCannotFit(t *testing.T) {
 	s.mustHold(value, keys...)
 }
 
+func TestASetThatIsFullScalesOutTwice(t *testing.T) {
+	t.Parallel()
+	spec := shardsOf(1, 1)
+	spec.Template.Config = map[string]v1alpha1.DirectiveValue{"maxmemory": "32mb"}
+	s := newSet(t, spec)
+	s.balanced()
+	value := strings.Repeat("x", 128<<10)
+	var keys []string
+	for _, shards := range []int32{2, 3} {
+		for app := s.client(); len(keys) < 1000; {
+			key := fmt.Sprint("key", len(keys))
+			err := app.Set(t.Context(), key, value, 0).Err()
+			if redis.IsOOMError(err) {
+				break
+			}
+			s.home.succeeds(err)
+			keys = append(keys, key)
+		}
+		s.says(v1alpha1.ConditionReady, v1alpha1.ReasonWaiting, "is not ready")
+		s.scale(shards)
+		s.balanced()
+	}
+	s.mustHold(value, keys...)
+}
+
 func TestASetOutlivesAShardThatLosesAllVolumesTwice(t *testing.T) {
 	t.Parallel()
 	s := newSet(t, shardsOf(2, 1))

@@ -149,21 +149,6 @@ func (r *Controller) Trigger(cluster client.ObjectKey) {
 	}
 }
 
-// Matters reports whether an instance's slots have changed in a way that its set acts on.
-func Matters(old, now *instance.ShardState) bool {
-	if old == nil || now == nil {
-		return old != now
-	}
-	transfer := func(s *instance.ShardState) (t instance.Transfer) {
-		if s.Transfer != nil {
-			t.Move, t.State = s.Transfer.Move, s.Transfer.State
-		}
-		return t
-	}
-	return old.MapVersion != now.MapVersion || old.Ledger != now.Ledger || old.BelowFloor != now.BelowFloor ||
-		(old.StrayKeys == 0) != (now.StrayKeys == 0) || transfer(old) != transfer(now)
-}
-
 // Reconcile brings one set closer to its spec.
 func (r *Controller) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 	set := &v1alpha1.LockstepShardSet{}

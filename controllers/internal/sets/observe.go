@@ -132,6 +132,7 @@ func (p *pass) describe(s *shard) shardset.Cluster {
 		Deleting:  s.DeletionTimestamp != nil,
 		Outdated:  s.SlotFloor() != 0 && s.Annotations[v1alpha1.AnnotationTemplate] != p.template,
 		Settled:   s.settled(),
+		Full:      s.full(),
 		Unready:   cmp.Or(p.unadoptable(s), p.lacksMap(s), p.unlisted(s)),
 	}
 	if s.Spec.Backup != nil {
@@ -188,6 +189,15 @@ func (s *shard) settled() bool {
 	return ready != nil && ready.Status == metav1.ConditionTrue && ready.ObservedGeneration == s.Generation &&
 		s.Status.Failover == nil && s.Annotations[v1alpha1.AnnotationSwitchover] == "" &&
 		!slices.ContainsFunc(s.pods, func(pod corev1.Pod) bool { return desired.RestartAsked(s.LockstepCluster, &pod) })
+}
+
+// full reports whether all that the cluster lacks is memory or disk space for further writes.
+func (s *shard) full() bool {
+	st := s.views[s.Status.Primary].Status
+	available := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionPrimaryAvailable)
+	return st != nil && st.Writes == instance.WritesAllowed && st.Refusal != nil && st.Refusal.Reason != instance.RefusesReplicas &&
+		available != nil && available.Reason == v1alpha1.ReasonPrimaryRefusesWrites && available.ObservedGeneration == s.Generation &&
+		s.Status.ReadyInstances >= s.Spec.Instances && !meta.IsStatusConditionTrue(s.Status.Conditions, v1alpha1.ConditionRollingUpdate)
 }
 
 // readyReplicas returns their names.

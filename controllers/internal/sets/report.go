@@ -130,7 +130,7 @@ func (v *survey) add(entry shardset.Shard, s *shard) {
 
 // served returns those of a shard's slots for which clients get an answer, or the redirect to one.
 func served(entry shardset.Shard, s *shard) slots.Set {
-	if s == nil || entry.Position == 0 || !meta.IsStatusConditionTrue(s.Status.Conditions, v1alpha1.ConditionPrimaryAvailable) {
+	if s == nil || entry.Position == 0 || !meta.IsStatusConditionTrue(s.Status.Conditions, v1alpha1.ConditionPrimaryAvailable) && !s.full() {
 		return nil
 	}
 	st := s.views[s.Status.Primary].Status
