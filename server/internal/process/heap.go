@@ -29,6 +29,7 @@ type Heap struct {
 	limit     int64 // the heap's last limit in bytes
 	grown     int64 // the estimate at which the limit is due again
 	cycles    int64 // of the collector, at the last Slack
+	swell     swell
 	Senders   int64 // clients that may fill their sockets
 }
 
