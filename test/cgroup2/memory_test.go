@@ -4,6 +4,7 @@ package cgroup2
 
 import (
 	"crypto/rand"
+	"flag"
 	"fmt"
 	"net"
 	"os"
@@ -25,24 +26,20 @@ const (
 	patience = 5 * time.Minute // the processor may be emulated
 )
 
+var podMiB = flag.Int("pod", 192, "the memory limit, in MiB")
+
 func TestAFullServerIsNotOOMKilled(t *testing.T) {
 	group := os.Getenv("LOCKSTEP_TEST_CGROUP")
 	if group == "" {
 		t.Skip("needs a machine of its own: run make test-cgroup2")
 	}
-	for _, limit := range []int{192 << 20, 1 << 30} { // the second has the dense plan
-		t.Run(fmt.Sprint(limit>>20, "Mi"), func(t *testing.T) { fillUp(t, group, limit) })
-	}
-}
-
-func fillUp(t *testing.T, group string, limit int) {
+	limit := *podMiB << 20
 	if err := os.WriteFile(filepath.Join(group, "memory.max"), fmt.Append(nil, limit), 0); err != nil {
 		t.Fatal(err)
 	}
 	client := redis.NewClient(&redis.Options{Addr: address, ReadTimeout: patience})
 	defer client.Close()
-	data := t.TempDir()
-	kill := start(t, group, data, limit, client)
+	kill := start(t, group, limit, client)
 
 	value := make([]byte, 64<<10)
 	_, _ = rand.Read(value) // it never fails
@@ -70,7 +67,7 @@ func fillUp(t *testing.T, group string, limit int) {
 	t.Logf("maxmemory %s, resident %s", info.Item("Memory", "maxmemory_human"), info.Item("Memory", "used_memory_rss_human"))
 
 	kill()
-	start(t, group, data, limit, client)
+	start(t, group, limit, client)
 	if got, err := client.Get(t.Context(), fmt.Sprint(writes-1)).Result(); got != string(value) {
 		t.Errorf("the last write has %d bytes after a restart: %v", len(got), err)
 	}
@@ -81,7 +78,7 @@ func fillUp(t *testing.T, group string, limit int) {
 }
 
 // start runs a server in the group, with the operator's file but without an operator, and waits until it has loaded.
-func start(t *testing.T, group, data string, limit int, client *redis.Client) (kill func()) {
+func start(t *testing.T, group string, limit int, client *redis.Client) (kill func()) {
 	t.Helper()
 	c := &v1alpha1.LockstepCluster{}
 	c.Namespace, c.Name = "test", "demo"
@@ -91,7 +88,7 @@ func start(t *testing.T, group, data string, limit int, client *redis.Client) (k
 		t.Fatal(err)
 	}
 	defer dir.Close()
-	server := exec.Command("lockstep-server", "-", "--lockstep-managed", "no", "--dir", data)
+	server := exec.Command("lockstep-server", "-", "--lockstep-managed", "no")
 	server.Stdin, server.Stdout, server.Stderr = strings.NewReader(desired.LiveConfig(c, int64(limit))), os.Stdout, os.Stderr
 	server.SysProcAttr = &syscall.SysProcAttr{UseCgroupFD: true, CgroupFD: int(dir.Fd())}
 	if err := server.Start(); err != nil {
@@ -99,12 +96,12 @@ func start(t *testing.T, group, data string, limit int, client *redis.Client) (k
 	}
 	kill = func() { _, _ = server.Process.Kill(), server.Wait() }
 	t.Cleanup(kill)
-	for deadline := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
+	for deadline := time.Now().Add(patience); ; time.Sleep(time.Second) {
 		err := client.DBSize(t.Context()).Err()
 		if err == nil {
 			return kill
 		}
-		if time.Now().After(deadline) {
+		if time.Now().After(deadline) && !redis.HasErrorPrefix(err, "LOADING") { // the script bounds that
 			t.Fatalf("the server does not answer: %v", err)
 		}
 	}

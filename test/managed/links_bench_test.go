@@ -74,7 +74,7 @@ func (p *distantPair) spent() (wire, cpu float64) {
 
 // BenchmarkCompression alternates between a plain and a compressed link at 10,000 writes a second.
 func BenchmarkCompression(b *testing.B) {
-	const rounds, writes = 10, 5000
+	const rounds, writes = 40, 1000
 	for _, kind := range slices.Sorted(maps.Keys(values.Kinds)) {
 		for _, depth := range []int{1, 20} {
 			b.Run(fmt.Sprintf("%s/depth=%d", kind, depth), func(b *testing.B) {
