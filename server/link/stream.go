@@ -101,9 +101,12 @@ func (u *Uplink) readStream() {
 	have := len(s.raw)
 	missing := max(0, s.parser.Need()-(have-s.parsed()))
 	want := max(ReadSize, min(missing, 4<<20))
+	if need := s.parser.Need(); need >= ReadSize/4 && need < usualBuffer {
+		want = usualBuffer // or each such value would cost an iteration, an acknowledgement and a copy into the AOF's last frame
+	}
 	if cap(s.raw)-have < max(want, missing) {
 		// A large value gets all its room at once, since a primary sends what it announces. The last read needs some more.
-		s.compact(missing + ReadSize)
+		s.compact(max(want, missing+ReadSize))
 		have = len(s.raw)
 	}
 	n, errno := u.readPlain(s.raw[have : have+want])
