@@ -197,9 +197,13 @@ lint: ## gofmt, golangci-lint (with go vet and staticcheck) and shellcheck
 
 .PHONY: bench
 bench: build ## Side by side with the fastest other servers: CPU per command, memory, latency, stalls (over an hour, on an idle machine)
-	for peer in valkey91 redis86; do hack/get-peer $$peer; done
-	go run ./test/bench -only commands -markdown docs/reference/benchmarks-commands.md || missed=1; \
-		go run ./test/bench -except commands -markdown docs/reference/benchmarks-server.md && exit $${missed:-0}
+	for peer in redis70 valkey91 redis86; do hack/get-peer $$peer; done
+	page() { go run ./test/bench $(BENCH) -markdown "docs/reference/benchmarks-$$1.md" -title "Benchmarks of $$2" "$$3" || missed=1; }; \
+		page commands 'every command' -only=commands; \
+		page server "one server's CPU" -only=cpu; \
+		page memory "one server's memory" -only=peak,memory; \
+		page latency 'latency, eviction and recovery' -except=commands,cpu,peak,memory; \
+		exit $${missed:-0}
 
 .PHONY: profile
 profile: ## Find out anew where the server spends its time; the compiler reads it, which makes its own code some 7 % faster

@@ -48,15 +48,16 @@ func main() {
 	}
 	var (
 		ours     = flag.String("server", "bin/lockstep-server", "path of the lockstep-server to measure")
-		others   = flag.String("peers", "redis-server,valkey91,redis86", "what to compare with: programs, or names that hack/get-peer knows")
+		others   = flag.String("peers", "redis70,valkey91,redis86", "what to compare with: programs, or names that hack/get-peer knows")
 		commands = flag.Int("n", 30_000, "plain commands for each measurement without pipelining; more with it")
 		rounds   = flag.Int("rounds", 5, "alternating rounds for each measurement")
 		keys     = flag.Int("keys", 2_000_000, "keys for the memory measurement")
 		copied   = flag.Int("copied", 3_000_000, "keys for the measurements of full copies and restarts")
 		only     = flag.String("only", "", "measure only these, separated by commas: "+strings.Join(names, ", "))
-		except   = flag.String("except", "", "measure all parts but this one")
+		except   = flag.String("except", "", "measure all parts but these")
 		named    = flag.String("rows", "", "of CPU time, commands, memory, caches, stalls, saturation, links and full copies, measure only the rows whose name matches this expression, such as \"^(SET|GET), 1 MiB\"")
 		markdown = flag.String("markdown", "", "write the table to this file as well")
+		title    = flag.String("title", "Benchmarks of one server", "of that file")
 		profiled = flag.String("profile", "", "compare nothing, but leave a profile for the compiler in this file")
 		baseline = flag.String("baseline", "", "compare GET and SET only, with this other build of lockstep-server")
 		limit    = flag.Duration("for", 3*time.Minute, "how long to compare with -baseline; four times as long halves the noise")
@@ -77,11 +78,12 @@ func main() {
 		log.Fatalf("bench: -rows: %v", err)
 	}
 	cfg := config{commands: *commands, rounds: *rounds, keys: *keys, copied: *copied, rows: expression}
-	cfg.only = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == *except })
+	left := strings.Split(*except, ",")
+	cfg.only = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(left, name) })
 	if *only != "" {
 		cfg.only = strings.Split(*only, ",")
 	}
-	for _, name := range append([]string{*except}, cfg.only...) {
+	for _, name := range slices.Concat(left, cfg.only) {
 		if name != "" && !slices.Contains(names, name) {
 			log.Fatalf("bench: there is no part %q to measure, only %s", name, strings.Join(names, ", "))
 		}
@@ -97,7 +99,7 @@ func main() {
 		if *markdown == "" {
 			return nil
 		}
-		return os.WriteFile(*markdown, []byte(r.markdown()), 0o644)
+		return os.WriteFile(*markdown, []byte(r.markdown(*title)), 0o644)
 	}
 	report, err := run(cfg, *ours, strings.Split(*others, ","), save)
 	if err != nil {
@@ -158,10 +160,7 @@ func run(cfg config, ours string, others []string, save func(*report) error) (*r
 		cfg.programs = append(cfg.programs, p)
 		names = append(names, p.name)
 	}
-	r := &report{title: "Benchmarks of one server", machine: machine(names), notes: []string{fmt.Sprintf("A ratio of times is the median of %d rounds. Repeated, it differs by a tenth and more.", cfg.rounds)}}
-	if slices.Equal(cfg.only, []string{"commands"}) {
-		r.title = "Benchmarks of every command"
-	}
+	r := &report{machine: machine(names), notes: []string{fmt.Sprintf("A ratio of times is the median of %d rounds. Repeated, it differs by a tenth and more.", cfg.rounds)}}
 	for _, part := range parts {
 		if !slices.Contains(cfg.only, part.name) {
 			continue

@@ -28,7 +28,6 @@ func (r row) missed() bool {
 func (r row) behind() bool { return r.peer != "" && r.ratio > 1 }
 
 type report struct {
-	title   string
 	machine string
 	rows    []row
 	notes   []string
@@ -96,9 +95,9 @@ func (r *report) text() string {
 const aboutRatios = "A ratio is Lockstep's figure to the best other's; lower is better. It is the median of the ratios within each round, " +
 	"while the figures beside it are each server's own median, so dividing those can give another number."
 
-func (r *report) markdown() string {
+func (r *report) markdown(title string) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "# %s\n\nMeasured by `make bench`: %s\n\n%s\n", r.title, r.machine, aboutRatios)
+	fmt.Fprintf(&b, "# %s\n\nMeasured by `make bench`: %s\n\n%s\n", title, r.machine, aboutRatios)
 	for _, s := range r.sections() {
 		if len(s.rows) == 0 {
 			continue

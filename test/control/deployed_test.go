@@ -29,7 +29,7 @@ var (
 	deployedPeers     = flag.String("deployed.peers", "", "run TestDeployed beside these servers of hack/get-peer, separated by commas")
 	deployedRows      = flag.String("deployed.rows", "", "in each setup, measure only what matches, such as 'SET 64|p99|killed'")
 	deployedRounds    = flag.Int("deployed.rounds", 10, "rounds of each workload")
-	deployedFailovers = flag.Int("deployed.failovers", 2, "failovers for each setup and kind of fault")
+	deployedFailovers = flag.Int("deployed.failovers", 1, "failovers for each setup and kind of fault")
 	deployedDocs      = flag.String("deployed.docs", "", "publish the figures and the chart in this directory")
 )
 
@@ -45,7 +45,7 @@ func TestDeployed(t *testing.T) {
 	if *deployedRounds < 2 {
 		t.Fatal("-deployed.rounds: a confidence interval needs at least 2")
 	}
-	report := deployed.Report{Plan: deployed.Plan{Rounds: *deployedRounds, Burst: 200 * time.Millisecond, Keys: 1_000_000, Cache: 320 << 20,
+	report := deployed.Report{Plan: deployed.Plan{Rounds: *deployedRounds, Burst: 200 * time.Millisecond, Keys: 1_000_000, Cache: 256 << 20,
 		Rest: 10 * time.Second, Failovers: *deployedFailovers, Rows: rows}}
 	if testing.Short() {
 		report.Plan = deployed.Plan{Rounds: 3, Burst: 100 * time.Millisecond, Keys: 100_000, Cache: 96 << 20, Failovers: 1, Rows: rows}
@@ -62,7 +62,8 @@ func TestDeployed(t *testing.T) {
 	}
 	var plain, compressed, cache v1alpha1.LockstepClusterSpec
 	compressed.Replication.Compression = v1alpha1.CompressionAlways
-	cache.Config = map[string]v1alpha1.DirectiveValue{"maxmemory": v1alpha1.DirectiveValue(fmt.Sprint(report.Plan.Cache)), "maxmemory-policy": "allkeys-lru"}
+	cache.Config = map[string]v1alpha1.DirectiveValue{"maxmemory": v1alpha1.DirectiveValue(fmt.Sprint(report.Plan.Cache)), "maxmemory-policy": "allkeys-lru",
+		"rdbcompression": "no"} // or the peers would spend minutes on random bytes
 	run("Traffic", deployed.Setup{}, compressed, report.MeasureTraffic)
 	run("Memory", deployed.Setup{}, plain, report.MeasureMemory)
 	run("Cache", deployed.Setup{}, cache, report.MeasureCache)

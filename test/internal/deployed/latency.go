@@ -18,7 +18,7 @@ import (
 const (
 	fixedRate    = 5000 // requests a second, half of each command
 	fixedClients = 20
-	fixedKeys    = 40_000 // 32 MB, whose rewrite takes a good part of a round
+	fixedKeys    = 20_000 // 15 MB, whose rewrite takes a good part of a round
 )
 
 var fixedCommands = [2]string{"GET", "SET"}

@@ -24,7 +24,7 @@ func (r *Report) MeasureMemory(ctx context.Context, all []*Contestant) error {
 func (r *Report) MeasureCache(ctx context.Context, all []*Contestant) error {
 	const least, most = 100, 900
 	name := fmt.Sprintf("a full cache of %d MiB, with values of %d to %d bytes", r.Plan.Cache>>20, least, most)
-	return r.measureResident(ctx, name, 3*r.Plan.Cache/(least+most), values.Bytes(least, most), all) // half as much again as fits
+	return r.measureResident(ctx, name, 5*r.Plan.Cache/2/(least+most), values.Bytes(least, most), all) // a quarter more than fits
 }
 
 func (r *Report) measureResident(ctx context.Context, name string, keys int, value values.Maker, all []*Contestant) error {

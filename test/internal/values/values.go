@@ -24,7 +24,7 @@ func word(r *rand.Rand) string {
 	return string(w)
 }
 
-// JSON is an order with a few items, of about 800 bytes.
+// JSON is an order with a few items, of about 720 bytes.
 func JSON(r *rand.Rand) string {
 	b := fmt.Appendf(nil, `{"id":"%016x%016x","createdAt":%d,"customer":{"id":%d,"name":"%s %s","email":"%s@%s.example"},"address":{"street":"%s %d","city":"%s","zip":"%05d"},"items":[`,
 		r.Uint64(), r.Uint64(), 1_800_000_000+r.IntN(1e6), r.IntN(1e7), word(r), word(r), word(r), word(r), word(r), r.IntN(200), word(r), r.IntN(1e5))
@@ -35,7 +35,7 @@ func JSON(r *rand.Rand) string {
 	return string(b[:len(b)-1]) + "]}"
 }
 
-// Session is a login with its tokens, of about 170 bytes.
+// Session is a login with its tokens, of about 160 bytes.
 func Session(r *rand.Rand) string {
 	return fmt.Sprintf(`{"user":%d,"name":"%s","csrf":"%016x%016x","refresh":"%016x%016x","expires":%d,"roles":["%s"]}`,
 		r.IntN(1e7), word(r), r.Uint64(), r.Uint64(), r.Uint64(), r.Uint64(), 1_800_000_000+r.IntN(1e6), word(r))
