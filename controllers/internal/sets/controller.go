@@ -75,7 +75,7 @@ type memory struct {
 	written    *v1alpha1.LockstepShardSet // the newest version known, which the cache may not show yet
 	applied    map[string]applied         // by name
 	checked    map[string]checked         // by the shard's name
-	switched   map[string]time.Time       // when each shard was last asked to move its primary
+	switched   map[string]switchover      // the last one of each shard
 	secretsFor int64                      // the generation for which the Secrets were last checked
 	secretsDue time.Time
 	mapDue     time.Time // see spreadMap
@@ -173,7 +173,7 @@ func (r *Controller) remember(set *v1alpha1.LockstepShardSet) *memory {
 	known, _ := r.memories.Load(client.ObjectKeyFromObject(set))
 	m, ok := known.(*memory)
 	if !ok || m.written.UID != set.UID {
-		m = &memory{written: set, applied: map[string]applied{}, checked: map[string]checked{}, switched: map[string]time.Time{}}
+		m = &memory{written: set, applied: map[string]applied{}, checked: map[string]checked{}, switched: map[string]switchover{}}
 		r.memories.Store(client.ObjectKeyFromObject(set), m)
 	}
 	if order, err := resourceversion.CompareResourceVersion(set.ResourceVersion, m.written.ResourceVersion); err != nil || order >= 0 {

@@ -24,8 +24,9 @@ import (
 // shard is what is known of one cluster. Its objects belong to the caches, and must not be changed.
 type shard struct {
 	*v1alpha1.LockstepCluster
-	pods  []corev1.Pod // of its instances
-	views map[string]decide.View
+	pods        []corev1.Pod // of its instances
+	views       map[string]decide.View
+	nextPrimary string // see pass.nextPrimary
 }
 
 // observe reads the stored state and the shards.
@@ -78,7 +79,7 @@ func (p *pass) observeShard(ctx context.Context, c *v1alpha1.LockstepCluster) (*
 		_, instance := desired.Ordinal(c.Name, pod.Name)
 		return !instance || !desired.Owns(c, &pod)
 	}
-	return &shard{c, slices.DeleteFunc(pods.Items, other), p.Fleet.Views(p.key(c.Name))}, nil
+	return &shard{c, slices.DeleteFunc(pods.Items, other), p.Fleet.Views(p.key(c.Name)), p.nextPrimary(c)}, nil
 }
 
 // entry is what the state says of a shard; zero when nothing.
@@ -187,7 +188,7 @@ func (s *shard) endpoint() *instance.Endpoint {
 func (s *shard) settled() bool {
 	ready := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionReady)
 	return ready != nil && ready.Status == metav1.ConditionTrue && ready.ObservedGeneration == s.Generation &&
-		s.Status.Failover == nil && s.Annotations[v1alpha1.AnnotationSwitchover] == "" &&
+		s.Status.Failover == nil && s.nextPrimary == "" &&
 		!slices.ContainsFunc(s.pods, func(pod corev1.Pod) bool { return desired.RestartAsked(s.LockstepCluster, &pod) })
 }
 

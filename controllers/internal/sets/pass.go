@@ -69,6 +69,10 @@ func (p *pass) run(ctx context.Context) error {
 		return errors.Join(err, p.report(ctx, shardset.Decision{State: p.state, Why: shardset.WhyWaiting, Message: err.Error()}, err))
 	}
 	p.spreadMap(ctx)
+	placed := p.spreadPrimaries(ctx) // before a new shard is chosen for a move
+	if apierrors.IsConflict(placed) {
+		return placed
+	}
 	spec, mistake := p.spec()
 	d := shardset.Decide(spec, p.state, p.observation(), p.Now())
 	if d.Changed {
@@ -78,7 +82,7 @@ func (p *pass) run(ctx context.Context) error {
 	}
 	p.schedule(d)
 	// Moves come first, and no failure stops the rest: slots in doubt must not wait for a Service.
-	err := errors.Join(mistake, p.advance(ctx, d), p.keepClusters(ctx, d), p.keepSeed(ctx), p.spreadPrimaries(ctx), p.dropAcceptedLoss(ctx, d))
+	err := errors.Join(mistake, p.advance(ctx, d), p.keepClusters(ctx, d), p.keepSeed(ctx), placed, p.dropAcceptedLoss(ctx, d))
 	return errors.Join(err, p.report(ctx, d, err))
 }
 

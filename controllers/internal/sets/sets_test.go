@@ -21,6 +21,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/internal/shardset"
+	"github.com/lockstep-db/lockstep/internal/slots"
 )
 
 // testPass has a ready shard for each word, whose letters are the nodes of its primary and its replicas.
@@ -58,17 +59,28 @@ func must(t *testing.T, err error) {
 }
 
 func TestPrimariesSpreadOverNodes(t *testing.T) {
+	serving := func(lastChange v1alpha1.FailoverReason, ago time.Duration) func(*pass) {
+		return func(p *pass) {
+			for i, entry := range p.state.Shards {
+				p.state.Shards[i].Slots = slots.All()
+				if lastChange != "" {
+					p.shards[entry.Name].Status.LastFailover = &v1alpha1.FailoverReport{From: "old", Reason: lastChange, CompletedAt: metav1.NewMicroTime(time.Now().Add(-ago))}
+				}
+			}
+		}
+	}
 	for name, c := range map[string]struct {
 		placement, want string
 		change          func(*pass)
 	}{
-		"the newest goes to the emptiest node": {placement: "bac abc abc abc", want: "big-3-3"},
-		"a difference of one stays":            {placement: "ab ab ba"},
-		"a cordoned node gets none":            {placement: "ax ax"},
-		"a move is not disturbed":              {placement: "ab ab", change: func(p *pass) { p.state.Move = &shardset.Move{From: "big-0", To: "big-1"} }},
-		"a person's choice rests": {placement: "ab ab", want: "big-0-2", change: func(p *pass) {
-			p.shards["big-1"].Status.LastFailover = &v1alpha1.FailoverReport{From: "big-1-2", CompletedAt: metav1.NowMicro()}
-		}},
+		"new shards go to the emptiest nodes": {placement: "abc abc abc", want: "big-0-2 big-1-3"},
+		"a difference of one stays":           {placement: "ab ab ba"},
+		"a cordoned node gets none":           {placement: "ax ax"},
+		"a move is not disturbed":             {placement: "ab ab", change: func(p *pass) { p.state.Move = &shardset.Move{From: "big-0", To: "big-1"} }},
+		"clients are not disturbed":           {placement: "ab ab", change: serving("", time.Hour)},
+		"a person's choice stays":             {placement: "ab ab", change: serving(v1alpha1.FailoverSwitchover, time.Hour)},
+		"a displaced primary rests":           {placement: "ab ab", change: serving(v1alpha1.FailoverNodeLost, time.Minute)},
+		"then one goes at a time":             {placement: "abc abc abc", want: "big-0-2", change: serving(v1alpha1.FailoverNodeLost, time.Hour)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := testPass(t, c.placement)
@@ -79,7 +91,7 @@ func TestPrimariesSpreadOverNodes(t *testing.T) {
 			must(t, p.spreadPrimaries(t.Context()))
 			got := ""
 			for _, s := range p.members {
-				got += s.Annotations[v1alpha1.AnnotationSwitchover]
+				got = strings.TrimSpace(got + " " + s.Annotations[v1alpha1.AnnotationSwitchover])
 			}
 			if got != c.want {
 				t.Errorf("switches over to %q, want %q", got, c.want)
