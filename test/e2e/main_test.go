@@ -39,7 +39,7 @@ const (
 )
 
 // kube is the client of all tests; it is safe for concurrent use.
-var kube client.Client
+var kube client.WithWatch
 
 func TestMain(m *testing.M) {
 	if os.Getenv(envEnable) == "" {
@@ -68,7 +68,7 @@ func connect() error {
 		return fmt.Errorf("read KUBECONFIG: %w", err)
 	}
 	config.QPS, config.Burst = 200, 400 // the tests poll; client-side throttling would measure itself
-	kube, err = client.New(config, client.Options{Scheme: scheme})
+	kube, err = client.NewWithWatch(config, client.Options{Scheme: scheme})
 	if err != nil {
 		return fmt.Errorf("connect to the API server: %w", err)
 	}
