@@ -152,8 +152,8 @@ func TestTheVolumeFollowsTheMemoryOfANewClusterOnly(t *testing.T) {
 	s.bind("demo-1")
 	s.eventuallyCondition(v1alpha1.ConditionStorageReady, metav1.ConditionTrue, v1alpha1.ReasonVolumesBound)
 	s.edit(func(spec *v1alpha1.LockstepClusterSpec) { spec.Resources = limit("8Gi") })
-	s.eventuallyCondition(v1alpha1.ConditionStorageReady, metav1.ConditionFalse, v1alpha1.ReasonVolumesTooSmall, "spec.storage.size to 16Gi")
-	s.eventuallyAsksFor("demo-1", "8Gi")
+	s.eventuallyCondition(v1alpha1.ConditionStorageReady, metav1.ConditionFalse, v1alpha1.ReasonVolumesTooSmall, "spec.storage.size to 18Gi")
+	s.eventuallyAsksFor("demo-1", "9Gi") // three times the data of memoryPlan Dense
 }
 
 // Kubernetes never changes a pod's QoS class, and before 1.33 none of its resources.

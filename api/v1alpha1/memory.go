@@ -19,7 +19,7 @@ func (c *LockstepCluster) MemoryPlan() MemoryPlan {
 		return c.Spec.MemoryPlan
 	case c.Status.MemoryPlan != "":
 		return c.Status.MemoryPlan
-	case c.Status.Epoch == 0 && c.Status.ObservedGeneration == 0:
+	case c.Status.Epoch == 0 && c.Status.ObservedGeneration <= 0:
 		return MemoryDense
 	}
 	return MemoryBuffered
