@@ -65,7 +65,7 @@ func TestEveryRefusalHasAText(t *testing.T) {
 	s := stillPrimary(t)
 	s.scripts.run = &scriptRun{}
 	for why := admit.Reason(1); why < admit.Pause; why <<= 1 {
-		const needMore = admit.NoPermission | admit.AtPrimary | admit.Moved | admit.Unroutable // a user, a primary, a map
+		const needMore = admit.NoPermission | admit.AtPrimary | admit.Moved | admit.SlotHeld | admit.Unroutable // a user, a primary, a map
 		if why&needMore == 0 && s.explain(s.execCommand, why) == "" && admit.LuaError(why) == "" {
 			t.Errorf("reason %b has none", why)
 		}

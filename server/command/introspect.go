@@ -369,7 +369,7 @@ func (t *Table) runList(c *Call) {
 	}
 	mark, n := c.Out.Mark(), 0
 	for _, s := range t.specs {
-		if keep(s) {
+		if keep(s) && !s.internal {
 			c.Out.BulkString(s.full)
 			n++
 		}

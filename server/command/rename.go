@@ -36,7 +36,7 @@ func (t *Table) AddInternal(specs ...*Spec) {
 	t.Add(specs...)
 	t.top = t.top[:len(t.top)-len(specs)]
 	for _, s := range specs {
-		s.trueName, s.Categories = []byte(s.Name), 0
+		s.trueName, s.Categories, s.internal = []byte(s.Name), 0, true
 	}
 }
 

@@ -138,6 +138,7 @@ type Spec struct {
 	full     string
 	subs     index
 	trueName []byte // nil unless Rename has taken it from clients
+	internal bool   // it came by AddInternal
 }
 
 // Doc is what COMMAND DOCS tells of a command.
