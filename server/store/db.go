@@ -118,6 +118,7 @@ func (db *DB) Scan(cursor uint64, visit func(Entry)) (next uint64) {
 	if t.buckets == 0 {
 		return 0
 	}
+	t.arena.fetched = t.fetchAfter(position(cursor))
 	return position(t.walk(position(cursor), func(h handle) { visit(Entry{t.arena, h}) }))
 }
 
