@@ -45,6 +45,7 @@ type standIn struct {
 
 	bootID             string
 	seq, roleEpoch     uint64
+	yieldedIn          uint64 // the last epoch in which it has handed over
 	role               instance.Role
 	lease              instance.Lease
 	follows            instance.Endpoint
@@ -103,7 +104,7 @@ func (s *standIn) writes() instance.WriteVerdict {
 	switch {
 	case s.role == instance.RoleUnassigned:
 		return instance.WritesUnassigned
-	case s.epoch > s.roleEpoch:
+	case s.epoch > s.roleEpoch, s.yieldedIn == s.roleEpoch:
 		return instance.WritesFenced
 	case s.role == instance.RoleReplica:
 		return instance.WritesReplica
@@ -217,6 +218,8 @@ func (s *standIn) apply(request any) error {
 	case instance.FollowRequest:
 		s.role, s.roleEpoch, s.follows = instance.RoleReplica, r.Epoch, r.Primary
 		s.machine.Demoted()
+	case instance.HandoverRequest: // a set spreads its primaries
+		s.yieldedIn = r.Epoch
 	case instance.TermsRequest:
 		s.lease = instance.Lease{Members: r.Members, DurationMillis: r.LeaseMillis}
 	case instance.WindowRequest:
