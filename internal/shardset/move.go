@@ -36,10 +36,10 @@ func (s *situation) drive(m *Move) {
 		}
 	case m.Phase == Undone:
 		s.order(from, m.order(instance.OrderKeep, to))
-	case m.Phase == Done && to.at(m.ID, slots.Took) && to.archived():
+	case m.Phase == Done && to.at(m.ID, slots.Took) && to.lacking() == "":
 		s.order(from, m.order(instance.OrderDrop, to))
-	case m.Phase == Done && to.heard():
-		s.Message += fmt.Sprintf("; %s keeps its copy until the backup of %s has them", m.From, m.To)
+	case m.Phase == Done && to.at(m.ID, slots.Took):
+		s.Message += fmt.Sprintf("; %s keeps its copy until %s of %s has them", m.From, to.lacking(), m.To)
 	}
 	for _, h := range []*shard{from, to} {
 		if !h.heard() {
@@ -114,7 +114,7 @@ func (s *situation) advance(m *Move, from, to *shard) {
 		m.Phase, m.Since = Handing, s.now
 	case !from.at(m.ID, slots.Leaving):
 		s.order(from, m.order(instance.OrderArm, to))
-	case s.pin(from): // or a successor could serve what the target has taken
+	case from.everywhere() && s.pin(from): // or a successor could serve what the target has taken
 		s.order(from, m.order(instance.OrderHandOver, to))
 	}
 }

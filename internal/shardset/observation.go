@@ -43,6 +43,8 @@ type Cluster struct {
 	Floor slots.Position
 	// Primary is the latest status of the committed primary; nil unless that is in touch.
 	Primary *instance.Status
+	// Replicas is how many other instances it has, linked or not.
+	Replicas int
 	// Endpoint is where other shards reach that primary.
 	Endpoint *instance.Endpoint
 	// Unstarted: it has never had a primary, and none of its pods runs.

@@ -120,12 +120,12 @@ func (s *situation) reassign(heard []*shard) {
 	for _, h := range heard {
 		s.noteLoss(owned[h].Minus(h.ledger.Held()), h.rolledBack(owned[h]))
 		surplus := h.ledger.Held().Minus(owned[h])
-		unarchived := s.first(func(o *shard) bool { return !o.archived() && len(owned[o].Intersect(surplus)) > 0 })
+		behind := s.first(func(o *shard) bool { return len(owned[o].Intersect(surplus)) > 0 && o.lacking() != "" })
 		switch h.Slots = owned[h]; {
 		case !h.report.BelowFloor && !h.handsOver() && !h.joins() && h.ledger.Held().Equal(h.Slots):
 			h.accept()
-		case !h.report.BelowFloor && h.handsOver() && unarchived != nil:
-			s.say(WhyAssigning, "%s keeps its copy of %d slots until the backup of %s has them", h.Name, surplus.Len(), unarchived.Name)
+		case !h.report.BelowFloor && h.handsOver() && behind != nil:
+			s.say(WhyAssigning, "%s keeps its copy of %d slots until %s of %s has them", h.Name, surplus.Len(), behind.lacking(), behind.Name)
 		default:
 			h.Assigning, s.State.LastMove = id, id
 		}

@@ -2,7 +2,6 @@ package shardset
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/slots"
@@ -113,10 +112,40 @@ func (h *shard) synced() bool {
 	if st.Log != nil && st.Log.SyncedOffset < offset || st.Sync != nil && st.Sync.Replicas > 0 && st.Sync.HeldOffset < offset {
 		return false
 	}
-	return !slices.ContainsFunc(st.Replicas, func(r instance.Replica) bool {
-		kept := cmp.Or(r.SyncedOffset, r.AckedOffset)
-		return r.InstanceID != "" && r.State == instance.FeedOnline && (kept == nil || *kept < offset)
-	})
+	linked, keeping := h.replicas()
+	return keeping == linked
+}
+
+// everywhere reports whether all instances keep the ledger. What cannot be taken back waits for that as well as for a
+// pin, since a restored etcd has forgotten the pin, and elects any instance.
+func (h *shard) everywhere() bool {
+	_, keeping := h.replicas()
+	return keeping >= h.Replicas
+}
+
+// replicas counts the instances that are linked to the primary, and those of them that keep the ledger.
+func (h *shard) replicas() (linked, keeping int) {
+	for _, r := range h.Primary.Replicas {
+		if r.InstanceID == "" || r.State != instance.FeedOnline {
+			continue
+		}
+		linked++
+		if kept := cmp.Or(r.SyncedOffset, r.AckedOffset); kept != nil && *kept >= h.report.LedgerOffset {
+			keeping++
+		}
+	}
+	return linked, keeping
+}
+
+// lacking names what has yet to get the ledger before another shard may delete keys because of it; empty when nothing.
+func (h *shard) lacking() string {
+	switch {
+	case !h.everywhere():
+		return "every instance"
+	case !h.archived():
+		return "the backup"
+	}
+	return ""
 }
 
 // archived reports whether a shard's archive, if it has one, has the ledger.

@@ -20,9 +20,6 @@ type truth struct {
 	etcdRestored bool
 }
 
-// forgottenFloor ends a history without failing it: a restored etcd cannot keep a floor that it does not know.
-const forgottenFloor = "a failover goes below a floor that etcd has forgotten"
-
 func (h *slotHost) served() slots.Set {
 	if !h.view.Sharded {
 		return slots.All()
@@ -122,7 +119,8 @@ func (h *slotHost) noteLosses(floor slots.Position) {
 		set.lostRecords = true
 		set.note("a shard goes on below its floor")
 	case wentBack && set.etcdRestored:
-		set.fail(forgottenFloor)
+		set.lostRecords = true
+		set.note("a failover goes below a floor that etcd has forgotten")
 	case wentBack:
 		set.fail("S3: %s serves at position %d, and %d was pinned", h.on.name, h.ledger.Position(), sh.pinned)
 	}
@@ -140,7 +138,7 @@ func (h *slotHost) noteLosses(floor slots.Position) {
 			values = missing(values, h.keys[key])
 		}
 		for _, n := range values {
-			if had.Has(slotOf(key)) && (wentBack || slices.Contains(tail, n)) {
+			if had.Has(slotOf(key)) && (wentBack && belowFloor || slices.Contains(tail, n)) {
 				set.excused[n] = true
 			}
 		}

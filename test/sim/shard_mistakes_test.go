@@ -39,7 +39,7 @@ var shardMistakes = []struct{ name, what string }{
 // plantings has by file the texts to replace. In a replacement, $ stands for that text.
 var plantings = map[string][][2]string{
 	"internal/shardset/move.go": {
-		{`s.pin(from): //`, `planted("no-pin-leaving") || $`},
+		{`from.everywhere() && s.pin(from)`, `planted("no-pin-leaving") || $`},
 		{`m.Error = ""; s.pin(to)`, `$ || planted("no-pin-took", "stale-pin")`},
 		{`if s.pin(from)`, `$ || planted("no-pin-close")`},
 		{`if to.at(m.ID, slots.Took)`, `$ || planted("stale-pin") && from.at(m.ID, slots.Gave)`},
@@ -50,7 +50,7 @@ var plantings = map[string][][2]string{
 		{`func refusal(`, `func ledgerAt(st *instance.Status) slots.Position { l, _ := slots.ParseLedger(st.Shard.Ledger); return l.Position() }; $`},
 		{`case from.Epoch != m.FromEpoch`, `$ && !(planted("heir-leaves") && m.Phase == Handing)`},
 		{`state := from.transfer(m).State`, `$; if planted("heir-leaves") && m.Phase == Handing { state = instance.TransferCaughtUp }`},
-		{`to.archived()`, `($ || planted("no-archive-wait"))`},
+		{`to.lacking() == ""`, `($ || planted("no-archive-wait") || planted("no-pin-took") && to.archived())`},
 	},
 	"internal/slots/move/machine.go": {
 		{`m.sending == nil ||`, `m.sending == nil && !planted("heir-serves") || m.sending != nil &&`},

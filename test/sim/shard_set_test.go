@@ -182,7 +182,7 @@ func (o *setOperator) observe() {
 		c, known := o.seen[sh.name()]
 		if stored := sh.api.cluster; !known || current() && set.reachable(o.name, apiName) {
 			c.UID, c.Epoch, c.Floor = sh.uid, uint64(stored.Status.Epoch), slots.Position(stored.SlotFloor())
-			c.Settled, c.ArchivedUntil = stored.Status.Failover == nil, sh.archivedUntil()
+			c.Settled, c.Replicas, c.ArchivedUntil = stored.Status.Failover == nil, len(sh.servers)-1, sh.archivedUntil()
 		}
 		switch s := sh.routedTo(); {
 		case !current():

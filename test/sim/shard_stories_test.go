@@ -203,3 +203,26 @@ func TestASetIsRestoredIntoTheMiddleOfAMove(t *testing.T) {
 		set.restoredTo(until).judgeAtEnd(t)
 	}
 }
+
+// A restored etcd has forgotten the floor, and may elect the replica that has missed the move.
+func TestAMoveWaitsForAReplicaThatIsAway(t *testing.T) {
+	for i, party := range []string{"source", "target"} {
+		t.Run(party, func(t *testing.T) {
+			set := balancedSet(t, 2, template{instances: 3})
+			set.scaleTo(1)
+			m := set.at("Arriving", func(from, to *shard) {
+				sh := []*shard{from, to}[i]
+				primary := sh.routedTo()
+				away := sh.servers[(slices.Index(sh.servers, primary)+1)%3]
+				sh.cutPair(primary.name, away.name, 10*time.Second)
+				primary.resetLinks(away)
+			})
+			set.run(set.now + 8*time.Second)
+			want := []slots.Step{slots.Leaving, slots.Gave}[i]
+			if got := set.named(m.From).routedTo().slots.ledger.Last.Step; got != want {
+				t.Errorf("the source is at %v, want %v", got, want)
+			}
+			set.mustHaveLostNothing()
+		})
+	}
+}

@@ -34,7 +34,8 @@ func shardHistory(seed uint64) *shardSet {
 	set := newShardSet(seed, 1+dice.IntN(2), t)
 	defer set.end()
 	set.await("begin", func() bool { return set.state.LastMove > 0 })
-	turmoil{set, set.now + 13*time.Second, dice.IntN(3) == 0}.play(dice.IntN(4) == 0)
+	// If etcd and a shard's data both go back to a snapshot, nothing is left that knows of a move.
+	turmoil{set, set.now + 13*time.Second, dice.IntN(3) == 0}.play(dice.IntN(4) == 0 && !t.snapshotsOnly)
 	if set.awaitBalance(); set.archives && set.broken == "" {
 		for _, until := range set.restorableTimes() {
 			set.checkRestore(until)
@@ -237,9 +238,7 @@ func TestShardsKeepTheirInvariants(t *testing.T) {
 	}
 	for seed := first; seed < first+uint64(count); seed++ {
 		set := shardHistory(seed)
-		if set.broken == forgottenFloor {
-			set.note(forgottenFloor)
-		} else if set.broken != "" {
+		if set.broken != "" {
 			t.Errorf("seed %d: %s\n%s", seed, set.broken, set.told())
 		}
 		for outcome, n := range set.losses.outcomes {
@@ -249,7 +248,7 @@ func TestShardsKeepTheirInvariants(t *testing.T) {
 	for _, outcome := range slices.Sorted(maps.Keys(outcomes)) {
 		t.Logf("%7d times %s", outcomes[outcome], outcome)
 	}
-	if count >= 60 && (outcomes["a move is Done"] < count || outcomes["a move is Undone"] < count/4 || outcomes[forgottenFloor] > count/30) {
+	if count >= 60 && (outcomes["a move is Done"] < count || outcomes["a move is Undone"] < count/4) {
 		t.Error("the simulation tests too little")
 	}
 }

@@ -128,7 +128,7 @@ func (p *pass) describe(s *shard) shardset.Cluster {
 	runs := func(pod corev1.Pod) bool { return pod.Status.Phase == corev1.PodRunning }
 	c := shardset.Cluster{
 		UID: string(s.UID), Epoch: uint64(s.Status.Epoch), Floor: slots.Position(s.SlotFloor()),
-		Primary: s.primary(p.Now()), Endpoint: s.endpoint(),
+		Primary: s.primary(p.Now()), Replicas: int(s.Status.Instances) - 1, Endpoint: s.endpoint(),
 		Unstarted: s.Status.Epoch == 0 && !slices.ContainsFunc(s.pods, runs),
 		Deleting:  s.DeletionTimestamp != nil,
 		Outdated:  s.SlotFloor() != 0 && s.Annotations[v1alpha1.AnnotationTemplate] != p.template,
