@@ -2,6 +2,7 @@ package charts
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -19,7 +20,8 @@ extraVolumeMounts: [{name: ca, mountPath: /ca}]
 topologySpreadConstraints: [{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: DoNotSchedule}]
 `)
 	for _, o := range all {
-		if l := o.GetLabels(); o.GetKind() != "CustomResourceDefinition" && (l["team"] != "data" || l["app.kubernetes.io/name"] != "lockstep") {
+		withCRDs := o.GetKind() == "CustomResourceDefinition" || strings.HasPrefix(o.GetKind(), "ValidatingAdmissionPolicy")
+		if l := o.GetLabels(); !withCRDs && (l["team"] != "data" || l["app.kubernetes.io/name"] != "lockstep") {
 			t.Errorf("%s %s has the labels %v", o.GetKind(), o.GetName(), l)
 		}
 	}

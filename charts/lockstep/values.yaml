@@ -29,6 +29,8 @@ crds:
   # kept when the chart is uninstalled, since deleting it would delete every
   # cluster. It belongs to one release: set this to false in every other one.
   install: true
+  # -- With the CRDs, install a ValidatingAdmissionPolicy that refuses to delete a shard in the foreground.
+  admissionPolicy: true
 
 serviceAccount:
   # -- Create the operator's service account.
@@ -109,7 +111,7 @@ podSecurityContext:
   seccompProfile:
     type: RuntimeDefault
 
-# -- Additional labels of the chart's objects, apart from the CRD.
+# -- Additional labels of the chart's objects, apart from the CRDs and their admission policy.
 commonLabels: {}
 # -- Annotations of the operator's Deployment.
 deploymentAnnotations: {}

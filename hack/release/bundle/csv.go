@@ -34,6 +34,8 @@ func convert(version string, objects []*unstructured.Unstructured) (bundled []*u
 		switch kind := object.GetKind(); {
 		case kind == "Namespace", kind == "ServiceAccount", kind == "RoleBinding", kind == "ClusterRoleBinding":
 			// The user chooses the namespace, and OLM creates the others.
+		case kind == "ValidatingAdmissionPolicy", kind == "ValidatingAdmissionPolicyBinding":
+			// OLM takes no such object in a bundle.
 		case kind == "Deployment":
 			err = addDeployment(&csv, object)
 		case kind == "Role":
