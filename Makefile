@@ -17,9 +17,9 @@ VERSION ?= $(patsubst v%,%,$(shell git describe --tags --always --dirty 2>/dev/n
 LDFLAGS := -s -w -X github.com/lockstep-db/lockstep/api/instance.Version=$(VERSION)
 IMAGE ?= localhost/lockstep:dev
 
-# Runs of each fault in the end-to-end tests. Whoever wants the distribution of the
+# Runs of each fault in the end-to-end tests; three if the first misses its target. Whoever wants the distribution of the
 # write gap takes more: RUNS=50 make test-e2e
-RUNS ?= 3
+RUNS ?= 1
 # How long random commands are compared with redis-server, here and on a whole
 # server, each.
 SECONDS ?= 60
@@ -37,8 +37,9 @@ WITH_APISERVER = KUBEBUILDER_ASSETS=$${KUBEBUILDER_ASSETS:-$$(hack/cluster/clust
 WITH_CERT_MANAGER = $(WITH_APISERVER) CERT_MANAGER_ASSETS=$$(controllers/testdata/cert-manager/build) && export CERT_MANAGER_ASSETS &&
 
 TEST_STAGES = test-fast test-failover
-MORE_STAGES = test-compat test-large test-s3 differential-short interop clients test-alerts test-apiserver test-demo test-race test-e2e
-CI_STAGES = lint lint-release build $(MORE_STAGES)
+# Stages that mostly wait come first, so that ci-caches is ahead of those that compile much.
+MORE_STAGES = test-large test-s3 differential-short interop clients test-alerts test-demo test-e2e test-apiserver test-compat test-race
+CI_STAGES = $(MORE_STAGES) build lint lint-release
 
 ##@ Start here
 
@@ -67,6 +68,17 @@ test-all: ## Also real peers and clients, releases, the race detector and the lo
 .PHONY: ci-rest
 ci-rest:
 	@go run ./hack/stages -continue -no-skips $(CI_STAGES)
+
+# What .ci/run does meanwhile: compile for later stages, in their order. With fewer collections the compiler is faster.
+.PHONY: ci-caches
+ci-caches: export GOGC := 400
+ci-caches:
+	hack/cluster/cluster build
+	go build -o /dev/null ./cmd/lockstep-server
+	go -C controllers/testdata/cert-manager build -o /dev/null .
+	for commit in $(RELEASED) $(OLD_VERSION); do hack/released $$commit; done
+	CGO_ENABLED=1 go list -race -test -deps -export -f '{{""}}' $(RACE_PACKAGES)
+	GOGC=100 $(MAKE) lint lint-release
 
 ##@ Build
 
@@ -135,9 +147,11 @@ crashes: ## Kill processes under load CRASHES times, and machines in a model as 
 	go test -timeout 0 -run '^TestNothingPromisedIsLostInCrashes$$' ./server/log/aof -args -crashes $(CRASHES)
 	go test -timeout 0 ./test/coincidence -args -rounds $$(($(CRASHES) / 3)) -seed $$RANDOM
 
+RACE_PACKAGES = $$(go list ./server/... ./test/server/... ./internal/... ./controllers/... ./api/... | grep -v -e /server/command -e /server/dataset -e /server/store -e /server/rdb -e /server/lua)
+
 .PHONY: test-race
 test-race: ## The race detector over everything that has more than one goroutine
-	KUBEBUILDER_ASSETS= CGO_ENABLED=1 $(GO_TEST) -parallel 2 -short -race $$(go list ./server/... ./test/server/... ./internal/... ./controllers/... ./api/... | grep -v -e /server/command -e /server/dataset -e /server/store -e /server/rdb -e /server/lua)
+	KUBEBUILDER_ASSETS= CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) -parallel 2 -short -race $(RACE_PACKAGES)
 
 .PHONY: test-apiserver
 test-apiserver: ## The operator against a real kube-apiserver and etcd

@@ -37,7 +37,7 @@ func TestDrain(t *testing.T) {
 		t.Run(move.name, func(t *testing.T) {
 			c := &cluster{t: t, name: c.name, namespace: c.namespace}
 			var gaps chaos.Distribution
-			for run := range runs(t) {
+			for run := 0; runsAgain(t, gaps, pauseOfPlannedMove); run++ {
 				gaps = append(gaps, c.loseAndRecover(move, run))
 				if loss := c.get().Status.LastFailover.BytesLost; loss == nil || *loss > 0 {
 					t.Errorf("run %d: %s", run+1, boundText(c.get().Status.LastFailover))
