@@ -1,0 +1,13 @@
+##@ Shards
+
+.PHONY: test-big-move
+test-big-move: ## Move a hash of 300 MB
+	go test -v -run BigHash ./test/server/moves -args -big-key 300
+
+.PHONY: test-e2e-shards
+test-e2e-shards: peer-redis70 ## 2, 4 and 3 shards on the local Kubernetes under load, also with source, target and operator killed in each phase of a move
+	LOCKSTEP_E2E_SHARDS=1 hack/e2e -test.run '^TestShards'
+
+.PHONY: bench-moves
+bench-moves: peer-valkey91 peer-redis86 ## A move of slots and a shard's failover, beside Valkey and Redis (four minutes, on an idle machine)
+	$(WITH_APISERVER) go test -v -bench . -benchtime 1x ./test/bench/moves
