@@ -71,7 +71,9 @@ func (s situation) wayBelowFloor(all []Candidate) string {
 // floorAfter is status.slotFloor once a primary is chosen. A position orders the ledgers of one history only. Other
 // data, such as a restored archive, may reach the floor and still claim slots that are another shard's by now.
 func floorAfter(c *v1alpha1.LockstepCluster, choice *Choice) int64 {
-	if c.Status.SlotFloor != 0 && !choice.Standing.Eligible() {
+	// An adoption that looks unfinished may be long over, if etcd was restored.
+	hadSlots := c.Status.SlotFloor != 0 || c.ShardSet() != "" && HadPrimary(&c.Status)
+	if hadSlots && !choice.Standing.Eligible() {
 		return v1alpha1.SlotFloorUnassigned
 	}
 	return c.Status.SlotFloor

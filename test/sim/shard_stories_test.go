@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/internal/shardset"
 	"github.com/lockstep-db/lockstep/internal/slots"
 )
@@ -225,4 +226,15 @@ func TestAMoveWaitsForAReplicaThatIsAway(t *testing.T) {
 			set.mustHaveLostNothing()
 		})
 	}
+}
+
+func TestAnAdoptedClusterThatLosesItsVolumesAndItsFloorServesOnlyItsSlots(t *testing.T) {
+	set := newShardSet(1, 2, template{instances: 1, adopts: true})
+	set.judgeAtEnd(t)
+	set.awaitBalance()
+	old := set.named("old")
+	set.etcdRestored = true
+	old.api.change(func(c *v1alpha1.LockstepCluster) { c.Status.SlotFloor = 0 })
+	old.servers[0].loseVolume()
+	set.await("report the loss", func() bool { return set.state.Loss != nil })
 }
