@@ -95,10 +95,18 @@ func TestSuccessorsEndAMove(t *testing.T) {
 		t.Run(moment, func(t *testing.T) {
 			set := balancedSet(t, 2, template{instances: 3})
 			set.scaleTo(1)
-			set.at(moment, func(from, to *shard) {
-				from.loseTail(0, time.Hour)
-				to.loseTail(0, time.Hour)
+			const away = 15 * time.Second
+			m := set.at(moment, func(from, to *shard) {
+				from.loseTail(0, away)
+				to.loseTail(0, away)
 			})
+			set.run(set.now + away - time.Second)
+			if open := set.state.Move; open != nil && open.ID == m.ID && open.Phase != shardset.Done {
+				t.Errorf("without the old primaries, the move stays %s", open.Phase)
+			}
+			if !set.named(m.From).serves(m.Slots) && !set.named(m.To).serves(m.Slots) {
+				t.Error("without the old primaries, nobody serves the slots")
+			}
 		})
 	}
 }
