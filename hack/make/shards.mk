@@ -9,5 +9,5 @@ test-e2e-shards: peer-redis70 ## 2, 4 and 3 shards on the local Kubernetes under
 	LOCKSTEP_E2E_SHARDS=1 hack/e2e -test.run '^TestShards'
 
 .PHONY: bench-moves
-bench-moves: peer-valkey91 peer-redis86 ## A move of slots and a shard's failover, beside Valkey and Redis (four minutes, on an idle machine)
+bench-moves: peer-valkey91 peer-redis86 ## A move of slots and a shard's failover, beside Valkey and Redis (five minutes, on an idle machine)
 	$(WITH_APISERVER) go test -v -bench . -benchtime 1x ./test/bench/moves
