@@ -66,11 +66,16 @@ func TestACrashIsACrash(t *testing.T) {
 }
 
 func TestLatencyIsReported(t *testing.T) {
-	c := servertest.Start(t, "--enable-debug-command", "yes", "--latency-monitor-threshold", "1").Client(t)
-	if text := c.Text("LATENCY", "DOCTOR"); !strings.Contains(text, "Nothing has taken 1 ms") {
+	c := servertest.Start(t, "--enable-debug-command", "yes", "--latency-monitor-threshold", "60000").Client(t)
+	if text := c.Text("LATENCY", "DOCTOR"); !strings.Contains(text, "Nothing has taken 60000 ms") {
 		t.Errorf("LATENCY DOCTOR without samples: %s", text)
 	}
-	c.Must("OK", "DEBUG", "SLEEP", "0.005")
+	// On a busy machine anything can take a millisecond, so the threshold is that low only for a transaction.
+	c.Must("OK", "MULTI")
+	c.Must("QUEUED", "CONFIG", "SET", "latency-monitor-threshold", "1")
+	c.Must("QUEUED", "DEBUG", "SLEEP", "0.005")
+	c.Must("QUEUED", "CONFIG", "SET", "latency-monitor-threshold", "60000")
+	c.Do("EXEC")
 	graph := c.Text("LATENCY", "GRAPH", "command")
 	for _, want := range []string{"command - high ", " (all time high ", strings.Repeat("-", 80)} {
 		if !strings.Contains(graph, want) {
