@@ -164,7 +164,8 @@ func (l location) list() ([]control.Listing, error) {
 	return listings, err
 }
 
-// settle waits until the archive covers all writes to a primary so far.
+// settle waits until the archive's log covers all writes to a primary so far. A base alone does not
+// count: it can be stored before the log that leads to it, and is a range of one instant until then.
 func (l location) settle(primary *servertest.Client) (listing control.Listing) {
 	l.t.Helper()
 	now, err := time.Parse(time.RFC3339, moment())
@@ -176,7 +177,8 @@ func (l location) settle(primary *servertest.Client) (listing control.Listing) {
 			return err
 		}
 		listing = listings[0]
-		return unless(listing.Ranges[len(listing.Ranges)-1].To.After(now), listing)
+		last := listing.Ranges[len(listing.Ranges)-1]
+		return unless(last.To.After(now) && last.To.After(last.From), listing)
 	})
 	return listing
 }
