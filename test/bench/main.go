@@ -106,7 +106,7 @@ func main() {
 		log.Fatalf("bench: %v", err)
 	}
 	fmt.Print(report.text())
-	if report.failed() {
+	if report.failed() || report.incomplete {
 		os.Exit(1)
 	}
 }
@@ -139,7 +139,7 @@ func (c config) quickestWith(args ...string) []program {
 	return programs
 }
 
-// run measures the parts, and calls save after each.
+// run measures the parts, and calls save after each. One that fails does not cost the figures of the others.
 func run(cfg config, ours string, others []string, save func(*report) error) (*report, error) {
 	path, err := filepath.Abs(ours)
 	if err != nil {
@@ -165,7 +165,12 @@ func run(cfg config, ours string, others []string, save func(*report) error) (*r
 		if !slices.Contains(cfg.only, part.name) {
 			continue
 		}
-		if err := errors.Join(part.measure(cfg, r), save(r)); err != nil {
+		log.Printf("bench: measuring %s", part.name)
+		if err := part.measure(cfg, r); err != nil {
+			log.Printf("bench: %v", err)
+			r.notes, r.incomplete = append(r.notes, fmt.Sprintf("Rows of the part %q are missing: %v.", part.name, err)), true
+		}
+		if err := save(r); err != nil {
 			return nil, err
 		}
 	}

@@ -28,9 +28,10 @@ func (r row) missed() bool {
 func (r row) behind() bool { return r.peer != "" && r.ratio > 1 }
 
 type report struct {
-	machine string
-	rows    []row
-	notes   []string
+	incomplete bool // a part has failed
+	machine    string
+	rows       []row
+	notes      []string
 }
 
 func (r *report) failed() bool {

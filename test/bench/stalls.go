@@ -26,6 +26,8 @@ const (
 	stallKeys  = 1_000_000
 	// keysExpireIn is long enough for the slowest server to take all keys in.
 	keysExpireIn = 6 * time.Second
+	// keysGoneWithin is ample: Valkey can take more than a minute for the fields of a hash.
+	keysGoneWithin = 5 * time.Minute
 )
 
 var stalls = []stall{
@@ -96,7 +98,7 @@ func waitUntilEmpty(s *server) error {
 	}
 	defer func() { _ = conn.Close() }()
 	replies := bufio.NewReader(conn)
-	for range 600 {
+	for deadline := time.Now().Add(keysGoneWithin); time.Now().Before(deadline); {
 		if _, err := conn.Write([]byte("DBSIZE\r\n")); err != nil {
 			return err
 		}
@@ -109,7 +111,7 @@ func waitUntilEmpty(s *server) error {
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
-	return errors.New("a minute after their time, expired keys are still there")
+	return fmt.Errorf("after %v, expired keys are still there", keysGoneWithin)
 }
 
 // measureStalls compares the longest time that a GET of another client takes meanwhile, for
