@@ -45,7 +45,7 @@ func TestDeployed(t *testing.T) {
 	if *deployedRounds < 2 {
 		t.Fatal("-deployed.rounds: a confidence interval needs at least 2")
 	}
-	report := deployed.Report{Plan: deployed.Plan{Rounds: *deployedRounds, Burst: 200 * time.Millisecond, Keys: 1_000_000, Cache: 256 << 20,
+	report := deployed.Report{Plan: deployed.Plan{Rounds: *deployedRounds, Repeats: 4, Burst: 200 * time.Millisecond, Keys: 1_000_000, Cache: 256 << 20,
 		Rest: 10 * time.Second, Failovers: *deployedFailovers, Rows: rows}}
 	if testing.Short() {
 		report.Plan = deployed.Plan{Rounds: 3, Burst: 100 * time.Millisecond, Keys: 100_000, Cache: 96 << 20, Failovers: 1, Rows: rows}

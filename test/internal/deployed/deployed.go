@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -36,13 +37,24 @@ func (s Setup) String() string {
 
 // A Plan says how much is measured in each setup.
 type Plan struct {
-	Rounds    int            // of each workload; at least 2
+	Rounds    int            // in a batch of each workload; at least 2
+	Repeats   int            // how many more batches a workload may get while its figures are too noisy
 	Burst     time.Duration  // how long a contestant is under load in a round
 	Keys      int            // for the memory measurement
 	Cache     int            // maxmemory of the full cache, in bytes
 	Rest      time.Duration  // in which allocators return what a load has left
 	Failovers int            // for each kind of fault
 	Rows      *regexp.Regexp // selects among the workloads, the faults and "p99", by name
+}
+
+// inBatches calls batch, which adds samples and returns the ratios over all of them, until none of those is noise.
+// Only the width of the intervals decides, not who is ahead.
+func (p Plan) inBatches(batch func() ([]ratio, error)) error {
+	for left := p.Repeats; ; left-- {
+		if ratios, err := batch(); err != nil || left == 0 || !slices.ContainsFunc(ratios, ratio.noise) {
+			return err
+		}
+	}
 }
 
 // A Report collects measurements. Wherever it has one for each contestant, Lockstep's is the first.

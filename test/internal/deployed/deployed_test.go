@@ -35,6 +35,26 @@ func TestRatios(t *testing.T) {
 	}
 }
 
+func TestOnlyNoiseGetsMoreBatches(t *testing.T) {
+	ahead, behind, noisy := ratio{0.5, 0.1}, ratio{2, 0.1}, ratio{1, 0.9}
+	for name, batches := range map[string][][]ratio{
+		"a clear loss stands":       {{ahead, behind}},
+		"one noisy ratio is enough": {{ahead, noisy}, {ahead, behind}},
+		"repeats are bounded":       {{noisy}, {noisy}, {noisy}},
+	} {
+		ran := 0
+		err := Plan{Repeats: 2}.inBatches(func() ([]ratio, error) {
+			if ran++; ran > len(batches) {
+				return nil, errors.New("one too many")
+			}
+			return batches[ran-1], nil
+		})
+		if err != nil || ran != len(batches) {
+			t.Errorf("%s: %d batches (%v), want %d", name, ran, err, len(batches))
+		}
+	}
+}
+
 func TestTheLedgerFindsTheGapAndLostWrites(t *testing.T) {
 	var l ledger
 	l.acknowledge("1", time.Unix(100, 0))

@@ -51,21 +51,9 @@ func (r *Report) measureLatency(ctx context.Context, setup Setup, all []*Contest
 	}
 	var rows []latencyRow
 	for _, rewrite := range []bool{true, false} { // after a rewrite none is due for long
-		length := r.Plan.Burst
-		if rewrite {
-			length *= 3
-		}
-		p99 := [2][][]float64{make([][]float64, len(all)), make([][]float64, len(all))}
-		for range r.Plan.Rounds {
-			for _, i := range rand.Perm(len(all)) {
-				seen, err := loops[i].round(ctx, length, rewrite)
-				if err != nil {
-					return fmt.Errorf("%s: %w", all[i].Name, err)
-				}
-				for command := range p99 {
-					p99[command][i] = append(p99[command][i], percentile99(seen[command]))
-				}
-			}
+		p99, err := r.Plan.sampleLatency(ctx, loops, rewrite)
+		if err != nil {
+			return err
 		}
 		for i, command := range fixedCommands {
 			rows = append(rows, latencyRow{setup, command, rewrite, p99[i]})
@@ -73,6 +61,30 @@ func (r *Report) measureLatency(ctx context.Context, setup Setup, all []*Contest
 	}
 	r.latencies = append(r.latencies, rows...)
 	return nil
+}
+
+// sampleLatency returns the p99 by command, contestant and round.
+func (p Plan) sampleLatency(ctx context.Context, loops []*openLoop, rewrite bool) ([2][][]float64, error) {
+	length := p.Burst
+	if rewrite {
+		length *= 3
+	}
+	p99 := [2][][]float64{make([][]float64, len(loops)), make([][]float64, len(loops))}
+	err := p.inBatches(func() ([]ratio, error) {
+		for range p.Rounds {
+			for _, i := range rand.Perm(len(loops)) {
+				seen, err := loops[i].round(ctx, length, rewrite)
+				if err != nil {
+					return nil, fmt.Errorf("%s: %w", loops[i].to.Name, err)
+				}
+				for command := range p99 {
+					p99[command][i] = append(p99[command][i], percentile99(seen[command]))
+				}
+			}
+		}
+		return []ratio{againstLowest(p99[0]), againstLowest(p99[1])}, nil
+	})
+	return p99, err
 }
 
 // percentile99 is in milliseconds.

@@ -100,23 +100,40 @@ func (r *Report) measureLoad(ctx context.Context, setup Setup, w workload, all [
 		}
 		drivers = append(drivers, d)
 	}
-	for range r.Plan.Rounds {
+	row := loadRow{setup: setup, workload: w, cpu: make([][]float64, len(all)), rate: make([][]float64, len(all))}
+	err := r.Plan.inBatches(func() (ratios []ratio, _ error) {
+		if err := r.Plan.sendBatch(ctx, drivers); err != nil {
+			return nil, err
+		}
+		for i, d := range drivers {
+			row.cpu[i], row.rate[i] = d.micros, d.rate
+		}
+		for _, m := range metrics {
+			ratios = append(ratios, m.of(row))
+		}
+		return ratios, nil
+	})
+	if err == nil {
+		r.loads = append(r.loads, row)
+	}
+	return err
+}
+
+func (p Plan) sendBatch(ctx context.Context, drivers []*driver) error {
+	for range p.Rounds {
 		// In a fixed order one contestant would always inherit the same other's dirty pages.
 		for _, i := range rand.Perm(len(drivers)) {
-			if err := drivers[i].burst(ctx, r.Plan.Burst); err != nil {
-				return fmt.Errorf("%s: %w", all[i].Name, err)
+			if err := drivers[i].burst(ctx, p.Burst); err != nil {
+				return fmt.Errorf("%s: %w", drivers[i].to.Name, err)
 			}
 		}
 	}
 	time.Sleep(time.Second) // the fsync of the last burst belongs to its cost
-	row := loadRow{setup: setup, workload: w}
 	for _, d := range drivers {
 		if err := d.chargeCPU(); err != nil {
 			return err
 		}
-		row.cpu, row.rate = append(row.cpu, d.micros), append(row.rate, d.rate)
 	}
-	r.loads = append(r.loads, row)
 	return nil
 }
 
@@ -128,7 +145,7 @@ type driver struct {
 	requests []request
 
 	charged      time.Duration // the contestant's CPU time when the last burst began
-	commands     float64       // of the last burst
+	commands     float64       // of the last burst, until it is charged
 	micros, rate []float64     // as in loadRow
 }
 
@@ -146,7 +163,7 @@ func (d *driver) chargeCPU() error {
 	if d.commands > 0 {
 		d.micros = append(d.micros, float64((now-d.charged).Microseconds())/d.commands)
 	}
-	d.charged = now
+	d.charged, d.commands = now, 0
 	return err
 }
 
