@@ -247,11 +247,10 @@ func (m *member) caughtUp(primary *member) {
 	m.until(fmt.Sprintf("the replica has %d bytes", want), func(st *instance.Status) bool { return st.Offset != nil && *st.Offset >= want })
 }
 
+// verdict waits for a status with this verdict. Clients can notice a change before the server publishes it.
 func (m *member) verdict(want instance.WriteVerdict) {
 	m.t.Helper()
-	if got := m.status(); got.Writes != want {
-		m.t.Errorf("writes are %s, want %s; status %s", got.Writes, want, spell(got))
-	}
+	m.until("writes are "+string(want), func(st *instance.Status) bool { return st.Writes == want })
 }
 
 // freeze stops the process and waits until none of its threads runs any more.

@@ -124,21 +124,21 @@ func TestIsolatedPrimaryStops(t *testing.T) {
 	m := c.start("demo-1")
 	m.promote(1, 3)
 	client := m.Client(t)
-	servertest.Until(t, "the operator's grant lets writes through", func() error {
+	granted := func() error {
 		m.grant(1)
 		if accepted, reply := trySet(client, "key", "value"); !accepted {
 			client = m.Client(t)
 			return fmt.Errorf("refused: %v", reply)
 		}
 		return nil
-	})
+	}
+	servertest.Until(t, "the operator's grant lets writes through", granted)
 	untilRefused(t, client)
 	m.verdict(instance.WritesLeaseExpired)
 	if reply := m.Client(t).Do("SET", "key", "value"); !refused(reply, "READONLY") {
 		t.Errorf("on a new connection: %v", reply)
 	}
-	m.grant(1)
-	m.verdict(instance.WritesAllowed)
+	servertest.Until(t, "the next grant lets writes through again", granted)
 }
 
 // TestReplicasKeepThePrimaryGoing: without the operator, as long as a majority is
