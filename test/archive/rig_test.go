@@ -164,8 +164,14 @@ func (l location) list() ([]control.Listing, error) {
 	return listings, err
 }
 
-// settle waits until the archive's log covers all writes to a primary so far. A base alone does not
-// count: it can be stored before the log that leads to it, and is a range of one instant until then.
+// logPasses reports whether the archive's log goes beyond a time. A base alone does not count: it can
+// be stored before the log that leads to it, and is a range of one instant until then.
+func logPasses(ranges []control.Range, at time.Time) bool {
+	last := ranges[len(ranges)-1]
+	return last.To.After(at) && last.To.After(last.From)
+}
+
+// settle waits until the archive's log covers all writes to a primary so far.
 func (l location) settle(primary *servertest.Client) (listing control.Listing) {
 	l.t.Helper()
 	now, err := time.Parse(time.RFC3339, moment())
@@ -177,8 +183,7 @@ func (l location) settle(primary *servertest.Client) (listing control.Listing) {
 			return err
 		}
 		listing = listings[0]
-		last := listing.Ranges[len(listing.Ranges)-1]
-		return unless(last.To.After(now) && last.To.After(last.From), listing)
+		return unless(logPasses(listing.Ranges, now), listing)
 	})
 	return listing
 }

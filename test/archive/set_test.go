@@ -55,7 +55,7 @@ func (set archivedSet) now() string {
 		c, goal := s.Client(), time.Now()
 		a.until("it is current", func(st control.Status) bool {
 			c.Do("PUBLISH", "tick", "")
-			return st.Ranges[len(st.Ranges)-1].To.After(goal)
+			return logPasses(st.Ranges, goal)
 		})
 	}
 	return "--until=" + at
