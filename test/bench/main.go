@@ -106,7 +106,7 @@ func main() {
 		log.Fatalf("bench: %v", err)
 	}
 	fmt.Print(report.text())
-	if report.failed() || report.incomplete {
+	if report.failed() {
 		os.Exit(1)
 	}
 }

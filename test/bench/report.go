@@ -40,7 +40,7 @@ func (r *report) failed() bool {
 			return true
 		}
 	}
-	return false
+	return r.incomplete
 }
 
 // A section is a part of the table. What needs work comes first.
