@@ -199,6 +199,23 @@ func TestTheRoomThatAFullVolumeAsksForGoesToANewBase(t *testing.T) {
 	}
 }
 
+// TestAWriteInFlightCountsOnce: it was missing from the free space and still pending, so the server refused
+// writes on a volume that had room.
+func TestAWriteInFlightCountsOnce(t *testing.T) {
+	t.Parallel()
+	disk := &servertest.Disk{}
+	m := newCluster(t, longLease).startOn("demo-1", disk, "--dir", smallVolume(t), "--appendonly", "yes", "--appendfsync", "always", "--rdbcompression", "no")
+	m.promote(1, 1)
+	m.until("it has its log, and has looked at its volume", func(st *instance.Status) bool { return st.Log != nil && st.Volume != nil })
+	release := disk.Hang("sync")
+	defer release()
+	m.Client(t).Send("SET", "key", strings.Repeat("v", 5<<20))
+	m.until("it has seen the write on the volume", func(st *instance.Status) bool { return st.Volume.FreeBytes < 3<<20 })
+	if status := m.Client(t).Info("persistence")["aof_last_write_status"]; status != "ok" {
+		t.Errorf("aof_last_write_status is %s:\n%s", status, m.Log())
+	}
+}
+
 // TestAServerStaysForWritesThatOnlySharedMemoryHas: on a full volume a start cannot add them to the file.
 func TestAServerStaysForWritesThatOnlySharedMemoryHas(t *testing.T) {
 	dir := smallVolume(t)

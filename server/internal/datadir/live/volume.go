@@ -23,6 +23,17 @@ type volume struct {
 	asking     bool
 }
 
+// setFree records the free bytes, and what the log took at that moment. Any part of the pending writes may be on
+// the volume already. So space that has gone since the last look is put down to them first, and only then to other
+// files. Otherwise a write would count twice, and the volume could seem full.
+func (v *volume) setFree(free, baseBytes int64, p aof.Progress) {
+	log := p.BacklogBytes + baseBytes + p.TailBytes + p.PreallocatedBytes
+	if gone := v.free + v.log - free - log; gone > 0 && p.Err == nil {
+		log += min(gone, p.PendingBytes)
+	}
+	v.free, v.log = free, log
+}
+
 // volumePeriod is the time between two looks at the volume.
 const volumePeriod = 10 * time.Second
 
@@ -46,9 +57,8 @@ func (l *Log) WatchVolume() {
 			if !steady || l.files != log || w.began != lastRewrite {
 				v.asked = 0 // the answer may be about other files than the log has now
 			} else if err == nil {
-				v.size, v.free, v.next = int64(st.Blocks)*st.Frsize, int64(st.Bavail)*st.Frsize, l.nextSnapshot()
-				v.log = p.BacklogBytes + w.baseBytes + p.TailBytes + p.PreallocatedBytes
-				v.files = files
+				v.size, v.next, v.files = int64(st.Blocks)*st.Frsize, l.nextSnapshot(), files
+				v.setFree(int64(st.Bavail)*st.Frsize, w.baseBytes, p)
 				l.ApplyLimits()
 				l.fitBacklog()
 				l.guardRoom()
