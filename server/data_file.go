@@ -76,7 +76,7 @@ func (s *Server) lockDataFile() error {
 	if s.dataFile.path() == path {
 		return nil
 	}
-	return s.lockedDataFile(durable.Acquire(path))
+	return s.lockedDataFile(s.files.locks.Acquire(path))
 }
 
 // path is that of the data file that is locked; "": none is.
@@ -114,7 +114,7 @@ func (s *Server) mayWriteData() error { return s.dataFile.taken }
 func (s *Server) retryDataFile() (lock func() error, take func(error)) {
 	path, held := s.snapshotPath(), (*durable.Lock)(nil)
 	lock = func() (err error) {
-		held, err = durable.Acquire(path)
+		held, err = s.files.locks.Acquire(path)
 		return err
 	}
 	take = func(err error) {

@@ -23,7 +23,7 @@ import (
 
 // fileNeed is something that a command needs from files. Equal needs are the same thing.
 type fileNeed interface {
-	meet() fileFound // runs outside the reactor
+	meet(locks *durable.Holder) fileFound // runs outside the reactor
 }
 
 // fileFound is how a need was met.
@@ -48,7 +48,7 @@ type usersFound struct {
 	err     error
 }
 
-func (n usersNeeded) meet() fileFound {
+func (n usersNeeded) meet(*durable.Holder) fileFound {
 	content, err := accounts.File(n).Read()
 	return usersFound{content, err}
 }
@@ -63,7 +63,7 @@ type certificatesFound struct {
 	err error
 }
 
-func (n certificatesNeeded) meet() fileFound {
+func (n certificatesNeeded) meet(*durable.Holder) fileFound {
 	set, err := tlsconf.Load(tlsconf.Settings(n))
 	return certificatesFound{set, err}
 }
@@ -81,7 +81,7 @@ type dataFileFound struct {
 	err   error // of durable.Acquire
 }
 
-func (n dataFileNeeded) meet() fileFound {
+func (n dataFileNeeded) meet(locks *durable.Holder) fileFound {
 	info, err := os.Stat(n.dir)
 	switch {
 	case err != nil:
@@ -89,7 +89,7 @@ func (n dataFileNeeded) meet() fileFound {
 	case !info.IsDir():
 		return dataFileFound{noDir: syscall.ENOTDIR}
 	}
-	lock, err := durable.Acquire(n.path())
+	lock, err := locks.Acquire(n.path())
 	return dataFileFound{lock: lock, err: err}
 }
 
@@ -122,15 +122,9 @@ func (s *Server) awaitsFiles(c *conn, spec *command.Spec, args [][]byte) bool {
 		if c.files == nil {
 			c.files = &filesMet{found: map[fileNeed]fileFound{}}
 		}
-		if _, met := c.files.found[need]; met {
-			continue
+		if _, met := c.files.found[need]; !met && !slices.Contains(missing, need) {
+			missing = append(missing, need)
 		}
-		if file, is := need.(dataFileNeeded); is && file.path() == s.dataFile.path() {
-			// A transaction leaves the present data file, and comes back to it.
-			c.files.found[need] = dataFileFound{lock: s.dataFile.lock.Share()}
-			continue
-		}
-		missing = append(missing, need)
 	}
 	if len(missing) == 0 {
 		return false
@@ -143,7 +137,7 @@ func (s *Server) awaitsFiles(c *conn, spec *command.Spec, args [][]byte) bool {
 	found := make([]fileFound, len(missing))
 	s.onFiles(func() error {
 		for i, need := range missing {
-			found[i] = need.meet()
+			found[i] = need.meet(&s.files.locks)
 		}
 		return nil
 	}, func(error) {

@@ -5,6 +5,7 @@ import (
 	"os"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/durable"
 )
 
 // fileWork is what the server does with files beside its log and its snapshots. The jobs run outside the
@@ -13,6 +14,8 @@ import (
 type fileWork struct {
 	commands fileQueue // users, configuration, certificates and locks, which may be on any volume
 	data     fileQueue // opens, names and removes snapshots that are loaded
+
+	locks durable.Holder // of data files; a save keeps that of a file which the server has left
 }
 
 // fileQueue runs one job after the other, so that of two ACL SAVE the later one wins.

@@ -264,3 +264,17 @@ func TestFlushallAsksForNoSaveToAnothersFile(t *testing.T) {
 	replica.Client(t).AwaitInfo("replication", "master_link_status", "up") // a save that is due goes first
 	c.Must("OK", "SET", "k", "v")
 }
+
+// TestAServerReturnsToTheFileOfItsOwnSave: it took the lock of that save for another server's.
+func TestAServerReturnsToTheFileOfItsOwnSave(t *testing.T) {
+	dir := t.TempDir()
+	i := servertest.Start(t, "--dir", dir, "--save", "", "--enable-protected-configs", "yes", "--enable-debug-command", "yes")
+	c := i.Client(t)
+	c.Must("OK", "DEBUG", "POPULATE", "200000")
+	c.Must("Background saving started", "BGSAVE")
+	c.Must("OK", "CONFIG", "SET", "dbfilename", "other.rdb")
+	c.Must("OK", "CONFIG", "SET", "dbfilename", "dump.rdb")
+	c.AwaitInfo("persistence", "rdb_bgsave_in_progress", "0")
+	i.Stop(t)
+	servertest.Start(t, "--dir", dir, "--save", "").Client(t).Must("200000", "DBSIZE")
+}
