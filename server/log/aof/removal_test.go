@@ -113,3 +113,47 @@ func TestCloseSyncsFirstAndThenWaitsForTheRemoval(t *testing.T) {
 		}
 	})
 }
+
+// A process may be killed between renaming its manifest and syncing the directory. The next one makes room by
+// that manifest, and a power loss must not bring back the old one without its files.
+func TestAStartRemovesNothingByAManifestThatIsNotSynced(t *testing.T) {
+	for seed := range uint64(32) {
+		synctest.Test(t, func(t *testing.T) {
+			m := newMemFS(rand.New(rand.NewPCG(seed, 1)))
+			w := Where{FS: m, Dir: "/d", Name: "a"}
+			l := begun(w)
+			rewrite := l.BeginRewrite(commit(l, 1000))
+			at := commit(l, 1000)
+			if err := (&story{fs: m}).save(rewrite.Path(), nil); err != nil {
+				t.Fatal(err)
+			}
+			m.failWith(func(operation string) error {
+				m.dead = operation == "rename"
+				return nil
+			})
+			rewrite.End(true, func(error) {})
+			_ = l.Close() // it can only end its goroutine
+
+			m = m.crash(false)
+			w.FS = m
+			_, end, err := replayed(t, w)
+			if err != nil {
+				t.Fatal(err)
+			}
+			found, _ := w.Find() // replayed has checked that
+			m.failWrites(0)
+			l = New(Options{Where: w, Retry: time.Second, MaxWaiting: 64 << 20}, found)
+			l.Continue(end, at, func(error) {})
+			synctest.Wait()
+			if names, _ := m.List(w.Dir); slices.Contains(names, w.tailName(1)) {
+				t.Errorf("the start has made no room: %q", names)
+			}
+
+			w.FS = m.crash(true)
+			_ = l.Close()
+			if _, end, err := replayed(t, w); err != nil || end.Offset != at.Offset {
+				t.Errorf("seed %d: replayed to %d, want %d: %v", seed, end.Offset, at.Offset, err)
+			}
+		})
+	}
+}

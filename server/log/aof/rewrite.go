@@ -281,6 +281,11 @@ func (w *writer) resume(seq int64, end End, position Position, waits func(error)
 	if err := w.unlisted(w.files); err != nil {
 		return err
 	}
+	// The process before may have been killed before its last manifest was durable. A loss of power would
+	// bring an older one back, whose files this one calls waste.
+	if err := w.FS.SyncDir(w.Dir); err != nil {
+		return fmt.Errorf("sync %s: %w", w.Dir, err)
+	}
 	if torn := end.Torn; torn != nil {
 		if err := w.FS.Truncate(torn.File, torn.At); err != nil {
 			return fmt.Errorf("cut %s: %w", torn.File, err)
