@@ -8,8 +8,11 @@ import (
 	"io"
 	"math/rand/v2"
 	"path/filepath"
+	"slices"
 	"strings"
+	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/replication"
@@ -41,6 +44,8 @@ type story struct {
 type named struct {
 	from int64
 	id   string
+	// unused: the start that chose it has failed. A file may have the name, but no command does.
+	unused bool
 }
 
 // mayBeNamed reports whether a log that ends at an offset can have a name: that of the last command, or
@@ -48,7 +53,7 @@ type named struct {
 func (s *story) mayBeNamed(id string, offset int64) bool {
 	may := false
 	for _, n := range s.names {
-		if n.from < offset {
+		if n.from < offset && !n.unused {
 			may = n.id == id
 		} else if n.from == offset {
 			may = may || n.id == id
@@ -69,7 +74,7 @@ func (s *story) failed(format string, args ...any) {
 func (s *story) newHistory() replication.History {
 	s.ids++
 	id := fmt.Sprintf("%040x", s.ids)
-	s.names = append(s.names, named{s.position.Offset, id})
+	s.names = append(s.names, named{from: s.position.Offset, id: id})
 	return s.position.History.Promoted(id, s.position.Offset)
 }
 
@@ -148,7 +153,12 @@ func (s *story) live(l *Log, sure promise) promise {
 	}
 	var rewriting *Rewrite
 	var snapshot []byte
+	// Left to the scheduler, the log's goroutine would hardly ever keep up on a busy machine.
+	lead := []int{1, 4, 1000}[s.rand.IntN(3)]
 	for !s.died() {
+		if s.rand.IntN(lead) == 0 {
+			synctest.Wait()
+		}
 		switch n := s.rand.IntN(40); {
 		case n < 30:
 			for range 1 + s.rand.IntN(4) {
@@ -160,6 +170,9 @@ func (s *story) live(l *Log, sure promise) promise {
 			}
 			if _, kept := l.Commit(); kept {
 				sure.process = s.position.Offset
+				if s.rand.IntN(30) == 0 { // other deaths come only when the disk is used
+					s.die()
+				}
 			}
 			if s.rand.IntN(4) == 0 { // somebody waits for a reply
 				want := s.position.Offset
@@ -292,6 +305,9 @@ func (s *story) start(atLeast int64) *Log {
 		if _, err := fmt.Sscanf(string(p), string(mark)+"%d", &at); err != nil {
 			s.failed("the base is %q: %v", p, err)
 		}
+		if at > int64(len(s.stream)) {
+			s.failed("the base is of offset %d, and the stream ends at %d: %v", at, len(s.stream), found.files)
+		}
 		from = int64(len(p))
 	}
 	end, err := found.Replay(from, func(p Piece) error {
@@ -319,15 +335,26 @@ func (s *story) start(atLeast int64) *Log {
 	if end.Torn != nil {
 		s.tell("%v", end.Torn)
 	}
-	s.stream = s.stream[:at]
-	for len(s.names) > 0 && s.names[len(s.names)-1].from > at {
-		s.names = s.names[:len(s.names)-1]
-	}
 	s.position = Position{History: end.History, Offset: at, DB: s.position.DB}
 	s.position.History = s.newHistory()
-	s.makeMortal()
+	if s.rand.IntN(3) == 0 {
+		defer s.makeMortal() // some starts must succeed, or files pile up until none does
+	} else {
+		s.makeMortal()
+	}
 	l := New(s.options(), found)
-	l.Continue(end, s.position, func(error) {})
+	continued := make(chan error, 1)
+	l.Continue(end, s.position, func(err error) { continued <- err })
+	if err := <-continued; err != nil && !NoRoom(err) {
+		// Such a server ends before anybody has seen its data. What it has read may not have been synced,
+		// so after a power loss the next one can find more.
+		s.tell("the log does not go on at offset %d: %v", at, err)
+		s.names[len(s.names)-1].unused = true
+		s.die()
+		return l
+	}
+	s.stream = s.stream[:at]
+	s.names = slices.DeleteFunc(s.names, func(n named) bool { return n.from > at })
 	return l
 }
 
@@ -338,28 +365,32 @@ func TestNothingPromisedIsLostInCrashes(t *testing.T) {
 	for seed := range *seeds {
 		t.Run(fmt.Sprintf("seed %d", seed), func(t *testing.T) {
 			t.Parallel()
-			r := rand.New(rand.NewPCG(seed, 11))
-			s := &story{t: t, rand: r, fs: newMemFS(rand.New(rand.NewPCG(seed, 12))), memory: newMemMemory()}
-			s.position.History = s.newHistory()
-			sure, most, fromMemory := promise{}, int64(0), 0
-			for i := range *crashes {
-				s.before, s.lines = s.lines, []string{fmt.Sprintf("crash %d of seed %d", i, seed)}
-				end := death(r.IntN(3))
-				sure = s.live(s.start(sure.process), sure).after(end)
-				s.tell("it dies (%v) at offset %d, of which %d are promised", end, s.position.Offset, sure.process)
-				s.fs = s.fs.crash(end == powerLoss)
-				if end != kill {
-					s.memory = newMemMemory()
-				}
-				if sure.process > sure.memory {
-					fromMemory++
-				}
-				most = max(most, sure.process)
-			}
-			if most == 0 || s.back == 0 || fromMemory == 0 {
-				t.Errorf("%d bytes were promised, %d times from memory, and %d read back: the test tests nothing", most, fromMemory, s.back)
-			}
+			synctest.Test(t, func(t *testing.T) { crashRepeatedly(t, seed) })
 		})
+	}
+}
+
+func crashRepeatedly(t *testing.T, seed uint64) {
+	r := rand.New(rand.NewPCG(seed, 11))
+	s := &story{t: t, rand: r, fs: newMemFS(rand.New(rand.NewPCG(seed, 12))), memory: newMemMemory()}
+	s.position.History = s.newHistory()
+	sure, most, fromMemory := promise{}, int64(0), 0
+	for i := range *crashes {
+		s.before, s.lines = s.lines, []string{fmt.Sprintf("crash %d of seed %d", i, seed)}
+		end := death(r.IntN(3))
+		sure = s.live(s.start(sure.process), sure).after(end)
+		s.tell("it dies (%v) at offset %d, of which %d are promised", end, s.position.Offset, sure.process)
+		s.fs = s.fs.crash(end == powerLoss)
+		if end != kill {
+			s.memory = newMemMemory()
+		}
+		if sure.process > sure.memory {
+			fromMemory++
+		}
+		most = max(most, sure.process)
+	}
+	if most == 0 || s.back == 0 || fromMemory == 0 {
+		t.Errorf("%d bytes were promised, %d times from memory, and %d read back: the test tests nothing", most, fromMemory, s.back)
 	}
 }
 
@@ -373,10 +404,13 @@ func (s *story) makeMortal() {
 	if s.rand.IntN(3) > 0 {
 		return
 	}
-	s.fs.fail = func(string) error {
-		if s.fs.rand.IntN(12) == 0 {
-			return errFull
+	s.fs.fail = func(op string) error {
+		switch {
+		case s.fs.rand.IntN(12) > 0:
+			return nil
+		case op == "write" && s.fs.rand.IntN(2) == 0:
+			return syscall.ENOSPC
 		}
-		return nil
+		return errFull
 	}
 }
