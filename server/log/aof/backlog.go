@@ -35,7 +35,7 @@ func (w *writer) backlog() []pastSegment {
 			continue
 		}
 		n := 0
-		for n < len(w.past)-1 && w.past[n].seq < e.seq {
+		for n < len(w.past) && w.past[n].seq < e.seq {
 			n++
 		}
 		return w.past[:n]

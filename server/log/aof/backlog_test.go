@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"testing"
 	"testing/synctest"
+	"time"
 )
 
 // withBacklog is a log with three files of some 1,000 bytes before its base.
@@ -158,4 +159,40 @@ func TestAFileLeavesTheWindowBeforeTheDisk(t *testing.T) {
 			t.Errorf("the window began at %d, at %d during the removal, and at %d when that had failed", before, during, l.First())
 		}
 	})
+}
+
+// The newest file is not in the window of a start if it is empty, so the backlog is all that the window has.
+func TestAStartOnAFullDiskGivesUpAllOfTheBacklog(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		before, m := withBacklog(t)
+		m = m.crash(false)
+		w := before.o.Where
+		w.FS = m
+		m.failWith(func(op string) error {
+			if op == "write" && m.names[w.path(w.tailName(3))] != nil {
+				return syscall.ENOSPC
+			}
+			return nil
+		})
+		l := resumed(t, w)
+		defer l.Close()
+		at := commit(l, 10)
+		if _, end, err := replayed(t, w); err != nil || end.Offset != at.Offset {
+			t.Errorf("replayed to %d, want %d: %v; %+v", end.Offset, at.Offset, err, l.Progress())
+		}
+	})
+}
+
+// resumed goes on with the log that is there. It is for a bubble of synctest.
+func resumed(t *testing.T, w Where) *Log {
+	t.Helper()
+	_, end, err := replayed(t, w)
+	if err != nil {
+		t.Fatal(err)
+	}
+	found, _ := w.Find() // replayed has checked that
+	l := New(Options{Where: w, Policy: Always, Retry: time.Second, MaxWaiting: 64 << 20}, found)
+	l.Continue(end, end.Position, func(error) {})
+	synctest.Wait()
+	return l
 }

@@ -136,15 +136,8 @@ func TestAStartRemovesNothingByAManifestThatIsNotSynced(t *testing.T) {
 
 			m = m.crash(false)
 			w.FS = m
-			_, end, err := replayed(t, w)
-			if err != nil {
-				t.Fatal(err)
-			}
-			found, _ := w.Find() // replayed has checked that
 			m.failWrites(0)
-			l = New(Options{Where: w, Retry: time.Second, MaxWaiting: 64 << 20}, found)
-			l.Continue(end, at, func(error) {})
-			synctest.Wait()
+			l = resumed(t, w)
 			if names, _ := m.List(w.Dir); slices.Contains(names, w.tailName(1)) {
 				t.Errorf("the start has made no room: %q", names)
 			}
