@@ -127,7 +127,7 @@ func (c *Client) inTurn(ctx context.Context, request func() LeaseRequest) (*Stat
 
 func (r FollowRequest) levelZero() FollowRequest {
 	r.Primary.Name, r.Zone, r.ReplicationID, r.Ancestors = "", "", "", ""
-	r.BootID, r.StatusSeq, r.ClusterUID = "", 0, ""
+	r.BootID, r.StatusSeq, r.ClusterUID, r.RepairAfter = "", 0, "", ""
 	return r
 }
 

@@ -116,6 +116,10 @@ type FollowRequest struct {
 	ReplicationID string `json:"replicationID,omitempty"`
 	Ancestors     string `json:"ancestors,omitempty"`
 	Zone          string `json:"zone,omitempty"` // as in PromoteRequest
+	// RepairAfter, when set, is the ID of a consistency check. If the replica differed in it, and has compared
+	// nothing since, it takes a full resync and then reports CheckState.RepairedAfter. Otherwise the field is
+	// ignored, so the request can be repeated. A request without it cancels a repair that has not replaced the data yet.
+	RepairAfter string `json:"repairAfter,omitempty"`
 	// ResyncFull makes the replica take a full resynchronization, each time it is sent.
 	//
 	// Deprecated: a replica asks for one by itself when its data cannot be continued.

@@ -175,6 +175,9 @@ type Status struct {
 	// Shard is nil from servers that cannot be part of a shard.
 	Shard *ShardState `json:"shard,omitempty"`
 
+	// Check is nil from servers that take no part in consistency checks.
+	Check *CheckState `json:"check,omitempty"`
+
 	Replicas []Replica `json:"replicas,omitempty"`
 	// SlowLinks are the replicas that fall behind, or whose full resync waits because they would.
 	SlowLinks []SlowLink `json:"slowLinks,omitempty"`

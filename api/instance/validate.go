@@ -214,10 +214,9 @@ func validLease(millis int64) error {
 	return nil
 }
 
-func validID(id string) bool {
-	if len(id) != idLength {
-		return false
-	}
+func validID(id string) bool { return len(id) == idLength && isHex(id) }
+
+func isHex(id string) bool {
 	for _, c := range []byte(id) {
 		if (c < '0' || c > '9') && (c < 'a' || c > 'f') {
 			return false
