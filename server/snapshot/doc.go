@@ -13,7 +13,6 @@
 // failure means.
 //
 //	snapshot.go  out: the cut, the walk, and how entries are encoded
-//	pace.go      how much CPU time the walk leaves to others
 //	compress.go  compresses strings beside the reactor
 //	buffers.go   memory that the sink has finished with
 //	sink.go      who receives the bytes

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/dataset"
+	"github.com/lockstep-db/lockstep/server/internal/pace"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/store"
@@ -26,6 +27,13 @@ type Owner struct {
 	CPU      CPU
 	// Discarded is told the size of each value that a Load has read, on the goroutine that reads; may be nil.
 	Discarded func(bytes int)
+}
+
+// CPU is the time on the processors that the process has used, and may use.
+type CPU struct {
+	Cores    float64              // seconds in a second; 0: there is no limit
+	Used     func() time.Duration // so far, by all threads
+	ByThread func() time.Duration // so far, by the one that calls; nil: the walk never rests
 }
 
 const (
@@ -67,7 +75,7 @@ type Snapshot struct {
 	aside   *pile // entries that are emitted meanwhile; nil: there are none
 	piled   int64 // bytes in buffers of piles
 
-	pace   pace
+	pace   pace.Pace
 	began  time.Duration
 	keys   int64
 	total  int64 // keys at the cut
@@ -88,7 +96,7 @@ func (o *Owner) Begin(opts Options, sink Sink, done func(error)) (*Snapshot, err
 		sn.enc.Later = true
 		sn.startCompression()
 	}
-	sn.pace.begin(o.CPU, o.Clock.Elapsed())
+	sn.pace.Begin(pace.CPU(o.CPU), o.Clock.Elapsed())
 	sn.timer = o.Reactor.After(0, sn.walk)
 	return sn, nil
 }
@@ -294,12 +302,12 @@ func (sn *Snapshot) walk() {
 		return
 	}
 	begin := sn.owner.Clock.Elapsed()
-	if pause := sn.pace.pause(begin); pause > 0 {
+	if pause := sn.pace.Pause(begin); pause > 0 {
 		sn.timer = sn.owner.Reactor.After(pause, sn.walk)
 		return
 	}
-	sn.pace.begins(begin)
-	slice, _ := sn.owner.Reactor.Share(sn.pace.slice()) // the pace knows better when to rest
+	sn.pace.SliceBegins(begin)
+	slice, _ := sn.owner.Reactor.Share(sn.pace.Slice()) // the pace knows better when to rest
 	if sn.compression != nil {
 		sn.compression.expect(slice)
 	}
@@ -312,7 +320,7 @@ func (sn *Snapshot) walk() {
 			return
 		}
 		if now := sn.owner.Clock.Elapsed(); now >= end {
-			sn.timer = sn.owner.Reactor.After(sn.pace.rest(now), sn.walk)
+			sn.timer = sn.owner.Reactor.After(sn.pace.Rest(now), sn.walk)
 			return
 		}
 		if sn.handed > handed && sn.heldUp() { // a long slice could hand on tens of megabytes

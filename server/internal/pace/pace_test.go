@@ -1,4 +1,4 @@
-package snapshot
+package pace
 
 import (
 	"testing"
@@ -10,15 +10,15 @@ import (
 func walked(cores, clients float64) (share float64, mostInPeriod time.Duration) {
 	const step, period, end = 100 * time.Microsecond, 100 * time.Millisecond, 10 * time.Second
 	var now, used, walking, next, inPeriod time.Duration
-	var p pace
-	p.begin(CPU{Cores: cores, Used: func() time.Duration { return used }}, now)
+	var p Pace
+	p.Begin(CPU{Cores: cores, Used: func() time.Duration { return used }}, now)
 	for ; now < end; now += step {
 		if now%period == 0 {
 			inPeriod = 0
 		}
 		spent := time.Duration(clients * float64(step))
 		if now >= next {
-			if pause := p.pause(now); pause > 0 {
+			if pause := p.Pause(now); pause > 0 {
 				next = now + pause
 			} else {
 				spent, walking = spent+step, walking+step
@@ -61,8 +61,8 @@ func TestTheWalkLeavesAPartOfTheAllowance(t *testing.T) {
 func TestTheWalkRestsWhileItsThreadHasToWaitForAProcessor(t *testing.T) {
 	const slice = 500 * time.Microsecond
 	var now, worked, rest time.Duration
-	var p pace
-	p.begin(CPU{ByThread: func() time.Duration { return worked }}, now)
+	var p Pace
+	p.Begin(CPU{ByThread: func() time.Duration { return worked }}, now)
 	for _, part := range []struct {
 		when        string
 		slices      int
@@ -76,10 +76,10 @@ func TestTheWalkRestsWhileItsThreadHasToWaitForAProcessor(t *testing.T) {
 		{"on a machine that is free again", 100, 0, 0, 0},
 	} {
 		for range part.slices {
-			p.begins(now)
+			p.SliceBegins(now)
 			worked += slice
 			now += slice + part.waits
-			rest = p.rest(now)
+			rest = p.Rest(now)
 			now += rest
 		}
 		if rest < part.least || rest > part.most {
@@ -90,13 +90,13 @@ func TestTheWalkRestsWhileItsThreadHasToWaitForAProcessor(t *testing.T) {
 
 func TestLateTimersDoNotSlowTheWalkOnABusyMachine(t *testing.T) {
 	var now, worked, rested time.Duration
-	var p pace
-	p.begin(CPU{ByThread: func() time.Duration { return worked }}, now)
+	var p Pace
+	p.Begin(CPU{ByThread: func() time.Duration { return worked }}, now)
 	for range 1000 {
-		p.begins(now)
+		p.SliceBegins(now)
 		worked += shortestSlice
 		now += shortestSlice + 2*paceWaited
-		rest := (p.rest(now) + time.Millisecond - 1).Truncate(time.Millisecond)
+		rest := (p.Rest(now) + time.Millisecond - 1).Truncate(time.Millisecond)
 		now, rested = now+rest, rested+rest
 	}
 	if off := (rested - paceRests*worked).Abs(); off > 2*time.Millisecond {

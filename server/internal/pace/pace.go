@@ -1,4 +1,6 @@
-package snapshot
+// Package pace decides how much CPU time a walk through the keyspace leaves to others. Snapshots and
+// consistency checks walk by it. It reads no clock: the reactor, which owns a Pace, passes the time.
+package pace
 
 import "time"
 
@@ -36,9 +38,9 @@ const (
 	scarceSlice   = 500 * time.Microsecond // while the allowance is used up
 )
 
-// pace has the walk pause when the process uses too much of its allowance, or other threads want to
+// Pace has the walk pause when the process uses too much of its allowance, or other threads want to
 // run.
-type pace struct {
+type Pace struct {
 	cpu      CPU
 	at, used time.Duration // the last look
 	left     time.Duration // of the allowance; negative: too much was used
@@ -49,15 +51,16 @@ type pace struct {
 	due           time.Duration // when the next slice was to begin
 }
 
-func (p *pace) begin(cpu CPU, now time.Duration) {
+// Begin starts a walk.
+func (p *Pace) Begin(cpu CPU, now time.Duration) {
 	p.cpu = cpu
 	if cpu.Cores > 0 {
 		p.at, p.used = now, cpu.Used()
 	}
 }
 
-// pause is how long the walk has to pause now.
-func (p *pace) pause(now time.Duration) time.Duration {
+// Pause is how long the walk has to pause now.
+func (p *Pace) Pause(now time.Duration) time.Duration {
 	if p.cpu.Cores <= 0 {
 		return 0
 	}
@@ -75,26 +78,26 @@ func (p *pace) pause(now time.Duration) time.Duration {
 	return time.Duration(float64(-p.left) / rate)
 }
 
-// slice is how long the walk keeps the reactor in a short turn. It takes more where clients use up the
+// Slice is how long the walk keeps the reactor in a short turn. It takes more where clients use up the
 // allowance: between its pauses it would hardly move otherwise.
-func (p *pace) slice() time.Duration {
+func (p *Pace) Slice() time.Duration {
 	if p.left < 0 {
 		return scarceSlice
 	}
 	return shortestSlice
 }
 
-// begins notes that a slice does.
-func (p *pace) begins(now time.Duration) {
+// SliceBegins notes the time at which a slice begins.
+func (p *Pace) SliceBegins(now time.Duration) {
 	if p.cpu.ByThread != nil {
 		p.began, p.worked = now, p.cpu.ByThread()
 	}
 }
 
-// rest is how long the walk rests after the slice that ends now. When more threads want to run than
+// Rest is how long the walk rests after the slice that ends now. When more threads want to run than
 // there are processors, the kernel makes those wait that always want to, and clients wait with the
 // reactor. A thread that sleeps now and then goes first.
-func (p *pace) rest(now time.Duration) time.Duration {
+func (p *Pace) Rest(now time.Duration) time.Duration {
 	if p.cpu.ByThread == nil {
 		return 0
 	}
