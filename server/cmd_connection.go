@@ -45,6 +45,9 @@ func (s *Server) cmdPing(call *command.Call) {
 	case 1:
 		call.Out.Simple("PONG")
 	case 2:
+		if call.FromPrimary {
+			s.streamPinged(call.Args[1])
+		}
 		call.Out.Bulk(call.Args[1])
 	default:
 		call.FailArity()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/dataset"
+	"github.com/lockstep-db/lockstep/server/internal/admit"
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
@@ -168,6 +169,20 @@ func (s *Server) debugReplicate(call *command.Call) {
 		call.Also(call.Args[2:]...)
 	}
 	call.Out.OK()
+}
+
+// debugDiverge executes a write that goes into no stream, as a fault would. It lets users and tests see a consistency check fail.
+func (s *Server) debugDiverge(call *command.Call) {
+	args := call.Args[2:]
+	spec, err := s.commands.Resolve(args, false)
+	if err != nil || !spec.Has(command.Write) || spec.Has(command.Blocking) {
+		call.Fail("ERR DEBUG DIVERGE takes a write command that does not block")
+		return
+	}
+	c, inner := session(call), s.newInvocation()
+	s.prepare(c, inner, args, call.DBIndex, 0)
+	inner.FromPrimary, inner.Unreplicated = true, true
+	s.execute(c, inner, admit.Decide(admit.Command{Entry: admit.Queued, Session: admit.FromStream, Flags: spec.Flags}, 0), spec)
 }
 
 // debugCrash ends the process as a crash would, without saving or telling anyone.

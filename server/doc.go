@@ -39,7 +39,8 @@
 //	scripting*.go   running a script, and what other clients may do meanwhile
 //	push.go      messages to clients that no request asked for
 //	parts_host.go, parts_client.go   the server and a connection as the packages see them that have
-//	             subscriptions, tracking, expiry, eviction, pauses and the proxy. parts_shard.go: the same for slots
+//	             subscriptions, tracking, expiry, eviction, pauses and the proxy. parts_shard.go, parts_check.go:
+//	             the same for slots, and for consistency checks
 //
 //	cmd_*.go, args.go   the commands about the server, not about keys
 //	file_needs.go, file_work.go   what commands need from files, and do with them, outside the reactor

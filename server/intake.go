@@ -37,6 +37,7 @@ func (h linkHost) Receive(failed func(error)) link.Intake {
 	}
 	in.file = s.createSnapshot(snapshot.FileOptions{Check: s.checkSnapshot(keep), Failed: in.fail})
 	s.yieldDisk()
+	s.checks.ResyncBegins()
 	return in
 }
 
@@ -196,6 +197,8 @@ func (in *intake) Replace(done func(link.Loaded, error)) {
 		if err != nil {
 			s.functions.Flush()
 			s.keyspace.FlushAll()
+		} else {
+			s.checks.DataReplaced()
 		}
 		if in.base && (err != nil || !s.aof.OfferCopy(in.file)) {
 			in.remove()

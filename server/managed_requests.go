@@ -78,7 +78,9 @@ func (s *Server) carryOut(ctx context.Context, request any, answer func(*instanc
 		err = s.promote(r)
 	case instance.FollowRequest:
 		s.learnZone(r.Zone)
-		err = s.core.Follow(r)
+		err = s.follow(r)
+	case instance.CheckRequest:
+		err = s.startCheck(r)
 	case instance.LeaseRequest:
 		err = s.core.RenewLease(r)
 	case instance.TermsRequest:

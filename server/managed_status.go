@@ -76,7 +76,7 @@ func sameStanding(a, b *instance.Status) bool {
 		a.Stopping != b.Stopping || a.History != b.History || (a.Offset == nil) != (b.Offset == nil) || (a.Loading == nil) != (b.Loading == nil) ||
 		a.Window.CapacityBytes != b.Window.CapacityBytes || (a.SavedTail == nil) != (b.SavedTail == nil) || a.Divergence != b.Divergence ||
 		a.CaughtUp != b.CaughtUp || (a.Upstream == nil) != (b.Upstream == nil) || len(a.Replicas) != len(b.Replicas) || !a.Sync.SameStanding(b.Sync) || !reflect.DeepEqual(a.Users, b.Users) ||
-		!a.Shard.SameStanding(b.Shard) {
+		!a.Shard.SameStanding(b.Shard) || !a.Check.SameStanding(b.Check) {
 		return false
 	}
 	if a.Lease != nil && b.Lease != nil && a.Lease.Sustained && !b.Lease.Sustained {
@@ -214,6 +214,7 @@ func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
 		st.Origin = &state
 	}
 	st.KnowsStandby = true
+	st.Check = s.checks.State()
 	st.Shard = s.managed.mover.Describe()
 	st.Shard.MapVersion = s.managed.node.MapVersion()
 }

@@ -11,12 +11,13 @@ import (
 	"github.com/lockstep-db/lockstep/server/internal/observers"
 	"github.com/lockstep-db/lockstep/server/internal/proxy"
 	"github.com/lockstep-db/lockstep/server/internal/pubsub"
+	"github.com/lockstep-db/lockstep/server/internal/replcheck"
 	"github.com/lockstep-db/lockstep/server/internal/tracking"
 	"github.com/lockstep-db/lockstep/server/internal/watch"
 	"github.com/lockstep-db/lockstep/server/link"
 )
 
-// partsHost is the server as its parts see it: accounts, pubsub, tracking, expiry, eviction, pause, proxy and shard.
+// partsHost is the server as its parts see it: accounts, pubsub, tracking, expiry, eviction, pause, proxy, replcheck and shard.
 // Their Host interfaces describe the methods.
 type partsHost struct{ linkHost }
 
@@ -27,6 +28,7 @@ func (s *Server) initParts() {
 	s.expiring = expiry.New(h, &s.env, &s.clock)
 	s.eviction = eviction.New(h, &s.env, &s.clock)
 	s.proxy = proxy.New(h, s.log)
+	s.checks = replcheck.New(h, s.keyspace, s.log)
 	s.pause.Host = h
 	s.observers = observers.Observers{Watches: watch.New(s.keyspace, &s.clock), Blocked: blocked.New(s.expiring.Live), Tracking: tracking.New(h)}
 	s.observers.Attach(&s.env)

@@ -15,6 +15,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
 	"github.com/lockstep-db/lockstep/server/internal/pause"
+	"github.com/lockstep-db/lockstep/server/internal/replcheck"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/replication"
@@ -39,6 +40,8 @@ type replState struct {
 	replay   *aofReplay       // being executed
 	loads    loadStats
 	lastRun  live.LastRun // what the start has found
+
+	replayedChecks *replcheck.Replay // nil: a replay passes over consistency checks, as at a start
 
 	failover failover
 

@@ -5,8 +5,10 @@ import (
 	"math"
 	"os"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/internal/datadir"
+	"github.com/lockstep-db/lockstep/server/internal/replcheck"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/reactor"
 	"github.com/lockstep-db/lockstep/server/snapshot"
@@ -35,6 +37,21 @@ func DigestLog(log *aof.Stored) (digest string, err error) {
 		return nil
 	})
 	return digest, err
+}
+
+// CheckLog is DigestLog, and also takes part in each consistency check whose marker and sums are in the log.
+func CheckLog(log *aof.Stored) (digest string, checks []instance.CheckResult, err error) {
+	_, err = tryLoad(func(s *Server, done func(error)) {
+		replay := &replcheck.Replay{Keyspace: s.keyspace, Libraries: s.functions.Sources}
+		s.repl.replayedChecks = replay
+		s.loadBase(log, true, func(err error) {
+			if err == nil {
+				digest, checks = s.keyspaceDigest(), replay.Results
+			}
+			done(err)
+		})
+	})
+	return digest, checks, err
 }
 
 // SaveLog loads a log like TryLog, and saves its data as a snapshot at path, with the log's replication ID and offset.

@@ -45,10 +45,19 @@ type CheckState struct {
 	RepairedAfter string `json:"repairedAfter,omitempty"`
 }
 
+// SameStanding reports whether two states differ in no more than progress. Either may be nil.
+func (s *CheckState) SameStanding(o *CheckState) bool {
+	if s == nil || o == nil {
+		return s == o
+	}
+	return (s.Running == nil) == (o.Running == nil) && s.Differences == o.Differences && s.RepairedAfter == o.RepairedAfter &&
+		(s.Last == nil) == (o.Last == nil) && (s.Last == nil || s.Last.ID == o.Last.ID)
+}
+
 // CheckProgress is a check under way.
 type CheckProgress struct {
 	ID        string `json:"id"`
-	Offset    int64  `json:"offset"` // at the end of the marker
+	Offset    int64  `json:"offset"` // bytes of the stream before the marker
 	Keys      int64  `json:"keys"`   // hashed so far
 	TotalKeys int64  `json:"totalKeys"`
 }
@@ -66,7 +75,7 @@ const (
 // CheckResult is a check that has ended on one instance.
 type CheckResult struct {
 	ID       string       `json:"id"`
-	Offset   int64        `json:"offset"`   // at the end of the marker
+	Offset   int64        `json:"offset"`   // bytes of the stream before the marker
 	AtMillis int64        `json:"atMillis"` // the primary's Unix time at the marker
 	Outcome  CheckOutcome `json:"outcome"`
 	// Reason is a clause such as "a snapshot had to go first"; empty unless the check was given up.

@@ -273,6 +273,28 @@ func (h hyperLogLog) eachRun(visit func(first int, r hllRun)) bool {
 	return first == hllCount
 }
 
+// EachRegister visits the registers that are not 0, and reports whether the string is an undamaged HyperLogLog.
+// If it is not, some registers may have been visited.
+func EachRegister(value []byte, visit func(index int, content byte)) bool {
+	h := hyperLogLog(value)
+	if !h.plausible() {
+		return false
+	}
+	if !h.dense() {
+		return h.eachRun(func(first int, r hllRun) {
+			for i := first; r.value > 0 && i < first+r.n; i++ {
+				visit(i, r.value)
+			}
+		})
+	}
+	for i := range hllCount {
+		if content := h.register(i); content > 0 {
+			visit(i, content)
+		}
+	}
+	return true
+}
+
 // spell writes the runs in a readable form: z and Z for zeros, v for others with value and
 // number.
 func (h hyperLogLog) spell() []byte {

@@ -24,6 +24,9 @@ type Cut struct {
 	// It is also called for every string that can be lent. There is nothing to freeze then:
 	// the bytes of e.StringBytes stay as they are until the last part.
 	Parts func(db int, e Entry) (more func(n int) (done bool))
+	// Yielded, unless nil, lets another cut take the place of this one. It is called when that has
+	// aborted this one.
+	Yielded func()
 
 	ks     *Keyspace
 	emit   func(db int, e Entry)
@@ -67,8 +70,12 @@ const maxMark = 255
 // Keys come in no particular order, and entries of different databases can be
 // interleaved. The error is ErrCutActive.
 func (k *Keyspace) Cut(emit func(db int, e Entry)) (*Cut, error) {
-	if k.cut != nil {
-		return nil, ErrCutActive
+	if active := k.cut; active != nil {
+		if active.Yielded == nil {
+			return nil, ErrCutActive
+		}
+		active.Abort()
+		active.Yielded()
 	}
 	if k.marks.current == maxMark {
 		k.sweepMarks()

@@ -104,7 +104,8 @@ func (s *scanner) classify() {
 		s.inMulti = false
 	case is("ping") && !s.inMulti:
 		millis, timed := streamclock.Parse(head)
-		s.unit.timestamp, s.unit.ping = millis, !timed
+		s.unit.timestamp = millis
+		s.unit.ping = !timed && bytes.HasPrefix(head, []byte("*1\r\n")) // any other argument belongs to a consistency check
 	case is("replconf"), is("select"):
 	case is(slots.LedgerCommand):
 		s.unit.writes, s.unit.ledger = true, true

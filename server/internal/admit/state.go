@@ -114,3 +114,6 @@ func (s State) Evicts() bool { return !s.Any(still|Loading) && (s.Any(Following)
 
 // MovesSlots reports whether the server may write a record of its ledger. That is too small to wait for a busy disk.
 func (s State) MovesSlots() bool { return !s.Any(still&^Congested | Loading | Passive | notLeading) }
+
+// LogsChecks reports whether the server may write the marker or the sums of a consistency check.
+func (s State) LogsChecks() bool { return s.MovesSlots() && !s.Any(Busy|VolumeFull|FailingOver) }

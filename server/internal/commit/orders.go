@@ -165,7 +165,7 @@ func (c *Core) Followed() (primary instance.Endpoint, ok bool) {
 // repeats reports whether an order leaves the link of the one before as it is. An operator that takes over does not know
 // which source its predecessor has named, and a full resync that is under way must not begin anew for that.
 func repeats(r instance.FollowRequest, before *instance.FollowRequest) bool {
-	return before != nil && r.Epoch == before.Epoch && r.Primary == before.Primary &&
+	return before != nil && r.Epoch == before.Epoch && r.Primary == before.Primary && r.RepairAfter == before.RepairAfter &&
 		(r.Source == nil || before.Source != nil && *r.Source == *before.Source)
 }
 
