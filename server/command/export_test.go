@@ -19,7 +19,25 @@ func OnServers(t *testing.T, d Differential, start func(*testing.T) (addr string
 
 // RandomCommands returns a source of commands on a few keys, from all groups.
 func RandomCommands(seed uint64) func() [][]byte {
+	return randomSource(newGenerator(seed))
+}
+
+// RandomRequests is RandomCommands with transactions, scripts and functions. Each call returns requests that belong together.
+func RandomRequests(seed uint64) func() [][][]byte {
 	g := newGenerator(seed)
+	g.whole = true
+	next := randomSource(g)
+	return func() (requests [][][]byte) {
+		for len(requests) == 0 || g.busy() {
+			if args := next(); string(args[0]) != elsewhere {
+				requests = append(requests, args)
+			}
+		}
+		return requests
+	}
+}
+
+func randomSource(g *generator) func() [][]byte {
 	g.groups = slices.Concat(commandGroups, redis86Groups, redis88Groups, valkey91Groups)
 	g.groups = append(g.groups, commandGroup{"one stream", 1, []string{
 		"XADD produced 1-1 f v", "XADD produced IDMP p v * f v", "XCFGSET produced IDMP-MAXSIZE s", "XIDMPRECORD produced p v 1-1",

@@ -15,6 +15,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/bucket/directory"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/rig/checks"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/server/snapshot"
 )
@@ -177,6 +178,34 @@ func TestTheDrillNoticesALogThatDoesNotLeadToTheNextBase(t *testing.T) {
 		must(t, errors.Join(err, a.Write(t.Context(), object)))
 	}
 	l.expect(control.DigestMismatch, "", "verify")
+}
+
+func TestTheDrillComparesWithThePrimarysSums(t *testing.T) {
+	t.Parallel()
+	for name, fault := range map[string]string{"none": "", "a TTL": "EXPIRE session 200000", "a pending entry": "XACK stream group 1-1"} {
+		t.Run(name, func(t *testing.T) {
+			source, l := startServer(t), newDirectory(t)
+			c := source.Client(t)
+			c.Must("OK", "SET", "session", "v", "EX", "100000")
+			c.Must("OK", "XGROUP", "CREATE", "stream", "group", "0", "MKSTREAM")
+			l.begin(source)
+			c.Must("1-1", "XADD", "stream", "1-1", "f", "v")
+			c.Must("[[stream [[1-1 [f v]]]]]", "XREADGROUP", "GROUP", "group", "ann", "STREAMS", "stream", ">")
+			if fault != "" {
+				c.Must("1", append([]string{"DEBUG", "DIVERGE"}, strings.Fields(fault)...)...)
+			}
+			l.settle(c)
+			l.expect(control.Verified, "has no consistency check", "verify")
+
+			checks.Await(t, c, c.Text("REPLCHECK", "START"))
+			l.settle(c)
+			if fault == "" {
+				l.expect(control.Verified, "it matches the primary's consistency check", "verify")
+			} else {
+				l.expect(control.DigestMismatch, "differ from the primary's data", "verify")
+			}
+		})
+	}
 }
 
 func TestBadFlagsAreExplainedWithoutSecrets(t *testing.T) {

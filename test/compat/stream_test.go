@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockstep-db/lockstep/internal/rig/checks"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/test/internal/testoperator"
 )
@@ -20,6 +21,24 @@ func TestReleasesFollowAStreamWithTimestamps(t *testing.T) {
 		c.Must("1", "WAIT", "1", "0")
 		replica.Must("v", "GET", "k")
 		c.AwaitInfo("stats", "sync_full", "1")
+	}
+}
+
+// The release also passes the markers on.
+func TestReleasesFollowAPrimaryThatChecks(t *testing.T) {
+	for _, commit := range releases {
+		primary := servertest.Start(t, "--repl-diskless-sync-delay", "0")
+		between := startReleased(t, commit, "--repl-diskless-sync-delay", "0", "--replicaof", "127.0.0.1", strconv.Itoa(primary.Port))
+		between.Client(t).AwaitInfo("replication", "master_link_status", "up")
+		last := servertest.Start(t, "--replicaof", "127.0.0.1", strconv.Itoa(between.Port))
+		last.Client(t).AwaitInfo("replication", "master_link_status", "up")
+		c := primary.Client(t)
+		c.Must("OK", "SET", "k", "v")
+		if state := checks.Await(t, last.Client(t), c.Text("REPLCHECK", "START")).State; state != "same" {
+			t.Errorf("behind %s the check ends as %q", commit, state)
+		}
+		c.AwaitInfo("stats", "sync_full", "1")
+		c.AwaitInfo("stats", "sync_partial_ok", "0")
 	}
 }
 

@@ -7,8 +7,13 @@ import (
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
-// stepKeys is how many short keys are hashed between two readings of the clock.
-const stepKeys = 64
+const (
+	// stepKeys is how many short keys are hashed between two readings of the clock.
+	stepKeys = 64
+	// slicePart makes a slice a quarter of a snapshot's: 25 µs, or a twelfth of a long event-loop iteration.
+	// Requests wait for the end of a slice, and nobody waits for a check.
+	slicePart = 4
+)
 
 // walk hashes the keyspace between the reactor's events, at the pace of a snapshot.
 type walk struct {
@@ -51,7 +56,7 @@ func (w *walk) takeSlice() {
 	w.pace.SliceBegins(begin)
 	slice, _ := w.host.Share(w.pace.Slice())
 	for !w.hasher.Step(stepKeys) {
-		if now := w.host.Elapsed(); now >= begin+slice {
+		if now := w.host.Elapsed(); now >= begin+slice/slicePart {
 			w.timer = w.host.After(w.pace.Rest(now), w.takeSlice)
 			return
 		}
