@@ -19,6 +19,7 @@ type Metrics struct {
 	lost       *prometheus.CounterVec
 	unbounded  *prometheus.CounterVec
 	copies     *prometheus.CounterVec
+	differed   *prometheus.CounterVec
 	refused    *prometheus.CounterVec
 	epoch      *prometheus.GaugeVec
 	ready      *prometheus.GaugeVec
@@ -77,6 +78,10 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 			Name: "lockstep_operator_full_resyncs_total",
 			Help: "Orders to follow a primary for which the replica needs a full resync.",
 		}, labels),
+		differed: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "lockstep_operator_data_differences_total",
+			Help: "Times that consistency checks have confirmed that instances hold different data.",
+		}, labels),
 		refused: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "lockstep_operator_refused_status_writes_total",
 			Help: "Statuses that the API server refused as invalid. The operator works on, and stores the decisions alone.",
@@ -90,7 +95,7 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 			Help: "Instances that serve their role.",
 		}, labels),
 	}
-	registry.MustRegister(m.failovers, m.duration, m.lost, m.unbounded, m.copies, m.refused, m.epoch, m.ready, m.conditions, m.backups, m.sets)
+	registry.MustRegister(m.failovers, m.duration, m.lost, m.unbounded, m.copies, m.differed, m.refused, m.epoch, m.ready, m.conditions, m.backups, m.sets)
 	return m
 }
 
@@ -125,6 +130,10 @@ func (m *Metrics) fullCopy(c types.NamespacedName) {
 	m.copies.WithLabelValues(c.Namespace, c.Name).Inc()
 }
 
+func (m *Metrics) difference(c types.NamespacedName) {
+	m.differed.WithLabelValues(c.Namespace, c.Name).Inc()
+}
+
 func (m *Metrics) refusedStatus(c types.NamespacedName) {
 	m.refused.WithLabelValues(c.Namespace, c.Name).Inc()
 }
@@ -133,7 +142,7 @@ func (m *Metrics) refusedStatus(c types.NamespacedName) {
 // sample of a series, so it would miss a cluster's first loss. An operator that stands by needs them
 // too, because it may fail over the moment it takes the lock.
 func (m *Metrics) begin(c types.NamespacedName) {
-	for _, counter := range []*prometheus.CounterVec{m.lost, m.unbounded, m.copies, m.refused} {
+	for _, counter := range []*prometheus.CounterVec{m.lost, m.unbounded, m.copies, m.differed, m.refused} {
 		counter.WithLabelValues(c.Namespace, c.Name)
 	}
 }
@@ -165,7 +174,7 @@ func (m *Metrics) forget(c types.NamespacedName) {
 	of := prometheus.Labels{"namespace": c.Namespace, "cluster": c.Name}
 	for _, vec := range []interface {
 		DeletePartialMatch(prometheus.Labels) int
-	}{m.failovers, m.duration, m.lost, m.unbounded, m.copies, m.refused, m.epoch, m.ready} {
+	}{m.failovers, m.duration, m.lost, m.unbounded, m.copies, m.differed, m.refused, m.epoch, m.ready} {
 		vec.DeletePartialMatch(of)
 	}
 }

@@ -225,7 +225,7 @@ func (p *pass) again() time.Duration {
 		after = retryAfter
 	}
 	apiDue, clientsDue := p.memory.certificates.Due()
-	for _, due := range []time.Time{apiDue, clientsDue, p.memory.users.Due()} {
+	for _, due := range []time.Time{apiDue, clientsDue, p.memory.users.Due(), p.ChecksDue} {
 		if !due.IsZero() {
 			after = min(after, max(due.Sub(p.Now()), time.Second))
 		}

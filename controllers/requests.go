@@ -37,6 +37,11 @@ type configurable interface {
 	Configure(context.Context, instance.ConfigRequest) (*instance.Status, error)
 }
 
+// checkable is an Instance that can start a consistency check.
+type checkable interface {
+	Check(context.Context, instance.CheckRequest) (*instance.Status, error)
+}
+
 // send calls the method of Instance that belongs to a request.
 func send(ctx context.Context, to Instance, request failover.Request) (*instance.Status, error) {
 	switch r := request.(type) {
@@ -63,6 +68,10 @@ func send(ctx context.Context, to Instance, request failover.Request) (*instance
 			return server.Configure(ctx, r)
 		}
 		return to.Status(ctx)
+	case instance.CheckRequest:
+		if server, ok := to.(checkable); ok {
+			return server.Check(ctx, r)
+		}
 	}
 	return nil, fmt.Errorf("an instance takes no request of type %T", request)
 }

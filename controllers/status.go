@@ -11,6 +11,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/controllers/internal/scope"
 )
 
 // offsetsEvery is how often offsets and lags are refreshed in the status when
@@ -104,6 +105,29 @@ func (p *pass) announceConditions(was, next *v1alpha1.LockstepCluster) {
 		}
 	}
 	p.announceWaitingSwitchover(was, next)
+	if announceConsistency(p.Scope, was, next) {
+		p.Metrics.difference(p.Key)
+	}
+}
+
+// announceConsistency reports each turn in the story of a difference, and returns whether one has just been confirmed.
+// Checks that find nothing make no event.
+func announceConsistency(s *scope.Scope, was, next *v1alpha1.LockstepCluster) (confirmed bool) {
+	const kind = v1alpha1.ConditionReplicasConsistent
+	before, now := meta.FindStatusCondition(was.Status.Conditions, kind), meta.FindStatusCondition(next.Status.Conditions, kind)
+	if before == nil || before.Reason == now.Reason {
+		return false
+	}
+	open := func(c *metav1.Condition) bool {
+		return c.Status == metav1.ConditionFalse || c.Reason == v1alpha1.ReasonDifferenceUnconfirmed || c.Reason == v1alpha1.ReasonRepaired
+	}
+	switch {
+	case now.Status == metav1.ConditionFalse, now.Reason == v1alpha1.ReasonCheckOverdue:
+		s.Warn(now.Reason, "Verify", "%s", now.Message)
+	case open(now), open(before), now.Reason == v1alpha1.ReasonCheckGivenUp:
+		s.Note(now.Reason, "Verify", "%s", now.Message)
+	}
+	return now.Status == metav1.ConditionFalse && before.Status != metav1.ConditionFalse
 }
 
 // changesAsPlanned reports whether replicas are expected to lose their links now.

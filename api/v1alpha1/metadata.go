@@ -8,7 +8,7 @@ const (
 	// LabelInstance carries the instance's name ("demo-2") on its pod and its
 	// volume claim.
 	LabelInstance = "lockstep.dev/instance"
-	// LabelRole is "primary" or "replica" on the pods of assigned instances.
+	// LabelRole is "primary", "replica" or "excluded" on the pods of assigned instances.
 	// It is for people, their selectors and autoscalers: the operator never reads it.
 	LabelRole = "lockstep.dev/role"
 
@@ -67,4 +67,6 @@ const (
 const (
 	RoleLabelPrimary = "primary"
 	RoleLabelReplica = "replica"
+	// RoleLabelExcluded is for a replica whose data a consistency check has found to be wrong.
+	RoleLabelExcluded = "excluded"
 )

@@ -84,6 +84,7 @@ func TestEachFieldOfATemplateReachesTheShardsOrIsRefused(t *testing.T) {
 		"podSecurityContext": {"{runAsUser: 5}", inTurn},
 		"inheritedMetadata":  {"{labels: {a: b}}", inTurn},
 		"podTemplate":        {"{metadata: {labels: {a: b}}}", inTurn},
+		"consistencyChecks":  {"{interval: 6h}", inTurn},
 		"networkPolicy":      {"{}", inTurn},
 		"services":           {"{readWrite: {type: LoadBalancer}}", inTurn},
 		"monitoring":         {"{scrapeAnnotations: false}", inTurn},

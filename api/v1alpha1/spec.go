@@ -161,6 +161,10 @@ type LockstepClusterSpec struct {
 	// +optional
 	Replication ReplicationSpec `json:"replication,omitzero"`
 
+	// consistencyChecks says how often the instances compare their data. By default they do so daily.
+	// +optional
+	ConsistencyChecks ConsistencyCheckSpec `json:"consistencyChecks,omitzero"`
+
 	// failover says when another instance becomes the primary.
 	// +kubebuilder:default={detectionTimeout: "1s", busyTimeout: "30s"}
 	// +optional

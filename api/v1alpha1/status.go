@@ -131,6 +131,10 @@ type LockstepClusterStatus struct {
 	// +optional
 	Standby *StandbyStatus `json:"standby,omitempty"`
 
+	// consistency is what consistency checks have found; absent before the first.
+	// +optional
+	Consistency *ConsistencyStatus `json:"consistency,omitempty"`
+
 	// accepted is what the operator last found valid. While the spec has a mistake, a lost
 	// pod is created from this. A decision.
 	// +optional
@@ -220,7 +224,7 @@ const (
 	PhaseCreating    Phase = "Creating"    // no primary yet
 	PhaseFollowing   Phase = "Following"   // it moves in: the server that it follows takes the writes
 	PhaseHealthy     Phase = "Healthy"     // Ready is true, and nothing is stalled
-	PhaseDegraded    Phase = "Degraded"    // the primary takes writes, but an instance is missing, a setting is unsafe or the backup fails
+	PhaseDegraded    Phase = "Degraded"    // the primary takes writes, but an instance is missing, data differs, a setting is unsafe or the backup fails
 	PhaseFailingOver Phase = "FailingOver" // an election or a promotion is under way
 	PhaseRestoring   Phase = "Restoring"   // all volumes were lost, and the archive is being restored
 	PhaseUnavailable Phase = "Unavailable" // no primary takes writes, and no election can run
@@ -299,6 +303,7 @@ const (
 	MemberBusy        MemberState = "Busy"        // alive, but occupied by one command
 	MemberUnreachable MemberState = "Unreachable" // runs, and cannot be reached
 	MemberFailed      MemberState = "Failed"      // its process ends again and again
+	MemberExcluded    MemberState = "Excluded"    // a replica whose data is wrong: it gets no readers, and is not promoted
 	MemberTerminating MemberState = "Terminating"
 	MemberStopped     MemberState = "Stopped" // has no pod, because of spec.fencedInstances or spec.hibernated
 	MemberMissing     MemberState = "Missing" // has no pod

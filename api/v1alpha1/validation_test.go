@@ -67,6 +67,10 @@ var creations = []struct {
 	{"a backlog on a disk that is not kept has no meaning", cluster("storage: {ephemeral: true}\nreplication: {backlog: {disk: 64Mi}}"), "replication.backlog.disk has no meaning with storage.ephemeral"},
 	{"a backlog on disk that is smaller than the one in memory is refused", cluster("replication: {backlog: {disk: 1Mi}}"), "must be a quantity of at least 64Mi"},
 
+	{"weekly consistency checks are allowed", cluster("consistencyChecks: {interval: 168h}"), ""},
+	{"an interval of zero is told how to turn checks off", cluster("consistencyChecks: {interval: 0s}"), "set consistencyChecks.disabled"},
+	{"an interval in days is no duration", cluster("consistencyChecks: {interval: 7d}"), "between 1m and 720h"},
+
 	{"an image reference with a space is refused", cluster(`image: "lockstep:1 "`), "without spaces around it"},
 	{"an unknown pull policy names the known ones", cluster("imagePullPolicy: Sometimes"), `supported values: "Always", "IfNotPresent", "Never"`},
 

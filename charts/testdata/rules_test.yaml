@@ -25,6 +25,44 @@ tests:
     eval_time: 40m
     exp_samples: [{labels: '{alertname="LockstepWritesLost",namespace="n",cluster="c"}', value: 1}]
   - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepDataDiffered
+  interval: 1m
+  input_series:
+  - series: lockstep_operator_data_differences_total{namespace="n",cluster="c",pod="p"}
+    values: 0x35 1x45
+  promql_expr_test:
+  - expr: count by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepDataDiffered",namespace="n",cluster="c"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepReplicasInconsistent
+  interval: 1m
+  input_series:
+  - series: lockstep_operator_cluster_condition{namespace="n",cluster="c",condition="ReplicasConsistent",status="False",reason="PrimaryDiffers"}
+    values: 1x40 stale
+  - series: lockstep_operator_cluster_condition{namespace="n",cluster="new",condition="ReplicasConsistent",status="Unknown",reason="NotChecked"}
+    values: 1x80
+  promql_expr_test:
+  - expr: count by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepReplicasInconsistent",namespace="n",cluster="c"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepConsistencyUnknown, which takes a day
+  interval: 4m
+  input_series:
+  - series: lockstep_operator_cluster_condition{namespace="n",cluster="c",condition="ReplicasConsistent",status="Unknown",reason="CheckGivenUp"}
+    values: 1x380 stale
+  - series: lockstep_operator_cluster_condition{namespace="n",cluster="off",condition="ReplicasConsistent",status="Unknown",reason="ChecksDisabled"}
+    values: 1x400
+  - series: lockstep_operator_cluster_condition{namespace="n",cluster="asleep",condition="ReplicasConsistent",status="Unknown",reason="CheckOverdue"}
+    values: 1x400
+  - series: lockstep_operator_cluster_condition{namespace="n",cluster="asleep",condition="Ready",status="False",reason="Hibernated"}
+    values: 1x400
+  promql_expr_test:
+  - expr: count by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})
+    eval_time: 25h
+    exp_samples: [{labels: '{alertname="LockstepConsistencyUnknown",namespace="n",cluster="c"}', value: 1}]
+  - {expr: ALERTS, eval_time: 26h, exp_samples: []}
 - name: LockstepStalled
   interval: 1m
   input_series:

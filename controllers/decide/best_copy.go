@@ -154,7 +154,7 @@ func (s situation) followedToTheEnd(m Member) bool {
 }
 
 // withoutSuperseded leaves those out of an election that a finished restore has made needless: instances with less
-// data, and those that a person has given up on. Their standings alone would not always lose against the restored one,
+// data or wrong data, and those that a person has given up on. Their standings alone would not always lose against the restored one,
 // which may end in an earlier history.
 func (s situation) withoutSuperseded(members []Member) []Member {
 	i := slices.IndexFunc(members, func(m Member) bool { return s.restores(m) && s.hasRestored(m) && s.restoreIsLoaded(m) })
@@ -165,6 +165,9 @@ func (s situation) withoutSuperseded(members []Member) []Member {
 	return slices.DeleteFunc(slices.Clone(members), func(m Member) bool {
 		if !m.View.Heard(s.now, s.silence) {
 			return s.lossAccepted(s.old())
+		}
+		if s.excluded(m) && m.Name != restored.Name && m.Name != s.pardoned() {
+			return true
 		}
 		return s.up(m) && s.holdsOwnData(m) && s.heldOffset(m) < s.heldOffset(restored)
 	})

@@ -61,7 +61,7 @@ func (s situation) conditions(d Decision, problems []Problem) []metav1.Condition
 	conditions := []metav1.Condition{
 		s.primaryAvailable(d), s.replicationHealthy(d), s.quorumSatisfied(), s.backlogSufficient(), s.failoverInProgress(d),
 		s.rollingUpdate(), s.storageReady(problems), s.accessClosed(), s.usersReady(), s.stalledCondition(d, problems),
-		s.configApplied(), s.memoryBounded(),
+		s.configApplied(), s.memoryBounded(), s.replicasConsistent(d),
 	}
 	if s.cluster.Spec.TLS != nil {
 		conditions = append(conditions, s.certificateValid())
@@ -311,7 +311,7 @@ func (s situation) rollingUpdate() metav1.Condition {
 		if m.Wanted && !s.stopped(m) && (m.Pod.Outdated || m.Volume.Outdated) {
 			outdated = append(outdated, m.Name)
 		}
-		if m.Wanted && !s.ready(m) {
+		if m.Wanted && (!s.ready(m) || (s.excluded(m) && !m.Pod.Outdated)) {
 			awaited = append(awaited, m.Name)
 		}
 	}
@@ -495,7 +495,7 @@ func (s situation) readyCondition(d Decision, others []metav1.Condition) metav1.
 	ready, wanted := 0, 0
 	for _, m := range s.obs.Members {
 		wanted += oneIf(m.Wanted)
-		ready += oneIf(m.Wanted && s.ready(m) && !m.Pod.Deleting)
+		ready += oneIf(m.Wanted && s.ready(m) && !m.Pod.Deleting && !s.excluded(m))
 	}
 	if ready < wanted {
 		return condition(kind, false, v1alpha1.ReasonInstancesNotReady, "%d of %d instances are ready", ready, wanted)

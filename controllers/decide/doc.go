@@ -35,6 +35,7 @@
 //	standby.go      clusters that follow another for good: demotion, lag, promotion
 //	rollout.go      which pod is replaced next
 //	rebuild.go      which replica gets a new volume
+//	consistency.go  replicas whose data a consistency check has found to be wrong
 //	stop.go         fenced instances, hibernation and pause
 //	config.go       whether the instances run with the spec's directives, and within their memory
 //	backlog.go      how large the backlog has to be

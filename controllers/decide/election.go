@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/instance/history"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
 // Lineage names the history that a new primary must continue.
@@ -52,6 +53,8 @@ const (
 	StandingNotChosen Standing = "NotChosen" // a user has named another one
 	StandingStopping  Standing = "Stopping"  // it has been told to end, and accepts no new role
 	StandingNotJoined Standing = "NotJoined" // it has not followed the lost primary yet: its volume may be from long ago
+
+	standingExcluded Standing = "Excluded" // consistency checks have found its data to be wrong
 
 	StandingBelowFloor Standing = "BelowFloor" // it lacks a record of the shard's ledger on which the set has relied
 	StandingNoSlots    Standing = "NoSlots"    // the cluster is a shard, and its server is too old for that
@@ -104,6 +107,9 @@ type Ballot struct {
 	Silence time.Duration
 	// SlotFloor is that of a shard; 0 for any other cluster.
 	SlotFloor int64
+
+	checks   *v1alpha1.ConsistencyStatus // says who is excluded; nil: nobody
+	pardoned string                      // may be chosen all the same
 }
 
 // Candidate is an instance with its standing.
@@ -142,6 +148,8 @@ func (b Ballot) assess(m Member, now time.Time, fenced bool) Candidate {
 	case c.Standing == StandingBefore && differ(s.ClusterUID, b.UID):
 		// The snapshot from which the cluster was made. As the primary it would make all other volumes another cluster's.
 		c.Standing = StandingUnrelated
+	case c.Standing.Eligible() && b.excludes(m):
+		c.Standing = standingExcluded
 	case !c.Standing.Eligible() || m.Name == b.Target:
 	case b.OnlyTarget:
 		c.Standing = StandingNotChosen

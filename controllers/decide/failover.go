@@ -78,6 +78,7 @@ func (s situation) ballot(epoch uint64, from, target string) Ballot {
 	return Ballot{
 		Epoch: epoch, Lineage: s.lineage, UID: s.provenUID(), From: from, Target: target, Silence: s.silence,
 		OnlyTarget: target != "" && !s.automatic(), SlotFloor: s.cluster.SlotFloor(),
+		checks: s.status.Consistency, pardoned: s.pardoned(),
 	}
 }
 
@@ -166,8 +167,11 @@ func (s situation) successor(b Ballot, members []Member) (best Candidate, all []
 	}
 	members = slices.DeleteFunc(slices.Clone(members), s.originWouldWipe)
 	instead := s.bootstrapInstead(all, members, b.Epoch)
+	if m, _ := s.obs.Member(instead.Name); b.excludes(m) {
+		instead = Bootstrap{}
+	}
 	if instead.Name == "" {
-		instead.Name = s.substitute(members, b.Epoch)
+		instead.Name = s.substitute(slices.DeleteFunc(members, b.excludes), b.Epoch)
 	}
 	if instead.Name == "" {
 		step := s.nobody(instead, all)
@@ -404,7 +408,7 @@ func (s situation) comesBackWithMore(b Ballot, best Candidate) time.Time {
 func (s situation) bootstrapInstead(all []Candidate, members []Member, epoch uint64) Bootstrap {
 	diverged := map[string]bool{}
 	for _, c := range all {
-		if c.Standing.Eligible() || c.Standing == StandingNotChosen || c.Standing == StandingStopping || c.Standing == StandingNoSlots {
+		if c.Standing.Eligible() || slices.Contains([]Standing{StandingNotChosen, StandingStopping, StandingNoSlots, standingExcluded}, c.Standing) {
 			return Bootstrap{}
 		}
 		if c.Standing == StandingDiverged {
@@ -430,7 +434,7 @@ func (s situation) nobody(b Bootstrap, all []Candidate) Step {
 	if b.Outcome == BootstrapDiverged {
 		return Step{Kind: StepWait, Why: WhyDiverged, Until: s.now.Add(s.silence), Message: b.Message}
 	}
-	why := s.noCandidate(all) + s.wayWithoutCandidate(all)
+	why := s.noCandidate(all) + s.wayWithoutCandidate(all) + s.wayWithExcluded()
 	if b.Outcome == BootstrapWaiting && s.missedPromotion() {
 		why = "the instances know of a later primary than the status does, as happens when the LockstepCluster is restored from a backup, so " + b.Message
 	}
@@ -543,6 +547,8 @@ var standingInWords = map[Standing]string{
 	StandingNotChosen: "was not named; to promote it, name it in the annotation " + v1alpha1.AnnotationSwitchover,
 	StandingStopping:  "is being stopped",
 	StandingNotJoined: "had not joined the cluster yet, so its data may be old; to promote it anyway, name it in the annotation " + v1alpha1.AnnotationSwitchover,
+
+	standingExcluded: "had wrong data in two consistency checks",
 
 	StandingBelowFloor: "lacks the shard's latest move of slots",
 	StandingNoSlots:    "runs a version of the server that cannot be a shard; set a newer image and delete its pod",

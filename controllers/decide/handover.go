@@ -142,7 +142,7 @@ const catchUp = 4 << 20
 // canTakeOver reports whether a handover to an instance can be expected to work.
 func (s situation) canTakeOver(m Member) bool {
 	lag := s.lagOf(m)
-	return m.Name != s.status.Primary && !leaving(m) && !s.stopped(m) && s.linked(m) && lag != nil && *lag <= catchUp &&
+	return m.Name != s.status.Primary && !leaving(m) && !s.stopped(m) && !s.excluded(m) && s.linked(m) && lag != nil && *lag <= catchUp &&
 		unfitForFloor(m.View.Status, s.cluster.SlotFloor()) == ""
 }
 
@@ -173,6 +173,8 @@ func (s situation) answerSwitchover() *Answer {
 		return &Answer{Done: true, Message: name + " is the primary"}
 	case !known || !m.Wanted:
 		return &Answer{Message: fmt.Sprintf("there is no instance %q; the instances are %v", name, s.wanted())}
+	case s.excluded(m):
+		return &Answer{Message: fmt.Sprintf("%s %s, and cannot become the primary before its repair; the condition ReplicasConsistent says more", name, standingInWords[standingExcluded])}
 	case f != nil && f.Target == name && f.Reason == v1alpha1.FailoverSwitchover && f.Failures >= handoverAttempts:
 		return &Answer{Message: fmt.Sprintf("%s could not hand over to %s in %d attempts: %v", s.status.Primary, name, f.Failures, f.Err)}
 	}

@@ -113,6 +113,7 @@ const (
 type Pod struct {
 	State    PodState
 	UID      string
+	Image    string // of its server
 	IP       string // empty until it has one
 	Node     string // empty until it is scheduled
 	Zone     string // of the node; empty when it has none

@@ -24,7 +24,8 @@ func phaseOf(c *v1alpha1.LockstepCluster, life lifecycle.Lifecycle, backupFails 
 	case life.Paused && serves:
 		return v1alpha1.PhasePaused
 	case is(v1alpha1.ConditionReady) && !is(v1alpha1.ConditionRollingUpdate) && !is(v1alpha1.ConditionReconciling) && !is(v1alpha1.ConditionStalled) &&
-		withReason(c.Status.Conditions, v1alpha1.ReasonMaxmemoryTooHigh) == nil && !backupFails:
+		withReason(c.Status.Conditions, v1alpha1.ReasonMaxmemoryTooHigh) == nil && !backupFails &&
+		!meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionReplicasConsistent):
 		if standsBy(&c.Status) {
 			return v1alpha1.PhaseStandby
 		}

@@ -227,14 +227,18 @@ func (s situation) mayLose(ballot Ballot, best Candidate, members []Member) stri
 	if !s.keepsQuorum() || s.lossAccepted(s.old()) || s.hasEverything(ballot, best) {
 		return ""
 	}
-	ballot.OnlyTarget, ballot.SlotFloor = false, 0 // who may not lead still shows what was acknowledged
+	excludes := ballot.excludes
+	ballot.OnlyTarget, ballot.SlotFloor, ballot.checks = false, 0, nil // who may not lead still shows what was acknowledged
 	var missing []string
 	for _, m := range members {
 		c := ballot.assess(m, s.now, true)
+		ahead := c.Standing.Eligible() && c.Offset > best.Offset && c.Standing.rank() >= best.Standing.rank()
 		switch st := m.View.Status; {
-		case c.Standing.Eligible() && c.Offset > best.Offset && c.Standing.rank() >= best.Standing.rank():
+		case ahead && !excludes(m):
 			return fmt.Sprintf("%s has %d bytes more than %s", m.Name, c.Offset-best.Offset, best.Name)
 		case !m.Voter:
+		case ahead: // it cannot lead, so its last writes are lost unless enough others can show that nobody was told of them
+			missing = append(missing, fmt.Sprintf("%s has %d bytes more than %s, but %s", m.Name, c.Offset-best.Offset, best.Name, standingInWords[standingExcluded]))
 		case !c.Standing.Eligible():
 			missing = append(missing, m.Name+" "+standingInWords[c.Standing])
 		case m.View.rolledBack(ballot.Lineage):
@@ -292,8 +296,8 @@ func (s situation) wouldLose(why string) Step {
 		way = "restore the backup instead (unless an instance has more), and lose the later writes"
 	}
 	return Step{Kind: StepWait, Why: WhyWouldLose, Until: s.now.Add(s.silence), Message: fmt.Sprintf(
-		"the primary %s is lost, and a failover could lose acknowledged writes: %s. The failover continues when enough instances are back.%s To %s: %s",
-		s.old().Name, why, s.otherCopies(), way, s.acceptLossCommand())}
+		"the primary %s is lost, and a failover could lose acknowledged writes: %s. The failover continues when enough instances are back.%s To %s: %s%s",
+		s.old().Name, why, s.otherCopies(), way, s.acceptLossCommand(), s.wayWithExcluded())}
 }
 
 // quorumSatisfied reports whether acknowledged writes are where the spec asks for them.

@@ -10,6 +10,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance/history"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/internal/consistency"
 )
 
 // planReplication tells the instances to follow the acting primary, and keeps the
@@ -52,18 +53,26 @@ func (s situation) planFollowers(d *Decision) {
 		case s.follows(m):
 			// It was told already, perhaps by another operator; the order only repeats the terms.
 			order.Full = false
+			if order.Request.RepairAfter != "" {
+				order.Request.Source = s.copyFrom(m)
+			}
 		case order.Full && free <= 0:
 			d.Withheld = append(d.Withheld, m.Name)
 			continue
 		case order.Full:
 			free--
-			if source, ok := s.copySource(m); ok {
-				at := clientEndpoint(source)
-				order.Request.Source = &at
-			}
+			order.Request.Source = s.copyFrom(m)
 		}
 		d.Follow = append(d.Follow, order)
 	}
+}
+
+// copyFrom is FollowRequest.Source for an instance that takes a full copy.
+func (s situation) copyFrom(to Member) *instance.Endpoint {
+	if source, ok := s.copySource(to); ok {
+		return new(clientEndpoint(source))
+	}
+	return nil
 }
 
 // smallCopy is the size of a snapshot, in bytes, that the primary's clients hardly notice.
@@ -81,7 +90,7 @@ func (s situation) copySource(to Member) (source Member, ok bool) {
 	}
 	for _, m := range s.obs.Members {
 		if m.Name != s.status.Primary && m.Name != to.Name && !leaving(m) && s.ready(m) && !needsFullCopy(m.View.Status, s.primary.View.Status) &&
-			(!ok || !near(source) && near(m)) {
+			consistency.MayBeSource(s.status.Consistency, m.View.Status, m.Name, s.excluded(to)) && (!ok || (!near(source) && near(m))) {
 			source, ok = m, true
 		}
 	}
@@ -153,6 +162,7 @@ func (s situation) followRequest(m Member) instance.FollowRequest {
 
 		ReplicationID: s.status.ReplicationID,
 		Ancestors:     Ancestors(s.status),
+		RepairAfter:   consistency.RepairAfter(s.status, m.View.Status.InstanceID),
 	}
 }
 
@@ -160,7 +170,7 @@ func (s situation) followRequest(m Member) instance.FollowRequest {
 // asks for the same.
 func sameOrder(followed *instance.FollowRequest, want instance.FollowRequest) bool {
 	return followed != nil && followed.Epoch == want.Epoch && followed.Primary == want.Primary && followed.LeaseMillis == want.LeaseMillis &&
-		(want.Zone == "" || followed.Zone == want.Zone)
+		followed.RepairAfter == want.RepairAfter && (want.Zone == "" || followed.Zone == want.Zone)
 }
 
 // fullCopiesUnderWay counts the replicas that take a full copy, or have been told
@@ -235,13 +245,13 @@ func (s situation) ready(m Member) bool {
 	return s.linked(m) && m.View.Status.Offset != nil
 }
 
-// Serving are the instances that serve their role and are not about to end, so that
+// Serving are the instances that serve their role, and are neither about to end nor excluded, so that
 // clients may be led to them.
 func Serving(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) []string {
 	s := newSituation(c, obs, now)
 	var names []string
 	for _, m := range obs.Members {
-		if s.ready(m) && !leaving(m) {
+		if s.ready(m) && !leaving(m) && !s.excluded(m) {
 			names = append(names, m.Name)
 		}
 	}
@@ -257,6 +267,8 @@ func Roles(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) map[stri
 		switch {
 		case m.Name == c.Status.Primary && s.acting():
 			roles[m.Name] = v1alpha1.RoleLabelPrimary
+		case s.excluded(m):
+			roles[m.Name] = v1alpha1.RoleLabelExcluded
 		case s.follows(m):
 			roles[m.Name] = v1alpha1.RoleLabelReplica
 		}

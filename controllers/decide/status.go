@@ -50,7 +50,7 @@ func (s situation) fillStatus(st *v1alpha1.LockstepClusterStatus, d Decision) {
 		if m.Pod.State != PodMissing {
 			st.Instances++
 		}
-		if s.ready(m) && !m.Pod.Deleting {
+		if s.ready(m) && !m.Pod.Deleting && !s.excluded(m) {
 			st.ReadyInstances++
 		}
 		if !s.hasToRun(m) && m.Pod.State == PodMissing {
@@ -241,6 +241,8 @@ func (s situation) roleState(m Member, d Decision) (v1alpha1.MemberState, string
 		return v1alpha1.MemberSyncing, transferInWords(st.Upstream.Transfer)
 	case st.Upstream.State != instance.LinkConnected:
 		return v1alpha1.MemberConnecting, st.Upstream.LastError
+	case s.excluded(m):
+		return v1alpha1.MemberExcluded, "its data differs from that of the primary and a majority; the condition ReplicasConsistent says more"
 	}
 	return v1alpha1.MemberReady, diskInWords(st)
 }

@@ -82,6 +82,12 @@ func TestWhichChangesNeedANewPod(t *testing.T) {
 		{"annotations of a service do not", func(c *v1alpha1.LockstepCluster, _ *PodInputs) {
 			c.Spec.Services.ReadWrite.Annotations = map[string]string{"a": "b"}
 		}, false},
+		{"another schedule of consistency checks does not", func(c *v1alpha1.LockstepCluster, _ *PodInputs) {
+			c.Spec.ConsistencyChecks = v1alpha1.ConsistencyCheckSpec{Interval: c.Spec.Failover.BusyTimeout, Disabled: true}
+		}, false},
+		{"a request for a check does not", func(c *v1alpha1.LockstepCluster, _ *PodInputs) {
+			c.Annotations = map[string]string{v1alpha1.AnnotationVerify: "now"}
+		}, false},
 		{"another status does not", func(c *v1alpha1.LockstepCluster, _ *PodInputs) { c.Status.Epoch = 7 }, false},
 		{"an image does", func(c *v1alpha1.LockstepCluster, _ *PodInputs) { c.Spec.Image = "other:2" }, true},
 		{"a newer operator's own image does", func(_ *v1alpha1.LockstepCluster, in *PodInputs) { in.DefaultImage = "lockstep:2" }, true},

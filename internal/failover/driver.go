@@ -27,6 +27,8 @@ type State struct {
 	Cluster  *v1alpha1.LockstepCluster // the newest version known; replaced, never changed
 	Obs      decide.Observation
 	Decision decide.Decision
+	// ChecksDue is when consistency checks need the next reconcile; zero when they do not.
+	ChecksDue time.Time
 }
 
 // Memory is what the driver keeps of a cluster between reconciles. The zero value is that of a new leader, so it may

@@ -45,6 +45,26 @@ type statusGist struct {
 	users                    string // their version
 	lookups                  uint64 // for new passwords
 	backlog                  decide.BacklogPressure
+	check                    checkGist
+}
+
+// checkGist leaves out how far a check has come.
+type checkGist struct {
+	running, last, repairedAfter string
+	differences                  int
+	logs                         bool // a repair ends when the new data is in the AOF
+}
+
+func gistOfCheck(st *instance.Status) checkGist {
+	c := st.Check
+	g := checkGist{repairedAfter: c.RepairedAfter, differences: c.Differences, logs: c.RepairedAfter != "" && st.Log != nil}
+	if c.Running != nil {
+		g.running = c.Running.ID
+	}
+	if c.Last != nil {
+		g.last = c.Last.ID
+	}
+	return g
 }
 
 func gist(st *instance.Status, silence time.Duration) statusGist {
@@ -82,6 +102,9 @@ func gist(st *instance.Status, silence time.Duration) statusGist {
 	}
 	if st.Lease != nil {
 		g.leaseMembers, g.leaseMillis = st.Lease.Members, st.Lease.DurationMillis
+	}
+	if st.Check != nil {
+		g.check = gistOfCheck(st)
 	}
 	if st.SavedTail != nil {
 		g.savedTail = st.SavedTail.File

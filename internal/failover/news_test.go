@@ -30,3 +30,23 @@ func TestRefusedWritesAndFailingDisksAreNews(t *testing.T) {
 		}
 	}
 }
+
+func TestTheEndOfACheckIsNewsAndItsProgressIsNot(t *testing.T) {
+	with := func(state instance.CheckState) *instance.Status { return &instance.Status{Check: &state} }
+	begun := with(instance.CheckState{Running: &instance.CheckProgress{ID: "a", TotalKeys: 100}})
+	ended := with(instance.CheckState{Last: &instance.CheckResult{ID: "a"}})
+	for _, tt := range []struct {
+		name     string
+		old, new *instance.Status
+		news     bool
+	}{
+		{"it advances", begun, with(instance.CheckState{Running: &instance.CheckProgress{ID: "a", Keys: 50, TotalKeys: 100}}), false},
+		{"it ends", begun, ended, true},
+		{"another one has begun and ended between two statuses", ended, with(instance.CheckState{Last: &instance.CheckResult{ID: "b"}}), true},
+		{"a repair is complete", with(instance.CheckState{}), with(instance.CheckState{RepairedAfter: "a"}), true},
+	} {
+		if got := Matters(tt.old, tt.new, time.Second); got != tt.news {
+			t.Errorf("%s: news %v", tt.name, got)
+		}
+	}
+}

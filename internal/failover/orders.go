@@ -17,7 +17,7 @@ const originEvery = 10 * time.Second
 func (d Driver) Command() error {
 	d.tellFollowers(d.Decision.Follow)
 	d.resizeBacklogs(d.Decision.Resize)
-	return errors.Join(d.syncOrigin(), d.changeVoters())
+	return errors.Join(d.syncOrigin(), d.changeVoters(), d.check())
 }
 
 func (d Driver) tellFollowers(orders []decide.FollowOrder) {

@@ -12,13 +12,14 @@ import (
 var needNobody = strings.Fields(`
 	AllInstancesReady UpToDate NotStalled ConfigInForce WithinLimit PrimaryTakesWrites AllReplicasConnected NoReplicas WritesHeld
 	WindowSufficient NoFailover NoUpdate CertificateShown InStep PasswordRequired UsersKnown VolumesBound EphemeralStorage
-	Archiving Balanced AllSlotsServed NoLoss AsyncFailover
+	Archiving Balanced AllSlotsServed NoLoss AsyncFailover SameData
 
-	Hibernated MovingIn Standby
+	Hibernated MovingIn Standby SingleInstance ChecksDisabled
 
 	Creating Scaling Updating Progressing ConfigPending ElectionInProgress ReplicaResynchronising ReplicaOutsideWindow
 	ReplicationNotStarted QuorumBegins WindowUnknown Electing Promoting SwitchingOver ReplacingPods WaitingForOtherCluster
 	CertificateSpreads Copying AccessUnknown UsersPending DrillPending Restoring Assigning Moving Retrying Redirecting
+	NotChecked Repairing Repaired
 `)
 
 // entries returns the names in the first cells of a page's tables.

@@ -713,6 +713,25 @@ spec:
                   rule: self.all(k, !(k in ['aof-load-corrupt-tail-max-size','hash-seed','key-memory-histograms','log-timestamp-format','lua-enable-deprecated-api','lua-enable-insecure-api','mptcp','rdb-version-check','rdma-bind','rdma-port','repl-mptcp','socket-mark-id','watchdog-period'])
                     || oldSelf.hasValue() && k in oldSelf.value() && oldSelf.value()[k]
                     == self[k])
+              consistencyChecks:
+                description: consistencyChecks says how often the instances compare
+                  their data. By default they do so daily.
+                properties:
+                  disabled:
+                    description: disabled leaves only the checks that you ask for,
+                      and those that follow up on a difference.
+                    type: boolean
+                  interval:
+                    description: interval between checks. Left out, it is 24h. Each
+                      cluster has its own time within it.
+                    maxLength: 32
+                    type: string
+                    x-kubernetes-validations:
+                    - message: consistencyChecks.interval must be a duration between
+                        1m and 720h; to turn the checks off, set consistencyChecks.disabled
+                      rule: self.matches('^([0-9]{1,5}(s|m|h))+$') && duration(self)
+                        >= duration('1m') && duration(self) <= duration('720h')
+                type: object
               durability:
                 default: {}
                 description: |-
@@ -3831,6 +3850,214 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              consistency:
+                description: consistency is what consistency checks have found; absent
+                  before the first.
+                properties:
+                  last:
+                    description: last is the last check that has compared anything.
+                    properties:
+                      endedAt:
+                        description: endedAt is on the operator's clock.
+                        format: date-time
+                        pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                        type: string
+                      epoch:
+                        description: epoch in which it ran.
+                        format: int64
+                        type: integer
+                      id:
+                        description: id of the check.
+                        type: string
+                      image:
+                        description: image that all instances ran; absent during an
+                          update.
+                        type: string
+                      instances:
+                        description: instances has the result of each.
+                        items:
+                          description: CheckedInstance is one instance's part in a
+                            check.
+                          properties:
+                            instanceID:
+                              description: instanceID is the identity of its data
+                                directory.
+                              type: string
+                            message:
+                              description: message says why it was not compared.
+                              type: string
+                            name:
+                              description: name of the instance.
+                              type: string
+                            result:
+                              description: |-
+                                result is Same, Unconfirmed (it differed once), Different (twice in a row) or NotCompared. Data is compared with
+                                the primary's; in a standby, with that of the source's primary. A difference stands until the next comparison.
+                              type: string
+                          required:
+                          - name
+                          - result
+                          type: object
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      keys:
+                        description: keys that the primary has hashed.
+                        format: int64
+                        type: integer
+                      majority:
+                        description: majority are the instances that had the same
+                          data, if they were more than half of all.
+                        items:
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      offset:
+                        description: offset of the data that was compared, in bytes
+                          of the replication stream.
+                        format: int64
+                        type: integer
+                      primary:
+                        description: primary is the name of the instance that had
+                          that role.
+                        type: string
+                      time:
+                        description: time of the data that was compared, on the clock
+                          of the primary that started the check.
+                        format: date-time
+                        pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                        type: string
+                    required:
+                    - endedAt
+                    - epoch
+                    - id
+                    - instances
+                    - keys
+                    - offset
+                    - primary
+                    - time
+                    type: object
+                  repairs:
+                    description: repairs are the replicas whose data was found to
+                      be wrong. A decision.
+                    items:
+                      description: ReplicaRepair is a replica whose data differed
+                        from that of the primary and a majority in two checks in a
+                        row.
+                      properties:
+                        attempts:
+                          description: attempts counts the full resyncs that the operator
+                            has ordered.
+                          format: int32
+                          maximum: 2147483647
+                          minimum: -2147483648
+                          type: integer
+                        check:
+                          description: check is the id of the check after which the
+                            last full resync was ordered.
+                          type: string
+                        instanceID:
+                          description: instanceID is the identity of its data directory.
+                            An instance with a new volume starts afresh.
+                          type: string
+                        name:
+                          description: name of the instance.
+                          type: string
+                        phase:
+                          description: phase is Excluded, Resyncing or Repaired. Before
+                            Repaired, the replica gets no readers and is not promoted.
+                          type: string
+                        recurred:
+                          description: 'recurred: it differs again within a week of
+                            a repair, so the operator orders no other.'
+                          type: boolean
+                        since:
+                          description: since is when it entered that phase.
+                          format: date-time
+                          pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                          type: string
+                      required:
+                      - instanceID
+                      - name
+                      - phase
+                      - since
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  request:
+                    description: request answers the annotation lockstep.dev/verify.
+                    properties:
+                      message:
+                        description: message says what it waits for, or why it has
+                          failed.
+                        type: string
+                      phase:
+                        description: phase is Waiting, Checking, Done (status.consistency.last
+                          has the result) or Failed.
+                        type: string
+                      value:
+                        description: value of the annotation.
+                        type: string
+                    required:
+                    - phase
+                    - value
+                    type: object
+                  retry:
+                    description: retry is set while checks end without a result for
+                      every instance.
+                    properties:
+                      at:
+                        description: at is the earliest time of the next check, unless
+                          you ask for one.
+                        format: date-time
+                        pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                        type: string
+                      check:
+                        description: check is the id of the last such check.
+                        type: string
+                      failures:
+                        description: failures is how many there were in a row.
+                        format: int32
+                        maximum: 2147483647
+                        minimum: -2147483648
+                        type: integer
+                      givenUp:
+                        description: givenUp says why the last check has compared
+                          nothing; absent when it has compared something.
+                        type: string
+                    required:
+                    - at
+                    - check
+                    - failures
+                    type: object
+                  running:
+                    description: running is the check under way.
+                    properties:
+                      epoch:
+                        description: epoch in which it runs.
+                        format: int64
+                        type: integer
+                      id:
+                        description: id of the check.
+                        type: string
+                      percent:
+                        description: percent of the keys that the slowest instance
+                          has hashed, in steps of 10. Only for a check that you have
+                          asked for.
+                        format: int32
+                        maximum: 2147483647
+                        minimum: -2147483648
+                        type: integer
+                      startedAt:
+                        description: startedAt is on the operator's clock.
+                        format: date-time
+                        pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                        type: string
+                    required:
+                    - epoch
+                    - id
+                    - startedAt
+                    type: object
+                type: object
               diskWindow:
                 description: |-
                   diskWindow is like window, with the log on the primary's disk, which goes further

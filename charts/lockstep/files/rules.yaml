@@ -17,6 +17,30 @@ groups:
     annotations:
       summary: "A failover of {{ $labels.namespace }}/{{ $labels.cluster }} may have lost acknowledged writes"
       runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepwriteslost
+  - alert: LockstepDataDiffered
+    expr: |-
+      sum by (namespace, cluster) (increase(lockstep_operator_data_differences_total[10m])) > 0
+    labels: {severity: warning}
+    annotations:
+      summary: "A consistency check has found that the instances of {{ $labels.namespace }}/{{ $labels.cluster }} held different data"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepdatadiffered
+  - alert: LockstepReplicasInconsistent
+    expr: |-
+      max by (namespace, cluster) (lockstep_operator_cluster_condition{condition="ReplicasConsistent", status="False"})
+    for: 15m
+    labels: {severity: critical}
+    annotations:
+      summary: "The instances of {{ $labels.namespace }}/{{ $labels.cluster }} have held different data for 15 minutes"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepreplicasinconsistent
+  - alert: LockstepConsistencyUnknown
+    expr: |-
+      max by (namespace, cluster) (lockstep_operator_cluster_condition{condition="ReplicasConsistent", reason=~"CheckGivenUp|CheckOverdue|NotAllCompared|DifferenceUnconfirmed|Repaired"})
+      unless on (namespace, cluster) lockstep_operator_cluster_condition{reason="Hibernated"}
+    for: 1d
+    labels: {severity: warning}
+    annotations:
+      summary: "No consistency check has compared all instances of {{ $labels.namespace }}/{{ $labels.cluster }} for a day"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepconsistencyunknown
   - alert: LockstepStalled
     expr: |-
       max by (namespace, cluster) (lockstep_operator_cluster_condition{condition="Stalled", status="True"})

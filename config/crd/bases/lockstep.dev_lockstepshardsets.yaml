@@ -553,6 +553,19 @@ spec:
                       rule: self.all(k, !(k in ['aof-load-corrupt-tail-max-size','hash-seed','key-memory-histograms','log-timestamp-format','lua-enable-deprecated-api','lua-enable-insecure-api','mptcp','rdb-version-check','rdma-bind','rdma-port','repl-mptcp','socket-mark-id','watchdog-period'])
                         || oldSelf.hasValue() && k in oldSelf.value() && oldSelf.value()[k]
                         == self[k])
+                  consistencyChecks:
+                    properties:
+                      disabled:
+                        type: boolean
+                      interval:
+                        maxLength: 32
+                        type: string
+                        x-kubernetes-validations:
+                        - message: consistencyChecks.interval must be a duration between
+                            1m and 720h; to turn the checks off, set consistencyChecks.disabled
+                          rule: self.matches('^([0-9]{1,5}(s|m|h))+$') && duration(self)
+                            >= duration('1m') && duration(self) <= duration('720h')
+                    type: object
                   durability:
                     default: {}
                     properties:

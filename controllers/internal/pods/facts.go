@@ -43,7 +43,7 @@ func Facts(ctx context.Context, caches client.Reader, c *v1alpha1.LockstepCluste
 	p := decide.Pod{
 		State: podState(pod), UID: string(pod.UID), IP: pod.Status.PodIP, Node: pod.Spec.NodeName,
 		Deleting: pod.DeletionTimestamp != nil, Finalizers: pod.Finalizers, Proxied: proxied(pod),
-		MemoryLimit: desired.MemoryLimit(pod),
+		MemoryLimit: desired.MemoryLimit(pod), Image: desired.Server(pod).Image,
 	}
 	p.CreatedAt, p.Inherited = pod.CreationTimestamp.Time, pod.CreationTimestamp.Before(&c.CreationTimestamp)
 	p.Outdated = desired.RestartAsked(c, pod) || desired.GrowsWithNewPod(claim, pod, now)

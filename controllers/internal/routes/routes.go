@@ -70,7 +70,9 @@ func (k Keeper) Sync(ctx context.Context) error {
 	var backends []desired.Backend
 	for _, m := range k.Obs.Members {
 		primary := m.Name == k.Cluster.Status.Primary
-		backends = append(backends, k.backend(m, primary, !primary && k.Memory.readable.keeps(m, slices.Contains(serving, m.Name), k.Now())))
+		excluded := m.View.Status != nil && k.Cluster.Status.Consistency.Excludes(m.View.Status.InstanceID)
+		readable := !primary && !excluded && k.Memory.readable.keeps(m, slices.Contains(serving, m.Name), k.Now())
+		backends = append(backends, k.backend(m, primary, readable))
 	}
 	routes := desired.Route(backends)
 	routed, err := k.route(ctx, desired.ReadWriteName(k.Cluster.Name), routes.ReadWrite)

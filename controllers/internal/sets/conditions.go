@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -50,6 +51,42 @@ func (p *pass) slotsIntact(loss *v1alpha1.SlotLoss, seen survey) metav1.Conditio
 		return condition(kind, true, v1alpha1.ReasonAsyncFailover, "no shard has lost slots, but "+seen.failover)
 	}
 	return condition(kind, true, v1alpha1.ReasonNoLoss, "no shard has lost slots or gone back to its backup in the last 24 hours")
+}
+
+// replicasConsistent repeats the worst condition of the shards that have slots. If all are true, that is the oldest check.
+func (p *pass) replicasConsistent(state shardset.State) metav1.Condition {
+	const kind = v1alpha1.ConditionReplicasConsistent
+	unchecked := metav1.Condition{Type: kind, Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonNotChecked, Message: "no check has ended yet"}
+	type verdict struct {
+		metav1.Condition
+		at time.Time
+	}
+	var all []verdict
+	for _, entry := range state.Shards {
+		if len(entry.Slots) == 0 {
+			continue
+		}
+		v := verdict{Condition: unchecked}
+		if s := p.shards[entry.Name]; s != nil {
+			v.Condition = *cmp.Or(meta.FindStatusCondition(s.Status.Conditions, kind), &unchecked)
+			if checks := s.Status.Consistency; holds(v.Condition) && checks != nil && checks.Last != nil {
+				v.at = checks.Last.Time.Time
+			}
+		}
+		v.Message = "shard " + entry.Name + ": " + v.Message
+		all = append(all, v)
+	}
+	if len(all) == 0 {
+		return unchecked
+	}
+	badFirst := []metav1.ConditionStatus{metav1.ConditionFalse, metav1.ConditionUnknown, metav1.ConditionTrue}
+	worst := slices.MinFunc(all, func(a, b verdict) int {
+		return cmp.Or(slices.Index(badFirst, a.Status)-slices.Index(badFirst, b.Status), a.at.Compare(b.at))
+	})
+	if holds(worst.Condition) {
+		worst.Message = "the instances of each shard had the same data; the oldest check is that of " + worst.Message
+	}
+	return metav1.Condition{Type: kind, Status: worst.Status, Reason: worst.Reason, Message: decide.Shorten(worst.Message, longestMessage)}
 }
 
 func lossInWords(loss *v1alpha1.SlotLoss) string {
@@ -111,6 +148,8 @@ func phase(d shardset.Decision, st *v1alpha1.LockstepShardSetStatus) v1alpha1.Ph
 	backup := meta.FindStatusCondition(st.Conditions, v1alpha1.ConditionBackupCurrent)
 	backupFails := backup != nil && backup.Status == metav1.ConditionFalse && backup.Reason != v1alpha1.ReasonNoBase
 	switch {
+	case holds(ready) && meta.IsStatusConditionFalse(st.Conditions, v1alpha1.ConditionReplicasConsistent):
+		return v1alpha1.PhaseDegraded
 	case holds(ready):
 		return v1alpha1.PhaseHealthy
 	case meta.IsStatusConditionTrue(st.Conditions, v1alpha1.ConditionStalled):

@@ -1,6 +1,7 @@
 package sets
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -46,6 +47,34 @@ func TestASetSaysNoLossOnlyIfNoFailoverMayHaveLostWrites(t *testing.T) {
 		seen.add(shardset.Shard{Name: "big-0", Slots: slots.All()}, p.oldest(), time.Now())
 		if got := p.slotsIntact(nil, seen); got.Reason != c.want {
 			t.Errorf("%s: got %+v, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestASetIsConsistentOnlyIfEveryShardIs(t *testing.T) {
+	const yes, no, unknown = metav1.ConditionTrue, metav1.ConditionFalse, metav1.ConditionUnknown
+	for name, c := range map[string]struct {
+		shards [2]metav1.ConditionStatus // empty: the shard has no condition yet
+		want   metav1.ConditionStatus
+		says   string
+	}{
+		"all agree":               {[2]metav1.ConditionStatus{yes, yes}, yes, "the oldest check is that of shard big-1"},
+		"one was not compared":    {[2]metav1.ConditionStatus{yes, unknown}, unknown, "shard big-1"},
+		"one has not reported":    {[2]metav1.ConditionStatus{yes, ""}, unknown, "shard big-1"},
+		"a difference goes first": {[2]metav1.ConditionStatus{unknown, no}, no, "shard big-1"},
+	} {
+		p := testPass(t, "ab ab")
+		for i, status := range c.shards {
+			entry := &p.state.Shards[i]
+			entry.Slots = slots.All()
+			st := &p.shards[entry.Name].Status
+			st.Consistency = &v1alpha1.ConsistencyStatus{Last: &v1alpha1.CheckReport{Time: metav1.Unix(int64(100-i), 0)}}
+			if status != "" {
+				st.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReplicasConsistent, Status: status}}
+			}
+		}
+		if got := p.replicasConsistent(p.state); got.Status != c.want || !strings.Contains(got.Message, c.says) {
+			t.Errorf("%s: got %+v, want %s with %q", name, got, c.want, c.says)
 		}
 	}
 }

@@ -43,6 +43,9 @@ func (p *pass) announce(was *v1alpha1.LockstepShardSetStatus) {
 	if c := meta.FindStatusCondition(st.Conditions, v1alpha1.ConditionStalled); c != nil && holds(*c) && !meta.IsStatusConditionTrue(was.Conditions, c.Type) {
 		p.warn(c.Reason, c.Message)
 	}
+	if c := meta.FindStatusCondition(st.Conditions, v1alpha1.ConditionReplicasConsistent); c != nil && c.Status == metav1.ConditionFalse && !meta.IsStatusConditionFalse(was.Conditions, c.Type) {
+		p.warn(c.Reason, c.Message)
+	}
 }
 
 // note names the shard as the related object, since Kubernetes merges events that differ only in their text.

@@ -96,7 +96,7 @@ func (p *pass) status(d shardset.Decision, failure error) v1alpha1.LockstepShard
 	ready := p.ready(d, seen, served, stalled, failure)
 	rests := holds(ready) || holds(stalled) || ready.Reason == v1alpha1.ReasonPaused || ready.Reason == v1alpha1.ReasonHibernated
 	reconciling := condition(v1alpha1.ConditionReconciling, !rests, ready.Reason, ready.Message)
-	for _, c := range []metav1.Condition{ready, reconciling, stalled, served, p.slotsIntact(st.LastLoss, seen)} {
+	for _, c := range []metav1.Condition{ready, reconciling, stalled, served, p.slotsIntact(st.LastLoss, seen), p.replicasConsistent(d.State)} {
 		c.ObservedGeneration = p.set.Generation
 		meta.SetStatusCondition(&st.Conditions, c)
 	}

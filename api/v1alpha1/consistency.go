@@ -1,0 +1,225 @@
+package v1alpha1
+
+import (
+	"cmp"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// ConditionReplicasConsistent: in the last consistency check, every instance had the same data at the same offset.
+// Unknown unless all were compared. On a set: that holds for every shard.
+const ConditionReplicasConsistent = "ReplicasConsistent"
+
+// Reasons of ReplicasConsistent.
+const (
+	ReasonSameData              = "SameData"
+	ReasonReplicaDiffers        = "ReplicaDiffers"
+	ReasonRepairing             = "Repairing"
+	ReasonRepairNeedsPerson     = "RepairNeedsPerson"
+	ReasonPrimaryDiffers        = "PrimaryDiffers"
+	ReasonDiffersFromSource     = "DiffersFromSource"
+	ReasonNoMajorityAgrees      = "NoMajorityAgrees"
+	ReasonDifferenceUnconfirmed = "DifferenceUnconfirmed"
+	ReasonRepaired              = "Repaired"
+	ReasonNotChecked            = "NotChecked"
+	ReasonNotAllCompared        = "NotAllCompared"
+	ReasonCheckGivenUp          = "CheckGivenUp"
+	ReasonCheckOverdue          = "CheckOverdue"
+	ReasonChecksDisabled        = "ChecksDisabled"
+	ReasonChecksUnsupported     = "ChecksUnsupported"
+	ReasonNoChecksFromOrigin    = "NoChecksFromOrigin"
+	ReasonSingleInstance        = "SingleInstance"
+)
+
+// AnnotationVerify on a LockstepCluster asks for a consistency check whenever it gets a new value, such as the time.
+// status.consistency.request has the answer.
+const AnnotationVerify = "lockstep.dev/verify"
+
+// DefaultCheckInterval is no default of the schema, which would change the template of every stored set.
+const DefaultCheckInterval = 24 * time.Hour
+
+// ConsistencyCheckSpec says when the instances compare their data.
+type ConsistencyCheckSpec struct {
+	// interval between checks. Left out, it is 24h. Each cluster has its own time within it.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:MaxLength=32
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,5}(s|m|h))+$') && duration(self) >= duration('1m') && duration(self) <= duration('720h')",message="consistencyChecks.interval must be a duration between 1m and 720h; to turn the checks off, set consistencyChecks.disabled"
+	// +optional
+	Interval metav1.Duration `json:"interval,omitzero"`
+
+	// disabled leaves only the checks that you ask for, and those that follow up on a difference.
+	// +optional
+	Disabled bool `json:"disabled,omitempty"`
+}
+
+// Every is the interval in force.
+func (s ConsistencyCheckSpec) Every() time.Duration {
+	return cmp.Or(s.Interval.Duration, DefaultCheckInterval)
+}
+
+// ConsistencyStatus is what consistency checks have found, and what follows from that. It names no keys.
+type ConsistencyStatus struct {
+	// running is the check under way.
+	// +optional
+	Running *RunningCheck `json:"running,omitempty"`
+	// last is the last check that has compared anything.
+	// +optional
+	Last *CheckReport `json:"last,omitempty"`
+	// retry is set while checks end without a result for every instance.
+	// +optional
+	Retry *CheckRetry `json:"retry,omitempty"`
+	// request answers the annotation lockstep.dev/verify.
+	// +optional
+	Request *CheckRequestStatus `json:"request,omitempty"`
+	// repairs are the replicas whose data was found to be wrong. A decision.
+	// +listType=atomic
+	// +optional
+	Repairs []ReplicaRepair `json:"repairs,omitempty"`
+}
+
+// RunningCheck is a consistency check under way.
+type RunningCheck struct {
+	// id of the check.
+	ID string `json:"id"`
+	// epoch in which it runs.
+	Epoch int64 `json:"epoch"`
+	// startedAt is on the operator's clock.
+	StartedAt metav1.Time `json:"startedAt"`
+	// percent of the keys that the slowest instance has hashed, in steps of 10. Only for a check that you have asked for.
+	// +optional
+	Percent int32 `json:"percent,omitempty"`
+}
+
+// CheckReport is a consistency check that has ended.
+type CheckReport struct {
+	// id of the check.
+	ID string `json:"id"`
+	// epoch in which it ran.
+	Epoch int64 `json:"epoch"`
+	// time of the data that was compared, on the clock of the primary that started the check.
+	Time metav1.Time `json:"time"`
+	// endedAt is on the operator's clock.
+	EndedAt metav1.Time `json:"endedAt"`
+	// offset of the data that was compared, in bytes of the replication stream.
+	Offset int64 `json:"offset"`
+	// keys that the primary has hashed.
+	Keys int64 `json:"keys"`
+	// primary is the name of the instance that had that role.
+	Primary string `json:"primary"`
+	// image that all instances ran; absent during an update.
+	// +optional
+	Image string `json:"image,omitempty"`
+	// majority are the instances that had the same data, if they were more than half of all.
+	// +listType=atomic
+	// +optional
+	Majority []string `json:"majority,omitempty"`
+	// instances has the result of each.
+	// +listType=atomic
+	Instances []CheckedInstance `json:"instances"`
+}
+
+// CheckedInstance is one instance's part in a check.
+type CheckedInstance struct {
+	// name of the instance.
+	Name string `json:"name"`
+	// instanceID is the identity of its data directory.
+	// +optional
+	InstanceID string `json:"instanceID,omitempty"`
+	// result is Same, Unconfirmed (it differed once), Different (twice in a row) or NotCompared. Data is compared with
+	// the primary's; in a standby, with that of the source's primary. A difference stands until the next comparison.
+	Result CheckResult `json:"result"`
+	// message says why it was not compared.
+	// +optional
+	Message string `json:"message,omitempty"`
+}
+
+// CheckResult is how an instance's data has compared.
+type CheckResult string
+
+// The values of CheckedInstance.Result.
+const (
+	ResultSame        CheckResult = "Same"
+	ResultUnconfirmed CheckResult = "Unconfirmed"
+	ResultDifferent   CheckResult = "Different"
+	ResultNotCompared CheckResult = "NotCompared"
+)
+
+// CheckRetry is the back-off after checks that have left a question open.
+type CheckRetry struct {
+	// check is the id of the last such check.
+	Check string `json:"check"`
+	// failures is how many there were in a row.
+	Failures int32 `json:"failures"`
+	// at is the earliest time of the next check, unless you ask for one.
+	At metav1.Time `json:"at"`
+	// givenUp says why the last check has compared nothing; absent when it has compared something.
+	// +optional
+	GivenUp string `json:"givenUp,omitempty"`
+}
+
+// CheckRequestStatus says how far the operator is with a request for a check.
+type CheckRequestStatus struct {
+	// value of the annotation.
+	Value string `json:"value"`
+	// phase is Waiting, Checking, Done (status.consistency.last has the result) or Failed.
+	Phase CheckRequestPhase `json:"phase"`
+	// message says what it waits for, or why it has failed.
+	// +optional
+	Message string `json:"message,omitempty"`
+}
+
+// CheckRequestPhase is how far a request for a check has come.
+type CheckRequestPhase string
+
+// The values of CheckRequestStatus.Phase.
+const (
+	RequestWaiting  CheckRequestPhase = "Waiting"
+	RequestChecking CheckRequestPhase = "Checking"
+	RequestDone     CheckRequestPhase = "Done"
+	RequestFailed   CheckRequestPhase = "Failed"
+)
+
+// ReplicaRepair is a replica whose data differed from that of the primary and a majority in two checks in a row.
+type ReplicaRepair struct {
+	// name of the instance.
+	Name string `json:"name"`
+	// instanceID is the identity of its data directory. An instance with a new volume starts afresh.
+	InstanceID string `json:"instanceID"`
+	// phase is Excluded, Resyncing or Repaired. Before Repaired, the replica gets no readers and is not promoted.
+	Phase RepairPhase `json:"phase"`
+	// since is when it entered that phase.
+	Since metav1.Time `json:"since"`
+	// attempts counts the full resyncs that the operator has ordered.
+	// +optional
+	Attempts int32 `json:"attempts,omitempty"`
+	// recurred: it differs again within a week of a repair, so the operator orders no other.
+	// +optional
+	Recurred bool `json:"recurred,omitempty"`
+	// check is the id of the check after which the last full resync was ordered.
+	// +optional
+	Check string `json:"check,omitempty"`
+}
+
+// RepairPhase is how far the repair of a replica has come.
+type RepairPhase string
+
+// The values of ReplicaRepair.Phase.
+const (
+	RepairExcluded  RepairPhase = "Excluded"
+	RepairResyncing RepairPhase = "Resyncing"
+	RepairDone      RepairPhase = "Repaired"
+)
+
+// Excludes reports whether the data directory with this identity is known to hold wrong data. s may be nil.
+func (s *ConsistencyStatus) Excludes(instanceID string) bool {
+	if s == nil {
+		return false
+	}
+	for _, r := range s.Repairs {
+		if r.InstanceID == instanceID && r.Phase != RepairDone {
+			return true
+		}
+	}
+	return false
+}

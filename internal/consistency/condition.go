@@ -1,0 +1,164 @@
+package consistency
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+const singleInstance = "the cluster has one instance, so there is nothing to compare"
+
+func unsupported(names []string) string {
+	return "the server of " + list(names) + " is too old for consistency checks: set a newer spec.image, or remove that field"
+}
+
+// Condition is ReplicasConsistent, by what is stored. It is True only if the last check has compared every instance.
+func Condition(c Cluster, now time.Time) metav1.Condition {
+	s := newSituation(c, now)
+	verdict := func(status metav1.ConditionStatus, reason, message string) metav1.Condition {
+		return metav1.Condition{Type: v1alpha1.ConditionReplicasConsistent, Status: status, Reason: reason, Message: message}
+	}
+	if reason, message := s.difference(); reason != "" {
+		return verdict(metav1.ConditionFalse, reason, message)
+	}
+	if reason, message := s.doubt(); reason != "" {
+		return verdict(metav1.ConditionUnknown, reason, message)
+	}
+	same := list(s.withResult(v1alpha1.ResultSame)) + " had the same data"
+	if c.Origin != "" {
+		same += " as " + c.Origin
+	}
+	return verdict(metav1.ConditionTrue, v1alpha1.ReasonSameData, fmt.Sprintf("%s (%d keys) %s", same, s.state.Last.Keys, s.lastCheck()))
+}
+
+// lastCheck says when the last check was, as the end of a sentence.
+func (s *situation) lastCheck() string {
+	last := s.state.Last
+	return fmt.Sprintf("in the check of %s at offset %d", last.Time.UTC().Format(time.RFC3339), last.Offset)
+}
+
+// difference describes a confirmed difference, and what becomes of it. The reason is empty when there is none.
+func (s *situation) difference() (reason, message string) {
+	last := s.state.Last
+	if last == nil {
+		return "", ""
+	}
+	different := s.names(func(m Member) bool { return s.result(m) == v1alpha1.ResultDifferent && !s.excluded(m) })
+	switch {
+	case len(different) == 0:
+		return s.exclusions()
+	case slices.Contains(different, last.Primary):
+		way := "if the source's own check finds its primary to be right, delete this standby with its volumes and create it again"
+		if same := s.withResult(v1alpha1.ResultSame); len(same) > 0 {
+			way = same[0] + " has the source's data, so switch over to it: " + s.verb("switchover", same[0])
+		}
+		return v1alpha1.ReasonDiffersFromSource, fmt.Sprintf("%s had other data than the primary of the source %s. Nothing is replaced: %s", list(different), s.lastCheck(), way)
+	case len(last.Majority) > 0 && !slices.Contains(last.Majority, last.Primary):
+		return v1alpha1.ReasonPrimaryDiffers, fmt.Sprintf(
+			"%s agreed with each other, and the primary %s had other data %s. Nothing is replaced. To see keys that differ: %s. "+
+				"If the replicas are right, switch over, and the operator then repairs %[2]s: %[5]s. If the primary is right, resync each replica: %[6]s",
+			list(last.Majority), last.Primary, s.lastCheck(), s.verb("verify"), s.verb("switchover", last.Majority[0]), s.verb("resync", last.Majority[0]))
+	}
+	// No other replica gets a new volume while only an excluded one would be left.
+	first := append(s.names(s.excluded), different...)[0]
+	return v1alpha1.ReasonNoMajorityAgrees, fmt.Sprintf(
+		"%s had other data than the primary %s %s, and no majority has shown which is right. Nothing is replaced. To see keys that differ: %s. "+
+			"If the primary is right, resync each replica that differs, first: %s. If %[7]s is right: %[6]s, and then resync %[2]s",
+		list(different), last.Primary, s.lastCheck(), s.verb("verify"), s.verb("resync", first), s.verb("switchover", different[0]), different[0])
+}
+
+func (s *situation) excluded(m Member) bool {
+	r := s.repairOf(m)
+	return r != nil && r.Phase != v1alpha1.RepairDone
+}
+
+// exclusions describes the excluded replicas. The reason is that of the one which needs most attention.
+func (s *situation) exclusions() (reason, message string) {
+	var reasons, sentences []string
+	for _, m := range s.Members {
+		if s.excluded(m) {
+			reason, next := s.outlook(m)
+			reasons = append(reasons, reason)
+			sentences = append(sentences, fmt.Sprintf("%s had other data than the primary and a majority, so it gets no readers and is not promoted; %s", m.Name, next))
+		}
+	}
+	for _, reason := range []string{v1alpha1.ReasonRepairNeedsPerson, v1alpha1.ReasonRepairing, v1alpha1.ReasonReplicaDiffers} {
+		if slices.Contains(reasons, reason) {
+			return reason, fmt.Sprintf("%s. Last compared %s", strings.Join(sentences, ". "), s.lastCheck())
+		}
+	}
+	return "", ""
+}
+
+// outlook says what comes next for an excluded replica.
+func (s *situation) outlook(m Member) (reason, next string) {
+	switch r := s.repairOf(m); {
+	case r.Phase == v1alpha1.RepairResyncing:
+		return v1alpha1.ReasonRepairing, "it takes a full resync"
+	case r.Recurred:
+		return v1alpha1.ReasonRepairNeedsPerson, "it differs again after a repair, so check the memory and disk of its node, and then give it a new volume: " + s.verb("resync", m.Name)
+	case exhausted(r):
+		return v1alpha1.ReasonRepairNeedsPerson, fmt.Sprintf("%d full resyncs were interrupted, so see its log, and then give it a new volume: %s", r.Attempts, s.verb("resync", m.Name))
+	}
+	if waits := s.repairWaits(m); waits != "" {
+		return v1alpha1.ReasonReplicaDiffers, "its full resync waits " + waits
+	}
+	return v1alpha1.ReasonReplicaDiffers, "its full resync is about to begin"
+}
+
+// doubt says why nobody knows whether all instances have the same data. The reason is empty when that is known.
+func (s *situation) doubt() (reason, message string) {
+	last, retry, spec := s.state.Last, s.state.Retry, s.Spec.ConsistencyChecks
+	unconfirmed, repaired, tooOld := s.withResult(v1alpha1.ResultUnconfirmed), s.names(s.repairedSinceCheck), s.names(Member.tooOld)
+	earlier, next := "", "the next check"
+	if last != nil {
+		earlier = "; last compared " + s.lastCheck()
+	}
+	if s.Origin != "" {
+		next += " of " + s.Origin
+	}
+	switch {
+	case len(s.Members) == 1 && s.Origin == "":
+		return v1alpha1.ReasonSingleInstance, singleInstance
+	case len(unconfirmed) > 0:
+		return v1alpha1.ReasonDifferenceUnconfirmed, fmt.Sprintf("the data of %s differed %s, which counts when %s confirms it", list(unconfirmed), s.lastCheck(), next)
+	case len(repaired) > 0:
+		return v1alpha1.ReasonRepaired, fmt.Sprintf("%s had other data %s, and has taken a full resync, which %s has to prove", list(repaired), s.lastCheck(), next)
+	case spec.Disabled:
+		return v1alpha1.ReasonChecksDisabled, "spec.consistencyChecks.disabled is true" + earlier
+	case len(tooOld) > 0:
+		return v1alpha1.ReasonChecksUnsupported, unsupported(tooOld) + earlier
+	case retry != nil && retry.GivenUp != "":
+		return v1alpha1.ReasonCheckGivenUp, fmt.Sprintf("a check was given up (%s), so nothing is known before %s%s", retry.GivenUp, next, earlier)
+	case s.Origin != "" && (last == nil || s.overdue()):
+		return v1alpha1.ReasonNoChecksFromOrigin, fmt.Sprintf("the instances can only take part in checks of %s, and none has arrived lately; Redis and Valkey send none%s", s.Origin, earlier)
+	case last == nil:
+		return v1alpha1.ReasonNotChecked, "no check has ended yet; to check now: " + s.verb("verify")
+	case s.overdue():
+		return v1alpha1.ReasonCheckOverdue, fmt.Sprintf("no check has ended for two intervals; to see what it waits for: %s%s", s.verb("verify"), earlier)
+	}
+	var missing []string
+	for _, name := range s.withResult(v1alpha1.ResultNotCompared) {
+		why := recorded(last, name).Message
+		if why == "" {
+			why = "it has joined since, or has a new volume"
+		}
+		missing = append(missing, name+": "+why)
+	}
+	if len(missing) > 0 {
+		return v1alpha1.ReasonNotAllCompared, fmt.Sprintf("not every instance was compared %s (%s)", s.lastCheck(), strings.Join(missing, "; "))
+	}
+	return "", ""
+}
+
+// overdue reports whether the last check is too old to vouch for the data.
+func (s *situation) overdue() bool {
+	return s.now.Sub(s.state.Last.EndedAt.Time) > 2*s.Spec.ConsistencyChecks.Every()+patience
+}
+
+func list(names []string) string { return strings.Join(names, ", ") }

@@ -1,0 +1,236 @@
+package consistency
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+// A replica's data is wrong beyond doubt when it has differed twice in a row from that of the primary, and a majority
+// of all instances has the primary's. In any other case the primary may be the wrong one, and nothing is replaced.
+//
+//	          a majority agrees          it can be spared           its data is replaced
+//	(none) ───────────────────▶ Excluded ────────────────▶ Resyncing ────────────────────▶ Repaired
+//	                               ▲   ◀────────────────                                      │
+//	                               │    failover, restart, or writes need it                  │
+//	                               └────────────────── it differs again (Recurred) ───────────┘
+
+const (
+	// drain is how long an excluded replica keeps its data. Nodes take up to two seconds to stop sending it readers,
+	// and the plugin fetches the names of the keys that differ meanwhile.
+	drain = 5 * time.Second
+	// mostAttempts bounds the full resyncs of one repair. A replica may run out of memory in each.
+	mostAttempts = 3
+	// probation is for how long after a repair another difference points to a cause that a full resync does not cure.
+	probation = 7 * 24 * time.Hour
+	// nearBytes is how far a replica may lag before writes rely on it alone; as much as for the target of a switchover.
+	nearBytes = 4 << 20
+)
+
+// RepairAfter is FollowRequest.RepairAfter for the replica with this instance ID; empty unless it is to be repaired now.
+func RepairAfter(status *v1alpha1.LockstepClusterStatus, instanceID string) string {
+	if state := status.Consistency; state != nil && primaryVouches(state.Last, status.Epoch) {
+		for _, r := range state.Repairs {
+			if r.InstanceID == instanceID && r.Phase == v1alpha1.RepairResyncing {
+				return r.Check
+			}
+		}
+	}
+	return ""
+}
+
+// MayBeSource reports whether another instance may take a full resync from a replica. For a repair, the replica must
+// have agreed with the primary. Otherwise it is enough that nothing speaks against its data.
+func MayBeSource(state *v1alpha1.ConsistencyStatus, replica *instance.Status, name string, forRepair bool) bool {
+	if state.Excludes(replica.InstanceID) || (replica.Check != nil && replica.Check.Differences > 0) {
+		return false
+	}
+	var entry v1alpha1.CheckedInstance
+	if state != nil {
+		entry = recorded(state.Last, name)
+	}
+	if entry.InstanceID != replica.InstanceID || entry.Result == v1alpha1.ResultNotCompared {
+		return !forRepair
+	}
+	return entry.Result == v1alpha1.ResultSame
+}
+
+// primaryVouches reports whether the primary of an epoch had the right data in a check, and a majority had the same.
+func primaryVouches(check *v1alpha1.CheckReport, epoch int64) bool {
+	return check != nil && check.Epoch == epoch &&
+		recorded(check, check.Primary).Result == v1alpha1.ResultSame && slices.Contains(check.Majority, check.Primary)
+}
+
+// repairOf is nil when an instance has none.
+func (s *situation) repairOf(m Member) *v1alpha1.ReplicaRepair {
+	for i, r := range s.state.Repairs {
+		if r.Name == m.Name && (r.InstanceID == m.InstanceID || m.InstanceID == "") {
+			return &s.state.Repairs[i]
+		}
+	}
+	return nil
+}
+
+func (s *situation) enter(r *v1alpha1.ReplicaRepair, phase v1alpha1.RepairPhase) {
+	r.Phase, r.Since = phase, stamp(s.now)
+}
+
+// applyResult excludes or readmits an instance that the last check has compared.
+func (s *situation) applyResult(m Member) {
+	r, result := s.repairOf(m), recorded(s.state.Last, m.Name).Result
+	wrong := result == v1alpha1.ResultDifferent && primaryVouches(s.state.Last, s.Status.Epoch)
+	// If the primary is the odd one now, a person has to be able to switch over to this replica.
+	right := result == v1alpha1.ResultSame || (result == v1alpha1.ResultDifferent && slices.Contains(s.state.Last.Majority, m.Name))
+	switch {
+	case wrong && r == nil:
+		s.state.Repairs = append(s.state.Repairs, v1alpha1.ReplicaRepair{Name: m.Name, InstanceID: m.InstanceID, Phase: v1alpha1.RepairExcluded, Since: stamp(s.now)})
+	case wrong && r.Phase == v1alpha1.RepairDone:
+		r.Recurred, r.Check = true, ""
+		s.enter(r, v1alpha1.RepairExcluded)
+	case !right || r == nil || r.Phase == v1alpha1.RepairDone:
+	case r.Attempts > 0 && result == v1alpha1.ResultSame:
+		s.enter(r, v1alpha1.RepairDone) // a restart may have made it forget that its data was replaced
+	default:
+		s.state.Repairs = slices.DeleteFunc(s.state.Repairs, func(r v1alpha1.ReplicaRepair) bool { return r.Name == m.Name })
+	}
+}
+
+// reviewRepairs notes which repairs are complete, interrupted or pointless. That of an instance which was scaled away
+// stays, because its volume may come back.
+func (s *situation) reviewRepairs() {
+	s.state.Repairs = slices.DeleteFunc(s.state.Repairs, func(r v1alpha1.ReplicaRepair) bool {
+		if st := s.member(r.Name).Status; st != nil && st.InstanceID != r.InstanceID {
+			return true // it has a new volume
+		}
+		if r.Phase == v1alpha1.RepairDone {
+			return s.now.Sub(r.Since.Time) >= probation
+		}
+		return r.Name == s.Status.Primary // a person has chosen its data
+	})
+	for i := range s.state.Repairs {
+		r := &s.state.Repairs[i]
+		m := s.member(r.Name)
+		replaced := r.Check != "" && m.checks().RepairedAfter == r.Check
+		switch {
+		case r.Phase == v1alpha1.RepairDone:
+		case replaced && s.savesNewData(m) && s.now.Sub(r.Since.Time) < checkTimeout:
+		case replaced:
+			s.enter(r, v1alpha1.RepairDone)
+		case r.Phase == v1alpha1.RepairResyncing && !s.mayGoOn(m, r.Check):
+			s.enter(r, v1alpha1.RepairExcluded) // the next order to follow cancels the full resync
+		}
+	}
+}
+
+// savesNewData reports whether a replica is still writing the AOF of a full resync. A restart would bring the old data back.
+func (s *situation) savesNewData(m Member) bool {
+	return m.Status.Log == nil && s.primary().Status.Log != nil
+}
+
+// mayGoOn reports whether the full resync that was ordered after a check is still right, and can still happen.
+func (s *situation) mayGoOn(m Member, check string) bool {
+	forgotten := m.Name == "" || (m.Serving && !m.stillDiffers(check))
+	acknowledging, _ := s.othersThan(m)
+	return !forgotten && primaryVouches(s.state.Last, s.Status.Epoch) && acknowledging >= s.quorum()
+}
+
+// beginRepair orders the full resync of one excluded replica.
+func (s *situation) beginRepair() {
+	if s.state.Running != nil && s.Origin == "" {
+		return
+	}
+	if r := s.nextRepair(); r != nil && s.reached(later(r.Since.Time, s.state.Last.EndedAt.Time).Add(drain)) {
+		r.Check = s.state.Last.ID
+		r.Attempts++
+		s.enter(r, v1alpha1.RepairResyncing)
+	}
+}
+
+// nextRepair is that of a replica which only has to be drained; nil when there is none.
+func (s *situation) nextRepair() *v1alpha1.ReplicaRepair {
+	for _, m := range s.Members {
+		if r := s.repairOf(m); r != nil && r.Phase == v1alpha1.RepairExcluded && !exhausted(r) && s.repairWaits(m) == "" {
+			return r
+		}
+	}
+	return nil
+}
+
+// exhausted reports whether the operator leaves a replica to a person.
+func exhausted(r *v1alpha1.ReplicaRepair) bool { return r.Recurred || r.Attempts >= mostAttempts }
+
+// repairWaits says what the full resync of an excluded replica waits for; empty when nothing is in its way.
+func (s *situation) repairWaits(m Member) string {
+	primary, last := s.primary().Status, s.state.Last
+	switch {
+	case !s.Steady || !m.Serving:
+		return "until it is connected to a primary"
+	case !primaryVouches(last, s.Status.Epoch) || s.result(m) != v1alpha1.ResultDifferent || !m.stillDiffers(last.ID):
+		return "for a check in which the primary and a majority agree; if you know that the primary is right: " + s.verb("resync", m.Name)
+	case s.Spec.Paused:
+		return "until spec.paused is false"
+	case s.underRepair() != "" || slices.ContainsFunc(s.Members, resyncing):
+		return "for the full resync of another replica"
+	}
+	acknowledging, near := s.othersThan(m)
+	switch {
+	case near < s.quorum():
+		return fmt.Sprintf("until %d other replicas can acknowledge writes, which would stop otherwise: bring one back, add an instance, or lower spec.durability.minSyncReplicas", s.quorum())
+	case primary.Lease != nil && acknowledging < primary.Lease.Members/2:
+		return "until enough other replicas are connected to keep the primary's lease"
+	}
+	return ""
+}
+
+// quorum is how many replicas have to acknowledge a write, now or as soon as the primary is told.
+func (c Cluster) quorum() int {
+	n := int(c.Status.SyncReplicas)
+	if sync := c.primary().Status.Sync; sync != nil {
+		n = max(n, sync.Replicas)
+	}
+	return n
+}
+
+// othersThan counts the voters besides one that acknowledge to the primary, by its own word, and those of them that
+// lack little.
+func (c Cluster) othersThan(spared Member) (acknowledging, near int) {
+	primary := c.primary().Status
+	for _, m := range c.Members {
+		counts := primary.Sync == nil || primary.Sync.Replicas == 0 || slices.Contains(primary.Sync.Instances, m.InstanceID)
+		if m.Name == spared.Name || !counts || !slices.Contains(c.Status.Voters, m.Name) {
+			continue
+		}
+		i := slices.IndexFunc(primary.Replicas, func(r instance.Replica) bool {
+			return r.InstanceID != "" && r.InstanceID == m.InstanceID && r.State == instance.FeedOnline && r.AckedOffset != nil &&
+				r.LastAckAgeMillis != nil && *r.LastAckAgeMillis < c.Spec.Failover.LeaseDuration.Milliseconds()
+		})
+		if i < 0 {
+			continue
+		}
+		acknowledging++
+		if m.Serving && primary.Offset != nil && *primary.Offset-*primary.Replicas[i].AckedOffset <= nearBytes {
+			near++
+		}
+	}
+	return acknowledging, near
+}
+
+// underRepair names the replica that is ordered to take a full resync; empty when none is.
+func (s *situation) underRepair() string {
+	for _, r := range s.state.Repairs {
+		if r.Phase == v1alpha1.RepairResyncing {
+			return r.Name
+		}
+	}
+	return ""
+}
+
+// repairedSinceCheck reports whether the data in which the last check found a difference has been replaced.
+func (s *situation) repairedSinceCheck(m Member) bool {
+	r := s.repairOf(m)
+	return r != nil && r.Phase == v1alpha1.RepairDone &&
+		recorded(s.state.Last, m.Name).Result == v1alpha1.ResultDifferent && !r.Since.Before(&s.state.Last.EndedAt)
+}
