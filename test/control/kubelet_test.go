@@ -42,13 +42,16 @@ func programIn(image, command string) (string, error) {
 	return rig.Build(command)
 }
 
-// adjust puts a directory in the place of every bucket, and spares old servers a directive that they may not know.
+// adjust puts a directory in the place of every bucket, lets tests use DEBUG, and spares old servers a directive that they may not know.
 func (k *node) adjust(pod *corev1.Pod, cmd *exec.Cmd) {
 	for i, arg := range cmd.Args {
 		if flag, location, found := strings.Cut(arg, "=s3://"); found {
 			path, _, _ := strings.Cut(location, "?")
 			cmd.Args[i] = flag + "=file://" + filepath.Join(k.Dir, "buckets", path)
 		}
+	}
+	if slices.Contains(cmd.Args, "--lockstep-instance-name") && pod.Spec.Containers[0].Image != oldImage {
+		cmd.Args = append(cmd.Args, "--enable-debug-command", "yes")
 	}
 	if i := slices.Index(cmd.Args, "--lockstep-shared-memory"); i > 0 && pod.Spec.Containers[0].Image == oldImage {
 		cmd.Args = slices.Delete(cmd.Args, i, i+2)

@@ -32,6 +32,11 @@ type login struct {
 
 func (l *login) addFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&l.instance, "instance", "", "connect to this instance")
+	l.addUserFlags(cmd)
+}
+
+// addUserFlags is for a verb that chooses the instances itself.
+func (l *login) addUserFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&l.user, "login", "", "log in as this user of spec.users")
 	cmd.Flags().StringVar(&l.cert, "tls-cert", "", "client certificate file, for a cluster that requires one")
 	cmd.Flags().StringVar(&l.key, "tls-key", "", "private key file for --tls-cert")
