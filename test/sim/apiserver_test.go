@@ -44,6 +44,7 @@ func (a *apiServer) update(next *v1alpha1.LockstepCluster) error {
 	if len(next.Status.Voters) > len(a.cluster.Status.Voters) {
 		a.world.votersAdded()
 	}
+	a.world.checksStored(a.cluster, next)
 	a.publish(next.DeepCopy())
 	return nil
 }

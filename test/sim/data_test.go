@@ -22,6 +22,7 @@ import (
 // data is the simplest data set that there is: a list of writes, in their order.
 type data struct {
 	writes       []int
+	flaw         byte              // tells data that has gone wrong from all other; 0: it has not
 	newest       servertest.Ticket // of the last of them, if this primary has made it; otherwise 0
 	bypassed     bool              // some are in no stream
 	loading      bool
@@ -34,7 +35,9 @@ type data struct {
 const writeSize = 26
 
 // spell makes a snapshot.
-func (s *server) spell() []byte { return spell(s.node.History().ID, s.node.Offset(), s.writes) }
+func (s *server) spell() []byte {
+	return withFlaw(spell(s.node.History().ID, s.node.Offset(), s.writes), s.flaw)
+}
 
 func spell(id string, offset int64, writes []int) []byte {
 	p := binary.BigEndian.AppendUint64([]byte(id), uint64(offset))
@@ -123,6 +126,9 @@ func (h host) StoreEpoch(epoch uint64)   { h.Post(func() { h.belong(epoch, "") }
 // RoleChanged implements commit.Host.
 func (h host) RoleChanged(change servertest.RoleChange) {
 	h.followOrigin(change.Origin)
+	if change.To == servertest.Primary {
+		h.checker.state.Running = nil // the sums will never come
+	}
 	if change.To == servertest.Yielded {
 		h.handedOver = true
 	}
@@ -152,6 +158,8 @@ func (c commands) Execute(args [][]byte, _ int, _ int64) error {
 		}
 		c.writes = append(c.writes, n)
 		c.applied(n)
+	case "MARK", "SUMS":
+		c.followCheck(args)
 	case "REPLCONF": // GETACK
 		c.node.Uplink().AnswerGetAck(args[2])
 		c.core.ApplySyncPolicy()
@@ -246,6 +254,7 @@ func (in *intake) Replace(done func(link.Loaded, error)) {
 	in.After(in.world.upTo(20*time.Millisecond), func() {
 		in.loading = false
 		_, _, in.writes = parse(in.snapshot)
+		in.dataReplaced(in.snapshot)
 		if in.applied(in.writes...); in.aof != nil {
 			in.aof.Copy = in.snapshot
 		}

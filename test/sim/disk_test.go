@@ -44,8 +44,8 @@ func (s *server) restore() {
 	switch d := &s.disk; {
 	case d.aof.Exists():
 		s.checkDisk()
-		_, commands, end := d.aof.Read()
-		s.writes = writesOn(&d.aof)
+		base, commands, end := d.aof.Read()
+		s.writes, s.flaw = writesOn(&d.aof), flawOf(base)
 		s.node.Replay(commands, end.Offset-int64(len(commands)))
 		s.node.ResumeFrom(end.History, end.Offset, 0, end.OwnFrom)
 		if d.aof.Claim != servertest.ClaimsNothing {
@@ -56,7 +56,7 @@ func (s *server) restore() {
 		}
 	case d.snapshot != nil:
 		id, offset, writes := parse(d.snapshot)
-		s.writes = writes
+		s.writes, s.flaw = writes, flawOf(d.snapshot)
 		s.node.Resume(id, offset, 0)
 	default:
 		s.node.Keep()

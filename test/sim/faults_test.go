@@ -29,6 +29,7 @@ var serverFaults = map[string]func(w *world, s *server, lasts time.Duration){
 	"lose-power": func(w *world, s *server, _ time.Duration) { w.crashServer(s, servertest.PowerLoss) },
 	"isolate":    func(w *world, s *server, d time.Duration) { w.isolate(s.name, d) },
 	"reject":     (*world).reject,
+	"corrupt":    (*world).corrupt,
 	"stall-disk": func(w *world, s *server, d time.Duration) { s.disk.stalledUntil = w.now + d },
 	"fail-writes": onLog(func(w *world, l *servertest.ModelLog, d time.Duration) {
 		l.WriteErr = syscall.EIO
@@ -68,6 +69,9 @@ func (w *world) nextFaults() {
 	// Faults have dice of their own, so that everything else happens in the same way when they come from a transcript.
 	if dice := w.faultDice; w.mutation.script == nil && w.now < peaceFrom && w.now >= w.quietUntil && dice.IntN(100) >= w.calm {
 		w.inflict(w.randomFault(dice))
+	}
+	if dice := w.faultDice; w.mutation.script == nil && w.now < peaceFrom && w.mutation.corrupts && dice.IntN(40) == 0 {
+		w.inflict(fault{kind: "corrupt", victim: w.servers[dice.IntN(int(w.api.cluster.Spec.Instances))].name})
 	}
 }
 

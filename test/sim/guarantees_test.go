@@ -24,6 +24,9 @@ var (
 	inAsync   = scenario(mutation{})
 	inQuorum  = scenario(mutation{quorum: true})
 	inLeaders = scenario(mutation{leaders: true})
+
+	inCorruption    = scenario(mutation{corrupts: true})
+	inCorruptQuorum = scenario(mutation{corrupts: true, quorum: true})
 )
 
 func inShards(seed uint64) *world { return shardHistory(seed).world }
@@ -41,6 +44,7 @@ var plantedFaults = []plantedFault{
 	{"G3", "trusted-reset", "a firewall's reset is taken for the exit of a process", inAsync, 1},
 	{"G3", "voter-first", "a voter is stored although the primary has not accepted it", inAsync, 20},
 	{"G4", "no-quorum-wait", "the primary replies before its replicas have the write", inQuorum, 1},
+	{"G4", "excluded-holder", "an election overlooks the writes that only an excluded replica has", inCorruptQuorum, 1},
 	{"G5", "early-end", "the loss is counted only until the primary became suspect", inAsync, 1},
 	{"G6", "parted-continues", "a replica with writes that the new primary lacks resyncs partially", inAsync, 7},
 	{"G7", "no-full-resync", "a replica that needs a full resync is not told to follow", inAsync, 1},
@@ -51,6 +55,12 @@ var plantedFaults = []plantedFault{
 	{"G10", "outsider-as-primary", "foreign data in the primary's place is taken for a part of the primary's", foreignVolume, 4},
 	{"G10", "peer-tells-outsider", "a replica that dials its former primary gives the epoch to foreign data", foreignVolume, 80},
 	{"G10", "unguarded-standby", "a standby takes any full resync", scenario(mutation{disasters: true}), 1},
+	{"G11", "first-difference", "a replica is repaired after one check", inCorruption, 1},
+	{"G11", "primary-is-right", "a replica is repaired although no majority agrees with the primary", inCorruption, 1},
+	{"G11", "excluded-elected", "elections ignore an exclusion", inCorruption, 1},
+	{"G11", "exclusion-forgotten", "an exclusion ends when the replica restarts", inCorruption, 1},
+	{"G11", "needed-replica", "a replica is repaired although the quorum needs it", inCorruptQuorum, 1},
+	{"G11", "no-repair", "an excluded replica is never told to take a full resync", inCorruption, 1},
 	{"S1", "doubted-served", "the source's successor serves slots that it may have handed over", inShards, 31},
 	{"S2", "heir-receives", "the target's successor goes on with a transfer that it has only a part of", inShards, 10},
 	{"S3", "early-drop", "the source deletes its keys as soon as the target has taken the slots", inShards, 1},
@@ -86,6 +96,21 @@ var faultPlantings = map[string][][2]string{
 	"internal/failover/orders.go": {
 		{`!d.tellTerms(*want.Terms)`, `$ && !planted("voter-first")`},
 		{`order := orders[i]`, `$; if order.Full && planted("no-full-resync") && d.epoch() > 1 { return }`},
+	},
+	"internal/consistency/results.go": {
+		{`m.checks().Differences >= confirmations`, `$ || planted("first-difference")`},
+	},
+	"internal/consistency/repair.go": {
+		{`slices.Contains(check.Majority, check.Primary)`, `($ || planted("primary-is-right"))`},
+		{`st != nil && st.InstanceID != r.InstanceID`, `$ || planted("exclusion-forgotten") && st != nil && st.Check.Last == nil`},
+		{`n := int(c.Status.SyncReplicas)`, `if planted("needed-replica") { return 0 }; $`},
+		{`if r := s.nextRepair(); r != nil`, `$ && !planted("no-repair")`},
+	},
+	"controllers/decide/consistency.go": {
+		{`m.Name != b.pardoned`, `$ && !planted("excluded-elected")`},
+	},
+	"controllers/decide/quorum.go": {
+		{`case ahead:`, `case ahead && planted("excluded-holder"): ; $`},
 	},
 	"server/link/quorum.go": {
 		{`func (n *Node) Held() int64 {`, `$ if planted("no-quorum-wait") { return n.Offset() }`},

@@ -68,7 +68,7 @@ func (s *server) podFacts(c *v1alpha1.LockstepCluster) decide.Pod {
 		return decide.Pod{State: decide.PodMissing}
 	}
 	p := decide.Pod{
-		State: decide.PodRunning, UID: s.podUID(), IP: s.ip, Seed: s.seed, Deleting: s.deleting, EndedContainers: s.ended,
+		State: decide.PodRunning, UID: s.podUID(), Image: "lockstep" + s.image, IP: s.ip, Seed: s.seed, Deleting: s.deleting, EndedContainers: s.ended,
 		Outdated: s.image != c.Spec.Image, NodeCordoned: s.cordoned, NodeLost: s.nodeDown && s.world.now-s.nodeDownAt > nodeGrace,
 	}
 	if s.seeding() {
@@ -183,7 +183,7 @@ func (s *server) seeding() bool {
 // wipe gives an instance that does not run an empty volume.
 func (s *server) wipe() {
 	s.id, s.disk = hexID(fmt.Sprintf("id %s %d", s.name, s.boots)), disk{}
-	s.disk.state.InstanceID, s.highestEpoch = s.id, 0
+	s.disk.state.InstanceID, s.highestEpoch, s.condemned = s.id, 0, false
 }
 
 // loseVolume is somebody deleting an instance's claim and pod.

@@ -26,7 +26,8 @@ var (
 // switches names what a scenario consists of.
 func (m *mutation) switches() map[string]*bool {
 	return map[string]*bool{"quorum": &m.quorum, "leases": &m.leases, "leaders": &m.leaders, "always": &m.syncsWrites, "blackout": &m.losesPower,
-		"rollback": &m.rollsBack, "restore": &m.restoresStatus, "outage": &m.outage, "aof": &m.appendOnly, "disasters": &m.disasters}
+		"rollback": &m.rollsBack, "restore": &m.restoresStatus, "outage": &m.outage, "aof": &m.appendOnly, "disasters": &m.disasters,
+		"corruption": &m.corrupts}
 }
 
 // heading is the first line of a transcript.
@@ -121,7 +122,9 @@ func TestHistories(t *testing.T) {
 		scenario(mutation{appendOnly: true}), scenario(mutation{quorum: true}), scenario(mutation{appendOnly: true, leases: true}),
 		scenario(mutation{quorum: true, losesPower: true}), scenario(mutation{disasters: true}), scenario(mutation{disasters: true, quorum: true}),
 		scenario(mutation{leaders: true}),
-		func(seed uint64) *world { return []func(uint64) *world{foreignVolume, restart}[seed/8%2](seed) },
+		func(seed uint64) *world {
+			return []func(uint64) *world{foreignVolume, restart, inCorruption, inCorruptQuorum}[seed/8%4](seed)
+		},
 	}
 	var mu sync.Mutex
 	occurred := map[occurrence]int{}

@@ -22,6 +22,7 @@ type server struct {
 	startedIn    int              // the pod of its last process
 	highestEpoch uint64           // that its volume has ever had
 	inherited    map[string][]int // the data at each of its promotions, by the new history
+	condemned    bool             // it was excluded, and has neither got other data nor agreed since
 	pod
 	memory
 }
@@ -37,6 +38,7 @@ type memory struct {
 	aof     *servertest.ModelLog // nil: there is none
 	sockets map[*socket]struct{}
 	data
+	checker checker
 
 	connected   [3]*connection // nil: the client connects when it next has something to say
 	decided     servertest.Decisions
@@ -287,6 +289,7 @@ func (s *server) status() *instance.Status {
 	s.core.Describe(st, now)
 	s.describeOrigin(st)
 	s.slots.describe(st)
+	s.describeChecks(st)
 	st.Window.WriteBytesPerSecond = &rate
 	if s.starting() {
 		st.Writes, st.Loading = instance.WritesLoading, &instance.Progress{DoneBytes: (s.world.now - s.loadingSince).Milliseconds()}
@@ -332,7 +335,7 @@ func (s *server) promote(r instance.PromoteRequest) *instance.Error {
 
 func (s *server) follow(r instance.FollowRequest) *instance.Error {
 	s.belong(r.Epoch, r.ClusterUID)
-	return s.core.Follow(r)
+	return s.followAndRepair(r)
 }
 
 func (s *server) setTerms(r instance.TermsRequest) *instance.Error {

@@ -50,6 +50,8 @@ type mutation struct {
 	outage bool
 	// Nor is this: users pause, hibernate and fence, volumes are lost, and there may be an archive and a standby.
 	disasters bool
+	// Nor is this: data goes wrong silently, and the servers take part in consistency checks.
+	corrupts bool
 	// unguarded: a standby takes any full resync.
 	unguarded bool
 	// appendOnly gives the servers an AOF for sure. Otherwise most seeds do.
@@ -90,6 +92,9 @@ func newWorld(seed uint64, m mutation) *world {
 	}
 	w.populate(instances)
 	w.regularly(writeEvery, w.write)
+	if m.corrupts {
+		w.beginCorruption()
+	}
 	return w
 }
 
@@ -137,7 +142,10 @@ func run(seed uint64, m mutation) *world {
 		w.regularly(3*time.Second, w.chooseData)
 	}
 	w.every(700*time.Millisecond, w.nextFaults)
-	if !m.leaders {
+	switch {
+	case m.corrupts:
+		w.every(30*time.Second, w.scale) // scheduled checks wait for new instances
+	case !m.leaders:
 		w.every(4*time.Second, w.scale)
 	}
 	if m.quorum {
@@ -151,6 +159,9 @@ func run(seed uint64, m mutation) *world {
 	w.peace()
 	for w.run(46 * time.Second); w.now < 75*time.Second && !w.isWhole(); { // the longest fault lasts six seconds
 		w.run(w.now + time.Second)
+	}
+	if m.corrupts {
+		w.awaitSameData()
 	}
 	if w.broken == "" {
 		w.checkRecovered()

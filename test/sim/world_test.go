@@ -27,6 +27,7 @@ type world struct {
 	source, standby *world    // the cluster in the other region, if there is one
 	archive         *archiver // nil: there is no backup
 	losses          losses
+	corruption      corruption
 	shard           *shard // nil unless the cluster is one of a set
 	deleted         bool   // its periodic work has ended
 

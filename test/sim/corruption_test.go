@@ -1,0 +1,219 @@
+package sim
+
+import (
+	"flag"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/internal/consistency"
+	"github.com/lockstep-db/lockstep/server/servertest"
+)
+
+// Data goes wrong silently, on a replica or on the primary, among all other faults (G11). A person takes the ways out
+// that the operator names.
+
+var corruptionSeeds = flag.Int("corruption-seeds", 16, "how many seeds to run with wrong data")
+
+// corruption is the truth about checks.
+type corruption struct {
+	flaws    byte
+	outcomes map[string][]outcome // by the check's ID
+	voters   map[string]int       // how many instances had a say when the check was recorded
+	asked    string               // what the operator asked of a person when that last looked
+}
+
+type outcome struct {
+	of *server
+	instance.CheckOutcome
+	inARow int
+}
+
+// beginCorruption has the operator check every few seconds.
+func (w *world) beginCorruption() {
+	w.corruption = corruption{outcomes: map[string][]outcome{}, voters: map[string]int{}}
+	w.api.cluster.Spec.ConsistencyChecks.Interval.Duration = 4 * time.Second
+	for _, o := range w.operators {
+		o.skew %= time.Second // a successor waits for stored times by its own clock
+	}
+	w.regularly(3*time.Second, w.takeWayOut)
+}
+
+func (w *world) corrupt(s *server, _ time.Duration) {
+	w.corruption.flaws++
+	s.flaw = w.corruption.flaws
+}
+
+func (w *world) noteOutcome(s *server, r *instance.CheckResult) {
+	w.say("%s ends the check %.6s: %s", s.name, r.ID, r.Outcome)
+	w.corruption.outcomes[r.ID] = append(w.corruption.outcomes[r.ID], outcome{s, r.Outcome, s.checker.state.Differences})
+}
+
+// checkRepair fails if a server is to give up its data while there is doubt that it is the wrong one.
+func (w *world) checkRepair(s *server, check string) {
+	w.say("%s is repaired after the check %.6s", s.name, check)
+	agreed, inARow := 0, 0
+	for _, o := range w.corruption.outcomes[check] {
+		switch {
+		case o.CheckOutcome == instance.CheckReference || o.CheckOutcome == instance.CheckSame:
+			agreed++
+		case o.of == s:
+			inARow = o.inARow
+		}
+	}
+	if voters := w.corruption.voters[check]; agreed <= voters/2 {
+		w.fail("G11: the data of %s is replaced, although only %d of %d instances had the primary's", s.name, agreed, voters)
+	}
+	if inARow < 2 {
+		w.fail("G11: the data of %s is replaced, although no second check has confirmed the difference", s.name)
+	}
+}
+
+// checksStored is called when the API server is about to store a status.
+func (w *world) checksStored(was, next *v1alpha1.LockstepCluster) {
+	checks := next.Status.Consistency
+	if checks == nil {
+		return
+	}
+	if last := checks.Last; last != nil && w.corruption.voters[last.ID] == 0 {
+		w.corruption.voters[last.ID] = max(int(next.Spec.Instances), len(next.Status.Voters))
+		for _, name := range last.Majority {
+			w.server(name).condemned = false
+		}
+	}
+	resyncing := 0
+	for _, r := range checks.Repairs {
+		s := w.server(r.Name)
+		if checks.Excludes(s.id) && !was.Status.Consistency.Excludes(s.id) {
+			w.excluded(s)
+		}
+		if r.Phase != v1alpha1.RepairResyncing {
+			continue
+		}
+		resyncing++
+		begins := consistency.RepairAfter(&was.Status, r.InstanceID) == ""
+		if others := len(next.Status.Voters) - 2; begins && next.Status.Epoch == was.Status.Epoch && slices.Contains(next.Status.Voters, r.Name) && int(next.Status.SyncReplicas) > others {
+			w.fail("G11: %s is to take a full resync, although writes need %d replicas and there are %d others", r.Name, next.Status.SyncReplicas, others)
+		}
+	}
+	if resyncing > 1 {
+		w.fail("G11: %d replicas are repaired at once", resyncing)
+	}
+}
+
+// excluded lets an exclusion often meet with a restart of that replica, and with the loss of the primary.
+func (w *world) excluded(s *server) {
+	w.say("%s is excluded", s.name)
+	w.occurs("check", "excluded")
+	s.condemned = true
+	s.save() // or a restart would cure it
+	for _, victim := range []*server{s, w.clients.primary} {
+		if w.now < peaceFrom && w.chance(50) {
+			w.after(w.upTo(5*time.Second), func() { w.crashServer(victim, servertest.Kill) })
+		}
+	}
+}
+
+// checkNotCondemned fails if an instance is to lead whose data the operator has found to be wrong, unless a person wants that.
+func (w *world) checkNotCondemned(s *server) {
+	if !s.condemned {
+		return
+	}
+	if c := w.api.cluster; c.Annotations[v1alpha1.AnnotationSwitchover] != s.name || w.clients.accepted != c.Status.Failover.FromEpoch {
+		w.fail("G11: %s is to be the primary, and has had the same wrong data since it was excluded", s.name)
+	}
+	s.condemned = false
+}
+
+// consistent is the condition as the leader would report it; zero when none leads.
+func (w *world) consistent() metav1.Condition {
+	o := w.leader()
+	if o == nil {
+		return metav1.Condition{}
+	}
+	r := o.report
+	return consistency.Condition(decide.ForChecks(r.Cluster, r.Obs, r.Decision.Step, r.Obs.At), r.Obs.At)
+}
+
+// takeWayOut is a person who runs the command that the operator has named twice in a row. Volumes go only in peace.
+func (w *world) takeWayOut() {
+	lastWord := func(message, after string) string {
+		_, rest, _ := strings.Cut(message, after)
+		return strings.TrimRight(strings.Fields(rest + " -")[0], ".,-")
+	}
+	const verb = " -n default demo "
+	var way, name string
+	switch is, step := w.consistent(), w.leadersStep(); {
+	case step.Why == decide.WhyNoCandidate:
+		way, name = "pardon", lastWord(step.Message, v1alpha1.AnnotationSwitchover+"=")
+	case w.now < peaceFrom || step.Why != decide.WhyActing:
+	case is.Reason == v1alpha1.ReasonPrimaryDiffers:
+		way, name = "switchover", lastWord(is.Message, "switchover"+verb)
+	case strings.Contains(is.Message, "lower spec.durability.minSyncReplicas"):
+		way, name = "lower the quorum", w.servers[0].name
+	default:
+		way, name = "resync", lastWord(is.Message, "resync"+verb)
+	}
+	again := w.corruption.asked == way+name
+	w.corruption.asked = way + name
+	if name == "" || !again {
+		return
+	}
+	w.say("a person takes a way out: %s %s", way, name)
+	w.occurs("way out", way)
+	w.corruption.asked = ""
+	switch way {
+	case "resync":
+		w.server(name).loseVolume()
+	case "lower the quorum":
+		w.api.promise(v1alpha1.DurabilitySpec{Mode: v1alpha1.DurabilityQuorum, MinSyncReplicas: new(int32(1))})
+	case "pardon":
+		status := w.leader().report.Cluster.Status
+		w.clients.accepted = status.Epoch
+		if status.Failover.Electing() {
+			w.clients.accepted = status.Failover.FromEpoch
+		}
+		w.api.acceptLoss(w.clients.accepted)
+		fallthrough
+	default:
+		w.api.change(func(c *v1alpha1.LockstepCluster) {
+			metav1.SetMetaDataAnnotation(&c.ObjectMeta, v1alpha1.AnnotationSwitchover, name)
+		})
+	}
+}
+
+// awaitSameData fails unless all instances come to have the same data, and the operator says so.
+func (w *world) awaitSameData() {
+	same := func() bool {
+		flawed := func(s *server) bool { return s.linked() && s.flaw != w.routedTo().flaw }
+		return w.isWhole() && !slices.ContainsFunc(w.servers, flawed) && (w.api.cluster.Spec.Instances == 1 || w.consistent().Status == metav1.ConditionTrue)
+	}
+	for deadline := w.now + 90*time.Second; w.broken == "" && !w.waitsForAHuman() && !same(); w.run(w.now + time.Second) {
+		if w.now > deadline {
+			w.fail("G11: after 90 s of peace the instances are not known to have the same data: %+v; step %+v", w.consistent(), w.leadersStep())
+		}
+	}
+}
+
+func TestWrongDataIsFoundAndRepairedThroughRandomFaults(t *testing.T) {
+	occurred := map[occurrence]int{}
+	playSeeds(t, *corruptionSeeds, func(seed uint64) *world {
+		w := run(seed, mutation{corrupts: true, quorum: seed%2 == 0})
+		for what, times := range w.occurred {
+			if what.kind == "check" || what.kind == "way out" {
+				occurred[what] += times
+			}
+		}
+		return w
+	})
+	t.Log(occurred)
+	if *seedFlag == 0 && occurred[occurrence{"check", "repaired"}] < *corruptionSeeds/4 {
+		t.Error("the simulation tests too little")
+	}
+}
