@@ -56,7 +56,9 @@ func (s *situation) reportUnownedKeys() {
 	if s.Why.Stalled() {
 		return
 	}
-	for _, h := range s.all(func(h *shard) bool { return h.wanted }) {
+	// A restore also needs the shards beyond Spec.Shards, until their slots have moved.
+	needed := func(h *shard) bool { return h.wanted || (h.absent && s.mayHaveData(h)) }
+	for _, h := range s.all(needed) {
 		switch taken, occupied := s.spec.Occupied[h.Name]; {
 		case occupied:
 			s.say(taken.Why, "%s", taken.Message)

@@ -85,6 +85,10 @@ func TestVolumesThatLackSlots(t *testing.T) {
 		{"with one it is searched first", func(f *fixture) { f.Backup = BackupUnknown }, "Waiting; plan", "backup"},
 		{"the message says if it has nothing", func(f *fixture) { f.Backup = BackupSearched }, "SlotsMissing", "no backup of this set"},
 		{"a missing shard is restored", searched, "Waiting; create [s-1]", ""},
+		{"also one beyond spec.shards says what is in its way", func(f *fixture) {
+			searched(f)
+			f.Shards, f.Occupied = 1, map[string]Obstacle{"s-1": {WhyHoldsData, "claims"}}
+		}, "VolumesHoldData", "claims"},
 		{"one that has started empty is created again", func(f *fixture) { searched(f); f.unassigned("s-1", ""); f.has("s-1", 0) },
 			"Waiting; delete [s-1]; discard [s-1]", "restore its archive"},
 		{"but only once", func(f *fixture) {

@@ -1,6 +1,7 @@
 package control
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -52,10 +53,50 @@ func TestLifeStories(t *testing.T) {
 			h := randomHabits(rng)
 			played, failure := play(t, h, *storyLength, func(w *world, _ int) step { return w.randomStep(rng) })
 			if failure != nil {
-				played, failure = shorten(t, h, played, failure)
+				played, failure = shorten(played, failure, func(steps []step) ([]step, error) { return replay(t, h, steps) })
 				t.Errorf("with %+v:\n%s\n%v", h, tell(played), failure)
 			}
 		})
+	}
+}
+
+func TestStoriesThatOnceFailed(t *testing.T) {
+	t.Parallel()
+	enterStage(t)
+	for name, story := range map[string]struct {
+		habits
+		steps []step
+	}{
+		"a shard to restore is beyond spec.shards, and claims are in its way": {habits{instances: 1, backup: true}, []step{
+			{verb: create, name: setName, shards: 2},
+			{verb: remove, name: setName},
+			{verb: loseCluster, name: "big-0"},
+			{verb: create, name: "big-0"},
+			{verb: remove, name: "big-0"},
+			{verb: create, name: setName, shards: 1},
+			{verb: followAdvice, name: setName},
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			if played, failure := replay(t, story.habits, story.steps); failure != nil {
+				t.Errorf("%s\n%v", tell(played), failure)
+			}
+		})
+	}
+}
+
+func TestAFailedStoryIsShortened(t *testing.T) {
+	first, second, other := step{verb: create, name: "demo"}, step{verb: remove, name: "demo"}, step{verb: liftQuota}
+	failure := errors.New("demo was created and deleted")
+	steps, _ := shorten([]step{other, first, other, other, second}, failure, func(steps []step) ([]step, error) {
+		if slices.Contains(steps, first) && slices.Contains(steps, second) {
+			return steps, failure
+		}
+		return steps, nil
+	})
+	if !slices.Equal(steps, []step{first, second}) {
+		t.Errorf("the story is:\n%s", tell(steps))
 	}
 }
 
@@ -79,9 +120,9 @@ func replay(t *testing.T, h habits, steps []step) ([]step, error) {
 }
 
 // shorten leaves out each step without which the story still fails.
-func shorten(t *testing.T, h habits, steps []step, failure error) ([]step, error) {
+func shorten(steps []step, failure error, replay func([]step) ([]step, error)) ([]step, error) {
 	for i, tries := len(steps)-2, 0; i >= 0 && tries < *shortenings; i, tries = i-1, tries+1 {
-		if played, err := replay(t, h, slices.Delete(slices.Clone(steps), i, i+1)); err != nil {
+		if played, err := replay(slices.Delete(slices.Clone(steps), i, i+1)); err != nil {
 			steps, failure, i = played, err, min(i, len(played)-1)
 		}
 	}
