@@ -320,10 +320,15 @@ func (sn *Snapshot) walk() {
 			return
 		}
 		if now := sn.owner.Clock.Elapsed(); now >= end {
-			sn.timer = sn.owner.Reactor.After(sn.pace.Rest(now), sn.walk)
+			rest := sn.pace.Rest(now)
+			if slice >= longSlice { // clients keep the thread awake anyway, and a rest would cost a whole turn
+				rest = 0
+			}
+			sn.timer = sn.owner.Reactor.After(rest, sn.walk)
 			return
 		}
 		if sn.handed > handed && sn.heldUp() { // a long slice could hand on tens of megabytes
+			sn.resume() // it looks again in the next turn: a resume in that turn would take effect only in the one after
 			return
 		}
 	}

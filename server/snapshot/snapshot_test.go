@@ -392,6 +392,31 @@ func TestTheWalkGetsMoreOfALongTurnUnlessItsSinkIsFull(t *testing.T) {
 	}
 }
 
+// The walk worked only in every second turn of a hundred busy clients: its rest, or the news that it
+// could go on, ended just after a turn had begun.
+func TestTheWalkMissesNoLongTurn(t *testing.T) {
+	for story, room := range map[string]int{"it has waited for a processor": math.MaxInt, "its sink was full": chunk} {
+		t.Run(story, func(t *testing.T) {
+			o, sink := newOwner(t), &memorySink{}
+			o.fill(200_000)
+			o.CPU.ByThread = func() time.Duration { return o.Clock.Elapsed() / 2 }
+			sink.full = func() bool { return len(sink.bytes) >= room }
+			sn, err := o.Begin(options(), sink, func(error) {})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer sn.Abort(ErrCancelled)
+			sn.timer.Stop()
+			time.Sleep(3 * reactor.LongestSlice) // the turn began with the reactor
+			sn.walk()
+			o.Reactor.Interrupt()
+			if !sn.walked && !o.Reactor.TimerDue() {
+				t.Error("the walk does not go on in the next turn")
+			}
+		})
+	}
+}
+
 // With a megabyte in every second turn of a hundred busy clients, a save of 80 MB took 14 s.
 func TestTheWalkGoesFurtherAheadOfTheCompressionInALongTurn(t *testing.T) {
 	o, opts := newOwner(t), options()
