@@ -190,10 +190,10 @@ func (u *Uplink) arrived(n int) {
 }
 
 // The buffer that a large value has needed serves the next ones, until the next tick. One of more than
-// largeBuffer bytes goes at once.
+// largeBuffer bytes goes at once. That has room for a value of 16 MiB: new pages for each cost more than to fill them.
 const (
 	usualBuffer = 4 * ReadSize
-	largeBuffer = 4 << 20
+	largeBuffer = 20 << 20
 )
 
 // dropBuffer lets the stream's buffer go if it is empty, and has room for more than so many bytes.

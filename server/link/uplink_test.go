@@ -63,6 +63,22 @@ func TestALargeValueGetsItsRoomAtOnce(t *testing.T) {
 	}
 }
 
+// A new buffer for each value of more than 4 MiB cost a replica 70 % more CPU.
+func TestLargeValuesShareABufferUntilTheNextTick(t *testing.T) {
+	const size = 8 << 20
+	s := newServer(t, false)
+	p := s.follow()
+	p.copies(id(9), 100, "SET a 1")
+	for range 3 {
+		p.sends(wired("SET x " + strings.Repeat("v", size)))
+	}
+	between := s.garbage
+	s.pass(time.Second)
+	if between != 0 || s.garbage < size {
+		t.Errorf("%d bytes were dropped between the values, and %d after a second; want none, and the buffer", between, s.garbage)
+	}
+}
+
 func TestACopyThatIsCutOrDamagedLeavesTheOldData(t *testing.T) {
 	for story, fail := range map[string]func(*server, *primary){
 		"cut": func(_ *server, p *primary) {

@@ -24,6 +24,7 @@ type server struct {
 	now      time.Duration
 	timers   []*timer
 	names    int // histories and marks named so far
+	garbage  int // bytes of buffers that the node has dropped
 
 	data     []string
 	db       int // that the stream has selected
@@ -87,7 +88,7 @@ func (s *server) Config() *config.Config { return s.settings }
 func (s *server) ListeningPort() int     { return 6379 }
 func (s *server) Loading() bool          { return s.loading }
 func (s *server) Changed()               {}
-func (s *server) Dropped(int)            {}
+func (s *server) Dropped(bytes int)      { s.garbage += bytes }
 func (s *server) Select(db int)          { s.db = db }
 func (s *server) HasFieldTimes() bool    { return s.timed }
 
