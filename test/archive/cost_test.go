@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"os/exec"
 	"strings"
 	"testing"
@@ -14,6 +15,7 @@ import (
 	"github.com/lockstep-db/lockstep/server"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/test/internal/values"
 )
 
 // peakMiB is the most resident memory that the process has had, its program included; 0 once it has exited.
@@ -45,7 +47,7 @@ func TestAValueMayBeLargerThanTheArchiversMemory(t *testing.T) {
 	}
 }
 
-// BenchmarkArchive archives values of 1 kB that compress by half, and then small writes at full rate.
+// BenchmarkArchive archives values of 1 kB, and then small writes at full rate.
 func BenchmarkArchive(b *testing.B) {
 	for _, megabytes := range []int{300, 3000} {
 		b.Run(fmt.Sprint(megabytes, "MB"), func(b *testing.B) {
@@ -82,5 +84,50 @@ func BenchmarkArchive(b *testing.B) {
 			b.ReportMetric(restored.Sub(began).Seconds(), "s-restore")
 			b.ReportMetric(time.Since(restored).Seconds(), "s-load")
 		})
+	}
+}
+
+// BenchmarkStream has the archiver catch up with a stream, in a store that takes 150 ms for each request.
+func BenchmarkStream(b *testing.B) {
+	const mebibytes, steps = 500, 10
+	for _, kind := range []string{"json", "random"} {
+		b.Run(kind, func(b *testing.B) {
+			source := servertest.StartProcess(b, "--repl-backlog-size", "1gb", "--client-output-buffer-limit", "replica 0 0 0", "--repl-diskless-sync-delay", "0")
+			c, sources := source.Client(b), []control.Source{{Address: source.Addr}}
+			operator := (&fakeS3{latency: 150 * time.Millisecond}).start(b).startManaged("--interval", control.DefaultInterval.String())
+			operator.Assignment = control.Assignment{Sources: sources, SnapshotOnPrimary: true}
+			operator.until("it has a base", func(s control.Status) bool { return s.LastBase != nil && s.Source != "" })
+			operator.Sources = nil // so that the writer does not compete for the CPU
+			operator.until("it has disconnected", func(s control.Status) bool { return s.Source == "" })
+
+			start := offsetOf(b, c)
+			writeStream(c, values.Kinds[kind], (mebibytes+8)<<20) // the last segment waits for the interval
+			operator.Sources = sources
+			operator.until("it follows", func(s control.Status) bool { return s.Source != "" })
+			began, ticks := time.Now(), cpuTicks(b, operator.cmd.Process.Pid)
+			for i := range int64(steps) { // each has a deadline of its own
+				operator.until("the writes are archived", func(s control.Status) bool { return s.Archived.Offset >= start+(i+1)*mebibytes<<20/steps })
+			}
+			b.ReportMetric(0, "ns/op")
+			b.ReportMetric(mebibytes/time.Since(began).Seconds(), "MiB/s")
+			b.ReportMetric(mebibytes*100/(cpuTicks(b, operator.cmd.Process.Pid)-ticks), "MiB/cpu-s")
+			b.ReportMetric(operator.peakMiB(), "peak-MiB")
+		})
+	}
+}
+
+// writeStream writes at least so many bytes. A value comes again only after more than one object holds.
+func writeStream(c *servertest.Client, value values.Maker, bytes int) {
+	const commands = 10_000
+	var pipeline []byte
+	random := rand.New(rand.NewPCG(1, 2))
+	for i := range commands {
+		pipeline = append(pipeline, servertest.Request("SET", fmt.Sprint("key:", i), value(random))...)
+	}
+	for ; bytes > 0; bytes -= len(pipeline) {
+		c.Write(pipeline)
+		for range commands {
+			c.Receive()
+		}
 	}
 }

@@ -1,7 +1,6 @@
 package archive_test
 
 import (
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"net/http"
@@ -98,7 +97,7 @@ func BenchmarkMonth(b *testing.B) {
 		b.ReportMetric(peak, "MiB-"+args[0])
 	}
 
-	source := servertest.StartProcess(b, "--dir", dir, "--appendonly", "yes", "--repl-backlog-size", "1gb", "--client-output-buffer-limit", "replica 0 0 0")
+	source := servertest.StartProcess(b, "--dir", dir, "--appendonly", "yes")
 	c, began := source.Client(b), time.Now()
 	s.requests.Store(0)
 	operator := l.startManaged("--interval", control.DefaultInterval.String(), "--schedule", "@every 48h")
@@ -118,22 +117,5 @@ func BenchmarkMonth(b *testing.B) {
 	c.Do("INCR", "n")
 	archived(offsetOf(b, c))
 	b.ReportMetric(time.Since(began).Seconds(), "s-at-stake")
-
-	const mebibytes = 500
-	values, sources := hex.EncodeToString([]byte(noise(2<<20))), operator.Sources
-	operator.Sources = nil // so that the writer does not compete for the CPU
-	operator.until("it has disconnected", func(s control.Status) bool { return s.Source == "" })
-	start := offsetOf(b, c)
-	for i := range (mebibytes + 8) * 16 {
-		c.Must("OK", "SET", "k", values[i%64<<16:][:1<<16])
-	}
-	operator.Sources = sources
-	operator.until("it follows", func(s control.Status) bool { return s.Source != "" })
-	began, ticks := time.Now(), cpuTicks(b, operator.cmd.Process.Pid)
-	for i := range int64(10) { // each step has a deadline of its own
-		archived(start + (i+1)*mebibytes<<20/10)
-	}
-	b.ReportMetric(mebibytes/time.Since(began).Seconds(), "MiB/s")
-	b.ReportMetric(mebibytes*100/(cpuTicks(b, operator.cmd.Process.Pid)-ticks), "MiB/cpu-s")
 	b.ReportMetric(operator.peakMiB(), "MiB-run")
 }

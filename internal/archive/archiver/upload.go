@@ -10,10 +10,15 @@ import (
 
 const maxStoreBackoff = 5 * time.Second
 
-// transfer is a segment that is being uploaded.
+// mostRunning lets segments be compressed while all uploads are under way. Compression takes a third as long as
+// a slow store's request, and would otherwise keep the store waiting.
+const mostRunning = archive.ParallelUploads + archive.Compressors
+
+// transfer is a segment that is being compressed or uploaded.
 type transfer struct {
 	segment   archive.Segment
 	lastWrite int64
+	admitted  chan error // gets nil when the upload may begin, or why it never will
 	done      chan error
 }
 
@@ -28,6 +33,9 @@ func (a *Archiver) uploadSegments(ctx context.Context) (failure error) {
 			a.stored(t)
 		}
 		running = running[1:]
+		if len(running) >= archive.ParallelUploads {
+			running[archive.ParallelUploads-1].admitted <- failure
+		}
 	}
 	for open := true; open || len(running) > 0; {
 		var oldest <-chan error
@@ -35,7 +43,7 @@ func (a *Archiver) uploadSegments(ctx context.Context) (failure error) {
 		if len(running) > 0 {
 			oldest = running[0].done
 		}
-		if open && len(running) < archive.ParallelUploads {
+		if open && len(running) < mostRunning {
 			queue = a.uploads
 		}
 		var u upload
@@ -61,15 +69,23 @@ func (u upload) follows(s archive.Segment) bool {
 
 // startTransfer compresses first, so that a slow store holds no uncompressed data in memory.
 func (a *Archiver) startTransfer(ctx context.Context, u upload, running []transfer) transfer {
-	if len(running) > 0 {
-		u.index.InFlight = u.segment.From - running[0].segment.From
+	// Its upload waits until all but the last five of running are stored: with seven, for the first two.
+	if beside := running[max(0, len(running)-(archive.ParallelUploads-1)):]; len(beside) > 0 {
+		u.index.InFlight = u.segment.From - beside[0].segment.From
 	}
-	t := transfer{segment: u.segment, lastWrite: u.lastWrite, done: make(chan error, 1)}
+	t := transfer{segment: u.segment, lastWrite: u.lastWrite, admitted: make(chan error, 1), done: make(chan error, 1)}
+	if len(running) < archive.ParallelUploads {
+		t.admitted <- nil
+	}
 	a.compressing <- struct{}{}
 	go func() {
 		object, err := u.segment.Encode(u.index, u.stream)
 		u.stream = nil
-		if <-a.compressing; err == nil && len(u.ledgers) > 0 {
+		<-a.compressing
+		if err == nil {
+			err = <-t.admitted
+		}
+		if err == nil && len(u.ledgers) > 0 {
 			err = a.writeLedgers(ctx, u)
 		}
 		if err == nil {
