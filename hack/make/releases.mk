@@ -15,6 +15,8 @@ test-upgrade: ## Clusters and a set of the last releases get the present operato
 	old=$$(hack/released $(OLD_VERSION)) && LOCKSTEP_TEST_OLD_SERVER="$$old/bin/lockstep-server" go test -run OldServers ./test/managed
 	$(WITH_APISERVER) old=$$(hack/released $(OPEN_VERSION)) && LOCKSTEP_TEST_OLD_SERVER="$$old/bin/lockstep-server" \
 		go test -run Upgrade ./test/control
+	$(WITH_APISERVER) old=$$(hack/released 104309af) && LOCKSTEP_TEST_COMPRESSING_SERVER="$$old/bin/lockstep-server" \
+		go test -run OverCompressedLinks ./test/control
 	for release in $(RELEASED); do UPGRADE_FROM=$$release hack/e2e -test.run '^TestUpgrade$$'; done
 
 BASELINE ?= $(firstword $(RELEASED))

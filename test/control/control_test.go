@@ -127,14 +127,20 @@ type cluster struct {
 func newCluster(t *testing.T, spec v1alpha1.LockstepClusterSpec, before ...func(*v1alpha1.LockstepCluster)) *cluster {
 	t.Helper()
 	c := newNamespace(t)
-	object := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo"}, Spec: spec}
-	if err := stage.client.Create(t.Context(), object); err != nil {
-		t.Fatalf("create cluster: %v", err)
-	}
+	object := c.create(spec)
 	for _, f := range before {
 		f(object)
 	}
 	return c.start()
+}
+
+func (c *cluster) create(spec v1alpha1.LockstepClusterSpec) *v1alpha1.LockstepCluster {
+	c.t.Helper()
+	object := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo"}, Spec: spec}
+	if err := stage.client.Create(c.t.Context(), object); err != nil {
+		c.t.Fatalf("create cluster: %v", err)
+	}
+	return object
 }
 
 func newNamespace(t *testing.T) *cluster {

@@ -27,9 +27,9 @@ import (
 
 var (
 	deployedPeers     = flag.String("deployed.peers", "", "run TestDeployed beside these servers of hack/get-peer, separated by commas")
-	deployedRows      = flag.String("deployed.rows", "", "in each setup, measure only what matches, such as 'SET 64|p99|killed'")
-	deployedRounds    = flag.Int("deployed.rounds", 10, "rounds of each workload")
-	deployedFailovers = flag.Int("deployed.failovers", 1, "failovers for each setup and kind of fault")
+	deployedRows      = flag.String("deployed.rows", "", "in each setup, measure only what matches, such as 'SET 64|memory|p99|killed'")
+	deployedRounds    = flag.Int("deployed.rounds", 6, "rounds of each workload")
+	deployedFailovers = flag.Int("deployed.failovers", 5, "failovers for each setup and kind of fault")
 	deployedDocs      = flag.String("deployed.docs", "", "publish the figures and the chart in this directory")
 )
 
@@ -45,33 +45,31 @@ func TestDeployed(t *testing.T) {
 	if *deployedRounds < 2 {
 		t.Fatal("-deployed.rounds: a confidence interval needs at least 2")
 	}
-	report := deployed.Report{Plan: deployed.Plan{Rounds: *deployedRounds, Repeats: 4, Burst: 200 * time.Millisecond, Keys: 1_000_000, Cache: 256 << 20,
+	report := deployed.Report{Plan: deployed.Plan{Rounds: *deployedRounds, Repeats: 1, Burst: 2 * time.Second, Keys: 400_000, Cache: 256 << 20,
 		Rest: 10 * time.Second, Failovers: *deployedFailovers, Rows: rows}}
 	if testing.Short() {
-		report.Plan = deployed.Plan{Rounds: 3, Burst: 100 * time.Millisecond, Keys: 100_000, Cache: 96 << 20, Failovers: 1, Rows: rows}
+		report.Plan = deployed.Plan{Rounds: 3, Burst: 100 * time.Millisecond, Keys: 20_000, Cache: 96 << 20, Failovers: 1, Rows: rows}
 	}
 	missing := 0
 	run := func(name string, setup deployed.Setup, spec v1alpha1.LockstepClusterSpec, measure func(context.Context, []*deployed.Contestant) error) {
 		missing++
 		t.Run(name, func(t *testing.T) {
+			report.Logf = t.Logf
 			if err := measure(t.Context(), deployContestants(t, setup, spec)); err != nil {
 				t.Fatal(err)
 			}
 			missing--
 		})
 	}
-	var plain, compressed, cache v1alpha1.LockstepClusterSpec
-	compressed.Replication.Compression = v1alpha1.CompressionAlways
+	var plain, cache v1alpha1.LockstepClusterSpec
 	cache.Config = map[string]v1alpha1.DirectiveValue{"maxmemory": v1alpha1.DirectiveValue(fmt.Sprint(report.Plan.Cache)), "maxmemory-policy": "allkeys-lru",
 		"rdbcompression": "no"} // or the peers would spend minutes on random bytes
-	run("Traffic", deployed.Setup{}, compressed, report.MeasureTraffic)
-	run("Memory", deployed.Setup{}, plain, report.MeasureMemory)
-	run("Cache", deployed.Setup{}, cache, report.MeasureCache)
 	for _, setup := range deployed.Setups {
-		run(strings.ReplaceAll(setup.String(), ", ", ""), setup, plain, func(ctx context.Context, all []*deployed.Contestant) error {
+		run(strings.NewReplacer(", ", "-", " ", "-").Replace(setup.String()), setup, plain, func(ctx context.Context, all []*deployed.Contestant) error {
 			return report.Measure(ctx, setup, all)
 		})
 	}
+	run("cache", deployed.Default, cache, report.MeasureCache)
 	fmt.Printf("%s\n%s", report.Details(), report.Summary())
 	if *deployedDocs != "" && missing == 0 {
 		if err := report.Publish(*deployedDocs); err != nil {
@@ -88,7 +86,14 @@ func deployContestants(t *testing.T, setup deployed.Setup, spec v1alpha1.Lockste
 	if setup.TLS {
 		spec.TLS = &v1alpha1.TLSSpec{}
 	}
-	c := newCluster(t, spec)
+	c := newNamespace(t)
+	if setup.OneZone {
+		c.addNodes(1)
+	} else {
+		c.addNodes(3)
+	}
+	c.create(spec)
+	c.start()
 	object := c.ready()
 	v1alpha1.SetDefaults(object)
 	ours := &deployed.Contestant{Cluster: operated{c}, Name: "Lockstep", Password: c.password()}

@@ -38,6 +38,7 @@ type Kubelet struct {
 	// Nodes is how many it registers and binds pods to. Without any, a deleted pod is gone at once, as
 	// after a forced deletion.
 	Nodes        int
+	Zones        int    // over how many the nodes are spread; 0: they have no zone
 	SharedMemory string // a directory for that of the servers
 	// Adjust may change a container's command before it starts.
 	Adjust func(*corev1.Pod, *exec.Cmd)
@@ -56,7 +57,7 @@ func (k *Kubelet) Run(ctx context.Context) error {
 		return err
 	}
 	for i := range k.Nodes {
-		if err := k.register(ctx, nodeName(i)); err != nil {
+		if err := k.register(ctx, i); err != nil {
 			return fmt.Errorf("register %s: %w", nodeName(i), err)
 		}
 	}
@@ -81,8 +82,12 @@ func (k *Kubelet) Run(ctx context.Context) error {
 
 func nodeName(i int) string { return fmt.Sprint("simulated-", i+1) }
 
-func (k *Kubelet) register(ctx context.Context, name string) error {
+func (k *Kubelet) register(ctx context.Context, i int) error {
+	name := nodeName(i)
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelHostname: name}}}
+	if k.Zones > 0 {
+		node.Labels[corev1.LabelTopologyZone] = fmt.Sprint("zone-", i%k.Zones+1)
+	}
 	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
 	if err := k.API.Client.Create(ctx, node); err != nil {
 		return err

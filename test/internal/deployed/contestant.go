@@ -65,15 +65,35 @@ func (c *Contestant) settle(ctx context.Context) error {
 	})
 }
 
-// infoNumber is a field of the primary's INFO.
-func (c *Contestant) infoNumber(ctx context.Context, field string) (float64, error) {
-	info, err := c.ask(ctx, c.Primary(), []string{"INFO"})
+// infoNumber is a field of an instance's INFO.
+func (c *Contestant) infoNumber(ctx context.Context, address, section, field string) (float64, error) {
+	info, err := c.ask(ctx, address, []string{"INFO", section})
 	if err != nil {
 		return 0, err
 	}
 	_, rest, _ := strings.Cut(info, "\n"+field+":")
 	value, _, _ := strings.Cut(rest, "\r")
 	return strconv.ParseFloat(value, 64)
+}
+
+// replicated is how many bytes the primary has sent to its replicas so far, after compression.
+func (c *Contestant) replicated(ctx context.Context) (float64, error) {
+	return c.infoNumber(ctx, c.Primary(), "stats", "total_net_repl_output_bytes")
+}
+
+// checkLinks fails unless the links are compressed just where the setup has them cross zones.
+func (c *Contestant) checkLinks(ctx context.Context, setup Setup) error {
+	want := members - 1
+	if setup.OneZone {
+		want = 0
+	}
+	return await(ctx, func() error {
+		info, err := c.ask(ctx, c.Primary(), []string{"INFO", "replication"})
+		if got := strings.Count(info, "\nlockstep_compressed_link"); err == nil && got != want {
+			return fmt.Errorf("%s compresses %d links in %v, not %d", c.Name, got, setup, want)
+		}
+		return err
+	})
 }
 
 // reset leaves a healthy cluster without data. After a FLUSHALL, Lockstep alone would postpone its AOF rewrites.
@@ -110,16 +130,18 @@ func (c *Contestant) cpu() (sum time.Duration, err error) {
 	return sum, nil
 }
 
-// resident is the memory of all instances, in bytes.
-func (c *Contestant) resident() (sum float64, err error) {
+// resident is the memory of all instances in bytes, and the part of it that holds their backlogs.
+func (c *Contestant) resident(ctx context.Context) (sum, backlogs float64, err error) {
 	for _, in := range c.Instances() {
-		stat, err := in.stat()
-		if err != nil {
-			return 0, fmt.Errorf("read memory of %s: %w", c.Name, err)
+		stat, errStat := in.stat()
+		backlog, errInfo := c.infoNumber(ctx, in.Address, "memory", "mem_replication_backlog")
+		if err := errors.Join(errStat, errInfo); err != nil {
+			return 0, 0, fmt.Errorf("read memory of %s: %w", c.Name, err)
 		}
 		sum += float64(stat.RSS * os.Getpagesize())
+		backlogs += backlog
 	}
-	return sum, nil
+	return sum, backlogs, nil
 }
 
 func (in Instance) stat() (procfs.ProcStat, error) {

@@ -15,24 +15,27 @@ import (
 	"time"
 )
 
-// A Setup is one way to deploy all contestants.
-type Setup struct{ Quorum, TLS bool }
+// A Setup is one way to deploy all contestants. The zero value is the default cluster on nodes in three zones.
+type Setup struct{ OneZone, Quorum, TLS bool }
 
-// Setups are all of them, in the order of the report.
-var Setups = []Setup{{}, {TLS: true}, {Quorum: true}, {Quorum: true, TLS: true}}
+// Default is the setup of the headline, and the only one that gets every measurement.
+var Default = Setup{}
 
-func (s Setup) mode() string {
-	if s.Quorum {
-		return "Quorum"
-	}
-	return "Async"
-}
+// Setups are those that are measured, in the order of the report.
+var Setups = []Setup{Default, {OneZone: true}, {Quorum: true, TLS: true}}
 
 func (s Setup) String() string {
-	if s.TLS {
-		return s.mode() + ", TLS"
+	name := "three zones"
+	if s.OneZone {
+		name = "one zone"
 	}
-	return s.mode()
+	if s.Quorum {
+		name += ", Quorum"
+	}
+	if s.TLS {
+		name += ", TLS"
+	}
+	return name
 }
 
 // A Plan says how much is measured in each setup.
@@ -40,11 +43,11 @@ type Plan struct {
 	Rounds    int            // in a batch of each workload; at least 2
 	Repeats   int            // how many more batches a workload may get while its figures are too noisy
 	Burst     time.Duration  // how long a contestant is under load in a round
-	Keys      int            // for the memory measurement
+	Keys      int            // JSON values, for the memory measurement
 	Cache     int            // maxmemory of the full cache, in bytes
 	Rest      time.Duration  // in which allocators return what a load has left
 	Failovers int            // for each kind of fault
-	Rows      *regexp.Regexp // selects among the workloads, the faults and "p99", by name
+	Rows      *regexp.Regexp // selects among the workloads, the faults, "memory" and "p99", by name
 }
 
 // inBatches calls batch, which adds samples and returns the ratios over all of them, until none of those is noise.
@@ -60,12 +63,12 @@ func (p Plan) inBatches(batch func() ([]ratio, error)) error {
 // A Report collects measurements. Wherever it has one for each contestant, Lockstep's is the first.
 type Report struct {
 	Plan Plan
+	Logf func(format string, args ...any) // is told of the progress
 
 	names     []string
 	loads     []loadRow
 	latencies []latencyRow
-	memory    []countRow // resident bytes of an instance for a key
-	traffic   []countRow // bytes to a replica for a write
+	memory    []memoryRow
 	failovers []failoverRow
 	repeated  []string  // why workloads were begun again
 	busy      []float64 // the load average after each workload
@@ -74,14 +77,21 @@ type Report struct {
 // Measure adds the rows of one setup. The contestants are new and empty, and Lockstep is the first.
 func (r *Report) Measure(ctx context.Context, setup Setup, all []*Contestant) error {
 	r.name(all)
-	if r.Plan.Rows.MatchString("p99") {
-		if err := r.attempt(setup, "p99", func() error { return r.measureLatency(ctx, setup, all) }); err != nil {
+	if err := all[0].checkLinks(ctx, setup); err != nil {
+		return err
+	}
+	if setup == Default && r.Plan.Rows.MatchString("memory") { // first, while the processes have held nothing else
+		if err := r.measureMemory(ctx, all); err != nil {
+			return fmt.Errorf("memory: %w", err)
+		}
+	}
+	if setup == Default && r.Plan.Rows.MatchString("p99") {
+		if err := r.attempt(setup, "p99", func() error { return r.measureLatency(ctx, all) }); err != nil {
 			return err
 		}
 	}
 	for _, w := range workloads {
-		// Reads take the same path in both modes.
-		if !r.Plan.Rows.MatchString(w.String()) || setup.Quorum && !w.writes() {
+		if !r.Plan.Rows.MatchString(w.String()) || (setup != Default && !w.everySetup) {
 			continue
 		}
 		if err := r.attempt(setup, w.String(), func() error { return r.measureLoad(ctx, setup, w, all) }); err != nil {
@@ -89,9 +99,10 @@ func (r *Report) Measure(ctx context.Context, setup Setup, all []*Contestant) er
 		}
 	}
 	for _, f := range faults {
-		if !r.Plan.Rows.MatchString(f.name) {
+		if !r.Plan.Rows.MatchString(f.name) || setup.OneZone { // zones play no part in a failover
 			continue
 		}
+		r.Logf("%s: primary %s", time.Now().Format(time.TimeOnly), f.name)
 		if err := r.measureFailovers(ctx, setup, f, all); err != nil {
 			return fmt.Errorf("primary %s: %w", f.name, err)
 		}
@@ -110,6 +121,7 @@ func (r *Report) name(all []*Contestant) {
 func (r *Report) attempt(setup Setup, name string, measure func() error) (err error) {
 	const attempts = 3
 	for range attempts {
+		r.Logf("%s: %s", time.Now().Format(time.TimeOnly), name)
 		if err = measure(); err == nil {
 			r.noteLoadAverage()
 			return nil

@@ -27,7 +27,6 @@ func TestRatios(t *testing.T) {
 		{"a cost is compared with the lowest", againstBest(three, slices.Min), "0.50 ± 0.00"},
 		{"a rate is compared with the highest", againstBest(three, slices.Max), "0.25 ± 0.00"},
 		{"latencies are compared by their geometric means", againstLowest([][]float64{{1, 100}, {30, 30}, {2, 200}}), "0.50 ± 0.00"},
-		{"relative margins add in quadrature", geometricMean([]ratio{{0.5, 0.15}, {2, 0.8}}), "1.00 ± 0.25"},
 	} {
 		if c.got.String() != c.want {
 			t.Errorf("%s: got %v, want %s", c.name, c.got, c.want)
@@ -78,13 +77,14 @@ func TestRepliesAreFlattenedAndRefusalsAreErrors(t *testing.T) {
 func TestPublishingReplacesOnlyTheSummary(t *testing.T) {
 	docs, samples := t.TempDir(), [][]float64{{1, 1}, {4, 4}}
 	file := filepath.Join(docs, "benchmarks.md")
-	r := Report{names: []string{"Lockstep", "A & B"}, loads: []loadRow{{workload: workloads[0], cpu: samples, rate: samples}}}
+	r := Report{names: []string{"Lockstep", "A & B"}, loads: []loadRow{{workload: workloads[0], cpu: samples, bytes: samples, rate: samples}}}
 	if err := errors.Join(os.Mkdir(filepath.Join(docs, "reference"), 0o700),
 		os.WriteFile(file, []byte("head\n"+summaryBegins+"stale"+summaryEnds+"tail"), 0o600), r.Publish(docs)); err != nil {
 		t.Fatal(err)
 	}
 	got, err := os.ReadFile(file)
-	if err != nil || string(got) != "head\n"+summaryBegins+r.Summary()+summaryEnds+"tail" || !strings.Contains(string(got), "| all | 0.25 ± 0.00 |") {
+	const row = "| SET JSON, 10000 a second | 0.25 ± 0.00 | 0.25 ± 0.00 |  |" // a fixed rate has no throughput
+	if err != nil || string(got) != "head\n"+summaryBegins+r.Summary()+summaryEnds+"tail" || !strings.Contains(string(got), row) {
 		t.Errorf("got %s, %v", got, err)
 	}
 	var chart struct {
@@ -92,6 +92,25 @@ func TestPublishingReplacesOnlyTheSummary(t *testing.T) {
 	}
 	if err := xml.Unmarshal([]byte(r.chart()), &chart); err != nil || !slices.Contains(chart.Text, "0.25") {
 		t.Errorf("the chart says %q, %v", chart.Text, err)
+	}
+}
+
+func TestAFixedRateSendsTheSameToAServerThatIsLate(t *testing.T) {
+	near, far := net.Pipe()
+	defer near.Close()
+	ping := encode([]string{"PING"})
+	go func() {
+		for {
+			if _, err := io.CopyN(io.Discard, far, int64(len(ping.bytes))); err != nil {
+				return
+			}
+			_, _ = io.WriteString(far, "+PONG\r\n")
+		}
+	}()
+	d := driver{workload: workload{depth: 1, clients: 2, rate: 100}, requests: []request{ping}}
+	until := time.Now()
+	if err := d.send(&client{conn: near, in: bufio.NewReader(near)}, until.Add(-time.Second), until); err != nil || d.sent.Load() != 50 {
+		t.Errorf("one of two clients has sent %d requests (%v) for a second at 100 a second", d.sent.Load(), err)
 	}
 }
 

@@ -22,10 +22,10 @@ type fault struct {
 // A frozen primary is like one on a lost node: nothing answers, and no connection is reset.
 var faults = []fault{{"killed", syscall.SIGKILL}, {"frozen", syscall.SIGSTOP}}
 
-// A failoverRow pools the failovers with and without TLS.
 type failoverRow struct {
-	name string
-	of   []outages // by contestant
+	setup Setup
+	fault string
+	of    []outages // by contestant
 }
 
 type outages struct {
@@ -35,17 +35,14 @@ type outages struct {
 
 // measureFailovers fails all contestants over side by side: they mostly wait for timers.
 func (r *Report) measureFailovers(ctx context.Context, setup Setup, f fault, all []*Contestant) error {
-	name := setup.mode() + ", primary " + f.name
-	at := slices.IndexFunc(r.failovers, func(row failoverRow) bool { return row.name == name })
-	if at < 0 {
-		at, r.failovers = len(r.failovers), append(r.failovers, failoverRow{name, make([]outages, len(all))})
-	}
+	row := failoverRow{setup, f.name, make([]outages, len(all))}
+	r.failovers = append(r.failovers, row)
 	var wg sync.WaitGroup
 	errs := make([]error, len(all))
 	for i, c := range all {
 		wg.Go(func() {
 			for range r.Plan.Failovers {
-				if err := c.failOver(ctx, f, &r.failovers[at].of[i]); err != nil {
+				if err := c.failOver(ctx, f, &row.of[i]); err != nil {
 					errs[i] = fmt.Errorf("%s: %w", c.Name, err)
 					return
 				}

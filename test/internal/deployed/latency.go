@@ -18,14 +18,13 @@ import (
 const (
 	fixedRate    = 5000 // requests a second, half of each command
 	fixedClients = 20
-	fixedKeys    = 20_000 // 15 MB, whose rewrite takes a good part of a round
+	fixedKeys    = 20_000 // 15 MB, whose rewrite takes far more than a hundredth of a round
 )
 
 var fixedCommands = [2]string{"GET", "SET"}
 
 // A latencyRow has the p99 in ms, by contestant and round.
 type latencyRow struct {
-	setup   Setup
 	command string
 	rewrite bool // each round begins with an AOF rewrite on the primary
 	p99     [][]float64
@@ -38,7 +37,7 @@ func (row latencyRow) String() string {
 	return row.command
 }
 
-func (r *Report) measureLatency(ctx context.Context, setup Setup, all []*Contestant) error {
+func (r *Report) measureLatency(ctx context.Context, all []*Contestant) error {
 	ctx, disconnect := context.WithCancel(ctx)
 	defer disconnect()
 	var loops []*openLoop
@@ -56,7 +55,7 @@ func (r *Report) measureLatency(ctx context.Context, setup Setup, all []*Contest
 			return err
 		}
 		for i, command := range fixedCommands {
-			rows = append(rows, latencyRow{setup, command, rewrite, p99[i]})
+			rows = append(rows, latencyRow{command, rewrite, p99[i]})
 		}
 	}
 	r.latencies = append(r.latencies, rows...)
@@ -65,15 +64,11 @@ func (r *Report) measureLatency(ctx context.Context, setup Setup, all []*Contest
 
 // sampleLatency returns the p99 by command, contestant and round.
 func (p Plan) sampleLatency(ctx context.Context, loops []*openLoop, rewrite bool) ([2][][]float64, error) {
-	length := p.Burst
-	if rewrite {
-		length *= 3
-	}
 	p99 := [2][][]float64{make([][]float64, len(loops)), make([][]float64, len(loops))}
 	err := p.inBatches(func() ([]ratio, error) {
 		for range p.Rounds {
 			for _, i := range rand.Perm(len(loops)) {
-				seen, err := loops[i].round(ctx, length, rewrite)
+				seen, err := loops[i].round(ctx, p.Burst, rewrite)
 				if err != nil {
 					return nil, fmt.Errorf("%s: %w", loops[i].to.Name, err)
 				}

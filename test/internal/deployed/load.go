@@ -3,6 +3,7 @@ package deployed
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -18,15 +19,22 @@ type workload struct {
 	command, kind        string
 	value                values.Maker
 	depth, clients, keys int
+	rate                 int  // commands a second, of all clients; 0: as many as the cluster takes
+	everySetup           bool // otherwise only the default one
 }
 
+// steadyRate leaves every contestant time to spare on two cores, as a cluster in production has.
+const steadyRate = 10_000
+
+// The keys are so many that a value comes again only after far more bytes than any codec remembers.
 var workloads = []workload{
-	{command: "SET", kind: "session", value: values.Session, depth: 1, clients: 50, keys: 20_000},
-	{command: "SET", kind: "32 B", value: values.Bytes(32, 32), depth: 16, clients: 50, keys: 50_000},
-	{command: "SET", kind: "JSON", value: values.JSON, depth: 1, clients: 50, keys: 10_000},
-	{command: "SET", kind: "JSON", value: values.JSON, depth: 16, clients: 50, keys: 10_000},
-	{command: "SET", kind: "64 KiB", value: values.Bytes(64<<10, 64<<10), depth: 1, clients: 10, keys: 200},
-	{command: "GET", kind: "session", value: values.Session, depth: 1, clients: 50, keys: 20_000},
+	{command: "SET", kind: "JSON", value: values.JSON, depth: 1, clients: 50, keys: 20_000, rate: steadyRate, everySetup: true},
+	{command: "SET", kind: "session", value: values.Session, depth: 1, clients: 50, keys: 50_000, rate: steadyRate},
+	{command: "SET", kind: "JSON", value: values.JSON, depth: 1, clients: 50, keys: 20_000, everySetup: true},
+	{command: "SET", kind: "JSON", value: values.JSON, depth: 16, clients: 50, keys: 20_000, everySetup: true},
+	{command: "SET", kind: "session", value: values.Session, depth: 16, clients: 50, keys: 50_000},
+	{command: "SET", kind: "64 KiB, random", value: values.Bytes(64<<10, 64<<10), depth: 1, clients: 10, keys: 200},
+	{command: "GET", kind: "session", value: values.Session, depth: 1, clients: 50, keys: 50_000},
 }
 
 func (w workload) writes() bool { return w.command == "SET" }
@@ -36,7 +44,18 @@ func (w workload) String() string {
 	if w.depth > 1 {
 		name += fmt.Sprint(", pipeline ", w.depth)
 	}
-	return name
+	if w.rate > 0 {
+		return fmt.Sprintf("%s, %d a second", name, w.rate)
+	}
+	return name + ", peak"
+}
+
+// interval is the time between two pipelines of one client; 0: it does not wait.
+func (w workload) interval() time.Duration {
+	if w.rate == 0 {
+		return 0
+	}
+	return time.Duration(w.clients*w.depth) * time.Second / time.Duration(w.rate)
 }
 
 func key(i int) string { return fmt.Sprintf("key:%012d", i) }
@@ -86,6 +105,7 @@ type loadRow struct {
 	setup    Setup
 	workload workload
 	cpu      [][]float64 // µs of all instances for a command
+	bytes    [][]float64 // to one replica for a command
 	rate     [][]float64 // thousands of commands a second
 }
 
@@ -100,16 +120,19 @@ func (r *Report) measureLoad(ctx context.Context, setup Setup, w workload, all [
 		}
 		drivers = append(drivers, d)
 	}
-	row := loadRow{setup: setup, workload: w, cpu: make([][]float64, len(all)), rate: make([][]float64, len(all))}
+	var row loadRow
 	err := r.Plan.inBatches(func() (ratios []ratio, _ error) {
 		if err := r.Plan.sendBatch(ctx, drivers); err != nil {
 			return nil, err
 		}
-		for i, d := range drivers {
-			row.cpu[i], row.rate[i] = d.micros, d.rate
+		row = loadRow{setup: setup, workload: w}
+		for _, d := range drivers {
+			row.cpu, row.bytes, row.rate = append(row.cpu, d.micros), append(row.bytes, d.bytes), append(row.rate, d.rate)
 		}
 		for _, m := range metrics {
-			ratios = append(ratios, m.of(row))
+			if m.applies(w) {
+				ratios = append(ratios, m.of(row))
+			}
 		}
 		return ratios, nil
 	})
@@ -140,13 +163,14 @@ func (p Plan) sendBatch(ctx context.Context, drivers []*driver) error {
 // A driver sends one workload to one contestant.
 type driver struct {
 	to       *Contestant
-	depth    int
+	workload workload
 	clients  []*client
 	requests []request
+	sent     atomic.Int64 // requests so far. They go in order, so that none comes again soon
 
-	charged      time.Duration // the contestant's CPU time when the last burst began
-	commands     float64       // of the last burst, until it is charged
-	micros, rate []float64     // as in loadRow
+	charged             time.Duration // the contestant's CPU time when the last burst began
+	commands            float64       // of the last burst, until it is charged
+	micros, bytes, rate []float64     // as in loadRow
 }
 
 func newDriver(ctx context.Context, c *Contestant, w workload) (*driver, error) {
@@ -154,7 +178,7 @@ func newDriver(ctx context.Context, c *Contestant, w workload) (*driver, error) 
 		return nil, err
 	}
 	clients, err := c.dialMany(ctx, w.clients)
-	return &driver{to: c, depth: w.depth, clients: clients, requests: w.requests(c)}, err
+	return &driver{to: c, workload: w, clients: clients, requests: w.requests(c)}, err
 }
 
 // chargeCPU charges the last burst with all CPU time since it began, so that deferred work is not free.
@@ -168,32 +192,44 @@ func (d *driver) chargeCPU() error {
 }
 
 func (d *driver) burst(ctx context.Context, length time.Duration) error {
-	if err := d.chargeCPU(); err != nil {
+	bytesBefore, err := d.to.replicated(ctx)
+	if err := errors.Join(err, d.chargeCPU()); err != nil {
 		return err
 	}
 	var wg sync.WaitGroup
-	var answered atomic.Int64
 	errs := make([]error, len(d.clients))
-	began := time.Now()
+	began, sentBefore := time.Now(), d.sent.Load()
 	for i, cl := range d.clients {
-		wg.Go(func() { errs[i] = d.send(cl, began.Add(length), &answered) })
+		// Clients that all began at once would make batches, which flatter compression.
+		first := began.Add(d.workload.interval() * time.Duration(i) / time.Duration(len(d.clients)))
+		wg.Go(func() { errs[i] = d.send(cl, first, began.Add(length)) })
 	}
 	wg.Wait()
 	took := time.Since(began)
 	if err := cmp.Or(errs...); err != nil {
 		return err
 	}
-	d.commands = float64(answered.Load()) * float64(d.depth)
+	if err := d.to.settle(ctx); err != nil {
+		return err
+	}
+	bytes, err := d.to.replicated(ctx)
+	d.commands = float64(d.sent.Load()-sentBefore) * float64(d.workload.depth)
+	d.bytes = append(d.bytes, (bytes-bytesBefore)/(members-1)/d.commands)
 	d.rate = append(d.rate, d.commands/1000/took.Seconds())
-	return d.to.settle(ctx)
+	return err
 }
 
-// send sends at least one request.
-func (d *driver) send(cl *client, until time.Time, answered *atomic.Int64) error {
+// send sends at least one request. At a fixed rate it sends all that are due before until, even if it is late.
+func (d *driver) send(cl *client, due, until time.Time) error {
 	err := cl.conn.SetDeadline(until.Add(patience))
-	for more := true; more && err == nil; more = time.Now().Before(until) {
-		err = cl.do(d.requests[rand.IntN(len(d.requests))])
-		answered.Add(1)
+	for more := true; more && err == nil; more = due.Before(until) {
+		time.Sleep(time.Until(due))
+		err = cl.do(d.requests[d.sent.Add(1)%int64(len(d.requests))])
+		if interval := d.workload.interval(); interval > 0 {
+			due = due.Add(interval)
+		} else {
+			due = time.Now()
+		}
 	}
 	return err
 }

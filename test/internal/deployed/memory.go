@@ -9,15 +9,15 @@ import (
 	"github.com/lockstep-db/lockstep/test/internal/values"
 )
 
-// A countRow has one figure for each contestant, of which less is better. A busy machine does not change it.
-type countRow struct {
-	name string
-	of   []float64
+// A memoryRow has the resident bytes of an instance for a key, by contestant. A busy machine does not change them.
+type memoryRow struct {
+	name           string
+	all            []float64
+	withoutBacklog []float64 // a fixed amount, which weighs less the more data there is
 }
 
-// MeasureMemory adds the resident memory with Plan.Keys small keys. The contestants are new.
-func (r *Report) MeasureMemory(ctx context.Context, all []*Contestant) error {
-	return r.measureResident(ctx, fmt.Sprintf("%d keys of %d bytes, with values of 32", r.Plan.Keys, len(key(0))), r.Plan.Keys, values.Bytes(32, 32), all)
+func (r *Report) measureMemory(ctx context.Context, all []*Contestant) error {
+	return r.measureResident(ctx, fmt.Sprintf("%d JSON values", r.Plan.Keys), r.Plan.Keys, values.JSON, all)
 }
 
 // MeasureCache adds the resident memory of a full cache. The contestants are new, and evict at Plan.Cache.
@@ -35,7 +35,7 @@ func (r *Report) measureResident(ctx context.Context, name string, keys int, val
 		}
 	}
 	time.Sleep(r.Plan.Rest)
-	row := countRow{name: name}
+	row := memoryRow{name: name}
 	for _, c := range all {
 		reply, err := c.ask(ctx, c.Primary(), []string{"DBSIZE"})
 		if err != nil {
@@ -45,11 +45,12 @@ func (r *Report) measureResident(ctx context.Context, name string, keys int, val
 		if err != nil {
 			return fmt.Errorf("DBSIZE of %s: %w", c.Name, err)
 		}
-		bytes, err := c.resident()
+		bytes, backlogs, err := c.resident(ctx)
 		if err != nil {
 			return err
 		}
-		row.of = append(row.of, bytes/members/kept)
+		row.all = append(row.all, bytes/members/kept)
+		row.withoutBacklog = append(row.withoutBacklog, (bytes-backlogs)/members/kept)
 	}
 	r.memory = append(r.memory, row)
 	return nil

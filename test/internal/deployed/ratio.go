@@ -35,12 +35,17 @@ func student(degrees int) float64 {
 	return 1.96 + 3/float64(degrees)
 }
 
+// averages has one for each contestant.
+func averages(samples [][]float64, average func([]float64) float64) (of []float64) {
+	for _, s := range samples {
+		of = append(of, average(s))
+	}
+	return of
+}
+
 // againstBest compares the first contestant with the other whose mean is the best.
 func againstBest(samples [][]float64, best func([]float64) float64) ratio {
-	var means []float64
-	for _, s := range samples[1:] {
-		means = append(means, mean(s))
-	}
+	means := averages(samples[1:], mean)
 	return ratioOf(samples[0], samples[1+slices.Index(means, best(means))])
 }
 
@@ -63,17 +68,6 @@ func againstLowest(samples [][]float64) ratio {
 		variance += residual * residual / (n - 1)
 	}
 	return ratio{value, value * math.Sinh(student(len(ours)-1)*math.Sqrt(variance/n))}
-}
-
-// geometricMean takes the errors of the ratios to be independent.
-func geometricMean(ratios []ratio) ratio {
-	n, logs, relative := float64(len(ratios)), 0.0, 0.0
-	for _, r := range ratios {
-		logs += math.Log(r.value)
-		relative = math.Hypot(relative, r.margin/r.value)
-	}
-	value := math.Exp(logs / n)
-	return ratio{value, value * relative / n}
 }
 
 // noise reports whether the interval is too wide for the figure to say anything.

@@ -3,7 +3,6 @@ package deployed
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -14,18 +13,17 @@ import (
 )
 
 type metric struct {
-	title   string
-	samples func(loadRow) [][]float64
-	best    func([]float64) float64
+	name, unit string
+	samples    func(loadRow) [][]float64
+	best       func([]float64) float64
+	applies    func(workload) bool
 }
 
-var (
-	cpuMetric = metric{"CPU of all three instances, µs per command", func(r loadRow) [][]float64 { return r.cpu }, slices.Min[[]float64]}
-	metrics   = []metric{
-		cpuMetric,
-		{"Throughput, thousand commands per second", func(r loadRow) [][]float64 { return r.rate }, slices.Max[[]float64]},
-	}
-)
+var metrics = []metric{
+	{"CPU of all three", "µs per command", func(r loadRow) [][]float64 { return r.cpu }, slices.Min[[]float64], func(workload) bool { return true }},
+	{"bytes to a replica", "per command", func(r loadRow) [][]float64 { return r.bytes }, slices.Min[[]float64], workload.writes},
+	{"throughput", "thousand commands per second", func(r loadRow) [][]float64 { return r.rate }, slices.Max[[]float64], func(w workload) bool { return w.rate == 0 }},
+}
 
 func (m metric) of(row loadRow) ratio { return againstBest(m.samples(row), m.best) }
 
@@ -55,24 +53,30 @@ func (r *Report) conditions() string {
 		runtime.NumCPU(), model, runtime.Version(), r.Plan.Rounds, r.Plan.Burst, (1+r.Plan.Repeats)*r.Plan.Rounds, load)
 }
 
-// Summary is the headline figures, in Markdown.
+// Summary is the ratios, in Markdown.
 func (r *Report) Summary() string {
 	var p page
 	p.WriteString(r.conditions())
-	p.table("**Writes**, as a ratio to the better peer of each workload (geometric mean, with its 95 % confidence interval):",
-		"setup", "CPU of all three (lower is better)", "throughput (higher is better)")
+	p.WriteString("\nRatios are Lockstep's figure to that of the better peer, with their 95 % confidence interval. Lower is better, except for throughput.\n")
 	for _, s := range Setups {
-		r.summarizeWrites(&p, s.String(), s)
+		r.summarizeLoads(&p, s)
 	}
-	r.summarizeWrites(&p, "all", Setups...)
 
-	r.summarizeLatency(&p)
-	r.counts(&p, "**Bytes to a replica** for a write, with `compression: Always`:", "values", r.traffic)
-	r.counts(&p, "**Resident memory** of an instance, in bytes for a key:", "data", r.memory)
+	p.table("**Resident memory** of an instance of the default cluster:", "data", "ratio", "without the backlog")
+	for _, row := range r.memory {
+		lowest := func(of []float64) string { return fmt.Sprintf("%.2f", of[0]/slices.Min(of[1:])) }
+		p.row(row.name, lowest(row.all), lowest(row.withoutBacklog))
+	}
 
-	p.table("**Failover**: the median write gap (and its range), and acknowledged writes that were lost:", append([]string{"fault", "runs"}, r.names...)...)
+	p.table(fmt.Sprintf("**p99** of the default cluster, at %d requests a second:", fixedRate), "command", "ratio")
+	for _, row := range r.latencies {
+		p.row(row.String(), againstLowest(row.p99).String())
+	}
+
+	p.table("**Failover without kube-proxy**: the median write gap (and its range), and acknowledged writes that were lost:",
+		append([]string{"setup", "primary", "runs"}, r.names...)...)
 	for _, row := range r.failovers {
-		cells := []string{row.name, fmt.Sprint(len(row.of[0].gaps))}
+		cells := []string{row.setup.String(), row.fault, fmt.Sprint(len(row.of[0].gaps))}
 		for _, o := range row.of {
 			cells = append(cells, o.String())
 		}
@@ -81,37 +85,30 @@ func (r *Report) Summary() string {
 	return p.String()
 }
 
-func (r *Report) counts(p *page, title, what string, rows []countRow) {
-	p.table(title, slices.Concat([]string{what}, r.names, []string{"ratio"})...)
-	for _, row := range rows {
-		cells := []string{row.name}
-		for _, n := range row.of {
-			cells = append(cells, fmt.Sprintf("%.0f", n))
+func (r *Report) summarizeLoads(p *page, setup Setup) {
+	title, columns := fmt.Sprintf("**In %v:**", setup), []string{"workload"}
+	if setup == Default {
+		title = fmt.Sprintf("**The default cluster in %v:**", setup)
+	}
+	for _, m := range metrics {
+		columns = append(columns, m.name)
+	}
+	p.table(title, columns...)
+	for _, row := range r.loadsOf(setup) {
+		cells := []string{row.workload.String()}
+		for _, m := range metrics {
+			cell := ""
+			if m.applies(row.workload) {
+				cell = m.of(row).String()
+			}
+			cells = append(cells, cell)
 		}
-		p.row(append(cells, fmt.Sprintf("%.2f", row.of[0]/slices.Min(row.of[1:])))...)
+		p.row(cells...)
 	}
 }
 
-func (r *Report) summarizeLatency(p *page) {
-	p.table(fmt.Sprintf("**p99** at %d requests a second, as a ratio to the better peer (geometric mean of the setups):", fixedRate), "command", "p99 (lower is better)")
-	ratios := map[string][]ratio{}
-	for _, row := range r.latencies {
-		ratios[row.String()] = append(ratios[row.String()], againstLowest(row.p99))
-	}
-	for _, name := range slices.Sorted(maps.Keys(ratios)) {
-		p.row(name, geometricMean(ratios[name]).String())
-	}
-}
-
-func (r *Report) detailLatency(p *page) {
-	p.table(fmt.Sprintf("## p99 at %d requests a second, ms", fixedRate), slices.Concat([]string{"setup", "command"}, r.names, []string{"ratio"})...)
-	for _, row := range r.latencies {
-		cells := []string{row.setup.String(), row.String()}
-		for _, samples := range row.p99 {
-			cells = append(cells, fmt.Sprintf("%.2f", typical(samples)))
-		}
-		p.row(append(cells, againstLowest(row.p99).String())...)
-	}
+func (r *Report) loadsOf(setup Setup) []loadRow {
+	return slices.DeleteFunc(slices.Clone(r.loads), func(row loadRow) bool { return row.setup != setup })
 }
 
 func (o outages) String() string {
@@ -122,41 +119,36 @@ func (o outages) String() string {
 	return fmt.Sprintf("%.2f s (%.2f–%.2f); %d of %d", (gaps[n/2]+gaps[(n-1)/2])/2, gaps[0], gaps[n-1], o.lost, o.acked)
 }
 
-func (r *Report) summarizeWrites(p *page, name string, setups ...Setup) {
-	cells := []string{name}
-	for _, m := range metrics {
-		var ratios []ratio
-		for _, row := range r.loads {
-			if row.workload.writes() && slices.Contains(setups, row.setup) {
-				ratios = append(ratios, m.of(row))
-			}
-		}
-		if ratios == nil {
-			return
-		}
-		cells = append(cells, geometricMean(ratios).String())
+// figures adds a row with labels, and then a figure for each contestant.
+func (p *page) figures(format string, of []float64, labels ...string) {
+	for _, figure := range of {
+		labels = append(labels, fmt.Sprintf(format, figure))
 	}
-	p.row(cells...)
+	p.row(labels...)
 }
 
-// Details is a Markdown page with every workload.
+// Details is a Markdown page with the figures behind the ratios.
 func (r *Report) Details() string {
 	var p page
-	p.WriteString("# Benchmarks of deployed clusters\n\n" + r.conditions() + "\nFigures are means over the rounds, geometric ones for p99. The ratio is Lockstep's to the better peer's, " +
-		"with its 95 % confidence interval. Where that exceeds half of the ratio, it is left out. [Summary and method](../benchmarks.md).\n")
+	p.WriteString("# Benchmarks of deployed clusters\n\n" + r.conditions() +
+		"\nFigures are means over the rounds, geometric ones for p99. [Ratios, confidence intervals and method](../benchmarks.md).\n")
 	for _, m := range metrics {
-		p.table("## "+m.title, slices.Concat([]string{"setup", "workload"}, r.names, []string{"ratio"})...)
+		p.table(fmt.Sprintf("## %s%s, %s", strings.ToUpper(m.name[:1]), m.name[1:], m.unit), append([]string{"setup", "workload"}, r.names...)...)
 		for _, row := range r.loads {
-			means := make([]string, len(r.names))
-			if !m.of(row).noise() {
-				for i, samples := range m.samples(row) {
-					means[i] = fmt.Sprintf("%.1f", mean(samples))
-				}
+			if m.applies(row.workload) {
+				p.figures("%.1f", averages(m.samples(row), mean), row.setup.String(), row.workload.String())
 			}
-			p.row(slices.Concat([]string{row.setup.String(), row.workload.String()}, means, []string{m.of(row).String()})...)
 		}
 	}
-	r.detailLatency(&p)
+	p.table("## Resident memory of an instance, bytes per key", append([]string{"data"}, r.names...)...)
+	for _, row := range r.memory {
+		p.figures("%.0f", row.all, row.name)
+		p.figures("%.0f", row.withoutBacklog, "the same, without the backlog")
+	}
+	p.table(fmt.Sprintf("## p99 at %d requests a second, ms", fixedRate), append([]string{"command"}, r.names...)...)
+	for _, row := range r.latencies {
+		p.figures("%.2f", averages(row.p99, typical), row.String())
+	}
 	if len(r.repeated) > 0 {
 		p.WriteString("\n## Workloads that were begun again\n\n- " + strings.Join(r.repeated, "\n- ") + "\n")
 	}
