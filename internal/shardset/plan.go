@@ -60,12 +60,8 @@ func (s *situation) plan() {
 		s.say(WhyWaiting, "waiting to move slots from %s to %s, because %s %s", from.Name, to.Name, awaited.Name, why)
 		return
 	}
-	n := min(surplus[from], -surplus[to])
-	batch := max(cmp.Or(s.spec.BatchBytes, DefaultBatchBytes), from.size(from.Slots.Len()).memory/batchShare)
-	if size := from.size(n).memory; size > batch {
-		batches := int((size + batch - 1) / batch)
-		n = (n + batches - 1) / batches
-	}
+	held := from.Slots.Len()
+	n := Batch(min(surplus[from], -surplus[to]), held, from.size(held).memory, cmp.Or(s.spec.BatchBytes, DefaultBatchBytes))
 	// Half a scale-in would fill the targets and free no shard, so the target's whole share has to fit.
 	if lack := cmp.Or(to.lacks(averageSize(sources, surplus, -surplus[to])), to.lacks(from.size(n))); lack != "" {
 		s.say(WhyDoesNotFit, "%s cannot take its share of the slots: %s, or raise spec.shards", to.Name, lack)
@@ -76,6 +72,14 @@ func (s *situation) plan() {
 		From: from.Name, FromEpoch: from.Epoch, To: to.Name, ToEpoch: to.Epoch,
 	}
 	s.drive(s.State.Move)
+}
+
+// Batch returns how many of the leaving slots the next move takes, from a source that holds so many slots in so many
+// bytes of memory. The batches are of about equal size, and no larger than batchBytes unless the source is large.
+func Batch(leaving, held int, memory, batchBytes int64) int {
+	size, most := memory*int64(leaving)/int64(held), max(batchBytes, memory/batchShare)
+	batches := max(1, int((size+most-1)/most))
+	return (leaving + batches - 1) / batches
 }
 
 // readiest returns the shard with the greatest need, of those that are ready if any is.

@@ -84,9 +84,9 @@ func (v victim) gap(b *testing.B) time.Duration {
 func peerVictim(b *testing.B, peer string) victim {
 	var defaults v1alpha1.LockstepCluster
 	v1alpha1.SetDefaults(&defaults)
-	nodes := shards.StartPeers(b, rig.Peer(b, peer), []string{"0-5460", "5461-10921", "10922-16383", "replica", "replica"},
+	nodes := shards.StartPeers(b, rig.Peer(b, peer), []string{"0-5460", "replica", "replica", "5461-10921", "10922-16383"},
 		"--appendonly", "yes", "--cluster-node-timeout", fmt.Sprint(defaults.Spec.Failover.DetectionTimeout.Milliseconds()))
-	bystander := nodes[1].Client(b)
+	bystander := nodes[3].Client(b)
 	return victim{kill: nodes[0].Kill, primary: func() string {
 		if words := strings.Fields(fmt.Sprint(bystander.Do("GET", movingKey))); words[0] == "MOVED" {
 			return words[2]

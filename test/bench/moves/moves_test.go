@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/rig"
+	"github.com/lockstep-db/lockstep/internal/shardset"
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/test/internal/shards"
@@ -29,52 +30,86 @@ const (
 	valueBytes            = 100
 )
 
-// pair is two primaries, of which the first has all slots at first.
+// fewKeys stands for a shard whose third just fits one batch.
+const fewKeys = 300_000
+
+// directives are those of all servers. AOF rewrites would fall into the rounds of one contestant and not of the others.
+var directives = []string{"--appendonly", "yes", "--auto-aof-rewrite-percentage", "0"}
+
+// pair is two primaries with a replica each. The first has all slots at first.
 type pair struct {
-	servers []*servertest.Instance
+	servers, replicas []*servertest.Instance
 	// move has the first third of the slots change sides. It may return before they have.
 	move func(from, to int)
 }
 
-func lockstepPair(b *testing.B) pair {
-	set := shards.StartManaged(b, shards.Options{Shards: 1, Direct: true, Program: rig.Program(b, "lockstep-server")})
-	return pair{[]*servertest.Instance{set.Shards[0].Primary.Instance, set.AddShard().Primary.Instance}, func(from, to int) {
-		set.Move(set.Shards[from], set.Shards[to], fmt.Sprint("0-", lastMoved))
-		set.Shards[from].AwaitClean() // DBSIZE leaves out what is yet to be deleted
-	}}
+// lockstepPair moves in the operator's batches, with their size scaled down to fewKeys.
+func lockstepPair(b *testing.B, keys int) pair {
+	set := shards.StartManaged(b, shards.Options{Shards: 1, Replicas: 1, Direct: true, Directives: directives, Program: rig.Program(b, "lockstep-server")})
+	set.AddShard()
+	var p pair
+	for _, s := range set.Shards {
+		p.servers, p.replicas = append(p.servers, s.Primary.Instance), append(p.replicas, s.Replicas()[0].Instance)
+	}
+	p.move = func(from, to int) {
+		const batchKeys = fewKeys/3 + 100 // keys stand in for bytes
+		source := set.Shards[from]
+		for first := 0; first <= lastMoved; {
+			n := lastMoved + 1 - first
+			if held := source.Slots.Len(); from == 0 { // the way back is not measured
+				n = shardset.Batch(n, held, int64(keys*held/slots.Count), batchKeys)
+			}
+			set.Move(source, set.Shards[to], fmt.Sprint(first, "-", first+n-1))
+			source.AwaitClean() // DBSIZE leaves out what is yet to be deleted
+			first += n
+		}
+	}
+	return p
 }
 
-func valkeyPair(b *testing.B) pair {
-	nodes := shards.StartPeers(b, rig.Peer(b, "valkey91"), []string{"0-16383", ""})
-	return pair{nodes, func(from, to int) {
-		nodes[from].Client(b).Must("OK", "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "0", fmt.Sprint(lastMoved), "NODE", nodes[to].Client(b).Text("CLUSTER", "MYID"))
-	}}
+func peerPair(b *testing.B, name string) pair {
+	nodes := shards.StartPeers(b, rig.Peer(b, name), []string{"0-16383", "replica", "", "replica"}, directives...)
+	return pair{servers: []*servertest.Instance{nodes[0], nodes[2]}, replicas: []*servertest.Instance{nodes[1], nodes[3]}}
 }
 
-func redisPair(b *testing.B) pair {
-	nodes := shards.StartPeers(b, rig.Peer(b, "redis86"), []string{"0-16383", ""})
-	return pair{nodes, func(_, to int) {
-		nodes[to].Client(b).Text("CLUSTER", "MIGRATION", "IMPORT", "0", fmt.Sprint(lastMoved))
-	}}
+func valkeyPair(b *testing.B, _ int) pair {
+	p := peerPair(b, "valkey91")
+	p.move = func(from, to int) {
+		target := p.servers[to].Client(b).Text("CLUSTER", "MYID")
+		p.servers[from].Client(b).Must("OK", "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "0", fmt.Sprint(lastMoved), "NODE", target)
+	}
+	return p
+}
+
+func redisPair(b *testing.B, _ int) pair {
+	p := peerPair(b, "redis86")
+	p.move = func(_, to int) {
+		p.servers[to].Client(b).Text("CLUSTER", "MIGRATION", "IMPORT", "0", fmt.Sprint(lastMoved))
+	}
+	return p
 }
 
 func BenchmarkMove(b *testing.B) {
-	for _, keys := range []int{500_000, 5_000_000} {
+	for _, keys := range []int{fewKeys, 10 * fewKeys} {
 		b.Run(strconv.Itoa(keys), func(b *testing.B) {
 			var results table
-			for column, start := range []func(*testing.B) pair{lockstepPair, valkeyPair, redisPair} {
-				p := start(b)
-				staying, moving := fill(p.servers[0].Client(b), keys)
-				for round := range *rounds {
-					if round > 0 {
-						p.move(1, 0)
-						p.settle(b, staying+moving, 0)
+			for column, contestant := range []struct {
+				name  string
+				start func(b *testing.B, keys int) pair
+			}{{"lockstep", lockstepPair}, {"valkey", valkeyPair}, {"redis", redisPair}} {
+				b.Run(contestant.name, func(b *testing.B) {
+					p := contestant.start(b, keys)
+					staying, moving := fill(p.servers[0].Client(b), keys)
+					for round := range *rounds {
+						if round > 0 {
+							p.move(1, 0)
+						}
+						p.measure(b, staying, moving, results.column(column))
 					}
-					p.measure(b, staying, moving, results.column(column))
-				}
-				for _, s := range p.servers {
-					s.Kill()
-				}
+					for _, s := range slices.Concat(p.servers, p.replicas) {
+						s.Kill()
+					}
+				})
 			}
 			results.print()
 		})
@@ -108,49 +143,63 @@ func fill(c *servertest.Client, keys int) (staying, moving int64) {
 
 func (p pair) measure(b *testing.B, staying, moving int64, record func(string, time.Duration)) {
 	p.settle(b, staying+moving, 0)
-	source, target := p.servers[0].Client(b), p.servers[1].Client(b)
-	sourceBefore, targetBefore := cpu(b, source), cpu(b, target)
+	all := p.clients(b)
+	source, target := all[0], all[1]
+	sourceBefore, targetBefore, allBefore := cpu(b, source), cpu(b, target), cpu(b, all...)
 	moved, stayed := p.probe(b, movingKey), p.probe(b, stayingKey)
 	began := time.Now()
 	p.move(0, 1)
 	p.settle(b, staying, moving)
 	moved.stop()
 	stayed.stop()
-	sourceCPU, targetCPU := cpu(b, source)-sourceBefore, cpu(b, target)-targetBefore
-	record("CPU of the source", sourceCPU)
-	record("CPU of the target", targetCPU)
-	record("CPU of both", sourceCPU+targetCPU)
+	record("CPU of the source", cpu(b, source)-sourceBefore)
+	record("CPU of the target", cpu(b, target)-targetBefore)
+	record("CPU of both, with their replicas", cpu(b, all...)-allBefore)
 	record("longest pause", max(moved.longest, stayed.longest))
 	record("until the target serves", moved.redirected.Sub(began))
 }
 
-// settle waits until the servers have so many keys each and are idle, since they all free memory in the background.
+// clients connects to the two primaries, and then to their replicas.
+func (p pair) clients(b *testing.B) (all []*servertest.Client) {
+	for _, s := range slices.Concat(p.servers, p.replicas) {
+		all = append(all, s.Client(b))
+	}
+	return all
+}
+
+// settle waits until the shards have so many keys each and are idle, since they all free memory in the background.
 func (p pair) settle(b *testing.B, first, second int64) {
 	const span = 200 * time.Millisecond
-	one, other := p.servers[0].Client(b), p.servers[1].Client(b)
-	for deadline := time.Now().Add(time.Minute); ; {
-		before := cpu(b, one) + cpu(b, other)
-		keys := []int64{one.Do("DBSIZE").(int64), other.Do("DBSIZE").(int64)}
+	all, want := p.clients(b), []int64{first, second, first, second}
+	for deadline := time.Now().Add(2 * time.Minute); ; {
+		before := cpu(b, all...)
+		var keys []int64
+		for _, c := range all {
+			n, _ := c.Do("DBSIZE").(int64) // a replica that is loading has none
+			keys = append(keys, n)
+		}
 		time.Sleep(span)
-		used := cpu(b, one) + cpu(b, other) - before
-		if used < span/5 && slices.Equal(keys, []int64{first, second}) {
+		used := cpu(b, all...) - before
+		if used < span/5 && slices.Equal(keys, want) {
 			return
 		}
 		if time.Now().After(deadline) {
-			b.Fatalf("%v of CPU in %v, and %v keys; want idle servers with %d and %d", used, span, keys, first, second)
+			b.Fatalf("%v of CPU in %v, and %v keys; want idle servers with %v", used, span, keys, want)
 		}
 	}
 }
 
-// cpu is the user and system time of a server and its forks so far.
-func cpu(b *testing.B, c *servertest.Client) (sum time.Duration) {
-	info := c.Info("cpu")
-	for _, field := range []string{"sys", "user", "sys_children", "user_children"} {
-		used, err := time.ParseDuration(info["used_cpu_"+field] + "s")
-		if err != nil {
-			b.Fatal(err)
+// cpu is the user and system time of servers and their forks so far.
+func cpu(b *testing.B, servers ...*servertest.Client) (sum time.Duration) {
+	for _, c := range servers {
+		info := c.Info("cpu")
+		for _, field := range []string{"sys", "user", "sys_children", "user_children"} {
+			used, err := time.ParseDuration(info["used_cpu_"+field] + "s")
+			if err != nil {
+				b.Fatal(err)
+			}
+			sum += used
 		}
-		sum += used
 	}
 	return sum
 }

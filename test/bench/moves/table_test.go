@@ -31,6 +31,10 @@ func (t *table) print() {
 		var median [3]float64
 		fmt.Print("| ", r.name)
 		for i, all := range r.millis {
+			if len(all) == 0 { // -bench has left it out
+				fmt.Print(" |")
+				continue
+			}
 			slices.Sort(all)
 			median[i] = all[len(all)/2]
 			fmt.Printf(" | %.0f (%.0f to %.0f)", median[i], all[0], all[len(all)-1])

@@ -10,7 +10,7 @@ import (
 )
 
 // StartPeers forms a cluster of Redis or Valkey, with a node for each role: a range such as "0-8191", "" for a
-// primary without slots, or "replica" for one of the first node.
+// primary without slots, or "replica" for one of the last primary before it.
 func StartPeers(t testing.TB, program string, roles []string, directives ...string) (nodes []*servertest.Instance) {
 	t.Helper()
 	await := func(node *servertest.Instance, want string, command ...string) {
@@ -23,7 +23,12 @@ func StartPeers(t testing.TB, program string, roles []string, directives ...stri
 			return nil
 		})
 	}
+	primaryOf := make([]int, len(roles)) // by node; a primary's is itself
 	for i, role := range roles {
+		primaryOf[i] = i
+		if role == "replica" {
+			primaryOf[i] = primaryOf[i-1]
+		}
 		bus := fmt.Sprint(servertest.FreePort(t))
 		node := servertest.StartBinary(t, program, append([]string{"--cluster-enabled", "yes", "--cluster-port", bus,
 			"--cluster-allow-replica-migration", "no", "--repl-diskless-sync-delay", "0", "--shutdown-timeout", "0"}, directives...)...)
@@ -35,7 +40,7 @@ func StartPeers(t testing.TB, program string, roles []string, directives ...stri
 			other.Client(t).Must("OK", "CLUSTER", "MEET", "127.0.0.1", fmt.Sprint(node.Port), bus)
 		}
 		if nodes = append(nodes, node); role == "replica" {
-			await(node, "+OK", "CLUSTER", "REPLICATE", nodes[0].Client(t).Text("CLUSTER", "MYID"))
+			await(node, "+OK", "CLUSTER", "REPLICATE", nodes[primaryOf[i]].Client(t).Text("CLUSTER", "MYID"))
 			await(node, "master_link_status:up", "INFO", "replication")
 		}
 	}
@@ -44,7 +49,7 @@ func StartPeers(t testing.TB, program string, roles []string, directives ...stri
 		for i, other := range nodes {
 			listing := []string{"CLUSTER", "NODES"}
 			if roles[i] == "replica" {
-				listing = []string{"CLUSTER", "REPLICAS", nodes[0].Client(t).Text("CLUSTER", "MYID")}
+				listing = []string{"CLUSTER", "REPLICAS", nodes[primaryOf[i]].Client(t).Text("CLUSTER", "MYID")}
 			}
 			await(node, other.Client(t).Text("CLUSTER", "MYID"), listing...)
 		}
