@@ -112,15 +112,16 @@ func requests(b *testing.B) (all [][]byte) {
 }
 
 // compare alternates between two contestants, and reports the medians of the first one's ratios to the second.
-func compare(b *testing.B, ours, theirs *contestant, writes, depth int) {
-	all, ratios := requests(b), map[string][]float64{}
+func compare(b *testing.B, ours, theirs *contestant, all [][]byte, writes, depth int) {
+	ratios := map[string][]float64{}
 	for _, c := range []*contestant{ours, theirs} {
-		c.round(b, all, keys, 100) // from now on every write replaces a value
+		c.round(b, all, len(all), max(1, len(all)/500)) // from now on every write replaces a value
 	}
 	for range *rounds {
 		our, their := ours.round(b, all, writes, depth), theirs.round(b, all, writes, depth)
 		for name, ratio := range map[string]float64{
-			"cpu": our.cpu / their.cpu, "primary-cpu": our.primaryCPU / their.primaryCPU, "bytes": our.bytes / their.bytes, "time": our.seconds / their.seconds,
+			"cpu": our.cpu / their.cpu, "primary-cpu": our.primaryCPU / their.primaryCPU,
+			"replica-cpu": (our.cpu - our.primaryCPU) / (their.cpu - their.primaryCPU), "bytes": our.bytes / their.bytes, "time": our.seconds / their.seconds,
 		} {
 			ratios[name] = append(ratios[name], ratio)
 		}
@@ -142,7 +143,7 @@ func BenchmarkBesideValkey(b *testing.B) {
 		for _, load := range loads {
 			b.Run(compression+"/"+load.name, func(b *testing.B) {
 				ours := start(b, rig.Program(b, "lockstep-server"), 3, "--lockstep-repl-compression", compression)
-				compare(b, ours, start(b, rig.Peer(b, "valkey91"), 3), load.writes, load.depth)
+				compare(b, ours, start(b, rig.Peer(b, "valkey91"), 3), requests(b), load.writes, load.depth)
 			})
 		}
 	}
@@ -163,5 +164,27 @@ func BenchmarkInstances(b *testing.B) {
 			b.ReportMetric(0, "ns/op")
 			b.ReportMetric(added[len(added)/2]*1e6/writes, "more-µs/write")
 		})
+	}
+}
+
+// BenchmarkLargeValues has one client overwrite a few keys with JSON of several megabytes.
+func BenchmarkLargeValues(b *testing.B) {
+	const largeKeys, roundMiB = 8, 256
+	for _, compression := range []string{"auto", "no"} {
+		for _, mebibytes := range []int{2, 8} {
+			b.Run(fmt.Sprintf("%s/%dMiB", compression, mebibytes), func(b *testing.B) {
+				var all [][]byte
+				random := rand.New(rand.NewPCG(1, 2))
+				for i := range largeKeys {
+					var value strings.Builder
+					for value.Len() < mebibytes<<20 {
+						value.WriteString(values.JSON(random))
+					}
+					all = append(all, servertest.Request("SET", fmt.Sprint("key:", i), value.String()))
+				}
+				ours := start(b, rig.Program(b, "lockstep-server"), 3, "--lockstep-repl-compression", compression)
+				compare(b, ours, start(b, rig.Peer(b, "valkey91"), 3), all, roundMiB/mebibytes, 1)
+			})
+		}
 	}
 }
