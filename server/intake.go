@@ -37,7 +37,7 @@ func (h linkHost) Receive(failed func(error)) link.Intake {
 	}
 	in.file = s.createSnapshot(snapshot.FileOptions{Check: s.checkSnapshot(keep), Failed: in.fail})
 	s.yieldDisk()
-	s.checks.ResyncBegins()
+	s.repl.checks.ResyncBegins()
 	return in
 }
 
@@ -198,7 +198,7 @@ func (in *intake) Replace(done func(link.Loaded, error)) {
 			s.functions.Flush()
 			s.keyspace.FlushAll()
 		} else {
-			s.checks.DataReplaced()
+			s.repl.checks.DataReplaced()
 		}
 		if in.base && (err != nil || !s.aof.OfferCopy(in.file)) {
 			in.remove()

@@ -214,7 +214,7 @@ func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
 		st.Origin = &state
 	}
 	st.KnowsStandby = true
-	st.Check = s.checks.State()
+	st.Check = s.repl.checks.State()
 	st.Shard = s.managed.mover.Describe()
 	st.Shard.MapVersion = s.managed.node.MapVersion()
 }

@@ -29,7 +29,7 @@ func (h partsHost) CPU() pace.CPU { return pace.CPU(h.s.snapshotOwner().CPU) }
 func (s *Server) streamPinged(argument []byte) {
 	switch replay := s.repl.replay; {
 	case replay == nil:
-		s.checks.Receive(argument)
+		s.repl.checks.Receive(argument)
 	case s.repl.replayedChecks != nil:
 		s.repl.replayedChecks.Receive(argument)
 	}
@@ -40,13 +40,13 @@ func (s *Server) startCheck(r instance.CheckRequest) *instance.Error {
 	if err := s.core.ObserveEpoch(r.Epoch); err != nil {
 		return err
 	}
-	return s.checks.Start(r)
+	return s.repl.checks.Start(r)
 }
 
 // follow carries out the operator's request. A repair is a full resync from a source, which may be the primary.
 func (s *Server) follow(r instance.FollowRequest) *instance.Error {
 	switch {
-	case s.checks.DifferedIn(r.RepairAfter):
+	case s.repl.checks.DifferedIn(r.RepairAfter):
 		r.Source = cmp.Or(r.Source, &r.Primary)
 	case r.RepairAfter != "":
 		r.RepairAfter, r.Source = "", nil
@@ -54,6 +54,6 @@ func (s *Server) follow(r instance.FollowRequest) *instance.Error {
 	if err := s.core.Follow(r); err != nil {
 		return err
 	}
-	s.checks.Repairing(r.RepairAfter)
+	s.repl.checks.Repairing(r.RepairAfter)
 	return nil
 }

@@ -28,7 +28,7 @@ func (s *Server) initParts() {
 	s.expiring = expiry.New(h, &s.env, &s.clock)
 	s.eviction = eviction.New(h, &s.env, &s.clock)
 	s.proxy = proxy.New(h, s.log)
-	s.checks = replcheck.New(h, s.keyspace, s.log)
+	s.repl.checks = replcheck.New(h, s.keyspace, s.log)
 	s.pause.Host = h
 	s.observers = observers.Observers{Watches: watch.New(s.keyspace, &s.clock), Blocked: blocked.New(s.expiring.Live), Tracking: tracking.New(h)}
 	s.observers.Attach(&s.env)

@@ -41,6 +41,7 @@ type replState struct {
 	loads    loadStats
 	lastRun  live.LastRun // what the start has found
 
+	checks         *replcheck.Checker
 	replayedChecks *replcheck.Replay // nil: a replay passes over consistency checks, as at a start
 
 	failover failover

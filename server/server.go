@@ -29,7 +29,6 @@ import (
 	"github.com/lockstep-db/lockstep/server/internal/process"
 	"github.com/lockstep-db/lockstep/server/internal/proxy"
 	"github.com/lockstep-db/lockstep/server/internal/pubsub"
-	"github.com/lockstep-db/lockstep/server/internal/replcheck"
 	"github.com/lockstep-db/lockstep/server/internal/scripts"
 	"github.com/lockstep-db/lockstep/server/internal/shard"
 	"github.com/lockstep-db/lockstep/server/internal/telemetry"
@@ -148,7 +147,6 @@ type Server struct {
 	repl    replState    // owned by replication.go
 	managed managedState // owned by managed_*.go
 	proxy   *proxy.Proxy
-	checks  *replcheck.Checker
 	shard   *shard.Node // nil: the server has all keys
 }
 
@@ -333,7 +331,7 @@ func (s *Server) closeEverything() {
 	s.closeListeners(listenTCP, listenTLS, listenUnix) // first: who loses its connection finds that out by connecting again
 	s.managed.node.Close()
 	s.managed.mover.Close()
-	s.checks.Close()
+	s.repl.checks.Close()
 	s.stopReplication()
 	s.stopManaged()
 	for _, c := range s.conns {

@@ -55,6 +55,7 @@ var describedDifferently = []string{
 	"hexpire ", "hpexpire ", "hexpireat ", "hpexpireat ", "hpersist ", "httl ", "hpttl ", "hexpiretime ", "hpexpiretime ",
 	"hgetex ", "hsetex ", "hgetdel ", "hotkeys ", "hotkeys|",
 	"client|capa ", "client|import-source ", "cluster|myshardid ", "cluster|slot-stats ", // came with Valkey 8 and 7.2
+	"replcheck ", "replcheck|", // only Lockstep has it
 	// Later versions show the map of slots while they load.
 	"cluster|info has flags", "cluster|myid has flags", "cluster|nodes has flags", "cluster|shards has flags", "cluster|slots has flags",
 }
