@@ -130,11 +130,13 @@ func (s *situation) savesNewData(m Member) bool {
 	return m.Status.Log == nil && s.primary().Status.Log != nil
 }
 
-// mayGoOn reports whether the full resync that was ordered after a check is still right, and can still happen.
+// mayGoOn reports whether the full resync that was ordered after a check is still right, and can still happen. A
+// short silence of another replica is no reason to begin a large one anew, but writes that are refused are.
 func (s *situation) mayGoOn(m Member, check string) bool {
 	forgotten := m.Name == "" || (m.Serving && !m.stillDiffers(check))
-	acknowledging, _ := s.othersThan(m)
-	return !forgotten && primaryVouches(s.state.Last, s.Status.Epoch) && acknowledging >= s.quorum()
+	sync := s.primary().Status.Sync
+	needed := s.othersThan(m).connected < s.quorum() || (sync != nil && sync.Stuck)
+	return !forgotten && !needed && primaryVouches(s.state.Last, s.Status.Epoch)
 }
 
 // beginRepair orders the full resync of one excluded replica.
@@ -175,11 +177,10 @@ func (s *situation) repairWaits(m Member) string {
 	case s.underRepair() != "" || slices.ContainsFunc(s.Members, resyncing):
 		return "for the full resync of another replica"
 	}
-	acknowledging, near := s.othersThan(m)
-	switch {
-	case near < s.quorum():
+	switch others := s.othersThan(m); {
+	case others.near < s.quorum():
 		return fmt.Sprintf("until %d other replicas can acknowledge writes, which would stop otherwise: bring one back, add an instance, or lower spec.durability.minSyncReplicas", s.quorum())
-	case primary.Lease != nil && acknowledging < primary.Lease.Members/2:
+	case primary.Lease != nil && others.serving < primary.Lease.Members/2:
 		return "until enough other replicas are connected to keep the primary's lease"
 	}
 	return ""
@@ -194,29 +195,31 @@ func (c Cluster) quorum() int {
 	return n
 }
 
-// othersThan counts the voters besides one that acknowledge to the primary, by its own word, and those of them that
-// lack little.
-func (c Cluster) othersThan(spared Member) (acknowledging, near int) {
+// othersThan counts the voters besides one whose acknowledgements count, and that are connected by the primary's word.
+func (c Cluster) othersThan(spared Member) (others replicaCount) {
 	primary := c.primary().Status
 	for _, m := range c.Members {
 		counts := primary.Sync == nil || primary.Sync.Replicas == 0 || slices.Contains(primary.Sync.Instances, m.InstanceID)
-		if m.Name == spared.Name || !counts || !slices.Contains(c.Status.Voters, m.Name) {
-			continue
-		}
 		i := slices.IndexFunc(primary.Replicas, func(r instance.Replica) bool {
-			return r.InstanceID != "" && r.InstanceID == m.InstanceID && r.State == instance.FeedOnline && r.AckedOffset != nil &&
-				r.LastAckAgeMillis != nil && *r.LastAckAgeMillis < c.Spec.Failover.LeaseDuration.Milliseconds()
+			return r.InstanceID != "" && r.InstanceID == m.InstanceID && r.State == instance.FeedOnline && r.AckedOffset != nil
 		})
-		if i < 0 {
+		if m.Name == spared.Name || !counts || i < 0 || !slices.Contains(c.Status.Voters, m.Name) {
 			continue
 		}
-		acknowledging++
-		if m.Serving && primary.Offset != nil && *primary.Offset-*primary.Replicas[i].AckedOffset <= nearBytes {
-			near++
+		others.connected++
+		if !m.Serving {
+			continue
+		}
+		others.serving++
+		if primary.Offset != nil && *primary.Offset-*primary.Replicas[i].AckedOffset <= nearBytes {
+			others.near++
 		}
 	}
-	return acknowledging, near
+	return others
 }
+
+// replicaCount has three numbers of replicas, each a part of the one before.
+type replicaCount struct{ connected, serving, near int }
 
 // underRepair names the replica that is ordered to take a full resync; empty when none is.
 func (s *situation) underRepair() string {

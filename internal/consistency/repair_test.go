@@ -216,6 +216,16 @@ func TestARepairIsCalledOffWhenWritesComeToNeedTheReplicaAndIsNotTriedForEver(t 
 	s.says(no, v1alpha1.ReasonRepairNeedsPerson, "3 full resyncs")
 }
 
+func TestARepairIsCalledOffWhenThePrimaryRefusesWrites(t *testing.T) {
+	s := newStory(t, 3)
+	s.confirmed("aab")
+	s.after(drain)
+	s.has("demo-3", "demo-3")
+	s.at(1).Status.Sync = &instance.Sync{Stuck: true}
+	s.after(time.Second)
+	s.has("demo-3", "")
+}
+
 func TestAReplicaThatDiffersAgainIsLeftToAPerson(t *testing.T) {
 	s := newStory(t, 3)
 	s.confirmed("aab")

@@ -62,7 +62,7 @@ func (s *story) after(d time.Duration) {
 		primary.Lease, primary.Replicas = &instance.Lease{Members: len(s.Members)}, nil
 		for _, m := range s.Members {
 			if m.Serving && m.Name != s.Status.Primary {
-				primary.Replicas = append(primary.Replicas, instance.Replica{InstanceID: m.InstanceID, State: instance.FeedOnline, AckedOffset: m.Status.Offset, LastAckAgeMillis: new(int64(1))})
+				primary.Replicas = append(primary.Replicas, instance.Replica{InstanceID: m.InstanceID, State: instance.FeedOnline, AckedOffset: m.Status.Offset})
 			}
 		}
 	}
