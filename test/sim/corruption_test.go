@@ -19,7 +19,7 @@ import (
 // Data goes wrong silently, on a replica or on the primary, among all other faults (G11). A person takes the ways out
 // that the operator names.
 
-var corruptionSeeds = flag.Int("corruption-seeds", 8, "how many seeds to run with wrong data")
+var corruptionSeeds = flag.Int("corruption-seeds", 16, "how many seeds to run with wrong data")
 
 // corruption is the truth about checks.
 type corruption struct {
