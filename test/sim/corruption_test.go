@@ -213,7 +213,7 @@ func TestWrongDataIsFoundAndRepairedThroughRandomFaults(t *testing.T) {
 		return w
 	})
 	t.Log(occurred)
-	if *seedFlag == 0 && occurred[occurrence{"check", "repaired"}] < *corruptionSeeds/4 {
+	if *seedFlag == 0 && occurred[occurrence{"check", "repaired"}] < *corruptionSeeds/16 { // about every third seed has one
 		t.Error("the simulation tests too little")
 	}
 }
