@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"runtime"
 	"runtime/pprof"
+	"slices"
 
 	lockstep "github.com/lockstep-db/lockstep/server"
 	directives "github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/test/internal/values"
 )
 
 // samplesPerSecond of processor time are up to ten times as many as is usual: most of the time goes by in the kernel, and
@@ -86,9 +89,42 @@ func sendReplicated() error {
 					_, err = b.cost(primary, requests)
 				}
 			}
-			return err
+			if err != nil {
+				return err
+			}
+			return sendBetweenZones(primary, replica)
 		})
 	})
+}
+
+// sendBetweenZones exercises a compressed link, which is the default between zones.
+func sendBetweenZones(primary, replica *server) error {
+	const pipelines = 10_000
+	err := errors.Join(primary.do("CONFIG", "SET", "availability-zone", "a"), replica.do("CONFIG", "SET", "availability-zone", "b"))
+	if err != nil {
+		return err
+	}
+	c, err := dial(primary.port)
+	if err != nil {
+		return err
+	}
+	defer c.close()
+	random := rand.New(rand.NewPCG(1, 2))
+	var writes [][]byte // made once, since this process is in the profile too
+	for i := range pipelines {
+		writes = append(writes, encode([]string{"SET", key(i), values.JSON(random)}))
+	}
+	for _, depth := range []int{1, 20} {
+		for i := 0; i < pipelines && err == nil; i++ {
+			_, err = c.conn.Write(slices.Concat(writes[i*depth%pipelines:][:depth]...))
+			for range depth {
+				if err == nil {
+					err = skipReply(c.replies)
+				}
+			}
+		}
+	}
+	return err
 }
 
 func sendLoads(cfg config, s *server) error {
