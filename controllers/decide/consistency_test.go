@@ -139,3 +139,19 @@ func TestAFullResyncComesOnlyFromRightData(t *testing.T) {
 		t.Errorf("a new replica is told %+v, want a copy from the primary", f)
 	}
 }
+
+func TestAnExcludedReplicaBesideABackup(t *testing.T) {
+	s := oneStaleVolumeLeft()
+	volume := s.startWith(2, "H", 900).View.Status // ahead of the archive
+	s.Status.Consistency = &v1alpha1.ConsistencyStatus{
+		Repairs: []v1alpha1.ReplicaRepair{{Name: "demo-3", InstanceID: volume.InstanceID, Phase: v1alpha1.RepairExcluded}},
+	}
+	if step := s.decide().Step; step.Kind != StepWait || !strings.Contains(step.Message, "switchover-to=demo-3") {
+		t.Fatalf("before a person has chosen, the step is %+v", step)
+	}
+	s.Annotations = map[string]string{v1alpha1.AnnotationAcceptLoss: "1"}
+	s.take(t, StepRestore)
+	if r := s.Status.Recovery; r.Instance == "demo-3" || r.SetsAside {
+		t.Errorf("the restore would displace the excluded replica's data: %+v", r)
+	}
+}
