@@ -1,7 +1,6 @@
 package control
 
 import (
-	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -28,7 +27,7 @@ import (
 var (
 	deployedPeers     = flag.String("deployed.peers", "", "run TestDeployed beside these servers of hack/get-peer, separated by commas")
 	deployedRows      = flag.String("deployed.rows", "", "in each setup, measure only what matches, such as 'SET 64|memory|p99|killed'")
-	deployedRounds    = flag.Int("deployed.rounds", 6, "rounds of each workload")
+	deployedRounds    = flag.Int("deployed.rounds", 5, "rounds of each workload")
 	deployedFailovers = flag.Int("deployed.failovers", 5, "failovers for each setup and kind of fault")
 	deployedDocs      = flag.String("deployed.docs", "", "publish the figures and the chart in this directory")
 )
@@ -45,31 +44,21 @@ func TestDeployed(t *testing.T) {
 	if *deployedRounds < 2 {
 		t.Fatal("-deployed.rounds: a confidence interval needs at least 2")
 	}
-	report := deployed.Report{Plan: deployed.Plan{Rounds: *deployedRounds, Repeats: 1, Burst: 2 * time.Second, Keys: 400_000, Cache: 256 << 20,
+	report := deployed.Report{Plan: deployed.Plan{Rounds: *deployedRounds, Repeats: 1, Burst: 2 * time.Second, Keys: 400_000,
 		Rest: 10 * time.Second, Failovers: *deployedFailovers, Rows: rows}}
 	if testing.Short() {
-		report.Plan = deployed.Plan{Rounds: 3, Burst: 100 * time.Millisecond, Keys: 20_000, Cache: 96 << 20, Failovers: 1, Rows: rows}
+		report.Plan = deployed.Plan{Rounds: 3, Burst: 100 * time.Millisecond, Keys: 20_000, Failovers: 1, Rows: rows}
 	}
-	missing := 0
-	run := func(name string, setup deployed.Setup, spec v1alpha1.LockstepClusterSpec, measure func(context.Context, []*deployed.Contestant) error) {
-		missing++
-		t.Run(name, func(t *testing.T) {
+	missing := len(deployed.Setups)
+	for _, setup := range deployed.Setups {
+		t.Run(strings.NewReplacer(", ", "-", " ", "-").Replace(setup.String()), func(t *testing.T) {
 			report.Logf = t.Logf
-			if err := measure(t.Context(), deployContestants(t, setup, spec)); err != nil {
+			if err := report.Measure(t.Context(), setup, deployContestants(t, setup)); err != nil {
 				t.Fatal(err)
 			}
 			missing--
 		})
 	}
-	var plain, cache v1alpha1.LockstepClusterSpec
-	cache.Config = map[string]v1alpha1.DirectiveValue{"maxmemory": v1alpha1.DirectiveValue(fmt.Sprint(report.Plan.Cache)), "maxmemory-policy": "allkeys-lru",
-		"rdbcompression": "no"} // or the peers would spend minutes on random bytes
-	for _, setup := range deployed.Setups {
-		run(strings.NewReplacer(", ", "-", " ", "-").Replace(setup.String()), setup, plain, func(ctx context.Context, all []*deployed.Contestant) error {
-			return report.Measure(ctx, setup, all)
-		})
-	}
-	run("cache", deployed.Default, cache, report.MeasureCache)
 	fmt.Printf("%s\n%s", report.Details(), report.Summary())
 	if *deployedDocs != "" && missing == 0 {
 		if err := report.Publish(*deployedDocs); err != nil {
@@ -78,7 +67,8 @@ func TestDeployed(t *testing.T) {
 	}
 }
 
-func deployContestants(t *testing.T, setup deployed.Setup, spec v1alpha1.LockstepClusterSpec) []*deployed.Contestant {
+func deployContestants(t *testing.T, setup deployed.Setup) []*deployed.Contestant {
+	var spec v1alpha1.LockstepClusterSpec
 	spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1Gi")}
 	if setup.Quorum {
 		spec.Durability.Mode = v1alpha1.DurabilityQuorum

@@ -44,7 +44,6 @@ type Plan struct {
 	Repeats   int            // how many more batches a workload may get while its figures are too noisy
 	Burst     time.Duration  // how long a contestant is under load in a round
 	Keys      int            // JSON values, for the memory measurement
-	Cache     int            // maxmemory of the full cache, in bytes
 	Rest      time.Duration  // in which allocators return what a load has left
 	Failovers int            // for each kind of fault
 	Rows      *regexp.Regexp // selects among the workloads, the faults, "memory" and "p99", by name
@@ -76,7 +75,10 @@ type Report struct {
 
 // Measure adds the rows of one setup. The contestants are new and empty, and Lockstep is the first.
 func (r *Report) Measure(ctx context.Context, setup Setup, all []*Contestant) error {
-	r.name(all)
+	r.names = nil
+	for _, c := range all {
+		r.names = append(r.names, c.Name)
+	}
 	if err := all[0].checkLinks(ctx, setup); err != nil {
 		return err
 	}
@@ -108,13 +110,6 @@ func (r *Report) Measure(ctx context.Context, setup Setup, all []*Contestant) er
 		}
 	}
 	return nil
-}
-
-func (r *Report) name(all []*Contestant) {
-	r.names = nil
-	for _, c := range all {
-		r.names = append(r.names, c.Name)
-	}
 }
 
 // attempt begins again after an error: on a starved machine any contestant may fail over unasked.

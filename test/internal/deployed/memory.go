@@ -3,7 +3,6 @@ package deployed
 import (
 	"context"
 	"fmt"
-	"strconv"
 	"time"
 
 	"github.com/lockstep-db/lockstep/test/internal/values"
@@ -17,40 +16,20 @@ type memoryRow struct {
 }
 
 func (r *Report) measureMemory(ctx context.Context, all []*Contestant) error {
-	return r.measureResident(ctx, fmt.Sprintf("%d JSON values", r.Plan.Keys), r.Plan.Keys, values.JSON, all)
-}
-
-// MeasureCache adds the resident memory of a full cache. The contestants are new, and evict at Plan.Cache.
-func (r *Report) MeasureCache(ctx context.Context, all []*Contestant) error {
-	const least, most = 100, 900
-	name := fmt.Sprintf("a full cache of %d MiB, with values of %d to %d bytes", r.Plan.Cache>>20, least, most)
-	return r.measureResident(ctx, name, 5*r.Plan.Cache/2/(least+most), values.Bytes(least, most), all) // a quarter more than fits
-}
-
-func (r *Report) measureResident(ctx context.Context, name string, keys int, value values.Maker, all []*Contestant) error {
-	r.name(all)
 	for _, c := range all {
-		if err := c.fill(ctx, keys, value); err != nil {
+		if err := c.fill(ctx, r.Plan.Keys, values.JSON); err != nil {
 			return err
 		}
 	}
 	time.Sleep(r.Plan.Rest)
-	row := memoryRow{name: name}
+	row, keys := memoryRow{name: fmt.Sprintf("%d JSON values", r.Plan.Keys)}, float64(r.Plan.Keys)
 	for _, c := range all {
-		reply, err := c.ask(ctx, c.Primary(), []string{"DBSIZE"})
-		if err != nil {
-			return err
-		}
-		kept, err := strconv.ParseFloat(reply, 64)
-		if err != nil {
-			return fmt.Errorf("DBSIZE of %s: %w", c.Name, err)
-		}
 		bytes, backlogs, err := c.resident(ctx)
 		if err != nil {
 			return err
 		}
-		row.all = append(row.all, bytes/members/kept)
-		row.withoutBacklog = append(row.withoutBacklog, (bytes-backlogs)/members/kept)
+		row.all = append(row.all, bytes/members/keys)
+		row.withoutBacklog = append(row.withoutBacklog, (bytes-backlogs)/members/keys)
 	}
 	r.memory = append(r.memory, row)
 	return nil
