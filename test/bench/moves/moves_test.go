@@ -142,14 +142,15 @@ func fill(c *servertest.Client, keys int) (staying, moving int64) {
 }
 
 func (p pair) measure(b *testing.B, staying, moving int64, record func(string, time.Duration)) {
-	p.settle(b, staying+moving, 0)
+	p.settle(b, staying+moving, 0, 0)
 	all := p.clients(b)
 	source, target := all[0], all[1]
-	sourceBefore, targetBefore, allBefore := cpu(b, source), cpu(b, target), cpu(b, all...)
 	moved, stayed := p.probe(b, movingKey), p.probe(b, stayingKey)
+	probing := cpuInASpan(b, all)
+	sourceBefore, targetBefore, allBefore := cpu(b, source), cpu(b, target), cpu(b, all...)
 	began := time.Now()
 	p.move(0, 1)
-	p.settle(b, staying, moving)
+	p.settle(b, staying, moving, probing)
 	moved.stop()
 	stayed.stop()
 	record("CPU of the source", cpu(b, source)-sourceBefore)
@@ -168,25 +169,32 @@ func (p pair) clients(b *testing.B) (all []*servertest.Client) {
 }
 
 // settle waits until the shards have so many keys each and are idle, since they all free memory in the background.
-func (p pair) settle(b *testing.B, first, second int64) {
-	const span = 200 * time.Millisecond
+// probing is the CPU time that the probes take in a span.
+func (p pair) settle(b *testing.B, first, second int64, probing time.Duration) {
 	all, want := p.clients(b), []int64{first, second, first, second}
 	for deadline := time.Now().Add(2 * time.Minute); ; {
-		before := cpu(b, all...)
 		var keys []int64
 		for _, c := range all {
 			n, _ := c.Do("DBSIZE").(int64) // a replica that is loading has none
 			keys = append(keys, n)
 		}
-		time.Sleep(span)
-		used := cpu(b, all...) - before
-		if used < span/5 && slices.Equal(keys, want) {
+		used := cpuInASpan(b, all)
+		if used < probing+span/5 && slices.Equal(keys, want) {
 			return
 		}
 		if time.Now().After(deadline) {
 			b.Fatalf("%v of CPU in %v, and %v keys; want idle servers with %v", used, span, keys, want)
 		}
 	}
+}
+
+// span is for how long servers are watched to tell whether they are idle.
+const span = 200 * time.Millisecond
+
+func cpuInASpan(b *testing.B, servers []*servertest.Client) time.Duration {
+	before := cpu(b, servers...)
+	time.Sleep(span)
+	return cpu(b, servers...) - before
 }
 
 // cpu is the user and system time of servers and their forks so far.
