@@ -140,6 +140,9 @@ func (m *Mover) Tick() {
 // Describe returns what the operator is told, except for the map.
 func (m *Mover) Describe() *instance.ShardState {
 	st, node := m.State(), m.host.Core().Node()
+	if !m.keys.Counted() && len(m.view.Stray) > 0 {
+		st.StrayKeys = max(st.StrayKeys, 1) // 0 would claim that none is left, which only a complete count can show
+	}
 	st.LedgerOffset, st.LedgerTime = m.loggedOffset, m.loggedTime
 	if m.view.Primary && st.Ledger != "" && m.loggedOffset == 0 {
 		st.LedgerOffset, st.LedgerTime = node.Offset(), node.StreamTime()
