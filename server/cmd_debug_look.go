@@ -8,7 +8,6 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/dataset"
-	"github.com/lockstep-db/lockstep/server/internal/admit"
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
@@ -181,8 +180,7 @@ func (s *Server) debugDiverge(call *command.Call) {
 	}
 	c, inner := session(call), s.newInvocation()
 	s.prepare(c, inner, args, call.DBIndex, 0)
-	inner.FromPrimary, inner.Unreplicated = true, true
-	s.execute(c, inner, admit.Decide(admit.Command{Entry: admit.Queued, Session: admit.FromStream, Flags: spec.Flags}, 0), spec)
+	s.executeUnlogged(c, inner, spec)
 }
 
 // debugCrash ends the process as a crash would, without saving or telling anyone.

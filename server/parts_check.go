@@ -1,9 +1,6 @@
 package server
 
 import (
-	"cmp"
-
-	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/internal/pace"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
@@ -33,27 +30,4 @@ func (s *Server) streamPinged(argument []byte) {
 	case s.repl.replayedChecks != nil:
 		s.repl.replayedChecks.Receive(argument)
 	}
-}
-
-// startCheck carries out the operator's request.
-func (s *Server) startCheck(r instance.CheckRequest) *instance.Error {
-	if err := s.core.ObserveEpoch(r.Epoch); err != nil {
-		return err
-	}
-	return s.repl.checks.Start(r)
-}
-
-// follow carries out the operator's request. A repair is a full resync from a source, which may be the primary.
-func (s *Server) follow(r instance.FollowRequest) *instance.Error {
-	switch {
-	case s.repl.checks.DifferedIn(r.RepairAfter):
-		r.Source = cmp.Or(r.Source, &r.Primary)
-	case r.RepairAfter != "":
-		r.RepairAfter, r.Source = "", nil
-	}
-	if err := s.core.Follow(r); err != nil {
-		return err
-	}
-	s.repl.checks.Repairing(r.RepairAfter)
-	return nil
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/internal/slots/move"
 	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/admit"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/keys"
 	"github.com/lockstep-db/lockstep/server/internal/shard"
@@ -112,8 +111,7 @@ func (h partsHost) Apply(within *command.Call, args [][]byte) error {
 	defer s.buffers.Cut(&c.out, before)
 	s.prepare(c, inv, args, 0, 0)
 	inv.keys.Reset()
-	inv.FromPrimary, inv.Unreplicated = true, true
-	s.execute(c, inv, admit.Decide(admit.Command{Entry: admit.Queued, Session: admit.FromStream, Flags: spec.Flags}, 0), spec)
+	s.executeUnlogged(c, inv, spec)
 	if inv.Args, inv.Unreplicated = nil, false; inv.Failed {
 		return fmt.Errorf("%s has failed: %.200s", spec.FullName(), bytes.Trim(c.out.Buf[before:], "-\r\n"))
 	}

@@ -60,12 +60,15 @@ type Checker struct {
 	last    *instance.CheckResult
 	found   []contenthash.Key // in the last check, of the keys that it was to find
 
-	differences struct {
-		count   int    // comparisons in a row that differed
-		history string // in which they did
-		lastID  string // of the latest one
-	}
+	differences         streak
 	repairing, repaired string // IDs of checks; see instance.FollowRequest.RepairAfter
+}
+
+// streak is the comparisons in a row in which the data differed; zero when the latest one agreed.
+type streak struct {
+	count   int
+	history string // the replication ID during all of them
+	lastID  string // of the latest check
 }
 
 // check is one that is under way.
@@ -74,7 +77,7 @@ type check struct {
 	leads   bool   // this server has logged the marker
 	history string // the replication ID at the marker
 
-	walk      *walk             // nil when it was given up
+	walk      *walk
 	reference *contenthash.Sums // the primary's, once a follower has them
 	givenUp   string            // why; a primary then has yet to tell its followers
 	timer     link.Timer
@@ -179,17 +182,16 @@ func (c *Checker) compare() {
 	k := c.running
 	sums, keys, found := k.walk.hasher.Result()
 	result := k.marker.result(instance.CheckSame, sums, keys)
-	before := c.differences
-	c.differences.count, c.differences.history, c.differences.lastID = 0, k.history, ""
 	if *sums != *k.reference {
 		result.Outcome = instance.CheckDifferent
 		for _, id := range sums.Suspects(k.reference, instance.MaxSuspects) {
 			result.Suspects = append(result.Suspects, id.String())
 		}
-		c.differences.count, c.differences.lastID = 1, result.ID
-		if before.history == k.history {
-			c.differences.count += before.count
+		if c.differences.history != k.history {
+			c.differences = streak{history: k.history}
 		}
+		c.differences.count++
+		c.differences.lastID = result.ID
 	}
 	c.record(result, found)
 }
@@ -212,9 +214,10 @@ func (c *Checker) record(result *instance.CheckResult, found []contenthash.Key) 
 	c.last, c.found = result, found
 	switch result.Outcome {
 	case instance.CheckReference:
-		c.differences.count, c.differences.lastID = 0, ""
+		c.differences = streak{}
 		c.log.Noticef("Consistency check %s: logged the sums of %d keys at offset %d", result.ID, result.Keys, result.Offset)
 	case instance.CheckSame:
+		c.differences = streak{}
 		c.log.Noticef("Consistency check %s: the data equals the primary's at offset %d", result.ID, result.Offset)
 	case instance.CheckDifferent:
 		c.log.Warningf("Consistency check %s: the data differs from the primary's at offset %d; see REPLCHECK STATUS", result.ID, result.Offset)
@@ -254,7 +257,7 @@ func (c *Checker) DataReplaced() {
 		c.repaired, c.repairing = c.repairing, ""
 	}
 	c.last, c.found = nil, nil
-	c.differences.count, c.differences.lastID = 0, ""
+	c.differences = streak{}
 	c.host.Changed()
 }
 
