@@ -1,7 +1,9 @@
 ##@ Against earlier releases
 
 # The newest first.
-RELEASED = 104309af 3b3996ba fca52b6a
+RELEASED = c41b6082 104309af 3b3996ba fca52b6a
+# The releases that compress their links: one for each format of the frames.
+COMPRESSING = c41b6082 104309af
 # The last version whose servers refuse fields that they do not know, and the last without passwords.
 OLD_VERSION = 7df572e
 OPEN_VERSION = 4adef77
@@ -15,8 +17,8 @@ test-upgrade: ## Clusters and a set of the last releases get the present operato
 	old=$$(hack/released $(OLD_VERSION)) && LOCKSTEP_TEST_OLD_SERVER="$$old/bin/lockstep-server" go test -run OldServers ./test/managed
 	$(WITH_APISERVER) old=$$(hack/released $(OPEN_VERSION)) && LOCKSTEP_TEST_OLD_SERVER="$$old/bin/lockstep-server" \
 		go test -run Upgrade ./test/control
-	$(WITH_APISERVER) old=$$(hack/released 104309af) && LOCKSTEP_TEST_COMPRESSING_SERVER="$$old/bin/lockstep-server" \
-		go test -run OverCompressedLinks ./test/control
+	$(WITH_APISERVER) for release in $(COMPRESSING); do old=$$(hack/released $$release); \
+		LOCKSTEP_TEST_COMPRESSING_SERVER="$$old/bin/lockstep-server" go test -run OverCompressedLinks ./test/control; done
 	for release in $(RELEASED); do UPGRADE_FROM=$$release hack/e2e -test.run '^TestUpgrade$$'; done
 
 BASELINE ?= $(firstword $(RELEASED))

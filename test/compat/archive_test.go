@@ -15,9 +15,7 @@ import (
 // The released server and archiver write an archive. The present archiver restores every kind of target from
 // it, both before and after it has continued it.
 func TestABackupArchiveOpensWholeAndIsContinued(t *testing.T) {
-	for _, commit := range []string{"104309af", "3b3996ba"} {
-		t.Run(commit, func(t *testing.T) { openAndContinueArchive(t, commit) })
-	}
+	forReleasesSince(t, firstWithArchives, openAndContinueArchive)
 }
 
 func openAndContinueArchive(t *testing.T, commit string) {

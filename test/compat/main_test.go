@@ -15,7 +15,27 @@ import (
 )
 
 // releases are the commits that were released, the newest first.
-var releases = []string{"104309af", "3b3996ba", "fca52b6a", "7df572e"}
+var releases = []string{"c41b6082", "104309af", "3b3996ba", "fca52b6a", "7df572e"}
+
+// The releases that first had a feature.
+const (
+	firstWithAOF         = "fca52b6a"
+	firstWithArchives    = "3b3996ba"
+	firstWithShards      = "104309af"
+	firstWithCompression = "104309af"
+	firstWithChecks      = "c41b6082"
+)
+
+// since returns a release and all later ones, so that a new release joins every test by its entry in releases.
+func since(first string) []string { return releases[:slices.Index(releases, first)+1] }
+
+// forReleasesSince runs a test for a release and for each later one.
+func forReleasesSince(t *testing.T, first string, test func(t *testing.T, commit string)) {
+	t.Helper()
+	for _, commit := range since(first) {
+		t.Run(commit, func(t *testing.T) { test(t, commit) })
+	}
+}
 
 var withReleases = flag.Bool("releases", false, "build earlier releases, which can outlast go test's default time limit")
 

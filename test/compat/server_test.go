@@ -132,15 +132,18 @@ func (want content) heldBy(t *testing.T, c *servertest.Client) {
 }
 
 func TestDataDirectoriesOpenWhole(t *testing.T) {
-	for _, tt := range []struct {
+	type directory struct {
 		commit, wrote, opens string // the last two are values of appendonly
 		killed               bool
-	}{
-		{"7df572e", "no", "no", false}, {"7df572e", "no", "yes", false},
-		{"fca52b6a", "no", "no", false}, {"fca52b6a", "no", "yes", false}, {"fca52b6a", "yes", "yes", false}, {"fca52b6a", "yes", "yes", true},
-		{"3b3996ba", "no", "no", false}, {"3b3996ba", "no", "yes", false}, {"3b3996ba", "yes", "yes", false}, {"3b3996ba", "yes", "yes", true},
-		{"104309af", "no", "no", false}, {"104309af", "no", "yes", false}, {"104309af", "yes", "yes", false}, {"104309af", "yes", "yes", true},
-	} {
+	}
+	var directories []directory
+	for _, commit := range releases {
+		directories = append(directories, directory{commit, "no", "no", false}, directory{commit, "no", "yes", false})
+	}
+	for _, commit := range since(firstWithAOF) {
+		directories = append(directories, directory{commit, "yes", "yes", false}, directory{commit, "yes", "yes", true})
+	}
+	for _, tt := range directories {
 		t.Run(fmt.Sprintf("%+v", tt), func(t *testing.T) {
 			directives := []string{"--dir", t.TempDir(), "--save", "3600 1", "--enable-debug-command", "yes", "--appendonly"}
 			if tt.killed {

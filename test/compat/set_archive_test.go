@@ -63,8 +63,12 @@ func (a *shardArchiver) awaitCurrent(at time.Time) {
 // Released servers and archivers record a set through a move. The present archiver restores the time of each
 // step, both before and after it has continued the archives.
 func TestTheArchivesOfASetOpenWholeAndAreContinued(t *testing.T) {
-	old, now, location := releasedProgram(t, releasedShards, control.Program), rig.Program(t, control.Program), t.TempDir()
-	set := shards.StartManaged(t, shards.Options{Program: releasedServer(t, releasedShards), AOF: true})
+	forReleasesSince(t, firstWithShards, openAndContinueSetArchives)
+}
+
+func openAndContinueSetArchives(t *testing.T, commit string) {
+	old, now, location := releasedProgram(t, commit, control.Program), rig.Program(t, control.Program), t.TempDir()
+	set := shards.StartManaged(t, shards.Options{Program: releasedServer(t, commit), AOF: true})
 	times := map[string]string{} // by the value that all keys had then
 	record := func(program string, write func(mark func(value string))) {
 		archivers := []*shardArchiver{archiveShard(t, program, location, set.Shards[0]), archiveShard(t, program, location, set.Shards[1])}

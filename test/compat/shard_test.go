@@ -40,9 +40,6 @@ func TestReleasesRefuseTheSnapshotOfAShard(t *testing.T) {
 	}
 }
 
-// releasedShards is the first release with shards.
-const releasedShards = "104309af"
-
 const (
 	// moving is half of the slots of the first shard.
 	moving    = "0-4095"
@@ -94,7 +91,11 @@ func setHas(t *testing.T, set *shards.Managed, value string) {
 
 // Released servers stop at each step of a move. Present ones open their directories, and finish or undo the move.
 func TestTheDataDirectoriesOfShardsOpenWhole(t *testing.T) {
-	program := releasedServer(t, releasedShards)
+	forReleasesSince(t, firstWithShards, openShardDirectories)
+}
+
+func openShardDirectories(t *testing.T, commit string) {
+	program := releasedServer(t, commit)
 	for _, form := range []struct {
 		name    string
 		aof     bool
@@ -152,7 +153,11 @@ func TestTheDataDirectoriesOfShardsOpenWhole(t *testing.T) {
 
 // During a rolling update, source and target of a move run different versions.
 func TestSlotsMoveBetweenReleasedAndPresentServers(t *testing.T) {
-	set := shards.StartManaged(t, shards.Options{Program: releasedServer(t, releasedShards), Shards: 1})
+	forReleasesSince(t, firstWithShards, moveSlotsBetweenVersions)
+}
+
+func moveSlotsBetweenVersions(t *testing.T, commit string) {
+	set := shards.StartManaged(t, shards.Options{Program: releasedServer(t, commit), Shards: 1})
 	fillSet(t, set, "released")
 	set.Upgrade("")
 	old, now := set.Shards[0], set.AddShard()

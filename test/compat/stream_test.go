@@ -42,9 +42,32 @@ func TestReleasesFollowAPrimaryThatChecks(t *testing.T) {
 	}
 }
 
+// During a rolling update, instances of two versions compare their sums. Another hash would exclude a sound replica.
+func TestAConsistencyCheckAgreesWithARelease(t *testing.T) {
+	forReleasesSince(t, firstWithChecks, func(t *testing.T, commit string) {
+		old := testoperator.Binary(releasedServer(t, commit))
+		pairs := map[string][2]testoperator.Launcher{"as primary": {old, servertest.Start}, "as replica": {servertest.Start, old}}
+		for name, pair := range pairs {
+			t.Run(name, func(t *testing.T) {
+				source := pair[0](t, "--repl-diskless-sync-delay", "0")
+				primary, replica := source.Client(t), pair[1](t, "--replicaof", "127.0.0.1", strconv.Itoa(source.Port)).Client(t)
+				replica.AwaitInfo("replication", "master_link_status", "up")
+				populate(t, primary, "0")
+				if state := checks.Await(t, replica, primary.Text("REPLCHECK", "START")).State; state != "same" {
+					t.Errorf("the check ends as %q", state)
+				}
+			})
+		}
+	})
+}
+
 // Each side compresses for the other: a full resync, the stream, and the stream after a partial resync.
 func TestCompressedLinksWorkWithARelease(t *testing.T) {
-	old := testoperator.Binary(releasedServer(t, "104309af"))
+	forReleasesSince(t, firstWithCompression, compressForEachOther)
+}
+
+func compressForEachOther(t *testing.T, commit string) {
+	old := testoperator.Binary(releasedServer(t, commit))
 	for name, pair := range map[string][2]testoperator.Launcher{"from it": {old, servertest.Start}, "to it": {servertest.Start, old}} {
 		t.Run(name, func(t *testing.T) {
 			directives := []string{"--lockstep-repl-compression", "yes", "--repl-diskless-sync-delay", "0", "--enable-debug-command", "yes"}

@@ -13,7 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// compressingServerVariable names a server binary of release 0.3.0, whose compressed links have the first format.
+// compressingServerVariable names the server binary of a release that compresses its links: 0.3.0 or later.
 const compressingServerVariable = "LOCKSTEP_TEST_COMPRESSING_SERVER"
 
 // addNodes gives each of three instances a node, in so many zones. Call it before start, and in no
@@ -38,7 +38,7 @@ func (c *cluster) logged(text string) (n int) {
 func TestARollingUpdateOverCompressedLinksNeedsNoFullResync(t *testing.T) {
 	server := os.Getenv(compressingServerVariable)
 	if server == "" {
-		t.Skip("needs a server of release 0.3.0 in " + compressingServerVariable + ": run make test-upgrade")
+		t.Skip("needs a server of release 0.3.0 or later in " + compressingServerVariable + ": run make test-upgrade")
 	}
 	t.Setenv(oldServerVariable, server)
 	c := newNamespace(t)
