@@ -208,8 +208,12 @@ fuzz: ## Run every fuzz target for FUZZTIME
 	hack/fuzz $(FUZZTIME)
 
 .PHONY: lint
-lint: ## gofmt, golangci-lint (with go vet and staticcheck) and shellcheck
+lint: ## gofmt, golangci-lint (with go vet and staticcheck), shellcheck, and lint-lines
 	hack/lint
+
+.PHONY: lint-lines
+lint-lines: ## In a second: new Go lines that mix && and ||, hide a statement in an if, or exceed 140 columns
+	@go run ./hack/plainlines
 
 .PHONY: bench
 bench: build ## Side by side with the fastest other servers: CPU per command, memory, latency, stalls (over an hour, on an idle machine)
