@@ -35,11 +35,12 @@ type replState struct {
 	savedTail *instance.SavedTail // since the last promotion
 	tailBytes int64               // the length of that tail, with what could not be saved
 
-	snapshot *runningSnapshot // being written
-	load     *snapshot.Load   // being read
-	replay   *aofReplay       // being executed
-	loads    loadStats
-	lastRun  live.LastRun // what the start has found
+	snapshot      *runningSnapshot // being written
+	load          *snapshot.Load   // being read
+	replay        *aofReplay       // being executed
+	loads         loadStats
+	formatWarning string       // the last that was logged
+	lastRun       live.LastRun // what the start has found
 
 	checks         *replcheck.Checker
 	replayedChecks *replcheck.Replay // nil: a replay passes over consistency checks, as at a start

@@ -213,6 +213,7 @@ func (s *Server) newTable() *command.Table {
 		After:  func(d time.Duration, f func()) *reactor.Timer { return s.reactor.After(d, f) }})
 	t.Add(commanddoc.Describe(slices.Concat(s.connectionSpecs(), s.transactionSpecs(), s.scriptSpecs(), s.serverSpecs(), s.telemetry.Specs(), s.clusterSpecs(), s.pubsub.Specs(), s.replicationSpecs(), s.absentSpecs()))...)
 	t.AddInternal(s.managed.mover.Specs()...)
+	t.AddInternal(command.RoaringSpecs()...)
 	s.selectCommand, _ = t.Find([]byte("select"))
 	for id := range t.Len() {
 		s.classes = append(s.classes, admit.Classify(t.ByID(id)))
@@ -227,10 +228,11 @@ func (s *Server) initEnv() {
 	s.effects.server = s
 	s.effects.db = -1
 	s.env = command.Env{
-		Keyspace: s.keyspace,
-		Effects:  &s.effects,
-		Rand:     random.Uint64,
-		MaxBulk:  s.config.ProtoMaxBulkLen,
+		UnknownFormat: s.warnOfFormat,
+		Keyspace:      s.keyspace,
+		Effects:       &s.effects,
+		Rand:          random.Uint64,
+		MaxBulk:       s.config.ProtoMaxBulkLen,
 	}
 	s.executing = s.newExecution()
 	s.env.Dumps.Compress = s.config.RDBCompression

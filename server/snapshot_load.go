@@ -53,9 +53,19 @@ func (s *Server) loadedAccess(used rdb.Access) uint32 {
 func (s *Server) noteLoad(l *snapshot.Load, err error) {
 	s.dropped += l.Garbage
 	if err == nil {
+		s.warnOfFormat(l.Warning)
 		s.repl.loads = loadStats{l.Keys, l.Expired}
 		_ = s.managed.mover.LoadLedger(l.Ledger) // the load has checked it
 		s.observers.Added(keys.All)
+	}
+}
+
+// warnOfFormat logs that data of an unknown version was read, unless the warning is empty or was the last one: a
+// migration may restore millions of payloads.
+func (s *Server) warnOfFormat(warning string) {
+	if warning != "" && warning != s.repl.formatWarning {
+		s.repl.formatWarning = warning
+		s.log.Warningf("%s", warning)
 	}
 }
 

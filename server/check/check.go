@@ -176,7 +176,8 @@ func (c *checker) damaged(path string, damage error, would string, mend func() (
 func (c *checker) ruined(path string, damage error) {
 	c.faults++
 	c.tell(path, "DAMAGED: %v", damage)
-	c.tell(path, "cannot be repaired, because not even its beginning can be read: put a backup in its place. If another instance has the data, start this one empty instead: it takes a copy")
+	c.tell(path, "cannot be repaired, because it is compressed or not even its beginning can be read: put a backup in its place. "+
+		"If another instance has the data, start this one empty instead: it takes a copy")
 }
 
 // alone prevents servers from starting while files are repaired. Without a repair it only warns,

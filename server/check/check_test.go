@@ -430,8 +430,9 @@ func TestWhatThisServerCannotReadIsNoDamage(t *testing.T) {
 	ended := func(p string) []byte { return rdb.AppendEOF([]byte(p), rdb.Checksum(0, []byte(p))) }
 	const key = "\x00\x01k\x01v"
 	for says, content := range map[string][]byte{
-		"made by a newer server":   ended("REDIS0099" + key),
-		"this server cannot store": ended("REDIS0010" + key + key + "\xf6"), // the opcode of a library of a release candidate
+		"the unknown type 99":           ended("REDIS0099" + key + "\x63\x01k"),
+		"a later version of Lockstep (": ended("REDIS0099" + key + "\x00\x01k\xc9"), // a new encoding of strings
+		"this server cannot store":      ended("REDIS0010" + key + key + "\xf6"),    // the opcode of a library of a release candidate
 	} {
 		path := filepath.Join(t.TempDir(), "dump.rdb")
 		if err := os.WriteFile(path, content, 0o644); err != nil {

@@ -59,6 +59,8 @@ type Env struct {
 	LazyExpire, LazyServerDel bool
 	// Dumps encodes the payloads of DUMP.
 	Dumps rdb.Encoder
+	// UnknownFormat gets a warning for each payload of an unknown version that was restored. nil: no call.
+	UnknownFormat func(warning string)
 	// Touched is called for every key that is modified, removed or replaced, for WATCH.
 	// nil: no client watches.
 	Touched func(db int, key []byte)

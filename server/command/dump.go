@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"slices"
 
@@ -216,10 +217,16 @@ func restoreExpiry(c *Call, o restoreOptions) (at int64, ok bool) {
 // parsePayload reads what DUMP wrote, here or on another server, or answers with
 // an error.
 func parsePayload(c *Call, payload []byte) (value rdb.Value, ok bool) {
+	if c.FromPrimary {
+		payload = withChecksum(payload)
+	}
 	v, err := rdb.ParseDump(payload)
 	var unsupported *rdb.UnsupportedTypeError
 	switch {
 	case err == nil:
+		if warning := rdb.PayloadWarning(payload); warning != "" && c.UnknownFormat != nil {
+			c.UnknownFormat(warning)
+		}
 		return v, true
 	case errors.Is(err, rdb.ErrPayload):
 		c.Fail(errBadPayload)
@@ -229,4 +236,14 @@ func parsePayload(c *Call, payload []byte) (value rdb.Value, ok bool) {
 		c.Fail(errBadFormat)
 	}
 	return v, false
+}
+
+// withChecksum returns a payload with a checksum, if it has none. Redis leaves the checksum out of payloads that it makes
+// only for its replicas, and a stream is trusted with these as with any other command.
+func withChecksum(payload []byte) []byte {
+	end := len(payload) - 8
+	if end < 0 || binary.LittleEndian.Uint64(payload[end:]) != 0 {
+		return payload
+	}
+	return binary.LittleEndian.AppendUint64(payload[:end:end], rdb.Checksum(0, payload[:end]))
 }

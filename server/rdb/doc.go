@@ -10,11 +10,12 @@
 // whether to keep an expired key, whether a duplicate key is fatal, and which
 // database indexes are too large. It never panics on foreign bytes, and never
 // allocates more than a small multiple of the bytes that have arrived, whatever a
-// length field claims.
+// length field claims. The exception is a roaring bitmap that is not read in parts: it
+// becomes a string of up to MaxString bytes.
 //
-// A Reader accepts all that Redis 2.6 to 8.8 and Valkey 7.2 to 9.1 write, except arrays
-// and data of modules, which it refuses by name. It reduces the many encodings of
-// a value to a few forms (value.go), converts old packed ones (old_forms.go), and
+// A Reader accepts what Redis from 2.6 on and Valkey write, whatever the version (version.go). It refuses
+// by name what this server cannot store, such as arrays and data of modules (read_unsupported.go). It reduces
+// the many encodings of a value to a few forms (value.go), converts old packed ones (old_forms.go), and
 // delivers a large value in parts.
 //
 // An Encoder writes version 10 with the types of Redis 7.0, which Redis from 7.0 on

@@ -16,32 +16,37 @@ func ReadByAll(payload []byte) bool {
 	return binary.LittleEndian.Uint16(payload[len(payload)-footerSize:]) <= WriteVersion
 }
 
+// PayloadWarning returns a warning for the log about a payload that ParseDump has taken; it is empty unless the
+// version is unknown.
+func PayloadWarning(payload []byte) string { return payloadFormat(payload).warning() }
+
+// payloadFormat tells the family by the version, since a payload has no magic.
+func payloadFormat(payload []byte) format {
+	version := int(binary.LittleEndian.Uint16(payload[len(payload)-footerSize:]))
+	return format{valkey: version >= ValkeyVersion, version: version}
+}
+
 // ParseDump parses a payload that DUMP made, here or on another server. The value is
 // complete (More is never set).
 //
-// Errors are ErrPayload when the version is newer than MaxVersion and not ValkeyVersion,
-// or the checksum is wrong, *UnsupportedTypeError, and *FormatError when the bytes are
+// Errors are ErrPayload when the checksum is wrong, *UnsupportedTypeError, and *FormatError when the bytes are
 // invalid although the checksum is right, or when they are a collection without elements.
 func ParseDump(payload []byte) (Value, error) {
 	if len(payload) < 1+footerSize {
 		return Value{}, ErrPayload
 	}
-	body := payload[:len(payload)-footerSize]
-	footer := payload[len(body):]
-	version := binary.LittleEndian.Uint16(footer)
-	valkey := version == ValkeyVersion
-	if version > MaxVersion && !valkey {
+	body, f := payload[:len(payload)-footerSize], payloadFormat(payload)
+	sum := binary.LittleEndian.Uint64(payload[len(payload)-8:])
+	// Redis 8.10 leaves out the checksum of the payloads that it makes for HIMPORT.
+	mayLackSum := !f.valkey && f.recent() && f.known()
+	if (sum != 0 || !mayLackSum) && sum != Checksum(0, payload[:len(payload)-8]) {
 		return Value{}, ErrPayload
-	}
-	// In a file, a checksum of 0 means that there is none; here it does not.
-	if binary.LittleEndian.Uint64(footer[2:]) != Checksum(0, payload[:len(payload)-8]) {
-		return Value{}, ErrPayload
-	}
-	if !knownWireType(body[0], valkey) {
-		return Value{}, errNoType(body[0], 0)
 	}
 	r := newReader(bytes.NewReader(body[1:]), min(len(body)+16, bufferSize))
-	r.partBytes = math.MaxInt
+	r.format, r.partBytes = f, math.MaxInt
+	if !knownWireType(body[0], f.valkey) {
+		return Value{}, r.notAValue(body[0])
+	}
 	value, err := r.body(body[0], nil, 0)
 	if err != nil {
 		return Value{}, err
@@ -53,4 +58,15 @@ func ParseDump(payload []byte) (Value, error) {
 		return Value{}, &FormatError{What: "a " + wireTypes[body[0]].name + " without elements"}
 	}
 	return value, nil
+}
+
+// notAValue returns the error for a payload that does not begin with a known type.
+func (r *Reader) notAValue(first byte) error {
+	if first == opNoEvict || first == opKeyMeta {
+		if err := r.familyOpcode(first, 0); err != nil {
+			return err
+		}
+		return r.unsupported(r.ahead.unsupported, nil, 0)
+	}
+	return r.unknown(first, 0, false)
 }

@@ -1,6 +1,7 @@
 package rdb
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 )
@@ -8,8 +9,7 @@ import (
 var (
 	// ErrChecksum says that the bytes have changed since they were written.
 	ErrChecksum = errors.New("checksum does not match: the data was damaged on its way or on its disk")
-	// ErrPayload says that a DUMP payload is of a version that is not known, or
-	// damaged.
+	// ErrPayload says that a DUMP payload is damaged.
 	ErrPayload = errors.New("payload version or checksum are wrong")
 )
 
@@ -29,15 +29,16 @@ func (e *FormatError) Error() string {
 
 func (e *FormatError) Unwrap() error { return e.Err }
 
-// VersionError says that the file was made by a newer or by another server.
+// VersionError says that data of an unknown version cannot be read. It may well be intact.
 type VersionError struct {
-	Magic   string // the first five bytes or so, as found
+	Magic   string // REDIS or VALKEY
 	Version int
+	why     string
 }
 
 func (e *VersionError) Error() string {
-	return fmt.Sprintf("rdb: the data has format %s version %d, and this server reads REDIS versions 1 to %d and VALKEY version %d: it was made by a newer server",
-		e.Magic, e.Version, MaxVersion, ValkeyVersion)
+	return fmt.Sprintf("rdb: the data has format %s version %d, which this server does not know, and cannot be read: %s",
+		e.Magic, e.Version, cmp.Or(e.why, "it was made by a newer server"))
 }
 
 // UnsupportedTypeError says that the data contains a type that this server cannot store.
@@ -46,11 +47,23 @@ type UnsupportedTypeError struct {
 	Key  []byte // nil when it belongs to no key
 	What string // in words, e.g. "a value of module type ReJSON-RL"
 	Pos  int64  // byte position of the type, from 0
+
+	format format // of the data; zero: not known
 }
 
 func (e *UnsupportedTypeError) Error() string {
-	if e.Key == nil {
-		return fmt.Sprintf("rdb: byte %d: there is %s, which this server cannot store; remove it where the data comes from", e.Pos, e.What)
+	where := fmt.Sprintf("byte %d", e.Pos)
+	upgrade := ""
+	if e.format.version != 0 {
+		where = fmt.Sprintf("format %s, %s", e.format, where)
 	}
-	return fmt.Sprintf("rdb: byte %d: key %.100q holds %s, which this server cannot store; delete the key where the data comes from, or move it elsewhere", e.Pos, e.Key, e.What)
+	if !e.format.known() {
+		upgrade = "; a later version of Lockstep may read it"
+	}
+	if e.Key == nil {
+		return fmt.Sprintf("rdb: %s: there is %s, which this server cannot store; remove it where the data comes from%s",
+			where, e.What, upgrade)
+	}
+	return fmt.Sprintf("rdb: %s: key %.100q holds %s, which this server cannot store; "+
+		"delete the key where the data comes from, or move it elsewhere%s", where, e.Key, e.What, upgrade)
 }

@@ -1,12 +1,14 @@
 package rdb
 
-const (
-	// MaxVersion is the highest file version that a Reader accepts: that of Redis 8.8. A higher
-	// one may change the meaning of anything, so the Reader refuses it before the first entry.
-	MaxVersion = 14
+import "strings"
 
-	// ValkeyVersion is the same for files of Valkey 9, which has its own version numbers. Valkey
-	// up to version 8 writes those of Redis.
+const (
+	// MaxVersion is the highest version of Redis' format whose layouts are known: that of Redis 8.12. A Reader
+	// reads a higher one too, as far as it has only known types. See version.go.
+	MaxVersion = 17
+
+	// ValkeyVersion is the first version of Valkey's own format, that of Valkey 9.0. Valkey
+	// up to version 8 writes the versions of Redis.
 	ValkeyVersion = 80
 
 	// timedVersion is the version of a DUMP payload with times of fields: Redis has
@@ -37,10 +39,10 @@ const (
 const MagicLen = 5
 
 // HasMagic reports whether a file that begins like this is meant to be a snapshot of Redis or
-// Valkey, whatever its version. It looks at the first MagicLen bytes.
+// Valkey, whatever its version and compression. It looks at the first MagicLen bytes.
 func HasMagic(begin []byte) bool {
 	begin = begin[:min(len(begin), MagicLen)]
-	return string(begin) == "REDIS" || string(begin) == "VALKE"
+	return string(begin) == "REDIS" || string(begin) == "VALKE" || strings.HasPrefix(string(begin), envelopeMagic)
 }
 
 // Opcodes, which stand in the place of an entry's type.
@@ -57,6 +59,16 @@ const (
 	opExpireSecs   = 253 // of the next entry: 4 bytes, little endian
 	opSelectDB     = 254 // a length
 	opEOF          = 255 // followed by the checksum from version 5 on
+)
+
+// Opcodes that only one family has.
+const (
+	opNoEvict  = 241 // Redis: the next entry is never evicted
+	opTemplate = 242 // Redis: the names of the fields of hashes
+	opKeyMeta  = 243 // Redis: what modules have attached to the next entry
+
+	opInlineCommand = 242 // Valkey: a command in the middle of a snapshot
+	opSlotImport    = 243 // Valkey: slots that are on their way
 )
 
 // Types of values in files. Each stands for a type and its encoding. Servers have added encodings
@@ -84,11 +96,21 @@ const (
 	wireSetPacked   = 20 // a listpack
 	wireStream3     = 21 // with the consumers' active times
 	wireHashValkey  = 22 // Valkey only: fields and values, each with a time
-	wireHashTimed   = 24 // Redis only: the same in another way
+	wirePathHash    = 23 // Valkey only
+	wireHashTimed   = 24 // Redis only: fields and values, each with a time
 	wireHashTriples = 25 // Redis only: a listpack of fields, values and times
 	wireStream4     = 26 // Redis only: with what producers have added
 	wireStream5     = 27 // Redis only: also with what consumers have given back to their group
-	wireArray       = 28 // Redis only
+	wireArray       = 28 // Redis only, as are all that follow
+
+	wireHashOwnPacked    = 29 // a template, and a listpack of an unused ID and values
+	wireHashSharedPacked = 30 // a listpack of a template's ID and values
+	wireHashOwnListed    = 31 // a template, and values
+	wireHashSharedListed = 32 // a template's ID, and values
+	wireBitmap           = 33 // a length in bytes, and a roaring bitmap
+	wireSetTimedPacked   = 34 // a time, and a listpack of members and times
+	wireSetTimed         = 35 // a time, and members, each behind its time
+	wireLimiter          = 36
 )
 
 // Kinds of nodes of a list of wireQuicklist2.
@@ -114,13 +136,18 @@ var wireTypes = [...]struct {
 	wireStream1: {"stream", TypeStream}, wireStream2: {"stream", TypeStream}, wireStream3: {"stream", TypeStream},
 	wireHashValkey: {"hash", TypeHash}, wireHashTimed: {"hash", TypeHash}, wireHashTriples: {"hash", TypeHash},
 	wireStream4: {"stream", TypeStream}, wireStream5: {"stream", TypeStream},
-	wireArray: {"array", 0},
+	wireHashOwnPacked: {"hash", TypeHash}, wireHashSharedPacked: {"hash", TypeHash},
+	wireHashOwnListed: {"hash", TypeHash}, wireHashSharedListed: {"hash", TypeHash},
+	wireBitmap: {"bitmap", TypeString},
+	wireArray:  {"array", 0}, wirePathHash: {"path hash", 0}, wireLimiter: {"rate limiter", 0},
+	wireSetTimedPacked: {"set", 0}, wireSetTimed: {"set", 0},
 }
 
 // knownWireType reports whether there is such a type. From 22 on the numbers mean one thing
 // to Redis and another one to Valkey.
 func knownWireType(b byte, valkey bool) bool {
-	return int(b) < len(wireTypes) && wireTypes[b].name != "" && (b < wireHashValkey || valkey == (b == wireHashValkey))
+	ofValkey := b == wireHashValkey || b == wirePathHash
+	return int(b) < len(wireTypes) && wireTypes[b].name != "" && (b < wireHashValkey || valkey == ofValkey)
 }
 
 // Length prefixes. The two top bits say how to read the rest.

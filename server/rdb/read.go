@@ -1,11 +1,12 @@
 package rdb
 
 import (
+	"bytes"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"math"
-	"strconv"
 )
 
 // Kind says what a Record is.
@@ -19,7 +20,7 @@ const (
 	KindEntry                    // DB, Key, Value, ExpireAt, IdleSeconds, Frequency
 	KindMore                     // DB, Key, Value: the next part of the value of the last entry
 	KindFunction                 // Value.Data: the source of a function library
-	KindEnd                      // the data is complete and its checksum is right
+	KindEnd                      // the data is complete and its checksum is right; Value.Data: a warning for the log, or nothing
 )
 
 // Record is one item of a file.
@@ -43,13 +44,16 @@ type Record struct {
 
 // Reader decodes one file, or one snapshot from a socket.
 type Reader struct {
-	src     source
-	version int
-	valkey  bool // the data is in the format of Valkey 9
-	db      int
-	err     error // sticky; io.EOF after KindEnd
+	src    source
+	format format
+	db     int
+	err    error // sticky; io.EOF after KindEnd
 
-	ahead attributes // of the next entry, as far as they have been read
+	envelope  *envelope // nil: the file is not compressed
+	templates map[int64]template
+
+	ahead   attributes // of the next entry, as far as they have been read
+	lastKey bool       // key is that of an entry, not of a note
 
 	// A value under way: its elements that have yet to be read. A part ends when it
 	// has partBytes bytes.
@@ -57,7 +61,8 @@ type Reader struct {
 	partBytes int
 	cutsLong  bool // see CutLongStrings
 
-	onFlaw func(error) // see SkipFlaws
+	onFlaw        func(error)                              // see SkipFlaws
+	onUnsupported func(db int, what *UnsupportedTypeError) // see ListUnsupported
 
 	// Buffers that are used again for every record.
 	key, value, blob, pack, lzf []byte
@@ -70,6 +75,7 @@ type attributes struct {
 	expireAt    int64
 	idleSeconds int64
 	frequency   int
+	unsupported string // why the entry cannot be stored, whatever its type
 }
 
 var noAttributes = attributes{idleSeconds: -1, frequency: -1}
@@ -111,8 +117,17 @@ func (r *Reader) flawed(err *FormatError) error {
 	return nil
 }
 
-// Consumed is the number of bytes that have been taken apart so far.
-func (r *Reader) Consumed() int64 { return r.src.pos() }
+// Consumed is the number of bytes of the file that have been taken apart so far. For a compressed file that is
+// exact only at its end.
+func (r *Reader) Consumed() int64 {
+	if r.envelope != nil {
+		return r.envelope.file.count
+	}
+	return r.src.pos()
+}
+
+// Compressed reports whether the file is compressed as a whole. Positions are then those in its content.
+func (r *Reader) Compressed() bool { return r.envelope != nil }
 
 // Next returns the next record. After KindEnd it returns io.EOF.
 //
@@ -124,12 +139,15 @@ func (r *Reader) Next() (Record, error) {
 	if r.err != nil {
 		return Record{}, r.err
 	}
-	if r.version == 0 {
+	if r.format.version == 0 {
 		if r.err = r.header(); r.err != nil {
 			return Record{}, r.err
 		}
 	}
 	rec, err := r.next()
+	if err != nil {
+		rec, err = r.failed(rec, err)
+	}
 	r.err = err
 	if err == nil && rec.Kind == KindEnd {
 		r.err = io.EOF
@@ -137,36 +155,30 @@ func (r *Reader) Next() (Record, error) {
 	return rec, err
 }
 
-// header accepts "REDIS" and four digits, or "VALKEY" and three.
+// failed reads on behind entries that were listed as unsupported, and explains other errors.
+func (r *Reader) failed(rec Record, err error) (Record, error) {
+	for errors.Is(err, errListed) {
+		rec, err = r.next()
+	}
+	var damage *FormatError
+	if !r.format.known() && errors.As(err, &damage) {
+		// A layout may have changed. To call that damage would invite a repair that cuts an intact file.
+		return rec, r.format.refusal(fmt.Sprintf("it is damaged, or needs a later version of Lockstep (%v)", damage))
+	}
+	return rec, err
+}
+
 func (r *Reader) header() error {
-	const magic = "REDIS"
-	p, err := r.src.take(len(magic)+4, "the header")
-	if err != nil {
-		return err
-	}
-	if string(p[:6]) == "VALKEY" {
-		version, err := strconv.Atoi(string(p[6:]))
-		if err != nil || version != ValkeyVersion {
-			return &VersionError{Magic: "VALKEY", Version: version}
+	header, err := r.src.take(headerSize, "the header")
+	if err == nil && bytes.HasPrefix(header, []byte(envelopeMagic)) {
+		if err = r.openEnvelope(header); err == nil {
+			header, err = r.src.take(headerSize, "the header")
 		}
-		r.version, r.valkey = version, true
-		return nil
 	}
-	if string(p[:len(magic)]) != magic {
-		return &FormatError{What: fmt.Sprintf("not an RDB file: it begins with %q instead of %q", p[:len(magic)], magic)}
+	if err == nil {
+		r.format, err = parseHeader(header)
 	}
-	version := 0
-	for _, c := range p[len(magic):] {
-		if c < '0' || c > '9' {
-			return &FormatError{Pos: int64(len(magic)), What: fmt.Sprintf("the version %q is not a number", p[len(magic):])}
-		}
-		version = version*10 + int(c-'0')
-	}
-	if version < 1 || version > MaxVersion {
-		return &VersionError{Magic: magic, Version: version}
-	}
-	r.version = version
-	return nil
+	return err
 }
 
 // next collects the opcodes that belong to an entry until the entry comes.
@@ -200,14 +212,20 @@ func (r *Reader) next() (Record, error) {
 				}
 			}
 		case opModuleAux:
-			err = r.refuseModule("data of module type %s that belongs to no key", nil, at)
+			err = r.refuseModule("data of module type %s that belongs to no key", nil, at, true)
 		case opFunctionOld:
-			err = &UnsupportedTypeError{What: "a function library of a Redis 7.0 release candidate", Pos: at}
+			err = r.unsupported("a function library of a Redis 7.0 release candidate", nil, at)
+		case opNoEvict, opTemplate, opKeyMeta:
+			if op == opTemplate && !r.format.valkey && r.format.recent() {
+				// It is a record of its own, so that a repair which leaves out the next entry keeps the template.
+				rec.Kind, rec.Key = KindAux, []byte("hash-template")
+				return rec, r.defineTemplate()
+			}
+			err = r.familyOpcode(op, at)
 		case opAux, opResizeDB, opSelectDB, opFunction2, opEOF:
 			return r.section(rec, op)
 		default:
 			rec.ExpireAt, rec.IdleSeconds, rec.Frequency = r.ahead.expireAt, r.ahead.idleSeconds, r.ahead.frequency
-			r.ahead = noAttributes
 			return r.entry(rec, op, at)
 		}
 		if err != nil {
@@ -221,7 +239,7 @@ func (r *Reader) section(rec Record, op byte) (Record, error) {
 	var err error
 	switch op {
 	case opAux:
-		rec.Kind = KindAux
+		rec.Kind, r.lastKey = KindAux, false
 		if r.key, err = r.str(recycled(r.key), "a note"); err != nil {
 			return rec, err
 		}
@@ -247,7 +265,7 @@ func (r *Reader) section(rec Record, op byte) (Record, error) {
 		r.value, err = r.str(recycled(r.value), "a function library")
 		rec.Value = Value{Data: r.value}
 	case opEOF:
-		rec.Kind = KindEnd
+		rec.Kind, rec.Value = KindEnd, Value{Data: []byte(r.format.warning())}
 		err = r.trailer()
 	}
 	return rec, err
@@ -272,10 +290,10 @@ func (r *Reader) expire(op byte) error {
 	return nil
 }
 
-// trailer compares the checksum. A sum of 0 means that the writer did not make
-// one.
+// trailer compares the checksum. A sum of 0 means that the writer did not make one. Data of an unknown version needs
+// a checksum, as the evidence that it was read to its true end.
 func (r *Reader) trailer() error {
-	if r.version < 5 {
+	if r.format.version < 5 {
 		return nil
 	}
 	got := r.src.checksum()
@@ -283,8 +301,19 @@ func (r *Reader) trailer() error {
 	if err != nil {
 		return err
 	}
-	if want := binary.LittleEndian.Uint64(p); want != 0 && want != got {
+	want := binary.LittleEndian.Uint64(p)
+	if want != 0 && want != got {
 		return fmt.Errorf("rdb: byte %d: %w", r.src.pos()-8, ErrChecksum)
+	}
+	checked := want != 0
+	if r.envelope != nil {
+		if err := r.closeEnvelope(); err != nil {
+			return err
+		}
+		checked = checked || r.envelope.checksummed
+	}
+	if !checked && !r.format.known() {
+		return r.format.refusal("it has no checksum; have its source write it with rdbchecksum yes")
 	}
 	return nil
 }

@@ -7,6 +7,8 @@ import (
 	"math"
 	"slices"
 	"strconv"
+
+	"github.com/RoaringBitmap/roaring/v2"
 )
 
 // partBytes is the size of a part of a large value. With parts, neither the reader nor its caller
@@ -19,26 +21,29 @@ type unread struct {
 	count, left int64 // elements, pairs or nodes; of a string, bytes
 	first       int64 // the time that those of a wireHashTimed are relative to
 	stream      streamUnread
-	compressed  bool  // the string is
-	packed      int64 // its bytes in the file that are not in Reader.lzf yet
+	compressed  bool                // the string is
+	packed      int64               // its bytes in the file that are not in Reader.lzf yet
+	names       []byte              // of the fields of a hash with a template
+	bits        roaring.IntPeekable // of a bitmap
 }
 
 // entry reads a key and its value, or the first part of it.
 func (r *Reader) entry(rec Record, wireType byte, at int64) (Record, error) {
-	if !knownWireType(wireType, r.valkey) {
-		return rec, errNoType(wireType, at)
+	unsupported := r.ahead.unsupported
+	r.ahead = noAttributes
+	if !knownWireType(wireType, r.format.valkey) {
+		return rec, r.unknown(wireType, at, true)
 	}
 	var err error
 	if r.key, err = r.str(recycled(r.key), "a key"); err != nil {
 		return rec, err
 	}
-	rec.Kind, rec.Key = KindEntry, r.key
+	rec.Kind, rec.Key, r.lastKey = KindEntry, r.key, true
+	if unsupported != "" {
+		return rec, r.unsupportedEntry(unsupported, wireType, at)
+	}
 	rec.Value, err = r.body(wireType, r.key, at)
 	return rec, err
-}
-
-func errNoType(wireType byte, at int64) error {
-	return &FormatError{Pos: at, What: fmt.Sprintf("%d is not the type of any value", wireType)}
 }
 
 // body reads a value of a known type, or the first part of it.
@@ -46,10 +51,15 @@ func (r *Reader) body(wireType byte, key []byte, at int64) (Value, error) {
 	switch wireType {
 	case wireString:
 		return r.stringValue()
-	case wireModule, wireModulePreGA:
-		return Value{}, r.refuseModule("a value of module type %s", key, at)
-	case wireArray:
-		return Value{}, &UnsupportedTypeError{Key: bytes.Clone(key), What: "an array", Pos: at}
+	case wireModule, wireModulePreGA, wireArray, wirePathHash, wireSetTimedPacked, wireSetTimed, wireLimiter:
+		return Value{}, r.unsupportedValue(wireType, key, at)
+	case wireBitmap:
+		if r.format.version < bitmapsVersion {
+			return Value{}, r.unsupportedValue(wireLimiter, key, at)
+		}
+		return r.bitmap(key, at)
+	case wireHashOwnPacked, wireHashSharedPacked, wireHashOwnListed, wireHashSharedListed:
+		return r.templatedHash(wireType)
 	case wireStream1, wireStream2, wireStream3, wireStream4, wireStream5:
 		return r.stream(wireType)
 	case wireHashZipmap, wireListZiplist, wireIntset, wireZSetZiplist, wireHashZiplist, wireHashPacked, wireZSetPacked, wireSetPacked:
@@ -142,6 +152,9 @@ func (r *Reader) part() (Value, error) {
 	if u.wireType == wireString {
 		return r.stringPart()
 	}
+	if u.wireType == wireBitmap {
+		return r.bitmapPart(), nil
+	}
 	if wireTypes[u.wireType].is == TypeStream {
 		return r.streamPart()
 	}
@@ -172,6 +185,8 @@ func (r *Reader) element(wireType byte) error {
 		return r.plain("a value of a hash")
 	case wireHashValkey, wireHashTimed:
 		return r.timedField(wireType)
+	case wireHashOwnListed, wireHashSharedListed:
+		return r.templatedField()
 	case wireZSet, wireZSetText:
 		if err := r.plain("a member of a sorted set"); err != nil {
 			return err
@@ -254,22 +269,4 @@ func parseScore(p []byte) (float64, error) {
 		err = strconv.ErrSyntax
 	}
 	return f, err
-}
-
-// refuseModule reads the module's ID, so that the error can name the module: nine characters of
-// six bits each, then ten bits of version.
-func (r *Reader) refuseModule(what string, key []byte, at int64) error {
-	id, special, err := r.length("a module's name")
-	if err != nil {
-		return err
-	}
-	if special {
-		return &FormatError{Pos: at, What: "a module's name is missing"}
-	}
-	const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_"
-	var name [9]byte
-	for i := range name {
-		name[i] = alphabet[id>>(10+6*(8-i))&63]
-	}
-	return &UnsupportedTypeError{Key: bytes.Clone(key), What: fmt.Sprintf(what, name[:]), Pos: at}
 }

@@ -66,9 +66,13 @@ func (s *source) fill(what string) error {
 	for range 100 { // a reader that returns nothing again and again is broken
 		n, err := s.r.Read(s.buf[s.tail:])
 		s.tail += n
-		switch {
-		case n > 0:
+		if n > 0 {
 			return nil
+		}
+		var damage *FormatError
+		switch {
+		case errors.As(err, &damage): // of a compressed file
+			return damage
 		case errors.Is(err, io.EOF):
 			return &FormatError{Pos: s.base + int64(s.tail), What: "the data ends in the middle of " + what, Err: io.ErrUnexpectedEOF}
 		case err != nil:

@@ -257,7 +257,6 @@ func TestParseDumpRefuses(t *testing.T) {
 		{"a footer without a body", good[len(good)-footerSize:], "version or checksum are wrong"},
 		{"no checksum", append(good[:len(good)-8:len(good)-8], make([]byte, 8)...), "version or checksum are wrong"},
 		{"a flipped bit", flipped, "version or checksum are wrong"},
-		{"a newer version", sealed("\x00\x01a", MaxVersion+1), "version or checksum are wrong"},
 		{"a module's value", sealed("\x07\x81\x00\x00\x00\x00\x00\x00\x00\x00", 9), "a value of module type AAAAAAAAA, which this server cannot store"},
 		{"an empty hash", sealed("\x04\x00", 9), "a hash without elements"},
 		{"a type that does not exist", sealed("\x63\x01a", 9), "99 is not the type of any value"},

@@ -42,6 +42,7 @@ type Load struct {
 	StartedAt int64    // in Unix seconds
 	Position  Position // that the snapshot names; known at the end
 	Ledger    string   // as in Header, and valid
+	Warning   string   // for the log, if the load succeeds; usually empty
 
 	owner     Owner
 	options   LoadOptions
@@ -176,6 +177,8 @@ func (p *parser) take(rec *rdb.Record, most, consumed int64) error {
 	case rdb.KindEntry, rdb.KindMore, rdb.KindFunction:
 		p.b.add(rec)
 	case rdb.KindEnd:
+		warning := string(rec.Value.Data)
+		p.l.owner.Reactor.Post(func() { p.l.Warning = warning })
 		p.l.give(p.b, consumed)
 		return nil
 	}

@@ -54,6 +54,9 @@ func Examine(file io.Reader) (c Contents, err error) {
 		if rec.Kind != rdb.KindMore {
 			c.whole, c.Keys = before, keys
 		}
+		if r.Compressed() {
+			c.whole = 0 // no part of such a file is a snapshot by itself
+		}
 		switch {
 		case err != nil, rec.Kind == rdb.KindEnd:
 			c.Position, c.Bytes = noted.position(), r.Consumed()

@@ -228,6 +228,11 @@ func (f *Functions) cmdFunctionRestore(call *command.Call) {
 		call.Fail(command.ReplyError("ERR " + err.Error()))
 		return
 	}
+	if payload := call.Args[2]; !rdb.ReadByAll(payload) { // libraries have one layout in all versions
+		effect := slices.Clone(call.Args)
+		effect[2] = rdb.AppendFooter(slices.Clone(payload[:len(payload)-footerLen]), 0)
+		call.Rewrite(effect...)
+	}
 	call.Changed(1)
 	call.Out.OK()
 }
@@ -245,8 +250,7 @@ const footerLen = 10
 // restoredLibraries compiles the libraries in a payload of FUNCTION DUMP.
 func (f *Functions) restoredLibraries(payload []byte) ([]*script.Library, error) {
 	end := len(payload) - footerLen
-	if end < 0 || binary.LittleEndian.Uint16(payload[end:]) > rdb.WriteVersion ||
-		binary.LittleEndian.Uint64(payload[end+2:]) != rdb.Checksum(0, payload[:end+2]) {
+	if end < 0 || binary.LittleEndian.Uint64(payload[end+2:]) != rdb.Checksum(0, payload[:end+2]) {
 		return nil, errFunctionPayload
 	}
 	// With a header and an end around them, the records form a snapshot file.

@@ -23,7 +23,9 @@ func checkSnapshot(path string) error {
 	}
 	defer f.Close()
 	magic := make([]byte, len("VALKEY"))
-	if _, err := f.ReadAt(magic, 0); err != nil || !bytes.HasPrefix(magic, []byte("REDIS")) && string(magic) != "VALKEY" {
+	_, err = f.ReadAt(magic, 0)
+	compressedByValkey := bytes.HasPrefix(magic, []byte("VCS"))
+	if err != nil || (!bytes.HasPrefix(magic, []byte("REDIS")) && string(magic) != "VALKEY" && !compressedByValkey) {
 		return fmt.Errorf("%s is not an RDB file; if it is compressed, unpack it first", path)
 	}
 	return nil
