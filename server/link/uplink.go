@@ -94,6 +94,7 @@ type Uplink struct {
 	retry   Timer
 	retryAt time.Duration // when the next attempt begins, while retry runs
 	retries replication.Retries
+	futile  futility
 
 	// For the status and the log.
 	lostAt         time.Duration
@@ -318,6 +319,11 @@ func (u *Uplink) lost(how replication.Ending, err error) {
 	u.close()
 	u.transferFailed = u.transferFailed || was == copying
 	u.lastError, u.deferral = err.Error(), deferralIn(err)
+	// Within a cluster the operator updates or replaces the instance, so the attempts go on.
+	if u.to.Hello == nil && u.futile.note(how, n.divergence != nil, now) {
+		u.giveUp(was, err)
+		return
+	}
 	pause := time.Second
 	if errors.Is(err, replication.ErrSlowLink) {
 		pause = deferredRetry
@@ -381,9 +387,9 @@ func (u *Uplink) tellFailure(was phase, err error, pause time.Duration) {
 
 // Hurry ends the pause before the next attempt, because a changed setting may help.
 func (u *Uplink) Hurry() {
-	if u.phase == idle && u.retry != nil {
+	if u.phase == idle && (u.retry != nil || u.futile.gaveUp()) {
 		stop(&u.retry)
-		u.retries = replication.Retries{}
+		u.retries, u.futile = replication.Retries{}, futility{}
 		u.connect()
 	}
 }
