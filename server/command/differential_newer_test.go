@@ -327,7 +327,7 @@ func TestDescriptionsOfNewerCommandsAreThoseOfRedis86(t *testing.T) {
 }
 
 func TestDescriptionsOfNewerCommandsAreThoseOfRedis88(t *testing.T) {
-	compareDescriptions(t, startPeer(t, "redis88"), "xnack", "increx", "zunion", "zinterstore")
+	compareDescriptions(t, startPeer(t, "redis88"), "xnack", "zunion", "zinterstore") // INCREX also has the options of Valkey
 }
 
 func compareDescriptions(t *testing.T, redis *redisServer, names ...string) {

@@ -44,6 +44,11 @@ func randomSource(g *generator) func() [][]byte {
 		"XGROUP [CREATE|CREATE|SETID] produced all 0", "XGROUP DELCONSUMER produced all me", "XGROUP DESTROY produced all", "DEL produced",
 		"XREADGROUP GROUP all me STREAMS produced >", "XCLAIM produced all me 0 1-1 FORCE", "XNACK produced all FAIL IDS 1 1-1",
 		"XACK produced all 1-1", "XACKDEL produced all IDS 1 1-1", "XADD produced 1-1 f v", "XGROUP CREATE produced all 0 MKSTREAM",
+	}, nil}, commandGroup{"moves of many", 1, []string{
+		"RPUSH [from|to] v v v", "ZADD [ranks|ranked] s v s v", "PEXPIRE [from|ranks] 100000000", "DEL to ranked",
+		"LMOVEM [from|to] [from|to] [LEFT|RIGHT] [LEFT|RIGHT] [COUNT|EXACTLY] [1|2|9] [OBO|BULK]", "BLMOVEM from to LEFT RIGHT 0.001",
+		"ZMOVE [ranks|ranked] [ranks|ranked] [MIN|MAX|BYSCORE 0 9] [|COUNT 2]", "BZMOVE ranks ranked MIN 0.001",
+		"ZADD ranks 1 named", "ZMOVEMEMBER ranks ranked [|NX|XX] MEMBERS 2 named v",
 	}, nil})
 	g.payloads = [][]byte{[]byte("\x00\xc0\x0c\x0a\x00<*\xf8Q\\\x04\xbc\xd5")}
 	drawn := 0

@@ -36,7 +36,7 @@ var commandGroups = []commandGroup{
 // was made: the real server would wait that long.
 func mayWait(name []byte) bool {
 	for _, word := range []string{"BLPOP", "BRPOP", "BLMPOP", "BLMOVE", "BRPOPLPUSH",
-		"BZPOPMIN", "BZPOPMAX", "BZMPOP", "XREAD", "XREADGROUP"} {
+		"BZPOPMIN", "BZPOPMAX", "BZMPOP", "XREAD", "XREADGROUP", "BLMOVEM", "BZMOVE"} {
 		if equalFold(name, word) {
 			return true
 		}
@@ -125,7 +125,10 @@ func (g *generator) single() [][]byte {
 			args = args[:1+g.rand.IntN(len(args))]
 		}
 	case 1:
-		args = append(args, g.value())
+		extra := g.value()
+		if !equalFold(args[0], "MOVE") { // which has an option here, and none in the real servers
+			args = append(args, extra)
+		}
 	case 2:
 		i := g.rand.IntN(len(args))
 		if i > 0 {

@@ -79,11 +79,11 @@ func keySpecs() []*Spec {
 					NewArg("destination-db", ArgInteger).After("DB").Opt(), Token("REPLACE").Opt(),
 				},
 			}},
-		{Name: "move", Arity: 3, Flags: Write | Fast, Run: runMove,
+		{Name: "move", Arity: -3, Flags: Write | Fast, Run: runMove,
 			KeySpecs: []KeySpec{KeyAt(1, 0, 1, KeyRW|KeyAccess|KeyUpdate)}, Doc: Doc{
 				Since: "1.0.0", Complexity: "O(1)",
 				Summary: "Moves a key to another database",
-				Args:    []Arg{Key(), NewArg("db", ArgInteger)},
+				Args:    []Arg{Key(), NewArg("db", ArgInteger), Token("REPLACE").Opt()},
 			}},
 	}
 }

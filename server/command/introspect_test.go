@@ -22,6 +22,8 @@ var newerThan70 = map[string]string{
 	"INFO brpoplpush":     "scripts may call it; it does not wait there",
 	"INFO bzpopmin":       "scripts may call it; it does not wait there",
 	"INFO bzpopmax":       "scripts may call it; it does not wait there",
+	"INFO move":           "REPLACE came with Valkey 9.2",
+	"DOCS move":           "REPLACE came with Valkey 9.2",
 	"INFO zrank":          "option WITHSCORE",
 	"INFO msetnx":         "later versions have no tips, so that no client splits it",
 	"INFO scan":           "later versions have a response policy",

@@ -100,6 +100,11 @@ func rename(c *Call, unlessExists bool) bool {
 
 func runMove(c *Call) {
 	key := c.Args[1]
+	replace := len(c.Args) > 3
+	if replace && (len(c.Args) > 4 || !equalFold(c.Args[3], "REPLACE")) {
+		c.Fail(ErrSyntax)
+		return
+	}
 	dst, ok := c.DBArg(2)
 	if !ok {
 		return
@@ -112,15 +117,29 @@ func runMove(c *Call) {
 		c.Out.Int(0)
 		return
 	}
-	if _, taken := c.findWriteIn(dst, key); taken {
+	old, taken := c.findWriteIn(dst, key)
+	if taken && !replace {
 		c.Out.Int(0)
 		return
+	}
+	var was store.Type
+	if taken {
+		was = old.Type()
+		dst.Delete(key)
+		c.also(dst.Index(), [][]byte{RemovalWord(c.LazyServerDel), key}, false)
+	}
+	if replace { // which only Valkey 9.2 knows
+		c.Rewrite(c.Args[:3]...)
 	}
 	c.DB.Move(key, dst, key)
 	c.modified(EventGeneric, "move_from", key)
 	c.touchIn(dst.Index(), key)
 	c.readyIn(dst.Index(), key)
 	c.notifyIn(dst.Index(), EventGeneric, "move_to", key)
+	if taken {
+		moved, _ := dst.Find(key)
+		c.notifyOverwritten(dst.Index(), key, was, moved.Type())
+	}
 	c.Out.Int(1)
 }
 

@@ -2,7 +2,7 @@ package command
 
 import "github.com/lockstep-db/lockstep/server/store"
 
-// Lists. The functions are in list_push.go, list_pop.go, list_block.go,
+// Lists. The functions are in list_push.go, list_pop.go, list_block.go, list_move_many.go,
 // list_read.go and list_edit.go.
 
 const errIndexRange ReplyError = "ERR index out of range"
@@ -22,6 +22,7 @@ var (
 func listSpecs() []*Spec {
 	specs := append(listPushSpecs(), listPopSpecs()...)
 	specs = append(specs, listBlockSpecs()...)
+	specs = append(specs, listMoveManySpecs()...)
 	specs = append(specs, listReadSpecs()...)
 	specs = append(specs, listEditSpecs()...)
 	for _, s := range specs {

@@ -46,6 +46,7 @@ func runLInsert(c *Call) {
 	}
 	c.Out.Int(int64(length))
 	c.modified(EventList, "linsert", key)
+	c.ready(key) // BLMOVEM may wait for a length
 }
 
 func runLRem(c *Call) {

@@ -25,8 +25,8 @@ func push(c *Call, left, ifExists bool) {
 func (c *Call) tellPushed(key []byte, left, created bool) {
 	if created {
 		c.created(key)
-		c.ready(key)
 	}
+	c.ready(key) // also if the list was there: BLMOVEM may wait for a length
 	c.Touch(key)
 	if left {
 		c.notify(EventList, "lpush", key)

@@ -132,6 +132,7 @@ var scriptGroups = []struct {
 	{"times of fields", fieldTimeScripts},
 	{"sets", setScripts},
 	{"sorting", sortScripts},
+	{"the newest commands", newestScripts},
 }
 
 var stringEffects = []script{

@@ -32,6 +32,7 @@ func increxSpec() *Spec {
 				Key(), OneOf("increment", NewArg("float", ArgDouble).After("BYFLOAT"), NewArg("integer", ArgInteger).After("BYINT")).Opt(),
 				Token("SATURATE").Opt(), NewArg("lowerbound", ArgString).After("LBOUND").Opt(), NewArg("upperbound", ArgString).After("UBOUND").Opt(),
 				OneOf("expiration", append(expiryArgs("", ""), Token("PERSIST"))...).Opt(), Token("ENX").Opt(),
+				OneOf("condition", Token("NX"), Token("XX")).Opt(),
 			},
 		}}
 }
@@ -45,6 +46,13 @@ type increxOptions struct {
 	saturate     bool       // a result that is out of bounds becomes the bound; otherwise nothing changes
 	expiry       setOptions // without keepTTL, which is what happens without any
 	ifNone       bool       // ENX: only a key without a time to live gets one
+	ifMissing    bool       // NX
+	ifExists     bool       // XX
+}
+
+// skips reports whether NX or XX leave the key as it is.
+func (o *increxOptions) skips(found bool) bool {
+	return (o.ifMissing && found) || (o.ifExists && !found)
 }
 
 func parseIncrEX(c *Call) (o increxOptions, ok bool) {
@@ -84,6 +92,10 @@ func parseIncrEX(c *Call) (o increxOptions, ok bool) {
 			o.expiry.persist = true
 		case !o.ifNone && !o.expiry.persist && equalFold(arg, "ENX"):
 			o.ifNone = true
+		case !o.ifExists && equalFold(arg, "NX"):
+			o.ifMissing = true
+		case !o.ifMissing && equalFold(arg, "XX"):
+			o.ifExists = true
 		default:
 			c.Fail(ErrSyntax)
 			return o, false
@@ -148,7 +160,7 @@ func increaseInt(c *Call, o *increxOptions) {
 	case below, sum < lower:
 		sum, ok = lower, o.saturate
 	}
-	if !ok {
+	if !ok || o.skips(found) {
 		c.Out.Array(2)
 		c.Out.Int(was)
 		c.Out.Int(0)
@@ -211,7 +223,7 @@ func increaseFloat(c *Call, o *increxOptions) {
 	} else if sum.Cmp(lower) < 0 {
 		sum, ok = lower, o.saturate
 	}
-	if !ok {
+	if !ok || o.skips(found) {
 		c.replyExtended(was, newExtended())
 		return
 	}

@@ -3,7 +3,7 @@ package command
 import "github.com/lockstep-db/lockstep/server/store"
 
 // Sorted sets. Their functions are in zset_add.go, zset_get.go, zset_range.go,
-// zset_remove.go, zset_pop.go, zset_sample.go and zset_combine.go; score.go reads
+// zset_remove.go, zset_pop.go, zset_move.go, zset_sample.go and zset_combine.go; score.go reads
 // numbers.
 
 // Errors of commands on sorted sets.
@@ -27,7 +27,7 @@ func sortedSetSpecs() []*Spec {
 	var specs []*Spec
 	for _, group := range [][]*Spec{
 		sortedSetAdders(), sortedSetRemovers(), sortedSetGetters(), sortedSetRanges(), sortedSetOldRanges(),
-		sortedSetCombiners(), sortedSetPoppers(), sortedSetSamplers(),
+		sortedSetCombiners(), sortedSetPoppers(), sortedSetMovers(), sortedSetSamplers(),
 	} {
 		specs = append(specs, group...)
 	}

@@ -53,6 +53,7 @@ var describedDifferently = []string{
 	// Came with Redis 8 and Valkey 9.
 	"digest ", "delex ", "delifeq ", "msetex ", "xdelex ", "xackdel ", "xcfgset ", "xidmprecord ", "xnack ", "increx ",
 	"hexpire ", "hpexpire ", "hexpireat ", "hpexpireat ", "hpersist ", "httl ", "hpttl ", "hexpiretime ", "hpexpiretime ",
+	"lmovem ", "blmovem ", "zmove ", "bzmove ", "zmovemember ", "move ", // Valkey 9.2 takes REPLACE
 	"hgetex ", "hsetex ", "hgetdel ", "hotkeys ", "hotkeys|",
 	"client|capa ", "client|import-source ", "cluster|myshardid ", "cluster|slot-stats ", // came with Valkey 8 and 7.2
 	"replcheck ", "replcheck|", // only Lockstep has it

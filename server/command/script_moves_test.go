@@ -1,0 +1,52 @@
+package command
+
+const notIn7 = "7.0 lacks it"
+
+// The replies follow the documentation of Redis 8.10, Redis 8.12 and Valkey 9.2. The effects are what Redis 7.0 knows.
+var newestScripts = []script{
+	{"LMOVEM pushes one by one", []string{
+		`RPUSH s a b c d = 4`, `RPUSH d x = 1`, `LMOVEM s d LEFT LEFT COUNT 2 OBO = ["b" "a"]`,
+	}, []string{"MULTI", "0: LPOP s 2", "0: LPUSH d a b", "EXEC"}, notIn7},
+	{"LMOVEM in each order", []string{
+		`RPUSH s a b c d e f g h i j k l m = 13`,
+		`LMOVEM s d LEFT LEFT COUNT 2 BULK = ["a" "b"]`, `LMOVEM s d LEFT RIGHT COUNT 2 OBO = ["c" "d"]`,
+		`LMOVEM s d RIGHT LEFT COUNT 2 OBO = ["l" "m"]`, `LMOVEM s d RIGHT RIGHT EXACTLY 2 OBO = ["k" "j"]`,
+		`LMOVEM s d RIGHT RIGHT EXACTLY 2 BULK = ["h" "i"]`, `LMOVEM s d LEFT RIGHT = ["e"]`,
+		`LMOVEM s d LEFT RIGHT EXACTLY 3 BULK = (nil)`, `BLMOVEM s d RIGHT LEFT 0 COUNT 9 BULK = ["f" "g"]`,
+		`LMOVEM s d LEFT RIGHT = (nil)`, `LRANGE d 0 -1 = ["f" "g" "l" "m" "a" "b" "c" "d" "k" "j" "h" "i" "e"]`, `EXISTS s = 0`,
+	}, nil, notIn7},
+	{"LMOVEM within one list keeps its TTL", []string{
+		`RPUSH s a b c = 3`, `EXPIRE s 100 = 1`, `LMOVEM s s LEFT RIGHT COUNT 2 BULK = ["a" "b"]`,
+		`LMOVEM s s LEFT LEFT COUNT 9 OBO = ["b" "a" "c"]`, `LRANGE s 0 -1 = ["b" "a" "c"]`, `TTL s = 100`,
+		`LMOVEM s s LEFT LEFT COUNT 3 BULK = ["b" "a" "c"]`,
+	}, []string{"MULTI", "0: RPUSH s b a c", "0: LPOP s 3", "EXEC"}, notIn7},
+	{"LMOVEM refuses", []string{
+		`RPUSH s a = 1`, `SET k v = OK`, `LMOVEM s d LEFT LEFT COUNT 1 = ERR syntax error`,
+		`LMOVEM s d LEFT LEFT COUNT 0 OBO = ERR count should be greater than 0`, `LMOVEM s d LEFT LEFT COUNT 1 ANY = ERR syntax error`,
+		`LMOVEM s k LEFT LEFT = WRONGTYPE Operation against a key holding the wrong kind of value`, `LLEN s = 1`,
+	}, nil, notIn7},
+	{"ZMOVE replaces scores", []string{
+		`ZADD s 1 a 2.5 b inf c = 3`, `ZADD d 9 b = 1`, `ZMOVE s d MAX COUNT 2 = [["c" "inf"] ["b" "2.5"]]`,
+	}, []string{"MULTI", "0: ZREM s c b", "0: ZADD d +Inf c 2.5 b", "EXEC"}, notIn7},
+	{"ZMOVE selects", []string{
+		`ZADD s 1 a 2 b 3 c 4 d 5 e 6 f = 6`, `ZMOVE s s MIN = (nil)`, `ZMOVE s d MIN COUNT 0 = (nil)`, `ZMOVE s d BYSCORE 7 9 = (nil)`,
+		`EXISTS d = 0`, `ZMOVE s d BYSCORE (1 4 COUNT 1 = [["b" "2"]]`, `ZMOVE s d BYSCORE (1 4 = [["c" "3"] ["d" "4"]]`,
+		`ZMOVE s d MIN = [["a" "1"]]`, `BZMOVE s d MAX 0 COUNT 5 = [["f" "6"] ["e" "5"]]`, `EXISTS s = 0`, `ZCARD d = 6`,
+		`ZMOVE d s BYSCORE 1 = ERR syntax error`, `ZMOVE d s MIN COUNT -1 = ERR value is out of range, must be positive`,
+	}, nil, notIn7},
+	{"ZMOVEMEMBER tests the destination", []string{
+		`ZADD s 1 a 2 b 3 NX = 3`, `ZMOVEMEMBER s d XX MEMBERS 1 a = (nil)`, `ZADD d 9 a = 1`,
+		`ZMOVEMEMBER s d NX MEMBERS 4 a NX none NX = [["NX" "3"]]`, `ZMOVEMEMBER s d MEMBERS 2 b a XX = [["a" "1"]]`,
+		`ZMOVEMEMBER s d MEMBERS 2 b = ERR num-members should be greater than 0, and match the number of members`,
+		`ZMOVEMEMBER s d NX MEMBERS 1 b XX = ERR XX and NX options at the same time are not compatible`,
+		`ZRANGE d 0 -1 WITHSCORES = ["a" "1" "NX" "3"]`, `ZRANGE s 0 -1 = ["b"]`,
+	}, nil, notIn7},
+	{"MOVE replaces", []string{
+		`RPUSH k old = 1`, `MOVE k 3 REPLACE = 1`, `MOVE k 3 REPLACE = 0`, `SET k new = OK`, `MOVE k 3 = 0`,
+		`MOVE k 3 KEEP = ERR syntax error`, `MOVE k 3 REPLACE = 1`,
+	}, []string{"MULTI", "3: DEL k", "0: MOVE k 3", "EXEC"}, notIn7},
+	{"INCREX under a condition", []string{
+		`INCREX n XX = [0 0]`, `EXISTS n = 0`, `INCREX n NX BYINT 5 = [5 5]`, `INCREX n NX EX 9 = [5 0]`, `TTL n = -1`,
+		`INCREX n NX BYFLOAT 0.5 = ["5" "0"]`, `INCREX n NX XX = ERR syntax error`, `INCREX n XX = [6 1]`,
+	}, []string{"0: SET n 6 KEEPTTL"}, notIn7},
+}
