@@ -176,9 +176,9 @@ func TestAuthoritiesOfClientsThatCannotBeReadReplaceNoPod(t *testing.T) {
 	s.ready()
 	before := s.podUID("demo-1")
 	s.edit(func(spec *v1alpha1.LockstepClusterSpec) { spec.TLS.ClientCASecret = authoritiesIn("clients") })
-	s.eventuallyCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonCredentialMissing, "Secret clients")
+	s.eventuallyCondition(v1alpha1.ConditionReconciling, metav1.ConditionTrue, v1alpha1.ReasonCredentialMissing, "Secret clients")
 	s.writeCertificate("clients", []byte("no PEM"), []byte("no key"))
-	s.eventuallyCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonCertificatesInvalid, "Secret clients")
+	s.eventuallyCondition(v1alpha1.ConditionReconciling, metav1.ConditionTrue, v1alpha1.ReasonCertificatesInvalid, "Secret clients")
 	if s.podUID("demo-1") != before {
 		t.Fatal("the pod was replaced")
 	}

@@ -45,7 +45,7 @@ func TestNoPodIsDeletedForOneThatTheAPIServerRefuses(t *testing.T) {
 			before := s.podUIDs()
 
 			s.edit(mistake)
-			s.eventuallyCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonObjectRefused, says)
+			s.eventuallyCondition(v1alpha1.ConditionReconciling, metav1.ConditionTrue, v1alpha1.ReasonObjectRefused, says)
 			s.edit(func(spec *v1alpha1.LockstepClusterSpec) { *spec = good })
 			s.ready()
 			if after := s.podUIDs(); !slices.Equal(after, before) {

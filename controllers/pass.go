@@ -17,7 +17,6 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/internal/certificates"
 	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
-	"github.com/lockstep-db/lockstep/controllers/internal/owned"
 	"github.com/lockstep-db/lockstep/controllers/internal/pods"
 	"github.com/lockstep-db/lockstep/controllers/internal/routes"
 	"github.com/lockstep-db/lockstep/controllers/internal/scope"
@@ -185,7 +184,7 @@ const failureRetold = time.Minute
 func (p *pass) noteFailure(err error) {
 	now, m := p.Now(), p.memory
 	switch {
-	case err == nil, owned.AwaitsCRD(err):
+	case err == nil:
 		m.failingSince, m.failureTold = time.Time{}, time.Time{}
 	case m.failingSince.IsZero():
 		m.failingSince = now

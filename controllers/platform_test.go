@@ -121,7 +121,7 @@ func TestNoVolumeIsGivenUpForAClassThatDoesNotExist(t *testing.T) {
 	s.eventuallyCondition(v1alpha1.ConditionStorageReady, metav1.ConditionTrue, v1alpha1.ReasonVolumesBound)
 	pods := s.podUIDs()
 	s.edit(func(spec *v1alpha1.LockstepClusterSpec) { spec.Storage.ClassName = new("fsat") })
-	s.eventuallyCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonStorageClassMissing, `"fsat"`)
+	s.eventuallyCondition(v1alpha1.ConditionReconciling, metav1.ConditionTrue, v1alpha1.ReasonStorageClassMissing, `"fsat"`)
 	s.edit(func(spec *v1alpha1.LockstepClusterSpec) { spec.Storage.ClassName = nil })
 	if s.ready(); !slices.Equal(pods, s.podUIDs()) {
 		t.Error("pods were replaced")

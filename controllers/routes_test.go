@@ -96,7 +96,7 @@ func TestAServiceOfSomebodyElseGetsNoEndpoints(t *testing.T) {
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.eventuallyRouted("demo-ro", "demo-2", "demo-3")
 	s.eventuallyCondition(v1alpha1.ConditionReady, "False", v1alpha1.ReasonNoRoute, "demo-rw")
-	s.eventuallyCondition(v1alpha1.ConditionStalled, "True", v1alpha1.ReasonObjectNotOwned, "Service demo-rw")
+	s.eventuallyCondition(v1alpha1.ConditionReconciling, "True", v1alpha1.ReasonObjectNotOwned, "Service demo-rw")
 	if writers := s.routed("demo-rw"); len(writers) > 0 {
 		t.Errorf("the foreign Service leads to %v", writers)
 	}

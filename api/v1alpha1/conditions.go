@@ -8,8 +8,8 @@ const (
 	ConditionReady = "Ready"
 	// ConditionReconciling: the cluster is on its way to what the spec asks for.
 	ConditionReconciling = "Reconciling"
-	// ConditionStalled: the operator cannot proceed until somebody acts; the
-	// message says who and how.
+	// ConditionStalled: waiting will not help, and the message says what to do. A problem that may pass by itself
+	// is named at once, but leaves the condition false, and Reconciling true, for five minutes.
 	ConditionStalled = "Stalled"
 	// ConditionPrimaryAvailable: a primary of the present epoch takes writes.
 	ConditionPrimaryAvailable = "PrimaryAvailable"
@@ -70,6 +70,7 @@ const (
 	ReasonPortClosed          = "PortClosed"
 	ReasonRestoreFailing      = "RestoreFailing"
 	ReasonInstanceStopped     = "InstanceStopped"
+	ReasonMemoryFull          = "MemoryFull"
 
 	// Ready, Reconciling
 	ReasonHibernated = "Hibernated"

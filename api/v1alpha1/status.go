@@ -209,6 +209,13 @@ type LockstepClusterStatus struct {
 	// +optional
 	Members []Member `json:"members,omitempty"`
 
+	// problems has the deadlines after which problems that may pass set the condition Stalled. Operator state.
+	// +listType=map
+	// +listMapKey=reason
+	// +kubebuilder:validation:MaxItems=32
+	// +optional
+	Problems []ProblemStatus `json:"problems,omitempty"`
+
 	// conditions say what is well, what is not, and what to do about it.
 	// +listType=map
 	// +listMapKey=type

@@ -15,13 +15,15 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/controllers/internal/human"
 	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
+	"github.com/lockstep-db/lockstep/internal/stall"
 )
 
 // longestMessage limits a condition's message, in bytes. The API server accepts 32
 // KiB, which is too long to read, and errors of webhooks can be longer still.
 const longestMessage = 4096
 
-// Problem is something that a person has to mend. The condition Stalled shows it.
+// Problem is something that keeps the cluster from matching its spec. The condition Stalled shows it, and turns true
+// when waiting will not help.
 type Problem struct {
 	Reason  string // of the condition
 	Message string // for people: what is wrong, and what to do
@@ -31,7 +33,9 @@ type Problem struct {
 // that sums them up.
 func SetConditions(c *v1alpha1.LockstepCluster, obs Observation, d Decision, problems []Problem, now time.Time) {
 	s := newSituation(c, obs, now)
-	for _, condition := range s.conditions(d, problems) {
+	verdict := s.verdict(d, problems)
+	c.Status.Problems = verdict.Records
+	for _, condition := range s.conditions(d, problems, verdict) {
 		condition.ObservedGeneration = c.Generation
 		meta.SetStatusCondition(&c.Status.Conditions, condition)
 	}
@@ -57,10 +61,10 @@ func SetRefused(c *v1alpha1.LockstepCluster, message string) {
 }
 
 // conditions derives all conditions from what was seen.
-func (s situation) conditions(d Decision, problems []Problem) []metav1.Condition {
+func (s situation) conditions(d Decision, problems []Problem, verdict stall.Verdict) []metav1.Condition {
 	conditions := []metav1.Condition{
 		s.primaryAvailable(d), s.replicationHealthy(d), s.quorumSatisfied(), s.backlogSufficient(), s.failoverInProgress(d),
-		s.rollingUpdate(), s.storageReady(problems), s.accessClosed(), s.usersReady(), s.stalledCondition(d, problems),
+		s.rollingUpdate(), s.storageReady(problems), s.accessClosed(), s.usersReady(), stalledCondition(verdict),
 		s.configApplied(), s.memoryBounded(), s.replicasConsistent(d),
 	}
 	if s.cluster.Spec.TLS != nil {
@@ -72,7 +76,7 @@ func (s situation) conditions(d Decision, problems []Problem) []metav1.Condition
 	if s.movesIn() {
 		conditions = append(conditions, s.cutoverReady(instance.CutoverStop))
 	}
-	conditions = append(conditions, s.readyCondition(d, conditions), s.reconciling(conditions))
+	conditions = append(conditions, s.readyCondition(d, conditions), s.reconciling(conditions, verdict))
 	return conditions
 }
 
@@ -484,7 +488,11 @@ func (s situation) readyCondition(d Decision, others []metav1.Condition) metav1.
 		if s.epoch == 0 {
 			return condition(kind, false, v1alpha1.ReasonCreating, "%s", available.Message)
 		}
-		if available.Reason == v1alpha1.ReasonMovingIn || s.life.Stage != lifecycle.Running {
+		refuses := available.Reason == v1alpha1.ReasonPrimaryRefusesWrites && s.acting()
+		if refuses && s.memoryFull() {
+			return condition(kind, false, v1alpha1.ReasonMemoryFull, "%s", s.memoryFullMessage())
+		}
+		if refuses || available.Reason == v1alpha1.ReasonMovingIn || s.life.Stage != lifecycle.Running {
 			return condition(kind, false, available.Reason, "%s", available.Message)
 		}
 		return condition(kind, false, v1alpha1.ReasonNoPrimary, "%s", available.Message)
@@ -512,7 +520,7 @@ func (s situation) readyCondition(d Decision, others []metav1.Condition) metav1.
 }
 
 // reconciling is true while the cluster is on its way to what the spec asks for.
-func (s situation) reconciling(others []metav1.Condition) metav1.Condition {
+func (s situation) reconciling(others []metav1.Condition, verdict stall.Verdict) metav1.Condition {
 	const kind = v1alpha1.ConditionReconciling
 	surplus, missing := 0, 0
 	for _, m := range s.obs.Members {
@@ -520,6 +528,8 @@ func (s situation) reconciling(others []metav1.Condition) metav1.Condition {
 		missing += oneIf(s.hasToRun(m) && !s.stopped(m) && m.Pod.State == PodMissing)
 	}
 	switch {
+	case verdict.Waits():
+		return condition(kind, true, verdict.Reason, "%s", verdict.Message)
 	case s.life.Paused:
 		return condition(kind, false, v1alpha1.ReasonPaused, "spec.paused is true: pods, volume claims and services are left as they are")
 	case s.life.Stage == lifecycle.Hibernated:

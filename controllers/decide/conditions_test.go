@@ -16,8 +16,8 @@ import (
 
 // conditionOf is what a condition says of what is known.
 func conditionOf(c *v1alpha1.LockstepCluster, obs Observation, kind string, problems ...Problem) *metav1.Condition {
-	s := newSituation(c, obs, testNow)
-	return meta.FindStatusCondition(s.conditions(Decide(c, obs, testNow), problems), kind)
+	s, d := newSituation(c, obs, testNow), Decide(c, obs, testNow)
+	return meta.FindStatusCondition(s.conditions(d, problems, s.verdict(d, problems)), kind)
 }
 
 func TestACrashLoopStallsTheClusterAlsoWhileItsServerIsLoading(t *testing.T) {
@@ -83,7 +83,7 @@ func TestAPodThatAFinalizerKeepsForLongStallsOnlyItself(t *testing.T) {
 		m := &obs.Members[2]
 		m.Pod.State, m.Pod.Deleting, m.Pod.Finalizers, m.Pod.Kept = PodEnded, true, []string{"example.com/backup"}, long
 		silent(m, time.Minute)
-		stalled := newSituation(c, obs, testNow).stalledCondition(Decide(c, obs, testNow), nil)
+		stalled := conditionOf(c, obs, v1alpha1.ConditionStalled)
 		if named := strings.Contains(stalled.Message, "demo-3: the pod has terminated") && strings.Contains(stalled.Message, "example.com/backup"); named != long {
 			t.Errorf("kept for long: %v; Stalled says %q", long, stalled.Message)
 		}
@@ -296,8 +296,9 @@ func TestAFullCopyFromAnEmptyWindowIsNotSaidToMissZeroBytes(t *testing.T) {
 func TestAStalledClusterIsNotCalledHealthy(t *testing.T) {
 	c, obs := wellCluster()
 	for want, problems := range map[v1alpha1.Phase][]Problem{
-		v1alpha1.PhaseHealthy: nil,
-		v1alpha1.PhaseStalled: {{v1alpha1.ReasonObjectRefused, "the API server refuses to lead service demo-rw to demo-1"}},
+		v1alpha1.PhaseHealthy:  nil,
+		v1alpha1.PhaseDegraded: {{v1alpha1.ReasonObjectRefused, "the API server refuses to lead service demo-rw to demo-1"}},
+		v1alpha1.PhaseStalled:  {{v1alpha1.ReasonStatusRefused, "the CRD is too old"}},
 	} {
 		if got := Reported(c, obs, Decide(c, obs, testNow), problems, testNow).Status.Phase; got != want {
 			t.Errorf("with the problems %v the phase is %s, want %s", problems, got, want)

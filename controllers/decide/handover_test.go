@@ -5,8 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
-
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
@@ -200,7 +198,7 @@ func TestAPodThatASilentNodeHoldsIsExplained(t *testing.T) {
 	if state, message := s.stateOf(obs.Members[0], Decision{}); state != v1alpha1.MemberTerminating || !strings.Contains(message, want) {
 		t.Errorf("the member is %s: %q", state, message)
 	}
-	available := meta.FindStatusCondition(s.conditions(Decision{}, nil), v1alpha1.ConditionPrimaryAvailable)
+	available := s.primaryAvailable(Decision{})
 	if !strings.Contains(available.Message, "demo-1: its node n1 is unreachable") || !strings.Contains(available.Message, want) {
 		t.Errorf("%s: %q", available.Type, available.Message)
 	}

@@ -168,7 +168,7 @@ func TestStalledNamesEachPodThatIsKeptForItsDeletedClaim(t *testing.T) {
 		if d := s.podToDelete(); d != nil {
 			t.Errorf("%s: it deletes %v", name, d)
 		}
-		if said := s.stalledCondition(Decision{}, nil).Message; !strings.Contains(said, "demo-3-data was deleted") {
+		if said := s.verdict(Decision{}, nil).Message; !strings.Contains(said, "demo-3-data was deleted") {
 			t.Errorf("%s: Stalled says: %s", name, said)
 		}
 	}

@@ -3,7 +3,6 @@ package decide
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -70,17 +69,10 @@ func TestTheSizeOfTheBacklog(t *testing.T) {
 }
 
 func TestWhatAConditionTellsAPlatform(t *testing.T) {
-	unschedulable := func(since time.Duration) func(setting) {
-		return func(s setting) {
-			s.Members[2].Pod = Pod{State: PodPending, Unschedulable: "no node", UnschedulableSince: ago(since)}
-		}
-	}
 	for _, tt := range []struct {
 		change             func(setting)
 		kind, reason, text string
 	}{
-		{unschedulable(time.Minute), v1alpha1.ConditionStalled, v1alpha1.ReasonNotStalled, ""},
-		{unschedulable(6 * time.Minute), v1alpha1.ConditionStalled, v1alpha1.ReasonPodsUnschedulable, "no node"},
 		{func(s setting) { s.Members[0].Pod.Outdated = true }, v1alpha1.ConditionReady, v1alpha1.ReasonReplacingPods, "demo-1"},
 		{func(s setting) { s.Members[1].Pod.Zone, s.Members[2].Pod.Zone = "b", "b" }, v1alpha1.ConditionReplicationHealthy, v1alpha1.ReasonReplicasShareZone, "demo-2, demo-3 are in the zone b"},
 		{func(s setting) { s.Members[1].Pod.Zone, s.Members[2].Pod.Zone = "b", "c" }, v1alpha1.ConditionReplicationHealthy, v1alpha1.ReasonAllReplicasConnected, ""},

@@ -1,33 +1,34 @@
 package decide
 
 import (
+	"fmt"
 	"slices"
-	"strings"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/internal/stall"
 )
 
-// stalledCondition is true when waiting alone will not help. It has the reason of
-// the most urgent problem, and the messages of all.
-func (s situation) stalledCondition(d Decision, problems []Problem) metav1.Condition {
-	const kind = v1alpha1.ConditionStalled
-	all := s.mostUrgentFirst(d, problems)
-	if len(all) == 0 {
-		return condition(kind, false, v1alpha1.ReasonNotStalled, "no action is needed")
-	}
-	var messages []string
-	for _, one := range all {
-		if !slices.Contains(messages, one.Message) {
-			messages = append(messages, one.Message)
+// verdict says whether waiting can still help with the cluster's problems. Package stall has the rule, and classifies the reasons.
+func (s situation) verdict(d Decision, problems []Problem) stall.Verdict {
+	var all []stall.Problem
+	for _, found := range s.mostUrgentFirst(d, problems) {
+		problem := stall.New(found.Reason, found.Message)
+		if found.Reason == v1alpha1.ReasonFailoverRefused && d.Step.Why != WhyDiverged && slices.ContainsFunc(s.obs.Members, s.isStarting) {
+			problem.Outlook = stall.MayPass // the instance that starts may be the missing voter, or have the missing writes
 		}
+		all = append(all, problem)
 	}
-	return condition(kind, true, all[0].Reason, "%s", strings.Join(messages, "; also: "))
+	return stall.Judge(all, s.status.Problems, s.cluster.Generation, s.now)
 }
 
-// mostUrgentFirst lists everything that a person has to mend: a missing primary,
+func stalledCondition(v stall.Verdict) metav1.Condition {
+	return condition(v1alpha1.ConditionStalled, v.Stalled, v.Reason, "%s", v.Explanation())
+}
+
+// mostUrgentFirst lists everything that is wrong: a missing primary,
 // then problems met while acting, then instances that do not start. Those that have
 // never started come before those that crash, because a wrong pod explains more.
 func (s situation) mostUrgentFirst(d Decision, problems []Problem) []Problem {
@@ -52,6 +53,9 @@ func (s situation) mostUrgentFirst(d Decision, problems []Problem) []Problem {
 	for _, failing := range s.failingDisks() {
 		all = append(all, Problem{v1alpha1.ReasonVolumesFailing, failing})
 	}
+	if s.memoryFull() {
+		all = append(all, Problem{v1alpha1.ReasonMemoryFull, s.memoryFullMessage()})
+	}
 	for _, m := range s.obs.Members {
 		switch failed := (Problem{v1alpha1.ReasonPodsCanNotStart, m.Name + ": " + m.Pod.Trouble}); {
 		case !s.hasToRun(m):
@@ -65,11 +69,33 @@ func (s situation) mostUrgentFirst(d Decision, problems []Problem) []Problem {
 		case m.View.Status == nil && m.Pod.State == PodRunning && s.unanswered(m):
 			_, message := s.stateOf(m, d)
 			all = append(all, Problem{v1alpha1.ReasonPortClosed, message})
-		case m.Pod.Unschedulable != "" && s.now.Sub(m.Pod.UnschedulableSince) >= schedulingPatience:
+		case m.Pod.Unschedulable != "":
 			homeless = append(homeless, Problem{v1alpha1.ReasonPodsUnschedulable, m.Name + ": " + m.Pod.Unschedulable})
 		}
 	}
-	return slices.Concat(all, crashing, homeless)
+	all = slices.Concat(all, crashing, homeless)
+	if why := s.volumeBelowMemory(); why != "" {
+		all = append(all, Problem{v1alpha1.ReasonVolumesTooSmall, why})
+	}
+	return all
+}
+
+// memoryFull reports whether the primary refuses writes that its role allows, because it has reached maxmemory.
+func (s situation) memoryFull() bool {
+	st := s.primary.View.Status
+	return s.acting() && st.Writes == instance.WritesAllowed && st.Refusal != nil && st.Refusal.Reason == instance.RefusesMemory
+}
+
+func (s situation) memoryFullMessage() string {
+	remedy := "raise spec.resources.limits.memory"
+	if _, stated := s.cluster.Spec.Config["maxmemory"]; stated {
+		remedy = "raise maxmemory in spec.config"
+	}
+	if s.cluster.ShardSet() != "" {
+		remedy += " in the set's template, add shards"
+	}
+	return fmt.Sprintf("%s refuses writes, because %s; %s, delete keys, or choose a maxmemory-policy that evicts",
+		s.status.Primary, s.primary.View.Status.Refusal.Message, remedy)
 }
 
 // refusesFailover reports whether a step waits for something that may never come.
@@ -93,10 +119,6 @@ func (s situation) fenceUnderWay() bool {
 		return s.up(m) && !s.keptOut(m) && !Obeys(m.View.Status, s.epoch)
 	})
 }
-
-// schedulingPatience is how long a pod may wait for an autoscaler's new node or for its volume. Helm and Flux
-// take Stalled for a failure, and roll back.
-const schedulingPatience = 5 * time.Minute
 
 // onlyInstanceStarts reports whether a cluster of one lacks its primary because the pod is being replaced or its
 // server started. Nobody expects a failover then, and what keeps the pod from starting is reported by itself.
@@ -125,6 +147,7 @@ func (s situation) isStarting(m Member) bool {
 	if s.keptAway(m) {
 		return false
 	}
-	starting := m.Pod.State != PodRunning || m.Pod.Deleting || s.failing(m) || !m.Pod.Ready && s.now.Sub(m.Pod.CreatedAt) < schedulingPatience && !s.up(m)
+	starting := m.Pod.State != PodRunning || m.Pod.Deleting || s.failing(m) ||
+		(!m.Pod.Ready && s.now.Sub(m.Pod.CreatedAt) < stall.Patience && !s.up(m))
 	return !m.Pod.NodeLost && (starting || m.View.Heard(s.now, s.silence) && m.View.Status.Loading != nil)
 }

@@ -99,7 +99,7 @@ func TestAShardThatNeverHadSlotsGivesItsQuotaBack(t *testing.T) {
 	w := newWorld(t, habits{instances: 1})
 	w.does(step{verb: create, name: setName, shards: 2}, step{verb: limitPods})
 	w.take(step{verb: scale, shards: 3, name: setName})
-	w.big().says(v1alpha1.ConditionStalled, v1alpha1.ReasonShardStalled, "quota")
+	w.big().says(v1alpha1.ConditionStalled, v1alpha1.ReasonObjectRefused, "quota")
 
 	t.Log("the new shard takes the place of a serving pod")
 	serving := w.big().shard("big-0")

@@ -65,7 +65,7 @@ type store struct {
 }
 
 func (s *store) stalled() *metav1.Condition {
-	if c := meta.FindStatusCondition(s.conditions, v1alpha1.ConditionStalled); c != nil && c.Status == metav1.ConditionTrue {
+	if c := meta.FindStatusCondition(s.conditions, v1alpha1.ConditionStalled); c != nil && c.Reason != v1alpha1.ReasonNotStalled {
 		return c
 	}
 	return nil

@@ -238,7 +238,7 @@ func TestLeftoversOfAFailedScaleOutGiveTheQuotaBack(t *testing.T) {
 	putSomeKeys(t, s.dial())
 	s.must(kubectl("create", "quota", "pods", "--namespace", s.seed.namespace, "--hard", "pods=2"))
 	s.scale(3)
-	s.stalls(v1alpha1.ReasonShardStalled, "quota")
+	s.stalls(v1alpha1.ReasonObjectRefused, "quota")
 	serving := s.shard("big-0")
 	serving.update(func(lc *v1alpha1.LockstepCluster) { lc.Spec.FencedInstances = []string{"big-0-1"} })
 	s.shard("big-2").waitReady()

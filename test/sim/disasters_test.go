@@ -177,7 +177,7 @@ func (w *world) reported() (status v1alpha1.LockstepClusterStatus, stalled metav
 func (w *world) servesOrSaysWhy() bool {
 	status, stalled := w.reported()
 	switch writers, _ := w.census(); {
-	case stalled.Status == metav1.ConditionTrue:
+	case stalled.Reason != "" && stalled.Reason != v1alpha1.ReasonNotStalled: // the deadline of a problem is beyond the run
 		return true
 	case w.source != nil:
 		return w.inStep() || !w.source.routedTo().canWrite()

@@ -4482,6 +4482,44 @@ spec:
                   instance of the same name with another ID (because its volume was lost)
                   is not the primary. A decision.
                 type: string
+              problems:
+                description: problems has the deadlines after which problems that
+                  may pass set the condition Stalled. Operator state.
+                items:
+                  description: ProblemStatus records from when on a problem sets the
+                    condition Stalled.
+                  properties:
+                    goneAt:
+                      description: goneAt is when the problem disappeared. A problem
+                        that returns within two minutes keeps its stallsAt.
+                      format: date-time
+                      pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                      type: string
+                    observedGeneration:
+                      description: observedGeneration is the generation of the spec
+                        with which the problem was last seen.
+                      format: int64
+                      type: integer
+                    reason:
+                      description: reason is the reason that the conditions give for
+                        the problem.
+                      type: string
+                    stallsAt:
+                      description: stallsAt is when the operator stops expecting the
+                        problem to pass.
+                      format: date-time
+                      pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                      type: string
+                  required:
+                  - observedGeneration
+                  - reason
+                  - stallsAt
+                  type: object
+                maxItems: 32
+                type: array
+                x-kubernetes-list-map-keys:
+                - reason
+                x-kubernetes-list-type: map
               readyInstances:
                 description: |-
                   readyInstances is the number of instances that serve clients: the primary,

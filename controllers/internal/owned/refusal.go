@@ -11,12 +11,12 @@ import (
 // Refused reports whether trying again will not help until somebody changes
 // something.
 func Refused(err error) bool {
-	return (apierrors.IsForbidden(err) && !AwaitsCRD(err)) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)
+	return (apierrors.IsForbidden(err) && !awaitsCRD(err)) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)
 }
 
-// AwaitsCRD reports whether admission refuses an owner reference because it has not learnt of a new CRD yet, which takes
-// up to 30 s. That must not stall a cluster: helm --wait would give up. Only the text tells.
-func AwaitsCRD(err error) bool {
+// awaitsCRD reports whether admission refuses an owner reference because it has not learnt of a new CRD yet, which takes
+// up to 30 s. Another attempt will succeed. Only the text tells.
+func awaitsCRD(err error) bool {
 	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "cannot find RESTMapping")
 }
 

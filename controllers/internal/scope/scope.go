@@ -24,7 +24,7 @@ type Scope struct {
 	Key client.ObjectKey
 	// Pods are the objects behind Obs, by name; nil before the first observation.
 	Pods map[string]*corev1.Pod
-	// Problems are what a person has to mend. The condition Stalled shows them.
+	// Problems are what keeps the cluster from matching its spec. The condition Stalled shows them.
 	Problems []decide.Problem
 
 	Client  client.Client // reads from caches

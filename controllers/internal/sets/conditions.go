@@ -14,6 +14,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/internal/shardset"
+	"github.com/lockstep-db/lockstep/internal/stall"
 )
 
 func condition(kind string, holds bool, reason, message string) metav1.Condition {
@@ -103,31 +104,41 @@ func lossInWords(loss *v1alpha1.SlotLoss) string {
 	return text
 }
 
-func (p *pass) stalled(d shardset.Decision, seen survey, failure error) metav1.Condition {
-	const kind = v1alpha1.ConditionStalled
-	var lasting *problem
-	switch first := p.shards[p.own.Adopt]; {
-	case errors.As(failure, &lasting):
-		return condition(kind, true, lasting.reason, lasting.message)
-	case d.Why.Stalled():
-		return condition(kind, true, string(d.Why), d.Message)
-	case first != nil && p.unadoptable(first) != "":
-		return condition(kind, true, v1alpha1.ReasonCannotAdopt, first.Name+" "+p.unadoptable(first))
-	case seen.uncertified != "":
-		return condition(kind, true, v1alpha1.ReasonCertificatesInvalid, seen.uncertified)
-	case seen.stalled != "":
-		return condition(kind, true, v1alpha1.ReasonShardStalled, seen.stalled)
+// verdict says whether waiting can still help with the set's problems. Package stall has the rule.
+func (p *pass) verdict(d shardset.Decision, seen survey, failure error) stall.Verdict {
+	var all []stall.Problem
+	if lasting, ok := errors.AsType[*problem](failure); ok {
+		all = append(all, stall.New(lasting.reason, lasting.message))
+	} else if d.Why.Stalled() {
+		all = append(all, stall.New(string(d.Why), d.Message))
+	} else if first := p.shards[p.own.Adopt]; first != nil && p.unadoptable(first) != "" {
+		all = append(all, stall.New(v1alpha1.ReasonCannotAdopt, first.Name+" "+p.unadoptable(first)))
 	}
-	return condition(kind, false, v1alpha1.ReasonNotStalled, "no action is needed")
+	if seen.uncertified != "" {
+		all = append(all, stall.New(v1alpha1.ReasonCertificatesInvalid, seen.uncertified))
+	}
+	// Moving slots to new shards is the remedy for a full shard, however long it takes.
+	if seen.full != "" && d.Why != shardset.WhyMoving {
+		seen.stalled = cmp.Or(seen.stalled, seen.full)
+	}
+	if seen.stalled != "" {
+		all = append(all, stall.New(v1alpha1.ReasonShardStalled, seen.stalled))
+	}
+	verdict := stall.Judge(all, p.set.Status.Problems, p.set.Generation, p.Now())
+	if len(all) == 0 && seen.waiting.Waits() {
+		seen.waiting.Records = verdict.Records
+		return seen.waiting // the shard keeps the deadline
+	}
+	return verdict
 }
 
 // ready does not wait for an emptied shard to go: pipelines wait for this condition after a change.
-func (p *pass) ready(d shardset.Decision, seen survey, served, stalled metav1.Condition, failure error) metav1.Condition {
+func (p *pass) ready(d shardset.Decision, seen survey, served metav1.Condition, verdict stall.Verdict, failure error) metav1.Condition {
 	const kind = v1alpha1.ConditionReady
 	wasReady := p.set.Status.ObservedGeneration == p.set.Generation && meta.IsStatusConditionTrue(p.set.Status.Conditions, kind)
 	switch {
-	case holds(stalled):
-		return condition(kind, false, stalled.Reason, stalled.Message)
+	case verdict.Stalled, verdict.Waits():
+		return condition(kind, false, verdict.Reason, verdict.Message)
 	case served.Reason == v1alpha1.ReasonHibernated, served.Reason == v1alpha1.ReasonSlotsUnserved:
 		return condition(kind, false, served.Reason, served.Message)
 	case d.Why != shardset.WhyBalanced && d.Why != shardset.WhyRedirecting:

@@ -16,6 +16,7 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/internal/shardset"
 	"github.com/lockstep-db/lockstep/internal/slots"
+	"github.com/lockstep-db/lockstep/internal/stall"
 )
 
 const (
@@ -66,9 +67,11 @@ type survey struct {
 	unserved         slots.Set
 	down             []string // the shards of those
 	unready, stalled string
-	unreachable      string // why clients cannot use the address of a shard that has slots
-	uncertified      string // why they never will, unless a person changes the certificate
-	failover         string // a recent one that may have lost writes
+	full             string        // a shard that is stalled because its memory is full
+	waiting          stall.Verdict // of a shard with a problem that may still pass
+	unreachable      string        // why clients cannot use the address of a shard that has slots
+	uncertified      string        // why they never will, unless a person changes the certificate
+	failover         string        // a recent one that may have lost writes
 }
 
 func (p *pass) status(d shardset.Decision, failure error) v1alpha1.LockstepShardSetStatus {
@@ -92,8 +95,10 @@ func (p *pass) status(d shardset.Decision, failure error) v1alpha1.LockstepShard
 		}
 	}
 	st.Conditions = slices.Clone(p.set.Status.Conditions)
-	served, stalled := p.slotsServed(d.State, seen), p.stalled(d, seen, failure)
-	ready := p.ready(d, seen, served, stalled, failure)
+	served, verdict := p.slotsServed(d.State, seen), p.verdict(d, seen, failure)
+	st.Problems = verdict.Records
+	stalled := condition(v1alpha1.ConditionStalled, verdict.Stalled, verdict.Reason, verdict.Explanation())
+	ready := p.ready(d, seen, served, verdict, failure)
 	rests := holds(ready) || holds(stalled) || ready.Reason == v1alpha1.ReasonPaused || ready.Reason == v1alpha1.ReasonHibernated
 	reconciling := condition(v1alpha1.ConditionReconciling, !rests, ready.Reason, ready.Message)
 	for _, c := range []metav1.Condition{ready, reconciling, stalled, served, p.slotsIntact(st.LastLoss, seen), p.replicasConsistent(d.State)} {
@@ -123,9 +128,7 @@ func (v *survey) add(entry shardset.Shard, s *shard, now time.Time) {
 	if s == nil {
 		return
 	}
-	if c := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionStalled); c != nil && holds(*c) {
-		v.stalled = cmp.Or(v.stalled, "shard "+s.Name+": "+c.Message)
-	}
+	v.addProblem(s)
 	if !s.settled() {
 		v.unready = cmp.Or(v.unready, fmt.Sprintf("shard %s is not ready. To see why: kubectl lockstep status -n %s %[1]s", s.Name, s.Namespace))
 	}
@@ -138,6 +141,25 @@ func (v *survey) add(entry shardset.Shard, s *shard, now time.Time) {
 	if f := s.Status.LastFailover; mayHaveLostWrites(f) && now.Sub(f.CompletedAt.Time) < lossShown && len(entry.Slots) > 0 {
 		v.failover = cmp.Or(v.failover, fmt.Sprintf("the failover of shard %s at %s may have lost its last acknowledged writes; status.lastFailover of that cluster has the figures",
 			s.Name, f.CompletedAt.UTC().Format(time.RFC3339)))
+	}
+}
+
+// addProblem takes in what a shard's condition Stalled says.
+func (v *survey) addProblem(s *shard) {
+	stalled := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionStalled)
+	reconciling := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionReconciling)
+	switch {
+	case stalled == nil:
+	case holds(*stalled) && stalled.Reason == v1alpha1.ReasonMemoryFull:
+		v.full = cmp.Or(v.full, "shard "+s.Name+": "+stalled.Message)
+	case holds(*stalled):
+		v.stalled = cmp.Or(v.stalled, "shard "+s.Name+": "+stalled.Message)
+	case reconciling != nil && !v.waiting.Waits():
+		for _, r := range s.Status.Problems {
+			if r.Reason == stalled.Reason {
+				v.waiting = stall.Verdict{Reason: r.Reason, Message: "shard " + s.Name + ": " + reconciling.Message, Until: r.StallsAt.Time}
+			}
+		}
 	}
 }
 

@@ -157,7 +157,7 @@ func TestAForeignClusterOfAShardsNameIsLeftAlone(t *testing.T) {
 	must(t, p.Client.Create(t.Context(), &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "big-0"}}))
 	must(t, p.observe(t.Context()))
 	d, err := p.decide(t.Context())
-	if got := p.stalled(d, survey{}, err); got.Reason != v1alpha1.ReasonObjectNotOwned || len(d.Create) > 0 {
+	if got := p.verdict(d, survey{}, err); got.Reason != v1alpha1.ReasonObjectNotOwned || len(d.Create) > 0 {
 		t.Errorf("got %+v, and %v are created", got, d.Create)
 	}
 }

@@ -76,10 +76,11 @@ func unprotected(spec v1alpha1.LockstepClusterSpec, resource string, o metav1.Ob
 		o.GetName(), lacks, resource, o.GetNamespace())
 }
 
-// hopelessStall says why waiting is in vain; nil while it is not. A pod without a node may still get one.
+// hopelessStall says why waiting is in vain; nil while it is not. A pod without a node may still get one. A person at a
+// terminal hears of a pod that does not start at once, before Stalled turns true.
 func hopelessStall(c *v1alpha1.LockstepCluster) error {
 	stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
-	if stalled != nil && stalled.Status == metav1.ConditionTrue &&
+	if stalled != nil &&
 		slices.Contains([]string{v1alpha1.ReasonPodsCanNotStart, v1alpha1.ReasonSpecInvalid, v1alpha1.ReasonHoldsData}, stalled.Reason) {
 		return fmt.Errorf("%s: %s\nThe operator continues once that is corrected, for example with: kubectl edit lsc -n %s %s", stalled.Reason, stalled.Message, c.Namespace, c.Name)
 	}

@@ -125,7 +125,11 @@ func (p *plugin) setRestored(ctx context.Context, set *v1alpha1.LockstepShardSet
 	if set.Status.Recovery != nil && meta.IsStatusConditionTrue(set.Status.Conditions, v1alpha1.ConditionSlotsServed) {
 		return lines, true, nil
 	}
-	if c := meta.FindStatusCondition(set.Status.Conditions, v1alpha1.ConditionStalled); c != nil && c.Status == metav1.ConditionTrue && c.Reason != v1alpha1.ReasonShardStalled {
+	c := meta.FindStatusCondition(set.Status.Conditions, v1alpha1.ConditionStalled)
+	if c == nil || c.Reason == v1alpha1.ReasonShardStalled {
+		return lines, false, nil
+	}
+	if c.Status == metav1.ConditionTrue || c.Reason == v1alpha1.ReasonRestoreFailing { // a person need not wait for the retries
 		err = fmt.Errorf("%s\nCorrect that and run the command again, or give up: kubectl delete lss -n %s %s", c.Message, set.Namespace, set.Name)
 	}
 	return lines, false, err
