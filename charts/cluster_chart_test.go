@@ -1,6 +1,7 @@
 package charts
 
 import (
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -83,11 +84,15 @@ func TestTheSpecIsPassedOnAsItIs(t *testing.T) {
 
 func TestTheChartForClustersRefusesMistakes(t *testing.T) {
 	for values, want := range map[string]string{
-		"replica: {replicaCount: 3}": "replica", // left over from Bitnami's chart
-		"instances: 3":               "instances",
-		"kind: Cluster":              "LockstepShardSet",
-		"kind: LockstepShardSet":     "shards",
-		"name: Shop":                 "name",
+		"replica: {replicaCount: 3}":           "replica", // left over from Bitnami's chart
+		"instances: 3":                         "instances",
+		"kind: Cluster":                        "LockstepShardSet",
+		"kind: LockstepShardSet":               "shards",
+		"name: Shop":                           "name",
+		"spec: {durabilty: {mode: Quorum}}":    "durabilty",
+		"spec: {users: [{name: a, rule: on}]}": "rule",
+		"spec: {shards: 3}":                    "shards",
+		"{kind: LockstepShardSet, spec: {shards: 2, template: {storage: {sise: 1Gi}}}}": "sise",
 	} {
 		if _, err := renderCluster(t, values); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want an error that names %s", values, err, want)
@@ -138,5 +143,43 @@ func TestTheNotesSayHowToConnectAndWhatUninstallingDeletes(t *testing.T) {
 				t.Errorf("with %q, %q is missing from:\n%s", values, part, files["NOTES.txt"])
 			}
 		}
+	}
+}
+
+func TestNullsAreLeftOutAndABareYesIsText(t *testing.T) {
+	for values, want := range map[string]string{
+		"spec: {tls: null, storage: {size: null}, config: {activerehashing: no, hz: 20}}": `
+      {storage: {}, config: {activerehashing: "no", hz: 20}}`,
+		"{kind: LockstepShardSet, spec: {instances: null, shards: 2, template: {config: {lazyfree-lazy-expire: yes}}}}": `
+      {shards: 2, template: {config: {lazyfree-lazy-expire: "yes"}}}`,
+	} {
+		got := encode(t, clusterObjects(t, values, "cluster.yaml")[0])
+		if !reflect.DeepEqual(decodeValues(t, got)["spec"], any(decodeValues(t, want))) {
+			t.Errorf("%s gives:\n%s", values, got)
+		}
+	}
+}
+
+func TestTheChartTakesTheSpecOfEverySample(t *testing.T) {
+	files, err := filepath.Glob("../config/samples/*_*.yaml")
+	if err != nil || len(files) < 10 {
+		t.Fatalf("found the samples %v: %v", files, err)
+	}
+	for _, sample := range readManifests(t, files...) {
+		if kind := sample.GetKind(); kind == "LockstepCluster" || kind == "LockstepShardSet" {
+			values, _ := sigsyaml.Marshal(map[string]any{"kind": kind, "spec": sample.Object["spec"]})
+			clusterObjects(t, string(values), "cluster.yaml")
+		}
+	}
+}
+
+func TestTheTestPodFitsAQuotaAndOpenShift(t *testing.T) {
+	objects := clusterObjects(t, "test: {platformAssignsUser: true}", "tests/connection.yaml")
+	pod := find[corev1.Pod](t, objects, "Pod", "shop-helm-test")
+	if resources := pod.Spec.Containers[0].Resources; len(resources.Requests) != 2 || len(resources.Limits) != 2 {
+		t.Errorf("the resources are %v", resources)
+	}
+	if user := pod.Spec.SecurityContext.RunAsUser; user != nil {
+		t.Errorf("the pod asks for the user %d", *user)
 	}
 }

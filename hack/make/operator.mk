@@ -29,3 +29,8 @@ test-alerts: ## The chart's alerts on made-up series, with promtool
 test-monitoring: test-alerts ## A real Prometheus scrapes a cluster through faults: alerts fire and clear, and every panel has data
 	hack/install-packages prometheus
 	$(WITH_APISERVER) LOCKSTEP_TEST_PROMETHEUS=prometheus go test -exec 'unshare --map-root-user --mount' -v -run Prometheus ./test/control
+
+.PHONY: test-helm
+test-helm: ## An application's chart under Helm 3 and 4: install, scale, upgrade, rollback, rename and reinstall
+	$(WITH_APISERVER) helm3=$$(hack/get-tool helm@3) && helm4=$$(hack/get-tool helm@4) && \
+		go test -parallel 2 -run '^TestHelm' ./test/control -args -helm3 "$$helm3" -helm4 "$$helm4"

@@ -21,9 +21,3 @@ Under an alias, Helm gives the chart that name.
 {{- $own := dict "app.kubernetes.io/instance" .Release.Name "app.kubernetes.io/managed-by" .Release.Service -}}
 {{- merge $own (.Values.labels | default dict) | toYaml -}}
 {{- end }}
-
-{{/* The spec of the cluster, or of each shard, as JSON. */}}
-{{- define "lockstep-cluster.clusterSpec" -}}
-{{- $spec := .Values.spec | default dict -}}
-{{- eq .Values.kind "LockstepShardSet" | ternary (dig "template" dict $spec) $spec | toJson -}}
-{{- end }}

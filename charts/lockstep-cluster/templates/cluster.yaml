@@ -1,8 +1,28 @@
 {{- $name := include "lockstep-cluster.name" . }}
-{{- /* Helm would delete the one with the data, and create an empty one of the other kind. */}}
-{{- $other := eq .Values.kind "LockstepCluster" | ternary "LockstepShardSet" "LockstepCluster" }}
-{{- if and .Release.IsUpgrade (lookup "lockstep.dev/v1alpha1" $other .Release.Namespace $name) }}
-{{- fail (printf "%s is a %s, and an upgrade to another kind would delete it: set kind back to %s. To turn a cluster into shards, create a set that adopts it" $name $other $other) }}
+{{- $spec := include "lockstep-cluster.spec" . | fromJson }}
+{{- $live := dict }}
+{{- if .Release.IsUpgrade }}
+{{- $live = lookup "lockstep.dev/v1alpha1" .Values.kind .Release.Namespace $name }}
+{{- include "lockstep-cluster.refuseReplacement" . }}
+{{- end }}
+
+{{- $annotations := deepCopy (.Values.annotations | default dict) }}
+{{- $_ := set $annotations "lockstep.dev/chart-alias" .Chart.Name }}
+
+{{- /* Argo CD renders without lookup, so no guard sees a new name or kind. It must not prune the old object then. */}}
+{{- $options := get $annotations "argocd.argoproj.io/sync-options" }}
+{{- if not (contains "Prune=" $options) }}
+{{- $_ := set $annotations "argocd.argoproj.io/sync-options" (list $options "Prune=false" | compact | join ",") }}
+{{- end }}
+
+{{- /* The number stays with whoever has scaled, until the values ask for another one. */}}
+{{- $field := eq .Values.kind "LockstepShardSet" | ternary "shards" "instances" }}
+{{- if hasKey $spec $field }}
+{{- $declared := get $spec $field | toString }}
+{{- $_ := set $annotations "lockstep.dev/chart-replicas" $declared }}
+{{- if and (eq $declared (dig "metadata" "annotations" "lockstep.dev/chart-replicas" "" $live)) (include "lockstep-cluster.scaledByOthers" (list $live $field)) }}
+{{- $_ := unset $spec $field }}
+{{- end }}
 {{- end }}
 apiVersion: lockstep.dev/v1alpha1
 kind: {{ .Values.kind }}
@@ -11,9 +31,7 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "lockstep-cluster.labels" . | nindent 4 }}
-  {{- with .Values.annotations }}
   annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+    {{- toYaml $annotations | nindent 4 }}
 spec:
-  {{- .Values.spec | default dict | toYaml | nindent 2 }}
+  {{- toYaml $spec | nindent 2 }}

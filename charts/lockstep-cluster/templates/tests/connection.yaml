@@ -12,7 +12,7 @@ metadata:
     {{- include "lockstep-cluster.labels" . | nindent 4 }}
   annotations:
     helm.sh/hook: test
-    helm.sh/hook-delete-policy: before-hook-creation
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   restartPolicy: Never
   automountServiceAccountToken: false
@@ -21,7 +21,9 @@ spec:
     {{- toYaml . | nindent 4 }}
   {{- end }}
   securityContext:
-    {{- .Values.test.podSecurityContext | default dict | toYaml | nindent 4 }}
+    {{- $context := .Values.test.podSecurityContext | default dict }}
+    {{- if .Values.test.platformAssignsUser }}{{ $context = omit $context "runAsUser" }}{{ end }}
+    {{- toYaml $context | nindent 4 }}
   containers:
   - name: redis-cli
     image: {{ .Values.test.image | quote }}
@@ -45,6 +47,8 @@ spec:
     - name: REDISCLI_AUTH
       valueFrom:
         secretKeyRef: {name: {{ include "lockstep-cluster.secretName" . }}, key: password}
+    resources:
+      {{- .Values.test.resources | default dict | toYaml | nindent 6 }}
     securityContext:
       allowPrivilegeEscalation: false
       readOnlyRootFilesystem: true
