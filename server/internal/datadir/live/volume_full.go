@@ -26,7 +26,7 @@ const (
 	leastGain = 1 << 20
 )
 
-var errReserveOnly = fmt.Errorf("%w but for deletions: delete keys until the rest fits", syscall.ENOSPC)
+var errReserveOnly = fmt.Errorf("%w, so only deletions are accepted; grow the volume, or delete keys that you do not need", syscall.ENOSPC)
 
 // Full returns an error while only commands that delete data may run.
 func (l *Log) Full() error {
