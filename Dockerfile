@@ -16,7 +16,8 @@ ARG TARGETOS TARGETARCH VERSION=dev
 RUN CGO_ENABLED=0 GOOS=$TARGETOS GOARCH=$TARGETARCH go build -trimpath -buildvcs=false \
         -ldflags "-s -w -X github.com/lockstep-db/lockstep/api/instance.Version=$VERSION" \
         -o /image/usr/local/bin/ ./cmd/lockstep-server ./cmd/lockstep-operator ./cmd/lockstep-archiver
-RUN mkdir -p /image/etc /image/tmp /image/data && chmod 1777 /image/tmp \
+# /data stays outside /image: COPY --chown does not change the owner of a directory that exists already.
+RUN mkdir -p /image/etc /image/tmp /data && chmod 1777 /image/tmp \
     && printf 'root:x:0:0:root:/:/sbin/nologin\nlockstep:x:65532:65532:lockstep:/data:/sbin/nologin\n' > /image/etc/passwd \
     && printf 'root:x:0:\nlockstep:x:65532:\n' > /image/etc/group
 
@@ -29,7 +30,7 @@ LABEL org.opencontainers.image.title="lockstep" \
       org.opencontainers.image.version="$VERSION"
 COPY --from=build /image/ /
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
-COPY --from=build --chown=65532:65532 /image/data /data
+COPY --from=build --chown=65532:65532 /data /data
 ENV PATH=/usr/local/bin
 USER 65532:65532
 WORKDIR /

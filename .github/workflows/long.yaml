@@ -13,7 +13,7 @@ jobs:
         target: [
           check, simulate, crashes, differential, newest, agreement, fuzz, soak, demo, vulncheck,
           test-quorum, test-consistency, test-checks, test-guarantees, test-shard-histories, test-stories, test-big-move, test-compressed, test-upgrade, test-first-image, test-oldest-kubernetes, test-stores, test-monitoring,
-          test-e2e-backup, test-e2e-plugin, test-e2e-shards, test-e2e-leftovers, test-release, test-cgroup2, test-cgroup2-cluster, test-stranger]
+          test-helm, test-docker, test-kind, test-e2e-backup, test-e2e-plugin, test-e2e-shards, test-e2e-leftovers, test-release, test-cgroup2, test-cgroup2-cluster, test-stranger]
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     steps:
@@ -29,4 +29,6 @@ jobs:
     - uses: mamba-org/setup-micromamba@v2 # linters and peers come built
       with:
         init-shell: none
+    - if: matrix.target == 'test-kind' # the runner has Docker, kind and kubectl
+      run: sudo sysctl fs.inotify.max_user_instances=512
     - run: sudo --preserve-env env "PATH=$PATH" make packages ${{ matrix.target }}

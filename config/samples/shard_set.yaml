@@ -9,4 +9,4 @@ spec:
   template:
     resources:
       limits:
-        memory: 1Gi
+        memory: 256Mi # of each of the nine pods, so that they fit a laptop

@@ -3,6 +3,7 @@ package main
 import (
 	"archive/tar"
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -24,8 +25,9 @@ const user = 65532
 // content is what goes into an image.
 type content struct {
 	programs     []program
-	folders      []string // the user's own, beside /tmp
-	labels       []string // KEY=VALUE
+	files        []program // not executable
+	folders      []string  // the user's own, beside /tmp
+	labels       []string  // KEY=VALUE
 	entrypoint   string
 	architecture string
 }
@@ -97,12 +99,11 @@ func (c content) archive() ([]byte, error) {
 	}
 	a.file("/etc/passwd", 0o644, fmt.Appendf(nil, "root:x:0:0:root:/:/sbin/nologin\nlockstep:x:%d:%d:lockstep:/data:/sbin/nologin\n", user, user))
 	a.file("/etc/group", 0o644, fmt.Appendf(nil, "root:x:0:\nlockstep:x:%d:\n", user))
+	for _, f := range c.files {
+		a.copy(f, 0o644)
+	}
 	for _, p := range c.programs {
-		data, err := os.ReadFile(p.source)
-		if err != nil {
-			return nil, fmt.Errorf("read program: %w", err)
-		}
-		a.file(p.target, 0o755, data)
+		a.copy(p, 0o755)
 	}
 	if a.err == nil {
 		a.err = w.Close()
@@ -132,6 +133,15 @@ func (a *archiver) folder(name string, mode int64, owner int) {
 func (a *archiver) file(name string, mode int64, data []byte) {
 	a.above(name)
 	a.write(&tar.Header{Typeflag: tar.TypeReg, Name: name[1:], Mode: mode, Size: int64(len(data))}, data)
+}
+
+func (a *archiver) copy(p program, mode int64) {
+	data, err := os.ReadFile(p.source)
+	if err != nil {
+		a.err = errors.Join(a.err, err)
+		return
+	}
+	a.file(p.target, mode, data)
 }
 
 // above writes the folders that lead to a name, outermost first.

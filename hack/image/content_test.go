@@ -48,7 +48,7 @@ func TestImageRunsItsProgramWithoutRoot(t *testing.T) {
 }
 
 func TestLayerHasEachFolderBeforeWhatIsInIt(t *testing.T) {
-	image, err := tarball.ImageFromPath(packed(t, "--folder", "/data"), nil)
+	image, err := tarball.ImageFromPath(packed(t, "--folder", "/data", "--file", "hello=/etc/hello"), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,6 +80,7 @@ func TestLayerHasEachFolderBeforeWhatIsInIt(t *testing.T) {
 		owner int
 	}{
 		{"usr/local/bin/hello", 0o755, 0},
+		{"etc/hello", 0o644, 0},
 		{"data/", 0o755, 65532},
 		{"tmp/", 0o1777, 0},
 	} {

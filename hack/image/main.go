@@ -45,6 +45,8 @@ func run(arguments []string) error {
 	flags.StringVar(&c.entrypoint, "entrypoint", "", "the `PROGRAM` that a container runs unless told otherwise")
 	flags.StringVar(&c.architecture, "architecture", runtime.GOARCH, "what the programs are built for")
 	flags.Func("folder", "a `/FOLDER` that the image's user may write (repeatable)", appendTo(&c.folders))
+	var files []string
+	flags.Func("file", "a file that is no program, as `FILE=/PATH/IN/IMAGE` (repeatable)", appendTo(&files))
 	flags.Func("label", "a label as `KEY=VALUE` (repeatable)", appendTo(&c.labels))
 	if err := flags.Parse(arguments); err != nil {
 		return err
@@ -58,14 +60,26 @@ func run(arguments []string) error {
 	case flags.NArg() == 0:
 		return errNoPrograms
 	}
-	for _, argument := range flags.Args() {
-		source, target, found := strings.Cut(argument, "=")
-		if !found || !strings.HasPrefix(target, "/") {
-			return fmt.Errorf("program %q: want FILE=/PATH/IN/IMAGE", argument)
-		}
-		c.programs = append(c.programs, program{source: under(*from, source), target: target})
+	var err error
+	if c.programs, err = placed(*from, flags.Args()); err != nil {
+		return err
+	}
+	if c.files, err = placed(*from, files); err != nil {
+		return err
 	}
 	return write(under(*from, *out), *reference, c)
+}
+
+// placed parses arguments of the form FILE=/PATH/IN/IMAGE.
+func placed(from string, arguments []string) (all []program, _ error) {
+	for _, argument := range arguments {
+		source, target, found := strings.Cut(argument, "=")
+		if !found || !strings.HasPrefix(target, "/") {
+			return nil, fmt.Errorf("argument %q: want FILE=/PATH/IN/IMAGE", argument)
+		}
+		all = append(all, program{source: under(from, source), target: target})
+	}
+	return all, nil
 }
 
 func appendTo(list *[]string) func(string) error {

@@ -23,10 +23,16 @@ use_kind() {
 	provide_helm
 	mkdir -p dist
 	if ! kind get clusters 2>/dev/null | grep -qx "$KIND_NAME"; then
+		check_inotify
 		say "making a kind cluster named $KIND_NAME, with three workers"
 		kind create cluster --name "$KIND_NAME" --kubeconfig "$KIND_KUBECONFIG" --config - <<-'YAML'
 			kind: Cluster
 			apiVersion: kind.x-k8s.io/v1alpha4
+			kubeadmConfigPatches:
+			- | # with kind's 1s, clients may reach a new primary a second later
+			  kind: KubeProxyConfiguration
+			  iptables:
+			    minSyncPeriod: 100ms
 			nodes:
 			- role: control-plane
 			- role: worker
@@ -36,6 +42,14 @@ use_kind() {
 	fi
 	kind get kubeconfig --name "$KIND_NAME" >"$KIND_KUBECONFIG"
 	export KUBECONFIG=$KIND_KUBECONFIG
+}
+
+# check_inotify fails where kind's four nodes could run out of inotify instances, which they share with the machine.
+# Their kube-proxy would then crash with "too many open files". kind's documentation advises 512; Ubuntu has 128.
+check_inotify() {
+	local limit=/proc/sys/fs/inotify/max_user_instances
+	[[ ! -r $limit ]] || (($(<"$limit") >= 512)) ||
+		fail "kind's nodes need more than this machine's $(<"$limit") inotify instances: run 'sudo sysctl fs.inotify.max_user_instances=512', or use CLUSTER=embedded"
 }
 
 need_program() {

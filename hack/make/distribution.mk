@@ -20,6 +20,10 @@ publish: ## Push the image of dist/release, and draft a GitHub release of its fi
 test-release: release lint-release ## Install on the local Kubernetes from the release's files, and from a fresh clone
 	go -C hack/release test -count=1 -v ./...
 
+.PHONY: test-docker
+test-docker: ## The Dockerfile gives the same files and owners as `make image`; needs Docker
+	hack/image/compare
+
 .PHONY: vulncheck
 vulncheck: ## Known vulnerabilities that the programs can reach; OFFLINE=1 takes the advisories from the Go module proxy
 	hack/vulncheck

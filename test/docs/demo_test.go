@@ -11,7 +11,10 @@ import (
 	"time"
 )
 
-var demo = flag.Bool("demo", false, "start the embedded demo, and remove it afterwards")
+var (
+	demo   = flag.Bool("demo", false, "start the embedded demo, and remove it afterwards")
+	onKind = flag.Bool("on-kind", false, "start the demo on kind, and remove it afterwards")
+)
 
 // inTheDemo is what the quick start's first block leaves in its reader's shell.
 const inTheDemo = `
@@ -24,11 +27,19 @@ func TestInTheDemo(t *testing.T) {
 		t.Skip("starts the embedded demo: run make test-demo")
 	}
 	t.Cleanup(func() { shell(t, "make demo-down CLUSTER=embedded") })
-	if !t.Run("the quick start", runQuickStart) {
+	if !t.Run("the quick start", func(t *testing.T) { runQuickStart(t, "The embedded demo") }) {
 		return
 	}
 	t.Run("the samples", runSamples)
 	t.Run("the chart for clusters", runClusterChart)
+}
+
+func TestTheQuickStartOnKind(t *testing.T) {
+	if !*onKind {
+		t.Skip("needs Docker and kind: run make test-kind")
+	}
+	t.Cleanup(func() { shell(t, "make demo-down CLUSTER=kind") })
+	runQuickStart(t, "kind")
 }
 
 // shell runs a script in the repository's root. Each line that a comment "# prints LINE" promises has to be
@@ -57,12 +68,20 @@ func shell(t *testing.T, script string) {
 	}
 }
 
-// runQuickStart runs the page's console blocks in one shell. Those for other places than the demo are marked as sh.
-func runQuickStart(t *testing.T) {
+// runQuickStart runs the page in one shell: the block below the heading of one way to start, and the console blocks after all ways.
+func runQuickStart(t *testing.T, way string) {
 	// The page waits in a loop, which has to end here if it waits in vain.
 	script := "naps=0; sleep() { ((++naps < 300)) || exit; command sleep \"$@\"; }\n"
-	for _, block := range regexp.MustCompile("(?s)```console\n(.*?)```").FindAllSubmatch(read(t, repository, "docs/quickstart.md"), -1) {
-		script += string(block[1])
+	ways, steps, _ := strings.Cut(string(read(t, repository, "docs/quickstart.md")), "\n## Create a cluster\n")
+	_, start, _ := strings.Cut(ways, "\n### "+way+"\n")
+	console := regexp.MustCompile("(?s)```console\n(.*?)```")
+	first := console.FindStringSubmatch(start)
+	if first == nil {
+		t.Fatalf("the page has no commands below the heading %q", way)
+	}
+	script += first[1]
+	for _, block := range console.FindAllStringSubmatch(steps, -1) {
+		script += block[1]
 	}
 	if !strings.Contains(script, "# prints") {
 		t.Fatal("the page promises no output; has its form changed?")
