@@ -1,5 +1,5 @@
 // Command lockstep-archiver backs a server up continuously to an object store, and
-// restores it to any point in time. See docs/archiver.md.
+// restores it to any point in time. See docs/reference/archiver.md.
 package main
 
 import (

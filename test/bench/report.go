@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"text/tabwriter"
 )
@@ -49,8 +50,25 @@ type section struct {
 	rows  []row
 }
 
+const (
+	aheadOrEqual = "Lockstep is ahead or equal"
+	// mostRowsAhead is how many of those rows a page lists. Nobody reads more, so a summary stands for them.
+	mostRowsAhead = 50
+)
+
+func (s section) summary() string {
+	var ratios []float64
+	for _, row := range s.rows {
+		ratios = append(ratios, row.ratio)
+	}
+	slices.Sort(ratios)
+	n := len(ratios)
+	return fmt.Sprintf("In %d more rows the ratio is between %.2f and %.2f, with a median of %.2f and the middle half between %.2f and %.2f. "+
+		"The benchmark prints them all.", n, ratios[0], ratios[n-1], ratios[n/2], ratios[n/4], ratios[3*n/4])
+}
+
 func (r *report) sections() []section {
-	all := []section{{title: "Another server is ahead"}, {title: "Lockstep is ahead or equal"}, {title: "Lockstep against itself"}, {title: "Lockstep alone"}}
+	all := []section{{title: "Another server is ahead"}, {title: aheadOrEqual}, {title: "Lockstep against itself"}, {title: "Lockstep alone"}}
 	for _, row := range r.rows {
 		at := 1
 		switch {
@@ -101,6 +119,10 @@ func (r *report) markdown(title string) string {
 	fmt.Fprintf(&b, "# %s\n\nMeasured by `make bench`: %s\n\n%s\n", title, r.machine, aboutRatios)
 	for _, s := range r.sections() {
 		if len(s.rows) == 0 {
+			continue
+		}
+		if s.title == aheadOrEqual && len(s.rows) > mostRowsAhead {
+			fmt.Fprintf(&b, "\n## %s\n\n%s\n", s.title, s.summary())
 			continue
 		}
 		fmt.Fprintf(&b, "\n## %s\n\n| %s |\n|%s\n", s.title, strings.Join(columns, " | "), strings.Repeat("---|", len(columns)))

@@ -2,7 +2,7 @@
 //
 // The operator, kube-apiserver and etcd are the real programs. Nodes are simulated by internal/rig/kubelet, and servers by stand-ins
 // (standin.go), except those of the one cluster whose own cost is measured (server.go). Everything runs in a network
-// namespace of its own. docs/fleet.md explains the figures.
+// namespace of its own. docs/reference/benchmarks-fleet.md explains the figures.
 package main
 
 import (
