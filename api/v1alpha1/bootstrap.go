@@ -144,7 +144,7 @@ const (
 
 // BootstrapStatus is how far a cluster is with moving in.
 type BootstrapStatus struct {
-	// phase is Following or Done. A decision.
+	// phase is Following or Done. Operator state.
 	Phase BootstrapPhase `json:"phase"`
 	// from is the server that the data comes from, as host:port.
 	// +optional

@@ -72,7 +72,7 @@ type ConsistencyStatus struct {
 	// request answers the annotation lockstep.dev/verify.
 	// +optional
 	Request *CheckRequestStatus `json:"request,omitempty"`
-	// repairs are the replicas whose data was found to be wrong. A decision.
+	// repairs are the replicas whose data was found to be wrong. Operator state.
 	// +listType=atomic
 	// +optional
 	Repairs []ReplicaRepair `json:"repairs,omitempty"`

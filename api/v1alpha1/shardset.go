@@ -25,7 +25,7 @@ type LockstepShardSet struct {
 	// spec is what you want.
 	Spec LockstepShardSetSpec `json:"spec"`
 
-	// status is what the operator has decided and seen. A field that is marked "A decision." is state that
+	// status is what the operator has decided and seen. A field that is marked "Operator state" is one that
 	// the operator has stored and relies on. The other fields only report what it has observed.
 	// +structType=atomic
 	// +kubebuilder:default={}

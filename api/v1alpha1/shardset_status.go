@@ -59,27 +59,27 @@ type LockstepShardSetStatus struct {
 	// selector selects one pod of each shard, its primary, so that an autoscaler counts shards.
 	// +optional
 	Selector string `json:"selector,omitempty"`
-	// shards are the clusters of the set: those with slots first, then by age. A decision.
+	// shards are the clusters of the set: those with slots first, then by age. Operator state.
 	// +listType=atomic
 	// +optional
 	Shards []ShardStatus `json:"shards,omitempty"`
-	// restored are the shards that began with the volumes or archives of an earlier set. A decision.
+	// restored are the shards that began with the volumes or archives of an earlier set. Operator state.
 	// +listType=atomic
 	// +optional
 	Restored []string `json:"restored,omitempty"`
-	// recovery says which archives those shards began with. A decision.
+	// recovery says which archives those shards began with. Operator state.
 	// +optional
 	Recovery *SetRecovery `json:"recovery,omitempty"`
-	// nextOrdinal ends the name of the next shard. A decision.
+	// nextOrdinal ends the name of the next shard. Operator state.
 	// +optional
 	NextOrdinal int32 `json:"nextOrdinal,omitempty"`
-	// lastMove is the highest ID of a move or an assignment so far. A decision.
+	// lastMove is the highest ID of a move or an assignment so far. Operator state.
 	// +optional
 	LastMove int64 `json:"lastMove,omitempty"`
-	// move is the one under way. A decision.
+	// move is the one under way. Operator state.
 	// +optional
 	Move *SlotMove `json:"move,omitempty"`
-	// retry delays the next move, since the last one has failed. A decision.
+	// retry delays the next move, since the last one has failed. Operator state.
 	// +optional
 	Retry *MoveRetry `json:"retry,omitempty"`
 	// lastLoss reports the last time that a shard lost the data of slots.

@@ -52,7 +52,7 @@ type LockstepCluster struct {
 	// fields: that list was as large as all the rest, and every step of a failover waited for its checks.
 	// Without the default, Helm and Flux would take a cluster that the operator has not seen yet for a finished one.
 
-	// status is what the operator has decided and seen. A field that is marked "A decision." is state that
+	// status is what the operator has decided and seen. A field that is marked "Operator state" is one that
 	// the operator has stored and relies on. The other fields only report what it has observed.
 	// +structType=atomic
 	// +kubebuilder:default={}

@@ -60,7 +60,7 @@ const (
 
 // StandbyStatus is how far a standby is behind; after a promotion, how far it was.
 type StandbyStatus struct {
-	// phase is Waiting, Following or Promoted. A decision.
+	// phase is Waiting, Following or Promoted. Operator state.
 	Phase StandbyPhase `json:"phase"`
 	// source is the cluster that is followed, as host:port.
 	Source string `json:"source"`

@@ -13,7 +13,7 @@ type LockstepClusterStatus struct {
 
 	// operator is the installation of the operator that looks after the cluster, as
 	// NAMESPACE/NAME of its lock. Other installations leave the cluster alone until
-	// this one has been silent for three minutes. A decision.
+	// this one has been silent for three minutes. Operator state.
 	// +optional
 	Operator string `json:"operator,omitempty"`
 
@@ -28,39 +28,39 @@ type LockstepClusterStatus struct {
 	Phase Phase `json:"phase,omitempty"`
 
 	// epoch is the highest epoch that was decided for this cluster. It only
-	// grows; 0 means that there has been no election yet. A decision.
+	// grows; 0 means that there has been no election yet. Operator state.
 	// +kubebuilder:validation:Minimum=0
 	// +optional
 	Epoch int64 `json:"epoch,omitempty"`
 
 	// primary is the name of the instance that was committed as the primary of
-	// the epoch; empty while an election is under way. A decision.
+	// the epoch; empty while an election is under way. Operator state.
 	// +optional
 	Primary string `json:"primary,omitempty"`
 
 	// primaryInstanceID is the identity of the primary's data directory. An
 	// instance of the same name with another ID (because its volume was lost)
-	// is not the primary. A decision.
+	// is not the primary. Operator state.
 	// +optional
 	PrimaryInstanceID string `json:"primaryInstanceID,omitempty"`
 
 	// primaryBootID is the process that was committed. When another one answers
 	// from the same data directory, the committed one has ended, and with it the
-	// role. A decision.
+	// role. Operator state.
 	// +optional
 	PrimaryBootID string `json:"primaryBootID,omitempty"`
 
 	// previousReplicationID is the history that the primary has taken over, through
 	// byte number previousValidThrough. An instance that has not yet learned the
 	// primary's own history may take over if its data belongs to this one and ends
-	// no later. A decision.
+	// no later. Operator state.
 	// +optional
 	PreviousReplicationID string `json:"previousReplicationID,omitempty"`
 	// previousValidThrough is where the primary took over, in bytes of the stream.
 	// +optional
 	PreviousValidThrough *int64 `json:"previousValidThrough,omitempty"`
 
-	// access is who may connect to the instances. A decision.
+	// access is who may connect to the instances. Operator state.
 	// +optional
 	Access AccessMode `json:"access,omitempty"`
 
@@ -68,7 +68,7 @@ type LockstepClusterStatus struct {
 	// lease alive and revokes it. It changes by one instance at a time. The primary
 	// learns of an addition before it is stored here, and of a removal after: so
 	// this list is never the longer one, and a majority computed from it is never
-	// too large. A decision.
+	// too large. Operator state.
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=9
 	// +optional
@@ -77,24 +77,24 @@ type LockstepClusterStatus struct {
 	// syncReplicas is how many voters besides the primary hold each acknowledged write. An
 	// election that lacks more voters than that could lose one. It is never more than the
 	// primary keeps to: the primary learns of a larger number before it is stored here, of a
-	// smaller one after. 0: nothing is promised. A decision.
+	// smaller one after. 0: nothing is promised. Operator state.
 	// +optional
 	SyncReplicas int32 `json:"syncReplicas,omitempty"`
 
 	// leaseMillis is the longest lease that the primary can have, in milliseconds. The
 	// primary learns of a longer one after it is stored here, of a shorter one before. So an
 	// operator that cannot reach the primary knows how long to wait, whatever has become of the
-	// spec since. Absent when an older operator has chosen the primary. A decision.
+	// spec since. Absent when an older operator has chosen the primary. Operator state.
 	// +optional
 	LeaseMillis int64 `json:"leaseMillis,omitempty"`
 
 	// slotFloor is the last record of a shard's slot ledger that its set has relied on. An instance
-	// that lacks it is not elected, or serves no slot. With -1 all lack it. A decision.
+	// that lacks it is not elected, or serves no slot. With -1 all lack it. Operator state.
 	// +optional
 	SlotFloor int64 `json:"slotFloor,omitempty"`
 
 	// failover is the change of primary under way; absent when there is none. An
-	// operator that takes over continues from it. A decision.
+	// operator that takes over continues from it. Operator state.
 	// +optional
 	Failover *FailoverProgress `json:"failover,omitempty"`
 
@@ -104,17 +104,17 @@ type LockstepClusterStatus struct {
 
 	// replicationID is the replication ID of the primary, 40 hex digits; empty from
 	// the commitment of a primary until it has begun its own history. Replicas
-	// learn of the primary only after this is stored. A decision.
+	// learn of the primary only after this is stored. Operator state.
 	// +optional
 	ReplicationID string `json:"replicationID,omitempty"`
 
 	// ancestors are the last histories before replicationID, oldest first. Standbys tell by them
-	// whether this cluster has failed over or has gone back to older data. A decision.
+	// whether this cluster has failed over or has gone back to older data. Operator state.
 	// +listType=atomic
 	// +optional
 	Ancestors []Ancestor `json:"ancestors,omitempty"`
 
-	// recovery is the last restore from an archive, or the last loss of all data. A decision
+	// recovery is the last restore from an archive, or the last loss of all data. Operator state
 	// while its phase is Restoring.
 	// +optional
 	Recovery *RecoveryStatus `json:"recovery,omitempty"`
@@ -136,25 +136,25 @@ type LockstepClusterStatus struct {
 	Consistency *ConsistencyStatus `json:"consistency,omitempty"`
 
 	// accepted is what the operator last found valid. While the spec has a mistake, a lost
-	// pod is created from this. A decision.
+	// pod is created from this. Operator state.
 	// +optional
 	Accepted *AcceptedSpec `json:"accepted,omitempty"`
 
-	// backlog is what the operator has grown the backlog to. A decision.
+	// backlog is what the operator has grown the backlog to. Operator state.
 	// +optional
 	Backlog GrownBacklog `json:"backlog,omitzero"`
 
 	// hibernated is true from the beginning of a hibernation until the last primary is back.
-	// No primary is elected meanwhile. A decision.
+	// No primary is elected meanwhile. Operator state.
 	// +optional
 	Hibernated bool `json:"hibernated,omitempty"`
 
 	// imageWithoutAOF is an image whose server was found to have no append-only file.
-	// Instances that run it keep snapshots instead. A decision.
+	// Instances that run it keep snapshots instead. Operator state.
 	// +optional
 	ImageWithoutAOF string `json:"imageWithoutAOF,omitempty"`
 
-	// memoryPlan is the one in force. A cluster that Lockstep 0.2 or earlier has created has none, and is Buffered. A decision.
+	// memoryPlan is the one in force. A cluster that Lockstep 0.2 or earlier has created has none, and is Buffered. Operator state.
 	// +optional
 	MemoryPlan MemoryPlan `json:"memoryPlan,omitempty"`
 

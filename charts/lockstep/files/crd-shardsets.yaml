@@ -2149,7 +2149,7 @@ spec:
           status:
             default: {}
             description: |-
-              status is what the operator has decided and seen. A field that is marked "A decision." is state that
+              status is what the operator has decided and seen. A field that is marked "Operator state" is one that
               the operator has stored and relies on. The other fields only report what it has observed.
             properties:
               conditions:
@@ -2246,11 +2246,11 @@ spec:
                 type: object
               lastMove:
                 description: lastMove is the highest ID of a move or an assignment
-                  so far. A decision.
+                  so far. Operator state.
                 format: int64
                 type: integer
               move:
-                description: move is the one under way. A decision.
+                description: move is the one under way. Operator state.
                 properties:
                   error:
                     description: error is why the move is being undone.
@@ -2306,7 +2306,8 @@ spec:
                 - toEpoch
                 type: object
               nextOrdinal:
-                description: nextOrdinal ends the name of the next shard. A decision.
+                description: nextOrdinal ends the name of the next shard. Operator
+                  state.
                 format: int32
                 maximum: 2147483647
                 minimum: -2147483648
@@ -2367,7 +2368,7 @@ spec:
                 type: integer
               recovery:
                 description: recovery says which archives those shards began with.
-                  A decision.
+                  Operator state.
                 properties:
                   backup:
                     description: backup is the named backup to which each is restored.
@@ -2400,14 +2401,14 @@ spec:
                 type: object
               restored:
                 description: restored are the shards that began with the volumes or
-                  archives of an earlier set. A decision.
+                  archives of an earlier set. Operator state.
                 items:
                   type: string
                 type: array
                 x-kubernetes-list-type: atomic
               retry:
                 description: retry delays the next move, since the last one has failed.
-                  A decision.
+                  Operator state.
                 properties:
                   at:
                     description: at is the earliest time for the next move.
@@ -2434,7 +2435,7 @@ spec:
                 type: string
               shards:
                 description: 'shards are the clusters of the set: those with slots
-                  first, then by age. A decision.'
+                  first, then by age. Operator state.'
                 items:
                   description: ShardStatus is one cluster of a set.
                   properties:

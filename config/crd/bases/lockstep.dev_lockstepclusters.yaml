@@ -3558,13 +3558,13 @@ spec:
           status:
             default: {}
             description: |-
-              status is what the operator has decided and seen. A field that is marked "A decision." is state that
+              status is what the operator has decided and seen. A field that is marked "Operator state" is one that
               the operator has stored and relies on. The other fields only report what it has observed.
             properties:
               accepted:
                 description: |-
                   accepted is what the operator last found valid. While the spec has a mistake, a lost
-                  pod is created from this. A decision.
+                  pod is created from this. Operator state.
                 properties:
                   config:
                     additionalProperties:
@@ -3634,12 +3634,13 @@ spec:
                     type: object
                 type: object
               access:
-                description: access is who may connect to the instances. A decision.
+                description: access is who may connect to the instances. Operator
+                  state.
                 type: string
               ancestors:
                 description: |-
                   ancestors are the last histories before replicationID, oldest first. Standbys tell by them
-                  whether this cluster has failed over or has gone back to older data. A decision.
+                  whether this cluster has failed over or has gone back to older data. Operator state.
                 items:
                   description: Ancestor is an earlier history of the cluster's data.
                   properties:
@@ -3664,7 +3665,7 @@ spec:
                 x-kubernetes-list-type: atomic
               backlog:
                 description: backlog is what the operator has grown the backlog to.
-                  A decision.
+                  Operator state.
                 properties:
                   diskBytes:
                     description: diskBytes stands in for spec.replication.backlog.disk.
@@ -3777,7 +3778,7 @@ spec:
                       when the phase is Done.
                     type: string
                   phase:
-                    description: phase is Following or Done. A decision.
+                    description: phase is Following or Done. Operator state.
                     type: string
                   remark:
                     description: |-
@@ -3938,7 +3939,7 @@ spec:
                     type: object
                   repairs:
                     description: repairs are the replicas whose data was found to
-                      be wrong. A decision.
+                      be wrong. Operator state.
                     items:
                       description: ReplicaRepair is a replica whose data differed
                         from that of the primary and a majority in two checks in a
@@ -4072,14 +4073,14 @@ spec:
               epoch:
                 description: |-
                   epoch is the highest epoch that was decided for this cluster. It only
-                  grows; 0 means that there has been no election yet. A decision.
+                  grows; 0 means that there has been no election yet. Operator state.
                 format: int64
                 minimum: 0
                 type: integer
               failover:
                 description: |-
                   failover is the change of primary under way; absent when there is none. An
-                  operator that takes over continues from it. A decision.
+                  operator that takes over continues from it. Operator state.
                 properties:
                   acknowledgedWritesKept:
                     description: 'acknowledgedWritesKept: the candidate holds every
@@ -4223,12 +4224,12 @@ spec:
               hibernated:
                 description: |-
                   hibernated is true from the beginning of a hibernation until the last primary is back.
-                  No primary is elected meanwhile. A decision.
+                  No primary is elected meanwhile. Operator state.
                 type: boolean
               imageWithoutAOF:
                 description: |-
                   imageWithoutAOF is an image whose server was found to have no append-only file.
-                  Instances that run it keep snapshots instead. A decision.
+                  Instances that run it keep snapshots instead. Operator state.
                 type: string
               instances:
                 description: instances is the number of instances that exist.
@@ -4349,7 +4350,7 @@ spec:
                   leaseMillis is the longest lease that the primary can have, in milliseconds. The
                   primary learns of a longer one after it is stored here, of a shorter one before. So an
                   operator that cannot reach the primary knows how long to wait, whatever has become of the
-                  spec since. Absent when an older operator has chosen the primary. A decision.
+                  spec since. Absent when an older operator has chosen the primary. Operator state.
                 format: int64
                 type: integer
               members:
@@ -4423,7 +4424,7 @@ spec:
                 x-kubernetes-list-type: map
               memoryPlan:
                 description: memoryPlan is the one in force. A cluster that Lockstep
-                  0.2 or earlier has created has none, and is Buffered. A decision.
+                  0.2 or earlier has created has none, and is Buffered. Operator state.
                 enum:
                 - Dense
                 - Buffered
@@ -4439,7 +4440,7 @@ spec:
                 description: |-
                   operator is the installation of the operator that looks after the cluster, as
                   NAMESPACE/NAME of its lock. Other installations leave the cluster alone until
-                  this one has been silent for three minutes. A decision.
+                  this one has been silent for three minutes. Operator state.
                 type: string
               operatorSeenAt:
                 description: |-
@@ -4458,7 +4459,7 @@ spec:
                   previousReplicationID is the history that the primary has taken over, through
                   byte number previousValidThrough. An instance that has not yet learned the
                   primary's own history may take over if its data belongs to this one and ends
-                  no later. A decision.
+                  no later. Operator state.
                 type: string
               previousValidThrough:
                 description: previousValidThrough is where the primary took over,
@@ -4468,19 +4469,19 @@ spec:
               primary:
                 description: |-
                   primary is the name of the instance that was committed as the primary of
-                  the epoch; empty while an election is under way. A decision.
+                  the epoch; empty while an election is under way. Operator state.
                 type: string
               primaryBootID:
                 description: |-
                   primaryBootID is the process that was committed. When another one answers
                   from the same data directory, the committed one has ended, and with it the
-                  role. A decision.
+                  role. Operator state.
                 type: string
               primaryInstanceID:
                 description: |-
                   primaryInstanceID is the identity of the primary's data directory. An
                   instance of the same name with another ID (because its volume was lost)
-                  is not the primary. A decision.
+                  is not the primary. Operator state.
                 type: string
               problems:
                 description: problems has the deadlines after which problems that
@@ -4530,7 +4531,7 @@ spec:
                 type: integer
               recovery:
                 description: |-
-                  recovery is the last restore from an archive, or the last loss of all data. A decision
+                  recovery is the last restore from an archive, or the last loss of all data. Operator state
                   while its phase is Restoring.
                 properties:
                   archive:
@@ -4597,7 +4598,7 @@ spec:
                 description: |-
                   replicationID is the replication ID of the primary, 40 hex digits; empty from
                   the commitment of a primary until it has begun its own history. Replicas
-                  learn of the primary only after this is stored. A decision.
+                  learn of the primary only after this is stored. Operator state.
                 type: string
               selector:
                 description: |-
@@ -4607,7 +4608,7 @@ spec:
               slotFloor:
                 description: |-
                   slotFloor is the last record of a shard's slot ledger that its set has relied on. An instance
-                  that lacks it is not elected, or serves no slot. With -1 all lack it. A decision.
+                  that lacks it is not elected, or serves no slot. With -1 all lack it. Operator state.
                 format: int64
                 type: integer
               standby:
@@ -4635,7 +4636,8 @@ spec:
                       it has lost.
                     type: string
                   phase:
-                    description: phase is Waiting, Following or Promoted. A decision.
+                    description: phase is Waiting, Following or Promoted. Operator
+                      state.
                     type: string
                   promotion:
                     description: 'promotion is how the cluster was promoted: Planned
@@ -4653,7 +4655,7 @@ spec:
                   syncReplicas is how many voters besides the primary hold each acknowledged write. An
                   election that lacks more voters than that could lose one. It is never more than the
                   primary keeps to: the primary learns of a larger number before it is stored here, of a
-                  smaller one after. 0: nothing is promised. A decision.
+                  smaller one after. 0: nothing is promised. Operator state.
                 format: int32
                 maximum: 2147483647
                 minimum: -2147483648
@@ -4667,7 +4669,7 @@ spec:
                   lease alive and revokes it. It changes by one instance at a time. The primary
                   learns of an addition before it is stored here, and of a removal after: so
                   this list is never the longer one, and a majority computed from it is never
-                  too large. A decision.
+                  too large. Operator state.
                 items:
                   type: string
                 maxItems: 9
