@@ -63,12 +63,15 @@ func (s section) summary() string {
 	}
 	slices.Sort(ratios)
 	n := len(ratios)
-	return fmt.Sprintf("In %d more rows the ratio is between %.2f and %.2f, with a median of %.2f and the middle half between %.2f and %.2f. "+
-		"The benchmark prints them all.", n, ratios[0], ratios[n-1], ratios[n/2], ratios[n/4], ratios[3*n/4])
+	return fmt.Sprintf("In %d more rows the ratio is between %.2f and %.2f, with a median of %.2f "+
+		"and the middle half between %.2f and %.2f. The benchmark prints them all.",
+		n, ratios[0], ratios[n-1], ratios[n/2], ratios[n/4], ratios[3*n/4])
 }
 
 func (r *report) sections() []section {
-	all := []section{{title: "Another server is ahead"}, {title: aheadOrEqual}, {title: "Lockstep against itself"}, {title: "Lockstep alone"}}
+	all := []section{
+		{title: "Another server is ahead"}, {title: aheadOrEqual}, {title: "Lockstep against itself"}, {title: "Lockstep alone"},
+	}
 	for _, row := range r.rows {
 		at := 1
 		switch {
