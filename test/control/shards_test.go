@@ -187,7 +187,7 @@ func TestASetThatIsFullScalesOutTwice(t *testing.T) {
 			s.home.succeeds(err)
 			keys = append(keys, key)
 		}
-		s.says(v1alpha1.ConditionReady, v1alpha1.ReasonWaiting, "is not ready")
+		s.says(v1alpha1.ConditionStalled, v1alpha1.ReasonShardStalled, "add shards")
 		s.scale(shards)
 		s.balanced()
 	}
