@@ -88,6 +88,9 @@ func (s *Server) originFollows(change commit.RoleChange) {
 		return s.repl.AsCopy(s.keyspace.Len() == 0 && s.functions.Libraries() == 0)
 	}}
 	s.managed.origin, s.repl.Guard = f, &f.guard
+	if o.WithinMaxmemory {
+		s.boundOrigin(ctx, f)
+	}
 	if o.Standby != nil {
 		f.guard.Discard = o.Standby.Discard
 		s.log.Noticef("Standby of %s", o.Address())

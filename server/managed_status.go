@@ -196,7 +196,7 @@ func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
 	if declared := s.managed.declared; declared != nil {
 		st.Config = declared.State(s.config)
 	}
-	st.Memory = &instance.Memory{UsedBytes: int64(s.keyspace.Entries()), MaxBytes: s.config.Maxmemory, EvictedKeys: s.eviction.Evicted()}
+	st.Memory = &instance.Memory{UsedBytes: s.eviction.Used(), MaxBytes: s.config.Maxmemory, EvictedKeys: s.eviction.Evicted()}
 	st.HighestDatabase = s.keyspace.Databases() - 1
 	for st.HighestDatabase > 0 && s.keyspace.DB(st.HighestDatabase).Len() == 0 {
 		st.HighestDatabase--
@@ -207,6 +207,7 @@ func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
 	if f := s.managed.origin; f != nil {
 		state := f.state
 		state.Refusal = f.guard.Refusal()
+		state.SourceBytes, state.SourceTooLarge = f.guard.Room.SourceBytes(), f.guard.Room.Lack() != nil
 		state.AwaitsLog = s.aof.On() && st.Log == nil
 		if f.settings.Standby != nil {
 			state.Standby = s.standbyState(f)

@@ -56,7 +56,7 @@ type Drift struct {
 
 // Memory is how much the data set takes and may take, in bytes.
 type Memory struct {
-	UsedBytes   int64 `json:"usedBytes"`
+	UsedBytes   int64 `json:"usedBytes"`             // what counts against maxmemory; before 0.5.0, without the tables
 	MaxBytes    int64 `json:"maxBytes"`              // maxmemory; 0: there is no limit
 	EvictedKeys int64 `json:"evictedKeys,omitempty"` // as in INFO stats
 }

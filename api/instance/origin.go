@@ -20,6 +20,9 @@ type Origin struct {
 	Discard string `json:"discard,omitempty"`
 	// Standby is nil for a migration. Only a server with Status.KnowsStandby obeys it.
 	Standby *StandbyTerms `json:"standby,omitempty"`
+	// WithinMaxmemory keeps the link down while the Origin has more data than maxmemory, which a follower would otherwise
+	// ignore until it is OOM-killed. Servers before 0.5.0 do not obey it.
+	WithinMaxmemory bool `json:"withinMaxmemory,omitempty"`
 }
 
 // OriginTLS says how to encrypt the links to an Origin.
@@ -52,6 +55,10 @@ type OriginState struct {
 	Refusal string `json:"refusal,omitempty"`
 	// LoginRefused: the Origin refuses the password. A link that was made earlier may still work.
 	LoginRefused bool `json:"loginRefused,omitempty"`
+	// SourceBytes is how much memory the Origin's data takes there; 0 while that is not known, and without
+	// Origin.WithinMaxmemory. SourceTooLarge: the link is down for that reason.
+	SourceBytes    int64 `json:"sourceBytes,omitempty"`
+	SourceTooLarge bool  `json:"sourceTooLarge,omitempty"`
 	// Standby is zero without Origin.Standby.
 	Standby StandbyState `json:"standby,omitzero"`
 }

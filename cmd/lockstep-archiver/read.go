@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strconv"
 
 	"github.com/spf13/cobra"
 
@@ -20,6 +21,7 @@ func runAsJob(cmd *cobra.Command, job func(args []string) (control.Result, error
 		result, failure := job(args)
 		if failure != nil {
 			result = control.Result{Outcome: restore.OutcomeOf(failure), Message: failure.Error(), Keys: result.Keys}
+			result.MemoryBytes = restore.MemoryNeeded(failure)
 		}
 		if *asJSON {
 			failure = errors.Join(failure, json.NewEncoder(cmd.OutOrStdout()).Encode(result))
@@ -64,6 +66,12 @@ func newRestoreCommand() *cobra.Command {
 				return control.Result{}, errors.New("--displace needs --in-place")
 			}
 			to.Displace = staleOffset
+		}
+		if text := os.Getenv(control.EnvMaxMemory); text != "" {
+			var err error
+			if to.MaxMemory, err = strconv.ParseInt(text, 10, 64); err != nil || to.MaxMemory < 0 {
+				return control.Result{}, fmt.Errorf("%s is %q: want a number of bytes", control.EnvMaxMemory, text)
+			}
 		}
 		if result, done := to.Restored(); done {
 			return result, nil

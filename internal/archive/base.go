@@ -24,6 +24,8 @@ type Manifest struct {
 	Bytes int64  `json:"bytes"`
 	Keys  int64  `json:"keys"`
 	DB    int    `json:"db"` // that the stream has selected at the base's offset
+	// MemoryBytes is how much memory the data took at its source; 0 when that is not known.
+	MemoryBytes int64 `json:"memoryBytes,omitempty"`
 	// Ledger is that of a shard's snapshot.
 	Ledger string `json:"ledger,omitempty"`
 	Provenance

@@ -33,6 +33,8 @@ type statusGist struct {
 	replicas, online, acking int
 	slowLinks                int
 	standbyLags              bool
+	sourceFill               int64 // sixteenths of maxmemory that the data of a standby's or a migration's source would take
+	sourceTooLarge           bool
 	leaseMembers             int
 	leaseMillis              int64
 	stalled                  bool
@@ -81,6 +83,10 @@ func gist(st *instance.Status, silence time.Duration) statusGist {
 	}
 	if st.Origin != nil {
 		g.standbyLags = decide.Lags(st.Origin.Standby)
+		g.sourceTooLarge = st.Origin.SourceTooLarge
+		if m := st.Memory; m != nil && m.MaxBytes > 0 {
+			g.sourceFill = min(16*st.Origin.SourceBytes/m.MaxBytes, 15)
+		}
 	}
 	if st.Config != nil {
 		g.backlog = decide.PressureOn(st)

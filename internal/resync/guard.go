@@ -15,6 +15,7 @@ import (
 type Guard struct {
 	Own     func() lineage.Copy
 	Discard string // a replication ID whose data a person has given up
+	Room    *Room  // nil: data of any size is admitted
 
 	source lineage.History // as the source has last described it
 	state  state
@@ -40,6 +41,9 @@ func (g *Guard) Note(source lineage.History) {
 
 // Admit returns an error unless a snapshot at this position may replace the data.
 func (g *Guard) Admit(id string, offset int64) error {
+	if err := g.Room.admit(); err != nil {
+		return fmt.Errorf("its full resync has to wait, because %w", err)
+	}
 	offered := lineage.History{ID: id, Offset: offset}
 	if g.source.ID == id {
 		offered.Ancestors = g.source.Ancestors
@@ -52,7 +56,7 @@ func (g *Guard) Admit(id string, offset int64) error {
 }
 
 // Holds reports whether another attempt would be refused as well. Each one costs the source a snapshot.
-func (g *Guard) Holds() bool { return g.state != watching }
+func (g *Guard) Holds() bool { return g.state != watching || g.Room.holds() }
 
 // Refusal says why a person has to decide; empty when nobody has to.
 func (g *Guard) Refusal() string {

@@ -169,6 +169,9 @@ func (a *Archiver) storeBase(ctx context.Context, l *link, base archive.Base, jo
 	}
 	m := archive.Manifest{Name: request.Name, UID: request.UID, Parts: parts.count, Bytes: parts.bytes, Keys: contents.Keys, DB: contents.Position.DB,
 		Ledger: contents.Ledger, Provenance: provenance}
+	if l.info != nil {
+		m.MemoryBytes = l.info.MemoryBytes
+	}
 	if err := a.retryStore(ctx, func() error { return a.Archive.WriteManifest(ctx, base, m) }); err != nil {
 		return err
 	}

@@ -49,6 +49,10 @@ const NewestHistory = "newest"
 // EnvNamespace is the default of FlagNamespace. Unlike the flag, an older archiver ignores it.
 const EnvNamespace = "LOCKSTEP_ARCHIVE_NAMESPACE"
 
+// EnvMaxMemory has restore end with NeedsMemory, before it downloads anything, if the data would need more memory than
+// so many bytes. It is no flag, so that an older archiver ignores it.
+const EnvMaxMemory = "LOCKSTEP_RESTORE_MAXMEMORY"
+
 // Flags of run.
 const (
 	FlagInterval  = "interval"  // Go duration: how long a write waits for its upload

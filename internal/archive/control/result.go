@@ -26,9 +26,10 @@ const (
 	TargetUnreachable Outcome = "TargetUnreachable" // the message names the nearest targets
 	Damaged           Outcome = "Damaged"           // the message names the object
 	DigestMismatch    Outcome = "DigestMismatch"
-	HoldsData         Outcome = "HoldsData" // the directory has other data
-	OneShard          Outcome = "OneShard"  // the archive is a part of a set
-	Failed            Outcome = "Failed"    // anything else
+	HoldsData         Outcome = "HoldsData"   // the directory has other data
+	OneShard          Outcome = "OneShard"    // the archive is a part of a set
+	NeedsMemory       Outcome = "NeedsMemory" // the data would not fit EnvMaxMemory; nothing was downloaded
+	Failed            Outcome = "Failed"      // anything else
 )
 
 // Succeeded reports whether the job did its work.
@@ -53,6 +54,8 @@ type Result struct {
 	Flush    *Flush     `json:"flush,omitempty"` // that FlagBeforeFlush has chosen
 	Keys     *KeyCounts `json:"keys,omitempty"`  // of restore-keys
 	Plan     *Plan      `json:"plan,omitempty"`
+	// MemoryBytes is about how much memory the data needs, with the outcome NeedsMemory.
+	MemoryBytes int64 `json:"memoryBytes,omitempty"`
 	// Warnings say what was passed over: damage, other flushes, histories and archives.
 	Warnings []string `json:"warnings,omitempty"`
 }

@@ -59,6 +59,9 @@ func OutcomeOf(err error) control.Outcome {
 	if r, ok := errors.AsType[*refusal](err); ok {
 		return r.outcome
 	}
+	if MemoryNeeded(err) > 0 {
+		return control.NeedsMemory
+	}
 	if archive.IsDamage(err) {
 		return control.Damaged
 	}

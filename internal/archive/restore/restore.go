@@ -33,6 +33,7 @@ type Destination struct {
 	RDB        bool   // write a snapshot instead of an AOF
 	AllowEmpty bool   // a location without a backup is no error
 	Displace   *int64 // see control.FlagDisplace; nil: data in Dir stays where it is
+	MaxMemory  int64  // see control.EnvMaxMemory; 0: there is no limit
 }
 
 type receipt struct {
@@ -84,9 +85,13 @@ func (l Location) Restore(ctx context.Context, target Target, d Destination) (co
 	if err == nil && l.ShardOf == "" && !p.keepsID {
 		err = p.checkUnsharded(ctx)
 	}
+	keeps := err == nil && displaces && d.holdsData() && p.end.Offset <= *d.Displace
+	if err == nil && !keeps {
+		err = p.checkMemory(ctx, d.MaxMemory)
+	}
 	untouched := err != nil && ctx.Err() == nil && absent != nil
 	switch {
-	case err == nil && displaces && d.holdsData() && p.end.Offset <= *d.Displace:
+	case keeps:
 		result = control.Result{Outcome: control.Kept, Message: "the data directory holds as much as the archive, so nothing was restored"}
 	case err == nil:
 		result, err = d.fill(ctx, p)

@@ -83,6 +83,9 @@ func (v *Evictor) Exhausted() bool {
 	return v.host.Config().Maxmemory > 0 && v.Excess() > 0 && (v.policy.none || v.stuck)
 }
 
+// Used is how many bytes count against maxmemory.
+func (v *Evictor) Used() int64 { return v.Excess() + v.host.Config().Maxmemory }
+
 // Evicted is the number of keys removed.
 func (v *Evictor) Evicted() int64 { return v.evicted }
 

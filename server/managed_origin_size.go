@@ -1,0 +1,32 @@
+package server
+
+import (
+	"context"
+
+	"github.com/lockstep-db/lockstep/internal/resync"
+	"github.com/lockstep-db/lockstep/server/origin"
+)
+
+// boundOrigin keeps the link to the origin down while the origin's data would not fit, until ctx ends. The operator
+// sees the origin's size in the status, and raises maxmemory if it can.
+func (s *Server) boundOrigin(ctx context.Context, f *originFollowed) {
+	room := &resync.Room{MaxMemory: func() int64 { return s.config.Maxmemory }}
+	f.guard.Room = room
+	note := func(bytes int64, reached bool) {
+		if ctx.Err() != nil {
+			return
+		}
+		if !reached {
+			room.NoteUnreachable()
+			return
+		}
+		room.Note(bytes)
+		link := s.repl.Uplink()
+		if lack := room.Lack(); lack != nil && link != nil && (link.Connected() || link.Transfer() != nil) {
+			link.Reconnect(lack)
+		}
+	}
+	s.managed.running.Go(func() {
+		origin.WatchSize(ctx, f.login, func(bytes int64, reached bool) { s.reactor.Post(func() { note(bytes, reached) }) })
+	})
+}
