@@ -56,7 +56,7 @@ func addIndexes(ctx context.Context, caches client.FieldIndexer) error {
 	return nil
 }
 
-// withoutDetails keeps of a node its zone, and whether it is ready and takes pods. The list of the images on it alone has tens of
+// withoutDetails keeps of a node its zone, its size, and whether it is ready and takes pods. The list of the images on it alone has tens of
 // kilobytes.
 func withoutDetails(object any) (any, error) {
 	node, ok := object.(*corev1.Node)
@@ -70,6 +70,6 @@ func withoutDetails(object any) (any, error) {
 	return &corev1.Node{
 		ObjectMeta: metav1.ObjectMeta{Name: node.Name, UID: node.UID, ResourceVersion: node.ResourceVersion, Labels: zone},
 		Spec:       corev1.NodeSpec{Unschedulable: node.Spec.Unschedulable, Taints: node.Spec.Taints},
-		Status:     corev1.NodeStatus{Conditions: node.Status.Conditions},
+		Status:     corev1.NodeStatus{Conditions: node.Status.Conditions, Allocatable: node.Status.Allocatable},
 	}, nil
 }

@@ -8,6 +8,7 @@
 //	                the primary and takes it, until none is left. Then it sends the other orders
 //	spec.go         the parts of the spec that only the operator can check
 //	objects.go      the ConfigMap, Services and other objects that pods need
+//	size.go         stores the cluster's size before pods and claims get it
 //	settings.go     tells the instances their users and their configuration
 //	origin.go       the external server that a cluster migrates from, or stands by for
 //	annotations.go  answers the requests of users, such as a switchover
@@ -21,6 +22,7 @@
 //	certificates  the Secrets for TLS
 //	pods          what pods report, and their creation, update and deletion
 //	volumes       the same for volume claims
+//	growth        hosts package sizing, and resizes pods; sized: which memory limit holds
 //	status        writes the status by compare-and-swap
 //	owned         writes any object of a cluster or a set, and leaves those of others alone
 //	backup, sets  the controllers of archivers and of LockstepShardSet; shards.go connects the second

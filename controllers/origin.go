@@ -51,6 +51,7 @@ func (p *pass) origin(ctx context.Context) (*instance.Origin, error) {
 		}
 		o.Standby = &instance.StandbyTerms{Discard: p.Cluster.Spec.Standby.DiscardHistory}
 	}
+	o.WithinMaxmemory = p.Cluster.Spec.Autoscaling != nil
 	settings, err := json.Marshal(o)
 	if err != nil {
 		return nil, fmt.Errorf("encode origin: %w", err)

@@ -72,7 +72,7 @@ func (p *pass) certificates() certificates.Keeper {
 func (p *pass) pods() pods.Keeper { return pods.Keeper{Scope: p.Scope, Image: p.Image} }
 
 func (p *pass) volumes() volumes.Keeper {
-	return volumes.Keeper{Scope: p.Scope, Claims: p.objects.claims}
+	return volumes.Keeper{Scope: p.Scope, Claims: p.objects.claims, Size: p.objects.size, Refusals: &p.observer.refusals}
 }
 
 // run is the story: steps about the primary until no more can be taken now, then
@@ -132,7 +132,7 @@ func (p *pass) keepUp(ctx context.Context) error {
 		p.spreadConfig(ctx)
 		return errors.Join(ensured, p.answerRequests(ctx), p.pods().LabelRoles(ctx))
 	}
-	ensured = errors.Join(ensured, p.pods().UpdateInPlace(ctx, p.objects.changes))
+	ensured = errors.Join(ensured, p.updateInPlace(ctx))
 	p.spreadConfig(ctx)
 	return errors.Join(ensured, p.pods().Create(ctx), p.driver(ctx).DeletePod(), p.answerRequests(ctx), p.pods().LabelRoles(ctx), p.pods().NotePresentSpec(ctx))
 }
@@ -217,6 +217,7 @@ func (p *pass) again() time.Duration {
 	if wake := p.Decision.Wake; !wake.IsZero() && p.Decision.Step.Kind == decide.StepWait {
 		after = min(after, max(wake.Sub(p.Now()), time.Millisecond))
 	}
+	after = min(after, p.sizeDue())
 	if p.interrupted {
 		after = min(after, upkeepRetry)
 	}

@@ -116,6 +116,8 @@ type memory struct {
 	seen     map[string]seenMember
 	offsets  time.Time // when offsets were last refreshed in the status
 	switched int64     // the epoch of the last switchover that was announced as done
+	// evictionTold is the generation of the spec for which a cache was last warned of a lower limit.
+	evictionTold int64
 	// leftTo is the installation to which this one last left the cluster; takenOn:
 	// this one has stored that it looks after the cluster.
 	leftTo   string

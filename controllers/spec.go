@@ -59,6 +59,8 @@ func (p *pass) storeSettings(ctx context.Context) error {
 	}
 	st.Hibernated = decide.Hibernated(p.Cluster, p.Obs, p.ObservedAt())
 	st.Backlog = decide.Backlog(p.Cluster, p.Obs, p.ObservedAt())
+	st.Size = p.objects.size.Size
+	p.warnOfEviction()
 	if p.imageLacksAOF() {
 		st.ImageWithoutAOF = p.Cluster.Spec.Image
 	} else {
@@ -67,12 +69,18 @@ func (p *pass) storeSettings(ctx context.Context) error {
 	if equality.Semantic.DeepEqual(p.Cluster.Status, *st) {
 		return nil
 	}
-	was := p.Cluster.Status.Backlog
+	was, wasSize := p.Cluster.Status.Backlog, p.Cluster.Status.Size
+	if !p.sizeIsStored() {
+		p.Decision.DeletePod = nil // the next reconcile decides on that, by the stored size
+	}
 	if st.ImageWithoutAOF != p.Cluster.Status.ImageWithoutAOF {
 		p.Decision.DeletePod = nil // it was decided by comparing with pods that this image cannot run
 	}
 	if err := p.status().Store(ctx, next); err != nil {
 		return err
+	}
+	if p.sizeIsStored() {
+		p.objects.size.AnnounceSteps(p.Scope, wasSize)
 	}
 	if now := p.Cluster.Status.Backlog; now.DiskBytes+now.MemoryBytes > was.DiskBytes+was.MemoryBytes {
 		p.Note("BacklogGrown", "SizeBacklog", "the backlog grows to %s for the present write rate", human.Bytes(now.DiskBytes+now.MemoryBytes))

@@ -21,7 +21,9 @@ const offsetsEvery = 30 * time.Second
 // report writes the status once, from the last observation, and writes events about
 // what is new.
 func (p *pass) report(ctx context.Context) error {
+	p.objects.size.ReportProblems(p.Scope)
 	next := decide.Reported(p.Cluster, p.Obs, p.Decision, p.Problems, p.ObservedAt())
+	p.objects.size.Report(next)
 	p.sayPresent(&next.Status)
 	p.announceMembers()
 	p.announceSlowLoadBalancer()
@@ -70,6 +72,12 @@ func withoutOffsets(status v1alpha1.LockstepClusterStatus) v1alpha1.LockstepClus
 	if s := out.Standby; s != nil {
 		s.CurrentAsOf, s.LagSeconds, s.LagBytes = nil, nil, nil
 	}
+	out.Memory.Usage = ""
+	if m := &out.Memory; m.MaxBytes > 0 {
+		m.UsedBytes = min(8*m.UsedBytes/m.MaxBytes, 7) // a full cache goes back and forth across maxmemory
+	} else {
+		m.UsedBytes = min(m.UsedBytes, 1)
+	}
 	out.LagBytes, out.Window, out.DiskWindow, out.DiskWindowBytes = nil, "", "", nil
 	for i := range out.Members {
 		out.Members[i].Offset, out.Members[i].LagBytes, out.Members[i].Window = nil, nil, ""
@@ -86,7 +94,7 @@ func withoutOffsets(status v1alpha1.LockstepClusterStatus) v1alpha1.LockstepClus
 // changed.
 func (p *pass) announceConditions(was, next *v1alpha1.LockstepCluster) {
 	for _, kind := range []string{v1alpha1.ConditionBacklogSufficient, v1alpha1.ConditionStalled, v1alpha1.ConditionReplicationHealthy,
-		v1alpha1.ConditionConfigApplied, v1alpha1.ConditionMemoryBounded} {
+		v1alpha1.ConditionConfigApplied, v1alpha1.ConditionMemoryBounded, v1alpha1.ConditionCanGrow} {
 		before, now := meta.FindStatusCondition(was.Status.Conditions, kind), meta.FindStatusCondition(next.Status.Conditions, kind)
 		if before == nil || before.Status == now.Status && before.Reason == now.Reason {
 			continue
@@ -96,6 +104,7 @@ func (p *pass) announceConditions(was, next *v1alpha1.LockstepCluster) {
 			bad = now.Status == metav1.ConditionTrue
 		}
 		switch {
+		case kind == v1alpha1.ConditionCanGrow && before.Status == metav1.ConditionTrue && !bad: // each step has its own event
 		case now.Reason == v1alpha1.ReasonConfigPending, bad && kind == v1alpha1.ConditionReplicationHealthy && p.changesAsPlanned(was, next):
 			p.Note(now.Reason, "Observe", "%s", now.Message)
 		case bad:

@@ -10,6 +10,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/controllers/internal/growth"
 )
 
 var testNow = time.Date(2026, 7, 1, 12, 0, 0, 0, time.UTC)
@@ -50,5 +51,6 @@ func passOf(r *Reconciler, c *v1alpha1.LockstepCluster, obs decide.Observation) 
 	}
 	p := r.begin(c)
 	p.Cluster, p.Obs = c, obs
+	p.objects.size = growth.Decide(c, growth.Seen{Obs: obs, Refusals: &r.observer.refusals, Now: testNow})
 	return p
 }

@@ -116,6 +116,13 @@ var rules = []struct {
 		why:    "the simulation and tests with real servers drive them",
 	},
 	{
+		name:   "the decision about a cluster's size talks to nobody, and knows no pod",
+		from:   "internal/sizing",
+		never:  either(exactly("context", "net", "os"), below("k8s.io/api", "k8s.io/client-go", "sigs.k8s.io", module+"/controllers")),
+		itself: true,
+		why:    "the simulation runs the very code that takes an instance out of service",
+	},
+	{
 		name:   "the decisions about consistency checks talk to nobody and wait for nothing",
 		from:   "internal/consistency",
 		never:  either(exactly("context", "net", "net/http", "os", "sync"), below("k8s.io/client-go", "sigs.k8s.io", module+"/controllers")),
@@ -370,7 +377,10 @@ func TestTheServersPartsKnowNeitherSocketsNorEachOther(t *testing.T) {
 // moments and durations come from.
 func TestDecisionsReadNoClock(t *testing.T) {
 	clock := []string{"Now", "Since", "Until", "Sleep", "After", "AfterFunc", "Tick", "NewTimer", "NewTicker"}
-	for _, dir := range []string{"controllers/decide", "internal/consistency", "internal/failover", "internal/shardset", "server/internal/admit", "server/internal/commit"} {
+	for _, dir := range []string{
+		"controllers/decide", "internal/consistency", "internal/failover", "internal/shardset", "internal/sizing",
+		"server/internal/admit", "server/internal/commit",
+	} {
 		inspect(t, dir, func(n ast.Node, at token.Position) {
 			if _, ok := n.(*ast.GoStmt); ok {
 				t.Errorf("%s starts a goroutine", at)

@@ -177,7 +177,7 @@ const (
 	ReasonVolumesDeleted      = "VolumesDeleted"
 	ReasonVolumesFailing      = "VolumesFailing"
 	ReasonVolumesTooSmall     = "VolumesTooSmall"
-	ReasonVolumesCannotGrow   = "VolumesCannotGrow" // as long as it stands, spec.storage.size may shrink
+	ReasonVolumesCannotGrow   = "VolumesCannotGrow"
 	ReasonStorageClassMissing = "StorageClassMissing"
 	ReasonEphemeralStorage    = "EphemeralStorage"
 )

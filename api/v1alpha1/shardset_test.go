@@ -70,6 +70,7 @@ func TestEachFieldOfATemplateReachesTheShardsOrIsRefused(t *testing.T) {
 		"instances":          {"5", inTurn},
 		"image":              {"lockstep:1", inTurn},
 		"imagePullPolicy":    {"Never", inTurn},
+		"autoscaling":        {"{maxMemoryLimit: 1Gi}", inTurn},
 		"memoryPlan":         {"Dense", inTurn},
 		"imagePullSecrets":   {"[{name: a}]", inTurn},
 		"resources":          {"{limits: {memory: 1Gi}}", inTurn},

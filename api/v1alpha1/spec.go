@@ -26,6 +26,7 @@ import (
 // +kubebuilder:printcolumn:name="Primary",type=string,JSONPath=`.status.primary`
 // +kubebuilder:printcolumn:name="Status",type=string,JSONPath=`.status.phase`
 // +kubebuilder:printcolumn:name="Backup",type=string,JSONPath=`.status.conditions[?(@.type=="BackupCurrent")].reason`
+// +kubebuilder:printcolumn:name="Memory",type=string,JSONPath=`.status.memory.usage`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:printcolumn:name="Epoch",type=integer,JSONPath=`.status.epoch`,priority=1
 // +kubebuilder:printcolumn:name="Lag",type=integer,JSONPath=`.status.lagBytes`,priority=1
@@ -36,14 +37,13 @@ import (
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name must begin with a letter and hold only lower case letters, digits and '-': the names of services are made from it"
 // +kubebuilder:validation:XValidation:rule="!has(self.spec.bootstrap) || !has(self.spec.bootstrap.recovery) || !has(self.spec.bootstrap.recovery.claimName) || !self.spec.bootstrap.recovery.claimName.matches('-[1-9]-data$') || self.spec.bootstrap.recovery.claimName.substring(0, size(self.spec.bootstrap.recovery.claimName) - 7) != self.metadata.name",message="bootstrap.recovery.claimName is a volume of this cluster itself, which is never overwritten: name a copy of it or give the new cluster another name; to go on with everything that is on its volumes, leave bootstrap out"
 // +kubebuilder:validation:XValidation:rule="!has(self.spec.bootstrap) || !has(self.spec.bootstrap.snapshot) || !self.spec.bootstrap.snapshot.claimName.matches('-[1-9]-data$') || self.spec.bootstrap.snapshot.claimName.substring(0, size(self.spec.bootstrap.snapshot.claimName) - 7) != self.metadata.name",message="bootstrap.snapshot.claimName is a volume of this cluster itself, which is never overwritten: name a copy of it or give the new cluster another name; to go on with everything that is on its volumes, leave bootstrap out"
-// +kubebuilder:validation:XValidation:rule="self.spec.storage.ephemeral || !has(self.spec.storage.size) || !has(oldSelf.spec.storage.size) || type(self.spec.storage.size) == string && self.spec.storage.size.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.spec.storage.size)) || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size))) >= 0 || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.type == 'StorageReady' && c.reason == 'VolumesCannotGrow')",message="storage.size can grow but not shrink: a volume cannot be made smaller; keep the present size, or create a second cluster and move the data there"
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.status) || !has(oldSelf.status.epoch) || (has(self.status) && has(self.status.epoch) && self.status.epoch >= oldSelf.status.epoch)",message="status.epoch only grows: with an older one, one epoch could get two primaries"
 type LockstepCluster struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
 	// spec is what you want. "spec: {}" is a valid cluster of three instances. Most clusters
-	// set only instances, resources, storage, durability, backup and config.
+	// set only instances, autoscaling, storage, durability, backup and config.
 	// +kubebuilder:default={}
 	// +optional
 	Spec LockstepClusterSpec `json:"spec,omitempty"`
@@ -79,6 +79,9 @@ type LockstepClusterList struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.fsync) || !has(self.storage) || !self.storage.ephemeral",message="durability.fsync has no meaning with storage.ephemeral, which keeps no log of writes: leave one of them out"
 // +kubebuilder:validation:XValidation:rule="!has(self.hibernated) || !self.hibernated || !has(self.storage) || !self.storage.ephemeral",message="hibernated cannot be used with storage.ephemeral: the data would go with the pods"
 // +kubebuilder:validation:XValidation:rule="!has(self.standby) || !has(self.bootstrap) || !has(self.bootstrap.replicaOf)",message="standby and bootstrap.replicaOf both name a server to follow: remove one of them"
+// +kubebuilder:validation:XValidation:rule="!has(self.autoscaling) || !has(self.resources) || !has(self.resources.limits) || !('memory' in self.resources.limits) || type(self.resources.limits['memory']) == string && self.resources.limits['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.resources.limits['memory'])) || type(self.autoscaling.maxMemoryLimit) == string && self.autoscaling.maxMemoryLimit.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.autoscaling.maxMemoryLimit)) || quantity(string(self.resources.limits['memory'])).compareTo(quantity(string(self.autoscaling.maxMemoryLimit))) <= 0",message="resources.limits.memory must not be above autoscaling.maxMemoryLimit: memory starts at the first and grows up to the second"
+// +kubebuilder:validation:XValidation:rule="!has(self.autoscaling) || !has(self.resources) || !has(self.resources.requests) || !('memory' in self.resources.requests) || type(self.resources.requests['memory']) == string && self.resources.requests['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.resources.requests['memory'])) || type(self.autoscaling.maxMemoryLimit) == string && self.autoscaling.maxMemoryLimit.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.autoscaling.maxMemoryLimit)) || quantity(string(self.resources.requests['memory'])).compareTo(quantity(string(self.autoscaling.maxMemoryLimit))) <= 0",message="resources.requests.memory must not be above autoscaling.maxMemoryLimit: memory starts at the first and grows up to the second"
+// +kubebuilder:validation:XValidation:rule="!has(self.autoscaling) || !has(self.config) || !('maxmemory' in self.config)",message="config.maxmemory cannot be set beside autoscaling, which raises maxmemory as the data grows: remove one of them"
 type LockstepClusterSpec struct {
 	// instances is the number of servers, the primary included. With 3 or more,
 	// the loss of one leaves a majority; with 2, an isolated primary depends on
@@ -111,7 +114,8 @@ type LockstepClusterSpec struct {
 	// resources of each instance. The operator derives the server's maxmemory from
 	// the memory limit, unless config.maxmemory is set, so that a full store
 	// refuses writes before the kernel ends its process.
-	// Running pods are resized in place where Kubernetes can; a lower memory limit replaces them.
+	// Running pods are resized in place where Kubernetes can; a lower memory limit replaces them,
+	// and is held back while the data would not fit.
 	// +kubebuilder:validation:XValidation:rule="!has(self.claims) || size(self.claims) == 0 || oldSelf.hasValue() && has(oldSelf.value().claims)",optionalOldSelf=true,message="resources.claims cannot be used: the pods have no resource claims that it could name; remove it"
 	// +kubebuilder:validation:XValidation:rule="!has(self.limits) || !('memory' in self.limits) || type(self.limits['memory']) == string && self.limits['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.limits['memory'])) || quantity(string(self.limits['memory'])).compareTo(quantity('0')) == 0 || quantity(string(self.limits['memory'])).compareTo(quantity('16Mi')) >= 0 || oldSelf.hasValue() && has(oldSelf.value().limits) && 'memory' in oldSelf.value().limits && oldSelf.value().limits['memory'] == self.limits['memory']",optionalOldSelf=true,message="resources.limits.memory must be at least 16Mi: write 512Mi, because 512m is half a byte and 512 is 512 bytes"
 	// +kubebuilder:validation:XValidation:rule="!has(self.limits) || !has(self.requests) || !('memory' in self.limits) || !('memory' in self.requests) || type(self.limits['memory']) == string && self.limits['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.limits['memory'])) || type(self.requests['memory']) == string && self.requests['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.requests['memory'])) || quantity(string(self.requests['memory'])).compareTo(quantity(string(self.limits['memory']))) <= 0 || oldSelf.hasValue() && has(oldSelf.value().limits) && 'memory' in oldSelf.value().limits && oldSelf.value().limits['memory'] == self.limits['memory'] && has(oldSelf.value().requests) && 'memory' in oldSelf.value().requests && oldSelf.value().requests['memory'] == self.requests['memory']",optionalOldSelf=true,message="resources.requests.memory must not be above resources.limits.memory"
@@ -119,6 +123,11 @@ type LockstepClusterSpec struct {
 	// +kubebuilder:validation:XValidation:rule="!has(self.requests) || !('memory' in self.requests) || type(self.requests['memory']) == string && self.requests['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.requests['memory'])) || quantity(string(self.requests['memory'])).compareTo(quantity('0')) == 0 || quantity(string(self.requests['memory'])).compareTo(quantity('1M')) >= 0 || oldSelf.hasValue() && has(oldSelf.value().requests) && 'memory' in oldSelf.value().requests && oldSelf.value().requests['memory'] == self.requests['memory']",optionalOldSelf=true,message="resources.requests.memory must be at least 1M: write 512Mi, because 512m is half a byte and 512 is 512 bytes"
 	// +optional
 	Resources corev1.ResourceRequirements `json:"resources,omitzero"`
+
+	// autoscaling lets memory and volumes grow with the data, up to a ceiling. resources.limits.memory
+	// (512Mi if left out) and storage.size are then minimums. Nothing shrinks by itself.
+	// +optional
+	Autoscaling *AutoscalingSpec `json:"autoscaling,omitempty"`
 
 	// memoryPlan divides a memory limit above 512Mi. Dense gives the data 706Mi of 1Gi. Buffered gives it
 	// 567Mi, and more to clients and lagging replicas. Left out, a cluster keeps status.memoryPlan, and a new one is Dense.
@@ -291,11 +300,11 @@ type StorageSpec struct {
 	// size of each instance's volume. It holds a snapshot, the writes since then, which may
 	// take as much again, and the next snapshot while it is written: so leave room for three
 	// times the data. The condition StorageReady tells when the next snapshot would not fit.
-	// The size can grow later, when the storage class allows it. With ephemeral storage it is
+	// It is a minimum: volumes grow to it if the storage class allows that, and never shrink. With ephemeral storage it is
 	// the size of the largest snapshot: the pod gets room for three, of this size or of its memory
 	// limit if that is larger.
 	// Left out, a new volume gets twice the memory limit, or three times maxmemory if that is more, and
-	// replication.backlog.disk. That is at least 1Gi, and existing volumes stay as they are.
+	// replication.backlog.disk. That is at least 1Gi, and existing volumes grow with the memory limit.
 	// +kubebuilder:validation:XValidation:rule="(type(self) == int || !self.matches('[eE][+-]?[0-9]{3}')) && isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi')) >= 0",message="storage.size must be a quantity of at least 64Mi, such as 10Gi"
 	// +optional
 	Size resource.Quantity `json:"size,omitzero"`

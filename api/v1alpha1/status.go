@@ -144,6 +144,15 @@ type LockstepClusterStatus struct {
 	// +optional
 	Backlog GrownBacklog `json:"backlog,omitzero"`
 
+	// size is the memory and the volumes that the operator has decided on; absent while they are
+	// as the spec states them. Operator state.
+	// +optional
+	Size SizeStatus `json:"size,omitzero"`
+
+	// memory is how full the primary is. Refreshed sparingly, and kept while there is no primary.
+	// +optional
+	Memory MemoryStatus `json:"memory,omitzero"`
+
 	// hibernated is true from the beginning of a hibernation until the last primary is back.
 	// No primary is elected meanwhile. Operator state.
 	// +optional

@@ -195,7 +195,13 @@ var changes = []struct {
 }{
 	{"storage can grow", "storage: {size: 1Gi}", "storage: {size: 2Gi}", ""},
 	{"storage can be written in another unit", "storage: {size: 1Gi}", "storage: {size: 1024Mi}", ""},
-	{"storage cannot shrink", "storage: {size: 2Gi}", "storage: {size: 1Gi}", "storage.size can grow but not shrink"},
+	{"a rollback may state a smaller size", "storage: {size: 2Gi}", "storage: {size: 1Gi}", ""},
+	{"a ceiling", "{}", "autoscaling: {maxMemoryLimit: 8Gi}", ""},
+	{"a ceiling in bytes by mistake", "{}", "autoscaling: {maxMemoryLimit: 8}", "between 128Mi and 64Ti"},
+	{"a ceiling is required", "{}", "autoscaling: {}", "maxMemoryLimit"},
+	{"a limit above the ceiling", "{}", "{autoscaling: {maxMemoryLimit: 1Gi}, resources: {limits: {memory: 2Gi}}}", "must not be above"},
+	{"a request above it", "{}", "{autoscaling: {maxMemoryLimit: 1Gi}, resources: {requests: {memory: 2Gi}}}", "must not be above"},
+	{"maxmemory beside a ceiling", "{}", "{autoscaling: {maxMemoryLimit: 1Gi}, config: {maxmemory: 1gb}}", "beside autoscaling"},
 	{"leaving the size out leaves the volumes alone", "storage: {size: 2Gi}", "{}", ""},
 	{"a growth to something unreadable is one plain message", "storage: {size: 1Gi}", "storage: {size: huge}", "must be a quantity of at least 64Mi"},
 	{"the class can change", "storage: {className: slow}", "storage: {className: fast}", ""},
@@ -221,18 +227,6 @@ func TestAChangeThatCanNotBeMadeIsToldWhatToDoInstead(t *testing.T) {
 			_, answer = admission.admit(t, cluster(test.to), old)
 			checkAnswer(t, answer, test.want)
 		})
-	}
-}
-
-// TestASizeThatVolumesCannotGrowToIsTakenBack: otherwise the cluster would be stalled for good.
-func TestASizeThatVolumesCannotGrowToIsTakenBack(t *testing.T) {
-	admission := newAdmission(t)
-	for reason, want := range map[string]string{v1alpha1.ReasonVolumesCannotGrow: "", v1alpha1.ReasonVolumesBound: "can grow but not shrink"} {
-		status := `status: {instances: 3, readyInstances: 3, conditions: [{type: StorageReady, status: "False", reason: ` + reason + `, message: "", lastTransitionTime: "2026-07-01T12:00:00Z"}]}` + "\n"
-		old, answer := admission.admit(t, cluster("storage: {size: 2Gi}")+status, nil)
-		checkAnswer(t, answer, "")
-		_, answer = admission.admit(t, cluster("storage: {size: 1Gi}")+status, old)
-		checkAnswer(t, answer, want)
 	}
 }
 

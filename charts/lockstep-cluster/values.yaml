@@ -17,7 +17,7 @@ annotations: {}
 additional: false
 
 # -- The spec. The chart refuses unknown fields and leaves out nulls. The API server validates the rest and fills in the
-# defaults, such as three instances.
+# defaults, such as three instances. With autoscaling.maxMemoryLimit, such as 4Gi, memory and volumes grow with the data.
 spec: {}
 
 test:

@@ -105,6 +105,28 @@ tests:
     eval_time: 40m
     exp_samples: [{labels: '{alertname="LockstepVolumeFull",namespace="n",cluster="c"}', value: 1}]
   - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepCannotGrow
+  interval: 1m
+  input_series:
+  - series: lockstep_memory_used_bytes{namespace="n",cluster="c",pod="p"}
+    values: 70x10 80x90
+  - series: lockstep_memory_max_bytes{namespace="n",cluster="c",pod="p"}
+    values: 100x100
+  - series: lockstep_evicted_keys_total{namespace="n",cluster="c",pod="p"}
+    values: 0x40 1+1x60
+  - series: lockstep_operator_cluster_condition{namespace="n",cluster="c",condition="CanGrow",status="False",reason="AtCeiling"}
+    values: 1x70 stale
+  - series: lockstep_operator_cluster_condition{namespace="n",cluster="c",condition="CanGrow",status="False",reason="NodeFull"}
+    values: _x71 1x29
+  promql_expr_test:
+  - {expr: ALERTS, eval_time: 10m, exp_samples: []}
+  - expr: count by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepCannotGrow",namespace="n",cluster="c"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+  - expr: count by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})
+    eval_time: 90m
+    exp_samples: [{labels: '{alertname="LockstepCannotGrow",namespace="n",cluster="c"}', value: 1}]
 - name: LockstepMemoryFull
   interval: 1m
   input_series:

@@ -9,8 +9,8 @@ spec:
   storage:
     ephemeral: true
   resources:
-    requests: {cpu: 250m, memory: 1Gi}
-    limits: {memory: 1Gi} # the operator derives maxmemory from it
+    requests: {cpu: 250m}
+  autoscaling: {maxMemoryLimit: 1Gi} # memory grows up to this limit, and only then are keys evicted
   config:
     maxmemory-policy: allkeys-lru
     save: "" # no snapshots

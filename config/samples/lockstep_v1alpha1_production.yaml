@@ -9,7 +9,8 @@ spec:
   instances: 5
   resources:
     requests: {cpu: "2", memory: 8Gi}
-    limits: {memory: 8Gi}
+    limits: {memory: 8Gi} # the minimum
+  autoscaling: {maxMemoryLimit: 32Gi}
   storage:
     size: 20Gi
     className: fast # one that kubectl get storageclass lists

@@ -9,7 +9,7 @@ spec:
   durability:
     mode: Quorum
   resources:
-    requests: {cpu: 250m, memory: 1Gi}
-    limits: {memory: 1Gi}
+    requests: {cpu: 250m}
+  autoscaling: {maxMemoryLimit: 4Gi} # memory and volumes grow with the jobs that wait
   config:
     maxmemory-policy: noeviction # a full queue refuses new jobs, and drops none

@@ -10,3 +10,4 @@ spec:
     resources:
       limits:
         memory: 256Mi # of each of the nine pods, so that they fit a laptop
+    autoscaling: {maxMemoryLimit: 4Gi} # each shard grows by itself

@@ -15,6 +15,7 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/controllers/internal/human"
 	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
+	"github.com/lockstep-db/lockstep/controllers/internal/sized"
 	"github.com/lockstep-db/lockstep/internal/stall"
 )
 
@@ -221,7 +222,7 @@ func (s situation) tooManyBesidePrimary(place func(Pod) string) (names []string)
 
 func (s situation) backlogSufficient() metav1.Condition {
 	const kind = v1alpha1.ConditionBacklogSufficient
-	if asked, room := s.cluster.Spec.Replication.Backlog.Memory, s.cluster.Spec.BacklogRoom(); asked.Value() > room {
+	if asked, room := s.cluster.Spec.Replication.Backlog.Memory, sized.InForce(s.cluster).Spec.BacklogRoom(); asked.Value() > room {
 		return condition(kind, false, v1alpha1.ReasonBacklogTooLarge,
 			"spec.replication.backlog.memory of %v does not fit the memory limit, so the backlog is capped at %dMi: lower the field to that size, or raise spec.resources.limits.memory to %dMi or more",
 			&asked, room>>20, v1alpha1.MemoryLimitFor((asked.Value()-1)>>20+1))
@@ -364,7 +365,7 @@ func (s situation) storageReady(problems []Problem) metav1.Condition {
 	if s.cluster.Spec.Storage.Ephemeral {
 		return s.ephemeralStorageReady()
 	}
-	// This reason comes first, because only with it does the API server let the size be taken back.
+	// These reasons come first, because they explain the others.
 	for _, one := range problems {
 		if one.Reason == v1alpha1.ReasonVolumesCannotGrow || one.Reason == v1alpha1.ReasonStorageClassMissing {
 			return condition(kind, false, one.Reason, "%s", one.Message)
@@ -392,7 +393,7 @@ func (s situation) storageReady(problems []Problem) metav1.Condition {
 	if why := s.volumeBelowMemory(); why != "" {
 		return condition(kind, false, v1alpha1.ReasonVolumesTooSmall, "%s", why)
 	}
-	return condition(kind, true, v1alpha1.ReasonVolumesBound, "every instance has its volume")
+	return condition(kind, true, v1alpha1.ReasonVolumesBound, "every instance has its volume%s", s.obs.Size.StorageRemark)
 }
 
 // deletedClaims describes each volume claim that was deleted, and that only its pod still holds.
@@ -423,6 +424,9 @@ func (s situation) ephemeralStorageReady() metav1.Condition {
 	if next > desired.LargestEphemeralSnapshot(s.cluster) {
 		return condition(kind, false, v1alpha1.ReasonVolumesTooSmall,
 			"the data has outgrown its ephemeral storage, and the kubelet may evict the pods for their snapshots: set spec.storage.size to %dGi", roundedGi(next))
+	}
+	if why := s.obs.Size.StorageTooSmall; why != "" {
+		return condition(kind, false, v1alpha1.ReasonVolumesTooSmall, "%s", why)
 	}
 	return condition(kind, true, v1alpha1.ReasonEphemeralStorage, "storage is ephemeral: an instance loses its copy of the data when its pod is deleted")
 }
@@ -513,6 +517,7 @@ func (s situation) readyCondition(d Decision, others []metav1.Condition) metav1.
 	}
 	// Pipelines wait for this condition after a change.
 	if c := withReason(others, v1alpha1.ReasonSpecInvalid, v1alpha1.ReasonDurabilityReduced,
+		v1alpha1.ReasonDataDoesNotFit, v1alpha1.ReasonResizeInfeasible,
 		v1alpha1.ReasonReplacingPods, v1alpha1.ReasonUpdateWaiting, v1alpha1.ReasonConfigPending); c != nil {
 		return condition(kind, false, c.Reason, "%s", c.Message)
 	}

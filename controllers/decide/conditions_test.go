@@ -243,7 +243,6 @@ func TestStorageThatCannotTakeTheNextSnapshotIsNotReady(t *testing.T) {
 	}
 }
 
-// The API server lets spec.storage.size shrink only while StorageReady has this reason.
 func TestAVolumeThatCannotGrowIsToldAlsoWhileAnotherIsMissing(t *testing.T) {
 	c, obs := wellCluster()
 	obs.Members[2].Claim = ClaimMissing

@@ -67,6 +67,9 @@ func (s situation) configApplied() metav1.Condition {
 	if why := s.specMistake(); why != "" {
 		return condition(kind, false, v1alpha1.ReasonSpecInvalid, "%s", why)
 	}
+	if obstacle := s.obs.Size.Obstacle; obstacle.Reason != "" {
+		return condition(kind, false, obstacle.Reason, "%s", obstacle.Message)
+	}
 	var pending, drift []string
 	reason := v1alpha1.ReasonConfigDrift
 	for _, m := range s.obs.Members {

@@ -38,6 +38,7 @@
 //	consistency.go  replicas whose data a consistency check has found to be wrong
 //	stop.go         fenced instances, hibernation and pause
 //	config.go       whether the instances run with the spec's directives, and within their memory
+//	size.go         what growth, and a size that is held back, mean for the rest
 //	backlog.go      how large the backlog has to be
 //	status.go       what the status says of each instance; conditions.go: of the cluster
 //	stalled.go      what a person has to mend; phase.go: all conditions in one word

@@ -30,7 +30,7 @@ func (s situation) nextStep() Step {
 	case s.epoch > 0 && s.overtakenBy() != "":
 		return s.overtake()
 	case f.Electing():
-		return s.continueElection(f)
+		return s.obs.Size.afterGrowth(s.continueElection(f))
 	case s.status.Primary != "":
 		return s.watchPrimary()
 	default:

@@ -43,6 +43,7 @@ type Observation struct {
 	Unrouted bool
 	// Archive is how far the archive of spec.backup reaches; zero when no archiver has reported that.
 	Archive control.End
+	Size    Size
 }
 
 // PlannedMove is a planned change of primary.

@@ -43,7 +43,7 @@ func (s situation) mostUrgentFirst(d Decision, problems []Problem) []Problem {
 	if why := s.specMistake(); why != "" {
 		all = append(all, Problem{v1alpha1.ReasonSpecInvalid, why})
 	}
-	all = append(all, problems...)
+	all = slices.Concat(all, s.obs.Size.problems(), problems)
 	for _, kept := range s.unwiped() {
 		all = append(all, Problem{v1alpha1.ReasonHoldsData, kept})
 	}
@@ -53,7 +53,7 @@ func (s situation) mostUrgentFirst(d Decision, problems []Problem) []Problem {
 	for _, failing := range s.failingDisks() {
 		all = append(all, Problem{v1alpha1.ReasonVolumesFailing, failing})
 	}
-	if s.memoryFull() {
+	if s.memoryFull() && !s.obs.Size.Growing {
 		all = append(all, Problem{v1alpha1.ReasonMemoryFull, s.memoryFullMessage()})
 	}
 	for _, m := range s.obs.Members {
@@ -74,7 +74,7 @@ func (s situation) mostUrgentFirst(d Decision, problems []Problem) []Problem {
 		}
 	}
 	all = slices.Concat(all, crashing, homeless)
-	if why := s.volumeBelowMemory(); why != "" {
+	if why := s.volumeBelowMemory(); why != "" && !s.obs.Size.VolumesGrow {
 		all = append(all, Problem{v1alpha1.ReasonVolumesTooSmall, why})
 	}
 	return all
@@ -90,6 +90,9 @@ func (s situation) memoryFullMessage() string {
 	remedy := "raise spec.resources.limits.memory"
 	if _, stated := s.cluster.Spec.Config["maxmemory"]; stated {
 		remedy = "raise maxmemory in spec.config"
+	}
+	if s.cluster.Spec.Autoscaling != nil {
+		remedy = "do what the condition CanGrow says"
 	}
 	if s.cluster.ShardSet() != "" {
 		remedy += " in the set's template, add shards"

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/internal/sized"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
@@ -76,7 +77,7 @@ func ArchiverPod(c *v1alpha1.LockstepCluster, in PodInputs, secrets string) *cor
 func DrillPod(c *v1alpha1.LockstepCluster, in PodInputs) *corev1.Pod {
 	pod := jobPod(c, ComponentDrill, in, control.CommandVerify)
 	drill := &pod.Spec.Containers[0]
-	drill.Resources = resources(c)
+	drill.Resources = resources(sized.InForce(c))
 	addArg(drill, control.FlagArchive, ArchiveID(c))
 	addSwitch(drill, control.FlagRecent, true)
 	addArg(drill, control.FlagResultFile, corev1.TerminationMessagePathDefault)

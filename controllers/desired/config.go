@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/internal/sized"
 )
 
 // Where the server finds things in its container.
@@ -56,6 +57,7 @@ func configMapName(c *v1alpha1.LockstepCluster, text string) string {
 // Config is the configuration file that the spec asks for: first what the
 // operator decides, then the user's directives in the order of their names.
 func Config(c *v1alpha1.LockstepCluster) string {
+	c = sized.Base(c)
 	var b strings.Builder
 	line := func(name string, value any) { fmt.Fprintf(&b, "%s %v\n", name, value) }
 

@@ -26,7 +26,7 @@ func GrowTo(c *v1alpha1.LockstepCluster, claim *corev1.PersistentVolumeClaim, no
 	asked, has := claim.Spec.Resources.Requests[corev1.ResourceStorage], claim.Status.Capacity[corev1.ResourceStorage]
 	size := c.Spec.Storage.Size
 	if size.IsZero() {
-		return nil // the default size is for new volumes only
+		return nil // the caller states the size that the memory asks for
 	}
 	if size.Cmp(asked) < 0 && FailsToGrow(claim, now) != "" {
 		if least := *resource.NewQuantity(has.Value()+1, resource.BinarySI); size.Cmp(least) < 0 {

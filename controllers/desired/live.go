@@ -6,6 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/internal/sized"
 )
 
 // annotationConfig on a pod is the configuration file that has replaced the mounted one. A restarted server is sent
@@ -42,9 +43,10 @@ func MemoryShares(c *v1alpha1.LockstepCluster, limit int64) (data, backlog, larg
 	return plan.data, live.Spec.BacklogBytes(), live.Spec.BacklogRoom()
 }
 
-// withLimit is a shallow copy of the cluster with another memory limit.
+// withLimit is a shallow copy of the cluster with as much of a pod's memory limit as may be used.
 func withLimit(c *v1alpha1.LockstepCluster, limit int64) *v1alpha1.LockstepCluster {
-	live := *c
+	live := *sized.Base(c)
+	limit = sized.Usable(c, limit)
 	live.Spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: *resource.NewQuantity(limit, resource.BinarySI)}
 	return &live
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/internal/sized"
 )
 
 // memoryPlan divides a container's memory, in bytes. Even if all parts are full at the
@@ -82,6 +83,6 @@ func (p memoryPlan) divide(spec *v1alpha1.LockstepClusterSpec, clientBase, strea
 
 // BacklogInMemory is the instances' repl-backlog-size, in bytes.
 func BacklogInMemory(c *v1alpha1.LockstepCluster) int64 {
-	plan, _ := planMemory(c)
+	plan, _ := planMemory(sized.InForce(c))
 	return plan.backlog
 }

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/internal/sized"
 )
 
 const (
@@ -44,7 +45,8 @@ type PodInputs struct {
 // Pod is an instance's pod. It satisfies the "restricted" Pod Security Standard
 // and has no access to the Kubernetes API. It carries no role: the operator adds
 // that label once the instance has one.
-func Pod(c *v1alpha1.LockstepCluster, instance string, in PodInputs) *corev1.Pod {
+func Pod(cluster *v1alpha1.LockstepCluster, instance string, in PodInputs) *corev1.Pod {
+	c := sized.Base(cluster)
 	meta := ownObject(c, instance, ComponentServer)
 	meta.Labels[v1alpha1.LabelInstance] = instance
 	for name, value := range c.Spec.Monitoring.PodLabels {
@@ -63,7 +65,12 @@ func Pod(c *v1alpha1.LockstepCluster, instance string, in PodInputs) *corev1.Pod
 	// What follows is not part of the revision, so that pods of earlier operators keep theirs.
 	pod.Annotations[annotationShape] = shape(pod)
 	Server(pod).Resources = resources(c)
-	pod.Annotations[annotationResources] = resourcesHash(c)
+	pod.Annotations[annotationResources] = resourcesHash(cluster)
+	if sized.Autoscales(cluster) {
+		limit := sized.StartLimit(cluster, instance)
+		Server(pod).Resources = sized.WithMemory(cluster, resources(c), limit)
+		DeclareConfig(pod, LiveConfig(cluster, limit)) // the mounted one is for the minimum
+	}
 	if restart := c.Annotations[v1alpha1.AnnotationRestart]; restart != "" {
 		pod.Annotations[v1alpha1.AnnotationRestart] = restart
 	}
@@ -74,6 +81,7 @@ func Pod(c *v1alpha1.LockstepCluster, instance string, in PodInputs) *corev1.Pod
 	} else if id := HealingSeed(c, instance); id != "" {
 		heal(c, pod, id)
 	}
+	boundRestore(cluster, pod)
 	pod.Annotations[v1alpha1.AnnotationGeneration] = strconv.FormatInt(c.Generation, 10)
 	return pod
 }

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/internal/sized"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
@@ -32,7 +33,7 @@ func ReaderPod(c *v1alpha1.LockstepCluster, in PodInputs, command string, args [
 func RestoreKeysPod(c *v1alpha1.LockstepCluster, in PodInputs, user string, password *corev1.SecretKeySelector, args []string) *corev1.Pod {
 	pod := ReaderPod(c, in, control.CommandRestoreKeys, args)
 	reader := &pod.Spec.Containers[0]
-	reader.Resources = resources(c)
+	reader.Resources = resources(sized.InForce(c))
 	addScratch(c, pod)
 	target := url.URL{Scheme: "redis", Host: net.JoinHostPort(WriterHost(c), strconv.Itoa(ClientPort))}
 	if password != nil {

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/internal/sized"
 )
 
 const (
@@ -24,6 +25,7 @@ const (
 // resources are the spec's, with a small request for CPU and for memory where it says nothing about them. Without
 // requests the server is the first to be starved or killed on a busy node.
 func resources(c *v1alpha1.LockstepCluster) corev1.ResourceRequirements {
+	c = sized.Base(c)
 	r := *c.Spec.Resources.DeepCopy()
 	requests := corev1.ResourceList{
 		corev1.ResourceCPU:    resource.MustParse("100m"),
@@ -37,15 +39,20 @@ func resources(c *v1alpha1.LockstepCluster) corev1.ResourceRequirements {
 
 // StatedResources are the spec's as they stand, or the default requests if it has none at all.
 func StatedResources(c *v1alpha1.LockstepCluster) corev1.ResourceRequirements {
-	if r := c.Spec.Resources; len(r.Requests) > 0 || len(r.Limits) > 0 || len(r.Claims) > 0 {
+	if r := sized.Base(c).Spec.Resources; len(r.Requests) > 0 || len(r.Limits) > 0 || len(r.Claims) > 0 {
 		return r
 	}
 	return resources(c)
 }
 
-// resourcesHash has two parts: which resources there are, and how much of each.
+// resourcesHash has two parts: which resources there are, and how much of each. With autoscaling the memory is only a
+// minimum, which a third part says, so that a pod that has grown differs from the spec once autoscaling is removed.
 func resourcesHash(c *v1alpha1.LockstepCluster) string {
-	return resourceNames(c) + "-" + revision(&corev1.Pod{Spec: corev1.PodSpec{Resources: new(resources(c))}})
+	hash := resourceNames(c) + "-" + revision(&corev1.Pod{Spec: corev1.PodSpec{Resources: new(resources(c))}})
+	if sized.Autoscales(c) {
+		return hash + "-minimum"
+	}
+	return hash
 }
 
 func resourceNames(c *v1alpha1.LockstepCluster) string {
@@ -62,13 +69,21 @@ func ResourcesChanged(c *v1alpha1.LockstepCluster, pod *corev1.Pod) bool {
 // The kubelet counts the page cache against a lower one, and the primary would evict keys before any instance had
 // shown that the data fits.
 func Resizable(c *v1alpha1.LockstepCluster, pod *corev1.Pod) bool {
-	limit, limited := c.Spec.Resources.Limits[corev1.ResourceMemory]
+	limit, limited := resourcesFor(c, pod).Limits[corev1.ResourceMemory]
 	return strings.HasPrefix(pod.Annotations[annotationResources], resourceNames(c)) && (!limited || limit.Value() >= MemoryLimit(pod))
+}
+
+// resourcesFor are the resources to give a running pod. One that autoscales keeps the memory limit that it has asked for.
+func resourcesFor(c *v1alpha1.LockstepCluster, pod *corev1.Pod) corev1.ResourceRequirements {
+	if !sized.Autoscales(c) {
+		return resources(c)
+	}
+	return sized.WithMemory(c, resources(c), Server(pod).Resources.Limits.Memory().Value())
 }
 
 // Resized is a pod with the spec's resources, and with those that others have added.
 func Resized(c *v1alpha1.LockstepCluster, pod *corev1.Pod) *corev1.Pod {
-	next, want := pod.DeepCopy(), resources(c)
+	next, want := pod.DeepCopy(), resourcesFor(c, pod)
 	have := &Server(next).Resources
 	have.Requests, have.Limits = with(have.Requests, want.Requests), with(have.Limits, want.Limits)
 	return next

@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/internal/sized"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
@@ -92,6 +94,18 @@ func seed(c *v1alpha1.LockstepCluster, pod *corev1.Pod) {
 	}
 	seeder.Args = append(seeder.Args, dataDirectory)
 	pod.Spec.InitContainers = append(pod.Spec.InitContainers, seeder)
+}
+
+// boundRestore has the restore of an archive ask for a larger pod before it begins, if the data needs one and the
+// cluster can still grow.
+func boundRestore(c *v1alpha1.LockstepCluster, pod *corev1.Pod) {
+	limit := MemoryLimit(pod)
+	if !sized.Autoscales(c) || limit >= sized.Ceiling(c) || !RestoresArchive(pod) {
+		return
+	}
+	data, _, _ := MemoryShares(sized.Base(c), limit)
+	seeder := &pod.Spec.InitContainers[len(pod.Spec.InitContainers)-1]
+	seeder.Env = append(seeder.Env, corev1.EnvVar{Name: control.EnvMaxMemory, Value: strconv.FormatInt(data, 10)})
 }
 
 func seedContainer(server *corev1.Container, program string, args ...string) corev1.Container {

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/internal/sized"
 )
 
 // Claim is an instance's volume claim; nil when the cluster's storage is
@@ -52,7 +53,7 @@ func ownsClaims(c *v1alpha1.LockstepCluster) bool {
 func claimSize(c *v1alpha1.LockstepCluster) resource.Quantity {
 	const gi, most = 1 << 30, 1 << 60 // more would overflow
 	size := c.Spec.VolumeSize()
-	plan, _ := planMemory(c)
+	plan, _ := planMemory(sized.InForce(c))
 	need := 3*min(plan.data, most) + min(c.Spec.Replication.Backlog.Disk.Value(), most)
 	if !c.Spec.Storage.Size.IsZero() || c.Spec.Storage.Ephemeral || need <= size.Value() {
 		return size
@@ -64,6 +65,7 @@ func claimSize(c *v1alpha1.LockstepCluster) resource.Quantity {
 // for. It is at least the memory limit: all instances save the same data, so the kubelet would
 // evict all of them if a user raised only that limit, and the data would be gone.
 func LargestEphemeralSnapshot(c *v1alpha1.LockstepCluster) int64 {
+	c = sized.Base(c)
 	size := c.Spec.VolumeSize()
 	return max(size.Value(), c.Spec.Resources.Limits.Memory().Value())
 }

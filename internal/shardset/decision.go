@@ -19,8 +19,10 @@ type Decision struct {
 	// Discard are those of Delete that are known to be empty. Their volume claims go with them, whatever the spec says.
 	Discard []string
 	Update  string // the cluster that gets the template now
-	Pins    []Pin
-	Orders  []Order
+	// Expect asks the target of the next move to grow first; zero when none has to.
+	Expect Expectation
+	Pins   []Pin
+	Orders []Order
 
 	// Why and Message say what the set is doing or waiting for.
 	Why     Why
@@ -29,6 +31,12 @@ type Decision struct {
 	NeedsPlan bool
 	// Wake is when to decide again if nothing is observed before; zero: no need.
 	Wake time.Time
+}
+
+// Expectation is how much memory the data of a shard will take once it has its share of the slots.
+type Expectation struct {
+	Shard string
+	Bytes int64
 }
 
 // Pin stores a cluster's floor, by compare-and-swap, and only if its status still has this Epoch and the floor Was.

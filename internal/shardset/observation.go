@@ -75,6 +75,8 @@ type Cluster struct {
 	Outdated, Settled bool
 	// Full: it would be settled, but refuses writes for lack of space. That stops an update, and no move: a move is its cure.
 	Full bool
+	// Autoscales: it has a ceiling instead of a fixed size. CanGrow: nothing is known to keep it from growing further.
+	Autoscales, CanGrow bool
 	// Unready says what else keeps it from being adopted or beginning a move, as the rest of a sentence that begins
 	// with its name: an instance lacks the map, or the bucket does not list the shard yet.
 	Unready string

@@ -63,7 +63,11 @@ func (s *situation) plan() {
 	held := from.Slots.Len()
 	n := Batch(min(surplus[from], -surplus[to]), held, from.size(held).memory, cmp.Or(s.spec.BatchBytes, DefaultBatchBytes))
 	// Half a scale-in would fill the targets and free no shard, so the target's whole share has to fit.
-	if lack := cmp.Or(to.lacks(averageSize(sources, surplus, -surplus[to])), to.lacks(from.size(n))); lack != "" {
+	whole, batch := averageSize(sources, surplus, -surplus[to]), from.size(n)
+	if s.awaitGrowth(to, max(whole.memory, batch.memory)) {
+		return
+	}
+	if lack := cmp.Or(to.lacks(whole), to.lacks(batch)); lack != "" {
 		s.say(WhyDoesNotFit, "%s cannot take its share of the slots: %s, or raise spec.shards", to.Name, lack)
 		return
 	}
@@ -72,6 +76,18 @@ func (s *situation) plan() {
 		From: from.Name, FromEpoch: from.Epoch, To: to.Name, ToEpoch: to.Epoch,
 	}
 	s.drive(s.State.Move)
+}
+
+// awaitGrowth asks a target that autoscales to make room for more data, and reports whether to wait for that.
+func (s *situation) awaitGrowth(to *shard, more int64) bool {
+	if !to.Autoscales || to.memoryNeeded(more) == 0 {
+		return false
+	}
+	s.Expect = Expectation{Shard: to.Name, Bytes: to.Primary.Memory.UsedBytes + more}
+	if to.CanGrow {
+		s.say(WhyWaiting, "waiting to move slots to %s, which grows to make room for them", to.Name)
+	}
+	return to.CanGrow
 }
 
 // Batch returns how many of the leaving slots the next move takes, from a source that holds so many slots in so many
@@ -121,12 +137,13 @@ func averageSize(sources []*shard, surplus map[*shard]int, n int) size {
 
 // lacks says what to raise so that a shard can take more data; empty when it can.
 func (h *shard) lacks(more size) string {
-	if m := h.Primary.Memory; m != nil && m.MaxBytes > 0 {
-		// A tenth stays free: the target refuses a copy shortly before maxmemory, and that would be tried for ever.
-		if need := (m.UsedBytes + more.memory) * 10 / 9; need > m.MaxBytes {
-			return fmt.Sprintf("it would need about %s of memory, and maxmemory is %dMi; raise spec.template.resources.limits.memory (and maxmemory, if the template sets it)",
-				roughly(need), m.MaxBytes>>20)
+	if need := h.memoryNeeded(more.memory); need > 0 {
+		remedy := "raise spec.template.resources.limits.memory (and maxmemory, if the template sets it)"
+		if h.Autoscales {
+			remedy = "raise spec.template.autoscaling.maxMemoryLimit, or mend what the shard's condition CanGrow reports"
 		}
+		return fmt.Sprintf("it would need about %s of memory, and maxmemory is %dMi; %s",
+			roughly(need), h.Primary.Memory.MaxBytes>>20, remedy)
 	}
 	if v := h.Primary.Volume; v != nil {
 		// What arrives is in the AOF, and once more in the snapshot that is written beside it.
@@ -135,6 +152,19 @@ func (h *shard) lacks(more size) string {
 		}
 	}
 	return ""
+}
+
+// memoryNeeded is the maxmemory that a shard needs to take so many more bytes; 0 when it has that.
+func (h *shard) memoryNeeded(more int64) int64 {
+	m := h.Primary.Memory
+	if m == nil || m.MaxBytes == 0 {
+		return 0
+	}
+	// A tenth stays free: the target refuses a copy shortly before maxmemory, and that would be tried for ever.
+	if need := (m.UsedBytes + more) * 10 / 9; need > m.MaxBytes {
+		return need
+	}
+	return 0
 }
 
 // roughly rounds up to two digits of mebibytes, so that a condition does not change with each write.

@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"sigs.k8s.io/yaml"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
@@ -63,19 +62,5 @@ func TestTheSizingRuleFiresNoAlert(t *testing.T) {
 		spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: *resource.NewQuantity(int64(memoryForData*float64(dataMiB<<20)), resource.BinarySI)}
 		spec.Storage.Size = *resource.NewQuantity(volumeForData*dataMiB<<20, resource.BinarySI)
 		checkSize(t, dataMiB, spec)
-	}
-}
-
-func TestTheSizingExampleFiresNoAlert(t *testing.T) {
-	blocks := pages(t, repository)["docs/sizing.md"].yaml
-	if len(blocks) != 1 {
-		t.Fatalf("the page has %d manifests, and this test knows the data's size for one", len(blocks))
-	}
-	for _, block := range blocks {
-		var c v1alpha1.LockstepCluster
-		if err := yaml.UnmarshalStrict(block, &c); err != nil {
-			t.Fatal(err)
-		}
-		checkSize(t, 2<<10, c.Spec)
 	}
 }

@@ -19,7 +19,7 @@ var needNobody = strings.Fields(`
 	Creating Scaling Updating Progressing ConfigPending ElectionInProgress ReplicaResynchronising ReplicaOutsideWindow
 	ReplicationNotStarted QuorumBegins WindowUnknown Electing Promoting SwitchingOver ReplacingPods WaitingForOtherCluster
 	CertificateSpreads Copying AccessUnknown UsersPending DrillPending Restoring Assigning Moving Retrying Redirecting
-	NotChecked Repairing Repaired
+	NotChecked Repairing Repaired BelowCeiling Growing
 `)
 
 // entries returns the names in the first cells of a page's tables.

@@ -74,6 +74,21 @@ groups:
     annotations:
       summary: "The volume of {{ $labels.namespace }}/{{ $labels.pod }} is over 90% full, and a full volume stops writes"
       runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepvolumefull
+  - alert: LockstepCannotGrow
+    expr: |-
+      max by (namespace, cluster) (lockstep_memory_used_bytes / (lockstep_memory_max_bytes > 0)) > 0.75
+      and on (namespace, cluster) (
+        lockstep_operator_cluster_condition{condition="CanGrow", status="False", reason!="AtCeiling"}
+        or (
+          lockstep_operator_cluster_condition{condition="CanGrow", reason="AtCeiling"}
+          unless on (namespace, cluster) increase(lockstep_evicted_keys_total[15m]) > 0
+        )
+      )
+    for: 2m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.namespace }}/{{ $labels.cluster }} uses over three quarters of maxmemory, and cannot grow"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepcannotgrow
   - alert: LockstepMemoryFull
     expr: |-
       max by (namespace, cluster) (lockstep_memory_used_bytes / (lockstep_memory_max_bytes > 0)) > 0.9

@@ -34,6 +34,9 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="BackupCurrent")].reason
       name: Backup
       type: string
+    - jsonPath: .status.memory.usage
+      name: Memory
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -87,7 +90,7 @@ spec:
             default: {}
             description: |-
               spec is what you want. "spec: {}" is a valid cluster of three instances. Most clusters
-              set only instances, resources, storage, durability, backup and config.
+              set only instances, autoscaling, storage, durability, backup and config.
             properties:
               access:
                 description: |-
@@ -99,6 +102,31 @@ spec:
                 - Closed
                 - Open
                 type: string
+              autoscaling:
+                description: |-
+                  autoscaling lets memory and volumes grow with the data, up to a ceiling. resources.limits.memory
+                  (512Mi if left out) and storage.size are then minimums. Nothing shrinks by itself.
+                properties:
+                  maxMemoryLimit:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: |-
+                      maxMemoryLimit is the largest memory limit that the operator gives an instance. It also
+                      bounds the volumes. At this ceiling a full cluster refuses writes, and a cache evicts.
+                    maxLength: 64
+                    pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: autoscaling.maxMemoryLimit must be a quantity between
+                        128Mi and 64Ti, such as 8Gi
+                      rule: (type(self) == int || !self.matches('[eE][+-]?[0-9]{3}'))
+                        && isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('128Mi'))
+                        >= 0 && quantity(string(self)).compareTo(quantity('64Ti'))
+                        <= 0
+                required:
+                - maxMemoryLimit
+                type: object
               backup:
                 description: backup archives every write to an object store, for recovery
                   to any point in time.
@@ -1657,7 +1685,8 @@ spec:
                   resources of each instance. The operator derives the server's maxmemory from
                   the memory limit, unless config.maxmemory is set, so that a full store
                   refuses writes before the kernel ends its process.
-                  Running pods are resized in place where Kubernetes can; a lower memory limit replaces them.
+                  Running pods are resized in place where Kubernetes can; a lower memory limit replaces them,
+                  and is held back while the data would not fit.
                 properties:
                   claims:
                     description: |-
@@ -3307,11 +3336,11 @@ spec:
                       size of each instance's volume. It holds a snapshot, the writes since then, which may
                       take as much again, and the next snapshot while it is written: so leave room for three
                       times the data. The condition StorageReady tells when the next snapshot would not fit.
-                      The size can grow later, when the storage class allows it. With ephemeral storage it is
+                      It is a minimum: volumes grow to it if the storage class allows that, and never shrink. With ephemeral storage it is
                       the size of the largest snapshot: the pod gets room for three, of this size or of its memory
                       limit if that is larger.
                       Left out, a new volume gets twice the memory limit, or three times maxmemory if that is more, and
-                      replication.backlog.disk. That is at least 1Gi, and existing volumes stay as they are.
+                      replication.backlog.disk. That is at least 1Gi, and existing volumes grow with the memory limit.
                     maxLength: 64
                     pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$
                     x-kubernetes-int-or-string: true
@@ -3555,6 +3584,28 @@ spec:
             - message: 'standby and bootstrap.replicaOf both name a server to follow:
                 remove one of them'
               rule: '!has(self.standby) || !has(self.bootstrap) || !has(self.bootstrap.replicaOf)'
+            - message: 'resources.limits.memory must not be above autoscaling.maxMemoryLimit:
+                memory starts at the first and grows up to the second'
+              rule: '!has(self.autoscaling) || !has(self.resources) || !has(self.resources.limits)
+                || !(''memory'' in self.resources.limits) || type(self.resources.limits[''memory''])
+                == string && self.resources.limits[''memory''].matches(''[eE][+-]?[0-9]{3}'')
+                || !isQuantity(string(self.resources.limits[''memory''])) || type(self.autoscaling.maxMemoryLimit)
+                == string && self.autoscaling.maxMemoryLimit.matches(''[eE][+-]?[0-9]{3}'')
+                || !isQuantity(string(self.autoscaling.maxMemoryLimit)) || quantity(string(self.resources.limits[''memory''])).compareTo(quantity(string(self.autoscaling.maxMemoryLimit)))
+                <= 0'
+            - message: 'resources.requests.memory must not be above autoscaling.maxMemoryLimit:
+                memory starts at the first and grows up to the second'
+              rule: '!has(self.autoscaling) || !has(self.resources) || !has(self.resources.requests)
+                || !(''memory'' in self.resources.requests) || type(self.resources.requests[''memory''])
+                == string && self.resources.requests[''memory''].matches(''[eE][+-]?[0-9]{3}'')
+                || !isQuantity(string(self.resources.requests[''memory''])) || type(self.autoscaling.maxMemoryLimit)
+                == string && self.autoscaling.maxMemoryLimit.matches(''[eE][+-]?[0-9]{3}'')
+                || !isQuantity(string(self.autoscaling.maxMemoryLimit)) || quantity(string(self.resources.requests[''memory''])).compareTo(quantity(string(self.autoscaling.maxMemoryLimit)))
+                <= 0'
+            - message: 'config.maxmemory cannot be set beside autoscaling, which raises
+                maxmemory as the data grows: remove one of them'
+              rule: '!has(self.autoscaling) || !has(self.config) || !(''maxmemory''
+                in self.config)'
           status:
             default: {}
             description: |-
@@ -4422,6 +4473,27 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              memory:
+                description: memory is how full the primary is. Refreshed sparingly,
+                  and kept while there is no primary.
+                properties:
+                  limitBytes:
+                    description: limitBytes is the memory limit of the pod; absent
+                      when there is none.
+                    format: int64
+                    type: integer
+                  maxBytes:
+                    description: maxBytes is maxmemory; absent when there is none.
+                    format: int64
+                    type: integer
+                  usage:
+                    description: usage is for people, such as "140Mi/262Mi".
+                    type: string
+                  usedBytes:
+                    description: usedBytes is the memory that counts against maxmemory.
+                    format: int64
+                    type: integer
+                type: object
               memoryPlan:
                 description: memoryPlan is the one in force. A cluster that Lockstep
                   0.2 or earlier has created has none, and is Buffered. Operator state.
@@ -4605,6 +4677,72 @@ spec:
                   selector selects the cluster's pods, in the form that the scale
                   sub-resource asks for.
                 type: string
+              size:
+                description: |-
+                  size is the memory and the volumes that the operator has decided on; absent while they are
+                  as the spec states them. Operator state.
+                properties:
+                  held:
+                    description: |-
+                      held is true while the spec asks for a lower limit than the data is known to fit. Pods
+                      keep targetBytes, or stay without a limit if that is absent.
+                    type: boolean
+                  lastOOMKill:
+                    description: lastOOMKill is the time of the latest OOM kill that
+                      targetBytes accounts for.
+                    format: date-time
+                    pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  nextOutageAt:
+                    description: nextOutageAt is when the operator may try again after
+                      an outage that did not help.
+                    format: date-time
+                    pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  outage:
+                    description: outage is the one instance that the operator takes
+                      out of service so that it can grow.
+                    properties:
+                      instance:
+                        description: instance is its name.
+                        type: string
+                      reason:
+                        description: reason is Reschedule if its node is full, or
+                          ExpandVolume if its volume expands only while no pod uses
+                          it.
+                        type: string
+                      since:
+                        description: since is when the outage was decided.
+                        format: date-time
+                        pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                        type: string
+                    required:
+                    - instance
+                    - reason
+                    - since
+                    type: object
+                  reachedBytes:
+                    description: |-
+                      reachedBytes is the limit that all running instances and their volumes can hold. maxmemory
+                      follows it, and new pods start with it. Absent without spec.autoscaling.
+                    format: int64
+                    type: integer
+                  restoreBytes:
+                    description: restoreBytes is the limit that new pods start with
+                      while a restore needs more than reachedBytes.
+                    format: int64
+                    type: integer
+                  targetBytes:
+                    description: targetBytes is the limit to which running pods are
+                      resized. It falls only when the spec changes.
+                    format: int64
+                    type: integer
+                  volumeBytes:
+                    description: volumeBytes is the size of the volumes, if they are
+                      larger than spec.storage.size.
+                    format: int64
+                    type: integer
+                type: object
               slotFloor:
                 description: |-
                   slotFloor is the last record of a shard's slot ledger that its set has relied on. An instance
@@ -4713,14 +4851,6 @@ spec:
           rule: '!has(self.spec.bootstrap) || !has(self.spec.bootstrap.snapshot) ||
             !self.spec.bootstrap.snapshot.claimName.matches(''-[1-9]-data$'') || self.spec.bootstrap.snapshot.claimName.substring(0,
             size(self.spec.bootstrap.snapshot.claimName) - 7) != self.metadata.name'
-        - message: 'storage.size can grow but not shrink: a volume cannot be made
-            smaller; keep the present size, or create a second cluster and move the
-            data there'
-          rule: self.spec.storage.ephemeral || !has(self.spec.storage.size) || !has(oldSelf.spec.storage.size)
-            || type(self.spec.storage.size) == string && self.spec.storage.size.matches('[eE][+-]?[0-9]{3}')
-            || !isQuantity(string(self.spec.storage.size)) || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size)))
-            >= 0 || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c,
-            c.type == 'StorageReady' && c.reason == 'VolumesCannotGrow')
         - message: 'status.epoch only grows: with an older one, one epoch could get
             two primaries'
           rule: '!has(oldSelf.status) || !has(oldSelf.status.epoch) || (has(self.status)

@@ -146,6 +146,25 @@ spec:
                     - Closed
                     - Open
                     type: string
+                  autoscaling:
+                    properties:
+                      maxMemoryLimit:
+                        anyOf:
+                        - type: integer
+                        - type: string
+                        maxLength: 64
+                        pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$
+                        x-kubernetes-int-or-string: true
+                        x-kubernetes-validations:
+                        - message: autoscaling.maxMemoryLimit must be a quantity between
+                            128Mi and 64Ti, such as 8Gi
+                          rule: (type(self) == int || !self.matches('[eE][+-]?[0-9]{3}'))
+                            && isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('128Mi'))
+                            >= 0 && quantity(string(self)).compareTo(quantity('64Ti'))
+                            <= 0
+                    required:
+                    - maxMemoryLimit
+                    type: object
                   backup:
                     properties:
                       caSecret:
@@ -2106,6 +2125,28 @@ spec:
                 - message: 'standby and bootstrap.replicaOf both name a server to
                     follow: remove one of them'
                   rule: '!has(self.standby) || !has(self.bootstrap) || !has(self.bootstrap.replicaOf)'
+                - message: 'resources.limits.memory must not be above autoscaling.maxMemoryLimit:
+                    memory starts at the first and grows up to the second'
+                  rule: '!has(self.autoscaling) || !has(self.resources) || !has(self.resources.limits)
+                    || !(''memory'' in self.resources.limits) || type(self.resources.limits[''memory''])
+                    == string && self.resources.limits[''memory''].matches(''[eE][+-]?[0-9]{3}'')
+                    || !isQuantity(string(self.resources.limits[''memory''])) || type(self.autoscaling.maxMemoryLimit)
+                    == string && self.autoscaling.maxMemoryLimit.matches(''[eE][+-]?[0-9]{3}'')
+                    || !isQuantity(string(self.autoscaling.maxMemoryLimit)) || quantity(string(self.resources.limits[''memory''])).compareTo(quantity(string(self.autoscaling.maxMemoryLimit)))
+                    <= 0'
+                - message: 'resources.requests.memory must not be above autoscaling.maxMemoryLimit:
+                    memory starts at the first and grows up to the second'
+                  rule: '!has(self.autoscaling) || !has(self.resources) || !has(self.resources.requests)
+                    || !(''memory'' in self.resources.requests) || type(self.resources.requests[''memory''])
+                    == string && self.resources.requests[''memory''].matches(''[eE][+-]?[0-9]{3}'')
+                    || !isQuantity(string(self.resources.requests[''memory''])) ||
+                    type(self.autoscaling.maxMemoryLimit) == string && self.autoscaling.maxMemoryLimit.matches(''[eE][+-]?[0-9]{3}'')
+                    || !isQuantity(string(self.autoscaling.maxMemoryLimit)) || quantity(string(self.resources.requests[''memory''])).compareTo(quantity(string(self.autoscaling.maxMemoryLimit)))
+                    <= 0'
+                - message: 'config.maxmemory cannot be set beside autoscaling, which
+                    raises maxmemory as the data grows: remove one of them'
+                  rule: '!has(self.autoscaling) || !has(self.config) || !(''maxmemory''
+                    in self.config)'
             required:
             - shards
             type: object

@@ -5,10 +5,38 @@ metadata:
   annotations:
     cluster-autoscaler.kubernetes.io/safe-to-evict: "true"
     kubectl.kubernetes.io/default-container: server
+    lockstep.dev/config: |
+      # Written by the Lockstep operator from the LockstepCluster's spec.
+      port 0
+      tls-port 6379
+      tls-cert-file /etc/lockstep-client-tls/tls.crt
+      tls-key-file /etc/lockstep-client-tls/tls.key
+      tls-auth-clients no
+      protected-mode no
+      dir /data
+      repl-backlog-size 67108864
+      repl-diskless-sync-delay 0
+      appendonly yes
+      appendfsync everysec
+      auto-aof-rewrite-min-size 67108864
+      save ""
+      lockstep-managed yes
+      lockstep-cluster default/orders
+      lockstep-api-port 7379
+      lockstep-api-cert-file /etc/lockstep-tls/tls.crt
+      lockstep-api-key-file /etc/lockstep-tls/tls.key
+      lockstep-api-ca-file /etc/lockstep-tls/ca.crt
+      lockstep-http-port 8080
+      maxmemory 5527044096
+      maxmemory-clients 1073741824
+      client-output-buffer-limit normal 1073741824 0 0 replica 858993459 0 0
+      # From spec.config.
+      maxmemory-policy noeviction
+      timeout 300
     lockstep.dev/config-hash: fdc39dc672
     lockstep.dev/generation: "0"
     lockstep.dev/inherited-annotations: cluster-autoscaler.kubernetes.io/safe-to-evict,prometheus.io/path,prometheus.io/port,prometheus.io/scrape
-    lockstep.dev/resources: 810684b81d-2a4db1ce75
+    lockstep.dev/resources: 810684b81d-2a4db1ce75-minimum
     lockstep.dev/revision: 0fa2c95857
     lockstep.dev/shape: 2681c512bc
     prometheus.io/path: /metrics

@@ -44,11 +44,16 @@ type Lifecycle struct {
 	Stage  Stage
 	Paused bool
 	fenced []string
+	// expanding is the instance that has no pod while its volume is expanded; empty when there is none.
+	expanding string
 }
 
 // Of derives the lifecycle from the spec, the stored decisions and the facts.
 func Of(c *v1alpha1.LockstepCluster, f Facts) Lifecycle {
 	l := Lifecycle{Stage: Running, Paused: Paused(c), fenced: c.Spec.FencedInstances}
+	if outage := c.Status.Size.Outage; outage != nil && outage.Reason == v1alpha1.OutageExpandVolume {
+		l.expanding = outage.Instance
+	}
 	asked, begun := c.Spec.Hibernated, c.Status.Hibernated
 	switch {
 	case asked && !f.HasPods && (begun || !l.Paused):
@@ -74,7 +79,7 @@ func (l Lifecycle) StopsAll() bool { return l.Stage == Hibernating || l.Stage ==
 
 // Intent says what to do about an instance's pod.
 func (l Lifecycle) Intent(instance string, hasPod bool) Intent {
-	switch stop := l.StopsAll() || slices.Contains(l.fenced, instance); {
+	switch stop := l.StopsAll() || slices.Contains(l.fenced, instance) || (l.expanding != "" && instance == l.expanding); {
 	case l.Paused && (hasPod || !stop):
 		return Keep
 	case stop:
@@ -90,6 +95,8 @@ func (l Lifecycle) Remedy(instance string) string {
 		return "set spec.paused to false"
 	case slices.Contains(l.fenced, instance):
 		return "remove the instance from spec.fencedInstances"
+	case l.expanding != "" && instance == l.expanding:
+		return "it was stopped to expand its volume, and is about to be started again"
 	}
 	return ""
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/controllers/internal/owned"
 	"github.com/lockstep-db/lockstep/controllers/internal/scope"
+	"github.com/lockstep-db/lockstep/controllers/internal/sized"
 )
 
 // Keeper changes the pods of one cluster, for one reconcile.
@@ -74,6 +75,9 @@ func (k Keeper) submitPod(ctx context.Context, name string, opts ...client.Creat
 	pod := desired.Pod(c, name, desired.PodInputs{DefaultImage: k.Image})
 	plain := pod.DeepCopy()
 	desired.Server(plain).Resources = desired.StatedResources(c)
+	if sized.Autoscales(c) {
+		desired.Server(plain).Resources = sized.WithMemory(c, desired.StatedResources(c), desired.MemoryLimit(pod))
+	}
 	err := k.Client.Create(ctx, pod, opts...)
 	if owned.Refused(err) && !equality.Semantic.DeepEqual(pod.Spec, plain.Spec) {
 		if err := k.Client.Create(ctx, plain, opts...); !owned.Refused(err) {

@@ -53,9 +53,9 @@ func (k Keeper) Delete(ctx context.Context, d decide.PodDeletion) (bool, error) 
 }
 
 var deletionInWords = map[decide.DeletionReason]string{
-	decide.DeleteOutdated:  "it differs from the spec",
+	decide.DeleteOutdated:  "it differs from the spec, or from the size that the cluster has grown to",
 	decide.DeleteSurplus:   "the cluster was scaled down; its volume claim is kept",
-	decide.DeleteStopped:   "the instance is fenced or the cluster hibernated; its volume claim is kept",
+	decide.DeleteStopped:   "the instance is fenced, its volume expands offline, or the cluster is hibernated; its volume claim is kept",
 	decide.DeleteRebuilt:   "the replica gets an empty volume and a full resync",
 	decide.DeleteRestore:   "it holds no data, and needs a new pod to start, change or cancel the restore from the archive",
 	decide.DeleteEnded:     "it has terminated, and the kubelet does not restart it",

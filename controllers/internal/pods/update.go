@@ -15,6 +15,7 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/controllers/internal/inplace"
 	"github.com/lockstep-db/lockstep/controllers/internal/owned"
+	"github.com/lockstep-db/lockstep/controllers/internal/sized"
 )
 
 // UpdateInPlace brings the metadata, the resources and the declared configuration of running pods up to date.
@@ -32,7 +33,9 @@ func (k Keeper) UpdateInPlace(ctx context.Context, changes map[string]inplace.Ch
 		}
 		next := pod.DeepCopy()
 		desired.InheritPod(k.Accepted(), next)
-		if file := changes[m.Name].Config; file != "" && !inplace.AwaitsMemory(k.Obs.Members, m) {
+		// With autoscaling, status.size already keeps each instance to the memory that all have.
+		awaits := !sized.Autoscales(k.Cluster) && inplace.AwaitsMemory(k.Obs.Members, m)
+		if file := changes[m.Name].Config; file != "" && !awaits {
 			desired.DeclareConfig(next, file)
 		}
 		if owned.SameMetadata(pod, next) {
@@ -54,7 +57,7 @@ func (k Keeper) resizePod(ctx context.Context, pod *corev1.Pod) error {
 	err := k.Client.SubResource("resize").Patch(ctx, desired.Resized(k.Cluster, pod), client.StrategicMergeFrom(pod))
 	switch {
 	case err == nil:
-		k.NoteOf(pod.Name, "PodResized", "ResizePod", "pod %s is resized in place", pod.Name)
+		k.NoteOf(pod.Name, "PodResized", "ResizePod", "asked the node to resize pod %s in place", pod.Name)
 	case owned.ExceedsQuota(err):
 		k.Problem(v1alpha1.ReasonObjectRefused, "pod %s cannot be resized or replaced within the quota; raise the quota, or lower spec.resources: %v", pod.Name, err)
 		return nil

@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -22,6 +23,7 @@ type podsOfVersion struct {
 	mu      sync.Mutex // guards what follows
 	uid     types.UID
 	version string
+	size    v1alpha1.SizeStatus // which may not be stored yet
 	pods    map[string]*corev1.Pod
 }
 
@@ -32,7 +34,9 @@ func (w *Wanted) Get(c *v1alpha1.LockstepCluster, name string, in desired.PodInp
 	known := entry.(*podsOfVersion)
 	known.mu.Lock()
 	defer known.mu.Unlock()
-	if known.uid != c.UID || known.version != c.ResourceVersion || c.ResourceVersion == "" {
+	sameSize := equality.Semantic.DeepEqual(&known.size, &c.Status.Size)
+	if known.uid != c.UID || known.version != c.ResourceVersion || c.ResourceVersion == "" || !sameSize {
+		known.size = c.Status.Size
 		known.uid, known.version, known.pods = c.UID, c.ResourceVersion, map[string]*corev1.Pod{}
 	}
 	if known.pods[name] == nil {

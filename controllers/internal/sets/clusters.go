@@ -3,6 +3,7 @@ package sets
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -34,7 +35,7 @@ func (p *pass) keepClusters(ctx context.Context, d shardset.Decision) error {
 			continue
 		}
 		if secrets == nil || s.ShardSet() != "" { // nobody joins without them
-			failures = append(failures, p.update(ctx, s, s.Name == d.Update))
+			failures = append(failures, p.update(ctx, s, s.Name == d.Update), p.expect(ctx, s, d.Expect))
 		}
 	}
 	err := secrets
@@ -104,6 +105,28 @@ func (p *pass) update(ctx context.Context, s *shard, turn bool) error {
 	if turn {
 		p.note(s.Name, "ShardUpdated", "shard %s is being updated to the current spec.template", s.Name)
 	}
+	return nil
+}
+
+// expect tells the target of the next move how much data to grow for, and takes that back once the shard has room.
+func (p *pass) expect(ctx context.Context, s *shard, e shardset.Expectation) error {
+	const unit = 32 << 20 // so that writes do not change the annotation all the time
+	want := ""
+	if e.Shard == s.Name {
+		want = fmt.Sprintf("%dMi", (e.Bytes/unit+1)*unit>>20)
+	}
+	if s.Annotations[v1alpha1.AnnotationExpectedData] == want {
+		return nil
+	}
+	next := s.DeepCopy()
+	metav1.SetMetaDataAnnotation(&next.ObjectMeta, v1alpha1.AnnotationExpectedData, want)
+	if want == "" {
+		delete(next.Annotations, v1alpha1.AnnotationExpectedData)
+	}
+	if err := p.patch(ctx, s.LockstepCluster, next); err != nil {
+		return err
+	}
+	s.LockstepCluster = next
 	return nil
 }
 

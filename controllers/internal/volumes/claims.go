@@ -16,6 +16,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/growth"
 	"github.com/lockstep-db/lockstep/controllers/internal/owned"
 	"github.com/lockstep-db/lockstep/controllers/internal/scope"
 )
@@ -23,7 +24,9 @@ import (
 // Keeper changes the claims of one cluster, for one reconcile.
 type Keeper struct {
 	*scope.Scope
-	Claims map[string]Known // the result of Find
+	Claims   map[string]Known // the result of Find
+	Size     *growth.Plan
+	Refusals *growth.Refusals
 }
 
 // Ensure makes the volume claims of the wanted instances, adopts those that exist
@@ -77,6 +80,10 @@ func (k Keeper) updateClaim(ctx context.Context, instance string, wanted bool, h
 		}
 		have = next
 	}
+	have, err := k.noteMemory(ctx, have)
+	if err != nil {
+		return err
+	}
 	if wanted && have.Spec.VolumeName == "" {
 		if desired.ClassChanged(k.Cluster, have) && desired.BeginsEmpty(have) {
 			return k.deleteClaim(ctx, have, client.Preconditions{ResourceVersion: &have.ResourceVersion}) // unless it has got a volume since
@@ -85,52 +92,15 @@ func (k Keeper) updateClaim(ctx context.Context, instance string, wanted bool, h
 			k.checkClass(ctx, have.Spec.StorageClassName)
 		}
 	}
-	if wrong := desired.AsksForAnother(k.Cluster, have); wrong != "" && wanted {
-		k.Problem(v1alpha1.ReasonVolumesPending, "the volume claim %s is from an earlier cluster and has no volume; it asks for %s: delete it, and the operator creates a new one: kubectl delete pvc --namespace %s %s",
+	if wrong := desired.AsksForAnother(k.withSize(k.largestNewSize(instance)), have); wrong != "" && wanted {
+		k.Problem(v1alpha1.ReasonVolumesPending, "the volume claim %s is from an earlier cluster or spec, and has no volume; "+
+			"it asks for %s: delete it, and the operator creates a new one: kubectl delete pvc --namespace %s %s",
 			have.Name, wrong, have.Namespace, have.Name)
 	}
 	if !wanted || desired.ClassChanged(k.Cluster, have) {
 		return nil
 	}
 	return k.growClaim(ctx, instance, have)
-}
-
-// growClaim asks for a larger volume when the spec does, and says so when the storage does not give it.
-func (k Keeper) growClaim(ctx context.Context, instance string, have *corev1.PersistentVolumeClaim) error {
-	size, has := k.Cluster.Spec.Storage.Size, have.Status.Capacity[corev1.ResourceStorage]
-	grown := desired.GrowTo(k.Cluster, have, k.Now())
-	if grown == nil {
-		if why := desired.FailsToGrow(have, k.Now()); why != "" && size.Cmp(has) > 0 {
-			k.Problem(v1alpha1.ReasonVolumesCannotGrow, "the volume of %s has %v and does not grow to %v; if it never will, set spec.storage.size to what the storage can give: %s", instance, &has, &size, scope.Shortened(why))
-		}
-		return nil
-	}
-	err := k.Client.Update(ctx, grown)
-	if owned.Refused(err) && size.Cmp(has) <= 0 {
-		return nil // before 1.32 Kubernetes lets no claim ask for less, but the volume has what the spec asks for
-	}
-	if owned.Refused(err) {
-		k.Problem(v1alpha1.ReasonVolumesCannotGrow, "the volume of %s cannot grow to %v; set spec.storage.size back to what it was, unless its storage class can be made to expand volumes: %v", instance, &size, err)
-	} else if err != nil && !apierrors.IsConflict(err) {
-		return fmt.Errorf("grow volume claim %s: %w", grown.Name, err)
-	}
-	return nil
-}
-
-// newClaim is the claim to create for an instance. Without a size in the spec it is no smaller than those of the
-// others, whose data it has to hold.
-func (k Keeper) newClaim(instance string) *corev1.PersistentVolumeClaim {
-	claim := desired.Claim(k.Accepted(), instance)
-	if !k.Cluster.Spec.Storage.Size.IsZero() {
-		return claim
-	}
-	requests := claim.Spec.Resources.Requests
-	for _, other := range k.Claims {
-		if other.Claim != nil && other.Claim.Spec.Resources.Requests.Storage().Cmp(*requests.Storage()) > 0 {
-			requests[corev1.ResourceStorage] = *other.Claim.Spec.Resources.Requests.Storage()
-		}
-	}
-	return claim
 }
 
 // checkClass reports a storage class that does not exist as a problem. It returns whether the class is known to

@@ -77,6 +77,17 @@ func Find(ctx context.Context, caches, api client.Reader, c *v1alpha1.LockstepCl
 	return claims, nil
 }
 
+// Existing returns the claims that were found, by the instance's name.
+func Existing(known map[string]Known) map[string]*corev1.PersistentVolumeClaim {
+	claims := map[string]*corev1.PersistentVolumeClaim{}
+	for instance, one := range known {
+		if one.Claim != nil {
+			claims[instance] = one.Claim
+		}
+	}
+	return claims
+}
+
 // State says what an instance's volume may hold.
 func State(c *v1alpha1.LockstepCluster, instance string, known Known) decide.ClaimState {
 	claim := known.Claim

@@ -8,6 +8,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
@@ -28,6 +29,7 @@ func describe(out io.Writer, c *v1alpha1.LockstepCluster, now time.Time) error {
 	fmt.Fprintf(w, "Primary:\t%s\n", orDash(st.Primary))
 	fmt.Fprintf(w, "Epoch:\t%d\n", st.Epoch)
 	fmt.Fprintf(w, "Instances:\t%d of %d ready\n", st.ReadyInstances, c.Spec.Instances)
+	fmt.Fprintf(w, "Memory:\t%s\n", memoryInWords(c))
 	fmt.Fprintf(w, "Access:\t%s\n", accessInWords(c))
 	fmt.Fprintf(w, "Backlog:\t%s in memory, %s on disk\n", window(st.Window, st.WindowBytes), window(st.DiskWindow, st.DiskWindowBytes))
 	fmt.Fprintf(w, "Version:\t%s\n", orDash(st.Version))
@@ -143,6 +145,22 @@ func outdated(c *v1alpha1.LockstepCluster, now time.Time) string {
 		return unseenSpec
 	}
 	return ""
+}
+
+// memoryInWords says how full the primary is, and how far it may grow: "196Mi/262Mi (74%); limit 512Mi; ceiling 8Gi".
+func memoryInWords(c *v1alpha1.LockstepCluster) string {
+	memory := c.Status.Memory
+	text := orDash(memory.Usage)
+	if memory.MaxBytes > 0 {
+		text += fmt.Sprintf(" (%d%%)", 100*memory.UsedBytes/memory.MaxBytes)
+	}
+	if memory.LimitBytes > 0 {
+		text += "; limit " + resource.NewQuantity(memory.LimitBytes, resource.BinarySI).String()
+	}
+	if a := c.Spec.Autoscaling; a != nil {
+		text += "; ceiling " + a.MaxMemoryLimit.String()
+	}
+	return text
 }
 
 // accessInWords says who may connect, and where the password is.

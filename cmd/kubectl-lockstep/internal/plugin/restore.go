@@ -94,6 +94,10 @@ func (o restoreOptions) cluster(source *v1alpha1.LockstepCluster) (*v1alpha1.Loc
 		c.Spec = *source.Spec.DeepCopy()
 		c.Spec.Standby, c.Spec.FencedInstances, c.Spec.Hibernated, c.Spec.Paused = nil, nil, false, false
 		c.Spec.Services = v1alpha1.ServicesSpec{}
+		if used := source.Status.Memory.UsedBytes; c.Spec.Autoscaling != nil && used > 0 {
+			// The first pods and volumes then have the size to which the source has grown.
+			c.Annotations = map[string]string{v1alpha1.AnnotationExpectedData: fmt.Sprintf("%dMi", used>>20+1)}
+		}
 	}
 	if o.file != "" {
 		c.Spec.Bootstrap = &v1alpha1.BootstrapSpec{Upload: &v1alpha1.UploadSpec{}}

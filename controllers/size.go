@@ -1,0 +1,46 @@
+package controllers
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+
+	"github.com/lockstep-db/lockstep/controllers/internal/growth"
+	"github.com/lockstep-db/lockstep/internal/sizing"
+)
+
+// sizeIsStored reports whether the status has the size with which the pods were compared.
+func (p *pass) sizeIsStored() bool {
+	return equality.Semantic.DeepEqual(&p.Cluster.Status.Size, &p.objects.size.Size)
+}
+
+// updateInPlace changes the running pods. A size that is not stored must not reach them: the next operator would take
+// it back, and lower maxmemory below the data.
+func (p *pass) updateInPlace(ctx context.Context) error {
+	if !p.sizeIsStored() {
+		return p.pods().UpdateInPlace(ctx, nil)
+	}
+	return errors.Join(p.pods().UpdateInPlace(ctx, p.objects.changes), p.objects.size.ResizePods(ctx, p.Scope))
+}
+
+// warnOfEviction warns once for each version of the spec.
+func (p *pass) warnOfEviction() {
+	if p.memory.evictionTold != p.Cluster.Generation && p.objects.size.AnnounceEviction(p.Scope) {
+		p.memory.evictionTold = p.Cluster.Generation
+	}
+}
+
+// sizeDue is when growth needs the next reconcile. Neither a raised quota nor the end of a wait triggers one.
+func (p *pass) sizeDue() time.Duration {
+	switch size := p.objects.size; {
+	case size == nil:
+		return lookAgain
+	case size.Growing:
+		return lookSoon
+	case size.Obstacle == sizing.NoObstacle || size.Obstacle == sizing.AtCeiling:
+		return lookAgain
+	}
+	return growth.RetryEvery
+}
