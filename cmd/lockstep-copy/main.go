@@ -1,10 +1,12 @@
 // Command lockstep-copy copies the keys of one Redis, Valkey or Lockstep to another with
-// SCAN, DUMP and RESTORE, for services that let nobody replicate from them.
+// SCAN, DUMP and RESTORE, for services that let nobody replicate from them. It also copies from
+// an RDB file, and checks whether a source can be migrated.
 package main
 
 import (
 	"bufio"
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -20,6 +22,7 @@ import (
 )
 
 const usage = `usage: lockstep-copy [flags] FROM TO
+       lockstep-copy -check [flags] FROM
 
 Copies every key of FROM, with its time to live, and the function libraries to TO,
 where it replaces keys of the same name. Both are URLs, such as
@@ -32,6 +35,11 @@ passwords out of the URLs. At the end both sides are compared.
 What is written to FROM meanwhile may be missing. Copy once while clients write, to
 see how long it takes, and once more when they have stopped.
 
+FROM may also be the path of an RDB file.
+
+With -check, FROM is only read. The report says which keys and which commands in use
+Lockstep lacks, and how large the pods must be. The exit status is 1 if any are lacking.
+
 `
 
 func main() {
@@ -41,6 +49,8 @@ func main() {
 	}
 	o := keycopy.Options{FromPassword: os.Getenv("LOCKSTEP_COPY_FROM_PASSWORD"), ToPassword: os.Getenv("LOCKSTEP_COPY_TO_PASSWORD")}
 	flag.BoolVar(&o.SingleShard, "single-shard", false, "of a Redis Cluster, copy and prune only the slots of the node FROM")
+	flag.BoolVar(&o.KeepExisting, "keep-existing", false, "of an RDB file, copy only the keys and function libraries that TO lacks")
+	check := flag.Bool("check", false, "copy nothing, and report whether FROM can be migrated to Lockstep")
 	batch := flag.Int64("batch-mib", keycopy.DefaultBatchBytes>>20, "MiB of values to hold at once, from 1 to 1024; a larger value travels alone")
 	period := flag.Duration("progress", 2*time.Second, "how often to show progress on standard error; 0: never")
 	flag.BoolVar(&o.Prune, "prune", false, "at the end, delete the keys and function libraries of TO that FROM does not have")
@@ -51,7 +61,11 @@ func main() {
 		fmt.Println("lockstep-copy", instance.Version)
 		return
 	}
-	if flag.NArg() != 2 || *batch < 1 || *batch > 1024 {
+	addresses := 2
+	if *check {
+		addresses = 1
+	}
+	if flag.NArg() != addresses || (*check && (o.Prune || o.KeepExisting)) || *batch < 1 || *batch > 1024 {
 		flag.Usage()
 		os.Exit(2)
 	}
@@ -61,13 +75,40 @@ func main() {
 		o.Confirm = func(doubt string) bool { return confirm(ctx, doubt) }
 	}
 	begin := time.Now()
-	o.From, o.To, o.BatchBytes, o.Progress = flag.Arg(0), flag.Arg(1), *batch<<20, showEvery(*period)
+	o.From, o.To, o.BatchBytes, o.Progress = flag.Arg(0), flag.Arg(1), *batch<<20, showEvery(*period, *check)
+	if *check {
+		runCheck(ctx, o)
+		return
+	}
 	done, err := keycopy.Run(ctx, o)
 	fmt.Printf("%d keys copied, %d deleted, in %v\n", done.Copied, done.Deleted, time.Since(begin).Round(time.Millisecond))
 	if done.Compared > 0 {
 		fmt.Fprintf(os.Stderr, "%d keys match on both sides\n", done.Compared)
 	}
-	for _, warning := range done.Warnings {
+	if done.Kept > 0 {
+		fmt.Fprintf(os.Stderr, "%d keys of the target were kept\n", done.Kept)
+	}
+	finish(done.Warnings, err)
+}
+
+// runCheck prints the report of an incomplete check only if it has found something: otherwise it would look like a good result.
+func runCheck(ctx context.Context, o keycopy.Options) {
+	report, err := keycopy.Check(ctx, o)
+	switch {
+	case err == nil:
+		fmt.Print(report)
+	case !report.Migratable():
+		fmt.Print("The check is incomplete. So far:\n", report)
+	}
+	if err == nil && !report.Migratable() {
+		err = errors.New("the source uses types or commands that Lockstep lacks")
+	}
+	finish(report.Warnings, err)
+}
+
+// finish exits with status 1 if there is an error.
+func finish(warnings []string, err error) {
+	for _, warning := range warnings {
 		fmt.Fprintln(os.Stderr, "lockstep-copy: warning:", warning)
 	}
 	if err != nil {
@@ -92,7 +133,7 @@ func confirm(ctx context.Context, doubt string) bool {
 	}
 }
 
-func showEvery(period time.Duration) func(keycopy.Result) {
+func showEvery(period time.Duration, check bool) func(keycopy.Result) {
 	shown := time.Now()
 	return func(r keycopy.Result) {
 		if period <= 0 || time.Since(shown) < period {
@@ -102,6 +143,10 @@ func showEvery(period time.Duration) func(keycopy.Result) {
 		of := ""
 		if r.Expected > 0 {
 			of = fmt.Sprintf(" of about %d", r.Expected)
+		}
+		if check {
+			fmt.Fprintf(os.Stderr, "checked %d%s keys\n", r.Compared, of)
+			return
 		}
 		fmt.Fprintf(os.Stderr, "copied %d%s keys (%.1f MiB), deleted %d, compared %d\n", r.Copied, of, float64(r.Bytes)/(1<<20), r.Deleted, r.Compared)
 	}

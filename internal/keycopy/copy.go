@@ -1,7 +1,8 @@
 // Package keycopy copies the keys of a Redis, Valkey or Lockstep, or of all shards of a Redis Cluster, to one
 // server or a set of shards, with SCAN, DUMP and RESTORE. It succeeds only if a comparison of both sides at the end finds no
 // difference, but for what clients have written meanwhile. It asks for more than these commands, and warns of
-// what it cannot know without the answers. It starts no goroutines.
+// what it cannot know without the answers. The source may also be an RDB file (file_copy.go), and Check only reads a
+// source (check.go). The package starts no goroutines.
 package keycopy
 
 import (
@@ -19,9 +20,10 @@ const DefaultBatchBytes = 16 << 20
 
 // Options describe a copy.
 type Options struct {
-	From, To                 string       // URLs, or HOST:PORT
+	From, To                 string       // URLs, or HOST:PORT; From may be the path of an RDB file
 	FromPassword, ToPassword string       // for a URL that has none
 	Prune                    bool         // delete the target's keys and function libraries that the source does not have
+	KeepExisting             bool         // of a file, copy only the keys and function libraries that the target lacks
 	SingleShard              bool         // of a Redis Cluster, copy only the node that From names
 	BatchBytes               int64        // of the values that are held at once; a larger one travels alone. 0: DefaultBatchBytes
 	Progress                 func(Result) // called after each batch; may be nil
@@ -33,6 +35,7 @@ type Options struct {
 type Result struct {
 	Expected                  int64 // keys of the source at the beginning; 0: unknown
 	Copied, Deleted, Compared int64 // keys
+	Kept                      int64 // keys of the target that KeepExisting has left alone
 	Bytes                     int64 // of the values that were copied
 	Warnings                  []string
 }
@@ -50,7 +53,7 @@ type job struct {
 	libraries        []string // the names of the source's function libraries
 	librariesUnknown bool     // it may have others
 
-	unread, refused, differing, uncompared tally
+	unread, unsupported, refused, differing, uncompared tally
 }
 
 // Run copies all databases and the function libraries. Keys that one of the servers refuses
@@ -63,13 +66,22 @@ func Run(ctx context.Context, o Options) (Result, error) {
 }
 
 func (j *job) run(ctx context.Context) error {
-	source, badFrom := newEnd("source", j.From, j.FromPassword)
+	var badFrom error
+	if !isFile(j.From) {
+		j.source, badFrom = newEnd("source", j.From, j.FromPassword)
+	}
 	to, badTo := newEnd("target", j.To, j.ToPassword)
 	if err := cmp.Or(badFrom, badTo); err != nil {
 		return err
 	}
-	j.source, j.target = source, newTarget(to)
+	j.target = newTarget(to)
 	defer j.target.close()
+	if j.source == nil {
+		return j.copyFile(ctx)
+	}
+	if j.KeepExisting {
+		return errors.New("-keep-existing needs an RDB file as the source")
+	}
 	if err := j.survey(ctx); err != nil {
 		return err
 	}
@@ -91,10 +103,11 @@ func (j *job) run(ctx context.Context) error {
 
 // batch is some keys of one database, with connections to that database.
 type batch struct {
+	db     int
 	keys   []string
 	holder *redis.Client
 	others []*redis.Client
-	target sender
+	target sender // nil in a check
 }
 
 func (b batch) atHolder(ctx context.Context, commands [][]any) ([]*redis.Cmd, error) {
@@ -107,7 +120,10 @@ const batchKeys = 500
 // eachBatch visits all keys of a server, some perhaps more than once.
 func (j *job) eachBatch(ctx context.Context, holder *end, others []*end, visit func(context.Context, batch) error) error {
 	for _, db := range holder.databases {
-		b := batch{holder: holder.client(db), target: j.target.in(db)}
+		b := batch{db: db, holder: holder.client(db)}
+		if j.target != nil {
+			b.target = j.target.in(db)
+		}
 		for _, e := range others {
 			b.others = append(b.others, e.client(db))
 		}

@@ -12,10 +12,10 @@ import (
 // info is the fields of INFO; none if the server refuses that command.
 type info map[string]string
 
-func (e *end) info(ctx context.Context) (info, error) {
+func (e *end) info(ctx context.Context, section ...any) (info, error) {
 	c := e.client(0)
 	defer c.Close()
-	replies, err := pipeline(ctx, c, [][]any{{"INFO"}})
+	replies, err := pipeline(ctx, c, [][]any{append([]any{"INFO"}, section...)})
 	if err == nil && redis.HasErrorPrefix(replies[0].Err(), "NOAUTH") {
 		err = replies[0].Err()
 	}

@@ -18,15 +18,9 @@ import (
 )
 
 // survey finds the shards and the databases, and refuses a source that cannot have the data.
-func (j *job) survey(ctx context.Context) (err error) {
-	source := j.source
-	if j.slots, err = source.slotMap(ctx); err != nil {
+func (j *job) survey(ctx context.Context) error {
+	if err := j.findShards(ctx); err != nil {
 		return err
-	}
-	if j.shards = []*end{source}; !j.SingleShard {
-		if j.shards, err = source.shards(ctx); err != nil {
-			return fmt.Errorf("%v: %w", source, err)
-		}
 	}
 	targets, err := j.target.primaries(ctx)
 	if err != nil {
@@ -39,22 +33,39 @@ func (j *job) survey(ctx context.Context) (err error) {
 		if err := j.findDatabases(ctx, e); err != nil {
 			return err
 		}
-		if err := cmp.Or(j.admit(e, targets), j.checkDatabases(ctx, e)); err != nil {
+		if err := cmp.Or(j.admit(e, targets), j.checkDatabases(ctx, e.String(), e.before.keyspace())); err != nil {
 			return err
 		}
 	}
 	return j.confirmPrune(targets)
 }
 
-// checkDatabases refuses a source with keys in a database that shards do not have, before half of it is copied.
-func (j *job) checkDatabases(ctx context.Context, source *end) error {
+func (j *job) findShards(ctx context.Context) (err error) {
+	if j.slots, err = j.source.slotMap(ctx); err != nil {
+		return err
+	}
+	j.shards = []*end{j.source}
+	if j.SingleShard {
+		return nil
+	}
+	if j.shards, err = j.source.shards(ctx); err != nil {
+		return fmt.Errorf("%v: %w", j.source, err)
+	}
+	return nil
+}
+
+// checkDatabases refuses a source with keys in a database that shards do not have, before half of it is copied. keys
+// are their numbers by database.
+func (j *job) checkDatabases(ctx context.Context, source string, keys map[int]int64) error {
 	c := j.target.client(0)
 	defer c.Close()
-	for _, db := range source.databases {
-		if keys := source.before.keyspace()[db]; db > 0 && keys > 0 {
-			if err := c.Do(ctx, "SELECT", db).Err(); answered(err) {
-				return fmt.Errorf("%v has %d keys in database %d, which %v refuses (%w), so nothing was copied: MOVE them to database 0, or delete them", source, keys, db, j.target, err)
-			}
+	for _, db := range slices.Sorted(maps.Keys(keys)) {
+		if db == 0 || keys[db] == 0 {
+			continue
+		}
+		if err := c.Do(ctx, "SELECT", db).Err(); answered(err) {
+			return fmt.Errorf("%s has %d keys in database %d, which %v refuses (%w), so nothing was copied: "+
+				"MOVE them to database 0, or delete them", source, keys[db], db, j.target, err)
 		}
 	}
 	return nil

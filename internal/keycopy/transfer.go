@@ -94,9 +94,17 @@ func (j *job) transfer(ctx context.Context, b batch) error {
 			j.refused.add(sent[i], err)
 		} else {
 			j.done.Copied++
+			j.warnOfFormat(footerOf(restores[i][3].(string)))
 		}
 	}
 	return nil
+}
+
+// footerOf returns the version and the checksum of a payload, without a copy of its value.
+func footerOf(payload string) []byte {
+	var footer [10]byte
+	copy(footer[:], payload[max(0, len(payload)-len(footer)):])
+	return footer[:]
 }
 
 // restoreTTL converts what PTTL says. It stays in milliseconds: a time.Duration ends at 292 years, and programs

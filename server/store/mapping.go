@@ -1,3 +1,5 @@
+//go:build linux
+
 package store
 
 import (
@@ -8,13 +10,6 @@ import (
 
 // The system calls are made directly: those of package syscall can neither extend a mapping
 // nor give back a part of one.
-
-// systemPage is the size of the kernel's pages in bytes, a multiple of pageSize. Some kernels for arm64 have
-// 16 or 64 KiB. Only tests change it.
-var systemPage = syscall.Getpagesize()
-
-// wholePages rounds a size in bytes up to the kernel's pages.
-func wholePages(size int) int { return (size + systemPage - 1) &^ (systemPage - 1) }
 
 // mapMemory returns size bytes of zeroes, which take no memory until they are touched.
 func mapMemory(size int) []byte {
