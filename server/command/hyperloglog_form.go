@@ -295,6 +295,18 @@ func EachRegister(value []byte, visit func(index int, content byte)) bool {
 	return true
 }
 
+// WrongEstimate reports whether PFCOUNT would answer with a cached estimate that the registers do not give. The string
+// must be one that EachRegister accepts.
+func WrongEstimate(value []byte) (cached uint64, wrong bool) {
+	h := hyperLogLog(value)
+	cached, known := h.estimate()
+	if !known {
+		return 0, false
+	}
+	computed, _ := h.compute()
+	return cached, cached != computed
+}
+
 // spell writes the runs in a readable form: z and Z for zeros, v for others with value and
 // number.
 func (h hyperLogLog) spell() []byte {

@@ -101,13 +101,13 @@ func runXInfoStream(c *Call) {
 		c.Out.BulkString("entries")
 		c.replyEntries(s.Range(store.StreamID{}, store.MaxStreamID, false), opts.limit)
 		c.Out.BulkString("groups")
-		c.Out.Array(len(s.Groups()))
+		c.Out.Array(s.GroupCount())
 		for _, g := range s.Groups() {
 			opts.replyGroup(c, s, g)
 		}
 		return
 	}
-	c.infoInt("groups", int64(len(s.Groups())))
+	c.infoInt("groups", int64(s.GroupCount()))
 	c.infoEntry("first-entry", s, false)
 	c.infoEntry("last-entry", s, true)
 }
@@ -171,7 +171,7 @@ func (o *infoOptions) replyGroup(c *Call, s *store.Stream, g *store.StreamGroup)
 	c.Out.BulkString("pending")
 	o.replyDeliveries(c, g, nil)
 	c.Out.BulkString("consumers")
-	c.Out.Array(len(g.Consumers()))
+	c.Out.Array(g.ConsumerCount())
 	for _, consumer := range g.Consumers() {
 		c.Out.Map(5)
 		c.Out.BulkString("name")
@@ -213,12 +213,12 @@ func runXInfoGroups(c *Call) {
 	if !ok {
 		return
 	}
-	c.Out.Array(len(s.Groups()))
+	c.Out.Array(s.GroupCount())
 	for _, g := range s.Groups() {
 		c.Out.Map(6)
 		c.Out.BulkString("name")
 		c.Out.BulkString(g.Name())
-		c.infoInt("consumers", int64(len(g.Consumers())))
+		c.infoInt("consumers", int64(g.ConsumerCount()))
 		c.infoInt("pending", int64(g.Pending()))
 		c.infoProgress(s, g)
 	}
@@ -234,7 +234,7 @@ func runXInfoConsumers(c *Call) {
 		c.Fail(errNoSuchGroup(c.Args[2], c.Args[3]))
 		return
 	}
-	c.Out.Array(len(g.Consumers()))
+	c.Out.Array(g.ConsumerCount())
 	for _, consumer := range g.Consumers() {
 		inactive := consumer.Active
 		if inactive != -1 {

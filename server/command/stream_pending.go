@@ -104,7 +104,8 @@ func (c *Call) replyPendingSummary(g *store.StreamGroup) {
 	c.replyID(first)
 	c.replyID(g.LastPending())
 	mark, n := c.Out.Mark(), 0
-	for _, consumer := range g.Consumers() {
+	next := g.ConsumerCursor()
+	for consumer := next(); consumer != nil; consumer = next() {
 		if consumer.Pending() > 0 {
 			c.Out.Array(2)
 			c.Out.BulkString(consumer.Name())

@@ -258,7 +258,7 @@ func removeEntries(c *Call, options int, acknowledging func(*store.Stream) (*sto
 func (r *removal) trimReferenced(t store.StreamTrim) (removed int64) {
 	if r.mode != onlyAcknowledged {
 		var ids []store.StreamID
-		if r.mode == deleteReferences && len(r.s.Groups()) > 0 {
+		if r.mode == deleteReferences && r.s.GroupCount() > 0 {
 			ids = r.trimmable(t)
 		}
 		removed = r.s.Trim(t)

@@ -41,20 +41,34 @@ type holder struct {
 	released *store.StreamConsumer // its entries are pending here, too; nil: there are none
 }
 
-// appendHolders appends the consumers that a group has in a shape.
-func appendHolders(all []holder, g *store.StreamGroup, shape rdb.Shape) []holder {
-	nobody := g.Released()
-	if shape == rdb.ShapeStreamReleased || released(g) == 0 {
-		nobody = nil
-	}
-	consumers := g.Consumers()
-	if nobody != nil && (len(consumers) == 0 || consumers[0].Name() != "") {
-		all, nobody = append(all, holder{nobody, nil}), nil
-	}
-	for _, c := range consumers {
-		all, nobody = append(all, holder{c, nobody}), nil // the first one has no name, if there is such a one
+// holders gives the consumers that a group has in a shape, one after the other.
+type holders struct {
+	left   int
+	first  holder // zero once it was given
+	others func() *store.StreamConsumer
+}
+
+func holdersOf(g *store.StreamGroup, shape rdb.Shape) holders {
+	all := holders{left: g.ConsumerCount(), others: g.ConsumerCursor()}
+	switch {
+	case shape == rdb.ShapeStreamReleased || released(g) == 0:
+	case g.Consumer(nil) != nil: // the consumer without a name is the first
+		all.first = holder{all.others(), g.Released()}
+	default:
+		all.first = holder{g.Released(), nil}
+		all.left++
 	}
 	return all
+}
+
+// next must not be called when none is left.
+func (all *holders) next() holder {
+	all.left--
+	if first := all.first; first.StreamConsumer != nil {
+		all.first = holder{}
+		return first
+	}
+	return holder{StreamConsumer: all.others()}
 }
 
 func (h holder) pending() int {
@@ -88,14 +102,18 @@ func encodeReleased(enc *rdb.Encoder, g *store.StreamGroup) {
 // releasedNotes returns a function that writes the next note about released entries, and
 // reports whether it was the last one. key and s have to stay as they are.
 func releasedNotes(enc *rdb.Encoder, key []byte, s *store.Stream) (next func() (done bool)) {
-	group, from := 0, store.StreamID{}
+	groups := s.GroupCursor()
+	g, from := groups(), store.StreamID{}
 	return func() bool {
-		for ; group < len(s.Groups()) && released(s.Groups()[group]) == 0; group++ {
+		for passed := 0; g != nil && released(g) == 0; passed++ {
+			if passed == releasedPerNote { // that has taken as long as a note
+				return false
+			}
+			g = groups()
 		}
-		if group == len(s.Groups()) {
+		if g == nil {
 			return true
 		}
-		g := s.Groups()[group]
 		note := appendSized(appendSized(nil, key), []byte(g.Name()))
 		more := true
 		for n := 0; n < releasedPerNote && more; n++ {
@@ -111,7 +129,7 @@ func releasedNotes(enc *rdb.Encoder, key []byte, s *store.Stream) (next func() (
 		enc.Buf = rdb.AppendAux(enc.Buf, releasedNote, string(note))
 		enc.Raw(nil) // hands over what is enough
 		if !more {
-			group, from = group+1, store.StreamID{}
+			g, from = groups(), store.StreamID{}
 		}
 		return false
 	}

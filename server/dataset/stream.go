@@ -21,8 +21,9 @@ func encodeStream(enc *rdb.Encoder, s *store.Stream, shape rdb.Shape) {
 // streamElements is how many elements a stream counts for.
 func streamElements(s *store.Stream) int {
 	n := s.Nodes() * nodeElements
-	for _, g := range s.Groups() {
-		n += 2 * g.Pending()
+	next := s.GroupCursor()
+	for g := next(); g != nil; g = next() {
+		n += 1 + g.ConsumerCount() + 2*g.Pending()
 	}
 	producers, produced := s.Producers().Len()
 	return n + producers + produced
@@ -39,8 +40,10 @@ type streamSpeller struct {
 	next store.StreamID // of the node or pending entry to come, or greater
 	last bool           // there is no greater ID
 
-	group, consumer int // indexes of those under way, the latter among the holders
-	holders         []holder
+	groups  func() *store.StreamGroup // gives those behind group
+	group   *store.StreamGroup
+	holders holders // of group, behind holder
+	holder  holder
 }
 
 func streamParts(enc *rdb.Encoder, s *store.Stream, shape rdb.Shape) func(n int) bool {
@@ -84,8 +87,9 @@ func (w *streamSpeller) node() int {
 
 func (w *streamSpeller) state() {
 	w.enc.StreamState(countersOf(w.s))
-	w.enc.Count(uint64(len(w.s.Groups())))
-	w.beginGroup(0)
+	w.enc.Count(uint64(w.s.GroupCount()))
+	w.groups = w.s.GroupCursor()
+	w.beginGroup()
 }
 
 func countersOf(s *store.Stream) rdb.StreamCounters {
@@ -95,24 +99,23 @@ func countersOf(s *store.Stream) rdb.StreamCounters {
 	}
 }
 
-func (w *streamSpeller) beginGroup(i int) {
-	if w.group = i; i == len(w.s.Groups()) {
+func (w *streamSpeller) beginGroup() {
+	g := w.groups()
+	if g == nil {
 		w.step = nil
 		return
 	}
-	g := w.s.Groups()[i]
 	w.enc.StreamGroup([]byte(g.Name()), rdb.StreamID(g.LastID), g.Read)
 	w.enc.Count(uint64(g.Pending()))
-	w.holders = appendHolders(w.holders[:0], g, w.shape)
+	w.group, w.holders = g, holdersOf(g, w.shape)
 	w.begin((*streamSpeller).pending)
 }
 
 func (w *streamSpeller) pending() int {
-	g := w.s.Groups()[w.group]
-	id, d, ok := g.NextPending(w.next)
+	id, d, ok := w.group.NextPending(w.next)
 	if !ok || w.last {
-		w.enc.Count(uint64(len(w.holders)))
-		w.beginConsumer(0)
+		w.enc.Count(uint64(w.holders.left))
+		w.beginConsumer()
 		return 1
 	}
 	w.enc.StreamPending(rdb.StreamID(id), d.DeliveredAt(), d.Count)
@@ -120,15 +123,16 @@ func (w *streamSpeller) pending() int {
 	return 1
 }
 
-func (w *streamSpeller) beginConsumer(i int) {
-	if w.consumer = i; i == len(w.holders) {
+func (w *streamSpeller) beginConsumer() {
+	if w.holders.left == 0 {
 		if w.shape == rdb.ShapeStreamReleased {
-			encodeReleased(w.enc, w.s.Groups()[w.group])
+			encodeReleased(w.enc, w.group)
 		}
-		w.beginGroup(w.group + 1)
+		w.beginGroup()
 		return
 	}
-	c := w.holders[i]
+	c := w.holders.next()
+	w.holder = c
 	w.enc.StreamConsumer([]byte(c.Name()), c.Seen)
 	if w.shape != rdb.ShapeStream {
 		w.enc.StreamActive(c.Active)
@@ -138,9 +142,9 @@ func (w *streamSpeller) beginConsumer(i int) {
 }
 
 func (w *streamSpeller) owned() int {
-	id, ok := w.holders[w.consumer].nextPending(w.next)
+	id, ok := w.holder.nextPending(w.next)
 	if !ok || w.last {
-		w.beginConsumer(w.consumer + 1)
+		w.beginConsumer()
 		return 1
 	}
 	w.enc.StreamPendingID(rdb.StreamID(id))

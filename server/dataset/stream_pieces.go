@@ -30,7 +30,7 @@ func StreamPieces(enc *rdb.Encoder, e store.Entry, used rdb.Access) (next func()
 		p.notes = append(p.notes, note.Buf)
 	}
 	p.s = e.Freeze(nil).Stream()
-	p.groups = p.s.Groups()
+	p.groups = p.s.GroupCursor()
 	if master, is := p.s.EmptiedNode(); is {
 		p.after(master)
 	}
@@ -51,8 +51,10 @@ type streamPieces struct {
 	used     rdb.Access
 	s        *store.Stream
 
-	groups  []*store.StreamGroup
-	holders []holder // of the first group; empty: it is not begun
+	groups  func() *store.StreamGroup // gives those behind current
+	current *store.StreamGroup        // nil between two groups
+	holders holders                   // of current, behind holder
+	holder  holder
 	notes   [][]byte
 	next    store.StreamID // of the node or pending entry to come, or greater
 	last    bool           // there is no greater ID
@@ -99,21 +101,26 @@ func (p *streamPieces) nodes() (done bool) {
 }
 
 func (p *streamPieces) group() (done bool) {
-	if len(p.groups) == 0 {
-		return true
+	begins := p.current == nil
+	if begins {
+		if p.current = p.groups(); p.current == nil {
+			return true
+		}
 	}
-	g := p.groups[0]
+	g := p.current
 	p.entry(nil, 1)
 	p.enc.StreamGroup([]byte(g.Name()), rdb.StreamID(g.LastID), g.Read)
-	if len(p.holders) == 0 {
+	if begins {
 		p.enc.Count(0) // pending entries
 		p.enc.Count(0) // consumers
-		p.holders = appendHolders(nil, g, rdb.ShapeStream)
-	} else if p.consumer(g, p.holders[0]) {
-		p.holders = p.holders[1:]
+		p.holders = holdersOf(g, rdb.ShapeStream)
+	} else if !p.consumer(g, p.holder) {
+		return false
 	}
-	if len(p.holders) == 0 {
-		p.groups = p.groups[1:]
+	if p.holders.left == 0 {
+		p.current = nil
+	} else {
+		p.holder = p.holders.next()
 	}
 	return false
 }

@@ -290,8 +290,5 @@ func (f *Frozen) freezeStream(s *Stream) {
 		}
 	}
 	s.frozen = f
-	f.stream = &Stream{ks: s.ks, StreamState: s.StreamState, nodes: s.nodes.clone()}
-	for _, g := range s.groups {
-		f.stream.groups = append(f.stream.groups, g.share())
-	}
+	f.stream = &Stream{ks: s.ks, StreamState: s.StreamState, nodes: s.nodes.clone(), groups: s.groups.share(), asFrozen: newSavedStates(f)}
 }

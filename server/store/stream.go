@@ -51,9 +51,10 @@ type Stream struct {
 	StreamState
 	nodes     ordered[streamNode] // by the ID that their entries are relative to
 	nodeBytes int                 // what their blocks take
-	groups    []*StreamGroup      // by name
-	producers *StreamProducers    // nil: none has named an entry
-	frozen    *Frozen             // the frozen state that still needs old nodes; nil: there is none
+	groups    byName[*StreamGroup]
+	producers *StreamProducers // nil: none has named an entry
+	frozen    *Frozen          // the frozen state that still needs old nodes; nil: there is none
+	asFrozen  *savedStates     // nil unless this is such a frozen state
 }
 
 // StreamState is what a stream remembers beside its entries.
@@ -119,7 +120,7 @@ func (s *Stream) Each(visit func(*StreamIterator) bool) {
 func (s *Stream) Size() int {
 	const nodeShare = 32 // of the directory
 	size := 200 + s.nodeBytes + s.nodes.count*nodeShare
-	for _, g := range s.groups {
+	for g := range s.groups.each {
 		size += g.bytes
 	}
 	if p := s.producers; p != nil {
@@ -138,8 +139,10 @@ func (s *Stream) Clone() Object {
 		n.size = uint32(len(old))
 		copy(c.bytes(n), old)
 	}
-	for _, g := range s.groups {
-		c.groups = append(c.groups, g.clone())
+	for g := range s.groups.each {
+		copied := g.clone()
+		copied.stream = c
+		c.groups.insert(copied)
 	}
 	s.producers.clone(c)
 	return c
@@ -147,10 +150,10 @@ func (s *Stream) Clone() Object {
 
 // Release gives the nodes back. What groups hold is left to the collector.
 func (s *Stream) Release(budget int) (cost int, done bool) {
-	for _, g := range s.groups {
+	for g := range s.groups.each {
 		g.hold(-g.bytes)
 	}
-	s.groups = nil
+	s.groups = byName[*StreamGroup]{}
 	s.forgetProducers()
 	for ; s.nodes.count > 0; cost++ {
 		if cost >= budget {

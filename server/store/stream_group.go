@@ -1,10 +1,6 @@
 package store
 
-import (
-	"cmp"
-	"slices"
-	"sort"
-)
+import "slices"
 
 // StreamGroup is a group of consumers that share the entries of a stream. It and
 // its consumers may be changed under the same conditions as their stream.
@@ -16,11 +12,12 @@ type StreamGroup struct {
 	Read int64
 
 	arena     *arena // for its account of bytes
-	bytes     int    // what it takes with its consumers and pending entries, about
+	stream    *Stream
+	bytes     int // what it takes with its consumers and pending entries, about
 	name      string
 	pending   ordered[StreamDelivery]
-	earliest  int64             // as in the blocks of pending, for all of them
-	consumers []*StreamConsumer // by name
+	earliest  int64 // as in the blocks of pending, for all of them
+	consumers byName[*StreamConsumer]
 	numbers   []*StreamConsumer // by number; nil: the number is free
 	free      []uint32          // the numbers that are free
 	released  *StreamConsumer   // at whom released entries are pending; nil: there were none
@@ -53,48 +50,47 @@ func (g *StreamGroup) Name() string { return g.name }
 // Name is the name of the consumer.
 func (c *StreamConsumer) Name() string { return c.name }
 
-// Groups are the groups of the stream by name. The slice is the stream's own.
-func (s *Stream) Groups() []*StreamGroup { return s.groups }
+// Groups are the groups of the stream by name. The slice may be the stream's own.
+func (s *Stream) Groups() []*StreamGroup { return handOutAll(s, s.groups.all(), s.handOut) }
+
+// GroupCount is the number of groups.
+func (s *Stream) GroupCount() int { return s.groups.count }
+
+// GroupCursor returns a function that gives the groups by name, for reading, and then nil. No group may be added or
+// removed meanwhile. Unlike Groups, it takes no time for groups that it has not come to.
+func (s *Stream) GroupCursor() (next func() *StreamGroup) {
+	cursor := s.groups.cursor()
+	return func() *StreamGroup { return s.reading(cursor()) }
+}
 
 // Group finds a group; nil if there is none of that name.
-func (s *Stream) Group(name []byte) *StreamGroup {
-	if i, ok := s.groupAt(name); ok {
-		return s.groups[i]
-	}
-	return nil
-}
-
-func (s *Stream) groupAt(name []byte) (i int, found bool) {
-	i = sort.Search(len(s.groups), func(i int) bool { return s.groups[i].name >= string(name) })
-	return i, i < len(s.groups) && s.groups[i].name == string(name)
-}
+func (s *Stream) Group(name []byte) *StreamGroup { return s.handOut(s.groups.find(name)) }
 
 // AddGroup adds a group that goes on after an ID; nil if there is one of that
 // name already.
 func (s *Stream) AddGroup(name []byte, last StreamID, read int64) *StreamGroup {
-	i, found := s.groupAt(name)
-	if found {
+	if s.groups.find(name) != nil {
 		return nil
 	}
-	g := &StreamGroup{LastID: last, Read: read, arena: s.ks.arena, name: string(name)}
+	g := &StreamGroup{LastID: last, Read: read, arena: s.ks.arena, stream: s, name: string(name)}
 	g.hold(groupBytes + len(name))
-	s.groups = slices.Insert(s.groups, i, g)
+	s.groups.insert(g)
 	return g
 }
 
 // RemoveGroup removes a group, and reports whether it was there.
 func (s *Stream) RemoveGroup(name []byte) bool {
-	i, found := s.groupAt(name)
-	if found {
-		s.groups[i].hold(-s.groups[i].bytes)
-		s.groups = slices.Delete(s.groups, i, i+1)
+	g := s.groups.find(name)
+	if g != nil {
+		g.hold(-g.bytes)
+		s.groups.remove(g)
 	}
-	return found
+	return g != nil
 }
 
 const (
 	// groupBytes is what a group takes without its name: the StreamGroup, and its place in the stream.
-	groupBytes = 200
+	groupBytes = 240
 	// consumerBytes is what a consumer takes without its name: the StreamConsumer, its two places
 	// in the group, and the first block for what is pending.
 	consumerBytes = 160
@@ -109,27 +105,27 @@ func (g *StreamGroup) hold(bytes int) {
 	g.arena.objects.outside += bytes
 }
 
-// Consumers are the consumers of the group by name. The slice is the group's own.
-func (g *StreamGroup) Consumers() []*StreamConsumer { return g.consumers }
+// Consumers are the consumers of the group by name. The slice may be the group's own.
+func (g *StreamGroup) Consumers() []*StreamConsumer {
+	return handOutAll(g.stream, g.consumers.all(), g.handOut)
+}
+
+// ConsumerCount is the number of consumers.
+func (g *StreamGroup) ConsumerCount() int { return g.consumers.count }
+
+// ConsumerCursor is Stream.GroupCursor for the consumers of a group.
+func (g *StreamGroup) ConsumerCursor() (next func() *StreamConsumer) {
+	cursor := g.consumers.cursor()
+	return func() *StreamConsumer { return g.reading(cursor()) }
+}
 
 // Consumer finds a consumer; nil if there is none of that name.
-func (g *StreamGroup) Consumer(name []byte) *StreamConsumer {
-	if i, ok := g.consumerAt(name); ok {
-		return g.consumers[i]
-	}
-	return nil
-}
-
-func (g *StreamGroup) consumerAt(name []byte) (i int, found bool) {
-	i = sort.Search(len(g.consumers), func(i int) bool { return g.consumers[i].name >= string(name) })
-	return i, i < len(g.consumers) && g.consumers[i].name == string(name)
-}
+func (g *StreamGroup) Consumer(name []byte) *StreamConsumer { return g.handOut(g.consumers.find(name)) }
 
 // AddConsumer adds a consumer that was seen at a time, in Unix milliseconds, and
 // has got nothing yet; nil if there is one of that name already.
 func (g *StreamGroup) AddConsumer(name []byte, seen int64) *StreamConsumer {
-	i, found := g.consumerAt(name)
-	if found {
+	if g.consumers.find(name) != nil {
 		return nil
 	}
 	c := &StreamConsumer{Seen: seen, Active: -1, name: string(name)}
@@ -141,7 +137,7 @@ func (g *StreamGroup) AddConsumer(name []byte, seen int64) *StreamConsumer {
 		g.numbers = append(g.numbers, c)
 	}
 	g.hold(consumerBytes + len(name))
-	g.consumers = slices.Insert(g.consumers, i, c)
+	g.consumers.insert(c)
 	return c
 }
 
@@ -151,10 +147,7 @@ func (g *StreamGroup) RemoveConsumer(c *StreamConsumer) {
 	g.hold(-consumerBytes - len(c.name))
 	g.numbers[c.number] = nil
 	g.free = append(g.free, c.number)
-	i, _ := slices.BinarySearchFunc(g.consumers, c.name, func(c *StreamConsumer, name string) int {
-		return cmp.Compare(c.name, name)
-	})
-	g.consumers = slices.Delete(g.consumers, i, i+1)
+	g.consumers.remove(c)
 }
 
 // Pending is the number of entries that were delivered to the group and not
@@ -181,7 +174,7 @@ func (g *StreamGroup) Owner(d *StreamDelivery) *StreamConsumer {
 	if d.consumer == nobody {
 		return g.released
 	}
-	return g.numbers[d.consumer]
+	return g.handOut(g.numbers[d.consumer])
 }
 
 // NextPending is the first pending entry with an ID of from or greater.
@@ -239,20 +232,6 @@ func (g *StreamGroup) Acknowledge(id StreamID) bool {
 	return true
 }
 
-// share returns a copy that stays as the group is now.
-func (g *StreamGroup) share() *StreamGroup {
-	c := &StreamGroup{LastID: g.LastID, Read: g.Read, arena: g.arena, bytes: g.bytes, name: g.name, pending: g.pending.share()}
-	for _, from := range g.consumers {
-		to := *from
-		to.pending = from.pending.share()
-		c.consumers = append(c.consumers, &to)
-	}
-	if g.released != nil {
-		c.toNobody().pending = g.released.pending.share()
-	}
-	return c
-}
-
 func (c *StreamConsumer) forget(id StreamID) {
 	if at, ok := c.pending.find(id); ok {
 		c.pending.remove(at)
@@ -260,14 +239,14 @@ func (c *StreamConsumer) forget(id StreamID) {
 }
 
 func (g *StreamGroup) clone() *StreamGroup {
-	c := &StreamGroup{LastID: g.LastID, Read: g.Read, arena: g.arena, name: g.name, pending: g.pending.clone()}
+	c := &StreamGroup{LastID: g.LastID, Read: g.Read, arena: g.arena, stream: g.stream, name: g.name, pending: g.pending.clone()}
 	c.hold(g.bytes)
 	c.numbers, c.free = make([]*StreamConsumer, len(g.numbers)), slices.Clone(g.free)
-	for _, from := range g.consumers {
+	for from := range g.consumers.each {
 		to := *from
 		to.pending = from.pending.clone()
 		c.numbers[to.number] = &to
-		c.consumers = append(c.consumers, &to)
+		c.consumers.insert(&to)
 	}
 	if g.released != nil {
 		c.toNobody().pending = g.released.pending.clone()

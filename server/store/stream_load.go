@@ -71,7 +71,7 @@ func (g *StreamGroup) LoadReleased(id StreamID) bool {
 // a group is used.
 func (g *StreamGroup) Loaded() bool {
 	owned := 0
-	for _, c := range g.consumers {
+	for c := range g.consumers.each {
 		owned += c.pending.count
 	}
 	if g.released != nil {

@@ -100,7 +100,7 @@ func (g *StreamGroup) delivered(at orderedAt, time int64) {
 // AllowAgain must be called before the stream gets entries with IDs that it had before, which
 // may still be pending.
 func (s *Stream) AllowAgain() {
-	for _, g := range s.groups {
+	for g := range s.groups.each {
 		g.earliest = math.MinInt64
 		for _, b := range g.pending.blocks {
 			b.earliest = math.MinInt64

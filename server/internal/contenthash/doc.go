@@ -6,11 +6,13 @@
 //
 //   - encodings, and how recently or often a key was used;
 //   - keys and fields that have expired, whether or not they are deleted yet;
-//   - of a HyperLogLog, everything but its registers;
-//   - of a stream, the times of deliveries and of consumers' activity, and the IDs that producers have used.
+//   - of a HyperLogLog, everything but its registers, and a cached estimate that contradicts them;
+//   - of a stream, the times of deliveries and of consumers' activity, and the IDs that producers have used;
+//   - whether an entry is released or pending at a consumer without a name, and whether that consumer exists.
 //
-// The hash is part of the replication protocol, and of archives: any change needs a new version of the markers
-// in package replcheck. It finds accidents, and is no protection against a forger.
+// The hash is part of the replication protocol, and of archives: a change needs a new version of the markers
+// in package replcheck, unless it concerns only data that the hash has judged wrongly. The hash
+// finds accidents, and is no protection against a forger.
 //
 // Only the goroutine that owns the keyspace may use a Hasher. It knows neither replication nor time.
 //

@@ -133,6 +133,32 @@ func TestNamesDatabasesTypesAndLibrariesCount(t *testing.T) {
 	}
 }
 
+func TestOnlyAWrongCachedEstimateCounts(t *testing.T) {
+	uncached := newData(t, "PFADD k a b c").sums()
+	if newData(t, "PFADD k a b c", "PFCOUNT k").sums() != uncached {
+		t.Error("a right estimate counts")
+	}
+	if newData(t, "PFADD k a b c", "PFCOUNT k", "SETRANGE k 8 @B").sums() == uncached {
+		t.Error("a wrong estimate does not count")
+	}
+}
+
+// That is how a server without XNACK passes a released entry on.
+func TestAReleasedEntryEqualsOneAtAConsumerWithoutAName(t *testing.T) {
+	pending := []string{"XADD s 1-1 f v", "XGROUP CREATE s g 0", "XREADGROUP GROUP g c STREAMS s >"}
+	released, nameless := newData(t, pending...), newData(t, pending...)
+	released.do("XNACK s g FAIL IDS 1 1-1")
+	if released.sums() == nameless.sums() {
+		t.Error("a released entry equals one that was not released")
+	}
+	e, _ := nameless.Env.Keyspace.DB(0).Find([]byte("s"))
+	g := e.Stream().Group([]byte("g"))
+	g.Deliver(store.StreamID{Ms: 1, Seq: 1}, g.AddConsumer(nil, 5), 0, 1)
+	if released.sums() != nameless.sums() {
+		t.Error("the two forms differ")
+	}
+}
+
 func TestWhatMayRightlyDifferDoesNotCount(t *testing.T) {
 	want := newData(t, everything...).sums()
 	if newData(t).unpacked(everything...).sums() != want {

@@ -72,7 +72,7 @@ func (v *value) addPiece(s []byte) (rest []byte) {
 }
 
 // addRegisters adds a string if it is a HyperLogLog. Whether that is sparse or dense depends on the configuration,
-// and a replica caches its own estimate in it.
+// and a replica caches its own estimate in it. So the estimate counts only if it contradicts the registers.
 func (v *value) addRegisters(s []byte) (added bool) {
 	var sum uint64
 	var registers int
@@ -81,6 +81,9 @@ func (v *value) addRegisters(s []byte) (added bool) {
 		registers++
 	})
 	if added {
+		if estimate, wrong := command.WrongEstimate(s); wrong {
+			sum = join(sum, estimate)
+		}
 		v.add(sum)
 		v.hasher.work += len(s)/registersPerElement + registers/registersPerElement
 	}
