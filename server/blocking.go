@@ -81,7 +81,12 @@ func (w *keyWait) Retry() (tried bool) {
 	inv := s.executing.call
 	switch v := s.verdict(inv, admit.Unblocked, c, w.spec, w.args); v.Action {
 	case admit.Run:
+		if s.clientSizes.tight { // the replies of the clients before were large
+			s.buffers.MapEarly(&c.out)
+		}
+		hadRoom := cap(c.out.Buf)
 		s.run(c, inv, v, w.spec, w.args, w.sent)
+		s.delivered(c, hadRoom)
 	case admit.Wait:
 		return false
 	case admit.Proxy, admit.Disconnect:

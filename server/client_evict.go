@@ -3,6 +3,7 @@ package server
 import (
 	"cmp"
 	"math/bits"
+	"runtime/debug"
 	"slices"
 )
 
@@ -15,6 +16,11 @@ import (
 type clientSizes struct {
 	limit int64 // bytes; 0: none, and clients are not measured
 	total int64
+
+	// Of the present event-loop iteration: see delivered.
+	garbage   int64 // bytes of reply buffers that deliveries have outgrown
+	tight     bool  // so reply buffers leave the heap
+	unevicted int64 // the total after the last eviction
 }
 
 // farAbove reports whether eviction cannot wait for the end of the batch, before which thousands of
@@ -42,6 +48,9 @@ func (s *Server) measure(c *conn) {
 		return
 	}
 	now := int64(c.memory())
+	if c.has(flagCloseNow) {
+		now = 0 // no other client is evicted for memory that is about to be free
+	}
 	s.clientSizes.total += now - c.measured
 	c.measured = now
 }
@@ -65,6 +74,8 @@ func (s *Server) stopMeasuring(c *conn) {
 // evictClients runs at the end of a batch, and before further requests when the limit is far exceeded
 // or a request grows beyond it.
 func (s *Server) evictClients() {
+	z := &s.clientSizes
+	z.garbage, z.tight, z.unevicted = 0, false, 0
 	for _, session := range s.core.Submitted() {
 		if c := clientOf(session); !c.has(flagClosed) {
 			s.measure(c)
@@ -74,20 +85,68 @@ func (s *Server) evictClients() {
 		return
 	}
 	s.giveUpKeptPages()
+	s.evictLargest(nil, s.closeConn)
+}
+
+// leastMapped is the length in bytes from which on a page is no waste for a client's messages.
+const leastMapped = 4 << 10
+
+// delivered is called when the request of another client has added to c's output, whose buffer had room for so many
+// bytes before. One short request can reach thousands of clients, so the limit cannot wait for its end.
+func (s *Server) delivered(c *conn, hadRoom int) {
+	z := &s.clientSizes
+	if z.limit == 0 {
+		return
+	}
+	// A buffer that grows on the heap leaves four times its growth as garbage, and that of an evicted client stays until
+	// the next collection too. A mapping does neither.
+	const garbagePerGrowth = 4
+	if !c.out.InMapping() {
+		room := cap(c.out.Buf)
+		z.garbage += garbagePerGrowth * int64(max(0, room-hadRoom))
+		if z.tight && len(c.out.Buf) >= leastMapped && s.buffers.MapEarly(&c.out) {
+			z.garbage += int64(room)
+		}
+	}
+	if z.garbage > z.limit/8 && (z.tight || (z.garbage > z.limit/2 && z.total+z.garbage > z.limit)) {
+		z.garbage, z.tight = 0, true
+		debug.FreeOSMemory()
+	}
+	s.measure(c)
+	if z.total > max(z.limit, z.unevicted)+z.limit/16 {
+		s.evictLargest(s.executing.client, s.closeSoon)
+		z.unevicted = z.total // clients that may not be evicted must not cause a sort for each message
+	}
+}
+
+// closeSoon frees c's replies, and leaves the rest to the end of the iteration: the running request may be walking a
+// list that c is in.
+func (s *Server) closeSoon(c *conn) {
+	c.flags |= flagCloseNow
+	s.buffers.Discard(&c.out)
+	if c.blocked != nil {
+		c.blocked.pushes = nil
+	}
+	s.stopMeasuring(c)
+	s.wantWrite(c)
+}
+
+// evictLargest evicts clients until the others are within the limit. running may be nil.
+func (s *Server) evictLargest(running *conn, disconnect func(*conn)) {
 	limit := s.clientSizes.limit
 	for _, c := range s.evictable() {
 		if s.clientSizes.total <= limit {
 			return
 		}
-		if run := s.scripts.run; run != nil && run.c == c {
-			// The rest of its transaction needs what closing would free. Its turn comes after the slow
+		if c == running || (s.scripts.run != nil && s.scripts.run.c == c) {
+			// The rest of its request needs what closing would free. Its turn comes after the request or the slow
 			// script, and no smaller client goes in its place.
 			limit += c.measured
 			continue
 		}
 		s.log.Noticef("Evicting client: %s", s.clientLine(c))
 		s.stats.EvictedClients++
-		s.closeConn(c)
+		disconnect(c)
 	}
 }
 
@@ -95,7 +154,8 @@ func (s *Server) evictClients() {
 // power of two of their sizes, so that a client cannot escape by being a few bytes smaller; among
 // those of one power the oldest goes first.
 func (s *Server) evictable() []*conn {
-	all := slices.DeleteFunc(s.byID(), func(c *conn) bool { return c.flags&(flagNoEvict|flagPrimary|flagReplica) != 0 })
+	const unevictable = flagNoEvict | flagPrimary | flagReplica | flagCloseNow
+	all := slices.DeleteFunc(s.byID(), func(c *conn) bool { return c.flags&unevictable != 0 })
 	slices.SortStableFunc(all, func(a, b *conn) int { return cmp.Compare(memoryClass(b), memoryClass(a)) })
 	return all
 }

@@ -92,6 +92,9 @@ func (c *conn) memory() int {
 	if c.Encrypted() {
 		n += tlsOverhead
 	}
+	if c.blocked != nil {
+		n += cap(c.blocked.pushes)
+	}
 	return n + c.replyMemory()
 }
 

@@ -75,9 +75,11 @@ func (s *Server) writeMonitors(source string, db int, spec *command.Spec, args [
 		if m.has(flagCloseNow) {
 			continue // the monitor reads too slowly, and this script or transaction may run for a long time
 		}
+		hadRoom := cap(m.out.Buf)
 		m.out.Raw(line)
 		s.wantWrite(m)
 		s.checkOutputLimit(m)
+		s.delivered(m, hadRoom)
 	}
 }
 

@@ -35,7 +35,8 @@ func (s *Server) hold(c *conn, message []byte) {
 const noPushes = flagClosed | flagCloseNow | flagCloseAfterReply | flagReplica
 
 // PushShared is Push for a message whose last part is not copied. That part counts towards the
-// output limit of each client that has yet to read it, and once towards the server's memory.
+// output limit of each client that has yet to read it, and once towards the server's memory. It is a
+// draft, or bytes on the heap that never change.
 func (c *conn) PushShared(begun []byte, last store.Draft) {
 	s := c.server
 	switch {
@@ -44,11 +45,11 @@ func (c *conn) PushShared(begun []byte, last store.Draft) {
 		whole.Bulk(last)
 		c.Push(whole.Buf)
 	case !c.has(noPushes):
-		loan := s.keyspace.LendDraft(last)
+		hadRoom := cap(c.out.Buf)
 		c.out.Buf = appendPush(c.out.Buf, begun, c)
-		c.out.BulkLoan(last, uint64(loan))
-		c.out.Kept += s.keyspace.KeptFor(loan)
+		s.buffers.ShareMessage(&c.out, last)
 		s.pushed(c)
+		s.delivered(c, hadRoom)
 	}
 }
 
@@ -56,9 +57,10 @@ func (s *Server) pushNow(c *conn, message []byte) {
 	if c.has(noPushes) {
 		return
 	}
-	buf := c.pushBuffer()
+	buf, hadRoom := c.pushBuffer(), cap(c.out.Buf)
 	*buf = appendPush(*buf, message, c)
 	s.pushed(c)
+	s.delivered(c, hadRoom)
 }
 
 func (c *conn) replyIsLate() bool { return c.blocked != nil && c.blocked.late }

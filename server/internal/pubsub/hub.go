@@ -1,6 +1,8 @@
 package pubsub
 
 import (
+	"bytes"
+
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/keys"
 	"github.com/lockstep-db/lockstep/server/resp"
@@ -210,12 +212,23 @@ func (p *Hub) bulk(b []byte) {
 	p.message = w.Buf
 }
 
+// A payload that is too short for a draft is shared on the heap, if that saves much more than the 40 bytes and
+// the part of a system call that each subscriber then needs for it.
+const (
+	leastShared  = 2 << 10
+	leastSharers = 32
+)
+
 // fanOut sends the message that was begun, with the payload as its last part, to all subscribers of
 // a topic. They share a large payload.
 func (p *Hub) fanOut(t *topic, payload []byte) int {
 	var shared store.Draft
 	switch {
-	case len(payload) < store.LeastDraft || len(payload) > store.MaxLen:
+	case len(payload) > store.MaxLen:
+	case len(payload) < store.LeastDraft:
+		if len(payload) >= leastShared && len(t.members) >= leastSharers {
+			shared = bytes.Clone(payload)
+		}
 	case p.keyspace.IsDraft(payload):
 		shared = payload
 	default:

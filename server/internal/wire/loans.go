@@ -1,8 +1,10 @@
 package wire
 
 import (
+	"math"
 	"syscall"
 
+	"github.com/lockstep-db/lockstep/server/resp"
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
@@ -13,6 +15,28 @@ import (
 // partsPerWrite is how many pieces one system call writes at most. The kernel allows
 // 1,024; a pipeline's replies rarely have more than this, and the rest comes next.
 const partsPerWrite = 128
+
+// onHeap is the ID of a loan whose bytes the keyspace knows nothing of. To return it does nothing.
+const onHeap = math.MaxUint64
+
+// ShareMessage appends a string that other clients get too, without a copy. It is a draft of the keyspace, or bytes
+// on the heap that never change.
+func (p *Pool) ShareMessage(o *Output, message []byte) {
+	id := uint64(onHeap)
+	if p.keyspace.IsDraft(message) {
+		id = uint64(p.keyspace.LendDraft(message))
+	}
+	o.BulkLoan(message, id)
+	o.Kept += p.keptFor(&o.Loans[len(o.Loans)-1])
+}
+
+// keptFor is how many bytes are in use only for a loan.
+func (p *Pool) keptFor(l *resp.Loan) int {
+	if l.ID == onHeap {
+		return len(l.Data)
+	}
+	return p.keyspace.KeptFor(store.LoanID(l.ID))
+}
 
 // writeWithLoans writes as much of o's output as its socket takes, as far as it is released.
 func (p *Pool) writeWithLoans(k *Socket, o *Output) (written int, errno syscall.Errno) {
@@ -87,13 +111,16 @@ func (p *Pool) sent(o *Output, n int) {
 		n -= before
 		o.sent = l.At
 		if n < len(l.Data) {
+			if l.ID == onHeap {
+				o.Kept = max(0, o.Kept-n)
+			}
 			l.Data = l.Data[n:]
 			n = 0
 			break
 		}
 		n -= len(l.Data)
 		if o.Kept > 0 {
-			o.Kept = max(0, o.Kept-p.keyspace.KeptFor(store.LoanID(l.ID)))
+			o.Kept = max(0, o.Kept-p.keptFor(l))
 		}
 		p.keyspace.Return(store.LoanID(l.ID))
 	}
@@ -138,8 +165,8 @@ func (p *Pool) Cut(o *Output, mark int) {
 func (p *Pool) WeighLoans(o *Output) {
 	o.Kept = 0
 	for i, l := range o.Loans {
-		if i == 0 || l.ID != o.Loans[i-1].ID { // the values of a stream's node follow each other, and share it
-			o.Kept += p.keyspace.KeptFor(store.LoanID(l.ID))
+		if i == 0 || l.ID == onHeap || l.ID != o.Loans[i-1].ID { // the values of a stream's node follow each other, and share it
+			o.Kept += p.keptFor(&l)
 		}
 	}
 }

@@ -94,6 +94,19 @@ func (p *Pool) MapBeforeGrowth(o *Output) {
 	}
 }
 
+// longestEarlyMapping leaves room for the mappings of more than ten thousand clients.
+const longestEarlyMapping = 64 << 20
+
+// MapEarly is Map for a server that has no memory for the garbage of growing buffers, and reports whether it has moved
+// the replies. Huge pages, also those of a spare mapping, would multiply the size of short replies.
+func (p *Pool) MapEarly(o *Output) (moved bool) {
+	if o.InMapping() || o.HardLimit == nil || 2*len(o.Buf) > longestEarlyMapping {
+		return false
+	}
+	p.Fit(o)
+	return p.move(o, p.newMapping(longestEarlyMapping, false))
+}
+
 // newMapping returns a zero buffer if there is no room.
 func (p *Pool) newMapping(size int, huge bool) buffer {
 	for int64(size) > p.room {
