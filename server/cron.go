@@ -65,6 +65,7 @@ func (s *Server) cron() {
 	s.sweep()
 	s.clientsCron()
 	s.observers.Tracking.Trim()
+	s.observers.Tracking.Sweep()
 	s.sampleRates()
 	s.memory.sample(s)
 	s.shutdownCron()

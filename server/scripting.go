@@ -65,6 +65,13 @@ func (s *Server) initScripting() {
 	out.Large = func() { out.Buf = append(make([]byte, 0, 2*cap(out.Buf)), out.Buf...) }
 	s.scripts.call.Env, s.scripts.call.Scripted = &s.env, true
 	s.scripts.cache = scripts.NewCache(func() *script.Engine { return script.New(&s.scripts, scriptVersions(s.config.RedisVersion)) })
+	s.scripts.cache.Limit = func() int64 {
+		const least = 1 << 20 // an application's ordinary scripts fit, however small maxmemory is
+		if s.config.Maxmemory == 0 {
+			return 0
+		}
+		return max(s.config.Maxmemory/8, least)
+	}
 	s.functions.NewEngine = func() *script.Engine { return script.NewLibraries(&s.scripts, scriptVersions(s.config.RedisVersion)) }
 	s.functions.Loading = func() { s.scripts.loadingSince = s.clock.Elapsed() }
 }

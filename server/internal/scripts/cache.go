@@ -22,6 +22,10 @@ type Cache struct {
 	// Evicted counts the scripts that were dropped for newer ones.
 	Evicted int64
 
+	// Limit returns how many bytes the scripts may take; 0, or nil: any number. They count towards maxmemory, so without
+	// a limit they could evict all keys.
+	Limit func() int64
+
 	newEngine   func() *script.Engine
 	engine      *script.Engine // nil until it is needed
 	bySHA       map[string]*Cached
@@ -130,16 +134,40 @@ func (sc *Cache) Used(cs *Cached) {
 // bytes leaves out the compiled code, which counts for the machine.
 func (cs *Cached) bytes() int64 { return int64(len(cs.body)+len(cs.SHA)) + 200 }
 
-// evict bounds the number of scripts that clients generate for a single call.
-func (sc *Cache) evict() {
-	for sc.recent.Len() > maxEvalScripts {
-		cs := sc.recent.Remove(sc.recent.Front()).(*Cached)
-		delete(sc.bySHA, cs.SHA)
-		delete(sc.byBody, cs.body)
-		sc.cachedBytes -= cs.bytes()
-		sc.engine.Forget(cs.Code)
-		sc.Evicted++
+// full reports whether the scripts have reached their limit.
+func (sc *Cache) full() bool {
+	if sc.Limit == nil || sc.Limit() == 0 {
+		return false
 	}
+	machine, cached := sc.Memory()
+	return machine+cached >= sc.Limit()
+}
+
+// roomToKeep reports whether SCRIPT LOAD may add a script. It drops scripts that only EVAL has sent, if that helps.
+func (sc *Cache) roomToKeep(body []byte) bool {
+	if cs := sc.byBody[string(body)]; cs != nil && cs.place == nil {
+		return true
+	}
+	for sc.recent.Len() > 0 && sc.full() {
+		sc.dropOldest()
+	}
+	return !sc.full()
+}
+
+// evict bounds the scripts that clients generate for a single call. The newest is about to run, and stays.
+func (sc *Cache) evict() {
+	for sc.recent.Len() > maxEvalScripts || (sc.recent.Len() > 1 && sc.full()) {
+		sc.dropOldest()
+	}
+}
+
+func (sc *Cache) dropOldest() {
+	cs := sc.recent.Remove(sc.recent.Front()).(*Cached)
+	delete(sc.bySHA, cs.SHA)
+	delete(sc.byBody, cs.body)
+	sc.cachedBytes -= cs.bytes()
+	sc.engine.Forget(cs.Code)
+	sc.Evicted++
 }
 
 func (sc *Cache) compile(body string) (*Cached, command.ReplyError) {

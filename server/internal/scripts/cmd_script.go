@@ -70,7 +70,14 @@ func (sc *Cache) cmdScriptFlush(call *command.Call) {
 	call.Out.OK()
 }
 
+const errCacheFull command.ReplyError = "OOM loaded scripts take an eighth of maxmemory, and no more are accepted: " +
+	"pass what varies as arguments instead of generating scripts, and send SCRIPT FLUSH"
+
 func (sc *Cache) cmdScriptLoad(call *command.Call) {
+	if !call.FromPrimary && !sc.roomToKeep(call.Args[2]) {
+		call.Fail(errCacheFull)
+		return
+	}
 	cs, why := sc.Get(call.Args[2], true)
 	if why != "" {
 		call.Fail(why)

@@ -8,6 +8,7 @@ package tracking
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 
 	"github.com/lockstep-db/lockstep/server/command"
@@ -45,6 +46,8 @@ type Table struct {
 	items    int                // IDs in readers
 	keyBytes int                // of the names in readers
 	room     keys.Peak          // of readers
+	stale    int                // at most so many of the items are of clients that have stopped since the last sweep began
+	sweep    *reflect.MapIter   // through readers; nil: none is under way
 	prefixes map[string]*prefixWatch
 	lengths  []prefixLength // of the prefixes, ascending: a write looks up its key once for each
 	changed  []*prefixWatch // those that have keys
@@ -74,11 +77,13 @@ func (t *Table) Ran(id int64, spec *command.Spec, args [][]byte, refs *keys.Refs
 	if !spec.Has(command.ReadOnly) || spec.Categories&(command.CatScripting|command.CatPubSub) != 0 {
 		return
 	}
-	if c := t.trackers[id]; c == nil || !c.remembers() {
+	c := t.trackers[id]
+	if c == nil || !c.remembers() {
 		return
 	}
 	for _, ref := range refs.Of(spec, args) {
 		t.remember(args[ref.Index], id)
+		c.reads++
 	}
 	t.Trim()
 }
@@ -101,6 +106,7 @@ func (t *Table) InvalidateAll() {
 		t.tell(t.trackers[id], nil)
 	}
 	t.readers, t.items, t.keyBytes, t.room = nil, 0, 0, 0
+	t.stale, t.sweep = 0, nil
 }
 
 // remember notes a reader of a key. Before the list of readers grows, it drops those that are not connected any

@@ -15,6 +15,7 @@ type Tracker struct {
 	caching bool     // CLIENT CACHING, for the next command or transaction
 	held    [][]byte // see tell
 	bytes   int      // that its prefixes occupy
+	reads   int      // of keys that the table has remembered for it
 }
 
 // options are those of CLIENT TRACKING.
@@ -107,6 +108,7 @@ func (t *Table) Stop(id int64) {
 			t.countPrefix(-1, prefix)
 		}
 	}
+	t.stale += c.reads
 	if delete(t.trackers, id); len(t.trackers) == 0 {
 		*t = Table{host: t.host, Rehook: t.Rehook}
 	}
