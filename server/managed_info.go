@@ -14,6 +14,7 @@ func (s *Server) infoLockstep(b *telemetry.Info) {
 	b.Field("lockstep_version", Version())
 	b.Field("lockstep_managed", flag(m != nil))
 	s.infoDivergence(b)
+	s.repl.checks.Info(b)
 	s.infoWindows(b)
 	if m == nil {
 		return

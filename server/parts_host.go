@@ -29,6 +29,7 @@ func (s *Server) initParts() {
 	s.eviction = eviction.New(h, &s.env, &s.clock)
 	s.proxy = proxy.New(h, s.log)
 	s.repl.checks = replcheck.New(h, s.keyspace, s.log)
+	s.repl.checks.MakeWay = func(hashing func() bool) { s.aof.MakeWayForCheck(hashing) } // s.aof is set later
 	s.pause.Host = h
 	s.observers = observers.Observers{Watches: watch.New(s.keyspace, &s.clock), Blocked: blocked.New(s.expiring.Live), Tracking: tracking.New(h)}
 	s.observers.Attach(&s.env)

@@ -52,6 +52,10 @@ const lookAgain = 100 * time.Millisecond
 
 // Checker is a server's part in consistency checks.
 type Checker struct {
+	// MakeWay, unless it is nil, is called before a check takes the cut. It ends work that has the cut and can wait, and
+	// keeps such work back while hashing returns true.
+	MakeWay func(hashing func() bool)
+
 	host     Host
 	keyspace *store.Keyspace
 	log      link.Logger
@@ -137,6 +141,9 @@ func (c *Checker) Receive(argument []byte) {
 
 // begin takes the cut, or records why it cannot.
 func (c *Checker) begin(m message) (begun bool) {
+	if c.MakeWay != nil {
+		c.MakeWay(c.hashing)
+	}
 	w, err := beginWalk(c.host, c.keyspace, m.hashOptions(), c.advance, c.giveUp)
 	if err != nil {
 		c.record(m.marker.givenUp(becauseOfCut), nil)
@@ -147,6 +154,10 @@ func (c *Checker) begin(m message) (begun bool) {
 	c.advanceAfter(lookAgain)
 	c.host.Changed()
 	return true
+}
+
+func (c *Checker) hashing() bool {
+	return c.running != nil && c.running.givenUp == "" && !c.running.walk.done
 }
 
 func (c *Checker) advanceAfter(d time.Duration) {

@@ -4,8 +4,8 @@
 // server that applies the marker does the same with its own data, and compares. Nothing travels back, so a replica's
 // replica, a standby and a restore drill compare just as a replica does.
 //
-// A check changes no data, holds up no write, and gives way to whatever else needs the cut. It reports, and leaves
-// it to the operator or to a person what follows from a difference.
+// A check changes no data, holds up no write, and gives way to whatever else needs the cut and cannot wait. It reports,
+// and leaves it to the operator or to a person what follows from a difference.
 //
 // The reactor owns a Checker, which knows neither clients nor Kubernetes.
 //

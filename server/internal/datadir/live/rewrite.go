@@ -21,6 +21,7 @@ type rewrite struct {
 	baseBytes  int64 // size of the present base; 0: there is none
 	baseMemory int64 // what the data of that base took in memory; 0: it is not known
 	why        repeated.Line
+	precedence precedence
 
 	needs     int64         // bytes of the volume that are kept for the running one; 0: none are
 	replaces  int64         // and those that it will free
@@ -128,9 +129,11 @@ func (l *Log) rewriteIfDue(p aof.Progress) {
 	if !l.core.MaySnapshot(purpose) || l.host.Now()-w.began < w.pause(l.core.BaseFailure(), fills) {
 		return
 	}
-	if l.core.BaseWanted() || !p.Complete || fills || l.logHasGrown(p) && !l.node.RetainsFlushed() && l.baseFits() {
+	needed := l.core.BaseWanted() || !p.Complete || fills
+	if needed || (l.logHasGrown(p) && !l.node.RetainsFlushed() && l.baseFits() && !w.precedence.waitsForCheck(l.host.Now())) {
 		l.host.CancelSnapshot(errBaseGoesFirst)
 		l.core.Rewrite()
+		w.precedence.optional = !needed
 	}
 }
 
@@ -232,7 +235,7 @@ func (l *Log) logHasGrown(p aof.Progress) bool {
 
 func (q queue) Rewrite(job commit.Job, at aof.Position) {
 	l, w := q.Log, &q.rewrite
-	w.began = l.host.Elapsed()
+	w.began, w.precedence.optional = l.host.Elapsed(), false
 	l.node.ForgetFlushes()
 	l.fitBacklog()
 	left, known := l.roomLeft()
@@ -275,7 +278,11 @@ func bothErrors(ofSnapshot, ofLog error) error {
 func (l *Log) rewritten(job commit.Job, size, memory int64, err error) {
 	w := &l.rewrite
 	tight, cancelled := w.holds, errors.Is(err, snapshot.ErrCancelled)
-	if !l.core.BaseDone(job, err, cancelled) {
+	outcome, retry := err, cancelled
+	if errors.Is(err, errCheckGoesFirst) { // the growth of the AOF asks for it again, behind the check
+		outcome, retry = l.core.BaseFailure(), false
+	}
+	if !l.core.BaseDone(job, outcome, retry) {
 		return
 	}
 	l.releaseRoom()
@@ -283,7 +290,7 @@ func (l *Log) rewritten(job commit.Job, size, memory int64, err error) {
 	if cancelled {
 		return
 	}
-	l.once = false
+	l.once, w.precedence.putOff = false, false
 	defer l.switchOnOrOff()
 	if err != nil {
 		w.failures++
