@@ -232,6 +232,7 @@ func (s *Server) initEnv() {
 		Keyspace:      s.keyspace,
 		Effects:       &s.effects,
 		Rand:          random.Uint64,
+		MaxMemory:     func() int64 { return s.config.Maxmemory },
 		MaxBulk:       s.config.ProtoMaxBulkLen,
 	}
 	s.executing = s.newExecution()

@@ -44,6 +44,8 @@ type Env struct {
 	// MaxBulk bounds the length of a string in bytes (proto-max-bulk-len); 0
 	// means 512 MiB.
 	MaxBulk int64
+	// MaxMemory returns maxmemory in bytes. nil, or 0: there is no limit.
+	MaxMemory func() int64
 	// LFU says that an LFU eviction policy is selected, so that the access
 	// field of entries holds frequencies instead of times.
 	LFU bool

@@ -223,6 +223,8 @@ func parsePayload(c *Call, payload []byte) (value rdb.Value, ok bool) {
 	v, err := rdb.ParseDump(payload)
 	var unsupported *rdb.UnsupportedTypeError
 	switch {
+	case err == nil && c.expandsTooFar(payload, &v):
+		c.Fail(errExpansion)
 	case err == nil:
 		if warning := rdb.PayloadWarning(payload); warning != "" && c.UnknownFormat != nil {
 			c.UnknownFormat(warning)
@@ -236,6 +238,19 @@ func parsePayload(c *Call, payload []byte) (value rdb.Value, ok bool) {
 		c.Fail(errBadFormat)
 	}
 	return v, false
+}
+
+const errExpansion ReplyError = "ERR the bitmap would become a string that is longer than proto-max-bulk-len or maxmemory allow"
+
+// expandsTooFar reports whether a client's short payload stands for a string that the server's limits do not allow. Only a
+// roaring bitmap expands so much, and its pages without a set bit take no memory until it is stored.
+func (c *Call) expandsTooFar(payload []byte, v *rdb.Value) bool {
+	const beyondLZF = 100
+	size := int64(len(v.Data))
+	if c.FromPrimary || v.Type != rdb.TypeString || size <= beyondLZF*int64(len(payload)) {
+		return false
+	}
+	return (c.MaxBulk > 0 && size > c.MaxBulk) || (c.MaxMemory != nil && c.MaxMemory() > 0 && size > c.MaxMemory())
 }
 
 // withChecksum returns a payload with a checksum, if it has none. Redis leaves the checksum out of payloads that it makes

@@ -153,7 +153,7 @@ var unsupportedEntries = []struct{ header, entry, says string }{
 	{"REDIS0017", "\x23\x03key" + someTime + "\x02\x01\x01a\x00\x01b", "a set whose members have TTLs"},
 	{"REDIS0017", "\x24\x03key" + longLen(1<<63), "a GCRA rate limiter"},
 	{"REDIS0015", "\x21\x03key\x05", "a GCRA rate limiter"},
-	{"REDIS0017", "\x21\x03key" + bitmapOf(1<<30, 1<<32), "a roaring bitmap of 1073741824 bytes"},
+	{"REDIS0017", "\x21\x03key" + bitmapOf(1<<30, 1<<32), "a roaring bitmap of more than 512 MiB"},
 	{"REDIS0017", "\xf1\xfc" + someTime + "\x02\x03key\x01\x01a", "a value that BLESS protects"},
 	{"REDIS0013", "\xf3\x01abcd\x02\x07\x00\x00\x03key\x01v", "a value with a module's metadata"},
 	{"REDIS0011", "\x07\x03key" + longLen(moduleID("ReJSON-RL", 3)) + "\x05\x01a\x04" + someTime + "\x03abcd\x00",

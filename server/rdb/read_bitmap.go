@@ -20,8 +20,7 @@ func (r *Reader) bitmap(key []byte, at int64) (Value, error) {
 		return Value{}, err
 	}
 	if size > MaxString {
-		tooLong := fmt.Sprintf("%s of %d bytes (a string has at most %d)", what, size, MaxString)
-		return Value{}, r.refuse(tooLong, key, at, r.skipString)
+		return Value{}, r.refuse(what+" of more than 512 MiB", key, at, r.skipString)
 	}
 	// The library keeps this memory, so it is no buffer of the Reader.
 	encoded, err := r.strUpTo(maxCompound, nil, what)
