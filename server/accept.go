@@ -102,7 +102,7 @@ func (s *Server) protects(sa syscall.Sockaddr) bool {
 // serve makes a client of a socket that may be one.
 func (s *Server) serve(fd int, sa syscall.Sockaddr, kind listenerKind) *conn {
 	c := s.newConn(fd)
-	if len(s.conns) > s.config.MaxClients {
+	if len(s.conns) > s.config.MaxClients && len(s.conns)-s.shardLinks() > s.config.MaxClients {
 		s.addStranger(c)
 	}
 	if kind == listenUnix {

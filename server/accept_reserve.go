@@ -8,8 +8,8 @@ import (
 )
 
 // Replicas must not have to compete with applications for connections: a pool that takes every
-// connection it can get would lock a replica out for ever. So a server of a cluster accepts a few
-// connections above maxclients. Each of them is a stranger until it introduces itself as a
+// connection it can get would lock a replica out for ever. The same holds for the links between
+// shards. So a server of a cluster, and a shard, accepts a few connections above maxclients. Each of them is a stranger until it introduces itself as a
 // replica, which replicas do with their first request. The server answers every other request of
 // a stranger as Redis does at maxclients, and disconnects a silent stranger when the next one
 // comes.
@@ -23,7 +23,20 @@ const spareConnections = 16
 // when descriptors are short.
 func (s *Server) refusesClients() bool {
 	full := len(s.conns)+s.tls.Handshakes() >= s.config.MaxClients || s.process.ClientFDs > 0 && len(s.conns)+s.tls.Arriving() >= s.process.ClientFDs
-	return full && !s.config.Managed
+	return full && !s.config.Managed && s.shard == nil
+}
+
+// shardLinks counts the connections from other nodes of a fixed map. It is asked only at maxclients.
+func (s *Server) shardLinks() (links int) {
+	if s.shard == nil || s.config.Managed {
+		return 0
+	}
+	for _, c := range s.conns {
+		if c.has(flagShardLink) {
+			links++
+		}
+	}
+	return links
 }
 
 // addStranger takes in a connection above maxclients. If there are too many strangers already, it

@@ -193,6 +193,8 @@ func (f *failedCommand) remedyInLog(managed bool) string {
 	switch {
 	case f.refused:
 		return "a newer server or a module has written it: have that server rewrite the file (BGREWRITEAOF), or use a version that knows the command"
+	case f.reason == string(command.ErrDBOutOfRange) && f.onShard:
+		return "a shard has only database 0: start without lockstep-slots, MOVE the keys there, and send BGREWRITEAOF"
 	case f.reason == string(command.ErrDBOutOfRange):
 		return "set the directive databases to the value with which the file was written"
 	case managed:

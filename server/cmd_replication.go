@@ -134,6 +134,7 @@ func (s *Server) cmdReplConf(call *command.Call) {
 			s.core.ApplySyncPolicy()
 		}
 	case len(words) == 2 && foldIs(words[0], shard.Option) && s.shard != nil:
+		c.set(flagShardLink, !s.config.Managed)
 		if foldIs(words[1], shard.StatusQuery) {
 			call.Out.Simple(s.shard.Status())
 			return
@@ -223,6 +224,8 @@ func (s *Server) warnOfPartialCopy() {
 		s.keepUnloaded()
 	case s.repl.Divergence() != nil:
 		s.log.Warningf("This server becomes a primary with data that is not that of master %s: %s", u.Target(), s.repl.Divergence())
+	case s.repl.checks.State().Differences > 0:
+		s.log.Warningf("This server becomes a primary with data that differed from that of master %s in a consistency check", u.Target())
 	case !u.WasUp():
 		s.log.Warningf("The first synchronization with master %s has not finished: this server keeps the data that it held before", u.Target())
 	}

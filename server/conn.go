@@ -50,6 +50,7 @@ const (
 	flagShard       // forwards the messages of another shard
 	flagSource      // and may bring its slots
 	flagMoved       // a replica has answered it with MOVED
+	flagShardLink   // is from another node of a fixed map, and does not count towards maxclients
 )
 
 // conn is one client. The reactor owns it.

@@ -50,7 +50,8 @@ func (p *primaryStream) Prefetch(stream []byte) int { return p.s.prefetchPipelin
 func (p *primaryStream) Execute(args [][]byte, size int, offset int64) error {
 	p.s.streamGoesFirst()
 	if p.missingDB != 0 && !p.needsNoDB(args[0]) {
-		return p.judge(&failedCommand{name: fmt.Sprintf("%.64q", args[0]), changes: true, reason: string(command.ErrDBOutOfRange)}, offset)
+		return p.judge(&failedCommand{name: fmt.Sprintf("%.64q", args[0]), changes: true, reason: string(command.ErrDBOutOfRange),
+			onShard: len(p.s.config.Slots) > 0}, offset)
 	}
 	if failed := p.execute(args, size); failed != nil {
 		return p.judge(failed, offset)

@@ -26,6 +26,7 @@ type failedCommand struct {
 	wrote   bool   // the request had changed data when it failed
 	changes bool   // it can change data, or select the database for the next commands
 	reason  string // the error that a client would have got, without arguments
+	onShard bool   // this server has only database 0, whatever the directive databases says
 }
 
 // meaning is what a failed command says about the data.
@@ -82,7 +83,7 @@ func (s *Server) streamFailed(c *conn, spec *command.Spec, name, reply []byte, r
 	if from.failed != nil {
 		return // an earlier command of the request has failed already
 	}
-	f := &failedCommand{refused: refused, wrote: s.env.Stats.Dirty != from.dirtyBefore}
+	f := &failedCommand{refused: refused, wrote: s.env.Stats.Dirty != from.dirtyBefore, onShard: len(s.config.Slots) > 0}
 	from.failed = f
 	if spec == nil {
 		f.name, f.reason = fmt.Sprintf("%.64q", name), "unknown command"
@@ -103,6 +104,8 @@ func (f *failedCommand) remedy() string {
 	switch {
 	case f.refused:
 		return "; the primary is of a newer version, or has a module: this server needs a version that knows the command"
+	case f.reason == string(command.ErrDBOutOfRange) && f.onShard:
+		return "; a shard has only database 0: move the primary's keys there"
 	case f.reason == string(command.ErrDBOutOfRange):
 		return "; set the directive databases to the primary's value and start this server again"
 	}

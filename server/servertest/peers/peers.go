@@ -10,10 +10,10 @@ import (
 	"regexp"
 )
 
-var peerName = regexp.MustCompile(`^([a-z]+)(\d+)(\d)$`)
+var peerName = regexp.MustCompile(`^([a-z]+)(\d)(\d+)$`)
 
 // Server returns the path of a server's program. name is one that hack/get-peer takes,
-// such as "valkey91" for Valkey 9.1. The error says how to get a server that is missing.
+// such as "valkey91" for Valkey 9.1 or "redis810" for Redis 8.10. The error says how to get a server that is missing.
 func Server(name string) (string, error) {
 	if cache, err := os.UserCacheDir(); err == nil {
 		// hack/get-peer has checked the version.
