@@ -102,6 +102,8 @@ packages: ## Install the system packages that test-all needs, when missing
 	@hack/install-packages
 
 PEERS = redis70 valkey81 redis80 valkey91 redis86 redis88
+# Not every machine can get these yet; their tests are skipped without them.
+NEWEST_PEERS = redis810 redis812 valkey92
 
 .PHONY: peers
 peers: $(addprefix peer-,$(PEERS)) ## Get the versions of Redis and Valkey that tests compare with; needs no root
@@ -180,6 +182,7 @@ interop: peer-redis70 peer-valkey81 peer-redis88 ## Replication with the real re
 
 .PHONY: newest
 newest: peers ## The same with the newest Redis and Valkey, whose table in docs/compatibility.md is written anew, and random commands there
+	for peer in $(NEWEST_PEERS); do hack/get-peer $$peer >/dev/null || echo "$$peer cannot be had here, so it is not tried"; done
 	go test -run '^TestBridge' ./test/interop -args -table $(CURDIR)/docs/compatibility.md
 	go test -run 'Newest|OnRedis8|OnValkey' ./test/server/... ./server/command
 

@@ -27,15 +27,23 @@ var bridged = []peer{
 	{"redis86", []string{"times of fields", "times of sums", "taken fields", "conditions", "many keys", "comparisons", "references", "idempotence"}},
 }
 
+// upcoming are servers that few machines have yet. They join the table in the documentation once they have passed.
+var upcoming = []peer{
+	{"redis810", slices.Concat(bridged[2].newer, []string{"list moves"})},
+	{"redis812", slices.Concat(bridged[2].newer, []string{"list moves", "sorted set moves"})},
+	{"valkey92", slices.Concat(bridged[4].newer, []string{"conditional counters"})},
+}
+
 func bridgedNow() []peer {
 	if testing.Short() {
 		return bridged[:3]
 	}
-	return bridged
+	return slices.Concat(bridged, upcoming)
 }
 
 // ours is what Lockstep knows. It tells replicas of all of it in words of Redis 7.0.
-var ours = peer{lockstep, []string{"times of fields", "taken fields", "conditions", "many keys", "comparisons", "references", "idempotence", "polygons", "bounds", "released entries"}}
+var ours = peer{lockstep, []string{"times of fields", "taken fields", "conditions", "many keys", "comparisons", "references",
+	"idempotence", "polygons", "bounds", "released entries", "list moves", "sorted set moves", "conditional counters"}}
 
 func (p peer) knowsFieldTimes() bool { return slices.Contains(p.newer, "times of fields") }
 

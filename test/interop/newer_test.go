@@ -32,7 +32,16 @@ var newerTemplates = map[string][]string{
 		"XADD {stream} * job {n}", "XGROUP CREATE {stream} {group} 0 MKSTREAM", "XREADGROUP GROUP {group} {consumer} COUNT 5 STREAMS {stream} >",
 		"EVAL {release} 1 {stream} {group}", "XREADGROUP GROUP {group} {consumer} COUNT 2 CLAIM 100000 STREAMS {stream} >", "XAUTOCLAIM {stream} {group} {consumer} 100000 0 COUNT 2",
 	},
-	"polygons": {"DELIFEQ {flag} on", "GEOSEARCHSTORE {any} {geo} BYPOLYGON 3 0 0 70 0 35 60", "GEOADD {geo} {float} {float} {member}"},
+	"list moves": {
+		"RPUSH {list} {n} {value} {member}", "LMOVEM {list} {list} LEFT LEFT COUNT 3 OBO",
+		"LMOVEM {list} {list} RIGHT LEFT EXACTLY 2 BULK", "BLMOVEM {list} {list} RIGHT RIGHT 0.01 COUNT 2 BULK",
+	},
+	"sorted set moves": {
+		"ZADD {zset} {float} {member}", "ZMOVE {zset} {zset} MAX COUNT 2", "ZMOVE {zset} {zset} BYSCORE 0 {n}",
+		"BZMOVE {zset} {zset} MIN 0.01", "ZMOVEMEMBER {zset} {zset} NX MEMBERS 2 {member} {member}",
+	},
+	"conditional counters": {"INCREX {number} NX BYINT {n}", "INCREX {number} XX"},
+	"polygons":             {"DELIFEQ {flag} on", "GEOSEARCHSTORE {any} {geo} BYPOLYGON 3 0 0 70 0 35 60", "GEOADD {geo} {float} {float} {member}"},
 }
 
 // templatesOf returns the templates of a group, whenever its commands came.
