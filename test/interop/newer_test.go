@@ -36,12 +36,12 @@ var newerTemplates = map[string][]string{
 		"RPUSH {list} {n} {value} {member}", "LMOVEM {list} {list} LEFT LEFT COUNT 3 OBO",
 		"LMOVEM {list} {list} RIGHT LEFT EXACTLY 2 BULK", "BLMOVEM {list} {list} RIGHT RIGHT 0.01 COUNT 2 BULK",
 	},
+	"conditional counters": {"INCREX {number} NX BYINT {n}", "INCREX {number} XX"},
 	"sorted set moves": {
 		"ZADD {zset} {float} {member}", "ZMOVE {zset} {zset} MAX COUNT 2", "ZMOVE {zset} {zset} BYSCORE 0 {n}",
 		"BZMOVE {zset} {zset} MIN 0.01", "ZMOVEMEMBER {zset} {zset} NX MEMBERS 2 {member} {member}",
 	},
-	"conditional counters": {"INCREX {number} NX BYINT {n}", "INCREX {number} XX"},
-	"polygons":             {"DELIFEQ {flag} on", "GEOSEARCHSTORE {any} {geo} BYPOLYGON 3 0 0 70 0 35 60", "GEOADD {geo} {float} {float} {member}"},
+	"polygons": {"DELIFEQ {flag} on", "GEOSEARCHSTORE {any} {geo} BYPOLYGON 3 0 0 70 0 35 60", "GEOADD {geo} {float} {float} {member}"},
 }
 
 // templatesOf returns the templates of a group, whenever its commands came.
