@@ -7,5 +7,5 @@
 //	wait.go      polling
 //	usage.go     the CPU time and the memory of a process
 //
-// Below it, proxy is a network that can fail, apiserver a real Kubernetes API, and kubelet runs its pods.
+// Below it, respclient talks to servers, proxy is a network that can fail, apiserver a real Kubernetes API, and kubelet runs its pods.
 package rig

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/rig"
+	"github.com/lockstep-db/lockstep/internal/rig/respclient"
 )
 
 // redisServer is a real redis-server with a client and, after attach, a replica
@@ -84,7 +85,7 @@ func (r *redisServer) do(args ...[]byte) []byte {
 	if _, err := r.conn.Write(request(args...)); err != nil {
 		r.t.Fatalf("send %s: %v", spellArgs(args), err)
 	}
-	reply, err := readRaw(r.replies, nil)
+	reply, err := respclient.Read(r.replies, nil)
 	if err != nil {
 		r.t.Fatalf("reply to %s: %v", spellArgs(args), err)
 	}
@@ -99,10 +100,10 @@ func (r *redisServer) elsewhere(db int, args ...[]byte) []byte {
 			r.t.Fatalf("send %s elsewhere: %v", spellArgs(args), err)
 		}
 	}
-	if _, err := readRaw(r.marked, nil); err != nil {
+	if _, err := respclient.Read(r.marked, nil); err != nil {
 		r.t.Fatalf("select a database elsewhere: %v", err)
 	}
-	reply, err := readRaw(r.marked, nil)
+	reply, err := respclient.Read(r.marked, nil)
 	if err != nil {
 		r.t.Fatalf("reply to %s elsewhere: %v", spellArgs(args), err)
 	}
@@ -180,12 +181,12 @@ func (r *redisServer) takeEffects() []string {
 	if _, err := r.marks.Write(request([]byte("PUBLISH"), []byte(marker), nil)); err != nil {
 		r.t.Fatalf("publish a marker: %v", err)
 	}
-	if _, err := readRaw(r.marked, nil); err != nil {
+	if _, err := respclient.Read(r.marked, nil); err != nil {
 		r.t.Fatalf("publish a marker: %v", err)
 	}
 	var lines []string
 	for {
-		raw, err := readRaw(r.stream, nil)
+		raw, err := respclient.Read(r.stream, nil)
 		if err != nil {
 			r.t.Fatalf("read the replication stream: %v", err)
 		}
@@ -220,7 +221,7 @@ func (r *redisServer) listen() {
 	}
 	r.events = bufio.NewReader(conn)
 	for range 2 {
-		if _, err := readRaw(r.events, nil); err != nil {
+		if _, err := respclient.Read(r.events, nil); err != nil {
 			r.t.Fatalf("subscribe: %v", err)
 		}
 	}
@@ -232,7 +233,7 @@ func (r *redisServer) takeEvents() []string {
 	r.t.Helper()
 	var lines []string
 	for {
-		raw, err := readRaw(r.events, nil)
+		raw, err := respclient.Read(r.events, nil)
 		if err != nil {
 			r.t.Fatalf("read keyspace events: %v", err)
 		}
@@ -266,42 +267,6 @@ func request(args ...[]byte) []byte {
 		b = fmt.Appendf(b, "$%d\r\n%s\r\n", len(a), a)
 	}
 	return b
-}
-
-// readRaw reads one reply of either version of the protocol, whatever it means.
-func readRaw(r *bufio.Reader, raw []byte) ([]byte, error) {
-	line, err := r.ReadBytes('\n')
-	if err != nil {
-		return raw, err
-	}
-	raw = append(raw, line...)
-	head := bytes.TrimRight(line, "\r\n")
-	if len(head) == 0 {
-		return raw, fmt.Errorf("empty line")
-	}
-	n, _ := strconv.Atoi(string(head[1:]))
-	switch head[0] {
-	case '$', '=', '!':
-		if n >= 0 {
-			body := make([]byte, n+2)
-			if _, err := io.ReadFull(r, body); err != nil {
-				return raw, err
-			}
-			raw = append(raw, body...)
-		}
-		return raw, nil
-	case '%', '|':
-		n *= 2
-	case '*', '~', '>':
-	default:
-		return raw, nil
-	}
-	for range max(n, 0) {
-		if raw, err = readRaw(r, raw); err != nil {
-			return raw, err
-		}
-	}
-	return raw, nil
 }
 
 // replyNode is a parsed reply.

@@ -2,7 +2,6 @@ package servertest
 
 import (
 	"bufio"
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -13,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/internal/rig/respclient"
 )
 
 // ReplyError is an error reply, as it was sent.
@@ -27,7 +26,7 @@ type Client struct {
 	t    testing.TB
 	conn net.Conn
 	r    *bufio.Reader
-	raw  *bytes.Buffer // what was read of the reply under way
+	raw  []byte // what was read of the last reply
 }
 
 // Client connects to the server; the connection is closed with the test.
@@ -58,7 +57,7 @@ func TryDial(t testing.TB, addr string) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Client{t: t, conn: conn, raw: &bytes.Buffer{}}
+	c := &Client{t: t, conn: conn}
 	c.r = bufio.NewReaderSize(conn, 64<<10)
 	return c, nil
 }
@@ -76,13 +75,7 @@ func (c *Client) Send(args ...string) {
 }
 
 // Request spells a request.
-func Request(args ...string) []byte {
-	words := make([][]byte, len(args))
-	for i, a := range args {
-		words[i] = []byte(a)
-	}
-	return resp.AppendCommand(nil, words...)
-}
+func Request(args ...string) []byte { return respclient.Encode(args) }
 
 // Write writes bytes as they are.
 func (c *Client) Write(b []byte) {
@@ -146,9 +139,9 @@ func (c *Client) Raw(args ...string) string {
 func (c *Client) RawReply() string {
 	c.t.Helper()
 	if _, err := c.Read(); err != nil {
-		return fmt.Sprintf("%s<%v>", c.raw.String(), err)
+		return fmt.Sprintf("%s<%v>", c.raw, err)
 	}
-	return WithoutVersion(c.raw.String())
+	return WithoutVersion(string(c.raw))
 }
 
 var greeting = regexp.MustCompile(`\$7\r\nversion\r\n\$\d+\r\n[0-9.]+\r\n`)
@@ -203,86 +196,9 @@ func (c *Client) AwaitBlocked(clients int) {
 // Read returns the next reply, see Do, or why there is none.
 func (c *Client) Read() (any, error) {
 	c.deadline()
-	c.raw.Reset()
-	return c.value()
-}
-
-func (c *Client) value() (any, error) {
-	line, err := c.line()
-	if err != nil {
+	var err error
+	if c.raw, err = respclient.Read(c.r, c.raw[:0]); err != nil {
 		return nil, err
 	}
-	if line == "" {
-		return nil, errors.New("reply begins with an empty line")
-	}
-	kind, rest := line[0], line[1:]
-	switch kind {
-	case '+':
-		return rest, nil
-	case '-':
-		return ReplyError(rest), nil
-	case ':':
-		return strconv.ParseInt(rest, 10, 64)
-	case '_':
-		return nil, nil
-	case '#':
-		return rest == "t", nil
-	case ',':
-		return strconv.ParseFloat(rest, 64)
-	case '(':
-		return rest, nil
-	case '$', '=':
-		return c.bulk(kind, rest)
-	case '*', '~', '>':
-		return c.array(rest, 1)
-	case '%':
-		return c.array(rest, 2)
-	case '|':
-		if _, err := c.array(rest, 2); err != nil {
-			return nil, err
-		}
-		return c.value()
-	}
-	return nil, fmt.Errorf("reply of unknown kind %q", line)
-}
-
-func (c *Client) line() (string, error) {
-	line, err := c.r.ReadString('\n')
-	c.raw.WriteString(line)
-	if err != nil {
-		return "", err
-	}
-	return strings.TrimSuffix(line, "\r\n"), nil
-}
-
-func (c *Client) bulk(kind byte, length string) (any, error) {
-	n, err := strconv.Atoi(length)
-	if err != nil || n < 0 {
-		return nil, err
-	}
-	b := make([]byte, n+2)
-	if _, err := io.ReadFull(c.r, b); err != nil {
-		return nil, err
-	}
-	c.raw.Write(b)
-	if kind == '=' {
-		return string(b[4:n]), nil
-	}
-	return string(b[:n]), nil
-}
-
-func (c *Client) array(length string, factor int) (any, error) {
-	n, err := strconv.Atoi(length)
-	if err != nil || n < 0 {
-		return nil, err
-	}
-	all := make([]any, 0, n*factor)
-	for range n * factor {
-		v, err := c.value()
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, v)
-	}
-	return all, nil
+	return respclient.Decode[ReplyError](c.raw)
 }

@@ -2,7 +2,6 @@ package servertest
 
 import (
 	"bufio"
-	"bytes"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -125,5 +124,5 @@ func DialTLS(t testing.TB, addr string, config *tls.Config) *Client {
 		t.Fatalf("connect to %s over TLS: %v", addr, err)
 	}
 	t.Cleanup(func() { conn.Close() })
-	return &Client{t: t, conn: conn, raw: &bytes.Buffer{}, r: bufio.NewReaderSize(conn, 64<<10)}
+	return &Client{t: t, conn: conn, r: bufio.NewReaderSize(conn, 64<<10)}
 }

@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"github.com/lockstep-db/lockstep/internal/rig/respclient"
 )
 
 // A comparison of two builds has to show a few percent, and one process differs from the next of the same build by as
@@ -110,7 +112,7 @@ func (b burst) requests() [][]byte {
 		if b.command == "SET" {
 			command = append(command, ten(i))
 		}
-		all[i/b.depth] = append(all[i/b.depth], encode(command)...)
+		all[i/b.depth] = append(all[i/b.depth], respclient.Encode(command)...)
 	}
 	return all
 }
@@ -128,10 +130,10 @@ func (b burst) cost(s *server, requests [][]byte) (micros float64, err error) {
 		for i := 0; i < len(requests)+burstClients && err == nil; i++ {
 			c := clients[i%burstClients]
 			for reply := 0; i >= burstClients && reply < b.depth && err == nil; reply++ {
-				err = skipReply(c.replies)
+				err = respclient.Skip(c.Replies)
 			}
 			if i < len(requests) && err == nil {
-				_, err = c.conn.Write(requests[i])
+				_, err = c.Conn.Write(requests[i])
 			}
 		}
 		return len(requests) * b.depth, err

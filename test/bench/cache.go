@@ -7,6 +7,8 @@ import (
 	"math/rand/v2"
 	"strings"
 	"time"
+
+	"github.com/lockstep-db/lockstep/internal/rig/respclient"
 )
 
 // A cache is always full: each write evicts, and what it evicts decides how often the application misses.
@@ -85,7 +87,7 @@ func flood(s *server, requests int, request func() []string) error {
 		for i := range batch {
 			batch[i] = request()
 		}
-		err = c.pipeline(encode(batch...))
+		err = c.pipeline(respclient.Encode(batch...))
 	}
 	return err
 }
@@ -111,7 +113,7 @@ func missesOf(s *server) (float64, error) {
 		for _, read := range missing {
 			writes = append(writes, []string{"SET", read[1], value, "EX", "10000"})
 		}
-		if err := errors.Join(err, c.pipeline(encode(writes...))); err != nil {
+		if err := errors.Join(err, c.pipeline(respclient.Encode(writes...))); err != nil {
 			return 0, err
 		}
 		if at >= cacheTime*2/3 {
@@ -131,14 +133,14 @@ func popular(rng *rand.Rand) int {
 
 // missing sends reads, and returns those that are answered with a null.
 func (c *client) missing(reads [][]string) (missing [][]string, err error) {
-	if _, err := c.conn.Write(encode(reads...)); err != nil {
+	if _, err := c.Conn.Write(respclient.Encode(reads...)); err != nil {
 		return nil, err
 	}
 	for _, read := range reads {
-		if begins, _ := c.replies.Peek(2); string(begins) == "$-" { // skipReply reports a failure
+		if begins, _ := c.Replies.Peek(2); string(begins) == "$-" { // Skip reports a failure
 			missing = append(missing, read)
 		}
-		if err := skipReply(c.replies); err != nil {
+		if err := respclient.Skip(c.Replies); err != nil {
 			return nil, err
 		}
 	}

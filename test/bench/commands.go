@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/lockstep-db/lockstep/internal/rig/respclient"
 )
 
 const (
@@ -63,7 +65,7 @@ func compareItem(cfg config, r *report, servers []*server, it item) error {
 		switch err := it.try(s); {
 		case err == nil:
 			able = append(able, s)
-		case i == 0 || it.data > 0 || !errors.Is(err, errRefused):
+		case i == 0 || it.data > 0 || !errors.Is(err, respclient.ErrRefused):
 			return fmt.Errorf("%s: %w", s.name, err)
 		}
 	}
@@ -104,7 +106,7 @@ func (it item) examine(s *server, times int) (cost, error) {
 	})
 }
 
-// try sends the item and looks at its replies. The error wraps errRefused if one is an error.
+// try sends the item and looks at its replies. The error wraps respclient.ErrRefused if one is an error.
 func (it item) try(s *server) error {
 	if err := s.do("DEL", "x", "y"); err != nil {
 		return err
@@ -134,7 +136,7 @@ func (it item) cost(s *server, times int) (float64, error) {
 	}
 	defer c.close()
 	depth := min(times, catalogDepth)
-	batch := bytes.Repeat(encode(it.commands...), depth)
+	batch := bytes.Repeat(respclient.Encode(it.commands...), depth)
 	if err := c.pipeline(nil); err != nil { // the server has accepted the connection after that
 		return 0, err
 	}

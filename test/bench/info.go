@@ -1,11 +1,8 @@
 package main
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
-	"io"
-	"net"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -18,29 +15,17 @@ import (
 
 // info is a section of INFO.
 func (s *server) info(section string) (map[string]string, error) {
-	conn, err := net.Dial("tcp", loopback(s.port))
+	c, err := dial(s.port)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = conn.Close() }()
-	if _, err := fmt.Fprintf(conn, "INFO %s\r\n", section); err != nil {
-		return nil, err
-	}
-	replies := bufio.NewReader(conn)
-	head, err := replies.ReadString('\n')
+	defer c.close()
+	text, err := c.Ask("INFO", section)
 	if err != nil {
-		return nil, err
-	}
-	length, err := strconv.Atoi(strings.TrimSpace(strings.TrimPrefix(head, "$")))
-	if err != nil {
-		return nil, fmt.Errorf("%s answers INFO with %q", s.name, head)
-	}
-	text := make([]byte, length)
-	if _, err := io.ReadFull(replies, text); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("ask %s for INFO: %w", s.name, err)
 	}
 	fields := map[string]string{}
-	for line := range strings.Lines(string(text)) {
+	for line := range strings.Lines(fmt.Sprint(text)) {
 		if name, value, ok := strings.Cut(strings.TrimSpace(line), ":"); ok {
 			fields[name] = value
 		}

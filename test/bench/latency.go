@@ -138,7 +138,7 @@ func oneClient(port int, r *rand.Rand, begin time.Time, requests int) ([]time.Du
 	for i := range requests {
 		due := begin.Add(phase + time.Duration(i)*interval)
 		time.Sleep(time.Until(due))
-		if err := c.do(mixed(r)); err != nil {
+		if err := c.Do(mixed(r)); err != nil {
 			return nil, err
 		}
 		seen = append(seen, time.Since(due))

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/rig/proxy"
+	"github.com/lockstep-db/lockstep/internal/rig/respclient"
 )
 
 // What happens between a primary and its replica while clients write.
@@ -115,15 +116,15 @@ func changeRoles(primary, replica *server) (time.Duration, error) {
 	defer func() { _ = stop() }()   // the old primary refuses its writers in the end
 	time.Sleep(rand.N(time.Second)) // some servers do their work once a second
 	began := time.Now()
-	if err := from.do([]string{"FAILOVER"}); err != nil {
+	if err := from.Do([]string{"FAILOVER"}); err != nil {
 		return 0, err
 	}
 	for {
-		err := to.do(copiedKey(0))
+		err := to.Do(copiedKey(0))
 		if err == nil {
 			return time.Since(began), awaitLevel(replica, primary)
 		}
-		if !errors.Is(err, errRefused) || time.Since(began) > levelSoon {
+		if !errors.Is(err, respclient.ErrRefused) || time.Since(began) > levelSoon {
 			return 0, err
 		}
 		time.Sleep(200 * time.Microsecond)

@@ -62,7 +62,7 @@ func readPipelines(port int) error {
 	}
 	defer c.close()
 	for i := 0; i < peakRounds && err == nil; i++ {
-		err = c.do(slices.Repeat([][]string{{"GET", "large"}}, peakDepth)...)
+		err = c.Do(slices.Repeat([][]string{{"GET", "large"}}, peakDepth)...)
 	}
 	return err
 }

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/lockstep-db/lockstep/internal/rig/respclient"
 )
 
 // Clients of a real server run on other machines. Here they share the processors with it. So the
@@ -112,18 +114,18 @@ func asker(ports []string) (ask func() (time.Duration, error), err error) {
 		return nil, err
 	}
 	if len(ports) == 1 {
-		get := encode([]string{"GET", "probe"})
+		get := respclient.Encode([]string{"GET", "probe"})
 		return func() (time.Duration, error) { return roundTrip(conn, get, conn) }, nil
 	}
 	subscriber, err := dialStamped(ports[1])
 	if err != nil {
 		return nil, err
 	}
-	publish := encode([]string{"PUBLISH", "probe", "now"})
-	_, err = roundTrip(subscriber, encode([]string{"SUBSCRIBE", "probe"}), subscriber)
+	publish := respclient.Encode([]string{"PUBLISH", "probe", "now"})
+	_, err = roundTrip(subscriber, respclient.Encode([]string{"SUBSCRIBE", "probe"}), subscriber)
 	return func() (time.Duration, error) {
 		took, err := roundTrip(conn, publish, subscriber)
-		return took, errors.Join(err, skipReply(conn.replies)) // the wait for this one is no part of the lag
+		return took, errors.Join(err, respclient.Skip(conn.replies)) // the wait for this one is no part of the lag
 	}, err
 }
 
@@ -133,7 +135,7 @@ func roundTrip(to *stampedConn, request []byte, from *stampedConn) (time.Duratio
 	if _, err := unix.Write(to.socket, request); err != nil {
 		return 0, err
 	}
-	err := skipReply(from.replies)
+	err := respclient.Skip(from.replies)
 	if from.arrived.Before(sent) { // the kernel takes a moment before it stamps the first packets
 		return time.Since(sent), err
 	}

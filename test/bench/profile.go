@@ -10,6 +10,7 @@ import (
 	"runtime/pprof"
 	"slices"
 
+	"github.com/lockstep-db/lockstep/internal/rig/respclient"
 	lockstep "github.com/lockstep-db/lockstep/server"
 	directives "github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/test/internal/values"
@@ -112,14 +113,14 @@ func sendBetweenZones(primary, replica *server) error {
 	random := rand.New(rand.NewPCG(1, 2))
 	var writes [][]byte // made once, since this process is in the profile too
 	for i := range pipelines {
-		writes = append(writes, encode([]string{"SET", key(i), values.JSON(random)}))
+		writes = append(writes, respclient.Encode([]string{"SET", key(i), values.JSON(random)}))
 	}
 	for _, depth := range []int{1, 20} {
 		for i := 0; i < pipelines && err == nil; i++ {
-			_, err = c.conn.Write(slices.Concat(writes[i*depth%pipelines:][:depth]...))
+			_, err = c.Conn.Write(slices.Concat(writes[i*depth%pipelines:][:depth]...))
 			for range depth {
 				if err == nil {
-					err = skipReply(c.replies)
+					err = respclient.Skip(c.Replies)
 				}
 			}
 		}

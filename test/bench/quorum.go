@@ -140,7 +140,7 @@ func writeOnes(port int, seed uint64, n int, wait bool) ([]time.Duration, error)
 			commands = append(commands, []string{"WAIT", "1", "0"})
 		}
 		sent := time.Now()
-		if err := c.do(commands...); err != nil {
+		if err := c.Do(commands...); err != nil {
 			return nil, err
 		}
 		seen = append(seen, time.Since(sent))

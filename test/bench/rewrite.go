@@ -78,7 +78,7 @@ func longestWriteOfRewrite(s *server) (float64, error) {
 	var longest time.Duration
 	for len(ended) == 0 {
 		sent := time.Now()
-		if err := c.do([]string{"SET", "small", "v"}); err != nil {
+		if err := c.Do([]string{"SET", "small", "v"}); err != nil {
 			return 0, errors.Join(err, <-ended)
 		}
 		longest = max(longest, time.Since(sent))

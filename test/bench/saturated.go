@@ -7,6 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/lockstep-db/lockstep/internal/rig/respclient"
 )
 
 // So many clients with pipelines so deep keep a server busy for tens of milliseconds in each turn of its loop.
@@ -129,9 +131,9 @@ func saturate(port int, request func() []string, over *atomic.Bool) error {
 		for i := range batch {
 			batch[i] = request()
 		}
-		_, err = c.conn.Write(encode(batch...))
+		_, err = c.Conn.Write(respclient.Encode(batch...))
 		for i := 0; i < len(batch) && err == nil; i++ {
-			if err = skipReply(c.replies); errors.Is(err, errRefused) {
+			if err = respclient.Skip(c.Replies); errors.Is(err, respclient.ErrRefused) {
 				err = nil
 			}
 		}

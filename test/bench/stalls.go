@@ -1,10 +1,8 @@
 package main
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
 	"strconv"
 	"strings"
@@ -92,21 +90,17 @@ func saveWhile(change func(i int) []string) func(s *server) error {
 
 // waitUntilEmpty waits until every key but that of the probe is gone.
 func waitUntilEmpty(s *server) error {
-	conn, err := net.Dial("tcp", fmt.Sprintf("127.0.0.1:%d", s.port))
+	c, err := dial(s.port)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = conn.Close() }()
-	replies := bufio.NewReader(conn)
+	defer c.close()
 	for deadline := time.Now().Add(keysGoneWithin); time.Now().Before(deadline); {
-		if _, err := conn.Write([]byte("DBSIZE\r\n")); err != nil {
-			return err
-		}
-		line, err := replies.ReadString('\n')
+		keys, err := c.Ask("DBSIZE")
 		if err != nil {
 			return err
 		}
-		if line == ":1\r\n" {
+		if keys == int64(1) {
 			return nil
 		}
 		time.Sleep(100 * time.Millisecond)

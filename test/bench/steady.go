@@ -21,7 +21,7 @@ func every(port int, interval time.Duration, stop <-chan struct{}, request func(
 			return nil
 		default:
 		}
-		if err := c.do(request()); err != nil {
+		if err := c.Do(request()); err != nil {
 			return err
 		}
 		due = due.Add(interval)

@@ -35,6 +35,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/internal/rig/apiserver"
 	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
+	"github.com/lockstep-db/lockstep/internal/rig/respclient"
 	"github.com/lockstep-db/lockstep/server/servertest/scratch"
 )
 
@@ -284,18 +285,24 @@ func say(address, password, line string) (string, error) {
 	replies := bufio.NewReader(conn)
 	if password != "" {
 		fmt.Fprintf(conn, "AUTH default %s\r\n", password) // the reply tells when it fails
-		if reply, err := replies.ReadString('\n'); err != nil || reply != "+OK\r\n" {
-			return strings.TrimSpace(reply), err
+		if reply, err := nextReply(replies); err != nil || reply != "+OK" {
+			return reply, err
 		}
 	}
 	if _, err := fmt.Fprintf(conn, "%s\r\n", line); err != nil {
 		return "", err
 	}
-	reply, err := replies.ReadString('\n')
-	if err == nil && reply[0] == '$' && reply != "$-1\r\n" {
-		reply, err = replies.ReadString('\n')
+	return nextReply(replies)
+}
+
+// nextReply returns the first line of a reply, or of the text that the reply holds.
+func nextReply(replies *bufio.Reader) (string, error) {
+	raw, err := respclient.Read(replies, nil)
+	line, rest, _ := strings.Cut(string(raw), "\n")
+	if strings.HasPrefix(line, "$") && rest != "" {
+		line, _, _ = strings.Cut(rest, "\n")
 	}
-	return strings.TrimSpace(reply), err
+	return strings.TrimSpace(line), err
 }
 
 // write sets a key through the service until it is acknowledged, and returns how

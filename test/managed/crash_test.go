@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/rig/respclient"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/server/servertest/child"
 )
@@ -116,23 +117,7 @@ func (w *worker) work(address string, stop *atomic.Bool, answered *atomic.Int64)
 
 // skipReply reads one reply, whatever it is.
 func skipReply(in *bufio.Reader) error {
-	line, err := in.ReadString('\n')
-	if err != nil {
-		return err
-	}
-	n, _ := strconv.Atoi(strings.TrimSpace(line[1:]))
-	switch line[0] {
-	case '$':
-		if n >= 0 {
-			_, err = in.Discard(n + 2)
-		}
-	case '*':
-		for range n {
-			if err := skipReply(in); err != nil {
-				return err
-			}
-		}
-	}
+	_, err := respclient.Read(in, nil)
 	return err
 }
 

@@ -1,17 +1,14 @@
 package deployed
 
 import (
-	"bufio"
 	"context"
 	"crypto/tls"
 	"fmt"
-	"io"
 	"net"
-	"slices"
-	"strconv"
+	"strings"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/internal/rig/respclient"
 )
 
 // A request is encoded before the clock starts: the load shares the cores with the servers.
@@ -21,14 +18,7 @@ type request struct {
 }
 
 func encode(commands ...[]string) request {
-	var w resp.Writer
-	for _, args := range commands {
-		w.Array(len(args))
-		for _, a := range args {
-			w.BulkString(a)
-		}
-	}
-	return request{w.Buf, len(commands)}
+	return request{respclient.Encode(commands...), len(commands)}
 }
 
 // encodeWrites adds one WAIT for the whole pipeline where that is needed, which is its cheapest use.
@@ -39,11 +29,7 @@ func (c *Contestant) encodeWrites(commands ...[]string) request {
 	return encode(commands...)
 }
 
-type client struct {
-	conn net.Conn
-	in   *bufio.Reader
-	last []byte // the last reply; the elements of an array are followed by a space each
-}
+type client struct{ *respclient.Client }
 
 // dial returns a client that is logged in. Its connection is closed when the context ends.
 func (c *Contestant) dial(ctx context.Context, address string) (*client, error) {
@@ -56,11 +42,11 @@ func (c *Contestant) dial(ctx context.Context, address string) (*client, error) 
 	if c.TLS != nil {
 		conn = tls.Client(socket, c.TLS)
 	}
-	cl := &client{conn: conn, in: bufio.NewReader(conn)}
+	cl := &client{respclient.New(conn, 4<<10)}
 	if err := conn.SetDeadline(time.Now().Add(patience)); err != nil {
 		return nil, err
 	}
-	return cl, cl.do(encode([]string{"AUTH", c.Password}))
+	return cl, cl.Do([]string{"AUTH", c.Password})
 }
 
 // dialMany connects clients to the primary.
@@ -77,57 +63,35 @@ func (c *Contestant) ask(ctx context.Context, address string, commands ...[]stri
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	cl, err := c.dial(ctx, address)
-	if err == nil {
-		err = cl.do(encode(commands...))
+	var reply any
+	for i := 0; i < len(commands) && err == nil; i++ {
+		reply, err = cl.Ask(commands[i]...)
 	}
 	if err != nil {
 		return "", fmt.Errorf("send %s to %s at %q: %w", commands[0][0], c.Name, address, err)
 	}
-	return string(cl.last), nil
+	return inWords(reply), nil
+}
+
+// inWords is the text of a reply. Each element of an array is followed by a space.
+func inWords(reply any) string {
+	switch reply := reply.(type) {
+	case nil:
+		return ""
+	case []any:
+		var words strings.Builder
+		for _, element := range reply {
+			words.WriteString(inWords(element) + " ")
+		}
+		return words.String()
+	}
+	return fmt.Sprint(reply)
 }
 
 // do fails at the first error reply, so that no refusal is counted as work.
 func (c *client) do(r request) error {
-	if _, err := c.conn.Write(r.bytes); err != nil {
+	if _, err := c.Conn.Write(r.bytes); err != nil {
 		return err
 	}
-	return c.receive(r.replies)
-}
-
-func (c *client) receive(replies int) (err error) {
-	for i := 0; i < replies && err == nil; i++ {
-		c.last = c.last[:0]
-		err = c.readReply()
-	}
-	return err
-}
-
-func (c *client) readReply() error {
-	line, err := c.in.ReadSlice('\n')
-	if err != nil {
-		return err
-	}
-	if len(line) < len("+\r\n") || line[0] == '-' {
-		return fmt.Errorf("the server replies %q", line)
-	}
-	kind, text := line[0], line[1:len(line)-2]
-	if kind != '$' && kind != '*' {
-		c.last = append(c.last, text...)
-		return nil
-	}
-	n, err := strconv.Atoi(string(text))
-	if err != nil || n < 0 {
-		return err
-	}
-	if kind == '$' {
-		at := len(c.last)
-		c.last = slices.Grow(c.last, n+2)[:at+n]
-		_, err = io.ReadFull(c.in, c.last[at:at+n+2])
-		return err
-	}
-	for ; n > 0 && err == nil; n-- {
-		err = c.readReply()
-		c.last = append(c.last, ' ')
-	}
-	return err
+	return c.Await(r.replies)
 }

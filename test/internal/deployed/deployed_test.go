@@ -1,7 +1,6 @@
 package deployed
 
 import (
-	"bufio"
 	"encoding/xml"
 	"errors"
 	"io"
@@ -12,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/lockstep-db/lockstep/internal/rig/respclient"
 )
 
 func TestRatios(t *testing.T) {
@@ -64,13 +65,9 @@ func TestTheLedgerFindsTheGapAndLostWrites(t *testing.T) {
 	}
 }
 
-func TestRepliesAreFlattenedAndRefusalsAreErrors(t *testing.T) {
-	c := client{in: bufio.NewReader(strings.NewReader("*2\r\n$2\r\nab\r\n:7\r\n-OOM\r\n"))}
-	if err := c.readReply(); err != nil || string(c.last) != "ab 7 " {
-		t.Errorf("got %q, %v", c.last, err)
-	}
-	if c.readReply() == nil {
-		t.Error("a refusal was taken for a reply")
+func TestRepliesAreFlattened(t *testing.T) {
+	if got := inWords([]any{"ab", int64(7), nil}); got != "ab 7  " {
+		t.Errorf("got %q", got)
 	}
 }
 
@@ -109,7 +106,7 @@ func TestAFixedRateSendsTheSameToAServerThatIsLate(t *testing.T) {
 	}()
 	d := driver{workload: workload{depth: 1, clients: 2, rate: 100}, requests: []request{ping}}
 	until := time.Now()
-	if err := d.send(&client{conn: near, in: bufio.NewReader(near)}, until.Add(-time.Second), until); err != nil || d.sent.Load() != 50 {
+	if err := d.send(&client{respclient.New(near, 4<<10)}, until.Add(-time.Second), until); err != nil || d.sent.Load() != 50 {
 		t.Errorf("one of two clients has sent %d requests (%v) for a second at 100 a second", d.sent.Load(), err)
 	}
 }
@@ -121,7 +118,7 @@ func TestTheOpenLoopGoesOnSendingToAServerThatStalls(t *testing.T) {
 	for range 2 {
 		near, far := net.Pipe()
 		defer near.Close()
-		l.clients = append(l.clients, &client{conn: near, in: bufio.NewReader(near)})
+		l.clients = append(l.clients, &client{respclient.New(near, 4<<10)})
 		go func() { // answers only when it has all requests
 			_, _ = io.CopyN(io.Discard, far, int64(each*len(ping.bytes)))
 			_, _ = io.WriteString(far, strings.Repeat("+PONG\r\n", each))

@@ -126,10 +126,10 @@ func (l *openLoop) send(n int) (seen [2][]time.Duration, err error) {
 	sent, took, errs := make([]chan time.Time, len(l.clients)), make([][]time.Duration, len(l.clients)), make([]error, len(l.clients))
 	for i, cl := range l.clients {
 		sent[i] = make(chan time.Time, n/len(l.clients)+1)
-		err = cmp.Or(err, cl.conn.SetDeadline(time.Now().Add(patience)))
+		err = cmp.Or(err, cl.Conn.SetDeadline(time.Now().Add(patience)))
 		wg.Go(func() {
 			for at := range sent[i] {
-				if errs[i] = cl.receive(l.requests[i%2][0].replies); errs[i] != nil {
+				if errs[i] = cl.Await(l.requests[i%2][0].replies); errs[i] != nil {
 					return
 				}
 				took[i] = append(took[i], time.Since(at))
@@ -140,7 +140,7 @@ func (l *openLoop) send(n int) (seen [2][]time.Duration, err error) {
 		time.Sleep(time.Until(began.Add(time.Duration(next) * time.Second / fixedRate)))
 		i, requests := next%len(l.clients), l.requests[next%2]
 		sent[i] <- time.Now()
-		_, err = l.clients[i].conn.Write(requests[rand.IntN(len(requests))].bytes)
+		_, err = l.clients[i].Conn.Write(requests[rand.IntN(len(requests))].bytes)
 	}
 	for _, s := range sent {
 		close(s)

@@ -221,7 +221,7 @@ func (d *driver) burst(ctx context.Context, length time.Duration) error {
 
 // send sends at least one request. At a fixed rate it sends all that are due before until, even if it is late.
 func (d *driver) send(cl *client, due, until time.Time) error {
-	err := cl.conn.SetDeadline(until.Add(patience))
+	err := cl.Conn.SetDeadline(until.Add(patience))
 	for more := true; more && err == nil; more = due.Before(until) {
 		time.Sleep(time.Until(due))
 		err = cl.do(d.requests[d.sent.Add(1)%int64(len(d.requests))])
