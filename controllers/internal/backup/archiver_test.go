@@ -32,6 +32,8 @@ type story struct {
 	now     time.Time
 	says    map[string]*control.Status // by node; nil: it is silent
 	events  *events.FakeRecorder
+	// transport leads to the archivers. By default it is the story itself.
+	transport http.RoundTripper
 }
 
 func working() *control.Status {
@@ -42,6 +44,7 @@ func newStory(t *testing.T) *story {
 	api := fake.NewClientBuilder().Build()
 	s := &story{t: t, c: backedUp(), now: noon, says: map[string]*control.Status{}, events: events.NewFakeRecorder(100)}
 	s.Controller = &Controller{Client: api, Live: api, Events: s.events, Now: func() time.Time { return s.now }, withoutRequests: true}
+	s.transport = s
 	s.c.Status.Primary, s.primary = "demo-1", &corev1.Pod{Spec: corev1.PodSpec{NodeName: "primary"}}
 	s.start("first", working())
 	s.expect(v1alpha1.ReasonArchiving, "first")
@@ -67,7 +70,8 @@ func (s *story) must(err error) {
 // settle reconciles a few times, and returns the archivers.
 func (s *story) settle() (archivers []*corev1.Pod) {
 	for range 4 {
-		s.sessions.Store(client.ObjectKeyFromObject(s.c), &session{uid: s.c.UID, readAt: s.now, http: &http.Client{Transport: s}, storeSecrets: s.secrets})
+		open := &session{uid: s.c.UID, readAt: s.now, http: &http.Client{Transport: s.transport}, storeSecrets: s.secrets}
+		s.sessions.Store(client.ObjectKeyFromObject(s.c), open)
 		pods, err := listPods(s.t.Context(), s.Client, s.c, client.MatchingLabels{})
 		s.must(err)
 		pods.instances["demo-1"], archivers = s.primary, pods.archivers
