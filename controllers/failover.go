@@ -122,7 +122,11 @@ func (h host) Origin() (*instance.Origin, error) { return h.origin(h.ctx) }
 
 func (h host) RouteWriters(name string) { h.routes().Lead(h.ctx, name) }
 
-func (h host) AwaitRoute() (time.Time, error) { return h.routes().Await() }
+func (h host) AwaitRoute() (time.Time, error) {
+	at, err := h.routes().Await()
+	h.Obs.Unrouted = h.memory.routes.Unrouted() // the step that follows stores the conditions
+	return at, err
+}
 
 // MayReplace keeps a pod whose successor could not be created, could not start, or might lock a user out. The volume
 // of a pod in back-off keeps the users.
@@ -137,15 +141,13 @@ func (h host) MayReplace(d decide.PodDeletion) (bool, error) {
 	return h.pods().DryRun(h.ctx, d.Name)
 }
 
-func (h host) DeletePod(d decide.PodDeletion) error {
-	deleted, err := h.pods().Delete(h.ctx, d)
-	if !deleted || d.Reason != decide.DeleteRebuilt {
+func (h host) DeletePod(d decide.PodDeletion) (bool, error) { return h.pods().Delete(h.ctx, d) }
+
+func (h host) DeleteClaim(name string) error {
+	if err := h.volumes().Discard(h.ctx, name); err != nil {
 		return err
 	}
-	if err := h.volumes().Discard(h.ctx, d.Name); err != nil {
-		return err
-	}
-	return h.answerResync(h.ctx, d.Name)
+	return h.answerResync(h.ctx, name)
 }
 
 func (h host) Decided() { h.schedule.NoteFailover(h.Key, h.Decision.Step.Replaces(h.Cluster), h.Now()) }

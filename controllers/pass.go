@@ -107,6 +107,7 @@ func (p *pass) run(ctx context.Context) error {
 		return errors.Join(settled, commanded) // each first answer or failure triggers a reconcile
 	}
 	commanded = errors.Join(commanded, p.routes().Sync(ctx))
+	p.Obs.Unrouted = p.memory.routes.Unrouted()
 	interrupted, kept := p.schedule.RunUpkeep(ctx, p.Key, p.keepUp)
 	if interrupted || p.primaryLost() {
 		p.interrupted = true

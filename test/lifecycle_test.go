@@ -4,21 +4,54 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 )
 
 // TestPassGainsNoMethods: a feature gets a package with its own state. Lower the number when one moves out.
+// The methods of host count too, because host embeds pass.
 func TestPassGainsNoMethods(t *testing.T) {
-	const most = 51
-	methods := 0
+	const most = 88
+	methods, isPass := 0, regexp.MustCompile(`^\*?(pass|host)$`)
 	inspect(t, "controllers", func(n ast.Node, _ token.Position) {
-		if f, ok := n.(*ast.FuncDecl); ok && f.Recv != nil && types.ExprString(f.Recv.List[0].Type) == "*pass" {
+		if f, ok := n.(*ast.FuncDecl); ok && f.Recv != nil && isPass.MatchString(types.ExprString(f.Recv.List[0].Type)) {
 			methods++
 		}
 	})
 	if methods > most {
-		t.Errorf("pass has %d methods, and may have %d", methods, most)
+		t.Errorf("pass and host have %d methods, and may have %d", methods, most)
+	}
+}
+
+// The packages that keep a cluster's objects share one Scope. If one of them changed the observation or the decision, the others
+// would act on facts that no decision has seen.
+func TestKeepersOnlyReadTheObservation(t *testing.T) {
+	dirs, err := filepath.Glob("../controllers/internal/*")
+	if err != nil || len(dirs) == 0 {
+		t.Fatalf("found %d packages: %v", len(dirs), err)
+	}
+	shared := regexp.MustCompile(`^\w+(\.Scope)?(\.(State)$|(\.State)?\.(Obs|Decision)\b)`)
+	for _, dir := range dirs {
+		inspect(t, strings.TrimPrefix(dir, "../"), func(n ast.Node, at token.Position) {
+			var changed []ast.Expr
+			switch n := n.(type) {
+			case *ast.AssignStmt:
+				changed = n.Lhs
+			case *ast.IncDecStmt:
+				changed = []ast.Expr{n.X}
+			case *ast.UnaryExpr:
+				if n.Op == token.AND {
+					changed = []ast.Expr{n.X}
+				}
+			}
+			for _, target := range changed {
+				if text := types.ExprString(target); shared.MatchString(text) {
+					t.Errorf("%s changes %s: keep the fact in the package's Memory, and let the pass add it", at, text)
+				}
+			}
+		})
 	}
 }
 

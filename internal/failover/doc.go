@@ -7,7 +7,7 @@
 //	grants.go    the leases that this operator has granted
 //	driver.go    observe, decide, act, until no step is left; host.go: what that needs of the world
 //	steps.go     the steps of a change of primary; planned.go: handover and cutover
-//	orders.go    whom replicas follow, and who votes; deletion.go: when a pod may go
+//	orders.go    whom replicas follow, and who votes; deletion.go: when a pod or a volume may go
 //	checks.go    consistency checks, as package consistency decides them
 //
 // The package has no goroutine, lock, client or clock. Package controllers hosts it on sockets and the API server,

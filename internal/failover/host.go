@@ -76,8 +76,10 @@ type Kubernetes interface {
 	AwaitRoute() (time.Time, error)
 	// MayReplace reports whether the successor of a pod could be created and could start.
 	MayReplace(decide.PodDeletion) (bool, error)
-	// DeletePod deletes the pod with the deletion's UID.
-	DeletePod(decide.PodDeletion) error
+	// DeletePod deletes the pod with the deletion's UID, and reports whether there was one.
+	DeletePod(decide.PodDeletion) (bool, error)
+	// DeleteClaim deletes the volume claim that an instance had in the last observation, if the operator has created that claim.
+	DeleteClaim(name string) error
 }
 
 // Scheduler shares the operator among clusters. It only delays work, so no guarantee depends on it.

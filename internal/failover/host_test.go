@@ -210,10 +210,12 @@ func (s *stage) MayReplace(decide.PodDeletion) (bool, error) {
 	return true, nil
 }
 
-func (s *stage) DeletePod(d decide.PodDeletion) error {
+func (s *stage) DeletePod(d decide.PodDeletion) (bool, error) {
 	s.deleted = append(s.deleted, d.Name)
-	return nil
+	return true, nil
 }
+
+func (s *stage) DeleteClaim(string) error { return nil }
 
 func (s *stage) StoreStep(next *v1alpha1.LockstepCluster) error { return s.Store(next) }
 func (s *stage) ReadLive() (*v1alpha1.LockstepCluster, error)   { return s.stored, nil }

@@ -18,6 +18,7 @@ var errConflict = apierrors.NewConflict(schema.GroupResource{}, "cluster", error
 type apiServer struct {
 	world   *world
 	cluster *v1alpha1.LockstepCluster // replaced, never changed, once the world runs
+	before  *v1alpha1.LockstepCluster // the version that cluster has replaced
 	lock    failover.LockRecord
 }
 
@@ -52,7 +53,7 @@ func (a *apiServer) update(next *v1alpha1.LockstepCluster) error {
 // publish stores the next version, and sends it to the operators.
 func (a *apiServer) publish(next *v1alpha1.LockstepCluster) {
 	next.ResourceVersion = strconv.Itoa(versionOf(a.cluster) + 1)
-	a.cluster = next
+	a.before, a.cluster = a.cluster, next
 	for _, o := range a.world.operators {
 		o.watch()
 	}

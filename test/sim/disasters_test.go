@@ -62,6 +62,9 @@ func disasters(seed uint64, m mutation) *world {
 	}
 	w.run(disastersFrom)
 	w.every(5*time.Second, w.nextDisaster)
+	if m.volumes {
+		w.beginVolumeEvents()
+	}
 	for _, r := range regions {
 		r.every(700*time.Millisecond, r.nextFaults)
 	}
@@ -83,7 +86,12 @@ func disasters(seed uint64, m mutation) *world {
 	for _, r := range regions {
 		r.regularly(time.Second, r.answer)
 	}
-	if w.mustSoon("recover", w.isWhole); w.standby != nil {
+	if m.volumes {
+		w.regularly(3*time.Second, w.replaceClaims)
+		w.mustSoon("settle on its volumes", w.volumesAreSettled)
+	}
+	w.mustSoon("recover", w.isWhole)
+	if w.standby != nil {
 		w.standby.mustSoon("follow its source", w.standby.inStep)
 		if w.chance(30) {
 			w.standby.promoteStandby()
@@ -246,7 +254,7 @@ func (w *world) checkChoice(s *server, choice *decide.Choice) {
 		return
 	case slices.ContainsFunc(w.servers, func(o *server) bool { return w.hasCopy(o) && !o.disk.restored }):
 		w.fail("G10: %s is to lead without data, and another instance has a copy", s.name)
-	case w.shard != nil && (w.shard.pinned == 0 || w.restored):
+	case w.api.before.AwaitsFirstSlots():
 		// The product neither archives nor restores a shard whose status has no floor yet.
 	case w.archive != nil && len(w.archive.latest) > 0 && c.Annotations[v1alpha1.AnnotationStartEmpty] != fmt.Sprint(c.Status.Failover.FromEpoch):
 		w.fail("G10: %s is to lead without data, and the archive has %d writes", s.name, len(w.archive.latest))
@@ -271,8 +279,8 @@ func (w *world) checkAgainstArchive(s *server, choice *decide.Choice) {
 	if !s.alive {
 		return // it was lost while the choice was being stored
 	}
-	if w.restored {
-		return // a status from a backup may not know the archive's history
+	if head := w.archive.catalog.Head(); w.restored && head != nil && !knowsHistory(&w.api.before.Status, head.ID) {
+		return // the status is from a backup, and cannot tell how the archive's history relates to its own
 	}
 	if r := c.Status.Recovery; r != nil && r.Phase == v1alpha1.RecoveryArchiveAhead && slices.Contains(c.Spec.FencedInstances, s.name) {
 		return // a fenced instance restores nothing, so the operator only says where the other writes are
@@ -281,6 +289,11 @@ func (w *world) checkAgainstArchive(s *server, choice *decide.Choice) {
 	if old.id != f.FromInstanceID && s.status().Role == instance.RoleUnassigned && held < archived {
 		w.fail("G10: %s is to lead with %d writes, and the archive has %d", s.name, held, archived)
 	}
+}
+
+func knowsHistory(status *v1alpha1.LockstepClusterStatus, id string) bool {
+	isAncestor := slices.ContainsFunc(status.Ancestors, func(a v1alpha1.Ancestor) bool { return a.ID == id })
+	return id == status.ReplicationID || id == status.PreviousReplicationID || isAncestor
 }
 
 // checkDeletion fails if the last copy goes with a pod, unless the operator cannot know yet that it is the last.

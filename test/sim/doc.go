@@ -17,6 +17,7 @@
 //	backups_test.go    the same with a status that goes back to a backup
 //	outages_test.go    all instances are killed at once, and take long to load
 //	disasters_test.go  pause, hibernation, fences and lost volumes: the last copy is never lost
+//	volumes_test.go    claims are rebuilt, deleted and lost
 //	corruption_test.go data goes wrong silently, and is repaired. checks_test.go: a server's part in that
 //	leaders_test.go    faults that aim at the operators' leases and lock
 //	platform_test.go   drains, lost nodes, switchovers and rolling updates

@@ -55,6 +55,8 @@ var plantedFaults = []plantedFault{
 	{"G10", "outsider-as-primary", "foreign data in the primary's place is taken for a part of the primary's", foreignVolume, 4},
 	{"G10", "peer-tells-outsider", "a replica that dials its former primary gives the epoch to foreign data", foreignVolume, 80},
 	{"G10", "unguarded-standby", "a standby takes any full resync", scenario(mutation{disasters: true}), 1},
+	{"G10", "hasty-claim", "a rebuilt replica's claim is deleted although the other copies were lost meanwhile", inVolumes, 1},
+	{"G10", "deleted-claim-stays", "a deleted claim is believed to outlive its pod", inVolumes, 1},
 	{"G11", "first-difference", "a replica is repaired after one check", inCorruption, 1},
 	{"G11", "primary-is-right", "a replica is repaired although no majority agrees with the primary", inCorruption, 19},
 	{"G11", "excluded-elected", "elections ignore an exclusion", inCorruption, 3},
@@ -86,6 +88,12 @@ var faultPlantings = map[string][][2]string{
 		{`m := d.Memory`, `$; if planted("last-leaders-election") && d.Obs.At.IsZero() { m.ruledOut = true }`},
 		{`if unheard &&`, `$ !planted("unheard-fenced") &&`},
 		{`if !d.mayLearnEpoch(name)`, `$ && !planted("outsider-told")`},
+	},
+	"internal/failover/deletion.go": {
+		{`if !d.dueBy(others, due)`, `$ && !planted("hasty-claim")`},
+	},
+	"controllers/decide/stop.go": {
+		{`|| m.Claim == ClaimDeleted`, `$ && !planted("deleted-claim-stays")`},
 	},
 	"internal/failover/lock.go": {
 		{`l.renewed = sent`, `$; if planted("late-renewal") { l.renewed = now }`},

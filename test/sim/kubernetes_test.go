@@ -133,13 +133,13 @@ func (o *operator) ReadLive() (*v1alpha1.LockstepCluster, error) {
 	return o.awaitAPI(0, func() error { return nil })
 }
 
-func (o *operator) dropSwitchover() {
+func (o *operator) dropAnnotation(name string) {
 	api, seen := o.world.api, o.Cluster
 	_ = o.write(0, func() error { // the next reconcile tries again
 		if versionOf(seen) != versionOf(api.cluster) {
 			return errConflict
 		}
-		api.change(func(c *v1alpha1.LockstepCluster) { delete(c.Annotations, v1alpha1.AnnotationSwitchover) })
+		api.change(func(c *v1alpha1.LockstepCluster) { delete(c.Annotations, name) })
 		return nil
 	})
 }

@@ -31,6 +31,7 @@ type operatorMemory struct {
 	driver   failover.Driver
 	grants   failover.Grants
 	contacts map[string]*contact
+	claims   []claim // as in the last observation, in the order of the servers
 	election
 	cached *v1alpha1.LockstepCluster // the newest version that the watch or an answer has brought
 
@@ -109,10 +110,14 @@ func (o *operator) reconcile() {
 		}
 	}
 	o.spreadUsers()
+	o.createClaims()
 	o.createPods()
 	_ = o.driver.DeletePod()
 	if o.Decision.DropSwitchover != nil {
-		o.dropSwitchover()
+		o.dropAnnotation(v1alpha1.AnnotationSwitchover)
+	}
+	if o.Decision.RefuseResync != "" {
+		o.dropAnnotation(v1alpha1.AnnotationResync)
 	}
 	o.report = o.State
 }

@@ -35,7 +35,10 @@ const (
 )
 
 // Observe implements failover.Kubernetes.
-func (o *operator) Observe() (decide.Observation, error) { return o.observe(o.Cluster), nil }
+func (o *operator) Observe() (decide.Observation, error) {
+	o.noteClaims()
+	return o.observe(o.Cluster), nil
+}
 
 // observe looks at the instances that are wanted, have a pod, vote, or take part in a change of the primary.
 func (o *operator) observe(c *v1alpha1.LockstepCluster) decide.Observation {
@@ -52,6 +55,7 @@ func (o *operator) observe(c *v1alpha1.LockstepCluster) decide.Observation {
 		if c.Spec.Storage.Ephemeral {
 			m.Claim = decide.ClaimEphemeral
 		}
+		s.describeClaim(&m, c)
 		if s.alive && s.hasPod {
 			running[s.name] = s.boot
 		}
@@ -102,18 +106,26 @@ func (o *operator) MayReplace(decide.PodDeletion) (bool, error) {
 }
 
 // DeletePod implements failover.Kubernetes.
-func (o *operator) DeletePod(d decide.PodDeletion) error {
+func (o *operator) DeletePod(d decide.PodDeletion) (bool, error) {
 	w, s := o.world, o.world.server(d.Name)
+	if m, _ := o.Obs.Member(d.Name); m.Claim == decide.ClaimDeleted && m.Pod.State == decide.PodRunning {
+		o.checkNotTheLastCopy(s, "the pod")
+	}
+	found := false
 	_, err := o.awaitAPI(0, func() error {
-		if s.hasPod && s.podUID() == d.UID {
+		found = s.hasPod && s.podUID() == d.UID
+		if found {
 			w.say("%s deletes the pod of %s: %s", o.name, d.Name, d.Reason)
 			w.occurs("deletion", string(d.Reason))
 			w.checkDeletion(s)
 			s.deletePod()
 		}
+		if found && d.Reason == decide.DeleteRebuilt {
+			w.rebuildBegins(s)
+		}
 		return nil
 	})
-	return err
+	return found && err == nil, err
 }
 
 // deletePod sends SIGTERM. A primary that could have a successor waits for that, and gives its role up if none comes.
@@ -184,6 +196,7 @@ func (s *server) seeding() bool {
 func (s *server) wipe() {
 	s.id, s.disk = hexID(fmt.Sprintf("id %s %d", s.name, s.boots)), disk{}
 	s.disk.state.InstanceID, s.highestEpoch, s.condemned = s.id, 0, false
+	s.claim = s.claim.successor(&s.world.api.cluster.Spec, "")
 }
 
 // loseVolume is somebody deleting an instance's claim and pod.

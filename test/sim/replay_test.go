@@ -27,7 +27,7 @@ var (
 func (m *mutation) switches() map[string]*bool {
 	return map[string]*bool{"quorum": &m.quorum, "leases": &m.leases, "leaders": &m.leaders, "always": &m.syncsWrites, "blackout": &m.losesPower,
 		"rollback": &m.rollsBack, "restore": &m.restoresStatus, "outage": &m.outage, "aof": &m.appendOnly, "disasters": &m.disasters,
-		"corruption": &m.corrupts}
+		"corruption": &m.corrupts, "volumes": &m.volumes}
 }
 
 // heading is the first line of a transcript.
@@ -110,7 +110,9 @@ var expected = map[string][]string{
 	"step":     strings.Fields(`Confirm Elect Fence Attest Restore Commit Promote Complete Handover Cutover`),
 	"proof":    append(strings.Fields(`RoleGivenUp NewBoot ContainerTerminated Replaced KernelClosed`), string(decide.EndedUnknown)),
 	"reason":   strings.Fields(`NodeDrain NodeLost PodDeleted Switchover RollingUpdate ScaleDown Cutover`),
-	"deletion": strings.Fields(`Outdated Surplus Stopped Restore`),
+	"deletion": strings.Fields(`Outdated Surplus Stopped Restore Rebuilt`),
+	"claim":    {"Rebuilt", string(decide.ClaimDeleted), string(decide.ClaimLost), "the last copy during a rebuild"},
+	"check":    {"excluded", "repaired"},
 }
 
 // TestHistories is the long run of `make simulate`.
@@ -121,9 +123,9 @@ func TestHistories(t *testing.T) {
 	scenarios := []func(uint64) *world{
 		scenario(mutation{appendOnly: true}), scenario(mutation{quorum: true}), scenario(mutation{appendOnly: true, leases: true}),
 		scenario(mutation{quorum: true, losesPower: true}), scenario(mutation{disasters: true}), scenario(mutation{disasters: true, quorum: true}),
-		scenario(mutation{leaders: true}),
+		scenario(mutation{leaders: true}), inVolumes,
 		func(seed uint64) *world {
-			return []func(uint64) *world{foreignVolume, restart, inCorruption, inCorruptQuorum}[seed/8%4](seed)
+			return []func(uint64) *world{foreignVolume, restart, inCorruption, inCorruptQuorum}[seed/9%4](seed)
 		},
 	}
 	var mu sync.Mutex

@@ -23,6 +23,7 @@ type server struct {
 	highestEpoch uint64           // that its volume has ever had
 	inherited    map[string][]int // the data at each of its promotions, by the new history
 	condemned    bool             // it was excluded, and has neither got other data nor agreed since
+	claim        claim
 	pod
 	memory
 }
@@ -93,7 +94,7 @@ func hexID(name string) string {
 
 // start begins a new process with what is on the disk.
 func (s *server) start() {
-	if s.seeding() || s.nodeDown || s.deleting {
+	if s.seeding() || s.nodeDown || s.deleting || !s.mount() {
 		return
 	}
 	s.alive, s.frozen, s.startedIn = true, 0, s.pods

@@ -50,6 +50,8 @@ type mutation struct {
 	outage bool
 	// Nor is this: users pause, hibernate and fence, volumes are lost, and there may be an archive and a standby.
 	disasters bool
+	// Nor is this: among those disasters, volume claims are rebuilt, deleted and lost.
+	volumes bool
 	// Nor is this: data goes wrong silently, and the servers take part in consistency checks.
 	corrupts bool
 	// unguarded: a standby takes any full resync.

@@ -56,8 +56,6 @@ type Keeper struct {
 	Background *sync.WaitGroup
 }
 
-func (k Keeper) noteUnrouted(unrouted bool) { k.Memory.unrouted, k.Obs.Unrouted = unrouted, unrouted }
-
 // Sync points all Services where they should lead. Before the first election there is nothing to lead to.
 func (k Keeper) Sync(ctx context.Context) error {
 	if k.Cluster.Status.Epoch == 0 || k.keepRoutes() {
@@ -76,7 +74,7 @@ func (k Keeper) Sync(ctx context.Context) error {
 	}
 	routes := desired.Route(backends)
 	routed, err := k.route(ctx, desired.ReadWriteName(k.Cluster.Name), routes.ReadWrite)
-	k.noteUnrouted(!routed)
+	k.Memory.unrouted = !routed
 	if k.Cluster.Status.Failover != nil { // readers go on with the replicas
 		return err
 	}

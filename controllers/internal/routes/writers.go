@@ -97,7 +97,7 @@ func (k Keeper) Await() (time.Time, error) {
 	}
 	m.pending, m.last.to = nil, ""
 	<-r.done
-	k.noteUnrouted(r.err != nil)
+	m.unrouted = r.err != nil
 	for slice, version := range r.written {
 		k.Applied.Note("EndpointSlice", slice, version)
 	}

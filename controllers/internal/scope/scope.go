@@ -1,7 +1,8 @@
 // Package scope is what the parts of one reconcile of a cluster share: what was observed, the clients, and the means
 // to report. Whatever outlasts the reconcile belongs to the package of its concern, such as routes or users.
 //
-// A Scope belongs to the goroutine of its reconcile.
+// A Scope belongs to the goroutine of its reconcile. Only package controllers and the failover driver change the observation and
+// the decision: to all other parts they are read-only, which a test enforces.
 package scope
 
 import (

@@ -29,8 +29,7 @@ func (k Keeper) DryRun(ctx context.Context, instance string) bool {
 	return accepted
 }
 
-// Discard deletes the claim of a replica whose pod was just deleted. In that order the replica cannot be
-// promoted with a claim that is about to go, and an operator that stops in between only has to begin again.
+// Discard deletes the claim of a replica that is rebuilt. The failover driver says when.
 func (k Keeper) Discard(ctx context.Context, instance string) error {
 	claim := k.Claims[instance].Claim
 	if !desired.Replaceable(claim) {
