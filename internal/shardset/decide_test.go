@@ -102,6 +102,7 @@ func actions(d Decision) string {
 	add(d.Delete != nil, "delete %v", d.Delete)
 	add(d.Discard != nil, "discard %v", d.Discard)
 	add(d.NeedsPlan, "plan")
+	add(d.Expect.Shard != "", "%s expects %dMi", d.Expect.Shard, d.Expect.Bytes>>20)
 	add(d.Update != "", "update %s", d.Update)
 	for _, p := range d.Pins {
 		add(true, "pin %s", p.Shard)
@@ -181,7 +182,15 @@ func TestWhichMoveBegins(t *testing.T) {
 		{"a gigabyte at a time", func(f *fixture) { f.uses(4*gib, 9*gib) }, "Moving; Receive s-0 14336-16383", ""},
 		{"not if only the first batches fit", func(f *fixture) { f.uses(4*gib, 6*gib) }, "DoesNotFit", "9200Mi of memory, and maxmemory is 6144Mi; raise spec.template.resources"},
 		{"nor if it only just fits", func(f *fixture) { f.uses(4*gib, 8*gib) }, "DoesNotFit", "9200Mi"},
-		{"nor on a small volume", func(f *fixture) {
+		{"a target that autoscales grows first", func(f *fixture) {
+			f.uses(4*gib, 6*gib)
+			f.change("s-0", func(c *Cluster) { c.Autoscales, c.CanGrow = true, true })
+		}, "Waiting; s-0 expects 8192Mi", "grows to make room"},
+		{"as far as it can", func(f *fixture) {
+			f.uses(4*gib, 6*gib)
+			f.change("s-0", func(c *Cluster) { c.Autoscales = true })
+		}, "DoesNotFit; s-0 expects 8192Mi", "raise spec.template.autoscaling.maxMemoryLimit"},
+		{"nothing moves to a small volume", func(f *fixture) {
 			for _, c := range f.obs {
 				c.Primary.Volume = &instance.Volume{SizeBytes: 3 * gib, FreeBytes: 2 * gib, NextSnapshotBytes: gib}
 			}

@@ -141,7 +141,7 @@ func (s situation) findObstacle(d *Decision) {
 		d.Obstacle = Frozen
 	case reached < target:
 		d.Obstacle, d.Hindered = s.obstacleTo(target, d)
-		d.Growing = d.Obstacle == NoObstacle
+		d.Growing = d.Obstacle == NoObstacle && slices.ContainsFunc(s.obs.Instances, func(i Instance) bool { return i.Pod != PodDown })
 	default:
 		// Volumes are asked for a step ahead, so their failure is known before it matters.
 		d.Obstacle, d.Hindered = s.obstacleTo(s.step(target), d)

@@ -86,7 +86,7 @@ const (
 	PodUnschedulable                 // no node has been found for it
 	PodStarting                      // its server has not run yet
 	PodRunning
-	PodDown // its server keeps crashing, its node is lost, or a person has stopped it
+	PodDown // its server keeps crashing, its node is lost, its pod is refused, or a person has stopped it
 )
 
 // Resize is what stands in the way of a pod's resize.

@@ -97,7 +97,9 @@ func (p *Plan) Amend(obs *decide.Observation, changes map[string]inplace.Change)
 		if !autoscales || pod == nil {
 			continue
 		}
-		p.reconfiguring = p.reconfiguring || (m.Pod.Reconfiguring && p.seen.hears(p.Cluster, *m))
+		if m.Pod.Reconfiguring && p.seen.hears(p.Cluster, *m) && decide.MayLearnEpoch(p.Cluster, *obs, m.Name, p.seen.Now) {
+			p.reconfiguring = true
+		}
 		if desired.MadeFromPresentSpec(pod, p.Cluster) && !changes[m.Name].Resize {
 			// Only growth changes this pod, and the cluster stays Ready during that.
 			m.Pod.Resizing, m.Pod.Reconfiguring = false, false

@@ -97,6 +97,9 @@ func (k Keeper) LabelRoles(ctx context.Context) error {
 // concerns no pod, such as another number of instances, would make the operator's next upgrade look like a change
 // of the spec, which waits for no other cluster.
 func (k Keeper) NotePresentSpec(ctx context.Context) error {
+	if k.Cluster.Status.Size.Held {
+		return nil
+	}
 	for _, m := range k.Obs.Members {
 		pod := k.Pods[m.Name]
 		if pod == nil || m.Pod.Outdated || m.Pod.Upgrade || m.Pod.Resizing || m.Pod.Reconfiguring || k.Obs.SpecError != "" || pod.DeletionTimestamp != nil || desired.MadeFromPresentSpec(pod, k.Cluster) {
