@@ -111,19 +111,25 @@ peers: $(addprefix peer-,$(PEERS)) ## Get the versions of Redis and Valkey that 
 peer-%:
 	@hack/get-peer $* >/dev/null
 
-# Packages whose tests start no server and wait for nothing.
-PURE = ./api/instance/history ./controllers/decide ./internal/failover ./internal/shardset ./internal/slots/... ./controllers/internal/sets ./controllers/credentials ./controllers/internal/lifecycle \
-	$(addprefix ./internal/,timestamp lineage resync archive archive/archiver) \
-	$(addprefix ./server/,acl config link log replication resp role internal/commit/... internal/plaintext internal/telemetry) \
-	$(addprefix ./server/internal/,admit blocked observers proxy pubsub standby tracking watch)
+# The packages whose own logic upholds a guarantee. `make mutants` draws from these.
+GUARANTEE_PACKAGES = ./api/instance/history ./controllers/decide \
+	$(addprefix ./internal/,failover consistency shardset slots slots/move lineage archive) \
+	$(addprefix ./server/,link replication role) $(addprefix ./server/internal/,admit commit contenthash replcheck)
+# Other packages whose tests start no server and wait for nothing.
+QUICK_PACKAGES = ./api/instance ./controllers/credentials $(addprefix ./controllers/internal/,backup lifecycle pods sets volumes) \
+	$(addprefix ./internal/,timestamp resync sizing stall archive/archiver) \
+	$(addprefix ./server/,acl config log resp internal/commit/... internal/plaintext internal/telemetry) \
+	$(addprefix ./server/internal/,blocked compression datadir observers proxy pubsub standby tracking watch)
+SHORT_SIMULATION = -test.skip Caught -leader-seeds 8 -seeds 8 -quorum-seeds 6 -outage-seeds 4 -disaster-seeds 12 -volume-seeds 8 \
+	-shard-seeds 12 -turn-events 3
 
 .PHONY: check
-check: ## The inner loop: pure packages and a short simulation
-	go test -short $(PURE)
+check: ## The inner loop: the quick tests of all that upholds a guarantee, and a short simulation
+	go test -short $(GUARANTEE_PACKAGES) $(QUICK_PACKAGES)
 	go test -run 'NoEntry|AnAdvance' ./server
 	go test -run Sync ./server/log/aof
-	go test -run 'Lock|ALease|Renewal' ./controllers
-	go test -skip Caught ./test/sim -args -leader-seeds 8 -seeds 8 -quorum-seeds 6 -outage-seeds 4 -disaster-seeds 12 -shard-seeds 12 -turn-events 3
+	go test -run 'Contract|Lock|ALease|Renewal' ./controllers
+	go test ./test/sim -args $(SHORT_SIMULATION)
 
 .PHONY: test-fast
 test-fast: ## Tests that need neither Kubernetes nor the end-to-end cluster: a few minutes

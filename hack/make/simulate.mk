@@ -1,13 +1,26 @@
+# HISTORIES is the earlier name of SEEDS.
 HISTORIES ?= 10000
+SEEDS ?= $(HISTORIES)
 
 .PHONY: simulate
-simulate: ## Simulate HISTORIES histories of operator, servers and disks (about ten minutes of CPU)
-	go test -timeout 0 -v -run '^TestHistories$$' ./test/sim -args -histories $(HISTORIES)
+simulate: ## Simulate SEEDS runs of operator, servers and disks (about ten minutes of CPU)
+	go test -timeout 0 -v -run '^TestHistories$$' ./test/sim -args -histories $(SEEDS)
 
 .PHONY: test-guarantees
 test-guarantees: ## Plant a fault for each guarantee in the product's source, and see it caught (a few minutes)
 	go test -timeout 0 -v -run '^TestPlantedFaults' ./test/sim -args -plant
 
+.PHONY: simulate-shards
+simulate-shards: ## Simulate SEEDS runs of a set of shards, and plant mistakes in its moves (about ten minutes of CPU)
+	go test -timeout 0 -v -run 'TestShardsKeepTheirInvariants|TestMistakesInMoves' ./test/sim -args -plant -shard-seeds $(SEEDS)
+
+MUTANTS ?= 100
+MUTANT_SEED ?= 1
+
+.PHONY: mutants
+mutants: ## Plant MUTANTS random faults, drawn by MUTANT_SEED, and list those that `make check` lets pass; ONLY=ID,ID repeats some
+	go run ./hack/mutants -n $(MUTANTS) -seed $(MUTANT_SEED) -only '$(ONLY)' -sim '$(SHORT_SIMULATION)' $(GUARANTEE_PACKAGES)
+
+# An earlier name.
 .PHONY: test-shard-histories
-test-shard-histories: ## Simulate HISTORIES histories of a set of shards, and plant mistakes in its moves (about ten minutes of CPU)
-	go test -timeout 0 -v -run 'TestShardsKeepTheirInvariants|TestMistakesInMoves' ./test/sim -args -plant -shard-seeds $(HISTORIES)
+test-shard-histories: simulate-shards
