@@ -1,4 +1,4 @@
-// Command check-history checks histories of list appends again, such as those that `make test-consistency` leaves in
+// Command check-history checks histories of list appends again, such as those that `make test-serializability` leaves in
 // dist/histories. It needs no server. It exits with 1 if a history has an anomaly, and with 2 if one cannot be judged.
 package main
 
@@ -13,7 +13,7 @@ import (
 func main() {
 	files := os.Args[1:]
 	if len(files) == 0 || strings.HasPrefix(files[0], "-") {
-		fmt.Fprintln(os.Stderr, "usage: go run ./test/check-history FILE...\ndocs/internals/consistency.md describes the files.")
+		fmt.Fprintln(os.Stderr, "usage: go run ./test/check-history FILE...\ndocs/internals/serializability.md describes the files.")
 		os.Exit(2)
 	}
 	code := 0

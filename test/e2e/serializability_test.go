@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// envFaultsFor is how long TestConsistencyOfQuorum injects faults, such as 30m.
+	// envFaultsFor is how long TestSerializabilityOfQuorum injects faults, such as 30m.
 	envFaultsFor = "FAULTS_FOR"
 	// envFaultSeed chooses the faults and their victims.
 	envFaultSeed = "FAULT_SEED"
@@ -54,7 +54,7 @@ func partitionPod(c *cluster, pod *corev1.Pod) (time.Time, func()) {
 func faultsFor(t *testing.T) time.Duration {
 	t.Helper()
 	if os.Getenv(envFaultsFor) == "" {
-		t.Skip("takes half an hour: run make test-consistency")
+		t.Skip("takes half an hour: run make test-serializability")
 	}
 	length, err := time.ParseDuration(os.Getenv(envFaultsFor))
 	if err != nil {
@@ -93,9 +93,9 @@ func (c *cluster) waitQuorum() {
 	})
 }
 
-// TestConsistencyOfAsyncFailsUnderAPartition shows that the check can see a loss here: a primary that is cut off
+// TestSerializabilityOfAsyncFailsUnderAPartition shows that the check can see a loss here: a primary that is cut off
 // from its replicas acknowledges writes until its lease ends.
-func TestConsistencyOfAsyncFailsUnderAPartition(t *testing.T) {
+func TestSerializabilityOfAsyncFailsUnderAPartition(t *testing.T) {
 	faultsFor(t)
 	c := newCluster(t, "async", nil)
 	w := c.startAppends(1)
@@ -116,9 +116,9 @@ func TestConsistencyOfAsyncFailsUnderAPartition(t *testing.T) {
 	}
 }
 
-// TestConsistencyOfQuorum: a cluster and a set of shards go through one fault after the other, and the set is scaled
+// TestSerializabilityOfQuorum: a cluster and a set of shards go through one fault after the other, and the set is scaled
 // between two and three shards. Both histories must be strictly serializable.
-func TestConsistencyOfQuorum(t *testing.T) {
+func TestSerializabilityOfQuorum(t *testing.T) {
 	length, seed := faultsFor(t), number(t, envFaultSeed, 1)
 	t.Logf("%s=%d", envFaultSeed, seed)
 	r := &faultRun{t: t, rng: rand.New(rand.NewPCG(uint64(seed), 0)), counts: map[string]int{}}
@@ -155,7 +155,7 @@ func TestConsistencyOfQuorum(t *testing.T) {
 	r.set.mustHaveRestingKeys()
 }
 
-// faultRun is the state of TestConsistencyOfQuorum.
+// faultRun is the state of TestSerializabilityOfQuorum.
 type faultRun struct {
 	t         *testing.T
 	rng       *rand.Rand
