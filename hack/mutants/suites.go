@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"os"
@@ -8,6 +9,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"time"
+
+	"github.com/lockstep-db/lockstep/internal/rig"
 )
 
 // suites builds each package's test program when it is first needed.
@@ -72,10 +75,27 @@ func (all *suites) build(ctx context.Context, dir string, args []string) (*suite
 	return s, nil
 }
 
-// run limits the program to 2 GiB of data, because a mutant may allocate in an endless loop.
+// mostMemory ends a mutant that allocates in an endless loop, before it harms the machine.
+const mostMemory = 2 << 30
+
 func (s *suite) run(ctx context.Context, variable string) ([]byte, error) {
-	args := append([]string{"-c", `ulimit -d 2097152; exec "$0" -test.failfast "$@"`, s.program}, s.args...)
-	command := exec.CommandContext(ctx, "sh", args...)
+	var out bytes.Buffer
+	command := exec.CommandContext(ctx, s.program, append([]string{"-test.failfast"}, s.args...)...)
 	command.Dir, command.Env, command.WaitDelay = s.dir, append(os.Environ(), variable), time.Second
-	return command.CombinedOutput()
+	command.Stdout, command.Stderr = &out, &out
+	if err := command.Start(); err != nil {
+		return nil, err
+	}
+	ended := make(chan error)
+	go func() { ended <- command.Wait() }()
+	for look := time.Tick(200 * time.Millisecond); ; {
+		select {
+		case err := <-ended:
+			return out.Bytes(), err
+		case <-look:
+			if used, err := rig.ResidentBytes(command.Process.Pid); err == nil && used > mostMemory {
+				_ = command.Process.Kill() // it may have ended meanwhile
+			}
+		}
+	}
 }
