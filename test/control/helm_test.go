@@ -110,6 +110,15 @@ func (r *release) liveThrough(kind, field string, write, mustHaveKeys func()) {
 	r.refuses("has been rolled back", "upgrade", rollBack, "--set", "broken=true")
 	intact("2")
 
+	r.t.Log("so does a rollback to the revision before the scaling, which Helm 4 refuses")
+	if r.helm == *helm4 {
+		r.refuses("conflict", "rollback", "1")
+	} else {
+		r.mustSucceed(r.start("rollback", "1"))
+	}
+	r.mustSucceed(r.start("upgrade"))
+	intact("2")
+
 	r.t.Log("another name is refused")
 	r.refuses("set name back to demo", "upgrade", "--set", "redis.name=other")
 	intact("2")
@@ -147,7 +156,7 @@ type outcome struct {
 
 func (r *release) start(verb string, args ...string) <-chan outcome {
 	all := []string{verb, "shop", "--namespace", r.namespace, "--timeout", (2 * patience).String()}
-	if verb != "uninstall" {
+	if verb != "uninstall" && verb != "rollback" {
 		all = append(all, r.chart, "--values", r.values)
 	}
 	command := exec.CommandContext(r.t.Context(), r.helm, append(all, args...)...)
