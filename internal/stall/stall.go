@@ -52,10 +52,12 @@ var outlooks = map[string]Outlook{
 	v1alpha1.ReasonStorageClassMissing: MayPass, // the storage driver is installed at the same time
 	v1alpha1.ReasonVolumesCannotGrow:   MayPass, // the resizer tries again
 
-	v1alpha1.ReasonMemoryFull:      NeedsRollout,
-	v1alpha1.ReasonShardStalled:    NeedsRollout, // the shard has been patient already, and gets a new template in its turn
-	v1alpha1.ReasonVolumesFailing:  NeedsRollout,
-	v1alpha1.ReasonVolumesTooSmall: NeedsRollout,
+	v1alpha1.ReasonMemoryFull:       NeedsRollout,
+	v1alpha1.ReasonResizeInfeasible: NeedsRollout,
+	v1alpha1.ReasonSourceTooLarge:   NeedsRollout,
+	v1alpha1.ReasonShardStalled:     NeedsRollout, // the shard has been patient already, and gets a new template in its turn
+	v1alpha1.ReasonVolumesFailing:   NeedsRollout,
+	v1alpha1.ReasonVolumesTooSmall:  NeedsRollout,
 }
 
 // Problem is something that keeps a cluster or a set from matching its spec.
