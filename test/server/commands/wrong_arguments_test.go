@@ -56,6 +56,7 @@ func outcome(reply string) string {
 var differentErrors = map[string]string{
 	"bitcount": "as in Valkey, the end may be missing",
 	"client":   "as in Valkey, all filters of KILL are there for LIST, too",
+	"move":     "as in Valkey, there is an option",
 	"xread":    "the text about unequal numbers of keys and IDs is that of Redis 7.2",
 }
 

@@ -83,6 +83,16 @@ func TestRedisAndValkeyFollowAPrimaryThatChecks(t *testing.T) {
 			if status := checks.Await(t, last, primary.Text("REPLCHECK", "START")); status.State != "same" {
 				t.Errorf("behind the peer: %+v", status)
 			}
+			// Most of them know no XNACK, and their snapshots have the entry at a consumer without a name.
+			for _, line := range []string{"XADD jobs 1-1 f v", "XGROUP CREATE jobs g 0", "XREADGROUP GROUP g c STREAMS jobs >"} {
+				primary.Do(strings.Fields(line)...)
+			}
+			primary.Must("1", "XNACK", "jobs", "g", "FAIL", "IDS", "1", "1-1")
+			primary.Must("1", "WAIT", "1", "0")
+			late := rig.StartReplicaOf(t, between).Client(t)
+			if status := checks.Await(t, late, primary.Text("REPLCHECK", "START")); status.State != "same" {
+				t.Errorf("behind the peer, with a released entry: %+v", status)
+			}
 			primary.AwaitInfo("stats", "sync_full", "1")
 			primary.AwaitInfo("stats", "sync_partial_ok", "0")
 		})

@@ -361,8 +361,8 @@ func TestCutTransferLeavesNothing(t *testing.T) {
 func TestASnapshotThatCanNotBeLoadedIsRefusedWhileItArrives(t *testing.T) {
 	otherDB := rdb.AppendSelectDB(rdb.AppendHeader(nil), 99, 1, 0)
 	for _, tc := range []struct{ name, begins, why string }{
-		{"a version of the future", "REDIS0099", "version 99"},
-		{"another family", "VALKEY081", "VALKEY"},
+		{"a type of the future", "REDIS0099\x63\x01k", "version 99"},
+		{"a type of another family", "VALKEY081\x17\x01k", "path hash"},
 		{"no snapshot at all", "HTTP/1.1 ", "not an RDB file"},
 		{"more databases", string(append(otherDB, rig.StringEntry("k", "v")...)), "see the directive databases"},
 	} {
