@@ -19,7 +19,8 @@ MUTANT_SEED ?= 1
 
 .PHONY: mutants
 mutants: ## Plant MUTANTS random faults, drawn by MUTANT_SEED, and list those that `make check` lets pass; ONLY=ID,ID repeats some
-	go run ./hack/mutants -n $(MUTANTS) -seed $(MUTANT_SEED) -only '$(ONLY)' -sim '$(SHORT_SIMULATION)' $(GUARANTEE_PACKAGES)
+	go run ./hack/mutants -n $(MUTANTS) -seed $(MUTANT_SEED) -only '$(ONLY)' -also internal/archive/archiver \
+		-sim '$(SHORT_SIMULATION)' $(GUARANTEE_PACKAGES)
 
 # An earlier name.
 .PHONY: test-shard-histories

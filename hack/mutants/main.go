@@ -1,10 +1,10 @@
 // Command mutants measures the tests of the packages that uphold the guarantees. It draws random faults from their source, and
 // reports each one that the tests of `make check` let pass. It runs from the repository's root, and changes no file there.
 //
-//	mutants [-n 100] [-seed 1] [-only ID,...] [-list] [-sim FLAGS] PACKAGE...
+//	mutants [-n 100] [-seed 1] [-only ID,...] [-list] [-also PACKAGE,...] [-sim FLAGS] PACKAGE...
 //
-// A mutant is tried on the tests of its own package, and then on the simulation. All mutants of a draw are built into the same
-// test programs, behind switches, so a mutant costs only the time of the tests that reach it.
+// A mutant is tried on the tests of its own package, then on those of -also, and then on the simulation. All mutants of a draw are
+// built into the same test programs, behind switches, so a mutant costs only the time of the tests that reach it.
 package main
 
 import (
@@ -27,6 +27,7 @@ var (
 	seed    = flag.Int("seed", 1, "another seed draws other mutants")
 	only    = flag.String("only", "", "try only the mutants with these comma-separated `IDs`, such as the survivors of an earlier run")
 	list    = flag.Bool("list", false, "print the draw, and run nothing")
+	also    = flag.String("also", "", "comma-separated `packages` whose tests are tried on the mutants of others")
 	simArgs = flag.String("sim", "", "`flags` for the test program of test/sim")
 )
 
@@ -68,13 +69,14 @@ func run(ctx context.Context, packages []string) error {
 
 	tests := &suites{scratch: scratch, overlay: overlay, built: map[string]*suite{}}
 	survivors := drawn
-	for _, inSimulation := range []bool{false, true} {
+	const own, simulation = "", "test/sim"
+	for _, stage := range slices.Concat([]string{own}, strings.Fields(strings.ReplaceAll(*also, ",", " ")), []string{simulation}) {
 		tried := survivors
 		survivors = nil
 		for _, m := range tried {
-			dir, args := filepath.Dir(m.file), []string{"-test.short"}
-			if inSimulation {
-				dir, args = "test/sim", strings.Fields(*simArgs)
+			dir, args := filepath.Clean(cmp.Or(stage, filepath.Dir(m.file))), []string{"-test.short"}
+			if stage == simulation {
+				args = strings.Fields(*simArgs)
 			}
 			catcher, err := tests.try(ctx, dir, args, m)
 			if err != nil {

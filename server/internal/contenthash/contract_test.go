@@ -1,6 +1,7 @@
 package contenthash
 
 import (
+	"encoding/binary"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -108,5 +109,17 @@ func TestContractThatEveryPartOfAStreamCounts(t *testing.T) {
 			t.Errorf("%q and %q have the same sums", other, commands)
 		}
 		seen[sums] = commands
+	}
+}
+
+func TestSumsOutsideTheFieldAreRefused(t *testing.T) {
+	for _, at := range []int{0, 8} {
+		for value, valid := range map[uint64]bool{prime - 1: true, prime: false} {
+			encoded := make([]byte, encodedSize)
+			binary.BigEndian.PutUint64(encoded[at:], value)
+			if _, err := Decode(7, encoded); (err == nil) != valid {
+				t.Errorf("%d at byte %d: %v", value, at, err)
+			}
+		}
 	}
 }
