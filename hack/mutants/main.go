@@ -28,7 +28,7 @@ var (
 	only    = flag.String("only", "", "try only the mutants with these comma-separated `IDs`, such as the survivors of an earlier run")
 	list    = flag.Bool("list", false, "print the draw, and run nothing")
 	also    = flag.String("also", "", "comma-separated `packages` whose tests are tried on the mutants of others")
-	simArgs = flag.String("sim", "", "`flags` for the test program of test/sim")
+	simArgs = flag.String("sim", "", "`flags` for the test program of test/sim; without any, the simulation is left out")
 )
 
 func main() {
@@ -70,7 +70,11 @@ func run(ctx context.Context, packages []string) error {
 	tests := &suites{scratch: scratch, overlay: overlay, built: map[string]*suite{}}
 	survivors := drawn
 	const own, simulation = "", "test/sim"
-	for _, stage := range slices.Concat([]string{own}, strings.Fields(strings.ReplaceAll(*also, ",", " ")), []string{simulation}) {
+	stages := append([]string{own}, strings.Fields(strings.ReplaceAll(*also, ",", " "))...)
+	if *simArgs != "" {
+		stages = append(stages, simulation)
+	}
+	for _, stage := range stages {
 		tried := survivors
 		survivors = nil
 		for _, m := range tried {
