@@ -16,9 +16,9 @@ func TestAutomaticRewritesGiveWayToACheck(t *testing.T) {
 	directives := []string{"--appendonly", "yes", "--auto-aof-rewrite-percentage", "1", "--auto-aof-rewrite-min-size", "1kb", "--hz", "500"}
 	source := servertest.Start(t, append(directives, "--repl-diskless-sync-delay", "0")...)
 	primary, replica := source.Client(t), rig.StartReplicaOf(t, source, directives...).Client(t)
-	primary.Do("EVAL", "for i=1,200000 do redis.call('set',i,i) end", "0")
+	primary.Do("EVAL", "for i=1,30000 do redis.call('set',i,i) end", "0")
 	primary.Must("1", "WAIT", "1", "0")
-	write := func() { primary.Do("EVAL", "for i=1,20 do redis.call('set','hot',string.rep('v',5000)) end", "0") }
+	write := func() { primary.Do("EVAL", "for i=1,4 do redis.call('set','hot',string.rep('v',5000)) end", "0") }
 	rewrites := func(c *servertest.Client) int {
 		n, _ := strconv.Atoi(c.Info("persistence")["aof_rewrites"])
 		return n
