@@ -214,6 +214,9 @@ func (c *cluster) mustBeUnharmed() {
 				pod.Name, evicted, status.RestartCount, status.LastTerminationState)
 		}
 	}
+	for _, warning := range c.events("NeedsMemory") {
+		c.t.Errorf("growth is reported as a failure: %s", warning)
+	}
 	for _, event := range c.events("MemoryGrowing") {
 		if strings.HasPrefix(event, c.name+" ") && strings.Contains(event, "OOM") {
 			c.t.Error(event)

@@ -19,6 +19,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/sized"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
@@ -120,6 +121,8 @@ func reportRecovery(c *v1alpha1.LockstepCluster, pod *corev1.Pod) {
 	}
 	seeder := containerOf(pod, desired.SeedContainerName)
 	switch exit := lastExit(seeder); {
+	case exit != nil && growsAfter(c, pod, exit): // kubectl lockstep restore would give up on a failure
+		setCondition(c, kind, unknown(v1alpha1.ReasonRestoring, "the restore begins again with more memory: "+resultOf(exit).Message))
 	case exit != nil:
 		result := resultOf(exit)
 		setCondition(c, kind, verdict(result.Outcome.Succeeded(), string(result.Outcome), withWarnings(result)))
@@ -128,6 +131,12 @@ func reportRecovery(c *v1alpha1.LockstepCluster, pod *corev1.Pod) {
 	default:
 		setCondition(c, kind, unknown(v1alpha1.ReasonRestoring, whyNotRunning(pod, desired.SeedContainerName)))
 	}
+}
+
+// growsAfter reports whether a restore has ended for lack of memory, and autoscaling gives it more.
+func growsAfter(c *v1alpha1.LockstepCluster, pod *corev1.Pod, exit *corev1.ContainerStateTerminated) bool {
+	lacksMemory := exit.Reason == "OOMKilled" || resultOf(exit).Outcome == control.NeedsMemory
+	return lacksMemory && desired.MemoryLimit(pod) < sized.Ceiling(c)
 }
 
 func withWarnings(result control.Result) string {

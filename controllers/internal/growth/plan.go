@@ -38,17 +38,19 @@ type Plan struct {
 	// growth and take it, and so that a limit which is held back never makes a pod look outdated.
 	Cluster *v1alpha1.LockstepCluster
 
-	seen Seen
+	seen  Seen
+	input sizing.Observation
 	// reconfiguring: an instance has yet to take its directives.
 	reconfiguring bool
 }
 
 // Decide plans the size of a cluster.
 func Decide(c *v1alpha1.LockstepCluster, seen Seen) *Plan {
-	d := sizing.Decide(specOf(c, seen), c.Status.Size, seen.observation(c), seen.Now)
+	input := seen.observation(c)
+	d := sizing.Decide(specOf(c, seen), c.Status.Size, input, seen.Now)
 	planned := *c
 	planned.Status.Size = d.Size
-	return &Plan{Decision: d, Cluster: &planned, seen: seen}
+	return &Plan{Decision: d, Cluster: &planned, seen: seen, input: input}
 }
 
 // Restrain returns what to change of a pod after all: nothing is replaced while a limit is held back, and no working

@@ -217,7 +217,7 @@ func (p *Plan) AnnounceSteps(s *scope.Scope, was v1alpha1.SizeStatus) {
 }
 
 func (p *Plan) causeOfStep(was v1alpha1.SizeStatus) string {
-	obs := p.seen.observation(p.Cluster)
+	obs := p.input
 	switch {
 	case !p.Size.LastOOMKill.Equal(was.LastOOMKill):
 		return "an instance was OOM-killed"

@@ -56,7 +56,7 @@ func TestContractOfWhatHasRunInAPod(t *testing.T) {
 		},
 		"it has ended twice": {
 			corev1.PodRunning, container(server, ended("present"), ended("last")),
-facts{decide.PodRunning, "", []string{"present", "last"}},
+			facts{decide.PodRunning, "", []string{"present", "last"}},
 		},
 		"an end without an ID names no process": {corev1.PodRunning, container(server, ended(""), none), facts{state: decide.PodRunning}},
 		"a sidecar is not the server": {
