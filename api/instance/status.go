@@ -177,6 +177,8 @@ type Status struct {
 
 	// Check is nil from servers that take no part in consistency checks.
 	Check *CheckState `json:"check,omitempty"`
+	// Copy is nil from servers that keep no CopyRecord, and set no data aside.
+	Copy *CopyState `json:"copy,omitempty"`
 
 	Replicas []Replica `json:"replicas,omitempty"`
 	// SlowLinks are the replicas that fall behind, or whose full resync waits because they would.

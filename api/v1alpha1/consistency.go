@@ -20,6 +20,7 @@ const (
 	ReasonPrimaryDiffers        = "PrimaryDiffers"
 	ReasonDiffersFromSource     = "DiffersFromSource"
 	ReasonNoMajorityAgrees      = "NoMajorityAgrees"
+	ReasonDisputeOpen           = "DisputeOpen"
 	ReasonDifferenceUnconfirmed = "DifferenceUnconfirmed"
 	ReasonRepaired              = "Repaired"
 	ReasonNotChecked            = "NotChecked"
@@ -76,6 +77,47 @@ type ConsistencyStatus struct {
 	// +listType=atomic
 	// +optional
 	Repairs []ReplicaRepair `json:"repairs,omitempty"`
+	// dispute is set while a person has to say which data is right. Operator state.
+	// +optional
+	Dispute *Dispute `json:"dispute,omitempty"`
+	// cleared are the findings that have ended, and that a volume may still record. Operator state.
+	// +listType=atomic
+	// +optional
+	Cleared []ClearedFinding `json:"cleared,omitempty"`
+}
+
+// Dispute is a difference between the instances that the operator does not settle by itself.
+type Dispute struct {
+	// check is the id of the check that has confirmed the difference.
+	Check string `json:"check"`
+	// since is when the operator has learned of it.
+	Since metav1.Time `json:"since"`
+	// parties are the instances that were compared.
+	// +listType=atomic
+	// +optional
+	Parties []DisputeParty `json:"parties,omitempty"`
+	// answeredIn is the epoch whose primary a person has chosen, until a check has judged that choice.
+	// +optional
+	AnsweredIn int64 `json:"answeredIn,omitempty"`
+}
+
+// DisputeParty is one instance's part in a dispute.
+type DisputeParty struct {
+	// name of the instance.
+	Name string `json:"name"`
+	// instanceID is the identity of its data directory.
+	InstanceID string `json:"instanceID"`
+	// side is equal for instances that had the same data.
+	Side int32 `json:"side"`
+}
+
+// ClearedFinding is an exclusion or a dispute that has ended for one volume.
+type ClearedFinding struct {
+	// instanceID is the identity of the data directory.
+	InstanceID string `json:"instanceID"`
+	// check is the id of the check that had led to the finding.
+	// +optional
+	Check string `json:"check,omitempty"`
 }
 
 // RunningCheck is a consistency check under way.
@@ -110,7 +152,8 @@ type CheckReport struct {
 	// image that all instances ran; absent during an update.
 	// +optional
 	Image string `json:"image,omitempty"`
-	// majority are the instances that had the same data, if they were more than half of all.
+	// majority are the instances that had the same data, if they were more than half of all. An instance that has
+	// copied its data since all last agreed does not count towards that half.
 	// +listType=atomic
 	// +optional
 	Majority []string `json:"majority,omitempty"`
@@ -199,6 +242,9 @@ type ReplicaRepair struct {
 	// check is the id of the check after which the last full resync was ordered.
 	// +optional
 	Check string `json:"check,omitempty"`
+	// foundIn is the id of the check that has led to the exclusion.
+	// +optional
+	FoundIn string `json:"foundIn,omitempty"`
 }
 
 // RepairPhase is how far the repair of a replica has come.
@@ -210,6 +256,19 @@ const (
 	RepairResyncing RepairPhase = "Resyncing"
 	RepairDone      RepairPhase = "Repaired"
 )
+
+// SetAsideData is a snapshot of an instance's data from before a full resync.
+type SetAsideData struct {
+	// file is its path within the data directory.
+	File string `json:"file"`
+	// bytes is its size.
+	Bytes int64 `json:"bytes"`
+	// time at which it was made.
+	Time metav1.Time `json:"time"`
+	// gaveWay says that it was removed before its week was over, because the volume needed the space.
+	// +optional
+	GaveWay bool `json:"gaveWay,omitempty"`
+}
 
 // Excludes reports whether the data directory with this identity is known to hold wrong data. s may be nil.
 func (s *ConsistencyStatus) Excludes(instanceID string) bool {

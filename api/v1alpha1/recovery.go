@@ -45,7 +45,7 @@ type RecoveryStatus struct {
 	// phase is Restoring, Restored, StartedEmpty or ArchiveAhead.
 	Phase RecoveryPhase `json:"phase"`
 
-	// epoch is that of the last primary before the loss; 0 for the restore of spec.bootstrap.
+	// epoch is that of the last primary before the loss; 0 for a restore before the first primary.
 	Epoch int64 `json:"epoch"`
 
 	// instance is the one that restores. The others copy from it.
@@ -54,6 +54,10 @@ type RecoveryStatus struct {
 	// staleOffset is the replication offset of the most complete volume that is left, during a restore; absent if none has data.
 	// +optional
 	StaleOffset *int64 `json:"staleOffset,omitempty"`
+
+	// staleHistory is the replication ID of that volume, if an earlier cluster has left it.
+	// +optional
+	StaleHistory string `json:"staleHistory,omitempty"`
 
 	// setsAside says that the restoring instance has such a volume, and moves its data into a directory there.
 	// +optional

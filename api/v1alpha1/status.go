@@ -289,6 +289,9 @@ type Member struct {
 	// and that its successor did not have. Absent when there are none.
 	// +optional
 	SavedTail string `json:"savedTail,omitempty"`
+	// setAside is data that a full resync has replaced, and that the new data may lack. It is kept for a week.
+	// +optional
+	SetAside *SetAsideData `json:"setAside,omitempty"`
 	// message says what is wrong with the instance; absent when nothing is.
 	// +optional
 	Message string `json:"message,omitempty"`

@@ -3906,6 +3906,73 @@ spec:
                 description: consistency is what consistency checks have found; absent
                   before the first.
                 properties:
+                  cleared:
+                    description: cleared are the findings that have ended, and that
+                      a volume may still record. Operator state.
+                    items:
+                      description: ClearedFinding is an exclusion or a dispute that
+                        has ended for one volume.
+                      properties:
+                        check:
+                          description: check is the id of the check that had led to
+                            the finding.
+                          type: string
+                        instanceID:
+                          description: instanceID is the identity of the data directory.
+                          type: string
+                      required:
+                      - instanceID
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  dispute:
+                    description: dispute is set while a person has to say which data
+                      is right. Operator state.
+                    properties:
+                      answeredIn:
+                        description: answeredIn is the epoch whose primary a person
+                          has chosen, until a check has judged that choice.
+                        format: int64
+                        type: integer
+                      check:
+                        description: check is the id of the check that has confirmed
+                          the difference.
+                        type: string
+                      parties:
+                        description: parties are the instances that were compared.
+                        items:
+                          description: DisputeParty is one instance's part in a dispute.
+                          properties:
+                            instanceID:
+                              description: instanceID is the identity of its data
+                                directory.
+                              type: string
+                            name:
+                              description: name of the instance.
+                              type: string
+                            side:
+                              description: side is equal for instances that had the
+                                same data.
+                              format: int32
+                              maximum: 2147483647
+                              minimum: -2147483648
+                              type: integer
+                          required:
+                          - instanceID
+                          - name
+                          - side
+                          type: object
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      since:
+                        description: since is when the operator has learned of it.
+                        format: date-time
+                        pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                        type: string
+                    required:
+                    - check
+                    - since
+                    type: object
                   last:
                     description: last is the last check that has compared anything.
                     properties:
@@ -3957,8 +4024,9 @@ spec:
                         format: int64
                         type: integer
                       majority:
-                        description: majority are the instances that had the same
-                          data, if they were more than half of all.
+                        description: |-
+                          majority are the instances that had the same data, if they were more than half of all. An instance that has
+                          copied its data since all last agreed does not count towards that half.
                         items:
                           type: string
                         type: array
@@ -4006,6 +4074,10 @@ spec:
                         check:
                           description: check is the id of the check after which the
                             last full resync was ordered.
+                          type: string
+                        foundIn:
+                          description: foundIn is the id of the check that has led
+                            to the exclusion.
                           type: string
                         instanceID:
                           description: instanceID is the identity of its data directory.
@@ -4455,6 +4527,31 @@ spec:
                         savedTail is the file in its data directory with writes that it had taken as a primary
                         and that its successor did not have. Absent when there are none.
                       type: string
+                    setAside:
+                      description: setAside is data that a full resync has replaced,
+                        and that the new data may lack. It is kept for a week.
+                      properties:
+                        bytes:
+                          description: bytes is its size.
+                          format: int64
+                          type: integer
+                        file:
+                          description: file is its path within the data directory.
+                          type: string
+                        gaveWay:
+                          description: gaveWay says that it was removed before its
+                            week was over, because the volume needed the space.
+                          type: boolean
+                        time:
+                          description: time at which it was made.
+                          format: date-time
+                          pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                          type: string
+                      required:
+                      - bytes
+                      - file
+                      - time
+                      type: object
                     state:
                       description: state of the instance, in one word.
                       type: string
@@ -4622,7 +4719,7 @@ spec:
                     type: string
                   epoch:
                     description: epoch is that of the last primary before the loss;
-                      0 for the restore of spec.bootstrap.
+                      0 for a restore before the first primary.
                     format: int64
                     type: integer
                   evictedKeys:
@@ -4648,6 +4745,10 @@ spec:
                     description: setsAside says that the restoring instance has such
                       a volume, and moves its data into a directory there.
                     type: boolean
+                  staleHistory:
+                    description: staleHistory is the replication ID of that volume,
+                      if an earlier cluster has left it.
+                    type: string
                   staleOffset:
                     description: staleOffset is the replication offset of the most
                       complete volume that is left, during a restore; absent if none
