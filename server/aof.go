@@ -27,6 +27,11 @@ func (h linkHost) DataIsEmpty() bool {
 
 // CutBase implements live.Host.
 func (h linkHost) CutBase(to snapshot.FileOptions, done func(size int64, err error)) {
+	h.cutToFile(commit.ForBase, to, done)
+}
+
+// cutToFile writes a snapshot that no replica is offered.
+func (h linkHost) cutToFile(purpose commit.Purpose, to snapshot.FileOptions, done func(size int64, err error)) {
 	var sn *runningSnapshot
 	to.Failed = func(err error) {
 		if sn != nil {
@@ -34,7 +39,7 @@ func (h linkHost) CutBase(to snapshot.FileOptions, done func(size int64, err err
 		}
 	}
 	file := h.s.snapshotOwner().Create(to)
-	sn, err := h.s.beginSnapshot(commit.ForBase, file, rdb.Common, func(err error) {
+	sn, err := h.s.beginSnapshot(purpose, file, rdb.Common, func(err error) {
 		if err != nil {
 			done(0, err)
 			return

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"io"
 	"os"
 	"path/filepath"
 
@@ -25,6 +26,8 @@ type intake struct {
 	gone   bool     // the transfer was abandoned
 	ready  *os.File // the complete file, to be loaded
 	base   bool     // the file becomes the base of the log on disk, and has no name of its own
+
+	setAside bool // the old data has been saved as a whole
 }
 
 // Receive implements link.Host.
@@ -43,9 +46,29 @@ func (h linkHost) Receive(failed func(error)) link.Intake {
 
 func (in *intake) fail(err error) {
 	if !in.gone {
-		in.s.aof.CopyFailed(err)
+		in.makeRoomAfter(err)
 		in.failed(in.reason(err))
 	}
+}
+
+// makeRoomAfter lets the AOF give way to the next attempt, unless it has data that has yet to be set aside.
+func (in *intake) makeRoomAfter(err error) {
+	if in.mustSetAside(nil) {
+		in.s.aof.SnapshotFailed(err)
+	} else {
+		in.s.aof.CopyFailed(err)
+	}
+}
+
+// mustSetAside reports whether the old data may hold anything that is neither in the new data nor in tail.
+func (in *intake) mustSetAside(tail *link.Tail) bool {
+	s := in.s
+	copies := s.managed.copies
+	if copies == nil || s.repl.Incomplete() || copies.HasPresentData() {
+		return false
+	}
+	// An empty data set is worth nothing, and must not take the place of an earlier file.
+	return !(linkHost{s}).DataIsEmpty() && (copies.InDoubt() || s.repl.checks.Differs() || s.repl.WouldDiscard(tail))
 }
 
 // reason is why the snapshot cannot be used, given what the file says.
@@ -73,7 +96,9 @@ func (in *intake) Abandon() {
 func (in *intake) Complete(tail *link.Tail, completed func(error)) {
 	saveTail := in.s.aof.PrepareTail(tail)
 	done := func(err error) {
-		in.s.aof.CopyFailed(err)
+		if err != nil {
+			in.makeRoomAfter(err)
+		}
 		completed(err)
 	}
 	in.file.Finish(func(err error) {
@@ -83,25 +108,55 @@ func (in *intake) Complete(tail *link.Tail, completed func(error)) {
 		case err == nil && in.reason(nil) != nil:
 			in.named(nil, in.reason(nil), done)
 		case err == nil:
-			in.setAside(tail, saveTail, done)
+			in.keepOldData(tail, saveTail, done)
 		case !in.gone:
 			done(in.reason(err))
 		}
 	})
 }
 
-// setAside saves the data that only this server has, before the server gives up its old data. It
-// does so outside the reactor.
-func (in *intake) setAside(tail *link.Tail, saveTail func(dir string) error, done func(error)) {
+// keepOldData saves the writes that only this server has, before the server gives up its old data: as commands if it
+// has them, and otherwise with all of the data.
+func (in *intake) keepOldData(tail *link.Tail, saveTail func(dir string) error, done func(error)) {
 	s := in.s
 	s.repl.work.Go(func() {
-		var file *os.File
-		err := saveTail(filepath.Dir(in.file.Path()))
-		if err == nil {
-			file, err = in.file.Open()
-		}
-		s.reactor.Post(func() { in.checked(tail, file, err, done) })
+		file, empty, err := in.open(saveTail)
+		s.reactor.Post(func() {
+			checked := func(err error) { in.checked(tail, file, err, done) }
+			switch {
+			case err != nil || in.gone:
+				checked(err)
+			case in.mustSetAside(tail):
+				in.setAside = true
+				s.managed.copies.Save(func(err error) { in.markCopied(empty, err, checked) })
+			default:
+				in.markCopied(empty, nil, checked)
+			}
+		})
 	})
+}
+
+// open saves the tail and opens the complete snapshot, outside the reactor. empty says that the snapshot has no data.
+func (in *intake) open(saveTail func(dir string) error) (file *os.File, empty bool, err error) {
+	if err := saveTail(filepath.Dir(in.file.Path())); err != nil {
+		return nil, false, err
+	}
+	if file, err = in.file.Open(); err != nil {
+		return nil, false, err
+	}
+	preview, err := snapshot.Peek(io.NewSectionReader(file, 0, in.file.Size()))
+	return file, err == nil && preview.Empty, nil
+}
+
+// markCopied records that the data is another instance's from now on, unless the step before has failed. The replicas
+// of a new cluster copy nothing, and stay witnesses.
+func (in *intake) markCopied(empty bool, failure error, then func(error)) {
+	copies := in.s.managed.copies
+	if failure != nil || in.gone || empty || copies == nil {
+		then(failure)
+		return
+	}
+	copies.MarkCopied(then)
 }
 
 // checked makes the snapshot the data file if it is good and still wanted: a server that no
@@ -141,7 +196,7 @@ func (in *intake) takeName(tail *link.Tail, then func(error)) {
 	}
 	var kept *instance.SavedTail
 	s.onDataFiles(func() (err error) {
-		if tail != nil && tail.Bytes == nil {
+		if tail != nil && tail.Bytes == nil && !in.setAside {
 			if kept, err = live.KeepDivergedSnapshot(tail, in.file.Path()); err != nil {
 				s.log.Warningf("The snapshot with %d bytes that the new primary may lack cannot be kept: %v", tail.Through-tail.From+1, err)
 			}

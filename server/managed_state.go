@@ -12,6 +12,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server/internal/declared"
+	"github.com/lockstep-db/lockstep/server/internal/setaside"
 	"github.com/lockstep-db/lockstep/server/internal/shard"
 	"github.com/lockstep-db/lockstep/server/internal/transfer"
 	"github.com/lockstep-db/lockstep/server/reactor"
@@ -32,7 +33,8 @@ const defaultHTTPPort = 8080
 // health checks and metrics in the same way.
 type managedState struct {
 	// Fixed once initManaged has run.
-	ledger *role.Ledger // nil: not managed; safe for concurrent use
+	ledger *role.Ledger     // nil: not managed; safe for concurrent use
+	copies *setaside.Keeper // nil: not managed; for the reactor alone
 	tls    *tls.Config
 
 	// Shared.
@@ -96,6 +98,7 @@ func (s *Server) initManaged() error {
 		s.log.Noticef("The data directory is a copy of that of %s, so this instance gets an ID of its own", file.CopyOf)
 	}
 	m.ledger = role.NewLedger(kept, file)
+	m.copies = setaside.Open(partsHost{linkHost{s}}, s.log, s.dataDir(), kept.InstanceID, file.CopyOf != "")
 	s.log.Noticef("Instance %s of cluster %s starts unassigned; the highest epoch it has obeyed is %d", kept.InstanceID, s.config.Cluster, kept.Epoch)
 	return nil
 }

@@ -79,6 +79,9 @@ func sameStanding(a, b *instance.Status) bool {
 		!a.Shard.SameStanding(b.Shard) || !a.Check.SameStanding(b.Check) {
 		return false
 	}
+	if a.Copy != nil && b.Copy != nil && *a.Copy != *b.Copy {
+		return false
+	}
 	if a.Lease != nil && b.Lease != nil && a.Lease.Sustained && !b.Lease.Sustained {
 		return false // the operator has to renew the lease now
 	}
@@ -117,6 +120,9 @@ func (s *Server) managedTick() {
 	s.managed.growth.sample(s.clock.Elapsed(), s.repl.Offset())
 	s.managed.board.numbers.Store(s.counters())
 	s.aof.WatchVolume()
+	if s.managed.copies != nil && !s.loading {
+		s.managed.copies.Tick()
+	}
 	s.managed.mover.Tick()
 	s.settle(s.publish())
 	s.expectTick(s.managed.published) // settle may have put it off
@@ -215,7 +221,7 @@ func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
 		st.Origin = &state
 	}
 	st.KnowsStandby = true
-	st.Check = s.repl.checks.State()
+	st.Check, st.Copy = s.repl.checks.State(), s.managed.copies.State()
 	st.Shard = s.managed.mover.Describe()
 	st.Shard.MapVersion = s.managed.node.MapVersion()
 }

@@ -128,6 +128,7 @@ func (a *API) paths() http.Handler {
 	mux.HandleFunc(instance.PathConfig, only(http.MethodPost, accept(a, configure)))
 	mux.HandleFunc(instance.PathSlotMap, only(http.MethodPost, accept(a, kind[instance.SlotMapRequest]{maxBytes: instance.MaxSlotMapBytes})))
 	mux.HandleFunc(instance.PathCheck, only(http.MethodPost, accept(a, compare)))
+	mux.HandleFunc(instance.PathRecord, only(http.MethodPost, accept(a, record)))
 	mux.HandleFunc(instance.PathSlotOrder, only(http.MethodPost, accept(a, kind[instance.SlotOrder]{})))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		answer(w, http.StatusNotFound, &instance.Error{Code: instance.CodeInvalidRequest, Message: fmt.Sprintf("no such path: %.100q", r.URL.Path)})
@@ -237,6 +238,7 @@ var (
 	resize    = kind[instance.WindowRequest]{epoch: func(r instance.WindowRequest) uint64 { return r.Epoch }}
 	configure = kind[instance.ConfigRequest]{epoch: func(r instance.ConfigRequest) uint64 { return r.Epoch }}
 	compare   = kind[instance.CheckRequest]{epoch: func(r instance.CheckRequest) uint64 { return r.Epoch }}
+	record    = kind[instance.RecordRequest]{patience: func(instance.RecordRequest) time.Duration { return diskPatience }}
 	users     = kind[instance.UsersRequest]{
 		epoch:    func(r instance.UsersRequest) uint64 { return r.Epoch },
 		patience: func(instance.UsersRequest) time.Duration { return diskPatience },

@@ -85,3 +85,27 @@ func (n *Node) ancestors() (chain []lineage.Ancestor) {
 	slices.Reverse(chain)
 	return chain
 }
+
+// WouldDiscard reports whether the full resync under way replaces writes that the new data is not known to have, and
+// that are not in tail, which may be nil. It judges only those within a cluster: for others the Guard has decided.
+func (n *Node) WouldDiscard(tail *Tail) bool {
+	u := n.uplink
+	if u == nil || u.to.Hello == nil || n.past.told.ID == "" {
+		return false
+	}
+	if n.divergence != nil {
+		return true // the data may have differed before the command that has failed, and may be the right one
+	}
+	offered := lineage.History{ID: u.copy.id, Offset: u.copy.offset}
+	if n.past.told.ID == offered.ID && len(n.past.told.Ancestors) > 0 {
+		offered.Ancestors = n.past.told.Ancestors
+	} else if peer := u.copy.peer; peer != nil {
+		offered.Ancestors = []lineage.Ancestor{{ID: peer.History.Second, Through: peer.History.SecondNext - 1}}
+	}
+	verdict := lineage.Judge(n.AsCopy(false), offered)
+	if verdict.Relation == lineage.NothingToLose || verdict.Relation == lineage.Continues {
+		return false
+	}
+	saved := tail != nil && (tail.Bytes != nil || tail.OnDisk) && tail.From <= verdict.Shared+1
+	return !saved
+}

@@ -22,6 +22,8 @@ func replicationDocs() map[string]command.Doc {
 		"replcheck": {Since: "7.0.0", Summary: "Commands that compare the data of a primary and its replicas", Complexity: costVaries},
 		"replcheck|start": {Since: "7.0.0", Summary: "Has all servers that follow this primary compare their data with it",
 			Complexity: "O(N) with the size of the data, in the background", Args: []command.Arg{manyAfter("FIND", text("key-id")).Opt()}},
+		"replcheck|setaside": {Since: "7.0.0", Tips: tipNondeterministic, Args: []command.Arg{integer("offset")},
+			Summary: "Returns a piece of the snapshot of data that a full resync has replaced"},
 		"replcheck|status": {Since: "7.0.0", Tips: tipNondeterministic, Summary: "Returns the running consistency check, or the result of the last one"},
 		"replcheck|help":   {Since: "7.0.0", Summary: "Lists the subcommands"},
 		"bgrewriteaof":     {Since: "1.0.0", Summary: "Has the append-only file begin with a new snapshot, beside everything else"},

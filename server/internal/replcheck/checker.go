@@ -120,7 +120,8 @@ func (c *Checker) Receive(argument []byte) {
 		return
 	}
 	if c.running != nil && c.running.marker != m.marker {
-		c.giveUp(becauseOfNext)
+		// Also on a former primary, which has no followers left to tell. Its check must not take the next one's sums.
+		c.record(c.running.marker.givenUp(becauseOfNext), nil)
 	}
 	switch {
 	case m.kind == kindBegin && c.host.MayHaveOwnData():
@@ -274,6 +275,9 @@ func (c *Checker) DataReplaced() {
 
 // DifferedIn reports whether the data differed in a check, and was neither compared nor replaced since.
 func (c *Checker) DifferedIn(id string) bool { return id != "" && id == c.differences.lastID }
+
+// Differs reports whether the data differed in the last comparison, and was not replaced since.
+func (c *Checker) Differs() bool { return c.differences.count > 0 }
 
 // Repairing says after which check the next full resync is a repair; empty: after none.
 func (c *Checker) Repairing(id string) { c.repairing = id }

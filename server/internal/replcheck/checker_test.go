@@ -225,3 +225,13 @@ func TestASecondCheckReplacesOneThatAReplicaHasNotFinished(t *testing.T) {
 	primary.check(2, replica)
 	replica.expect(2, instance.CheckSame, "", 0)
 }
+
+func TestAFormerPrimaryDoesNotTakeTheSumsOfTheNextCheck(t *testing.T) {
+	former, successor := newPair(t)
+	former.start(1)
+	former.Is, successor.Is = successor.Is, former.Is
+	successor.Do(nil, "SET later v")
+	former.Do(nil, "SET later v")
+	successor.check(2, former)
+	former.expect(2, instance.CheckSame, "", 0)
+}
