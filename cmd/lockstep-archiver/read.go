@@ -59,8 +59,18 @@ func newRestoreCommand() *cobra.Command {
 	f.StringVar(&read.shardOf, control.FlagShardOf, "", "restore one shard of the set with this ID, with its ledger and the keys that it was hiding")
 	f.BoolVar(&target.InPlace, control.FlagInPlace, false, "restore for the archive's own source, which goes on with the same history")
 	staleOffset := f.Int64(control.FlagDisplace, 0, "with --in-place: DIR holds data up to this replication `offset`; if the archive has more, move that data to DIR/displaced-OFFSET and restore")
+	f.Func(control.FlagAheadOf, "with --in-place: restore only an archive that has gone on from the data at this `ID:OFFSET`",
+		func(text string) (err error) {
+			target.AheadOf, err = parsePosition(text)
+			return err
+		})
+	cmd.MarkFlagsMutuallyExclusive(control.FlagAheadOf, control.FlagUntil, control.FlagBeforeFlush, control.FlagBackup)
+	cmd.MarkFlagsMutuallyExclusive(control.FlagAheadOf, control.FlagHistory)
 	runAsJob(cmd, func(args []string) (control.Result, error) {
 		to.Dir = args[0]
+		if target.AheadOf != nil && !target.InPlace {
+			return control.Result{}, errors.New("--ahead-of needs --in-place")
+		}
 		if f.Changed(control.FlagDisplace) {
 			if !target.InPlace {
 				return control.Result{}, errors.New("--displace needs --in-place")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -24,12 +25,17 @@ type readFlags struct {
 }
 
 func (r *readFlags) register(cmd *cobra.Command) {
+	r.registerOptional(cmd)
+	cobra.CheckErr(cmd.MarkFlagRequired(control.FlagFrom))
+}
+
+// registerOptional is for a subcommand that can do without an archive.
+func (r *readFlags) registerOptional(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&r.from, control.FlagFrom, "", "the location to read")
 	f.StringVar(&r.archive, control.FlagArchive, "", "which archive, if the location has several")
 	f.StringVar(&r.namespace, control.FlagNamespace, os.Getenv(control.EnvNamespace), "prefer the archives of this namespace")
 	f.StringVar(&r.store.CAFile, control.FlagStoreCA, "", "a private CA of the store, in PEM")
-	cobra.CheckErr(cmd.MarkFlagRequired(control.FlagFrom))
 }
 
 func (r *readFlags) open(cmd *cobra.Command) (restore.Location, error) {
@@ -72,6 +78,15 @@ func parseTime(cmd *cobra.Command, name string, to **time.Time) error {
 	}
 	*to = &t
 	return nil
+}
+
+func parsePosition(text string) (*control.Position, error) {
+	id, digits, _ := strings.Cut(text, ":")
+	offset, err := strconv.ParseInt(digits, 10, 64)
+	if id == "" || err != nil || offset < 0 {
+		return nil, errors.New("want a replication ID and an offset, with a colon between them")
+	}
+	return &control.Position{ID: id, Offset: offset}, nil
 }
 
 func keyFlags(cmd *cobra.Command, keys *restore.Keys) {

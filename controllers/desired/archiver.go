@@ -151,7 +151,9 @@ func storePod(c *v1alpha1.LockstepCluster, component string, in PodInputs, comma
 	inherit(&pod.ObjectMeta, v1alpha1.Metadata{Labels: with(all.Labels, template.Labels), Annotations: with(all.Annotations, template.Annotations)})
 	pod.Annotations = with(map[string]string{"cluster-autoscaler.kubernetes.io/safe-to-evict": "true"}, pod.Annotations)
 	main := &pod.Spec.Containers[0]
-	addArg(main, locationFlag, ArchiveLocation(c.Spec.Backup.Destination, c.Name))
+	if destination := c.Spec.Backup.Destination; destination != "" { // keys can also come from data that was set aside
+		addArg(main, locationFlag, ArchiveLocation(destination, c.Name))
+	}
 	main.Resources = *cmp.Or(c.Spec.Backup.Resources, &corev1.ResourceRequirements{
 		Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("128Mi")},
 		Limits:   corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("256Mi")},

@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"strconv"
@@ -14,11 +15,23 @@ import (
 
 const healingPrefix = "heal-"
 
-// Heals reports whether the cluster restores its archive if data of the primary of an epoch is lost.
+// Heals reports whether the cluster restores its archive if data of the primary of an epoch is lost. The epoch 0 stands
+// for an earlier cluster that has left its volumes.
 func Heals(c *v1alpha1.LockstepCluster, epoch int64) bool {
 	value := strconv.FormatInt(epoch, 10)
-	hasArchive := c.Spec.Backup != nil && !c.AwaitsFirstSlots()
-	return hasArchive && c.Annotations[v1alpha1.AnnotationStartEmpty] != value && c.Annotations[v1alpha1.AnnotationSkipRestore] != value
+	calledOff := c.Annotations[v1alpha1.AnnotationStartEmpty] == value || c.Annotations[v1alpha1.AnnotationSkipRestore] == value
+	return !calledOff && archiveToHealFrom(c, epoch) != nil
+}
+
+// archiveToHealFrom is nil when there is none. A shard has no archive of its own before it has slots.
+func archiveToHealFrom(c *v1alpha1.LockstepCluster, epoch int64) *v1alpha1.ArchiveSource {
+	switch backup := c.Spec.Backup; {
+	case backup != nil && (epoch == 0 || !c.AwaitsFirstSlots()):
+		return &v1alpha1.ArchiveSource{Source: backup.Destination, StoreAccess: backup.StoreAccess}
+	case epoch == 0 && ResumesLatest(c):
+		return c.Spec.Bootstrap.Recovery.Archive
+	}
+	return nil
 }
 
 // HealingSeed is the value of v1alpha1.AnnotationSeed for an instance that is to restore the cluster's own archive
@@ -28,8 +41,9 @@ func HealingSeed(c *v1alpha1.LockstepCluster, instance string) string {
 	if r == nil || r.Phase != v1alpha1.RecoveryRestoring || r.Instance != instance || !Heals(c, r.Epoch) {
 		return ""
 	}
-	access, _ := json.Marshal(c.Spec.Backup.StoreAccess) // strings always encode
-	return fmt.Sprintf("%s%d-%s", healingPrefix, r.Epoch, hash(string(c.Spec.Backup.Destination)+string(access)))
+	from := archiveToHealFrom(c, r.Epoch)
+	access, _ := json.Marshal(from.StoreAccess) // strings always encode
+	return fmt.Sprintf("%s%d-%s", healingPrefix, r.Epoch, hash(string(from.Source)+string(access)))
 }
 
 // IsHealingSeed reports whether HealingSeed has made a value.
@@ -38,18 +52,24 @@ func IsHealingSeed(id string) bool { return strings.HasPrefix(id, healingPrefix)
 // heal has a pod restore the cluster's own archive before its server starts.
 func heal(c *v1alpha1.LockstepCluster, pod *corev1.Pod, id string) {
 	pod.Annotations[v1alpha1.AnnotationSeed] = id
+	r := c.Status.Recovery
+	from := archiveToHealFrom(c, r.Epoch)
 	seeder := seedContainer(Server(pod), control.Program, control.CommandRestore)
 	addSwitch(&seeder, control.FlagInPlace, true)
-	addArg(&seeder, control.FlagFrom, ArchiveLocation(c.Spec.Backup.Destination, c.Name))
-	addArg(&seeder, control.FlagArchive, ArchiveID(c))
-	addArg(&seeder, control.FlagFor, fmt.Sprintf("%s/%d", c.UID, c.Status.Recovery.Epoch))
+	addArg(&seeder, control.FlagFrom, ArchiveLocation(from.Source, cmp.Or(from.ClusterName, c.Name)))
+	if r.StaleHistory != "" && r.StaleOffset != nil {
+		addArg(&seeder, control.FlagAheadOf, fmt.Sprintf("%s:%d", r.StaleHistory, *r.StaleOffset))
+	} else {
+		addArg(&seeder, control.FlagArchive, ArchiveID(c))
+	}
+	addArg(&seeder, control.FlagFor, fmt.Sprintf("%s/%d", c.UID, r.Epoch))
 	addArg(&seeder, control.FlagResultFile, corev1.TerminationMessagePathDefault)
 	addSwitch(&seeder, control.FlagRDB, c.Spec.LogFsync() == "")
-	if r := c.Status.Recovery; r.SetsAside && r.StaleOffset != nil {
+	if r.SetsAside && r.StaleOffset != nil {
 		addArg(&seeder, control.FlagDisplace, strconv.FormatInt(*r.StaleOffset, 10))
 	}
 	// Without FlagAllowEmpty: a store that has no backup may be the wrong one, and only a person can tell.
-	admitToStore(pod, &seeder, c.Spec.Backup.StoreAccess)
+	admitToStore(pod, &seeder, from.StoreAccess)
 	seeder.Args = append(seeder.Args, dataDirectory)
 	pod.Spec.InitContainers = append(pod.Spec.InitContainers, seeder)
 }

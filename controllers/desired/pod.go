@@ -75,11 +75,11 @@ func Pod(cluster *v1alpha1.LockstepCluster, instance string, in PodInputs) *core
 		pod.Annotations[v1alpha1.AnnotationRestart] = restart
 	}
 	InheritPod(c, pod)
-	if BeginsWithCopy(c, instance) {
-		// After the revision: the pod need not be replaced when this is over.
-		seed(c, pod)
-	} else if id := HealingSeed(c, instance); id != "" {
+	// After the revision: the pod need not be replaced when this is over.
+	if id := HealingSeed(c, instance); id != "" {
 		heal(c, pod, id)
+	} else if BeginsWithCopy(c, instance) {
+		seed(c, pod)
 	}
 	boundRestore(cluster, pod)
 	pod.Annotations[v1alpha1.AnnotationGeneration] = strconv.FormatInt(c.Generation, 10)

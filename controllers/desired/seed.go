@@ -56,7 +56,7 @@ func RestoresArchive(pod *corev1.Pod) bool {
 }
 
 // ResumesLatest reports whether spec.bootstrap asks for the latest state, if there is one: the form that stays in a
-// manifest for good. Volumes that an earlier cluster has left are newer than its archive, and are used instead.
+// manifest for good. Volumes that an earlier cluster has left are used instead, unless its archive has more.
 func ResumesLatest(c *v1alpha1.LockstepCluster) bool {
 	b := c.Spec.Bootstrap
 	if b == nil || b.Recovery == nil || b.Recovery.Archive == nil {

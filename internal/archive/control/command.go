@@ -90,6 +90,9 @@ const (
 	// FlagDisplace gives the replication offset of the data that the directory holds. With FlagInPlace, and an archive
 	// that reaches further, that data is moved into DisplacedDir instead of being Kept.
 	FlagDisplace = "displace"
+	// FlagAheadOf is REPLICATION-ID:OFFSET of the best volume that an earlier cluster has left. With FlagInPlace, it takes
+	// the archive that has gone on from that data. If none has more, the outcome is Kept, or Empty for an empty directory.
+	FlagAheadOf = "ahead-of"
 )
 
 // DisplacedDir is the directory, within a data directory, that keeps what FlagDisplace has moved.
@@ -97,6 +100,10 @@ func DisplacedDir(offset int64) string { return "displaced-" + strconv.FormatInt
 
 // Flags of search and restore-keys. Both take FlagUntil, and restore-keys the other targets too.
 const (
+	// FlagSetAside is for restore-keys, in place of an archive: HOST:PORT of an instance that has set data aside. It
+	// is reached with the login and the encryption of FlagInto.
+	FlagSetAside = "set-aside"
+
 	FlagMatch   = "match"   // a pattern of keys, as for SCAN; may be repeated
 	FlagDB      = "db"      // only this database
 	FlagCommand = "command" // search: a command's name; may be repeated

@@ -1,4 +1,4 @@
-// Package keyrestore brings keys from an archive back into a running server.
+// Package keyrestore brings keys back into a running server, from an archive or from data that was set aside.
 //
 // A key's value can depend on any other, as by RENAME or SUNIONSTORE, so it loads the whole
 // past state with the server's own code. Then it sends the chosen keys by RESTORE, which
@@ -26,12 +26,16 @@ import (
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server"
 	"github.com/lockstep-db/lockstep/server/dataset"
+	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
 // Job is one restore of keys.
 type Job struct {
+	// SetAside is the instance whose replaced data to take instead of From and Target; nil: none.
+	SetAside *control.Source
+
 	From    restore.Location
 	Target  restore.Target
 	Keys    restore.Keys
@@ -56,6 +60,9 @@ func (j Job) Run(ctx context.Context) (control.Result, error) {
 	s := &sender{Job: j, taken: taken}
 	if err := s.watchMemory(ctx); err != nil {
 		return control.Result{}, fmt.Errorf("connect to %s: %w", j.Into.Address, err)
+	}
+	if j.SetAside != nil {
+		return s.sendSetAside(ctx)
 	}
 	parts, err := j.From.Parts(ctx, j.Target)
 	if err != nil {
@@ -129,7 +136,12 @@ func (s *sender) sendPart(ctx context.Context, part restore.Part, result *contro
 		fetched.Archive, fetched.Warnings = result.Archive+", "+fetched.Archive, append(result.Warnings, fetched.Warnings...)
 		debug.FreeOSMemory() // the pod is sized for one data set
 	}
-	*result, s.asOf = fetched, fetched.Time.UnixMilli()
+	*result, s.asOf, s.origin = fetched, fetched.Time.UnixMilli(), "archive "+fetched.Archive
+	return s.sendLog(ctx, log)
+}
+
+// sendLog loads the data of an AOF, and sends its keys.
+func (s *sender) sendLog(ctx context.Context, log *aof.Stored) error {
 	return server.VisitLog(log, func(past *store.Keyspace) error {
 		if err := s.checkFit(ctx, past); err != nil {
 			return err
@@ -167,7 +179,7 @@ func (s *sender) summary(r control.Result) string {
 	if s.DryRun {
 		verb = "dry run: would restore"
 	}
-	text := fmt.Sprintf("%s %d keys of archive %s as of %s", verb, c.Created+c.Replaced, r.Archive, archive.FormatTime(s.asOf))
+	text := fmt.Sprintf("%s %d keys of %s as of %s", verb, c.Created+c.Replaced, s.origin, archive.FormatTime(s.asOf))
 	if r.Flush != nil {
 		text += ", just before a " + r.Flush.Command
 	}

@@ -37,6 +37,7 @@ type presence struct {
 type sender struct {
 	Job
 	asOf     int64
+	origin   string    // where the keys come from, for people
 	taken    slots.Set // that the server serves
 	archived slots.Set // of the part that is being sent
 	before   memory    // at the beginning
@@ -54,9 +55,11 @@ type sender struct {
 }
 
 // connect makes a client that does not retry: a repeated RESTORE would count its own key as kept.
-func (j Job) connect(db int) *redis.Client {
+func (j Job) connect(db int) *redis.Client { return j.connectTo(j.Into, db) }
+
+func (j Job) connectTo(server control.Source, db int) *redis.Client {
 	return redis.NewClient(&redis.Options{
-		Addr: j.Into.Address, Username: j.Into.User, Password: j.Into.Password, TLSConfig: j.TLS, DB: db,
+		Addr: server.Address, Username: server.User, Password: server.Password, TLSConfig: j.TLS, DB: db,
 		Protocol: 2, DisableIdentity: true, MaxRetries: -1, ReadTimeout: replyTimeout, WriteTimeout: replyTimeout,
 	})
 }

@@ -16,8 +16,9 @@ type Target struct {
 	BeforeFlush bool       // the newest flush
 	Backup      string     // the newest base of this name
 
-	History string // see control.FlagHistory; may be empty
-	InPlace bool   // see control.FlagInPlace
+	History string            // see control.FlagHistory; may be empty
+	InPlace bool              // see control.FlagInPlace
+	AheadOf *control.Position // see control.FlagAheadOf; may be nil
 }
 
 func (t Target) latest() bool { return t.Until == nil && !t.BeforeFlush && t.Backup == "" }
@@ -34,6 +35,9 @@ type plan struct {
 }
 
 func (l Location) plan(ctx context.Context, target Target) (plan, error) {
+	if target.AheadOf != nil {
+		return l.planAheadOf(ctx, *target.AheadOf)
+	}
 	readers, err := l.readers(ctx)
 	if target.InPlace && OutcomeOf(err) == control.TargetUnreachable {
 		return l.planPredecessor(ctx)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive/bucket/directory"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/copyrecord"
 	"github.com/lockstep-db/lockstep/server"
 	"github.com/lockstep-db/lockstep/server/durable"
 	"github.com/lockstep-db/lockstep/server/seed"
@@ -85,14 +86,16 @@ func (l Location) Restore(ctx context.Context, target Target, d Destination) (co
 	if err == nil && l.ShardOf == "" && !p.keepsID {
 		err = p.checkUnsharded(ctx)
 	}
-	keeps := err == nil && displaces && d.holdsData() && p.end.Offset <= *d.Displace
+	keeps := err == nil && displaces && target.AheadOf == nil && d.holdsData() && p.end.Offset <= *d.Displace
 	if err == nil && !keeps {
 		err = p.checkMemory(ctx, d.MaxMemory)
 	}
 	untouched := err != nil && ctx.Err() == nil && absent != nil
 	switch {
+	case errors.Is(err, errNotAhead):
+		result, err = d.leave(err.Error())
 	case keeps:
-		result = control.Result{Outcome: control.Kept, Message: "the data directory holds as much as the archive, so nothing was restored"}
+		result, err = d.leave("the data directory holds as much as the archive")
 	case err == nil:
 		result, err = d.fill(ctx, p)
 	case d.AllowEmpty && OutcomeOf(err) == control.NoBackup:
@@ -103,6 +106,16 @@ func (l Location) Restore(ctx context.Context, target Target, d Destination) (co
 		err = errors.Join(err, os.RemoveAll(staging), durable.SyncDir(d.Dir))
 	}
 	return result, err
+}
+
+// leave ends a restore that has nothing to add. It keeps a receipt too: when the init container runs again, the archive
+// is ahead of the offset in its arguments, and would displace the present data.
+func (d Destination) leave(why string) (control.Result, error) {
+	result := control.Result{Outcome: control.Kept, Message: why + ", so nothing was restored"}
+	if !d.holdsData() {
+		result.Outcome = control.Empty
+	}
+	return result, d.record(result)
 }
 
 func (d Destination) record(result control.Result) error {
@@ -132,6 +145,11 @@ func (d Destination) fill(ctx context.Context, p plan) (control.Result, error) {
 	// Only now, so that a restore that fails leaves the directory's own data in place.
 	if err := d.makeWay(); err != nil {
 		return result, err
+	}
+	if p.keepsID { // the volume stays an instance's, beside those from which the archive was made
+		if err := copyrecord.MarkRestored(d.Dir); err != nil {
+			return result, err
+		}
 	}
 	if err := d.record(result); err != nil { // first: data without a receipt is somebody else's
 		return result, err

@@ -59,7 +59,7 @@ func archiveAt(c *v1alpha1.LockstepCluster, until string) string {
 // query has the flags of the verbs that read an archive.
 type query struct {
 	storeFlags
-	from, image, login, set                string
+	from, image, login, set, setAside      string
 	archive, history, since, until, backup string
 	match, commands                        []string
 	db, limit                              int
@@ -95,6 +95,9 @@ func (q *query) args() (args []string) {
 func (p *plugin) readerVerb(use, command, short string, examples ...string) (*cobra.Command, *query) {
 	q := &query{db: -1}
 	cmd := p.verb(use, short, func(ctx context.Context, args []string) error {
+		if q.setAside != "" {
+			return p.restoreSetAside(ctx, args[0], q)
+		}
 		if set := p.setNamed(ctx, args[0]); set != nil {
 			return p.querySet(ctx, set, command, q)
 		}
@@ -133,18 +136,23 @@ func (p *plugin) searchCommand() *cobra.Command {
 
 func (p *plugin) restoreKeysCommand() *cobra.Command {
 	cmd, q := p.readerVerb("restore-keys NAME", control.CommandRestoreKeys, "Bring keys back into the running cluster, as they were at a time",
-		"restore-keys demo --match 'user:*' --until 2026-11-30T02:59:31.128Z --dry-run", "restore-keys demo --match '*' --before-flush")
+		"restore-keys demo --match 'user:*' --until 2026-11-30T02:59:31.128Z --dry-run", "restore-keys demo --match '*' --before-flush",
+		"restore-keys demo --set-aside demo-3 --match 'user:7' --replace   # undo a repair")
 	f := cmd.Flags()
 	f.StringVar(&q.backup, "backup", "", "take the keys from the backup of this name")
 	f.BoolVar(&q.beforeFlush, "before-flush", false, "take them from before the last FLUSHALL or FLUSHDB")
+	f.StringVar(&q.setAside, "set-aside", "", "take them from the data that this `instance` has set aside before a full resync")
 	f.BoolVar(&q.dryRun, "dry-run", false, "only count what would be written")
 	f.BoolVar(&q.replace, "replace", false, "also overwrite keys that exist")
 	f.BoolVar(&q.shift, "shift-ttls", false, "give each key the TTL that it had left then, so that none has expired")
 	f.BoolVar(&q.allowEviction, "allow-eviction", false, "also restore keys that do not fit below maxmemory, so that the server evicts others")
 	f.StringVar(&q.login, "login", v1alpha1.DefaultUser, "log in as this user of spec.users")
 	cobra.CheckErr(cmd.MarkFlagRequired("match"))
-	cmd.MarkFlagsOneRequired("until", "backup", "before-flush", "history")
-	cmd.MarkFlagsMutuallyExclusive("until", "backup", "before-flush")
+	cmd.MarkFlagsOneRequired("until", "backup", "before-flush", "history", "set-aside")
+	cmd.MarkFlagsMutuallyExclusive("until", "backup", "before-flush", "set-aside")
+	for _, ofArchives := range []string{"from", "archive", "history", "set"} {
+		cmd.MarkFlagsMutuallyExclusive("set-aside", ofArchives)
+	}
 	return cmd
 }
 
