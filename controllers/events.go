@@ -13,6 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/internal/human"
+	"github.com/lockstep-db/lockstep/internal/consistency"
 )
 
 // announceElection reports the one that this pass has begun, unless that is done.
@@ -48,8 +49,12 @@ func (p *pass) announceFailover(ctx context.Context, r *v1alpha1.FailoverReport)
 	if r.From == r.To {
 		how = "is the primary again"
 	}
-	p.Note("PrimaryChanged", "Promote", "%s %s in epoch %d (%s) in %v (%s); lost: %s",
-		r.To, how, r.Epoch, r.Reason, took, stepsInWords(r.Steps), lossInWords(r))
+	announce, disputed := p.Note, consistency.DisputedMove(p.Cluster, r)
+	if disputed != "" {
+		announce, disputed = p.Warn, "; "+disputed
+	}
+	announce("PrimaryChanged", "Promote", "%s %s in epoch %d (%s) in %v (%s); lost: %s%s",
+		r.To, how, r.Epoch, r.Reason, took, stepsInWords(r.Steps), lossInWords(r), disputed)
 }
 
 func stepsInWords(s v1alpha1.FailoverSteps) string {
@@ -105,17 +110,19 @@ func (p *pass) announceSlowLoadBalancer() {
 
 // seenMember is what was last seen of an instance, to find out what has changed.
 type seenMember struct {
-	boot      string
-	fullSyncs int64
-	savedTail string
-	synced    bool // the process has completed a resync, full or partial
-	announced bool // there was an event about the full copy that it is taking
+	boot          string
+	fullSyncs     int64
+	savedTail     string
+	repairedAfter string // the check after which the process was last repaired
+	synced        bool   // the process has completed a resync, full or partial
+	announced     bool   // there was an event about the full copy that it is taking
 }
 
 // resyncedUnasked reports whether a replica has taken a full resync that no order explains; its first sync always
 // follows one. It goes by the replica's own counters, since another leader may have given that order.
 func (s seenMember) resyncedUnasked(before seenMember) bool {
-	return s.boot == before.boot && s.fullSyncs > before.fullSyncs && before.synced && !before.announced
+	repaired := s.repairedAfter != before.repairedAfter
+	return s.boot == before.boot && s.fullSyncs > before.fullSyncs && before.synced && !before.announced && !repaired
 }
 
 // announceMembers reports what has happened to instances since the last reconcile.
@@ -147,6 +154,9 @@ func seenOf(st *instance.Status) seenMember {
 	s := seenMember{boot: st.BootID}
 	if u := st.Upstream; u != nil {
 		s.fullSyncs, s.synced = u.FullSyncs, u.FullSyncs+u.PartialSyncs > 0
+	}
+	if st.Check != nil {
+		s.repairedAfter = st.Check.RepairedAfter
 	}
 	if st.SavedTail != nil {
 		s.savedTail = st.SavedTail.File

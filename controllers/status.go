@@ -41,6 +41,7 @@ func (p *pass) report(ctx context.Context) error {
 	p.Metrics.corrected(p.Key, was.Status.LastFailover, p.Cluster.Status.LastFailover)
 	if err == nil {
 		p.announceConditions(was, next)
+		announceSetAside(p.Scope, was, next)
 	}
 	return err
 }

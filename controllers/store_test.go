@@ -95,6 +95,9 @@ func TestADefinitionThatIsTooOldIsNoticed(t *testing.T) {
 	if !strings.Contains(problems(), want) || len(recorder.Events) != 1 || !strings.Contains(<-recorder.Events, want) {
 		t.Errorf("the operator says %q, want %q, also in an event", problems(), want)
 	}
+	if err := p.status().Store(t.Context(), p.Cluster.DeepCopy()); err != nil || !strings.Contains(problems(), want) {
+		t.Errorf("after a write without that field it says %q (%v)", problems(), err)
+	}
 	old = false
 	next := p.Cluster.DeepCopy()
 	next.Status.Failover.FromLeaseMillis = 1200

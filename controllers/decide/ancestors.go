@@ -37,7 +37,7 @@ func (s situation) ancestorsAfter(choice *Choice) []v1alpha1.Ancestor {
 		chain = chain[:at]
 	case choice.Standing.Eligible() && choice.Standing != StandingBefore && len(chain) > 0:
 		// It has the lost primary's own history, so the chain just grows.
-	case s.hasRestored(m) && desired.BeginsWithCopy(s.cluster, m.Name) && s.restoreOf(m).Position.ID != "":
+	case s.hasRestored(m) && !s.restores(m) && desired.BeginsWithCopy(s.cluster, m.Name) && s.restoreOf(m).Position.ID != "":
 		from := s.restoreOf(m).Position // the copy has a new ID, and the offsets of the original
 		chain = []v1alpha1.Ancestor{{ID: from.ID, Through: from.Offset, Reloaded: true}}
 	case own.SecondReplicationID != "" && own.SecondValidThrough >= 0:

@@ -11,9 +11,9 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
-// When the primary's volume is lost, the archive is one more copy of the data, beside the volumes that remain. This
-// file compares them; recovery.go carries a restore out. The comparison uses what the archiver has last reported, so
-// the operator never reads the store, and an ordinary failover never waits for it.
+// In every election the archive is one more copy of the data, beside the volumes. This file compares them; recovery.go
+// carries a restore out. The comparison uses what the archiver has last reported, so the operator never reads the store,
+// and an ordinary failover never waits for it. Without a report, as before the first primary, the restore compares.
 
 // archiverGrace is how long an election waits for the archiver's report. It covers the start of a new archiver
 // and one upload interval.
@@ -42,10 +42,8 @@ func (s situation) bestCopy(choice *Choice) copyVerdict {
 		return useVolume // a person has put that data there
 	case s.foundStale(m):
 		return useArchive
-	case s.primaryVolumeIsBack():
-		return useVolume
 	case !s.primaryVolumeIsLost():
-		// That volume still has everything. Only a replica that was not even connected loses against the archive.
+		// That volume should have everything. Only an instance that was restarted or disconnected loses against the archive.
 		if !s.followedToTheEnd(m) && s.archiveLead(m) > 0 {
 			return useArchive
 		}
@@ -54,7 +52,7 @@ func (s situation) bestCopy(choice *Choice) copyVerdict {
 		return useArchive
 	case s.followedToTheEnd(m), s.archiveEndIsFinal():
 		return useVolume
-	case s.now.Sub(later(s.status.Failover.StartedAt.Time, m.View.BootHeardAt)) < archiverGrace:
+	case !s.firstElection() && s.now.Sub(later(s.status.Failover.StartedAt.Time, m.View.BootHeardAt)) < archiverGrace:
 		return awaitArchiver
 	}
 	return useArchive // only a restore can tell now
@@ -85,24 +83,27 @@ func (s situation) sharedOffset(id string, offset int64) (shared int64, known bo
 	return 0, false
 }
 
-// heldOffset is the sharedOffset of an instance's data; 0 when that is not known.
+// heldOffset is the sharedOffset of an instance's data; 0 when that is not known. Without a lost primary, all of it counts.
 func (s situation) heldOffset(m Member) int64 {
 	st := m.View.Status
 	if st == nil || st.Offset == nil {
 		return 0
 	}
-	if s.lineage.standingOf(st.InstanceID, st.History, *st.Offset).Eligible() {
+	if s.firstElection() || s.lineage.standingOf(st.InstanceID, st.History, *st.Offset).Eligible() {
 		return *st.Offset
 	}
 	shared, _ := s.sharedOffset(st.History.ReplicationID, *st.Offset)
 	return shared
 }
 
-// holdsOwnData reports whether an instance's data has come from this cluster, however long ago.
+// holdsOwnData reports whether an instance's data has come from this cluster or its predecessor, however long ago.
 func (s situation) holdsOwnData(m Member) bool {
 	st := m.View.Status
 	if st == nil || st.Offset == nil {
 		return false
+	}
+	if s.firstElection() {
+		return s.leftByEarlierCluster(m) && st.Copy != nil // the restore of an older image cannot compare
 	}
 	_, known := s.sharedOffset(st.History.ReplicationID, *st.Offset)
 	return known || s.heldOffset(m) > 0 || (st.ClusterUID != "" && st.ClusterUID == string(s.cluster.UID))
@@ -124,17 +125,11 @@ func (s situation) archiveEndIsFinal() bool {
 // primaryVolumeIsLost reports whether the old primary's volume is known to be gone, empty, or rolled back.
 func (s situation) primaryVolumeIsLost() bool {
 	m, _ := s.obs.Member(s.old().Name)
-	if knownEmpty(m) || m.Claim == ClaimLost {
+	if s.firstElection() || knownEmpty(m) || m.Claim == ClaimLost {
 		return true
 	}
 	st := m.View.Status
 	return st != nil && (st.InstanceID != s.old().InstanceID || holdsNothing(m) || m.View.rolledBack(s.lineage))
-}
-
-// primaryVolumeIsBack reports whether the old primary's volume takes part in the election.
-func (s situation) primaryVolumeIsBack() bool {
-	m, _ := s.obs.Member(s.old().Name)
-	return s.up(m) && !s.primaryVolumeIsLost()
 }
 
 // holdsNothing reports whether an instance has said that it is empty.

@@ -149,6 +149,7 @@ func preferred(a, z Member) bool {
 		cmp.Compare(as.Epoch, zs.Epoch),
 		oneIf(as.Role == instance.RolePrimary)-oneIf(zs.Role == instance.RolePrimary),
 		cmp.Compare(*as.Offset, *zs.Offset),
+		oneIf(changesServedData(nil, z))-oneIf(changesServedData(nil, a)),
 		cmp.Compare(z.Ordinal, a.Ordinal),
 	) > 0
 }

@@ -126,6 +126,8 @@ func (s situation) primaryTakesWrites(d Decision) metav1.Condition {
 		return condition(kind, false, v1alpha1.ReasonMovingIn, "%s replicates from %s, which accepts the writes until the cutover", s.status.Primary, s.status.Bootstrap.From)
 	case !s.acting() || st.Writes != instance.WritesAllowed && st.Writes != instance.WritesPaused:
 		return condition(kind, false, v1alpha1.ReasonPrimaryRefusesWrites, "%s refuses writes: %s", s.status.Primary, st.Writes)
+	case len(s.strayShard()) > 0:
+		return condition(kind, false, v1alpha1.ReasonHoldsData, "%s", s.strayShard()[0].Message)
 	case st.Refusal != nil:
 		return condition(kind, false, v1alpha1.ReasonPrimaryRefusesWrites, "%s refuses writes: %s", s.status.Primary, st.Refusal.Message)
 	}
@@ -329,6 +331,12 @@ func (s situation) rollingUpdate() metav1.Condition {
 	}
 	if len(outdated) == 0 {
 		return condition(kind, false, v1alpha1.ReasonNoUpdate, "every pod matches the spec")
+	}
+	if s.disputed() {
+		return condition(kind, true, v1alpha1.ReasonUpdateWaiting,
+			"pods to replace: %s; no update moves the primary or deletes a copy until it is clear which data is right: "+
+				"see the condition Stalled",
+			strings.Join(outdated, ", "))
 	}
 	if len(awaited) > 0 {
 		return condition(kind, true, v1alpha1.ReasonUpdateWaiting, "pods to replace: %s; waiting for these instances to be ready: %s",

@@ -63,7 +63,32 @@ func (s situation) instanceID(m Member) string {
 
 // excluded reports whether an instance is a replica whose data is known to be wrong.
 func (s situation) excluded(m Member) bool {
-	return s.status.Consistency != nil && m.Name != s.status.Primary && s.status.Consistency.Excludes(s.instanceID(m))
+	return m.Name != s.status.Primary && consistency.Excludes(s.status.Consistency, s.instanceID(m), m.View.Status)
+}
+
+// disputed reports whether a person has yet to say which instance has the right data. Until then any copy may be the only
+// right one, so the operator by itself neither moves the primary nor deletes data.
+func (s situation) disputed() bool { return consistency.Disputed(s.forChecks(Step{})) }
+
+// changesServedData reports whether an instance is on another side of a dispute than the primary, or has just differed from it.
+func changesServedData(checks *v1alpha1.ConsistencyStatus, m Member) bool {
+	return consistency.ChangesServedData(checks, m.View.Status)
+}
+
+// destroysDisputedData reports whether an update or a fence would take a disputed copy along with its pod.
+func (s situation) destroysDisputedData(deletion *PodDeletion) bool {
+	m, _ := s.obs.Member(deletion.Name)
+	goesWithPod := (m.Claim == ClaimEphemeral || m.Claim == ClaimDeleted) && m.Pod.State == PodRunning
+	return goesWithPod && (deletion.Reason == DeleteOutdated || deletion.Reason == DeleteStopped) && s.disputed()
+}
+
+// dataQuestions are what only a person can do about the instances' data.
+func (s situation) dataQuestions(d Decision) []Problem {
+	reason, message := consistency.Question(s.forChecks(d.Step), s.now)
+	if reason == "" || !s.acting() {
+		return nil // without a primary, none of the answers can be given
+	}
+	return []Problem{{Reason: reason, Message: message}}
 }
 
 // pardoned names the instance that a person wants as the next primary, even if it is excluded; empty when there is none.
@@ -77,7 +102,8 @@ func (s situation) pardoned() string {
 
 // excludes reports whether the ballot rules an instance out for its data.
 func (b Ballot) excludes(m Member) bool {
-	return m.View.Status != nil && m.Name != b.pardoned && b.checks.Excludes(m.View.Status.InstanceID)
+	st := m.View.Status
+	return st != nil && !b.pardonsAll && m.Name != b.pardoned && consistency.Excludes(b.checks, st.InstanceID, st)
 }
 
 // wayWithExcluded continues the message of an election that waits, if an excluded replica could end the wait.

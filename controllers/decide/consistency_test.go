@@ -27,6 +27,7 @@ func exclude(c *v1alpha1.LockstepCluster, phase v1alpha1.RepairPhase) {
 func TestAnExcludedReplicaGetsNoReadersAndNoHandover(t *testing.T) {
 	c, obs := wellCluster()
 	exclude(c, v1alpha1.RepairExcluded)
+	obs.Members[1].View.Status.Check, obs.Members[1].View.Status.Copy = &instance.CheckState{}, &instance.CopyState{}
 	if got := Serving(c, obs, testNow); !slices.Equal(got, []string{"demo-1", "demo-3"}) {
 		t.Errorf("serving: %v", got)
 	}
@@ -52,7 +53,7 @@ func TestOnlyADifferenceMakesAClusterUnhealthy(t *testing.T) {
 	}
 	exclude(c, v1alpha1.RepairExcluded)
 	c.Status.Consistency.Repairs = nil
-	if st := Reported(c, obs, Decide(c, obs, testNow), nil, testNow).Status; st.Phase != v1alpha1.PhaseDegraded {
+	if st := Reported(c, obs, Decide(c, obs, testNow), nil, testNow).Status; st.Phase != v1alpha1.PhaseStalled {
 		t.Errorf("a cluster whose instances differ is %s", st.Phase)
 	}
 }

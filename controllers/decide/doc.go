@@ -18,7 +18,8 @@
 //	revocation.go   has the old one ended; is it revoked; when does its lease end
 //	lease.go        how long that lease can be
 //	bootstrap.go    the first primary, and the one after a loss of everything
-//	best_copy.go    after a loss of volumes: has the archive more than those that are left
+//	first_primary.go  what stands in for the status when a cluster is created again over its volumes
+//	best_copy.go    has the archive more than the volumes
 //	recovery.go     the restore from the archive, and its report
 //	ancestors.go    the record by which a standby tells a failover from a rollback
 //	overtaken.go    a status that is older than the instances

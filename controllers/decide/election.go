@@ -108,8 +108,9 @@ type Ballot struct {
 	// SlotFloor is that of a shard; 0 for any other cluster.
 	SlotFloor int64
 
-	checks   *v1alpha1.ConsistencyStatus // says who is excluded; nil: nobody
-	pardoned string                      // may be chosen all the same
+	checks     *v1alpha1.ConsistencyStatus // says who is excluded, together with the volumes; may be nil
+	pardoned   string                      // may be chosen all the same
+	pardonsAll bool
 }
 
 // Candidate is an instance with its standing.
@@ -192,7 +193,7 @@ func fencedAt(m Member, epoch uint64) bool {
 }
 
 // choose finds the best of the candidates: lineage first, then the highest offset;
-// among equals the target of a planned move, then one that the spec still asks for, then
+// among equals the target of a planned move, then one with the data that was served, then one that the spec still asks for, then
 // one whose pod is not being deleted, then any other than the old primary, then the lowest
 // ordinal. ok is false when no instance is eligible.
 func (b Ballot) choose(members []Member, now time.Time, fenced bool) (best Candidate, all []Candidate, ok bool) {
@@ -216,6 +217,7 @@ func (b Ballot) compare(a Candidate, am Member, z Candidate, zm Member) int {
 		cmp.Compare(a.Standing.rank(), z.Standing.rank()),
 		cmp.Compare(a.Offset, z.Offset),
 		oneIf(a.Name == b.Target)-oneIf(z.Name == b.Target),
+		oneIf(changesServedData(b.checks, zm))-oneIf(changesServedData(b.checks, am)),
 		oneIf(am.Wanted)-oneIf(zm.Wanted),
 		oneIf(!am.Pod.Deleting)-oneIf(!zm.Pod.Deleting),
 		oneIf(a.Name != b.From)-oneIf(z.Name != b.From),

@@ -54,7 +54,7 @@ func (s situation) epochSeen() uint64 {
 func (s situation) nextEpoch() uint64 { return max(s.epoch, s.epochSeen()) + 1 }
 
 func (s situation) beginBootstrap() Step {
-	b := bootstrap(s.withoutLesserCopies(), 0, false, s.silence, s.now)
+	b := s.mostCompleteVolume(s.withoutLesserCopies(), 0, false)
 	switch b.Outcome {
 	case BootstrapWaiting:
 		return Step{Kind: StepWait, Why: WhyBootstrap, Message: b.Message}
@@ -290,21 +290,7 @@ func Revoked(c *v1alpha1.LockstepCluster, fence Step, obs Observation, now time.
 // decideElection chooses once the old primary cannot come back.
 func (s situation) decideElection(f *v1alpha1.FailoverProgress) Step {
 	if f.From == "" {
-		if i := slices.IndexFunc(s.obs.Members, func(m Member) bool { return s.awaitsUID(m) && !knownEmpty(m) }); i >= 0 {
-			return Step{Kind: StepWait, Why: WhyBootstrap, Message: s.obs.Members[i].Name + " has not marked its volume as belonging to this cluster yet"}
-		}
-		b := bootstrap(s.obs.Members, s.epoch, true, s.silence, s.now)
-		switch b.Outcome {
-		case BootstrapWaiting:
-			return Step{Kind: StepWait, Why: WhyBootstrap, Message: b.Message}
-		case BootstrapDiverged:
-			// Before the fence, their epochs may have told their data apart.
-			if m, ok := s.obs.Member(f.Target); ok && unreadyForBootstrap(m, s.epoch, true, s.silence, s.now) == "" {
-				return s.commit(m.Name, "", EndedUnknown)
-			}
-			return Step{Kind: StepWait, Why: WhyDiverged, Message: b.Message}
-		}
-		return s.commit(b.Name, "", EndedUnknown)
+		return s.chooseFirstPrimary(f)
 	}
 	target := f.Target
 	if named := s.switchoverTarget(); named != "" && !s.automatic() {
@@ -415,10 +401,10 @@ func (s situation) bootstrapInstead(all []Candidate, members []Member, epoch uin
 			diverged[c.Name] = true
 		}
 	}
-	b := bootstrap(members, epoch, true, s.silence, s.now)
+	b := s.mostCompleteVolume(members, epoch, true)
 	var closest []Member
 	for _, m := range members {
-		if diverged[m.Name] {
+		if diverged[m.Name] && !s.excluded(m) {
 			closest = append(closest, m)
 		}
 	}

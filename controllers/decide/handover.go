@@ -39,14 +39,20 @@ func (s situation) plannedMove() (PlannedMove, bool) {
 		return move("", v1alpha1.FailoverSwitchover), true
 	case s.stopped(s.primary):
 		return move(s.bestTarget(), v1alpha1.FailoverInstanceFenced), true
-	case !s.primary.Wanted:
+	case !s.primary.Wanted && !s.disputed():
 		return move(s.bestTarget(), v1alpha1.FailoverScaleDown), true
-	case (pod.Outdated || s.primary.Volume.Outdated) && s.onlyPrimaryOutdated() && len(s.mistakesInTheWay()) == 0 && !s.addressMayBeCached():
+	case s.updateMovesPrimary():
 		return move(s.bestTarget(), v1alpha1.FailoverRollingUpdate), true
 	case s.diskFails() && s.mayLeaveDisk():
 		return move(s.targetWithDisk(), v1alpha1.FailoverStorageFailed), true
 	}
 	return move("", v1alpha1.FailoverSwitchover), false
+}
+
+// updateMovesPrimary reports whether a rolling update has reached the primary, and nothing holds it up.
+func (s situation) updateMovesPrimary() bool {
+	outdated := s.primary.Pod.Outdated || s.primary.Volume.Outdated
+	return outdated && s.onlyPrimaryOutdated() && len(s.mistakesInTheWay()) == 0 && !s.addressMayBeCached() && !s.disputed()
 }
 
 // dnsTTL is how long CoreDNS, as kubeadm configures it, may answer with a pod's former address.
@@ -95,7 +101,7 @@ func (s situation) mayLeaveDisk() bool {
 }
 
 // bestTarget is the replica that lacks the least data. Replicas that cannot write to
-// their disks come after the others, those that will have to leave their nodes as well, so
+// their disks come after the others, then those with other data than the primary's, those that will have to leave their nodes as well, so
 // that the primary does not move again in a moment, and last the one to which a handover
 // has just failed.
 func (s situation) bestTarget() string {
@@ -108,16 +114,19 @@ func (s situation) bestTarget() string {
 		if !s.canTakeOver(m) || !m.Wanted {
 			continue
 		}
-		if best.Name == "" || best.Name == failed || m.Name != failed && better(m, best) {
+		if best.Name == "" || best.Name == failed || (m.Name != failed && s.better(m, best)) {
 			best = m
 		}
 	}
 	return best.Name
 }
 
-func better(a, b Member) bool {
+func (s situation) better(a, b Member) bool {
 	if works := a.View.Status.DiskError == ""; works != (b.View.Status.DiskError == "") {
 		return works
+	}
+	if changes := changesServedData(s.status.Consistency, a); changes != changesServedData(s.status.Consistency, b) {
+		return !changes
 	}
 	if a.Pod.NodeCordoned != b.Pod.NodeCordoned {
 		return !a.Pod.NodeCordoned

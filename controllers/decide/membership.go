@@ -141,6 +141,13 @@ func PodToDelete(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) *P
 // podToDelete returns one pod at most, so that the effect of a deletion is seen
 // before the next.
 func (s situation) podToDelete() *PodDeletion {
+	if next := s.nextPodToGo(); next != nil && !s.destroysDisputedData(next) {
+		return next
+	}
+	return nil
+}
+
+func (s situation) nextPodToGo() *PodDeletion {
 	if s.life.Paused {
 		return nil
 	}

@@ -97,6 +97,7 @@ type Volume struct {
 	Bytes       int64 // its capacity, or what it asks for if that is more; 0 when there is none
 	Replaceable bool  // the operator has created it, and may delete it
 	Outdated    bool  // the spec names another storage class
+	BeganEmpty  bool  // it was made without data, so whatever it holds was written by this cluster or an earlier one
 }
 
 // PodState is what is known of an instance's pod.

@@ -19,7 +19,7 @@ func (s situation) nextToRebuild() *PodDeletion {
 	}
 	for _, m := range s.obs.Members {
 		asked := m.Name == s.resyncTarget() && s.resyncRefusal() == ""
-		moves := m.Wanted && m.Volume.Outdated && m.Claim.HasVolume() && m.Name != s.status.Primary && !s.wouldWipe(m)
+		moves := m.Wanted && m.Volume.Outdated && m.Claim.HasVolume() && m.Name != s.status.Primary && !s.wouldWipe(m) && !s.disputed()
 		if m.Pod.UID == "" || m.Pod.Deleting || !asked && !moves {
 			continue
 		}

@@ -22,7 +22,7 @@ import (
 
 // heals reports whether a loss of data is mended from the archive. A follower gets it back from its origin.
 func (s situation) heals() bool {
-	return s.old().Name != "" && !s.followsOrigin() && desired.Heals(s.cluster, int64(s.old().Epoch))
+	return !s.followsOrigin() && desired.Heals(s.cluster, int64(s.old().Epoch))
 }
 
 func restoring(status *v1alpha1.LockstepClusterStatus) bool {
@@ -40,7 +40,8 @@ func (s situation) restores(m Member) bool { return desired.HealingSeed(s.cluste
 
 // restoreOf is the result of the restore that is now asked of an instance; nil while there is none.
 func (s situation) restoreOf(m Member) *control.Result {
-	if desired.BeginsWithCopy(s.cluster, m.Name) || m.Pod.Seed.ID == desired.HealingSeed(s.cluster, m.Name) {
+	asked := desired.HealingSeed(s.cluster, m.Name)
+	if m.Pod.Seed.ID == asked || (asked == "" && desired.BeginsWithCopy(s.cluster, m.Name)) {
 		return m.Pod.Seed.Result
 	}
 	return nil
@@ -107,6 +108,10 @@ func (s situation) restoringMessage(m Member) string {
 		return fmt.Sprintf("no reachable instance has any data, and %s restores the backup (%s). To start empty instead: %s",
 			m.Name, logs, s.annotateCommand(v1alpha1.AnnotationStartEmpty))
 	}
+	if s.firstElection() {
+		return fmt.Sprintf("%s compares the volumes of the earlier cluster with the backup, and restores that if it has more (%s). "+
+			"To continue with the volumes whatever the backup has: %s", m.Name, logs, s.annotateCommand(v1alpha1.AnnotationSkipRestore))
+	}
 	return fmt.Sprintf("the remaining volumes are stale, and %s restores the backup (%s).%s To continue with the stale data instead, and lose the later writes: %s",
 		m.Name, logs, s.otherCopies(), s.annotateCommand(v1alpha1.AnnotationSkipRestore))
 }
@@ -139,13 +144,17 @@ func (s situation) mayRestore(m Member) bool {
 }
 
 // restoreStep chooses the instance that restores, instead of an election's choice, which may be nil. An empty
-// instance comes first. One with data sets that aside, and only for an archive that is known to have more.
+// instance comes first. One with data sets that aside, and only for an archive that is known to have more, or that the
+// restore itself compares with the choice.
 func (s situation) restoreStep(choice *Choice) (step Step, ok bool) {
 	step = Step{Kind: StepRestore, Epoch: s.epoch}
 	var stale Member
 	if choice != nil && !s.losesAll(choice) {
 		stale, _ = s.obs.Member(choice.Name)
 		step.StaleOffset = new(s.heldOffset(stale))
+		if s.firstElection() {
+			step.Choice = choice // no status knows its history, so the restore is told
+		}
 	}
 	first := func(fits func(Member) bool) bool {
 		for _, name := range append([]string{s.status.Failover.Target}, s.wanted()...) {
@@ -168,7 +177,7 @@ func (s situation) restoreStep(choice *Choice) (step Step, ok bool) {
 		return step, true
 	}
 	step.SetsAside = true
-	return step, s.archiveLead(stale) > 0 && first(func(m Member) bool {
+	return step, (s.archiveLead(stale) > 0 || step.Choice != nil) && first(func(m Member) bool {
 		return s.up(m) && m.Claim.HasVolume() && s.holdsOwnData(m) && s.heldOffset(m) <= *step.StaleOffset
 	})
 }
@@ -184,6 +193,11 @@ func Restoring(c *v1alpha1.LockstepCluster, step Step) *v1alpha1.LockstepCluster
 		Phase: v1alpha1.RecoveryRestoring, Epoch: c.Status.Failover.FromEpoch, Instance: step.Target,
 		StaleOffset: step.StaleOffset, SetsAside: step.SetsAside,
 		Message: fmt.Sprintf("%s: %s restores the latest state of the backup", why, step.Target),
+	}
+	if step.Choice != nil {
+		next.Status.Recovery.StaleHistory = step.Choice.History
+		next.Status.Recovery.Message = step.Target +
+			" compares the volumes of the earlier cluster with the backup, and restores that if it has more"
 	}
 	return next
 }
@@ -273,6 +287,10 @@ func (s situation) describeRestore(to *v1alpha1.RecoveryStatus, r *control.Resul
 	}
 	if to.Epoch > 0 {
 		to.Message += "; later writes were lost with the volumes"
+	}
+	if s.firstElection() && (restoring(s.status) || slices.ContainsFunc(s.obs.Members, s.leftByEarlierCluster)) {
+		to.Warnings = append(to.Warnings,
+			"the volumes that the earlier cluster has left were stale, and writes after the end of the backup are lost")
 	}
 	if was := s.status.Recovery; restoring(s.status) && was.SetsAside {
 		to.Warnings = append(to.Warnings, displacedWarning(m.Name, *was.StaleOffset))

@@ -39,7 +39,7 @@ func (s situation) mostUrgentFirst(d Decision, problems []Problem) []Problem {
 	case d.Step.Why == WhyHoldsData:
 		all = append(all, Problem{v1alpha1.ReasonHoldsData, d.Step.Message})
 	}
-	all = slices.Concat(all, s.restoreProblems(d.Step), s.strayShard(), s.lifecycleProblems(d.Step), s.originProblems())
+	all = slices.Concat(all, s.restoreProblems(d.Step), s.strayShard(), s.lifecycleProblems(d.Step), s.originProblems(), s.dataQuestions(d))
 	if why := s.specMistake(); why != "" {
 		all = append(all, Problem{v1alpha1.ReasonSpecInvalid, why})
 	}

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
@@ -86,11 +88,17 @@ func (s situation) member(m Member, d Decision) v1alpha1.Member {
 	st := m.View.Status
 	if st == nil {
 		last := lastReported(s.status, m.Name) // an operator that has just started has not heard of it
-		member.InstanceID, member.SavedTail = last.InstanceID, last.SavedTail
+		member.InstanceID, member.SavedTail, member.SetAside = last.InstanceID, last.SavedTail, last.SetAside.DeepCopy()
 		return member
 	}
 	if st.SavedTail != nil {
 		member.SavedTail = st.SavedTail.File
+	}
+	if st.Copy != nil && st.Copy.SetAside.File != "" {
+		kept := st.Copy.SetAside
+		member.SetAside = &v1alpha1.SetAsideData{
+			File: kept.File, Bytes: kept.Bytes, Time: metav1.Unix(kept.AtMillis/1000, 0), GaveWay: kept.GaveWay,
+		}
 	}
 	epoch := int64(st.Epoch)
 	member.InstanceID, member.Epoch = st.InstanceID, &epoch

@@ -64,7 +64,7 @@ type Step struct {
 	Since  time.Time               // of Elect: when the primary became suspect
 	Target string                  // of Elect and Handover: the preferred instance; of Wait for a lease: the next primary
 	Names  []string                // of Fence and Confirm: the instances to ask
-	Choice *Choice                 // of Commit
+	Choice *Choice                 // of Commit; of Restore: what the archive has to be ahead of, if only the restore can tell
 	Proof  Ended                   // of Attest
 	Mode   instance.CutoverMode    // of Cutover
 

@@ -63,6 +63,14 @@ func (m Member) checks() instance.CheckState {
 	return *m.Status.Check
 }
 
+// copy is what the instance knows of its data; zero when it is out of touch, or too old for that.
+func (m Member) copy() instance.CopyState {
+	if m.Status == nil || m.Status.Copy == nil {
+		return instance.CopyState{}
+	}
+	return *m.Status.Copy
+}
+
 func (m Member) tooOld() bool { return m.Status != nil && m.Status.Check == nil }
 
 // comparable reports whether the instance would take part in a check that starts now.

@@ -44,32 +44,10 @@ func (s *situation) lastCheck() string {
 
 // difference describes a confirmed difference, and what becomes of it. The reason is empty when there is none.
 func (s *situation) difference() (reason, message string) {
-	last := s.state.Last
-	if last == nil {
-		return "", ""
+	if s.state.Dispute != nil {
+		return s.describeDispute()
 	}
-	different := s.names(func(m Member) bool { return s.result(m) == v1alpha1.ResultDifferent && !s.excluded(m) })
-	switch {
-	case len(different) == 0:
-		return s.exclusions()
-	case slices.Contains(different, last.Primary):
-		way := "if the source's own check finds its primary to be right, delete this standby with its volumes and create it again"
-		if same := s.withResult(v1alpha1.ResultSame); len(same) > 0 {
-			way = same[0] + " has the source's data, so switch over to it: " + s.verb("switchover", same[0])
-		}
-		return v1alpha1.ReasonDiffersFromSource, fmt.Sprintf("%s had other data than the primary of the source %s. Nothing is replaced: %s", list(different), s.lastCheck(), way)
-	case len(last.Majority) > 0 && !slices.Contains(last.Majority, last.Primary):
-		return v1alpha1.ReasonPrimaryDiffers, fmt.Sprintf(
-			"%s agreed with each other, and the primary %s had other data %s. Nothing is replaced. To see keys that differ: %s. "+
-				"If the replicas are right, switch over, and the operator then repairs %[2]s: %[5]s. If the primary is right, resync each replica: %[6]s",
-			list(last.Majority), last.Primary, s.lastCheck(), s.verb("verify"), s.verb("switchover", last.Majority[0]), s.verb("resync", last.Majority[0]))
-	}
-	// No other replica gets a new volume while only an excluded one would be left.
-	first := append(s.names(s.excluded), different...)[0]
-	return v1alpha1.ReasonNoMajorityAgrees, fmt.Sprintf(
-		"%s had other data than the primary %s %s, and no majority has shown which is right. Nothing is replaced. To see keys that differ: %s. "+
-			"If the primary is right, resync each replica that differs, first: %s. If %[7]s is right: %[6]s, and then resync %[2]s",
-		list(different), last.Primary, s.lastCheck(), s.verb("verify"), s.verb("resync", first), s.verb("switchover", different[0]), different[0])
+	return s.exclusions()
 }
 
 func (s *situation) excluded(m Member) bool {
@@ -82,33 +60,45 @@ func (s *situation) exclusions() (reason, message string) {
 	var reasons, sentences []string
 	for _, m := range s.Members {
 		if s.excluded(m) {
-			reason, next := s.outlook(m)
-			reasons = append(reasons, reason)
-			sentences = append(sentences, fmt.Sprintf("%s had other data than the primary and a majority, so it gets no readers and is not promoted; %s", m.Name, next))
+			next := s.outlook(m)
+			reasons = append(reasons, next.reason)
+			sentences = append(sentences, fmt.Sprintf(
+				"%s had other data than the primary and a majority, so it gets no readers and is not promoted; %s", m.Name, next.text))
 		}
+	}
+	if s.state.Last != nil {
+		sentences = append(sentences, "Last compared "+s.lastCheck())
 	}
 	for _, reason := range []string{v1alpha1.ReasonRepairNeedsPerson, v1alpha1.ReasonRepairing, v1alpha1.ReasonReplicaDiffers} {
 		if slices.Contains(reasons, reason) {
-			return reason, fmt.Sprintf("%s. Last compared %s", strings.Join(sentences, ". "), s.lastCheck())
+			return reason, strings.Join(sentences, ". ")
 		}
 	}
 	return "", ""
 }
 
-// outlook says what comes next for an excluded replica.
-func (s *situation) outlook(m Member) (reason, next string) {
+// outlook is what comes next for an excluded replica.
+type outlook struct {
+	reason, text string
+	needsPerson  bool
+}
+
+func (s *situation) outlook(m Member) outlook {
+	giveUp := func(why string) outlook {
+		return outlook{v1alpha1.ReasonRepairNeedsPerson, why + ", and then give it a new volume: " + s.verb("resync", m.Name), true}
+	}
 	switch r := s.repairOf(m); {
 	case r.Phase == v1alpha1.RepairResyncing:
-		return v1alpha1.ReasonRepairing, "it takes a full resync"
+		return outlook{reason: v1alpha1.ReasonRepairing, text: "it sets its data aside, and takes a full resync"}
 	case r.Recurred:
-		return v1alpha1.ReasonRepairNeedsPerson, "it differs again after a repair, so check the memory and disk of its node, and then give it a new volume: " + s.verb("resync", m.Name)
+		return giveUp("it differs again after a repair, so check the memory and disk of its node")
 	case exhausted(r):
-		return v1alpha1.ReasonRepairNeedsPerson, fmt.Sprintf("%d full resyncs were interrupted, so see its log, and then give it a new volume: %s", r.Attempts, s.verb("resync", m.Name))
+		return giveUp(fmt.Sprintf("%d full resyncs were interrupted, so see its log", r.Attempts))
 	}
-	if waits := s.repairWaits(m); waits != "" {
-		return v1alpha1.ReasonReplicaDiffers, "its full resync waits " + waits
+	if waits := s.repairWaits(m); waits.text != "" {
+		return outlook{v1alpha1.ReasonReplicaDiffers, "its full resync waits " + waits.text, waits.needsPerson}
 	}
-	return v1alpha1.ReasonReplicaDiffers, "its full resync is about to begin"
+	return outlook{reason: v1alpha1.ReasonReplicaDiffers, text: "its full resync is about to begin"}
 }
 
 // doubt says why nobody knows whether all instances have the same data. The reason is empty when that is known.
@@ -123,7 +113,7 @@ func (s *situation) doubt() (reason, message string) {
 		next += " of " + s.Origin
 	}
 	switch {
-	case len(s.Members) == 1 && s.Origin == "":
+	case s.nothingToCompare():
 		return v1alpha1.ReasonSingleInstance, singleInstance
 	case len(unconfirmed) > 0:
 		return v1alpha1.ReasonDifferenceUnconfirmed, fmt.Sprintf("the data of %s differed %s, which counts when %s confirms it", list(unconfirmed), s.lastCheck(), next)

@@ -1,6 +1,7 @@
 package consistency
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -30,12 +31,17 @@ type situation struct {
 	now   time.Time
 }
 
+// newSituation begins with all that is known, which can be more than the status has stored.
 func newSituation(c Cluster, now time.Time) *situation {
-	s := &situation{Cluster: c, state: c.Status.Consistency.DeepCopy(), now: now}
-	if s.state == nil {
-		s.state = &v1alpha1.ConsistencyStatus{}
-	}
+	s := &situation{Cluster: c, state: c.stored().DeepCopy(), now: now}
+	s.recallFindings()
+	s.openDispute()
+	s.noteAnswer()
 	return s
+}
+
+func (c Cluster) stored() *v1alpha1.ConsistencyStatus {
+	return cmp.Or(c.Status.Consistency, &v1alpha1.ConsistencyStatus{})
 }
 
 // Decide says what to do about checks and repairs. It does nothing during a change of primary, whose own writes of
@@ -45,13 +51,16 @@ func Decide(c Cluster, now time.Time) Decision {
 		return Decision{}
 	}
 	s := newSituation(c, now)
-	before := s.state.DeepCopy()
+	wereOpen := s.openFindings()
 	s.noteRequest()
 	s.reviewRepairs()
 	s.followCheck()
+	s.openDispute()
+	s.closeDisputeIfAllAgree()
+	s.noteCleared(wereOpen)
 	s.beginRepair()
 	s.beginCheck()
-	if !equality.Semantic.DeepEqual(before, s.state) {
+	if !equality.Semantic.DeepEqual(c.stored(), s.state) {
 		s.Store = s.state
 	}
 	return s.Decision

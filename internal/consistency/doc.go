@@ -6,8 +6,10 @@
 //	schedule.go   when a check is due, and what it waits for
 //	results.go    follows a check to its end, and records it
 //	repair.go     whose data is wrong beyond doubt, and when it may be replaced
-//	condition.go  the condition ReplicasConsistent
+//	dispute.go    a difference that only a person may settle
+//	records.go    the same findings on the volumes, where they outlast the status
+//	condition.go  the condition ReplicasConsistent; question.go: what it asks of a person
 //
-// The package is pure, and its only state is status.consistency, which the caller stores by compare-and-swap before
-// anything acts on it. It knows nothing of elections and Services: they ask ConsistencyStatus.Excludes.
+// The package is pure. Its state is status.consistency, which the caller stores by compare-and-swap before anything
+// acts on it, and the record on each volume. It knows nothing of elections and Services: they ask Excludes and Disputed.
 package consistency

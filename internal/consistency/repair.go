@@ -10,7 +10,8 @@ import (
 )
 
 // A replica's data is wrong beyond doubt when it has differed twice in a row from that of the primary, and a majority
-// of all instances has the primary's. In any other case the primary may be the wrong one, and nothing is replaced.
+// of all instances has the primary's. Only witnesses count towards that, and nothing does while a dispute is open. In
+// any other case the primary may be the wrong one, and nothing is replaced.
 //
 //	          a majority agrees          it can be spared           its data is replaced
 //	(none) ───────────────────▶ Excluded ────────────────▶ Resyncing ────────────────────▶ Repaired
@@ -32,7 +33,7 @@ const (
 
 // RepairAfter is FollowRequest.RepairAfter for the replica with this instance ID; empty unless it is to be repaired now.
 func RepairAfter(status *v1alpha1.LockstepClusterStatus, instanceID string) string {
-	if state := status.Consistency; state != nil && primaryVouches(state.Last, status.Epoch) {
+	if state := status.Consistency; state != nil && state.Dispute == nil && primaryVouches(state.Last, status.Epoch) {
 		for _, r := range state.Repairs {
 			if r.InstanceID == instanceID && r.Phase == v1alpha1.RepairResyncing {
 				return r.Check
@@ -45,7 +46,7 @@ func RepairAfter(status *v1alpha1.LockstepClusterStatus, instanceID string) stri
 // MayBeSource reports whether another instance may take a full resync from a replica. For a repair, the replica must
 // have agreed with the primary. Otherwise it is enough that nothing speaks against its data.
 func MayBeSource(state *v1alpha1.ConsistencyStatus, replica *instance.Status, name string, forRepair bool) bool {
-	if state.Excludes(replica.InstanceID) || (replica.Check != nil && replica.Check.Differences > 0) {
+	if state.Excludes(replica.InstanceID) || ChangesServedData(state, replica) {
 		return false
 	}
 	var entry v1alpha1.CheckedInstance
@@ -62,6 +63,17 @@ func MayBeSource(state *v1alpha1.ConsistencyStatus, replica *instance.Status, na
 func primaryVouches(check *v1alpha1.CheckReport, epoch int64) bool {
 	return check != nil && check.Epoch == epoch &&
 		recorded(check, check.Primary).Result == v1alpha1.ResultSame && slices.Contains(check.Majority, check.Primary)
+}
+
+// primaryIsRight reports whether the operator may act on the primary's data being the right one.
+func (s *situation) primaryIsRight() bool {
+	return s.state.Dispute == nil && primaryVouches(s.state.Last, s.Status.Epoch)
+}
+
+func (s *situation) exclude(m Member, check string) {
+	repair := v1alpha1.ReplicaRepair{Name: m.Name, InstanceID: m.InstanceID, FoundIn: check}
+	s.enter(&repair, v1alpha1.RepairExcluded)
+	s.state.Repairs = append(s.state.Repairs, repair)
 }
 
 // repairOf is nil when an instance has none.
@@ -81,14 +93,14 @@ func (s *situation) enter(r *v1alpha1.ReplicaRepair, phase v1alpha1.RepairPhase)
 // applyResult excludes or readmits an instance that the last check has compared.
 func (s *situation) applyResult(m Member) {
 	r, result := s.repairOf(m), recorded(s.state.Last, m.Name).Result
-	wrong := result == v1alpha1.ResultDifferent && primaryVouches(s.state.Last, s.Status.Epoch)
+	wrong := result == v1alpha1.ResultDifferent && s.primaryIsRight()
 	// If the primary is the odd one now, a person has to be able to switch over to this replica.
 	right := result == v1alpha1.ResultSame || (result == v1alpha1.ResultDifferent && slices.Contains(s.state.Last.Majority, m.Name))
 	switch {
 	case wrong && r == nil:
-		s.state.Repairs = append(s.state.Repairs, v1alpha1.ReplicaRepair{Name: m.Name, InstanceID: m.InstanceID, Phase: v1alpha1.RepairExcluded, Since: stamp(s.now)})
+		s.exclude(m, s.state.Last.ID)
 	case wrong && r.Phase == v1alpha1.RepairDone:
-		r.Recurred, r.Check = true, ""
+		r.Recurred, r.Check, r.FoundIn = true, "", s.state.Last.ID
 		s.enter(r, v1alpha1.RepairExcluded)
 	case !right || r == nil || r.Phase == v1alpha1.RepairDone:
 	case r.Attempts > 0 && result == v1alpha1.ResultSame:
@@ -119,7 +131,7 @@ func (s *situation) reviewRepairs() {
 		case replaced && s.savesNewData(m) && s.now.Sub(r.Since.Time) < checkTimeout:
 		case replaced:
 			s.enter(r, v1alpha1.RepairDone)
-		case r.Phase == v1alpha1.RepairResyncing && !s.mayGoOn(m, r.Check):
+		case r.Phase == v1alpha1.RepairResyncing && !s.mayGoOn(m, r):
 			s.enter(r, v1alpha1.RepairExcluded) // the next order to follow cancels the full resync
 		}
 	}
@@ -132,11 +144,13 @@ func (s *situation) savesNewData(m Member) bool {
 
 // mayGoOn reports whether the full resync that was ordered after a check is still right, and can still happen. A
 // short silence of another replica is no reason to begin a large one anew, but writes that are refused are.
-func (s *situation) mayGoOn(m Member, check string) bool {
-	forgotten := m.Name == "" || (m.Serving && !m.stillDiffers(check))
+func (s *situation) mayGoOn(m Member, r *v1alpha1.ReplicaRepair) bool {
+	forgotten := m.Name == "" || (m.Serving && !m.stillDiffers(r.Check))
+	// A replica that cannot set its data aside goes back to the stream. Right after the order, its error is an older one.
+	refused := m.Serving && m.copy().SetAsideError != "" && s.reached(r.Since.Add(drain))
 	sync := s.primary().Status.Sync
 	needed := s.othersThan(m).connected < s.quorum() || (sync != nil && sync.Stuck)
-	return !forgotten && !needed && primaryVouches(s.state.Last, s.Status.Epoch)
+	return !forgotten && !refused && !needed && s.primaryIsRight()
 }
 
 // beginRepair orders the full resync of one excluded replica.
@@ -154,7 +168,7 @@ func (s *situation) beginRepair() {
 // nextRepair is that of a replica which only has to be drained; nil when there is none.
 func (s *situation) nextRepair() *v1alpha1.ReplicaRepair {
 	for _, m := range s.Members {
-		if r := s.repairOf(m); r != nil && r.Phase == v1alpha1.RepairExcluded && !exhausted(r) && s.repairWaits(m) == "" {
+		if r := s.repairOf(m); r != nil && r.Phase == v1alpha1.RepairExcluded && !exhausted(r) && s.repairWaits(m).text == "" {
 			return r
 		}
 	}
@@ -164,26 +178,45 @@ func (s *situation) nextRepair() *v1alpha1.ReplicaRepair {
 // exhausted reports whether the operator leaves a replica to a person.
 func exhausted(r *v1alpha1.ReplicaRepair) bool { return r.Recurred || r.Attempts >= mostAttempts }
 
-// repairWaits says what the full resync of an excluded replica waits for; empty when nothing is in its way.
-func (s *situation) repairWaits(m Member) string {
+// wait is what the full resync of an excluded replica waits for.
+type wait struct {
+	text        string // completes "its full resync waits"; empty when nothing is in its way
+	needsPerson bool
+}
+
+func (s *situation) repairWaits(m Member) wait {
 	primary, last := s.primary().Status, s.state.Last
+	allServe := !slices.ContainsFunc(s.Members, func(m Member) bool { return !m.Serving })
 	switch {
 	case !s.Steady || !m.Serving:
-		return "until it is connected to a primary"
-	case !primaryVouches(last, s.Status.Epoch) || s.result(m) != v1alpha1.ResultDifferent || !m.stillDiffers(last.ID):
-		return "for a check in which the primary and a majority agree; if you know that the primary is right: " + s.verb("resync", m.Name)
+		return wait{text: "until it is connected to a primary"}
+	case !s.primaryIsRight() || s.result(m) != v1alpha1.ResultDifferent || !m.stillDiffers(last.ID):
+		return wait{
+			text: "for a check in which the primary and a majority agree; if you know that the primary is right: " +
+				s.verb("resync", m.Name),
+			needsPerson: allServe && s.Origin == "" && s.state.Running == nil && s.state.Retry == nil && !s.needsAnotherCheck(),
+		}
+	case m.Status.Copy == nil:
+		ways := "set a newer spec.image, or discard that data: " + s.verb("resync", m.Name)
+		return wait{"for a server that can set the old data aside: " + ways, true}
+	case m.Status.Copy.LacksSpace:
+		return wait{"for enough free space on its volume to set the old data aside. " + s.waysToSetAside(m), true}
 	case s.Spec.Paused:
-		return "until spec.paused is false"
+		return wait{text: "until spec.paused is false"}
 	case s.underRepair() != "" || slices.ContainsFunc(s.Members, resyncing):
-		return "for the full resync of another replica"
+		return wait{text: "for the full resync of another replica"}
 	}
 	switch others := s.othersThan(m); {
 	case others.near < s.quorum():
-		return fmt.Sprintf("until %d other replicas can acknowledge writes, which would stop otherwise: bring one back, add an instance, or lower spec.durability.minSyncReplicas", s.quorum())
+		return wait{
+			text: fmt.Sprintf("until %d other replicas can acknowledge writes, which would stop otherwise: "+
+				"bring one back, add an instance, or lower spec.durability.minSyncReplicas", s.quorum()),
+			needsPerson: len(s.Members)-2 < s.quorum(),
+		}
 	case primary.Lease != nil && others.serving < primary.Lease.Members/2:
-		return "until enough other replicas are connected to keep the primary's lease"
+		return wait{text: "until enough other replicas are connected to keep the primary's lease"}
 	}
-	return ""
+	return wait{}
 }
 
 // quorum is how many replicas have to acknowledge a write, now or as soon as the primary is told.

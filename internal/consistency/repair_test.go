@@ -95,8 +95,7 @@ func TestAnExcludedReplicaIsTheFirstToResyncAndNoTargetOfASwitchover(t *testing.
 func TestAfterASwitchoverTheWrongPrimaryIsRepaired(t *testing.T) {
 	s := newStory(t, 3)
 	s.confirmed("abb")
-	s.failOver("demo-2")
-	s.after(0)
+	s.switchOver("demo-2")
 	s.compare("abb")
 	s.compare("abb")
 	s.after(drain)
@@ -152,7 +151,7 @@ func TestWhatEndsAnExclusion(t *testing.T) {
 	for name, happens := range map[string]func(*story){
 		"it agrees again":      func(s *story) { s.ask(); s.compare("aaa") },
 		"a majority joins it":  func(s *story) { s.ask(); s.compare("abb") },
-		"it has a new volume":  func(s *story) { s.at(3).Status.InstanceID = "new" },
+		"it has a new volume":  func(s *story) { s.replaceVolume(3) },
 		"a person promotes it": func(s *story) { s.failOver("demo-3") },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -239,15 +238,6 @@ func TestAReplicaThatDiffersAgainIsLeftToAPerson(t *testing.T) {
 	s.says(no, v1alpha1.ReasonRepairNeedsPerson, "kubectl lockstep resync -n shop demo demo-3")
 }
 
-func TestANewClusterTakesNoResultOfItsPredecessor(t *testing.T) {
-	s := newStory(t, 3)
-	s.confirmed("aab")
-	s.Status.Consistency, s.Annotations = nil, nil
-	s.after(drain)
-	s.has("", "")
-	s.says(unknown, v1alpha1.ReasonNotChecked, "")
-}
-
 func TestAStandbyGoesByTheChecksOfItsSource(t *testing.T) {
 	for data, want := range map[string]struct{ reason, says, resyncing string }{
 		"aab": {v1alpha1.ReasonRepairing, "demo-3", "demo-3"},
@@ -258,16 +248,16 @@ func TestAStandbyGoesByTheChecksOfItsSource(t *testing.T) {
 		t.Run(data, func(t *testing.T) {
 			s := newStory(t, 3)
 			s.Origin = "east:6379"
-			s.compareWith("first", 'a', "aaa")
+			s.compareWith("0000000000000001", 'a', "aaa")
 			s.says(yes, v1alpha1.ReasonSameData, "the same data as east:6379")
-			s.compareWith("second", 'a', "!!!")
+			s.compareWith("0000000000000002", 'a', "!!!")
 			if s.after(time.Second); s.Store != nil {
 				t.Fatal("a check is recorded twice")
 			}
-			s.compareWith("third", 'a', data)
+			s.compareWith("0000000000000003", 'a', data)
 			s.says(unknown, v1alpha1.ReasonDifferenceUnconfirmed, "the next check of east:6379")
 			s.startsNothing()
-			s.compareWith("fourth", 'a', data)
+			s.compareWith("0000000000000004", 'a', data)
 			s.after(drain)
 			s.has(want.resyncing, want.resyncing)
 			s.says(no, want.reason, want.says)

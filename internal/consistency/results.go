@@ -122,7 +122,7 @@ func (s *situation) conclude(own *instance.CheckResult) {
 	}
 	var compared []Member
 	var missed []string
-	bySum := map[string][]string{}
+	bySum, witnesses := map[string][]string{}, map[string]int{}
 	for _, m := range s.Members {
 		entry := s.judge(m, own)
 		report.Instances = append(report.Instances, entry)
@@ -133,7 +133,10 @@ func (s *situation) conclude(own *instance.CheckResult) {
 		compared = append(compared, m)
 		sum := m.resultOf(own.ID).Sum
 		bySum[sum] = append(bySum[sum], m.Name)
-		if len(bySum[sum]) > len(s.Members)/2 {
+		if m.isWitness() {
+			witnesses[sum]++
+		}
+		if witnesses[sum] > len(s.Members)/2 {
 			report.Majority = bySum[sum]
 		}
 	}
@@ -143,6 +146,7 @@ func (s *situation) conclude(own *instance.CheckResult) {
 	}
 	doubted := len(s.withResult(v1alpha1.ResultUnconfirmed)) > 0
 	s.state.Running, s.state.Last = nil, report
+	s.applyCheckToDispute()
 	for _, m := range compared {
 		s.applyResult(m)
 	}

@@ -105,7 +105,7 @@ func (s *situation) dueAt() (at time.Time, ever bool) {
 	switch {
 	case s.nextRepair() != nil:
 		return time.Time{}, false
-	case slices.ContainsFunc(s.Members, s.needsFollowUp):
+	case s.needsAnotherCheck():
 		at = s.now
 	case s.Spec.ConsistencyChecks.Disabled:
 		return time.Time{}, false
@@ -124,10 +124,15 @@ func (s *situation) dueAt() (at time.Time, ever bool) {
 	return at, true
 }
 
+// needsAnotherCheck reports whether a check could settle an open question now.
+func (s *situation) needsAnotherCheck() bool {
+	return s.disputeNeedsCheck() || slices.ContainsFunc(s.Members, s.needsFollowUp)
+}
+
 // needsFollowUp reports whether an instance has differed, and another check could settle what becomes of it.
 func (s *situation) needsFollowUp(m Member) bool {
 	last := s.state.Last
-	if last == nil || !m.comparable() {
+	if !m.comparable() {
 		return false
 	}
 	switch result := recorded(last, m.Name).Result; {
@@ -136,7 +141,7 @@ func (s *situation) needsFollowUp(m Member) bool {
 	case result != v1alpha1.ResultDifferent && !s.state.Excludes(m.InstanceID):
 		return false
 	}
-	return last.Epoch != s.Status.Epoch || !m.stillDiffers(last.ID)
+	return last == nil || last.Epoch != s.Status.Epoch || !m.stillDiffers(last.ID)
 }
 
 // nextSlot is the cluster's first time after the last check. The times are one interval apart, and each cluster has

@@ -11,6 +11,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/internal/copyrecord"
 )
 
 // story is a cluster whose servers the test plays. demo-1 is the primary.
@@ -38,6 +39,7 @@ func newStory(t *testing.T, instances int) *story {
 func (s *story) join() {
 	name := fmt.Sprint("demo-", len(s.Members)+1)
 	st := &instance.Status{InstanceID: "id-" + name, Offset: new(int64(1000)), Check: &instance.CheckState{}, Log: &instance.Log{}}
+	st.Copy = &instance.CopyState{}
 	s.Members = append(s.Members, Member{Name: name, InstanceID: st.InstanceID, Status: st, Serving: true, HeardSince: s.now})
 	s.Status.Voters = append(s.Status.Voters, name)
 }
@@ -69,6 +71,51 @@ func (s *story) after(d time.Duration) {
 	s.Decision = Decide(s.Cluster, s.now)
 	if s.Store != nil {
 		s.Status.Consistency = s.Store
+	}
+	for _, order := range RecordOrders(s.Cluster) {
+		st := s.member(order.Name).Status
+		record, refusal := copyrecord.Apply(st.Copy.CopyRecord, st.InstanceID, order.Request)
+		if refusal != nil || order.Request.Validate() != nil {
+			s.t.Fatalf("%s refuses %+v: %v", order.Name, order.Request, refusal)
+		}
+		st.Copy.CopyRecord = record
+	}
+}
+
+// switchOver is a person who names the next primary, or the present one.
+func (s *story) switchOver(to string) {
+	s.Annotations[v1alpha1.AnnotationSwitchover] = to
+	if to != s.Status.Primary {
+		s.failOver(to)
+	}
+	s.after(0)
+	delete(s.Annotations, v1alpha1.AnnotationSwitchover)
+}
+
+// replaceVolume gives an instance a new one, onto which it copies another's data.
+func (s *story) replaceVolume(n int) {
+	m := s.at(n)
+	m.InstanceID = "new-" + m.InstanceID
+	m.Status.InstanceID, m.Status.Check = m.InstanceID, &instance.CheckState{}
+	m.Status.Copy = &instance.CopyState{CopyRecord: copyrecord.Copied(instance.CopyRecord{})}
+	s.after(0)
+}
+
+// createAgain leaves only what is on the volumes.
+func (s *story) createAgain(primary string) {
+	s.Status.Consistency, s.Annotations = nil, map[string]string{}
+	s.failOver(primary)
+	for _, m := range s.Members {
+		m.Status.Check = &instance.CheckState{}
+	}
+	s.after(0)
+}
+
+// asks checks whether a person is needed, and for what. An empty reason stands for nobody.
+func (s *story) asks(reason, text string) {
+	s.t.Helper()
+	if got, message := Question(s.Cluster, s.now); got != reason || !strings.Contains(message, text) {
+		s.t.Fatalf("the question is %q: %s\nwant %q with %q", got, message, reason, text)
 	}
 }
 
@@ -119,7 +166,9 @@ func (s *story) confirmed(data string) {
 
 // repairs has an instance complete the full resync that it was told to take.
 func (s *story) repairs(n int) {
-	s.at(n).Status.Check = &instance.CheckState{RepairedAfter: RepairAfter(&s.Status, s.at(n).InstanceID)}
+	st := s.at(n).Status
+	st.Check = &instance.CheckState{RepairedAfter: RepairAfter(&s.Status, st.InstanceID)}
+	st.Copy.CopyRecord = copyrecord.Copied(st.Copy.CopyRecord)
 	s.after(time.Second)
 }
 

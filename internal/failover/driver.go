@@ -44,7 +44,9 @@ type Memory struct {
 	cutover   *decide.FailedCutover
 	// originRead is when the settings of the server to follow were last read.
 	originRead time.Time
-	times      stepTimes
+	// checksRestUntil is when to try again to store the status of consistency checks. See droppedRetry.
+	checksRestUntil time.Time
+	times           stepTimes
 }
 
 // Driver drives one cluster for one reconcile.
@@ -162,7 +164,7 @@ func (d Driver) grantLease() error {
 // ruleOut makes sure that nobody's request to store an election is still under way, before the
 // operator grants leases to the primary: its own may have had no clear answer, and the last leader's
 // may arrive late. Another operator that saw such an election would rely on it that the primary is
-// granted no lease any more. Any write that succeeds rules it out, because the API server refuses
+// granted no lease any more. Any write that makes a new version rules it out, because the API server refuses
 // requests that are based on an older version.
 func (d Driver) ruleOut() error {
 	if d.Memory.ruledOut {
@@ -174,12 +176,17 @@ func (d Driver) ruleOut() error {
 		now.Time = seen.Add(time.Second)
 	}
 	next.Status.OperatorSeenAt = &now
-	return d.stored(d.Host.Store(next))
+	return d.store(next)
 }
 
-// stored takes in the result of a status write, and returns it.
-func (d Driver) stored(err error) error {
-	if err == nil {
+func (d Driver) store(next *v1alpha1.LockstepCluster) error { return d.storeBy(d.Host.Store, next) }
+
+// storeBy writes the status. A write that changes nothing keeps the cluster's version, so it rules nothing out: an
+// older request that names this version can still succeed.
+func (d Driver) storeBy(write func(*v1alpha1.LockstepCluster) error, next *v1alpha1.LockstepCluster) error {
+	version := d.Cluster.ResourceVersion
+	err := write(next)
+	if err == nil && d.Cluster.ResourceVersion != version {
 		d.Memory.ruledOut = true
 	}
 	return err

@@ -302,3 +302,39 @@ func TestACutoverBeginsWithoutTheLastRefusal(t *testing.T) {
 		t.Errorf("the status still says %q", remark)
 	}
 }
+
+func TestAWriteThatChangesNothingRulesNoElectionOut(t *testing.T) {
+	s := newStage(t)
+	s.keepsVersion = true
+	s.settle()
+	if s.renews() {
+		t.Error("it grants a lease, although an older request can still store an election")
+	}
+}
+
+func TestChecksRestWhileTheAPIServerDropsTheirStatus(t *testing.T) {
+	s := newStage(t)
+	s.settle()
+	s.Cluster.Annotations = map[string]string{v1alpha1.AnnotationVerify: "now"}
+	s.dropsChecks = true
+	writesOfAPass := func() int {
+		before := s.writes
+		s.settle()
+		if err := s.check(); err != nil {
+			t.Fatal(err)
+		}
+		return s.writes - before
+	}
+	if writes := writesOfAPass(); writes != 1 {
+		t.Fatalf("%d writes for a request, want 1", writes)
+	}
+	s.passes(time.Second)
+	if writes := writesOfAPass(); writes != 0 || s.ChecksDue.Sub(s.now) < droppedRetry/2 {
+		t.Errorf("a second later it writes %d times, and wakes after %v", writes, s.ChecksDue.Sub(s.now))
+	}
+	s.dropsChecks = false
+	s.passes(droppedRetry)
+	if writesOfAPass(); s.Cluster.Status.Consistency == nil {
+		t.Error("checks do not go on with a newer CRD")
+	}
+}

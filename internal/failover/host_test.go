@@ -35,6 +35,9 @@ type stage struct {
 	statuses map[string]*instance.Status // what each instance would say; none for one that is cut off
 
 	stored *v1alpha1.LockstepCluster
+	writes int
+	// keepsVersion stands for writes that change nothing, and dropsChecks for the CRD of 0.3.0.
+	keepsVersion, dropsChecks bool
 	// writeFails are the results of the next writes, which store nothing.
 	writeFails []error
 	refusal    error     // of every request to an instance
@@ -199,8 +202,13 @@ func (s *stage) Store(next *v1alpha1.LockstepCluster) error {
 		s.writeFails = s.writeFails[1:]
 		return err
 	}
-	version, _ := strconv.Atoi(s.stored.ResourceVersion)
-	next.ResourceVersion = strconv.Itoa(version + 1)
+	s.writes++
+	if s.dropsChecks {
+		next.Status.Consistency = nil
+	}
+	if version, _ := strconv.Atoi(s.stored.ResourceVersion); !s.keepsVersion {
+		next.ResourceVersion = strconv.Itoa(version + 1)
+	}
 	s.stored, s.Cluster = next, next
 	return nil
 }

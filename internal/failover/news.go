@@ -48,6 +48,7 @@ type statusGist struct {
 	lookups                  uint64 // for new passwords
 	backlog                  decide.BacklogPressure
 	check                    checkGist
+	copy                     instance.CopyState
 }
 
 // checkGist leaves out how far a check has come.
@@ -111,6 +112,9 @@ func gist(st *instance.Status, silence time.Duration) statusGist {
 	}
 	if st.Check != nil {
 		g.check = gistOfCheck(st)
+	}
+	if st.Copy != nil {
+		g.copy = *st.Copy
 	}
 	if st.SavedTail != nil {
 		g.savedTail = st.SavedTail.File

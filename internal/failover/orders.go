@@ -3,6 +3,7 @@ package failover
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -15,7 +16,11 @@ const originEvery = 10 * time.Second
 
 // Command sends the instances the orders of the last decision, apart from its step.
 func (d Driver) Command() error {
-	d.tellFollowers(d.Decision.Follow)
+	// An instance that does not know of a finding about its data would not set it aside for a full resync.
+	untold := d.recordFindings()
+	d.tellFollowers(slices.DeleteFunc(slices.Clone(d.Decision.Follow), func(order decide.FollowOrder) bool {
+		return order.Full && slices.Contains(untold, order.Name)
+	}))
 	d.resizeBacklogs(d.Decision.Resize)
 	return errors.Join(d.syncOrigin(), d.changeVoters(), d.check())
 }
@@ -92,13 +97,13 @@ func (d Driver) changeVoters() error {
 	if want.SyncReplicas != nil {
 		next := d.Cluster.DeepCopy()
 		next.Status.SyncReplicas = *want.SyncReplicas
-		return d.stored(d.Host.Store(next))
+		return d.store(next)
 	}
 	stored := d.Cluster.Status.LeaseMillis
 	if want.LeaseLimit != nil && want.LeaseLimit.Milliseconds() > stored {
 		next := d.Cluster.DeepCopy()
 		next.Status.LeaseMillis = want.LeaseLimit.Milliseconds()
-		if err := d.stored(d.Host.Store(next)); err != nil {
+		if err := d.store(next); err != nil {
 			return err
 		}
 	}
@@ -116,7 +121,7 @@ func (d Driver) changeVoters() error {
 	if want.Voters != nil {
 		next.Status.Voters = want.Voters
 	}
-	return d.stored(d.Host.Store(next))
+	return d.store(next)
 }
 
 // tellTerms reports whether the primary has accepted the terms. If it has, no earlier request can change them.

@@ -74,7 +74,7 @@ func (d Driver) StoreRemark(remark string) error {
 	}
 	next := d.Cluster.DeepCopy()
 	next.Status.Bootstrap.Remark = remark
-	return d.stored(d.Host.Store(next))
+	return d.store(next)
 }
 
 // ForgetCutover is for a cutover whose request has been answered.

@@ -65,7 +65,7 @@ func (d Driver) take(step decide.Step) error {
 }
 
 func (d Driver) storeStep(next *v1alpha1.LockstepCluster) error {
-	return d.stored(d.Host.StoreStep(next))
+	return d.storeBy(d.Host.StoreStep, next)
 }
 
 // ConfirmTimeout is how long a suspected primary has for an answer.

@@ -2,7 +2,10 @@ package shardset
 
 import (
 	"fmt"
+	"maps"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/lockstep-db/lockstep/internal/slots"
 )
@@ -56,7 +59,7 @@ func (s *situation) owners(heard []*shard) (owned map[*shard]slots.Set, ok bool)
 
 // otherCopies names every place that may still have missing slots.
 func (s *situation) otherCopies() string {
-	const volumes = "If the cluster or the volumes of the shard that had them still exist, bring them back"
+	volumes := "If the cluster or the volumes of the shard that had them still exist, bring them back" + s.unlabelledClaims()
 	switch {
 	case s.isNew() && s.spec.FromArchives:
 		return "The backup may have those slots as of another time: restore the set to that time"
@@ -66,6 +69,20 @@ func (s *situation) otherCopies() string {
 		return volumes + ". The store has no backup of this set"
 	}
 	return fmt.Sprintf("%s. The backup may have them too: restore it as a new set with \"kubectl lockstep restore NEW --from %s\"", volumes, s.spec.Name)
+}
+
+// unlabelledClaims continues that sentence if a cluster with a shard's name has left claims without the set's label. A
+// plain cluster under release 0.4.0 took the label off.
+func (s *situation) unlabelledClaims() string {
+	for _, name := range slices.SortedFunc(maps.Keys(s.spec.Occupied), byOrdinal) {
+		ordinal, named := strings.CutPrefix(name, s.spec.Name+"-")
+		if _, err := strconv.Atoi(ordinal); named && err == nil && s.spec.Occupied[name].Why == WhyHoldsData {
+			return fmt.Sprintf(". The volume claims of %s may be those: to take them back, delete the set, "+
+				"run \"kubectl label pvc -n %s -l lockstep.dev/cluster=%[1]s %[3]s=%s\", and create the set again",
+				name, s.spec.Namespace, setLabel, s.spec.Name)
+		}
+	}
+	return ""
 }
 
 // lacksPeer reports whether a shard's present ledger hands slots over to one that cannot be asked.

@@ -110,11 +110,15 @@ func interval(c *v1alpha1.LockstepCluster) time.Duration {
 // reportRecovery sets the condition Recovered from the first instance's pod, which may be nil. A success is final.
 func reportRecovery(c *v1alpha1.LockstepCluster, pod *corev1.Pod) {
 	const kind = v1alpha1.ConditionRecovered
-	switch b := c.Spec.Bootstrap; {
+	switch b, r := c.Spec.Bootstrap, c.Status.Recovery; {
 	case meta.IsStatusConditionTrue(c.Status.Conditions, kind):
 		return
 	case b == nil || b.Recovery == nil || b.Recovery.Archive == nil:
 		meta.RemoveStatusCondition(&c.Status.Conditions, kind)
+		return
+	case r != nil && r.Epoch == 0 && r.Phase == v1alpha1.RecoveryRestored: // by whichever instance
+		message := withWarnings(control.Result{Message: r.Message, Warnings: r.Warnings})
+		setCondition(c, kind, verdict(true, string(control.Restored), message))
 		return
 	case pod == nil || pod.Annotations[v1alpha1.AnnotationSeed] == "" || desired.CopiesOtherData(pod, c):
 		return
@@ -123,6 +127,8 @@ func reportRecovery(c *v1alpha1.LockstepCluster, pod *corev1.Pod) {
 	switch exit := lastExit(seeder); {
 	case exit != nil && growsAfter(c, pod, exit): // kubectl lockstep restore would give up on a failure
 		setCondition(c, kind, unknown(v1alpha1.ReasonRestoring, "the restore begins again with more memory: "+resultOf(exit).Message))
+	case exit != nil && resultOf(exit).Outcome == control.Kept && desired.BeforeFirstPrimary(c):
+		setCondition(c, kind, unknown(v1alpha1.ReasonRestoring, "the volumes hold data, which has yet to be compared with the archive"))
 	case exit != nil:
 		result := resultOf(exit)
 		setCondition(c, kind, verdict(result.Outcome.Succeeded(), string(result.Outcome), withWarnings(result)))

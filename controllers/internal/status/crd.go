@@ -5,8 +5,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -19,10 +22,22 @@ import (
 // installation has put its own in the place of the newer one. Tools that only render the Helm chart
 // cannot find that out beforehand.
 
-// noteDropped compares a status as it was sent with what the API server has made of it.
+// droppedFor is how long a dropped field is reported if no later write has it. That is longer than the operator waits
+// before it tries again to store a decision.
+const droppedFor = 5 * time.Minute
+
+// droppedField is a field that the API server has not kept; zero when there is none.
+type droppedField struct {
+	path string // below status, with dots
+	at   time.Time
+	said string
+}
+
+// noteDropped compares a status as it was sent with what the API server has made of it. A write that succeeds whole
+// proves nothing about a field that it did not have.
 func (w Writer) noteDropped(ctx context.Context, sent, stored *v1alpha1.LockstepClusterStatus) error {
-	if equality.Semantic.DeepEqual(sent, stored) { // nearly always, and a failover waits for this
-		w.Memory.dropped = ""
+	known := &w.Memory.dropped
+	if known.path == "" && equality.Semantic.DeepEqual(sent, stored) { // nearly always, and a failover waits for this
 		return nil
 	}
 	before, err := runtime.DefaultUnstructuredConverter.ToUnstructured(sent)
@@ -35,16 +50,19 @@ func (w Writer) noteDropped(ctx context.Context, sent, stored *v1alpha1.Lockstep
 	}
 	field := missingField(before, after)
 	if field == "" {
-		w.Memory.dropped = ""
+		_, kept, _ := unstructured.NestedFieldNoCopy(after, strings.Split(known.path, ".")...) // an error means that it is not there
+		if kept || w.Now().Sub(known.at) >= droppedFor {
+			*known = droppedField{}
+		}
 		return nil
 	}
 	said := fmt.Sprintf("the API server does not keep status.%s, because the CRD lockstepclusters.lockstep.dev is older than this operator (%s): update the CRD; if the operator is installed more than once, only the newest installation may install CRDs (crds.install=false in the others)",
 		field, instance.Version)
-	if w.Memory.dropped == "" {
+	if known.path == "" {
 		log.FromContext(ctx).Info("the CRD is older than the operator", "dropped", "status."+field)
 		w.Warn(v1alpha1.ReasonStatusRefused, "Report", "%s", said)
 	}
-	w.Memory.dropped = said
+	*known = droppedField{path: field, at: w.Now(), said: said}
 	return nil
 }
 

@@ -17,6 +17,8 @@ func (w Writer) announceRecovery(was *v1alpha1.RecoveryStatus) {
 			w.Warn("RestoredKeysEvicted", "Restore", "the primary evicts keys right after the restore, %d so far: the data does not fit below maxmemory; raise the memory limit, and restore again", r.EvictedKeys)
 		}
 		return
+	case r.Phase == v1alpha1.RecoveryRestoring && r.StaleHistory != "":
+		w.Note("ComparingWithBackup", "Restore", "%s", r.Message)
 	case r.Phase == v1alpha1.RecoveryRestoring:
 		w.Warn("VolumesLost", "Restore", "%s", r.Message)
 	case r.Epoch == 0:

@@ -26,8 +26,7 @@ type Memory struct {
 	written *v1alpha1.LockstepCluster
 	// refused is why the API server refused the last whole status; empty when it accepted it.
 	refused string
-	// dropped says which field of the last status the API server did not keep; empty when it kept all.
-	dropped string
+	dropped droppedField
 }
 
 // Saw records a version of the cluster that the API server has returned.
@@ -60,7 +59,7 @@ type Writer struct {
 
 // RecallProblems adds those that the last write has shown.
 func (w Writer) RecallProblems() {
-	for _, said := range []string{w.Memory.refused, w.Memory.dropped} {
+	for _, said := range []string{w.Memory.refused, w.Memory.dropped.said} {
 		if said != "" {
 			w.Problem(v1alpha1.ReasonStatusRefused, "%s", said)
 		}

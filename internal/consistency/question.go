@@ -1,0 +1,111 @@
+package consistency
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+// Question says what only a person can do about the instances' data, with a reason of ReplicasConsistent. The reason is
+// empty when waiting will do.
+func Question(c Cluster, now time.Time) (reason, message string) {
+	s := newSituation(c, now)
+	if s.state.Dispute != nil && !s.answered() {
+		return s.describeDispute()
+	}
+	for _, m := range s.Members {
+		if s.state.Dispute == nil && s.excluded(m) && s.outlook(m).needsPerson {
+			return s.exclusions()
+		}
+		if failure := m.copy().SetAsideError; failure != "" && !m.Serving {
+			return v1alpha1.ReasonRepairNeedsPerson, fmt.Sprintf(
+				"%s has data that the primary may lack, and takes no full resync, because %s. %s", m.Name, failure, s.waysToSetAside(m))
+		}
+	}
+	return "", ""
+}
+
+func (s *situation) waysToSetAside(m Member) string {
+	return "Raise spec.storage.size, or discard that data: " + s.verb("resync", m.Name)
+}
+
+// describeDispute says who differs, and gives the commands for each answer. It goes by the present primary, which need
+// not be that of the last check.
+func (s *situation) describeDispute() (reason, message string) {
+	primary, last := s.primary(), s.state.Last
+	different := s.names(func(m Member) bool { return s.sideOf(m) != 0 && s.sideOf(m) != s.sideOf(primary) && !s.excluded(m) })
+	var majority []string
+	when := "before " + s.state.Dispute.Since.UTC().Format(time.RFC3339)
+	if last != nil {
+		majority, when = last.Majority, s.lastCheck()
+	}
+	look := "Nothing is replaced. To see keys that differ: " + s.verb("verify")
+	switch {
+	case s.Origin != "" && s.result(primary) != v1alpha1.ResultSame:
+		return v1alpha1.ReasonDiffersFromSource, s.describeDifferenceFromSource(when)
+	case s.answered():
+		return v1alpha1.ReasonDisputeOpen, fmt.Sprintf(
+			"the instances had different data %s, and you have chosen that of %s. The next check of all instances has to confirm it",
+			when, primary.Name)
+	case len(different) == 0:
+		return v1alpha1.ReasonDisputeOpen, fmt.Sprintf(
+			"the instances had different data %s, and have not all been found to agree since. %s", when, look)
+	case len(majority) > 0 && !slices.Contains(majority, primary.Name):
+		return v1alpha1.ReasonPrimaryDiffers, fmt.Sprintf(
+			"%s agreed with each other, and the primary %s had other data %s. %s. "+
+				"If the replicas are right, switch over, and the operator then repairs %[2]s: %[5]s. If the primary is right, resync each replica: %[6]s",
+			list(majority), primary.Name, when, look, s.verb("switchover", majority[0]), s.verb("resync", majority[0]))
+	case len(majority) > 0 && s.everyPartyCompared():
+		return v1alpha1.ReasonDisputeOpen, fmt.Sprintf(
+			"%s had other data than the primary %s and a majority %s, "+
+				"but nobody has answered the earlier question which data is right. %s. "+
+				"If the primary is right, say so, and the operator then repairs the others: %s. "+
+				"If %[6]s is right: %[7]s, and then resync the others",
+			list(different), primary.Name, when, look, s.verb("switchover", primary.Name), different[0], s.verb("switchover", different[0]))
+	}
+	// No other replica gets a new volume while only an excluded one would be left.
+	first := append(s.names(s.excluded), different...)[0]
+	return v1alpha1.ReasonNoMajorityAgrees, fmt.Sprintf(
+		"%s had other data than the primary %s %s, and no majority has shown which is right%s. %s. "+
+			"If the primary is right, resync each replica that differs, first: %s. If %[7]s is right: %[8]s, and then resync %[2]s",
+		list(different), primary.Name, when, s.aboutCopies(), look,
+		s.verb("resync", first), different[0], s.verb("switchover", different[0]))
+}
+
+func (s *situation) describeDifferenceFromSource(when string) string {
+	way := "if the source's own check finds its primary to be right, delete this standby with its volumes and create it again"
+	if same := s.withResult(v1alpha1.ResultSame); len(same) > 0 {
+		way = same[0] + " has the source's data, so switch over to it: " + s.verb("switchover", same[0])
+	}
+	different := s.names(func(m Member) bool { return s.result(m) != v1alpha1.ResultSame && s.partyOf(m) != nil })
+	return fmt.Sprintf("%s had other data than the primary of the source %s. Nothing is replaced: %s", list(different), when, way)
+}
+
+// aboutCopies names the instances that do not count towards a majority, in parentheses; empty when all count.
+func (s *situation) aboutCopies() string {
+	copies := s.names(func(m Member) bool { return !m.isWitness() })
+	if len(copies) == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (a copy of another instance's data does not count: %s)", list(copies))
+}
+
+// DisputedMove describes a change of primary that nobody has asked for during a dispute; empty for any other.
+func DisputedMove(c *v1alpha1.LockstepCluster, report *v1alpha1.FailoverReport) string {
+	state := c.Status.Consistency
+	if state == nil || state.Dispute == nil || c.Annotations[v1alpha1.AnnotationSwitchover] == report.To {
+		return ""
+	}
+	sides := map[string]int32{}
+	for _, party := range state.Dispute.Parties {
+		sides[party.Name] = party.Side
+	}
+	effect := "clients may see other values than before"
+	if sides[report.To] != 0 && sides[report.To] == sides[report.From] {
+		effect = report.To + " had the same data as " + report.From
+	}
+	return fmt.Sprintf("the primary has changed while it is open which instance has the right data, and %s; "+
+		"the condition Stalled says what to do", effect)
+}

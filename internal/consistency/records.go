@@ -1,0 +1,153 @@
+package consistency
+
+import (
+	"slices"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+// Each open finding is in two places: in the status, and in the record on the volume that it is about. The status goes
+// with a deleted cluster and goes back with etcd, so a finding that only a volume has is taken into the status again.
+// To end a finding, the status therefore lists it as cleared until the volume has dropped it.
+
+// RecordOrder is a change of one instance's record.
+type RecordOrder struct {
+	Name    string
+	Request instance.RecordRequest
+}
+
+// RecordOrders bring the records on the volumes in line with the stored status.
+func RecordOrders(c Cluster) (orders []RecordOrder) {
+	if c.Status.Consistency == nil {
+		return nil
+	}
+	s := &situation{Cluster: c, state: c.Status.Consistency}
+	for _, m := range c.Members {
+		if m.Status == nil || m.Status.Copy == nil {
+			continue
+		}
+		has := m.Status.Copy.CopyRecord
+		want := instance.RecordRequest{InstanceID: m.InstanceID, Revision: has.Revision, Finding: s.findingAbout(m)}
+		if want.Finding.Verdict == "" {
+			want.Finding = openFinding(s.state, m.Status)
+		}
+		want.Verified = has.Copied && s.verified(m)
+		if want.Finding != has.Finding || want.Verified {
+			orders = append(orders, RecordOrder{m.Name, want})
+		}
+	}
+	return orders
+}
+
+// verified reports whether all instances agreed in the last check, and this one has the same copy as then. A full resync
+// ends its link first, then raises the record's revision, and at last makes it forget its result.
+func (s *situation) verified(m Member) bool {
+	last := s.state.Last
+	disagreed := func(entry v1alpha1.CheckedInstance) bool { return entry.Result != v1alpha1.ResultSame }
+	return last != nil && !slices.ContainsFunc(last.Instances, disagreed) &&
+		recorded(last, m.Name).InstanceID == m.InstanceID && m.Serving && m.resultOf(last.ID) != nil
+}
+
+// isWitness reports whether an instance's agreement with others proves anything. A copy only repeats its source.
+func (m Member) isWitness() bool { return !m.copy().Copied }
+
+// findingAbout is what the status says of an instance's data; zero when nothing is open.
+func (s *situation) findingAbout(m Member) instance.Finding {
+	if s.excluded(m) {
+		return instance.Finding{Verdict: instance.VerdictExcluded, Check: s.repairOf(m).FoundIn}
+	}
+	if side := s.sideOf(m); side != 0 {
+		served := side == s.sideOf(s.primary())
+		return instance.Finding{Verdict: instance.VerdictDisputed, Check: s.state.Dispute.Check, Side: side, Served: served}
+	}
+	return instance.Finding{}
+}
+
+// openFinding is the one on an instance's volume, unless the status has cleared it. Both arguments may be nil.
+func openFinding(state *v1alpha1.ConsistencyStatus, st *instance.Status) instance.Finding {
+	if st == nil || st.Copy == nil {
+		return instance.Finding{}
+	}
+	finding := st.Copy.Finding
+	if state != nil && slices.Contains(state.Cleared, v1alpha1.ClearedFinding{InstanceID: st.InstanceID, Check: finding.Check}) {
+		return instance.Finding{}
+	}
+	return finding
+}
+
+// Excludes reports whether an instance's data is known to be wrong, by the status or by its volume. st is nil when the
+// instance has not been heard.
+func Excludes(state *v1alpha1.ConsistencyStatus, instanceID string, st *instance.Status) bool {
+	return state.Excludes(instanceID) || openFinding(state, st).Verdict == instance.VerdictExcluded
+}
+
+// ChangesServedData reports whether writers would see other data than now, or data that is not known to be right, if
+// this instance became the primary.
+func ChangesServedData(state *v1alpha1.ConsistencyStatus, st *instance.Status) bool {
+	if finding := openFinding(state, st); finding.Verdict != "" {
+		return !finding.Served
+	}
+	return st.Check != nil && st.Check.Differences > 0
+}
+
+// recallFindings takes into the status what only the volumes know.
+func (s *situation) recallFindings() {
+	for _, m := range s.Members {
+		finding := openFinding(s.state, m.Status)
+		if s.findingAbout(m).Verdict != "" {
+			continue
+		}
+		switch finding.Verdict {
+		case instance.VerdictExcluded:
+			s.state.Repairs = slices.DeleteFunc(s.state.Repairs, func(r v1alpha1.ReplicaRepair) bool { return r.Name == m.Name })
+			s.exclude(m, finding.Check)
+		case instance.VerdictDisputed:
+			if s.state.Dispute == nil {
+				s.state.Dispute = &v1alpha1.Dispute{Check: finding.Check, Since: stamp(s.now)}
+			}
+			if finding.Check != s.state.Dispute.Check {
+				finding.Side = s.unusedSide() // the sides of two disputes say nothing about each other
+			}
+			s.putOnSide(m, finding.Side)
+		}
+	}
+}
+
+// openFindings are those of the status, by the names of the instances.
+func (s *situation) openFindings() map[string]instance.Finding {
+	var open map[string]instance.Finding
+	for _, m := range s.Members {
+		if finding := s.findingAbout(m); finding.Verdict != "" {
+			if open == nil {
+				open = map[string]instance.Finding{}
+			}
+			open[m.Name] = finding
+		}
+	}
+	return open
+}
+
+// noteCleared lists the findings that have ended since they were open, for as long as a volume may still have them.
+func (s *situation) noteCleared(wereOpen map[string]instance.Finding) {
+	var cleared []v1alpha1.ClearedFinding
+	for _, m := range s.Members {
+		if s.findingAbout(m).Verdict != "" {
+			continue
+		}
+		if was, ended := wereOpen[m.Name]; ended {
+			cleared = append(cleared, v1alpha1.ClearedFinding{InstanceID: m.InstanceID, Check: was.Check})
+		}
+		// A volume that was out of touch can have an earlier finding than the one that has ended.
+		if finding := openFinding(nil, m.Status); finding.Verdict != "" && wereOpen[m.Name].Verdict != "" {
+			cleared = append(cleared, v1alpha1.ClearedFinding{InstanceID: m.InstanceID, Check: finding.Check})
+		}
+		for _, entry := range s.state.Cleared {
+			mayHaveIt := m.Status == nil || openFinding(nil, m.Status).Verdict != ""
+			if entry.InstanceID == m.InstanceID && mayHaveIt {
+				cleared = append(cleared, entry)
+			}
+		}
+	}
+	s.state.Cleared = slices.Compact(cleared)
+}
