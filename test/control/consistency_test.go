@@ -36,6 +36,16 @@ func (c *cluster) diverge(server *redis.Client, command ...any) {
 	c.succeeds(server.Do(c.t.Context(), append([]any{"DEBUG", "DIVERGE"}, command...)...).Err())
 }
 
+// rewriteAOF puts a wrong value on the volume, or a restart would cure it.
+func (c *cluster) rewriteAOF(name string) {
+	c.t.Helper()
+	server := c.clientOf(name)
+	c.succeeds(server.Do(c.t.Context(), "BGREWRITEAOF").Err())
+	c.eventually("the AOF has the wrong value", func(*v1alpha1.LockstepCluster) bool {
+		return server.InfoMap(c.t.Context(), "persistence").Item("Persistence", "aof_rewrite_in_progress") == "0"
+	})
+}
+
 // verify runs kubectl lockstep verify, and checks its exit status and parts of what it prints. A check gives way to
 // the snapshots of new instances, so it is asked for again then.
 func (c *cluster) verify(name string, status int, want ...string) {
@@ -108,10 +118,7 @@ func TestAReplicaThatDiffersIsFoundAndRepairedUnderWrites(t *testing.T) {
 	c.verify("demo", 1, "demo-3: DIFFERENT", `db 0: "secret:key"`)
 	c.readersGoTo("demo-ro", "demo-2")
 	c.readersGoTo("demo-r", "demo-1", "demo-2")
-	c.succeeds(c.clientOf("demo-3").Do(t.Context(), "BGREWRITEAOF").Err()) // or the restart would cure it
-	c.eventually("the AOF has the wrong value", func(*v1alpha1.LockstepCluster) bool {
-		return c.clientOf("demo-3").InfoMap(t.Context(), "persistence").Item("Persistence", "aof_rewrite_in_progress") == "0"
-	})
+	c.rewriteAOF("demo-3")
 	before := c.get().Status.Consistency.Last.ID
 	c.succeeds(c.kubelet.signal("demo-3", syscall.SIGKILL))
 	c.eventually("a new check", func(o *v1alpha1.LockstepCluster) bool { return o.Status.Consistency.Last.ID != before })
@@ -146,12 +153,13 @@ func TestAWrongPrimaryIsReportedAndASwitchoverRepairsIt(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, checked(t))
 	c.ready()
+	c.write("other", "stays") // an empty data set is not set aside
 	c.write("key", "right")
 	resyncs := c.fullResyncs("demo-1")
 	c.diverge(c.clientOf("demo-1"), "DEL", "key")
 	c.verify("demo", 1, `db 0: "key"`, "Nothing is replaced", "kubectl lockstep switchover -n "+c.namespace+" demo demo-2")
 	st := c.says(consistent, v1alpha1.ReasonPrimaryDiffers, "").Status
-	if len(st.Consistency.Repairs) > 0 || st.Phase != v1alpha1.PhaseDegraded || c.fullResyncs("demo-1") != resyncs {
+	if len(st.Consistency.Repairs) > 0 || st.Phase != v1alpha1.PhaseStalled || c.fullResyncs("demo-1") != resyncs {
 		t.Errorf("the cluster is %s, with the repairs %+v", st.Phase, st.Consistency.Repairs)
 	}
 	c.readersGoTo("demo-ro", "demo-2", "demo-3")
@@ -159,6 +167,7 @@ func TestAWrongPrimaryIsReportedAndASwitchoverRepairsIt(t *testing.T) {
 	c.plugin("Done", "switchover", "demo", "demo-2")
 	c.says(consistent, v1alpha1.ReasonSameData, "")
 	c.mustHold("demo-1", "key", "right")
+	c.hasWarned("DataSetAside", "--set-aside demo-1")
 }
 
 func TestOfTwoInstancesAPersonSaysWhichIsRight(t *testing.T) {

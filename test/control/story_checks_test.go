@@ -28,9 +28,10 @@ const (
 
 // accounts follow every key that a store has acknowledged.
 type accounts struct {
-	keys     map[string]*account
-	written  int
-	reported map[types.UID]string // what each store has said of losses so far
+	keys        map[string]*account
+	differences map[string]*difference // by their keys
+	written     int
+	reported    map[types.UID]string // what each store has said of losses so far
 }
 
 type account struct {
@@ -93,6 +94,9 @@ func describe(stores []*store, clusters []v1alpha1.LockstepCluster) (text string
 		text += "\n"
 	}
 	for _, c := range clusters {
+		if checks := c.Status.Consistency; checks != nil && checks.Running != nil {
+			text += fmt.Sprintf("  cluster %s: check %s\n", c.Name, checks.Running.ID)
+		}
 		text += fmt.Sprintf("  cluster %s: %s in epoch %d, floor %d, deleted: %t\n", c.Name, c.Status.Phase, c.Status.Epoch, c.Status.SlotFloor, c.DeletionTimestamp != nil)
 	}
 	return text
@@ -117,6 +121,9 @@ func (w *world) judge(stores []*store) error {
 	}
 	lost, err := w.judgeKeys(stores, serving, servedBy)
 	if err != nil {
+		return err
+	}
+	if err := w.judgeValues(servedBy); err != nil {
 		return err
 	}
 	for key, a := range w.keys {
@@ -150,7 +157,7 @@ func (w *world) judgeStatus(s *store, unserved error) error {
 		return fmt.Errorf("%s does not serve (%w), and does not ask for a person: %s", s.GetName(), unserved, ready.Message)
 	case w.limited:
 		return nil
-	case s.phase != v1alpha1.PhaseHealthy, ready.Reason == v1alpha1.ReasonRedirecting:
+	case s.phase != v1alpha1.PhaseHealthy && !s.hasFencedInstance(), ready.Reason == v1alpha1.ReasonRedirecting:
 		return fmt.Errorf("%s stays %s, and does not ask for a person: %s", s.GetName(), s.phase, ready.Message)
 	case w.backup && !meta.IsStatusConditionTrue(s.conditions, v1alpha1.ConditionBackupCurrent):
 		return fmt.Errorf("%s is not archived: %+v", s.GetName(), meta.FindStatusCondition(s.conditions, v1alpha1.ConditionBackupCurrent))
@@ -179,7 +186,7 @@ func (w *world) judgeKeys(stores, serving []*store, servedBy map[string]*store) 
 			return nil, fmt.Errorf("%s, which %s had acknowledged, is on no volume and in no archive", key, a.name)
 		}
 	}
-	return lost, nil
+	return lost, w.judgeSuccession(serving, servedBy, archived)
 }
 
 func ownsCluster(s *store, uid types.UID) bool {

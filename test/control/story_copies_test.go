@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/internal/archive/bucket/directory"
 	"github.com/lockstep-db/lockstep/internal/archive/restore"
 	"github.com/lockstep-db/lockstep/server"
@@ -17,26 +18,53 @@ import (
 
 // A copy that cannot be read has no keys. If its server was writing it just then, the next look finds them.
 
-// keysIn loads an AOF with the server's own code. It returns hidden keys too.
-func keysIn(log *aof.Stored) map[string]bool {
-	keys := map[string]bool{}
+// valuesIn loads an AOF with the server's own code. It returns hidden keys too.
+func valuesIn(log *aof.Stored) map[string]string {
+	values := map[string]string{}
 	_ = server.VisitLog(log, func(data *keyspace.Keyspace) error {
-		collect := func(e keyspace.Entry) { keys[string(e.Key())] = true }
-		for cursor := data.DB(0).Scan(0, collect); cursor != 0; {
-			cursor = data.DB(0).Scan(cursor, collect)
-		}
+		data.DB(0).Each(func(e keyspace.Entry) bool {
+			values[string(e.Key())] = string(e.StringBytes(nil))
+			return true
+		})
 		return nil
 	})
+	return values
+}
+
+func keysOf(values map[string]string) map[string]bool {
+	keys := map[string]bool{}
+	for key := range values {
+		keys[key] = true
+	}
 	return keys
 }
 
-func (w *world) keysOn(claim *corev1.PersistentVolumeClaim) map[string]bool {
-	volume := filepath.Join(w.kubelet.Dir, "claims", claim.Name+"_"+string(claim.UID))
-	log, _ := aof.Where{FS: aof.Disk{}, Dir: filepath.Join(volume, "appendonlydir"), Name: "appendonly.aof"}.Find()
+func (w *world) dirOf(claim *corev1.PersistentVolumeClaim) string {
+	return filepath.Join(w.kubelet.Dir, "claims", claim.Name+"_"+string(claim.UID))
+}
+
+// valuesOn is the data that an instance would load from a volume.
+func (w *world) valuesOn(claim *corev1.PersistentVolumeClaim) map[string]string {
+	log, _ := aof.Where{FS: aof.Disk{}, Dir: filepath.Join(w.dirOf(claim), "appendonlydir"), Name: "appendonly.aof"}.Find()
 	if log == nil {
 		return nil
 	}
-	return keysIn(log)
+	return valuesIn(log)
+}
+
+func (w *world) keysOn(claim *corev1.PersistentVolumeClaim) map[string]bool {
+	return keysOf(w.valuesOn(claim))
+}
+
+func (w *world) volumeHasWrong(instance, key string) bool {
+	return slices.ContainsFunc(w.claims(), func(claim corev1.PersistentVolumeClaim) bool {
+		return claim.Name == desired.ClaimName(instance) && w.valuesOn(&claim)[key] == wrongValue
+	})
+}
+
+// someVolumeHasRight does not count data that was set aside: that is for the mistakes that these stories are to find.
+func (w *world) someVolumeHasRight(key string) bool {
+	return slices.ContainsFunc(w.claims(), func(claim corev1.PersistentVolumeClaim) bool { return w.valuesOn(&claim)[key] == key })
 }
 
 func (w *world) keysOnVolumes() map[string]bool {
@@ -57,7 +85,7 @@ func (w *world) keysInArchives() map[string]bool {
 		parts, _ := restore.Location{Bucket: folder, Archive: filepath.Base(archive), Log: slog.New(slog.DiscardHandler)}.Parts(w.t.Context(), restore.Target{})
 		for _, part := range parts {
 			if log, _, err := part.Fetch(w.t.Context(), w.t.TempDir()); err == nil {
-				maps.Copy(keys, keysIn(log))
+				maps.Copy(keys, keysOf(valuesIn(log)))
 			}
 		}
 	}

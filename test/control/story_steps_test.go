@@ -34,6 +34,7 @@ type step struct {
 	name   string // of a set, a cluster or an instance
 	from   string // what is adopted or restored
 	shards int32
+	limit  string // of memory
 }
 
 type verb string
@@ -63,6 +64,9 @@ func (s step) String() string {
 	if s.shards > 0 {
 		text += fmt.Sprintf(" (shards: %d)", s.shards)
 	}
+	if s.limit != "" {
+		text += " to " + s.limit
+	}
 	return text
 }
 
@@ -71,6 +75,9 @@ func (w *world) randomStep(rng *rand.Rand) step {
 	var choices []step
 	offer := func(weight int, s step) { choices = append(choices, slices.Repeat([]step{s}, weight)...) }
 	stores, shards, name := w.stores(), []int32{1, 2, 2, 2, 3}[rng.IntN(5)], clusterNames[rng.IntN(len(clusterNames))]
+	if w.instances > 2 {
+		shards = min(shards, 2) // bounds what a story costs
+	}
 	hasSet := w.store(setName) != nil
 	if !hasSet {
 		offer(6, step{verb: create, name: setName, shards: shards})
@@ -115,12 +122,14 @@ func (w *world) randomStep(rng *rand.Rand) step {
 	} else if len(stores) > 0 {
 		offer(1, step{verb: limitPods})
 	}
+	w.offerInstanceSteps(rng, stores, offer)
 	return choices[rng.IntN(len(choices))]
 }
 
 func (w *world) take(s step) {
 	target := w.store(s.name)
 	switch {
+	case w.takeInstanceStep(s):
 	case s.verb == create, s.verb == adopt, s.verb == restoreAs:
 		w.create(s)
 	case s.verb == loseCluster:
@@ -141,10 +150,8 @@ func (w *world) take(s step) {
 		w.patch(target.Object, fmt.Sprintf(`{"spec": {"shards": %d}}`, s.shards))
 	case s.verb == followAdvice:
 		w.followAdvice(target)
-	case target.set != nil:
-		w.patch(target.Object, fmt.Sprintf(`{"spec": {"template": {"hibernated": %t}}}`, s.verb == hibernate))
 	default:
-		w.patch(target.Object, fmt.Sprintf(`{"spec": {"hibernated": %t}}`, s.verb == hibernate))
+		w.patchSpec(target, fmt.Sprintf(`{"hibernated": %t}`, s.verb == hibernate))
 	}
 }
 
@@ -169,6 +176,7 @@ func (w *world) spec() v1alpha1.LockstepClusterSpec {
 }
 
 func (w *world) create(s step) {
+	w.created = append(slices.DeleteFunc(w.created, func(earlier step) bool { return earlier.name == s.name }), s)
 	spec, name := w.spec(), metav1.ObjectMeta{Namespace: w.namespace, Name: s.name}
 	if s.verb == restoreAs || (s.verb == create && w.oneManifest) {
 		archive := &v1alpha1.ArchiveSource{Source: spec.Backup.Destination, ClusterName: s.from}
@@ -198,6 +206,7 @@ func (w *world) loseVolumes(of client.MatchingLabels) {
 	var pods corev1.PodList
 	w.list(&claims, of)
 	w.list(&pods, of, client.HasLabels{v1alpha1.LabelInstance})
+	w.forgetValuesLostWith(claims.Items)
 	for _, claim := range claims.Items {
 		w.mayLoseOn(&claim)
 		w.succeeds(client.IgnoreNotFound(stage.client.Delete(w.t.Context(), &claim)))
@@ -215,6 +224,7 @@ func (w *world) switchOver(name string) {
 			continue
 		}
 		if i := slices.IndexFunc(c.Status.Members, func(m v1alpha1.Member) bool { return m.Role == v1alpha1.MemberReplica }); i >= 0 {
+			w.personChooses(c.Name)
 			w.patch(&c, fmt.Sprintf(`{"metadata": {"annotations": {%q: %q}}}`, v1alpha1.AnnotationSwitchover, c.Status.Members[i].Name))
 			return
 		}
@@ -244,10 +254,18 @@ func (w *world) followAdvice(s *store) {
 	switch {
 	case strings.Contains(stalled.Message, "quota"):
 		w.limit(false)
+	case words[0] == "kubectl" && words[1] == "lockstep" && (words[2] == "resync" || words[2] == "switchover"):
+		cluster, instance := words[5], strings.TrimRight(words[6], ".,;")
+		w.personChooses(cluster)
+		annotation := map[string]string{"resync": v1alpha1.AnnotationResync, "switchover": v1alpha1.AnnotationSwitchover}[words[2]]
+		w.kubectl("annotate", "lsc", cluster, "-n", w.namespace, "--overwrite", annotation+"="+instance)
 	case words[0] == "kubectl" && words[1] == "annotate":
 		end := slices.IndexFunc(words, func(word string) bool { return strings.Contains(word, "=") })
 		if end > 0 && !strings.Contains(words[end], "adopt-by") {
 			w.mayLoseServedBy(s)
+			for _, c := range s.clusters {
+				w.personChooses(c.Name)
+			}
 		}
 		w.kubectl(words[1 : end+1]...)
 	case words[0] == "kubectl" && words[1] == "delete":

@@ -14,6 +14,8 @@ import (
 // what earlier ones have left. After each step everything that serves gets some keys, and all keys are accounted for.
 //
 //	story_steps_test.go   what people do
+//	story_manifests_test.go  the same to single instances, and rollbacks
+//	story_values_test.go  keys with a wrong value, and what has to hold of them
 //	story_world_test.go   the namespace, with Kubernetes' garbage collector and quotas
 //	story_checks_test.go  what has to hold after each step
 //	story_copies_test.go  which keys lie on volumes and in archives
@@ -36,8 +38,8 @@ type habits struct {
 
 func randomHabits(rng *rand.Rand) habits {
 	h := habits{instances: 1, backup: rng.IntN(3) == 0, deleteClaims: rng.IntN(8) == 0}
-	if rng.IntN(4) == 0 {
-		h.instances, h.quorum = 2, rng.IntN(3) == 0
+	if rng.IntN(2) == 0 {
+		h.instances, h.quorum = 2+rng.Int32N(2), rng.IntN(3) == 0
 	}
 	h.oneManifest = h.backup && rng.IntN(3) > 0
 	return h
@@ -75,6 +77,28 @@ func TestStoriesThatOnceFailed(t *testing.T) {
 			{verb: remove, name: "big-0"},
 			{verb: create, name: setName, shards: 1},
 			{verb: followAdvice, name: setName},
+		}},
+		"a copy of a disputed primary outvotes the right data": {habits{instances: 3}, []step{
+			{verb: create, name: "demo"},
+			{verb: differ, name: "demo-1"},
+			{verb: verify, name: "demo"},
+			{verb: loseInstance, name: "demo-3"},
+			{verb: verify, name: "demo"},
+			{verb: remove, name: "demo"},
+			{verb: applyAgain, name: "demo"},
+		}},
+		"the first volume is stale beside a newer archive": {habits{instances: 2, backup: true, oneManifest: true}, []step{
+			{verb: create, name: "demo"},
+			{verb: fence, name: "demo-1"},
+			{verb: remove, name: "demo"},
+			{verb: keepOnly, name: "demo-1"},
+			{verb: applyAgain, name: "demo"},
+		}},
+		"a drain moves the primary to a replica that differs": {habits{instances: 2}, []step{
+			{verb: create, name: "demo"},
+			{verb: differ, name: "demo-2"},
+			{verb: verify, name: "demo"},
+			{verb: drain, name: "demo"},
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {

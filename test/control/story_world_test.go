@@ -25,13 +25,16 @@ type world struct {
 	*cluster // for its kubelet and operator
 	habits
 	accounts
-	limited bool // by a quota
+	limited bool     // by a quota
+	created []step   // the last one for each name
+	fenced  []string // the instance that was last left behind, if its volume may still be stale
 	owners  map[types.UID]bool
 	sweeps  int // how often the garbage collector has yet to look, since an owner has gone
 }
 
 func newWorld(t *testing.T, h habits) *world {
 	w := &world{cluster: newNamespace(t).start(), habits: h, accounts: accounts{keys: map[string]*account{}, reported: map[types.UID]string{}}}
+	w.differences = map[string]*difference{}
 	w.succeeds(os.MkdirAll(w.bucket(), 0o700))
 	return w
 }

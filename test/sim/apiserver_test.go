@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strconv"
 
+	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -35,6 +36,9 @@ func newAPIServer(w *world, instances int32) *apiServer {
 func (a *apiServer) update(next *v1alpha1.LockstepCluster) error {
 	if next.ResourceVersion != a.cluster.ResourceVersion {
 		return errConflict
+	}
+	if equality.Semantic.DeepEqual(next.Status, a.cluster.Status) {
+		return nil // Kubernetes keeps the version then
 	}
 	if next.Status.Epoch < a.cluster.Status.Epoch {
 		a.world.fail("G2: the stored epoch went from %d to %d", a.cluster.Status.Epoch, next.Status.Epoch)

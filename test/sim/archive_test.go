@@ -13,12 +13,13 @@ import (
 
 // archiver keeps an archive in memory. Where it resumes, and what a restore reads, is decided by the product.
 type archiver struct {
-	world    *world
-	down     bool // the store does not answer
-	catalog  archive.Catalog
-	bases    map[archive.Base][]int
-	segments map[string][]byte // by their keys
-	latest   []int             // the source's data at the last upload: what a restore has to give
+	world     *world
+	down      bool // the store does not answer
+	catalog   archive.Catalog
+	bases     map[archive.Base][]int
+	segments  map[string][]byte // by their keys
+	ancestors []string          // of its source, as the manifest of a base has them
+	latest    []int             // the source's data at the last upload: what a restore has to give
 }
 
 // upload archives what an instance has got since the last time.
@@ -48,7 +49,10 @@ func (a *archiver) upload() {
 			a.catalog.AddSegment(segment)
 		}
 	}
-	a.latest = slices.Clone(s.writes)
+	a.latest, a.ancestors = slices.Clone(s.writes), nil
+	for _, ancestor := range own.Ancestors {
+		a.ancestors = append(a.ancestors, ancestor.ID)
+	}
 	if _, whole := a.catalog.Current(); !whole || a.catalog.Head() != t || w.chance(5) {
 		base := archive.Base{Timeline: t, Offset: info.Offset, Time: w.now.Milliseconds()}
 		a.bases[base] = a.latest
@@ -68,19 +72,33 @@ func (a *archiver) end(now time.Time) control.End {
 	return end
 }
 
+// isAheadOf is control.FlagAheadOf.
+func (a *archiver) isAheadOf(history string, offset int64) bool {
+	if a.catalog.Head().ID == history {
+		return a.catalog.End().Offset > offset
+	}
+	return slices.ContainsFunc(a.catalog.Timelines, func(t *archive.Timeline) bool { return t.ID == history }) ||
+		slices.Contains(a.ancestors, history)
+}
+
 // restore is the init container of a pod that heals its cluster.
 func (a *archiver) restore(s *server) *control.Result {
 	r, whole := a.catalog.Current()
 	c := a.world.api.cluster
 	displaces := s.seed.ID == desired.HealingSeed(c, s.name) && c.Status.Recovery.SetsAside
+	stale := c.Status.Recovery
+	compares := stale != nil && stale.StaleHistory != ""
+	notAhead := compares && (!whole || !a.isAheadOf(stale.StaleHistory, *stale.StaleOffset))
 	switch {
 	case len(s.held()) > 0 && !displaces:
 		return &control.Result{Outcome: control.Kept}
 	case a.down:
 		return &control.Result{Outcome: control.StoreUnreachable}
-	case !whole:
+	case !whole && !compares:
 		return &control.Result{Outcome: control.NoBackup}
-	case len(s.held()) > 0 && r.End() <= *c.Status.Recovery.StaleOffset:
+	case notAhead && len(s.held()) == 0:
+		return &control.Result{Outcome: control.Empty}
+	case notAhead, !compares && len(s.held()) > 0 && r.End() <= *c.Status.Recovery.StaleOffset:
 		return &control.Result{Outcome: control.Kept}
 	}
 	base := r.LastBase()

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -27,12 +28,18 @@ type corruption struct {
 	outcomes map[string][]outcome // by the check's ID
 	voters   map[string]int       // how many instances had a say when the check was recorded
 	asked    string               // what the operator asked of a person when that last looked
+
+	questionOpen       bool // a person was asked which data is right
+	answered           bool
+	foundAt, checkedAt time.Duration                   // when the last finding, and the last check, were stored
+	earlyStatus        *v1alpha1.LockstepClusterStatus // from before any finding
 }
 
 type outcome struct {
 	of *server
 	instance.CheckOutcome
 	inARow int
+	copied bool
 }
 
 // beginCorruption has the operator check every few seconds.
@@ -52,7 +59,8 @@ func (w *world) corrupt(s *server, _ time.Duration) {
 
 func (w *world) noteOutcome(s *server, r *instance.CheckResult) {
 	w.say("%s ends the check %.6s: %s", s.name, r.ID, r.Outcome)
-	w.corruption.outcomes[r.ID] = append(w.corruption.outcomes[r.ID], outcome{s, r.Outcome, s.checker.state.Differences})
+	ended := outcome{s, r.Outcome, s.checker.state.Differences, s.disk.copied}
+	w.corruption.outcomes[r.ID] = append(w.corruption.outcomes[r.ID], ended)
 }
 
 // checkRepair fails if a server is to give up its data while there is doubt that it is the wrong one.
@@ -61,14 +69,15 @@ func (w *world) checkRepair(s *server, check string) {
 	agreed, inARow := 0, 0
 	for _, o := range w.corruption.outcomes[check] {
 		switch {
-		case o.CheckOutcome == instance.CheckReference || o.CheckOutcome == instance.CheckSame:
-			agreed++
 		case o.of == s:
 			inARow = o.inARow
+		case o.copied:
+		case o.CheckOutcome == instance.CheckReference || o.CheckOutcome == instance.CheckSame:
+			agreed++
 		}
 	}
 	if voters := w.corruption.voters[check]; agreed <= voters/2 {
-		w.fail("G11: the data of %s is replaced, although only %d of %d instances had the primary's", s.name, agreed, voters)
+		w.fail("G11: the data of %s is replaced, although only %d of %d instances vouch for the primary's", s.name, agreed, voters)
 	}
 	if inARow < 2 {
 		w.fail("G11: the data of %s is replaced, although no second check has confirmed the difference", s.name)
@@ -83,10 +92,15 @@ func (w *world) checksStored(was, next *v1alpha1.LockstepCluster) {
 	}
 	if last := checks.Last; last != nil && w.corruption.voters[last.ID] == 0 {
 		w.corruption.voters[last.ID] = max(int(next.Spec.Instances), len(next.Status.Voters))
+		w.corruption.checkedAt = w.now
 		for _, name := range last.Majority {
 			w.server(name).condemned = false
 		}
+		for _, o := range w.corruption.outcomes[last.ID] {
+			o.of.disk.copied = o.of.disk.copied && !allAgreed(last)
+		}
 	}
+	w.followQuestion(next)
 	resyncing := 0
 	for _, r := range checks.Repairs {
 		s := w.server(r.Name)
@@ -111,7 +125,13 @@ func (w *world) checksStored(was, next *v1alpha1.LockstepCluster) {
 func (w *world) excluded(s *server) {
 	w.say("%s is excluded", s.name)
 	w.occurs("check", "excluded")
-	s.condemned = true
+	if recalled := s.disk.record.Finding.Verdict == instance.VerdictExcluded; recalled {
+		return
+	}
+	if w.corruption.questionOpen {
+		w.fail("G11: %s is excluded, although nobody has answered the question which data is right", s.name)
+	}
+	s.condemned, w.corruption.foundAt = true, w.now
 	s.save() // or a restart would cure it
 	for _, victim := range []*server{s, w.clients.primary} {
 		if w.now < peaceFrom && w.chance(50) {
@@ -141,11 +161,17 @@ func (w *world) consistent() metav1.Condition {
 	return consistency.Condition(decide.ForChecks(r.Cluster, r.Obs, r.Decision.Step, r.Obs.At), r.Obs.At)
 }
 
+// stalled is the leader's condition Stalled.
+func (w *world) stalled() *metav1.Condition {
+	r := w.leader().report
+	return meta.FindStatusCondition(decide.Reported(r.Cluster, r.Obs, r.Decision, nil, r.Obs.At).Status.Conditions, v1alpha1.ConditionStalled)
+}
+
 // takeWayOut is a person who runs the command that the operator has named twice in a row. Volumes go only in peace.
 func (w *world) takeWayOut() {
 	lastWord := func(message, after string) string {
 		_, rest, _ := strings.Cut(message, after)
-		return strings.TrimRight(strings.Fields(rest + " -")[0], ".,-")
+		return strings.TrimRight(strings.Fields(rest + " -")[0], ".,;-")
 	}
 	const verb = " -n default demo "
 	var way, name string
@@ -153,7 +179,9 @@ func (w *world) takeWayOut() {
 	case step.Why == decide.WhyNoCandidate:
 		way, name = "pardon", lastWord(step.Message, v1alpha1.AnnotationSwitchover+"=")
 	case w.now < peaceFrom || step.Why != decide.WhyActing:
-	case is.Reason == v1alpha1.ReasonPrimaryDiffers:
+	case w.stalled().Reason == v1alpha1.ReasonHoldsData: // the volumes of an earlier cluster have come back in a scale-up
+		way, name = "resync", lastWord(w.stalled().Message, "the pod of ")
+	case is.Reason == v1alpha1.ReasonPrimaryDiffers, is.Reason == v1alpha1.ReasonDisputeOpen:
 		way, name = "switchover", lastWord(is.Message, "switchover"+verb)
 	case strings.Contains(is.Message, "lower spec.durability.minSyncReplicas"):
 		way, name = "lower the quorum", w.servers[0].name

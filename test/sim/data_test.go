@@ -235,10 +235,11 @@ func (in *intake) Complete(tail *link.Tail, done func(error)) {
 	in.After(in.world.upTo(20*time.Millisecond), func() {
 		if !in.gone {
 			in.snapshot = in.snapshot[:len(in.snapshot)-rdbEnd]
-			if in.aof == nil {
+			err := in.keepOldData(in.snapshot, tail)
+			if err == nil && in.aof == nil {
 				in.disk.snapshot = in.snapshot
 			}
-			done(nil)
+			done(err)
 		}
 	})
 }
@@ -250,6 +251,7 @@ const rdbEnd = 9
 func (in *intake) Replace(done func(link.Loaded, error)) {
 	in.noteResync()
 	in.checkOverwrite(in.snapshot)
+	in.checkReversible(in.snapshot, in.tail)
 	in.loading, in.writes, in.bypassed = true, nil, false
 	in.After(in.world.upTo(20*time.Millisecond), func() {
 		in.loading = false

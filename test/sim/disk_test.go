@@ -20,6 +20,7 @@ type disk struct {
 	loadTime time.Duration // how long a new process takes to read it
 
 	stalledUntil time.Duration
+	keptCopy
 }
 
 // Save implements role.Store.

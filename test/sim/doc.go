@@ -19,6 +19,8 @@
 //	disasters_test.go  pause, hibernation, fences and lost volumes: the last copy is never lost
 //	volumes_test.go    claims are rebuilt, deleted and lost
 //	corruption_test.go data goes wrong silently, and is repaired. checks_test.go: a server's part in that
+//	disputes_test.go   nobody answers the question which data is right. records_test.go: what a volume keeps of that
+//	recreation_test.go a cluster is created again over some of its volumes
 //	leaders_test.go    faults that aim at the operators' leases and lock
 //	platform_test.go   drains, lost nodes, switchovers and rolling updates
 //	restarts_test.go   a restart needs no full resync. foreign_test.go: a volume with other data keeps it

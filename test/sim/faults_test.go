@@ -100,6 +100,7 @@ func (w *world) randomFault(dice *rand.Rand) fault {
 
 func (w *world) inflict(f fault) {
 	w.say("%s", strings.TrimSpace(fmt.Sprintln(faultMark, f.kind, f.lasts, f.victim, f.other)))
+	w.occursInDispute(f.kind)
 	all := w.processes()
 	i := slices.IndexFunc(all, func(p *process) bool { return p.name == f.victim })
 	strike := serverFaults[f.kind]

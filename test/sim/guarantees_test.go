@@ -45,6 +45,7 @@ var plantedFaults = []plantedFault{
 	{"G3", "voter-first", "a voter is stored although the primary has not accepted it", inAsync, 20},
 	{"G4", "no-quorum-wait", "the primary replies before its replicas have the write", inQuorum, 1},
 	{"G4", "excluded-holder", "an election overlooks the writes that only an excluded replica has", inCorruptQuorum, 181},
+	{"G4", "unasked-first-election", "a cluster that is created again does not ask before it loses writes", recreation, 1},
 	{"G5", "early-end", "the loss is counted only until the primary became suspect", inAsync, 1},
 	{"G6", "parted-continues", "a replica with writes that the new primary lacks resyncs partially", inAsync, 7},
 	{"G7", "no-full-resync", "a replica that needs a full resync is not told to follow", inAsync, 1},
@@ -57,12 +58,19 @@ var plantedFaults = []plantedFault{
 	{"G10", "unguarded-standby", "a standby takes any full resync", scenario(mutation{disasters: true}), 1},
 	{"G10", "hasty-claim", "a rebuilt replica's claim is deleted although the other copies were lost meanwhile", inVolumes, 1},
 	{"G10", "deleted-claim-stays", "a deleted claim is believed to outlive its pod", inVolumes, 1},
+	{"G10", "archive-left-out", "a cluster that is created again compares only its volumes", recreation, 1},
 	{"G11", "first-difference", "a replica is repaired after one check", inCorruption, 1},
 	{"G11", "primary-is-right", "a replica is repaired although no majority agrees with the primary", inCorruption, 19},
 	{"G11", "excluded-elected", "elections ignore an exclusion", inCorruption, 3},
 	{"G11", "exclusion-forgotten", "an exclusion ends when the replica restarts", inCorruption, 143},
 	{"G11", "needed-replica", "a replica is repaired although the quorum needs it", inCorruptQuorum, 159},
 	{"G11", "no-repair", "an excluded replica is never told to take a full resync", inCorruption, 7},
+	{"G11", "copy-is-witness", "a copy of the primary's data counts towards its majority", inCorruption, 1},
+	{"G11", "question-lapses", "a later majority settles what a person was asked", inDispute, 1},
+	{"G11", "records-ignored", "what only the volumes know of their data is forgotten", inDispute, 1},
+	{"G11", "update-in-dispute", "a rolling update moves the primary during a dispute", inDispute, 1},
+	{"G12", "doubt-ignored", "data that a volume knows to differ is not set aside", inDispute, 1},
+	{"G12", "tail-ignored", "writes that are neither in the new data nor in a saved tail are not set aside", inAsync, 1},
 	{"S1", "doubted-served", "the source's successor serves slots that it may have handed over", inShards, 31},
 	{"S2", "heir-receives", "the target's successor goes on with a transfer that it has only a part of", inShards, 10},
 	{"S3", "early-drop", "the source deletes its keys as soon as the target has taken the slots", inShards, 1},
@@ -114,6 +122,25 @@ var faultPlantings = map[string][][2]string{
 		{`n := int(c.Status.SyncReplicas)`, `if planted("needed-replica") { return 0 }; $`},
 		{`if r := s.nextRepair(); r != nil`, `$ && !planted("no-repair")`},
 	},
+	"internal/consistency/dispute.go": {
+		{`case !s.answered() || `, `case (!s.answered() && !planted("question-lapses")) || `},
+	},
+	"internal/consistency/records.go": {
+		{`!m.copy().Copied`, `$ || planted("copy-is-witness")`},
+		{`if st == nil || st.Copy == nil`, `$ || planted("records-ignored")`},
+	},
+	"internal/copyrecord/record.go": {
+		{`&& !keptAlready`, `$ && !planted("doubt-ignored")`},
+	},
+	"controllers/decide/handover.go": {
+		{`!s.addressMayBeCached() && !s.disputed()`, `!s.addressMayBeCached() && (!s.disputed() || planted("update-in-dispute"))`},
+	},
+	"controllers/decide/recovery.go": {
+		{`return !s.followsOrigin() &&`, `$ !(planted("archive-left-out") && s.firstElection()) &&`},
+	},
+	"controllers/decide/first_primary.go": {
+		{`|| !recreated`, `$ || planted("unasked-first-election")`},
+	},
 	"controllers/decide/consistency.go": {
 		{`m.Name != b.pardoned`, `$ && !planted("excluded-elected")`},
 	},
@@ -140,6 +167,7 @@ var faultPlantings = map[string][][2]string{
 	},
 	"server/link/ancestry.go": {
 		{`u.node.Guard != nil`, `$ && !planted("unguarded-standby")`},
+		{`return !saved`, `$ && !planted("tail-ignored")`},
 	},
 	"internal/slots/move/machine.go": {
 		{`case last.Step == slots.Leaving &&`, `$ !(planted("doubted-served") && m.sending == nil) &&`},

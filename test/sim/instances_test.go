@@ -198,6 +198,8 @@ func (s *server) serve(request failover.Request, answer func(*instance.Error)) {
 		s.handOver(r, answer)
 	case instance.CutoverRequest:
 		answer(s.cutOver(r))
+	case instance.RecordRequest:
+		answer(s.changeRecord(r))
 	case instance.CheckRequest:
 		answer(s.startCheck(r))
 	case instance.UsersRequest:

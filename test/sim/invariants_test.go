@@ -66,6 +66,7 @@ func (w *world) committed(step decide.Step) {
 		return // a standby has no writes of its own
 	}
 	w.checkChoice(s, c)
+	w.checkFirstChoice(s, step)
 	w.checkNotCondemned(s)
 	if f := w.api.cluster.Status.Failover; f != nil && w.clients.accepted != 0 && w.clients.accepted == f.FromEpoch {
 		w.clients.givenUp[step.Epoch] = true

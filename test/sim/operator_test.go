@@ -164,6 +164,7 @@ func (o *operator) AwaitTurn(step decide.Step) bool {
 		w.say("%s commits %s for epoch %d at byte %d (%s, %s)", o.name, c.Name, step.Epoch, c.Offset, c.Standing, c.Proof)
 		w.occurs("proof", string(c.Proof))
 	case decide.StepHandover:
+		o.checkMove(step)
 		w.say("%s has the primary hand over to %s: %s", o.name, step.Target, step.Reason)
 	default: // the servers' logs show the others
 	}

@@ -46,7 +46,7 @@ func (o *operator) observe(c *v1alpha1.LockstepCluster) decide.Observation {
 	for i, s := range o.world.servers {
 		m := decide.Member{
 			Name: s.name, Ordinal: i + 1, Wanted: i < int(c.Spec.Instances), Voter: slices.Contains(c.Status.Voters, s.name),
-			Claim: decide.ClaimBound, Pod: s.podFacts(c),
+			Claim: decide.ClaimBound, Pod: s.podFacts(c), Volume: decide.Volume{BeganEmpty: o.world.recreated},
 		}
 		replaced := c.Status.Failover != nil && c.Status.Failover.From == s.name
 		if !m.Wanted && !m.Voter && !s.hasPod && s.name != c.Status.Primary && !replaced {
@@ -63,7 +63,9 @@ func (o *operator) observe(c *v1alpha1.LockstepCluster) decide.Observation {
 	}
 	o.aim(members)
 	obs := failover.Observe(c, members, running, o, o.Now())
-	obs.Archive = o.world.archive.end(o.Now())
+	if !desired.BeforeFirstPrimary(c) { // until then a cluster has no archiver
+		obs.Archive = o.world.archive.end(o.Now())
+	}
 	return obs
 }
 

@@ -27,7 +27,7 @@ var (
 func (m *mutation) switches() map[string]*bool {
 	return map[string]*bool{"quorum": &m.quorum, "leases": &m.leases, "leaders": &m.leaders, "always": &m.syncsWrites, "blackout": &m.losesPower,
 		"rollback": &m.rollsBack, "restore": &m.restoresStatus, "outage": &m.outage, "aof": &m.appendOnly, "disasters": &m.disasters,
-		"corruption": &m.corrupts, "volumes": &m.volumes}
+		"corruption": &m.corrupts, "dispute": &m.disputes, "volumes": &m.volumes}
 }
 
 // heading is the first line of a transcript.
@@ -125,7 +125,7 @@ func TestHistories(t *testing.T) {
 		scenario(mutation{quorum: true, losesPower: true}), scenario(mutation{disasters: true}), scenario(mutation{disasters: true, quorum: true}),
 		scenario(mutation{leaders: true}), inVolumes,
 		func(seed uint64) *world {
-			return []func(uint64) *world{foreignVolume, restart, inCorruption, inCorruptQuorum}[seed/9%4](seed)
+			return []func(uint64) *world{foreignVolume, restart, inCorruption, inCorruptQuorum, inDispute, recreation}[seed/9%6](seed)
 		},
 	}
 	var mu sync.Mutex

@@ -39,7 +39,8 @@ type memory struct {
 	aof     *servertest.ModelLog // nil: there is none
 	sockets map[*socket]struct{}
 	data
-	checker checker
+	checker       checker
+	setAsideError string
 
 	connected   [3]*connection // nil: the client connects when it next has something to say
 	decided     servertest.Decisions
@@ -291,6 +292,7 @@ func (s *server) status() *instance.Status {
 	s.describeOrigin(st)
 	s.slots.describe(st)
 	s.describeChecks(st)
+	s.describeCopy(st)
 	st.Window.WriteBytesPerSecond = &rate
 	if s.starting() {
 		st.Writes, st.Loading = instance.WritesLoading, &instance.Progress{DoneBytes: (s.world.now - s.loadingSince).Milliseconds()}

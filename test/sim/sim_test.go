@@ -54,6 +54,8 @@ type mutation struct {
 	volumes bool
 	// Nor is this: data goes wrong silently, and the servers take part in consistency checks.
 	corrupts bool
+	// Nor is this: the primary's data is wrong from the start, and users act while the operator waits for their answer.
+	disputes bool
 	// unguarded: a standby takes any full resync.
 	unguarded bool
 	// appendOnly gives the servers an AOF for sure. Otherwise most seeds do.
@@ -141,6 +143,10 @@ func run(seed uint64, m mutation) *world {
 	}
 	if m.restoresStatus {
 		w.after(w.upTo(10*time.Second), w.backUpStatus)
+		w.regularly(3*time.Second, w.chooseData)
+	}
+	if m.disputes {
+		w.beginDispute()
 		w.regularly(3*time.Second, w.chooseData)
 	}
 	w.every(700*time.Millisecond, w.nextFaults)

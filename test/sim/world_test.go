@@ -48,6 +48,7 @@ type world struct {
 	undecided bool // it ended with contradicting data, and a question to a human
 	mutation  mutation
 	restored  bool // the status has gone back to a backup
+	recreated bool // the cluster was deleted and created again over its volumes
 }
 
 type event struct {
