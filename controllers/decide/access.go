@@ -7,7 +7,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 )
@@ -42,62 +41,42 @@ func Access(c *v1alpha1.LockstepCluster, obs Observation, kept v1alpha1.AccessMo
 		present = v1alpha1.AccessOpen
 	}
 	asked := c.Spec.Access
-	if asked == "" || asked == v1alpha1.AccessClosed && present == v1alpha1.AccessOpen && len(newSituation(c, obs, now).withoutUsers()) > 0 {
+	if asked == "" || (asked == v1alpha1.AccessClosed && present == v1alpha1.AccessOpen && len(newFacts(c, obs, now).withoutUsers()) > 0) {
 		return present
 	}
 	return asked
 }
 
-// withoutUsers returns the instances whose servers did not know users when they were last heard. They serve
-// everybody, and cannot log in at a primary that does not.
-func (s situation) withoutUsers() []string {
-	var old []string
-	for _, m := range s.obs.Members {
-		if st := m.View.Status; st != nil && st.Users == nil {
-			old = append(old, m.Name)
-		}
-	}
-	return old
-}
-
-func (s situation) accessClosed() metav1.Condition {
+func (rp report) accessClosed() metav1.Condition {
 	const kind = v1alpha1.ConditionAccessClosed
-	secret := desired.AppSecretName(s.cluster.Name)
-	old := strings.Join(s.withoutUsers(), ", ")
+	secret := desired.AppSecretName(rp.cluster.Name)
+	old := strings.Join(rp.facts.withoutUsers(), ", ")
 	switch {
-	case s.status.Access == "":
+	case rp.status.Access == "":
 		c := condition(kind, false, v1alpha1.ReasonAccessUnknown, "the operator has not decided yet whether clients need a password")
 		c.Status = metav1.ConditionUnknown
 		return c
-	case s.status.Access == v1alpha1.AccessOpen && s.cluster.Spec.Access == v1alpha1.AccessClosed, s.status.Access == v1alpha1.AccessClosed && old != "":
+	case rp.status.Access == v1alpha1.AccessOpen && rp.cluster.Spec.Access == v1alpha1.AccessClosed,
+		rp.status.Access == v1alpha1.AccessClosed && old != "":
 		return condition(kind, false, v1alpha1.ReasonInstancesTooOld, "%s: this version of the server has no passwords, and serves everybody; set spec.image to a newer version, or remove the field", old)
-	case s.status.Access == v1alpha1.AccessOpen && s.cluster.Spec.Access == v1alpha1.AccessOpen:
+	case rp.status.Access == v1alpha1.AccessOpen && rp.cluster.Spec.Access == v1alpha1.AccessOpen:
 		return condition(kind, false, v1alpha1.ReasonOpen, "spec.access is Open: everybody who reaches port %d may read and write everything", desired.ClientPort)
-	case s.status.Access == v1alpha1.AccessOpen:
+	case rp.status.Access == v1alpha1.AccessOpen:
 		return condition(kind, false, v1alpha1.ReasonNeverClosed,
 			"this cluster was created before Lockstep had passwords, and everybody who reaches port %d may read and write everything: give your applications the credentials in Secret %s, which work already, then set spec.access to Closed", desired.ClientPort, secret)
 	}
 	return condition(kind, true, v1alpha1.ReasonPasswordRequired, "clients need a password; Secret %s has the one for applications", secret)
 }
 
-// usersOf is what an instance knows of the users; nil when it is not in touch, or of a version
-// without them.
-func (s situation) usersOf(m Member) *instance.UsersState {
-	if !m.View.Heard(s.now, s.silence) {
-		return nil
-	}
-	return m.View.Status.Users
-}
-
 // usersReported returns the mistakes that instances find in the users' rules, and the instances
 // that do not know the present users.
-func (s situation) usersReported() (mistakes, behind []string) {
-	for _, m := range s.obs.Members {
-		known := s.usersOf(m)
+func (rp report) usersReported() (mistakes, behind []string) {
+	for _, m := range rp.obs.Members {
+		known := rp.facts.usersOf(m)
 		if known == nil {
 			continue
 		}
-		if known.Version != s.obs.Users.Version {
+		if known.Version != rp.obs.Users.Version {
 			behind = append(behind, m.Name)
 		}
 		for _, one := range known.Mistakes {
@@ -110,23 +89,23 @@ func (s situation) usersReported() (mistakes, behind []string) {
 }
 
 // awaitedPassword says which password the cluster waits for; empty when there is none.
-func (s situation) awaitedPassword() string {
-	if !s.obs.Users.Missing {
+func (rp report) awaitedPassword() string {
+	if !rp.obs.Users.Missing {
 		return ""
 	}
-	return strings.Join(s.obs.Users.Wrong, "; ")
+	return strings.Join(rp.obs.Users.Wrong, "; ")
 }
 
-func (s situation) usersReady() metav1.Condition {
+func (rp report) usersReady() metav1.Condition {
 	const kind = v1alpha1.ConditionUsersReady
-	mistakes, behind := s.usersReported()
+	mistakes, behind := rp.usersReported()
 	switch {
-	case s.obs.Users.Version == "":
+	case rp.obs.Users.Version == "":
 		c := condition(kind, false, v1alpha1.ReasonUsersPending, "the operator has not read the passwords yet")
 		c.Status = metav1.ConditionUnknown
 		return c
-	case len(s.obs.Users.Wrong) > 0:
-		return condition(kind, false, v1alpha1.ReasonPasswordMissing, "%s", strings.Join(s.obs.Users.Wrong, "; "))
+	case len(rp.obs.Users.Wrong) > 0:
+		return condition(kind, false, v1alpha1.ReasonPasswordMissing, "%s", strings.Join(rp.obs.Users.Wrong, "; "))
 	case len(mistakes) > 0:
 		return condition(kind, false, v1alpha1.ReasonUserWrong, "%s; correct spec.users. Until then, running instances keep the user's previous rules, and the user cannot log in at an instance that has none, such as a new pod", strings.Join(mistakes, "; "))
 	case len(behind) > 0:

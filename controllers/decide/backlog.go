@@ -8,6 +8,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/sized"
 )
 
 // The backlog grows on the volume, or in memory where there is none. It shrinks only when the data needs the space:
@@ -18,20 +19,20 @@ const largestUnlimitedBacklog = 256 << 20
 
 // Backlog is what to store as status.backlog.
 func Backlog(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) v1alpha1.GrownBacklog {
-	s := newSituation(c, obs, now)
+	uk := newUpkeep(c, obs, now)
 	was, spec := c.Status.Backlog, c.Spec.Replication.Backlog
-	if !s.acting() || !s.primary.Pod.Live || s.primary.View.Status.Window.WriteBytesPerSecond == nil || s.life.Paused {
+	if !uk.facts.primaryActs() || !uk.primary.Pod.Live || uk.primary.View.Status.Window.WriteBytesPerSecond == nil || uk.life.Paused {
 		return was
 	}
 	// Twice what the rate asks for, because the operator looks again only when that has doubled.
-	need := int64(2 * *s.primary.View.Status.Window.WriteBytesPerSecond * spec.MinWindow.Seconds())
-	_, inMemory, _ := desired.MemoryShares(c, s.primary.Pod.MemoryLimit)
+	need := int64(2 * *uk.primary.View.Status.Window.WriteBytesPerSecond * spec.MinWindow.Seconds())
+	_, inMemory, _ := desired.MemoryShares(c, uk.primary.Pod.MemoryLimit)
 	_, ownMaxmemory := c.Spec.Config["maxmemory"] // which would not make way
 	switch {
 	case !c.Spec.Storage.Ephemeral && spec.Disk.IsZero():
-		return v1alpha1.GrownBacklog{DiskBytes: grown(was.DiskBytes, need, inMemory, s.diskRoom())}
+		return v1alpha1.GrownBacklog{DiskBytes: grown(was.DiskBytes, need, inMemory, uk.diskRoom())}
 	case c.Spec.Storage.Ephemeral && spec.Memory.IsZero() && !ownMaxmemory:
-		return v1alpha1.GrownBacklog{MemoryBytes: grown(was.MemoryBytes, need, inMemory, s.memoryRoom())}
+		return v1alpha1.GrownBacklog{MemoryBytes: grown(was.MemoryBytes, need, inMemory, uk.memoryRoom())}
 	}
 	return v1alpha1.GrownBacklog{}
 }
@@ -54,13 +55,13 @@ func grown(was, need, anyway, room int64) int64 {
 
 // diskRoom is the most that the backlog may take of every volume: two thirds of what the data leaves, which needs
 // three times its size.
-func (s situation) diskRoom() int64 {
-	v := s.primary.View.Status.Volume
+func (uk upkeep) diskRoom() int64 {
+	v := uk.primary.View.Status.Volume
 	if v == nil {
-		return s.status.Backlog.DiskBytes
+		return uk.status.Backlog.DiskBytes
 	}
 	size := v.SizeBytes
-	for _, m := range s.obs.Members {
+	for _, m := range uk.obs.Members {
 		if m.Wanted && m.Volume.Bytes > 0 {
 			size = min(size, m.Volume.Bytes) // a local volume reports its node's whole disk
 		}
@@ -70,9 +71,9 @@ func (s situation) diskRoom() int64 {
 
 // memoryRoom is the same for memory. maxmemory shrinks by what the backlog borrows, so that is a third of what the
 // data leaves at most: the rest gives the operator time to return it.
-func (s situation) memoryRoom() int64 {
-	data, backlog, largest := desired.MemoryShares(s.cluster, s.primary.Pod.MemoryLimit)
-	used := s.primary.View.Status.Memory
+func (uk upkeep) memoryRoom() int64 {
+	data, backlog, largest := desired.MemoryShares(uk.cluster, uk.primary.Pod.MemoryLimit)
+	used := uk.primary.View.Status.Memory
 	switch {
 	case data == 0:
 		return largestUnlimitedBacklog
@@ -82,11 +83,54 @@ func (s situation) memoryRoom() int64 {
 	return min(largest, backlog+(data-data/8-used.UsedBytes)/3)
 }
 
+// backlogVerdict says whether a replica that is away for spec.replication.backlog.minWindow can resync partially.
+type backlogVerdict int
+
+const (
+	backlogSuffices backlogVerdict = iota
+	backlogExceedsMemory
+	backlogUnmeasured
+	backlogNearlyUsedUp // by a replica's lag
+	backlogTooShort
+)
+
+func (uk upkeep) judgeBacklog() backlogVerdict {
+	spec := &uk.cluster.Spec.Replication.Backlog
+	length, unlimited, known := lasts(uk.primary.View.Status, uk.backlogBytes())
+	switch {
+	case spec.Memory.Value() > sized.InForce(uk.cluster).Spec.BacklogRoom():
+		return backlogExceedsMemory
+	case !known || !uk.facts.primaryActs():
+		return backlogUnmeasured
+	case unlimited:
+		return backlogSuffices
+	case length < spec.MinWindow.Duration:
+		return backlogTooShort
+	}
+	if name, _ := uk.nearBacklogEnd(uk.backlogBytes()); name != "" {
+		return backlogNearlyUsedUp
+	}
+	return backlogSuffices
+}
+
+// backlogBytes is the capacity of the primary's backlog; 0 when that is not known.
+func (uk upkeep) backlogBytes() int64 {
+	st := uk.primary.View.Status
+	switch {
+	case st == nil:
+		return 0
+	case st.Window.Disk != nil: // the next snapshot removes what exceeds its capacity
+		return max(st.Window.CapacityBytes, st.Window.Disk.CapacityBytes)
+	}
+	return st.Window.CapacityBytes
+}
+
 // nearBacklogEnd is a replica that has used up three quarters of a backlog of so many bytes, but not all of it, and
 // its lag. For one that is out of touch, its last word counts.
-func (s situation) nearBacklogEnd(bytes int64) (name string, lag int64) {
-	for _, m := range s.obs.Members {
-		if lag := s.lagOf(m); m.Wanted && lag != nil && *lag > bytes-bytes/4 && !needsFullCopy(m.View.Status, s.primary.View.Status) {
+func (uk upkeep) nearBacklogEnd(bytes int64) (name string, lag int64) {
+	for _, m := range uk.obs.Members {
+		if lag := uk.facts.lagOf(m); m.Wanted && lag != nil && *lag > bytes-bytes/4 &&
+			!needsFullCopy(m.View.Status, uk.primary.View.Status) {
 			return m.Name, *lag
 		}
 	}

@@ -16,10 +16,10 @@ func differ(a, z string) bool { return a != "" && z != "" && a != z }
 
 // ownUID is the UID on the volumes that hold the cluster's data; empty when none is known. It is not that of the
 // resource after a tool has restored that with its status.
-func (s situation) ownUID() string {
-	old, stored := s.old(), lineageOf(s.status)
+func (fs facts) ownUID() string {
+	old, stored := fs.oldPrimary(), lineageOf(fs.status)
 	var within, beyond string
-	for _, m := range s.obs.Members {
+	for _, m := range fs.obs.Members {
 		switch st := m.View.Status; {
 		case st == nil || st.ClusterUID == "":
 		case st.BootID == old.BootID:
@@ -37,16 +37,16 @@ func (s situation) ownUID() string {
 // provenUID is the cluster's UID by a witness that no copy from another cluster can be: the process of the last primary,
 // or a voter that has the resource's UID. It is empty when there is none. Without that process, ownUID goes by
 // histories, and the snapshot from which the cluster was made has the right one.
-func (s situation) provenUID() string {
-	old := s.old()
-	m, _ := s.obs.Member(old.Name)
+func (fs facts) provenUID() string {
+	old := fs.oldPrimary()
+	m, _ := fs.obs.Member(old.Name)
 	for _, st := range []*instance.Status{m.View.Status, m.View.LastBoot} {
 		if st != nil && st.BootID == old.BootID {
 			return st.ClusterUID
 		}
 	}
-	for _, m := range s.obs.Members {
-		if st := m.View.Status; m.Voter && st != nil && st.ClusterUID == string(s.cluster.UID) {
+	for _, m := range fs.obs.Members {
+		if st := m.View.Status; m.Voter && st != nil && st.ClusterUID == string(fs.cluster.UID) {
 			return st.ClusterUID
 		}
 	}
@@ -54,13 +54,13 @@ func (s situation) provenUID() string {
 }
 
 // ofAnotherCluster reports whether an instance has the volume of another cluster, or of an earlier one of this name.
-func (s situation) ofAnotherCluster(st *instance.Status) bool {
-	return differ(st.ClusterUID, s.ownUID())
+func (fs facts) ofAnotherCluster(st *instance.Status) bool {
+	return differ(st.ClusterUID, fs.ownUID())
 }
 
 // PromotionUID is the UID for the committed primary: the one that its data has, or else the resource's.
 func PromotionUID(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) string {
-	return cmp.Or(newSituation(c, obs, now).ownUID(), string(c.UID))
+	return cmp.Or(newFacts(c, obs, now).ownUID(), string(c.UID))
 }
 
 // FenceUID is the UID for a fence. The first election gives the resource's to every volume, because it has compared
@@ -74,6 +74,6 @@ func FenceUID(c *v1alpha1.LockstepCluster) string {
 
 // awaitsUID reports whether the first election has yet to make an instance's volume its own. Another request than the
 // fence may have brought the epoch there.
-func (s situation) awaitsUID(m Member) bool {
-	return m.View.Status != nil && differ(m.View.Status.ClusterUID, FenceUID(s.cluster))
+func (fs facts) awaitsUID(m Member) bool {
+	return m.View.Status != nil && differ(m.View.Status.ClusterUID, FenceUID(fs.cluster))
 }

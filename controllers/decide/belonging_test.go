@@ -40,7 +40,7 @@ func TestOnlyAVolumeThatIsKnownToBeAnotherClustersIsKeptFromAFullCopy(t *testing
 			st.History.ReplicationID, st.Keys = tt.history, &tt.keys
 			d := Decide(c, obs, testNow)
 			told := slices.ContainsFunc(d.Follow, func(o FollowOrder) bool { return o.Name == "demo-3" && o.Request.ClusterUID == tt.ours })
-			if named := newSituation(c, obs, testNow).unwiped(); told != tt.follows || (len(named) == 0) != tt.follows {
+			if named := newReport(c, obs, testNow).outsideDataInWords(); told != tt.follows || (len(named) == 0) != tt.follows {
 				t.Errorf("orders %+v and problems %q, want it to follow: %v", d.Follow, named, tt.follows)
 			}
 		})

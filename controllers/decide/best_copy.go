@@ -1,14 +1,10 @@
 package decide
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/internal/human"
-	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
 // In every election the archive is one more copy of the data, beside the volumes. This file compares them; recovery.go
@@ -29,30 +25,30 @@ const (
 )
 
 // bestCopy compares an election's choice with the archive.
-func (s situation) bestCopy(choice *Choice) copyVerdict {
-	m, _ := s.obs.Member(choice.Name)
+func (ds dataSource) bestCopy(choice *Choice) copyVerdict {
+	m, _ := ds.obs.Member(choice.Name)
 	switch {
-	case !s.heals():
+	case !ds.healsFromArchive():
 		return useVolume
-	case s.losesAll(choice):
+	case ds.losesAll(choice):
 		return useArchive
-	case s.keepsQuorum() && !s.lossAccepted(s.old()):
+	case ds.facts.keepsQuorum() && !ds.facts.lossAccepted(ds.facts.oldPrimary()):
 		return useVolume // mayLose has shown that it has every acknowledged write
-	case !s.holdsOwnData(m):
+	case !ds.holdsOwnData(m):
 		return useVolume // a person has put that data there
-	case s.foundStale(m):
+	case ds.foundStale(m):
 		return useArchive
-	case !s.primaryVolumeIsLost():
+	case !ds.primaryVolumeIsLost():
 		// That volume should have everything. Only an instance that was restarted or disconnected loses against the archive.
-		if !s.followedToTheEnd(m) && s.archiveLead(m) > 0 {
+		if !ds.followedToTheEnd(m) && ds.archiveLead(m) > 0 {
 			return useArchive
 		}
 		return useVolume
-	case s.archiveLead(m) > 0:
+	case ds.archiveLead(m) > 0:
 		return useArchive
-	case s.followedToTheEnd(m), s.archiveEndIsFinal():
+	case ds.followedToTheEnd(m), ds.archiveEndIsFinal():
 		return useVolume
-	case !s.firstElection() && s.now.Sub(later(s.status.Failover.StartedAt.Time, m.View.BootHeardAt)) < archiverGrace:
+	case !ds.facts.firstElection() && ds.now.Sub(later(ds.status.Failover.StartedAt.Time, m.View.BootHeardAt)) < archiverGrace:
 		return awaitArchiver
 	}
 	return useArchive // only a restore can tell now
@@ -60,17 +56,17 @@ func (s situation) bestCopy(choice *Choice) copyVerdict {
 
 // foundStale reports whether the restore that is under way was begun because of data like this instance's. The next
 // operator may not know the reasons.
-func (s situation) foundStale(m Member) bool {
-	return restoring(s.status) && s.status.Recovery.StaleOffset != nil && s.heldOffset(m) <= *s.status.Recovery.StaleOffset
+func (ds dataSource) foundStale(m Member) bool {
+	return restoring(ds.status) && ds.status.Recovery.StaleOffset != nil && ds.heldOffset(m) <= *ds.status.Recovery.StaleOffset
 }
 
 // sharedOffset is how many bytes of the lost primary's stream a copy has that ends at this position. known is false
 // for a history that the cluster does not descend from.
-func (s situation) sharedOffset(id string, offset int64) (shared int64, known bool) {
-	if id == s.lineage.ID {
+func (ds dataSource) sharedOffset(id string, offset int64) (shared int64, known bool) {
+	if id == ds.lineage.ID {
 		return offset, id != ""
 	}
-	forks := append(slices.Clone(s.status.Ancestors), v1alpha1.Ancestor{ID: s.lineage.Previous, Through: s.lineage.PreviousThrough})
+	forks := append(slices.Clone(ds.status.Ancestors), v1alpha1.Ancestor{ID: ds.lineage.Previous, Through: ds.lineage.PreviousThrough})
 	for _, fork := range slices.Backward(forks) {
 		if fork.ID == "" {
 			continue
@@ -84,52 +80,52 @@ func (s situation) sharedOffset(id string, offset int64) (shared int64, known bo
 }
 
 // heldOffset is the sharedOffset of an instance's data; 0 when that is not known. Without a lost primary, all of it counts.
-func (s situation) heldOffset(m Member) int64 {
+func (ds dataSource) heldOffset(m Member) int64 {
 	st := m.View.Status
 	if st == nil || st.Offset == nil {
 		return 0
 	}
-	if s.firstElection() || s.lineage.standingOf(st.InstanceID, st.History, *st.Offset).Eligible() {
+	if ds.facts.firstElection() || ds.lineage.standingOf(st.InstanceID, st.History, *st.Offset).Eligible() {
 		return *st.Offset
 	}
-	shared, _ := s.sharedOffset(st.History.ReplicationID, *st.Offset)
+	shared, _ := ds.sharedOffset(st.History.ReplicationID, *st.Offset)
 	return shared
 }
 
 // holdsOwnData reports whether an instance's data has come from this cluster or its predecessor, however long ago.
-func (s situation) holdsOwnData(m Member) bool {
+func (ds dataSource) holdsOwnData(m Member) bool {
 	st := m.View.Status
 	if st == nil || st.Offset == nil {
 		return false
 	}
-	if s.firstElection() {
-		return s.leftByEarlierCluster(m) && st.Copy != nil // the restore of an older image cannot compare
+	if ds.facts.firstElection() {
+		return ds.leftByEarlierCluster(m) && st.Copy != nil // the restore of an older image cannot compare
 	}
-	_, known := s.sharedOffset(st.History.ReplicationID, *st.Offset)
-	return known || s.heldOffset(m) > 0 || (st.ClusterUID != "" && st.ClusterUID == string(s.cluster.UID))
+	_, known := ds.sharedOffset(st.History.ReplicationID, *st.Offset)
+	return known || ds.heldOffset(m) > 0 || (st.ClusterUID != "" && st.ClusterUID == string(ds.cluster.UID))
 }
 
 // archiveLead is how many bytes of the lost primary's stream the archive is known to have beyond an instance.
-func (s situation) archiveLead(m Member) int64 {
-	end := s.obs.Archive.Position
-	archived, _ := s.sharedOffset(end.ID, end.Offset)
-	return max(0, archived-s.heldOffset(m))
+func (ds dataSource) archiveLead(m Member) int64 {
+	end := ds.obs.Archive.Position
+	archived, _ := ds.sharedOffset(end.ID, end.Offset)
+	return max(0, archived-ds.heldOffset(m))
 }
 
 // archiveEndIsFinal reports whether the archiver has reported since the primary was lost, with nothing left to upload.
-func (s situation) archiveEndIsFinal() bool {
-	end := s.obs.Archive
-	return !end.Pending && end.AskedAt.After(s.status.Failover.StartedAt.Time)
+func (ds dataSource) archiveEndIsFinal() bool {
+	end := ds.obs.Archive
+	return !end.Pending && end.AskedAt.After(ds.status.Failover.StartedAt.Time)
 }
 
 // primaryVolumeIsLost reports whether the old primary's volume is known to be gone, empty, or rolled back.
-func (s situation) primaryVolumeIsLost() bool {
-	m, _ := s.obs.Member(s.old().Name)
-	if s.firstElection() || knownEmpty(m) || m.Claim == ClaimLost {
+func (ds dataSource) primaryVolumeIsLost() bool {
+	m, _ := ds.obs.Member(ds.facts.oldPrimary().Name)
+	if ds.facts.firstElection() || knownEmpty(m) || m.Claim == ClaimLost {
 		return true
 	}
 	st := m.View.Status
-	return st != nil && (st.InstanceID != s.old().InstanceID || holdsNothing(m) || m.View.rolledBack(s.lineage))
+	return st != nil && (st.InstanceID != ds.facts.oldPrimary().InstanceID || holdsNothing(m) || m.View.rolledBack(ds.lineage))
 }
 
 // holdsNothing reports whether an instance has said that it is empty.
@@ -139,86 +135,31 @@ func holdsNothing(m Member) bool {
 }
 
 // followedToTheEnd reports whether a replica received the primary's stream until about when the primary was lost.
-func (s situation) followedToTheEnd(m Member) bool {
+func (ds dataSource) followedToTheEnd(m Member) bool {
 	age := m.View.Status.LastAckAgeMillis
 	if restarted(m) || age == nil {
 		return false
 	}
 	lastAck := m.View.HeardAt.Add(-time.Duration(*age) * time.Millisecond)
-	return s.status.Failover.StartedAt.Sub(lastAck) <= s.leaseBound()+s.silence
+	return ds.status.Failover.StartedAt.Sub(lastAck) <= ds.facts.leaseBound()+ds.silence
 }
 
 // withoutSuperseded leaves those out of an election that a finished restore has made needless: instances with less
 // data or wrong data, and those that a person has given up on. Their standings alone would not always lose against the restored one,
 // which may end in an earlier history.
-func (s situation) withoutSuperseded(members []Member) []Member {
-	i := slices.IndexFunc(members, func(m Member) bool { return s.restores(m) && s.hasRestored(m) && s.restoreIsLoaded(m) })
+func (ds dataSource) withoutSuperseded(members []Member) []Member {
+	i := slices.IndexFunc(members, func(m Member) bool { return ds.isRestoreTarget(m) && ds.hasRestored(m) && ds.restoreIsLoaded(m) })
 	if i < 0 {
 		return members
 	}
 	restored := members[i]
 	return slices.DeleteFunc(slices.Clone(members), func(m Member) bool {
-		if !m.View.Heard(s.now, s.silence) {
-			return s.lossAccepted(s.old())
+		if !m.View.Heard(ds.now, ds.silence) {
+			return ds.facts.lossAccepted(ds.facts.oldPrimary())
 		}
-		if s.excluded(m) && m.Name != restored.Name && m.Name != s.pardoned() {
+		if ds.facts.excluded(m) && m.Name != restored.Name && m.Name != ds.facts.pardoned() {
 			return true
 		}
-		return s.up(m) && s.holdsOwnData(m) && s.heldOffset(m) < s.heldOffset(restored)
+		return ds.facts.isUp(m) && ds.holdsOwnData(m) && ds.heldOffset(m) < ds.heldOffset(restored)
 	})
-}
-
-// otherCopies names the copies that could avoid or lessen a loss, as sentences for a message that offers to accept it.
-func (s situation) otherCopies() string {
-	var volumes []string
-	for _, m := range s.obs.Members {
-		if m.Voter && !s.up(m) && !knownEmpty(m) && m.Claim != ClaimLost {
-			volumes = append(volumes, m.Name)
-		}
-	}
-	var text string
-	if len(volumes) > 0 {
-		text = fmt.Sprintf(" These instances are down or unreachable, and their volumes may have the writes: %s.", strings.Join(volumes, ", "))
-	}
-	if s.cluster.Spec.Backup == nil || s.followsOrigin() {
-		return text
-	}
-	if asOf := s.archivedUntil(); asOf != "" {
-		return text + " The backup has the writes before " + asOf + "."
-	}
-	return text + " How far the backup reaches is not known."
-}
-
-// archivedUntil is the time before which the archive has every write; empty when that is not known. It stands still
-// while there is no primary, so a condition's message may have it.
-func (s situation) archivedUntil() string {
-	asOf := s.obs.Archive.AsOf
-	if b := s.status.Backup; b != nil && b.CurrentAsOf != nil {
-		asOf = later(asOf, b.CurrentAsOf.Time)
-	}
-	if asOf.IsZero() {
-		return ""
-	}
-	return asOf.UTC().Format(time.RFC3339)
-}
-
-// acceptLossCommand is the command with which a person lets this election go on.
-func (s situation) acceptLossCommand() string {
-	return s.annotateCommand(v1alpha1.AnnotationAcceptLoss)
-}
-
-func (s situation) annotateCommand(annotation string) string {
-	return fmt.Sprintf("kubectl annotate lsc %s -n %s --overwrite %s=%d", s.cluster.Name, s.cluster.Namespace, annotation, s.old().Epoch)
-}
-
-// archiveAhead reports that an instance leads although the archive has more.
-func (s situation) archiveAhead(m Member) string {
-	return fmt.Sprintf("%s is the new primary, and the backup has %s of writes that it lacks, up to %s. "+
-		"To see which keys they would bring back: kubectl lockstep restore-keys %s -n %s --history %.12s --match '*' --dry-run",
-		m.Name, human.Bytes(s.archiveLead(m)), s.archivedUntil(), s.cluster.Name, s.cluster.Namespace, s.obs.Archive.Position.ID)
-}
-
-// displacedWarning says where the data is that a restore has replaced.
-func displacedWarning(instance string, staleOffset int64) string {
-	return fmt.Sprintf("the older data of %s is kept on its volume in the directory %s, until you delete it", instance, control.DisplacedDir(staleOffset))
 }

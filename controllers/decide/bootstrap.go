@@ -2,9 +2,7 @@ package decide
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -28,7 +26,10 @@ const (
 type Bootstrap struct {
 	Outcome BootstrapOutcome
 	Name    string // the one to promote; of Empty and Data
-	Message string // of Waiting and Diverged: which instances, and what to do
+	// Deprecated: Message is empty. Step.Message says why a bootstrap waits.
+	Message string
+
+	reason waitReason // of Waiting and Diverged
 }
 
 // bootstrap looks for an instance whose data contains that of all others. First it
@@ -36,44 +37,44 @@ type Bootstrap struct {
 // instance could become the primary over one with data, and wipe it.
 func bootstrap(members []Member, epoch uint64, fenced bool, silence time.Duration, now time.Time) Bootstrap {
 	var heard []Member
-	var waiting []string
+	var absent []absentInstance
 	for _, m := range members {
-		switch why := unreadyForBootstrap(m, epoch, fenced, silence, now); {
-		case why == "":
+		switch why := absenceOf(m, epoch, fenced, silence, now); {
+		case why == present:
 			heard = append(heard, m)
-		case !knownEmpty(m) && !m.Wanted:
-			waiting = append(waiting, fmt.Sprintf("%s %s (its volume is left over from an earlier cluster: if you do not need that data, delete the volume claim and the pod of %s)", m.Name, why, m.Name))
 		case !knownEmpty(m):
-			waiting = append(waiting, m.Name+" "+why)
+			absent = append(absent, absentInstance{name: m.Name, why: why, leftOver: !m.Wanted})
 		}
 	}
-	if len(waiting) > 0 {
-		return Bootstrap{Outcome: BootstrapWaiting, Message: "the first primary is elected once every instance that may hold data has answered: " + strings.Join(waiting, ", ")}
+	if len(absent) > 0 {
+		return Bootstrap{Outcome: BootstrapWaiting, reason: waitAbsent{absent}}
 	}
 	if len(heard) == 0 {
-		return Bootstrap{Outcome: BootstrapWaiting, Message: "no instance is running yet"}
+		return Bootstrap{Outcome: BootstrapWaiting, reason: waitNoInstanceRuns{}}
 	}
 	return mostComplete(heard)
 }
 
-// beginsWithCopy reports whether the cluster is new, and its first instance begins with the data that
-// spec.bootstrap names.
-func (s situation) beginsWithCopy() bool {
-	return slices.ContainsFunc(s.obs.Members, func(m Member) bool { return desired.BeginsWithCopy(s.cluster, m.Name) })
+// wait is the step for the outcomes Waiting and Diverged.
+func (b Bootstrap) wait() Step {
+	if diverged, ok := b.reason.(waitDiverged); ok {
+		return Step{Kind: StepWait, Why: WhyDiverged, Names: []string{diverged.one, diverged.other}, reason: diverged}
+	}
+	return Step{Kind: StepWait, Why: WhyBootstrap, reason: b.reason}
 }
 
-// copyWouldBeLost refuses to begin with an older volume instead of the copy. The volume may have the same history as
-// the copy, and more of it: just what a recovery was to leave out.
-func (s situation) copyWouldBeLost(name string) Step {
-	return Step{Kind: StepWait, Why: WhyHoldsData, Message: fmt.Sprintf(
-		"the volume of %s holds data beyond what spec.bootstrap restores: to discard that data, delete the volume claim and the pod of %s; to keep it, create the cluster again without spec.bootstrap",
-		name, name)}
+// beginsWithCopy reports whether the cluster is new, and its first instance begins with the data that
+// spec.bootstrap names.
+func (ds dataSource) beginsWithCopy() bool {
+	return slices.ContainsFunc(ds.obs.Members, func(m Member) bool { return desired.BeginsWithCopy(ds.cluster, m.Name) })
 }
 
 // backupWouldBeLost says why not to begin, if volumes of an earlier cluster hold what was written after a backup on
 // another volume. They contain the backup, so one of them would lead, and bring back what the restore was to undo.
-func (s situation) backupWouldBeLost() string {
-	heard := slices.DeleteFunc(slices.Clone(s.obs.Members), func(m Member) bool { return unreadyForBootstrap(m, 0, false, s.silence, s.now) != "" })
+func (ds dataSource) backupWouldBeLost() waitReason {
+	heard := slices.DeleteFunc(slices.Clone(ds.obs.Members), func(m Member) bool {
+		return absenceOf(m, 0, false, ds.silence, ds.now) != present
+	})
 	for _, backup := range heard {
 		var newer []string
 		for _, m := range heard {
@@ -83,26 +84,26 @@ func (s situation) backupWouldBeLost() string {
 			}
 		}
 		if len(newer) > 0 {
-			return fmt.Sprintf("the volume of %s holds a backup, and an earlier cluster has left newer data: delete the volume claims and the pods of %s to begin with the backup, or the claim and the pod of %s to keep the newer data",
-				backup.Name, strings.Join(newer, ", "), backup.Name)
+			return waitNewerThanTheBackup{backup.Name, newer}
 		}
 	}
-	return ""
+	return nil
 }
 
-func unreadyForBootstrap(m Member, epoch uint64, fenced bool, silence time.Duration, now time.Time) string {
+// absenceOf says why an instance cannot take part in a bootstrap yet.
+func absenceOf(m Member, epoch uint64, fenced bool, silence time.Duration, now time.Time) absence {
 	s := m.View.Status
 	switch {
 	case !m.View.Heard(now, silence):
-		return "is unreachable"
+		return absentUnreachable
 	case s.Loading != nil || s.Offset == nil || s.Keys == nil:
-		return "is loading"
+		return absentLoading
 	case Stalled(s, silence):
-		return "is busy"
+		return absentBusy
 	case fenced && !fencedAt(m, epoch):
-		return "is not fenced"
+		return absentUnfenced
 	}
-	return ""
+	return present
 }
 
 // knownEmpty reports whether an instance that is not heard cannot hold data.
@@ -131,9 +132,7 @@ func mostComplete(heard []Member) Bootstrap {
 	}
 	for _, m := range heard {
 		if !contains(best.View.Status, m.View.Status) {
-			return Bootstrap{Outcome: BootstrapDiverged, Message: fmt.Sprintf(
-				"%s and %s hold different data, and neither contains the other's: delete the volume claim and the pod of the instance whose data you do not need",
-				best.Name, m.Name)}
+			return Bootstrap{Outcome: BootstrapDiverged, reason: waitDiverged{best.Name, m.Name}}
 		}
 	}
 	return Bootstrap{Outcome: BootstrapData, Name: best.Name}
@@ -158,13 +157,6 @@ func isEmpty(s *instance.Status) bool { return *s.Offset == 0 && !hasContent(s) 
 
 // hasContent reports whether an instance is known to hold anything that a full copy would replace.
 func hasContent(s *instance.Status) bool { return s.Keys != nil && *s.Keys > 0 || s.Libraries > 0 }
-
-func contentInWords(s *instance.Status) string {
-	if s.Libraries > 0 {
-		return fmt.Sprintf("%d keys and %d function libraries", *s.Keys, s.Libraries)
-	}
-	return fmt.Sprintf("%d keys", *s.Keys)
-}
 
 // contains reports whether a holds everything that z holds: z is empty, or its
 // data is a part of a's history, or it has seen only epochs before a's.
@@ -195,28 +187,28 @@ func outsider(v View) bool {
 // of a member which has missed something since, and a full copy would replace it.
 func MayLearnEpoch(c *v1alpha1.LockstepCluster, obs Observation, name string, now time.Time) bool {
 	m, _ := obs.Member(name)
-	return newSituation(c, obs, now).mayLearnEpoch(m)
+	return newDataSource(c, obs, now).mayLearnEpoch(m)
 }
 
-func (s situation) mayLearnEpoch(m Member) bool { return !s.keptOut(m) || s.holdsPartOfOurs(m) }
+func (ds dataSource) mayLearnEpoch(m Member) bool { return !ds.isOutsider(m) || ds.holdsPartOfOurs(m) }
 
-// keptOut reports whether an instance is an outsider to a cluster that has data of its own.
-func (s situation) keptOut(m Member) bool {
-	return HadPrimary(s.status) && outsider(m.View) && !s.hasRestored(m) && !s.restoredAnyway(m) && !s.electionKeepsAll()
+// isOutsider reports whether an instance is an outsider to a cluster that has data of its own.
+func (ds dataSource) isOutsider(m Member) bool {
+	return HadPrimary(ds.status) && outsider(m.View) && !ds.hasRestored(m) && !ds.restoredAnyway(m) && !ds.electionKeepsAll()
 }
 
-// keptOutForItsData reports whether an instance that is kept out is in touch, and has loaded its data.
-func (s situation) keptOutForItsData(m Member) bool {
-	return s.keptOut(m) && m.View.Heard(s.now, s.silence) && m.View.Status.Keys != nil && m.View.Status.Loading == nil
+// isLoadedOutsider reports whether an outsider is in touch, and has loaded its data.
+func (ds dataSource) isLoadedOutsider(m Member) bool {
+	return ds.isOutsider(m) && m.View.Heard(ds.now, ds.silence) && m.View.Status.Keys != nil && m.View.Status.Loading == nil
 }
 
 // electionKeepsAll reports whether an election is under way whose winner will have all that any outsider holds, as when
 // the volumes were lost and somebody has put a backup on a new one. Nobody could win it if the outsiders stayed out.
-func (s situation) electionKeepsAll() bool {
-	if !s.status.Failover.Electing() || s.followsOrigin() {
+func (ds dataSource) electionKeepsAll() bool {
+	if !ds.status.Failover.Electing() || ds.facts.followsOrigin() {
 		return false
 	}
-	b := bootstrap(s.obs.Members, 0, false, s.silence, s.now)
+	b := bootstrap(ds.obs.Members, 0, false, ds.silence, ds.now)
 	if b.Outcome != BootstrapData {
 		return false
 	}
@@ -225,19 +217,19 @@ func (s situation) electionKeepsAll() bool {
 		if st == nil || st.Offset == nil {
 			return StandingUnrelated // it is known to be empty
 		}
-		return s.lineage.standingOf(st.InstanceID, st.History, *st.Offset)
+		return ds.lineage.standingOf(st.InstanceID, st.History, *st.Offset)
 	}
 	// The stored history comes first in an election, even before data that contains it.
-	best, _ := s.obs.Member(b.Name)
+	best, _ := ds.obs.Member(b.Name)
 	return best.Voter && standing(best).Eligible() ||
-		!slices.ContainsFunc(s.obs.Members, func(m Member) bool { return standing(m) != StandingUnrelated })
+		!slices.ContainsFunc(ds.obs.Members, func(m Member) bool { return standing(m) != StandingUnrelated })
 }
 
 // holdsPartOfOurs reports whether an outsider turns out to hold nothing but a part of the primary's data, so
 // that it can simply go on from there. One that has taken the primary's name would be compared with itself.
-func (s situation) holdsPartOfOurs(m Member) bool {
-	st, primary := m.View.Status, s.primary.View.Status
-	return st.Keys != nil && primary != nil && primary.InstanceID == s.status.PrimaryInstanceID && !needsFullCopy(st, primary)
+func (ds dataSource) holdsPartOfOurs(m Member) bool {
+	st, primary := m.View.Status, ds.primary.View.Status
+	return st.Keys != nil && primary != nil && primary.InstanceID == ds.status.PrimaryInstanceID && !needsFullCopy(st, primary)
 }
 
 func strictlyContains(a, z *instance.Status) bool {
@@ -246,4 +238,40 @@ func strictlyContains(a, z *instance.Status) bool {
 
 func sharesHistory(a, z *instance.Status) bool {
 	return a.History.Stream().Relation(z.History.ReplicationID, *z.Offset).Belongs() && *z.Offset <= *a.Offset
+}
+
+// mostCompleteVolume is bootstrap among the instances whose data may lead. It names an excluded one only if no other
+// has data, or if a person has chosen it.
+func (ds dataSource) mostCompleteVolume(members []Member, epoch uint64, fenced bool) Bootstrap {
+	ofAll := bootstrap(members, epoch, fenced, ds.silence, ds.now)
+	if ofAll.Outcome == BootstrapWaiting || !slices.ContainsFunc(members, ds.facts.excluded) {
+		return ofAll
+	}
+	if m, _ := ds.obs.Member(ds.facts.pardoned()); ds.facts.excluded(m) && ds.facts.isUp(m) {
+		return Bootstrap{Outcome: BootstrapData, Name: m.Name}
+	}
+	trusted := bootstrap(slices.DeleteFunc(slices.Clone(members), ds.facts.excluded), epoch, fenced, ds.silence, ds.now)
+	if trusted.Outcome == BootstrapData || trusted.Outcome == BootstrapDiverged {
+		return trusted
+	}
+	return ofAll
+}
+
+// leftByEarlierCluster reports whether an instance has started with what an earlier cluster has written to its volume.
+// Such data can be of any age. That is no concern for data that a person has brought or has named in spec.bootstrap, or
+// for a server that has run on without its cluster.
+func (ds dataSource) leftByEarlierCluster(m Member) bool {
+	named := ds.beginsWithCopy() && !desired.ResumesLatest(ds.cluster)
+	return ds.facts.isUp(m) && restarted(m) && m.View.Status.Offset != nil && !holdsNothing(m) && m.Volume.BeganEmpty && !named &&
+		!ds.hasRestored(m)
+}
+
+// wouldWipe reports whether an instance holds data from outside the cluster, which a full copy would
+// replace. A volume with a backup can arrive when there is a primary already: bound late, or
+// made for an instance that is added. Only a person knows whether that data is wanted.
+func (ds dataSource) wouldWipe(m Member) bool {
+	st := m.View.Status
+	return m.Name != ds.status.Primary && ds.facts.primaryActs() && m.View.Heard(ds.now, ds.silence) &&
+		(fromOutside(st) || (hasContent(st) && ds.facts.ofAnotherCluster(st)) || ds.outlivedOrigin(m)) &&
+		needsFullCopy(st, ds.primary.View.Status)
 }

@@ -21,12 +21,12 @@ type ShownCertificate struct {
 const endsSoon = 7 * 24 * time.Hour
 
 // certificateValid says which certificate clients see, and until when it is valid.
-func (s situation) certificateValid() metav1.Condition {
+func (rp report) certificateValid() metav1.Condition {
 	const kind = v1alpha1.ConditionCertificateValid
 	var silent, old []string
 	var until time.Time
-	for _, m := range s.obs.Members {
-		shown, asked := s.obs.Certificates[m.Name]
+	for _, m := range rp.obs.Members {
+		shown, asked := rp.obs.Certificates[m.Name]
 		switch {
 		case !m.Wanted:
 			continue
@@ -49,7 +49,7 @@ func (s situation) certificateValid() metav1.Condition {
 		c := condition(kind, false, v1alpha1.ReasonCertificateUnknown, "no instance has presented a certificate yet")
 		c.Status = metav1.ConditionUnknown
 		return c
-	case until.Sub(s.now) < endsSoon:
+	case until.Sub(rp.now) < endsSoon:
 		return condition(kind, false, v1alpha1.ReasonCertificateEnds, "the certificate for clients is valid only until %s: renew the certificate in spec.tls.certificateSecret", until.UTC().Format(time.RFC3339))
 	case len(silent) > 0:
 		return condition(kind, false, v1alpha1.ReasonCertificateUnknown, "no certificate was seen at %s; the certificate of the other instances is valid until %s", strings.Join(silent, ", "), day)

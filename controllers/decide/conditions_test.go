@@ -16,8 +16,8 @@ import (
 
 // conditionOf is what a condition says of what is known.
 func conditionOf(c *v1alpha1.LockstepCluster, obs Observation, kind string, problems ...Problem) *metav1.Condition {
-	s, d := newSituation(c, obs, testNow), Decide(c, obs, testNow)
-	return meta.FindStatusCondition(s.conditions(d, problems, s.verdict(d, problems)), kind)
+	rp, d := newReport(c, obs, testNow), Decide(c, obs, testNow)
+	return meta.FindStatusCondition(rp.conditions(d, problems, rp.verdict(d, problems)), kind)
 }
 
 func TestACrashLoopStallsTheClusterAlsoWhileItsServerIsLoading(t *testing.T) {
@@ -59,7 +59,7 @@ func TestAStartThatTakesLongSaysWhereToLook(t *testing.T) {
 		{time.Minute, "the server is running, but does not answer yet; its log says what it waits for: kubectl logs -n default demo-2"},
 	} {
 		m.View = View{Failure: instance.FailureRefused, TryingSince: ago(tt.since)}
-		if state, message := newSituation(c, obs, testNow).stateOf(*m, Decision{}); state != v1alpha1.MemberStarting || message != tt.want {
+		if state, message := newReport(c, obs, testNow).stateOf(*m, Decision{}); state != v1alpha1.MemberStarting || message != tt.want {
 			t.Errorf("after %v: %s, %q, want %q", tt.since, state, message, tt.want)
 		}
 	}
@@ -178,11 +178,11 @@ func TestAReplicaThatRestsLetsOthersTakeTheirFullCopy(t *testing.T) {
 	c, obs := wellCluster()
 	st := obs.Members[2].View.Status
 	st.Offset, st.Upstream.State = nil, instance.LinkConnecting
-	if n := newSituation(c, obs, testNow).fullCopiesUnderWay(); n != 1 {
+	if n := newUpkeep(c, obs, testNow).fullCopiesUnderWay(); n != 1 {
 		t.Errorf("about to ask for one: %d under way, want 1", n)
 	}
 	st.Upstream.RetryMillis = ptr(int64(20_000))
-	if n := newSituation(c, obs, testNow).fullCopiesUnderWay(); n != 0 {
+	if n := newUpkeep(c, obs, testNow).fullCopiesUnderWay(); n != 0 {
 		t.Errorf("resting: %d under way, want 0", n)
 	}
 }

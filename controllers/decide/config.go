@@ -15,23 +15,23 @@ import (
 )
 
 // configOf is what an instance says of its directives; zero when it is not in touch, or does not say.
-func (s situation) configOf(m Member) instance.ConfigState {
-	if !m.View.Heard(s.now, s.silence) || m.View.Status.Config == nil {
+func (rp report) configOf(m Member) instance.ConfigState {
+	if !m.View.Heard(rp.now, rp.silence) || m.View.Status.Config == nil {
 		return instance.ConfigState{}
 	}
 	return *m.View.Status.Config
 }
 
 // specMistake says what the operator or a server refuses in the spec; empty when there is nothing.
-func (s situation) specMistake() string {
-	if s.obs.SpecError != "" {
-		return s.obs.SpecError + "; no pod is changed until that is corrected"
+func (rp report) specMistake() string {
+	if rp.obs.SpecError != "" {
+		return rp.obs.SpecError + "; no pod is changed until that is corrected"
 	}
-	if name := s.unknownFenced(); name != "" {
-		return fmt.Sprintf("spec.fencedInstances: there is no instance %q; the instances are %v", name, s.wanted())
+	if name := rp.unknownFenced(); name != "" {
+		return fmt.Sprintf("spec.fencedInstances: there is no instance %q; the instances are %v", name, rp.facts.wanted())
 	}
-	for _, m := range s.obs.Members {
-		if why := s.configOf(m).Error; why != "" && !m.Pod.Reconfiguring && !m.Pod.Outdated {
+	for _, m := range rp.obs.Members {
+		if why := rp.configOf(m).Error; why != "" && !m.Pod.Reconfiguring && !m.Pod.Outdated {
 			return fmt.Sprintf("spec.config: %s refuses the new directives, and keeps the previous ones: %s", m.Name, strings.ReplaceAll(why, "\n", " "))
 		}
 	}
@@ -62,21 +62,21 @@ func TooFewDatabases(c *v1alpha1.LockstepCluster, views map[string]View) string 
 	return fmt.Sprintf("spec.config: databases is %d, and database %d has keys: move or delete those keys, or set databases to %d or more", databases, highest, highest+1)
 }
 
-func (s situation) configApplied() metav1.Condition {
+func (rp report) configApplied() metav1.Condition {
 	const kind = v1alpha1.ConditionConfigApplied
-	if why := s.specMistake(); why != "" {
+	if why := rp.specMistake(); why != "" {
 		return condition(kind, false, v1alpha1.ReasonSpecInvalid, "%s", why)
 	}
-	if obstacle := s.obs.Size.Obstacle; obstacle.Reason != "" {
+	if obstacle := rp.obs.Size.Obstacle; obstacle.Reason != "" {
 		return condition(kind, false, obstacle.Reason, "%s", obstacle.Message)
 	}
 	var pending, drift []string
 	reason := v1alpha1.ReasonConfigDrift
-	for _, m := range s.obs.Members {
-		if m.Wanted && (m.Pod.Resizing || m.Pod.Reconfiguring) && m.View.Heard(s.now, s.silence) {
+	for _, m := range rp.obs.Members {
+		if m.Wanted && (m.Pod.Resizing || m.Pod.Reconfiguring) && m.View.Heard(rp.now, rp.silence) {
 			pending = append(pending, m.Name)
 		}
-		for _, d := range s.configOf(m).Drift {
+		for _, d := range rp.configOf(m).Drift {
 			drift = append(drift, fmt.Sprintf("%s has %s %q instead of %q", m.Name, d.Name, d.Running, d.Declared))
 			if reducesDurability(d) {
 				reason = v1alpha1.ReasonDurabilityReduced
@@ -108,20 +108,20 @@ func reducesDurability(d instance.Drift) bool {
 	return false
 }
 
-func (s situation) memoryBounded() metav1.Condition {
+func (rp report) memoryBounded() metav1.Condition {
 	const kind = v1alpha1.ConditionMemoryBounded
 	bounded := condition(kind, false, v1alpha1.ReasonNoMemoryLimit, "no running pod has a memory limit, so the data can outgrow its node: set spec.resources.limits.memory")
 	bounded.Status = metav1.ConditionUnknown
-	for _, m := range s.obs.Members {
+	for _, m := range rp.obs.Members {
 		limit, st := m.Pod.MemoryLimit, m.View.Status
 		if limit == 0 || st == nil {
 			continue
 		}
-		data, backlog, _ := desired.MemoryShares(s.cluster, limit)
-		_, stated := s.cluster.Spec.Config["maxmemory"]
+		data, backlog, _ := desired.MemoryShares(rp.cluster, limit)
+		_, stated := rp.cluster.Spec.Config["maxmemory"]
 		switch {
 		case m.Pod.Resizing || m.Pod.Reconfiguring || m.Pod.Outdated:
-		case st.Memory == nil && !stated && s.cluster.Spec.Resources.Limits.Memory().IsZero():
+		case st.Memory == nil && !stated && rp.cluster.Spec.Resources.Limits.Memory().IsZero():
 			return condition(kind, false, v1alpha1.ReasonMaxmemoryTooHigh,
 				"%s has a memory limit of %s, but its server is too old to derive maxmemory from that limit, and can be OOM-killed: set spec.resources.limits.memory", m.Name, human.Bytes(limit))
 		case st.Memory != nil && (st.Memory.MaxBytes == 0 || st.Memory.MaxBytes > max(data, limit-backlog-v1alpha1.ServerMemory)):
@@ -136,9 +136,9 @@ func (s situation) memoryBounded() metav1.Condition {
 
 // volumeBelowMemory warns of a volume that the data is allowed to outgrow, long before it does: not all storage can
 // be expanded. It is empty when there is none.
-func (s situation) volumeBelowMemory() string {
-	for _, m := range s.obs.Members {
-		data, _, _ := desired.MemoryShares(s.cluster, m.Pod.MemoryLimit)
+func (rp report) volumeBelowMemory() string {
+	for _, m := range rp.obs.Members {
+		data, _, _ := desired.MemoryShares(rp.cluster, m.Pod.MemoryLimit)
 		if st := m.View.Status; st != nil && st.Memory != nil {
 			data = st.Memory.MaxBytes
 		}

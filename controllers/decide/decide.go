@@ -6,7 +6,6 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 )
 
 // Decision is what to do now. The caller may do everything in it at once and in any
@@ -109,77 +108,27 @@ type Answer struct {
 	Message string
 }
 
-// situation is the input of one decision, with the questions that all parts of it ask.
-type situation struct {
-	cluster  *v1alpha1.LockstepCluster
-	status   *v1alpha1.LockstepClusterStatus
-	obs      Observation
-	now      time.Time
-	epoch    uint64
-	silence  time.Duration // after which an instance is out of touch
-	lease    time.Duration
-	busy     time.Duration
-	life     lifecycle.Lifecycle
-	lineage  Lineage
-	primary  Member // the committed one; zero when there is none
-	assigned bool   // a primary is committed
-	// superseded: the status is older than the instances, so its primary may have a successor that takes writes. It must get
-	// neither a lease nor replicas, whose acknowledgements would give it one.
-	superseded bool
-}
-
-func newSituation(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) situation {
-	f := c.Spec.Failover
-	s := situation{
-		cluster: c, status: &c.Status, obs: obs, now: now,
-		epoch:   uint64(c.Status.Epoch),
-		silence: f.DetectionTimeout.Duration,
-		lease:   f.LeaseDuration.Duration,
-		busy:    f.BusyTimeout.Duration,
-		lineage: lineageOf(&c.Status),
-	}
-	s.primary, s.assigned = obs.Member(c.Status.Primary)
-	s.life = lifecycle.Of(c, s.lifecycleFacts())
-	s.superseded = s.statusIsOld()
-	if s.missedPromotion() {
-		// Whoever still has the stored history is behind. Without one, an election hears all, and takes the most complete.
-		s.lineage = Lineage{}
-	}
-	return s
-}
-
-// lineageOf reads the history that a new primary must continue from the stored
-// decisions.
-func lineageOf(status *v1alpha1.LockstepClusterStatus) Lineage {
-	l := Lineage{ID: status.ReplicationID, Previous: status.PreviousReplicationID, Primary: status.PrimaryInstanceID}
-	if status.PreviousValidThrough != nil {
-		l.PreviousThrough = *status.PreviousValidThrough
-	}
-	if f := status.Failover; f.Electing() {
-		l.Primary = f.FromInstanceID
-	}
-	return l
-}
-
 // Decide says what to do, given the spec, the earlier decisions and what is known
 // now. It is a pure function.
 func Decide(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) Decision {
-	s := newSituation(c, obs, now)
-	d := Decision{Step: s.nextStep()}
+	rp := newReport(c, obs, now)
+	d := Decision{Step: rp.words.explained(rp.election.nextStep())}
 	d.Wake = d.Step.Until
 	if d.Step.Acts() {
 		// Everything below would be decided on a state that is about to change.
 		// Only missing pods cannot wait: without them there may be no candidate.
-		d.CreatePods = s.missingPods()
+		d.CreatePods = rp.upkeep.missingPods()
 		if d.Step.Kind == StepComplete {
-			d.Lease = s.leaseAssignment() // it has no replicas yet, and the API server may take longer than its first lease
+			d.Lease = rp.upkeep.leaseAssignment() // it has no replicas yet, and the API server may take longer than its first lease
 		}
 		return d
 	}
-	d.Imminent = s.imminent(d.Step)
-	d.Lease = s.leaseAssignment()
-	s.planReplication(&d)
-	s.planMembership(&d)
+	d.Imminent = rp.election.imminent(d.Step)
+	d.Lease = rp.upkeep.leaseAssignment()
+	rp.upkeep.planReplication(&d)
+	d.CreatePods, d.DeletePod = rp.upkeep.missingPods(), rp.upkeep.podToDelete()
+	d.DropAcceptedLoss = rp.election.lossAverted(d.Step)
+	d.DropSwitchover, d.DropCutover, d.RefuseResync = rp.answerSwitchover(), rp.answerCutover(), rp.resyncRefusal()
 	return d
 }
 
@@ -196,62 +145,20 @@ func MayWait(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) bool {
 			return false
 		}
 	}
-	s := newSituation(c, obs, now)
-	if s.primary.Pod.State == PodRunning && s.primary.Pod.IP != "" && s.primary.View.Untried() {
+	el := newElection(c, obs, now)
+	if el.primary.Pod.State == PodRunning && el.primary.Pod.IP != "" && el.primary.View.Untried() {
 		return true
 	}
-	if !s.acting() || s.nextStep().Why != WhyActing || s.primary.View.Status.Writes != instance.WritesAllowed {
+	if !el.facts.primaryActs() || el.nextStep().Why != WhyActing || el.primary.View.Status.Writes != instance.WritesAllowed {
 		return false
 	}
 	for _, m := range obs.Members {
-		well := s.ready(m) && (s.primary.View.Sustained() || m.View.Heard(now, QuietAfter(s.silence)))
+		well := el.facts.ready(m) && (el.primary.View.Sustained() || m.View.Heard(now, QuietAfter(el.silence)))
 		if m.Pod.IP == "" || leaving(m) || !well && !m.View.Untried() {
 			return false
 		}
 	}
-	return s.acknowledging() >= len(obs.Members)-1 // or it may take writes only by the last leader's grants
-}
-
-// acknowledging counts the instances that keep the acting primary's lease, by its own word. They
-// acknowledge every quarter of the lease, so one that was silent for half of it has missed a turn.
-func (s situation) acknowledging() int {
-	heard := map[string]bool{} // one that has connected again may be listed twice
-	for _, r := range s.primary.View.Status.Replicas {
-		if age := r.LastAckAgeMillis; r.InstanceID != "" && age != nil && *age < (s.lease/2).Milliseconds() {
-			heard[r.InstanceID] = true
-		}
-	}
-	return len(heard)
-}
-
-// acting reports whether the committed primary is in touch and holds the role of
-// the present epoch, with its history stored.
-func (s situation) acting() bool {
-	v := s.primary.View
-	return s.assigned && !s.superseded && v.Heard(s.now, s.silence) && s.isPrimaryOfEpoch(v.Status) &&
-		s.status.ReplicationID == v.Status.History.ReplicationID
-}
-
-// isPrimaryOfEpoch reports whether a status came from the committed process, in the
-// committed role.
-func (s situation) isPrimaryOfEpoch(st *instance.Status) bool {
-	return st.InstanceID == s.status.PrimaryInstanceID && st.BootID == s.status.PrimaryBootID &&
-		st.Role == instance.RolePrimary && st.RoleEpoch == s.epoch && st.Epoch == s.epoch
-}
-
-// leaseAssignment names the acting primary, even while its loss is suspected. Each
-// renewal needs a newer status from it, so a silent primary gets none.
-func (s situation) leaseAssignment() *LeaseAssignment {
-	st := s.primary.View.Status
-	if !s.assigned || s.superseded || st == nil || !s.isPrimaryOfEpoch(st) || st.Writes == instance.WritesFenced {
-		return nil
-	}
-	a := &LeaseAssignment{Name: s.primary.Name, BootID: st.BootID, Epoch: s.epoch, Duration: s.lease}
-	if st.Lease != nil { // until it learns of a longer one, it uses this
-		a.Duration = min(a.Duration, time.Duration(st.Lease.DurationMillis)*time.Millisecond)
-		a.OnDemand = st.Lease.Members == int(s.cluster.Spec.Instances) && st.Lease.DurationMillis == s.lease.Milliseconds()
-	}
-	return a
+	return el.facts.acknowledging() >= len(obs.Members)-1 // or it may take writes only by the last leader's grants
 }
 
 // clientAddress is where an instance serves clients and replicas.

@@ -810,11 +810,12 @@ func TestAPrimaryWhoseDiskFailsHandsOver(t *testing.T) {
 			if d.Step.Target != tt.target || (d.Step.Kind == StepHandover) != (tt.target != "") {
 				t.Errorf("decided %+v, want a handover to %q", d.Step, tt.target)
 			}
-			s := newSituation(c, obs, testNow)
-			if got := s.primaryAvailable(d); got.Status != metav1.ConditionFalse || got.Reason != v1alpha1.ReasonPrimaryRefusesWrites || !strings.Contains(got.Message, "the disk is full") {
+			rp := newReport(c, obs, testNow)
+			if got := rp.primaryAvailable(d); got.Status != metav1.ConditionFalse || got.Reason != v1alpha1.ReasonPrimaryRefusesWrites ||
+				!strings.Contains(got.Message, "the disk is full") {
 				t.Errorf("PrimaryAvailable is %+v", got)
 			}
-			if !s.ready(s.primary) {
+			if !rp.facts.ready(rp.primary) {
 				t.Error("the primary is not ready, which would hold up an update of it")
 			}
 		})

@@ -9,6 +9,27 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
+// election says who is the primary: whether the present one is lost or has to move, when its lease is void, and who succeeds
+// it. It promises one primary in each epoch (G2), none while the last one may take writes (G3), and in mode Quorum none that may
+// lack an acknowledged write (G4). It uses facts and dataSource. Begin to read at nextStep.
+//
+// Invariants:
+//   - Each epoch that it begins is above every epoch that the status or an instance knows.
+//   - It takes the role from a primary only if the instances in touch suffice to complete the election.
+//   - It commits a successor only after the old primary's lease is revoked and has run out, or its process is proven to have ended.
+//   - It compares only candidates that obey the new epoch, whose offsets therefore stand still; and lineage before offset (G6).
+//   - It builds no text: a step that waits has a waitReason.
+type election struct {
+	*input
+	facts  facts
+	source dataSource
+}
+
+func newElection(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) election {
+	source := newDataSource(c, obs, now)
+	return election{source.input, source.facts, source}
+}
+
 // Lineage names the history that a new primary must continue.
 //
 // A primary begins a history of its own, with a new ID, at the end of the one that

@@ -38,12 +38,12 @@ func (b Ballot) withAnyLedger() Ballot {
 
 // floorIsLost reports whether to stop waiting for an instance that reaches the floor: all have been heard and none
 // does, or a person has given up on the others. all are the standings of members.
-func (s situation) floorIsLost(b Ballot, all []Candidate, members []Member) bool {
-	if s.lossAccepted(s.old()) {
+func (el election) floorIsLost(b Ballot, all []Candidate, members []Member) bool {
+	if el.facts.lossAccepted(el.facts.oldPrimary()) {
 		return true
 	}
 	for i, m := range members {
-		if unreadyForBootstrap(m, b.Epoch, true, s.silence, s.now) != "" {
+		if absenceOf(m, b.Epoch, true, el.silence, el.now) != present {
 			if !knownEmpty(m) {
 				return false
 			}

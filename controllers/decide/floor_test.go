@@ -49,11 +49,11 @@ func TestWhoSucceedsThePrimaryOfAShard(t *testing.T) {
 		c, obs := shardWithLaggingReplicas()
 		lost(&obs)
 		tt.change(c, obs.Members)
-		s := newSituation(c, obs, testNow)
-		best, _, wait := s.successor(s.ballot(2, "demo-1", ""), s.supposeFenced(2))
+		rp := newReport(c, obs, testNow)
+		best, _, wait := rp.election.successor(rp.election.ballot(2, "demo-1", ""), rp.election.supposeFenced(2))
 		got := best.Name + " leads"
 		if wait != nil {
-			got = wait.Message
+			got = rp.words.explained(*wait).Message
 		}
 		if !strings.Contains(got, tt.want) {
 			t.Errorf("%s: %q, want %q", tt.name, got, tt.want)
@@ -76,7 +76,7 @@ func TestDataOfAnotherHistoryServesNoSlotUntilItIsAssigned(t *testing.T) {
 	for standing, want := range map[Standing]int64{StandingSame: tookFloor, StandingUnrelated: instance.FloorUnassigned} {
 		c, obs := shardWithLaggingReplicas()
 		electing(c)
-		step := newSituation(c, obs, testNow).commit("demo-1", standing, EndedUnknown)
+		step := newElection(c, obs, testNow).commit("demo-1", standing, EndedUnknown)
 		if got := Committed(c, step, obs, testNow, testNow).SlotFloor(); got != want {
 			t.Errorf("%s: the floor is %d, want %d", standing, got, want)
 		}

@@ -1,7 +1,6 @@
 package decide
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -21,38 +20,38 @@ const (
 )
 
 // plannedMove decides whether a healthy primary should move.
-func (s situation) plannedMove() (PlannedMove, bool) {
+func (el election) plannedMove() (PlannedMove, bool) {
 	move := func(target string, reason v1alpha1.FailoverReason) PlannedMove {
-		return PlannedMove{Epoch: s.epoch, Target: target, Reason: reason, Since: s.now}
+		return PlannedMove{Epoch: el.epoch, Target: target, Reason: reason, Since: el.now}
 	}
-	switch pod := s.primary.Pod; {
-	case leaving(s.primary):
-		return move(s.bestTarget(), whyLeaving(pod)), true
-	case s.switchoverTarget() != "" && s.switchoverTarget() != s.status.Primary:
-		m, _ := s.obs.Member(s.switchoverTarget())
+	switch pod := el.primary.Pod; {
+	case leaving(el.primary):
+		return move(el.bestTarget(), whyLeaving(pod)), true
+	case el.facts.switchoverTarget() != "" && el.facts.switchoverTarget() != el.status.Primary:
+		m, _ := el.obs.Member(el.facts.switchoverTarget())
 		switch {
-		case m.Wanted && s.canTakeOver(m):
+		case m.Wanted && el.facts.canTakeOver(m):
 			return move(m.Name, v1alpha1.FailoverSwitchover), true
-		case s.diskFails() && s.mayLeaveDisk(): // writes cannot wait for the one that was named
-			return move(s.targetWithDisk(), v1alpha1.FailoverStorageFailed), true
+		case el.facts.diskFails() && el.mayLeaveDisk(): // writes cannot wait for the one that was named
+			return move(el.targetWithDisk(), v1alpha1.FailoverStorageFailed), true
 		}
 		return move("", v1alpha1.FailoverSwitchover), true
-	case s.stopped(s.primary):
-		return move(s.bestTarget(), v1alpha1.FailoverInstanceFenced), true
-	case !s.primary.Wanted && !s.disputed():
-		return move(s.bestTarget(), v1alpha1.FailoverScaleDown), true
-	case s.updateMovesPrimary():
-		return move(s.bestTarget(), v1alpha1.FailoverRollingUpdate), true
-	case s.diskFails() && s.mayLeaveDisk():
-		return move(s.targetWithDisk(), v1alpha1.FailoverStorageFailed), true
+	case el.facts.mustStop(el.primary):
+		return move(el.bestTarget(), v1alpha1.FailoverInstanceFenced), true
+	case !el.primary.Wanted && !el.facts.disputed():
+		return move(el.bestTarget(), v1alpha1.FailoverScaleDown), true
+	case el.updateMovesPrimary():
+		return move(el.bestTarget(), v1alpha1.FailoverRollingUpdate), true
+	case el.facts.diskFails() && el.mayLeaveDisk():
+		return move(el.targetWithDisk(), v1alpha1.FailoverStorageFailed), true
 	}
 	return move("", v1alpha1.FailoverSwitchover), false
 }
 
 // updateMovesPrimary reports whether a rolling update has reached the primary, and nothing holds it up.
-func (s situation) updateMovesPrimary() bool {
-	outdated := s.primary.Pod.Outdated || s.primary.Volume.Outdated
-	return outdated && s.onlyPrimaryOutdated() && len(s.mistakesInTheWay()) == 0 && !s.addressMayBeCached() && !s.disputed()
+func (el election) updateMovesPrimary() bool {
+	outdated := el.primary.Pod.Outdated || el.primary.Volume.Outdated
+	return outdated && el.onlyPrimaryOutdated() && !el.facts.usersHoldUpdate() && !el.addressMayBeCached() && !el.facts.disputed()
 }
 
 // dnsTTL is how long CoreDNS, as kubeadm configures it, may answer with a pod's former address.
@@ -60,10 +59,10 @@ const dnsTTL = 30 * time.Second
 
 // addressMayBeCached reports whether Sentinel's clients, which dial the primary by its pod's name, could still get the
 // address that a replica had before it was replaced.
-func (s situation) addressMayBeCached() bool {
-	sentinel := s.cluster.Spec.Services.Sentinel
-	return sentinel != nil && sentinel.PrimaryHost == "" && slices.ContainsFunc(s.obs.Members, func(m Member) bool {
-		return m.Wanted && m.Name != s.status.Primary && s.now.Sub(m.View.TryingSince) < dnsTTL
+func (el election) addressMayBeCached() bool {
+	sentinel := el.cluster.Spec.Services.Sentinel
+	return sentinel != nil && sentinel.PrimaryHost == "" && slices.ContainsFunc(el.obs.Members, func(m Member) bool {
+		return m.Wanted && m.Name != el.status.Primary && el.now.Sub(m.View.TryingSince) < dnsTTL
 	})
 }
 
@@ -84,48 +83,43 @@ func whyLeaving(pod Pod) v1alpha1.FailoverReason {
 	return v1alpha1.FailoverPrimaryStopping
 }
 
-// diskFails reports whether the primary refuses writes because of its disk.
-func (s situation) diskFails() bool {
-	st := s.primary.View.Status
-	return st.Refusal != nil && st.Refusal.Reason == instance.RefusesDisk
-}
-
 // diskRest is how long the primary stays after it has moved away from a failing disk.
 // Otherwise disks that fail now and then would make it move back and forth.
 const diskRest = 10 * time.Minute
 
 // mayLeaveDisk reports whether a failing disk is a reason to move once more.
-func (s situation) mayLeaveDisk() bool {
-	last := s.status.LastFailover
-	return s.automatic() && (last == nil || last.Reason != v1alpha1.FailoverStorageFailed || s.now.Sub(last.CompletedAt.Time) >= diskRest)
+func (el election) mayLeaveDisk() bool {
+	last := el.status.LastFailover
+	return el.facts.automatic() && (last == nil || last.Reason != v1alpha1.FailoverStorageFailed ||
+		el.now.Sub(last.CompletedAt.Time) >= diskRest)
 }
 
 // bestTarget is the replica that lacks the least data. Replicas that cannot write to
 // their disks come after the others, then those with other data than the primary's, those that will have to leave their nodes as well, so
 // that the primary does not move again in a moment, and last the one to which a handover
 // has just failed.
-func (s situation) bestTarget() string {
+func (el election) bestTarget() string {
 	failed := ""
-	if f := s.obs.Handover; f != nil {
+	if f := el.obs.Handover; f != nil {
 		failed = f.Target
 	}
 	var best Member
-	for _, m := range s.obs.Members {
-		if !s.canTakeOver(m) || !m.Wanted {
+	for _, m := range el.obs.Members {
+		if !el.facts.canTakeOver(m) || !m.Wanted {
 			continue
 		}
-		if best.Name == "" || best.Name == failed || (m.Name != failed && s.better(m, best)) {
+		if best.Name == "" || best.Name == failed || (m.Name != failed && el.betterTarget(m, best)) {
 			best = m
 		}
 	}
 	return best.Name
 }
 
-func (s situation) better(a, b Member) bool {
+func (el election) betterTarget(a, b Member) bool {
 	if works := a.View.Status.DiskError == ""; works != (b.View.Status.DiskError == "") {
 		return works
 	}
-	if changes := changesServedData(s.status.Consistency, a); changes != changesServedData(s.status.Consistency, b) {
+	if changes := changesServedData(el.status.Consistency, a); changes != changesServedData(el.status.Consistency, b) {
 		return !changes
 	}
 	if a.Pod.NodeCordoned != b.Pod.NodeCordoned {
@@ -135,8 +129,8 @@ func (s situation) better(a, b Member) bool {
 }
 
 // targetWithDisk is the best target if its disk is not known to fail; empty otherwise.
-func (s situation) targetWithDisk() string {
-	m, ok := s.obs.Member(s.bestTarget())
+func (el election) targetWithDisk() string {
+	m, ok := el.obs.Member(el.bestTarget())
 	if !ok || m.View.Status.DiskError != "" {
 		return ""
 	}
@@ -148,66 +142,35 @@ func (s situation) targetWithDisk() string {
 // take.
 const catchUp = 4 << 20
 
-// canTakeOver reports whether a handover to an instance can be expected to work.
-func (s situation) canTakeOver(m Member) bool {
-	lag := s.lagOf(m)
-	return m.Name != s.status.Primary && !leaving(m) && !s.stopped(m) && !s.excluded(m) && s.linked(m) && lag != nil && *lag <= catchUp &&
-		unfitForFloor(m.View.Status, s.cluster.SlotFloor()) == ""
-}
-
 // handover asks the primary to hand over, unless that has just failed. Writes may have
 // waited for that attempt, and must not wait again at once, even for another target.
 // If the target had disconnected, they did not wait.
-func (s situation) handover(m PlannedMove) Step {
-	if f := s.obs.Handover; f != nil && s.now.Sub(f.At) < handoverRetry &&
+func (el election) handover(m PlannedMove) Step {
+	if f := el.obs.Handover; f != nil && el.now.Sub(f.At) < handoverRetry &&
 		(f.Target == m.Target || instance.CodeOf(f.Err) != instance.CodeUnknownTarget) {
 		return Step{Kind: StepNone, Why: WhyActing, Until: f.At.Add(handoverRetry)}
 	}
-	return Step{Kind: StepHandover, Epoch: s.epoch, Reason: m.Reason, Target: m.Target, Since: m.Since}
+	return Step{Kind: StepHandover, Epoch: el.epoch, Reason: m.Reason, Target: m.Target, Since: m.Since}
 }
 
-func (s situation) switchoverTarget() string {
-	return s.cluster.Annotations[v1alpha1.AnnotationSwitchover]
+// cutover is the next step of a cutover; ok is false when there is none to take now.
+func (el election) cutover() (step Step, ok bool) {
+	mode := el.source.cutoverMode()
+	if mode == "" || (el.facts.movesIn() && mode != instance.CutoverLeave && el.source.cutoverObstacle(mode) != noObstacle) {
+		return Step{}, false
+	}
+	if f := el.obs.Cutover; f != nil && el.now.Sub(f.At) < handoverRetry {
+		return Step{Kind: StepNone, Why: WhyActing, Until: f.At.Add(handoverRetry)}, true
+	}
+	return Step{Kind: StepCutover, Epoch: el.epoch, Mode: mode, Since: el.now}, true
 }
 
-// answerSwitchover ends a switchover that is done, or impossible.
-func (s situation) answerSwitchover() *Answer {
-	name := s.switchoverTarget()
-	if name == "" || !s.acting() || s.status.Failover != nil {
-		return nil
+// onlyPrimaryOutdated reports whether the rolling update has reached the primary.
+func (el election) onlyPrimaryOutdated() bool {
+	for _, m := range el.obs.Members {
+		if m.Wanted && m.Name != el.status.Primary && (m.Pod.Outdated || m.Volume.Outdated || m.Pod.Deleting || !el.facts.ready(m)) {
+			return false
+		}
 	}
-	m, known := s.obs.Member(name)
-	switch f := s.obs.Handover; {
-	case name == s.status.Primary:
-		return &Answer{Done: true, Message: name + " is the primary"}
-	case !known || !m.Wanted:
-		return &Answer{Message: fmt.Sprintf("there is no instance %q; the instances are %v", name, s.wanted())}
-	case s.excluded(m):
-		return &Answer{Message: fmt.Sprintf("%s %s, and cannot become the primary before its repair; the condition ReplicasConsistent says more", name, standingInWords[standingExcluded])}
-	case f != nil && f.Target == name && f.Reason == v1alpha1.FailoverSwitchover && f.Failures >= handoverAttempts:
-		return &Answer{Message: fmt.Sprintf("%s could not hand over to %s in %d attempts: %v", s.status.Primary, name, f.Failures, f.Err)}
-	}
-	return nil
-}
-
-// switchoverWaits says what a switchover waits for; empty when nothing holds it up,
-// or when it has been answered. A condition shows it, so it must not hold a number
-// that keeps growing.
-func (s situation) switchoverWaits() string {
-	name := s.switchoverTarget()
-	m, known := s.obs.Member(name)
-	if !known || !m.Wanted || name == s.status.Primary || !s.acting() || s.status.Failover != nil || s.canTakeOver(m) {
-		return ""
-	}
-	why := "is not ready"
-	switch {
-	case m.Pod.Deleting:
-		why = "is being deleted"
-	case s.ready(m) && unfitForFloor(m.View.Status, s.cluster.SlotFloor()) == StandingNoSlots:
-		why = standingInWords[StandingNoSlots]
-	case s.ready(m):
-		why = "is too far behind"
-	}
-	return fmt.Sprintf("the switchover waits for %s, which %s; remove the annotation %s to cancel the switchover",
-		name, why, v1alpha1.AnnotationSwitchover)
+	return !el.facts.singleInstance()
 }

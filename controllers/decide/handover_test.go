@@ -193,17 +193,17 @@ func TestAPodThatASilentNodeHoldsIsExplained(t *testing.T) {
 	c, obs := wellCluster()
 	lost(&obs)
 	obs.Members[0].Pod.Deleting, obs.Members[0].Pod.NodeLost, obs.Members[0].Pod.Node = true, true, "n1"
-	s := newSituation(c, obs, testNow)
+	rp := newReport(c, obs, testNow)
 	const want = "kubectl taint node n1 node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
-	if state, message := s.stateOf(obs.Members[0], Decision{}); state != v1alpha1.MemberTerminating || !strings.Contains(message, want) {
+	if state, message := rp.stateOf(obs.Members[0], Decision{}); state != v1alpha1.MemberTerminating || !strings.Contains(message, want) {
 		t.Errorf("the member is %s: %q", state, message)
 	}
-	available := s.primaryAvailable(Decision{})
+	available := rp.primaryAvailable(Decision{})
 	if !strings.Contains(available.Message, "demo-1: its node n1 is unreachable") || !strings.Contains(available.Message, want) {
 		t.Errorf("%s: %q", available.Type, available.Message)
 	}
 	obs.Members[0].Pod.NodeLost = false
-	if _, message := newSituation(c, obs, testNow).stateOf(obs.Members[0], Decision{}); message != "" {
+	if _, message := newReport(c, obs, testNow).stateOf(obs.Members[0], Decision{}); message != "" {
 		t.Errorf("a pod that ends on a node that is well: %q", message)
 	}
 }

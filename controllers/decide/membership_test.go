@@ -143,7 +143,7 @@ func TestAnInstanceThatHasToRunIsRepairedAlthoughTheSpecDoesNotAskForIt(t *testi
 		outdated(&o, "demo-1", "demo-2")
 		tt.cluster(c, &o)
 		tt.third(&o.Members[2])
-		if d := newSituation(c, o, testNow).podToDelete(); (d != nil) != tt.replaced || d != nil && d.Name != "demo-3" {
+		if d := newUpkeep(c, o, testNow).podToDelete(); (d != nil) != tt.replaced || d != nil && d.Name != "demo-3" {
 			t.Errorf("%s: it deletes %v", tt.name, d)
 		}
 	}
@@ -164,11 +164,11 @@ func TestStalledNamesEachPodThatIsKeptForItsDeletedClaim(t *testing.T) {
 		change(c, &o)
 		crashLooping(&o.Members[2])
 		o.Members[2].Claim = ClaimDeleted
-		s := newSituation(c, o, testNow)
-		if d := s.podToDelete(); d != nil {
+		rp := newReport(c, o, testNow)
+		if d := rp.upkeep.podToDelete(); d != nil {
 			t.Errorf("%s: it deletes %v", name, d)
 		}
-		if said := s.verdict(Decision{}, nil).Message; !strings.Contains(said, "demo-3-data was deleted") {
+		if said := rp.verdict(Decision{}, nil).Message; !strings.Contains(said, "demo-3-data was deleted") {
 			t.Errorf("%s: Stalled says: %s", name, said)
 		}
 	}

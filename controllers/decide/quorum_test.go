@@ -393,14 +393,15 @@ func TestWritesThatWaitNameAVoterThatCountsNoMore(t *testing.T) {
 	st := o.Members[0].View.Status
 	st.Sync.Instances, st.Sync.Settled, st.Replicas = []string{"id-demo-2"}, false, st.Replicas[1:]
 	told(&o)
-	if said := newSituation(c, o, testNow).quorumSatisfied().Message; !strings.Contains(said, "demo-3") || !strings.Contains(said, "spec.instances back to 3") {
+	if said := newReport(c, o, testNow).quorumSatisfied().Message; !strings.Contains(said, "demo-3") ||
+		!strings.Contains(said, "spec.instances back to 3") {
 		t.Errorf("it says: %s", said)
 	}
 	c.Spec.Instances, o.Members[2].Wanted = 3, true
 	if terms := Decide(c, o, testNow).Terms; terms == nil || !slices.Contains(terms.Sync.Instances, "id-demo-3") {
 		t.Errorf("after that the primary is told %+v", terms)
 	}
-	if said := newSituation(c, o, testNow).quorumSatisfied().Message; strings.Contains(said, "spec.instances") {
+	if said := newReport(c, o, testNow).quorumSatisfied().Message; strings.Contains(said, "spec.instances") {
 		t.Errorf("after that it says: %s", said)
 	}
 }

@@ -1,7 +1,6 @@
 package decide
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -20,60 +19,58 @@ func restarted(m Member) bool {
 // awaitStarts waits for voters that are starting, when the best candidate was restarted, too: after all were
 // killed at once, the first one to load its data may lack writes that another one has answered. The last offset that
 // the primary reported does not help: it has answered more since.
-func (s situation) awaitStarts(b Ballot, best Candidate, all []Candidate) (Step, bool) {
-	if !best.Standing.Eligible() || s.needsNobodyElse(b, best, all) {
+func (el election) awaitStarts(b Ballot, best Candidate, all []Candidate) (Step, bool) {
+	if !best.Standing.Eligible() || el.needsNobodyElse(b, best, all) {
 		return Step{}, false
 	}
-	first, _ := s.obs.Member(best.Name)
+	first, _ := el.obs.Member(best.Name)
 	for _, c := range all {
-		m, _ := s.obs.Member(c.Name)
+		m, _ := el.obs.Member(c.Name)
 		if !m.Voter {
 			continue
 		}
-		if until := s.loadsUntil(m, c.Standing); until.After(s.now) {
-			return Step{Kind: StepWait, Why: WhyRestart, Until: until, Message: fmt.Sprintf(
-				"%s was restarted, and may have more data than %s: the operator waits for as long as the loading makes progress", m.Name, best.Name)}, true
+		if until := el.loadsUntil(m, c.Standing); until.After(el.now) {
+			return Step{Kind: StepWait, Why: WhyRestart, Until: until, reason: waitStillLoading{m.Name, best.Name}}, true
 		}
-		if until := first.View.BootHeardAt.Add(restartGrace); s.outOfReach(m, c.Standing) && until.After(s.now) {
-			return Step{Kind: StepWait, Why: WhyRestart, Until: until, Message: fmt.Sprintf(
-				"%s may have more data than %s, which was restarted: the operator waits up to %v for %[1]s to come back", m.Name, best.Name, restartGrace)}, true
+		if until := first.View.BootHeardAt.Add(restartGrace); el.outOfReach(m, c.Standing) && until.After(el.now) {
+			return Step{Kind: StepWait, Why: WhyRestart, Until: until, reason: waitStillAway{m.Name, best.Name}}, true
 		}
 	}
 	return Step{}, false
 }
 
 // needsNobodyElse reports whether an election may go on without the instances that are starting.
-func (s situation) needsNobodyElse(b Ballot, best Candidate, all []Candidate) bool {
+func (el election) needsNobodyElse(b Ballot, best Candidate, all []Candidate) bool {
 	switch {
-	case s.hasEverything(b, best):
+	case el.hasEverything(b, best):
 		return true // nobody has more
-	case s.keepsQuorum():
+	case el.facts.keepsQuorum():
 		return true // mayLose has judged that
-	case b.OnlyTarget && best.Name == s.switchoverTarget():
+	case b.OnlyTarget && best.Name == el.facts.switchoverTarget():
 		return true // a person has chosen
 	}
 	// With an instance that has lived on it is an ordinary failover, which must not wait for minutes.
 	return slices.ContainsFunc(all, func(c Candidate) bool {
-		m, _ := s.obs.Member(c.Name)
+		m, _ := el.obs.Member(c.Name)
 		return c.Standing.Eligible() && c.Offset >= best.Offset && !restarted(m)
 	})
 }
 
 // outOfReach reports whether an instance could be a candidate if it answered.
-func (s situation) outOfReach(m Member, standing Standing) bool {
-	return standing == StandingUnheard || standing == StandingUnfenced && !s.keptOut(m)
+func (el election) outOfReach(m Member, standing Standing) bool {
+	return standing == StandingUnheard || (standing == StandingUnfenced && !el.source.isOutsider(m))
 }
 
 // loadsUntil is until when to wait for a restarted instance to become a candidate; zero when there is no reason to.
 // Gigabytes take minutes, so the time begins anew whenever the load advances. It outlasts a short silence, and a
 // standstill for as long as a primary may be busy: the log has the primary's slow commands, and is synced at the end.
-func (s situation) loadsUntil(m Member, standing Standing) time.Time {
+func (el election) loadsUntil(m Member, standing Standing) time.Time {
 	switch v := m.View; {
 	case !restarted(m) || v.Loads > mostLoads || v.Status.Stopping:
 	case standing == StandingUnheard:
 		return v.HeardAt.Add(restartGrace)
-	case v.Status.Loading != nil || standing == StandingBusy || s.outOfReach(m, standing):
-		return v.LoadMovedAt.Add(max(restartGrace, s.busy))
+	case v.Status.Loading != nil || standing == StandingBusy || el.outOfReach(m, standing):
+		return v.LoadMovedAt.Add(max(restartGrace, el.busy))
 	}
 	return time.Time{}
 }

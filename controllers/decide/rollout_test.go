@@ -296,7 +296,7 @@ func TestAnUpdateKeepsThePrimaryWhileRulesHaveAMistake(t *testing.T) {
 		c, obs := wellCluster()
 		outdated(&obs, "demo-2", "demo-3")
 		toldUsers(&obs, puzzled...)
-		if _, moves := newSituation(c, obs, testNow).plannedMove(); moves != want {
+		if _, moves := newElection(c, obs, testNow).plannedMove(); moves != want {
 			t.Errorf("with mistakes at %v the primary moves: %v, want %v", puzzled, moves, want)
 		}
 	}

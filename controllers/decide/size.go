@@ -21,7 +21,7 @@ func (z Size) afterGrowth(step Step) Step {
 	if step.Kind != StepCommit || z.AwaitsRoom == "" {
 		return step
 	}
-	return Step{Kind: StepWait, Why: WhyRestoring, Message: z.AwaitsRoom}
+	return Step{Kind: StepWait, Why: WhyRestoring, reason: waitRoom{}}
 }
 
 func (z Size) problems() []Problem {

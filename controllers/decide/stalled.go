@@ -8,20 +8,23 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
+	"github.com/lockstep-db/lockstep/internal/consistency"
 	"github.com/lockstep-db/lockstep/internal/stall"
 )
 
 // verdict says whether waiting can still help with the cluster's problems. Package stall has the rule, and classifies the reasons.
-func (s situation) verdict(d Decision, problems []Problem) stall.Verdict {
+func (rp report) verdict(d Decision, problems []Problem) stall.Verdict {
 	var all []stall.Problem
-	for _, found := range s.mostUrgentFirst(d, problems) {
+	for _, found := range rp.mostUrgentFirst(d, problems) {
 		problem := stall.New(found.Reason, found.Message)
-		if found.Reason == v1alpha1.ReasonFailoverRefused && d.Step.Why != WhyDiverged && slices.ContainsFunc(s.obs.Members, s.isStarting) {
+		if found.Reason == v1alpha1.ReasonFailoverRefused && d.Step.Why != WhyDiverged &&
+			slices.ContainsFunc(rp.obs.Members, rp.isStarting) {
 			problem.Outlook = stall.MayPass // the instance that starts may be the missing voter, or have the missing writes
 		}
 		all = append(all, problem)
 	}
-	return stall.Judge(all, s.status.Problems, s.cluster.Generation, s.now)
+	return stall.Judge(all, rp.status.Problems, rp.cluster.Generation, rp.now)
 }
 
 func stalledCondition(v stall.Verdict) metav1.Condition {
@@ -31,126 +34,191 @@ func stalledCondition(v stall.Verdict) metav1.Condition {
 // mostUrgentFirst lists everything that is wrong: a missing primary,
 // then problems met while acting, then instances that do not start. Those that have
 // never started come before those that crash, because a wrong pod explains more.
-func (s situation) mostUrgentFirst(d Decision, problems []Problem) []Problem {
+func (rp report) mostUrgentFirst(d Decision, problems []Problem) []Problem {
 	var all, crashing, homeless []Problem
 	switch {
-	case s.refusesFailover(d.Step):
+	case rp.refusesFailover(d.Step):
 		all = append(all, Problem{v1alpha1.ReasonFailoverRefused, d.Step.Message})
 	case d.Step.Why == WhyHoldsData:
 		all = append(all, Problem{v1alpha1.ReasonHoldsData, d.Step.Message})
 	}
-	all = slices.Concat(all, s.restoreProblems(d.Step), s.strayShard(), s.lifecycleProblems(d.Step), s.originProblems(), s.dataQuestions(d))
-	if why := s.specMistake(); why != "" {
+	all = slices.Concat(all, rp.restoreProblems(d.Step), rp.strayShard(), rp.lifecycleProblems(d.Step), rp.originProblems(),
+		rp.dataQuestions(d))
+	if why := rp.specMistake(); why != "" {
 		all = append(all, Problem{v1alpha1.ReasonSpecInvalid, why})
 	}
-	all = slices.Concat(all, s.obs.Size.problems(), problems)
-	for _, kept := range s.unwiped() {
+	all = slices.Concat(all, rp.obs.Size.problems(), problems)
+	for _, kept := range rp.outsideDataInWords() {
 		all = append(all, Problem{v1alpha1.ReasonHoldsData, kept})
 	}
-	for _, deleted := range s.deletedClaims() {
+	for _, deleted := range rp.deletedClaims() {
 		all = append(all, Problem{v1alpha1.ReasonVolumesDeleted, deleted})
 	}
-	for _, failing := range s.failingDisks() {
+	for _, failing := range rp.failingDisks() {
 		all = append(all, Problem{v1alpha1.ReasonVolumesFailing, failing})
 	}
-	if s.memoryFull() && !s.obs.Size.Growing {
-		all = append(all, Problem{v1alpha1.ReasonMemoryFull, s.memoryFullMessage()})
+	if rp.memoryFull() && !rp.obs.Size.Growing {
+		all = append(all, Problem{v1alpha1.ReasonMemoryFull, rp.memoryFullMessage()})
 	}
-	for _, m := range s.obs.Members {
+	for _, m := range rp.obs.Members {
 		switch failed := (Problem{v1alpha1.ReasonPodsCanNotStart, m.Name + ": " + m.Pod.Trouble}); {
-		case !s.hasToRun(m):
+		case !rp.upkeep.hasToRun(m):
 		case m.Pod.Kept:
-			_, message := s.stateOf(m, d)
+			_, message := rp.stateOf(m, d)
 			all = append(all, Problem{v1alpha1.ReasonPodsCanNotStart, m.Name + ": " + message})
-		case s.failing(m) && m.Pod.CrashLoops:
+		case rp.facts.failing(m) && m.Pod.CrashLoops:
 			crashing = append(crashing, failed)
-		case s.failing(m):
+		case rp.facts.failing(m):
 			all = append(all, failed)
-		case m.View.Status == nil && m.Pod.State == PodRunning && s.unanswered(m):
-			_, message := s.stateOf(m, d)
+		case m.View.Status == nil && m.Pod.State == PodRunning && rp.unanswered(m):
+			_, message := rp.stateOf(m, d)
 			all = append(all, Problem{v1alpha1.ReasonPortClosed, message})
 		case m.Pod.Unschedulable != "":
 			homeless = append(homeless, Problem{v1alpha1.ReasonPodsUnschedulable, m.Name + ": " + m.Pod.Unschedulable})
 		}
 	}
 	all = slices.Concat(all, crashing, homeless)
-	if why := s.volumeBelowMemory(); why != "" && !s.obs.Size.VolumesGrow {
+	if why := rp.volumeBelowMemory(); why != "" && !rp.obs.Size.VolumesGrow {
 		all = append(all, Problem{v1alpha1.ReasonVolumesTooSmall, why})
 	}
 	return all
 }
 
 // memoryFull reports whether the primary refuses writes that its role allows, because it has reached maxmemory.
-func (s situation) memoryFull() bool {
-	st := s.primary.View.Status
-	return s.acting() && st.Writes == instance.WritesAllowed && st.Refusal != nil && st.Refusal.Reason == instance.RefusesMemory
+func (rp report) memoryFull() bool {
+	st := rp.primary.View.Status
+	return rp.facts.primaryActs() && st.Writes == instance.WritesAllowed && st.Refusal != nil && st.Refusal.Reason == instance.RefusesMemory
 }
 
-func (s situation) memoryFullMessage() string {
+func (rp report) memoryFullMessage() string {
 	remedy := "raise spec.resources.limits.memory"
-	if _, stated := s.cluster.Spec.Config["maxmemory"]; stated {
+	if _, stated := rp.cluster.Spec.Config["maxmemory"]; stated {
 		remedy = "raise maxmemory in spec.config"
 	}
-	if s.cluster.Spec.Autoscaling != nil {
+	if rp.cluster.Spec.Autoscaling != nil {
 		remedy = "do what the condition CanGrow says"
 	}
-	if s.cluster.ShardSet() != "" {
+	if rp.cluster.ShardSet() != "" {
 		remedy += " in the set's template, add shards"
 	}
 	return fmt.Sprintf("%s refuses writes, because %s; %s, delete keys, or choose a maxmemory-policy that evicts",
-		s.status.Primary, s.primary.View.Status.Refusal.Message, remedy)
+		rp.status.Primary, rp.primary.View.Status.Refusal.Message, remedy)
 }
 
 // refusesFailover reports whether a step waits for something that may never come.
-func (s situation) refusesFailover(step Step) bool {
+func (rp report) refusesFailover(step Step) bool {
 	switch step.Why {
 	case WhyNoCandidate, WhyNoMajority:
-		return !s.onlyInstanceStarts() && !s.fenceUnderWay() && !s.startsForRestore()
+		return !rp.onlyInstanceStarts() && !rp.fenceUnderWay() && !rp.startsForRestore()
 	case WhyWouldLose:
-		return !s.onlyInstanceStarts() && !s.fenceUnderWay()
+		return !rp.onlyInstanceStarts() && !rp.fenceUnderWay()
 	case WhyDisabled, WhyDiverged:
-		return !s.onlyInstanceStarts()
+		return !rp.onlyInstanceStarts()
 	default:
 		return false
 	}
 }
 
 // fenceUnderWay reports whether a young election has yet to get the answer of an instance that is in touch.
-func (s situation) fenceUnderWay() bool {
-	f := s.status.Failover
-	return f.Electing() && s.now.Sub(f.StartedAt.Time).Abs() < restartGrace && slices.ContainsFunc(s.obs.Members, func(m Member) bool {
-		return s.up(m) && !s.keptOut(m) && !Obeys(m.View.Status, s.epoch)
+func (rp report) fenceUnderWay() bool {
+	f := rp.status.Failover
+	return f.Electing() && rp.now.Sub(f.StartedAt.Time).Abs() < restartGrace && slices.ContainsFunc(rp.obs.Members, func(m Member) bool {
+		return rp.facts.isUp(m) && !rp.source.isOutsider(m) && !Obeys(m.View.Status, rp.epoch)
 	})
 }
 
 // onlyInstanceStarts reports whether a cluster of one lacks its primary because the pod is being replaced or its
 // server started. Nobody expects a failover then, and what keeps the pod from starting is reported by itself.
-func (s situation) onlyInstanceStarts() bool {
-	return len(s.obs.Members) == 1 && s.isStarting(s.obs.Members[0])
+func (rp report) onlyInstanceStarts() bool {
+	return len(rp.obs.Members) == 1 && rp.isStarting(rp.obs.Members[0])
 }
 
 // startsForRestore reports whether a cluster that restores itself only waits for its new pods: no instance that is up
 // has data, and the others are starting. Nobody has to act then, and Helm and Flux would roll back on Stalled.
-func (s situation) startsForRestore() bool {
+func (rp report) startsForRestore() bool {
 	starting := false
-	for _, m := range s.obs.Members {
+	for _, m := range rp.obs.Members {
 		switch {
-		case s.up(m) && !hasContent(m.View.Status):
-		case !s.up(m) && s.isStarting(m):
+		case rp.facts.isUp(m) && !hasContent(m.View.Status):
+		case !rp.facts.isUp(m) && rp.isStarting(m):
 			starting = true
 		default:
 			return false
 		}
 	}
-	return starting && s.heals()
+	return starting && rp.source.healsFromArchive()
 }
 
 // isStarting reports whether an instance's pod is being replaced, or its server started.
-func (s situation) isStarting(m Member) bool {
-	if s.keptAway(m) {
+func (rp report) isStarting(m Member) bool {
+	if rp.upkeep.deniedAPod(m) {
 		return false
 	}
-	starting := m.Pod.State != PodRunning || m.Pod.Deleting || s.failing(m) ||
-		(!m.Pod.Ready && s.now.Sub(m.Pod.CreatedAt) < stall.Patience && !s.up(m))
-	return !m.Pod.NodeLost && (starting || m.View.Heard(s.now, s.silence) && m.View.Status.Loading != nil)
+	starting := m.Pod.State != PodRunning || m.Pod.Deleting || rp.facts.failing(m) ||
+		(!m.Pod.Ready && rp.now.Sub(m.Pod.CreatedAt) < stall.Patience && !rp.facts.isUp(m))
+	return !m.Pod.NodeLost && (starting || (m.View.Heard(rp.now, rp.silence) && m.View.Status.Loading != nil))
+}
+
+func (rp report) replicasConsistent(d Decision) metav1.Condition {
+	c := consistency.Condition(rp.facts.forChecks(d.Step), rp.now)
+	c.Message = Shorten(c.Message, longestMessage)
+	return c
+}
+
+// dataQuestions are what only a person can do about the instances' data.
+func (rp report) dataQuestions(d Decision) []Problem {
+	reason, message := consistency.Question(rp.facts.forChecks(d.Step), rp.now)
+	if reason == "" || !rp.facts.primaryActs() {
+		return nil // without a primary, none of the answers can be given
+	}
+	return []Problem{{Reason: reason, Message: message}}
+}
+
+// lifecycleProblems are the waits that only a change of the spec can end.
+func (rp report) lifecycleProblems(step Step) (all []Problem) {
+	if rp.life.StopsAll() {
+		if rp.life.Paused && rp.life.Stage == lifecycle.Hibernating {
+			return []Problem{{v1alpha1.ReasonPaused, "the hibernation has stopped the primary, and cannot stop the other pods: set spec.paused to false"}}
+		}
+		return nil
+	}
+	for _, m := range rp.obs.Members {
+		if rp.upkeep.deniedAPod(m) && rp.waitsFor(m, step) {
+			all = append(all, Problem{v1alpha1.ReasonInstanceStopped, fmt.Sprintf("the cluster waits for %s, which gets no pod: %s",
+				m.Name, rp.life.Remedy(m.Name))})
+		}
+	}
+	if last, _ := rp.obs.Member(rp.facts.oldPrimary().Name); rp.life.Stage == lifecycle.Waking && (len(all) > 0 || last.Pod.NodeLost) {
+		all = append(all, Problem{v1alpha1.ReasonWaking, waitWaking{}.explain(rp.words)})
+	}
+	return all
+}
+
+// waitsFor reports whether the return of an instance would help a cluster that takes no writes.
+func (rp report) waitsFor(m Member, step Step) bool {
+	switch {
+	case rp.life.Stage == lifecycle.Waking:
+		return m.Name == rp.facts.oldPrimary().Name
+	case step.Why == WhyRestoring:
+		return rp.source.isRestoreTarget(m)
+	case step.Why == WhyBootstrap:
+		return !knownEmpty(m) || !slices.ContainsFunc(rp.obs.Members, func(o Member) bool { return !rp.upkeep.deniedAPod(o) })
+	case rp.facts.primaryActs() && rp.primary.View.Status.Sync != nil:
+		replicas := 0
+		for _, o := range rp.obs.Members {
+			replicas += oneIf(o.Voter && o.Name != rp.status.Primary && !rp.upkeep.deniedAPod(o))
+		}
+		return m.Voter && replicas < rp.primary.View.Status.Sync.Replicas
+	}
+	return rp.refusesFailover(step)
+}
+
+// unknownFenced is a name in spec.fencedInstances that no instance has; empty when there is none.
+func (rp report) unknownFenced() string {
+	for _, name := range rp.cluster.Spec.FencedInstances {
+		if _, known := rp.obs.Member(name); !known {
+			return name
+		}
+	}
+	return ""
 }

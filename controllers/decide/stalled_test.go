@@ -102,7 +102,7 @@ func TestTheDefaultVolumeStallsNoCluster(t *testing.T) {
 		m := &obs.Members[0]
 		m.View, m.Pod.MemoryLimit = View{}, limit
 		m.Volume.Bytes = desired.Claim(c, m.Name).Spec.Resources.Requests.Storage().Value()
-		if why := newSituation(c, obs, testNow).volumeBelowMemory(); why != "" {
+		if why := newReport(c, obs, testNow).volumeBelowMemory(); why != "" {
 			t.Errorf("with a limit of %d: %s", limit, why)
 		}
 	}

@@ -18,47 +18,47 @@ import (
 // problems are those met while acting.
 func Reported(c *v1alpha1.LockstepCluster, obs Observation, d Decision, problems []Problem, now time.Time) *v1alpha1.LockstepCluster {
 	next := c.DeepCopy()
-	newSituation(c, obs, now).fillStatus(&next.Status, d)
+	newReport(c, obs, now).fillStatus(&next.Status, d)
 	SetConditions(next, obs, d, problems, now)
 	return next
 }
 
 // fillStatus sets what is observed. Decisions are not touched: they were stored
 // when they were made.
-func (s situation) fillStatus(st *v1alpha1.LockstepClusterStatus, d Decision) {
-	st.ObservedGeneration = s.cluster.Generation
-	st.Selector = desired.Selector(s.cluster)
+func (rp report) fillStatus(st *v1alpha1.LockstepClusterStatus, d Decision) {
+	st.ObservedGeneration = rp.cluster.Generation
+	st.Selector = desired.Selector(rp.cluster)
 	if st.LastFailover != nil {
-		old, _ := s.obs.Member(st.LastFailover.From)
+		old, _ := rp.obs.Member(st.LastFailover.From)
 		st.LastFailover = corrected(st.LastFailover, old)
 	}
-	st.Standby = s.standbySeen()
-	s.countEvictions(st.Recovery)
-	if s.movesIn() {
-		st.Bootstrap.Link, st.Bootstrap.LagBytes = "", s.originLag()
-		if u := s.primary.View.Status; s.acting() && u.Upstream != nil {
+	st.Standby = rp.standbySeen()
+	rp.countEvictions(st.Recovery)
+	if rp.facts.movesIn() {
+		st.Bootstrap.Link, st.Bootstrap.LagBytes = "", rp.source.originLag()
+		if u := rp.primary.View.Status; rp.facts.primaryActs() && u.Upstream != nil {
 			st.Bootstrap.Link = string(u.Upstream.State)
 		}
 		if answer := d.DropCutover; answer != nil {
 			st.Bootstrap.Remark = answer.Message
-		} else if s.cutoverMode() != "" {
+		} else if rp.source.cutoverMode() != "" {
 			st.Bootstrap.Remark = "" // of the last one
 		}
 	}
 	st.Instances, st.ReadyInstances = 0, 0
 	st.LagBytes, st.Members = nil, nil
-	describePrimary(st, s.primary.View.Status)
-	for _, m := range s.obs.Members {
+	describePrimary(st, rp.primary.View.Status)
+	for _, m := range rp.obs.Members {
 		if m.Pod.State != PodMissing {
 			st.Instances++
 		}
-		if s.ready(m) && !m.Pod.Deleting && !s.excluded(m) {
+		if rp.facts.ready(m) && !m.Pod.Deleting && !rp.facts.excluded(m) {
 			st.ReadyInstances++
 		}
-		if !s.hasToRun(m) && m.Pod.State == PodMissing {
+		if !rp.upkeep.hasToRun(m) && m.Pod.State == PodMissing {
 			continue
 		}
-		member := s.member(m, d)
+		member := rp.member(m, d)
 		if member.LagBytes != nil && (st.LagBytes == nil || *member.LagBytes > *st.LagBytes) {
 			lag := *member.LagBytes
 			st.LagBytes = &lag
@@ -82,12 +82,12 @@ func describePrimary(st *v1alpha1.LockstepClusterStatus, p *instance.Status) {
 	}
 }
 
-func (s situation) member(m Member, d Decision) v1alpha1.Member {
+func (rp report) member(m Member, d Decision) v1alpha1.Member {
 	member := v1alpha1.Member{Name: m.Name, Role: v1alpha1.MemberUnknown, Node: m.Pod.Node}
-	member.State, member.Message = s.stateOf(m, d)
+	member.State, member.Message = rp.stateOf(m, d)
 	st := m.View.Status
 	if st == nil {
-		last := lastReported(s.status, m.Name) // an operator that has just started has not heard of it
+		last := lastReported(rp.status, m.Name) // an operator that has just started has not heard of it
 		member.InstanceID, member.SavedTail, member.SetAside = last.InstanceID, last.SavedTail, last.SetAside.DeepCopy()
 		return member
 	}
@@ -102,7 +102,7 @@ func (s situation) member(m Member, d Decision) v1alpha1.Member {
 	}
 	epoch := int64(st.Epoch)
 	member.InstanceID, member.Epoch = st.InstanceID, &epoch
-	if !m.View.Heard(s.now, s.silence) {
+	if !m.View.Heard(rp.now, rp.silence) {
 		return member
 	}
 	switch st.Role {
@@ -114,7 +114,7 @@ func (s situation) member(m Member, d Decision) v1alpha1.Member {
 		member.Role = v1alpha1.MemberUnassigned
 	}
 	member.ReplicationID, member.Offset = st.History.ReplicationID, st.Offset
-	member.LagBytes, member.Window = s.lagOf(m), inWords(lasts(st, st.Window.CapacityBytes))
+	member.LagBytes, member.Window = rp.facts.lagOf(m), inWords(lasts(st, st.Window.CapacityBytes))
 	return member
 }
 
@@ -147,11 +147,11 @@ func inWords(length time.Duration, unlimited, known bool) string {
 
 // stateOf returns an instance's state as a word, and what is wrong with it as a
 // sentence.
-func (s situation) stateOf(m Member, d Decision) (v1alpha1.MemberState, string) {
+func (rp report) stateOf(m Member, d Decision) (v1alpha1.MemberState, string) {
 	st := m.View.Status
-	heard := m.View.Heard(s.now, s.silence)
+	heard := m.View.Heard(rp.now, rp.silence)
 	switch {
-	case m.Pod.State == PodMissing && s.stopped(m):
+	case m.Pod.State == PodMissing && rp.facts.mustStop(m):
 		return v1alpha1.MemberStopped, ""
 	case m.Pod.State == PodMissing:
 		return v1alpha1.MemberMissing, "the instance has no pod"
@@ -160,7 +160,7 @@ func (s situation) stateOf(m Member, d Decision) (v1alpha1.MemberState, string) 
 	case m.Pod.State == PodEnded && !m.Pod.Deleting:
 		return v1alpha1.MemberFailed, "the pod has terminated, and is being replaced: " + m.Pod.End
 	case m.Pod.Deleting:
-		return v1alpha1.MemberTerminating, s.heldBySilentNode(m)
+		return v1alpha1.MemberTerminating, rp.heldBySilentNode(m)
 	case m.Pod.Trouble != "" && !heard:
 		return v1alpha1.MemberFailed, m.Pod.Trouble
 	case m.Pod.Unschedulable != "":
@@ -169,21 +169,21 @@ func (s situation) stateOf(m Member, d Decision) (v1alpha1.MemberState, string) 
 		return v1alpha1.MemberPending, ""
 	case !heard && st == nil && m.View.Failure == instance.FailureTLS:
 		return v1alpha1.MemberUnreachable, "the TLS handshake with the operator fails: one side does not accept the other's certificate"
-	case !heard && st == nil && s.unanswered(m):
+	case !heard && st == nil && rp.unanswered(m):
 		return v1alpha1.MemberUnreachable, fmt.Sprintf(
 			"port %d of %s (%s) does not answer the operator: if its server runs, a network policy or a firewall is in the way", desired.InstancePort, m.Name, m.Pod.IP)
 	case !heard && (st == nil || m.View.Failure == instance.FailureRefused):
-		return v1alpha1.MemberStarting, s.startInWords(m)
+		return v1alpha1.MemberStarting, rp.startInWords(m)
 	case !heard && m.Pod.NodeLost:
 		return v1alpha1.MemberUnreachable, "its node " + m.Pod.Node + " is not ready"
 	case !heard:
 		return v1alpha1.MemberUnreachable, "the operator cannot reach the instance: " + string(m.View.Failure)
 	case st.Loading != nil:
 		return v1alpha1.MemberLoading, loadInWords(st.Loading)
-	case Stalled(st, s.silence):
-		return v1alpha1.MemberBusy, fmt.Sprintf("one command has been running for more than %v", s.silence)
+	case Stalled(st, rp.silence):
+		return v1alpha1.MemberBusy, fmt.Sprintf("one command has been running for more than %v", rp.silence)
 	}
-	return s.roleState(m, d)
+	return rp.roleState(m, d)
 }
 
 // loadInWords says how far a load has come. It counts in tenths, because each new text costs a write
@@ -197,25 +197,26 @@ func loadInWords(p *instance.Progress) string {
 
 // unanswered reports whether an instance has never been heard for too long, and
 // packets to it seem to get lost. A starting server refuses connections instead.
-func (s situation) unanswered(m Member) bool {
+func (rp report) unanswered(m Member) bool {
 	lost := m.View.Failure == instance.FailureTimeout || m.View.Failure == instance.FailureUnreachable || m.View.Failure == instance.FailureSilence
-	return lost && !m.Pod.NodeLost && s.listenedTo(m)
+	return lost && !m.Pod.NodeLost && rp.facts.listenedLongEnough(m)
 }
 
 // startInWords says where to find out why a server does not answer yet; empty when it has
 // not had much time. It may wait for the last process of its instance, which still has the
 // data file.
-func (s situation) startInWords(m Member) string {
-	if m.Pod.State != PodRunning || !s.listenedTo(m) {
+func (rp report) startInWords(m Member) string {
+	if m.Pod.State != PodRunning || !rp.facts.listenedLongEnough(m) {
 		return ""
 	}
-	return fmt.Sprintf("the server is running, but does not answer yet; its log says what it waits for: kubectl logs -n %s %s", s.cluster.Namespace, m.Name)
+	return fmt.Sprintf("the server is running, but does not answer yet; its log says what it waits for: kubectl logs -n %s %s",
+		rp.cluster.Namespace, m.Name)
 }
 
 // heldBySilentNode says why a deleted pod does not go away, and what to do; empty when
 // that is not known. Only the node itself could confirm that the pod has ended.
-func (s situation) heldBySilentNode(m Member) string {
-	if !m.Pod.Deleting || !m.Pod.NodeLost || m.View.Heard(s.now, s.silence) {
+func (rp report) heldBySilentNode(m Member) string {
+	if !m.Pod.Deleting || !m.Pod.NodeLost || m.View.Heard(rp.now, rp.silence) {
 		return ""
 	}
 	return fmt.Sprintf("its node %s is unreachable, so Kubernetes cannot remove the pod; if you are sure that the machine is off, run: kubectl taint node %s %s", m.Pod.Node, m.Pod.Node, outOfService)
@@ -226,7 +227,7 @@ func (s situation) heldBySilentNode(m Member) string {
 const outOfService = "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
 
 // roleState is stateOf for an instance that answers.
-func (s situation) roleState(m Member, d Decision) (v1alpha1.MemberState, string) {
+func (rp report) roleState(m Member, d Decision) (v1alpha1.MemberState, string) {
 	st := m.View.Status
 	switch {
 	case slices.Contains(d.Withheld, m.Name):
@@ -249,7 +250,7 @@ func (s situation) roleState(m Member, d Decision) (v1alpha1.MemberState, string
 		return v1alpha1.MemberSyncing, transferInWords(st.Upstream.Transfer)
 	case st.Upstream.State != instance.LinkConnected:
 		return v1alpha1.MemberConnecting, st.Upstream.LastError
-	case s.excluded(m):
+	case rp.facts.excluded(m):
 		return v1alpha1.MemberExcluded, "its data differs from that of the primary and a majority; the condition ReplicasConsistent says more"
 	}
 	return v1alpha1.MemberReady, diskInWords(st)

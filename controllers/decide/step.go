@@ -63,7 +63,7 @@ type Step struct {
 	Reason v1alpha1.FailoverReason // of Elect and Handover
 	Since  time.Time               // of Elect: when the primary became suspect
 	Target string                  // of Elect and Handover: the preferred instance; of Wait for a lease: the next primary
-	Names  []string                // of Fence and Confirm: the instances to ask
+	Names  []string                // of Fence and Confirm: the instances to ask; of Wait for WhyDiverged: two whose data contradicts
 	Choice *Choice                 // of Commit; of Restore: what the archive has to be ahead of, if only the restore can tell
 	Proof  Ended                   // of Attest
 	Mode   instance.CutoverMode    // of Cutover
@@ -71,6 +71,8 @@ type Step struct {
 	// Of Restore: see v1alpha1.RecoveryStatus.
 	StaleOffset *int64
 	SetsAside   bool
+
+	reason waitReason // becomes Message before the step leaves the package; nil when Why says it all
 }
 
 // Choice is the candidate that won, with what must still be true of it when it is

@@ -14,9 +14,9 @@ func TestALedgerOutsideASetIsReported(t *testing.T) {
 	}{{"", "", 0}, {"1 Assigned 0 - 0@1", "big", 0}, {"1 Assigned 0 - 0@1", "", 1}} {
 		c := &v1alpha1.LockstepCluster{}
 		c.Labels = map[string]string{v1alpha1.LabelShardSet: tt.set}
-		s := situation{cluster: c, status: &c.Status}
-		s.primary.View.Status = &instance.Status{Shard: &instance.ShardState{Ledger: tt.ledger}}
-		if got := s.strayShard(); len(got) != tt.problems {
+		rp := newReport(c, Observation{}, testNow)
+		rp.primary.View.Status = &instance.Status{Shard: &instance.ShardState{Ledger: tt.ledger}}
+		if got := rp.strayShard(); len(got) != tt.problems {
 			t.Errorf("%+v: %v", tt, got)
 		}
 	}

@@ -1,7 +1,6 @@
 package decide
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -9,115 +8,113 @@ import (
 )
 
 // watchPrimary decides whether the committed primary is still the primary.
-func (s situation) watchPrimary() Step {
-	v := s.primary.View
-	if v.Heard(s.now, s.silence) && v.Status.InstanceID == s.status.PrimaryInstanceID {
-		if v.Quiet(s.now, s.silence) {
-			return Step{Kind: StepConfirm, Names: s.confirmers()}
+func (el election) watchPrimary() Step {
+	v := el.primary.View
+	if v.Heard(el.now, el.silence) && v.Status.InstanceID == el.status.PrimaryInstanceID {
+		if v.Quiet(el.now, el.silence) {
+			return Step{Kind: StepConfirm, Names: el.confirmers()}
 		}
-		return s.judgeHeard(v.Status)
+		return el.judgeHeard(v.Status)
 	}
-	return s.judgeSilent()
+	return el.judgeSilent()
 }
 
 // judgeHeard decides about the instance that answers in the primary's place.
-func (s situation) judgeHeard(st *instance.Status) Step {
+func (el election) judgeHeard(st *instance.Status) Step {
 	stall := time.Duration(st.ReactorStallMillis) * time.Millisecond
 	switch {
-	case st.BootID != s.status.PrimaryBootID:
+	case st.BootID != el.status.PrimaryBootID:
 		// It starts unassigned, perhaps with less data than before, and is a
 		// candidate like all others.
-		return s.electAutomatically(v1alpha1.FailoverPrimaryRestarted, s.primary.View.BootHeardAt)
-	case stall >= s.busy:
-		return s.electAutomatically(v1alpha1.FailoverPrimaryBusy, s.now.Add(-stall))
-	case st.RoleEpoch == s.epoch && st.Role == instance.RoleReplica:
-		return s.elect(v1alpha1.FailoverEpochConflict, "", s.now)
-	case st.RoleEpoch < s.epoch:
-		return s.promote(st)
-	case s.originLeft():
-		return s.elect(v1alpha1.FailoverCutover, s.status.Primary, s.now)
+		return el.electAutomatically(v1alpha1.FailoverPrimaryRestarted, el.primary.View.BootHeardAt)
+	case stall >= el.busy:
+		return el.electAutomatically(v1alpha1.FailoverPrimaryBusy, el.now.Add(-stall))
+	case st.RoleEpoch == el.epoch && st.Role == instance.RoleReplica:
+		return el.elect(v1alpha1.FailoverEpochConflict, "", el.now)
+	case st.RoleEpoch < el.epoch:
+		return el.promote(st)
+	case el.source.originLeft():
+		return el.elect(v1alpha1.FailoverCutover, el.status.Primary, el.now)
 	case st.Writes == instance.WritesFenced:
 		// It has handed over, and cannot get the role back in this epoch, even if
 		// another operator had asked for the handover.
-		if y := s.obs.Yielded; y != nil && y.Epoch == s.epoch {
-			return s.elect(y.Reason, y.Target, y.Since)
+		if y := el.obs.Yielded; y != nil && y.Epoch == el.epoch {
+			return el.elect(y.Reason, y.Target, y.Since)
 		}
-		move, _ := s.plannedMove()
-		if f := s.obs.Handover; f != nil && f.Reason == move.Reason && instance.CodeOf(f.Err) == instance.CodeBusy {
+		move, _ := el.plannedMove()
+		if f := el.obs.Handover; f != nil && f.Reason == move.Reason && instance.CodeOf(f.Err) == instance.CodeBusy {
 			move.Target = f.Target // a busy primary goes on with a handover whose request has timed out
 		}
-		return s.elect(move.Reason, move.Target, s.now)
-	case s.status.Failover != nil || s.status.ReplicationID != st.History.ReplicationID:
-		return Step{Kind: StepComplete, Epoch: s.epoch}
-	case s.toStandBy():
-		return s.elect(v1alpha1.FailoverDemotion, s.status.Primary, s.now)
-	case s.forsakesOrigin() && st.Origin == nil:
+		return el.elect(move.Reason, move.Target, el.now)
+	case el.status.Failover != nil || el.status.ReplicationID != st.History.ReplicationID:
+		return Step{Kind: StepComplete, Epoch: el.epoch}
+	case el.source.toStandBy():
+		return el.elect(v1alpha1.FailoverDemotion, el.status.Primary, el.now)
+	case el.source.forsakesOrigin() && st.Origin == nil:
 		// spec.bootstrap was removed between its election and its promotion, so it has no
 		// origin to leave. Only an election stores that moving in is over.
-		return s.elect(v1alpha1.FailoverCutover, s.status.Primary, s.now)
+		return el.elect(v1alpha1.FailoverCutover, el.status.Primary, el.now)
 	}
-	if step, due := s.plannedStep(); due {
+	if step, due := el.plannedStep(); due {
 		return step
 	}
-	if stall >= s.silence {
-		return Step{Kind: StepNone, Why: WhyBusy, Until: s.now.Add(s.busy - stall), Message: fmt.Sprintf(
-			"%s has been busy with one command for more than %v; a failover starts after %v (spec.failover.busyTimeout)", s.primary.Name, s.silence, s.busy)}
+	if stall >= el.silence {
+		return Step{Kind: StepNone, Why: WhyBusy, Until: el.now.Add(el.busy - stall), reason: waitPrimaryBusy{}}
 	}
-	return Step{Kind: StepNone, Why: WhyActing, Until: s.primary.View.HeardAt.Add(s.silence)}
+	return Step{Kind: StepNone, Why: WhyActing, Until: el.primary.View.HeardAt.Add(el.silence)}
 }
 
 // promote has the committed primary take its role. If its disk has failed since it was chosen, or it was told to end,
 // it would refuse, and another instance is chosen if there is one.
-func (s situation) promote(st *instance.Status) Step {
+func (el election) promote(st *instance.Status) Step {
 	another := Step{Kind: StepNone}
 	switch {
 	case cannotStore(st):
-		another = s.elect(v1alpha1.FailoverStorageFailed, "", s.now)
+		another = el.elect(v1alpha1.FailoverStorageFailed, "", el.now)
 	case st.Stopping:
-		another = s.elect(v1alpha1.FailoverPrimaryStopping, "", s.now)
+		another = el.elect(v1alpha1.FailoverPrimaryStopping, "", el.now)
 	}
 	if another.Acts() {
 		return another
 	}
-	return Step{Kind: StepPromote, Epoch: s.epoch}
+	return Step{Kind: StepPromote, Epoch: el.epoch}
 }
 
 // plannedStep begins a planned change of primary, if one is due.
-func (s situation) plannedStep() (Step, bool) {
-	if s.obs.Self.Ending {
+func (el election) plannedStep() (Step, bool) {
+	if el.obs.Self.Ending {
 		return Step{}, false
 	}
-	if step, due := s.cutover(); due {
+	if step, due := el.cutover(); due {
 		return step, true
 	}
-	move, wanted := s.plannedMove()
+	move, wanted := el.plannedMove()
 	if !wanted || move.Target == "" {
 		return Step{}, false
 	}
-	return s.handover(move), true
+	return el.handover(move), true
 }
 
 // judgeSilent decides about a silent primary.
-func (s situation) judgeSilent() Step {
-	v := s.primary.View
-	if !s.suspect() {
-		return Step{Kind: StepWait, Why: WhyListening, Until: v.SilentSince().Add(s.silence)}
+func (el election) judgeSilent() Step {
+	v := el.primary.View
+	if !el.suspect() {
+		return Step{Kind: StepWait, Why: WhyListening, Until: v.SilentSince().Add(el.silence)}
 	}
-	if v.ConfirmedAt.Before(v.SilentSince()) || v.Severed && v.ConfirmedAt.Before(v.LostAt) || s.now.Sub(v.ConfirmedAt) >= s.silence {
-		return Step{Kind: StepConfirm, Names: s.confirmers()}
+	if v.ConfirmedAt.Before(v.SilentSince()) || v.Severed && v.ConfirmedAt.Before(v.LostAt) || el.now.Sub(v.ConfirmedAt) >= el.silence {
+		return Step{Kind: StepConfirm, Names: el.confirmers()}
 	}
-	if step, vetoed := s.veto(); vetoed {
+	if step, vetoed := el.veto(); vetoed {
 		return step
 	}
-	if until := v.SilentSince().Add(lonePatience * s.silence); until.After(s.now) && s.aloneHasData() {
-		return Step{Kind: StepWait, Why: WhyListening, Until: until, Message: fmt.Sprintf(
-			"%s does not answer, and no replica has all of its writes: the operator waits a little longer before a failover", s.status.Primary)}
+	if until := v.SilentSince().Add(lonePatience * el.silence); until.After(el.now) && el.onlyPrimaryHasAllWrites() {
+		return Step{Kind: StepWait, Why: WhyListening, Until: until, reason: waitLonePrimarySilent{}}
 	}
 	since := v.SilentSince()
 	if v.LostAt.After(since) {
 		since = v.LostAt
 	}
-	return s.electAutomatically(s.lossReason(), since)
+	return el.electAutomatically(el.lossReason(), since)
 }
 
 // lonePatience is how many times as long a silence may last when replacing the primary is
@@ -125,28 +122,29 @@ func (s situation) judgeSilent() Step {
 // for a second before its replicas have joined it.
 const lonePatience = 3
 
-// aloneHasData reports whether a primary that is silent, and not known to have ended, has
+// onlyPrimaryHasAllWrites reports whether a primary that is silent, and not known to have ended, has
 // reported more than any candidate holds.
-func (s situation) aloneHasData() bool {
-	v := s.primary.View
-	known := knownOffset(v, s.status.PrimaryBootID)
+func (el election) onlyPrimaryHasAllWrites() bool {
+	v := el.primary.View
+	known := knownOffset(v, el.status.PrimaryBootID)
 	// Another process in its place keeps talking, so that this wait would never end.
-	if known == nil || v.Status.BootID != s.status.PrimaryBootID || v.Severed || v.SaidGoodBye || v.Failure == instance.FailureRefused || s.primary.Pod.State != PodRunning {
+	if known == nil || v.Status.BootID != el.status.PrimaryBootID || v.Severed || v.SaidGoodBye ||
+		v.Failure == instance.FailureRefused || el.primary.Pod.State != PodRunning {
 		return false
 	}
-	best, _, ok := s.ballot(s.nextEpoch(), s.status.Primary, "").choose(s.supposeFenced(s.nextEpoch()), s.now, true)
+	best, _, ok := el.ballot(el.nextEpoch(), el.status.Primary, "").choose(el.supposeFenced(el.nextEpoch()), el.now, true)
 	return ok && best.Offset < *known
 }
 
 // suspect reports whether the silence of the primary needs no more waiting.
-func (s situation) suspect() bool {
-	v, pod := s.primary.View, s.primary.Pod
+func (el election) suspect() bool {
+	v, pod := el.primary.View, el.primary.Pod
 	switch {
-	case s.now.Sub(v.SilentSince()) >= s.silence:
+	case el.now.Sub(v.SilentSince()) >= el.silence:
 		return true
 	case v.Severed, v.SaidGoodBye, v.Failure == instance.FailureRefused:
 		return true
-	case v.Status != nil && v.Status.InstanceID != s.status.PrimaryInstanceID:
+	case v.Status != nil && v.Status.InstanceID != el.status.PrimaryInstanceID:
 		return true
 	}
 	return pod.State == PodMissing || pod.State == PodEnded
@@ -155,23 +153,23 @@ func (s situation) suspect() bool {
 // imminent reports whether a step waits for a lease to run out, for a candidate, or for an answer
 // about the primary that comes, or times out, soon. A lasting veto is not imminent,
 // but a state to report.
-func (s situation) imminent(step Step) bool {
+func (el election) imminent(step Step) bool {
 	switch step.Why {
 	case WhyLeaseRunning, WhyHeldMore, WhyTargetBusy:
 		return true
 	case WhyVetoed, WhyListening:
-		v := s.primary.View
-		return !v.LostAt.IsZero() && s.now.Sub(v.LostAt) < 2*s.silence
+		v := el.primary.View
+		return !v.LostAt.IsZero() && el.now.Sub(v.LostAt) < 2*el.silence
 	}
 	return false
 }
 
 // confirmers are the instances to ask about the primary: itself and all that are in
 // touch.
-func (s situation) confirmers() []string {
+func (el election) confirmers() []string {
 	var names []string
-	for _, m := range s.obs.Members {
-		if m.Pod.IP != "" && (m.Name == s.status.Primary || m.View.Heard(s.now, s.silence)) {
+	for _, m := range el.obs.Members {
+		if m.Pod.IP != "" && (m.Name == el.status.Primary || m.View.Heard(el.now, el.silence)) {
 			names = append(names, m.Name)
 		}
 	}
@@ -179,12 +177,12 @@ func (s situation) confirmers() []string {
 }
 
 // lossReason returns the reason for a failover that fits what is known of the lost primary.
-func (s situation) lossReason() v1alpha1.FailoverReason {
-	pod := s.primary.Pod
+func (el election) lossReason() v1alpha1.FailoverReason {
+	pod := el.primary.Pod
 	switch {
 	case pod.Deleting || pod.State == PodMissing:
 		return v1alpha1.FailoverPodDeleted
-	case s.primary.View.Closed || s.primary.View.SaidGoodBye || pod.State == PodEnded:
+	case el.primary.View.Closed || el.primary.View.SaidGoodBye || pod.State == PodEnded:
 		return v1alpha1.FailoverPrimaryTerminated
 	case pod.NodeLost:
 		return v1alpha1.FailoverNodeLost
@@ -193,56 +191,47 @@ func (s situation) lossReason() v1alpha1.FailoverReason {
 }
 
 // electAutomatically elects unless only a person may.
-func (s situation) electAutomatically(reason v1alpha1.FailoverReason, since time.Time) Step {
-	target := s.switchoverTarget()
-	if target == s.status.Primary {
+func (el election) electAutomatically(reason v1alpha1.FailoverReason, since time.Time) Step {
+	target := el.facts.switchoverTarget()
+	if target == el.status.Primary {
 		target = ""
 	}
-	if s.automatic() {
-		return s.elect(reason, target, since)
+	if el.facts.automatic() {
+		return el.elect(reason, target, since)
 	}
 	if target != "" {
-		return s.elect(v1alpha1.FailoverSwitchover, target, since)
+		return el.elect(v1alpha1.FailoverSwitchover, target, since)
 	}
-	if reason == v1alpha1.FailoverPrimaryRestarted && s.restartedIsBest() {
+	if reason == v1alpha1.FailoverPrimaryRestarted && el.restartedIsBest() {
 		// The same instance with the most data of all: nothing is lost by giving
 		// it its role back.
-		return s.elect(reason, s.status.Primary, since)
+		return el.elect(reason, el.status.Primary, since)
 	}
-	if s.backWithoutRival() {
-		if s.switchoverTarget() == s.status.Primary {
-			return s.elect(v1alpha1.FailoverSwitchover, s.status.Primary, since)
+	if el.backWithoutRival() {
+		if el.facts.switchoverTarget() == el.status.Primary {
+			return el.elect(v1alpha1.FailoverSwitchover, el.status.Primary, since)
 		}
-		return Step{Kind: StepWait, Why: WhyDisabled, Message: fmt.Sprintf(
-			"%s is back, perhaps without its data, no reachable instance has more, and spec.failover.automatic is false: to continue with the remaining data, annotate the cluster with %s=%s",
-			s.status.Primary, v1alpha1.AnnotationSwitchover, s.status.Primary)}
+		return Step{Kind: StepWait, Why: WhyDisabled, reason: waitManualReturn{}}
 	}
-	return Step{Kind: StepWait, Why: WhyDisabled, Message: fmt.Sprintf(
-		"%s is lost (%s) and spec.failover.automatic is false: annotate the cluster with %s=INSTANCE to promote another instance, or bring %s back",
-		s.status.Primary, reason, v1alpha1.AnnotationSwitchover, s.status.Primary)}
-}
-
-func (s situation) automatic() bool {
-	a := s.cluster.Spec.Failover.Automatic
-	return a == nil || *a
+	return Step{Kind: StepWait, Why: WhyDisabled, reason: waitManualFailover{reason}}
 }
 
 // restartedIsBest reports whether no other instance has more data than the restarted primary. Most of
 // the time its replicas have as much.
-func (s situation) restartedIsBest() bool { return s.mostData() == s.status.Primary }
+func (el election) restartedIsBest() bool { return el.mostData() == el.status.Primary }
 
 // backWithoutRival reports whether another process answers in the primary's place, and no other instance could take
 // over with more. Only then does the primary's own name count in the annotation, which may be from before the loss.
-func (s situation) backWithoutRival() bool {
-	v, best := s.primary.View, s.mostData()
-	return s.up(s.primary) && v.Status.BootID != s.status.PrimaryBootID && (best == "" || best == s.status.Primary)
+func (el election) backWithoutRival() bool {
+	v, best := el.primary.View, el.mostData()
+	return el.facts.isUp(el.primary) && v.Status.BootID != el.status.PrimaryBootID && (best == "" || best == el.status.Primary)
 }
 
 // mostData is the eligible instance with the most data, among equals the one in the primary's place; empty when
 // none is eligible.
-func (s situation) mostData() string {
-	ballot := s.ballot(s.nextEpoch(), s.status.Primary, s.status.Primary)
+func (el election) mostData() string {
+	ballot := el.ballot(el.nextEpoch(), el.status.Primary, el.status.Primary)
 	ballot.OnlyTarget = false
-	best, _, _ := ballot.choose(s.obs.Members, s.now, false)
+	best, _, _ := ballot.choose(el.obs.Members, el.now, false)
 	return best.Name
 }

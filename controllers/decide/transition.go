@@ -17,10 +17,10 @@ import (
 
 // Elected is the cluster with the next epoch, which has no primary yet.
 func Elected(c *v1alpha1.LockstepCluster, step Step, obs Observation, now time.Time) *v1alpha1.LockstepCluster {
-	s := newSituation(c, obs, now)
+	rp := newReport(c, obs, now)
 	next := c.DeepCopy()
 	st := &next.Status
-	if s.missedPromotion() {
+	if rp.facts.missedPromotion() {
 		forgetLineage(st)
 	}
 	if f := st.Failover; f.Electing() {
@@ -42,16 +42,16 @@ func Elected(c *v1alpha1.LockstepCluster, step Step, obs Observation, now time.T
 		StartedAt:         metav1.NewMicroTime(step.Since),
 	}
 	if f.From != "" {
-		f.FromLeaseMillis = s.leaseBound().Milliseconds()
+		f.FromLeaseMillis = rp.facts.leaseBound().Milliseconds()
 	}
-	f.FromEnded = string(endedHow(s.old(), obs.Members))
-	f.FromOffset, f.FromOffsetLimit = produced(s.primary.View, st.PrimaryBootID, uint64(st.Epoch), now.Add(s.leaseBound()))
-	if confirmed := s.primary.View.ConfirmedAt; confirmed.After(step.Since) {
+	f.FromEnded = string(endedHow(rp.facts.oldPrimary(), obs.Members))
+	f.FromOffset, f.FromOffsetLimit = produced(rp.primary.View, st.PrimaryBootID, uint64(st.Epoch), now.Add(rp.facts.leaseBound()))
+	if confirmed := rp.primary.View.ConfirmedAt; confirmed.After(step.Since) {
 		f.Steps.ConfirmedMillis = millisSince(step.Since, confirmed)
 	}
 	f.Steps.ElectedMillis = millisSince(step.Since, now)
 	carryLoss(st.Failover, f)
-	st.Bootstrap, st.Standby = s.bootstrapAfter(), s.standbyAfter()
+	st.Bootstrap, st.Standby = rp.bootstrapAfter(), rp.standbyAfter()
 	if st.Access == "" && st.Epoch == 0 {
 		st.Access = Access(c, obs, "", now) // from the next epoch on, nobody could tell that the cluster is new
 	}
@@ -135,9 +135,10 @@ func Committed(c *v1alpha1.LockstepCluster, step Step, obs Observation, fenced, 
 	st.LeaseMillis = c.Spec.Failover.LeaseDuration.Milliseconds()
 	f := st.Failover
 	f.Phase = v1alpha1.FailoverPromoting
-	s := newSituation(c, obs, now)
-	f.AcknowledgedWritesKept = s.keepsQuorum() && !s.lossAccepted(s.old()) && choice.Standing.Eligible() && f.LostBefore == nil && !f.LostBeforeUnknown
-	st.Ancestors, st.Recovery, st.SlotFloor = s.ancestorsAfter(choice), s.recoveryAfter(choice), floorAfter(c, choice)
+	rp := newReport(c, obs, now)
+	f.AcknowledgedWritesKept = rp.facts.keepsQuorum() && !rp.facts.lossAccepted(rp.facts.oldPrimary()) && choice.Standing.Eligible() &&
+		f.LostBefore == nil && !f.LostBeforeUnknown
+	st.Ancestors, st.Recovery, st.SlotFloor = rp.source.ancestorsAfter(choice), rp.recoveryAfter(choice), floorAfter(c, choice)
 	f.Candidate, f.CandidateInstanceID, f.CandidateOffset = choice.Name, choice.InstanceID, &offset
 	// Compute anew how far the old primary came, because its lease has ended only
 	// now. An operator that has never heard it does not know.
@@ -149,8 +150,9 @@ func Committed(c *v1alpha1.LockstepCluster, step Step, obs Observation, fenced, 
 	f.FromOffsetLimit = limit
 	for _, m := range obs.Members {
 		// The old primary had everything that another replica holds of its history.
-		if s := m.View.Status; f.FromOffset != nil && s != nil && s.Offset != nil && s.History.ReplicationID == f.FromReplicationID {
-			most := max(*f.FromOffset, *s.Offset)
+		if held := m.View.Status; f.FromOffset != nil && held != nil && held.Offset != nil &&
+			held.History.ReplicationID == f.FromReplicationID {
+			most := max(*f.FromOffset, *held.Offset)
 			f.FromOffset = &most
 		}
 	}

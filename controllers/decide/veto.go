@@ -1,7 +1,6 @@
 package decide
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -14,21 +13,20 @@ const statusAge = 100 * time.Millisecond
 //
 // Time alone does not end a veto, because an operator that is short of CPU reads all statuses late. Some replica
 // has to report the loss itself. If none has, the one that was heard last is asked again.
-func (s situation) veto() (Step, bool) {
+func (el election) veto() (Step, bool) {
 	// A primary without writes is heard at every quarter of the lease, so half a lease without a sign
 	// is no silence. Waiting for it costs no time, since a new primary has to wait for the whole lease.
-	silence := max(s.silence, s.lease/2, storedLease(s.status)/2)
+	silence := max(el.silence, el.lease/2, storedLease(el.status)/2)
 	var latest Member
 	reported := false
-	for _, m := range s.obs.Members {
-		if !s.witnesses(m, silence) {
+	for _, m := range el.obs.Members {
+		if !el.isWitness(m, silence) {
 			continue
 		}
 		quiet := time.Duration(*m.View.Status.Upstream.LastIOMillis) * time.Millisecond
 		switch until := m.View.HeardAt.Add(silence - quiet); {
-		case until.After(s.now):
-			return Step{Kind: StepWait, Why: WhyVetoed, Until: until, Message: fmt.Sprintf(
-				"the operator cannot reach %s, but the replica %s still can, so there is no failover: check the network between the operator and the primary", s.status.Primary, m.Name)}, true
+		case until.After(el.now):
+			return Step{Kind: StepWait, Why: WhyVetoed, Until: until, reason: waitVetoed{m.Name}}, true
 		case quiet+statusAge >= silence:
 			reported = true
 		case m.View.HeardAt.After(latest.View.HeardAt):
@@ -41,10 +39,11 @@ func (s situation) veto() (Step, bool) {
 	return Step{Kind: StepConfirm, Names: []string{latest.Name}}, true
 }
 
-// witnesses reports whether a member can tell when the primary was last heard. One that is stuck in a command
+// isWitness reports whether a member can tell when the primary was last heard. One that is stuck in a command
 // cannot: it repeats what it knew before.
-func (s situation) witnesses(m Member, silence time.Duration) bool {
+func (el election) isWitness(m Member, silence time.Duration) bool {
 	st := m.View.Status
-	return m.Name != s.status.Primary && m.View.Heard(s.now, s.silence) && !Stalled(st, silence) && st.RoleEpoch == s.epoch &&
-		st.Upstream != nil && st.Upstream.State == instance.LinkConnected && st.Upstream.LastIOMillis != nil && followsAddress(st, s.primary)
+	return m.Name != el.status.Primary && m.View.Heard(el.now, el.silence) && !Stalled(st, silence) && st.RoleEpoch == el.epoch &&
+		st.Upstream != nil && st.Upstream.State == instance.LinkConnected && st.Upstream.LastIOMillis != nil &&
+		followsAddress(st, el.primary)
 }

@@ -49,8 +49,7 @@ func (w *world) chooseData() {
 	if step.Why != decide.WhyDiverged {
 		return
 	}
-	words := strings.Fields(step.Message) // "A and B hold different data, ..."
-	a, b := w.server(words[0]), w.server(words[2])
+	a, b := w.server(step.Names[0]), w.server(step.Names[1])
 	for _, s := range []*server{a, b} {
 		if m, _ := o.report.Obs.Member(s.name); !s.alive || m.View.Status.BootID != s.boot {
 			return

@@ -100,9 +100,6 @@ var faultPlantings = map[string][][2]string{
 	"internal/failover/deletion.go": {
 		{`if !d.dueBy(others, due)`, `$ && !planted("hasty-claim")`},
 	},
-	"controllers/decide/stop.go": {
-		{`|| m.Claim == ClaimDeleted`, `$ && !planted("deleted-claim-stays")`},
-	},
 	"internal/failover/lock.go": {
 		{`l.renewed = sent`, `$; if planted("late-renewal") { l.renewed = now }`},
 	},
@@ -132,29 +129,33 @@ var faultPlantings = map[string][][2]string{
 	"internal/copyrecord/record.go": {
 		{`&& !keptAlready`, `$ && !planted("doubt-ignored")`},
 	},
-	"controllers/decide/handover.go": {
-		{`!s.addressMayBeCached() && !s.disputed()`, `!s.addressMayBeCached() && (!s.disputed() || planted("update-in-dispute"))`},
-	},
-	"controllers/decide/recovery.go": {
-		{`return !s.followsOrigin() &&`, `$ !(planted("archive-left-out") && s.firstElection()) &&`},
-	},
-	"controllers/decide/first_primary.go": {
-		{`|| !recreated`, `$ || planted("unasked-first-election")`},
+	"controllers/decide/bootstrap.go": {
+		{`primary.InstanceID == ds.status.PrimaryInstanceID`, `($ || planted("outsider-as-primary"))`},
 	},
 	"controllers/decide/consistency.go": {
 		{`m.Name != b.pardoned`, `$ && !planted("excluded-elected")`},
 	},
-	"controllers/decide/quorum.go": {
+	"controllers/decide/first_primary.go": {
+		{`|| !recreated`, `$ || planted("unasked-first-election")`},
+	},
+	"controllers/decide/handover.go": {
+		{`!el.addressMayBeCached() && !el.facts.disputed()`,
+			`!el.addressMayBeCached() && (!el.facts.disputed() || planted("update-in-dispute"))`},
+	},
+	"controllers/decide/loss.go": {
 		{`case ahead:`, `case ahead && planted("excluded-holder"): ; $`},
+	},
+	"controllers/decide/recovery.go": {
+		{`return !ds.facts.followsOrigin() &&`, `$ !(planted("archive-left-out") && ds.facts.firstElection()) &&`},
+	},
+	"controllers/decide/stop.go": {
+		{`|| m.Claim == ClaimDeleted`, `$ && !planted("deleted-claim-stays")`},
 	},
 	"server/link/quorum.go": {
 		{`func (n *Node) Held() int64 {`, `$ if planted("no-quorum-wait") { return n.Offset() }`},
 	},
 	"server/internal/commit/fencing.go": {
 		{`case seen == 0`, `$ && !planted("peer-tells-outsider")`},
-	},
-	"controllers/decide/bootstrap.go": {
-		{`primary.InstanceID == s.status.PrimaryInstanceID`, `($ || planted("outsider-as-primary"))`},
 	},
 	"server/internal/commit/handover.go": {
 		{`case c.Check(c.End(), Need{Replica: target}) == Safe`, `case planted("hasty-handover"), c.Check(c.End(), Need{Replica: target}) == Safe`},

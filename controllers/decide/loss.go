@@ -1,0 +1,55 @@
+package decide
+
+// Whether an election could lose a write that mode Quorum has acknowledged. quorum.go has the promise, and why it suffices.
+
+// mayLose returns why an election could lose acknowledged writes; nil when it cannot, when
+// nothing was promised, or when a person has accepted the loss.
+func (el election) mayLose(ballot Ballot, best Candidate, members []Member) waitReason {
+	promised := int(el.status.SyncReplicas)
+	if !el.facts.keepsQuorum() || el.facts.lossAccepted(el.facts.oldPrimary()) || el.hasEverything(ballot, best) {
+		return nil
+	}
+	excludes := ballot.excludes
+	ballot.OnlyTarget, ballot.SlotFloor, ballot.pardonsAll = false, 0, true // who may not lead still shows what was acknowledged
+	var gaps []gap
+	for _, m := range members {
+		c := ballot.assess(m, el.now, true)
+		ahead := c.Standing.Eligible() && c.Offset > best.Offset && c.Standing.rank() >= best.Standing.rank()
+		switch st := m.View.Status; {
+		case ahead && !excludes(m):
+			return waitWouldLose{best: best.Name, gaps: []gap{{name: m.Name, kind: gapAhead, bytes: c.Offset - best.Offset}}}
+		case !m.Voter:
+		case ahead: // it cannot lead, so its last writes are lost unless enough others can show that nobody was told of them
+			gaps = append(gaps, gap{name: m.Name, kind: gapAheadButExcluded, bytes: c.Offset - best.Offset})
+		case !c.Standing.Eligible():
+			gaps = append(gaps, gap{name: m.Name, kind: gapIneligible, standing: c.Standing})
+		case m.View.rolledBack(ballot.Lineage):
+			gaps = append(gaps, gap{name: m.Name, kind: gapRolledBack, bytes: m.View.Watermark.Offset - c.Offset})
+		case !st.CaughtUp:
+			gaps = append(gaps, gap{name: m.Name, kind: gapRestarted})
+		}
+	}
+	if len(gaps) <= promised {
+		return nil
+	}
+	return waitWouldLose{best: best.Name, holders: promised + 1, gaps: gaps}
+}
+
+// hasEverything reports whether a candidate is known to hold all that the old primary had.
+func (el election) hasEverything(b Ballot, c Candidate) bool {
+	old := el.facts.oldPrimary()
+	from, _ := el.obs.Member(old.Name)
+	end := old.finalOffset(from.View, b)
+	return end != nil && c.Standing.Eligible() && c.Offset >= *end
+}
+
+// lossAverted reports whether a person has accepted a loss, and the primary has come back instead. That must
+// not count when the same primary is lost on another day.
+func (el election) lossAverted(step Step) bool {
+	return step.Kind == StepNone && el.facts.primaryActs() && el.status.Failover == nil && el.facts.lossAccepted(el.facts.oldPrimary())
+}
+
+// wouldLose is the step that waits for instances, or for a person.
+func (el election) wouldLose(risk waitReason) Step {
+	return Step{Kind: StepWait, Why: WhyWouldLose, Until: el.now.Add(el.silence), reason: risk}
+}

@@ -1,0 +1,83 @@
+package decide
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+// The report on mode Quorum.
+
+// scalingBackHelps is the advice for writes that wait beside a voter that counts no more; empty when there is none.
+// After a change of the spec it may count again, because the API server then refuses a removal that is still on its way.
+func (rp report) scalingBackHelps(in *instance.Sync) string {
+	leaver, ok := rp.facts.nextToLeave()
+	if !ok || !leftOut(leaver, in) {
+		return ""
+	}
+	return fmt.Sprintf("; %s is being removed by a scale-down, and no longer counts towards the quorum: "+
+		"to have it count again, set spec.instances back to %d", leaver.Name, leaver.Ordinal)
+}
+
+// shrinkingWaits says for whom the next voter waits before it leaves; empty when it does not.
+func (rp report) shrinkingWaits() string {
+	leaver, ok := rp.facts.nextToLeave()
+	if !ok || !rp.upkeep.quorumNeeds(leaver) {
+		return ""
+	}
+	var awaited []string
+	for _, m := range rp.obs.Members {
+		if m.Wanted && m.Name != rp.status.Primary && !rp.facts.linked(m) {
+			awaited = append(awaited, m.Name)
+		}
+	}
+	return fmt.Sprintf("%s is not removed until %d of the other replicas can acknowledge writes; disconnected from %s: %s",
+		leaver.Name, rp.facts.wantedSync(), rp.status.Primary, strings.Join(awaited, ", "))
+}
+
+// quorumSatisfied reports whether acknowledged writes are where the spec asks for them.
+func (rp report) quorumSatisfied() metav1.Condition {
+	const kind = v1alpha1.ConditionQuorumSatisfied
+	want := rp.facts.wantedSync()
+	if want == 0 && rp.cluster.Spec.Durability.MinSyncReplicas != nil {
+		return condition(kind, false, v1alpha1.ReasonQuorumNotAsked,
+			"durability.minSyncReplicas has no effect, and writes wait for no replica: set durability.mode to Quorum, or remove it")
+	}
+	if want == 0 {
+		return condition(kind, true, v1alpha1.ReasonQuorumNotAsked,
+			"durability.mode is Async: a write is acknowledged when the primary has it")
+	}
+	if !rp.facts.primaryActs() {
+		return condition(kind, false, v1alpha1.ReasonNoPrimary, "there is no primary; the condition PrimaryAvailable says why")
+	}
+	in := rp.primary.View.Status.Sync
+	if in == nil {
+		return condition(kind, false, v1alpha1.ReasonQuorumUnsupported,
+			"%s does not wait for replicas: it still replicates from a server outside the cluster, or its version has no quorum mode",
+			rp.status.Primary)
+	}
+	linked := 0
+	for _, r := range rp.primary.View.Status.Replicas {
+		linked += oneIf(r.State == instance.FeedOnline && slices.Contains(in.Instances, r.InstanceID))
+	}
+	switch asked := rp.cluster.Spec.Durability.MinSyncReplicas; {
+	case in.Replicas > 0 && linked < in.Replicas:
+		return condition(kind, false, v1alpha1.ReasonTooFewReplicas,
+			"writes are blocked: %s has %d of the %d connected replicas that the quorum needs%s",
+			rp.status.Primary, linked, in.Replicas, rp.scalingBackHelps(in))
+	case asked != nil && int(*asked) > want:
+		return condition(kind, false, v1alpha1.ReasonTooFewReplicas,
+			"minSyncReplicas is %d, but only %d of the replicas have joined: "+
+				"until more join, a write is acknowledged once it is on %d of them", *asked, len(rp.status.Voters)-1, in.Replicas)
+	case int(rp.status.SyncReplicas) < want || in.Replicas < want:
+		return condition(kind, false, v1alpha1.ReasonQuorumBegins,
+			"quorum mode is starting: earlier writes have yet to reach %d of the replicas", want)
+	}
+	return condition(kind, true, v1alpha1.ReasonWritesHeld, "each acknowledged write is on %s and on at least %d of its replicas",
+		rp.status.Primary, want)
+}

@@ -1,0 +1,134 @@
+package decide
+
+import "github.com/lockstep-db/lockstep/api/v1alpha1"
+
+// waitReason says why a step waits, as data. Step.Why is its class. An election returns reasons and never builds text:
+// wording.go has the explain method of each reason, and no decision reads the result.
+type waitReason interface {
+	explain(wording) string
+}
+
+// The cluster's lifecycle.
+type (
+	waitHibernated struct{}
+	waitWaking     struct{} // for the last primary
+)
+
+// The primary may still be well.
+type (
+	waitPrimaryBusy       struct{}
+	waitLonePrimarySilent struct{}                 // no replica has all of its writes
+	waitVetoed            struct{ witness string } // a replica that still hears it
+)
+
+// Only a person may begin a failover.
+type (
+	waitManualFailover struct{ lost v1alpha1.FailoverReason }
+	waitManualReturn   struct{} // the primary is back, perhaps without its data
+)
+
+// The old primary may still accept writes.
+type (
+	waitNoMajority   struct{ unfenced []string }
+	waitLeaseRunning struct{}
+)
+
+// No instance can be promoted.
+type (
+	waitNoCandidate struct {
+		all []Candidate
+		// absent is why the most complete volume cannot be named either; nil when that is not the obstacle.
+		absent waitReason
+	}
+	waitCannotBeShard struct{ name string }
+	waitOnlyWrongData struct{ name string }
+	waitDiverged      struct{ one, other string }
+)
+
+// A better candidate than best is about to be ready.
+type (
+	waitAfterExit    struct{ best string } // of the primary's server, for any voter
+	waitSavedMore    struct{ best string } // for the old primary, which has shut down cleanly
+	waitHeldMore     struct{ name, best string }
+	waitStillLoading struct{ name, best string }
+	waitStillAway    struct{ name, best string }
+	waitTargetBusy   struct{ target string }
+)
+
+// It is not known yet which volume is the most complete.
+type (
+	waitNoInstanceRuns struct{}
+	waitAbsent         struct{ instances []absentInstance }
+	waitUnmarkedVolume struct{ name string }
+)
+
+// absentInstance may hold data, and cannot take part in a bootstrap yet.
+type absentInstance struct {
+	name     string
+	why      absence
+	leftOver bool // from an earlier cluster with more instances
+}
+
+type absence int
+
+const (
+	present absence = iota
+	absentUnreachable
+	absentLoading
+	absentBusy
+	absentUnfenced
+)
+
+// Going on would overwrite data that a person may want.
+type (
+	waitBeyondBootstrap    struct{ name string } // it holds more than spec.bootstrap restores
+	waitDataBeforeOrigin   struct{ name string } // it holds data, and the cluster is to migrate
+	waitAheadOfStatus      struct{ name string } // it may hold writes from after the migration
+	waitNewerThanTheBackup struct {
+		backup string   // the instance whose volume holds a backup
+		newer  []string // the instances with later data
+	}
+)
+
+// The archive may have more than the volumes.
+type (
+	waitArchiver          struct{ best string }
+	waitRestoring         struct{ name string }
+	waitRestoreUnreported struct{ name string }
+	waitRoom              struct{} // in memory, for the restored data
+)
+
+// Mode Quorum could lose acknowledged writes.
+type (
+	waitWouldLose struct {
+		best    string
+		holders int   // the fewest voters that hold an acknowledged write
+		gaps    []gap // one gapAhead, or at least as many others as there are holders
+	}
+	// waitFirstWouldLose is the same for the volumes of an earlier cluster.
+	waitFirstWouldLose struct {
+		best     string
+		holders  int
+		gaps     []gap
+		restored bool // best has the archive's data, which lacks the last writes in any case
+	}
+)
+
+// gap is why one instance cannot show that the best candidate has every acknowledged write.
+type gap struct {
+	name     string
+	kind     gapKind
+	bytes    int64    // of gapAhead, gapAheadButExcluded and gapRolledBack
+	standing Standing // of gapIneligible
+}
+
+type gapKind int
+
+const (
+	gapAhead gapKind = iota // it has more, and could lead
+	gapAheadButExcluded
+	gapIneligible
+	gapRolledBack
+	gapRestarted
+	gapEmpty
+)

@@ -1,0 +1,282 @@
+package decide
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+// wording turns the reasons of waits into text. It promises that each message names the instances concerned, and the remedy
+// where a person has one.
+//
+// Invariants:
+//   - It decides nothing: Step.Message is the only result, and only reports read that.
+//   - No message holds a number that keeps growing, because each change would be a write of the status.
+type wording struct {
+	*input
+	facts  facts
+	source dataSource
+}
+
+// explained is the step with its reason in words.
+func (wd wording) explained(step Step) Step {
+	if step.reason != nil {
+		step.Message, step.reason = step.reason.explain(wd), nil
+	}
+	return step
+}
+
+func (waitHibernated) explain(wording) string { return "spec.hibernated is true" }
+
+func (waitWaking) explain(wd wording) string {
+	return fmt.Sprintf("the cluster is waking, and waits for its last primary %s; "+
+		"to promote another instance, annotate the cluster with %s=INSTANCE",
+		wd.facts.oldPrimary().Name, v1alpha1.AnnotationSwitchover)
+}
+
+func (waitPrimaryBusy) explain(wd wording) string {
+	return fmt.Sprintf("%s has been busy with one command for more than %v; a failover starts after %v (spec.failover.busyTimeout)",
+		wd.primary.Name, wd.silence, wd.busy)
+}
+
+func (waitLonePrimarySilent) explain(wd wording) string {
+	return wd.status.Primary +
+		" does not answer, and no replica has all of its writes: the operator waits a little longer before a failover"
+}
+
+func (w waitVetoed) explain(wd wording) string {
+	return fmt.Sprintf("the operator cannot reach %s, but the replica %s still can, so there is no failover: "+
+		"check the network between the operator and the primary", wd.status.Primary, w.witness)
+}
+
+func (w waitManualFailover) explain(wd wording) string {
+	return fmt.Sprintf("%s is lost (%s) and spec.failover.automatic is false: "+
+		"annotate the cluster with %s=INSTANCE to promote another instance, or bring %s back",
+		wd.status.Primary, w.lost, v1alpha1.AnnotationSwitchover, wd.status.Primary)
+}
+
+func (waitManualReturn) explain(wd wording) string {
+	return fmt.Sprintf("%s is back, perhaps without its data, no reachable instance has more, and spec.failover.automatic is false: "+
+		"to continue with the remaining data, annotate the cluster with %s=%s",
+		wd.status.Primary, v1alpha1.AnnotationSwitchover, wd.status.Primary)
+}
+
+func (w waitNoMajority) explain(wd wording) string {
+	old := wd.facts.oldPrimary().Name
+	if len(w.unfenced) == 0 {
+		return fmt.Sprintf("%s is unreachable, and no other instance can rule out that it still accepts writes: bring %s back", old, old)
+	}
+	var unreached, words []string
+	for _, name := range w.unfenced {
+		if m, _ := wd.obs.Member(name); wd.source.isLoadedOutsider(m) {
+			words = append(words, fmt.Sprintf(
+				"%s is not fenced, because its volume holds %s that are not the cluster's: "+
+					"if you do not need that data, delete the volume claim and the pod of %s",
+				name, contentInWords(m.View.Status), name))
+		} else {
+			unreached = append(unreached, name)
+		}
+	}
+	if len(unreached) > 0 {
+		words = slices.Insert(words, 0, "bring back the unreachable instances: "+strings.Join(unreached, ", "))
+	}
+	message := fmt.Sprintf("a failover could cause split brain: %s may still accept writes, "+
+		"and the operator cannot fence enough instances to make its lease expire; %s",
+		old, strings.Join(words, "; "))
+	if wd.source.healsFromArchive() && wd.source.primaryVolumeIsLost() {
+		message += "." + wd.otherCopies() +
+			" If those instances are gone for good, delete their volume claims and pods: the backup is then restored"
+	}
+	return message
+}
+
+func (waitLeaseRunning) explain(wd wording) string {
+	return fmt.Sprintf("waiting for the lease of %s (%v) to expire, because the old primary may accept writes until then",
+		wd.facts.oldPrimary().Name, wd.facts.leaseBound())
+}
+
+func (w waitNoCandidate) explain(wd wording) string {
+	if w.absent != nil && wd.facts.missedPromotion() {
+		return "the instances know of a later primary than the status does, " +
+			"as happens when the LockstepCluster is restored from a backup, so " + w.absent.explain(wd)
+	}
+	return wd.noCandidate(w.all) + wd.wayWithoutCandidate(w.all) + wd.wayWithExcluded()
+}
+
+func (w waitCannotBeShard) explain(wording) string {
+	return w.name + " " + standingInWords[StandingNoSlots]
+}
+
+func (w waitOnlyWrongData) explain(wd wording) string {
+	return fmt.Sprintf(
+		"only the volume of %s has data, and it %s. To do without that data, delete the volume claim and the pod of %[1]s%[3]s",
+		w.name, standingInWords[standingExcluded], wd.wayWithExcluded())
+}
+
+func (w waitDiverged) explain(wording) string {
+	return fmt.Sprintf("%s and %s hold different data, and neither contains the other's: "+
+		"delete the volume claim and the pod of the instance whose data you do not need",
+		w.one, w.other)
+}
+
+func (w waitAfterExit) explain(wd wording) string {
+	return fmt.Sprintf("the server of %s has exited; the operator waits up to %v for instances that may hold more data than %s",
+		wd.facts.oldPrimary().Name, restartGrace, w.best)
+}
+
+func (w waitSavedMore) explain(wd wording) string {
+	return fmt.Sprintf("%s has shut down cleanly with more data than %s: "+
+		"the operator waits up to %v for it to restart, and then until it has loaded its data", wd.facts.oldPrimary().Name, w.best,
+		restartGrace)
+}
+
+func (w waitHeldMore) explain(wd wording) string {
+	return fmt.Sprintf("%s had more data than %s, so the operator waits until it answers or has been unreachable for %v (%v at most)",
+		w.name, w.best, wd.silence, restartGrace)
+}
+
+func (w waitStillLoading) explain(wording) string {
+	return fmt.Sprintf("%s was restarted, and may have more data than %s: the operator waits for as long as the loading makes progress",
+		w.name, w.best)
+}
+
+func (w waitStillAway) explain(wording) string {
+	return fmt.Sprintf("%s may have more data than %s, which was restarted: the operator waits up to %v for %[1]s to come back",
+		w.name, w.best, restartGrace)
+}
+
+func (w waitTargetBusy) explain(wording) string {
+	return fmt.Sprintf("%s is to become the primary, but is busy with its clients: the operator waits up to %v for it",
+		w.target, restartGrace)
+}
+
+func (waitNoInstanceRuns) explain(wording) string { return "no instance is running yet" }
+
+var absenceInWords = map[absence]string{
+	absentUnreachable: "is unreachable",
+	absentLoading:     "is loading",
+	absentBusy:        "is busy",
+	absentUnfenced:    "is not fenced",
+}
+
+func (w waitAbsent) explain(wording) string {
+	var words []string
+	for _, absent := range w.instances {
+		text := absent.name + " " + absenceInWords[absent.why]
+		if absent.leftOver {
+			text += fmt.Sprintf(" (its volume is left over from an earlier cluster: "+
+				"if you do not need that data, delete the volume claim and the pod of %s)", absent.name)
+		}
+		words = append(words, text)
+	}
+	return "the first primary is elected once every instance that may hold data has answered: " + strings.Join(words, ", ")
+}
+
+func (w waitUnmarkedVolume) explain(wording) string {
+	return w.name + " has not marked its volume as belonging to this cluster yet"
+}
+
+func (w waitBeyondBootstrap) explain(wording) string {
+	return fmt.Sprintf("the volume of %s holds data beyond what spec.bootstrap restores: "+
+		"to discard that data, delete the volume claim and the pod of %s; to keep it, create the cluster again without spec.bootstrap",
+		w.name, w.name)
+}
+
+func (w waitDataBeforeOrigin) explain(wd wording) string {
+	m, _ := wd.obs.Member(w.name)
+	return fmt.Sprintf("the volume of %s holds %s, which the migration from %s would overwrite: "+
+		"to keep that data, remove spec.bootstrap; to discard it, delete the cluster and its volume claims, and create the cluster again",
+		w.name, contentInWords(m.View.Status), originAddress(wd.source.originSpec()))
+}
+
+func (w waitAheadOfStatus) explain(wd wording) string {
+	return fmt.Sprintf("%s is ahead of the status, as happens when the LockstepCluster is restored from a backup, "+
+		"and may hold writes that the migration from %s would overwrite: "+
+		"to keep the instances' data, remove spec.bootstrap; "+
+		"to discard it, delete the cluster and its volume claims, and create the cluster again",
+		w.name, wd.status.Bootstrap.From)
+}
+
+func (w waitNewerThanTheBackup) explain(wording) string {
+	return fmt.Sprintf("the volume of %s holds a backup, and an earlier cluster has left newer data: "+
+		"delete the volume claims and the pods of %s to begin with the backup, or the claim and the pod of %s to keep the newer data",
+		w.backup, strings.Join(w.newer, ", "), w.backup)
+}
+
+func (w waitArchiver) explain(wd wording) string {
+	return fmt.Sprintf(
+		"the volume of %s is lost, and the backup may have more than %s: for up to %v the operator waits for the archiver's report",
+		wd.facts.oldPrimary().Name, w.best, archiverGrace)
+}
+
+func (w waitRestoring) explain(wd wording) string {
+	m, _ := wd.obs.Member(w.name)
+	return wd.restoringMessage(m)
+}
+
+func (w waitRestoreUnreported) explain(wording) string {
+	return w.name + " has started, and its node has yet to report what it has restored"
+}
+
+func (waitRoom) explain(wd wording) string { return wd.obs.Size.AwaitsRoom }
+
+func (w waitWouldLose) explain(wd wording) string {
+	var words []string
+	for _, g := range w.gaps {
+		words = append(words, g.inWords(w.best))
+	}
+	why := strings.Join(words, "; ")
+	if w.gaps[0].kind != gapAhead {
+		why = fmt.Sprintf(
+			"an acknowledged write may be on only %d of the %d voters, and these voters cannot show that nothing is missing: %s",
+			w.holders, len(wd.status.Voters), why)
+	}
+	way := "accept the loss instead"
+	if wd.source.healsFromArchive() && wd.source.primaryVolumeIsLost() {
+		way = "restore the backup instead (unless an instance has more), and lose the later writes"
+	}
+	return fmt.Sprintf("the primary %s is lost, and a failover could lose acknowledged writes: "+
+		"%s. The failover continues when enough instances are back.%s To %s: %s%s",
+		wd.facts.oldPrimary().Name, why, wd.otherCopies(), way, wd.acceptLossCommand(), wd.wayWithExcluded())
+}
+
+func (w waitFirstWouldLose) explain(wd wording) string {
+	var words []string
+	for _, g := range w.gaps {
+		if g.kind == gapAheadButExcluded {
+			words = append(words, fmt.Sprintf("%s has more data than %s, but %s", g.name, w.best, standingInWords[standingExcluded]))
+		} else {
+			words = append(words, g.inWords(w.best))
+		}
+	}
+	why := fmt.Sprintf("an acknowledged write may be on only %d volumes, and %s", w.holders, strings.Join(words, ", and "))
+	if w.restored {
+		why = "the volumes are stale, and " + w.best + " has restored the backup, which lacks the last seconds"
+	}
+	way := "go on with the most complete copy"
+	if wd.source.healsFromArchive() {
+		way += ", which may be the backup"
+	}
+	return fmt.Sprintf("the cluster begins with the volumes of an earlier one, and could lose writes that it had acknowledged: "+
+		"%s. Bring the missing volumes back if you can. To %s: %s%s",
+		why, way, wd.acceptLossCommand(), wd.wayWithExcluded())
+}
+
+func (g gap) inWords(best string) string {
+	switch g.kind {
+	case gapAhead:
+		return fmt.Sprintf("%s has %d bytes more than %s", g.name, g.bytes, best)
+	case gapAheadButExcluded:
+		return fmt.Sprintf("%s has %d bytes more than %s, but %s", g.name, g.bytes, best, standingInWords[standingExcluded])
+	case gapRolledBack:
+		return fmt.Sprintf("%s has %d bytes less than it had before", g.name, g.bytes)
+	case gapRestarted:
+		return g.name + " was restarted, and may have lost what it had acknowledged"
+	case gapEmpty:
+		return g.name + " has none of the earlier data"
+	default:
+		return g.name + " " + standingInWords[g.standing]
+	}
+}

@@ -1,0 +1,155 @@
+package decide
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/desired"
+)
+
+// The parts that several messages share: what each instance lacks, which other copies exist, and the commands that end a wait.
+
+// otherCopies names the copies that could avoid or lessen a loss, as sentences for a message that offers to accept it.
+func (wd wording) otherCopies() string {
+	var volumes []string
+	for _, m := range wd.obs.Members {
+		if m.Voter && !wd.facts.isUp(m) && !knownEmpty(m) && m.Claim != ClaimLost {
+			volumes = append(volumes, m.Name)
+		}
+	}
+	var text string
+	if len(volumes) > 0 {
+		text = fmt.Sprintf(" These instances are down or unreachable, and their volumes may have the writes: %s.",
+			strings.Join(volumes, ", "))
+	}
+	if wd.cluster.Spec.Backup == nil || wd.facts.followsOrigin() {
+		return text
+	}
+	if asOf := wd.archivedUntil(); asOf != "" {
+		return text + " The backup has the writes before " + asOf + "."
+	}
+	return text + " How far the backup reaches is not known."
+}
+
+// archivedUntil is the time before which the archive has every write; empty when that is not known. It stands still
+// while there is no primary, so a condition's message may have it.
+func (wd wording) archivedUntil() string {
+	asOf := wd.obs.Archive.AsOf
+	if b := wd.status.Backup; b != nil && b.CurrentAsOf != nil {
+		asOf = later(asOf, b.CurrentAsOf.Time)
+	}
+	if asOf.IsZero() {
+		return ""
+	}
+	return asOf.UTC().Format(time.RFC3339)
+}
+
+// acceptLossCommand is the command with which a person lets this election go on.
+func (wd wording) acceptLossCommand() string {
+	return wd.annotateCommand(v1alpha1.AnnotationAcceptLoss)
+}
+
+func (wd wording) annotateCommand(annotation string) string {
+	return fmt.Sprintf("kubectl annotate lsc %s -n %s --overwrite %s=%d",
+		wd.cluster.Name, wd.cluster.Namespace, annotation, wd.facts.oldPrimary().Epoch)
+}
+
+func contentInWords(s *instance.Status) string {
+	if s.Libraries > 0 {
+		return fmt.Sprintf("%d keys and %d function libraries", *s.Keys, s.Libraries)
+	}
+	return fmt.Sprintf("%d keys", *s.Keys)
+}
+
+// wayWithExcluded continues the message of an election that waits, if an excluded replica could end the wait.
+func (wd wording) wayWithExcluded() string {
+	i := slices.IndexFunc(wd.obs.Members, func(m Member) bool {
+		return wd.facts.excluded(m) && wd.facts.isUp(m) && m.View.Status.Offset != nil
+	})
+	if i < 0 {
+		return ""
+	}
+	name := wd.obs.Members[i].Name
+	return fmt.Sprintf(". To let %s become the primary although some of its data is wrong: %s %s=%s",
+		name, wd.acceptLossCommand(), v1alpha1.AnnotationSwitchover, name)
+}
+
+// wayWithoutCandidate continues the message of an election without a candidate, if a person can end the wait.
+func (wd wording) wayWithoutCandidate(all []Candidate) string {
+	var way string
+	switch {
+	case anyBelowFloor(all):
+		way = "fail over now to the most complete reachable copy, " +
+			"and possibly lose all keys of the slots that the missed moves brought to this shard"
+	case wd.source.mayRestoreNow():
+		way = "restore the backup now, and lose the later writes"
+	default:
+		return ""
+	}
+	return fmt.Sprintf(".%s To %s: %s", wd.otherCopies(), way, wd.acceptLossCommand())
+}
+
+func (wd wording) noCandidate(all []Candidate) string {
+	var words []string
+	for _, c := range all {
+		m, _ := wd.obs.Member(c.Name)
+		switch {
+		case c.Standing == StandingUnfenced && wd.source.isLoadedOutsider(m):
+			words = append(words, fmt.Sprintf(
+				"%s: holds %s that are not the cluster's, and is a candidate only if no other instance has different data",
+				c.Name, contentInWords(m.View.Status)))
+		case c.Standing == StandingUnrelated && wd.source.originWouldWipe(m):
+			words = append(words, fmt.Sprintf(
+				"%s: holds %s of another cluster, which the migration would overwrite; "+
+					"if you do not need that data, delete its volume claim and its pod", c.Name, contentInWords(m.View.Status)))
+		case c.Name != wd.facts.oldPrimary().Name || c.Standing != StandingUnheard:
+			words = append(words, fmt.Sprintf("%s: %s", c.Name, standingInWords[c.Standing]))
+		}
+	}
+	if len(words) == 0 {
+		words = []string{"there is no other instance"}
+	}
+	return fmt.Sprintf(
+		"the primary %s is lost, and no instance can be promoted (%s); the failover continues as soon as one can be, or %s is back",
+		wd.facts.oldPrimary().Name, strings.Join(words, "; "), wd.facts.oldPrimary().Name)
+}
+
+var standingInWords = map[Standing]string{
+	StandingUnheard:  "is unreachable",
+	StandingUnfenced: "could not be fenced",
+	StandingBusy:     "is busy",
+	StandingNoDisk:   "cannot write to its volume, so it can take no role",
+	StandingNoOffset: "is loading or in a full resync, so its offset is not known",
+	StandingApart: "could not apply a command of the lost primary, so its data differs; " +
+		"delete its pod to restart it from its last snapshot",
+	StandingDiverged:  "holds data that the lost primary did not have",
+	StandingUnrelated: "does not have the replication history of the lost primary",
+	StandingNotChosen: "was not named; to promote it, name it in the annotation " + v1alpha1.AnnotationSwitchover,
+	StandingStopping:  "is being stopped",
+	StandingNotJoined: "had not joined the cluster yet, so its data may be old; to promote it anyway, name it in the annotation " +
+		v1alpha1.AnnotationSwitchover,
+
+	standingExcluded: "had wrong data in two consistency checks",
+
+	StandingBelowFloor: "lacks the shard's latest move of slots",
+	StandingNoSlots:    "runs a version of the server that cannot be a shard; set a newer image and delete its pod",
+}
+
+func (wd wording) restoringMessage(m Member) string {
+	logs := fmt.Sprintf("kubectl logs -n %s %s -c %s", wd.cluster.Namespace, m.Name, desired.SeedContainerName)
+	if wd.status.Recovery.StaleOffset == nil {
+		return fmt.Sprintf("no reachable instance has any data, and %s restores the backup (%s). To start empty instead: %s",
+			m.Name, logs, wd.annotateCommand(v1alpha1.AnnotationStartEmpty))
+	}
+	if wd.facts.firstElection() {
+		return fmt.Sprintf("%s compares the volumes of the earlier cluster with the backup, and restores that if it has more (%s). "+
+			"To continue with the volumes whatever the backup has: %s", m.Name, logs, wd.annotateCommand(v1alpha1.AnnotationSkipRestore))
+	}
+	return fmt.Sprintf("the remaining volumes are stale, and %s restores the backup (%s).%s To continue with the stale data instead, "+
+		"and lose the later writes: %s",
+		m.Name, logs, wd.otherCopies(), wd.annotateCommand(v1alpha1.AnnotationSkipRestore))
+}
