@@ -79,3 +79,19 @@ func TestFailedCutoversAreCountedUntilOneSucceeds(t *testing.T) {
 		}
 	}
 }
+
+func TestAFindingThatDoesNotReachItsVolumeIsReported(t *testing.T) {
+	for _, refusal := range []error{nil, errTimeout} {
+		l := newListening(t)
+		l.statuses["demo-3"].Copy = &instance.CopyState{}
+		l.passes(time.Millisecond)
+		l.settle()
+		l.Cluster.Status.Consistency = &v1alpha1.ConsistencyStatus{Repairs: []v1alpha1.ReplicaRepair{
+			{Name: "demo-3", InstanceID: "id-demo-3", Phase: v1alpha1.RepairExcluded, FoundIn: "check"},
+		}}
+		l.refusal = refusal
+		if untold := l.recordFindings(); (len(untold) > 0) != (refusal != nil) || l.failedTo("demo-3") != (refusal != nil) {
+			t.Errorf("after %v: %q were not told, and the failures are %q", refusal, untold, l.failures)
+		}
+	}
+}
