@@ -305,33 +305,55 @@ func TestSmallNewestInputsClaimLittleMemory(t *testing.T) {
 	}
 }
 
-func FuzzNewestForms(f *testing.F) {
+// newestSeeds have no checksums, so that changed bytes reach the decoders.
+func newestSeeds() (seeds [][]byte) {
 	for _, tc := range newestForms {
 		file := unsummed(fileOf(tc.header, tc.body))
-		f.Add(file)
-		f.Add(compressedFile(codecLZ4, false, file))
-		f.Add(compressedFile(codecZstd, false, file))
+		seeds = append(seeds, file, compressedFile(codecLZ4, false, file), compressedFile(codecZstd, false, file))
 	}
 	for _, tc := range unsupportedEntries {
-		f.Add(unsummed(fileOf(tc.header, tc.entry)))
+		seeds = append(seeds, unsummed(fileOf(tc.header, tc.entry)))
 	}
-	f.Fuzz(func(t *testing.T, data []byte) {
-		r := NewReader(bytes.NewReader(data))
-		r.CutLongStrings()
-		r.ListUnsupported(func(int, *UnsupportedTypeError) {})
-		for range 100 {
-			rec, err := r.Next()
-			if err != nil {
-				return
-			}
-			if rec.Kind == KindEntry && rec.Value.Type == TypeHash && rec.Value.Form != FormTimed {
-				spell(&rec.Value) // the iterators trust what the Reader has checked
-			}
-			if r.Consumed() > int64(len(data)) {
-				t.Fatalf("consumed %d of %d bytes", r.Consumed(), len(data))
-			}
+	return append(seeds, unsummed(fileOf("REDIS0017", "\x21\x01k"+bitmapOf(20000, 3, 4, 5, 6, 7, 8, 70000, 70002))))
+}
+
+// readAnything must not panic, whatever the data is.
+func readAnything(t *testing.T, data []byte) {
+	r := NewReader(bytes.NewReader(data))
+	r.CutLongStrings()
+	r.ListUnsupported(func(int, *UnsupportedTypeError) {})
+	for range 100 {
+		rec, err := r.Next()
+		if err != nil {
+			return
 		}
-	})
+		if rec.Kind == KindEntry && rec.Value.Type == TypeHash && rec.Value.Form != FormTimed {
+			spell(&rec.Value) // the iterators trust what the Reader has checked
+		}
+		if r.Consumed() > int64(len(data)) {
+			t.Fatalf("consumed %d bytes of %q", r.Consumed(), data)
+		}
+	}
+}
+
+func TestChangedNewestFormsAreReadOrRefused(t *testing.T) {
+	random := rand.New(rand.NewPCG(3, 4))
+	for _, seed := range newestSeeds() {
+		for range 300 {
+			data := slices.Clone(seed)
+			for range 1 + random.IntN(3) {
+				data[random.IntN(len(data))] = byte(random.IntN(1 << (1 + random.IntN(8))))
+			}
+			readAnything(t, data)
+		}
+	}
+}
+
+func FuzzNewestForms(f *testing.F) {
+	for _, seed := range newestSeeds() {
+		f.Add(seed)
+	}
+	f.Fuzz(readAnything)
 }
 
 func FuzzRoaring(f *testing.F) {
