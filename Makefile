@@ -113,15 +113,15 @@ peer-%:
 
 # The packages whose own logic upholds a guarantee. `make mutants` draws from these.
 GUARANTEE_PACKAGES = ./api/instance/history ./controllers/decide \
-	$(addprefix ./internal/,failover consistency shardset slots slots/move lineage archive) \
-	$(addprefix ./server/,link replication role) $(addprefix ./server/internal/,admit commit contenthash replcheck)
+	$(addprefix ./internal/,failover consistency copyrecord shardset slots slots/move lineage archive) \
+	$(addprefix ./server/,link replication role) $(addprefix ./server/internal/,admit commit contenthash replcheck setaside)
 # Other packages whose tests start no server and wait for nothing.
 QUICK_PACKAGES = ./api/instance ./controllers/credentials $(addprefix ./controllers/internal/,backup lifecycle pods sets volumes) \
 	$(addprefix ./internal/,timestamp resync sizing stall archive/archiver) \
 	$(addprefix ./server/,acl config log resp internal/commit/... internal/plaintext internal/telemetry) \
 	$(addprefix ./server/internal/,blocked compression datadir observers proxy pubsub standby tracking watch)
 SHORT_SIMULATION = -test.skip Caught -leader-seeds 8 -seeds 8 -quorum-seeds 6 -outage-seeds 4 -disaster-seeds 12 -volume-seeds 8 \
-	-shard-seeds 12 -turn-events 3
+	-shard-seeds 12 -turn-events 3 -dispute-seeds 4 -recreation-seeds 4
 
 .PHONY: check
 check: ## The inner loop: the quick tests of all that upholds a guarantee, and a short simulation

@@ -112,7 +112,10 @@ var expected = map[string][]string{
 	"reason":   strings.Fields(`NodeDrain NodeLost PodDeleted Switchover RollingUpdate ScaleDown Cutover`),
 	"deletion": strings.Fields(`Outdated Surplus Stopped Restore Rebuilt`),
 	"claim":    {"Rebuilt", string(decide.ClaimDeleted), string(decide.ClaimLost), "the last copy during a rebuild"},
-	"check":    {"excluded", "repaired"},
+	"check":    {"excluded", "repaired", "dispute"},
+
+	"set aside":     {"saved"},
+	"first primary": {"archive", "volume", "asked"},
 }
 
 // TestHistories is the long run of `make simulate`.
