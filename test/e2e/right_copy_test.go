@@ -12,15 +12,6 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/storetest"
 )
 
-// says waits for a condition's reason.
-func (c *cluster) says(kind, reason string) {
-	c.t.Helper()
-	eventually(c.t, 2*settle, kind+" to say "+reason, func() (bool, string) {
-		condition := meta.FindStatusCondition(c.get().Status.Conditions, kind)
-		return condition != nil && condition.Reason == reason, condition.String()
-	})
-}
-
 // verifies asks again if a check is given up for the snapshot of a new instance.
 func (c *cluster) verifies(reason string) {
 	c.t.Helper()
@@ -45,7 +36,7 @@ func TestLeftoversOfADisputeKeepTheRightCopyAndARepairIsUndone(t *testing.T) {
 	t.Log("a copy of the primary does not outvote the last replica")
 	lost, right := c.replicas(before)[0], c.replicas(before)[1]
 	s.remove("pvc/"+lost+"-data", "pod/"+lost, "--wait=false")
-	c.says(v1alpha1.ConditionStalled, v1alpha1.ReasonNoMajorityAgrees)
+	c.says(2*settle, v1alpha1.ConditionStalled, v1alpha1.ReasonNoMajorityAgrees)
 	eventually(t, 2*settle, "a check of the new volume", func() (bool, string) {
 		checks := c.get().Status.Consistency
 		copied := slices.ContainsFunc(checks.Last.Instances, func(entry v1alpha1.CheckedInstance) bool {
@@ -62,13 +53,13 @@ func TestLeftoversOfADisputeKeepTheRightCopyAndARepairIsUndone(t *testing.T) {
 	c.succeeds("switchover demo "+right, "Done")
 	c.succeeds("resync demo "+lost, "Done")
 	c.succeeds("resync demo "+before.Status.Primary, "Done")
-	c.says(v1alpha1.ConditionReplicasConsistent, v1alpha1.ReasonSameData)
+	c.says(2*settle, v1alpha1.ConditionReplicasConsistent, v1alpha1.ReasonSameData)
 
 	t.Log("the operator repairs a former primary, and a person takes a key back")
 	s.must(c.dial("rw").Eval(t.Context(), unreplicated, nil).Err())
 	c.verifies(v1alpha1.ReasonPrimaryDiffers)
 	c.succeeds("switchover demo "+lost, "Done")
-	c.says(v1alpha1.ConditionReplicasConsistent, v1alpha1.ReasonSameData)
+	c.says(2*settle, v1alpha1.ConditionReplicasConsistent, v1alpha1.ReasonSameData)
 	c.succeeds("cli demo --instance "+right+" -- GET key:7", "^key:7\n")
 	if events := c.events("DataSetAside"); len(events) != 1 {
 		t.Errorf("the events about replaced data are %q", events)
