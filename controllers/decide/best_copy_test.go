@@ -176,3 +176,18 @@ func TestARecreatedClusterPrefersItsArchiveToAStaleVolume(t *testing.T) {
 		t.Errorf("the step is %+v", step)
 	}
 }
+
+// The stale volume could not set its data aside, because its claim would go with its pod. So it became the primary.
+func TestAStaleVolumeDoesNotWinBecauseNoInstanceCanRestoreYet(t *testing.T) {
+	s := oneStaleVolumeLeft()
+	s.Members[2].Claim = ClaimDeleted
+	for i := range s.Members[:2] {
+		s.Members[i].Claim, s.Members[i].View = ClaimLost, View{Failure: instance.FailureRefused, FenceTriedAt: testNow}
+	}
+	step := newElection(s.LockstepCluster, s.Observation, testNow).withRecovery(Step{Kind: StepCommit, Choice: &Choice{
+		Name: "demo-3", History: "H", Offset: 600, Standing: StandingSame,
+	}})
+	if step.Kind != StepRestore || step.Target != "demo-1" || step.SetsAside {
+		t.Errorf("the step is %+v", step)
+	}
+}

@@ -125,10 +125,16 @@ func (ds dataSource) restoreStep(choice *Choice) (step Step, ok bool) {
 	case first(func(m Member) bool { return knownEmpty(m) && !ds.facts.stuck(m) && !m.Pod.NodeLost }):
 		return step, true
 	}
-	step.SetsAside = true
-	return step, (ds.archiveLead(stale) > 0 || step.Choice != nil) && first(func(m Member) bool {
+	archiveHasMore := ds.archiveLead(stale) > 0
+	step.SetsAside = (archiveHasMore || step.Choice != nil) && first(func(m Member) bool {
 		return ds.facts.isUp(m) && m.Claim.HasVolume() && ds.holdsOwnData(m) && ds.heldOffset(m) <= *step.StaleOffset
 	})
+	if step.SetsAside {
+		return step, true
+	}
+	// An instance that cannot start yet is the last resort. The cluster then waits for it, because the stale data must not win.
+	ok = archiveHasMore && first(func(m Member) bool { return knownEmpty(m) || m.Claim == ClaimLost })
+	return step, ok
 }
 
 // Restoring is the cluster with the decision to restore its archive.
