@@ -12,7 +12,7 @@
 //	settings.go     tells the instances their users and their configuration
 //	origin.go       the external server that a cluster migrates from, or stands by for
 //	annotations.go  answers the requests of users, such as a switchover
-//	status.go       the status; events.go and metrics.go: the other reports
+//	status.go       the status; events.go, events_set_aside.go and metrics.go: the other reports
 //
 // Each concern with state or rules of its own is a package below internal, which
 // sees a reconcile through internal/scope:

@@ -30,7 +30,7 @@
 //	node.go      what a server can be told: follow, leave, promote
 //	local.go     what this server has of the stream: history, offset and log
 //	uplink.go    a replica's side: from dialing to the primary's answer
-//	copy.go      a full copy, from its first byte to the loaded data set
+//	copy.go      a full copy, from its first byte to the loaded data set. futile.go: when to ask for no further one
 //	stream.go    the stream: applying it, and acknowledging that
 //	psync.go     a primary's side: what a replica says, and how it is answered
 //	snapshot.go  which snapshot a replica gets that needs a full copy; snapshot_sockets.go

@@ -7,5 +7,6 @@
 //
 //	peer.go     a connection: commands and their replies
 //	look.go     how far the origin is, and whether its writers could be stopped
+//	size.go     how much memory its data takes
 //	cutover.go  stops them, once and for all
 package origin

@@ -12,6 +12,6 @@
 //	message.go   what a check puts into the replication stream
 //	checker.go   a server's part in a check, and what it remembers of the last one
 //	walk.go      how much time and memory the hashing gets
-//	command.go   REPLCHECK
+//	command.go   REPLCHECK. info.go: the last result in INFO
 //	replay.go    the checks in a stored stream, for restore drills
 package replcheck

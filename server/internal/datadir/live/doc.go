@@ -7,9 +7,9 @@
 // A Log belongs to the event loop's thread. It sees the data only through Host.
 //
 //	log.go, queue.go   opening and closing the files; the queue that the Core fills
-//	rewrite.go         new bases
+//	rewrite.go         new bases. rewrite_check.go: when they give way to a consistency check
 //	volume.go          how much space there is. volume_guard.go: keeping enough for the next base
-//	volume_full.go     the ways out of a full volume
+//	volume_full.go     the ways out of a full volume. volume_set_aside.go: the space for replaced data
 //	last_run.go        what the next process may expect of the AOF
 //	past.go, piece_reader.go   what replicas get from the disk
 //	tail.go, tail_marks.go     what a replaced primary saves before a full resync
