@@ -334,7 +334,8 @@ func TestChecksRestWhileTheAPIServerDropsTheirStatus(t *testing.T) {
 	}
 	s.dropsChecks = false
 	s.passes(droppedRetry)
-	if writesOfAPass(); s.Cluster.Status.Consistency == nil {
+	writesOfAPass()
+	if s.Cluster.Status.Consistency == nil {
 		t.Error("checks do not go on with a newer CRD")
 	}
 }

@@ -206,7 +206,8 @@ func (s *stage) Store(next *v1alpha1.LockstepCluster) error {
 	if s.dropsChecks {
 		next.Status.Consistency = nil
 	}
-	if version, _ := strconv.Atoi(s.stored.ResourceVersion); !s.keepsVersion {
+	if !s.keepsVersion {
+		version, _ := strconv.Atoi(s.stored.ResourceVersion)
 		next.ResourceVersion = strconv.Itoa(version + 1)
 	}
 	s.stored, s.Cluster = next, next

@@ -74,9 +74,9 @@ func TestLeftoversOfTheFirstInstanceLoseAgainstTheArchive(t *testing.T) {
 	c.create(nil)
 	c.backUpTo(storetest.S3(t, controlPlane))
 	spec := c.get().Spec
-	spec.Bootstrap = &v1alpha1.BootstrapSpec{Recovery: &v1alpha1.RecoverySpec{
-		Archive: &v1alpha1.ArchiveSource{Source: spec.Backup.Destination, StoreAccess: spec.Backup.StoreAccess, IfEmpty: v1alpha1.IfEmptyCreate},
-	}}
+	archive := v1alpha1.ArchiveSource{Source: spec.Backup.Destination, StoreAccess: spec.Backup.StoreAccess}
+	archive.IfEmpty = v1alpha1.IfEmptyCreate
+	spec.Bootstrap = &v1alpha1.BootstrapSpec{Recovery: &v1alpha1.RecoverySpec{Archive: &archive}}
 	c.succeeds("cli demo -- SET early 1", "OK")
 	c.succeeds("fence demo demo-1", "Done")
 	putSomeKeys(t, c.dial("rw"))

@@ -164,7 +164,8 @@ func (w *world) consistent() metav1.Condition {
 // stalled is the leader's condition Stalled.
 func (w *world) stalled() *metav1.Condition {
 	r := w.leader().report
-	return meta.FindStatusCondition(decide.Reported(r.Cluster, r.Obs, r.Decision, nil, r.Obs.At).Status.Conditions, v1alpha1.ConditionStalled)
+	reported := decide.Reported(r.Cluster, r.Obs, r.Decision, nil, r.Obs.At)
+	return meta.FindStatusCondition(reported.Status.Conditions, v1alpha1.ConditionStalled)
 }
 
 // takeWayOut is a person who runs the command that the operator has named twice in a row. Volumes go only in peace.
