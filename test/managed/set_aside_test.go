@@ -8,6 +8,9 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/archive/keyrestore"
+	"github.com/lockstep-db/lockstep/internal/archive/restore"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
@@ -68,6 +71,29 @@ func TestEachRepairSetsTheOldDataAsideInPlaceOfTheLast(t *testing.T) {
 	}
 	if !odd.status().Copy.Copied {
 		t.Error("a repaired replica does not know that its data is a copy")
+	}
+}
+
+func TestChosenKeysComeBackFromTheDataThatWasSetAside(t *testing.T) {
+	t.Parallel()
+	primary, odd, good := checkedTrio(t)
+	odd.Client(t).Must("OK", "DEBUG", "DIVERGE", "MSET", "text", "right", "unwanted", "1")
+	odd.repair(primary)
+	job := keyrestore.Job{
+		SetAside: &control.Source{Address: odd.Addr}, Into: control.Source{Address: primary.Addr},
+		Keys: restore.Keys{Patterns: []string{"text"}}, Replace: true, Scratch: t.TempDir(),
+	}
+	result, err := job.Run(t.Context())
+	if err != nil || *result.Keys != (control.KeyCounts{Replaced: 1}) {
+		t.Fatalf("%s (%v), want one replaced key", result.Message, err)
+	}
+	good.caughtUp(primary)
+	good.Client(t).Must("right", "GET", "text")
+	good.Client(t).Must("0", "EXISTS", "unwanted")
+
+	job.SetAside.Address = good.Addr
+	if _, err := job.Run(t.Context()); err == nil || !strings.Contains(err.Error(), "keeps no data") {
+		t.Errorf("from an instance that was never repaired: %v", err)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server/log/aof"
@@ -34,8 +35,8 @@ func (s *sender) sendSetAside(ctx context.Context) (control.Result, error) {
 func (s *sender) fetchSetAside(ctx context.Context, dir string) (*aof.Stored, snapshot.Preview, error) {
 	where := aof.Where{FS: aof.Disk{}, Dir: dir, Name: "appendonly.aof"}
 	noCommands := func(func([]byte, time.Time) error) error { return nil }
-	log, err := where.Import(aof.Position{History: replication.NewHistory(replication.NoHistory)},
-		func(to io.Writer) error { return s.download(ctx, to) }, noCommands)
+	start := aof.Position{History: replication.NewHistory(archive.RestoredID(s.SetAside.Address))} // any valid ID will do
+	log, err := where.Import(start, func(to io.Writer) error { return s.download(ctx, to) }, noCommands)
 	if err != nil {
 		return nil, snapshot.Preview{}, err
 	}
