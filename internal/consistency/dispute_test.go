@@ -232,3 +232,16 @@ func TestOnlyAMoveThatNobodyHasAskedForWarns(t *testing.T) {
 		t.Errorf("as the answer: %s", warning)
 	}
 }
+
+func TestADisputeThatOnlyAnExcludedReplicaKeepsOpenHasAWayOut(t *testing.T) {
+	s := newStory(t, 3)
+	s.Spec.Paused = true // holds the repair up
+	s.confirmed("aab")
+	s.confirmed("acb")
+	s.replaceVolume(2)
+	s.compare("aab")
+	s.asks(v1alpha1.ReasonRepairNeedsPerson, "resync -n shop demo demo-3")
+	s.replaceVolume(3)
+	s.compare("aaa")
+	s.hasNoFindings()
+}

@@ -36,6 +36,7 @@ func (s *situation) waysToSetAside(m Member) string {
 func (s *situation) describeDispute() (reason, message string) {
 	primary, last := s.primary(), s.state.Last
 	different := s.names(func(m Member) bool { return s.sideOf(m) != 0 && s.sideOf(m) != s.sideOf(primary) && !s.excluded(m) })
+	excluded := s.names(s.excluded)
 	var majority []string
 	when := "before " + s.state.Dispute.Since.UTC().Format(time.RFC3339)
 	if last != nil {
@@ -49,6 +50,10 @@ func (s *situation) describeDispute() (reason, message string) {
 		return v1alpha1.ReasonDisputeOpen, fmt.Sprintf(
 			"the instances had different data %s, and you have chosen that of %s. The next check of all instances has to confirm it",
 			when, primary.Name)
+	case len(different) == 0 && len(excluded) > 0:
+		return v1alpha1.ReasonRepairNeedsPerson, fmt.Sprintf(
+			"the excluded %s had other data than the others %s, and is not repaired, because nobody has answered the earlier question "+
+				"which data is right. %s. If the primary is right: %s", list(excluded), when, look, s.verb("resync", excluded[0]))
 	case len(different) == 0:
 		return v1alpha1.ReasonDisputeOpen, fmt.Sprintf(
 			"the instances had different data %s, and have not all been found to agree since. %s", when, look)
@@ -66,7 +71,7 @@ func (s *situation) describeDispute() (reason, message string) {
 			list(different), primary.Name, when, look, s.verb("switchover", primary.Name), different[0], s.verb("switchover", different[0]))
 	}
 	// No other replica gets a new volume while only an excluded one would be left.
-	first := append(s.names(s.excluded), different...)[0]
+	first := slices.Concat(excluded, different)[0]
 	return v1alpha1.ReasonNoMajorityAgrees, fmt.Sprintf(
 		"%s had other data than the primary %s %s, and no majority has shown which is right%s. %s. "+
 			"If the primary is right, resync each replica that differs, first: %s. If %[7]s is right: %[8]s, and then resync %[2]s",
