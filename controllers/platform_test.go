@@ -140,7 +140,7 @@ func TestAClaimWithoutAVolumeFollowsACorrectedClass(t *testing.T) {
 	})
 }
 
-func TestTheVolumeFollowsTheMemoryOfANewClusterOnly(t *testing.T) {
+func TestAVolumeWithoutASizeFollowsTheMemoryLimit(t *testing.T) {
 	s := newScene(t)
 	limit := func(size string) corev1.ResourceRequirements {
 		return corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(size)}}
@@ -149,9 +149,9 @@ func TestTheVolumeFollowsTheMemoryOfANewClusterOnly(t *testing.T) {
 	s.ready()
 	s.bind("demo-1")
 	s.eventuallyCondition(v1alpha1.ConditionStorageReady, metav1.ConditionTrue, v1alpha1.ReasonVolumesBound)
-	s.edit(func(spec *v1alpha1.LockstepClusterSpec) { spec.Resources = limit("8Gi") })
-	s.eventuallyCondition(v1alpha1.ConditionStorageReady, metav1.ConditionFalse, v1alpha1.ReasonVolumesTooSmall, "spec.storage.size to 18Gi")
 	s.eventuallyAsksFor("demo-1", "9Gi") // three times the data of memoryPlan Dense
+	s.edit(func(spec *v1alpha1.LockstepClusterSpec) { spec.Resources = limit("8Gi") })
+	s.eventuallyAsksFor("demo-1", "18Gi")
 }
 
 // Kubernetes never changes a pod's QoS class, and before 1.33 none of its resources.
