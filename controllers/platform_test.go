@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -145,7 +146,11 @@ func TestAVolumeWithoutASizeFollowsTheMemoryLimit(t *testing.T) {
 	limit := func(size string) corev1.ResourceRequirements {
 		return corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(size)}}
 	}
-	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1, Resources: limit("4Gi")})
+	class := &storagev1.StorageClass{Provisioner: "example.com/disks", AllowVolumeExpansion: new(true)}
+	class.Name = s.namespace + "-expandable"
+	s.succeeds(s.client.Create(t.Context(), class))
+	storage := v1alpha1.StorageSpec{ClassName: &class.Name}
+	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1, Resources: limit("4Gi"), Storage: storage})
 	s.ready()
 	s.bind("demo-1")
 	s.eventuallyCondition(v1alpha1.ConditionStorageReady, metav1.ConditionTrue, v1alpha1.ReasonVolumesBound)
