@@ -10,7 +10,9 @@ import (
 // and whether the layouts were ever compared with what that version writes.
 
 const (
-	// maxValkeyVersion is MaxVersion for Valkey: that of Valkey 9.2.
+	// maxRedisVersion is the highest version of Redis' format whose layouts are known: that of Redis 8.12.
+	maxRedisVersion = 17
+	// maxValkeyVersion is the same for Valkey: that of Valkey 9.2.
 	maxValkeyVersion = 81
 	// templatesVersion is that of Redis 8.10, which has added hash templates.
 	templatesVersion = 15
@@ -29,7 +31,7 @@ func (f format) known() bool {
 	if f.valkey {
 		return f.version <= maxValkeyVersion
 	}
-	return f.version <= MaxVersion
+	return f.version <= maxRedisVersion
 }
 
 // recent reports whether the version is newer than those that the tests get from real servers. In such data, a byte

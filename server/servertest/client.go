@@ -26,7 +26,7 @@ type Client struct {
 	t    testing.TB
 	conn net.Conn
 	r    *bufio.Reader
-	raw  []byte // what was read of the last reply
+	raw  *[]byte // what was read of the last reply; a pointer, so that a Client stays comparable
 }
 
 // Client connects to the server; the connection is closed with the test.
@@ -57,7 +57,7 @@ func TryDial(t testing.TB, addr string) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Client{t: t, conn: conn}
+	c := &Client{t: t, conn: conn, raw: new([]byte)}
 	c.r = bufio.NewReaderSize(conn, 64<<10)
 	return c, nil
 }
@@ -139,9 +139,9 @@ func (c *Client) Raw(args ...string) string {
 func (c *Client) RawReply() string {
 	c.t.Helper()
 	if _, err := c.Read(); err != nil {
-		return fmt.Sprintf("%s<%v>", c.raw, err)
+		return fmt.Sprintf("%s<%v>", *c.raw, err)
 	}
-	return WithoutVersion(string(c.raw))
+	return WithoutVersion(string(*c.raw))
 }
 
 var greeting = regexp.MustCompile(`\$7\r\nversion\r\n\$\d+\r\n[0-9.]+\r\n`)
@@ -197,8 +197,8 @@ func (c *Client) AwaitBlocked(clients int) {
 func (c *Client) Read() (any, error) {
 	c.deadline()
 	var err error
-	if c.raw, err = respclient.Read(c.r, c.raw[:0]); err != nil {
+	if *c.raw, err = respclient.Read(c.r, (*c.raw)[:0]); err != nil {
 		return nil, err
 	}
-	return respclient.Decode[ReplyError](c.raw)
+	return respclient.Decode[ReplyError](*c.raw)
 }

@@ -124,5 +124,5 @@ func DialTLS(t testing.TB, addr string, config *tls.Config) *Client {
 		t.Fatalf("connect to %s over TLS: %v", addr, err)
 	}
 	t.Cleanup(func() { conn.Close() })
-	return &Client{t: t, conn: conn, r: bufio.NewReaderSize(conn, 64<<10)}
+	return &Client{t: t, conn: conn, r: bufio.NewReaderSize(conn, 64<<10), raw: new([]byte)}
 }
