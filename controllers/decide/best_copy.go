@@ -4,12 +4,15 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
 // In every election the archive is one more copy of the data, beside the volumes. This file compares them; recovery.go
 // carries a restore out. The comparison uses what the archiver has last reported, so the operator never reads the store,
-// and an ordinary failover never waits for it. Without a report, as before the first primary, the restore compares.
+// and an ordinary failover never waits for it. Without a report that the status can place, as before the first primary,
+// the restore compares.
 
 // archiverGrace is how long an election waits for the archiver's report. It covers the start of a new archiver
 // and one upload interval.
@@ -38,6 +41,8 @@ func (ds dataSource) bestCopy(choice *Choice) copyVerdict {
 		return useVolume // a person has put that data there
 	case ds.foundStale(m):
 		return useArchive
+	case !ds.followedToTheEnd(m) && ds.archiveIsIncomparable(m):
+		return useArchive // the restore compares
 	case !ds.primaryVolumeIsLost():
 		// That volume should have everything. Only an instance that was restarted or disconnected loses against the archive.
 		if !ds.followedToTheEnd(m) && ds.archiveLead(m) > 0 {
@@ -112,6 +117,19 @@ func (ds dataSource) archiveLead(m Member) int64 {
 	return max(0, archived-ds.heldOffset(m))
 }
 
+// archiveIsIncomparable reports whether the archive ends in a history that neither the status nor an instance's data can
+// place. After a restore of etcd, that may be the cluster's latest one.
+func (ds dataSource) archiveIsIncomparable(m Member) bool {
+	end := ds.obs.Archive.Position
+	_, known := ds.sharedOffset(end.ID, end.Offset)
+	return end.ID != "" && !known && !reaches(m.View.Status, end)
+}
+
+// reaches reports whether an instance's data contains everything up to a position.
+func reaches(st *instance.Status, end control.Position) bool {
+	return *st.Offset >= end.Offset && st.History.Stream().Relation(end.ID, end.Offset).Belongs()
+}
+
 // archiveEndIsFinal reports whether the archiver has reported since the primary was lost, with nothing left to upload.
 func (ds dataSource) archiveEndIsFinal() bool {
 	end := ds.obs.Archive
@@ -160,6 +178,7 @@ func (ds dataSource) withoutSuperseded(members []Member) []Member {
 		if ds.facts.excluded(m) && m.Name != restored.Name && m.Name != ds.facts.pardoned() {
 			return true
 		}
-		return ds.facts.isUp(m) && ds.holdsOwnData(m) && ds.heldOffset(m) < ds.heldOffset(restored)
+		lostComparison := ds.status.Recovery.StaleHistory != "" && ds.foundStale(m) && m.Name != restored.Name
+		return ds.facts.isUp(m) && ds.holdsOwnData(m) && (lostComparison || ds.heldOffset(m) < ds.heldOffset(restored))
 	})
 }

@@ -105,6 +105,31 @@ func TestARestoreThatEndsInAnEarlierHistoryStillWins(t *testing.T) {
 	}
 }
 
+// The status is from a backup of etcd, and has missed the failover that began the history I.
+func TestARestoreComparesAVolumeWithAnArchiveOfAnUnknownHistory(t *testing.T) {
+	later := control.Position{ID: "I", Offset: 700}
+	comparing := func() setting {
+		s := oneStaleVolumeLeft()
+		s.Archive.Position = later
+		s.take(t, StepRestore)
+		if r := s.Status.Recovery; r.StaleHistory != "H" || *r.StaleOffset != 600 {
+			t.Fatalf("the restore is told %+v", r)
+		}
+		return s
+	}
+	s := comparing()
+	s.startWith(0, "I", 700).Pod.Seed = s.healingSeed(control.Result{Outcome: control.Restored, Position: later})
+	if s.take(t, StepCommit); s.Status.Primary != "demo-1" {
+		t.Errorf("the archive was ahead, and %s leads", s.Status.Primary)
+	}
+
+	s = comparing()
+	s.Members[0].Pod.Seed = s.healingSeed(control.Result{Outcome: control.Empty})
+	if s.take(t, StepCommit); s.Status.Primary != "demo-3" {
+		t.Errorf("the archive was not ahead, and %s leads", s.Status.Primary)
+	}
+}
+
 func TestWhenAllVolumesAreStaleOneSetsItsDataAside(t *testing.T) {
 	allStale := func() setting {
 		s := oneStaleVolumeLeft()

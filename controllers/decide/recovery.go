@@ -101,8 +101,8 @@ func (ds dataSource) restoreStep(choice *Choice) (step Step, ok bool) {
 	if choice != nil && !ds.losesAll(choice) {
 		stale, _ = ds.obs.Member(choice.Name)
 		step.StaleOffset = new(ds.heldOffset(stale))
-		if ds.facts.firstElection() {
-			step.Choice = choice // no status knows its history, so the restore is told
+		if ds.facts.firstElection() || ds.archiveIsIncomparable(stale) {
+			step.Choice, step.StaleOffset = choice, new(choice.Offset) // the status cannot compare the two, so the restore is told
 		}
 	}
 	first := func(fits func(Member) bool) bool {
@@ -151,8 +151,7 @@ func Restoring(c *v1alpha1.LockstepCluster, step Step) *v1alpha1.LockstepCluster
 	}
 	if step.Choice != nil {
 		next.Status.Recovery.StaleHistory = step.Choice.History
-		next.Status.Recovery.Message = step.Target +
-			" compares the volumes of the earlier cluster with the backup, and restores that if it has more"
+		next.Status.Recovery.Message = step.Target + " compares the remaining volumes with the backup, and restores that if it has more"
 	}
 	return next
 }
@@ -172,11 +171,7 @@ func (ds dataSource) withoutLesserCopies() []Member {
 	restored := members[i]
 	end := ds.restoreOf(restored).Position
 	loaded := func(m Member) bool { return m.Name != restored.Name && ds.facts.isUp(m) && m.View.Status.Offset != nil }
-	hasAll := func(m Member) bool {
-		st := m.View.Status
-		return loaded(m) && *st.Offset >= end.Offset && st.History.Stream().Relation(end.ID, end.Offset).Belongs()
-	}
-	if slices.ContainsFunc(members, hasAll) {
+	if slices.ContainsFunc(members, func(m Member) bool { return loaded(m) && reaches(m.View.Status, end) }) {
 		return slices.Delete(members, i, i+1)
 	}
 	return slices.DeleteFunc(members, func(m Member) bool {

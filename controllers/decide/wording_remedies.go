@@ -145,8 +145,8 @@ func (wd wording) restoringMessage(m Member) string {
 		return fmt.Sprintf("no reachable instance has any data, and %s restores the backup (%s). To start empty instead: %s",
 			m.Name, logs, wd.annotateCommand(v1alpha1.AnnotationStartEmpty))
 	}
-	if wd.facts.firstElection() {
-		return fmt.Sprintf("%s compares the volumes of the earlier cluster with the backup, and restores that if it has more (%s). "+
+	if wd.status.Recovery.StaleHistory != "" {
+		return fmt.Sprintf("%s compares the remaining volumes with the backup, and restores that if it has more (%s). "+
 			"To continue with the volumes whatever the backup has: %s", m.Name, logs, wd.annotateCommand(v1alpha1.AnnotationSkipRestore))
 	}
 	return fmt.Sprintf("the remaining volumes are stale, and %s restores the backup (%s).%s To continue with the stale data instead, "+

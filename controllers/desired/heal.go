@@ -23,10 +23,10 @@ func Heals(c *v1alpha1.LockstepCluster, epoch int64) bool {
 	return !calledOff && archiveToHealFrom(c, epoch) != nil
 }
 
-// archiveToHealFrom is nil when there is none. A shard has no archive of its own before it has slots.
+// archiveToHealFrom is nil when there is none.
 func archiveToHealFrom(c *v1alpha1.LockstepCluster, epoch int64) *v1alpha1.ArchiveSource {
 	switch backup := c.Spec.Backup; {
-	case backup != nil && (epoch == 0 || !c.AwaitsFirstSlots()):
+	case backup != nil:
 		return &v1alpha1.ArchiveSource{Source: backup.Destination, StoreAccess: backup.StoreAccess}
 	case epoch == 0 && ResumesLatest(c):
 		return c.Spec.Bootstrap.Recovery.Archive
@@ -68,7 +68,9 @@ func heal(c *v1alpha1.LockstepCluster, pod *corev1.Pod, id string) {
 	if r.SetsAside && r.StaleOffset != nil {
 		addArg(&seeder, control.FlagDisplace, strconv.FormatInt(*r.StaleOffset, 10))
 	}
-	// Without FlagAllowEmpty: a store that has no backup may be the wrong one, and only a person can tell.
+	// A store that has no backup may be the wrong one, and only a person can tell. But a shard is not archived before it has
+	// slots. It looks all the same, because its status may be from a backup of etcd.
+	addSwitch(&seeder, control.FlagAllowEmpty, r.Epoch > 0 && c.AwaitsFirstSlots())
 	admitToStore(pod, &seeder, from.StoreAccess)
 	seeder.Args = append(seeder.Args, dataDirectory)
 	pod.Spec.InitContainers = append(pod.Spec.InitContainers, seeder)

@@ -94,6 +94,8 @@ func (a *archiver) restore(s *server) *control.Result {
 		return &control.Result{Outcome: control.Kept}
 	case a.down:
 		return &control.Result{Outcome: control.StoreUnreachable}
+	case !whole && !compares && c.AwaitsFirstSlots():
+		return &control.Result{Outcome: control.Empty}
 	case !whole && !compares:
 		return &control.Result{Outcome: control.NoBackup}
 	case notAhead && len(s.held()) == 0:

@@ -254,8 +254,6 @@ func (w *world) checkChoice(s *server, choice *decide.Choice) {
 		return
 	case slices.ContainsFunc(w.servers, func(o *server) bool { return w.hasCopy(o) && !o.disk.restored }):
 		w.fail("G10: %s is to lead without data, and another instance has a copy", s.name)
-	case w.api.before.AwaitsFirstSlots():
-		// The product neither archives nor restores a shard whose status has no floor yet.
 	case w.archive != nil && len(w.archive.latest) > 0 && c.Annotations[v1alpha1.AnnotationStartEmpty] != fmt.Sprint(c.Status.Failover.FromEpoch):
 		w.fail("G10: %s is to lead without data, and the archive has %d writes", s.name, len(w.archive.latest))
 	default:
@@ -279,9 +277,6 @@ func (w *world) checkAgainstArchive(s *server, choice *decide.Choice) {
 	if !s.alive {
 		return // it was lost while the choice was being stored
 	}
-	if head := w.archive.catalog.Head(); w.restored && head != nil && !knowsHistory(&w.api.before.Status, head.ID) {
-		return // the status is from a backup, and cannot tell how the archive's history relates to its own
-	}
 	if r := c.Status.Recovery; r != nil && r.Phase == v1alpha1.RecoveryArchiveAhead && slices.Contains(c.Spec.FencedInstances, s.name) {
 		return // a fenced instance restores nothing, so the operator only says where the other writes are
 	}
@@ -289,11 +284,6 @@ func (w *world) checkAgainstArchive(s *server, choice *decide.Choice) {
 	if old.id != f.FromInstanceID && s.status().Role == instance.RoleUnassigned && held < archived {
 		w.fail("G10: %s is to lead with %d writes, and the archive has %d", s.name, held, archived)
 	}
-}
-
-func knowsHistory(status *v1alpha1.LockstepClusterStatus, id string) bool {
-	isAncestor := slices.ContainsFunc(status.Ancestors, func(a v1alpha1.Ancestor) bool { return a.ID == id })
-	return id == status.ReplicationID || id == status.PreviousReplicationID || isAncestor
 }
 
 // checkDeletion fails if the last copy goes with a pod, unless the operator cannot know yet that it is the last.

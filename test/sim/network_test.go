@@ -2,6 +2,7 @@ package sim
 
 import (
 	"errors"
+	"slices"
 	"syscall"
 	"time"
 
@@ -57,7 +58,8 @@ func (t thread) dial(address string, then func(link.Socket, error)) (cancel func
 		default:
 			near, far := &socket{on: t, world: w}, &socket{on: to.thread(), world: w}
 			near.peer, far.peer = far, near
-			t.sockets[near], to.sockets[far] = struct{}{}, struct{}{}
+			t.sockets = append(t.sockets, near)
+			to.sockets = append(to.sockets, far)
 			to.accept(far)
 			answer(near, nil)
 		}
@@ -104,7 +106,7 @@ func (k *socket) SetWritable(func()) error { return nil }
 func (k *socket) Close() {
 	if !k.closed {
 		k.closed, k.readable = true, nil
-		delete(k.on.sockets, k)
+		k.on.sockets = slices.DeleteFunc(k.on.sockets, func(other *socket) bool { return other == k })
 		k.fin = true
 		k.move()
 	}

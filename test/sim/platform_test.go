@@ -111,7 +111,7 @@ func (s *server) handedTo(target *server, epoch uint64) {
 
 // hasHeard reports whether what a server knows of another one comes from its present process.
 func (s *server) hasHeard(other *server) bool {
-	for k := range s.sockets {
+	for _, k := range s.sockets {
 		if k.peer.on.server == other && !k.peer.on.lives() {
 			return false
 		}

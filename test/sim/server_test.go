@@ -37,7 +37,7 @@ type memory struct {
 	machine *role.Machine        // the core's, for reading
 	node    *link.Node           // likewise
 	aof     *servertest.ModelLog // nil: there is none
-	sockets map[*socket]struct{}
+	sockets []*socket            // the oldest first
 	data
 	checker       checker
 	setAsideError string
@@ -100,7 +100,7 @@ func (s *server) start() {
 	}
 	s.alive, s.frozen, s.startedIn = true, 0, s.pods
 	s.boots++
-	s.memory = memory{boot: hexID(fmt.Sprintf("%s boot %04d", s.name, s.boots)), config: s.world.settings, sockets: map[*socket]struct{}{}}
+	s.memory = memory{boot: hexID(fmt.Sprintf("%s boot %04d", s.name, s.boots)), config: s.world.settings}
 	if s.config.Managed {
 		s.ledger = role.NewLedger(s.disk.state, &s.disk)
 	}
@@ -230,7 +230,7 @@ func (s *server) crash(how servertest.Crash) {
 // connections are the open ones, in an order that follows from the seed.
 func (s *server) connections() (all []*socket) {
 	for _, o := range s.world.allServers() {
-		for k := range s.sockets {
+		for _, k := range s.sockets {
 			if k.peer.on.server == o {
 				all = append(all, k)
 			}
