@@ -68,6 +68,7 @@ func (s *Server) cron() {
 	s.observers.Tracking.Sweep()
 	s.sampleRates()
 	s.memory.sample(s)
+	s.aof.SampleMemory()
 	s.shutdownCron()
 	s.applyTimeSlice()
 }

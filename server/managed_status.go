@@ -202,7 +202,9 @@ func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
 	if declared := s.managed.declared; declared != nil {
 		st.Config = declared.State(s.config)
 	}
-	st.Memory = &instance.Memory{UsedBytes: s.eviction.Used(), MaxBytes: s.config.Maxmemory, EvictedKeys: s.eviction.Evicted()}
+	st.Memory = &instance.Memory{
+		UsedBytes: s.eviction.Used(), MaxBytes: s.config.Maxmemory, EvictedKeys: s.eviction.Evicted(), ReplayBytes: s.aof.ReplayMemory(),
+	}
 	st.HighestDatabase = s.keyspace.Databases() - 1
 	for st.HighestDatabase > 0 && s.keyspace.DB(st.HighestDatabase).Len() == 0 {
 		st.HighestDatabase--

@@ -59,6 +59,9 @@ type Memory struct {
 	UsedBytes   int64 `json:"usedBytes"`             // what counts against maxmemory; before 0.5.0, without the tables
 	MaxBytes    int64 `json:"maxBytes"`              // maxmemory; 0: there is no limit
 	EvictedKeys int64 `json:"evictedKeys,omitempty"` // as in INFO stats
+	// ReplayBytes is about the most that the data takes while the AOF is loaded, which may still hold deleted keys.
+	// It is 0 without an AOF, and before 0.5.0.
+	ReplayBytes int64 `json:"replayBytes,omitempty"`
 }
 
 // Configure sends a ConfigRequest.

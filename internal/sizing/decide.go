@@ -16,6 +16,8 @@ type Decision struct {
 	// FittingLimit is a limit that the data fits, if the spec asks for one that it does not; otherwise 0. The spec's is
 	// held back, unless the cluster is a cache that can evict the difference.
 	FittingLimit int64
+	// AwaitsRewrite names the instances whose AOF the spec's limit could not load, although their data fits.
+	AwaitsRewrite []string
 	// Growing: the instances are on their way to the target, and nothing is known to stop them.
 	Growing bool
 	// Obstacle is what stops this step of growth, or the next one. Hindered names the instance that meets it, if one does.

@@ -93,6 +93,7 @@ func inWords(d Decision) string {
 	}
 	add(d.Size.Held, "held")
 	add(d.FittingLimit > 0, "fits %d", d.FittingLimit/mi)
+	add(len(d.AwaitsRewrite) > 0, "rewrite %v", d.AwaitsRewrite)
 	add(d.Size.RestoreBytes > 0, "starts with %d", d.Size.RestoreBytes/mi)
 	if outage := d.Size.Outage; outage != nil {
 		add(true, "%s %s", outage.Reason, outage.Instance)
@@ -149,6 +150,8 @@ func TestDecide(t *testing.T) {
 		{"one that does not", func(f *fixture) { f.fixed(256); f.holds(140) }, "512/0, held, fits 320"},
 		{"a cache evicts", func(f *fixture) { f.fixed(256); f.holds(140); f.spec.Cache = true }, "0/0, fits 320"},
 		{"unless it cannot load its data", func(f *fixture) { f.fixed(256); f.holds(200); f.spec.Cache = true }, "512/0, held, fits 448"},
+		{"deleted keys count while an AOF has them", func(f *fixture) { f.fixed(256); f.b.ReplayBytes = 200 * mi }, "512/0, held, rewrite [b]"},
+		{"but only against the whole limit", func(f *fixture) { f.fixed(256); f.b.ReplayBytes = 192 * mi }, "0/0"},
 		{"data that grows during the update stops it", func(f *fixture) {
 			f.fixed(256)
 			f.b.Limit = 256 * mi

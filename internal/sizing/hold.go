@@ -29,9 +29,23 @@ func (s situation) holdBack(d *Decision) {
 		d.FittingLimit = s.smallestLimitFor(withHeadroom(d.UsedBytes))
 		d.Size.Held = !s.spec.Cache || d.UsedBytes > s.spec.Plan.Loadable(wanted)
 	}
+	if !d.Size.Held {
+		d.AwaitsRewrite = s.unloadableWith(wanted)
+		d.Size.Held = len(d.AwaitsRewrite) > 0
+	}
 	if d.Size.Held && present != Unbounded {
 		d.Size.TargetBytes = present
 	}
+}
+
+// unloadableWith names the instances that a limit would have OOM-killed at their start, for keys that were deleted.
+func (s situation) unloadableWith(limit int64) (names []string) {
+	for _, i := range s.obs.Instances {
+		if i.Limit > limit && i.ReplayBytes > s.spec.Plan.Loadable(limit) {
+			names = append(names, i.Name)
+		}
+	}
+	return names
 }
 
 // presentLimit is the largest limit that the operator has given the cluster and not yet taken back.

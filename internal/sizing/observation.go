@@ -74,7 +74,9 @@ type Instance struct {
 	OOMKilledAt time.Time
 	// UsedBytes and MaxMemory are what its server reports; 0 while it is not in touch.
 	UsedBytes, MaxMemory int64
-	Volume               Volume
+	// ReplayBytes is what a new pod needs while it loads the instance's AOF; 0 when that is not known.
+	ReplayBytes int64
+	Volume      Volume
 }
 
 // PodState is how far an instance's pod has come.

@@ -110,7 +110,10 @@ func (p *Plan) Amend(obs *decide.Observation, changes map[string]inplace.Change)
 			m.Pod.Seed.Result = nil // it is no failure: the restore begins again in a larger pod
 		}
 	}
-	if p.Size.Held && p.FittingLimit > 0 {
+	switch {
+	case len(p.AwaitsRewrite) > 0:
+		obs.Size.Obstacle = p.aofDoesNotFit()
+	case p.Size.Held && p.FittingLimit > 0:
 		obs.Size.Obstacle = p.doesNotFit()
 	}
 	obs.Size.Growing, obs.Size.VolumesGrow = p.underWay(), p.volumesGrow()

@@ -3,6 +3,7 @@ package growth
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -125,6 +126,12 @@ func (p *Plan) doesNotFit() decide.Problem {
 		"the data does not fit a memory limit of %s, so the pods keep their memory, and none is replaced: "+
 			"set %s to %s or more, or delete keys",
 		p.wantedLimit(), p.limitField(), spell(p.FittingLimit))}
+}
+
+func (p *Plan) aofDoesNotFit() decide.Problem {
+	return decide.Problem{Reason: v1alpha1.ReasonDataDoesNotFit, Message: fmt.Sprintf(
+		"the AOF still holds deleted keys, and a pod with a memory limit of %s could not load it, so none is replaced: run BGREWRITEAOF on %s",
+		p.wantedLimit(), strings.Join(p.AwaitsRewrite, ", "))}
 }
 
 func (p *Plan) infeasible(instance string) decide.Problem {

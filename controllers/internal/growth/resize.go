@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -17,8 +18,12 @@ import (
 	"github.com/lockstep-db/lockstep/internal/sizing"
 )
 
-// causeNodeCapacity is how newer API servers refuse a resize that the kubelet would find infeasible.
-const causeNodeCapacity = "NodeCapacity"
+const (
+	// causeNodeCapacity is how newer API servers refuse a resize that the kubelet would find infeasible.
+	causeNodeCapacity = "NodeCapacity"
+	// nodeWithoutResize is how they refuse one for a kubelet that reports no resources. That has no cause of its own.
+	nodeWithoutResize = "node without support for resize"
+)
 
 // ResizePods asks for the stored target on all pods at once: maxmemory waits for the last of them anyway. It changes
 // only their memory, which leaves the CPU to other autoscalers.
@@ -48,8 +53,7 @@ func (p *Plan) resizePod(ctx context.Context, s *scope.Scope, pod *corev1.Pod, l
 	server := desired.Server(next)
 	server.Resources = sized.WithMemory(s.Cluster, server.Resources, limit)
 	err := s.Client.SubResource("resize").Patch(ctx, next, client.StrategicMergeFrom(pod))
-	// Before Kubernetes 1.33 there is no such subresource.
-	newPodHelps := apierrors.IsNotFound(err) || apierrors.HasStatusCause(err, causeNodeCapacity)
+	newPodHelps := onlyResizeIsRefused(err)
 	switch {
 	case err == nil:
 		p.seen.Refusals.Forget(pod)
@@ -59,4 +63,11 @@ func (p *Plan) resizePod(ctx context.Context, s *scope.Scope, pod *corev1.Pod, l
 		return fmt.Errorf("resize pod %s: %w", pod.Name, err)
 	}
 	return nil
+}
+
+// onlyResizeIsRefused reports whether a new pod could have what the API server has refused a running one.
+func onlyResizeIsRefused(err error) bool {
+	noSubresource := apierrors.IsNotFound(err) // before Kubernetes 1.33
+	oldNode := apierrors.IsInvalid(err) && strings.Contains(err.Error(), nodeWithoutResize)
+	return noSubresource || oldNode || apierrors.HasStatusCause(err, causeNodeCapacity)
 }

@@ -65,6 +65,7 @@ type Log struct {
 	opened
 	closing chan struct{} // closed when the files of the last AOF are free again; nil: there was none
 	volume  volume
+	peaks   peaks
 	marks   []streamMark // of the backlog in memory, oldest first; only in a cluster
 }
 

@@ -58,7 +58,7 @@ func (q queue) Adopt(job commit.Job, at aof.Position) bool {
 	}
 	q.releaseRoom()
 	size, memory := file.Size(), q.host.DataMemory()
-	q.rewrite.began = q.host.Elapsed()
+	q.rewrite.began, q.peaks.sinceCut = q.host.Elapsed(), memory
 	q.files.Restart(file.TempPath(), at, func(err error) {
 		file.Remove()
 		q.host.Post(func() {
@@ -68,6 +68,7 @@ func (q queue) Adopt(job commit.Job, at aof.Position) bool {
 				q.logger.Warningf("The copy of the primary's data is not the log's base, and another one is made: %v", err)
 			default:
 				q.rewrite.baseBytes, q.rewrite.baseMemory, q.volume.asked = size, memory, 0
+				q.peaks.sinceBase = q.peaks.sinceCut
 			}
 		})
 	})

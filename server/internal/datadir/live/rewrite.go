@@ -240,6 +240,7 @@ func (q queue) Rewrite(job commit.Job, at aof.Position) {
 	l.fitBacklog()
 	left, known := l.roomLeft()
 	needs, memory := l.nextSnapshot(), l.host.DataMemory()
+	l.peaks.sinceCut = memory
 	room := left + needs
 	if left <= 0 {
 		needs = l.likelySnapshot()
@@ -304,7 +305,7 @@ func (l *Log) rewritten(job commit.Job, size, memory int64, err error) {
 		return
 	}
 	w.failures, w.why, w.baseBytes, w.baseMemory = 0, repeated.Line{}, size, memory
-	l.unreadable = false
+	l.unreadable, l.peaks.sinceBase = false, l.peaks.sinceCut
 	w.count++
 	l.volume.asked = 0 // the files have changed
 	l.logger.Noticef("Background AOF rewrite finished successfully")
