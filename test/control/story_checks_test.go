@@ -119,6 +119,11 @@ func (w *world) judge(stores []*store) error {
 			}
 		}
 	}
+	for _, s := range serving {
+		if err := w.judgeSize(s); err != nil {
+			return err
+		}
+	}
 	lost, err := w.judgeKeys(stores, serving, servedBy)
 	if err != nil {
 		return err

@@ -123,6 +123,7 @@ func (w *world) randomStep(rng *rand.Rand) step {
 		offer(1, step{verb: limitPods})
 	}
 	w.offerInstanceSteps(rng, stores, offer)
+	w.offerGrowth(stores, offer)
 	return choices[rng.IntN(len(choices))]
 }
 
@@ -148,6 +149,8 @@ func (w *world) take(s step) {
 		w.succeeds(stage.client.Delete(w.t.Context(), target.Object, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
 	case s.verb == scale:
 		w.patch(target.Object, fmt.Sprintf(`{"spec": {"shards": %d}}`, s.shards))
+	case s.verb == crowd:
+		w.crowd(target)
 	case s.verb == followAdvice:
 		w.followAdvice(target)
 	default:
@@ -164,6 +167,9 @@ func (w *world) spec() v1alpha1.LockstepClusterSpec {
 	spec := shardsOf(1, w.instances).Template
 	if w.quorum {
 		spec.Durability.Mode = v1alpha1.DurabilityQuorum
+	}
+	if w.grows {
+		smallAndGrowing(&spec)
 	}
 	if w.deleteClaims {
 		spec.Storage.WhenDeleted = v1alpha1.DeleteClaims

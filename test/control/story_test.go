@@ -16,6 +16,7 @@ import (
 //	story_steps_test.go   what people do
 //	story_manifests_test.go  the same to single instances, and rollbacks
 //	story_values_test.go  keys with a wrong value, and what has to hold of them
+//	story_growth_test.go  data that outgrows its memory, and what has to hold of the size
 //	story_world_test.go   the namespace, with Kubernetes' garbage collector and quotas
 //	story_checks_test.go  what has to hold after each step
 //	story_copies_test.go  which keys lie on volumes and in archives
@@ -34,6 +35,7 @@ type habits struct {
 	backup       bool
 	oneManifest  bool // ifEmpty: Create
 	deleteClaims bool // whenDeleted: Delete
+	grows        bool // see story_growth_test.go
 }
 
 func randomHabits(rng *rand.Rand) habits {
@@ -42,6 +44,7 @@ func randomHabits(rng *rand.Rand) habits {
 		h.instances, h.quorum = 2+rng.Int32N(2), rng.IntN(3) == 0
 	}
 	h.oneManifest = h.backup && rng.IntN(3) > 0
+	h.grows = rng.IntN(4) == 0
 	return h
 }
 
@@ -93,6 +96,14 @@ func TestStoriesThatOnceFailed(t *testing.T) {
 			{verb: remove, name: "demo"},
 			{verb: keepOnly, name: "demo-1"},
 			{verb: applyAgain, name: "demo"},
+		}},
+		"a grown cache comes back from its volume, and from its archive": {habits{instances: 1, backup: true, grows: true}, []step{
+			{verb: create, name: "demo"},
+			{verb: crowd, name: "demo"},
+			{verb: crowd, name: "demo"},
+			{verb: remove, name: "demo"},
+			{verb: create, name: "demo"},
+			{verb: loseCluster, name: "demo"},
 		}},
 		"a drain moves the primary to a replica that differs": {habits{instances: 2}, []step{
 			{verb: create, name: "demo"},

@@ -106,6 +106,7 @@ func (k *Kubelet) observe(ctx context.Context, pod *corev1.Pod, gone bool) {
 	if last := k.workers[key]; last == nil || last.pod.UID != pod.UID {
 		w := &worker{Kubelet: k, pod: pod.DeepCopy(), ip: k.Network.NewAddress(), done: make(chan struct{})}
 		w.wanted, w.stop = context.WithCancel(ctx)
+		w.asked.Store(&pod.Spec.Containers[0].Resources)
 		k.workers[key] = w
 		k.running.Go(func() {
 			defer close(w.done)
@@ -116,6 +117,7 @@ func (k *Kubelet) observe(ctx context.Context, pod *corev1.Pod, gone bool) {
 			w.run(ctx)
 		})
 	}
+	k.workers[key].asked.Store(&pod.Spec.Containers[0].Resources)
 	if gone || pod.DeletionTimestamp != nil {
 		k.workers[key].stop()
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -39,6 +40,7 @@ type worker struct {
 	stop    context.CancelFunc
 	done    chan struct{}
 	process atomic.Pointer[os.Process]
+	asked   atomic.Pointer[corev1.ResourceRequirements] // of the first container, in the pod as it is now
 
 	// Owned by run.
 	status  corev1.PodStatus
@@ -58,6 +60,7 @@ func (w *worker) run(ctx context.Context) {
 		Phase: corev1.PodPending, PodIP: w.ip, PodIPs: []corev1.PodIP{{IP: w.ip}}, StartTime: new(metav1.Now()),
 		InitContainerStatuses: waiting(w.pod.Spec.InitContainers), ContainerStatuses: waiting(w.pod.Spec.Containers[:1]),
 	}
+	w.resize()
 	if w.retry("bind", w.bind) && w.retry("mount volumes", w.mount) && !w.simulated() {
 		w.status.Phase = w.runContainers(ctx)
 		w.report()
@@ -186,11 +189,22 @@ func (w *worker) attend(ctx context.Context, p *rig.Process, c *corev1.Container
 		case <-time.After(syncPeriod):
 		}
 		_ = w.project() // a Secret that is gone stays mounted as it was
-		if ready := w.probe(c); ready != status.Ready {
+		ready, resized := w.probe(c), w.resize()
+		if ready != status.Ready || resized {
 			status.Ready = ready
 			w.report()
 		}
 	}
+}
+
+// resize grants the resources that the pod asks for, and reports whether they are new. No limit is enforced.
+func (w *worker) resize() bool {
+	status, asked := &w.status.ContainerStatuses[0], w.asked.Load()
+	if equality.Semantic.DeepEqual(status.Resources, asked) {
+		return false
+	}
+	status.Resources = asked
+	return true
 }
 
 func (w *worker) probe(c *corev1.Container) bool {
