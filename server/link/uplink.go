@@ -137,6 +137,12 @@ func (u *Uplink) connect() {
 
 func (u *Uplink) dialed(socket Socket, err error) {
 	u.cancel = nil
+	if err == nil && u.guarded() && u.node.Guard.Holds() { // it has begun to since the dial, and a request costs the source a snapshot
+		socket.Close()
+		u.phase = idle
+		u.connect()
+		return
+	}
 	if err == nil {
 		u.socket = socket
 		err = socket.SetReadable(u.readable)
