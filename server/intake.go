@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/copyrecord"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
 	"github.com/lockstep-db/lockstep/server/internal/keys"
 	"github.com/lockstep-db/lockstep/server/link"
@@ -67,8 +68,9 @@ func (in *intake) mustSetAside(tail *link.Tail) bool {
 	if copies == nil || s.repl.Incomplete() || copies.HasPresentData() {
 		return false
 	}
-	// An empty data set is worth nothing, and must not take the place of an earlier file.
-	return !(linkHost{s}).DataIsEmpty() && (copies.InDoubt() || s.repl.checks.Differs() || s.repl.WouldDiscard(tail))
+	return copyrecord.OldData{
+		Empty: linkHost{s}.DataIsEmpty(), InDoubt: copies.InDoubt(), Differs: s.repl.checks.Differs(), Discarded: s.repl.WouldDiscard(tail),
+	}.MustBeSetAside()
 }
 
 // reason is why the snapshot cannot be used, given what the file says.

@@ -37,6 +37,18 @@ func WithSetAside(record instance.CopyRecord, file instance.SetAside) instance.C
 	return record
 }
 
+// OldData is what an instance holds when the snapshot of a full resync has arrived.
+type OldData struct {
+	Empty     bool
+	InDoubt   bool // by its record
+	Differs   bool // by a check whose finding is not recorded yet
+	Discarded bool // it has writes that are neither in the new data nor in a saved tail
+}
+
+// MustBeSetAside reports whether the data may hold anything that would otherwise be lost. An empty data set is worth
+// nothing, and must not take the place of an earlier file.
+func (d OldData) MustBeSetAside() bool { return !d.Empty && (d.InDoubt || d.Differs || d.Discarded) }
+
 // InDoubt reports whether a finding is open about data that has not been set aside yet. Once it has been, the instance
 // holds a copy of another's data, which must not take the place of that file.
 func InDoubt(record instance.CopyRecord) bool {

@@ -75,3 +75,13 @@ func TestTheFileKeepsTheRecord(t *testing.T) {
 		t.Error("a damaged record is taken for none")
 	}
 }
+
+func TestWhichOldDataIsSetAside(t *testing.T) {
+	for old, want := range map[OldData]bool{
+		{}: false, {InDoubt: true}: true, {Differs: true}: true, {Discarded: true}: true, {Empty: true, InDoubt: true}: false,
+	} {
+		if old.MustBeSetAside() != want {
+			t.Errorf("%+v: want %t", old, want)
+		}
+	}
+}

@@ -35,8 +35,11 @@ func (s *server) changeRecord(r instance.RecordRequest) (refusal *instance.Error
 // keepOldData is what a server does between the arrival of a snapshot and its load.
 func (s *server) keepOldData(snapshot []byte, tail *link.Tail) error {
 	d := &s.disk
-	inDoubt := copyrecord.InDoubt(d.record) || s.checker.state.Differences > 0 || s.node.WouldDiscard(tail)
-	if inDoubt && len(s.writes) > 0 {
+	old := copyrecord.OldData{
+		Empty: len(s.writes) == 0, InDoubt: copyrecord.InDoubt(d.record), Differs: s.checker.state.Differences > 0,
+		Discarded: s.node.WouldDiscard(tail),
+	}
+	if old.MustBeSetAside() {
 		if d.noSpace {
 			s.world.occurs("set aside", "no space")
 			s.setAsideError = "the volume has no space"
