@@ -64,10 +64,12 @@ type loopClock interface {
 // left as they are for that.
 func (f *Feed) effort() compression.Effort {
 	n := f.node
+	// Of so much only the beginning would be compressed, which saves little and keeps its writer waiting.
+	bulk := f.cursor != nil && f.cursor.Pending() > compressAtOnce
 	return f.congestion.Effort(n.Clock.Now(), compression.Demands{
 		Always:    f.offer.Setting == compression.Yes || n.Host.Config().ReplCompression == compression.Yes,
 		NearLimit: f.cursor != nil && n.nearLimit(f.cursor.Pending()),
-		Busy:      f.Online() && n.compressing.Budget.Spent(),
+		Busy:      f.Online() && (n.compressing.Budget.Spent() || bulk),
 	})
 }
 

@@ -33,6 +33,7 @@ const (
 // Congestion is whether a link's socket takes what waits for it. Times are those of a monotonic clock.
 type Congestion struct {
 	fullAt, narrowAt time.Duration // the last time; 0: never
+	backedUpAt       time.Duration // when bytes had last waited for narrowAfter, at whatever rate
 	waitingSince     time.Duration // 0: nothing waits
 	writtenThen      int64
 }
@@ -44,8 +45,11 @@ func (c *Congestion) Full(now time.Duration, written int64) {
 	if c.waitingSince != 0 && waited < narrowAfter {
 		return
 	}
-	if c.waitingSince != 0 && float64(written-c.writtenThen) < narrowRate*waited.Seconds() {
-		c.narrowAt = now
+	if c.waitingSince != 0 {
+		c.backedUpAt = now
+		if float64(written-c.writtenThen) < narrowRate*waited.Seconds() {
+			c.narrowAt = now
+		}
 	}
 	c.waitingSince, c.writtenThen = now, written
 }
@@ -69,6 +73,8 @@ type Demands struct {
 // why a replica falls so far behind that it is dropped, and begins anew.
 func (c *Congestion) Effort(now time.Duration, d Demands) Effort {
 	hasRoom := !c.FullWithin(now, congestedFor)
+	// One large write fills the socket of the fastest link, but not for long.
+	isLimit := !hasRoom && c.backedUpAt != 0 && now-c.backedUpAt < narrowFor
 	switch {
 	case c.narrowAt != 0 && now-c.narrowAt < narrowFor:
 		return Best
@@ -76,7 +82,7 @@ func (c *Congestion) Effort(now time.Duration, d Demands) Effort {
 		return Off
 	case d.Always:
 		return Best
-	case hasRoom && d.Busy:
+	case d.Busy && !isLimit:
 		return Off
 	}
 	return Fast

@@ -14,7 +14,7 @@
 //
 //	offer.go    which links are compressed
 //	effort.go   how hard
-//	encoder.go  makes frames; writer.go sends them; reader.go reads them
+//	encoder.go  makes frames; writer.go sends them; bulk.go: without a copy; reader.go reads them
 //	stream.go   makes the frames of the replication stream once for all links
 package compression
 

@@ -22,6 +22,7 @@ type Writer struct {
 	content [][]byte // of one frame; reused
 	out     []byte   // out[sent:] waits for room
 	sent    int
+	bulk    bulk
 
 	stream *Stream
 	next   int64 // the offset that it needs next, while it is a member of stream
@@ -49,6 +50,10 @@ func (w *Writer) Write(p []byte) (int, syscall.Errno) {
 
 // WriteStream is Write for the pieces of the replication stream from an offset on.
 func (w *Writer) WriteStream(at int64, parts [][]byte) (int, syscall.Errno) {
+	if socket, suits := w.suitsBulk(parts); suits {
+		w.stream.leave(w)
+		return w.writeBulk(socket, parts)
+	}
 	return w.write(parts, func(n int, effort Effort) (int, error) {
 		if w.own.format == Format1 {
 			return n, w.ownFrame(n, effort)

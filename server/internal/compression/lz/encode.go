@@ -8,6 +8,10 @@ import (
 
 const (
 	tableBits = 14
+	// tagBits more of the hash are kept in each entry. At everyday rates the window is not in the processor's caches, and
+	// they spare a look at it for nearly every entry that is no match.
+	tagBits = 8
+	tagMask = 1<<tagBits - 1
 	// hashedBytes is longer than minMatch, since shorter matches save little and displace longer ones.
 	hashedBytes = 6
 	// After 1<<skipShift bytes without a match the search takes longer steps, so that random data passes quickly.
@@ -17,8 +21,8 @@ const (
 // Encoder makes blocks. Its zero value is ready.
 type Encoder struct {
 	history
-	// table has where each hash was last seen, as an index of buf plus base. Old entries do no harm, even after base has
-	// wrapped around: each is compared with the bytes.
+	// table has where each hash was last seen, as an index of buf plus base, above the tag. Old entries do no harm, even
+	// after that has wrapped around: each is compared with the bytes.
 	table *[1 << tableBits]uint32
 	base  uint32
 }
@@ -28,9 +32,10 @@ func (e *Encoder) Reset() { e.end = 0 }
 
 func load(b []byte, at int) uint64 { return binary.LittleEndian.Uint64(b[at : at+8]) }
 
-func hash(word uint64) uint64 {
+// hash is the index of an entry, above its tag.
+func hash(word uint64) uint32 {
 	const multiplier = 0x9E3779B97F4A7C15 // 2⁶⁴ divided by the golden ratio
-	return (word << (64 - 8*hashedBytes)) * multiplier >> (64 - tableBits)
+	return uint32((word << (64 - 8*hashedBytes)) * multiplier >> (64 - tableBits - tagBits))
 }
 
 // Append adds to dst the block for some parts, which have at most MaxBlock bytes together.
@@ -48,9 +53,10 @@ func (e *Encoder) Append(dst []byte, parts [][]byte) []byte {
 	dst = dst[:cap(dst)]
 	for at := literals; at+8 <= end; {
 		word := load(buf, at)
-		entry := &table[hash(word)]
-		distance := int(base + uint32(at) - *entry)
-		*entry = base + uint32(at)
+		h := hash(word)
+		entry, seen := &table[h>>tagBits], (base+uint32(at))<<tagBits|h&tagMask
+		distance := int(bits.RotateLeft32(seen-*entry, -tagBits)) // beyond any window if the tags differ
+		*entry = seen
 		if uint(distance-1) >= uint(min(at, window)) || uint32(load(buf, at-distance)) != uint32(word) {
 			at += 1 + (at-literals)>>skipShift
 			continue
@@ -61,7 +67,8 @@ func (e *Encoder) Append(dst []byte, parts [][]byte) []byte {
 		}
 		n = putLiterals(dst, n, buf[literals:at], next-at-minMatch)
 		n = putMatch(dst, n, distance, next-at-minMatch)
-		table[hash(load(buf, next-2))] = base + uint32(next-2) // what follows a match often follows it again
+		h = hash(load(buf, next-2)) // what follows a match often follows it again
+		table[h>>tagBits] = (base+uint32(next-2))<<tagBits | h&tagMask
 		at, literals = next, next
 	}
 	return dst[:putLiterals(dst, n, buf[literals:end], 0)]
