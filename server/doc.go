@@ -52,7 +52,7 @@
 //	             of it in link_host.go, is what link sees of the server
 //	feed_conn.go on a primary: the connection of a replica
 //	peer_socket.go   a connection that this server makes to another one
-//	uplink_*.go  on a replica: the socket and the commands of its primary
+//	uplink_*.go  on a replica: the socket and the commands of its primary, and when they wait for a batch
 //	stream_client.go   who executes these commands, and those of the log on disk
 //	intake.go    on a replica: its primary's snapshot, on the way into the data set.
 //	             intake_beside.go: loaded while it arrives

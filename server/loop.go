@@ -14,6 +14,7 @@ func (s *Server) loop() {
 	for !s.stopped {
 		events := s.reactor.Wait()
 		began, commands, unfinished := s.clock.Mono, s.stats.Commands, len(s.unfinished)
+		s.applyBatch(events)
 		for _, event := range events {
 			if s.stopped {
 				break // what executed now would not be in the final snapshot
@@ -32,6 +33,7 @@ func (s *Server) loop() {
 		}
 		s.runTimers()
 		s.endTurn()
+		s.planBatch()
 		s.stats.Turned(s.stats.Commands - commands)
 		if s.stats.Turns%telemetry.TurnsPerLook == 0 {
 			s.stats.Took(s.clock.Elapsed() - began)
@@ -83,7 +85,9 @@ func (s *Server) endLongTurn() {
 // interlude is a turn for all but clients: the primary, the replicas, the operator, the disk and the timers. The
 // requests of many clients can add up to seconds, and none of these can wait so long. The clients keep their order.
 func (s *Server) interlude() {
-	for _, event := range s.reactor.Interrupt() {
+	events := s.reactor.Interrupt()
+	s.applyBatch(events)
+	for _, event := range events {
 		switch c := s.clientAt(event.Descriptor()); {
 		case s.stopped:
 		case c == nil:

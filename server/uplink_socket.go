@@ -14,12 +14,15 @@ type primarySocket struct {
 	read   func()        // reads once; nil: nobody wants to
 	filled bool          // the last read has taken all that it had room for, so more is probably waiting
 	leftAt time.Duration // when the reactor turned to others after such a read
+
+	received int64 // bytes, before decompression
 }
 
 // Read implements link.Socket.
 func (p *primarySocket) Read(buf []byte) (int, syscall.Errno) {
 	n, errno := p.peerSocket.Read(buf)
 	p.filled = errno == 0 && (n == len(buf) || p.Filled())
+	p.received += int64(max(0, n))
 	return n, errno
 }
 
@@ -35,6 +38,13 @@ func (p *primarySocket) SetReadable(f func()) error {
 func (p *primarySocket) Close() {
 	p.filled = false
 	p.peerSocket.Close()
+}
+
+// readNow reads without an event.
+func (p *primarySocket) readNow() {
+	if p.read != nil {
+		p.readable()
+	}
 }
 
 func (p *primarySocket) readable() {

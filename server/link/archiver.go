@@ -24,6 +24,11 @@ func (f *Feed) IntroduceArchiverWithMemory(epoch uint64, primary bool, memory in
 	return "OK " + string(info)
 }
 
+// FeedsReplicas reports whether any follower is more than an archiver.
+func (n *Node) FeedsReplicas() bool {
+	return slices.ContainsFunc(n.feeds, func(f *Feed) bool { return !f.archiver })
+}
+
 // Replicas is Feeds without the archivers.
 func (n *Node) Replicas() []*Feed {
 	return slices.DeleteFunc(slices.Clone(n.feeds), func(f *Feed) bool { return f.archiver })

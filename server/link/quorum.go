@@ -165,6 +165,9 @@ func (u *Uplink) noteCaughtUp() {
 	}
 }
 
+// AcknowledgesAtOnce reports whether the primary's replies wait for this replica.
+func (u *Uplink) AcknowledgesAtOnce() bool { return u.stream != nil && u.stream.atOnce }
+
 // AnswerGetAck handles GETACK in the stream of the primary. Its word says how often to
 // acknowledge from now on; "*", which other servers send, does not change that.
 func (u *Uplink) AnswerGetAck(word []byte) {

@@ -13,8 +13,9 @@ import (
 )
 
 // promptAck is the shortest time between two acknowledgements in a cluster, where
-// replicas acknowledge applied bytes without being asked.
-const promptAck = 5 * time.Millisecond
+// replicas acknowledge applied bytes without being asked. That keeps the lease; whoever waits for a write asks.
+// Each one wakes the primary, at half the cost of a request.
+const promptAck = 25 * time.Millisecond
 
 // lateAck is how long after applying bytes a replica outside a cluster acknowledges them. FAILOVER of Redis and
 // Valkey pauses writes until that happens, and does not ask for it: see test/findings/failover-waits-for-a-tick.sh.

@@ -149,7 +149,9 @@ func (r *Reactor) poll() int {
 			short = wait
 		}
 		n, errno := epollWait(r.epoll, r.events, short)
-		if n > 0 || wait == 0 {
+		// A timer or the scheduler may end a wait amid load. A sleep then would restart the runtime's monitor thread, which
+		// begins with fifty short naps.
+		if n > 0 || wait == 0 || r.clock.Elapsed()-r.turn < 2*closely {
 			return n
 		}
 		r.busy = false

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/internal/commit"
 )
 
 func TestASurgeEndsWhenTheReplicasAreFed(t *testing.T) {
@@ -65,6 +66,9 @@ func TestAClaimBindsFromWhenItIsSent(t *testing.T) {
 		actions[action](r)
 	}
 	r.Core.KeepClaim()
+	if claimed := r.Core.Claimed(); claimed != commit.ClaimsSynced {
+		t.Fatalf("while the claim is being stored, the server keeps to %v", claimed)
+	}
 	actions["fsync-everysec"](r)
 	actions["write"](r)
 	if reply := observations["reply"](r); reply == "release" {

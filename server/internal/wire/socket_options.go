@@ -65,6 +65,12 @@ func LimitUnsent(fd, bytes int) {
 	_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, bytes) // the socket works without it
 }
 
+// WakeAt has epoll report a socket only once so many bytes have arrived, or it has ended, or its buffer is nearly full. A read
+// still returns whatever is there. Unlike a reader that merely sleeps, this keeps the kernel acknowledging full segments.
+func WakeAt(fd, bytes int) {
+	_ = syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_RCVLOWAT, max(1, bytes)) // otherwise each byte is reported
+}
+
 // AcknowledgeNow has the kernel send the acknowledgement that it is delaying. The option does not last: the kernel
 // delays again after the next reply (tcp(7)).
 func AcknowledgeNow(fd int) {
