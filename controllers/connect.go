@@ -15,6 +15,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/streampoll"
 	"github.com/lockstep-db/lockstep/controllers/pki"
 )
 
@@ -62,7 +63,8 @@ const certificatesFor = 10 * time.Minute
 // PodConnector connects to pods with the certificates in the clusters' secrets. It
 // is safe for concurrent use.
 type PodConnector struct {
-	reader client.Reader // fixed; reads secrets by name, not through a cache
+	reader  client.Reader // fixed; reads secrets by name, not through a cache
+	streams streampoll.Poller
 
 	mu      sync.Mutex // guards what follows
 	configs map[types.NamespacedName]clientConfig
@@ -88,6 +90,7 @@ func (p *PodConnector) Instance(ctx context.Context, cluster types.NamespacedNam
 	at := instance.Endpoint{Host: ip, Port: desired.InstancePort}
 	c := instance.NewRenewingClient(at.Address(), p.newest(cluster, config))
 	c.AcceptDeltas()
+	c.WrapConnections(p.streams.Wrap)
 	return c, nil
 }
 

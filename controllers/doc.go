@@ -34,10 +34,12 @@
 // These run beside the reconciles, which reconciler.go starts:
 //
 //	fleet.go     listens to every instance all the time, on every operator replica;
-//	             listener.go: to one of them; probe.go: asks one whose status is overdue
-//	connect.go   connects to instances; requests.go: sends them a request
+//	             listener.go: to one of them; statuses.go: keeps what it has said;
+//	             probe.go: asks one whose status is overdue
+//	connect.go   connects to instances; requests.go: sends them a request;
+//	             internal/streampoll: reads the streams of a large fleet in rounds
 //	lease.go     renews the primary's lease when its replicas do not
-//	cache.go     limits what the operator keeps of the API server's objects
+//	cache.go     limits what the operator keeps of the API server's objects; quiet_updates.go: and what it reacts to
 //
 // Several clusters and several operators must not get in each other's way:
 //

@@ -229,6 +229,7 @@ func (f *Fleet) Views(cluster types.NamespacedName, epoch uint64) map[string]dec
 	defer s.mu.Unlock()
 	views := map[string]decide.View{}
 	for name, l := range s.clusters[cluster] {
+		l.share()
 		views[name] = l.In(epoch)
 	}
 	return views
@@ -285,6 +286,7 @@ func (c contacts) Note(name string, change func(*failover.Contact)) {
 	s := c.fleet.lock(c.cluster)
 	defer s.mu.Unlock()
 	if l := s.clusters[c.cluster][name]; l != nil {
+		l.share()
 		change(&l.Contact)
 	}
 }

@@ -33,7 +33,11 @@ type listener struct {
 	// on the stream and in answers to requests; nil before the first stream.
 	quiet   *time.Timer
 	probing bool // a probe is under way
+	// statuses has the memory of those in View. Call share before one leaves the mutex.
+	statuses statuses
 }
+
+func (l *listener) share() { l.statuses.giveAway(l.View.Status, l.View.LastBoot) }
 
 // aim points a listener at a target. The caller holds the mutex.
 func (f *Fleet) aim(l *listener, target Target) {
@@ -105,6 +109,9 @@ func (f *Fleet) listenOnce(ctx context.Context, l *listener, heard *bool) error 
 		if client, err = f.connect.Instance(ctx, l.cluster, ip); err != nil {
 			return err
 		}
+		if direct, ok := client.(*instance.Client); ok {
+			direct.ReuseStatuses() // l.statuses keeps copies
+		}
 		l.shard.mu.Lock()
 		if ctx.Err() == nil {
 			l.client = client
@@ -128,7 +135,7 @@ func (f *Fleet) listenOnce(ctx context.Context, l *listener, heard *bool) error 
 			f.wg.Go(func() { f.keepConnected(watching, l.cluster, client, dialed) })
 		}
 		*heard = true
-		f.hear(l, func(now time.Time) bool { return l.Stream(st, now) })
+		f.hear(l, func(now time.Time) bool { return l.Stream(l.statuses.keep(st, l.View.Status, l.View.LastBoot), now) })
 		return nil
 	})
 }
@@ -254,6 +261,7 @@ func (f *Fleet) hear(l *listener, take func(now time.Time) bool) {
 	}
 	st := l.View.Status
 	reconcile := failed || failover.Matters(old, st, l.silence)
+	slotsChanged := !reconcile && !old.Shard.SameStanding(st.Shard)
 	if l.quiet != nil && streaming {
 		l.quiet.Reset(decide.QuietAfter(l.silence))
 	}
@@ -268,7 +276,7 @@ func (f *Fleet) hear(l *listener, take func(now time.Time) bool) {
 	}
 	if reconcile {
 		f.changed(l.cluster)
-	} else if !old.Shard.SameStanding(st.Shard) {
+	} else if slotsChanged {
 		f.slotsChanged(l.cluster)
 	}
 }

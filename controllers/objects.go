@@ -13,6 +13,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
+	"github.com/lockstep-db/lockstep/controllers/internal/pods"
 	"github.com/lockstep-db/lockstep/controllers/internal/scope"
 )
 
@@ -29,14 +30,19 @@ func (p *pass) ensureObjects(ctx context.Context) error {
 	if c.Spec.Services.Sentinel == nil {
 		failures = append(failures, p.dropUnwanted(ctx, &corev1.Service{}, desired.SentinelName(c.Name)))
 	}
-	objects := []client.Object{desired.ServiceAccount(c), desired.ConfigMap(c), desired.DisruptionBudget(c)}
-	for _, service := range desired.Services(c) {
-		objects = append(objects, service)
-	}
+	objects := p.neededObjects()
 	for _, object := range objects {
 		failures = append(failures, p.Apply(ctx, object))
 	}
-	return errors.Join(append(failures, p.routes().DropSelectors(ctx), p.volumes().Ensure(ctx), p.dropOldConfigs(ctx))...)
+	return errors.Join(append(failures, p.routes().DropSelectors(ctx), p.volumes().Ensure(ctx), p.dropOldConfigs(ctx, objects))...)
+}
+
+// neededObjects are built anew only when the cluster has changed, or while parts of its spec are refused.
+func (p *pass) neededObjects() []client.Object {
+	if p.Obs.SpecError != "" {
+		return pods.Needed(p.Accepted())
+	}
+	return p.observer.wanted.Objects(p.Cluster)
 }
 
 // ensureNetworkPolicy creates the policy that the spec asks for, and deletes one that it no longer does.
@@ -62,8 +68,13 @@ func (p *pass) dropUnwanted(ctx context.Context, old client.Object, name string)
 
 // dropOldConfigs deletes configurations that no pod uses any more. New pods always
 // get the present one.
-func (p *pass) dropOldConfigs(ctx context.Context) error {
-	used := map[string]bool{desired.ConfigMap(p.Accepted()).Name: true}
+func (p *pass) dropOldConfigs(ctx context.Context, needed []client.Object) error {
+	used := map[string]bool{}
+	for _, object := range needed {
+		if present, ok := object.(*corev1.ConfigMap); ok {
+			used[present.Name] = true
+		}
+	}
 	for _, pod := range p.Pods {
 		for _, v := range pod.Spec.Volumes {
 			if v.ConfigMap != nil {

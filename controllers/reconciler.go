@@ -179,7 +179,7 @@ func (r *Reconciler) AddTo(mgr ctrl.Manager) error {
 	}
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named("lockstepcluster").
-		For(&v1alpha1.LockstepCluster{}).
+		For(&v1alpha1.LockstepCluster{}, r.withNews()).
 		Owns(&corev1.Pod{}).
 		// Claims may outlive the cluster, so it does not own all of them.
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(labelledCluster)).
@@ -221,7 +221,7 @@ func (r *Reconciler) addListener(mgr ctrl.Manager) error {
 	everywhere := false
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named("listener").
-		For(&v1alpha1.LockstepCluster{}).
+		For(&v1alpha1.LockstepCluster{}, r.withNews()).
 		Owns(&corev1.Pod{}).
 		WithOptions(controller.Options{NeedLeaderElection: &everywhere}).
 		Complete(reconcile.Func(r.listen))

@@ -36,7 +36,9 @@ type Client struct {
 	dialer  net.Dialer
 	http    *http.Client
 	peer    peer
-	deltas  bool // see AcceptDeltas
+	deltas  bool                    // see AcceptDeltas
+	reuses  bool                    // see ReuseStatuses
+	wrap    func(net.Conn) net.Conn // see WrapConnections; nil: they stay as they are
 	// leaseTurn holds a value while a LeaseRequest of level 0 is under way.
 	leaseTurn chan struct{}
 	// handshakes holds a value for each TLS handshake under way.
@@ -72,6 +74,14 @@ func NewRenewingClient(address string, present func() *tls.Config) *Client {
 // AcceptDeltas makes Watch ask for a DeltaStream, which is much cheaper to read. Successive statuses then share
 // memory, so the caller must not change them. Call it before the client is used.
 func (c *Client) AcceptDeltas() { c.deltas = true }
+
+// ReuseStatuses is AcceptDeltas for a caller that keeps no status of Watch, but only copies in a StatusBuffer. A delta then
+// overwrites the status before it, and allocates nothing.
+func (c *Client) ReuseStatuses() { c.deltas, c.reuses = true, true }
+
+// WrapConnections has the client use each TCP connection through the result of wrap, which must implement syscall.Conn.
+// Call it before the client is used.
+func (c *Client) WrapConnections(wrap func(net.Conn) net.Conn) { c.wrap = wrap }
 
 // Address is the host:port that the client dials.
 func (c *Client) Address() string { return c.address }
@@ -184,8 +194,12 @@ func (c *Client) Watch(ctx context.Context, silence time.Duration, each func(*St
 		lines := bufio.NewScanner(body)
 		lines.Buffer(make([]byte, 0, 2<<10), maxStatusLineBytes)
 		var last *Status
+		var buffer *StatusBuffer
 		for lines.Scan() {
-			status, err := decodeLine(last, lines.Bytes())
+			if buffer == nil || !c.reuses {
+				buffer = &StatusBuffer{}
+			}
+			status, err := decodeLine(buffer, last, lines.Bytes())
 			if err != nil {
 				return &TransportError{c.address, FailureProtocol, err}
 			}
@@ -291,6 +305,9 @@ func (c *Client) dialTLS(ctx context.Context, network, addr string, config *tls.
 	raw, err := c.dialer.DialContext(ctx, network, addr)
 	if err != nil {
 		return nil, err
+	}
+	if c.wrap != nil {
+		raw = c.wrap(raw)
 	}
 	socket := &socketConn{Conn: raw}
 	conn := tls.Client(socket, config)

@@ -6,9 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math"
 	"reflect"
-	"slices"
 )
 
 // Most lines of a watch stream differ from the one before only in offsets, ages and sizes. A watcher that accepts
@@ -28,9 +26,10 @@ type StreamEncoder struct {
 	// Deltas says that the watcher accepts DeltaStream.
 	Deltas bool
 
-	shape        *Status // the last one with all its numbers zero
-	numbers      []int64 // those numbers
-	packed, line []byte  // reused
+	shape        *Status          // the last one with all its numbers zero
+	shapes       *[2]StatusBuffer // for that, and the next
+	numbers      []int64          // those numbers
+	packed, line []byte           // reused
 }
 
 // Line encodes the next status, with its line break. The result is valid until the next call. The encoder keeps
@@ -51,7 +50,14 @@ func (e *StreamEncoder) Line(st *Status) ([]byte, error) {
 func (e *StreamEncoder) pack(st *Status) bool {
 	last, i := e.shape, 0
 	e.packed = e.packed[:0]
-	e.shape = withNumbers(st, func(n int64) int64 {
+	if e.shapes == nil {
+		e.shapes = &[2]StatusBuffer{}
+	}
+	free := &e.shapes[0]
+	if last == &free.status {
+		free = &e.shapes[1]
+	}
+	e.shape = free.withNumbers(st, func(n int64) int64 {
 		if i == len(e.numbers) {
 			e.numbers = append(e.numbers, 0)
 		}
@@ -64,7 +70,8 @@ func (e *StreamEncoder) pack(st *Status) bool {
 }
 
 // decodeLine returns the status that follows last, which is nil at the start of a stream. The two may share memory.
-func decodeLine(last *Status, line []byte) (*Status, error) {
+// The result of a delta is in the buffer, which may hold last.
+func decodeLine(into *StatusBuffer, last *Status, line []byte) (*Status, error) {
 	if len(line) == 0 || line[0] != deltaMark {
 		return decodeStatus(line)
 	}
@@ -74,7 +81,7 @@ func decodeLine(last *Status, line []byte) (*Status, error) {
 		return nil, errBadDelta
 	}
 	fits := true
-	st := withNumbers(last, func(old int64) int64 {
+	st := into.withNumbers(last, func(old int64) int64 {
 		growth, size := binary.Varint(packed)
 		fits, packed = fits && size > 0, packed[max(size, 0):]
 		return old + growth
@@ -83,56 +90,4 @@ func decodeLine(last *Status, line []byte) (*Status, error) {
 		return nil, errBadDelta
 	}
 	return st, nil
-}
-
-// withNumbers returns a copy of a status in which next has replaced each number that changes all the time.
-func withNumbers(from *Status, next func(int64) int64) *Status {
-	set := func(numbers ...*int64) {
-		for _, n := range numbers {
-			if n != nil {
-				*n = next(*n)
-			}
-		}
-	}
-	st := *from
-	st.Seq = uint64(next(int64(st.Seq)))
-	set(detach(&st.Offset), detach(&st.LastAckAgeMillis), detach(&st.Keys), &st.ReactorStallMillis, &st.Window.FirstOffset, &st.Window.Bytes)
-	if rate := detach(&st.Window.WriteBytesPerSecond); rate != nil {
-		*rate = math.Float64frombits(uint64(next(int64(math.Float64bits(*rate)))))
-	}
-	if d := detach(&st.Window.Disk); d != nil {
-		set(&d.FirstOffset, &d.Bytes, &d.CapacityBytes)
-	}
-	if l := detach(&st.Log); l != nil {
-		set(&l.WrittenOffset, &l.SyncedOffset, &l.HeartbeatBytes)
-	}
-	if v := detach(&st.Volume); v != nil {
-		set(&v.FreeBytes, &v.NextSnapshotBytes)
-	}
-	if u := detach(&st.Upstream); u != nil {
-		set(detach(&u.LastIOMillis))
-	}
-	if m := detach(&st.Memory); m != nil {
-		set(&m.UsedBytes)
-	}
-	if s := detach(&st.Sync); s != nil {
-		set(&s.HeldOffset)
-	}
-	if l := detach(&st.Lease); l != nil {
-		set(&l.RemainingMillis)
-	}
-	st.Replicas = slices.Clone(st.Replicas)
-	for i := range st.Replicas {
-		r := &st.Replicas[i]
-		set(&r.SentOffset, detach(&r.AckedOffset), detach(&r.SyncedOffset), detach(&r.LastAckAgeMillis))
-	}
-	return &st
-}
-
-// detach points a field at a copy of its value, and returns the field. Nil stays nil.
-func detach[T any](field **T) *T {
-	if *field != nil {
-		*field = new(**field)
-	}
-	return *field
 }

@@ -75,7 +75,7 @@ func TestAWatcherRebuildsEveryStatusExactly(t *testing.T) {
 		if line[0] == deltaMark {
 			deltas++
 		}
-		got, err := decodeLine(last, bytes.TrimSpace(line))
+		got, err := decodeLine(&StatusBuffer{}, last, bytes.TrimSpace(line))
 		if err != nil || !reflect.DeepEqual(got, sent) {
 			t.Fatalf("sent %s\nas %sgot %s, %v", asJSON(t, sent), line, asJSON(t, got), err)
 		}
@@ -111,7 +111,7 @@ const countingDelta = "+AgQGCAoMDhASFBYYGhweICIkJigqLC4w"
 
 // Operators and servers of different releases rely on the order.
 func TestTheOrderOfNumbersInADeltaIsFixed(t *testing.T) {
-	st, err := decodeLine(everyNumber(), []byte(countingDelta))
+	st, err := decodeLine(&StatusBuffer{}, everyNumber(), []byte(countingDelta))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -129,7 +129,7 @@ func TestTheOrderOfNumbersInADeltaIsFixed(t *testing.T) {
 
 func TestADeltaThatDoesNotFitIsRefused(t *testing.T) {
 	for line, last := range map[string]*Status{countingDelta: nil, countingDelta[:9]: everyNumber(), countingDelta + "AAAA": everyNumber(), "+?": {}, "+": {}} {
-		if _, err := decodeLine(last, []byte(line)); err == nil {
+		if _, err := decodeLine(&StatusBuffer{}, last, []byte(line)); err == nil {
 			t.Errorf("%q is accepted", line)
 		}
 	}
@@ -139,8 +139,22 @@ func FuzzDecodeLine(f *testing.F) {
 	f.Add([]byte(countingDelta))
 	f.Fuzz(func(t *testing.T, line []byte) {
 		last := everyNumber()
-		if st, err := decodeLine(last, line); (st == nil) == (err == nil) || !reflect.DeepEqual(last, everyNumber()) {
+		if st, err := decodeLine(&StatusBuffer{}, last, line); (st == nil) == (err == nil) || !reflect.DeepEqual(last, everyNumber()) {
 			t.Errorf("status %+v and error %v, after %+v", st, err, last)
 		}
 	})
+}
+
+func TestADeltaIsDecodedInPlaceWithoutAnAllocation(t *testing.T) {
+	var buffer, kept StatusBuffer
+	line, last := []byte(countingDelta), buffer.Set(everyNumber())
+	before := kept.Set(last)
+	allocations := testing.AllocsPerRun(10, func() {
+		if _, err := decodeLine(&buffer, last, line); err != nil {
+			t.Fatal(err)
+		}
+	})
+	if allocations > 0 || reflect.DeepEqual(last, before) || !reflect.DeepEqual(before, everyNumber()) {
+		t.Errorf("after %v allocations the status is %+v, and its earlier copy %+v", allocations, last, before)
+	}
 }

@@ -40,9 +40,19 @@ func (a Applied) Note(kind string, object client.Object, version string) {
 // appliedObject remembers what the operator applied and what resulted, so that it
 // applies an object again only when one of the two has changed.
 type appliedObject struct {
-	asked   string // a digest
-	version string // the resulting resource version
-	content string // a digest of that version, without its status; empty until the cache has shown it
+	object  client.Object // that was asked for; nil when only its digest is known
+	asked   string        // a digest
+	version string        // the resulting resource version
+	content string        // a digest of that version, without its status; empty until the cache has shown it
+}
+
+// digestOf spares the encoding of the very object that was asked for last time.
+func (a appliedObject) digestOf(want client.Object) (string, error) {
+	if want == a.object {
+		return a.asked, nil
+	}
+	encoded, err := json.Marshal(want)
+	return digest(encoded), err
 }
 
 // unchanged reports whether an object in the cache is as it was applied. Its status does
@@ -80,25 +90,27 @@ func digest(encoded []byte) string {
 	return string(sum[:])
 }
 
-// Apply brings an object to the desired state by server-side apply, unless it is there already.
+// Apply brings an object to the desired state by server-side apply, unless it is there already. The caller must not
+// change want afterwards.
 func (w Writer) Apply(ctx context.Context, want client.Object) error {
 	gvk, err := apiutil.GVKForObject(want, w.Client.Scheme())
 	if err != nil {
 		return fmt.Errorf("apply %s: %w", want.GetName(), err)
 	}
 	kind, name := gvk.Kind, want.GetName()
-	asked, err := json.Marshal(want)
+	id := kind + "/" + name
+	asked, err := w.Applied[id].digestOf(want)
 	if err != nil {
 		return fmt.Errorf("encode %s %s: %w", kind, name, err)
 	}
-	id := kind + "/" + name
 	present := want.DeepCopyObject().(client.Object)
 	switch err := w.Find(ctx, client.ObjectKeyFromObject(want), present); {
 	case apierrors.IsNotFound(err):
 	case err != nil:
 		return fmt.Errorf("get %s %s: %w", kind, name, err)
 	default:
-		if known := w.Applied[id]; known.unchanged(digest(asked), present) {
+		if known := w.Applied[id]; known.unchanged(asked, present) {
+			known.object = want
 			w.Applied[id] = known
 			return nil
 		}
@@ -110,7 +122,7 @@ func (w Writer) Apply(ctx context.Context, want client.Object) error {
 	if err != nil {
 		return &requestError{request: "apply " + kind + " " + name, err: err}
 	}
-	w.Applied[id] = appliedObject{asked: digest(asked), version: version}
+	w.Applied[id] = appliedObject{object: want, asked: asked, version: version}
 	return nil
 }
 

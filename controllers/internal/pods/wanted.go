@@ -13,36 +13,76 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/desired"
 )
 
-// Wanted keeps the pods that the last observed version of each cluster asks for. To build and hash them is half the
-// work of an observation, and most observations are of the same version. The zero value is ready for use.
+// Wanted keeps the pods that the last observed version of each cluster asks for, and the objects that they need. To build and
+// hash them is half the work of a reconcile, and most observations are of the same version. The zero value is ready for use.
 type Wanted struct {
-	clusters sync.Map // types.NamespacedName to *podsOfVersion
+	clusters sync.Map // types.NamespacedName to *ofVersion
 }
 
-type podsOfVersion struct {
+type ofVersion struct {
 	mu      sync.Mutex // guards what follows
 	uid     types.UID
 	version string
 	size    v1alpha1.SizeStatus // which may not be stored yet
 	pods    map[string]*corev1.Pod
+	objects []client.Object
+}
+
+// lock returns what is kept for a cluster, with its mutex held.
+func (w *Wanted) lock(c *v1alpha1.LockstepCluster) *ofVersion {
+	entry, _ := w.clusters.LoadOrStore(client.ObjectKeyFromObject(c), &ofVersion{})
+	known := entry.(*ofVersion)
+	known.mu.Lock()
+	sameSize := equality.Semantic.DeepEqual(&known.size, &c.Status.Size)
+	if known.uid != c.UID || known.version != c.ResourceVersion || c.ResourceVersion == "" || !sameSize {
+		known.uid, known.version, known.size = c.UID, c.ResourceVersion, c.Status.Size
+		known.pods, known.objects = map[string]*corev1.Pod{}, nil
+	}
+	return known
 }
 
 // Get is desired.Pod for a cluster as the API server has returned it, with nothing but the annotations that hold its
 // hashes. The caller must not change it.
 func (w *Wanted) Get(c *v1alpha1.LockstepCluster, name string, in desired.PodInputs) *corev1.Pod {
-	entry, _ := w.clusters.LoadOrStore(client.ObjectKeyFromObject(c), &podsOfVersion{})
-	known := entry.(*podsOfVersion)
-	known.mu.Lock()
+	known := w.lock(c)
 	defer known.mu.Unlock()
-	sameSize := equality.Semantic.DeepEqual(&known.size, &c.Status.Size)
-	if known.uid != c.UID || known.version != c.ResourceVersion || c.ResourceVersion == "" || !sameSize {
-		known.size = c.Status.Size
-		known.uid, known.version, known.pods = c.UID, c.ResourceVersion, map[string]*corev1.Pod{}
-	}
 	if known.pods[name] == nil {
 		known.pods[name] = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: desired.Pod(c, name, in).Annotations}}
 	}
 	return known.pods[name]
+}
+
+// Objects is Needed for a cluster as the API server has returned it. The caller must not change them.
+func (w *Wanted) Objects(c *v1alpha1.LockstepCluster) []client.Object {
+	known := w.lock(c)
+	defer known.mu.Unlock()
+	if known.objects == nil {
+		known.objects = Needed(c)
+	}
+	return known.objects
+}
+
+// Needed are the objects that every cluster has beside its pods, claims and Secrets.
+func Needed(c *v1alpha1.LockstepCluster) []client.Object {
+	objects := []client.Object{desired.ServiceAccount(c), desired.ConfigMap(c), desired.DisruptionBudget(c)}
+	for _, service := range desired.Services(c) {
+		objects = append(objects, service)
+	}
+	return objects
+}
+
+// Carry keeps what was built for one version of a cluster for the next, which differs in nothing that these depend on.
+func (w *Wanted) Carry(from, to *v1alpha1.LockstepCluster) {
+	entry, found := w.clusters.Load(client.ObjectKeyFromObject(from))
+	if !found {
+		return
+	}
+	known := entry.(*ofVersion)
+	known.mu.Lock()
+	defer known.mu.Unlock()
+	if known.version == from.ResourceVersion {
+		known.version = to.ResourceVersion
+	}
 }
 
 // Forget is for a cluster that is gone.
