@@ -5,12 +5,13 @@ test-compressed: ## The tests of crashes, partial resyncs and quorum with all li
 	go test -short -parallel 4 ./test/managed -args -compression yes
 
 .PHONY: bench-links
-bench-links: ## Bytes and CPU of compression, and replication over a distance (three minutes, on an idle machine)
-	go test -run '^$$' -bench 'Compression|Distance' -benchtime 1x ./test/managed
+bench-links: ## Replication over a distance, with and without compression (two minutes, on an idle machine)
+	go test -run '^$$' -bench Distance -benchtime 1x ./test/managed
 
+# An earlier name, for the rows that it had.
 .PHONY: bench-zones
-bench-zones: peer-valkey91 ## CPU, bytes and time of three servers in three zones, beside Valkey (two minutes, on an idle machine)
-	LOCKSTEP_TEST_PGO=auto go test -bench . -benchtime 1x ./test/bench/zones
+bench-zones:
+	$(MAKE) bench-deployed DEPLOYED="-deployed.rows 'JSON.*peak'"
 
 .PHONY: bench-cache
 bench-cache: peer-valkey91 peer-redis86 ## Resident memory of a full cache, beside Valkey and Redis

@@ -73,6 +73,9 @@ func deployContestants(t *testing.T, setup deployed.Setup) []*deployed.Contestan
 	if setup.Quorum {
 		spec.Durability.Mode = v1alpha1.DurabilityQuorum
 	}
+	if setup.AlwaysCompress {
+		spec.Replication.Compression = v1alpha1.CompressionAlways
+	}
 	if setup.TLS {
 		spec.TLS = &v1alpha1.TLSSpec{}
 	}

@@ -2,10 +2,8 @@ package managed
 
 import (
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"slices"
-	"strconv"
 	"testing"
 	"time"
 
@@ -15,7 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/test/internal/values"
 )
 
-// distantPair is a primary, and a replica that reaches it through a relay. Both are processes, so that each has its own CPU time.
+// distantPair is a primary, and a replica that reaches it through a relay.
 type distantPair struct {
 	primary, replica *member
 	writer, reader   *servertest.Client
@@ -58,46 +56,8 @@ func (p *distantPair) write(n, depth int, each time.Duration) {
 	}
 }
 
-// spent returns the bytes on the link so far, and the seconds of CPU of both servers.
-func (p *distantPair) spent() (wire, cpu float64) {
-	p.writer.Do("WAIT", "1", "0")
-	for _, c := range []*servertest.Client{p.writer, p.reader} {
-		info := c.Info("cpu", "stats")
-		number := func(name string) float64 {
-			n, _ := strconv.ParseFloat(info[name], 64)
-			return n
-		}
-		wire, cpu = number("total_net_repl_input_bytes"), cpu+number("used_cpu_user")+number("used_cpu_sys")
-	}
-	return wire, cpu
-}
-
-// BenchmarkCompression alternates between a plain and a compressed link at 10,000 writes a second.
-func BenchmarkCompression(b *testing.B) {
-	const rounds, writes = 40, 1000
-	for _, kind := range slices.Sorted(maps.Keys(values.Kinds)) {
-		for _, depth := range []int{1, 20} {
-			b.Run(fmt.Sprintf("%s/depth=%d", kind, depth), func(b *testing.B) {
-				var pairs [2]*distantPair
-				var resync, before, wire, cpu [2]float64
-				for i, compression := range []string{"no", "yes"} {
-					pairs[i] = newDistantPair(b, compression, proxy.Distance{}, values.Kinds[kind])
-					pairs[i].replica.connected()
-					resync[i], before[i] = pairs[i].spent()
-				}
-				for round := range 2 * rounds {
-					i := round % 2
-					pairs[i].write(writes, depth, 100*time.Microsecond)
-					wire[i], cpu[i] = pairs[i].spent()
-				}
-				b.ReportMetric(resync[1]/resync[0], "resync-bytes/plain")
-				b.ReportMetric((wire[1]-resync[1])/(wire[0]-resync[0]), "stream-bytes/plain")
-				b.ReportMetric((cpu[1]-before[1])/(cpu[0]-before[0]), "cpu/plain")
-				b.ReportMetric((cpu[1]-before[1]-cpu[0]+before[0])*1e6/rounds/writes, "more-µs/write")
-			})
-		}
-	}
-}
+// catchUp waits until the replica has all writes.
+func (p *distantPair) catchUp() { p.writer.Do("WAIT", "1", "0") }
 
 // BenchmarkDistance measures a full resync and the lag at 5,000 writes a second, and then how many quorum writes pass.
 func BenchmarkDistance(b *testing.B) {
@@ -114,7 +74,7 @@ func BenchmarkDistance(b *testing.B) {
 					for i := 0; i < 600 && p.reader.Info("replication")["master_link_status"] != "up"; i++ {
 						p.write(500, 20, 200*time.Microsecond)
 					}
-					p.spent()
+					p.catchUp()
 				}), "resync-s")
 				var lags []float64
 				for range 11 {

@@ -24,7 +24,8 @@ import (
 
 type options struct {
 	sizes            []int // ascending: the fleet grows from one to the next
-	operator, server string
+	operators        []string // one for all installations, or one for each
+	server           string
 	operatorArgs     string
 	installations    int
 	standby, pprof   bool
@@ -56,7 +57,8 @@ func run() error {
 func parseFlags() (options, error) {
 	var o options
 	sizes := flag.String("clusters", "10,100,1000", "sizes of the fleet, separated by commas; empty for none")
-	flag.StringVar(&o.operator, "operator", "bin/lockstep-operator", "the operator's program")
+	operators := flag.String("operator", "bin/lockstep-operator",
+		"the operator's program. Several, separated by commas, divide the fleet, and each has its own idle figures")
 	flag.StringVar(&o.operatorArgs, "operator-args", "", "more flags for it, separated by spaces")
 	flag.StringVar(&o.server, "server", "bin/lockstep-server", "the program of the one real cluster; empty for none")
 	flag.IntVar(&o.installations, "installations", 1, "how many installations of the operator divide the fleet, by namespace")
@@ -67,6 +69,10 @@ func parseFlags() (options, error) {
 	flag.IntVar(&o.failovers, "failovers", 100, "how many primaries to kill one by one, and then at once; at most one for each cluster")
 	flag.IntVar(&o.shards, "shards", 100, "so many clusters are the shards of one set, in fleets that have room for them; 0 for none")
 	flag.Parse()
+	o.operators = strings.Split(*operators, ",")
+	if len(o.operators) > 1 {
+		o.installations = len(o.operators)
+	}
 	for _, word := range strings.FieldsFunc(*sizes, func(r rune) bool { return r == ',' }) {
 		n, err := strconv.Atoi(word)
 		if err != nil || n < max(1, o.installations) || n > mostClusters {

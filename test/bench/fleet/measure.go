@@ -136,33 +136,6 @@ func (b *bench) countElections(ctx context.Context, row string, phase func() err
 	return err
 }
 
-func (b *bench) measureIdle(ctx context.Context) error {
-	const requests = "rest_client_requests_total"
-	span := b.idle
-	if b.clusters == slices.Max(b.sizes) {
-		span = max(span, b.soak)
-	}
-	b.table.add("idle for, minutes", "%g", span.Minutes())
-	return b.countElections(ctx, "needless failovers while idle", func() error {
-		before, errBefore := metric(ctx, b.leaders, requests)
-		used, errCPU := millicores(ctx, span, b.leaders, b.standbys)
-		after, errAfter := metric(ctx, b.leaders, requests)
-		resident, errResident := mebibytes(b.leaders)
-		if err := errors.Join(errBefore, errCPU, errAfter, errResident, b.checkLeaders(ctx)); err != nil {
-			return err
-		}
-		each := float64(b.installations)
-		b.table.add("leader: CPU, millicores", "%.0f", used[0]/each)
-		if b.standby {
-			b.table.add("standby: CPU, millicores", "%.0f", used[1]/each)
-		}
-		b.table.add("leader: resident memory, MiB", "%.0f", resident/each)
-		b.table.add("leader: API requests a minute, with its lock", "%.0f", (after-before)/span.Minutes()/each)
-		b.table.add("load average", "%s", loadAverage())
-		return nil
-	})
-}
-
 func (b *bench) measureFailovers(ctx context.Context) error {
 	victims := b.nodes.simulated()[:min(b.failovers, b.clusters)]
 	var single []time.Duration

@@ -20,7 +20,8 @@ func (b *bench) startOperators(replicas *[]*process, role string, firstPort int)
 		if b.pprof {
 			args = append(args, fmt.Sprint("--pprof-address=127.0.0.1:", firstPort+3*i+2))
 		}
-		p, err := startProcess(filepath.Join(b.dir, name+".log"), env, b.operator, append(args, strings.Fields(b.operatorArgs)...)...)
+		program := b.operators[i%len(b.operators)]
+		p, err := startProcess(filepath.Join(b.dir, name+".log"), env, program, append(args, strings.Fields(b.operatorArgs)...)...)
 		if err != nil {
 			return err
 		}

@@ -43,16 +43,20 @@ type Contestant struct {
 }
 
 // settle waits until nothing is left to do for the writes so far: both replicas have them, and no AOF is being rewritten.
+// It sends no WAIT, after which Lockstep's replicas would work otherwise than they do for most applications.
 func (c *Contestant) settle(ctx context.Context) error {
+	mark := fmt.Sprint(time.Now().UnixNano())
 	return await(ctx, func() error {
-		replicas, err := c.ask(ctx, c.Primary(), []string{"SET", "settled", "1"}, []string{"WAIT", "2", "1000"})
-		if err != nil {
+		if _, err := c.ask(ctx, c.Primary(), []string{"SET", "settled", mark}); err != nil {
 			return err
 		}
-		if replicas != "2" {
-			return fmt.Errorf("%s replicas of %s have caught up, not 2", replicas, c.Name)
+		if running := len(c.Instances()); running != members {
+			return fmt.Errorf("%d instances of %s run", running, c.Name)
 		}
 		for _, in := range c.Instances() {
+			if got, err := c.ask(ctx, in.Address, []string{"GET", "settled"}); err != nil || got != mark {
+				return errors.Join(fmt.Errorf("%s at %s has not caught up", c.Name, in.Address), err)
+			}
 			info, err := c.ask(ctx, in.Address, []string{"INFO", "persistence"})
 			if err != nil {
 				return err
@@ -115,17 +119,25 @@ func (c *Contestant) reset(ctx context.Context) error {
 	return errors.Join(c.settle(ctx), await(ctx, c.Ready))
 }
 
-// cpu is the user and system time of all instances so far, with that of the forks that have rewritten their AOFs.
-func (c *Contestant) cpu() (sum time.Duration, err error) {
+// cpuTime is user and system time, with that of the forks that have rewritten AOFs.
+type cpuTime struct{ all, primary time.Duration }
+
+// cpu is what the instances have used so far.
+func (c *Contestant) cpu() (sum cpuTime, err error) {
 	const tick = 10 * time.Millisecond // USER_HZ
+	primary := c.Primary()
 	for _, in := range c.Instances() {
 		var own unix.Timespec
 		clock := ^int32(in.PID)<<3 | 2 // as clock_getcpuclockid(3) makes it
 		stat, err := in.stat()
 		if err := errors.Join(err, unix.ClockGettime(clock, &own)); err != nil {
-			return 0, fmt.Errorf("read CPU time of %s: %w", c.Name, err)
+			return cpuTime{}, fmt.Errorf("read CPU time of %s: %w", c.Name, err)
 		}
-		sum += time.Duration(own.Nano()) + time.Duration(stat.CUTime+stat.CSTime)*tick
+		used := time.Duration(own.Nano()) + time.Duration(stat.CUTime+stat.CSTime)*tick
+		sum.all += used
+		if in.Address == primary {
+			sum.primary = used
+		}
 	}
 	return sum, nil
 }

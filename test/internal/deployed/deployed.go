@@ -16,18 +16,24 @@ import (
 )
 
 // A Setup is one way to deploy all contestants. The zero value is the default cluster on nodes in three zones.
-type Setup struct{ OneZone, Quorum, TLS bool }
+type Setup struct {
+	OneZone, Quorum, TLS bool
+	AlwaysCompress       bool // of Lockstep alone
+}
 
 // Default is the setup of the headline, and the only one that gets every measurement.
 var Default = Setup{}
 
 // Setups are those that are measured, in the order of the report.
-var Setups = []Setup{Default, {OneZone: true}, {Quorum: true, TLS: true}}
+var Setups = []Setup{Default, {OneZone: true}, {AlwaysCompress: true}, {Quorum: true, TLS: true}}
 
 func (s Setup) String() string {
 	name := "three zones"
 	if s.OneZone {
 		name = "one zone"
+	}
+	if s.AlwaysCompress {
+		name += ", compression Always"
 	}
 	if s.Quorum {
 		name += ", Quorum"
@@ -101,7 +107,7 @@ func (r *Report) Measure(ctx context.Context, setup Setup, all []*Contestant) er
 		}
 	}
 	for _, f := range faults {
-		if !r.Plan.Rows.MatchString(f.name) || setup.OneZone { // zones play no part in a failover
+		if !r.Plan.Rows.MatchString(f.name) || setup.OneZone || setup.AlwaysCompress { // neither plays a part in a failover
 			continue
 		}
 		r.Logf("%s: primary %s", time.Now().Format(time.TimeOnly), f.name)

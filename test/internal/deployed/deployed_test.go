@@ -74,13 +74,15 @@ func TestRepliesAreFlattened(t *testing.T) {
 func TestPublishingReplacesOnlyTheSummary(t *testing.T) {
 	docs, samples := t.TempDir(), [][]float64{{1, 1}, {4, 4}}
 	file := filepath.Join(docs, "benchmarks.md")
-	r := Report{names: []string{"Lockstep", "A & B"}, loads: []loadRow{{workload: workloads[0], cpu: samples, bytes: samples, rate: samples}}}
+	r := Report{names: []string{"Lockstep", "A & B"}, loads: []loadRow{
+		{workload: workloads[0], cpu: samples, primary: samples, median: samples, bytes: samples, rate: samples},
+	}}
 	if err := errors.Join(os.Mkdir(filepath.Join(docs, "reference"), 0o700),
 		os.WriteFile(file, []byte("head\n"+summaryBegins+"stale"+summaryEnds+"tail"), 0o600), r.Publish(docs)); err != nil {
 		t.Fatal(err)
 	}
 	got, err := os.ReadFile(file)
-	const row = "| SET JSON, 10000 a second | 0.25 ± 0.00 | 0.25 ± 0.00 |  |" // a fixed rate has no throughput
+	const row = "| SET JSON, 2000 a second | 0.25 ± 0.00 | 0.25 ± 0.00 |  | 0.25 ± 0.00 |" // a fixed rate has no throughput
 	if err != nil || string(got) != "head\n"+summaryBegins+r.Summary()+summaryEnds+"tail" || !strings.Contains(string(got), row) {
 		t.Errorf("got %s, %v", got, err)
 	}
@@ -89,25 +91,6 @@ func TestPublishingReplacesOnlyTheSummary(t *testing.T) {
 	}
 	if err := xml.Unmarshal([]byte(r.chart()), &chart); err != nil || !slices.Contains(chart.Text, "0.25") {
 		t.Errorf("the chart says %q, %v", chart.Text, err)
-	}
-}
-
-func TestAFixedRateSendsTheSameToAServerThatIsLate(t *testing.T) {
-	near, far := net.Pipe()
-	defer near.Close()
-	ping := encode([]string{"PING"})
-	go func() {
-		for {
-			if _, err := io.CopyN(io.Discard, far, int64(len(ping.bytes))); err != nil {
-				return
-			}
-			_, _ = io.WriteString(far, "+PONG\r\n")
-		}
-	}()
-	d := driver{workload: workload{depth: 1, clients: 2, rate: 100}, requests: []request{ping}}
-	until := time.Now()
-	if err := d.send(&client{respclient.New(near, 4<<10)}, until.Add(-time.Second), until); err != nil || d.sent.Load() != 50 {
-		t.Errorf("one of two clients has sent %d requests (%v) for a second at 100 a second", d.sent.Load(), err)
 	}
 }
 

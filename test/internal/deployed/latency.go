@@ -1,7 +1,6 @@
 package deployed
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,8 +12,7 @@ import (
 	"github.com/lockstep-db/lockstep/test/internal/values"
 )
 
-// Latency is measured in an open loop: a request leaves when it is due, whether or not earlier ones have their replies.
-// So all contestants get the same rate, and a stall counts for every request that it holds up.
+// The p99 is measured with reads beside the writes.
 const (
 	fixedRate    = 5000 // requests a second, half of each command
 	fixedClients = 20
@@ -73,7 +71,7 @@ func (p Plan) sampleLatency(ctx context.Context, loops []*openLoop, rewrite bool
 					return nil, fmt.Errorf("%s: %w", loops[i].to.Name, err)
 				}
 				for command := range p99 {
-					p99[command][i] = append(p99[command][i], percentile99(seen[command]))
+					p99[command][i] = append(p99[command][i], percentile(seen[command], 99))
 				}
 			}
 		}
@@ -82,10 +80,10 @@ func (p Plan) sampleLatency(ctx context.Context, loops []*openLoop, rewrite bool
 	return p99, err
 }
 
-// percentile99 is in milliseconds.
-func percentile99(seen []time.Duration) float64 {
+// percentile is in milliseconds.
+func percentile(seen []time.Duration, percent int) float64 {
 	slices.Sort(seen)
-	return 1000 * seen[len(seen)*99/100].Seconds()
+	return 1000 * seen[len(seen)*percent/100].Seconds()
 }
 
 // An openLoop sends the fixed rate to one contestant. Client i sends fixedCommands[i%2].
@@ -119,35 +117,14 @@ func (l *openLoop) round(ctx context.Context, length time.Duration, rewrite bool
 	return seen, errors.Join(err, refused, l.to.settle(ctx))
 }
 
-// send returns the latencies of n requests by command. They count from the write to the socket, since this process'
-// timers are late by more than a server takes.
+// send returns the latencies of n requests by command.
 func (l *openLoop) send(n int) (seen [2][]time.Duration, err error) {
-	var wg sync.WaitGroup
-	sent, took, errs := make([]chan time.Time, len(l.clients)), make([][]time.Duration, len(l.clients)), make([]error, len(l.clients))
-	for i, cl := range l.clients {
-		sent[i] = make(chan time.Time, n/len(l.clients)+1)
-		err = cmp.Or(err, cl.Conn.SetDeadline(time.Now().Add(patience)))
-		wg.Go(func() {
-			for at := range sent[i] {
-				if errs[i] = cl.Await(l.requests[i%2][0].replies); errs[i] != nil {
-					return
-				}
-				took[i] = append(took[i], time.Since(at))
-			}
-		})
-	}
-	for next, began := 0, time.Now(); next < n && err == nil; next++ {
-		time.Sleep(time.Until(began.Add(time.Duration(next) * time.Second / fixedRate)))
-		i, requests := next%len(l.clients), l.requests[next%2]
-		sent[i] <- time.Now()
-		_, err = l.clients[i].Conn.Write(requests[rand.IntN(len(requests))].bytes)
-	}
-	for _, s := range sent {
-		close(s)
-	}
-	wg.Wait()
+	took, err := sendAtRate(l.clients, n, fixedRate, func(client int) request {
+		requests := l.requests[client%2]
+		return requests[rand.IntN(len(requests))]
+	})
 	for i := range took {
 		seen[i%2] = append(seen[i%2], took[i]...)
 	}
-	return seen, cmp.Or(err, cmp.Or(errs...))
+	return seen, err
 }

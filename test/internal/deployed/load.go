@@ -14,7 +14,7 @@ import (
 	"github.com/lockstep-db/lockstep/test/internal/values"
 )
 
-// A workload is a closed loop: each client sends a pipeline, and the next when it has all replies.
+// A workload has a fixed rate, or else is a closed loop: each client sends a pipeline, and the next when it has all replies.
 type workload struct {
 	command, kind        string
 	value                values.Maker
@@ -23,21 +23,26 @@ type workload struct {
 	everySetup           bool // otherwise only the default one
 }
 
-// steadyRate leaves every contestant time to spare on two cores, as a cluster in production has.
-const steadyRate = 10_000
+// Both rates leave every contestant time to spare on two cores, as a cluster in production has.
+const everydayRate, steadyRate = 2000, 10_000
 
 // The keys are so many that a value comes again only after far more bytes than any codec remembers.
 var workloads = []workload{
+	{command: "SET", kind: "JSON", value: values.JSON, depth: 1, clients: 50, keys: 20_000, rate: everydayRate},
 	{command: "SET", kind: "JSON", value: values.JSON, depth: 1, clients: 50, keys: 20_000, rate: steadyRate, everySetup: true},
 	{command: "SET", kind: "session", value: values.Session, depth: 1, clients: 50, keys: 50_000, rate: steadyRate},
 	{command: "SET", kind: "JSON", value: values.JSON, depth: 1, clients: 50, keys: 20_000, everySetup: true},
 	{command: "SET", kind: "JSON", value: values.JSON, depth: 16, clients: 50, keys: 20_000, everySetup: true},
 	{command: "SET", kind: "session", value: values.Session, depth: 16, clients: 50, keys: 50_000},
+	{command: "SET", kind: "JSON", value: values.JSON, depth: 10_000, clients: 1, keys: 20_000},
+	{command: "SET", kind: "8 MiB of JSON", value: values.Repeated(values.JSON, 8<<20), depth: 1, clients: 1, keys: 4},
 	{command: "SET", kind: "64 KiB, random", value: values.Bytes(64<<10, 64<<10), depth: 1, clients: 10, keys: 200},
 	{command: "GET", kind: "session", value: values.Session, depth: 1, clients: 50, keys: 50_000},
 }
 
 func (w workload) writes() bool { return w.command == "SET" }
+
+func (w workload) paced() bool { return w.rate > 0 }
 
 func (w workload) String() string {
 	name := w.command + " " + w.kind
@@ -48,14 +53,6 @@ func (w workload) String() string {
 		return fmt.Sprintf("%s, %d a second", name, w.rate)
 	}
 	return name + ", peak"
-}
-
-// interval is the time between two pipelines of one client; 0: it does not wait.
-func (w workload) interval() time.Duration {
-	if w.rate == 0 {
-		return 0
-	}
-	return time.Duration(w.clients*w.depth) * time.Second / time.Duration(w.rate)
 }
 
 func key(i int) string { return fmt.Sprintf("key:%012d", i) }
@@ -105,6 +102,8 @@ type loadRow struct {
 	setup    Setup
 	workload workload
 	cpu      [][]float64 // µs of all instances for a command
+	primary  [][]float64 // the primary's part of that
+	median   [][]float64 // µs until the reply, at a fixed rate
 	bytes    [][]float64 // to one replica for a command
 	rate     [][]float64 // thousands of commands a second
 }
@@ -128,6 +127,7 @@ func (r *Report) measureLoad(ctx context.Context, setup Setup, w workload, all [
 		row = loadRow{setup: setup, workload: w}
 		for _, d := range drivers {
 			row.cpu, row.bytes, row.rate = append(row.cpu, d.micros), append(row.bytes, d.bytes), append(row.rate, d.rate)
+			row.primary, row.median = append(row.primary, d.primary), append(row.median, d.median)
 		}
 		for _, m := range metrics {
 			if m.applies(w) {
@@ -168,9 +168,10 @@ type driver struct {
 	requests []request
 	sent     atomic.Int64 // requests so far. They go in order, so that none comes again soon
 
-	charged             time.Duration // the contestant's CPU time when the last burst began
-	commands            float64       // of the last burst, until it is charged
-	micros, bytes, rate []float64     // as in loadRow
+	charged  cpuTime // the contestant's when the last burst began
+	commands float64 // of the last burst, until it is charged
+
+	micros, primary, median, bytes, rate []float64 // as in loadRow
 }
 
 func newDriver(ctx context.Context, c *Contestant, w workload) (*driver, error) {
@@ -185,7 +186,8 @@ func newDriver(ctx context.Context, c *Contestant, w workload) (*driver, error) 
 func (d *driver) chargeCPU() error {
 	now, err := d.to.cpu()
 	if d.commands > 0 {
-		d.micros = append(d.micros, float64((now-d.charged).Microseconds())/d.commands)
+		d.micros = append(d.micros, float64((now.all-d.charged.all).Microseconds())/d.commands)
+		d.primary = append(d.primary, float64((now.primary-d.charged.primary).Microseconds())/d.commands)
 	}
 	d.charged, d.commands = now, 0
 	return err
@@ -196,19 +198,15 @@ func (d *driver) burst(ctx context.Context, length time.Duration) error {
 	if err := errors.Join(err, d.chargeCPU()); err != nil {
 		return err
 	}
-	var wg sync.WaitGroup
-	errs := make([]error, len(d.clients))
-	began, sentBefore := time.Now(), d.sent.Load()
-	for i, cl := range d.clients {
-		// Clients that all began at once would make batches, which flatter compression.
-		first := began.Add(d.workload.interval() * time.Duration(i) / time.Duration(len(d.clients)))
-		wg.Go(func() { errs[i] = d.send(cl, first, began.Add(length)) })
+	send := d.sendAtPeak
+	if d.workload.paced() {
+		send = d.sendAtRate
 	}
-	wg.Wait()
-	took := time.Since(began)
-	if err := cmp.Or(errs...); err != nil {
+	began, sentBefore := time.Now(), d.sent.Load()
+	if err := send(length); err != nil {
 		return err
 	}
+	took := time.Since(began)
 	if err := d.to.settle(ctx); err != nil {
 		return err
 	}
@@ -219,17 +217,29 @@ func (d *driver) burst(ctx context.Context, length time.Duration) error {
 	return err
 }
 
-// send sends at least one request. At a fixed rate it sends all that are due before until, even if it is late.
-func (d *driver) send(cl *client, due, until time.Time) error {
-	err := cl.Conn.SetDeadline(until.Add(patience))
-	for more := true; more && err == nil; more = due.Before(until) {
-		time.Sleep(time.Until(due))
-		err = cl.do(d.requests[d.sent.Add(1)%int64(len(d.requests))])
-		if interval := d.workload.interval(); interval > 0 {
-			due = due.Add(interval)
-		} else {
-			due = time.Now()
-		}
+func (d *driver) next(int) request { return d.requests[d.sent.Add(1)%int64(len(d.requests))] }
+
+func (d *driver) sendAtRate(length time.Duration) error {
+	rate := d.workload.rate
+	took, err := sendAtRate(d.clients, int(float64(rate)*length.Seconds()), rate, d.next)
+	if err == nil {
+		d.median = append(d.median, 1000*percentile(slices.Concat(took...), 50))
 	}
 	return err
+}
+
+// sendAtPeak has each client send at least one request.
+func (d *driver) sendAtPeak(length time.Duration) error {
+	var wg sync.WaitGroup
+	until, errs := time.Now().Add(length), make([]error, len(d.clients))
+	for i, cl := range d.clients {
+		wg.Go(func() {
+			errs[i] = cl.Conn.SetDeadline(until.Add(patience))
+			for more := true; more && errs[i] == nil; more = time.Now().Before(until) {
+				errs[i] = cl.do(d.next(i))
+			}
+		})
+	}
+	wg.Wait()
+	return cmp.Or(errs...)
 }

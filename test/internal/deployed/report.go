@@ -23,6 +23,12 @@ var metrics = []metric{
 	{"CPU of all three", "µs per command", func(r loadRow) [][]float64 { return r.cpu }, slices.Min[[]float64], func(workload) bool { return true }},
 	{"bytes to a replica", "per command", func(r loadRow) [][]float64 { return r.bytes }, slices.Min[[]float64], workload.writes},
 	{"throughput", "thousand commands per second", func(r loadRow) [][]float64 { return r.rate }, slices.Max[[]float64], func(w workload) bool { return w.rate == 0 }},
+	{"median latency", "µs", func(r loadRow) [][]float64 { return r.median }, slices.Min[[]float64], workload.paced},
+}
+
+// primaryCPU is only among the details.
+var primaryCPU = metric{
+	"CPU of the primary", "µs per command", func(r loadRow) [][]float64 { return r.primary }, slices.Min[[]float64], workload.writes,
 }
 
 func (m metric) of(row loadRow) ratio { return againstBest(m.samples(row), m.best) }
@@ -132,7 +138,7 @@ func (r *Report) Details() string {
 	var p page
 	p.WriteString("# Benchmarks of deployed clusters\n\n" + r.conditions() +
 		"\nFigures are means over the rounds, geometric ones for p99. [Ratios, confidence intervals and method](../benchmarks.md).\n")
-	for _, m := range metrics {
+	for _, m := range slices.Insert(slices.Clone(metrics), 1, primaryCPU) {
 		p.table(fmt.Sprintf("## %s%s, %s", strings.ToUpper(m.name[:1]), m.name[1:], m.unit), append([]string{"setup", "workload"}, r.names...)...)
 		for _, row := range r.loads {
 			if m.applies(row.workload) {

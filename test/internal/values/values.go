@@ -55,3 +55,14 @@ func Bytes(least, most int) Maker {
 		return string(b[:size])
 	}
 }
+
+// Repeated makes one value of many, with at least so many bytes.
+func Repeated(part Maker, least int) Maker {
+	return func(r *rand.Rand) string {
+		var value []byte
+		for len(value) < least {
+			value = append(value, part(r)...)
+		}
+		return string(value)
+	}
+}
