@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -29,10 +30,16 @@ var memoryLimits = []string{"192Mi", "256Mi", "320Mi"}
 
 // offerInstanceSteps makes a step likelier when an earlier one has left something for it to meet.
 func (w *world) offerInstanceSteps(rng *rand.Rand, stores []*store, offer func(weight int, s step)) {
-	for _, name := range w.created {
-		if w.store(name.name) == nil && len(stores) < mostStores {
-			offer(3+6*len(w.fenced), step{verb: applyAgain, name: name.name})
+	claims := w.claims()
+	for _, earlier := range w.created {
+		if w.store(earlier.name) != nil || len(stores) >= mostStores {
+			continue
 		}
+		weight := 3
+		if slices.ContainsFunc(claims, func(c corev1.PersistentVolumeClaim) bool { return strings.Contains(c.Name, earlier.name) }) {
+			weight = 20
+		}
+		offer(weight, step{verb: applyAgain, name: earlier.name})
 	}
 	for _, s := range stores {
 		offer(1, step{verb: changeMemory, name: s.GetName(), limit: memoryLimits[rng.IntN(len(memoryLimits))]})
@@ -42,7 +49,11 @@ func (w *world) offerInstanceSteps(rng *rand.Rand, stores []*store, offer func(w
 		}
 	}
 	for _, name := range w.fenced {
-		offer(12, step{verb: keepOnly, name: name})
+		weight := 6
+		if len(stores) == 0 {
+			weight = 60
+		}
+		offer(weight, step{verb: keepOnly, name: name})
 	}
 }
 
@@ -59,11 +70,11 @@ func (w *world) offerStepsOnReplicas(rng *rand.Rand, s *store, offer func(weight
 	}
 	if s.phase == v1alpha1.PhaseHealthy {
 		offer(16-14*unreported, step{verb: differ, name: instance})
-		offer(8, step{verb: fence, name: instance})
+		offer(12, step{verb: fence, name: instance})
 	}
 	if len(c.Spec.FencedInstances) > 0 {
 		offer(3, step{verb: unfence, name: c.Name})
-		offer(12, step{verb: remove, name: s.GetName()})
+		offer(30, step{verb: remove, name: s.GetName()})
 	}
 	offer(2+40*unreported, step{verb: verify, name: s.GetName()})
 	offer(1+12*reported, step{verb: drain, name: c.Name})

@@ -105,6 +105,14 @@ func TestStoriesThatOnceFailed(t *testing.T) {
 			{verb: create, name: "demo"},
 			{verb: loseCluster, name: "demo"},
 		}},
+		"the stale volume is that of a shard which was scaled away": {habits{instances: 2, backup: true, oneManifest: true}, []step{
+			{verb: create, name: setName, shards: 2},
+			{verb: fence, name: "big-1-2"},
+			{verb: scale, name: setName, shards: 1},
+			{verb: remove, name: setName},
+			{verb: keepOnly, name: "big-1-2"},
+			{verb: applyAgain, name: setName},
+		}},
 		"a drain moves the primary to a replica that differs": {habits{instances: 2}, []step{
 			{verb: create, name: "demo"},
 			{verb: differ, name: "demo-2"},
