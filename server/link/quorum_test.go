@@ -134,3 +134,20 @@ func TestNobodyWaitsForTheOldConnectionOfAnInstance(t *testing.T) {
 		t.Fatalf("%s is waited for", f)
 	}
 }
+
+func TestThePrimarySaysHowOftenToAcknowledge(t *testing.T) {
+	s := newServer(t, false)
+	s.follow().copies(id(9), 100, "SET a 1")
+	for _, step := range []struct {
+		word           string
+		atOnce, synced bool
+	}{
+		{"*", false, false}, {replication.Always, true, false}, {replication.Synced, true, true},
+		{"*", true, true}, {replication.Seldom, false, false},
+	} {
+		s.Uplink().AnswerGetAck([]byte(step.word))
+		if s.Uplink().AcknowledgesAtOnce() != step.atOnce || s.OwesSyncs() != step.synced {
+			t.Errorf("after %s: at once %t, synced %t", step.word, s.Uplink().AcknowledgesAtOnce(), s.OwesSyncs())
+		}
+	}
+}

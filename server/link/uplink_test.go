@@ -388,3 +388,30 @@ func TestWhatWaitsInTheSocketIsAppliedBeforeAnElection(t *testing.T) {
 		})
 	}
 }
+
+func TestAPartOfACommandIsReceivedAndNotApplied(t *testing.T) {
+	s := newServer(t, false)
+	p := s.follow()
+	p.copies(id(9), 100, "SET a 1")
+	p.sends(wired("SET x 1")[:9])
+	if received := s.Uplink().Received(); received != 109 || s.Offset() != 100 {
+		t.Errorf("it has received %d bytes, and applied %d", received, s.Offset())
+	}
+}
+
+func TestAReplicaThatLoadsShowsThatItIsAlive(t *testing.T) {
+	s := newServer(t, false)
+	p := s.follow()
+	p.greets()
+	var said string
+	s.inLoad = func() error {
+		p.got()
+		s.pass(2 * time.Second)
+		said = p.got()
+		return nil
+	}
+	p.sends("+FULLRESYNC " + id(9) + " 100\r\n$7\r\nSET a 1")
+	if s.pass(time.Second); !strings.HasPrefix(said, "\n") {
+		t.Errorf("during the load it has said %q", said)
+	}
+}

@@ -120,3 +120,11 @@ func TestNoEntryRunsACommandWhoseSlotIsHeld(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAClientThatFollowsRedirectsIsDismissedWithOne(t *testing.T) {
+	for session, want := range map[Session]Reason{0: RoleEnded, FollowsRedirects: AtPrimary} {
+		if got := Dismiss(set.by(session), Replica|Following); got.Reason != want {
+			t.Errorf("session %v gets %+v", session, got)
+		}
+	}
+}

@@ -106,3 +106,14 @@ func TestWritesResumeWhenTheLastOneIsAcknowledged(t *testing.T) {
 		}
 	}
 }
+
+func TestARewriteIsWantedUntilItBegins(t *testing.T) {
+	r := newRig(t, true)
+	actions["everysec"](r)
+	actions["disk"](r)
+	r.Core.WantBase()
+	wanted := r.Core.BaseWanted()
+	if r.Core.Rewrite(); !wanted || r.Core.BaseWanted() {
+		t.Errorf("it was wanted: %t, and is after it has begun: %t", wanted, r.Core.BaseWanted())
+	}
+}

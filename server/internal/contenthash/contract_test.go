@@ -123,3 +123,10 @@ func TestSumsOutsideTheFieldAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestSumsSurviveTheirEncoding(t *testing.T) {
+	sums := newData(t, "set a 1", "sadd b 1 2").sums()
+	if got, err := Decode(sums.salt, sums.Encode()); err != nil || *got != sums {
+		t.Errorf("they come back changed: %v", err)
+	}
+}
