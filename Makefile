@@ -227,7 +227,8 @@ lint-lines: ## In a second: new Go lines that mix && and ||, hide a statement in
 .PHONY: bench
 bench: build ## Side by side with the fastest other servers: CPU per command, memory, latency, stalls (over an hour, on an idle machine)
 	for peer in redis70 valkey91 redis86; do hack/get-peer $$peer; done
-	page() { go run ./test/bench $(BENCH) -markdown "docs/reference/benchmarks-$$1.md" -title "Benchmarks of $$2" "$$3" || missed=1; }; \
+	mkdir -p dist/benchmarks
+	page() { go run ./test/bench $(BENCH) -markdown "dist/benchmarks/$$1.md" -title "Benchmarks of $$2" "$$3" || missed=1; }; \
 		page commands 'every command' -only=commands; \
 		page server "one server's CPU" -only=cpu; \
 		page memory "one server's memory" -only=peak,memory; \

@@ -113,6 +113,12 @@ func TestStoriesThatOnceFailed(t *testing.T) {
 			{verb: keepOnly, name: "big-1-2"},
 			{verb: applyAgain, name: setName},
 		}},
+		"a cluster with a fenced instance is to be adopted": {habits{instances: 2}, []step{
+			{verb: create, name: "demo"},
+			{verb: fence, name: "demo-2"},
+			{verb: adopt, name: setName, from: "demo", shards: 1},
+			{verb: unfence, name: "demo"},
+		}},
 		"a drain moves the primary to a replica that differs": {habits{instances: 2}, []step{
 			{verb: create, name: "demo"},
 			{verb: differ, name: "demo-2"},

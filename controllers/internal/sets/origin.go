@@ -92,6 +92,8 @@ func (p *pass) unadoptable(s *shard) string {
 		return "is being deleted"
 	case decide.MovesIn(&s.Status):
 		return "still replicates from another server: finish its migration or promote it first"
+	case len(s.Spec.FencedInstances) > 0: // it would never be healthy
+		return "has fenced instances: remove its spec.fencedInstances first"
 	}
 	// Otherwise the adoption would replace pods, or lock users out.
 	if fields := desired.DiffersFromTemplate(p.set, s.LockstepCluster); len(fields) > 0 {
