@@ -13,7 +13,6 @@ import (
 
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
-	"github.com/lockstep-db/lockstep/controllers/internal/pods"
 	"github.com/lockstep-db/lockstep/controllers/internal/scope"
 )
 
@@ -30,19 +29,11 @@ func (p *pass) ensureObjects(ctx context.Context) error {
 	if c.Spec.Services.Sentinel == nil {
 		failures = append(failures, p.dropUnwanted(ctx, &corev1.Service{}, desired.SentinelName(c.Name)))
 	}
-	objects := p.neededObjects()
+	objects := p.observer.wanted.Objects(c, p.Obs.SpecError != "")
 	for _, object := range objects {
 		failures = append(failures, p.Apply(ctx, object))
 	}
 	return errors.Join(append(failures, p.routes().DropSelectors(ctx), p.volumes().Ensure(ctx), p.dropOldConfigs(ctx, objects))...)
-}
-
-// neededObjects are built anew only when the cluster has changed, or while parts of its spec are refused.
-func (p *pass) neededObjects() []client.Object {
-	if p.Obs.SpecError != "" {
-		return pods.Needed(p.Accepted())
-	}
-	return p.observer.wanted.Objects(p.Cluster)
 }
 
 // ensureNetworkPolicy creates the policy that the spec asks for, and deletes one that it no longer does.

@@ -255,6 +255,7 @@ func (s *Server) Run(ctx context.Context) error {
 		s.releaseDataFile()
 		return err
 	}
+	s.reactor.OwnsProcess = !s.process.Embedded
 	s.tls.Reactor = s.reactor
 	close(s.begun)
 	defer s.reactor.Close()

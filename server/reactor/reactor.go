@@ -11,6 +11,10 @@ const eventsPerTurn = 1024
 
 // Reactor watches descriptors and keeps timers.
 type Reactor struct {
+	// OwnsProcess says that the runtime's other processors suffice for all other goroutines, as they may not beside a second
+	// reactor. This one then keeps its processor for as long as there is load.
+	OwnsProcess bool
+
 	mail mailbox // shared, under its own lock
 
 	clock     *Clock
@@ -151,7 +155,7 @@ func (r *Reactor) poll() int {
 		n, errno := epollWait(r.epoll, r.events, short)
 		// A timer or the scheduler may end a wait amid load. A sleep then would restart the runtime's monitor thread, which
 		// begins with fifty short naps.
-		if n > 0 || wait == 0 || r.clock.Elapsed()-r.turn < 2*closely {
+		if n > 0 || wait == 0 || (r.OwnsProcess && r.clock.Elapsed()-r.turn < 2*closely) {
 			return n
 		}
 		r.busy = false

@@ -52,18 +52,21 @@ func (w *Wanted) Get(c *v1alpha1.LockstepCluster, name string, in desired.PodInp
 	return known.pods[name]
 }
 
-// Objects is Needed for a cluster as the API server has returned it. The caller must not change them.
-func (w *Wanted) Objects(c *v1alpha1.LockstepCluster) []client.Object {
+// Objects are those that every cluster has beside its pods, claims and Secrets. The caller must not change them.
+// amended says that the cluster is not as the API server has returned it.
+func (w *Wanted) Objects(c *v1alpha1.LockstepCluster, amended bool) []client.Object {
+	if amended {
+		return objectsOf(c)
+	}
 	known := w.lock(c)
 	defer known.mu.Unlock()
 	if known.objects == nil {
-		known.objects = Needed(c)
+		known.objects = objectsOf(c)
 	}
 	return known.objects
 }
 
-// Needed are the objects that every cluster has beside its pods, claims and Secrets.
-func Needed(c *v1alpha1.LockstepCluster) []client.Object {
+func objectsOf(c *v1alpha1.LockstepCluster) []client.Object {
 	objects := []client.Object{desired.ServiceAccount(c), desired.ConfigMap(c), desired.DisruptionBudget(c)}
 	for _, service := range desired.Services(c) {
 		objects = append(objects, service)

@@ -3,8 +3,6 @@ package replication_test
 import (
 	"errors"
 	"strconv"
-	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/lockstep-db/lockstep/server/servertest"
@@ -19,8 +17,10 @@ type batchingPair struct {
 }
 
 func startBatchingPair(t *testing.T) *batchingPair {
-	primary := servertest.Start(t, "--repl-diskless-sync-delay", "0")
-	p := &batchingPair{replica: rig.StartReplicaOf(t, primary, "--repl-diskless-sync-delay", "0"), writer: primary.Client(t)}
+	// Two servers in this process would take all its processors, and no writes would follow each other closely.
+	primary := servertest.StartProcess(t, "--repl-diskless-sync-delay", "0")
+	replica := servertest.StartProcess(t, "--repl-diskless-sync-delay", "0", "--replicaof", "127.0.0.1", strconv.Itoa(primary.Port))
+	p := &batchingPair{replica: replica, writer: primary.Client(t)}
 	p.reader = p.replica.Client(t)
 	p.reader.AwaitInfo("replication", "master_link_status", "up")
 	p.writer.Must("OK", "SET", "n", "0")
@@ -45,7 +45,7 @@ func (p *batchingPair) write(times int) {
 // request, seven of eight would be.
 func TestAReadAtAReplicaSeesTheWritesThatWereAcknowledgedBefore(t *testing.T) {
 	t.Parallel()
-	const reads = 400
+	const reads = 1000
 	p, stale := startBatchingPair(t), 0
 	for i := range reads {
 		p.write(1 + i%13)
@@ -58,23 +58,15 @@ func TestAReadAtAReplicaSeesTheWritesThatWereAcknowledgedBefore(t *testing.T) {
 	}
 }
 
-// lowWater is how many bytes the replica lets gather in its link. The server runs in this process.
-func (p *batchingPair) lowWater(t *testing.T) int {
-	t.Helper()
-	_, link := rig.FieldsOf(strings.TrimSpace(p.reader.Text("CLIENT", "LIST", "TYPE", "master")))
-	fd, _ := strconv.Atoi(link["fd"]) // 0 is no socket
-	bytes, err := syscall.GetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_RCVLOWAT)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return bytes
-}
+// batch is how many bytes the replica lets gather in its link; empty when it reads each write at once.
+func (p *batchingPair) batch() string { return p.reader.Info("replication")["lockstep_link_batch_bytes"] }
 
 func TestAReplicaGathersCloseWritesAndAppliesThemUnasked(t *testing.T) {
 	t.Parallel()
 	p := startBatchingPair(t)
 	servertest.Until(t, "the replica gathers writes", func() error {
-		if p.write(3); p.lowWater(t) == 1 {
+		p.write(3)
+		if p.batch() == "" {
 			return errors.New("it wakes up for each")
 		}
 		return nil
@@ -102,8 +94,8 @@ func TestAReplicaWithAListenerWakesUpForEachWrite(t *testing.T) {
 			begin(p, t)
 			for range 50 {
 				p.write(3)
-				if mark := p.lowWater(t); mark != 1 {
-					t.Fatalf("the replica wakes up only for %d bytes", mark)
+				if bytes := p.batch(); bytes != "" {
+					t.Fatalf("the replica wakes up only for %s bytes", bytes)
 				}
 			}
 		})
