@@ -24,7 +24,7 @@ func (r *Reconciler) withNews() builder.Predicates {
 }
 
 func bringsNews(old, next *v1alpha1.LockstepCluster) bool {
-	if old.Status.OperatorSeenAt.Equal(next.Status.OperatorSeenAt) {
+	if !old.Status.OperatorSeenAt.Before(next.Status.OperatorSeenAt) {
 		return true // whoever else edits the status gets an answer at once
 	}
 	type news struct {

@@ -119,13 +119,15 @@ func TestARestoreComparesAVolumeWithAnArchiveOfAnUnknownHistory(t *testing.T) {
 	}
 	s := comparing()
 	s.startWith(0, "I", 700).Pod.Seed = s.healingSeed(control.Result{Outcome: control.Restored, Position: later})
-	if s.take(t, StepCommit); s.Status.Primary != "demo-1" {
+	s.take(t, StepCommit)
+	if s.Status.Primary != "demo-1" {
 		t.Errorf("the archive was ahead, and %s leads", s.Status.Primary)
 	}
 
 	s = comparing()
 	s.Members[0].Pod.Seed = s.healingSeed(control.Result{Outcome: control.Empty})
-	if s.take(t, StepCommit); s.Status.Primary != "demo-3" {
+	s.take(t, StepCommit)
+	if s.Status.Primary != "demo-3" {
 		t.Errorf("the archive was not ahead, and %s leads", s.Status.Primary)
 	}
 }

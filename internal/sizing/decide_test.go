@@ -150,7 +150,10 @@ func TestDecide(t *testing.T) {
 		{"one that does not", func(f *fixture) { f.fixed(256); f.holds(140) }, "512/0, held, fits 320"},
 		{"a cache evicts", func(f *fixture) { f.fixed(256); f.holds(140); f.spec.Cache = true }, "0/0, fits 320"},
 		{"unless it cannot load its data", func(f *fixture) { f.fixed(256); f.holds(200); f.spec.Cache = true }, "512/0, held, fits 448"},
-		{"deleted keys count while an AOF has them", func(f *fixture) { f.fixed(256); f.b.ReplayBytes = 200 * mi }, "512/0, held, rewrite [b]"},
+		{"deleted keys count while an AOF has them", func(f *fixture) {
+			f.fixed(256)
+			f.b.ReplayBytes = 200 * mi
+		}, "512/0, held, rewrite [b]"},
 		{"but only against the whole limit", func(f *fixture) { f.fixed(256); f.b.ReplayBytes = 192 * mi }, "0/0"},
 		{"data that grows during the update stops it", func(f *fixture) {
 			f.fixed(256)

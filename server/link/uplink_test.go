@@ -411,7 +411,8 @@ func TestAReplicaThatLoadsShowsThatItIsAlive(t *testing.T) {
 		return nil
 	}
 	p.sends("+FULLRESYNC " + id(9) + " 100\r\n$7\r\nSET a 1")
-	if s.pass(time.Second); !strings.HasPrefix(said, "\n") {
+	s.pass(time.Second)
+	if !strings.HasPrefix(said, "\n") {
 		t.Errorf("during the load it has said %q", said)
 	}
 }

@@ -58,6 +58,7 @@ func TestALowerLimitWaitsUntilTheAOFHasNoDeletedKeys(t *testing.T) {
 	server, pods := c.clientOf("demo-1"), c.podsByUID()
 	c.succeeds(server.Set(t.Context(), "kept", "1", 0).Err())
 	c.succeeds(server.SetRange(t.Context(), "large", 120<<20, "x").Err())
+	c.eventually("the operator knows of the data", func(o *v1alpha1.LockstepCluster) bool { return o.Status.Memory.UsedBytes > 100<<20 })
 	c.mergeSpec(`{"resources": {"limits": {"memory": "128Mi"}}}`)
 	c.says(v1alpha1.ConditionStalled, v1alpha1.ReasonDataDoesNotFit, "or delete keys")
 

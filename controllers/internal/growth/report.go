@@ -130,7 +130,8 @@ func (p *Plan) doesNotFit() decide.Problem {
 
 func (p *Plan) aofDoesNotFit() decide.Problem {
 	return decide.Problem{Reason: v1alpha1.ReasonDataDoesNotFit, Message: fmt.Sprintf(
-		"the AOF still holds deleted keys, and a pod with a memory limit of %s could not load it, so none is replaced: run BGREWRITEAOF on %s",
+		"the AOF still holds deleted keys, and a pod with a memory limit of %s could not load it, so none is replaced: "+
+			"run BGREWRITEAOF on %s",
 		p.wantedLimit(), strings.Join(p.AwaitsRewrite, ", "))}
 }
 

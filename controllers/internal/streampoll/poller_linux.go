@@ -59,9 +59,10 @@ func (p *Poller) add(c *conn, fd int) error {
 		go p.awaitEnds(e)
 	}
 	p.polled[int32(fd)] = c
-	return errors.Join(
-		unix.EpollCtl(p.epolls.readable, unix.EPOLL_CTL_ADD, fd, &unix.EpollEvent{Events: unix.EPOLLIN, Fd: int32(fd)}),
-		unix.EpollCtl(p.epolls.endedFD, unix.EPOLL_CTL_ADD, fd, &unix.EpollEvent{Events: unix.EPOLLRDHUP | unix.EPOLLONESHOT, Fd: int32(fd)}))
+	watch := func(epoll int, events uint32) error {
+		return unix.EpollCtl(epoll, unix.EPOLL_CTL_ADD, fd, &unix.EpollEvent{Events: events, Fd: int32(fd)})
+	}
+	return errors.Join(watch(p.epolls.readable, unix.EPOLLIN), watch(p.epolls.endedFD, unix.EPOLLRDHUP|unix.EPOLLONESHOT))
 }
 
 // remove is called before a descriptor is closed, also after add has failed.

@@ -113,7 +113,8 @@ func TestARewriteIsWantedUntilItBegins(t *testing.T) {
 	actions["disk"](r)
 	r.Core.WantBase()
 	wanted := r.Core.BaseWanted()
-	if r.Core.Rewrite(); !wanted || r.Core.BaseWanted() {
+	r.Core.Rewrite()
+	if !wanted || r.Core.BaseWanted() {
 		t.Errorf("it was wanted: %t, and is after it has begun: %t", wanted, r.Core.BaseWanted())
 	}
 }

@@ -59,7 +59,8 @@ func TestBulkBetweenOtherFramesArrivesWhole(t *testing.T) {
 			got := make([]byte, len(content)+MaxContent)
 			n, _ := r.Read(got)
 			if !bytes.Equal(got[:n], content) || writers[i].Written != int64(len(sent)) || sockets[0].gathered+sockets[1].gathered == 0 {
-				t.Fatalf("seed %d, link %d: %d of %d bytes have arrived (%v), in %d bulk writes", seed, i, n, len(content), r.Err(), socket.gathered)
+				t.Fatalf("seed %d, link %d: %d of %d bytes have arrived (%v), in %d bulk writes",
+					seed, i, n, len(content), r.Err(), socket.gathered)
 			}
 		}
 	}

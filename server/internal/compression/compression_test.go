@@ -153,14 +153,14 @@ func TestHowHardALinkIsCompressed(t *testing.T) {
 		demands Demands
 		want    Effort
 	}{
-		"cheaply by default":                             {want: Fast},
-		"not while the thread is the limit":              {demands: Demands{Busy: true}, want: Off},
-		"unless it was asked for":                        {demands: Demands{Busy: true, Always: true}, want: Best},
-		"never so that the replica is dropped":           {demands: Demands{Always: true, NearLimit: true}, want: Off},
-		"a full socket is worth a busy thread's time":    {link: takes(100 << 20), demands: Demands{Busy: true}, want: Fast},
-		"a narrow link gets the best":                    {link: takes(10 << 20), demands: Demands{Busy: true, NearLimit: true}, want: Best},
-		"one large write is no reason for a busy thread": {link: afterBurst, demands: Demands{Busy: true}, want: Off},
-		"bursts do not make a link narrow":               {link: afterBurst, want: Fast},
+		"cheaply by default":                          {want: Fast},
+		"not while the thread is the limit":           {demands: Demands{Busy: true}, want: Off},
+		"unless it was asked for":                     {demands: Demands{Busy: true, Always: true}, want: Best},
+		"never so that the replica is dropped":        {demands: Demands{Always: true, NearLimit: true}, want: Off},
+		"a full socket is worth a busy thread's time": {link: takes(100 << 20), demands: Demands{Busy: true}, want: Fast},
+		"a narrow link gets the best":                 {link: takes(10 << 20), demands: Demands{Busy: true, NearLimit: true}, want: Best},
+		"but not if one large write has filled it":    {link: afterBurst, demands: Demands{Busy: true}, want: Off},
+		"bursts do not make a link narrow":            {link: afterBurst, want: Fast},
 	} {
 		if got := c.link.Effort(now, c.demands); got != c.want {
 			t.Errorf("%s: got effort %d, want %d", name, got, c.want)

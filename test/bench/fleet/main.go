@@ -23,15 +23,15 @@ import (
 )
 
 type options struct {
-	sizes            []int // ascending: the fleet grows from one to the next
-	operators        []string // one for all installations, or one for each
-	server           string
-	operatorArgs     string
-	installations    int
-	standby, pprof   bool
-	idle, soak       time.Duration
-	failovers        int
-	shards           int
+	sizes          []int    // ascending: the fleet grows from one to the next
+	operators      []string // one for all installations, or one for each
+	server         string
+	operatorArgs   string
+	installations  int
+	standby, pprof bool
+	idle, soak     time.Duration
+	failovers      int
+	shards         int
 }
 
 func main() {

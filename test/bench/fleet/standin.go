@@ -139,8 +139,9 @@ func (s *standIn) Status() *instance.Status {
 		},
 		Log:    &instance.Log{WrittenOffset: s.offset, SyncedOffset: s.offset, AnswersUnsynced: true},
 		Volume: &instance.Volume{SizeBytes: 8 << 30, FreeBytes: 8<<30 - s.offset},
-		Users:  &instance.UsersState{Version: s.users}, Config: &instance.ConfigState{Version: s.config}, Memory: &instance.Memory{MaxBytes: 256 << 20},
-		Shard: s.shardState(),
+		Users:  &instance.UsersState{Version: s.users}, Config: &instance.ConfigState{Version: s.config},
+		Memory: &instance.Memory{MaxBytes: 256 << 20},
+		Shard:  s.shardState(),
 	}
 	switch {
 	case s.role == instance.RolePrimary:

@@ -53,13 +53,16 @@ func TestAReadAtAReplicaSeesTheWritesThatWereAcknowledgedBefore(t *testing.T) {
 			stale++
 		}
 	}
-	if t.Logf("%d of %d reads were stale", stale, reads); stale > reads/50 {
+	t.Logf("%d of %d reads were stale", stale, reads)
+	if stale > reads/50 {
 		t.Fail()
 	}
 }
 
 // batch is how many bytes the replica lets gather in its link; empty when it reads each write at once.
-func (p *batchingPair) batch() string { return p.reader.Info("replication")["lockstep_link_batch_bytes"] }
+func (p *batchingPair) batch() string {
+	return p.reader.Info("replication")["lockstep_link_batch_bytes"]
+}
 
 func TestAReplicaGathersCloseWritesAndAppliesThemUnasked(t *testing.T) {
 	t.Parallel()
