@@ -98,7 +98,7 @@ func newEpolls() (*epolls, error) {
 
 // poll owns the descriptors of e.
 func (p *Poller) poll(e *epolls) {
-	defer unix.Close(e.readable) //nolint:errcheck // nothing was written to it
+	defer unix.Close(e.readable)
 	defer e.ended.Close()
 	events := make([]unix.EpollEvent, 1024)
 	next := time.NewTimer(Round)
