@@ -30,11 +30,21 @@ func TestGoNames(t *testing.T) {
 			if commit == "7df572e" && strings.Contains(line, "controllers/decide.") {
 				continue // apidiff takes an alias of another package's type for a change
 			}
+			if removed := removedPackage.FindStringSubmatch(line); removed != nil && hasOnlyTests(released(t, commit), removed[1]) {
+				continue // no program could import it
+			}
 			if name, _, _ := strings.Cut(strings.TrimPrefix(line, "- ./"), ":"); !slices.Contains(excused[commit], name) {
 				t.Errorf("since %s %s", commit, strings.TrimSpace(line))
 			}
 		}
 	}
+}
+
+var removedPackage = regexp.MustCompile(`^- package github.com/lockstep-db/lockstep/(\S+): removed`)
+
+func hasOnlyTests(root, dir string) bool {
+	files, _ := filepath.Glob(filepath.Join(root, dir, "*.go")) // the pattern is valid
+	return len(files) > 0 && !slices.ContainsFunc(files, func(name string) bool { return !strings.HasSuffix(name, "_test.go") })
 }
 
 // inspect visits the code below dir, without tests.
