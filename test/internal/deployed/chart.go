@@ -60,7 +60,10 @@ func (r *Report) chart() string {
 func (m metric) scale(rows []loadRow) float64 {
 	longest := 1.0
 	for _, row := range rows {
-		if ratio := m.of(row); m.applies(row.workload) && !ratio.noise() {
+		if !m.applies(row.workload) {
+			continue
+		}
+		if ratio := m.of(row); !ratio.noise() {
 			longest = max(longest, ratio.value+ratio.margin)
 		}
 	}

@@ -76,6 +76,7 @@ func TestPublishingReplacesOnlyTheSummary(t *testing.T) {
 	file := filepath.Join(docs, "benchmarks.md")
 	r := Report{names: []string{"Lockstep", "A & B"}, loads: []loadRow{
 		{workload: workloads[0], cpu: samples, primary: samples, median: samples, bytes: samples, rate: samples},
+		{workload: workloads[len(workloads)-1], cpu: samples, median: [][]float64{nil, nil}, rate: samples}, // a peak has no median
 	}}
 	if err := errors.Join(os.Mkdir(filepath.Join(docs, "reference"), 0o700),
 		os.WriteFile(file, []byte("head\n"+summaryBegins+"stale"+summaryEnds+"tail"), 0o600), r.Publish(docs)); err != nil {
