@@ -130,7 +130,7 @@ func (s *Server) cmdReplConf(call *command.Call) {
 		call.Out.Simple(s.feedOf(c).IntroduceArchiverWithMemory(epoch, primary, s.eviction.Used()))
 	case len(words) == 2 && foldIs(words[0], "getack"):
 		if p := s.repl.primary; p != nil && c == p.c {
-			p.batch.Asked(s.clock.Mono)
+			p.socket.batch.Asked(s.clock.Mono)
 			s.repl.Uplink().AnswerGetAck(words[1])
 			s.core.ApplySyncPolicy()
 		}

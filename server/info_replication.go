@@ -41,8 +41,8 @@ func (s *Server) infoReplication(b *telemetry.Info) {
 			b.Fieldf("lockstep_compressed_link"+strconv.Itoa(i), "plain_bytes=%d,wire_bytes=%d", plain, wire)
 		}
 	}
-	if p := r.primary; p != nil && p.batch.LowWater() > 0 {
-		b.Field("lockstep_link_batch_bytes", p.batch.LowWater())
+	if p := r.primary; p != nil && p.socket.batch.LowWater() > 0 {
+		b.Field("lockstep_link_batch_bytes", p.socket.batch.LowWater())
 	}
 	if s.core.Held() {
 		b.Field(standby.DemotedField, 1)

@@ -14,7 +14,7 @@ func (s *Server) loop() {
 	for !s.stopped {
 		events := s.reactor.Wait()
 		began, commands, unfinished := s.clock.Mono, s.stats.Commands, len(s.unfinished)
-		s.applyBatch(events)
+		s.repl.primary.beginTurn(events)
 		for _, event := range events {
 			if s.stopped {
 				break // what executed now would not be in the final snapshot
@@ -33,7 +33,7 @@ func (s *Server) loop() {
 		}
 		s.runTimers()
 		s.endTurn()
-		s.planBatch()
+		s.repl.primary.endTurn()
 		s.stats.Turned(s.stats.Commands - commands)
 		if s.stats.Turns%telemetry.TurnsPerLook == 0 {
 			s.stats.Took(s.clock.Elapsed() - began)
@@ -86,7 +86,7 @@ func (s *Server) endLongTurn() {
 // requests of many clients can add up to seconds, and none of these can wait so long. The clients keep their order.
 func (s *Server) interlude() {
 	events := s.reactor.Interrupt()
-	s.applyBatch(events)
+	s.repl.primary.beginTurn(events)
 	for _, event := range events {
 		switch c := s.clientAt(event.Descriptor()); {
 		case s.stopped:

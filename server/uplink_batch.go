@@ -1,59 +1,50 @@
 package server
 
 import (
-	"github.com/lockstep-db/lockstep/server/internal/batching"
+	"time"
+
 	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
-// uplinkBatch carries out what package batching decides for the primary's socket.
-type uplinkBatch struct {
-	batching.Reader
-	pause *reactor.Timer // only begins a turn
-	// The counts of the link's bytes and commands at the end of the last turn.
-	bytes, commands int64
+// batchedLink implements batching.Link, which documents its methods.
+type batchedLink struct {
+	socket *primarySocket
+	alarm  *reactor.Timer
 }
 
-// applyBatch begins a turn, so that whoever has woken the server finds the writes that have arrived before.
-func (s *Server) applyBatch(events []reactor.Event) {
-	p := s.repl.primary
-	if p == nil || p.batch.LowWater() == 0 || (len(events) == 1 && events[0].Descriptor() == p.socket.FD) {
-		return
-	}
-	before := p.socket.received
-	p.socket.readNow()
-	if len(events) > 0 && p.socket.received > before && s.repl.primary == p {
-		p.socket.readNow() // the first read has had the kernel acknowledge, which may have released more
+func (l *batchedLink) ReadNow() {
+	if l.socket.read != nil {
+		l.socket.readable()
 	}
 }
 
-// planBatch ends a turn.
-func (s *Server) planBatch() {
-	p := s.repl.primary
-	if p == nil {
-		return
-	}
-	b := &p.batch
-	turn := batching.Turn{
-		Now: s.clock.Mono, Bytes: int(p.socket.received - b.bytes), Commands: int(p.executed - b.commands), Watched: s.streamIsWatched(),
-	}
-	b.bytes, b.commands = p.socket.received, p.executed
-	before := b.LowWater()
-	b.EndTurn(turn)
-	if b.LowWater() != before {
-		wire.WakeAt(p.socket.FD, b.LowWater())
-	}
-	if turn.Bytes > 0 || b.LowWater() == 0 {
-		b.pause.Stop()
-	}
-	if turn.Bytes > 0 && b.LowWater() > 0 {
-		b.pause = s.reactor.After(batching.Pause, func() {})
+func (l *batchedLink) SetLowWater(bytes int) { wire.WakeAt(l.socket.FD, bytes) }
+
+func (l *batchedLink) SetAlarm(after time.Duration) {
+	l.alarm.Stop()
+	if after > 0 {
+		l.alarm = l.socket.s.reactor.After(after, func() {})
 	}
 }
 
-// streamIsWatched reports whether anybody learns of the primary's writes without asking. An archiver does not count: it
-// uploads in batches anyway, and dates the writes by the primary's clock.
-func (s *Server) streamIsWatched() bool {
+// Watched leaves archivers out: they upload in batches anyway, and date the writes by the primary's clock.
+func (l *batchedLink) Watched() bool {
+	s := l.socket.s
 	listeners := s.pubsub.Clients() + s.observers.Tracking.Clients() + s.observers.Blocked.Keys() + len(s.monitors)
 	return listeners > 0 || s.repl.Uplink().AcknowledgesAtOnce() || s.repl.FeedsReplicas()
+}
+
+// beginTurn applies the batch, unless the only event is about to do that. p is nil while no stream flows.
+func (p *primaryStream) beginTurn(events []reactor.Event) {
+	if p != nil && (len(events) != 1 || events[0].Descriptor() != p.socket.FD) {
+		p.socket.batch.BeginTurn(len(events) > 0)
+	}
+}
+
+// endTurn plans the next batch. p is nil while no stream flows.
+func (p *primaryStream) endTurn() {
+	if p != nil {
+		p.socket.batch.EndTurn(p.s.clock.Mono)
+	}
 }

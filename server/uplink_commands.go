@@ -6,6 +6,7 @@ import (
 	"syscall"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/batching"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
@@ -13,9 +14,7 @@ import (
 // primaryStream executes the commands of the primary that this server follows.
 type primaryStream struct {
 	streamClient
-	socket   *primarySocket
-	batch    uplinkBatch
-	executed int64 // commands
+	socket *primarySocket
 	// missingDB is the database that the stream has selected, if it does not exist here;
 	// otherwise 0, which always exists.
 	missingDB int
@@ -25,7 +24,7 @@ type primaryStream struct {
 func (h linkHost) Execute(primary string, from link.Socket) link.Commands {
 	s := h.s
 	p := &primaryStream{socket: from.(*primarySocket)}
-	p.batch.bytes = p.socket.received
+	p.socket.batch = batching.NewReader(&batchedLink{socket: p.socket})
 	local := "?:0"
 	if name, err := syscall.Getsockname(p.socket.FD); err == nil {
 		local = reactor.JoinSockaddr(name)
@@ -52,7 +51,7 @@ func (p *primaryStream) Prefetch(stream []byte) int { return p.s.prefetchPipelin
 // Execute implements link.Commands.
 func (p *primaryStream) Execute(args [][]byte, size int, offset int64) error {
 	p.s.streamGoesFirst()
-	p.executed++
+	p.socket.batch.Executed()
 	if p.missingDB != 0 && !p.needsNoDB(args[0]) {
 		return p.judge(&failedCommand{name: fmt.Sprintf("%.64q", args[0]), changes: true, reason: string(command.ErrDBOutOfRange),
 			onShard: len(p.s.config.Slots) > 0}, offset)
@@ -79,7 +78,7 @@ func (p *primaryStream) needsNoDB(name []byte) bool {
 // End implements link.Commands.
 func (p *primaryStream) End() {
 	p.s.effects.db = p.db() // in which the next link's stream continues
-	p.batch.pause.Stop()
+	p.socket.batch.Close()
 	p.s.closeConn(p.c)
 	p.s.repl.primary = nil
 }

@@ -3,6 +3,8 @@ package server
 import (
 	"syscall"
 	"time"
+
+	"github.com/lockstep-db/lockstep/server/internal/batching"
 )
 
 // primarySocket is the connection to the primary. A client gets one read in a turn. That is not enough for
@@ -15,14 +17,14 @@ type primarySocket struct {
 	filled bool          // the last read has taken all that it had room for, so more is probably waiting
 	leftAt time.Duration // when the reactor turned to others after such a read
 
-	received int64 // bytes, before decompression
+	batch batching.Reader // begins anew with the stream
 }
 
 // Read implements link.Socket.
 func (p *primarySocket) Read(buf []byte) (int, syscall.Errno) {
 	n, errno := p.peerSocket.Read(buf)
 	p.filled = errno == 0 && (n == len(buf) || p.Filled())
-	p.received += int64(max(0, n))
+	p.batch.Received(max(0, n))
 	return n, errno
 }
 
@@ -38,13 +40,6 @@ func (p *primarySocket) SetReadable(f func()) error {
 func (p *primarySocket) Close() {
 	p.filled = false
 	p.peerSocket.Close()
-}
-
-// readNow reads without an event.
-func (p *primarySocket) readNow() {
-	if p.read != nil {
-		p.readable()
-	}
 }
 
 func (p *primarySocket) readable() {

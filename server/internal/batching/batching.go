@@ -2,72 +2,82 @@
 // replica's cost is to wake up for each write, and the primary pays for waking it before it can reply.
 //
 // The writes are in the replica's kernel, as without batching. The server applies them before it does anything else,
-// so only those could tell who wait for the replica to speak first. The caller says whether there are any.
+// so only those could tell who wait for the replica to speak first.
 //
-// A Reader belongs to the event loop's thread. It has no socket and no clock.
+// A Reader belongs to the event loop's thread, and its times are those of a monotonic clock. policy.go sizes the batches.
 package batching
 
 import "time"
 
-const (
-	// Pause is the longest that a write waits.
-	Pause = 5 * time.Millisecond
-	// commands is the size of a batch. The kernel may delay its acknowledgement of small segments until they are read,
-	// and a sender may have as few as ten in flight. With more, writes would wait at the primary.
-	commands = 8
-	// mostBytes is a quarter of the usual receive buffer. With a smaller one the kernel wakes the reader in time by itself.
-	mostBytes = 32 << 10
-	// waitersStay is for how long a replica reads at once after its primary has asked for an acknowledgement.
-	waitersStay = time.Minute
-)
+// Link is the connection to the primary, in the event loop that serves it.
+type Link interface {
+	// ReadNow applies what is in the socket, without an event. It may close the Reader.
+	ReadNow()
+	// SetLowWater has the kernel wake the loop only for so many bytes; 0: for any.
+	SetLowWater(bytes int)
+	// SetAlarm has the loop begin an iteration after so long, in place of the last alarm; 0: there is none.
+	SetAlarm(after time.Duration)
+	// Watched reports whether anybody is told of writes as they are applied.
+	Watched() bool
+}
 
-// Reader is the state of one link. The zero value reads each write at once.
+// Reader batches the reads of one link.
 type Reader struct {
-	lowWater    int
-	readAt      time.Duration
-	promptUntil time.Duration
+	link   Link
+	policy policy
+	turn   turn // the present one, so far
 }
 
-// Turn is what one turn of the event loop has read from the link.
-type Turn struct {
-	Now      time.Duration // on a monotonic clock
-	Bytes    int
-	Commands int
-	// Watched: somebody is told of writes as they are applied.
-	Watched bool
-}
+// NewReader is for a link on which the replication stream begins.
+func NewReader(link Link) Reader { return Reader{link: link} }
 
-// LowWater is how many bytes are to gather before the kernel wakes the server; 0 when each write does. Otherwise the
-// server must read at the start of each turn, and begin one at most Pause after its last read.
-func (r *Reader) LowWater() int { return r.lowWater }
+// LowWater is how many bytes gather before the kernel wakes the server; 0 when each write wakes it.
+func (r *Reader) LowWater() int { return r.policy.lowWater }
+
+// Received counts bytes as they leave the socket, before decompression.
+func (r *Reader) Received(bytes int) { r.turn.bytes += bytes }
+
+// Executed counts a command of the stream.
+func (r *Reader) Executed() { r.turn.commands++ }
 
 // Asked notes that the primary has asked for an acknowledgement, as for WAIT or a handover. It will probably ask again.
-func (r *Reader) Asked(now time.Duration) { r.promptUntil = now + waitersStay }
+func (r *Reader) Asked(now time.Duration) { r.policy.promptUntil = now + waitersStay }
 
-// EndTurn takes in a turn.
-func (r *Reader) EndTurn(t Turn) {
-	silence := t.Now - r.readAt
-	if t.Bytes > 0 {
-		r.readAt = t.Now
+// BeginTurn applies what has gathered, so that whoever has woken the server finds the writes that have arrived before.
+// requested is false if only a timer has woken it.
+func (r *Reader) BeginTurn(requested bool) {
+	if r.LowWater() == 0 {
+		return
 	}
-	switch {
-	case t.Watched, t.Now < r.promptUntil:
-		r.lowWater = 0
-	case t.Bytes == 0:
-		if silence >= Pause {
-			r.lowWater = 0
-		}
-	case r.lowWater == 0 && silence >= Pause/2: // a batch of one would cost a second wake-up, for the end of the pause
-	case t.Commands == 0, t.Bytes/t.Commands >= mostBytes/2:
-		r.lowWater = 0
-	default:
-		r.aimAt(min(commands*t.Bytes/t.Commands, mostBytes))
+	before := r.turn.bytes
+	r.link.ReadNow()
+	if requested && r.turn.bytes > before {
+		r.link.ReadNow() // the first read has had the kernel acknowledge, which may have released more
 	}
 }
 
-// aimAt ignores small changes, each of which would cost a system call.
-func (r *Reader) aimAt(bytes int) {
-	if r.lowWater < bytes-bytes/4 || r.lowWater > bytes+bytes/8 {
-		r.lowWater = bytes
+// EndTurn decides what wakes the server for the next writes.
+func (r *Reader) EndTurn(now time.Duration) {
+	ended, before := r.turn, r.LowWater()
+	r.turn = turn{}
+	if ended.bytes == 0 && before == 0 {
+		return
 	}
+	ended.now, ended.watched = now, r.link.Watched()
+	r.policy.endTurn(ended)
+	if r.LowWater() != before {
+		r.link.SetLowWater(r.LowWater())
+	}
+	switch {
+	case r.LowWater() == 0:
+		r.link.SetAlarm(0)
+	case ended.bytes > 0:
+		r.link.SetAlarm(Pause)
+	}
+}
+
+// Close is called when the stream ends. The Reader then reads no more, also if it is within BeginTurn.
+func (r *Reader) Close() {
+	r.link.SetAlarm(0)
+	*r = NewReader(r.link)
 }

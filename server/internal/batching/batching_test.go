@@ -5,49 +5,98 @@ import (
 	"time"
 )
 
-func TestLowWater(t *testing.T) {
-	const ms = time.Millisecond
-	write := func(after time.Duration, bytes int) Turn { return Turn{Now: after, Bytes: bytes, Commands: 1} }
-	for name, tt := range map[string]struct {
-		turns []Turn // each with the time since the one before
-		want  int
-	}{
-		"heartbeats are read at once":      {[]Turn{write(300*ms, 30), write(300*ms, 30)}, 0},
-		"so are writes now and then":       {[]Turn{write(3*ms, 100)}, 0},
-		"close writes gather":              {[]Turn{write(ms, 100)}, 800},
-		"and go on after a whole pause":    {[]Turn{write(ms, 100), {Now: Pause, Bytes: 300, Commands: 3}}, 800},
-		"another event does not end that":  {[]Turn{write(ms, 100), {Now: Pause - 1}}, 800},
-		"a silent pause does":              {[]Turn{write(ms, 100), {Now: Pause}}, 0},
-		"and so does a subscriber":         {[]Turn{write(ms, 100), {Watched: true}}, 0},
-		"similar sizes change nothing":     {[]Turn{write(ms, 100), write(ms, 120), write(ms, 95)}, 800},
-		"smaller writes lower it":          {[]Turn{write(ms, 100), write(ms, 80)}, 640},
-		"larger ones raise it":             {[]Turn{write(ms, 100), write(ms, 200)}, 1600},
-		"up to a part of the buffer":       {[]Turn{write(ms, 8<<10)}, mostBytes},
-		"large values do not gather":       {[]Turn{write(ms, 100), write(ms, 16<<10)}, 0},
-		"nor does the rest of such a one":  {[]Turn{write(ms, 100), {Now: ms, Bytes: 900}}, 0},
-		"a pipeline counts by its command": {[]Turn{{Now: ms, Bytes: 50_000, Commands: 500}}, 800},
-	} {
-		var r Reader
-		now := time.Hour
-		r.EndTurn(write(now, 100))
-		for _, turn := range tt.turns {
-			now += turn.Now
-			turn.Now = now
-			r.EndTurn(turn)
+type fakeLink struct {
+	reader          Reader
+	now             time.Duration
+	onRead          func()
+	reads, lowWater int
+	alarmAt         time.Duration // 0: none
+}
+
+func (l *fakeLink) ReadNow() {
+	l.reads++
+	l.onRead()
+}
+
+func (l *fakeLink) SetLowWater(bytes int) { l.lowWater = bytes }
+
+func (l *fakeLink) SetAlarm(after time.Duration) {
+	l.alarmAt = 0
+	if after > 0 {
+		l.alarmAt = l.now + after
+	}
+}
+
+func (*fakeLink) Watched() bool { return false }
+
+func (l *fakeLink) write() {
+	l.reader.Received(100)
+	l.reader.Executed()
+}
+
+func (l *fakeLink) endTurn() {
+	l.now += time.Millisecond
+	l.reader.EndTurn(l.now)
+}
+
+// gatheringLink has just had two close writes.
+func gatheringLink() *fakeLink {
+	l := &fakeLink{now: time.Hour}
+	l.reader = NewReader(l)
+	for range 2 {
+		l.write()
+		l.endTurn()
+	}
+	return l
+}
+
+func TestOtherEventsDoNotPutTheAlarmOff(t *testing.T) {
+	l := gatheringLink()
+	for due := l.now + Pause; l.now < due; l.endTurn() {
+		if l.lowWater != 800 || l.alarmAt != due {
+			t.Fatalf("at %v the mark is %d and the alarm at %v, want 800 and %v", l.now, l.lowWater, l.alarmAt, due)
 		}
-		if r.LowWater() != tt.want {
-			t.Errorf("%s: %d bytes, want %d", name, r.LowWater(), tt.want)
+	}
+	if l.lowWater != 0 || l.alarmAt != 0 {
+		t.Errorf("after a silent pause the mark is %d and the alarm at %v, want neither", l.lowWater, l.alarmAt)
+	}
+}
+
+func TestReadsAtTheBeginningOfATurn(t *testing.T) {
+	for name, tt := range map[string]struct {
+		requested, arrived, ends bool
+		want                     int
+	}{
+		"a timer reads once":                      {arrived: true, want: 1},
+		"so does a request that finds nothing":    {requested: true, want: 1},
+		"one that finds writes reads again":       {requested: true, arrived: true, want: 2},
+		"unless those writes have ended the link": {requested: true, arrived: true, ends: true, want: 1},
+	} {
+		l := gatheringLink()
+		l.onRead = func() {
+			if tt.arrived {
+				l.write()
+			}
+			if tt.ends {
+				l.reader.Close()
+			}
+		}
+		l.reader.BeginTurn(tt.requested)
+		if l.reads != tt.want {
+			t.Errorf("%s: %d reads, want %d", name, l.reads, tt.want)
 		}
 	}
 }
 
 func TestNothingGathersForAMinuteAfterWait(t *testing.T) {
-	var r Reader
-	r.Asked(time.Hour)
-	for now := time.Hour; now < time.Hour+2*waitersStay; now += time.Millisecond {
-		r.EndTurn(Turn{Now: now, Bytes: 100, Commands: 1})
-		if gathers := r.LowWater() > 0; gathers != (now >= time.Hour+waitersStay) {
-			t.Fatalf("%v after WAIT the low-water mark is %d", now-time.Hour, r.LowWater())
+	l := gatheringLink()
+	asked := l.now
+	l.reader.Asked(asked)
+	for l.now < asked+2*waitersStay {
+		l.write()
+		l.endTurn()
+		if gathers := l.lowWater > 0; gathers != (l.now >= asked+waitersStay) {
+			t.Fatalf("%v after WAIT the low-water mark is %d", l.now-asked, l.lowWater)
 		}
 	}
 }
