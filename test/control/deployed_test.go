@@ -67,8 +67,7 @@ func TestDeployed(t *testing.T) {
 	}
 }
 
-func deployContestants(t *testing.T, setup deployed.Setup) []*deployed.Contestant {
-	var spec v1alpha1.LockstepClusterSpec
+func specOfSetup(setup deployed.Setup) (spec v1alpha1.LockstepClusterSpec) {
 	spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1Gi")}
 	if setup.Quorum {
 		spec.Durability.Mode = v1alpha1.DurabilityQuorum
@@ -79,6 +78,10 @@ func deployContestants(t *testing.T, setup deployed.Setup) []*deployed.Contestan
 	if setup.TLS {
 		spec.TLS = &v1alpha1.TLSSpec{}
 	}
+	return spec
+}
+
+func deployLockstep(t *testing.T, setup deployed.Setup, spec v1alpha1.LockstepClusterSpec) (*cluster, *deployed.Contestant) {
 	c := newNamespace(t)
 	if setup.OneZone {
 		c.addNodes(1)
@@ -87,9 +90,20 @@ func deployContestants(t *testing.T, setup deployed.Setup) []*deployed.Contestan
 	}
 	c.create(spec)
 	c.start()
+	c.ready()
+	return c, &deployed.Contestant{Cluster: operated{c}, Name: "Lockstep", Password: c.password()}
+}
+
+func deployContestants(t *testing.T, setup deployed.Setup) []*deployed.Contestant {
+	spec := specOfSetup(setup)
+	c, ours := deployLockstep(t, setup, spec)
+	if setup.BesideNever {
+		spec.Replication.Compression = v1alpha1.CompressionNever
+		_, plain := deployLockstep(t, setup, spec)
+		return []*deployed.Contestant{ours, plain}
+	}
 	object := c.ready()
 	v1alpha1.SetDefaults(object)
-	ours := &deployed.Contestant{Cluster: operated{c}, Name: "Lockstep", Password: c.password()}
 	object.Spec.MemoryPlan = v1alpha1.MemoryBuffered // the same backlog, which the peers can only keep in memory
 	peer := deployed.Peer{Setup: setup, Config: desired.Config(object), DownAfter: object.Spec.Failover.DetectionTimeout.Duration}
 	if setup.TLS {

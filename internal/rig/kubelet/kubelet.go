@@ -90,7 +90,7 @@ func (k *Kubelet) register(ctx context.Context, i int) error {
 	}
 	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
 	if err := k.API.Client.Create(ctx, node); err != nil {
-		return err
+		return client.IgnoreAlreadyExists(err) // the kubelets of several namespaces share their nodes
 	}
 	node.Spec.Taints = nil // admission has marked it as not ready
 	return k.API.Client.Update(ctx, node)
@@ -102,11 +102,11 @@ func (k *Kubelet) observe(ctx context.Context, pod *corev1.Pod, gone bool) {
 	if k.workers == nil {
 		k.workers = map[client.ObjectKey]*worker{}
 	}
-	key := client.ObjectKeyFromObject(pod)
+	key, asked := client.ObjectKeyFromObject(pod), &pod.Spec.Containers[0].Resources
 	if last := k.workers[key]; last == nil || last.pod.UID != pod.UID {
 		w := &worker{Kubelet: k, pod: pod.DeepCopy(), ip: k.Network.NewAddress(), done: make(chan struct{})}
 		w.wanted, w.stop = context.WithCancel(ctx)
-		w.asked.Store(&pod.Spec.Containers[0].Resources)
+		w.asked.Store(asked)
 		k.workers[key] = w
 		k.running.Go(func() {
 			defer close(w.done)
@@ -116,8 +116,9 @@ func (k *Kubelet) observe(ctx context.Context, pod *corev1.Pod, gone bool) {
 			}
 			w.run(ctx)
 		})
+	} else {
+		last.asked.Store(asked)
 	}
-	k.workers[key].asked.Store(&pod.Spec.Containers[0].Resources)
 	if gone || pod.DeletionTimestamp != nil {
 		k.workers[key].stop()
 	}

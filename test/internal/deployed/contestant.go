@@ -85,16 +85,16 @@ func (c *Contestant) replicated(ctx context.Context) (float64, error) {
 	return c.infoNumber(ctx, c.Primary(), "stats", "total_net_repl_output_bytes")
 }
 
-// checkLinks fails unless the links are compressed just where the setup has them cross zones.
-func (c *Contestant) checkLinks(ctx context.Context, setup Setup) error {
-	want := members - 1
-	if setup.OneZone {
-		want = 0
+// checkLinks fails unless all links are compressed, or else none.
+func (c *Contestant) checkLinks(ctx context.Context, compressed bool) error {
+	want := 0
+	if compressed {
+		want = members - 1
 	}
 	return await(ctx, func() error {
 		info, err := c.ask(ctx, c.Primary(), []string{"INFO", "replication"})
 		if got := strings.Count(info, "\nlockstep_compressed_link"); err == nil && got != want {
-			return fmt.Errorf("%s compresses %d links in %v, not %d", c.Name, got, setup, want)
+			return fmt.Errorf("%s compresses %d links, not %d", c.Name, got, want)
 		}
 		return err
 	})

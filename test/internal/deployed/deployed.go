@@ -19,13 +19,14 @@ import (
 type Setup struct {
 	OneZone, Quorum, TLS bool
 	AlwaysCompress       bool // of Lockstep alone
+	BesideNever          bool // the only other contestant is Lockstep with compression Never
 }
 
 // Default is the setup of the headline, and the only one that gets every measurement.
 var Default = Setup{}
 
 // Setups are those that are measured, in the order of the report.
-var Setups = []Setup{Default, {OneZone: true}, {AlwaysCompress: true}, {Quorum: true, TLS: true}}
+var Setups = []Setup{Default, {BesideNever: true}, {OneZone: true}, {AlwaysCompress: true}, {Quorum: true, TLS: true}}
 
 func (s Setup) String() string {
 	name := "three zones"
@@ -35,6 +36,9 @@ func (s Setup) String() string {
 	if s.AlwaysCompress {
 		name += ", compression Always"
 	}
+	if s.BesideNever {
+		name += ", beside compression Never"
+	}
 	if s.Quorum {
 		name += ", Quorum"
 	}
@@ -43,6 +47,14 @@ func (s Setup) String() string {
 	}
 	return name
 }
+
+// includes reports whether a workload is measured in this setup.
+func (s Setup) includes(w workload) bool {
+	return s == Default || w.everySetup || (s.BesideNever && w.bulk)
+}
+
+// hasFailovers is false where only zones or compression differ, which play no part in a failover.
+func (s Setup) hasFailovers() bool { return s == Default || s.Quorum }
 
 // A Plan says how much is measured in each setup.
 type Plan struct {
@@ -70,7 +82,7 @@ type Report struct {
 	Plan Plan
 	Logf func(format string, args ...any) // is told of the progress
 
-	names     []string
+	names     []string // of Lockstep and the peers
 	loads     []loadRow
 	latencies []latencyRow
 	memory    []memoryRow
@@ -81,12 +93,15 @@ type Report struct {
 
 // Measure adds the rows of one setup. The contestants are new and empty, and Lockstep is the first.
 func (r *Report) Measure(ctx context.Context, setup Setup, all []*Contestant) error {
-	r.names = nil
-	for _, c := range all {
-		r.names = append(r.names, c.Name)
-	}
-	if err := all[0].checkLinks(ctx, setup); err != nil {
+	if err := all[0].checkLinks(ctx, !setup.OneZone); err != nil {
 		return err
+	}
+	if setup.BesideNever {
+		if err := all[1].checkLinks(ctx, false); err != nil {
+			return err
+		}
+	} else {
+		r.names = namesOf(all)
 	}
 	if setup == Default && r.Plan.Rows.MatchString("memory") { // first, while the processes have held nothing else
 		if err := r.measureMemory(ctx, all); err != nil {
@@ -99,7 +114,7 @@ func (r *Report) Measure(ctx context.Context, setup Setup, all []*Contestant) er
 		}
 	}
 	for _, w := range workloads {
-		if !r.Plan.Rows.MatchString(w.String()) || (setup != Default && !w.everySetup) {
+		if !r.Plan.Rows.MatchString(w.String()) || !setup.includes(w) {
 			continue
 		}
 		if err := r.attempt(setup, w.String(), func() error { return r.measureLoad(ctx, setup, w, all) }); err != nil {
@@ -107,7 +122,7 @@ func (r *Report) Measure(ctx context.Context, setup Setup, all []*Contestant) er
 		}
 	}
 	for _, f := range faults {
-		if !r.Plan.Rows.MatchString(f.name) || setup.OneZone || setup.AlwaysCompress { // neither plays a part in a failover
+		if !r.Plan.Rows.MatchString(f.name) || !setup.hasFailovers() {
 			continue
 		}
 		r.Logf("%s: primary %s", time.Now().Format(time.TimeOnly), f.name)
@@ -116,6 +131,13 @@ func (r *Report) Measure(ctx context.Context, setup Setup, all []*Contestant) er
 		}
 	}
 	return nil
+}
+
+func namesOf(all []*Contestant) (names []string) {
+	for _, c := range all {
+		names = append(names, c.Name)
+	}
+	return names
 }
 
 // attempt begins again after an error: on a starved machine any contestant may fail over unasked.

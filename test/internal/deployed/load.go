@@ -21,6 +21,7 @@ type workload struct {
 	depth, clients, keys int
 	rate                 int  // commands a second, of all clients; 0: as many as the cluster takes
 	everySetup           bool // otherwise only the default one
+	bulk                 bool // one client sends megabytes at once, and would wait for their compression
 }
 
 // Both rates leave every contestant time to spare on two cores, as a cluster in production has.
@@ -34,8 +35,8 @@ var workloads = []workload{
 	{command: "SET", kind: "JSON", value: values.JSON, depth: 1, clients: 50, keys: 20_000, everySetup: true},
 	{command: "SET", kind: "JSON", value: values.JSON, depth: 16, clients: 50, keys: 20_000, everySetup: true},
 	{command: "SET", kind: "session", value: values.Session, depth: 16, clients: 50, keys: 50_000},
-	{command: "SET", kind: "JSON", value: values.JSON, depth: 10_000, clients: 1, keys: 20_000},
-	{command: "SET", kind: "8 MiB of JSON", value: values.Repeated(values.JSON, 8<<20), depth: 1, clients: 1, keys: 4},
+	{command: "SET", kind: "JSON", value: values.JSON, depth: 10_000, clients: 1, keys: 20_000, bulk: true},
+	{command: "SET", kind: "8 MiB of JSON", value: values.Repeated(values.JSON, 8<<20), depth: 1, clients: 1, keys: 4, bulk: true},
 	{command: "SET", kind: "64 KiB, random", value: values.Bytes(64<<10, 64<<10), depth: 1, clients: 10, keys: 200},
 	{command: "GET", kind: "session", value: values.Session, depth: 1, clients: 50, keys: 50_000},
 }
@@ -43,6 +44,8 @@ var workloads = []workload{
 func (w workload) writes() bool { return w.command == "SET" }
 
 func (w workload) paced() bool { return w.rate > 0 }
+
+func (w workload) atPeak() bool { return w.rate == 0 }
 
 func (w workload) String() string {
 	name := w.command + " " + w.kind
@@ -105,7 +108,7 @@ type loadRow struct {
 	primary  [][]float64 // the primary's part of that
 	median   [][]float64 // µs until the reply, at a fixed rate
 	bytes    [][]float64 // to one replica for a command
-	rate     [][]float64 // thousands of commands a second
+	rate     [][]float64 // commands a second
 }
 
 func (r *Report) measureLoad(ctx context.Context, setup Setup, w workload, all []*Contestant) error {
@@ -213,7 +216,7 @@ func (d *driver) burst(ctx context.Context, length time.Duration) error {
 	bytes, err := d.to.replicated(ctx)
 	d.commands = float64(d.sent.Load()-sentBefore) * float64(d.workload.depth)
 	d.bytes = append(d.bytes, (bytes-bytesBefore)/(members-1)/d.commands)
-	d.rate = append(d.rate, d.commands/1000/took.Seconds())
+	d.rate = append(d.rate, d.commands/took.Seconds())
 	return err
 }
 

@@ -22,7 +22,7 @@ type metric struct {
 var metrics = []metric{
 	{"CPU of all three", "µs per command", func(r loadRow) [][]float64 { return r.cpu }, slices.Min[[]float64], func(workload) bool { return true }},
 	{"bytes to a replica", "per command", func(r loadRow) [][]float64 { return r.bytes }, slices.Min[[]float64], workload.writes},
-	{"throughput", "thousand commands per second", func(r loadRow) [][]float64 { return r.rate }, slices.Max[[]float64], func(w workload) bool { return w.rate == 0 }},
+	{"throughput", "commands per second", func(r loadRow) [][]float64 { return r.rate }, slices.Max[[]float64], workload.atPeak},
 	{"median latency", "µs", func(r loadRow) [][]float64 { return r.median }, slices.Min[[]float64], workload.paced},
 }
 
@@ -96,6 +96,9 @@ func (r *Report) summarizeLoads(p *page, setup Setup) {
 	if setup == Default {
 		title = fmt.Sprintf("**The default cluster in %v:**", setup)
 	}
+	if setup.BesideNever {
+		title = "**The price of compression:** the default cluster, relative to Lockstep with `compression: Never` instead of a peer:"
+	}
 	for _, m := range metrics {
 		columns = append(columns, m.name)
 	}
@@ -141,7 +144,7 @@ func (r *Report) Details() string {
 	for _, m := range slices.Insert(slices.Clone(metrics), 1, primaryCPU) {
 		p.table(fmt.Sprintf("## %s%s, %s", strings.ToUpper(m.name[:1]), m.name[1:], m.unit), append([]string{"setup", "workload"}, r.names...)...)
 		for _, row := range r.loads {
-			if m.applies(row.workload) {
+			if m.applies(row.workload) && !row.setup.BesideNever {
 				p.figures("%.1f", averages(m.samples(row), mean), row.setup.String(), row.workload.String())
 			}
 		}
