@@ -64,13 +64,24 @@ type loopClock interface {
 // left as they are for that.
 func (f *Feed) effort() compression.Effort {
 	n := f.node
-	// Of so much only the beginning would be compressed, which saves little and keeps its writer waiting.
-	bulk := f.cursor != nil && f.cursor.Pending() > compressAtOnce
+	bulk := f.inBulk()
 	return f.congestion.Effort(n.Clock.Now(), compression.Demands{
 		Always:    f.offer.Setting == compression.Yes || n.Host.Config().ReplCompression == compression.Yes,
 		NearLimit: f.cursor != nil && n.nearLimit(f.cursor.Pending()),
 		Busy:      f.Online() && (n.compressing.Budget.Spent() || bulk),
 	})
+}
+
+// inBulk reports whether the link is sending more than compressAtOnce bytes that have waited together. Only a part of
+// them would be compressed, which saves little and keeps their writer waiting.
+func (f *Feed) inBulk() bool {
+	if f.cursor == nil {
+		return false
+	}
+	if waiting := f.cursor.Pending(); waiting > compressAtOnce {
+		f.bulkEnd = f.cursor.Next() + waiting
+	}
+	return f.cursor.Next() < f.bulkEnd
 }
 
 // writeStream sends the beginning of parts, which are at the cursor.

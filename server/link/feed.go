@@ -89,6 +89,7 @@ type Feed struct {
 	pace    pace
 
 	congestion compression.Congestion
+	bulkEnd    int64 // an offset: see inBulk
 	// attachedAt is when the connection became a replica's.
 	attachedAt time.Duration
 	softSince  time.Duration // since when more bytes wait than the soft limit allows; 0: fewer do

@@ -2,15 +2,14 @@ package compression
 
 import (
 	"encoding/binary"
-	"hash/crc32"
 	"syscall"
 )
 
 const (
 	// leastBulk is the content from which a copy costs more than a restart of the codecs.
 	leastBulk = 32 << 10
-	// bulkFrames go into one system call. The checksums of those that the socket refuses are computed again.
-	bulkFrames = 4
+	// bulkFrames go into one system call.
+	bulkFrames = 8
 	headerSize = 4 // of a stored frame, at most
 )
 
@@ -33,10 +32,13 @@ type bulkFrame struct {
 	pieces        [][]byte
 }
 
-// suitsBulk returns the socket if content is to be sent as bulk.
-func (w *Writer) suitsBulk(content [][]byte) (_ gatherer, suits bool) {
+// suitsBulk returns the socket if the content at an offset is to be sent as bulk.
+func (w *Writer) suitsBulk(at int64, content [][]byte) (_ gatherer, suits bool) {
 	socket, ok := w.to.(gatherer)
-	if !ok || !socket.Gathers() || (w.Effort != Off && w.Allowance > 0) {
+	if !ok || !socket.Gathers() || w.allowedEffort() != Off {
+		return nil, false
+	}
+	if shared := w.stream.decodable(w, at); shared != nil && shared.compressed { // another link has paid for it
 		return nil, false
 	}
 	n := 0
@@ -47,11 +49,11 @@ func (w *Writer) suitsBulk(content [][]byte) (_ gatherer, suits bool) {
 }
 
 // writeBulk takes the content of each frame that the socket has begun to take. The rest of such a frame waits in w.out.
-func (w *Writer) writeBulk(socket gatherer, content [][]byte) (taken int, errno syscall.Errno) {
+func (w *Writer) writeBulk(socket gatherer, at int64, content [][]byte) (taken int, errno syscall.Errno) {
 	if errno := w.flush(); errno != 0 {
 		return 0, errno
 	}
-	w.bulk.frame(content)
+	w.bulk.frame(at, content, w.stream.sums)
 	defer clear(w.bulk.pieces)
 	sent, errno := socket.WriteParts(w.bulk.pieces)
 	if errno != 0 {
@@ -73,23 +75,26 @@ func (w *Writer) writeBulk(socket gatherer, content [][]byte) (taken int, errno 
 	return taken, 0
 }
 
-// frame divides the beginning of content.
-func (b *bulk) frame(content [][]byte) {
+// frame divides the beginning of content, which is at an offset. Frames end at the multiples of MaxContent, so that all
+// links have the same ones, wherever each has begun.
+func (b *bulk) frame(at int64, content [][]byte, sums *checksums) {
 	b.pieces, b.frames = b.pieces[:0], b.frames[:0]
 	var rest []byte // of the present part
 	for len(b.frames) < bulkFrames && len(rest)+len(content) > 0 {
-		first, n, sum := len(b.pieces), 0, uint32(0)
+		first, n, most := len(b.pieces), 0, MaxContent-int(at%MaxContent)
 		b.pieces = append(b.pieces, nil) // the header, once the length is known
-		for n < MaxContent && len(rest)+len(content) > 0 {
+		for n < most && len(rest)+len(content) > 0 {
 			if len(rest) == 0 {
 				rest, content = content[0], content[1:]
 			}
-			piece := rest[:min(len(rest), MaxContent-n)]
+			piece := rest[:min(len(rest), most-n)]
 			b.pieces, rest = append(b.pieces, piece), rest[len(piece):]
-			n, sum = n+len(piece), crc32.Update(sum, castagnoli, piece)
+			n += len(piece)
 		}
+		sum := sums.of(at, at+int64(n), b.pieces[first:])
+		at += int64(n)
 		envelope := b.envelope[len(b.frames)][:]
-		header := append(binary.AppendUvarint(envelope[:0], uint64(n)), 0)
+		header := appendHeader(envelope[:0], n, 0)
 		b.pieces[first] = header
 		b.pieces = append(b.pieces, binary.LittleEndian.AppendUint32(envelope[headerSize:headerSize], sum))
 		b.frames = append(b.frames, bulkFrame{content: n, size: len(header) + n + sumSize, pieces: b.pieces[first:]})

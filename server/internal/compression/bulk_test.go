@@ -65,3 +65,48 @@ func TestBulkBetweenOtherFramesArrivesWhole(t *testing.T) {
 		}
 	}
 }
+
+// gatheringPipe takes all of each write.
+type gatheringPipe struct{ pipe }
+
+func (*gatheringPipe) Gathers() bool { return true }
+
+func (p *gatheringPipe) WriteParts(parts [][]byte) (int, syscall.Errno) {
+	return p.Write(slices.Concat(parts...))
+}
+
+// sendOverNewLink sends content from offset 1, and checks that it arrives.
+func sendOverNewLink(t *testing.T, stream *Stream, effort Effort, content []byte) *Writer {
+	t.Helper()
+	link := &gatheringPipe{}
+	w := NewWriter(link, Format2, stream)
+	w.Effort, w.Allowance = effort, len(content)
+	for sent := 0; sent < len(content); {
+		n, _ := w.WriteStream(int64(1+sent), [][]byte{content[sent:]})
+		sent += n
+	}
+	r := NewReader(Format(link.Next(1)[0]), nil, link.Read)
+	if got := receive(r, &link.pipe); !bytes.Equal(got, content) {
+		t.Fatalf("%d of %d bytes have arrived: %v", len(got), len(content), r.Err())
+	}
+	return w
+}
+
+func TestAnotherHistoryGetsNoChecksumsOfTheLast(t *testing.T) {
+	random, stream := rand.New(rand.NewPCG(1, 0)), newStream()
+	for range 2 {
+		sendOverNewLink(t, stream, Off, noise(random, 3*MaxContent)).Close()
+	}
+}
+
+func TestBulkThatOutgrowsTheRememberedChecksumsArrivesWhole(t *testing.T) {
+	sendOverNewLink(t, newStream(), Off, noise(rand.New(rand.NewPCG(1, 0)), (len(checksums{})+3)*MaxContent))
+}
+
+func TestALinkWithoutTimeTakesTheFrameThatAnotherHasCompressed(t *testing.T) {
+	content, stream := text(rand.New(rand.NewPCG(1, 0)), MaxContent), newStream()
+	first := sendOverNewLink(t, stream, Fast, content)
+	if second := sendOverNewLink(t, stream, Off, content); second.Written != first.Written {
+		t.Errorf("the second link has sent %d bytes, and the first %d", second.Written, first.Written)
+	}
+}

@@ -137,6 +137,22 @@ func TestCompressionGetsOnlyTheTimeThatTheThreadCanSpare(t *testing.T) {
 	}
 }
 
+func TestABurstAfterARestWaitsForLessThanAMillisecondOfCompression(t *testing.T) {
+	const look, compression = 3 * time.Microsecond, 30 * time.Microsecond // of one iteration
+	now, idle := time.Hour, time.Hour
+	b := Budget{Elapsed: func() time.Duration { return now }, Idle: func() time.Duration { return idle }}
+	for range 10_000 {
+		idle += look
+		if !b.Spent() {
+			now += compression
+			b.charge(now - compression)
+		}
+	}
+	if took := now - time.Hour; took == 0 || took >= time.Millisecond {
+		t.Errorf("compression has taken %v", took)
+	}
+}
+
 func TestHowHardALinkIsCompressed(t *testing.T) {
 	const now = time.Minute
 	takes := func(bytesPerSecond int64) (c Congestion) {

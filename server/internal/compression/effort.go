@@ -11,8 +11,14 @@ const (
 	worthwhile  = 85
 	firstSkip   = 128 << 10
 	longestSkip = 16 << 20
-	// mostCredit is for how long a thread that has just become busy goes on compressing, so that a short peak still shrinks.
-	mostCredit = 20 * time.Millisecond
+	// mostCredit is for how long a thread that has just become busy goes on compressing. The client of a burst waits
+	// that much longer, so it only covers the writes that arrive together by chance: about 300 kB.
+	mostCredit = 500 * time.Microsecond
+	// leastWait is more than a look for events takes, which also counts as idle time. A thread that finds one each time
+	// would otherwise earn a few percent of its time.
+	leastWait = 10 * time.Microsecond
+	// mostDebt is a bound, or a long resync would be paid for long after.
+	mostDebt = 20 * time.Millisecond
 	// congestedFor is how long after its socket was full a link counts as the limit, rather than the CPU.
 	congestedFor = 250 * time.Millisecond
 	// A link is narrow for narrowFor if bytes have waited for it for narrowAfter, and it took less than narrowRate bytes a
@@ -127,11 +133,14 @@ type Budget struct {
 // Spent reports whether compression has had its share.
 func (b *Budget) Spent() bool {
 	idle := b.Idle()
-	b.credit, b.idleThen = min(b.credit+idle-b.idleThen, mostCredit), idle
+	if waited := idle - b.idleThen; waited >= leastWait {
+		b.credit = min(b.credit+waited, mostCredit)
+	}
+	b.idleThen = idle
 	return b.credit < 0
 }
 
-// charge counts the time since began. The debt is bounded, or a long resync would be paid for long after.
+// charge counts the time since began.
 func (b *Budget) charge(began time.Duration) {
-	b.credit = max(b.credit-(b.Elapsed()-began), -mostCredit)
+	b.credit = max(b.credit-(b.Elapsed()-began), -mostDebt)
 }

@@ -3,7 +3,6 @@ package compression
 import (
 	"bytes"
 	"encoding/binary"
-	"hash/crc32"
 
 	"github.com/klauspost/compress/s2"
 	"github.com/klauspost/compress/zstd"
@@ -56,15 +55,11 @@ func (e *encoder) appendFrame(dst []byte, content [][]byte, n int, effort Effort
 		}
 	}
 	e.restarts = false
-	dst = append(binary.AppendUvarint(binary.AppendUvarint(dst, uint64(n)), second), packed...)
-	var sum uint32
-	for _, p := range content {
-		sum = crc32.Update(sum, castagnoli, p)
-		if used == stored {
-			dst = append(dst, p...)
-		}
+	dst = append(appendHeader(dst, n, second), packed...)
+	if used == stored {
+		dst = appendFrom(dst, content, 0)
 	}
-	return binary.LittleEndian.AppendUint32(dst, sum), used != stored, nil
+	return binary.LittleEndian.AppendUint32(dst, checksum(content)), used != stored, nil
 }
 
 func (e *encoder) choose(n int, effort Effort) codec {

@@ -15,10 +15,10 @@
 //	offer.go    which links are compressed
 //	effort.go   how hard
 //	encoder.go  makes frames; writer.go sends them; bulk.go: without a copy; reader.go reads them
-//	stream.go   makes the frames of the replication stream once for all links
+//	stream.go   makes the frames of the replication stream once for all links; checksums.go: and their checksums
 package compression
 
-import "hash/crc32"
+import "encoding/binary"
 
 // Format is the first byte of a compressed link. It begins no line of RESP.
 type Format byte
@@ -53,4 +53,7 @@ const (
 	sumSize = 4
 )
 
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+// appendHeader adds the two numbers that begin a frame. In every format, a second one of 0 says that it is stored.
+func appendHeader(dst []byte, content int, second uint64) []byte {
+	return binary.AppendUvarint(binary.AppendUvarint(dst, uint64(content)), second)
+}

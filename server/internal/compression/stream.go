@@ -16,6 +16,7 @@ const mostBehind = 2 << 20
 type Stream struct {
 	Budget *Budget
 
+	sums    *checksums    // of bulk, whose links are no members
 	encoder *encoder      // nil while there are no members
 	members []*Writer     // that take, or wait for, the frame at their next offset
 	frames  []sharedFrame // that a member has yet to take, by their offsets
@@ -39,18 +40,22 @@ func (s *Stream) frameFor(w *Writer, at int64, n int, effort Effort) (*sharedFra
 			return nil, err
 		}
 	}
-	i, found := slices.BinarySearchFunc(s.frames, at, func(f sharedFrame, at int64) int { return cmp.Compare(f.at, at) })
-	if !found {
-		return nil, nil
-	}
-	f := &s.frames[i]
-	decodable := f.restarts || (w.inStep && w.next == at)
-	if !decodable || f.content > n || f.effort < effort {
+	f := s.decodable(w, at)
+	if f == nil || f.content > n || f.effort < effort {
 		return nil, nil
 	}
 	s.join(w, at+int64(f.content))
 	w.inStep = true
 	return f, nil
+}
+
+// decodable returns the frame at an offset, if it has been made and the link's replica can decode it; otherwise nil.
+func (s *Stream) decodable(w *Writer, at int64) *sharedFrame {
+	i, found := slices.BinarySearchFunc(s.frames, at, func(f sharedFrame, at int64) int { return cmp.Compare(f.at, at) })
+	if found && (s.frames[i].restarts || (w.inStep && w.next == at)) {
+		return &s.frames[i]
+	}
+	return nil
 }
 
 // wentAlone is called when a link has sent a frame of its own, which ends at an offset.
@@ -76,7 +81,7 @@ func (s *Stream) leave(w *Writer) {
 	w.inStep = false
 	s.members = slices.DeleteFunc(s.members, func(member *Writer) bool { return member == w })
 	if len(s.members) == 0 {
-		*s = Stream{Budget: s.Budget}
+		*s = Stream{Budget: s.Budget, sums: s.sums}
 	}
 }
 

@@ -31,6 +31,7 @@ type Writer struct {
 
 // NewWriter returns a writer whose output begins with the format. Close it when the link has ended.
 func NewWriter(to Socket, format Format, stream *Stream) *Writer {
+	stream.sums = &checksums{} // the same offsets may come again in another history, but only on a new link
 	return &Writer{to: to, own: encoder{format: format, budget: stream.Budget}, stream: stream, out: []byte{byte(format)}}
 }
 
@@ -50,9 +51,9 @@ func (w *Writer) Write(p []byte) (int, syscall.Errno) {
 
 // WriteStream is Write for the pieces of the replication stream from an offset on.
 func (w *Writer) WriteStream(at int64, parts [][]byte) (int, syscall.Errno) {
-	if socket, suits := w.suitsBulk(parts); suits {
+	if socket, suits := w.suitsBulk(at, parts); suits {
 		w.stream.leave(w)
-		return w.writeBulk(socket, parts)
+		return w.writeBulk(socket, at, parts)
 	}
 	return w.write(parts, func(n int, effort Effort) (int, error) {
 		if w.own.format == Format1 {
@@ -86,11 +87,7 @@ func (w *Writer) write(parts [][]byte, frame func(n int, effort Effort) (taken i
 	if n == 0 {
 		return 0, 0
 	}
-	effort := w.Effort
-	if w.Allowance <= 0 {
-		effort = Off
-	}
-	n, err := frame(n, effort)
+	n, err := frame(n, w.allowedEffort())
 	if err != nil {
 		return 0, syscall.EPROTO
 	}
@@ -98,6 +95,13 @@ func (w *Writer) write(parts [][]byte, frame func(n int, effort Effort) (taken i
 		return n, errno
 	}
 	return n, 0
+}
+
+func (w *Writer) allowedEffort() Effort {
+	if w.Allowance <= 0 {
+		return Off
+	}
+	return w.Effort
 }
 
 func (w *Writer) ownFrame(n int, effort Effort) error {
