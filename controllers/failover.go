@@ -12,7 +12,6 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/internal/failover"
 )
 
@@ -134,7 +133,7 @@ func (h host) MayReplace(d decide.PodDeletion) (bool, error) {
 	if d.Reason == decide.DeleteRebuilt && !h.volumes().DryRun(h.ctx, d.Name) {
 		return false, nil
 	}
-	mountable := h.Applied.Has("ConfigMap", desired.ConfigMap(h.Accepted()).Name) && h.memory.certificates.Serves(h.Cluster.Spec.TLS)
+	mountable := h.Applied.Has("ConfigMap", h.wantedObjects().ConfigMap) && h.memory.certificates.Serves(h.Cluster.Spec.TLS)
 	if !mountable || (d.Reason == decide.DeleteOutdated && !h.users().DecidedOnPresent()) {
 		return false, nil
 	}

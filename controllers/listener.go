@@ -135,7 +135,7 @@ func (f *Fleet) listenOnce(ctx context.Context, l *listener, heard *bool) error 
 			f.wg.Go(func() { f.keepConnected(watching, l.cluster, client, dialed) })
 		}
 		*heard = true
-		f.hear(l, func(now time.Time) bool { return l.Stream(l.statuses.keep(st, l.View.Status, l.View.LastBoot), now) })
+		f.hearOnStream(l, st)
 		return nil
 	})
 }
@@ -249,6 +249,11 @@ func (f *Fleet) awaitClosedPorts(ctx context.Context, l *listener) {
 		case <-again.C:
 		}
 	}
+}
+
+// hearOnStream is hear for a status whose memory the stream uses again.
+func (f *Fleet) hearOnStream(l *listener, st *instance.Status) {
+	f.hear(l, func(now time.Time) bool { return l.Stream(l.statuses.keep(st, l.View.Status, l.View.LastBoot), now) })
 }
 
 // hear has the contact take in a status, and wakes whoever has to know. take reports whether the status was the newest.

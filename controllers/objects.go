@@ -13,6 +13,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
+	"github.com/lockstep-db/lockstep/controllers/internal/pods"
 	"github.com/lockstep-db/lockstep/controllers/internal/scope"
 )
 
@@ -29,11 +30,19 @@ func (p *pass) ensureObjects(ctx context.Context) error {
 	if c.Spec.Services.Sentinel == nil {
 		failures = append(failures, p.dropUnwanted(ctx, &corev1.Service{}, desired.SentinelName(c.Name)))
 	}
-	objects := p.observer.wanted.Objects(c, p.Obs.SpecError != "")
-	for _, object := range objects {
+	objects := p.wantedObjects()
+	for _, object := range objects.All {
 		failures = append(failures, p.Apply(ctx, object))
 	}
-	return errors.Join(append(failures, p.routes().DropSelectors(ctx), p.volumes().Ensure(ctx), p.dropOldConfigs(ctx, objects))...)
+	return errors.Join(append(failures, p.routes().DropSelectors(ctx), p.volumes().Ensure(ctx), p.dropOldConfigs(ctx, objects.ConfigMap))...)
+}
+
+// wantedObjects are those of the spec that was last accepted.
+func (p *pass) wantedObjects() *pods.Objects {
+	if p.Obs.SpecError != "" {
+		return pods.BuildObjects(p.Accepted())
+	}
+	return p.observer.wanted.Objects(p.Cluster)
 }
 
 // ensureNetworkPolicy creates the policy that the spec asks for, and deletes one that it no longer does.
@@ -59,13 +68,8 @@ func (p *pass) dropUnwanted(ctx context.Context, old client.Object, name string)
 
 // dropOldConfigs deletes configurations that no pod uses any more. New pods always
 // get the present one.
-func (p *pass) dropOldConfigs(ctx context.Context, needed []client.Object) error {
-	used := map[string]bool{}
-	for _, object := range needed {
-		if present, ok := object.(*corev1.ConfigMap); ok {
-			used[present.Name] = true
-		}
-	}
+func (p *pass) dropOldConfigs(ctx context.Context, present string) error {
+	used := map[string]bool{present: true}
 	for _, pod := range p.Pods {
 		for _, v := range pod.Spec.Volumes {
 			if v.ConfigMap != nil {

@@ -3,6 +3,7 @@ package controllers
 import (
 	"math/rand/v2"
 	"testing"
+	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 )
@@ -39,10 +40,17 @@ func TestAStatusInUseIsNeverOverwritten(t *testing.T) {
 }
 
 func TestAHeartbeatAllocatesNothing(t *testing.T) {
-	var s statuses
+	now := time.Now()
+	f := NewFleet(nil, func() time.Time { return now })
+	l := &listener{shard: &f.shards[0], silence: time.Second}
 	st := &instance.Status{Offset: new(int64), Lease: &instance.Lease{}, Replicas: []instance.Replica{{AckedOffset: new(int64)}}}
-	present := s.keep(st, nil, nil)
-	if n := testing.AllocsPerRun(10, func() { present = s.keep(st, present, nil) }); n > 0 {
-		t.Errorf("%v allocations", n)
+	heartbeat := func() {
+		now = now.Add(400 * time.Millisecond)
+		*st.Offset += 34
+		f.hearOnStream(l, st)
+	}
+	// The average is rounded down, which leaves out the buffers, and a new peak rate every five seconds.
+	if n := testing.AllocsPerRun(100, heartbeat); n > 0 || *l.View.Status.Offset != *st.Offset {
+		t.Errorf("%v allocations, and the view is at offset %d of %d", n, *l.View.Status.Offset, *st.Offset)
 	}
 }

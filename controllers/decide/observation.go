@@ -304,7 +304,7 @@ func (p *PeakRate) Note(rate float64, at time.Time) {
 		p.Before, p.Present, p.Since = p.Present, nil, at
 	}
 	if p.Present == nil || rate > *p.Present {
-		p.Present = &rate
+		p.Present = new(rate) // the address of the argument would cost an allocation in every call
 	}
 }
 

@@ -25,7 +25,7 @@ type ofVersion struct {
 	version string
 	size    v1alpha1.SizeStatus // which may not be stored yet
 	pods    map[string]*corev1.Pod
-	objects []client.Object
+	objects *Objects
 }
 
 // lock returns what is kept for a cluster, with its mutex held.
@@ -52,26 +52,30 @@ func (w *Wanted) Get(c *v1alpha1.LockstepCluster, name string, in desired.PodInp
 	return known.pods[name]
 }
 
-// Objects are those that every cluster has beside its pods, claims and Secrets. The caller must not change them.
-// amended says that the cluster is not as the API server has returned it.
-func (w *Wanted) Objects(c *v1alpha1.LockstepCluster, amended bool) []client.Object {
-	if amended {
-		return objectsOf(c)
+// Objects are those that every cluster has beside its pods, claims and Secrets.
+type Objects struct {
+	All       []client.Object
+	ConfigMap string // the name of the one among them
+}
+
+// BuildObjects builds them anew.
+func BuildObjects(c *v1alpha1.LockstepCluster) *Objects {
+	config := desired.ConfigMap(c)
+	all := []client.Object{desired.ServiceAccount(c), config, desired.DisruptionBudget(c)}
+	for _, service := range desired.Services(c) {
+		all = append(all, service)
 	}
+	return &Objects{All: all, ConfigMap: config.Name}
+}
+
+// Objects is BuildObjects for a cluster as the API server has returned it. The caller must not change them.
+func (w *Wanted) Objects(c *v1alpha1.LockstepCluster) *Objects {
 	known := w.lock(c)
 	defer known.mu.Unlock()
 	if known.objects == nil {
-		known.objects = objectsOf(c)
+		known.objects = BuildObjects(c)
 	}
 	return known.objects
-}
-
-func objectsOf(c *v1alpha1.LockstepCluster) []client.Object {
-	objects := []client.Object{desired.ServiceAccount(c), desired.ConfigMap(c), desired.DisruptionBudget(c)}
-	for _, service := range desired.Services(c) {
-		objects = append(objects, service)
-	}
-	return objects
 }
 
 // Carry keeps what was built for one version of a cluster for the next, which differs in nothing that these depend on.
