@@ -207,8 +207,13 @@ func TestARefusedCutoverLeavesEverythingAsItWas(t *testing.T) {
 			s := newScene(t)
 			old := s.newOrigin()
 			s.create("demo", movingIn())
-			s.inStep()
+			following := s.inStep()
 			s.world.change(func() { old.obstacle, old.refuses = tt.obstacle, tt.refuses })
+			s.eventually("the operator has heard of the obstacle", func() (bool, string) {
+				views := s.operator.reconciler.Fleet.Views(client.ObjectKeyFromObject(following), 0)
+				heard := views[following.Status.Primary].Status.Origin.Obstacle
+				return heard == tt.obstacle, heard
+			})
 			s.annotate(v1alpha1.AnnotationCutover, v1alpha1.CutoverStopWriters)
 			s.eventuallyEvent("CutoverRefused", tt.obstacle+tt.refuses)
 			c := s.get("demo")
