@@ -133,7 +133,8 @@ func (h host) MayReplace(d decide.PodDeletion) (bool, error) {
 	if d.Reason == decide.DeleteRebuilt && !h.volumes().DryRun(h.ctx, d.Name) {
 		return false, nil
 	}
-	mountable := h.Applied.Has("ConfigMap", h.wantedObjects().ConfigMap) && h.memory.certificates.Serves(h.Cluster.Spec.TLS)
+	config := h.observer.wanted.Objects(h.Scope).ConfigMap
+	mountable := h.Applied.Has("ConfigMap", config) && h.memory.certificates.Serves(h.Cluster.Spec.TLS)
 	if !mountable || (d.Reason == decide.DeleteOutdated && !h.users().DecidedOnPresent()) {
 		return false, nil
 	}

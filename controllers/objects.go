@@ -13,7 +13,6 @@ import (
 
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
-	"github.com/lockstep-db/lockstep/controllers/internal/pods"
 	"github.com/lockstep-db/lockstep/controllers/internal/scope"
 )
 
@@ -30,19 +29,11 @@ func (p *pass) ensureObjects(ctx context.Context) error {
 	if c.Spec.Services.Sentinel == nil {
 		failures = append(failures, p.dropUnwanted(ctx, &corev1.Service{}, desired.SentinelName(c.Name)))
 	}
-	objects := p.wantedObjects()
+	objects := p.observer.wanted.Objects(p.Scope)
 	for _, object := range objects.All {
 		failures = append(failures, p.Apply(ctx, object))
 	}
 	return errors.Join(append(failures, p.routes().DropSelectors(ctx), p.volumes().Ensure(ctx), p.dropOldConfigs(ctx, objects.ConfigMap))...)
-}
-
-// wantedObjects are those of the spec that was last accepted.
-func (p *pass) wantedObjects() *pods.Objects {
-	if p.Obs.SpecError != "" {
-		return pods.BuildObjects(p.Accepted())
-	}
-	return p.observer.wanted.Objects(p.Cluster)
 }
 
 // ensureNetworkPolicy creates the policy that the spec asks for, and deletes one that it no longer does.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/scope"
 )
 
 // Wanted keeps the pods that the last observed version of each cluster asks for, and the objects that they need. To build and
@@ -58,8 +59,7 @@ type Objects struct {
 	ConfigMap string // the name of the one among them
 }
 
-// BuildObjects builds them anew.
-func BuildObjects(c *v1alpha1.LockstepCluster) *Objects {
+func objectsOf(c *v1alpha1.LockstepCluster) *Objects {
 	config := desired.ConfigMap(c)
 	all := []client.Object{desired.ServiceAccount(c), config, desired.DisruptionBudget(c)}
 	for _, service := range desired.Services(c) {
@@ -68,12 +68,16 @@ func BuildObjects(c *v1alpha1.LockstepCluster) *Objects {
 	return &Objects{All: all, ConfigMap: config.Name}
 }
 
-// Objects is BuildObjects for a cluster as the API server has returned it. The caller must not change them.
-func (w *Wanted) Objects(c *v1alpha1.LockstepCluster) *Objects {
+// Objects returns those of the spec that was last accepted. The caller must not change them.
+func (w *Wanted) Objects(s *scope.Scope) *Objects {
+	c := s.Accepted()
+	if c != s.Cluster { // no stored version has this spec
+		return objectsOf(c)
+	}
 	known := w.lock(c)
 	defer known.mu.Unlock()
 	if known.objects == nil {
-		known.objects = BuildObjects(c)
+		known.objects = objectsOf(c)
 	}
 	return known.objects
 }
