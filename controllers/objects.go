@@ -33,7 +33,8 @@ func (p *pass) ensureObjects(ctx context.Context) error {
 	for _, object := range objects.All {
 		failures = append(failures, p.Apply(ctx, object))
 	}
-	return errors.Join(append(failures, p.routes().DropSelectors(ctx), p.volumes().Ensure(ctx), p.dropOldConfigs(ctx, objects.ConfigMap))...)
+	failures = append(failures, p.routes().DropSelectors(ctx), p.volumes().Ensure(ctx), p.dropOldConfigs(ctx, objects.ConfigMap))
+	return errors.Join(failures...)
 }
 
 // ensureNetworkPolicy creates the policy that the spec asks for, and deletes one that it no longer does.
