@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
+	"fmt"
 )
 
 // PathConfig takes a ConfigRequest by POST and returns a Status. Servers whose status has no Config do not serve it.
@@ -18,12 +19,19 @@ type ConfigRequest struct {
 	BootID    string `json:"bootID"`    // of the process that is meant
 	StatusSeq uint64 `json:"statusSeq"` // the status of it on which this was decided
 	File      string `json:"file"`      // in the syntax of redis.conf
+	// ReachableMaxBytes is the maxmemory that autoscaling can still bring the instance to; 0 if its memory cannot grow
+	// now. A primary that is full below it delays writes for a bounded time, instead of refusing them or evicting keys.
+	// Servers before 0.6.0 ignore the field.
+	ReachableMaxBytes int64 `json:"reachableMaxBytes,omitempty"`
 }
 
 // Validate says which field is out of range; nil when none is.
 func (r ConfigRequest) Validate() error {
 	if r.File == "" {
 		return errors.New("file is empty: want the text of a configuration file")
+	}
+	if r.ReachableMaxBytes < 0 {
+		return fmt.Errorf("reachableMaxBytes is %d: want a number of bytes, or 0 if memory cannot grow", r.ReachableMaxBytes)
 	}
 	return validBasis(r.BootID, r.StatusSeq)
 }
@@ -45,6 +53,13 @@ type ConfigState struct {
 	PendingRestart []string `json:"pendingRestart,omitempty"`
 	// Drift are the directives that clients have changed with CONFIG SET, sorted by name.
 	Drift []Drift `json:"drift,omitempty"`
+	// ReachableMaxBytes is that of the last ConfigRequest, and 0 before the first. It is nil before 0.6.0.
+	ReachableMaxBytes *int64 `json:"reachableMaxBytes,omitempty"`
+}
+
+// Reflects reports whether the server has all of a request that it understands, so that the request need not be sent.
+func (s *ConfigState) Reflects(r ConfigRequest) bool {
+	return s.Version == ConfigVersion(r.File) && (s.ReachableMaxBytes == nil || *s.ReachableMaxBytes == r.ReachableMaxBytes)
 }
 
 // Drift is a directive whose running value is not the declared one. Secret values are hidden, and long ones cut.
@@ -62,6 +77,9 @@ type Memory struct {
 	// ReplayBytes is about the most that the data takes while the AOF is loaded, which may still hold deleted keys.
 	// It is 0 without an AOF, and before 0.5.0.
 	ReplayBytes int64 `json:"replayBytes,omitempty"`
+	// WritesDelayed says that the primary is full, and that writes wait for a higher maxmemory.
+	// See ConfigRequest.ReachableMaxBytes.
+	WritesDelayed bool `json:"writesDelayed,omitempty"`
 }
 
 // Configure sends a ConfigRequest.
