@@ -44,7 +44,7 @@ func (s *Server) verdict(inv *invocation, entry admit.Entry, c *conn, spec *comm
 		cmd.Session |= admit.MayDebug
 	}
 	if state.Any(unsettled) && !entry.Nested() {
-		cmd, state = s.closerLook(cmd, state, c, spec)
+		cmd, state = s.closerLook(cmd, state, c, spec, args)
 	}
 	return admit.Decide(cmd, state)
 }
@@ -62,10 +62,11 @@ func (s *Server) place(inv *invocation, entry admit.Entry, c *conn, spec *comman
 }
 
 // unsettled are the states in which closerLook has something to add.
-const unsettled = admit.DiskFailing | admit.HandedOver | admit.Proxying | admit.LeaseExpired | admit.Unconfirmed
+const unsettled = admit.DiskFailing | admit.HandedOver | admit.Proxying | admit.LeaseExpired | admit.Unconfirmed | admit.AwaitsGrowth
 
 // closerLook adds what matters only in rare states, and is too costly to find out for every command.
-func (s *Server) closerLook(cmd admit.Command, state admit.State, c *conn, spec *command.Spec) (admit.Command, admit.State) {
+func (s *Server) closerLook(cmd admit.Command, state admit.State, c *conn, spec *command.Spec, args [][]byte) (admit.Command, admit.State) {
+	cmd.Class |= flagIf(state.Any(admit.AwaitsGrowth) && c.runsPlainScript(spec, args), admit.PlainScript)
 	cmd.Class |= flagIf(state.Any(admit.DiskFailing) && s.makesRoom(c, spec, cmd.Flags), admit.FreesDisk)
 	cmd.Class |= flagIf(c.arriving.under(), admit.ForPrimary) // passClientsOn has left it until it is complete
 	cmd.Session |= flagIf(s.passable(c), admit.Portable)
@@ -111,6 +112,7 @@ func (s *Server) state() admit.State {
 		flagIf(s.loading, admit.Loading) |
 		flagIf(s.scripts.run != nil && s.scripts.run.slow, admit.Busy) |
 		flagIf(s.executing.outOfMemory, admit.OutOfMemory) |
+		flagIf(s.backpressure.Waiting(), admit.AwaitsGrowth) |
 		flagIf(s.aof.Full() != nil, admit.VolumeFull) |
 		flagIf(s.saving.failed && cfg.StopWritesOnBgsaveError && len(cfg.Save) > 0, admit.SaveFailed) |
 		flagIf(cfg.MinReplicasToWrite > 0 && cfg.MinReplicasMaxLag > 0 && s.repl.Good() < cfg.MinReplicasToWrite, admit.FewReplicas) |

@@ -69,6 +69,9 @@ func (s *Server) resumeWrites() {
 // throttled reports whether c waits although nobody has asked for that: for the work of its own command, or with a
 // write that the server holds back. To the client that must look like a slow server, and no different.
 func (s *Server) throttled(c *conn) bool {
-	return c.blocked.forWork() || c.files != nil && c.files.reading ||
-		c.has(flagPaused) && s.pause.State() == 0 && s.state().HoldsWrites()
+	if c.blocked.forWork() || (c.files != nil && c.files.reading) {
+		return true
+	}
+	heldWithoutPause := c.has(flagPaused) && s.pause.State() == 0
+	return heldWithoutPause && (s.state().HoldsWrites() || s.backpressure.Waiting())
 }

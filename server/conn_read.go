@@ -178,6 +178,10 @@ func (s *Server) boundInput(c *conn) {
 	}
 	if s.clientSizes.limit > 0 {
 		s.measure(c)
+		if c.postponesLargeArgument() {
+			s.holdBack(c)
+			s.readOff(c)
+		}
 	}
 	if c.received() > s.config.ClientQueryBuffer && !c.has(flagPrimary) {
 		s.stats.QueryLimitHits++

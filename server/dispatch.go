@@ -54,6 +54,9 @@ func (s *Server) divert(v admit.Verdict, c *conn, spec *command.Spec, args [][]b
 		s.passOn(c, args)
 	case admit.Wait:
 		s.holdBack(c)
+		if v.Reason == admit.Growth {
+			s.readOff(c) // the wait can be long, and all writers together must stay within maxmemory-clients
+		}
 		if v.Reason == admit.PrimaryUnknown && s.core.HasYielded() {
 			s.reactor.After(commit.HandoverPatience, s.releaseHeld)
 		}

@@ -41,7 +41,7 @@
 //	parts_set_aside.go   the server as package setaside sees it, and REPLCHECK SETASIDE
 //	parts_host.go, parts_client.go   the server and a connection as the packages see them that have
 //	             subscriptions, tracking, expiry, eviction, pauses and the proxy. parts_shard.go, parts_check.go:
-//	             the same for slots, and for consistency checks
+//	             the same for slots, and for consistency checks. parts_backpressure.go: for writes that wait for growth
 //
 //	cmd_*.go, args.go   the commands about the server, not about keys
 //	file_needs.go, file_work.go   what commands need from files, and do with them, outside the reactor

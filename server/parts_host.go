@@ -5,6 +5,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/admit"
+	"github.com/lockstep-db/lockstep/server/internal/backpressure"
 	"github.com/lockstep-db/lockstep/server/internal/blocked"
 	"github.com/lockstep-db/lockstep/server/internal/eviction"
 	"github.com/lockstep-db/lockstep/server/internal/expiry"
@@ -24,6 +25,7 @@ type partsHost struct{ linkHost }
 // initParts makes them.
 func (s *Server) initParts() {
 	h := partsHost{linkHost{s}}
+	s.backpressure = backpressure.New(h)
 	s.pubsub = pubsub.New(h, s.keyspace)
 	s.expiring = expiry.New(h, &s.env, &s.clock)
 	s.eviction = eviction.New(h, &s.env, &s.clock)
@@ -120,6 +122,8 @@ func (h partsHost) DialSuccessor(to link.Target, then func(proxy.Socket, error))
 }
 
 func (h partsHost) Offset() int64 { return h.s.repl.Offset() }
+
+func (h partsHost) Noticef(format string, args ...any) { h.s.log.Noticef(format, args...) }
 
 func (h partsHost) Warningf(format string, args ...any) { h.s.log.Warningf(format, args...) }
 

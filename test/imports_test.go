@@ -359,7 +359,9 @@ func TestImportRules(t *testing.T) {
 // The parts know a client through an interface, and changes of keys reach them through package observers alone.
 func TestTheServersPartsKnowNeitherSocketsNorEachOther(t *testing.T) {
 	const internal = module + "/server/internal/"
-	parts := []string{"blocked", "eviction", "expiry", "pause", "proxy", "pubsub", "revealed", "scripts", "tracking", "watch"}
+	parts := []string{
+		"backpressure", "blocked", "eviction", "expiry", "pause", "proxy", "pubsub", "revealed", "scripts", "tracking", "watch",
+	}
 	imports := importsBelow(t, "server/internal/...")
 	for _, part := range parts {
 		if imports[internal+part] == nil {

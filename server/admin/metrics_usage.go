@@ -18,6 +18,8 @@ type Usage struct {
 	EvictedKeys, EvictedClients     int64
 	BlockedClients, MaxClients      int64
 
+	GrowthWait time.Duration // how long writes have waited for a higher maxmemory
+
 	Links map[string]LinkUsage // by the address of the replica
 	Shard *ShardUsage          // nil: the server has all keys
 }
@@ -41,6 +43,7 @@ var (
 	descMaxMemory      = desc("memory_max_bytes", "maxmemory; 0 when there is no limit.")
 	descEvictedKeys    = desc("evicted_keys_total", "Keys that were evicted because of maxmemory.")
 	descEvictedClients = desc("evicted_clients_total", "Clients that were disconnected because of maxmemory-clients.")
+	descGrowthWait     = desc("growth_wait_seconds_total", "Time during which writes waited for autoscaling to raise maxmemory.")
 	descLinkBytes      = desc("replica_sent_bytes_total", "Bytes sent to a replica since it connected, by stage: plain before compression, or wire after it.", "replica", "stage")
 	descBlocked        = desc("blocked_clients", "Clients that wait in a blocking command.")
 	descMaxClients     = desc("connections_max", "maxclients.")
@@ -48,7 +51,7 @@ var (
 	descVolumeFree     = desc("volume_free_bytes", "Free space on it.")
 	usageDescriptors   = []*prometheus.Desc{
 		descDuration, descFailures, descErrors, descUsedMemory, descMaxMemory, descEvictedKeys, descEvictedClients,
-		descLinkBytes, descBlocked, descMaxClients, descVolumeSize, descVolumeFree,
+		descGrowthWait, descLinkBytes, descBlocked, descMaxClients, descVolumeSize, descVolumeFree,
 		descSlots, descHiddenKeys, descCrossSlot, descDropped,
 	}
 )
@@ -85,6 +88,7 @@ func collectUsage(out sink, u *Usage) {
 	out.gauge(descMaxMemory, float64(u.MaxMemoryBytes))
 	out.count(descEvictedKeys, u.EvictedKeys)
 	out.count(descEvictedClients, u.EvictedClients)
+	out <- prometheus.MustNewConstMetric(descGrowthWait, prometheus.CounterValue, u.GrowthWait.Seconds())
 	out.gauge(descBlocked, float64(u.BlockedClients))
 	out.gauge(descMaxClients, float64(u.MaxClients))
 }

@@ -54,7 +54,7 @@ const (
 
 	FreesDisk      // a deletion that a full volume still takes
 	ReadOnlyScript // the script is called by a *_RO command; for its calls, also if it declares no-writes
-	PlainScript    // the script declares no flags
+	PlainScript    // the script declares no flags; with AwaitsGrowth, also for its request and its EXEC
 
 	// In a shard, a command with keys has one of these.
 
@@ -98,6 +98,12 @@ func publishes(f command.Flags) bool {
 
 // mayWrite reports whether the command may add to the replication stream.
 func (c Command) mayWrite() bool { return c.Flags&(command.Write|command.MayReplicate) != 0 }
+
+// mayTakeMemory reports whether a full server would refuse the command, or perhaps one of its calls. A script cannot
+// wait once it runs, so a script without flags counts even if it turns out to only read or delete.
+func (c Command) mayTakeMemory() bool {
+	return c.Flags&command.DenyOOM != 0 || c.Class&PlainScript != 0
+}
 
 // Session is what sets a command's client apart. An ordinary one has none of it.
 type Session uint16

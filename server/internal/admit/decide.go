@@ -46,7 +46,7 @@ func Decide(c Command, s State) Verdict {
 			}
 			return v
 		}
-	case all != 0 || c.Session&^FromStream != 0 || s.Any(WritesPaused|Congested|Throttled|LeasePending):
+	case all != 0 || c.Session&^FromStream != 0 || s.Any(WritesPaused|Congested|Throttled|LeasePending|AwaitsGrowth):
 		if v, diverted := divert(c, s, all); diverted {
 			return v
 		}
@@ -65,6 +65,9 @@ func divert(c Command, s State, all Reason) (v Verdict, diverted bool) {
 		return objected(c, s, all), true
 	case paused(c, s):
 		return wait(Pause), true
+	case s.Any(AwaitsGrowth) && c.mayTakeMemory() && c.Session&(FromStream|FromReplica) == 0:
+		// This comes before Queue, so that a long transaction waits in its socket and not in memory.
+		return wait(Growth), true
 	case c.Session&InMulti != 0 && c.Class&Immediate == 0:
 		return Verdict{Action: Queue}, true
 	case s.Any(LeaseExpired) && s.Any(LeasePending) && c.mayWrite() && c.Session&FromStream == 0:

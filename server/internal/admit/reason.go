@@ -45,6 +45,7 @@ const (
 
 	Pause
 	PrimaryUnknown
+	Growth
 )
 
 const (

@@ -45,6 +45,7 @@ const (
 	Loading         // the data set is being loaded
 	Busy            // a script has run for longer than busy-reply-threshold
 	OutOfMemory     // above maxmemory, and eviction has failed
+	AwaitsGrowth    // above maxmemory, which the operator is about to raise
 	VolumeFull      // the AOF takes only deletions
 	SaveFailed      // with stop-writes-on-bgsave-error
 	FewReplicas     // below min-replicas-to-write

@@ -90,6 +90,16 @@ func (c *Config) State(running *config.Config) *instance.ConfigState {
 	return c.state
 }
 
+// ReachableMaxBytes is the maxmemory that the operator can still bring the server to. It is 0 while a client has set
+// maxmemory, because the operator takes its steps by the declared value.
+func (c *Config) ReachableMaxBytes(running *config.Config) int64 {
+	state := c.State(running)
+	if slices.ContainsFunc(state.Drift, func(d instance.Drift) bool { return d.Name == "maxmemory" }) {
+		return 0
+	}
+	return *state.ReachableMaxBytes
+}
+
 // differing returns the sorted names whose values differ.
 func differing(a, b map[string]string) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(a)), func(name string) bool { return a[name] == b[name] })

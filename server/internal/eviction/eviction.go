@@ -27,6 +27,8 @@ type Host interface {
 	Turn() int64
 	// Overhead is how many bytes outside the keyspace count towards maxmemory.
 	Overhead() int64
+	// AwaitGrowth reports whether writes wait for a higher maxmemory, so that no key has to go.
+	AwaitGrowth() bool
 	// Evicting is called for each key, before its effect.
 	Evicting()
 	// Later calls f after d.
@@ -171,7 +173,7 @@ func (v *Evictor) within() {
 }
 
 // evict removes keys until no more than maxmemory is in use, or until its time is over; then a
-// timer continues. It returns false when it can remove nothing.
+// timer continues. It returns false when it can remove nothing, and writes do not wait for growth either.
 func (v *Evictor) evict() bool {
 	state := v.host.State()
 	if state.Any(admit.Following) && v.host.Config().ReplicaIgnoreMaxmemory {
@@ -188,6 +190,8 @@ func (v *Evictor) evict() bool {
 		// Memory of deleted data comes first.
 		if v.env.Keyspace.Reclaim(evictionReclaim) < evictionReclaim {
 			v.turn = -1 // tables may have become smaller, too
+		} else if v.host.AwaitGrowth() {
+			break
 		} else if v.policy.none || state.Any(admit.Importing) || !v.evictOne() {
 			return false
 		}

@@ -17,6 +17,8 @@ func (host) Overhead() int64 { return 0 }
 func (host) Evicting()       {}
 func (host) ResumeWrites()   {}
 
+func (h host) AwaitGrowth() bool { return h.Is.Any(admit.AwaitsGrowth) }
+
 func TestWhoEvictsWhat(t *testing.T) {
 	for _, tt := range []struct {
 		policy string
@@ -32,6 +34,7 @@ func TestWhoEvictsWhat(t *testing.T) {
 		{"allkeys-lru", admit.Importing, "", true},
 		{"allkeys-lru", admit.WritesPaused, "", false},
 		{"allkeys-lru", admit.Managed | admit.LeaseExpired, "", false},
+		{"allkeys-lru", admit.AwaitsGrowth, "", false},
 		{"allkeys-lru", admit.Following, "", false},
 	} {
 		h := parttest.New(t, 1)
