@@ -5,6 +5,8 @@ import (
 	"math/bits"
 	"runtime/debug"
 	"slices"
+
+	"github.com/lockstep-db/lockstep/server/internal/wire"
 )
 
 // Client eviction (maxmemory-clients): while all clients together occupy more
@@ -14,8 +16,9 @@ import (
 // clientSizes holds the limit, and the total size of the clients that count towards
 // it, as last measured.
 type clientSizes struct {
-	limit int64 // bytes; 0: none, and clients are not measured
-	total int64
+	limit   int64      // bytes; 0: none, and clients are not measured
+	total   int64      // without the values that several clients may share: see used
+	buffers *wire.Pool // counts those values
 
 	// Of the present event-loop iteration: see delivered.
 	garbage   int64 // bytes of reply buffers that deliveries have outgrown
@@ -23,9 +26,19 @@ type clientSizes struct {
 	unevicted int64 // the total after the last eviction
 }
 
+// used is what counts against the limit. A message or value that many clients have yet to read is in it once.
+func (z *clientSizes) used() int64 { return z.total + int64(z.buffers.Retained()) }
+
+// outgrew notes that a buffer on the heap has grown from one capacity to another, in bytes. Such a buffer leaves four
+// times its growth as garbage, and that of an evicted client stays until the next collection too.
+func (z *clientSizes) outgrew(from, to int) {
+	const garbagePerGrowth = 4
+	z.garbage += garbagePerGrowth * int64(max(0, to-from))
+}
+
 // farAbove reports whether eviction cannot wait for the end of the batch, before which thousands of
 // clients may have their turn. Each eviction sorts all clients, so it must not follow every one of them.
-func (z *clientSizes) farAbove() bool { return z.total > z.limit+z.limit/8 }
+func (z *clientSizes) farAbove() bool { return z.used() > z.limit+z.limit/8 }
 
 // applyClientLimit makes maxmemory-clients effective, which may be a share of
 // maxmemory.
@@ -34,7 +47,7 @@ func (s *Server) applyClientLimit() {
 	if limit == s.clientSizes.limit {
 		return
 	}
-	s.clientSizes = clientSizes{limit: limit}
+	s.clientSizes = clientSizes{limit: limit, buffers: s.buffers}
 	s.tuneListeners() // see mostUnsent
 	for _, c := range s.conns {
 		c.measured = 0
@@ -47,7 +60,7 @@ func (s *Server) measure(c *conn) {
 	if s.clientSizes.limit == 0 || c.flags&(flagClosed|flagPrimary|flagReplica) != 0 {
 		return
 	}
-	now := int64(c.memory())
+	now := int64(c.memory() - c.out.Kept)
 	if c.has(flagCloseNow) {
 		now = 0 // no other client is evicted for memory that is about to be free
 	}
@@ -59,7 +72,7 @@ func (s *Server) measure(c *conn) {
 // occupy memory, and reports whether it is still connected.
 func (s *Server) affords(c *conn) bool {
 	s.measure(c)
-	if s.clientSizes.total > s.clientSizes.limit {
+	if s.clientSizes.used() > s.clientSizes.limit {
 		s.evictClients()
 	}
 	return !c.has(flagClosed)
@@ -81,7 +94,7 @@ func (s *Server) evictClients() {
 			s.measure(c)
 		}
 	}
-	if s.clientSizes.total <= s.clientSizes.limit {
+	if s.clientSizes.used() <= s.clientSizes.limit {
 		return
 	}
 	s.giveUpKeptPages()
@@ -98,24 +111,21 @@ func (s *Server) delivered(c *conn, hadRoom int) {
 	if z.limit == 0 {
 		return
 	}
-	// A buffer that grows on the heap leaves four times its growth as garbage, and that of an evicted client stays until
-	// the next collection too. A mapping does neither.
-	const garbagePerGrowth = 4
-	if !c.out.InMapping() {
+	if !c.out.InMapping() { // a mapping leaves no garbage
 		room := cap(c.out.Buf)
-		z.garbage += garbagePerGrowth * int64(max(0, room-hadRoom))
+		z.outgrew(hadRoom, room)
 		if z.tight && len(c.out.Buf) >= leastMapped && s.buffers.MapEarly(&c.out) {
 			z.garbage += int64(room)
 		}
 	}
-	if z.garbage > z.limit/8 && (z.tight || (z.garbage > z.limit/2 && z.total+z.garbage > z.limit)) {
+	if z.garbage > z.limit/8 && (z.tight || (z.garbage > z.limit/2 && z.used()+z.garbage > z.limit)) {
 		z.garbage, z.tight = 0, true
 		debug.FreeOSMemory()
 	}
 	s.measure(c)
-	if z.total > max(z.limit, z.unevicted)+z.limit/16 {
+	if z.used() > max(z.limit, z.unevicted)+z.limit/16 {
 		s.evictLargest(s.executing.client, s.closeSoon)
-		z.unevicted = z.total // clients that may not be evicted must not cause a sort for each message
+		z.unevicted = z.used() // clients that may not be evicted must not cause a sort for each message
 	}
 }
 
@@ -135,13 +145,13 @@ func (s *Server) closeSoon(c *conn) {
 func (s *Server) evictLargest(running *conn, disconnect func(*conn)) {
 	limit := s.clientSizes.limit
 	for _, c := range s.evictable() {
-		if s.clientSizes.total <= limit {
+		if s.clientSizes.used() <= limit {
 			return
 		}
 		if c == running || (s.scripts.run != nil && s.scripts.run.c == c) {
 			// The rest of its request needs what closing would free. Its turn comes after the request or the slow
 			// script, and no smaller client goes in its place.
-			limit += c.measured
+			limit += c.measured + int64(c.out.Kept)
 			continue
 		}
 		s.log.Noticef("Evicting client: %s", s.clientLine(c))
@@ -160,4 +170,5 @@ func (s *Server) evictable() []*conn {
 	return all
 }
 
-func memoryClass(c *conn) int { return bits.Len64(uint64(c.measured)) }
+// memoryClass counts shared values in full: those that have most left to read have to go before the values are freed.
+func memoryClass(c *conn) int { return bits.Len64(uint64(c.measured) + uint64(c.out.Kept)) }

@@ -115,7 +115,7 @@ func (c *conn) requestMemory() int {
 func (c *conn) memoryBesideReplies() int { return c.memory() - c.replyMemory() }
 
 // replyMemory is the part of memory that holds replies and messages.
-func (c *conn) replyMemory() int { return c.out.Size() + c.Pending() + c.out.Kept }
+func (c *conn) replyMemory() int { return c.out.Size() + c.out.LoanList() + c.Pending() + c.out.Kept }
 
 func lastCommand(c *conn) string {
 	if c.lastCmd == nil {

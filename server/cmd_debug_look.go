@@ -153,7 +153,7 @@ func (s *Server) debugClientEviction(call *command.Call) {
 			fmt.Fprintf(&b, "up to %d bytes: %d clients\n", uint64(1)<<class, n)
 		}
 	}
-	fmt.Fprintf(&b, "total: %d of %d bytes\n", s.clientSizes.total, s.clientSizes.limit)
+	fmt.Fprintf(&b, "total: %d of %d bytes\n", s.clientSizes.used(), s.clientSizes.limit)
 	call.Out.Verbatim("txt", b.String())
 }
 

@@ -41,7 +41,7 @@ func (c *conn) runsPlainScript(spec *command.Spec, args [][]byte) bool {
 // those writers would be evicted.
 func (c *conn) postponesLargeArgument() bool {
 	s := c.server
-	if !s.backpressure.Waiting() || s.clientSizes.total <= s.clientSizes.limit/2 {
+	if !s.backpressure.Waiting() || s.clientSizes.used() <= s.clientSizes.limit/2 {
 		return false
 	}
 	return c.blocked == nil && (c.arriving.missing() || c.parser.Need() > readChunk)

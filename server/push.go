@@ -45,9 +45,10 @@ func (c *conn) PushShared(begun []byte, last store.Draft) {
 		whole.Bulk(last)
 		c.Push(whole.Buf)
 	case !c.has(noPushes):
-		hadRoom := cap(c.out.Buf)
+		hadRoom, hadList := cap(c.out.Buf), c.out.LoanList()
 		c.out.Buf = appendPush(c.out.Buf, begun, c)
 		s.buffers.ShareMessage(&c.out, last)
+		s.clientSizes.outgrew(hadList, c.out.LoanList())
 		s.pushed(c)
 		s.delivered(c, hadRoom)
 	}

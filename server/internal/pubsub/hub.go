@@ -170,7 +170,12 @@ func (p *Hub) CloseShardChannels(some keys.Set) {
 // Publish sends a message to every subscriber of a channel, and returns the number
 // of copies sent.
 func (p *Hub) Publish(kind Kind, channel, payload []byte) int {
-	n := 0
+	m := publication{payload: payload}
+	defer func() {
+		if m.ownsDraft {
+			p.keyspace.DropDraft(m.shared)
+		}
+	}()
 	if t := p.topics[kind][string(channel)]; t != nil {
 		name := "message"
 		if kind == Shard {
@@ -178,10 +183,10 @@ func (p *Hub) Publish(kind Kind, channel, payload []byte) int {
 		}
 		p.begin(name, 3)
 		p.bulk(channel)
-		n += p.fanOut(t, payload)
+		p.fanOut(t, &m)
 	}
 	if kind != Channel {
-		return n
+		return m.receivers
 	}
 	for _, t := range p.patterns {
 		if !command.Match([]byte(t.name), channel) {
@@ -190,9 +195,9 @@ func (p *Hub) Publish(kind Kind, channel, payload []byte) int {
 		p.begin("pmessage", 4)
 		p.bulk([]byte(t.name))
 		p.bulk(channel)
-		n += p.fanOut(t, payload)
+		p.fanOut(t, &m)
 	}
-	return n
+	return m.receivers
 }
 
 // listened reports whether any message could reach a subscriber.
@@ -219,34 +224,44 @@ const (
 	leastSharers = 32
 )
 
-// fanOut sends the message that was begun, with the payload as its last part, to all subscribers of
-// a topic. They share a large payload.
-func (p *Hub) fanOut(t *topic, payload []byte) int {
-	var shared store.Draft
+// publication is one payload on its way to the subscribers of a channel and of all patterns that match it.
+type publication struct {
+	payload   []byte
+	shared    store.Draft // the copy that receivers share; nil while each gets its own
+	ownsDraft bool        // shared has to be dropped
+	receivers int         // so far
+}
+
+// share makes the shared copy of a payload, if that pays.
+func (m *publication) share(keyspace *store.Keyspace) {
 	switch {
-	case len(payload) > store.MaxLen:
-	case len(payload) < store.LeastDraft:
-		if len(payload) >= leastShared && len(t.members) >= leastSharers {
-			shared = bytes.Clone(payload)
+	case m.shared != nil || len(m.payload) > store.MaxLen:
+	case len(m.payload) < store.LeastDraft:
+		if len(m.payload) >= leastShared && m.receivers >= leastSharers {
+			m.shared = bytes.Clone(m.payload)
 		}
-	case p.keyspace.IsDraft(payload):
-		shared = payload
+	case keyspace.IsDraft(m.payload):
+		m.shared = m.payload
 	default:
-		if shared = p.keyspace.Draft(store.Unnamed, len(payload)); shared != nil {
-			defer p.keyspace.DropDraft(shared)
-			copy(shared, payload)
-		}
+		m.shared = keyspace.Draft(store.Unnamed, len(m.payload))
+		m.ownsDraft = m.shared != nil
+		copy(m.shared, m.payload)
 	}
-	if shared == nil {
-		p.bulk(payload)
+}
+
+// fanOut sends the message that was begun, with the payload as its last part, to all subscribers of a topic.
+func (p *Hub) fanOut(t *topic, m *publication) {
+	m.receivers += len(t.members)
+	m.share(p.keyspace)
+	if m.shared == nil {
+		p.bulk(m.payload)
 		for _, sub := range t.members {
 			sub.c.Push(p.message)
 		}
 	} else {
 		for _, sub := range t.members {
-			sub.c.PushShared(p.message, shared)
+			sub.c.PushShared(p.message, m.shared)
 		}
 	}
 	p.message = p.host.Recycle(p.message)
-	return len(t.members)
 }

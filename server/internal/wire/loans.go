@@ -1,11 +1,7 @@
 package wire
 
 import (
-	"math"
 	"syscall"
-
-	"github.com/lockstep-db/lockstep/server/resp"
-	"github.com/lockstep-db/lockstep/server/store"
 )
 
 // The server sends large values from where they lie in the keyspace: o.Loans are the parts
@@ -15,28 +11,6 @@ import (
 // partsPerWrite is how many pieces one system call writes at most. The kernel allows
 // 1,024; a pipeline's replies rarely have more than this, and the rest comes next.
 const partsPerWrite = 128
-
-// onHeap is the ID of a loan whose bytes the keyspace knows nothing of. To return it does nothing.
-const onHeap = math.MaxUint64
-
-// ShareMessage appends a string that other clients get too, without a copy. It is a draft of the keyspace, or bytes
-// on the heap that never change.
-func (p *Pool) ShareMessage(o *Output, message []byte) {
-	id := uint64(onHeap)
-	if p.keyspace.IsDraft(message) {
-		id = uint64(p.keyspace.LendDraft(message))
-	}
-	o.BulkLoan(message, id)
-	o.Kept += p.keptFor(&o.Loans[len(o.Loans)-1])
-}
-
-// keptFor is how many bytes are in use only for a loan.
-func (p *Pool) keptFor(l *resp.Loan) int {
-	if l.ID == onHeap {
-		return len(l.Data)
-	}
-	return p.keyspace.KeptFor(store.LoanID(l.ID))
-}
 
 // writeWithLoans writes as much of o's output as its socket takes, as far as it is released.
 func (p *Pool) writeWithLoans(k *Socket, o *Output) (written int, errno syscall.Errno) {
@@ -111,18 +85,12 @@ func (p *Pool) sent(o *Output, n int) {
 		n -= before
 		o.sent = l.At
 		if n < len(l.Data) {
-			if l.ID == onHeap {
-				o.Kept = max(0, o.Kept-n)
-			}
 			l.Data = l.Data[n:]
 			n = 0
 			break
 		}
 		n -= len(l.Data)
-		if o.Kept > 0 {
-			o.Kept = max(0, o.Kept-p.keptFor(l))
-		}
-		p.keyspace.Return(store.LoanID(l.ID))
+		o.Kept = max(0, o.Kept-p.endLoan(l))
 	}
 	o.sent += n
 	o.forgetLoans(0, done)
@@ -153,41 +121,9 @@ func (p *Pool) Cut(o *Output, mark int) {
 	o.Buf = o.Buf[:mark]
 	first := len(o.Loans)
 	for ; first > 0 && o.Loans[first-1].At >= mark; first-- {
-		p.keyspace.Return(store.LoanID(o.Loans[first-1].ID))
+		p.endLoan(&o.Loans[first-1])
 	}
 	if first < len(o.Loans) {
 		o.forgetLoans(first, len(o.Loans))
 	}
-}
-
-// WeighLoans computes how much memory is in use only because o has not yet read values whose
-// keys have since been changed or deleted, or that never had a key, as messages.
-func (p *Pool) WeighLoans(o *Output) {
-	o.Kept = 0
-	for i, l := range o.Loans {
-		if i == 0 || l.ID == onHeap || l.ID != o.Loans[i-1].ID { // the values of a stream's node follow each other, and share it
-			o.Kept += p.keptFor(&l)
-		}
-	}
-}
-
-// weighEvery is by how many bytes the memory that loans keep may grow before LoansHaveGrown looks whose it is.
-const weighEvery = 1 << 20
-
-// weighShare lets that memory grow by a 16th of what a client keeps already, if that is more. Weighing
-// visits all of its loans, so fixed steps would take quadratic time. A client with a limit of 160 MiB
-// can thus exceed it by 10 MiB.
-const weighShare = 16
-
-// LoansHaveGrown reports whether to check the output limit of a client that reads large values and changes them
-// by turns. Each of its short requests then leaves an old value behind, and the cron would come too late.
-func (p *Pool) LoansHaveGrown(o *Output) bool {
-	kept := p.keyspace.Kept()
-	o.weighedAt = min(o.weighedAt, kept)
-	if kept-o.weighedAt < max(weighEvery, o.Kept/weighShare) {
-		return false
-	}
-	o.weighedAt = kept
-	p.WeighLoans(o)
-	return true
 }

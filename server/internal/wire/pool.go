@@ -38,6 +38,7 @@ type Pool struct {
 	memory   Memory
 	keyspace *store.Keyspace // lends large values
 	parts    []syscall.Iovec // scratch of one write
+	retained retainedValues
 
 	spare             []buffer // without a client, the oldest first
 	onHeap, heapBytes int      // how many of them are on the heap, and their size
@@ -57,7 +58,8 @@ type buffer struct {
 
 // NewPool returns an empty Pool.
 func NewPool(memory Memory, keyspace *store.Keyspace) *Pool {
-	return &Pool{memory: memory, keyspace: keyspace, room: roomForMappings(), mapped: map[*Output]struct{}{}}
+	return &Pool{memory: memory, keyspace: keyspace, room: roomForMappings(), mapped: map[*Output]struct{}{},
+		retained: retainedValues{byID: map[uint64]retainedValue{}}}
 }
 
 // Put keeps a buffer of the heap for whoever needs one next. Nothing may refer to it any more.
