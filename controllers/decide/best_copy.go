@@ -110,9 +110,21 @@ func (ds dataSource) holdsOwnData(m Member) bool {
 	return known || ds.heldOffset(m) > 0 || (st.ClusterUID != "" && st.ClusterUID == string(ds.cluster.UID))
 }
 
+// archiveEndFor is the position that an instance has to reach to have all writes of the archive. An AOF does not sync
+// heartbeats, so the heartbeats behind the last write do not count. They do count against a volume with a divergent
+// tail: the cluster has gone on without that tail, even if only idly.
+func (ds dataSource) archiveEndFor(m Member) control.Position {
+	end := ds.obs.Archive.Position
+	st := m.View.Status
+	if st != nil && st.Offset != nil && ds.heldOffset(m) == *st.Offset {
+		end.Offset -= ds.obs.Archive.IdleBytes
+	}
+	return end
+}
+
 // archiveLead is how many bytes of the lost primary's stream the archive is known to have beyond an instance.
 func (ds dataSource) archiveLead(m Member) int64 {
-	end := ds.obs.Archive.Position
+	end := ds.archiveEndFor(m)
 	archived, _ := ds.sharedOffset(end.ID, end.Offset)
 	return max(0, archived-ds.heldOffset(m))
 }
@@ -120,7 +132,7 @@ func (ds dataSource) archiveLead(m Member) int64 {
 // archiveIsIncomparable reports whether the archive ends in a history that neither the status nor an instance's data can
 // place. After a restore of etcd, that may be the cluster's latest one.
 func (ds dataSource) archiveIsIncomparable(m Member) bool {
-	end := ds.obs.Archive.Position
+	end := ds.archiveEndFor(m)
 	_, known := ds.sharedOffset(end.ID, end.Offset)
 	return end.ID != "" && !known && !reaches(m.View.Status, end)
 }

@@ -41,6 +41,21 @@ func TestTheBestCopyWins(t *testing.T) {
 	}{
 		{"an archive that has more is restored", func(*setting) {}, StepRestore, ""},
 		{"a volume that has as much leads", func(s *setting) { s.startWith(2, "H", 800) }, StepCommit, ""},
+		{"so does one that lacks only a heartbeat", func(s *setting) {
+			s.startWith(2, "H", 766)
+			s.Archive.IdleBytes = 34
+		}, StepCommit, ""},
+		{"but not one that lacks a byte of the last write", func(s *setting) {
+			s.startWith(2, "H", 765)
+			s.Archive.IdleBytes = 34
+		}, StepRestore, ""},
+		{"an idle history still wins against a divergent tail", func(s *setting) {
+			s.startWith(2, "G", 2000)
+			s.Archive.IdleBytes = 400
+		}, StepRestore, ""},
+		{"an archive that never had a base has nothing to restore", func(s *setting) {
+			s.Archive = control.Status{Archived: s.Archive.Position, Pending: true, NoBaseYet: true}.End(s.Archive.AskedAt)
+		}, StepCommit, ""},
 		{"a volume from before the last failover is stale", func(s *setting) { s.startWith(2, "G", 400) }, StepRestore, ""},
 		{"also with a long tail that the cluster never had", func(s *setting) { s.startWith(2, "G", 2000) }, StepRestore, ""},
 		{"and from two failovers ago", func(s *setting) {

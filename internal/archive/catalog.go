@@ -15,6 +15,7 @@ type Catalog struct {
 	Timelines []*Timeline // by generation
 	Bases     []Base
 	segments  []Segment
+	lastAdded Segment // as its key has it, not merged
 	// summary merges adjacent segments, so that the size does not grow with the log.
 	// Only those with a flush can then be read; Archive.Expand finds the others.
 	summary bool
@@ -41,6 +42,7 @@ func (c *Catalog) AddBase(b Base) {
 // AddSegment records a stored segment.
 func (c *Catalog) AddSegment(s Segment) {
 	s.Timeline = c.intern(s.Timeline)
+	c.lastAdded = s
 	for c.summary && !s.Open && !s.Flush && len(c.segments) > 0 {
 		last := c.segments[len(c.segments)-1]
 		if last.Timeline != s.Timeline || last.Flush || s.From > last.To || s.To < last.To {

@@ -39,6 +39,7 @@ type Index struct {
 	InFlight int64 `json:"inFlight,omitempty"`
 	// Ledgers are only in a segment's companion.
 	Ledgers []LedgerRecord `json:"ledgers,omitempty"`
+	Tip
 }
 
 // Mark is a timestamp at an offset between two commands, outside any transaction.

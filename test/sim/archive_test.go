@@ -19,6 +19,7 @@ type archiver struct {
 	bases     map[archive.Base][]int
 	segments  map[string][]byte // by their keys
 	ancestors []string          // of its source, as the manifest of a base has them
+	writesEnd int64             // behind this offset, the stream that was uploaded last has only heartbeats
 	latest    []int             // the source's data at the last upload: what a restore has to give
 }
 
@@ -35,6 +36,7 @@ func (a *archiver) upload() {
 	own := s.node.AsCopy(false)
 	info := &upstream.Info{ID: own.ID, Offset: own.Offset, Ancestors: own.Ancestors, Epoch: s.machine.RoleEpoch()}
 	t := &archive.Timeline{Generation: int64(len(a.catalog.Timelines)), Epoch: info.Epoch, ID: info.ID, Start: info.Offset}
+	writesEnd := info.Offset
 	if head := a.catalog.Head(); head != nil {
 		from, err := archive.ResumePoint(info, head, a.catalog.End().Offset)
 		if err != nil {
@@ -47,8 +49,12 @@ func (a *archiver) upload() {
 			segment := archive.Segment{Timeline: t, From: from.Offset, To: info.Offset, Time: w.now.Milliseconds()}
 			a.segments[segment.Key()], _ = s.node.Log().Copy(from.Offset+1, info.Offset) // it fails only for no bytes
 			a.catalog.AddSegment(segment)
+			if len(writesIn(a.segments[segment.Key()])) == 0 {
+				writesEnd = min(a.writesEnd, from.Offset)
+			}
 		}
 	}
+	a.writesEnd = writesEnd
 	a.latest, a.ancestors = slices.Clone(s.writes), nil
 	for _, ancestor := range own.Ancestors {
 		a.ancestors = append(a.ancestors, ancestor.ID)
@@ -68,6 +74,7 @@ func (a *archiver) end(now time.Time) control.End {
 	end := control.End{Pending: a.down, AskedAt: now}
 	if head := a.catalog.Head(); head != nil {
 		end.Position = control.Position{ID: head.ID, Offset: a.catalog.End().Offset}
+		end.IdleBytes = max(0, end.Position.Offset-a.writesEnd)
 	}
 	return end
 }
@@ -75,7 +82,7 @@ func (a *archiver) end(now time.Time) control.End {
 // isAheadOf is control.FlagAheadOf.
 func (a *archiver) isAheadOf(history string, offset int64) bool {
 	if a.catalog.Head().ID == history {
-		return a.catalog.End().Offset > offset
+		return a.writesEnd > offset
 	}
 	return slices.ContainsFunc(a.catalog.Timelines, func(t *archive.Timeline) bool { return t.ID == history }) ||
 		slices.Contains(a.ancestors, history)

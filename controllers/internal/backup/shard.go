@@ -24,7 +24,7 @@ func (r *Controller) noteReach(c *v1alpha1.LockstepCluster, archiver answer, ask
 	if archiver.Archive == next.archive {
 		next.until = archiver.CurrentAsOf
 		if !archiver.Unproven {
-			next.end = control.End{Position: archiver.Archived, AsOf: archiver.CurrentAsOf, Pending: archiver.Pending, AskedAt: askedAt}
+			next.end = archiver.End(askedAt)
 		}
 	}
 	r.reaches.Store(client.ObjectKeyFromObject(c), next)

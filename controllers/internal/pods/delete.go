@@ -57,7 +57,7 @@ var deletionInWords = map[decide.DeletionReason]string{
 	decide.DeleteSurplus:   "the cluster was scaled down; its volume claim is kept",
 	decide.DeleteStopped:   "the instance is fenced, its volume expands offline, or the cluster is hibernated; its volume claim is kept",
 	decide.DeleteRebuilt:   "the replica gets an empty volume and a full resync",
-	decide.DeleteRestore:   "it holds no data, and needs a new pod to start, change or cancel the restore from the archive",
+	decide.DeleteRestore:   "it needs a new pod to start, change or cancel the restore from the archive; its volume is kept",
 	decide.DeleteEnded:     "it has terminated, and the kubelet does not restart it",
 	decide.DeleteBackedOff: "there is no primary, and the kubelet's back-off would delay its restart for minutes",
 }

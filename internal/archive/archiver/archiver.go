@@ -60,6 +60,7 @@ type Archiver struct {
 	// for the next base to set timeline and received; otherwise it alone sets them.
 	timeline   *archive.Timeline
 	received   archive.Mark
+	writesEnd  int64    // an offset behind which the received stream has changed no data
 	generation int64    // the highest in use
 	unstored   int      // segments that were cut and are not in the store
 	wanted     int64    // a base waits for the log to pass this offset; 0: none does
@@ -67,6 +68,9 @@ type Archiver struct {
 	buffered   bool     // the follower holds writes that are in no segment yet
 	baseLost   bool     // the newest base was lost, and is not replaced yet
 	origin     []string // see archive.Provenance; nil before the first base
+	noBaseYet  bool     // see archive.Tip
+	// storedWritesEnd is writesEnd for the segments in the store.
+	storedWritesEnd control.Position
 	// unsupported is the first command since the newest base that a restore could not replay.
 	unsupported     *archive.Event
 	lastUnsupported archive.Segment // the last one with such a command
@@ -141,6 +145,10 @@ func (a *Archiver) open(ctx context.Context) error {
 	for _, err := range damage {
 		a.Log.Warn("ignoring a base", "error", err)
 	}
+	tip, err := a.Archive.ReadTip(ctx, catalog)
+	if err != nil {
+		return err
+	}
 	a.warnOfShard(manifests[newest].Provenance)
 	a.locked(func() {
 		a.catalog = catalog
@@ -151,7 +159,10 @@ func (a *Archiver) open(ctx context.Context) error {
 		}
 		if head := catalog.Head(); head != nil {
 			a.timeline, a.generation, a.received = head, head.Generation, catalog.End()
+			a.writesEnd = a.received.Offset - tip.IdleBytes
+			a.storedWritesEnd = control.Position{ID: head.ID, Offset: a.writesEnd}
 		}
+		a.noBaseYet = len(catalog.Bases) == 0 && (catalog.Head() == nil || tip.NoBaseYet)
 	})
 	return nil
 }

@@ -179,6 +179,10 @@ func (a *Archiver) storeBase(ctx context.Context, l *link, base archive.Base, jo
 		a.catalog.AddBase(base)
 		a.bases[base.Key()] = base.Describe(m)
 		a.baseLost = false
+		if a.noBaseYet {
+			// The next heartbeat ends a segment, so that the log soon records that a base has existed.
+			a.noBaseYet, a.wanted = false, a.received.Offset+1
+		}
 		if u := a.lastUnsupported; u.Timeline != base.Timeline && u.Time < base.Time || u.To <= base.Offset {
 			a.unsupported, a.warnings[warnUnsupported] = nil, ""
 		}

@@ -48,7 +48,7 @@ func (a *Archiver) followAny(ctx context.Context, sources []control.Source, time
 		a.locked(func() { a.status.Source = source.Address })
 		err = a.receive(ctx, l, s, sources)
 		l.close()
-		a.locked(func() { a.status.Source, a.received = "", s.whole })
+		a.locked(func() { a.status.Source, a.received, a.writesEnd = "", s.whole, s.writesEnd })
 		a.report(&a.status.SourceError, "replication", cmp.Or(ctx.Err(), err))
 		if s.hasUnits() {
 			a.enqueue(l, s.cut())
@@ -88,19 +88,24 @@ func (a *Archiver) resume(ctx context.Context, source control.Source, t *archive
 		}
 		return nil, nil, errCannotContinue
 	}
-	if from.Offset < at.Offset {
+	var writesEnd int64
+	a.locked(func() { writesEnd = a.writesEnd })
+	if from.Offset < writesEnd {
 		a.Log.Warn("the source lacks archived writes, which stay restorable as an abandoned branch",
 			"source", archive.Judge(l.info, t, at.Offset).String(), "history", t.ID, "until", archive.Time(at.Time))
 	}
-	at.Offset = from.Offset
+	at.Offset, writesEnd = from.Offset, min(writesEnd, from.Offset)
 	if id := cmp.Or(step.ID, from.ID); id != t.ID {
 		t = a.beginTimeline(l, id, t.ID, at)
 		// An empty segment records the fork at once: until then a restore would include lost writes.
-		a.enqueue(l, upload{segment: archive.Segment{Timeline: t, From: at.Offset, To: at.Offset, Time: at.Time}})
+		fork := upload{segment: archive.Segment{Timeline: t, From: at.Offset, To: at.Offset, Time: at.Time}}
+		fork.index.IdleBytes = at.Offset - writesEnd
+		a.enqueue(l, fork)
 	}
 	return l, &segmenter{
 		timeline: t, interval: a.Interval, buffer: make([]byte, 0, archive.MaxPayload),
-		from: at.Offset, whole: at, clocked: l.info != nil && l.info.Time != 0, scanner: scanner{foreign: l.info == nil},
+		from: at.Offset, whole: at, writesEnd: writesEnd,
+		clocked: l.info != nil && l.info.Time != 0, scanner: scanner{foreign: l.info == nil},
 	}, nil
 }
 
@@ -109,6 +114,7 @@ func (a *Archiver) beginTimeline(l *link, id, parent string, at archive.Mark) *a
 	defer a.mu.Unlock()
 	a.generation++
 	a.timeline, a.received = &archive.Timeline{Generation: a.generation, ID: id, Start: at.Offset, Parent: parent}, at
+	a.writesEnd = at.Offset
 	if l.info != nil {
 		a.timeline.Epoch = l.info.Epoch
 	}
@@ -191,7 +197,10 @@ func (a *Archiver) enqueue(l *link, u upload) bool {
 	if u.index.Unsupported != nil {
 		a.noteUnsupported(u)
 	}
-	a.locked(func() { a.unstored, a.buffered = a.unstored+1, false })
+	a.locked(func() {
+		a.unstored, a.buffered = a.unstored+1, false
+		u.index.NoBaseYet = a.noBaseYet
+	})
 	hangUp := time.AfterFunc(stallTimeout, func() {
 		l.close()
 		a.locked(func() { a.status.Source = "" })

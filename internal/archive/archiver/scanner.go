@@ -18,7 +18,8 @@ import (
 type unit struct {
 	timestamp   int64  // if it is one
 	ping        bool   // a heartbeat without a time
-	writes      bool   // it may change data
+	writes      bool   // it may change data, or publishes a message
+	changesData bool   // it is more than messages
 	ledger      bool   // it is a shard's ledger
 	flush       string // the name of a flush in it
 	unsupported string // the name of a command in it that Lockstep lacks
@@ -108,11 +109,13 @@ func (s *scanner) classify() {
 		s.unit.ping = !timed && bytes.HasPrefix(head, []byte("*1\r\n")) // any other argument belongs to a consistency check
 	case is("replconf"), is("select"):
 	case is(slots.LedgerCommand):
-		s.unit.writes, s.unit.ledger = true, true
-	case aof.Empties(name):
-		s.unit.writes, s.unit.flush = true, strings.ToUpper(string(name))
-	default:
+		s.unit.writes, s.unit.changesData, s.unit.ledger = true, true, true
+	case is("publish"), is("spublish"):
 		s.unit.writes = true
+	case aof.Empties(name):
+		s.unit.writes, s.unit.changesData, s.unit.flush = true, true, strings.ToUpper(string(name))
+	default:
+		s.unit.writes, s.unit.changesData = true, true
 		if s.foreign && !supported(name) {
 			s.unit.unsupported = cmp.Or(strings.ToUpper(string(name)), "a command with a long name")
 		}
@@ -122,7 +125,7 @@ func (s *scanner) classify() {
 var dataCommands = sync.OnceValue(command.NewTable)
 
 // serverCommands are the others that a replication stream can have.
-var serverCommands = []string{"publish", "spublish", "function", "script", "eval", "evalsha", "ping"}
+var serverCommands = []string{"function", "script", "eval", "evalsha", "ping"}
 
 func supported(name []byte) bool {
 	_, found := dataCommands().Find(name)

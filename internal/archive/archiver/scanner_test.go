@@ -41,8 +41,9 @@ func TestUnitsAreFoundHoweverTheStreamArrives(t *testing.T) {
 		{stamp, unit{timestamp: 2e12}},
 		{command("PING"), unit{ping: true}},
 		{command("SELECT", []byte("1")), unit{}},
-		{command("MSET", nil, stamp, command("FLUSHALL"), command("MULTI")), unit{writes: true}},
-		{slices.Concat(command("MULTI"), command("flushdb"), command("EXEC")), unit{writes: true, flush: "FLUSHDB"}},
+		{command("MSET", nil, stamp, command("FLUSHALL"), command("MULTI")), unit{writes: true, changesData: true}},
+		{command("PUBLISH", nil, nil), unit{writes: true}},
+		{slices.Concat(command("MULTI"), command("flushdb"), command("EXEC")), unit{writes: true, changesData: true, flush: "FLUSHDB"}},
 	}
 	r := rand.New(rand.NewPCG(1, 0))
 	for size := 1; size < 200; size++ {

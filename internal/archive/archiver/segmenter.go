@@ -35,6 +35,8 @@ type segmenter struct {
 	buffer []byte       // received, and in no segment yet
 	from   int64        // the offset of buffer; behind whole within a large unit
 	whole  archive.Mark // the end of the last unit, and the time there
+	// writesEnd is an offset behind which no unit has changed data.
+	writesEnd int64
 	// clocked: the primary sends timestamps. Otherwise arrival times stand in for them.
 	clocked bool
 
@@ -62,6 +64,9 @@ func (s *segmenter) received(n int, now time.Time) error {
 				s.noteLedger(at)
 			}
 			s.whole.Offset = s.from + int64(at)
+			if u.changesData {
+				s.writesEnd = s.whole.Offset
+			}
 		}
 	}
 	if len(s.index.Flushes) > 0 || len(s.ledgers) > 0 {
@@ -116,7 +121,9 @@ func (s *segmenter) ready(now time.Time) bool {
 // cut makes a segment of the whole units, or of the part of a unit that fills the buffer.
 func (s *segmenter) cut() upload {
 	segment := archive.Segment{Timeline: s.timeline, From: s.from, To: s.whole.Offset, Time: s.whole.Time, Flush: len(s.index.Flushes) > 0}
-	if !s.hasUnits() {
+	if s.hasUnits() {
+		s.index.IdleBytes = segment.To - s.writesEnd
+	} else {
 		segment.To, segment.Open = s.from+int64(len(s.buffer)), true
 	}
 	n := segment.To - segment.From

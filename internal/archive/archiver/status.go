@@ -17,12 +17,16 @@ func (a *Archiver) Status() control.Status {
 	defer a.mu.Unlock()
 	s := a.status
 	s.Archive, s.Unproven = a.Archive.Name, a.catalog == nil
+	s.NoBaseYet = a.noBaseYet
 	s.Pending = a.buffered || a.unstored > 0
 	s.Warnings = slices.DeleteFunc(slices.Clone(a.warnings[:]), func(w string) bool { return w == "" })
 	if a.catalog == nil || a.catalog.Head() == nil {
 		return s
 	}
 	s.Archived = control.Position{ID: a.catalog.Head().ID, Offset: a.catalog.End().Offset}
+	if a.storedWritesEnd.ID == s.Archived.ID {
+		s.IdleBytes = max(0, s.Archived.Offset-a.storedWritesEnd.Offset)
+	}
 	for _, r := range a.catalog.Ranges() {
 		s.Ranges, s.CurrentAsOf = append(s.Ranges, r.Period()), archive.Time(r.To())
 		if base, known := a.bases[r.LastBase().Key()]; known {

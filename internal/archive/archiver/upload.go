@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/archive"
+	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
 const maxStoreBackoff = 5 * time.Second
@@ -18,6 +19,7 @@ const mostRunning = archive.ParallelUploads + archive.Compressors
 type transfer struct {
 	segment   archive.Segment
 	lastWrite int64
+	idleBytes int64      // see archive.Tip
 	admitted  chan error // gets nil when the upload may begin, or why it never will
 	done      chan error
 }
@@ -73,7 +75,8 @@ func (a *Archiver) startTransfer(ctx context.Context, u upload, running []transf
 	if beside := running[max(0, len(running)-(archive.ParallelUploads-1)):]; len(beside) > 0 {
 		u.index.InFlight = u.segment.From - beside[0].segment.From
 	}
-	t := transfer{segment: u.segment, lastWrite: u.lastWrite, admitted: make(chan error, 1), done: make(chan error, 1)}
+	t := transfer{segment: u.segment, lastWrite: u.lastWrite, idleBytes: u.index.IdleBytes}
+	t.admitted, t.done = make(chan error, 1), make(chan error, 1)
 	if len(running) < archive.ParallelUploads {
 		t.admitted <- nil
 	}
@@ -110,6 +113,7 @@ func (a *Archiver) stored(t transfer) {
 	t.segment.Flush = false // lets the catalog merge it
 	a.catalog.AddSegment(t.segment)
 	a.unstored--
+	a.storedWritesEnd = control.Position{ID: t.segment.Timeline.ID, Offset: t.segment.To - t.idleBytes}
 	if t.lastWrite != 0 {
 		a.status.LastWrite = archive.Time(t.lastWrite)
 	}

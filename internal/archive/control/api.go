@@ -70,6 +70,10 @@ type Status struct {
 	Source string `json:"source,omitempty"`
 	// Archived is the end of the stream in the store.
 	Archived Position `json:"archived,omitzero"`
+	// IdleBytes counts the bytes at the end of Archived that change no data, such as heartbeats.
+	IdleBytes int64 `json:"idleBytes,omitempty"`
+	// NoBaseYet says that the archive has never had a complete base, and so has nothing to restore.
+	NoBaseYet bool `json:"noBaseYet,omitempty"`
 	// CurrentAsOf is the time before which every write can be restored. Its age is what a
 	// disaster would lose. It advances with heartbeats while there are no writes.
 	CurrentAsOf time.Time `json:"currentAsOf,omitzero"`
@@ -95,10 +99,19 @@ type Status struct {
 
 // End is how far an archive reaches, by the last report of its archiver.
 type End struct {
-	Position Position  // see Status.Archived
-	AsOf     time.Time // see Status.CurrentAsOf
-	Pending  bool      // see Status.Pending
-	AskedAt  time.Time // when the report was asked for, on the asker's clock
+	Position  Position  // see Status.Archived
+	IdleBytes int64     // see Status.IdleBytes
+	AsOf      time.Time // see Status.CurrentAsOf
+	Pending   bool      // see Status.Pending
+	AskedAt   time.Time // when the report was asked for, on the asker's clock
+}
+
+// End returns how far a restore from the archive would reach. Without a base, that is nowhere, whatever the log has.
+func (s Status) End(askedAt time.Time) End {
+	if s.NoBaseYet {
+		return End{AskedAt: askedAt}
+	}
+	return End{Position: s.Archived, IdleBytes: s.IdleBytes, AsOf: s.CurrentAsOf, Pending: s.Pending, AskedAt: askedAt}
 }
 
 // Range is a period in which every time can be restored, both ends included.

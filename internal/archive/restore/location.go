@@ -84,8 +84,14 @@ func (l Location) readers(ctx context.Context) (found []*reader, _ error) {
 			return nil, err
 		case len(r.histories) > 0:
 			found = append(found, r)
-		case r.catalog.Head() != nil: // not to be taken for an empty location
-			damage = &archive.DamageError{Key: name + "/base/*/manifest.json", Why: "is missing: the archive has a log, but no complete base"}
+		case r.catalog.Head() != nil:
+			tip, err := r.ReadTip(ctx, r.catalog)
+			if err != nil {
+				return nil, err
+			}
+			if !tip.NoBaseYet { // an archive that has lost its bases must not be taken for an empty location
+				damage = &archive.DamageError{Key: name + "/base/*/manifest.json", Why: "is missing: the archive has a log, but no complete base"}
+			}
 		}
 	}
 	if len(found) == 0 {

@@ -35,13 +35,30 @@ func (l Location) planAheadOf(ctx context.Context, volume control.Position) (pla
 		return plan{}, err
 	}
 	// A later history wins also against a longer tail of the earlier one, as in a failover.
-	if newest := r.newest(); newest.ID == volume.ID && newest.Last().End() <= volume.Offset {
-		return plan{}, fmt.Errorf("%w: archive %s ends at offset %d, and they at %d",
-			errNotAhead, r.Name, newest.Last().End(), volume.Offset)
+	if r.newest().ID == volume.ID {
+		writesEnd, err := r.writesEnd(ctx)
+		if err != nil {
+			return plan{}, err
+		}
+		if writesEnd <= volume.Offset {
+			return plan{}, fmt.Errorf("%w: the last write of archive %s ends at offset %d, and the volumes reach %d",
+				errNotAhead, r.Name, writesEnd, volume.Offset)
+		}
 	}
 	p, err := r.plan(ctx, Target{History: control.NewestHistory})
 	p.keepsID = true
 	return p, err
+}
+
+// writesEnd returns an offset behind which the archive's latest state has no write.
+func (r *reader) writesEnd(ctx context.Context) (int64, error) {
+	newest := r.newest()
+	end := newest.Last().End()
+	if newest.ID != r.catalog.Head().ID || end != r.catalog.End().Offset {
+		return end, nil // the last segment is no part of that state
+	}
+	tip, err := r.ReadTip(ctx, r.catalog)
+	return end - tip.IdleBytes, err
 }
 
 // continues reports whether the archive's latest state has come from the history with this ID.
