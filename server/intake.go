@@ -4,6 +4,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/copyrecord"
@@ -29,6 +30,8 @@ type intake struct {
 	base   bool     // the file becomes the base of the log on disk, and has no name of its own
 
 	setAside bool // the old data has been saved as a whole
+
+	received atomic.Int64 // bytes of the snapshot; the goroutine that checks it reads this
 }
 
 // Receive implements link.Host.
@@ -38,6 +41,7 @@ func (h linkHost) Receive(failed func(error)) link.Intake {
 	var keep func(*rdb.Record) error
 	if s.keyspace.Len() == 0 || s.config.ReplDisklessLoad == "swapdb" {
 		in.beside, keep = s.loadBeside()
+		keep = in.keepInProportion(keep)
 	}
 	in.file = s.createSnapshot(snapshot.FileOptions{Check: s.checkSnapshot(keep), Failed: in.fail})
 	s.yieldDisk()
@@ -82,7 +86,10 @@ func (in *intake) reason(err error) error {
 }
 
 // Write implements link.Intake.
-func (in *intake) Write(p []byte) { in.file.Take(p) }
+func (in *intake) Write(p []byte) {
+	in.received.Add(int64(len(p)))
+	in.file.Take(p)
+}
 
 // Full implements link.Intake.
 func (in *intake) Full(resume func()) bool { return in.file.Full(resume) }

@@ -28,6 +28,35 @@ func (s *Server) loadBeside() (b *besideLoad, keep func(*rdb.Record) error) {
 	return b, keep
 }
 
+// A snapshot that expands further than this is not loaded before its checksum has arrived: a few damaged bytes of
+// bitmaps or templates could fill the memory. LZF, which is all that most servers use, stays below the ratio.
+const (
+	besideRatio = 100
+	besideBytes = 4 << 20
+)
+
+// keepInProportion passes records on to keep while the data stays in proportion to the bytes that have arrived. Then
+// it ends the load beside, so that the snapshot is loaded when it is complete and checked.
+func (in *intake) keepInProportion(keep func(*rdb.Record) error) func(*rdb.Record) error {
+	expanded, ended := int64(0), false
+	return func(rec *rdb.Record) error {
+		expanded += int64(len(rec.Key) + len(rec.Value.Data))
+		if !ended && expanded > besideBytes+besideRatio*in.received.Load() {
+			ended = true
+			in.s.reactor.Post(func() {
+				if !in.gone {
+					in.beside.drop()
+					in.beside = nil
+				}
+			})
+		}
+		if ended {
+			return nil
+		}
+		return keep(rec)
+	}
+}
+
 // drop gives up what was loaded.
 func (b *besideLoad) drop() {
 	if b != nil {

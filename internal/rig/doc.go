@@ -8,4 +8,5 @@
 //	usage.go     the CPU time and the memory of a process
 //
 // Below it, respclient talks to servers, proxy is a network that can fail, apiserver a real Kubernetes API, and kubelet runs its pods.
+// costcheck bounds the memory and time of decoders.
 package rig

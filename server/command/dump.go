@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"math"
 	"slices"
 
 	"github.com/lockstep-db/lockstep/server/dataset"
@@ -220,10 +221,10 @@ func parsePayload(c *Call, payload []byte) (value rdb.Value, ok bool) {
 	if c.FromPrimary {
 		payload = withChecksum(payload)
 	}
-	v, err := rdb.ParseDump(payload)
+	v, err := rdb.ParseDumpWithin(payload, c.ExpansionLimit(payload))
 	var unsupported *rdb.UnsupportedTypeError
 	switch {
-	case err == nil && c.expandsTooFar(payload, &v):
+	case errors.Is(err, rdb.ErrExpansion):
 		c.Fail(errExpansion)
 	case err == nil:
 		if warning := rdb.PayloadWarning(payload); warning != "" && c.UnknownFormat != nil {
@@ -240,17 +241,24 @@ func parsePayload(c *Call, payload []byte) (value rdb.Value, ok bool) {
 	return v, false
 }
 
-const errExpansion ReplyError = "ERR the bitmap would become a string that is longer than proto-max-bulk-len or maxmemory allow"
+const errExpansion ReplyError = "ERR the payload would expand to a value that is longer than proto-max-bulk-len or maxmemory allow"
 
-// expandsTooFar reports whether a client's short payload stands for a string that the server's limits do not allow. Only a
-// roaring bitmap expands so much, and its pages without a set bit take no memory until it is stored.
-func (c *Call) expandsTooFar(payload []byte, v *rdb.Value) bool {
-	const beyondLZF = 100
-	size := int64(len(v.Data))
-	if c.FromPrimary || v.Type != rdb.TypeString || size <= beyondLZF*int64(len(payload)) {
-		return false
+// ExpansionLimit is how many bytes the compressed parts of a payload may stand for. A payload of the primary or the AOF
+// has no limit, because it was accepted when it was written.
+func (c *Call) ExpansionLimit(payload []byte) int64 {
+	limit, size := int64(math.MaxInt64), int64(len(payload))
+	if c.FromPrimary {
+		return limit
 	}
-	return (c.MaxBulk > 0 && size > c.MaxBulk) || (c.MaxMemory != nil && c.MaxMemory() > 0 && size > c.MaxMemory())
+	if c.MaxBulk > 0 {
+		// A collection may be larger than any argument, so this limit only stops what expands further than LZF can.
+		const beyondLZF = 100
+		limit = max(c.MaxBulk, beyondLZF*size)
+	}
+	if c.MaxMemory != nil && c.MaxMemory() > 0 {
+		limit = min(limit, max(c.MaxMemory(), size))
+	}
+	return limit
 }
 
 // withChecksum returns a payload with a checksum, if it has none. Redis leaves the checksum out of payloads that it makes

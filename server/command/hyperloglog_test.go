@@ -3,6 +3,8 @@ package command
 import (
 	"bytes"
 	"testing"
+
+	"github.com/lockstep-db/lockstep/internal/rig/costcheck"
 )
 
 var hyperLogLogScripts = []script{
@@ -50,29 +52,31 @@ func FuzzHyperLogLog(f *testing.F) {
 	f.Add([]byte("HYLL\x01\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x80\x40\x01\x84\x7f"), []byte("x"))
 	f.Add(make([]byte, hllDense), []byte("x"))
 	f.Fuzz(func(t *testing.T, value, element []byte) {
-		h := append(hyperLogLog(nil), value...)
-		if !h.plausible() {
-			return
-		}
-		if !h.dense() {
-			_ = h.spell()
-			_, _ = h.toDense()
-		}
-		var r hllRegisters
-		merged := h.mergeInto(&r)
-		n, whole := h.compute()
-		if merged != whole || whole && n != r.estimate() {
-			t.Fatalf("merged %v, computed %v: %d, and %d", merged, whole, n, r.estimate())
-		}
-		for range 3 {
-			var ok bool
-			if h, _, ok = h.count(element, &hllEdit{limit: 3000}); !ok {
+		costcheck.Proportional(t, len(value)+len(element)+hllDense, func() {
+			h := append(hyperLogLog(nil), value...)
+			if !h.plausible() {
 				return
 			}
-			element = append(element, 'x')
-		}
-		if !h.plausible() {
-			t.Fatalf("%q became %q", value, h)
-		}
+			if !h.dense() {
+				_ = h.spell()
+				_, _ = h.toDense()
+			}
+			var r hllRegisters
+			merged := h.mergeInto(&r)
+			n, whole := h.compute()
+			if merged != whole || whole && n != r.estimate() {
+				t.Fatalf("merged %v, computed %v: %d, and %d", merged, whole, n, r.estimate())
+			}
+			for range 3 {
+				var ok bool
+				if h, _, ok = h.count(element, &hllEdit{limit: 3000}); !ok {
+					return
+				}
+				element = append(element, 'x')
+			}
+			if !h.plausible() {
+				t.Fatalf("%q became %q", value, h)
+			}
+		})
 	})
 }

@@ -3,6 +3,7 @@ package dataset
 import (
 	"testing"
 
+	"github.com/lockstep-db/lockstep/internal/rig/costcheck"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/store"
 )
@@ -38,11 +39,20 @@ func FuzzRestore(f *testing.F) {
 			ks.FlushAll()
 			ks.Step(1000)
 		}()
-		v, err := rdb.ParseDump(rdb.AppendFooter(append([]byte(nil), body...), 0))
-		if err != nil {
-			return
+		const limit = 1 << 20
+		var err error
+		stored := ks.MemoryStats().Used()
+		costcheck.Proportional(t, len(body)+limit, func() {
+			var v rdb.Value
+			if v, err = rdb.ParseDumpWithin(rdb.AppendFooter(append([]byte(nil), body...), 0), limit); err == nil {
+				err = Load(db, key, &v, 0)
+			}
+		})
+		// The keyspace is outside the Go heap. An element of two bytes takes an entry and a slot there.
+		if grown := int(ks.MemoryStats().Used() - stored); grown > 64*len(body)+4*limit {
+			t.Errorf("the keyspace has grown by %d bytes", grown)
 		}
-		if err := Load(db, key, &v, 0); err != nil {
+		if err != nil {
 			if db.Len() != 0 {
 				t.Fatalf("after %v there are %d keys", err, db.Len())
 			}

@@ -2,6 +2,7 @@ package rdb
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"math"
@@ -31,7 +32,11 @@ func payloadFormat(payload []byte) format {
 //
 // Errors are ErrPayload when the checksum is wrong, *UnsupportedTypeError, and *FormatError when the bytes are
 // invalid although the checksum is right, or when they are a collection without elements.
-func ParseDump(payload []byte) (Value, error) {
+func ParseDump(payload []byte) (Value, error) { return ParseDumpWithin(payload, 0) }
+
+// ParseDumpWithin is ParseDump for a payload whose compressed parts may stand for at most limit bytes; 0 means no limit.
+// For a larger one it returns ErrExpansion, without having expanded it.
+func ParseDumpWithin(payload []byte, limit int64) (Value, error) {
 	if len(payload) < 1+footerSize {
 		return Value{}, ErrPayload
 	}
@@ -42,22 +47,39 @@ func ParseDump(payload []byte) (Value, error) {
 	if (sum != 0 || !mayLackSum) && sum != Checksum(0, payload[:len(payload)-8]) {
 		return Value{}, ErrPayload
 	}
-	r := newReader(bytes.NewReader(body[1:]), min(len(body)+16, bufferSize))
-	r.format, r.partBytes = f, math.MaxInt
+	r := payloadReader(payload)
+	r.LimitExpansion(limit)
+	r.measureBeforeExpanding(payload)
 	if !knownWireType(body[0], f.valkey) {
 		return Value{}, r.notAValue(body[0])
 	}
 	value, err := r.body(body[0], nil, 0)
 	if err != nil {
-		return Value{}, err
+		return Value{}, cmp.Or(r.expansion.refusal, err)
 	}
-	if left := int64(len(body)-1) - r.Consumed(); left != 0 {
-		return Value{}, &FormatError{Pos: 1 + r.Consumed(), What: fmt.Sprintf("%d bytes are left over", left)}
+	if err := r.endsPayload(); err != nil {
+		return Value{}, err
 	}
 	if value.Empty() {
 		return Value{}, &FormatError{What: "a " + wireTypes[body[0]].name + " without elements"}
 	}
 	return value, nil
+}
+
+// payloadReader reads what is between the type and the footer of a payload, in one part.
+func payloadReader(payload []byte) *Reader {
+	value := payload[1 : len(payload)-footerSize]
+	r := newReader(bytes.NewReader(value), min(len(value)+16, bufferSize))
+	r.format, r.partBytes, r.payloadEnd = payloadFormat(payload), math.MaxInt, int64(len(value))
+	return r
+}
+
+// endsPayload returns an error if a DUMP payload goes on behind the value that has been read.
+func (r *Reader) endsPayload() error {
+	if left := r.payloadEnd - r.Consumed(); left > 0 {
+		return &FormatError{Pos: 1 + r.Consumed(), What: fmt.Sprintf("%d bytes are left over", left)}
+	}
+	return nil
 }
 
 // notAValue returns the error for a payload that does not begin with a known type.

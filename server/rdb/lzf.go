@@ -37,6 +37,22 @@ func lzfFront(src []byte, want int) (packed, n int) {
 	return packed, n
 }
 
+// lzfStandsFor reports whether expand would succeed for n bytes, without producing any.
+func lzfStandsFor(src []byte, n int64) bool {
+	var written int64
+	for len(src) > 0 {
+		packed, length := lzfFront(src, 1)
+		if packed == 0 {
+			return false
+		}
+		if isCopy := src[0] >= 32; isCopy && int64(src[0]&31)<<8+int64(src[packed-1]) >= written {
+			return false // it begins before the output does
+		}
+		src, written = src[packed:], written+int64(length)
+	}
+	return written == n
+}
+
 // expand reports whether src stands for exactly as many bytes as out has behind the written ones, and
 // puts them there.
 func expand(out []byte, written int, src []byte) bool {

@@ -17,6 +17,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/pierrec/lz4/v4"
 
+	"github.com/lockstep-db/lockstep/internal/rig/costcheck"
 	"github.com/lockstep-db/lockstep/server/store/listpack"
 )
 
@@ -257,6 +258,9 @@ func TestBitmapsEqualTheirStrings(t *testing.T) {
 		if err != nil || !bytes.Equal(got, want) {
 			t.Fatalf("a bitmap of %d bytes has become %d other bytes: %v", len(want), len(got), err)
 		}
+		if v, err := ParseDump(payloadOf(17, "\x21"+bitmapOf(uint64(len(want)), bits...))); err != nil || !bytes.Equal(v.Data, want) {
+			t.Fatalf("as a payload, a bitmap of %d bytes has become %d other bytes: %v", len(want), len(v.Data), err)
+		}
 	}
 }
 
@@ -317,9 +321,14 @@ func newestSeeds() (seeds [][]byte) {
 	return append(seeds, unsummed(fileOf("REDIS0017", "\x21\x01k"+bitmapOf(20000, 3, 4, 5, 6, 7, 8, 70000, 70002))))
 }
 
-// readAnything must not panic, whatever the data is.
+// readAnything must neither panic nor cost much, whatever the data is.
 func readAnything(t *testing.T, data []byte) {
+	costcheck.Proportional(t, justified(data), func() { readSome(t, data) })
+}
+
+func readSome(t *testing.T, data []byte) {
 	r := NewReader(bytes.NewReader(data))
+	r.LimitExpansion(fuzzLimit)
 	r.CutLongStrings()
 	r.ListUnsupported(func(int, *UnsupportedTypeError) {})
 	for range 100 {
@@ -360,13 +369,15 @@ func FuzzRoaring(f *testing.F) {
 	for _, bitmap := range []*roaring64.Bitmap{roaring64.BitmapOf(), roaring64.BitmapOf(1, 70000), roaring64.BitmapOf(3, 4, 5, 6, 7, 8)} {
 		bitmap.RunOptimize()
 		encoded, _ := bitmap.ToBytes()
-		f.Add(encoded)
+		f.Add(encoded, uint32(20000))
+		f.Add(encoded, uint32(MaxString))
 	}
-	f.Fuzz(func(t *testing.T, encoded []byte) {
-		const size = 20000
-		v, err := ParseDump(payloadOf(17, "\x21"+longLen(size)+strs(string(encoded))))
-		if err == nil && len(v.Data) != size {
-			t.Fatalf("the string has %d bytes", len(v.Data))
-		}
+	f.Fuzz(func(t *testing.T, encoded []byte, size uint32) {
+		payload := payloadOf(17, "\x21"+longLen(uint64(size))+longLen(uint64(len(encoded)))+string(encoded))
+		costcheck.Proportional(t, justified(payload), func() {
+			if v, err := ParseDumpWithin(payload, fuzzLimit); err == nil && len(v.Data) != int(size) {
+				t.Fatalf("the string has %d bytes", len(v.Data))
+			}
+		})
 	})
 }

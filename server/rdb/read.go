@@ -2,6 +2,7 @@ package rdb
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -51,6 +52,10 @@ type Reader struct {
 
 	envelope  *envelope // nil: the file is not compressed
 	templates map[int64]template
+	expansion expansion
+
+	purpose    purpose
+	payloadEnd int64 // where the value of a DUMP payload has to end; 0 for a file
 
 	ahead   attributes // of the next entry, as far as they have been read
 	lastKey bool       // key is that of an entry, not of a note
@@ -66,6 +71,7 @@ type Reader struct {
 
 	// Buffers that are used again for every record.
 	key, value, blob, pack, lzf []byte
+	words                       []uint64 // of a bitmap
 	seen                        seen
 }
 
@@ -160,6 +166,7 @@ func (r *Reader) failed(rec Record, err error) (Record, error) {
 	for errors.Is(err, errListed) {
 		rec, err = r.next()
 	}
+	err = cmp.Or(r.expansion.refusal, err) // a decoder may have taken it for damage of its own value
 	var damage *FormatError
 	if !r.format.known() && errors.As(err, &damage) {
 		// A layout may have changed. To call that damage would invite a repair that cuts an intact file.

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	mathbits "math/bits"
 
 	"github.com/RoaringBitmap/roaring/v2"
 )
@@ -31,7 +32,13 @@ func (r *Reader) bitmap(key []byte, at int64) (Value, error) {
 	if err != nil {
 		return Value{}, r.inBlob(err, "bitmap", at)
 	}
-	r.unread = unread{wireType: wireBitmap, count: size, left: size, bits: bits.Iterator()}
+	if err := r.endsPayload(); err != nil || r.purpose != forUse {
+		return Value{}, err
+	}
+	if err := r.expands(size); err != nil {
+		return Value{}, err
+	}
+	r.unread = unread{wireType: wireBitmap, count: size, left: size, bits: bits}
 	return r.bitmapPart(), nil
 }
 
@@ -74,6 +81,9 @@ func parseRoaring(encoded []byte, size int64) (*roaring.Bitmap, error) {
 	return bits, nil
 }
 
+// noBits is every part of a bitmap that has no bit set. Nobody writes to it, so it takes no memory.
+var noBits [partBytes]byte
+
 // bitmapPart expands the next part of the bitmap under way.
 func (r *Reader) bitmapPart() Value {
 	u := &r.unread
@@ -81,16 +91,47 @@ func (r *Reader) bitmapPart() Value {
 	if r.cutsLong {
 		n = min(n, int64(r.partBytes))
 	}
+	u.left -= n
+	v := Value{Type: TypeString, Count: u.count, More: u.left > 0}
+	if u.count > n && n <= partBytes && !hasBits(u.bits, from, n) {
+		v.Data = noBits[:n:n]
+		return v
+	}
 	if int64(cap(r.value)) < n {
-		r.value = make([]byte, n) // pages without a set bit are not touched
+		r.value = make([]byte, n)
 	} else {
 		r.value = r.value[:n]
 		clear(r.value)
 	}
-	for u.bits.HasNext() && int64(u.bits.PeekNext())/8 < from+n {
-		bit := u.bits.Next()
-		r.value[int64(bit)/8-from] |= 0x80 >> (bit % 8)
+	for at := int64(0); at < n; at += partBytes {
+		r.writeBits(r.value[at:min(at+partBytes, n)], from+at)
 	}
-	u.left -= n
-	return Value{Type: TypeString, Data: r.value, Count: u.count, More: u.left > 0}
+	v.Data = r.value
+	return v
+}
+
+// hasBits reports whether a bit is set in n bytes of a bitmap's string.
+func hasBits(bitmap *roaring.Bitmap, from, n int64) bool {
+	return bitmap.IntersectsWithInterval(uint64(8*from), uint64(8*(from+n)))
+}
+
+// writeBits fills dst, which is zeroed, with the bytes of the bitmap's string that begin at from. It works on whole
+// words: bit by bit, a few runs would take seconds.
+func (r *Reader) writeBits(dst []byte, from int64) {
+	if !hasBits(r.unread.bits, from, int64(len(dst))) {
+		return
+	}
+	window := roaring.New()
+	window.AddRange(uint64(8*from), uint64(8*(from+int64(len(dst)))))
+	window.And(r.unread.bits)
+	r.words = append(r.words[:0], make([]uint64, (len(dst)+7)/8)...)
+	roaring.AddOffset64(window, -8*from).WriteDenseTo(r.words)
+	// Roaring counts from the lowest bit of a word, and a string from the highest bit of its first byte.
+	whole := len(dst) / 8
+	for i, word := range r.words[:whole] {
+		binary.BigEndian.PutUint64(dst[8*i:], mathbits.Reverse64(word))
+	}
+	if whole < len(r.words) {
+		copy(dst[8*whole:], binary.BigEndian.AppendUint64(nil, mathbits.Reverse64(r.words[whole])))
+	}
 }

@@ -81,8 +81,17 @@ func (r *Reader) openEnvelope(begin []byte) error {
 		e.content, e.checksummed = decoder, frame[frameFlagsAt]&zstdChecksum != 0
 	}
 	r.envelope = e
-	r.src = source{r: readerFunc(e.read), buf: r.src.buf}
+	r.src = source{r: readerFunc(r.readContent), buf: r.src.buf}
 	return nil
+}
+
+// readContent decompresses into the Reader's own buffer, so the bytes are counted before any value takes them.
+func (r *Reader) readContent(p []byte) (int, error) {
+	n, err := r.envelope.read(p)
+	if refusal := r.expands(int64(n)); refusal != nil {
+		return 0, refusal
+	}
+	return n, err
 }
 
 type readerFunc func([]byte) (int, error)

@@ -165,13 +165,20 @@ func (r *Reader) compressedSizes(most int64, what string, at int64) (packed, siz
 	if size > most || size/lzfMaxRatio > packed {
 		return 0, 0, &FormatError{Pos: at, What: fmt.Sprintf("%s: %d compressed bytes cannot stand for %d", what, packed, size)}
 	}
-	return packed, size, nil
+	return packed, size, r.expands(size)
 }
 
 // expanded is compressed behind the sizes.
 func (r *Reader) expanded(dst []byte, packed, size, most int64, what string, at int64) (_ []byte, err error) {
 	if r.lzf, err = r.bytes(recycled(r.lzf), uint64(packed), most, what, at); err != nil {
 		return dst, err
+	}
+	if r.purpose == forMeasuring {
+		return dst, nil
+	}
+	const trustedRatio = 8 // up to this a false size wastes little memory, and the check would cost more
+	if size > max(partBytes, trustedRatio*packed) && !lzfStandsFor(r.lzf, size) {
+		return dst, errCompressed(what, at)
 	}
 	dst, ok := appendLZF(dst, r.lzf, int(size))
 	if !ok {

@@ -52,6 +52,9 @@ func (r *Reader) listedNames() (t template, err error) {
 		if r.blob, err = r.str(recycled(r.blob), aTemplate); err != nil {
 			return t, err
 		}
+		if r.purpose != forUse {
+			r.blob = r.blob[:0]
+		}
 		t.names = appendElement(t.names, r.blob)
 	}
 	return t, nil
@@ -119,7 +122,7 @@ func (r *Reader) sharedTemplate() (template, error) {
 	if !defined {
 		return t, &FormatError{Pos: at, What: fmt.Sprintf("key %.100q refers to hash template %d, which is not defined", r.key, id)}
 	}
-	return t, nil
+	return t, r.expands(int64(len(t.names)))
 }
 
 // packedValues joins names with the listpack in r.blob, which has an ID and then the values. If shared, the ID
@@ -134,6 +137,9 @@ func (r *Reader) packedValues(t template, shared bool) (v Value, err error) {
 		var defined bool
 		if t, defined = r.templates[id]; !isInt || !defined {
 			return v, fmt.Errorf("it refers to hash template %.40q, which is not defined", listpack.Get(r.blob, first, nil))
+		}
+		if err := r.expands(int64(len(t.names))); err != nil {
+			return v, err
 		}
 	}
 	if values := int64(listpack.Len(r.blob)) - 1; values != t.count {

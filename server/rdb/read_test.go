@@ -230,7 +230,9 @@ func FuzzReader(f *testing.F) {
 	f.Add(streamFile(wireStream3))
 	f.Add([]byte("REDIS0004\x00\x01a\x81\x7f\xff\xff\xff\xff\xff\xff\xff"))
 	f.Fuzz(func(t *testing.T, data []byte) {
+		readAnything(t, data)
 		r := NewReader(bytes.NewReader(data))
+		r.LimitExpansion(fuzzLimit)
 		total := 0
 		for {
 			rec, err := r.Next()
@@ -246,7 +248,7 @@ func FuzzReader(f *testing.F) {
 		if r.Consumed() > int64(len(data)) {
 			t.Fatalf("consumed %d of %d bytes", r.Consumed(), len(data))
 		}
-		if total > 2*len(data)*lzfMaxRatio+64 {
+		if total > 8*(len(data)+fuzzLimit) {
 			t.Fatalf("%d bytes came out of %d", total, len(data))
 		}
 	})

@@ -21,10 +21,10 @@ type unread struct {
 	count, left int64 // elements, pairs or nodes; of a string, bytes
 	first       int64 // the time that those of a wireHashTimed are relative to
 	stream      streamUnread
-	compressed  bool                // the string is
-	packed      int64               // its bytes in the file that are not in Reader.lzf yet
-	names       []byte              // of the fields of a hash with a template
-	bits        roaring.IntPeekable // of a bitmap
+	compressed  bool            // the string is
+	packed      int64           // its bytes in the file that are not in Reader.lzf yet
+	names       []byte          // of the fields of a hash with a template
+	bits        *roaring.Bitmap // of a bitmap
 }
 
 // entry reads a key and its value, or the first part of it.

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockstep-db/lockstep/internal/rig/costcheck"
 	"github.com/lockstep-db/lockstep/server/store/intset"
 	"github.com/lockstep-db/lockstep/server/store/listpack"
 )
@@ -283,7 +284,9 @@ func FuzzParseDump(f *testing.F) {
 			payload = AppendFooter(payload[:len(payload)-footerSize:len(payload)-footerSize], 0)
 		}
 		before := bytes.Clone(payload)
-		value, err := ParseDump(payload)
+		var value Value
+		var err error
+		costcheck.Proportional(t, justified(payload), func() { value, err = ParseDumpWithin(payload, fuzzLimit) })
 		if !bytes.Equal(before, payload) {
 			t.Fatal("the payload was changed")
 		}
@@ -307,7 +310,9 @@ func FuzzOldForms(f *testing.F) {
 	f.Add([]byte("\x01\x03foo\x03\x01bar.\xff"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		for name, convert := range map[string]func(dst, p []byte) ([]byte, error){"ziplist": appendZiplist, "zipmap": appendZipmap} {
-			lp, err := convert(nil, data)
+			var lp []byte
+			var err error
+			costcheck.Proportional(t, len(data), func() { lp, err = convert(nil, data) })
 			if err != nil {
 				continue
 			}

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockstep-db/lockstep/internal/rig/costcheck"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
 
@@ -189,9 +190,11 @@ func TestNumbersAsArgumentsAreSpelledShortly(t *testing.T) {
 func fuzzDecoder(f *testing.F, library, decode, encode string) {
 	e := newTestEngine()
 	e.l.Limit = 256 << 20
+	const luaValueBytes = 32 // one byte can stand for a table
 	f.Fuzz(func(t *testing.T, data string) {
-		e.host.(*quietHost).interrupts = 0
-		reply := eval(t, e, `
+		costcheck.Proportional(t, luaValueBytes*len(data), func() {
+			e.host.(*quietHost).interrupts = 0
+			reply := eval(t, e, `
 			local ok, v = pcall(`+library+`.`+decode+`, ARGV[1])
 			if not ok or v == nil then return 'error' end
 			local ok, s = pcall(`+library+`.`+encode+`, v)
@@ -199,9 +202,10 @@ func fuzzDecoder(f *testing.F, library, decode, encode string) {
 			local again = `+library+`.`+encode+`(`+library+`.`+decode+`(s))
 			if #again ~= #s then return {s, again} end
 			return 'same'`, data)
-		if reply != "$4\r\nsame\r\n" && reply != "$5\r\nerror\r\n" {
-			t.Errorf("%q: %q", data, reply)
-		}
+			if reply != "$4\r\nsame\r\n" && reply != "$5\r\nerror\r\n" {
+				t.Errorf("%q: %q", data, reply)
+			}
+		})
 	})
 }
 
@@ -209,6 +213,8 @@ func FuzzMsgpack(f *testing.F) {
 	for _, s := range []string{"", "\x01", "\x93\x01\x02\x03", "\x81\xa1a\x01", "\xdd\xff\xff\xff\xff", "\xcb\x3f\xf0\x00\x00\x00\x00\x00\x00", "\xd9\x03abc", "\xdf\x00\x00\x00\x01\xc3\xc2"} {
 		f.Add(s)
 	}
+	f.Add(strings.Repeat("\xdc\x0f\xff", 3000)) // each array claims the rest
+	f.Add(strings.Repeat("\xde\x07\xff\x01", 3000))
 	fuzzDecoder(f, "cmsgpack", "unpack", "pack")
 }
 

@@ -133,6 +133,9 @@ func (l *Load) parse() (Position, error) {
 	l.owner.Reactor.Post(func() { l.Size = info.Size() })
 	r, p := rdb.NewReader(l.file), l.parser()
 	r.CutLongStrings()
+	if info.Mode().IsRegular() {
+		r.VerifyBeforeExpanding(l.file, info.Size())
+	}
 	for {
 		rec, err := r.Next()
 		if err != nil {

@@ -22,6 +22,7 @@ func (c *Contents) Sift(file io.Reader) (refused int64, err error) {
 	var entry int64 // where the last one begins
 	var flaw error  // of the last record
 	r := rdb.NewReader(file)
+	r.CutLongStrings()
 	r.SkipFlaws(func(err error) { flaw = err })
 	for ; r.Consumed() < c.whole; flaw = nil {
 		before := max(r.Consumed(), magicAndVersion)

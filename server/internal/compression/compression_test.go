@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/lockstep-db/lockstep/internal/rig/costcheck"
 )
 
 // pipe is a socket that takes and gives any number of bytes, or none.
@@ -221,11 +223,13 @@ func FuzzReader(f *testing.F) {
 	_, frames := sample()
 	f.Add(frames)
 	f.Fuzz(func(t *testing.T, frames []byte) {
-		for _, format := range []Format{Format1, Format2} {
-			if _, r := decoded(format, frames); (r.Err() != nil && !errors.Is(r.Err(), ErrDamaged)) || cap(r.buf) > 3*MaxContent {
-				t.Errorf("%v, with a buffer of %d bytes", r.Err(), cap(r.buf))
+		costcheck.Proportional(t, len(frames)+MaxContent+window, func() {
+			for _, format := range []Format{Format1, Format2} {
+				if _, r := decoded(format, frames); (r.Err() != nil && !errors.Is(r.Err(), ErrDamaged)) || cap(r.buf) > 3*MaxContent {
+					t.Errorf("%v, with a buffer of %d bytes", r.Err(), cap(r.buf))
+				}
 			}
-		}
+		})
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockstep-db/lockstep/internal/rig/costcheck"
 	"github.com/lockstep-db/lockstep/server/dataset"
 	"github.com/lockstep-db/lockstep/server/internal/export"
 	"github.com/lockstep-db/lockstep/server/internal/export/exporttest"
@@ -241,7 +242,10 @@ func FuzzArrival(f *testing.F) {
 	f.Add(sample(f))
 	f.Add(streamSample(f))
 	m := exporttest.New(f)
-	f.Fuzz(func(t *testing.T, entries []byte) { checkSound(t, m, entries) })
+	f.Fuzz(func(t *testing.T, entries []byte) {
+		const lzfRatio = 88 // another shard is trusted, so no limit applies
+		costcheck.Proportional(t, lzfRatio*len(entries), func() { checkSound(t, m, entries) })
+	})
 }
 
 // BenchmarkMove has the work of both sides for half of a million keys.

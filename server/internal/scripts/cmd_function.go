@@ -216,7 +216,7 @@ func (f *Functions) cmdFunctionRestore(call *command.Call) {
 			return
 		}
 	}
-	libs, err := f.restoredLibraries(call.Args[2])
+	libs, err := f.restoredLibraries(call.Args[2], call.ExpansionLimit(call.Args[2]))
 	if err == nil {
 		if flush {
 			err = f.replaceAll(libs)
@@ -244,11 +244,13 @@ var (
 	errFunctionBroken  = errors.New("failed loading the given functions payload") //nolint:staticcheck // see above
 )
 
+var errFunctionExpansion = errors.New("the payload would expand to libraries that are longer than maxmemory allows")
+
 // footerLen is the version and the checksum at the end of a payload.
 const footerLen = 10
 
-// restoredLibraries compiles the libraries in a payload of FUNCTION DUMP.
-func (f *Functions) restoredLibraries(payload []byte) ([]*script.Library, error) {
+// restoredLibraries compiles the libraries in a payload of FUNCTION DUMP, whose sources may have limit bytes.
+func (f *Functions) restoredLibraries(payload []byte, limit int64) ([]*script.Library, error) {
 	end := len(payload) - footerLen
 	if end < 0 || binary.LittleEndian.Uint64(payload[end+2:]) != rdb.Checksum(0, payload[:end+2]) {
 		return nil, errFunctionPayload
@@ -258,12 +260,15 @@ func (f *Functions) restoredLibraries(payload []byte) ([]*script.Library, error)
 	file := append(rdb.AppendHeader(nil), payload[:end]...)
 	file = append(file, endOfFile, 0, 0, 0, 0, 0, 0, 0, 0)
 	r := rdb.NewReader(bytes.NewReader(file))
+	r.LimitExpansion(limit)
 	var libs []*script.Library
 	for {
 		rec, err := r.Next()
 		switch {
 		case errors.Is(err, io.EOF) || err == nil && rec.Kind == rdb.KindEnd:
 			return libs, nil
+		case errors.Is(err, rdb.ErrExpansion):
+			return nil, errFunctionExpansion
 		case err != nil:
 			return nil, errFunctionBroken
 		case rec.Kind != rdb.KindFunction:

@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/lockstep-db/lockstep/internal/rig/costcheck"
 	"github.com/lockstep-db/lockstep/server/replication"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
@@ -376,20 +377,22 @@ func FuzzReplay(f *testing.F) {
 	f.Add(append(appendFrame(appendHeading(nil, h), fr, 7), c...))
 	f.Add([]byte("*1\r\n$9223372036854775807\r\nPING\r\n"))
 	f.Fuzz(func(t *testing.T, content []byte) {
-		m := newMemFS(rand.New(rand.NewPCG(1, 1)))
-		m.names["/d/a"] = &memData{now: content}
-		s := &Stored{Where: Where{FS: m, Dir: "/d", Name: "log"}, files: manifest{{"a", 1, tail, false}}}
-		total := 0
-		end, err := s.Replay(0, func(p Piece) error {
-			total += len(p.Commands)
-			return nil
+		costcheck.Proportional(t, len(content), func() {
+			m := newMemFS(rand.New(rand.NewPCG(1, 1)))
+			m.names["/d/a"] = &memData{now: content}
+			s := &Stored{Where: Where{FS: m, Dir: "/d", Name: "log"}, files: manifest{{"a", 1, tail, false}}}
+			total := 0
+			end, err := s.Replay(0, func(p Piece) error {
+				total += len(p.Commands)
+				return nil
+			})
+			if total > len(content)+100 {
+				t.Errorf("%d bytes of commands from a file of %d", total, len(content))
+			}
+			if err == nil && end.Torn != nil && end.Torn.At+end.Torn.Bytes != int64(len(content)) {
+				t.Errorf("of %d bytes: %v", len(content), end.Torn)
+			}
 		})
-		if total > len(content)+100 {
-			t.Errorf("%d bytes of commands from a file of %d", total, len(content))
-		}
-		if err == nil && end.Torn != nil && end.Torn.At+end.Torn.Bytes != int64(len(content)) {
-			t.Errorf("of %d bytes: %v", len(content), end.Torn)
-		}
 	})
 }
 

@@ -109,6 +109,7 @@ func (w Where) holdsData(path string) (bool, error) {
 // emptySnapshot reports whether p is a whole snapshot without keys, and nothing else.
 func emptySnapshot(p []byte) bool {
 	r := rdb.NewReader(bytes.NewReader(p))
+	r.CutLongStrings()
 	for {
 		switch rec, err := r.Next(); {
 		case err != nil, rec.Kind == rdb.KindEntry, rec.Kind == rdb.KindFunction:

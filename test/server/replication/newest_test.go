@@ -87,19 +87,6 @@ func TestALaterFileLoadsWithOneWarning(t *testing.T) {
 	}
 }
 
-func TestAShortPayloadClaimsNoMoreThanMaxmemory(t *testing.T) {
-	c := servertest.Start(t).Client(t)
-	c.Must("OK", "CONFIG", "SET", "maxmemory", "16mb")
-	emptyBitmap := func(size uint32) string {
-		return payloadOfVersion(17, string(binary.BigEndian.AppendUint32([]byte("\x21\x80"), size))+"\x08"+strings.Repeat("\x00", 8), true)
-	}
-	if got := c.Raw("RESTORE", "k", "0", emptyBitmap(32<<20)); !strings.Contains(got, "maxmemory") {
-		t.Errorf("a bitmap of 32 MiB gives %q", got)
-	}
-	c.Must("OK", "RESTORE", "k", "0", emptyBitmap(1<<20))
-	c.Must(fmt.Sprint(1<<20), "STRLEN", "k")
-}
-
 // Redis 7.0 reads no newer format and none of the new commands, just as older releases of Lockstep.
 func TestRedis7FollowsTheNewestCommands(t *testing.T) {
 	primary := servertest.Start(t, "--repl-diskless-sync-delay", "0")

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"math/rand/v2"
 	"testing"
+
+	"github.com/lockstep-db/lockstep/internal/rig/costcheck"
 )
 
 // mixture has matches of all lengths and distances, runs, and noise.
@@ -67,11 +69,13 @@ func FuzzDecode(f *testing.F) {
 	content := mixture(rand.New(rand.NewPCG(1, 0)), nil, 2000)
 	f.Add(new(Encoder).Append(nil, [][]byte{content}), len(content))
 	f.Fuzz(func(t *testing.T, block []byte, size int) {
-		var d Decoder
-		for range 2 { // the second time it has a history
-			if got, err := d.Decode(block, size); err == nil && len(got) != size {
-				t.Fatalf("got %d bytes, want %d", len(got), size)
+		costcheck.Proportional(t, len(block)+MaxBlock, func() {
+			var d Decoder
+			for range 2 { // the second time it has a history
+				if got, err := d.Decode(block, size); err == nil && len(got) != size {
+					t.Fatalf("got %d bytes, want %d", len(got), size)
+				}
 			}
-		}
+		})
 	})
 }
