@@ -14,6 +14,12 @@ test-guarantees: ## Plant a fault for each guarantee in the product's source, an
 simulate-shards: ## Simulate SEEDS runs of a set of shards, and plant mistakes in its moves (about ten minutes of CPU)
 	go test -timeout 0 -v -run 'TestShardsKeepTheirInvariants|TestMistakesInMoves' ./test/sim -args -plant -shard-seeds $(SEEDS)
 
+DIGEST_SEEDS ?= 1000
+
+.PHONY: simulate-digest
+simulate-digest: ## Print one digest of the transcripts of DIGEST_SEEDS runs; a refactoring must not change it
+	cd test/sim && go test -timeout 0 -run '^TestTranscriptDigest$$' -args -digest $(DIGEST_SEEDS)
+
 MUTANTS ?= 100
 MUTANT_SEED ?= 1
 

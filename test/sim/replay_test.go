@@ -105,6 +105,18 @@ func scenario(m mutation) func(uint64) *world {
 	return func(seed uint64) *world { return run(seed, m) }
 }
 
+// historyScenarios are the kinds of history that a long run plays in turn.
+func historyScenarios() []func(uint64) *world {
+	return []func(uint64) *world{
+		scenario(mutation{appendOnly: true}), scenario(mutation{quorum: true}), scenario(mutation{appendOnly: true, leases: true}),
+		scenario(mutation{quorum: true, losesPower: true}), scenario(mutation{disasters: true}), scenario(mutation{disasters: true, quorum: true}),
+		scenario(mutation{leaders: true}), inVolumes,
+		func(seed uint64) *world {
+			return []func(uint64) *world{foreignVolume, restart, inCorruption, inCorruptQuorum, inDispute, recreation}[seed/9%6](seed)
+		},
+	}
+}
+
 // expected is what has to occur in a long run. Code that no history reaches is not checked.
 var expected = map[string][]string{
 	"step":     strings.Fields(`Confirm Elect Fence Attest Restore Commit Promote Complete Handover Cutover`),
@@ -123,14 +135,7 @@ func TestHistories(t *testing.T) {
 	if *histories == 0 {
 		t.Skip("needs -histories: run make simulate")
 	}
-	scenarios := []func(uint64) *world{
-		scenario(mutation{appendOnly: true}), scenario(mutation{quorum: true}), scenario(mutation{appendOnly: true, leases: true}),
-		scenario(mutation{quorum: true, losesPower: true}), scenario(mutation{disasters: true}), scenario(mutation{disasters: true, quorum: true}),
-		scenario(mutation{leaders: true}), inVolumes,
-		func(seed uint64) *world {
-			return []func(uint64) *world{foreignVolume, restart, inCorruption, inCorruptQuorum, inDispute, recreation}[seed/9%6](seed)
-		},
-	}
+	scenarios := historyScenarios()
 	var mu sync.Mutex
 	occurred := map[occurrence]int{}
 	t.Cleanup(func() { checkOccurrences(t, occurred) })
