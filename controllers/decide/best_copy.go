@@ -18,13 +18,21 @@ import (
 // and one upload interval.
 const archiverGrace = 20 * time.Second
 
-// copyVerdict says with which copy an election goes on.
+// copyVerdict says whether an election commits its choice, waits for the archiver, or first restores the archive, and why.
 type copyVerdict int
 
 const (
 	useVolume     copyVerdict = iota // commit the election's choice
-	awaitArchiver                    // the archive may have more, and its archiver is about to report
-	useArchive                       // restore it, and choose again
+	awaitArchiver                    // the archive may have more data, and the archiver is about to report
+
+	// The six reasons to restore the archive. After the restore, the election chooses again.
+
+	restoreAllDataLost    // the choice is empty, and would replace the cluster's history with nothing
+	restoreAlreadyDecided // a restore is under way for data as stale as the choice's
+	restoreUnknownHistory // the archive ends in a history that the status does not know, so the restore job compares the two
+	restoreChoiceIsStale  // the choice was restarted or disconnected before the primary was lost, and the archive has more
+	restoreArchiveHasMore // the primary's volume is lost, and the archive has more than the choice
+	restoreEndUnknown     // the primary's volume is lost, and no final report of the archiver has come in time
 )
 
 // bestCopy compares an election's choice with the archive.
@@ -34,29 +42,29 @@ func (ds dataSource) bestCopy(choice *Choice) copyVerdict {
 	case !ds.healsFromArchive():
 		return useVolume
 	case ds.losesAll(choice):
-		return useArchive
+		return restoreAllDataLost
 	case ds.facts.keepsQuorum() && !ds.facts.lossAccepted(ds.facts.oldPrimary()):
-		return useVolume // mayLose has shown that it has every acknowledged write
+		return useVolume // mayLose has shown that the choice has every acknowledged write
 	case !ds.holdsOwnData(m):
-		return useVolume // a person has put that data there
+		return useVolume // a person has put foreign data on the volume, which the archive must not displace
 	case ds.foundStale(m):
-		return useArchive
+		return restoreAlreadyDecided
 	case !ds.followedToTheEnd(m) && ds.archiveIsIncomparable(m):
-		return useArchive // the restore compares
+		return restoreUnknownHistory
 	case !ds.primaryVolumeIsLost():
-		// That volume should have everything. Only an instance that was restarted or disconnected loses against the archive.
+		// The old primary's volume should still have every write, so an ordinary failover does not wait for a restore.
 		if !ds.followedToTheEnd(m) && ds.archiveLead(m) > 0 {
-			return useArchive
+			return restoreChoiceIsStale
 		}
 		return useVolume
 	case ds.archiveLead(m) > 0:
-		return useArchive
+		return restoreArchiveHasMore
 	case ds.followedToTheEnd(m), ds.archiveEndIsFinal():
 		return useVolume
 	case !ds.facts.firstElection() && ds.now.Sub(later(ds.status.Failover.StartedAt.Time, m.View.BootHeardAt)) < archiverGrace:
 		return awaitArchiver
 	}
-	return useArchive // only a restore can tell now
+	return restoreEndUnknown
 }
 
 // foundStale reports whether the restore that is under way was begun because of data like this instance's. The next

@@ -21,7 +21,7 @@ func (el election) withRecovery(step Step) Step {
 			if i < 0 {
 				return Step{Kind: StepWait, Why: WhyArchiver, reason: waitArchiver{step.Choice.Name}}
 			}
-		case useArchive:
+		default: // every other verdict is a reason to restore
 			wanted = true
 		}
 	}
