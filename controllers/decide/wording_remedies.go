@@ -2,7 +2,6 @@ package decide
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -65,15 +64,22 @@ func contentInWords(s *instance.Status) string {
 	return fmt.Sprintf("%d keys", *s.Keys)
 }
 
+// promotableExcluded names an excluded replica that a person could promote anyway; empty when there is none.
+func (wd wording) promotableExcluded() string {
+	for _, m := range wd.obs.Members {
+		if wd.facts.excluded(m) && wd.facts.isUp(m) && m.View.Status.Offset != nil {
+			return m.Name
+		}
+	}
+	return ""
+}
+
 // wayWithExcluded continues the message of an election that waits, if an excluded replica could end the wait.
 func (wd wording) wayWithExcluded() string {
-	i := slices.IndexFunc(wd.obs.Members, func(m Member) bool {
-		return wd.facts.excluded(m) && wd.facts.isUp(m) && m.View.Status.Offset != nil
-	})
-	if i < 0 {
+	name := wd.promotableExcluded()
+	if name == "" {
 		return ""
 	}
-	name := wd.obs.Members[i].Name
 	return fmt.Sprintf(". To let %s become the primary although some of its data is wrong: %s %s=%s",
 		name, wd.acceptLossCommand(), v1alpha1.AnnotationSwitchover, name)
 }

@@ -23,8 +23,8 @@ func Condition(c Cluster, now time.Time) metav1.Condition {
 	verdict := func(status metav1.ConditionStatus, reason, message string) metav1.Condition {
 		return metav1.Condition{Type: v1alpha1.ConditionReplicasConsistent, Status: status, Reason: reason, Message: message}
 	}
-	if reason, message := s.difference(); reason != "" {
-		return verdict(metav1.ConditionFalse, reason, message)
+	if difference := s.difference(); difference.reason != "" {
+		return verdict(metav1.ConditionFalse, difference.reason, difference.message)
 	}
 	if reason, message := s.doubt(); reason != "" {
 		return verdict(metav1.ConditionUnknown, reason, message)
@@ -43,7 +43,7 @@ func (s *situation) lastCheck() string {
 }
 
 // difference describes a confirmed difference, and what becomes of it. The reason is empty when there is none.
-func (s *situation) difference() (reason, message string) {
+func (s *situation) difference() advice {
 	if s.state.Dispute != nil {
 		return s.describeDispute()
 	}
@@ -56,12 +56,14 @@ func (s *situation) excluded(m Member) bool {
 }
 
 // exclusions describes the excluded replicas. The reason is that of the one which needs most attention.
-func (s *situation) exclusions() (reason, message string) {
+func (s *situation) exclusions() advice {
 	var reasons, sentences []string
+	var remedies []Remedy
 	for _, m := range s.Members {
 		if s.excluded(m) {
 			next := s.outlook(m)
 			reasons = append(reasons, next.reason)
+			remedies = append(remedies, next.remedies...)
 			sentences = append(sentences, fmt.Sprintf(
 				"%s had other data than the primary and a majority, so it gets no readers and is not promoted; %s", m.Name, next.text))
 		}
@@ -71,21 +73,24 @@ func (s *situation) exclusions() (reason, message string) {
 	}
 	for _, reason := range []string{v1alpha1.ReasonRepairNeedsPerson, v1alpha1.ReasonRepairing, v1alpha1.ReasonReplicaDiffers} {
 		if slices.Contains(reasons, reason) {
-			return reason, strings.Join(sentences, ". ")
+			return advice{reason, strings.Join(sentences, ". "), remedies}
 		}
 	}
-	return "", ""
+	return advice{}
 }
 
 // outlook is what comes next for an excluded replica.
 type outlook struct {
 	reason, text string
 	needsPerson  bool
+	remedies     []Remedy
 }
 
 func (s *situation) outlook(m Member) outlook {
 	giveUp := func(why string) outlook {
-		return outlook{v1alpha1.ReasonRepairNeedsPerson, why + ", and then give it a new volume: " + s.verb("resync", m.Name), true}
+		remedy := resync(m.Name)
+		text := why + ", and then give it a new volume: " + s.command(remedy)
+		return outlook{reason: v1alpha1.ReasonRepairNeedsPerson, text: text, needsPerson: true, remedies: []Remedy{remedy}}
 	}
 	switch r := s.repairOf(m); {
 	case r.Phase == v1alpha1.RepairResyncing:
@@ -96,7 +101,7 @@ func (s *situation) outlook(m Member) outlook {
 		return giveUp(fmt.Sprintf("%d full resyncs were interrupted, so see its log", r.Attempts))
 	}
 	if waits := s.repairWaits(m); waits.text != "" {
-		return outlook{v1alpha1.ReasonReplicaDiffers, "its full resync waits " + waits.text, waits.needsPerson}
+		return outlook{v1alpha1.ReasonReplicaDiffers, "its full resync waits " + waits.text, waits.needsPerson, waits.remedies}
 	}
 	return outlook{reason: v1alpha1.ReasonReplicaDiffers, text: "its full resync is about to begin"}
 }
@@ -128,9 +133,9 @@ func (s *situation) doubt() (reason, message string) {
 	case s.Origin != "" && (last == nil || s.overdue()):
 		return v1alpha1.ReasonNoChecksFromOrigin, fmt.Sprintf("the instances can only take part in checks of %s, and none has arrived lately; Redis and Valkey send none%s", s.Origin, earlier)
 	case last == nil:
-		return v1alpha1.ReasonNotChecked, "no check has ended yet; to check now: " + s.verb("verify")
+		return v1alpha1.ReasonNotChecked, "no check has ended yet; to check now: " + s.verifyCommand()
 	case s.overdue():
-		return v1alpha1.ReasonCheckOverdue, fmt.Sprintf("no check has ended for two intervals; to see what it waits for: %s%s", s.verb("verify"), earlier)
+		return v1alpha1.ReasonCheckOverdue, "no check has ended for two intervals; to see what it waits for: " + s.verifyCommand() + earlier
 	}
 	var missing []string
 	for _, name := range s.withResult(v1alpha1.ResultNotCompared) {

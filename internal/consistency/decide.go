@@ -2,7 +2,6 @@ package consistency
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -102,13 +101,4 @@ func (s *situation) requestIs(phases ...v1alpha1.CheckRequestPhase) bool {
 
 func (s *situation) answer(phase v1alpha1.CheckRequestPhase, message string) {
 	s.state.Request.Phase, s.state.Request.Message = phase, message
-}
-
-// verb spells a command of the kubectl plugin for this cluster.
-func (c Cluster) verb(verb string, instance ...string) string {
-	command := fmt.Sprintf("kubectl lockstep %s -n %s %s", verb, c.Namespace, c.Name)
-	for _, name := range instance {
-		command += " " + name
-	}
-	return command
 }

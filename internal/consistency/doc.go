@@ -9,6 +9,7 @@
 //	dispute.go    a difference that only a person may settle
 //	records.go    the same findings on the volumes, where they outlast the status
 //	condition.go  the condition ReplicasConsistent; question.go: what it asks of a person
+//	remedy.go     what a person can do, as values and as commands
 //
 // The package is pure. Its state is status.consistency, which the caller stores by compare-and-swap before anything
 // acts on it, and the record on each volume. It knows nothing of elections and Services: they ask Excludes and Disputed.

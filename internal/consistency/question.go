@@ -11,7 +11,11 @@ import (
 // Question says what only a person can do about the instances' data, with a reason of ReplicasConsistent. The reason is
 // empty when waiting will do.
 func Question(c Cluster, now time.Time) (reason, message string) {
-	s := newSituation(c, now)
+	question := newSituation(c, now).question()
+	return question.reason, question.message
+}
+
+func (s *situation) question() advice {
 	if s.state.Dispute != nil && !s.answered() {
 		return s.describeDispute()
 	}
@@ -20,20 +24,19 @@ func Question(c Cluster, now time.Time) (reason, message string) {
 			return s.exclusions()
 		}
 		if failure := m.copy().SetAsideError; failure != "" && !m.Serving {
-			return v1alpha1.ReasonRepairNeedsPerson, fmt.Sprintf(
-				"%s has data that the primary may lack, and takes no full resync, because %s. %s", m.Name, failure, s.waysToSetAside(m))
+			problem := fmt.Sprintf("%s has data that the primary may lack, and takes no full resync, because %s", m.Name, failure)
+			return s.advise(v1alpha1.ReasonRepairNeedsPerson, problem, option{when: growOrDiscard, remedy: resync(m.Name)})
 		}
 	}
-	return "", ""
+	return advice{}
 }
 
-func (s *situation) waysToSetAside(m Member) string {
-	return "Raise spec.storage.size, or discard that data: " + s.verb("resync", m.Name)
-}
+// growOrDiscard introduces the resync of a replica that cannot set its old data aside.
+const growOrDiscard = "Raise spec.storage.size, or discard that data"
 
 // describeDispute says who differs, and gives the commands for each answer. It goes by the present primary, which need
 // not be that of the last check.
-func (s *situation) describeDispute() (reason, message string) {
+func (s *situation) describeDispute() advice {
 	primary, last := s.primary(), s.state.Last
 	different := s.names(func(m Member) bool { return s.sideOf(m) != 0 && s.sideOf(m) != s.sideOf(primary) && !s.excluded(m) })
 	excluded := s.names(s.excluded)
@@ -42,50 +45,56 @@ func (s *situation) describeDispute() (reason, message string) {
 	if last != nil {
 		majority, when = last.Majority, s.lastCheck()
 	}
-	look := "Nothing is replaced. To see keys that differ: " + s.verb("verify")
+	inspect := "Nothing is replaced. To see keys that differ: " + s.verifyCommand()
 	switch {
 	case s.Origin != "" && s.result(primary) != v1alpha1.ResultSame:
-		return v1alpha1.ReasonDiffersFromSource, s.describeDifferenceFromSource(when)
+		return s.describeDifferenceFromSource(when)
 	case s.answered():
-		return v1alpha1.ReasonDisputeOpen, fmt.Sprintf(
+		return s.advise(v1alpha1.ReasonDisputeOpen, fmt.Sprintf(
 			"the instances had different data %s, and you have chosen that of %s. The next check of all instances has to confirm it",
-			when, primary.Name)
+			when, primary.Name))
 	case len(different) == 0 && len(excluded) > 0:
-		return v1alpha1.ReasonRepairNeedsPerson, fmt.Sprintf(
-			"the excluded %s had other data than the others %s, and is not repaired, because nobody has answered the earlier question "+
-				"which data is right. %s. If the primary is right: %s", list(excluded), when, look, s.verb("resync", excluded[0]))
+		problem := fmt.Sprintf("the excluded %s had other data than the others %s, and is not repaired, "+
+			"because nobody has answered the earlier question which data is right. %s", list(excluded), when, inspect)
+		return s.advise(v1alpha1.ReasonRepairNeedsPerson, problem, option{when: "If the primary is right", remedy: resync(excluded[0])})
 	case len(different) == 0:
-		return v1alpha1.ReasonDisputeOpen, fmt.Sprintf(
-			"the instances had different data %s, and have not all been found to agree since. %s", when, look)
+		return s.advise(v1alpha1.ReasonDisputeOpen, fmt.Sprintf(
+			"the instances had different data %s, and have not all been found to agree since. %s", when, inspect))
 	case len(majority) > 0 && !slices.Contains(majority, primary.Name):
-		return v1alpha1.ReasonPrimaryDiffers, fmt.Sprintf(
-			"%s agreed with each other, and the primary %s had other data %s. %s. "+
-				"If the replicas are right, switch over, and the operator then repairs %[2]s: %[5]s. If the primary is right, resync each replica: %[6]s",
-			list(majority), primary.Name, when, look, s.verb("switchover", majority[0]), s.verb("resync", majority[0]))
+		problem := fmt.Sprintf("%s agreed with each other, and the primary %s had other data %s. %s",
+			list(majority), primary.Name, when, inspect)
+		return s.advise(v1alpha1.ReasonPrimaryDiffers, problem,
+			option{
+				when:   "If the replicas are right, switch over, and the operator then repairs " + primary.Name,
+				remedy: switchover(majority[0]),
+			},
+			option{when: "If the primary is right, resync each replica", remedy: resync(majority[0])})
 	case len(majority) > 0 && s.everyPartyCompared():
-		return v1alpha1.ReasonDisputeOpen, fmt.Sprintf(
-			"%s had other data than the primary %s and a majority %s, "+
-				"but nobody has answered the earlier question which data is right. %s. "+
-				"If the primary is right, say so, and the operator then repairs the others: %s. "+
-				"If %[6]s is right: %[7]s, and then resync the others",
-			list(different), primary.Name, when, look, s.verb("switchover", primary.Name), different[0], s.verb("switchover", different[0]))
+		problem := fmt.Sprintf("%s had other data than the primary %s and a majority %s, "+
+			"but nobody has answered the earlier question which data is right. %s", list(different), primary.Name, when, inspect)
+		return s.advise(v1alpha1.ReasonDisputeOpen, problem,
+			option{when: "If the primary is right, say so, and the operator then repairs the others", remedy: switchover(primary.Name)},
+			option{when: "If " + different[0] + " is right", remedy: switchover(different[0]), nextStep: "resync the others"})
 	}
 	// No other replica gets a new volume while only an excluded one would be left.
 	first := slices.Concat(excluded, different)[0]
-	return v1alpha1.ReasonNoMajorityAgrees, fmt.Sprintf(
-		"%s had other data than the primary %s %s, and no majority has shown which is right%s. %s. "+
-			"If the primary is right, resync each replica that differs, first: %s. If %[7]s is right: %[8]s, and then resync %[2]s",
-		list(different), primary.Name, when, s.aboutCopies(), look,
-		s.verb("resync", first), different[0], s.verb("switchover", different[0]))
+	problem := fmt.Sprintf("%s had other data than the primary %s %s, and no majority has shown which is right%s. %s",
+		list(different), primary.Name, when, s.aboutCopies(), inspect)
+	return s.advise(v1alpha1.ReasonNoMajorityAgrees, problem,
+		option{when: "If the primary is right, resync each replica that differs, first", remedy: resync(first)},
+		option{when: "If " + different[0] + " is right", remedy: switchover(different[0]), nextStep: "resync " + primary.Name})
 }
 
-func (s *situation) describeDifferenceFromSource(when string) string {
-	way := "if the source's own check finds its primary to be right, delete this standby with its volumes and create it again"
-	if same := s.withResult(v1alpha1.ResultSame); len(same) > 0 {
-		way = same[0] + " has the source's data, so switch over to it: " + s.verb("switchover", same[0])
-	}
+func (s *situation) describeDifferenceFromSource(when string) advice {
 	different := s.names(func(m Member) bool { return s.result(m) != v1alpha1.ResultSame && s.partyOf(m) != nil })
-	return fmt.Sprintf("%s had other data than the primary of the source %s. Nothing is replaced: %s", list(different), when, way)
+	problem := fmt.Sprintf("%s had other data than the primary of the source %s", list(different), when)
+	same := s.withResult(v1alpha1.ResultSame)
+	if len(same) == 0 {
+		return s.advise(v1alpha1.ReasonDiffersFromSource, problem+". Nothing is replaced: "+
+			"if the source's own check finds its primary to be right, delete this standby with its volumes and create it again")
+	}
+	return s.advise(v1alpha1.ReasonDiffersFromSource, problem,
+		option{when: "Nothing is replaced: " + same[0] + " has the source's data, so switch over to it", remedy: switchover(same[0])})
 }
 
 // aboutCopies names the instances that do not count towards a majority, in parentheses; empty when all count.

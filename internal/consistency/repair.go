@@ -182,6 +182,13 @@ func exhausted(r *v1alpha1.ReplicaRepair) bool { return r.Recurred || r.Attempts
 type wait struct {
 	text        string // completes "its full resync waits"; empty when nothing is in its way
 	needsPerson bool
+	remedies    []Remedy
+}
+
+// waitOrDiscard is a wait that a person can end by giving the replica a new volume. The command for that completes the text.
+func (s *situation) waitOrDiscard(m Member, text string, needsPerson bool) wait {
+	remedy := resync(m.Name)
+	return wait{text: text + ": " + s.command(remedy), needsPerson: needsPerson, remedies: []Remedy{remedy}}
 }
 
 func (s *situation) repairWaits(m Member) wait {
@@ -191,16 +198,13 @@ func (s *situation) repairWaits(m Member) wait {
 	case !s.Steady || !m.Serving:
 		return wait{text: "until it is connected to a primary"}
 	case !s.primaryIsRight() || s.result(m) != v1alpha1.ResultDifferent || !m.stillDiffers(last.ID):
-		return wait{
-			text: "for a check in which the primary and a majority agree; if you know that the primary is right: " +
-				s.verb("resync", m.Name),
-			needsPerson: allServe && s.Origin == "" && s.state.Running == nil && s.state.Retry == nil && !s.needsAnotherCheck(),
-		}
+		noCheckComes := s.Origin == "" && s.state.Running == nil && s.state.Retry == nil && !s.needsAnotherCheck()
+		const text = "for a check in which the primary and a majority agree; if you know that the primary is right"
+		return s.waitOrDiscard(m, text, allServe && noCheckComes)
 	case m.Status.Copy == nil:
-		ways := "set a newer spec.image, or discard that data: " + s.verb("resync", m.Name)
-		return wait{"for a server that can set the old data aside: " + ways, true}
+		return s.waitOrDiscard(m, "for a server that can set the old data aside: set a newer spec.image, or discard that data", true)
 	case m.Status.Copy.LacksSpace:
-		return wait{"for enough free space on its volume to set the old data aside. " + s.waysToSetAside(m), true}
+		return s.waitOrDiscard(m, "for enough free space on its volume to set the old data aside. "+growOrDiscard, true)
 	case s.Spec.Paused:
 		return wait{text: "until spec.paused is false"}
 	case s.underRepair() != "" || slices.ContainsFunc(s.Members, resyncing):
@@ -212,6 +216,7 @@ func (s *situation) repairWaits(m Member) wait {
 			text: fmt.Sprintf("until %d other replicas can acknowledge writes, which would stop otherwise: "+
 				"bring one back, add an instance, or lower spec.durability.minSyncReplicas", s.quorum()),
 			needsPerson: len(s.Members)-2 < s.quorum(),
+			remedies:    []Remedy{{ActionLowerQuorum, m.Name}},
 		}
 	case primary.Lease != nil && others.serving < primary.Lease.Members/2:
 		return wait{text: "until enough other replicas are connected to keep the primary's lease"}

@@ -117,6 +117,7 @@ func (s *story) asks(reason, text string) {
 	if got, message := Question(s.Cluster, s.now); got != reason || !strings.Contains(message, text) {
 		s.t.Fatalf("the question is %q: %s\nwant %q with %q", got, message, reason, text)
 	}
+	s.checkRemedies()
 }
 
 func (s *story) ask() {
@@ -177,6 +178,7 @@ func (s *story) says(status metav1.ConditionStatus, reason, text string) {
 	if got := Condition(s.Cluster, s.now); got.Status != status || got.Reason != reason || !strings.Contains(got.Message, text) {
 		s.t.Fatalf("the condition is %s, %s: %s\nwant %s, %s with %q", got.Status, got.Reason, got.Message, status, reason, text)
 	}
+	s.checkRemedies()
 }
 
 // has checks who is excluded, and who is told to take a full resync.

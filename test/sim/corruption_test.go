@@ -1,9 +1,9 @@
 package sim
 
 import (
+	"cmp"
 	"flag"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -27,7 +27,7 @@ type corruption struct {
 	flaws    byte
 	outcomes map[string][]outcome // by the check's ID
 	voters   map[string]int       // how many instances had a say when the check was recorded
-	asked    string               // what the operator asked of a person when that last looked
+	offered  consistency.Remedy   // when a person last looked at the cluster
 
 	questionOpen       bool // a person was asked which data is right
 	answered           bool
@@ -168,41 +168,59 @@ func (w *world) stalled() *metav1.Condition {
 	return meta.FindStatusCondition(reported.Status.Conditions, v1alpha1.ConditionStalled)
 }
 
-// takeWayOut is a person who runs the command that the operator has named twice in a row. Volumes go only in peace.
-func (w *world) takeWayOut() {
-	lastWord := func(message, after string) string {
-		_, rest, _ := strings.Cut(message, after)
-		return strings.TrimRight(strings.Fields(rest + " -")[0], ".,;-")
+// offeredRemedy is the operator's advice that a person would follow now; zero when there is none. Volumes go only in peace.
+func (w *world) offeredRemedy() consistency.Remedy {
+	step := w.leadersStep()
+	if step.Why != decide.WhyNoCandidate && (w.now < peaceFrom || step.Why != decide.WhyActing) {
+		return consistency.Remedy{}
 	}
-	const verb = " -n default demo "
-	var way, name string
-	switch is, step := w.consistent(), w.leadersStep(); {
+	r := w.leader().report
+	offered := decide.Remedies(r.Cluster, r.Obs, step, r.Obs.At)
+	first := func(actions ...consistency.Action) consistency.Remedy {
+		for _, remedy := range offered {
+			if slices.Contains(actions, remedy.Action) {
+				return remedy
+			}
+		}
+		return consistency.Remedy{}
+	}
+	switch {
 	case step.Why == decide.WhyNoCandidate:
-		way, name = "pardon", lastWord(step.Message, v1alpha1.AnnotationSwitchover+"=")
-	case w.now < peaceFrom || step.Why != decide.WhyActing:
+		return first(consistency.ActionPromoteExcluded)
 	case w.stalled().Reason == v1alpha1.ReasonHoldsData: // the volumes of an earlier cluster have come back in a scale-up
-		way, name = "resync", lastWord(w.stalled().Message, "the pod of ")
-	case is.Reason == v1alpha1.ReasonPrimaryDiffers, is.Reason == v1alpha1.ReasonDisputeOpen:
-		way, name = "switchover", lastWord(is.Message, "switchover"+verb)
-	case strings.Contains(is.Message, "lower spec.durability.minSyncReplicas"):
-		way, name = "lower the quorum", w.servers[0].name
-	default:
-		way, name = "resync", lastWord(is.Message, "resync"+verb)
+		return first(consistency.ActionDeleteVolume)
 	}
-	again := w.corruption.asked == way+name
-	w.corruption.asked = way + name
-	if name == "" || !again {
+	return cmp.Or(first(consistency.ActionLowerQuorum), first(consistency.ActionSwitchover, consistency.ActionResync))
+}
+
+// waysOut names the actions in transcripts.
+var waysOut = map[consistency.Action]string{
+	consistency.ActionResync:          "resync",
+	consistency.ActionDeleteVolume:    "resync",
+	consistency.ActionSwitchover:      "switchover",
+	consistency.ActionLowerQuorum:     "lower the quorum",
+	consistency.ActionPromoteExcluded: "pardon",
+}
+
+// takeWayOut is a person who applies the remedy that the operator has offered twice in a row.
+func (w *world) takeWayOut() {
+	remedy := w.offeredRemedy()
+	again := w.corruption.offered == remedy
+	w.corruption.offered = remedy
+	if remedy.Action == "" || !again {
 		return
 	}
+	name := remedy.Instance
+	way := waysOut[remedy.Action]
 	w.say("a person takes a way out: %s %s", way, name)
 	w.occurs("way out", way)
-	w.corruption.asked = ""
-	switch way {
-	case "resync":
+	w.corruption.offered = consistency.Remedy{}
+	switch remedy.Action {
+	case consistency.ActionResync, consistency.ActionDeleteVolume:
 		w.server(name).loseVolume()
-	case "lower the quorum":
+	case consistency.ActionLowerQuorum:
 		w.api.promise(v1alpha1.DurabilitySpec{Mode: v1alpha1.DurabilityQuorum, MinSyncReplicas: new(int32(1))})
-	case "pardon":
+	case consistency.ActionPromoteExcluded:
 		status := w.leader().report.Cluster.Status
 		w.clients.accepted = status.Epoch
 		if status.Failover.Electing() {
@@ -210,7 +228,7 @@ func (w *world) takeWayOut() {
 		}
 		w.api.acceptLoss(w.clients.accepted)
 		fallthrough
-	default:
+	case consistency.ActionSwitchover:
 		w.api.change(func(c *v1alpha1.LockstepCluster) {
 			metav1.SetMetaDataAnnotation(&c.ObjectMeta, v1alpha1.AnnotationSwitchover, name)
 		})
