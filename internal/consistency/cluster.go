@@ -10,30 +10,30 @@ import (
 // Cluster is the spec, the stored decisions, and what is known of the instances.
 type Cluster struct {
 	*v1alpha1.LockstepCluster
-	// Members are the instances that the spec asks for, or that still vote.
+	// Members are the instances that the spec asks for, and the scaled-down instances that still vote.
 	Members []Member
-	// Steady: the primary acts and is to stay, and the operator has tried to reach every instance.
+	// Steady is true when the primary is serving, no change of primary is due, and the operator has tried to reach every instance.
 	Steady bool
 	// Origin is the server that the primary replicates from, as in a standby; empty when there is none.
 	Origin string
-	// Image is that of all pods; empty while an update is under way, or a pod is missing.
+	// Image is the container image that all pods run; empty during a rolling update, or while a pod is missing.
 	Image string
 }
 
 // Member is one instance.
 type Member struct {
 	Name string
-	// InstanceID is the last one known; empty when none is.
+	// InstanceID identifies the instance's volume, as last reported; empty when the instance has never reported an ID.
 	InstanceID string
-	// Status is nil unless the instance is in touch.
+	// Status is nil while the instance is unreachable.
 	Status *instance.Status
-	// Serving: it is the acting primary or a connected replica, and is not about to stop.
+	// Serving is true for the acting primary and for connected replicas, unless the instance is about to stop.
 	Serving bool
-	// HeardSince is when this operator first heard its present process.
+	// HeardSince is when this operator first heard from the instance's current process.
 	HeardSince time.Time
 }
 
-// member is zero when the cluster has none of this name.
+// member returns the instance with this name, or the zero Member.
 func (c Cluster) member(name string) Member {
 	for _, m := range c.Members {
 		if m.Name == name {
@@ -45,17 +45,17 @@ func (c Cluster) member(name string) Member {
 
 func (c Cluster) primary() Member { return c.member(c.Status.Primary) }
 
-// names lists the members that fit.
-func (c Cluster) names(fits func(Member) bool) (names []string) {
+// names returns the names of the members that match.
+func (c Cluster) names(matches func(Member) bool) (names []string) {
 	for _, m := range c.Members {
-		if fits(m) {
+		if matches(m) {
 			names = append(names, m.Name)
 		}
 	}
 	return names
 }
 
-// checks is what the instance knows of checks; zero when it is out of touch, or too old for them.
+// checks is what the instance reports about checks; zero when the instance is unreachable, or its server predates checks.
 func (m Member) checks() instance.CheckState {
 	if m.Status == nil || m.Status.Check == nil {
 		return instance.CheckState{}
@@ -63,20 +63,22 @@ func (m Member) checks() instance.CheckState {
 	return *m.Status.Check
 }
 
-// copy is what the instance knows of its data; zero when it is out of touch, or too old for that.
-func (m Member) copy() instance.CopyState {
+// copyState is what the instance's volume records about the data; zero when the instance is unreachable, or its server
+// predates such records.
+func (m Member) copyState() instance.CopyState {
 	if m.Status == nil || m.Status.Copy == nil {
 		return instance.CopyState{}
 	}
 	return *m.Status.Copy
 }
 
+// tooOld reports whether the instance runs a version of the server without consistency checks.
 func (m Member) tooOld() bool { return m.Status != nil && m.Status.Check == nil }
 
 // comparable reports whether the instance would take part in a check that starts now.
 func (m Member) comparable() bool { return m.Serving && !m.tooOld() }
 
-// resultOf is nil unless this check is the last that has ended on the instance.
+// resultOf returns the instance's result in a check. A server remembers only its latest result, so any other check gives nil.
 func (m Member) resultOf(id string) *instance.CheckResult {
 	if last := m.checks().Last; last != nil && last.ID == id {
 		return last
@@ -84,8 +86,8 @@ func (m Member) resultOf(id string) *instance.CheckResult {
 	return nil
 }
 
-// stillDiffers reports whether the instance has differed in a check, and remembers that as its last one. A restart,
-// a full resync and a later check each end that, and the server then ignores an order to repair.
+// stillDiffers reports whether the instance differed in a check, and still remembers that result. A restart, a full resync or
+// a later check erases the result, and the server then ignores a repair order that names the check.
 func (m Member) stillDiffers(id string) bool {
 	result := m.resultOf(id)
 	return result != nil && result.Outcome == instance.CheckDifferent && m.checks().Differences > 0

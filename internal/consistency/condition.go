@@ -13,11 +13,13 @@ import (
 
 const singleInstance = "the cluster has one instance, so there is nothing to compare"
 
+// unsupported is the message for instances whose servers predate consistency checks.
 func unsupported(names []string) string {
 	return "the server of " + list(names) + " is too old for consistency checks: set a newer spec.image, or remove that field"
 }
 
-// Condition is ReplicasConsistent, by what is stored. It is True only if the last check has compared every instance.
+// Condition returns the condition ReplicasConsistent for the stored state. The condition is True only if the last check has
+// compared every instance.
 func Condition(c Cluster, now time.Time) metav1.Condition {
 	s := newSituation(c, now)
 	verdict := func(status metav1.ConditionStatus, reason, message string) metav1.Condition {
@@ -26,7 +28,7 @@ func Condition(c Cluster, now time.Time) metav1.Condition {
 	if difference := s.difference(); difference.reason != "" {
 		return verdict(metav1.ConditionFalse, difference.reason, difference.message)
 	}
-	if reason, message := s.doubt(); reason != "" {
+	if reason, message := s.whyUnknown(); reason != "" {
 		return verdict(metav1.ConditionUnknown, reason, message)
 	}
 	same := list(s.withResult(v1alpha1.ResultSame)) + " had the same data"
@@ -42,7 +44,7 @@ func (s *situation) lastCheck() string {
 	return fmt.Sprintf("in the check of %s at offset %d", last.Time.UTC().Format(time.RFC3339), last.Offset)
 }
 
-// difference describes a confirmed difference, and what becomes of it. The reason is empty when there is none.
+// difference describes a confirmed difference and the next step. Without a confirmed difference, the advice is zero.
 func (s *situation) difference() advice {
 	if s.state.Dispute != nil {
 		return s.describeDispute()
@@ -50,18 +52,19 @@ func (s *situation) difference() advice {
 	return s.exclusions()
 }
 
+// excluded reports whether an instance's data is known to be wrong, and has not been replaced yet.
 func (s *situation) excluded(m Member) bool {
 	r := s.repairOf(m)
 	return r != nil && r.Phase != v1alpha1.RepairDone
 }
 
-// exclusions describes the excluded replicas. The reason is that of the one which needs most attention.
+// exclusions describes the excluded replicas. The replica that needs the most attention determines the reason.
 func (s *situation) exclusions() advice {
 	var reasons, sentences []string
 	var remedies []Remedy
 	for _, m := range s.Members {
 		if s.excluded(m) {
-			next := s.outlook(m)
+			next := s.repairProgress(m)
 			reasons = append(reasons, next.reason)
 			remedies = append(remedies, next.remedies...)
 			sentences = append(sentences, fmt.Sprintf(
@@ -79,37 +82,38 @@ func (s *situation) exclusions() advice {
 	return advice{}
 }
 
-// outlook is what comes next for an excluded replica.
-type outlook struct {
+// repairProgress says how far the repair of an excluded replica is, and what comes next.
+type repairProgress struct {
 	reason, text string
 	needsPerson  bool
 	remedies     []Remedy
 }
 
-func (s *situation) outlook(m Member) outlook {
-	giveUp := func(why string) outlook {
+func (s *situation) repairProgress(m Member) repairProgress {
+	giveUp := func(why string) repairProgress {
 		remedy := resync(m.Name)
 		text := why + ", and then give it a new volume: " + s.command(remedy)
-		return outlook{reason: v1alpha1.ReasonRepairNeedsPerson, text: text, needsPerson: true, remedies: []Remedy{remedy}}
+		return repairProgress{reason: v1alpha1.ReasonRepairNeedsPerson, text: text, needsPerson: true, remedies: []Remedy{remedy}}
 	}
 	switch r := s.repairOf(m); {
 	case r.Phase == v1alpha1.RepairResyncing:
-		return outlook{reason: v1alpha1.ReasonRepairing, text: "it sets its data aside, and takes a full resync"}
+		return repairProgress{reason: v1alpha1.ReasonRepairing, text: "it sets its data aside, and takes a full resync"}
 	case r.Recurred:
 		return giveUp("it differs again after a repair, so check the memory and disk of its node")
 	case exhausted(r):
 		return giveUp(fmt.Sprintf("%d full resyncs were interrupted, so see its log", r.Attempts))
 	}
 	if waits := s.repairWaits(m); waits.text != "" {
-		return outlook{v1alpha1.ReasonReplicaDiffers, "its full resync waits " + waits.text, waits.needsPerson, waits.remedies}
+		return repairProgress{v1alpha1.ReasonReplicaDiffers, "its full resync waits " + waits.text, waits.needsPerson, waits.remedies}
 	}
-	return outlook{reason: v1alpha1.ReasonReplicaDiffers, text: "its full resync is about to begin"}
+	return repairProgress{reason: v1alpha1.ReasonReplicaDiffers, text: "its full resync is about to begin"}
 }
 
-// doubt says why nobody knows whether all instances have the same data. The reason is empty when that is known.
-func (s *situation) doubt() (reason, message string) {
+// whyUnknown says why the condition is Unknown. The reason is empty when the last check shows that all instances agree.
+func (s *situation) whyUnknown() (reason, message string) {
 	last, retry, spec := s.state.Last, s.state.Retry, s.Spec.ConsistencyChecks
-	unconfirmed, repaired, tooOld := s.withResult(v1alpha1.ResultUnconfirmed), s.names(s.repairedSinceCheck), s.names(Member.tooOld)
+	unconfirmed := s.withResult(v1alpha1.ResultUnconfirmed)
+	repaired, tooOld := s.names(s.repairedSinceCheck), s.names(Member.tooOld)
 	earlier, next := "", "the next check"
 	if last != nil {
 		earlier = "; last compared " + s.lastCheck()
@@ -151,9 +155,9 @@ func (s *situation) doubt() (reason, message string) {
 	return "", ""
 }
 
-// overdue reports whether the last check is too old to vouch for the data.
+// overdue reports whether the last check is too old to say anything about the current data: two checks have been missed.
 func (s *situation) overdue() bool {
-	return s.now.Sub(s.state.Last.EndedAt.Time) > 2*s.Spec.ConsistencyChecks.Every()+patience
+	return s.now.Sub(s.state.Last.EndedAt.Time) > 2*s.Spec.ConsistencyChecks.Every()+maxPostponement
 }
 
 func list(names []string) string { return strings.Join(names, ", ") }

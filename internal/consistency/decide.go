@@ -16,13 +16,13 @@ import (
 type Decision struct {
 	// Store, when set, is the next status.consistency.
 	Store *v1alpha1.ConsistencyStatus
-	// Start, when set, is for the primary. It may be sent any number of times.
+	// Start, when set, is the request that makes the primary start a check. The request is idempotent.
 	Start *instance.CheckRequest
 	// Wake is when to decide again if no instance reports anything new; zero: no need.
 	Wake time.Time
 }
 
-// situation is a cluster at one moment. Its methods change state, which is a copy, and the decision.
+// situation is the working state of one decision. The methods change only Decision and state, a copy of status.consistency.
 type situation struct {
 	Cluster
 	Decision
@@ -30,21 +30,22 @@ type situation struct {
 	now   time.Time
 }
 
-// newSituation begins with all that is known, which can be more than the status has stored.
+// newSituation begins with the stored state, and adds what the status may lack: findings on the volumes, and a person's answer.
 func newSituation(c Cluster, now time.Time) *situation {
 	s := &situation{Cluster: c, state: c.stored().DeepCopy(), now: now}
-	s.recallFindings()
+	s.importVolumeFindings()
 	s.openDispute()
 	s.noteAnswer()
 	return s
 }
 
+// stored returns status.consistency, and never nil.
 func (c Cluster) stored() *v1alpha1.ConsistencyStatus {
 	return cmp.Or(c.Status.Consistency, &v1alpha1.ConsistencyStatus{})
 }
 
-// Decide says what to do about checks and repairs. It does nothing during a change of primary, whose own writes of
-// the status must not meet a conflict.
+// Decide says what to do about checks and repairs. Decide does nothing during a change of primary, because a write of
+// status.consistency could make the failover's own write of the status fail with a conflict.
 func Decide(c Cluster, now time.Time) Decision {
 	if !c.Steady {
 		return Decision{}
@@ -65,11 +66,11 @@ func Decide(c Cluster, now time.Time) Decision {
 	return s.Decision
 }
 
-// stamp is a time as the API server keeps it.
-func stamp(t time.Time) metav1.Time { return metav1.NewTime(t.Truncate(time.Second)) }
+// apiTime truncates a time to seconds, as the API server does. Otherwise the stored state would never equal the computed state.
+func apiTime(t time.Time) metav1.Time { return metav1.NewTime(t.Truncate(time.Second)) }
 
-// reached reports whether a time has come, and otherwise has the caller wake up then.
-func (s *situation) reached(t time.Time) bool {
+// isDue reports whether a time has come. If not, isDue also schedules another decision for that time.
+func (s *situation) isDue(t time.Time) bool {
 	if !t.After(s.now) {
 		return true
 	}
@@ -77,14 +78,15 @@ func (s *situation) reached(t time.Time) bool {
 	return false
 }
 
+// wakeAt schedules another decision for t at the latest.
 func (s *situation) wakeAt(t time.Time) {
 	if s.Wake.IsZero() || t.Before(s.Wake) {
 		s.Wake = t
 	}
 }
 
-// noteRequest takes in a new value of the annotation. A check that runs already does not answer it: that has
-// compared older data.
+// noteRequest turns a new value of the verify annotation into a waiting request. A check that is already running does not
+// answer the request, because that check compares older data.
 func (s *situation) noteRequest() {
 	switch value, known := s.Annotations[v1alpha1.AnnotationVerify], s.state.Request; {
 	case value == "":
@@ -94,11 +96,12 @@ func (s *situation) noteRequest() {
 	}
 }
 
-// requestIs reports whether there is a request in one of these phases.
+// requestIs reports whether a user's request for a check exists, and is in one of these phases.
 func (s *situation) requestIs(phases ...v1alpha1.CheckRequestPhase) bool {
 	return s.state.Request != nil && slices.Contains(phases, s.state.Request.Phase)
 }
 
-func (s *situation) answer(phase v1alpha1.CheckRequestPhase, message string) {
+// setRequestPhase tells the user how far the requested check is.
+func (s *situation) setRequestPhase(phase v1alpha1.CheckRequestPhase, message string) {
 	s.state.Request.Phase, s.state.Request.Message = phase, message
 }

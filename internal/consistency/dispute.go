@@ -7,9 +7,9 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// A dispute is a confirmed difference that the operator may not settle, so it has asked a person. While one is open, no
-// replica is excluded or repaired, whatever later checks count: a majority that forms by itself, after a failover or
-// beside a new copy, says nothing that the person did not know already.
+// A dispute is a confirmed difference that the operator may not settle, so the operator asks a person. While a dispute is open, no
+// replica is excluded or repaired, whatever later checks find. A majority can form by accident, after a failover or when a new
+// replica copies the primary, and such a majority is no new evidence.
 //
 // A dispute ends in one of two ways. All instances come to have the same data. Or a person names the primary, and a
 // check then finds that a majority of witnesses has the primary's data.
@@ -17,7 +17,7 @@ import (
 // Disputed reports whether a person has to say which data is right.
 func Disputed(c Cluster) bool { return newSituation(c, c.CreationTimestamp.Time).state.Dispute != nil }
 
-// partyOf is nil unless an instance's present volume is a party to a dispute.
+// partyOf returns an instance's entry in the open dispute; nil without an entry, or if the instance has a new volume since.
 func (s *situation) partyOf(m Member) *v1alpha1.DisputeParty {
 	if d := s.state.Dispute; d != nil {
 		for i, party := range d.Parties {
@@ -29,7 +29,7 @@ func (s *situation) partyOf(m Member) *v1alpha1.DisputeParty {
 	return nil
 }
 
-// sideOf is 0 for an instance that is no party.
+// sideOf returns the number of an instance's side in the dispute; 0 for an instance that is not a party.
 func (s *situation) sideOf(m Member) int32 {
 	if party := s.partyOf(m); party != nil {
 		return party.Side
@@ -37,6 +37,7 @@ func (s *situation) sideOf(m Member) int32 {
 	return 0
 }
 
+// putOnSide makes an instance a party to the open dispute, or moves the instance to another side.
 func (s *situation) putOnSide(m Member, side int32) {
 	d := s.state.Dispute
 	party := v1alpha1.DisputeParty{Name: m.Name, InstanceID: m.InstanceID, Side: side}
@@ -65,12 +66,13 @@ func (s *situation) openDispute() {
 	s.sortIntoSides()
 }
 
+// nothingToCompare reports whether the cluster has only one instance, and no origin with which to compare that instance.
 func (s *situation) nothingToCompare() bool { return len(s.Members) == 1 && s.Origin == "" }
 
-// sortIntoSides puts instances that had the same data in the last check on one side. A side keeps its number where it
-// can, so that the records on the volumes stay as they are. So does a party that has missed the check.
+// sortIntoSides puts instances that had the same data in the last check on one side. A side keeps its number where
+// possible, so that the records on the volumes need no update. A party that has missed the check stays on its side.
 func (s *situation) sortIntoSides() {
-	sides := map[string]int32{} // by the data
+	sides := map[string]int32{} // by the result of dataInLastCheck
 	taken := map[int32]bool{}
 	for _, m := range s.Members {
 		missed := recorded(s.state.Last, m.Name).Message != ""
@@ -89,8 +91,8 @@ func (s *situation) sortIntoSides() {
 	}
 }
 
-// dataInLastCheck is equal for instances that are known to have had the same data. One that has restarted since has
-// forgotten its sum.
+// dataInLastCheck returns a label that is equal for instances that are known to have had the same data. An instance that has
+// restarted since the check has forgotten its checksum, so the stored report comes first, and the last resort is a unique label.
 func (s *situation) dataInLastCheck(m Member) string {
 	last := s.state.Last
 	switch result := m.resultOf(last.ID); {
@@ -104,7 +106,7 @@ func (s *situation) dataInLastCheck(m Member) string {
 	return "only " + m.Name
 }
 
-// noteAnswer takes a switchover that has named the present primary for a person's choice of its data.
+// noteAnswer records a person's answer to the dispute: a switchover that names the current primary declares that primary's data right.
 func (s *situation) noteAnswer() {
 	if d := s.state.Dispute; d != nil && s.Annotations[v1alpha1.AnnotationSwitchover] == s.Status.Primary {
 		d.AnsweredIn = s.Status.Epoch
@@ -119,13 +121,14 @@ func (s *situation) answered() bool {
 // everyPartyCompared reports whether the last check has a final result for each party.
 func (s *situation) everyPartyCompared() bool {
 	return !slices.ContainsFunc(s.Members, func(m Member) bool {
-		open := recorded(s.state.Last, m.Name).Message != "" || s.result(m) == v1alpha1.ResultUnconfirmed
-		return open && s.partyOf(m) != nil
+		missedCheck := recorded(s.state.Last, m.Name).Message != ""
+		inconclusive := missedCheck || s.result(m) == v1alpha1.ResultUnconfirmed
+		return inconclusive && s.partyOf(m) != nil
 	})
 }
 
-// applyCheckToDispute is called for each check that has ended. An answer that a majority does not bear out is not
-// enough to replace data, so the question is put again.
+// applyCheckToDispute is called for each check that has ended. The dispute ends if a majority confirms the person's answer.
+// An answer without a majority is not enough to replace data, so the answer is dropped and the person is asked again.
 func (s *situation) applyCheckToDispute() {
 	if s.state.Dispute == nil {
 		return
@@ -133,19 +136,21 @@ func (s *situation) applyCheckToDispute() {
 	s.sortIntoSides()
 	switch {
 	case !s.answered() || !s.everyPartyCompared():
-	case primaryVouches(s.state.Last, s.Status.Epoch):
+		// The dispute stays as it is.
+	case majorityBackedPrimary(s.state.Last, s.Status.Epoch):
 		s.state.Dispute = nil
 	default:
 		s.state.Dispute.AnsweredIn = 0
 	}
 }
 
-// closeDisputeIfAllAgree also closes one whose other sides were scaled away. Their volumes open it again when they return.
+// closeDisputeIfAllAgree ends the dispute when every member is on the primary's side. That includes the case in which a scale-down
+// has removed the other sides: if those volumes return, their records reopen the dispute.
 func (s *situation) closeDisputeIfAllAgree() {
 	if s.state.Dispute == nil {
 		return
 	}
-	side := cmp.Or(s.sideOf(s.primary()), -1)
+	side := cmp.Or(s.sideOf(s.primary()), -1) // -1 matches nobody: instances that are not parties are not known to agree
 	disagrees := func(m Member) bool {
 		result := s.result(m)
 		return s.sideOf(m) != side || result == v1alpha1.ResultDifferent || result == v1alpha1.ResultUnconfirmed
@@ -155,7 +160,8 @@ func (s *situation) closeDisputeIfAllAgree() {
 	}
 }
 
-// disputeNeedsCheck reports whether something has happened to a dispute about which another check would tell more.
+// disputeNeedsCheck reports whether another check would advance the dispute: the primary has changed, a person has answered, or
+// an instance has no result yet.
 func (s *situation) disputeNeedsCheck() bool {
 	if s.state.Dispute == nil {
 		return false
@@ -163,5 +169,6 @@ func (s *situation) disputeNeedsCheck() bool {
 	unknown := func(m Member) bool {
 		return m.comparable() && (s.partyOf(m) == nil || s.result(m) == v1alpha1.ResultNotCompared)
 	}
-	return s.state.Last == nil || s.state.Last.Epoch != s.Status.Epoch || s.answered() || slices.ContainsFunc(s.Members, unknown)
+	checkedInThisEpoch := s.state.Last != nil && s.state.Last.Epoch == s.Status.Epoch
+	return !checkedInThisEpoch || s.answered() || slices.ContainsFunc(s.Members, unknown)
 }

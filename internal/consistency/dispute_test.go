@@ -13,7 +13,7 @@ func (s *story) hasNoFindings() {
 	s.t.Helper()
 	s.after(time.Second)
 	for _, m := range s.Members {
-		if finding := m.copy().Finding; finding.Verdict != "" {
+		if finding := m.copyState().Finding; finding.Verdict != "" {
 			s.t.Fatalf("the volume of %s still records %+v", m.Name, finding)
 		}
 	}
@@ -85,7 +85,7 @@ func TestAMajorityThatFormsByItselfAnswersNoQuestion(t *testing.T) {
 			s.asks(v1alpha1.ReasonDisputeOpen, "then repairs the others: kubectl lockstep switchover -n shop demo demo-2")
 			s.switchOver("demo-2")
 			s.compare("abb")
-			s.after(drain)
+			s.after(drainTime)
 			s.has("demo-1", "demo-1")
 			s.repairs(1)
 			s.compare("bbb")
@@ -103,7 +103,7 @@ func TestAnAnswerIsOnlyForThePrimaryThatItNamed(t *testing.T) {
 	s.after(time.Minute)
 	s.compare("aabbb")
 	s.compare("aabbb")
-	s.after(drain)
+	s.after(drainTime)
 	s.has("", "")
 	s.asks(v1alpha1.ReasonDisputeOpen, "demo-1, demo-2 had other data")
 }
@@ -141,7 +141,7 @@ func TestAnExclusionFromAnEarlierClusterIsRepaired(t *testing.T) {
 	s.asks("", "")
 	s.compare("aab")
 	s.compare("aab")
-	s.after(drain)
+	s.after(drainTime)
 	s.has("demo-3", "demo-3")
 	s.repairs(3)
 	s.compare("aaa")
@@ -153,7 +153,7 @@ func TestAFindingIsClearedOnAVolumeThatWasAway(t *testing.T) {
 	s.confirmed("aab")
 	away := s.at(3).Status
 	finding := away.Copy.Finding
-	s.after(drain)
+	s.after(drainTime)
 	s.repairs(3)
 	away.Copy.Finding = finding // the order to drop it was lost
 	if Excludes(s.Status.Consistency, away.InstanceID, away) {
@@ -210,8 +210,8 @@ func TestAReplicaThatCannotSetItsDataAsideIsNotOrderedToForEver(t *testing.T) {
 	s := newStory(t, 3)
 	s.confirmed("aab")
 	s.at(3).Status.Copy.SetAsideError = "the disk fails"
-	for range 2 * mostAttempts {
-		s.after(drain)
+	for range 2 * maxResyncAttempts {
+		s.after(drainTime)
 	}
 	s.has("demo-3", "")
 	s.asks(v1alpha1.ReasonRepairNeedsPerson, "resync -n shop demo demo-3")

@@ -9,7 +9,7 @@ import (
 )
 
 // Question says what only a person can do about the instances' data, with a reason of ReplicasConsistent. The reason is
-// empty when waiting will do.
+// empty when the operator needs no help.
 func Question(c Cluster, now time.Time) (reason, message string) {
 	question := newSituation(c, now).question()
 	return question.reason, question.message
@@ -20,10 +20,10 @@ func (s *situation) question() advice {
 		return s.describeDispute()
 	}
 	for _, m := range s.Members {
-		if s.state.Dispute == nil && s.excluded(m) && s.outlook(m).needsPerson {
+		if s.state.Dispute == nil && s.excluded(m) && s.repairProgress(m).needsPerson {
 			return s.exclusions()
 		}
-		if failure := m.copy().SetAsideError; failure != "" && !m.Serving {
+		if failure := m.copyState().SetAsideError; failure != "" && !m.Serving {
 			problem := fmt.Sprintf("%s has data that the primary may lack, and takes no full resync, because %s", m.Name, failure)
 			return s.advise(v1alpha1.ReasonRepairNeedsPerson, problem, option{when: growOrDiscard, remedy: resync(m.Name)})
 		}
@@ -34,8 +34,8 @@ func (s *situation) question() advice {
 // growOrDiscard introduces the resync of a replica that cannot set its old data aside.
 const growOrDiscard = "Raise spec.storage.size, or discard that data"
 
-// describeDispute says who differs, and gives the commands for each answer. It goes by the present primary, which need
-// not be that of the last check.
+// describeDispute says who differs, and gives the commands for each answer. The message is about the current primary,
+// which may not have been the primary in the last check.
 func (s *situation) describeDispute() advice {
 	primary, last := s.primary(), s.state.Last
 	different := s.names(func(m Member) bool { return s.sideOf(m) != 0 && s.sideOf(m) != s.sideOf(primary) && !s.excluded(m) })
@@ -76,15 +76,16 @@ func (s *situation) describeDispute() advice {
 			option{when: "If the primary is right, say so, and the operator then repairs the others", remedy: switchover(primary.Name)},
 			option{when: "If " + different[0] + " is right", remedy: switchover(different[0]), nextStep: "resync the others"})
 	}
-	// No other replica gets a new volume while only an excluded one would be left.
+	// Excluded replicas come first, because the operator rebuilds no other replica while only an excluded replica would remain.
 	first := slices.Concat(excluded, different)[0]
 	problem := fmt.Sprintf("%s had other data than the primary %s %s, and no majority has shown which is right%s. %s",
-		list(different), primary.Name, when, s.aboutCopies(), inspect)
+		list(different), primary.Name, when, s.nonWitnessNote(), inspect)
 	return s.advise(v1alpha1.ReasonNoMajorityAgrees, problem,
 		option{when: "If the primary is right, resync each replica that differs, first", remedy: resync(first)},
 		option{when: "If " + different[0] + " is right", remedy: switchover(different[0]), nextStep: "resync " + primary.Name})
 }
 
+// describeDifferenceFromSource is describeDispute for a standby or a migration whose primary differs from the origin.
 func (s *situation) describeDifferenceFromSource(when string) advice {
 	different := s.names(func(m Member) bool { return s.result(m) != v1alpha1.ResultSame && s.partyOf(m) != nil })
 	problem := fmt.Sprintf("%s had other data than the primary of the source %s", list(different), when)
@@ -97,8 +98,8 @@ func (s *situation) describeDifferenceFromSource(when string) advice {
 		option{when: "Nothing is replaced: " + same[0] + " has the source's data, so switch over to it", remedy: switchover(same[0])})
 }
 
-// aboutCopies names the instances that do not count towards a majority, in parentheses; empty when all count.
-func (s *situation) aboutCopies() string {
+// nonWitnessNote names the instances that do not count towards a majority, in parentheses; empty when all are witnesses.
+func (s *situation) nonWitnessNote() string {
 	copies := s.names(func(m Member) bool { return !m.isWitness() })
 	if len(copies) == 0 {
 		return ""
@@ -106,7 +107,8 @@ func (s *situation) aboutCopies() string {
 	return fmt.Sprintf(" (a copy of another instance's data does not count: %s)", list(copies))
 }
 
-// DisputedMove describes a change of primary that nobody has asked for during a dispute; empty for any other.
+// DisputedMove returns a warning about a change of primary during a dispute; empty without a dispute, or if a person has named
+// the new primary.
 func DisputedMove(c *v1alpha1.LockstepCluster, report *v1alpha1.FailoverReport) string {
 	state := c.Status.Consistency
 	if state == nil || state.Dispute == nil || c.Annotations[v1alpha1.AnnotationSwitchover] == report.To {

@@ -7,9 +7,10 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// Each open finding is in two places: in the status, and in the record on the volume that it is about. The status goes
-// with a deleted cluster and goes back with etcd, so a finding that only a volume has is taken into the status again.
-// To end a finding, the status therefore lists it as cleared until the volume has dropped it.
+// Each open finding is stored twice: in the status, and in the record on the affected volume. The status is lost when the cluster
+// is deleted, and is rolled back when etcd is restored, so a finding that only a volume has is copied back into the status.
+// That would also revive a finding that has ended. The status therefore lists an ended finding as cleared until the volume has
+// dropped the finding.
 
 // RecordOrder is a change of one instance's record.
 type RecordOrder struct {
@@ -17,7 +18,7 @@ type RecordOrder struct {
 	Request instance.RecordRequest
 }
 
-// RecordOrders bring the records on the volumes in line with the stored status.
+// RecordOrders returns the orders that bring the records on the volumes in line with the stored status.
 func RecordOrders(c Cluster) (orders []RecordOrder) {
 	if c.Status.Consistency == nil {
 		return nil
@@ -30,7 +31,7 @@ func RecordOrders(c Cluster) (orders []RecordOrder) {
 		has := m.Status.Copy.CopyRecord
 		want := instance.RecordRequest{InstanceID: m.InstanceID, Revision: has.Revision, Finding: s.findingAbout(m)}
 		if want.Finding.Verdict == "" {
-			want.Finding = openFinding(s.state, m.Status)
+			want.Finding = openFinding(s.state, m.Status) // only an entry in Cleared may erase a volume's finding
 		}
 		want.Verified = has.Copied && s.verified(m)
 		if want.Finding != has.Finding || want.Verified {
@@ -40,17 +41,21 @@ func RecordOrders(c Cluster) (orders []RecordOrder) {
 	return orders
 }
 
-// verified reports whether all instances agreed in the last check, and this one has the same copy as then. A full resync
-// ends its link first, then raises the record's revision, and at last makes it forget its result.
+// verified reports whether an instance whose data is a copy may count as a witness again: all instances agreed in the last
+// check, and no full resync has replaced this instance's data since. A full resync cannot go unnoticed, because the server first
+// disconnects, then raises the record's revision, and finally forgets the check's result.
 func (s *situation) verified(m Member) bool {
 	last := s.state.Last
 	disagreed := func(entry v1alpha1.CheckedInstance) bool { return entry.Result != v1alpha1.ResultSame }
-	return last != nil && !slices.ContainsFunc(last.Instances, disagreed) &&
-		recorded(last, m.Name).InstanceID == m.InstanceID && m.Serving && m.resultOf(last.ID) != nil
+	if last == nil || slices.ContainsFunc(last.Instances, disagreed) {
+		return false
+	}
+	sameVolume := recorded(last, m.Name).InstanceID == m.InstanceID
+	return sameVolume && m.Serving && m.resultOf(last.ID) != nil
 }
 
 // isWitness reports whether an instance's agreement with others proves anything. A copy only repeats its source.
-func (m Member) isWitness() bool { return !m.copy().Copied }
+func (m Member) isWitness() bool { return !m.copyState().Copied }
 
 // findingAbout is what the status says of an instance's data; zero when nothing is open.
 func (s *situation) findingAbout(m Member) instance.Finding {
@@ -64,7 +69,7 @@ func (s *situation) findingAbout(m Member) instance.Finding {
 	return instance.Finding{}
 }
 
-// openFinding is the one on an instance's volume, unless the status has cleared it. Both arguments may be nil.
+// openFinding returns the finding on an instance's volume, unless the status lists that finding as cleared. Both arguments may be nil.
 func openFinding(state *v1alpha1.ConsistencyStatus, st *instance.Status) instance.Finding {
 	if st == nil || st.Copy == nil {
 		return instance.Finding{}
@@ -76,8 +81,8 @@ func openFinding(state *v1alpha1.ConsistencyStatus, st *instance.Status) instanc
 	return finding
 }
 
-// Excludes reports whether an instance's data is known to be wrong, by the status or by its volume. st is nil when the
-// instance has not been heard.
+// Excludes reports whether an instance's data is known to be wrong, according to the status or to the volume's record.
+// st is nil when the instance has not been heard.
 func Excludes(state *v1alpha1.ConsistencyStatus, instanceID string, st *instance.Status) bool {
 	return state.Excludes(instanceID) || openFinding(state, st).Verdict == instance.VerdictExcluded
 }
@@ -91,8 +96,8 @@ func ChangesServedData(state *v1alpha1.ConsistencyStatus, st *instance.Status) b
 	return st.Check != nil && st.Check.Differences > 0
 }
 
-// recallFindings takes into the status what only the volumes know.
-func (s *situation) recallFindings() {
+// importVolumeFindings copies findings that only the volumes have into the status.
+func (s *situation) importVolumeFindings() {
 	for _, m := range s.Members {
 		finding := openFinding(s.state, m.Status)
 		if s.findingAbout(m).Verdict != "" {
@@ -104,7 +109,7 @@ func (s *situation) recallFindings() {
 			s.exclude(m, finding.Check)
 		case instance.VerdictDisputed:
 			if s.state.Dispute == nil {
-				s.state.Dispute = &v1alpha1.Dispute{Check: finding.Check, Since: stamp(s.now)}
+				s.state.Dispute = &v1alpha1.Dispute{Check: finding.Check, Since: apiTime(s.now)}
 			}
 			if finding.Check != s.state.Dispute.Check {
 				finding.Side = s.unusedSide() // the sides of two disputes say nothing about each other
@@ -114,7 +119,7 @@ func (s *situation) recallFindings() {
 	}
 }
 
-// openFindings are those of the status, by the names of the instances.
+// openFindings returns the findings in the status, by instance name.
 func (s *situation) openFindings() map[string]instance.Finding {
 	var open map[string]instance.Finding
 	for _, m := range s.Members {
@@ -128,7 +133,8 @@ func (s *situation) openFindings() map[string]instance.Finding {
 	return open
 }
 
-// noteCleared lists the findings that have ended since they were open, for as long as a volume may still have them.
+// noteCleared updates the list of cleared findings. wereOpen has the findings from before this decision. A finding joins the list
+// when it ends, and stays listed for as long as the volume may still record the finding.
 func (s *situation) noteCleared(wereOpen map[string]instance.Finding) {
 	var cleared []v1alpha1.ClearedFinding
 	for _, m := range s.Members {
@@ -138,13 +144,13 @@ func (s *situation) noteCleared(wereOpen map[string]instance.Finding) {
 		if was, ended := wereOpen[m.Name]; ended {
 			cleared = append(cleared, v1alpha1.ClearedFinding{InstanceID: m.InstanceID, Check: was.Check})
 		}
-		// A volume that was out of touch can have an earlier finding than the one that has ended.
+		// A volume that was unreachable can still record an earlier finding, which has to be cleared as well.
 		if finding := openFinding(nil, m.Status); finding.Verdict != "" && wereOpen[m.Name].Verdict != "" {
 			cleared = append(cleared, v1alpha1.ClearedFinding{InstanceID: m.InstanceID, Check: finding.Check})
 		}
 		for _, entry := range s.state.Cleared {
-			mayHaveIt := m.Status == nil || openFinding(nil, m.Status).Verdict != ""
-			if entry.InstanceID == m.InstanceID && mayHaveIt {
+			mayStillRecord := m.Status == nil || openFinding(nil, m.Status).Verdict != ""
+			if entry.InstanceID == m.InstanceID && mayStillRecord {
 				cleared = append(cleared, entry)
 			}
 		}

@@ -26,7 +26,7 @@ func TestAnOddReplicaIsConfirmedExcludedRepairedAndProved(t *testing.T) {
 	if stored, _ := json.Marshal(s.Status); strings.Contains(string(stored), "00000000000000aa") {
 		t.Errorf("the status has the ID of a key: %s", stored)
 	}
-	s.after(drain)
+	s.after(drainTime)
 	s.has("demo-3", "demo-3")
 	s.says(no, v1alpha1.ReasonRepairing, "demo-3")
 	s.ask()
@@ -75,7 +75,7 @@ func TestWithoutThePrimaryInAMajorityNothingIsReplaced(t *testing.T) {
 		t.Run(data, func(t *testing.T) {
 			s := newStory(t, len(data))
 			s.confirmed(data)
-			s.after(drain)
+			s.after(drainTime)
 			s.has("", "")
 			s.startsNothing()
 			s.says(no, want[0], want[1])
@@ -87,7 +87,7 @@ func TestAnExcludedReplicaIsTheFirstToResyncAndNoTargetOfASwitchover(t *testing.
 	s := newStory(t, 3)
 	s.confirmed("aab")
 	s.confirmed("acb")
-	s.after(drain)
+	s.after(drainTime)
 	s.has("demo-3", "")
 	s.says(no, v1alpha1.ReasonNoMajorityAgrees, "resync -n shop demo demo-3. If demo-2 is right: kubectl lockstep switchover -n shop demo demo-2, and then resync demo-1")
 }
@@ -98,7 +98,7 @@ func TestAfterASwitchoverTheWrongPrimaryIsRepaired(t *testing.T) {
 	s.switchOver("demo-2")
 	s.compare("abb")
 	s.compare("abb")
-	s.after(drain)
+	s.after(drainTime)
 	s.has("demo-1", "demo-1")
 }
 
@@ -118,8 +118,8 @@ func TestADifferenceStandsUntilThatInstanceIsComparedAgain(t *testing.T) {
 func TestReplicasAreRepairedOneAtATime(t *testing.T) {
 	s := newStory(t, 5)
 	s.confirmed("aaabc")
-	s.after(drain)
-	s.after(drain)
+	s.after(drainTime)
+	s.after(drainTime)
 	s.has("demo-4, demo-5", "demo-4")
 	s.repairs(4)
 	s.has("demo-5", "demo-5")
@@ -134,14 +134,14 @@ func TestAnExclusionOutlastsRestartsAndFailoversAndNeedsANewCheck(t *testing.T) 
 			s := newStory(t, 3)
 			s.Spec.ConsistencyChecks.Disabled = true
 			s.confirmed("aab")
-			s.after(drain)
+			s.after(drainTime)
 			happens(s)
 			s.after(time.Second)
 			s.has("demo-3", "")
 			s.says(no, v1alpha1.ReasonReplicaDiffers, "waits for a check")
 			s.compare("aab")
 			s.compare("aab")
-			s.after(drain)
+			s.after(drainTime)
 			s.has("demo-3", "demo-3")
 		})
 	}
@@ -183,9 +183,11 @@ func TestARepairNeverStopsWrites(t *testing.T) {
 	}{
 		"each write needs both replicas": {func(s *story) { s.Status.SyncReplicas = 2 }, "minSyncReplicas"},
 		"the other replica is lost":      {func(s *story) { s.Status.SyncReplicas = 1; s.lose(2) }, "minSyncReplicas"},
-		"the other replica lags":         {func(s *story) { s.Status.SyncReplicas, s.at(1).Status.Offset = 1, new(int64(2*nearBytes)) }, "minSyncReplicas"},
-		"the lease needs it":             {func(s *story) { s.lose(2) }, "lease"},
-		"the cluster is paused":          {func(s *story) { s.Spec.Paused = true }, "spec.paused"},
+		"the other replica lags": {func(s *story) {
+			s.Status.SyncReplicas, s.at(1).Status.Offset = 1, new(int64(2*maxLagBytes))
+		}, "minSyncReplicas"},
+		"the lease needs it":    {func(s *story) { s.lose(2) }, "lease"},
+		"the cluster is paused": {func(s *story) { s.Spec.Paused = true }, "spec.paused"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newStory(t, 3)
@@ -202,15 +204,15 @@ func TestARepairIsCalledOffWhenWritesComeToNeedTheReplicaAndIsNotTriedForEver(t 
 	s := newStory(t, 3)
 	s.Status.SyncReplicas = 1
 	s.confirmed("aab")
-	for range mostAttempts {
-		s.after(drain)
+	for range maxResyncAttempts {
+		s.after(drainTime)
 		s.has("demo-3", "demo-3")
 		s.at(2).Serving = false
 		s.after(time.Second)
 		s.has("demo-3", "")
 		s.at(2).Serving = true
 	}
-	s.after(drain)
+	s.after(drainTime)
 	s.has("demo-3", "")
 	s.says(no, v1alpha1.ReasonRepairNeedsPerson, "3 full resyncs")
 }
@@ -218,7 +220,7 @@ func TestARepairIsCalledOffWhenWritesComeToNeedTheReplicaAndIsNotTriedForEver(t 
 func TestARepairIsCalledOffWhenThePrimaryRefusesWrites(t *testing.T) {
 	s := newStory(t, 3)
 	s.confirmed("aab")
-	s.after(drain)
+	s.after(drainTime)
 	s.has("demo-3", "demo-3")
 	s.at(1).Status.Sync = &instance.Sync{Stuck: true}
 	s.after(time.Second)
@@ -228,7 +230,7 @@ func TestARepairIsCalledOffWhenThePrimaryRefusesWrites(t *testing.T) {
 func TestAReplicaThatDiffersAgainIsLeftToAPerson(t *testing.T) {
 	s := newStory(t, 3)
 	s.confirmed("aab")
-	s.after(drain)
+	s.after(drainTime)
 	s.repairs(3)
 	s.compare("aac")
 	s.compare("aac")
@@ -258,7 +260,7 @@ func TestAStandbyGoesByTheChecksOfItsSource(t *testing.T) {
 			s.says(unknown, v1alpha1.ReasonDifferenceUnconfirmed, "the next check of east:6379")
 			s.startsNothing()
 			s.compareWith("0000000000000004", 'a', data)
-			s.after(drain)
+			s.after(drainTime)
 			s.has(want.resyncing, want.resyncing)
 			s.says(no, want.reason, want.says)
 		})

@@ -11,17 +11,19 @@ import (
 )
 
 const (
-	// confirmations is in how many checks in a row data has to differ before that counts.
+	// confirmations is the number of checks in a row in which an instance has to differ before the operator acts.
 	confirmations = 2
 	// startTimeout is how long the primary may take to accept a check.
 	startTimeout = time.Minute
-	// checkTimeout is far more than the largest data needs. It ends the wait for a replica that never gets to the marker.
+	// checkTimeout is far longer than the largest data set needs. The timeout ends the wait for a replica that never reaches
+	// the check's marker in the stream.
 	checkTimeout = 6 * time.Hour
-	// lookEvery is how often to repeat the request to the primary, and to refresh the progress that somebody watches.
-	lookEvery = time.Second
+	// pollInterval is how often to repeat the request to the primary, and to refresh the progress of a requested check.
+	pollInterval = time.Second
 )
 
-// followCheck records the running check once every instance is done with it.
+// followCheck advances the running check: it repeats the request to start, updates the progress, gives up, or records the results
+// once every instance has finished.
 func (s *situation) followCheck() {
 	if s.Origin != "" {
 		s.adoptCheck()
@@ -31,17 +33,18 @@ func (s *situation) followCheck() {
 		return
 	}
 	primary, age := s.primary(), s.now.Sub(run.StartedAt.Time)
-	own := primary.resultOf(run.ID)
+	primaryResult := primary.resultOf(run.ID)
+	awaited := func(m Member) bool { return m.stillWorksOn(primaryResult) }
 	switch {
 	case run.Epoch != s.Status.Epoch:
 		s.giveUp("the primary has changed")
-	case own != nil && own.Outcome == instance.CheckGivenUp:
-		s.giveUp(primary.Name + ": " + own.Reason)
-	case own != nil && (age >= checkTimeout || !slices.ContainsFunc(s.Members, func(m Member) bool { return m.owes(own) })):
-		s.conclude(own)
+	case primaryResult != nil && primaryResult.Outcome == instance.CheckGivenUp:
+		s.giveUp(primary.Name + ": " + primaryResult.Reason)
+	case primaryResult != nil && (age >= checkTimeout || !slices.ContainsFunc(s.Members, awaited)):
+		s.conclude(primaryResult)
 	case age >= checkTimeout:
 		s.giveUp(fmt.Sprintf("%s has not finished it within %v", primary.Name, checkTimeout))
-	case own != nil || primary.runs(run.ID):
+	case primaryResult != nil || primary.runs(run.ID):
 		s.noteProgress()
 	case age >= startTimeout:
 		s.giveUp(fmt.Sprintf("%s has not started it within %v; the operator's log says why", primary.Name, startTimeout))
@@ -50,20 +53,27 @@ func (s *situation) followCheck() {
 	}
 }
 
-// adoptCheck takes the last check of the origin for the running one, unless it is recorded already.
+// adoptCheck treats the origin's latest check as the running check, unless that check is already recorded. A cluster that follows
+// an origin cannot start checks, and only takes part in the checks that arrive in the origin's stream.
 func (s *situation) adoptCheck() {
-	own, last, retry, run := s.primary().checks().Last, s.state.Last, s.state.Retry, s.state.Running
-	switch {
-	case own == nil || own.Outcome == instance.CheckReference, // the second is from before a demotion
-		retry != nil && retry.Check == own.ID,
-		last != nil && (last.ID == own.ID || time.UnixMilli(own.AtMillis).Before(last.Time.Time)):
+	latest, last, retry, run := s.primary().checks().Last, s.state.Last, s.state.Retry, s.state.Running
+	if latest == nil {
 		s.state.Running = nil
-	case run == nil || run.ID != own.ID || run.Epoch != s.Status.Epoch:
-		s.state.Running = &v1alpha1.RunningCheck{ID: own.ID, Epoch: s.Status.Epoch, StartedAt: stamp(s.now)}
+		return
+	}
+	fromBeforeDemotion := latest.Outcome == instance.CheckReference // only a primary that takes writes is the reference
+	givenUp := retry != nil && retry.Check == latest.ID
+	isRecorded := last != nil && (last.ID == latest.ID || time.UnixMilli(latest.AtMillis).Before(last.Time.Time))
+	switch {
+	case fromBeforeDemotion, givenUp, isRecorded:
+		s.state.Running = nil
+	case run == nil || run.ID != latest.ID || run.Epoch != s.Status.Epoch:
+		s.state.Running = &v1alpha1.RunningCheck{ID: latest.ID, Epoch: s.Status.Epoch, StartedAt: apiTime(s.now)}
 	}
 }
 
-// sendStart has the primary start the running check, in which the servers note the names of keys that have differed.
+// sendStart asks the primary to start the running check. The request carries the hashes of the keys that differed in the last
+// check, so that the servers can report the names of those keys.
 func (s *situation) sendStart() {
 	var find []string
 	for _, m := range s.Members {
@@ -74,23 +84,27 @@ func (s *situation) sendStart() {
 	slices.Sort(find)
 	find = slices.Compact(find)
 	s.Start = &instance.CheckRequest{Epoch: uint64(s.Status.Epoch), ID: s.state.Running.ID, Find: find[:min(len(find), instance.MaxSuspects)]}
-	s.wakeAt(s.now.Add(lookEvery))
+	s.wakeAt(s.now.Add(pollInterval))
 }
 
+// runs reports whether the instance is computing its checksum for this check.
 func (m Member) runs(id string) bool {
 	running := m.checks().Running
 	return running != nil && running.ID == id
 }
 
-// owes reports whether an instance is still to come to a result in a check that the primary has finished.
-func (m Member) owes(check *instance.CheckResult) bool {
+// stillWorksOn reports whether an instance will yet report a result for a check that the primary has finished: the instance is
+// computing its checksum, or has not passed the check's marker in the stream.
+func (m Member) stillWorksOn(check *instance.CheckResult) bool {
 	if m.resultOf(check.ID) != nil {
 		return false
 	}
-	return m.runs(check.ID) || (m.comparable() && m.Status.Offset != nil && *m.Status.Offset <= check.Offset)
+	beforeMarker := m.comparable() && m.Status.Offset != nil && *m.Status.Offset <= check.Offset
+	return m.runs(check.ID) || beforeMarker
 }
 
-// noteProgress counts in tenths, and only for a person who waits: each change is a write of the status.
+// noteProgress stores the progress of the slowest instance. Each change costs a write of the status, so the progress moves in
+// steps of 10 %, and is stored only for a check that a user has requested.
 func (s *situation) noteProgress() {
 	if !s.requestIs(v1alpha1.RequestChecking) {
 		return
@@ -102,36 +116,36 @@ func (s *situation) noteProgress() {
 		}
 	}
 	run.Percent = int32(10 * tenths)
-	s.wakeAt(s.now.Add(lookEvery))
+	s.wakeAt(s.now.Add(pollInterval))
 }
 
-// giveUp ends the running check without a result. What earlier ones have found stands.
+// giveUp ends the running check without a result. The findings of earlier checks stay.
 func (s *situation) giveUp(why string) {
 	s.backOff(s.state.Running.ID, why)
 	s.state.Running = nil
 	if s.requestIs(v1alpha1.RequestChecking) {
-		s.answer(v1alpha1.RequestFailed, "the check was given up ("+why+")")
+		s.setRequestPhase(v1alpha1.RequestFailed, "the check was given up ("+why+")")
 	}
 }
 
-// conclude records the running check, of which own is the primary's result.
-func (s *situation) conclude(own *instance.CheckResult) {
+// conclude stores the report of the running check, and applies the results to the dispute and the repairs.
+func (s *situation) conclude(primaryResult *instance.CheckResult) {
 	report := &v1alpha1.CheckReport{
-		ID: own.ID, Epoch: s.Status.Epoch, Time: stamp(time.UnixMilli(own.AtMillis)), EndedAt: stamp(s.now),
-		Offset: own.Offset, Keys: own.Keys, Primary: s.Status.Primary, Image: s.Image,
+		ID: primaryResult.ID, Epoch: s.Status.Epoch, Time: apiTime(time.UnixMilli(primaryResult.AtMillis)), EndedAt: apiTime(s.now),
+		Offset: primaryResult.Offset, Keys: primaryResult.Keys, Primary: s.Status.Primary, Image: s.Image,
 	}
 	var compared []Member
 	var missed []string
 	bySum, witnesses := map[string][]string{}, map[string]int{}
 	for _, m := range s.Members {
-		entry := s.judge(m, own)
+		entry := s.reportEntry(m, primaryResult)
 		report.Instances = append(report.Instances, entry)
 		if entry.Message != "" {
 			missed = append(missed, m.Name+": "+entry.Message)
 			continue
 		}
 		compared = append(compared, m)
-		sum := m.resultOf(own.ID).Sum
+		sum := m.resultOf(primaryResult.ID).Sum
 		bySum[sum] = append(bySum[sum], m.Name)
 		if m.isWitness() {
 			witnesses[sum]++
@@ -144,34 +158,35 @@ func (s *situation) conclude(own *instance.CheckResult) {
 		s.giveUp(strings.Join(missed, "; "))
 		return
 	}
-	doubted := len(s.withResult(v1alpha1.ResultUnconfirmed)) > 0
+	wasUnconfirmed := len(s.withResult(v1alpha1.ResultUnconfirmed)) > 0
 	s.state.Running, s.state.Last = nil, report
 	s.applyCheckToDispute()
 	for _, m := range compared {
 		s.applyResult(m)
 	}
 	unconfirmed := slices.ContainsFunc(compared, func(m Member) bool { return s.result(m) == v1alpha1.ResultUnconfirmed })
-	// A difference is confirmed at once, but only once: a replica that keeps forgetting it would be checked without end.
-	confirmNow := unconfirmed && !doubted
+	// A new difference gets a second check at once. Further checks back off, or a replica that keeps restarting, and so forgets
+	// its first result, would be checked without a pause.
+	confirmNow := unconfirmed && !wasUnconfirmed
 	if !confirmNow && (unconfirmed || len(missed) > 0) {
-		s.backOff(own.ID, "")
+		s.backOff(primaryResult.ID, "")
 	} else {
 		s.state.Retry = nil
 	}
 	if !confirmNow && s.requestIs(v1alpha1.RequestChecking) {
-		s.answer(v1alpha1.RequestDone, "")
+		s.setRequestPhase(v1alpha1.RequestDone, "")
 	}
 }
 
-// judge returns an instance's entry in the report of a check. It has a message if the instance was not compared.
-func (s *situation) judge(m Member, own *instance.CheckResult) v1alpha1.CheckedInstance {
+// reportEntry returns an instance's entry in the report of a check. The entry has a message if the instance was not compared.
+func (s *situation) reportEntry(m Member, primaryResult *instance.CheckResult) v1alpha1.CheckedInstance {
 	entry := v1alpha1.CheckedInstance{Name: m.Name, InstanceID: m.InstanceID, Result: v1alpha1.ResultNotCompared}
-	switch result := m.resultOf(own.ID); {
+	switch result := m.resultOf(primaryResult.ID); {
 	case m.Status == nil:
 		entry.Message = "it was unreachable"
 	case m.tooOld():
 		entry.Message = "its server is too old for checks"
-	case result == nil || result.Offset != own.Offset:
+	case result == nil || result.Offset != primaryResult.Offset:
 		entry.Message = "it was not connected, or did not finish"
 	case result.Outcome == instance.CheckSame, result.Outcome == instance.CheckReference:
 		entry.Result = v1alpha1.ResultSame
@@ -183,7 +198,7 @@ func (s *situation) judge(m Member, own *instance.CheckResult) v1alpha1.CheckedI
 		entry.Result = v1alpha1.ResultUnconfirmed
 	}
 	if was := s.result(m); entry.Message != "" && (was == v1alpha1.ResultDifferent || was == v1alpha1.ResultUnconfirmed) {
-		entry.Result = was // to miss a check does not clear it
+		entry.Result = was // missing a check does not clear a difference
 	}
 	return entry
 }
@@ -209,6 +224,7 @@ func (s *situation) result(m Member) v1alpha1.CheckResult {
 	return entry.Result
 }
 
+// withResult returns the names of the instances with this result in the last check.
 func (s *situation) withResult(result v1alpha1.CheckResult) []string {
 	return s.names(func(m Member) bool { return s.result(m) == result })
 }

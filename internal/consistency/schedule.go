@@ -13,16 +13,16 @@ import (
 )
 
 const (
-	// longestWarmUp is half of the most that a check waits after the start of a server or of the operator. Servers then
-	// have clients to take back and snapshots to write, and a new operator would find a whole fleet due at once.
-	longestWarmUp = 5 * time.Minute
-	// patience is how long a scheduled check waits for an update to end, or for an instance to come back.
-	patience = time.Hour
-	// firstRetry is the pause after a check that has left a question open. It doubles up to a quarter of the interval.
+	// maxWarmUp is how long a check waits after the start of a server or of the operator, before a jitter of up to the
+	// same length. A new server is busy with reconnecting clients and snapshots, and a new operator would find a whole fleet due.
+	maxWarmUp = 5 * time.Minute
+	// maxPostponement is how long a scheduled check waits for an update to end, or for an instance to come back.
+	maxPostponement = time.Hour
+	// firstRetry is the pause after a check that was given up or inconclusive. The pause doubles, up to a quarter of the interval.
 	firstRetry = 10 * time.Second
 )
 
-// beginCheck starts a check if one is asked for or due, and nothing is in its way.
+// beginCheck starts a check if a user has requested a check or the schedule calls for one, and nothing blocks the start.
 func (s *situation) beginCheck() {
 	if s.state.Running != nil {
 		return
@@ -30,50 +30,50 @@ func (s *situation) beginCheck() {
 	asked := s.requestIs(v1alpha1.RequestWaiting, v1alpha1.RequestChecking)
 	if why := s.whyImpossible(); why != "" {
 		if asked {
-			s.answer(v1alpha1.RequestFailed, why)
+			s.setRequestPhase(v1alpha1.RequestFailed, why)
 		}
 		return
 	}
 	if what := s.obstacle(); what != "" {
 		if asked {
-			s.answer(v1alpha1.RequestWaiting, what)
+			s.setRequestPhase(v1alpha1.RequestWaiting, what)
 		}
 		return
 	}
 	if asked {
-		s.answer(v1alpha1.RequestChecking, "")
-	} else if at, ever := s.dueAt(); !ever || !s.reached(at) {
+		s.setRequestPhase(v1alpha1.RequestChecking, "")
+	} else if at, scheduled := s.dueAt(); !scheduled || !s.isDue(at) {
 		return
 	}
 	id := hash(string(s.UID), s.ResourceVersion, s.now.UTC().Format(time.RFC3339Nano))
-	s.state.Running = &v1alpha1.RunningCheck{ID: fmt.Sprintf("%016x", id), Epoch: s.Status.Epoch, StartedAt: stamp(s.now)}
+	s.state.Running = &v1alpha1.RunningCheck{ID: fmt.Sprintf("%016x", id), Epoch: s.Status.Epoch, StartedAt: apiTime(s.now)}
 	s.sendStart()
 }
 
-// whyImpossible says why no check can start however long one waits; empty when one can.
+// whyImpossible says why a requested check is refused instead of queued; empty when a check can start, now or later.
 func (c Cluster) whyImpossible() string {
-	inTouch := c.names(func(m Member) bool { return m.Name != c.Status.Primary && m.Status != nil })
+	reachable := c.names(func(m Member) bool { return m.Name != c.Status.Primary && m.Status != nil })
 	tooOld := c.names(Member.tooOld)
 	switch {
 	case c.Origin != "":
 		return fmt.Sprintf("%s replicates from %s, so it cannot start a check and only takes part in those of that source: start one there", c.Name, c.Origin)
 	case len(c.Members) == 1:
 		return singleInstance
-	case len(inTouch) == 0:
+	case len(reachable) == 0:
 		return "no replica is reachable; status.members has the cause for each"
-	case c.primary().tooOld() || len(tooOld) == len(inTouch):
+	case c.primary().tooOld() || len(tooOld) == len(reachable):
 		return unsupported(tooOld)
 	}
 	return ""
 }
 
-// obstacle names the work that goes before a check; empty when there is none.
+// obstacle says what a check has to wait for; empty when a check can start now.
 func (s *situation) obstacle() string {
 	if names := s.names(resyncing); len(names) > 0 {
 		return "waiting for the full resync of " + strings.Join(names, ", ")
 	}
 	if name := s.underRepair(); name != "" && s.member(name).Status != nil {
-		return "waiting for the repair of " + name // it would ignore its order after another check
+		return "waiting for the repair of " + name // after another check, the replica would ignore the repair order
 	}
 	if movesSlots(s.primary().Status) {
 		return "waiting for a move of slots to end"
@@ -84,10 +84,12 @@ func (s *situation) obstacle() string {
 	return ""
 }
 
+// resyncing reports whether an instance is in a full resync.
 func resyncing(m Member) bool {
 	return m.Status != nil && m.Status.Upstream != nil && m.Status.Upstream.State == instance.LinkSyncing
 }
 
+// movesSlots reports whether a shard's primary is sending or receiving slots, or is deleting the keys of slots that have left.
 func movesSlots(primary *instance.Status) bool {
 	shard := primary.Shard
 	if shard == nil {
@@ -100,23 +102,25 @@ func movesSlots(primary *instance.Status) bool {
 	return shard.StrayKeys > 0 || (err == nil && ledger.Last.Step == slots.Arriving)
 }
 
-// dueAt is when the next check that nobody has asked for is to start. ever is false when none is.
-func (s *situation) dueAt() (at time.Time, ever bool) {
+// dueAt returns when the next automatic check is to start. scheduled is false when no automatic check is planned.
+func (s *situation) dueAt() (at time.Time, scheduled bool) {
 	switch {
 	case s.nextRepair() != nil:
-		return time.Time{}, false
+		return time.Time{}, false // the repair comes first
 	case s.needsAnotherCheck():
 		at = s.now
 	case s.Spec.ConsistencyChecks.Disabled:
 		return time.Time{}, false
 	case s.Image == "" || len(s.names(Member.comparable)) < len(s.Members):
-		at = later(s.nextSlot(), s.newestStart().Add(patience))
+		// A rolling update is under way, or an instance is away.
+		at = later(s.nextRegularTime(), s.newestStart().Add(maxPostponement))
 	case s.state.Retry != nil:
 		at = s.now
 	case s.state.Last == nil || s.state.Last.Image != s.Image || len(s.withResult(v1alpha1.ResultNotCompared)) > 0:
+		// The cluster, the image or an instance is new, so the check does not wait for the regular time.
 		at = s.warmedUpAt()
 	default:
-		at = later(s.nextSlot(), s.warmedUpAt())
+		at = later(s.nextRegularTime(), s.warmedUpAt())
 	}
 	if retry := s.state.Retry; retry != nil {
 		at = later(at, retry.At.Time)
@@ -129,7 +133,7 @@ func (s *situation) needsAnotherCheck() bool {
 	return s.disputeNeedsCheck() || slices.ContainsFunc(s.Members, s.needsFollowUp)
 }
 
-// needsFollowUp reports whether an instance has differed, and another check could settle what becomes of it.
+// needsFollowUp reports whether an instance has differed, and another check could confirm the difference or justify the repair.
 func (s *situation) needsFollowUp(m Member) bool {
 	last := s.state.Last
 	if !m.comparable() {
@@ -144,25 +148,26 @@ func (s *situation) needsFollowUp(m Member) bool {
 	return last == nil || last.Epoch != s.Status.Epoch || !m.stillDiffers(last.ID)
 }
 
-// nextSlot is the cluster's first time after the last check. The times are one interval apart, and each cluster has
-// its own, so that the checks of a fleet are spread.
-func (s *situation) nextSlot() time.Time {
+// nextRegularTime returns the first scheduled time after the last check. The scheduled times are one interval apart, and each
+// cluster has its own offset, so that the checks of a fleet are spread over the interval.
+func (s *situation) nextRegularTime() time.Time {
 	after := s.CreationTimestamp.Time
 	if s.state.Last != nil {
 		after = s.state.Last.EndedAt.Time
 	}
 	every := s.Spec.ConsistencyChecks.Every()
-	offset := s.share(every).Truncate(time.Second)
+	offset := s.jitter(every).Truncate(time.Second)
 	return after.Add(-offset).Truncate(every).Add(every + offset)
 }
 
 // warmedUpAt is 5 to 10 minutes after the newest start, and less with an interval below a day.
 func (s *situation) warmedUpAt() time.Time {
-	pause := min(longestWarmUp, s.Spec.ConsistencyChecks.Every()/(24*time.Hour/longestWarmUp))
-	return s.newestStart().Add(pause + s.share(pause))
+	pause := min(maxWarmUp, s.Spec.ConsistencyChecks.Every()/(24*time.Hour/maxWarmUp))
+	return s.newestStart().Add(pause + s.jitter(pause))
 }
 
-// newestStart leaves out those that do not serve: one that crashes again and again must not put the checks off for ever.
+// newestStart returns when the operator first heard the most recently started instance. Only serving instances count, because an
+// instance in a crash loop must not postpone the checks forever.
 func (c Cluster) newestStart() (at time.Time) {
 	for _, m := range c.Members {
 		if m.Serving {
@@ -172,20 +177,22 @@ func (c Cluster) newestStart() (at time.Time) {
 	return at
 }
 
-// share is the cluster's own part of a duration, from 0 to less than the whole.
-func (c Cluster) share(whole time.Duration) time.Duration {
+// jitter returns a fraction of a duration, from 0 to less than the whole. The fraction depends only on the cluster's name, so every
+// operator computes the same schedule.
+func (c Cluster) jitter(whole time.Duration) time.Duration {
 	const parts = 86399 // FNV spreads similar names badly over a power of two
 	return whole / parts * time.Duration(hash(c.Namespace, c.Name)%parts)
 }
 
-// backOff puts the next check off. givenUp is empty if this one has compared something.
+// backOff postpones the next check after the check with this ID. givenUp says why that check was given up, and is empty if the
+// check has compared some instances.
 func (s *situation) backOff(id, givenUp string) {
 	failures := int32(1)
 	if s.state.Retry != nil {
 		failures += s.state.Retry.Failures
 	}
 	pause := min(firstRetry<<min(failures-1, 20), s.Spec.ConsistencyChecks.Every()/4)
-	s.state.Retry = &v1alpha1.CheckRetry{Check: id, Failures: failures, At: stamp(s.now.Add(pause)), GivenUp: givenUp}
+	s.state.Retry = &v1alpha1.CheckRetry{Check: id, Failures: failures, At: apiTime(s.now.Add(pause)), GivenUp: givenUp}
 }
 
 func hash(words ...string) uint64 {

@@ -34,7 +34,7 @@ func TestTheChecksOfAFleetAreSpreadOverTheDay(t *testing.T) {
 	for n := range 2400 {
 		s := newStory(t, 3)
 		s.Name = fmt.Sprint("cache-", n)
-		byHour[newSituation(s.Cluster, s.now).nextSlot().Hour()]++
+		byHour[newSituation(s.Cluster, s.now).nextRegularTime().Hour()]++
 	}
 	for hour, n := range byHour {
 		if n < 50 || n > 150 {

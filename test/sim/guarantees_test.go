@@ -123,7 +123,7 @@ var faultPlantings = map[string][][2]string{
 		{`case !s.answered() || `, `case (!s.answered() && !planted("question-lapses")) || `},
 	},
 	"internal/consistency/records.go": {
-		{`!m.copy().Copied`, `$ || planted("copy-is-witness")`},
+		{`!m.copyState().Copied`, `$ || planted("copy-is-witness")`},
 		{`if st == nil || st.Copy == nil`, `$ || planted("records-ignored")`},
 	},
 	"internal/copyrecord/record.go": {
