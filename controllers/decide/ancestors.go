@@ -8,10 +8,14 @@ import (
 	"github.com/lockstep-db/lockstep/internal/lineage"
 )
 
-// mostAncestors is how many changes of primary a standby may miss and still follow without a person.
+// Each promotion begins a new history, with a new replication ID. status.ancestors lists the earlier histories, oldest first, each
+// with the offset at which the next history forked off. A standby reads the list to tell a failover of its source, which the standby
+// may follow, from a rollback, which would discard data.
+
+// mostAncestors is how many changes of primary a standby may miss and still follow without a person's help.
 const mostAncestors = 32
 
-// Ancestors is status.ancestors as instances are told it.
+// Ancestors returns status.ancestors in the text form that the orders to instances carry.
 func Ancestors(status *v1alpha1.LockstepClusterStatus) string {
 	all := make([]lineage.Ancestor, len(status.Ancestors))
 	for i, a := range status.Ancestors {
@@ -20,26 +24,29 @@ func Ancestors(status *v1alpha1.LockstepClusterStatus) string {
 	return lineage.FormatAncestors(all)
 }
 
-// ancestorsAfter are those of the history that a chosen instance is going to begin.
+// ancestorsAfter returns status.ancestors for the history that the chosen instance will begin. The list ends with the point at
+// which the chosen instance's data ends.
 func (ds dataSource) ancestorsAfter(choice *Choice) []v1alpha1.Ancestor {
 	m, _ := ds.obs.Member(choice.Name)
 	if ds.facts.followsOrigin() || m.View.Status == nil {
-		return nil // the origin begins the histories
+		return nil // in a standby or a migration, only the origin begins histories
 	}
 	fork := v1alpha1.Ancestor{ID: choice.History, Through: choice.Offset, Reloaded: ds.mayBeOld(m, choice)}
 	chain := slices.Clone(ds.status.Ancestors)
 	at := slices.IndexFunc(chain, func(a v1alpha1.Ancestor) bool { return a.ID == fork.ID })
+	forkedEarlier := func(a v1alpha1.Ancestor) bool { return a.Through < fork.Through }
+	beganWithCopy := ds.hasRestored(m) && !ds.isRestoreTarget(m) && desired.BeginsWithCopy(ds.cluster, m.Name)
 	switch own := m.View.Status.History; {
-	case at >= 0 && ds.lineage.ID != "" && !slices.ContainsFunc(chain[at:], func(a v1alpha1.Ancestor) bool {
-		return a.Through < fork.Through
-	}):
-		fork.ID = ds.lineage.ID // its data is a prefix of the lost primary's, under whose ID a standby has it
-	case at >= 0: // it goes on from a branch that the cluster had left
+	case at >= 0 && ds.lineage.ID != "" && !slices.ContainsFunc(chain[at:], forkedEarlier):
+		// The chosen data is a prefix of the lost primary's data, which a standby knows under the lost primary's ID.
+		fork.ID = ds.lineage.ID
+	case at >= 0:
+		// The chosen data continues a branch that the cluster had left, so the later histories are no ancestors.
 		fork.Reloaded = fork.Reloaded || chain[at].Reloaded
 		chain = chain[:at]
 	case choice.Standing.Eligible() && choice.Standing != StandingBefore && len(chain) > 0:
-		// It has the lost primary's own history, so the chain just grows.
-	case ds.hasRestored(m) && !ds.isRestoreTarget(m) && desired.BeginsWithCopy(ds.cluster, m.Name) && ds.restoreOf(m).Position.ID != "":
+		// The chosen instance has the lost primary's own history, so the chain only grows.
+	case beganWithCopy && ds.restoreOf(m).Position.ID != "":
 		from := ds.restoreOf(m).Position // the copy has a new ID, and the offsets of the original
 		chain = []v1alpha1.Ancestor{{ID: from.ID, Through: from.Offset, Reloaded: true}}
 	case own.SecondReplicationID != "" && own.SecondValidThrough >= 0:
@@ -51,7 +58,7 @@ func (ds dataSource) ancestorsAfter(choice *Choice) []v1alpha1.Ancestor {
 }
 
 // mayBeOld reports whether a choice may take the cluster back further than a failover does. Data from a volume or an
-// archive can be of any age, unless it reaches what the lost primary was seen to have synced.
+// archive can be of any age, unless the data reaches the watermark: the offset that the lost primary was seen to have synced.
 func (ds dataSource) mayBeOld(m Member, choice *Choice) bool {
 	if !choice.Standing.Eligible() || restoring(ds.status) || ds.status.Failover.Reason == v1alpha1.FailoverCutover {
 		return true

@@ -11,8 +11,9 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/internal/sized"
 )
 
-// The backlog grows on the volume, or in memory where there is none. It shrinks only when the data needs the space:
-// a burst of writes will come again. Its sizes are powers of two, so that they change rarely.
+// The replication backlog grows with the write rate: on the volume, or in memory if the storage is ephemeral. The backlog shrinks
+// only when the data needs the space, because a burst of writes is likely to come again. Sizes are powers of two, so that the size
+// changes rarely.
 
 // largestUnlimitedBacklog bounds the backlog of a pod without a memory limit, whose free memory is not known.
 const largestUnlimitedBacklog = 256 << 20
@@ -21,40 +22,42 @@ const largestUnlimitedBacklog = 256 << 20
 func Backlog(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) v1alpha1.GrownBacklog {
 	uk := newUpkeep(c, obs, now)
 	was, spec := c.Status.Backlog, c.Spec.Replication.Backlog
-	if !uk.facts.primaryActs() || !uk.primary.Pod.Live || uk.primary.View.Status.Window.WriteBytesPerSecond == nil || uk.life.Paused {
+	rateIsKnown := uk.facts.primaryActs() && uk.primary.View.Status.Window.WriteBytesPerSecond != nil
+	if !rateIsKnown || !uk.primary.Pod.Live || uk.life.Paused {
 		return was
 	}
-	// Twice what the rate asks for, because the operator looks again only when that has doubled.
+	// The size is twice what the write rate needs, because the operator decides again only when the rate has doubled.
 	need := int64(2 * *uk.primary.View.Status.Window.WriteBytesPerSecond * spec.MinWindow.Seconds())
 	_, inMemory, _ := desired.MemoryShares(c, uk.primary.Pod.MemoryLimit)
-	_, ownMaxmemory := c.Spec.Config["maxmemory"] // which would not make way
+	_, ownMaxmemory := c.Spec.Config["maxmemory"] // a fixed maxmemory would not shrink to make space for the backlog
 	switch {
 	case !c.Spec.Storage.Ephemeral && spec.Disk.IsZero():
-		return v1alpha1.GrownBacklog{DiskBytes: grown(was.DiskBytes, need, inMemory, uk.diskRoom())}
+		return v1alpha1.GrownBacklog{DiskBytes: nextBacklogSize(was.DiskBytes, need, inMemory, uk.diskRoom())}
 	case c.Spec.Storage.Ephemeral && spec.Memory.IsZero() && !ownMaxmemory:
-		return v1alpha1.GrownBacklog{MemoryBytes: grown(was.MemoryBytes, need, inMemory, uk.memoryRoom())}
+		return v1alpha1.GrownBacklog{MemoryBytes: nextBacklogSize(was.MemoryBytes, need, inMemory, uk.memoryRoom())}
 	}
 	return v1alpha1.GrownBacklog{}
 }
 
-// grown is the next size of a backlog; 0 when it would be no more than the instances keep anyway.
-func grown(was, need, anyway, room int64) int64 {
+// nextBacklogSize returns the next size of a grown backlog, in bytes. baseline is the size that the instances keep in any case, and
+// room is the upper limit. The result is 0 when the baseline suffices.
+func nextBacklogSize(was, need, baseline, room int64) int64 {
 	size := was
-	if need > max(was, anyway) {
+	if need > max(was, baseline) {
 		size = 1 << bits.Len64(uint64(need-1))
 	}
-	// Growing takes an eighth more room than staying, or data at the boundary would make it go back and forth.
-	for size > max(room, 0) || size > was && size > room-room/8 {
+	// Growth has to leave an eighth of the room free. Without that hysteresis, data near the limit would make the size flap.
+	for size > max(room, 0) || (size > was && size > room-room/8) {
 		size /= 2
 	}
-	if size <= anyway {
+	if size <= baseline {
 		return 0
 	}
 	return size
 }
 
-// diskRoom is the most that the backlog may take of every volume: two thirds of what the data leaves, which needs
-// three times its size.
+// diskRoom returns how many bytes the backlog may take on every volume. Snapshots and the AOF need three times the size of the
+// data, and the backlog may take two thirds of the rest.
 func (uk upkeep) diskRoom() int64 {
 	v := uk.primary.View.Status.Volume
 	if v == nil {
@@ -69,8 +72,8 @@ func (uk upkeep) diskRoom() int64 {
 	return (size - 3*v.NextSnapshotBytes) / 3 * 2
 }
 
-// memoryRoom is the same for memory. maxmemory shrinks by what the backlog borrows, so that is a third of what the
-// data leaves at most: the rest gives the operator time to return it.
+// memoryRoom returns how many bytes the backlog may take in memory. maxmemory shrinks by what the backlog borrows, so the backlog
+// borrows at most a third of the unused memory. The rest lets the data grow until the operator has shrunk the backlog again.
 func (uk upkeep) memoryRoom() int64 {
 	data, backlog, largest := desired.MemoryShares(uk.cluster, uk.primary.Pod.MemoryLimit)
 	used := uk.primary.View.Status.Memory
@@ -94,6 +97,7 @@ const (
 	backlogTooShort
 )
 
+// judgeBacklog compares the primary's backlog with the write rate and with the replicas' lag.
 func (uk upkeep) judgeBacklog() backlogVerdict {
 	spec := &uk.cluster.Spec.Replication.Backlog
 	length, unlimited, known := lasts(uk.primary.View.Status, uk.backlogBytes())
@@ -113,37 +117,39 @@ func (uk upkeep) judgeBacklog() backlogVerdict {
 	return backlogSuffices
 }
 
-// backlogBytes is the capacity of the primary's backlog; 0 when that is not known.
+// backlogBytes is the capacity of the primary's backlog; 0 when the primary has never reported.
 func (uk upkeep) backlogBytes() int64 {
 	st := uk.primary.View.Status
 	switch {
 	case st == nil:
 		return 0
-	case st.Window.Disk != nil: // the next snapshot removes what exceeds its capacity
+	case st.Window.Disk != nil: // the disk may hold more than its capacity, but only until the next snapshot
 		return max(st.Window.CapacityBytes, st.Window.Disk.CapacityBytes)
 	}
 	return st.Window.CapacityBytes
 }
 
-// nearBacklogEnd is a replica that has used up three quarters of a backlog of so many bytes, but not all of it, and
-// its lag. For one that is out of touch, its last word counts.
+// nearBacklogEnd returns a replica that lags by more than three quarters of the backlog's bytes, and can still resync partially.
+// An unreachable replica is judged by its last status.
 func (uk upkeep) nearBacklogEnd(bytes int64) (name string, lag int64) {
 	for _, m := range uk.obs.Members {
-		if lag := uk.facts.lagOf(m); m.Wanted && lag != nil && *lag > bytes-bytes/4 &&
-			!needsFullCopy(m.View.Status, uk.primary.View.Status) {
+		lag := uk.facts.lagOf(m)
+		farBehind := lag != nil && *lag > bytes-bytes/4
+		if m.Wanted && farBehind && !needsFullCopy(m.View.Status, uk.primary.View.Status) {
 			return m.Name, *lag
 		}
 	}
 	return "", 0
 }
 
-// BacklogPressure changes when the size of the backlog is worth another decision. It is comparable.
+// BacklogPressure is a coarse summary of the write rate and the memory use. The operator compares two values with ==, and decides
+// on the backlog's size again when the values differ.
 type BacklogPressure struct {
 	rate int // the binary logarithm of the write rate, from 4 KiB a second on
 	fill int // sixteenths of maxmemory that are in use
 }
 
-// PressureOn is the pressure that a status shows; zero unless it is a primary's.
+// PressureOn returns the pressure that a primary's status shows; zero for any other instance.
 func PressureOn(st *instance.Status) (p BacklogPressure) {
 	if st.Role != instance.RolePrimary {
 		return p

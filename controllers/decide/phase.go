@@ -10,10 +10,14 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 )
 
-// phaseOf sums the conditions up for people.
+// phaseOf sums the conditions up in one word for people. The first case that applies wins.
 func phaseOf(c *v1alpha1.LockstepCluster, life lifecycle.Lifecycle, backupFails bool) v1alpha1.Phase {
 	is := func(kind string) bool { return meta.IsStatusConditionTrue(c.Status.Conditions, kind) }
 	serves := is(v1alpha1.ConditionPrimaryAvailable) || withReason(c.Status.Conditions, v1alpha1.ReasonStandby) != nil
+	changing := is(v1alpha1.ConditionRollingUpdate) || is(v1alpha1.ConditionReconciling)
+	settled := is(v1alpha1.ConditionReady) && !changing && !is(v1alpha1.ConditionStalled)
+	dataAtRisk := backupFails || withReason(c.Status.Conditions, v1alpha1.ReasonMaxmemoryTooHigh) != nil ||
+		meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionReplicasConsistent)
 	switch {
 	case c.DeletionTimestamp != nil:
 		return v1alpha1.PhaseDeleting
@@ -23,16 +27,14 @@ func phaseOf(c *v1alpha1.LockstepCluster, life lifecycle.Lifecycle, backupFails 
 		return v1alpha1.PhaseUpdating
 	case life.Paused && serves:
 		return v1alpha1.PhasePaused
-	case is(v1alpha1.ConditionReady) && !is(v1alpha1.ConditionRollingUpdate) && !is(v1alpha1.ConditionReconciling) && !is(v1alpha1.ConditionStalled) &&
-		withReason(c.Status.Conditions, v1alpha1.ReasonMaxmemoryTooHigh) == nil && !backupFails &&
-		!meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionReplicasConsistent):
+	case settled && !dataAtRisk:
 		if standsBy(&c.Status) {
 			return v1alpha1.PhaseStandby
 		}
 		return v1alpha1.PhaseHealthy
 	case is(v1alpha1.ConditionStalled) && !is(v1alpha1.ConditionPrimaryAvailable):
 		return v1alpha1.PhaseStalled
-	case c.Status.Epoch == 0 || c.Status.Failover != nil && c.Status.Failover.From == "":
+	case c.Status.Epoch == 0 || (c.Status.Failover != nil && c.Status.Failover.From == ""):
 		return v1alpha1.PhaseCreating
 	case restoring(&c.Status):
 		return v1alpha1.PhaseRestoring
@@ -53,7 +55,8 @@ func phaseOf(c *v1alpha1.LockstepCluster, life lifecycle.Lifecycle, backupFails 
 // archiverStart is how long a new archiver may take to run and catch up before the cluster counts as degraded.
 const archiverStart = time.Minute
 
-// backupFails reads the verdicts of the backup controller.
+// backupFails reports whether the backup controller's conditions degrade the cluster. Reasons that every new archiver passes
+// through count only after archiverStart.
 func backupFails(c *v1alpha1.LockstepCluster, now time.Time) bool {
 	if meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionBackupVerified) {
 		return true

@@ -6,33 +6,47 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 )
 
-// A rebuilt replica loses its pod and its volume, and takes a full resync. That moves it to another storage class
-// or zone, and cures whatever is wrong with its files.
+// A rebuilt replica loses its pod and its volume, and takes a full resync. A rebuild moves the replica to another
+// storage class or zone, and cures whatever is wrong with the replica's files.
 
-// nextToRebuild is the replica to rebuild now; nil when there is none, or while its data may be needed.
+// nextToRebuild returns the replica to rebuild now; nil when no rebuild is due, or while the replica's data may be needed.
 func (uk upkeep) nextToRebuild() *PodDeletion {
-	if !uk.facts.primaryActs() || uk.status.Failover != nil || uk.primary.View.Status.DiskError != "" || uk.facts.usersHoldUpdate() {
+	primaryIsHealthy := uk.facts.primaryActs() && uk.status.Failover == nil && uk.primary.View.Status.DiskError == ""
+	if !primaryIsHealthy || uk.facts.usersHoldUpdate() {
 		return nil
 	}
 	for _, m := range uk.obs.Members {
 		asked := m.Name == uk.facts.resyncTarget() && uk.resyncObstacle() == resyncPossible
-		moves := m.Wanted && m.Volume.Outdated && m.Claim.HasVolume() && m.Name != uk.status.Primary && !uk.source.wouldWipe(m) &&
-			!uk.facts.disputed()
-		if m.Pod.UID == "" || m.Pod.Deleting || !asked && !moves {
+		due := asked || uk.movesToNewClass(m)
+		if !due || m.Pod.UID == "" || m.Pod.Deleting {
 			continue
 		}
-		// One that serves nobody need not wait for the others, which may be broken in the same way.
-		if uk.othersSuffice(m) || (asked && !uk.facts.ready(m) && uk.facts.listenedLongEnough(m) && !uk.mayBeReconnecting(m)) {
+		// A broken replica need not wait for the other replicas, which may be broken in the same way.
+		broken := !uk.facts.ready(m) && uk.facts.listenedLongEnough(m) && !uk.mayBeReconnecting(m)
+		if uk.othersSuffice(m) || (asked && broken) {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteRebuilt}
 		}
 	}
 	return nil
 }
 
-// othersSuffice reports whether all instances but one are ready, have caught up and keep their volumes.
+// movesToNewClass reports whether a replica's volume is to be replaced because the spec names another storage class. Nobody has
+// asked to discard this replica's data, so foreign data and the copies in a dispute stay.
+func (uk upkeep) movesToNewClass(m Member) bool {
+	outdated := m.Wanted && m.Volume.Outdated && m.Claim.HasVolume()
+	if !outdated || m.Name == uk.status.Primary {
+		return false
+	}
+	return !uk.source.wouldWipe(m) && !uk.facts.disputed()
+}
+
+// othersSuffice reports whether the cluster can do without one instance: all other instances are ready, have caught up and keep
+// their volumes.
 func (uk upkeep) othersSuffice(goes Member) bool {
 	return len(uk.awaitedInsteadOf(goes)) == 0 && !slices.ContainsFunc(uk.obs.Members, func(m Member) bool {
-		return m.Wanted && m.Name != goes.Name && (!uk.facts.ready(m) || leaving(m) || m.Claim != ClaimEphemeral && !m.Claim.HasVolume())
+		keepsStorage := m.Claim == ClaimEphemeral || m.Claim.HasVolume()
+		dependable := uk.facts.ready(m) && !leaving(m) && keepsStorage
+		return m.Wanted && m.Name != goes.Name && !dependable
 	})
 }
 
@@ -40,13 +54,15 @@ func (uk upkeep) othersSuffice(goes Member) bool {
 type resyncVerdict int
 
 const (
-	resyncPossible resyncVerdict = iota // or not asked for
+	resyncPossible resyncVerdict = iota // also when no resync is requested
 	resyncOfNoInstance
 	resyncOfThePrimary
 	resyncOfAStoppedInstance
 	resyncOnAUsersClaim
 )
 
+// resyncObstacle says why the requested resync has to be refused. The operator never deletes the primary's volume, or a claim that
+// a user has made.
 func (uk upkeep) resyncObstacle() resyncVerdict {
 	name := uk.facts.resyncTarget()
 	switch m, _ := uk.obs.Member(name); {

@@ -11,16 +11,19 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
-// A cluster heals within the election that finds every instance empty, or the archive ahead of them (best_copy.go).
-// Instead of committing an instance, the election has one restore the archive in a new pod, and then goes on as ever:
-// the restored data is a candidate like any other, and loses against a newer volume that has come back meanwhile. No
-// volume is deleted, and data that is in a restore's way is set aside.
+// A cluster restores its own archive during an election that finds every instance empty, or finds the archive ahead of all
+// instances (best_copy.go). Instead of committing a primary, the election picks a restore target: an instance that gets a new pod,
+// whose init container restores the archive. The election then continues as usual. The restored instance is a candidate like any
+// other, and loses against a newer volume that has come back meanwhile. No volume is deleted, and stale data on the target's volume
+// is set aside.
 
-// healsFromArchive reports whether a loss of data is mended from the archive. A follower gets it back from its origin.
+// healsFromArchive reports whether the operator restores lost data from the archive. A standby or a migrating cluster gets the
+// data back from the origin instead.
 func (ds dataSource) healsFromArchive() bool {
 	return !ds.facts.followsOrigin() && desired.Heals(ds.cluster, int64(ds.facts.oldPrimary().Epoch))
 }
 
+// restoring reports whether the status has stored the decision to restore, and the restore has not ended.
 func restoring(status *v1alpha1.LockstepClusterStatus) bool {
 	return status.Recovery != nil && status.Recovery.Phase == v1alpha1.RecoveryRestoring
 }
@@ -28,16 +31,18 @@ func restoring(status *v1alpha1.LockstepClusterStatus) bool {
 // losesAll reports whether a choice would replace the cluster's history with nothing.
 func (ds dataSource) losesAll(choice *Choice) bool {
 	m, _ := ds.obs.Member(choice.Name)
-	return ds.facts.oldPrimary().Name != "" && !ds.facts.followsOrigin() && choice.Offset == 0 && m.View.Status != nil &&
-		!hasContent(m.View.Status) && !choice.Standing.Eligible()
+	hadOwnData := !ds.facts.firstElection() && !ds.facts.followsOrigin()
+	choiceIsEmpty := choice.Offset == 0 && m.View.Status != nil && !hasContent(m.View.Status)
+	return hadOwnData && choiceIsEmpty && !choice.Standing.Eligible()
 }
 
-// isRestoreTarget reports whether an instance is the one that is to restore the cluster's own archive.
+// isRestoreTarget reports whether an instance is to restore the cluster's own archive.
 func (ds dataSource) isRestoreTarget(m Member) bool {
 	return desired.HealingSeed(ds.cluster, m.Name) != ""
 }
 
-// restoreOf is the result of the restore that is now asked of an instance; nil while there is none.
+// restoreOf returns the result of the restore that the operator now wants from an instance; nil while the restore runs, or if the
+// pod was made for an earlier restore.
 func (ds dataSource) restoreOf(m Member) *control.Result {
 	asked := desired.HealingSeed(ds.cluster, m.Name)
 	if m.Pod.Seed.ID == asked || (asked == "" && desired.BeginsWithCopy(ds.cluster, m.Name)) {
@@ -46,13 +51,13 @@ func (ds dataSource) restoreOf(m Member) *control.Result {
 	return nil
 }
 
-// hasRestored reports whether an instance's data is what it was asked to restore.
+// hasRestored reports whether an instance has restored the archive that the operator now wants from the instance.
 func (ds dataSource) hasRestored(m Member) bool {
 	r := ds.restoreOf(m)
 	return r != nil && r.Outcome == control.Restored
 }
 
-// restoredAnyway reports whether an instance has restored the archive, even if that was called off meanwhile.
+// restoredAnyway reports whether an instance has restored the archive, even if the restore was canceled meanwhile.
 func (ds dataSource) restoredAnyway(m Member) bool {
 	r := m.Pod.Seed.Result
 	return restoring(ds.status) && ds.status.Recovery.Instance == m.Name && r != nil && r.Outcome == control.Restored
@@ -68,22 +73,26 @@ func (ds dataSource) mayRestoreNow() bool {
 // restoreIsLoaded reports whether an instance's restore has succeeded, and its server runs with the result.
 func (ds dataSource) restoreIsLoaded(m Member) bool {
 	r := ds.restoreOf(m)
-	if r == nil || !r.Outcome.Succeeded() || !ds.facts.isUp(m) || leaving(m) || lacksRestored(m, r) {
+	succeeded := r != nil && r.Outcome.Succeeded()
+	running := ds.facts.isUp(m) && !leaving(m)
+	if !succeeded || !running || lacksRestored(m, r) {
 		return false
 	}
-	// The last status may be from the pod before, which had the data that was set aside.
+	// The last status may be from the previous pod, which had the data that was set aside.
 	displaced := ds.status.Recovery.SetsAside && r.Outcome == control.Restored
 	return !displaced || *m.View.Status.Offset >= r.Position.Offset
 }
 
-// lacksRestored reports whether an instance is empty although its restore says otherwise. Its last status may be from
-// the pod before.
+// lacksRestored reports whether an instance is empty although the restore has reported data. That is normal for a
+// moment, while the last status is still from the previous pod.
 func lacksRestored(m Member, r *control.Result) bool {
 	st := m.View.Status
-	return (st.Offset == nil || isEmpty(st)) && (r.Outcome == control.Kept || r.Position.Offset > 0)
+	shouldHaveData := r.Outcome == control.Kept || r.Position.Offset > 0
+	return shouldHaveData && (st.Offset == nil || isEmpty(st))
 }
 
-// mayRestore reports whether an instance can get a new pod, and could then win the election.
+// mayRestore reports whether an instance can get a new pod, and could then win the election. With manual failover, only
+// the instance that a person has named can win.
 func (ds dataSource) mayRestore(m Member) bool {
 	var target string
 	if f := ds.status.Failover; f != nil && !ds.facts.automatic() {
@@ -92,9 +101,14 @@ func (ds dataSource) mayRestore(m Member) bool {
 	return !ds.facts.mustStop(m) && (m.Name == target || (target == "" && m.Wanted))
 }
 
-// restoreStep chooses the instance that restores, instead of an election's choice, which may be nil. An empty
-// instance comes first. One with data sets that aside, and only for an archive that is known to have more, or that the
-// restore itself compares with the choice.
+// restoreStep chooses the restore target. choice is the instance that the election would otherwise commit, and may be nil. ok is
+// false when no instance can restore. The order of preference is:
+//
+//  1. An empty instance that is running.
+//  2. An empty instance that is still starting.
+//  3. An instance with stale data, which the restore sets aside. The archive must be known to have more, or the restore job must
+//     compare the archive with the choice first.
+//  4. An empty instance that cannot start yet.
 func (ds dataSource) restoreStep(choice *Choice) (step Step, ok bool) {
 	step = Step{Kind: StepRestore, Epoch: ds.epoch}
 	var stale Member
@@ -102,10 +116,11 @@ func (ds dataSource) restoreStep(choice *Choice) (step Step, ok bool) {
 		stale, _ = ds.obs.Member(choice.Name)
 		step.StaleOffset = new(ds.heldOffset(stale))
 		if ds.facts.firstElection() || ds.archiveIsIncomparable(stale) {
-			step.Choice, step.StaleOffset = choice, new(choice.Offset) // the status cannot compare the two, so the restore is told
+			step.Choice, step.StaleOffset = choice, new(choice.Offset) // the restore job has to compare the archive with the choice
 		}
 	}
-	first := func(fits func(Member) bool) bool {
+	// pick makes the first instance that fits the target, and reports whether there is such an instance.
+	pick := func(fits func(Member) bool) bool {
 		for _, name := range append([]string{ds.status.Failover.Target}, ds.facts.wanted()...) {
 			if m, exists := ds.obs.Member(name); exists && ds.mayRestore(m) && fits(m) {
 				step.Target = name
@@ -115,29 +130,30 @@ func (ds dataSource) restoreStep(choice *Choice) (step Step, ok bool) {
 		return false
 	}
 	switch {
-	case first(func(m Member) bool { return ds.facts.isUp(m) && holdsNothing(m) }):
+	case pick(func(m Member) bool { return ds.facts.isUp(m) && holdsNothing(m) }):
 		return step, true
 	case choice == nil:
 		return Step{}, false
 	case step.StaleOffset == nil:
 		step.Target = choice.Name
 		return step, true
-	case first(func(m Member) bool { return knownEmpty(m) && !ds.facts.stuck(m) && !m.Pod.NodeLost }):
+	case pick(func(m Member) bool { return knownEmpty(m) && !ds.facts.stuck(m) && !m.Pod.NodeLost }):
 		return step, true
 	}
 	archiveHasMore := ds.archiveLead(stale) > 0
-	step.SetsAside = (archiveHasMore || step.Choice != nil) && first(func(m Member) bool {
-		return ds.facts.isUp(m) && m.Claim.HasVolume() && ds.holdsOwnData(m) && ds.heldOffset(m) <= *step.StaleOffset
+	step.SetsAside = (archiveHasMore || step.Choice != nil) && pick(func(m Member) bool {
+		isStale := ds.holdsOwnData(m) && ds.heldOffset(m) <= *step.StaleOffset
+		return ds.facts.isUp(m) && m.Claim.HasVolume() && isStale
 	})
 	if step.SetsAside {
 		return step, true
 	}
-	// An instance that cannot start yet is the last resort. The cluster then waits for it, because the stale data must not win.
-	ok = archiveHasMore && first(func(m Member) bool { return knownEmpty(m) || m.Claim == ClaimLost })
+	// An instance that cannot start yet is the last resort. The cluster then waits, because the stale data must not win.
+	ok = archiveHasMore && pick(func(m Member) bool { return knownEmpty(m) || m.Claim == ClaimLost })
 	return step, ok
 }
 
-// Restoring is the cluster with the decision to restore its archive.
+// Restoring returns the cluster with the decision to restore the archive. The caller stores the result before acting.
 func Restoring(c *v1alpha1.LockstepCluster, step Step) *v1alpha1.LockstepCluster {
 	why := "no reachable instance has any data"
 	if step.StaleOffset != nil {
@@ -156,12 +172,12 @@ func Restoring(c *v1alpha1.LockstepCluster, step Step) *v1alpha1.LockstepCluster
 	return next
 }
 
-// evictionsCounted is how long after a restore evictions are put down to it, and not to new writes.
+// evictionsCounted is how long after a restore evictions are attributed to the restore, and not to new writes.
 const evictionsCounted = time.Minute
 
-// withoutLesserCopies are the members among which to choose the first primary. A restore of the latest state is left
-// out if another volume has all of it, and so is a volume that has only a part of it. The restore has a replication
-// ID of its own, so the two would look unrelated.
+// withoutLesserCopies returns the members among which to choose the first primary. A restored instance has a new replication ID, so
+// the instance would look diverged from a volume with the same history. The lesser copy is therefore left out: the restored
+// instance if a volume has all of the restored data, and otherwise the volumes that have only a part of that data.
 func (ds dataSource) withoutLesserCopies() []Member {
 	members := slices.Clone(ds.obs.Members)
 	i := slices.IndexFunc(members, ds.hasRestored)

@@ -7,12 +7,12 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// report describes the cluster to people: its conditions, its members, what a change of primary or a restore has done, and the
-// answers to requests. It promises to claim only what was observed. It uses all other parts, and no part uses it.
+// report describes the cluster to people: the conditions, the members, what a change of primary or a restore has done, and the
+// answers to requests. The promise is to claim only what was observed. report uses all other parts, and no part uses report.
 //
 // Invariants:
 //   - Only report builds a metav1.Condition.
-//   - It shows the verdicts of the other parts, and makes none of its own that an order depends on.
+//   - report shows the verdicts of the other parts. No order depends on a verdict that report makes.
 //   - No message holds a number that keeps growing, because each change would be a write of the status.
 type report struct {
 	*input
@@ -29,7 +29,7 @@ func newReport(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) repo
 	return report{in, fs, source, election{in, fs, source}, upkeep{in, fs, source}, wording{in, fs, source}}
 }
 
-// slowLinks describes the replicas that take the stream more slowly than it grows.
+// slowLinks describes the replicas that receive the replication stream more slowly than the primary writes.
 func (rp report) slowLinks() (all []string) {
 	for _, m := range rp.obs.Members {
 		for _, l := range rp.primary.View.Status.SlowLinks {
@@ -41,7 +41,8 @@ func (rp report) slowLinks() (all []string) {
 	return all
 }
 
-// outsideDataInWords describes each instance that is not told to follow because of that.
+// outsideDataInWords describes each instance that is not told to follow, because a full resync would wipe data from outside
+// the cluster.
 func (rp report) outsideDataInWords() []string {
 	var all []string
 	for _, m := range rp.obs.Members {

@@ -12,7 +12,7 @@ import (
 
 // The report on a cluster that migrates, or is a standby.
 
-// bootstrapAfter is how far moving in is once an election has begun.
+// bootstrapAfter returns the status.bootstrap to store with a new election. A migration begins and ends with an election.
 func (rp report) bootstrapAfter() *v1alpha1.BootstrapStatus {
 	switch now := rp.status.Bootstrap; {
 	case rp.source.toMoveIn():
@@ -26,7 +26,7 @@ func (rp report) bootstrapAfter() *v1alpha1.BootstrapStatus {
 	}
 }
 
-// originProblems are the reasons for which the primary cannot follow its origin without a person.
+// originProblems are the reasons for which the primary cannot follow its origin without a person's help.
 func (rp report) originProblems() (all []Problem) {
 	origin, field := Followed(rp.cluster)
 	st := rp.primary.View.Status
@@ -49,8 +49,8 @@ func (rp report) originProblems() (all []Problem) {
 	return all
 }
 
-// answerCutover ends a cutover that the user asked for, because it is done or refused. One
-// that is too early waits.
+// answerCutover returns the answer to a user's cutover request that is done or refused; nil while the request has to wait, and
+// without a request.
 func (rp report) answerCutover() *Answer {
 	if _, asked := rp.cluster.Annotations[v1alpha1.AnnotationCutover]; !asked || !rp.facts.primaryActs() || rp.status.Failover != nil {
 		return nil
@@ -65,7 +65,7 @@ func (rp report) answerCutover() *Answer {
 		return &Answer{Message: "the cluster replicates from no other server, so there is nothing to cut over"}
 	}
 	if f := rp.obs.Cutover; f != nil && (instance.CodeOf(f.Err) == instance.CodeOrigin || f.Failures >= handoverAttempts) {
-		// Only the instance knows whether the origin takes writes again, and its error says so if not.
+		// Only the instance knows whether the origin takes writes again, so the message quotes the instance's error.
 		return &Answer{Message: fmt.Sprintf("the cutover from %s has failed: %v", rp.status.Bootstrap.From, f.Err)}
 	}
 	if mode := rp.source.cutoverMode(); rp.source.cutoverObstacle(mode) == originKeepsWriting {
@@ -112,7 +112,8 @@ func (rp report) cutoverReady(mode instance.CutoverMode) metav1.Condition {
 		"%s has caught up with %s; to take over the writes, run: kubectl lockstep cutover %s", name, from, rp.cluster.Name)
 }
 
-// standbyAfter is the standby's status once an election has begun.
+// standbyAfter returns the status.standby to store with a new election. An election that demotes or promotes the cluster changes the
+// phase, and a promotion also records which writes may be lost.
 func (rp report) standbyAfter() *v1alpha1.StandbyStatus {
 	if rp.source.toStandBy() {
 		return &v1alpha1.StandbyStatus{Phase: v1alpha1.StandbyWaiting, Source: originAddress(&rp.cluster.Spec.Standby.OriginSpec)}
@@ -141,15 +142,15 @@ func (rp report) standbyAfter() *v1alpha1.StandbyStatus {
 	return next
 }
 
-// standbySeen is the stored status with what is known now. A new primary knows nothing of a source that
-// is gone, so the last figures stay.
+// standbySeen returns status.standby, updated with the primary's latest report. After a failover, the new primary knows nothing of
+// a source that is unreachable, so the stored lag stays.
 func (rp report) standbySeen() *v1alpha1.StandbyStatus {
 	next := rp.status.Standby.DeepCopy()
 	if !rp.facts.standsBy() {
 		return next
 	}
 	if origin, _ := Followed(rp.cluster); origin != nil && originAddress(origin) != next.Source {
-		// Another address may be another cluster, whose data must not replace this one's unasked.
+		// Another address may be another cluster, whose data must not replace this cluster's data without a check.
 		return &v1alpha1.StandbyStatus{Phase: v1alpha1.StandbyWaiting, Source: originAddress(origin)}
 	}
 	source, ok := rp.source.standbyState()
@@ -174,7 +175,7 @@ func (rp report) standbySeen() *v1alpha1.StandbyStatus {
 	return next
 }
 
-// promotionWaits says what a planned promotion waits for; empty when it can be tried.
+// promotionWaits says what a planned promotion waits for; empty when the promotion can be tried.
 func (rp report) promotionWaits() string {
 	switch source, _ := rp.source.standbyState(); {
 	case rp.source.mayTryPromotion():
@@ -186,6 +187,7 @@ func (rp report) promotionWaits() string {
 	return "the promotion waits for the last writes of " + rp.status.Standby.Source
 }
 
+// standbyInSync returns the condition StandbyInSync.
 func (rp report) standbyInSync() metav1.Condition {
 	const kind = v1alpha1.ConditionStandbyInSync
 	from, st, problems := rp.status.Standby.Source, rp.primary.View.Status, rp.originProblems()

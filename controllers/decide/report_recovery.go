@@ -15,7 +15,7 @@ import (
 
 // The report on a restore from the archive.
 
-// archiveAhead reports that an instance leads although the archive has more.
+// archiveAhead is the message for an instance that has become the primary although the archive has more data.
 func (rp report) archiveAhead(m Member) string {
 	return fmt.Sprintf("%s is the new primary, and the backup has %s of writes that it lacks, up to %s. "+
 		"To see which keys they would bring back: kubectl lockstep restore-keys %s -n %s --history %.12s --match '*' --dry-run",
@@ -29,7 +29,7 @@ func displacedWarning(instance string, staleOffset int64) string {
 		instance, control.DisplacedDir(staleOffset))
 }
 
-// restoreProblems say why the restore does not advance. The kubelet tries a failed one again.
+// restoreProblems say why the restore does not advance. The kubelet retries a failed restore by itself.
 func (rp report) restoreProblems(step Step) []Problem {
 	i := slices.IndexFunc(rp.obs.Members, rp.source.isRestoreTarget)
 	if i < 0 || step.Why != WhyRestoring {
@@ -53,13 +53,16 @@ func (rp report) restoreProblems(step Step) []Problem {
 	return []Problem{{v1alpha1.ReasonRestoreFailing, step.Message + " - " + why}}
 }
 
-// recoveryAfter is status.recovery once a primary is chosen.
+// recoveryAfter returns the status.recovery to store with the commit of a primary. The result tells users whether the data comes
+// from the archive, is lost, or lacks writes that the archive has.
 func (rp report) recoveryAfter(choice *Choice) *v1alpha1.RecoveryStatus {
 	m, _ := rp.obs.Member(choice.Name)
 	next := &v1alpha1.RecoveryStatus{Instance: m.Name, CompletedAt: new(metav1.NewTime(rp.now).Rfc3339Copy())}
 	if rp.facts.oldPrimary().Name != "" {
 		next.Epoch = int64(rp.facts.oldPrimary().Epoch)
 	}
+	hadOwnData := !rp.facts.followsOrigin() && !rp.facts.firstElection()
+	writesMayBeLost := !rp.facts.keepsQuorum() || rp.facts.lossAccepted(rp.facts.oldPrimary())
 	switch r := rp.source.restoreOf(m); {
 	case rp.source.hasRestored(m):
 		rp.describeRestore(next, r, m)
@@ -70,21 +73,21 @@ func (rp report) recoveryAfter(choice *Choice) *v1alpha1.RecoveryStatus {
 		}
 	case rp.source.restoredAnyway(m):
 		rp.describeRestore(next, m.Pod.Seed.Result, m)
-	case !rp.facts.followsOrigin() && rp.facts.oldPrimary().Name != "" && rp.source.archiveLead(m) > 0 &&
-		(!rp.facts.keepsQuorum() || rp.facts.lossAccepted(rp.facts.oldPrimary())):
+	case hadOwnData && writesMayBeLost && rp.source.archiveLead(m) > 0:
 		next.Phase, next.Message = v1alpha1.RecoveryArchiveAhead, rp.archiveAhead(m)
 	case restoring(rp.status):
-		return nil // a volume has come back
+		return nil // a volume has come back and won the election, so the restore is canceled
 	default:
 		return rp.status.Recovery.DeepCopy()
 	}
 	return next
 }
 
+// describeRestore fills in what an instance has restored, and warns of writes that are lost and of data that does not fit.
 func (rp report) describeRestore(to *v1alpha1.RecoveryStatus, r *control.Result, m Member) {
 	st := m.View.Status
-	to.Phase, to.Archive, to.Keys, to.Warnings, to.Message = v1alpha1.RecoveryRestored, r.Archive, st.Keys, slices.Clone(r.Warnings),
-		r.Message
+	to.Phase, to.Archive, to.Keys = v1alpha1.RecoveryRestored, r.Archive, st.Keys
+	to.Warnings, to.Message = slices.Clone(r.Warnings), r.Message
 	if !r.Time.IsZero() {
 		to.AsOf = new(metav1.NewTime(r.Time).Rfc3339Copy())
 	}
@@ -109,8 +112,10 @@ func (rp report) describeRestore(to *v1alpha1.RecoveryStatus, r *control.Result,
 	}
 }
 
+// countEvictions records how many keys the primary has evicted just after a restore. Those keys were restored, and are lost again.
 func (rp report) countEvictions(r *v1alpha1.RecoveryStatus) {
-	if r == nil || r.Phase != v1alpha1.RecoveryRestored || r.CompletedAt == nil || rp.now.Sub(r.CompletedAt.Time) > evictionsCounted {
+	restored := r != nil && r.Phase == v1alpha1.RecoveryRestored && r.CompletedAt != nil
+	if !restored || rp.now.Sub(r.CompletedAt.Time) > evictionsCounted {
 		return
 	}
 	if st := rp.primary.View.Status; st != nil && st.Memory != nil && r.Instance == rp.status.Primary {

@@ -9,14 +9,17 @@ import (
 
 // The answers to switchovers and resyncs that a person has asked for.
 
-// answerSwitchover ends a switchover that is done, or impossible.
+// answerSwitchover returns the answer to a user's switchover request that is done or impossible; nil while the request has to wait,
+// and without a request.
 func (rp report) answerSwitchover() *Answer {
 	name := rp.facts.switchoverTarget()
 	if name == "" || !rp.facts.primaryActs() || rp.status.Failover != nil {
 		return nil
 	}
 	m, known := rp.obs.Member(name)
-	switch f := rp.obs.Handover; {
+	f := rp.obs.Handover
+	attemptsFailed := f != nil && f.Target == name && f.Reason == v1alpha1.FailoverSwitchover
+	switch {
 	case name == rp.status.Primary:
 		return &Answer{Done: true, Message: name + " is the primary"}
 	case !known || !m.Wanted:
@@ -25,19 +28,20 @@ func (rp report) answerSwitchover() *Answer {
 		return &Answer{Message: fmt.Sprintf(
 			"%s %s, and cannot become the primary before its repair; the condition ReplicasConsistent says more",
 			name, standingInWords[standingExcluded])}
-	case f != nil && f.Target == name && f.Reason == v1alpha1.FailoverSwitchover && f.Failures >= handoverAttempts:
+	case attemptsFailed && f.Failures >= handoverAttempts:
 		return &Answer{Message: fmt.Sprintf("%s could not hand over to %s in %d attempts: %v", rp.status.Primary, name, f.Failures, f.Err)}
 	}
 	return nil
 }
 
-// switchoverWaits says what a switchover waits for; empty when nothing holds it up,
-// or when it has been answered. A condition shows it, so it must not hold a number
-// that keeps growing.
+// switchoverWaits says what a switchover waits for; empty when the switchover can proceed, or has been answered. A condition
+// shows the text, so the text must not contain a number that keeps growing: each change would be a write of the status.
 func (rp report) switchoverWaits() string {
 	name := rp.facts.switchoverTarget()
 	m, known := rp.obs.Member(name)
-	if !known || !m.Wanted || name == rp.status.Primary || !rp.facts.primaryActs() || rp.status.Failover != nil || rp.facts.canTakeOver(m) {
+	validTarget := known && m.Wanted && name != rp.status.Primary
+	primaryIsSteady := rp.facts.primaryActs() && rp.status.Failover == nil
+	if !validTarget || !primaryIsSteady || rp.facts.canTakeOver(m) {
 		return ""
 	}
 	why := "is not ready"
@@ -53,7 +57,7 @@ func (rp report) switchoverWaits() string {
 		name, why, v1alpha1.AnnotationSwitchover)
 }
 
-// resyncRefusal says why the resync that the user has asked for cannot be done; empty when it can, now or later.
+// resyncRefusal says why the resync that the user has asked for cannot be done; empty when the resync is possible, now or later.
 func (rp report) resyncRefusal() string {
 	name := rp.facts.resyncTarget()
 	switch rp.upkeep.resyncObstacle() {

@@ -4,12 +4,15 @@ import (
 	"slices"
 )
 
-// An election has the archive restored before it commits an instance with less data. best_copy.go compares the two.
+// An election does not commit an instance that has less data than the archive, but first has the archive restored. best_copy.go
+// compares the instance with the archive.
 
-// withRecovery amends the next step of an election.
+// withRecovery may overturn the next step of an election: a commit can become a restore, or a wait for the archiver or for a restore
+// that is under way.
 func (el election) withRecovery(step Step) Step {
 	i := slices.IndexFunc(el.obs.Members, el.source.isRestoreTarget)
-	wanted := el.restoresInsteadOfWaiting(step)
+	hasTarget := i >= 0
+	wantsRestore := el.restoresInsteadOfWaiting(step)
 	if step.Kind == StepCommit {
 		if m, _ := el.obs.Member(step.Choice.Name); m.Pod.Seed.FromArchive && m.Pod.State == PodPending {
 			return Step{Kind: StepWait, Why: WhyRestoring, reason: waitRestoreUnreported{m.Name}}
@@ -18,26 +21,27 @@ func (el election) withRecovery(step Step) Step {
 		case useVolume:
 			return step
 		case awaitArchiver:
-			if i < 0 {
+			if !hasTarget {
 				return Step{Kind: StepWait, Why: WhyArchiver, reason: waitArchiver{step.Choice.Name}}
 			}
 		default: // every other verdict is a reason to restore
-			wanted = true
+			wantsRestore = true
 		}
 	}
-	if wanted && (i < 0 || el.facts.mustStop(el.obs.Members[i])) {
-		if restore, ok := el.source.restoreStep(step.Choice); ok && (i < 0 || restore.Target != el.obs.Members[i].Name) {
+	// A target is chosen if there is none yet, or if the target has been fenced since and cannot get a pod.
+	if wantsRestore && (!hasTarget || el.facts.mustStop(el.obs.Members[i])) {
+		if restore, ok := el.source.restoreStep(step.Choice); ok && (!hasTarget || restore.Target != el.obs.Members[i].Name) {
 			return restore
 		}
 	}
-	if i < 0 || el.source.restoreIsLoaded(el.obs.Members[i]) {
+	if !hasTarget || el.source.restoreIsLoaded(el.obs.Members[i]) {
 		return step
 	}
 	return Step{Kind: StepWait, Why: WhyRestoring, reason: waitRestoring{el.obs.Members[i].Name}}
 }
 
 // restoresInsteadOfWaiting reports whether an election has no candidate, and a person has given up on the instances
-// that are away.
+// that are unreachable.
 func (el election) restoresInsteadOfWaiting(step Step) bool {
 	return step.Why == WhyNoCandidate && el.facts.lossAccepted(el.facts.oldPrimary()) && el.source.mayRestoreNow()
 }

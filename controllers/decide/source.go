@@ -7,15 +7,15 @@ import (
 )
 
 // dataSource says where the cluster's data comes from when no replica simply continues the primary: from the most complete
-// volume, from the archive, or from a server outside. It promises that no copy with data gives way to an unrelated or older one
-// unless a person says so (G10). It uses facts.
+// volume, from the archive, or from a server outside. The promise is that no copy with data is replaced by an unrelated or older
+// copy unless a person says so (G10). dataSource uses only facts.
 //
 // Invariants:
-//   - An instance that was not heard may hold data, unless its claim proves that it is empty.
+//   - An instance that was not heard may hold data, unless the instance's claim proves the volume empty.
 //   - Offsets are compared only within one lineage.
-//   - Data from outside the cluster never learns the cluster's epoch, because it would then pass for a stale member's.
-//   - A restore deletes nothing: it goes to an empty instance, or sets the older data aside.
-//   - It builds no text.
+//   - Data from outside the cluster never learns the cluster's epoch, because the data would then look like a stale member's.
+//   - A restore deletes nothing: the target is empty, or sets the older data aside.
+//   - No method builds text.
 type dataSource struct {
 	*input
 	facts facts

@@ -12,11 +12,13 @@ import (
 
 // The parts that several messages share: what each instance lacks, which other copies exist, and the commands that end a wait.
 
-// otherCopies names the copies that could avoid or lessen a loss, as sentences for a message that offers to accept it.
+// otherCopies names the copies that could avoid or lessen a loss, as sentences for a message that offers to accept
+// the loss.
 func (wd wording) otherCopies() string {
 	var volumes []string
 	for _, m := range wd.obs.Members {
-		if m.Voter && !wd.facts.isUp(m) && !knownEmpty(m) && m.Claim != ClaimLost {
+		mayHoldData := !knownEmpty(m) && m.Claim != ClaimLost
+		if m.Voter && !wd.facts.isUp(m) && mayHoldData {
 			volumes = append(volumes, m.Name)
 		}
 	}
@@ -34,8 +36,8 @@ func (wd wording) otherCopies() string {
 	return text + " How far the backup reaches is not known."
 }
 
-// archivedUntil is the time before which the archive has every write; empty when that is not known. It stands still
-// while there is no primary, so a condition's message may have it.
+// archivedUntil is the time before which the archive has every write; empty when that time is unknown. The time does not
+// advance while there is no primary, so a condition's message can contain the time without causing writes of the status.
 func (wd wording) archivedUntil() string {
 	asOf := wd.obs.Archive.AsOf
 	if b := wd.status.Backup; b != nil && b.CurrentAsOf != nil {
@@ -52,6 +54,8 @@ func (wd wording) acceptLossCommand() string {
 	return wd.annotateCommand(v1alpha1.AnnotationAcceptLoss)
 }
 
+// annotateCommand spells the command that sets an annotation to the lost primary's epoch, so that the consent applies only to this
+// election.
 func (wd wording) annotateCommand(annotation string) string {
 	return fmt.Sprintf("kubectl annotate lsc %s -n %s --overwrite %s=%d",
 		wd.cluster.Name, wd.cluster.Namespace, annotation, wd.facts.oldPrimary().Epoch)
@@ -99,6 +103,7 @@ func (wd wording) wayWithoutCandidate(all []Candidate) string {
 	return fmt.Sprintf(".%s To %s: %s", wd.otherCopies(), way, wd.acceptLossCommand())
 }
 
+// noCandidate says for each instance why the instance cannot be promoted.
 func (wd wording) noCandidate(all []Candidate) string {
 	var words []string
 	for _, c := range all {
@@ -145,6 +150,7 @@ var standingInWords = map[Standing]string{
 	StandingNoSlots:    "runs a version of the server that cannot be a shard; set a newer image and delete its pod",
 }
 
+// restoringMessage says why an instance restores the archive, and how a person can cancel the restore.
 func (wd wording) restoringMessage(m Member) string {
 	logs := fmt.Sprintf("kubectl logs -n %s %s -c %s", wd.cluster.Namespace, m.Name, desired.SeedContainerName)
 	if wd.status.Recovery.StaleOffset == nil {
