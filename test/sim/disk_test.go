@@ -105,7 +105,7 @@ func (s *server) checkDisk() {
 // checkLog fails unless a kill now would leave exactly what is in memory. The disk must have had its time.
 func (s *server) checkLog() {
 	after := s.disk.aof.Clone()
-	after.Suffer(servertest.Kill, 0)
+	after.SimulateCrash(servertest.Kill, 0)
 	_, _, end := after.Read()
 	switch found := writesOn(&after); {
 	case !s.aof.Progress().Complete:

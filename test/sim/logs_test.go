@@ -32,7 +32,7 @@ func (w *world) rollBack() {
 	w.after(3*time.Second, func() {
 		w.restartAll(func(s *server) {
 			s.disk.aof = earlier[s]
-			s.disk.aof.Suffer(servertest.Kill, 0)
+			s.disk.aof.SimulateCrash(servertest.Kill, 0)
 		})
 	})
 }

@@ -206,7 +206,7 @@ func (s *server) kill() { s.crash(servertest.Kill) }
 // crash ends the process. Its kernel closes its connections.
 func (s *server) crash(how servertest.Crash) {
 	w := s.world
-	s.disk.aof.Suffer(how, w.rng.IntN(3))
+	s.disk.aof.SimulateCrash(how, w.rng.IntN(3))
 	w.say("%s is killed", s.name)
 	s.alive, w.losses.lastCrash = false, w.now
 	for _, k := range s.connections() {

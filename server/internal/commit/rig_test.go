@@ -177,7 +177,7 @@ func (r *rig) endTurn(t commit.Turn) string {
 // survivors is how many writes the AOF would have after a crash.
 func (r *rig) survivors(c model.Crash) int {
 	after := r.disk.Clone()
-	after.Suffer(c, 0)
+	after.SimulateCrash(c, 0)
 	_, commands, _ := after.Read()
 	return bytes.Count(commands, write)
 }

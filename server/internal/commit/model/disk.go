@@ -69,9 +69,9 @@ func (d *Disk) Clone() Disk {
 	return c
 }
 
-// Suffer leaves what the next process finds after a crash. After a PowerLoss the disk has by chance written lucky
-// records more than were synced.
-func (d *Disk) Suffer(c Crash, lucky int) {
+// SimulateCrash changes the disk to what the next process would find after a crash. A PowerLoss drops the records that were not
+// synced, except for the first unsyncedKept records, which the kernel happened to write back in time.
+func (d *Disk) SimulateCrash(c Crash, unsyncedKept int) {
 	if c == Kill {
 		for _, commands := range d.memory {
 			d.append(commands)
@@ -80,10 +80,15 @@ func (d *Disk) Suffer(c Crash, lucky int) {
 		d.Claim = commit.ClaimsNothing
 	}
 	if c == PowerLoss {
-		d.records = d.records[:min(len(d.records), d.synced+lucky)]
+		d.records = d.records[:min(len(d.records), d.synced+unsyncedKept)]
 	}
 	d.memory, d.usesMemory = nil, false
 }
+
+// Suffer is the earlier name of SimulateCrash. Programs outside the module can call it through servertest.ModelDisk.
+//
+// Deprecated: use SimulateCrash.
+func (d *Disk) Suffer(c Crash, unsyncedKept int) { d.SimulateCrash(c, unsyncedKept) }
 
 // Read returns the base, the commands behind it, and where they end.
 func (d *Disk) Read() (base, commands []byte, end aof.Position) {
