@@ -92,23 +92,8 @@ func zaddScores(c *Call, key []byte, o zaddOptions, scores []float64) {
 		return
 	}
 	w := c.DB.EditSortedSetFound(key, e, found)
-	w.Expect(len(scores), len(o.pairs[1]))
+	n := addScores(&w, o, scores)
 	if !found {
-		w.Reserve(len(scores))
-	}
-	var n zaddCount
-	for i, score := range scores {
-		now, out := w.Add(o.pairs[2*i+1], score, o.mode)
-		n.now, n.last = now, out
-		switch out {
-		case store.AddedNew:
-			n.added++
-		case store.AddedScore:
-			n.updated++
-		}
-	}
-	if !found {
-		w.Fit()
 		c.access(w.Entry())
 	}
 	replyAdded(c, o, n)
@@ -125,6 +110,32 @@ func zaddScores(c *Call, key []byte, o zaddOptions, scores []float64) {
 	if n.added > 0 {
 		c.ready(key)
 	}
+}
+
+// addScores applies all pairs of a ZADD.
+func addScores(w *store.SortedSetEdit, o zaddOptions, scores []float64) (n zaddCount) {
+	members, several, isNew := o.pairs[1:], len(scores) > 1, !w.Exists()
+	if isNew && several && w.Create(members, 2, scores) {
+		return zaddCount{added: len(scores), last: store.AddedNew}
+	}
+	w.Expect(len(scores), len(members[0]))
+	if isNew {
+		w.Reserve(len(scores))
+		defer w.Fit()
+	}
+	for i, score := range scores {
+		if several && i%store.PrefetchBatch == 0 {
+			w.Anticipate(members[2*i:], 2, 0)
+		}
+		n.now, n.last = w.Add(members[2*i], score, o.mode)
+		switch n.last {
+		case store.AddedNew:
+			n.added++
+		case store.AddedScore:
+			n.updated++
+		}
+	}
+	return n
 }
 
 type zaddCount struct {

@@ -23,6 +23,8 @@ type Loader struct {
 
 	stream streamLoader // of a stream under way
 	long   longString   // under way
+
+	elements [][]byte // empty; its memory is used again for each batch of elements
 }
 
 // Load gives key the value v with an expiry time in Unix milliseconds (0: none). The key
@@ -96,6 +98,9 @@ func (l *Loader) begin(db *store.DB, key []byte, v *rdb.Value, expireAt int64) e
 	case rdb.TypeStream:
 		return l.loadStream(db, key, v, expireAt)
 	case rdb.TypeList:
+		if node, ok := soleListpack(v); ok && db.SetListPacked(key, node, expireAt) {
+			return nil
+		}
 		l.list = db.LoadList(key, expireAt)
 		return l.add(db, key, v)
 	case rdb.TypeSet:
@@ -107,15 +112,11 @@ func (l *Loader) begin(db *store.DB, key []byte, v *rdb.Value, expireAt int64) e
 			db.SetSetPacked(key, store.EncodingListpack, v.Data, expireAt)
 			return nil
 		}
-		set := db.EditSet(key)
-		set.ExpectMany(int(v.Count))
 	case rdb.TypeHash:
 		if v.Form == rdb.FormListpack {
 			db.SetHashPacked(key, v.Data, expireAt)
 			return nil
 		}
-		hash := db.EditHash(key)
-		hash.ExpectMany(int(v.Count))
 	case rdb.TypeSortedSet:
 		if v.Form == rdb.FormListpack {
 			_, err := db.SetSortedSetPacked(key, v.Data, expireAt)
@@ -140,13 +141,24 @@ func (l *Loader) add(db *store.DB, key []byte, v *rdb.Value) error {
 	case rdb.TypeList:
 		return l.addList(v)
 	case rdb.TypeSet:
-		return addSet(db, key, v)
+		return l.addSet(db, key, v)
 	case rdb.TypeHash:
-		return addHash(db, key, v)
+		return l.addHash(db, key, v)
 	case rdb.TypeSortedSet:
-		return addSortedSet(db, key, v)
+		return l.addSortedSet(db, key, v)
 	}
 	return l.addStream(v)
+}
+
+// soleListpack returns the node of a list that consists of one listpack.
+func soleListpack(v *rdb.Value) (node []byte, ok bool) {
+	if v.Form != rdb.FormNodes || v.Count != 1 || v.More {
+		return nil, false
+	}
+	for node, packed := range v.Nodes() {
+		return node, packed
+	}
+	return nil, false
 }
 
 func (l *Loader) addList(v *rdb.Value) error {
@@ -170,46 +182,6 @@ func (l *Loader) addList(v *rdb.Value) error {
 	l.list = nil
 	if !done {
 		return ErrEnd
-	}
-	return nil
-}
-
-func addSet(db *store.DB, key []byte, v *rdb.Value) error {
-	set := db.EditSet(key)
-	for member := range v.Elements() {
-		if !set.Add(member) {
-			return fmt.Errorf("%.40q: %w", member, ErrDuplicate)
-		}
-	}
-	return nil
-}
-
-func addHash(db *store.DB, key []byte, v *rdb.Value) error {
-	if v.Form == rdb.FormTimed {
-		return addTimedHash(db, key, v)
-	}
-	hash := db.EditHash(key)
-	for field, value := range v.Pairs() {
-		if !hash.Set(field, value) {
-			return fmt.Errorf("%.40q: %w", field, ErrDuplicate)
-		}
-	}
-	return nil
-}
-
-func addSortedSet(db *store.DB, key []byte, v *rdb.Value) error {
-	// A value that will be large is stored as such from the start, as in Redis: in packed
-	// form a score of -0 would become 0.
-	longest := 0
-	if v.Count <= int64(db.Limits().SortedSetEntries) {
-		for member := range v.Scored() {
-			longest = max(longest, len(member))
-		}
-	}
-	w := db.EditSortedSet(key)
-	w.Expect(int(v.Count), longest)
-	if member, ok := w.Load(v.Scored()); !ok {
-		return fmt.Errorf("%.40q: %w", member, ErrDuplicate)
 	}
 	return nil
 }

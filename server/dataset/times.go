@@ -106,6 +106,7 @@ func fieldTime(at int64) int64 { return max(0, min(at, store.MaxFieldTime)) }
 
 func addTimedHash(db *store.DB, key []byte, v *rdb.Value) error {
 	hash := db.EditHash(key)
+	hash.ExpectMany(int(v.Count))
 	for field, value := range v.Timed() {
 		if !hash.Set(field.Name, value) {
 			return fmt.Errorf("%.40q: %w", field.Name, ErrDuplicate)

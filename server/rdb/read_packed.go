@@ -7,6 +7,7 @@ import (
 	"hash/maphash"
 	"math"
 
+	"github.com/lockstep-db/lockstep/server/decimal"
 	"github.com/lockstep-db/lockstep/server/store/intset"
 	"github.com/lockstep-db/lockstep/server/store/listpack"
 )
@@ -120,22 +121,21 @@ func (r *Reader) checkPacked(v *Value) error {
 // them one by one, so that the caller can sort them.
 func (r *Reader) checkScores(v *Value) error {
 	ordered, last := true, math.Inf(-1)
-	var lastMember []byte
-	var scratch, member [maxIntLen]byte
+	var scratch, scratch2 [maxIntLen]byte
+	lastMember := 0 // its position
 	for at := listpack.First(r.value); at != 0; {
 		next := listpack.Next(r.value, at)
 		score, err := packedScore(r.value, next)
 		if err != nil {
 			return err
 		}
-		p := listpack.Get(r.value, at, scratch[:0])
-		if score < last || score == last && lastMember != nil && bytes.Compare(p, lastMember) < 0 {
+		if score == last && lastMember != 0 {
+			member, before := listpack.Get(r.value, at, scratch[:0]), listpack.Get(r.value, lastMember, scratch2[:0])
+			ordered = ordered && bytes.Compare(member, before) >= 0
+		} else if score < last {
 			ordered = false
 		}
-		if len(p) <= len(member) {
-			p = member[:copy(member[:], p)] // it may be in scratch
-		}
-		last, lastMember = score, p
+		last, lastMember = score, at
 		at = listpack.Next(r.value, next)
 	}
 	if ordered {
@@ -152,6 +152,11 @@ func (r *Reader) checkScores(v *Value) error {
 
 // packedScore is the score at a place of a listpack.
 func packedScore(lp []byte, at int) (float64, error) {
+	if text, _, short := listpack.Short(lp, at); short {
+		if score, ok := decimal.ParseShort(text); ok {
+			return score, nil
+		}
+	}
 	if n, ok := listpack.Int(lp, at); ok {
 		return float64(n), nil
 	}
@@ -169,8 +174,8 @@ type seen struct {
 	slots []uint32
 }
 
-// find looks at n elements, every step-th one, and returns one that occurs twice,
-// or nil.
+// find looks at n elements, each one (step 1) or the first of each pair (step 2), and returns one that
+// occurs twice, or nil.
 func (s *seen) find(lp []byte, n, step int) []byte {
 	if s.slots == nil {
 		s.seed = maphash.MakeSeed()
@@ -186,7 +191,10 @@ func (s *seen) find(lp []byte, n, step int) []byte {
 	clear(slots)
 	var scratch, scratch2 [maxIntLen]byte
 	for at := listpack.First(lp); at != 0; {
-		p := listpack.Get(lp, at, scratch[:0])
+		p, next, short := listpack.Short(lp, at)
+		if !short {
+			p, next = listpack.Get(lp, at, scratch[:0]), listpack.Next(lp, at)
+		}
 		i := maphash.Bytes(s.seed, p) & uint64(size-1)
 		for ; slots[i] != 0; i = (i + 1) & uint64(size-1) {
 			if bytes.Equal(p, listpack.Get(lp, int(slots[i]), scratch2[:0])) {
@@ -194,10 +202,9 @@ func (s *seen) find(lp []byte, n, step int) []byte {
 			}
 		}
 		slots[i] = uint32(at)
-		for range step {
-			if at != 0 {
-				at = listpack.Next(lp, at)
-			}
+		at = next
+		if at != 0 && step == 2 {
+			at = listpack.Next(lp, at)
 		}
 	}
 	if cap(s.slots) > 1<<18 {

@@ -200,7 +200,18 @@ func (r *Reader) element(wireType byte) error {
 	return r.plain("an element of a list")
 }
 
-func (r *Reader) plain(what string) error { return r.headed(0, what) }
+// plain appends a string to the value, behind its length.
+func (r *Reader) plain(what string) error {
+	// Below 64, a length is the same single byte in a file and in FormElements.
+	if s := &r.src; s.head < s.tail && s.buf[s.head]&0xC0 == len6 {
+		if end := s.head + 1 + int(s.buf[s.head]); end <= s.tail {
+			r.value = append(r.value, s.buf[s.head:end]...)
+			s.head = end
+			return nil
+		}
+	}
+	return r.headed(0, what)
+}
 
 // headed appends a string to the value, behind its length, which is shifted by so many bits: see
 // appendElement and appendNode. It may be large, so it is not copied if the file has it as it is.

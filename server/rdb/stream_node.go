@@ -72,20 +72,30 @@ func (n *nodeCheck) skip(elements int64) {
 	if elements < 0 || elements > int64(len(n.lp)) {
 		n.fail("a number of fields that there is no room for")
 	}
+	if n.err == nil && n.at != 0 {
+		if behind := listpack.Skip(n.lp, n.at, int(elements)); behind != 0 {
+			n.at = behind
+			return
+		}
+	}
+	// The node ends with these elements, or before the last of them.
 	for ; elements > 0 && n.err == nil; elements-- {
 		n.next()
 	}
 }
 
 // int passes over an element that must be an integer.
-func (n *nodeCheck) int() (v int64) {
-	if n.err == nil && n.at != 0 {
-		var ok bool
-		if v, ok = listpack.Int(n.lp, n.at); !ok {
-			n.fail("text where a number belongs")
-		}
+func (n *nodeCheck) int() int64 {
+	if n.err != nil || n.at == 0 {
+		n.next()
+		return 0
 	}
-	n.next()
+	v, ok := listpack.Int(n.lp, n.at)
+	if !ok {
+		n.fail("text where a number belongs")
+		return 0
+	}
+	n.at = listpack.Next(n.lp, n.at)
 	return v
 }
 

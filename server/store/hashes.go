@@ -196,12 +196,19 @@ func (w *HashEdit) ExpectMany(n int) {
 
 // SetAll is Set for fields and values by turns, and returns how many of the fields are new.
 func (w *HashEdit) SetAll(pairs [][]byte) (added int) {
+	if len(pairs) > 2 && w.createHash(pairs) {
+		return len(pairs) / 2
+	}
 	w.Expect(pairs)
-	if d := w.dict(); d != nil && d.len() == 0 {
+	d := w.dict()
+	if d != nil && d.len() == 0 {
 		d.table.expect(len(pairs) / 2)
 		defer d.fit()
 	}
 	for i := 0; i < len(pairs); i += 2 {
+		if d != nil && i%(2*PrefetchBatch) == 0 {
+			d.prefetch(pairs[i:], 2)
+		}
 		if w.Set(pairs[i], pairs[i+1]) {
 			added++
 		}

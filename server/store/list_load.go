@@ -18,6 +18,18 @@ func (db *DB) LoadList(key []byte, expireAt int64) *ListLoader {
 	return &ListLoader{db, key, expireAt, &listObject{arena: db.ks.arena}, db.ks.Limits.list()}
 }
 
+// SetListPacked gives key the list in a valid listpack, with the expiry time as for SetString, and reports whether it
+// has. A list that is empty, or too long for Limits.ListSize, is left to a ListLoader.
+func (db *DB) SetListPacked(key, lp []byte, expireAt int64) bool {
+	n := listpack.Len(lp)
+	if n == 0 || db.ks.Limits.list().exceeded(len(lp), n) {
+		return false
+	}
+	e := db.setPacked(key, TypeList, EncodingListpack, lp, expireAt)
+	listpack.SetHeader(e.Packed(), len(lp), n) // lp may say that its count is unknown
+	return true
+}
+
 // Add adds an element.
 func (l *ListLoader) Add(p []byte) { l.object.push(false, p, l.limit) }
 

@@ -20,8 +20,41 @@ func (db *DB) PrefetchPays() bool { return db.space.table.buckets >= prefetchAbo
 // memory, of which the second is known only when the first has come. A caller that knows
 // several keys in advance, as with a pipeline of commands, can make the processor wait
 // for all of them at once.
-func (db *DB) Prefetch(hashes []Hash) {
-	t := &db.space.table
+func (db *DB) Prefetch(hashes []Hash) { db.space.table.prefetch(hashes) }
+
+// Anticipate prepares a large hash, set or sorted set for the next PrefetchBatch names, which are every step-th of the
+// elements: it loads their buckets into the processor's caches. total is how many names the collection is said to have
+// in the end, or 0 if that is unknown. The table grows towards it, in proportion to the names that do arrive.
+func (w *edit) Anticipate(elements [][]byte, step, total int) {
+	if len(elements) == 0 || !w.isLarge() {
+		return
+	}
+	var m *members
+	if z, ok := w.arena().objectOf(w.block()).(*sortedSet); ok {
+		m = &z.members
+	} else {
+		m = &w.dict().members
+	}
+	if total > m.len() {
+		m.table.growAhead(min(len(elements)/step, PrefetchBatch), total)
+	}
+	m.prefetch(elements, step)
+}
+
+// prefetch is DB.Prefetch for up to PrefetchBatch members. Their names are every step-th of the elements.
+func (m *members) prefetch(elements [][]byte, step int) {
+	if m.table.buckets < prefetchAbove || len(elements) <= step {
+		return
+	}
+	var hashes [PrefetchBatch]Hash
+	n := 0
+	for ; n < len(hashes) && n*step < len(elements); n++ {
+		hashes[n] = Hash(m.hash(elements[n*step]))
+	}
+	m.table.prefetch(hashes[:n])
+}
+
+func (t *table) prefetch(hashes []Hash) {
 	if t.buckets == 0 {
 		return
 	}

@@ -19,15 +19,22 @@ const copyPerMember = 1 << 10
 // AddAll adds one or more members and returns how many of them are new.
 func (w *SetEdit) AddAll(members [][]byte) (added int) {
 	if len(members) > 1 {
+		if w.createSet(members) {
+			return len(members)
+		}
 		w.prepare(members)
 	}
-	if d := w.dict(); d != nil && d.len() == 0 {
+	d := w.dict()
+	if d != nil && d.len() == 0 {
 		d.table.expect(len(members))
 		defer d.fit()
 	} else if len(members) >= leastBatch {
 		added, members = w.addPacked(members)
 	}
-	for _, member := range members {
+	for i, member := range members {
+		if d != nil && i%PrefetchBatch == 0 {
+			d.prefetch(members[i:], 1)
+		}
 		if w.Add(member) {
 			added++
 		}

@@ -127,6 +127,25 @@ func (t *table) expect(entries int) {
 	}
 }
 
+// mostAhead bounds the room that growAhead makes, as a multiple of the entries that are at hand. So a
+// number that a file or a client merely claims takes little memory.
+const mostAhead = 16
+
+// growAhead is expect for a table that may be in use, and a total that may be wrong. So many entries are about
+// to be inserted. The table splits while its buckets are nearly empty, which reads a sixteenth of the keys
+// that splits of full buckets would read.
+func (t *table) growAhead(arriving, total int) {
+	entries := min(total, mostAhead*(t.count+arriving))
+	if t.buckets == 0 {
+		t.expect(entries)
+		t.expect(0)
+	}
+	// A table that has grown by insertions catches up over several calls, so that none takes long.
+	for splits := mostAhead * arriving; splits > 0 && t.buckets*splitAbove < uint64(entries); splits-- {
+		t.split()
+	}
+}
+
 // sparse reports whether the table has many more buckets than it needs. That only happens when
 // fewer entries have come than were expected.
 func (t *table) sparse() bool {
@@ -179,9 +198,14 @@ func (t *table) split() {
 	low, high := t.bucket(from), t.bucket(t.buckets-1)
 	var moving chain
 	t.empty(low, &moving)
-	// All keys are read before any of the branches below, which the processor cannot predict: so it
-	// fetches their memory at the same time.
+	// All keys are read before they are hashed, and before any of the branches below, which the processor
+	// cannot predict: so it fetches their memory at the same time.
 	slots := moving.slots()
+	var seen byte
+	for i := range slots {
+		seen += t.arena.block(slots[i].h)[shortSize]
+	}
+	t.arena.fetched = seen
 	for i := range slots {
 		slots[i].high = t.hashOf(slots[i].h)&bit != 0
 	}

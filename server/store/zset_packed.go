@@ -17,11 +17,13 @@ import (
 
 // packedScore is the score at a position.
 func packedScore(lp []byte, at int) float64 {
-	if n, ok := listpack.Int(lp, at); ok {
-		return float64(n)
+	text, _, short := listpack.Short(lp, at)
+	if !short {
+		if n, ok := listpack.Int(lp, at); ok {
+			return float64(n)
+		}
+		text = listpack.Get(lp, at, nil)
 	}
-	var scratch [maxIntLen]byte
-	text := listpack.Get(lp, at, scratch[:])
 	if score, ok := decimal.ParseShort(text); ok {
 		return score
 	}
@@ -40,6 +42,12 @@ const exactLimit = 1 << 62
 func packScore(score float64, scratch []byte) listpack.Element {
 	if score >= -exactLimit && score <= exactLimit && score == math.Trunc(score) {
 		return listpack.EncodeInt(int64(score))
+	}
+	// The format 'g' has no exponent below a million, and none for what has at most four places.
+	if math.Abs(score) < 1e6 {
+		if text, ok := decimal.AppendShort(scratch[:0], score); ok {
+			return listpack.Encode(text)
+		}
 	}
 	switch {
 	case math.IsInf(score, 1):
@@ -62,15 +70,20 @@ func packSortedSet(l *Limits, n int, members iter.Seq2[[]byte, float64]) (lp []b
 		if len(member) > l.SortedSetValue || len(lp)+len(member) >= maxPacked {
 			return nil, false
 		}
-		lp = slices.Grow(lp, len(member)+len(scratch)+2*listpack.MaxOverhead)
-		room := lp[len(lp):cap(lp)]
-		size := listpack.Encode(member).Put(room)
-		size += packScore(score, scratch[:]).Put(room[size:])
-		lp = lp[:len(lp)+size]
+		lp = appendPair(lp, member, packScore(score, scratch[:]))
 	}
 	lp = append(lp, math.MaxUint8) // the end mark
 	listpack.SetHeader(lp, len(lp), 2*n)
 	return lp, true
+}
+
+// appendPair appends a member and its score to a listpack that has no end mark yet.
+func appendPair(lp, member []byte, score listpack.Element) []byte {
+	lp = slices.Grow(lp, len(member)+listpack.MaxOverhead+score.Size())
+	room := lp[len(lp):cap(lp)]
+	size := listpack.Encode(member).Put(room)
+	size += score.Put(room[size:])
+	return lp[:len(lp)+size]
 }
 
 // A packedPair is where a member and its score are.

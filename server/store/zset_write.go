@@ -6,6 +6,7 @@ import (
 	"math"
 	"strconv"
 
+	"github.com/lockstep-db/lockstep/server/decimal"
 	"github.com/lockstep-db/lockstep/server/store/listpack"
 )
 
@@ -229,6 +230,11 @@ func (db *DB) SetSortedSetPacked(key, packed []byte, expireAt int64) (Entry, err
 
 // foreignScore is packedScore for a listpack from outside.
 func foreignScore(lp []byte, at int) (score float64, ok bool) {
+	if text, _, short := listpack.Short(lp, at); short {
+		if score, ok := decimal.ParseShort(text); ok {
+			return score, true
+		}
+	}
 	if n, isInt := listpack.Int(lp, at); isInt {
 		return float64(n), true
 	}

@@ -164,7 +164,11 @@ func First(lp []byte) int {
 
 // Next is the position of the element after the one at a position, 0 at the end.
 func Next(lp []byte, at int) int {
-	if at += EntrySize(lp, at); lp[at] == end {
+	size := int(knownSizes[lp[at]])
+	if size == 0 {
+		size = EntrySize(lp, at)
+	}
+	if at += size; lp[at] == end {
 		return 0
 	}
 	return at

@@ -1,9 +1,9 @@
 package listpack
 
-// knownSizes is the size of an entry by its first byte, 0 where that byte does not tell.
+// knownSizes is the size of an entry by its first byte, 0 where that byte does not tell or begins no entry.
 var knownSizes = func() (sizes [256]uint8) {
 	for c := range sizes {
-		if c < str12 || c > str32 && c != end {
+		if c < str12 || (c > str32 && c <= int64_) {
 			sizes[c] = uint8(EntrySize([]byte{byte(c)}, 0))
 		}
 	}

@@ -29,6 +29,13 @@ func Valid(p []byte, deep bool) error {
 	}
 	count, at := 0, headerSize
 	for at < len(p)-1 {
+		// Most elements tell their size in their first byte, and have one byte for the length backwards.
+		known := int(knownSizes[p[at]])
+		if known != 0 && at+known < len(p) && int(p[at+known-1]) == known-1 {
+			at += known
+			count++
+			continue
+		}
 		size, ok := soundSize(p[at : len(p)-1])
 		if !ok {
 			return &InvalidError{at, "an element that does not fit, or of an unknown encoding"}
