@@ -25,6 +25,7 @@ type aofReplay struct {
 	from    int64 // the length of the snapshot before the commands
 	parser  resp.Parser
 	tokens  chan struct{}
+	spares  chan []byte // the memory of pieces that were executed
 	broken  atomic.Bool // the reactor has given up
 	err     error
 	began   time.Duration
@@ -39,6 +40,7 @@ type aofReplay struct {
 
 func (s *Server) replayLog(found *aof.Stored, from int64, already bool, done func(error)) {
 	r := &aofReplay{streamClient: s.newStreamClient("?:0", "?:0", 0), found: found, from: from, tokens: make(chan struct{}, 2), done: done, began: s.clock.Elapsed(), already: already}
+	r.spares = make(chan []byte, cap(r.tokens)+2) // also the piece that is executed, and the one that is read
 	s.repl.replay = r
 	ctx, managed, runFile := s.repl.ctx, s.config.Managed, s.dataPath(live.LastRunFile)
 	r.orderly = s.repl.lastRun.Orderly
@@ -47,7 +49,7 @@ func (s *Server) replayLog(found *aof.Stored, from int64, already bool, done fun
 	s.repl.work.Go(func() {
 		total := sizeOf(found.Files())
 		s.reactor.Post(func() { r.total = total - from })
-		end, err := found.Replay(from, func(p aof.Piece) error { return r.give(ctx, p) })
+		end, err := found.ReplayReusing(from, r.spare, func(p aof.Piece) error { return r.give(ctx, p) })
 		if err == nil && !already {
 			err = s.heed(layout.StartFromLog(found, end))
 		}
@@ -116,6 +118,7 @@ func (r *aofReplay) give(ctx context.Context, p aof.Piece) error {
 			r.err = r.replay(p)
 			r.broken.Store(r.err != nil)
 		}
+		r.keepSpare(p.Commands)
 	})
 	if size < largePiece {
 		return nil
@@ -129,11 +132,36 @@ func (r *aofReplay) give(ctx context.Context, p aof.Piece) error {
 	}
 }
 
+// largestSpare is the most memory of a piece that is used again, in bytes.
+const largestSpare = 2 << 20
+
+func (r *aofReplay) keepSpare(memory []byte) {
+	if cap(memory) <= largestSpare {
+		select {
+		case r.spares <- memory:
+		default:
+		}
+	}
+}
+
+func (r *aofReplay) spare() []byte {
+	select {
+	case memory := <-r.spares:
+		return memory
+	default:
+		return nil
+	}
+}
+
 func (r *aofReplay) replay(p aof.Piece) error {
 	s := r.s
 	s.beginNow()
 	r.read += int64(len(p.Commands))
+	unfetched := len(p.Commands) // how many bytes at the end have keys that were not prefetched
 	for rest := p.Commands; len(rest) > 0; {
+		if len(rest) <= unfetched {
+			unfetched = len(rest) - s.prefetchPipeline(r.c, rest)
+		}
 		args, n, err := r.parser.Next(rest)
 		if err != nil || n == 0 {
 			return fmt.Errorf("the append-only file has what is no command: %w", err)

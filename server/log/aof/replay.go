@@ -62,6 +62,8 @@ type replay struct {
 	piece Piece
 	// lends says that into keeps nothing. It then gets each frame by itself, straight from the reader's buffer.
 	lends bool
+	// spare returns memory for the next piece, or nil. It may be nil itself.
+	spare func() []byte
 
 	baseName string
 	memory   Memory // see Where
@@ -251,7 +253,12 @@ func (r *replay) frame(line []byte) error {
 		return r.damaged(fmt.Errorf("a frame of offset %d, where %d comes next", f.offset, r.end.Offset))
 	}
 	n := int64(len(line))
-	commands, err := r.read(f.length)
+	// A frame that fits the reader's buffer is copied only once, from there to its piece.
+	borrowed, read := r.each == nil && f.length <= int64(r.in.Size()), r.read
+	if borrowed {
+		read = r.borrow
+	}
+	commands, err := read(f.length)
 	if err != nil {
 		return r.lacks(r.cutShort(err), n, f.length)
 	}
@@ -265,6 +272,9 @@ func (r *replay) frame(line []byte) error {
 	r.end.Offset += f.length
 	r.end.Written = time.UnixMilli(f.time)
 	r.some, r.others = true, false
+	if borrowed {
+		return r.giveCopy(commands, f.offset)
+	}
 	return r.give(commands, f.offset)
 }
 
@@ -276,12 +286,17 @@ func (r *replay) show(commands []byte, offset int64, written time.Time) error {
 	return r.each(Frame{Piece: Piece{commands, offset}, Written: written, File: r.path, At: r.at})
 }
 
+// borrow reads n bytes, which fit the reader's buffer and are valid until the next read.
+func (r *replay) borrow(n int64) ([]byte, error) {
+	p, err := r.in.Peek(int(n))
+	_, _ = r.in.Discard(len(p)) // they are in the buffer
+	return p, err
+}
+
 // read reads n bytes, without allocating memory for more than there are.
 func (r *replay) read(n int64) ([]byte, error) {
 	if r.lends && n <= int64(r.in.Size()) {
-		p, err := r.in.Peek(int(n))
-		_, _ = r.in.Discard(len(p)) // they are in the buffer
-		return p, err
+		return r.borrow(n)
 	}
 	// Many bytes get their room when an eighth of them is there. So little is in memory twice.
 	const atOnce, growth = 16 << 20, 8
@@ -299,22 +314,38 @@ func (r *replay) read(n int64) ([]byte, error) {
 	return p, nil
 }
 
-// give hands commands on, together with others of the same kind.
+// give hands commands on, together with others of the same kind. Their memory is the receiver's from now on.
 func (r *replay) give(commands []byte, offset int64) error {
+	if r.lends || len(commands) <= pieceBytes {
+		return r.giveCopy(commands, offset)
+	}
+	if err := r.flush(); err != nil {
+		return err
+	}
+	r.end.Closed, r.piece = false, Piece{commands, offset}
+	return nil
+}
+
+// giveCopy is give for commands whose memory stays the caller's.
+func (r *replay) giveCopy(commands []byte, offset int64) error {
 	r.end.Closed = false
 	if r.lends {
 		return r.into(Piece{commands, offset})
 	}
-	if p := &r.piece; len(p.Commands) > 0 && (p.Offset < 0) != (offset < 0) || len(p.Commands)+len(commands) > pieceBytes {
+	p := &r.piece
+	otherKind := len(p.Commands) > 0 && (p.Offset < 0) != (offset < 0)
+	if otherKind || len(p.Commands)+len(commands) > pieceBytes {
 		if err := r.flush(); err != nil {
 			return err
 		}
 	}
-	if len(r.piece.Commands) == 0 {
-		r.piece = Piece{commands, offset}
-		return nil
+	if len(p.Commands) == 0 {
+		p.Offset = offset
+		if r.spare != nil {
+			p.Commands = r.spare()[:0]
+		}
 	}
-	r.piece.Commands = append(r.piece.Commands, commands...)
+	p.Commands = append(p.Commands, commands...)
 	return nil
 }
 

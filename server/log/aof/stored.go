@@ -175,6 +175,12 @@ func (s *Stored) Replay(baseFrom int64, into func(Piece) error) (End, error) {
 	return s.replay(baseFrom, &replay{into: into})
 }
 
+// ReplayReusing is Replay for a receiver that is done with its pieces soon. spare returns the Commands of such a piece,
+// which are then overwritten, or nil. Without it a replay leaves as much garbage as the log is long.
+func (s *Stored) ReplayReusing(baseFrom int64, spare func() []byte, into func(Piece) error) (End, error) {
+	return s.replay(baseFrom, &replay{into: into, spare: spare})
+}
+
 // Frame is what was written at once: some whole commands.
 type Frame struct {
 	Piece
