@@ -28,6 +28,8 @@ type intake struct {
 	gone   bool     // the transfer was abandoned
 	ready  *os.File // the complete file, to be loaded
 	base   bool     // the file becomes the base of the log on disk, and has no name of its own
+	// namedAfterLoad: the file becomes the data file once it is loaded. Until then a start finds the old data.
+	namedAfterLoad bool
 
 	setAside bool // the old data has been saved as a whole
 
@@ -182,7 +184,7 @@ func (in *intake) checked(tail *link.Tail, file *os.File, err error, done func(e
 	in.takeName(tail, ended)
 }
 
-// takeName calls then on the reactor when the snapshot has the name that it is to have.
+// takeName calls then on the reactor when the snapshot has the name that it is to have, or is ready to get it after its load.
 func (in *intake) takeName(tail *link.Tail, then func(error)) {
 	s := in.s
 	if tail != nil {
@@ -203,6 +205,7 @@ func (in *intake) takeName(tail *link.Tail, then func(error)) {
 		}, then)
 		return
 	}
+	in.namedAfterLoad = in.beside == nil
 	var kept *instance.SavedTail
 	s.onDataFiles(func() (err error) {
 		if tail != nil && tail.Bytes == nil && !in.setAside {
@@ -210,13 +213,16 @@ func (in *intake) takeName(tail *link.Tail, then func(error)) {
 				s.log.Warningf("The snapshot with %d bytes that the new primary may lack cannot be kept: %v", tail.Through-tail.From+1, err)
 			}
 		}
+		if in.namedAfterLoad {
+			return nil
+		}
 		return in.file.TakeName()
 	}, func(err error) {
 		if kept != nil {
 			s.repl.savedTail = kept
 			s.log.Warningf("Kept the snapshot with %d bytes that the new primary may lack, as %s", kept.Bytes, kept.File)
 		}
-		if err == nil && in.gone {
+		if err == nil && in.gone && !in.namedAfterLoad {
 			s.saving.scheduled = true // the data file has the primary's data, and this server still its own
 		}
 		then(err)
@@ -276,5 +282,28 @@ func (in *intake) Replace(done func(link.Loaded, error)) {
 	}
 	s.keyspace.FlushAll()
 	s.log.Noticef("MASTER <-> REPLICA sync: Loading DB in memory")
-	s.startLoad(in.ready, loading{}, ended)
+	s.startLoad(in.ready, loading{}, func(l *snapshot.Load, err error) {
+		if in.namedAfterLoad {
+			in.nameLoaded(err, func() { ended(l, err) })
+		} else {
+			ended(l, err)
+		}
+	})
+}
+
+// nameLoaded makes the snapshot the data file, or removes it if its load has failed. The server is still loading
+// meanwhile, because the renaming would undo a save that ended before it.
+func (in *intake) nameLoaded(loadErr error, then func()) {
+	if loadErr != nil {
+		in.remove()
+		then()
+		return
+	}
+	in.s.onDataFiles(in.file.TakeName, func(err error) {
+		if err != nil {
+			in.s.log.Warningf("The primary's snapshot is loaded, but a restart would not find it: %v", err)
+			in.remove()
+		}
+		then()
+	})
 }

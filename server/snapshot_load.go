@@ -171,6 +171,9 @@ type reloading struct {
 // anything.
 func (s *Server) reload(o reloading, done func(error)) {
 	path, check := s.snapshotPath(), s.checkSnapshot(nil)
+	if o.merge { // a rehearsal would refuse a key that occurs twice
+		check = s.checkSnapshot(func(*rdb.Record) error { return nil })
+	}
 	s.loading = true
 	end := func(err error) {
 		s.loading = false
@@ -247,15 +250,19 @@ func (s *Server) loadedBytes() (done, total int64) {
 	return 0, 0
 }
 
-// checkSnapshot returns a function that finds out, outside the reactor, whether this
-// server can load a snapshot. It calls keep, unless that is nil, with each record.
-func (s *Server) checkSnapshot(keep func(*rdb.Record) error) func(context.Context, io.Reader) error {
+// checkSnapshot returns a function that finds out, outside the reactor, whether this server can load a snapshot.
+// It passes each record to load, or to a snapshot.Rehearsal if load is nil.
+func (s *Server) checkSnapshot(load func(*rdb.Record) error) func(context.Context, io.Reader) error {
 	databases, version := s.keyspace.Databases(), s.config.RedisVersion
 	return func(ctx context.Context, r io.Reader) error {
-		return snapshot.Check(ctx, r, databases, scripts.NewTrial(ctx, scriptVersions(version)).Load, func(rec *rdb.Record) (err error) {
-			if keep != nil {
-				err = keep(rec)
-			}
+		take := load
+		if take == nil {
+			rehearsal := snapshot.NewRehearsal(databases)
+			defer rehearsal.Close()
+			take = rehearsal.Take
+		}
+		return snapshot.Check(ctx, r, databases, scripts.NewTrial(ctx, scriptVersions(version)).Load, func(rec *rdb.Record) error {
+			err := take(rec)
 			s.process.Heap.Discarded(len(rec.Value.Data))
 			return err
 		})

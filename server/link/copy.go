@@ -84,9 +84,14 @@ func (u *Uplink) read(on bool) bool {
 	return true
 }
 
-// rejected keeps the old data, because the snapshot cannot be used.
+// rejected ends the link, because the snapshot cannot be used. The old data stays, unless the load of this snapshot or
+// of an earlier one has failed.
 func (u *Uplink) rejected(err error) {
-	u.lost(replication.SnapshotRejected, fmt.Errorf("its snapshot cannot be used, and the old data set is kept: %w", err))
+	oldData := "the old data set is kept"
+	if u.node.incomplete {
+		oldData = "a failed load has left this server without data in memory"
+	}
+	u.lost(replication.SnapshotRejected, fmt.Errorf("its snapshot cannot be used, and %s: %w", oldData, err))
 }
 
 // checked replaces the old data set by the snapshot, if that is good. From here on there
@@ -110,7 +115,7 @@ func (u *Uplink) checked(err error) {
 			n.incomplete = !n.leads // a server that was promoted meanwhile leads with what it has
 			n.Logger.Warningf("Failed trying to load the MASTER synchronization DB: %v", err)
 			if !u.closed {
-				u.lost(replication.SnapshotRejected, err)
+				u.rejected(err)
 			}
 			return
 		}

@@ -51,9 +51,16 @@ func (b *batch) full() bool {
 	return len(b.items) >= batchItems || len(b.arena) >= batchBytes || b.lent != nil
 }
 
-func (b *batch) add(rec *rdb.Record) {
-	it := item{kind: rec.Kind, db: rec.DB, value: rec.Value, expireAt: rec.ExpireAt,
+func itemOf(rec *rdb.Record) item {
+	return item{kind: rec.Kind, db: rec.DB, value: rec.Value, expireAt: rec.ExpireAt,
 		used: rdb.Access{IdleSeconds: rec.IdleSeconds, Frequency: rec.Frequency}}
+}
+
+// isApplied reports whether a load does anything with an auxiliary field of this name, beyond noting the position.
+func isApplied(name []byte) bool { return dataset.IsNote(name) || string(name) == slots.LedgerField }
+
+func (b *batch) add(rec *rdb.Record) {
+	it := itemOf(rec)
 	b.arena = append(b.arena, rec.Key...)
 	it.keyEnd = len(b.arena)
 	if len(rec.Value.Data) >= leastLent {

@@ -20,6 +20,7 @@
 //	header.go    what a snapshot begins with, and its position in the replication stream
 //	load.go      in: from a file into the keyspace; batch.go: what one turn applies
 //	check.go     whether a snapshot can be loaded, before the present data is discarded for it
+//	rehearsal.go the part of that check which needs the keyspace: a load in bounded memory
 //	salvage.go   a good snapshot from the undamaged part of another one
 //	peek.go   what the beginning of a file tells
 //	sift.go      what of a damaged file can be read, but not loaded

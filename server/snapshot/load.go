@@ -7,7 +7,6 @@ import (
 	"os"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server/dataset"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/store"
@@ -172,7 +171,7 @@ func (p *parser) take(rec *rdb.Record, most, consumed int64) error {
 	switch rec.Kind {
 	case rdb.KindAux:
 		p.noted.take(rec.Key, rec.Value.Data)
-		if dataset.IsNote(rec.Key) || string(rec.Key) == slots.LedgerField {
+		if isApplied(rec.Key) {
 			p.b.add(rec)
 		}
 	case rdb.KindResizeDB:

@@ -35,7 +35,7 @@ func TestAPromotedReplicaStartsWithTheDataThatItHad(t *testing.T) {
 		"a copy could not be loaded": func(p *rig.WirePrimary, l *rig.WireLink, _ *servertest.Client) {
 			_ = l.C.Close()
 			l, _ = p.Accept()
-			l.Feed(rig.HistoryB, 0, rig.SnapshotWith("twice=1", "twice=2"))
+			l.Feed(rig.HistoryB, 0, rig.SnapshotThatFailsToLoad())
 			p.Accept()
 		},
 	} {

@@ -207,7 +207,7 @@ func TestAReplicaWithHalfADataSetStops(t *testing.T) {
 	l.Ack(0)
 	_ = l.C.Close()
 	l, _ = p.Accept()
-	l.Feed(rig.HistoryB, 0, rig.SnapshotWith("k=1", "k=2")) // only loading finds out that a key occurs twice
+	l.Feed(rig.HistoryB, 0, rig.SnapshotThatFailsToLoad())
 	servertest.Until(t, "the load has failed", func() error {
 		if !strings.Contains(i.Log(), "Failed trying to load") {
 			return errors.New(i.Log())

@@ -138,6 +138,16 @@ func SnapshotWith(entries ...string) []byte {
 	return rdb.AppendEOF(p, rdb.Checksum(0, p))
 }
 
+// SnapshotThatFailsToLoad passes the check of a replica that has data. It has a key twice, with more between the two
+// than the check remembers.
+func SnapshotThatFailsToLoad() []byte {
+	entries := []string{"twice=1"}
+	for i := range 6 {
+		entries = append(entries, fmt.Sprint(i, strings.Repeat("k", 1<<20), "=v"))
+	}
+	return SnapshotWith(append(entries, "twice=2")...)
+}
+
 func StringEntry(key, value string) []byte {
 	var enc rdb.Encoder
 	enc.Entry(rdb.ShapeString, []byte(key), 0, rdb.NoAccess)
