@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"reflect"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -104,8 +103,8 @@ func (w Writer) Apply(ctx context.Context, want client.Object) error {
 	if err != nil {
 		return fmt.Errorf("encode %s %s: %w", kind, name, err)
 	}
-	present := emptyLike(want)
-	switch err := w.Find(ctx, client.ObjectKeyFromObject(want), present, client.UnsafeDisableDeepCopy); {
+	present := want.DeepCopyObject().(client.Object)
+	switch err := w.Find(ctx, client.ObjectKeyFromObject(want), present); {
 	case apierrors.IsNotFound(err):
 	case err != nil:
 		return fmt.Errorf("get %s %s: %w", kind, name, err)
@@ -127,17 +126,10 @@ func (w Writer) Apply(ctx context.Context, want client.Object) error {
 	return nil
 }
 
-// emptyLike returns an object of the same type and kind, to read into.
-func emptyLike(object client.Object) client.Object {
-	empty := reflect.New(reflect.TypeOf(object).Elem()).Interface().(client.Object)
-	empty.GetObjectKind().SetGroupVersionKind(object.GetObjectKind().GroupVersionKind())
-	return empty
-}
-
 // Find reads an object, whoever owns it. The caches hold only objects with the operator's labels, so it asks the API
 // server for one that they lack.
-func (w Writer) Find(ctx context.Context, key client.ObjectKey, into client.Object, cached ...client.GetOption) error {
-	err := w.Client.Get(ctx, key, into, cached...)
+func (w Writer) Find(ctx context.Context, key client.ObjectKey, into client.Object) error {
+	err := w.Client.Get(ctx, key, into)
 	if apierrors.IsNotFound(err) {
 		return w.Live.Get(ctx, key, into)
 	}

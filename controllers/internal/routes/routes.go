@@ -105,10 +105,10 @@ func (k Keeper) route(ctx context.Context, name string, backends []desired.Backe
 
 // ownService is the spec of a Service as it is stored, with the defaults of the API server and the changes of others.
 // It is zero when there is none yet: that has the default address family. The error is *owned.NotOurs for a Service
-// of somebody else, whose clients must not be led to this cluster. The caller must not change the spec.
+// of somebody else, whose clients must not be led to this cluster.
 func ownService(ctx context.Context, writer owned.Writer, key client.ObjectKey) (corev1.ServiceSpec, error) {
 	service := &corev1.Service{}
-	switch err := writer.Find(ctx, key, service, client.UnsafeDisableDeepCopy); {
+	switch err := writer.Find(ctx, key, service); {
 	case apierrors.IsNotFound(err):
 		return corev1.ServiceSpec{}, nil
 	case err != nil:
@@ -162,8 +162,7 @@ func (k Keeper) keepRoutes() bool {
 // the original, which has the same password. Pods that were orphaned by an earlier cluster keep their clients.
 func (k Keeper) DropForeign(ctx context.Context) error {
 	list := &discoveryv1.EndpointSliceList{}
-	managed := client.MatchingLabels{discoveryv1.LabelManagedBy: desired.ManagedBy}
-	if err := k.Client.List(ctx, list, scope.Of(k.Cluster), managed, client.UnsafeDisableDeepCopy); err != nil {
+	if err := k.Client.List(ctx, list, scope.Of(k.Cluster), client.MatchingLabels{discoveryv1.LabelManagedBy: desired.ManagedBy}); err != nil {
 		return fmt.Errorf("list endpoint slices: %w", err)
 	}
 	for i := range list.Items {

@@ -41,8 +41,7 @@ func (k Keeper) DropSelectors(ctx context.Context) error {
 
 func (k Keeper) guardService(ctx context.Context, name string) error {
 	service := &corev1.Service{}
-	key := client.ObjectKey{Namespace: k.Cluster.Namespace, Name: name}
-	if err := k.Client.Get(ctx, key, service, client.UnsafeDisableDeepCopy); err != nil {
+	if err := k.Client.Get(ctx, client.ObjectKey{Namespace: k.Cluster.Namespace, Name: name}, service); err != nil {
 		return client.IgnoreNotFound(err)
 	}
 	if !desired.Owns(k.Cluster, service) {
@@ -75,14 +74,13 @@ func (k Keeper) guardService(ctx context.Context, name string) error {
 // caches hold them.
 func (k Keeper) foreignSlices(ctx context.Context, service string) ([]*discoveryv1.EndpointSlice, error) {
 	list := &discoveryv1.EndpointSliceList{}
-	ofService := client.MatchingLabels{discoveryv1.LabelServiceName: service}
-	if err := k.Client.List(ctx, list, scope.Of(k.Cluster), ofService, client.UnsafeDisableDeepCopy); err != nil {
+	if err := k.Client.List(ctx, list, scope.Of(k.Cluster), client.MatchingLabels{discoveryv1.LabelServiceName: service}); err != nil {
 		return nil, err
 	}
 	var foreign []*discoveryv1.EndpointSlice
 	for i := range list.Items {
 		if slice := &list.Items[i]; kubernetesControllers[slice.Labels[discoveryv1.LabelManagedBy]] {
-			foreign = append(foreign, slice.DeepCopy())
+			foreign = append(foreign, slice)
 		}
 	}
 	return foreign, nil
