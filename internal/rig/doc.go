@@ -5,7 +5,7 @@
 //	server.go    a server that is configured like redis-server, on a free port
 //	programs.go  this module's programs, and Redis and Valkey by version
 //	wait.go      polling
-//	usage.go     the CPU time and the memory of a process
+//	usage.go     the CPU time and the memory of a process; quota.go: a CPU limit for one
 //
 // Below it, respclient talks to servers, proxy is a network that can fail, apiserver a real Kubernetes API, and kubelet runs its pods.
 // costcheck bounds the memory and time of decoders.

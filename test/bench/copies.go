@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/lockstep-db/lockstep/internal/rig"
 )
 
 // A full copy is what a new replica gets while clients go on writing.
@@ -27,7 +29,7 @@ func measureCopies(cfg config, r *report) error {
 		if !cfg.rows.MatchString(name) {
 			continue
 		}
-		if err := compareCopies(cfg, r, name, cores); errors.Is(err, errNoGroups) {
+		if err := compareCopies(cfg, r, name, cores); errors.Is(err, rig.ErrNoGroups) {
 			r.notes = append(r.notes, fmt.Sprintf("Full copies with one core were not measured: %v.", err))
 		} else if err != nil {
 			return fmt.Errorf("%s%w", name, err)
@@ -74,7 +76,7 @@ func compareCopies(cfg config, r *report, name string, cores float64) error {
 	for i := 0; i < len(servers) && err == nil; i++ {
 		if err = fill(servers[i].port, cfg.copied, copiedKey); err == nil && cores > 0 {
 			var free func()
-			free, err = limitCPU(servers[i], cores)
+			free, err = rig.LimitCPU(servers[i].cmd.Process.Pid, cores)
 			groups = append(groups, free)
 		}
 	}

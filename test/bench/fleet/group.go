@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"sync"
@@ -9,7 +10,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 )
 
-// group is the stand-ins of one cluster. Replication between them is instantaneous.
+// group is the stand-ins of one cluster. Replication between them is instantaneous. It implements victim.
 type group struct {
 	name     string
 	neighbor func(ip string) *group
@@ -75,14 +76,17 @@ func (g *group) change(f func()) {
 	g.changed()
 }
 
-func (g *group) killPrimary() {
+func (g *group) killPrimary(context.Context) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.killedAt = time.Now()
-	if p := g.primary(); p != nil {
-		p.sockets.kill()
-		g.changed()
+	p := g.primary()
+	if p == nil {
+		return fmt.Errorf("%s has no primary to kill", g.name)
 	}
+	p.sockets.kill()
+	g.changed()
+	return nil
 }
 
 // restart boots the killed stand-ins again, with their data.
@@ -102,18 +106,16 @@ func (g *group) restart() error {
 	return nil
 }
 
-// outage is the time from the last kill to the last promotion.
-func (g *group) outage() time.Duration {
+func (g *group) outage(context.Context) (time.Duration, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.promotedAt.Sub(g.killedAt)
+	if g.primary() == nil {
+		return 0, fmt.Errorf("%s has no primary", g.name)
+	}
+	return g.promotedAt.Sub(g.killedAt), nil
 }
 
-func (g *group) hasPrimary() error {
-	return g.all("has no primary", func(*standIn) bool { return g.primary() != nil })
-}
-
-func (g *group) replicates() error {
+func (g *group) recovered(context.Context) error {
 	return g.all("does not replicate", func(s *standIn) bool { return s == g.primary() || s.linked() })
 }
 

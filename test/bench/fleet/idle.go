@@ -11,12 +11,15 @@ import (
 
 // idleCost is what one installation takes while nothing happens.
 type idleCost struct {
-	leader, standby float64 // millicores
-	mebibytes       float64 // of the leader
-	requests        float64 // of the leader, a minute
+	leader, standby      float64 // millicores
+	mebibytes            float64 // of the leader
+	requests, reconciles float64 // of the leader, a minute
 }
 
 func (b *bench) measureIdle(ctx context.Context) error {
+	if b.idle == 0 {
+		return nil
+	}
 	span := b.idle
 	if b.clusters == slices.Max(b.sizes) {
 		span = max(span, b.soak)
@@ -40,6 +43,7 @@ func (b *bench) measureIdle(ctx context.Context) error {
 		}
 		row("leader: resident memory, MiB", func(c idleCost) float64 { return c.mebibytes })
 		row("leader: API requests a minute, with its lock", func(c idleCost) float64 { return c.requests })
+		row("leader: reconciles a minute", func(c idleCost) float64 { return c.reconciles })
 		b.table.add("load average", "%s", loadAverage())
 		return nil
 	})
@@ -50,23 +54,25 @@ func (b *bench) idleCosts(ctx context.Context, span time.Duration) ([]idleCost, 
 	const requests = "rest_client_requests_total"
 	costs := make([]idleCost, len(b.leaders))
 	var errs []error
-	countRequests := func(sign float64) {
+	count := func(sign float64) {
 		for i, leader := range b.leaders {
-			n, err := leader.metric(ctx, requests)
-			costs[i].requests += sign * n / span.Minutes()
-			errs = append(errs, err)
+			for series, rate := range map[string]*float64{requests: &costs[i].requests, reconcilesSeries: &costs[i].reconciles} {
+				n, err := leader.metric(ctx, series)
+				*rate += sign * n / span.Minutes()
+				errs = append(errs, err)
+			}
 		}
 	}
 	var alone [][]*process
 	for _, p := range slices.Concat(b.leaders, b.standbys) {
 		alone = append(alone, []*process{p})
 	}
-	countRequests(-1)
+	count(-1)
 	used, err := millicores(ctx, span, alone...)
 	if err != nil {
 		return nil, err
 	}
-	countRequests(1)
+	count(1)
 	for i := range costs {
 		costs[i].leader = used[i]
 		if b.standby {

@@ -53,7 +53,8 @@ func (b *bench) onKubernetes(ctx context.Context, run func(context.Context) erro
 		return err
 	}
 	defer remove()
-	b.client, b.nodes = mgr.GetClient(), &nodes{groups: map[client.ObjectKey]*group{}, byIP: map[string]*group{}}
+	b.client, b.live = mgr.GetClient(), mgr.GetAPIReader()
+	b.nodes = &nodes{allReal: b.real, groups: map[client.ObjectKey]*group{}, byIP: map[string]*group{}}
 	b.nodes.Kubelet = &kubelet.Kubelet{
 		API: api, Network: network, Dir: b.dir, Nodes: nodeCount, SharedMemory: memory, Logf: progress, Simulate: b.nodes.simulate,
 		Program: func(_, _ string) (string, error) { return filepath.Abs(b.server) },
@@ -67,6 +68,9 @@ func (b *bench) onKubernetes(ctx context.Context, run func(context.Context) erro
 	running.Go(func() { cancel(b.nodes.Run(ctx)) })
 	return run(ctx)
 }
+
+// lockName is that of the Lease which an installation's leader holds.
+const lockName = "lockstep-operator"
 
 // namespace holds the lock and the clusters of one installation of the operator.
 func namespace(installation int) string { return fmt.Sprint("fleet-", installation) }
@@ -100,7 +104,7 @@ func takeCensus(ctx context.Context, c client.Reader) (census, error) {
 	for i := range list.Items {
 		cluster := &list.Items[i]
 		sum.epochs += cluster.Status.Epoch
-		if by := cluster.Status.Operator; by != "" && by != cluster.Namespace+"/lockstep-operator" {
+		if by := cluster.Status.Operator; by != "" && by != cluster.Namespace+"/"+lockName {
 			return census{}, fmt.Errorf("operator %s has taken %s/%s from another installation", by, cluster.Namespace, cluster.Name)
 		}
 		if cluster.Status.Phase == v1alpha1.PhaseHealthy {

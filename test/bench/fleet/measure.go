@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"runtime/debug"
-	"slices"
 	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -17,14 +16,15 @@ const (
 	warmUp = 15 * time.Second
 	// patience bounds each wait for a condition.
 	patience = 3 * time.Minute
-	// createdAtOnce is how many new clusters may be on their way to Healthy.
+	// createdAtOnce is the size of a batch of new clusters. Two batches may be on their way to Healthy.
 	createdAtOnce = 10
 )
 
 type bench struct {
 	options
 	dir               string
-	client            client.Client
+	client            client.Client // reads from caches
+	live              client.Reader
 	nodes             *nodes
 	leaders, standbys []*process
 	clusters          int
@@ -50,14 +50,14 @@ func measure(ctx context.Context, o options) (err error) {
 
 func (b *bench) run(ctx context.Context) error {
 	defer b.stopOperators()
-	defer b.table.print()
+	defer b.table.print(b.real)
 	if err := errors.Join(createNamespaces(ctx, b.client, b.installations), b.startLeaders()); err != nil {
 		return err
 	}
 	if err := b.startStandbys(ctx); err != nil {
 		return err
 	}
-	if b.server != "" {
+	if b.server != "" && !b.real {
 		if err := b.measureServers(ctx); err != nil {
 			return err
 		}
@@ -67,7 +67,7 @@ func (b *bench) run(ctx context.Context) error {
 			return err
 		}
 		b.table.add("clusters", "%d", size)
-		for _, phase := range []func(context.Context) error{b.measureIdle, b.measureFailovers, b.measureRestart} {
+		for _, phase := range []func(context.Context) error{b.measureIdle, b.measureFailovers, b.measureThrottled, b.measureRestart} {
 			if err := phase(ctx); err != nil {
 				return fmt.Errorf("with %d clusters: %w", size, err)
 			}
@@ -88,18 +88,42 @@ func (b *bench) grow(ctx context.Context, size int) error {
 		if b.clusters%100 == 0 {
 			progress("creating clusters: %d of %d", b.clusters, size)
 		}
-		if _, err := b.awaitHealthy(ctx, b.clusters-createdAtOnce); err != nil {
-			return err
+		if b.clusters%createdAtOnce == 0 {
+			if _, err := b.awaitHealthy(ctx, b.clusters-createdAtOnce); err != nil {
+				return err
+			}
 		}
-		key := client.ObjectKey{Namespace: namespace(b.clusters % b.installations), Name: fmt.Sprint("c", b.clusters)}
-		if err := b.client.Create(ctx, newCluster(key)); err != nil {
+		if err := b.client.Create(ctx, newCluster(b.clusterKey(b.clusters))); err != nil {
 			return fmt.Errorf("create cluster: %w", err)
 		}
 	}
 	if _, err := b.awaitHealthy(ctx, size); err != nil {
 		return err
 	}
+	if err := b.awaitGo(ctx); err != nil {
+		return err
+	}
 	return b.settle(ctx)
+}
+
+func (b *bench) clusterKey(i int) client.ObjectKey {
+	return client.ObjectKey{Namespace: namespace(i % b.installations), Name: fmt.Sprint("c", i)}
+}
+
+// awaitGo stops the operators until the file of -wait-for exists, so that a fleet can be built before the machine is quiet.
+func (b *bench) awaitGo(ctx context.Context) error {
+	if b.waitFor == "" {
+		return nil
+	}
+	b.stopOperators()
+	progress("%d clusters are ready; waiting for the file %s", b.clusters, b.waitFor)
+	for os.Remove(b.waitFor) != nil {
+		if err := pause(ctx, time.Second); err != nil {
+			return err
+		}
+	}
+	_, err := b.restartLeaders(ctx)
+	return err
 }
 
 // settle starts the standbys, and gives them time to dial all instances.
@@ -136,72 +160,34 @@ func (b *bench) countElections(ctx context.Context, row string, phase func() err
 	return err
 }
 
-func (b *bench) measureFailovers(ctx context.Context) error {
-	victims := b.nodes.simulated()[:min(b.failovers, b.clusters)]
-	var single []time.Duration
-	for _, g := range victims {
-		took, err := b.failOver(ctx, g)
+// measureRestart replaces all operators at once, which leaves no standby with open streams.
+func (b *bench) measureRestart(ctx context.Context) error {
+	if !b.restart {
+		return nil
+	}
+	return b.countElections(ctx, "needless failovers at the restart", func() error {
+		b.stopOperators()
+		took, err := b.restartLeaders(ctx)
 		if err != nil {
 			return err
 		}
-		single = append(single, took...)
-	}
-	b.table.add("primaries killed", "%d", len(victims))
-	b.table.add("failover, one by one: median / p99, ms", "%d / %d", percentile(single, 50), percentile(single, 99))
-	together, err := b.failOver(ctx, victims...)
-	if err == nil {
-		b.table.add("failover, all at once: median / last, ms", "%d / %d", percentile(together, 50), percentile(together, 100))
-	}
-	return err
-}
-
-// failOver kills the primaries of clusters, and returns how long each was without one. Then it restarts them.
-func (b *bench) failOver(ctx context.Context, groups ...*group) (took []time.Duration, err error) {
-	for _, g := range groups {
-		g.killPrimary()
-	}
-	for _, g := range groups {
-		if err := await(ctx, g.hasPrimary); err != nil {
-			return nil, err
-		}
-		took = append(took, g.outage())
-	}
-	for _, g := range groups {
-		if err := g.restart(); err != nil {
-			return nil, err
-		}
-	}
-	for _, g := range groups {
-		if err := await(ctx, g.replicates); err != nil {
-			return nil, err
-		}
-	}
-	_, err = b.awaitHealthy(ctx, b.clusters)
-	return took, err
-}
-
-// measureRestart replaces all operators at once, which leaves no standby with open streams.
-func (b *bench) measureRestart(ctx context.Context) error {
-	return b.countElections(ctx, "needless failovers at the restart", func() error {
-		b.stopOperators()
-		began := time.Now()
-		if err := b.startLeaders(); err != nil {
-			return err
-		}
-		for _, g := range b.nodes.simulated() {
-			if err := await(ctx, func() error { return g.watchedSince(began) }); err != nil {
-				return err
-			}
-		}
-		b.table.add("restart until all instances are watched, s", "%.1f", time.Since(began).Seconds())
+		b.table.add("restart until all instances are watched, s", "%.1f", took.Seconds())
 		return b.settle(ctx)
 	})
 }
 
-// percentile is by nearest rank, in milliseconds.
-func percentile(times []time.Duration, p int) int64 {
-	slices.Sort(times)
-	return times[(len(times)*p+99)/100-1].Milliseconds()
+// restartLeaders returns how long new leaders have taken to watch all stand-ins.
+func (b *bench) restartLeaders(ctx context.Context) (time.Duration, error) {
+	began := time.Now()
+	if err := b.startLeaders(); err != nil {
+		return 0, err
+	}
+	for _, g := range b.nodes.simulated() {
+		if err := await(ctx, func() error { return g.watchedSince(began) }); err != nil {
+			return 0, err
+		}
+	}
+	return time.Since(began), nil
 }
 
 // await polls until check returns nil.
@@ -209,11 +195,13 @@ func await(ctx context.Context, check func() error) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	for {
+		began := time.Now()
 		last := check()
 		if last == nil {
 			return nil
 		}
-		if err := pause(ctx, 50*time.Millisecond); err != nil {
+		// A census of a large fleet is slow, and must not take the CPU from what it waits for.
+		if err := pause(ctx, max(50*time.Millisecond, min(10*time.Since(began), time.Second))); err != nil {
 			return fmt.Errorf("%w: %w", err, last)
 		}
 	}

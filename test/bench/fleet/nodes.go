@@ -18,6 +18,7 @@ const nodeCount = 30
 // nodes run a stand-in for each pod, and real servers for those of realCluster.
 type nodes struct {
 	*kubelet.Kubelet
+	allReal bool // every cluster has real servers
 
 	mu     sync.Mutex // guards what follows
 	groups map[client.ObjectKey]*group
@@ -36,7 +37,7 @@ func (m mounts) certificates() instance.Files {
 
 func (n *nodes) simulate(pod *corev1.Pod, ip, dir string) (taken bool, err error) {
 	key := client.ObjectKey{Namespace: pod.Namespace, Name: pod.Labels[v1alpha1.LabelCluster]}
-	if key.Name == realCluster {
+	if n.allReal || key.Name == realCluster {
 		return false, nil
 	}
 	n.mu.Lock()

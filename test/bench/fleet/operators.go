@@ -28,7 +28,9 @@ func (b *bench) startOperators(replicas *[]*process, role string, firstPort int)
 		p.metrics = metrics
 		*replicas = append(*replicas, p)
 	}
-	demoteChildren()
+	if !b.real {
+		demoteChildren()
+	}
 	return nil
 }
 
@@ -59,7 +61,10 @@ func (b *bench) stopOperators() {
 	b.leaders, b.standbys = nil, nil
 }
 
-// metric sums up all series of a name over the operators.
+// reconcilesSeries selects the reconciles of clusters, whatever their result.
+const reconcilesSeries = `controller_runtime_reconcile_total{controller="lockstepcluster"`
+
+// metric sums up all series that begin with a name over the operators.
 func metric(ctx context.Context, operators []*process, name string) (sum float64, err error) {
 	for _, p := range operators {
 		one, err := p.metric(ctx, name)
@@ -83,7 +88,7 @@ func (p *process) metric(ctx context.Context, name string) (sum float64, err err
 	defer func() { _ = answer.Body.Close() }() // read only
 	lines := bufio.NewScanner(answer.Body)
 	for lines.Scan() {
-		if line := lines.Text(); strings.HasPrefix(line, name+"{") {
+		if line := lines.Text(); strings.HasPrefix(line, name) {
 			value, err := strconv.ParseFloat(line[strings.LastIndexByte(line, ' ')+1:], 64)
 			if err != nil {
 				return 0, err

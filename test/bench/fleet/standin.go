@@ -117,11 +117,17 @@ func (s *standIn) linked() bool {
 	return p != nil && !s.dead() && s.writes() == instance.WritesReplica && s.follows.Host == p.ip && s.epoch == p.epoch
 }
 
+// ackAge is how long ago a replica heard its primary and acknowledged. A connected replica always has within one heartbeat:
+// if the benchmark's own ticker is late, that is no silence of the primary.
 func (s *standIn) ackAge() *int64 {
 	if s.ackedAt.IsZero() {
 		return nil
 	}
-	return new(time.Since(s.ackedAt).Milliseconds())
+	age := time.Since(s.ackedAt)
+	if s.linked() {
+		age = min(age, announceEvery)
+	}
+	return new(age.Milliseconds())
 }
 
 // Status has all the parts of a real server's, so that it costs the operator as much.

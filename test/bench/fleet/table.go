@@ -21,14 +21,18 @@ func (t *table) add(name, format string, values ...any) {
 	progress("%s: %s", name, cell)
 }
 
-func (t *table) print() {
+func (t *table) print(realServers bool) {
 	for i, row := range *t {
 		fmt.Println("|", strings.Join(row, " | "), "|")
 		if i == 0 {
 			fmt.Println(strings.Repeat("|---", len(row)) + "|")
 		}
 	}
-	if len(*t) > 0 {
+	switch {
+	case len(*t) == 0:
+	case realServers:
+		fmt.Println("\nReal: operator, kube-apiserver, etcd, servers. Simulated: nodes.")
+	default:
 		fmt.Println("\nReal: operator, kube-apiserver, etcd, the instance API over TLS. Simulated: nodes, and servers behind that API.")
 	}
 }
