@@ -95,10 +95,10 @@ func TestContractOfClosedPorts(t *testing.T) {
 // askers are all the ways in which the operator gets a status in an answer.
 var askers = map[string]func(w *wired, name string){
 	"a request": func(w *wired, name string) {
-		_, _ = w.host().Ask(name, instance.FenceRequest{Epoch: 2}, time.Now().Add(time.Minute))
+		_, _ = w.host().Ask(name, instance.FenceRequest{Epoch: 2}, time.Minute)
 	},
 	"a broadcast": func(w *wired, name string) {
-		w.host().Broadcast(instance.FenceRequest{Epoch: 2}, []string{name}, []string{name}, time.Now().Add(time.Minute), neverEnough)
+		w.host().Broadcast(instance.FenceRequest{Epoch: 2}, []string{name}, []string{name}, time.Minute, neverEnough)
 	},
 	"a renewal of the lease": func(w *wired, name string) {
 		client, _ := w.Fleet.Client(testKey, name)
@@ -178,7 +178,7 @@ func TestContractOfOrders(t *testing.T) {
 		instance.PathCutover:  instance.CutoverRequest{Epoch: 8, Mode: instance.CutoverStopped},
 		instance.PathCheck:    instance.CheckRequest{Epoch: 9},
 	} {
-		if _, err := w.host().Ask("demo-2", request, time.Now().Add(time.Minute)); err != nil {
+		if _, err := w.host().Ask("demo-2", request, time.Minute); err != nil {
 			t.Errorf("%T: %v", request, err)
 		}
 		arrived := reflect.New(reflect.TypeOf(request))
@@ -203,24 +203,24 @@ func TestContractOfAnOrderThatIsNotAccepted(t *testing.T) {
 	w := wire(t, "demo-1")
 	p, order := w.peers["demo-1"], instance.TermsRequest{Epoch: 1}
 	p.answerWith(func(*http.Request) bool { return true })
-	if _, err := w.host().Ask("demo-1", order, time.Now().Add(time.Minute)); instance.CodeOf(err) != instance.CodeBusy {
+	if _, err := w.host().Ask("demo-1", order, time.Minute); instance.CodeOf(err) != instance.CodeBusy {
 		t.Errorf("a refusal ends with %v", err)
 	}
 
 	p.answerWith(neverAnswer)
 	before, deadline := w.view("demo-1"), time.Now().Add(50*time.Millisecond)
-	st, err := w.host().Ask("demo-1", order, deadline)
-	if st != nil || instance.FailureOf(err) != instance.FailureTimeout || time.Now().Before(deadline) {
+	st, err := w.host().Ask("demo-1", order, 50*time.Millisecond)
+	if st != nil || instance.FailureOf(err) != instance.FailureSilence || time.Now().Before(deadline) {
 		t.Errorf("an unanswered order ends with %v and %v, %v before its deadline", st, err, time.Until(deadline))
 	}
 	if after := w.view("demo-1"); !reflect.DeepEqual(after, before) {
 		t.Errorf("a timeout proves nothing, and has changed the view to %+v", after)
 	}
 
-	if _, err := w.host().Ask("demo-9", order, time.Now().Add(time.Minute)); !errors.Is(err, errNoAddress) {
+	if _, err := w.host().Ask("demo-9", order, time.Minute); !errors.Is(err, errNoAddress) {
 		t.Errorf("an order to an unknown instance ends with %v", err)
 	}
-	if _, err := w.host().Ask("demo-1", "no request", time.Now().Add(time.Minute)); err == nil {
+	if _, err := w.host().Ask("demo-1", "no request", time.Minute); err == nil {
 		t.Error("an order of an unknown type counts as accepted")
 	}
 }
@@ -244,7 +244,7 @@ func TestContractOfABroadcast(t *testing.T) {
 			w.peers["demo-3"].answerWith(neverAnswer)
 			pass, endPass := context.WithCancel(t.Context())
 			deadline := time.Now().Add(time.Minute)
-			host{w.host().pass, pass}.Broadcast(instance.FenceRequest{Epoch: 2}, names, tt.awaited, deadline,
+			host{w.host().pass, pass}.Broadcast(instance.FenceRequest{Epoch: 2}, names, tt.awaited, time.Minute,
 				func(views map[string]decide.View) bool { return tt.endsEarly && twoAnswered(views) })
 			endPass()
 			if !twoAnswered(w.Fleet.Views(testKey, 0)) || time.Now().After(deadline) {

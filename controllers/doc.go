@@ -35,7 +35,7 @@
 //
 //	fleet.go     listens to every instance all the time, on every operator replica;
 //	             listener.go: to one of them; statuses.go: keeps what it has said;
-//	             probe.go: asks one whose status is overdue
+//	             probe.go: what it does when a status is overdue. Package liveness judges what it hears
 //	connect.go   connects to instances; requests.go: sends them a request;
 //	             internal/streampoll: reads the streams of a large fleet in rounds
 //	lease.go     renews the primary's lease when its replicas do not
@@ -50,6 +50,7 @@
 //	                      shared_lock.go: and say so when they share the leader's lock
 //	internal/schedule     which cluster's work goes next, by one table; intake.go and upgrade.go
 //	                      tell it which clusters can wait for a new leader, and for an upgrade
+//	internal/timerlag     whether the operator is short of CPU, which makes routine work wait longer
 //	closed_namespaces.go  a namespace that is gone does not hold up the others
 //
 // deprecated.go forwards the names of earlier releases.

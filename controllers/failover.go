@@ -37,11 +37,11 @@ func (h host) Note(name string, change func(*failover.Contact)) {
 	contacts{h.Fleet, h.Key}.Note(name, change)
 }
 
-func (h host) Ask(name string, request failover.Request, deadline time.Time) (*instance.Status, error) {
-	return h.askUntil(h.ctx, h.Key, name, request, deadline)
+func (h host) Ask(name string, request failover.Request, timeout time.Duration) (*instance.Status, error) {
+	return h.askWithin(h.ctx, h.Key, name, request, timeout)
 }
 
-func (h host) Broadcast(request failover.Request, names, awaited []string, deadline time.Time, enough func(map[string]decide.View) bool) {
+func (h host) Broadcast(request failover.Request, names, awaited []string, timeout time.Duration, enough func(map[string]decide.View) bool) {
 	// The requests may outlive the pass, so they have no access to it.
 	r, key, ctx := h.Reconciler, h.Key, context.WithoutCancel(h.ctx)
 	var pending sync.WaitGroup
@@ -51,7 +51,7 @@ func (h host) Broadcast(request failover.Request, names, awaited []string, deadl
 			pending.Add(1)
 		}
 		r.background.Go(func() {
-			_, _ = r.askUntil(ctx, key, name, request, deadline) // the views show the answer
+			_, _ = r.askWithin(ctx, key, name, request, timeout) // the views show the answer
 			if waits {
 				pending.Done()
 			}
@@ -73,11 +73,9 @@ func (h host) Concurrently(n int, f func(int)) {
 	wg.Wait()
 }
 
-func (h host) Prepare(name string, deadline time.Time) error {
-	ctx, cancel := context.WithTimeout(h.ctx, deadline.Sub(h.Now()))
-	defer cancel()
-	h.tellUsers(ctx, name)
-	return h.tellConfig(ctx, name)
+func (h host) Prepare(name string) error {
+	h.tellUsers(h.ctx, name)
+	return h.tellConfig(h.ctx, name)
 }
 
 func (h host) Lock() failover.Lock { return h.Leadership.current() }
@@ -93,7 +91,9 @@ func (h host) GrantFirst(epoch uint64, heardAt time.Time) bool {
 }
 
 func (h host) Observe() (decide.Observation, error) {
-	obs, objects, err := h.observer.observe(h.ctx, h.Cluster)
+	began := h.Now()
+	h.Fleet.awaitVerdicts(h.ctx, h.Key, began)
+	obs, objects, err := h.observer.observeAsOf(h.ctx, h.Cluster, began)
 	if err != nil {
 		return obs, err
 	}
@@ -150,7 +150,7 @@ func (h host) DeleteClaim(name string) error {
 	return h.answerResync(h.ctx, name)
 }
 
-func (h host) Decided() { h.schedule.NoteFailover(h.Key, h.Decision.Step.Replaces(h.Cluster), h.Now()) }
+func (h host) Decided() { h.schedule.NoteFailover(h.Key, h.FailingOver(), h.Now()) }
 
 func (h host) AwaitTurn(step decide.Step) bool {
 	// A confirmation is no change yet: the primary may turn out to be well.

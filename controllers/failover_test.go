@@ -21,7 +21,7 @@ func TestAFenceThatNobodyAwaitsOutlivesItsPass(t *testing.T) {
 			c, obs := wellCluster()
 			p := passOf(r, c, obs)
 			never := func(map[string]decide.View) bool { return false }
-			p.driver(t.Context()).Host.Broadcast(instance.FenceRequest{Epoch: epoch}, []string{"demo-1"}, nil, time.Now().Add(time.Second), never)
+			p.driver(t.Context()).Host.Broadcast(instance.FenceRequest{Epoch: epoch}, []string{"demo-1"}, nil, time.Second, never)
 			p.Scope = nil
 			synctest.Wait()
 			w.look(func() {

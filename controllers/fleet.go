@@ -44,6 +44,8 @@ type Fleet struct {
 	leaseAtRisk func(cluster types.NamespacedName)
 	// leads reports whether this operator is the one that would replace a primary. Set before Start.
 	leads func() bool
+	// starved reports whether this operator is short of CPU. Set before Start.
+	starved func() bool
 
 	dials  schedule.Dials // fixed
 	seed   maphash.Seed   // fixed
@@ -72,6 +74,7 @@ func NewFleet(connect Connector, now func() time.Time) *Fleet {
 		lostPrimary:  func(types.NamespacedName) {},
 		leaseAtRisk:  func(types.NamespacedName) {},
 		leads:        func() bool { return true },
+		starved:      func() bool { return false },
 		dials:        schedule.NewDials(),
 		seed:         maphash.MakeSeed(),
 	}

@@ -22,8 +22,8 @@ func (p *pass) awaitsIntake(ctx context.Context) bool {
 	return dialing(obs) || !p.schedule.BeginIntake(p.Key, p.Now())
 }
 
-// endIntake calls the next clusters.
-func (p *pass) endIntake() {
+// wakeNext triggers the reconciles of the clusters whose turn has come.
+func (p *pass) wakeNext() {
 	for _, next := range p.schedule.EndReconcile(p.Key, p.Now()) {
 		p.trigger(next)
 	}

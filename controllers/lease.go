@@ -178,7 +178,7 @@ func (k *LeaseKeeper) begin(ctx context.Context, cluster types.NamespacedName, a
 }
 
 func (k *LeaseKeeper) send(ctx context.Context, cluster types.NamespacedName, a decide.LeaseAssignment, client Instance, request instance.LeaseRequest, deadline time.Duration) {
-	ctx, cancel := context.WithTimeout(ctx, deadline)
+	ctx, cancel := withTimeout(ctx, client, deadline)
 	defer cancel()
 	sentAt := k.fleet.now()
 	st, err := client.Lease(ctx, request)

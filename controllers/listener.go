@@ -17,6 +17,8 @@ const (
 	// a failover itself asks the primary again.
 	redialFirst = 50 * time.Millisecond
 	redialMost  = 500 * time.Millisecond
+	// warmUpTimeout is long because a request that is cancelled takes its connection along, and a new one costs a handshake.
+	warmUpTimeout = 5 * time.Second
 )
 
 // listener is one instance and the goroutine that listens to it, guarded by its
@@ -153,7 +155,7 @@ func (f *Fleet) keepConnected(ctx context.Context, cluster types.NamespacedName,
 	again := time.NewTimer(instance.IdleConnections/2 - rand.N(instance.IdleConnections/4))
 	defer again.Stop()
 	for {
-		asking, cancel := context.WithTimeout(ctx, probeDeadline)
+		asking, cancel := withTimeout(ctx, client, warmUpTimeout)
 		_, _ = client.Status(asking) // the stream reports the status, and also any failure
 		cancel()
 		dialed()
@@ -181,6 +183,7 @@ func (f *Fleet) broken(l *listener, err error, heard bool) (ended bool) {
 	if gone := l.Break(err, heard, f.now()); gone {
 		f.silenceListener(l)
 	}
+	l.shard.heard.raise(l.cluster)
 	reconcile := heard || l.View.Failure != failedBefore
 	ended = heard && l.View.Closed
 	primary := heard && l.View.Status.Role == instance.RolePrimary

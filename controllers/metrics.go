@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"sync"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -12,7 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/internal/sets"
 )
 
-// Metrics are the operator's counters. All carry the cluster's namespace and name.
+// Metrics are the operator's counters. Those about a cluster carry its namespace and name.
 type Metrics struct {
 	failovers  *prometheus.CounterVec
 	duration   *prometheus.HistogramVec
@@ -23,6 +24,7 @@ type Metrics struct {
 	refused    *prometheus.CounterVec
 	epoch      *prometheus.GaugeVec
 	ready      *prometheus.GaugeVec
+	lag        prometheus.Histogram
 	conditions *conditionMetrics
 	backups    *backup.Metrics
 	sets       *sets.Metrics
@@ -94,7 +96,13 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 			Name: "lockstep_operator_cluster_ready_instances",
 			Help: "Instances that serve their role.",
 		}, labels),
+		lag: prometheus.NewHistogram(prometheus.HistogramOpts{
+			Name:    "lockstep_operator_timer_lag_seconds",
+			Help:    "How late a timer of this operator fires, sampled four times a second. It grows when the operator is short of CPU.",
+			Buckets: []float64{.005, .025, .1, .25, 1, 5},
+		}),
 	}
+	registry.MustRegister(m.lag)
 	registry.MustRegister(m.failovers, m.duration, m.lost, m.unbounded, m.copies, m.differed, m.refused, m.epoch, m.ready, m.conditions, m.backups, m.sets)
 	return m
 }
@@ -125,6 +133,8 @@ func (m *Metrics) corrected(c types.NamespacedName, before, after *v1alpha1.Fail
 		m.lost.WithLabelValues(c.Namespace, c.Name).Add(float64(more))
 	}
 }
+
+func (m *Metrics) timerLag(lag time.Duration) { m.lag.Observe(lag.Seconds()) }
 
 func (m *Metrics) fullCopy(c types.NamespacedName) {
 	m.copies.WithLabelValues(c.Namespace, c.Name).Inc()

@@ -32,8 +32,6 @@ type pass struct {
 	*scope.Scope
 	memory  *memory
 	objects objects
-	// interrupted: something more urgent came up, and the rest still has to be done.
-	interrupted bool
 	// election is the text of an event that waits until clients can write again; empty when there is none.
 	election string
 }
@@ -97,25 +95,28 @@ func (p *pass) run(ctx context.Context) error {
 	if settled == nil {
 		p.schedule.EndChange(p.Key)
 	}
-	if p.schedule.UpkeepYields(p.Key, p.Now()) || p.primaryLost() || p.readsLate() {
-		// The readers' services wait as well: each change of a service delays the nodes in
-		// taking in the next one, which may lead another cluster's writers to their primary.
-		p.interrupted = true
+	if !p.beginUpkeep() {
 		return errors.Join(settled, commanded)
-	}
-	if p.stillDialing() {
-		return errors.Join(settled, commanded) // each first answer or failure triggers a reconcile
 	}
 	commanded = errors.Join(commanded, p.routes().Sync(ctx))
 	p.Obs.Unrouted = p.memory.routes.Unrouted()
 	interrupted, kept := p.schedule.RunUpkeep(ctx, p.Key, p.keepUp)
 	if interrupted || p.primaryLost() {
-		p.interrupted = true
+		p.schedule.DeferUpkeep(p.Key)
 		return errors.Join(settled, commanded)
 	}
 	err := errors.Join(settled, commanded, kept)
 	p.noteFailure(err)
 	return errors.Join(err, p.report(ctx))
+}
+
+// beginUpkeep reports whether to go on with the upkeep and the report. The readers' services wait with those: each change
+// of a service delays the nodes in taking in the next one, which may lead another cluster's writers to their primary.
+func (p *pass) beginUpkeep() bool {
+	if p.primaryLost() || p.stillDialing() {
+		return false // the end of a stream triggers a reconcile, and so does each first answer or failure
+	}
+	return !p.lacksVerdict() && p.schedule.BeginUpkeep(p.Key, p.AllWell(), p.Now())
 }
 
 // keepUp looks after objects, users and pods. A failover may interrupt all of it: most webhooks are about pods.
@@ -158,14 +159,9 @@ func dialing(obs decide.Observation) bool {
 	return slices.ContainsFunc(obs.Members, func(m decide.Member) bool { return m.Pod.IP != "" && m.View.Untried() })
 }
 
-// readsLate reports whether statuses wait in a socket for an operator that is short of CPU. The stream of an instance
-// that is silent would have ended.
-func (p *pass) readsLate() bool {
-	return slices.ContainsFunc(p.Obs.Members, func(m decide.Member) bool {
-		v := m.View
-		return m.Pod.IP != "" && v.Open() && v.LostAt.IsZero() && v.Failure == "" && !v.Heard(p.ObservedAt(), p.Cluster.Spec.Failover.DetectionTimeout.Duration)
-	})
-}
+// lacksVerdict reports whether a status was still overdue after Fleet.awaitVerdicts. The instance may be healthy, and must
+// not be reported as lost.
+func (p *pass) lacksVerdict() bool { return slices.ContainsFunc(p.Obs.Members, isOverdue) }
 
 // observed reports whether there is an observation. Without one there is nothing to
 // act on and nothing to report.
@@ -212,16 +208,16 @@ func (p *pass) afterConflict(ctx context.Context) (reconcile.Result, error) {
 // again is when to reconcile next if nothing happens before.
 func (p *pass) again() time.Duration {
 	after := lookAgain
-	if len(p.Problems) > 0 || !p.AllWell() || p.routes().Proxying() != "" {
+	if len(p.Problems) > 0 || !p.AllWell() || p.routes().Proxying() != "" || p.lacksVerdict() {
 		after = lookSoon
+		if p.lag.Starved() {
+			after = lookSoonStarved
+		}
 	}
 	if wake := p.Decision.Wake; !wake.IsZero() && p.Decision.Step.Kind == decide.StepWait {
 		after = min(after, max(wake.Sub(p.Now()), time.Millisecond))
 	}
 	after = min(after, p.sizeDue())
-	if p.interrupted {
-		after = min(after, upkeepRetry)
-	}
 	if p.Decision.Step.Acts() {
 		after = retryAfter
 	}

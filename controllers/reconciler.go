@@ -33,6 +33,7 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/internal/schedule"
 	"github.com/lockstep-db/lockstep/controllers/internal/scope"
 	"github.com/lockstep-db/lockstep/controllers/internal/status"
+	"github.com/lockstep-db/lockstep/controllers/internal/timerlag"
 	"github.com/lockstep-db/lockstep/controllers/internal/users"
 	"github.com/lockstep-db/lockstep/internal/failover"
 )
@@ -43,15 +44,14 @@ const (
 	// lookSoon is the same for a cluster that is not yet as it should be, because
 	// some progress triggers no event, such as an offset that catches up.
 	lookSoon = time.Second
+	// lookSoonStarved replaces lookSoon while the operator is short of CPU.
+	lookSoonStarved = 5 * time.Second
 	// firstRetry and lastRetry bound the pause before a failed reconcile is tried
 	// again.
 	firstRetry = 10 * time.Millisecond
 	lastRetry  = time.Second
 	// retryAfter is the pause before a failed step is tried again.
 	retryAfter = 100 * time.Millisecond
-	// upkeepRetry is the pause before upkeep that gave way to a failover is tried
-	// again.
-	upkeepRetry = 250 * time.Millisecond
 	// passwordsEvery is the default of Options.PasswordsEvery.
 	passwordsEvery = 30 * time.Second
 )
@@ -91,6 +91,7 @@ type Reconciler struct {
 
 	background sync.WaitGroup // requests that outlive the step that sent them
 	schedule   schedule.Scheduler
+	lag        timerlag.Monitor
 
 	mu     sync.Mutex // guards what follows
 	memory map[types.NamespacedName]*memory
@@ -144,7 +145,8 @@ func NewReconciler(o Options) *Reconciler {
 		}
 	}
 	r.Fleet.lostPrimary = r.primaryStreamEnded
-	r.schedule.Workers = o.Workers
+	r.Fleet.starved = r.lag.Starved
+	r.schedule.Workers, r.schedule.Starved = o.Workers, r.lag.Starved
 	r.observer = observer{reader: o.Client, live: o.Live, fleet: r.Fleet, image: o.Image, checkConfig: o.CheckConfig, now: o.Now}
 	return r
 }
@@ -156,9 +158,10 @@ func (r *Reconciler) AddTo(mgr ctrl.Manager) error {
 		return err
 	}
 	namespace, _, _ := strings.Cut(r.Installation, "/")
+	r.lag.Observe = r.tick
 	for _, runnable := range []interface {
 		Start(context.Context) error
-	}{r.Leadership, NewSuccession(r.Leadership), sharedLock{r.Leadership, namespace, r.Live, r.Events}, r.Fleet, r.Leases} {
+	}{r.Leadership, NewSuccession(r.Leadership), sharedLock{r.Leadership, namespace, r.Live, r.Events}, r.Fleet, r.Leases, &r.lag} {
 		if err := mgr.Add(runnable); err != nil {
 			return fmt.Errorf("add to manager: %w", err)
 		}
@@ -261,6 +264,14 @@ func (r *Reconciler) feed(_ context.Context, queue workqueue.TypedRateLimitingIn
 
 func (r *Reconciler) trigger(cluster types.NamespacedName) { r.enqueue(cluster, schedule.Routine) }
 
+// tick runs a few times a second, with the lag of its timer.
+func (r *Reconciler) tick(lag time.Duration) {
+	r.Metrics.timerLag(lag)
+	for _, next := range r.schedule.Wake(r.Now()) {
+		r.trigger(next)
+	}
+}
+
 // primaryStreamEnded frees the workers, and puts the cluster before all that wait for one.
 func (r *Reconciler) primaryStreamEnded(cluster types.NamespacedName) {
 	r.schedule.PrimaryLost(cluster, r.Now())
@@ -303,7 +314,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	if p.awaitsIntake(ctx) {
 		return reconcile.Result{RequeueAfter: schedule.IntakeHold, Priority: new(schedule.Routine)}, nil
 	}
-	defer p.endIntake()
+	defer p.wakeNext()
 	if err := p.run(ctx); err != nil {
 		if errors.Is(err, owned.ErrOwnerDeleted) {
 			return reconcile.Result{}, nil // the next reconcile comes when the cache shows it

@@ -22,7 +22,7 @@ func (p *pass) tellUsers(ctx context.Context, name string) {
 	if !due {
 		return
 	}
-	_, err := p.driver(ctx).Order(name, request, p.Now().Add(failover.RequestTimeout))
+	_, err := p.driver(ctx).Order(name, request, failover.RequestTimeout)
 	if err != nil && !errors.Is(err, failover.ErrKeptOut) {
 		log.FromContext(ctx).Info("tell users", "instance", name, "error", err.Error())
 	}
@@ -52,7 +52,7 @@ func (p *pass) tellConfig(ctx context.Context, name string) error {
 		return nil
 	}
 	request := instance.ConfigRequest{Epoch: uint64(p.Cluster.Status.Epoch), BootID: view.Status.BootID, StatusSeq: view.Status.Seq, File: file}
-	_, err := p.driver(ctx).Order(name, request, p.Now().Add(failover.RequestTimeout))
+	_, err := p.driver(ctx).Order(name, request, failover.RequestTimeout)
 	if err != nil {
 		return fmt.Errorf("configure %s: %w", name, err)
 	}

@@ -57,8 +57,8 @@ func (p *pass) storeSettings(ctx context.Context) error {
 	if p.Obs.SpecError == "" {
 		st.Accepted = unchecked(next).DeepCopy()
 	}
-	st.Hibernated = decide.Hibernated(p.Cluster, p.Obs, p.ObservedAt())
-	st.Backlog = decide.Backlog(p.Cluster, p.Obs, p.ObservedAt())
+	st.Hibernated = decide.Hibernated(p.Cluster, p.Obs, p.Now())
+	st.Backlog = decide.Backlog(p.Cluster, p.Obs, p.Now())
 	st.Size = p.objects.size.Size
 	p.warnOfEviction()
 	if p.imageLacksAOF() {

@@ -59,7 +59,7 @@ func TestAPassFromBeforeAFailoverDeletesNoPod(t *testing.T) {
 
 func TestASlowPassReportsWhatItHasObserved(t *testing.T) {
 	c, obs := wellCluster()
-	obs.At = testNow
+	obs = judgedAt(testNow, obs)
 	p := passOver(c, obs)
 	p.Client = fake.NewClientBuilder().WithScheme(testScheme()).WithObjects(c).WithStatusSubresource(c).Build()
 	p.Metrics = NewMetrics(prometheus.NewRegistry())
@@ -68,19 +68,30 @@ func TestASlowPassReportsWhatItHasObserved(t *testing.T) {
 	if err := p.report(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if st := p.Cluster.Status; st.ReadyInstances != 3 || p.readsLate() {
+	if st := p.Cluster.Status; st.ReadyInstances != 3 {
 		t.Errorf("the cluster is %s with %d ready instances", st.Phase, st.ReadyInstances)
 	}
 }
 
+// judgedAt is an observation with its verdicts, as failover.Observe returns it.
+func judgedAt(at time.Time, obs decide.Observation) decide.Observation {
+	obs = obs.Seeing(nil)
+	obs.At = at
+	for i, m := range obs.Members {
+		obs.Members[i].Liveness = m.Verdict(at, time.Second)
+	}
+	return obs
+}
+
 func TestOnlyTheEndOfAStreamIsReportedAsSilence(t *testing.T) {
 	c, obs := wellCluster()
-	obs.At = testNow
 	v := &obs.Members[1].View
-	if v.HeardAt = testNow.Add(-2 * time.Second); !passOver(c, obs).readsLate() {
+	v.HeardAt = testNow.Add(-2 * time.Second)
+	if !passOver(c, judgedAt(testNow, obs)).lacksVerdict() {
 		t.Error("an instance whose stream is open would be reported as lost")
 	}
-	if v.LostAt = testNow; passOver(c, obs).readsLate() {
+	v.LostAt = testNow
+	if passOver(c, judgedAt(testNow, obs)).lacksVerdict() {
 		t.Error("an instance whose stream has ended holds up the report")
 	}
 }

@@ -22,7 +22,7 @@ const offsetsEvery = 30 * time.Second
 // what is new.
 func (p *pass) report(ctx context.Context) error {
 	p.objects.size.ReportProblems(p.Scope)
-	next := decide.Reported(p.Cluster, p.Obs, p.Decision, p.Problems, p.ObservedAt())
+	next := decide.Reported(p.Cluster, p.Obs, p.Decision, p.Problems, p.Now())
 	p.objects.size.Report(next)
 	p.sayPresent(&next.Status)
 	p.announceMembers()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/failover"
+	"github.com/lockstep-db/lockstep/internal/liveness/socket"
 )
 
 // Succession lets a standby lead as soon as the leader has ended, or is cut off. Otherwise it
@@ -30,10 +31,15 @@ const probeEvery = 250 * time.Millisecond
 
 // NewSuccession is for the lock that the Leadership has wrapped.
 func NewSuccession(l *Leadership) *Succession {
-	dialer := net.Dialer{Timeout: probeEvery}
-	return &Succession{leadership: l, dial: func(ctx context.Context, address string) (net.Conn, error) {
-		return dialer.DialContext(ctx, "tcp", address)
-	}}
+	return &Succession{leadership: l, dial: dialLeader}
+}
+
+// dialLeader gives up only if the socket shows that the leader does not answer. A standby that is short of CPU must not
+// blame the leader.
+func dialLeader(ctx context.Context, address string) (net.Conn, error) {
+	ctx, giveUp := context.WithCancel(ctx)
+	defer giveUp()
+	return socket.Dial(ctx, address, probeEvery, giveUp)
 }
 
 // NeedLeaderElection says that every replica of the operator watches the leader.
@@ -65,7 +71,6 @@ func (s *Succession) Start(ctx context.Context) error {
 		if address == "" || holder == self {
 			continue
 		}
-		began := time.Now()
 		conn, err := s.dial(ctx, address)
 		switch {
 		case err == nil:
@@ -74,9 +79,8 @@ func (s *Succession) Start(ctx context.Context) error {
 			listen(ctx, conn)
 		case met && errors.Is(err, syscall.ECONNREFUSED):
 			s.leadership.note(func(lock *failover.Lock) { lock.Ended(holder) })
-		case met && time.Since(began) > 2*probeEvery:
-			// This process was too busy to take an answer in time, and must not blame the leader.
-			s.leadership.noteReached(holder)
+		case ctx.Err() == nil:
+			s.leadership.note(func(lock *failover.Lock) { lock.Unreachable(holder) })
 		}
 	}
 }

@@ -133,6 +133,7 @@ func TestALeaderThatIsCutOffIsSucceededBeforeItsLockRunsOut(t *testing.T) {
 			t.Error("a leader that was never reached has lost the lock")
 		}
 		l.noteReached(holder)
+		l.note(func(lock *failover.Lock) { lock.Unreachable(holder) })
 		if time.Sleep(failover.CutOffAfter - time.Millisecond); free() {
 			t.Error("the lock counts as free too early")
 		}
@@ -160,7 +161,7 @@ func TestAStandbyThatGetsNoProcessorTimeDoesNotTakeTheLeaderForCutOff(t *testing
 		gone  bool
 	}{
 		{"nobody answers in time", probeEvery, true},
-		{"the standby is too late itself", 3 * probeEvery, false},
+		{"the standby has no CPU to complete a dial", 11 * failover.CutOffAfter, false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -109,6 +109,13 @@ var rules = []struct {
 		why:    "the simulation runs the very code that grants leases and promotes",
 	},
 	{
+		name:   "the failure detector judges evidence, and collects none",
+		from:   "internal/liveness",
+		never:  either(exactly("context", "net", "os", "sync"), below("k8s.io", "sigs.k8s.io", module+"/controllers")),
+		itself: true,
+		why:    "the simulation runs the very code that declares a primary lost",
+	},
+	{
 		name:   "the decisions about a set of shards know no Kubernetes, and talk to nobody",
 		from:   "internal/shardset",
 		never:  either(below("k8s.io", "sigs.k8s.io", module+"/api/v1alpha1"), exactly("context", "net", "net/http", "os", "sync")),
@@ -380,7 +387,7 @@ func TestTheServersPartsKnowNeitherSocketsNorEachOther(t *testing.T) {
 func TestDecisionsReadNoClock(t *testing.T) {
 	clock := []string{"Now", "Since", "Until", "Sleep", "After", "AfterFunc", "Tick", "NewTimer", "NewTicker"}
 	for _, dir := range []string{
-		"controllers/decide", "internal/consistency", "internal/failover", "internal/shardset", "internal/sizing",
+		"controllers/decide", "internal/consistency", "internal/failover", "internal/liveness", "internal/shardset", "internal/sizing",
 		"server/internal/admit", "server/internal/commit",
 	} {
 		inspect(t, dir, func(n ast.Node, at token.Position) {

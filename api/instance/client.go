@@ -11,15 +11,15 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptrace"
 	"strconv"
 	"sync/atomic"
 	"time"
+
+	"github.com/lockstep-db/lockstep/internal/liveness/socket"
 )
 
-var (
-	errSilence = errors.New("the stream has gone silent")
-	errGoodBye = errors.New("the instance has ended the connection")
-)
+var errGoodBye = errors.New("the instance has ended the connection")
 
 // IdleConnections is how long a Client keeps a connection that is not in use. An
 // instance keeps its end longer.
@@ -43,6 +43,8 @@ type Client struct {
 	leaseTurn chan struct{}
 	// handshakes holds a value for each TLS handshake under way.
 	handshakes chan struct{}
+	// silentHandshakes counts the handshakes under way that the instance has not answered in time.
+	silentHandshakes atomic.Int32
 }
 
 // NewClient talks to the instance at address (host:port). The config is one that
@@ -56,10 +58,10 @@ func NewClient(address string, config *tls.Config) *Client {
 func NewRenewingClient(address string, present func() *tls.Config) *Client {
 	c := &Client{address: address, leaseTurn: make(chan struct{}, 1), handshakes: make(chan struct{}, handshakesAtOnce)}
 	c.http = &http.Client{Transport: &http.Transport{
-		DialTLSContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
+		DialTLSContext: func(ctx context.Context, _, addr string) (net.Conn, error) {
 			config := present().Clone()
 			config.NextProtos = []string{"http/1.1"} // a connection for each watch, so that its end is the watch's end
-			return c.dialTLS(ctx, network, addr, config)
+			return c.dialTLS(ctx, addr, config)
 		},
 		MaxIdleConnsPerHost: 2,
 		IdleConnTimeout:     IdleConnections,
@@ -82,6 +84,13 @@ func (c *Client) ReuseStatuses() { c.deltas, c.reuses = true, true }
 // WrapConnections has the client use each TCP connection through the result of wrap, which must implement syscall.Conn.
 // Call it before the client is used.
 func (c *Client) WrapConnections(wrap func(net.Conn) net.Conn) { c.wrap = wrap }
+
+// WithTimeout returns a context for one call, which ends when the instance has sent nothing for the timeout
+// (FailureSilence). Unlike a deadline, the timeout does not count time in which this process has no CPU to send or to read.
+// A call that takes 15 s longer than the timeout ends all the same (FailureLate). Call release when the call has returned.
+func (c *Client) WithTimeout(parent context.Context, timeout time.Duration) (ctx context.Context, release context.CancelFunc) {
+	return socket.WithTimeout(parent, timeout)
+}
 
 // Address is the host:port that the client dials.
 func (c *Client) Address() string { return c.address }
@@ -185,11 +194,12 @@ func (c *Client) Resize(ctx context.Context, r WindowRequest) (*Status, error) {
 // FailureOf tells how the stream ended: Closed and Reset by the other side's
 // kernel, Ended by its process, Silence without any sign.
 func (c *Client) Watch(ctx context.Context, silence time.Duration, each func(*Status) error) error {
-	streamCtx, release := untilSilence(ctx, silence)
+	ctx, release := socket.WithTimeout(ctx, silence)
 	defer release()
 
-	body, err := c.open(streamCtx, http.MethodGet, PathWatch, nil)
+	body, err := c.open(ctx, http.MethodGet, PathWatch, nil)
 	if err == nil {
+		socket.TimeoutOf(ctx).Answered()
 		defer func() { _ = body.Close() }() // read only
 		lines := bufio.NewScanner(body)
 		lines.Buffer(make([]byte, 0, 2<<10), maxStatusLineBytes)
@@ -212,9 +222,6 @@ func (c *Client) Watch(ctx context.Context, silence time.Duration, each func(*St
 		if err = lines.Err(); err == nil {
 			err = errGoodBye
 		}
-	}
-	if ctx.Err() == nil && errors.Is(context.Cause(streamCtx), errSilence) {
-		err = fmt.Errorf("%w for %v", errSilence, silence)
 	}
 	return c.failed(ctx, err)
 }
@@ -249,11 +256,14 @@ func (c *Client) call(ctx context.Context, method, path string, request []byte) 
 // returned as *Error.
 func (c *Client) open(ctx context.Context, method, path string, request []byte) (io.ReadCloser, error) {
 	ctx = context.WithValue(ctx, requestEnd{}, ctx.Done())
+	if timeout := socket.TimeoutOf(ctx); timeout != nil {
+		ctx = httptrace.WithClientTrace(ctx, watchConnection(timeout))
+	}
 	r, err := http.NewRequestWithContext(ctx, method, "https://"+c.address+path, bytes.NewReader(request))
 	if err != nil {
 		return nil, err
 	}
-	r.Close = path == PathWatch // see untilSilence
+	r.Close = path == PathWatch // the end of the connection is the end of the stream
 	if path == PathWatch && c.deltas {
 		r.Header.Set("Accept", DeltaStream)
 	}
@@ -282,13 +292,25 @@ func (c *Client) open(ctx context.Context, method, path string, request []byte) 
 	return nil, refusal
 }
 
+// watchConnection applies a timeout to whichever connection net/http picks for a request.
+func watchConnection(timeout *socket.Timeout) *httptrace.ClientTrace {
+	return &httptrace.ClientTrace{
+		GetConn: func(string) { timeout.Detach() }, // called again if an idle connection turns out to be closed
+		GotConn: func(got httptrace.GotConnInfo) { timeout.Attach(got.Conn.(endingConn).socket.Conn) },
+	}
+}
+
 // failed wraps every error that is not an *Error in a *TransportError.
 func (c *Client) failed(ctx context.Context, err error) error {
 	var refusal *Error
 	if errors.As(err, &refusal) {
 		return refusal
 	}
-	return &TransportError{c.address, classify(ctx, err), err}
+	failure := classify(ctx, err)
+	if timeout := socket.TimeoutOf(ctx); timeout != nil && timeout.Overran(handshakeTimeout) && endsSlowClient(failure) {
+		failure = FailureLate
+	}
+	return &TransportError{c.address, failure, err}
 }
 
 func decodeStatus(text []byte) (*Status, error) {
@@ -301,32 +323,31 @@ func decodeStatus(text []byte) (*Status, error) {
 	return status, nil
 }
 
-func (c *Client) dialTLS(ctx context.Context, network, addr string, config *tls.Config) (net.Conn, error) {
-	raw, err := c.dialer.DialContext(ctx, network, addr)
+func (c *Client) dialTLS(ctx context.Context, addr string, config *tls.Config) (net.Conn, error) {
+	raw, err := c.connect(ctx, addr)
 	if err != nil {
 		return nil, err
 	}
 	if c.wrap != nil {
 		raw = c.wrap(raw)
 	}
-	socket := &socketConn{Conn: raw}
-	conn := tls.Client(socket, config)
-	if err := c.handshake(ctx, conn); err != nil {
+	watched := &socketConn{Conn: &socket.Conn{Conn: raw}}
+	conn := tls.Client(watched, config)
+	if err := c.handshake(ctx, conn, watched.Conn); err != nil {
 		_ = raw.Close() // the handshake's error says more
 		return nil, err
 	}
-	return endingConn{conn, socket}, nil
+	return endingConn{conn, watched}, nil
 }
 
 // socketConn sees the end of the connection as the kernel reports it.
 type socketConn struct {
-	net.Conn
-	ended    atomic.Bool              // the other side has sent FIN
-	patience atomic.Pointer[patience] // nil: reads wait for ever
+	*socket.Conn
+	ended atomic.Bool // the other side has sent FIN
 }
 
 func (c *socketConn) Read(p []byte) (int, error) {
-	n, err := c.readPatiently(p)
+	n, err := c.Conn.Read(p)
 	if errors.Is(err, io.EOF) {
 		c.ended.Store(true)
 	}

@@ -8,7 +8,10 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"syscall"
+
+	"github.com/lockstep-db/lockstep/internal/liveness/socket"
 )
 
 // Failure names why talking to an instance failed. The values prove different
@@ -31,9 +34,12 @@ const (
 	FailureEnded Failure = "Ended"
 	// FailureTimeout: no answer within the deadline. It proves nothing.
 	FailureTimeout Failure = "Timeout"
-	// FailureSilence: a watch stream has sent nothing although it should have. It
-	// proves nothing.
+	// FailureSilence: the socket has received nothing although the instance should have
+	// sent something. The instance may live on behind a broken network.
 	FailureSilence Failure = "Silence"
+	// FailureLate: the call has failed because this process was too slow, as when it is
+	// short of CPU. It says nothing about the instance.
+	FailureLate Failure = "Late"
 	// FailureUnreachable: there is no route to the address, or the name is unknown.
 	FailureUnreachable Failure = "Unreachable"
 	// FailureTLS: one side does not accept the other's certificate.
@@ -93,8 +99,10 @@ func classify(ctx context.Context, err error) Failure {
 	var netErr net.Error
 	var dns *net.DNSError
 	switch {
-	case errors.Is(err, errSilence):
+	case errors.Is(context.Cause(ctx), socket.ErrSilent):
 		return FailureSilence
+	case errors.Is(context.Cause(ctx), socket.ErrLate):
+		return FailureLate
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
 		return FailureTimeout
 	case ctx.Err() != nil:
@@ -115,6 +123,11 @@ func classify(ctx context.Context, err error) Failure {
 		return FailureClosed
 	}
 	return FailureProtocol
+}
+
+// endsSlowClient reports whether a failure is one that a healthy server causes when it gives up waiting for a slow client.
+func endsSlowClient(f Failure) bool {
+	return slices.Contains([]Failure{FailureReset, FailureClosed, FailureEnded, FailureProtocol, FailureTimeout}, f)
 }
 
 func isTLS(err error) bool {

@@ -19,7 +19,7 @@ func TestRetriesDoNotPileUpHandshakes(t *testing.T) {
 			unanswered, _ := net.Pipe()
 			go func() {
 				dial := context.WithValue(t.Context(), requestEnd{}, request.Done())
-				results <- c.handshake(dial, tls.Client(unanswered, &tls.Config{ServerName: "demo", MinVersion: tls.VersionTLS13}))
+				results <- c.handshake(dial, tls.Client(unanswered, &tls.Config{ServerName: "demo", MinVersion: tls.VersionTLS13}), nil)
 			}()
 			<-request.Done()
 			cancel()

@@ -185,6 +185,26 @@ tests:
     eval_time: 40m
     exp_samples: [{labels: '{alertname="LockstepNoOperator",namespace="n",cluster="c"}', value: 1}]
   - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepOperatorShortOfCPU
+  interval: 1m
+  input_series: # 250 samples a minute: 20 ms late for 40 minutes, 1 ms late, and 1 ms late with one pause of 30 s
+  - series: lockstep_operator_timer_lag_seconds_sum{pod="throttled"}
+    values: 0+5x40 200+0.25x40
+  - series: lockstep_operator_timer_lag_seconds_count{pod="throttled"}
+    values: 0+250x80
+  - series: lockstep_operator_timer_lag_seconds_sum{pod="well"}
+    values: 0+0.25x80
+  - series: lockstep_operator_timer_lag_seconds_count{pod="well"}
+    values: 0+250x80
+  - series: lockstep_operator_timer_lag_seconds_sum{pod="paused"}
+    values: 0+0.25x35 39+0.25x45
+  - series: lockstep_operator_timer_lag_seconds_count{pod="paused"}
+    values: 0+250x80
+  promql_expr_test:
+  - expr: count by (alertname, pod) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepOperatorShortOfCPU",pod="throttled"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}
 - name: LockstepSlotsUnserved
   interval: 1m
   input_series:

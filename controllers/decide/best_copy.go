@@ -192,7 +192,7 @@ func (ds dataSource) withoutSuperseded(members []Member) []Member {
 	}
 	restored := members[i]
 	return slices.DeleteFunc(slices.Clone(members), func(m Member) bool {
-		if !m.View.Heard(ds.now, ds.silence) {
+		if !m.heard() {
 			return ds.facts.lossAccepted(ds.facts.oldPrimary())
 		}
 		if ds.facts.excluded(m) && m.Name != restored.Name && m.Name != ds.facts.pardoned() {

@@ -35,11 +35,11 @@ type Bootstrap struct {
 // bootstrap looks for an instance whose data contains that of all others. First it
 // must have heard every instance, or know that it has no data: otherwise an empty
 // instance could become the primary over one with data, and wipe it.
-func bootstrap(members []Member, epoch uint64, fenced bool, silence time.Duration, now time.Time) Bootstrap {
+func bootstrap(members []Member, epoch uint64, fenced bool, silence time.Duration) Bootstrap {
 	var heard []Member
 	var absent []absentInstance
 	for _, m := range members {
-		switch why := absenceOf(m, epoch, fenced, silence, now); {
+		switch why := absenceOf(m, epoch, fenced, silence); {
 		case why == present:
 			heard = append(heard, m)
 		case !knownEmpty(m):
@@ -73,7 +73,7 @@ func (ds dataSource) beginsWithCopy() bool {
 // another volume. They contain the backup, so one of them would lead, and bring back what the restore was to undo.
 func (ds dataSource) backupWouldBeLost() waitReason {
 	heard := slices.DeleteFunc(slices.Clone(ds.obs.Members), func(m Member) bool {
-		return absenceOf(m, 0, false, ds.silence, ds.now) != present
+		return absenceOf(m, 0, false, ds.silence) != present
 	})
 	for _, backup := range heard {
 		var newer []string
@@ -91,10 +91,10 @@ func (ds dataSource) backupWouldBeLost() waitReason {
 }
 
 // absenceOf says why an instance cannot take part in a bootstrap yet.
-func absenceOf(m Member, epoch uint64, fenced bool, silence time.Duration, now time.Time) absence {
+func absenceOf(m Member, epoch uint64, fenced bool, silence time.Duration) absence {
 	s := m.View.Status
 	switch {
-	case !m.View.Heard(now, silence):
+	case !m.heard():
 		return absentUnreachable
 	case s.Loading != nil || s.Offset == nil || s.Keys == nil:
 		return absentLoading
@@ -186,8 +186,9 @@ func outsider(v View) bool {
 // change anything. Once the cluster has data of its own, an outsider may not: its data would then look like that
 // of a member which has missed something since, and a full copy would replace it.
 func MayLearnEpoch(c *v1alpha1.LockstepCluster, obs Observation, name string, now time.Time) bool {
-	m, _ := obs.Member(name)
-	return newDataSource(c, obs, now).mayLearnEpoch(m)
+	ds := newDataSource(c, obs, now)
+	m, _ := ds.obs.Member(name)
+	return ds.mayLearnEpoch(m)
 }
 
 func (ds dataSource) mayLearnEpoch(m Member) bool { return !ds.isOutsider(m) || ds.holdsPartOfOurs(m) }
@@ -199,7 +200,7 @@ func (ds dataSource) isOutsider(m Member) bool {
 
 // isLoadedOutsider reports whether an outsider is in touch, and has loaded its data.
 func (ds dataSource) isLoadedOutsider(m Member) bool {
-	return ds.isOutsider(m) && m.View.Heard(ds.now, ds.silence) && m.View.Status.Keys != nil && m.View.Status.Loading == nil
+	return ds.isOutsider(m) && m.heard() && m.View.Status.Keys != nil && m.View.Status.Loading == nil
 }
 
 // electionKeepsAll reports whether an election is under way whose winner will have all that any outsider holds, as when
@@ -208,7 +209,7 @@ func (ds dataSource) electionKeepsAll() bool {
 	if !ds.status.Failover.Electing() || ds.facts.followsOrigin() {
 		return false
 	}
-	b := bootstrap(ds.obs.Members, 0, false, ds.silence, ds.now)
+	b := bootstrap(ds.obs.Members, 0, false, ds.silence)
 	if b.Outcome != BootstrapData {
 		return false
 	}
@@ -243,14 +244,14 @@ func sharesHistory(a, z *instance.Status) bool {
 // mostCompleteVolume is bootstrap among the instances whose data may lead. It names an excluded one only if no other
 // has data, or if a person has chosen it.
 func (ds dataSource) mostCompleteVolume(members []Member, epoch uint64, fenced bool) Bootstrap {
-	ofAll := bootstrap(members, epoch, fenced, ds.silence, ds.now)
+	ofAll := bootstrap(members, epoch, fenced, ds.silence)
 	if ofAll.Outcome == BootstrapWaiting || !slices.ContainsFunc(members, ds.facts.excluded) {
 		return ofAll
 	}
 	if m, _ := ds.obs.Member(ds.facts.pardoned()); ds.facts.excluded(m) && ds.facts.isUp(m) {
 		return Bootstrap{Outcome: BootstrapData, Name: m.Name}
 	}
-	trusted := bootstrap(slices.DeleteFunc(slices.Clone(members), ds.facts.excluded), epoch, fenced, ds.silence, ds.now)
+	trusted := bootstrap(slices.DeleteFunc(slices.Clone(members), ds.facts.excluded), epoch, fenced, ds.silence)
 	if trusted.Outcome == BootstrapData || trusted.Outcome == BootstrapDiverged {
 		return trusted
 	}
@@ -271,7 +272,7 @@ func (ds dataSource) leftByEarlierCluster(m Member) bool {
 // made for an instance that is added. Only a person knows whether that data is wanted.
 func (ds dataSource) wouldWipe(m Member) bool {
 	st := m.View.Status
-	return m.Name != ds.status.Primary && ds.facts.primaryActs() && m.View.Heard(ds.now, ds.silence) &&
+	return m.Name != ds.status.Primary && ds.facts.primaryActs() && m.heard() &&
 		(fromOutside(st) || (hasContent(st) && ds.facts.ofAnotherCluster(st)) || ds.outlivedOrigin(m)) &&
 		needsFullCopy(st, ds.primary.View.Status)
 }

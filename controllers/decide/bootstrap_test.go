@@ -54,7 +54,7 @@ func TestBootstrap(t *testing.T) {
 		{"nobody is chosen while nobody runs", []Member{absent(1, ClaimMissing, PodMissing)}, BootstrapWaiting, ""},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			b := bootstrap(tt.members, 0, false, time.Second, testNow)
+			b := bootstrap(judged(tt.members...), 0, false, time.Second)
 			if b.Outcome != tt.want || b.Name != tt.chosen {
 				t.Errorf("got %+v, want %s %q", b, tt.want, tt.chosen)
 			}

@@ -117,7 +117,7 @@ func (rp report) primaryTakesWrites(d Decision) metav1.Condition {
 			orElse(d.Step.Message, "a primary is being elected"))
 	case rp.status.Primary == "":
 		return condition(kind, false, v1alpha1.ReasonWaitingForInstances, "%s", orElse(d.Step.Message, "no primary has been elected yet"))
-	case !rp.primary.View.Heard(rp.now, rp.silence) || d.Step.Kind == StepWait:
+	case !rp.primary.heard() || d.Step.Kind == StepWait:
 		return condition(kind, false, v1alpha1.ReasonPrimaryUnreachable, "%s",
 			orElse(d.Step.Message, "the operator cannot reach the primary "+rp.status.Primary))
 	case Stalled(st, rp.silence):
@@ -160,9 +160,9 @@ func (rp report) replicationHealthy(d Decision) metav1.Condition {
 		replicas++
 		switch {
 		case rp.facts.ready(m):
-		case m.View.Heard(rp.now, rp.silence) && m.View.Status.Divergence != nil:
+		case m.heard() && m.View.Status.Divergence != nil:
 			diverged = append(diverged, m.Name+": "+m.View.Status.Divergence.String())
-		case m.View.Heard(rp.now, rp.silence) && m.View.Status.Upstream != nil && m.View.Status.Upstream.State == instance.LinkSyncing:
+		case m.heard() && m.View.Status.Upstream != nil && m.View.Status.Upstream.State == instance.LinkSyncing:
 			syncing = append(syncing, m.Name)
 		case slices.Contains(d.Withheld, m.Name):
 			outside = append(outside, m.Name)
@@ -439,7 +439,7 @@ func (rp report) ephemeralStorageReady() metav1.Condition {
 	}
 	var next int64
 	for _, m := range rp.obs.Members {
-		if m.View.Heard(rp.now, rp.silence) && m.View.Status.Volume != nil {
+		if m.heard() && m.View.Status.Volume != nil {
 			next = max(next, m.View.Status.Volume.NextSnapshotBytes)
 		}
 	}
@@ -468,7 +468,7 @@ func roundedGi(bytes int64) int64 {
 func (rp report) smallVolumes() []string {
 	var small []string
 	for _, m := range rp.obs.Members {
-		if !m.View.Heard(rp.now, rp.silence) {
+		if !m.heard() {
 			continue
 		}
 		v := m.View.Status.Volume
@@ -486,7 +486,7 @@ func (rp report) smallVolumes() []string {
 func (rp report) failingDisks() []string {
 	var failing []string
 	for _, m := range rp.obs.Members {
-		if m.View.Heard(rp.now, rp.silence) && m.View.Status.DiskError != "" {
+		if m.heard() && m.View.Status.DiskError != "" {
 			failing = append(failing, m.Name+" cannot write to its volume: "+m.View.Status.DiskError)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 
 // configOf is what an instance says of its directives; zero when it is not in touch, or does not say.
 func (rp report) configOf(m Member) instance.ConfigState {
-	if !m.View.Heard(rp.now, rp.silence) || m.View.Status.Config == nil {
+	if !m.heard() || m.View.Status.Config == nil {
 		return instance.ConfigState{}
 	}
 	return *m.View.Status.Config
@@ -73,7 +73,7 @@ func (rp report) configApplied() metav1.Condition {
 	var pending, drift []string
 	reason := v1alpha1.ReasonConfigDrift
 	for _, m := range rp.obs.Members {
-		if m.Wanted && (m.Pod.Resizing || m.Pod.Reconfiguring) && m.View.Heard(rp.now, rp.silence) {
+		if m.Wanted && (m.Pod.Resizing || m.Pod.Reconfiguring) && m.heard() {
 			pending = append(pending, m.Name)
 		}
 		for _, d := range rp.configOf(m).Drift {

@@ -31,7 +31,7 @@ func (fs facts) forChecks(step Step) consistency.Cluster {
 		}
 		member := consistency.Member{Name: m.Name, InstanceID: fs.instanceID(m), Serving: fs.ready(m) &&
 			!leaving(m), HeardSince: m.View.BootHeardAt}
-		if m.View.Heard(fs.now, fs.silence) {
+		if m.heard() {
 			member.Status = m.View.Status
 		}
 		c.Members = append(c.Members, member)

@@ -118,8 +118,10 @@ func Decide(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) Decisio
 		// Everything below would be decided on a state that is about to change.
 		// Only missing pods cannot wait: without them there may be no candidate.
 		d.CreatePods = rp.upkeep.missingPods()
-		if d.Step.Kind == StepComplete {
-			d.Lease = rp.upkeep.leaseAssignment() // it has no replicas yet, and the API server may take longer than its first lease
+		// A new primary has no replicas yet, and the API server may take longer than its first lease. A suspected
+		// primary may turn out to be healthy.
+		if d.Step.Kind == StepComplete || d.Step.Kind == StepConfirm {
+			d.Lease = rp.upkeep.leaseAssignment()
 		}
 		return d
 	}
@@ -135,7 +137,7 @@ func Decide(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) Decisio
 // MayWait reports whether a cluster can do without the operator for now: the last leader has left
 // nothing to do, nobody waits for an answer, its primary takes writes and is to stay, and nothing
 // suggests that it could need the operator's grants for its lease.
-// An instance that the operator has yet to try suggests nothing.
+// An instance whose verdict is pending suggests nothing.
 func MayWait(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) bool {
 	if c.Status.Phase != v1alpha1.PhaseHealthy {
 		return false // its instances may be well while an update is half done, or a service leads to the wrong one
@@ -146,15 +148,15 @@ func MayWait(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) bool {
 		}
 	}
 	el := newElection(c, obs, now)
-	if el.primary.Pod.State == PodRunning && el.primary.Pod.IP != "" && el.primary.View.Untried() {
+	if el.primary.Pod.State == PodRunning && el.primary.verdictPending() {
 		return true
 	}
 	if !el.facts.primaryActs() || el.nextStep().Why != WhyActing || el.primary.View.Status.Writes != instance.WritesAllowed {
 		return false
 	}
-	for _, m := range obs.Members {
-		well := el.facts.ready(m) && (el.primary.View.Sustained() || m.View.Heard(now, QuietAfter(el.silence)))
-		if m.Pod.IP == "" || leaving(m) || !well && !m.View.Untried() {
+	for _, m := range el.obs.Members {
+		well := el.facts.ready(m) && (el.primary.View.Sustained() || !el.facts.missedHeartbeat(m))
+		if m.Pod.IP == "" || leaving(m) || (!well && !m.verdictPending()) {
 			return false
 		}
 	}

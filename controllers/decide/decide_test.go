@@ -144,11 +144,8 @@ func TestNextStep(t *testing.T) {
 		{"a primary that was silent for a moment is listened to", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			o.Members[0].View.HeardAt, o.Members[0].View.LostAt = ago(900*time.Millisecond), ago(100*time.Millisecond)
 		}, StepWait, WhyListening},
-		{"a primary that is unusually quiet is asked before it counts as silent", func(_ *v1alpha1.LockstepCluster, o *Observation) {
-			o.Members[0].View.HeardAt = ago(500 * time.Millisecond)
-		}, StepConfirm, ""},
-		{"and only once", func(_ *v1alpha1.LockstepCluster, o *Observation) {
-			o.Members[0].View.HeardAt, o.Members[0].View.ConfirmedAt = ago(900*time.Millisecond), ago(200*time.Millisecond)
+		{"a primary that has missed a heartbeat still acts", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			o.Members[0].View.HeardAt = ago(900 * time.Millisecond)
 		}, StepNone, WhyActing},
 		{"a primary whose kernel closed the stream is asked again at once", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			o.Members[0].View.LostAt, o.Members[0].View.Severed = testNow, true
@@ -194,10 +191,10 @@ func TestNextStep(t *testing.T) {
 				o.Members[i].View.HeardAt, o.Members[i].View.Status.Upstream.LastIOMillis = ago(800*time.Millisecond), ptr(int64(250))
 			}
 		}, StepConfirm, ""},
-		{"but when another replica reports the loss", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+		{"not even when another replica reports the loss", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			lost(o)
 			o.Members[2].View.HeardAt, o.Members[2].View.Status.Upstream.LastIOMillis = ago(800*time.Millisecond), ptr(int64(250))
-		}, StepElect, ""},
+		}, StepConfirm, ""},
 		{"a replica that is stuck in a command is none, since it repeats what it knew before", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			lost(o)
 			o.Members[2].View.Status.Upstream.LastIOMillis, o.Members[2].View.Status.ReactorStallMillis = ptr(int64(10)), 5000
@@ -302,7 +299,7 @@ func TestNextStep(t *testing.T) {
 		{"nor once it has fallen silent", func(c *v1alpha1.LockstepCluster, o *Observation) {
 			electing(c)
 			busyOneHasMore(c, o)
-			o.Members[2].View.HeardAt = ago(time.Second)
+			silentFor(&o.Members[2], time.Second)
 		}, StepCommit, ""},
 		{"nor when the operator that began has a clock that is ahead", func(c *v1alpha1.LockstepCluster, o *Observation) {
 			electing(c)
@@ -395,8 +392,8 @@ func TestNextStep(t *testing.T) {
 			if d.Step.Kind != tt.kind || d.Step.Why != tt.why {
 				t.Errorf("got %s %s (%s), want %s %s", d.Step.Kind, d.Step.Why, d.Step.Message, tt.kind, tt.why)
 			}
-			if d.Step.Acts() && (d.Lease != nil) != (tt.kind == StepComplete) {
-				t.Errorf("lease %+v; of all steps, only the one after the promotion renews it", d.Lease)
+			if d.Step.Acts() && (d.Lease != nil) != (tt.kind == StepComplete || tt.kind == StepConfirm) {
+				t.Errorf("lease %+v; of all steps, only a confirmation and the one after the promotion renew it", d.Lease)
 			}
 		})
 	}
@@ -477,7 +474,7 @@ func namedOneIsGone(c *v1alpha1.LockstepCluster, o *Observation) {
 	fencedIn2(o)
 	lost(o)
 	c.Status.Failover.Target, c.Status.Failover.FromEnded = "demo-2", string(EndedRole)
-	o.Members[1].View.HeardAt = ago(time.Minute)
+	silentFor(&o.Members[1], time.Minute)
 }
 
 func TestAnElectionWaitsForNoDiskOnceTheOldPrimaryHasEnded(t *testing.T) {
@@ -496,7 +493,7 @@ func TestAnElectionWaitsForNoDiskOnceTheOldPrimaryHasEnded(t *testing.T) {
 		}, false},
 		{"the old primary has ended", func() { c.Status.Failover.FromEnded = string(EndedKernel) }, true},
 		{"one does not obey yet", func() { obs.Members[2].View.Status.ObeyedEpoch = 1 }, false},
-		{"that one is silent", func() { obs.Members[2].View.HeardAt = ago(2 * time.Second) }, true},
+		{"that one is silent", func() { silentFor(&obs.Members[2], 2*time.Second) }, true},
 	} {
 		tt.now()
 		if got := Revoked(c, fence, obs, testNow); got != tt.want {
@@ -553,7 +550,7 @@ func TestAShorterLeaseDoesNotEndTheOneThatIsWaitedFor(t *testing.T) {
 func TestALeaseThatWasShortenedWhileNoOperatorRanIsWaitedFor(t *testing.T) {
 	c, obs := wellCluster()
 	c.Status.LeaseMillis = time.Minute.Milliseconds()
-	obs.Members[0].View = View{TryingSince: ago(31 * time.Second), ConfirmedAt: testNow}
+	obs.Members[0].View = View{TryingSince: ago(31 * time.Second), Failure: instance.FailureSilence, ConfirmedAt: testNow}
 	for i := range obs.Members[1:] {
 		st := obs.Members[i+1].View.Status
 		st.LastAckAgeMillis, st.Upstream.LastIOMillis = ptr(int64(31_000)), ptr(int64(31_000))

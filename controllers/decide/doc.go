@@ -13,6 +13,7 @@
 // # facts: what is the case
 //
 //	facts.go            the stored decisions, the spec, and what a person has asked for
+//	liveness.go         the failure detector's verdict about each instance
 //	facts_instances.go  who is up, connected and ready
 //	belonging.go        whether a volume is this cluster's
 //	overtaken.go        a status that is older than the instances

@@ -144,11 +144,11 @@ type Candidate struct {
 // assess returns an instance's standing. With fenced, the instance must be fenced
 // already; before an election, the question is what its standing would be if it
 // were.
-func (b Ballot) assess(m Member, now time.Time, fenced bool) Candidate {
+func (b Ballot) assess(m Member, fenced bool) Candidate {
 	c := Candidate{Name: m.Name}
 	s := m.View.Status
 	switch {
-	case !m.View.Heard(now, b.Silence):
+	case !m.heard():
 		c.Standing = StandingUnheard
 	case fenced && !Obeys(s, b.Epoch):
 		c.Standing = StandingUnfenced
@@ -217,10 +217,10 @@ func fencedAt(m Member, epoch uint64) bool {
 // among equals the target of a planned move, then one with the data that was served, then one that the spec still asks for, then
 // one whose pod is not being deleted, then any other than the old primary, then the lowest
 // ordinal. ok is false when no instance is eligible.
-func (b Ballot) choose(members []Member, now time.Time, fenced bool) (best Candidate, all []Candidate, ok bool) {
+func (b Ballot) choose(members []Member, fenced bool) (best Candidate, all []Candidate, ok bool) {
 	var bestMember Member
 	for _, m := range members {
-		c := b.assess(m, now, fenced)
+		c := b.assess(m, fenced)
 		all = append(all, c)
 		if !c.Standing.Eligible() {
 			continue

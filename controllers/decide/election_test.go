@@ -78,7 +78,7 @@ func TestStanding(t *testing.T) {
 		{"one that does not turn would not do what it is told", with(heardMember(2, 9), func(m *Member) { m.View.Status.ReactorStallMillis = 1000 }), StandingBusy},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			if got := testBallot.assess(tt.m, testNow, true).Standing; got != tt.want {
+			if got := testBallot.assess(judged(tt.m)[0], true).Standing; got != tt.want {
 				t.Errorf("got %s, want %s", got, tt.want)
 			}
 		})
@@ -94,7 +94,7 @@ func TestACommittedPrimaryThatHasNotToldItsHistoryIsTheNewest(t *testing.T) {
 	impostor := with(heardMember(3, 2000), func(m *Member) {
 		m.View.Status.History = instance.History{ReplicationID: "O", SecondReplicationID: "H", SecondValidThrough: 900}
 	})
-	best, _, ok := ballot.choose([]Member{heardMember(1, 900), promoted, impostor}, testNow, true)
+	best, _, ok := ballot.choose(judged(heardMember(1, 900), promoted, impostor), true)
 	if !ok || best.Name != "demo-2" || best.Standing != StandingNewest {
 		t.Errorf("chose %+v, want demo-2, which was committed", best)
 	}
@@ -121,7 +121,7 @@ func TestChoose(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			ballot := testBallot
 			ballot.Target = tt.target
-			best, _, _ := ballot.choose(tt.members, testNow, true)
+			best, _, _ := ballot.choose(judged(tt.members...), true)
 			if best.Name != tt.want {
 				t.Errorf("chose %q, want %q", best.Name, tt.want)
 			}
@@ -132,7 +132,7 @@ func TestChoose(t *testing.T) {
 func TestWhenOnlyAHumanMayAcceptTheLossNobodyElseIsChosen(t *testing.T) {
 	ballot := testBallot
 	ballot.Target, ballot.OnlyTarget = "demo-3", true
-	best, _, _ := ballot.choose([]Member{heardMember(2, 99), heardMember(3, 10)}, testNow, true)
+	best, _, _ := ballot.choose(judged(heardMember(2, 99), heardMember(3, 10)), true)
 	if best.Name != "demo-3" {
 		t.Errorf("chose %q, want demo-3", best.Name)
 	}
@@ -282,3 +282,6 @@ func TestProofThatAProcessHasEnded(t *testing.T) {
 		}
 	})
 }
+
+// judged gives members their verdicts, as a decision does before it calls the function under test.
+func judged(members ...Member) []Member { return withVerdicts(members, testNow, time.Second) }

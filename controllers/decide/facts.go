@@ -41,6 +41,7 @@ type facts struct{ *input }
 
 func newFacts(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) facts {
 	timeouts := c.Spec.Failover
+	obs.Members = withVerdicts(obs.Members, now, timeouts.DetectionTimeout.Duration)
 	fs := facts{&input{
 		cluster: c, status: &c.Status, obs: obs, now: now,
 		epoch:   uint64(c.Status.Epoch),
@@ -88,7 +89,7 @@ func (fs facts) acknowledging() int {
 // the present epoch, with its history stored.
 func (fs facts) primaryActs() bool {
 	v := fs.primary.View
-	return fs.assigned && !fs.superseded && v.Heard(fs.now, fs.silence) && fs.isPrimaryOfEpoch(v.Status) &&
+	return fs.assigned && !fs.superseded && fs.primary.heard() && fs.isPrimaryOfEpoch(v.Status) &&
 		fs.status.ReplicationID == v.Status.History.ReplicationID
 }
 

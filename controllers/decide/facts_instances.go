@@ -22,7 +22,7 @@ func (fs facts) withoutUsers() []string {
 // usersOf is what an instance knows of the users; nil when it is not in touch, or of a version
 // without them.
 func (fs facts) usersOf(m Member) *instance.UsersState {
-	if !m.View.Heard(fs.now, fs.silence) {
+	if !m.heard() {
 		return nil
 	}
 	return m.View.Status.Users
@@ -62,7 +62,7 @@ func (fs facts) follows(m Member) bool {
 
 // linked reports whether an instance receives the stream of the primary.
 func (fs facts) linked(m Member) bool {
-	return m.View.Heard(fs.now, fs.silence) && fs.follows(m) && m.View.Status.Upstream.State == instance.LinkConnected
+	return m.heard() && fs.follows(m) && m.View.Status.Upstream.State == instance.LinkConnected
 }
 
 // ready reports whether an instance serves its role.
@@ -111,7 +111,7 @@ func (fs facts) failing(m Member) bool { return m.Pod.Trouble != "" && !fs.isUp(
 // isUp reports whether an instance's server has started. Hearing it while it loads its data proves
 // nothing: loading may be what ends it.
 func (fs facts) isUp(m Member) bool {
-	return m.View.Heard(fs.now, fs.silence) && m.View.Status.Loading == nil
+	return m.heard() && m.View.Status.Loading == nil
 }
 
 // listenedLongEnough reports whether the operator has listened to an instance for long enough.
@@ -120,7 +120,7 @@ func (fs facts) listenedLongEnough(m Member) bool {
 		return true
 	}
 	since := m.View.TryingSince
-	if !m.View.Heard(fs.now, fs.silence) {
+	if !m.heard() {
 		since = m.View.SilentSince()
 	}
 	return fs.now.Sub(since) >= listenFirst

@@ -116,9 +116,9 @@ func (el election) elect(reason v1alpha1.FailoverReason, target string, since ti
 // or says why nobody can be chosen.
 func (el election) successor(b Ballot, members []Member) (best Candidate, all []Candidate, wait *Step) {
 	members = el.source.withoutSuperseded(members)
-	best, all, ok := b.choose(members, el.now, true)
+	best, all, ok := b.choose(members, true)
 	if !ok && anyBelowFloor(all) && el.floorIsLost(b, all, members) {
-		best, all, ok = b.withAnyLedger().choose(members, el.now, true)
+		best, all, ok = b.withAnyLedger().choose(members, true)
 	}
 	if ok {
 		return best, all, nil
@@ -144,7 +144,7 @@ func (el election) supposeFenced(epoch uint64) []Member {
 	supposed := make([]Member, len(el.obs.Members))
 	copy(supposed, el.obs.Members)
 	for i, m := range supposed {
-		if m.View.Heard(el.now, el.silence) {
+		if m.heard() {
 			st := *m.View.Status
 			st.Epoch, st.ObeyedEpoch = max(st.Epoch, epoch), max(st.ObeyedEpoch, epoch)
 			supposed[i].View.Status = &st
@@ -215,14 +215,14 @@ func (el election) toFence(due func(View) bool) []string {
 	return names
 }
 
-// Awaited are the instances whose answers to a fence an election waits for: those in
-// touch. An old primary that has given its role up is not among them, because nothing
+// Awaited are the instances whose answers to a fence an election waits for: those that
+// may answer. An old primary that has given its role up is not among them, because nothing
 // depends on its answer, and it may be saving.
 func Awaited(c *v1alpha1.LockstepCluster, fence Step, obs Observation, now time.Time) []string {
 	fs := newFacts(c, obs, now)
 	var names []string
 	for _, name := range fence.Names {
-		if m, _ := obs.Member(name); m.View.Heard(now, fs.silence) && !fs.oldPrimary().gaveUp(m.View) {
+		if m, _ := fs.obs.Member(name); m.mayAnswer() && !fs.oldPrimary().gaveUp(m.View) {
 			names = append(names, name)
 		}
 	}
@@ -263,6 +263,9 @@ func (el election) decideElection(f *v1alpha1.FailoverProgress) Step {
 	if wait != nil {
 		return *wait
 	}
+	if name := el.pendingVoter(f.From); name != "" {
+		return Step{Kind: StepWait, Why: WhyHeldMore, reason: waitVerdict{name}}
+	}
 	// The operator that began the election may have another clock.
 	begun := el.now.Sub(f.StartedAt.Time)
 	if name := el.heldMore(ballot, best, begun); name != "" {
@@ -284,6 +287,17 @@ func (el election) decideElection(f *v1alpha1.FailoverProgress) Step {
 		return Step{Kind: StepWait, Why: WhyLeaseRunning, Until: r.VoidAt, Target: best.Name, reason: waitLeaseRunning{}}
 	}
 	return el.commit(best.Name, best.Standing, r.Proof)
+}
+
+// pendingVoter names a voter, other than the old primary, whose stream the operator has yet to read or to dial; empty when
+// there is none. That voter may have the most data, and must not be passed over because the operator is late.
+func (el election) pendingVoter(oldPrimary string) string {
+	for _, m := range el.obs.Members {
+		if m.Voter && m.Name != oldPrimary && m.verdictPending() {
+			return m.Name
+		}
+	}
+	return ""
 }
 
 // heldMore is the name of an instance that has not answered to the fence, and of which more
@@ -317,7 +331,7 @@ func (el election) busyWithClients(b Ballot, m Member, begun time.Duration) bool
 	if !fencedAt(m, b.Epoch) || begun < 0 || begun >= restartGrace {
 		return false
 	}
-	standing := b.assess(m, el.now, false).Standing
+	standing := b.assess(m, false).Standing
 	return standing == StandingBusy || standing.Eligible() && !Obeys(m.View.Status, b.Epoch)
 }
 
@@ -335,7 +349,7 @@ func (el election) comesBackWithMore(b Ballot, best Candidate) time.Time {
 	case savedMore(m.View.Status):
 		return m.View.HeardAt.Add(restartGrace)
 	case savedMore(m.View.LastBoot):
-		return el.loadsUntil(m, b.assess(m, el.now, true).Standing)
+		return el.loadsUntil(m, b.assess(m, true).Standing)
 	}
 	return time.Time{}
 }

@@ -28,7 +28,7 @@ func (el election) chooseFirstPrimary(f *v1alpha1.FailoverProgress) Step {
 		}); i >= 0 {
 			chosen = el.obs.Members[i]
 		}
-		if absenceOf(chosen, el.epoch, true, el.silence, el.now) != present {
+		if absenceOf(chosen, el.epoch, true, el.silence) != present {
 			return b.wait()
 		}
 	default:

@@ -187,7 +187,7 @@ func TestAMoveThatCannotWaitStaysOnThePrimarysSide(t *testing.T) {
 		t.Errorf("the step is %+v", step)
 	}
 	ballot := Ballot{Lineage: lineageOf(&s.Status), Silence: time.Second}
-	if best, _, _ := ballot.choose(s.Members[1:], testNow, false); best.Name != "demo-3" {
+	if best, _, _ := ballot.choose(judged(s.Members[1:]...), false); best.Name != "demo-3" {
 		t.Errorf("a failover goes to %s", best.Name)
 	}
 }

@@ -43,7 +43,7 @@ func (el election) floorIsLost(b Ballot, all []Candidate, members []Member) bool
 		return true
 	}
 	for i, m := range members {
-		if absenceOf(m, b.Epoch, true, el.silence, el.now) != present {
+		if absenceOf(m, b.Epoch, true, el.silence) != present {
 			if !knownEmpty(m) {
 				return false
 			}

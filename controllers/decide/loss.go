@@ -13,7 +13,7 @@ func (el election) mayLose(ballot Ballot, best Candidate, members []Member) wait
 	ballot.OnlyTarget, ballot.SlotFloor, ballot.pardonsAll = false, 0, true // who may not lead still shows what was acknowledged
 	var gaps []gap
 	for _, m := range members {
-		c := ballot.assess(m, el.now, true)
+		c := ballot.assess(m, true)
 		ahead := c.Standing.Eligible() && c.Offset > best.Offset && c.Standing.rank() >= best.Standing.rank()
 		switch st := m.View.Status; {
 		case ahead && !excludes(m):

@@ -7,13 +7,14 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/liveness"
 )
 
 // Observation is everything that one decision may look at besides the cluster's
 // spec and its earlier decisions. Times are on the operator's own clock and carry
 // its monotonic reading; instances report only how long ago something was.
 type Observation struct {
-	// At is when the views were taken; zero when that is not known.
+	// At is when the observation began, and the moment as of which the verdicts hold; zero when that is not known.
 	At time.Time
 	// Members are the instances that exist, vote or are wanted, in the order of
 	// their ordinals.
@@ -90,6 +91,8 @@ type Member struct {
 	Claim   ClaimState
 	Volume  Volume
 	View    View
+	// Liveness is the failure detector's verdict. If it is empty, a decision asks the detector as of its own time.
+	Liveness liveness.Verdict
 }
 
 // Volume is what is known of an instance's volume claim besides its state.
@@ -249,8 +252,8 @@ type View struct {
 	// Container is the ID of the container in which the process Status.BootID
 	// was seen to run; empty when that is not known.
 	Container string
-	// ConfirmedAt is when the instance, as a primary that was suspect, and those that
-	// can tell of it had last been asked once more; zero when that was never.
+	// ConfirmedAt is when a direct request to the instance, as a suspected primary, last
+	// failed or was answered by another instance; zero when that never happened.
 	ConfirmedAt time.Time
 	// Replaced is the election that takes the primary's role from the instance.
 	Replaced Replacement
@@ -359,7 +362,8 @@ func (v *View) NoteLink(st *instance.Status, at time.Time) {
 }
 
 // Heard reports whether the instance is in touch: something was heard within
-// silence, and the stream has not broken since.
+// silence, and the stream has not broken since. False does not mean that the instance
+// has failed, so decisions use Member.Liveness instead.
 func (v View) Heard(now time.Time, silence time.Duration) bool {
 	return v.Open() && now.Sub(v.HeardAt) < silence
 }
@@ -404,12 +408,12 @@ func (o Observation) Member(name string) (Member, bool) {
 	return Member{}, false
 }
 
-// Seeing is the observation with newer views of the instances, by their names.
+// Seeing is the observation with newer views of the instances, by their names. Those instances are judged again.
 func (o Observation) Seeing(views map[string]View) Observation {
 	o.Members = slices.Clone(o.Members)
 	for i, m := range o.Members {
 		if v, ok := views[m.Name]; ok {
-			o.Members[i].View = v
+			o.Members[i].View, o.Members[i].Liveness = v, ""
 		}
 	}
 	return o

@@ -177,7 +177,7 @@ func (ds dataSource) straggler() (who string, is bool) {
 		name, heard := r.Address, r.LastAckAgeMillis != nil && *r.LastAckAgeMillis < ds.silence.Milliseconds()
 		for _, m := range ds.obs.Members {
 			if m.View.Status != nil && m.View.Status.InstanceID == r.InstanceID {
-				name, heard = m.Name, heard || m.View.Heard(ds.now, ds.silence)
+				name, heard = m.Name, heard || m.heard()
 			}
 		}
 		if !heard || r.AckedOffset == nil || *st.Offset-*r.AckedOffset > catchUp {
@@ -194,7 +194,7 @@ func (ds dataSource) migrationSubstitute(members []Member, epoch uint64) string 
 	best, most := "", int64(-2)
 	for _, m := range members {
 		st := m.View.Status
-		if !ds.facts.movesIn() || !m.View.Heard(ds.now, ds.silence) || !Obeys(st, epoch) || st.Stopping || Stalled(st, ds.silence) ||
+		if !ds.facts.movesIn() || !m.heard() || !Obeys(st, epoch) || st.Stopping || Stalled(st, ds.silence) ||
 			st.Loading != nil {
 			continue
 		}

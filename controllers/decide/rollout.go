@@ -165,7 +165,7 @@ func (uk upkeep) mayHoldLastCopy(m Member) bool {
 func (uk upkeep) aloneOutOfReach(m Member) bool {
 	longUnready := !m.Pod.Ready && !m.Pod.NotReadySince.IsZero() && uk.now.Sub(m.Pod.NotReadySince) > uk.busy
 	return m.Wanted && uk.facts.singleInstance() && m.Claim.HasVolume() && longUnready && !m.Pod.NodeLost &&
-		!m.View.Heard(uk.now, uk.silence) && uk.facts.listenedLongEnough(m)
+		m.Liveness.Lost() && uk.facts.listenedLongEnough(m)
 }
 
 // outdatedWithoutPrimary replaces a pod of a cluster that has never had a primary:
@@ -190,8 +190,8 @@ func NeedsRepair(c *v1alpha1.LockstepCluster, obs Observation, m Member, now tim
 func UpdatedPodFails(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) bool {
 	fs := newFacts(c, obs, now)
 	updated := func(m Member) bool { return m.Wanted && !m.Pod.Outdated }
-	oneIsUp := slices.ContainsFunc(obs.Members, func(m Member) bool { return updated(m) && fs.isUp(m) })
-	return slices.ContainsFunc(obs.Members, func(m Member) bool {
+	oneIsUp := slices.ContainsFunc(fs.obs.Members, func(m Member) bool { return updated(m) && fs.isUp(m) })
+	return slices.ContainsFunc(fs.obs.Members, func(m Member) bool {
 		return updated(m) && m.Pod.Trouble != "" && (m.Pod.State != PodPending || !oneIsUp)
 	})
 }

@@ -156,7 +156,7 @@ func (rp report) isStarting(m Member) bool {
 	}
 	starting := m.Pod.State != PodRunning || m.Pod.Deleting || rp.facts.failing(m) ||
 		(!m.Pod.Ready && rp.now.Sub(m.Pod.CreatedAt) < stall.Patience && !rp.facts.isUp(m))
-	return !m.Pod.NodeLost && (starting || (m.View.Heard(rp.now, rp.silence) && m.View.Status.Loading != nil))
+	return !m.Pod.NodeLost && (starting || (m.heard() && m.View.Status.Loading != nil))
 }
 
 func (rp report) replicasConsistent(d Decision) metav1.Condition {

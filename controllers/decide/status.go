@@ -102,7 +102,7 @@ func (rp report) member(m Member, d Decision) v1alpha1.Member {
 	}
 	epoch := int64(st.Epoch)
 	member.InstanceID, member.Epoch = st.InstanceID, &epoch
-	if !m.View.Heard(rp.now, rp.silence) {
+	if !m.heard() {
 		return member
 	}
 	switch st.Role {
@@ -149,7 +149,7 @@ func inWords(length time.Duration, unlimited, known bool) string {
 // sentence.
 func (rp report) stateOf(m Member, d Decision) (v1alpha1.MemberState, string) {
 	st := m.View.Status
-	heard := m.View.Heard(rp.now, rp.silence)
+	heard := m.heard()
 	switch {
 	case m.Pod.State == PodMissing && rp.facts.mustStop(m):
 		return v1alpha1.MemberStopped, ""
@@ -216,7 +216,7 @@ func (rp report) startInWords(m Member) string {
 // heldBySilentNode says why a deleted pod does not go away, and what to do; empty when
 // that is not known. Only the node itself could confirm that the pod has ended.
 func (rp report) heldBySilentNode(m Member) string {
-	if !m.Pod.Deleting || !m.Pod.NodeLost || m.View.Heard(rp.now, rp.silence) {
+	if !m.Pod.Deleting || !m.Pod.NodeLost || m.heard() {
 		return ""
 	}
 	return fmt.Sprintf("its node %s is unreachable, so Kubernetes cannot remove the pod; if you are sure that the machine is off, run: kubectl taint node %s %s", m.Pod.Node, m.Pod.Node, outOfService)

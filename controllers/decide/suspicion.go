@@ -10,10 +10,7 @@ import (
 // watchPrimary decides whether the committed primary is still the primary.
 func (el election) watchPrimary() Step {
 	v := el.primary.View
-	if v.Heard(el.now, el.silence) && v.Status.InstanceID == el.status.PrimaryInstanceID {
-		if v.Quiet(el.now, el.silence) {
-			return Step{Kind: StepConfirm, Names: el.confirmers()}
-		}
+	if el.primary.heard() && v.Status.InstanceID == el.status.PrimaryInstanceID {
 		return el.judgeHeard(v.Status)
 	}
 	return el.judgeSilent()
@@ -95,13 +92,13 @@ func (el election) plannedStep() (Step, bool) {
 	return el.handover(move), true
 }
 
-// judgeSilent decides about a silent primary.
+// judgeSilent decides about a primary that is not heard.
 func (el election) judgeSilent() Step {
 	v := el.primary.View
 	if !el.suspect() {
-		return Step{Kind: StepWait, Why: WhyListening, Until: v.SilentSince().Add(el.silence)}
+		return el.awaitVerdict()
 	}
-	if v.ConfirmedAt.Before(v.SilentSince()) || v.Severed && v.ConfirmedAt.Before(v.LostAt) || el.now.Sub(v.ConfirmedAt) >= el.silence {
+	if !el.facts.lossConfirmed() && !el.exitProved() {
 		return Step{Kind: StepConfirm, Names: el.confirmers()}
 	}
 	if step, vetoed := el.veto(); vetoed {
@@ -115,6 +112,22 @@ func (el election) judgeSilent() Step {
 		since = v.LostAt
 	}
 	return el.electAutomatically(el.lossReason(), since)
+}
+
+// awaitVerdict waits while the primary's verdict is Unknown. Once the detection timeout has passed only the socket can
+// change that verdict, so there is no time at which to look again.
+func (el election) awaitVerdict() Step {
+	step := Step{Kind: StepWait, Why: WhyListening}
+	if until := el.primary.View.SilentSince().Add(el.silence); until.After(el.facts.judgedAt()) {
+		step.Until = until
+	}
+	return step
+}
+
+// exitProved reports whether the primary's process is known to have exited, so that a request could confirm nothing more.
+func (el election) exitProved() bool {
+	proof := endedHow(el.facts.oldPrimary(), el.obs.Members)
+	return proof == EndedKernel || proof == EndedContainer
 }
 
 // lonePatience is how many times as long a silence may last when replacing the primary is
@@ -132,17 +145,15 @@ func (el election) onlyPrimaryHasAllWrites() bool {
 		v.Failure == instance.FailureRefused || el.primary.Pod.State != PodRunning {
 		return false
 	}
-	best, _, ok := el.ballot(el.nextEpoch(), el.status.Primary, "").choose(el.supposeFenced(el.nextEpoch()), el.now, true)
+	best, _, ok := el.ballot(el.nextEpoch(), el.status.Primary, "").choose(el.supposeFenced(el.nextEpoch()), true)
 	return ok && best.Offset < *known
 }
 
-// suspect reports whether the silence of the primary needs no more waiting.
+// suspect reports whether the socket or Kubernetes has given evidence that the primary is lost.
 func (el election) suspect() bool {
 	v, pod := el.primary.View, el.primary.Pod
 	switch {
-	case el.now.Sub(v.SilentSince()) >= el.silence:
-		return true
-	case v.Severed, v.SaidGoodBye, v.Failure == instance.FailureRefused:
+	case el.primary.Liveness.Lost():
 		return true
 	case v.Status != nil && v.Status.InstanceID != el.status.PrimaryInstanceID:
 		return true
@@ -164,12 +175,11 @@ func (el election) imminent(step Step) bool {
 	return false
 }
 
-// confirmers are the instances to ask about the primary: itself and all that are in
-// touch.
+// confirmers are the instances to ask about the primary: itself and all that may answer.
 func (el election) confirmers() []string {
 	var names []string
 	for _, m := range el.obs.Members {
-		if m.Pod.IP != "" && (m.Name == el.status.Primary || m.View.Heard(el.now, el.silence)) {
+		if m.Pod.IP != "" && (m.Name == el.status.Primary || m.mayAnswer()) {
 			names = append(names, m.Name)
 		}
 	}
@@ -232,6 +242,6 @@ func (el election) backWithoutRival() bool {
 func (el election) mostData() string {
 	ballot := el.ballot(el.nextEpoch(), el.status.Primary, el.status.Primary)
 	ballot.OnlyTarget = false
-	best, _, _ := ballot.choose(el.obs.Members, el.now, false)
+	best, _, _ := ballot.choose(el.obs.Members, false)
 	return best.Name
 }

@@ -51,7 +51,7 @@ func (uk upkeep) nextToReseed() *PodDeletion {
 			continue
 		}
 		filled := m.Pod.Seed.Result != nil && m.Pod.Seed.Result.Outcome.Succeeded()
-		unstarted := m.Pod.State == PodPending && !filled && !m.View.Heard(uk.now, uk.silence)
+		unstarted := m.Pod.State == PodPending && !filled && !m.heard()
 		if (uk.source.isRestoreTarget(m) && (unstarted || uk.mayStopForRestore(m))) || (desired.IsHealingSeed(m.Pod.Seed.ID) && unstarted) {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteRestore}
 		}

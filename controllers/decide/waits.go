@@ -49,6 +49,7 @@ type (
 type (
 	waitAfterExit    struct{ best string } // of the primary's server, for any voter
 	waitSavedMore    struct{ best string } // for the old primary, which has shut down cleanly
+	waitVerdict      struct{ name string } // of a voter whose stream the operator has yet to read
 	waitHeldMore     struct{ name, best string }
 	waitStillLoading struct{ name, best string }
 	waitStillAway    struct{ name, best string }

@@ -132,6 +132,10 @@ func (w waitSavedMore) explain(wd wording) string {
 		restartGrace)
 }
 
+func (w waitVerdict) explain(wording) string {
+	return fmt.Sprintf("the operator has not read a recent status of %s yet, which may have the most data", w.name)
+}
+
 func (w waitHeldMore) explain(wd wording) string {
 	return fmt.Sprintf("%s had more data than %s, so the operator waits until it answers or has been unreachable for %v (%v at most)",
 		w.name, w.best, wd.silence, restartGrace)

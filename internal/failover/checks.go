@@ -43,7 +43,7 @@ func (d Driver) check() error {
 	if want.Start == nil {
 		return nil
 	}
-	if _, err := d.Order(d.Cluster.Status.Primary, *want.Start, d.within(RequestTimeout)); err != nil {
+	if _, err := d.Order(d.Cluster.Status.Primary, *want.Start, RequestTimeout); err != nil {
 		d.Host.Failed("start a consistency check", err)
 	}
 	return nil
@@ -56,10 +56,9 @@ func (d Driver) recordFindings() (untold []string) {
 		return nil
 	}
 	orders := consistency.RecordOrders(d.forChecks())
-	deadline := d.within(RequestTimeout)
 	failures := make([]error, len(orders))
 	d.Host.Concurrently(len(orders), func(i int) {
-		_, failures[i] = d.Host.Ask(orders[i].Name, orders[i].Request, deadline)
+		_, failures[i] = d.Host.Ask(orders[i].Name, orders[i].Request, RequestTimeout)
 	})
 	for i, err := range failures {
 		if err != nil {

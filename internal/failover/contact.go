@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/internal/liveness"
 )
 
 // transit is how old a status of a stream may be when it arrives. That also holds after the operator itself was
@@ -108,6 +109,9 @@ func (c *Contact) hear(st *instance.Status, madeAfter, now time.Time) bool {
 // Break records that a stream has ended, or could not be opened; heard says whether it had carried any status. It
 // reports whether to stop dialing, because the pod is gone and the next process at its address is another instance.
 func (c *Contact) Break(err error, heard bool, now time.Time) (gone bool) {
+	if !heard && !liveness.IsEvidence(err) {
+		return false // the operator was late, and dials again
+	}
 	v := &c.View
 	v.Failure = instance.FailureOf(err)
 	if v.Failure == "" {
@@ -133,7 +137,8 @@ func (c *Contact) Ports(refuse bool, lostAt, now time.Time) (current bool) {
 	return current
 }
 
-// Unanswered records that a request for the status of a quiet primary has had no answer in time.
+// Unanswered records that a request for a suspected primary's status has failed, with an error that liveness.IsEvidence
+// accepts. The failure confirms nothing if a status has arrived since the request was sent.
 func (c *Contact) Unanswered(sentAt, now time.Time) {
 	if !c.View.HeardAt.After(sentAt) {
 		c.View.ConfirmedAt = now

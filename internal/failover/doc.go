@@ -2,7 +2,7 @@
 // done. This package supplies what a decision may rely on, and does each step in the order that keeps one primary.
 //
 //	contact.go   what was heard of an instance; news.go: which changes call for a decision
-//	observe.go   the views of all instances, as one decision sees them
+//	observe.go   the views of all instances and the verdicts of package liveness, as one decision sees them
 //	lock.go      what the leader's lock says about the leases of other operators
 //	grants.go    the leases that this operator has granted
 //	driver.go    observe, decide, act, until no step is left; host.go: what that needs of the world

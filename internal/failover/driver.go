@@ -10,6 +10,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/internal/liveness"
 )
 
 // ErrKeptOut is the result of an order that was not sent: see decide.MayLearnEpoch.
@@ -29,6 +30,18 @@ type State struct {
 	Decision decide.Decision
 	// ChecksDue is when consistency checks need the next reconcile; zero when they do not.
 	ChecksDue time.Time
+}
+
+// FailingOver reports whether the last decision belongs to the replacement of a lost primary, for which the routine work of
+// other clusters waits. A mere suspicion does not count: a silent primary may still be heard by its replicas.
+func (s *State) FailingOver() bool {
+	step := s.Decision.Step
+	if !step.Replaces(s.Cluster) {
+		return false
+	}
+	primary, _ := s.Obs.Member(s.Cluster.Status.Primary)
+	suspected := s.Cluster.Status.Failover == nil && step.Kind != decide.StepElect
+	return !suspected || primary.Liveness == liveness.Ended
 }
 
 // Memory is what the driver keeps of a cluster between reconciles. The zero value is that of a new leader, so it may
@@ -193,11 +206,11 @@ func (d Driver) storeBy(write func(*v1alpha1.LockstepCluster) error, next *v1alp
 }
 
 // Order sends a request that names the cluster's epoch, as all do that change anything.
-func (d Driver) Order(name string, request Request, deadline time.Time) (*instance.Status, error) {
+func (d Driver) Order(name string, request Request, timeout time.Duration) (*instance.Status, error) {
 	if !d.mayLearnEpoch(name) {
 		return nil, ErrKeptOut
 	}
-	return d.Host.Ask(name, request, deadline)
+	return d.Host.Ask(name, request, timeout)
 }
 
 // mayLearnEpoch judges by the instance's newest status, which may be newer than the observation. A pod that has sent
@@ -218,6 +231,3 @@ func (d Driver) primary() decide.Member {
 	m, _ := d.Obs.Member(d.Cluster.Status.Primary)
 	return m
 }
-
-// within is the deadline of a request that is sent now.
-func (d Driver) within(timeout time.Duration) time.Time { return d.Host.Now().Add(timeout) }

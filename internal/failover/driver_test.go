@@ -169,7 +169,7 @@ func TestDataFromOutsideLearnsNoEpochEvenIfItCameAfterTheDecision(t *testing.T) 
 	s.statuses["demo-3"] = &instance.Status{InstanceID: "other", BootID: "other", Offset: new(int64(50)), Keys: new(int64(5))}
 	s.passes(time.Millisecond)
 	s.fence(decide.Step{Epoch: 2, Names: []string{"demo-3"}})
-	if _, err := s.Order("demo-3", instance.UsersRequest{Epoch: 1}, s.now); !errors.Is(err, ErrKeptOut) || len(s.requests) > 0 {
+	if _, err := s.Order("demo-3", instance.UsersRequest{Epoch: 1}, RequestTimeout); !errors.Is(err, ErrKeptOut) || len(s.requests) > 0 {
 		t.Errorf("it was sent %+v; error: %v", s.requests, err)
 	}
 }

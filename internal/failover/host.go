@@ -36,15 +36,17 @@ type StatusRequest struct{}
 
 // Instances sends requests. Every status in an answer, even in a refusal, goes to Contact.Answer.
 type Instances interface {
-	// Ask waits for the answer until the deadline. The request may still take effect afterwards.
-	Ask(name string, request Request, deadline time.Time) (*instance.Status, error)
+	// Ask gives the instance the timeout to answer. Time that the operator itself loses does not count, so Ask may
+	// take longer. liveness.IsEvidence says whether an error is the instance's. The request may still take effect afterwards.
+	Ask(name string, request Request, timeout time.Duration) (*instance.Status, error)
 	// Broadcast sends a request to several instances. It returns when the requests to the awaited ones have ended, or
-	// as soon as enough accepts the views. The requests go on until the deadline.
-	Broadcast(request Request, names, awaited []string, deadline time.Time, enough func(map[string]decide.View) bool)
+	// as soon as enough accepts the views. The requests go on until they time out.
+	Broadcast(request Request, names, awaited []string, timeout time.Duration, enough func(map[string]decide.View) bool)
 	// Concurrently calls f with 0 to n-1 at the same time, and returns when all calls have.
 	Concurrently(n int, f func(i int))
-	// Prepare sends an instance the users and the configuration that it lacks, before it gets a role.
-	Prepare(name string, deadline time.Time) error
+	// Prepare sends an instance the users and the configuration that it lacks, before it gets a role. Each
+	// request has RequestTimeout.
+	Prepare(name string) error
 }
 
 // Leases holds the operator's Lock and the cluster's Grants, and sends the renewals that Grants.Renew allows. Apart

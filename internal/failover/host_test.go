@@ -112,6 +112,7 @@ func (s *stage) losePrimary() (heal func()) {
 	primary := s.statuses["demo-1"]
 	delete(s.statuses, "demo-1")
 	s.passes(s.Cluster.Spec.Failover.DetectionTimeout.Duration)
+	s.contacts["demo-1"].Break(&instance.TransportError{Failure: instance.FailureSilence}, true, s.now)
 	return func() {
 		s.statuses["demo-1"] = primary
 		s.passes(time.Millisecond)
@@ -144,7 +145,7 @@ func (s *stage) Note(name string, change func(*Contact)) {
 	}
 }
 
-func (s *stage) Ask(name string, request Request, _ time.Time) (*instance.Status, error) {
+func (s *stage) Ask(name string, request Request, _ time.Duration) (*instance.Status, error) {
 	s.requests = append(s.requests, request)
 	st := s.statuses[name]
 	if st == nil {
@@ -164,9 +165,9 @@ func (s *stage) Ask(name string, request Request, _ time.Time) (*instance.Status
 	return answer, nil
 }
 
-func (s *stage) Broadcast(request Request, to, _ []string, deadline time.Time, _ func(map[string]decide.View) bool) {
+func (s *stage) Broadcast(request Request, to, _ []string, timeout time.Duration, _ func(map[string]decide.View) bool) {
 	for _, name := range to {
-		_, _ = s.Ask(name, request, deadline)
+		_, _ = s.Ask(name, request, timeout)
 	}
 }
 
@@ -193,7 +194,7 @@ func (s *stage) Observe() (decide.Observation, error) {
 			Pod: decide.Pod{State: decide.PodRunning, UID: name, IP: fmt.Sprint("10.0.0.", i+1)},
 		})
 	}
-	return Observe(s.Cluster, members, nil, s, s.now), nil
+	return Observe(s.Cluster, members, nil, s, s.now, s.now), nil
 }
 
 func (s *stage) Store(next *v1alpha1.LockstepCluster) error {
@@ -228,7 +229,7 @@ func (s *stage) DeleteClaim(string) error { return nil }
 
 func (s *stage) StoreStep(next *v1alpha1.LockstepCluster) error { return s.Store(next) }
 func (s *stage) ReadLive() (*v1alpha1.LockstepCluster, error)   { return s.stored, nil }
-func (s *stage) Prepare(string, time.Time) error                { return nil }
+func (s *stage) Prepare(string) error                           { return nil }
 func (s *stage) Origin() (*instance.Origin, error)              { return nil, nil }
 func (s *stage) RouteWriters(string)                            {}
 func (s *stage) AwaitRoute() (time.Time, error)                 { return s.now, nil }

@@ -44,6 +44,8 @@ type Lock struct {
 	// ended is a holder whose process was seen to end, reached one that was reached at reachedAt.
 	ended, reached string
 	reachedAt      time.Time
+	// dialFailed: the socket has shown since reachedAt that the holder cannot be reached.
+	dialFailed bool
 	// early: this operator took the lock over before it had run out.
 	early bool
 }
@@ -133,7 +135,16 @@ func (l Lock) LedAt(t time.Time) bool {
 func (l Lock) Identities() (self, holder string) { return l.self, l.holder }
 
 // Reached records that a holder can be reached.
-func (l *Lock) Reached(holder string, now time.Time) { l.reached, l.reachedAt = holder, now }
+func (l *Lock) Reached(holder string, now time.Time) {
+	l.reached, l.reachedAt, l.dialFailed = holder, now, false
+}
+
+// Unreachable records that a connection to a holder has failed, and not because this operator was late.
+func (l *Lock) Unreachable(holder string) {
+	if holder == l.reached {
+		l.dialFailed = true
+	}
+}
 
 // Ended makes the lock count as released while this holder is in it.
 func (l *Lock) Ended(holder string) { l.ended = holder }
@@ -146,7 +157,8 @@ func (l Lock) holderGone(now time.Time) bool {
 	if address := AddressIn(l.holder); address != "" && address == AddressIn(l.self) {
 		return true // this process listens there now, as after a restart
 	}
-	return l.holder == l.reached && now.Sub(l.reachedAt) >= CutOffAfter && now.Sub(l.versionAt) >= CutOffAfter
+	unreachable := l.holder == l.reached && l.dialFailed && now.Sub(l.reachedAt) >= CutOffAfter
+	return unreachable && now.Sub(l.versionAt) >= CutOffAfter
 }
 
 // Identity names a process in the lock, as HOST_ADDRESS_ID. The address, host:port, is one on which the process

@@ -16,8 +16,12 @@ func TestALeaderGrantsNothingThatItsSuccessorDoesNotCount(t *testing.T) {
 	const duration = 3 * time.Second
 	for _, answeredAt := range []int{1, 900, 2500, 5000} {
 		for name, takeOver := range map[string]func(next *Lock) time.Time{
-			"the lock expires":       func(*Lock) time.Time { return at(1).Add(duration) },
-			"it seems to be cut off": func(next *Lock) time.Time { next.Reached("old", at(0)); return at(1).Add(CutOffAfter) },
+			"the lock expires": func(*Lock) time.Time { return at(1).Add(duration) },
+			"it seems to be cut off": func(next *Lock) time.Time {
+				next.Reached("old", at(0))
+				next.Unreachable("old")
+				return at(1).Add(CutOffAfter)
+			},
 			"it seems to have ended": func(next *Lock) time.Time { next.Ended("old"); return at(2) },
 		} {
 			old, next := Lock{Duration: duration}, Lock{Duration: duration}

@@ -7,12 +7,17 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/decide"
 )
 
-// Observe adds the views to what Kubernetes says of a cluster's members. running has, by the instance's name, the ID
-// of the container that the kubelet reports as running.
+// Observe adds each instance's view and the failure detector's verdict to what Kubernetes says of a cluster's members.
+// running has, by the instance's name, the ID of the container that the kubelet reports as running.
 //
-// Every replica of the operator calls it when the cluster or a pod has changed, because the next leader needs what
-// it notes. Call it after all requests to the API server: an old view looks like silence.
-func Observe(c *v1alpha1.LockstepCluster, members []decide.Member, running map[string]string, contacts Contacts, now time.Time) decide.Observation {
+// The verdicts are as of began, when the host started to observe. A status that was recent then stays good for this
+// decision, however slowly the host has worked since.
+//
+// Every replica of the operator calls Observe when the cluster or a pod has changed, because the next leader needs what
+// Observe records.
+func Observe(
+	c *v1alpha1.LockstepCluster, members []decide.Member, running map[string]string, contacts Contacts, began, now time.Time,
+) decide.Observation {
 	if f := c.Status.Failover; f.Electing() && f.From != "" {
 		contacts.Note(f.From, func(old *Contact) { old.seeElection(uint64(f.FromEpoch), now) })
 	}
@@ -25,9 +30,10 @@ func Observe(c *v1alpha1.LockstepCluster, members []decide.Member, running map[s
 		if m.Pod.State == decide.PodMissing && m.View.Outlives != "" {
 			m.Pod.IP, m.Pod.Deleting = m.View.Outlives, true
 		}
+		m.Liveness = m.Verdict(began, c.Spec.Failover.DetectionTimeout.Duration)
 		bindContainer(m, running[m.Name], contacts)
 	}
-	return decide.Observation{At: now, Members: members}
+	return decide.Observation{At: began, Members: members}
 }
 
 // leaseHolder is the primary, or the one that an election replaces; empty when there is neither.

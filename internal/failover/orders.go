@@ -26,12 +26,11 @@ func (d Driver) Command() error {
 }
 
 func (d Driver) tellFollowers(orders []decide.FollowOrder) {
-	deadline := d.within(RequestTimeout)
 	failures := make([]error, len(orders))
 	d.Host.Concurrently(len(orders), func(i int) {
 		order := orders[i]
-		_ = d.Host.Prepare(order.Name, deadline) // a replica can do without, and the host tries again
-		st, err := d.Order(order.Name, order.Request, deadline)
+		_ = d.Host.Prepare(order.Name) // a replica can do without, and the host tries again
+		st, err := d.Order(order.Name, order.Request, RequestTimeout)
 		if err != nil {
 			failures[i] = err
 			return
@@ -57,10 +56,9 @@ func (d Driver) resizeBacklogs(names []string) {
 	if len(names) == 0 {
 		return
 	}
-	deadline := d.within(RequestTimeout)
 	request := instance.WindowRequest{Epoch: d.epoch(), CapacityBytes: desired.BacklogInMemory(d.Cluster)}
 	d.Host.Concurrently(len(names), func(i int) {
-		if _, err := d.Order(names[i], request, deadline); err != nil {
+		if _, err := d.Order(names[i], request, RequestTimeout); err != nil {
 			d.Host.Failed("resize the backlog of "+names[i], err)
 		}
 	})
@@ -83,7 +81,7 @@ func (d Driver) syncOrigin() error {
 	}
 	request := d.promotion(d.epoch())
 	request.Origin = origin
-	if _, err := d.Order(primary.Name, request, d.within(RequestTimeout)); err != nil {
+	if _, err := d.Order(primary.Name, request, RequestTimeout); err != nil {
 		return fmt.Errorf("tell %s how to follow %s: %w", primary.Name, origin.Address(), err)
 	}
 	return nil
@@ -137,7 +135,7 @@ func (d Driver) tellTerms(terms decide.Terms) bool {
 		Epoch: d.epoch(), BootID: seen.BootID, StatusSeq: seen.Seq,
 		Members: terms.Members, LeaseMillis: terms.Duration.Milliseconds(), Sync: terms.Sync,
 	}
-	st, err := d.Order(primary.Name, request, d.within(RequestTimeout))
+	st, err := d.Order(primary.Name, request, RequestTimeout)
 	if err != nil {
 		d.Host.Failed("change the lease's terms", err)
 		return false

@@ -27,7 +27,7 @@ func (d Driver) handover(step decide.Step) {
 		Epoch: step.Epoch, BootID: seen.BootID, StatusSeq: seen.Seq,
 		TargetInstanceID: target.View.Status.InstanceID, TimeoutMillis: handoverPause.Milliseconds(),
 	}
-	_, err := d.Order(d.Cluster.Status.Primary, request, d.within(handoverPause+RequestTimeout))
+	_, err := d.Order(d.Cluster.Status.Primary, request, handoverPause+RequestTimeout)
 	if err == nil {
 		m.handover = nil
 		m.yielded = &decide.PlannedMove{Epoch: step.Epoch, Target: step.Target, Reason: step.Reason, Since: step.Since}
@@ -54,7 +54,7 @@ func (d Driver) cutover(step decide.Step) error {
 		Epoch: step.Epoch, BootID: seen.BootID, StatusSeq: seen.Seq, Mode: step.Mode, TimeoutMillis: cutoverPause.Milliseconds(),
 		Successor: instance.Endpoint{Host: desired.WriterHost(d.Cluster), Port: desired.ClientPort},
 	}
-	_, err := d.Order(d.Cluster.Status.Primary, request, d.within(cutoverTimeout))
+	_, err := d.Order(d.Cluster.Status.Primary, request, cutoverTimeout)
 	if err == nil {
 		m.cutover = nil
 		return nil

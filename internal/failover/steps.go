@@ -11,6 +11,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/internal/liveness"
 )
 
 // fenceTimeout is how long an election waits for an instance that was in touch a moment ago. It fences the others as
@@ -71,14 +72,31 @@ func (d Driver) storeStep(next *v1alpha1.LockstepCluster) error {
 // ConfirmTimeout is how long a suspected primary has for an answer.
 func ConfirmTimeout(silence time.Duration) time.Duration { return min(fenceTimeout, silence/2) }
 
-// confirm asks the suspected primary and the other instances about it, all at once.
+// ProbeTimeout is for a request to a primary that has missed a heartbeat. The request times out just before the stream
+// does, so that the election finds the loss confirmed already.
+func ProbeTimeout(silence time.Duration) time.Duration { return ConfirmTimeout(silence) * 7 / 8 }
+
+// confirm asks the suspected primary and its replicas for their statuses, all at once. The views show the answers.
 func (d Driver) confirm(step decide.Step) {
-	deadline := d.within(ConfirmTimeout(d.Cluster.Spec.Failover.DetectionTimeout.Duration))
+	primary, sentAt := d.primary(), d.Host.Now()
+	timeout := ConfirmTimeout(d.Cluster.Spec.Failover.DetectionTimeout.Duration)
+	unreachable, replaced := primary.Pod.IP == "", false
 	d.Host.Concurrently(len(step.Names), func(i int) {
-		_, _ = d.Host.Ask(step.Names[i], StatusRequest{}, deadline) // the views show the answer
+		st, err := d.Host.Ask(step.Names[i], StatusRequest{}, timeout)
+		if step.Names[i] == primary.Name {
+			unreachable = liveness.IsEvidence(err)
+			replaced = err == nil && st.InstanceID != d.Cluster.Status.PrimaryInstanceID
+		}
 	})
-	confirmed := d.Host.Now()
-	d.Host.Note(d.Cluster.Status.Primary, func(c *Contact) { c.View.ConfirmedAt = confirmed })
+	now := d.Host.Now()
+	d.Host.Note(primary.Name, func(c *Contact) {
+		switch {
+		case replaced: // another instance answers at the primary's address
+			c.View.ConfirmedAt = now
+		case unreachable:
+			c.Unanswered(sentAt, now)
+		}
+	})
 }
 
 // elect stores the next epoch. It first stops the renewals of the old primary's lease: none may be sent once the
@@ -113,7 +131,7 @@ func (d Driver) fence(step decide.Step) {
 	revoked := func(views map[string]decide.View) bool {
 		return decide.Revoked(d.Cluster, step, d.Obs.Seeing(views), d.Host.Now())
 	}
-	d.Host.Broadcast(request, names, decide.Awaited(d.Cluster, step, d.Obs, now), d.within(fenceTimeout), revoked)
+	d.Host.Broadcast(request, names, decide.Awaited(d.Cluster, step, d.Obs, now), fenceTimeout, revoked)
 	d.times().fenced = d.Host.Now()
 }
 
@@ -145,10 +163,10 @@ func (d Driver) sendPromotion(epoch uint64) error {
 		return err
 	}
 	// A restarted server has the file that its pod was created with, and might evict keys down to an old maxmemory.
-	if err := d.Host.Prepare(name, d.within(2*RequestTimeout)); err != nil {
+	if err := d.Host.Prepare(name); err != nil {
 		return err
 	}
-	if _, err := d.Order(name, request, d.within(RequestTimeout)); err != nil {
+	if _, err := d.Order(name, request, RequestTimeout); err != nil {
 		return fmt.Errorf("promote %s: %w", name, err)
 	}
 	d.times().promoted = d.Host.Now()

@@ -22,6 +22,7 @@
 //	disputes_test.go   nobody answers the question which data is right. records_test.go: what a volume keeps of that
 //	recreation_test.go a cluster is created again over some of its volumes
 //	leaders_test.go    faults that aim at the operators' leases and lock
+//	starvation_test.go the operators are short of CPU: no healthy primary is replaced
 //	platform_test.go   drains, lost nodes, switchovers and rolling updates
 //	restarts_test.go   a restart needs no full resync. foreign_test.go: a volume with other data keeps it
 //	guarantees_test.go a planted fault for each guarantee. aimed_test.go: those that other tests have to catch

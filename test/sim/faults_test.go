@@ -24,13 +24,14 @@ const faultMark = "!"
 
 // serverFaults are those that strike one server, which is alive.
 var serverFaults = map[string]func(w *world, s *server, lasts time.Duration){
-	"kill":       func(w *world, s *server, _ time.Duration) { w.crashServer(s, servertest.Kill) },
-	"lose-pod":   func(w *world, s *server, _ time.Duration) { w.crashServer(s, servertest.PodLoss) },
-	"lose-power": func(w *world, s *server, _ time.Duration) { w.crashServer(s, servertest.PowerLoss) },
-	"isolate":    func(w *world, s *server, d time.Duration) { w.isolate(s.name, d) },
-	"reject":     (*world).reject,
-	"corrupt":    (*world).corrupt,
-	"stall-disk": func(w *world, s *server, d time.Duration) { s.disk.stalledUntil = w.now + d },
+	"kill":         func(w *world, s *server, _ time.Duration) { w.crashServer(s, servertest.Kill) },
+	"lose-pod":     func(w *world, s *server, _ time.Duration) { w.crashServer(s, servertest.PodLoss) },
+	"lose-power":   func(w *world, s *server, _ time.Duration) { w.crashServer(s, servertest.PowerLoss) },
+	"isolate":      func(w *world, s *server, d time.Duration) { w.isolate(s.name, d) },
+	"reject":       (*world).reject,
+	"cut-replicas": (*world).cutFromReplicas,
+	"corrupt":      (*world).corrupt,
+	"stall-disk":   func(w *world, s *server, d time.Duration) { s.disk.stalledUntil = w.now + d },
 	"fail-writes": onLog(func(w *world, l *servertest.ModelLog, d time.Duration) {
 		l.WriteErr = syscall.EIO
 		w.after(d, func() { l.WriteErr = nil })
@@ -80,6 +81,8 @@ func (w *world) randomFault(dice *rand.Rand) fault {
 	switch {
 	case w.mutation.leaders:
 		kinds = randomLeaderFaults
+	case w.mutation.starves:
+		kinds = randomStarvationFaults
 	case !w.mutation.disasters && dice.IntN(4) == 0:
 		kinds = randomPlatformFaults
 	}
@@ -121,6 +124,8 @@ func (w *world) inflict(f fault) {
 		o := w.operators[i-len(w.servers)]
 		o.terminate()
 		w.after(f.lasts/2, o.start)
+	case f.kind == "starve-operator":
+		w.operators[i-len(w.servers)].starve(f.lasts)
 	case f.kind == "slow-api":
 		w.operators[i-len(w.servers)].slowAPI = slowLink{requests: w.upTo(f.lasts / 2), answers: w.upTo(f.lasts / 2), until: w.now + f.lasts}
 	case leaderFaults[f.kind] != nil:

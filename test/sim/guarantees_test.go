@@ -71,6 +71,9 @@ var plantedFaults = []plantedFault{
 	{"G11", "update-in-dispute", "a rolling update moves the primary during a dispute", inDispute, 60},
 	{"G12", "doubt-ignored", "data that a volume knows to differ is not set aside", inDispute, 20},
 	{"G12", "tail-ignored", "writes that are neither in the new data nor in a saved tail are not set aside", inAsync, 4},
+	{"slow is not dead", "silent-by-clock", "an overdue status counts as silence although the stream is open", inStarvation, 1},
+	{"slow is not dead", "late-is-evidence", "a connection that the operator was too slow for counts against the instance", inStarvation, 1},
+	{"slow is not dead", "leader-by-clock", "a leader counts as cut off although no dial has failed", inStarvation, 1},
 	{"S1", "doubted-served", "the source's successor serves slots that it may have handed over", inShards, 33},
 	{"S2", "heir-receives", "the target's successor goes on with a transfer that it has only a part of", inShards, 25},
 	{"S3", "early-drop", "the source deletes its keys as soon as the target has taken the slots", inShards, 3},
@@ -102,6 +105,13 @@ var faultPlantings = map[string][][2]string{
 	},
 	"internal/failover/lock.go": {
 		{`l.renewed = sent`, `$; if planted("late-renewal") { l.renewed = now }`},
+		{`&& l.dialFailed`, `&& (l.dialFailed || planted("leader-by-clock"))`},
+	},
+	"internal/liveness/verdict.go": {
+		{`case e.failed() &&`, `case (e.failed() || planted("silent-by-clock")) &&`},
+	},
+	"internal/liveness/confirm.go": {
+		{`failure != instance.FailureLate`, `($ || planted("late-is-evidence"))`},
 	},
 	"internal/failover/contact.go": {
 		{`instance.KernelClosed(err)`, `$ || planted("trusted-reset") && instance.Severed(err)`},

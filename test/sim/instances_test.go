@@ -8,6 +8,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/internal/failover"
+	"github.com/lockstep-db/lockstep/internal/liveness"
 )
 
 // An operator's connections to the servers: a stream of statuses from each, and requests.
@@ -17,13 +18,15 @@ type contact struct {
 	failover.Contact
 	stream    *stream // nil while none is open
 	gone      bool    // its pod is gone, and it is not dialed any more
+	probing   bool    // a request for a quiet primary's status is under way
 	usersBoot string  // the process that has been told its users
 }
 
 type stream struct {
 	boot   int
 	heard  bool
-	lastAt time.Duration // when it was opened, or last carried a status
+	lastAt time.Duration      // when it was opened, or its socket last received a status
+	unread []*instance.Status // in the socket
 }
 
 func failure(f instance.Failure) error { return &instance.TransportError{Failure: f} }
@@ -55,34 +58,78 @@ func (o *operator) dialable(name string) *contact {
 	return nil
 }
 
-// listen is one status of the stream, or the silence where one should be, or an attempt to open a stream.
+// listen is one status of the stream. The kernel receives that even if the operator has no CPU.
 func (o *operator) listen(s *server) {
+	w, c := o.world, o.dialable(s.name)
+	if !o.runs() || c == nil || c.stream == nil || !o.carries(c.stream, s) {
+		return
+	}
+	k, st := c.stream, s.status()
+	// The bound on what a failover loses supposes that a status is not under way for longer than this.
+	w.after(200*time.Microsecond+w.upTo(90*time.Millisecond), func() {
+		if !w.reachable(o.name, s.name) || !o.runs() || o.contacts[s.name] != c {
+			return
+		}
+		k.lastAt, k.unread = w.now, append(k.unread, st)
+		if len(k.unread) == 1 {
+			o.whenScheduled(readingStreams, func() { o.readStream(c, k) })
+		}
+	})
+}
+
+// carries reports whether a server sends statuses on a stream, and they arrive.
+func (o *operator) carries(k *stream, s *server) bool {
+	return o.reaches(s) && s.alive && s.boots == k.boot && !s.stopped()
+}
+
+func (o *operator) reaches(s *server) bool { return o.world.reachable(o.name, s.name) && !s.nodeDown }
+
+func (o *operator) readStream(c *contact, k *stream) {
+	if c.stream != k || len(k.unread) == 0 {
+		return
+	}
+	for _, st := range k.unread {
+		c.Stream(st, o.Now())
+	}
+	k.heard, k.unread = true, nil
+	o.tellNews()
+}
+
+// tendStream is what the listener's timers do: open a stream, probe a quiet primary, and end a stream whose socket is silent.
+func (o *operator) tendStream(s *server) {
 	w, c := o.world, o.dialable(s.name)
 	if !o.runs() || c == nil {
 		return
 	}
-	reached := w.reachable(o.name, s.name) && !s.nodeDown
 	if c.stream == nil {
 		c.stream = &stream{boot: s.boots, lastAt: w.now}
-		if reached && !s.alive {
+		switch {
+		case o.reaches(s) && !s.alive:
 			o.breakStream(c, instance.FailureRefused)
-			return
-		}
-	}
-	k := c.stream
-	if !reached || !s.alive || s.boots != k.boot || s.stopped() {
-		if w.now-k.lastAt >= o.cached.Spec.Failover.DetectionTimeout.Duration {
-			o.breakStream(c, instance.FailureSilence)
+		case o.losesHandshake():
+			o.breakStream(c, instance.FailureLate)
 		}
 		return
 	}
-	st := s.status()
-	// The bound on what a failover loses supposes that a status is not under way for longer than this.
-	w.after(200*time.Microsecond+w.upTo(90*time.Millisecond), func() {
-		if w.reachable(o.name, s.name) && o.runs() && c.stream == k && o.contacts[s.name] == c {
-			k.heard, k.lastAt = true, w.now
-			c.Stream(st, o.Now())
-			o.tellNews()
+	k, timeout := c.stream, o.cached.Spec.Failover.DetectionTimeout.Duration
+	o.probe(s.name, c, timeout)
+	if !o.carries(k, s) && len(k.unread) == 0 && w.now-k.lastAt >= timeout {
+		o.breakStream(c, instance.FailureSilence)
+	}
+}
+
+// probe is Fleet.probe of package controllers.
+func (o *operator) probe(name string, c *contact, timeout time.Duration) {
+	isPrimary := c.View.Open() && c.View.Status.Role == instance.RolePrimary
+	if !o.leads || !isPrimary || c.probing || !c.View.Quiet(o.Now(), timeout) {
+		return
+	}
+	c.probing = true
+	sentAt := o.Now()
+	o.send(name, failover.StatusRequest{}, failover.ProbeTimeout(timeout), func(_ *instance.Status, err error) {
+		c.probing = false
+		if liveness.IsEvidence(err) {
+			c.Unanswered(sentAt, o.Now())
 		}
 	})
 }
@@ -104,11 +151,18 @@ func (o *operator) severed(s *server, boot int, how instance.Failure) {
 	if c == nil || c.stream == nil || c.stream.boot != boot {
 		return
 	}
-	o.breakStream(c, how)
-	lostAt := o.Now()
-	o.world.deliver(s.name, &o.process, func() {
-		c.Ports(!s.alive, lostAt, o.Now())
-		o.tellNews()
+	k := c.stream
+	o.whenScheduled(readingStreams, func() {
+		o.readStream(c, k)
+		if c.stream != k {
+			return
+		}
+		o.breakStream(c, how)
+		lostAt := o.Now()
+		o.world.deliver(s.name, &o.process, func() {
+			c.Ports(!s.alive, lostAt, o.Now())
+			o.tellNews()
+		})
 	})
 }
 
@@ -137,42 +191,56 @@ func (o *operator) Note(name string, change func(*failover.Contact)) {
 	}
 }
 
-// send sends a request, and calls then once: with the answer, or when none has come by the deadline.
-func (o *operator) send(name string, request failover.Request, deadline time.Time, then func(*instance.Status, error)) {
+// send sends a request, and calls then once: with the answer, or when the socket has received none within the timeout.
+func (o *operator) send(name string, request failover.Request, timeout time.Duration, then func(*instance.Status, error)) {
 	w, s, c, sentAt := o.world, o.world.server(name), o.dialable(name), o.Now()
 	if c == nil {
 		then(nil, failure(instance.FailureRefused))
 		return
 	}
-	ended := false
+	ended, received := false, false
 	end := func(st *instance.Status, err error) {
 		if !ended {
 			ended = true
 			then(st, err)
 		}
 	}
-	o.later(deadline.Sub(sentAt), func() { end(nil, failure(instance.FailureTimeout)) })
+	if o.losesHandshake() {
+		o.later(timeout, func() { end(nil, failure(instance.FailureLate)) })
+		return
+	}
+	o.later(timeout, func() {
+		o.whenScheduled(runningTimers, func() {
+			if !received {
+				end(nil, failure(instance.FailureSilence))
+			}
+		})
+	})
 	if !s.alive {
 		if !s.nodeDown {
 			w.deliver(name, &o.process, func() { end(nil, failure(instance.FailureRefused)) })
 		}
 		return
 	}
+	read := func(st *instance.Status, refusal *instance.Error) {
+		if ended {
+			return // the connection was closed at the timeout
+		}
+		c.Answer(st, sentAt, o.Now())
+		o.tellNews()
+		if refusal != nil {
+			end(st, refusal)
+		} else {
+			end(st, nil)
+		}
+	}
 	w.deliver(o.name, &s.process, func() {
 		s.thread().run(func() {
 			s.serve(request, func(refusal *instance.Error) {
 				st := s.status()
 				w.deliver(name, &o.process, func() {
-					if ended {
-						return // the connection was closed at the deadline
-					}
-					c.Answer(st, sentAt, o.Now())
-					o.tellNews()
-					if refusal != nil {
-						end(st, refusal)
-					} else {
-						end(st, nil)
-					}
+					received = true
+					o.whenScheduled(readingAnswers, func() { read(st, refusal) })
 				})
 			})
 		})
@@ -211,9 +279,9 @@ func (s *server) serve(request failover.Request, answer func(*instance.Error)) {
 }
 
 // Ask implements failover.Instances.
-func (o *operator) Ask(name string, request failover.Request, deadline time.Time) (st *instance.Status, err error) {
+func (o *operator) Ask(name string, request failover.Request, timeout time.Duration) (st *instance.Status, err error) {
 	o.await(func(done func()) {
-		o.send(name, request, deadline, func(answer *instance.Status, failed error) {
+		o.send(name, request, timeout, func(answer *instance.Status, failed error) {
 			st, err = answer, failed
 			done()
 		})
@@ -222,11 +290,11 @@ func (o *operator) Ask(name string, request failover.Request, deadline time.Time
 }
 
 // Broadcast implements failover.Instances.
-func (o *operator) Broadcast(request failover.Request, names, awaited []string, deadline time.Time, enough func(map[string]decide.View) bool) {
+func (o *operator) Broadcast(request failover.Request, names, awaited []string, timeout time.Duration, enough func(map[string]decide.View) bool) {
 	o.await(func(done func()) {
 		pending := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !slices.Contains(awaited, name) })
 		for _, name := range names {
-			o.send(name, request, deadline, func(*instance.Status, error) {
+			o.send(name, request, timeout, func(*instance.Status, error) {
 				pending = slices.DeleteFunc(pending, func(other string) bool { return other == name })
 				if len(pending) == 0 {
 					done()
@@ -244,9 +312,9 @@ func (o *operator) Broadcast(request failover.Request, names, awaited []string, 
 }
 
 // Prepare implements failover.Instances. The users are none, but their request names the epoch, as in the product.
-func (o *operator) Prepare(name string, deadline time.Time) error {
+func (o *operator) Prepare(name string) error {
 	if c := o.contacts[name]; c.lacksUsers() {
-		if st, err := o.driver.Order(name, instance.UsersRequest{Epoch: uint64(o.Cluster.Status.Epoch)}, deadline); err == nil {
+		if st, err := o.driver.Order(name, instance.UsersRequest{Epoch: uint64(o.Cluster.Status.Epoch)}, failover.RequestTimeout); err == nil {
 			c.usersBoot = st.BootID
 		}
 	}
@@ -259,7 +327,7 @@ func (c *contact) lacksUsers() bool {
 
 func (o *operator) spreadUsers() {
 	lacking := slices.DeleteFunc(slices.Clone(o.Obs.Members), func(m decide.Member) bool { return !o.contacts[m.Name].lacksUsers() })
-	o.Concurrently(len(lacking), func(i int) { _ = o.Prepare(lacking[i].Name, o.Now().Add(failover.RequestTimeout)) })
+	o.Concurrently(len(lacking), func(i int) { _ = o.Prepare(lacking[i].Name) })
 }
 
 // These implement failover.Leases.
@@ -286,6 +354,6 @@ func (o *operator) renew() {
 		return
 	}
 	if request, ok := o.grants.Renew(c.View, o.known, o.Now()); ok {
-		o.send(a.Name, request, o.Now().Add(a.Duration/4), func(*instance.Status, error) {})
+		o.send(a.Name, request, a.Duration/4, func(*instance.Status, error) {})
 	}
 }

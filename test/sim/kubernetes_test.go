@@ -45,7 +45,7 @@ func (o *operator) fromAPI(boot int, f func()) {
 	if w.now < o.slowAPI.until {
 		late += o.slowAPI.answers
 	}
-	w.after(late, func() { w.arrive(apiName, &o.process, boot, f) })
+	w.after(late, func() { w.arrive(apiName, &o.process, boot, func() { o.whenScheduled(readingAnswers, f) }) })
 }
 
 // awaitAPI is callAPI for a task, which gets the request's error or a timeout.

@@ -45,7 +45,6 @@ func (o *operator) lock() {
 	if !o.runs() {
 		return
 	}
-	o.probeLeader()
 	switch {
 	case w.now < o.roundEnds:
 		return
@@ -87,6 +86,9 @@ func (o *operator) readLock() {
 			o.later(0, o.start)
 			return
 		}
+		if abandoned {
+			o.checkTakeover(record.Holder)
+		}
 		if record != o.record {
 			o.record, o.recordAt = record, w.now
 		}
@@ -117,10 +119,15 @@ func (o *operator) writeLock(conflict func()) {
 
 // probeLeader is the standby's connection to the holder. The kernel of a frozen process accepts it too.
 func (o *operator) probeLeader() {
+	if !o.runs() {
+		return
+	}
 	holder := o.record.Holder
 	for _, other := range o.world.operators {
 		switch {
-		case other == o || failover.AddressIn(holder) != other.name || !o.world.reachable(o.name, other.name):
+		case other == o || failover.AddressIn(holder) != other.name:
+		case !o.world.reachable(o.name, other.name):
+			o.known.Unreachable(holder)
 		case other.alive && other.identity == holder:
 			o.met = holder
 			o.known.Reached(holder, o.Now())

@@ -21,7 +21,8 @@ var origin = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 type operator struct {
 	process
 	tasks
-	slowAPI slowLink
+	slowAPI    slowLink
+	starvation starvation
 	operatorMemory
 }
 
@@ -143,6 +144,7 @@ func (w *world) leadersStep() decide.Step {
 // Decided implements failover.Scheduler. A mistake in the decisions takes their place here.
 func (o *operator) Decided() {
 	w := o.world
+	o.checkVerdicts()
 	if wrong := w.mutation.wrong; wrong != nil {
 		o.Decision = wrong(o.Cluster, o.Obs.Seeing(nil), o.Now())
 	}
@@ -158,6 +160,7 @@ func (o *operator) AwaitTurn(step decide.Step) bool {
 	case decide.StepElect:
 		w.say("%s elects epoch %d: %s", o.name, step.Epoch, step.Reason)
 		w.occurs("reason", string(step.Reason))
+		o.checkElection(step)
 	case decide.StepRestore:
 		w.say("%s has %s restore the archive", o.name, step.Target)
 	case decide.StepCommit:

@@ -62,7 +62,7 @@ func (o *operator) observe(c *v1alpha1.LockstepCluster) decide.Observation {
 		members = append(members, m)
 	}
 	o.aim(members)
-	obs := failover.Observe(c, members, running, o, o.Now())
+	obs := failover.Observe(c, members, running, o, o.Now(), o.Now())
 	if !desired.BeforeFirstPrimary(c) { // until then a cluster has no archiver
 		obs.Archive = o.world.archive.end(o.Now())
 	}

@@ -27,7 +27,7 @@ var (
 func (m *mutation) switches() map[string]*bool {
 	return map[string]*bool{"quorum": &m.quorum, "leases": &m.leases, "leaders": &m.leaders, "always": &m.syncsWrites, "blackout": &m.losesPower,
 		"rollback": &m.rollsBack, "restore": &m.restoresStatus, "outage": &m.outage, "aof": &m.appendOnly, "disasters": &m.disasters,
-		"corruption": &m.corrupts, "dispute": &m.disputes, "volumes": &m.volumes}
+		"corruption": &m.corrupts, "dispute": &m.disputes, "volumes": &m.volumes, "starvation": &m.starves}
 }
 
 // heading is the first line of a transcript.
@@ -110,9 +110,9 @@ func historyScenarios() []func(uint64) *world {
 	return []func(uint64) *world{
 		scenario(mutation{appendOnly: true}), scenario(mutation{quorum: true}), scenario(mutation{appendOnly: true, leases: true}),
 		scenario(mutation{quorum: true, losesPower: true}), scenario(mutation{disasters: true}), scenario(mutation{disasters: true, quorum: true}),
-		scenario(mutation{leaders: true}), inVolumes,
+		scenario(mutation{leaders: true}), inVolumes, inStarvation,
 		func(seed uint64) *world {
-			return []func(uint64) *world{foreignVolume, restart, inCorruption, inCorruptQuorum, inDispute, recreation}[seed/9%6](seed)
+			return []func(uint64) *world{foreignVolume, restart, inCorruption, inCorruptQuorum, inDispute, recreation}[seed/10%6](seed)
 		},
 	}
 }

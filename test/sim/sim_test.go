@@ -12,6 +12,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/internal/liveness"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
@@ -42,6 +43,8 @@ type mutation struct {
 	leases bool
 	// leaders is none either: the faults aim at the operators' leases and lock.
 	leaders bool
+	// starves is none either: the operators are short of CPU, and the network is quick.
+	starves bool
 	// Nor are these: a primary syncs each write, all servers lose their power once, all volumes go back once.
 	syncsWrites, losesPower, rollsBack bool
 	// Nor is this: the status is restored from a backup once.
@@ -82,7 +85,10 @@ func newWorld(seed uint64, m mutation) *world {
 	}
 	// Where faults are rare, the cluster gets further with changes of its size.
 	w.calm = []int{25, 90}[w.rng.IntN(2)]
-	if m.leaders {
+	if m.starves {
+		instances = max(3, instances)
+	}
+	if m.leaders || m.starves {
 		w.calm = 25
 	}
 	w.api = newAPIServer(w, int32(instances))
@@ -91,13 +97,16 @@ func newWorld(seed uint64, m mutation) *world {
 	}
 	if m.disasters {
 		w.now = disastersFrom - 2*time.Second
-	} else if !m.leaders {
+	} else if !m.leaders && !m.starves {
 		instances += 2 // to scale up
 	}
 	w.populate(instances)
 	w.regularly(writeEvery, w.write)
 	if m.corrupts {
 		w.beginCorruption()
+	}
+	if m.starves {
+		w.beginStarvation()
 	}
 	return w
 }
@@ -111,11 +120,19 @@ func (w *world) populate(servers int) {
 	}
 	for n := 1; n <= 2; n++ {
 		o := w.addOperator(n)
-		w.every(20*time.Millisecond, o.tick)
-		w.every(250*time.Millisecond, o.lock)
-		w.every(200*time.Millisecond, o.renew)
+		w.every(20*time.Millisecond, o.periodically(o.tick))
+		probeLeader, lock := o.periodically(o.probeLeader), o.periodically(o.lock)
+		w.every(250*time.Millisecond, func() {
+			probeLeader()
+			lock()
+		})
+		w.every(200*time.Millisecond, o.periodically(o.renew))
 		for _, s := range w.servers {
-			w.every(100*time.Millisecond, func() { o.listen(s) })
+			tendStream := o.periodically(func() { o.tendStream(s) })
+			w.every(100*time.Millisecond, func() {
+				tendStream()
+				o.listen(s)
+			})
 		}
 	}
 	for _, s := range w.servers {
@@ -153,7 +170,7 @@ func run(seed uint64, m mutation) *world {
 	switch {
 	case m.corrupts:
 		w.every(30*time.Second, w.scale) // scheduled checks wait for new instances
-	case !m.leaders:
+	case !m.leaders && !m.starves:
 		w.every(4*time.Second, w.scale)
 	}
 	if m.quorum {
@@ -273,7 +290,7 @@ func (w *world) peace() {
 		}
 	}
 	for _, o := range w.operators {
-		o.slowAPI = slowLink{}
+		o.slowAPI, o.starvation = slowLink{}, starvation{}
 		if !o.alive {
 			o.start()
 		}
@@ -443,7 +460,7 @@ func offsetBeforeLineage(c *v1alpha1.LockstepCluster, obs decide.Observation, no
 	}
 	for _, m := range obs.Members {
 		st := m.View.Status
-		if st == nil || !decide.Obeys(st, d.Step.Epoch) || !m.View.Heard(now, time.Second) || *st.Offset <= d.Step.Choice.Offset {
+		if st == nil || !decide.Obeys(st, d.Step.Epoch) || m.Liveness != liveness.Heard || *st.Offset <= d.Step.Choice.Offset {
 			continue
 		}
 		d.Step.Choice.Name, d.Step.Choice.InstanceID, d.Step.Choice.BootID = m.Name, st.InstanceID, st.BootID

@@ -28,6 +28,7 @@ type world struct {
 	archive         *archiver // nil: there is no backup
 	losses          losses
 	corruption      corruption
+	troubles        troubles
 	shard           *shard // nil unless the cluster is one of a set
 	deleted         bool   // its periodic work has ended
 

@@ -131,6 +131,14 @@ groups:
     annotations:
       summary: "No operator manages {{ $labels.namespace }}/{{ $labels.cluster }}, so the cluster cannot fail over"
       runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepnooperator
+  - alert: LockstepOperatorShortOfCPU
+    expr: |-
+      sum by (pod) (rate(lockstep_operator_timer_lag_seconds_sum[5m])) / sum by (pod) (rate(lockstep_operator_timer_lag_seconds_count[5m])) > 0.01
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: "The operator {{ $labels.pod }} is short of CPU, which slows failovers: raise its CPU request, and raise or remove its CPU limit"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepoperatorshortofcpu
   - alert: LockstepSlotsUnserved
     expr: |-
       max by (namespace, set) (lockstep_operator_shard_set_condition{condition="SlotsServed", reason="SlotsUnserved"})

@@ -76,7 +76,7 @@ func (k Keeper) resizePod(ctx context.Context, pod *corev1.Pod) error {
 
 // LabelRoles shows the roles on the pods, for people.
 func (k Keeper) LabelRoles(ctx context.Context) error {
-	for name, role := range decide.Roles(k.Cluster, k.Obs, k.ObservedAt()) {
+	for name, role := range decide.Roles(k.Cluster, k.Obs, k.Now()) {
 		pod := k.Pods[name]
 		if pod == nil || pod.DeletionTimestamp != nil || pod.Labels[v1alpha1.LabelRole] == role {
 			continue

@@ -33,7 +33,7 @@ func (s *Scheduler) NoteFailover(cluster Cluster, underWay bool, now time.Time) 
 func (s *Scheduler) Priority(cluster Cluster, now time.Time) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if at := s.position(failover, cluster); at >= 0 && s.entries[failover][at].counts(failover, now) {
+	if at := s.position(failover, cluster); at >= 0 && s.counts(failover, s.entries[failover][at], now) {
 		return Urgent
 	}
 	return Routine

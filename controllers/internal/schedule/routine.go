@@ -6,11 +6,22 @@ import (
 	"time"
 )
 
-// UpkeepYields reports whether a cluster's upkeep has to wait for another cluster.
-func (s *Scheduler) UpkeepYields(cluster Cluster, now time.Time) bool {
+// wakeAtOnce is how many waiting clusters the end of one reconcile wakes, so that they do not all start together.
+const wakeAtOnce = 4
+
+// BeginUpkeep reports whether a cluster's upkeep may run now. If not, the cluster waits until EndReconcile or Wake names
+// it, and need not retry. An unhealthy cluster goes to the front of that queue.
+func (s *Scheduler) BeginUpkeep(cluster Cluster, healthy bool, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.free(upkeep, cluster, now) == 0
+	return s.begin(upkeep, cluster, !healthy, now)
+}
+
+// DeferUpkeep queues a cluster whose upkeep was cancelled.
+func (s *Scheduler) DeferUpkeep(cluster Cluster) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.enqueue(upkeep, cluster, false)
 }
 
 // RunUpkeep does work that a failover need not wait for, and reports whether PrimaryLost has cancelled it.
@@ -18,9 +29,9 @@ func (s *Scheduler) RunUpkeep(ctx context.Context, cluster Cluster, work func(co
 	inner, cancel := context.WithCancel(ctx)
 	defer cancel()
 	s.mu.Lock()
-	s.add(upkeep, entry{cluster: cluster, cancel: cancel})
+	s.add(cancellable, entry{cluster: cluster, cancel: cancel})
 	s.mu.Unlock()
-	defer s.leave(upkeep, cluster)
+	defer s.leave(cancellable, cluster)
 	err = work(inner)
 	return inner.Err() != nil && ctx.Err() == nil, err
 }
@@ -30,9 +41,9 @@ func (s *Scheduler) RunUpkeep(ctx context.Context, cluster Cluster, work func(co
 func (s *Scheduler) PrimaryLost(cluster Cluster, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.entries[interruption] = slices.DeleteFunc(s.entries[interruption], func(e entry) bool { return !e.counts(interruption, now) })
+	s.entries[interruption] = slices.DeleteFunc(s.entries[interruption], func(e entry) bool { return !s.counts(interruption, e, now) })
 	all := s.add(interruption, entry{cluster: cluster, since: now})
-	for _, e := range s.entries[upkeep] {
+	for _, e := range s.entries[cancellable] {
 		if all || e.cluster == cluster { // its own however often: no other worker can take the cluster meanwhile
 			e.cancel()
 		}
@@ -44,31 +55,67 @@ func (s *Scheduler) PrimaryLost(cluster Cluster, now time.Time) {
 func (s *Scheduler) BeginIntake(cluster Cluster, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.free(intake, cluster, now) > 0 {
-		s.add(intake, entry{cluster: cluster, since: now})
-		return true
-	}
-	if s.deferred == nil {
-		s.deferred = map[Cluster]bool{}
-	}
-	s.deferred[cluster] = true
-	return false
+	return s.begin(intake, cluster, false, now)
 }
 
-// EndReconcile returns the clusters that BeginIntake has refused and that should try again. Every reconcile calls it,
-// so that the intake goes on after a failover.
+// EndReconcile frees a cluster's slots, and returns the waiting clusters whose turn it is. Every reconcile calls it, so
+// that routine work goes on after a failover.
 func (s *Scheduler) EndReconcile(cluster Cluster, now time.Time) (next []Cluster) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.dequeue(intake, cluster)
 	s.remove(intake, cluster)
-	delete(s.deferred, cluster)
-	free := s.free(intake, cluster, now)
-	for other := range s.deferred {
-		if len(next) >= free {
-			break
+	s.remove(upkeep, cluster)
+	return s.wake(now)
+}
+
+// Wake returns the waiting clusters whose turn has come because a hold has run out. Call it a few times a second.
+func (s *Scheduler) Wake(now time.Time) (next []Cluster) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.wake(now)
+}
+
+// The methods below need the mutex held.
+
+func (s *Scheduler) wake(now time.Time) (next []Cluster) {
+	for _, c := range []class{upkeep, intake} {
+		for woken := 0; woken < wakeAtOnce && len(s.waiting[c]) > 0; woken++ {
+			first := s.waiting[c][0]
+			if !s.begin(c, first, false, now) { // reserves the slot, so that the woken reconcile is not in vain
+				break
+			}
+			next = append(next, first)
 		}
-		delete(s.deferred, other)
-		next = append(next, other)
 	}
 	return next
+}
+
+// begin gives a cluster a slot of a class, or queues the cluster.
+func (s *Scheduler) begin(c class, cluster Cluster, atFront bool, now time.Time) bool {
+	s.remove(c, cluster) // a reservation counts anew
+	if s.free(c, cluster, now) == 0 {
+		s.enqueue(c, cluster, atFront)
+		return false
+	}
+	s.dequeue(c, cluster)
+	s.add(c, entry{cluster: cluster, since: now})
+	return true
+}
+
+// enqueue keeps the place of a cluster that is already waiting.
+func (s *Scheduler) enqueue(c class, cluster Cluster, atFront bool) {
+	switch {
+	case slices.Contains(s.waiting[c], cluster):
+	case atFront:
+		s.waiting[c] = slices.Insert(s.waiting[c], 0, cluster)
+	default:
+		s.waiting[c] = append(s.waiting[c], cluster)
+	}
+}
+
+func (s *Scheduler) dequeue(c class, cluster Cluster) {
+	if at := slices.Index(s.waiting[c], cluster); at >= 0 {
+		s.waiting[c] = slices.Delete(s.waiting[c], at, at+1)
+	}
 }

@@ -2,8 +2,9 @@
 // server, and a lost node needs both for many failovers at once.
 //
 // Work has a class, and the table rules says for each class how much runs at once, what it yields to, and for how long
-// one cluster can hold up the others. The package only delays work, so no guarantee depends on it. It knows
-// clusters by name alone, and a cluster has one reconcile at a time.
+// one cluster can hold up the others. Routine work that is refused waits in a queue and is woken in turn, so a shortage
+// of CPU causes no retries. The package only delays work, so no guarantee depends on it. It knows clusters by name
+// alone, and a cluster has one reconcile at a time.
 package schedule
 
 import (
@@ -27,7 +28,8 @@ const (
 	election                  // the steps of a failover that need the API server
 	failover                  // from the decision to replace a primary until there is another
 	interruption              // a lost primary has cancelled the upkeep of all clusters
-	upkeep                    // applying objects, users and pods
+	upkeep                    // applying objects, users and pods, and reporting the status
+	cancellable               // the part of upkeep that a lost primary cancels
 	intake                    // a new leader's first reconcile of a healthy cluster
 	upgrade                   // replacing pods only because the operator is new
 	classes
@@ -40,6 +42,11 @@ const (
 	FailoverHold = 2 * time.Second
 	// IntakeHold is short because a webhook may block a reconcile for minutes.
 	IntakeHold = 5 * time.Second
+	// upkeepHold is short for the same reason.
+	upkeepHold = IntakeHold
+	// starvedSlowdown stretches the hold of a failover while the operator is short of CPU. Otherwise routine work would
+	// resume just when the failover is slow.
+	starvedSlowdown = 10
 	// UpgradeHold leaves time for much data: three small instances take a minute or two.
 	UpgradeHold = 10 * time.Minute
 )
@@ -48,16 +55,19 @@ type rule struct {
 	slots      int           // clusters at once; 0: all
 	perWorkers int           // one slot for so many workers, if that is more
 	hold       time.Duration // how long a cluster's entry counts; 0: until it leaves
+	starved    int           // slots while the operator is short of CPU; 0: as otherwise
+	stretches  bool          // the hold is longer while the operator is short of CPU
 	yieldsTo   []class       // it does not begin while another cluster is in one of these
 }
 
 var rules = [classes]rule{
 	change:       {},
 	election:     {slots: ElectionsAtOnce},
-	failover:     {hold: FailoverHold},
+	failover:     {hold: FailoverHold, stretches: true},
 	interruption: {hold: time.Minute}, // a primary in a crash loop must not starve the upkeep of others
-	upkeep:       {yieldsTo: []class{failover}},
-	intake:       {slots: 1, perWorkers: 16, hold: IntakeHold, yieldsTo: []class{failover}},
+	upkeep:       {starved: 2, hold: upkeepHold, yieldsTo: []class{failover}},
+	cancellable:  {},
+	intake:       {slots: 1, perWorkers: 16, starved: 1, hold: IntakeHold, yieldsTo: []class{failover}},
 	upgrade:      {slots: 1, hold: UpgradeHold},
 }
 
@@ -65,11 +75,13 @@ var rules = [classes]rule{
 type Scheduler struct {
 	// Workers is how many reconciles run at once. Set it before any use.
 	Workers int
+	// Starved reports whether the operator is short of CPU; nil means never. Set it before any use.
+	Starved func() bool
 
 	mu       sync.Mutex       // guards what follows
 	entries  [classes][]entry // in the order of their arrival
 	left     [classes]chan struct{}
-	deferred map[Cluster]bool // refused by BeginIntake
+	waiting  [classes][]Cluster // refused a slot, in the order in which they will get one
 	canary   canary
 	resumed  bool // see ResumeUpgrade
 	draining bool
@@ -78,11 +90,18 @@ type Scheduler struct {
 type entry struct {
 	cluster Cluster
 	since   time.Time
-	cancel  context.CancelFunc // of upkeep
+	cancel  context.CancelFunc // of class cancellable
 }
 
-func (e entry) counts(c class, now time.Time) bool {
-	return rules[c].hold == 0 || now.Sub(e.since) < rules[c].hold
+func (s *Scheduler) starved() bool { return s.Starved != nil && s.Starved() }
+
+// counts reports whether an entry still holds other clusters up.
+func (s *Scheduler) counts(c class, e entry, now time.Time) bool {
+	hold := rules[c].hold
+	if rules[c].stretches && s.starved() {
+		hold *= starvedSlowdown
+	}
+	return hold == 0 || now.Sub(e.since) < hold
 }
 
 // Forget releases all that a cluster holds. It is gone, or belongs to another installation.
@@ -91,8 +110,8 @@ func (s *Scheduler) Forget(cluster Cluster) {
 	defer s.mu.Unlock()
 	for c := range classes {
 		s.remove(c, cluster)
+		s.dequeue(c, cluster)
 	}
-	delete(s.deferred, cluster)
 }
 
 // leave is remove for a caller without the mutex. The methods below it need the mutex held.
@@ -131,7 +150,7 @@ func (s *Scheduler) remove(c class, cluster Cluster) {
 // others counts the entries of a class that hold a cluster up.
 func (s *Scheduler) others(c class, cluster Cluster, now time.Time) (n int) {
 	for _, e := range s.entries[c] {
-		if e.cluster != cluster && e.counts(c, now) {
+		if e.cluster != cluster && s.counts(c, e, now) {
 			n++
 		}
 	}
@@ -144,6 +163,8 @@ func (s *Scheduler) free(c class, cluster Cluster, now time.Time) int {
 	switch {
 	case slices.ContainsFunc(r.yieldsTo, func(urgent class) bool { return s.others(urgent, cluster, now) > 0 }):
 		return 0
+	case r.starved > 0 && s.starved():
+		r.slots = r.starved
 	case r.slots == 0:
 		return math.MaxInt
 	case r.perWorkers > 0:

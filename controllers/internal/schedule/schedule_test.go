@@ -2,6 +2,7 @@ package schedule
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"sync"
 	"testing"
@@ -18,7 +19,7 @@ func TestUpkeepGivesWayToFailoversOfOthers(t *testing.T) {
 	one, other := Cluster{Name: "one"}, Cluster{Name: "other"}
 	check := func(what string, cluster Cluster, now time.Time, want bool) {
 		t.Helper()
-		if got := s.UpkeepYields(cluster, now); got != want {
+		if got := !s.BeginUpkeep(cluster, true, now); got != want {
 			t.Errorf("%s: gives way %t, want %t", what, got, want)
 		}
 	}
@@ -157,9 +158,46 @@ func TestAForgottenClusterHoldsNobodyUp(t *testing.T) {
 		if holder, failing := s.BeginUpgrade(next, Health{}, testNow); holder != next || failing {
 			t.Errorf("the upgrade waits for %v, failing: %t", holder, failing)
 		}
-		if !s.BeginIntake(next, testNow) || s.UpkeepYields(next, testNow) {
+		if !s.BeginIntake(next, testNow) || !s.BeginUpkeep(next, true, testNow) {
 			t.Error("intake or upkeep waits")
 		}
 		s.Drain(t.Context()) // synctest fails if this blocks
 	})
+}
+
+func TestAStarvedOperatorDoesUpkeepInTurnsAfterTheFailover(t *testing.T) {
+	s := Scheduler{Starved: func() bool { return true }}
+	lost, degraded := numbered(0), numbered(4)
+	s.NoteFailover(lost, true, testNow)
+	now := testNow.Add(2 * FailoverHold) // the failover is slow too
+	for i := 1; i <= 4; i++ {
+		if s.BeginUpkeep(numbered(i), numbered(i) != degraded, now) {
+			t.Fatalf("the upkeep of cluster %d competes with a failover", i)
+		}
+	}
+	expect := func(when string, got []Cluster, want ...Cluster) {
+		t.Helper()
+		if !slices.Equal(got, want) {
+			t.Fatalf("%s: %v are woken, want %v", when, got, want)
+		}
+	}
+	expect("during the failover", s.Wake(now))
+	s.NoteFailover(lost, false, now)
+	expect("after the failover", s.EndReconcile(lost, now), degraded, numbered(1))
+	expect("while both slots are reserved", s.Wake(now))
+	if s.BeginUpkeep(numbered(3), true, now) || !s.BeginUpkeep(degraded, false, now) {
+		t.Fatal("a reserved slot goes to another cluster")
+	}
+	expect("after one upkeep", s.EndReconcile(degraded, now), numbered(2))
+	expect("when the others hang", s.Wake(now.Add(upkeepHold)), numbered(3))
+}
+
+func TestAFailoverThatHangsReleasesTheWaitingClusters(t *testing.T) {
+	var s Scheduler
+	s.NoteFailover(numbered(0), true, testNow)
+	s.BeginUpkeep(numbered(1), true, testNow)
+	s.DeferUpkeep(numbered(2))
+	if got := s.Wake(testNow.Add(FailoverHold)); !slices.Equal(got, []Cluster{numbered(1), numbered(2)}) {
+		t.Errorf("%v are woken", got)
+	}
 }

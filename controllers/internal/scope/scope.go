@@ -35,15 +35,6 @@ type Scope struct {
 	Applied owned.Applied
 }
 
-// ObservedAt is the time by which to tell who was in touch. By the clock, all instances would look silent after a
-// slow request to the API server.
-func (s *Scope) ObservedAt() time.Time {
-	if s.Obs.At.IsZero() {
-		return s.Now()
-	}
-	return s.Obs.At
-}
-
 // AllWell reports whether there is nothing to keep an eye on.
 func (s *Scope) AllWell() bool {
 	return s.Cluster.Status.Phase == v1alpha1.PhaseHealthy || s.Cluster.Status.Phase == v1alpha1.PhaseHibernated

@@ -107,7 +107,7 @@ func (w Writer) write(ctx context.Context, next *v1alpha1.LockstepCluster) error
 // StoreStep stores a decision together with the conditions that follow from it, so
 // that nobody reads "Ready" beside an election.
 func (w Writer) StoreStep(ctx context.Context, next *v1alpha1.LockstepCluster) error {
-	decide.SetConditions(next, w.Obs, decide.Decision{}, w.Problems, w.ObservedAt())
+	decide.SetConditions(next, w.Obs, decide.Decision{}, w.Problems, w.Now())
 	return w.Store(ctx, next)
 }
 

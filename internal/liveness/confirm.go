@@ -1,0 +1,31 @@
+package liveness
+
+import (
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+)
+
+// Confirmed reports whether a direct request to a lost primary has failed recently enough to replace that primary. The
+// verdict alone is not enough: the network may have recovered while the operator had no CPU to dial again.
+//
+// The request must have failed after the newest status, after a hang-up, and less than timeout ago.
+func Confirmed(e Evidence, at time.Time, timeout time.Duration) bool {
+	if e.ConfirmedAt.Before(e.silentSince()) {
+		return false
+	}
+	if e.HungUp && e.ConfirmedAt.Before(e.BrokenAt) {
+		return false
+	}
+	return at.Sub(e.ConfirmedAt) < timeout
+}
+
+// IsEvidence reports whether the result of a request or of a dial says that the instance cannot be reached. A refusal by
+// the instance does not, and neither does a failure that the operator has caused by being late or by giving up.
+func IsEvidence(err error) bool {
+	if err == nil || instance.CodeOf(err) != "" {
+		return false
+	}
+	failure := instance.FailureOf(err)
+	return failure != instance.FailureLate && failure != instance.FailureCancelled
+}
