@@ -20,13 +20,17 @@ func encodeStream(enc *rdb.Encoder, s *store.Stream, shape rdb.Shape) {
 
 // streamElements is how many elements a stream counts for.
 func streamElements(s *store.Stream) int {
-	n := s.Nodes() * nodeElements
+	producers, produced := s.Producers().Len()
+	n := s.Nodes()*nodeElements + s.GroupCount() + producers + produced
+	if s.GroupCount() > wholeUpTo {
+		// The stream is large in any case, and clients would wait for a walk through all groups.
+		return n + s.Size()/elementBytes
+	}
 	next := s.GroupCursor()
 	for g := next(); g != nil; g = next() {
-		n += 1 + g.ConsumerCount() + 2*g.Pending()
+		n += g.ConsumerCount() + 2*g.Pending()
 	}
-	producers, produced := s.Producers().Len()
-	return n + producers + produced
+	return n
 }
 
 // A streamSpeller writes a stream, which does not change meanwhile, piece by piece.

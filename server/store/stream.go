@@ -49,12 +49,13 @@ func (id StreamID) Prev() (prev StreamID, ok bool) {
 type Stream struct {
 	ks *Keyspace
 	StreamState
-	nodes     ordered[streamNode] // by the ID that their entries are relative to
-	nodeBytes int                 // what their blocks take
-	groups    byName[*StreamGroup]
-	producers *StreamProducers // nil: none has named an entry
-	frozen    *Frozen          // the frozen state that still needs old nodes; nil: there is none
-	asFrozen  *savedStates     // nil unless this is such a frozen state
+	nodes      ordered[streamNode] // by the ID that their entries are relative to
+	nodeBytes  int                 // what their blocks take
+	groups     byName[*StreamGroup]
+	groupBytes int              // the sum of their bytes
+	producers  *StreamProducers // nil: none has named an entry
+	frozen     *Frozen          // the frozen state that still needs old nodes; nil: there is none
+	asFrozen   *savedStates     // nil unless this is such a frozen state
 }
 
 // StreamState is what a stream remembers beside its entries.
@@ -119,10 +120,7 @@ func (s *Stream) Each(visit func(*StreamIterator) bool) {
 // Size is the number of bytes that the stream takes, about.
 func (s *Stream) Size() int {
 	const nodeShare = 32 // of the directory
-	size := 200 + s.nodeBytes + s.nodes.count*nodeShare
-	for g := range s.groups.each {
-		size += g.bytes
-	}
+	size := 200 + s.nodeBytes + s.nodes.count*nodeShare + s.groupBytes
 	if p := s.producers; p != nil {
 		size += p.bytes
 	}
@@ -140,9 +138,7 @@ func (s *Stream) Clone() Object {
 		copy(c.bytes(n), old)
 	}
 	for g := range s.groups.each {
-		copied := g.clone()
-		copied.stream = c
-		c.groups.insert(copied)
+		c.groups.insert(g.clone(c))
 	}
 	s.producers.clone(c)
 	return c
@@ -150,10 +146,8 @@ func (s *Stream) Clone() Object {
 
 // Release gives the nodes back. What groups hold is left to the collector.
 func (s *Stream) Release(budget int) (cost int, done bool) {
-	for g := range s.groups.each {
-		g.hold(-g.bytes)
-	}
-	s.groups = byName[*StreamGroup]{}
+	s.ks.arena.objects.outside -= s.groupBytes
+	s.groups, s.groupBytes = byName[*StreamGroup]{}, 0
 	s.forgetProducers()
 	for ; s.nodes.count > 0; cost++ {
 		if cost >= budget {

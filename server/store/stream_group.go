@@ -102,6 +102,7 @@ const (
 // hold takes account of so many bytes more.
 func (g *StreamGroup) hold(bytes int) {
 	g.bytes += bytes
+	g.stream.groupBytes += bytes
 	g.arena.objects.outside += bytes
 }
 
@@ -238,8 +239,8 @@ func (c *StreamConsumer) forget(id StreamID) {
 	}
 }
 
-func (g *StreamGroup) clone() *StreamGroup {
-	c := &StreamGroup{LastID: g.LastID, Read: g.Read, arena: g.arena, stream: g.stream, name: g.name, pending: g.pending.clone()}
+func (g *StreamGroup) clone(into *Stream) *StreamGroup {
+	c := &StreamGroup{LastID: g.LastID, Read: g.Read, arena: g.arena, stream: into, name: g.name, pending: g.pending.clone()}
 	c.hold(g.bytes)
 	c.numbers, c.free = make([]*StreamConsumer, len(g.numbers)), slices.Clone(g.free)
 	for from := range g.consumers.each {

@@ -270,7 +270,7 @@ func TestPendingEntriesBelongToTheConsumerThatGotThemLast(t *testing.T) {
 		}
 	}
 	checkGroup(t, g, owners)
-	clone := g.clone()
+	clone := g.clone(g.stream)
 	g.hold(-g.bytes)
 	checkGroup(t, clone, owners)
 }
@@ -548,7 +548,7 @@ func TestANewConsumerGetsTheNumberOfOneThatHasLeft(t *testing.T) {
 	defer k.Close()
 	original := busyStream(k.DB(0), []byte("stream"), 10).Group([]byte("group"))
 	original.RemoveConsumer(original.Consumer([]byte("one")))
-	for _, g := range []*StreamGroup{original, original.clone()} {
+	for _, g := range []*StreamGroup{original, original.clone(original.stream)} {
 		g.Deliver(StreamID{5, 0}, g.AddConsumer([]byte("a"), 1), 1, 1)
 		g.Deliver(StreamID{6, 0}, g.AddConsumer([]byte("b"), 1), 1, 1)
 		for ms, want := range map[uint64]string{2: "other", 5: "a", 6: "b"} {
@@ -585,6 +585,10 @@ func TestGroupsAndConsumersCountAsMemoryWhileTheyExist(t *testing.T) {
 	check("with a copy", 4)
 	g.RemoveConsumer(c)
 	check("without the consumer", 3)
+	copied, _ := db.Find([]byte("copy"))
+	if size := s.Size() + copied.Stream().Size() - 2*empty; size != k.arena.objects.outside {
+		t.Errorf("the stream and its copy have grown by %d bytes, the keyspace by %d", size, k.arena.objects.outside)
+	}
 	g.AddConsumer(name, 1)
 	s.RemoveGroup(name)
 	check("without the group", 2)
