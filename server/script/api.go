@@ -18,6 +18,9 @@ const (
 	ReplicateAll      = 3
 )
 
+// valkeyVersion is the newest Valkey that the server is compared with. Scripts ask for it to choose their commands.
+const valkeyVersion = "9.1.0"
+
 // openRedis makes the table that scripts know as redis and as server.
 func (e *Engine) openRedis(v Versions) {
 	t := e.l.NewTable(0, 32)
@@ -31,11 +34,12 @@ func (e *Engine) openRedis(v Versions) {
 		"LOG_DEBUG": 0, "LOG_VERBOSE": 1, "LOG_NOTICE": 2, "LOG_WARNING": 3,
 		"REPL_NONE": ReplicateNone, "REPL_AOF": ReplicateLog, "REPL_SLAVE": ReplicateReplicas,
 		"REPL_REPLICA": ReplicateReplicas, "REPL_ALL": ReplicateAll, "REDIS_VERSION_NUM": versionNumber(v.Redis),
-		"SERVER_VERSION_NUM": versionNumber(v.Server),
+		"SERVER_VERSION_NUM": versionNumber(v.Server), "VALKEY_VERSION_NUM": versionNumber(valkeyVersion),
 	} {
 		t.SetString(name, lua.Number(n))
 	}
 	t.SetString("REDIS_VERSION", lua.String(v.Redis))
+	t.SetString("VALKEY_VERSION", lua.String(valkeyVersion))
 	t.SetString("SERVER_VERSION", lua.String(v.Server))
 	t.SetString("SERVER_NAME", lua.String(v.Name))
 	e.globals.SetString("redis", t.Value())

@@ -72,7 +72,7 @@ func NewLibraries(host Host, v Versions) *Engine {
 	api := l.NewTable(0, 16)
 	full := e.redisTable()
 	for _, name := range []string{"log", "LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING", "REDIS_VERSION", "REDIS_VERSION_NUM",
-		"SERVER_NAME", "SERVER_VERSION", "SERVER_VERSION_NUM"} {
+		"SERVER_NAME", "SERVER_VERSION", "SERVER_VERSION_NUM", "VALKEY_VERSION", "VALKEY_VERSION_NUM"} {
 		api.SetString(name, full.GetString(name))
 	}
 	e.register(api, map[string]lua.Native{"register_function": e.registerFunction})
