@@ -103,7 +103,8 @@ func (s *Server) streamFailed(c *conn, spec *command.Spec, name, reply []byte, r
 func (f *failedCommand) remedy() string {
 	switch {
 	case f.refused:
-		return "; the primary is of a newer version, or has a module: this server needs a version that knows the command"
+		return "; the primary is of a newer version, has a module, or has renamed the command: " +
+			"this server needs a version that knows the command, or the same rename-command"
 	case f.reason == string(command.ErrDBOutOfRange) && f.onShard:
 		return "; a shard has only database 0: move the primary's keys there"
 	case f.reason == string(command.ErrDBOutOfRange):

@@ -37,8 +37,9 @@ see how long it takes, and once more when they have stopped.
 
 FROM may also be the path of an RDB file.
 
-With -check, FROM is only read. The report says which keys and which commands in use
-Lockstep lacks, and how large the pods must be. The exit status is 1 if any are lacking.
+With -check, FROM is only read. The report names the keys, function libraries and commands
+in use that Lockstep cannot take, and says how large the pods must be. The exit status is 1
+if there are any, or if FROM refuses to show something that has to be checked.
 
 `
 
@@ -51,7 +52,8 @@ func main() {
 	flag.BoolVar(&o.SingleShard, "single-shard", false, "of a Redis Cluster, copy and prune only the slots of the node FROM")
 	flag.BoolVar(&o.KeepExisting, "keep-existing", false, "of an RDB file, copy only the keys and function libraries that TO lacks")
 	check := flag.Bool("check", false, "copy nothing, and report whether FROM can be migrated to Lockstep")
-	batch := flag.Int64("batch-mib", keycopy.DefaultBatchBytes>>20, "MiB of values to hold at once, from 1 to 1024; a larger value travels alone")
+	batch := flag.Int64("batch-mib", keycopy.DefaultBatchBytes>>20,
+		"MiB of values to hold at once, from 1 to 1024; less if FROM is nearly full")
 	period := flag.Duration("progress", 2*time.Second, "how often to show progress on standard error; 0: never")
 	flag.BoolVar(&o.Prune, "prune", false, "at the end, delete the keys and function libraries of TO that FROM does not have")
 	yes := flag.Bool("yes", false, "do not ask on a terminal before -prune deletes nearly all keys of TO")
@@ -97,11 +99,15 @@ func runCheck(ctx context.Context, o keycopy.Options) {
 	switch {
 	case err == nil:
 		fmt.Print(report)
-	case !report.Migratable():
+	case report.HasObstacles():
 		fmt.Print("The check is incomplete. So far:\n", report)
 	}
-	if err == nil && !report.Migratable() {
-		err = errors.New("the source uses types or commands that Lockstep lacks")
+	switch {
+	case err != nil, report.Migratable():
+	case report.HasObstacles():
+		err = errors.New("the source uses types, commands or function libraries that Lockstep cannot take")
+	default:
+		err = errors.New("the check is incomplete: give the source's user the permissions that the report names")
 	}
 	finish(report.Warnings, err)
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -40,7 +41,7 @@ func (c *checker) checkFile(ctx context.Context) error {
 			c.count(db, e)
 			return nil
 		},
-		library:     func(string) {},
+		library:     c.checkLibrary,
 		unsupported: func(db int, what *rdb.UnsupportedTypeError) { c.report.lacks(what.What, db, what.Key) },
 		warn:        func(text string) { c.warn("%s", text) },
 	})
@@ -61,13 +62,8 @@ func (c *checker) count(db int, e store.Entry) {
 }
 
 func (c *checker) checkServers(ctx context.Context) (err error) {
-	if c.source, err = newEnd("source", c.From, c.FromPassword); err != nil {
+	if c.source, err = c.newSource(); err != nil {
 		return err
-	}
-	// Otherwise every key would count as used just now, and the source would evict the wrong ones.
-	c.source.options.OnConnect = func(ctx context.Context, conn *redis.Conn) error {
-		_ = conn.Do(ctx, "CLIENT", "NO-TOUCH", "ON").Err() // servers before Redis 7.2 refuse it
-		return nil
 	}
 	if err := c.findShards(ctx); err != nil {
 		return err
@@ -78,9 +74,12 @@ func (c *checker) checkServers(ctx context.Context) (err error) {
 		if shard.before, err = shard.info(ctx); err != nil {
 			return err
 		}
-		if err := cmp.Or(c.admit(shard, nil), c.findDatabases(ctx, shard), c.checkCommands(ctx, shard)); err != nil {
+		defer c.warnOfEvictions(ctx, shard)
+		err = cmp.Or(c.admit(shard, nil), c.findDatabases(ctx, shard), c.checkCommands(ctx, shard), c.checkLibraries(ctx, shard))
+		if err != nil {
 			return err
 		}
+		c.noteBlindSpots(shard)
 		err := c.eachBatch(ctx, shard, nil, c.inParts(func(ctx context.Context, b batch) error { return c.checkValues(ctx, b, value) }))
 		if err != nil {
 			return err
@@ -89,20 +88,37 @@ func (c *checker) checkServers(ctx context.Context) (err error) {
 	return c.checkSlots(ctx)
 }
 
-func (c *checker) checkValues(ctx context.Context, b batch, value *scratch) error {
-	var reads [][]any
-	for _, key := range b.keys {
-		reads = append(reads, []any{"DUMP", key}, []any{"PTTL", key})
+// builtInModules come with every Redis 8 or Valkey 9, and keep no data outside keys.
+var builtInModules = []string{"lua", "vectorset"}
+
+// noteBlindSpots has the report say what cannot be seen at a server.
+func (c *checker) noteBlindSpots(shard *end) {
+	if shard.hidesDatabases {
+		c.report.unchecked("the databases of %v other than 0: allow +select", shard)
 	}
-	replies, err := b.atHolder(ctx, reads)
+	if c.SingleShard && c.slots != "" {
+		c.report.note("the other shards of the cluster, because of -single-shard")
+	}
+	if shard.before["role"] == "slave" {
+		c.report.note("the reads of the primary's clients, because %v is a replica", shard)
+	}
+	for _, module := range shard.before.modules() {
+		if !slices.Contains(builtInModules, module) {
+			c.report.note("what the module %.40q keeps outside keys, such as indexes: check an RDB file too", module)
+		}
+	}
+}
+
+func (c *checker) checkValues(ctx context.Context, b batch, value *scratch) error {
+	replies, err := b.atHolder(ctx, readValues(b.keys...))
 	if err != nil {
 		return fmt.Errorf("read from the source: %w", err)
 	}
 	for i, key := range b.keys {
-		text, err := replies[2*i].Text()
+		text, err := replies[2*i+1].Text()
 		c.sizes.note(len(text))
 		if err == nil {
-			ttl, _ := replies[2*i+1].Int64() // it changes the size by a few bytes
+			ttl, _ := replies[2*i].Int64() // it changes the size by a few bytes
 			err = c.checkValue(Key{b.db, key}, []byte(text), ttl > 0, value)
 		}
 		if err != nil && !errors.Is(err, redis.Nil) {

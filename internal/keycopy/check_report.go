@@ -16,7 +16,19 @@ type Report struct {
 	LargestBytes int64
 	Lacking      []Lacking
 	Commands     []Command // that are in use, and that Lockstep lacks
+	Renamed      []Command // that are in use under another name
+	Libraries    []Library // that Lockstep cannot load
 	Warnings     []string
+
+	Unchecked       []string // what the source has refused to show, each with its remedy
+	CommandsUnknown bool     // the commands in use are among that
+	Notes           []string // what no permission would show
+}
+
+// Library is a function library, and why it does not load.
+type Library struct {
+	Name string
+	Err  error
 }
 
 // Key is a key in a database.
@@ -47,6 +59,8 @@ type Command struct {
 	Name  string
 	Calls int64
 	Admin bool // applications do not need it, and replicas never get it
+
+	Replicated bool // of a renamed command: replicas get it, by the new name
 }
 
 func (r *Report) lacks(what string, db int, key []byte) {
@@ -61,20 +75,37 @@ func (r *Report) lacks(what string, db int, key []byte) {
 	}
 }
 
-// lacksCommand adds up the calls of all shards, and keeps the commands in order.
-func (r *Report) lacksCommand(c Command) {
-	i, found := slices.BinarySearchFunc(r.Commands, c, func(a, b Command) int { return cmp.Compare(a.Name, b.Name) })
-	if found {
-		r.Commands[i].Calls += c.Calls
-	} else {
-		r.Commands = slices.Insert(r.Commands, i, c)
+func (r *Report) unchecked(format string, args ...any) {
+	r.Unchecked = withText(r.Unchecked, format, args...)
+}
+func (r *Report) note(format string, args ...any) { r.Notes = withText(r.Notes, format, args...) }
+
+func withText(all []string, format string, args ...any) []string {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(all, text) {
+		return append(all, text)
 	}
+	return all
 }
 
-// Migratable reports whether Lockstep has all types and commands in use, apart from those for administrators.
-func (r *Report) Migratable() bool {
-	return len(r.Lacking) == 0 && !slices.ContainsFunc(r.Commands, func(c Command) bool { return !c.Admin })
+// withCalls adds up the calls of all shards, and keeps the commands in order.
+func withCalls(all []Command, c Command) []Command {
+	i, found := slices.BinarySearchFunc(all, c, func(a, b Command) int { return cmp.Compare(a.Name, b.Name) })
+	if !found {
+		return slices.Insert(all, i, c)
+	}
+	all[i].Calls += c.Calls
+	return all
 }
+
+// HasObstacles reports whether the check has found something that a migration would fail on.
+func (r *Report) HasObstacles() bool {
+	lacksCommand := slices.ContainsFunc(r.Commands, func(c Command) bool { return !c.Admin })
+	breaksReplication := slices.ContainsFunc(r.Renamed, func(c Command) bool { return c.Replicated })
+	return len(r.Lacking)+len(r.Libraries) > 0 || lacksCommand || breaksReplication
+}
+
+// Migratable reports whether the check has seen all that it needs, and has found no obstacle.
+func (r *Report) Migratable() bool { return !r.HasObstacles() && len(r.Unchecked) == 0 }
 
 // String is the report for a reader.
 func (r *Report) String() string {
@@ -96,7 +127,20 @@ func (r *Report) String() string {
 		b.WriteString("  Some keys are outside database 0, so a set of shards cannot take them.\n")
 	}
 	r.describeCommands(&b)
+	r.describeRenamed(&b)
+	if len(r.Libraries) > 0 {
+		b.WriteString("Functions: Lockstep cannot load these libraries, and so would refuse the source's snapshot:\n")
+	}
+	for _, l := range r.Libraries {
+		fmt.Fprintf(&b, "  %s: %.300q\n", l.Name, l.Err.Error())
+	}
 	r.describeMemory(&b)
+	if len(r.Unchecked)+len(r.Notes) > 0 {
+		b.WriteString("Not checked:\n")
+	}
+	for _, what := range slices.Concat(r.Unchecked, r.Notes) {
+		fmt.Fprintf(&b, "  %s\n", what)
+	}
 	return b.String()
 }
 
@@ -106,6 +150,8 @@ func (r *Report) describeCommands(b *strings.Builder) {
 	switch {
 	case r.FromFile:
 		b.WriteString("Commands: a file does not tell which are in use; check the live server too.\n")
+	case len(r.Commands) == 0 && r.CommandsUnknown:
+		b.WriteString("Commands: not checked.\n")
 	case len(r.Commands) == 0:
 		b.WriteString("Commands: Lockstep lacks none that the source has counted since its start or CONFIG RESETSTAT.\n")
 	default:
@@ -116,9 +162,26 @@ func (r *Report) describeCommands(b *strings.Builder) {
 		if c.Admin {
 			remark = ", for administrators only"
 		}
-		name := fmt.Sprintf("%.100q", c.Name)
-		fmt.Fprintf(b, "  %s (calls: %d%s)\n", name[1:len(name)-1], c.Calls, remark)
+		c.describe(b, remark)
 	}
+}
+
+func (r *Report) describeRenamed(b *strings.Builder) {
+	if len(r.Renamed) > 0 {
+		b.WriteString("Renamed: the source runs these under other names (rename-command), which a cluster cannot have:\n")
+	}
+	for _, c := range r.Renamed {
+		remark := "; clients must use this name in Lockstep"
+		if c.Replicated {
+			remark = "; each call would stop replication, so give it this name back"
+		}
+		c.describe(b, remark)
+	}
+}
+
+func (c Command) describe(b *strings.Builder, remark string) {
+	name := fmt.Sprintf("%.100q", c.Name)
+	fmt.Fprintf(b, "  %s (calls: %d%s)\n", name[1:len(name)-1], c.Calls, remark)
 }
 
 func (r *Report) describeMemory(b *strings.Builder) {

@@ -24,8 +24,14 @@ var update = flag.Bool("update", false, "write commands.txt anew")
 
 func TestTheListOfCommandsIsCurrent(t *testing.T) {
 	var names []string
-	for _, name := range servertest.Start(t).Client(t).Do("COMMAND", "LIST").([]any) {
-		names = append(names, name.(string))
+	c := servertest.Start(t).Client(t)
+	for _, listed := range c.Do("COMMAND", "LIST").([]any) {
+		name := listed.(string)
+		flags := c.Do("COMMAND", "INFO", name).([]any)[0].([]any)[2].([]any)
+		if slices.Contains(flags, any("write")) || slices.Contains([]string{"publish", "spublish", "pfcount"}, name) {
+			name += replicatedMark
+		}
+		names = append(names, name)
 	}
 	slices.Sort(names)
 	want := strings.Join(names, "\n") + "\n"

@@ -2,7 +2,7 @@
 // server or a set of shards, with SCAN, DUMP and RESTORE. It succeeds only if a comparison of both sides at the end finds no
 // difference, but for what clients have written meanwhile. It asks for more than these commands, and warns of
 // what it cannot know without the answers. The source may also be an RDB file (file_copy.go), and Check only reads a
-// source (check.go). The package starts no goroutines.
+// source (check.go). Neither may harm the source (source_care.go). The package starts no goroutines.
 package keycopy
 
 import (
@@ -25,7 +25,7 @@ type Options struct {
 	Prune                    bool         // delete the target's keys and function libraries that the source does not have
 	KeepExisting             bool         // of a file, copy only the keys and function libraries that the target lacks
 	SingleShard              bool         // of a Redis Cluster, copy only the node that From names
-	BatchBytes               int64        // of the values that are held at once; a larger one travels alone. 0: DefaultBatchBytes
+	BatchBytes               int64        // of the values that are held at once, at most; a larger one travels alone. 0: DefaultBatchBytes
 	Progress                 func(Result) // called after each batch; may be nil
 	// Confirm is asked before anything is changed, if Prune would delete nearly all keys. Without it there is a warning.
 	Confirm func(doubt string) bool
@@ -68,7 +68,7 @@ func Run(ctx context.Context, o Options) (Result, error) {
 func (j *job) run(ctx context.Context) error {
 	var badFrom error
 	if !isFile(j.From) {
-		j.source, badFrom = newEnd("source", j.From, j.FromPassword)
+		j.source, badFrom = j.newSource()
 	}
 	to, badTo := newEnd("target", j.To, j.ToPassword)
 	if err := cmp.Or(badFrom, badTo); err != nil {
@@ -86,6 +86,7 @@ func (j *job) run(ctx context.Context) error {
 		return err
 	}
 	for _, shard := range j.shards {
+		defer j.warnOfEvictions(ctx, shard) // after the comparison, which reads every value again
 		if err := j.eachBatch(ctx, shard, nil, j.inParts(j.transfer)); err != nil {
 			return err
 		}

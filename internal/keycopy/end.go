@@ -27,6 +27,8 @@ type end struct {
 	before    info      // when the copy began
 	databases []int     // that may have keys
 	slots     slots.Set // when it was found; none for a server by itself
+
+	hidesDatabases bool // it may have keys in others too
 }
 
 func (e *end) String() string { return fmt.Sprintf("the %s %s", e.name, e.options.Addr) }

@@ -66,6 +66,14 @@ func (j *job) copyFile(ctx context.Context) error {
 
 var libraryName = regexp.MustCompile(`^#![^\n]*[ \t]"?(?i:name)="?(\w+)`)
 
+// nameOfLibrary is empty if the source has no valid shebang line.
+func nameOfLibrary(source string) string {
+	if found := libraryName.FindStringSubmatch(source); found != nil {
+		return found[1]
+	}
+	return ""
+}
+
 // surveyFile checks the file, and that the target has its databases.
 func (j *job) surveyFile(ctx context.Context) (libraries []redis.Library, err error) {
 	if _, err := j.target.primaries(ctx); err != nil {
@@ -79,11 +87,7 @@ func (j *job) surveyFile(ctx context.Context) (libraries []redis.Library, err er
 			return nil
 		},
 		library: func(source string) {
-			library := redis.Library{Code: source}
-			if found := libraryName.FindStringSubmatch(source); found != nil {
-				library.Name = found[1]
-			}
-			libraries = append(libraries, library)
+			libraries = append(libraries, redis.Library{Name: nameOfLibrary(source), Code: source})
 		},
 		unsupported: func(_ int, what *rdb.UnsupportedTypeError) {
 			j.unsupported.add(string(what.Key), errors.New(what.What))

@@ -23,13 +23,24 @@ func (e *end) info(ctx context.Context, section ...any) (info, error) {
 		return nil, fmt.Errorf("%v: %w", e, err)
 	}
 	text, _ := replies[0].Text()
+	return parseInfo(text), nil
+}
+
+func parseInfo(text string) info {
 	fields := info{}
 	for line := range strings.Lines(text) {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), ":")
+		if name == "module" { // each module has a line of this name: module:name=search,ver=…
+			module, _, _ := strings.Cut(strings.TrimPrefix(value, "name="), ",")
+			value = fields[name] + " " + module
+		}
 		fields[name] = value
 	}
-	return fields, nil
+	return fields
 }
+
+// modules are the names of those that the server has loaded.
+func (i info) modules() []string { return strings.Fields(i["module"]) }
 
 func (i info) number(name string) (n int64, known bool) {
 	n, err := strconv.ParseInt(i[name], 10, 64)

@@ -96,6 +96,7 @@ func (j *job) findDatabases(ctx context.Context, e *end) error {
 	if len(listed) == 0 {
 		count, err := e.countDatabases(ctx)
 		if redis.HasErrorPrefix(err, "NOPERM") {
+			e.hidesDatabases = true
 			j.warn("only database 0 of %v was looked at: %v", e, err)
 		} else if err != nil {
 			return fmt.Errorf("%v: %w", e, err)

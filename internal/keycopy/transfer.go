@@ -18,15 +18,20 @@ const (
 	noExpiry = -1
 )
 
-// inParts has visit take a batch in parts whose values fit into BatchBytes.
+// inParts has visit take the batches of one server in parts whose values fit into BatchBytes, and into the server's
+// free memory.
 func (j *job) inParts(visit func(context.Context, batch) error) func(context.Context, batch) error {
+	room := headroom{most: j.BatchBytes}
 	return func(ctx context.Context, b batch) error {
-		sizes, err := askEach(ctx, b.holder, b.keys, "MEMORY", "USAGE")
+		sizes, err := b.sizes(ctx, &room)
 		if err != nil {
 			return fmt.Errorf("read from the source: %w", err)
 		}
 		for keys := b.keys; len(keys) > 0; {
-			n := j.sizes.fitting(sizes, j.BatchBytes)
+			if err := room.update(ctx, b.holder); err != nil {
+				return fmt.Errorf("read from the source: %w", err)
+			}
+			n := j.sizes.fitting(sizes, room.bytes)
 			b.keys, keys, sizes = keys[:n], keys[n:], sizes[n:]
 			if err := visit(ctx, b); err != nil {
 				return err
@@ -35,6 +40,29 @@ func (j *job) inParts(visit func(context.Context, batch) error) func(context.Con
 		}
 		return nil
 	}
+}
+
+// sizes asks how much memory each key takes. Where memory is tight, the estimate from a few elements is not good enough.
+func (b batch) sizes(ctx context.Context, room *headroom) ([]*redis.Cmd, error) {
+	if err := room.update(ctx, b.holder); err != nil {
+		return nil, err
+	}
+	commands := forEach(b.keys, "MEMORY", "USAGE")
+	if room.isTight() {
+		for i := range commands {
+			commands[i] = append(commands[i], "SAMPLES", 0)
+		}
+	}
+	return pipeline(ctx, b.holder, commands)
+}
+
+// readValues returns the commands that read keys: two for each, of which DUMP is the second. A server evicts before it
+// runs a command, so no command may follow the DUMP of a value that travels alone because it exceeds the free memory.
+func readValues(keys ...string) (reads [][]any) {
+	for _, key := range keys {
+		reads = append(reads, []any{"PTTL", key}, []any{"DUMP", key})
+	}
+	return reads
 }
 
 // sizeGuess stands in for MEMORY USAGE where a server refuses that: parts begin with one key, double, and
@@ -64,18 +92,15 @@ func (g *sizeGuess) fitting(sizes []*redis.Cmd, limit int64) int {
 // transfer leaves out keys that have gone since they were named.
 func (j *job) transfer(ctx context.Context, b batch) error {
 	keys := b.keys
-	var reads, restores [][]any
-	for _, key := range keys {
-		reads = append(reads, []any{"DUMP", key}, []any{"PTTL", key})
-	}
-	replies, err := b.atHolder(ctx, reads)
+	var restores [][]any
+	replies, err := b.atHolder(ctx, readValues(keys...))
 	if err != nil {
 		return fmt.Errorf("read from the source: %w", err)
 	}
 	var sent []string
 	for i, key := range keys {
-		payload, dumpErr := replies[2*i].Text()
-		ttl, ttlErr := replies[2*i+1].Int64()
+		ttl, ttlErr := replies[2*i].Int64()
+		payload, dumpErr := replies[2*i+1].Text()
 		j.sizes.note(len(payload))
 		switch err := cmp.Or(dumpErr, ttlErr); {
 		case errors.Is(err, redis.Nil) || ttl == noKey:
@@ -116,21 +141,38 @@ func restoreTTL(pttl int64) int64 {
 	return min(max(pttl, 1), math.MaxInt64-time.Now().Add(ttlTolerance/2).UnixMilli())
 }
 
-// copyFunctions copies the function libraries, which Redis has since 7.0.
+// copyFunctions copies the function libraries.
 func (j *job) copyFunctions(ctx context.Context, source *end) error {
-	from := source.client(0)
-	defer from.Close()
-	libraries, err := from.FunctionList(ctx, redis.FunctionListQuery{WithCode: true}).Result()
-	switch count, known := source.before.number("number_of_libraries"); {
-	case err == nil:
-		for _, library := range libraries {
-			j.libraries = append(j.libraries, library.Name)
+	libraries, refusal, err := source.libraries(ctx)
+	if err != nil {
+		return err
+	}
+	if refusal != nil {
+		if count, _ := source.before.number("number_of_libraries"); count > 0 {
+			return fmt.Errorf("read the function libraries of %v: %w", source, refusal)
 		}
-	case !answered(err) || count > 0:
-		return fmt.Errorf("read the function libraries of %v: %w", source, err)
-	case !known && !strings.Contains(err.Error(), "unknown command"):
 		j.librariesUnknown = true
-		j.warn("if %v has function libraries, they were not copied: %v", source, err)
+		j.warn("if %v has function libraries, they were not copied: %v", source, refusal)
+	}
+	for _, library := range libraries {
+		j.libraries = append(j.libraries, library.Name)
 	}
 	return j.target.load(ctx, libraries)
+}
+
+// libraries returns a server's function libraries, which Redis has since 7.0. refusal is the answer of a server that
+// may have some, and does not list them.
+func (e *end) libraries(ctx context.Context) (all []redis.Library, refusal, err error) {
+	client := e.client(0)
+	defer client.Close()
+	all, err = client.FunctionList(ctx, redis.FunctionListQuery{WithCode: true}).Result()
+	switch count, known := e.before.number("number_of_libraries"); {
+	case err == nil:
+		return all, nil, nil
+	case !answered(err):
+		return nil, nil, fmt.Errorf("read the function libraries of %v: %w", e, err)
+	case count > 0, !known && !strings.Contains(err.Error(), "unknown command"):
+		return nil, err, nil
+	}
+	return nil, nil, nil
 }

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/redis/go-redis/v9"
 )
 
 // verify compares both sides. Keys may differ only if clients are known to have written to the source meanwhile,
@@ -126,7 +128,7 @@ func outlines(ctx context.Context, send sender, keys []string, soon int64) ([]ou
 		if kind, _ := kinds[i].Text(); lengthCommands[kind] != "" {
 			all[i].kind, commands = kind, append(commands, []any{lengthCommands[kind], key})
 		}
-		commands = append(commands, []any{"DUMP", key}, []any{"PTTL", key})
+		commands = append(commands, readValues(key)...)
 	}
 	replies, err := send(ctx, commands)
 	if err != nil {
@@ -140,12 +142,14 @@ func outlines(ctx context.Context, send sender, keys []string, soon int64) ([]ou
 			}
 			replies = replies[1:]
 		}
+		o.ttl, o.err = replies[0].Int64()
 		var payload string
-		if payload, o.unread = replies[0].Text(); o.unread == nil {
+		if payload, o.unread = replies[1].Text(); o.unread == nil {
 			o.digest, o.unread = digest([]byte(payload), soon)
+		} else if errors.Is(o.unread, redis.Nil) {
+			o.ttl = noKey // it has gone since PTTL
 		}
 		o.bytes = len(payload)
-		o.ttl, o.err = replies[1].Int64()
 		replies = replies[2:]
 	}
 	return all, nil
