@@ -39,7 +39,7 @@ func (s *Server) replicationSpecs() []*command.Spec {
 		{Name: "wait", Arity: 3, Flags: wait, Categories: command.CatConnection, Run: s.cmdWait},
 		{Name: "bgrewriteaof", Arity: 1, Flags: command.Admin | command.NoScript | command.NoAsyncLoading, Run: s.cmdBgRewriteAOF},
 		{Name: "waitaof", Arity: 4, Flags: wait, Categories: command.CatConnection, Run: s.cmdWaitAOF},
-		s.repl.checks.Spec(partsHost{linkHost{s}}.setAsideSpec()),
+		s.repl.checks.Spec(partsHost{linkHost{s}}.setAsideSpec(), partsHost{linkHost{s}}.lostWritesSpec()),
 	}
 }
 

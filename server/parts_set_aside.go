@@ -21,39 +21,49 @@ func (h partsHost) LacksSpaceToSetAside(freed int64) bool { return h.s.aof.Lacks
 
 func (h partsHost) NeedsSpace() bool { return h.s.aof.NeedsSpace() }
 
+// downloadFlags are those of the commands by which tools read files. They work in any role, and with stale data.
+const downloadFlags = command.Admin | command.NoScript | command.NoMulti | command.Loading | command.Stale
+
 // setAsideSpec is the subcommand of REPLCHECK by which a tool downloads the data that was set aside.
 func (h partsHost) setAsideSpec() *command.Spec {
-	const flags = command.Admin | command.NoScript | command.NoMulti | command.Loading | command.Stale
-	return &command.Spec{Name: "setaside", Arity: 3, Flags: flags, Run: h.cmdSetAside}
+	return &command.Spec{Name: "setaside", Arity: 3, Flags: downloadFlags, Run: h.cmdSetAside}
 }
 
 func (h partsHost) cmdSetAside(call *command.Call) {
-	s := h.s
-	offset, valid := resp.ParseInt(call.Args[2])
+	var read func(offset int64) ([]byte, error)
+	err := setaside.ErrNoFile
+	if copies := h.s.managed.copies; copies != nil {
+		read, err = copies.Reader()
+	}
+	if err != nil {
+		read = func(int64) ([]byte, error) { return nil, err }
+	}
+	h.answerPiece(call, call.Args[2], read)
+}
+
+// answerPiece replies with the piece of a file that begins at a client's offset.
+func (h partsHost) answerPiece(call *command.Call, offsetArg []byte, read func(offset int64) ([]byte, error)) {
+	offset, valid := resp.ParseInt(offsetArg)
 	if !valid || offset < 0 {
 		call.Fail("ERR the offset must be a number of bytes, from 0 on")
 		return
 	}
-	if s.managed.copies == nil {
-		call.Fail(command.ReplyError("ERR " + setaside.ErrNoFile.Error()))
-		return
-	}
-	read, err := s.managed.copies.Reader()
-	if err != nil {
-		call.Fail(command.ReplyError("ERR " + err.Error()))
-		return
-	}
-	c := session(call)
-	fail, wait := s.awaitOutcome(c), c.blocked
 	var piece []byte
-	s.onFiles(func() (err error) {
+	h.answerFromFiles(call, func() (err error) {
 		piece, err = read(offset)
 		return err
-	}, func(err error) {
+	}, func(out *resp.Writer) { out.Bulk(piece) })
+}
+
+// answerFromFiles blocks the client while work runs off the event loop, and then replies.
+func (h partsHost) answerFromFiles(call *command.Call, work func() error, reply func(*resp.Writer)) {
+	s, c := h.s, session(call)
+	fail, wait := s.awaitOutcome(c), c.blocked
+	s.onFiles(work, func(err error) {
 		if err != nil {
 			fail(command.ReplyError("ERR " + err.Error()))
 		} else if c.blocked == wait {
-			s.answer(c, func() { c.out.Bulk(piece) })
+			s.answer(c, func() { reply(&c.out.Writer) })
 		}
 	})
 }

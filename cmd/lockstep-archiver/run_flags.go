@@ -3,8 +3,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/robfig/cron/v3"
@@ -12,6 +10,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/archiver"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/timestamp"
 )
 
 const passwordVariable = "LOCKSTEP_SOURCE_PASSWORD"
@@ -28,7 +27,7 @@ func (r *runFlags) parse() (o archiver.Options, a control.Assignment, err error)
 		return o, a, fmt.Errorf("--schedule is %q: %w; want five cron fields, @daily or @every 6h", r.schedule, err)
 	}
 	var valid bool
-	if o.Retention, valid = parsePeriod(r.retention); !valid {
+	if o.Retention, valid = timestamp.ParsePeriod(r.retention); !valid {
 		return o, a, fmt.Errorf("--retention is %q: want a duration such as 30d or 12h, or 0 to keep everything", r.retention)
 	}
 	a.SnapshotOnPrimary = len(r.sources) == 1
@@ -55,14 +54,4 @@ func parseSchedule(text string) (func(time.Time) time.Time, error) {
 		return nil, errors.New("that date never comes")
 	}
 	return schedule.Next, nil
-}
-
-// parsePeriod takes a Go duration that is not negative, or days as in 30d.
-func parsePeriod(text string) (time.Duration, bool) {
-	if number, ok := strings.CutSuffix(text, "d"); ok {
-		days, err := strconv.ParseUint(number, 10, 16)
-		return time.Duration(days) * 24 * time.Hour, err == nil
-	}
-	d, err := time.ParseDuration(text)
-	return d, err == nil && d >= 0
 }

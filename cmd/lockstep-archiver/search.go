@@ -9,6 +9,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/archive/restore"
+	"github.com/lockstep-db/lockstep/internal/timestamp"
 )
 
 func newSearchCommand() *cobra.Command {
@@ -55,7 +56,7 @@ func newSearchCommand() *cobra.Command {
 
 func completeQuery(cmd *cobra.Command, q *restore.Query, since string) error {
 	var isPeriod bool
-	if q.Last, isPeriod = parsePeriod(since); !isPeriod {
+	if q.Last, isPeriod = timestamp.ParsePeriod(since); !isPeriod {
 		if err := parseTime(cmd, control.FlagSince, &q.Since); err != nil {
 			return fmt.Errorf("%w, or a period such as 2h or 7d", err)
 		}

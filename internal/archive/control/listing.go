@@ -101,7 +101,7 @@ type Findings struct {
 
 // Write is a command in the log, without its values. A restore until its time does not have it.
 type Write struct {
-	Time    time.Time `json:"time"`
+	Time    time.Time `json:"time,omitzero"`   // unknown only for a lost write
 	Shard   string    `json:"shard,omitempty"` // with FlagSet
 	DB      int       `json:"db"`
 	Command string    `json:"command"`
@@ -109,10 +109,19 @@ type Write struct {
 	Keys []string `json:"keys,omitempty"`
 }
 
+// String is the write's line in a listing.
+func (w Write) String() string {
+	at := stamp(w.Time)
+	if w.Time.IsZero() {
+		at = fmt.Sprintf("%-*s", len(at), "unknown time")
+	}
+	return fmt.Sprintf("%s  %s  %s %s", at, cmp.Or(w.Shard, fmt.Sprint("db ", w.DB)), w.Command, strings.Join(w.Keys, " "))
+}
+
 // Print writes the findings for people.
 func (f Findings) Print(w io.Writer) {
 	for _, write := range f.Writes {
-		fmt.Fprintf(w, "%s  %s  %s %s\n", stamp(write.Time), cmp.Or(write.Shard, fmt.Sprint("db ", write.DB)), write.Command, strings.Join(write.Keys, " "))
+		fmt.Fprintln(w, write)
 	}
 	fmt.Fprintf(w, "%d writes match in archive %s between %s and %s.\n", f.Total, f.Archive, stamp(f.Searched.From), stamp(f.Searched.To))
 	if len(f.Writes) > 0 {

@@ -10,6 +10,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/lineage"
+	"github.com/lockstep-db/lockstep/internal/streamwrite"
 )
 
 // named returns the history that a person has chosen.
@@ -77,7 +78,7 @@ func (r *reader) isEmpty(ctx context.Context, h archive.History) (bool, error) {
 	}
 	p, err := r.planFrom(ctx, span, span.LastBase(), archive.Mark{Offset: span.End()})
 	if err == nil {
-		err = p.visitWrites(ctx, m.DB, func(write) error { return errWritten })
+		err = p.visitWrites(ctx, m.DB, func(streamwrite.Write) error { return errWritten })
 	}
 	if errors.Is(err, errWritten) || archive.IsDamage(err) {
 		return false, nil

@@ -7,36 +7,22 @@ import (
 	"io"
 	"math"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
-	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/internal/streamwrite"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
 
-// Keys selects keys. The zero value selects all.
-type Keys struct {
-	Patterns []string // as for SCAN; any of them has to match
-	DB       *int
-}
-
-// InDB reports whether keys of a database can be selected.
-func (k Keys) InDB(db int) bool { return k.DB == nil || *k.DB == db }
-
-// Match reports whether a key's name is selected.
-func (k Keys) Match(key []byte) bool {
-	return len(k.Patterns) == 0 || slices.ContainsFunc(k.Patterns, func(p string) bool { return p == "*" || command.Match([]byte(p), key) })
-}
+// Keys selects keys.
+type Keys = streamwrite.Keys
 
 // Query selects writes.
 type Query struct {
-	Keys
-	Commands     []string      // any of them; none: all
+	streamwrite.Filter
 	History      string        // empty: all but abandoned branches
 	Since, Until *time.Time    // Until is exclusive; nil: the archive's end
 	Last         time.Duration // stands in for a nil Since: so long before Until
@@ -50,9 +36,11 @@ func (l Location) Search(ctx context.Context, q Query) (control.Findings, error)
 		search = l.searchSet
 	}
 	found, err := search(ctx, q)
-	if err == nil {
-		err = checkCommands(q, &found)
+	if err != nil {
+		return found, err
 	}
+	warnings, err := q.CheckCommands(found.Writes, found.Total)
+	found.Warnings = append(found.Warnings, warnings...)
 	return found, err
 }
 
@@ -88,7 +76,7 @@ func (r *reader) search(ctx context.Context, q Query) (control.Findings, error) 
 		}
 		ranges = h.Ranges
 	}
-	s := search{Query: q, reader: r, table: command.NewTable(), until: ranges[len(ranges)-1].Until()}
+	s := search{Query: q, reader: r, matcher: streamwrite.NewMatcher(q.Filter), until: ranges[len(ranges)-1].Until()}
 	if q.Until != nil {
 		s.until = min(s.until, q.Until.UnixMilli())
 	}
@@ -128,7 +116,7 @@ func (s *search) mentionUnsearched(searched []archive.Range) {
 type search struct {
 	Query
 	*reader
-	table        *command.Table
+	matcher      *streamwrite.Matcher
 	since, until int64
 	served       slots.Set // where the scan is
 	found        control.Findings
@@ -168,51 +156,40 @@ func (s *search) scanFrom(ctx context.Context, span archive.Range, b archive.Bas
 	return cmp.Or(s.planWithin(span, exact, archive.Mark{Offset: exact.End()}).visitWrites(ctx, m.DB, s.see), hole)
 }
 
-func (s *search) see(w write) error {
-	if string(w.args[0]) == slots.LedgerCommand {
-		return s.setLedger(string(w.args[len(w.args)-1]))
+func (s *search) see(w streamwrite.Write) error {
+	if string(w.Args[0]) == slots.LedgerCommand {
+		return s.setLedger(string(w.Args[len(w.Args)-1]))
 	}
-	if at := w.time.UnixMilli(); at < streamclock.TickStart(s.since) || at >= s.until {
+	if at := w.Time.UnixMilli(); at < streamclock.TickStart(s.since) || at >= s.until {
 		return nil
 	}
-	w = unwrapped(w)
-	found, matches := s.match(w)
+	w = w.Unwrapped()
+	found, matches := s.matcher.Match(w)
 	if !matches || s.movesKeys(w) {
 		return nil
 	}
 	s.found.Total++
-	s.found.Last = w.time
+	s.found.Last = w.Time
 	if len(s.found.Writes) < s.Limit {
 		s.found.Writes = append(s.found.Writes, found)
 	}
 	return nil
 }
 
-// write is a command of the log that may change data.
-type write struct {
-	time time.Time
-	db   int
-	name string   // in upper case
-	args [][]byte // valid during the visit
-}
-
 // visitWrites parses the plan's log, which begins in database db.
-func (p plan) visitWrites(ctx context.Context, db int, visit func(write) error) error {
+func (p plan) visitWrites(ctx context.Context, db int, visit func(streamwrite.Write) error) error {
 	parser := resp.Parser{Limits: resp.DefaultLimits()}
 	parser.Limits.MaxBulk = math.MaxInt32
-	db = max(db, 0)
+	cursor := streamwrite.Cursor{DB: max(db, 0)}
 	return p.copyLog(ctx, func(commands []byte, at time.Time) error {
 		for len(commands) > 0 {
 			args, n, err := parser.Next(commands)
 			if err != nil || len(args) == 0 {
 				return fmt.Errorf("parse the log of %s: %w", archive.FormatTime(at.UnixMilli()), cmp.Or(err, io.ErrUnexpectedEOF))
 			}
-			switch name := strings.ToUpper(string(args[0])); name {
-			case "SELECT":
-				db, err = strconv.Atoi(string(args[len(args)-1]))
-			case "PING", "REPLCONF", "MULTI", "EXEC", "PUBLISH", "SPUBLISH":
-			default:
-				err = visit(write{at, db, name, args})
+			w, isWrite, err := cursor.Next(args, at)
+			if isWrite {
+				err = visit(w)
 			}
 			if err != nil {
 				return err

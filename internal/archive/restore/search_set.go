@@ -10,6 +10,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/slots"
+	"github.com/lockstep-db/lockstep/internal/streamwrite"
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/rdb"
 )
@@ -76,13 +77,13 @@ func (s *search) setLedger(text string) error {
 }
 
 // movesKeys reports whether a write copies keys to a shard, or deletes them where they were. No client has made it.
-func (s *search) movesKeys(w write) bool {
+func (s *search) movesKeys(w streamwrite.Write) bool {
 	if s.served.Len() == slots.Count {
 		return false
 	}
-	spec, err := s.table.Lookup(w.args)
+	spec, err := s.matcher.Lookup(w)
 	if err != nil {
-		return string(w.args[0]) == rdb.KeysCommand || string(w.args[0]) == rdb.ExtendCommand
+		return string(w.Args[0]) == rdb.KeysCommand || string(w.Args[0]) == rdb.ExtendCommand
 	}
-	return slices.ContainsFunc(spec.KeyRefs(w.args), func(ref command.KeyRef) bool { return !s.served.Has(slots.Of(w.args[ref.Index])) })
+	return slices.ContainsFunc(spec.KeyRefs(w.Args), func(ref command.KeyRef) bool { return !s.served.Has(slots.Of(w.Args[ref.Index])) })
 }

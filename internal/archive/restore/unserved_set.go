@@ -9,6 +9,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/slots"
+	"github.com/lockstep-db/lockstep/internal/streamwrite"
 )
 
 // A set that was created over some of its volumes, or over empty ones, may be archived without ever serving. It is
@@ -79,8 +80,8 @@ func (r *reader) unwrittenIn(ctx context.Context, set control.Set) (bool, error)
 	}
 	p, err := r.planFrom(ctx, spans[0], baseAt(spans[0], joined[set]), archive.Mark{Offset: spans[0].End()})
 	if err == nil {
-		err = p.visitWrites(ctx, 0, func(w write) error {
-			if string(w.args[0]) == slots.LedgerCommand || w.name == "DEL" || w.name == "UNLINK" { // keys expire without a client
+		err = p.visitWrites(ctx, 0, func(w streamwrite.Write) error {
+			if string(w.Args[0]) == slots.LedgerCommand || w.Name == "DEL" || w.Name == "UNLINK" { // keys expire without a client
 				return nil
 			}
 			return errWritten

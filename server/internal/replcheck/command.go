@@ -10,15 +10,16 @@ import (
 	"github.com/lockstep-db/lockstep/server/internal/arg"
 )
 
-// Spec returns the command REPLCHECK, with the subcommand that reads what a repair has replaced.
-func (c *Checker) Spec(setAside *command.Spec) *command.Spec {
+// Spec returns the command REPLCHECK, with the subcommands that read what a repair has replaced and what a failover has lost.
+func (c *Checker) Spec(setAside, lostWrites *command.Spec) *command.Spec {
 	const flags = command.Admin | command.NoScript
 	return &command.Spec{Name: "replcheck", Arity: -2, Subcommands: []*command.Spec{
 		// Inside a transaction the data is ahead of the stream.
 		{Name: "start", Arity: -2, Flags: flags | command.NoMulti, Run: c.cmdStart},
 		{Name: "status", Arity: 2, Flags: flags | command.Loading | command.Stale, Run: c.cmdStatus},
-		setAside,
+		setAside, lostWrites,
 		arg.HelpSpec(
+			"LOSTWRITES [<file> <offset>]", "    List the files with writes that a failover has lost, or return up to 1 MiB of one.",
 			"SETASIDE <offset>", "    Return up to 1 MiB of the RDB file with the data that the last repair has replaced.",
 			"START [FIND <key-id> ...]", "    On a primary: have all servers that follow it compare their data with it.",
 			"    FIND has them note the names of suspects of an earlier check.",

@@ -71,6 +71,27 @@ func (c *Console) exchange(out io.Writer, words ...string) error {
 	}
 }
 
+// Strings runs a command for a program, and returns the reply's value, or the values of a flat array or map.
+func (c *Console) Strings(words ...string) ([]string, error) {
+	if err := c.send(words...); err != nil {
+		return nil, err
+	}
+	r, err := readReply(c.replies, 0)
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("read the reply to %s: %w", words[0], err)
+	case r.failed():
+		return nil, Refusal(r.text)
+	case !r.aggregate():
+		return []string{r.text}, nil
+	}
+	values := make([]string, len(r.items))
+	for i, item := range r.items {
+		values[i] = item.text
+	}
+	return values, nil
+}
+
 // Converse runs each line that next returns, until io.EOF, "quit" or "exit". It prints refusals and
 // goes on, and returns how many there were.
 func (c *Console) Converse(next func() (string, error), out, errOut io.Writer) (refused int, err error) {

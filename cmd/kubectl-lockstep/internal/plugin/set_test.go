@@ -1,10 +1,7 @@
 package plugin
 
 import (
-	"context"
 	"fmt"
-	"io"
-	"net"
 	"regexp"
 	"strings"
 	"testing"
@@ -73,13 +70,6 @@ func TestTheConsoleFollowsRedirects(t *testing.T) {
 		server.Client(t).Must("OK", "ACL", "SETUSER", "reader", "on", ">secret", "~*", "+@read")
 		pods[fmt.Sprintf("big-%d-1", i)] = server
 	}
-	carry := func(ctx context.Context, pod string, local net.Conn) error {
-		remote := pods[pod].Client(t).Conn()
-		context.AfterFunc(ctx, func() { _, _ = local.Close(), remote.Close() })
-		go func() { _, _ = io.Copy(remote, local) }()
-		_, _ = io.Copy(local, remote)
-		return nil
-	}
 	for _, tt := range []struct{ lines, out, refusal string }{
 		{"SET a 1;SET b 2;GET a;GET b", "OK;OK;1;2;", ""},
 		{"MULTI;INCR a;INCR a;EXEC;GET b", "OK;QUEUED;QUEUED;2;3;2;", ""},
@@ -87,8 +77,8 @@ func TestTheConsoleFollowsRedirects(t *testing.T) {
 		{"WATCH b;GET a;UNWATCH;GET a", "OK;OK;3;", "MOVED"},
 		{"AUTH reader secret;GET a;DEL a", "OK;3;", "NOPERM"},
 	} {
-		status, out, errOut := invoke(t, "kubectl-lockstep cli big", withSet(t), func(p *plugin) {
-			p.carry, p.In = carry, strings.NewReader(strings.ReplaceAll(tt.lines, ";", "\n"))
+		status, out, errOut := invoke(t, "kubectl-lockstep cli big", withSet(t), withServers(t, pods), func(p *plugin) {
+			p.In = strings.NewReader(strings.ReplaceAll(tt.lines, ";", "\n"))
 		})
 		if (status == 0) != (tt.refusal == "") || strings.ReplaceAll(out, "\n", ";") != tt.out || !strings.Contains(errOut, tt.refusal) {
 			t.Errorf("%+v: status %d, and\n%s%s", tt, status, out, errOut)

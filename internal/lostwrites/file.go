@@ -1,0 +1,137 @@
+package lostwrites
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/lockstep-db/lockstep/internal/slots"
+	"github.com/lockstep-db/lockstep/internal/streamclock"
+	"github.com/lockstep-db/lockstep/server/resp"
+)
+
+// File is a saved tail on an instance's volume.
+type File struct {
+	Instance string
+	Name     string
+	Bytes    int64
+	// Shard is nil unless the instance belongs to a shard set.
+	Shard *Shard
+	// ReadAt returns the next piece of the file, which is empty only at the file's end.
+	ReadAt func(offset int64) ([]byte, error)
+}
+
+// Shard is a cluster of a shard set.
+type Shard struct {
+	Name  string
+	Slots slots.Set // that the shard serves now
+}
+
+func (f File) String() string { return f.Name + " on " + f.Instance }
+
+// span is a part of a replication stream: the numbers of its first and last byte.
+type span struct {
+	history       string
+	from, through int64
+}
+
+func (s span) contains(history string, offset int64) bool {
+	return s.history == history && s.from <= offset && offset <= s.through
+}
+
+var commandsFile = regexp.MustCompile(`^diverged-([0-9a-f]{40})-([0-9]{1,18})-([0-9]{1,18})\.resp$`)
+
+// span returns what the file's name says. hasCommands is false for a snapshot.
+func (f File) span() (_ span, hasCommands bool) {
+	parts := commandsFile.FindStringSubmatch(f.Name)
+	if parts == nil {
+		return span{}, false
+	}
+	from, _ := strconv.ParseInt(parts[2], 10, 64) // 18 digits always fit
+	through, _ := strconv.ParseInt(parts[3], 10, 64)
+	return span{history: parts[1], from: from, through: through}, true
+}
+
+// errStop ends a visit early.
+var errStop = errors.New("stop")
+
+// entry is a command of a file.
+type entry struct {
+	args [][]byte  // at least the name; valid during the visit
+	end  int64     // how many bytes of the file it and the earlier commands take
+	time time.Time // not zero if the command is a timestamp
+}
+
+// visit parses the file. A file that ends within a command is an error.
+func (f File) visit(see func(entry) error) error {
+	parser := resp.Parser{Limits: resp.DefaultLimits()}
+	parser.Limits.MaxBulk = math.MaxInt32
+	var buffer []byte
+	var parsed int64
+	for parsed < f.Bytes {
+		args, n, err := parser.Next(buffer)
+		if err != nil {
+			return fmt.Errorf("the command at byte %d is damaged: %w", parsed, err)
+		}
+		if n == 0 {
+			piece, err := f.ReadAt(parsed + int64(len(buffer)))
+			if err != nil {
+				return err
+			}
+			if len(piece) == 0 {
+				return fmt.Errorf("the command at byte %d is cut short: %w", parsed, io.ErrUnexpectedEOF)
+			}
+			buffer = append(buffer, piece...)
+			continue
+		}
+		parsed += int64(n)
+		e := entry{args: args, end: parsed}
+		if millis, isTimestamp := streamclock.Parse(buffer[:n]); isTimestamp {
+			e.time = time.UnixMilli(millis).UTC()
+		}
+		if len(args) > 0 {
+			if err := see(e); err != nil {
+				return err
+			}
+		}
+		buffer = buffer[n:]
+	}
+	return nil
+}
+
+// datedFile is a file of commands with its first timestamp.
+type datedFile struct {
+	File
+	stream span
+	// begins also dates the writes before the first timestamp, whose own timestamp has reached the new primary. They are
+	// at most a heartbeat older. It is zero if the file has no timestamp.
+	begins time.Time
+}
+
+// oldestFirst dates files of commands, and sorts them in the order in which they were written.
+func oldestFirst(files []File) []datedFile {
+	var dated []datedFile
+	for _, f := range files {
+		d := datedFile{File: f}
+		d.stream, _ = f.span()
+		// An error comes up again when the whole file is read, and is reported then.
+		_ = f.visit(func(e entry) error {
+			d.begins = e.time
+			if !d.begins.IsZero() {
+				return errStop
+			}
+			return nil
+		})
+		dated = append(dated, d)
+	}
+	slices.SortStableFunc(dated, func(a, b datedFile) int {
+		return cmp.Or(a.begins.Compare(b.begins), cmp.Compare(a.stream.from, b.stream.from))
+	})
+	return dated
+}
