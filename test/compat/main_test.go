@@ -24,6 +24,7 @@ const (
 	firstWithShards      = "104309af"
 	firstWithCompression = "104309af"
 	firstWithChecks      = "c41b6082"
+	firstWithCopyRecords = "d3c02946"
 )
 
 // since returns a release and all later ones, so that a new release joins every test by its entry in releases.
