@@ -182,7 +182,8 @@ func TestASavedTailIsReportedOnceByAllOperators(t *testing.T) {
 	if n := len(recorder.Events); n != 1 {
 		t.Errorf("%d events, want 1", n)
 	}
-	if e := <-recorder.Events; !strings.Contains(e, "demo-2 had written 7 bytes that its new primary may lack") {
+	e := <-recorder.Events
+	if !strings.Contains(e, "demo-2 had written 7 bytes that its new primary may lack") || !strings.Contains(e, "kubectl lockstep lost-writes demo -n") {
 		t.Errorf("event %q", e)
 	}
 }

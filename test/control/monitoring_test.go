@@ -84,7 +84,7 @@ func TestPrometheusSeesFaultsComeAndGo(t *testing.T) {
 	if c.clientOf(primary).Incr(t.Context(), "large").Err() == nil {
 		t.Error("no error reply for the dashboard to show")
 	}
-	c.everyPanelHasData("dashboard.json")
+	c.everyPanelHasData("dashboard.json", "standby_lag", "backup_last_verified")
 }
 
 func (c *cluster) succeeds(err error) {
@@ -155,7 +155,8 @@ func (c *cluster) alerts(name string, fault, repair func()) {
 	c.t.Logf("%s fired and cleared", name)
 }
 
-func (c *cluster) everyPanelHasData(file string) {
+// everyPanelHasData takes parts of the names of metrics that this cluster lacks. Their queries only have to be valid.
+func (c *cluster) everyPanelHasData(file string, lacking ...string) {
 	text, err := os.ReadFile(chartFiles + file)
 	c.succeeds(err)
 	var dashboard struct {
@@ -165,7 +166,11 @@ func (c *cluster) everyPanelHasData(file string) {
 	variables := strings.NewReplacer("$namespace", c.namespace, "$cluster", c.key.Name, "$shard", c.key.Name, "$set", c.get().ShardSet(), "$__rate_interval", "5m")
 	for _, panel := range dashboard.Panels {
 		for _, target := range panel.Targets {
-			c.hasData("(" + variables.Replace(target.Expr) + ") >= 0") // and not NaN
+			query := "(" + variables.Replace(target.Expr) + ") >= 0" // and not NaN
+			if slices.ContainsFunc(lacking, func(metric string) bool { return strings.Contains(query, metric) }) {
+				query = "absent(" + query + ")"
+			}
+			c.hasData(query)
 		}
 	}
 	c.t.Logf("%d panels have data", len(dashboard.Panels))

@@ -64,5 +64,5 @@ func TestPrometheusSeesASet(t *testing.T) {
 	first.succeeds(first.kubelet.signal(primary, syscall.SIGCONT))
 	first.hasData("absent(" + firing + ")")
 
-	first.everyPanelHasData("dashboard-shard-sets.json")
+	first.everyPanelHasData("dashboard-shard-sets.json", "backup_current")
 }
