@@ -21,8 +21,7 @@ type File struct {
 	Instance string
 	Name     string
 	Bytes    int64
-	// Shard is nil unless the instance belongs to a shard set.
-	Shard *Shard
+	Shard    Shard // zero unless the instance belongs to a shard set
 	// ReadAt returns the next piece of the file, which is empty only at the file's end.
 	ReadAt func(offset int64) ([]byte, error)
 }
@@ -35,17 +34,10 @@ type Shard struct {
 
 func (f File) String() string { return f.Name + " on " + f.Instance }
 
-// span is a part of a replication stream: the numbers of its first and last byte.
-type span struct {
-	history       string
-	from, through int64
-}
+var commandsFile = regexp.MustCompile(`^diverged-[0-9a-f]{40}-([0-9]{1,18})-([0-9]{1,18})\.resp$`)
 
-func (s span) contains(history string, offset int64) bool {
-	return s.history == history && s.from <= offset && offset <= s.through
-}
-
-var commandsFile = regexp.MustCompile(`^diverged-([0-9a-f]{40})-([0-9]{1,18})-([0-9]{1,18})\.resp$`)
+// span is the numbers of a tail's first and last byte in the replication stream.
+type span struct{ from, through int64 }
 
 // span returns what the file's name says. hasCommands is false for a snapshot.
 func (f File) span() (_ span, hasCommands bool) {
@@ -53,9 +45,9 @@ func (f File) span() (_ span, hasCommands bool) {
 	if parts == nil {
 		return span{}, false
 	}
-	from, _ := strconv.ParseInt(parts[2], 10, 64) // 18 digits always fit
-	through, _ := strconv.ParseInt(parts[3], 10, 64)
-	return span{history: parts[1], from: from, through: through}, true
+	from, _ := strconv.ParseInt(parts[1], 10, 64) // 18 digits always fit
+	through, _ := strconv.ParseInt(parts[2], 10, 64)
+	return span{from: from, through: through}, true
 }
 
 // errStop ends a visit early.

@@ -45,7 +45,7 @@ type Findings struct {
 // A write that several instances have saved counts once. Search goes on behind a file that cannot be read, and then
 // returns both the findings and an error.
 func Search(files []File, q Query, export *Exporter) (Findings, error) {
-	s := search{query: q, matcher: streamwrite.NewMatcher(q.Filter), export: export}
+	s := search{query: q, matcher: streamwrite.NewMatcher(q.Filter), export: export, seenThrough: map[tick]int64{}}
 	s.found = Findings{Files: []string{}, Writes: []control.Write{}}
 	var withCommands []File
 	for _, f := range files {
@@ -70,8 +70,16 @@ type search struct {
 	query   Query
 	matcher *streamwrite.Matcher
 	export  *Exporter
-	seen    []span // the parts of streams that earlier files have had
 	found   Findings
+	// seenThrough has the offset of the last write that was read behind each timestamp.
+	seenThrough map[tick]int64
+}
+
+// tick identifies a timestamp in a stream, or with millis 0 the beginning of a tail. After two failovers in a row, both
+// former primaries can have saved the same writes, under different replication IDs. Those writes share their tick.
+type tick struct {
+	shard          string
+	offset, millis int64
 }
 
 func (s *search) warn(format string, args ...any) {
@@ -82,26 +90,23 @@ func (s *search) warn(format string, args ...any) {
 
 func (s *search) read(f datedFile) error {
 	s.found.Files = append(s.found.Files, f.String())
+	defer s.export.endFile()
 	var cursor streamwrite.Cursor
-	now, read := f.begins, f.stream
-	read.through = read.from - 1
-	err := f.visit(func(e entry) error {
+	now, current := f.begins, tick{shard: f.Shard.Name, offset: f.stream.from}
+	return f.visit(func(e entry) error {
 		// The file ends where its span does. Its first command, a SELECT, is no part of the span.
-		read.through = f.stream.through - (f.Bytes - e.end)
+		offset := f.stream.through - (f.Bytes - e.end)
 		if !e.time.IsZero() {
-			now = e.time
+			now, current = e.time, tick{shard: f.Shard.Name, offset: offset, millis: e.time.UnixMilli()}
 		}
 		s.export.noteTransaction(e.args[0])
 		w, isWrite, err := cursor.Next(e.args, now)
-		repeated := slices.ContainsFunc(s.seen, func(earlier span) bool { return earlier.contains(read.history, read.through) })
-		if isWrite && !repeated {
+		if isWrite && offset > s.seenThrough[current] {
+			s.seenThrough[current] = offset
 			s.see(f.File, w.Unwrapped())
 		}
 		return err
 	})
-	s.export.endFile()
-	s.seen = append(s.seen, read)
-	return err
 }
 
 func (s *search) see(f File, w streamwrite.Write) {
@@ -114,9 +119,7 @@ func (s *search) see(f File, w streamwrite.Write) {
 	if !matches || !s.query.covers(w.Time) {
 		return
 	}
-	if f.Shard != nil {
-		shown.Shard = f.Shard.Name
-	}
+	shown.Shard = f.Shard.Name
 	s.found.Total++
 	s.found.Last = w.Time
 	if len(s.found.Writes) < s.query.Limit {
@@ -127,13 +130,13 @@ func (s *search) see(f File, w streamwrite.Write) {
 
 // isOfMove reports whether a move of slots, and no client, may have made a write. That includes the UNLINK of keys that
 // have left the shard: replayed, it would delete the keys at their new owner.
-func isOfMove(shard *Shard, w streamwrite.Write) bool {
+func isOfMove(shard Shard, w streamwrite.Write) bool {
 	for _, internal := range []string{slots.LedgerCommand, rdb.KeysCommand, rdb.ExtendCommand} {
 		if strings.EqualFold(w.Name, internal) {
 			return true
 		}
 	}
-	if shard == nil || w.Name != "UNLINK" {
+	if shard.Name == "" || w.Name != "UNLINK" {
 		return false
 	}
 	return slices.ContainsFunc(w.Args[1:], func(key []byte) bool { return !shard.Slots.Has(slots.Of(key)) })

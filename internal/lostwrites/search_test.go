@@ -76,13 +76,13 @@ func TestTheListingHasTimeDatabaseCommandAndKeys(t *testing.T) {
 	}
 }
 
-// A replica that was ahead of the promoted one saves the beginning of the old primary's tail.
+// A primary that is replaced in its turn also saves what it had inherited.
 func TestAWriteThatTwoInstancesHaveSavedIsPrintedOnce(t *testing.T) {
 	shared := stream("@5;INCR n")
-	primary, replica := tail("a", 100, slices.Concat(shared, stream("@6;INCR n"))), tail("a", 100, shared)
+	first, second := tail("a", 100, slices.Concat(shared, stream("INCR n"))), tail("c", 100, slices.Concat(shared, stream("@6;INCR n")))
 	earlierFailover := tail("b", 100, stream("@1;INCR m"))
-	for _, files := range [][]File{{primary, replica, earlierFailover}, {replica, earlierFailover, primary}} {
-		if got := exported(t, Query{}, files...); got != "INCR m;INCR n;INCR n;" {
+	for _, files := range [][]File{{first, second, earlierFailover}, {second, earlierFailover, first}} {
+		if got := exported(t, Query{}, files...); got != "INCR m;INCR n;INCR n;INCR n;" {
 			t.Error(got)
 		}
 	}
@@ -91,7 +91,7 @@ func TestAWriteThatTwoInstancesHaveSavedIsPrintedOnce(t *testing.T) {
 func TestTheDeletionAfterAMoveIsNoLostWrite(t *testing.T) {
 	file := tail("a", 1, stream("UNLINK a;UNLINK b;"+slots.LedgerCommand+" text")) // b is in slot 3300, and a in 15495
 	served, _ := slots.ParseSet("0-8191")
-	file.Shard = &Shard{Name: "big-0", Slots: served}
+	file.Shard = Shard{Name: "big-0", Slots: served}
 	found, _ := Search([]File{file}, Query{}, nil)
 	if got := exported(t, Query{}, file); got != "UNLINK b;" || len(found.Warnings) != 1 {
 		t.Errorf("%s, with the warnings %q", got, found.Warnings)

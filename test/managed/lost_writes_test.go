@@ -21,11 +21,13 @@ func TestTheWritesThatAFailoverHasLostCanBeDownloaded(t *testing.T) {
 	ahead.caughtUp(old)
 	ahead.fence(2)
 	doAll(t, old.Client(t), "SELECT 5; INCR lost")
-	behind.promote(2, 3)
+	ahead.promote(2, 1) // it inherits the first lost write, and is replaced in its turn
+	doAll(t, ahead.Client(t), "SELECT 5; INCR other")
+	behind.promote(3, 3)
 
 	var files []lostwrites.File
 	for _, m := range []*member{old, ahead} {
-		m.follow(2, behind)
+		m.follow(3, behind)
 		m.until("it has saved its tail", func(st *instance.Status) bool { return st.SavedTail != nil })
 		client := m.Client(t)
 		listing := client.Do("REPLCHECK", "LOSTWRITES").([]any)
@@ -41,7 +43,7 @@ func TestTheWritesThatAFailoverHasLostCanBeDownloaded(t *testing.T) {
 	}
 	var commands strings.Builder
 	found, err := lostwrites.Search(files, lostwrites.Query{}, lostwrites.NewLineExporter(&commands))
-	if err != nil || commands.String() != "SELECT 5\nINCR lost\nINCR lost\n" || found.Last.IsZero() {
+	if err != nil || commands.String() != "SELECT 5\nINCR lost\nINCR lost\nINCR other\n" || found.Last.IsZero() {
 		t.Errorf("%q, the last at %v: %v", &commands, found.Last, err)
 	}
 }

@@ -120,7 +120,7 @@ func (l *lostWrites) listSet(ctx context.Context, set *v1alpha1.LockstepShardSet
 	return err
 }
 
-// listCluster asks every instance, since the status names only the newest file, and a replica can have saved a tail too.
+// listCluster asks every instance, since the status names only the newest file of each.
 func (l *lostWrites) listCluster(ctx context.Context, c *v1alpha1.LockstepCluster, _ []string) error {
 	names := instanceNames(c)
 	if l.login.instance != "" {
@@ -145,16 +145,16 @@ func (l *lostWrites) listCluster(ctx context.Context, c *v1alpha1.LockstepCluste
 	return nil
 }
 
-// shardOf returns nil for a cluster that belongs to no set.
-func (l *lostWrites) shardOf(ctx context.Context, c *v1alpha1.LockstepCluster) (*lostwrites.Shard, error) {
+// shardOf returns the zero Shard for a cluster that belongs to no set.
+func (l *lostWrites) shardOf(ctx context.Context, c *v1alpha1.LockstepCluster) (shard lostwrites.Shard, _ error) {
 	if c.ShardSet() == "" {
-		return nil, nil
+		return shard, nil
 	}
 	set, err := l.plugin.getSet(ctx, c.ShardSet())
 	if err != nil {
-		return nil, err
+		return shard, err
 	}
-	shard := &lostwrites.Shard{Name: c.Name}
+	shard.Name = c.Name
 	for _, s := range set.Status.Shards {
 		if s.Name == c.Name && s.Slots != "" {
 			shard.Slots, err = slots.ParseSet(s.Slots)
@@ -163,7 +163,7 @@ func (l *lostWrites) shardOf(ctx context.Context, c *v1alpha1.LockstepCluster) (
 	return shard, err
 }
 
-func (l *lostWrites) listInstance(ctx context.Context, c *v1alpha1.LockstepCluster, name string, shard *lostwrites.Shard) error {
+func (l *lostWrites) listInstance(ctx context.Context, c *v1alpha1.LockstepCluster, name string, shard lostwrites.Shard) error {
 	as := l.login
 	as.instance = name
 	server, hangUp, err := l.plugin.openConsole(ctx, c, as)
