@@ -67,7 +67,9 @@ func (p *pass) certificates() certificates.Keeper {
 	return certificates.Keeper{Scope: p.Scope, Memory: &p.memory.certificates, Instances: p.Connect, Every: cmp.Or(p.PasswordsEvery, passwordsEvery)}
 }
 
-func (p *pass) pods() pods.Keeper { return pods.Keeper{Scope: p.Scope, Image: p.Image} }
+func (p *pass) pods() pods.Keeper {
+	return pods.Keeper{Scope: p.Scope, Image: p.Image, Sizer: p.objects.size}
+}
 
 func (p *pass) volumes() volumes.Keeper {
 	return volumes.Keeper{Scope: p.Scope, Claims: p.objects.claims, Size: p.objects.size, Refusals: &p.observer.refusals}

@@ -119,6 +119,8 @@ type memory struct {
 	switched int64     // the epoch of the last switchover that was announced as done
 	// evictionTold is the generation of the spec for which a cache was last warned of a lower limit.
 	evictionTold int64
+	// expectationTold is the last warning about the annotation lockstep.dev/expected-data.
+	expectationTold string
 	// leftTo is the installation to which this one last left the cluster; takenOn:
 	// this one has stored that it looks after the cluster.
 	leftTo   string

@@ -47,11 +47,13 @@ func (p *pass) tellConfig(ctx context.Context, name string) error {
 	if pod == nil || !view.Open() || view.Status.Config == nil {
 		return nil
 	}
-	file := desired.DeclaredConfig(pod)
-	if file == "" || view.Status.Config.Version == instance.ConfigVersion(file) {
+	request := instance.ConfigRequest{
+		Epoch: uint64(p.Cluster.Status.Epoch), BootID: view.Status.BootID, StatusSeq: view.Status.Seq,
+		File: desired.DeclaredConfig(pod), ReachableMaxBytes: p.objects.size.ReachableMaxMemory(),
+	}
+	if request.File == "" || view.Status.Config.Reflects(request) {
 		return nil
 	}
-	request := instance.ConfigRequest{Epoch: uint64(p.Cluster.Status.Epoch), BootID: view.Status.BootID, StatusSeq: view.Status.Seq, File: file}
 	_, err := p.driver(ctx).Order(name, request, failover.RequestTimeout)
 	if err != nil {
 		return fmt.Errorf("configure %s: %w", name, err)

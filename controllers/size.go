@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/lockstep-db/lockstep/controllers/internal/growth"
-	"github.com/lockstep-db/lockstep/internal/sizing"
 )
 
 // sizeIsStored reports whether the status has the size with which the pods were compared.
@@ -22,7 +21,7 @@ func (p *pass) updateInPlace(ctx context.Context) error {
 	if !p.sizeIsStored() {
 		return p.pods().UpdateInPlace(ctx, nil)
 	}
-	return errors.Join(p.pods().UpdateInPlace(ctx, p.objects.changes), p.objects.size.ResizePods(ctx, p.Scope))
+	return errors.Join(p.pods().UpdateInPlace(ctx, p.objects.changes), p.objects.size.ResizePods(ctx, p.pods()))
 }
 
 // warnOfEviction warns once for each version of the spec.
@@ -32,15 +31,24 @@ func (p *pass) warnOfEviction() {
 	}
 }
 
+// warnOfIgnoredExpectation warns once of each mistake in the annotation lockstep.dev/expected-data.
+func (p *pass) warnOfIgnoredExpectation() {
+	why := growth.IgnoredExpectation(p.Cluster)
+	if why != "" && why != p.memory.expectationTold {
+		p.Warn("AnnotationIgnored", "Grow", "%s", why)
+	}
+	p.memory.expectationTold = why
+}
+
 // sizeDue is when growth needs the next reconcile. Neither a raised quota nor the end of a wait triggers one.
 func (p *pass) sizeDue() time.Duration {
 	switch size := p.objects.size; {
 	case size == nil:
 		return lookAgain
-	case size.Growing:
+	case size.Growing || size.HasNewBounds():
 		return lookSoon
-	case size.Obstacle == sizing.NoObstacle || size.Obstacle == sizing.AtCeiling:
-		return lookAgain
+	case size.IsBlocked():
+		return growth.RetryEvery
 	}
-	return growth.RetryEvery
+	return lookAgain
 }

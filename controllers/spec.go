@@ -61,6 +61,7 @@ func (p *pass) storeSettings(ctx context.Context) error {
 	st.Backlog = decide.Backlog(p.Cluster, p.Obs, p.Now())
 	st.Size = p.objects.size.Size
 	p.warnOfEviction()
+	p.warnOfIgnoredExpectation()
 	if p.imageLacksAOF() {
 		st.ImageWithoutAOF = p.Cluster.Spec.Image
 	} else {

@@ -28,6 +28,11 @@ type SizeStatus struct {
 	// +optional
 	RestoreBytes int64 `json:"restoreBytes,omitempty"`
 
+	// fallbackUntil is set after an instance has got no pod for lack of memory. Until then, new pods
+	// start with the smallest limit that holds the data.
+	// +optional
+	FallbackUntil *metav1.Time `json:"fallbackUntil,omitempty"`
+
 	// held is true while the spec asks for a lower limit than the data is known to fit. Pods
 	// keep targetBytes, or stay without a limit if that is absent.
 	// +optional
@@ -41,7 +46,7 @@ type SizeStatus struct {
 	// +optional
 	LastOOMKill *metav1.Time `json:"lastOOMKill,omitempty"`
 
-	// outage is the one instance that the operator takes out of service so that it can grow.
+	// outage is the one instance that the operator stops so that its volume can be expanded.
 	// +optional
 	Outage *SizeOutage `json:"outage,omitempty"`
 
@@ -54,7 +59,7 @@ type SizeStatus struct {
 type SizeOutage struct {
 	// instance is its name.
 	Instance string `json:"instance"`
-	// reason is Reschedule if its node is full, or ExpandVolume if its volume expands only while no pod uses it.
+	// reason is ExpandVolume: its volume expands only while no pod uses it.
 	Reason OutageReason `json:"reason"`
 	// since is when the outage was decided.
 	Since metav1.Time `json:"since"`
@@ -63,7 +68,7 @@ type SizeOutage struct {
 // OutageReason says why an instance is taken out of service.
 type OutageReason string
 
-// The reasons for an outage.
+// The reasons for an outage. Only release 0.5.0 stores OutageReschedule.
 const (
 	OutageReschedule   OutageReason = "Reschedule"
 	OutageExpandVolume OutageReason = "ExpandVolume"
@@ -86,11 +91,11 @@ type MemoryStatus struct {
 }
 
 const (
-	// AnnotationMemoryLimit on a volume claim is the memory limit to which its cluster has grown, such as "1152Mi".
-	// A cluster that is created again over the claim starts with that limit.
+	// AnnotationMemoryLimit on a volume claim is a memory limit that loads the claim's data, such as "1152Mi".
+	// The next pod on the claim gets at least that limit, also in a cluster that is created again.
 	AnnotationMemoryLimit = "lockstep.dev/memory-limit"
 	// AnnotationExpectedData on a LockstepCluster with spec.autoscaling has it grow for that much data, such as
-	// "3Gi", before the data arrives. A set puts it on the target of a move.
+	// "3Gi", before the data arrives. On a LockstepShardSet it is divided among the shards.
 	AnnotationExpectedData = "lockstep.dev/expected-data"
 )
 
@@ -100,11 +105,12 @@ const ConditionCanGrow = "CanGrow"
 // Reasons of the conditions about a cluster's size.
 const (
 	// CanGrow; also VolumesCannotGrow, Paused and SpecInvalid
-	ReasonBelowCeiling  = "BelowCeiling"
-	ReasonGrowing       = "Growing"
-	ReasonAtCeiling     = "AtCeiling"
-	ReasonNodeFull      = "NodeFull"
-	ReasonResizeRefused = "ResizeRefused"
+	ReasonInstanceMissing = "InstanceMissing"
+	ReasonBelowCeiling    = "BelowCeiling"
+	ReasonGrowing         = "Growing"
+	ReasonAtCeiling       = "AtCeiling"
+	ReasonNodeFull        = "NodeFull"
+	ReasonResizeRefused   = "ResizeRefused"
 
 	// ConfigApplied, Ready, Stalled
 	ReasonDataDoesNotFit   = "DataDoesNotFit"

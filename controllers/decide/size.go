@@ -4,8 +4,10 @@ package decide
 type Size struct {
 	// Obstacle is why the pods do not get the resources that the spec asks for; zero when nothing is in the way.
 	Obstacle Problem
-	// Growing: memory is on its way up, and nothing is known to stop it. A full primary then needs no person.
+	// Growing: memory is on its way up, or has just risen above the data. A full primary then needs no person.
 	Growing bool
+	// CannotGrow is the message of the condition CanGrow while that is false; empty otherwise.
+	CannotGrow string
 	// VolumesGrow: a volume is about to be asked for the size that the memory needs.
 	VolumesGrow bool
 	// AwaitsRoom says why no primary may be chosen yet: it would evict restored keys. Empty when one may.

@@ -101,8 +101,12 @@ func (rp report) memoryFullMessage() string {
 	if rp.cluster.ShardSet() != "" {
 		remedy += " in the set's template, add shards"
 	}
-	return fmt.Sprintf("%s refuses writes, because %s; %s, delete keys, or choose a maxmemory-policy that evicts",
+	message := fmt.Sprintf("%s refuses writes, because %s; %s, delete keys, or choose a maxmemory-policy that evicts",
 		rp.status.Primary, rp.primary.View.Status.Refusal.Message, remedy)
+	if cause := rp.obs.Size.CannotGrow; cause != "" {
+		message += "; CanGrow says: " + cause
+	}
+	return message
 }
 
 // refusesFailover reports whether a step waits for something that may never come.

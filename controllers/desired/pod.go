@@ -67,7 +67,8 @@ func Pod(cluster *v1alpha1.LockstepCluster, instance string, in PodInputs) *core
 	Server(pod).Resources = resources(c)
 	pod.Annotations[annotationResources] = resourcesHash(cluster)
 	if sized.Autoscales(cluster) {
-		limit := sized.StartLimit(cluster, instance)
+		limit := sized.StartLimit(cluster)
+		sized.SetRequestedLimit(pod, limit)
 		Server(pod).Resources = sized.WithMemory(cluster, resources(c), limit)
 		DeclareConfig(pod, LiveConfig(cluster, limit)) // the mounted one is for the minimum
 	}

@@ -95,6 +95,9 @@ func NoteResize(c *v1alpha1.LockstepCluster, pod *corev1.Pod, accepted bool) {
 	if accepted {
 		key = annotationResources
 	}
+	if accepted && !sized.Autoscales(c) {
+		sized.ForgetLimits(pod) // the pod has the spec's limit now
+	}
 	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, key, resourcesHash(c))
 }
 

@@ -1,22 +1,34 @@
-// Package sizing decides how much memory and disk the instances of a cluster get. With a ceiling, memory grows ahead of
-// the data. With or without one, a lower limit that the data does not fit is held back.
+// Package sizing decides how much memory and disk the instances of a cluster get.
+//
+// With spec.autoscaling, the memory limit grows in steps ahead of the data, up to the ceiling
+// (spec.autoscaling.maxMemoryLimit). A step has two stages, and status.size stores a limit for each:
+//
+//   - The target is the limit that the data calls for. Volumes are expanded for it, and pods are resized to it in place.
+//   - The reached limit is what every instance really has. The servers' maxmemory follows it, and new pods start with it.
+//
+// Quotas, full nodes and storage that cannot expand may keep the reached limit below the target for any length of time.
+// With or without autoscaling, the package also holds back a lower limit that the data does not fit.
 //
 // Decide is a pure function of the spec, the stored status.size and an observation. The package has no clock, no client
-// and no state, and knows neither pods nor claims: package growth translates those, and carries the decision out.
+// and no state. Package growth translates pods and claims into the observation, and carries the decision out.
 //
-//	observation.go  what one decision may look at
-//	decide.go       the decision, and why growth cannot go on
-//	hold.go         a limit that the data does not fit
-//	grow.go         the target, and how much of it the instances have reached
-//	outage.go       the one instance that has to stop in order to grow
+//	observation.go  the input of a decision
+//	decide.go       the decision
+//	grow.go         the target and the reached limit
+//	obstacle.go     how far the cluster can grow, and what stops it there
+//	fallback.go     smaller pods for instances that get no pod of the usual size
+//	shrink.go       a lower limit that the data does not fit
+//	volumes.go      the sizes of claims, and the memory limit that is recorded on each claim
+//	offline.go      stopping one instance at a time for storage that expands only offline
 //
-// The invariants, each of which the simulation checks against a planted fault:
+// The simulation in controllers/internal/sizingsim checks these invariants:
 //
 //  1. The target is stored before anything acts on it, and falls only when the spec changes.
-//  2. maxmemory follows the reached limit. That rises only to what every instance in service has, in memory and on its
-//     volume. The one exception is restored data, which is kept even on a volume that cannot grow.
-//  3. Growth goes on while writes are refused, and without an instance that was already down. A pause stops it.
-//  4. After a restore, no primary is chosen before growth has finished or failed.
-//  5. At most one instance is out of service for growth, for some minutes, and only while the others make a quorum.
-//  6. No limit is lowered below what the data is known to need.
+//  2. The reached limit rises only to what every running instance has, in memory and on its volume. The one exception is
+//     restored data, which is kept even on a volume that cannot expand.
+//  3. Growth goes as far as Kubernetes allows, also without an instance that is down. spec.paused stops it.
+//  4. A missing instance comes before growth: it gets a pod and a claim if any that hold the data are to be had.
+//  5. Growth deletes a working pod only to finish the expansion of its volume, and only one at a time.
+//  6. After a restore, no primary is elected before growth has finished or failed.
+//  7. No pod gets less memory than its data is known to need, unless Kubernetes has refused that much for minutes.
 package sizing

@@ -1,6 +1,7 @@
 package sizing
 
 import (
+	"slices"
 	"sort"
 	"time"
 
@@ -9,128 +10,206 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// startPatience is how long growth waits for a pod that starts. If maxmemory rose without that pod, its successor would
+// startTimeout is how long growth waits for a new pod to start. If maxmemory rose without that pod, the instance would
 // need more memory than its node is known to have.
-const startPatience = time.Minute
+const startTimeout = time.Minute
 
-// crowds reports whether data calls for the next step. The last quarter of maxmemory takes the writes that arrive
+// needsStep reports whether the data takes three quarters of maxmemory. The last quarter is for the writes that arrive
 // during the resize.
-func crowds(bytes, maxMemory int64) bool { return bytes >= maxMemory-maxMemory/4 }
+func needsStep(usedBytes, maxMemory int64) bool { return usedBytes >= maxMemory-maxMemory/4 }
 
-// step adds half to a limit: doubling would waste more, and smaller steps would each leave less time.
-func (s situation) step(limit int64) int64 { return min(roundUp(limit+limit/2, 1<<20), s.spec.Ceiling) }
+// nextStep adds half to a limit. Doubling would waste more memory, and smaller steps would each leave less time.
+func (in input) nextStep(limit int64) int64 {
+	return min(roundUp(limit+limit/2, 1<<20), in.spec.Ceiling)
+}
 
-// grow decides on the limits of a cluster that autoscales.
-func (s situation) grow(size *v1alpha1.SizeStatus) {
-	reached := min(max(s.reachedBefore(), s.obs.NotedLimit), s.spec.Ceiling)
-	target := max(s.spec.Floor, s.was.TargetBytes, reached)
-	for _, i := range s.obs.Instances {
-		if i.Pod == PodRunning && i.Limit != Unbounded {
-			target = max(target, i.Limit)
-		}
+// stepUpFor takes as many steps from a limit as so much data calls for.
+func (in input) stepUpFor(dataBytes, limit int64) int64 {
+	for limit < in.spec.Ceiling && needsStep(dataBytes, in.spec.Plan.MaxMemory(limit)) {
+		limit = in.nextStep(limit)
 	}
-	size.TargetBytes, size.ReachedBytes = min(target, s.spec.Ceiling), reached
-	size.RestoreBytes, size.LastOOMKill = min(s.was.RestoreBytes, s.spec.Ceiling), s.was.LastOOMKill
-	if s.spec.Frozen {
+	return limit
+}
+
+// grow decides the limits of a cluster that autoscales.
+func (in input) grow(d *Decision) {
+	size := &d.Size
+	size.ReachedBytes = min(in.previousReached(), in.spec.Ceiling)
+	size.TargetBytes = min(max(in.previousTarget(), size.ReachedBytes), in.spec.Ceiling)
+	size.RestoreBytes = min(in.stored.RestoreBytes, in.spec.Ceiling)
+	size.LastOOMKill = in.stored.LastOOMKill
+	if in.spec.Paused {
 		return
 	}
-	killed := s.stepAfterOOMKill(size)
-	size.TargetBytes = s.limitFor(max(s.usedBytes(), s.obs.ExpectedBytes, s.obs.RestoreBytes), size.TargetBytes)
-	size.ReachedBytes = max(reached, s.limitOfAll(size.TargetBytes, reached))
-	if killed || s.obs.RestoreBytes > 0 {
+
+	oomKilled := in.stepAfterOOMKill(size)
+	size.TargetBytes = in.stepUpFor(max(d.UsedBytes, in.obs.ExpectedBytes, in.obs.RestoreBytes), size.TargetBytes)
+	switch {
+	case oomKilled:
 		size.RestoreBytes = size.TargetBytes
+	case in.obs.RestoreBytes > 0:
+		// The restore starts in the smallest pod that holds the data. That pod is the likeliest to find a node.
+		size.RestoreBytes = max(size.RestoreBytes, min(in.smallestLimitFor(in.obs.RestoreBytes), size.TargetBytes))
 	}
-	if !s.obs.Restoring || size.RestoreBytes <= size.ReachedBytes {
+	if !in.obs.Restoring {
 		size.RestoreBytes = 0
 	}
+
+	size.ReachedBytes = in.nextReached(*d)
+	if size.RestoreBytes <= size.ReachedBytes && !in.fallback {
+		size.RestoreBytes = 0
+	}
+	d.ResizeLimit = in.resizeLimit(*d)
 }
 
-// reachedBefore is the stored limit, or else the one that the instances had when autoscaling began or the status was lost.
-func (s situation) reachedBefore() int64 {
-	if s.was.ReachedBytes > 0 {
-		return s.was.ReachedBytes
+// previousReached is the stored reached limit. If none is stored, because autoscaling has just been turned on or the
+// cluster was created again, the limit is derived from the pods, the claims and the data.
+func (in input) previousReached() int64 {
+	if in.stored.ReachedBytes > 0 {
+		return in.stored.ReachedBytes
 	}
-	if limit := s.smallestRunningLimit(); limit != Unbounded {
-		return limit
+	limit := in.smallestRunningLimit()
+	if limit == Unbounded {
+		limit = in.stepUpFor(max(in.usedBytes(), in.obs.ExpectedBytes), in.spec.Floor)
+		if last := in.obs.LastUsage; last != nil && last.Limit != Unbounded {
+			limit = max(limit, last.Limit)
+		}
 	}
-	limit := s.limitFor(max(s.usedBytes(), s.obs.ExpectedBytes), s.spec.Floor)
-	if last := s.obs.Last; last != nil && last.Limit != Unbounded {
-		return max(limit, last.Limit)
-	}
-	return limit
+	return max(limit, in.inheritedLimit())
 }
 
-// limitFor takes as many steps from a limit as the data calls for.
-func (s situation) limitFor(bytes, limit int64) int64 {
-	for limit < s.spec.Ceiling && crowds(bytes, s.spec.Plan.MaxMemory(limit)) {
-		limit = s.step(limit)
+// previousTarget is the stored target, raised to the spec's minimum and to memory that the pods have already.
+func (in input) previousTarget() int64 {
+	target, allRun := max(in.spec.Floor, in.stored.TargetBytes), true
+	for _, i := range in.obs.Instances {
+		if i.Pod == PodRunning && i.RequestedLimit != Unbounded {
+			target = max(target, i.RequestedLimit)
+		}
+		allRun = allRun && i.Pod == PodRunning
 	}
-	return limit
+	// Admission may have given every pod more than was requested. The servers may as well use that memory.
+	if smallest := in.smallestRunningLimit(); allRun && smallest != Unbounded {
+		target = max(target, smallest)
+	}
+	return target
 }
 
-// stepAfterOOMKill adds a step if an instance was OOM-killed although it had the target, and reports whether it has.
-// Such an instance may never have said how much it needs, as when it dies while it loads its data.
-func (s situation) stepAfterOOMKill(size *v1alpha1.SizeStatus) bool {
-	var seen time.Time
+// stepAfterOOMKill adds a step to the target if a pod was OOM-killed although it had the target, and reports whether it
+// did. A server that is killed while it loads its data never reports how much memory it needs.
+func (in input) stepAfterOOMKill(size *v1alpha1.SizeStatus) bool {
+	var accounted time.Time
 	if size.LastOOMKill != nil {
-		seen = size.LastOOMKill.Time
+		accounted = size.LastOOMKill.Time
 	}
-	latest, killed := seen, false
-	for _, i := range s.obs.Instances {
+	latest, killedAtTarget := accounted, false
+	for _, i := range in.obs.Instances {
+		if i.OOMKilledAt.After(accounted) && i.Limit >= size.TargetBytes {
+			killedAtTarget = true
+		}
 		if i.OOMKilledAt.After(latest) {
 			latest = i.OOMKilledAt
 		}
-		// A kill from before autoscaling began may be months old.
-		killed = killed || (i.OOMKilledAt.After(seen) && i.Limit >= size.TargetBytes && s.was.ReachedBytes > 0)
 	}
-	if latest.After(seen) {
+	if latest.After(accounted) {
 		size.LastOOMKill = new(metav1.NewTime(latest))
 	}
-	if killed {
-		size.TargetBytes = s.step(size.TargetBytes)
+	// When autoscaling has just been turned on, the kill may be months old.
+	if !killedAtTarget || in.stored.ReachedBytes == 0 {
+		return false
 	}
-	return killed
+	size.TargetBytes = in.nextStep(size.TargetBytes)
+	return true
 }
 
-// limitOfAll is the largest limit up to the target that every instance can hold; 0 while that is not known.
-func (s situation) limitOfAll(target, reached int64) int64 {
-	limit, known := target, false
-	for _, i := range s.obs.Instances {
-		switch {
-		case s.isAway(i, reached):
-			return 0
-		case !s.isDown(i, reached):
-			limit, known = s.limitOfVolume(i.Volume, min(limit, i.Limit)), true
+// nextReached is the limit that every instance has. Replicas hold whatever their primary holds, so the reached limit also
+// falls for an instance that has come back smaller. It never falls below what the data needs.
+func (in input) nextReached(d Decision) int64 {
+	reached, needed := d.Size.ReachedBytes, in.neededLimit(d.Size)
+	limit, known := in.commonLimit(d)
+	if !known {
+		limit = reached
+	}
+
+	awaited := slices.ContainsFunc(in.obs.Instances, in.isAwaited)
+	lacksMemory := in.instanceWithoutMemory() != nil
+	switch {
+	case in.fallback && (lacksMemory || awaited):
+		return max(min(limit, needed), min(reached, needed))
+	case lacksMemory:
+		return max(min(limit, needed), reached)
+	case awaited:
+		return reached
+	case in.obs.Restoring || in.obs.LastUsage == nil:
+		return max(limit, reached) // the size of the data is not known yet, so nothing may fall
+	}
+	return max(limit, min(reached, needed))
+}
+
+// commonLimit is the largest limit, up to the target, that the pod and the volume of every instance in service can hold.
+// known is false if no instance is in service.
+func (in input) commonLimit(d Decision) (limit int64, known bool) {
+	limit = d.Size.TargetBytes
+	for _, i := range in.obs.Instances {
+		if in.isInService(i) {
+			limit, known = in.usableLimit(d, i.Volume, min(limit, i.Limit)), true
 		}
 	}
-	if !known {
-		return 0
+	return limit, known
+}
+
+// resizeLimit is the limit to which running pods are resized. Volumes grow first, so that the pods reserve no memory
+// that maxmemory could not follow.
+func (in input) resizeLimit(d Decision) int64 {
+	limit := d.Size.TargetBytes
+	oomKilled := slices.ContainsFunc(in.obs.Instances, func(i Instance) bool { return !i.OOMKilledAt.IsZero() })
+	for _, i := range in.obs.Instances {
+		// After an OOM kill the process itself needs the memory, whatever the volumes hold.
+		if in.isInService(i) && !oomKilled {
+			limit = in.usableLimit(d, i.Volume, limit)
+		}
+	}
+	if in.instanceWithoutMemory() != nil {
+		limit = min(limit, in.limitBesideMissingInstance(d))
+	}
+	return max(limit, d.Size.ReachedBytes, d.Size.RestoreBytes)
+}
+
+// isInService reports whether an instance has a node and a volume, and is not down. Such instances bound the growth.
+func (in input) isInService(i Instance) bool { return !in.isDown(i) && !in.isAwaited(i) }
+
+// isAwaited reports whether an instance is about to get a node or a volume. Its new pod requests the reached limit, so
+// that limit must not rise meanwhile: no node is known to fit a larger pod.
+func (in input) isAwaited(i Instance) bool {
+	unplaced := i.Pod == PodAbsent || i.Pod == PodUnscheduled || i.Volume.Bytes == 0
+	return unplaced && !in.isDown(i)
+}
+
+// isDown reports whether growth has stopped waiting for an instance.
+func (in input) isDown(i Instance) bool {
+	pending := i.Pod == PodStarting || i.Pod == PodUnscheduled
+	return i.Pod == PodDown || (pending && in.now.Sub(i.PodCreatedAt) >= startTimeout)
+}
+
+// usableLimit is the largest limit, up to upTo, that may be used with a volume as it is now.
+func (in input) usableLimit(d Decision, v Volume, upTo int64) int64 {
+	limit := in.limitForVolume(v.Bytes, upTo)
+	if !in.obs.Restoring {
+		return limit
+	}
+	// Restored data is on the volume already. If the volume cannot be expanded for that data, a tight volume does less
+	// harm than the eviction of restored keys.
+	needed := min(in.smallestLimitFor(d.UsedBytes), upTo)
+	if maxVolumeBytes(d, v) < in.spec.Plan.Volume(needed) {
+		return max(limit, needed)
 	}
 	return limit
 }
 
-// isAway reports whether an instance will soon be back with the reached limit, and perhaps could not come back with more.
-func (s situation) isAway(i Instance, reached int64) bool {
-	return (i.Pod == PodAbsent || i.Pod == PodUnschedulable) && !s.isDown(i, reached)
-}
-
-// isDown reports whether growth goes on without an instance. A pod that finds no node because it asks for more than the
-// reached limit is not down: it is created again with that limit.
-func (s situation) isDown(i Instance, reached int64) bool {
-	late := s.now.Sub(i.CreatedAt) >= startPatience
-	return i.Pod == PodDown || (late && i.Limit <= reached && (i.Pod == PodStarting || i.Pod == PodUnschedulable))
-}
-
-// limitOfVolume is the largest limit up to most whose data a volume can hold.
-func (s situation) limitOfVolume(v Volume, most int64) int64 {
-	if s.spec.Plan.Volume(most) <= v.Bytes {
-		return most
+// limitForVolume is the largest limit, up to upTo, whose data fits a volume of the given size.
+func (in input) limitForVolume(volumeBytes, upTo int64) int64 {
+	if in.spec.Plan.Volume(upTo) <= volumeBytes {
+		return upTo
 	}
-	units := sort.Search(int(most/limitUnit), func(n int) bool { return s.spec.Plan.Volume(int64(n+1)*limitUnit) > v.Bytes })
-	limit := int64(units) * limitUnit
-	if s.obs.Restoring && (v.Expansion == ExpansionFails || v.Expansion == ExpansionOffline) {
-		// The data is on the volume already. A volume that is tight does less harm than the eviction of restored keys.
-		return min(most, max(limit, s.smallestLimitFor(withHeadroom(s.usedBytes()))))
-	}
-	return limit
+	units := sort.Search(int(upTo/limitUnit), func(n int) bool { return in.spec.Plan.Volume(int64(n+1)*limitUnit) > volumeBytes })
+	return int64(units) * limitUnit
 }

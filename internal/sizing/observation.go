@@ -5,49 +5,52 @@ import (
 	"time"
 )
 
-// Unbounded stands for a pod without a memory limit, or for storage without a size.
+// Unbounded is the memory limit of a pod that has none, or the size of storage that has no bound.
 const Unbounded = math.MaxInt64
 
-// Spec is what the user asks for. Sizes are in bytes, and limits are memory limits of one instance.
+// Spec is what the user asks for. All sizes in this package are in bytes, and a "limit" is the memory limit of one pod.
 type Spec struct {
-	// Floor is the stated limit; 0 when there is none. With a Ceiling it is the minimum, and never 0.
+	// Floor is spec.resources.limits.memory, or 0 if the spec has none. With a Ceiling it is the minimum, and never 0.
 	Floor int64
-	// Ceiling is the largest limit; 0 without autoscaling.
+	// Ceiling is spec.autoscaling.maxMemoryLimit, or 0 without autoscaling.
 	Ceiling int64
-	// VolumeBytes is the stated size of the volumes; 0 when they follow the memory limit.
+	// VolumeBytes is spec.storage.size, or 0 if the volumes follow the memory limit.
 	VolumeBytes int64
-	// SyncReplicas is how many replicas have to hold a write before it is acknowledged.
+	// SyncReplicas is how many replicas must hold a write before it is acknowledged.
 	SyncReplicas int
-	// Cache: any key may be evicted, so a lower maxmemory refuses no write.
+	// Cache is true if any key may be evicted, so that a lower maxmemory refuses no write.
 	Cache bool
-	// Frozen: the cluster is paused, or its spec has a mistake, so no pod may change.
-	Frozen bool
-	Plan   Plan
+	// Paused is true if no pod may change, because of spec.paused or a mistake in the spec.
+	Paused bool
+	Plan   MemoryPlan
 }
 
-// Plan says how a memory limit is divided. Each result is in bytes, and grows with the limit.
-type Plan interface {
-	// MaxMemory is how much data an instance takes before it refuses writes or evicts.
+// MemoryPlan says how much data a memory limit holds. Each result grows with the limit.
+type MemoryPlan interface {
+	// MaxMemory is how much data a server takes before it refuses writes or evicts keys.
 	MaxMemory(limit int64) int64
-	// Loadable is how much data an instance can load without being OOM-killed.
+	// Loadable is how much data a server can load without being OOM-killed.
 	Loadable(limit int64) int64
-	// Volume is how large a volume has to be for MaxMemory of data.
+	// Volume is the volume size that MaxMemory of data needs.
 	Volume(limit int64) int64
 }
 
 // Observation is what is known of a cluster.
 type Observation struct {
-	// Instances are those that the spec asks for.
+	// Instances are the instances that the spec asks for.
 	Instances []Instance
-	// Last is what the primary last reported, perhaps before a hibernation; nil when there has been none.
-	Last *Usage
-	// NotedLimit is the largest limit that is noted on a volume claim; 0 when none is.
-	NotedLimit int64
-	// ExpectedBytes is data that has yet to arrive: from a standby's source, or by a move of slots.
+	// Surplus are instances beyond spec.instances that still have a pod, or whose data an election must examine.
+	Surplus []Instance
+	// LastUsage is the primary's latest report, which may be from before a hibernation. It is nil before the first report.
+	LastUsage *Usage
+	// AdmittedLimit is the largest limit that quotas and admission policies allow for all instances at once.
+	// It is Unbounded if no such bound is known.
+	AdmittedLimit int64
+	// ExpectedBytes is the size of data that has yet to arrive: from a standby's source, a slot move or a bulk load.
 	ExpectedBytes int64
-	// RestoreBytes is what a restore has found that it needs before it began; 0 when none has asked.
+	// RestoreBytes is the size of the data in an archive whose restore has asked for more memory, or 0.
 	RestoreBytes int64
-	// Restoring: the next primary begins with data that no instance of this cluster has served yet.
+	// Restoring is true while the next primary will start with data that this cluster has not served yet.
 	Restoring bool
 }
 
@@ -61,22 +64,34 @@ type Usage struct {
 type Instance struct {
 	Name    string
 	Primary bool
-	Serves  bool // as the primary, or as a connected replica
-	Pod     PodState
-	// CreatedAt is when its pod was created.
-	CreatedAt time.Time
-	// Limit is the one that its pod really has, which may be Unbounded; 0 when there is no pod.
+	// Serving is true for the acting primary and for its connected replicas.
+	Serving bool
+
+	Pod          PodState
+	PodCreatedAt time.Time
+	// Limit is the limit that the pod really has. It may be Unbounded, and is 0 without a pod.
 	Limit int64
-	// Foreign: the spec has not changed the pod's resources, so a Limit that differs from the spec is somebody else's work.
-	Foreign bool
-	Resize  Resize
-	// OOMKilledAt is when a container of its pod was last OOM-killed; zero when none is known to have been.
+	// RequestedLimit is the part of Limit that the operator has requested for the cluster's present data. The rest was
+	// added by admission or by another autoscaler, or in order to load an old claim.
+	RequestedLimit int64
+	Resize         ResizeState
+	// NoMemorySince is since when the scheduler or the API server has refused the instance a pod because of its memory.
+	// It is zero for an instance that has a node, or that lacks a pod for another reason.
+	NoMemorySince time.Time
+	// OOMKilledAt is when a container of the pod was last OOM-killed, or zero.
 	OOMKilledAt time.Time
-	// UsedBytes and MaxMemory are what its server reports; 0 while it is not in touch.
+
+	// Loaded is true if the server answers and has finished loading its data.
+	Loaded bool
+	// UsedBytes and MaxMemory are what the server reports. Both are 0 while it does not answer.
 	UsedBytes, MaxMemory int64
-	// ReplayBytes is what a new pod needs while it loads the instance's AOF; 0 when that is not known.
+	// ReplayBytes is the most memory that the data takes while the AOF is replayed, which can hold deleted keys.
+	// It is 0 if that is not known.
 	ReplayBytes int64
-	Volume      Volume
+	// HasOldData is true if the pod got extra memory to load an old claim, and has yet to resync with the primary.
+	HasOldData bool
+
+	Volume Volume
 }
 
 // PodState is how far an instance's pod has come.
@@ -84,40 +99,43 @@ type PodState int
 
 // The states of a pod.
 const (
-	PodAbsent        PodState = iota // it is being replaced
-	PodUnschedulable                 // no node has been found for it
-	PodStarting                      // its server has not run yet
+	PodAbsent      PodState = iota // the pod is being replaced
+	PodUnscheduled                 // the pod has no node yet
+	PodStarting                    // the pod has a node, and its server has not run yet
 	PodRunning
-	PodDown // its server keeps crashing, its node is lost, its pod is refused, or a person has stopped it
+	PodDown // the server keeps crashing, the node is lost, the pod is refused, or a user has stopped the instance
 )
 
-// Resize is what stands in the way of a pod's resize.
-type Resize int
+// ResizeState is what stands in the way of a pod's in-place resize.
+type ResizeState int
 
 // The states of a resize.
 const (
-	ResizeUnhindered Resize = iota // there is none, or it is on its way
-	ResizeDeferred                 // the node has no room now
-	ResizeStuck                    // the node has had none for some time, or never will: another node may
-	ResizeRefused                  // a quota or a policy forbids it, and would forbid a new pod as well
+	ResizeUnblocked ResizeState = iota // no resize is requested, or it is in progress
+	ResizeBlocked                      // the kubelet has deferred the resize, found it infeasible, or failed at it
+	ResizeRefused                      // the API server has refused the resize
 )
 
 // Volume is an instance's disk.
 type Volume struct {
-	// Bytes is its real capacity, which may be Unbounded; 0 while that is not known.
+	// Bytes is the real capacity. It may be Unbounded, and is 0 while the claim is not bound.
 	Bytes int64
-	// GrantedBytes is as much of the capacity as its claim has asked for: storage may round up.
+	// GrantedBytes is the part of the capacity that the claim has requested. Storage may round a request up.
 	GrantedBytes int64
-	Expansion    Expansion
+	// MaxBytes is the capacity to which the volume can be expanded. It is Unbounded if no bound is known.
+	MaxBytes  int64
+	Expansion ExpansionState
+	// RecordedLimit is the memory limit that an annotation on the claim records for the claim's data, or 0.
+	RecordedLimit int64
 }
 
-// Expansion is how far the storage has come with a request for a larger volume.
-type Expansion int
+// ExpansionState is how far the storage has come with a request for a larger volume.
+type ExpansionState int
 
 // The states of an expansion.
 const (
-	ExpansionNone    Expansion = iota // the storage has nothing left to do
-	ExpansionPending                  // it is at work
-	ExpansionOffline                  // it waits until no pod uses the volume
-	ExpansionFails
+	ExpansionNone        ExpansionState = iota // the volume has the size that its claim requests
+	ExpansionPending                           // the storage driver has yet to expand the volume
+	ExpansionOffline                           // the storage driver waits until no pod uses the volume
+	ExpansionAwaitsMount                       // the volume is expanded, and the node has yet to expand the file system
 )

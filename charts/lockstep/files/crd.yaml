@@ -4783,6 +4783,13 @@ spec:
                   size is the memory and the volumes that the operator has decided on; absent while they are
                   as the spec states them. Operator state.
                 properties:
+                  fallbackUntil:
+                    description: |-
+                      fallbackUntil is set after an instance has got no pod for lack of memory. Until then, new pods
+                      start with the smallest limit that holds the data.
+                    format: date-time
+                    pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
                   held:
                     description: |-
                       held is true while the spec asks for a lower limit than the data is known to fit. Pods
@@ -4801,16 +4808,15 @@ spec:
                     pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
                   outage:
-                    description: outage is the one instance that the operator takes
-                      out of service so that it can grow.
+                    description: outage is the one instance that the operator stops
+                      so that its volume can be expanded.
                     properties:
                       instance:
                         description: instance is its name.
                         type: string
                       reason:
-                        description: reason is Reschedule if its node is full, or
-                          ExpandVolume if its volume expands only while no pod uses
-                          it.
+                        description: 'reason is ExpandVolume: its volume expands only
+                          while no pod uses it.'
                         type: string
                       since:
                         description: since is when the outage was decided.

@@ -1,10 +1,15 @@
-// Package growth hosts package sizing in the operator. It translates pods, claims and statuses for the decision
-// (observe.go), resizes the pods (resize.go), and tells people (report.go). Package volumes expands the claims.
+// Package growth hosts package sizing in the operator. Package volumes creates and expands the claims.
 //
-// All that it keeps between reconciles is what the API server has refused: see Refusals.
+//	observe.go   pods, claims and statuses as the input of the decision
+//	plan.go      what the decision means for the operator's other decisions
+//	probe.go     how large the API server would let pods and claims become
+//	resize.go    resizes the pods
+//	report.go    the condition CanGrow, problems and events
+//	refusals.go  all that is kept between reconciles
 package growth
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -38,19 +43,77 @@ type Plan struct {
 	// growth and take it, and so that a limit which is held back never makes a pod look outdated.
 	Cluster *v1alpha1.LockstepCluster
 
-	seen  Seen
-	input sizing.Observation
+	seen        Seen
+	spec        sizing.Spec
+	observation sizing.Observation
+	probe       probe
+	// newBounds: a probe has found other bounds than the decision was based on.
+	newBounds bool
 	// reconfiguring: an instance has yet to take its directives.
 	reconfiguring bool
 }
 
+const (
+	// podRefusalLife is how long the refusal of a new pod counts without being repeated.
+	podRefusalLife = time.Minute
+	// remountDelay is how long a full cluster waits for the kubelet to expand a mounted file system, before it concludes
+	// that only a new pod will do. A cluster that has room waits longer: see desired.GrowsWithNewPod.
+	remountDelay = 20 * time.Second
+)
+
 // Decide plans the size of a cluster.
 func Decide(c *v1alpha1.LockstepCluster, seen Seen) *Plan {
-	input := seen.observation(c)
-	d := sizing.Decide(specOf(c, seen), c.Status.Size, input, seen.Now)
+	p := &Plan{seen: seen, spec: specOf(c, seen), probe: seen.Refusals.lastProbe(c)}
+	p.observation = seen.observation(c, p.probe)
+	p.Decision = sizing.Decide(p.spec, c.Status.Size, p.observation, seen.Now)
 	planned := *c
-	planned.Status.Size = d.Size
-	return &Plan{Decision: d, Cluster: &planned, seen: seen, input: input}
+	planned.Status.Size = p.Size
+	p.Cluster = &planned
+	return p
+}
+
+// Instance returns what the decision knows of an instance. Of one that is no member, it knows only the claim.
+func (p *Plan) Instance(name string) sizing.Instance {
+	for _, i := range slices.Concat(p.observation.Instances, p.observation.Surplus) {
+		if i.Name == name {
+			return i
+		}
+	}
+	return sizing.Instance{Name: name, Volume: p.seen.volume(p.Cluster, name, p.probe)}
+}
+
+// LoadLimit implements pods.Sizer.
+func (p *Plan) LoadLimit(instance string) int64 {
+	return p.Decision.LoadLimit(p.Instance(instance).Volume)
+}
+
+// PodRefused implements pods.Sizer.
+func (p *Plan) PodRefused(instance, why string) {
+	request := toCreatePod(p.Cluster, instance)
+	if earlier, _ := p.seen.Refusals.Of(request, p.seen.Now); p.seen.Now.Sub(earlier.Last) > podRefusalLife {
+		p.seen.Refusals.Forget(request) // that was an earlier pod
+	}
+	p.seen.Refusals.Note(request, why, p.seen.Now)
+}
+
+// IsBlocked reports whether Kubernetes keeps the cluster from growing. No event announces the end of that.
+func (p *Plan) IsBlocked() bool {
+	return sized.Autoscales(p.Cluster) && !p.CanGrow() && p.Bound.Obstacle != sizing.Ceiling
+}
+
+// HasNewBounds reports whether the decision should be taken again, because a probe has found other bounds.
+func (p *Plan) HasNewBounds() bool { return p.newBounds }
+
+// ReachableMaxMemory is the maxmemory that growth can still bring the servers to, in bytes, or 0 if maxmemory cannot
+// rise now. A primary that is full below that size delays writes instead of refusing them.
+func (p *Plan) ReachableMaxMemory() int64 {
+	_, stated := p.Cluster.Spec.Config["maxmemory"]
+	// The last step is not over before the servers have its maxmemory.
+	willRise := p.CanGrow() || p.reconfiguring
+	if !sized.Autoscales(p.Cluster) || stated || !willRise {
+		return 0
+	}
+	return p.spec.Plan.MaxMemory(p.Bound.Limit)
 }
 
 // Restrain returns what to change of a pod after all: nothing is replaced while a limit is held back, and no working
@@ -96,7 +159,13 @@ func (p *Plan) Amend(obs *decide.Observation, changes map[string]inplace.Change)
 			obs.Size.Obstacle = p.infeasible(m.Name)
 		}
 		pod := p.seen.Pods[m.Name]
-		if !autoscales || pod == nil {
+		if pod == nil {
+			continue
+		}
+		if !p.spec.Paused && (p.hasSpareLoadLimit(*m, pod) || p.needsRemount(m.Name, pod)) {
+			m.Pod.Outdated = true
+		}
+		if !autoscales {
 			continue
 		}
 		if m.Pod.Reconfiguring && p.seen.hears(p.Cluster, *m) && decide.MayLearnEpoch(p.Cluster, *obs, m.Name, p.seen.Now) {
@@ -106,7 +175,7 @@ func (p *Plan) Amend(obs *decide.Observation, changes map[string]inplace.Change)
 			// Only growth changes this pod, and the cluster stays Ready during that.
 			m.Pod.Resizing, m.Pod.Reconfiguring = false, false
 		}
-		if result := m.Pod.Seed.Result; result != nil && result.Outcome == control.NeedsMemory && p.Obstacle != sizing.Frozen {
+		if result := m.Pod.Seed.Result; result != nil && result.Outcome == control.NeedsMemory && !p.spec.Paused {
 			m.Pod.Seed.Result = nil // it is no failure: the restore begins again in a larger pod
 		}
 	}
@@ -116,23 +185,64 @@ func (p *Plan) Amend(obs *decide.Observation, changes map[string]inplace.Change)
 	case p.Size.Held && p.FittingLimit > 0:
 		obs.Size.Obstacle = p.doesNotFit()
 	}
-	obs.Size.Growing, obs.Size.VolumesGrow = p.underWay(), p.volumesGrow()
-	if p.AwaitsRoom(p.reconfiguring) {
+	obs.Size.Growing, obs.Size.VolumesGrow = p.underWay() || p.hasJustGrown(), p.volumesGrow()
+	if autoscales && !p.CanGrow() {
+		_, obs.Size.CannotGrow = p.obstacle()
+	}
+	if autoscales && p.DelaysElection(p.reconfiguring) {
 		obs.Size.AwaitsRoom = "the instances grow to hold the restored data before a primary is chosen"
 	}
 	obs.Size.StorageTooSmall, obs.Size.StorageRemark = p.ephemeralLimitTooLow(), p.volumesAboveSpec()
 }
 
-// volumesGrow reports whether a claim asks for less than the memory needs, and the API server has not refused more.
-func (p *Plan) volumesGrow() bool {
-	for _, m := range p.seen.Obs.Members {
-		if claim := p.seen.Claims[m.Name]; m.Wanted && claim != nil && p.VolumeSize(claim.Spec.Resources.Requests.Storage().Value()) > 0 {
-			if _, refused := p.seen.Refusals.of(claim); !refused {
-				return true
-			}
-		}
+// hasSpareLoadLimit reports whether a pod has got extra memory to load an old claim, and is to give that memory up:
+// either the claim's data now fits the cluster's limit, or no node has that much memory.
+func (p *Plan) hasSpareLoadLimit(m decide.Member, pod *corev1.Pod) bool {
+	loadLimit := sized.LoadLimit(pod)
+	if p.Size.Held || p.LoadLimit(m.Name) >= loadLimit {
+		return false
 	}
-	return false
+	if m.Pod.State == decide.PodPending {
+		return m.Pod.Unschedulable != ""
+	}
+	usual := cmp.Or(p.Size.TargetBytes, p.spec.Floor, sizing.Unbounded)
+	return loadLimit > usual && p.Instance(m.Name).Volume.RecordedLimit <= usual
+}
+
+// needsRemount reports whether the memory is full, and growth waits for a file system that expands only at its next mount.
+func (p *Plan) needsRemount(name string, pod *corev1.Pod) bool {
+	claim, i := p.seen.Claims[name], p.Instance(name)
+	if claim == nil || !p.Growing || i.Resize == sizing.ResizeBlocked {
+		return false
+	}
+	since, awaitsMount := sized.AwaitsMountSince(claim)
+	newPodMayHelp := awaitsMount && p.seen.Now.Sub(since) >= remountDelay && pod.CreationTimestamp.Time.Before(since)
+	holdsUpGrowth := i.Volume.Bytes < p.spec.Plan.Volume(p.Size.TargetBytes)
+	return newPodMayHelp && holdsUpGrowth && isFull(p.seen.memory(p.Cluster))
+}
+
+// isFull allows for the client buffers and the eviction that make a full server's usage waver around maxmemory.
+func isFull(m v1alpha1.MemoryStatus) bool {
+	return m.MaxBytes > 0 && m.UsedBytes >= m.MaxBytes-m.MaxBytes/50
+}
+
+// hasJustGrown reports whether the primary of a cluster that autoscales has room. A server reports a refusal for some
+// seconds after the last one, although a step of growth has removed the cause.
+func (p *Plan) hasJustGrown() bool {
+	memory := p.seen.memory(p.Cluster)
+	return sized.Autoscales(p.Cluster) && memory.MaxBytes > 0 && !isFull(memory)
+}
+
+// volumesGrow reports whether a claim is about to request the size that the memory needs.
+func (p *Plan) volumesGrow() bool {
+	return slices.ContainsFunc(p.observation.Instances, func(i sizing.Instance) bool {
+		claim := p.seen.Claims[i.Name]
+		if claim == nil {
+			return false
+		}
+		_, refused := p.seen.Refusals.Of(ToGrow(claim), p.seen.Now)
+		return !refused && p.ExpandedVolume(claim.Spec.Resources.Requests.Storage().Value()).Preferred > 0
+	})
 }
 
 // underWay reports whether maxmemory is about to rise.

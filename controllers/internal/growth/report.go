@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -41,72 +42,107 @@ func (p *Plan) Report(next *v1alpha1.LockstepCluster) {
 		return
 	}
 	condition := metav1.Condition{Type: v1alpha1.ConditionCanGrow, Status: metav1.ConditionFalse, ObservedGeneration: next.Generation}
-	condition.Reason, condition.Message = p.canGrow()
-	if condition.Reason == v1alpha1.ReasonGrowing || condition.Reason == v1alpha1.ReasonBelowCeiling {
-		condition.Status = metav1.ConditionTrue
+	wasGrowing := false
+	if before := meta.FindStatusCondition(p.Cluster.Status.Conditions, v1alpha1.ConditionCanGrow); before != nil {
+		wasGrowing = before.Reason == v1alpha1.ReasonGrowing
+	}
+	switch ceiling := spell(p.spec.Ceiling); {
+	case p.Size.Held:
+		condition.Reason = v1alpha1.ReasonAtCeiling
+		condition.Message = fmt.Sprintf("the instances have more than the ceiling of %s, which is held back", ceiling)
+	case p.Growing, wasGrowing && p.reconfiguring:
+		condition.Status, condition.Reason = metav1.ConditionTrue, v1alpha1.ReasonGrowing
+		condition.Message = fmt.Sprintf("the memory limit grows to %s%s; the ceiling is %s",
+			spell(min(p.Size.TargetBytes, p.Bound.Limit)), p.awaitedVolume(), ceiling)
+	case p.CanGrow():
+		condition.Status, condition.Reason = metav1.ConditionTrue, v1alpha1.ReasonBelowCeiling
+		condition.Message = fmt.Sprintf("the memory limit is %s, and can grow to %s", spell(p.Size.ReachedBytes), spell(p.Bound.Limit))
+		if p.Bound.Obstacle != sizing.Ceiling {
+			_, why := p.obstacle()
+			condition.Message += fmt.Sprintf(", but not to the ceiling of %s: %s", ceiling, why)
+		}
+	default:
+		condition.Reason, condition.Message = p.obstacle()
 	}
 	meta.SetStatusCondition(&next.Status.Conditions, condition)
 }
 
-func (p *Plan) canGrow() (reason, message string) {
-	reached, target, ceiling := spell(p.Size.ReachedBytes), spell(p.Size.TargetBytes), spell(sized.Ceiling(p.Cluster))
-	switch {
-	case p.Size.Held:
-		return v1alpha1.ReasonAtCeiling, fmt.Sprintf("the instances have more than the ceiling of %s, which is held back", ceiling)
-	case p.Growing, p.reconfiguring && p.Size.ReachedBytes == p.Size.TargetBytes && p.Obstacle == sizing.AtCeiling:
-		return v1alpha1.ReasonGrowing, fmt.Sprintf("the memory limit grows to %s; the ceiling is %s", target, ceiling)
+// awaitedVolume names a volume whose expansion holds up the present step. It is empty if there is none.
+func (p *Plan) awaitedVolume() string {
+	for _, i := range p.observation.Instances {
+		switch {
+		case i.Volume.Bytes >= p.spec.Plan.Volume(p.Size.TargetBytes):
+		case i.Volume.Expansion == sizing.ExpansionAwaitsMount:
+			return fmt.Sprintf(" once the node has expanded the file system of %s (FileSystemResizePending)", i.Name)
+		case i.Volume.Expansion != sizing.ExpansionNone:
+			return fmt.Sprintf(" once the volume of %s has been expanded", i.Name)
+		}
 	}
-	switch p.Obstacle {
-	case sizing.AtCeiling:
-		return v1alpha1.ReasonAtCeiling, fmt.Sprintf(
-			"the memory limit has reached the ceiling of %s: for more data, raise spec.autoscaling.maxMemoryLimit", ceiling)
-	case sizing.Frozen:
+	return ""
+}
+
+// obstacle describes what stops the growth at p.Bound. Each message ends with Kubernetes' own words, if there are any.
+func (p *Plan) obstacle() (reason, message string) {
+	name, bound := p.Bound.Instance, spell(p.Bound.Limit)
+	switch p.Bound.Obstacle {
+	case sizing.Paused:
 		if p.seen.Obs.SpecError != "" {
 			return v1alpha1.ReasonSpecInvalid, "no pod is resized until the spec is corrected; the condition Stalled names the mistake"
 		}
 		return v1alpha1.ReasonPaused, "no pod is resized while the cluster is paused: set spec.paused to false"
-	case sizing.NodeFull:
-		return v1alpha1.ReasonNodeFull, p.nodeFull()
-	case sizing.Refused:
-		refusal, _ := p.seen.Refusals.of(p.seen.Pods[p.Hindered])
+	case sizing.MissingInstance:
+		m, _ := p.seen.Obs.Member(name)
+		_, why := p.seen.lackOfMemory(p.Cluster, m)
+		return v1alpha1.ReasonInstanceMissing, fmt.Sprintf("no pod is resized while %s lacks the memory to run: %s", name, scope.Shortened(why))
+	case sizing.Admission:
+		why := p.probe.memory.Cause
+		if name != "" {
+			refusal, _ := p.seen.Refusals.Of(ToGrow(p.seen.Pods[name]), p.seen.Now)
+			why = refusal.Why
+		}
 		return v1alpha1.ReasonResizeRefused, fmt.Sprintf(
-			"the API server refuses to resize %s from %s to %s; raise the quota or the LimitRange, and growth goes on: %s",
-			p.Hindered, reached, target, refusal.why)
-	case sizing.VolumeTooSmall:
-		return v1alpha1.ReasonVolumesCannotGrow, p.volumeTooSmall()
-	default:
-		return v1alpha1.ReasonBelowCeiling, fmt.Sprintf("the memory limit is %s, and can grow to %s", reached, ceiling)
+			"the API server allows the instances no memory limit above %s; growth goes on when it does: %s", bound, scope.Shortened(why))
+	case sizing.Node:
+		return v1alpha1.ReasonNodeFull, fmt.Sprintf(
+			"the node of %s does not resize it above %s; growth goes on when it does: %s", name, bound, kubeletsObjection(p.seen.Pods[name]))
+	case sizing.VolumeSize:
+		return v1alpha1.ReasonVolumesCannotGrow, p.volumeTooSmall(name)
+	case sizing.Ceiling, sizing.NoObstacle:
 	}
+	return v1alpha1.ReasonAtCeiling, fmt.Sprintf(
+		"the memory limit has reached the ceiling of %s: for more data, raise spec.autoscaling.maxMemoryLimit", spell(p.spec.Ceiling))
 }
 
-func (p *Plan) nodeFull() string {
-	problem := fmt.Sprintf("%s cannot be resized to %s on its node", p.Hindered, spell(p.Size.TargetBytes))
+// kubeletsObjection quotes the condition that holds up a pod's resize.
+func kubeletsObjection(pod *corev1.Pod) string {
+	condition := cmp.Or(pendingResize(pod), podCondition(pod, corev1.PodResizeInProgress))
 	switch {
-	case p.Size.Outage != nil:
-		return fmt.Sprintf("%s, so a new pod looks for another node for up to %s", problem, human.Duration(sizing.LongestOutage))
-	case p.Size.NextOutageAt != nil:
-		return fmt.Sprintf("%s, and a new pod has found no other: free memory on that node, or add a node; the next attempt is at %s",
-			problem, p.Size.NextOutageAt.UTC().Format("15:04 MST"))
+	case condition == nil:
+		return "the kubelet gives no reason"
+	case condition.Message == "":
+		return strings.TrimSpace(fmt.Sprint(condition.Type, " ", condition.Reason))
 	}
-	return problem + ": free memory on that node; the operator moves a pod only while three or more instances " +
-		"are ready and the quorum can spare one"
+	return scope.Shortened(condition.Reason + ": " + condition.Message)
 }
 
-func (p *Plan) volumeTooSmall() string {
+func (p *Plan) volumeTooSmall(name string) string {
 	if p.Cluster.Spec.Storage.Ephemeral {
-		need := specOf(p.Cluster, p.seen).Plan.Volume(sized.Ceiling(p.Cluster))
 		return fmt.Sprintf("%s may use %s of ephemeral storage, and data needs three times its size: "+
 			"set spec.resources.limits.ephemeral-storage to %dGi",
-			p.Hindered, human.Bytes(ephemeralLimit(p.seen.Pods[p.Hindered])), need>>30+1)
+			name, human.Bytes(ephemeralLimit(p.seen.Pods[name])), p.spec.Plan.Volume(p.spec.Ceiling)/gibibyte+1)
 	}
-	claim := p.seen.Claims[p.Hindered]
-	problem := fmt.Sprintf("the volume of %s has %v, and data needs three times its size", p.Hindered, claim.Status.Capacity.Storage())
-	if sized.ExpandsOnlyOffline(claim) {
-		return problem + "; " + sized.OfflineAdvice
+	claim, volume := p.seen.Claims[name], p.Instance(name).Volume
+	problem := fmt.Sprintf("the ceiling needs volumes of %dGi, and that of %s", (p.spec.Plan.Volume(p.spec.Ceiling)+gibibyte-1)/gibibyte, name)
+	if why := ExpansionFailure(claim, p.seen.Now); why != "" {
+		return fmt.Sprintf("%s stays at %s; Kubernetes retries the expansion, which outlasts a rate limit, "+
+			"and a larger spec.storage.size needs fewer expansions; the storage reports: %s", problem, human.Bytes(volume.Bytes), scope.Shortened(why))
 	}
-	refusal, _ := p.seen.Refusals.of(claim)
-	return fmt.Sprintf("%s; let its storage class expand volumes, or name another in spec.storage.className: %s",
-		problem, cmp.Or(refusal.why, scope.Shortened(desired.FailsToGrow(claim, p.seen.Now))))
+	if volume.Expansion == sizing.ExpansionOffline && !p.ExpandsOffline {
+		return fmt.Sprintf("%s has %s; %s", problem, human.Bytes(volume.Bytes), sized.OfflineAdvice)
+	}
+	refusal, _ := p.seen.Refusals.Of(ToGrow(claim), p.seen.Now)
+	return fmt.Sprintf("%s cannot exceed %s; growth goes on when the API server allows a larger claim: %s",
+		problem, human.Bytes(volume.MaxBytes), scope.Shortened(cmp.Or(refusal.Why, p.probe.volume.Cause)))
 }
 
 // limitField is the field of the spec that bounds the memory.
@@ -137,7 +173,7 @@ func (p *Plan) aofDoesNotFit() decide.Problem {
 
 func (p *Plan) infeasible(instance string) decide.Problem {
 	why := ""
-	if pending := resizePending(p.seen.Pods[instance]); pending != nil && pending.Message != "" {
+	if pending := pendingResize(p.seen.Pods[instance]); pending != nil && pending.Message != "" {
 		why = " (" + scope.Shortened(pending.Message) + ")"
 	}
 	return decide.Problem{Reason: v1alpha1.ReasonResizeInfeasible, Message: fmt.Sprintf(
@@ -183,12 +219,29 @@ func (p *Plan) volumesAboveSpec() string {
 // ReportProblems adds what a person has to mend, and no other decision needs to know.
 func (p *Plan) ReportProblems(s *scope.Scope) {
 	source := p.seen.source(p.Cluster)
-	if source == nil || !source.SourceTooLarge || p.underWay() || p.Obstacle == sizing.NoObstacle {
+	cannotGrow := sized.Autoscales(p.Cluster) && !p.CanGrow() && !p.underWay()
+	if source == nil || !source.SourceTooLarge || !cannotGrow {
 		return
 	}
-	_, remedy := p.canGrow()
+	_, remedy := p.obstacle()
 	s.Problem(v1alpha1.ReasonSourceTooLarge,
 		"the source has more data than this cluster can hold, so the cluster stays disconnected and keeps its data: %s", remedy)
+}
+
+// IgnoredExpectation returns why the annotation lockstep.dev/expected-data has no effect. It is empty if the annotation
+// works or is absent.
+func IgnoredExpectation(c *v1alpha1.LockstepCluster) string {
+	text, annotated := c.Annotations[v1alpha1.AnnotationExpectedData]
+	switch {
+	case !annotated:
+		return ""
+	case c.Spec.Autoscaling == nil:
+		return fmt.Sprintf("the annotation %s is ignored: it needs spec.autoscaling", v1alpha1.AnnotationExpectedData)
+	case bytesIn(text) == 0:
+		return fmt.Sprintf("the annotation %s is ignored: %q is not a quantity such as 500Mi, 1G or 3Gi",
+			v1alpha1.AnnotationExpectedData, scope.Shortened(text))
+	}
+	return ""
 }
 
 // AnnounceEviction warns that a cache will evict keys for a lower limit, and reports whether it will.
@@ -213,19 +266,21 @@ func (p *Plan) AnnounceSteps(s *scope.Scope, was v1alpha1.SizeStatus) {
 		data, _, _ := desired.MemoryShares(p.Cluster, now.ReachedBytes)
 		s.Note("MemoryGrown", "Grow", "the instances have %s, so maxmemory rises to %s", spell(now.ReachedBytes), human.Bytes(data))
 	}
+	if now.ReachedBytes > 0 && now.ReachedBytes < min(was.ReachedBytes, p.spec.Ceiling) {
+		s.Warn("MemoryReduced", "Grow", "not every instance can get %s, so maxmemory falls to %s, which holds the data",
+			spell(was.ReachedBytes), human.Bytes(p.spec.Plan.MaxMemory(now.ReachedBytes)))
+	}
 	switch outage := now.Outage; {
-	case outage != nil && was.Outage == nil && outage.Reason == v1alpha1.OutageReschedule:
-		s.NoteOf(outage.Instance, "Rescheduling", "Grow", "%s gets a new pod, because it cannot be resized on its node", outage.Instance)
 	case outage != nil && was.Outage == nil:
 		s.NoteOf(outage.Instance, "ExpandingOffline", "Grow", "%s is stopped until its volume has been expanded", outage.Instance)
 	case was.Outage != nil && now.NextOutageAt != nil:
 		s.WarnOf(was.Outage.Instance, "GrowthPostponed", "Grow",
-			"%s could not grow, and returns with its earlier size", was.Outage.Instance)
+			"the volume of %s has not been expanded, and the instance is started again", was.Outage.Instance)
 	}
 }
 
 func (p *Plan) causeOfStep(was v1alpha1.SizeStatus) string {
-	obs := p.input
+	obs := p.observation
 	switch {
 	case !p.Size.LastOOMKill.Equal(was.LastOOMKill):
 		return "an instance was OOM-killed"

@@ -1,6 +1,7 @@
 package inplace
 
 import (
+	"cmp"
 	"regexp"
 	"time"
 
@@ -12,11 +13,10 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/controllers/internal/sized"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
-	"github.com/lockstep-db/lockstep/internal/sizing"
 )
 
-// GrowthPatience is how long a node may defer a step of growth before it counts as full. It is shorter than for a
-// change of the spec, because the data does not wait.
+// GrowthPatience is how long a kubelet may take for a step of growth. It is shorter than for a change of the spec,
+// because the data does not wait.
 const GrowthPatience = 30 * time.Second
 
 // withGrowth amends a change for a cluster that autoscales. Package growth asks for the memory itself.
@@ -31,21 +31,23 @@ func withGrowth(c *v1alpha1.LockstepCluster, pod *corev1.Pod, m decide.Member, c
 	return change
 }
 
-// hasWrongSize reports whether only a new pod gives an instance the memory that it is to have.
+// hasWrongSize reports whether only a new pod gives an instance the memory that it is to have. It judges by what the
+// operator has requested: admission would change the limit of the next pod in the same way.
 func hasWrongSize(c *v1alpha1.LockstepCluster, pod *corev1.Pod, m decide.Member, now time.Time) bool {
-	limit, target, start := desired.MemoryLimit(pod), c.Status.Size.TargetBytes, sized.StartLimit(c, m.Name)
+	limit, target, start := desired.MemoryLimit(pod), c.Status.Size.TargetBytes, sized.StartLimit(c)
+	requested := cmp.Or(sized.RequestedLimit(pod), limit)
+	tooSmall := max(requested, limit) < start
 	switch {
-	case target > 0 && limit > target:
-		return true
+	case target > 0 && min(requested, limit) > target:
+		return true // the ceiling was lowered
 	case m.Pod.State == decide.PodPending:
-		result := m.Pod.Seed.Result
-		tooSmall := limit < start || (result != nil && result.Outcome == control.NeedsMemory)
-		tooLarge := limit > start && m.Pod.Unschedulable != ""
-		return (tooSmall || tooLarge) && !m.View.Open() // the kubelet may not have said yet that its server runs
-	case m.Pod.Trouble != "" && ResizeFails(pod, now, GrowthPatience):
-		return limit < start
+		restoreNeedsMore := m.Pod.Seed.Result != nil && m.Pod.Seed.Result.Outcome == control.NeedsMemory
+		tooLarge := requested > start && m.Pod.Unschedulable != ""
+		serverRuns := m.View.Open() // the kubelet may not have reported that yet
+		return (tooSmall || restoreNeedsMore || tooLarge) && !serverRuns
 	}
-	return sizing.Reschedules(c.Status.Size, m.Name) && limit < target
+	// A working pod is never replaced for growth: another pod could take its room on the node.
+	return m.Pod.Trouble != "" && ResizeFails(pod, now, GrowthPatience) && limit < start
 }
 
 var maxmemoryLine = regexp.MustCompile(`(?m)^maxmemory \d+$`)

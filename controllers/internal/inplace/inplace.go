@@ -82,7 +82,7 @@ func configure(c *v1alpha1.LockstepCluster, pod *corev1.Pod, st *instance.Status
 	if st == nil || st.Config == nil {
 		return Change{}
 	}
-	file := desired.LiveConfig(c, desired.MemoryLimit(pod))
+	file := desired.LiveConfig(c, sized.WithoutLoadLimit(c, pod, desired.MemoryLimit(pod)))
 	version := instance.ConfigVersion(file)
 	switch declared := desired.DeclaredConfig(pod); {
 	case declared != file && (declared != "" || st.Config.Version != version || sized.Autoscales(c)): // see followMaxmemory

@@ -26,6 +26,16 @@ type Keeper struct {
 	*scope.Scope
 	// Image is for specs that name none.
 	Image string
+	// Sizer may be nil.
+	Sizer Sizer
+}
+
+// Sizer is the decision about the cluster's size, as far as it concerns new pods.
+type Sizer interface {
+	// LoadLimit is the memory limit in bytes that the data on an instance's claim needs, or 0.
+	LoadLimit(instance string) int64
+	// PodRefused receives the API server's reason for refusing an instance's pod.
+	PodRefused(instance, why string)
 }
 
 // Create creates the pods that the decision names, and takes back those that have lost their owner or their labels.
@@ -60,6 +70,9 @@ func (k Keeper) createPod(ctx context.Context, name string) error {
 			return err
 		}
 		k.Problem(v1alpha1.ReasonObjectRefused, "the API server refuses the pod of %s: %s", name, owned.RefusalInWords(err))
+		if k.Sizer != nil {
+			k.Sizer.PodRefused(name, owned.RefusalInWords(err))
+		}
 		return nil
 	case err != nil:
 		return fmt.Errorf("create pod %s: %w", name, err)
@@ -69,13 +82,46 @@ func (k Keeper) createPod(ctx context.Context, name string) error {
 	return nil
 }
 
-// submitPod creates an instance's pod. The default requests give way to a LimitRange or a quota that refuses them.
+// submitPod creates an instance's pod, with more memory than the others have if the data on its claim needs that.
 func (k Keeper) submitPod(ctx context.Context, name string, opts ...client.CreateOption) (*corev1.Pod, error) {
+	pod := desired.Pod(k.Accepted(), name, desired.PodInputs{DefaultImage: k.Image})
+	if usual := desired.MemoryLimit(pod); k.Sizer != nil && usual > 0 && k.Sizer.LoadLimit(name) > usual {
+		k.setMemoryLimit(pod, k.Sizer.LoadLimit(name))
+		sized.SetRequestedLimit(pod, usual)
+		sized.SetLoadLimit(pod, desired.MemoryLimit(pod))
+	}
+	return k.submit(ctx, pod, opts...)
+}
+
+// DryRunWithLimit returns the API server's objection to a new pod with a memory limit in bytes, or nil. It ignores quotas,
+// against which the instance's present pod still counts.
+func (k Keeper) DryRunWithLimit(ctx context.Context, name string, limit int64) error {
+	pod := desired.Pod(k.Accepted(), name, desired.PodInputs{DefaultImage: k.Image})
+	k.setMemoryLimit(pod, limit)
+	_, err := k.submit(ctx, pod, client.DryRunAll)
+	if owned.ExceedsQuota(err) || apierrors.IsAlreadyExists(err) {
+		return nil // see DryRun
+	}
+	return err
+}
+
+// setMemoryLimit changes the containers that hold the data: the server, and the init container that restores it.
+func (k Keeper) setMemoryLimit(pod *corev1.Pod, limit int64) {
+	server := desired.Server(pod)
+	server.Resources = sized.WithMemory(k.Accepted(), server.Resources, limit)
+	for i, container := range pod.Spec.InitContainers {
+		if container.Name == desired.SeedContainerName {
+			pod.Spec.InitContainers[i].Resources = server.Resources
+		}
+	}
+}
+
+// submit creates a pod. The default requests give way to a LimitRange or a quota that refuses them.
+func (k Keeper) submit(ctx context.Context, pod *corev1.Pod, opts ...client.CreateOption) (*corev1.Pod, error) {
 	c := k.Accepted()
-	pod := desired.Pod(c, name, desired.PodInputs{DefaultImage: k.Image})
 	plain := pod.DeepCopy()
 	desired.Server(plain).Resources = desired.StatedResources(c)
-	if sized.Autoscales(c) {
+	if sized.RequestedLimit(pod) > 0 {
 		desired.Server(plain).Resources = sized.WithMemory(c, desired.StatedResources(c), desired.MemoryLimit(pod))
 	}
 	err := k.Client.Create(ctx, pod, opts...)

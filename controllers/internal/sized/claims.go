@@ -3,6 +3,7 @@ package sized
 import (
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 )
@@ -24,7 +25,16 @@ func ExpandsOnlyOffline(claim *corev1.PersistentVolumeClaim) bool {
 
 // AwaitsMount reports whether the storage has expanded a volume, and the node has yet to expand its file system.
 func AwaitsMount(claim *corev1.PersistentVolumeClaim) bool {
-	return slices.ContainsFunc(claim.Status.Conditions, func(c corev1.PersistentVolumeClaimCondition) bool {
-		return c.Type == corev1.PersistentVolumeClaimFileSystemResizePending && c.Status == corev1.ConditionTrue
-	})
+	_, awaits := AwaitsMountSince(claim)
+	return awaits
+}
+
+// AwaitsMountSince is AwaitsMount, and also returns when the wait began.
+func AwaitsMountSince(claim *corev1.PersistentVolumeClaim) (since time.Time, awaits bool) {
+	for _, c := range claim.Status.Conditions {
+		if c.Type == corev1.PersistentVolumeClaimFileSystemResizePending && c.Status == corev1.ConditionTrue {
+			return c.LastTransitionTime.Time, true
+		}
+	}
+	return time.Time{}, false
 }

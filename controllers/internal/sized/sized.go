@@ -91,9 +91,7 @@ func Usable(c *v1alpha1.LockstepCluster, podLimit int64) int64 {
 }
 
 // StartLimit is the memory limit of a new pod in a cluster that autoscales.
-func StartLimit(c *v1alpha1.LockstepCluster, instance string) int64 {
-	return cmp.Or(sizing.StartLimit(c.Status.Size, instance), Floor(c))
-}
+func StartLimit(c *v1alpha1.LockstepCluster) int64 { return sizing.StartLimit(c.Status.Size, Floor(c)) }
 
 // WithMemory returns resources with another memory limit in bytes, or without one for 0. The request keeps the ratio to
 // the limit that the spec gives it, and with that the pod keeps its QoS class.
@@ -113,12 +111,13 @@ func WithMemory(c *v1alpha1.LockstepCluster, r corev1.ResourceRequirements, limi
 	}
 	set(r.Limits, limit)
 	if _, requested := r.Requests[corev1.ResourceMemory]; requested {
-		set(r.Requests, requestFor(c, limit))
+		set(r.Requests, Request(c, limit))
 	}
 	return r
 }
 
-func requestFor(c *v1alpha1.LockstepCluster, limit int64) int64 {
+// Request is the memory request that goes with a limit, in bytes.
+func Request(c *v1alpha1.LockstepCluster, limit int64) int64 {
 	stated, isStated := c.Spec.Resources.Requests[corev1.ResourceMemory]
 	floor := Floor(c)
 	switch {

@@ -51,17 +51,6 @@ func (k Keeper) Ensure(ctx context.Context) error {
 	return errors.Join(failures...)
 }
 
-func (k Keeper) createClaim(ctx context.Context, instance string) error {
-	err := k.Client.Create(ctx, k.newClaim(instance))
-	switch {
-	case owned.Refused(err):
-		k.Problem(v1alpha1.ReasonObjectRefused, "the API server refuses the volume claim of %s: %v", instance, err)
-	case err != nil && !apierrors.IsAlreadyExists(err): // if it exists, the next reconcile finds it
-		return fmt.Errorf("create volume claim of %s: %w", instance, err)
-	}
-	return nil
-}
-
 func (k Keeper) updateClaim(ctx context.Context, instance string, wanted bool, have *corev1.PersistentVolumeClaim) error {
 	if have.DeletionTimestamp != nil {
 		return nil // the next reconcile after it is gone makes a new one
@@ -80,7 +69,7 @@ func (k Keeper) updateClaim(ctx context.Context, instance string, wanted bool, h
 		}
 		have = next
 	}
-	have, err := k.noteMemory(ctx, have)
+	have, err := k.recordMemoryLimit(ctx, instance, have)
 	if err != nil {
 		return err
 	}
@@ -88,11 +77,14 @@ func (k Keeper) updateClaim(ctx context.Context, instance string, wanted bool, h
 		if desired.ClassChanged(k.Cluster, have) && desired.BeginsEmpty(have) {
 			return k.deleteClaim(ctx, have, client.Preconditions{ResourceVersion: &have.ResourceVersion}) // unless it has got a volume since
 		}
+		if replaced, err := k.replaceUnbound(ctx, instance, have); replaced || err != nil {
+			return err
+		}
 		if m, _ := k.Obs.Member(instance); m.Pod.Unschedulable != "" {
 			k.checkClass(ctx, have.Spec.StorageClassName)
 		}
 	}
-	if wrong := desired.AsksForAnother(k.withSize(k.largestNewSize(instance)), have); wrong != "" && wanted {
+	if wrong := desired.AsksForAnother(k.withSize(have.Spec.Resources.Requests.Storage().Value()), have); wrong != "" && wanted {
 		k.Problem(v1alpha1.ReasonVolumesPending, "the volume claim %s is from an earlier cluster or spec, and has no volume; "+
 			"it asks for %s: delete it, and the operator creates a new one: kubectl delete pvc --namespace %s %s",
 			have.Name, wrong, have.Namespace, have.Name)

@@ -21,8 +21,15 @@ func (k Keeper) DryRun(ctx context.Context, instance string) bool {
 	if !k.checkClass(ctx, k.Cluster.Spec.Storage.ClassName) {
 		return false
 	}
-	err := k.Client.Create(ctx, k.newClaim(instance), client.DryRunAll)
-	accepted := err == nil || apierrors.IsAlreadyExists(err) || owned.ExceedsQuota(err) // see pods.Keeper.DryRun
+	accepts := func(bytes int64) (bool, error) {
+		err := k.Client.Create(ctx, k.newClaim(instance, bytes), client.DryRunAll)
+		return err == nil || apierrors.IsAlreadyExists(err) || owned.ExceedsQuota(err), err // see pods.Keeper.DryRun
+	}
+	sizes := k.newSizes(instance)
+	accepted, err := accepts(sizes.Preferred)
+	if !accepted && sizes.Min < sizes.Preferred {
+		accepted, err = accepts(sizes.Min)
+	}
 	if !accepted && owned.Refused(err) {
 		k.Problem(v1alpha1.ReasonObjectRefused, "%s keeps its volume, because the API server would refuse the next claim: %s", instance, owned.RefusalInWords(err))
 	}

@@ -1,9 +1,9 @@
 package volumes
 
 import (
-	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -12,10 +12,15 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/growth"
+	"github.com/lockstep-db/lockstep/controllers/internal/headroom"
 	"github.com/lockstep-db/lockstep/controllers/internal/owned"
 	"github.com/lockstep-db/lockstep/controllers/internal/scope"
 	"github.com/lockstep-db/lockstep/controllers/internal/sized"
+	"github.com/lockstep-db/lockstep/internal/sizing"
 )
+
+const gibibyte = 1 << 30
 
 // withSize is a shallow copy of the cluster whose spec states a size in bytes, unless it states a larger one.
 func (k Keeper) withSize(bytes int64) *v1alpha1.LockstepCluster {
@@ -26,68 +31,95 @@ func (k Keeper) withSize(bytes int64) *v1alpha1.LockstepCluster {
 	return &c
 }
 
-// newClaim is the claim to create for an instance. It is no smaller than the volumes of the others, whose data it has to hold.
-func (k Keeper) newClaim(instance string) *corev1.PersistentVolumeClaim {
-	claim := desired.Claim(k.Accepted(), instance)
-	size := k.Size.VolumeSize(0)
-	for name, other := range Existing(k.Claims) {
-		asked, has := other.Spec.Resources.Requests.Storage().Value(), other.Status.Capacity.Storage().Value()
-		switch {
-		case !k.Cluster.Spec.Storage.Size.IsZero():
-			size = max(size, min(asked, has)) // a request that is not met may be the mistake that the spec has corrected
-		case name != instance:
-			size = max(size, asked)
-		}
+// withinQuota lowers the preferred size of a claim to its share of the namespace's quotas, and returns the quota that
+// has lowered it. Space beyond the next step is only a convenience, so it takes at most half of the free quota: other
+// clusters, shards and instances must still get their claims.
+func (k Keeper) withinQuota(ctx context.Context, class *string, sizes sizing.VolumeSizes) (headroom.Bound, error) {
+	quotas, err := headroom.ReadQuotas(ctx, k.Live, k.Cluster.Namespace)
+	if err != nil {
+		return headroom.None, err
 	}
-	if requests := claim.Spec.Resources.Requests; size > requests.Storage().Value() {
-		requests[corev1.ResourceStorage] = sized.Quantity(size)
-	}
-	return claim
+	demand := k.Size.StorageDemand(class)
+	share := quotas.Share(demand, sizes.Preferred, gibibyte)
+
+	// The smallest volume bounds the data, so every claim follows the largest one.
+	needed := max(sizes.NextStep, slices.Max(append(demand.Present, 0)))
+	demand.Present = slices.Repeat(demand.Present, 2) // as if the cluster existed twice
+	halfShare := quotas.Share(demand, sizes.Preferred, gibibyte)
+	return headroom.Bound{Bytes: min(sizes.Preferred, share.Bytes, max(needed, halfShare.Bytes)), Cause: share.Cause}, nil
 }
 
-// largestNewSize is the most that a claim without a volume has reason to ask for; 0 when the spec states no size.
-func (k Keeper) largestNewSize(instance string) int64 {
-	if k.Cluster.Spec.Storage.Size.IsZero() {
-		return 0
-	}
-	return k.newClaim(instance).Spec.Resources.Requests.Storage().Value()
-}
-
-// growClaim asks for a larger volume when the spec or the memory does. Only a size that the spec states stalls the
-// cluster if the storage does not give it; the conditions CanGrow and StorageReady report the others.
+// growClaim requests a larger volume when the spec or the memory calls for one. Only a size that the spec states stalls
+// the cluster if the storage does not provide it. The conditions CanGrow and StorageReady report the other sizes.
 func (k Keeper) growClaim(ctx context.Context, instance string, have *corev1.PersistentVolumeClaim) error {
-	stated, has := k.Cluster.Spec.Storage.Size, have.Status.Capacity[corev1.ResourceStorage]
-	lacksStated := stated.Cmp(has) > 0
-	forMemory := k.Size.VolumeSize(cmp.Or(has.Value(), have.Spec.Resources.Requests.Storage().Value()))
-	grown := desired.GrowTo(k.withSize(forMemory), have, k.Now())
+	request, capacity := growth.ToGrow(have), have.Status.Capacity.Storage()
+	lacksStated := k.Cluster.Spec.Storage.Size.Cmp(*capacity) > 0
+	if !lacksStated && !k.Refusals.Due(request, k.Now()) {
+		return nil
+	}
+	forMemory, err := k.sizeForMemory(ctx, have)
+	if err != nil {
+		return err
+	}
+	grown := desired.GrowTo(k.withSize(forMemory.Bytes), have, k.Now())
 	if grown == nil {
-		k.Refusals.Forget(have)
+		if forMemory.Cause != "" {
+			k.Refusals.Note(request, forMemory.Cause, k.Now())
+		} else {
+			k.Refusals.Forget(request)
+		}
 		if lacksStated {
 			k.reportFailure(instance, have)
 		}
 		return nil
 	}
-	if !lacksStated && !k.Refusals.Due(have, k.Now()) {
-		return nil
-	}
 	size := grown.Spec.Resources.Requests[corev1.ResourceStorage]
 	switch err := k.Client.Update(ctx, grown); {
 	case err == nil:
-		k.Refusals.Forget(have)
+		k.Refusals.Forget(request)
 		if size.Cmp(*have.Spec.Resources.Requests.Storage()) > 0 {
-			k.NoteOf(instance, "VolumeGrowing", "GrowVolume", "the volume of %s grows from %v to %v", instance, &has, &size)
+			k.NoteOf(instance, "VolumeGrowing", "GrowVolume", "the volume of %s grows from %v to %v", instance, capacity, &size)
 		}
 	case owned.Refused(err):
 		// Before 1.32 Kubernetes also lets no claim ask for less. That is no problem if the volume has what the spec asks for.
-		k.Refusals.Note(have, scope.Shortened(owned.RefusalInWords(err)), k.Now())
+		k.Refusals.Note(request, owned.RefusalInWords(err), k.Now())
 		if lacksStated {
 			k.Problem(v1alpha1.ReasonVolumesCannotGrow, "the volume of %s cannot grow to %v; set spec.storage.size back to what it was, "+
-				"unless its storage class can be made to expand volumes: %v", instance, &size, err)
+				"unless the API server can be made to allow that size: %v", instance, &size, err)
 		}
 	case !apierrors.IsConflict(err):
 		return fmt.Errorf("grow volume claim %s: %w", grown.Name, err)
 	}
 	return nil
+}
+
+// sizeForMemory is the size that a claim should request for the memory's sake, or 0 if its volume is large enough.
+// The result has a cause if the API server allows less than the next step needs.
+func (k Keeper) sizeForMemory(ctx context.Context, claim *corev1.PersistentVolumeClaim) (headroom.Bound, error) {
+	requested, capacity := claim.Spec.Resources.Requests.Storage().Value(), claim.Status.Capacity.Storage().Value()
+	sizes := k.Size.ExpandedVolume(capacity)
+	switch {
+	case capacity == 0 || sizes.Preferred == 0:
+		return headroom.Bound{}, nil
+	case growth.ExpansionFailure(claim, k.Now()) != "":
+		return headroom.Bound{Bytes: min(requested, sizes.NextStep)}, nil // the storage may be able to provide less
+	case requested >= sizes.NextStep:
+		return headroom.Bound{Bytes: requested}, nil
+	}
+	share, err := k.withinQuota(ctx, claim.Spec.StorageClassName, sizes)
+	if err != nil {
+		return headroom.Bound{}, err
+	}
+	admitted, err := headroom.Search(headroom.Range{Low: requested, High: share.Bytes, Unit: gibibyte}, growth.DryRunExpansion(ctx, k.Client, claim))
+	if err != nil {
+		return headroom.Bound{}, fmt.Errorf("dry-run the expansion of volume claim %s: %w", claim.Name, err)
+	}
+	allowed := headroom.Lower(share, admitted)
+	allowed.Bytes = max(allowed.Bytes, requested)
+	if allowed.Bytes >= sizes.NextStep {
+		allowed.Cause = ""
+	}
+	return allowed, nil
 }
 
 // reportFailure says why a volume does not get the size that the spec states, if it is not on its way there.
@@ -105,24 +137,21 @@ func (k Keeper) reportFailure(instance string, claim *corev1.PersistentVolumeCla
 	}
 }
 
-// noteMemory records on a claim the memory limit that its data may need, where the spec does not say so. The claim
-// outlives the status. It returns the claim as it is now.
-func (k Keeper) noteMemory(ctx context.Context, have *corev1.PersistentVolumeClaim) (*corev1.PersistentVolumeClaim, error) {
-	size, note := k.Cluster.Status.Size, ""
-	if limit := cmp.Or(size.ReachedBytes, size.TargetBytes); limit > 0 {
-		note = new(sized.Quantity(limit)).String()
-	}
-	// A size that is not stored may come from this very note.
-	if have.Annotations[v1alpha1.AnnotationMemoryLimit] == note || size.TargetBytes != k.Size.Size.TargetBytes {
+// recordMemoryLimit records on a claim the memory limit that the claim's data needs, and returns the claim as it is now.
+func (k Keeper) recordMemoryLimit(ctx context.Context, instance string, have *corev1.PersistentVolumeClaim) (*corev1.PersistentVolumeClaim, error) {
+	i := k.Size.Instance(instance)
+	limit := k.Size.LimitToRecord(i)
+	// A size that is not stored yet may have been derived from this very record.
+	if limit == i.Volume.RecordedLimit || k.Cluster.Status.Size.TargetBytes != k.Size.Size.TargetBytes {
 		return have, nil
 	}
 	next := have.DeepCopy()
-	metav1.SetMetaDataAnnotation(&next.ObjectMeta, v1alpha1.AnnotationMemoryLimit, note)
-	if note == "" {
+	metav1.SetMetaDataAnnotation(&next.ObjectMeta, v1alpha1.AnnotationMemoryLimit, new(sized.Quantity(limit)).String())
+	if limit == 0 {
 		delete(next.Annotations, v1alpha1.AnnotationMemoryLimit)
 	}
 	if err := k.Client.Patch(ctx, next, client.MergeFrom(have)); err != nil {
-		return nil, fmt.Errorf("note the memory limit on volume claim %s: %w", have.Name, err)
+		return nil, fmt.Errorf("record the memory limit on volume claim %s: %w", have.Name, err)
 	}
 	return next, nil
 }

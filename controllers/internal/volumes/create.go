@@ -1,0 +1,168 @@
+package volumes
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/growth"
+	"github.com/lockstep-db/lockstep/controllers/internal/headroom"
+	"github.com/lockstep-db/lockstep/controllers/internal/owned"
+	"github.com/lockstep-db/lockstep/controllers/internal/sized"
+	"github.com/lockstep-db/lockstep/internal/sizing"
+)
+
+const (
+	// annotationPreferredSize on a claim is the size that the operator preferred when it created the claim. The request
+	// itself does not tell: a quota may have lowered it, and admission may have raised it.
+	annotationPreferredSize = "lockstep.dev/preferred-size"
+	// annotationProvisioner is set by Kubernetes when it hands a claim to a provisioner.
+	annotationProvisioner = "volume.kubernetes.io/storage-provisioner"
+
+	// quotaDelay lets the quota controller notice that an instance's previous claim is gone.
+	quotaDelay = 10 * time.Second
+	// bindTimeout is how long a claim waits for an existing volume before it falls back to a smaller size.
+	bindTimeout = time.Minute
+	// provisionTimeout is the same for a claim that a provisioner works on. Some file services take minutes.
+	provisionTimeout = 5 * time.Minute
+)
+
+// newSizes are the sizes that a new claim may request. None is below the size that the spec calls for.
+func (k Keeper) newSizes(instance string) sizing.VolumeSizes {
+	beforeGrowth := *k.Accepted()
+	beforeGrowth.Status.Size.ReachedBytes = 0
+	bySpec := desired.Claim(&beforeGrowth, instance).Spec.Resources.Requests.Storage().Value()
+	sizes := k.Size.NewVolume()
+	return sizing.VolumeSizes{Min: max(sizes.Min, bySpec), NextStep: max(sizes.NextStep, bySpec), Preferred: max(sizes.Preferred, bySpec)}
+}
+
+// newClaim is an instance's claim with a size in bytes.
+func (k Keeper) newClaim(instance string, bytes int64) *corev1.PersistentVolumeClaim {
+	claim := desired.Claim(k.Accepted(), instance)
+	if requests := claim.Spec.Resources.Requests; bytes != requests.Storage().Value() { // otherwise the spec's spelling stays
+		requests[corev1.ResourceStorage] = sized.Quantity(bytes)
+	}
+	return claim
+}
+
+// createClaim creates the largest claim that is to be had, from the smallest that holds the data up to the preferred size.
+func (k Keeper) createClaim(ctx context.Context, instance string) error {
+	sizes := k.newSizes(instance)
+	allowed, err := k.allowedSize(ctx, instance, sizes)
+	if err != nil {
+		return fmt.Errorf("size the volume claim of %s: %w", instance, err)
+	}
+	request := growth.ToCreateClaim(k.Cluster, instance)
+	if allowed.Cause != "" && allowed.Bytes < k.largestVolume() {
+		// The smallest volume bounds the whole cluster, perhaps for good, so a passing refusal must not decide its size.
+		if refusal := k.Refusals.Note(request, allowed.Cause, k.Now()); k.Now().Sub(refusal.First) < quotaDelay {
+			return nil
+		}
+	}
+	claim := k.newClaim(instance, allowed.Bytes)
+	metav1.SetMetaDataAnnotation(&claim.ObjectMeta, annotationPreferredSize, spell(sizes.Preferred))
+	switch err := k.Client.Create(ctx, claim); {
+	case err == nil:
+		k.Refusals.Forget(request)
+	case owned.Refused(err):
+		k.Problem(v1alpha1.ReasonObjectRefused, "the API server refuses the volume claim of %s: %v", instance, err)
+	case !apierrors.IsAlreadyExists(err): // if it exists, the next reconcile finds it
+		return fmt.Errorf("create volume claim of %s: %w", instance, err)
+	}
+	return nil
+}
+
+// allowedSize is the size for a new claim, and the API server's reason for allowing no more.
+func (k Keeper) allowedSize(ctx context.Context, instance string, sizes sizing.VolumeSizes) (headroom.Bound, error) {
+	_, foundNoVolume := k.Refusals.Of(growth.ToBindClaim(k.Cluster, instance), k.Now())
+	if foundNoVolume || sizes.Min == sizes.Preferred {
+		return headroom.Bound{Bytes: sizes.Min}, nil
+	}
+	class := k.Cluster.Spec.Storage.ClassName
+	dryRun := func(bytes int64) error {
+		claim := k.newClaim(instance, bytes)
+		err := k.Client.Create(ctx, claim, client.DryRunAll)
+		if err == nil {
+			class = claim.Spec.StorageClassName // admission has filled in the default class, which may have a quota of its own
+		}
+		return client.IgnoreAlreadyExists(err)
+	}
+	admitted, err := headroom.Search(headroom.Range{Low: sizes.Min, High: sizes.Preferred, Unit: gibibyte}, dryRun)
+	if err != nil {
+		return headroom.None, err
+	}
+	share, err := k.withinQuota(ctx, class, sizes)
+	allowed := headroom.Lower(share, admitted)
+	if allowed.Bytes < min(admitted.Bytes, sizes.Preferred) && owned.Refused(dryRun(max(allowed.Bytes, sizes.Min))) {
+		allowed.Bytes = min(admitted.Bytes, sizes.Preferred) // a LimitRange may also set a minimum
+	}
+	allowed.Bytes = max(allowed.Bytes, sizes.Min)
+	return allowed, err
+}
+
+// largestVolume is the size of the cluster's largest volume in bytes, or 0 if no claim is bound.
+func (k Keeper) largestVolume() (largest int64) {
+	for _, m := range k.Obs.Members {
+		largest = max(largest, k.Size.Instance(m.Name).Volume.GrantedBytes)
+	}
+	return largest
+}
+
+// replaceUnbound deletes an empty claim without a volume if it should request another size, and reports whether it has.
+// Kubernetes cannot change the size of such a claim. The next reconcile creates the new one.
+func (k Keeper) replaceUnbound(ctx context.Context, instance string, claim *corev1.PersistentVolumeClaim) (bool, error) {
+	m, _ := k.Obs.Member(instance)
+	unused := m.Pod.State == decide.PodMissing || m.Pod.State == decide.PodPending
+	if !desired.BeginsEmpty(claim) || claim.Status.Phase == corev1.ClaimBound || !unused {
+		return false, nil
+	}
+	sizes, requested := k.newSizes(instance), claim.Spec.Resources.Requests.Storage().Value()
+	preferredThen, annotated := claim.Annotations[annotationPreferredSize]
+	if !annotated {
+		preferredThen = spell(requested)
+	}
+	_, fellBack := k.Refusals.Of(growth.ToBindClaim(k.Cluster, instance), k.Now())
+	var why string
+	switch {
+	case preferredThen != spell(sizes.Preferred):
+		k.Refusals.Forget(growth.ToBindClaim(k.Cluster, instance))
+		why = fmt.Sprintf("the cluster now calls for %s", spell(sizes.Preferred))
+	case requested > sizes.Min && !fellBack && k.findsNoVolume(m, claim):
+		k.Refusals.Note(growth.ToBindClaim(k.Cluster, instance), m.Pod.Unschedulable, k.Now())
+		why = fmt.Sprintf("it has got no volume, and %s holds the data", spell(sizes.Min))
+	default:
+		return false, nil
+	}
+	// The precondition spares a claim that has been bound meanwhile.
+	if err := k.deleteClaim(ctx, claim, client.Preconditions{ResourceVersion: &claim.ResourceVersion}); err != nil {
+		return false, err
+	}
+	k.NoteOf(instance, "ClaimReplaced", "ReplaceClaim", "the empty volume claim of %s, which requests %s, is replaced: %s", instance, spell(requested), why)
+	return true, nil
+}
+
+// aboutVolumes matches the scheduler's messages for a pod that waits for its claim, and not for a node.
+var aboutVolumes = regexp.MustCompile(`persistent volumes to bind|unbound immediate|enough free storage|binding volumes`)
+
+// findsNoVolume reports whether a pod has waited for its claim for longer than storage takes to provide a volume.
+func (k Keeper) findsNoVolume(m decide.Member, claim *corev1.PersistentVolumeClaim) bool {
+	timeout := bindTimeout
+	if claim.Annotations[annotationProvisioner] != "" {
+		timeout = provisionTimeout
+	}
+	// While a provisioner works, the scheduler reports nothing.
+	awaitsVolume := m.Pod.Unschedulable == "" || aboutVolumes.MatchString(m.Pod.Unschedulable)
+	waited := min(k.Now().Sub(claim.CreationTimestamp.Time), k.Now().Sub(m.Pod.CreatedAt))
+	return m.Pod.State == decide.PodPending && awaitsVolume && waited >= timeout
+}
+
+func spell(bytes int64) string { return new(sized.Quantity(bytes)).String() }

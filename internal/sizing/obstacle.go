@@ -1,0 +1,88 @@
+package sizing
+
+import "slices"
+
+// Bound is how far a cluster can grow, and what stops it there.
+type Bound struct {
+	// Limit is the largest limit that the cluster can reach, as far as is known. It is at least the reached limit.
+	Limit    int64
+	Obstacle Obstacle
+	// Instance names the instance that meets the obstacle. It is empty if the obstacle concerns all instances.
+	Instance string
+}
+
+// Obstacle is what keeps a cluster from growing beyond a limit.
+type Obstacle int
+
+// The obstacles.
+const (
+	NoObstacle      Obstacle = iota // only in a cluster that does not autoscale
+	Ceiling                         // spec.autoscaling.maxMemoryLimit
+	Paused                          // spec.paused, or a mistake in the spec
+	Admission                       // the API server refuses larger pods
+	Node                            // a kubelet does not resize its pod
+	VolumeSize                      // a volume cannot be expanded
+	MissingInstance                 // an instance gets no pod for lack of memory, and comes first
+)
+
+// CanGrow reports whether the reached limit can rise.
+func (d Decision) CanGrow() bool { return d.Bound.Limit > d.Size.ReachedBytes }
+
+// findBound looks for the lowest of all bounds, and decides whether the cluster is growing.
+func (in input) findBound(d *Decision) {
+	reached := d.Size.ReachedBytes
+	d.Bound = Bound{Limit: in.spec.Ceiling, Obstacle: Ceiling}
+	lowerTo := func(limit int64, obstacle Obstacle, instance string) {
+		limit = max(limit, reached)
+		if limit < d.Bound.Limit {
+			d.Bound = Bound{Limit: limit, Obstacle: obstacle, Instance: instance}
+		}
+	}
+	if in.spec.Paused {
+		lowerTo(reached, Paused, "")
+	}
+
+	goal := d.Size.TargetBytes
+	if missing := in.instanceWithoutMemory(); missing != nil {
+		lowerTo(max(in.memoryOfAll(), in.limitBesideMissingInstance(*d)), MissingInstance, missing.Name)
+		goal = min(goal, in.neededLimit(d.Size))
+	}
+	lowerTo(max(in.memoryOfAll(), in.obs.AdmittedLimit), Admission, "")
+	for _, i := range in.obs.Instances {
+		if !in.isInService(i) {
+			continue
+		}
+		switch i.Resize {
+		case ResizeRefused:
+			lowerTo(i.Limit, Admission, i.Name)
+		case ResizeBlocked:
+			lowerTo(i.Limit, Node, i.Name)
+		case ResizeUnblocked:
+		}
+		expanded := in.limitForVolume(maxVolumeBytes(*d, i.Volume), in.spec.Ceiling)
+		lowerTo(max(expanded, in.usableLimit(*d, i.Volume, in.spec.Ceiling)), VolumeSize, i.Name)
+	}
+
+	anyInstanceUp := slices.ContainsFunc(in.obs.Instances, func(i Instance) bool { return !in.isDown(i) })
+	d.Growing = anyInstanceUp && reached < min(goal, d.Bound.Limit)
+}
+
+// memoryOfAll is the lowest limit among the instances in service, or 0 if there is none. The cluster can use that much
+// without asking Kubernetes for anything.
+func (in input) memoryOfAll() int64 {
+	var smallest int64
+	for _, i := range in.obs.Instances {
+		if in.isInService(i) && (smallest == 0 || i.Limit < smallest) {
+			smallest = i.Limit
+		}
+	}
+	return smallest
+}
+
+// maxVolumeBytes is the capacity that a volume can get without a user's help.
+func maxVolumeBytes(d Decision, v Volume) int64 {
+	if v.Expansion == ExpansionOffline && !d.ExpandsOffline {
+		return v.Bytes
+	}
+	return v.MaxBytes
+}
