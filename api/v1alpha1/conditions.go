@@ -86,6 +86,7 @@ const (
 	// MemoryBounded
 	ReasonWithinLimit      = "WithinLimit"
 	ReasonNoMemoryLimit    = "NoMemoryLimit"
+	ReasonMaxmemoryUnknown = "MaxmemoryUnknown"
 	ReasonMaxmemoryTooHigh = "MaxmemoryTooHigh"
 
 	// PrimaryAvailable

@@ -111,6 +111,9 @@ func reducesDurability(d instance.Drift) bool {
 func (rp report) memoryBounded() metav1.Condition {
 	const kind = v1alpha1.ConditionMemoryBounded
 	bounded := condition(kind, false, v1alpha1.ReasonNoMemoryLimit, "no running pod has a memory limit, so the data can outgrow its node: set spec.resources.limits.memory")
+	if rp.cluster.Spec.Autoscaling != nil || !rp.cluster.Spec.Resources.Limits.Memory().IsZero() {
+		bounded = condition(kind, false, v1alpha1.ReasonMaxmemoryUnknown, "no instance has reported its maxmemory yet")
+	}
 	bounded.Status = metav1.ConditionUnknown
 	for _, m := range rp.obs.Members {
 		limit, st := m.Pod.MemoryLimit, m.View.Status

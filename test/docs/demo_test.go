@@ -27,7 +27,7 @@ func TestInTheDemo(t *testing.T) {
 		t.Skip("starts the embedded demo: run make test-demo")
 	}
 	t.Cleanup(func() { shell(t, "make demo-down CLUSTER=embedded") })
-	if !t.Run("the quick start", func(t *testing.T) { runQuickStart(t, "The embedded demo") }) {
+	if !t.Run("the quick start", func(t *testing.T) { runQuickStart(t, "The embedded demo", "") }) {
 		return
 	}
 	t.Run("the samples", runSamples)
@@ -39,7 +39,24 @@ func TestTheQuickStartOnKind(t *testing.T) {
 		t.Skip("needs Docker and kind: run make test-kind")
 	}
 	t.Cleanup(func() { shell(t, "make demo-down CLUSTER=kind") })
-	runQuickStart(t, "kind")
+	runQuickStart(t, "kind", growPast2GiB(t))
+}
+
+// growPast2GiB is a script that applies the README's manifest and writes 2,240 MiB, as fast as the server takes them.
+// kind's storage class cannot expand volumes.
+func growPast2GiB(t *testing.T) string {
+	manifest := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindSubmatch(read(t, repository, "README.md"))
+	if manifest == nil {
+		t.Fatal("the README has no manifest")
+	}
+	return "kubectl create namespace growing\nkubectl apply --namespace growing -f - <<END\n" + string(manifest[1]) + `END
+		kubectl wait --namespace growing lsc/demo --for=condition=Ready --timeout=5m
+		URI=$(kubectl get --namespace growing secret demo-app -o go-template='{{.data.uri | base64decode}}')
+		for batch in $(seq 140); do
+			cli -u "$URI" EVAL "for n = 1, 16 do redis.call('SET', ARGV[1]..':'..n, string.rep('x', 1048576)) end return 1" 0 "$batch"
+		done
+		cli -u "$URI" DBSIZE # prints 2240
+	`
 }
 
 // shell runs a script in the repository's root. Each line that a comment "# prints LINE" promises has to be
@@ -69,7 +86,8 @@ func shell(t *testing.T, script string) {
 }
 
 // runQuickStart runs the page in one shell: the block below the heading of one way to start, and the console blocks after all ways.
-func runQuickStart(t *testing.T, way string) {
+// The script afterwards follows in the same shell.
+func runQuickStart(t *testing.T, way, afterwards string) {
 	// The page waits in a loop, which has to end here if it waits in vain.
 	script := "naps=0; sleep() { ((++naps < 300)) || exit; command sleep \"$@\"; }\n"
 	ways, steps, _ := strings.Cut(string(read(t, repository, "docs/quickstart.md")), "\n## Create a cluster\n")
@@ -86,7 +104,7 @@ func runQuickStart(t *testing.T, way string) {
 	if !strings.Contains(script, "# prints") {
 		t.Fatal("the page promises no output; has its form changed?")
 	}
-	shell(t, script)
+	shell(t, script+afterwards)
 }
 
 // runSamples starts those that need nothing outside of Kubernetes, and that the quick start has not.

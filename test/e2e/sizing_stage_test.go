@@ -115,10 +115,21 @@ func (s *storageClass) autoscaling(floor, ceiling string) func(*v1alpha1.Lockste
 	}
 }
 
+// neighbours is the namespace of the pods that fill nodes.
+const neighbours = "e2e-neighbours"
+
+// neighbour is an idle container that requests so many bytes of memory.
+func (c *cluster) neighbour(bytes int64) corev1.Container {
+	return corev1.Container{
+		Name: "neighbour", Image: c.pod(c.name + "-1").Spec.Containers[0].Image, Command: []string{"lockstep-server", "--save", ""},
+		Resources: corev1.ResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceMemory: *quantity(fmt.Sprint(bytes))}},
+	}
+}
+
 // fillNodes gives each node a pod that requests all the memory that is left, and returns a function that removes them.
 func (c *cluster) fillNodes(nodes ...string) (release func()) {
 	c.t.Helper()
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "e2e-neighbours"}}
+	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: neighbours}}
 	succeed(c.t, kube.Create(c.t.Context(), ns))
 	c.t.Cleanup(func() { removeNamespace(c.t, ns) })
 	var pods corev1.PodList
@@ -133,10 +144,7 @@ func (c *cluster) fillNodes(nodes ...string) (release func()) {
 			}
 		}
 		neighbour := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: ns.Name, Name: name}, Spec: corev1.PodSpec{
-			NodeName: name, Containers: []corev1.Container{{
-				Name: "neighbour", Image: c.pod(c.name + "-1").Spec.Containers[0].Image, Command: []string{"lockstep-server", "--save", ""},
-				Resources: corev1.ResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceMemory: *quantity(fmt.Sprint(free))}},
-			}},
+			NodeName: name, Containers: []corev1.Container{c.neighbour(free)},
 		}}
 		eventually(c.t, settle, "a neighbour on "+name, func() (bool, string) {
 			err := client.IgnoreAlreadyExists(kube.Create(c.t.Context(), neighbour.DeepCopy())) // the namespace's account comes later

@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/redis/go-redis/v9"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -63,22 +62,6 @@ func (c *cluster) logSteps() {
 	}
 }
 
-// TestSizingHighestRate measures, and so fails for no rate. The first step leaves the least time, and 1 GiB takes four.
-func TestSizingHighestRate(t *testing.T) {
-	class, holds := newStorageClass(t, false), true
-	for rate := 20; holds && rate <= 160; rate *= 2 {
-		t.Run(fmt.Sprint(rate), func(t *testing.T) {
-			c := newCluster(t, "rate", class.autoscaling("", "4Gi"))
-			err := c.grower().growTo(1024, rate)
-			if holds = err == nil; !holds && !redis.IsOOMError(err) {
-				t.Fatal(err)
-			}
-			t.Logf("at %d MiB/s: %v", rate, err)
-			c.logSteps()
-		})
-	}
-}
-
 func TestSizingOutlivesItsOperatorAndTheManifest(t *testing.T) {
 	manifest := newStorageClass(t, false).autoscaling("256Mi", "1Gi")
 	c := newCluster(t, "steps", manifest)
@@ -109,61 +92,12 @@ func TestSizingOutlivesItsOperatorAndTheManifest(t *testing.T) {
 	g.mustBeIn(c)
 }
 
-func TestSizingMovesAReplicaOffAFullNode(t *testing.T) {
-	class := newStorageClass(t, false)
-	c := newCluster(t, "move", func(lc *v1alpha1.LockstepCluster) {
-		class.autoscaling("256Mi", "1Gi")(lc)
-		lc.Spec.Storage = v1alpha1.StorageSpec{Ephemeral: true} // the volumes here cannot leave their nodes
-	})
-	before := c.get()
-	replica := c.pod(c.replicas(before)[0])
-	c.fillNodes(replica.Spec.NodeName)
-	g, began := c.grower(), time.Now()
-	succeed(t, g.growTo(crowding, 0))
-	c.says(settle, v1alpha1.ConditionCanGrow, v1alpha1.ReasonNodeFull)
-	c.waitLimit("384Mi", 186)
-	g.mustBeIn(c)
-	t.Logf("moved and grown after %v", time.Since(began).Round(time.Second))
-	node, epoch := c.pod(replica.Name).Spec.NodeName, c.get().Status.Epoch
-	if node == replica.Spec.NodeName || epoch != before.Status.Epoch {
-		t.Errorf("%s is on %s, in epoch %d", replica.Name, node, epoch)
-	}
-}
-
-func TestSizingCostsOneReplicaWhenAllNodesAreFull(t *testing.T) {
-	class := newStorageClass(t, false)
-	c := newCluster(t, "crowded", func(lc *v1alpha1.LockstepCluster) {
-		class.autoscaling("256Mi", "1Gi")(lc)
-		lc.Spec.Durability.Mode = v1alpha1.DurabilityQuorum
-	})
-	release, g := c.fillNodes("w1", "w2", "w3"), c.grower()
-	succeed(t, g.growTo(crowding, 0))
-	began, away := time.Now(), false
-	rdb := g.dial(c.service("rw"))
-	defer rdb.Close()
-	eventually(t, 8*time.Minute, "the replica to go and come back", func() (bool, string) {
-		time.Sleep(time.Second)
-		st := c.get().Status
-		if err := rdb.Append(t.Context(), "key:0", "more").Err(); err != nil || st.ReadyInstances < 2 {
-			t.Fatalf("%d instances are ready, and a write gets %v", st.ReadyInstances, err)
-		}
-		away = away || st.ReadyInstances == 2
-		return away && st.ReadyInstances == 3, fmt.Sprintf("%+v", st.Size)
-	})
-	t.Logf("all three are ready again after %v", time.Since(began).Round(time.Second))
-	c.says(settle, v1alpha1.ConditionCanGrow, v1alpha1.ReasonNodeFull)
-	c.waitLimit("256Mi", 110)
-	check, began := c.undisturbed(), time.Now()
-	release()
-	c.waitLimit("384Mi", 186)
-	t.Logf("grown %v after the neighbours were deleted", time.Since(began).Round(time.Second))
-	check()
-	g.mustBeIn(c)
-}
-
 func TestSizingWaitsForWhatRefusesIt(t *testing.T) {
 	class := newStorageClass(t, false)
-	c := newCluster(t, "refused", class.autoscaling("256Mi", "2Gi"))
+	c := newCluster(t, "refused", func(lc *v1alpha1.LockstepCluster) {
+		class.autoscaling("256Mi", "2Gi")(lc)
+		lc.Spec.Storage.Size = *quantity("2Gi")
+	})
 	check, g, named := c.undisturbed(), c.grower(), metav1.ObjectMeta{Namespace: c.namespace, Name: "bound"}
 	remedy := func(what string, mend func(), limit string, maxmemory int64) {
 		began := time.Now()
@@ -173,27 +107,28 @@ func TestSizingWaitsForWhatRefusesIt(t *testing.T) {
 	}
 
 	quota := &corev1.ResourceQuota{ObjectMeta: named}
-	quota.Spec.Hard = corev1.ResourceList{corev1.ResourceLimitsMemory: *quantity("1Gi")}
+	quota.Spec.Hard = corev1.ResourceList{corev1.ResourceLimitsMemory: *quantity("1100Mi")}
 	succeed(t, kube.Create(t.Context(), quota))
 	succeed(t, g.growTo(crowding, 0))
-	if message := c.says(settle, v1alpha1.ConditionCanGrow, v1alpha1.ReasonResizeRefused); !strings.Contains(message, "exceeded quota") {
+	c.waitLimit("366Mi", 175)
+	if message := c.says(settle, v1alpha1.ConditionCanGrow, v1alpha1.ReasonResizeRefused); !strings.Contains(message, "ResourceQuota bound") {
 		t.Error("the message does not name the quota")
 	}
 	remedy("quota", func() { succeed(t, kube.Delete(t.Context(), quota)) }, "384Mi", 186)
 
 	limits := &corev1.LimitRange{ObjectMeta: named}
 	limits.Spec.Limits = []corev1.LimitRangeItem{{
-		Type: corev1.LimitTypeContainer, Max: corev1.ResourceList{corev1.ResourceMemory: *quantity("400Mi")},
+		Type: corev1.LimitTypeContainer, Max: corev1.ResourceList{corev1.ResourceMemory: *quantity("512Mi")},
 	}}
 	succeed(t, kube.Create(t.Context(), limits))
 	class.allowExpansion(false)
 	succeed(t, g.growTo(150, 0))
+	c.waitLimit("512Mi", 262)
 	c.says(settle, v1alpha1.ConditionCanGrow, v1alpha1.ReasonResizeRefused)
 	remedy("LimitRange", func() { succeed(t, kube.Delete(t.Context(), limits)) }, "576Mi", 342)
 
-	succeed(t, g.growTo(270, 0))
-	c.waitLimit("864Mi", 579) // its volumes of 2Gi hold that, and not the next step
 	succeed(t, g.growTo(440, 0))
+	c.waitLimit("960Mi", 655) // as much as its volumes of 2Gi hold
 	c.says(settle, v1alpha1.ConditionCanGrow, v1alpha1.ReasonVolumesCannotGrow)
 	remedy("storage class", func() { class.allowExpansion(true) }, "1296Mi", 906)
 	check()

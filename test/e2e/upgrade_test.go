@@ -46,11 +46,7 @@ func TestUpgrade(t *testing.T) {
 	}
 
 	start := time.Now()
-	repository, tag, _ := strings.Cut(image, ":")
-	if out, err := exec.Command("helm", "upgrade", "lockstep", "charts/lockstep", "--namespace", "lockstep-system", "--wait",
-		"--set-string", "image.repository="+repository+",image.tag="+tag).CombinedOutput(); err != nil {
-		t.Fatalf("helm upgrade: %v\n%s", err, out)
-	}
+	upgradeOperator(t, image)
 	for c, want := range clusters {
 		c.waitImage(want)
 	}
@@ -74,6 +70,15 @@ func TestUpgrade(t *testing.T) {
 	checkSet(image)
 	pinned.loseAndRecover(fault{name: "released server killed", strike: killProcess}, 0)
 	pinned.loseAndRecover(fault{name: "released server frozen", strike: freezeProcess}, 0)
+}
+
+func upgradeOperator(t *testing.T, image string) {
+	t.Helper()
+	repository, tag, _ := strings.Cut(image, ":")
+	if out, err := exec.Command("helm", "upgrade", "lockstep", "charts/lockstep", "--namespace", "lockstep-system", "--wait",
+		"--set-string", "image.repository="+repository+",image.tag="+tag).CombinedOutput(); err != nil {
+		t.Fatalf("helm upgrade: %v\n%s", err, out)
+	}
 }
 
 // startReleasedSet has the released operator create a set and move its slots, under appends, unless that release has

@@ -54,6 +54,7 @@ type Controller struct {
 	sessions        sync.Map // of *session by types.NamespacedName; each belongs to its cluster's reconcile
 	refreshed       sync.Map // of time.Time, likewise: see refreshDue
 	reaches         sync.Map // of reach: see ArchivedUntil and ArchiveEnd
+	drillDoublings  sync.Map // of int: see retryWithMoreMemory
 }
 
 // AddTo runs the controller while the manager leads.
@@ -143,5 +144,6 @@ func (r *Controller) forget(key types.NamespacedName) {
 	r.sessions.Delete(key)
 	r.refreshed.Delete(key)
 	r.reaches.Delete(key)
+	r.drillDoublings.Delete(key)
 	r.Metrics.clusters.Delete(key)
 }

@@ -63,6 +63,7 @@ func (r *Controller) drill(ctx context.Context, c *v1alpha1.LockstepCluster, pod
 		setCondition(c, kind, unknown(v1alpha1.ReasonDrillPending, "the first drill follows the first base backup"))
 	}
 	wanted := desired.DrillPod(c, r.Pods)
+	r.addDrillMemory(c, wanted)
 	if pod != nil {
 		if !sameRevision(pod, wanted) {
 			return r.remove(ctx, c, pod) // it may be about another archive
@@ -72,6 +73,9 @@ func (r *Controller) drill(ctx context.Context, c *v1alpha1.LockstepCluster, pod
 			return nil
 		}
 		if st.LastDrill == nil || st.LastDrill.Before(stamp(ended)) {
+			if r.retryWithMoreMemory(c, pod) {
+				return r.remove(ctx, c, pod)
+			}
 			reportDrill(c, result, ended)
 			return nil // the pod may go once that is stored
 		}

@@ -228,22 +228,6 @@ func (p *Plan) ReportProblems(s *scope.Scope) {
 		"the source has more data than this cluster can hold, so the cluster stays disconnected and keeps its data: %s", remedy)
 }
 
-// IgnoredExpectation returns why the annotation lockstep.dev/expected-data has no effect. It is empty if the annotation
-// works or is absent.
-func IgnoredExpectation(c *v1alpha1.LockstepCluster) string {
-	text, annotated := c.Annotations[v1alpha1.AnnotationExpectedData]
-	switch {
-	case !annotated:
-		return ""
-	case c.Spec.Autoscaling == nil:
-		return fmt.Sprintf("the annotation %s is ignored: it needs spec.autoscaling", v1alpha1.AnnotationExpectedData)
-	case bytesIn(text) == 0:
-		return fmt.Sprintf("the annotation %s is ignored: %q is not a quantity such as 500Mi, 1G or 3Gi",
-			v1alpha1.AnnotationExpectedData, scope.Shortened(text))
-	}
-	return ""
-}
-
 // AnnounceEviction warns that a cache will evict keys for a lower limit, and reports whether it will.
 func (p *Plan) AnnounceEviction(s *scope.Scope) bool {
 	if p.Size.Held || p.FittingLimit == 0 {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/growth"
 	"github.com/lockstep-db/lockstep/internal/shardset"
 )
 
@@ -109,9 +110,10 @@ func (p *pass) update(ctx context.Context, s *shard, turn bool) error {
 }
 
 // expect tells the target of the next move how much data to grow for, and takes that back once the shard has room.
+// Otherwise a shard gets its share of the data that the set's own annotation announces.
 func (p *pass) expect(ctx context.Context, s *shard, e shardset.Expectation) error {
 	const unit = 32 << 20 // so that writes do not change the annotation all the time
-	want := ""
+	want := growth.ShareOfExpectation(p.set.Annotations[v1alpha1.AnnotationExpectedData], int(p.set.Spec.Shards))
 	if e.Shard == s.Name {
 		want = fmt.Sprintf("%dMi", (e.Bytes/unit+1)*unit>>20)
 	}

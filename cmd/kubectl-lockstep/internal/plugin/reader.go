@@ -14,6 +14,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/internal/podmemory"
 )
 
 // hopeless are the kubelet's reasons for a container that does not start until somebody acts.
@@ -41,8 +42,25 @@ func (p *plugin) readerImage(ctx context.Context, c *v1alpha1.LockstepCluster) (
 	return desired.PodInputs{}, errors.New("this namespace has no Lockstep pod whose image could be used: name the operator's image with --image")
 }
 
-// runReader runs a pod to its end, prints its log, and deletes it.
-func (p *plugin) runReader(ctx context.Context, pod *corev1.Pod) (err error) {
+// errOOMKilled is the end of a reader that needs more memory.
+var errOOMKilled = errors.New("the data does not fit the pod's memory limit")
+
+// runReader runs a pod until it has had enough memory. Older data can be much larger than the cluster is today.
+func (p *plugin) runReader(ctx context.Context, pod *corev1.Pod) error {
+	for doublings := 0; ; doublings++ {
+		err := p.runReaderOnce(ctx, pod.DeepCopy())
+		reader := &pod.Spec.Containers[0]
+		limit := *reader.Resources.Limits.Memory()
+		if !errors.Is(err, errOOMKilled) || limit.IsZero() || doublings == podmemory.MaxDoublings {
+			return err
+		}
+		podmemory.Double(reader)
+		fmt.Fprintf(p.Out, "The pod was OOM-killed at %v. Starting again with %v.\n", &limit, reader.Resources.Limits.Memory())
+	}
+}
+
+// runReaderOnce runs a pod to its end, prints its log, and deletes it.
+func (p *plugin) runReaderOnce(ctx context.Context, pod *corev1.Pod) (err error) {
 	if err := p.client.Create(ctx, pod); err != nil {
 		return fmt.Errorf("create the pod that reads the archive: %w", err)
 	}
@@ -63,6 +81,8 @@ func (p *plugin) runReader(ctx context.Context, pod *corev1.Pod) (err error) {
 	switch exit, err := p.awaitReader(ctx, pod.Name, func(corev1.ContainerState) bool { return false }); {
 	case err != nil:
 		return err
+	case exit.ExitCode != 0 && exit.Reason == "OOMKilled":
+		return fmt.Errorf("pod %s was OOM-killed at %v: %w", pod.Name, pod.Spec.Containers[0].Resources.Limits.Memory(), errOOMKilled)
 	case exit.ExitCode != 0:
 		return errors.Join(fmt.Errorf("pod %s has failed with exit code %d (%s)", pod.Name, exit.ExitCode, exit.Reason), unread)
 	case unread != nil:
