@@ -35,9 +35,7 @@
 //	operator_test.go   an operator: the driver's host. task_test.go: the coroutines in which the driver waits
 //	instances_test.go  its connections to servers; kubernetes_test.go: to apiserver_test.go; lock_test.go: its lock
 //
-// The size of a cluster has a coarser world, with the real sizing.Decide:
-//
-//	sizing_test.go     its faults, invariants and mistakes. sizing_world_test.go: nodes, pods and volumes
+// The size of a cluster changes over hours, and has a simulation of its own: controllers/internal/sizingsim.
 //
 // A set of shards is several such clusters on one timeline, with the real shardset.Decide and move.Machine:
 //

@@ -1,0 +1,286 @@
+package sizingsim
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lockstep-db/lockstep/controllers/desired"
+)
+
+// admission is what the API server demands of pods and claims. As in Kubernetes, mutation comes first, then the
+// LimitRange, then the quota, and only then the check of the name. A quota is charged the difference that an update
+// makes, and a dry run is checked but not charged.
+type admission struct {
+	// raisesTo is the least memory of a new pod, as GKE Autopilot sets it for each core.
+	raisesTo int64
+	// maxLimit and maxClaim are those of a LimitRange.
+	maxLimit, maxClaim int64
+	// memoryQuota is on limits.memory, and storageQuota on requests.storage.
+	memoryQuota, storageQuota int64
+}
+
+var admitsAll = admission{maxLimit: unlimited, maxClaim: unlimited, memoryQuota: unlimited, storageQuota: unlimited}
+
+func (a admission) String() string {
+	return fmt.Sprintf("pods get at least %s and at most %s, claims at most %s; the quota is %s of memory and %s of storage",
+		spell(a.raisesTo), spell(a.maxLimit), spell(a.maxClaim), spell(a.memoryQuota), spell(a.storageQuota))
+}
+
+func specLimit(pod *corev1.Pod) int64 { return desired.Server(pod).Resources.Limits.Memory().Value() }
+
+func requestedStorage(claim *corev1.PersistentVolumeClaim) int64 {
+	return claim.Spec.Resources.Requests.Storage().Value()
+}
+
+func (w *world) usedMemory() (sum int64) {
+	for _, i := range w.instances {
+		if i.pod != nil {
+			sum += specLimit(i.pod)
+		}
+	}
+	return sum
+}
+
+func (w *world) usedStorage() (sum int64) {
+	for _, i := range w.instances {
+		if i.claim != nil {
+			sum += requestedStorage(i.claim)
+		}
+	}
+	return sum
+}
+
+func forbidden(name, format string, args ...any) error {
+	return apierrors.NewForbidden(schema.GroupResource{}, name, fmt.Errorf(format, args...))
+}
+
+// admitLimit judges a pod's limit that rises from one value to another. A new pod's rises from 0.
+func (w *world) admitLimit(name string, from, to int64) error {
+	switch a := w.admission; {
+	case to > a.maxLimit:
+		return forbidden(name, "maximum memory usage per Container is %s, but limit is %s", spell(a.maxLimit), spell(to))
+	case to > from && w.usedMemory()+to-from > a.memoryQuota:
+		return forbidden(name, "exceeded quota: all, requested: limits.memory=%s", spell(to-from))
+	}
+	return nil
+}
+
+// admitStorage is the same for a claim's request.
+func (w *world) admitStorage(name string, from, to int64) error {
+	switch a := w.admission; {
+	case to > a.maxClaim:
+		return forbidden(name, "maximum storage usage per PersistentVolumeClaim is %s, but request is %s", spell(a.maxClaim), spell(to))
+	case to > from && w.usedStorage()+to-from > a.storageQuota:
+		return forbidden(name, "exceeded quota: all, requested: requests.storage=%s", spell(to-from))
+	}
+	return nil
+}
+
+// apiServer has the requests that the packages under test send. Any other request panics.
+type apiServer struct {
+	client.Client
+	*world
+}
+
+func (a apiServer) Get(_ context.Context, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
+	switch into := into.(type) {
+	case *corev1.Node:
+		*into = a.node(key.Name).object()
+		return nil
+	case *corev1.Pod:
+		if pod := a.instance(key.Name).pod; pod != nil {
+			pod.DeepCopyInto(into)
+			return nil
+		}
+	}
+	return apierrors.NewNotFound(schema.GroupResource{}, key.Name)
+}
+
+func (a apiServer) List(_ context.Context, into client.ObjectList, _ ...client.ListOption) error {
+	switch into := into.(type) {
+	case *corev1.NodeList:
+		for _, n := range a.nodes {
+			into.Items = append(into.Items, n.object())
+		}
+	case *corev1.PersistentVolumeClaimList:
+		for _, i := range a.instances {
+			if i.claim != nil {
+				into.Items = append(into.Items, *i.claim.DeepCopy())
+			}
+		}
+	case *corev1.ResourceQuotaList:
+		quota := corev1.ResourceQuota{Status: corev1.ResourceQuotaStatus{Hard: corev1.ResourceList{}, Used: corev1.ResourceList{}}}
+		quota.Name = "all"
+		bound := func(name corev1.ResourceName, hard, used int64) {
+			if hard != unlimited {
+				quota.Status.Hard[name], quota.Status.Used[name] = quantity(hard), quantity(used)
+			}
+		}
+		bound(corev1.ResourceLimitsMemory, a.admission.memoryQuota, a.usedMemory())
+		bound(corev1.ResourceRequestsStorage, a.admission.storageQuota, a.usedStorage())
+		into.Items = append(into.Items, quota)
+	default:
+		return fmt.Errorf("list %T: %w", into, errors.ErrUnsupported)
+	}
+	return nil
+}
+
+func (a apiServer) Create(_ context.Context, object client.Object, opts ...client.CreateOption) error {
+	dryRun := slices.Contains(opts, client.CreateOption(client.DryRunAll))
+	if pod, isPod := object.(*corev1.Pod); isPod {
+		return a.createPod(pod, dryRun)
+	}
+	claim, i := object.(*corev1.PersistentVolumeClaim), a.instance(object.GetName())
+	if err := a.admitStorage(claim.Name, 0, requestedStorage(claim)); err != nil {
+		return err
+	}
+	if i.claim != nil {
+		return apierrors.NewAlreadyExists(schema.GroupResource{}, claim.Name)
+	}
+	if !dryRun {
+		a.stamp(&claim.ObjectMeta)
+		i.claim, i.disk = claim.DeepCopy(), disk{}
+		i.claim.Status.Phase = corev1.ClaimPending
+		a.tell("%s gets a claim of %s", i.name, spell(requestedStorage(claim)))
+	}
+	return nil
+}
+
+func (w *world) createPod(pod *corev1.Pod, dryRun bool) error {
+	i, asked, stored := w.instance(pod.Name), specLimit(pod), pod.DeepCopy()
+	if asked < w.admission.raisesTo {
+		resources := &desired.Server(stored).Resources
+		resources.Limits[corev1.ResourceMemory] = quantity(w.admission.raisesTo)
+		resources.Requests[corev1.ResourceMemory] = quantity(w.admission.raisesTo)
+	}
+	if err := w.admitLimit(pod.Name, 0, specLimit(stored)); err != nil {
+		if !dryRun {
+			w.memory.shortageAt = w.now
+		}
+		return err
+	}
+	if i.pod != nil {
+		return apierrors.NewAlreadyExists(schema.GroupResource{}, pod.Name)
+	}
+	if !dryRun {
+		w.stamp(&stored.ObjectMeta)
+		stored.Generation, stored.Status.Phase = 1, corev1.PodPending
+		i.pod, i.process = stored, process{asked: asked, mountedConfig: desired.Config(w.cluster)}
+		w.tell("%s gets a pod of %s", i.name, spell(specLimit(stored)))
+		w.checkNewPod(i)
+	}
+	return nil
+}
+
+func (a apiServer) Update(_ context.Context, object client.Object, _ ...client.UpdateOption) error {
+	return a.updateClaim(object.(*corev1.PersistentVolumeClaim), false)
+}
+
+// Patch changes a claim's request, or the annotations of a pod or a claim.
+func (a apiServer) Patch(_ context.Context, object client.Object, patch client.Patch, opts ...client.PatchOption) error {
+	if claim, isClaim := object.(*corev1.PersistentVolumeClaim); isClaim {
+		return a.updateClaim(claim, slices.Contains(opts, client.PatchOption(client.DryRunAll)))
+	}
+	// One reconcile may patch a pod twice from the same version, so only the difference is applied.
+	text, err := patch.Data(object)
+	if err != nil {
+		return err
+	}
+	var changes struct {
+		Metadata struct{ Annotations map[string]*string }
+	}
+	if err := json.Unmarshal(text, &changes); err != nil {
+		return err
+	}
+	pod := a.instance(object.GetName()).pod
+	if pod == nil {
+		return apierrors.NewNotFound(schema.GroupResource{}, object.GetName())
+	}
+	for key, value := range changes.Metadata.Annotations {
+		if value == nil {
+			delete(pod.Annotations, key)
+		} else {
+			pod.Annotations[key] = *value
+		}
+	}
+	a.busy = true
+	return nil
+}
+
+func (w *world) updateClaim(next *corev1.PersistentVolumeClaim, dryRun bool) error {
+	i := w.instance(next.Name)
+	from, to := requestedStorage(i.claim), requestedStorage(next)
+	switch {
+	case to == from:
+	case i.claim.Status.Phase != corev1.ClaimBound:
+		return apierrors.NewBadRequest("spec is immutable after creation except resources.requests for bound claims")
+	case to < from && to <= capacityOf(i):
+		return apierrors.NewBadRequest("field can not be less than status.capacity")
+	case to > from && w.storage.expansion == expandsNever:
+		return forbidden(next.Name, "only dynamically provisioned pvc can be resized and the storageclass must support resize")
+	default:
+		if err := w.admitStorage(next.Name, from, to); err != nil {
+			return err
+		}
+	}
+	if dryRun {
+		return nil
+	}
+	if to != from {
+		w.tell("the claim of %s requests %s", i.name, spell(to))
+		w.checkExpansion(i, to-from)
+		i.disk.expansionAt = w.now
+	}
+	i.claim.Annotations, i.claim.Labels = maps.Clone(next.Annotations), maps.Clone(next.Labels)
+	i.claim.Spec.Resources.Requests[corev1.ResourceStorage] = quantity(to)
+	return nil
+}
+
+func (a apiServer) Delete(_ context.Context, object client.Object, _ ...client.DeleteOption) error {
+	i := a.instance(object.GetName())
+	if _, isPod := object.(*corev1.Pod); isPod {
+		a.checkDeletion(i)
+		a.deletePod(i)
+		return nil
+	}
+	if i.claim.Status.Phase == corev1.ClaimBound {
+		a.fail(errMemoryOfData, "the operator deletes the bound claim of %s", i.name)
+	}
+	a.tell("the claim of %s is deleted", i.name)
+	i.claim = nil
+	return nil
+}
+
+func (a apiServer) SubResource(string) client.SubResourceClient { return resizer{world: a.world} }
+
+// resizer is the subresource pods/resize.
+type resizer struct {
+	client.SubResourceClient
+	*world
+}
+
+func (r resizer) Patch(_ context.Context, object client.Object, _ client.Patch, opts ...client.SubResourcePatchOption) error {
+	next, i := object.(*corev1.Pod), r.instance(object.GetName())
+	from, to := specLimit(i.pod), specLimit(next)
+	if err := r.admitLimit(i.name, from, to); err != nil {
+		return err
+	}
+	if slices.Contains(opts, client.SubResourcePatchOption(client.DryRunAll)) {
+		return nil
+	}
+	r.tell("%s is resized to %s", i.name, spell(to))
+	r.checkResize(i, to)
+	desired.Server(i.pod).Resources = *desired.Server(next).Resources.DeepCopy()
+	i.pod.Generation++
+	i.process.asked = to
+	return nil
+}
