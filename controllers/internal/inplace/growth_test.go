@@ -27,6 +27,7 @@ func newGrowing() *running {
 	r.m.View.Status.Config.Version = instance.ConfigVersion(desired.DeclaredConfig(r.pod))
 	server := desired.Server(r.pod)
 	server.Resources, r.pod.Status = sized.WithMemory(r.c, server.Resources, 2*gi), status
+	sized.SetRequestedLimit(r.pod, 2*gi)
 	r.answers(corev1.PodReasonDeferred)
 	return r
 }
@@ -55,9 +56,11 @@ func TestPlanWithAutoscaling(t *testing.T) {
 	}{
 		{"a deferred step replaces nothing", func(*running) {}, Change{}},
 		{"and holds up no directive", (*running).directive, Change{Config: "databases 2", Reconfiguring: true}},
-		{"until the instance is to move", func(r *running) {
-			r.c.Status.Size.Outage = &v1alpha1.SizeOutage{Instance: "demo-1", Reason: v1alpha1.OutageReschedule}
-		}, forSize},
+		{"a limit that admission has raised stays", func(r *running) {
+			r.granted()
+			r.c.Status.Size.TargetBytes = gi
+			sized.SetRequestedLimit(r.pod, gi)
+		}, Change{}},
 		{"maxmemory waits for the others", (*running).granted, Change{}},
 		{"and then follows", func(r *running) {
 			r.granted()

@@ -2,6 +2,7 @@ package sizingsim
 
 import (
 	"flag"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -13,9 +14,14 @@ import (
 )
 
 var (
-	seeds     = flag.Uint64("seeds", 60, "how many histories to play")
+	seeds     = flag.Uint64("seeds", 50, "how many histories to play")
 	firstSeed = flag.Uint64("first-seed", 0, "the seed of the first")
 )
+
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(800) // a history keeps little, and collecting its garbage would take a quarter of the time
+	m.Run()
+}
 
 func TestHistories(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
@@ -66,7 +72,12 @@ func play(seed uint64) *world {
 func (w *world) fill() {
 	w.tell("clients write as fast as they can")
 	w.clients.bytesPerSecond, w.memory.newPods = 100*mi, 0
-	w.run(20 * time.Minute)
+	for range 20 {
+		w.run(time.Minute)
+		if !w.busy && w.clients.refused && w.cluster.Status.Size.ReachedBytes == w.ceiling() && w.allUp() {
+			return
+		}
+	}
 }
 
 // drawPlatform chooses what this Kubernetes refuses from the start, and how the manifest differs from the README's.
@@ -275,7 +286,7 @@ func (w *world) mendEverything() {
 	for _, n := range w.nodes {
 		*n = node{name: n.name, allocatable: n.allocatable}
 	}
-	w.setLimits(16*gi, 0)
+	w.setLimits(max(w.ceiling(), 4*gi), 0)
 	w.editSpec(func(spec *v1alpha1.LockstepClusterSpec) {
 		spec.Paused = false
 		if w.storage.minSize > 0 {

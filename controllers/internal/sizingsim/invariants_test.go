@@ -231,8 +231,8 @@ func (w *world) checkWriters() {
 // checkFull is for a cluster that has been written to for long. It must have used all that Kubernetes allows.
 func (w *world) checkFull() {
 	reached := w.cluster.Status.Size.ReachedBytes
-	allUp := w.primary() != nil && !slices.ContainsFunc(w.wanted(), func(i *replica) bool { return !w.isUp(i) })
-	if reached == 0 || reached == w.ceiling() || !allUp || w.cluster.Spec.Paused {
+	belowCeiling := reached > 0 && reached < w.ceiling()
+	if !belowCeiling || !w.allUp() || w.cluster.Spec.Paused {
 		return
 	}
 	if !w.memory.hindered {

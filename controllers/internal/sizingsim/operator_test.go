@@ -198,10 +198,9 @@ func (p *pass) missingPods() (names []string) {
 // deletePod deletes at most one pod. An outdated pod that works goes only while all others work.
 func (p *pass) deletePod(ctx context.Context, keeper pods.Keeper) error {
 	w := p.world
-	allUp := w.primary() != nil && !slices.ContainsFunc(w.wanted(), func(i *replica) bool { return !w.isUp(i) })
 	for _, m := range slices.Backward(p.Obs.Members) {
 		broken := m.Pod.State == decide.PodPending || m.Pod.Trouble != ""
-		replace := m.Pod.Outdated && (broken || allUp)
+		replace := m.Pod.Outdated && (broken || w.allUp())
 		if m.Pod.State == decide.PodMissing || m.Pod.NodeLost || (p.hasToRun(m) && !replace) {
 			continue
 		}

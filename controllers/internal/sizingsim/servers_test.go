@@ -2,6 +2,7 @@ package sizingsim
 
 import (
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -40,6 +41,11 @@ type clients struct {
 }
 
 func (w *world) isUp(i *replica) bool { return i.process.loaded && !w.nodeOf(i).lost }
+
+// allUp reports whether there is a primary, and every wanted instance is up.
+func (w *world) allUp() bool {
+	return w.primary() != nil && !slices.ContainsFunc(w.wanted(), func(i *replica) bool { return !w.isUp(i) })
+}
 
 // primary is nil while none acts.
 func (w *world) primary() *replica {

@@ -21,8 +21,8 @@ const (
 	// maxInstances is how many instances a history can have. Each has a node of its own, and one node is spare.
 	maxInstances = 5
 
-	// Time passes in short steps while something happens, and in long ones otherwise.
-	shortStep, longStep = 2 * time.Second, 20 * time.Second
+	// Time passes in short steps while something happens, and in ever longer ones otherwise.
+	shortStep, longestStep = 3 * time.Second, time.Minute
 )
 
 var beginning = time.Unix(1e9, 0)
@@ -31,6 +31,7 @@ var beginning = time.Unix(1e9, 0)
 type world struct {
 	rng  *rand.Rand
 	now  time.Time
+	step time.Duration
 	log  []string
 	busy bool  // something has changed in this step
 	err  error // the first invariant that was broken
@@ -58,7 +59,7 @@ type replica struct {
 
 // newWorld is a Kubernetes that refuses nothing, with the README's cluster.
 func newWorld(seed uint64, instances int32) *world {
-	w := &world{rng: rand.New(rand.NewPCG(seed, 74)), now: beginning, admission: admitsAll, operator: &operator{}}
+	w := &world{rng: rand.New(rand.NewPCG(seed, 74)), now: beginning, busy: true, admission: admitsAll, operator: &operator{}}
 	for n := 1; n <= maxInstances; n++ {
 		w.instances = append(w.instances, &replica{name: desired.InstanceName("demo", n)})
 	}
@@ -100,17 +101,17 @@ func (w *world) fail(invariant error, format string, args ...any) {
 // run lets time pass, until an invariant is broken.
 func (w *world) run(length time.Duration) {
 	for end := w.now.Add(length); w.now.Before(end) && w.err == nil; {
-		step := longStep
+		w.step = min(3*w.step, longestStep)
 		if w.busy {
-			step = shortStep
+			w.step = shortStep
 		}
-		w.now, w.busy = w.now.Add(step), false
+		w.now, w.busy = w.now.Add(w.step), false
 		for _, i := range w.instances {
 			w.expandVolume(i)
 			w.schedule(i)
 			w.runKubelet(i)
 		}
-		w.write(step)
+		w.write(w.step)
 		w.replicate()
 		w.operator.reconcile(w)
 		w.checkAfterStep()
