@@ -36,6 +36,7 @@ metadata:
     lockstep.dev/config-hash: fdc39dc672
     lockstep.dev/generation: "0"
     lockstep.dev/inherited-annotations: cluster-autoscaler.kubernetes.io/safe-to-evict,prometheus.io/path,prometheus.io/port,prometheus.io/scrape
+    lockstep.dev/requested-memory-limit: "8589934592"
     lockstep.dev/resources: 810684b81d-2a4db1ce75-minimum
     lockstep.dev/revision: 0fa2c95857
     lockstep.dev/shape: 2681c512bc

@@ -45,7 +45,8 @@ func TestALimitOnEphemeralStorageCounts(t *testing.T) {
 		c.Spec.Autoscaling = &v1alpha1.AutoscalingSpec{MaxMemoryLimit: resource.MustParse("8Gi")}
 		Decide(c, seen).Report(c)
 		canGrow := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionCanGrow)
-		if canGrow.Reason != v1alpha1.ReasonVolumesCannotGrow || !strings.Contains(canGrow.Message, "ephemeral-storage to 18Gi") {
+		full := canGrow.Reason == v1alpha1.ReasonVolumesCannotGrow
+		if full != (want != "") || !strings.Contains(canGrow.Message, "ephemeral-storage to 18Gi") {
 			t.Errorf("with %s and a ceiling: %v", limit, canGrow)
 		}
 	}

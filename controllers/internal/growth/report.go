@@ -71,7 +71,7 @@ func (p *Plan) Report(next *v1alpha1.LockstepCluster) {
 func (p *Plan) awaitedVolume() string {
 	for _, i := range p.observation.Instances {
 		switch {
-		case i.Volume.Bytes >= p.spec.Plan.Volume(p.Size.TargetBytes):
+		case i.Volume.Bytes >= p.spec.Plan.Volume(min(p.Size.TargetBytes, p.Bound.Limit)):
 		case i.Volume.Expansion == sizing.ExpansionAwaitsMount:
 			return fmt.Sprintf(" once the node has expanded the file system of %s (FileSystemResizePending)", i.Name)
 		case i.Volume.Expansion != sizing.ExpansionNone:

@@ -39,7 +39,7 @@ func TestCanGrowEndsWithKubernetesCause(t *testing.T) {
 	storageSays := func(messages map[corev1.PersistentVolumeClaimConditionType]string) func(Seen) {
 		return func(seen Seen) {
 			status := &seen.Claims["demo-1"].Status
-			status.Capacity[corev1.ResourceStorage] = resource.MustParse("8Gi")
+			status.Capacity[corev1.ResourceStorage] = resource.MustParse("7Gi")
 			for kind, message := range messages {
 				condition := corev1.PersistentVolumeClaimCondition{Type: kind, Status: corev1.ConditionTrue, Message: message}
 				condition.LastTransitionTime.Time = seen.Now
