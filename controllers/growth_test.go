@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -9,9 +10,11 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/controllers/internal/owned"
 )
 
@@ -102,4 +105,37 @@ func TestATypoInTheSizeIsMendedWithASmallerOne(t *testing.T) {
 	// The API server refuses 1Gi, which the volume has: the claim would go on asking for 500Gi, and get them one day.
 	s.resize("1Gi")
 	s.eventuallyAsksFor("demo-1", "1073741825")
+}
+
+// Some storage refuses small claims, and Kubernetes cannot enlarge a claim that has no volume.
+func TestAClaimWithoutAVolumeFollowsTheStatedSize(t *testing.T) {
+	s := newScene(t)
+	c := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "demo"}}
+	v1alpha1.SetDefaults(c)
+	tooSmall := desired.Claim(c, "demo-1")
+	s.succeeds(s.client.Create(t.Context(), tooSmall))
+	s.succeeds(s.client.Patch(t.Context(), tooSmall, client.RawPatch(types.MergePatchType, []byte(`{"metadata": {"finalizers": null}}`))))
+
+	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1, Storage: v1alpha1.StorageSpec{Size: resource.MustParse("10Gi")}})
+	s.eventually("a claim of 10Gi", func() (bool, string) {
+		claim := &corev1.PersistentVolumeClaim{}
+		err := s.client.Get(t.Context(), client.ObjectKeyFromObject(tooSmall), claim)
+		return err == nil && claim.Spec.Resources.Requests.Storage().String() == "10Gi", fmt.Sprint(claim.Spec, err)
+	})
+}
+
+func TestAClusterSaysAtOnceHowFarItCanGrow(t *testing.T) {
+	s := newScene(t)
+	spec := v1alpha1.LockstepClusterSpec{Instances: 1, Autoscaling: &v1alpha1.AutoscalingSpec{MaxMemoryLimit: resource.MustParse("4Gi")}}
+	limits := &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "claims"}}
+	limits.Spec.Limits = []corev1.LimitRangeItem{{
+		Type: corev1.LimitTypePersistentVolumeClaim, Max: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("5Gi")},
+	}}
+	s.succeeds(s.client.Create(t.Context(), limits))
+	s.create("demo", spec)
+	s.ready()
+	s.eventuallyAsksFor("demo-1", "5Gi")
+	s.bind("demo-1")
+	s.eventuallyCondition(v1alpha1.ConditionCanGrow, metav1.ConditionTrue, v1alpha1.ReasonBelowCeiling,
+		"can grow to 2368Mi, but not to the ceiling of 4Gi", "cannot exceed 5Gi")
 }

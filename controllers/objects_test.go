@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -26,7 +27,7 @@ func TestAnInstanceThatIsScaledAwayGetsAClaimOnlyIfItVotesAndItsPodWaits(t *test
 		m := &obs.Members[2]
 		m.Wanted, m.Voter, m.Pod.State = false, tt.voter, tt.pod
 		kube := fake.NewClientBuilder().WithScheme(testScheme()).Build()
-		p := passOf(&Reconciler{Options: Options{Client: kube}}, c, obs)
+		p := passOf(&Reconciler{Options: Options{Client: kube, Now: time.Now}}, c, obs)
 		p.objects.claims = map[string]volumes.Known{m.Name: {}}
 		if err := p.volumes().Ensure(t.Context()); err != nil {
 			t.Fatal(err)

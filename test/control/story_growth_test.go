@@ -11,11 +11,13 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
 // In a story with the habit grows, every store is a cache that autoscales. So wherever it lacks memory, a key is lost.
+// No volume can be expanded in any story. With the habit confined, a LimitRange also bounds pods and claims.
 
 const crowd verb = "write until more than three quarters are full in"
 
@@ -27,6 +29,20 @@ func smallAndGrowing(spec *v1alpha1.LockstepClusterSpec) {
 	spec.Autoscaling = &v1alpha1.AutoscalingSpec{MaxMemoryLimit: resource.MustParse("1Gi")}
 	spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("96Mi")}
 	spec.Config = map[string]v1alpha1.DirectiveValue{"maxmemory-policy": "allkeys-lru"}
+}
+
+// confine cuts the second step of growth short, and refuses claims of the ceiling's size.
+func (w *world) confine() {
+	maxLimit := "200Mi"
+	if w.backup {
+		maxLimit = "256Mi" // the archiver's
+	}
+	limits := &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "confined"}}
+	limits.Spec.Limits = []corev1.LimitRangeItem{
+		{Type: corev1.LimitTypeContainer, Max: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(maxLimit)}},
+		{Type: corev1.LimitTypePersistentVolumeClaim, Max: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("2Gi")}},
+	}
+	w.succeeds(stage.client.Create(w.t.Context(), limits))
 }
 
 // offerGrowth is for stories with the habit grows.

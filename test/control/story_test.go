@@ -36,6 +36,7 @@ type habits struct {
 	oneManifest  bool // ifEmpty: Create
 	deleteClaims bool // whenDeleted: Delete
 	grows        bool // see story_growth_test.go
+	confined     bool // the same
 }
 
 func randomHabits(rng *rand.Rand) habits {
@@ -45,6 +46,7 @@ func randomHabits(rng *rand.Rand) habits {
 	}
 	h.oneManifest = h.backup && rng.IntN(3) > 0
 	h.grows = rng.IntN(4) == 0
+	h.confined = h.grows && rng.IntN(2) == 0
 	return h
 }
 
@@ -104,6 +106,12 @@ func TestStoriesThatOnceFailed(t *testing.T) {
 			{verb: remove, name: "demo"},
 			{verb: create, name: "demo"},
 			{verb: loseCluster, name: "demo"},
+		}},
+		"a cache that a LimitRange has stopped replaces a volume": {habits{instances: 2, grows: true, confined: true}, []step{
+			{verb: create, name: "demo"},
+			{verb: crowd, name: "demo"},
+			{verb: crowd, name: "demo"},
+			{verb: loseInstance, name: "demo-2"},
 		}},
 		"the stale volume is that of a shard which was scaled away": {habits{instances: 2, backup: true, oneManifest: true}, []step{
 			{verb: create, name: setName, shards: 2},

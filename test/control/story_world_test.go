@@ -36,6 +36,9 @@ func newWorld(t *testing.T, h habits) *world {
 	w := &world{cluster: newNamespace(t).start(), habits: h, accounts: accounts{keys: map[string]*account{}, reported: map[types.UID]string{}}}
 	w.differences = map[string]*difference{}
 	w.succeeds(os.MkdirAll(w.bucket(), 0o700))
+	if h.confined {
+		w.confine()
+	}
 	return w
 }
 

@@ -157,8 +157,11 @@ func (a apiServer) Create(_ context.Context, object client.Object, opts ...clien
 
 func (w *world) createPod(pod *corev1.Pod, dryRun bool) error {
 	i, asked, stored := w.instance(pod.Name), specLimit(pod), pod.DeepCopy()
+	resources := &desired.Server(stored).Resources
+	if resources.Requests == nil {
+		resources.Requests = resources.Limits.DeepCopy()
+	}
 	if asked < w.admission.raisesTo {
-		resources := &desired.Server(stored).Resources
 		resources.Limits[corev1.ResourceMemory] = quantity(w.admission.raisesTo)
 		resources.Requests[corev1.ResourceMemory] = quantity(w.admission.raisesTo)
 	}
