@@ -125,6 +125,7 @@ func TestAClaimWithoutAVolumeFollowsTheStatedSize(t *testing.T) {
 }
 
 func TestAClusterSaysAtOnceHowFarItCanGrow(t *testing.T) {
+	startAPIServer(t) // for its admission
 	s := newScene(t)
 	spec := v1alpha1.LockstepClusterSpec{Instances: 1, Autoscaling: &v1alpha1.AutoscalingSpec{MaxMemoryLimit: resource.MustParse("4Gi")}}
 	limits := &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "claims"}}
