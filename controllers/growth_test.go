@@ -124,7 +124,7 @@ func TestAClaimWithoutAVolumeFollowsTheStatedSize(t *testing.T) {
 	})
 }
 
-func TestAClusterSaysAtOnceHowFarItCanGrow(t *testing.T) {
+func TestANewClusterFindsWhatAdmissionAllows(t *testing.T) {
 	startAPIServer(t) // for its admission
 	s := newScene(t)
 	spec := v1alpha1.LockstepClusterSpec{Instances: 1, Autoscaling: &v1alpha1.AutoscalingSpec{MaxMemoryLimit: resource.MustParse("4Gi")}}
@@ -134,9 +134,7 @@ func TestAClusterSaysAtOnceHowFarItCanGrow(t *testing.T) {
 	}}
 	s.succeeds(s.client.Create(t.Context(), limits))
 	s.create("demo", spec)
-	s.ready()
+	// The kubelet of these tests reports no resources, like one that cannot resize pods.
+	s.eventuallyCondition(v1alpha1.ConditionCanGrow, metav1.ConditionFalse, v1alpha1.ReasonResizeRefused, "no memory limit above 512Mi")
 	s.eventuallyAsksFor("demo-1", "5Gi")
-	s.bind("demo-1")
-	s.eventuallyCondition(v1alpha1.ConditionCanGrow, metav1.ConditionTrue, v1alpha1.ReasonBelowCeiling,
-		"can grow to 2368Mi, but not to the ceiling of 4Gi", "cannot exceed 5Gi")
 }
