@@ -24,7 +24,12 @@ func withGrowth(c *v1alpha1.LockstepCluster, pod *corev1.Pod, m decide.Member, c
 	if !change.Replace && hasWrongSize(c, pod, m, now) {
 		change = Change{Replace: true, ForSize: true}
 	}
-	if change.Replace || change.Resize || change.Resizing {
+	switch resizes := change.Resize || change.Resizing; {
+	case resizes && desired.DeclaredConfig(pod) == "":
+		// Autoscaling has just been turned on, so the server still has the maxmemory of its mounted file.
+		first := configure(c, pod, m.View.Status)
+		change.Config, change.Reconfiguring = first.Config, first.Reconfiguring
+	case resizes || change.Replace:
 		// The other directives wait for the new pod or its resources, which may take long. Writes must not wait with them.
 		change.Config, change.Reconfiguring = followMaxmemory(c, pod, m.View.Status)
 	}
