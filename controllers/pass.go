@@ -211,17 +211,14 @@ func (p *pass) afterConflict(ctx context.Context) (reconcile.Result, error) {
 func (p *pass) again() time.Duration {
 	after := lookAgain
 	if len(p.Problems) > 0 || !p.AllWell() || p.routes().Proxying() != "" || p.lacksVerdict() {
-		after = lookSoon
-		if p.lag.Starved() {
-			after = lookSoonStarved
-		}
+		after = p.paced(lookSoon)
 	}
 	if wake := p.Decision.Wake; !wake.IsZero() && p.Decision.Step.Kind == decide.StepWait {
 		after = min(after, max(wake.Sub(p.Now()), time.Millisecond))
 	}
 	after = min(after, p.sizeDue())
 	if p.Decision.Step.Acts() {
-		after = retryAfter
+		after = p.paced(retryAfter)
 	}
 	apiDue, clientsDue := p.memory.certificates.Due()
 	for _, due := range []time.Time{apiDue, clientsDue, p.memory.users.Due(), p.ChecksDue} {
@@ -230,4 +227,13 @@ func (p *pass) again() time.Duration {
 		}
 	}
 	return after
+}
+
+// paced stretches the pause before a retry while the operator is short of CPU, so that retries do not take the CPU from
+// whatever they wait for.
+func (p *pass) paced(pause time.Duration) time.Duration {
+	if p.lag.Starved() {
+		return starvedPace * pause
+	}
+	return pause
 }

@@ -44,14 +44,14 @@ const (
 	// lookSoon is the same for a cluster that is not yet as it should be, because
 	// some progress triggers no event, such as an offset that catches up.
 	lookSoon = time.Second
-	// lookSoonStarved replaces lookSoon while the operator is short of CPU.
-	lookSoonStarved = 5 * time.Second
 	// firstRetry and lastRetry bound the pause before a failed reconcile is tried
 	// again.
 	firstRetry = 10 * time.Millisecond
 	lastRetry  = time.Second
 	// retryAfter is the pause before a failed step is tried again.
 	retryAfter = 100 * time.Millisecond
+	// starvedPace multiplies lookSoon and retryAfter while the operator is short of CPU.
+	starvedPace = 5
 	// passwordsEvery is the default of Options.PasswordsEvery.
 	passwordsEvery = 30 * time.Second
 )
