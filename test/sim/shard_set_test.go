@@ -122,7 +122,10 @@ func (set *shardSet) create(name string) *shard {
 	w.every(700*time.Millisecond, o.lock)
 	w.every(400*time.Millisecond, o.renew)
 	for _, s := range w.servers {
-		w.every(450*time.Millisecond, func() { o.listen(s) })
+		w.every(450*time.Millisecond, func() {
+			o.tendStream(s)
+			o.listen(s)
+		})
 	}
 	if set.archives {
 		w.addArchive()
