@@ -132,11 +132,8 @@ func (r *aofReplay) give(ctx context.Context, p aof.Piece) error {
 	}
 }
 
-// largestSpare is the most memory of a piece that is used again, in bytes.
-const largestSpare = 2 << 20
-
 func (r *aofReplay) keepSpare(memory []byte) {
-	if cap(memory) <= largestSpare {
+	if cap(memory) < largePiece {
 		select {
 		case r.spares <- memory:
 		default:

@@ -31,6 +31,8 @@ type intake struct {
 	// namedAfterLoad: the file becomes the data file once it is loaded. Until then a start finds the old data.
 	namedAfterLoad bool
 
+	spares chan []byte // buffers of link.ReadSize that the file has written
+
 	setAside bool // the old data has been saved as a whole
 
 	received atomic.Int64 // bytes of the snapshot; the goroutine that checks it reads this
@@ -39,13 +41,14 @@ type intake struct {
 // Receive implements link.Host.
 func (h linkHost) Receive(failed func(error)) link.Intake {
 	s := h.s
-	in := &intake{s: s, failed: failed}
+	in := &intake{s: s, failed: failed, spares: make(chan []byte, mostSpares)}
 	var keep func(*rdb.Record) error
 	if s.keyspace.Len() == 0 || s.config.ReplDisklessLoad == "swapdb" {
 		in.beside, keep = s.loadBeside()
 		keep = in.keepInProportion(keep)
 	}
 	in.file = s.createSnapshot(snapshot.FileOptions{Check: s.checkSnapshot(keep), Failed: in.fail})
+	in.file.ReturnTo(in.keepSpare)
 	s.yieldDisk()
 	s.repl.checks.ResyncBegins()
 	return in
@@ -91,6 +94,32 @@ func (in *intake) reason(err error) error {
 func (in *intake) Write(p []byte) {
 	in.received.Add(int64(len(p)))
 	in.file.Take(p)
+}
+
+// mostSpares is as many buffers as the file writes before it asks for more, 8 MiB.
+const mostSpares = 128
+
+// Spare returns a buffer for n bytes. A short part gets none, because the file counts only the lengths of what waits.
+func (in *intake) Spare(n int) []byte {
+	if n < link.ReadSize*3/4 || n > link.ReadSize {
+		return nil
+	}
+	select {
+	case buffer := <-in.spares:
+		return buffer[:0]
+	default:
+		return make([]byte, 0, link.ReadSize)
+	}
+}
+
+// keepSpare runs on the file's goroutine.
+func (in *intake) keepSpare(buffer []byte) {
+	if cap(buffer) == link.ReadSize {
+		select {
+		case in.spares <- buffer:
+		default:
+		}
+	}
 }
 
 // Full implements link.Intake.

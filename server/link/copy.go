@@ -43,12 +43,22 @@ func (u *Uplink) beginCopy(t *replication.Transfer) {
 	u.receive(rest)
 }
 
+// recycler is an Intake that uses the memory of written parts again. Otherwise a snapshot leaves its size as garbage.
+type recycler interface {
+	// Spare returns an empty buffer for the next Write of n bytes, or nil.
+	Spare(n int) []byte
+}
+
 // receive handles bytes of the snapshot; those behind it belong to the stream.
 func (u *Uplink) receive(p []byte) {
 	c := &u.copy
 	payload, used := c.transfer.Consume(p)
 	if len(payload) > 0 {
-		c.intake.Write(append([]byte(nil), payload...))
+		var room []byte
+		if r, ok := c.intake.(recycler); ok {
+			room = r.Spare(len(payload))
+		}
+		c.intake.Write(append(room, payload...))
 	}
 	switch {
 	case c.transfer.Done():

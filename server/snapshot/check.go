@@ -12,12 +12,15 @@ import (
 
 // Check reads a whole snapshot, so that an unusable one is found before the old data is given up. It
 // calls library to check whether a function library can be loaded, and then keep, unless that is nil,
-// with each record. Check ends early with ctx, or when keep fails. Any goroutine may call it.
+// with each record, which is valid until keep returns. Check ends early with ctx, or when keep fails.
+// Any goroutine may call it.
 func Check(ctx context.Context, snapshot io.Reader, databases int, library func(source string) error, keep func(*rdb.Record) error) error {
 	r := rdb.NewReader(snapshot)
 	r.CutLongStrings()
+	var rec rdb.Record // one for all: keep makes it escape to the heap
 	for {
-		rec, err := r.Next()
+		var err error
+		rec, err = r.Next()
 		switch {
 		case errors.Is(err, io.EOF):
 			return nil

@@ -145,6 +145,7 @@ func (f *Frozen) walkTable(m *members, n int) {
 	for n > 0 && !f.done {
 		n--
 		if m.table.buckets > 0 {
+			f.arena.fetched = m.table.fetchAfter(f.next)
 			f.next = m.table.walk(f.next, func(h handle) {
 				n--
 				if f.skip(m.name(h)) {

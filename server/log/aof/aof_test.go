@@ -87,6 +87,43 @@ func TestTheStreamComesBackWithItsOffsets(t *testing.T) {
 }
 
 // TestAWriteIsSyncedWithinASecond: with appendfsync everysec, WAITAOF took up to two.
+func TestAReplayReusesTheMemoryOfPieces(t *testing.T) {
+	var commands [][]byte
+	for round := range 3 {
+		// Frames that share a piece, that fill one, and that do not fit the reader's buffer.
+		for i, size := range []int{10, pieceBytes / 3, pieceBytes + 1, 10, 1<<20 + 1} {
+			commands = append(commands, set("k", strings.Repeat(string(rune('a'+5*round+i)), size)))
+		}
+	}
+	found, err := written(t, commands...).Find()
+	if err != nil {
+		t.Fatal(err)
+	}
+	memory, offset := make([]byte, 2<<20), origin().Offset
+	spares := [][]byte{memory[:0], bytes.Clone(memory)} // one is filled while the other is still a piece
+	var got []byte
+	_, err = found.ReplayReusing(0, func() (spare []byte) {
+		spare, spares = spares[0], spares[1:]
+		return spare
+	}, func(p Piece) error {
+		if cap(p.Commands) < len(memory) {
+			t.Errorf("a piece of %d bytes has new memory", len(p.Commands))
+		}
+		if p.Offset >= 0 {
+			if p.Offset != offset+int64(len(got)) {
+				t.Errorf("a piece has the offset %d, want %d", p.Offset, offset+int64(len(got)))
+			}
+			got = append(got, p.Commands...)
+		}
+		clear(p.Commands)
+		spares = append(spares, p.Commands)
+		return nil
+	})
+	if want := bytes.Join(commands, nil); err != nil || !bytes.Equal(got, want) {
+		t.Errorf("the replay has %d bytes, want these %d: %v", len(got), len(want), err)
+	}
+}
+
 func TestAWriteIsSyncedWithinASecond(t *testing.T) {
 	where := Where{FS: Disk{}, Dir: t.TempDir() + "/appendonlydir", Name: "appendonly.aof"}
 	synctest.Test(t, func(t *testing.T) { // so the times are exact

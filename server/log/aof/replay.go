@@ -254,7 +254,7 @@ func (r *replay) frame(line []byte) error {
 	}
 	n := int64(len(line))
 	// A frame that fits the reader's buffer is copied only once, from there to its piece.
-	borrowed, read := r.each == nil && f.length <= int64(r.in.Size()), r.read
+	borrowed, read := r.each == nil && f.length <= int64(r.in.Size()), r.readPiece
 	if borrowed {
 		read = r.borrow
 	}
@@ -291,6 +291,17 @@ func (r *replay) borrow(n int64) ([]byte, error) {
 	p, err := r.in.Peek(int(n))
 	_, _ = r.in.Discard(len(p)) // they are in the buffer
 	return p, err
+}
+
+// readPiece is read for a frame that becomes a piece by itself.
+func (r *replay) readPiece(n int64) ([]byte, error) {
+	if r.spare != nil {
+		if p := r.spare(); int64(cap(p)) >= n {
+			_, err := io.ReadFull(r.in, p[:n])
+			return p[:n], err
+		}
+	}
+	return r.read(n)
 }
 
 // read reads n bytes, without allocating memory for more than there are.
