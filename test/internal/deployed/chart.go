@@ -29,10 +29,10 @@ func (r *Report) chart() string {
 	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" viewBox="0 0 %[1]d %[2]d" role="img" font-family="sans-serif" font-size="13" fill="#1f2328">
 <title>%s</title>
 <rect width="100%%" height="100%%" rx="6" fill="#fff"/>
-`, labelWidth+len(metrics)*panelWidth, bottom+36, title)
+`, labelWidth+len(metrics)*panelWidth, bottom+44, title)
 	text(chartMargin, 28, bold+` font-size="16"`, title)
 	text(chartMargin, 50, grey, "Blue: Lockstep, with its 95 % confidence interval. Grey: the better of "+strings.Join(r.names[1:], " and ")+" = 1.")
-	text(chartMargin, bottom+20, grey, "Lower is better, except for throughput. Password and AOF on; all processes on one machine.")
+	text(chartMargin, bottom+30, grey, "Lower is better, except for throughput. Password and AOF on; all processes on one machine.")
 	for line, row := range rows {
 		text(chartMargin, chartTop+line*lineHeight+14, "", row.workload.String())
 	}
@@ -52,6 +52,9 @@ func (r *Report) chart() string {
 			fmt.Fprintf(&b, `<g transform="translate(%d %d)"><rect width="%.1f" height="18" fill="#d8dee4"/><rect y="3" width="%.1f" height="12" fill="#4493f8"/>`+
 				`<path d="M%.1f 9h%.1f" stroke="#1f2328"/></g>`+"\n", x, y, scale, scale*ratio.value, scale*(ratio.value-ratio.margin), 2*scale*ratio.margin)
 		}
+		// Each panel has a scale of its own, which this line shows.
+		fmt.Fprintf(&b, `<path d="M%.1f %dV%d" stroke="#59636e" stroke-dasharray="3 3"/>`+"\n", float64(x)+scale, chartTop-4, bottom-6)
+		text(x+int(scale+0.5), bottom+7, grey+` text-anchor="middle"`, "1")
 	}
 	return b.String() + "</svg>\n"
 }

@@ -42,9 +42,9 @@ type Contestant struct {
 	keys  int  // how many the last fill has written
 }
 
-// settle waits until nothing is left to do for the writes so far: both replicas have them, and no AOF is being rewritten.
-// It sends no WAIT, after which Lockstep's replicas would work otherwise than they do for most applications.
-func (c *Contestant) settle(ctx context.Context) error {
+// catchUp waits until both replicas have the writes so far. It sends no WAIT, after which Lockstep's replicas would
+// work otherwise than they do for most applications.
+func (c *Contestant) catchUp(ctx context.Context) error {
 	mark := fmt.Sprint(time.Now().UnixNano())
 	return await(ctx, func() error {
 		if _, err := c.ask(ctx, c.Primary(), []string{"SET", "settled", mark}); err != nil {
@@ -57,6 +57,18 @@ func (c *Contestant) settle(ctx context.Context) error {
 			if got, err := c.ask(ctx, in.Address, []string{"GET", "settled"}); err != nil || got != mark {
 				return errors.Join(fmt.Errorf("%s at %s has not caught up", c.Name, in.Address), err)
 			}
+		}
+		return nil
+	})
+}
+
+// settle waits until nothing is left to do for the writes so far: both replicas have them, and no AOF is being rewritten.
+func (c *Contestant) settle(ctx context.Context) error {
+	if err := c.catchUp(ctx); err != nil {
+		return err
+	}
+	return await(ctx, func() error {
+		for _, in := range c.Instances() {
 			info, err := c.ask(ctx, in.Address, []string{"INFO", "persistence"})
 			if err != nil {
 				return err
@@ -80,9 +92,16 @@ func (c *Contestant) infoNumber(ctx context.Context, address, section, field str
 	return strconv.ParseFloat(value, 64)
 }
 
-// replicated is how many bytes the primary has sent to its replicas so far, after compression.
-func (c *Contestant) replicated(ctx context.Context) (float64, error) {
-	return c.infoNumber(ctx, c.Primary(), "stats", "total_net_repl_output_bytes")
+// replication is what a primary has done for its replicas so far.
+type replication struct {
+	bytes       float64 // sent to them, after compression
+	fullResyncs float64
+}
+
+func (c *Contestant) replicated(ctx context.Context) (replication, error) {
+	bytes, errBytes := c.infoNumber(ctx, c.Primary(), "stats", "total_net_repl_output_bytes")
+	resyncs, errResyncs := c.infoNumber(ctx, c.Primary(), "stats", "sync_full")
+	return replication{bytes, resyncs}, errors.Join(errBytes, errResyncs)
 }
 
 // checkLinks fails unless all links are compressed, or else none.

@@ -55,6 +55,32 @@ func TestOnlyNoiseGetsMoreBatches(t *testing.T) {
 	}
 }
 
+func TestABurstWithAFullResyncIsRepeatedAtHalfTheLength(t *testing.T) {
+	var lengths []time.Duration
+	err := untilKeptUp(2*time.Second, func(length time.Duration) (bool, error) {
+		lengths = append(lengths, length)
+		return length < time.Second, nil
+	})
+	if want := []time.Duration{2 * time.Second, time.Second, time.Second / 2}; err != nil || !slices.Equal(lengths, want) {
+		t.Errorf("got %v, %v; want %v", lengths, err, want)
+	}
+	if err := untilKeptUp(time.Second, func(time.Duration) (bool, error) { return false, nil }); err == nil {
+		t.Error("replicas that never keep up give a figure")
+	}
+}
+
+func TestTheDetailsCountFullResyncs(t *testing.T) {
+	var p page
+	r := Report{names: []string{"Lockstep", "peer"}, loads: []loadRow{
+		{workload: workloads[0], fullResyncs: []float64{0, 0}},
+		{workload: workloads[1], fullResyncs: []float64{0, 3}},
+	}}
+	r.detailFullResyncs(&p)
+	if got := p.String(); !strings.HasSuffix(got, "---|\n| three zones | "+workloads[1].String()+" | 0 | 3 |\n") {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestTheLedgerFindsTheGapAndLostWrites(t *testing.T) {
 	var l ledger
 	l.acknowledge("1", time.Unix(100, 0))

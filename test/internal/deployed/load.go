@@ -109,6 +109,8 @@ type loadRow struct {
 	median   [][]float64 // µs until the reply, at a fixed rate
 	bytes    [][]float64 // to one replica for a command
 	rate     [][]float64 // commands a second
+
+	fullResyncs []float64 // by contestant, in the bursts that were discarded for them
 }
 
 func (r *Report) measureLoad(ctx context.Context, setup Setup, w workload, all []*Contestant) error {
@@ -131,6 +133,7 @@ func (r *Report) measureLoad(ctx context.Context, setup Setup, w workload, all [
 		for _, d := range drivers {
 			row.cpu, row.bytes, row.rate = append(row.cpu, d.micros), append(row.bytes, d.bytes), append(row.rate, d.rate)
 			row.primary, row.median = append(row.primary, d.primary), append(row.median, d.median)
+			row.fullResyncs = append(row.fullResyncs, d.fullResyncs)
 		}
 		for _, m := range metrics {
 			if m.applies(w) {
@@ -149,7 +152,8 @@ func (p Plan) sendBatch(ctx context.Context, drivers []*driver) error {
 	for range p.Rounds {
 		// In a fixed order one contestant would always inherit the same other's dirty pages.
 		for _, i := range rand.Perm(len(drivers)) {
-			if err := drivers[i].burst(ctx, p.Burst); err != nil {
+			burst := func(length time.Duration) (bool, error) { return drivers[i].burst(ctx, length) }
+			if err := untilKeptUp(p.Burst, burst); err != nil {
 				return fmt.Errorf("%s: %w", drivers[i].to.Name, err)
 			}
 		}
@@ -161,6 +165,18 @@ func (p Plan) sendBatch(ctx context.Context, drivers []*driver) error {
 		}
 	}
 	return nil
+}
+
+// untilKeptUp repeats a burst, each time half as long, until the replicas have kept up with it. A primary that drops
+// a replica and resyncs it sends only the last of the overwritten values, so it has done less than the others.
+func untilKeptUp(length time.Duration, burst func(time.Duration) (keptUp bool, err error)) error {
+	const attempts = 6 // the last one is a few requests of 8 MiB
+	for attempt := range attempts {
+		if keptUp, err := burst(length >> attempt); keptUp || err != nil {
+			return err
+		}
+	}
+	return fmt.Errorf("a replica needs a full resync even after a burst of %v", length>>(attempts-1))
 }
 
 // A driver sends one workload to one contestant.
@@ -175,6 +191,7 @@ type driver struct {
 	commands float64 // of the last burst, until it is charged
 
 	micros, primary, median, bytes, rate []float64 // as in loadRow
+	fullResyncs                          float64
 }
 
 func newDriver(ctx context.Context, c *Contestant, w workload) (*driver, error) {
@@ -196,39 +213,56 @@ func (d *driver) chargeCPU() error {
 	return err
 }
 
-func (d *driver) burst(ctx context.Context, length time.Duration) error {
-	bytesBefore, err := d.to.replicated(ctx)
+// burst adds the samples of one round, unless a replica has needed a full resync.
+func (d *driver) burst(ctx context.Context, length time.Duration) (keptUp bool, err error) {
+	before, err := d.to.replicated(ctx)
 	if err := errors.Join(err, d.chargeCPU()); err != nil {
-		return err
+		return false, err
 	}
-	send := d.sendAtPeak
-	if d.workload.paced() {
-		send = d.sendAtRate
-	}
+	var median float64
 	began, sentBefore := time.Now(), d.sent.Load()
-	if err := send(length); err != nil {
-		return err
+	if d.workload.paced() {
+		median, err = d.sendAtRate(length)
+	} else {
+		err = d.sendAtPeak(length)
+	}
+	if err == nil && d.workload.writes() {
+		err = d.to.catchUp(ctx) // writes that still wait for a replica are work that is not done
+	}
+	if err != nil {
+		return false, err
 	}
 	took := time.Since(began)
 	if err := d.to.settle(ctx); err != nil {
-		return err
+		return false, err
 	}
-	bytes, err := d.to.replicated(ctx)
+	after, err := d.to.replicated(ctx)
+	if err != nil {
+		return false, err
+	}
+	if after.fullResyncs > before.fullResyncs {
+		d.fullResyncs += after.fullResyncs - before.fullResyncs
+		return false, nil
+	}
 	d.commands = float64(d.sent.Load()-sentBefore) * float64(d.workload.depth)
-	d.bytes = append(d.bytes, (bytes-bytesBefore)/(members-1)/d.commands)
+	d.bytes = append(d.bytes, (after.bytes-before.bytes)/(members-1)/d.commands)
 	d.rate = append(d.rate, d.commands/took.Seconds())
-	return err
+	if d.workload.paced() {
+		d.median = append(d.median, median)
+	}
+	return true, nil
 }
 
 func (d *driver) next(int) request { return d.requests[d.sent.Add(1)%int64(len(d.requests))] }
 
-func (d *driver) sendAtRate(length time.Duration) error {
+// sendAtRate returns the median time until a reply, in µs.
+func (d *driver) sendAtRate(length time.Duration) (median float64, err error) {
 	rate := d.workload.rate
 	took, err := sendAtRate(d.clients, int(float64(rate)*length.Seconds()), rate, d.next)
-	if err == nil {
-		d.median = append(d.median, 1000*percentile(slices.Concat(took...), 50))
+	if err != nil {
+		return 0, err
 	}
-	return err
+	return 1000 * percentile(slices.Concat(took...), 50), nil
 }
 
 // sendAtPeak has each client send at least one request.

@@ -149,6 +149,7 @@ func (r *Report) Details() string {
 			}
 		}
 	}
+	r.detailFullResyncs(&p)
 	p.table("## Resident memory of an instance, bytes per key", append([]string{"data"}, r.names...)...)
 	for _, row := range r.memory {
 		p.figures("%.0f", row.all, row.name)
@@ -162,6 +163,24 @@ func (r *Report) Details() string {
 		p.WriteString("\n## Workloads that were begun again\n\n- " + strings.Join(r.repeated, "\n- ") + "\n")
 	}
 	return p.String()
+}
+
+func (r *Report) detailFullResyncs(p *page) {
+	const title = "## Full resyncs under load"
+	rows := slices.DeleteFunc(slices.Clone(r.loads), func(row loadRow) bool { return mean(row.fullResyncs) == 0 })
+	if len(rows) == 0 {
+		p.WriteString("\n" + title + "\n\nThere were none.\n")
+		return
+	}
+	p.table(title+"\n\nA burst with a full resync is in no figure. It was repeated at half the length.",
+		append([]string{"setup", "workload"}, r.names...)...)
+	for _, row := range rows {
+		resyncs := row.fullResyncs
+		if row.setup.BesideNever { // both clusters are Lockstep
+			resyncs = []float64{resyncs[0] + resyncs[1]}
+		}
+		p.figures("%.0f", resyncs, row.setup.String(), row.workload.String())
+	}
 }
 
 const (
