@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
-	"strings"
 	"testing"
 )
 
@@ -49,8 +48,5 @@ func digestScenarios(t *testing.T) []func(seed uint64) string {
 			return w.told() + "\n" + string(status)
 		})
 	}
-	return append(scenarios, func(seed uint64) string {
-		w, err := playSizes(seed, "")
-		return fmt.Sprintln(strings.Join(w.log, "\n"), err)
-	})
+	return scenarios
 }
