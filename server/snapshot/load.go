@@ -77,8 +77,12 @@ func (o *Owner) LoadArriving(options LoadOptions) (l *Load, keep func(*rdb.Recor
 	l = o.newLoad(options)
 	l.done = func(error) {}
 	p := l.parser()
+	unclaimed, hasClaimed := int64(mostExpected), map[int]bool{}
 	return l, func(rec *rdb.Record) error {
-		err := p.take(rec, mostExpected, 0)
+		err := p.take(rec, unclaimed, 0)
+		if rec.Kind == rdb.KindResizeDB && !hasClaimed[rec.DB] { // a snapshot may return to a database
+			unclaimed, hasClaimed[rec.DB] = max(0, unclaimed-rec.Keys), true
+		}
 		if err == nil && rec.Kind == rdb.KindEnd {
 			o.Reactor.Post(func() { l.end(p.noted.position(), nil) })
 		}
@@ -153,8 +157,8 @@ func (l *Load) parse() (Position, error) {
 	}
 }
 
-// mostExpected is how many keys a database gets room for at once when the size of the snapshot is
-// not known.
+// mostExpected is how many keys all databases together get room for at once when the size of the snapshot is
+// not known. Their tables take 114 MiB, which is all that false numbers in a snapshot can cost.
 const mostExpected = 1 << 24
 
 // parser collects what is read of a snapshot in batches. It belongs to the goroutine that reads.
