@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/resp"
 	"github.com/lockstep-db/lockstep/server/store"
@@ -133,6 +134,11 @@ func (e *effects) Effect(db int, args [][]byte) {
 		e.End()
 	case e.depth > 0:
 		e.gather(args)
+	case link.IsMessage(args[0]):
+		e.server.repl.Stamp(false)
+		e.buf = resp.StreamCommand(e.buf, e.appendControl, args...)
+		e.appendControl(e.buf)
+		e.buf = e.server.buffers.Empty(e.buf)
 	default:
 		flush := aof.Empties(args[0])
 		if flush {
@@ -144,6 +150,13 @@ func (e *effects) Effect(db int, args [][]byte) {
 		e.buf = resp.StreamCommand(e.buf, e.server.appendToLog, args...)
 		e.server.appendToLog(e.buf)
 		e.buf = e.server.buffers.Empty(e.buf)
+	}
+}
+
+// appendControl is appendToLog for commands that change no data.
+func (e *effects) appendControl(p []byte) {
+	if t, c := e.server.core.AppendControl(p), e.server.executing.client; t != 0 && c != nil {
+		c.session.Wrote = t
 	}
 }
 

@@ -158,7 +158,7 @@ func (s *Server) awaitFailoverTarget() {
 	}
 	fo.wait.Offset, fo.writes = s.repl.Offset(), s.core.End()
 	// Replicas answer this at once. Otherwise they acknowledge once a second, and writes would wait.
-	s.appendToLog(replication.GetAck)
+	s.effects.appendControl(replication.GetAck)
 	s.log.Noticef("FAILOVER requested to %s at offset %d", orAny(fo.host, fo.port), fo.wait.Offset)
 	s.failoverTick()
 }

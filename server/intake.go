@@ -217,7 +217,7 @@ func (in *intake) checked(tail *link.Tail, file *os.File, err error, done func(e
 func (in *intake) takeName(tail *link.Tail, then func(error)) {
 	s := in.s
 	if tail != nil {
-		s.repl.tailBytes = tail.Length()
+		s.repl.tailBytes, s.repl.tailEnd = tail.Length(), tail.EndUnixMillis
 	}
 	if tail != nil && (tail.Bytes != nil || tail.OnDisk) {
 		s.repl.savedTail = &instance.SavedTail{File: live.TailName(tail, "resp"), Bytes: tail.Through - tail.From + 1}

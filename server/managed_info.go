@@ -32,6 +32,7 @@ func (s *Server) infoLockstep(b *telemetry.Info) {
 		b.Field("lockstep_lease_remaining_milliseconds", lease.RemainingMillis)
 		b.Field("lockstep_members", lease.Members)
 		b.Field("lockstep_sync_replicas", s.repl.Sync().Replicas)
+		b.Field("lockstep_max_loss_milliseconds", s.repl.Sync().MaxLoss.Milliseconds())
 		b.Field("lockstep_held_offset", s.repl.Held())
 		b.Field("lockstep_clients_awaiting_replicas", s.core.AwaitingReplicas())
 	}

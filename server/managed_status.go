@@ -179,6 +179,7 @@ func (s *Server) makeStatus(now time.Duration) *instance.Status {
 	st.TLS = s.tls.port != 0
 	s.core.Describe(st, now)
 	st.Volume, st.TailBytes, st.SavedTail = s.aof.Volume(), s.repl.tailBytes, s.repl.savedTail
+	st.Recency.TailEndUnixMillis = s.repl.tailEnd
 	st.Window.WriteBytesPerSecond = m.growth.perSecond()
 	if m.machine != nil {
 		s.managedStatus(st, now)

@@ -13,7 +13,7 @@ func (h partsHost) Position() (history string, offset int64) {
 
 func (h partsHost) LogPing(argument []byte) {
 	h.s.repl.Stamp(false)
-	h.s.appendToLog(resp.AppendCommand(nil, []byte("ping"), argument))
+	h.s.core.AppendControl(resp.AppendCommand(nil, []byte("ping"), argument))
 }
 
 func (h partsHost) MayHaveOwnData() bool { return h.s.mayHaveOwnData() }

@@ -52,6 +52,10 @@ func (s *Server) resourceRefusal() *instance.Refusal {
 	case s.eviction.Exhausted() && !s.backpressure.ExpectsGrowth():
 		return &instance.Refusal{Reason: instance.RefusesMemory, Message: fmt.Sprintf(
 			"its memory is full: maxmemory is %d bytes, and maxmemory-policy %s leaves nothing to evict", s.config.Maxmemory, s.config.MaxmemoryPolicy)}
+	case state.Any(admit.QuorumLost) && s.repl.Sync().MaxLoss > 0:
+		return &instance.Refusal{Reason: instance.RefusesReplicas, Message: fmt.Sprintf(
+			"fewer than %d replicas acknowledge writes, and a failover could lose more than durability.maxLoss (%v) allows",
+			s.repl.Sync().Replicas, s.repl.Sync().MaxLoss)}
 	case state.Any(admit.QuorumLost):
 		return &instance.Refusal{Reason: instance.RefusesReplicas, Message: fmt.Sprintf(
 			"fewer than %d replicas acknowledge writes, which durability.mode Quorum asks for", s.repl.Sync().Replicas)}

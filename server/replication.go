@@ -34,6 +34,7 @@ type replState struct {
 	primary   *primaryStream      // the commands that the primary sends; nil: there is no link
 	savedTail *instance.SavedTail // since the last promotion
 	tailBytes int64               // the length of that tail, with what could not be saved
+	tailEnd   int64               // when its last write was made, in Unix milliseconds
 
 	snapshot      *runningSnapshot // being written
 	load          *snapshot.Load   // being read
@@ -147,7 +148,7 @@ func (h linkHost) RoleChanged(change commit.RoleChange) {
 	}
 	switch change.To {
 	case commit.Primary:
-		s.repl.savedTail, s.repl.tailBytes = nil, 0 // from now on the status is about this term as the primary
+		s.repl.savedTail, s.repl.tailBytes, s.repl.tailEnd = nil, 0, 0 // from now on the status is about this term as the primary
 		s.log.SetRole('M')
 		s.keepClients()
 		s.releaseHeld() // clients may wait for a successor, which this server has turned out to be itself

@@ -97,6 +97,9 @@ type PromoteRequest struct {
 type SyncTerms struct {
 	Replicas  int      `json:"replicas"`            // 0: a write is acknowledged when the primary has it
 	Instances []string `json:"instances,omitempty"` // the IDs of those that count, without the primary's
+	// MaxLossMillis is a grace period: writes that too few hold are acknowledged until the oldest of them is so old.
+	// Servers without Status.Recency ignore it and wait for every write, which keeps the same promise.
+	MaxLossMillis int64 `json:"maxLossMillis,omitempty"`
 }
 
 // FollowRequest: become a replica of Primary.

@@ -126,6 +126,8 @@ type Status struct {
 	// produced, or that a replica has applied. nil while it is not known
 	// (loading, in the middle of a full resynchronization, after a Divergence).
 	Offset *int64 `json:"offset"`
+	// Recency is nil from servers that do not tell writes from heartbeats, and ignore SyncTerms.MaxLossMillis.
+	Recency *Recency `json:"recency,omitempty"`
 	// OwnFrom is the number of the first byte that this instance wrote itself as a primary
 	// and that no later primary has confirmed; 0 when there is none.
 	OwnFrom int64  `json:"ownFrom,omitempty"`
@@ -335,7 +337,7 @@ type Lease struct {
 // Sync is how far writes are held as the terms ask.
 type Sync struct {
 	SyncTerms
-	// HeldOffset is up to where the stream is held. Replies that tell of later writes wait.
+	// HeldOffset is up to where the stream is held. Replies that tell of later writes wait, except within MaxLossMillis.
 	HeldOffset int64 `json:"heldOffset"`
 	// Settled: the present terms also hold for everything that was written before they were
 	// set.
@@ -350,7 +352,8 @@ func (s *Sync) SameStanding(o *Sync) bool {
 	if s == nil || o == nil {
 		return s == o
 	}
-	return s.Replicas == o.Replicas && s.Settled == o.Settled && s.Stuck == o.Stuck && slices.Equal(s.Instances, o.Instances)
+	sameTerms := s.Replicas == o.Replicas && s.MaxLossMillis == o.MaxLossMillis && slices.Equal(s.Instances, o.Instances)
+	return sameTerms && s.Settled == o.Settled && s.Stuck == o.Stuck
 }
 
 // Progress of a load or a transfer. Total is nil when the size is not known.

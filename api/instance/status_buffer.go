@@ -14,6 +14,7 @@ type StatusBuffer struct {
 	volume                           Volume
 	upstream                         Upstream
 	memory                           Memory
+	recency                          Recency
 	sync                             Sync
 	lease                            Lease
 	replicas                         []Replica
@@ -36,6 +37,7 @@ func (b *StatusBuffer) Set(from *Status) *Status {
 	moveTo(&b.log, &st.Log)
 	moveTo(&b.volume, &st.Volume)
 	moveTo(&b.memory, &st.Memory)
+	moveTo(&b.recency, &st.Recency)
 	moveTo(&b.sync, &st.Sync)
 	moveTo(&b.lease, &st.Lease)
 	moveTo(&b.upstream, &st.Upstream)
@@ -95,6 +97,9 @@ func (b *StatusBuffer) withNumbers(from *Status, next func(int64) int64) *Status
 	}
 	if m := st.Memory; m != nil {
 		set(&m.UsedBytes)
+	}
+	if r := st.Recency; r != nil {
+		set(&r.LastWriteOffset, &r.LastWriteUnixMillis, &r.StreamUnixMillis, &r.ReplicatedOffset, &r.UnreplicatedMillis, &r.StaleBelowOffset)
 	}
 	if s := st.Sync; s != nil {
 		set(&s.HeldOffset)

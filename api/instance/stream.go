@@ -15,7 +15,7 @@ import (
 
 // DeltaStream is the media type of a watch stream with deltas. A change to withNumbers needs a new one. A new field of
 // Status does not: a status in which it changes is sent whole.
-const DeltaStream = "application/vnd.lockstep.status-deltas.v2"
+const DeltaStream = "application/vnd.lockstep.status-deltas.v3"
 
 const deltaMark = '+'
 

@@ -110,12 +110,18 @@ func (r TermsRequest) Validate() error {
 	return validTerms(r.Members, r.LeaseMillis)
 }
 
+// longestMaxLossMillis is a day, far more than a spec may ask for.
+const longestMaxLossMillis = 24 * 60 * 60 * 1000
+
 func (t *SyncTerms) validate() error {
 	if t == nil {
 		return nil
 	}
 	if t.Replicas < 0 || t.Replicas > MaxMembers {
 		return fmt.Errorf("sync.replicas %d: want 0 to %d", t.Replicas, MaxMembers)
+	}
+	if t.MaxLossMillis < 0 || t.MaxLossMillis > longestMaxLossMillis {
+		return fmt.Errorf("sync.maxLossMillis %d: want 0 to %d", t.MaxLossMillis, longestMaxLossMillis)
 	}
 	if len(t.Instances) > MaxMembers {
 		return fmt.Errorf("sync.instances: %d of them, want at most %d", len(t.Instances), MaxMembers)

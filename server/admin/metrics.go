@@ -25,13 +25,15 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 }
 
 var (
-	descInfo       = desc("instance_info", "Always 1; says which instance this is and which version it runs.", "name", "cluster", "instance_id", "version")
-	descRole       = desc("role", "1 for the role that the instance has: unassigned, primary or replica.", "role")
-	descWrites     = desc("writes_allowed", "1 when the instance takes writes; the label says why it does not when it is 0.", "verdict")
-	descEpoch      = desc("epoch", "Highest epoch that the instance has stored.")
-	descRoleEpoch  = desc("role_epoch", "Epoch in which the role was assigned; below lockstep_epoch the instance is fenced.")
-	descOffset     = desc("replication_offset_bytes", "Bytes of the replication stream that the primary has produced or the replica has applied.")
-	descUnheld     = desc("replication_unheld_bytes", "Bytes of the stream that fewer replicas have acknowledged than quorum mode asks for. Replies about them wait.")
+	descInfo      = desc("instance_info", "Always 1; says which instance this is and which version it runs.", "name", "cluster", "instance_id", "version")
+	descRole      = desc("role", "1 for the role that the instance has: unassigned, primary or replica.", "role")
+	descWrites    = desc("writes_allowed", "1 when the instance takes writes; the label says why it does not when it is 0.", "verdict")
+	descEpoch     = desc("epoch", "Highest epoch that the instance has stored.")
+	descRoleEpoch = desc("role_epoch", "Epoch in which the role was assigned; below lockstep_epoch the instance is fenced.")
+	descOffset    = desc("replication_offset_bytes", "Bytes of the replication stream that the primary has produced or the replica has applied.")
+	descUnheld    = desc("replication_unheld_bytes", "Bytes of the stream that fewer replicas have acknowledged than Quorum or maxLoss asks for. In mode Quorum, replies about them wait.")
+	descWriteAge  = desc("replication_unreplicated_seconds",
+		"Age of the primary's oldest write that no replica has acknowledged, or fewer than Quorum or maxLoss asks for.")
 	descWindow     = desc("window_bytes", "Bytes of the stream that are kept for partial resynchronizations.")
 	descCapacity   = desc("window_capacity_bytes", "Size of the window.")
 	descRate       = desc("stream_bytes_per_second", "Growth of the stream over about ten seconds.")
@@ -57,7 +59,8 @@ var (
 	descServed     = desc("syncs_served_total", "Synchronisations served to replicas, by kind: full, partial, or refused when a partial one was asked for in vain.", "kind")
 	descStart      = desc("start_time_seconds", "When the process started, in seconds since 1970.")
 	allDescriptors = []*prometheus.Desc{
-		descInfo, descRole, descWrites, descEpoch, descRoleEpoch, descOffset, descUnheld, descWindow, descCapacity, descRate,
+		descInfo, descRole, descWrites, descEpoch, descRoleEpoch, descOffset, descUnheld, descWriteAge,
+		descWindow, descCapacity, descRate,
 		descLease, descLink, descLinkIO, descLinkSyncs, descLag, descReplicas, descStall, descLoading, descCommands,
 		descConns, descAccepted, descRefused, descBytes, descExpired, descLookups, descResident, descDataset,
 		descKeys, descVolatile, descServed, descStart,
@@ -123,6 +126,9 @@ func collectReplication(out sink, s *instance.Status) {
 		if s.Sync != nil && s.Sync.Replicas > 0 {
 			out.gauge(descUnheld, float64(*s.Offset-s.Sync.HeldOffset))
 		}
+	}
+	if s.Recency != nil && s.Lease != nil {
+		out.gauge(descWriteAge, seconds(s.Recency.UnreplicatedMillis))
 	}
 	if up := s.Upstream; up != nil {
 		out.gauge(descLink, boolean(up.State == instance.LinkConnected))

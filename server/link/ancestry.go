@@ -64,7 +64,6 @@ func (n *Node) succeed(h replication.History, id string, offset int64) {
 // fork continues history h with this server's own writes.
 func (n *Node) fork(h replication.History, offset int64, reloaded bool) {
 	n.succeed(h, n.NewID(), offset)
-	n.time.idle = 0
 	if reloaded {
 		n.past.reloaded = n.history.ID
 	}

@@ -188,12 +188,14 @@ type Tail struct {
 	OnDisk bool
 	// Unsaved is how many more bytes before From the primary lacks, which have left the window.
 	Unsaved int64
+	// EndUnixMillis is when its last write was made, by the stream's clock; 0: not known.
+	EndUnixMillis int64
 }
 
 // Length is how many bytes the primary lacks, saved or not.
 func (t *Tail) Length() int64 { return t.Unsaved + t.Through - t.From + 1 }
 
-// tail finds it. peer is what the primary has told of its stream, if anything.
+// tail finds it; nil when the primary lacks no write. peer is what the primary has told of its stream, if anything.
 func (n *Node) tail(peer *replication.Lineage) *Tail {
 	if !n.Host.Config().Managed || n.log == nil {
 		return nil
@@ -215,13 +217,16 @@ func (n *Node) tail(peer *replication.Lineage) *Tail {
 		if known {
 			from = shared + 1
 		}
+		if n.LastWrite() < from {
+			return nil
+		}
 		unsaved := int64(0)
 		if first := n.reach().First; from < first {
 			n.Logger.Warningf("Bytes %d to %d, which this instance has written and its new primary may lack, are not saved as commands: neither the memory nor the disk can give them", from, first-1)
 			from, unsaved = first, first-from
 		}
 		if from <= through {
-			t := &Tail{History: n.history.ID, From: from, Through: through, Unsaved: unsaved}
+			t := &Tail{History: n.history.ID, From: from, Through: through, Unsaved: unsaved, EndUnixMillis: n.time.lastWrite}
 			if t.OnDisk = from < n.log.First(); !t.OnDisk {
 				t.Bytes, _ = n.log.Copy(from, through) // the bounds are the log's
 			}
@@ -230,8 +235,8 @@ func (n *Node) tail(peer *replication.Lineage) *Tail {
 	}
 	// A server that was restarted has the effects of what it had written alone, but not the
 	// bytes.
-	if known && n.resumable && shared < through && n.log.First() > shared+1 {
-		return &Tail{History: n.history.ID, From: shared + 1, Through: through}
+	if known && n.resumable && shared < n.LastWrite() && n.log.First() > shared+1 {
+		return &Tail{History: n.history.ID, From: shared + 1, Through: through, EndUnixMillis: n.time.lastWrite}
 	}
 	return nil
 }

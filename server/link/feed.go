@@ -339,7 +339,7 @@ func (f *Feed) snapshotSent() {
 
 func (f *Feed) goOnline() {
 	f.progress.GoOnline(f.node.Clock.Now())
-	if f.node.quorum.terms.Replicas > 0 {
+	if f.node.quorum.terms.prompt() {
 		f.node.askForPromptAcks(true)
 	}
 	f.node.Host.Changed()

@@ -156,7 +156,7 @@ func (n *Node) ping(now time.Duration) {
 		return // the offset must stand still for a handover; in a cluster, beat does this
 	}
 	n.pingedAt = now
-	n.Append(n.heartbeat())
+	n.AppendControl(n.heartbeat())
 }
 
 // expire frees a primary's log when no replica has needed it for repl-backlog-ttl. A

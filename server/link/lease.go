@@ -55,7 +55,7 @@ func (n *Node) beat() {
 	}
 	if n.leads && !n.HandingOver && len(n.feeds) > 0 && (n.Offset() == h.beatAt || h.beatAt < 0 || late) {
 		from := n.LastChange()
-		n.Append(n.heartbeat())
+		n.AppendControl(n.heartbeat())
 		n.quiet = quietEnd{id: n.history.ID, from: from, through: n.Offset()}
 	}
 	h.beatAt = n.Offset()

@@ -128,6 +128,7 @@ func (n *Node) Tick() {
 func (n *Node) Append(commands []byte) {
 	if n.Records() {
 		n.append(commands)
+		n.noteWrite()
 	}
 }
 

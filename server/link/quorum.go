@@ -2,6 +2,7 @@ package link
 
 import (
 	"slices"
+	"time"
 
 	"github.com/lockstep-db/lockstep/server/replication"
 )
@@ -16,7 +17,12 @@ type SyncTerms struct {
 	// introduced itself in an earlier one has promised nothing to this primary. 0: this
 	// server's role has ended.
 	Epoch uint64
+	// MaxLoss is for how long writes may be acknowledged before the replicas hold them; 0: not at all.
+	MaxLoss time.Duration
 }
+
+// prompt reports whether every reply waits for replicas.
+func (t SyncTerms) prompt() bool { return t.Replicas > 0 && t.MaxLoss == 0 }
 
 // quorum tracks how much of the stream enough replicas hold.
 type quorum struct {
@@ -31,16 +37,17 @@ type quorum struct {
 	since        int64 // the end of the stream when the terms were last changed
 }
 
-// SetSync changes how many replicas have to hold a write. If any do, they acknowledge
+// SetSync changes how many replicas have to hold a write. If replies wait for them, they acknowledge
 // everything as soon as they have applied it.
 func (n *Node) SetSync(t SyncTerms) {
 	q := &n.quorum
-	if q.terms.Replicas == t.Replicas && q.terms.Epoch == t.Epoch && slices.Equal(q.terms.Instances, t.Instances) {
+	samePromise := q.terms.Replicas == t.Replicas && q.terms.MaxLoss == t.MaxLoss
+	if samePromise && q.terms.Epoch == t.Epoch && slices.Equal(q.terms.Instances, t.Instances) {
 		return
 	}
-	before, asked := *q, q.terms.Replicas > 0
-	if t.Epoch != before.terms.Epoch || before.terms.Replicas == 0 {
-		before = quorum{} // their acknowledgements were not counted
+	before, asked := *q, q.terms.prompt()
+	if t.Epoch != before.terms.Epoch || before.terms.Replicas == 0 || (t.prompt() && !asked) {
+		before = quorum{} // their acknowledgements were not counted, or without regard to their disks
 	}
 	*q = quorum{terms: t, acked: make([]int64, len(t.Instances)), held: before.held, since: n.LastChange()}
 	for i, id := range t.Instances {
@@ -52,7 +59,7 @@ func (n *Node) SetSync(t SyncTerms) {
 		n.countAck(f)
 	}
 	q.reckon()
-	if on := t.Replicas > 0; on != asked && t.Epoch != 0 && (len(n.feeds) > 0 || n.askedForSyncs) {
+	if on := t.prompt(); on != asked && t.Epoch != 0 && (len(n.feeds) > 0 || n.askedForSyncs) {
 		n.askForPromptAcks(on)
 	}
 }
@@ -99,7 +106,7 @@ func (f *Feed) holds() int64 {
 
 func (n *Node) countsSyncs() bool {
 	c := n.Host.Config()
-	return c.AppendOnly && c.AppendFsync == "always"
+	return c.AppendOnly && c.AppendFsync == "always" && n.quorum.terms.MaxLoss == 0
 }
 
 // reckon calculates the offset that enough replicas have acknowledged. With 4 replicas at
@@ -122,19 +129,19 @@ func (n *Node) askForPromptAcks(on bool) {
 	switch {
 	case !n.leads: // the stream is another server's
 	case on:
-		n.Append(replication.GetAckAlways)
+		n.AppendControl(replication.GetAckAlways)
 		if n.askedForSyncs = n.countsSyncs(); n.askedForSyncs {
-			n.Append(replication.GetAckSynced)
+			n.AppendControl(replication.GetAckSynced)
 		}
 	default:
 		n.askedForSyncs = false
-		n.Append(replication.GetAckSeldom)
+		n.AppendControl(replication.GetAckSeldom)
 	}
 }
 
 // tickQuorum tells the replicas of a changed appendfsync. Without a lease the offset has to stand still.
 func (n *Node) tickQuorum() {
-	if n.quorum.terms.Replicas > 0 && n.askedForSyncs != n.countsSyncs() && n.Lease() > 0 {
+	if n.quorum.terms.prompt() && n.askedForSyncs != n.countsSyncs() && n.Lease() > 0 {
 		n.askForPromptAcks(true)
 	}
 }

@@ -13,7 +13,7 @@ func (n *Node) Whole() bool {
 	return !n.Host.Loading() && !n.incomplete && n.divergence == nil
 }
 
-// Describe fills in History, Offset (nil when not known), Divergence, CaughtUp, Window (without
+// Describe fills in History, Offset (nil when not known), Recency (without the lag), Divergence, CaughtUp, Window (without
 // the write rate), Upstream, Replicas and, when this server leads, Sync.
 func (n *Node) Describe(st *instance.Status, now time.Duration) {
 	st.History = instance.History{ReplicationID: n.history.ID, SecondValidThrough: -1}
@@ -25,10 +25,12 @@ func (n *Node) Describe(st *instance.Status, now time.Duration) {
 		offset := n.Offset()
 		st.Offset = &offset
 	}
+	st.Recency = &instance.Recency{LastWriteOffset: n.LastWrite(), LastWriteUnixMillis: n.time.lastWrite, StreamUnixMillis: n.StreamTime()}
 	st.Divergence, st.CaughtUp = n.divergence, n.caughtUp
 	if n.leads {
 		t := n.quorum.terms
-		st.Sync = &instance.Sync{SyncTerms: instance.SyncTerms{Replicas: t.Replicas, Instances: t.Instances}, HeldOffset: n.Held(), Settled: n.Settled()}
+		terms := instance.SyncTerms{Replicas: t.Replicas, Instances: t.Instances, MaxLossMillis: t.MaxLoss.Milliseconds()}
+		st.Sync = &instance.Sync{SyncTerms: terms, HeldOffset: n.Held(), Settled: n.Settled()}
 	}
 	st.OwnFrom = n.ownFrom
 	st.Window.CapacityBytes = n.Host.Config().ReplBacklogSize

@@ -227,6 +227,8 @@ func (u *Uplink) took(name []byte, size int) {
 	if n := int(s.Took(name, size)); n > 0 {
 		u.node.append(s.raw[s.start : s.start+n])
 		s.start += n
+	} else {
+		u.node.noteWrite() // the commands of an open transaction are not in the stream yet, so they must not count as its end
 	}
 }
 

@@ -11,11 +11,12 @@ import (
 
 // streamClock is the primary's clock as the stream carries it, in Unix milliseconds.
 type streamClock struct {
-	needed  bool  // an AOF or an archiver has read this server's stream
-	last    int64 // the last timestamp; 0: the stream has none
-	flushed int64 // when the last retention period began; 0: the AOF has no flush
-	idle    int64 // bytes at the end of what was applied or replayed that change no data
-	scratch [streamclock.Size]byte
+	needed    bool  // an AOF or an archiver has read this server's stream
+	last      int64 // the last timestamp; 0: the stream has none
+	flushed   int64 // when the last retention period began; 0: the AOF has no flush
+	idle      int64 // bytes at the end of the stream that change no data
+	lastWrite int64 // the timestamp before the last write; 0: not known
+	scratch   [streamclock.Size]byte
 }
 
 // maxClockLead is how far, in milliseconds, the stream may be ahead of a primary's clock
@@ -36,7 +37,7 @@ func (n *Node) stamps() bool {
 // has a FLUSHALL or FLUSHDB.
 func (n *Node) Stamp(flush bool) {
 	if n.stamps() && n.advanceTime(flush) {
-		n.append(streamclock.Append(n.time.scratch[:0], n.time.last))
+		n.appendControl(streamclock.Append(n.time.scratch[:0], n.time.last))
 	}
 	if flush {
 		n.noteFlush()
@@ -47,7 +48,7 @@ func (n *Node) Stamp(flush bool) {
 func (n *Node) StampAfter(millis int64) {
 	if next := streamclock.TickEnd(millis); n.stamps() && next > max(n.time.last, n.WallClock()) {
 		n.time.last = next
-		n.append(streamclock.Append(n.time.scratch[:0], next))
+		n.appendControl(streamclock.Append(n.time.scratch[:0], next))
 	}
 }
 
@@ -80,12 +81,12 @@ func (n *Node) Observe(name, command []byte) {
 		n.time.last = millis
 	case bytes.Equal(command, replication.Ping):
 		n.time.last = 0
-	case string(name) == "REPLCONF":
+	case isControl(name):
 	case aof.Empties(name):
 		n.noteFlush()
 		fallthrough
 	default:
-		n.time.idle = 0
+		n.noteWrite()
 		return
 	}
 	n.time.idle += int64(len(command))

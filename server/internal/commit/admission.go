@@ -9,7 +9,7 @@ import "github.com/lockstep-db/lockstep/server/config"
 // then disconnect the replicas, however fast they are, although its clients wait for them.
 type surge struct {
 	inTurn bool // one iteration has added as much as may be committed at once
-	unheld bool // in quorum mode, too much has not been acknowledged
+	unheld bool // in quorum mode or under a loss bound, too much has not been acknowledged
 }
 
 // leastDiskWait is how many bytes of the stream may wait for the disk at least. With less, a burst
@@ -47,13 +47,21 @@ func (c *Core) TurnIsFull() bool { return c.surge.inTurn }
 
 // Throttle is called after a request that may have added to the stream.
 func (c *Core) Throttle() {
-	if c.node.Unfed() <= leastDiskWait/2 && (!c.quorum.on || c.End()-c.quorum.held <= leastDiskWait) {
+	if c.quorum.pacer.window > 0 {
+		c.holdWritesIf(c.boundHoldsWrites())
+	}
+	if c.node.Unfed() <= leastDiskWait/2 && (!c.Quorum() || c.End()-c.quorum.held <= leastDiskWait) {
 		return // below any limit
 	}
 	u, most := &c.surge, c.MayAwaitDisk()
 	u.inTurn = u.inTurn || c.node.Unfed() > most/2 // with the other half waiting, the AOF is Crowded
-	if !u.unheld && c.unheld() > most {
-		u.unheld = true
+	c.holdWritesIf(c.unheld() > most)
+}
+
+// holdWritesIf begins a surge if the replicas are too far behind. Only Relieve ends it.
+func (c *Core) holdWritesIf(tooFarBehind bool) {
+	if tooFarBehind && !c.surge.unheld {
+		c.surge.unheld = true
 		c.beginQuorumWait() // perhaps no reply waits, and the writers must not wait for ever either
 	}
 }
@@ -62,14 +70,16 @@ func (c *Core) Throttle() {
 // whose requests have only just arrived would go first each time.
 func (c *Core) Relieve() {
 	c.countAcks()
+	c.judgeBound()
 	half := c.MayAwaitDisk() / 2
-	c.surge = surge{inTurn: c.node.Unfed() > half, unheld: c.surge.unheld && c.unheld() > half}
+	tooFarBehind := c.unheld() > half || (c.bounded() && c.boundHoldsWrites())
+	c.surge = surge{inTurn: c.node.Unfed() > half, unheld: c.surge.unheld && tooFarBehind}
 }
 
 // unheld is for how many bytes of the stream new writes have to wait in quorum mode. While the server refuses
 // writes, they need not wait for that answer.
 func (c *Core) unheld() int64 {
-	if q := &c.quorum; q.on && !c.Stuck() {
+	if q := &c.quorum; c.Quorum() && !c.Stuck() {
 		return int64(c.End() - max(q.held, q.began))
 	}
 	return 0

@@ -53,6 +53,7 @@ type Core struct {
 	sessions sessions
 	lease    lease
 	quorum   quorum
+	lag      lag
 	log      logState
 	surge    surge
 	slot     Purpose
@@ -96,11 +97,17 @@ func (c *Core) Machine() *role.Machine { return c.machine }
 func (c *Core) Tick() {
 	c.node.Tick()
 	c.watchQuorum()
+	c.pruneWriteTimes()
 	c.Acknowledged()
 }
 
 // Acknowledged is called when a replica has acknowledged more of the stream.
-func (c *Core) Acknowledged() { c.sessions.stirred = c.sessions.stirred || c.sessions.watches > 0 }
+func (c *Core) Acknowledged() {
+	c.sessions.stirred = c.sessions.stirred || c.sessions.watches > 0
+	if c.machine != nil && c.state == Primary {
+		c.noteBestReplica()
+	}
+}
 
 // BeginGroup says that a transaction or a script runs. Until EndGroup the data is ahead of the stream,
 // so no snapshot may be cut.

@@ -14,6 +14,8 @@
 //	verdict.go     whether a ticket meets its terms
 //	session.go     what a client waits for. ready.go: what may leave
 //	lease.go, quorum.go   two of the terms
+//	bound.go       quorum with a grace period. pacer.go: slowing writers down before it ends
+//	lag.go         how far the replicas are behind. write_times.go: when writes were made
 //	log.go         the AOF's states and its queue. log_progress.go: the third term
 //	log_base.go    rewrites. log_claim.go: what the next process may expect of the AOF
 //	slot.go        who makes the one snapshot

@@ -120,6 +120,7 @@ func (p peers) Introduced(epoch uint64, instanceID string) (link.HelloAnswer, ui
 func (p peers) Acknowledged(instanceID string, linkEpoch uint64, sentAt time.Duration) {
 	m, now := p.c.machine, p.c.host.Now()
 	could := m.CanWrite(now)
+	p.c.lag.followedAt = max(p.c.lag.followedAt, sentAt)
 	if m.AckedBy(instanceID, linkEpoch, sentAt); !could && m.CanWrite(now) {
 		p.c.host.Changed()
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/link"
-	"github.com/lockstep-db/lockstep/server/replication"
 	"github.com/lockstep-db/lockstep/server/role"
 )
 
@@ -45,7 +44,7 @@ func (c *Core) Handover(r instance.HandoverRequest, answer func(*instance.Error)
 	if c.state == Relay {
 		c.become(transition{RoleChange: RoleChange{To: RelayPaused}})
 	} else {
-		c.Append(replication.GetAck) // the last bytes before the pause, which replicas acknowledge at once
+		c.node.RequestAcks() // the last bytes before the pause, which replicas acknowledge at once
 	}
 	c.host.PauseWrites(timeout)
 	c.logger.Noticef("Handing over to instance %s: writes wait at offset %d", r.TargetInstanceID, c.node.Offset())

@@ -33,7 +33,7 @@ func (c *Core) verified(send Action, t Ticket) Action {
 		return send
 	}
 	switch offset := c.tickets.offset(t); {
-	case offset > c.node.Held():
+	case offset > c.node.Held() && (!c.bounded() || c.quorum.overdue):
 		c.broken("a reply reveals offset %d, and the quorum holds %d", offset, c.node.Held())
 	case c.log.queue != nil && offset > c.log.at.Offset:
 		c.broken("a reply reveals offset %d, and only %d was committed", offset, c.log.at.Offset)

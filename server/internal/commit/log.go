@@ -66,6 +66,8 @@ type logState struct {
 	// safe is up to where replies may leave: synced with appendfsync always, otherwise safe from a kill -9.
 	// It never goes back, or a client's reads would wait for a write that was acknowledged.
 	safe Ticket
+	// filed is up to where the file had the stream at the last poll.
+	filed Ticket
 	// written is the offset up to which replicas are fed, so that none is ahead of a primary that restarts.
 	written int64
 	failure error // why the disk does not take writes; nil: it does
@@ -124,7 +126,7 @@ func (c *Core) SetStopping(on bool) {
 // would have to ask a person.
 func (c *Core) applyBuffering() {
 	if c.log.queue != nil {
-		c.log.queue.SetBuffered(!c.quorum.on && !c.stopping)
+		c.log.queue.SetBuffered(!c.Quorum() && !c.stopping)
 	}
 }
 

@@ -42,11 +42,14 @@ func diskFailure(p aof.Progress) error {
 // logHolds reports whether a reply that reveals t need not wait for the AOF, as of the last poll.
 func (c *Core) logHolds(t Ticket) bool {
 	l := &c.log
+	if c.quorum.overdue && t > c.filed() {
+		return false
+	}
 	if min(t, l.due) <= l.safe { // nobody syncs for heartbeats
 		return true
 	}
 	if l.state == LogRebasing {
-		return c.SyncPolicy() != aof.Always && !c.quorum.on
+		return c.SyncPolicy() != aof.Always && !c.Quorum()
 	}
 	return l.state != LogLive
 }
@@ -96,11 +99,11 @@ func (c *Core) poll() aof.Progress {
 	if !p.Complete {
 		return p
 	}
-	l.state = LogLive
+	l.state, l.filed = LogLive, c.tickets.of(p.InFile)
 	switch {
 	case c.SyncPolicy() == aof.Always:
 		c.raiseSafe(p.Synced)
-	case c.quorum.on, p.Err != nil:
+	case c.Quorum(), p.Err != nil:
 		c.raiseSafe(p.Written) // however long that takes: an election may rely on it, or the disk may never get it
 	default:
 		c.raiseSafe(l.written)

@@ -1,7 +1,5 @@
 package commit
 
-import "github.com/lockstep-db/lockstep/server/replication"
-
 // Action is what the host does with a client's unsent replies.
 type Action uint8
 
@@ -53,7 +51,7 @@ func (c *Core) Ready(t Turn, r *Ready) {
 	r.Replies, r.Watched = r.Replies[:0], r.Watched[:0]
 	all := &c.sessions
 	if all.wantAcks && len(c.node.Feeds()) > 0 && !t.Paused {
-		c.Append(replication.GetAck)
+		c.node.RequestAcks()
 	}
 	all.wantAcks = false
 
@@ -61,7 +59,9 @@ func (c *Core) Ready(t Turn, r *Ready) {
 	c.Commit()
 	c.node.FeedReplicas()
 	if c.machine != nil {
+		c.timeWrites()
 		c.countAcks()
+		c.judgeBound()
 		c.judgeLease()
 	}
 	if all.stirred {
@@ -138,12 +138,12 @@ func (c *Core) judge(s *Session) (Action, obstacle) {
 		c.doubt(c.host.Elapsed())
 		return Stall, byLease
 	case terms == Safe:
-		s.mark = 0
+		s.mark, s.told = 0, max(s.told, need)
 		return c.verified(Release, need), nothing
 	case c.Check(s.mark, replyTerms) == Wait:
 		return Hold, why
 	}
 	released := s.mark
-	s.mark = need
+	s.mark, s.told = need, max(s.told, released)
 	return c.verified(Advance, released), why
 }

@@ -32,6 +32,8 @@ type rig struct {
 var (
 	write     = []byte("*1\r\n$1\r\nW\r\n")
 	replicaID = strings.Repeat("b", 40)
+	// boundTerms go with a lease of one member, which never ends.
+	boundTerms = instance.SyncTerms{Replicas: 1, Instances: []string{replicaID}, MaxLossMillis: 2000}
 )
 
 var actions = map[string]func(*rig){
@@ -84,6 +86,14 @@ var actions = map[string]func(*rig){
 	},
 	"quorum": func(r *rig) { r.setSync(1) },
 	"async":  func(r *rig) { r.setSync(0) },
+	"bound": func(r *rig) {
+		r.accepts(r.Core.SetTerms(instance.TermsRequest{Epoch: 1, Members: 1, LeaseMillis: 1000, Sync: &boundTerms}))
+	},
+	"elect-bound": func(r *rig) {
+		r.accepts(r.Core.Promote(instance.PromoteRequest{Epoch: 2, Members: 1, LeaseMillis: 1000, Sync: &boundTerms}, nil))
+	},
+	"message": func(r *rig) { r.Core.AppendControl(write) },
+	"relieve": func(r *rig) { r.Core.Relieve() },
 	"handover": func(r *rig) {
 		r.Core.Handover(instance.HandoverRequest{Epoch: 1, TargetInstanceID: replicaID, TimeoutMillis: 500}, func(*instance.Error) {})
 	},
@@ -99,6 +109,9 @@ var observations = map[string]func(*rig) any{
 	"watched":   func(r *rig) any { return len(r.ready.Watched) > 0 },
 	"resumed":   func(r *rig) any { return r.ready.Resume },
 	"refuses":   func(r *rig) any { return r.Core.Refuses() },
+	"surging":   func(r *rig) any { return r.Core.Surging() },
+	"lag":       func(r *rig) any { return time.Duration(r.status().Recency.UnreplicatedMillis) * time.Millisecond },
+	"stale":     func(r *rig) any { st := r.status().Recency; return st.ReplicatedOffset < st.StaleBelowOffset },
 	"awaits":    func(r *rig) any { return r.Core.AwaitsLease() },
 	"rewriting": func(r *rig) any { return r.Core.BaseRunning() },
 	"yielded":   func(r *rig) any { return r.Core.State() == commit.Yielded },

@@ -9,6 +9,7 @@ type Session struct {
 	Wrote, Seen Ticket
 
 	mark  Ticket // what the replies before the host's mark reveal; 0: there is no mark
+	told  Ticket // what the replies that have left reveal
 	term  uint64 // in which its unsent replies needed the lease; 0: they need none
 	watch *watch // nil: it is not in WAIT
 
@@ -115,8 +116,11 @@ func (c *Core) hold(s *Session, why obstacle) {
 // includes what it has read, also for the AOF: an election may rely on that alone.
 func (c *Core) revealed(s *Session) Ticket {
 	t := s.Wrote
-	if c.quorum.on {
+	if c.Quorum() {
 		t = max(t, s.Seen)
+	}
+	if c.bounded() && t <= s.told {
+		return 0 // its write was acknowledged, so its reads go on while the primary is overdue
 	}
 	if t <= c.tickets.floor {
 		return 0 // giveUp has settled those replies

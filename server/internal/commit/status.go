@@ -21,11 +21,15 @@ func (c *Core) Describe(st *instance.Status, now time.Duration) {
 	st.Seq, st.InstanceID = m.StatusMade(now), c.ledger.InstanceID()
 	st.Role, st.RoleEpoch, st.Epoch, st.ObeyedEpoch = m.Role(), m.RoleEpoch(), m.Epoch(), c.fencing.obeyed
 	st.Writes, st.Intact = m.Verdict(now), c.Intact()
+	c.describeLag(st.Recency, now)
 	if lease, ok := m.Lease(now); ok {
 		st.Lease = &lease
 	}
 	if st.Sync != nil {
 		st.Sync.Stuck = c.Stuck()
+	}
+	if st.Sync != nil && c.bounded() {
+		st.Sync.HeldOffset = min(st.Sync.HeldOffset, max(0, c.tickets.offset(c.filed())))
 	}
 	if st.Role != instance.RoleReplica && st.Writes != instance.WritesOrigin {
 		st.Upstream = nil

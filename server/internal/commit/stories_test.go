@@ -58,6 +58,26 @@ func TestStories(t *testing.T) {
 		"leaving the mode lets replies go":           "cluster quorum write reply=advance async reply=release",
 		"the mode is in force when the file has all": "cluster everysec disk write reply=release quorum reply=none 40ms reply=none ack settled=false disk settled=true",
 
+		"within a bound no reply waits for replicas": "cluster bound write reply=release 1999ms write reply=release surging=false",
+		"at the bound replies and new writes wait": "cluster bound write reply=release 2s write reply=advance surging=true " +
+			"ack reply=release relieve surging=false",
+		"a freeze before the reply uses the bound up":    "cluster bound write freeze reply=advance",
+		"a client whose write was acknowledged reads on": "cluster bound write reply=release 2s read reply=release surging=true",
+		"heartbeats and messages do not age":             "cluster bound message reply=none 5s write reply=release",
+		"silent replicas end in a refusal": "cluster bound write reply=release 2s reply=none 3s tick refuses=false 1s tick refuses=true " +
+			"relieve surging=false ack reply=none refuses=false",
+		"a long script does not": "cluster bound long long long write reply=advance tick refuses=false ack reply=release",
+		"shared memory is not safe": "cluster everysec disk bound write reply=release ack 2s write reply=advance surging=true " +
+			"ack reply=hold disk reply=release pod=2",
+		"a promoted primary has no grace for what it took over": "cluster write reply=release elect-bound surging=true write reply=advance",
+		"unless that is nothing":                                "cluster elect-bound write reply=release",
+		"a bound is in force when earlier writes are safe":      "cluster write reply=release bound reply=none settled=false ack settled=true",
+		"and so is quorum mode after it":                        "cluster bound reply=none ack write reply=release settled=true quorum settled=false",
+		"lifting the bound lets replies go":                     "cluster bound write reply=release 2s write reply=advance async grant reply=release",
+
+		"every primary knows the age of unreplicated writes":   "cluster write reply=release 9s lag=9s stale=false 1s stale=true ack lag=0s stale=false",
+		"replicas that were long away are stale for any write": "cluster 10s stale=false other stale=true",
+
 		"a handover waits for the target":                "cluster write handover reply=release 1ms yielded=false ack 1ms yielded=true",
 		"and gives up in time":                           "cluster write handover reply=release 500ms yielded=false write reply=release",
 		"replies that it has outwaited leave afterwards": "cluster always write handover reply=advance 40ms reply=none ack 1ms yielded=false 500ms yielded=true disk reply=release",

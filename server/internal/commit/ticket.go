@@ -37,6 +37,15 @@ func (c *Core) Append(p []byte) Ticket {
 	return c.End()
 }
 
+// AppendControl is Append for commands that change no data, which a failover may lose without harm.
+func (c *Core) AppendControl(p []byte) Ticket {
+	if !c.node.Records() {
+		return 0
+	}
+	c.node.AppendControl(p)
+	return c.End()
+}
+
 // End is the ticket of the stream's last byte.
 func (c *Core) End() Ticket { return c.tickets.of(c.node.Offset()) }
 

@@ -50,6 +50,7 @@ type transition struct {
 // become is the only function that changes the role. The role machine has agreed to it.
 func (c *Core) become(t transition) {
 	t.Led = c.node.Leads()
+	c.judgeBound()
 	c.giveUp(c.quorumHolds)
 	c.lease.term++
 	c.orders.followed = nil
@@ -59,9 +60,11 @@ func (c *Core) become(t transition) {
 	case Primary:
 		c.leaveTerms()
 		c.lead()
+		c.beginLag()
 		c.setSync(t.sync)
 	case Replica, Relay:
 		c.leaveTerms()
+		c.lag = lag{}
 		if t.Held {
 			c.node.Resign()
 		} else {
@@ -91,7 +94,7 @@ func (c *Core) become(t transition) {
 // leaveTerms ends what outlasts a role until the next one begins. So long a former primary in quorum mode
 // refuses reads, and one that has handed over holds its clients for the successor.
 func (c *Core) leaveTerms() {
-	if c.quorum.on {
+	if c.Quorum() || c.quorum.overdue {
 		c.settleLog() // without the mode, less would be asked of the AOF than those clients were promised
 	}
 	c.setSync(link.SyncTerms{})

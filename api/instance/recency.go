@@ -1,0 +1,44 @@
+package instance
+
+import "time"
+
+// StaleAfter is how old a missing write, or a replica's last contact, has to be for the replica to count as stale.
+const StaleAfter = 10 * time.Second
+
+// Recency says where the writes in an instance's stream end, and how old they are. Heartbeats, requests for
+// acknowledgements, markers of consistency checks and pub/sub messages are in the stream too, but are no writes.
+type Recency struct {
+	// LastWriteOffset is Status.Offset without what follows the last write. After a restart or a full resync it
+	// may be higher than that, never lower.
+	LastWriteOffset int64 `json:"lastWriteOffset"`
+	// LastWriteUnixMillis is when that write was made, and StreamUnixMillis how far the stream reaches. Both are
+	// by the clock of the primary that wrote the stream; 0: not known.
+	LastWriteUnixMillis int64 `json:"lastWriteUnixMillis,omitempty"`
+	StreamUnixMillis    int64 `json:"streamUnixMillis,omitempty"`
+
+	// The next three are reported by a primary that has replicas in its cluster, and stay when its role ends.
+
+	// ReplicatedOffset is how much of the stream the best replica has acknowledged, or as many as SyncTerms ask for.
+	ReplicatedOffset int64 `json:"replicatedOffset,omitempty"`
+	// UnreplicatedMillis is the age of the oldest write beyond ReplicatedOffset; 0 when there is none.
+	UnreplicatedMillis int64 `json:"unreplicatedMillis,omitempty"`
+	// StaleBelowOffset: a replica with a lower offset is stale. See StaleAfter.
+	StaleBelowOffset int64 `json:"staleBelowOffset,omitempty"`
+
+	// TailEndUnixMillis is when the last write of Status.TailBytes was made; 0: not known.
+	TailEndUnixMillis int64 `json:"tailEndUnixMillis,omitempty"`
+}
+
+// LastWriteOffset is the offset behind the instance's last write; nil when Offset is. For an older server, which
+// does not tell writes from heartbeats, it is Offset.
+func (s *Status) LastWriteOffset() *int64 {
+	if s.Offset == nil || s.Recency == nil {
+		return s.Offset
+	}
+	return new(min(s.Recency.LastWriteOffset, *s.Offset))
+}
+
+// ReplicasAreStale reports whether a primary has had unreplicated writes for StaleAfter. r may be nil.
+func (r *Recency) ReplicasAreStale() bool {
+	return r != nil && r.UnreplicatedMillis >= StaleAfter.Milliseconds()
+}

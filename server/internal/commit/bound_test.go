@@ -1,0 +1,98 @@
+package commit
+
+import (
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+)
+
+// An age that is too low would break the bound; one that is much too high would stop writes early.
+func TestAgesAreRoundedUpByLittle(t *testing.T) {
+	for seed := range uint64(20) {
+		rng := rand.New(rand.NewPCG(seed, 0))
+		var times writeTimes
+		made, now, replicated := []time.Duration{0}, time.Hour, Ticket(0) // made is by ticket
+		for range 5000 {
+			now += time.Duration(rng.Int64N(1 + rng.Int64N(int64(200*time.Millisecond))))
+			made = append(made, now)
+			newest := Ticket(len(made) - 1)
+			times.add(newest, now)
+			if rng.IntN(500) == 0 {
+				replicated += Ticket(rng.Int64N(int64(newest - replicated)))
+			}
+			times.prune(replicated, now)
+			exact, slack := now-made[replicated+1], max(leastBatch, (now-time.Hour)/batchesPerAge)
+			if age := times.ageBeyond(replicated, now); age < exact || age > exact+slack {
+				t.Fatalf("seed %d: the age is %v, want %v to %v more", seed, age, exact, slack)
+			}
+			if stale := times.staleThrough(now); now-made[stale+1] >= instance.StaleAfter {
+				t.Fatalf("seed %d: write %d is %v old, and not stale", seed, stale+1, now-made[stale+1])
+			}
+		}
+	}
+}
+
+func TestADayWithoutReplicasTakesLittleMemory(t *testing.T) {
+	var times writeTimes
+	for at := time.Duration(0); at < 24*time.Hour; at += leastBatch {
+		times.add(times.newest()+1, at)
+	}
+	if n := len(times.batches); n >= 3000 {
+		t.Errorf("%d batches", n)
+	}
+}
+
+// Writers offer a steady rate, and replicas acknowledge every 25 ms what a link with a capacity and a round trip has delivered.
+func TestThePacerKeepsTheLagBelowTheBound(t *testing.T) {
+	const bound, step, offered = 5 * time.Second, time.Millisecond, 10_000 // bytes in each step
+	for _, link := range []struct {
+		name      string
+		capacity  int64
+		roundTrip time.Duration
+		share     float64 // of the possible rate that writers get at least
+	}{
+		{"fast", 2 * offered, time.Millisecond, 1},
+		{"half the write rate", offered / 2, time.Millisecond, 0.95},
+		{"a fifth of the write rate", offered / 5, time.Millisecond, 0.95},
+		{"fast and far away", 2 * offered, 700 * time.Millisecond, 0.95},
+	} {
+		var p pacer
+		var times writeTimes
+		var written, sent, acked int64
+		var delivered []int64
+		var worstLag, pause, worstPause time.Duration
+		const steps = 60_000
+		for i := range steps {
+			now := time.Duration(i) * step
+			if p.isFull(written-acked, now) {
+				pause += step
+			} else {
+				written, pause = written+offered, 0
+				times.add(Ticket(written), now)
+			}
+			sent = min(written, sent+link.capacity)
+			delivered = append(delivered, sent)
+			if arrived := i - int(link.roundTrip/step); i%25 == 0 && arrived >= 0 && delivered[arrived] > acked {
+				more := delivered[arrived] - acked
+				acked += more
+				p.advance(more, written-acked, times.ageBeyond(Ticket(acked), now), bound, now)
+				times.prune(Ticket(acked), now)
+			}
+			worstLag, worstPause = max(worstLag, times.ageBeyond(Ticket(acked), now)), max(worstPause, pause)
+		}
+		share := float64(written) / float64(steps*min(offered, link.capacity))
+		if worstLag >= bound || worstPause > 100*time.Millisecond || share < link.share {
+			t.Errorf("%s: lag up to %v, pauses up to %v, %.2f of the possible rate", link.name, worstLag, worstPause, share)
+		}
+	}
+}
+
+func TestWritersDoNotWaitForReplicasThatStandStill(t *testing.T) {
+	var p pacer
+	p.advance(1000, 1<<20, time.Second, 5*time.Second, time.Hour)
+	if !p.isFull(2<<20, time.Hour) || p.isFull(2<<20, time.Hour+pacerPatience) {
+		t.Error("want writers to wait after an acknowledgement, and only for pacerPatience")
+	}
+}
