@@ -80,6 +80,9 @@ func lossInWords(r *v1alpha1.FailoverReport) string {
 	if r.BytesLost == nil {
 		return "not known, because " + r.BytesLostExplanation
 	}
+	if r.MillisLost != nil {
+		return fmt.Sprintf("%s, written within %s (%s)", human.Bytes(*r.BytesLost), human.Seconds(*r.MillisLost), r.BytesLostExplanation)
+	}
 	return fmt.Sprintf("%s (%s)", human.Bytes(*r.BytesLost), r.BytesLostExplanation)
 }
 

@@ -18,6 +18,9 @@ const (
 	// ConditionQuorumSatisfied: acknowledged writes are on as many replicas as
 	// spec.durability asks for.
 	ConditionQuorumSatisfied = "QuorumSatisfied"
+	// ConditionLossBounded: an automatic failover loses at most spec.durability.maxLoss of
+	// acknowledged writes. Absent without that field, and unknown while the cluster follows a server outside.
+	ConditionLossBounded = "LossBounded"
 	// ConditionBacklogSufficient: the backlog window is at least
 	// spec.replication.backlog.minWindow at the present write rate, and the backlog
 	// that the spec asks for fits the memory limit.
@@ -117,6 +120,11 @@ const (
 	ReasonQuorumBegins      = "QuorumBegins"
 	ReasonTooFewReplicas    = "TooFewReplicas"
 	ReasonQuorumUnsupported = "QuorumUnsupported"
+
+	// LossBounded; also WritesHeld
+	ReasonLossWithinBound   = "LossWithinBound"
+	ReasonLossBoundBegins   = "LossBoundBegins"
+	ReasonLossBoundInactive = "LossBoundInactive"
 
 	// BacklogSufficient
 	ReasonWindowSufficient = "WindowSufficient"

@@ -72,6 +72,7 @@ type LockstepClusterList struct {
 // LockstepClusterSpec is what a user asks for.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.mode) || self.durability.mode != 'Quorum' || !has(self.instances) || self.instances >= 2",message="durability.mode Quorum needs at least 2 instances: a single one has no replica that could hold its writes"
+// +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.maxLoss) || !has(self.instances) || self.instances >= 2",message="durability.maxLoss needs at least 2 instances: a single one has no replica that could hold its writes"
 // +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.minSyncReplicas) || !has(self.instances) || self.durability.minSyncReplicas < self.instances",message="durability.minSyncReplicas must be less than instances: the primary is not one of its own replicas"
 // +kubebuilder:validation:XValidation:rule="!has(self.bootstrap) || has(oldSelf.bootstrap)",message="bootstrap can be set only when the cluster is created: a cluster that has data must not be overwritten; create a second cluster for the move"
 // +kubebuilder:validation:XValidation:rule="!has(self.replication) || !has(self.replication.backlog) || !has(self.replication.backlog.disk) || !has(self.storage) || !self.storage.ephemeral",message="replication.backlog.disk has no meaning with storage.ephemeral, which keeps no log of writes: leave one of them out"
@@ -346,7 +347,7 @@ type DurabilityMode string
 
 const (
 	// DurabilityAsync acknowledges a write when the primary has it. A failover may lose
-	// the last writes; it reports an upper bound.
+	// the last writes, and reports how much; maxLoss sets a limit.
 	DurabilityAsync DurabilityMode = "Async"
 	// DurabilityQuorum acknowledges a write when enough replicas have it, too, and shows it
 	// to nobody before. No automatic failover loses one.
@@ -374,8 +375,20 @@ type DurabilitySpec struct {
 	// +optional
 	Mode DurabilityMode `json:"mode,omitempty"`
 
+	// maxLoss limits what an automatic failover loses in mode Async: acknowledged writes of at
+	// most this span of time, such as 5s. While replicas keep up, no reply waits for them. When
+	// they lag by that much, writes wait, and fail with NOREPLICAS if the replicas stay silent.
+	// A failover that could lose more waits for a person. Left out, there is no limit. It has no
+	// effect in mode Quorum.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:MaxLength=32
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?(ms|s|m|h))+$')",message="durability.maxLoss must be a duration such as 5s or 1m"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('^([0-9]+([.][0-9]+)?(ms|s|m|h))+$') || (duration(self) >= duration('2s') && duration(self) <= duration('10m'))",message="durability.maxLoss must be between 2s and 10m; to lose no acknowledged write, set durability.mode to Quorum"
+	// +optional
+	MaxLoss *metav1.Duration `json:"maxLoss,omitempty"`
+
 	// minSyncReplicas is how many replicas have to hold a write before it is acknowledged
-	// in mode Quorum. Left out, it is as many as make a majority of the instances together
+	// in mode Quorum, or within maxLoss. Left out, it is as many as make a majority of the instances together
 	// with the primary: 1 of 3, 2 of 5.
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 8",message="durability.minSyncReplicas must be between 1 and 8; for writes that wait for no replica, set durability.mode to Async"
 	// +optional
@@ -389,6 +402,11 @@ type DurabilitySpec struct {
 	// +kubebuilder:validation:Enum=Always;EverySecond;No
 	// +optional
 	Fsync FsyncPolicy `json:"fsync,omitempty"`
+}
+
+// NeedsReplicas reports whether writes stop without replicas: in mode Quorum, and with maxLoss.
+func (d DurabilitySpec) NeedsReplicas() bool {
+	return d.Mode == DurabilityQuorum || (d.MaxLoss != nil && d.MaxLoss.Duration > 0)
 }
 
 // ReplicationSpec configures the stream between the instances.

@@ -81,6 +81,16 @@ type LockstepClusterStatus struct {
 	// +optional
 	SyncReplicas int32 `json:"syncReplicas,omitempty"`
 
+	// lossBound takes the place of syncReplicas under durability.maxLoss. It is never stronger than what
+	// the primary keeps to. Absent when no bound is in force. Operator state.
+	// +optional
+	LossBound *LossBound `json:"lossBound,omitempty"`
+
+	// staleBelowOffset is set while replicas lack writes that are more than 10 s old, and during a failover.
+	// An instance below this offset is not promoted while the primary may be coming back. Operator state.
+	// +optional
+	StaleBelowOffset int64 `json:"staleBelowOffset,omitempty"`
+
 	// leaseMillis is the longest lease that the primary can have, in milliseconds. The
 	// primary learns of a longer one after it is stored here, of a shorter one before. So an
 	// operator that cannot reach the primary knows how long to wait, whatever has become of the
@@ -392,7 +402,7 @@ type FailoverProgress struct {
 	// fromReplicationID is the history that a candidate must share.
 	// +optional
 	FromReplicationID string `json:"fromReplicationID,omitempty"`
-	// fromOffset is the highest offset of the old primary that the operator
+	// fromOffset is the offset of the old primary's last write that the operator
 	// knew of, in bytes. Absent when it knew none.
 	// +optional
 	FromOffset *int64 `json:"fromOffset,omitempty"`
@@ -411,6 +421,14 @@ type FailoverProgress struct {
 	// lostBeforeUnknown: there was such a change, and its loss is not known.
 	// +optional
 	LostBeforeUnknown bool `json:"lostBeforeUnknown,omitempty"`
+	// lostSince is as in the report of a failover.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:Pattern=`^[0-9-]{10}T[0-9:]{8}\.[0-9]{6}(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$`
+	// +optional
+	LostSince *metav1.MicroTime `json:"lostSince,omitempty"`
+	// millisLost is as in the report of a failover.
+	// +optional
+	MillisLost *int64 `json:"millisLost,omitempty"`
 	// acknowledgedWritesKept: the candidate holds every acknowledged write, by the quorum.
 	// +optional
 	AcknowledgedWritesKept bool `json:"acknowledgedWritesKept,omitempty"`
@@ -496,7 +514,7 @@ type FailoverReport struct {
 	Steps FailoverSteps `json:"steps,omitzero"`
 	// bytesLost is how many bytes of the replication stream the old primary is known
 	// to have had and the new one does not hold. The operator computes it from
-	// positions that it has seen. Absent when it has seen none, which does not mean
+	// positions that it has seen. Heartbeats behind the last write do not count. Absent when it has seen none, which does not mean
 	// that nothing was lost.
 	// +optional
 	BytesLost *int64 `json:"bytesLost,omitempty"`
@@ -505,6 +523,16 @@ type FailoverReport struct {
 	// when no bound is known.
 	// +optional
 	BytesLostLimit *int64 `json:"bytesLostLimit,omitempty"`
+	// lostSince is from when on writes can be lost, by the old primary's clock. The new primary has all
+	// earlier ones. Absent when that is not known.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:Pattern=`^[0-9-]{10}T[0-9:]{8}\.[0-9]{6}(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$`
+	// +optional
+	LostSince *metav1.MicroTime `json:"lostSince,omitempty"`
+	// millisLost is the span of time in which the writes of bytesLost were made, in milliseconds from
+	// lostSince. Absent when no write is known to be lost, or the span is not known.
+	// +optional
+	MillisLost *int64 `json:"millisLost,omitempty"`
 	// acknowledgedWritesKept: the quorum proves that the new primary holds every acknowledged
 	// write, so bytesLost counts only writes that no client was told had succeeded.
 	// +optional

@@ -43,6 +43,9 @@ func SetConditions(c *v1alpha1.LockstepCluster, obs Observation, d Decision, pro
 	if c.Spec.TLS == nil {
 		meta.RemoveStatusCondition(&c.Status.Conditions, v1alpha1.ConditionCertificateValid)
 	}
+	if c.Spec.Durability.MaxLoss == nil {
+		meta.RemoveStatusCondition(&c.Status.Conditions, v1alpha1.ConditionLossBounded)
+	}
 	if !standsBy(&c.Status) {
 		meta.RemoveStatusCondition(&c.Status.Conditions, v1alpha1.ConditionStandbyInSync)
 	}
@@ -70,6 +73,9 @@ func (rp report) conditions(d Decision, problems []Problem, verdict stall.Verdic
 	}
 	if rp.cluster.Spec.TLS != nil {
 		conditions = append(conditions, rp.certificateValid())
+	}
+	if rp.cluster.Spec.Durability.MaxLoss != nil {
+		conditions = append(conditions, rp.lossBounded())
 	}
 	if rp.facts.standsBy() {
 		conditions = append(conditions, rp.standbyInSync())
@@ -224,7 +230,7 @@ func (rp report) tooManyBesidePrimary(primary Member, place func(Pod) string) (n
 			names = append(names, m.Name)
 		}
 	}
-	if holders := int(rp.status.SyncReplicas); len(names) >= len(rp.status.Voters)/2 || holders > 0 && len(names) >= holders {
+	if holders := rp.status.PromisedReplicas(); len(names) >= len(rp.status.Voters)/2 || (holders > 0 && len(names) >= holders) {
 		return names
 	}
 	return nil
@@ -575,7 +581,7 @@ func (rp report) reconciling(others []metav1.Condition, verdict stall.Verdict) m
 	case !rp.facts.allReady() || rp.status.Failover != nil:
 		return condition(kind, true, v1alpha1.ReasonProgressing, "waiting for instances to become ready; status.members has the state of each")
 	}
-	if c := withReason(others, v1alpha1.ReasonConfigPending); c != nil {
+	if c := withReason(others, v1alpha1.ReasonConfigPending, v1alpha1.ReasonLossBoundBegins); c != nil {
 		return condition(kind, true, c.Reason, "%s", c.Message)
 	}
 	if why := rp.awaitedPassword(); why != "" {

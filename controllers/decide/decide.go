@@ -32,6 +32,8 @@ type Decision struct {
 	// acknowledged write from now on. It is to be stored before anything else is done about
 	// the lease's terms or the voters.
 	SyncReplicas *int32
+	// LossBound is to be stored together with SyncReplicas, also when it is nil.
+	LossBound *v1alpha1.LossBound
 	// LeaseLimit, when set, is the longest lease to store. A longer one than is stored comes
 	// before the Terms, a shorter one after the primary has accepted them.
 	LeaseLimit *time.Duration

@@ -15,6 +15,7 @@
 //	facts.go            the stored decisions, the spec, and what a person has asked for
 //	liveness.go         the failure detector's verdict about each instance
 //	facts_instances.go  who is up, connected and ready
+//	promise.go          what mode Quorum and durability.maxLoss promise
 //	belonging.go        whether a volume is this cluster's
 //	overtaken.go        a status that is older than the instances
 //	consistency.go      who is excluded for wrong data, and whether a dispute is open
@@ -37,6 +38,7 @@
 //	revocation.go       whether the old primary can still take writes; lease.go: for how long
 //	loss.go             whether a choice could lose an acknowledged write
 //	restart.go          who is still starting, and may hold more
+//	stale.go            whether to wait for the old primary, because the best candidate is stale
 //	floor.go            in a shard: who has the ledger on which its set relies
 //	first_primary.go    what stands in for the status when a cluster is created over old volumes
 //	restore_first.go    when the archive is restored before a commit
@@ -62,6 +64,6 @@
 //	report.go           the type
 //	status.go           each instance; conditions.go: the cluster; phase.go: all conditions in one word
 //	stalled.go          what a person has to mend; stray_shard.go: a shard's data outside its set
-//	report_*.go         mode Quorum, migrations and standbys, restores, and the answers to requests
+//	report_*.go         mode Quorum, losses, migrations and standbys, restores, and the answers to requests
 //	access.go           passwords; certificates.go: certificates; config.go: directives and memory
 package decide

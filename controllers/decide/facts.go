@@ -167,11 +167,11 @@ func (fs facts) primaryLeaves() bool { return fs.primaryActs() && leaving(fs.pri
 
 func (fs facts) movesIn() bool { return MovesIn(fs.status) }
 
-// wantedSync is how many replicas have to hold a write according to the spec; 0 in mode Async,
+// wantedSync is how many replicas have to hold a write according to the spec; 0 in mode Async without maxLoss,
 // and while clients write to a server outside.
 func (fs facts) wantedSync() int {
 	d := fs.cluster.Spec.Durability
-	if d.Mode != v1alpha1.DurabilityQuorum || fs.followsOrigin() {
+	if !d.NeedsReplicas() || fs.followsOrigin() {
 		return 0
 	}
 	_, oneLeaves := fs.nextToLeave()
@@ -182,9 +182,6 @@ func (fs facts) wantedSync() int {
 	// Those that leave later do not count either: they may be lost, and then no write would ever settle.
 	return max(1, min(voters, int(fs.cluster.Spec.Instances))/2)
 }
-
-// keepsQuorum reports whether elections go by the promise of quorum mode: it is in force, and still wanted.
-func (fs facts) keepsQuorum() bool { return fs.status.SyncReplicas != 0 && fs.wantedSync() != 0 }
 
 // lossAccepted reports whether a person has accepted that writes are lost which only this primary
 // had acknowledged.

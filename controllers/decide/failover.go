@@ -171,12 +171,12 @@ func (el election) worthWaiting(best Candidate, all []Candidate) bool {
 	return false
 }
 
-// knownOffset is the last offset that a process reported; nil when it has reported
+// knownOffset is the offset of the last write that a process reported; nil when it has reported
 // none.
 func knownOffset(v View, bootID string) *int64 {
 	for _, st := range []*instance.Status{v.Status, v.LastBoot} {
 		if st != nil && st.BootID == bootID && st.Offset != nil {
-			return st.Offset
+			return st.LastWriteOffset()
 		}
 	}
 	return nil
@@ -277,6 +277,9 @@ func (el election) decideElection(f *v1alpha1.FailoverProgress) Step {
 	if risk := el.mayLose(ballot, best, el.obs.Members); risk != nil {
 		return el.wouldLose(risk)
 	}
+	if wait, ok := el.awaitOldPrimary(ballot, best); ok {
+		return wait
+	}
 	if until := el.comesBackWithMore(ballot, best); until.After(el.now) {
 		return Step{Kind: StepWait, Why: WhyRestart, Until: until, reason: waitSavedMore{best.Name}}
 	}
@@ -306,7 +309,7 @@ func (el election) pendingVoter(oldPrimary string) string {
 func (el election) heldMore(b Ballot, best Candidate, begun time.Duration) string {
 	for _, m := range el.obs.Members {
 		st := m.View.Status
-		if m.Name == b.From || st == nil || st.Offset == nil || *st.Offset <= best.Offset {
+		if m.Name == b.From || st == nil || st.Offset == nil || *st.LastWriteOffset() <= best.Offset {
 			continue
 		}
 		slow := !Obeys(st, b.Epoch) && begun >= 0 && begun < el.silence
@@ -343,7 +346,7 @@ func (el election) comesBackWithMore(b Ballot, best Candidate) time.Time {
 	old := el.facts.oldPrimary()
 	m, _ := el.obs.Member(old.Name)
 	savedMore := func(st *instance.Status) bool {
-		return old.gaveUp(View{Status: st}) && st.Stopping && st.Offset != nil && *st.Offset > best.Offset
+		return old.gaveUp(View{Status: st}) && st.Stopping && st.Offset != nil && *st.LastWriteOffset() > best.Offset
 	}
 	switch {
 	case savedMore(m.View.Status):

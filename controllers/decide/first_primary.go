@@ -46,7 +46,7 @@ func (el election) chooseFirstPrimary(f *v1alpha1.FailoverProgress) Step {
 func (el election) firstPrimaryMayLose(chosen Member) waitReason {
 	durability := el.cluster.Spec.Durability
 	recreated := restoring(el.status) || slices.ContainsFunc(el.obs.Members, el.source.leftByEarlierCluster)
-	if durability.Mode != v1alpha1.DurabilityQuorum || el.facts.followsOrigin() || !recreated ||
+	if !durability.NeedsReplicas() || el.facts.followsOrigin() || !recreated ||
 		el.facts.lossAccepted(el.facts.oldPrimary()) {
 		return nil
 	}

@@ -1,12 +1,13 @@
 package decide
 
-// Whether an election could lose a write that mode Quorum has acknowledged. quorum.go has the promise, and why it suffices.
+// Whether an election could lose a write that mode Quorum has acknowledged, or more than durability.maxLoss allows.
+// quorum.go has the promise, and why it suffices.
 
 // mayLose returns why an election could lose acknowledged writes; nil when it cannot, when
 // nothing was promised, or when a person has accepted the loss.
 func (el election) mayLose(ballot Ballot, best Candidate, members []Member) waitReason {
-	promised := int(el.status.SyncReplicas)
-	if !el.facts.keepsQuorum() || el.facts.lossAccepted(el.facts.oldPrimary()) || el.hasEverything(ballot, best) {
+	promised := el.status.PromisedReplicas()
+	if !el.facts.keepsPromise() || el.facts.lossAccepted(el.facts.oldPrimary()) || el.hasEverything(ballot, best) {
 		return nil
 	}
 	excludes := ballot.excludes

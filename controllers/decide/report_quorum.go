@@ -44,9 +44,14 @@ func (rp report) shrinkingWaits() string {
 func (rp report) quorumSatisfied() metav1.Condition {
 	const kind = v1alpha1.ConditionQuorumSatisfied
 	want := rp.facts.wantedSync()
+	if bound := rp.facts.wantedPromise().maxLoss; bound > 0 {
+		return condition(kind, true, v1alpha1.ReasonQuorumNotAsked,
+			"durability.mode is Async: a write is acknowledged when the primary has it, unless replicas lag by %v", bound)
+	}
 	if want == 0 && rp.cluster.Spec.Durability.MinSyncReplicas != nil {
 		return condition(kind, false, v1alpha1.ReasonQuorumNotAsked,
-			"durability.minSyncReplicas has no effect, and writes wait for no replica: set durability.mode to Quorum, or remove it")
+			"durability.minSyncReplicas has no effect, and writes wait for no replica: "+
+				"set durability.mode to Quorum or durability.maxLoss, or remove it")
 	}
 	if want == 0 {
 		return condition(kind, true, v1alpha1.ReasonQuorumNotAsked,

@@ -119,7 +119,7 @@ func (uk upkeep) rulesUntried() bool {
 // wait for it, and a failover would have nobody else.
 func (uk upkeep) awaitedInsteadOf(goes Member) []string {
 	var behind []string
-	needed := max(1, int(uk.status.SyncReplicas))
+	needed := max(1, uk.status.PromisedReplicas())
 	allSlow := !uk.facts.canTakeOver(goes) // and outdated: then the update may be what they need to keep up
 	for _, m := range uk.obs.Members {
 		switch {

@@ -32,6 +32,12 @@ func (rp report) fillStatus(st *v1alpha1.LockstepClusterStatus, d Decision) {
 		old, _ := rp.obs.Member(st.LastFailover.From)
 		st.LastFailover = corrected(st.LastFailover, old)
 	}
+	if rp.facts.primaryActs() {
+		st.StaleBelowOffset = 0
+		if recency := rp.primary.View.Status.Recency; recency.ReplicasAreStale() {
+			st.StaleBelowOffset = recency.StaleBelowOffset
+		}
+	}
 	st.Standby = rp.standbySeen()
 	rp.countEvictions(st.Recovery)
 	if rp.facts.movesIn() {

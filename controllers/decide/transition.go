@@ -46,6 +46,7 @@ func Elected(c *v1alpha1.LockstepCluster, step Step, obs Observation, now time.T
 	}
 	f.FromEnded = string(endedHow(rp.facts.oldPrimary(), obs.Members))
 	f.FromOffset, f.FromOffsetLimit = produced(rp.primary.View, st.PrimaryBootID, uint64(st.Epoch), now.Add(rp.facts.leaseBound()))
+	st.StaleBelowOffset = staleBelow(st, rp.primary.View, st.PrimaryBootID)
 	if confirmed := rp.primary.View.ConfirmedAt; confirmed.After(step.Since) {
 		f.Steps.ConfirmedMillis = millisSince(step.Since, confirmed)
 	}
@@ -104,7 +105,7 @@ func produced(v View, bootID string, epoch uint64, stopped time.Time) (known, li
 	if !measured {
 		return known, nil
 	}
-	most := *known + int64(math.Ceil(rate*max(0, stopped.Sub(madeAfter).Seconds())))
+	most := *last.Offset + int64(math.Ceil(rate*max(0, stopped.Sub(madeAfter).Seconds())))
 	return known, &most
 }
 
@@ -152,13 +153,18 @@ func Committed(c *v1alpha1.LockstepCluster, step Step, obs Observation, fenced, 
 		// The old primary had everything that another replica holds of its history.
 		if held := m.View.Status; f.FromOffset != nil && held != nil && held.Offset != nil &&
 			held.History.ReplicationID == f.FromReplicationID {
-			most := max(*f.FromOffset, *held.Offset)
+			most := max(*f.FromOffset, *held.LastWriteOffset())
 			f.FromOffset = &most
 		}
 	}
 	if !choice.Standing.Eligible() {
 		f.FromOffset, f.FromOffsetLimit = nil, nil // offsets of another history say nothing
+	} else if f.From != "" && f.LostBefore == nil && !f.LostBeforeUnknown {
+		successor, _ := obs.Member(choice.Name)
+		f.LostSince, f.MillisLost = lostSpan(lastStatusOf(old.View, f.FromBootID), successor.View.Status)
 	}
+	// Its own status says more as soon as it acts. Until then the same threshold holds, as far as it has the writes.
+	st.StaleBelowOffset = min(st.StaleBelowOffset, offset)
 	if !fenced.IsZero() {
 		f.Steps.FencedMillis = millisSince(f.StartedAt.Time, fenced)
 	}
@@ -200,6 +206,7 @@ func Completed(c *v1alpha1.LockstepCluster, obs Observation, promoted, routed, n
 	}
 	lost := lossOf(f)
 	report.BytesLost, report.BytesLostLimit, report.BytesLostExplanation = lost.seen, lost.limit, lost.words
+	report.LostSince, report.MillisLost = f.LostSince, f.MillisLost
 	report.AcknowledgedWritesKept = f.AcknowledgedWritesKept
 	if f.LostBefore == nil && !f.LostBeforeUnknown {
 		report.FromBootID = f.FromBootID // otherwise it could correct only a part of the loss
@@ -226,7 +233,8 @@ func lossOf(f *v1alpha1.FailoverProgress) loss {
 	}
 	missing := func(through int64) int64 { return max(0, through-*f.CandidateOffset) }
 	seen := missing(*f.FromOffset)
-	words := fmt.Sprintf("%s last reported offset %d, and %s took over at offset %d", f.From, *f.FromOffset, f.Candidate, *f.CandidateOffset)
+	words := fmt.Sprintf("%s last reported a write at offset %d, and %s took over at offset %d",
+		f.From, *f.FromOffset, f.Candidate, *f.CandidateOffset)
 	var limit *int64
 	if f.FromOffsetLimit == nil {
 		words += fmt.Sprintf("; what %s wrote after that is not known", f.From)
@@ -263,13 +271,18 @@ func corrected(r *v1alpha1.FailoverReport, old Member) *v1alpha1.FailoverReport 
 		tail = max(tail, st.SavedTail.Bytes) // an older server reports only what it has saved
 	}
 	next := r.DeepCopy()
+	var span *int64
+	if tail > 0 && st.Recency != nil {
+		span = millisUntil(r.LostSince, st.Recency.TailEndUnixMillis)
+	}
 	switch {
 	case st.BootID == r.FromBootID:
+		next.MillisLost = span
 		limit := tail
 		next.BytesLost, next.BytesLostLimit = &tail, &limit
 		next.BytesLostExplanation = fmt.Sprintf("%s came back and had written %d bytes that %s does not have", r.From, tail, r.To)
 	case r.BytesLost == nil && tail > 0, r.BytesLost != nil && tail > *r.BytesLost:
-		next.BytesLost = &tail
+		next.BytesLost, next.MillisLost = &tail, span
 		if r.BytesLostLimit != nil {
 			limit := max(tail, *r.BytesLostLimit)
 			next.BytesLostLimit = &limit

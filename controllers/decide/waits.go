@@ -53,7 +53,12 @@ type (
 	waitHeldMore     struct{ name, best string }
 	waitStillLoading struct{ name, best string }
 	waitStillAway    struct{ name, best string }
-	waitTargetBusy   struct{ target string }
+	// waitStaleCandidate is for the old primary, of whose writes best lacks at least so many bytes.
+	waitStaleCandidate struct {
+		best  string
+		bytes int64
+	}
+	waitTargetBusy struct{ target string }
 )
 
 // It is not known yet which volume is the most complete.
@@ -99,7 +104,7 @@ type (
 	waitRoom              struct{} // in memory, for the restored data
 )
 
-// Mode Quorum could lose acknowledged writes.
+// Mode Quorum could lose acknowledged writes, or durability.maxLoss could be exceeded.
 type (
 	waitWouldLose struct {
 		best    string

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/internal/human"
 )
 
 // wording turns the reasons of waits into text. It promises that each message names the instances concerned, and the remedy
@@ -136,6 +137,19 @@ func (w waitVerdict) explain(wording) string {
 	return fmt.Sprintf("the operator has not read a recent status of %s yet, which may have the most data", w.name)
 }
 
+func (w waitStaleCandidate) explain(wd wording) string {
+	old := wd.facts.oldPrimary()
+	lost := human.Bytes(w.bytes)
+	from, _ := wd.obs.Member(old.Name)
+	best, _ := wd.obs.Member(w.best)
+	if _, millis := lostSpan(lastStatusOf(from.View, old.BootID), best.View.Status); millis != nil {
+		lost += " of writes, made within " + human.Seconds(*millis)
+	}
+	return fmt.Sprintf("the best replica %s is stale, and promoting it would lose at least %s. The operator waits for %s to come back: "+
+		"for %v (%v while its pod is starting), and then for as long as it makes progress loading its data. To promote %[1]s now: %[6]s",
+		w.best, lost, old.Name, restartGrace, podStartGrace, wd.acceptLossCommand())
+}
+
 func (w waitHeldMore) explain(wd wording) string {
 	return fmt.Sprintf("%s had more data than %s, so the operator waits until it answers or has been unreachable for %v (%v at most)",
 		w.name, w.best, wd.silence, restartGrace)
@@ -241,9 +255,13 @@ func (w waitWouldLose) explain(wd wording) string {
 	if wd.source.healsFromArchive() && wd.source.primaryVolumeIsLost() {
 		way = "restore the backup instead (unless an instance has more), and lose the later writes"
 	}
-	return fmt.Sprintf("the primary %s is lost, and a failover could lose acknowledged writes: "+
+	risk := "acknowledged writes"
+	if bound := storedPromise(wd.status).maxLoss; bound > 0 {
+		risk = fmt.Sprintf("more than %v of acknowledged writes (durability.maxLoss)", bound)
+	}
+	return fmt.Sprintf("the primary %s is lost, and a failover could lose %s: "+
 		"%s. The failover continues when enough instances are back.%s To %s: %s%s",
-		wd.facts.oldPrimary().Name, why, wd.otherCopies(), way, wd.acceptLossCommand(), wd.wayWithExcluded())
+		wd.facts.oldPrimary().Name, risk, why, wd.otherCopies(), way, wd.acceptLossCommand(), wd.wayWithExcluded())
 }
 
 func (w waitFirstWouldLose) explain(wd wording) string {

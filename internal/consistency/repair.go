@@ -240,7 +240,7 @@ func (s *situation) repairWaits(m Member) wait {
 
 // quorum is how many replicas have to acknowledge a write, now or as soon as the primary is told.
 func (c Cluster) quorum() int {
-	n := int(c.Status.SyncReplicas)
+	n := c.Status.PromisedReplicas()
 	if sync := c.primary().Status.Sync; sync != nil {
 		n = max(n, sync.Replicas)
 	}

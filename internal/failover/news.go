@@ -32,6 +32,7 @@ type statusGist struct {
 	fullSyncs, partialSyncs  int64
 	replicas, online, acking int
 	slowLinks                int
+	replicasStale, settled   bool
 	standbyLags              bool
 	sourceFill               int64 // sixteenths of maxmemory that the data of a standby's or a migration's source would take
 	sourceTooLarge           bool
@@ -79,6 +80,7 @@ func gist(st *instance.Status, silence time.Duration) statusGist {
 		capacity: st.Window.CapacityBytes, rateKnown: st.Window.WriteBytesPerSecond != nil,
 		replicas: len(st.Replicas), slowLinks: len(st.SlowLinks), stopping: st.Stopping, diskFails: st.DiskError != "",
 	}
+	g.replicasStale, g.settled = st.Recency.ReplicasAreStale(), st.Sync != nil && st.Sync.Settled
 	if st.Refusal != nil {
 		g.refusal = st.Refusal.Reason // without the message, which may hold growing numbers
 	}

@@ -94,7 +94,7 @@ func (d Driver) changeVoters() error {
 	want := d.Decision
 	if want.SyncReplicas != nil {
 		next := d.Cluster.DeepCopy()
-		next.Status.SyncReplicas = *want.SyncReplicas
+		next.Status.SyncReplicas, next.Status.LossBound = *want.SyncReplicas, want.LossBound
 		return d.store(next)
 	}
 	stored := d.Cluster.Status.LeaseMillis

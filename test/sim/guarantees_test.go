@@ -74,6 +74,12 @@ var plantedFaults = []plantedFault{
 	{"slow is not dead", "silent-by-clock", "an overdue status counts as silence although the stream is open", inStarvation, 1},
 	{"slow is not dead", "late-is-evidence", "a connection that the operator was too slow for counts against the instance", inStarvation, 1},
 	{"slow is not dead", "leader-by-clock", "a leader counts as cut off although no dial has failed", inStarvation, 1},
+	{"G13", "unfiled-is-safe", "a write counts as safe while only shared memory has it", boundedLag, 1},
+	{"G13", "never-overdue", "replies to unsafe writes leave however old the oldest is", boundedLag, 1},
+	{"G13", "fresh-grace", "each promotion begins another grace period", boundedLag, 1},
+	{"G13", "unsettled-bound", "a stricter bound is stored before earlier writes keep it", boundedLag, 1},
+	{"G13", "uncounted-holders", "elections under a bound do not count the holders of writes", boundedLag, 1},
+	{"G14", "stale-elected", "an election does not wait for the old primary", staleReplicas, 1},
 	{"S1", "doubted-served", "the source's successor serves slots that it may have handed over", inShards, 33},
 	{"S2", "heir-receives", "the target's successor goes on with a transfer that it has only a part of", inShards, 25},
 	{"S3", "early-drop", "the source deletes its keys as soon as the target has taken the slots", inShards, 3},
@@ -126,7 +132,7 @@ var faultPlantings = map[string][][2]string{
 	"internal/consistency/repair.go": {
 		{`slices.Contains(check.Majority, check.Primary)`, `($ || planted("primary-is-right"))`},
 		{`st != nil && st.InstanceID != r.InstanceID`, `$ || planted("exclusion-forgotten") && st != nil && st.Check.Last == nil`},
-		{`n := int(c.Status.SyncReplicas)`, `if planted("needed-replica") { return 0 }; $`},
+		{`n := c.Status.PromisedReplicas()`, `if planted("needed-replica") { return 0 }; $`},
 		{`if r := s.nextRepair(); r != nil`, `$ && !planted("no-repair")`},
 	},
 	"internal/consistency/dispute.go": {
@@ -154,6 +160,20 @@ var faultPlantings = map[string][][2]string{
 	},
 	"controllers/decide/loss.go": {
 		{`case ahead:`, `case ahead && planted("excluded-holder"): ; $`},
+		{`if !el.facts.keepsPromise()`, `$ || planted("uncounted-holders")`},
+	},
+	"controllers/decide/quorum.go": {
+		{`&& uk.writesAreSettled():`, `&& (uk.writesAreSettled() || planted("unsettled-bound")):`},
+	},
+	"controllers/decide/stale.go": {
+		{`case personHasChosen,`, `$ planted("stale-elected"),`},
+	},
+	"server/internal/commit/bound.go": {
+		{`if !reliedOn ||`, `$ planted("unfiled-is-safe") ||`},
+		{`overdue := times.reachesAge(c.safe(), q.maxLoss, now)`, `$ && !planted("never-overdue")`},
+	},
+	"server/internal/commit/write_times.go": {
+		{`return t < w.old.through`, `$ && !planted("fresh-grace")`},
 	},
 	"controllers/decide/recovery.go": {
 		{`return !ds.facts.followsOrigin() &&`, `$ !(planted("archive-left-out") && ds.facts.firstElection()) &&`},

@@ -594,6 +594,19 @@ spec:
                         - EverySecond
                         - "No"
                         type: string
+                      maxLoss:
+                        maxLength: 32
+                        type: string
+                        x-kubernetes-validations:
+                        - message: durability.maxLoss must be a duration such as 5s
+                            or 1m
+                          rule: self.matches('^([0-9]+([.][0-9]+)?(ms|s|m|h))+$')
+                        - message: durability.maxLoss must be between 2s and 10m;
+                            to lose no acknowledged write, set durability.mode to
+                            Quorum
+                          rule: '!self.matches(''^([0-9]+([.][0-9]+)?(ms|s|m|h))+$'')
+                            || (duration(self) >= duration(''2s'') && duration(self)
+                            <= duration(''10m''))'
                       minSyncReplicas:
                         format: int32
                         maximum: 2147483647
@@ -2091,6 +2104,10 @@ spec:
                     one has no replica that could hold its writes'
                   rule: '!has(self.durability) || !has(self.durability.mode) || self.durability.mode
                     != ''Quorum'' || !has(self.instances) || self.instances >= 2'
+                - message: 'durability.maxLoss needs at least 2 instances: a single
+                    one has no replica that could hold its writes'
+                  rule: '!has(self.durability) || !has(self.durability.maxLoss) ||
+                    !has(self.instances) || self.instances >= 2'
                 - message: 'durability.minSyncReplicas must be less than instances:
                     the primary is not one of its own replicas'
                   rule: '!has(self.durability) || !has(self.durability.minSyncReplicas)

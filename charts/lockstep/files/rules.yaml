@@ -116,7 +116,7 @@ groups:
       runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepbackupstale
   - alert: LockstepConditionFalse
     expr: |-
-      max by (namespace, cluster, condition) (lockstep_operator_cluster_condition{condition=~"BacklogSufficient|CertificateValid|ConfigApplied|MemoryBounded|QuorumSatisfied|StorageReady|UsersReady|BackupVerified|StandbyInSync", status="False"})
+      max by (namespace, cluster, condition) (lockstep_operator_cluster_condition{condition=~"BacklogSufficient|CertificateValid|ConfigApplied|LossBounded|MemoryBounded|QuorumSatisfied|StorageReady|UsersReady|BackupVerified|StandbyInSync", status="False"})
       unless on (namespace, cluster) lockstep_operator_cluster_condition{reason="Hibernated"}
     for: 15m
     labels: {severity: warning}

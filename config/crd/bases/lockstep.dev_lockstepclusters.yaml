@@ -778,10 +778,28 @@ spec:
                     - EverySecond
                     - "No"
                     type: string
+                  maxLoss:
+                    description: |-
+                      maxLoss limits what an automatic failover loses in mode Async: acknowledged writes of at
+                      most this span of time, such as 5s. While replicas keep up, no reply waits for them. When
+                      they lag by that much, writes wait, and fail with NOREPLICAS if the replicas stay silent.
+                      A failover that could lose more waits for a person. Left out, there is no limit. It has no
+                      effect in mode Quorum.
+                    maxLength: 32
+                    type: string
+                    x-kubernetes-validations:
+                    - message: durability.maxLoss must be a duration such as 5s or
+                        1m
+                      rule: self.matches('^([0-9]+([.][0-9]+)?(ms|s|m|h))+$')
+                    - message: durability.maxLoss must be between 2s and 10m; to lose
+                        no acknowledged write, set durability.mode to Quorum
+                      rule: '!self.matches(''^([0-9]+([.][0-9]+)?(ms|s|m|h))+$'')
+                        || (duration(self) >= duration(''2s'') && duration(self) <=
+                        duration(''10m''))'
                   minSyncReplicas:
                     description: |-
                       minSyncReplicas is how many replicas have to hold a write before it is acknowledged
-                      in mode Quorum. Left out, it is as many as make a majority of the instances together
+                      in mode Quorum, or within maxLoss. Left out, it is as many as make a majority of the instances together
                       with the primary: 1 of 3, 2 of 5.
                     format: int32
                     maximum: 2147483647
@@ -3552,6 +3570,10 @@ spec:
                 one has no replica that could hold its writes'
               rule: '!has(self.durability) || !has(self.durability.mode) || self.durability.mode
                 != ''Quorum'' || !has(self.instances) || self.instances >= 2'
+            - message: 'durability.maxLoss needs at least 2 instances: a single one
+                has no replica that could hold its writes'
+              rule: '!has(self.durability) || !has(self.durability.maxLoss) || !has(self.instances)
+                || self.instances >= 2'
             - message: 'durability.minSyncReplicas must be less than instances: the
                 primary is not one of its own replicas'
               rule: '!has(self.durability) || !has(self.durability.minSyncReplicas)
@@ -4253,7 +4275,7 @@ spec:
                     type: integer
                   fromOffset:
                     description: |-
-                      fromOffset is the highest offset of the old primary that the operator
+                      fromOffset is the offset of the old primary's last write that the operator
                       knew of, in bytes. Absent when it knew none.
                     format: int64
                     type: integer
@@ -4283,6 +4305,15 @@ spec:
                     description: 'lostBeforeUnknown: there was such a change, and
                       its loss is not known.'
                     type: boolean
+                  lostSince:
+                    description: lostSince is as in the report of a failover.
+                    format: date-time
+                    pattern: ^[0-9-]{10}T[0-9:]{8}\.[0-9]{6}(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  millisLost:
+                    description: millisLost is as in the report of a failover.
+                    format: int64
+                    type: integer
                   phase:
                     description: phase is how far it has come.
                     type: string
@@ -4378,7 +4409,7 @@ spec:
                     description: |-
                       bytesLost is how many bytes of the replication stream the old primary is known
                       to have had and the new one does not hold. The operator computes it from
-                      positions that it has seen. Absent when it has seen none, which does not mean
+                      positions that it has seen. Heartbeats behind the last write do not count. Absent when it has seen none, which does not mean
                       that nothing was lost.
                     format: int64
                     type: integer
@@ -4411,6 +4442,19 @@ spec:
                       fromBootID is the process that was the old primary. If it comes back, the
                       operator corrects bytesLost by what it really had.
                     type: string
+                  lostSince:
+                    description: |-
+                      lostSince is from when on writes can be lost, by the old primary's clock. The new primary has all
+                      earlier ones. Absent when that is not known.
+                    format: date-time
+                    pattern: ^[0-9-]{10}T[0-9:]{8}\.[0-9]{6}(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  millisLost:
+                    description: |-
+                      millisLost is the span of time in which the writes of bytesLost were made, in milliseconds from
+                      lostSince. Absent when no write is known to be lost, or the span is not known.
+                    format: int64
+                    type: integer
                   reason:
                     description: reason of the change.
                     type: string
@@ -4476,6 +4520,29 @@ spec:
                   spec since. Absent when an older operator has chosen the primary. Operator state.
                 format: int64
                 type: integer
+              lossBound:
+                description: |-
+                  lossBound takes the place of syncReplicas under durability.maxLoss. It is never stronger than what
+                  the primary keeps to. Absent when no bound is in force. Operator state.
+                properties:
+                  maxLoss:
+                    description: maxLoss is the longest span of acknowledged writes
+                      that fewer voters may hold.
+                    maxLength: 32
+                    pattern: ^([0-9]+([.][0-9]+)?(ms|s|m|h))+$
+                    type: string
+                  replicas:
+                    description: |-
+                      replicas is how many voters besides the primary hold each acknowledged write, except those within
+                      maxLoss. An election that lacks more voters than that could lose more.
+                    format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
+                    type: integer
+                required:
+                - maxLoss
+                - replicas
+                type: object
               members:
                 description: members are the instances as they were last seen, ordered
                   by name.
@@ -4854,6 +4921,12 @@ spec:
                 description: |-
                   slotFloor is the last record of a shard's slot ledger that its set has relied on. An instance
                   that lacks it is not elected, or serves no slot. With -1 all lack it. Operator state.
+                format: int64
+                type: integer
+              staleBelowOffset:
+                description: |-
+                  staleBelowOffset is set while replicas lack writes that are more than 10 s old, and during a failover.
+                  An instance below this offset is not promoted while the primary may be coming back. Operator state.
                 format: int64
                 type: integer
               standby:

@@ -31,3 +31,6 @@ func Duration(d time.Duration) string {
 	text := strings.Replace(d.Round(time.Second).String(), "m0s", "m", 1)
 	return strings.Replace(text, "h0m", "h", 1)
 }
+
+// Seconds prints milliseconds as seconds with one decimal: "4.2s".
+func Seconds(millis int64) string { return fmt.Sprintf("%.1fs", float64(millis)/1000) }

@@ -178,10 +178,14 @@ func lost(f *v1alpha1.FailoverReport) string {
 	if f.BytesLost == nil {
 		return "not known, " + f.BytesLostExplanation
 	}
-	if f.BytesLostLimit != nil && *f.BytesLostLimit > *f.BytesLost {
-		return fmt.Sprintf("%d bytes, at most %d", *f.BytesLost, *f.BytesLostLimit)
+	text := fmt.Sprintf("%d bytes", *f.BytesLost)
+	if f.MillisLost != nil {
+		text += fmt.Sprintf(" (%.1fs of writes)", float64(*f.MillisLost)/1000)
 	}
-	return fmt.Sprintf("%d bytes", *f.BytesLost)
+	if f.BytesLostLimit != nil && *f.BytesLostLimit > *f.BytesLost {
+		text += fmt.Sprintf(", at most %d", *f.BytesLostLimit)
+	}
+	return text
 }
 
 // window prints how long a window lasts and, where that is known, how large it is: "4m10s (64 MiB)".

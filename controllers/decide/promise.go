@@ -1,0 +1,76 @@
+package decide
+
+import (
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+// promise says which acknowledged writes are on replicas. Mode Quorum and durability.maxLoss differ only in the grace
+// period, so both follow the rules of quorum.go and loss.go. The zero value promises nothing.
+type promise struct {
+	replicas int           // so many voters besides the primary hold each write
+	maxLoss  time.Duration // except the writes of a span of this length
+}
+
+func promiseOf(t instance.SyncTerms) promise {
+	return promise{t.Replicas, time.Duration(t.MaxLossMillis) * time.Millisecond}
+}
+
+// storedPromise is the promise that elections go by.
+func storedPromise(status *v1alpha1.LockstepClusterStatus) promise {
+	if bound := status.LossBound; bound != nil && status.SyncReplicas == 0 {
+		return promise{int(bound.Replicas), bound.MaxLoss.Duration}
+	}
+	return promise{replicas: int(status.SyncReplicas)}
+}
+
+// inStatus returns the values of status.syncReplicas and status.lossBound.
+func (p promise) inStatus() (syncReplicas *int32, bound *v1alpha1.LossBound) {
+	if p.maxLoss == 0 {
+		return new(int32(p.replicas)), nil
+	}
+	return new(int32(0)), &v1alpha1.LossBound{Replicas: int32(p.replicas), MaxLoss: metav1.Duration{Duration: p.maxLoss}}
+}
+
+// implies reports whether a primary that keeps p also keeps other.
+func (p promise) implies(other promise) bool {
+	return other.replicas == 0 || (p.replicas >= other.replicas && p.maxLoss <= other.maxLoss)
+}
+
+// and is the weakest promise that implies both.
+func (p promise) and(other promise) promise {
+	switch {
+	case p.replicas == 0:
+		return other
+	case other.replicas == 0:
+		return p
+	}
+	return promise{max(p.replicas, other.replicas), min(p.maxLoss, other.maxLoss)}
+}
+
+// or is the strongest promise that each of the two implies.
+func (p promise) or(other promise) promise {
+	if p.replicas == 0 || other.replicas == 0 {
+		return promise{}
+	}
+	return promise{min(p.replicas, other.replicas), max(p.maxLoss, other.maxLoss)}
+}
+
+// wantedPromise is what the spec asks for.
+func (fs facts) wantedPromise() promise {
+	durability, replicas := fs.cluster.Spec.Durability, fs.wantedSync()
+	if replicas == 0 || durability.Mode == v1alpha1.DurabilityQuorum {
+		return promise{replicas: replicas}
+	}
+	return promise{replicas, durability.MaxLoss.Truncate(time.Millisecond)}
+}
+
+// keepsPromise reports whether elections count the holders of writes: a promise is in force, and one is still wanted.
+func (fs facts) keepsPromise() bool { return storedPromise(fs.status).replicas != 0 && fs.wantedSync() != 0 }
+
+// keepsQuorum reports whether that promise covers every acknowledged write.
+func (fs facts) keepsQuorum() bool { return fs.keepsPromise() && fs.status.SyncReplicas != 0 }

@@ -1,0 +1,83 @@
+package decide
+
+import (
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+// The report on what a failover can lose, and on the time span of what one has lost.
+
+// lossBounded reports whether elections keep to durability.maxLoss. That needs no primary.
+func (rp report) lossBounded() metav1.Condition {
+	const kind = v1alpha1.ConditionLossBounded
+	stored, want := storedPromise(rp.status), rp.facts.wantedPromise()
+	switch {
+	case want.replicas == 0:
+		inactive := condition(kind, false, v1alpha1.ReasonLossBoundInactive,
+			"durability.maxLoss has no effect while the cluster replicates from a server outside")
+		inactive.Status = metav1.ConditionUnknown // nothing is wrong, and people alert on false
+		return inactive
+	case !stored.implies(want):
+		return condition(kind, false, v1alpha1.ReasonLossBoundBegins,
+			"durability.maxLoss is not in force yet: earlier writes have to reach %d of the replicas", want.replicas)
+	case want.maxLoss == 0:
+		return condition(kind, true, v1alpha1.ReasonWritesHeld,
+			"durability.maxLoss has no effect in mode Quorum, in which an automatic failover loses no acknowledged write")
+	}
+	c := condition(kind, true, v1alpha1.ReasonLossWithinBound, "an automatic failover loses at most %v of acknowledged writes", want.maxLoss)
+	if !rp.facts.primaryActs() || rp.primary.View.Status.Sync == nil {
+		return c
+	}
+	switch st := rp.primary.View.Status; {
+	case st.Sync.Stuck:
+		c.Message += "; to keep that bound, " + rp.status.Primary + " refuses writes until replicas catch up: " +
+			"bring them back, or remove durability.maxLoss" + rp.scalingBackHelps(st.Sync)
+	case st.Recency == nil:
+		c.Message += "; " + rp.status.Primary + " runs an older server, so every write waits for replicas, as in mode Quorum"
+	}
+	return c
+}
+
+// lostSpan is when the first lost write can have been made, and how much later the last known one was. Both are nil
+// when not known. old is the last status of the old primary, which may be nil.
+func lostSpan(old, successor *instance.Status) (since *metav1.MicroTime, millis *int64) {
+	if successor == nil || successor.Recency == nil || successor.Offset == nil {
+		return nil, nil
+	}
+	first := successor.Recency.StreamUnixMillis
+	seenToLose := old != nil && old.Recency != nil && old.Recency.LastWriteOffset > *successor.Offset
+	if seenToLose && old.Recency.UnreplicatedMillis > 0 && *successor.Offset >= old.Recency.ReplicatedOffset {
+		// The primary may have been idle for long after the successor had last heard it.
+		first = max(first, old.Recency.StreamUnixMillis-old.Recency.UnreplicatedMillis)
+	}
+	if first <= 0 {
+		return nil, nil
+	}
+	since = new(metav1.NewMicroTime(time.UnixMilli(first)))
+	if seenToLose {
+		millis = millisUntil(since, old.Recency.LastWriteUnixMillis)
+	}
+	return since, millis
+}
+
+// millisUntil is the time from since to a time of the stream's clock; nil when one of them is not known.
+func millisUntil(since *metav1.MicroTime, unixMillis int64) *int64 {
+	if since == nil || unixMillis == 0 {
+		return nil
+	}
+	return millisSince(since.Time, time.UnixMilli(unixMillis))
+}
+
+// lastStatusOf is the last status of one process of an instance; nil when none is known.
+func lastStatusOf(v View, bootID string) *instance.Status {
+	heard := []*instance.Status{v.Status, v.LastBoot}
+	if i := slices.IndexFunc(heard, func(st *instance.Status) bool { return st != nil && st.BootID == bootID }); i >= 0 {
+		return heard[i]
+	}
+	return nil
+}

@@ -1,0 +1,68 @@
+package decide
+
+import (
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+// A stale replica does not replace a primary that may be coming back with its volume. The election waits for a limited
+// time, and asks nobody. instance.StaleAfter says what is stale.
+
+// podStartGrace replaces restartGrace while Kubernetes is about to start the old primary. It covers the kubelet's
+// back-off of 10, 20 or 40 s, and the start of a new pod.
+const podStartGrace = 45 * time.Second
+
+// staleBelow is the offset below which an instance is stale; 0 when that is not known. The status has it for an
+// operator that has never heard the primary.
+func staleBelow(status *v1alpha1.LockstepClusterStatus, primary View, bootID string) int64 {
+	if st := lastStatusOf(primary, bootID); st != nil && st.Recency != nil {
+		return max(status.StaleBelowOffset, st.Recency.StaleBelowOffset)
+	}
+	return status.StaleBelowOffset
+}
+
+// awaitOldPrimary returns the step that waits for the old primary, if the best candidate is stale.
+func (el election) awaitOldPrimary(b Ballot, best Candidate) (Step, bool) {
+	old := el.facts.oldPrimary()
+	m, _ := el.obs.Member(old.Name)
+	threshold := staleBelow(el.status, m.View, old.BootID)
+	personHasChosen := el.facts.lossAccepted(old) || (b.OnlyTarget && best.Name == el.facts.switchoverTarget())
+	switch {
+	case best.Standing != StandingSame && best.Standing != StandingBefore, best.Offset >= threshold:
+		return Step{}, false
+	case personHasChosen, el.facts.keepsQuorum(): // in mode Quorum, no missing write was acknowledged
+		return Step{}, false
+	}
+	until := el.mayReturnUntil(m, b.assess(m, true).Standing)
+	if !until.After(el.now) {
+		return Step{}, false
+	}
+	if known := el.status.Failover.FromOffset; known != nil {
+		threshold = max(threshold, *known)
+	}
+	return Step{Kind: StepWait, Why: WhyRestart, Until: until, reason: waitStaleCandidate{best.Name, threshold - best.Offset}}, true
+}
+
+// mayReturnUntil is until when the old primary may still become a candidate with its data; zero when it will not.
+func (el election) mayReturnUntil(m Member, standing Standing) time.Time {
+	switch standing {
+	case StandingUnheard, StandingUnfenced, StandingBusy, StandingStopping, StandingNoOffset:
+	default:
+		return time.Time{} // it has answered, and the election has judged its data
+	}
+	dataIsGone := el.source.primaryVolumeIsLost() || (m.Claim == ClaimEphemeral && el.status.Failover.FromEnded != "")
+	cannotRun := m.Pod.NodeLost || el.facts.mustStop(m) || m.View.Loads > mostLoads
+	if dataIsGone || cannotRun {
+		return time.Time{}
+	}
+	grace := restartGrace
+	if m.Pod.CrashLoops || (m.Pod.State == PodPending && !el.facts.stuck(m)) {
+		grace = podStartGrace
+	}
+	loaded, lostAt := el.loadsUntil(m, standing), el.status.Failover.StartedAt.Time
+	if lostAt.After(el.now.Add(restartGrace)) {
+		return loaded // the operator that began the election has another clock
+	}
+	return later(loaded, lostAt.Add(grace))
+}
