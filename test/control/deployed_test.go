@@ -72,6 +72,9 @@ func specOfSetup(setup deployed.Setup) (spec v1alpha1.LockstepClusterSpec) {
 	if setup.Quorum {
 		spec.Durability.Mode = v1alpha1.DurabilityQuorum
 	}
+	if setup.MaxLoss {
+		spec.Durability = boundedSpec(3, testBound).Durability
+	}
 	if setup.AlwaysCompress {
 		spec.Replication.Compression = v1alpha1.CompressionAlways
 	}
@@ -97,6 +100,11 @@ func deployLockstep(t *testing.T, setup deployed.Setup, spec v1alpha1.LockstepCl
 func deployContestants(t *testing.T, setup deployed.Setup) []*deployed.Contestant {
 	spec := specOfSetup(setup)
 	c, ours := deployLockstep(t, setup, spec)
+	if setup.MaxLoss {
+		c.bounded()
+		_, plain := deployLockstep(t, setup, specOfSetup(deployed.Default))
+		return []*deployed.Contestant{ours, plain}
+	}
 	if setup.BesideNever {
 		spec.Replication.Compression = v1alpha1.CompressionNever
 		_, plain := deployLockstep(t, setup, spec)

@@ -24,6 +24,8 @@ import (
 type node struct {
 	*kubelet.Kubelet
 	t *testing.T
+	// bindsSource has servers connect from their own addresses, so that their links can be told from other connections.
+	bindsSource bool
 }
 
 func newNode(t *testing.T, namespace string) *node {
@@ -52,6 +54,9 @@ func (k *node) adjust(pod *corev1.Pod, cmd *exec.Cmd) {
 	}
 	if slices.Contains(cmd.Args, "--lockstep-instance-name") && pod.Spec.Containers[0].Image != oldImage {
 		cmd.Args = append(cmd.Args, "--enable-debug-command", "yes")
+	}
+	if i := slices.Index(cmd.Args, "--bind"); i > 0 && k.bindsSource {
+		cmd.Args = append(cmd.Args, "--bind-source-addr", cmd.Args[i+1])
 	}
 	if i := slices.Index(cmd.Args, "--lockstep-shared-memory"); i > 0 && pod.Spec.Containers[0].Image == oldImage {
 		cmd.Args = slices.Delete(cmd.Args, i, i+2)

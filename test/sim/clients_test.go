@@ -58,7 +58,8 @@ func (s *server) take(c *connection, write int) {
 	s.endWait(c)
 	s.writes = append(s.writes, write)
 	s.newest = s.core.Append(spellWrite(write))
-	c.session.Wrote, c.wrote = s.newest, write
+	c.session.Wrote, c.wrote, s.untimed = s.newest, write, append(s.untimed, write)
+	s.core.Throttle()
 	if s.world.mutation.answersEarly {
 		c.session.Wrote = 0
 	}
@@ -133,6 +134,10 @@ func (w *world) holders(write int, but *server) int {
 // endTurn does what the core allows.
 func (s *server) endTurn() {
 	r := &s.decided
+	s.timeWrites()
+	if s.core.Surging() {
+		s.core.Relieve()
+	}
 	s.core.Ready(servertest.Turn{Paused: s.paused}, r)
 	for _, decision := range r.Replies {
 		switch c := decision.Session.Client.(*connection); decision.Action {
@@ -165,6 +170,8 @@ func (s *server) send(c *connection, replies int) {
 	for _, r := range c.replies[:replies] {
 		if r.write != 0 {
 			s.checkReply(r)
+			s.checkGrace(r.write)
+			s.world.times.acknowledged[r.write] = s.world.now
 			s.world.answered(s, r.write)
 			s.slots.released(r.write)
 		}

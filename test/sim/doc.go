@@ -14,6 +14,7 @@
 //	invariants_test.go what has to hold after each event
 //	clients_test.go    what has to hold of each reply
 //	quorum_test.go     the same in quorum mode, and its own mistakes
+//	bound_test.go      durability.maxLoss, and stale replicas. slow_test.go: links and replicas that lag
 //	backups_test.go    the same with a status that goes back to a backup
 //	outages_test.go    all instances are killed at once, and take long to load
 //	disasters_test.go  pause, hibernation, fences and lost volumes: the last copy is never lost

@@ -71,6 +71,9 @@ func (w *world) committed(step decide.Step) {
 	if f := w.api.cluster.Status.Failover; f != nil && w.clients.accepted != 0 && w.clients.accepted == f.FromEpoch {
 		w.clients.givenUp[step.Epoch] = true
 	}
+	if w.mutation.bounded {
+		w.checkBound(s, step)
+	}
 	if w.shard != nil && w.restored && step.Epoch <= w.clients.epoch {
 		// Both etcd and the volumes have lost every sign of the last primary. The set has to cope with that.
 		w.note("an epoch is given out again")

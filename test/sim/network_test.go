@@ -18,6 +18,9 @@ type socket struct {
 	peer  *socket
 	world *world
 
+	dialed bool          // it is the end of the server that follows
+	readAt time.Duration // when a slow replica last read
+
 	in       []byte // arrived and not read
 	over     bool   // the other end is closed, and said so
 	readable func()
@@ -56,7 +59,7 @@ func (t thread) dial(address string, then func(link.Socket, error)) (cancel func
 		case !to.alive:
 			answer(nil, errRefused)
 		default:
-			near, far := &socket{on: t, world: w}, &socket{on: to.thread(), world: w}
+			near, far := &socket{on: t, world: w, dialed: true}, &socket{on: to.thread(), world: w}
 			near.peer, far.peer = far, near
 			t.sockets = append(t.sockets, near)
 			to.sockets = append(to.sockets, far)
@@ -73,7 +76,11 @@ func (k *socket) Read(p []byte) (int, syscall.Errno) {
 	if len(k.in) == 0 && !k.over {
 		return 0, syscall.EAGAIN
 	}
-	n := copy(p, k.in)
+	if k.pause() > 0 {
+		k.tell()
+		return 0, syscall.EAGAIN
+	}
+	n := copy(k.room(p), k.in)
 	k.in = k.in[n:]
 	k.tell()
 	return n, 0
@@ -118,7 +125,7 @@ func (k *socket) move() {
 		return
 	}
 	k.moving = true
-	k.world.after(k.world.travel(), k.arrive)
+	k.world.after(max(k.world.travel(), k.slowDelivery()), k.arrive)
 }
 
 // travel is how long bytes are under way. A segment that is lost holds up all that follow it,
@@ -139,6 +146,9 @@ func (k *socket) arrive() {
 		k.world.after(100*time.Millisecond, k.arrive) // it is sent again
 		return
 	}
+	if k.trickle() {
+		return
+	}
 	k.peer.in = append(k.peer.in, k.out...)
 	k.peer.over = k.peer.over || k.fin
 	k.out, k.fin, k.moving = nil, false, false
@@ -151,7 +161,7 @@ func (k *socket) tell() {
 		return
 	}
 	k.told = true
-	k.world.after(0, func() {
+	k.world.after(k.pause(), func() {
 		k.on.run(func() {
 			k.told = false
 			if k.readable != nil {

@@ -27,7 +27,7 @@ var (
 func (m *mutation) switches() map[string]*bool {
 	return map[string]*bool{"quorum": &m.quorum, "leases": &m.leases, "leaders": &m.leaders, "always": &m.syncsWrites, "blackout": &m.losesPower,
 		"rollback": &m.rollsBack, "restore": &m.restoresStatus, "outage": &m.outage, "aof": &m.appendOnly, "disasters": &m.disasters,
-		"corruption": &m.corrupts, "dispute": &m.disputes, "volumes": &m.volumes, "starvation": &m.starves}
+		"corruption": &m.corrupts, "dispute": &m.disputes, "volumes": &m.volumes, "starvation": &m.starves, "bounded": &m.bounded}
 }
 
 // heading is the first line of a transcript.
@@ -112,7 +112,10 @@ func historyScenarios() []func(uint64) *world {
 		scenario(mutation{quorum: true, losesPower: true}), scenario(mutation{disasters: true}), scenario(mutation{disasters: true, quorum: true}),
 		scenario(mutation{leaders: true}), inVolumes, inStarvation,
 		func(seed uint64) *world {
-			return []func(uint64) *world{foreignVolume, restart, inCorruption, inCorruptQuorum, inDispute, recreation}[seed/10%6](seed)
+			return []func(uint64) *world{foreignVolume, restart, inCorruption, inCorruptQuorum, inDispute, recreation}[seed/11%6](seed)
+		},
+		func(seed uint64) *world {
+			return []func(uint64) *world{scenario(mutation{bounded: true}), boundedLag, staleReplicas}[seed/11%3](seed)
 		},
 	}
 }
@@ -124,6 +127,7 @@ var expected = map[string][]string{
 	"reason":   strings.Fields(`NodeDrain NodeLost PodDeleted Switchover RollingUpdate ScaleDown Cutover`),
 	"deletion": strings.Fields(`Outdated Surplus Stopped Restore Rebuilt`),
 	"claim":    {"Rebuilt", string(decide.ClaimDeleted), string(decide.ClaimLost), "the last copy during a rebuild"},
+	"lag":      {"the primary leads again"},
 	"check":    {"excluded", "repaired", "dispute"},
 
 	"set aside":     {"saved"},

@@ -57,7 +57,8 @@ type memory struct {
 	// For checkReply.
 	terms                 int // counts the changes of what a reply promises
 	syncReplicas          int
-	handedOver            bool // it has vouched for replies that leave without a lease
+	untimed               []int // the writes of this iteration
+	handedOver            bool  // it has vouched for replies that leave without a lease
 	excusedAt, resyncedAt time.Duration
 	keptAtResync          map[int]bool
 }
@@ -350,7 +351,11 @@ func (s *server) setTerms(r instance.TermsRequest) *instance.Error {
 }
 
 func (s *server) noteTerms() {
-	if n := s.node.Sync().Replicas; n != s.syncReplicas {
+	n := s.node.Sync().Replicas
+	if !s.core.Quorum() {
+		n = 0 // checkGrace has the rule for a loss bound
+	}
+	if n != s.syncReplicas {
 		s.syncReplicas, s.terms = n, s.terms+1
 	}
 }

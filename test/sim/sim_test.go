@@ -39,6 +39,8 @@ type mutation struct {
 
 	// quorum is no mistake: the cluster is to acknowledge what replicas hold.
 	quorum bool
+	// bounded is none either: the cluster has durability.maxLoss.
+	bounded bool
 	// leases is no mistake either: the spec asks for longer and shorter ones.
 	leases bool
 	// leaders is none either: the faults aim at the operators' leases and lock.
@@ -71,13 +73,13 @@ type mutation struct {
 func newWorld(seed uint64, m mutation) *world {
 	w := &world{timeline: &timeline{rng: rand.New(rand.NewPCG(seed, 7))}, cut: map[[2]string]time.Duration{}, mutation: m}
 	w.transcript, w.faultDice = []string{m.heading(seed)}, rand.New(rand.NewPCG(seed, 8))
-	w.settings = settings(m.appendOnly || m.quorum || m.outage || w.chance(60), "everysec")
+	w.settings = settings(m.appendOnly || m.quorum || m.bounded || m.outage || w.chance(60), "everysec")
 	if m.syncsWrites || w.chance(30) {
 		w.settings.AppendFsync = "always"
 	}
 	w.clients = clients{committed: map[uint64]string{}, promoted: map[uint64]string{}, lost: map[uint64]int64{}, givenUp: map[uint64]bool{}}
 	instances := []int{3, 3, 3, 5, 2, 1}[w.rng.IntN(6)]
-	if m.quorum {
+	if m.quorum || m.bounded {
 		instances = max(2, instances)
 	}
 	if m.leaders {
@@ -94,6 +96,9 @@ func newWorld(seed uint64, m mutation) *world {
 	w.api = newAPIServer(w, int32(instances))
 	if m.quorum {
 		w.api.cluster.Spec.Durability.Mode = v1alpha1.DurabilityQuorum
+	}
+	if m.bounded {
+		w.api.cluster.Spec.Durability = withinBound([]time.Duration{2 * time.Second, time.Minute}[w.rng.IntN(2)])
 	}
 	if m.disasters {
 		w.now = disastersFrom - 2*time.Second
@@ -177,6 +182,14 @@ func run(seed uint64, m mutation) *world {
 		w.every(6*time.Second, w.changeDurability)
 		w.every(2*time.Second, w.person)
 	}
+	if m.bounded {
+		w.every(6*time.Second, func() {
+			if w.now < peaceFrom {
+				w.changeBound()
+			}
+		})
+		w.every(2*time.Second, w.person)
+	}
 	if m.leases {
 		w.every(5*time.Second, w.changeLease)
 	}
@@ -236,7 +249,7 @@ const (
 func (w *world) scale() {
 	now := int(w.api.cluster.Spec.Instances)
 	least := 1
-	if w.mutation.quorum {
+	if w.mutation.quorum || w.mutation.bounded {
 		least = 2 // the API server asks for that
 	}
 	next := max(least, min(now+[]int{-2, -1, 1, 2}[w.rng.IntN(4)], len(w.servers)))

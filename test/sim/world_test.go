@@ -36,9 +36,11 @@ type world struct {
 	servers    []*server
 	operators  []*operator
 	cut        map[[2]string]time.Duration // pairs of processes that cannot talk, and until when
-	congested  time.Duration               // until then many messages take long
-	quietUntil time.Duration               // no random fault comes before
-	calm       int                         // percent of the moments for a random fault at which none comes
+	slow       slowness
+	times      writeTimes
+	congested  time.Duration // until then many messages take long
+	quietUntil time.Duration // no random fault comes before
+	calm       int           // percent of the moments for a random fault at which none comes
 
 	faultDice *rand.Rand
 	smooth    bool          // nothing takes long by chance

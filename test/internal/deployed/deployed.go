@@ -20,13 +20,14 @@ type Setup struct {
 	OneZone, Quorum, TLS bool
 	AlwaysCompress       bool // of Lockstep alone
 	BesideNever          bool // the only other contestant is Lockstep with compression Never
+	MaxLoss              bool // Lockstep has durability.maxLoss, and the only other contestant is Lockstep without it
 }
 
 // Default is the setup of the headline, and the only one that gets every measurement.
 var Default = Setup{}
 
 // Setups are those that are measured, in the order of the report.
-var Setups = []Setup{Default, {BesideNever: true}, {OneZone: true}, {AlwaysCompress: true}, {Quorum: true, TLS: true}}
+var Setups = []Setup{Default, {BesideNever: true}, {OneZone: true}, {AlwaysCompress: true}, {MaxLoss: true}, {Quorum: true, TLS: true}}
 
 func (s Setup) String() string {
 	name := "three zones"
@@ -39,6 +40,9 @@ func (s Setup) String() string {
 	if s.BesideNever {
 		name += ", beside compression Never"
 	}
+	if s.MaxLoss {
+		name += ", maxLoss"
+	}
 	if s.Quorum {
 		name += ", Quorum"
 	}
@@ -47,6 +51,9 @@ func (s Setup) String() string {
 	}
 	return name
 }
+
+// besideItself reports whether Lockstep is compared with another Lockstep cluster instead of peers.
+func (s Setup) besideItself() bool { return s.BesideNever || s.MaxLoss }
 
 // includes reports whether a workload is measured in this setup.
 func (s Setup) includes(w workload) bool {
@@ -96,8 +103,8 @@ func (r *Report) Measure(ctx context.Context, setup Setup, all []*Contestant) er
 	if err := all[0].checkLinks(ctx, !setup.OneZone); err != nil {
 		return err
 	}
-	if setup.BesideNever {
-		if err := all[1].checkLinks(ctx, false); err != nil {
+	if setup.besideItself() {
+		if err := all[1].checkLinks(ctx, !setup.BesideNever); err != nil {
 			return err
 		}
 	} else {

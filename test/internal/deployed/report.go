@@ -99,6 +99,9 @@ func (r *Report) summarizeLoads(p *page, setup Setup) {
 	if setup.BesideNever {
 		title = "**The price of compression:** the default cluster, relative to Lockstep with `compression: Never` instead of a peer:"
 	}
+	if setup.MaxLoss {
+		title = "**The price of `maxLoss: 5s`,** relative to the default cluster instead of a peer:"
+	}
 	for _, m := range metrics {
 		columns = append(columns, m.name)
 	}
@@ -144,7 +147,7 @@ func (r *Report) Details() string {
 	for _, m := range slices.Insert(slices.Clone(metrics), 1, primaryCPU) {
 		p.table(fmt.Sprintf("## %s%s, %s", strings.ToUpper(m.name[:1]), m.name[1:], m.unit), append([]string{"setup", "workload"}, r.names...)...)
 		for _, row := range r.loads {
-			if m.applies(row.workload) && !row.setup.BesideNever {
+			if m.applies(row.workload) && !row.setup.besideItself() {
 				p.figures("%.1f", averages(m.samples(row), mean), row.setup.String(), row.workload.String())
 			}
 		}
