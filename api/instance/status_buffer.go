@@ -99,7 +99,8 @@ func (b *StatusBuffer) withNumbers(from *Status, next func(int64) int64) *Status
 		set(&m.UsedBytes)
 	}
 	if r := st.Recency; r != nil {
-		set(&r.LastWriteOffset, &r.LastWriteUnixMillis, &r.StreamUnixMillis, &r.ReplicatedOffset, &r.UnreplicatedMillis, &r.StaleBelowOffset)
+		set(&r.LastWriteOffset, &r.LastWriteUnixMillis, &r.StreamUnixMillis)
+		set(&r.ReplicatedOffset, &r.UnreplicatedMillis, &r.StaleBelowOffset)
 	}
 	if s := st.Sync; s != nil {
 		set(&s.HeldOffset)

@@ -18,14 +18,16 @@ func promisingCluster(wanted, inForce promise) (*v1alpha1.LockstepCluster, Obser
 	c.Spec.Durability = v1alpha1.DurabilitySpec{Mode: v1alpha1.DurabilityAsync}
 	switch {
 	case wanted.maxLoss > 0:
-		c.Spec.Durability.MaxLoss, c.Spec.Durability.MinSyncReplicas = &metav1.Duration{Duration: wanted.maxLoss}, new(int32(wanted.replicas))
+		c.Spec.Durability.MaxLoss = &metav1.Duration{Duration: wanted.maxLoss}
+		c.Spec.Durability.MinSyncReplicas = new(int32(wanted.replicas))
 	case wanted.replicas > 0:
 		c.Spec.Durability.Mode, c.Spec.Durability.MinSyncReplicas = v1alpha1.DurabilityQuorum, new(int32(wanted.replicas))
 	}
 	replicas, bound := inForce.inStatus()
 	c.Status.SyncReplicas, c.Status.LossBound = *replicas, bound
 	st := o.Members[0].View.Status
-	st.Recency, st.Sync.Replicas, st.Sync.MaxLossMillis = &instance.Recency{LastWriteOffset: 900}, inForce.replicas, inForce.maxLoss.Milliseconds()
+	st.Recency = &instance.Recency{LastWriteOffset: 900}
+	st.Sync.Replicas, st.Sync.MaxLossMillis = inForce.replicas, inForce.maxLoss.Milliseconds()
 	told(&o)
 	return c, o
 }

@@ -29,7 +29,8 @@ func (rp report) lossBounded() metav1.Condition {
 		return condition(kind, true, v1alpha1.ReasonWritesHeld,
 			"durability.maxLoss has no effect in mode Quorum, in which an automatic failover loses no acknowledged write")
 	}
-	c := condition(kind, true, v1alpha1.ReasonLossWithinBound, "an automatic failover loses at most %v of acknowledged writes", want.maxLoss)
+	c := condition(kind, true, v1alpha1.ReasonLossWithinBound,
+		"an automatic failover loses at most %v of acknowledged writes", want.maxLoss)
 	if !rp.facts.primaryActs() || rp.primary.View.Status.Sync == nil {
 		return c
 	}

@@ -115,7 +115,7 @@ lockstep_lease_remaining_seconds 1.5
 # HELP lockstep_replica_lag_bytes Bytes of the stream that a replica has not acknowledged, as the primary sees it.
 # TYPE lockstep_replica_lag_bytes gauge
 lockstep_replica_lag_bytes{replica="10.0.0.2:6379"} 10
-# HELP lockstep_replication_unheld_bytes Bytes of the stream that fewer replicas have acknowledged than Quorum or maxLoss asks for. In mode Quorum, replies about them wait.
+# HELP lockstep_replication_unheld_bytes Bytes of the stream that fewer replicas have acknowledged than Quorum or maxLoss asks for.
 # TYPE lockstep_replication_unheld_bytes gauge
 lockstep_replication_unheld_bytes 7
 # HELP lockstep_role 1 for the role that the instance has: unassigned, primary or replica.

@@ -31,8 +31,9 @@ var (
 	descEpoch     = desc("epoch", "Highest epoch that the instance has stored.")
 	descRoleEpoch = desc("role_epoch", "Epoch in which the role was assigned; below lockstep_epoch the instance is fenced.")
 	descOffset    = desc("replication_offset_bytes", "Bytes of the replication stream that the primary has produced or the replica has applied.")
-	descUnheld    = desc("replication_unheld_bytes", "Bytes of the stream that fewer replicas have acknowledged than Quorum or maxLoss asks for. In mode Quorum, replies about them wait.")
-	descWriteAge  = desc("replication_unreplicated_seconds",
+	descUnheld    = desc("replication_unheld_bytes",
+		"Bytes of the stream that fewer replicas have acknowledged than Quorum or maxLoss asks for.")
+	descWriteAge = desc("replication_unreplicated_seconds",
 		"Age of the primary's oldest write that no replica has acknowledged, or fewer than Quorum or maxLoss asks for.")
 	descWindow     = desc("window_bytes", "Bytes of the stream that are kept for partial resynchronizations.")
 	descCapacity   = desc("window_capacity_bytes", "Size of the window.")

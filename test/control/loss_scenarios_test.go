@@ -247,7 +247,8 @@ func (c *cluster) killDuringChanges() {
 		}
 		c.eventually("the promise is in force", func(o *v1alpha1.LockstepCluster) bool {
 			d := o.Spec.Durability
-			return (o.Status.SyncReplicas > 0) == (d.Mode == v1alpha1.DurabilityQuorum) && (o.Status.PromisedReplicas() > 0) == d.NeedsReplicas()
+			quorumAsAsked := (o.Status.SyncReplicas > 0) == (d.Mode == v1alpha1.DurabilityQuorum)
+			return quorumAsAsked && (o.Status.PromisedReplicas() > 0) == d.NeedsReplicas()
 		})
 	}
 }
@@ -294,7 +295,8 @@ func (c *cluster) killPrimaryOfStaleReplicas() {
 	c.t.Log("The primary hangs, and a person promotes a replica at once.")
 	epoch := c.get().Status.Epoch
 	c.signalAll(syscall.SIGSTOP, o.Status.Primary)
-	c.says(v1alpha1.ConditionPrimaryAvailable, v1alpha1.ReasonElectionInProgress, fmt.Sprintf("%s=%d", v1alpha1.AnnotationAcceptLoss, epoch))
+	c.says(v1alpha1.ConditionPrimaryAvailable, v1alpha1.ReasonElectionInProgress,
+		fmt.Sprintf("%s=%d", v1alpha1.AnnotationAcceptLoss, epoch))
 	c.t.Log(inWords(c.get()))
 	c.annotate(v1alpha1.AnnotationAcceptLoss, fmt.Sprint(epoch))
 	c.failedOver(epoch)

@@ -14,7 +14,8 @@ import (
 // What a failover loses. loss_scenarios_test.go has the scenarios that take minutes.
 
 func boundedSpec(instances int32, maxLoss time.Duration) v1alpha1.LockstepClusterSpec {
-	return v1alpha1.LockstepClusterSpec{Instances: instances, Durability: v1alpha1.DurabilitySpec{MaxLoss: &metav1.Duration{Duration: maxLoss}}}
+	durability := v1alpha1.DurabilitySpec{MaxLoss: &metav1.Duration{Duration: maxLoss}}
+	return v1alpha1.LockstepClusterSpec{Instances: instances, Durability: durability}
 }
 
 // bounded waits until the cluster is healthy, and its bound is in force.

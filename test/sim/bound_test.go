@@ -165,7 +165,8 @@ func boundedLag(seed uint64) *world {
 	for round := 0; round < 2 && w.broken == "" && !w.waitsForAHuman(); round++ {
 		lag := 3*time.Second + w.upTo(w.upTo(3*time.Minute))
 		spared := w.impairReplicas(lag+time.Minute, w.chance(40))
-		if w.run(w.now + lag); w.chance(30) {
+		w.run(w.now + lag)
+		if w.chance(30) {
 			w.clients.primary.disk.stalledUntil = w.now + 4*time.Second
 			w.run(w.now + 4*time.Second)
 		}
@@ -192,7 +193,8 @@ func staleReplicas(seed uint64) *world {
 	for round := 0; round < 2 && w.broken == ""; round++ {
 		lag, primary, epoch := w.upTo(w.upTo(3*time.Minute)), w.clients.primary, w.clients.epoch
 		w.impairReplicas(lag+10*time.Second, false)
-		if w.run(w.now + lag); w.clients.epoch != epoch {
+		w.run(w.now + lag)
+		if w.clients.epoch != epoch {
 			w.recoverFromLag()
 			continue // the primary has been replaced for its silence
 		}
@@ -206,7 +208,8 @@ func staleReplicas(seed uint64) *world {
 			w.run(w.now + 100*time.Millisecond)
 		}
 		if lost := missing(old, w.clients.primary.writes); len(lost) > 0 {
-			w.fail("G14: %s has replaced %s, which is coming back, and lacks %d old writes", w.clients.primary.name, primary.name, len(lost))
+			w.fail("G14: %s has replaced %s, which is coming back, and lacks %d old writes",
+				w.clients.primary.name, primary.name, len(lost))
 		}
 		if w.clients.primary == primary {
 			w.occurs("lag", "the primary leads again")
@@ -255,7 +258,8 @@ func TestWithoutTheAPIOnlyReplicasThatKeepUpSustainTheLease(t *testing.T) {
 		accepting := 0
 		const samples = 500
 		for range samples {
-			if w.run(w.now + 100*time.Millisecond); primary.takesWrites() {
+			w.run(w.now + 100*time.Millisecond)
+			if primary.takesWrites() {
 				accepting++
 			}
 		}

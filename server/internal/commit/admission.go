@@ -79,8 +79,8 @@ func (c *Core) Relieve() {
 // unheld is for how many bytes of the stream new writes have to wait in quorum mode. While the server refuses
 // writes, they need not wait for that answer.
 func (c *Core) unheld() int64 {
-	if q := &c.quorum; c.Quorum() && !c.Stuck() {
-		return int64(c.End() - max(q.held, q.began))
+	if c.Quorum() && !c.Stuck() {
+		return int64(c.End() - max(c.quorum.held, c.quorum.began))
 	}
 	return 0
 }

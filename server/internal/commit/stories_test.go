@@ -69,14 +69,14 @@ func TestStories(t *testing.T) {
 		"a long script does not": "cluster bound long long long write reply=advance tick refuses=false ack reply=release",
 		"shared memory is not safe": "cluster everysec disk bound write reply=release ack 2s write reply=advance surging=true " +
 			"ack reply=hold disk reply=release pod=2",
-		"a promoted primary has no grace for what it took over": "cluster write reply=release elect-bound surging=true write reply=advance",
-		"unless that is nothing":                                "cluster elect-bound write reply=release",
-		"a bound is in force when earlier writes are safe":      "cluster write reply=release bound reply=none settled=false ack settled=true",
-		"and so is quorum mode after it":                        "cluster bound reply=none ack write reply=release settled=true quorum settled=false",
-		"lifting the bound lets replies go":                     "cluster bound write reply=release 2s write reply=advance async grant reply=release",
+		"inherited writes have no grace": "cluster write reply=release elect-bound surging=true write reply=advance",
+		"unless there are none":          "cluster elect-bound write reply=release",
+		"it settles with earlier writes": "cluster write reply=release bound reply=none settled=false ack settled=true",
+		"and so does quorum mode":        "cluster bound reply=none ack write reply=release settled=true quorum settled=false",
+		"lifting it lets replies go":     "cluster bound write reply=release 2s write reply=advance async grant reply=release",
 
-		"every primary knows the age of unreplicated writes":   "cluster write reply=release 9s lag=9s stale=false 1s stale=true ack lag=0s stale=false",
-		"replicas that were long away are stale for any write": "cluster 10s stale=false other stale=true",
+		"unreplicated writes age in every mode":   "cluster write reply=release 9s lag=9s stale=false 1s stale=true ack lag=0s stale=false",
+		"absent replicas are stale for any write": "cluster 10s stale=false other stale=true",
 
 		"a handover waits for the target":                "cluster write handover reply=release 1ms yielded=false ack 1ms yielded=true",
 		"and gives up in time":                           "cluster write handover reply=release 500ms yielded=false write reply=release",
