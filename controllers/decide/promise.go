@@ -70,7 +70,9 @@ func (fs facts) wantedPromise() promise {
 }
 
 // keepsPromise reports whether elections count the holders of writes: a promise is in force, and one is still wanted.
-func (fs facts) keepsPromise() bool { return storedPromise(fs.status).replicas != 0 && fs.wantedSync() != 0 }
+func (fs facts) keepsPromise() bool {
+	return storedPromise(fs.status).replicas != 0 && fs.wantedSync() != 0
+}
 
 // keepsQuorum reports whether that promise covers every acknowledged write.
 func (fs facts) keepsQuorum() bool { return fs.keepsPromise() && fs.status.SyncReplicas != 0 }
