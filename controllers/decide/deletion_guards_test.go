@@ -161,3 +161,13 @@ func TestARestoreStopsAnInstanceWithDataOnlyIfThatIsStaleAndOnAVolume(t *testing
 		"it is loading its data":                   func(s setting) { s.Members[0].View.Status.Loading = &instance.Progress{} },
 	})
 }
+
+// Whoever gives a single instance ephemeral storage has accepted that an update empties it. A claim may be deleted by mistake.
+func TestAnUpdateKeepsThePodOfASingleInstanceWhoseClaimIsDeleted(t *testing.T) {
+	mustKeepPodAfterEach(t, "demo-1", func() setting {
+		s := settingWith(func(s setting) { s.Spec.Instances, s.Status.Voters = 1, []string{"demo-1"} })
+		s.Members = s.Members[:1]
+		s.Members[0].Pod.Outdated = true
+		return s
+	}, map[string]func(setting){"its claim is deleted": func(s setting) { s.Members[0].Claim = ClaimDeleted }})
+}
