@@ -266,3 +266,20 @@ func TestAStandbyGoesByTheChecksOfItsSource(t *testing.T) {
 		})
 	}
 }
+
+// The order is built from the stored status, before Decide has had a chance to call the repair off.
+func TestNoRepairIsOrderedAfterAFailoverOrDuringADispute(t *testing.T) {
+	for name, event := range map[string]func(*story){
+		"a failover": func(s *story) { s.failOver("demo-2") },
+		"a dispute":  func(s *story) { s.Status.Consistency.Dispute = &v1alpha1.Dispute{} },
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newStory(t, 3)
+			s.confirmed("aab")
+			s.after(drainTime)
+			s.has("demo-3", "demo-3")
+			event(s)
+			s.has("demo-3", "")
+		})
+	}
+}

@@ -3,6 +3,7 @@ package managed
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -40,4 +41,25 @@ func TestAReplicaThatCannotSetItsDataAsideKeepsThatData(t *testing.T) {
 	odd.follow(1, primary)
 	odd.caughtUp(primary)
 	odd.Client(t).Must("right", "GET", "only-here")
+}
+
+// An AOF usually gives way to a full resync that does not fit beside it. This AOF may be the only copy of the right data.
+func TestTheAOFOfDataInDoubtDoesNotGiveWayToAFullResync(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, longLease)
+	options := []string{"--rdbcompression", "no", "--appendonly", "yes", "--save", "", "--lockstep-disk-backlog-size", "0"}
+	primary, odd := c.start("demo-1", options...), c.start("demo-2", append(options, "--dir", smallVolume(t))...)
+	primary.lead()
+	primary.Client(t).Must("OK", "SET", "large", strings.Repeat("v", 5<<20))
+	odd.follow(1, primary)
+	odd.caughtUp(primary)
+	odd.until("it has measured its AOF", func(st *instance.Status) bool {
+		return st.Log != nil && st.Volume != nil && st.Volume.FreeBytes < 4<<20
+	})
+	odd.Client(t).Must("OK", "DEBUG", "DIVERGE", "SET", "only-here", "right")
+	odd.orderRepair(primary)
+	odd.until("the snapshot does not fit", func(st *instance.Status) bool { return strings.Contains(st.Upstream.LastError, "no space") })
+	if log := odd.Log(); strings.Contains(log, "the files of the log are removed") {
+		t.Errorf("the AOF was discarded:\n%s", log)
+	}
 }

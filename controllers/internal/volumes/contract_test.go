@@ -27,7 +27,7 @@ func servedCluster() *v1alpha1.LockstepCluster {
 }
 
 func usersClaim() *corev1.PersistentVolumeClaim {
-	return &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: desired.ClaimName("demo-1")}}
+	return &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: desired.ClaimName("demo-1"), UID: "users"}}
 }
 
 // Elections go on without an instance whose claim is Missing or Unbound. So only the API server's own word may lead to these two.

@@ -54,10 +54,10 @@ func examine(t *testing.T, dir string, repair bool) (good bool, report string) {
 }
 
 // refusal returns what a server says that does not start.
-func refusal(t *testing.T, dir string) string {
+func refusal(t *testing.T, dir string, directives ...string) string {
 	t.Helper()
 	var said bytes.Buffer
-	server := servertest.Command(t, servertest.FreePort(t), logged(dir)...)
+	server := servertest.Command(t, servertest.FreePort(t), append(logged(dir), directives...)...)
 	server.Stdout, server.Stderr = &said, &said
 	must(t, server.Start())
 	limit := time.AfterFunc(servertest.Deadline, func() { _ = server.Process.Kill() })
