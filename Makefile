@@ -119,7 +119,13 @@ GUARANTEE_PACKAGES = ./api/instance/history ./controllers/decide \
 QUICK_PACKAGES = ./api/instance ./controllers/credentials $(addprefix ./controllers/internal/,backup lifecycle pods sets volumes) \
 	$(addprefix ./internal/,timestamp resync sizing stall archive/archiver) \
 	$(addprefix ./server/,acl config log resp internal/commit/... internal/plaintext internal/telemetry) \
-	$(addprefix ./server/internal/,blocked compression datadir observers proxy pubsub standby tracking watch)
+	$(addprefix ./server/internal/,blocked compression datadir observers proxy pubsub standby tracking transfer watch)
+# The tests that the page names guard data. Of these further packages, `make check` runs only those tests.
+DATA_GUARD_TESTS = $(shell grep -oE '\bTest[A-Z]\w+' docs/internals/dropping-data.md | sort -u | paste -sd '|')
+DATA_GUARD_PACKAGES = ./cmd/kubectl-lockstep/internal/plugin ./controllers/desired \
+	$(addprefix ./internal/,keycopy archive/keyrestore archive/restore) \
+	$(addprefix ./server/,log/aof seed internal/datadir/live internal/eviction internal/expiry) \
+	$(addprefix ./test/,managed server/moves server/persistence server/replication)
 SHORT_SIMULATION = -test.skip Caught -leader-seeds 8 -seeds 8 -quorum-seeds 6 -outage-seeds 4 -disaster-seeds 12 -volume-seeds 8 \
 	-shard-seeds 12 -turn-events 3 -dispute-seeds 4 -recreation-seeds 4
 
@@ -128,6 +134,8 @@ check: ## The inner loop: the quick tests of all that upholds a guarantee, and a
 	go test -short $(GUARANTEE_PACKAGES) $(QUICK_PACKAGES)
 	go test -run 'NoEntry|AnAdvance' ./server
 	go test -run Sync ./server/log/aof
+	@echo "go test of the guards in docs/internals/dropping-data.md"
+	@go test -short -timeout 3m -run '^($(DATA_GUARD_TESTS))$$' $(DATA_GUARD_PACKAGES)
 	go test -run 'Contract|Lock|ALease|Renewal' ./controllers
 	go test ./test/sim -args $(SHORT_SIMULATION)
 

@@ -7,8 +7,9 @@
 // The caller stores that by compare-and-swap before it acts on it.
 //
 // Six types share the work. Each opens with its promise and invariants, and uses only types that stand above it here. The first
-// four decide, and neither build nor read text; structure_test.go holds all that. An audit of who becomes the primary, and whose
-// data is dropped, can stop after them.
+// four decide, and neither build nor read text; structure_test.go holds all that. An audit of who becomes the primary can stop
+// after those four. An audit of whose data is dropped cannot, because the server and other packages take part:
+// docs/internals/dropping-data.md lists every way, with its guard and its tests.
 //
 // # facts: what is the case
 //
