@@ -9,12 +9,12 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
-// In every election the archive is one more copy of the data, beside the volumes. This file compares them; recovery.go
-// carries a restore out. The comparison uses what the archiver has last reported, so the operator never reads the store,
-// and an ordinary failover never waits for it. Without a report that the status can place, as before the first primary,
-// the restore compares.
+// In every election the archive is one more copy of the data, beside the volumes. This file compares the copies, and
+// recovery.go carries out a restore. The comparison uses the archiver's last report, so the operator never reads the object
+// store, and an ordinary failover never waits for the store. If the status does not know the archive's history, as before the first
+// primary, the restore job makes the comparison instead.
 
-// archiverGrace is how long an election waits for the archiver's report. It covers the start of a new archiver
+// archiverGrace is how long an election waits for the archiver's report. The time covers the start of a new archiver
 // and one upload interval.
 const archiverGrace = 20 * time.Second
 
@@ -67,14 +67,14 @@ func (ds dataSource) bestCopy(choice *Choice) copyVerdict {
 	return restoreEndUnknown
 }
 
-// foundStale reports whether the restore that is under way was begun because of data like this instance's. The next
-// operator may not know the reasons.
+// foundStale reports whether the restore that is under way was decided for data that is at least as complete as this
+// instance's. The answer comes from the status alone, because the next operator may not have the archiver's report.
 func (ds dataSource) foundStale(m Member) bool {
 	return restoring(ds.status) && ds.status.Recovery.StaleOffset != nil && ds.heldOffset(m) <= *ds.status.Recovery.StaleOffset
 }
 
-// sharedOffset is how many bytes of the lost primary's stream a copy has that ends at this position. known is false
-// for a history that the cluster does not descend from.
+// sharedOffset returns how many bytes of the lost primary's stream a copy has, given the replication ID and the offset at which the
+// copy ends. Writes on an abandoned branch do not count. known is false for a history from which the cluster does not descend.
 func (ds dataSource) sharedOffset(id string, offset int64) (shared int64, known bool) {
 	if id == ds.lineage.ID {
 		return offset, id != ""
@@ -92,7 +92,8 @@ func (ds dataSource) sharedOffset(id string, offset int64) (shared int64, known 
 	return 0, false
 }
 
-// heldOffset is the sharedOffset of an instance's data; 0 when that is not known. Without a lost primary, all of it counts.
+// heldOffset is the sharedOffset of an instance's data; 0 when the offset is unknown. The first election has no lost primary, so
+// the instance's whole offset counts.
 func (ds dataSource) heldOffset(m Member) int64 {
 	st := m.View.Status
 	if st == nil || st.Offset == nil {
@@ -115,7 +116,8 @@ func (ds dataSource) holdsOwnData(m Member) bool {
 		return ds.leftByEarlierCluster(m) && st.Copy != nil // the restore of an older image cannot compare
 	}
 	_, known := ds.sharedOffset(st.History.ReplicationID, *st.Offset)
-	return known || ds.heldOffset(m) > 0 || (st.ClusterUID != "" && st.ClusterUID == string(ds.cluster.UID))
+	markedAsOwn := st.ClusterUID != "" && st.ClusterUID == string(ds.cluster.UID)
+	return known || ds.heldOffset(m) > 0 || markedAsOwn
 }
 
 // archiveEndFor is the position that an instance has to reach to have all writes of the archive. An AOF does not sync
@@ -137,8 +139,8 @@ func (ds dataSource) archiveLead(m Member) int64 {
 	return max(0, archived-ds.heldOffset(m))
 }
 
-// archiveIsIncomparable reports whether the archive ends in a history that neither the status nor an instance's data can
-// place. After a restore of etcd, that may be the cluster's latest one.
+// archiveIsIncomparable reports whether the archive ends in a history that neither the status nor an instance's data
+// contains. After a restore of etcd, that history may be the cluster's latest.
 func (ds dataSource) archiveIsIncomparable(m Member) bool {
 	end := ds.archiveEndFor(m)
 	_, known := ds.sharedOffset(end.ID, end.Offset)
@@ -163,10 +165,14 @@ func (ds dataSource) primaryVolumeIsLost() bool {
 		return true
 	}
 	st := m.View.Status
-	return st != nil && (st.InstanceID != ds.facts.oldPrimary().InstanceID || holdsNothing(m) || m.View.rolledBack(ds.lineage))
+	if st == nil {
+		return false
+	}
+	hasNewVolume := st.InstanceID != ds.facts.oldPrimary().InstanceID
+	return hasNewVolume || holdsNothing(m) || m.View.rolledBack(ds.lineage)
 }
 
-// holdsNothing reports whether an instance has said that it is empty.
+// holdsNothing reports whether an instance has finished loading, and has reported an empty data set.
 func holdsNothing(m Member) bool {
 	st := m.View.Status
 	return st != nil && st.Loading == nil && st.Offset != nil && isEmpty(st)
@@ -182,9 +188,9 @@ func (ds dataSource) followedToTheEnd(m Member) bool {
 	return ds.status.Failover.StartedAt.Sub(lastAck) <= ds.facts.leaseBound()+ds.silence
 }
 
-// withoutSuperseded leaves those out of an election that a finished restore has made needless: instances with less
-// data or wrong data, and those that a person has given up on. Their standings alone would not always lose against the restored one,
-// which may end in an earlier history.
+// withoutSuperseded returns the members of an election, without the instances that a finished restore has made needless: instances
+// with less data or with wrong data, and unreachable instances that a person has given up on. By standing alone, such an instance
+// could beat the restored instance, because the archive may end in an earlier history.
 func (ds dataSource) withoutSuperseded(members []Member) []Member {
 	i := slices.IndexFunc(members, func(m Member) bool { return ds.isRestoreTarget(m) && ds.hasRestored(m) && ds.restoreIsLoaded(m) })
 	if i < 0 {

@@ -14,7 +14,7 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/internal/human"
 )
 
-// configOf is what an instance says of its directives; zero when it is not in touch, or does not say.
+// configOf returns what an instance reports about its directives; zero when the instance is unreachable, or too old to report that.
 func (rp report) configOf(m Member) instance.ConfigState {
 	if !m.heard() || m.View.Status.Config == nil {
 		return instance.ConfigState{}
@@ -22,7 +22,7 @@ func (rp report) configOf(m Member) instance.ConfigState {
 	return *m.View.Status.Config
 }
 
-// specMistake says what the operator or a server refuses in the spec; empty when there is nothing.
+// specMistake says what the operator or a server refuses in the spec; empty when the spec is accepted.
 func (rp report) specMistake() string {
 	if rp.obs.SpecError != "" {
 		return rp.obs.SpecError + "; no pod is changed until that is corrected"
@@ -62,6 +62,7 @@ func TooFewDatabases(c *v1alpha1.LockstepCluster, views map[string]View) string 
 	return fmt.Sprintf("spec.config: databases is %d, and database %d has keys: move or delete those keys, or set databases to %d or more", databases, highest, highest+1)
 }
 
+// configApplied returns the condition ConfigApplied: whether every instance runs with the directives and resources of the spec.
 func (rp report) configApplied() metav1.Condition {
 	const kind = v1alpha1.ConditionConfigApplied
 	if why := rp.specMistake(); why != "" {
@@ -73,7 +74,8 @@ func (rp report) configApplied() metav1.Condition {
 	var pending, drift []string
 	reason := v1alpha1.ReasonConfigDrift
 	for _, m := range rp.obs.Members {
-		if m.Wanted && (m.Pod.Resizing || m.Pod.Reconfiguring) && m.heard() {
+		changesInPlace := m.Pod.Resizing || m.Pod.Reconfiguring
+		if m.Wanted && changesInPlace && m.heard() {
 			pending = append(pending, m.Name)
 		}
 		for _, d := range rp.configOf(m).Drift {
@@ -108,6 +110,7 @@ func reducesDurability(d instance.Drift) bool {
 	return false
 }
 
+// memoryBounded returns the condition MemoryBounded: whether maxmemory keeps each server below the pod's memory limit.
 func (rp report) memoryBounded() metav1.Condition {
 	const kind = v1alpha1.ConditionMemoryBounded
 	bounded := condition(kind, false, v1alpha1.ReasonNoMemoryLimit, "no running pod has a memory limit, so the data can outgrow its node: set spec.resources.limits.memory")
@@ -124,6 +127,7 @@ func (rp report) memoryBounded() metav1.Condition {
 		_, stated := rp.cluster.Spec.Config["maxmemory"]
 		switch {
 		case m.Pod.Resizing || m.Pod.Reconfiguring || m.Pod.Outdated:
+			// The limit or maxmemory is about to change, so a mismatch would only be temporary.
 		case st.Memory == nil && !stated && rp.cluster.Spec.Resources.Limits.Memory().IsZero():
 			return condition(kind, false, v1alpha1.ReasonMaxmemoryTooHigh,
 				"%s has a memory limit of %s, but its server is too old to derive maxmemory from that limit, and can be OOM-killed: set spec.resources.limits.memory", m.Name, human.Bytes(limit))
@@ -137,8 +141,8 @@ func (rp report) memoryBounded() metav1.Condition {
 	return bounded
 }
 
-// volumeBelowMemory warns of a volume that the data is allowed to outgrow, long before it does: not all storage can
-// be expanded. It is empty when there is none.
+// volumeBelowMemory returns a warning about a volume that is too small for the data that maxmemory allows; empty when all volumes
+// suffice. The warning comes long before the volume is full, because not all storage can be expanded.
 func (rp report) volumeBelowMemory() string {
 	for _, m := range rp.obs.Members {
 		data, _, _ := desired.MemoryShares(rp.cluster, m.Pod.MemoryLimit)

@@ -7,18 +7,19 @@ import (
 	"github.com/lockstep-db/lockstep/internal/consistency"
 )
 
-// Package consistency decides which replicas hold wrong data. This file tells it what is known of the cluster, and
+// Package consistency decides which replicas hold wrong data. This file gives that package its input, and
 // says what an exclusion means for elections.
 
-// ForChecks is the cluster as package consistency sees it. step is the last one that was decided.
+// ForChecks returns the input for package consistency. step is the last step that was decided.
 func ForChecks(c *v1alpha1.LockstepCluster, obs Observation, step Step, now time.Time) consistency.Cluster {
 	return newFacts(c, obs, now).forChecks(step)
 }
 
 func (fs facts) forChecks(step Step) consistency.Cluster {
 	c := consistency.Cluster{LockstepCluster: fs.cluster, Image: fs.primary.Pod.Image}
-	c.Steady = step.Kind == StepNone && fs.primaryActs() && fs.status.Failover == nil && !leaving(fs.primary) &&
-		(fs.primary.Wanted || fs.primary.Voter)
+	noChangeIsDue := step.Kind == StepNone && fs.status.Failover == nil
+	primaryStays := !leaving(fs.primary) && (fs.primary.Wanted || fs.primary.Voter)
+	c.Steady = fs.primaryActs() && noChangeIsDue && primaryStays
 	switch {
 	case fs.standsBy():
 		c.Origin = fs.status.Standby.Source
@@ -29,14 +30,15 @@ func (fs facts) forChecks(step Step) consistency.Cluster {
 		if !m.Wanted && !m.Voter {
 			continue
 		}
-		member := consistency.Member{Name: m.Name, InstanceID: fs.instanceID(m), Serving: fs.ready(m) &&
-			!leaving(m), HeardSince: m.View.BootHeardAt}
+		member := consistency.Member{
+			Name: m.Name, InstanceID: fs.instanceID(m), Serving: fs.ready(m) && !leaving(m), HeardSince: m.View.BootHeardAt,
+		}
 		if m.heard() {
 			member.Status = m.View.Status
 		}
 		c.Members = append(c.Members, member)
 		if m.Pod.IP != "" && m.View.Untried() {
-			c.Steady = false // an operator that has just started would take it for lost
+			c.Steady = false // an operator that has just started would mistake the instance for unreachable
 		}
 		if m.Pod.Outdated || m.Pod.Image != fs.primary.Pod.Image {
 			c.Image = ""
@@ -45,7 +47,8 @@ func (fs facts) forChecks(step Step) consistency.Cluster {
 	return c
 }
 
-// instanceID is the last one that this operator or an earlier one has heard from an instance; empty when none has.
+// instanceID returns the ID that an instance last reported, to this operator or to an earlier operator; empty if the instance has
+// never reported.
 func (fs facts) instanceID(m Member) string {
 	if st := m.View.Status; st != nil {
 		return st.InstanceID
@@ -59,16 +62,17 @@ func (fs facts) excluded(m Member) bool {
 }
 
 // disputed reports whether a person has yet to say which instance has the right data. Until then any copy may be the only
-// right one, so the operator by itself neither moves the primary nor deletes data.
+// right copy, so the operator by itself neither moves the primary nor deletes data.
 func (fs facts) disputed() bool { return consistency.Disputed(fs.forChecks(Step{})) }
 
-// changesServedData reports whether an instance is on another side of a dispute than the primary, or has just differed from it.
+// changesServedData reports whether an instance is on another side of a dispute than the primary, or has differed from
+// the primary in the last check.
 func changesServedData(checks *v1alpha1.ConsistencyStatus, m Member) bool {
 	return consistency.ChangesServedData(checks, m.View.Status)
 }
 
-// pardoned names the instance that a person wants as the next primary, even if it is excluded; empty when there is none.
-// The name alone is not enough: it may be that of a switchover from before the exclusion.
+// pardoned names the instance that a person wants as the next primary, even if the instance is excluded; empty when nobody is named.
+// The person must also accept the loss, because the switchover annotation alone may date from before the exclusion.
 func (fs facts) pardoned() string {
 	if !fs.lossAccepted(fs.oldPrimary()) {
 		return ""
@@ -76,8 +80,9 @@ func (fs facts) pardoned() string {
 	return fs.switchoverTarget()
 }
 
-// excludes reports whether the ballot rules an instance out for its data.
+// excludes reports whether the ballot rules an instance out because the instance's data is known to be wrong.
 func (b Ballot) excludes(m Member) bool {
 	st := m.View.Status
-	return st != nil && !b.pardonsAll && m.Name != b.pardoned && consistency.Excludes(b.checks, st.InstanceID, st)
+	subjectToChecks := !b.pardonsAll && m.Name != b.pardoned
+	return st != nil && subjectToChecks && consistency.Excludes(b.checks, st.InstanceID, st)
 }

@@ -10,33 +10,33 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 )
 
-// input is what one decision is made from. It does not change once newFacts has returned, and has no methods: every type
-// below embeds it to read it.
+// input is what one decision is made from. The fields do not change once newFacts has returned. input has no methods:
+// each part of the decision embeds input only to read the fields.
 type input struct {
 	cluster  *v1alpha1.LockstepCluster
 	status   *v1alpha1.LockstepClusterStatus
 	obs      Observation
 	now      time.Time
 	epoch    uint64
-	silence  time.Duration // after which an instance is out of touch
-	lease    time.Duration
-	busy     time.Duration
+	silence  time.Duration // spec.failover.detectionTimeout
+	lease    time.Duration // spec.failover.leaseDuration
+	busy     time.Duration // spec.failover.busyTimeout
 	life     lifecycle.Lifecycle
 	lineage  Lineage
-	primary  Member // the committed one; zero when there is none
+	primary  Member // the committed primary; zero when the status names none
 	assigned bool   // a primary is committed
-	// superseded: the status is older than the instances, so its primary may have a successor that takes writes. It must get
-	// neither a lease nor replicas, whose acknowledgements would give it one.
+	// superseded: the status is older than the instances, so the stored primary may have a successor that takes writes. The
+	// stored primary must get neither a lease nor replicas, whose acknowledgements would renew the lease.
 	superseded bool
 }
 
 // facts says what is the case: who is reachable, connected, ready or excluded, what the status has stored, and what a person
-// has asked for. It promises the same answer to every part of a decision, and uses no other part.
+// has asked for. Every part of a decision gets the same answers, and facts uses no other part.
 //
 // Invariants:
-//   - An instance that is out of touch is never up, linked or ready, whatever it said last.
+//   - An instance that is out of touch is never up, linked or ready, whatever its last status says.
 //   - A primary acts only as the process that the status has committed, in the stored epoch and with its history stored.
-//   - It chooses nothing, and builds no text.
+//   - No method chooses an action or builds text.
 type facts struct{ *input }
 
 func newFacts(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) facts {
@@ -54,7 +54,8 @@ func newFacts(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) facts
 	fs.life = lifecycle.Of(c, fs.lifecycleFacts())
 	fs.superseded = fs.statusIsOld()
 	if fs.missedPromotion() {
-		// Whoever still has the stored history is behind. Without one, an election hears all, and takes the most complete.
+		// An instance that still has the stored history is behind. With an empty lineage, the election waits for all instances,
+		// and takes the most complete data.
 		fs.lineage = Lineage{}
 	}
 	return fs
@@ -73,10 +74,10 @@ func lineageOf(status *v1alpha1.LockstepClusterStatus) Lineage {
 	return l
 }
 
-// acknowledging counts the instances that keep the acting primary's lease, by its own word. They
-// acknowledge every quarter of the lease, so one that was silent for half of it has missed a turn.
+// acknowledging counts the replicas that renew the acting primary's lease, according to the primary. A replica acknowledges four
+// times per lease, so a replica that was silent for half of the lease has missed an acknowledgement.
 func (fs facts) acknowledging() int {
-	heard := map[string]bool{} // one that has connected again may be listed twice
+	heard := map[string]bool{} // a replica that has reconnected may be listed twice
 	for _, r := range fs.primary.View.Status.Replicas {
 		if age := r.LastAckAgeMillis; r.InstanceID != "" && age != nil && *age < (fs.lease/2).Milliseconds() {
 			heard[r.InstanceID] = true
@@ -89,20 +90,23 @@ func (fs facts) acknowledging() int {
 // the present epoch, with its history stored.
 func (fs facts) primaryActs() bool {
 	v := fs.primary.View
-	return fs.assigned && !fs.superseded && fs.primary.heard() && fs.isPrimaryOfEpoch(v.Status) &&
-		fs.status.ReplicationID == v.Status.History.ReplicationID
+	if !fs.assigned || fs.superseded || !fs.primary.heard() {
+		return false
+	}
+	historyIsStored := fs.status.ReplicationID == v.Status.History.ReplicationID
+	return fs.isPrimaryOfEpoch(v.Status) && historyIsStored
 }
 
 // isPrimaryOfEpoch reports whether a status came from the committed process, in the
 // committed role.
 func (fs facts) isPrimaryOfEpoch(st *instance.Status) bool {
-	return st.InstanceID == fs.status.PrimaryInstanceID && st.BootID == fs.status.PrimaryBootID &&
-		st.Role == instance.RolePrimary && st.RoleEpoch == fs.epoch && st.Epoch == fs.epoch
+	committedProcess := st.InstanceID == fs.status.PrimaryInstanceID && st.BootID == fs.status.PrimaryBootID
+	inCurrentEpoch := st.RoleEpoch == fs.epoch && st.Epoch == fs.epoch
+	return committedProcess && st.Role == instance.RolePrimary && inCurrentEpoch
 }
 
-// epochSeen is the highest epoch that any instance has reported. It is above the
-// cluster's when the resource was created again over its old volumes, or when its
-// status was restored from a backup.
+// epochSeen is the highest epoch that any instance has reported. That epoch is above the status' epoch when
+// the cluster was created again over its old volumes, or when the status was restored from a backup.
 func (fs facts) epochSeen() uint64 {
 	var highest uint64
 	for _, m := range fs.obs.Members {
@@ -123,9 +127,9 @@ func (fs facts) oldPrimary() OldPrimary {
 	return OldPrimary{Name: fs.status.Primary, InstanceID: fs.status.PrimaryInstanceID, BootID: fs.status.PrimaryBootID, Epoch: fs.epoch}
 }
 
-// leaseBound is the longest lease that the old primary can have: that of the spec, the
-// stored one, the one that it last reported, one that it was sent and has not confirmed, or
-// the longest of these when the election began, perhaps by another operator.
+// leaseBound returns the longest lease that the old primary can have, which an election may have to wait out. The result is the
+// maximum of five durations: from the spec, from the status, from the primary's last report, from an order that the primary has not
+// confirmed, and the bound that was stored when the election began, perhaps by another operator.
 func (fs facts) leaseBound() time.Duration {
 	m, _ := fs.obs.Member(fs.oldPrimary().Name)
 	bound := max(fs.lease, storedLease(fs.status), m.View.LeaseTold)
@@ -147,11 +151,12 @@ func (fs facts) diskFails() bool {
 	return st.Refusal != nil && st.Refusal.Reason == instance.RefusesDisk
 }
 
+// switchoverTarget names the instance that a person wants as the primary; empty without a request.
 func (fs facts) switchoverTarget() string {
 	return fs.cluster.Annotations[v1alpha1.AnnotationSwitchover]
 }
 
-// nextToLeave is the next instance to leave the voters, now or later.
+// nextToLeave returns the voter that a scale-down removes next: the unwanted replica with the highest ordinal.
 func (fs facts) nextToLeave() (Member, bool) {
 	for _, m := range slices.Backward(fs.obs.Members) {
 		if m.Voter && !m.Wanted && m.Name != fs.status.Primary {
@@ -161,10 +166,11 @@ func (fs facts) nextToLeave() (Member, bool) {
 	return Member{}, false
 }
 
-// primaryLeaves reports whether the primary still acts, but is about to end. The others then keep their
-// pods and their votes: any of them may hold the last copy of the data in a moment.
+// primaryLeaves reports whether the primary still acts, but is about to stop. The replicas then keep their
+// pods and their votes, because any replica may hold the last copy of the data in a moment.
 func (fs facts) primaryLeaves() bool { return fs.primaryActs() && leaving(fs.primary) }
 
+// movesIn reports whether the cluster is migrating: the primary replicates from the server that spec.bootstrap names.
 func (fs facts) movesIn() bool { return MovesIn(fs.status) }
 
 // wantedSync is how many replicas have to hold a write according to the spec; 0 in mode Async without maxLoss,
@@ -175,35 +181,40 @@ func (fs facts) wantedSync() int {
 		return 0
 	}
 	_, oneLeaves := fs.nextToLeave()
-	voters := len(fs.status.Voters) - oneIf(oneLeaves) // those that stay
+	voters := len(fs.status.Voters) - oneIf(oneLeaves) // the voters that stay
 	if d.MinSyncReplicas != nil {
 		return min(int(*d.MinSyncReplicas), max(1, voters-1))
 	}
-	// Those that leave later do not count either: they may be lost, and then no write would ever settle.
+	// Voters that leave later do not count either. If such a voter were lost, no write would ever reach the quorum.
 	return max(1, min(voters, int(fs.cluster.Spec.Instances))/2)
 }
 
-// lossAccepted reports whether a person has accepted that writes are lost which only this primary
-// had acknowledged.
+// lossAccepted reports whether a person has accepted the loss of writes that only the old primary had. The annotation names the old
+// primary's epoch, so that the consent does not carry over to a later failover.
 func (fs facts) lossAccepted(old OldPrimary) bool {
 	return fs.cluster.Annotations[v1alpha1.AnnotationAcceptLoss] == strconv.FormatUint(old.Epoch, 10)
 }
 
+// resyncTarget names the replica that a person wants rebuilt; empty without a request.
 func (fs facts) resyncTarget() string { return fs.cluster.Annotations[v1alpha1.AnnotationResync] }
 
 func (fs facts) standsBy() bool { return standsBy(fs.status) }
 
-// followsOrigin reports whether the writes belong to a server outside, for either reason.
+// followsOrigin reports whether the writes come from a server outside the cluster, as in a migration or a standby.
 func (fs facts) followsOrigin() bool { return fs.movesIn() || fs.standsBy() }
 
+// lifecycleFacts returns the input for package lifecycle. A waking cluster waits for its last primary, unless a person has named
+// another instance or a restore is under way.
 func (fs facts) lifecycleFacts() lifecycle.Facts {
 	last, known := fs.obs.Member(fs.oldPrimary().Name)
+	isAway := known && (!fs.isUp(last) || leaving(last))
 	return lifecycle.Facts{
 		HasPods:     slices.ContainsFunc(fs.obs.Members, hasPod),
-		PrimaryAway: known && (!fs.isUp(last) || leaving(last)) && fs.switchoverTarget() == "" && !restoring(fs.status),
+		PrimaryAway: isAway && fs.switchoverTarget() == "" && !restoring(fs.status),
 	}
 }
 
+// automatic reports whether the operator may fail over without a person.
 func (fs facts) automatic() bool {
 	a := fs.cluster.Spec.Failover.Automatic
 	return a == nil || *a

@@ -7,8 +7,8 @@ import (
 
 // The facts about single instances.
 
-// withoutUsers returns the instances whose servers did not know users when they were last heard. They serve
-// everybody, and cannot log in at a primary that does not.
+// withoutUsers returns the instances whose servers predate the support for users, by the last status. Such a server
+// accepts every client, and cannot log in at a primary that requires a password.
 func (fs facts) withoutUsers() []string {
 	var old []string
 	for _, m := range fs.obs.Members {
@@ -19,8 +19,8 @@ func (fs facts) withoutUsers() []string {
 	return old
 }
 
-// usersOf is what an instance knows of the users; nil when it is not in touch, or of a version
-// without them.
+// usersOf is what an instance knows of the users; nil when the instance is unreachable, or its server
+// predates users.
 func (fs facts) usersOf(m Member) *instance.UsersState {
 	if !m.heard() {
 		return nil
@@ -28,6 +28,7 @@ func (fs facts) usersOf(m Member) *instance.UsersState {
 	return m.View.Status.Users
 }
 
+// wanted returns the names of the instances that the spec asks for.
 func (fs facts) wanted() []string {
 	var names []string
 	for _, m := range fs.obs.Members {
@@ -41,9 +42,12 @@ func (fs facts) wanted() []string {
 // canTakeOver reports whether a handover to an instance can be expected to work.
 func (fs facts) canTakeOver(m Member) bool {
 	lag := fs.lagOf(m)
-	return m.Name != fs.status.Primary && !leaving(m) && !fs.mustStop(m) && !fs.excluded(m) && fs.linked(m) && lag != nil &&
-		*lag <= catchUp &&
-		unfitForFloor(m.View.Status, fs.cluster.SlotFloor()) == ""
+	stays := !leaving(m) && !fs.mustStop(m)
+	caughtUp := fs.linked(m) && lag != nil && *lag <= catchUp
+	if m.Name == fs.status.Primary || !stays || !caughtUp {
+		return false
+	}
+	return !fs.excluded(m) && unfitForFloor(m.View.Status, fs.cluster.SlotFloor()) == ""
 }
 
 // neverHeard reports whether there is an instance of this name whose ID this operator does not know.
@@ -52,12 +56,13 @@ func (fs facts) neverHeard(name string) bool {
 	return exists && m.View.Status == nil
 }
 
-// follows reports whether an instance follows the primary in this epoch, linked or
-// not.
+// follows reports whether an instance is a replica of the primary in this epoch, whether or not the replica is connected.
 func (fs facts) follows(m Member) bool {
 	st := m.View.Status
-	return st != nil && st.Role == instance.RoleReplica && st.RoleEpoch == fs.epoch && st.Epoch == fs.epoch &&
-		st.Upstream != nil && followsAddress(st, fs.primary)
+	if st == nil || st.Role != instance.RoleReplica || st.Upstream == nil {
+		return false
+	}
+	return st.RoleEpoch == fs.epoch && st.Epoch == fs.epoch && followsAddress(st, fs.primary)
 }
 
 // linked reports whether an instance receives the stream of the primary.
@@ -65,7 +70,7 @@ func (fs facts) linked(m Member) bool {
 	return m.heard() && fs.follows(m) && m.View.Status.Upstream.State == instance.LinkConnected
 }
 
-// ready reports whether an instance serves its role.
+// ready reports whether an instance serves its role: the acting primary unless fenced, or a connected replica that knows its offset.
 func (fs facts) ready(m Member) bool {
 	if m.Name == fs.status.Primary {
 		return fs.primaryActs() && m.View.Status.Writes != instance.WritesFenced
@@ -73,20 +78,20 @@ func (fs facts) ready(m Member) bool {
 	return fs.linked(m) && m.View.Status.Offset != nil
 }
 
-// lagOf is how many bytes an instance is behind the primary, by their last
-// statuses; nil when it is not known.
+// lagOf is how many bytes an instance is behind the primary, by the last status of each; nil when the lag is unknown.
 func (fs facts) lagOf(m Member) *int64 {
 	p, st := fs.primary.View.Status, m.View.Status
-	if p == nil || st == nil || p.Offset == nil || st.Offset == nil || !fs.follows(m) {
+	hasOffset := func(s *instance.Status) bool { return s != nil && s.Offset != nil }
+	if !hasOffset(p) || !hasOffset(st) || !fs.follows(m) {
 		return nil
 	}
 	lag := max(0, *p.Offset-*st.Offset)
 	return &lag
 }
 
-// usersHoldUpdate reports whether an update waits for mistakes in the users' rules. A running instance
-// goes on with the rules before them, but one that starts empty has none, and locks the user out. They
-// do not count when a pod that the spec asks for understands the rules: then the update is the cure.
+// usersHoldUpdate reports whether a rolling update has to wait until mistakes in the users' ACL rules are corrected. A running
+// instance keeps the previous rules, but an instance that starts empty has no previous rules, and would lock the user out. The update
+// proceeds if an up-to-date pod accepts the rules, because then the update itself is the cure.
 func (fs facts) usersHoldUpdate() bool {
 	mistaken := false
 	for _, m := range fs.obs.Members {
@@ -108,13 +113,14 @@ func (fs facts) stuck(m Member) bool { return fs.failing(m) || m.Pod.Unschedulab
 // failing reports whether an instance's container does not start or does not stay.
 func (fs facts) failing(m Member) bool { return m.Pod.Trouble != "" && !fs.isUp(m) }
 
-// isUp reports whether an instance's server has started. Hearing it while it loads its data proves
-// nothing: loading may be what ends it.
+// isUp reports whether an instance's server has started. A server that is still loading does not count,
+// because the load may yet crash the server.
 func (fs facts) isUp(m Member) bool {
 	return m.heard() && m.View.Status.Loading == nil
 }
 
-// listenedLongEnough reports whether the operator has listened to an instance for long enough.
+// listenedLongEnough reports whether the operator has watched an instance for long enough to conclude that the instance will not
+// become ready by itself. An operator that has just started has heard nobody yet.
 func (fs facts) listenedLongEnough(m Member) bool {
 	if m.Pod.IP == "" {
 		return true
@@ -126,6 +132,7 @@ func (fs facts) listenedLongEnough(m Member) bool {
 	return fs.now.Sub(since) >= listenFirst
 }
 
+// allReady reports whether every instance that the spec asks for is ready.
 func (fs facts) allReady() bool {
 	for _, m := range fs.obs.Members {
 		if m.Wanted && !fs.ready(m) {
@@ -138,6 +145,7 @@ func (fs facts) allReady() bool {
 // singleInstance reports whether there is no other instance to hand over to.
 func (fs facts) singleInstance() bool { return len(fs.wanted()) == 1 }
 
+// intent says whether an instance is to run or to stop, given fences, hibernation and pause.
 func (fs facts) intent(m Member) lifecycle.Intent { return fs.life.Intent(m.Name, hasPod(m)) }
 
 // mustStop reports whether an instance is to have no pod for now.

@@ -6,11 +6,12 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// A cluster that is created again over its volumes has no status to go by, and still owes its users what a failover
-// does: data that is known to be wrong does not lead, the archive is one more copy (best_copy.go), and mode Quorum asks
-// before it may lose an acknowledged write. This file says what stands in for the status.
+// A cluster that is created again over its volumes has no status, but must give the same guarantees as a failover: data
+// that is known to be wrong is not promoted, the archive counts as one more copy (best_copy.go), and mode Quorum asks a person
+// before an acknowledged write may be lost. This file derives from the volumes and the spec what the status would otherwise say.
 
-// chooseFirstPrimary continues the first election.
+// chooseFirstPrimary continues the first election: the instance with the most complete volume is committed, unless the election has
+// to wait for an instance or for a person.
 func (el election) chooseFirstPrimary(f *v1alpha1.FailoverProgress) Step {
 	if i := slices.IndexFunc(el.obs.Members, func(m Member) bool { return el.facts.awaitsUID(m) && !knownEmpty(m) }); i >= 0 {
 		return Step{Kind: StepWait, Why: WhyBootstrap, reason: waitUnmarkedVolume{el.obs.Members[i].Name}}
@@ -21,7 +22,8 @@ func (el election) chooseFirstPrimary(f *v1alpha1.FailoverProgress) Step {
 	case BootstrapWaiting:
 		return b.wait()
 	case BootstrapDiverged:
-		// Before the fence, their epochs may have told their data apart. And a restore knows what its archive continues.
+		// Fencing gave all volumes one epoch, so keep the choice that was made before fencing. A restored instance goes first,
+		// because the restore job has already compared the archive with the volumes.
 		chosen, _ = el.obs.Member(f.Target)
 		if i := slices.IndexFunc(el.obs.Members, func(m Member) bool {
 			return el.source.isRestoreTarget(m) && el.source.hasRestored(m)
@@ -42,7 +44,8 @@ func (el election) chooseFirstPrimary(f *v1alpha1.FailoverProgress) Step {
 	return el.commit(chosen.Name, "", EndedUnknown)
 }
 
-// firstPrimaryMayLose is mayLose for the volumes of an earlier cluster, which is taken to have had this one's spec.
+// firstPrimaryMayLose is mayLose for the volumes of an earlier cluster, whose status is gone. The earlier cluster is assumed to
+// have had the current spec. Each acknowledged write was then on promised+1 volumes, so up to promised volumes may be missing.
 func (el election) firstPrimaryMayLose(chosen Member) waitReason {
 	durability := el.cluster.Spec.Durability
 	recreated := restoring(el.status) || slices.ContainsFunc(el.obs.Members, el.source.leftByEarlierCluster)

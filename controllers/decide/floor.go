@@ -8,11 +8,11 @@ import (
 	"github.com/lockstep-db/lockstep/internal/slots"
 )
 
-// The floor of a shard is the last record of its ledger on which its set has relied: another shard may have
-// deleted keys because of it. An instance without that record lacks whole slots, not only the last writes. Promoting
-// it is safe, since it serves nothing until the set has rewritten its ledger, but it is the last resort.
+// The floor of a shard is the last ledger record on which the shard set has relied: another shard may have deleted keys because of
+// that record. An instance below the floor lacks whole slots, and not only the last writes. Promoting such an instance is safe,
+// because the instance serves nothing until the set has rewritten the ledger, but the promotion is the last resort.
 
-// unfitForFloor returns the standing of an instance that a floor rules out; empty if it does not.
+// unfitForFloor returns the standing of an instance that a floor rules out; empty if the instance is fit, or there is no floor.
 func unfitForFloor(st *instance.Status, floor int64) Standing {
 	switch {
 	case floor == 0:
@@ -20,7 +20,7 @@ func unfitForFloor(st *instance.Status, floor int64) Standing {
 	case st.Shard == nil:
 		return StandingNoSlots
 	case floor == instance.FloorUnassigned:
-		return "" // nobody reaches it, so nobody is worth waiting for
+		return "" // no instance reaches this floor, so no instance is worth waiting for
 	}
 	if ledger, err := slots.ParseLedger(st.Shard.Ledger); err != nil || int64(ledger.Position()) < floor {
 		return StandingBelowFloor
@@ -28,7 +28,8 @@ func unfitForFloor(st *instance.Status, floor int64) Standing {
 	return ""
 }
 
-// withAnyLedger is the ballot in which nobody is below the floor.
+// withAnyLedger returns the ballot without the floor, so that an instance with any ledger can win. A server that cannot be a shard
+// is still ruled out.
 func (b Ballot) withAnyLedger() Ballot {
 	if b.SlotFloor != 0 {
 		b.SlotFloor = instance.FloorUnassigned
@@ -36,8 +37,8 @@ func (b Ballot) withAnyLedger() Ballot {
 	return b
 }
 
-// floorIsLost reports whether to stop waiting for an instance that reaches the floor: all have been heard and none
-// does, or a person has given up on the others. all are the standings of members.
+// floorIsLost reports whether to stop waiting for an instance that reaches the floor: every instance has been heard and is
+// below the floor, or a person has given up on the unreachable instances. all[i] is the candidate for members[i].
 func (el election) floorIsLost(b Ballot, all []Candidate, members []Member) bool {
 	if el.facts.lossAccepted(el.facts.oldPrimary()) {
 		return true
@@ -54,15 +55,17 @@ func (el election) floorIsLost(b Ballot, all []Candidate, members []Member) bool
 	return true
 }
 
+// anyBelowFloor reports whether the floor rules out at least one candidate.
 func anyBelowFloor(all []Candidate) bool {
 	return slices.ContainsFunc(all, func(c Candidate) bool { return c.Standing == StandingBelowFloor })
 }
 
-// floorAfter is status.slotFloor once a primary is chosen. A position orders the ledgers of one history only. Other
-// data, such as a restored archive, may reach the floor and still claim slots that are another shard's by now.
+// floorAfter returns the status.slotFloor to store with the commit of a primary. Ledger positions can only be compared within one
+// history. Data of another history, such as a restored archive, may reach the floor and still claim slots that belong to another
+// shard by now. The floor is then reset, so that the shard serves nothing until the set assigns slots again.
 func floorAfter(c *v1alpha1.LockstepCluster, choice *Choice) int64 {
 	// An adoption that looks unfinished may be long over, if etcd was restored.
-	hadSlots := c.Status.SlotFloor != 0 || c.ShardSet() != "" && HadPrimary(&c.Status)
+	hadSlots := c.Status.SlotFloor != 0 || (c.ShardSet() != "" && HadPrimary(&c.Status))
 	if hadSlots && !choice.Standing.Eligible() {
 		return v1alpha1.SlotFloorUnassigned
 	}

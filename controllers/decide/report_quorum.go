@@ -13,8 +13,9 @@ import (
 
 // The report on mode Quorum.
 
-// scalingBackHelps is the advice for writes that wait beside a voter that counts no more; empty when there is none.
-// After a change of the spec it may count again, because the API server then refuses a removal that is still on its way.
+// scalingBackHelps advises undoing a scale-down when writes are blocked, and the departing voter no longer counts towards the
+// quorum; empty otherwise. After a change of the spec the voter can safely count again, because a write of the status that would
+// still remove the voter then fails with a conflict.
 func (rp report) scalingBackHelps(in *instance.Sync) string {
 	leaver, ok := rp.facts.nextToLeave()
 	if !ok || !leftOut(leaver, in) {
@@ -24,7 +25,7 @@ func (rp report) scalingBackHelps(in *instance.Sync) string {
 		"to have it count again, set spec.instances back to %d", leaver.Name, leaver.Ordinal)
 }
 
-// shrinkingWaits says for whom the next voter waits before it leaves; empty when it does not.
+// shrinkingWaits says which replicas have to connect before a scale-down can remove the next voter; empty when nothing is awaited.
 func (rp report) shrinkingWaits() string {
 	leaver, ok := rp.facts.nextToLeave()
 	if !ok || !rp.upkeep.quorumNeeds(leaver) {

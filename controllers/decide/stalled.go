@@ -27,15 +27,16 @@ func (rp report) verdict(d Decision, problems []Problem) stall.Verdict {
 	return stall.Judge(all, rp.status.Problems, rp.cluster.Generation, rp.now)
 }
 
+// stalledCondition returns the condition Stalled, which is True when a person has to act.
 func stalledCondition(v stall.Verdict) metav1.Condition {
 	return condition(v1alpha1.ConditionStalled, v.Stalled, v.Reason, "%s", v.Explanation())
 }
 
 // mostUrgentFirst lists everything that is wrong: a missing primary,
-// then problems met while acting, then instances that do not start. Those that have
-// never started come before those that crash, because a wrong pod explains more.
+// then problems met while acting, then instances that do not start. Instances that have
+// never started come before instances that crash, because a mistake in the pod explains more.
 func (rp report) mostUrgentFirst(d Decision, problems []Problem) []Problem {
-	var all, crashing, homeless []Problem
+	var all, crashing, unschedulable []Problem
 	switch {
 	case rp.refusesFailover(d.Step):
 		all = append(all, Problem{v1alpha1.ReasonFailoverRefused, d.Step.Message})
@@ -74,20 +75,21 @@ func (rp report) mostUrgentFirst(d Decision, problems []Problem) []Problem {
 			_, message := rp.stateOf(m, d)
 			all = append(all, Problem{v1alpha1.ReasonPortClosed, message})
 		case m.Pod.Unschedulable != "":
-			homeless = append(homeless, Problem{v1alpha1.ReasonPodsUnschedulable, m.Name + ": " + m.Pod.Unschedulable})
+			unschedulable = append(unschedulable, Problem{v1alpha1.ReasonPodsUnschedulable, m.Name + ": " + m.Pod.Unschedulable})
 		}
 	}
-	all = slices.Concat(all, crashing, homeless)
+	all = slices.Concat(all, crashing, unschedulable)
 	if why := rp.volumeBelowMemory(); why != "" && !rp.obs.Size.VolumesGrow {
 		all = append(all, Problem{v1alpha1.ReasonVolumesTooSmall, why})
 	}
 	return all
 }
 
-// memoryFull reports whether the primary refuses writes that its role allows, because it has reached maxmemory.
+// memoryFull reports whether the primary refuses writes only because the data has reached maxmemory.
 func (rp report) memoryFull() bool {
 	st := rp.primary.View.Status
-	return rp.facts.primaryActs() && st.Writes == instance.WritesAllowed && st.Refusal != nil && st.Refusal.Reason == instance.RefusesMemory
+	mayWrite := rp.facts.primaryActs() && st.Writes == instance.WritesAllowed
+	return mayWrite && st.Refusal != nil && st.Refusal.Reason == instance.RefusesMemory
 }
 
 func (rp report) memoryFullMessage() string {
@@ -123,7 +125,8 @@ func (rp report) refusesFailover(step Step) bool {
 	}
 }
 
-// fenceUnderWay reports whether a young election has yet to get the answer of an instance that is in touch.
+// fenceUnderWay reports whether an election has just begun, and a reachable instance has not confirmed the new epoch yet. A lack
+// of candidates is normal at that stage.
 func (rp report) fenceUnderWay() bool {
 	f := rp.status.Failover
 	return f.Electing() && rp.now.Sub(f.StartedAt.Time).Abs() < restartGrace && slices.ContainsFunc(rp.obs.Members, func(m Member) bool {
@@ -131,8 +134,8 @@ func (rp report) fenceUnderWay() bool {
 	})
 }
 
-// onlyInstanceStarts reports whether a cluster of one lacks its primary because the pod is being replaced or its
-// server started. Nobody expects a failover then, and what keeps the pod from starting is reported by itself.
+// onlyInstanceStarts reports whether a cluster of one lacks its primary because the pod is being replaced or the
+// server is starting. Nobody expects a failover then, and a pod that cannot start is reported as a problem of its own.
 func (rp report) onlyInstanceStarts() bool {
 	return len(rp.obs.Members) == 1 && rp.isStarting(rp.obs.Members[0])
 }
@@ -153,14 +156,15 @@ func (rp report) startsForRestore() bool {
 	return starting && rp.source.healsFromArchive()
 }
 
-// isStarting reports whether an instance's pod is being replaced, or its server started.
+// isStarting reports whether an instance's pod is being replaced, or the instance's server is starting or loading.
 func (rp report) isStarting(m Member) bool {
 	if rp.upkeep.deniedAPod(m) {
 		return false
 	}
-	starting := m.Pod.State != PodRunning || m.Pod.Deleting || rp.facts.failing(m) ||
-		(!m.Pod.Ready && rp.now.Sub(m.Pod.CreatedAt) < stall.Patience && !rp.facts.isUp(m))
-	return !m.Pod.NodeLost && (starting || (m.heard() && m.View.Status.Loading != nil))
+	notRunning := m.Pod.State != PodRunning || m.Pod.Deleting || rp.facts.failing(m)
+	newAndNotUp := !m.Pod.Ready && rp.now.Sub(m.Pod.CreatedAt) < stall.Patience && !rp.facts.isUp(m)
+	loading := m.heard() && m.View.Status.Loading != nil
+	return !m.Pod.NodeLost && (notRunning || newAndNotUp || loading)
 }
 
 func (rp report) replicasConsistent(d Decision) metav1.Condition {
@@ -169,7 +173,7 @@ func (rp report) replicasConsistent(d Decision) metav1.Condition {
 	return c
 }
 
-// dataQuestions are what only a person can do about the instances' data.
+// dataQuestions returns the problems that only a person can solve about the instances' data.
 func (rp report) dataQuestions(d Decision) []Problem {
 	reason, message := consistency.Question(rp.facts.forChecks(d.Step), rp.now)
 	if reason == "" || !rp.facts.primaryActs() {
@@ -217,7 +221,7 @@ func (rp report) waitsFor(m Member, step Step) bool {
 	return rp.refusesFailover(step)
 }
 
-// unknownFenced is a name in spec.fencedInstances that no instance has; empty when there is none.
+// unknownFenced is a name in spec.fencedInstances that no instance has; empty when all names are known.
 func (rp report) unknownFenced() string {
 	for _, name := range rp.cluster.Spec.FencedInstances {
 		if _, known := rp.obs.Member(name); !known {

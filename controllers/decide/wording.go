@@ -9,11 +9,11 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/internal/human"
 )
 
-// wording turns the reasons of waits into text. It promises that each message names the instances concerned, and the remedy
-// where a person has one.
+// wording turns the reasons of waits into text. Each message names the instances concerned, and the remedy if a person can
+// end the wait.
 //
 // Invariants:
-//   - It decides nothing: Step.Message is the only result, and only reports read that.
+//   - wording decides nothing: Step.Message is the only result, and only reports read the message.
 //   - No message holds a number that keeps growing, because each change would be a write of the status.
 type wording struct {
 	*input
@@ -21,7 +21,7 @@ type wording struct {
 	source dataSource
 }
 
-// explained is the step with its reason in words.
+// explained returns the step with a message in place of the typed reason.
 func (wd wording) explained(step Step) Step {
 	if step.reason != nil {
 		step.Message, step.reason = step.reason.explain(wd), nil
