@@ -57,7 +57,7 @@ func TestEachWayToDropDataHasTestsThatMakeCheckRuns(t *testing.T) {
 		}
 		for _, n := range named {
 			if !slices.ContainsFunc(runs, func(r testRun) bool { return r.includes(t, n[1]) }) {
-				t.Errorf("make check does not run %s: correct its name in dropping-data.md, or add its package to DATA_GUARD_PACKAGES", n[1])
+				t.Errorf("make check does not run %s: correct dropping-data.md, or add the package to DATA_GUARD_PACKAGES", n[1])
 			}
 		}
 	}
