@@ -43,6 +43,7 @@
 //	disk.go      what is kept of the stream beyond the end of the process
 //	lease.go     heartbeats, for the lease of a primary in a cluster
 //	quorum.go    how much of the stream enough replicas hold
+//	writes.go    where the last write ends, as opposed to heartbeats
 //	drain.go     before a new epoch: applying what the old primary has already sent
 //	stream_clock.go  the primary's timestamps in the stream
 //	archiver.go  a follower that is no replica

@@ -13,4 +13,5 @@
 //	last_run.go        what the next process may expect of the AOF. replay_memory.go: and how much memory it needs for that
 //	past.go, piece_reader.go   what replicas get from the disk
 //	tail.go, tail_marks.go     what a replaced primary saves before a full resync
+//	tail_files.go              lists and reads those files for clients
 package live
