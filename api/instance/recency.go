@@ -16,12 +16,14 @@ type Recency struct {
 	LastWriteUnixMillis int64 `json:"lastWriteUnixMillis,omitempty"`
 	StreamUnixMillis    int64 `json:"streamUnixMillis,omitempty"`
 
-	// The next three are reported by a primary that has replicas in its cluster, and stay when its role ends.
+	// The next four are reported by a primary that has replicas in its cluster, and stay when its role ends.
 
 	// ReplicatedOffset is how much of the stream the best replica has acknowledged, or as many as SyncTerms ask for.
 	ReplicatedOffset int64 `json:"replicatedOffset,omitempty"`
 	// UnreplicatedMillis is the age of the oldest write beyond ReplicatedOffset; 0 when there is none.
 	UnreplicatedMillis int64 `json:"unreplicatedMillis,omitempty"`
+	// UnreplicatedIsOlder: UnreplicatedMillis is only a lower limit, as for writes from before the promotion.
+	UnreplicatedIsOlder bool `json:"unreplicatedIsOlder,omitempty"`
 	// StaleBelowOffset: a replica with a lower offset is stale. See StaleAfter.
 	StaleBelowOffset int64 `json:"staleBelowOffset,omitempty"`
 

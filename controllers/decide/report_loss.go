@@ -52,7 +52,8 @@ func lostSpan(old, successor *instance.Status) (since *metav1.MicroTime, millis 
 	}
 	first := successor.Recency.StreamUnixMillis
 	seenToLose := old != nil && old.Recency != nil && old.Recency.LastWriteOffset > *successor.Offset
-	if seenToLose && old.Recency.UnreplicatedMillis > 0 && *successor.Offset >= old.Recency.ReplicatedOffset {
+	knowsAge := seenToLose && old.Recency.UnreplicatedMillis > 0 && !old.Recency.UnreplicatedIsOlder
+	if knowsAge && *successor.Offset >= old.Recency.ReplicatedOffset {
 		// The primary may have been idle for long after the successor had last heard it.
 		first = max(first, old.Recency.StreamUnixMillis-old.Recency.UnreplicatedMillis)
 	}

@@ -9,7 +9,7 @@ import (
 // A stale replica does not replace a primary that may be coming back with its volume. The election waits for a limited
 // time, and asks nobody. instance.StaleAfter says what is stale.
 
-// podStartGrace replaces restartGrace while Kubernetes is about to start the old primary. It covers the kubelet's
+// podStartGrace replaces restartGrace while Kubernetes restarts the old primary. It covers the kubelet's
 // back-off of 10, 20 or 40 s, and the start of a new pod.
 const podStartGrace = 45 * time.Second
 
@@ -57,7 +57,8 @@ func (el election) mayReturnUntil(m Member, standing Standing) time.Time {
 		return time.Time{}
 	}
 	grace := restartGrace
-	if m.Pod.CrashLoops || (m.Pod.State == PodPending && !el.facts.stuck(m)) {
+	restarts := el.status.Failover.FromEnded != "" || m.Pod.State != PodRunning || m.Pod.Deleting
+	if m.Pod.CrashLoops || (restarts && !el.facts.stuck(m)) {
 		grace = podStartGrace
 	}
 	loaded, lostAt := el.loadsUntil(m, standing), el.status.Failover.StartedAt.Time

@@ -18,6 +18,10 @@ func staleElection() (*v1alpha1.LockstepCluster, Observation) {
 	c, o := wellCluster()
 	electing(c)
 	fencedIn2(&o)
+	unheardFor(&o.Members[0], 2*time.Second)
+	for _, m := range o.Members[1:] {
+		m.View.Status.LastAckAgeMillis = new(int64(25_000))
+	}
 	c.Status.Failover.StartedAt, c.Status.Failover.FromOffset = metav1.NewMicroTime(ago(2*time.Second)), new(int64(5000))
 	c.Status.Failover.FromEnded = "KernelClosed"
 	old := o.Members[0].View.Status
@@ -53,7 +57,16 @@ func TestAStaleReplicaWaitsForAPrimaryThatMayComeBack(t *testing.T) {
 		{"also for an operator that has never heard the primary", func(c cluster, m []Member) {
 			c.Status.StaleBelowOffset, m[0].View = 3000, View{FenceTriedAt: testNow}
 		}, ""},
-		{"not for ever", func(c cluster, _ []Member) { lostFor(c, 11*time.Second) }, "demo-2"},
+		{"and between the start of its container and its first status", func(c cluster, _ []Member) { lostFor(c, 25*time.Second) }, ""},
+		{"not for ever", func(c cluster, _ []Member) { lostFor(c, 46*time.Second) }, "demo-2"},
+		{"not for long if it is only silent", func(c cluster, _ []Member) {
+			lostFor(c, 11*time.Second)
+			c.Status.Failover.FromEnded = ""
+		}, "demo-2"},
+		{"nor if its pod cannot start", func(c cluster, m []Member) {
+			lostFor(c, 11*time.Second)
+			m[0].Pod = Pod{State: PodPending, Unschedulable: "no node fits"}
+		}, "demo-2"},
 		{"not when only young writes are missing", func(_ cluster, m []Member) { m[2].View.Status.Offset = new(int64(3000)) }, "demo-3"},
 		{"not when the volume is lost", func(_ cluster, m []Member) { m[0].Claim = ClaimLost }, "demo-2"},
 		{"not without a volume", func(_ cluster, m []Member) { m[0].Claim = ClaimEphemeral }, "demo-2"},
@@ -110,5 +123,15 @@ func TestTheStatusKeepsWhatIsStaleForTheNextOperator(t *testing.T) {
 		if c.Status.StaleBelowOffset != tt.want {
 			t.Errorf("with a lag of %d ms the offset is %d, want %d", tt.lagMillis, c.Status.StaleBelowOffset, tt.want)
 		}
+	}
+}
+
+// The age of writes from before a promotion counts from the promotion, so a loss of 35 s was reported as one of 1.3 s.
+func TestTheSpanOfInheritedWritesGoesByTheSuccessorsStream(t *testing.T) {
+	_, o := staleElection()
+	old := o.Members[0].View.Status
+	old.Recency.UnreplicatedMillis, old.Recency.UnreplicatedIsOlder = 1300, true
+	if _, millis := lostSpan(old, o.Members[1].View.Status); number(millis) != 59_000 {
+		t.Errorf("the span is %d ms, want 59000", number(millis))
 	}
 }

@@ -146,7 +146,7 @@ func (w waitStaleCandidate) explain(wd wording) string {
 		lost += " of writes, made within " + human.Seconds(*millis)
 	}
 	return fmt.Sprintf("the best replica %s is stale, and promoting it would lose at least %s. The operator waits for %s to come back: "+
-		"for %v (%v while its pod is starting), and then for as long as it makes progress loading its data. To promote %[1]s now: %[6]s",
+		"for %v (%v while Kubernetes restarts it), and then for as long as it makes progress loading its data. To promote %[1]s now: %[6]s",
 		w.best, lost, old.Name, restartGrace, podStartGrace, wd.acceptLossCommand())
 }
 

@@ -208,12 +208,12 @@ func (c *cluster) moveAndUpdate() {
 }
 
 func (c *cluster) runLongScript() {
-	c.mergeSpec(`{"config": {"busy-reply-threshold": "60000"}}`)
+	c.mergeSpec(`{"config": {"busy-reply-threshold": "60000"}}`) // so that the other client waits, and gets no BUSY
 	c.upToDate()
 	o := c.bounded()
 	client := c.record("key", 100, 5*time.Millisecond)
-	const script = `redis.call("SET", KEYS[1], "1") local start = redis.call("TIME")[1]
-		while redis.call("TIME")[1] - start <= 10 do end return redis.call("SET", KEYS[1], "2")`
+	const script = `redis.call("SET", KEYS[1], "1") local start = os.clock()
+		while os.clock() - start < 10 do end return redis.call("SET", KEYS[1], "2")`
 	c.succeeds(c.clientOf(o.Status.Primary).Eval(c.t.Context(), script, []string{"scripted"}).Err())
 	client.mustHaveLostNothing()
 	client.mustHaveNoError()

@@ -12,14 +12,14 @@ import (
 var needNobody = strings.Fields(`
 	AllInstancesReady UpToDate NotStalled ConfigInForce WithinLimit PrimaryTakesWrites AllReplicasConnected NoReplicas WritesHeld
 	WindowSufficient NoFailover NoUpdate CertificateShown InStep PasswordRequired UsersKnown VolumesBound EphemeralStorage
-	Archiving Balanced AllSlotsServed NoLoss AsyncFailover SameData
+	Archiving Balanced AllSlotsServed NoLoss AsyncFailover SameData LossWithinBound
 
-	Hibernated MovingIn Standby SingleInstance ChecksDisabled
+	Hibernated MovingIn Standby SingleInstance ChecksDisabled LossBoundInactive
 
 	Creating Scaling Updating Progressing ConfigPending ElectionInProgress ReplicaResynchronising ReplicaOutsideWindow
 	ReplicationNotStarted QuorumBegins WindowUnknown Electing Promoting SwitchingOver ReplacingPods WaitingForOtherCluster
 	CertificateSpreads Copying AccessUnknown UsersPending DrillPending Restoring Assigning Moving Retrying Redirecting
-	NotChecked Repairing Repaired BelowCeiling Growing
+	NotChecked Repairing Repaired BelowCeiling Growing LossBoundBegins
 `)
 
 // entries returns the names in the first cells of a page's tables.

@@ -87,5 +87,5 @@ func (c *Core) describeLag(r *instance.Recency, now time.Duration) {
 		stale = times.newest() // no replica has followed for so long, however young the writes are
 	}
 	r.ReplicatedOffset, r.StaleBelowOffset = max(0, c.tickets.offset(replicated)), c.tickets.offset(stale)
-	r.UnreplicatedMillis = times.ageBeyond(replicated, now).Milliseconds()
+	r.UnreplicatedMillis, r.UnreplicatedIsOlder = times.ageBeyond(replicated, now).Milliseconds(), replicated < times.old.through
 }
