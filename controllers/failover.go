@@ -41,7 +41,9 @@ func (h host) Ask(name string, request failover.Request, timeout time.Duration) 
 	return h.askWithin(h.ctx, h.Key, name, request, timeout)
 }
 
-func (h host) Broadcast(request failover.Request, names, awaited []string, timeout time.Duration, enough func(map[string]decide.View) bool) {
+func (h host) Broadcast(
+	request failover.Request, names, awaited []string, timeout time.Duration, enough func(map[string]decide.View) bool,
+) {
 	// The requests may outlive the pass, so they have no access to it.
 	r, key, ctx := h.Reconciler, h.Key, context.WithoutCancel(h.ctx)
 	var pending sync.WaitGroup

@@ -64,11 +64,16 @@ func (s *Succession) Start(ctx context.Context) error {
 		case <-look.C:
 		}
 		self, holder := s.leadership.current().Identities()
+		if self != "" && holder == self {
+			// A Leadership has one term, so there is nobody left to watch. Each tick would cost a throttled leader CPU.
+			<-ctx.Done()
+			return nil
+		}
 		if holder != watched {
 			watched, met = holder, false
 		}
 		address := failover.AddressIn(holder)
-		if address == "" || holder == self {
+		if address == "" {
 			continue
 		}
 		conn, err := s.dial(ctx, address)

@@ -17,7 +17,7 @@ func Remedies(c *v1alpha1.LockstepCluster, obs Observation, step Step, now time.
 		remedies = append(remedies, consistency.Remedy{Action: consistency.ActionPromoteExcluded, Instance: name})
 	}
 	remedies = append(remedies, consistency.Remedies(rp.facts.forChecks(step), now)...)
-	for _, m := range obs.Members {
+	for _, m := range rp.obs.Members {
 		if rp.source.wouldWipe(m) {
 			remedies = append(remedies, consistency.Remedy{Action: consistency.ActionDeleteVolume, Instance: m.Name})
 		}

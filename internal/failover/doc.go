@@ -1,5 +1,17 @@
-// Package failover carries out the operator's decisions about a cluster's primary. Package decide says what is to be
-// done. This package supplies what a decision may rely on, and does each step in the order that keeps one primary.
+// Package failover carries out the operator's decisions about a cluster's primary. Package decide chooses each step. This
+// package collects the input for that choice, and takes the steps in the order that keeps at most one primary.
+//
+// Start at Driver.Settle. A failover has these steps, and another operator can continue after any of them:
+//
+//	confirm   ask a primary that package liveness judges lost, and its replicas, once more
+//	elect     store the next epoch in the cluster's status, by compare-and-swap
+//	fence     send the instances that epoch, so that they stop acknowledging to the old primary
+//	commit    store the new primary, once the old primary has exited or its lease has expired
+//	promote   tell the new primary, and point the writers' Service at it
+//	complete  store its replication ID, after which the replicas are told to follow it
+//
+// Two leases are involved. A primary accepts writes only while it has a lease, which its replicas' acknowledgements or
+// a grant from the operator renew. The lock is the Kubernetes Lease that makes one operator replica the leader.
 //
 //	contact.go   what was heard of an instance; news.go: which changes call for a decision
 //	observe.go   the views of all instances and the verdicts of package liveness, as one decision sees them

@@ -66,7 +66,8 @@ func TestOnlyTheInstancesFailuresAreEvidence(t *testing.T) {
 			t.Errorf("%v is no evidence", err)
 		}
 	}
-	for _, err := range []error{nil, failed(instance.FailureLate), failed(instance.FailureCancelled), &instance.Error{Code: instance.CodeBusy}} {
+	refusal := &instance.Error{Code: instance.CodeBusy}
+	for _, err := range []error{nil, refusal, failed(instance.FailureLate), failed(instance.FailureCancelled)} {
 		if IsEvidence(err) {
 			t.Errorf("%v is evidence", err)
 		}

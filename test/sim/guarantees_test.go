@@ -72,7 +72,7 @@ var plantedFaults = []plantedFault{
 	{"G12", "doubt-ignored", "data that a volume knows to differ is not set aside", inDispute, 20},
 	{"G12", "tail-ignored", "writes that are neither in the new data nor in a saved tail are not set aside", inAsync, 4},
 	{"slow is not dead", "silent-by-clock", "an overdue status counts as silence although the stream is open", inStarvation, 1},
-	{"slow is not dead", "late-is-evidence", "a connection that the operator was too slow for counts against the instance", inStarvation, 1},
+	{"slow is not dead", "late-is-evidence", "the operator's own slow handshake counts against the instance", inStarvation, 1},
 	{"slow is not dead", "leader-by-clock", "a leader counts as cut off although no dial has failed", inStarvation, 1},
 	{"G13", "unfiled-is-safe", "a write counts as safe while only shared memory has it", boundedLag, 1},
 	{"G13", "never-overdue", "replies to unsafe writes leave however old the oldest is", boundedLag, 1},

@@ -290,7 +290,9 @@ func (o *operator) Ask(name string, request failover.Request, timeout time.Durat
 }
 
 // Broadcast implements failover.Instances.
-func (o *operator) Broadcast(request failover.Request, names, awaited []string, timeout time.Duration, enough func(map[string]decide.View) bool) {
+func (o *operator) Broadcast(
+	request failover.Request, names, awaited []string, timeout time.Duration, enough func(map[string]decide.View) bool,
+) {
 	o.await(func(done func()) {
 		pending := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !slices.Contains(awaited, name) })
 		for _, name := range names {
@@ -314,7 +316,8 @@ func (o *operator) Broadcast(request failover.Request, names, awaited []string, 
 // Prepare implements failover.Instances. The users are none, but their request names the epoch, as in the product.
 func (o *operator) Prepare(name string) error {
 	if c := o.contacts[name]; c.lacksUsers() {
-		if st, err := o.driver.Order(name, instance.UsersRequest{Epoch: uint64(o.Cluster.Status.Epoch)}, failover.RequestTimeout); err == nil {
+		request := instance.UsersRequest{Epoch: uint64(o.Cluster.Status.Epoch)}
+		if st, err := o.driver.Order(name, request, failover.RequestTimeout); err == nil {
 			c.usersBoot = st.BootID
 		}
 	}

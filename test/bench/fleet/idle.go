@@ -24,7 +24,7 @@ func (b *bench) measureIdle(ctx context.Context) error {
 	if b.clusters == slices.Max(b.sizes) {
 		span = max(span, b.soak)
 	}
-	b.table.add("idle for, minutes", "%g", span.Minutes())
+	b.table.add("idle for, minutes", "%.2g", span.Minutes())
 	return b.countElections(ctx, "needless failovers while idle", func() error {
 		costs, err := b.idleCosts(ctx, span)
 		if err := errors.Join(err, b.checkLeaders(ctx)); err != nil {
