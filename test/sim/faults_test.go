@@ -24,14 +24,13 @@ const faultMark = "!"
 
 // serverFaults are those that strike one server, which is alive.
 var serverFaults = map[string]func(w *world, s *server, lasts time.Duration){
-	"kill":         func(w *world, s *server, _ time.Duration) { w.crashServer(s, servertest.Kill) },
-	"lose-pod":     func(w *world, s *server, _ time.Duration) { w.crashServer(s, servertest.PodLoss) },
-	"lose-power":   func(w *world, s *server, _ time.Duration) { w.crashServer(s, servertest.PowerLoss) },
-	"isolate":      func(w *world, s *server, d time.Duration) { w.isolate(s.name, d) },
-	"reject":       (*world).reject,
-	"cut-replicas": (*world).cutFromReplicas,
-	"corrupt":      (*world).corrupt,
-	"stall-disk":   func(w *world, s *server, d time.Duration) { s.disk.stalledUntil = w.now + d },
+	"kill":       func(w *world, s *server, _ time.Duration) { w.crashServer(s, servertest.Kill) },
+	"lose-pod":   func(w *world, s *server, _ time.Duration) { w.crashServer(s, servertest.PodLoss) },
+	"lose-power": func(w *world, s *server, _ time.Duration) { w.crashServer(s, servertest.PowerLoss) },
+	"isolate":    func(w *world, s *server, d time.Duration) { w.isolate(s.name, d) },
+	"reject":     (*world).reject,
+	"corrupt":    (*world).corrupt,
+	"stall-disk": func(w *world, s *server, d time.Duration) { s.disk.stalledUntil = w.now + d },
 	"fail-writes": onLog(func(w *world, l *servertest.ModelLog, d time.Duration) {
 		l.WriteErr = syscall.EIO
 		w.after(d, func() { l.WriteErr = nil })
@@ -95,7 +94,7 @@ func (w *world) randomFault(dice *rand.Rand) fault {
 		}
 	case strings.HasSuffix(f.kind, "-operator"), f.kind == "slow-api":
 		f.victim = w.operators[dice.IntN(len(w.operators))].name
-	case w.clients.primary != nil && (w.mutation.leaders || dice.IntN(2) == 0):
+	case w.clients.primary != nil && (w.mutation.leaders || f.kind == "starve-leader" || dice.IntN(2) == 0):
 		f.victim = w.clients.primary.name
 	}
 	return f

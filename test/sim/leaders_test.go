@@ -18,6 +18,7 @@ var leaderFaults = map[string]func(w *world, primary *server, leader *operator, 
 	"strand":        (*world).strand,
 	"strand-leader": (*world).strandLeader,
 	"depose-leader": (*world).deposeLeader,
+	"starve-leader": (*world).starveLeader,
 }
 
 var randomLeaderFaults = strings.Fields(`strand strand strand strand-leader strand-leader depose-leader depose-leader

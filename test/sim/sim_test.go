@@ -88,9 +88,9 @@ func newWorld(seed uint64, m mutation) *world {
 	// Where faults are rare, the cluster gets further with changes of its size.
 	w.calm = []int{25, 90}[w.rng.IntN(2)]
 	if m.starves {
-		instances = max(3, instances)
+		instances, w.calm = max(3, instances), 80
 	}
-	if m.leaders || m.starves {
+	if m.leaders {
 		w.calm = 25
 	}
 	w.api = newAPIServer(w, int32(instances))

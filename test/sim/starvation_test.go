@@ -19,7 +19,7 @@ var starvedSeeds = flag.Int("starved-seeds", 40, "how many histories with starve
 
 const (
 	// mostLate bounds each single delay of a starved operator.
-	mostLate = 2500 * time.Millisecond
+	mostLate = 3500 * time.Millisecond
 	// evidenceLasts is how long after a fault an operator may still blame the instance: the stream times out, the operator
 	// notices that late, dials late, and reads the first status late.
 	evidenceLasts = 1500*time.Millisecond + 3*mostLate
@@ -27,9 +27,14 @@ const (
 	confirmationLasts = 2*time.Second + 2*mostLate
 )
 
-// A primary that is cut off from its replicas has nobody to veto an election.
-var randomStarvationFaults = strings.Fields(`starve-operator starve-operator starve-operator starve-operator starve-operator
-	starve-operator cut-replicas cut-replicas cut-replicas cut-replicas kill freeze partition kill-operator`)
+// The other faults are rare, because each of them excuses the operator for a while.
+var randomStarvationFaults = strings.Fields(strings.Repeat("starve-leader starve-operator ", 6) + "kill freeze partition kill-operator")
+
+// starveLeader also cuts the primary off from its replicas, so that no replica can veto an election.
+func (w *world) starveLeader(primary *server, leader *operator, lasts time.Duration) {
+	w.cutFromReplicas(primary, lasts+mostLate)
+	leader.starve(lasts + mostLate)
+}
 
 // work is a kind of work that is late by itself.
 type work int
@@ -164,7 +169,7 @@ func TestAStarvedOperatorReplacesNoHealthyPrimary(t *testing.T) {
 }
 
 func TestAReturnToTheClockIsCaught(t *testing.T) {
-	catch(t, []mutation{{name: "an overdue status counts as a confirmed silence", from: 29, starves: true, wrong: byTheClock}})
+	catch(t, []mutation{{name: "an overdue status counts as a confirmed silence", starves: true, wrong: byTheClock}})
 }
 
 func byTheClock(c *v1alpha1.LockstepCluster, obs decide.Observation, now time.Time) decide.Decision {
