@@ -8,6 +8,7 @@ type StatusBuffer struct {
 	status Status
 
 	offset, lastAckAge, keys, lastIO int64
+	down, retry                      int64
 	rate                             float64
 	disk                             DiskWindow
 	log                              Log
@@ -43,6 +44,8 @@ func (b *StatusBuffer) Set(from *Status) *Status {
 	moveTo(&b.upstream, &st.Upstream)
 	if st.Upstream != nil {
 		moveTo(&b.lastIO, &st.Upstream.LastIOMillis)
+		moveTo(&b.down, &st.Upstream.DownMillis)
+		moveTo(&b.retry, &st.Upstream.RetryMillis)
 	}
 	if len(st.Replicas) == 0 {
 		return st
@@ -93,7 +96,7 @@ func (b *StatusBuffer) withNumbers(from *Status, next func(int64) int64) *Status
 		set(&v.FreeBytes, &v.NextSnapshotBytes)
 	}
 	if u := st.Upstream; u != nil {
-		set(u.LastIOMillis)
+		set(u.LastIOMillis, u.DownMillis, u.RetryMillis) // the last two change during a failover, when CPU matters most
 	}
 	if m := st.Memory; m != nil {
 		set(&m.UsedBytes)

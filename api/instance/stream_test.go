@@ -158,3 +158,19 @@ func TestADeltaIsDecodedInPlaceWithoutAnAllocation(t *testing.T) {
 		t.Errorf("after %v allocations the status is %+v, and its earlier copy %+v", allocations, last, before)
 	}
 }
+
+// Whole statuses of disconnected replicas took a quarter of a throttled operator's CPU during failovers.
+func TestADisconnectedReplicaSendsDeltas(t *testing.T) {
+	encoder := StreamEncoder{Deltas: true}
+	var last *Status
+	for i := range int64(3) {
+		line, err := encoder.Line(&Status{Upstream: &Upstream{State: LinkConnecting, DownMillis: new(400 * i), RetryMillis: new(50 - i)}})
+		if err != nil || (i > 0 && line[0] != deltaMark) {
+			t.Fatalf("line %d is %q, error %v", i, line, err)
+		}
+		last, err = decodeLine(&StatusBuffer{}, last, bytes.TrimSpace(line))
+		if err != nil || *last.Upstream.DownMillis != 400*i || *last.Upstream.RetryMillis != 50-i {
+			t.Fatalf("line %d is decoded as %+v, error %v", i, last, err)
+		}
+	}
+}
