@@ -97,7 +97,7 @@ func TestAFullTargetRefusesBeforeItsClientsNotice(t *testing.T) {
 	expect(t, c, "CONFIG SET maxmemory 16mb maxmemory-policy allkeys-lru", "+OK", "SET a v", "+OK")
 	m := set.Plan(source, target, moving)
 	m.Begin()
-	contains(t, m.Await(instance.TransferFailed).Error, "do not fit into its maxmemory of 16 MiB; raise")
+	contains(t, m.Await(instance.TransferFailed).Error, "do not fit into its maxmemory of 16 MiB; unless")
 	expect(t, c, "APPEND a v", ":2")
 	target.Primary.Until("it has freed the memory unasked", func(st *instance.Status) bool { return *st.Keys == 1 })
 	m.Undo()
