@@ -8,10 +8,10 @@ import (
 	"github.com/lockstep-db/lockstep/internal/liveness"
 )
 
-// This file is the only one that consults the failure detector. All decisions read the verdict in Member.Liveness, and
+// Only this file consults the failure detector. All decisions read the verdict in Member.Liveness, and
 // compare no clock with the age of a status: liveness_test.go checks that.
 
-// Verdict returns Liveness if that is set. Otherwise it asks the failure detector for the verdict as of a moment.
+// Verdict returns Liveness if the field is set, and otherwise asks the failure detector for the verdict as of a moment.
 func (m Member) Verdict(at time.Time, detectionTimeout time.Duration) liveness.Verdict {
 	if m.Liveness != "" {
 		return m.Liveness
@@ -19,6 +19,7 @@ func (m Member) Verdict(at time.Time, detectionTimeout time.Duration) liveness.V
 	return liveness.Judge(m.evidence(), at, detectionTimeout)
 }
 
+// evidence translates what the operator has seen on the instance's status stream into the failure detector's input.
 func (m Member) evidence() liveness.Evidence {
 	v := m.View
 	e := liveness.Evidence{
@@ -35,7 +36,7 @@ func (m Member) evidence() liveness.Evidence {
 	return e
 }
 
-// withVerdicts returns members that all have a verdict. It does not change the caller's slice.
+// withVerdicts returns members that all have a verdict. The caller's slice stays unchanged.
 func withVerdicts(members []Member, at time.Time, detectionTimeout time.Duration) []Member {
 	if !slices.ContainsFunc(members, func(m Member) bool { return m.Liveness == "" }) {
 		return members
@@ -56,7 +57,7 @@ func (m Member) verdictPending() bool {
 	return m.Liveness == liveness.Unknown && m.Pod.IP != "" && m.View.Failure == ""
 }
 
-// mayAnswer reports whether a request to the instance is worth waiting for: it is heard, or only the operator is late.
+// mayAnswer reports whether a request to the instance is worth waiting for: the instance is heard, or only the operator is late.
 func (m Member) mayAnswer() bool { return m.heard() || (m.verdictPending() && m.View.Open()) }
 
 // judgedAt is the moment as of which the verdicts hold.
@@ -73,8 +74,8 @@ func (fs facts) lossConfirmed() bool {
 	return liveness.Confirmed(fs.primary.evidence(), fs.judgedAt(), fs.silence)
 }
 
-// missedHeartbeat reports whether an instance that is heard has skipped a status. That is no failure, and only decides
-// which cluster a new leader reconciles first.
+// missedHeartbeat reports whether an instance that is heard has skipped a status. A skipped status is no failure, and only
+// decides which cluster a new leader reconciles first.
 func (fs facts) missedHeartbeat(m Member) bool {
 	return liveness.Judge(m.evidence(), fs.now, QuietAfter(fs.silence)) != liveness.Heard
 }

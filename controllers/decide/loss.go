@@ -1,17 +1,20 @@
 package decide
 
 // Whether an election could lose a write that mode Quorum has acknowledged, or more than durability.maxLoss allows.
-// quorum.go has the promise, and why it suffices.
+// quorum.go has the promise, and explains why the promise suffices.
 
-// mayLose returns why an election could lose acknowledged writes; nil when it cannot, when
-// nothing was promised, or when a person has accepted the loss.
+// mayLose returns why an election could lose acknowledged writes; nil when no write is at risk, when nothing was
+// promised, or when a person has accepted the loss.
+//
+// Each acknowledged write is on promised+1 voters. A gap is a voter that cannot show that the best candidate has all of the voter's
+// writes. With at most promised gaps, at least one holder of each write has no gap, so the best candidate has the write.
 func (el election) mayLose(ballot Ballot, best Candidate, members []Member) waitReason {
 	promised := el.status.PromisedReplicas()
 	if !el.facts.keepsPromise() || el.facts.lossAccepted(el.facts.oldPrimary()) || el.hasEverything(ballot, best) {
 		return nil
 	}
 	excludes := ballot.excludes
-	ballot.OnlyTarget, ballot.SlotFloor, ballot.pardonsAll = false, 0, true // who may not lead still shows what was acknowledged
+	ballot.OnlyTarget, ballot.SlotFloor, ballot.pardonsAll = false, 0, true // a voter that may not be promoted is still evidence
 	var gaps []gap
 	for _, m := range members {
 		c := ballot.assess(m, true)
@@ -20,7 +23,9 @@ func (el election) mayLose(ballot Ballot, best Candidate, members []Member) wait
 		case ahead && !excludes(m):
 			return waitWouldLose{best: best.Name, gaps: []gap{{name: m.Name, kind: gapAhead, bytes: c.Offset - best.Offset}}}
 		case !m.Voter:
-		case ahead: // it cannot lead, so its last writes are lost unless enough others can show that nobody was told of them
+		case ahead:
+			// An excluded replica cannot be promoted, so its last writes are lost. That is harmless only if enough other voters
+			// show that those writes were never acknowledged.
 			gaps = append(gaps, gap{name: m.Name, kind: gapAheadButExcluded, bytes: c.Offset - best.Offset})
 		case !c.Standing.Eligible():
 			gaps = append(gaps, gap{name: m.Name, kind: gapIneligible, standing: c.Standing})
@@ -44,8 +49,8 @@ func (el election) hasEverything(b Ballot, c Candidate) bool {
 	return end != nil && c.Standing.Eligible() && c.Offset >= *end
 }
 
-// lossAverted reports whether a person has accepted a loss, and the primary has come back instead. That must
-// not count when the same primary is lost on another day.
+// lossAverted reports whether a person has accepted a loss, and the primary has come back instead. The consent
+// then has to be withdrawn, or it would still count when the same primary is lost on another day.
 func (el election) lossAverted(step Step) bool {
 	return step.Kind == StepNone && el.facts.primaryActs() && el.status.Failover == nil && el.facts.lossAccepted(el.facts.oldPrimary())
 }

@@ -12,10 +12,11 @@ import (
 // promise says which acknowledged writes are on replicas. Mode Quorum and durability.maxLoss differ only in the grace
 // period, so both follow the rules of quorum.go and loss.go. The zero value promises nothing.
 type promise struct {
-	replicas int           // so many voters besides the primary hold each write
-	maxLoss  time.Duration // except the writes of a span of this length
+	replicas int           // this many voters besides the primary hold each acknowledged write
+	maxLoss  time.Duration // the grace period: the newest writes, for up to this long, may be on the primary alone
 }
 
+// promiseOf returns the promise that a primary keeps under these terms.
 func promiseOf(t instance.SyncTerms) promise {
 	return promise{t.Replicas, time.Duration(t.MaxLossMillis) * time.Millisecond}
 }
@@ -41,7 +42,7 @@ func (p promise) implies(other promise) bool {
 	return other.replicas == 0 || (p.replicas >= other.replicas && p.maxLoss <= other.maxLoss)
 }
 
-// and is the weakest promise that implies both.
+// and returns the weakest promise that implies both p and other.
 func (p promise) and(other promise) promise {
 	switch {
 	case p.replicas == 0:
@@ -52,7 +53,7 @@ func (p promise) and(other promise) promise {
 	return promise{max(p.replicas, other.replicas), min(p.maxLoss, other.maxLoss)}
 }
 
-// or is the strongest promise that each of the two implies.
+// or returns the strongest promise that holds whichever of p and other the primary keeps.
 func (p promise) or(other promise) promise {
 	if p.replicas == 0 || other.replicas == 0 {
 		return promise{}
@@ -69,10 +70,11 @@ func (fs facts) wantedPromise() promise {
 	return promise{replicas, durability.MaxLoss.Truncate(time.Millisecond)}
 }
 
-// keepsPromise reports whether elections count the holders of writes: a promise is in force, and one is still wanted.
+// keepsPromise reports whether elections count the holders of writes: a promise is in force, and the spec still asks
+// for a promise.
 func (fs facts) keepsPromise() bool {
 	return storedPromise(fs.status).replicas != 0 && fs.wantedSync() != 0
 }
 
-// keepsQuorum reports whether that promise covers every acknowledged write.
+// keepsQuorum reports whether elections keep a promise that covers every acknowledged write, as in mode Quorum.
 func (fs facts) keepsQuorum() bool { return fs.keepsPromise() && fs.status.SyncReplicas != 0 }

@@ -10,9 +10,10 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// The report on what a failover can lose, and on the time span of what one has lost.
+// The report on what a failover can lose, and on the time span of the writes that a failover has lost.
 
-// lossBounded reports whether elections keep to durability.maxLoss. That needs no primary.
+// lossBounded returns the condition LossBounded: whether elections keep to durability.maxLoss. The condition depends on the stored
+// promise, so the condition stays true while there is no primary.
 func (rp report) lossBounded() metav1.Condition {
 	const kind = v1alpha1.ConditionLossBounded
 	stored, want := storedPromise(rp.status), rp.facts.wantedPromise()
@@ -44,8 +45,8 @@ func (rp report) lossBounded() metav1.Condition {
 	return c
 }
 
-// lostSpan is when the first lost write can have been made, and how much later the last known one was. Both are nil
-// when not known. old is the last status of the old primary, which may be nil.
+// lostSpan returns the earliest time at which a lost write can have been made, and how much later the last known lost write was
+// made. Each result is nil when unknown. old is the last status of the old primary, which may be nil.
 func lostSpan(old, successor *instance.Status) (since *metav1.MicroTime, millis *int64) {
 	if successor == nil || successor.Recency == nil || successor.Offset == nil {
 		return nil, nil
@@ -54,7 +55,7 @@ func lostSpan(old, successor *instance.Status) (since *metav1.MicroTime, millis 
 	seenToLose := old != nil && old.Recency != nil && old.Recency.LastWriteOffset > *successor.Offset
 	knowsAge := seenToLose && old.Recency.UnreplicatedMillis > 0 && !old.Recency.UnreplicatedIsOlder
 	if knowsAge && *successor.Offset >= old.Recency.ReplicatedOffset {
-		// The primary may have been idle for long after the successor had last heard it.
+		// The primary may have been idle for long after the successor had last heard from the primary.
 		first = max(first, old.Recency.StreamUnixMillis-old.Recency.UnreplicatedMillis)
 	}
 	if first <= 0 {
@@ -67,7 +68,7 @@ func lostSpan(old, successor *instance.Status) (since *metav1.MicroTime, millis 
 	return since, millis
 }
 
-// millisUntil is the time from since to a time of the stream's clock; nil when one of them is not known.
+// millisUntil is the time from since to a time of the stream's clock; nil when either time is unknown.
 func millisUntil(since *metav1.MicroTime, unixMillis int64) *int64 {
 	if since == nil || unixMillis == 0 {
 		return nil
@@ -75,7 +76,7 @@ func millisUntil(since *metav1.MicroTime, unixMillis int64) *int64 {
 	return millisSince(since.Time, time.UnixMilli(unixMillis))
 }
 
-// lastStatusOf is the last status of one process of an instance; nil when none is known.
+// lastStatusOf is the last status of one process of an instance; nil when the operator has no status of that process.
 func lastStatusOf(v View, bootID string) *instance.Status {
 	heard := []*instance.Status{v.Status, v.LastBoot}
 	if i := slices.IndexFunc(heard, func(st *instance.Status) bool { return st != nil && st.BootID == bootID }); i >= 0 {

@@ -7,14 +7,14 @@ import (
 )
 
 // A stale replica does not replace a primary that may be coming back with its volume. The election waits for a limited
-// time, and asks nobody. instance.StaleAfter says what is stale.
+// time, and needs no person. instance.StaleAfter defines how far behind a stale replica is.
 
-// podStartGrace replaces restartGrace while Kubernetes restarts the old primary. It covers the kubelet's
+// podStartGrace replaces restartGrace while Kubernetes restarts the old primary. The time covers the kubelet's
 // back-off of 10, 20 or 40 s, and the start of a new pod.
 const podStartGrace = 45 * time.Second
 
-// staleBelow is the offset below which an instance is stale; 0 when that is not known. The status has it for an
-// operator that has never heard the primary.
+// staleBelow is the offset below which an instance is stale; 0 when the offset is unknown. The status stores the
+// offset for an operator that has never heard the primary.
 func staleBelow(status *v1alpha1.LockstepClusterStatus, primary View, bootID string) int64 {
 	if st := lastStatusOf(primary, bootID); st != nil && st.Recency != nil {
 		return max(status.StaleBelowOffset, st.Recency.StaleBelowOffset)
@@ -44,12 +44,12 @@ func (el election) awaitOldPrimary(b Ballot, best Candidate) (Step, bool) {
 	return Step{Kind: StepWait, Why: WhyRestart, Until: until, reason: waitStaleCandidate{best.Name, threshold - best.Offset}}, true
 }
 
-// mayReturnUntil is until when the old primary may still become a candidate with its data; zero when it will not.
+// mayReturnUntil returns until when the old primary may still become a candidate with its data; zero when waiting is pointless.
 func (el election) mayReturnUntil(m Member, standing Standing) time.Time {
 	switch standing {
 	case StandingUnheard, StandingUnfenced, StandingBusy, StandingStopping, StandingNoOffset:
 	default:
-		return time.Time{} // it has answered, and the election has judged its data
+		return time.Time{} // the old primary has answered, and the election has judged its data
 	}
 	dataIsGone := el.source.primaryVolumeIsLost() || (m.Claim == ClaimEphemeral && el.status.Failover.FromEnded != "")
 	cannotRun := m.Pod.NodeLost || el.facts.mustStop(m) || m.View.Loads > mostLoads
@@ -63,7 +63,7 @@ func (el election) mayReturnUntil(m Member, standing Standing) time.Time {
 	}
 	loaded, lostAt := el.loadsUntil(m, standing), el.status.Failover.StartedAt.Time
 	if lostAt.After(el.now.Add(restartGrace)) {
-		return loaded // the operator that began the election has another clock
+		return loaded // the operator that began the election has a clock that is far ahead
 	}
 	return later(loaded, lostAt.Add(grace))
 }

@@ -6,20 +6,21 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 )
 
-// statusAge is how old a status may be when an instance sends it.
+// statusAge is how old the figures in a status may already be when the instance sends the status.
 const statusAge = 100 * time.Millisecond
 
-// veto keeps a silent primary that a replica still hears: then it is the operator that has lost touch.
+// veto returns a step that prevents the failover of a silent primary while a replica still hears that primary. The fault then lies
+// between the operator and the primary. The second result is false when no replica objects.
 //
 // Time alone does not end a veto, because an operator that is short of CPU reads all statuses late. Each replica has to
-// report the loss itself, and one whose last report has become too old is asked again.
+// report the loss itself, and a replica whose last report has become too old is asked again.
 func (el election) veto() (Step, bool) {
-	// A primary without writes is heard at every quarter of the lease, so half a lease without a sign
-	// is no silence. Waiting for it costs no time, since a new primary has to wait for the whole lease.
+	// An idle primary sends a heartbeat every quarter of the lease, so less than half a lease without traffic is not silence.
+	// Waiting that long does not delay a failover, since a new primary has to wait out the whole lease anyway.
 	silence := max(el.silence, el.lease/2, storedLease(el.status)/2)
 	var askAgain []string
 	for _, m := range el.obs.Members {
-		if !el.isWitness(m, silence) {
+		if !el.canVeto(m, silence) {
 			continue
 		}
 		quiet := time.Duration(*m.View.Status.Upstream.LastIOMillis) * time.Millisecond
@@ -36,11 +37,13 @@ func (el election) veto() (Step, bool) {
 	return Step{Kind: StepConfirm, Names: askAgain}, true
 }
 
-// isWitness reports whether a member can tell when the primary was last heard. One that is stuck in a command
-// cannot: it repeats what it knew before.
-func (el election) isWitness(m Member, silence time.Duration) bool {
+// canVeto reports whether a member is a replica that can tell when the primary was last heard. A replica that is stuck in a
+// command cannot tell, because such a replica only repeats an old status.
+func (el election) canVeto(m Member, silence time.Duration) bool {
 	st := m.View.Status
-	return m.Name != el.status.Primary && m.mayAnswer() && !Stalled(st, silence) && st.RoleEpoch == el.epoch &&
-		st.Upstream != nil && st.Upstream.State == instance.LinkConnected && st.Upstream.LastIOMillis != nil &&
-		followsAddress(st, el.primary)
+	if m.Name == el.status.Primary || !m.mayAnswer() || Stalled(st, silence) {
+		return false
+	}
+	connected := st.Upstream != nil && st.Upstream.State == instance.LinkConnected && st.Upstream.LastIOMillis != nil
+	return connected && st.RoleEpoch == el.epoch && followsAddress(st, el.primary)
 }

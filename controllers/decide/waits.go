@@ -2,7 +2,7 @@ package decide
 
 import "github.com/lockstep-db/lockstep/api/v1alpha1"
 
-// waitReason says why a step waits, as data. Step.Why is its class. An election returns reasons and never builds text:
+// waitReason says why a step waits, as data. Step.Why is the class of the reason. An election returns reasons and never builds text:
 // wording.go has the explain method of each reason, and no decision reads the result.
 type waitReason interface {
 	explain(wording) string
@@ -18,7 +18,7 @@ type (
 type (
 	waitPrimaryBusy       struct{}
 	waitLonePrimarySilent struct{}                 // no replica has all of its writes
-	waitVetoed            struct{ witness string } // a replica that still hears it
+	waitVetoed            struct{ witness string } // a replica that still hears the primary
 )
 
 // Only a person may begin a failover.
@@ -37,7 +37,7 @@ type (
 type (
 	waitNoCandidate struct {
 		all []Candidate
-		// absent is why the most complete volume cannot be named either; nil when that is not the obstacle.
+		// absent is why the most complete volume cannot be named either; nil when no absent instance is the obstacle.
 		absent waitReason
 	}
 	waitCannotBeShard struct{ name string }
@@ -45,15 +45,15 @@ type (
 	waitDiverged      struct{ one, other string }
 )
 
-// A better candidate than best is about to be ready.
+// A better candidate may soon be ready. best is the best candidate so far, and name the instance that is awaited.
 type (
-	waitAfterExit    struct{ best string } // of the primary's server, for any voter
-	waitSavedMore    struct{ best string } // for the old primary, which has shut down cleanly
-	waitVerdict      struct{ name string } // of a voter whose stream the operator has yet to read
+	waitAfterExit    struct{ best string } // the primary's server has exited, and any voter may have more
+	waitSavedMore    struct{ best string } // the old primary has shut down cleanly with more data
+	waitVerdict      struct{ name string } // the operator has yet to read this voter's status stream
 	waitHeldMore     struct{ name, best string }
 	waitStillLoading struct{ name, best string }
 	waitStillAway    struct{ name, best string }
-	// waitStaleCandidate is for the old primary, of whose writes best lacks at least so many bytes.
+	// waitStaleCandidate is a wait for the old primary, because best lacks at least this many bytes of the old primary's writes.
 	waitStaleCandidate struct {
 		best  string
 		bytes int64
@@ -61,7 +61,7 @@ type (
 	waitTargetBusy struct{ target string }
 )
 
-// It is not known yet which volume is the most complete.
+// The operator does not know yet which volume is the most complete.
 type (
 	waitNoInstanceRuns struct{}
 	waitAbsent         struct{ instances []absentInstance }
@@ -72,9 +72,10 @@ type (
 type absentInstance struct {
 	name     string
 	why      absence
-	leftOver bool // from an earlier cluster with more instances
+	leftOver bool // the volume is from an earlier cluster with more instances
 }
 
+// absence says why an instance cannot take part in a bootstrap yet.
 type absence int
 
 const (
@@ -87,9 +88,9 @@ const (
 
 // Going on would overwrite data that a person may want.
 type (
-	waitBeyondBootstrap    struct{ name string } // it holds more than spec.bootstrap restores
-	waitDataBeforeOrigin   struct{ name string } // it holds data, and the cluster is to migrate
-	waitAheadOfStatus      struct{ name string } // it may hold writes from after the migration
+	waitBeyondBootstrap    struct{ name string } // the instance holds more than spec.bootstrap restores
+	waitDataBeforeOrigin   struct{ name string } // the instance holds data, and the cluster is to migrate
+	waitAheadOfStatus      struct{ name string } // the instance may hold writes from after the migration
 	waitNewerThanTheBackup struct {
 		backup string   // the instance whose volume holds a backup
 		newer  []string // the instances with later data
@@ -101,7 +102,7 @@ type (
 	waitArchiver          struct{ best string }
 	waitRestoring         struct{ name string }
 	waitRestoreUnreported struct{ name string }
-	waitRoom              struct{} // in memory, for the restored data
+	waitRoom              struct{} // the instances need more memory for the restored data
 )
 
 // Mode Quorum could lose acknowledged writes, or durability.maxLoss could be exceeded.
@@ -109,7 +110,7 @@ type (
 	waitWouldLose struct {
 		best    string
 		holders int   // the fewest voters that hold an acknowledged write
-		gaps    []gap // one gapAhead, or at least as many others as there are holders
+		gaps    []gap // one gapAhead, or at least as many gaps of other kinds as there are holders
 	}
 	// waitFirstWouldLose is the same for the volumes of an earlier cluster.
 	waitFirstWouldLose struct {
@@ -131,10 +132,10 @@ type gap struct {
 type gapKind int
 
 const (
-	gapAhead gapKind = iota // it has more, and could lead
-	gapAheadButExcluded
-	gapIneligible
-	gapRolledBack
-	gapRestarted
-	gapEmpty
+	gapAhead            gapKind = iota // the instance has more data, and could be promoted
+	gapAheadButExcluded                // the instance has more data, but that data is known to be wrong
+	gapIneligible                      // the instance is no candidate, for example because it is unreachable
+	gapRolledBack                      // the volume has less than the operator has seen there
+	gapRestarted                       // the server has restarted, and may have lost writes that it had acknowledged
+	gapEmpty                           // the volume has none of the earlier cluster's data
 )
