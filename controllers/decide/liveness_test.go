@@ -117,7 +117,11 @@ func TestProofOfAnExitNeedsNoConfirmation(t *testing.T) {
 		t.Errorf("after a reset: %s, want a confirmation", step.Kind)
 	}
 	primary.Pod.EndedContainers = []string{"c1"}
-	if step := Decide(c, obs, testNow).Step; step.Kind != StepElect {
-		t.Errorf("after the container has exited: %s, want an election", step.Kind)
+	step := Decide(c, obs, testNow).Step
+	if step.Kind != StepElect {
+		t.Fatalf("after the container has exited: %s, want an election", step.Kind)
+	}
+	if Elected(c, step, obs, testNow).Status.Failover.Steps.ConfirmedMillis == nil {
+		t.Error("the report of the failover lacks the time of the confirmation")
 	}
 }

@@ -49,6 +49,8 @@ func Elected(c *v1alpha1.LockstepCluster, step Step, obs Observation, now time.T
 	st.StaleBelowOffset = staleBelow(st, rp.primary.View, st.PrimaryBootID)
 	if confirmed := rp.primary.View.ConfirmedAt; confirmed.After(step.Since) {
 		f.Steps.ConfirmedMillis = millisSince(step.Since, confirmed)
+	} else if rp.election.exitProved() {
+		f.Steps.ConfirmedMillis = millisSince(step.Since, now) // the proof has taken the place of a request
 	}
 	f.Steps.ElectedMillis = millisSince(step.Since, now)
 	carryLoss(st.Failover, f)

@@ -169,7 +169,7 @@ func TestAStarvedOperatorReplacesNoHealthyPrimary(t *testing.T) {
 }
 
 func TestAReturnToTheClockIsCaught(t *testing.T) {
-	catch(t, []mutation{{name: "an overdue status counts as a confirmed silence", starves: true, wrong: byTheClock}})
+	catch(t, []mutation{{name: "an overdue status counts as a confirmed silence", from: 5, starves: true, wrong: byTheClock}})
 }
 
 func byTheClock(c *v1alpha1.LockstepCluster, obs decide.Observation, now time.Time) decide.Decision {
