@@ -199,7 +199,9 @@ func (c *cluster) moveAndUpdate() {
 	c.annotate(v1alpha1.AnnotationSwitchover, replicasOf(o)[0])
 	c.failedOver(o.Status.Epoch)
 	epoch := c.bounded().Status.Epoch
-	c.t.Logf("the longest pause of the switchover was %v", client.longestPause())
+	_, errors := client.seen()
+	c.t.Logf("the longest pause of the switchover was %v, with %d errors; %s",
+		client.longestPause(), len(errors), show(c.get().Status.LastFailover))
 	c.mergeSpec(`{"config": {"databases": "32"}}`)
 	c.failedOver(epoch)
 	c.upToDate()
@@ -273,7 +275,7 @@ func (c *cluster) rollBackAndUpgrade() {
 			c.t.Fatalf("a write was refused: %s", text)
 		}
 	}
-	c.t.Logf("%d errors: %.3q; the longest pause was %v", len(errors), errors, client.longestPause())
+	c.t.Logf("%d errors, first %q; the longest pause was %v", len(errors), errors[:min(3, len(errors))], client.longestPause())
 }
 
 func (c *cluster) killPrimaryOfStaleReplicas() {
