@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"bytes"
 	"fmt"
 	"os/exec"
 	"strings"
@@ -105,4 +106,34 @@ func TestReplicasCutOff(t *testing.T) {
 	if span > bound {
 		t.Errorf("that is more than %v", bound)
 	}
+}
+
+func TestPluginBringsLostWritesBack(t *testing.T) {
+	needPlugin(t, "test-e2e-plugin")
+	c := newCluster(t, "lost-writes", nil)
+	before := c.waitReady()
+	c.routeToReplicas("add", before)
+	c.succeeds("cli "+c.name+" -- SET order:1 paid", "OK")
+	killProcess(c, c.pod(before.Status.Primary)) // before the replicas count as stale
+	c.waitStatus("a failover", func(st *v1alpha1.LockstepClusterStatus) bool {
+		return st.Primary != before.Status.Primary && st.Failover == nil
+	})
+	c.routeToReplicas("del", before)
+	c.waitReady()
+	c.succeeds("cli "+c.name+" -- EXISTS order:1", "^0")
+
+	var named string
+	eventually(t, settle, "the event", func() (bool, string) {
+		_, named, _ = strings.Cut(strings.Join(c.events("TailSaved"), " "), "kubectl lockstep ")
+		return named != "", "no event names the command"
+	})
+	c.succeeds(named, `Z  db 0  SET order:1\n1 lost writes match`)
+	commands, err := c.plugin("lost-writes " + c.name + " -o commands").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	replay := c.plugin("cli " + c.name)
+	replay.Stdin = bytes.NewReader(commands)
+	c.expect(replay, true, "OK")
+	c.succeeds("cli "+c.name+" -- GET order:1", "paid")
 }
