@@ -1,5 +1,6 @@
 # What a production cluster usually says: resources, a storage class, backups, a spread
-# over zones, TLS and a network policy. It holds about 4.5 GiB of data.
+# over zones, TLS and a network policy. It begins with space for about 4.5 GiB of data,
+# and grows up to a memory limit of 32Gi.
 # The Secret s3 has AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
 apiVersion: lockstep.dev/v1alpha1
 kind: LockstepCluster
