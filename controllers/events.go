@@ -144,8 +144,8 @@ func (p *pass) announceMembers() {
 			if st.TailBytes > written {
 				written, kept = st.TailBytes, fmt.Sprintf("only the last %d bytes", st.SavedTail.Bytes)
 			}
-			p.WarnOf(m.Name, "TailSaved", "Follow", "%s had written %d bytes that its new primary may lack: %s are kept in its data directory. "+
-				"To list the writes: kubectl lockstep lost-writes %s -n %s --file %s",
+			p.WarnOf(m.Name, "TailSaved", "Follow", "%s had written %d bytes that its new primary may lack: "+
+				"%s are kept in its data directory. To list the writes: kubectl lockstep lost-writes %s -n %s --file %s",
 				m.Name, written, kept, p.Cluster.Name, p.Cluster.Namespace, st.SavedTail.File)
 		}
 		if m.Name != p.Cluster.Status.Primary && now.resyncedUnasked(before) {

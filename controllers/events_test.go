@@ -183,7 +183,8 @@ func TestASavedTailIsReportedOnceByAllOperators(t *testing.T) {
 		t.Errorf("%d events, want 1", n)
 	}
 	e := <-recorder.Events
-	if !strings.Contains(e, "demo-2 had written 7 bytes that its new primary may lack") || !strings.Contains(e, "kubectl lockstep lost-writes demo -n") {
+	if !strings.Contains(e, "demo-2 had written 7 bytes that its new primary may lack") ||
+		!strings.Contains(e, "kubectl lockstep lost-writes demo -n") {
 		t.Errorf("event %q", e)
 	}
 }

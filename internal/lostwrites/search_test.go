@@ -67,10 +67,12 @@ func TestFiltersSelectWritesWithTheirDatabaseAndTransaction(t *testing.T) {
 }
 
 func TestTheListingHasTimeDatabaseCommandAndKeys(t *testing.T) {
-	found, err := Search([]File{tail("a", 1, stream("SET a 1;@1;SELECT 2;MSET b 1 c 2;DEL d")), tail("b", 1, stream("INCR n"))}, Query{Limit: 3}, nil)
+	files := []File{tail("a", 1, stream("SET a 1;@1;SELECT 2;MSET b 1 c 2;DEL d")), tail("b", 1, stream("INCR n"))}
+	found, err := Search(files, Query{Limit: 3}, nil)
 	var out strings.Builder
 	found.Print(&out)
-	want := "unknown time              db 0  INCR n\n2027-01-15T08:00:01.000Z  db 0  SET a\n2027-01-15T08:00:01.000Z  db 2  MSET b c\n4 lost writes match"
+	want := "unknown time              db 0  INCR n\n2027-01-15T08:00:01.000Z  db 0  SET a\n" +
+		"2027-01-15T08:00:01.000Z  db 2  MSET b c\n4 lost writes match"
 	if err != nil || !strings.HasPrefix(out.String(), want) {
 		t.Errorf("%v:\n%s", err, &out)
 	}
@@ -116,7 +118,8 @@ func checkLine(t *testing.T, words ...[]byte) {
 	t.Helper()
 	line := bytes.TrimSuffix(appendLine(nil, words...), []byte("\n"))
 	got, err := resp.SplitArgs(line)
-	if err != nil || !slices.EqualFunc(got, words, bytes.Equal) || bytes.ContainsFunc(line, func(r rune) bool { return r < ' ' || r > '~' }) {
+	isUnprintable := func(r rune) bool { return r < ' ' || r > '~' }
+	if err != nil || !slices.EqualFunc(got, words, bytes.Equal) || bytes.ContainsFunc(line, isUnprintable) {
 		t.Fatalf("%q is printed as %q, and read as %q (%v)", words, line, got, err)
 	}
 }

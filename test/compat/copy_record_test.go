@@ -30,17 +30,20 @@ func TestFindingsAndDataThatWasSetAsideOpenWhole(t *testing.T) {
 		old.Until("the check has ended", func(st *instance.Status) bool { return st.Check.Last != nil })
 		follow.RepairAfter = check
 		old.Follow(follow)
-		st := old.Until("it is repaired", func(st *instance.Status) bool { return st.Check.RepairedAfter == check && st.Copy.SetAside.Kept() })
+		st := old.Until("it is repaired", func(st *instance.Status) bool {
+			return st.Check.RepairedAfter == check && st.Copy.SetAside.Kept()
+		})
 		finding := instance.Finding{Verdict: instance.VerdictDisputed, Check: check, Side: 2}
-		want := old.Must(old.API.Record(old.Context(), instance.RecordRequest{InstanceID: st.InstanceID, Revision: st.Copy.Revision, Finding: finding}))
+		record := instance.RecordRequest{InstanceID: st.InstanceID, Revision: st.Copy.Revision, Finding: finding}
+		want := old.Must(old.API.Record(old.Context(), record))
 		old.Stop(t)
 
 		now := cluster.Start(t, servertest.Start, "demo-2", volume...)
 		if got := now.Admit().Copy.CopyRecord; got != want.Copy.CopyRecord || got.Finding != finding {
 			t.Errorf("the record is %+v, want %+v", got, want.Copy.CopyRecord)
 		}
-		restored := t.TempDir()
-		if err := os.WriteFile(filepath.Join(restored, "dump.rdb"), []byte(now.Client(t).Text("REPLCHECK", "SETASIDE", "0")), 0o600); err != nil {
+		restored, setAside := t.TempDir(), now.Client(t).Text("REPLCHECK", "SETASIDE", "0")
+		if err := os.WriteFile(filepath.Join(restored, "dump.rdb"), []byte(setAside), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		servertest.Start(t, "--dir", restored, "--appendonly", "no").Client(t).Must("v", "GET", "only-here")

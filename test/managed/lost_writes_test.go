@@ -36,7 +36,8 @@ func TestTheWritesThatAFailoverHasLostCanBeDownloaded(t *testing.T) {
 			return []byte(client.Text("REPLCHECK", "LOSTWRITES", name, strconv.FormatInt(offset, 10))), nil
 		}})
 		for _, other := range []string{"dump.rdb", "../" + name, name + "/../dump.rdb"} {
-			if err, _ := client.Do("REPLCHECK", "LOSTWRITES", other, "0").(error); err == nil || !strings.Contains(err.Error(), "not the name") {
+			err, _ := client.Do("REPLCHECK", "LOSTWRITES", other, "0").(error)
+			if err == nil || !strings.Contains(err.Error(), "not the name") {
 				t.Errorf("%s: %v", other, err)
 			}
 		}

@@ -72,7 +72,8 @@ func (l *lostWrites) run(ctx context.Context, args []string) error {
 		return err
 	}
 	if l.file != "" && len(l.files) == 0 {
-		return errors.Join(fmt.Errorf("no instance that has answered has the file %q; without --file, all files are read", l.file), l.failures)
+		missing := fmt.Errorf("no instance that has answered has the file %q; without --file, all files are read", l.file)
+		return errors.Join(missing, l.failures)
 	}
 	return cmp.Or(errors.Join(l.print(), l.failures), context.Cause(ctx))
 }
@@ -210,7 +211,7 @@ func (l *lostWrites) print() error {
 	case "json", "yaml":
 		return errors.Join(err, printAs(out, l.format, found))
 	default:
-		fmt.Fprintf(errOut, "%d lost writes were printed. They may overwrite newer values, so review them before you replay them.\n", found.Total)
+		fmt.Fprintf(errOut, "%d lost writes were printed. Review them before a replay: they may overwrite newer values.\n", found.Total)
 	}
 	for _, warning := range found.Warnings {
 		fmt.Fprintln(errOut, "warning:", warning)

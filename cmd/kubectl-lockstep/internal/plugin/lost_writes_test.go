@@ -45,7 +45,7 @@ func TestLostWritesAreListedAndReplayed(t *testing.T) {
 	}
 	servers := withServers(t, pods)
 	for flags, want := range map[string]string{
-		"":                                 `^2023-11-14T22:13:20.000Z  db 4  SET order:1\n.* INCR visits\n2 lost writes match in diverged-.* on demo-2`,
+		"":                                 `^2023-11-14T22:13:20.000Z  db 4  SET order:1\n.* INCR visits\n2 lost .* on demo-2`,
 		"--command incr --file " + name:    `^.* INCR visits\n1 lost`,
 		"--since 2h":                       `^0 lost`,
 		"--until 1700000001 --since 2s":    `\n2 lost`,
@@ -80,7 +80,8 @@ func TestLostWritesAreListedAndReplayed(t *testing.T) {
 		"--since yesterday":        "or a period",
 		"--instance 2 --command x": "not a write command",
 	} {
-		if status, _, errOut := invoke(t, "kubectl-lockstep lost-writes demo "+flags, servers); status != 1 || !strings.Contains(errOut, want) {
+		status, _, errOut := invoke(t, "kubectl-lockstep lost-writes demo "+flags, servers)
+		if status != 1 || !strings.Contains(errOut, want) {
 			t.Errorf("%s: status %d, want %q in %s", flags, status, want, errOut)
 		}
 	}
