@@ -109,7 +109,7 @@ func (s *Server) scriptFlags(spec *command.Spec, args [][]byte) command.Flags {
 	default:
 		return flags
 	}
-	return admit.Declared(flags, of)
+	return admit.ScriptCommandFlags(flags, of)
 }
 
 // begin prepares a run, which the caller must end. If the script may not begin, it fails the call instead.

@@ -2,76 +2,84 @@ package admit
 
 import "github.com/lockstep-db/lockstep/server/command"
 
-// Command is what asks to run.
+// Command is what Decide needs to know about one command and its client.
 type Command struct {
-	Entry   Entry
-	Class   Class
-	Session Session
-	// Flags are those that the command is judged by: for EXEC those of the queued commands, and for a
-	// script those that it declares.
+	Entry   Entry   // the way by which the command comes to run
+	Class   Class   // the command's properties beyond its flags
+	Session Session // the properties of the command's client
+	// Flags are the flags by which the command is judged. For EXEC they are the flags of the queued commands, and for a
+	// script they follow from what the script declares: see ScriptCommandFlags.
 	Flags command.Flags
 }
 
-// Entry is the way by which a command comes to run.
+// Entry is the way by which a command comes to run. The order of the values matters: all entries from Queued on are
+// nested, and all from ScriptCall on are calls of a script.
 type Entry uint8
 
 // The entries.
 const (
-	Request     Entry = iota // a client or a replication stream has sent it
-	Unblocked                // it has waited for a key, which has changed
-	MigrateEnd               // MIGRATE is about to delete what the other server has confirmed
-	Queued                   // EXEC has reached it
+	Request     Entry = iota // a client or a replication stream has sent the command
+	Unblocked                // the command was blocked on a key, which has changed
+	MigrateEnd               // MIGRATE is about to delete the keys that the target has confirmed
+	Queued                   // EXEC has reached the queued command
 	ScriptStart              // a script or function is about to begin
-	ScriptCall               // a script calls it, and has not written yet
-	ScriptRest               // a script calls it after its first write
-	Entries                  // how many there are
+	ScriptCall               // a script that has not written yet calls the command
+	ScriptRest               // a script that has already written calls the command
+	Entries                  // the number of entries
 )
 
-// Nested reports whether the command is a part of another one. It can then neither wait nor go to
-// another server.
+// Nested reports whether the command runs inside another command, such as EXEC or EVAL. A nested command can neither
+// wait nor go to another server.
 func (e Entry) Nested() bool { return e >= Queued }
 
-// Class is what sets a command apart, beyond its flags.
+// Class is a set of a command's properties that its flags do not express.
 type Class uint32
 
 // The classes that follow from a command's name.
 const (
-	Writes         Class = 1 << iota // by itself, which EXEC and scripts do not
-	Reads                            // the same
-	Publishes                        // the same
-	ShowsLibraries                   // its reply depends on the function libraries
-	Ping
-	Debug
-	Immediate      // runs at once between MULTI and EXEC
-	ForSubscribers // a RESP2 subscriber may send it
-	Unpausable     // CLIENT, so that the client that paused can unpause
-	// ForPrimary may need the primary although a replica would not refuse it: scripts may write, which
-	// nobody knows before they do, and are loaded for that. WAIT is about an earlier write.
-	// Subscribers have gone to the primary.
+	Writes         Class = 1 << iota // the command itself writes; EXEC and scripts do so only through nested commands
+	Reads                            // the command itself reads keys
+	Publishes                        // the command itself publishes a message
+	ShowsLibraries                   // the reply depends on the function libraries
+	Ping                             // PING
+	Debug                            // DEBUG
+	Immediate                        // the command is not queued between MULTI and EXEC
+	ForSubscribers                   // a RESP2 subscriber may send the command
+	Unpausable                       // CLIENT, which runs during a pause, so that the pause can be ended
+	// ForPrimary marks commands that go to the successor after a switchover, although a replica would not refuse them.
+	// A script may turn out to write, and SCRIPT LOAD and SCRIPT EXISTS prepare such a script. WAIT asks about an
+	// earlier write. A published message must reach the subscribers, which have moved to the new primary.
 	ForPrimary
 
-	// The caller adds these.
+	// Classify does not set the following classes. The caller adds them for each command.
 
-	FreesDisk      // a deletion that a full volume still takes
-	ReadOnlyScript // the script is called by a *_RO command; for its calls, also if it declares no-writes
-	PlainScript    // the script declares no flags; with AwaitsGrowth, also for its request and its EXEC
+	// FreesDisk marks a deletion, which is allowed even on a full volume.
+	FreesDisk
+	// ReadOnlyScript marks the start and the calls of a script that a *_RO command runs, and the calls of a script
+	// that declares no-writes.
+	ReadOnlyScript
+	// PlainScript marks the start of a script without a shebang, which declares no flags. In the state AwaitsGrowth it
+	// also marks the request that runs such a script, and an EXEC that contains the request.
+	PlainScript
 
-	// In a shard, a command with keys has one of these.
+	// In a shard, a command with keys has exactly one of the following classes.
 
-	OwnSlot
-	ForeignSlot
-	HeldSlot // it is being handed to another shard
-	NoSlot   // its keys are in several, or it cannot run in a shard at all
+	OwnSlot     // this shard serves the keys' hash slot
+	ForeignSlot // this shard does not serve the hash slot
+	HeldSlot    // the hash slot is being handed to another shard
+	NoSlot      // the keys are in several hash slots, or the command cannot run in a shard at all
 )
 
-// Classify returns the classes of a command. They never change, so callers keep them.
+// Classify returns the classes that follow from a command's name and flags. The result never changes, so callers cache
+// it.
 func Classify(spec *command.Spec) Class {
 	c := when(spec.Has(command.Write), Writes) | when(spec.Has(command.ReadOnly), Reads) |
 		when(publishes(spec.Flags), Publishes|ForPrimary) |
-		when(spec.Has(command.PubSub|command.NoScript), ForSubscribers)
+		when(spec.Has(command.PubSub|command.NoScript), ForSubscribers) // SUBSCRIBE, UNSUBSCRIBE and their variants
 	if parent := spec.Parent(); parent != nil {
+		preparesScript := spec.Name == "load" || spec.Name == "exists"
 		return c | when(parent.Name == "client", Unpausable) | when(parent.Name == "function", ShowsLibraries) |
-			when(parent.Name == "script" && (spec.Name == "load" || spec.Name == "exists"), ForPrimary)
+			when(parent.Name == "script" && preparesScript, ForPrimary)
 	}
 	switch spec.Name {
 	case "ping":
@@ -92,6 +100,8 @@ func Classify(spec *command.Spec) Class {
 	return c
 }
 
+// publishes reports whether the flags are those of PUBLISH or SPUBLISH, the only Pub/Sub commands that may be
+// replicated.
 func publishes(f command.Flags) bool {
 	return f&(command.PubSub|command.MayReplicate) == command.PubSub|command.MayReplicate
 }
@@ -99,32 +109,33 @@ func publishes(f command.Flags) bool {
 // mayWrite reports whether the command may add to the replication stream.
 func (c Command) mayWrite() bool { return c.Flags&(command.Write|command.MayReplicate) != 0 }
 
-// mayTakeMemory reports whether a full server would refuse the command, or perhaps one of its calls. A script cannot
-// wait once it runs, so a script without flags counts even if it turns out to only read or delete.
+// mayTakeMemory reports whether a server above maxmemory would refuse the command, or might refuse a command that it
+// calls. A script cannot wait once it runs, so a script without declared flags counts even if it turns out to only read
+// or delete.
 func (c Command) mayTakeMemory() bool {
 	return c.Flags&command.DenyOOM != 0 || c.Class&PlainScript != 0
 }
 
-// Session is what sets a command's client apart. An ordinary one has none of it.
+// Session is a set of properties of a command's client. An ordinary client has none of them.
 type Session uint16
 
 // What a client can be.
 const (
-	FromStream       Session = 1 << iota // the primary's stream or the AOF, which was admitted when it was written
+	FromStream       Session = 1 << iota // the primary's stream or the AOF, whose commands were admitted when they first ran
 	FromReplica                          // a replica, which gets no replies
-	Monitoring                           // has sent MONITOR
-	InMulti                              // between MULTI and EXEC
-	Subscribed                           // to a channel, in RESP2
-	OverLimit                            // accepted above maxclients, and this is not how a replica begins
-	Anonymous                            // needs a password, and has given none
-	Forbidden                            // the ACL denies its user this command
-	MayDebug                             // enable-debug-command allows it DEBUG
-	FollowsRedirects                     // CLIENT CAPA redirect
-	ReadsReplicas                        // READONLY
-	ImportSource                         // CLIENT IMPORT-SOURCE ON
-	FromShard                            // another node, which passes messages on
-	ByService                            // it may have dialed its shard's address, and reached a replica
-	Portable                             // another server can be told all of its state, so it can be proxied
+	Monitoring                           // the client has sent MONITOR
+	InMulti                              // the client is between MULTI and EXEC
+	Subscribed                           // the client is a RESP2 subscriber
+	OverLimit                            // accepted above maxclients, and the command is no part of a replica's handshake
+	Anonymous                            // the client has to authenticate, and has not done so
+	Forbidden                            // the ACL denies this command to the client's user
+	MayDebug                             // enable-debug-command allows DEBUG for this client
+	FollowsRedirects                     // the client has sent CLIENT CAPA redirect
+	ReadsReplicas                        // the client has sent READONLY
+	ImportSource                         // the client has sent CLIENT IMPORT-SOURCE ON
+	FromShard                            // another node of a sharded cluster, which forwards published messages
+	ByService                            // the client may have dialed the Service of the shard's primary, and reached a replica
+	Portable                             // all of the client's state can be recreated on another server, so it can be proxied
 )
 
 // when returns bits if the condition holds, and otherwise none.

@@ -7,48 +7,48 @@ import (
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 )
 
-// State is what holds for the server at one moment. A healthy primary without an operator has none
-// of it.
+// State is a set of facts about the server at one moment. A healthy primary without an operator has the empty set.
 type State uint64
 
 // What Observe reads from the commit core.
 const (
 	Managed State = 1 << iota // an operator assigns the role
 
-	// At most one of the next six holds, and only with Managed.
+	// At most one of the next six states is set, and only together with Managed.
 
-	Unassigned   // it has had no role since it started
-	Fenced       // it knows of a newer epoch than that of its role
-	Replica      // by the operator's order
-	Relay        // the primary of a standby or of a migration, whose writes come from outside
+	Unassigned   // the instance has had no role since it started
+	Fenced       // the instance's role has ended: it knows of a newer epoch, or has given the role up
+	Replica      // the operator has made the instance a replica
+	Relay        // the primary of a standby or of a migrating cluster, whose writes come from a server outside
 	HandingOver  // a switchover is under way
-	LeaseExpired // a primary that has heard from nobody
+	LeaseExpired // the primary has lately heard neither from a majority nor from the operator
 
-	Passive     // it does not write the replication stream
-	Following   // it replicates from another server
-	HandedOver  // it has just given up its role, and will soon learn its successor
-	Quorum      // writes are acknowledged when enough replicas have them
-	Unconfirmed // in quorum mode, another primary may have newer data
+	Passive     // the server does not write the replication stream itself
+	Following   // the server replicates from another server
+	HandedOver  // the server has just given up its role, and will soon learn its successor
+	Quorum      // writes are acknowledged only when enough replicas have them
+	Unconfirmed // in quorum mode, the server has no valid lease, so another primary may have newer data
 	QuorumLost  // too few replicas have acknowledged the last writes
 	AOFFailed   // the AOF takes no writes
-	Congested   // all changes wait: for the disk, for a snapshot, for MIGRATE
-	Throttled   // clients' writes wait: for replicas or for eviction
+	Congested   // all changes wait, including expiry and eviction: for the disk, a snapshot or MIGRATE
+	Throttled   // only clients' writes wait: for replicas, for eviction or for the next event-loop iteration
 
-	// The caller adds these, and more causes of Congested and Throttled. HandingOver brings WritesPaused along.
+	// The caller of Observe adds the following states, and further causes of Congested and Throttled. Observe itself
+	// sets WritesPaused together with HandingOver.
 
 	LeasePending    // the lease may only seem over, because the server was too busy to read acknowledgements
-	Proxying        // it knows its successor, and passes clients on
+	Proxying        // the server knows its successor, and proxies clients to the successor
 	FailingOver     // after FAILOVER, the target has yet to accept
-	ReadOnlyReplica // Following without an operator, with replica-read-only
+	ReadOnlyReplica // a replica without an operator, with replica-read-only
 	Stale           // the link to the primary is down, and replica-serve-stale-data is off
 	Unsynced        // a shard's replica whose first full resync is not complete
 	Loading         // the data set is being loaded
 	Busy            // a script has run for longer than busy-reply-threshold
 	OutOfMemory     // above maxmemory, and eviction has failed
-	AwaitsGrowth    // above maxmemory, which the operator is about to raise
+	AwaitsGrowth    // memory is above maxmemory, which the operator is about to raise
 	VolumeFull      // the AOF takes only deletions
-	SaveFailed      // with stop-writes-on-bgsave-error
-	FewReplicas     // below min-replicas-to-write
+	SaveFailed      // the last save has failed, and stop-writes-on-bgsave-error is on
+	FewReplicas     // there are fewer good replicas than min-replicas-to-write
 	WritesPaused    // CLIENT PAUSE, a switchover or a shutdown
 	AllPaused       // with WritesPaused: CLIENT PAUSE ALL
 	UsersUnknown    // the operator has not yet said who may log in
@@ -57,13 +57,17 @@ const (
 	// DiskFailing are the states in which the disk keeps a primary from taking writes.
 	DiskFailing = AOFFailed | VolumeFull | SaveFailed
 
+	// notLeading are the states in which its role or lease forbids an instance to add to the replication stream.
 	notLeading = Unassigned | Fenced | Replica | Relay | HandingOver | LeaseExpired
 )
 
-// Any reports whether at least one of some states holds.
-func (s State) Any(of State) bool { return s&of != 0 }
+// Any reports whether s contains at least one of the states.
+func (s State) Any(states State) bool { return s&states != 0 }
 
-// Observe returns the part of the state that the commit core knows, with the lease as of now.
+// awaitsLeaseConfirmation reports whether the lease has expired, but may be confirmed in a moment.
+func (s State) awaitsLeaseConfirmation() bool { return s.Any(LeaseExpired) && s.Any(LeasePending) }
+
+// Observe returns the part of the server's state that the commit core knows. The lease is judged at the time now.
 func Observe(core *commit.Core, now time.Duration) State {
 	node := core.Node()
 	s := when(!node.Leads(), Passive) | when(node.Follows(), Following) | when(core.Failure() != nil, AOFFailed) |
@@ -89,32 +93,48 @@ func Observe(core *commit.Core, now time.Duration) State {
 	default:
 		s |= Fenced
 	}
-	return s | when(core.HandedOver() && !node.Follows(), HandedOver) | when(core.Quorum() && !m.MayReply(now), Unconfirmed)
+	awaitsSuccessor := core.HandedOver() && !node.Follows()
+	mayBeReplaced := core.Quorum() && !m.MayReply(now)
+	return s | when(awaitsSuccessor, HandedOver) | when(mayBeReplaced, Unconfirmed)
 }
 
-// Originates reports whether the server's role lets it add to the replication stream. In a cluster
-// only a primary that may accept writes does: no other log would have bytes that another instance added.
+// Originates reports whether the server's role lets it add to the replication stream. Under an operator only a primary
+// that may accept writes does, because no other instance's stream would get the bytes that a replica or a former
+// primary added.
 func (s State) Originates() bool { return !s.Any(notLeading) }
 
-// ReplicatesMessages reports whether PUBLISH goes into the stream, for the replicas' subscribers.
-// Not when the AOF takes nothing: the reply would wait for it.
+// ReplicatesMessages reports whether PUBLISH goes into the replication stream, for the replicas' subscribers. While the
+// AOF takes no such writes, messages stay out of the stream, because their replies would wait for the AOF.
 func (s State) ReplicatesMessages() bool { return !s.Any(notLeading | AOFFailed | VolumeFull) }
 
 // HoldsWrites reports whether clients' writes have to wait.
 func (s State) HoldsWrites() bool { return s.Any(WritesPaused | Congested | Throttled) }
 
-// still are the states in which the server changes nothing by itself: while changes wait, and while
-// its disk or its replicas would not get them.
-const still = WritesPaused | Congested | AOFFailed | QuorumLost
+// changesBlocked are the states in which the server changes no data on its own initiative, as by expiry or eviction:
+// changes have to wait, or the disk or the replicas would not get them.
+const changesBlocked = WritesPaused | Congested | AOFFailed | QuorumLost
 
-// Expires reports whether the server deletes expired data that nobody asks for.
-func (s State) Expires() bool { return !s.Any(still | Loading | Passive | Importing | notLeading) }
+// Expires reports whether active expiry may run, which deletes expired data that no command has accessed.
+func (s State) Expires() bool {
+	return !s.Any(changesBlocked | Loading | Passive | Importing | notLeading)
+}
 
-// Evicts reports whether the server may delete keys to free memory.
-func (s State) Evicts() bool { return !s.Any(still|Loading) && (s.Any(Following) || s.Originates()) }
+// Evicts reports whether the server's state allows deleting keys to free memory. The state allows eviction on a replica
+// too, where the configuration decides whether maxmemory applies.
+func (s State) Evicts() bool {
+	if s.Any(changesBlocked | Loading) {
+		return false
+	}
+	return s.Any(Following) || s.Originates()
+}
 
-// MovesSlots reports whether the server may write a record of its ledger. That is too small to wait for a busy disk.
-func (s State) MovesSlots() bool { return !s.Any(still&^Congested | Loading | Passive | notLeading) }
+// MovesSlots reports whether the server may take a step in moving hash slots, which writes a record to the shard's
+// ledger of slots. Congested does not prevent the step, because a record is too small to wait for a busy disk.
+func (s State) MovesSlots() bool {
+	return !s.Any(changesBlocked&^Congested | Loading | Passive | notLeading)
+}
 
-// LogsChecks reports whether the server may write the marker or the sums of a consistency check.
+// LogsChecks reports whether the server may add a consistency check's marker or checksums to the replication stream.
+// These records are small too, so the conditions of MovesSlots apply. A busy script, a full volume and a FAILOVER also
+// forbid them.
 func (s State) LogsChecks() bool { return s.MovesSlots() && !s.Any(Busy|VolumeFull|FailingOver) }

@@ -14,8 +14,9 @@ const (
 	ErrNoUsers    command.ReplyError = "LOADING The operator has not told this instance yet who may log in"
 )
 
-// texts are Redis' where it has the reason. Those about the role of an instance begin with READONLY,
-// which makes clients drop the connection and look for the primary again.
+// texts are the errors for the reasons. Where Redis has the same reason, the text is that of Redis. Errors about a
+// write to the wrong instance begin with READONLY, which makes clients drop the connection and look for the primary
+// again.
 var texts = map[Reason]command.ReplyError{
 	DebugDisabled: "ERR DEBUG command not allowed. If the enable-debug-command option is set to \"local\", you can run it from a local connection, otherwise you need to set this option in the configuration file, and then restart the server.",
 	NotInMulti:    ErrNotInMulti,
@@ -33,25 +34,27 @@ var texts = map[Reason]command.ReplyError{
 	StillLoading:  ErrLoading,
 	NoRoleToRead:  "MASTERDOWN This instance has not been given a role since it started, so its data may be old.",
 	MayBeStale:    "MASTERDOWN Another instance may be the primary by now, and have newer data. Connect again to reach the primary.",
-	// A monitor counts as a replica: it could not tell replies from the commands that it is shown.
+	// A client in MONITOR counts as a replica, as in Redis: the client could not tell replies from the commands that it
+	// is shown.
 	MonitorMode: "ERR Replica can't interact with the keyspace",
 }
 
-// flaggedScriptTexts replace them at the start of a script that declares flags.
+// flaggedScriptTexts take precedence over texts at the start of a script that declares flags.
 var flaggedScriptTexts = map[Reason]command.ReplyError{
 	NoMemory:          "OOM allow-oom flag is not set on the script, can not run it when used memory > 'maxmemory'",
 	LinkDown:          "MASTERDOWN Link with MASTER is down, replica-serve-stale-data is set to 'no' and 'allow-stale' flag is not set on the script.",
 	ScriptMayNotWrite: "ERR Can not execute a script with write flag using *_ro command.",
 }
 
+// luaErrors are the messages that LuaError returns.
 var luaErrors = map[Reason]string{
 	NotInScript:       "This Redis command is not allowed from script",
 	LinkDown:          "Can not execute the command on a stale replica",
 	ScriptMayNotWrite: "Write commands are not allowed from read-only scripts.",
 }
 
-// Text returns the error for a refusal; "" if that has to name what only the server knows, such as an
-// address, an epoch or a user.
+// Text returns the error with which to refuse c for the reason why. The result is empty if the error has to name
+// something that only the caller knows, such as an address, an epoch or a user.
 func Text(c Command, why Reason) command.ReplyError {
 	if c.Entry == ScriptStart && c.Class&PlainScript == 0 {
 		return cmp.Or(flaggedScriptTexts[why], texts[why])
@@ -59,6 +62,6 @@ func Text(c Command, why Reason) command.ReplyError {
 	return texts[why]
 }
 
-// LuaError returns the message for a refused call that a script gets as an error of Lua, without a code;
-// "" if it gets the command's error reply.
+// LuaError returns the message of the Lua error, without an error code, that a script gets when its call is refused for
+// the reason why. The result is empty if the script gets the command's normal error reply instead.
 func LuaError(why Reason) string { return luaErrors[why] }

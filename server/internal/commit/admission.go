@@ -2,30 +2,35 @@ package commit
 
 import "github.com/lockstep-db/lockstep/server/config"
 
-// surge is backpressure on writers while the stream is too far ahead of those who read it.
+// backpressure makes writers wait while the stream is too far ahead of the AOF and the replicas.
 //
-// Disk and replicas get the stream at the end of an iteration, and some dozen clients with large values can add more
-// in one than may wait for either. And in quorum mode a pipeline can run ahead of all replicas. The server would
-// then disconnect the replicas, however fast they are, although its clients wait for them.
-type surge struct {
-	inTurn bool // one iteration has added as much as may be committed at once
-	unheld bool // in quorum mode or under a loss bound, too much has not been acknowledged
+// The AOF and the replicas get new bytes only at the end of an event-loop iteration, and a few dozen clients with large
+// values can add more in one iteration than the AOF's queue or a replica's output buffer may take. In quorum mode a
+// pipeline can also run ahead of all replicas. Without backpressure the server would disconnect the replicas for
+// exceeding their output buffer limit, however fast they are, although its clients wait for them.
+type backpressure struct {
+	// iterationFull says that this iteration has added as many bytes as may be committed at once.
+	iterationFull bool
+	// replicasBehind says that, in quorum mode or under a loss bound, too much of the stream is unacknowledged.
+	replicasBehind bool
 }
 
-// leastDiskWait is how many bytes of the stream may wait for the disk at least. With less, a burst
-// of large values would look like a disk that fails.
-const leastDiskWait = 4 << 20
+// minDiskQueueBytes is the lower limit of MayAwaitDisk. With a smaller limit, a burst of large values would look like a
+// failing disk.
+const minDiskQueueBytes = 4 << 20
 
-// MayAwaitDisk is how many bytes of the stream may wait for the disk: a quarter of what may wait
-// for a slow replica. The operator reckons with that when it divides a pod's memory.
+// MayAwaitDisk returns how many bytes of the stream may be queued for the disk: a quarter of the hard
+// client-output-buffer-limit of replicas, or 64 MiB if there is no such limit. The operator assumes the same fraction
+// when it divides a pod's memory.
 func (c *Core) MayAwaitDisk() int64 {
 	if limit := c.host.Config().OutputLimits[config.ClassReplica].Hard; limit > 0 {
-		return max(limit/4, leastDiskWait)
+		return max(limit/4, minDiskQueueBytes)
 	}
 	return 64 << 20
 }
 
-// Failure is why no write can be made safe: the AOF cannot be written, or an invariant is broken. nil: they can.
+// Failure returns why no write can be made safe: the AOF cannot be written, or an invariant is broken. The result is
+// nil on a healthy server.
 func (c *Core) Failure() error {
 	if c.breach != nil {
 		return c.breach
@@ -33,52 +38,71 @@ func (c *Core) Failure() error {
 	return c.log.failure
 }
 
-// Refuses reports whether a change would wait in vain, for the disk or for replicas.
+// Refuses reports whether writes are refused, because their replies would wait in vain for a failed AOF or for silent
+// replicas, or because an invariant is broken.
 func (c *Core) Refuses() bool { return c.Failure() != nil || c.Stuck() }
 
-// Crowded reports whether all changes have to wait for Ready.Resume, because the disk is behind.
-func (c *Core) Crowded() bool { return c.log.crowded }
+// Crowded reports whether the AOF's queue is so long that all changes to the data have to wait for Ready.Resume.
+func (c *Core) Crowded() bool { return c.log.queueFull }
 
-// Surging reports whether clients' writes have to wait until Relieve ends that.
-func (c *Core) Surging() bool { return c.surge.inTurn || c.surge.unheld }
+// Surging reports whether backpressure makes clients' writes wait. Throttle turns backpressure on, and Relieve turns it
+// off.
+func (c *Core) Surging() bool { return c.backpressure.iterationFull || c.backpressure.replicasBehind }
 
-// TurnIsFull reports whether they wait only for the next iteration.
-func (c *Core) TurnIsFull() bool { return c.surge.inTurn }
+// TurnIsFull reports whether this event-loop iteration has added so much to the stream that further writes have to wait
+// for the next iteration.
+func (c *Core) TurnIsFull() bool { return c.backpressure.iterationFull }
 
-// Throttle is called after a request that may have added to the stream.
+// Throttle turns backpressure on if this iteration has added too much to the stream, or if the replicas are too far
+// behind. The host calls Throttle after each request that may have added to the stream.
 func (c *Core) Throttle() {
-	if c.quorum.pacer.window > 0 {
-		c.holdWritesIf(c.boundHoldsWrites())
+	if c.quorum.pacer.window > 0 { // writers are being paced under a loss bound
+		c.blockWritesIf(c.lossBoundBlocksWrites())
 	}
-	if c.node.Unfed() <= leastDiskWait/2 && (!c.Quorum() || c.End()-c.quorum.held <= leastDiskWait) {
-		return // below any limit
+	addedBytes := c.node.Unfed() // appended since the last Ready, which feeds the AOF and the replicas
+	if addedBytes <= minDiskQueueBytes/2 && !c.quorumLagsBy(minDiskQueueBytes) {
+		return // below the smallest possible limits, so the configuration need not be read
 	}
-	u, most := &c.surge, c.MayAwaitDisk()
-	u.inTurn = u.inTurn || c.node.Unfed() > most/2 // with the other half waiting, the AOF is Crowded
-	c.holdWritesIf(c.unheld() > most)
+	limit := c.MayAwaitDisk()
+	// One iteration may add half of the limit. The other half is for the bytes that earlier iterations have queued
+	// for the disk: see Commit.
+	c.backpressure.iterationFull = c.backpressure.iterationFull || addedBytes > limit/2
+	c.blockWritesIf(c.unackedBytes() > limit)
 }
 
-// holdWritesIf begins a surge if the replicas are too far behind. Only Relieve ends it.
-func (c *Core) holdWritesIf(tooFarBehind bool) {
-	if tooFarBehind && !c.surge.unheld {
-		c.surge.unheld = true
-		c.beginQuorumWait() // perhaps no reply waits, and the writers must not wait for ever either
+// quorumLagsBy reports whether the server is in quorum mode, and more than limit bytes lack the quorum.
+func (c *Core) quorumLagsBy(limit Ticket) bool {
+	return c.Quorum() && c.End()-c.quorum.held > limit
+}
+
+// blockWritesIf turns backpressure on if the replicas are too far behind. Only Relieve turns it off.
+func (c *Core) blockWritesIf(tooFarBehind bool) {
+	if tooFarBehind && !c.backpressure.replicasBehind {
+		c.backpressure.replicasBehind = true
+		// Start the quorum timeout even if no reply waits, so that blocked writers get an error in the end.
+		c.beginQuorumWait()
 	}
 }
 
-// Relieve ends a surge that is over. The host calls it just before waiting clients resume. Any earlier, those
-// whose requests have only just arrived would go first each time.
+// Relieve turns backpressure off if its causes have passed. Unacknowledged bytes must fall to half of the limit at
+// which Throttle blocks writers.
+//
+// The host calls Relieve just before it resumes the waiting clients. If backpressure ended any earlier, newly arrived
+// requests would overtake the waiting clients each time.
 func (c *Core) Relieve() {
 	c.countAcks()
 	c.judgeBound()
 	half := c.MayAwaitDisk() / 2
-	tooFarBehind := c.unheld() > half || (c.bounded() && c.boundHoldsWrites())
-	c.surge = surge{inTurn: c.node.Unfed() > half, unheld: c.surge.unheld && tooFarBehind}
+	tooFarBehind := c.unackedBytes() > half
+	if !tooFarBehind && c.bounded() {
+		tooFarBehind = c.lossBoundBlocksWrites()
+	}
+	c.backpressure = backpressure{iterationFull: c.node.Unfed() > half, replicasBehind: c.backpressure.replicasBehind && tooFarBehind}
 }
 
-// unheld is for how many bytes of the stream new writes have to wait in quorum mode. While the server refuses
-// writes, they need not wait for that answer.
-func (c *Core) unheld() int64 {
+// unackedBytes returns how many bytes that were written in quorum mode still lack the quorum. The result is 0 in other
+// modes, and also while the server is Stuck: new writes are then refused at once instead of waiting.
+func (c *Core) unackedBytes() int64 {
 	if c.Quorum() && !c.Stuck() {
 		return int64(c.End() - max(c.quorum.held, c.quorum.began))
 	}

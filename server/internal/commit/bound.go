@@ -2,64 +2,72 @@ package commit
 
 import "time"
 
-// A loss bound (durability.maxLoss) is quorum mode with a grace period. A write is safe when enough replicas hold it
-// and the AOF's file has it, which is what elections rely on. Unsafe writes are acknowledged until the oldest of them
-// is as old as the bound. From then on the primary is overdue: their replies are held, and new writes wait.
+// A loss bound (durability.maxLoss) is quorum mode with a grace period. A write is safe when enough replicas hold the
+// write and the AOF's file has it too, because elections rely on both. Unsafe writes are acknowledged until the oldest
+// unsafe write is as old as the bound. From then on the primary is overdue: the replies to unsafe writes wait, and so
+// do new writes.
 
-// bounded reports whether the terms have a grace period.
+// bounded reports whether a loss bound is in force.
 func (c *Core) bounded() bool { return c.quorum.maxLoss > 0 }
 
-// safe is up to where no automatic failover can lose the stream.
-func (c *Core) safe() Ticket { return min(c.quorum.held, c.filed()) }
+// safe returns the ticket up to which no automatic failover can lose the stream: enough replicas hold those bytes, and
+// the AOF's file has them.
+func (c *Core) safe() Ticket { return min(c.quorum.held, c.inFile()) }
 
-// filed is up to where the AOF's file has the writes, as of the last poll. Shared memory does not count: it goes with the pod.
-func (c *Core) filed() Ticket {
+// inFile returns the ticket up to which the AOF's file had the writes at the last poll. Shared memory does not count,
+// because it is lost with the pod. The result is the end of the stream if the file lacks only heartbeats, or if there
+// is no AOF on which an election would rely.
+func (c *Core) inFile() Ticket {
 	l := &c.log
-	reliedOn := c.AppendOnly() && (l.state == LogLive || l.state == LogRebasing)
-	if !reliedOn || l.filed >= l.due {
+	wasComplete := l.state == LogLive || l.state == LogRebasing
+	reliedOn := c.AppendOnly() && wasComplete
+	if !reliedOn || l.inFile >= l.lastChange {
 		return c.End()
 	}
-	return l.filed
+	return l.inFile
 }
 
-// judgeBound decides whether the primary is overdue. It reads the clock afresh: the process may have been frozen
-// since the writes were executed.
+// judgeBound decides whether the primary is overdue, and blocks new writes if the loss bound requires that. judgeBound
+// reads the clock afresh, because the process may have been frozen since the writes were executed.
 func (c *Core) judgeBound() {
 	q := &c.quorum
 	if !c.bounded() {
 		return
 	}
 	times, now := &c.lag.times, c.host.Elapsed()
-	if times.reachesAge(c.filed(), q.maxLoss, now) {
+	if times.reachesAge(c.inFile(), q.maxLoss, now) {
+		// The file lacks a write that is as old as the bound. Write it now, and check how far the disk has come.
 		c.flushLog()
-		c.askDisk()
+		c.watchDisk()
 	}
 	if overdue := times.reachesAge(c.safe(), q.maxLoss, now); overdue != q.overdue {
-		q.overdue, c.sessions.stirred = overdue, true
+		q.overdue, c.sessions.needRecheck = overdue, true
 	}
 	if c.Stuck() && !q.overdue {
-		c.unstick()
+		c.acceptWritesAgain()
 	}
-	c.holdWritesIf(c.boundHoldsWrites())
+	c.blockWritesIf(c.lossBoundBlocksWrites())
 }
 
-// boundHoldsWrites reports whether new writes have to wait. While the server refuses writes, they need not wait for that answer.
-func (c *Core) boundHoldsWrites() bool {
+// lossBoundBlocksWrites reports whether new writes have to wait, because the primary is overdue or the pacer's window
+// is full. A write that would be refused anyway does not wait for its error.
+func (c *Core) lossBoundBlocksWrites() bool {
 	if !c.machine.ActingPrimary() || c.Refuses() {
 		return false
 	}
 	return c.quorum.overdue || c.quorum.pacer.isFull(c.unreplicated(), c.host.Now())
 }
 
-// unreplicated is how many bytes of writes too few replicas have acknowledged.
+// unreplicated returns how many bytes, up to the last write, too few replicas have acknowledged.
 func (c *Core) unreplicated() int64 { return int64(max(0, c.lastWrite()-c.quorum.held)) }
 
-// pace is called when enough replicas have acknowledged so many more bytes.
+// pace updates the pacer after the quorum has acknowledged acked more bytes.
 func (c *Core) pace(acked int64, now time.Duration) {
 	p := &c.quorum.pacer
 	p.advance(acked, c.unreplicated(), c.lag.times.ageBeyond(c.quorum.held, now), c.quorum.maxLoss, now)
-	stop(&c.quorum.pacerTimer)
+	stopTimer(&c.quorum.pacerTimer)
 	if p.active(now) {
-		c.quorum.pacerTimer = c.host.After(pacerPatience, func() {}) // so that there is a Ready when the replicas have stalled
+		// The empty timer wakes the event loop, so that paced writers resume if the replicas stop acknowledging.
+		c.quorum.pacerTimer = c.host.After(pacerPatience, func() {})
 	}
 }

@@ -10,33 +10,37 @@ import (
 	"github.com/lockstep-db/lockstep/server/replication"
 )
 
-// A newer epoch ends the role of this instance. The role machine forbids everything that a fenced instance
-// must not do from the moment at which the ledger has seen that epoch. This file does the rest.
+// A newer epoch ends the role of this instance, which is then fenced. From the moment at which the ledger has seen that
+// epoch, the role machine forbids everything that a fenced instance must not do. This file does the remaining work: it
+// closes the links and answers the operator.
 
+// fencing is how far the instance has carried out the fencing by a newer epoch.
 type fencing struct {
 	obeyed   uint64                  // the newest epoch whose fencing is complete
-	draining bool                    // the instance still applies what the old primary has sent
-	answers  []func(*instance.Error) // wait for the end of that
-	lastAck  atomic.Int64            // see LastAck; -1: none
+	draining bool                    // the replica is still applying what its old primary has sent
+	answers  []func(*instance.Error) // the callbacks of the Fence requests that wait for the draining to end
+	lastAck  atomic.Int64            // the time that LastAck returns; -1 before the first acknowledgement
 }
 
-// Fence answers once this instance obeys the epoch, so that the status then has the final offset.
+// Fence carries out the operator's request to obey a new epoch. On a replica the answer waits until the old primary's
+// last bytes are applied, so that the status which follows has the final offset.
 func (c *Core) Fence(r instance.FenceRequest, answer func(*instance.Error)) {
 	if err := refusal(c.machine.Fence(r.Epoch)); err != nil {
 		answer(err)
 		return
 	}
-	if c.NoticeFencing(); c.fencing.draining {
+	c.NoticeFencing()
+	if c.fencing.draining {
 		c.fencing.answers = append(c.fencing.answers, answer)
 		return
 	}
 	answer(nil)
 }
 
-// NoticeFencing looks for a newer epoch in the ledger, and carries out what it means, once.
+// NoticeFencing fences the instance if the ledger has seen an epoch that the instance has not obeyed yet.
 //
-// A replica first applies what its old primary has sent, because clients may have been told of these writes,
-// and the primary may be gone. It acknowledges none of that.
+// A replica first applies the writes that its old primary has sent, because clients may have got replies to these
+// writes, and the primary may be gone. The replica does not acknowledge them.
 func (c *Core) NoticeFencing() {
 	f := &c.fencing
 	if c.machine == nil || f.obeyed >= c.ledger.Seen() || f.draining {
@@ -57,8 +61,9 @@ func (c *Core) NoticeFencing() {
 	})
 }
 
-// electionIsOver has a replica stop listening to the old primary at once, because it gets a role in the epoch. Other
-// requests, and orders of an earlier epoch, may come while the election still needs all that the replica can read.
+// electionIsOver is called for an order that assigns a role in the epoch. Such an order proves that the election has
+// ended, so a replica stops draining its old primary's link at once. An order of an earlier epoch proves nothing: the
+// election may still need every byte that the replica can read.
 func (c *Core) electionIsOver(epoch uint64) {
 	if epoch >= c.ledger.Seen() {
 		c.ledger.See(epoch)
@@ -66,6 +71,8 @@ func (c *Core) electionIsOver(epoch uint64) {
 	}
 }
 
+// obeyFencing completes the fencing for the newest epoch in the ledger, once per epoch. If the instance has a role from
+// an older epoch, the role ends, and so does a running handover.
 func (c *Core) obeyFencing() {
 	seen := c.ledger.Seen()
 	if c.fencing.obeyed >= seen {
@@ -80,20 +87,23 @@ func (c *Core) obeyFencing() {
 	c.host.Changed()
 }
 
-// LastAck is when this instance last extended a primary's lease. Any goroutine may call it.
+// LastAck returns when this instance last sent an acknowledgement that extended a primary's lease, and whether it ever
+// did. Any goroutine may call LastAck.
 func (c *Core) LastAck() (at time.Duration, ever bool) {
 	at = time.Duration(c.fencing.lastAck.Load())
 	return at, at >= 0
 }
 
-// maxEpochStep is how far ahead of ours a replica's epoch may be. Epochs increase one by one, so no instance can
-// have missed this many. Without the limit, one forged hello could use up all epochs.
+// maxEpochStep is how far a replica's epoch may be ahead of this instance's. Epochs increase one by one, so no instance
+// can have missed this many. Without the limit, one forged hello could use up all epochs.
 const maxEpochStep = 1 << 32
 
-// peers is the Core as link.Role.
+// peers implements link.Role, through which the replication links ask the Core about other instances.
 type peers struct{ c *Core }
 
-// Introduced obeys a higher epoch at once: the operator has decided something that this server has not heard of.
+// Introduced answers the hello of an instance that wants to replicate from this server. The results say how the peer's
+// epoch compares with this server's, and which epoch to report to the peer. A higher epoch is obeyed at once, because
+// it shows that the operator has made a decision of which this server has not heard.
 func (p peers) Introduced(epoch uint64, instanceID string) (link.HelloAnswer, uint64) {
 	c := p.c
 	seen := c.ledger.Seen()
@@ -106,32 +116,41 @@ func (p peers) Introduced(epoch uint64, instanceID string) (link.HelloAnswer, ui
 	case epoch == seen:
 		return link.HelloSame, seen
 	case seen == 0:
-		// This server has no role to lose, and may hold data from outside at the address of a former primary. With an
-		// epoch, that data would look like a member's that is out of date, and be overwritten.
+		// This server has never seen an epoch, so it has no role to lose. It may hold data from outside the cluster, at
+		// the address of a former primary. If the server stored the epoch, that data would look like the outdated data
+		// of a member, and be overwritten.
 		return link.HelloNewer, epoch
 	}
 	c.logger.Warningf("Instance %s says that epoch %d has begun; this instance's epoch was %d", instanceID, epoch, seen)
 	c.ledger.See(epoch)
 	c.host.StoreEpoch(epoch)
-	c.host.After(0, c.NoticeFencing) // not now, because it closes the connection that the hello came on
+	// Fencing is deferred, because it closes the connection on which the hello arrived.
+	c.host.After(0, c.NoticeFencing)
 	return link.HelloNewer, epoch
 }
 
+// Acknowledged counts a replica's acknowledgement of bytes that were sent at sentAt towards the primary's lease.
+// linkEpoch is the epoch in the replica's hello. If the lease becomes valid again, the host is told that the status has
+// changed.
 func (p peers) Acknowledged(instanceID string, linkEpoch uint64, sentAt time.Duration) {
 	m, now := p.c.machine, p.c.host.Now()
-	could := m.CanWrite(now)
+	couldWrite := m.CanWrite(now)
 	p.c.lag.followedAt = max(p.c.lag.followedAt, sentAt)
-	if m.AckedBy(instanceID, linkEpoch, sentAt); !could && m.CanWrite(now) {
+	m.AckedBy(instanceID, linkEpoch, sentAt)
+	if !couldWrite && m.CanWrite(now) {
 		p.c.host.Changed()
 	}
 }
 
-// MayAcknowledge records the time first and then checks the epoch; fencing raises the epoch first and then reads
-// the time. So either the acknowledgement is not sent, or the answer to the fencing includes it, even if the
-// thread is suspended in between.
+// MayAcknowledge reports whether this replica may send an acknowledgement on a link that began in linkEpoch. extends
+// says that the acknowledgement covers new bytes, and so extends the primary's lease.
 //
-// A repeated acknowledgement extends no lease, because the lease counts from when the bytes were sent. If it were
-// recorded, the failover of a frozen primary would wait for it.
+// MayAcknowledge records the time first and then checks the epoch; fencing raises the epoch first and then reads the
+// time. So either the acknowledgement is not sent, or the answer to the fencing includes its time, even if the thread
+// is suspended in between.
+//
+// A repeated acknowledgement extends no lease, because the lease counts from when the bytes were sent. Recording its
+// time would only delay the failover of a frozen primary.
 func (p peers) MayAcknowledge(linkEpoch uint64, extends bool) bool {
 	c := p.c
 	if !extends {

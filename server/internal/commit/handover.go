@@ -10,26 +10,28 @@ import (
 	"github.com/lockstep-db/lockstep/server/role"
 )
 
-// handover is a planned change of the primary: writes wait, the target catches up, and this server gives up
-// its role. Writes never wait longer than the timeout.
+// handover is the primary's side of a switchover: writes wait, the target replica catches up, and this server gives up
+// its role. Writes never wait longer than the request's timeout.
 type handover struct {
-	target   string // instance ID
-	deadline time.Duration
-	lease    time.Duration // before the handover
-	timer    link.Timer
-	answer   func(*instance.Error)
+	target   string                // the instance ID of the replica that is to take over
+	deadline time.Duration         // when the handover times out
+	lease    time.Duration         // the lease duration before the handover, which a Relay gets back after a failure
+	timer    link.Timer            // runs the next pollHandover
+	answer   func(*instance.Error) // answers the operator's request
 }
 
 const (
-	// HandoverPoll is how often to look whether the target has everything.
+	// HandoverPoll is how often a handover checks whether the target has caught up.
 	HandoverPoll = time.Millisecond
-	// HandoverPatience is how long a server that has handed over expects the order to follow its successor.
-	// The operator sends that within milliseconds.
+	// HandoverPatience is how long a server that has handed over expects the order to follow its successor. The
+	// operator normally sends the order within milliseconds.
 	HandoverPatience = 2 * time.Second
 )
 
-// Handover gives the role up when a replica has everything. It calls answer exactly once.
+// Handover pauses writes, and gives up the primary's role as soon as the target replica has acknowledged the whole
+// stream. Handover calls answer exactly once, with nil on success.
 func (c *Core) Handover(r instance.HandoverRequest, answer func(*instance.Error)) {
+	// An instance that is not the primary of the epoch gets the role machine's refusal below instead.
 	if c.onlineReplica(r.TargetInstanceID) == nil && c.machine.ActingPrimary() && c.machine.RoleEpoch() == r.Epoch {
 		answer(&instance.Error{Code: instance.CodeUnknownTarget, Message: fmt.Sprintf("instance %s is not an online replica of this one", r.TargetInstanceID)})
 		return
@@ -40,11 +42,13 @@ func (c *Core) Handover(r instance.HandoverRequest, answer func(*instance.Error)
 		return
 	}
 	c.handover = &handover{target: r.TargetInstanceID, deadline: now + timeout, lease: c.node.Lease(), answer: answer}
-	c.node.HandingOver = true // a busy target would be one heartbeat behind for ever
+	// Stop the heartbeats, or a busy target would stay one heartbeat behind for ever. The operator keeps the lease
+	// valid meanwhile.
+	c.node.HandingOver = true
 	if c.state == Relay {
 		c.become(transition{RoleChange: RoleChange{To: RelayPaused}})
 	} else {
-		c.node.RequestAcks() // the last bytes before the pause, which replicas acknowledge at once
+		c.node.RequestAcks() // adds the last bytes before the pause, which replicas acknowledge at once
 	}
 	c.host.PauseWrites(timeout)
 	c.logger.Noticef("Handing over to instance %s: writes wait at offset %d", r.TargetInstanceID, c.node.Offset())
@@ -52,7 +56,8 @@ func (c *Core) Handover(r instance.HandoverRequest, answer func(*instance.Error)
 	c.pollHandover()
 }
 
-// onlineReplica goes by an instance's newest connection, because an older one may be dead.
+// onlineReplica returns the link to the replica with the instance ID, or nil if the replica is not online. Only the
+// instance's newest connection counts, because an older connection may be dead.
 func (c *Core) onlineReplica(instanceID string) *link.Feed {
 	for _, f := range slices.Backward(c.node.Feeds()) {
 		if f.InstanceID() == instanceID {
@@ -65,13 +70,18 @@ func (c *Core) onlineReplica(instanceID string) *link.Feed {
 	return nil
 }
 
+// pollHandover completes the handover if the target has caught up, fails it if the target is gone or the deadline has
+// passed, and otherwise polls again. Until the deadline, the handover also waits for pending replies.
 func (c *Core) pollHandover() {
 	h, now := c.handover, c.host.Elapsed()
-	switch target, late := c.onlineReplica(h.target), now >= h.deadline; {
+	target, late := c.onlineReplica(h.target), now >= h.deadline
+	doneWithReplies := func() bool { return late || !c.repliesAreComing() }
+	switch {
 	case target == nil:
 		c.failHandover(instance.CodeUnknownTarget, fmt.Sprintf("instance %s went away; writes go on here", h.target))
-	case c.Check(c.End(), Need{Replica: target}) == Safe && (late || !c.repliesAreComing()):
-		// A process that was frozen comes here late. Its clients have given up, so their writes must not be proxied.
+	case c.Check(c.End(), Need{Replica: target}) == Safe && doneWithReplies():
+		// A process that was frozen gets here long after the deadline. Its clients have given up, so their writes must
+		// not be proxied to the successor. Dating the handover back to the deadline lets HandoverPatience run out.
 		c.yield("this instance has handed over", min(now, h.deadline))
 		c.logger.Noticef("Handed over to instance %s at offset %d; this instance takes no more writes in epoch %d", h.target, c.node.Offset(), c.machine.RoleEpoch())
 		c.endHandover(nil)
@@ -83,24 +93,31 @@ func (c *Core) pollHandover() {
 	}
 }
 
-// repliesAreComing reports whether replies wait for other replicas, or for a disk that works. A handover gives them
-// time, because their clients could not be proxied.
+// repliesAreComing reports whether replies wait for the quorum or, unless the AOF has failed, for the AOF or the next
+// Ready. A handover gives such replies time to leave, because a client with a waiting reply cannot be proxied to the
+// successor.
 func (c *Core) repliesAreComing() bool {
-	return c.AwaitingReplicas() > 0 || c.log.failure == nil && c.sessions.held[byLog]+len(c.sessions.pending) > 0
+	if c.AwaitingReplicas() > 0 {
+		return true
+	}
+	return c.log.failure == nil && c.sessions.waiting[forLog]+len(c.sessions.pending) > 0
 }
 
-// yield gives up the role. If the lease is valid, no other instance has been the primary until now, and the
-// replies of this term may leave also afterwards.
+// yield gives up the primary's role for a successor. why explains to the replicas' links why they are closed, and
+// HandoverPatience counts from the time at.
+//
+// If the lease is still valid, no other instance has been the primary until now. The replies to this role's writes may
+// then leave even after the role has ended.
 func (c *Core) yield(why string, at time.Duration) {
 	if c.machine.MayReply(c.host.Elapsed()) {
 		c.countAcks()
-		c.lease.vouched = c.lease.term
+		c.lease.handedOver = c.lease.generation
 	}
 	c.orders.yieldedAt = at
 	c.become(transition{RoleChange: RoleChange{To: Yielded}, why: why})
 }
 
-// failHandover lets the server go on as before.
+// failHandover ends the handover with an error, and the server keeps its role. A paused Relay follows its origin again.
 func (c *Core) failHandover(code instance.Code, message string) {
 	if c.state == RelayPaused && c.machine.FollowsOrigin() {
 		c.become(transition{RoleChange: c.orders.relay, lease: c.handover.lease})
@@ -108,16 +125,18 @@ func (c *Core) failHandover(code instance.Code, message string) {
 	c.endHandover(&instance.Error{Code: code, Message: message})
 }
 
-// breakOffHandover ends a handover, if there is one, because the role ends in another way.
+// breakOffHandover fails a running handover, if there is one, because the role is ending in another way. what names the
+// cause, and begins the error message.
 func (c *Core) breakOffHandover(code instance.Code, what string) {
 	if h := c.handover; h != nil {
 		c.endHandover(&instance.Error{Code: code, Message: fmt.Sprintf("%s while instance %s was catching up", what, h.target)})
 	}
 }
 
+// endHandover ends the pause of writes, and answers the operator's request with err, which is nil on success.
 func (c *Core) endHandover(err *instance.Error) {
 	h := c.handover
-	stop(&h.timer)
+	stopTimer(&h.timer)
 	c.machine.Resume()
 	c.handover, c.node.HandingOver = nil, false
 	c.host.UnpauseWrites()
@@ -127,16 +146,17 @@ func (c *Core) endHandover(err *instance.Error) {
 	h.answer(err)
 }
 
-// HasYielded reports whether the server has given up its role for a successor, and has no new one.
+// HasYielded reports whether the server has given up its role for a successor, and has no new role yet.
 func (c *Core) HasYielded() bool { return c.orders.yieldedAt != 0 }
 
-// HandedOver reports whether it has just done so, and will soon be told to follow that successor.
+// HandedOver reports whether the server has yielded within the last HandoverPatience, and so expects the order to
+// follow its successor at any moment.
 func (c *Core) HandedOver() bool {
 	return c.HasYielded() && c.host.Elapsed()-c.orders.yieldedAt < HandoverPatience
 }
 
-// BeginCutover admits a request to leave the origin. The host then stops the origin, waits until ShortOf is nil, and
-// calls EndCutover.
+// BeginCutover accepts or refuses the operator's request that a Relay stop following its origin. If the result is nil,
+// the host stops the writes at the origin, waits until ShortOf returns nil, and calls EndCutover.
 func (c *Core) BeginCutover(r instance.CutoverRequest) *instance.Error {
 	if err := refusal(c.machine.Pause(r.Epoch, role.Basis{BootID: r.BootID, Seq: r.StatusSeq}, c.host.Elapsed())); err != nil {
 		return err
@@ -149,10 +169,12 @@ func (c *Core) BeginCutover(r instance.CutoverRequest) *instance.Error {
 	return nil
 }
 
-// EndCutover gives up the role for a primary that takes writes, unless failure says why the origin was not left.
+// EndCutover ends the cutover that began in the epoch. If failure is nil, the Relay gives up its role, so that the
+// operator can promote a primary that takes writes. Otherwise the Relay goes on following its origin, and the result
+// reports the failure.
 func (c *Core) EndCutover(epoch uint64, failure error) *instance.Error {
 	if c.machine.RoleEpoch() != epoch || !c.machine.FollowsOrigin() {
-		// The next primary follows the origin as well, and the operator sends it the request again.
+		// The next primary follows the origin as well, and the operator repeats the request there.
 		return &instance.Error{Code: instance.CodeStaleEpoch, Message: "this instance has lost its role during the cutover"}
 	}
 	c.orders.cuttingOver = false

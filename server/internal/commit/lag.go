@@ -6,21 +6,22 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 )
 
-// lag is how far the replicas of a cluster's primary are behind, in every mode. It begins anew with each promotion.
+// lag is how far the replicas of a cluster's primary are behind, in every durability mode. Tracking starts afresh at
+// each promotion.
 type lag struct {
-	times      writeTimes
-	bestAcked  Ticket        // the most that any replica has acknowledged
-	followedAt time.Duration // a replica has received what was sent at this time
+	times      writeTimes    // when the primary made its writes
+	bestAcked  Ticket        // the furthest position that any replica has acknowledged
+	followedAt time.Duration // when the newest bytes that any replica has acknowledged were sent
 }
 
-// beginLag is called at a promotion. The writes that were taken over count as old: earlier primaries may have
-// acknowledged them long ago, and no replica is known to hold them.
+// beginLag starts tracking the lag at a promotion. The writes that the new primary has taken over count as old: earlier
+// primaries may have acknowledged these writes long ago, and no replica is known to hold them.
 func (c *Core) beginLag() {
 	now := c.host.Now()
 	c.lag = lag{times: writeTimes{old: batch{c.lastWrite(), now}}, followedAt: now}
 }
 
-// lastWrite is the ticket of the last command that has changed data; 0 when the stream has none.
+// lastWrite returns the ticket of the last command that has changed data, or 0 if the stream has no such command.
 func (c *Core) lastWrite() Ticket {
 	if offset := c.node.LastWrite(); offset > 0 {
 		return c.tickets.of(offset)
@@ -28,19 +29,21 @@ func (c *Core) lastWrite() Ticket {
 	return 0
 }
 
-// tracksLag reports whether the stream's last writes are this instance's own, as the primary of a cluster.
+// tracksLag reports whether the recorded write times apply: the instance's last assigned role is that of a cluster's
+// primary, and it has recorded writes that no full resync has replaced.
 func (c *Core) tracksLag() bool {
 	return c.machine != nil && c.machine.Role() == instance.RolePrimary && c.lag.times.newest() > c.tickets.floor
 }
 
-// timeWrites records the writes of this event-loop iteration.
+// timeWrites records the new writes of a Primary as made at the beginning of this event-loop iteration.
 func (c *Core) timeWrites() {
 	if last := c.lastWrite(); c.state == Primary && last > c.lag.times.newest() {
 		c.lag.times.add(last, c.host.TurnBegan())
 	}
 }
 
-// noteBestReplica keeps what replicas have acknowledged beyond the end of their connections.
+// noteBestReplica records the furthest position that an online replica of the cluster has acknowledged, so that the
+// position is still known after the replica has disconnected.
 func (c *Core) noteBestReplica() {
 	for _, f := range c.node.Feeds() {
 		if p := f.Progress(); f.InstanceID() != "" && f.Online() && p.HasAcked {
@@ -49,7 +52,8 @@ func (c *Core) noteBestReplica() {
 	}
 }
 
-// replicated is up to where the best replica holds the stream, or as many as the terms ask for.
+// replicated returns the ticket up to which the stream counts as replicated: held by the quorum if a quorum is
+// required, and otherwise by the best replica.
 func (c *Core) replicated() Ticket {
 	if c.quorum.on {
 		return c.quorum.held
@@ -63,7 +67,7 @@ func (c *Core) isOnlyMember() bool {
 	return lease.Members == 1 && !c.quorum.on
 }
 
-// pruneWriteTimes is called once a second.
+// pruneWriteTimes forgets the times of the writes that no longer count as lag. Tick calls it once a second.
 func (c *Core) pruneWriteTimes() {
 	switch {
 	case !c.tracksLag():
@@ -76,6 +80,8 @@ func (c *Core) pruneWriteTimes() {
 	}
 }
 
+// describeLag fills in, for the status of a primary that has replicas, how far the stream is replicated, how old the
+// oldest unreplicated write is, and below which offset a replica counts as stale.
 func (c *Core) describeLag(r *instance.Recency, now time.Duration) {
 	c.timeWrites()
 	if !c.tracksLag() || c.isOnlyMember() {

@@ -6,94 +6,120 @@ import (
 	"github.com/lockstep-db/lockstep/server/link"
 )
 
-// A lease that has run out may be confirmed a moment later: while the server executes a long command,
-// it reads no acknowledgements. If a majority then confirms the lease, no other primary was chosen
-// meanwhile, because an instance that obeys a newer epoch confirms no older lease. So the writes stand.
+// An expired lease may be confirmed a moment later, because the server reads no acknowledgements while it executes a
+// long command. If a majority then confirms the lease, no other primary was elected meanwhile: an instance that obeys a
+// newer epoch confirms no older lease. So the writes are valid.
 //
-// Therefore replies wait until the lease is confirmed or the role is lost. New writes are refused, except
-// after a long command: those had arrived before the server could read any acknowledgement, and wait as
-// well. No client waits longer than one more lease, because by then it is likelier to find another primary.
+// Therefore replies wait until the lease is confirmed or the role is lost. New writes are refused, except after a long
+// command: writes that arrived before the server could read any acknowledgement wait as well. No client waits longer
+// than one more lease duration, because by then the client is more likely to find another primary.
 
-// lease is whether replies that need the primary's lease may leave.
+// lease is the state that decides whether replies which need the primary's lease may leave.
 type lease struct {
-	term    uint64  // counts the transitions. A later lease says nothing about an earlier term's writes
-	vouched uint64  // the last term that ended by a handover while its lease was valid
-	verdict Verdict // of this Ready, for the present term
+	// generation counts the role changes of this process, from 1. A lease in a later generation says nothing about
+	// the writes of an earlier generation.
+	generation uint64
+	// handedOver is the last generation that ended by a handover or a cutover while its lease was valid.
+	handedOver uint64
+	// verdict says whether the lease of the present generation lets replies leave, as of the last Ready.
+	verdict Verdict
 
-	deafUntil time.Duration // see deaf
+	// tooBusyUntil is until when a long iteration explains an expired lease: see wasTooBusy.
+	tooBusyUntil time.Duration
 
-	// The doubt is the time in which the lease has run out and may yet be confirmed.
-	doubt      link.Timer // nil: there is none
-	doubtUntil time.Duration
-	wasDeaf    bool // when it began
+	// confirmTimer is set while the server waits for an expired lease to be confirmed, and nil otherwise.
+	confirmTimer link.Timer
+	// confirmDeadline is when the wait for a confirmation ends.
+	confirmDeadline time.Duration
+	// expiredWhileBusy is what wasTooBusy reported when the wait began.
+	expiredWhileBusy bool
 }
 
-// NeedLease says that the session's replies so far may leave only under this primary's lease.
+// NeedLease records that the session's unsent replies may leave only under the lease of the present role.
 func (c *Core) NeedLease(s *Session) {
-	if c.machine != nil && (s.term == 0 || s.term == c.lease.vouched) {
-		s.term = c.lease.term
-		c.Submit(s) // also without a reply, so that Drained follows
+	if c.machine == nil {
+		return // a standalone server has no lease
+	}
+	// A session that still depends on the lease of an earlier generation keeps that generation, so that its replies
+	// are dropped. The present lease must not release them.
+	if s.leaseGeneration == 0 || s.leaseGeneration == c.lease.handedOver {
+		s.leaseGeneration = c.lease.generation
+		// Submit the session even if the command has no reply (CLIENT REPLY OFF). The host calls Drained only after a
+		// Ready has released the session, and Drained clears the generation.
+		c.Submit(s)
 	}
 }
 
-func (c *Core) leaseOf(s *Session) Verdict {
-	switch s.term {
-	case 0, c.lease.vouched:
+// leaseVerdict returns whether the lease lets the session's unsent replies leave. The verdict is Safe if the replies
+// need no lease, or if their generation ended by a handover under a valid lease. The verdict is Unknown if their
+// generation ended in any other way.
+func (c *Core) leaseVerdict(s *Session) Verdict {
+	switch s.leaseGeneration {
+	case 0, c.lease.handedOver:
 		return Safe
-	case c.lease.term:
+	case c.lease.generation:
 		return c.lease.verdict
 	}
 	return Unknown
 }
 
-// judgeLease reads the clock and the epoch afresh: either may have moved since the writes were executed.
+// judgeLease updates the verdict on the lease of the present generation: Safe while the lease is valid, Wait while an
+// expired lease may yet be confirmed, and Unknown when the role is lost or the wait has timed out. judgeLease reads the
+// clock and the epoch afresh, because either may have moved since the writes were executed.
 func (c *Core) judgeLease() {
 	l, now := &c.lease, c.host.Elapsed()
 	duration, began := c.node.Lease(), c.host.TurnBegan()
-	long := duration > 0 && c.host.Now()-began >= duration/4 && c.machine.MayReply(began)
-	if long {
-		l.deafUntil = c.host.Now() + duration/2
+	// An iteration is long if it has taken a heartbeat interval, a quarter of the lease, and began under a valid lease.
+	longIteration := duration > 0 && c.host.Now()-began >= duration/4 && c.machine.MayReply(began)
+	if longIteration {
+		l.tooBusyUntil = c.host.Now() + duration/2
 	}
-	if c.grouping {
-		l.doubtUntil = now + duration // the server is as busy as before
+	if c.inGroup {
+		// A slow script is still running, so the server still reads no acknowledgements. Extend the wait.
+		l.confirmDeadline = now + duration
 	}
 	verdict := Wait
 	switch {
 	case c.machine.MayReply(now):
 		verdict = Safe
-	case !c.machine.ActingPrimary(), l.doubt != nil && now >= l.doubtUntil:
+	case !c.machine.ActingPrimary(), l.confirmTimer != nil && now >= l.confirmDeadline:
 		verdict = Unknown
-	case long:
-		c.doubt(now) // for the writes that have arrived meanwhile: the next iteration would not know the cause
+	case longIteration:
+		// Begin the wait now, so that the writes which arrived during the long iteration wait instead of being refused.
+		// The next iteration would not know why the lease has expired.
+		c.awaitConfirmation(now)
 	}
-	if verdict != Wait && l.doubt != nil {
-		stop(&l.doubt)
+	if verdict != Wait && l.confirmTimer != nil {
+		stopTimer(&l.confirmTimer)
 		c.sessions.resume = true
 	}
 	if verdict != l.verdict {
-		l.verdict, c.sessions.stirred = verdict, true
+		l.verdict, c.sessions.needRecheck = verdict, true
 	}
 }
 
-// deaf reports whether it is the server's own fault if it has no lease now. That lasts beyond a long iteration: the
-// next heartbeat may need one to pass the disk, and its acknowledgement another one to be read.
-func (c *Core) deaf(now time.Duration) bool {
-	return now-c.host.TurnBegan() >= c.node.Lease()/4 || now < c.lease.deafUntil
+// wasTooBusy reports whether an expired lease can be explained by the server having been too busy to read
+// acknowledgements. The explanation holds during a long iteration, and for half a lease after it: the next heartbeat
+// may need one iteration to pass the disk, and its acknowledgement another iteration to be read.
+func (c *Core) wasTooBusy(now time.Duration) bool {
+	return now-c.host.TurnBegan() >= c.node.Lease()/4 || now < c.lease.tooBusyUntil
 }
 
-// doubt begins the doubt, unless it has begun.
-func (c *Core) doubt(now time.Duration) {
-	if l := &c.lease; l.doubt == nil {
-		l.wasDeaf, l.doubtUntil = c.deaf(now), now+c.node.Lease()
-		l.doubt = c.host.After(c.node.Lease(), func() {}) // so that there is a Ready then
+// awaitConfirmation begins to wait, for one lease duration, for an expired lease to be confirmed. awaitConfirmation
+// does nothing if the wait has already begun.
+func (c *Core) awaitConfirmation(now time.Duration) {
+	if l := &c.lease; l.confirmTimer == nil {
+		l.expiredWhileBusy, l.confirmDeadline = c.wasTooBusy(now), now+c.node.Lease()
+		l.confirmTimer = c.host.After(c.node.Lease(), func() {}) // wakes the event loop, so that a Ready sees the deadline
 	}
 }
 
-// AwaitsLease reports whether a request that lacks the lease should wait for Ready.Resume instead of being
-// refused, because the server was too busy to read the acknowledgements.
+// AwaitsLease reports whether a request that lacks the lease should wait for Ready.Resume instead of being refused. A
+// request waits if the server was too busy to read the acknowledgements, and AwaitsLease then begins the wait for a
+// confirmation.
 func (c *Core) AwaitsLease() bool {
-	if now := c.host.Elapsed(); c.deaf(now) {
-		c.doubt(now)
+	if now := c.host.Elapsed(); c.wasTooBusy(now) {
+		c.awaitConfirmation(now)
 	}
-	return c.lease.doubt != nil && c.lease.wasDeaf
+	return c.lease.confirmTimer != nil && c.lease.expiredWhileBusy
 }

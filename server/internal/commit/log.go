@@ -8,32 +8,46 @@ import (
 	"github.com/lockstep-db/lockstep/server/replication"
 )
 
-// Log is the AOF as the Core sees it: one queue for bytes and history changes, which somebody else
-// carries out in order. No method waits. Those without a comment are as in aof.Log and link.Disk.
+// Log is the AOF as the Core sees it: one queue for bytes and history changes, which the implementation carries out in
+// order, in the background. No method blocks.
 type Log interface {
+	// Append adds bytes of the stream, which wait for Commit.
 	Append(p []byte)
+	// Commit queues the appended bytes for the disk. waiting is how many bytes are queued now. kept says that shared
+	// memory has all of them, so that they survive the death of the process.
 	Commit() (waiting int64, kept bool)
+	// Flush has the bytes in shared memory written to the file.
 	Flush()
+	// Rename records that the stream has another replication ID from the position on.
 	Rename(at aof.Position)
+	// Rotate begins another file at the position.
 	Rotate(at aof.Position)
+	// Abandon says that later bytes do not continue the files. The files stay until there is a new base.
 	Abandon()
+	// SetPolicy sets appendfsync.
 	SetPolicy(aof.Policy)
+	// SetBuffered says whether committed bytes may wait in shared memory.
 	SetBuffered(on bool)
 
-	// Rewrite cuts a snapshot now and makes it the base. Core.BaseDone gets the outcome.
+	// Rewrite begins a snapshot now, and makes the snapshot the new base. Core.BaseDone gets the outcome.
 	Rewrite(job Job, at aof.Position)
-	// Adopt does the same with the snapshot of the full resync that was just loaded. It returns false if
-	// that was not kept.
+	// Adopt makes the snapshot of the full resync that was just loaded the new base. Core.BaseDone gets the outcome.
+	// Adopt returns false if that snapshot was not kept.
 	Adopt(job Job, at aof.Position) bool
 	// Note stores what the next process may expect of the AOF. Core.Noted gets the outcome.
 	Note(Claim)
 
+	// Progress returns how far the disk has come.
 	Progress() aof.Progress
+	// Waiting returns how many bytes are queued for the disk.
 	Waiting() int64
 	// Await has Core.LogMoved called once, when Progress has changed.
 	Await()
 
+	// First returns the number of the oldest byte that ReadBack can read, or 0 if there is none.
 	First() int64
+	// ReadBack reads the stream from byte number next on, for a partial resync from the disk. more is called when the
+	// reader has bytes to take.
 	ReadBack(next int64, more func()) link.PieceReader
 }
 
@@ -44,46 +58,53 @@ type LogState uint8
 const (
 	// LogOff: appendonly is no, or the data is being loaded.
 	LogOff LogState = iota
-	// LogOpening: its files are being looked for, after a CONFIG SET.
+	// LogOpening: a CONFIG SET has turned the AOF on, and its files are being looked for.
 	LogOpening
-	// LogFirstBase: it has never been complete. No reply waits for it, as in Redis.
+	// LogFirstBase: the AOF has never been complete. No reply waits for the AOF, as in Redis.
 	LogFirstBase
-	// LogLive: replies and replicas wait for it.
+	// LogLive: the AOF has been complete, and replies and replicas wait for it.
 	LogLive
-	// LogRebasing: the stream has left its files. The replies that would wait for a slow disk wait for the new base.
+	// LogRebasing: the files no longer lead to the present data, as after a full resync, and a new base is needed.
+	// Replies wait for the base only with appendfsync always, in quorum mode, or on an overdue primary.
 	LogRebasing
 )
 
-// logState is the AOF. Invariant: at.Offset+appended is the node's offset, and at has the node's history.
+// logState is what the Core knows of the AOF. Invariant: at.Offset+appended is the node's offset, and at has the node's
+// history.
 type logState struct {
 	state LogState
 	queue Log // nil in LogOff and LogOpening
 
-	at       aof.Position // all before it was committed. Its DB is not kept up
-	appended int64        // bytes since then
-	due      Ticket       // the disk must get the stream up to here; only heartbeats follow
+	// at is the position up to which the stream was committed to the queue. Commit does not update at.DB.
+	at aof.Position
+	// appended is how many bytes were appended after at, and are not committed yet.
+	appended int64
+	// lastChange is the ticket of the last appended bytes that were not a heartbeat, or 0 if there were none. The disk
+	// must get the stream up to here. Nothing waits for the heartbeats that follow.
+	lastChange Ticket
 
-	// safe is up to where replies may leave: synced with appendfsync always, otherwise safe from a kill -9.
-	// It never goes back, or a client's reads would wait for a write that was acknowledged.
+	// safe is up to where the AOF lets replies leave: the bytes are synced with appendfsync always, and otherwise
+	// survive a kill -9 (see poll for a slow disk). safe never goes back, or a client's reads would wait for a write
+	// that was already acknowledged.
 	safe Ticket
-	// filed is up to where the file had the stream at the last poll.
-	filed Ticket
-	// written is the offset up to which replicas are fed, so that none is ahead of a primary that restarts.
-	written int64
-	failure error // why the disk does not take writes; nil: it does
-	crowded bool  // so much waits for the disk that writes are held back
-	pinned  bool  // see KeepSyncing
+	// inFile is up to where the file had the stream at the last poll.
+	inFile Ticket
+	// written is the offset up to which replicas are fed, so that no replica is ahead of a primary that restarts.
+	written     int64
+	failure     error // why the disk takes no writes; nil if the disk works
+	queueFull   bool  // so many bytes are queued for the disk that writes have to wait
+	keepSyncing bool  // appendfsync no counts as everysec: see KeepSyncing
 
-	asked    bool       // LogMoved will be called
-	flush    link.Timer // until what waits in shared memory is written
-	patience link.Timer // until clients and replicas stop waiting for a slow disk
+	watching      bool       // Log.Await was called, and LogMoved has not run since
+	flushTimer    link.Timer // writes the bytes in shared memory to the file
+	slowDiskTimer link.Timer // runs LogMoved after DiskPatience, even if the disk reports nothing
 
-	base  base
-	claim claim
+	base  base  // the AOF rewrite
+	claim claim // what the next process may expect of the AOF
 }
 
-// flushDelay is how long writes wait in shared memory at most, and flushBytes how many bytes of them, so that one
-// call takes many to the disk: each wakes several threads. Whoever loses that memory, too, loses no more than this.
+// Writes wait in shared memory for at most flushDelay, or until flushBytes have accumulated. Batching matters because
+// each flush wakes several threads. A server that loses its shared memory as well as its process loses about this much.
 const (
 	flushDelay = 100 * time.Millisecond
 	flushBytes = 256 << 10
@@ -92,50 +113,53 @@ const (
 // LogState returns the state of the AOF.
 func (c *Core) LogState() LogState { return c.log.state }
 
-// OpeningLog notes that the AOF's files are being looked for.
+// OpeningLog records that the AOF's files are being looked for.
 func (c *Core) OpeningLog() { c.log.state = LogOpening }
 
-// OpenLog sends the stream to a Log from the position on that it returns.
+// OpenLog begins to send the stream to queue, and returns the position of the stream at which the queue starts.
 func (c *Core) OpenLog(queue Log) aof.Position {
-	c.node.Keep()
+	c.node.Keep() // a server without replicas may not have recorded its stream so far
 	l := &c.log
-	l.state, l.queue, l.at = LogFirstBase, queue, c.here()
+	l.state, l.queue, l.at = LogFirstBase, queue, c.position()
 	c.applyBuffering()
 	c.node.SetDisk(disk{c})
 	return l.at
 }
 
-// CloseLog stops using the Log. Replies no longer wait for it.
+// CloseLog stops using the Log, and lets the replies and writers that waited for the AOF go on. The job counter
+// survives, so that a late outcome is not taken for a new rewrite's, and so does the last rewrite's error.
 func (c *Core) CloseLog() {
 	l := &c.log
-	stop(&l.flush)
-	stop(&l.patience)
+	stopTimer(&l.flushTimer)
+	stopTimer(&l.slowDiskTimer)
 	c.node.SetDisk(nil)
-	c.sessions.stirred, c.sessions.resume = true, true
+	c.sessions.needRecheck, c.sessions.resume = true, true
 	*l = logState{base: base{lastJob: l.base.lastJob, err: l.base.err}}
 }
 
-// SetStopping says whether a shutdown is under way.
+// SetStopping records whether a shutdown is under way. During a shutdown, replies wait for the AOF's file: see
+// applyBuffering.
 func (c *Core) SetStopping(on bool) {
 	c.stopping = on
 	c.applyBuffering()
 }
 
-// applyBuffering says whether writes are safe in shared memory. It is gone with a pod, which may end soon
-// after SIGTERM. In quorum mode the AOF must have every acknowledged write also then, or an election
-// would have to ask a person.
+// applyBuffering tells the Log whether a write in shared memory counts as written. Shared memory is lost with the pod,
+// so it does not count during a shutdown, when the pod may soon be gone. Nor does it count in quorum mode: there the
+// AOF must have every acknowledged write even after the loss of the pod, or an election would have to ask a person.
 func (c *Core) applyBuffering() {
 	if c.log.queue != nil {
 		c.log.queue.SetBuffered(!c.Quorum() && !c.stopping)
 	}
 }
 
-// here is the present position in the stream.
-func (c *Core) here() aof.Position {
+// position returns the present end of the stream, in the form in which the AOF records positions.
+func (c *Core) position() aof.Position {
 	return aof.Position{History: c.node.History(), Offset: c.node.Offset(), DB: max(0, c.host.StreamDB()), OwnFrom: c.node.OwnFrom()}
 }
 
-// Commit queues what was appended for the disk. Ready does that by itself; a caller does it to end a frame.
+// Commit queues the appended bytes for the disk as one frame of the AOF, and makes writers wait if the queue has grown
+// beyond half of MayAwaitDisk. Ready calls Commit in every iteration. Other callers use it to end a frame early.
 func (c *Core) Commit() {
 	l := &c.log
 	if l.appended == 0 {
@@ -146,14 +170,16 @@ func (c *Core) Commit() {
 	if kept {
 		c.keptInMemory(waiting)
 	}
-	c.tellPrimary()
-	if !l.crowded && waiting > c.MayAwaitDisk()/2 && c.AppendOnly() {
-		l.crowded = true
-		c.askDisk()
+	c.watchDiskForAck()
+	if !l.queueFull && waiting > c.MayAwaitDisk()/2 && c.AppendOnly() {
+		l.queueFull = true
+		c.watchDisk()
 	}
 }
 
-// keptInMemory is called when shared memory has all that was committed, of which the file lacks waiting bytes.
+// keptInMemory is called when shared memory has all committed bytes, of which the file still lacks waiting bytes.
+// Replies and replicas need not wait for the file then. The bytes are flushed at once if there are many, and otherwise
+// by a timer.
 func (c *Core) keptInMemory(waiting int64) {
 	l := &c.log
 	if l.state == LogLive {
@@ -163,65 +189,75 @@ func (c *Core) keptInMemory(waiting int64) {
 	switch {
 	case waiting >= flushBytes:
 		c.flushLog()
-	case l.flush == nil: // at a multiple of the delay, together with other periodic work
-		l.flush = c.host.After(flushDelay-c.host.Elapsed()%flushDelay, c.flushLog)
+	case l.flushTimer == nil: // fire at a multiple of the delay, to share a wake-up with other periodic work
+		l.flushTimer = c.host.After(flushDelay-c.host.Elapsed()%flushDelay, c.flushLog)
 	}
 }
 
+// flushLog has the bytes in shared memory written to the file now, and cancels the timer for doing so.
 func (c *Core) flushLog() {
-	stop(&c.log.flush)
+	stopTimer(&c.log.flushTimer)
 	c.log.queue.Flush()
 }
 
-// cut returns the present position, for an operation that belongs behind all bytes so far.
-func (c *Core) cut() aof.Position {
+// commitToEnd commits all appended bytes, and returns the present position. An operation that is queued next stands
+// behind all bytes so far.
+func (c *Core) commitToEnd() aof.Position {
 	c.Commit()
-	c.log.at = c.here()
+	c.log.at = c.position()
 	return c.log.at
 }
 
-// renameLog queues the stream's new name. It stands behind all bytes of the old one: an election takes an AOF
-// with the new name for one that has all of the old stream.
+// renameLog queues the stream's new replication ID. The ID must stand behind all bytes of the old history, because an
+// election assumes that an AOF with the new ID has all of the old stream.
 func (c *Core) renameLog() {
 	if c.log.queue != nil {
-		c.log.queue.Rename(c.cut())
+		c.log.queue.Rename(c.commitToEnd())
 	}
 }
 
 // RotateLog begins another file of the AOF.
-func (c *Core) RotateLog() { c.log.queue.Rotate(c.cut()) }
+func (c *Core) RotateLog() { c.log.queue.Rotate(c.commitToEnd()) }
 
-// disk is the Core as link.Disk.
+// disk implements link.Disk, through which the node writes its stream to the AOF.
 type disk struct{ c *Core }
 
+// Append passes bytes of the stream to the Log, where they wait for the next Commit.
 func (d disk) Append(commands []byte) {
 	l := &d.c.log
 	l.queue.Append(commands)
 	l.appended += int64(len(commands))
 	if !replication.IsHeartbeat(commands) {
-		l.due = d.c.tickets.of(l.at.Offset + l.appended)
+		l.lastChange = d.c.tickets.of(l.at.Offset + l.appended)
 	}
 }
 
+// Written returns the offset up to which replicas may be fed. If committed bytes are still on their way to the disk,
+// Written arranges for LogMoved to run, so that the replicas get those bytes later.
 func (d disk) Written() int64 {
 	l := &d.c.log
 	if l.state != LogLive {
 		return d.c.node.Offset()
 	}
 	if l.written < l.at.Offset {
-		d.c.askDisk()
+		d.c.watchDisk()
 	}
 	return l.written
 }
 
+// Synced returns the offset up to which the AOF would survive a power loss. has is false while the AOF is incomplete.
 func (d disk) Synced() (offset int64, has bool) {
 	p := d.c.log.queue.Progress()
 	return p.Synced, p.Complete
 }
 
-func (d disk) Replaced()    {} // historyChanged hears of it, with or without an AOF
+// Replaced does nothing, because historyChanged handles a full resync, with or without an AOF.
+func (d disk) Replaced() {}
+
+// First returns the number of the oldest byte that ReadBack can read, or 0 if there is none.
 func (d disk) First() int64 { return d.c.log.queue.First() }
 
+// ReadBack reads the stream from the AOF for a partial resync: see Log.ReadBack.
 func (d disk) ReadBack(next int64, more func()) link.PieceReader {
 	return d.c.log.queue.ReadBack(next, more)
 }

@@ -2,48 +2,50 @@ package commit
 
 import "github.com/lockstep-db/lockstep/server/log/aof"
 
-// Claim is what an instance of a cluster tells its next process about the acknowledged writes. If they are all in
-// the AOF, the operator can elect a primary without asking a person. A larger Claim says more.
+// Claim is what an instance of a cluster stores on its volume to tell its next process whether the AOF has all
+// acknowledged writes. If the AOF has them all, the operator can elect a primary without asking a person. A larger
+// Claim promises more.
 type Claim uint8
 
 // The claims.
 const (
-	ClaimsNothing Claim = iota
-	ClaimsWritten       // the AOF has them, unless the machine has gone down
-	ClaimsSynced        // it has them in any case
+	ClaimsNothing Claim = iota // the AOF may lack acknowledged writes
+	ClaimsWritten              // the AOF has all acknowledged writes, unless the machine has gone down
+	ClaimsSynced               // the AOF has all acknowledged writes, even after a power loss
 )
 
-// claim is what the Core knows of the stored Claim, which must never say more than the AOF keeps. So a larger one
-// is noted when it holds for all earlier writes, and the AOF keeps to the old one, whatever the configuration
-// says, until a smaller one is on the disk.
+// claim is what the Core knows of the stored Claim, which must never promise more than the AOF delivers. So a larger
+// Claim is stored only when it is true of all earlier writes. And when the configuration is weakened, the AOF keeps to
+// the old Claim until the smaller Claim is on the disk.
 type claim struct {
-	stored  Claim // the most that the disk may say
-	unsure  bool  // it may say less
-	writing bool
+	stored  Claim // the largest Claim that may be on the disk
+	unsure  bool  // the disk may have a smaller Claim than stored, or none
+	writing bool  // a Log.Note is under way
 
-	intact  bool   // the AOF had all that earlier processes had written
-	vouched bool   // no acknowledged write is missing here
-	owed    Ticket // writes up to here may have been acknowledged on weaker terms than the present ones
+	intact       bool   // at the start, the AOF had all that earlier processes had written
+	hasAllWrites bool   // this instance lacks no acknowledged write
+	mustReach    Ticket // the AOF must reach this ticket before a larger Claim is true of earlier writes
 }
 
-// FoundIntact is called at a start if the last process has claimed that the AOF has all its writes.
+// FoundIntact is called at startup if the last process has claimed that the AOF has all its writes.
 func (c *Core) FoundIntact() {
-	c.log.claim = claim{stored: c.ConfiguredClaim(), unsure: true, intact: true, vouched: true}
+	c.log.claim = claim{stored: c.ConfiguredClaim(), unsure: true, intact: true, hasAllWrites: true}
 }
 
-// FoundLoss takes that back, because the AOF has turned out to lack something.
-func (c *Core) FoundLoss() { c.log.claim.intact, c.log.claim.vouched = false, false }
+// FoundLoss undoes FoundIntact, because the AOF has turned out to lack writes.
+func (c *Core) FoundLoss() { c.log.claim.intact, c.log.claim.hasAllWrites = false, false }
 
-// Unvouch has nothing claimed until the AOF is complete and the instance has caught up.
-func (c *Core) Unvouch() { c.log.claim.vouched = false }
+// Unvouch records that acknowledged writes may be missing. KeepClaim then stores ClaimsNothing, unless the AOF is
+// complete and the instance has caught up with its primary.
+func (c *Core) Unvouch() { c.log.claim.hasAllWrites = false }
 
 // Intact reports whether the AOF had all that earlier processes had written.
 func (c *Core) Intact() bool { return c.log.claim.intact }
 
-// Claimed is the most that the stored Claim may say.
+// Claimed returns the largest Claim that may be on the disk.
 func (c *Core) Claimed() Claim { return c.log.claim.stored }
 
-// ConfiguredClaim is what the configuration allows to claim.
+// ConfiguredClaim returns the largest Claim that appendonly and appendfsync allow.
 func (c *Core) ConfiguredClaim() Claim {
 	switch cfg := c.host.Config(); {
 	case !cfg.AppendOnly:
@@ -54,81 +56,97 @@ func (c *Core) ConfiguredClaim() Claim {
 	return ClaimsWritten
 }
 
-// AppendOnly is the value of that directive which is in force.
+// AppendOnly returns the effective value of appendonly. The AOF stays on after CONFIG SET appendonly no for as long as
+// the stored Claim promises anything.
 func (c *Core) AppendOnly() bool {
 	return c.log.claim.stored > ClaimsNothing || c.host.Config().AppendOnly
 }
 
-// SyncPolicy is the value of appendfsync which is in force.
+// SyncPolicy returns the effective value of appendfsync, which may be stricter than the configured value. Every write
+// is synced while the stored Claim promises that, or while this replica's primary counts only synced bytes.
 func (c *Core) SyncPolicy() aof.Policy {
-	switch word := c.host.Config().AppendFsync; {
-	case word == "always", c.log.claim.stored == ClaimsSynced, c.node.OwesSyncs():
+	switch configured := c.host.Config().AppendFsync; {
+	case configured == "always", c.log.claim.stored == ClaimsSynced, c.node.OwesSyncs():
 		return aof.Always
-	case word == "no" && !c.log.pinned:
+	case configured == "no" && !c.log.keepSyncing:
 		return aof.Never
 	}
 	return aof.EverySecond
 }
 
-// KeepSyncing makes appendfsync no count as everysec. The operator has to know when a shard's ledger is on disk.
+// KeepSyncing makes appendfsync no count as everysec. A shard needs that, because the operator has to know when the
+// shard's record of its hash slots is synced.
 func (c *Core) KeepSyncing() {
-	if !c.log.pinned {
-		c.log.pinned = true
+	if !c.log.keepSyncing {
+		c.log.keepSyncing = true
 		c.ApplySyncPolicy()
 	}
 }
 
-// ApplySyncPolicy has the Log follow SyncPolicy.
+// ApplySyncPolicy passes the present SyncPolicy to the Log.
 func (c *Core) ApplySyncPolicy() {
 	if c.log.queue != nil {
 		c.log.queue.SetPolicy(c.SyncPolicy())
-		c.tellPrimary()
+		c.watchDiskForAck()
 	}
 }
 
-// Reconfigured is called when appendonly or appendfsync have changed.
+// Reconfigured is called when the configured or the effective value of appendonly or appendfsync has changed.
+// Reconfigured applies the new policy, and brings the stored Claim in line.
 func (c *Core) Reconfigured() {
 	c.ApplySyncPolicy()
-	c.log.claim.owed = c.log.due
+	c.log.claim.mustReach = c.log.lastChange // the writes so far may have been acknowledged under a weaker policy
 	c.KeepClaim()
 }
 
-// KeepClaim is called periodically. It notes that no write is missing here any more, as soon as this instance
-// has caught up with a primary, or is one, and the AOF has everything.
+// KeepClaim keeps the stored Claim up to date. The host calls it periodically.
+//
+// The instance claims what its configuration allows once it lacks no acknowledged write: it is a primary or has caught
+// up with its primary, and its AOF is complete. Until then the instance claims nothing. A smaller Claim is stored at
+// once, and a larger Claim only when the AOF has all earlier writes.
 func (c *Core) KeepClaim() {
-	l, n := &c.log, &c.log.claim
-	if c.machine == nil || l.queue == nil || n.writing {
+	l, state := &c.log, &c.log.claim
+	if c.machine == nil || l.queue == nil || state.writing {
 		return
 	}
 	p := c.poll()
-	if p.SyncFailed && n.stored != ClaimsSynced {
-		n.vouched = false // the kernel may drop writes that were acknowledged
+	if p.SyncFailed && state.stored != ClaimsSynced {
+		state.hasAllWrites = false // the kernel may drop writes that were acknowledged
 	}
-	if !n.vouched && c.node.CaughtUp() && p.Complete {
-		n.vouched, n.owed = true, l.due
+	if !state.hasAllWrites && c.node.CaughtUp() && p.Complete {
+		state.hasAllWrites, state.mustReach = true, l.lastChange
 	}
 	want, reached := ClaimsNothing, p.Written
-	if n.vouched {
+	if state.hasAllWrites {
 		want = c.ConfiguredClaim()
 	}
 	if want == ClaimsSynced {
 		reached = p.Synced
 	}
-	holds := p.Complete && c.tickets.of(reached) >= n.owed
-	if want < n.stored || holds && (want > n.stored || n.unsure) {
-		n.stored, n.writing = max(n.stored, want), true
+	isTrue := p.Complete && c.tickets.of(reached) >= state.mustReach
+	diskMayClaimLess := want > state.stored || state.unsure
+	raises := isTrue && diskMayClaimLess
+	lowers := want < state.stored
+	if lowers || raises {
+		state.stored, state.writing = max(state.stored, want), true
 		l.queue.Note(want)
 	}
 }
 
-// Noted takes the outcome of Log.Note. missing says that the disk has no claim at all now, for want of space.
+// Noted takes the outcome of Log.Note, which was to store noted. missing says that the disk now has no Claim at all,
+// because the volume is full. After an error or a missing Claim, KeepClaim tries again.
 func (c *Core) Noted(noted Claim, missing bool, err error) {
-	n := &c.log.claim
-	if n.writing, n.unsure = false, missing || err != nil; err != nil {
+	state := &c.log.claim
+	state.writing = false
+	state.unsure = missing || err != nil
+	if err != nil {
 		return
 	}
-	lowered := noted < n.stored
-	if n.stored = noted; lowered || !missing { // otherwise the next KeepClaim tries again
+	lowered := noted < state.stored
+	state.stored = noted
+	// The stored Claim affects the effective appendonly and appendfsync. Reconfigured also calls KeepClaim, which
+	// would retry a missing Claim in a tight loop, so that retry is left to the periodic call.
+	if lowered || !missing {
 		c.Reconfigured()
 	}
 }

@@ -15,8 +15,8 @@ const (
 	// DiskHangs is how long a disk may leave a write unanswered before it counts as failed. Then the
 	// server refuses writes, and a cluster moves the primary's role to another instance.
 	DiskHangs = 5 * time.Second
-	// DiskBusy is the same for what takes long on a disk that works: a sync for which nobody waits (appendfsync
-	// everysec) while others write much, or the removal of large files to make room.
+	// DiskBusy replaces DiskHangs for operations that can take long on a working disk: a background sync (appendfsync
+	// everysec) while other programs write much, or the removal of large files to free space.
 	DiskBusy = 30 * time.Second
 )
 
@@ -26,7 +26,7 @@ var (
 	ErrDiskBusy  = fmt.Errorf("it has been busy with a sync, or with changes of files, for more than %v", DiskBusy)
 )
 
-// diskFailure returns why writes must be refused, given how far the AOF has come; nil: it gets them.
+// diskFailure returns why writes must be refused, given the AOF's progress, or nil if the disk works.
 func diskFailure(p aof.Progress) error {
 	switch {
 	case p.Err != nil:
@@ -39,138 +39,154 @@ func diskFailure(p aof.Progress) error {
 	return nil
 }
 
-// logHolds reports whether a reply that reveals t need not wait for the AOF, as of the last poll.
-func (c *Core) logHolds(t Ticket) bool {
+// logAllows reports whether the AOF lets a reply leave that reveals the stream up to t, as of the last poll.
+func (c *Core) logAllows(t Ticket) bool {
 	l := &c.log
-	if c.quorum.overdue && t > c.filed() {
-		return false
+	if c.quorum.overdue && t > c.inFile() {
+		return false // past the loss bound, shared memory is not enough
 	}
-	if min(t, l.due) <= l.safe { // nobody syncs for heartbeats
+	if min(t, l.lastChange) <= l.safe { // no disk is synced for heartbeats, so no reply waits for them
 		return true
 	}
 	if l.state == LogRebasing {
+		// Only the replies that would wait for a slow disk wait for the new base.
 		return c.SyncPolicy() != aof.Always && !c.Quorum()
 	}
 	return l.state != LogLive
 }
 
-// awaitLog is logHolds after a fresh look. If it is false, LogMoved will be called.
+// awaitLog reports whether the AOF lets a reply leave that reveals the stream up to t. Unlike logAllows, awaitLog polls
+// the disk if necessary, and after a false result LogMoved will be called.
 func (c *Core) awaitLog(t Ticket) bool {
-	if c.logHolds(t) {
+	if c.logAllows(t) {
 		return true
 	}
-	c.askDisk()
-	return c.logHolds(t)
+	c.watchDisk()
+	return c.logAllows(t)
 }
 
-// askDisk polls, and arranges for LogMoved to run when the AOF has come further.
-func (c *Core) askDisk() {
+// watchDisk polls the AOF's progress, and arranges for LogMoved to run when the progress changes, or after DiskPatience
+// at the latest. watchDisk does nothing while an earlier call still awaits LogMoved.
+func (c *Core) watchDisk() {
 	l := &c.log
-	if l.asked {
+	if l.watching {
 		return
 	}
-	l.asked = true
-	l.queue.Await() // before looking, so that nothing is missed
+	l.watching = true
+	l.queue.Await() // before the poll, so that no progress is missed in between
 	c.poll()
-	if l.patience == nil {
-		l.patience = c.host.After(DiskPatience, func() {
-			l.patience = nil
+	if l.slowDiskTimer == nil {
+		l.slowDiskTimer = c.host.After(DiskPatience, func() {
+			l.slowDiskTimer = nil
 			c.LogMoved()
 		})
 	}
 }
 
-// poll takes in how far the AOF has come. The result's Err is the Core's judgement.
+// poll reads the AOF's progress, and updates how far replies may leave and replicas may be fed. The result's Err is the
+// reason to refuse writes, which includes a disk that hangs and reports no error.
 func (c *Core) poll() aof.Progress {
 	l := &c.log
 	p := l.queue.Progress()
 	p.Err = diskFailure(p)
 	if p.Err == nil && !p.Complete && l.state != LogFirstBase {
-		p.Err = l.base.err // the AOF that was promised is gone, and there is no new one
+		p.Err = l.base.err // the AOF has become incomplete, so a failed rewrite leaves the server without an AOF
 	}
 	if !c.AppendOnly() {
-		p.Err = nil // BGREWRITEAOF has files written once, and no write relies on them
+		p.Err = nil // without appendonly, only BGREWRITEAOF writes files, and no reply relies on them
 	}
 	l.failure = p.Err
 	l.written = p.Written
 	if !p.Complete || p.Err != nil || p.Waiting >= DiskPatience {
-		l.written = l.at.Offset // only the replicas can keep the rest now
+		// The disk is slow or failing, or the AOF is incomplete. Only the replicas can preserve the remaining bytes
+		// now, so feed them everything that was committed.
+		l.written = l.at.Offset
 	}
 	if !p.Complete {
 		return p
 	}
-	l.state, l.filed = LogLive, c.tickets.of(p.InFile)
+	l.state, l.inFile = LogLive, c.tickets.of(p.InFile)
 	switch {
 	case c.SyncPolicy() == aof.Always:
 		c.raiseSafe(p.Synced)
 	case c.Quorum(), p.Err != nil:
-		c.raiseSafe(p.Written) // however long that takes: an election may rely on it, or the disk may never get it
+		// Replies wait for the disk however slow it is. In quorum mode an election may rely on the AOF, and a failing
+		// disk may never get the write.
+		c.raiseSafe(p.Written)
 	default:
-		c.raiseSafe(l.written)
+		c.raiseSafe(l.written) // replies wait for a slow disk no longer than replicas do
 	}
 	return p
 }
 
+// raiseSafe lets the replies up to offset leave, as far as the AOF is concerned. The limit never goes back.
 func (c *Core) raiseSafe(offset int64) {
 	if t := c.tickets.of(offset); t > c.log.safe {
-		c.log.safe, c.sessions.stirred = t, true
+		c.log.safe, c.sessions.needRecheck = t, true
 	}
 }
 
-// PollLog is called periodically while there is a Log, since a disk that hangs reports nothing. The
-// result's Err is why writes are refused.
+// PollLog applies the sync policy and reads the AOF's progress. The host calls PollLog periodically while there is a
+// Log, because a disk that hangs reports nothing. The result's Err is why writes are refused.
 func (c *Core) PollLog() aof.Progress {
 	c.ApplySyncPolicy()
 	return c.poll()
 }
 
-// LogMoved is the answer to Log.Await.
+// LogMoved is the callback of Log.Await. LogMoved reads the AOF's progress, has the waiting replies rechecked, and lets
+// a replica acknowledge more to its primary. Writers that wait for the AOF's queue resume when the queue has shrunk to
+// a quarter of MayAwaitDisk.
 func (c *Core) LogMoved() {
 	l := &c.log
 	if l.queue == nil {
 		return
 	}
-	l.asked, c.sessions.stirred = false, true
+	l.watching, c.sessions.needRecheck = false, true
 	p := c.poll()
-	if p.Err == nil && c.tickets.of(p.Synced) < l.due {
-		c.tellPrimary()
+	if p.Err == nil && c.tickets.of(p.Synced) < l.lastChange {
+		c.watchDiskForAck()
 	}
 	c.node.DiskMoved()
 	switch {
-	case !l.crowded:
+	case !l.queueFull:
 	case l.failure == nil && l.queue.Waiting() > c.MayAwaitDisk()/4:
-		c.askDisk()
-	default: // little waits, or the writes are to be refused
-		l.crowded, c.sessions.resume = false, true
+		c.watchDisk()
+	default: // the queue is short, or the disk has failed and the writers are to get their errors
+		l.queueFull, c.sessions.resume = false, true
 	}
 }
 
-// tellPrimary arranges for the primary to learn as soon as more is on disk: with appendfsync always, its
-// clients may wait for that.
-func (c *Core) tellPrimary() {
-	if c.log.due > 0 && c.node.Follows() && c.SyncPolicy() == aof.Always {
-		c.askDisk()
+// watchDiskForAck makes a replica with appendfsync always acknowledge synced writes promptly, because the primary's
+// clients may be waiting for the sync. The function only arranges for LogMoved to run. LogMoved then has the node send
+// the acknowledgement.
+func (c *Core) watchDiskForAck() {
+	hasWrites := c.log.lastChange > 0
+	if hasWrites && c.node.Follows() && c.SyncPolicy() == aof.Always {
+		c.watchDisk()
 	}
 }
 
-// LogIsComplete reports whether the AOF leads to the present data. It also does while a start waits for space for
-// its first file, as long as only heartbeats have followed.
+// LogIsComplete reports whether replaying the AOF would yield the present data, once the queue is written. That is also
+// true after a restart on a full volume, while the AOF waits for space for its next file and only heartbeats were
+// appended.
 func (c *Core) LogIsComplete() bool {
 	if c.log.queue == nil {
 		return false
 	}
 	p := c.log.queue.Progress()
-	return p.Complete || p.Start == aof.LacksRoomToGoOn && c.log.due == 0
+	unchangedSinceStart := p.Start == aof.LacksRoomToGoOn && c.log.lastChange == 0
+	return p.Complete || unchangedSinceStart
 }
 
-// Unfiled is how many bytes of writes that may have been acknowledged are in no file of a complete AOF yet.
+// Unfiled returns how many bytes of possibly acknowledged writes have not reached the AOF's file yet. The result is 0
+// if there is no complete AOF.
 func (c *Core) Unfiled() int64 {
 	l := &c.log
 	if l.queue == nil {
 		return 0
 	}
 	if p := l.queue.Progress(); p.Complete {
-		return max(0, c.tickets.offset(min(l.safe, l.due))-p.InFile)
+		return max(0, c.tickets.offset(min(l.safe, l.lastChange))-p.InFile)
 	}
 	return 0
 }

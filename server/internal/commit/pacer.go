@@ -2,23 +2,26 @@ package commit
 
 import "time"
 
-// pacer slows writers down to the speed of replicas that fall behind but still advance. Without it, a bulk load under a
-// loss bound would alternate between full speed and long stops.
+// pacer slows writers down to the speed of replicas that fall behind but still advance. Without pacing, a bulk load
+// under a loss bound would alternate between full speed and long stops.
 //
-// It is flow control with a window of unreplicated bytes. Pacing begins when the lag is a tenth of the bound, and
-// steers the lag towards a quarter of it. Replicas that stand still are not waited for: the grace period is for them.
+// The pacer is flow control with a window of unreplicated bytes. Pacing begins when the lag is a tenth of the bound,
+// and steers the lag towards a quarter of the bound. Writers do not wait for replicas that stand still, because the
+// grace period exists to bridge such an outage.
 type pacer struct {
-	window     int64         // bytes; 0: writers are not paced
+	window     int64         // how many bytes may be unreplicated; 0 while writers are not paced
 	advancedAt time.Duration // when the replicas last acknowledged more
 }
 
 const (
 	// pacerPatience is how long paced writers wait for the next acknowledgement. It covers a TCP retransmission.
 	pacerPatience = 400 * time.Millisecond
-	// leastWindow lets a few writes through in each round trip, however long that takes.
+	// leastWindow is the smallest window. It lets a few writes through in each round trip, however slow the replicas
+	// are.
 	leastWindow = 4 << 10
 )
 
+// active reports whether writers are being paced: there is a window, and the replicas have advanced recently.
 func (p *pacer) active(now time.Duration) bool {
 	return p.window > 0 && now-p.advancedAt < pacerPatience
 }
@@ -28,20 +31,23 @@ func (p *pacer) isFull(unreplicated int64, now time.Duration) bool {
 	return p.active(now) && unreplicated > p.window
 }
 
-// advance takes in an acknowledgement of acked bytes, which leaves unreplicated bytes of which the oldest has the age lag.
+// advance adjusts the window after the replicas have acknowledged acked more bytes. unreplicated is how many bytes
+// remain unacknowledged, lag is the age of the oldest of those bytes, and bound is the loss bound.
 func (p *pacer) advance(acked, unreplicated int64, lag, bound, now time.Duration) {
 	if !p.active(now) {
-		p.window = unreplicated + acked
+		p.window = unreplicated + acked // start from what was in flight before this acknowledgement
 	}
 	fallsBehind := lag >= bound/10
-	heldWriters := p.active(now) && unreplicated >= p.window/2
+	// A window that is at least half used may be the reason for a small lag, so pacing has to go on.
+	limitsWriters := p.active(now) && unreplicated >= p.window/2
 	p.advancedAt = now
 	switch {
-	case !fallsBehind && !heldWriters:
+	case !fallsBehind && !limitsWriters:
 		p.window = 0
-	case lag < bound/4:
+	case lag < bound/4: // below the target lag: writers get 5/4 of the replicas' speed
 		p.window = max(leastWindow, p.window+acked/4)
 	default:
-		p.window = max(leastWindow, min(p.window, unreplicated+acked)-acked/2) // writers get half of the replicas' speed
+		// At or above the target lag, writers get half of the replicas' speed.
+		p.window = max(leastWindow, min(p.window, unreplicated+acked)-acked/2)
 	}
 }

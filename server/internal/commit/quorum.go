@@ -7,44 +7,57 @@ import (
 	"github.com/lockstep-db/lockstep/server/link"
 )
 
-// In quorum mode a client learns of a write only when enough replicas have it, so that no automatic failover
-// can lose it. Commands run at once; only their replies wait. bound.go adds a grace period to the same terms.
+// In quorum mode a client learns of a write only when enough replicas hold the write, so that no automatic failover can
+// lose it. Commands run at once; only their replies wait. bound.go adds a grace period to this rule.
 
-// quorum is how far enough replicas hold the stream. It does nothing without terms from the operator.
+// quorum tracks how far enough replicas hold the stream. It has no effect until the operator asks for a quorum.
 type quorum struct {
-	on    bool
-	began Ticket // the last change before the mode began, or its grace period changed
-	held  Ticket // never goes back while the mode lasts
+	on    bool   // the operator asks for a quorum, with or without a grace period
+	began Ticket // the last change before the mode began, or before its grace period changed
+	held  Ticket // up to where enough replicas have acknowledged; never goes back while the mode lasts
 
-	maxLoss    time.Duration // the grace period; 0: there is none
-	overdue    bool          // an unsafe write is so old, as of the last Ready
-	pacer      pacer
-	pacerTimer link.Timer
+	maxLoss    time.Duration // the grace period of a loss bound; 0 if there is none
+	overdue    bool          // an unsafe write was as old as maxLoss at the last judgeBound
+	pacer      pacer         // slows writers down under a loss bound
+	pacerTimer link.Timer    // wakes the event loop when pacerPatience has passed
 
-	movedAt  time.Duration // when held last grew, the first reply began to wait, or the replicas were excused
-	excused  bool          // a long command has begun this wait anew
-	stuckAt  Ticket        // writes are refused until held is here; 0: they are not
-	announce bool          // see Ready.Announce
+	// timeoutFrom is when the quorum timeout last started: when held grew, when the first reply began to wait, or
+	// after a long command.
+	timeoutFrom time.Duration
+	// timeoutRestarted says that a long command has already restarted the timeout of the present wait.
+	timeoutRestarted bool
+	// stuckAt is the ticket that held must reach before writes are accepted again; 0 while writes are accepted.
+	stuckAt Ticket
+	// announce is the value of Announce in the next Ready.
+	announce bool
 }
 
 // quorumPatience is how many lease durations replies wait for silent replicas. By then a cut-off primary
 // has been replaced, and waiting clients must learn that something is wrong.
 const quorumPatience = 4
 
-// Quorum reports whether the server is in quorum mode, without a grace period.
+// Quorum reports whether the server is in quorum mode. The result is false under a loss bound.
 func (c *Core) Quorum() bool { return c.quorum.on && !c.bounded() }
 
-// Stuck reports whether writes are refused because too few replicas have acknowledged the last ones.
+// Stuck reports whether writes are refused because too few replicas acknowledged earlier writes within the quorum
+// timeout.
 func (c *Core) Stuck() bool { return c.quorum.stuckAt != 0 }
 
-// AwaitingReplicas is how many clients' replies wait for the quorum.
-func (c *Core) AwaitingReplicas() int { return c.sessions.held[byQuorum] }
+// AwaitingReplicas returns the number of clients whose replies wait for the quorum.
+func (c *Core) AwaitingReplicas() int { return c.sessions.waiting[forQuorum] }
 
-func (c *Core) quorumHolds(t Ticket) bool {
+// quorumAllows reports whether the quorum lets a reply leave that reveals the stream up to t: no quorum is required,
+// enough replicas hold those bytes, or the grace period of a loss bound has not run out.
+func (c *Core) quorumAllows(t Ticket) bool {
 	q := &c.quorum
-	return !q.on || t <= q.held || (c.bounded() && !q.overdue)
+	if !q.on || t <= q.held {
+		return true
+	}
+	return c.bounded() && !q.overdue
 }
 
+// syncTerms converts the quorum settings of an order in the epoch to the node's form. Without settings, or with zero
+// replicas, the result turns the quorum off.
 func syncTerms(epoch uint64, t *instance.SyncTerms) link.SyncTerms {
 	if t == nil || t.Replicas == 0 {
 		return link.SyncTerms{Epoch: epoch}
@@ -52,78 +65,85 @@ func syncTerms(epoch uint64, t *instance.SyncTerms) link.SyncTerms {
 	return link.SyncTerms{Replicas: t.Replicas, Instances: t.Instances, Epoch: epoch, MaxLoss: millis(t.MaxLossMillis)}
 }
 
-// setSync makes the operator's terms for acknowledging writes effective.
+// setSync applies the operator's quorum settings. Tracking starts afresh if the quorum is turned on or off, or if the
+// loss bound changes. Other changes, such as the number of replicas, concern only the node.
 func (c *Core) setSync(t link.SyncTerms) {
 	c.node.SetSync(t)
 	on := t.Replicas > 0
 	if on == c.quorum.on && t.MaxLoss == c.quorum.maxLoss {
 		return
 	}
-	stop(&c.quorum.pacerTimer)
-	c.quorum = quorum{on: on, maxLoss: t.MaxLoss, began: c.LastChange(), movedAt: c.host.Now()}
+	stopTimer(&c.quorum.pacerTimer)
+	c.quorum = quorum{on: on, maxLoss: t.MaxLoss, began: c.LastChange(), timeoutFrom: c.host.Now()}
 	c.timeWrites()
 	c.countAcks()
 	c.judgeBound()
-	c.sessions.stirred = true
+	c.sessions.needRecheck = true
 	c.applyBuffering()
 	c.host.QuorumChanged()
 }
 
-// beginQuorumWait starts the time that replicas have for an answer, unless a reply waits already.
+// beginQuorumWait starts the quorum timeout, unless a reply already waits for the quorum and so has started it.
 func (c *Core) beginQuorumWait() {
 	if c.AwaitingReplicas() == 0 {
-		c.quorum.movedAt, c.quorum.excused = c.host.Now(), false
+		c.quorum.timeoutFrom, c.quorum.timeoutRestarted = c.host.Now(), false
 	}
 }
 
-// countAcks takes in what replicas have acknowledged.
+// countAcks advances quorum.held to the offset that enough replicas have acknowledged. Progress restarts the quorum
+// timeout, has the waiting replies rechecked, and may end the refusal of writes.
 func (c *Core) countAcks() {
 	q := &c.quorum
 	if !q.on || !c.machine.ActingPrimary() {
 		return
 	}
 	now, lease := c.host.Now(), c.node.Lease()
-	if now-c.host.TurnBegan() >= lease && now-q.movedAt >= quorumPatience*lease && !q.excused {
-		// During a long command it is the server that does not listen. That excuses the replicas only once: the
-		// server reads between two such commands, and a series of them must not keep clients waiting for ever.
-		q.movedAt, q.excused = now, true
+	longIteration := now-c.host.TurnBegan() >= lease
+	timedOut := now-q.timeoutFrom >= quorumPatience*lease
+	if longIteration && timedOut && !q.timeoutRestarted {
+		// During a long command the server reads no acknowledgements, so the replicas are not to blame. The timeout
+		// restarts only once: the server does read between two long commands, and a series of long commands must not
+		// keep clients waiting for ever.
+		q.timeoutFrom, q.timeoutRestarted = now, true
 	}
 	held := c.tickets.of(c.node.Held())
 	if held <= q.held {
 		return
 	}
 	acked := int64(held - q.held)
-	q.held, q.movedAt, q.excused = held, now, false
-	c.sessions.stirred = true
+	q.held, q.timeoutFrom, q.timeoutRestarted = held, now, false
+	c.sessions.needRecheck = true
 	if c.bounded() {
 		c.pace(acked, now)
 	}
 	if c.Stuck() && held >= q.stuckAt {
-		c.unstick()
+		c.acceptWritesAgain()
 	}
 }
 
-// unstick ends the refusal of writes.
-func (c *Core) unstick() {
+// acceptWritesAgain ends the refusal of writes that watchQuorum has begun.
+func (c *Core) acceptWritesAgain() {
 	c.quorum.stuckAt = 0
 	c.logger.Noticef("Enough replicas acknowledge writes again")
 	c.host.Changed()
 }
 
-// watchQuorum ends the waits when replicas have been silent for too long, and has new writes refused.
+// watchQuorum enforces the quorum timeout. When the replicas have acknowledged nothing new for quorumPatience lease
+// durations, the clients whose replies wait for the quorum are disconnected, and new writes are refused.
 func (c *Core) watchQuorum() {
 	c.countAcks()
 	q, patience := &c.quorum, quorumPatience*c.node.Lease()
-	if !q.on || c.AwaitingReplicas() == 0 && !c.surge.unheld || c.host.Now()-q.movedAt < patience {
+	clientsWait := c.AwaitingReplicas() != 0 || c.backpressure.replicasBehind
+	if !q.on || !clientsWait || c.host.Now()-q.timeoutFrom < patience {
 		return
 	}
 	if c.bounded() && !c.lag.times.reachesAge(q.held, q.maxLoss, c.host.Now()) {
-		return // writes wait for the pacer or for the disk
+		return // the replicas are within the bound, so the writers wait for the pacer or for the disk
 	}
 	if !c.Stuck() {
 		q.stuckAt, q.announce = c.LastChange(), true
 		c.logger.Warningf("Fewer than %d replicas have acknowledged the last writes for %v: %d connections are closed, since nobody knows whether these writes will last, and new ones are refused",
 			c.node.Sync().Replicas, patience, c.AwaitingReplicas())
 	}
-	c.giveUp(c.quorumHolds)
+	c.dropRepliesUnless(c.quorumAllows)
 }

@@ -1,50 +1,56 @@
 package commit
 
 // Action is what the host does with a client's unsent replies.
+//
+// The host may keep a mark in each client's output buffer. The replies before the mark can leave while later replies
+// still wait.
 type Action uint8
 
 // The actions. The zero value sends nothing.
 const (
-	// Hold keeps them.
+	// Hold keeps the replies in the buffer.
 	Hold Action = iota
-	// Stall keeps them, and runs no more of the client's requests until Ready.Resume.
+	// Stall keeps the replies, and runs no more of the client's requests until Ready.Resume.
 	Stall
-	// Advance sends those before the host's mark, if it has one, and puts the mark behind the last. Without
-	// it a client that never pauses would get no reply.
+	// Advance sends the replies before the mark, if there is a mark, and moves the mark behind the last reply. Without
+	// Advance, a client that pipelines writes without a pause would never get a reply.
 	Advance
-	// Release sends all, and removes the mark.
+	// Release sends all replies, and removes the mark.
 	Release
-	// Drop closes the connection without sending any.
+	// Drop closes the connection without sending any reply.
 	Drop
 )
 
 // Reply is the decision about one client's replies.
 type Reply struct {
-	Session *Session
-	Action  Action
+	Session *Session // the client
+	Action  Action   // what the host does with the client's unsent replies
 }
 
-// Turn is what Ready has to know of the event loop.
+// Turn is what Ready has to know about the event-loop iteration that it ends.
 type Turn struct {
-	// Busy is the client whose slow script is running; nil: none. Its reply is not complete.
+	// Busy is the client whose slow script is still running, or nil. The reply of that client is not complete.
 	Busy *Session
-	// Paused says that the offset has to stand still (CLIENT PAUSE).
+	// Paused says that the replication offset has to stand still (CLIENT PAUSE), so no REPLCONF GETACK may be added to
+	// the stream.
 	Paused bool
 }
 
 // Ready is what the host has to do, in the order of the fields, before it executes another command.
 type Ready struct {
-	// Announce asks to publish the status: whoever is dropped below looks for the reason there.
+	// Announce asks the host to publish its status first, because the clients that Replies drops will look for the
+	// reason in the status.
 	Announce bool
-	Replies  []Reply
+	// Replies has the decisions about the submitted sessions.
+	Replies []Reply
 	// Watched are the sessions whose watch has ended, as Safe or Unknown.
 	Watched []*Session
-	// Resume lets the requests go on that the Core has had wait.
+	// Resume tells the host to retry the requests that waited for the lease or for the AOF's queue.
 	Resume bool
 }
 
-// Ready ends an event-loop iteration. The AOF gets the new bytes first, then the replicas, and then r says
-// which clients may learn of them. It reuses r's memory.
+// Ready ends an event-loop iteration. The AOF gets the new bytes first, then the replicas get them, and then Ready
+// fills r with the decisions about which replies may leave. The slices in r are reused.
 func (c *Core) Ready(t Turn, r *Ready) {
 	clear(r.Replies)
 	clear(r.Watched)
@@ -64,86 +70,109 @@ func (c *Core) Ready(t Turn, r *Ready) {
 		c.judgeBound()
 		c.judgeLease()
 	}
-	if all.stirred {
-		c.wake(r)
+	if all.needRecheck {
+		c.recheckParked(r)
 	}
 	c.decide(t.Busy, r)
 	r.Resume, all.resume = all.resume, false
 	r.Announce, c.quorum.announce = c.quorum.announce, false
 }
 
-// wake looks at all who wait.
-func (c *Core) wake(r *Ready) {
+// recheckParked goes through the waiting sessions. A session whose watch has ended is added to r.Watched, and a session
+// whose replies may get a different decision is submitted again. Sessions that no longer wait leave the list.
+func (c *Core) recheckParked(r *Ready) {
 	all := &c.sessions
-	all.stirred = false
-	left := all.parked[:0]
+	all.needRecheck = false
+	remaining := all.parked[:0]
 	for _, s := range all.parked {
 		if w := s.watch; w != nil && c.Check(w.ticket, w.need) != Wait {
 			c.Unwatch(s)
 			r.Watched = append(r.Watched, s)
 		}
-		if s.held != nothing && !c.stillHeld(s) {
+		if s.waitsFor != notWaiting && !c.stillWaits(s) {
 			c.Submit(s)
 		}
-		if s.parked = s.watch != nil || s.held != nothing && !s.pending; s.parked {
-			left = append(left, s)
+		repliesWait := s.waitsFor != notWaiting && !s.pending // decide parks a pending session again if necessary
+		s.parked = s.watch != nil || repliesWait
+		if s.parked {
+			remaining = append(remaining, s)
 		}
 	}
-	clear(all.parked[len(left):])
-	all.parked = left
+	clear(all.parked[len(remaining):])
+	all.parked = remaining
 }
 
-// stillHeld reports whether judging the session again would change nothing.
-func (c *Core) stillHeld(s *Session) bool {
-	if s.lost || s.held == byLease {
-		return !s.lost && c.leaseOf(s) == Wait
+// stillWaits reports whether the session's replies have to go on waiting, so that judging the session again can be
+// skipped.
+func (c *Core) stillWaits(s *Session) bool {
+	if s.mustDrop {
+		return false
 	}
-	v, why := c.check(s.mark, &replyTerms)
-	// Replies that wait for replicas outlast the lease, since the same acknowledgements would renew it.
-	return v == Wait && (why == byQuorum || c.leaseOf(s) == Safe && (s.held == byLog || !c.quorumHolds(c.revealed(s))))
+	if s.waitsFor == forLease {
+		return c.leaseVerdict(s) == Wait
+	}
+	// The replies before the mark are the oldest, so no reply can leave before they do.
+	verdict, why := c.check(s.mark, &replyNeed)
+	switch {
+	case verdict != Wait:
+		return false
+	case why == forQuorum:
+		// These replies go on waiting if the lease expires, since the acknowledgements that they wait for would
+		// also renew the lease.
+		return true
+	case c.leaseVerdict(s) != Safe:
+		return false
+	}
+	// The oldest replies wait for the AOF. A session that is counted as waiting for the quorum, and has the quorum
+	// by now, must be judged again to correct its wait reason.
+	return s.waitsFor == forLog || !c.quorumAllows(c.revealed(s))
 }
 
-// decide judges the sessions that were submitted.
+// decide judges the submitted sessions, adds the decisions to r.Replies, and parks the sessions whose replies have to
+// wait. The session busy, whose script is still running, stays submitted for a later Ready.
 func (c *Core) decide(busy *Session, r *Ready) {
 	all := &c.sessions
-	left := all.pending[:0]
+	remaining := all.pending[:0]
 	for _, s := range all.pending {
 		if s == busy {
-			left = append(left, s)
+			remaining = append(remaining, s)
 			continue
 		}
-		if s.pending = false; s.closed {
+		s.pending = false
+		if s.closed {
 			continue
 		}
 		action, why := c.judge(s)
-		c.hold(s, why)
-		if why != nothing {
+		c.setWaitReason(s, why)
+		if why != notWaiting {
 			c.park(s)
 		}
 		r.Replies = append(r.Replies, Reply{s, action})
 	}
-	clear(all.pending[len(left):])
-	all.pending = left
+	clear(all.pending[len(remaining):])
+	all.pending = remaining
 }
 
-// judge is the one rule by which replies leave.
-func (c *Core) judge(s *Session) (Action, obstacle) {
-	need := c.revealed(s)
-	lease := c.leaseOf(s)
-	terms, why := c.check(need, &replyTerms)
+// judge is the one rule by which replies leave. judge returns what the host is to do with the session's unsent replies,
+// and what the replies that stay behind wait for.
+func (c *Core) judge(s *Session) (Action, waitReason) {
+	revealed := c.revealed(s)
+	lease := c.leaseVerdict(s)
+	verdict, why := c.check(revealed, &replyNeed)
 	switch {
-	case s.lost, lease == Unknown, terms == Unknown:
-		return Drop, nothing
+	case s.mustDrop, lease == Unknown, verdict == Unknown:
+		return Drop, notWaiting
 	case lease == Wait:
-		c.doubt(c.host.Elapsed())
-		return Stall, byLease
-	case terms == Safe:
-		s.mark, s.told = 0, max(s.told, need)
-		return c.verified(Release, need), nothing
-	case c.Check(s.mark, replyTerms) == Wait:
+		c.awaitConfirmation(c.host.Elapsed())
+		return Stall, forLease
+	case verdict == Safe:
+		s.mark, s.sent = 0, max(s.sent, revealed)
+		return c.verified(Release, revealed), notWaiting
+	case c.Check(s.mark, replyNeed) == Wait:
 		return Hold, why
 	}
+	// The newest replies have to wait, but the replies before the mark, if there are any, may leave.
 	released := s.mark
-	s.mark, s.told = need, max(s.told, released)
+	s.mark, s.sent = revealed, max(s.sent, released)
 	return c.verified(Advance, released), why
 }

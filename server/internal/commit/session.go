@@ -2,51 +2,52 @@ package commit
 
 // Session is what the Core knows of one client. The zero value is a client that has done nothing.
 type Session struct {
-	// Client is the host's, to find the connection of a Session in a Ready.
+	// Client belongs to the host, which uses the field to find the connection of a Session in a Ready.
 	Client any
-	// Wrote is the ticket of the client's last write, and Seen that of the newest write that it has read. The
-	// host sets both. Seen counts only in quorum mode.
+	// Wrote is the ticket of the client's last write, and Seen is the ticket of the newest write that the client has
+	// read. The host sets both. Seen counts only in quorum mode.
 	Wrote, Seen Ticket
 
-	mark  Ticket // what the replies before the host's mark reveal; 0: there is no mark
-	told  Ticket // what the replies that have left reveal
-	term  uint64 // in which its unsent replies needed the lease; 0: they need none
-	watch *watch // nil: it is not in WAIT
+	mark            Ticket // what the replies before the host's mark reveal (see Action); 0 if there is no mark
+	sent            Ticket // what the replies that have already left reveal
+	leaseGeneration uint64 // the generation whose lease the unsent replies need; 0 if they need no lease
+	watch           *watch // what the client's WAIT or WAITAOF waits for; nil if the client is in neither
 
-	held    obstacle // what its replies wait for
-	pending bool     // it is in sessions.pending
-	parked  bool     // it is in sessions.parked
-	lost    bool     // nobody will learn what has become of a write that its replies reveal
-	closed  bool
+	waitsFor waitReason // what the unsent replies wait for
+	pending  bool       // the session is in sessions.pending
+	parked   bool       // the session is in sessions.parked
+	mustDrop bool       // the replies reveal a write whose fate this server will never learn
+	closed   bool       // the connection has closed
 }
 
+// watch is the wait of a client in WAIT or WAITAOF.
 type watch struct {
-	ticket Ticket
-	need   Need
+	ticket Ticket // the write that the client asks about
+	need   Need   // the conditions that the write has to meet
 }
 
-// sessions are the clients that the Core owes a decision.
+// sessions are the clients that await a decision of the Core.
 type sessions struct {
-	pending []*Session // have new replies
-	parked  []*Session // wait, for whatever reason. Those that have stopped waiting leave at the next look
-	stirred bool       // something has happened that may end a wait
+	pending     []*Session // submitted for a decision in the next Ready
+	parked      []*Session // have a watch or waiting replies; recheckParked removes those that no longer do
+	needRecheck bool       // an event may have ended a wait, so the next Ready calls recheckParked
 
-	held     [obstacles]int // how many wait for each obstacle
-	watches  int
-	wantAcks bool // a watch has begun in this iteration
-	resume   bool // see Ready.Resume
+	waiting  [waitReasons]int // the number of sessions for each wait reason; the count for notWaiting is meaningless
+	watches  int              // the number of sessions that have a watch
+	wantAcks bool             // a watch has begun in this iteration, so Ready asks the replicas to acknowledge
+	resume   bool             // the value of Resume in the next Ready
 }
 
 // Pending reports whether the next Ready decides about the session's replies.
 func (s *Session) Pending() bool { return s.pending }
 
-// Held reports whether its replies wait for replicas or for the AOF.
-func (s *Session) Held() bool { return s.held == byQuorum || s.held == byLog }
+// Held reports whether the session's replies wait for the quorum or for the AOF.
+func (s *Session) Held() bool { return s.waitsFor == forQuorum || s.waitsFor == forLog }
 
-// Drained is called when all of its replies have been sent.
-func (s *Session) Drained() { s.term = 0 }
+// Drained is called when the host has sent all of the session's replies. The session then no longer needs a lease.
+func (s *Session) Drained() { s.leaseGeneration = 0 }
 
-// Submit asks the next Ready what of the session's replies may leave.
+// Submit asks the next Ready to decide which of the session's replies may leave.
 func (c *Core) Submit(s *Session) {
 	if !s.pending && !s.closed {
 		s.pending = true
@@ -57,15 +58,16 @@ func (c *Core) Submit(s *Session) {
 // Submitted returns the sessions that wait for the next Ready. The caller must not change the slice.
 func (c *Core) Submitted() []*Session { return c.sessions.pending }
 
-// Forget is called when the client's connection has closed.
+// Forget ends all waits of the session. The host calls Forget when the client's connection has closed.
 func (c *Core) Forget(s *Session) {
 	c.Unwatch(s)
-	c.hold(s, nothing)
+	c.setWaitReason(s, notWaiting)
 	s.closed = true
-	c.sessions.stirred = c.sessions.stirred || s.parked
+	c.sessions.needRecheck = c.sessions.needRecheck || s.parked
 }
 
-// Watch has a Ready report when Check no longer says Wait. A session has one watch at a time.
+// Watch makes the session wait until the stream up to t meets n, as WAIT and WAITAOF do. A later Ready lists the
+// session in Watched when Check no longer returns Wait. A new watch replaces the session's previous watch.
 func (c *Core) Watch(s *Session, t Ticket, n Need) {
 	c.Unwatch(s)
 	s.watch = &watch{t, n}
@@ -92,6 +94,7 @@ func (c *Core) Watchers() (all []*Session) {
 	return all
 }
 
+// park adds the session to the list of waiting sessions, unless the session is already listed.
 func (c *Core) park(s *Session) {
 	if !s.parked {
 		s.parked = true
@@ -99,43 +102,48 @@ func (c *Core) park(s *Session) {
 	}
 }
 
-// hold records what the session's replies wait for.
-func (c *Core) hold(s *Session, why obstacle) {
-	if s.held == why {
+// setWaitReason records what the session's replies wait for, and updates the count of sessions for each reason. The
+// first session that waits for the quorum starts the quorum timeout.
+func (c *Core) setWaitReason(s *Session, why waitReason) {
+	if s.waitsFor == why {
 		return
 	}
-	if why == byQuorum {
+	if why == forQuorum {
 		c.beginQuorumWait()
 	}
-	c.sessions.held[s.held]--
-	c.sessions.held[why]++
-	s.held = why
+	c.sessions.waiting[s.waitsFor]--
+	c.sessions.waiting[why]++
+	s.waitsFor = why
 }
 
-// revealed is up to where the stream must be safe before the session's replies leave. In quorum mode that
-// includes what it has read, also for the AOF: an election may rely on that alone.
+// revealed returns the ticket up to which the stream must be safe before the session's replies leave, or 0 if the
+// replies have no write to wait for. In quorum mode the ticket also covers the writes that the client has read. Such
+// writes must be in the AOF as well as on the replicas, because an election may rely on the AOF alone.
 func (c *Core) revealed(s *Session) Ticket {
 	t := s.Wrote
 	if c.Quorum() {
 		t = max(t, s.Seen)
 	}
-	if c.bounded() && t <= s.told {
-		return 0 // its write was acknowledged, so its reads go on while the primary is overdue
+	if c.bounded() && t <= s.sent {
+		return 0 // the client's last write was acknowledged, so its reads go on while the primary is overdue
 	}
 	if t <= c.tickets.floor {
-		return 0 // giveUp has settled those replies
+		return 0 // a full resync replaced the data, and the clients that still waited then were marked to be dropped
 	}
 	return t
 }
 
-// giveUp is called before one of the terms stops being tracked. Clients whose replies do not meet it by now
-// will be disconnected: an OK would claim what nobody knows.
-func (c *Core) giveUp(meets func(Ticket) bool) {
+// dropRepliesUnless marks every client with unsent replies to be disconnected, unless meets accepts the ticket that the
+// replies reveal. dropRepliesUnless is called before the Core stops tracking a condition such as the quorum or the AOF:
+// an OK that left afterwards would claim what nobody knows.
+func (c *Core) dropRepliesUnless(meets func(Ticket) bool) {
 	for _, s := range c.sessions.pending {
-		s.lost = s.lost || !meets(c.revealed(s))
+		s.mustDrop = s.mustDrop || !meets(c.revealed(s))
 	}
 	for _, s := range c.sessions.parked {
-		s.lost = s.lost || s.held != nothing && !meets(c.revealed(s))
+		if s.waitsFor != notWaiting { // a session that is parked only for its watch has no waiting replies
+			s.mustDrop = s.mustDrop || !meets(c.revealed(s))
+		}
 	}
-	c.sessions.stirred = true
+	c.sessions.needRecheck = true
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/lockstep-db/lockstep/server/log/aof"
 )
 
-// Describe fills in what elections go by: the stream, the AOF and, under an operator, the role. It numbers the
-// status, so that orders can refer to it.
+// Describe fills in the parts of the status on which elections are based: the stream, the AOF and, under an operator,
+// the role. Each call gives the status a new sequence number, by which the operator's orders refer to the status.
 func (c *Core) Describe(st *instance.Status, now time.Duration) {
 	c.node.Describe(st, now)
 	if c.log.queue != nil {
@@ -29,20 +29,24 @@ func (c *Core) Describe(st *instance.Status, now time.Duration) {
 		st.Sync.Stuck = c.Stuck()
 	}
 	if st.Sync != nil && c.bounded() {
-		st.Sync.HeldOffset = min(st.Sync.HeldOffset, max(0, c.tickets.offset(c.filed())))
+		// Under a loss bound a write is safe only when the AOF's file has it too.
+		st.Sync.HeldOffset = min(st.Sync.HeldOffset, max(0, c.tickets.offset(c.inFile())))
 	}
-	if st.Role != instance.RoleReplica && st.Writes != instance.WritesOrigin {
+	shouldFollow := st.Role == instance.RoleReplica || st.Writes == instance.WritesOrigin
+	if !shouldFollow {
 		st.Upstream = nil
-	} else if st.Upstream == nil { // the link is gone, but not the role
+	} else if st.Upstream == nil { // the instance should follow a server, but has no link at the moment
 		st.Upstream = &instance.Upstream{State: instance.LinkNone}
 	}
 }
 
+// describeLog fills in how far the AOF has the stream, and which part of the stream replicas can read back from the
+// disk. There must be a Log.
 func (c *Core) describeLog(st *instance.Status) {
 	p := c.log.queue.Progress()
 	if p.Complete {
 		st.Log = &instance.Log{WrittenOffset: p.Written, SyncedOffset: p.Synced, AnswersUnsynced: c.SyncPolicy() != aof.Always}
-		st.Log.HeartbeatBytes = max(0, p.Written-max(p.Synced, c.tickets.offset(c.log.due)))
+		st.Log.HeartbeatBytes = max(0, p.Written-max(p.Synced, c.tickets.offset(c.log.lastChange)))
 	}
 	if first := c.log.queue.First(); first > 0 {
 		st.Window.Disk = &instance.DiskWindow{FirstOffset: first, Bytes: max(0, c.node.Offset()-first+1), CapacityBytes: c.host.Config().DiskBacklogSize}

@@ -8,28 +8,30 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 )
 
-// writeTimes remembers when a primary has made its writes, on the monotonic clock and rounded to earlier.
+// writeTimes remembers when a primary made its writes, on the monotonic clock. Writes are grouped in batches, and each
+// write counts as made at the beginning of its batch, so no write in a batch seems younger than it is.
 type writeTimes struct {
-	// old are the writes that count as older than any bound: those taken over at the promotion, and those whose
-	// batches were pruned.
+	// old covers the writes that count as older than any loss bound: the writes that the primary took over at its
+	// promotion, and the writes whose batches were pruned.
 	old     batch
 	batches []batch // the later writes, oldest first
 }
 
-// batch is the writes behind the previous batch, up to a ticket.
+// batch is a run of consecutive writes, which begins after the previous batch.
 type batch struct {
-	through Ticket
-	began   time.Duration
+	through Ticket        // the ticket of the batch's last write
+	began   time.Duration // no write of the batch was made earlier
 }
 
-// A batch lasts for leastBatch, or for 1/batchesPerAge of the age of the oldest one. So ages are exact to 0.4%, and the
-// number of batches grows with the logarithm of the lag: 256 for 10 s, fewer than 3,000 for a day.
+// A batch lasts for leastBatch, or for 1/batchesPerAge of the age of the oldest batch if that is longer. So ages are
+// exact to 0.4%, and the number of batches grows with the logarithm of the lag: 256 for 10 s, fewer than 3,000 for a
+// day.
 const (
 	leastBatch    = 20 * time.Millisecond
 	batchesPerAge = 256
 )
 
-// newest is the ticket of the last write.
+// newest returns the ticket of the last recorded write.
 func (w *writeTimes) newest() Ticket {
 	if len(w.batches) == 0 {
 		return w.old.through
@@ -37,7 +39,8 @@ func (w *writeTimes) newest() Ticket {
 	return w.batches[len(w.batches)-1].through
 }
 
-// add records that the writes since the last call were made no earlier than at.
+// add records that the writes since the last call, up to the ticket through, were made no earlier than at. The writes
+// join the newest batch if that batch is still young enough.
 func (w *writeTimes) add(through Ticket, at time.Duration) {
 	if n := len(w.batches); n > 0 && at-w.batches[n-1].began < max(leastBatch, (at-w.batches[0].began)/batchesPerAge) {
 		w.batches[n-1].through = through
@@ -46,7 +49,8 @@ func (w *writeTimes) add(through Ticket, at time.Duration) {
 	w.batches = append(w.batches, batch{through, at})
 }
 
-// ageBeyond is the age of the oldest write behind a ticket; 0 when there is none. For old writes it is a lower limit.
+// ageBeyond returns the age of the oldest write after the ticket t, or 0 if there is no such write. For a write in
+// w.old, whose exact time is not known, the result is a lower limit.
 func (w *writeTimes) ageBeyond(t Ticket, now time.Duration) time.Duration {
 	switch {
 	case t >= w.newest():
@@ -58,12 +62,14 @@ func (w *writeTimes) ageBeyond(t Ticket, now time.Duration) time.Duration {
 	return now - w.batches[i].began
 }
 
-// reachesAge reports whether a write behind a ticket is at least so old.
+// reachesAge reports whether any write after the ticket t has at least the given age. The writes in w.old count as
+// older than any age.
 func (w *writeTimes) reachesAge(t Ticket, age, now time.Duration) bool {
 	return t < w.old.through || w.ageBeyond(t, now) >= age
 }
 
-// staleThrough is the ticket of the newest write that is instance.StaleAfter old.
+// staleThrough returns the last ticket of the newest batch that began at least instance.StaleAfter ago, or the last
+// ticket of w.old if no batch is that old.
 func (w *writeTimes) staleThrough(now time.Duration) Ticket {
 	i, _ := slices.BinarySearchFunc(w.batches, now-instance.StaleAfter+1, func(b batch, at time.Duration) int {
 		return cmp.Compare(b.began, at)
@@ -74,7 +80,8 @@ func (w *writeTimes) staleThrough(now time.Duration) Ticket {
 	return w.batches[i-1].through
 }
 
-// prune forgets the times of the writes up to a ticket, as far as staleThrough does not need them.
+// prune merges the batches up to the ticket through into w.old, to free their memory. Batches younger than
+// instance.StaleAfter stay, because staleThrough needs their times.
 func (w *writeTimes) prune(through Ticket, now time.Duration) {
 	through = min(through, w.staleThrough(now))
 	n := 0

@@ -10,30 +10,31 @@ import (
 	"github.com/lockstep-db/lockstep/server/log/aof"
 )
 
-// Crash is how a process ends. Each loses what the ones before it lose.
+// Crash is how a process ends. Each kind of crash also loses what the kinds before it lose.
 type Crash uint8
 
 // The crashes.
 const (
 	Kill      Crash = iota // the kernel and shared memory keep what they have
 	PodLoss                // shared memory is gone
-	PowerLoss              // so is what was not synced
+	PowerLoss              // shared memory is gone, and so is what was not synced
 )
 
-// record is a frame of commands, or a heading if it has none.
+// record is a frame of commands. A record without commands is a heading, which names the stream's history and offset.
 type record struct {
-	commands []byte
-	end      aof.Position
+	commands []byte       // nil for a heading
+	end      aof.Position // the position of the stream after the record
 }
 
-// files are a base and what follows it.
+// files are the files of one AOF: a base, and the records that follow the base.
 type files struct {
-	base    []byte
-	from    aof.Position
-	records []record
-	synced  int // so many of the records
+	base    []byte       // the snapshot
+	from    aof.Position // the position of the stream at which the snapshot was made
+	records []record     // oldest first
+	synced  int          // how many of the records are synced
 }
 
+// endOf returns the position of the stream after the given number of records.
 func (f *files) endOf(records int) aof.Position {
 	if records == 0 {
 		return f.from
@@ -43,6 +44,7 @@ func (f *files) endOf(records int) aof.Position {
 
 func (f *files) end() aof.Position { return f.endOf(len(f.records)) }
 
+// append adds a frame of commands to the files, unsynced.
 func (f *files) append(commands []byte) {
 	end := f.end()
 	end.Offset += int64(len(commands))
@@ -52,10 +54,10 @@ func (f *files) append(commands []byte) {
 // Disk is what outlives a process. The zero value is empty.
 type Disk struct {
 	files
-	memory     [][]byte // frames behind the files, in shared memory
-	usesMemory bool     // the files say that there may be some
+	memory     [][]byte // the frames in shared memory, which follow the files
+	usesMemory bool     // the files record that shared memory may have further frames
 
-	// Claim is the stored one.
+	// Claim is the claim that is stored on the volume.
 	Claim commit.Claim
 }
 
@@ -72,11 +74,12 @@ func (d *Disk) Clone() Disk {
 // SimulateCrash changes the disk to what the next process would find after a crash. A PowerLoss drops the records that were not
 // synced, except for the first unsyncedKept records, which the kernel happened to write back in time.
 func (d *Disk) SimulateCrash(c Crash, unsyncedKept int) {
+	mayLoseUnsynced := c == PowerLoss && d.Claim != commit.ClaimsSynced
 	if c == Kill {
 		for _, commands := range d.memory {
 			d.append(commands)
 		}
-	} else if d.usesMemory || c == PowerLoss && d.Claim != commit.ClaimsSynced {
+	} else if d.usesMemory || mayLoseUnsynced {
 		d.Claim = commit.ClaimsNothing
 	}
 	if c == PowerLoss {
@@ -90,7 +93,7 @@ func (d *Disk) SimulateCrash(c Crash, unsyncedKept int) {
 // Deprecated: use SimulateCrash.
 func (d *Disk) Suffer(c Crash, unsyncedKept int) { d.SimulateCrash(c, unsyncedKept) }
 
-// Read returns the base, the commands behind it, and where they end.
+// Read returns the base, the commands that follow the base in the files, and the position at which the commands end.
 func (d *Disk) Read() (base, commands []byte, end aof.Position) {
 	for _, r := range d.records {
 		commands = append(commands, r.commands...)
@@ -98,7 +101,8 @@ func (d *Disk) Read() (base, commands []byte, end aof.Position) {
 	return d.base, commands, d.end()
 }
 
-// Keeps reports whether a frame, or the base, that would survive a crash now matches. It tries the newest first.
+// Keeps reports whether some data would survive a crash of the kind c now. The functions frame and base say whether a
+// frame of commands, or the base, contains the data. The base is tried last.
 func (d *Disk) Keeps(c Crash, frame, base func([]byte) bool) bool {
 	records := d.records
 	if c == PowerLoss {

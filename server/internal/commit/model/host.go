@@ -10,26 +10,28 @@ import (
 	"github.com/lockstep-db/lockstep/server/role"
 )
 
-// Host is a server without data and network, whose time passes only when a test says so. It implements
-// commit.Host and Process.
+// Host is a server without data and network, whose time passes only when a test says so. Host implements commit.Host
+// and Process.
 type Host struct {
 	link.Host // nil: it neither sends nor receives snapshots
 
-	Core     *commit.Core
-	Settings *config.Config
+	Core     *commit.Core   // the Core under test
+	Settings *config.Config // what Config returns
 	// Time is the present, and Began the beginning of the event-loop iteration.
 	Time, Began time.Duration
-	// Frozen is how long the process has stood still since it read Time. Only Elapsed shows that, until the next Pass.
+	// Frozen is how long the process has been suspended since it read Time. Only Elapsed includes Frozen, until the
+	// next Pass adds Frozen to Time.
 	Frozen time.Duration
 	// DB is the database that the stream has selected.
 	DB int
 	// Misuse is the last error that Misused has got.
 	Misuse error
 
-	timers []*timer
-	cut    func(ok bool) // ends the snapshot under way; nil: there is none
+	timers []*timer      // the timers that have not fired
+	cut    func(ok bool) // ends the running snapshot; nil if none is running
 }
 
+// timer calls f in the first Pass that reaches the time at.
 type timer struct {
 	at time.Duration
 	f  func()
@@ -47,7 +49,7 @@ func NewHost(settings *config.Config, ledger *role.Ledger) *Host {
 	return h
 }
 
-// Pass begins an iteration d later, and runs the timers that are due then.
+// Pass lets d pass, begins a new event-loop iteration, and runs the timers that have expired.
 func (h *Host) Pass(d time.Duration) {
 	h.Time += h.Frozen + d
 	h.Began, h.Frozen = h.Time, 0
@@ -69,7 +71,7 @@ func (h *Host) After(d time.Duration, f func()) link.Timer {
 	return t
 }
 
-// CutBase implements Process. The snapshot is the offset at which it was cut.
+// CutBase implements Process. The snapshot is only a text with the present offset. It stays running until EndSnapshot.
 func (h *Host) CutBase(done func([]byte)) {
 	snapshot := fmt.Append(nil, "at ", h.Core.Node().Offset())
 	h.Core.SetSlot(commit.ForBase)
@@ -81,7 +83,8 @@ func (h *Host) CutBase(done func([]byte)) {
 	}
 }
 
-// EndSnapshot completes or aborts the snapshot under way, if there is one.
+// EndSnapshot completes the running snapshot if ok, and otherwise aborts it. Without a running snapshot it does
+// nothing.
 func (h *Host) EndSnapshot(ok bool) {
 	if end := h.cut; end != nil {
 		h.cut = nil

@@ -16,11 +16,12 @@ import (
 // Process is the server around a Log.
 type Process interface {
 	Now() time.Duration
-	// WakeDisk has Step called until it returns false, at the pace of the disk.
+	// WakeDisk asks the process to call Log.Step, at the pace of the simulated disk, until Step returns false.
 	WakeDisk()
 	// Post calls f on the server's thread, later.
 	Post(f func())
-	// CutBase makes a snapshot of this moment, and calls done later; with nil if it was aborted.
+	// CutBase begins a snapshot of the present data, and calls done later with the snapshot, or with nil if it was
+	// aborted.
 	CutBase(done func(snapshot []byte))
 	// Misused is told of an operation that would leave the real AOF damaged.
 	Misused(error)
@@ -36,37 +37,38 @@ type Log struct {
 	// Copy is the snapshot of the last full resync, for Adopt.
 	Copy []byte
 
-	process Process
-	core    *commit.Core
-	disk    *Disk
+	process Process      // the server around the Log
+	core    *commit.Core // gets the outcomes of operations
+	disk    *Disk        // what survives the process
 
-	turn      []byte
-	queue     []operation
-	due       int           // so many operations are to be done now; the others wait in shared memory
-	busySince time.Duration // of the first of them
-	policy    aof.Policy
-	buffered  bool
-	awaited   bool
-	leaving   int // operations in the queue before which the files hold another stream
+	uncommitted []byte        // appended, and not committed yet
+	queue       []operation   // what the disk has yet to do, oldest first
+	flushed     int           // how many queued operations are to be done now; the others wait in shared memory
+	busySince   time.Duration // since when the disk has been working on its present operation
+	policy      aof.Policy    // appendfsync
+	buffered    bool          // see SetBuffered
+	awaited     bool          // the next change of the progress calls Core.LogMoved
+	abandoning  int           // how many queued operations abandon the present files
 
-	complete   bool
-	next       *files // behind the base under way; nil: there is none
-	unsynced   bool   // more than heartbeats
-	err        error
-	syncFailed bool
+	complete   bool   // the files on the disk get the stream
+	next       *files // the files of the running rewrite; nil if none is running
+	unsynced   bool   // the files have unsynced records other than heartbeats
+	err        error  // why the disk takes no writes; nil if it does
+	syncFailed bool   // a sync has failed since the last new base
 }
 
-// operation writes commands, or does anything else.
+// operation is an entry of the disk's queue: a write of commands, or any other work.
 type operation struct {
-	commands []byte
-	kept     bool // shared memory has them
-	writes   bool // it fails when the disk takes no writes
-	do       func()
+	commands []byte // the frame to write, if do is nil
+	kept     bool   // shared memory has the commands
+	writes   bool   // the operation cannot be done while the disk takes no writes
+	do       func() // the work of an operation that is not a write of commands
 }
 
 var errInterrupted = errors.New("the AOF was interrupted while its new base was written")
 
-// Open gives a Core the AOF on a disk. An AOF that exists must have been loaded; otherwise data is its first base.
+// Open gives a Core the AOF on the disk d. If the disk has an AOF, the caller must have loaded it. Otherwise data
+// becomes the first base.
 func Open(p Process, core *commit.Core, d *Disk, data []byte) *Log {
 	l := &Log{Space: -1, process: p, core: core, disk: d, policy: core.SyncPolicy(), complete: true}
 	if at := core.OpenLog(l); d.Exists() {
@@ -80,14 +82,19 @@ func Open(p Process, core *commit.Core, d *Disk, data []byte) *Log {
 }
 
 // Append implements commit.Log.
-func (l *Log) Append(p []byte) { l.turn = append(l.turn, p...) }
+func (l *Log) Append(p []byte) { l.uncommitted = append(l.uncommitted, p...) }
 
 // Commit implements commit.Log.
 func (l *Log) Commit() (waiting int64, kept bool) {
-	commands := l.turn
-	l.turn = nil
-	kept = l.mayBuffer() && l.complete && l.leaving == 0 && len(l.disk.memory) == len(l.queue)
-	if last := len(l.queue) - 1; !kept && last > 0 && l.queue[last].commands != nil && !l.queue[last].kept {
+	commands := l.uncommitted
+	l.uncommitted = nil
+	filesGetStream := l.complete && l.abandoning == 0
+	queueIsInMemory := len(l.disk.memory) == len(l.queue)
+	kept = l.mayBuffer() && filesGetStream && queueIsInMemory
+	last := len(l.queue) - 1
+	// The first operation of the queue may be in progress, so only a later write can take more commands.
+	lastWriteWaits := last > 0 && l.queue[last].commands != nil && !l.queue[last].kept
+	if !kept && lastWriteWaits {
 		l.queue[last].commands = append(l.queue[last].commands, commands...) // a group commit
 	} else {
 		l.queue = append(l.queue, operation{commands: commands, kept: kept, writes: true})
@@ -100,6 +107,7 @@ func (l *Log) Commit() (waiting int64, kept bool) {
 	return l.Waiting(), kept
 }
 
+// mayBuffer reports whether committed commands may wait in shared memory.
 func (l *Log) mayBuffer() bool { return l.buffered && l.policy != aof.Always }
 
 // Flush implements commit.Log.
@@ -107,33 +115,37 @@ func (l *Log) Flush() {
 	if !l.Busy() {
 		l.busySince = l.process.Now()
 	}
-	l.due = len(l.queue)
+	l.flushed = len(l.queue)
 	l.process.WakeDisk()
 }
 
+// enqueue queues an operation other than a write of commands, and wakes the disk. writes says that the operation needs
+// a disk that takes writes.
 func (l *Log) enqueue(writes bool, do func()) {
 	l.queue = append(l.queue, operation{writes: writes, do: do})
 	l.Flush()
 }
 
 // Busy reports whether the disk has work to do now.
-func (l *Log) Busy() bool { return l.due > 0 || l.owesSync() }
+func (l *Log) Busy() bool { return l.flushed > 0 || l.owesSync() }
 
+// owesSync reports whether appendfsync always requires a sync before the next operation.
 func (l *Log) owesSync() bool { return l.unsynced && l.policy == aof.Always }
 
-// Step does one operation, and reports whether another one can follow at once.
+// Step does one sync or one queued operation, and reports whether more work can follow at once.
 func (l *Log) Step() bool {
-	defer l.changed()
+	defer l.notifyCore()
 	l.busySince = l.process.Now()
 	switch {
 	case l.owesSync():
 		l.Sync()
-	case l.due > 0:
+	case l.flushed > 0:
 		op := l.queue[0]
-		if op.writes && len(l.open()) > 0 && !l.takes(len(op.commands)) {
+		if op.writes && len(l.openFiles()) > 0 && !l.tryWrite(len(op.commands)) {
 			return false
 		}
-		if l.queue, l.due = l.queue[1:], l.due-1; op.do != nil {
+		l.queue, l.flushed = l.queue[1:], l.flushed-1
+		if op.do != nil {
 			op.do()
 		} else {
 			l.write(op)
@@ -145,15 +157,17 @@ func (l *Log) Step() bool {
 	return l.Busy()
 }
 
-// takes reports whether the disk takes a write of n bytes.
-func (l *Log) takes(n int) bool {
+// tryWrite reports whether the disk takes a write of n bytes. If so, the bytes are deducted from Space. If not, the
+// error is recorded for Progress.
+func (l *Log) tryWrite(n int) bool {
 	switch {
 	case l.WriteErr != nil:
 		l.err = l.WriteErr
 	case l.Space >= 0 && l.Space < int64(n):
 		l.err = syscall.ENOSPC
 	default:
-		if l.Space -= int64(n); l.complete {
+		l.Space -= int64(n)
+		if l.complete {
 			l.err = nil
 		}
 		return true
@@ -161,8 +175,9 @@ func (l *Log) takes(n int) bool {
 	return false
 }
 
-// open returns the files that get what is written now.
-func (l *Log) open() []*files {
+// openFiles returns the files that get what is written now: the present AOF if it is complete, and the files of a
+// running rewrite.
+func (l *Log) openFiles() []*files {
 	all := make([]*files, 0, 2)
 	if l.complete {
 		all = append(all, &l.disk.files)
@@ -173,44 +188,51 @@ func (l *Log) open() []*files {
 	return all
 }
 
+// write moves the commands of op from the queue, and from shared memory, to the open files.
 func (l *Log) write(op operation) {
 	if op.kept && l.complete {
 		l.disk.memory = l.disk.memory[1:]
 	}
-	for _, f := range l.open() {
+	for _, f := range l.openFiles() {
 		f.append(op.commands)
 		l.unsynced = l.unsynced || !bytes.Equal(op.commands, replication.Ping)
 	}
 }
 
-// Sync is the periodic sync of appendfsync everysec. An idle server leaves its disk alone.
+// Sync syncs the open files, as appendfsync everysec does periodically. It does nothing if only heartbeats were
+// written, so that an idle server leaves its disk alone.
 func (l *Log) Sync() {
 	if !l.unsynced {
 		return
 	}
-	defer l.changed()
-	if l.unsynced = false; l.SyncErr != nil {
-		l.giveUp(l.SyncErr)
+	defer l.notifyCore()
+	l.unsynced = false
+	if l.SyncErr != nil {
+		l.abandonFiles(l.SyncErr)
 		l.SyncErr, l.syncFailed = nil, true
 	}
-	for _, f := range l.open() {
+	for _, f := range l.openFiles() {
 		f.synced = len(f.records)
 	}
 }
 
-func (l *Log) giveUp(why error) { l.complete, l.next, l.err = false, nil, why }
+// abandonFiles stops writing to the present files and to those of a running rewrite. why is the error to report, or
+// nil.
+func (l *Log) abandonFiles(why error) { l.complete, l.next, l.err = false, nil, why }
 
-func (l *Log) changed() {
+// notifyCore has Core.LogMoved called if the Core awaits a change of the progress.
+func (l *Log) notifyCore() {
 	if l.awaited {
 		l.awaited = false
 		l.process.Post(l.core.LogMoved)
 	}
 }
 
-// heading queues one, and then more.
-func (l *Log) heading(at aof.Position, then func()) {
+// enqueueHeading queues a heading for the position at, and calls then once the heading is written. A heading whose
+// offset is not the end of the files would damage the real AOF, so it is reported as a misuse.
+func (l *Log) enqueueHeading(at aof.Position, then func()) {
 	l.enqueue(true, func() {
-		for _, f := range l.open() {
+		for _, f := range l.openFiles() {
 			if end := f.end().Offset; end != at.Offset {
 				l.process.Misused(fmt.Errorf("a heading with offset %d stands at offset %d", at.Offset, end))
 			}
@@ -221,28 +243,30 @@ func (l *Log) heading(at aof.Position, then func()) {
 }
 
 // Rename implements commit.Log.
-func (l *Log) Rename(at aof.Position) { l.heading(at, func() {}) }
+func (l *Log) Rename(at aof.Position) { l.enqueueHeading(at, func() {}) }
 
 // Rotate implements commit.Log.
-func (l *Log) Rotate(at aof.Position) { l.heading(at, l.Sync) }
+func (l *Log) Rotate(at aof.Position) { l.enqueueHeading(at, l.Sync) }
 
-func (l *Log) leave(then func()) {
-	l.turn = nil
-	l.leaving++
+// enqueueAbandon discards the uncommitted bytes, and queues an operation that abandons the present files and calls
+// then.
+func (l *Log) enqueueAbandon(then func()) {
+	l.uncommitted = nil
+	l.abandoning++
 	l.enqueue(false, func() {
-		l.leaving--
-		l.giveUp(nil)
+		l.abandoning--
+		l.abandonFiles(nil)
 		then()
 	})
 }
 
 // Abandon implements commit.Log.
-func (l *Log) Abandon() { l.leave(func() {}) }
+func (l *Log) Abandon() { l.enqueueAbandon(func() {}) }
 
 // Rewrite implements commit.Log.
 func (l *Log) Rewrite(job commit.Job, at aof.Position) {
 	next := &files{from: at}
-	l.heading(at, func() {
+	l.enqueueHeading(at, func() {
 		l.Sync()
 		l.next = next
 	})
@@ -250,7 +274,8 @@ func (l *Log) Rewrite(job commit.Job, at aof.Position) {
 		l.enqueue(false, func() {
 			err := errInterrupted
 			if l.next == next {
-				if l.next, next.base = nil, snapshot; snapshot != nil {
+				l.next, next.base = nil, snapshot
+				if snapshot != nil {
 					err = l.rebase(next)
 				}
 			}
@@ -262,18 +287,21 @@ func (l *Log) Rewrite(job commit.Job, at aof.Position) {
 // Adopt implements commit.Log.
 func (l *Log) Adopt(job commit.Job, at aof.Position) bool {
 	next := &files{base: l.Copy, from: at}
-	if l.Copy = nil; next.base == nil {
+	l.Copy = nil
+	if next.base == nil {
 		return false
 	}
-	l.leave(func() {
+	l.enqueueAbandon(func() {
 		err := l.rebase(next)
 		l.process.Post(func() { l.core.BaseDone(job, err, err != nil) })
 	})
 	return true
 }
 
+// rebase makes next the disk's AOF. It returns an error, and keeps the old files, if the disk does not take the new
+// base.
 func (l *Log) rebase(next *files) error {
-	if !l.takes(len(next.base)) {
+	if !l.tryWrite(len(next.base)) {
 		err := l.err
 		if l.complete {
 			l.err = nil // the old base stays
@@ -313,7 +341,7 @@ func (l *Log) SetBuffered(on bool) {
 
 // Progress implements commit.Log.
 func (l *Log) Progress() aof.Progress {
-	p := aof.Progress{Complete: l.complete && l.leaving == 0, Err: l.err, SyncFailed: l.syncFailed}
+	p := aof.Progress{Complete: l.complete && l.abandoning == 0, Err: l.err, SyncFailed: l.syncFailed}
 	if l.Busy() && l.err == nil {
 		p.Writing = l.process.Now() - l.busySince
 		p.Waiting = p.Writing
@@ -342,5 +370,5 @@ func (l *Log) Await() { l.awaited = true }
 // First implements commit.Log. Replicas get nothing from this disk.
 func (l *Log) First() int64 { return 0 }
 
-// ReadBack implements commit.Log. It is never called, because of First.
+// ReadBack implements commit.Log. It is never called, because First reports that nothing can be read back.
 func (l *Log) ReadBack(int64, func()) link.PieceReader { return nil }
