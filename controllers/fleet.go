@@ -233,7 +233,7 @@ func (f *Fleet) Views(cluster types.NamespacedName, epoch uint64) map[string]dec
 	views := map[string]decide.View{}
 	for name, l := range s.clusters[cluster] {
 		l.share()
-		views[name] = l.In(epoch)
+		views[name] = l.ViewIn(epoch)
 	}
 	return views
 }

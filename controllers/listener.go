@@ -44,7 +44,7 @@ func (l *listener) share() { l.statuses.giveAway(l.View.Status, l.View.LastBoot)
 // aim points a listener at a target. The caller holds the mutex.
 func (f *Fleet) aim(l *listener, target Target) {
 	l.silence = target.Silence
-	if moved := l.Aim(failover.Pod{UID: target.PodUID, IP: target.IP}, l.stop != nil, f.now()); moved {
+	if moved := l.SetPod(failover.Pod{UID: target.PodUID, IP: target.IP}, l.stop != nil, f.now()); moved {
 		f.silenceListener(l)
 	}
 	f.listen(l)
@@ -235,7 +235,7 @@ func (f *Fleet) awaitClosedPorts(ctx context.Context, l *listener) {
 	for {
 		closed := refuses(client.Dial) && refuses(func(ctx context.Context) error { return f.connect.DialClientPort(ctx, ip) })
 		l.shard.mu.Lock()
-		same := l.Ports(closed, lostAt, f.now())
+		same := l.RecordPortCheck(closed, lostAt, f.now())
 		if same && closed {
 			l.shard.heard.raise(l.cluster)
 		}
@@ -268,7 +268,7 @@ func (f *Fleet) hear(l *listener, take func(now time.Time) bool) {
 		return
 	}
 	st := l.View.Status
-	reconcile := failed || failover.Matters(old, st, l.silence)
+	reconcile := failed || failover.NeedsReconcile(old, st, l.silence)
 	slotsChanged := !reconcile && !old.Shard.SameStanding(st.Shard)
 	if l.quiet != nil && streaming {
 		l.quiet.Reset(decide.QuietAfter(l.silence))

@@ -9,22 +9,23 @@ import (
 	"github.com/lockstep-db/lockstep/internal/consistency"
 )
 
-// droppedRetry is how long checks rest after the API server has dropped a part of their status. Only an update of the
-// CRD helps then, and no event tells of that.
-const droppedRetry = time.Minute
+// droppedFieldRetry is how long consistency checks pause after the API server has pruned a field of status.consistency
+// that the installed CRD lacks. Only an update of the CRD helps, and no event announces that update.
+const droppedFieldRetry = time.Minute
 
-func (d Driver) forChecks() consistency.Cluster {
+// consistencyInput returns the last observation and decision in the form that package consistency reads.
+func (d Driver) consistencyInput() consistency.Cluster {
 	return decide.ForChecks(d.Cluster, d.Obs, d.Decision.Step, d.Obs.At)
 }
 
-// check stores what package consistency decides, and starts the check that is due. An exclusion and a repair take
-// effect with the next decision, which reads them from the stored status.
-func (d Driver) check() error {
-	if d.Obs.At.Before(d.Memory.checksRestUntil) {
-		d.ChecksDue = d.Memory.checksRestUntil
+// runConsistencyChecks stores the status that package consistency decides, and asks the primary to start a check if one is
+// due. If the new status excludes a replica or orders a repair, the next decision reads that status and acts.
+func (d Driver) runConsistencyChecks() error {
+	if d.Obs.At.Before(d.Memory.checksPausedUntil) {
+		d.ChecksDue = d.Memory.checksPausedUntil
 		return nil
 	}
-	want := consistency.Decide(d.forChecks(), d.Obs.At)
+	want := consistency.Decide(d.consistencyInput(), d.Obs.At)
 	d.ChecksDue = want.Wake
 	if want.Store != nil {
 		next := d.Cluster.DeepCopy()
@@ -33,9 +34,10 @@ func (d Driver) check() error {
 			return err
 		}
 		if !equality.Semantic.DeepEqual(d.Cluster.Status.Consistency, want.Store) {
-			// An older CRD has dropped a field. Each reconcile would store it again, and start another check.
-			d.Memory.checksRestUntil = d.Obs.At.Add(droppedRetry)
-			d.ChecksDue = d.Memory.checksRestUntil
+			// The API server has pruned a field that an older CRD lacks. Without a pause, each reconcile would store the
+			// field again and start another check.
+			d.Memory.checksPausedUntil = d.Obs.At.Add(droppedFieldRetry)
+			d.ChecksDue = d.Memory.checksPausedUntil
 			return nil
 		}
 		d.recordFindings()
@@ -49,13 +51,13 @@ func (d Driver) check() error {
 	return nil
 }
 
-// recordFindings writes onto the volumes what the stored status says of their data. It returns the instances that
-// may not know of a finding yet.
-func (d Driver) recordFindings() (untold []string) {
+// recordFindings has the instances copy the findings from the cluster's status onto their volumes, where a finding
+// survives the loss of that status. The result names the instances that have a finding, and whose request has failed.
+func (d Driver) recordFindings() (unrecorded []string) {
 	if d.Cluster.Status.Consistency == nil {
 		return nil
 	}
-	orders := consistency.RecordOrders(d.forChecks())
+	orders := consistency.RecordOrders(d.consistencyInput())
 	failures := make([]error, len(orders))
 	d.Host.Concurrently(len(orders), func(i int) {
 		_, failures[i] = d.Host.Ask(orders[i].Name, orders[i].Request, RequestTimeout)
@@ -64,9 +66,10 @@ func (d Driver) recordFindings() (untold []string) {
 		if err != nil {
 			d.Host.Failed("record the result of a consistency check on the volume of "+orders[i].Name, err)
 		}
-		if err != nil && orders[i].Request.Finding.Verdict != "" {
-			untold = append(untold, orders[i].Name)
+		hasFinding := orders[i].Request.Finding.Verdict != "" // other orders only clear or verify a volume's record
+		if err != nil && hasFinding {
+			unrecorded = append(unrecorded, orders[i].Name)
 		}
 	}
-	return untold
+	return unrecorded
 }

@@ -55,7 +55,7 @@ func TestOnlyARealFailoverHoldsUpOtherClusters(t *testing.T) {
 		delete(s.statuses, "demo-1")
 		s.passes(2 * time.Second)
 		tt.fault(s)
-		if err := s.look(); err != nil {
+		if err := s.observeAndDecide(); err != nil {
 			t.Fatal(err)
 		}
 		if got := s.FailingOver(); got != tt.want {

@@ -24,7 +24,7 @@ func TestOnlyAStreamThatTheKernelHasClosedSuggestsAnExit(t *testing.T) {
 		var c Contact
 		c.Stream(&instance.Status{}, at(0))
 		c.Break(&instance.TransportError{Failure: failure}, true, at(1))
-		c.Ports(true, at(1), at(2))
+		c.RecordPortCheck(true, at(1), at(2))
 		if exited := c.View.Closed && !c.View.PortsClosedAt.IsZero(); exited != want || c.View.Open() {
 			t.Errorf("%s: the view is %+v", failure, c.View)
 		}

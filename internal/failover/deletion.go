@@ -8,19 +8,23 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/decide"
 )
 
-// Each request to the API server may take seconds, in which the other copies of the data may be lost. So a request that destroys
-// data follows directly on a new decision, with no other request in between.
+// A request to the API server may take seconds, and the other copies of the data may be lost meanwhile. So the driver decides
+// again right before each request that destroys data, and sends no other request in between.
 
-// DeletePod deletes the pod that the last decision names, if that decision still holds. A replica that is rebuilt then loses
-// its volume claim. In this order it cannot be promoted with a claim that is about to go, and an operator that stops in between
-// only has to begin again.
+// DeletePod deletes the pod that the last decision names, if that decision still holds.
+//
+// To rebuild a replica on an empty volume, DeletePod deletes the pod first and the volume claim second. In this order the
+// replica cannot be promoted while its claim is being deleted. If the operator stops between the two requests, the rebuild
+// simply starts again.
 func (d Driver) DeletePod() error {
 	due := d.Decision.DeletePod
 	if due == nil {
 		return nil
 	}
-	if mayStillServe(due.Reason) {
-		if may, err := d.Host.MayReplace(*due); !may || !d.stillDue(*due) {
+	if isOptionalReplacement(due.Reason) {
+		// Keep the pod if no replacement could start. Finding that out takes time, so decide again afterwards.
+		replaceable, err := d.Host.MayReplace(*due)
+		if !replaceable || !d.stillDue(*due) {
 			return err
 		}
 	}
@@ -37,21 +41,25 @@ func (d Driver) DeletePod() error {
 	return d.deleteClaim(*due)
 }
 
-// deleteClaim destroys the data of a replica whose pod was just deleted, if the other instances can still do without that data.
+// deleteClaim deletes the volume claim of a replica whose pod was just deleted for a rebuild. The claim stays if the
+// primary has changed, or if the newest statuses of the other instances no longer allow the rebuild.
 func (d Driver) deleteClaim(due decide.PodDeletion) error {
 	if current, err := d.primaryIsCurrent(); !current {
 		return err
 	}
 	others := d.Host.Views(d.epoch())
-	delete(others, due.Name) // that the replica is stopping by now is no reason to keep its volume
-	if !d.dueBy(others, due) {
+	// Judge the replica itself by its view from before the pod's deletion. A newer view would show the replica shutting
+	// down, which is no reason to keep the volume.
+	delete(others, due.Name)
+	if !d.dueWithViews(others, due) {
 		return nil
 	}
 	return d.Host.DeleteClaim(due.Name)
 }
 
-// primaryIsCurrent reports whether the API server still has the primary of the last decision. An operator that was frozen would
-// otherwise delete a replica that its successor has promoted since.
+// primaryIsCurrent reports whether the API server still has the epoch and the primary on which the last decision was
+// based. Without this check, an operator that was suspended could delete a replica that the next leader has since
+// promoted.
 func (d Driver) primaryIsCurrent() (bool, error) {
 	live, err := d.Host.ReadLive()
 	if apierrors.IsNotFound(err) {
@@ -63,22 +71,27 @@ func (d Driver) primaryIsCurrent() (bool, error) {
 	return live.Status.Epoch == d.Cluster.Status.Epoch && live.Status.Primary == d.Cluster.Status.Primary, nil
 }
 
-// mayStillServe reports whether a pod goes only to make room for a better one.
-func mayStillServe(reason decide.DeletionReason) bool {
+// isOptionalReplacement reports whether a pod is deleted only to be replaced by a new pod, although the old pod still
+// works or may yet recover. Such a pod is better kept if the replacement could not start.
+func isOptionalReplacement(reason decide.DeletionReason) bool {
 	return reason == decide.DeleteOutdated || reason == decide.DeleteBackedOff || reason == decide.DeleteRebuilt
 }
 
+// dataGoesWithPod reports whether deleting an instance's pod also destroys the instance's data: the volume is ephemeral,
+// or the claim is already marked for deletion.
 func (d Driver) dataGoesWithPod(name string) bool {
 	m, _ := d.Obs.Member(name)
 	return m.Claim == decide.ClaimEphemeral || m.Claim == decide.ClaimDeleted
 }
 
-// stillDue decides on a deletion again, by what the instances have said since.
+// stillDue reports whether package decide, given the newest statuses of all instances, still chooses the same deletion.
 func (d Driver) stillDue(deletion decide.PodDeletion) bool {
-	return d.dueBy(d.Host.Views(d.epoch()), deletion)
+	return d.dueWithViews(d.Host.Views(d.epoch()), deletion)
 }
 
-func (d Driver) dueBy(views map[string]decide.View, deletion decide.PodDeletion) bool {
+// dueWithViews reports whether package decide chooses the same deletion when the given views replace the observed views.
+// An instance that is missing from views keeps its observed view.
+func (d Driver) dueWithViews(views map[string]decide.View, deletion decide.PodDeletion) bool {
 	due := decide.PodToDelete(d.Cluster, d.Obs.Seeing(views), d.Host.Now())
 	return due != nil && *due == deletion
 }

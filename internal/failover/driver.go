@@ -13,27 +13,33 @@ import (
 	"github.com/lockstep-db/lockstep/internal/liveness"
 )
 
-// ErrKeptOut is the result of an order that was not sent: see decide.MayLearnEpoch.
+// ErrKeptOut means that an order was not sent, because the instance's volume may hold data from outside the cluster. An
+// instance that learned the epoch would pass for an outdated replica, and a full resync would replace that data. See
+// decide.MayLearnEpoch.
 var ErrKeptOut = errors.New("the instance may hold data from outside the cluster, and must not learn of its epoch")
 
 const (
-	// mostSteps bounds one call of Settle. A failover takes six.
-	mostSteps = 20
-	// RequestTimeout is for a request to an instance that is in touch. The slowest request stores an epoch on its disk.
+	// maxSteps bounds the steps in one call of Settle. A failover takes six.
+	maxSteps = 20
+	// RequestTimeout is how long a reachable instance has to answer a request. The slowest request syncs an epoch to disk.
 	RequestTimeout = time.Second
 )
 
-// State is what one reconcile knows of its cluster. The driver and its host share it.
+// State is what one reconcile knows of its cluster. The driver and the host share the State.
 type State struct {
-	Cluster  *v1alpha1.LockstepCluster // the newest version known; replaced, never changed
-	Obs      decide.Observation
+	// Cluster is the newest known version of the object. A write replaces the pointer, and never modifies the object.
+	Cluster *v1alpha1.LockstepCluster
+	// Obs is the last observation of the cluster's instances.
+	Obs decide.Observation
+	// Decision is what package decide has concluded from Obs.
 	Decision decide.Decision
-	// ChecksDue is when consistency checks need the next reconcile; zero when they do not.
+	// ChecksDue is when consistency checks need the next reconcile, or zero if no reconcile is needed.
 	ChecksDue time.Time
 }
 
-// FailingOver reports whether the last decision belongs to the replacement of a lost primary, for which the routine work of
-// other clusters waits. A mere suspicion does not count: a silent primary may still be heard by its replicas.
+// FailingOver reports whether the last decision is part of replacing a lost primary. The host defers the routine work of
+// other clusters meanwhile. A primary that is only suspected does not count, because its replicas may still reach it,
+// unless the primary's side has closed or refused the connection (liveness.Ended).
 func (s *State) FailingOver() bool {
 	step := s.Decision.Step
 	if !step.Replaces(s.Cluster) {
@@ -44,41 +50,55 @@ func (s *State) FailingOver() bool {
 	return !suspected || primary.Liveness == liveness.Ended
 }
 
-// Memory is what the driver keeps of a cluster between reconciles. The zero value is that of a new leader, so it may
-// be lost at any time.
+// Memory is what the driver remembers about a cluster between reconciles. A new leader starts with the zero value, so
+// safety never depends on keeping a Memory.
 type Memory struct {
-	// ruledOut: no request to store an election can still be under way. See ruleOut.
-	ruledOut bool
-	// version is the cluster's resource version in the last decision, and versionAt when it was first seen.
-	version   string
+	// noPendingElection is true once no earlier request to store an election can still succeed. The operator grants leases
+	// only while the field is true. See ruleOutPendingElection.
+	noPendingElection bool
+	// version is the cluster's resource version in the last decision.
+	version string
+	// versionAt is when the driver first saw that resource version.
 	versionAt time.Time
-	handover  *decide.FailedHandover
-	yielded   *decide.PlannedMove
-	cutover   *decide.FailedCutover
-	// originRead is when the settings of the server to follow were last read.
-	originRead time.Time
-	// checksRestUntil is when to try again to store the status of consistency checks. See droppedRetry.
-	checksRestUntil time.Time
-	times           stepTimes
+	// failedHandover is the last handover if that handover has failed, and otherwise nil. Package decide backs off from
+	// it.
+	failedHandover *decide.FailedHandover
+	// acceptedHandover is the last handover that a primary has accepted. The election that follows takes its target and
+	// its reason from this field.
+	acceptedHandover *decide.PlannedMove
+	// failedCutover is the last cutover if that cutover has failed, and otherwise nil.
+	failedCutover *decide.FailedCutover
+	// originReadAt is when the origin's address and credentials were last read.
+	originReadAt time.Time
+	// checksPausedUntil is when to try again to store the status of consistency checks. See droppedFieldRetry.
+	checksPausedUntil time.Time
+	// times are the completion times of this epoch's steps, for the failover report.
+	times stepTimes
 }
 
-// Driver drives one cluster for one reconcile.
+// Driver carries out the decisions about one cluster during one reconcile.
 type Driver struct {
 	*State
+	// Memory outlasts the reconcile.
 	Memory *Memory
-	Host   Host
-	// RouteMayFail lets a failover complete without a route for writers. The host sets it once its status reports
-	// the failure: the primary must not stay without replicas.
+	// Host does all I/O.
+	Host Host
+	// RouteMayFail lets a failover complete although the writers' Service could not be pointed at the new primary. The
+	// host sets the field once the cluster's status reports a failing reconcile. Replicas follow the new primary only
+	// after completion, so waiting for the Service indefinitely would leave the primary without replicas.
 	RouteMayFail bool
 }
 
-// Settle takes the steps about the primary, one after the other without a pause. The last decision stays in State.
+// Settle observes, decides and takes the decided step, again and again, until the primary needs no step or the next step
+// has to wait. The last decision stays in State for the rest of the reconcile.
 func (d Driver) Settle() error {
-	for range mostSteps {
-		if err := d.look(); err != nil {
+	for range maxSteps {
+		if err := d.observeAndDecide(); err != nil {
 			return err
 		}
 		step := d.Decision.Step
+		// The next primary is chosen, and only waits for the old primary's lease to expire. Updating the Service during
+		// that wait shortens the outage.
 		if step.Why == decide.WhyLeaseRunning {
 			d.Host.RouteWriters(step.Target)
 		}
@@ -86,11 +106,13 @@ func (d Driver) Settle() error {
 			return nil
 		}
 		if step.Kind == decide.StepElect && !d.mayElect() {
-			d.Decision.Imminent = true // it waits for the next renewal of the lock
+			// The election has to wait for the next renewal of the lock. Imminent makes the host skip routine work
+			// meanwhile.
+			d.Decision.Imminent = true
 			return nil
 		}
 		if !d.Host.AwaitTurn(step) {
-			continue
+			continue // the step may be outdated by now, so decide again
 		}
 		if err := d.take(step); err != nil {
 			return err
@@ -99,8 +121,9 @@ func (d Driver) Settle() error {
 	return nil
 }
 
-// look observes and decides.
-func (d Driver) look() error {
+// observeAndDecide puts a new observation and a new decision into State. The function also starts or stops the renewal of
+// the primary's lease, as the decision demands.
+func (d Driver) observeAndDecide() error {
 	obs, err := d.Host.Observe()
 	if err != nil {
 		return err
@@ -110,33 +133,33 @@ func (d Driver) look() error {
 		m.version, m.versionAt = d.Cluster.ResourceVersion, d.Host.Now()
 	}
 	m.forgetEndedRequests(d.Cluster)
-	obs.Handover, obs.Yielded, obs.Cutover = m.handover, m.yielded, m.cutover
-	d.reckonLeases(&obs)
+	obs.Handover, obs.Yielded, obs.Cutover = m.failedHandover, m.acceptedHandover, m.failedCutover
+	d.addLeaseBounds(&obs)
 	d.Obs = obs
 	d.Decision = decide.Decide(d.Cluster, obs, d.Host.Now())
 	d.Host.Decided()
 	return d.grantLease()
 }
 
-// mayElect reports whether this operator still led when it read the version of the cluster that an election would
-// replace. Then every successor has to write that version before it grants a lease (see ruleOut), and only one of
-// the two writes succeeds. Otherwise a successor could go on granting to a primary whose election is stored, while
-// the next leader counts the old primary's lease from that election.
+// mayElect reports whether this operator may store an election. If the cluster has a primary, the operator must still have
+// been the leader when it read the current resource version of the cluster.
+//
+// A later leader then starts from that same version or a newer one, and writes the status before granting a lease (see
+// ruleOutPendingElection). Compare-and-swap makes the election fail if that write comes first. Without this rule, a
+// deposed operator could store an election while the real leader goes on granting leases to the old primary. A third
+// leader would count the lease from the election, and would promote a replica too early.
 func (d Driver) mayElect() bool {
 	return d.Cluster.Status.Primary == "" || d.Host.Lock().LedAt(d.Memory.versionAt)
 }
 
-// reckonLeases adds what this operator knows of the leases that it and others have granted.
-//
-// An operator that was cut off or suspended reconciles again before it learns that it has a successor.
-// A successor that came after the election was stored has granted the old primary nothing, but one that
-// came before may still be granting. So the election waits until the lock has shown that there was none.
-func (d Driver) reckonLeases(obs *decide.Observation) {
+// addLeaseBounds fills obs.Self with the latest times at which this operator, and other operators, may have granted a
+// lease to the primary. From these times an election computes when the old primary's lease has certainly expired.
+func (d Driver) addLeaseBounds(obs *decide.Observation) {
 	self, lock, now := &obs.Self, d.Host.Lock(), d.Host.Now()
 	self.OthersUntil, self.EarlierUntil = lock.OthersUntil(now), lock.EarlierUntil()
 	self.GrantedFrom = d.Host.Grants().From()
-	// The primary counts the acknowledgements of any replica, and an election forgets one that does not vote as soon
-	// as its pod is gone. Its last acknowledgement is as good as a grant.
+	// Any replica's acknowledgements renew the primary's lease, but an election ignores a non-voting replica as soon as
+	// its pod is gone. So the departure of a pod counts like a grant at that moment.
 	d.Host.Note(leaseHolder(d.Cluster), func(c *Contact) {
 		if c.peerLeftAt.After(self.GrantedFrom) {
 			self.GrantedFrom = c.peerLeftAt
@@ -146,6 +169,10 @@ func (d Driver) reckonLeases(obs *decide.Observation) {
 	if !f.Electing() || f.From == "" {
 		return
 	}
+	// An election is under way. This operator may have been deposed without knowing yet, after a partition or a
+	// suspension. A leader that took over after the election was stored grants the old primary nothing, but a leader that
+	// took over earlier may still be granting. So assume grants up to now, until the lock proves that this operator still
+	// led at storedBy, the time by which the election had certainly been stored.
 	storedBy := now
 	old, _ := obs.Member(f.From)
 	if seen := old.View.Replaced; seen.Epoch == uint64(f.FromEpoch) && !seen.SeenAt.IsZero() {
@@ -156,17 +183,20 @@ func (d Driver) reckonLeases(obs *decide.Observation) {
 	}
 }
 
-// grantLease has the lease renewed that the decision wants, and no other. A promotion grants one as well.
+// grantLease has the host renew the lease that the decision names, and stops the renewals if the decision names no lease.
+// Before any grant, a pending election must be ruled out. That includes the first lease, which a promotion carries.
 func (d Driver) grantLease() error {
 	lease := d.Decision.Lease
 	if lease != nil || d.Decision.Step.Kind == decide.StepPromote {
-		if err := d.ruleOut(); apierrors.IsConflict(err) {
-			return err
-		} else if err != nil {
+		err := d.ruleOutPendingElection()
+		if apierrors.IsConflict(err) {
+			return err // the decision was based on an outdated version of the cluster
+		}
+		if err != nil {
 			d.Host.Failed("write the status before granting a lease", err)
 		}
 	}
-	if lease == nil || !d.Memory.ruledOut {
+	if lease == nil || !d.Memory.noPendingElection {
 		d.Host.Revoke()
 		return nil
 	}
@@ -174,16 +204,18 @@ func (d Driver) grantLease() error {
 	return nil
 }
 
-// ruleOut makes sure that nobody's request to store an election is still under way, before the
-// operator grants leases to the primary: its own may have had no clear answer, and the last leader's
-// may arrive late. Another operator that saw such an election would rely on it that the primary is
-// granted no lease any more. Any write that makes a new version rules it out, because the API server refuses
-// requests that are based on an older version.
-func (d Driver) ruleOut() error {
-	if d.Memory.ruledOut {
+// ruleOutPendingElection makes sure that no earlier request to store an election can still succeed. Such a request may be
+// this operator's own, after a timeout, or a delayed request of the previous leader. An operator that sees a stored
+// election assumes that the old primary gets no more leases, so no lease may be granted while an election is pending.
+//
+// Any write that creates a new resource version is enough, because the API server then refuses requests that are based on
+// an older version. The function writes status.operatorSeenAt for that purpose.
+func (d Driver) ruleOutPendingElection() error {
+	if d.Memory.noPendingElection {
 		return nil
 	}
 	next := d.Cluster.DeepCopy()
+	// The field is stored in whole seconds, and must change so that the write creates a new version.
 	now := metav1.NewTime(d.Host.Now().Truncate(time.Second))
 	if seen := next.Status.OperatorSeenAt; seen != nil && !seen.Before(&now) {
 		now.Time = seen.Add(time.Second)
@@ -192,20 +224,23 @@ func (d Driver) ruleOut() error {
 	return d.store(next)
 }
 
-func (d Driver) store(next *v1alpha1.LockstepCluster) error { return d.storeBy(d.Host.Store, next) }
+// store writes the cluster's status by compare-and-swap.
+func (d Driver) store(next *v1alpha1.LockstepCluster) error { return d.storeWith(d.Host.Store, next) }
 
-// storeBy writes the status. A write that changes nothing keeps the cluster's version, so it rules nothing out: an
-// older request that names this version can still succeed.
-func (d Driver) storeBy(write func(*v1alpha1.LockstepCluster) error, next *v1alpha1.LockstepCluster) error {
+// storeWith writes the cluster's status with the given method of the host, which also updates d.Cluster. A write that
+// creates a new resource version rules out a pending election. A write that changes nothing keeps the version, so an older
+// request that names the version can still succeed.
+func (d Driver) storeWith(write func(*v1alpha1.LockstepCluster) error, next *v1alpha1.LockstepCluster) error {
 	version := d.Cluster.ResourceVersion
 	err := write(next)
 	if err == nil && d.Cluster.ResourceVersion != version {
-		d.Memory.ruledOut = true
+		d.Memory.noPendingElection = true
 	}
 	return err
 }
 
-// Order sends a request that names the cluster's epoch, as all do that change anything.
+// Order sends the named instance a request that changes the instance. Every such request carries the cluster's epoch, so
+// Order returns ErrKeptOut, and sends nothing, if the instance must not learn the epoch.
 func (d Driver) Order(name string, request Request, timeout time.Duration) (*instance.Status, error) {
 	if !d.mayLearnEpoch(name) {
 		return nil, ErrKeptOut
@@ -213,20 +248,27 @@ func (d Driver) Order(name string, request Request, timeout time.Duration) (*ins
 	return d.Host.Ask(name, request, timeout)
 }
 
-// mayLearnEpoch judges by the instance's newest status, which may be newer than the observation. A pod that has sent
-// none may have any volume. An election loses nothing by leaving it out, because it counts only those that it hears.
+// mayLearnEpoch reports whether the named instance may be sent the cluster's epoch. An instance with data from outside the
+// cluster may not: see ErrKeptOut. The answer is based on the instance's newest status, which may be newer than the
+// observation.
+//
+// A pod that has sent no status yet may have any volume, and is refused once the cluster has data of its own. Not fencing
+// such a pod costs an election nothing, because an election counts only the instances that have answered.
 func (d Driver) mayLearnEpoch(name string) bool {
 	unheard := false
-	d.Host.Note(name, func(c *Contact) { unheard = c.unheard })
+	d.Host.Note(name, func(c *Contact) { unheard = c.podUnheard })
 	if unheard && decide.HadPrimary(&d.Cluster.Status) {
 		return false
 	}
-	return decide.MayLearnEpoch(d.Cluster, d.Obs.Seeing(d.Host.Views(0)), name, d.Host.Now())
+	views := d.Host.Views(0) // the epoch only selects the time of the last fence, which does not matter here
+	return decide.MayLearnEpoch(d.Cluster, d.Obs.Seeing(views), name, d.Host.Now())
 }
 
+// epoch returns the epoch that the cluster's status has.
 func (d Driver) epoch() uint64 { return uint64(d.Cluster.Status.Epoch) }
 
-// primary is the committed primary as it was observed.
+// primary returns the observation of the instance that the cluster's status names as the primary. The result is the zero
+// Member if the status names no primary.
 func (d Driver) primary() decide.Member {
 	m, _ := d.Obs.Member(d.Cluster.Status.Primary)
 	return m

@@ -181,7 +181,7 @@ func TestANewPodIsFencedOnlyOnceItHasBeenHeard(t *testing.T) {
 	if err := s.elect(decide.Step{Kind: decide.StepElect, Epoch: 2, Since: s.now}); err != nil {
 		t.Fatal(err)
 	}
-	s.contacts["demo-3"].Aim(Pod{UID: "new", IP: "10.0.0.3"}, true, s.now)
+	s.contacts["demo-3"].SetPod(Pod{UID: "new", IP: "10.0.0.3"}, true, s.now)
 	s.fence(decide.Step{Epoch: 2, Names: names})
 	if old, unheard := s.statuses["demo-2"].Epoch, s.statuses["demo-3"].Epoch; old != 2 || unheard != 1 {
 		t.Fatalf("the old pod has epoch %d, and the new one %d", old, unheard)
@@ -281,10 +281,10 @@ func TestACutoverIsNotRefusedForOneThatWasTakenBack(t *testing.T) {
 		if asked {
 			c.Annotations = map[string]string{v1alpha1.AnnotationCutover: v1alpha1.CutoverStopWriters}
 		}
-		m := &Memory{cutover: &decide.FailedCutover{Failures: 1}}
+		m := &Memory{failedCutover: &decide.FailedCutover{Failures: 1}}
 		m.forgetEndedRequests(c)
-		if (m.cutover != nil) != asked {
-			t.Errorf("it is still asked for: %t; the operator remembers %v", asked, m.cutover)
+		if (m.failedCutover != nil) != asked {
+			t.Errorf("it is still asked for: %t; the operator remembers %v", asked, m.failedCutover)
 		}
 	}
 }
@@ -320,7 +320,7 @@ func TestChecksRestWhileTheAPIServerDropsTheirStatus(t *testing.T) {
 	writesOfAPass := func() int {
 		before := s.writes
 		s.settle()
-		if err := s.check(); err != nil {
+		if err := s.runConsistencyChecks(); err != nil {
 			t.Fatal(err)
 		}
 		return s.writes - before
@@ -329,11 +329,11 @@ func TestChecksRestWhileTheAPIServerDropsTheirStatus(t *testing.T) {
 		t.Fatalf("%d writes for a request, want 1", writes)
 	}
 	s.passes(time.Second)
-	if writes := writesOfAPass(); writes != 0 || s.ChecksDue.Sub(s.now) < droppedRetry/2 {
+	if writes := writesOfAPass(); writes != 0 || s.ChecksDue.Sub(s.now) < droppedFieldRetry/2 {
 		t.Errorf("a second later it writes %d times, and wakes after %v", writes, s.ChecksDue.Sub(s.now))
 	}
 	s.dropsChecks = false
-	s.passes(droppedRetry)
+	s.passes(droppedFieldRetry)
 	writesOfAPass()
 	if s.Cluster.Status.Consistency == nil {
 		t.Error("checks do not go on with a newer CRD")

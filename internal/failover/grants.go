@@ -7,63 +7,73 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/decide"
 )
 
-// Grants are the leases that this operator grants to one cluster's primaries. The zero value has granted none.
+// Grants tracks the leases that this operator grants to one cluster's primaries. The zero value has granted no lease.
 //
-// A grant names the last status that was received of the primary, and gives time from the moment at which that
-// status was made. So however late it arrives, it gives nothing beyond From plus the lease's duration, and an
-// election knows how long to wait.
+// A grant names the newest status that the operator has received from the primary. The primary counts the lease from the
+// moment at which that status was made, not from the grant's arrival. So even a delayed grant expires by From plus the
+// lease's duration, and an election knows how long to wait.
 type Grants struct {
+	// assignment names the primary whose lease was last assigned for renewal.
 	assignment decide.LeaseAssignment
-	renewing   bool
-	// from outlasts the epoch: if the new primary never comes about, an election may still have to wait out the
-	// grants to the old one.
+	// renewing is true while the lease in assignment is to be renewed.
+	renewing bool
+	// from is the value of From. A new epoch does not reset the value: if the new primary is never promoted, the next
+	// election may still have to wait for the old primary's lease to expire.
 	from time.Time
-	seq  uint64 // of the status behind the last renewal
+	// seq is the sequence number of the status that the last renewal named.
+	seq uint64
 }
 
-// From is when the newest status arrived on which a grant is based; zero when there is none.
+// From returns when the operator received the newest status on which a grant is based, or zero if nothing was granted.
 func (g Grants) From() time.Time { return g.from }
 
-// Assigned returns the lease to renew; ok is false when there is none.
+// Assigned returns the lease to renew. ok is false if no lease is being renewed.
 func (g Grants) Assigned() (a decide.LeaseAssignment, ok bool) { return g.assignment, g.renewing }
 
-// Assign sets the lease to renew from now on.
+// Assign sets the lease to renew from now on. A lease without a duration is not renewed.
 func (g *Grants) Assign(a decide.LeaseAssignment) {
 	if g.assignment.Epoch != a.Epoch || g.assignment.BootID != a.BootID {
-		g.seq = 0 // a cluster that is created again repeats the epochs, with other processes
+		// Sequence numbers start again in each process. The epoch alone does not identify the process, because a
+		// re-created cluster repeats the epochs.
+		g.seq = 0
 	}
 	g.assignment, g.renewing = a, a.Duration > 0
 }
 
-// Revoke ends the renewals. What was granted stays known.
+// Revoke stops the renewals. A lease that was already granted runs until it expires, so From keeps its value.
 func (g *Grants) Revoke() { g.renewing = false }
 
-// GrantFirst records the lease that comes with a promotion, before that is sent. heardAt is when the status arrived
-// that it names. It reports false when another operator may be leading, and nothing may be granted.
+// GrantFirst records the first lease of a new primary, which the promote request carries. The caller must call GrantFirst
+// before sending the request. heardAt is the arrival time of the status that the request names. The result is false if
+// another operator may be the leader, and the request must then grant no lease.
 func (g *Grants) GrantFirst(epoch uint64, heardAt time.Time, lock Lock, now time.Time) bool {
 	if !lock.LedAt(now) {
 		return false
 	}
 	if g.assignment.Epoch != epoch {
-		g.Revoke()
+		g.Revoke() // the assignment is still that of an earlier primary
 	}
-	g.note(heardAt)
+	g.advanceFrom(heardAt)
 	return true
 }
 
-// Renew records a renewal for the primary of which view is the view, and returns the request to send. ok is false
-// when the lease was revoked, when another operator may be leading, or when the primary has sent no new status.
+// Renew records a renewal of the assigned lease, and returns the request to send. view is the primary's view. ok is false
+// if the lease was revoked, if another operator may be the leader, or if the assigned process has sent no status since the
+// last renewal.
 func (g *Grants) Renew(view decide.View, lock Lock, now time.Time) (request instance.LeaseRequest, ok bool) {
 	st := view.Status
-	if !g.renewing || !lock.LedAt(now) || st == nil || st.BootID != g.assignment.BootID || st.Seq <= g.seq {
+	mayGrant := g.renewing && lock.LedAt(now)
+	hasNewStatus := st != nil && st.BootID == g.assignment.BootID && st.Seq > g.seq
+	if !mayGrant || !hasNewStatus {
 		return instance.LeaseRequest{}, false
 	}
 	g.seq = st.Seq
-	g.note(view.HeardAt)
+	g.advanceFrom(view.HeardAt)
 	return instance.LeaseRequest{Epoch: g.assignment.Epoch, BootID: st.BootID, StatusSeq: st.Seq}, true
 }
 
-func (g *Grants) note(heardAt time.Time) {
+// advanceFrom records a grant that is based on a status received at heardAt. From never moves backwards.
+func (g *Grants) advanceFrom(heardAt time.Time) {
 	if heardAt.After(g.from) {
 		g.from = heardAt
 	}

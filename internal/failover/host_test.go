@@ -134,7 +134,7 @@ func (s *stage) Now() time.Time { return s.now }
 func (s *stage) Views(epoch uint64) map[string]decide.View {
 	views := map[string]decide.View{}
 	for name, c := range s.contacts {
-		views[name] = c.In(epoch)
+		views[name] = c.ViewIn(epoch)
 	}
 	return views
 }

@@ -6,59 +6,65 @@ import (
 )
 
 const (
-	// GrantWithin is how long after the last renewal of its lock a leader grants leases. It renews every quarter of a
-	// second, so it never stops granting while the API server answers. A leader that is cut off, perhaps together
-	// with the primary, stops granting before another one can take over, and OthersUntil knows by when its leases
-	// are over.
+	// GrantWithin is for how long after its last renewal of the lock a leader may grant leases. The leader renews the lock
+	// every quarter of a second, so grants never pause while the API server answers. A leader that is cut off, perhaps
+	// together with the primary, stops granting after GrantWithin, which lets OthersUntil bound that leader's grants.
 	GrantWithin = time.Second
-	// CutOffAfter is for how long a leader must have renewed nothing, and must not have been reached, to count as cut off.
+	// CutOffAfter is for how long a leader must have neither renewed the lock nor accepted a connection before another
+	// operator takes the lock over early.
 	CutOffAfter = 1250 * time.Millisecond
 )
 
-// Lock is what an operator knows about the leader's lock, from its reads and writes of it.
+// Lock is what an operator knows about the leader election Lease, from the operator's own reads and writes of that Lease.
 //
-// It stands for one term at most. The lock's own machinery would let a leader that has lost the lock go on for
-// seconds, and take it again without a word. But all that a leader remembers, from the leases that it renews to when
-// its predecessor stopped granting, is wrong once another has led.
+// A Lock covers at most one term as the leader. client-go's leader election would let a leader that has lost the Lease go
+// on for seconds, and acquire the Lease again unnoticed. But once another operator has led, everything that the former
+// leader remembers is wrong, from the leases to renew to the time at which its predecessor stopped granting.
 type Lock struct {
-	// Duration is how long after its last renewal no other operator takes the lock of a living holder. 0 means that
-	// there is no lock, and only one operator.
+	// Duration is for how long after the last renewal no other operator takes the lock from a living holder. 0 means that
+	// leader election is off, and that only one operator runs.
 	Duration time.Duration
 
-	since   time.Time // when leading began; zero while not leading
-	renewed time.Time // when the last successful write of the lock was sent
+	// since is when this operator began to lead. The time is zero while this operator does not lead.
+	since time.Time
+	// renewed is when this operator sent its last successful write of the lock, or zero if it does not hold the lock.
+	renewed time.Time
+	// deposed is true once this operator has held the lock, and has then read another holder or none.
 	deposed bool
-	self    string // this operator's identity in the lock
-	// holder held the lock when it was last read; expired: this operator took the lock over from a holder that had
-	// not released it.
-	holder  string
-	expired bool
-	// version is that of the lock as it was last read, and versionAt when it was first read so. Its last renewal was
-	// sent before that.
-	version   string
+	// self is this operator's identity in the lock.
+	self string
+	// holder is the identity in the lock at the last read or write. An empty holder means that the lock was released.
+	holder string
+	// tookUnreleased is true if this operator took the lock from a holder that had not released the lock.
+	tookUnreleased bool
+	// version is LockRecord.Version at the last read.
+	version string
+	// versionAt is when that version was first read. The holder sent the renewal that made the version before versionAt.
 	versionAt time.Time
-	// term is how often the lock had changed hands when it was last read in the hands of another operator, and
-	// termSeenAt when that was first read; zero before.
-	term       int
+	// term is LockRecord.Transitions at the last read that did not show this operator as the holder.
+	term int
+	// termSeenAt is when that term was first read, or zero before any such read.
 	termSeenAt time.Time
-	// ended is a holder whose process was seen to end, reached one that was reached at reachedAt.
-	ended, reached string
-	reachedAt      time.Time
-	// dialFailed: the socket has shown since reachedAt that the holder cannot be reached.
+	// exitedHolder is the identity of a holder whose process is known to have exited.
+	exitedHolder string
+	// reachedHolder is the identity of the holder that last accepted a connection from this operator, at reachedAt.
+	reachedHolder string
+	reachedAt     time.Time
+	// dialFailed is true if a connection to reachedHolder has failed since reachedAt.
 	dialFailed bool
-	// early: this operator took the lock over before it had run out.
-	early bool
+	// tookEarly is true if this operator took the lock without waiting for Duration, because the holder was gone.
+	tookEarly bool
 }
 
 // LockRecord is the content of the lock.
 type LockRecord struct {
 	Holder      string // empty when the lock was released
-	Transitions int    // how often it has changed hands
+	Transitions int    // how often the lock has changed hands
 	Version     string // differs after each renewal
 }
 
-// Read takes in the lock as the operator self has just read it. It reports whether the lock counts as released,
-// because its holder is gone.
+// Read records the content of the lock, which this operator has just read. self is this operator's identity. The result is
+// true if the holder is another operator that has exited or is cut off. The host may then take the lock at once.
 func (l *Lock) Read(self string, record LockRecord, now time.Time) (abandoned bool) {
 	l.self, l.holder = self, record.Holder
 	if !l.renewed.IsZero() && l.holder != self {
@@ -73,20 +79,21 @@ func (l *Lock) Read(self string, record LockRecord, now time.Time) (abandoned bo
 	return l.holder != "" && l.holder != self && l.holderGone(now)
 }
 
-// Deposed reports whether this operator has had the lock, and has found it in other hands. It must not write the
-// lock again, and has to start anew.
+// Deposed reports whether this operator has held the lock and has lost it. A deposed operator must not write the lock
+// again, and has to restart.
 func (l Lock) Deposed() bool { return l.deposed }
 
-// Wrote takes in that the operator self has written holder into the lock. It counts from when the write was sent:
-// others count from when they see it, which is later.
+// Wrote records that this operator, whose identity is self, has written holder into the lock. The write acquires or renews
+// the lock if holder is self, and otherwise releases the lock. A renewal counts from when the write was sent. That is the
+// safe side, because other operators count from when they read the write, which is later.
 func (l *Lock) Wrote(self, holder string, sent, now time.Time) {
 	l.renewed = sent
-	switch before := l.holder; {
-	case holder != self:
-		l.renewed = time.Time{} // it was released
-	case before != self:
-		l.expired = before != ""
-		l.early = l.expired && l.holderGone(now)
+	switch previousHolder := l.holder; {
+	case holder != self: // this operator has released the lock
+		l.renewed = time.Time{}
+	case previousHolder != self: // this operator has acquired the lock
+		l.tookUnreleased = previousHolder != ""
+		l.tookEarly = l.tookUnreleased && l.holderGone(now)
 	}
 	l.holder = holder
 }
@@ -97,17 +104,18 @@ func (l *Lock) Lead(now time.Time) { l.since = now }
 // Resign records that this operator leads no more.
 func (l *Lock) Resign() { l.since = time.Time{} }
 
-// OthersUntil is until when operators that led before this one may have granted leases: now, if this one does not
-// lead. For those that may lead after it, see LedAt.
+// OthersUntil returns the latest time at which an earlier leader may have granted a lease. If this operator does not lead,
+// another operator may be granting right now, and the result is now. LedAt covers later leaders.
 func (l Lock) OthersUntil(now time.Time) time.Time {
 	switch {
 	case l.since.IsZero():
 		return now
-	case l.early:
-		// It was not renewed after it was read: otherwise taking it over had failed.
+	case l.tookEarly:
+		// The previous holder did not renew the lock after versionAt. Otherwise the takeover, a compare-and-swap, would
+		// have failed.
 		return l.versionAt.Add(GrantWithin)
-	case l.expired && l.Duration > GrantWithin:
-		// This operator could not take the lock until its duration after the holder's last renewal, and the holder
+	case l.tookUnreleased && l.Duration > GrantWithin:
+		// This operator could not take the lock until Duration after the holder's last renewal, and the holder
 		// stopped granting GrantWithin after that renewal.
 		return l.since.Add(GrantWithin - l.Duration)
 	}
@@ -115,57 +123,65 @@ func (l Lock) OthersUntil(now time.Time) time.Time {
 	return l.since
 }
 
-// EarlierUntil is until when operators that led before the last other one may have granted leases; zero when that
-// is not known.
+// EarlierUntil is like OthersUntil, but leaves out this operator's direct predecessor: the result is the latest time at
+// which a leader before that predecessor may have granted a lease. The result is zero if that time is not known.
 func (l Lock) EarlierUntil() time.Time {
 	if l.termSeenAt.IsZero() {
 		return time.Time{}
 	}
-	// They could not renew the lock any more when it was seen in the last one's hands.
+	// The earlier leaders could no longer renew the lock once the predecessor's term had begun.
 	return l.termSeenAt.Add(GrantWithin)
 }
 
-// LedAt reports whether this operator leads, and no successor can have had the lock at the time t. For a time that
-// has passed, the next renewal makes it true, however slow the API server is.
+// LedAt reports whether this operator is the leader, and no later leader can have held the lock at the time t. That is
+// certain if t lies before, or shortly after, the last renewal. For a time in the past, the next successful renewal
+// therefore makes the result true, however slow the API server is.
 func (l Lock) LedAt(t time.Time) bool {
-	return !l.since.IsZero() && (l.Duration == 0 || t.Sub(l.renewed) < min(GrantWithin, l.Duration))
+	if l.since.IsZero() {
+		return false
+	}
+	onlyOperator := l.Duration == 0
+	return onlyOperator || t.Sub(l.renewed) < min(GrantWithin, l.Duration)
 }
 
-// Identities are this operator's own, and that of whoever held the lock when it was last read.
+// Identities returns this operator's identity, and the identity of the lock's last known holder.
 func (l Lock) Identities() (self, holder string) { return l.self, l.holder }
 
-// Reached records that a holder can be reached.
+// Reached records that the given holder has accepted a connection from this operator.
 func (l *Lock) Reached(holder string, now time.Time) {
-	l.reached, l.reachedAt, l.dialFailed = holder, now, false
+	l.reachedHolder, l.reachedAt, l.dialFailed = holder, now, false
 }
 
-// Unreachable records that a connection to a holder has failed, and not because this operator was late.
+// Unreachable records that a connection to the given holder has failed, and not because this operator was short of CPU. A
+// holder that was never reached is ignored, because a network policy may block all connections between operators.
 func (l *Lock) Unreachable(holder string) {
-	if holder == l.reached {
+	if holder == l.reachedHolder {
 		l.dialFailed = true
 	}
 }
 
-// Ended makes the lock count as released while this holder is in it.
-func (l *Lock) Ended(holder string) { l.ended = holder }
+// Ended records that the given holder's process has exited. The lock counts as abandoned while it names that holder.
+func (l *Lock) Ended(holder string) { l.exitedHolder = holder }
 
-// holderGone reports whether the holder's process has ended, or is cut off from the API server and from this operator.
+// holderGone reports whether the holder's process has exited, or is cut off from both the API server and this operator.
 func (l Lock) holderGone(now time.Time) bool {
-	if l.holder == l.ended {
+	if l.holder == l.exitedHolder {
 		return true
 	}
 	if address := AddressIn(l.holder); address != "" && address == AddressIn(l.self) {
-		return true // this process listens there now, as after a restart
+		return true // this process has the holder's address, so the holder was this pod's previous process
 	}
-	unreachable := l.holder == l.reached && l.dialFailed && now.Sub(l.reachedAt) >= CutOffAfter
-	return unreachable && now.Sub(l.versionAt) >= CutOffAfter
+	unreachable := l.holder == l.reachedHolder && l.dialFailed && now.Sub(l.reachedAt) >= CutOffAfter
+	stoppedRenewing := now.Sub(l.versionAt) >= CutOffAfter
+	return unreachable && stoppedRenewing
 }
 
-// Identity names a process in the lock, as HOST_ADDRESS_ID. The address, host:port, is one on which the process
-// listens as long as it lives; empty when it is not known.
+// Identity returns the name of an operator process in the lock, as HOST_ADDRESS_ID. address is a host:port on which the
+// process listens for its whole life, so that other operators can tell whether the process still runs. The address is
+// empty if unknown. id tells apart the processes of one host.
 func Identity(host, address, id string) string { return host + "_" + address + "_" + id }
 
-// AddressIn returns the address in an identity; empty when it has none.
+// AddressIn returns the address in a result of Identity, or "" if the identity contains no address.
 func AddressIn(identity string) string {
 	parts := strings.Split(identity, "_")
 	if len(parts) != 3 {

@@ -7,36 +7,39 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/decide"
 )
 
-// Observe adds each instance's view and the failure detector's verdict to what Kubernetes says of a cluster's members.
-// running has, by the instance's name, the ID of the container that the kubelet reports as running.
+// Observe builds the input of a decision. members are the cluster's instances as Kubernetes describes them, and Observe
+// adds each instance's view and liveness verdict. running maps an instance's name to the ID of the container that the
+// kubelet reports as running.
 //
-// The verdicts are as of began, when the host started to observe. A status that was recent then stays good for this
-// decision, however slowly the host has worked since.
+// The verdicts are as of began, the time at which the host started to observe. A status that was recent at began stays
+// valid for this decision, however slowly the host has worked since.
 //
-// Every replica of the operator calls Observe when the cluster or a pod has changed, because the next leader needs what
-// Observe records.
+// Every replica of the operator calls Observe when the cluster or a pod has changed, because the next leader needs the
+// times that Observe records in the contacts.
 func Observe(
 	c *v1alpha1.LockstepCluster, members []decide.Member, running map[string]string, contacts Contacts, began, now time.Time,
 ) decide.Observation {
 	if f := c.Status.Failover; f.Electing() && f.From != "" {
-		contacts.Note(f.From, func(old *Contact) { old.seeElection(uint64(f.FromEpoch), now) })
+		contacts.Note(f.From, func(old *Contact) { old.recordElection(uint64(f.FromEpoch), now) })
 	}
 	primary := leaseHolder(c)
-	contacts.Note(primary, func(contact *Contact) { contact.seePeers(primary, members, now) })
+	contacts.Note(primary, func(contact *Contact) { contact.recordPeers(primary, members, now) })
 	views := contacts.Views(uint64(c.Status.Epoch))
 	for i := range members {
 		m := &members[i]
 		m.View = views[m.Name]
 		if m.Pod.State == decide.PodMissing && m.View.Outlives != "" {
+			// The pod was force-deleted, but its server is still connected. Treat the pod as terminating.
 			m.Pod.IP, m.Pod.Deleting = m.View.Outlives, true
 		}
 		m.Liveness = m.Verdict(began, c.Spec.Failover.DetectionTimeout.Duration)
-		bindContainer(m, running[m.Name], contacts)
+		recordContainer(m, running[m.Name], contacts)
 	}
 	return decide.Observation{At: began, Members: members}
 }
 
-// leaseHolder is the primary, or the one that an election replaces; empty when there is neither.
+// leaseHolder names the instance that may hold a lease: the primary or, during an election, the old primary. The name is
+// empty if the cluster has neither.
 func leaseHolder(c *v1alpha1.LockstepCluster) string {
 	if f := c.Status.Failover; f.Electing() {
 		return f.From
@@ -44,15 +47,19 @@ func leaseHolder(c *v1alpha1.LockstepCluster) string {
 	return c.Status.Primary
 }
 
-// bindContainer remembers the container of a process: the one that the kubelet reports as running while the
-// process's stream is open.
-func bindContainer(m *decide.Member, container string, contacts Contacts) {
+// recordContainer records, once for each server process, the container in which the process runs. When the kubelet later
+// reports that container as terminated, an election has proof that the process has exited. container is the ID that the
+// kubelet reports as running, and is attributed to the process only while the status stream is open.
+func recordContainer(m *decide.Member, container string, contacts Contacts) {
 	v := &m.View
-	if container == "" || v.Container != "" || v.Status == nil || !v.LostAt.IsZero() || v.Failure != "" {
+	streamOpen := v.Status != nil && v.LostAt.IsZero() && v.Failure == ""
+	alreadyRecorded := v.Container != ""
+	if container == "" || alreadyRecorded || !streamOpen {
 		return
 	}
+	// The member's view is a copy for this decision. The contact keeps the ID for later decisions.
 	v.Container = container
 	contacts.Note(m.Name, func(c *Contact) {
-		c.ofBoot(v.Status.BootID, func(kept *decide.View) { kept.Container = container })
+		c.updateIfSameBoot(v.Status.BootID, func(kept *decide.View) { kept.Container = container })
 	})
 }

@@ -12,14 +12,16 @@ import (
 const (
 	// handoverPause is how long a handover may hold back clients' writes.
 	handoverPause = 500 * time.Millisecond
-	// cutoverPause is how long a cutover may have the origin's writers wait.
+	// cutoverPause is how long a cutover may pause the writes at the origin.
 	cutoverPause = time.Second
-	// cutoverTimeout is how long the whole cutover may take, with the questions before the pause.
+	// cutoverTimeout is how long the whole cutover may take, including the primary's checks of the origin before the
+	// pause.
 	cutoverTimeout = cutoverPause + 10*time.Second
 )
 
-// handover asks the primary to hand over. Afterwards its status says that it takes no more writes, which leads to
-// the election.
+// handover asks the primary to pause writes, let step.Target catch up, and give up the primary role. On success, the
+// primary's status shows that writes have stopped, and the next decision starts the election. A failure is kept in Memory,
+// so that package decide can back off or give up.
 func (d Driver) handover(step decide.Step) {
 	target, _ := d.Obs.Member(step.Target)
 	seen, m := d.primary().View.Status, d.Memory
@@ -29,23 +31,26 @@ func (d Driver) handover(step decide.Step) {
 	}
 	_, err := d.Order(d.Cluster.Status.Primary, request, handoverPause+RequestTimeout)
 	if err == nil {
-		m.handover = nil
-		m.yielded = &decide.PlannedMove{Epoch: step.Epoch, Target: step.Target, Reason: step.Reason, Since: step.Since}
+		m.failedHandover = nil
+		m.acceptedHandover = &decide.PlannedMove{Epoch: step.Epoch, Target: step.Target, Reason: step.Reason, Since: step.Since}
 		return
 	}
 	failed := &decide.FailedHandover{At: d.Host.Now(), Target: step.Target, Reason: step.Reason, Failures: 1, Err: err}
-	if last := m.handover; last != nil && last.Target == step.Target && last.Reason == step.Reason {
+	if last := m.failedHandover; last != nil && last.Target == step.Target && last.Reason == step.Reason {
 		failed.Failures += last.Failures
 	}
-	m.handover = failed
+	m.failedHandover = failed
 	if failed.Failures == 1 {
 		d.Host.HandoverFailed(step, err)
 	}
 }
 
-// cutover asks the primary to leave the origin. Afterwards its status says that it has, which leads to the election.
+// cutover ends a migration: the primary is asked to take the origin's last writes and to stop replicating. On success, the
+// primary's status shows that the origin was left, and the next decision starts an election for a writable primary. A
+// failed request is kept in Memory for package decide, and is not returned as an error.
 func (d Driver) cutover(step decide.Step) error {
-	// Whoever waits for the outcome would take the last refusal for it if the annotation were removed meanwhile.
+	// Clear the reason for the previous refusal. A client that waits for the outcome reads the remark once the cutover
+	// annotation is gone, and would mistake the old refusal for the outcome of this attempt.
 	if err := d.StoreRemark(""); err != nil {
 		return err
 	}
@@ -56,18 +61,19 @@ func (d Driver) cutover(step decide.Step) error {
 	}
 	_, err := d.Order(d.Cluster.Status.Primary, request, cutoverTimeout)
 	if err == nil {
-		m.cutover = nil
+		m.failedCutover = nil
 		return nil
 	}
 	failed := &decide.FailedCutover{At: d.Host.Now(), Failures: 1, Err: err}
-	if m.cutover != nil {
-		failed.Failures += m.cutover.Failures
+	if m.failedCutover != nil {
+		failed.Failures += m.failedCutover.Failures
 	}
-	m.cutover = failed
+	m.failedCutover = failed
 	return nil
 }
 
-// StoreRemark stores why the last cutover was refused, while the cluster still migrates.
+// StoreRemark stores the reason why the last cutover was refused in status.bootstrap.remark. An empty remark clears the
+// field. StoreRemark does nothing unless the cluster is still migrating, that is, replicating from its origin.
 func (d Driver) StoreRemark(remark string) error {
 	if !decide.MovesIn(&d.Cluster.Status) || d.Cluster.Status.Bootstrap.Remark == remark {
 		return nil
@@ -77,18 +83,23 @@ func (d Driver) StoreRemark(remark string) error {
 	return d.store(next)
 }
 
-// ForgetCutover is for a cutover whose request has been answered.
-func (m *Memory) ForgetCutover() { m.cutover = nil }
+// ForgetCutover forgets the failed attempts at a cutover. The host calls ForgetCutover after answering the user's request,
+// so that the next request starts without failures.
+func (m *Memory) ForgetCutover() { m.failedCutover = nil }
 
-// forgetEndedRequests keeps the failures of a switchover or a cutover that was answered or taken back from
-// becoming the answer to the next one.
+// forgetEndedRequests forgets the failures of a switchover or a cutover that the user no longer requests, because the
+// request was answered or withdrawn. Otherwise the old failures would count against the user's next request.
 func (m *Memory) forgetEndedRequests(c *v1alpha1.LockstepCluster) {
-	if f := m.handover; f != nil && f.Reason == v1alpha1.FailoverSwitchover && c.Annotations[v1alpha1.AnnotationSwitchover] != f.Target {
-		f.Failures = 0 // its time stays, because writes must not wait again at once
+	failed := m.failedHandover
+	switchoverFailed := failed != nil && failed.Reason == v1alpha1.FailoverSwitchover
+	if switchoverFailed && c.Annotations[v1alpha1.AnnotationSwitchover] != failed.Target {
+		// The time of the failure stays, so that the next handover does not pause writes again at once.
+		failed.Failures = 0
 	}
-	_, asked := c.Annotations[v1alpha1.AnnotationCutover]
-	// Removing spec.bootstrap asks for a cutover, too.
-	if b := c.Spec.Bootstrap; !asked && b != nil && b.ReplicaOf != nil {
-		m.cutover = nil
+	// A user requests a cutover with the annotation, or by removing spec.bootstrap.replicaOf.
+	_, cutoverAnnotated := c.Annotations[v1alpha1.AnnotationCutover]
+	specHasOrigin := c.Spec.Bootstrap != nil && c.Spec.Bootstrap.ReplicaOf != nil
+	if !cutoverAnnotated && specHasOrigin {
+		m.failedCutover = nil
 	}
 }

@@ -74,7 +74,7 @@ func TestFailedCutoversAreCountedUntilOneSucceeds(t *testing.T) {
 		if err := s.cutover(decide.Step{Kind: decide.StepCutover, Epoch: 1, Mode: instance.CutoverStop}); err != nil {
 			t.Fatal(err)
 		}
-		if failed := s.Memory.cutover; (failed != nil) != (refusal != nil) || (failed != nil && failed.Failures != i+1) {
+		if failed := s.Memory.failedCutover; (failed != nil) != (refusal != nil) || (failed != nil && failed.Failures != i+1) {
 			t.Errorf("after attempt %d: %+v", i+1, failed)
 		}
 	}

@@ -14,17 +14,19 @@ import (
 	"github.com/lockstep-db/lockstep/internal/liveness"
 )
 
-// fenceTimeout is how long an election waits for an instance that was in touch a moment ago. It fences the others as
-// well, but does not wait for them.
+// fenceTimeout is how long an election waits for a recently heard instance to answer a fence request. The other instances
+// get the request too, but the election does not wait for their answers.
 const fenceTimeout = 500 * time.Millisecond
 
-// stepTimes are when steps of an epoch were complete.
+// stepTimes records when this operator finished steps of a failover, for the report in the cluster's status.
 type stepTimes struct {
-	epoch            int64
-	fenced, promoted time.Time
+	epoch    int64     // the epoch to which the times belong
+	fenced   time.Time // when the last fence step ended
+	promoted time.Time // when the new primary accepted the promotion
 }
 
-// times are those of the present epoch. Those of steps that another operator has taken are not known.
+// times returns the step times of the current epoch, and first discards the times of an earlier epoch. The time of a step
+// that another operator has taken is zero.
 func (d Driver) times() *stepTimes {
 	times := &d.Memory.times
 	if times.epoch != d.Cluster.Status.Epoch {
@@ -33,8 +35,8 @@ func (d Driver) times() *stepTimes {
 	return times
 }
 
-// take takes one step. An error of an instance is no error of the step: the next observation shows what the
-// instance answered, if anything.
+// take carries out one step. Apart from a failed promotion, a failed request to an instance is not an error: the next
+// observation shows whether the instance has answered, and package decide chooses the next step from that.
 func (d Driver) take(step decide.Step) error {
 	switch step.Kind {
 	case decide.StepConfirm:
@@ -45,9 +47,9 @@ func (d Driver) take(step decide.Step) error {
 	case decide.StepFence:
 		d.fence(step)
 		return nil
-	case decide.StepAttest:
+	case decide.StepAttest: // store the proof that the old primary has exited
 		return d.storeStep(decide.Attested(d.Cluster, step))
-	case decide.StepRestore:
+	case decide.StepRestore: // store which instance is to restore the cluster's archive
 		return d.storeStep(decide.Restoring(d.Cluster, step))
 	case decide.StepCommit:
 		return d.commit(step)
@@ -65,18 +67,27 @@ func (d Driver) take(step decide.Step) error {
 	}
 }
 
+// storeStep writes the status that results from a step, together with the matching conditions.
 func (d Driver) storeStep(next *v1alpha1.LockstepCluster) error {
-	return d.storeBy(d.Host.StoreStep, next)
+	return d.storeWith(d.Host.StoreStep, next)
 }
 
-// ConfirmTimeout is how long a suspected primary has for an answer.
-func ConfirmTimeout(silence time.Duration) time.Duration { return min(fenceTimeout, silence/2) }
+// ConfirmTimeout is how long a suspected primary has to answer the status request of the confirm step. Half of the
+// cluster's detection timeout keeps the step from adding much to a failover.
+func ConfirmTimeout(detectionTimeout time.Duration) time.Duration {
+	return min(fenceTimeout, detectionTimeout/2)
+}
 
-// ProbeTimeout is for a request to a primary that has missed a heartbeat. The request times out just before the stream
-// does, so that the election finds the loss confirmed already.
-func ProbeTimeout(silence time.Duration) time.Duration { return ConfirmTimeout(silence) * 7 / 8 }
+// ProbeTimeout is the timeout of a probe: the status request that the host sends as soon as a primary has missed a
+// heartbeat. The factor 7/8 makes the probe fail just before the status stream times out. The loss is then confirmed
+// already, and the failover needs no confirm step.
+func ProbeTimeout(detectionTimeout time.Duration) time.Duration {
+	return ConfirmTimeout(detectionTimeout) * 7 / 8
+}
 
-// confirm asks the suspected primary and its replicas for their statuses, all at once. The views show the answers.
+// confirm asks the suspected primary and its replicas for their statuses, in parallel. The host records the answers in the
+// views, where the next decision finds them. The loss of the primary is recorded as confirmed if the primary is
+// unreachable, or if a server with another volume answers at the primary's address.
 func (d Driver) confirm(step decide.Step) {
 	primary, sentAt := d.primary(), d.Host.Now()
 	timeout := ConfirmTimeout(d.Cluster.Spec.Failover.DetectionTimeout.Duration)
@@ -99,15 +110,17 @@ func (d Driver) confirm(step decide.Step) {
 	})
 }
 
-// elect stores the next epoch. It first stops the renewals of the old primary's lease: none may be sent once the
-// election is decided.
+// elect starts an election by storing the next epoch, without a primary. The renewals of the old primary's lease stop
+// first, because every operator that sees the stored election assumes that no more renewals are sent.
 func (d Driver) elect(step decide.Step) error {
 	d.Host.Revoke()
 	from := d.Cluster.Status.Primary
 	if err := d.storeStep(decide.Elected(d.Cluster, step, d.Obs, d.Host.Now())); err != nil {
-		// A conflict ends this request, and says nothing about the last leader's, which may name a newer version.
+		// After any error other than a conflict, the write may still take effect, so an election is now pending. A conflict
+		// leaves the flag as it is: this request has failed for good, but a request of the previous leader may name a
+		// newer resource version, and may still succeed.
 		if !apierrors.IsConflict(err) {
-			d.Memory.ruledOut = false
+			d.Memory.noPendingElection = false
 		}
 		return err
 	}
@@ -115,12 +128,12 @@ func (d Driver) elect(step decide.Step) error {
 	return nil
 }
 
-// fence sends instances the epoch, and waits for those that should answer. The next observations show the others'
-// answers.
+// fence sends the new epoch to the instances in step.Names, and waits for the instances that are likely to answer. Later
+// observations show the answers of the other instances.
 //
-// They answer when the epoch is on their disks. Before that, an instance that crashes could forget the epoch,
-// acknowledge to the old primary again, and so extend its lease. If the old primary is known to have ended, it is
-// enough that they obey, which their streams report earlier.
+// An instance answers once the epoch is on its disk. Before that, a crash could make the instance forget the epoch,
+// acknowledge to the old primary again, and so extend the old primary's lease. If the old primary is known to have exited,
+// no lease can be extended. The wait then ends as soon as the status streams show that the instances obey the epoch.
 func (d Driver) fence(step decide.Step) {
 	now := d.Host.Now()
 	for _, name := range step.Names {
@@ -128,13 +141,15 @@ func (d Driver) fence(step decide.Step) {
 	}
 	names := slices.DeleteFunc(slices.Clone(step.Names), func(name string) bool { return !d.mayLearnEpoch(name) })
 	request := instance.FenceRequest{Epoch: step.Epoch, ClusterUID: decide.FenceUID(d.Cluster)}
-	revoked := func(views map[string]decide.View) bool {
+	enoughAnswers := func(views map[string]decide.View) bool {
 		return decide.Revoked(d.Cluster, step, d.Obs.Seeing(views), d.Host.Now())
 	}
-	d.Host.Broadcast(request, names, decide.Awaited(d.Cluster, step, d.Obs, now), fenceTimeout, revoked)
+	d.Host.Broadcast(request, names, decide.Awaited(d.Cluster, step, d.Obs, now), fenceTimeout, enoughAnswers)
 	d.times().fenced = d.Host.Now()
 }
 
+// commit stores the chosen instance as the primary. The update of the writers' Service begins first, so that the two
+// requests overlap. The early update is safe, because the instance accepts no writes before its promotion.
 func (d Driver) commit(step decide.Step) error {
 	d.Host.RouteWriters(step.Choice.Name)
 	if err := d.storeStep(decide.Committed(d.Cluster, step, d.Obs, d.times().fenced, d.Host.Now())); err != nil {
@@ -144,25 +159,30 @@ func (d Driver) commit(step decide.Step) error {
 	return nil
 }
 
-// promote tells the committed primary, while the writers' Service is being pointed at it.
+// promote tells the committed primary to take the primary role, while the writers' Service is being pointed at that
+// instance.
 func (d Driver) promote(step decide.Step) error {
 	d.Host.RouteWriters(d.Cluster.Status.Primary)
-	promoted := d.sendPromotion(step.Epoch)
-	_, routed := d.Host.AwaitRoute()
-	return errors.Join(promoted, routed)
+	promoteErr := d.sendPromotion(step.Epoch)
+	_, routeErr := d.Host.AwaitRoute()
+	return errors.Join(promoteErr, routeErr)
 }
 
+// sendPromotion brings the committed primary's configuration up to date, and sends the promote request.
 func (d Driver) sendPromotion(epoch uint64) error {
 	name, seen := d.Cluster.Status.Primary, d.primary().View
-	request := d.promotion(epoch)
-	if d.Memory.ruledOut && d.Host.GrantFirst(epoch, seen.HeardAt) {
+	request := d.promoteRequest(epoch)
+	// A request that names a status grants the first lease, counted from that status. If this operator may not grant a
+	// lease now, the new primary waits for a renewal or for its replicas' acknowledgements.
+	if d.Memory.noPendingElection && d.Host.GrantFirst(epoch, seen.HeardAt) {
 		request.StatusSeq = seen.Status.Seq
 	}
 	var err error
 	if request.Origin, err = d.Host.Origin(); err != nil {
 		return err
 	}
-	// A restarted server has the file that its pod was created with, and might evict keys down to an old maxmemory.
+	// A restarted server has the configuration file from its pod's creation. As the primary, the server might evict keys
+	// down to an outdated maxmemory.
 	if err := d.Host.Prepare(name); err != nil {
 		return err
 	}
@@ -173,8 +193,9 @@ func (d Driver) sendPromotion(epoch uint64) error {
 	return nil
 }
 
-// promotion is the order to the committed primary, without a first lease.
-func (d Driver) promotion(epoch uint64) instance.PromoteRequest {
+// promoteRequest builds the request that makes the committed primary take its role. The request grants no lease and names
+// no origin, unless the caller adds them.
+func (d Driver) promoteRequest(epoch uint64) instance.PromoteRequest {
 	c := d.Cluster
 	return instance.PromoteRequest{
 		Epoch: epoch, Members: max(1, len(c.Status.Voters)),
@@ -188,21 +209,22 @@ func (d Driver) promotion(epoch uint64) instance.PromoteRequest {
 	}
 }
 
-// complete stores the new history, after which the others may be told to follow the primary.
+// complete ends a change of primary by storing the new primary's replication ID. Only then may the other instances be told
+// to follow the primary. The writers' Service must point at the primary first, unless RouteMayFail is set.
 func (d Driver) complete() error {
 	d.Host.RouteWriters(d.Cluster.Status.Primary)
-	routed, err := d.Host.AwaitRoute()
+	routedAt, err := d.Host.AwaitRoute()
 	if err != nil && !d.RouteMayFail {
 		return err
 	}
 	d.Host.EndTurn()
-	changing := d.Cluster.Status.Failover != nil
-	next := decide.Completed(d.Cluster, d.Obs, d.times().promoted, routed, d.Host.Now())
+	hasFailoverToReport := d.Cluster.Status.Failover != nil
+	next := decide.Completed(d.Cluster, d.Obs, d.times().promoted, routedAt, d.Host.Now())
 	if err := d.storeStep(next); err != nil {
 		return err
 	}
-	d.Memory.handover, d.Memory.cutover = nil, nil
-	if changing {
+	d.Memory.failedHandover, d.Memory.failedCutover = nil, nil
+	if hasFailoverToReport {
 		d.Host.Completed(next.Status.LastFailover)
 	}
 	return nil

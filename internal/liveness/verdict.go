@@ -24,7 +24,7 @@ func (v Verdict) Lost() bool { return v == Silent || v == Ended }
 type Evidence struct {
 	// HeardAt is when the newest status was read; zero if there was none.
 	HeardAt time.Time
-	// DialingSince is when the operator began to connect. Silence before that time is not the instance's.
+	// DialingSince is when the operator began to connect. The time before does not count as the instance's silence.
 	DialingSince time.Time
 	// BrokenAt is when the status stream last broke; zero while the stream is open, and before the first stream.
 	BrokenAt time.Time
@@ -38,7 +38,7 @@ type Evidence struct {
 	ConfirmedAt time.Time
 }
 
-// Judge returns the verdict as of a moment. timeout is the cluster's detection timeout.
+// Judge returns the verdict about an instance at the time at. timeout is the cluster's detection timeout.
 func Judge(e Evidence, at time.Time, timeout time.Duration) Verdict {
 	switch {
 	case e.connected() && at.Sub(e.HeardAt) < timeout:
@@ -54,12 +54,15 @@ func Judge(e Evidence, at time.Time, timeout time.Duration) Verdict {
 // connected reports whether a status has arrived, and the stream has not broken since.
 func (e Evidence) connected() bool { return !e.HeardAt.IsZero() && e.BrokenAt.Before(e.HeardAt) }
 
-// failed reports whether anything but a timer says that no status can be waiting in a socket.
+// failed reports whether there is evidence of a failure beyond the passing of time: the stream has broken, a dial has
+// failed, or the instance has no address. In each case, no unread status can be waiting in a socket.
 func (e Evidence) failed() bool {
 	broken := !e.BrokenAt.IsZero() && !e.connected()
 	return broken || e.DialFailed || e.NoAddress
 }
 
+// silentSince returns the time from which the instance's silence counts: the arrival of the newest status, or the start of
+// dialing if that is later.
 func (e Evidence) silentSince() time.Time {
 	if e.HeardAt.After(e.DialingSince) {
 		return e.HeardAt

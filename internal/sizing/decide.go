@@ -16,31 +16,33 @@ type Decision struct {
 	// UsedBytes is the size of the data on the fullest instance.
 	UsedBytes int64
 
-	// FittingLimit is a limit that holds the data, if the spec asks for a limit that does not. Otherwise it is 0.
+	// FittingLimit is a limit that holds the data, if the spec asks for a limit that is too low. Otherwise the value is 0.
 	FittingLimit int64
-	// AwaitsRewrite names the instances whose data fits the spec's limit, but whose AOF could not be replayed within it.
+	// AwaitsRewrite names the instances whose data fits the spec's limit, but whose AOF could not be replayed within that
+	// limit. An AOF rewrite solves the problem.
 	AwaitsRewrite []string
 
-	// ResizeLimit is the limit to which running pods are resized now, as far as admission allows. It is below the target
-	// while the instances could not use more.
+	// ResizeLimit is the limit to which running pods are resized now, as far as admission allows. ResizeLimit stays below
+	// the target while the instances could not use more memory.
 	ResizeLimit int64
 	// Growing is true while the reached limit is about to rise.
 	Growing bool
-	// Bound is how far the cluster can grow. It is zero without autoscaling.
+	// Bound is how far the cluster can grow. Without autoscaling, Bound is zero.
 	Bound Bound
 
 	// ExpandsOffline is true if the operator may stop one instance at a time for storage that expands only offline.
 	ExpandsOffline bool
 
+	// in is the input of the decision, which the methods of Decision read.
 	in input
 }
 
 // input is everything that one decision depends on.
 type input struct {
-	spec   Spec
-	stored v1alpha1.SizeStatus
-	obs    Observation
-	now    time.Time
+	spec   Spec                // what the user asks for
+	stored v1alpha1.SizeStatus // status.size, as the last decision has left it
+	obs    Observation         // the instances, with their pods and volumes
+	now    time.Time           // the time of the decision
 	// fallback is true while new pods get the smallest limit that holds the data. See fallback.go.
 	fallback bool
 }
@@ -63,8 +65,9 @@ func Decide(spec Spec, stored v1alpha1.SizeStatus, obs Observation, now time.Tim
 	return d
 }
 
-// DelaysElection reports whether the election must wait, because a primary would evict restored keys or soon refuse
-// writes. reconfiguring says that a server has yet to receive the maxmemory of the reached limit.
+// DelaysElection reports whether the election after a restore must wait for growth. The election waits while the restored
+// data nearly fills a server's maxmemory and maxmemory is about to rise, because a primary would evict restored keys or
+// soon refuse writes. reconfiguring says that a server has yet to receive the maxmemory of the reached limit.
 func (d Decision) DelaysElection(reconfiguring bool) bool {
 	nearlyFull := slices.ContainsFunc(d.in.obs.Instances, func(i Instance) bool {
 		return i.MaxMemory > 0 && needsStep(i.UsedBytes, i.MaxMemory)
@@ -73,14 +76,16 @@ func (d Decision) DelaysElection(reconfiguring bool) bool {
 	return d.in.obs.Restoring && nearlyFull && maxmemoryWillRise
 }
 
-// usedBytes is the size of the cluster's data.
+// usedBytes is the size of the cluster's data: the largest size that an instance reports, or that the primary last
+// reported.
 func (in input) usedBytes() int64 {
 	var used int64
 	if in.obs.LastUsage != nil {
 		used = in.obs.LastUsage.Bytes
 	}
 	for _, i := range in.obs.Instances {
-		// Old data is about to be replaced by the primary's. Before the first election it may still become the primary's.
+		// The data of an old claim does not count, because a full resync is about to replace that data. But while the
+		// cluster is restoring, such an instance may still be elected, and its data then becomes the cluster's data.
 		if !i.HasOldData || in.obs.Restoring {
 			used = max(used, i.UsedBytes)
 		}
@@ -99,4 +104,5 @@ func (in input) smallestRunningLimit() int64 {
 	return smallest
 }
 
+// roundUp rounds bytes up to a multiple of unit.
 func roundUp(bytes, unit int64) int64 { return (bytes + unit - 1) / unit * unit }

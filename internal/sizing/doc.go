@@ -9,6 +9,17 @@
 // Quotas, full nodes and storage that cannot expand may keep the reached limit below the target for any length of time.
 // With or without autoscaling, the package also holds back a lower limit that the data does not fit.
 //
+// Other terms:
+//
+//   - A limit is the memory limit of one pod. maxmemory is the part of a limit that the data may use.
+//   - The floor is spec.resources.limits.memory: the fixed limit, or with autoscaling the minimum.
+//   - A hold keeps the present limit while the spec asks for a lower limit that the data does not fit.
+//   - A claim is an instance's PersistentVolumeClaim. An annotation on the claim records a limit that can load the claim's
+//     data. A cluster that is created again over old claims inherits these recorded limits.
+//   - A fallback is a period in which new pods get only the memory that the data needs, because a larger pod found no room.
+//   - An outage is the deliberate stop of one instance, so that its volume can be expanded.
+//   - Admission stands for the quotas, LimitRanges and webhooks with which the API server refuses or changes a pod.
+//
 // Decide is a pure function of the spec, the stored status.size and an observation. The package has no clock, no client
 // and no state. Package growth translates pods and claims into the observation, and carries the decision out.
 //

@@ -9,22 +9,26 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// A new pod normally requests the reached limit, or the limit that is recorded on its claim if that is higher. Both can be
-// far more than the data needs. If no node or no quota has that much, the cluster falls back for a while: it ignores the
-// recorded limits, and lowers the reached limit to what the data needs, so that the instance returns in a smaller pod.
+// A new pod normally requests the higher of the reached limit and the limit that is recorded on the pod's claim. Both can be
+// far more than the data needs. If no node or no quota has that much memory, a fallback begins. During a fallback, the
+// recorded limits are ignored and the reached limit falls to what the data needs, so that the instance returns in a smaller pod.
 
 const (
-	// fallbackDelay outlasts a terminating pod, which holds its share of the node and of the quota for up to a minute.
+	// fallbackDelay is how long an instance must have been refused a pod before a fallback begins. The delay outlasts a
+	// terminating pod, which keeps its share of the node and of the quota for up to a minute.
 	fallbackDelay = time.Minute
-	// blindFallbackDelay applies while only the claims tell how large the data is. A smaller pod may then be OOM-killed,
-	// so a node autoscaler gets the time to add a node first.
+	// blindFallbackDelay replaces fallbackDelay while only the claims' recorded limits tell how large the data is. A
+	// smaller pod may then be OOM-killed, so a node autoscaler gets the time to add a node first.
 	blindFallbackDelay = 5 * time.Minute
-	// fallbackDuration lets the smaller pods start and load. If they fail, later pods try the usual size again.
+	// fallbackDuration gives the smaller pods time to start and to load their data. Later pods try the usual size again.
 	fallbackDuration = 10 * time.Minute
 )
 
-// StartLimit is the memory limit of a new pod in a cluster that autoscales. It is not the target, for which no node may
-// have room: two lost pods would then cost the quorum.
+// StartLimit is the memory limit of a new pod in a cluster that autoscales: the reached limit, or the higher limit that a
+// restore needs. The result is below the floor only during a fallback.
+//
+// New pods do not start with the target, because no node may have room for the target. Two lost pods could then stay
+// unscheduled, and cost the cluster its quorum.
 func StartLimit(size v1alpha1.SizeStatus, floor int64) int64 {
 	limit := max(size.ReachedBytes, size.RestoreBytes)
 	if size.FallbackUntil != nil && limit > 0 {
@@ -33,8 +37,8 @@ func StartLimit(size v1alpha1.SizeStatus, floor int64) int64 {
 	return max(limit, floor)
 }
 
-// LoadLimit is the memory limit that a new pod needs in order to load the data on a volume. It is 0 if nothing is
-// recorded, or during a fallback.
+// LoadLimit is the memory limit that a new pod needs in order to load the data on a volume. The result is 0 if the claim
+// records no limit, and during a fallback.
 func (d Decision) LoadLimit(v Volume) int64 {
 	if d.in.fallback {
 		return 0
@@ -42,7 +46,9 @@ func (d Decision) LoadLimit(v Volume) int64 {
 	return v.RecordedLimit
 }
 
-// fallbackUntil returns the end of the present fallback, or nil if there is none.
+// fallbackUntil returns when the fallback ends, or nil if no fallback is in force. A stored fallback runs to its end. A
+// new fallback begins when an instance has been refused a pod for lack of memory for long enough, and a smaller pod is
+// possible.
 func (in input) fallbackUntil() *metav1.Time {
 	if until := in.stored.FallbackUntil; until != nil && in.now.Before(until.Time) {
 		return until
@@ -53,7 +59,7 @@ func (in input) fallbackUntil() *metav1.Time {
 	}
 	for _, i := range slices.Concat(in.obs.Instances, in.obs.Surplus) {
 		waitedEnough := !i.NoMemorySince.IsZero() && in.now.Sub(i.NoMemorySince) >= delay
-		// A fixed size is the user's decision. Only memory that the operator has added to it can be taken back.
+		// A fixed size is the user's decision. Only memory that the operator has added on top can be taken back.
 		canShrink := in.spec.Ceiling > 0 || max(i.Volume.RecordedLimit, in.inheritedLimit()) > in.spec.Floor
 		if waitedEnough && canShrink && !in.spec.Paused {
 			return new(metav1.NewTime(in.now.Add(fallbackDuration)).Rfc3339Copy())
@@ -62,8 +68,8 @@ func (in input) fallbackUntil() *metav1.Time {
 	return nil
 }
 
-// inheritedLimit is the largest limit that an earlier cluster has recorded on the claims. It stands in for the size of
-// the data until a primary has reported that size. It is 0 from then on, and during a fallback.
+// inheritedLimit is the largest limit that an earlier cluster has recorded on the claims. That limit stands in for the
+// size of the data until a primary has reported the size. The result is 0 after that report, and during a fallback.
 func (in input) inheritedLimit() (limit int64) {
 	dataUnknown := in.obs.Restoring && in.obs.LastUsage == nil
 	if !dataUnknown || in.fallback {
@@ -86,7 +92,8 @@ func (in input) instanceWithoutMemory() *Instance {
 }
 
 // limitBesideMissingInstance is how far the other pods may be resized while an instance gets no pod for lack of memory.
-// They would take the room or the quota that the instance waits for, so only restored data justifies a resize.
+// Larger pods would take the node memory or the quota that the missing instance waits for, so only restored data justifies
+// a resize beyond the reached limit.
 func (in input) limitBesideMissingInstance(d Decision) int64 {
 	if in.obs.Restoring {
 		return in.neededLimit(d.Size)
@@ -94,8 +101,10 @@ func (in input) limitBesideMissingInstance(d Decision) int64 {
 	return d.Size.ReachedBytes
 }
 
-// neededLimit is the smallest limit that holds the data of a cluster that autoscales.
+// neededLimit is the smallest limit that an autoscaling cluster can do with: enough for the data, for a running restore
+// and for the floor, but at most the ceiling.
 func (in input) neededLimit(size v1alpha1.SizeStatus) int64 {
-	floor := min(in.spec.Floor, size.ReachedBytes) // a minimum that the pods have never had is no need
+	// A floor above the reached limit counts only up to the reached limit, because the pods have managed without more.
+	floor := min(in.spec.Floor, size.ReachedBytes)
 	return min(max(in.smallestLimitFor(in.usedBytes()), size.RestoreBytes, floor), in.spec.Ceiling)
 }

@@ -14,16 +14,18 @@ import (
 // need more memory than its node is known to have.
 const startTimeout = time.Minute
 
-// needsStep reports whether the data takes three quarters of maxmemory. The last quarter is for the writes that arrive
-// during the resize.
+// needsStep reports whether the data takes at least three quarters of maxmemory, so that the limit should grow by a step.
+// The last quarter is for the writes that arrive during the resize.
 func needsStep(usedBytes, maxMemory int64) bool { return usedBytes >= maxMemory-maxMemory/4 }
 
-// nextStep adds half to a limit. Doubling would waste more memory, and smaller steps would each leave less time.
+// nextStep returns the limit after one step of growth: 50% more, rounded up to a MiB, and at most the ceiling. Doubling
+// would waste more memory, and smaller steps would leave less time for each resize.
 func (in input) nextStep(limit int64) int64 {
 	return min(roundUp(limit+limit/2, 1<<20), in.spec.Ceiling)
 }
 
-// stepUpFor takes as many steps from a limit as so much data calls for.
+// stepUpFor raises a limit step by step until dataBytes takes less than three quarters of maxmemory, or until the ceiling
+// is reached.
 func (in input) stepUpFor(dataBytes, limit int64) int64 {
 	for limit < in.spec.Ceiling && needsStep(dataBytes, in.spec.Plan.MaxMemory(limit)) {
 		limit = in.nextStep(limit)
@@ -31,7 +33,9 @@ func (in input) stepUpFor(dataBytes, limit int64) int64 {
 	return limit
 }
 
-// grow decides the limits of a cluster that autoscales.
+// grow decides the limits of a cluster that autoscales: the target, the reached limit, d.ResizeLimit, and
+// Size.RestoreBytes. Size.RestoreBytes is the limit with which new pods start while a restore needs more than the reached
+// limit. Observation.RestoreBytes, in contrast, is the size of the data to restore.
 func (in input) grow(d *Decision) {
 	size := &d.Size
 	size.ReachedBytes = min(in.previousReached(), in.spec.Ceiling)
@@ -46,6 +50,8 @@ func (in input) grow(d *Decision) {
 	size.TargetBytes = in.stepUpFor(max(d.UsedBytes, in.obs.ExpectedBytes, in.obs.RestoreBytes), size.TargetBytes)
 	switch {
 	case oomKilled:
+		// A restore that was OOM-killed starts again in a pod with the raised target. Outside a restore, the value is
+		// cleared below.
 		size.RestoreBytes = size.TargetBytes
 	case in.obs.RestoreBytes > 0:
 		// The restore starts in the smallest pod that holds the data. That pod is the likeliest to find a node.
@@ -56,6 +62,8 @@ func (in input) grow(d *Decision) {
 	}
 
 	size.ReachedBytes = in.nextReached(*d)
+	// The restore needs no limit of its own once the reached limit covers the restore. During a fallback the value stays,
+	// because the reached limit may fall, and must not fall below the restore's need.
 	if size.RestoreBytes <= size.ReachedBytes && !in.fallback {
 		size.RestoreBytes = 0
 	}
@@ -78,7 +86,7 @@ func (in input) previousReached() int64 {
 	return max(limit, in.inheritedLimit())
 }
 
-// previousTarget is the stored target, raised to the spec's minimum and to memory that the pods have already.
+// previousTarget is the stored target, raised to the floor and to the memory that the running pods have already.
 func (in input) previousTarget() int64 {
 	target, allRun := max(in.spec.Floor, in.stored.TargetBytes), true
 	for _, i := range in.obs.Instances {
@@ -94,8 +102,9 @@ func (in input) previousTarget() int64 {
 	return target
 }
 
-// stepAfterOOMKill adds a step to the target if a pod was OOM-killed although it had the target, and reports whether it
-// did. A server that is killed while it loads its data never reports how much memory it needs.
+// stepAfterOOMKill adds a step to the target if a pod was OOM-killed although the pod had the target, and reports whether
+// a step was added. A server that is killed while loading its data never reports how much memory the data needs.
+// size.LastOOMKill records the latest kill, so that each kill counts only once.
 func (in input) stepAfterOOMKill(size *v1alpha1.SizeStatus) bool {
 	var accounted time.Time
 	if size.LastOOMKill != nil {
@@ -113,7 +122,7 @@ func (in input) stepAfterOOMKill(size *v1alpha1.SizeStatus) bool {
 	if latest.After(accounted) {
 		size.LastOOMKill = new(metav1.NewTime(latest))
 	}
-	// When autoscaling has just been turned on, the kill may be months old.
+	// Without a stored reached limit, autoscaling has just been turned on, and the kill may be months old.
 	if !killedAtTarget || in.stored.ReachedBytes == 0 {
 		return false
 	}
@@ -121,8 +130,9 @@ func (in input) stepAfterOOMKill(size *v1alpha1.SizeStatus) bool {
 	return true
 }
 
-// nextReached is the limit that every instance has. Replicas hold whatever their primary holds, so the reached limit also
-// falls for an instance that has come back smaller. It never falls below what the data needs.
+// nextReached returns the new reached limit, which normally is the largest limit that every instance in service can hold.
+// Each replica must hold all of the primary's data, so the reached limit also falls when an instance has come back with
+// less memory or disk. The reached limit never falls below what the data needs.
 func (in input) nextReached(d Decision) int64 {
 	reached, needed := d.Size.ReachedBytes, in.neededLimit(d.Size)
 	limit, known := in.commonLimit(d)
@@ -132,16 +142,21 @@ func (in input) nextReached(d Decision) int64 {
 
 	awaited := slices.ContainsFunc(in.obs.Instances, in.isAwaited)
 	lacksMemory := in.instanceWithoutMemory() != nil
+	instanceMissing := lacksMemory || awaited
 	switch {
-	case in.fallback && (lacksMemory || awaited):
+	case in.fallback && instanceMissing:
+		// Go no higher than the data needs, so that the missing instance can return in a smaller pod.
 		return max(min(limit, needed), min(reached, needed))
 	case lacksMemory:
+		// A higher limit makes the missing pod even harder to place, so rise only as far as the data needs.
 		return max(min(limit, needed), reached)
 	case awaited:
+		// No node is known to fit a larger pod for the awaited instance.
 		return reached
 	case in.obs.Restoring || in.obs.LastUsage == nil:
 		return max(limit, reached) // the size of the data is not known yet, so nothing may fall
 	}
+	// Follow the instances up or down, but do not fall below the data's need.
 	return max(limit, min(reached, needed))
 }
 
@@ -157,8 +172,8 @@ func (in input) commonLimit(d Decision) (limit int64, known bool) {
 	return limit, known
 }
 
-// resizeLimit is the limit to which running pods are resized. Volumes grow first, so that the pods reserve no memory
-// that maxmemory could not follow.
+// resizeLimit is the limit to which running pods are resized now: the target, as far as the volumes can hold that much
+// data. Volumes grow first, so that the pods reserve no memory that maxmemory could not use.
 func (in input) resizeLimit(d Decision) int64 {
 	limit := d.Size.TargetBytes
 	oomKilled := slices.ContainsFunc(in.obs.Instances, func(i Instance) bool { return !i.OOMKilledAt.IsZero() })
@@ -184,13 +199,15 @@ func (in input) isAwaited(i Instance) bool {
 	return unplaced && !in.isDown(i)
 }
 
-// isDown reports whether growth has stopped waiting for an instance.
+// isDown reports whether growth has stopped waiting for an instance: the pod is down, or has not started within
+// startTimeout.
 func (in input) isDown(i Instance) bool {
 	pending := i.Pod == PodStarting || i.Pod == PodUnscheduled
 	return i.Pod == PodDown || (pending && in.now.Sub(i.PodCreatedAt) >= startTimeout)
 }
 
-// usableLimit is the largest limit, up to upTo, that may be used with a volume as it is now.
+// usableLimit is the largest limit, up to upTo, that the present capacity of a volume allows. During a restore, the result
+// may be higher if the volume can never be expanded enough for the restored data.
 func (in input) usableLimit(d Decision, v Volume, upTo int64) int64 {
 	limit := in.limitForVolume(v.Bytes, upTo)
 	if !in.obs.Restoring {
@@ -210,6 +227,7 @@ func (in input) limitForVolume(volumeBytes, upTo int64) int64 {
 	if in.spec.Plan.Volume(upTo) <= volumeBytes {
 		return upTo
 	}
+	// Find by binary search the largest multiple of limitUnit that fits. The result is 0 if no multiple fits.
 	units := sort.Search(int(upTo/limitUnit), func(n int) bool { return in.spec.Plan.Volume(int64(n+1)*limitUnit) > volumeBytes })
 	return int64(units) * limitUnit
 }

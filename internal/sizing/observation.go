@@ -10,7 +10,8 @@ const Unbounded = math.MaxInt64
 
 // Spec is what the user asks for. All sizes in this package are in bytes, and a "limit" is the memory limit of one pod.
 type Spec struct {
-	// Floor is spec.resources.limits.memory, or 0 if the spec has none. With a Ceiling it is the minimum, and never 0.
+	// Floor is spec.resources.limits.memory, or 0 if the spec has no limit. With a Ceiling, Floor is the minimum, and
+	// never 0.
 	Floor int64
 	// Ceiling is spec.autoscaling.maxMemoryLimit, or 0 without autoscaling.
 	Ceiling int64
@@ -22,7 +23,8 @@ type Spec struct {
 	Cache bool
 	// Paused is true if no pod may change, because of spec.paused or a mistake in the spec.
 	Paused bool
-	Plan   MemoryPlan
+	// Plan converts a limit into amounts of data and of disk space.
+	Plan MemoryPlan
 }
 
 // MemoryPlan says how much data a memory limit holds. Each result grows with the limit.
@@ -41,42 +43,49 @@ type Observation struct {
 	Instances []Instance
 	// Surplus are instances beyond spec.instances that still have a pod, or whose data an election must examine.
 	Surplus []Instance
-	// LastUsage is the primary's latest report, which may be from before a hibernation. It is nil before the first report.
+	// LastUsage is the primary's latest report, which may be from before a hibernation. LastUsage is nil before the first
+	// report.
 	LastUsage *Usage
-	// AdmittedLimit is the largest limit that quotas and admission policies allow for all instances at once.
-	// It is Unbounded if no such bound is known.
+	// AdmittedLimit is the largest limit that quotas and admission policies allow for all instances at once, or Unbounded
+	// if no such bound is known.
 	AdmittedLimit int64
 	// ExpectedBytes is the size of data that has yet to arrive: from a standby's source, a slot move or a bulk load.
 	ExpectedBytes int64
 	// RestoreBytes is the size of the data in an archive whose restore has asked for more memory, or 0.
 	RestoreBytes int64
-	// Restoring is true while the next primary will start with data that this cluster has not served yet.
+	// Restoring is true while the next primary will start with data that this cluster has not served yet: before the
+	// cluster's first primary is chosen, and while the cluster restores its own archive.
 	Restoring bool
 }
 
 // Usage is how much data an instance holds, and under which limit.
 type Usage struct {
-	Bytes int64
-	Limit int64 // may be Unbounded
+	Bytes int64 // the size of the data
+	Limit int64 // the limit of the instance's pod, which may be Unbounded
 }
 
 // Instance is what is known of one instance.
 type Instance struct {
-	Name    string
+	// Name is the name of the instance and of its pod.
+	Name string
+	// Primary is true for the cluster's primary.
 	Primary bool
 	// Serving is true for the acting primary and for its connected replicas.
 	Serving bool
 
-	Pod          PodState
+	// Pod is the state of the instance's pod.
+	Pod PodState
+	// PodCreatedAt is the pod's creation time.
 	PodCreatedAt time.Time
-	// Limit is the limit that the pod really has. It may be Unbounded, and is 0 without a pod.
+	// Limit is the limit that the pod really has. Limit may be Unbounded, and is 0 without a pod.
 	Limit int64
 	// RequestedLimit is the part of Limit that the operator has requested for the cluster's present data. The rest was
 	// added by admission or by another autoscaler, or in order to load an old claim.
 	RequestedLimit int64
-	Resize         ResizeState
-	// NoMemorySince is since when the scheduler or the API server has refused the instance a pod because of its memory.
-	// It is zero for an instance that has a node, or that lacks a pod for another reason.
+	// Resize says whether anything blocks an in-place resize of the pod.
+	Resize ResizeState
+	// NoMemorySince is the time since which the scheduler or the API server has refused the instance a pod for lack of
+	// memory. The time is zero for an instance that has a node, or that lacks a pod for another reason.
 	NoMemorySince time.Time
 	// OOMKilledAt is when a container of the pod was last OOM-killed, or zero.
 	OOMKilledAt time.Time
@@ -85,12 +94,13 @@ type Instance struct {
 	Loaded bool
 	// UsedBytes and MaxMemory are what the server reports. Both are 0 while it does not answer.
 	UsedBytes, MaxMemory int64
-	// ReplayBytes is the most memory that the data takes while the AOF is replayed, which can hold deleted keys.
-	// It is 0 if that is not known.
+	// ReplayBytes is the peak memory that the data takes while the AOF is replayed, or 0 if unknown. The peak can exceed
+	// UsedBytes, because the AOF still contains keys that were deleted later.
 	ReplayBytes int64
 	// HasOldData is true if the pod got extra memory to load an old claim, and has yet to resync with the primary.
 	HasOldData bool
 
+	// Volume is the instance's disk.
 	Volume Volume
 }
 
@@ -102,8 +112,8 @@ const (
 	PodAbsent      PodState = iota // the pod is being replaced
 	PodUnscheduled                 // the pod has no node yet
 	PodStarting                    // the pod has a node, and its server has not run yet
-	PodRunning
-	PodDown // the server keeps crashing, the node is lost, the pod is refused, or a user has stopped the instance
+	PodRunning                     // the server runs
+	PodDown                        // the server keeps crashing, the node is lost, the pod is refused, or a user has stopped the instance
 )
 
 // ResizeState is what stands in the way of a pod's in-place resize.
@@ -118,12 +128,13 @@ const (
 
 // Volume is an instance's disk.
 type Volume struct {
-	// Bytes is the real capacity. It may be Unbounded, and is 0 while the claim is not bound.
+	// Bytes is the real capacity. Bytes may be Unbounded, and is 0 while the claim is not bound.
 	Bytes int64
 	// GrantedBytes is the part of the capacity that the claim has requested. Storage may round a request up.
 	GrantedBytes int64
-	// MaxBytes is the capacity to which the volume can be expanded. It is Unbounded if no bound is known.
-	MaxBytes  int64
+	// MaxBytes is the capacity to which the volume can be expanded, or Unbounded if no bound is known.
+	MaxBytes int64
+	// Expansion is the progress of the last request for a larger volume.
 	Expansion ExpansionState
 	// RecordedLimit is the memory limit that an annotation on the claim records for the claim's data, or 0.
 	RecordedLimit int64

@@ -4,10 +4,11 @@ import "slices"
 
 // Bound is how far a cluster can grow, and what stops it there.
 type Bound struct {
-	// Limit is the largest limit that the cluster can reach, as far as is known. It is at least the reached limit.
-	Limit    int64
+	// Limit is the largest limit that the cluster can reach, as far as is known. Limit is at least the reached limit.
+	Limit int64
+	// Obstacle is what stops the growth at Limit.
 	Obstacle Obstacle
-	// Instance names the instance that meets the obstacle. It is empty if the obstacle concerns all instances.
+	// Instance names the instance that meets the obstacle. The name is empty if the obstacle concerns all instances.
 	Instance string
 }
 
@@ -28,10 +29,12 @@ const (
 // CanGrow reports whether the reached limit can rise.
 func (d Decision) CanGrow() bool { return d.Bound.Limit > d.Size.ReachedBytes }
 
-// findBound looks for the lowest of all bounds, and decides whether the cluster is growing.
+// findBound sets d.Bound to the obstacle that stops growth at the lowest limit, and sets d.Growing.
 func (in input) findBound(d *Decision) {
 	reached := d.Size.ReachedBytes
 	d.Bound = Bound{Limit: in.spec.Ceiling, Obstacle: Ceiling}
+	// lowerTo records an obstacle if the obstacle is lower than all earlier ones. No obstacle takes back the reached
+	// limit.
 	lowerTo := func(limit int64, obstacle Obstacle, instance string) {
 		limit = max(limit, reached)
 		if limit < d.Bound.Limit {
@@ -42,6 +45,7 @@ func (in input) findBound(d *Decision) {
 		lowerTo(reached, Paused, "")
 	}
 
+	// goal is the limit to which the reached limit is meant to rise.
 	goal := d.Size.TargetBytes
 	if missing := in.instanceWithoutMemory(); missing != nil {
 		lowerTo(max(in.memoryOfAll(), in.limitBesideMissingInstance(*d)), MissingInstance, missing.Name)
@@ -59,6 +63,7 @@ func (in input) findBound(d *Decision) {
 			lowerTo(i.Limit, Node, i.Name)
 		case ResizeUnblocked:
 		}
+		// A volume allows the limit that fits its largest possible size. During a restore, usableLimit may allow more.
 		expanded := in.limitForVolume(maxVolumeBytes(*d, i.Volume), in.spec.Ceiling)
 		lowerTo(max(expanded, in.usableLimit(*d, i.Volume, in.spec.Ceiling)), VolumeSize, i.Name)
 	}
@@ -67,8 +72,8 @@ func (in input) findBound(d *Decision) {
 	d.Growing = anyInstanceUp && reached < min(goal, d.Bound.Limit)
 }
 
-// memoryOfAll is the lowest limit among the instances in service, or 0 if there is none. The cluster can use that much
-// without asking Kubernetes for anything.
+// memoryOfAll is the limit that all instances in service already have, which is the lowest of their limits. The result is
+// 0 if no instance is in service. The cluster can use that much memory without asking Kubernetes for anything.
 func (in input) memoryOfAll() int64 {
 	var smallest int64
 	for _, i := range in.obs.Instances {
@@ -79,7 +84,8 @@ func (in input) memoryOfAll() int64 {
 	return smallest
 }
 
-// maxVolumeBytes is the capacity that a volume can get without a user's help.
+// maxVolumeBytes is the capacity that a volume can get without a user's help. A volume that expands only offline keeps its
+// present capacity if the operator may not stop the instance.
 func maxVolumeBytes(d Decision, v Volume) int64 {
 	if v.Expansion == ExpansionOffline && !d.ExpandsOffline {
 		return v.Bytes

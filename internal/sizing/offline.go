@@ -13,16 +13,19 @@ import (
 // that decision as status.size.outage.
 
 const (
-	// MaxOutage is how long an instance stays stopped. The CSI resizer backs off for up to five minutes and does not
-	// notice that the pod is gone. The other five minutes are for detaching and expanding the volume.
+	// MaxOutage is the longest time for which an instance stays stopped. The CSI resizer backs off for up to five minutes
+	// and does not notice that the pod is gone. The other five minutes are for detaching and expanding the volume.
 	MaxOutage = 10 * time.Minute
-	// retryAfterTimeout is the pause after an outage that has not helped. It keeps the instance in service most of the time.
+	// retryAfterTimeout is the pause after an outage that has not helped. The long pause keeps the instance in service
+	// most of the time.
 	retryAfterTimeout = time.Hour
 	// retryAfterAbort is the pause after an outage that was aborted because another instance failed.
 	retryAfterAbort = 5 * time.Minute
 )
 
-// planOfflineExpansion starts, continues or ends an outage.
+// planOfflineExpansion starts, continues or ends an outage, and sets d.ExpandsOffline. An outage ends by not being copied
+// from the stored size into d.Size. A new outage starts only when all instances are serving, and the pause after a failed
+// outage (NextOutageAt) is over.
 func (in input) planOfflineExpansion(d *Decision) {
 	if next := in.stored.NextOutageAt; next != nil && in.now.Before(next.Time) {
 		d.Size.NextOutageAt = next
@@ -35,27 +38,32 @@ func (in input) planOfflineExpansion(d *Decision) {
 	case d.Size.NextOutageAt == nil && in.allServeExcept(""):
 		d.Size.Outage = in.nextOutage()
 	}
+	// Growth may count on an offline expansion only if outages can take place: not during the pause after a failed outage,
+	// not during a restore, when no instance serves, and not while a node is full.
 	d.ExpandsOffline = d.Size.NextOutageAt == nil && !in.obs.Restoring && !in.anyResizeBlocked()
 }
 
 // canSpareOneInstance reports whether a majority, and enough replicas for every write, remain without one instance.
 func (in input) canSpareOneInstance() bool {
 	instances := len(in.obs.Instances)
-	remainingReplicas := instances - 2
+	remainingReplicas := instances - 2 // without the primary and the stopped instance
 	return instances >= 3 && remainingReplicas >= in.spec.SyncReplicas
 }
 
-// allServeExcept reports whether every instance but the named one is serving.
+// allServeExcept reports whether every instance but the named one is serving. With an empty name, all instances must be
+// serving.
 func (in input) allServeExcept(name string) bool {
 	return !slices.ContainsFunc(in.obs.Instances, func(i Instance) bool { return i.Name != name && !i.Serving })
 }
 
-// anyResizeBlocked reports whether a node is known to be full. Another pod could then take the room of a stopped instance.
+// anyResizeBlocked reports whether a kubelet has not carried out a resize, which suggests a full node. On a full node,
+// another pod could take the place of a stopped instance, so no outage starts.
 func (in input) anyResizeBlocked() bool {
 	return slices.ContainsFunc(in.obs.Instances, func(i Instance) bool { return i.Resize == ResizeBlocked })
 }
 
-// nextOutage chooses the instance to stop, or returns nil. The primary goes last, so that one switchover is enough.
+// nextOutage chooses an instance whose volume waits for an offline expansion, or returns nil. The primary goes last, so
+// that one switchover is enough.
 func (in input) nextOutage() *v1alpha1.SizeOutage {
 	if in.anyResizeBlocked() {
 		return nil
@@ -73,11 +81,14 @@ func (in input) nextOutage() *v1alpha1.SizeOutage {
 	return outage
 }
 
-// continueOutage copies the stored outage into size, unless the outage is over.
+// continueOutage copies the stored outage into size, unless the outage is over. If the outage has timed out or was
+// aborted, continueOutage sets the time of the next attempt instead.
 func (in input) continueOutage(size *v1alpha1.SizeStatus) {
 	outage := in.stored.Outage
 	index := slices.IndexFunc(in.obs.Instances, func(i Instance) bool { return i.Name == outage.Instance })
-	if index < 0 || outage.Reason != v1alpha1.OutageExpandVolume { // 0.5.0 also stored outages to move a pod
+	// Drop the outage if the instance was scaled away, or if the reason is another one: release 0.5.0 also stored outages
+	// to move a pod to another node.
+	if index < 0 || outage.Reason != v1alpha1.OutageExpandVolume {
 		return
 	}
 	stopped := in.obs.Instances[index]
@@ -89,9 +100,10 @@ func (in input) continueOutage(size *v1alpha1.SizeStatus) {
 	case in.allServeExcept(stopped.Name):
 		size.Outage = outage
 	case stopped.Pod != PodRunning:
+		// Another instance has failed while this instance is stopped. Abort the outage, so that this instance returns.
 		size.NextOutageAt = new(metav1.NewTime(in.now.Add(retryAfterAbort)).Rfc3339Copy())
 	default:
-		// The instance still has its pod, as during the switchover that precedes the primary's outage. The outage starts
-		// again when all instances are serving.
+		// Another instance is not serving, but this instance still runs, as during the switchover that precedes the
+		// primary's outage. Drop the outage without a pause. The outage starts again when all instances are serving.
 	}
 }

@@ -5,11 +5,13 @@ import (
 	"sort"
 )
 
-// limitUnit is the precision of a limit that is searched for. It also keeps a message from changing with every write.
+// limitUnit is the granularity of a limit that is computed from a data size or a volume size. The coarse unit also keeps a
+// status message that quotes the limit from changing with every write.
 const limitUnit = 64 << 20
 
-// holdLowerLimit keeps the present limit while the spec asks for a lower one that the data does not fit. The hold is
-// decided again until the last pod has the lower limit, because the data may grow during the rolling update.
+// holdLowerLimit keeps the present limit, by setting Size.Held, while the spec asks for a lower limit that the data does
+// not fit. The spec's limit is the ceiling with autoscaling, and otherwise the floor. The hold is decided again until the
+// last pod has the lower limit, because the data may grow during the rolling update.
 func (in input) holdLowerLimit(d *Decision) {
 	wanted, present := cmp.Or(in.spec.Ceiling, in.spec.Floor), in.presentLimit()
 	if wanted == 0 || present <= wanted {
@@ -22,8 +24,8 @@ func (in input) holdLowerLimit(d *Decision) {
 	}
 	switch {
 	case in.inheritedLimit() > wanted:
-		// The cluster was created again over claims of a larger one. The size of their data is known only after
-		// loading, and loading may take the recorded limit.
+		// The cluster was created again over the claims of a larger cluster. The size of the data is known only after
+		// loading, and loading may need the recorded limit.
 		d.Size.Held = true
 	case dataBytes > in.spec.Plan.MaxMemory(wanted):
 		d.FittingLimit = in.smallestLimitFor(d.UsedBytes)
@@ -34,12 +36,14 @@ func (in input) holdLowerLimit(d *Decision) {
 		d.AwaitsRewrite = in.unloadableWith(wanted)
 		d.Size.Held = len(d.AwaitsRewrite) > 0
 	}
+	// During a hold, TargetBytes stores the limit that the pods keep. 0 stands for pods without a limit.
 	if d.Size.Held && present != Unbounded {
 		d.Size.TargetBytes = present
 	}
 }
 
-// unloadableWith names the instances that would be OOM-killed under a lower limit while they replay their AOF.
+// unloadableWith names the instances that have more than the given limit now, and that would be OOM-killed under that
+// limit while replaying their AOF.
 func (in input) unloadableWith(limit int64) (names []string) {
 	for _, i := range in.obs.Instances {
 		if i.RequestedLimit > limit && i.ReplayBytes > in.spec.Plan.Loadable(limit) {
@@ -49,7 +53,8 @@ func (in input) unloadableWith(limit int64) (names []string) {
 	return names
 }
 
-// presentLimit is the largest limit that the operator has given the cluster and has not yet taken back.
+// presentLimit is the largest limit that the operator has given the cluster and has not yet taken back, according to the
+// stored size, the claims and the pods. The result is Unbounded for pods without a limit, and 0 for a new cluster.
 func (in input) presentLimit() int64 {
 	present := max(in.stored.ReachedBytes, in.inheritedLimit())
 	if in.stored.Held {
@@ -62,7 +67,8 @@ func (in input) presentLimit() int64 {
 			present = max(present, i.RequestedLimit)
 		}
 	}
-	// A hibernated cluster of a fixed size has neither pods nor a stored limit.
+	// A hibernated cluster of a fixed size has neither pods nor a stored limit, so use the limit in the primary's last
+	// report.
 	onlyLastReportTells := !anyPodHasRun && in.stored.ReachedBytes == 0
 	if onlyLastReportTells && in.obs.LastUsage != nil {
 		present = max(present, in.obs.LastUsage.Limit)
@@ -70,13 +76,14 @@ func (in input) presentLimit() int64 {
 	return present
 }
 
-// withHeadroom is the maxmemory of which so much data takes 90 %, where the alert about full memory begins.
+// withHeadroom returns the maxmemory that dataBytes would fill to 90%. The alert about full memory begins at 90%.
 func withHeadroom(dataBytes int64) int64 { return dataBytes + dataBytes/9 }
 
-// smallestLimitFor is the smallest limit whose maxmemory holds so much data, with headroom.
+// smallestLimitFor is the smallest multiple of limitUnit whose maxmemory holds dataBytes, with headroom.
 func (in input) smallestLimitFor(dataBytes int64) int64 {
 	maxMemory := withHeadroom(dataBytes)
-	// This bounds the search: beyond the fixed buffers, the data gets at least a fifth of any limit.
+	// The binary search needs an upper bound. Apart from fixed buffers, maxmemory is at least a fifth of any limit, so
+	// eight times the wanted maxmemory, plus 16 units (1 GiB) for the buffers, is always enough.
 	maxUnits := int(maxMemory/limitUnit)*8 + 16
 	units := sort.Search(maxUnits, func(n int) bool { return in.spec.Plan.MaxMemory(int64(n+1)*limitUnit) >= maxMemory })
 	return int64(units+1) * limitUnit

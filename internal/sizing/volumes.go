@@ -6,24 +6,27 @@ import (
 )
 
 const (
-	// maxAdvanceVolume is the most that a claim requests ahead of need. Much storage cannot expand volumes, or only a few
-	// times a day, and this much disk costs little beside the memory that it serves.
+	// maxAdvanceVolume is the size up to which a claim requests more than is needed yet. Many kinds of storage cannot
+	// expand volumes, or only a few times a day, and 32 GiB of disk cost little beside the matching memory.
 	maxAdvanceVolume = 32 * gibibyte
-	// negligibleData loads within any limit that a server can run with, so its claim needs no record.
+	// negligibleData is an amount of data that loads within any limit that a server can run with. A claim with less data
+	// needs no recorded limit.
 	negligibleData = 16 << 20
 )
 
-// VolumeSizes are the sizes that a claim may request, in ascending order. All are 0 if the memory calls for no size.
+// VolumeSizes are the sizes that a claim may request, in ascending order. All sizes are 0 if the memory limit calls for no
+// particular size.
 type VolumeSizes struct {
-	// Min holds the present data. A claim falls back to this size if it cannot get more.
+	// Min holds the present data. A claim falls back to this size if a larger request is refused.
 	Min int64
 	// NextStep holds the data of the step after the target, so that memory never waits for an expansion.
 	NextStep int64
-	// Preferred spares later expansions.
+	// Preferred is the size to request first. The extra space avoids later expansions.
 	Preferred int64
 }
 
-// NewVolume returns the sizes for a new claim. If the spec states no size, the claim is sized for the ceiling.
+// NewVolume returns the sizes for a new claim. If the spec states no size, the preferred size is the size for the ceiling,
+// as far as maxAdvanceVolume allows.
 func (d Decision) NewVolume() VolumeSizes {
 	nextStep, largest := d.volumeRange()
 	sizes := VolumeSizes{NextStep: nextStep, Preferred: nextStep}
@@ -37,6 +40,7 @@ func (d Decision) NewVolume() VolumeSizes {
 	}
 	sizes.Preferred = max(sizes.Preferred, sizes.NextStep)
 
+	// Min is the volume for the smallest limit that holds the data, but never for more than the limit of a new pod.
 	limit := max(d.in.smallestLimitFor(d.UsedBytes), d.Size.RestoreBytes, d.in.inheritedLimit())
 	if reached := max(d.Size.ReachedBytes, d.Size.RestoreBytes); reached > 0 {
 		limit = min(limit, reached)
@@ -45,8 +49,9 @@ func (d Decision) NewVolume() VolumeSizes {
 	return sizes
 }
 
-// ExpandedVolume returns the sizes to which a volume of the given capacity should be expanded. They are 0 if the volume
-// is large enough. With autoscaling a volume at least doubles, because clouds allow only a few changes a day.
+// ExpandedVolume returns the sizes to which a volume of the given capacity should be expanded. The sizes are 0 if the
+// volume is large enough for the next step. Clouds allow only a few expansions a day, so the preferred size is at least
+// twice the capacity and at least maxAdvanceVolume, but no more than the memory can ever call for.
 func (d Decision) ExpandedVolume(capacity int64) VolumeSizes {
 	nextStep, largest := d.volumeRange()
 	if capacity >= nextStep {
@@ -56,10 +61,12 @@ func (d Decision) ExpandedVolume(capacity int64) VolumeSizes {
 	return VolumeSizes{Min: capacity, NextStep: nextStep, Preferred: preferred}
 }
 
-// volumeRange returns the volume size for the next step, and the largest size that the memory can ever call for.
+// volumeRange returns the volume size for the step after the target, and the largest size that the memory can ever call
+// for. Without autoscaling, both results are the size for the running pods' limit. Both are 0 if the spec then states a
+// size, or if no pod runs with a limit.
 func (d Decision) volumeRange() (nextStep, largest int64) {
 	in := d.in
-	if d.Size.ReachedBytes > 0 {
+	if d.Size.ReachedBytes > 0 { // only autoscaling sets a reached limit
 		return d.volumeFor(in.nextStep(d.Size.TargetBytes)), d.volumeFor(in.spec.Ceiling)
 	}
 	// Without autoscaling, volumes follow the limit that the pods have got. The limit in the spec may be a mistake, and a
@@ -75,7 +82,8 @@ func (d Decision) volumeFor(limit int64) int64 {
 	return roundUp(d.in.spec.Plan.Volume(limit), gibibyte)
 }
 
-// volumeBytesAboveSpec is the size of the smallest volume if that exceeds spec.storage.size, and 0 otherwise.
+// volumeBytesAboveSpec is the size of the smallest volume if that size exceeds spec.storage.size, and 0 otherwise. The
+// result becomes status.size.volumeBytes. While no claim is bound, the stored value stands in for the volumes.
 func (in input) volumeBytesAboveSpec() int64 {
 	smallest := int64(Unbounded)
 	for _, i := range in.obs.Instances {
@@ -92,8 +100,9 @@ func (in input) volumeBytesAboveSpec() int64 {
 	return 0
 }
 
-// LimitToRecord is the memory limit to record on an instance's claim, or 0 for none. A claim outlives its pod and its
-// cluster, so the record falls only when the instance's own server shows that the claim's data fits a lower limit.
+// LimitToRecord is the memory limit to record on an instance's claim, or 0 for no record. A later pod gets the recorded
+// limit in order to load the claim's data. A claim outlives its pod and its cluster, so the record falls only when the
+// instance's own server shows that the claim's data fits a lower limit.
 func (d Decision) LimitToRecord(i Instance) int64 {
 	recorded := i.Volume.RecordedLimit
 	if i.Pod != PodRunning {
@@ -105,17 +114,19 @@ func (d Decision) LimitToRecord(i Instance) int64 {
 	}
 	dataBytes := max(i.UsedBytes, i.ReplayBytes)
 	limit, clusterLimit := d.limitForClaim(dataBytes, i.Limit), d.clusterLimit()
+	// The record may fall once the server has loaded all of its data, and the cluster's limit could load that data again.
 	if recorded > clusterLimit && i.Loaded && dataBytes <= d.in.spec.Plan.Loadable(clusterLimit) {
 		return limit
 	}
 	return max(limit, recorded)
 }
 
-// limitForClaim is a limit that will load a claim with so much data, which a pod with podLimit has written.
+// limitForClaim returns a limit under which a claim with dataBytes of data can be loaded, or 0 if any limit will do.
+// podLimit is the limit of the pod that has written the data. The result exceeds neither podLimit nor the cluster's limit.
 func (d Decision) limitForClaim(dataBytes, podLimit int64) int64 {
 	limit := min(d.clusterLimit(), podLimit)
 	switch {
-	case d.Size.ReachedBytes > 0:
+	case d.Size.ReachedBytes > 0: // with autoscaling, the limit already follows the data
 		return limit
 	case dataBytes < negligibleData:
 		return 0
@@ -126,7 +137,8 @@ func (d Decision) limitForClaim(dataBytes, podLimit int64) int64 {
 	return min(limit, roomy)
 }
 
-// clusterLimit is the limit that maxmemory follows. It is Unbounded if the spec has none.
+// clusterLimit is the limit that maxmemory follows: the held limit during a hold, the reached limit with autoscaling, and
+// otherwise the floor. The result is Unbounded if the pods have no limit.
 func (d Decision) clusterLimit() int64 {
 	if d.Size.Held {
 		return cmp.Or(d.Size.TargetBytes, Unbounded)

@@ -102,12 +102,12 @@ var faultPlantings = map[string][][2]string{
 		{`if c.peerLeftAt.After(self.GrantedFrom)`, `$ && !planted("forgotten-replica")`},
 		{`if !lock.LedAt(storedBy)`, `$ && !planted("unknown-successor")`},
 		{`&& !d.mayElect()`, `$ && !planted("replaced-elects", "unknown-successor")`},
-		{`m := d.Memory`, `$; if planted("last-leaders-election") && d.Obs.At.IsZero() { m.ruledOut = true }`},
+		{`m := d.Memory`, `$; if planted("last-leaders-election") && d.Obs.At.IsZero() { m.noPendingElection = true }`},
 		{`if unheard &&`, `$ !planted("unheard-fenced") &&`},
 		{`if !d.mayLearnEpoch(name)`, `$ && !planted("outsider-told")`},
 	},
 	"internal/failover/deletion.go": {
-		{`if !d.dueBy(others, due)`, `$ && !planted("hasty-claim")`},
+		{`if !d.dueWithViews(others, due)`, `$ && !planted("hasty-claim")`},
 	},
 	"internal/failover/lock.go": {
 		{`l.renewed = sent`, `$; if planted("late-renewal") { l.renewed = now }`},
@@ -123,7 +123,7 @@ var faultPlantings = map[string][][2]string{
 		{`instance.KernelClosed(err)`, `$ || planted("trusted-reset") && instance.Severed(err)`},
 	},
 	"internal/failover/orders.go": {
-		{`!d.tellTerms(*want.Terms)`, `$ && !planted("voter-first")`},
+		{`!d.sendTerms(*want.Terms)`, `$ && !planted("voter-first")`},
 		{`order := orders[i]`, `$; if order.Full && planted("no-full-resync") && d.epoch() > 1 { return }`},
 	},
 	"internal/consistency/results.go": {

@@ -39,7 +39,7 @@ func (o *operator) aim(members []decide.Member) {
 			c = &contact{}
 			o.contacts[m.Name] = c
 		}
-		if moved := c.Aim(failover.Pod{UID: m.Pod.UID, IP: m.Pod.IP}, c.stream != nil, o.Now()); moved {
+		if moved := c.SetPod(failover.Pod{UID: m.Pod.UID, IP: m.Pod.IP}, c.stream != nil, o.Now()); moved {
 			c.stream, c.gone = nil, false
 		}
 	}
@@ -160,7 +160,7 @@ func (o *operator) severed(s *server, boot int, how instance.Failure) {
 		o.breakStream(c, how)
 		lostAt := o.Now()
 		o.world.deliver(s.name, &o.process, func() {
-			c.Ports(!s.alive, lostAt, o.Now())
+			c.RecordPortCheck(!s.alive, lostAt, o.Now())
 			o.tellNews()
 		})
 	})
@@ -171,7 +171,7 @@ func (o *operator) severed(s *server, boot int, how instance.Failure) {
 func (o *operator) rejected(s *server) {
 	if c := o.contacts[s.name]; o.runs() && c != nil && c.stream != nil {
 		o.breakStream(c, instance.FailureReset)
-		c.Ports(true, o.Now(), o.Now())
+		c.RecordPortCheck(true, o.Now(), o.Now())
 	}
 }
 
@@ -179,7 +179,7 @@ func (o *operator) rejected(s *server) {
 func (o *operator) Views(epoch uint64) map[string]decide.View {
 	views := make(map[string]decide.View, len(o.contacts))
 	for name, c := range o.contacts {
-		views[name] = c.In(epoch)
+		views[name] = c.ViewIn(epoch)
 	}
 	return views
 }

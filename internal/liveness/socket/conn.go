@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Conn is a connection that can report its peer's silence. It owns the read deadline of the wrapped connection.
+// Conn is a connection that can report its peer's silence. Conn owns the read deadline of the wrapped connection.
 type Conn struct {
 	net.Conn // must implement syscall.Conn
 
@@ -16,14 +16,16 @@ type Conn struct {
 	watch *watch     // nil: reads wait for ever
 }
 
+// watch is the state of one call of Conn.Watch.
 type watch struct {
-	timeout   time.Duration
-	onSilence func()
-	deadline  time.Time // zero until the first write: the peer cannot answer a request that has not been sent
+	timeout   time.Duration // how long a Read may find nothing
+	onSilence func()        // called at most once, without the mutex
+	deadline  time.Time     // zero until the first write: the peer cannot answer a request that has not been sent
 }
 
-// Watch calls onSilence once if a Read finds nothing for the timeout. Each Write and each Read restarts the timeout, which
-// first begins with the next Write. The Read goes on waiting after onSilence. Watch replaces any earlier watch.
+// Watch calls onSilence once if a Read finds nothing for the timeout. The timeout first begins with the next Write, and
+// each later Write and Read restarts the timeout. The Read goes on waiting after onSilence. Watch replaces any earlier
+// watch. stop ends this watch, but not a later one.
 func (c *Conn) Watch(timeout time.Duration, onSilence func()) (stop func()) {
 	w := &watch{timeout: timeout, onSilence: onSilence}
 	c.mu.Lock()
@@ -38,7 +40,7 @@ func (c *Conn) Watch(timeout time.Duration, onSilence func()) (stop func()) {
 	}
 }
 
-// Write implements net.Conn.
+// Write implements net.Conn. Under a watch, Write starts the timeout for the peer's answer.
 func (c *Conn) Write(b []byte) (int, error) {
 	n, err := c.Conn.Write(b)
 	c.mu.Lock()
@@ -49,7 +51,8 @@ func (c *Conn) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// Read implements net.Conn.
+// Read implements net.Conn. An expired deadline is never returned as an error: Read looks at the socket once more, reports
+// silence to the watch if the socket is empty, and goes on waiting.
 func (c *Conn) Read(b []byte) (int, error) {
 	c.mu.Lock()
 	if c.watch != nil && !c.watch.deadline.IsZero() {
@@ -67,7 +70,8 @@ func (c *Conn) Read(b []byte) (int, error) {
 	}
 }
 
-// readAfterDeadline reads what the socket has, and reports silence if the socket has nothing.
+// readAfterDeadline reads the bytes that have already arrived, without blocking. If no bytes have arrived and the watch's
+// deadline has passed, the function ends the watch and calls onSilence.
 func (c *Conn) readAfterDeadline(b []byte) (int, error) {
 	c.mu.Lock()
 	w := c.watch
@@ -85,14 +89,14 @@ func (c *Conn) readAfterDeadline(b []byte) (int, error) {
 	return n, err
 }
 
-// The caller of the next two methods holds the mutex. Setting a deadline fails only on a closed socket, which Read reports.
-
+// setWatch replaces the watch, and clears the read deadline. nil means no watch. The caller holds the mutex.
 func (c *Conn) setWatch(w *watch) {
 	c.watch = w
-	_ = c.SetReadDeadline(time.Time{})
+	_ = c.SetReadDeadline(time.Time{}) // fails only on a closed socket, which Read reports
 }
 
+// restartTimeout moves the deadline of the watch and of reads to one timeout from now. The caller holds the mutex.
 func (c *Conn) restartTimeout() {
 	c.watch.deadline = time.Now().Add(c.watch.timeout)
-	_ = c.SetReadDeadline(c.watch.deadline)
+	_ = c.SetReadDeadline(c.watch.deadline) // fails only on a closed socket, which Read reports
 }

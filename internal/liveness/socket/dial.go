@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Dial opens a TCP connection. It calls onSilence if the kernel is still waiting for the peer after the timeout, and goes on
-// dialing until ctx ends.
+// Dial opens a TCP connection. If the kernel is still waiting for the peer after the timeout, Dial calls onSilence, and
+// goes on dialing until ctx ends.
 func Dial(ctx context.Context, address string, timeout time.Duration, onSilence func()) (net.Conn, error) {
 	var returned atomic.Bool
 	defer returned.Store(true)
@@ -19,7 +19,7 @@ func Dial(ctx context.Context, address string, timeout time.Duration, onSilence 
 	check = func(raw syscall.RawConn, wasConnecting bool) {
 		time.AfterFunc(timeout/2, func() {
 			switch connecting := isConnecting(raw); {
-			case returned.Load():
+			case returned.Load(): // the dial has ended, so the checks stop
 			case connecting && wasConnecting:
 				onSilence()
 			default:

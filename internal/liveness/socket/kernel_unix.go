@@ -10,11 +10,12 @@ import (
 	"syscall"
 )
 
-// readArrived reads what a socket has, whatever its deadline, and does not wait: without anything
-// to read, the error is os.ErrDeadlineExceeded.
+// readArrived reads the bytes that have already arrived on a socket, ignoring the read deadline and without blocking. If
+// no bytes have arrived, the error is os.ErrDeadlineExceeded.
 //
-// A peek before an ordinary read would not do. It takes the error of a reset away, and the read
-// would report an orderly end, which counts as proof that the process has ended (see instance.KernelClosed).
+// A peek followed by an ordinary read would be wrong. The peek would consume the error of a connection reset, and the read
+// would then report an orderly close, which counts as proof that the peer's process has exited (see
+// instance.KernelClosed).
 func readArrived(conn net.Conn, b []byte) (n int, err error) {
 	raw, err := conn.(syscall.Conn).SyscallConn()
 	if err != nil {
@@ -34,7 +35,8 @@ func readArrived(conn net.Conn, b []byte) (n int, err error) {
 	return n, nil
 }
 
-// isConnecting reports whether connect has been called on a socket, and the peer has not accepted.
+// isConnecting reports whether connect has been called on a socket, and the peer has not accepted. Such a socket has a
+// local port, but no peer address yet.
 func isConnecting(raw syscall.RawConn) (connecting bool) {
 	_ = raw.Control(func(fd uintptr) { // fails only if the socket is closed
 		local, _ := syscall.Getsockname(int(fd))
@@ -44,7 +46,7 @@ func isConnecting(raw syscall.RawConn) (connecting bool) {
 	return connecting
 }
 
-// hasPort reports whether a socket is bound, which connect does before it sends the first packet.
+// hasPort reports whether a socket's local address has a port. connect assigns the port before sending the first packet.
 func hasPort(local syscall.Sockaddr) bool {
 	switch address := local.(type) {
 	case *syscall.SockaddrInet4:

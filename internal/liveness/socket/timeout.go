@@ -15,22 +15,23 @@ var (
 	ErrLate = errors.New("the request has not completed in time; this process may be short of CPU")
 )
 
-// lateAfter is how much longer than its timeout a request may take in all. It bounds the waits that no socket can judge,
-// such as one for a name server. At a CPU limit of 20 millicores it is 300 ms of CPU time.
+// lateAfter is how much longer than its timeout a request may take in all. The bound ends the waits that no socket can
+// judge, such as a DNS lookup. At a CPU limit of 20 millicores, 15 seconds are 300 ms of CPU time.
 const lateAfter = 15 * time.Second
 
-// Timeout is the timeout of one request. It applies to each step by itself: the connect, the handshake, and each read.
+// Timeout is the timeout of one request. The timeout applies separately to the connect, the handshake, and each read.
 type Timeout struct {
-	Duration time.Duration
-	began    time.Time
-	cancel   context.CancelCauseFunc
-	late     *time.Timer
+	Duration time.Duration           // how long the peer may be silent
+	began    time.Time               // when the request began
+	cancel   context.CancelCauseFunc // ends the request's context
+	late     *time.Timer             // ends the request with ErrLate
 
 	mu        sync.Mutex // guards what follows
-	stopWatch func()     // of the connection that carries the request; nil while connecting
-	answered  bool
+	stopWatch func()     // stops watching the request's connection; nil while connecting
+	answered  bool       // the peer has begun to answer
 }
 
+// timeoutKey is the context key of a request's Timeout.
 type timeoutKey struct{}
 
 // WithTimeout returns a context that ends with the cause ErrSilent or ErrLate. Only a client that looks for the Timeout in
@@ -52,7 +53,8 @@ func TimeoutOf(ctx context.Context) *Timeout {
 	return t
 }
 
-// Attach watches the connection on which the request is about to be sent.
+// Attach watches the connection on which the request is about to be sent. Silence on that connection ends the request with
+// ErrSilent.
 func (t *Timeout) Attach(conn *Conn) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -69,8 +71,8 @@ func (t *Timeout) Detach() {
 	}
 }
 
-// ConnectSilent ends the request because its connect or handshake gets no answer. It does nothing if the request has
-// meanwhile got another connection from the pool.
+// ConnectSilent ends the request with ErrSilent, because the request's connect or handshake gets no answer. ConnectSilent
+// does nothing if the request has meanwhile got another connection from the pool.
 func (t *Timeout) ConnectSilent() {
 	t.mu.Lock()
 	defer t.mu.Unlock()

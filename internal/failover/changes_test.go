@@ -9,7 +9,7 @@ import (
 
 // A primary that refuses writes is the reason for a condition, and perhaps for a move:
 // neither shall wait until the cluster happens to be looked at.
-func TestRefusedWritesAndFailingDisksAreNews(t *testing.T) {
+func TestRefusedWritesAndFailingDisksNeedAReconcile(t *testing.T) {
 	well := &instance.Status{Writes: instance.WritesAllowed}
 	full := &instance.Status{Writes: instance.WritesAllowed, Refusal: &instance.Refusal{Reason: instance.RefusesMemory, Message: "1"}}
 	fuller := &instance.Status{Writes: instance.WritesAllowed, Refusal: &instance.Refusal{Reason: instance.RefusesMemory, Message: "2"}}
@@ -17,7 +17,7 @@ func TestRefusedWritesAndFailingDisksAreNews(t *testing.T) {
 	tests := []struct {
 		name     string
 		old, new *instance.Status
-		news     bool
+		want     bool
 	}{
 		{"memory is full", well, full, true},
 		{"memory is no longer full", full, well, true},
@@ -25,28 +25,28 @@ func TestRefusedWritesAndFailingDisksAreNews(t *testing.T) {
 		{"a disk fails", well, failing, true},
 	}
 	for _, tt := range tests {
-		if got := Matters(tt.old, tt.new, time.Second); got != tt.news {
-			t.Errorf("%s: news %v", tt.name, got)
+		if got := NeedsReconcile(tt.old, tt.new, time.Second); got != tt.want {
+			t.Errorf("%s: NeedsReconcile is %v", tt.name, got)
 		}
 	}
 }
 
-func TestTheEndOfACheckIsNewsAndItsProgressIsNot(t *testing.T) {
+func TestTheEndOfACheckNeedsAReconcileAndItsProgressDoesNot(t *testing.T) {
 	with := func(state instance.CheckState) *instance.Status { return &instance.Status{Check: &state} }
 	begun := with(instance.CheckState{Running: &instance.CheckProgress{ID: "a", TotalKeys: 100}})
 	ended := with(instance.CheckState{Last: &instance.CheckResult{ID: "a"}})
 	for _, tt := range []struct {
 		name     string
 		old, new *instance.Status
-		news     bool
+		want     bool
 	}{
 		{"it advances", begun, with(instance.CheckState{Running: &instance.CheckProgress{ID: "a", Keys: 50, TotalKeys: 100}}), false},
 		{"it ends", begun, ended, true},
 		{"another one has begun and ended between two statuses", ended, with(instance.CheckState{Last: &instance.CheckResult{ID: "b"}}), true},
 		{"a repair is complete", with(instance.CheckState{}), with(instance.CheckState{RepairedAfter: "a"}), true},
 	} {
-		if got := Matters(tt.old, tt.new, time.Second); got != tt.news {
-			t.Errorf("%s: news %v", tt.name, got)
+		if got := NeedsReconcile(tt.old, tt.new, time.Second); got != tt.want {
+			t.Errorf("%s: NeedsReconcile is %v", tt.name, got)
 		}
 	}
 }
