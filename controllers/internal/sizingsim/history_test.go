@@ -197,8 +197,22 @@ func (w *world) toggleNode(i *replica) {
 
 func (w *world) evictPod(i *replica) {
 	if n := w.nodeOf(i); n != nil && !n.lost {
+		freed := specLimit(i.pod)
 		w.deletePod(i)
+		w.competeFor(&w.admission.memoryQuota, w.usedMemory(), freed)
 	}
+}
+
+// competeFor often leaves a quota with no more than an instance has just freed, or with half of that, and waits for the
+// instance to return.
+func (w *world) competeFor(quota *int64, used, freed int64) {
+	if w.oneIn(2) {
+		return
+	}
+	*quota, w.memory.hindered = used+freed/oneOf[int64](w, 1, 2), true
+	w.tell("%v", w.admission)
+	w.clients.bytesPerSecond = 0
+	w.run(returnWithin + 2*longestStep)
 }
 
 // cordonBriefly creates the cluster again while no node takes pods.
@@ -215,10 +229,12 @@ func (w *world) cordonBriefly(i *replica) {
 
 // loseVolume deletes a replica's claim and pod, as kubectl lockstep resync does.
 func (w *world) loseVolume(i *replica) {
-	if primary := w.primary(); primary != nil && primary != i && i.pod != nil {
+	if primary := w.primary(); primary != nil && primary != i && w.isUp(i) {
 		w.tell("the claim of %s is deleted by a user", i.name)
+		freed := requestedStorage(i.claim)
 		w.deletePod(i)
 		i.claim, i.disk = nil, disk{}
+		w.competeFor(&w.admission.storageQuota, w.usedStorage(), freed)
 	}
 }
 
