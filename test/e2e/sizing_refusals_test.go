@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -68,23 +69,25 @@ func (g *grower) pipe(keys int) {
 	host, port, _ := net.SplitHostPort(g.c.service("rw"))
 	cli := exec.CommandContext(t.Context(), rig.RedisTool(t, "redis-cli"), "-h", host, "-p", port, "--pipe")
 	cli.Env = append(os.Environ(), "REDISCLI_AUTH="+g.c.password())
-	commands, input := io.Pipe()
+	// A file, so that producing the commands does not set the pace.
+	commands, err := os.Create(filepath.Join(t.TempDir(), "commands"))
+	succeed(t, err)
 	defer commands.Close()
-	cli.Stdin = commands
-	noise := make([]byte, g.valueBytes-len(g.mark(0)))
+	noise, buffered := make([]byte, g.valueBytes-len(g.mark(0))), bufio.NewWriterSize(commands, mebi)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(noise) // it cannot fail
-	go func(first int) {
-		buffered := bufio.NewWriterSize(input, mebi)
-		for n := first; n < first+keys; n++ {
-			key := fmt.Sprint("key:", n)
-			_, _ = fmt.Fprintf(buffered, "*3\r\n$3\r\nSET\r\n$%d\r\n%s\r\n$%d\r\n%s%s\r\n", len(key), key, g.valueBytes, g.mark(n), noise)
-		}
-		input.CloseWithError(buffered.Flush())
-	}(g.acknowledged)
+	for n := g.acknowledged; n < g.acknowledged+keys; n++ {
+		key := fmt.Sprint("key:", n)
+		_, _ = fmt.Fprintf(buffered, "*3\r\n$3\r\nSET\r\n$%d\r\n%s\r\n$%d\r\n%s%s\r\n", len(key), key, g.valueBytes, g.mark(n), noise)
+	}
+	succeed(t, buffered.Flush())
+	_, err = commands.Seek(0, io.SeekStart)
+	succeed(t, err)
+	cli.Stdin = commands
 	began := time.Now()
 	g.c.expect(cli, true, fmt.Sprintf("errors: 0, replies: %d", keys))
 	g.acknowledged += keys
-	t.Logf("%d MB took %v", keys*g.valueBytes/1e6, time.Since(began).Round(time.Second))
+	t.Logf("%d MB took %v, of which writes waited %d ms for growth", keys*g.valueBytes/1e6, time.Since(began).Round(time.Second),
+		g.c.infoNumber(g.c.service("rw"), "stats", "lockstep_growth_wait_ms"))
 }
 
 func TestSizingLeavesTheQuotaToAMissingVolume(t *testing.T) {

@@ -27,7 +27,7 @@ func (p *Plan) ResizePods(ctx context.Context, k pods.Keeper) error {
 		return nil
 	}
 	stepDue := slices.ContainsFunc(p.seen.Obs.Members, func(m decide.Member) bool {
-		return isResizable(m) && specLimit(p.seen.Pods[m.Name]) < p.ResizeLimit
+		return isResizable(m) && specLimit(p.seen.Pods[m.Name]) < p.wantedLimitOf(m)
 	})
 	failures := []error{p.refreshProbe(ctx, k, stepDue || p.IsBlocked())}
 	for _, m := range p.seen.Obs.Members {
@@ -35,7 +35,7 @@ func (p *Plan) ResizePods(ctx context.Context, k pods.Keeper) error {
 			continue
 		}
 		pod := p.seen.Pods[m.Name]
-		switch limit := p.nextLimit(pod); {
+		switch limit := p.nextLimit(m, pod); {
 		case limit == specLimit(pod):
 			p.seen.Refusals.Forget(ToGrow(pod))
 		case p.seen.Refusals.Due(ToGrow(pod), k.Now()):
@@ -53,11 +53,19 @@ func isResizable(m decide.Member) bool {
 // specLimit is the memory limit in a pod's spec, which the kubelet may not have applied yet.
 func specLimit(pod *corev1.Pod) int64 { return desired.Server(pod).Resources.Limits.Memory().Value() }
 
+// wantedLimitOf is the limit that an instance should have. One that is being scaled away takes no step ahead of the others.
+func (p *Plan) wantedLimitOf(m decide.Member) int64 {
+	if m.Wanted {
+		return p.ResizeLimit
+	}
+	return max(p.Size.ReachedBytes, p.Size.RestoreBytes)
+}
+
 // nextLimit is the limit to put into a pod's spec. It is never below the limit that the pod has: only a new pod has less.
-func (p *Plan) nextLimit(pod *corev1.Pod) int64 {
+func (p *Plan) nextLimit(m decide.Member, pod *corev1.Pod) int64 {
 	actual, pending := desired.MemoryLimit(pod), specLimit(pod)
 	if pending == actual {
-		return max(actual, min(p.ResizeLimit, max(p.probe.memory.Bytes, p.Size.ReachedBytes)))
+		return max(actual, min(p.wantedLimitOf(m), max(p.probe.memory.Bytes, p.Size.ReachedBytes)))
 	}
 	// A resize is in progress. It shrinks to what the node has room for, or to a ceiling that was lowered meanwhile.
 	if room := limitThatFitsNode(pod); room > actual {
