@@ -101,7 +101,7 @@ func TestSizingLeavesTheQuotaToAMissingVolume(t *testing.T) {
 	succeed(t, kube.Create(t.Context(), quota))
 	g := c.grower()
 	succeed(t, g.growTo(210, 0))
-	c.waitLimit("768Mi", 500)
+	c.waitLimit("768Mi", 503)
 	for _, replica := range c.replicas(c.get()) {
 		before := c.claimUIDs()
 		c.succeeds("resync "+c.name+" "+replica, "has finished its full resync")
