@@ -120,6 +120,7 @@ func TestPlantedFaultsAreCaught(t *testing.T) {
 	program, self := buildWith(t, sources), t.Name()
 	for _, f := range faults {
 		t.Run(f.name, func(t *testing.T) {
+			t.Parallel()
 			run := exec.CommandContext(t.Context(), program, "-test.run", self)
 			run.Env = append(os.Environ(), faultVariable+"="+f.name)
 			out, err := run.CombinedOutput()
