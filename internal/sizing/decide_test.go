@@ -147,7 +147,9 @@ func TestDecide(t *testing.T) {
 		{"and not above the ceiling", func(f *fixture) {
 			f.a.Limit, f.b.Limit, f.c.Limit, f.spec.Ceiling = gi, gi, gi, 768*mi
 		}, "768/768"},
-		{"old data that is about to be replaced asks for no step", func(f *fixture) { f.c.UsedBytes, f.c.HasOldData = gi, true }, "512/512"},
+		{"old data that is about to be replaced asks for no step", func(f *fixture) {
+			f.c.UsedBytes, f.c.HasOldData = gi, true
+		}, "512/512"},
 		{"a full node costs no replica", func(f *fixture) { f.resized(f.a, f.c); f.b.Resize = ResizeBlocked }, "768/512, Node at 512"},
 		{"a move of release 0.5.0 is called off", func(f *fixture) {
 			f.stored.Outage = &v1alpha1.SizeOutage{Instance: "b", Reason: v1alpha1.OutageReschedule, Since: metav1.NewTime(f.now)}
@@ -200,7 +202,11 @@ func TestDecide(t *testing.T) {
 			f.holds(140)
 		}, "512/0, held, fits 320"},
 		{"hibernated data counts", func(f *fixture) { f.fixed(256); f.holds(140); f.noPods() }, "512/0, held, fits 320"},
-		{"a first limit is held back, too", func(f *fixture) { f.fixed(256); f.holds(140); f.a.RequestedLimit = Unbounded }, "0/0, held, fits 320"},
+		{"a first limit is held back, too", func(f *fixture) {
+			f.fixed(256)
+			f.holds(140)
+			f.a.RequestedLimit = Unbounded
+		}, "0/0, held, fits 320"},
 		{"so is a lower ceiling", func(f *fixture) { f.spec.Floor, f.spec.Ceiling = 128*mi, 128*mi }, "512/0, held, fits 256"},
 		{"what another autoscaler has added is not", func(f *fixture) {
 			f.fixed(256)

@@ -50,7 +50,8 @@ func TestSizingTakesAnImportOnTheDefaultClass(t *testing.T) {
 				asInTheREADME(t)(lc)
 				lc.Spec.Instances = instances
 			})
-			if message := c.says(settle, v1alpha1.ConditionCanGrow, v1alpha1.ReasonBelowCeiling); !strings.HasSuffix(message, "can grow to 4Gi") {
+			message := c.says(settle, v1alpha1.ConditionCanGrow, v1alpha1.ReasonBelowCeiling)
+			if !strings.HasSuffix(message, "can grow to 4Gi") {
 				t.Error("the cluster does not promise its ceiling")
 			}
 			g := c.grower()
@@ -114,7 +115,8 @@ func TestSizingLeavesTheQuotaToAMissingVolume(t *testing.T) {
 			t.Fatalf("the volumes have %s", sizes)
 		}
 	}
-	if message := c.says(settle, v1alpha1.ConditionCanGrow, v1alpha1.ReasonBelowCeiling); !strings.Contains(message, "ResourceQuota storage") {
+	message := c.says(settle, v1alpha1.ConditionCanGrow, v1alpha1.ReasonBelowCeiling)
+	if !strings.Contains(message, "ResourceQuota storage") {
 		t.Error("the message does not name the quota")
 	}
 }
@@ -148,7 +150,8 @@ func TestSizingKeepsAReplicaOnAFullNode(t *testing.T) {
 		size := c.get().Status.Size
 		return size.ReachedBytes == 272*mebi, fmt.Sprintf("%+v", size)
 	})
-	if message := c.says(settle, v1alpha1.ConditionCanGrow, v1alpha1.ReasonNodeFull); !strings.Contains(message, "enough resource: memory") {
+	message := c.says(settle, v1alpha1.ConditionCanGrow, v1alpha1.ReasonNodeFull)
+	if !strings.Contains(message, "enough resource: memory") {
 		t.Error("the message does not quote the kubelet")
 	}
 	// Release 0.5.0 deleted the pod after 30 s.
@@ -209,7 +212,7 @@ func TestSizingGivesOlderDataTheMemoryItNeeds(t *testing.T) {
 		c.succeeds("restore-keys "+c.name+" --before-flush --match key:7", `(?s)Starting again with.*restored 1 keys`)
 	})
 	t.Run("a cluster that is created again", func(t *testing.T) {
-		c := newCluster(t, "older", manifest(4, "1Gi"))
+		c := newCluster(t, "again", manifest(4, "1Gi"))
 		succeed(t, c.grower().growTo(250, 0))
 		c.waitSameData()
 		shrink(c)

@@ -111,7 +111,8 @@ func TestSizingWaitsForWhatRefusesIt(t *testing.T) {
 	succeed(t, kube.Create(t.Context(), quota))
 	succeed(t, g.growTo(crowding, 0))
 	c.waitLimit("366Mi", 175)
-	if message := c.says(settle, v1alpha1.ConditionCanGrow, v1alpha1.ReasonResizeRefused); !strings.Contains(message, "ResourceQuota bound") {
+	message := c.says(settle, v1alpha1.ConditionCanGrow, v1alpha1.ReasonResizeRefused)
+	if !strings.Contains(message, "ResourceQuota bound") {
 		t.Error("the message does not name the quota")
 	}
 	remedy("quota", func() { succeed(t, kube.Delete(t.Context(), quota)) }, "384Mi", 186)

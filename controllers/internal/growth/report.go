@@ -93,7 +93,8 @@ func (p *Plan) obstacle() (reason, message string) {
 	case sizing.MissingInstance:
 		m, _ := p.seen.Obs.Member(name)
 		_, why := p.seen.lackOfMemory(p.Cluster, m)
-		return v1alpha1.ReasonInstanceMissing, fmt.Sprintf("no pod is resized while %s lacks the memory to run: %s", name, scope.Shortened(why))
+		return v1alpha1.ReasonInstanceMissing, fmt.Sprintf(
+			"no pod is resized while %s lacks the memory to run: %s", name, scope.Shortened(why))
 	case sizing.Admission:
 		why := p.probe.memory.Cause
 		if name != "" {
@@ -104,7 +105,8 @@ func (p *Plan) obstacle() (reason, message string) {
 			"the API server allows the instances no memory limit above %s; growth goes on when it does: %s", bound, scope.Shortened(why))
 	case sizing.Node:
 		return v1alpha1.ReasonNodeFull, fmt.Sprintf(
-			"the node of %s does not resize it above %s; growth goes on when it does: %s", name, bound, kubeletsObjection(p.seen.Pods[name]))
+			"the node of %s does not resize it above %s; growth goes on when it does: %s",
+			name, bound, kubeletsObjection(p.seen.Pods[name]))
 	case sizing.VolumeSize:
 		return v1alpha1.ReasonVolumesCannotGrow, p.volumeTooSmall(name)
 	case sizing.Ceiling, sizing.NoObstacle:
@@ -132,10 +134,12 @@ func (p *Plan) volumeTooSmall(name string) string {
 			name, human.Bytes(ephemeralLimit(p.seen.Pods[name])), p.spec.Plan.Volume(p.spec.Ceiling)/gibibyte+1)
 	}
 	claim, volume := p.seen.Claims[name], p.Instance(name).Volume
-	problem := fmt.Sprintf("the ceiling needs volumes of %dGi, and that of %s", (p.spec.Plan.Volume(p.spec.Ceiling)+gibibyte-1)/gibibyte, name)
+	problem := fmt.Sprintf("the ceiling needs volumes of %dGi, and that of %s",
+		(p.spec.Plan.Volume(p.spec.Ceiling)+gibibyte-1)/gibibyte, name)
 	if why := ExpansionFailure(claim, p.seen.Now); why != "" {
 		return fmt.Sprintf("%s stays at %s; Kubernetes retries the expansion, which outlasts a rate limit, "+
-			"and a larger spec.storage.size needs fewer expansions; the storage reports: %s", problem, human.Bytes(volume.Bytes), scope.Shortened(why))
+			"and a larger spec.storage.size needs fewer expansions; the storage reports: %s",
+			problem, human.Bytes(volume.Bytes), scope.Shortened(why))
 	}
 	if volume.Expansion == sizing.ExpansionOffline && !p.ExpandsOffline {
 		return fmt.Sprintf("%s has %s; %s", problem, human.Bytes(volume.Bytes), sized.OfflineAdvice)

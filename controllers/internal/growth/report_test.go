@@ -57,8 +57,12 @@ func TestCanGrowEndsWithKubernetesCause(t *testing.T) {
 			kubeletSays(corev1.PodReasonInfeasible, "In-place resize of containers with swap is not supported."),
 			v1alpha1.ReasonNodeFull, "Infeasible: In-place resize of containers with swap is not supported.",
 		},
-		"a full node":                     {kubeletSays(corev1.PodReasonDeferred, shortage+"4294968296"), v1alpha1.ReasonNodeFull, "4294968296"},
-		"a node with room for half of it": {kubeletSays(corev1.PodReasonDeferred, shortage+"5368710120"), v1alpha1.ReasonGrowing, "8Gi"},
+		"a full node": {
+			kubeletSays(corev1.PodReasonDeferred, shortage+"4294968296"), v1alpha1.ReasonNodeFull, "4294968296",
+		},
+		"a node with room for half of it": {
+			kubeletSays(corev1.PodReasonDeferred, shortage+"5368710120"), v1alpha1.ReasonGrowing, "8Gi",
+		},
 		"a rate limit": {
 			storageSays(conditions{corev1.PersistentVolumeClaimControllerResizeError: "too many modifications"}),
 			v1alpha1.ReasonVolumesCannotGrow, "too many modifications",
@@ -68,7 +72,9 @@ func TestCanGrowEndsWithKubernetesCause(t *testing.T) {
 			v1alpha1.ReasonGrowing, "(FileSystemResizePending); the ceiling is 8Gi",
 		},
 		"a file system that fails": {
-			storageSays(conditions{corev1.PersistentVolumeClaimFileSystemResizePending: "", corev1.PersistentVolumeClaimNodeResizeError: "resize2fs"}),
+			storageSays(conditions{
+				corev1.PersistentVolumeClaimFileSystemResizePending: "", corev1.PersistentVolumeClaimNodeResizeError: "resize2fs",
+			}),
 			v1alpha1.ReasonVolumesCannotGrow, "resize2fs",
 		},
 	} {

@@ -97,7 +97,9 @@ func (p *Plan) resizePod(ctx context.Context, s *scope.Scope, pod *corev1.Pod, l
 }
 
 // requestResize sends one resize. Its error satisfies owned.Refused whenever the pod does not get the limit for good.
-func (p *Plan) requestResize(ctx context.Context, api client.Client, pod *corev1.Pod, limit int64, opts ...client.SubResourcePatchOption) error {
+func (p *Plan) requestResize(
+	ctx context.Context, api client.Client, pod *corev1.Pod, limit int64, opts ...client.SubResourcePatchOption,
+) error {
 	next := pod.DeepCopy()
 	server, before := desired.Server(next), desired.Server(pod).Resources
 	server.Resources = sized.WithMemory(p.Cluster, before, limit)

@@ -281,7 +281,8 @@ func (w *world) restoreArchive(*replica) {
 		i.claim, i.disk = nil, disk{}
 	}
 	w.setLimits(4*gi, 0)
-	w.cluster.Spec.Bootstrap = &v1alpha1.BootstrapSpec{Recovery: &v1alpha1.RecoverySpec{Archive: &v1alpha1.ArchiveSource{Source: "s3://backups"}}}
+	archive := &v1alpha1.ArchiveSource{Source: "s3://backups"}
+	w.cluster.Spec.Bootstrap = &v1alpha1.BootstrapSpec{Recovery: &v1alpha1.RecoverySpec{Archive: archive}}
 }
 
 func (w *world) deleteCluster() {

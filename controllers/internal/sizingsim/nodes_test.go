@@ -136,7 +136,9 @@ func (w *world) runKubelet(i *replica) {
 	if i.pod.Status.Phase == corev1.PodPending {
 		w.mount(i)
 		i.pod.Status.Phase, i.pod.Status.PodIP = corev1.PodRunning, "10.0.0."+i.name[len(i.name)-1:]
-		i.pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: desired.ContainerName, Resources: desired.Server(i.pod).Resources.DeepCopy()}}
+		i.pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
+			Name: desired.ContainerName, Resources: desired.Server(i.pod).Resources.DeepCopy(),
+		}}
 	}
 	w.applyResize(i, n)
 	if !i.process.loaded {
@@ -157,7 +159,8 @@ func (w *world) applyResize(i *replica, n *node) {
 		w.setCondition(i, pending)
 	case limit+used > n.allocatable:
 		pending.Reason = corev1.PodReasonDeferred
-		pending.Message = fmt.Sprintf("Node didn't have enough resource: memory, requested: %d, used: %d, capacity: %d", limit, used, n.allocatable)
+		pending.Message = fmt.Sprintf("Node didn't have enough resource: memory, requested: %d, used: %d, capacity: %d",
+			limit, used, n.allocatable)
 		w.setCondition(i, pending)
 	default:
 		w.tell("%s has %s", i.name, spell(limit))

@@ -100,13 +100,15 @@ func (p *pass) observe(ctx context.Context) (err error) {
 	p.Obs.At = w.now
 	for _, name := range names {
 		i := w.instance(name)
-		m := decide.Member{Name: name, Wanted: slices.Contains(w.wanted(), i), Claim: volumes.State(c, name, p.claims[name]), View: w.view(i)}
+		m := decide.Member{Name: name, Wanted: slices.Contains(w.wanted(), i), View: w.view(i)}
+		m.Claim = volumes.State(c, name, p.claims[name])
 		if m.Pod, err = pods.Facts(ctx, p.Client, c, name, p.Pods[name], p.claims[name].Claim, w.now); err != nil {
 			return err
 		}
 		p.Obs.Members = append(p.Obs.Members, m)
 	}
-	p.plan = growth.Decide(c, growth.Seen{Obs: p.Obs, Pods: p.Pods, Claims: volumes.Existing(p.claims), Refusals: &w.operator.refusals, Now: w.now})
+	seen := growth.Seen{Obs: p.Obs, Pods: p.Pods, Claims: volumes.Existing(p.claims), Refusals: &w.operator.refusals, Now: w.now}
+	p.plan = growth.Decide(c, seen)
 	for n := range p.Obs.Members {
 		m := &p.Obs.Members[n]
 		pod := p.Pods[m.Name]

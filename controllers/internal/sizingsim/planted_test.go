@@ -44,9 +44,11 @@ var faults = []struct {
 	{"a limit that admission has raised is taken back", errChurn,
 		"../inplace/growth.go", `case target > 0 && min(requested, limit) > target`, `$, FAULT && target > 0 && limit > target`},
 	{"a pod on a full node is replaced", errGivenUp,
-		"../inplace/growth.go", `return m.Pod.Trouble != "" && ResizeFails`, `return FAULT && ResizeFails(pod, now, GrowthPatience) || m.Pod.Trouble != "" && ResizeFails`},
+		"../inplace/growth.go", `return m.Pod.Trouble != "" && ResizeFails`,
+		`return FAULT && ResizeFails(pod, now, GrowthPatience) || m.Pod.Trouble != "" && ResizeFails`},
 	{"writers wait although growth cannot go on", errWriters,
-		growthDir + "plan.go", `	willRise := p.CanGrow() || p.reconfiguring`, `$; if FAULT { return p.spec.Plan.MaxMemory(p.spec.Ceiling) }`},
+		growthDir + "plan.go", `	willRise := p.CanGrow() || p.reconfiguring`,
+		`$; if FAULT { return p.spec.Plan.MaxMemory(p.spec.Ceiling) }`},
 	{"writers wait only once a step has begun", errWriters,
 		growthDir + "plan.go", `	if !sized.Autoscales(p.Cluster) || stated`, `$ || FAULT && !p.underWay()`},
 	{"a pod gets no memory for the data on its claim", errMemoryOfData,
@@ -102,7 +104,8 @@ func buildWith(t *testing.T, sources map[string]string) string {
 	if err := errors.Join(append(failures, err, os.WriteFile(overlay, text, 0o600))...); err != nil {
 		t.Fatal(err)
 	}
-	if out, err := exec.CommandContext(t.Context(), "go", "test", "-c", "-vet=off", "-overlay", overlay, "-o", program).CombinedOutput(); err != nil {
+	build := exec.CommandContext(t.Context(), "go", "test", "-c", "-vet=off", "-overlay", overlay, "-o", program)
+	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	return program

@@ -97,9 +97,11 @@ func (w *world) expandVolume(i *replica) {
 	switch kind := w.storage.expansion; {
 	case kind == expandsOffline && i.pod != nil:
 		i.disk.expansionAt = w.now
-		w.setClaimCondition(i, corev1.PersistentVolumeClaimControllerResizeError, "rpc error: code = FailedPrecondition desc = volume is in use")
+		w.setClaimCondition(i, corev1.PersistentVolumeClaimControllerResizeError,
+			"rpc error: code = FailedPrecondition desc = volume is in use")
 	case kind == expandsFourTimes && i.disk.modifications >= 4:
-		w.setClaimCondition(i, corev1.PersistentVolumeClaimControllerResizeError, "rpc error: code = Internal desc = too many modifications")
+		w.setClaimCondition(i, corev1.PersistentVolumeClaimControllerResizeError,
+			"rpc error: code = Internal desc = too many modifications")
 	case w.now.Sub(i.disk.expansionAt) < expansionTime:
 		w.busy = true
 	case kind == expandsAtMount:

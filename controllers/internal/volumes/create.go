@@ -146,7 +146,8 @@ func (k Keeper) replaceUnbound(ctx context.Context, instance string, claim *core
 	if err := k.deleteClaim(ctx, claim, client.Preconditions{ResourceVersion: &claim.ResourceVersion}); err != nil {
 		return false, err
 	}
-	k.NoteOf(instance, "ClaimReplaced", "ReplaceClaim", "the empty volume claim of %s, which requests %s, is replaced: %s", instance, spell(requested), why)
+	k.NoteOf(instance, "ClaimReplaced", "ReplaceClaim", "the empty volume claim of %s, which requests %s, is replaced: %s",
+		instance, spell(requested), why)
 	return true, nil
 }
 

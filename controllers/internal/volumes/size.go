@@ -110,7 +110,8 @@ func (k Keeper) sizeForMemory(ctx context.Context, claim *corev1.PersistentVolum
 	if err != nil {
 		return headroom.Bound{}, err
 	}
-	admitted, err := headroom.Search(headroom.Range{Low: requested, High: share.Bytes, Unit: gibibyte}, growth.DryRunExpansion(ctx, k.Client, claim))
+	candidates := headroom.Range{Low: requested, High: share.Bytes, Unit: gibibyte}
+	admitted, err := headroom.Search(candidates, growth.DryRunExpansion(ctx, k.Client, claim))
 	if err != nil {
 		return headroom.Bound{}, fmt.Errorf("dry-run the expansion of volume claim %s: %w", claim.Name, err)
 	}
@@ -138,7 +139,9 @@ func (k Keeper) reportFailure(instance string, claim *corev1.PersistentVolumeCla
 }
 
 // recordMemoryLimit records on a claim the memory limit that the claim's data needs, and returns the claim as it is now.
-func (k Keeper) recordMemoryLimit(ctx context.Context, instance string, have *corev1.PersistentVolumeClaim) (*corev1.PersistentVolumeClaim, error) {
+func (k Keeper) recordMemoryLimit(
+	ctx context.Context, instance string, have *corev1.PersistentVolumeClaim,
+) (*corev1.PersistentVolumeClaim, error) {
 	i := k.Size.Instance(instance)
 	limit := k.Size.LimitToRecord(i)
 	// A size that is not stored yet may have been derived from this very record.

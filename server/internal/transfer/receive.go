@@ -86,7 +86,8 @@ func (m *Mover) apply(c *command.Call, data []byte) error {
 
 func (m *Mover) fits(more int) error {
 	if used, limit := m.host.Memory(); limit > 0 && used+int64(more) > limit-limit/reservePart {
-		return fmt.Errorf("the keys do not fit into its maxmemory of %d MiB; unless the shard can still grow, raise the memory of the shards, or their number", limit>>20)
+		return fmt.Errorf("the keys do not fit into its maxmemory of %d MiB; "+
+			"unless the shard can still grow, raise the memory of the shards, or their number", limit>>20)
 	}
 	return nil
 }
