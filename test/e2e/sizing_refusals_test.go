@@ -186,14 +186,7 @@ func TestSizingGivesOlderDataTheMemoryItNeeds(t *testing.T) {
 		defer primary.Close()
 		succeed(t, primary.FlushAll(t.Context()).Err())
 		c.waitSameData()
-		for _, pod := range c.instancePods() {
-			server := c.grower().dial(c.address(pod.Name))
-			eventually(t, settle, "an AOF rewrite", func() (bool, string) {
-				err := server.BgRewriteAOF(t.Context()).Err()
-				return err == nil, fmt.Sprint(err)
-			})
-			_ = server.Close()
-		}
+		c.rewriteAOFs()
 		c.update(manifest(3, small))
 		c.waitLimit(small, 110)
 		c.waitReady()
@@ -206,9 +199,12 @@ func TestSizingGivesOlderDataTheMemoryItNeeds(t *testing.T) {
 		c.backUpTo(storetest.S3(t, controlPlane))
 		shrink(c)
 		c.update(manifest(4, small))
+		c.waitReady()
+		c.waitSameData()
+		c.mustBeUnharmed()
+		c.rewriteAOFs() // the fourth pod keeps its memory while its AOF has the deleted keys
 		c.waitLimit(small, 110)
 		c.waitReady()
-		c.mustBeUnharmed()
 		c.succeeds("restore-keys "+c.name+" --before-flush --match key:7", `(?s)Starting again with.*restored 1 keys`)
 	})
 	t.Run("a cluster that is created again", func(t *testing.T) {
@@ -221,6 +217,17 @@ func TestSizingGivesOlderDataTheMemoryItNeeds(t *testing.T) {
 		c.waitLimit(small, 110)
 		c.grower().mustBeIn(c)
 	})
+}
+
+func (c *cluster) rewriteAOFs() {
+	for _, pod := range c.instancePods() {
+		server := c.grower().dial(c.address(pod.Name))
+		eventually(c.t, settle, "an AOF rewrite", func() (bool, string) {
+			err := server.BgRewriteAOF(c.t.Context()).Err()
+			return err == nil, fmt.Sprint(err)
+		})
+		_ = server.Close()
+	}
 }
 
 func TestGrownClusterIsUpgraded(t *testing.T) {

@@ -110,7 +110,7 @@ func TestSizingWaitsForWhatRefusesIt(t *testing.T) {
 	quota.Spec.Hard = corev1.ResourceList{corev1.ResourceLimitsMemory: *quantity("1100Mi")}
 	succeed(t, kube.Create(t.Context(), quota))
 	succeed(t, g.growTo(crowding, 0))
-	c.waitLimit("366Mi", 175)
+	c.waitLimit("366Mi", 176)
 	message := c.says(settle, v1alpha1.ConditionCanGrow, v1alpha1.ReasonResizeRefused)
 	if !strings.Contains(message, "ResourceQuota bound") {
 		t.Error("the message does not name the quota")
