@@ -58,7 +58,7 @@ type statusSummary struct {
 	replicasStale            bool // writes have been unreplicated for too long
 
 	// The replication backlog.
-	backlogBytes   int64                  // the capacity
+	backlogBytes   int64                  // the backlog's capacity
 	writeRateKnown bool                   // the server has measured its write rate
 	backlog        decide.BacklogPressure // the write rate and the memory use, in coarse steps
 
@@ -81,12 +81,12 @@ type checkSummary struct {
 	repairInAOF   bool   // the instance has an AOF again after a repair, which ends the repair
 }
 
-// summarizeCheck extracts the checkSummary from a status whose Check is not nil. The progress of a running check is left
-// out, because the progress changes all the time.
+// summarizeCheck extracts the checkSummary from an instance's status, whose Check must not be nil. The progress of a
+// running check is left out, because the progress changes all the time.
 func summarizeCheck(st *instance.Status) checkSummary {
 	c := st.Check
 	summary := checkSummary{repairedAfter: c.RepairedAfter, differences: c.Differences}
-	summary.repairInAOF = c.RepairedAfter != "" && st.Log != nil
+	summary.repairInAOF = c.RepairedAfter != "" && st.Log != nil // Log describes the AOF, and is nil unless the AOF is complete
 	if c.Running != nil {
 		summary.running = c.Running.ID
 	}
@@ -96,7 +96,7 @@ func summarizeCheck(st *instance.Status) checkSummary {
 	return summary
 }
 
-// summarize extracts the statusSummary from a status. Parts that the status lacks stay zero.
+// summarize extracts the statusSummary from an instance's status. Parts that the status lacks stay zero.
 func summarize(st *instance.Status, detectionTimeout time.Duration) statusSummary {
 	summary := statusSummary{
 		bootID: st.BootID, version: st.Version,

@@ -18,8 +18,8 @@ func (d Driver) consistencyInput() consistency.Cluster {
 	return decide.ForChecks(d.Cluster, d.Obs, d.Decision.Step, d.Obs.At)
 }
 
-// runConsistencyChecks stores the status that package consistency decides, and asks the primary to start a check if one is
-// due. If the new status excludes a replica or orders a repair, the next decision reads that status and acts.
+// runConsistencyChecks stores status.consistency as package consistency decides it, and asks the primary to start a check
+// if one is due. If the stored value excludes a replica or orders a repair, the next decision reads that value and acts.
 func (d Driver) runConsistencyChecks() error {
 	if d.Obs.At.Before(d.Memory.checksPausedUntil) {
 		d.ChecksDue = d.Memory.checksPausedUntil

@@ -81,7 +81,7 @@ func (c *Contact) Stream(st *instance.Status, now time.Time) bool {
 	return true
 }
 
-// Answer records the status that came with the answer to a request, which was sent at sentAt. The result is false, and
+// Answer records the instance's status that came with the answer to a request, which was sent at sentAt. The result is false, and
 // nothing changes, if the status is outdated.
 func (c *Contact) Answer(st *instance.Status, sentAt, now time.Time) bool {
 	// Boot IDs have no order, so a late answer from the previous process would look like another restart. The answer may
@@ -96,9 +96,9 @@ func (c *Contact) Answer(st *instance.Status, sentAt, now time.Time) bool {
 	return c.recordStatus(st, sentAt, now)
 }
 
-// recordStatus puts a status into the view, and reports whether the status was accepted. The server made the status at
-// some time after madeAfter. A status with a lower sequence number than the known status of the same process is dropped:
-// answers and the stream use separate connections, so statuses can arrive out of order.
+// recordStatus puts an instance's status into the view, and reports whether the status was accepted. The server made the
+// status at some time after madeAfter. A status with a lower sequence number than the known status of the same process is
+// dropped: answers and the stream use separate connections, so statuses can arrive out of order.
 func (c *Contact) recordStatus(st *instance.Status, madeAfter, now time.Time) bool {
 	v := &c.View
 	old := v.Status
@@ -106,7 +106,7 @@ func (c *Contact) recordStatus(st *instance.Status, madeAfter, now time.Time) bo
 		return false
 	}
 	if old == nil || old.BootID != st.BootID {
-		// The status is from a new process. Keep the previous process's last report, from which an election learns what
+		// The status is from a new process. Keep the previous process's last status, from which an election learns what
 		// data the instance had, and reset the fields that describe only one process.
 		v.LastBoot, v.LastBootMadeAfter, v.LastBootPeakRate, v.BootHeardAt = old, v.MadeAfter, v.Peak.Highest(), now
 		v.Container, v.Followed, v.LeaseTold, v.SyncTold, v.LinkDown, v.Peak = "", nil, 0, decide.ToldSync{}, decide.LinkDown{}, decide.PeakRate{}

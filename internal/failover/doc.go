@@ -13,30 +13,36 @@
 // Two leases are involved. A primary accepts writes only while it has a lease, which its replicas' acknowledgements or
 // a grant from the operator renew. The lock is the Kubernetes Lease that makes one operator replica the leader.
 //
-// Other terms:
+// Other words:
 //
 //   - The host is the code that runs a Driver, and does all I/O for the Driver.
 //   - An instance is one server with its volume. An instance's status is the report that the server streams to the operator,
 //     and also returns with each answer. The cluster's status is the status of the LockstepCluster in the API server.
+//   - A request "names a status" by carrying the boot ID and the sequence number (StatusSeq) of an instance's status. The
+//     server remembers when it made that status, and so can tell how old the operator's knowledge was.
 //   - A view is an instance's newest status, with the state of the connection. A boot ID names one server process.
 //   - The epoch is a number that each election raises. An instance refuses orders from an older epoch.
 //   - An order is a request that changes an instance. Voters are the instances that count towards a majority.
+//   - To fence an instance is to send it a newer epoch, which ends its role. spec.fencedInstances is unrelated.
+//   - The terms are a primary's settings: the number of voters, the lease's duration, and how many replicas must hold a
+//     write. A term of the lock, in contrast, is the time for which one operator leads.
+//   - A claim is an instance's PersistentVolumeClaim. The writers' Service is the Service that leads clients to the primary.
 //   - A handover is a planned change of primary: the primary stops writes, and lets a replica catch up.
 //   - The origin is an external server from which a standby or a migrating cluster replicates. A cutover ends a migration.
 //   - A finding is a consistency check's result that an instance's data is wrong or disputed.
 //
 // The files:
 //
-//	contact.go   what was heard of an instance; changes.go: which changes of a status call for a reconcile
+//	contact.go   what was heard of an instance; changes.go: which changes of an instance's status call for a reconcile
 //	observe.go   the views of all instances and the verdicts of package liveness, as one decision sees them
-//	lock.go      what the leader's lock says about the leases of other operators
+//	lock.go      what the leader's lock says about the leases that other operators may have granted
 //	grants.go    the leases that this operator has granted
 //	driver.go    observe, decide, act, until no step is left; host.go: the I/O that the driver needs
 //	steps.go     the steps of a change of primary; planned.go: handover and cutover
 //	orders.go    whom replicas follow, and who votes; deletion.go: when a pod or a volume may go
 //	checks.go    consistency checks, as package consistency decides them
 //
-// The package has no goroutine, lock, client or clock. Package controllers hosts it on sockets and the API server,
+// The package has no goroutine, mutex, client or clock. Package controllers hosts it on sockets and the API server,
 // and test/sim in a simulated world, so the simulation checks the code that ships. The host guards each value that
 // it shares between goroutines.
 package failover

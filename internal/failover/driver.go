@@ -27,7 +27,7 @@ const (
 
 // State is what one reconcile knows of its cluster. The driver and the host share the State.
 type State struct {
-	// Cluster is the newest known version of the object. A write replaces the pointer, and never modifies the object.
+	// Cluster is the newest known version of the LockstepCluster. A write replaces the pointer, and never modifies the object.
 	Cluster *v1alpha1.LockstepCluster
 	// Obs is the last observation of the cluster's instances.
 	Obs decide.Observation
@@ -60,8 +60,8 @@ type Memory struct {
 	version string
 	// versionAt is when the driver first saw that resource version.
 	versionAt time.Time
-	// failedHandover is the last handover if that handover has failed, and otherwise nil. Package decide backs off from
-	// it.
+	// failedHandover is the last handover if that handover has failed, and otherwise nil. Package decide delays the next
+	// handover by this record.
 	failedHandover *decide.FailedHandover
 	// acceptedHandover is the last handover that a primary has accepted. The election that follows takes its target and
 	// its reason from this field.
@@ -70,7 +70,7 @@ type Memory struct {
 	failedCutover *decide.FailedCutover
 	// originReadAt is when the origin's address and credentials were last read.
 	originReadAt time.Time
-	// checksPausedUntil is when to try again to store the status of consistency checks. See droppedFieldRetry.
+	// checksPausedUntil is when to try again to store status.consistency. See droppedFieldRetry.
 	checksPausedUntil time.Time
 	// times are the completion times of this epoch's steps, for the failover report.
 	times stepTimes
@@ -144,10 +144,10 @@ func (d Driver) observeAndDecide() error {
 // mayElect reports whether this operator may store an election. If the cluster has a primary, the operator must still have
 // been the leader when it read the current resource version of the cluster.
 //
-// A later leader then starts from that same version or a newer one, and writes the status before granting a lease (see
+// A later leader then starts from that same version or a newer one, and writes the cluster's status before granting a lease (see
 // ruleOutPendingElection). Compare-and-swap makes the election fail if that write comes first. Without this rule, a
 // deposed operator could store an election while the real leader goes on granting leases to the old primary. A third
-// leader would count the lease from the election, and would promote a replica too early.
+// leader would count the old primary's lease from the election, and would promote a replica too early.
 func (d Driver) mayElect() bool {
 	return d.Cluster.Status.Primary == "" || d.Host.Lock().LedAt(d.Memory.versionAt)
 }
@@ -268,7 +268,7 @@ func (d Driver) mayLearnEpoch(name string) bool {
 func (d Driver) epoch() uint64 { return uint64(d.Cluster.Status.Epoch) }
 
 // primary returns the observation of the instance that the cluster's status names as the primary. The result is the zero
-// Member if the status names no primary.
+// Member if the cluster's status names no primary.
 func (d Driver) primary() decide.Member {
 	m, _ := d.Obs.Member(d.Cluster.Status.Primary)
 	return m

@@ -17,14 +17,14 @@ type Grants struct {
 	assignment decide.LeaseAssignment
 	// renewing is true while the lease in assignment is to be renewed.
 	renewing bool
-	// from is the value of From. A new epoch does not reset the value: if the new primary is never promoted, the next
-	// election may still have to wait for the old primary's lease to expire.
+	// from is the time that the method From returns. A new epoch does not reset the value: if the new primary is never
+	// promoted, the next election may still have to wait for the old primary's lease to expire.
 	from time.Time
-	// seq is the sequence number of the status that the last renewal named.
+	// seq is the sequence number of the primary's status that the last renewal named.
 	seq uint64
 }
 
-// From returns when the operator received the newest status on which a grant is based, or zero if nothing was granted.
+// From returns when the operator received the newest instance status that a grant has named, or zero if nothing was granted.
 func (g Grants) From() time.Time { return g.from }
 
 // Assigned returns the lease to renew. ok is false if no lease is being renewed.
@@ -44,8 +44,8 @@ func (g *Grants) Assign(a decide.LeaseAssignment) {
 func (g *Grants) Revoke() { g.renewing = false }
 
 // GrantFirst records the first lease of a new primary, which the promote request carries. The caller must call GrantFirst
-// before sending the request. heardAt is the arrival time of the status that the request names. The result is false if
-// another operator may be the leader, and the request must then grant no lease.
+// before sending the request. heardAt is when the operator received the new primary's status that the request names. The
+// result is false if another operator may be the leader, and the request must then grant no lease.
 func (g *Grants) GrantFirst(epoch uint64, heardAt time.Time, lock Lock, now time.Time) bool {
 	if !lock.LedAt(now) {
 		return false
@@ -72,7 +72,7 @@ func (g *Grants) Renew(view decide.View, lock Lock, now time.Time) (request inst
 	return instance.LeaseRequest{Epoch: g.assignment.Epoch, BootID: st.BootID, StatusSeq: st.Seq}, true
 }
 
-// advanceFrom records a grant that is based on a status received at heardAt. From never moves backwards.
+// advanceFrom records a grant that is based on a primary's status received at heardAt. From never moves backwards.
 func (g *Grants) advanceFrom(heardAt time.Time) {
 	if heardAt.After(g.from) {
 		g.from = heardAt

@@ -35,12 +35,12 @@ type Request any
 // StatusRequest asks an instance for its status, and changes nothing.
 type StatusRequest struct{}
 
-// Instances sends requests to the cluster's instances. The host passes the status in every answer, even in a refusal, to
-// Contact.Answer.
+// Instances sends requests to the cluster's instances. Every answer, even a refusal, has the instance's status, which the
+// host passes to Contact.Answer.
 type Instances interface {
-	// Ask sends one request, and returns the status in the answer. The timeout is the instance's time to answer. Delays in
-	// the operator itself do not count, so Ask may take longer. liveness.IsEvidence says whether an error shows that the
-	// instance is unreachable. A request that has failed may still take effect later.
+	// Ask sends one request, and returns the instance's status from the answer. The timeout is the instance's time to
+	// answer. Delays in the operator itself do not count, so Ask may take longer. liveness.IsEvidence says whether an error
+	// shows that the instance is unreachable. A request that has failed may still take effect later.
 	Ask(name string, request Request, timeout time.Duration) (*instance.Status, error)
 	// Broadcast sends a request to all instances in names. Broadcast returns when the requests to the instances in awaited
 	// have ended, or as soon as enough returns true for the current views. Unanswered requests continue in the background
@@ -71,10 +71,10 @@ type Leases interface {
 type Kubernetes interface {
 	// Observe reads the cluster's pods and volume claims, and passes them to this package's function Observe.
 	Observe() (decide.Observation, error)
-	// Store writes the status by compare-and-swap, and puts the result into State.Cluster. After any error other than a
+	// Store writes the cluster's status by compare-and-swap, and puts the result into State.Cluster. After any error other than a
 	// conflict, the write may still take effect.
 	Store(next *v1alpha1.LockstepCluster) error
-	// StoreStep is like Store, and also updates the status conditions to reflect the step that is being stored.
+	// StoreStep is like Store, and also updates the cluster's conditions to reflect the step that is being stored.
 	StoreStep(next *v1alpha1.LockstepCluster) error
 	// ReadLive reads the cluster from the API server, bypassing all caches.
 	ReadLive() (*v1alpha1.LockstepCluster, error)

@@ -15,10 +15,11 @@ const (
 	CutOffAfter = 1250 * time.Millisecond
 )
 
-// Lock is what an operator knows about the leader election Lease, from the operator's own reads and writes of that Lease.
+// Lock is what an operator knows about the lock, the Kubernetes Lease of the leader election, from the operator's own reads
+// and writes. In this file, "lease" in lower case always means a primary's permission to accept writes.
 //
-// A Lock covers at most one term as the leader. client-go's leader election would let a leader that has lost the Lease go
-// on for seconds, and acquire the Lease again unnoticed. But once another operator has led, everything that the former
+// A Lock covers at most one term as the leader. client-go's leader election would let a leader that has lost the lock go
+// on for seconds, and acquire the lock again unnoticed. But once another operator has led, everything that the former
 // leader remembers is wrong, from the leases to renew to the time at which its predecessor stopped granting.
 type Lock struct {
 	// Duration is for how long after the last renewal no other operator takes the lock from a living holder. 0 means that
@@ -39,9 +40,11 @@ type Lock struct {
 	tookUnreleased bool
 	// version is LockRecord.Version at the last read.
 	version string
-	// versionAt is when that version was first read. The holder sent the renewal that made the version before versionAt.
+	// versionAt is when this operator first read that version. The holder sent the renewal that made the version before
+	// versionAt.
 	versionAt time.Time
-	// term is LockRecord.Transitions at the last read that did not show this operator as the holder.
+	// term numbers another operator's time as the leader. The value is LockRecord.Transitions at the last read that did not
+	// show this operator as the holder.
 	term int
 	// termSeenAt is when that term was first read, or zero before any such read.
 	termSeenAt time.Time

@@ -143,15 +143,15 @@ func (d Driver) updateQuorum() error {
 // sendTerms sends the primary new terms for its lease and for acknowledging writes, and reports whether the primary has
 // accepted the terms. After that, no delayed earlier request can change the terms.
 func (d Driver) sendTerms(terms decide.Terms) bool {
-	// Only a certain leader may send terms. An operator that was deposed while suspended has outdated decisions, and the
-	// primary would accept them, because the request names a fresh status.
+	// Only an operator that is sure to be the leader may send terms. An operator that was deposed while suspended has
+	// outdated decisions, and the primary would accept them, because the request names a recent status of the primary.
 	if !d.Host.Lock().LedAt(d.Host.Now()) {
 		return false
 	}
 	primary := d.primary()
 	seen := primary.View.Status
-	// A request without an answer may still take effect. So record the duration before sending, and clear the record only
-	// when the primary has accepted the terms.
+	// A request without an answer may still take effect. So record the lease's duration in View.LeaseTold before sending,
+	// and clear the record only when the primary has accepted the terms.
 	d.Host.Note(primary.Name, func(c *Contact) { c.View.LeaseTold = max(c.View.LeaseTold, terms.Duration) })
 	request := instance.TermsRequest{
 		Epoch: d.epoch(), BootID: seen.BootID, StatusSeq: seen.Seq,

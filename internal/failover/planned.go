@@ -19,7 +19,7 @@ const (
 	cutoverTimeout = cutoverPause + 10*time.Second
 )
 
-// handover asks the primary to pause writes, let step.Target catch up, and give up the primary role. On success, the
+// handover asks the primary to pause writes, let the replica step.Target catch up, and give up the primary role. On success, the
 // primary's status shows that writes have stopped, and the next decision starts the election. A failure is kept in Memory,
 // so that package decide can back off or give up.
 func (d Driver) handover(step decide.Step) {
@@ -47,7 +47,8 @@ func (d Driver) handover(step decide.Step) {
 
 // cutover ends a migration: the primary is asked to take the origin's last writes and to stop replicating. On success, the
 // primary's status shows that the origin was left, and the next decision starts an election for a writable primary. A
-// failed request is kept in Memory for package decide, and is not returned as an error.
+// failed request is kept in Memory for package decide, and is not returned as an error. The request's Successor is the
+// writers' Service, which takes the origin's place for clients.
 func (d Driver) cutover(step decide.Step) error {
 	// Clear the reason for the previous refusal. A client that waits for the outcome reads the remark once the cutover
 	// annotation is gone, and would mistake the old refusal for the outcome of this attempt.

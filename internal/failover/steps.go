@@ -67,7 +67,7 @@ func (d Driver) take(step decide.Step) error {
 	}
 }
 
-// storeStep writes the status that results from a step, together with the matching conditions.
+// storeStep writes the cluster's status that results from a step, together with the matching conditions.
 func (d Driver) storeStep(next *v1alpha1.LockstepCluster) error {
 	return d.storeWith(d.Host.StoreStep, next)
 }
@@ -117,7 +117,7 @@ func (d Driver) elect(step decide.Step) error {
 	from := d.Cluster.Status.Primary
 	if err := d.storeStep(decide.Elected(d.Cluster, step, d.Obs, d.Host.Now())); err != nil {
 		// After any error other than a conflict, the write may still take effect, so an election is now pending. A conflict
-		// leaves the flag as it is: this request has failed for good, but a request of the previous leader may name a
+		// leaves noPendingElection as it is: this request has failed for good, but a request of the previous leader may name a
 		// newer resource version, and may still succeed.
 		if !apierrors.IsConflict(err) {
 			d.Memory.noPendingElection = false
@@ -172,8 +172,9 @@ func (d Driver) promote(step decide.Step) error {
 func (d Driver) sendPromotion(epoch uint64) error {
 	name, seen := d.Cluster.Status.Primary, d.primary().View
 	request := d.promoteRequest(epoch)
-	// A request that names a status grants the first lease, counted from that status. If this operator may not grant a
-	// lease now, the new primary waits for a renewal or for its replicas' acknowledgements.
+	// Setting StatusSeq grants the first lease: the server counts the lease from the moment at which it made its status
+	// with that sequence number. No lease may be granted while an election is pending, or while another operator may lead.
+	// Without a first lease, the new primary waits for a renewal or for its replicas' acknowledgements.
 	if d.Memory.noPendingElection && d.Host.GrantFirst(epoch, seen.HeardAt) {
 		request.StatusSeq = seen.Status.Seq
 	}

@@ -21,9 +21,9 @@ func Confirmed(e Evidence, at time.Time, timeout time.Duration) bool {
 	return at.Sub(e.ConfirmedAt) < timeout
 }
 
-// IsEvidence reports whether the error of a request or of a dial shows that the instance cannot be reached. An error with
-// a code does not, because the instance itself has sent that error. Neither does a failure that the operator has caused by
-// being late or by cancelling the request.
+// IsEvidence reports whether the error of a request or of a dial shows that the instance cannot be reached. An error with an
+// API error code does not, because the instance itself has sent that error. Neither does a failure that the operator has
+// caused by being late or by cancelling the request.
 func IsEvidence(err error) bool {
 	if err == nil || instance.CodeOf(err) != "" {
 		return false

@@ -2,6 +2,8 @@
 //
 // Each instance streams statuses to the operator, and the statuses serve as heartbeats. The detection timeout is the
 // cluster's spec.failover.detectionTimeout. The operator is "late" when it was too short of CPU to use a socket in time.
+// "Status" here always means an instance's report about itself. A lease is a primary's time-limited permission to accept
+// writes.
 //
 // A timeout alone cannot tell a silent instance from an operator that had no CPU to read what the instance sent. So time
 // can only turn Heard into Unknown. Silent and Ended need evidence from a socket: a reset, a refused connection, or a read

@@ -11,7 +11,8 @@ const (
 	// Silent: no status has arrived for the detection timeout, and the socket has shown that none was waiting to be read.
 	Silent Verdict = "Silent"
 	// Ended: the instance's side has closed, reset or refused the connection. Usually the process has exited, but a
-	// firewall can reset and refuse too. So this verdict starts a failover at once, and does not void a lease.
+	// firewall can reset and refuse too. So this verdict starts a failover at once, but does not prove that the primary's
+	// lease has ended.
 	Ended Verdict = "Ended"
 	// Unknown: there is neither a recent status nor evidence of a failure. The operator itself may be late.
 	Unknown Verdict = "Unknown"

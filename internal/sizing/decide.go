@@ -11,7 +11,8 @@ const gibibyte = 1 << 30
 
 // Decision is the size to store, and what follows from that size.
 type Decision struct {
-	// Size must be stored as status.size before anything acts on the decision.
+	// Size must be stored as status.size before anything acts on the decision. Its TargetBytes, ReachedBytes and
+	// RestoreBytes are memory limits of one pod, not sizes of data.
 	Size v1alpha1.SizeStatus
 	// UsedBytes is the size of the data on the fullest instance.
 	UsedBytes int64

@@ -13,6 +13,12 @@
 //
 //   - A limit is the memory limit of one pod. maxmemory is the part of a limit that the data may use.
 //   - The floor is spec.resources.limits.memory: the fixed limit, or with autoscaling the minimum.
+//   - Size.RestoreBytes is a limit too: the one with which new pods start while a restore needs more than the reached limit.
+//     Observation.RestoreBytes, in contrast, is a size of data. Size.TargetBytes is the target, and Size.ReachedBytes is the
+//     reached limit. "Status" always means the cluster's status.
+//   - An instance is awaited while it is about to get a node or a volume, and down once growth has stopped waiting for it.
+//     Every other instance is in service.
+//   - The AOF is the append-only file on an instance's volume, which a server replays when it starts.
 //   - A hold keeps the present limit while the spec asks for a lower limit that the data does not fit.
 //   - A claim is an instance's PersistentVolumeClaim. An annotation on the claim records a limit that can load the claim's
 //     data. A cluster that is created again over old claims inherits these recorded limits.

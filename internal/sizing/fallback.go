@@ -25,7 +25,7 @@ const (
 )
 
 // StartLimit is the memory limit of a new pod in a cluster that autoscales: the reached limit, or the higher limit that a
-// restore needs. The result is below the floor only during a fallback.
+// restore needs (size.RestoreBytes). The result is below the floor only during a fallback.
 //
 // New pods do not start with the target, because no node may have room for the target. Two lost pods could then stay
 // unscheduled, and cost the cluster its quorum.
@@ -101,8 +101,8 @@ func (in input) limitBesideMissingInstance(d Decision) int64 {
 	return d.Size.ReachedBytes
 }
 
-// neededLimit is the smallest limit that an autoscaling cluster can do with: enough for the data, for a running restore
-// and for the floor, but at most the ceiling.
+// neededLimit is the smallest limit that an autoscaling cluster can do with: enough for the data, for a running restore's
+// limit (size.RestoreBytes) and for the floor, but at most the ceiling.
 func (in input) neededLimit(size v1alpha1.SizeStatus) int64 {
 	// A floor above the reached limit counts only up to the reached limit, because the pods have managed without more.
 	floor := min(in.spec.Floor, size.ReachedBytes)

@@ -50,7 +50,7 @@ func (in input) grow(d *Decision) {
 	size.TargetBytes = in.stepUpFor(max(d.UsedBytes, in.obs.ExpectedBytes, in.obs.RestoreBytes), size.TargetBytes)
 	switch {
 	case oomKilled:
-		// A restore that was OOM-killed starts again in a pod with the raised target. Outside a restore, the value is
+		// A restore that was OOM-killed starts again in a pod with the raised target. Outside a restore, size.RestoreBytes is
 		// cleared below.
 		size.RestoreBytes = size.TargetBytes
 	case in.obs.RestoreBytes > 0:
@@ -62,7 +62,7 @@ func (in input) grow(d *Decision) {
 	}
 
 	size.ReachedBytes = in.nextReached(*d)
-	// The restore needs no limit of its own once the reached limit covers the restore. During a fallback the value stays,
+	// The restore needs no limit of its own once the reached limit covers the restore. During a fallback size.RestoreBytes stays,
 	// because the reached limit may fall, and must not fall below the restore's need.
 	if size.RestoreBytes <= size.ReachedBytes && !in.fallback {
 		size.RestoreBytes = 0

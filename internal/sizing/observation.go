@@ -43,15 +43,16 @@ type Observation struct {
 	Instances []Instance
 	// Surplus are instances beyond spec.instances that still have a pod, or whose data an election must examine.
 	Surplus []Instance
-	// LastUsage is the primary's latest report, which may be from before a hibernation. LastUsage is nil before the first
-	// report.
+	// LastUsage is the primary's latest report of its data's size, which may be from before a hibernation. LastUsage is nil
+	// before the first report.
 	LastUsage *Usage
 	// AdmittedLimit is the largest limit that quotas and admission policies allow for all instances at once, or Unbounded
 	// if no such bound is known.
 	AdmittedLimit int64
 	// ExpectedBytes is the size of data that has yet to arrive: from a standby's source, a slot move or a bulk load.
 	ExpectedBytes int64
-	// RestoreBytes is the size of the data in an archive whose restore has asked for more memory, or 0.
+	// RestoreBytes is the size of the data in an archive whose restore has asked for more memory, or 0. The field of the
+	// same name in status.size is the memory limit that follows from this size.
 	RestoreBytes int64
 	// Restoring is true while the next primary will start with data that this cluster has not served yet: before the
 	// cluster's first primary is chosen, and while the cluster restores its own archive.
@@ -70,7 +71,7 @@ type Instance struct {
 	Name string
 	// Primary is true for the cluster's primary.
 	Primary bool
-	// Serving is true for the acting primary and for its connected replicas.
+	// Serving is true for the primary once it has taken its role, and for that primary's connected replicas.
 	Serving bool
 
 	// Pod is the state of the instance's pod.
@@ -92,7 +93,8 @@ type Instance struct {
 
 	// Loaded is true if the server answers and has finished loading its data.
 	Loaded bool
-	// UsedBytes and MaxMemory are what the server reports. Both are 0 while it does not answer.
+	// UsedBytes and MaxMemory are the data's size and the maxmemory that the server reports. Both are 0 while the server
+	// does not answer.
 	UsedBytes, MaxMemory int64
 	// ReplayBytes is the peak memory that the data takes while the AOF is replayed, or 0 if unknown. The peak can exceed
 	// UsedBytes, because the AOF still contains keys that were deleted later.
@@ -128,7 +130,7 @@ const (
 
 // Volume is an instance's disk.
 type Volume struct {
-	// Bytes is the real capacity. Bytes may be Unbounded, and is 0 while the claim is not bound.
+	// Bytes is the volume's real capacity. Bytes may be Unbounded, and is 0 while the claim is not bound.
 	Bytes int64
 	// GrantedBytes is the part of the capacity that the claim has requested. Storage may round a request up.
 	GrantedBytes int64

@@ -41,6 +41,8 @@ func (d Decision) NewVolume() VolumeSizes {
 	sizes.Preferred = max(sizes.Preferred, sizes.NextStep)
 
 	// Min is the volume for the smallest limit that holds the data, but never for more than the limit of a new pod.
+	// Size.RestoreBytes is a memory limit, not a size of data: a new pod starts with the higher of that limit and the
+	// reached limit (see StartLimit). Without autoscaling both limits are 0, and no such cap applies.
 	limit := max(d.in.smallestLimitFor(d.UsedBytes), d.Size.RestoreBytes, d.in.inheritedLimit())
 	if reached := max(d.Size.ReachedBytes, d.Size.RestoreBytes); reached > 0 {
 		limit = min(limit, reached)
@@ -62,7 +64,7 @@ func (d Decision) ExpandedVolume(capacity int64) VolumeSizes {
 }
 
 // volumeRange returns the volume size for the step after the target, and the largest size that the memory can ever call
-// for. Without autoscaling, both results are the size for the running pods' limit. Both are 0 if the spec then states a
+// for. Without autoscaling, both results are the size for the running pods' limit, or 0 if the spec states a
 // size, or if no pod runs with a limit.
 func (d Decision) volumeRange() (nextStep, largest int64) {
 	in := d.in

@@ -20,7 +20,7 @@ type Entry uint8
 const (
 	Request     Entry = iota // a client or a replication stream has sent the command
 	Unblocked                // the command was blocked on a key, which has changed
-	MigrateEnd               // MIGRATE is about to delete the keys that the target has confirmed
+	MigrateEnd               // MIGRATE is about to delete the keys that the destination server has confirmed
 	Queued                   // EXEC has reached the queued command
 	ScriptStart              // a script or function is about to begin
 	ScriptCall               // a script that has not written yet calls the command

@@ -142,7 +142,7 @@ func refuse(why Reason) Verdict {
 }
 
 // awaitsPrimaryAddress reports whether the client is to be redirected to a new primary that is not known or not ready
-// yet. During a FAILOVER the target may not know of its role, and would redirect the client back.
+// yet. During a FAILOVER the chosen replica may not know of its new role, and would redirect the client back.
 func (c Command) awaitsPrimaryAddress(s State) bool {
 	return s.Any(HandedOver|FailingOver) && c.wantsRedirect()
 }
@@ -175,7 +175,7 @@ func paused(c Command, s State) bool {
 	case s.Any(AllPaused):
 		return c.Class&Unpausable == 0
 	case c.Entry == MigrateEnd:
-		// A MIGRATE that is told to wait at this point does not delete its keys. That is too drastic for a moment of
+		// A MIGRATE that is told to wait at this point does not delete its keys. Keeping the keys is too drastic for a moment of
 		// backpressure, so only a real pause counts.
 		return s.Any(WritesPaused)
 	}

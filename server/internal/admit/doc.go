@@ -10,6 +10,9 @@
 //   - The stream is the replication stream, which goes to the replicas and into the AOF.
 //   - A managed server gets its role from the operator, and as a primary takes writes only under a lease. In quorum
 //     mode, a reply also waits until enough replicas have the writes that the reply shows.
+//   - The lease is a primary's time-limited permission to take writes, which its replicas and the operator extend. The
+//     epoch is a number that each election raises. An instance is fenced once it knows of an epoch newer than its role's.
+//   - A Relay is the primary of a standby or of a migrating cluster. It replicates from a server outside the cluster.
 //   - The successor is the next primary after a switchover. The former primary proxies its clients to the successor.
 //   - A nested command runs inside EXEC or a script. A plain script has no shebang, and so declares no flags.
 //   - A shard is a cluster that serves some of the hash slots of a Redis Cluster.

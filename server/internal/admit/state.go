@@ -38,7 +38,7 @@ const (
 
 	LeasePending    // the lease may only seem over, because the server was too busy to read acknowledgements
 	Proxying        // the server knows its successor, and proxies clients to the successor
-	FailingOver     // after FAILOVER, the target has yet to accept
+	FailingOver     // after FAILOVER, the chosen replica has yet to accept the primary's role
 	ReadOnlyReplica // a replica without an operator, with replica-read-only
 	Stale           // the link to the primary is down, and replica-serve-stale-data is off
 	Unsynced        // a shard's replica whose first full resync is not complete
@@ -67,7 +67,8 @@ func (s State) Any(states State) bool { return s&states != 0 }
 // awaitsLeaseConfirmation reports whether the lease has expired, but may be confirmed in a moment.
 func (s State) awaitsLeaseConfirmation() bool { return s.Any(LeaseExpired) && s.Any(LeasePending) }
 
-// Observe returns the part of the server's state that the commit core knows. The lease is judged at the time now.
+// Observe returns the part of the server's state that the commit core knows. The lease is judged at the time now, a reading
+// of the server's monotonic clock.
 func Observe(core *commit.Core, now time.Duration) State {
 	node := core.Node()
 	s := when(!node.Leads(), Passive) | when(node.Follows(), Following) | when(core.Failure() != nil, AOFFailed) |
@@ -136,5 +137,5 @@ func (s State) MovesSlots() bool {
 
 // LogsChecks reports whether the server may add a consistency check's marker or checksums to the replication stream.
 // These records are small too, so the conditions of MovesSlots apply. A busy script, a full volume and a FAILOVER also
-// forbid them.
+// forbid these records.
 func (s State) LogsChecks() bool { return s.MovesSlots() && !s.Any(Busy|VolumeFull|FailingOver) }

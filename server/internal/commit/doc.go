@@ -22,6 +22,12 @@
 //   - The operator assigns roles by orders, each in an epoch. The ledger (role.Ledger) stores the newest epoch that
 //     the instance has seen, and the role machine (role.Machine) decides which orders are valid. A standalone
 //     server has neither. The acting primary is a primary that has not been fenced or given up its role.
+//   - The epoch is a number that each election raises. An instance is fenced when a newer epoch has ended its role.
+//   - The status is this instance's report to the operator, never the cluster's status. An order names the status on which
+//     it was decided by boot ID and sequence number (role.Basis).
+//   - A Claim is a note on the volume that tells the next process whether the AOF has all acknowledged writes. It has
+//     nothing to do with a PersistentVolumeClaim.
+//   - A time.Duration that stands for a moment, such as now or a deadline, is a reading of the Host's monotonic clock.
 //   - A primary answers writes only under its lease, which the replicas' acknowledgements and the operator extend.
 //     A generation is the time between two role changes of this process.
 //   - A replica holds the bytes that it has acknowledged. In quorum mode a reply waits until enough replicas hold

@@ -23,7 +23,7 @@ type fencing struct {
 }
 
 // Fence carries out the operator's request to obey a new epoch. On a replica the answer waits until the old primary's
-// last bytes are applied, so that the status which follows has the final offset.
+// last bytes are applied, so that the instance's status in the answer has the final offset.
 func (c *Core) Fence(r instance.FenceRequest, answer func(*instance.Error)) {
 	if err := refusal(c.machine.Fence(r.Epoch)); err != nil {
 		answer(err)
@@ -40,7 +40,8 @@ func (c *Core) Fence(r instance.FenceRequest, answer func(*instance.Error)) {
 // NoticeFencing fences the instance if the ledger has seen an epoch that the instance has not obeyed yet.
 //
 // A replica first applies the writes that its old primary has sent, because clients may have got replies to these
-// writes, and the primary may be gone. The replica does not acknowledge them.
+// writes, and the primary may be gone. The replica does not acknowledge these writes, because an acknowledgement would
+// extend the old primary's lease.
 func (c *Core) NoticeFencing() {
 	f := &c.fencing
 	if c.machine == nil || f.obeyed >= c.ledger.Seen() || f.draining {
@@ -130,8 +131,8 @@ func (p peers) Introduced(epoch uint64, instanceID string) (link.HelloAnswer, ui
 }
 
 // Acknowledged counts a replica's acknowledgement of bytes that were sent at sentAt towards the primary's lease.
-// linkEpoch is the epoch in the replica's hello. If the lease becomes valid again, the host is told that the status has
-// changed.
+// linkEpoch is the epoch in the replica's hello. If the lease becomes valid again, the host is told that the instance's
+// status has changed.
 func (p peers) Acknowledged(instanceID string, linkEpoch uint64, sentAt time.Duration) {
 	m, now := p.c.machine, p.c.host.Now()
 	couldWrite := m.CanWrite(now)

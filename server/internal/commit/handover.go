@@ -14,14 +14,14 @@ import (
 // its role. Writes never wait longer than the request's timeout.
 type handover struct {
 	target   string                // the instance ID of the replica that is to take over
-	deadline time.Duration         // when the handover times out
+	deadline time.Duration         // when the handover times out, on the monotonic clock
 	lease    time.Duration         // the lease duration before the handover, which a Relay gets back after a failure
 	timer    link.Timer            // runs the next pollHandover
 	answer   func(*instance.Error) // answers the operator's request
 }
 
 const (
-	// HandoverPoll is how often a handover checks whether the target has caught up.
+	// HandoverPoll is how often a handover checks whether the target replica has caught up.
 	HandoverPoll = time.Millisecond
 	// HandoverPatience is how long a server that has handed over expects the order to follow its successor. The
 	// operator normally sends the order within milliseconds.

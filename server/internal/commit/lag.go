@@ -80,8 +80,8 @@ func (c *Core) pruneWriteTimes() {
 	}
 }
 
-// describeLag fills in, for the status of a primary that has replicas, how far the stream is replicated, how old the
-// oldest unreplicated write is, and below which offset a replica counts as stale.
+// describeLag fills in, for the status that a primary with replicas sends to the operator, how far the stream is
+// replicated, how old the oldest unreplicated write is, and below which offset a replica counts as stale.
 func (c *Core) describeLag(r *instance.Recency, now time.Duration) {
 	c.timeWrites()
 	if !c.tracksLag() || c.isOnlyMember() {

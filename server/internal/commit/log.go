@@ -83,11 +83,11 @@ type logState struct {
 	// must get the stream up to here. Nothing waits for the heartbeats that follow.
 	lastChange Ticket
 
-	// safe is up to where the AOF lets replies leave: the bytes are synced with appendfsync always, and otherwise
+	// safe is the ticket up to which the AOF lets replies leave: the bytes are synced with appendfsync always, and otherwise
 	// survive a kill -9 (see poll for a slow disk). safe never goes back, or a client's reads would wait for a write
 	// that was already acknowledged.
 	safe Ticket
-	// inFile is up to where the file had the stream at the last poll.
+	// inFile is the ticket up to which the AOF's file had the stream at the last poll.
 	inFile Ticket
 	// written is the offset up to which replicas are fed, so that no replica is ahead of a primary that restarts.
 	written     int64
@@ -145,7 +145,7 @@ func (c *Core) SetStopping(on bool) {
 }
 
 // applyBuffering tells the Log whether a write in shared memory counts as written. Shared memory is lost with the pod,
-// so it does not count during a shutdown, when the pod may soon be gone. Nor does it count in quorum mode: there the
+// so it does not count during a shutdown, when the pod may soon be gone. Nor does shared memory count in quorum mode: there the
 // AOF must have every acknowledged write even after the loss of the pod, or an election would have to ask a person.
 func (c *Core) applyBuffering() {
 	if c.log.queue != nil {

@@ -22,7 +22,7 @@ type claim struct {
 	unsure  bool  // the disk may have a smaller Claim than stored, or none
 	writing bool  // a Log.Note is under way
 
-	intact       bool   // at the start, the AOF had all that earlier processes had written
+	intact       bool   // when this process started, the AOF had all that earlier processes had written
 	hasAllWrites bool   // this instance lacks no acknowledged write
 	mustReach    Ticket // the AOF must reach this ticket before a larger Claim is true of earlier writes
 }
@@ -39,7 +39,7 @@ func (c *Core) FoundLoss() { c.log.claim.intact, c.log.claim.hasAllWrites = fals
 // complete and the instance has caught up with its primary.
 func (c *Core) Unvouch() { c.log.claim.hasAllWrites = false }
 
-// Intact reports whether the AOF had all that earlier processes had written.
+// Intact reports whether, when this process started, the AOF had all that earlier processes had written.
 func (c *Core) Intact() bool { return c.log.claim.intact }
 
 // Claimed returns the largest Claim that may be on the disk.
@@ -104,6 +104,9 @@ func (c *Core) Reconfigured() {
 // The instance claims what its configuration allows once it lacks no acknowledged write: it is a primary or has caught
 // up with its primary, and its AOF is complete. Until then the instance claims nothing. A smaller Claim is stored at
 // once, and a larger Claim only when the AOF has all earlier writes.
+//
+// After a failed sync the kernel may drop unsynced writes, so the instance may lack acknowledged writes. That does not
+// apply while ClaimsSynced is stored: SyncPolicy is then aof.Always, so a write is acknowledged only after its sync.
 func (c *Core) KeepClaim() {
 	l, state := &c.log, &c.log.claim
 	if c.machine == nil || l.queue == nil || state.writing {

@@ -41,6 +41,7 @@ func refusal(r role.Result) *instance.Error {
 	return &instance.Error{Code: refusalCodes[r.Outcome], Message: r.Reason}
 }
 
+// millis converts the milliseconds of the instance API to a duration.
 func millis(ms int64) time.Duration { return time.Duration(ms) * time.Millisecond }
 
 // SetLogin sets the credentials for logging in at other instances. They apply from the next attempt to connect.
@@ -81,7 +82,8 @@ func (c *Core) Promote(r instance.PromoteRequest, login *link.Login) *instance.E
 		c.logger.Noticef("Primary of epoch %d, at offset %d, in a cluster of %d", r.Epoch, c.node.Offset(), r.Members)
 	}
 	c.fencing.obeyed = max(c.fencing.obeyed, r.Epoch)
-	// The order also grants the first lease, which counts from the status on which the operator decided.
+	// The order also grants the first lease, which counts from when this server made the status with the sequence number
+	// r.StatusSeq. An order without that number grants no lease.
 	c.machine.RenewLease(r.Epoch, role.Basis{BootID: r.BootID, Seq: r.StatusSeq})
 	return nil
 }
@@ -194,8 +196,8 @@ func repeatsOrder(r instance.FollowRequest, before *instance.FollowRequest) bool
 	return samePrimary && sameRepair && keepsSource
 }
 
-// RenewLease extends the primary's lease on the operator's word. The lease counts from when the status that the request
-// names was made.
+// RenewLease extends the primary's lease on the operator's word. The lease counts from when this server made the
+// status whose sequence number is r.StatusSeq, so a delay of the request does not move the lease's end.
 func (c *Core) RenewLease(r instance.LeaseRequest) *instance.Error {
 	now := c.host.Now()
 	current, isPrimary := c.machine.Lease(now)

@@ -16,8 +16,8 @@ type pacer struct {
 const (
 	// pacerPatience is how long paced writers wait for the next acknowledgement. It covers a TCP retransmission.
 	pacerPatience = 400 * time.Millisecond
-	// leastWindow is the smallest window. It lets a few writes through in each round trip, however slow the replicas
-	// are.
+	// leastWindow is the smallest window, in bytes. That window lets a few writes through in each round trip, however slow
+	// the replicas are.
 	leastWindow = 4 << 10
 )
 

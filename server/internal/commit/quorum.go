@@ -21,8 +21,8 @@ type quorum struct {
 	pacer      pacer         // slows writers down under a loss bound
 	pacerTimer link.Timer    // wakes the event loop when pacerPatience has passed
 
-	// timeoutFrom is when the quorum timeout last started: when held grew, when the first reply began to wait, or
-	// after a long command.
+	// timeoutFrom is when the quorum timeout (see quorumPatience) last started: when held grew, when the first reply began
+	// to wait, or after a long command.
 	timeoutFrom time.Duration
 	// timeoutRestarted says that a long command has already restarted the timeout of the present wait.
 	timeoutRestarted bool

@@ -38,8 +38,8 @@ type Turn struct {
 
 // Ready is what the host has to do, in the order of the fields, before it executes another command.
 type Ready struct {
-	// Announce asks the host to publish its status first, because the clients that Replies drops will look for the
-	// reason in the status.
+	// Announce asks the host to publish the instance's status first, because the clients that Replies drops will look for the
+	// reason in that status.
 	Announce bool
 	// Replies has the decisions about the submitted sessions.
 	Replies []Reply

@@ -135,7 +135,7 @@ func (c *Core) revealed(s *Session) Ticket {
 
 // dropRepliesUnless marks every client with unsent replies to be disconnected, unless meets accepts the ticket that the
 // replies reveal. dropRepliesUnless is called before the Core stops tracking a condition such as the quorum or the AOF:
-// an OK that left afterwards would claim what nobody knows.
+// an OK that left afterwards would promise what nobody knows.
 func (c *Core) dropRepliesUnless(meets func(Ticket) bool) {
 	for _, s := range c.sessions.pending {
 		s.mustDrop = s.mustDrop || !meets(c.revealed(s))

@@ -7,7 +7,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/log/aof"
 )
 
-// Describe fills in the parts of the status on which elections are based: the stream, the AOF and, under an operator,
+// Describe fills in the parts of the instance's status on which elections are based: the stream, the AOF and, under an operator,
 // the role. Each call gives the status a new sequence number, by which the operator's orders refer to the status.
 func (c *Core) Describe(st *instance.Status, now time.Duration) {
 	c.node.Describe(st, now)

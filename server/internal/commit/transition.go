@@ -16,7 +16,7 @@ const (
 	Primary                  // the server writes the stream
 	Replica                  // the server follows a primary
 	Relay                    // the server is its cluster's primary, but takes no writes and follows an origin
-	RelayPaused              // a Relay that has left its origin during a handover, so that the target can catch up
+	RelayPaused              // a Relay that has left its origin during a handover, so that the next primary can catch up
 	Yielded                  // the server has given up its role for a successor
 	Retired                  // the server has given up its role to shut down; its replicas still get the last bytes
 	Fenced                   // a newer epoch has ended the server's role

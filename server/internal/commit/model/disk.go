@@ -1,6 +1,10 @@
 // Package model is an AOF without files or goroutines, for tests of package commit and for the simulation. Its
-// disk delays, fails, fills and loses what was not synced. A contract test in package live holds it and the real
+// disk delays, fails, fills and loses what was not synced. A contract test in package live holds this model and the real
 // AOF to the same behaviour.
+//
+// The stream is the replication stream, and a frame is a run of its commands that is written as one piece. The base is the
+// snapshot with which an AOF begins. Shared memory holds frames on their way to the files, and survives the process but not
+// the pod.
 package model
 
 import (
@@ -57,7 +61,7 @@ type Disk struct {
 	memory     [][]byte // the frames in shared memory, which follow the files
 	usesMemory bool     // the files record that shared memory may have further frames
 
-	// Claim is the claim that is stored on the volume.
+	// Claim is the note on the volume that tells the next process whether the AOF has all acknowledged writes.
 	Claim commit.Claim
 }
 
@@ -72,7 +76,8 @@ func (d *Disk) Clone() Disk {
 }
 
 // SimulateCrash changes the disk to what the next process would find after a crash. A PowerLoss drops the records that were not
-// synced, except for the first unsyncedKept records, which the kernel happened to write back in time.
+// synced, except for the first unsyncedKept records, which the kernel happened to write back in time. The Claim becomes
+// ClaimsNothing if the crash may have lost acknowledged writes, from shared memory or for want of a sync.
 func (d *Disk) SimulateCrash(c Crash, unsyncedKept int) {
 	mayLoseUnsynced := c == PowerLoss && d.Claim != commit.ClaimsSynced
 	if c == Kill {

@@ -17,7 +17,7 @@ type Host struct {
 
 	Core     *commit.Core   // the Core under test
 	Settings *config.Config // what Config returns
-	// Time is the present, and Began the beginning of the event-loop iteration.
+	// Time is the present, and Began the beginning of the event-loop iteration, both on the simulated monotonic clock.
 	Time, Began time.Duration
 	// Frozen is how long the process has been suspended since it read Time. Only Elapsed includes Frozen, until the
 	// next Pass adds Frozen to Time.
@@ -71,7 +71,7 @@ func (h *Host) After(d time.Duration, f func()) link.Timer {
 	return t
 }
 
-// CutBase implements Process. The snapshot is only a text with the present offset. It stays running until EndSnapshot.
+// CutBase implements Process. The snapshot is only a text with the present offset. The snapshot runs until EndSnapshot.
 func (h *Host) CutBase(done func([]byte)) {
 	snapshot := fmt.Append(nil, "at ", h.Core.Node().Offset())
 	h.Core.SetSlot(commit.ForBase)

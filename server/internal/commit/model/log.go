@@ -32,7 +32,7 @@ type Log struct {
 	// WriteErr makes writes fail, and be tried again, while it is set. SyncErr makes the next sync fail, after
 	// which the files are given up.
 	WriteErr, SyncErr error
-	// Space is how many more bytes fit on the volume; negative: any number.
+	// Space is how many more bytes fit on the volume. A negative value means that the volume never fills.
 	Space int64
 	// Copy is the snapshot of the last full resync, for Adopt.
 	Copy []byte
