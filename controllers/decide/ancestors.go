@@ -24,8 +24,9 @@ func Ancestors(status *v1alpha1.LockstepClusterStatus) string {
 	return lineage.FormatAncestors(all)
 }
 
-// ancestorsAfter returns status.ancestors for the history that the chosen instance will begin. The list ends with the point at
-// which the chosen instance's data ends.
+// ancestorsAfter returns status.ancestors for the history that the chosen instance will begin. The list ends with the point at which
+// the chosen instance's data ends. Reloaded marks a fork at which the cluster may have gone on with old data. If the chosen data does
+// not continue the stored list, the list begins again with the one earlier history that the restore or the server knows.
 func (ds dataSource) ancestorsAfter(choice *Choice) []v1alpha1.Ancestor {
 	m, _ := ds.obs.Member(choice.Name)
 	if ds.facts.followsOrigin() || m.View.Status == nil {

@@ -18,7 +18,8 @@ import (
 // largestUnlimitedBacklog bounds the backlog of a pod without a memory limit, whose free memory is not known.
 const largestUnlimitedBacklog = 256 << 20
 
-// Backlog is what to store as status.backlog.
+// Backlog returns what to store as status.backlog: the size to which the backlog grows, so that the backlog covers the writes of
+// spec.replication.backlog.minWindow. A size that the user has set in the spec does not grow.
 func Backlog(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) v1alpha1.GrownBacklog {
 	uk := newUpkeep(c, obs, now)
 	was, spec := c.Status.Backlog, c.Spec.Replication.Backlog
@@ -129,8 +130,8 @@ func (uk upkeep) backlogBytes() int64 {
 	return st.Window.CapacityBytes
 }
 
-// nearBacklogEnd returns a replica that lags by more than three quarters of the backlog's bytes, and can still resync partially.
-// An unreachable replica is judged by its last status.
+// nearBacklogEnd returns a replica that lags by more than three quarters of the backlog's bytes, and can still resync partially. An
+// unreachable replica is judged by its last report. lag is in bytes, and name is empty when there is no such replica.
 func (uk upkeep) nearBacklogEnd(bytes int64) (name string, lag int64) {
 	for _, m := range uk.obs.Members {
 		lag := uk.facts.lagOf(m)

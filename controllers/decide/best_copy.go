@@ -67,8 +67,8 @@ func (ds dataSource) bestCopy(choice *Choice) copyVerdict {
 	return restoreEndUnknown
 }
 
-// foundStale reports whether the restore that is under way was decided for data that is at least as complete as this
-// instance's. The answer comes from the status alone, because the next operator may not have the archiver's report.
+// foundStale reports whether the restore that is under way was decided for data that is at least as complete as this instance's. The
+// result comes from the cluster's status, and not from the archiver's report, which the next operator may not have.
 func (ds dataSource) foundStale(m Member) bool {
 	return restoring(ds.status) && ds.status.Recovery.StaleOffset != nil && ds.heldOffset(m) <= *ds.status.Recovery.StaleOffset
 }
@@ -120,9 +120,9 @@ func (ds dataSource) holdsOwnData(m Member) bool {
 	return known || ds.heldOffset(m) > 0 || markedAsOwn
 }
 
-// archiveEndFor is the position that an instance has to reach to have all writes of the archive. An AOF does not sync
-// heartbeats, so the heartbeats behind the last write do not count. They do count against a volume with a divergent
-// tail: the cluster has gone on without that tail, even if only idly.
+// archiveEndFor is the position that an instance has to reach to have all writes of the archive. An AOF does not sync heartbeats, so
+// the heartbeats behind the last write (IdleBytes) do not count. Those heartbeats do count against a volume that ends in writes of an
+// abandoned branch: the cluster has gone on without those writes, even if only idly.
 func (ds dataSource) archiveEndFor(m Member) control.Position {
 	end := ds.obs.Archive.Position
 	st := m.View.Status
@@ -178,7 +178,8 @@ func holdsNothing(m Member) bool {
 	return st != nil && st.Loading == nil && st.Offset != nil && isEmpty(st)
 }
 
-// followedToTheEnd reports whether a replica received the primary's stream until about when the primary was lost.
+// followedToTheEnd reports whether a replica received the primary's stream until about when the primary was lost: the replica has not
+// restarted, and its last acknowledgement came at most one lease and one detection timeout before the election began.
 func (ds dataSource) followedToTheEnd(m Member) bool {
 	age := m.View.Status.LastAckAgeMillis
 	if restarted(m) || age == nil {

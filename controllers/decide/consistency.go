@@ -15,6 +15,7 @@ func ForChecks(c *v1alpha1.LockstepCluster, obs Observation, step Step, now time
 	return newFacts(c, obs, now).forChecks(step)
 }
 
+// forChecks translates the observation for package consistency. An instance takes part if it is wanted or still votes.
 func (fs facts) forChecks(step Step) consistency.Cluster {
 	c := consistency.Cluster{LockstepCluster: fs.cluster, Image: fs.primary.Pod.Image}
 	noChangeIsDue := step.Kind == StepNone && fs.status.Failover == nil

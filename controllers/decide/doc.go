@@ -11,6 +11,8 @@
 // after those four. An audit of whose data is dropped cannot, because the server and other packages take part:
 // docs/internals/dropping-data.md lists every way, with its guard and its tests.
 //
+//	terms.go            the words that recur in this package
+//
 // # facts: what is the case
 //
 //	facts.go            the stored decisions, the spec, and what a person has asked for

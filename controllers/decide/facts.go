@@ -12,6 +12,9 @@ import (
 
 // input is what one decision is made from. The fields do not change once newFacts has returned. input has no methods:
 // each part of the decision embeds input only to read the fields.
+//
+// status is the cluster's status, and epoch is status.epoch. life has the stage of a hibernation: Running, Hibernating, Hibernated
+// or Waking. A pause and spec.fencedInstances are also in life, but are not stages.
 type input struct {
 	cluster  *v1alpha1.LockstepCluster
 	status   *v1alpha1.LockstepClusterStatus
@@ -25,8 +28,8 @@ type input struct {
 	lineage  Lineage
 	primary  Member // the committed primary; zero when the status names none
 	assigned bool   // a primary is committed
-	// superseded: the status is older than the instances, so the stored primary may have a successor that takes writes. The
-	// stored primary must get neither a lease nor replicas, whose acknowledgements would renew the lease.
+	// superseded is true when the cluster's status is older than the instances, so that the stored primary may have a successor that
+	// takes writes. The stored primary must get neither a lease nor replicas, whose acknowledgements would renew the lease.
 	superseded bool
 }
 
@@ -97,16 +100,16 @@ func (fs facts) primaryActs() bool {
 	return fs.isPrimaryOfEpoch(v.Status) && historyIsStored
 }
 
-// isPrimaryOfEpoch reports whether a status came from the committed process, in the
-// committed role.
+// isPrimaryOfEpoch reports whether an instance's status came from the process that the cluster's status names as the primary, and shows
+// that process as the primary of the stored epoch.
 func (fs facts) isPrimaryOfEpoch(st *instance.Status) bool {
 	committedProcess := st.InstanceID == fs.status.PrimaryInstanceID && st.BootID == fs.status.PrimaryBootID
 	inCurrentEpoch := st.RoleEpoch == fs.epoch && st.Epoch == fs.epoch
 	return committedProcess && st.Role == instance.RolePrimary && inCurrentEpoch
 }
 
-// epochSeen is the highest epoch that any instance has reported. That epoch is above the status' epoch when
-// the cluster was created again over its old volumes, or when the status was restored from a backup.
+// epochSeen is the highest epoch that any instance has reported. That epoch is above status.epoch when the cluster was created again
+// over its old volumes, or when the cluster's status was restored from a backup.
 func (fs facts) epochSeen() uint64 {
 	var highest uint64
 	for _, m := range fs.obs.Members {
@@ -127,8 +130,8 @@ func (fs facts) oldPrimary() OldPrimary {
 	return OldPrimary{Name: fs.status.Primary, InstanceID: fs.status.PrimaryInstanceID, BootID: fs.status.PrimaryBootID, Epoch: fs.epoch}
 }
 
-// leaseBound returns the longest lease that the old primary can have, which an election may have to wait out. The result is the
-// maximum of five durations: from the spec, from the status, from the primary's last report, from an order that the primary has not
+// leaseBound returns the longest lease that the old primary can have, which an election may have to wait out. The result is the maximum
+// of five durations: from the spec, from the cluster's status, from the primary's last report, from an order that the primary has not
 // confirmed, and the bound that was stored when the election began, perhaps by another operator.
 func (fs facts) leaseBound() time.Duration {
 	m, _ := fs.obs.Member(fs.oldPrimary().Name)
@@ -173,8 +176,9 @@ func (fs facts) primaryLeaves() bool { return fs.primaryActs() && leaving(fs.pri
 // movesIn reports whether the cluster is migrating: the primary replicates from the server that spec.bootstrap names.
 func (fs facts) movesIn() bool { return MovesIn(fs.status) }
 
-// wantedSync is how many replicas have to hold a write according to the spec; 0 in mode Async without maxLoss,
-// and while clients write to a server outside.
+// wantedSync is how many replicas have to hold a write according to the spec; 0 in mode Async without maxLoss, and while clients write
+// to the origin. The default is half of the voters, which with the primary is a majority. minSyncReplicas is capped at the number of
+// voting replicas.
 func (fs facts) wantedSync() int {
 	d := fs.cluster.Spec.Durability
 	if !d.NeedsReplicas() || fs.followsOrigin() {
@@ -198,6 +202,7 @@ func (fs facts) lossAccepted(old OldPrimary) bool {
 // resyncTarget names the replica that a person wants rebuilt; empty without a request.
 func (fs facts) resyncTarget() string { return fs.cluster.Annotations[v1alpha1.AnnotationResync] }
 
+// standsBy reports whether the cluster is a standby: its primary is to replicate from the server that spec.standby names.
 func (fs facts) standsBy() bool { return standsBy(fs.status) }
 
 // followsOrigin reports whether the writes come from a server outside the cluster, as in a migration or a standby.

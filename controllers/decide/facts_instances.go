@@ -7,7 +7,7 @@ import (
 
 // The facts about single instances.
 
-// withoutUsers returns the instances whose servers predate the support for users, by the last status. Such a server
+// withoutUsers returns the instances whose servers predate the support for ACL users, by each instance's last status. Such a server
 // accepts every client, and cannot log in at a primary that requires a password.
 func (fs facts) withoutUsers() []string {
 	var old []string
@@ -50,7 +50,7 @@ func (fs facts) canTakeOver(m Member) bool {
 	return !fs.excluded(m) && unfitForFloor(m.View.Status, fs.cluster.SlotFloor()) == ""
 }
 
-// neverHeard reports whether there is an instance of this name whose ID this operator does not know.
+// neverHeard reports whether an instance of this name exists, and has never reported to this operator, so that its ID is unknown.
 func (fs facts) neverHeard(name string) bool {
 	m, exists := fs.obs.Member(name)
 	return exists && m.View.Status == nil
@@ -70,7 +70,8 @@ func (fs facts) linked(m Member) bool {
 	return m.heard() && fs.follows(m) && m.View.Status.Upstream.State == instance.LinkConnected
 }
 
-// ready reports whether an instance serves its role: the acting primary unless fenced, or a connected replica that knows its offset.
+// ready reports whether an instance serves its role: the acting primary unless a newer epoch has fenced it, or a connected replica that
+// knows its offset.
 func (fs facts) ready(m Member) bool {
 	if m.Name == fs.status.Primary {
 		return fs.primaryActs() && m.View.Status.Writes != instance.WritesFenced
@@ -110,7 +111,7 @@ func (fs facts) usersHoldUpdate() bool {
 // does not start, or no node is found for its pod.
 func (fs facts) stuck(m Member) bool { return fs.failing(m) || m.Pod.Unschedulable != "" }
 
-// failing reports whether an instance's container does not start or does not stay.
+// failing reports whether an instance's container does not start, or keeps exiting.
 func (fs facts) failing(m Member) bool { return m.Pod.Trouble != "" && !fs.isUp(m) }
 
 // isUp reports whether an instance's server has started. A server that is still loading does not count,
@@ -145,7 +146,7 @@ func (fs facts) allReady() bool {
 // singleInstance reports whether there is no other instance to hand over to.
 func (fs facts) singleInstance() bool { return len(fs.wanted()) == 1 }
 
-// intent says whether an instance is to run or to stop, given fences, hibernation and pause.
+// intent says whether an instance is to run or to stop, given spec.fencedInstances, hibernation and pause.
 func (fs facts) intent(m Member) lifecycle.Intent { return fs.life.Intent(m.Name, hasPod(m)) }
 
 // mustStop reports whether an instance is to have no pod for now.

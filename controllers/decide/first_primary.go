@@ -6,9 +6,9 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// A cluster that is created again over its volumes has no status, but must give the same guarantees as a failover: data
-// that is known to be wrong is not promoted, the archive counts as one more copy (best_copy.go), and mode Quorum asks a person
-// before an acknowledged write may be lost. This file derives from the volumes and the spec what the status would otherwise say.
+// A cluster that is created again over its volumes has an empty status, but must give the same guarantees as a failover: data that is
+// known to be wrong is not promoted, the archive counts as one more copy (best_copy.go), and mode Quorum asks a person before an
+// acknowledged write may be lost. This file derives from the volumes and the spec what the cluster's status would otherwise say.
 
 // chooseFirstPrimary continues the first election: the instance with the most complete volume is committed, unless the election has
 // to wait for an instance or for a person.
@@ -22,8 +22,8 @@ func (el election) chooseFirstPrimary(f *v1alpha1.FailoverProgress) Step {
 	case BootstrapWaiting:
 		return b.wait()
 	case BootstrapDiverged:
-		// Fencing gave all volumes one epoch, so keep the choice that was made before fencing. A restored instance goes first,
-		// because the restore job has already compared the archive with the volumes.
+		// The election has given all volumes one epoch, so keep the choice that was made before, which f.Target stores. A restored
+		// instance goes first, because the restore job has already compared the archive with the volumes.
 		chosen, _ = el.obs.Member(f.Target)
 		if i := slices.IndexFunc(el.obs.Members, func(m Member) bool {
 			return el.source.isRestoreTarget(m) && el.source.hasRestored(m)

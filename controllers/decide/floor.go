@@ -64,7 +64,8 @@ func anyBelowFloor(all []Candidate) bool {
 // history. Data of another history, such as a restored archive, may reach the floor and still claim slots that belong to another
 // shard by now. The floor is then reset, so that the shard serves nothing until the set assigns slots again.
 func floorAfter(c *v1alpha1.LockstepCluster, choice *Choice) int64 {
-	// An adoption that looks unfinished may be long over, if etcd was restored.
+	// A cluster that a set is adopting as its first shard has no floor yet. After a restore of etcd, an adoption that looks
+	// unfinished may be long over, so such a cluster counts as having had slots.
 	hadSlots := c.Status.SlotFloor != 0 || (c.ShardSet() != "" && HadPrimary(&c.Status))
 	if hadSlots && !choice.Standing.Eligible() {
 		return v1alpha1.SlotFloorUnassigned

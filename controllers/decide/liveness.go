@@ -57,7 +57,8 @@ func (m Member) verdictPending() bool {
 	return m.Liveness == liveness.Unknown && m.Pod.IP != "" && m.View.Failure == ""
 }
 
-// mayAnswer reports whether a request to the instance is worth waiting for: the instance is heard, or only the operator is late.
+// mayAnswer reports whether a request to the instance is worth waiting for: the instance is heard, or its status stream is open and the
+// operator has merely not read the stream yet.
 func (m Member) mayAnswer() bool { return m.heard() || (m.verdictPending() && m.View.Open()) }
 
 // judgedAt is the moment as of which the verdicts hold.
@@ -68,14 +69,14 @@ func (fs facts) judgedAt() time.Time {
 	return fs.obs.At
 }
 
-// lossConfirmed reports whether a recent request to the primary has failed. The age of that failure counts until the
-// observation began, so that an operator that decides slowly does not have to ask again and again.
+// lossConfirmed reports whether a recent request to the primary has failed, which confirms that the primary is lost. The age of that
+// failure counts until the observation began, so that an operator that decides slowly does not have to ask again and again.
 func (fs facts) lossConfirmed() bool {
 	return liveness.Confirmed(fs.primary.evidence(), fs.judgedAt(), fs.silence)
 }
 
-// missedHeartbeat reports whether an instance that is heard has skipped a status. A skipped status is no failure, and only
-// decides which cluster a new leader reconciles first.
+// missedHeartbeat reports whether an instance that is heard has skipped one of its periodic reports. A skipped report is no failure,
+// and only decides which cluster an operator reconciles first after winning the leader election.
 func (fs facts) missedHeartbeat(m Member) bool {
 	return liveness.Judge(m.evidence(), fs.now, QuietAfter(fs.silence)) != liveness.Heard
 }

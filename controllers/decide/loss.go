@@ -55,7 +55,8 @@ func (el election) lossAverted(step Step) bool {
 	return step.Kind == StepNone && el.facts.primaryActs() && el.status.Failover == nil && el.facts.lossAccepted(el.facts.oldPrimary())
 }
 
-// wouldLose is the step that waits for instances, or for a person.
+// wouldLose returns the step of an election that could lose writes: a wait until enough instances are back, or a person accepts the
+// loss.
 func (el election) wouldLose(risk waitReason) Step {
 	return Step{Kind: StepWait, Why: WhyWouldLose, Until: el.now.Add(el.silence), reason: risk}
 }

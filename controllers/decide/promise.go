@@ -16,7 +16,7 @@ type promise struct {
 	maxLoss  time.Duration // the grace period: the newest writes, for up to this long, may be on the primary alone
 }
 
-// promiseOf returns the promise that a primary keeps under these terms.
+// promiseOf returns the promise that a primary keeps with these settings for its quorum.
 func promiseOf(t instance.SyncTerms) promise {
 	return promise{t.Replicas, time.Duration(t.MaxLossMillis) * time.Millisecond}
 }

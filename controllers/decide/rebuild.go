@@ -61,8 +61,8 @@ const (
 	resyncOnAUsersClaim
 )
 
-// resyncObstacle says why the requested resync has to be refused. The operator never deletes the primary's volume, or a claim that
-// a user has made.
+// resyncObstacle says why the requested resync has to be refused. The operator never deletes the primary's volume, or a volume claim
+// that a user has created.
 func (uk upkeep) resyncObstacle() resyncVerdict {
 	name := uk.facts.resyncTarget()
 	switch m, _ := uk.obs.Member(name); {

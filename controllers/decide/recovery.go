@@ -41,8 +41,9 @@ func (ds dataSource) isRestoreTarget(m Member) bool {
 	return desired.HealingSeed(ds.cluster, m.Name) != ""
 }
 
-// restoreOf returns the result of the restore that the operator now wants from an instance; nil while the restore runs, or if the
-// pod was made for an earlier restore.
+// restoreOf returns the result of the restore that the operator now wants from an instance; nil while the restore runs, or if the pod
+// was made for an earlier restore. If the instance is not the restore target, the result is that of the copy with which the cluster
+// began, if there is such a copy.
 func (ds dataSource) restoreOf(m Member) *control.Result {
 	asked := desired.HealingSeed(ds.cluster, m.Name)
 	if m.Pod.Seed.ID == asked || (asked == "" && desired.BeginsWithCopy(ds.cluster, m.Name)) {
@@ -78,21 +79,23 @@ func (ds dataSource) restoreIsLoaded(m Member) bool {
 	if !succeeded || !running || lacksRestored(m, r) {
 		return false
 	}
-	// The last status may be from the previous pod, which had the data that was set aside.
+	// The instance's last status may be from the previous pod, which had the data that was set aside.
 	displaced := ds.status.Recovery.SetsAside && r.Outcome == control.Restored
 	return !displaced || *m.View.Status.Offset >= r.Position.Offset
 }
 
-// lacksRestored reports whether an instance is empty although the restore has reported data. That is normal for a
-// moment, while the last status is still from the previous pod.
+// lacksRestored reports whether an instance is empty although the restore has reported data, either restored or kept on the volume.
+// That is normal for a moment, while the instance's last status is still from the previous pod.
 func lacksRestored(m Member, r *control.Result) bool {
 	st := m.View.Status
 	shouldHaveData := r.Outcome == control.Kept || r.Position.Offset > 0
 	return shouldHaveData && (st.Offset == nil || isEmpty(st))
 }
 
-// mayRestore reports whether an instance can get a new pod, and could then win the election. With manual failover, only
-// the instance that a person has named can win.
+// mayRestore reports whether an instance can get a new pod, and could then win the election. With manual failover, an election that
+// prefers an instance lets only that instance win. The preferred instance is the one in the switchover annotation, or else
+// status.failover.target, which was stored when the election began. If neither names an instance, or if failover is automatic, the
+// election is not restricted, so any wanted instance may restore.
 func (ds dataSource) mayRestore(m Member) bool {
 	var target string
 	if f := ds.status.Failover; f != nil && !ds.facts.automatic() {
@@ -119,7 +122,8 @@ func (ds dataSource) restoreStep(choice *Choice) (step Step, ok bool) {
 			step.Choice, step.StaleOffset = choice, new(choice.Offset) // the restore job has to compare the archive with the choice
 		}
 	}
-	// pick makes the first instance that fits the target, and reports whether there is such an instance.
+	// pick sets step.Target to the first instance that may restore and fits, and reports whether there is such an instance. The
+	// instance that the election prefers, status.failover.target, is tried first.
 	pick := func(fits func(Member) bool) bool {
 		for _, name := range append([]string{ds.status.Failover.Target}, ds.facts.wanted()...) {
 			if m, exists := ds.obs.Member(name); exists && ds.mayRestore(m) && fits(m) {

@@ -45,8 +45,9 @@ func (rp report) lossBounded() metav1.Condition {
 	return c
 }
 
-// lostSpan returns the earliest time at which a lost write can have been made, and how much later the last known lost write was
-// made. Each result is nil when unknown. old is the last status of the old primary, which may be nil.
+// lostSpan returns the earliest time at which a lost write can have been made, and how many milliseconds later the last known lost
+// write was made. Each result is nil when unknown. old is the last status of the old primary, and successor that of the instance that
+// replaces the old primary. Both may be nil.
 func lostSpan(old, successor *instance.Status) (since *metav1.MicroTime, millis *int64) {
 	if successor == nil || successor.Recency == nil || successor.Offset == nil {
 		return nil, nil
@@ -68,7 +69,7 @@ func lostSpan(old, successor *instance.Status) (since *metav1.MicroTime, millis 
 	return since, millis
 }
 
-// millisUntil is the time from since to a time of the stream's clock; nil when either time is unknown.
+// millisUntil returns the milliseconds from since to a Unix time of the replication stream's clock; nil when either time is unknown.
 func millisUntil(since *metav1.MicroTime, unixMillis int64) *int64 {
 	if since == nil || unixMillis == 0 {
 		return nil

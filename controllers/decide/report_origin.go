@@ -74,7 +74,7 @@ func (rp report) answerCutover() *Answer {
 	return nil
 }
 
-// cutoverReady reports whether the cluster could take over the origin's writes now.
+// cutoverReady returns the condition CutoverReady: whether the migrating cluster could take over the origin's writes now.
 func (rp report) cutoverReady(mode instance.CutoverMode) metav1.Condition {
 	const kind = v1alpha1.ConditionCutoverReady
 	from, name, st := rp.status.Bootstrap.From, rp.status.Primary, rp.primary.View.Status

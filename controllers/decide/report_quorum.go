@@ -41,7 +41,7 @@ func (rp report) shrinkingWaits() string {
 		leaver.Name, rp.facts.wantedSync(), rp.status.Primary, strings.Join(awaited, ", "))
 }
 
-// quorumSatisfied reports whether acknowledged writes are where the spec asks for them.
+// quorumSatisfied returns the condition QuorumSatisfied: whether acknowledged writes are on as many replicas as the spec asks for.
 func (rp report) quorumSatisfied() metav1.Condition {
 	const kind = v1alpha1.ConditionQuorumSatisfied
 	want := rp.facts.wantedSync()

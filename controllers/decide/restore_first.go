@@ -28,7 +28,7 @@ func (el election) withRecovery(step Step) Step {
 			wantsRestore = true
 		}
 	}
-	// A target is chosen if there is none yet, or if the target has been fenced since and cannot get a pod.
+	// A restore target is chosen if there is none yet, or if the restore target is now to be stopped and so cannot get a pod.
 	if wantsRestore && (!hasTarget || el.facts.mustStop(el.obs.Members[i])) {
 		if restore, ok := el.source.restoreStep(step.Choice); ok && (!hasTarget || restore.Target != el.obs.Members[i].Name) {
 			return restore

@@ -13,8 +13,8 @@ import (
 // back-off of 10, 20 or 40 s, and the start of a new pod.
 const podStartGrace = 45 * time.Second
 
-// staleBelow is the offset below which an instance is stale; 0 when the offset is unknown. The status stores the
-// offset for an operator that has never heard the primary.
+// staleBelow is the offset below which an instance is stale; 0 when the offset is unknown. bootID names the primary's process. The
+// cluster's status stores the offset for an operator that has never heard the primary.
 func staleBelow(status *v1alpha1.LockstepClusterStatus, primary View, bootID string) int64 {
 	if st := lastStatusOf(primary, bootID); st != nil && st.Recency != nil {
 		return max(status.StaleBelowOffset, st.Recency.StaleBelowOffset)
@@ -22,7 +22,8 @@ func staleBelow(status *v1alpha1.LockstepClusterStatus, primary View, bootID str
 	return status.StaleBelowOffset
 }
 
-// awaitOldPrimary returns the step that waits for the old primary, if the best candidate is stale.
+// awaitOldPrimary returns the step that waits for the old primary, if the best candidate is stale. The second result is false when the
+// election is not to wait.
 func (el election) awaitOldPrimary(b Ballot, best Candidate) (Step, bool) {
 	old := el.facts.oldPrimary()
 	m, _ := el.obs.Member(old.Name)

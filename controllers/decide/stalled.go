@@ -92,6 +92,7 @@ func (rp report) memoryFull() bool {
 	return mayWrite && st.Refusal != nil && st.Refusal.Reason == instance.RefusesMemory
 }
 
+// memoryFullMessage says that the primary is at maxmemory, and names the setting that gives this cluster more memory.
 func (rp report) memoryFullMessage() string {
 	remedy := "raise spec.resources.limits.memory"
 	if _, stated := rp.cluster.Spec.Config["maxmemory"]; stated {
@@ -111,7 +112,8 @@ func (rp report) memoryFullMessage() string {
 	return message
 }
 
-// refusesFailover reports whether a step waits for something that may never come.
+// refusesFailover reports whether a step waits for something that may never come. Waits that pass by themselves do not count: the only
+// instance is starting, the election is still fencing the instances, or pods are starting for a restore.
 func (rp report) refusesFailover(step Step) bool {
 	switch step.Why {
 	case WhyNoCandidate, WhyNoMajority:
@@ -167,13 +169,16 @@ func (rp report) isStarting(m Member) bool {
 	return !m.Pod.NodeLost && (notRunning || newAndNotUp || loading)
 }
 
+// replicasConsistent returns the condition ReplicasConsistent from package consistency, with a message of bounded length.
 func (rp report) replicasConsistent(d Decision) metav1.Condition {
 	c := consistency.Condition(rp.facts.forChecks(d.Step), rp.now)
 	c.Message = Shorten(c.Message, longestMessage)
 	return c
 }
 
-// dataQuestions returns the problems that only a person can solve about the instances' data.
+// dataQuestions returns the problem with the instances' data that only a person can solve, if there is such a problem: a dispute about
+// which data is right, or a full resync that is blocked. The answers that the message offers are mostly switchovers and resyncs, which
+// the operator carries out only under an acting primary.
 func (rp report) dataQuestions(d Decision) []Problem {
 	reason, message := consistency.Question(rp.facts.forChecks(d.Step), rp.now)
 	if reason == "" || !rp.facts.primaryActs() {

@@ -52,8 +52,8 @@ func (ds dataSource) toStandBy() bool {
 	return spec != nil && spec.Promote == "" && !ds.facts.followsOrigin()
 }
 
-// standbyState is what the committed primary knows of the source; ok is false unless the primary has reported in the
-// committed role.
+// standbyState is what the committed primary knows of the source, which is the standby's origin; ok is false unless that instance has
+// reported as the primary of the stored epoch.
 func (ds dataSource) standbyState() (state instance.StandbyState, ok bool) {
 	st := ds.primary.View.Status
 	if st == nil || st.Origin == nil || !ds.facts.isPrimaryOfEpoch(st) {

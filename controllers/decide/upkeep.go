@@ -30,7 +30,7 @@ func newUpkeep(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) upke
 }
 
 // leaseAssignment says whose lease the operator is to renew; nil for nobody's. The committed primary keeps the assignment even while
-// the operator suspects a failure. That is safe, because each renewal needs a newer status, which a silent primary does not send.
+// the operator suspects a failure. That is safe, because each renewal needs a newer report, which a silent primary does not send.
 func (uk upkeep) leaseAssignment() *LeaseAssignment {
 	st := uk.primary.View.Status
 	holdsRole := uk.assigned && st != nil && uk.facts.isPrimaryOfEpoch(st)

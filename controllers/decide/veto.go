@@ -6,7 +6,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 )
 
-// statusAge is how old the figures in a status may already be when the instance sends the status.
+// statusAge is how old the figures in an instance's status may already be when the instance sends that status.
 const statusAge = 100 * time.Millisecond
 
 // veto returns a step that prevents the failover of a silent primary while a replica still hears that primary. The fault then lies

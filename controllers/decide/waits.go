@@ -58,6 +58,7 @@ type (
 		best  string
 		bytes int64
 	}
+	// waitTargetBusy is a wait for the instance that a planned change of primary prefers, which is busy with its clients.
 	waitTargetBusy struct{ target string }
 )
 

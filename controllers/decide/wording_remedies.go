@@ -61,6 +61,7 @@ func (wd wording) annotateCommand(annotation string) string {
 		wd.cluster.Name, wd.cluster.Namespace, annotation, wd.facts.oldPrimary().Epoch)
 }
 
+// contentInWords says how many keys and function libraries an instance has. s.Keys must not be nil.
 func contentInWords(s *instance.Status) string {
 	if s.Libraries > 0 {
 		return fmt.Sprintf("%d keys and %d function libraries", *s.Keys, s.Libraries)

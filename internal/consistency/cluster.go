@@ -25,7 +25,7 @@ type Member struct {
 	Name string
 	// InstanceID identifies the instance's volume, as last reported; empty when the instance has never reported an ID.
 	InstanceID string
-	// Status is nil while the instance is unreachable.
+	// Status is the server's latest report; nil while the instance is unreachable.
 	Status *instance.Status
 	// Serving is true for the acting primary and for connected replicas, unless the instance is about to stop.
 	Serving bool
@@ -86,8 +86,9 @@ func (m Member) resultOf(id string) *instance.CheckResult {
 	return nil
 }
 
-// stillDiffers reports whether the instance differed in a check, and still remembers that result. A restart, a full resync or
-// a later check erases the result, and the server then ignores a repair order that names the check.
+// stillDiffers reports whether the instance differed in a check, and still remembers that result. A restart, a full resync or a later
+// check erases the result, and the server then ignores a repair order that names the check. Differences counts the checks in a row in
+// which the instance has differed.
 func (m Member) stillDiffers(id string) bool {
 	result := m.resultOf(id)
 	return result != nil && result.Outcome == instance.CheckDifferent && m.checks().Differences > 0

@@ -89,6 +89,7 @@ type repairProgress struct {
 	remedies     []Remedy
 }
 
+// repairProgress describes the repair of m, which has to be an excluded replica.
 func (s *situation) repairProgress(m Member) repairProgress {
 	giveUp := func(why string) repairProgress {
 		remedy := resync(m.Name)
@@ -155,7 +156,8 @@ func (s *situation) whyUnknown() (reason, message string) {
 	return "", ""
 }
 
-// overdue reports whether the last check is too old to say anything about the current data: two checks have been missed.
+// overdue reports whether the last check is too old to say anything about the current data: two checks have been missed, even allowing
+// for a postponement. The caller makes sure that there is a last check.
 func (s *situation) overdue() bool {
 	return s.now.Sub(s.state.Last.EndedAt.Time) > 2*s.Spec.ConsistencyChecks.Every()+maxPostponement
 }

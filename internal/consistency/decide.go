@@ -30,7 +30,8 @@ type situation struct {
 	now   time.Time
 }
 
-// newSituation begins with the stored state, and adds what the status may lack: findings on the volumes, and a person's answer.
+// newSituation begins with the stored state, and adds what the cluster's status may lack: the findings on the volumes, a dispute that
+// the last check calls for, and a person's answer to the dispute.
 func newSituation(c Cluster, now time.Time) *situation {
 	s := &situation{Cluster: c, state: c.stored().DeepCopy(), now: now}
 	s.importVolumeFindings()
@@ -85,8 +86,8 @@ func (s *situation) wakeAt(t time.Time) {
 	}
 }
 
-// noteRequest turns a new value of the verify annotation into a waiting request. A check that is already running does not
-// answer the request, because that check compares older data.
+// noteRequest turns a new value of the verify annotation into a waiting request. A check that is already running does not fulfil the
+// request, because that check compares older data.
 func (s *situation) noteRequest() {
 	switch value, known := s.Annotations[v1alpha1.AnnotationVerify], s.state.Request; {
 	case value == "":

@@ -14,7 +14,8 @@ import (
 // A dispute ends in one of two ways. All instances come to have the same data. Or a person names the primary, and a
 // check then finds that a majority of witnesses has the primary's data.
 
-// Disputed reports whether a person has to say which data is right.
+// Disputed reports whether a person has to say which data is right. The creation time is only a placeholder for the current time, which
+// dates new entries and does not affect whether a dispute is open.
 func Disputed(c Cluster) bool { return newSituation(c, c.CreationTimestamp.Time).state.Dispute != nil }
 
 // partyOf returns an instance's entry in the open dispute; nil without an entry, or if the instance has a new volume since.
@@ -48,6 +49,7 @@ func (s *situation) putOnSide(m Member, side int32) {
 	d.Parties = append(d.Parties, party)
 }
 
+// unusedSide returns a side number that no party to the open dispute has. The numbers begin at 1.
 func (s *situation) unusedSide() int32 {
 	var highest int32
 	for _, party := range s.state.Dispute.Parties {
@@ -56,7 +58,7 @@ func (s *situation) unusedSide() int32 {
 	return highest + 1
 }
 
-// openDispute asks a person about a confirmed difference that has led to no exclusion.
+// openDispute opens a dispute if a confirmed difference has led to no exclusion, so that a person is asked which data is right.
 func (s *situation) openDispute() {
 	unsettled := func(m Member) bool { return s.result(m) == v1alpha1.ResultDifferent && !s.excluded(m) }
 	if s.state.Dispute != nil || s.nothingToCompare() || !slices.ContainsFunc(s.Members, unsettled) {
@@ -69,8 +71,9 @@ func (s *situation) openDispute() {
 // nothingToCompare reports whether the cluster has only one instance, and no origin with which to compare that instance.
 func (s *situation) nothingToCompare() bool { return len(s.Members) == 1 && s.Origin == "" }
 
-// sortIntoSides puts instances that had the same data in the last check on one side. A side keeps its number where
-// possible, so that the records on the volumes need no update. A party that has missed the check stays on its side.
+// sortIntoSides puts instances that had the same data in the last check on one side. A side keeps its number where possible, so that
+// the records on the volumes need no update. A party that has missed the check, which a message in the party's entry shows, stays on
+// its side.
 func (s *situation) sortIntoSides() {
 	sides := map[string]int32{} // by the result of dataInLastCheck
 	taken := map[int32]bool{}
@@ -107,6 +110,7 @@ func (s *situation) dataInLastCheck(m Member) string {
 }
 
 // noteAnswer records a person's answer to the dispute: a switchover that names the current primary declares that primary's data right.
+// The answer is stored as the current epoch, so that the answer lapses with the next election.
 func (s *situation) noteAnswer() {
 	if d := s.state.Dispute; d != nil && s.Annotations[v1alpha1.AnnotationSwitchover] == s.Status.Primary {
 		d.AnsweredIn = s.Status.Epoch
@@ -160,8 +164,8 @@ func (s *situation) closeDisputeIfAllAgree() {
 	}
 }
 
-// disputeNeedsCheck reports whether another check would advance the dispute: the primary has changed, a person has answered, or
-// an instance has no result yet.
+// disputeNeedsCheck reports whether another check would advance the dispute: the primary has changed, a person has chosen the primary's
+// data, or an instance that could be compared has no side or no result yet.
 func (s *situation) disputeNeedsCheck() bool {
 	if s.state.Dispute == nil {
 		return false

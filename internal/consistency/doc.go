@@ -11,7 +11,20 @@
 //   - Otherwise a dispute opens, and a person has to say which data is right. The instances that were compared are the
 //     dispute's parties, and parties with the same data are on the same side.
 //
-// An exclusion, or a side in a dispute, is a finding about an instance's data.
+// An exclusion, or a side in a dispute, is a finding about an instance's data. Other words that recur:
+//
+//   - The cluster's status (Cluster.Status) holds the operator's stored decisions. An instance's status (Member.Status) is the latest
+//     report of one server. "The status" alone means the cluster's.
+//   - The question asks a person which data is right. The person's answer is a switchover that names the instance with that data.
+//   - The origin, or source, of a standby or a migrating cluster is the outside server from which the primary replicates.
+//   - The reference is the checksum with which the others compare theirs: the primary's, or the origin's if there is an origin.
+//   - The epoch is a number that rises with each election of a primary. An order is a request from the operator to an instance.
+//   - A repair keeps the replica's volume, and sets the old data aside: the server saves that data before the full resync. The command
+//     "kubectl lockstep resync", in contrast, gives the replica a new, empty volume.
+//   - The voters are the instances in status.voters. The quorum is how many of the voting replicas have to acknowledge a write.
+//   - The lease is the primary's permission to accept writes. The acknowledgements of replicas renew the lease.
+//
+// The files:
 //
 //	cluster.go    what a decision may look at
 //	decide.go     (Cluster, now) -> Decision; the answer to a user's request

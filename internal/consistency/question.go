@@ -8,13 +8,15 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// Question says what only a person can do about the instances' data, with a reason of ReplicasConsistent. The reason is
-// empty when the operator needs no help.
+// Question returns a problem with the instances' data that only a person can solve, as a reason of the condition ReplicasConsistent and
+// a message. The reason is empty when the operator needs no help.
 func Question(c Cluster, now time.Time) (reason, message string) {
 	question := newSituation(c, now).question()
 	return question.reason, question.message
 }
 
+// question returns the first problem that needs a person: a dispute without an answer, a repair that cannot go on by itself, or a
+// replica that takes no full resync because its server has failed to set the old data aside.
 func (s *situation) question() advice {
 	if s.state.Dispute != nil && !s.answered() {
 		return s.describeDispute()
@@ -34,7 +36,7 @@ func (s *situation) question() advice {
 // growOrDiscard introduces the resync of a replica that cannot set its old data aside.
 const growOrDiscard = "Raise spec.storage.size, or discard that data"
 
-// describeDispute says who differs, and gives the commands for each answer. The message is about the current primary,
+// describeDispute says who differs, and gives the command for each choice that a person has. The message is about the current primary,
 // which may not have been the primary in the last check.
 func (s *situation) describeDispute() advice {
 	primary, last := s.primary(), s.state.Last

@@ -7,10 +7,10 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// Each open finding is stored twice: in the status, and in the record on the affected volume. The status is lost when the cluster
-// is deleted, and is rolled back when etcd is restored, so a finding that only a volume has is copied back into the status.
-// That would also revive a finding that has ended. The status therefore lists an ended finding as cleared until the volume has
-// dropped the finding.
+// Each open finding is stored twice: in the cluster's status, and in the record on the affected volume. The cluster's status is lost
+// when the cluster is deleted, and is rolled back when etcd is restored, so a finding that only a volume has is copied back into the
+// cluster's status. That copying would also revive a finding that has ended. status.consistency.cleared therefore lists an ended
+// finding until the volume has dropped the finding.
 
 // RecordOrder is a change of one instance's record.
 type RecordOrder struct {
@@ -18,7 +18,9 @@ type RecordOrder struct {
 	Request instance.RecordRequest
 }
 
-// RecordOrders returns the orders that bring the records on the volumes in line with the stored status.
+// RecordOrders returns the orders that bring the records on the volumes in line with the cluster's stored status. Each order names the
+// record's revision, so that the server refuses the order if the record has changed since. Verified clears the record's mark Copied,
+// which makes the instance a witness again.
 func RecordOrders(c Cluster) (orders []RecordOrder) {
 	if c.Status.Consistency == nil {
 		return nil
@@ -57,7 +59,8 @@ func (s *situation) verified(m Member) bool {
 // isWitness reports whether an instance's agreement with others proves anything. A copy only repeats its source.
 func (m Member) isWitness() bool { return !m.copyState().Copied }
 
-// findingAbout is what the status says of an instance's data; zero when nothing is open.
+// findingAbout is what the cluster's status says of an instance's data; zero when nothing is open. Served means that the instance is on
+// the primary's side, whose data the writers see.
 func (s *situation) findingAbout(m Member) instance.Finding {
 	if s.excluded(m) {
 		return instance.Finding{Verdict: instance.VerdictExcluded, Check: s.repairOf(m).FoundIn}
@@ -69,7 +72,8 @@ func (s *situation) findingAbout(m Member) instance.Finding {
 	return instance.Finding{}
 }
 
-// openFinding returns the finding on an instance's volume, unless the status lists that finding as cleared. Both arguments may be nil.
+// openFinding returns the finding that an instance's status st reports from the volume, unless state lists that finding as cleared.
+// Both arguments may be nil.
 func openFinding(state *v1alpha1.ConsistencyStatus, st *instance.Status) instance.Finding {
 	if st == nil || st.Copy == nil {
 		return instance.Finding{}
@@ -81,14 +85,14 @@ func openFinding(state *v1alpha1.ConsistencyStatus, st *instance.Status) instanc
 	return finding
 }
 
-// Excludes reports whether an instance's data is known to be wrong, according to the status or to the volume's record.
-// st is nil when the instance has not been heard.
+// Excludes reports whether an instance's data is known to be wrong, according to the cluster's status or to the volume's record. st is
+// the instance's status, and is nil when the instance has never reported.
 func Excludes(state *v1alpha1.ConsistencyStatus, instanceID string, st *instance.Status) bool {
 	return state.Excludes(instanceID) || openFinding(state, st).Verdict == instance.VerdictExcluded
 }
 
-// ChangesServedData reports whether writers would see other data than now, or data that is not known to be right, if
-// this instance became the primary.
+// ChangesServedData reports whether writers would see other data than now, or data that is not known to be right, if the instance with
+// the status st became the primary. Without a finding, even an unconfirmed difference counts.
 func ChangesServedData(state *v1alpha1.ConsistencyStatus, st *instance.Status) bool {
 	if finding := openFinding(state, st); finding.Verdict != "" {
 		return !finding.Served

@@ -39,7 +39,7 @@ type advice struct {
 	remedies        []Remedy
 }
 
-// option is one answer that a person can give to a dispute.
+// option is one thing that a person can do about a dispute or a blocked resync, with the case in which to choose the option.
 type option struct {
 	when     string // the case in which to choose the option, such as "If the primary is right"
 	remedy   Remedy

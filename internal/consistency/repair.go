@@ -29,7 +29,7 @@ const (
 	// probation is how long a finished repair is remembered. A new difference within that time points to a cause that a full
 	// resync does not cure, such as bad memory.
 	probation = 7 * 24 * time.Hour
-	// maxLagBytes is how far a replica may lag and still count as caught up; the limit is the same for the target of a switchover.
+	// maxLagBytes is how far a replica may lag and still count as caught up. A switchover has the same limit for the next primary.
 	maxLagBytes = 4 << 20
 )
 
@@ -46,8 +46,8 @@ func RepairAfter(status *v1alpha1.LockstepClusterStatus, instanceID string) stri
 	return ""
 }
 
-// MayBeSource reports whether another instance may take a full resync from a replica. For a repair, the replica must
-// have agreed with the primary. For any other full resync, the replica only has to be free of findings.
+// MayBeSource reports whether another instance may take a full resync from the replica with this name. For a repair, the replica must
+// have agreed with the primary in the last check. For any other full resync, the replica only must not be known to differ.
 func MayBeSource(state *v1alpha1.ConsistencyStatus, replica *instance.Status, name string, forRepair bool) bool {
 	if state.Excludes(replica.InstanceID) || ChangesServedData(state, replica) {
 		return false
@@ -74,7 +74,7 @@ func (s *situation) primaryIsRight() bool {
 	return s.state.Dispute == nil && majorityBackedPrimary(s.state.Last, s.Status.Epoch)
 }
 
-// exclude begins the repair of an instance whose data a check has found wrong.
+// exclude begins the repair of an instance whose data is wrong. check is the ID of the check that has found the difference.
 func (s *situation) exclude(m Member, check string) {
 	repair := v1alpha1.ReplicaRepair{Name: m.Name, InstanceID: m.InstanceID, FoundIn: check}
 	s.setRepairPhase(&repair, v1alpha1.RepairExcluded)
@@ -144,7 +144,9 @@ func (s *situation) reviewRepairs() {
 	}
 }
 
-// isWritingNewAOF reports whether a replica is still writing the AOF of a full resync. A restart would bring the old data back.
+// isWritingNewAOF reports whether a replica is still writing the AOF of a full resync, so that a restart would bring the old data back.
+// In an instance's status, Log describes the AOF, and is nil both while a new AOF is begun and when the AOF is off. The primary's Log
+// tells the two cases apart: if the primary has an AOF, the replica is taken to keep an AOF too.
 func (s *situation) isWritingNewAOF(m Member) bool {
 	return m.Status.Log == nil && s.primary().Status.Log != nil
 }
@@ -154,8 +156,8 @@ func (s *situation) isWritingNewAOF(m Member) bool {
 func (s *situation) resyncMayContinue(m Member, r *v1alpha1.ReplicaRepair) bool {
 	// The instance is gone, or has forgotten its result and therefore ignores the order.
 	forgotten := m.Name == "" || (m.Serving && !m.stillDiffers(r.Check))
-	// A replica that cannot set its data aside goes back to the stream. Right after the order, the reported error may be
-	// from an earlier attempt.
+	// A replica that cannot set its data aside goes back to replicating. Right after the order, the reported error may be from an
+	// earlier attempt, so the error counts only after drainTime.
 	refused := m.Serving && m.copyState().SetAsideError != "" && s.isDue(r.Since.Add(drainTime))
 	sync := s.primary().Status.Sync
 	needed := s.countOtherReplicas(m).connected < s.quorum() || (sync != nil && sync.Stuck)
@@ -186,7 +188,8 @@ func (s *situation) nextRepair() *v1alpha1.ReplicaRepair {
 	return nil
 }
 
-// exhausted reports whether the operator has given up on repairing a replica, and leaves the replica to a person.
+// exhausted reports whether the operator has given up on repairing a replica, and leaves the replica to a person: the replica differs
+// again after a repair, or all attempts are used up.
 func exhausted(r *v1alpha1.ReplicaRepair) bool { return r.Recurred || r.Attempts >= maxResyncAttempts }
 
 // wait is what the full resync of an excluded replica waits for.
@@ -203,7 +206,8 @@ func (s *situation) waitOrDiscard(m Member, text string, needsPerson bool) wait 
 }
 
 // repairWaits returns the first obstacle to the full resync of an excluded replica. The resync must be justified by the last check,
-// must be reversible, and must cost the primary neither its quorum nor its lease.
+// must be able to set the old data aside, and must cost the primary neither its quorum nor its lease. The lease needs a majority of
+// Lease.Members voters, of which the primary is one, so Members/2 other replicas have to serve.
 func (s *situation) repairWaits(m Member) wait {
 	primary, last := s.primary().Status, s.state.Last
 	allServe := !slices.ContainsFunc(s.Members, func(m Member) bool { return !m.Serving })
@@ -238,7 +242,8 @@ func (s *situation) repairWaits(m Member) wait {
 	return wait{}
 }
 
-// quorum is how many replicas have to acknowledge a write, now or as soon as the primary is told.
+// quorum is how many replicas have to acknowledge a write: the larger of the number that the cluster's status promises and the number
+// that the primary reports in Sync, because the two can differ while the setting changes.
 func (c Cluster) quorum() int {
 	n := c.Status.PromisedReplicas()
 	if sync := c.primary().Status.Sync; sync != nil {
@@ -247,8 +252,8 @@ func (c Cluster) quorum() int {
 	return n
 }
 
-// countOtherReplicas counts the replicas that could acknowledge writes while one replica is being repaired: the other voters
-// that count towards the quorum, and that the primary reports as connected.
+// countOtherReplicas counts the replicas that could acknowledge writes while one replica is being repaired: the other voters that the
+// primary reports as connected. If the primary waits for a quorum, only the replicas in its list Sync.Instances count.
 func (c Cluster) countOtherReplicas(repaired Member) (others replicaCount) {
 	primary := c.primary().Status
 	for _, m := range c.Members {

@@ -53,8 +53,9 @@ func (s *situation) followCheck() {
 	}
 }
 
-// adoptCheck treats the origin's latest check as the running check, unless that check is already recorded. A cluster that follows
-// an origin cannot start checks, and only takes part in the checks that arrive in the origin's stream.
+// adoptCheck treats the origin's latest check as the running check, unless that check is already recorded or given up, or dates from
+// the time before the cluster became a standby. A cluster that follows an origin cannot start checks, and only takes part in the checks
+// that arrive in the origin's stream.
 func (s *situation) adoptCheck() {
 	latest, last, retry, run := s.primary().checks().Last, s.state.Last, s.state.Retry, s.state.Running
 	if latest == nil {
@@ -128,7 +129,9 @@ func (s *situation) giveUp(why string) {
 	}
 }
 
-// conclude stores the report of the running check, and applies the results to the dispute and the repairs.
+// conclude stores the report of the running check, and applies the results to the dispute and the repairs. The report's majority is the
+// instances with a checksum that more than half of all members have as witnesses. Without an origin, a check that only the primary has
+// finished has compared nothing, and is given up.
 func (s *situation) conclude(primaryResult *instance.CheckResult) {
 	report := &v1alpha1.CheckReport{
 		ID: primaryResult.ID, Epoch: s.Status.Epoch, Time: apiTime(time.UnixMilli(primaryResult.AtMillis)), EndedAt: apiTime(s.now),

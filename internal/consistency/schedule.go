@@ -89,7 +89,8 @@ func resyncing(m Member) bool {
 	return m.Status != nil && m.Status.Upstream != nil && m.Status.Upstream.State == instance.LinkSyncing
 }
 
-// movesSlots reports whether a shard's primary is sending or receiving slots, or is deleting the keys of slots that have left.
+// movesSlots reports whether a shard's primary is sending or receiving hash slots, or is deleting the keys of slots that have left
+// (StrayKeys). The ledger is the shard's own record of its slots, and of how far the last move is.
 func movesSlots(primary *instance.Status) bool {
 	shard := primary.Shard
 	if shard == nil {
@@ -128,12 +129,13 @@ func (s *situation) dueAt() (at time.Time, scheduled bool) {
 	return at, true
 }
 
-// needsAnotherCheck reports whether a check could settle an open question now.
+// needsAnotherCheck reports whether a check could now advance a dispute, confirm a difference or justify a repair.
 func (s *situation) needsAnotherCheck() bool {
 	return s.disputeNeedsCheck() || slices.ContainsFunc(s.Members, s.needsFollowUp)
 }
 
-// needsFollowUp reports whether an instance has differed, and another check could confirm the difference or justify the repair.
+// needsFollowUp reports whether an instance has differed, and another check could confirm the difference or justify the repair. A
+// repair needs a result from the current epoch that the instance still remembers.
 func (s *situation) needsFollowUp(m Member) bool {
 	last := s.state.Last
 	if !m.comparable() {
@@ -160,7 +162,8 @@ func (s *situation) nextRegularTime() time.Time {
 	return after.Add(-offset).Truncate(every).Add(every + offset)
 }
 
-// warmedUpAt is 5 to 10 minutes after the newest start, and less with an interval below a day.
+// warmedUpAt returns when the servers have run for long enough to be checked: 5 to 10 minutes after the newest start, and
+// proportionally less if the interval between checks is below a day.
 func (s *situation) warmedUpAt() time.Time {
 	pause := min(maxWarmUp, s.Spec.ConsistencyChecks.Every()/(24*time.Hour/maxWarmUp))
 	return s.newestStart().Add(pause + s.jitter(pause))
