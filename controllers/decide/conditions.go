@@ -409,7 +409,9 @@ func (rp report) storageReady(problems []Problem) metav1.Condition {
 		}
 	}
 	if len(pending) > 0 {
-		return condition(kind, false, v1alpha1.ReasonVolumesPending, "waiting for a volume: %s; if this lasts, kubectl describe pvc says why; if the storage has a minimum size, set spec.storage.size", strings.Join(pending, ", "))
+		return condition(kind, false, v1alpha1.ReasonVolumesPending,
+			"waiting for a volume: %s; if this lasts, kubectl describe pvc says why; "+
+				"if the storage has a minimum size, set spec.storage.size", strings.Join(pending, ", "))
 	}
 	small := rp.smallVolumes()
 	if failing := rp.failingDisks(); len(failing) > 0 { // a full volume fails, and then the size is what helps
