@@ -18,7 +18,8 @@ func someElements(random *rand.Rand, n int) (elements [][]byte) {
 	for range n {
 		p := fmt.Sprint("element:", random.IntN(40*n))
 		if random.IntN(odd) == 0 {
-			p = []string{"", strconv.Itoa(random.IntN(1e5) - 50), p + strings.Repeat("x", 54), strings.Repeat(p, random.IntN(300))}[random.IntN(4)]
+			number, nearLimit := strconv.Itoa(random.IntN(1e5)-50), p+strings.Repeat("x", 54)
+			p = []string{"", number, nearLimit, strings.Repeat(p, random.IntN(300))}[random.IntN(4)]
 		}
 		elements = append(elements, []byte(p))
 	}

@@ -84,10 +84,12 @@ func (r *report) markdown() string {
 	table("**Seconds for each GiB**, and in parentheses the ratio to the faster peer:", func(row row, p path) string {
 		return row.compared(p, func(c cost) time.Duration { return c.wall })
 	})
-	table("**CPU seconds for each GiB** of the server that loads, and the ratio to the peer that needs fewer:", func(row row, p path) string {
+	table("**CPU seconds for each GiB** of the server that loads, and the ratio to the better peer:", func(row row, p path) string {
 		return row.compared(p, func(c cost) time.Duration { return c.cpu })
 	})
-	table("**Peak resident memory** of that server, in MiB:", func(row row, p path) string { return fmt.Sprint(row.costs[0][p].peak >> 20) })
+	table("**Peak resident memory** of that server, in MiB:", func(row row, p path) string {
+		return fmt.Sprint(row.costs[0][p].peak >> 20)
+	})
 	for i, name := range r.names[1:] {
 		table(fmt.Sprintf("**%s**, in seconds for the data of one GiB in Lockstep:", name), func(row row, p path) string {
 			return fmt.Sprintf("%.1f", row.perGiB(row.costs[1+i][p].wall))
