@@ -179,7 +179,7 @@ func (r *Report) detailFullResyncs(p *page) {
 		append([]string{"setup", "workload"}, r.names...)...)
 	for _, row := range rows {
 		resyncs := row.fullResyncs
-		if row.setup.BesideNever || row.setup.MaxLoss { // both clusters are Lockstep
+		if row.setup.besideItself() {
 			resyncs = []float64{resyncs[0] + resyncs[1]}
 		}
 		p.figures("%.0f", resyncs, row.setup.String(), row.workload.String())
