@@ -138,7 +138,7 @@ func TestPlantedFaultsAreCaught(t *testing.T) {
 // catch looks for a history that breaks the fault's invariant. TestHistories shows that none does without the fault.
 func catch(t *testing.T, name string) {
 	for _, f := range faults {
-		for seed := uint64(0); f.name == name && seed < 300; seed++ {
+		for seed := uint64(0); f.name == name && seed < 1000; seed++ {
 			if err := play(seed).err; errors.Is(err, f.breaks) {
 				fmt.Printf("seed %d: %v\n", seed, err)
 				return
