@@ -25,7 +25,7 @@ func withGrowth(c *v1alpha1.LockstepCluster, pod *corev1.Pod, m decide.Member, c
 		change = Change{Replace: true, ForSize: true}
 	}
 	switch resizes := change.Resize || change.Resizing; {
-	case resizes && desired.DeclaredConfig(pod) == "":
+	case (resizes || change.ForSize) && desired.DeclaredConfig(pod) == "":
 		// Autoscaling has just been turned on, so the server still has the maxmemory of its mounted file.
 		first := configure(c, pod, m.View.Status)
 		change.Config, change.Reconfiguring = first.Config, first.Reconfiguring
