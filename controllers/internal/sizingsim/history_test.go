@@ -138,7 +138,9 @@ func (w *world) editSpec(edit func(*v1alpha1.LockstepClusterSpec)) {
 // setLimits sets a ceiling, or a fixed limit for a ceiling of 0.
 func (w *world) setLimits(ceiling, fixed int64) {
 	w.tell("the ceiling is %s, or else the limit %s", spell(ceiling), spell(fixed))
-	if w.ceiling() == 0 || ceiling < w.ceiling() {
+	// A pod whose resize for a changed minimum is refused gets replaced, as for any change of spec.resources.
+	dropsMinimum := w.cluster.Spec.Resources.Limits != nil
+	if w.ceiling() == 0 || ceiling < w.ceiling() || dropsMinimum {
 		w.memory.resizedByUserAt = w.now
 	}
 	w.memory.hindered = true

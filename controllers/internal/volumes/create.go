@@ -133,7 +133,7 @@ func (k Keeper) replaceUnbound(ctx context.Context, instance string, claim *core
 	_, fellBack := k.Refusals.Of(growth.ToBindClaim(k.Cluster, instance), k.Now())
 	var why string
 	switch {
-	case preferredThen != spell(sizes.Preferred):
+	case preferredThen != spell(sizes.Preferred), requested < k.Cluster.Spec.Storage.Size.Value():
 		k.Refusals.Forget(growth.ToBindClaim(k.Cluster, instance))
 		why = fmt.Sprintf("the cluster now calls for %s", spell(sizes.Preferred))
 	case requested > sizes.Min && !fellBack && k.findsNoVolume(m, claim):
