@@ -27,7 +27,8 @@ func servedCluster() *v1alpha1.LockstepCluster {
 }
 
 func usersClaim() *corev1.PersistentVolumeClaim {
-	return &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: desired.ClaimName("demo-1"), UID: "users"}}
+	named := metav1.ObjectMeta{Namespace: "default", Name: desired.ClaimName("demo-1"), UID: "users"}
+	return &corev1.PersistentVolumeClaim{ObjectMeta: named}
 }
 
 // Elections go on without an instance whose claim is Missing or Unbound. So only the API server's own word may lead to these two.
