@@ -24,15 +24,12 @@ func (p *pass) updateInPlace(ctx context.Context) error {
 	return errors.Join(p.pods().UpdateInPlace(ctx, p.objects.changes), p.objects.size.ResizePods(ctx, p.pods()))
 }
 
-// warnOfEviction warns once for each version of the spec.
-func (p *pass) warnOfEviction() {
+// warnOfSize warns of an eviction once for each version of the spec, and once of each mistake in the annotation
+// lockstep.dev/expected-data.
+func (p *pass) warnOfSize() {
 	if p.memory.evictionTold != p.Cluster.Generation && p.objects.size.AnnounceEviction(p.Scope) {
 		p.memory.evictionTold = p.Cluster.Generation
 	}
-}
-
-// warnOfIgnoredExpectation warns once of each mistake in the annotation lockstep.dev/expected-data.
-func (p *pass) warnOfIgnoredExpectation() {
 	why := growth.IgnoredExpectation(p.Cluster)
 	if why != "" && why != p.memory.expectationTold {
 		p.Warn("AnnotationIgnored", "Grow", "%s", why)

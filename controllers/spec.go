@@ -60,8 +60,7 @@ func (p *pass) storeSettings(ctx context.Context) error {
 	st.Hibernated = decide.Hibernated(p.Cluster, p.Obs, p.Now())
 	st.Backlog = decide.Backlog(p.Cluster, p.Obs, p.Now())
 	st.Size = p.objects.size.Size
-	p.warnOfEviction()
-	p.warnOfIgnoredExpectation()
+	p.warnOfSize()
 	if p.imageLacksAOF() {
 		st.ImageWithoutAOF = p.Cluster.Spec.Image
 	} else {

@@ -63,13 +63,12 @@ const (
 
 // Decide plans the size of a cluster.
 func Decide(c *v1alpha1.LockstepCluster, seen Seen) *Plan {
-	p := &Plan{seen: seen, spec: specOf(c, seen), probe: seen.Refusals.lastProbe(c)}
-	p.observation = seen.observation(c, p.probe)
-	p.Decision = sizing.Decide(p.spec, c.Status.Size, p.observation, seen.Now)
+	spec, bounds := specOf(c, seen), seen.Refusals.lastProbe(c)
+	observation := seen.observation(c, bounds)
+	d := sizing.Decide(spec, c.Status.Size, observation, seen.Now)
 	planned := *c
-	planned.Status.Size = p.Size
-	p.Cluster = &planned
-	return p
+	planned.Status.Size = d.Size
+	return &Plan{Decision: d, Cluster: &planned, seen: seen, spec: spec, observation: observation, probe: bounds}
 }
 
 // Instance returns what the decision knows of an instance. Of one that is no member, it knows only the claim.
