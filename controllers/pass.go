@@ -118,7 +118,7 @@ func (p *pass) beginUpkeep() bool {
 	if p.primaryLost() || p.stillDialing() {
 		return false // the end of a stream triggers a reconcile, and so does each first answer or failure
 	}
-	return !p.lacksVerdict() && p.schedule.BeginUpkeep(p.Key, p.AllWell(), p.Now())
+	return !lacksVerdict(p.Obs) && p.schedule.BeginUpkeep(p.Key, p.AllWell(), p.Now())
 }
 
 // keepUp looks after objects, users and pods. A failover may interrupt all of it: most webhooks are about pods.
@@ -160,10 +160,6 @@ func (p *pass) stillDialing() bool {
 func dialing(obs decide.Observation) bool {
 	return slices.ContainsFunc(obs.Members, func(m decide.Member) bool { return m.Pod.IP != "" && m.View.Untried() })
 }
-
-// lacksVerdict reports whether a status was still overdue after Fleet.awaitVerdicts. The instance may be healthy, and must
-// not be reported as lost.
-func (p *pass) lacksVerdict() bool { return slices.ContainsFunc(p.Obs.Members, isOverdue) }
 
 // observed reports whether there is an observation. Without one there is nothing to
 // act on and nothing to report.
@@ -210,15 +206,15 @@ func (p *pass) afterConflict(ctx context.Context) (reconcile.Result, error) {
 // again is when to reconcile next if nothing happens before.
 func (p *pass) again() time.Duration {
 	after := lookAgain
-	if len(p.Problems) > 0 || !p.AllWell() || p.routes().Proxying() != "" || p.lacksVerdict() {
-		after = p.paced(lookSoon)
+	if len(p.Problems) > 0 || !p.AllWell() || p.routes().Proxying() != "" || lacksVerdict(p.Obs) {
+		after = paced(lookSoon, p.lag.Starved())
 	}
 	if wake := p.Decision.Wake; !wake.IsZero() && p.Decision.Step.Kind == decide.StepWait {
 		after = min(after, max(wake.Sub(p.Now()), time.Millisecond))
 	}
 	after = min(after, p.sizeDue())
 	if p.Decision.Step.Acts() {
-		after = p.paced(retryAfter)
+		after = paced(retryAfter, p.lag.Starved())
 	}
 	apiDue, clientsDue := p.memory.certificates.Due()
 	for _, due := range []time.Time{apiDue, clientsDue, p.memory.users.Due(), p.ChecksDue} {
@@ -231,8 +227,8 @@ func (p *pass) again() time.Duration {
 
 // paced stretches the pause before a retry while the operator is short of CPU, so that retries do not take the CPU from
 // whatever they wait for.
-func (p *pass) paced(pause time.Duration) time.Duration {
-	if p.lag.Starved() {
+func paced(pause time.Duration, starved bool) time.Duration {
+	if starved {
 		return starvedPace * pause
 	}
 	return pause

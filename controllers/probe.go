@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -92,6 +93,10 @@ func (f *Fleet) overdue(cluster types.NamespacedName, asOf time.Time) <-chan str
 	}
 	return nil
 }
+
+// lacksVerdict reports whether a status was still overdue after Fleet.awaitVerdicts. The instance may be healthy, and must
+// not be reported as lost.
+func lacksVerdict(obs decide.Observation) bool { return slices.ContainsFunc(obs.Members, isOverdue) }
 
 // isOverdue reports whether an instance's status is old, although its stream has neither broken nor been found silent.
 func isOverdue(m decide.Member) bool {

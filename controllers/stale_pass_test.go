@@ -84,14 +84,14 @@ func judgedAt(at time.Time, obs decide.Observation) decide.Observation {
 }
 
 func TestOnlyTheEndOfAStreamIsReportedAsSilence(t *testing.T) {
-	c, obs := wellCluster()
+	_, obs := wellCluster()
 	v := &obs.Members[1].View
 	v.HeardAt = testNow.Add(-2 * time.Second)
-	if !passOver(c, judgedAt(testNow, obs)).lacksVerdict() {
+	if !lacksVerdict(judgedAt(testNow, obs)) {
 		t.Error("an instance whose stream is open would be reported as lost")
 	}
 	v.LostAt = testNow
-	if passOver(c, judgedAt(testNow, obs)).lacksVerdict() {
+	if lacksVerdict(judgedAt(testNow, obs)) {
 		t.Error("an instance whose stream has ended holds up the report")
 	}
 }
