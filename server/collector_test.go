@@ -65,7 +65,7 @@ func TestFreeMemoryIsNotKeptInAContainerThatIsNearlyFull(t *testing.T) {
 func TestTheHeapLeavesRoomForTheSocketsOfClientsThatSendMuch(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(math.MaxInt64))
 	s := stillServer(t)
-	s.process.Heap.Container, s.clientSizes.limit = 256<<20, 32<<20
+	s.process.Heap.Container, s.clientSizes = 256<<20, clientSizes{limit: 32 << 20, buffers: s.buffers}
 	s.boundHeap()
 	before := s.process.Heap.Limit()
 	var clients []*conn
