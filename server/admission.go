@@ -112,7 +112,7 @@ func (s *Server) state() admit.State {
 		flagIf(s.loading, admit.Loading) |
 		flagIf(s.scripts.run != nil && s.scripts.run.slow, admit.Busy) |
 		flagIf(s.executing.outOfMemory, admit.OutOfMemory) |
-		flagIf(s.backpressure.Waiting(), admit.AwaitsGrowth) |
+		flagIf(s.managed.backpressure.Waiting(), admit.AwaitsGrowth) |
 		flagIf(s.aof.Full() != nil, admit.VolumeFull) |
 		flagIf(s.saving.failed && cfg.StopWritesOnBgsaveError && len(cfg.Save) > 0, admit.SaveFailed) |
 		flagIf(cfg.MinReplicasToWrite > 0 && cfg.MinReplicasMaxLag > 0 && s.repl.Good() < cfg.MinReplicasToWrite, admit.FewReplicas) |

@@ -251,7 +251,7 @@ func (s *Server) cmdConfigResetstat(call *command.Call) {
 	s.stats.ReleasedBefore = s.keyspace.MemoryStats().Released
 	s.saving.saves = 0
 	s.eviction.ResetStats()
-	s.backpressure.ResetStats()
+	s.managed.backpressure.ResetStats()
 	s.scripts.cache.Evicted = 0
 	env := &s.env.Stats
 	env.Hits, env.Misses, env.Expired, env.ExpiredFields = 0, 0, 0, 0

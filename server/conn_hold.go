@@ -73,5 +73,5 @@ func (s *Server) throttled(c *conn) bool {
 		return true
 	}
 	heldWithoutPause := c.has(flagPaused) && s.pause.State() == 0
-	return heldWithoutPause && (s.state().HoldsWrites() || s.backpressure.Waiting())
+	return heldWithoutPause && (s.state().HoldsWrites() || s.managed.backpressure.Waiting())
 }

@@ -59,7 +59,7 @@ func (s *Server) cron() {
 		s.dataFileCron()
 		s.saving.check(s)
 		s.aof.Tick()
-		s.backpressure.Tick()
+		s.managed.backpressure.Tick()
 	}
 	s.giveBack()
 	s.storeWork()

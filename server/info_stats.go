@@ -30,7 +30,7 @@ func (s *Server) infoStats(b *telemetry.Info) {
 	b.Field("evicted_clients", st.EvictedClients)
 	b.Field("evicted_scripts", s.scripts.cache.Evicted)
 	s.eviction.Info(b)
-	s.backpressure.Info(b)
+	s.managed.backpressure.Info(b)
 	b.Field("keyspace_hits", env.Hits)
 	b.Field("keyspace_misses", env.Misses)
 	b.Field("pubsub_channels", s.pubsub.Topics(pubsub.Channel))

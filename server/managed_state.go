@@ -11,6 +11,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/slots"
+	"github.com/lockstep-db/lockstep/server/internal/backpressure"
 	"github.com/lockstep-db/lockstep/server/internal/declared"
 	"github.com/lockstep-db/lockstep/server/internal/setaside"
 	"github.com/lockstep-db/lockstep/server/internal/shard"
@@ -42,15 +43,17 @@ type managedState struct {
 	beat  atomic.Int64 // nanoseconds on the server's clock, by when the reactor is to publish again
 
 	// Owned by the reactor.
-	machine   *role.Machine // the core's, for reading; nil: not managed
-	users     toldUsers
-	declared  *declared.Config // nil: not managed, or not started
-	pending   *reactor.Timer   // a publication that is due
-	published time.Duration
-	leaseEnd  *reactor.Timer // when the lease ends unless it is renewed
-	refusal   toldRefusal
-	origin    *originFollowed // of this primary, or nil
-	node      *shard.Node     // becomes Server.shard when the server has slots
+	machine *role.Machine // the core's, for reading; nil: not managed
+	users   toldUsers
+	// backpressure delays writes while the operator can still raise maxmemory. Without an operator it delays nothing.
+	backpressure *backpressure.Gate
+	declared     *declared.Config // nil: not managed, or not started
+	pending      *reactor.Timer   // a publication that is due
+	published    time.Duration
+	leaseEnd     *reactor.Timer // when the lease ends unless it is renewed
+	refusal      toldRefusal
+	origin       *originFollowed // of this primary, or nil
+	node         *shard.Node     // becomes Server.shard when the server has slots
 	// serviceLagsUntil is on the clock: see mayBeByService.
 	serviceLagsUntil time.Duration
 	mover            *transfer.Mover

@@ -205,7 +205,7 @@ func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
 	}
 	st.Memory = &instance.Memory{
 		UsedBytes: s.eviction.Used(), MaxBytes: s.config.Maxmemory, EvictedKeys: s.eviction.Evicted(), ReplayBytes: s.aof.ReplayMemory(),
-		WritesDelayed: s.backpressure.Waiting(),
+		WritesDelayed: s.managed.backpressure.Waiting(),
 	}
 	st.HighestDatabase = s.keyspace.Databases() - 1
 	for st.HighestDatabase > 0 && s.keyspace.DB(st.HighestDatabase).Len() == 0 {
@@ -301,7 +301,7 @@ func (s *Server) scrape() admin.Counters {
 		u := s.telemetry.Usage()
 		u.UsedMemoryBytes, u.MaxMemoryBytes = s.eviction.Excess()+s.config.Maxmemory, s.config.Maxmemory
 		u.EvictedKeys, u.EvictedClients = s.eviction.Evicted(), s.stats.EvictedClients
-		u.GrowthWait = s.backpressure.Total()
+		u.GrowthWait = s.managed.backpressure.Total()
 		u.BlockedClients, u.MaxClients = int64(s.stats.Blocked), int64(s.config.MaxClients)
 		u.Links = map[string]admin.LinkUsage{}
 		for _, f := range s.repl.Replicas() { // oldest first, so one that has reconnected counts by its new link

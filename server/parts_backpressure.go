@@ -15,11 +15,11 @@ func (h partsHost) ReachableMemory() int64 {
 	return 0
 }
 
-func (h partsHost) AwaitGrowth() bool { return h.s.backpressure.Wait() }
+func (h partsHost) AwaitGrowth() bool { return h.s.managed.backpressure.Wait() }
 
 func (h partsHost) GrowthWaitChanged() {
 	h.s.statusChanged()
-	if !h.s.backpressure.Waiting() {
+	if !h.s.managed.backpressure.Waiting() {
 		h.s.eviction.Soon() // no further write may come
 		h.s.resumeWrites()
 	}
@@ -41,7 +41,7 @@ func (c *conn) runsPlainScript(spec *command.Spec, args [][]byte) bool {
 // those writers would be evicted.
 func (c *conn) postponesLargeArgument() bool {
 	s := c.server
-	if !s.backpressure.Waiting() || s.clientSizes.used() <= s.clientSizes.limit/2 {
+	if !s.managed.backpressure.Waiting() || s.clientSizes.used() <= s.clientSizes.limit/2 {
 		return false
 	}
 	return c.blocked == nil && (c.arriving.missing() || c.parser.Need() > readChunk)

@@ -25,7 +25,7 @@ type partsHost struct{ linkHost }
 // initParts makes them.
 func (s *Server) initParts() {
 	h := partsHost{linkHost{s}}
-	s.backpressure = backpressure.New(h)
+	s.managed.backpressure = backpressure.New(h)
 	s.pubsub = pubsub.New(h, s.keyspace)
 	s.expiring = expiry.New(h, &s.env, &s.clock)
 	s.eviction = eviction.New(h, &s.env, &s.clock)

@@ -49,7 +49,7 @@ func (s *Server) resourceRefusal() *instance.Refusal {
 		}
 		return &instance.Refusal{Reason: instance.RefusesDisk, Message: fmt.Sprintf(
 			"the last snapshot could not be written (%s), and stop-writes-on-bgsave-error is set", s.diskError())}
-	case s.eviction.Exhausted() && !s.backpressure.ExpectsGrowth():
+	case s.eviction.Exhausted() && !s.managed.backpressure.ExpectsGrowth():
 		return &instance.Refusal{Reason: instance.RefusesMemory, Message: fmt.Sprintf(
 			"its memory is full: maxmemory is %d bytes, and maxmemory-policy %s leaves nothing to evict", s.config.Maxmemory, s.config.MaxmemoryPolicy)}
 	case state.Any(admit.QuorumLost) && s.repl.Sync().MaxLoss > 0:

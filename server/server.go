@@ -19,7 +19,6 @@ import (
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/internal/accounts"
 	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/internal/backpressure"
 	"github.com/lockstep-db/lockstep/server/internal/commanddoc"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
@@ -125,21 +124,20 @@ type Server struct {
 	loading   bool // the data set is being loaded: few commands are allowed
 	reloading bool // DEBUG RELOAD or LOADAOF is under way, or waits to begin
 
-	stats        telemetry.Stats
-	telemetry    telemetry.Recorder
-	storeTimer   *reactor.Timer // not nil: the keyspace has more deferred work
-	periodic     periodic
-	dataFile     dataFile
-	unixSocket   os.FileInfo // of the socket that this server has made; nil: none
-	saving       savePoint
-	unsaved      snapshotQueue
-	expiring     *expiry.Cycle
-	eviction     *eviction.Evictor
-	backpressure *backpressure.Gate
-	memory       memoryPeak
-	census       census // the last one
-	text         []byte // empty: room for the text of INFO or CLIENT LIST
-	cronPaused   bool   // DEBUG PAUSE-CRON
+	stats      telemetry.Stats
+	telemetry  telemetry.Recorder
+	storeTimer *reactor.Timer // not nil: the keyspace has more deferred work
+	periodic   periodic
+	dataFile   dataFile
+	unixSocket os.FileInfo // of the socket that this server has made; nil: none
+	saving     savePoint
+	unsaved    snapshotQueue
+	expiring   *expiry.Cycle
+	eviction   *eviction.Evictor
+	memory     memoryPeak
+	census     census // the last one
+	text       []byte // empty: room for the text of INFO or CLIENT LIST
+	cronPaused bool   // DEBUG PAUSE-CRON
 
 	process process.Process
 
