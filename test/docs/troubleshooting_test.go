@@ -17,7 +17,7 @@ var needNobody = strings.Fields(`
 	Hibernated MovingIn Standby SingleInstance ChecksDisabled LossBoundInactive
 
 	Creating Scaling Updating Progressing ConfigPending ElectionInProgress ReplicaResynchronising ReplicaOutsideWindow
-	ReplicationNotStarted QuorumBegins WindowUnknown Electing Promoting SwitchingOver ReplacingPods WaitingForOtherCluster
+	ReplicationNotStarted QuorumBegins WindowUnknown MaxmemoryUnknown Electing Promoting SwitchingOver ReplacingPods WaitingForOtherCluster
 	CertificateSpreads Copying AccessUnknown UsersPending DrillPending Restoring Assigning Moving Retrying Redirecting
 	NotChecked Repairing Repaired BelowCeiling Growing LossBoundBegins
 `)
