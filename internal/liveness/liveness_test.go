@@ -12,7 +12,7 @@ const timeout = time.Second
 
 var now = time.Unix(1e9, 0)
 
-func ago(milliseconds time.Duration) time.Time { return now.Add(-milliseconds * time.Millisecond) }
+func ago(milliseconds int) time.Time { return now.Add(-time.Duration(milliseconds) * time.Millisecond) }
 
 func TestJudge(t *testing.T) {
 	for _, tt := range []struct {

@@ -133,6 +133,7 @@ func addScores(w *store.SortedSetEdit, o zaddOptions, scores []float64) (n zaddC
 			n.added++
 		case store.AddedScore:
 			n.updated++
+		default: // nothing has changed
 		}
 	}
 	return n
