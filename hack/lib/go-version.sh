@@ -4,9 +4,9 @@
 # For each minor version of Go, the first patch with which `make vulncheck` finds nothing. Raise these before a release.
 readonly FIRST_CLEAN_GO="1.26.10 1.27.3"
 
-# warn_of_old_go [VERSION] warns if that Go, by default the one that builds, is known to be too old. It needs no network.
+# warn_of_old_go VERSION warns if that Go is known to be too old. It needs no network.
 warn_of_old_go() {
-	local version=${1:-$(go env GOVERSION)} clean
+	local version=$1 clean
 	[[ $version =~ ^go([0-9]+\.[0-9]+)(\.([0-9]+))? ]] || return 0
 	local minor=${BASH_REMATCH[1]} patch=${BASH_REMATCH[3]:-0}
 	for clean in $FIRST_CLEAN_GO; do
