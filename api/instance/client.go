@@ -266,6 +266,7 @@ func (c *Client) open(ctx context.Context, method, path string, request []byte) 
 	r.Close = path == PathWatch // the end of the connection is the end of the stream
 	if path == PathWatch && c.deltas {
 		r.Header.Set("Accept", DeltaStream)
+		r.Header.Add("Accept", DeltaStreamV3)
 	}
 	r.Header.Set(LevelHeader, strconv.Itoa(Level))
 	if request != nil {

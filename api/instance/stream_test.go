@@ -58,8 +58,13 @@ func asJSON(t *testing.T, st *Status) []byte {
 }
 
 func TestAWatcherRebuildsEveryStatusExactly(t *testing.T) {
+	rebuildEveryStatus(t, StreamEncoder{Deltas: true}, deltaMark)
+	rebuildEveryStatus(t, StreamEncoder{Deltas: true, V3: true}, deltaMarkV3)
+}
+
+func rebuildEveryStatus(t *testing.T, e StreamEncoder, mark byte) {
 	const lines = 5000
-	r, e := rand.New(rand.NewPCG(1, 2)), StreamEncoder{Deltas: true}
+	r := rand.New(rand.NewPCG(1, 2))
 	before, deltas := []byte("{}"), 0
 	var last *Status
 	for range lines {
@@ -72,7 +77,7 @@ func TestAWatcherRebuildsEveryStatusExactly(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if line[0] == deltaMark {
+		if line[0] == mark {
 			deltas++
 		}
 		got, err := decodeLine(&StatusBuffer{}, last, bytes.TrimSpace(line))
@@ -137,6 +142,7 @@ func TestADeltaThatDoesNotFitIsRefused(t *testing.T) {
 
 func FuzzDecodeLine(f *testing.F) {
 	f.Add([]byte(countingDelta))
+	f.Add([]byte("*" + countingDelta[1:]))
 	f.Fuzz(func(t *testing.T, line []byte) {
 		last := everyNumber()
 		if st, err := decodeLine(&StatusBuffer{}, last, line); (st == nil) == (err == nil) || !reflect.DeepEqual(last, everyNumber()) {
@@ -161,11 +167,11 @@ func TestADeltaIsDecodedInPlaceWithoutAnAllocation(t *testing.T) {
 
 // Whole statuses of disconnected replicas took a quarter of a throttled operator's CPU during failovers.
 func TestADisconnectedReplicaSendsDeltas(t *testing.T) {
-	encoder := StreamEncoder{Deltas: true}
+	encoder := StreamEncoder{Deltas: true, V3: true}
 	var last *Status
 	for i := range int64(3) {
 		line, err := encoder.Line(&Status{Upstream: &Upstream{State: LinkConnecting, DownMillis: new(400 * i), RetryMillis: new(50 - i)}})
-		if err != nil || (i > 0 && line[0] != deltaMark) {
+		if err != nil || (i > 0 && line[0] != deltaMarkV3) {
 			t.Fatalf("line %d is %q, error %v", i, line, err)
 		}
 		last, err = decodeLine(&StatusBuffer{}, last, bytes.TrimSpace(line))

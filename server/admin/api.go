@@ -12,6 +12,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -157,7 +158,10 @@ func (a *API) watch(w http.ResponseWriter, r *http.Request) {
 	out := http.NewResponseController(w)
 	w.Header().Set("Content-Type", "application/x-ndjson")
 	lines := &instance.StreamEncoder{Deltas: r.Header.Get("Accept") == instance.DeltaStream}
-	if lines.Deltas {
+	lines.V3 = lines.Deltas && slices.Contains(r.Header.Values("Accept"), instance.DeltaStreamV3)
+	if lines.V3 {
+		w.Header().Set("Content-Type", instance.DeltaStreamV3)
+	} else if lines.Deltas {
 		w.Header().Set("Content-Type", instance.DeltaStream)
 	}
 	// The read deadline of the request must not end a stream that only writes.
