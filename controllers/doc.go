@@ -13,6 +13,7 @@
 //	origin.go       the external server that a cluster migrates from, or stands by for
 //	annotations.go  answers the requests of users, such as a switchover
 //	status.go       the status; events.go, events_set_aside.go and metrics.go: the other reports
+//	requeue.go      when to reconcile next, if no event comes
 //
 // Each concern with state or rules of its own is a package below internal, which
 // sees a reconcile through internal/scope:

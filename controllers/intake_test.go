@@ -52,10 +52,12 @@ func TestANewLeaderKeepsWorkersFreeForClustersThatNeedThem(t *testing.T) {
 	key := func(name string) types.NamespacedName {
 		return types.NamespacedName{Namespace: s.namespace, Name: name}
 	}
-	pass := func(name string) {
-		if _, err := r.Reconcile(t.Context(), reconcile.Request{NamespacedName: key(name)}); err != nil {
+	pass := func(name string) reconcile.Result {
+		result, err := r.Reconcile(t.Context(), reconcile.Request{NamespacedName: key(name)})
+		if err != nil {
 			t.Errorf("reconcile %s: %v", name, err)
 		}
+		return result
 	}
 	for _, name := range names { // as a standby does
 		s.eventually("the operator hears "+name, func() (bool, string) {
@@ -72,7 +74,9 @@ func TestANewLeaderKeepsWorkersFreeForClustersThatNeedThem(t *testing.T) {
 	<-held
 	letGo := sync.OnceFunc(func() { close(release) })
 	defer letGo()
-	pass("well")
+	if after := pass("well").RequeueAfter; after != lookAgain {
+		t.Errorf("a cluster that waits for its turn is retried after %v, want %v", after, lookAgain)
+	}
 	pass("lonely")
 	if n := writes.Load() - 1; n > 0 {
 		t.Fatalf("%d writes for clusters that are well, while the first one is not done", n)

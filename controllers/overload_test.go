@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"context"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -28,6 +29,27 @@ func TestDeferredUpkeepIsWokenAndNotRetried(t *testing.T) {
 	p.schedule.NoteFailover(other, false, p.Now())
 	if next := p.schedule.EndReconcile(other, p.Now()); len(next) != 1 || next[0] != p.Key {
 		t.Errorf("after the failover %v are woken, want %v", next, p.Key)
+	}
+}
+
+// Each cluster's passwords are due every 30 s, so a long queue for the upkeep had all clusters retried once a second.
+func TestOverdueUpkeepIsNotRetriedWhileItWaits(t *testing.T) {
+	c, obs := wellCluster()
+	c.Status.Phase = v1alpha1.PhaseHealthy
+	p := passOver(c, obs)
+	p.Decision = decide.Decide(c, obs, testNow)
+	users := p.users()
+	users.Store = func(context.Context, *v1alpha1.LockstepCluster) error { return nil }
+	if err := users.Ensure(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	p.Scope.Now = func() time.Time { return p.memory.users.Due().Add(time.Minute) }
+	if after := p.again(); after != lookAgain {
+		t.Errorf("a waiting upkeep is retried after %v, want %v", after, lookAgain)
+	}
+	p.keptUp = true
+	if after := p.again(); after != time.Second {
+		t.Errorf("an upkeep that has left the passwords overdue is retried after %v, want a second", after)
 	}
 }
 

@@ -34,6 +34,8 @@ type pass struct {
 	objects objects
 	// election is the text of an event that waits until clients can write again; empty when there is none.
 	election string
+	// keptUp is set once the upkeep has run to its end, with or without an error.
+	keptUp bool
 }
 
 // begin starts a pass with a cluster from the cache.
@@ -107,6 +109,7 @@ func (p *pass) run(ctx context.Context) error {
 		p.schedule.DeferUpkeep(p.Key)
 		return errors.Join(settled, commanded)
 	}
+	p.keptUp = true
 	err := errors.Join(settled, commanded, kept)
 	p.noteFailure(err)
 	return errors.Join(err, p.report(ctx))
@@ -201,35 +204,4 @@ func (p *pass) afterConflict(ctx context.Context) (reconcile.Result, error) {
 		p.memory.status.Saw(fresh)
 	}
 	return reconcile.Result{RequeueAfter: time.Millisecond}, nil
-}
-
-// again is when to reconcile next if nothing happens before.
-func (p *pass) again() time.Duration {
-	after := lookAgain
-	if len(p.Problems) > 0 || !p.AllWell() || p.routes().Proxying() != "" || lacksVerdict(p.Obs) {
-		after = paced(lookSoon, p.lag.Starved())
-	}
-	if wake := p.Decision.Wake; !wake.IsZero() && p.Decision.Step.Kind == decide.StepWait {
-		after = min(after, max(wake.Sub(p.Now()), time.Millisecond))
-	}
-	after = min(after, p.sizeDue())
-	if p.Decision.Step.Acts() {
-		after = paced(retryAfter, p.lag.Starved())
-	}
-	apiDue, clientsDue := p.memory.certificates.Due()
-	for _, due := range []time.Time{apiDue, clientsDue, p.memory.users.Due(), p.ChecksDue} {
-		if !due.IsZero() {
-			after = min(after, max(due.Sub(p.Now()), time.Second))
-		}
-	}
-	return after
-}
-
-// paced stretches the pause before a retry while the operator is short of CPU, so that retries do not take the CPU from
-// whatever they wait for.
-func paced(pause time.Duration, starved bool) time.Duration {
-	if starved {
-		return starvedPace * pause
-	}
-	return pause
 }

@@ -39,19 +39,10 @@ import (
 )
 
 const (
-	// lookAgain is how soon to reconcile again without an event.
-	lookAgain = 30 * time.Second
-	// lookSoon is the same for a cluster that is not yet as it should be, because
-	// some progress triggers no event, such as an offset that catches up.
-	lookSoon = time.Second
 	// firstRetry and lastRetry bound the pause before a failed reconcile is tried
 	// again.
 	firstRetry = 10 * time.Millisecond
 	lastRetry  = time.Second
-	// retryAfter is the pause before a failed step is tried again.
-	retryAfter = 100 * time.Millisecond
-	// starvedPace multiplies lookSoon and retryAfter while the operator is short of CPU.
-	starvedPace = 5
 	// passwordsEvery is the default of Options.PasswordsEvery.
 	passwordsEvery = 30 * time.Second
 )
@@ -314,7 +305,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		return reconcile.Result{RequeueAfter: seenEvery}, nil
 	}
 	if p.awaitsIntake(ctx) {
-		return reconcile.Result{RequeueAfter: schedule.IntakeHold, Priority: new(schedule.Routine)}, nil
+		return reconcile.Result{RequeueAfter: lookAgain, Priority: new(schedule.Routine)}, nil // the scheduler wakes it sooner
 	}
 	defer p.wakeNext()
 	if err := p.run(ctx); err != nil {

@@ -3,7 +3,6 @@ package controllers
 import (
 	"context"
 	"errors"
-	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 
@@ -35,17 +34,4 @@ func (p *pass) warnOfSize() {
 		p.Warn("AnnotationIgnored", "Grow", "%s", why)
 	}
 	p.memory.expectationTold = why
-}
-
-// sizeDue is when growth needs the next reconcile. Neither a raised quota nor the end of a wait triggers one.
-func (p *pass) sizeDue() time.Duration {
-	switch size := p.objects.size; {
-	case size == nil:
-		return lookAgain
-	case size.Growing || size.HasNewBounds():
-		return lookSoon
-	case size.IsBlocked():
-		return growth.RetryEvery
-	}
-	return lookAgain
 }
