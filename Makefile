@@ -113,11 +113,11 @@ peer-%:
 
 # The packages whose own logic upholds a guarantee. `make mutants` draws from these.
 GUARANTEE_PACKAGES = ./api/instance/history ./controllers/decide \
-	$(addprefix ./internal/,failover consistency copyrecord shardset slots slots/move lineage archive) \
+	$(addprefix ./internal/,failover liveness consistency copyrecord shardset slots slots/move lineage archive) \
 	$(addprefix ./server/,link replication role) $(addprefix ./server/internal/,admit commit contenthash replcheck setaside)
 # Other packages whose tests start no server and wait for nothing.
 QUICK_PACKAGES = ./api/instance ./controllers/credentials $(addprefix ./controllers/internal/,backup lifecycle pods sets volumes) \
-	$(addprefix ./internal/,timestamp resync sizing stall archive/archiver) \
+	$(addprefix ./internal/,timestamp tailname resync sizing stall archive/archiver) \
 	$(addprefix ./server/,acl config log resp internal/commit/... internal/plaintext internal/telemetry) \
 	$(addprefix ./server/internal/,blocked compression datadir observers proxy pubsub standby tracking transfer watch)
 # The tests that the page names guard data. Of these further packages, `make check` runs only those tests.

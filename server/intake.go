@@ -220,7 +220,7 @@ func (in *intake) takeName(tail *link.Tail, then func(error)) {
 		s.repl.tailBytes, s.repl.tailEnd = tail.Length(), tail.EndUnixMillis
 	}
 	if tail != nil && (tail.Bytes != nil || tail.OnDisk) {
-		s.repl.savedTail = &instance.SavedTail{File: live.TailName(tail, "resp"), Bytes: tail.Through - tail.From + 1}
+		s.repl.savedTail = &instance.SavedTail{File: live.TailName(tail).String(), Bytes: tail.Through - tail.From + 1}
 		s.log.Warningf("Saved %d bytes that this instance had written and its new primary may lack, as %s", s.repl.savedTail.Bytes, s.repl.savedTail.File)
 	}
 	if in.base = s.aof.On() && s.core.AppendOnly(); in.base {

@@ -6,13 +6,12 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"regexp"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
+	"github.com/lockstep-db/lockstep/internal/tailname"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
 
@@ -33,22 +32,6 @@ type Shard struct {
 }
 
 func (f File) String() string { return f.Name + " on " + f.Instance }
-
-var commandsFile = regexp.MustCompile(`^diverged-[0-9a-f]{40}-([0-9]{1,18})-([0-9]{1,18})\.resp$`)
-
-// span is the numbers of a tail's first and last byte in the replication stream.
-type span struct{ from, through int64 }
-
-// span returns what the file's name says. hasCommands is false for a snapshot.
-func (f File) span() (_ span, hasCommands bool) {
-	parts := commandsFile.FindStringSubmatch(f.Name)
-	if parts == nil {
-		return span{}, false
-	}
-	from, _ := strconv.ParseInt(parts[1], 10, 64) // 18 digits always fit
-	through, _ := strconv.ParseInt(parts[2], 10, 64)
-	return span{from: from, through: through}, true
-}
 
 // errStop ends a visit early.
 var errStop = errors.New("stop")
@@ -100,7 +83,7 @@ func (f File) visit(see func(entry) error) error {
 // datedFile is a file of commands with its first timestamp.
 type datedFile struct {
 	File
-	stream span
+	stream tailname.Name
 	// begins also dates the writes before the first timestamp, whose own timestamp has reached the new primary. They are
 	// at most a heartbeat older. It is zero if the file has no timestamp.
 	begins time.Time
@@ -111,7 +94,7 @@ func oldestFirst(files []File) []datedFile {
 	var dated []datedFile
 	for _, f := range files {
 		d := datedFile{File: f}
-		d.stream, _ = f.span()
+		d.stream, _ = tailname.Parse(f.Name)
 		// An error comes up again when the whole file is read, and is reported then.
 		_ = f.visit(func(e entry) error {
 			d.begins = e.time
@@ -123,7 +106,7 @@ func oldestFirst(files []File) []datedFile {
 		dated = append(dated, d)
 	}
 	slices.SortStableFunc(dated, func(a, b datedFile) int {
-		return cmp.Or(a.begins.Compare(b.begins), cmp.Compare(a.stream.from, b.stream.from))
+		return cmp.Or(a.begins.Compare(b.begins), cmp.Compare(a.stream.From, b.stream.From))
 	})
 	return dated
 }

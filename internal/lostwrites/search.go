@@ -12,6 +12,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
 	"github.com/lockstep-db/lockstep/internal/streamwrite"
+	"github.com/lockstep-db/lockstep/internal/tailname"
 	"github.com/lockstep-db/lockstep/server/rdb"
 )
 
@@ -49,7 +50,7 @@ func Search(files []File, q Query, export *Exporter) (Findings, error) {
 	s.found = Findings{Files: []string{}, Writes: []control.Write{}}
 	var withCommands []File
 	for _, f := range files {
-		if _, hasCommands := f.span(); hasCommands {
+		if name, isTail := tailname.Parse(f.Name); isTail && !name.Snapshot {
 			withCommands = append(withCommands, f)
 		} else {
 			s.warn("%s is a snapshot, because the lost commands were no longer known; its writes are not listed", f)
@@ -92,10 +93,10 @@ func (s *search) read(f datedFile) error {
 	s.found.Files = append(s.found.Files, f.String())
 	defer s.export.endFile()
 	var cursor streamwrite.Cursor
-	now, current := f.begins, tick{shard: f.Shard.Name, offset: f.stream.from}
+	now, current := f.begins, tick{shard: f.Shard.Name, offset: f.stream.From}
 	return f.visit(func(e entry) error {
-		// The file ends where its span does. Its first command, a SELECT, is no part of the span.
-		offset := f.stream.through - (f.Bytes - e.end)
+		// The file ends where its part of the stream does. Its first command, a SELECT, is no part of the stream.
+		offset := f.stream.Through - (f.Bytes - e.end)
 		if !e.time.IsZero() {
 			now, current = e.time, tick{shard: f.Shard.Name, offset: offset, millis: e.time.UnixMilli()}
 		}

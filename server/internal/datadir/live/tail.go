@@ -7,11 +7,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/tailname"
 	"github.com/lockstep-db/lockstep/server/durable"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/link"
@@ -22,10 +22,9 @@ import (
 // A primary that was replaced may have written what its successor does not have. Before it takes
 // over the successor's data, it saves that part in files named diverged-*.
 
-// TailName names the history and the range of bytes that a file holds, as a stream or as
-// a snapshot.
-func TailName(t *link.Tail, extension string) string {
-	return fmt.Sprintf("diverged-%s-%d-%d.%s", t.History, t.From, t.Through, extension)
+// TailName is the name of the file with a tail's commands.
+func TailName(t *link.Tail) tailname.Name {
+	return tailname.Name{History: t.History, From: t.From, Through: t.Through}
 }
 
 // PrepareTail returns a function that saves a tail durably in a directory, off the event loop. t may be nil, and is
@@ -65,7 +64,7 @@ func saveTail(t *link.Tail, db int, past *aof.Reader, dir string) error {
 
 // writeTail makes the file of a tail, with what fill writes.
 func writeTail(t *link.Tail, dir string, fill func(io.Writer) error) error {
-	return durable.ReplaceWith(filepath.Join(dir, TailName(t, "resp")), 0o644, fill)
+	return durable.ReplaceWith(filepath.Join(dir, TailName(t).String()), 0o644, fill)
 }
 
 // beginTail writes the first commands of a tail, and their database before them.
@@ -108,25 +107,23 @@ func copyTail(t *link.Tail, past *aof.Reader, file io.Writer) error {
 	return err
 }
 
-// divergedSnapshot matches only the names that KeepDivergedSnapshot gives.
-var divergedSnapshot = regexp.MustCompile(`^diverged-[0-9a-f]{40}-[0-9]+-[0-9]+\.rdb$`)
-
 // KeepDivergedSnapshot gives the snapshot at path, which is about to be replaced, a second name,
 // because it is the only copy of the tail. Only the newest such snapshot is kept, since each is as
 // large as the data set. Without a snapshot there it keeps nothing.
 func KeepDivergedSnapshot(tail *link.Tail, path string) (*instance.SavedTail, error) {
-	dir, name := filepath.Dir(path), TailName(tail, "rdb")
-	older, _ := filepath.Glob(filepath.Join(dir, "diverged-*.rdb")) // fails only for a wrong pattern
-	switch err := (aof.Disk{}).Link(path, filepath.Join(dir, name)); {
+	dir, name := filepath.Dir(path), TailName(tail)
+	name.Snapshot = true
+	older, _ := os.ReadDir(dir) // best effort: older snapshots cost space only
+	switch err := (aof.Disk{}).Link(path, filepath.Join(dir, name.String())); {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, nil // there never was one
 	case err != nil:
 		return nil, err
 	}
 	for _, old := range older {
-		if divergedSnapshot.MatchString(filepath.Base(old)) {
-			_ = os.Remove(old) // best effort: it costs space only
+		if saved, isTail := tailname.Parse(old.Name()); isTail && saved.Snapshot {
+			_ = os.Remove(filepath.Join(dir, old.Name()))
 		}
 	}
-	return &instance.SavedTail{File: name, Bytes: tail.Through - tail.From + 1}, nil
+	return &instance.SavedTail{File: name.String(), Bytes: tail.Through - tail.From + 1}, nil
 }

@@ -7,14 +7,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
+
+	"github.com/lockstep-db/lockstep/internal/tailname"
 )
 
 // tailPieceBytes bounds a reply, and so the memory that a download takes in the server.
 const tailPieceBytes = 1 << 20
-
-// tailFile matches the names that TailName gives. Clients can read no other file.
-var tailFile = regexp.MustCompile(`^diverged-[0-9a-f]{40}-[0-9]+-[0-9]+\.(resp|rdb)$`)
 
 // TailFile is a saved tail in a data directory.
 type TailFile struct {
@@ -30,7 +28,7 @@ func ListTails(dir string) ([]TailFile, error) {
 	}
 	var files []TailFile
 	for _, entry := range entries {
-		if !tailFile.MatchString(entry.Name()) {
+		if _, isTail := tailname.Parse(entry.Name()); !isTail {
 			continue
 		}
 		info, err := entry.Info()
@@ -45,9 +43,9 @@ func ListTails(dir string) ([]TailFile, error) {
 	return files, nil
 }
 
-// ReadTail returns up to 1 MiB of a saved tail from an offset on, and nothing at the file's end.
+// ReadTail returns up to 1 MiB of a saved tail from an offset on, and nothing at the file's end. It reads no other file.
 func ReadTail(dir, name string, offset int64) ([]byte, error) {
-	if !tailFile.MatchString(name) {
+	if _, isTail := tailname.Parse(name); !isTail {
 		return nil, errors.New("that is not the name of a file with lost writes; REPLCHECK LOSTWRITES lists the files")
 	}
 	file, err := os.Open(filepath.Join(dir, name))
