@@ -13,6 +13,14 @@ import (
 	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
 )
 
+const (
+	// roundsAtOnce is how often all victims fail together. One round is so short that a single garbage collection in the API
+	// server can double its times.
+	roundsAtOnce = 5
+	// restBetweenRounds lets the upkeep that follows the earlier failovers end, so that the rounds are independent.
+	restBetweenRounds = 3 * time.Second
+)
+
 // victim is a cluster whose primary the benchmark kills.
 type victim interface {
 	killPrimary(context.Context) error
@@ -52,11 +60,19 @@ func (b *bench) measureFailovers(ctx context.Context) error {
 	}
 	b.table.add("primaries killed", "%d", len(victims))
 	b.table.add("failover, one by one: median / p99, ms", "%d / %d", percentile(single, 50), percentile(single, 99))
-	together, err := b.failOver(ctx, victims...)
-	if err == nil {
-		b.table.add("failover, all at once: median / last, ms", "%d / %d", percentile(together, 50), percentile(together, 100))
+	var together []time.Duration
+	for range roundsAtOnce {
+		if err := pause(ctx, restBetweenRounds); err != nil {
+			return err
+		}
+		took, err := b.failOver(ctx, victims...)
+		if err != nil {
+			return err
+		}
+		together = append(together, took...)
 	}
-	return err
+	b.table.add("failover, all at once: median / last, ms", "%d / %d", percentile(together, 50), percentile(together, 100))
+	return nil
 }
 
 // failOver kills the primaries of clusters at once, and returns how long each was without one. Then it restarts them.
