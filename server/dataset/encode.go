@@ -1,6 +1,8 @@
 package dataset
 
 import (
+	"math"
+
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/store"
 )
@@ -20,8 +22,7 @@ func Encode(enc *rdb.Encoder, e store.Entry, used rdb.Access) {
 		encodeTimes(enc, e.Key(), e.Hash())
 	}
 	if e.Type() == store.TypeStream {
-		for next := producerNotes(enc, e.Key(), e.Stream()); !next(); {
-		}
+		producerNotes(enc, e.Key(), e.Stream())(math.MaxInt)
 		for next := releasedNotes(enc, e.Key(), e.Stream()); !next(); {
 		}
 	}

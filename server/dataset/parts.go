@@ -118,22 +118,10 @@ func timedHashParts(enc *rdb.Encoder, e store.Entry) func(n int) bool {
 	return f.More
 }
 
-// streamAndNotes encodes what the stream remembers of its producers at once: it is small,
-// and only the stream's entries can be frozen.
 func streamAndNotes(enc *rdb.Encoder, e store.Entry) func(n int) bool {
-	notes := &rdb.Encoder{}
-	for next := producerNotes(notes, e.Key(), e.Stream()); !next(); {
-	}
-	frozen := e.Freeze(nil).Stream()
-	walk, released := streamParts(enc, frozen, rdb.ShapeStream), releasedNotes(enc, bytes.Clone(e.Key()), frozen)
-	return func(n int) bool {
-		if !walk(n) {
-			return false
-		}
-		enc.Raw(notes.Buf)
-		notes.Buf = nil
-		return released()
-	}
+	key, frozen := bytes.Clone(e.Key()), e.Freeze(nil).Stream()
+	walk, producers, released := streamParts(enc, frozen, rdb.ShapeStream), producerNotes(enc, key, frozen), releasedNotes(enc, key, frozen)
+	return func(n int) bool { return walk(n) && producers(n) && released() }
 }
 
 func listParts(enc *rdb.Encoder, l store.List) func(n int) bool {

@@ -51,37 +51,42 @@ func encodeProducers(enc *rdb.Encoder, p *store.StreamProducers) {
 	enc.StreamProducersEnd(p.Added, p.Duplicates)
 }
 
-// producerNotes returns a function that writes what a stream remembers of its next
-// producer, and reports whether it was the last one. key and s have to stay as they are.
-func producerNotes(enc *rdb.Encoder, key []byte, s *store.Stream) (next func() (done bool)) {
+// producerNotes returns a function that writes what a stream remembers of its next producers, about n entries and at
+// least one producer, and reports whether all are written. key and s have to stay as they are.
+func producerNotes(enc *rdb.Encoder, key []byte, s *store.Stream) (next func(n int) (done bool)) {
 	p := s.Producers()
 	producers, _ := p.Len()
-	written := 0
-	return func() bool {
-		switch {
-		case p == nil:
-			return true
-		case producers == 0: // but there are settings and counters
+	written, done := 0, p == nil
+	return func(n int) bool {
+		if !done && producers == 0 { // but there are settings and counters
 			enc.Buf = rdb.AppendAux(enc.Buf, producersNote, string(appendSized(producersHead(key, p), nil)))
-			return true
+			done = true
 		}
-		from := p.At(written)
-		note := appendSized(producersHead(key, p), []byte(from.Name()))
-		head, n := len(note), 0
-		from.Each(func(name string, id store.StreamID) {
-			if n == producedPerNote || len(note)-head >= bytesPerNote {
-				enc.Buf = rdb.AppendAux(enc.Buf, producersNote, string(note))
-				note, n = note[:head], 0
-			}
-			n++
-			note = appendSized(note, []byte(name))
-			note = binary.AppendUvarint(binary.AppendUvarint(note, id.Ms), id.Seq)
-		})
-		enc.Buf = rdb.AppendAux(enc.Buf, producersNote, string(note))
-		enc.Raw(nil) // hands over what is enough
-		written++
-		return written == producers
+		for !done && n > 0 {
+			from := p.At(written)
+			encodeProducer(enc, appendSized(producersHead(key, p), []byte(from.Name())), from)
+			n -= 1 + from.Len()
+			written++
+			done = written == producers
+		}
+		return done
 	}
+}
+
+// encodeProducer writes the entries of one producer, in notes that each begin with head.
+func encodeProducer(enc *rdb.Encoder, head []byte, from *store.StreamProducer) {
+	note, n := head, 0
+	from.Each(func(name string, id store.StreamID) {
+		if n == producedPerNote || len(note)-len(head) >= bytesPerNote {
+			enc.Buf = rdb.AppendAux(enc.Buf, producersNote, string(note))
+			note, n = note[:len(head)], 0
+		}
+		n++
+		note = appendSized(note, []byte(name))
+		note = binary.AppendUvarint(binary.AppendUvarint(note, id.Ms), id.Seq)
+	})
+	enc.Buf = rdb.AppendAux(enc.Buf, producersNote, string(note))
+	enc.Raw(nil) // hands over what is enough
 }
 
 func producersHead(key []byte, p *store.StreamProducers) []byte {

@@ -1,6 +1,7 @@
 package dataset
 
 import (
+	"bytes"
 	"fmt"
 	"testing"
 	"time"
@@ -56,5 +57,65 @@ func TestTheFirstStepOfAStreamDoesNotWalkItsGroups(t *testing.T) {
 	// Begin asks the same questions as Large, and then freezes the stream, which takes a step for each block of groups.
 	if took := fastest(func() { Large(e) }); !Large(e) || took > walk/10 {
 		t.Errorf("large: %v, after %v; a walk through the groups takes %v", Large(e), took, walk)
+	}
+}
+
+// producingStream has so many producers, each with two entries, which is all that the stream remembers of one.
+func producingStream(t *testing.T, producers int) store.Entry {
+	ks := store.New(store.Options{Databases: 1})
+	t.Cleanup(ks.Close)
+	s := ks.DB(0).CreateStream([]byte("s"), 0)
+	s.RememberProducers(100, 2)
+	for i := range 2 * producers {
+		s.Remember(fmt.Append(nil, "pod-", i/2), fmt.Append(nil, "order-", i), store.StreamID{Ms: uint64(i)})
+	}
+	e, _ := ks.DB(0).Find([]byte("s"))
+	return e
+}
+
+func TestManyProducersAreEncodedInParts(t *testing.T) {
+	var enc rdb.Encoder
+	e := producingStream(t, 20_000)
+	var more func(int) bool
+	if allocated, _ := costcheck.Measure(t, func() { more = Begin(&enc, e, rdb.NoAccess) }); allocated > 64<<10 {
+		t.Errorf("the first step allocates %d bytes", allocated)
+	}
+	for done := false; !done; {
+		enc.Buf = enc.Buf[:0]
+		done = more(100)
+		if len(enc.Buf) > 100*32 {
+			t.Fatalf("a part of 100 elements has %d bytes", len(enc.Buf))
+		}
+	}
+}
+
+func TestASnapshotHasTheProducersAsTheyWereAtItsStart(t *testing.T) {
+	const producers = 300
+	for name, change := range map[string]func(s *store.Stream, step int){
+		"producers add, repeat and join": func(s *store.Stream, step int) {
+			last := fmt.Append(nil, "pod-", producers-1-step%producers)
+			s.Remember(last, fmt.Append(nil, "later-", step), store.StreamID{Ms: 9000})
+			s.Remember(last, fmt.Append(nil, "later-", step), store.StreamID{Ms: 9001})
+			s.Remember(fmt.Append(nil, "new-", step), []byte("first"), store.StreamID{Ms: 9002})
+			s.Producers().Added++
+		},
+		"the settings change": func(s *store.Stream, step int) {
+			s.RememberProducers(int64(step+1), 7)
+			s.Remember([]byte("pod-0"), []byte("anew"), store.StreamID{Ms: 9000})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var whole, inParts rdb.Encoder
+			e := producingStream(t, producers)
+			Encode(&whole, e, rdb.NoAccess)
+			more := Begin(&inParts, e, rdb.NoAccess)
+			for step, done := 0, false; !done; step++ {
+				change(e.Stream(), step)
+				done = more(10)
+			}
+			if !bytes.Equal(inParts.Buf, whole.Buf) {
+				t.Errorf("the parts have %d bytes, and differ from the %d bytes at the start", len(inParts.Buf), len(whole.Buf))
+			}
+		})
 	}
 }

@@ -24,17 +24,13 @@ var errNoStream = errors.New("only a stream can be extended, and only by a strea
 func StreamPieces(enc *rdb.Encoder, e store.Entry, used rdb.Access) (next func() (done bool)) {
 	p := &streamPieces{enc: enc, key: bytes.Clone(e.Key()), used: used}
 	p.expireAt, _ = e.ExpireAt()
-	var note rdb.Encoder // producers cannot be frozen
-	for write, done := producerNotes(&note, p.key, e.Stream()), false; !done; note.Buf = nil {
-		done = write()
-		p.notes = append(p.notes, note.Buf)
-	}
 	p.s = e.Freeze(nil).Stream()
 	p.groups = p.s.GroupCursor()
 	if master, is := p.s.EmptiedNode(); is {
 		p.after(master)
 	}
-	stages := []func() bool{p.nodes, p.group, p.producer, releasedNotes(enc, p.key, p.s)}
+	producers := producerNotes(enc, p.key, p.s)
+	stages := []func() bool{p.nodes, p.group, func() bool { return producers(1) }, releasedNotes(enc, p.key, p.s)}
 	return func() bool {
 		if stages[0]() {
 			stages = stages[1:]
@@ -55,7 +51,6 @@ type streamPieces struct {
 	current *store.StreamGroup        // nil between two groups
 	holders holders                   // of current, behind holder
 	holder  holder
-	notes   [][]byte
 	next    store.StreamID // of the node or pending entry to come, or greater
 	last    bool           // there is no greater ID
 }
@@ -142,12 +137,6 @@ func (p *streamPieces) consumer(g *store.StreamGroup, c holder) (done bool) {
 		p.enc.StreamPendingID(rdb.StreamID(id))
 	}
 	return done
-}
-
-func (p *streamPieces) producer() (done bool) {
-	p.enc.Raw(p.notes[0])
-	p.notes[0], p.notes = nil, p.notes[1:]
-	return len(p.notes) == 0
 }
 
 // Extend is Load for an entry of StreamPieces: it adds to the stream at key, if there is one. If the piece does

@@ -292,5 +292,5 @@ func (f *Frozen) freezeStream(s *Stream) {
 	}
 	s.frozen = f
 	f.stream = &Stream{ks: s.ks, StreamState: s.StreamState, nodes: s.nodes.clone(), groups: s.groups.share(), asFrozen: newSavedStates(f)}
-	f.stream.groupBytes = s.groupBytes
+	f.stream.groupBytes, f.stream.producers = s.groupBytes, s.producers.share()
 }

@@ -1,7 +1,12 @@
 package store
 
-// To freeze a stream copies neither its groups nor their consumers. The frozen stream shares them with the live one,
-// which saves the state of each before it first hands that group or consumer to a caller, who may change it.
+import (
+	"maps"
+	"slices"
+)
+
+// To freeze a stream copies neither its groups, nor their consumers, nor its producers. The frozen stream shares them with
+// the live one, which saves the state of each before it first changes it, or hands it to a caller who may change it.
 
 // savedStates are the groups and consumers of a frozen stream that the live stream has handed out since.
 type savedStates struct {
@@ -93,4 +98,26 @@ func handOutAll[T any](s *Stream, all []T, handOut func(T) T) []T {
 		handed[i] = handOut(item)
 	}
 	return handed
+}
+
+// share returns the producers of a frozen stream, which can be listed but not searched. p may be nil. The live stream only
+// appends to its list meanwhile, so the two can share the list's memory.
+func (p *StreamProducers) share() *StreamProducers {
+	if p == nil {
+		return nil
+	}
+	return &StreamProducers{Duration: p.Duration, MaxSize: p.MaxSize, Added: p.Added, Duplicates: p.Duplicates,
+		all: p.all, held: p.held, bytes: p.bytes, saved: map[*StreamProducer]*StreamProducer{}}
+}
+
+// saveProducer is called before a producer of s changes.
+func (s *Stream) saveProducer(from *StreamProducer) {
+	if s.frozen == nil {
+		return
+	}
+	shared := s.frozen.stream.producers
+	isShared := shared != nil && from.at < len(shared.all) && shared.all[from.at] == from
+	if isShared && shared.saved[from] == nil {
+		shared.saved[from] = &StreamProducer{name: from.name, added: maps.Clone(from.added), order: slices.Clone(from.order)}
+	}
 }

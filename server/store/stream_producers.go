@@ -1,6 +1,9 @@
 package store
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // StreamProducers is a stream's memory of producers that may repeat themselves: which
 // entry each has added under which name of its own, so that a repeated entry is added
@@ -24,6 +27,8 @@ type StreamProducers struct {
 	bytes  int               // what all of it takes, about
 	sweep  int               // the one to look at next for old entries
 	at     int               // of the stream in Keyspace.producing; -1: it is not there
+
+	saved map[*StreamProducer]*StreamProducer // of a frozen stream: the earlier state of each producer that has changed since
 }
 
 // StreamProducer is one producer of a stream.
@@ -72,7 +77,7 @@ func (p *StreamProducers) Len() (producers, entries int) {
 }
 
 // At is producer i, in no order that lasts longer than until the next change.
-func (p *StreamProducers) At(i int) *StreamProducer { return p.all[i] }
+func (p *StreamProducers) At(i int) *StreamProducer { return cmp.Or(p.saved[p.all[i]], p.all[i]) }
 
 // Find is the ID of the entry that a producer has added under a name, if it is
 // remembered at a time in Unix milliseconds.
@@ -103,6 +108,7 @@ func (s *Stream) Remember(producer, name []byte, id StreamID) {
 		p.all = append(p.all, from)
 		p.hold(producerBytes(from.name))
 	}
+	s.saveProducer(from)
 	if _, again := from.added[string(name)]; again {
 		// The name becomes the newest, as on a server that had already forgotten it.
 		i := slices.Index(from.order, string(name))
@@ -177,7 +183,8 @@ func (k *Keyspace) dropProducing(s *Stream) {
 
 // ForgetProduced removes names that streams have remembered for longer than their Duration. now
 // is in Unix milliseconds. It looks at up to budget producers and entries, and continues with
-// others the next time. During a cut it does nothing, because the cut emits these names.
+// others the next time. During a cut it does nothing, because the cut emits these names, and a frozen stream
+// relies on the order of its producers.
 func (k *Keyspace) ForgetProduced(now int64, budget int) {
 	for k.cut == nil && budget > 0 && len(k.producing) > 0 {
 		if k.nextProducing >= len(k.producing) {
