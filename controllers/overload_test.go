@@ -53,6 +53,32 @@ func TestOverdueUpkeepIsNotRetriedWhileItWaits(t *testing.T) {
 	}
 }
 
+func TestOnlyUpkeepThatNobodyWaitsForIsRoutine(t *testing.T) {
+	for name, row := range map[string]struct {
+		change  func(p *pass)
+		routine bool
+	}{
+		"all is well":                       {func(*pass) {}, true},
+		"it hibernates":                     {func(p *pass) { p.Cluster.Status.Phase = v1alpha1.PhaseHibernated }, true},
+		"the status says Degraded":          {func(p *pass) { p.Cluster.Status.Phase = v1alpha1.PhaseDegraded }, false},
+		"a pod is gone, and not yet missed": {func(p *pass) { p.Obs.Members[2].Pod = decide.Pod{} }, false},
+		"the spec was edited":               {func(p *pass) { p.Cluster.Generation++ }, false},
+		"the memory grows":                  {func(p *pass) { p.objects.size.Growing = true }, false},
+	} {
+		c, obs := wellCluster()
+		c.Status.Phase = v1alpha1.PhaseHealthy
+		primary := obs.Members[0].View.Status
+		for _, m := range obs.Members[1:] {
+			primary.Replicas = append(primary.Replicas, instance.Replica{InstanceID: m.View.Status.InstanceID, LastAckAgeMillis: new(int64)})
+		}
+		p := passOver(c, obs)
+		row.change(p)
+		if got := isRoutine(p.Cluster, p.Obs, p.objects.size, testNow); got != row.routine {
+			t.Errorf("%s: routine is %v", name, got)
+		}
+	}
+}
+
 func TestAReconcileWaitsForAnOverdueStatus(t *testing.T) {
 	listened(t, func(t *testing.T, f *Fleet, _ *fakeWorld, _ *fakeInstance, _ *atomic.Int64) {
 		began := time.Now()

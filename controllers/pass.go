@@ -16,6 +16,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/internal/certificates"
+	"github.com/lockstep-db/lockstep/controllers/internal/growth"
 	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 	"github.com/lockstep-db/lockstep/controllers/internal/pods"
 	"github.com/lockstep-db/lockstep/controllers/internal/routes"
@@ -121,7 +122,16 @@ func (p *pass) beginUpkeep() bool {
 	if p.primaryLost() || p.stillDialing() {
 		return false // the end of a stream triggers a reconcile, and so does each first answer or failure
 	}
-	return !lacksVerdict(p.Obs) && p.schedule.BeginUpkeep(p.Key, p.AllWell(), p.Now())
+	return !lacksVerdict(p.Obs) && p.schedule.BeginUpkeep(p.Key, isRoutine(p.Cluster, p.Obs, p.objects.size, p.Now()), p.Now())
+}
+
+// isRoutine reports whether nobody waits for a cluster's upkeep. The stored phase is not enough to tell, because only the
+// report that follows the upkeep changes the phase.
+func isRoutine(c *v1alpha1.LockstepCluster, obs decide.Observation, size *growth.Plan, now time.Time) bool {
+	if c.Generation != c.Status.ObservedGeneration || size.Growing {
+		return false
+	}
+	return c.Status.Phase == v1alpha1.PhaseHibernated || decide.MayWait(c, obs, now)
 }
 
 // keepUp looks after objects, users and pods. A failover may interrupt all of it: most webhooks are about pods.

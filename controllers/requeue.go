@@ -57,8 +57,6 @@ func untilDue(due, now time.Time) time.Duration {
 // sizeDue is how soon growth needs the next reconcile. Neither a raised quota nor the end of a wait triggers one.
 func sizeDue(size *growth.Plan) time.Duration {
 	switch {
-	case size == nil:
-		return lookAgain
 	case size.Growing || size.HasNewBounds():
 		return lookSoon
 	case size.IsBlocked():

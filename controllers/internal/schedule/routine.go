@@ -10,11 +10,11 @@ import (
 const wakeAtOnce = 4
 
 // BeginUpkeep reports whether a cluster's upkeep may run now. If not, the cluster waits until EndReconcile or Wake names
-// it, and need not retry. An unhealthy cluster goes to the front of that queue.
-func (s *Scheduler) BeginUpkeep(cluster Cluster, healthy bool, now time.Time) bool {
+// it, and need not retry. Routine upkeep, of a cluster that shows no need for any, waits behind all other upkeep.
+func (s *Scheduler) BeginUpkeep(cluster Cluster, routine bool, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.begin(upkeep, cluster, !healthy, now)
+	return s.begin(upkeep, cluster, !routine, now)
 }
 
 // DeferUpkeep queues a cluster whose upkeep was cancelled.
@@ -81,7 +81,7 @@ func (s *Scheduler) Wake(now time.Time) (next []Cluster) {
 func (s *Scheduler) wake(now time.Time) (next []Cluster) {
 	for _, c := range []class{upkeep, intake} {
 		for woken := 0; woken < wakeAtOnce && len(s.waiting[c]) > 0; woken++ {
-			first := s.waiting[c][0]
+			first := s.waiting[c][0].cluster
 			if !s.begin(c, first, false, now) { // reserves the slot, so that the woken reconcile is not in vain
 				break
 			}
@@ -92,10 +92,10 @@ func (s *Scheduler) wake(now time.Time) (next []Cluster) {
 }
 
 // begin gives a cluster a slot of a class, or queues the cluster.
-func (s *Scheduler) begin(c class, cluster Cluster, atFront bool, now time.Time) bool {
+func (s *Scheduler) begin(c class, cluster Cluster, urgent bool, now time.Time) bool {
 	s.remove(c, cluster) // a reservation counts anew
 	if s.free(c, cluster, now) == 0 {
-		s.enqueue(c, cluster, atFront)
+		s.enqueue(c, cluster, urgent)
 		return false
 	}
 	s.dequeue(c, cluster)
@@ -103,19 +103,33 @@ func (s *Scheduler) begin(c class, cluster Cluster, atFront bool, now time.Time)
 	return true
 }
 
-// enqueue keeps the place of a cluster that is already waiting.
-func (s *Scheduler) enqueue(c class, cluster Cluster, atFront bool) {
-	switch {
-	case slices.Contains(s.waiting[c], cluster):
-	case atFront:
-		s.waiting[c] = slices.Insert(s.waiting[c], 0, cluster)
-	default:
-		s.waiting[c] = append(s.waiting[c], cluster)
+// waiter is a cluster in the queue of a class.
+type waiter struct {
+	cluster Cluster
+	urgent  bool // goes before all waiters that are not
+}
+
+// enqueue puts a cluster behind the waiters that are at least as urgent. A cluster that is already waiting keeps its place,
+// unless it has become urgent: the queue of a large fleet can be minutes long.
+func (s *Scheduler) enqueue(c class, cluster Cluster, urgent bool) {
+	if at := s.place(c, cluster); at >= 0 && (s.waiting[c][at].urgent || !urgent) {
+		return
 	}
+	s.dequeue(c, cluster)
+	at := len(s.waiting[c])
+	if firstRoutine := slices.IndexFunc(s.waiting[c], func(w waiter) bool { return !w.urgent }); urgent && firstRoutine >= 0 {
+		at = firstRoutine
+	}
+	s.waiting[c] = slices.Insert(s.waiting[c], at, waiter{cluster: cluster, urgent: urgent})
 }
 
 func (s *Scheduler) dequeue(c class, cluster Cluster) {
-	if at := slices.Index(s.waiting[c], cluster); at >= 0 {
+	if at := s.place(c, cluster); at >= 0 {
 		s.waiting[c] = slices.Delete(s.waiting[c], at, at+1)
 	}
+}
+
+// place is -1 for a cluster that is not waiting.
+func (s *Scheduler) place(c class, cluster Cluster) int {
+	return slices.IndexFunc(s.waiting[c], func(w waiter) bool { return w.cluster == cluster })
 }

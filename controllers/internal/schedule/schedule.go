@@ -40,10 +40,10 @@ const (
 	ElectionsAtOnce = 3
 	// FailoverHold is longer than a failover takes, unless it waits for something that may never come.
 	FailoverHold = 2 * time.Second
-	// IntakeHold is short because a webhook may block a reconcile for minutes.
-	IntakeHold = 5 * time.Second
+	// intakeHold is short because a webhook may block a reconcile for minutes.
+	intakeHold = 5 * time.Second
 	// upkeepHold is short for the same reason.
-	upkeepHold = IntakeHold
+	upkeepHold = intakeHold
 	// starvedSlowdown stretches the hold of a failover while the operator is short of CPU. Otherwise routine work would
 	// resume just when the failover is slow.
 	starvedSlowdown = 10
@@ -67,7 +67,7 @@ var rules = [classes]rule{
 	interruption: {hold: time.Minute}, // a primary in a crash loop must not starve the upkeep of others
 	upkeep:       {starved: 2, hold: upkeepHold, yieldsTo: []class{failover}},
 	cancellable:  {},
-	intake:       {slots: 1, perWorkers: 16, starved: 1, hold: IntakeHold, yieldsTo: []class{failover}},
+	intake:       {slots: 1, perWorkers: 16, starved: 1, hold: intakeHold, yieldsTo: []class{failover}},
 	upgrade:      {slots: 1, hold: UpgradeHold},
 }
 
@@ -81,7 +81,7 @@ type Scheduler struct {
 	mu       sync.Mutex       // guards what follows
 	entries  [classes][]entry // in the order of their arrival
 	left     [classes]chan struct{}
-	waiting  [classes][]Cluster // refused a slot, in the order in which they will get one
+	waiting  [classes][]waiter // refused a slot, in the order in which they will get one
 	canary   canary
 	resumed  bool // see ResumeUpgrade
 	draining bool

@@ -131,7 +131,7 @@ func TestAFirstReconcileThatHangsDoesNotKeepTheOthersWaiting(t *testing.T) {
 	if !s.BeginIntake(hangs, now) || s.BeginIntake(next, now) {
 		t.Fatal("want one at a time")
 	}
-	if !s.BeginIntake(next, now.Add(IntakeHold)) {
+	if !s.BeginIntake(next, now.Add(intakeHold)) {
 		t.Error("the next one still waits")
 	}
 }
@@ -199,5 +199,27 @@ func TestAFailoverThatHangsReleasesTheWaitingClusters(t *testing.T) {
 	s.DeferUpkeep(numbered(2))
 	if got := s.Wake(testNow.Add(FailoverHold)); !slices.Equal(got, []Cluster{numbered(1), numbered(2)}) {
 		t.Errorf("%v are woken", got)
+	}
+}
+
+// A cluster that had failed over stayed Degraded for minutes, because it was already waiting behind a thousand others.
+func TestAWaitingClusterMovesUpWhenItBecomesUrgent(t *testing.T) {
+	s := Scheduler{Starved: func() bool { return true }}
+	for i := range 7 {
+		s.BeginUpkeep(numbered(i), true, testNow) // the first two run
+	}
+	for _, ask := range []struct {
+		cluster int
+		routine bool
+	}{{6, false}, {4, false}, {6, false}, {6, true}, {2, true}} {
+		s.BeginUpkeep(numbered(ask.cluster), ask.routine, testNow)
+	}
+	running := numbered(0)
+	for _, want := range []int{6, 4, 2, 3, 5} {
+		next := s.EndReconcile(running, testNow)
+		if len(next) != 1 || next[0] != numbered(want) {
+			t.Fatalf("after %v come %v, want %v", running, next, numbered(want))
+		}
+		running = next[0]
 	}
 }

@@ -67,7 +67,7 @@ func (b *bench) run(ctx context.Context) error {
 			return err
 		}
 		b.table.add("clusters", "%d", size)
-		for _, phase := range []func(context.Context) error{b.measureIdle, b.measureFailovers, b.measureRestart, b.measureThrottled} {
+		for _, phase := range []func(context.Context) error{b.measureIdle, b.measureFailovers, b.measureThrottled, b.measureRestart} {
 			if err := phase(ctx); err != nil {
 				return fmt.Errorf("with %d clusters: %w", size, err)
 			}
