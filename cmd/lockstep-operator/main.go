@@ -19,17 +19,8 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 )
 
-// The lock of the leader. A standby takes it over early when the leader has ended or is cut off
-// (see controllers.Succession), and a leader that ends in order gives it back, so only one that
-// hangs is waited for until lockDuration is over. It is long because an overloaded API server
-// takes seconds for a renewal. A new leader first reads and applies everything, so leaders that
-// replaced each other for that reason kept the API server overloaded.
-const (
-	lockName          = "lockstep-operator"
-	lockDuration      = 10 * time.Second
-	lockRenewDeadline = 8 * time.Second
-	lockRetryPeriod   = 250 * time.Millisecond
-)
+// lockName is the Lease of the leader election. Package patientlock has its times.
+const lockName = "lockstep-operator"
 
 // flags are the values of the command line.
 type flags struct {

@@ -26,6 +26,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/cmd/lockstep-operator/internal/patientlock"
 	"github.com/lockstep-db/lockstep/controllers"
 	"github.com/lockstep-db/lockstep/internal/configcheck"
 )
@@ -84,15 +85,19 @@ func operate(ctx context.Context, f flags, stderr io.Writer) error {
 
 // manage runs one manager, until it loses the lock.
 func manage(ctx context.Context, config *rest.Config, f flags, counters *controllers.Metrics, probes *health) error {
-	leadership := controllers.NewLeadership(0, time.Now)
-	if f.leaderElect {
-		leadership = controllers.NewLeadership(lockDuration, time.Now)
-	}
 	closed, err := leaveOut(ctx, config, &f)
 	if err != nil {
 		return err
 	}
-	mgr, err := newManager(config, f, leadership)
+	leadership, installation := controllers.NewLeadership(0, time.Now), ""
+	var lock *patientlock.Lock
+	if f.leaderElect {
+		leadership, installation = controllers.NewLeadership(patientlock.Duration, time.Now), f.lockNamespace+"/"+lockName
+		if lock, err = newLock(config, f); err != nil {
+			return err
+		}
+	}
+	mgr, err := newManager(config, f, leadership, lock)
 	if err != nil {
 		return err
 	}
@@ -100,10 +105,6 @@ func manage(ctx context.Context, config *rest.Config, f flags, counters *control
 		if err := mgr.Add(controllers.ClosedNamespaces{Live: mgr.GetAPIReader(), Names: closed}); err != nil {
 			return fmt.Errorf("add to manager: %w", err)
 		}
-	}
-	installation := ""
-	if f.leaderElect {
-		installation = f.lockNamespace + "/" + lockName
 	}
 	reconciler := controllers.NewReconciler(controllers.Options{
 		Client:     mgr.GetClient(),
@@ -123,6 +124,12 @@ func manage(ctx context.Context, config *rest.Config, f flags, counters *control
 	})
 	if err := reconciler.AddTo(mgr); err != nil {
 		return err
+	}
+	if f.leaderElect {
+		lock.Starved = reconciler.ShortOfCPU
+		if err := mgr.Add(lock); err != nil {
+			return fmt.Errorf("add to manager: %w", err)
+		}
 	}
 	probes.follow(mgr.GetCache().WaitForCacheSync)
 	defer probes.follow(nil)
@@ -177,7 +184,8 @@ func newScheme() (*runtime.Scheme, error) {
 	return scheme, nil
 }
 
-func newManager(config *rest.Config, f flags, leadership *controllers.Leadership) (ctrl.Manager, error) {
+// newManager takes no lock if leader election is off.
+func newManager(config *rest.Config, f flags, leadership *controllers.Leadership, lock *patientlock.Lock) (ctrl.Manager, error) {
 	scheme, err := newScheme()
 	if err != nil {
 		return nil, err
@@ -200,11 +208,7 @@ func newManager(config *rest.Config, f flags, leadership *controllers.Leadership
 		LeaderElectionReleaseOnCancel: true,
 	}
 	if f.leaderElect {
-		lock, err := newLock(config, f)
-		if err != nil {
-			return nil, err
-		}
-		duration, deadline, retry := lockDuration, lockRenewDeadline, lockRetryPeriod
+		duration, deadline, retry := patientlock.StretchedDuration, patientlock.StretchedDeadline, patientlock.RetryPeriod
 		options.LeaseDuration, options.RenewDeadline, options.RetryPeriod = &duration, &deadline, &retry
 		options.LeaderElectionResourceLockInterface = leadership.Lock(lock)
 	}
@@ -215,7 +219,7 @@ func newManager(config *rest.Config, f flags, leadership *controllers.Leadership
 	return mgr, nil
 }
 
-func newLock(config *rest.Config, f flags) (resourcelock.Interface, error) {
+func newLock(config *rest.Config, f flags) (*patientlock.Lock, error) {
 	host := f.identity
 	if host == "" {
 		var err error
@@ -223,12 +227,13 @@ func newLock(config *rest.Config, f flags) (resourcelock.Interface, error) {
 			return nil, fmt.Errorf("find a name for the lock: %w", err)
 		}
 	}
+	identity := controllers.Identity(host, f.healthEndpoint(), string(uuid.NewUUID()))
 	lock, err := resourcelock.NewFromKubeconfig(resourcelock.LeasesResourceLock, f.lockNamespace, lockName,
-		resourcelock.ResourceLockConfig{Identity: controllers.Identity(host, f.healthEndpoint(), string(uuid.NewUUID()))}, config, lockRenewDeadline)
+		resourcelock.ResourceLockConfig{Identity: identity}, config, patientlock.StretchedDeadline)
 	if err != nil {
 		return nil, fmt.Errorf("make the leader's lock: %w", err)
 	}
-	return lock, nil
+	return patientlock.New(lock), nil
 }
 
 func namespaceConfig(namespaces []string) map[string]cache.Config {
