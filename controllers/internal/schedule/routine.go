@@ -81,11 +81,11 @@ func (s *Scheduler) Wake(now time.Time) (next []Cluster) {
 func (s *Scheduler) wake(now time.Time) (next []Cluster) {
 	for _, c := range []class{upkeep, intake} {
 		for woken := 0; woken < wakeAtOnce && len(s.waiting[c]) > 0; woken++ {
-			first := s.waiting[c][0].cluster
-			if !s.begin(c, first, false, now) { // reserves the slot, so that the woken reconcile is not in vain
+			first := s.nextWaiter(c)
+			if !s.begin(c, first.cluster, first.urgent, now) { // reserves the slot, so that the woken reconcile is not in vain
 				break
 			}
-			next = append(next, first)
+			next = append(next, first.cluster)
 		}
 	}
 	return next
@@ -109,18 +109,20 @@ type waiter struct {
 	urgent  bool // goes before all waiters that are not
 }
 
-// enqueue puts a cluster behind the waiters that are at least as urgent. A cluster that is already waiting keeps its place,
-// unless it has become urgent: the queue of a large fleet can be minutes long.
+// enqueue keeps the place of a cluster that is already waiting, and takes its newest word on the urgency. The queue of a
+// large fleet can be minutes long, and a cluster may fail or recover meanwhile.
 func (s *Scheduler) enqueue(c class, cluster Cluster, urgent bool) {
-	if at := s.place(c, cluster); at >= 0 && (s.waiting[c][at].urgent || !urgent) {
+	if at := s.place(c, cluster); at >= 0 {
+		s.waiting[c][at].urgent = urgent
 		return
 	}
-	s.dequeue(c, cluster)
-	at := len(s.waiting[c])
-	if firstRoutine := slices.IndexFunc(s.waiting[c], func(w waiter) bool { return !w.urgent }); urgent && firstRoutine >= 0 {
-		at = firstRoutine
-	}
-	s.waiting[c] = slices.Insert(s.waiting[c], at, waiter{cluster: cluster, urgent: urgent})
+	s.waiting[c] = append(s.waiting[c], waiter{cluster: cluster, urgent: urgent})
+}
+
+// nextWaiter is the first urgent waiter, or else the first. The queue must not be empty.
+func (s *Scheduler) nextWaiter(c class) waiter {
+	firstUrgent := slices.IndexFunc(s.waiting[c], func(w waiter) bool { return w.urgent })
+	return s.waiting[c][max(0, firstUrgent)]
 }
 
 func (s *Scheduler) dequeue(c class, cluster Cluster) {

@@ -81,7 +81,7 @@ type Scheduler struct {
 	mu       sync.Mutex       // guards what follows
 	entries  [classes][]entry // in the order of their arrival
 	left     [classes]chan struct{}
-	waiting  [classes][]waiter // refused a slot, in the order in which they will get one
+	waiting  [classes][]waiter // refused a slot, in the order of their arrival
 	canary   canary
 	resumed  bool // see ResumeUpgrade
 	draining bool

@@ -203,7 +203,7 @@ func TestAFailoverThatHangsReleasesTheWaitingClusters(t *testing.T) {
 }
 
 // A cluster that had failed over stayed Degraded for minutes, because it was already waiting behind a thousand others.
-func TestAWaitingClusterMovesUpWhenItBecomesUrgent(t *testing.T) {
+func TestAWaitingClusterGoesFirstWhileItIsUrgent(t *testing.T) {
 	s := Scheduler{Starved: func() bool { return true }}
 	for i := range 7 {
 		s.BeginUpkeep(numbered(i), true, testNow) // the first two run
@@ -211,11 +211,11 @@ func TestAWaitingClusterMovesUpWhenItBecomesUrgent(t *testing.T) {
 	for _, ask := range []struct {
 		cluster int
 		routine bool
-	}{{6, false}, {4, false}, {6, false}, {6, true}, {2, true}} {
+	}{{6, false}, {4, false}, {5, false}, {5, true}, {2, true}} {
 		s.BeginUpkeep(numbered(ask.cluster), ask.routine, testNow)
 	}
 	running := numbered(0)
-	for _, want := range []int{6, 4, 2, 3, 5} {
+	for _, want := range []int{4, 6, 2, 3, 5} {
 		next := s.EndReconcile(running, testNow)
 		if len(next) != 1 || next[0] != numbered(want) {
 			t.Fatalf("after %v come %v, want %v", running, next, numbered(want))
