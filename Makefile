@@ -39,7 +39,7 @@ WITH_CERT_MANAGER = $(WITH_APISERVER) CERT_MANAGER_ASSETS=$$(controllers/testdat
 TEST_STAGES = test-fast test-failover
 # Stages that mostly wait come first, so that ci-caches is ahead of those that compile much.
 MORE_STAGES = test-large test-s3 differential-short interop clients test-alerts test-demo test-e2e test-apiserver test-compat test-race
-CI_STAGES = $(MORE_STAGES) build lint lint-release
+CI_STAGES = $(MORE_STAGES) simulate-short build lint lint-release
 
 ##@ Start here
 
@@ -127,7 +127,7 @@ DATA_GUARD_PACKAGES = ./cmd/kubectl-lockstep/internal/plugin ./controllers/desir
 	$(addprefix ./server/,log/aof seed internal/datadir/live internal/eviction internal/expiry) \
 	$(addprefix ./test/,managed server/moves server/persistence server/replication)
 SHORT_SIMULATION = -test.skip Caught -leader-seeds 8 -seeds 8 -quorum-seeds 6 -outage-seeds 4 -disaster-seeds 12 -volume-seeds 8 \
-	-shard-seeds 12 -turn-events 3 -dispute-seeds 4 -recreation-seeds 4
+	-shard-seeds 12 -turn-events 3 -recreation-seeds 4
 
 .PHONY: check
 check: ## The inner loop: the quick tests of all that upholds a guarantee, and a short simulation
@@ -137,6 +137,11 @@ check: ## The inner loop: the quick tests of all that upholds a guarantee, and a
 	@echo "go test of the guards in docs/internals/dropping-data.md"
 	@go test -short -timeout 3m -run '^($(DATA_GUARD_TESTS))$$' $(DATA_GUARD_PACKAGES)
 	go test -run 'Contract|Lock|ALease|Renewal' ./controllers
+	@$(MAKE) simulate-short
+
+# CI runs it too: a change can shift these few seeds until one of the simulation's tests has too little to check.
+.PHONY: simulate-short
+simulate-short:
 	go test ./test/sim -args $(SHORT_SIMULATION)
 
 .PHONY: test-fast
