@@ -975,3 +975,19 @@ func TestAPersonMayNameThePrimaryThatCameBackEmpty(t *testing.T) {
 		})
 	}
 }
+
+func TestAFailoverNamesWhatIsKnownOfTheLoss(t *testing.T) {
+	for want, change := range map[v1alpha1.FailoverReason]func(*Member){
+		v1alpha1.FailoverPrimaryUnreachable: func(*Member) {},
+		v1alpha1.FailoverPrimaryTerminated:  func(m *Member) { m.View.Closed = true },
+		v1alpha1.FailoverNodeLost:           func(m *Member) { m.Pod.NodeLost = true },
+		v1alpha1.FailoverPodDeleted:         func(m *Member) { m.Pod.Deleting = true },
+	} {
+		c, obs := wellCluster()
+		lost(&obs)
+		change(&obs.Members[0])
+		if got := newElection(c, obs, testNow).lossReason(); got != want {
+			t.Errorf("the reason is %s, want %s", got, want)
+		}
+	}
+}

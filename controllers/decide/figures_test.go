@@ -69,3 +69,23 @@ func TestTheBoundOfALossReachesUntilTheCommit(t *testing.T) {
 		t.Errorf("the bound is %d, want %d", number(got), want)
 	}
 }
+
+func TestABacklogThatFitsKeepsItsSize(t *testing.T) {
+	const room = 1000 // growth would have to leave an eighth of it free
+	for was, want := range map[int64]int64{512: 512, 1000: 1000, 1024: 512} {
+		if got := nextBacklogSize(was, 0, 64, room); got != want {
+			t.Errorf("a backlog of %d bytes gets %d, want %d", was, got, want)
+		}
+	}
+}
+
+func TestAPromotionAfterTheLastWriteIsReportedWithoutLoss(t *testing.T) {
+	c, obs := wellCluster()
+	c.Spec.Standby = &v1alpha1.StandbySpec{Promote: v1alpha1.PromotePlanned}
+	c.Status.Standby = &v1alpha1.StandbyStatus{Phase: v1alpha1.StandbyFollowing}
+	obs.Members[0].View.Status.Origin = &instance.OriginState{Left: true, Standby: instance.StandbyState{Drained: true}}
+	got := newReport(c, obs, testNow).standbyAfter()
+	if got.Promotion != v1alpha1.PromotePlanned || got.LagBytes == nil || *got.LagBytes != 0 {
+		t.Errorf("the promotion is reported as %+v", got)
+	}
+}

@@ -191,3 +191,11 @@ func TestAMoveThatCannotWaitStaysOnThePrimarysSide(t *testing.T) {
 		t.Errorf("a failover goes to %s", best.Name)
 	}
 }
+
+func TestAFirstElectionNamesTheExcludedInstanceThatIsAhead(t *testing.T) {
+	c, obs := wellCluster()
+	wait := waitFirstWouldLose{best: "demo-1", holders: 2, gaps: []gap{{name: "demo-2", kind: gapAheadButExcluded}}}
+	if text := wait.explain(newReport(c, obs, testNow).words); !strings.Contains(text, "demo-2 has more data than demo-1, but") {
+		t.Errorf("the message is %q", text)
+	}
+}

@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -119,6 +120,21 @@ func TestAFailingBackupDegradesTheCluster(t *testing.T) {
 		})
 		if got := s.reported().Phase; got != tt.want {
 			t.Errorf("%+v: %s", tt, got)
+		}
+	}
+}
+
+func TestAQuorumWaitsForFencedReplicasOnlyIfTooFewAreLeft(t *testing.T) {
+	for fenced, want := range map[string]bool{"demo-2": false, "demo-2 demo-3": true} {
+		c, obs := wellCluster()
+		c.Spec.FencedInstances = strings.Fields(fenced)
+		obs.Members[0].View.Status.Sync = &instance.Sync{SyncTerms: instance.SyncTerms{Replicas: 1}}
+		for _, name := range c.Spec.FencedInstances {
+			at := slices.IndexFunc(obs.Members, func(m Member) bool { return m.Name == name })
+			obs.Members[at].Pod, obs.Members[at].View = Pod{State: PodMissing}, View{}
+		}
+		if got := newReport(c, obs, testNow).waitsFor(obs.Members[1], Step{Why: WhyActing}); got != want {
+			t.Errorf("with %s fenced, the cluster waits for demo-2: %v", fenced, got)
 		}
 	}
 }

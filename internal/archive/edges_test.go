@@ -6,6 +6,7 @@ import (
 	"iter"
 	"testing"
 	"testing/iotest"
+	"time"
 
 	"github.com/lockstep-db/lockstep/internal/archive/upstream"
 )
@@ -64,5 +65,20 @@ func TestOnlyASourceOfAnEarlierEpochIsRefusedForThat(t *testing.T) {
 		if _, err := ResumePoint(source, head, 200); (err != nil) != refused {
 			t.Errorf("a source in epoch %d: %v", epoch, err)
 		}
+	}
+}
+
+func TestOnlyZeroIsNoTime(t *testing.T) {
+	if none, some := Time(0), Time(1500); !none.IsZero() || !some.Equal(time.Unix(1, 5e8)) {
+		t.Errorf("0 is %v, and 1500 is %v", none, some)
+	}
+}
+
+func TestEachMissingManifestIsReported(t *testing.T) {
+	a := timeline(1, "a", 0, "")
+	bases := []Base{{Timeline: a}, {Timeline: a, Offset: 20}}
+	manifests, damage, err := Archive{Bucket: keysOnly{}, Name: "a"}.ReadManifests(t.Context(), bases)
+	if err != nil || len(manifests) != 0 || len(damage) != len(bases) {
+		t.Errorf("got %v, the damage %v, and %v", manifests, damage, err)
 	}
 }

@@ -42,6 +42,7 @@ type stage struct {
 	writeFails []error
 	refusal    error     // of every request to an instance
 	requests   []Request // that were sent
+	prepared   []string  // the instances that were sent their users and settings
 	deleted    []string
 	others     []decide.Member // beside the three voters
 	// whileReplacing happens during MayReplace.
@@ -225,11 +226,15 @@ func (s *stage) DeletePod(d decide.PodDeletion) (bool, error) {
 	return true, nil
 }
 
+func (s *stage) Prepare(name string) error {
+	s.prepared = append(s.prepared, name)
+	return nil
+}
+
 func (s *stage) DeleteClaim(string) error { return nil }
 
 func (s *stage) StoreStep(next *v1alpha1.LockstepCluster) error { return s.Store(next) }
 func (s *stage) ReadLive() (*v1alpha1.LockstepCluster, error)   { return s.stored, nil }
-func (s *stage) Prepare(string) error                           { return nil }
 func (s *stage) Origin() (*instance.Origin, error)              { return nil, nil }
 func (s *stage) RouteWriters(string)                            {}
 func (s *stage) AwaitRoute() (time.Time, error)                 { return s.now, nil }

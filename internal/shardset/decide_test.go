@@ -169,6 +169,7 @@ func TestHowASetBegins(t *testing.T) {
 			restores("2 Kept 9 s-1 1-16383@1", "2 Took 9 s-0 0@1 9@2")(f)
 			f.FromArchives = true
 		}, "Assigning; s-0 gets [1-16383]; s-1 gets [0]", ""},
+		{"a restore creates the clusters of its archives", func(f *fixture) { f.Restored = []string{"s-3"} }, "Waiting; create [s-3]", "s-3"},
 		{"a missing slot fails a restore", restores("2 Gone 0 s-1 1-16383@1", "2 Arriving 0 s-0"), "SlotsMissing", v1alpha1.AnnotationAcceptLoss + "=0"},
 		{"so does a target that is missing", restores("2 Gave 9 s-1 0-16383@1"), "SlotsMissing", "=9"},
 		{"unless its archive was seen to lack them", func(f *fixture) { restores("2 Gave 9 s-1 0-16383@1")(f); f.FromArchives = true }, "Assigning; s-0 gets [0-16383]", ""},
@@ -350,5 +351,16 @@ func TestEmptyingAShardWalksEachKeyOnlyAFewTimes(t *testing.T) {
 		if walked > 5*size {
 			t.Errorf("to move %d GiB, the source walks %d GiB", size/gib, walked/gib)
 		}
+	}
+}
+
+func TestTheMapForClientsHasNoHoles(t *testing.T) {
+	low, high := slots.Set{{First: 0, Last: 9}}, slots.Set{{First: 20, Last: 29}}
+	got := State{Shards: []Shard{{Name: "s-0", Removing: true}, {Name: "s-1", Slots: low}, {Name: "s-2", Slots: high}}}.Map()
+	if len(got) != 2 || got[0].Slots.String() != "0-19,30-16383" || got[1].Slots.String() != "20-29" {
+		t.Errorf("the map is %+v", got)
+	}
+	if got := (State{}).Map(); len(got) != 0 {
+		t.Errorf("the map of a new set is %+v", got)
 	}
 }

@@ -48,6 +48,9 @@ func TestAReplicaThatIsPromotedInALoadSelectsAnew(t *testing.T) {
 func TestASourceIsAskedForACopy(t *testing.T) {
 	_, s, _ := chain(t)
 	s.Follow(link.Target{Host: "10.0.0.1", Port: 6379, Source: &link.Target{Host: "10.0.0.2", Port: 6379}})
+	if dialed := s.attempts[len(s.attempts)-1].address; dialed != "10.0.0.2:6379" {
+		t.Fatalf("it dials %s", dialed)
+	}
 	source := s.reached()
 	if ask := source.greets(); ask != "PSYNC ? -1" {
 		t.Fatalf("it asks the source for %s", ask)
@@ -55,5 +58,17 @@ func TestASourceIsAskedForACopy(t *testing.T) {
 	source.sends("+FULLRESYNC " + id(9) + " 300\r\n$7\r\nSET b 1")
 	if ask := s.reached().greets(); ask != "PSYNC "+id(9)+" 301" {
 		t.Errorf("it asks the primary for %s", ask)
+	}
+}
+
+func TestTheOperatorLearnsAtOnceThatASnapshotArrives(t *testing.T) {
+	s := newServer(t, false)
+	p := s.follow()
+	p.greets()
+	p.sends("+FULLRESYNC " + id(9) + " 300\r\n")
+	before := s.changes
+	p.sends("$100\r\nSET")
+	if !s.Receiving() || s.changes == before {
+		t.Errorf("receiving: %v, after %d changes of the status", s.Receiving(), s.changes-before)
 	}
 }

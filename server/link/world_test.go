@@ -25,6 +25,7 @@ type server struct {
 	timers   []*timer
 	names    int // histories and marks named so far
 	garbage  int // bytes of buffers that the node has dropped
+	changes  int // how often the node has said that its status has changed
 
 	data     []string
 	db       int // that the stream has selected
@@ -87,7 +88,7 @@ func wired(command string) string {
 func (s *server) Config() *config.Config { return s.settings }
 func (s *server) ListeningPort() int     { return 6379 }
 func (s *server) Loading() bool          { return s.loading }
-func (s *server) Changed()               {}
+func (s *server) Changed()               { s.changes++ }
 func (s *server) Dropped(bytes int)      { s.garbage += bytes }
 func (s *server) Select(db int)          { s.db = db }
 func (s *server) HasFieldTimes() bool    { return s.timed }

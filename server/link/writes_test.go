@@ -21,3 +21,13 @@ func TestOnlyCommandsThatChangeDataAreWrites(t *testing.T) {
 		}
 	}
 }
+
+func TestReplicasAreAskedForAcknowledgementsInTheStream(t *testing.T) {
+	s := newServer(t, true)
+	s.Promote()
+	r := s.replica().joins()
+	s.turn(s.RequestAcks)
+	if got := r.got(); got != wired("REPLCONF GETACK *") {
+		t.Errorf("the replica gets %q", got)
+	}
+}

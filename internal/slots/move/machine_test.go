@@ -81,3 +81,12 @@ func TestATargetRefusesACopyThatLacksKeys(t *testing.T) {
 		t.Errorf("mark: %v, take: %v, ledger %q; want both refused", mark, take, s.Ledger())
 	}
 }
+
+func TestTheTargetsPresentPrimaryMayRefuseAMove(t *testing.T) {
+	s := primaryOf(nil)
+	s.must(t, instance.OrderReceive)
+	s.must(t, instance.OrderRefuse)
+	if s.Ledger().Last.Step != slots.Refused {
+		t.Errorf("the ledger is %q", s.Ledger())
+	}
+}

@@ -49,6 +49,7 @@ var actions = map[string]func(*rig){
 	"ping":   func(r *rig) { r.Core.Submit(&r.client) },
 	"wait":   func(r *rig) { r.Core.Watch(&r.client, r.client.Wrote, commit.Need{Replicas: 1}) },
 	"group":  func(r *rig) { r.Core.BeginGroup() },
+	"end":    func(r *rig) { r.Core.EndGroup() },
 	"long":   func(r *rig) { r.Time += 2 * time.Second },
 	"freeze": func(r *rig) { r.Frozen += 2 * time.Second },
 	"select": func(r *rig) { r.DB++ },
@@ -93,6 +94,11 @@ var actions = map[string]func(*rig){
 		r.accepts(r.Core.Promote(instance.PromoteRequest{Epoch: 2, Members: 1, LeaseMillis: 1000, Sync: &boundTerms}, nil))
 	},
 	"message": func(r *rig) { r.Core.AppendControl(write) },
+	"stand-by": func(r *rig) {
+		origin := &instance.Origin{Standby: &instance.StandbyTerms{KeepData: true}}
+		r.accepts(r.Core.Promote(instance.PromoteRequest{Epoch: 2, Members: 1, LeaseMillis: 1000, Origin: origin}, nil))
+	},
+	"release": func(r *rig) { r.Core.ReleaseRelay() },
 	"relieve": func(r *rig) { r.Core.Relieve() },
 	"handover": func(r *rig) {
 		r.Core.Handover(instance.HandoverRequest{Epoch: 1, TargetInstanceID: replicaID, TimeoutMillis: 500}, func(*instance.Error) {})
@@ -112,6 +118,8 @@ var observations = map[string]func(*rig) any{
 	"surging":   func(r *rig) any { return r.Core.Surging() },
 	"lag":       func(r *rig) any { return time.Duration(r.status().Recency.UnreplicatedMillis) * time.Millisecond },
 	"stale":     func(r *rig) any { st := r.status().Recency; return st.ReplicatedOffset < st.StaleBelowOffset },
+	"follows":   func(r *rig) any { return r.Core.Node().Follows() },
+	"offset":    func(r *rig) any { return r.Core.Node().Offset() },
 	"awaits":    func(r *rig) any { return r.Core.AwaitsLease() },
 	"rewriting": func(r *rig) any { return r.Core.BaseRunning() },
 	"yielded":   func(r *rig) any { return r.Core.State() == commit.Yielded },

@@ -21,6 +21,7 @@ type node struct {
 	logged  [][]byte
 	ownData bool
 	buffer  int64
+	changes int // of the status
 }
 
 // host keeps the two methods that are called State apart.
@@ -34,7 +35,7 @@ func (h host) LogPing(argument []byte)   { h.node.logged = append(h.node.logged,
 func (h host) MayHaveOwnData() bool      { return h.node.ownData }
 func (h host) MayBuffer() int64          { return h.node.buffer }
 func (host) Libraries() [][]byte         { return nil }
-func (host) Changed()                    {}
+func (h host) Changed()                  { h.node.changes++ }
 func (host) UnixMilli() int64            { return 1 }
 func (host) CPU() pace.CPU               { return pace.CPU{} }
 
@@ -234,4 +235,14 @@ func TestAFormerPrimaryDoesNotTakeTheSumsOfTheNextCheck(t *testing.T) {
 	former.Do(nil, "SET later v")
 	successor.check(2, former)
 	former.expect(2, instance.CheckSame, "", 0)
+}
+
+// The operator waits for the end of a repair.
+func TestAFullResyncChangesTheStatusAtOnce(t *testing.T) {
+	_, replica := newPair(t)
+	before := replica.changes
+	replica.DataReplaced()
+	if replica.changes == before {
+		t.Error("the status is not sent")
+	}
 }
