@@ -69,7 +69,8 @@ func TestOnlyUpkeepThatNobodyWaitsForIsRoutine(t *testing.T) {
 		c.Status.Phase = v1alpha1.PhaseHealthy
 		primary := obs.Members[0].View.Status
 		for _, m := range obs.Members[1:] {
-			primary.Replicas = append(primary.Replicas, instance.Replica{InstanceID: m.View.Status.InstanceID, LastAckAgeMillis: new(int64)})
+			acknowledging := instance.Replica{InstanceID: m.View.Status.InstanceID, LastAckAgeMillis: new(int64)}
+			primary.Replicas = append(primary.Replicas, acknowledging)
 		}
 		p := passOver(c, obs)
 		row.change(p)

@@ -169,7 +169,7 @@ func TestHowASetBegins(t *testing.T) {
 			restores("2 Kept 9 s-1 1-16383@1", "2 Took 9 s-0 0@1 9@2")(f)
 			f.FromArchives = true
 		}, "Assigning; s-0 gets [1-16383]; s-1 gets [0]", ""},
-		{"a restore creates the clusters of its archives", func(f *fixture) { f.Restored = []string{"s-3"} }, "Waiting; create [s-3]", "s-3"},
+		{"a restore creates its clusters", func(f *fixture) { f.Restored = []string{"s-3"} }, "Waiting; create [s-3]", "s-3"},
 		{"a missing slot fails a restore", restores("2 Gone 0 s-1 1-16383@1", "2 Arriving 0 s-0"), "SlotsMissing", v1alpha1.AnnotationAcceptLoss + "=0"},
 		{"so does a target that is missing", restores("2 Gave 9 s-1 0-16383@1"), "SlotsMissing", "=9"},
 		{"unless its archive was seen to lack them", func(f *fixture) { restores("2 Gave 9 s-1 0-16383@1")(f); f.FromArchives = true }, "Assigning; s-0 gets [0-16383]", ""},
