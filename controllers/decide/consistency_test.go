@@ -156,3 +156,13 @@ func TestAnExcludedReplicaBesideABackup(t *testing.T) {
 		t.Errorf("the restore would displace the excluded replica's data: %+v", r)
 	}
 }
+
+// The election waited for an instance that was back already, and named no way out.
+func TestAnExcludedInstanceIsOfferedAgainIfItRestartsAfterItsPromotion(t *testing.T) {
+	c, obs := wellCluster()
+	exclude(c, v1alpha1.RepairExcluded)
+	c.Status.Primary, c.Status.PrimaryInstanceID, c.Status.PrimaryBootID = "demo-2", "id-demo-2", "an earlier boot"
+	if way := newReport(c, obs, testNow).words.wayWithExcluded(); !strings.Contains(way, v1alpha1.AnnotationSwitchover+"=demo-2") {
+		t.Errorf("the way out is %q", way)
+	}
+}

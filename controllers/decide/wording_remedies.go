@@ -8,6 +8,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/internal/consistency"
 )
 
 // The parts that several messages share: what each instance lacks, which other copies exist, and the commands that end a wait.
@@ -69,10 +70,12 @@ func contentInWords(s *instance.Status) string {
 	return fmt.Sprintf("%d keys", *s.Keys)
 }
 
-// promotableExcluded names an excluded replica that a person could promote anyway; empty when there is none.
+// promotableExcluded names an excluded instance that a person could promote anyway; empty when there is none. That may be the
+// stored primary, if a person has promoted it once already and it has restarted since.
 func (wd wording) promotableExcluded() string {
 	for _, m := range wd.obs.Members {
-		if wd.facts.excluded(m) && wd.facts.isUp(m) && m.View.Status.Offset != nil {
+		st := m.View.Status
+		if wd.facts.isUp(m) && st.Offset != nil && consistency.Excludes(wd.status.Consistency, st.InstanceID, st) {
 			return m.Name
 		}
 	}
