@@ -7,20 +7,22 @@ import (
 	"testing"
 )
 
-// The simulation has no commands, keys or files, so it cannot see a fault in those. Each of these has a test that
-// aims at it instead, in make test, and that has to fail when the fault is planted.
+// The simulation has no commands, keys or files, so it cannot see a fault in those. Others need a history that few
+// seeds have. Each of these has a test that aims at it instead, in make test, and that has to fail when the fault is planted.
 
 var aimedFaults = []struct{ guarantee, name, what, pkg, test string }{
 	{"G3", "own-grants", "an election does not wait out this operator's grants", "internal/failover", "TestAnElectionWaitsOutTheLeaseThatThisOperatorHasGranted"},
 	{"G3", "late-renewal", "a renewal of the lock counts from its answer", "internal/failover", "TestALeaderGrantsNothingThatItsSuccessorDoesNotCount"},
 	{"G3", "unclear-election", "leases are granted after an election's write had no answer", "internal/failover", "TestNoLeaseIsGrantedWhileAnElectionMayStillBeStored"},
 	{"G4", "last-read", "a later read ends the wait of an earlier one", "test/managed", "TestALaterReadDoesNotEndTheWaitOfAnEarlierOne"},
+	{"G4", "excluded-holder", "an excluded replica's writes are overlooked", "controllers/decide", "TestAnElectionWithAnExcludedReplica"},
 	{"G9", "paused-script", "a script writes during the pause of a switchover", "server/internal/admit", "TestVerdicts"},
 	{"S2", "first-key", "a command reaches the target before the keys that it reads", "server/internal/export", "TestAnEffectArrivesAfterEveryKeyThatItReads"},
 	{"RPO", "sync-claims-more", "a background sync counts for later writes", "server/log/aof", "TestAWriteDuringABackgroundSyncNeedsTheNextSync"},
 }
 
 var aimedPlantings = map[string][][2]string{
+	"controllers/decide/loss.go":  faultPlantings["controllers/decide/loss.go"],
 	"internal/failover/driver.go": faultPlantings["internal/failover/driver.go"],
 	"internal/failover/lock.go":   faultPlantings["internal/failover/lock.go"],
 	"internal/failover/steps.go":  faultPlantings["internal/failover/steps.go"],

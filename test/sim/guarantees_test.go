@@ -44,7 +44,6 @@ var plantedFaults = []plantedFault{
 	{"G3", "trusted-reset", "a firewall's reset is taken for the exit of a process", inAsync, 55},
 	{"G3", "voter-first", "a voter is stored although the primary has not accepted it", inAsync, 108},
 	{"G4", "no-quorum-wait", "the primary replies before its replicas have the write", inQuorum, 1},
-	{"G4", "excluded-holder", "an election overlooks the writes that only an excluded replica has", inCorruptQuorum, 1137},
 	{"G4", "unasked-first-election", "a cluster that is created again does not ask before it loses writes", recreation, 2},
 	{"G5", "early-end", "the loss is counted only until the primary became suspect", inAsync, 3},
 	{"G6", "parted-continues", "a replica with writes that the new primary lacks resyncs partially", inAsync, 77},
