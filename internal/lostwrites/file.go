@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/slots"
@@ -89,24 +88,21 @@ type datedFile struct {
 	begins time.Time
 }
 
-// oldestFirst dates files of commands, and sorts them in the order in which they were written.
-func oldestFirst(files []File) []datedFile {
-	var dated []datedFile
-	for _, f := range files {
-		d := datedFile{File: f}
-		d.stream, _ = tailname.Parse(f.Name)
-		// An error comes up again when the whole file is read, and is reported then.
-		_ = f.visit(func(e entry) error {
-			d.begins = e.time
-			if !d.begins.IsZero() {
-				return errStop
-			}
-			return nil
-		})
-		dated = append(dated, d)
-	}
-	slices.SortStableFunc(dated, func(a, b datedFile) int {
-		return cmp.Or(a.begins.Compare(b.begins), cmp.Compare(a.stream.From, b.stream.From))
+// dated reads a file of commands up to its first timestamp. stream is what the file's name says.
+func dated(f File, stream tailname.Name) datedFile {
+	d := datedFile{File: f, stream: stream}
+	// An error comes up again when the whole file is read, and is reported then.
+	_ = f.visit(func(e entry) error {
+		d.begins = e.time
+		if !d.begins.IsZero() {
+			return errStop
+		}
+		return nil
 	})
-	return dated
+	return d
+}
+
+// oldestFirst compares files by the order in which they were written.
+func oldestFirst(a, b datedFile) int {
+	return cmp.Or(a.begins.Compare(b.begins), cmp.Compare(a.stream.From, b.stream.From))
 }

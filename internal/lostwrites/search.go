@@ -48,16 +48,17 @@ type Findings struct {
 func Search(files []File, q Query, export *Exporter) (Findings, error) {
 	s := search{query: q, matcher: streamwrite.NewMatcher(q.Filter), export: export, seenThrough: map[tick]int64{}}
 	s.found = Findings{Files: []string{}, Writes: []control.Write{}}
-	var withCommands []File
+	var withCommands []datedFile
 	for _, f := range files {
 		if name, isTail := tailname.Parse(f.Name); isTail && !name.Snapshot {
-			withCommands = append(withCommands, f)
+			withCommands = append(withCommands, dated(f, name))
 		} else {
 			s.warn("%s is a snapshot, because the lost commands were no longer known; its writes are not listed", f)
 		}
 	}
+	slices.SortStableFunc(withCommands, oldestFirst)
 	var failures error
-	for _, f := range oldestFirst(withCommands) {
+	for _, f := range withCommands {
 		if err := s.read(f); err != nil {
 			failures = errors.Join(failures, fmt.Errorf("read %s: %w", f, err))
 		}

@@ -11,6 +11,18 @@ import (
 	"github.com/lockstep-db/lockstep/server/store"
 )
 
+// expectSmallParts encodes the rest of a value that Begin has begun.
+func expectSmallParts(t *testing.T, enc *rdb.Encoder, more func(n int) (done bool)) {
+	t.Helper()
+	for done := false; !done; {
+		enc.Buf = enc.Buf[:0]
+		done = more(100)
+		if len(enc.Buf) > 100*32 {
+			t.Fatalf("a part of 100 elements has %d bytes", len(enc.Buf))
+		}
+	}
+}
+
 func TestManyConsumersAreEncodedInParts(t *testing.T) {
 	ks := store.New(store.Options{Databases: 1})
 	defer ks.Close()
@@ -23,14 +35,7 @@ func TestManyConsumersAreEncodedInParts(t *testing.T) {
 		t.Fatal("the stream does not count as large")
 	}
 	var enc rdb.Encoder
-	more := Begin(&enc, e, rdb.NoAccess)
-	for done := false; !done; {
-		enc.Buf = enc.Buf[:0]
-		done = more(100)
-		if len(enc.Buf) > 100*32 {
-			t.Fatalf("a part of 100 elements has %d bytes", len(enc.Buf))
-		}
-	}
+	expectSmallParts(t, &enc, Begin(&enc, e, rdb.NoAccess))
 }
 
 func TestTheFirstStepOfAStreamDoesNotWalkItsGroups(t *testing.T) {
@@ -80,13 +85,7 @@ func TestManyProducersAreEncodedInParts(t *testing.T) {
 	if allocated, _ := costcheck.Measure(t, func() { more = Begin(&enc, e, rdb.NoAccess) }); allocated > 64<<10 {
 		t.Errorf("the first step allocates %d bytes", allocated)
 	}
-	for done := false; !done; {
-		enc.Buf = enc.Buf[:0]
-		done = more(100)
-		if len(enc.Buf) > 100*32 {
-			t.Fatalf("a part of 100 elements has %d bytes", len(enc.Buf))
-		}
-	}
+	expectSmallParts(t, &enc, more)
 }
 
 func TestASnapshotHasTheProducersAsTheyWereAtItsStart(t *testing.T) {
