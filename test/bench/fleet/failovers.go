@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// roundsAtOnce is how often all victims fail together. One round is so short that a single garbage collection in the API
-	// server can double its times.
+	// roundsAtOnce is how often all victims fail together. One round takes only a second, so any other work on the machine
+	// distorts its times.
 	roundsAtOnce = 5
 	// restBetweenRounds lets the upkeep that follows the earlier failovers end, so that the rounds are independent.
 	restBetweenRounds = 3 * time.Second
