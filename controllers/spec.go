@@ -55,7 +55,9 @@ func (p *pass) storeSettings(ctx context.Context) error {
 	next := p.Cluster.DeepCopy()
 	st := &next.Status
 	if p.Obs.SpecError == "" {
-		st.Accepted = unchecked(next).DeepCopy()
+		accepted := unchecked(next)
+		accepted.Config = decide.AcceptedConfig(next, p.Obs, p.Now())
+		st.Accepted = accepted.DeepCopy()
 	}
 	st.Hibernated = decide.Hibernated(p.Cluster, p.Obs, p.Now())
 	st.Backlog = decide.Backlog(p.Cluster, p.Obs, p.Now())

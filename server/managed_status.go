@@ -207,7 +207,8 @@ func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
 		UsedBytes: s.eviction.Used(), MaxBytes: s.config.Maxmemory, EvictedKeys: s.eviction.Evicted(), ReplayBytes: s.aof.ReplayMemory(),
 		WritesDelayed: s.managed.backpressure.Waiting(),
 	}
-	st.HighestDatabase = s.keyspace.Databases() - 1
+	st.Databases = s.keyspace.Databases()
+	st.HighestDatabase = st.Databases - 1
 	for st.HighestDatabase > 0 && s.keyspace.DB(st.HighestDatabase).Len() == 0 {
 		st.HighestDatabase--
 	}

@@ -144,6 +144,8 @@ type Status struct {
 	// Origin is what a primary knows of the server outside the cluster that it follows, or
 	// has followed in this role; nil when there is none.
 	Origin *OriginState `json:"origin,omitempty"`
+	// Databases is how many databases the server has; 0 from a release before 0.6.0.
+	Databases int `json:"databases,omitempty"`
 	// HighestDatabase is the number of the last database that has keys.
 	HighestDatabase int `json:"highestDatabase,omitempty"`
 	// KnowsStandby: the server obeys Origin.Standby.

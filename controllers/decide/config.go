@@ -3,7 +3,6 @@ package decide
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -36,30 +35,6 @@ func (rp report) specMistake() string {
 		}
 	}
 	return ""
-}
-
-// defaultDatabases is the default of the directive databases.
-const defaultDatabases = 16
-
-// TooFewDatabases says why a server with the spec's directives could not load the data; empty when no reason is known.
-func TooFewDatabases(c *v1alpha1.LockstepCluster, views map[string]View) string {
-	databases := defaultDatabases
-	if text, stated := c.Spec.Config["databases"]; stated {
-		var err error
-		if databases, err = strconv.Atoi(strings.Trim(string(text), ` "'`)); err != nil {
-			return "" // the parser of directives reports that
-		}
-	}
-	highest := 0
-	for _, v := range views {
-		if v.Status != nil {
-			highest = max(highest, v.Status.HighestDatabase)
-		}
-	}
-	if highest == 0 || highest < databases {
-		return ""
-	}
-	return fmt.Sprintf("spec.config: databases is %d, and database %d has keys: move or delete those keys, or set databases to %d or more", databases, highest, highest+1)
 }
 
 // configApplied returns the condition ConfigApplied: whether every instance runs with the directives and resources of the spec.

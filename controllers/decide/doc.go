@@ -69,4 +69,5 @@
 //	stalled.go          what a person has to mend; stray_shard.go: a shard's data outside its set
 //	report_*.go         mode Quorum, losses, migrations and standbys, restores, and the answers to requests
 //	access.go           passwords; certificates.go: certificates; config.go: directives and memory
+//	databases.go        the directive databases, which must leave out no database with keys
 package decide

@@ -203,22 +203,6 @@ func TestAFollowerSaysWhyItNeedsAPerson(t *testing.T) {
 	}
 }
 
-func TestDatabasesWithKeysCannotBeConfiguredAway(t *testing.T) {
-	for _, tt := range []struct {
-		databases v1alpha1.DirectiveValue
-		highest   int
-		refused   bool
-	}{{"4", 9, true}, {"9", 9, true}, {"10", 9, false}, {"", 15, false}, {"", 20, true}} {
-		c, _ := wellCluster()
-		if tt.databases != "" {
-			c.Spec.Config = map[string]v1alpha1.DirectiveValue{"databases": tt.databases}
-		}
-		if why := TooFewDatabases(c, map[string]View{"demo-1": {Status: &instance.Status{HighestDatabase: tt.highest}}, "demo-2": {}}); (why != "") != tt.refused {
-			t.Errorf("%+v: %q", tt, why)
-		}
-	}
-}
-
 func TestAPrimaryThatIsBackWithANewVolumeIsNotWaitedFor(t *testing.T) {
 	s := settingWith(func(s setting) { lost(&s.Observation) })
 	v := &s.startWith(0, "empty", 0).View

@@ -2,6 +2,7 @@ package control
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -114,9 +115,36 @@ func TestAnEphemeralClusterHealsAndKeepsItsDatabases(t *testing.T) {
 	c.ready()
 	c.healsWith(1)
 	c.succeeds(c.clientOf("demo-1").Move(t.Context(), "key1", 9).Err())
-	c.archiveAll() // by then the operator has heard of the move
+	pods := c.podsByUID()
+
+	t.Log("the spec usually reaches the operator before the heartbeat that tells of the move")
 	c.mergeSpec(`{"config": {"databases": "4"}}`)
 	c.says(v1alpha1.ConditionStalled, v1alpha1.ReasonSpecInvalid, "database 9 has keys")
+	c.archiveAll()
+	if now := c.podsByUID(); !maps.Equal(now, pods) {
+		t.Fatalf("pods were replaced for a refused spec: %v, then %v", pods, now)
+	}
+
+	t.Log("a lost pod comes back with the databases that its backup needs")
+	epoch := c.get().Status.Epoch
+	c.loseAllVolumes()
+	c.eventually("the backup is restored", func(o *v1alpha1.LockstepCluster) bool {
+		r := o.Status.Recovery
+		return r != nil && r.Epoch >= epoch && r.Phase == v1alpha1.RecoveryRestored
+	})
+	c.says(v1alpha1.ConditionStalled, v1alpha1.ReasonSpecInvalid, "database 9 has keys")
+	c.allRunWith("databases", "16")
+
+	t.Log("the spec takes effect once the key has moved back")
+	onNine := c.clientOf("demo-1").Conn()
+	c.succeeds(onNine.Select(t.Context(), 9).Err())
+	c.succeeds(onNine.Move(t.Context(), "key1", 0).Err())
+	c.succeeds(onNine.Close())
+	c.eventually("the status has accepted 4 databases", func(o *v1alpha1.LockstepCluster) bool {
+		return o.Status.Accepted.Config["databases"] == "4"
+	})
+	c.allRunWith("databases", "4")
+	c.mustHold("demo-1", "key1", "kept")
 }
 
 func TestOneManifestInstallsAndRecovers(t *testing.T) {
