@@ -76,6 +76,8 @@ var actions = map[string]func(*rig){
 	"rewrite":    func(r *rig) { r.Core.Rewrite() },
 	"snapshot":   func(r *rig) { r.EndSnapshot(true) },
 
+	"discard": func(r *rig) { r.Core.Node().HistoryChanged(link.Discarding) },
+
 	"bypass": func(r *rig) { r.Core.Bypass() },
 	"lead":   func(r *rig) { r.Core.Lead() },
 	"tamper": func(r *rig) { r.Core.Node().Resign() },

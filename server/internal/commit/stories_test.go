@@ -94,6 +94,9 @@ func TestStories(t *testing.T) {
 		"and kept until a lower one is stored":               "cluster always disk claim claim=synced fails fsync-everysec claim works write reply=advance step reply=none",
 		"a failed sync withdraws it":                         "cluster everysec disk claim claim=written write reply=release 100ms disk sync-fails claim claim=nothing",
 
+		"a full resync drops a client that waits": "standalone always write reply=advance discard reply=drop",
+		"but not one that has its answer":         "standalone always write reply=advance disk reply=release discard ping reply=release",
+
 		"a broken invariant refuses writes, and acknowledges none": "standalone everysec write tamper reply=drop refuses=true",
 	} {
 		t.Run(name, func(t *testing.T) {
