@@ -59,7 +59,12 @@ func (fs facts) instanceID(m Member) string {
 
 // excluded reports whether an instance is a replica whose data is known to be wrong.
 func (fs facts) excluded(m Member) bool {
-	return m.Name != fs.status.Primary && consistency.Excludes(fs.status.Consistency, fs.instanceID(m), m.View.Status)
+	return m.Name != fs.status.Primary && fs.hasWrongData(m)
+}
+
+// hasWrongData reports whether an instance's data is known to be wrong, even if a person has made the instance the primary.
+func (fs facts) hasWrongData(m Member) bool {
+	return consistency.Excludes(fs.status.Consistency, fs.instanceID(m), m.View.Status)
 }
 
 // disputed reports whether a person has yet to say which instance has the right data. Until then any copy may be the only

@@ -8,7 +8,6 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/internal/consistency"
 )
 
 // The parts that several messages share: what each instance lacks, which other copies exist, and the commands that end a wait.
@@ -74,8 +73,7 @@ func contentInWords(s *instance.Status) string {
 // stored primary, if a person has promoted it once already and it has restarted since.
 func (wd wording) promotableExcluded() string {
 	for _, m := range wd.obs.Members {
-		st := m.View.Status
-		if wd.facts.isUp(m) && st.Offset != nil && consistency.Excludes(wd.status.Consistency, st.InstanceID, st) {
+		if wd.facts.hasWrongData(m) && wd.facts.isUp(m) && m.View.Status.Offset != nil {
 			return m.Name
 		}
 	}

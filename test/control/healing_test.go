@@ -48,7 +48,7 @@ func (c *cluster) archiveAll() {
 	})
 }
 
-func (c *cluster) recovers(epoch int64, phase v1alpha1.RecoveryPhase) *v1alpha1.RecoveryStatus {
+func (c *cluster) reportsRecovery(epoch int64, phase v1alpha1.RecoveryPhase) {
 	c.t.Helper()
 	c.eventually("a Warning and the status say "+string(phase), func(o *v1alpha1.LockstepCluster) bool {
 		var events eventsv1.EventList
@@ -56,6 +56,11 @@ func (c *cluster) recovers(epoch int64, phase v1alpha1.RecoveryPhase) *v1alpha1.
 		r := o.Status.Recovery
 		return r != nil && r.Epoch >= epoch && r.Phase == phase && len(events.Items) > 0
 	})
+}
+
+func (c *cluster) recovers(epoch int64, phase v1alpha1.RecoveryPhase) *v1alpha1.RecoveryStatus {
+	c.t.Helper()
+	c.reportsRecovery(epoch, phase)
 	return c.upToDate().Status.Recovery
 }
 
@@ -128,10 +133,7 @@ func TestAnEphemeralClusterHealsAndKeepsItsDatabases(t *testing.T) {
 	t.Log("a lost pod comes back with the databases that its backup needs")
 	epoch := c.get().Status.Epoch
 	c.loseAllVolumes()
-	c.eventually("the backup is restored", func(o *v1alpha1.LockstepCluster) bool {
-		r := o.Status.Recovery
-		return r != nil && r.Epoch >= epoch && r.Phase == v1alpha1.RecoveryRestored
-	})
+	c.reportsRecovery(epoch, v1alpha1.RecoveryRestored)
 	c.says(v1alpha1.ConditionStalled, v1alpha1.ReasonSpecInvalid, "database 9 has keys")
 	c.allRunWith("databases", "16")
 
