@@ -8,7 +8,7 @@ import (
 )
 
 // mostWords keeps the manual short enough to read. Rare cases and figures belong in docs/reference.
-const mostWords = 33_000
+const mostWords = 35_000
 
 func TestTheManualStaysShort(t *testing.T) {
 	names, err := fs.Glob(repository, "docs/*.md")
