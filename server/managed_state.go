@@ -13,6 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server/internal/backpressure"
 	"github.com/lockstep-db/lockstep/server/internal/declared"
+	"github.com/lockstep-db/lockstep/server/internal/relay"
 	"github.com/lockstep-db/lockstep/server/internal/setaside"
 	"github.com/lockstep-db/lockstep/server/internal/shard"
 	"github.com/lockstep-db/lockstep/server/internal/transfer"
@@ -52,8 +53,8 @@ type managedState struct {
 	published    time.Duration
 	leaseEnd     *reactor.Timer // when the lease ends unless it is renewed
 	refusal      toldRefusal
-	origin       *originFollowed // of this primary, or nil
-	node         *shard.Node     // becomes Server.shard when the server has slots
+	relay        *relay.Relay
+	node         *shard.Node // becomes Server.shard when the server has slots
 	// serviceLagsUntil is on the clock: see mayBeByService.
 	serviceLagsUntil time.Duration
 	mover            *transfer.Mover

@@ -215,15 +215,9 @@ func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
 	if st.Writes == instance.WritesAllowed || st.Writes == instance.WritesOrigin {
 		st.Refusal = s.refusal(now)
 	}
-	if f := s.managed.origin; f != nil {
-		state := f.state
-		state.Refusal = f.guard.Refusal()
-		state.SourceBytes, state.SourceTooLarge = f.guard.Room.SourceBytes(), f.guard.Room.Lack() != nil
-		state.AwaitsLog = s.aof.On() && st.Log == nil
-		if f.settings.Standby != nil {
-			state.Standby = s.standbyState(f)
-		}
-		st.Origin = &state
+	st.Origin = s.managed.relay.State()
+	if st.Origin != nil {
+		st.Origin.AwaitsLog = s.aof.On() && st.Log == nil
 	}
 	st.KnowsStandby = true
 	st.Check, st.Copy = s.repl.checks.State(), s.managed.copies.State()

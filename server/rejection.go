@@ -44,7 +44,7 @@ func (s *Server) explain(spec *command.Spec, why admit.Reason) command.ReplyErro
 		return command.ReplyError(fmt.Sprintf("READONLY This instance is not the primary any more: its role of epoch %d has ended (epoch %d). Connect again to reach the primary.",
 			s.managed.machine.RoleEpoch(), s.managed.ledger.Seen()))
 	case admit.WritesOutside:
-		if f := s.managed.origin; f != nil && f.settings.Standby != nil {
+		if s.managed.relay.IsStandby() {
 			return errStandbyWrites
 		}
 		return errOriginWrites

@@ -15,6 +15,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
 	"github.com/lockstep-db/lockstep/server/internal/pause"
+	"github.com/lockstep-db/lockstep/server/internal/relay"
 	"github.com/lockstep-db/lockstep/server/internal/replcheck"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/log/aof"
@@ -57,6 +58,7 @@ func (s *Server) initReplication(disk aof.FS) {
 	s.core = commit.New(commit.Options{Host: host, Logger: s.log, NewID: randomID, Ledger: s.managed.ledger, BootID: s.runID})
 	s.aof = live.New(live.Options{Host: host, Core: s.core, Logger: s.log, FS: disk, Context: r.ctx, Work: &r.work, Background: &s.background})
 	r.Node, s.managed.machine = s.core.Node(), s.core.Machine()
+	s.managed.relay = relay.New(host, s.core, s.log, &s.managed.running)
 	r.WallClock = func() int64 { return s.clock.UnixMilli }
 	if s.config.Managed {
 		s.core.SetLogin(instance.ReplicationUser, "")
@@ -140,7 +142,7 @@ func (s *Server) setReplicaOf(t link.Target) {
 // RoleChanged implements commit.Host: it does to clients what a transition means for them.
 func (h linkHost) RoleChanged(change commit.RoleChange) {
 	s := h.s
-	s.originFollows(change)
+	s.managed.relay.RoleChanged(s.managed.alive, change)
 	if m := &s.managed; m.machine != nil && change.To == commit.Primary {
 		m.mover.Promoted(m.machine.RoleEpoch(), m.slotFloor)
 	} else {

@@ -1,4 +1,4 @@
-package server
+package relay
 
 import (
 	"context"
@@ -9,8 +9,8 @@ import (
 
 // boundOrigin keeps the link to the origin down while the origin's data would not fit, until ctx ends. The operator
 // sees the origin's size in the status, and raises maxmemory if it can.
-func (s *Server) boundOrigin(ctx context.Context, f *originFollowed) {
-	room := &resync.Room{MaxMemory: func() int64 { return s.config.Maxmemory }}
+func (r *Relay) boundOrigin(ctx context.Context, f *followed) {
+	room := &resync.Room{MaxMemory: func() int64 { return r.host.Config().Maxmemory }}
 	f.guard.Room = room
 	note := func(bytes int64, reached bool) {
 		if ctx.Err() != nil {
@@ -21,12 +21,12 @@ func (s *Server) boundOrigin(ctx context.Context, f *originFollowed) {
 			return
 		}
 		room.Note(bytes)
-		link := s.repl.Uplink()
+		link := r.node.Uplink()
 		if lack := room.Lack(); lack != nil && link != nil && (link.Connected() || link.Transfer() != nil) {
 			link.Reconnect(lack)
 		}
 	}
-	s.managed.running.Go(func() {
-		origin.WatchSize(ctx, f.login, func(bytes int64, reached bool) { s.reactor.Post(func() { note(bytes, reached) }) })
+	r.work.Go(func() {
+		origin.WatchSize(ctx, f.login, func(bytes int64, reached bool) { r.host.Post(func() { note(bytes, reached) }) })
 	})
 }
