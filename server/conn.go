@@ -30,7 +30,7 @@ const (
 	flagMulti     // between MULTI and EXEC
 	flagDirtyExec // a command could not be queued: EXEC fails
 	flagAuthenticated
-	flagPaused        // waits for the end of CLIENT PAUSE
+	flagPaused        // is held back: see conn_hold.go
 	flagReplyOff      // CLIENT REPLY OFF
 	flagReplySkip     // CLIENT REPLY SKIP: the reply of this command
 	flagReplySkipNext // set by SKIP itself, for the next command
@@ -98,6 +98,7 @@ type conn struct {
 	session commit.Session
 
 	sendsMuch bool // see noteSender
+	sentAll   bool // has closed its direction of the connection, and its requests are still to run: see outlastsHangUp
 }
 
 func (c *conn) has(f connFlags) bool { return c.flags&f != 0 }

@@ -54,8 +54,8 @@ func (s *Server) received(c *conn, n int) {
 	}
 }
 
-// hungUp closes a client that will send nothing more. It may still be reading, so
-// its replies are written first.
+// hungUp closes a client that will send nothing more, and drops its requests that are held back. It may still be
+// reading, so its replies are written first.
 func (s *Server) hungUp(c *conn) {
 	if c.has(flagPutOff) {
 		return // continuePipelines comes here again
@@ -63,9 +63,9 @@ func (s *Server) hungUp(c *conn) {
 	if s.resumesSoon(c) {
 		return // the event comes again
 	}
-	if s.throttled(c) {
-		// What it has sent last is still to be done and answered, as for `echo SAVE | nc -N`. Then the
-		// server reads on, and comes here again.
+	if s.outlastsHangUp(c) {
+		// When the wait is over, the server reads on, and comes here again.
+		c.sentAll = true
 		s.readOff(c)
 		return
 	}
@@ -173,7 +173,7 @@ func (s *Server) consumeNext(c *conn, data []byte, owned bool) {
 // boundInput disconnects a client that has sent too much that cannot be executed yet. If the server
 // is the one that is behind, it makes the client wait instead.
 func (s *Server) boundInput(c *conn) {
-	if len(c.in) >= readChunk && s.throttled(c) {
+	if len(c.in) >= readChunk && s.throttled(c) && !s.readsAhead(c) {
 		s.readOff(c)
 	}
 	if s.clientSizes.limit > 0 {
@@ -203,7 +203,7 @@ func (c *conn) received() int64 {
 
 // readOff stops reading from c. Then the kernel's buffer fills up, which makes the sender wait.
 func (s *Server) readOff(c *conn) {
-	if !c.has(flagReadStopped | flagClosed) {
+	if !c.has(flagClosed) {
 		c.flags |= flagReadStopped
 		s.connEvents(c)
 	}

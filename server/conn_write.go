@@ -9,8 +9,11 @@ import (
 
 func (s *Server) connEvents(c *conn) {
 	var interest reactor.Interest
-	if !c.has(flagReadStopped) {
+	switch {
+	case !c.has(flagReadStopped):
 		interest = reactor.Readable
+	case c.isHeld() && !c.sentAll:
+		interest = reactor.PeerClosed
 	}
 	if (c.out.Unsent() > 0 || c.Pending() > 0) && !c.session.Pending() {
 		interest |= reactor.Writable

@@ -152,6 +152,9 @@ func (s *Server) clientCron(c *conn) {
 		s.closeConn(c)
 		return
 	}
+	if c.isHeld() && c.has(flagReadStopped) && s.readsAhead(c) {
+		s.readOn(c)
+	}
 	if len(c.out.Loans) > 0 {
 		s.buffers.WeighLoans(&c.out)
 	}

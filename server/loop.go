@@ -199,12 +199,16 @@ func (s *Server) clientEvent(c *conn, event reactor.Event) {
 		s.periodic.Wake()
 	}
 	switch {
-	case !event.Readable():
+	case !event.Readable() && !event.PeerClosed():
 	case s.awaitsTurn(c) && s.scripts.run == nil: // the event comes again; but a slow script may wait for c's SCRIPT KILL
 	case !c.has(flagReadStopped):
 		c.readable(s)
-	case event.HungUp(): // the server has not asked for other events, but one may have come in this turn, before it stopped reading
+	case event.HungUp():
 		s.closeConn(c)
+	case event.PeerClosed() && c.isHeld():
+		s.hungUp(c)
+	default: // the server no longer asks for this event
+		s.connEvents(c)
 	}
 	if event.Writable() {
 		s.wantWrite(c)

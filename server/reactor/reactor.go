@@ -44,10 +44,12 @@ type descriptor struct {
 // Interest is a set of events to watch for.
 type Interest uint32
 
-// A descriptor is Readable also when there is an end or an error to read.
+// A descriptor is Readable also when there is an end or an error to read. PeerClosed tells of that end without reading:
+// the peer of a socket has closed the connection, or at least its own direction.
 const (
-	Readable Interest = syscall.EPOLLIN
-	Writable Interest = syscall.EPOLLOUT
+	Readable   Interest = syscall.EPOLLIN
+	Writable   Interest = syscall.EPOLLOUT
+	PeerClosed Interest = syscall.EPOLLRDHUP
 )
 
 // Event says that something can be done with a descriptor.
@@ -64,6 +66,9 @@ func (e Event) Readable() bool {
 
 // HungUp reports whether the peer has hung up in both directions, or the descriptor has failed.
 func (e Event) HungUp() bool { return e.Events&(syscall.EPOLLHUP|syscall.EPOLLERR) != 0 }
+
+// PeerClosed reports whether the peer will send nothing more. What the peer has sent before may still be unread.
+func (e Event) PeerClosed() bool { return e.Events&syscall.EPOLLRDHUP != 0 }
 
 // Writable reports whether there is room to write.
 func (e Event) Writable() bool { return e.Events&syscall.EPOLLOUT != 0 }

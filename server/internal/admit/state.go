@@ -32,6 +32,7 @@ const (
 	AOFFailed   // the AOF takes no writes
 	Congested   // all changes wait, including expiry and eviction: for the disk, a snapshot or MIGRATE
 	Throttled   // only clients' writes wait: for replicas, for eviction or for the next event-loop iteration
+	Paced       // with Throttled: the writes wait for replicas
 
 	// The caller of Observe adds the following states, and further causes of Congested and Throttled. Observe itself
 	// sets WritesPaused together with HandingOver.
@@ -72,7 +73,7 @@ func (s State) awaitsLeaseConfirmation() bool { return s.Any(LeaseExpired) && s.
 func Observe(core *commit.Core, now time.Duration) State {
 	node := core.Node()
 	s := when(!node.Leads(), Passive) | when(node.Follows(), Following) | when(core.Failure() != nil, AOFFailed) |
-		when(core.Crowded(), Congested) | when(core.Surging(), Throttled)
+		when(core.Crowded(), Congested) | when(core.Surging(), Throttled) | when(core.Surging() && !core.TurnIsFull(), Paced)
 	m := core.Machine()
 	if m == nil {
 		return s
@@ -110,6 +111,12 @@ func (s State) ReplicatesMessages() bool { return !s.Any(notLeading | AOFFailed 
 
 // HoldsWrites reports whether clients' writes have to wait.
 func (s State) HoldsWrites() bool { return s.Any(WritesPaused | Congested | Throttled) }
+
+// OnlyBusy reports whether writes wait for nothing but the server's own work: its disk, a snapshot, eviction, MIGRATE or
+// the next event-loop iteration.
+func (s State) OnlyBusy() bool {
+	return s.Any(Congested|Throttled) && !s.Any(WritesPaused|Paced|AwaitsGrowth)
+}
 
 // changesBlocked are the states in which the server changes no data on its own initiative, as by expiry or eviction:
 // changes have to wait, or the disk or the replicas would not get them.

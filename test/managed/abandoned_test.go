@@ -1,0 +1,101 @@
+package managed
+
+import (
+	"bytes"
+	"fmt"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/server/servertest"
+)
+
+// holds are the reasons for which a primary holds writes back for long. Each returns the primary, and the end of the hold.
+var holds = map[string]func(t *testing.T) (primary *member, end func()){
+	"growth": func(t *testing.T) (*member, func()) {
+		primary := newCluster(t, longLease).start("demo-1")
+		primary.lead()
+		primary.fillUp(64, "maxmemory-clients 32mb")
+		return primary, func() { primary.declareMemory(32, 64) }
+	},
+	"a pause": func(t *testing.T) (*member, func()) {
+		primary := newCluster(t, longLease).start("demo-1")
+		primary.lead()
+		admin := primary.Client(t)
+		admin.Must("OK", "CLIENT", "PAUSE", "600000", "WRITE")
+		return primary, func() { admin.Must("OK", "CLIENT", "UNPAUSE") }
+	},
+	"replicas that lag": func(t *testing.T) (*member, func()) {
+		primary, replica := pair(t, longLease)
+		limitReplicas(primary.Client(t))
+		replica.freeze()
+		primary.Client(t).Send("SET", "ballast", strings.Repeat("v", 5*mebibyte))
+		primary.until("the replica lacks 4 MiB", func(st *instance.Status) bool { return *st.Offset-st.Sync.HeldOffset > 4*mebibyte })
+		return primary, func() { replica.Signal(t, syscall.SIGCONT) }
+	},
+}
+
+// A client that times out closes its connection and sends the request again. Each attempt ran when the wait ended.
+func TestARequestThatIsHeldBackEndsWithItsClient(t *testing.T) {
+	t.Parallel()
+	push := servertest.Request("RPUSH", "mail", strings.Repeat("x", 1000))
+	attempts := map[string][]byte{
+		"one write":                        push,
+		"a pipeline that fills the socket": bytes.Repeat(push, 600),
+		"a large value":                    servertest.Request("RPUSH", "mail", strings.Repeat("x", mebibyte)),
+	}
+	for reason, hold := range holds {
+		t.Run(reason, func(t *testing.T) {
+			t.Parallel()
+			primary, end := hold(t)
+			observer := primary.Client(t)
+			for _, attempt := range attempts {
+				client := primary.Client(t)
+				id := client.Text("CLIENT", "ID")
+				client.Write(attempt)
+				awaitClient(t, observer, id, "is held back", heldBack.MatchString)
+				client.Close()
+				awaitClient(t, observer, id, "is gone", func(line string) bool { return line == "" })
+			}
+			last := primary.sendHeld("rpush", []string{"RPUSH", "mail", "last"})
+			end()
+			expectReplies(t, last, "1")
+		})
+	}
+}
+
+func awaitClient(t *testing.T, observer *servertest.Client, id, what string, ok func(line string) bool) {
+	t.Helper()
+	servertest.Until(t, "the client "+what, func() error {
+		if line := observer.Text("CLIENT", "LIST", "ID", id); !ok(line) {
+			return fmt.Errorf("the client is %q", line)
+		}
+		return nil
+	})
+}
+
+// A disk that hangs makes Redis slow, too. But a client that leaves after a second has timed out, and will try again.
+func TestAWriteThatHasWaitedLongForTheDiskEndsWithItsClient(t *testing.T) {
+	t.Parallel()
+	disk := &servertest.Disk{}
+	primary := newCluster(t, longLease).startOn("demo-1", disk, "--appendonly", "yes")
+	primary.promote(1, 1)
+	admin := primary.Client(t)
+	limitReplicas(admin)
+	doAll(t, admin, "SET key value; WAITAOF 1 0 0")
+	release := disk.Hang("write")
+	defer release()
+	pour(t, primary.Client(t), 12)
+	admin.AwaitBlocked(1)
+
+	client := primary.Client(t)
+	id := client.Text("CLIENT", "ID")
+	client.Send("INCR", "n")
+	awaitClient(t, admin, id, "has waited for two seconds", regexp.MustCompile(` idle=([2-9]|\d\d+) flags=b`).MatchString)
+	client.Close()
+	awaitClient(t, admin, id, "is gone", func(line string) bool { return line == "" })
+	release()
+	admin.Must("1", "INCR", "n")
+}
