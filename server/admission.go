@@ -107,14 +107,14 @@ func (c *conn) followsRedirects() bool { return c.has(flagRedirect) && c.server.
 func (s *Server) state() admit.State {
 	cfg := s.config
 	state := admit.Observe(s.core, s.leaseTime()) | s.pause.State() |
-		flagIf(s.migrating > 0 || s.aof.HoldsWrites() || s.snapshotBehind(), admit.Congested) |
+		flagIf(s.migrating > 0 || s.aof.HoldsWrites() || s.saver.HoldsWrites(), admit.Congested) |
 		flagIf(s.eviction.HoldsWrites(), admit.Throttled) |
-		flagIf(s.loading, admit.Loading) |
+		flagIf(s.loader.Loading(), admit.Loading) |
 		flagIf(s.scripts.run != nil && s.scripts.run.slow, admit.Busy) |
 		flagIf(s.executing.outOfMemory, admit.OutOfMemory) |
 		flagIf(s.managed.backpressure.Waiting(), admit.AwaitsGrowth) |
 		flagIf(s.aof.Full() != nil, admit.VolumeFull) |
-		flagIf(s.saving.failed && cfg.StopWritesOnBgsaveError && len(cfg.Save) > 0, admit.SaveFailed) |
+		flagIf(s.saver.Failed() && cfg.StopWritesOnBgsaveError && len(cfg.Save) > 0, admit.SaveFailed) |
 		flagIf(cfg.MinReplicasToWrite > 0 && cfg.MinReplicasMaxLag > 0 && s.repl.Good() < cfg.MinReplicasToWrite, admit.FewReplicas) |
 		flagIf(s.managed.users.awaited, admit.UsersUnknown)
 	if !state.Any(admit.Following) {

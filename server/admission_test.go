@@ -16,7 +16,7 @@ func stillPrimary(t *testing.T) *Server {
 	cfg, files := config.Default(), instancetest.New(t).WriteServer(t.TempDir())
 	cfg.Managed, cfg.APICertFile, cfg.APIKeyFile, cfg.APICAFile = true, files.Cert, files.Key, files.CA
 	s := stillServerWith(t, cfg)
-	s.nothingLoaded()
+	s.repl.Keep()
 	s.serveEverybody()
 	var st instance.Status
 	s.core.Describe(&st, s.clock.Elapsed())

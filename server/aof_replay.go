@@ -41,17 +41,17 @@ type aofReplay struct {
 func (s *Server) replayLog(found *aof.Stored, from int64, already bool, done func(error)) {
 	r := &aofReplay{streamClient: s.newStreamClient("?:0", "?:0", 0), found: found, from: from, tokens: make(chan struct{}, 2), done: done, began: s.clock.Elapsed(), already: already}
 	r.spares = make(chan []byte, cap(r.tokens)+2) // also the piece that is executed, and the one that is read
-	s.repl.replay = r
+	s.replay = r
 	ctx, managed, runFile := s.repl.ctx, s.config.Managed, s.dataPath(live.LastRunFile)
-	r.orderly = s.repl.lastRun.Orderly
+	r.orderly = s.loader.LastRun().Orderly
 	claim := s.core.Claimed()
-	cuts, layout := s.config.AOFLoadTruncated && !already, s.layout()
+	cuts, layout := s.config.AOFLoadTruncated && !already, s.loader.Layout()
 	s.repl.work.Go(func() {
 		total := sizeOf(found.Files())
 		s.reactor.Post(func() { r.total = total - from })
 		end, err := found.ReplayReusing(from, r.spare, func(p aof.Piece) error { return r.give(ctx, p) })
 		if err == nil && !already {
-			err = s.heed(layout.StartFromLog(found, end))
+			err = s.loader.Heed(layout.StartFromLog(found, end))
 		}
 		if err == nil && cuts && end.Torn != nil && end.Torn.Doubtful {
 			s.keepTornEnd(found, end.Torn)
@@ -232,7 +232,7 @@ func (r *aofReplay) ended(end aof.End, err error) {
 	s := r.s
 	db := r.c.db
 	s.closeConn(r.c)
-	s.repl.replay = nil
+	s.replay = nil
 	if r.err != nil {
 		err = r.err
 	}
@@ -271,4 +271,16 @@ func (r *aofReplay) ended(end aof.End, err error) {
 	s.observers.Blocked.SignalAll(keys.All)
 	s.repl.ResumeFrom(end.History, end.Offset, db, end.OwnFrom)
 	s.aof.Continue(r.found, end, r.done)
+}
+
+// loadedBytes is how much of the present file, or of the log behind it, has been loaded, and its
+// size; 0 when the server loads nothing, or when the size is not known.
+func (s *Server) loadedBytes() (done, total int64) {
+	if l := s.loader.Snapshot(); l != nil {
+		return l.Consumed, l.Size
+	}
+	if r := s.replay; r != nil {
+		return r.read, max(r.total, r.read)
+	}
+	return 0, 0
 }

@@ -66,7 +66,7 @@ func (s *Server) retryAt(w *keyWait, at int64) {
 // serveReady retries the waits for keys that have changed. It does nothing while a command is being
 // executed, such as a slow script during which other clients are answered: it may change the key again.
 func (s *Server) serveReady() {
-	if s.observers.Blocked.Due() && s.executing.client == nil && s.scripts.run == nil && !s.loading && !s.stopped {
+	if s.observers.Blocked.Due() && s.executing.client == nil && s.scripts.run == nil && !s.loader.Loading() && !s.stopped {
 		s.beginNow()
 		s.observers.Blocked.Serve()
 	}

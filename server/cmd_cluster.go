@@ -24,7 +24,7 @@ func (s *Server) clusterSpecs() []*command.Spec {
 			switch {
 			case s.shard != nil:
 				run(call)
-			case s.loading && s.config.Managed: // only its data will tell whether it is a shard
+			case s.loader.Loading() && s.config.Managed: // only its data will tell whether it is a shard
 				call.Fail(admit.ErrLoading)
 			default:
 				call.Fail(errClusterOff)

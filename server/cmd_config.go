@@ -249,7 +249,7 @@ func (s *Server) growClients(old int) error {
 func (s *Server) cmdConfigResetstat(call *command.Call) {
 	s.stats.Reset()
 	s.stats.ReleasedBefore = s.keyspace.MemoryStats().Released
-	s.saving.saves = 0
+	s.saver.ResetStats()
 	s.eviction.ResetStats()
 	s.managed.backpressure.ResetStats()
 	s.scripts.cache.Evicted = 0

@@ -40,7 +40,7 @@ func (s *Server) changeFiles(c *conn, next *config.Config, changed []string) (us
 	}
 	var certificates certificatesFound
 	var dataFile *dataFileFound // nil: it stays
-	for _, need := range configNeeds(next, changed, s.dataFile.path()) {
+	for _, need := range configNeeds(next, changed, s.dataFile.LockedPath()) {
 		found, err := c.file(need)
 		about := movesDataFile
 		if _, encrypts := need.(certificatesNeeded); encrypts {
@@ -65,7 +65,7 @@ func (s *Server) changeFiles(c *conn, next *config.Config, changed []string) (us
 			s.tls.Use(certificates.set)
 		}
 		if dataFile != nil {
-			_ = s.lockedDataFile(dataFile.lock.Share(), dataFile.err) // another server does not hold it
+			_ = s.dataFile.Locked(dataFile.lock.Share(), dataFile.err) // another server does not hold it
 		}
 	}, nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/dataset"
 	"github.com/lockstep-db/lockstep/server/internal/admit"
 	"github.com/lockstep-db/lockstep/server/internal/keys"
+	"github.com/lockstep-db/lockstep/server/internal/persist"
 )
 
 func (s *Server) debugSpec() *command.Spec {
@@ -198,17 +199,17 @@ func (s *Server) beginReload(call *command.Call) (answer func(command.ReplyError
 	case !call.MayWait:
 		call.Fail(admit.ErrNotInMulti)
 		return nil, false
-	case s.loading || s.reloading || uplink != nil && uplink.Transfer() != nil:
+	case s.loader.Busy() || uplink != nil && uplink.Transfer() != nil:
 		call.Fail(admit.ErrLoading)
 		return nil, false
 	}
-	s.reloading = true
+	release := s.loader.Reserve()
 	if uplink != nil {
 		uplink.Reconnect(errReloads)
 	}
 	outcome := s.awaitOutcome(session(call))
 	return func(failure command.ReplyError) {
-		s.reloading = false
+		release()
 		if u := s.repl.Uplink(); u != nil {
 			u.Hurry()
 		}
@@ -217,15 +218,15 @@ func (s *Server) beginReload(call *command.Call) (answer func(command.ReplyError
 }
 
 func (s *Server) debugReload(call *command.Call) {
-	o := reloading{save: true, flush: true}
+	save, o := true, persist.ReloadOptions{Flush: true}
 	for _, arg := range call.Args[2:] {
 		switch {
 		case foldIs(arg, "nosave"):
-			o.save = false
+			save = false
 		case foldIs(arg, "noflush"):
-			o.flush = false
+			o.Flush = false
 		case foldIs(arg, "merge"):
-			o.merge = true
+			o.Merge = true
 		default:
 			call.Fail("ERR DEBUG RELOAD only supports the MERGE, NOFLUSH and NOSAVE options.")
 			return
@@ -236,7 +237,7 @@ func (s *Server) debugReload(call *command.Call) {
 		return
 	}
 	reload := func() {
-		s.reload(o, func(err error) {
+		s.loader.Reload(o, func(err error) {
 			if err != nil {
 				s.log.Warningf("DEBUG RELOAD: %v", err)
 				answer("ERR Error trying to load the RDB dump, check server logs")
@@ -246,16 +247,16 @@ func (s *Server) debugReload(call *command.Call) {
 			answer("")
 		})
 	}
-	if !o.save {
+	if !save {
 		reload()
 		return
 	}
-	s.loading = true // what clients wrote from now on would be lost
-	s.saveFor(func(failure command.ReplyError) {
-		if failure != "" {
-			s.loading = false
+	endLoad := s.loader.Begin(persist.Debug) // what clients wrote from now on would be lost
+	s.saver.Save(func(err error) {
+		if err != nil {
+			endLoad()
 			s.observers.Blocked.SignalAll(keys.All)
-			answer(failure)
+			answer(command.ReplyError("ERR " + err.Error()))
 			return
 		}
 		reload()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/keys"
+	"github.com/lockstep-db/lockstep/server/internal/persist"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 )
 
@@ -25,25 +26,30 @@ func (s *Server) debugLoadAOF(call *command.Call) {
 	if !ok {
 		return
 	}
-	s.awaitWholeLog(func(err error) {
+	endLoad := func() {}
+	ended := func(err error) {
+		endLoad()
+		done(s.logLoadedAgain(err))
+	}
+	s.awaitWholeLog(func() { endLoad = s.loader.Begin(persist.Debug) }, func(err error) {
 		if err != nil {
-			done(s.logLoadedAgain(err))
+			ended(err)
 			return
 		}
-		s.loadLogAgain(func(err error) { done(s.logLoadedAgain(err)) })
+		s.loadLogAgain(ended)
 	})
 }
 
 // wholeLogPoll is how often DEBUG LOADAOF looks whether the files are complete.
 const wholeLogPoll = 5 * time.Millisecond
 
-// awaitWholeLog calls then when the files have everything, and refuses writes from then on.
-func (s *Server) awaitWholeLog(then func(error)) {
+// awaitWholeLog calls then when the files have everything. It calls stopWrites first, or they never might.
+func (s *Server) awaitWholeLog(stopWrites func(), then func(error)) {
 	if s.stopped {
 		return
 	}
 	if !s.aof.On() && !s.aof.Wanted() {
-		s.loading = true
+		stopWrites()
 		then(nil)
 		return
 	}
@@ -55,14 +61,14 @@ func (s *Server) awaitWholeLog(then func(error)) {
 			return
 		}
 		if p.Complete && !s.core.BaseRunning() && !s.core.BaseWanted() {
-			s.loading = true
+			stopWrites()
 			if p.InFile >= s.repl.Offset() {
 				then(nil)
 				return
 			}
 		}
 	}
-	s.reactor.After(wholeLogPoll, func() { s.awaitWholeLog(then) })
+	s.reactor.After(wholeLogPoll, func() { s.awaitWholeLog(stopWrites, then) })
 }
 
 // loadLogAgain loads the files into an empty keyspace.
@@ -79,9 +85,9 @@ func (s *Server) foundAgain(found *aof.Stored, err error, done func(error)) {
 		return
 	}
 	unsaved := s.env.Stats.Dirty
-	s.empty()
+	s.loader.Empty()
 	s.repl.Mute(true)
-	s.loadBase(found, true, func(err error) {
+	s.loader.LoadAOF(found, true, func(err error) {
 		s.repl.Mute(false)
 		s.env.Stats.Dirty = unsaved
 		done(err)
@@ -90,7 +96,6 @@ func (s *Server) foundAgain(found *aof.Stored, err error, done func(error)) {
 
 // logLoadedAgain returns to normal service. Its result is the client's error, "" if there is none.
 func (s *Server) logLoadedAgain(err error) command.ReplyError {
-	s.loading = false
 	s.observers.Blocked.SignalAll(keys.All)
 	if err != nil {
 		s.log.Warningf("DEBUG LOADAOF: %v", err)

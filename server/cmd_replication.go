@@ -218,7 +218,7 @@ func (s *Server) warnOfPartialCopy() {
 	u := s.repl.Uplink()
 	switch {
 	case u == nil:
-	case s.repl.load != nil:
+	case s.loader.Snapshot() != nil:
 		s.log.Warningf("The synchronization with master %s has not finished: this server goes on loading the snapshot that it has received, and gets nothing that came after it", u.Target())
 	case s.repl.Incomplete():
 		s.log.Warningf("The synchronization with master %s has not finished: this server has given up its own data for a snapshot that could not be loaded", u.Target())
@@ -235,7 +235,7 @@ func (s *Server) warnOfPartialCopy() {
 // keepUnloaded gives a snapshot that could not be loaded a second name, because the next
 // save would replace it.
 func (s *Server) keepUnloaded() {
-	path, name := s.snapshotPath(), s.dataPath("unloaded-"+strconv.FormatInt(s.clock.Unix, 10)+".rdb")
+	path, name := s.dataFile.Path(), s.dataPath("unloaded-"+strconv.FormatInt(s.clock.Unix, 10)+".rdb")
 	s.onDataFiles(func() error { return aof.Disk{}.Link(path, name) }, func(err error) {
 		if err != nil {
 			s.log.Warningf("The snapshot that could not be loaded cannot be kept: %v", err)

@@ -18,7 +18,7 @@ func (s *Server) serverSpecs() []*command.Spec {
 		{Name: "save", Arity: 1, Flags: command.Admin | command.NoScript | command.NoAsyncLoading | command.NoMulti, Run: s.cmdSave},
 		{Name: "bgsave", Arity: -1, Flags: command.Admin | command.NoScript | command.NoAsyncLoading, Run: s.cmdBgsave},
 		{Name: "lastsave", Arity: 1, Flags: open | command.Fast, Categories: command.CatAdmin | command.CatDangerous,
-			Run: func(c *command.Call) { c.Out.Int(s.saving.lastSave) }},
+			Run: func(c *command.Call) { c.Out.Int(s.saver.Stats().LastSave) }},
 		s.users.Spec(s.cmdACLLoad, s.cmdACLSave),
 		s.migrateSpec(),
 		s.configSpec(),
@@ -47,36 +47,17 @@ const errSaveBusy command.ReplyError = "ERR Background save already in progress"
 
 // cmdSave saves the data as it is now. Unlike in Redis only the client waits.
 func (s *Server) cmdSave(call *command.Call) {
-	if s.saving.running || s.snapshotRunning() {
+	if s.saver.Saving() || s.saver.Running() {
 		call.Fail(errSaveBusy)
 		return
 	}
 	answer := s.awaitOutcome(session(call))
-	s.saveFor(answer)
-}
-
-// saveFor saves the data, and then calls answer with why that has failed; "": it has not.
-func (s *Server) saveFor(answer func(command.ReplyError)) {
-	done := func(err error) {
+	s.saver.Save(func(err error) {
 		if err != nil {
 			answer(command.ReplyError("ERR " + err.Error()))
 			return
 		}
 		answer("")
-	}
-	save := func() {
-		if err := s.saving.startThen(s, done); err != nil {
-			done(err)
-		}
-	}
-	if s.mayWriteData() == nil {
-		save()
-		return
-	}
-	lock, take := s.retryDataFile()
-	s.onFiles(lock, func(err error) {
-		take(err)
-		save()
 	})
 }
 
@@ -94,19 +75,19 @@ func (s *Server) cmdBgsave(call *command.Call) {
 		return
 	}
 	switch {
-	case s.saving.running:
+	case s.saver.Saving():
 		call.Fail(errSaveBusy)
-	case s.snapshotRunning() || session(call).has(flagMulti):
+	case s.saver.Running() || session(call).has(flagMulti):
 		// A snapshot for a replica is under way, or more commands of the transaction follow, so
 		// this snapshot begins afterwards.
 		if !schedule && !session(call).has(flagMulti) {
 			call.Fail("ERR Another child process is active (RDB child): can't BGSAVE right now. Use BGSAVE SCHEDULE in order to schedule a BGSAVE whenever possible.")
 			return
 		}
-		s.saving.scheduled = true
+		s.saver.Schedule()
 		call.Out.Simple("Background saving scheduled")
 	default:
-		if err := s.saving.start(s); err != nil {
+		if err := s.saver.Start(func(error) {}); err != nil {
 			call.Fail(command.ReplyError("ERR " + err.Error()))
 			return
 		}
@@ -117,13 +98,12 @@ func (s *Server) cmdBgsave(call *command.Call) {
 // cancelSave gives up the snapshot under way. If a replica waits for it, the replica asks again.
 func (s *Server) cancelSave(call *command.Call) {
 	switch {
-	case s.snapshotRunning():
+	case s.saver.Running():
 		s.log.Noticef("Background saving will be aborted due to user request")
-		s.abortSnapshot()
+		s.saver.Abort()
 		call.Out.Simple("Background saving cancelled")
-	case s.saving.scheduled:
+	case s.saver.Unschedule():
 		s.log.Noticef("Scheduled background saving will be cancelled due to user request")
-		s.saving.scheduled = false
 		call.Out.Simple("Scheduled background saving cancelled")
 	default:
 		call.Fail("ERR Background saving is currently not in progress or scheduled")

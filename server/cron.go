@@ -53,11 +53,11 @@ func (s *Server) cron() {
 	}
 	begun := s.clock.Elapsed()
 	defer func() { s.stats.CronTime += s.clock.Elapsed() - begun }()
-	if !s.loading {
+	if !s.loader.Loading() {
 		s.expiring.Tick()
 		s.keyspace.ForgetProduced(s.clock.UnixMilli, producersPerCron)
-		s.dataFileCron()
-		s.saving.check(s)
+		s.dataFile.Tick()
+		s.saver.SaveIfDue()
 		s.aof.Tick()
 		s.managed.backpressure.Tick()
 	}

@@ -95,8 +95,8 @@ func (s *Server) run(c *conn, inv *invocation, v admit.Verdict, spec *command.Sp
 	}
 	if whole {
 		s.afterReply(c, spec)
-		if s.repl.snapshot != nil && s.repl.Offset() != s.repl.snapshot.offer.Offset {
-			s.limitSnapshot()
+		if s.saver.Running() {
+			s.saver.LimitBuffers()
 		}
 		if s.executing.began-s.clock.Mono >= clockStep {
 			s.clock.Update()

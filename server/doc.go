@@ -56,13 +56,10 @@
 //	peer_socket.go   a connection that this server makes to another one
 //	uplink_*.go  on a replica: the socket and the commands of its primary, and when they wait for a batch
 //	stream_client.go   who executes these commands, and those of the log on disk
-//	intake.go    on a replica: its primary's snapshot, on the way into the data set.
-//	             intake_beside.go: loaded while it arrives
-//	aof*.go      the AOF: loading it, and what package live, which writes it, sees of the server
+//	aof*.go      the AOF: replaying it, and what package live, which writes it, sees of the server
 //	wait.go, failover.go   WAIT; FAILOVER
 //	refusal.go   why a primary refuses writes: disk, memory, too few replicas
-//	snapshot_*.go, save_point.go, data_file.go   when data is saved and loaded, and for whom.
-//	             Package snapshot makes the snapshot
+//	parts_persist.go   the server as package persist sees it, which saves and loads the data
 //	trial_load.go   a load without a server, for package check
 //	accept_reserve.go  connections that only replicas get
 //	managed_*.go    the role under an operator: its requests, status, users, and clients

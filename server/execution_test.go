@@ -34,7 +34,7 @@ func TestWhatWasNoCommandCountsForNone(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			defer s.releaseDataFile()
+			defer s.dataFile.Release()
 			const idle = time.Hour
 			s.executing.began = -idle
 			executes(s, &conn{server: s, Socket: wire.Socket{FD: -1}, flags: flagAuthenticated, user: s.users.Default()})

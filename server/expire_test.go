@@ -32,7 +32,7 @@ func stillServerWith(t *testing.T, cfg *config.Config) *Server {
 	t.Cleanup(func() {
 		s.reactor.Close()
 		s.keyspace.Close()
-		s.releaseDataFile()
+		s.dataFile.Release()
 	})
 	return s
 }

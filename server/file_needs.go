@@ -155,7 +155,7 @@ func (s *Server) awaitsFiles(c *conn, spec *command.Spec, args [][]byte) bool {
 
 // fileNeeds returns what a command needs, or all commands of the transaction that it executes.
 func (s *Server) fileNeeds(c *conn, spec *command.Spec, args [][]byte) []fileNeed {
-	p := needsPlan{config: s.config, locked: s.dataFile.path(), client: c}
+	p := needsPlan{config: s.config, locked: s.dataFile.LockedPath(), client: c}
 	if spec != s.execCommand {
 		p.add(spec, args)
 	} else if c.tx != nil && c.tx.files {
@@ -239,18 +239,8 @@ func (s *Server) forgetFiles(c *conn) {
 	}
 	for _, found := range c.files.found {
 		if file, is := found.(dataFileFound); is {
-			s.unlock(file.lock)
+			s.dataFile.Unlock(file.lock)
 		}
 	}
 	c.files = nil
-}
-
-// unlock releases a lock, outside the reactor and before any later work on files.
-func (s *Server) unlock(lock *durable.Lock) {
-	if lock != nil {
-		s.onFiles(func() error {
-			lock.Release()
-			return nil
-		}, func(error) {})
-	}
 }

@@ -2,7 +2,6 @@ package server
 
 import (
 	"bytes"
-	"os"
 
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/durable"
@@ -96,9 +95,6 @@ func (s *Server) onFiles(work func() error, done func(error)) { s.files.commands
 
 // onDataFiles queues work on a snapshot that is loaded.
 func (s *Server) onDataFiles(work func() error, done func(error)) { s.files.data.add(s, work, done) }
-
-// closeRead closes a file that was only read, so that an error says nothing.
-func (s *Server) closeRead(file *os.File) { s.onDataFiles(file.Close, func(error) {}) }
 
 // add runs work outside the reactor when all earlier work has ended, and then calls done on the
 // reactor.

@@ -76,13 +76,7 @@ func (s *Server) memoryUse() memoryUse {
 // snapshotMemory is the part of a snapshot that is not written yet, in bytes. It grows
 // while clients change data faster than the disk or a replica takes the snapshot.
 func (s *Server) snapshotMemory() int64 {
-	n := int64(0)
-	if sn := s.repl.snapshot; sn != nil {
-		n = sn.Buffered() - sn.Borrowed()
-		if sn.file != nil {
-			n += sn.file.Queued()
-		}
-	}
+	n := s.saver.Memory()
 	// Replicas that take a snapshot together share its buffers.
 	body := int64(0)
 	for _, f := range s.repl.Feeds() {

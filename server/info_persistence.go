@@ -9,31 +9,31 @@ import (
 
 func (s *Server) infoPersistence(b *telemetry.Info) {
 	b.Section("Persistence")
-	p := &s.saving
-	b.Field("loading", flag(s.loading))
+	p := s.saver.Stats()
+	b.Field("loading", flag(s.loader.Loading()))
 	b.Field("async_loading", 0)
 	b.Field("current_cow_peak", 0)
 	b.Field("current_cow_size", 0)
 	b.Field("current_cow_size_age", 0)
 	b.Fraction("current_fork_perc", 0.0, 2)
-	processed, total := s.snapshotProgress()
+	processed, total := s.saver.Progress()
 	b.Field("current_save_keys_processed", processed)
 	b.Field("current_save_keys_total", total)
 	b.Field("rdb_changes_since_last_save", s.env.Stats.Dirty)
-	b.Field("rdb_bgsave_in_progress", flag(p.running || s.snapshotRunning() && !s.core.BaseRunning()))
-	b.Field("rdb_last_save_time", p.lastSave)
-	b.Field("rdb_last_bgsave_status", okErr(!p.failed))
-	b.Field("rdb_last_bgsave_time_sec", secondsOrNone(p.lastMillis))
+	b.Field("rdb_bgsave_in_progress", flag(s.saver.Saving() || (s.saver.Running() && !s.core.BaseRunning())))
+	b.Field("rdb_last_save_time", p.LastSave)
+	b.Field("rdb_last_bgsave_status", okErr(!s.saver.Failed()))
+	b.Field("rdb_last_bgsave_time_sec", secondsOrNone(p.LastMillis))
 	running := int64(-1)
-	if p.running {
-		running = int64((s.clock.Elapsed() - p.triedAt) / time.Second)
+	if s.saver.Saving() {
+		running = int64((s.clock.Elapsed() - p.Began) / time.Second)
 	}
 	b.Field("rdb_current_bgsave_time_sec", running)
-	b.Field("rdb_saves", p.saves)
-	b.Field("rdb_saves_consecutive_failures", p.failedRow)
+	b.Field("rdb_saves", p.Saves)
+	b.Field("rdb_saves_consecutive_failures", p.Failures)
 	b.Field("rdb_last_cow_size", 0)
-	b.Field("rdb_last_load_keys_expired", s.repl.loads.expired)
-	b.Field("rdb_last_load_keys_loaded", s.repl.loads.keys)
+	b.Field("rdb_last_load_keys_expired", s.loader.Stats().Expired)
+	b.Field("rdb_last_load_keys_loaded", s.loader.Stats().Keys)
 	s.infoAOF(b)
 	b.Field("module_fork_in_progress", 0)
 	b.Field("module_fork_last_cow_size", 0)
@@ -85,7 +85,7 @@ func (s *Server) infoLoading(b *telemetry.Info) {
 	var began int64
 	var took time.Duration
 	done, total := s.loadedBytes()
-	switch l, r := s.repl.load, s.repl.replay; {
+	switch l, r := s.loader.Snapshot(), s.replay; {
 	case l != nil:
 		began, took = l.StartedAt, l.Took()
 	case r != nil:

@@ -16,7 +16,7 @@ type linkHost struct{ s *Server }
 func (h linkHost) Config() *config.Config { return h.s.config }
 
 // Loading implements link.Host.
-func (h linkHost) Loading() bool { return h.s.repl.load != nil || h.s.loading || h.s.reloading }
+func (h linkHost) Loading() bool { return h.s.loader.Busy() }
 
 // Changed implements link.Host.
 func (h linkHost) Changed() { h.s.statusChanged() }
@@ -27,7 +27,7 @@ func (h linkHost) Dropped(bytes int) { h.s.dropped += bytes }
 // Select implements link.Host.
 func (h linkHost) Select(db int) {
 	h.s.effects.db = db
-	if db >= 0 || h.s.repl.replay == nil { // a replay may go on without a SELECT, and sets marks of its own
+	if db >= 0 || h.s.replay == nil { // a replay may go on without a SELECT, and sets marks of its own
 		h.s.aof.MarkStream(db)
 	}
 }

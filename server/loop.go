@@ -124,7 +124,7 @@ func (s *Server) endTurn() {
 	if s.core.TurnIsFull() {
 		s.reactor.Again()
 	}
-	if s.config.Managed && s.aof.MarkIsDue() && !s.loading && s.effects.depth == 0 { // a slow script may have selected what is not in the stream yet
+	if s.config.Managed && s.aof.MarkIsDue() && !s.loader.Loading() && s.effects.depth == 0 { // a slow script may have selected what is not in the stream yet
 		s.aof.MarkStream(s.streamDB())
 	}
 	s.observers.Tracking.Broadcast()

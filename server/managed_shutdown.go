@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/server/internal/persist"
 	"github.com/lockstep-db/lockstep/server/snapshot"
 )
 
@@ -77,8 +78,8 @@ func (s *Server) leaveCluster(save bool) error {
 		return s.exitUnlessUnsaved(nil)
 	}
 	st.step, st.deadline = stopSaves, 0
-	s.saving.final.Store(true)
-	if err := s.saving.startThen(s, func(err error) { s.savedLast(st, err) }); err != nil {
+	s.saver.SetFinal(true)
+	if err := s.saver.Start(func(err error) { s.savedLast(st, err) }); err != nil {
 		return s.exitUnlessUnsaved(err)
 	}
 	return nil
@@ -89,7 +90,7 @@ func (s *Server) savedLast(st *stopping, err error) {
 	if s.stopping != st || s.stopped {
 		return // the shutdown was called off
 	}
-	if errors.Is(err, snapshot.ErrCancelled) || errors.Is(err, errSaveRunning) {
+	if errors.Is(err, snapshot.ErrCancelled) || errors.Is(err, persist.ErrSaveRunning) {
 		// For example because a replica has received its next data set: save again, with the new
 		// data.
 		s.reactor.After(0, func() {

@@ -94,7 +94,7 @@ func (s *Server) initManaged() error {
 	}); err != nil {
 		return err
 	}
-	file, kept, err := role.OpenFile(s.dataDir(), s.config.InstanceName, randomID)
+	file, kept, err := role.OpenFile(s.config.Dir, s.config.InstanceName, randomID)
 	if err != nil {
 		return err
 	}
@@ -102,7 +102,7 @@ func (s *Server) initManaged() error {
 		s.log.Noticef("The data directory is a copy of that of %s, so this instance gets an ID of its own", file.CopyOf)
 	}
 	m.ledger = role.NewLedger(kept, file)
-	m.copies = setaside.Open(partsHost{linkHost{s}}, s.log, s.dataDir(), kept.InstanceID, file.CopyOf != "")
+	m.copies = setaside.Open(partsHost{linkHost{s}}, s.log, s.config.Dir, kept.InstanceID, file.CopyOf != "")
 	s.log.Noticef("Instance %s of cluster %s starts unassigned; the highest epoch it has obeyed is %d", kept.InstanceID, s.config.Cluster, kept.Epoch)
 	return nil
 }

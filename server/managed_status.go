@@ -120,7 +120,7 @@ func (s *Server) managedTick() {
 	s.managed.growth.sample(s.clock.Elapsed(), s.repl.Offset())
 	s.managed.board.numbers.Store(s.counters())
 	s.aof.WatchVolume()
-	if s.managed.copies != nil && !s.loading {
+	if s.managed.copies != nil && !s.loader.Loading() {
 		s.managed.copies.Tick()
 	}
 	s.managed.mover.Tick()
@@ -178,15 +178,16 @@ func (s *Server) makeStatus(now time.Duration) *instance.Status {
 	st.Stopping = s.stopping != nil
 	st.TLS = s.tls.port != 0
 	s.core.Describe(st, now)
-	st.Volume, st.TailBytes, st.SavedTail = s.aof.Volume(), s.repl.tailBytes, s.repl.savedTail
-	st.Recency.TailEndUnixMillis = s.repl.tailEnd
+	tail := s.receiver.Tail()
+	st.Volume, st.TailBytes, st.SavedTail = s.aof.Volume(), tail.Bytes, tail.Saved
+	st.Recency.TailEndUnixMillis = tail.EndUnixMillis
 	st.Window.WriteBytesPerSecond = m.growth.perSecond()
 	if m.machine != nil {
 		s.managedStatus(st, now)
 	} else {
 		s.standaloneStatus(st)
 	}
-	if s.loading {
+	if s.loader.Loading() {
 		st.Writes = instance.WritesLoading
 		st.Offset = nil
 		st.Loading = s.loadProgress()

@@ -74,7 +74,7 @@ func (w *usersWriter) write(told uint64, content string) error {
 // restoreUsers begins with the users that the last process had.
 func (s *Server) restoreUsers() {
 	u := &s.managed.users
-	u.file.path = filepath.Join(s.dataDir(), usersFile)
+	u.file.path = filepath.Join(s.config.Dir, usersFile)
 	content, err := os.ReadFile(u.file.path)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		s.log.Warningf("Nobody can log in until the operator has told the users again: %v", err)

@@ -57,7 +57,7 @@ func (s *Server) showMonitors(c *conn, spec *command.Spec, args [][]byte) {
 }
 
 func (s *Server) writeMonitors(source string, db int, spec *command.Spec, args [][]byte) {
-	if s.loading {
+	if s.loader.Loading() {
 		return
 	}
 	us := s.clock.Time(s.clock.Elapsed()).UnixMicro()

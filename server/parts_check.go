@@ -24,7 +24,7 @@ func (h partsHost) CPU() pace.CPU { return pace.CPU(h.s.snapshotOwner().CPU) }
 
 // streamPinged takes the argument of a PING in a primary's stream or in the AOF.
 func (s *Server) streamPinged(argument []byte) {
-	switch replay := s.repl.replay; {
+	switch replay := s.replay; {
 	case replay == nil:
 		s.repl.checks.Receive(argument)
 	case s.repl.replayedChecks != nil:

@@ -86,7 +86,7 @@ func (h partsHost) Unpaused() {
 func (h partsHost) Recycle(buf []byte) []byte { return h.s.buffers.Empty(buf) }
 
 func (h partsHost) Propagate(call *command.Call) (deliver bool) {
-	if call.FromPrimary && h.s.repl.replay != nil {
+	if call.FromPrimary && h.s.replay != nil {
 		return false
 	}
 	if n := h.s.shard; n != nil {

@@ -12,8 +12,8 @@ import (
 func (h partsHost) OnFiles(work func() error, done func(error)) { h.s.onDataFiles(work, done) }
 
 func (h partsHost) SaveAs(path string, done func(size int64, err error)) {
-	h.s.abortSnapshot() // it has data that is about to be replaced
-	h.cutToFile(commit.ForSave, snapshot.FileOptions{Path: path, Adopt: true, Steady: h.s.config.RDBSaveIncrementalFsync}, done)
+	h.s.saver.Abort() // it has data that is about to be replaced
+	h.s.saver.CutToFile(commit.ForSave, snapshot.FileOptions{Path: path, Adopt: true, Steady: h.s.config.RDBSaveIncrementalFsync}, done)
 }
 
 func (h partsHost) LacksSpaceToSetAside(freed int64) bool { return h.s.aof.LacksSpaceToSetAside(freed) }

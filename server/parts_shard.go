@@ -95,7 +95,7 @@ func (h partsHost) Tap(f func([][]byte)) { h.s.effects.tap = f }
 
 func (h partsHost) Libraries() [][]byte { return h.s.functions.Sources() }
 
-func (h partsHost) MayBuffer() int64 { return h.s.maySnapshotAwait() }
+func (h partsHost) MayBuffer() int64 { return h.s.saver.MayAwaitDisk() }
 
 func (h partsHost) Memory() (used, limit int64) {
 	return h.s.eviction.Excess() + h.s.config.Maxmemory, h.s.config.Maxmemory

@@ -59,7 +59,7 @@ func (s *Server) logo() string {
 
 // applyTimeSlice shortens it while snapshots and replicas that catch up keep all processors busy.
 func (s *Server) applyTimeSlice() {
-	s.process.SetShortSlice(s.snapshotRunning() || s.repl.Copying() || s.repl.ReadingBack())
+	s.process.SetShortSlice(s.saver.Running() || s.repl.Copying() || s.repl.ReadingBack())
 }
 
 // followContainer takes in a memory limit that has changed since the start.

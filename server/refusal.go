@@ -70,10 +70,14 @@ func (s *Server) resourceRefusal() *instance.Refusal {
 // succeeded. The text names no file, because each attempt writes to another one, and the status
 // would change each time.
 func (s *Server) diskError() string {
-	err := cmp.Or(s.aofFailure(), s.core.BaseFailure(), s.saving.why)
+	err := cmp.Or(s.aofFailure(), s.core.BaseFailure(), s.saver.Failure())
 	if l := s.managed.ledger; l != nil && l.Failure() != nil {
 		err = l.Failure()
 	}
+	return withoutFileName(err)
+}
+
+func withoutFileName(err error) string {
 	var path *fs.PathError
 	var rename *os.LinkError
 	switch {

@@ -14,9 +14,7 @@ func TestADiskErrorNamesNoTemporaryFile(t *testing.T) {
 		"write: no space left on device":  &fs.PathError{Op: "write", Path: "/data/dump.rdb.1", Err: syscall.ENOSPC},
 		"rename: no space left on device": &os.LinkError{Op: "rename", Old: "/data/dump.rdb.2", New: "/data/dump.rdb", Err: syscall.ENOSPC},
 	} {
-		s := stillServer(t)
-		s.saving.why = fmt.Errorf("save: %w", err)
-		if got := s.diskError(); got != want {
+		if got := withoutFileName(fmt.Errorf("save: %w", err)); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}

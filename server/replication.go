@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
@@ -20,7 +19,6 @@ import (
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/replication"
-	"github.com/lockstep-db/lockstep/server/snapshot"
 )
 
 // replState is this server's Node, with the parts of replication that concern clients and
@@ -32,17 +30,7 @@ type replState struct {
 	cancel context.CancelFunc
 	work   sync.WaitGroup // goroutines that dial, parse or write files
 
-	primary   *primaryStream      // the commands that the primary sends; nil: there is no link
-	savedTail *instance.SavedTail // since the last promotion
-	tailBytes int64               // the length of that tail, with what could not be saved
-	tailEnd   int64               // when its last write was made, in Unix milliseconds
-
-	snapshot      *runningSnapshot // being written
-	load          *snapshot.Load   // being read
-	replay        *aofReplay       // being executed
-	loads         loadStats
-	formatWarning string       // the last that was logged
-	lastRun       live.LastRun // what the start has found
+	primary *primaryStream // the commands that the primary sends; nil: there is no link
 
 	checks         *replcheck.Checker
 	replayedChecks *replcheck.Replay // nil: a replay passes over consistency checks, as at a start
@@ -69,27 +57,6 @@ func (s *Server) initReplication(disk aof.FS) {
 	}
 }
 
-// nothingLoaded is called when the server starts without data.
-func (s *Server) nothingLoaded() {
-	if s.config.Managed {
-		s.repl.Keep()
-	}
-}
-
-// adoptPosition continues the stream at the position that the loaded snapshot names. gone are the
-// keys that the load left out because they had expired: replicas that continue from that position
-// still have them.
-func (s *Server) adoptPosition(at snapshot.Position, gone []expiredKey) {
-	if !at.Known() {
-		s.nothingLoaded()
-		return
-	}
-	s.repl.Resume(at.ID, at.Offset, at.DB)
-	for _, k := range gone {
-		s.effects.Effect(k.db, [][]byte{command.RemovalWord(s.env.LazyExpire), k.key})
-	}
-}
-
 // startReplication is called once the data set is loaded.
 func (s *Server) startReplication() {
 	s.reactor.Every(time.Second, s.replicationCron)
@@ -102,8 +69,8 @@ func (s *Server) startReplication() {
 func (s *Server) stopReplication() {
 	r := &s.repl
 	r.cancel()
-	s.cancelLoad()
-	s.abortSnapshot()
+	s.loader.Cancel()
+	s.saver.Abort()
 	s.core.Disconnect()
 	r.work.Wait()
 }
@@ -150,7 +117,7 @@ func (h linkHost) RoleChanged(change commit.RoleChange) {
 	}
 	switch change.To {
 	case commit.Primary:
-		s.repl.savedTail, s.repl.tailBytes, s.repl.tailEnd = nil, 0, 0 // from now on the status is about this term as the primary
+		s.receiver.ForgetTail() // from now on the status is about this term as the primary
 		s.log.SetRole('M')
 		s.keepClients()
 		s.releaseHeld() // clients may wait for a successor, which this server has turned out to be itself

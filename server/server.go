@@ -26,6 +26,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/internal/expiry"
 	"github.com/lockstep-db/lockstep/server/internal/observers"
 	"github.com/lockstep-db/lockstep/server/internal/pause"
+	"github.com/lockstep-db/lockstep/server/internal/persist"
 	"github.com/lockstep-db/lockstep/server/internal/process"
 	"github.com/lockstep-db/lockstep/server/internal/proxy"
 	"github.com/lockstep-db/lockstep/server/internal/pubsub"
@@ -121,17 +122,18 @@ type Server struct {
 	observers observers.Observers
 	functions scripts.Functions
 	scripts   scripting
-	loading   bool // the data set is being loaded: few commands are allowed
-	reloading bool // DEBUG RELOAD or LOADAOF is under way, or waits to begin
+
+	dataFile persist.DataFile
+	loader   persist.Loader
+	saver    persist.Saver
+	receiver *persist.Receiver
+	replay   *aofReplay // being executed
 
 	stats      telemetry.Stats
 	telemetry  telemetry.Recorder
 	storeTimer *reactor.Timer // not nil: the keyspace has more deferred work
 	periodic   periodic
-	dataFile   dataFile
 	unixSocket os.FileInfo // of the socket that this server has made; nil: none
-	saving     savePoint
-	unsaved    snapshotQueue
 	expiring   *expiry.Cycle
 	eviction   *eviction.Evictor
 	memory     memoryPeak
@@ -195,14 +197,16 @@ func New(o Options) (*Server, error) {
 		return nil, err
 	}
 	s.usersChanged()
-	if err := s.ownDataFile(); err != nil {
+	s.dataFile.Init(partsHost{linkHost{s}}, s.log, &s.clock, &s.files.locks)
+	if err := s.dataFile.Own(); err != nil {
 		return nil, err
 	}
 	if err := s.initManaged(); err != nil {
-		s.releaseDataFile()
+		s.dataFile.Release()
 		return nil, fmt.Errorf("prepare managed mode: %w", err)
 	}
 	s.initReplication(cmp.Or[aof.FS](o.LogDisk, aof.Disk{}))
+	s.initPersist()
 	return s, nil
 }
 
@@ -228,7 +232,7 @@ func (s *Server) initEnv() {
 	s.effects.server = s
 	s.effects.db = -1
 	s.env = command.Env{
-		UnknownFormat: s.warnOfFormat,
+		UnknownFormat: s.loader.WarnOfFormat,
 		Keyspace:      s.keyspace,
 		Effects:       &s.effects,
 		Rand:          random.Uint64,
@@ -252,7 +256,7 @@ func (s *Server) Run(ctx context.Context) error {
 	defer s.log.Finish()
 	var err error
 	if s.reactor, err = reactor.New(&s.clock); err != nil {
-		s.releaseDataFile()
+		s.dataFile.Release()
 		return err
 	}
 	s.reactor.OwnsProcess = !s.process.Embedded
@@ -288,7 +292,7 @@ func (s *Server) start(ctx context.Context) error {
 		s.log.Banner(s.logo())
 	}
 	s.log.Noticef("Server initialized")
-	s.loading = true // before any client can ask, and take the loaded part for all the data
+	endLoad := s.loader.Begin(persist.Start) // before any client can ask, and take the loaded part for all the data
 	if err := s.startManaged(ctx); err != nil {
 		return fmt.Errorf("start managed mode: %w", err)
 	}
@@ -298,12 +302,12 @@ func (s *Server) start(ctx context.Context) error {
 		s.shard.Probe()
 		s.reactor.Every(shard.ProbePeriod, s.shard.Probe)
 	}
-	s.loadAtStart(s.loaded)
+	s.loader.LoadAtStart(func(err error) { s.loaded(err, endLoad) })
 	return nil
 }
 
 // loaded is called once the data set is loaded, or the load has failed.
-func (s *Server) loaded(err error) {
+func (s *Server) loaded(err error, endLoad func()) {
 	if err == nil && len(s.config.Slots) > 0 {
 		err = s.shard.CheckData(s.keyspace.DB(0))
 	}
@@ -313,8 +317,8 @@ func (s *Server) loaded(err error) {
 		s.stopped = true
 		return
 	}
-	s.loading = false
-	s.saving.reset(s)
+	endLoad()
+	s.saver.Reset()
 	s.startReplication()
 	if s.port != 0 {
 		s.log.Noticef("Ready to accept connections")
@@ -346,7 +350,7 @@ func (s *Server) closeEverything() {
 	s.background.Wait()
 	s.process.RemovePidFile(s.config.PidFile)
 	s.exit = errors.Join(s.exit, s.aof.Close())
-	s.releaseDataFile()
+	s.dataFile.Release()
 	s.keyspace.Close()
 	s.repl.Close()
 	s.process.StopSupervised()

@@ -133,7 +133,7 @@ func (s *Server) shutdownCron() {
 // lacksLog reports whether a start would find old data or none in the log on disk, because it has no
 // base, or its files lack acknowledged writes. A replica of a cluster need not care: others have its data.
 func (s *Server) lacksLog() bool {
-	if !s.config.AppendOnly || s.loading || s.receivesSnapshot() || s.core.OffStream() {
+	if !s.config.AppendOnly || s.loader.Loading() || s.repl.Receiving() || s.core.OffStream() {
 		return false
 	}
 	if m := s.managed.machine; m != nil && !m.ActingPrimary() {
@@ -164,8 +164,8 @@ func (s *Server) finishShutdown() error {
 		return nil
 	}
 	s.logReplicas()
-	s.abortSnapshot()
-	save := (st.save || !st.noSave && s.savesByItself()) && !s.loading
+	s.saver.Abort()
+	save := (st.save || (!st.noSave && s.dataFile.SavesByItself())) && !s.loader.Loading()
 	if err := s.saveRefusal(); save && err != nil {
 		s.log.Warningf("Not saving before exiting: %v", err)
 		save = false // waiting would not complete the data set
@@ -178,7 +178,7 @@ func (s *Server) finishShutdown() error {
 	}
 	var err error
 	if save {
-		err = s.saving.foreground(s)
+		err = s.saver.SaveInForeground(s.stopping != nil)
 	}
 	return s.exitUnlessUnsaved(err)
 }
@@ -223,7 +223,7 @@ func (s *Server) cancelShutdown() {
 	s.pause.End(pause.ForShutdown)
 	s.stopping = nil
 	s.core.SetStopping(false)
-	s.saving.final.Store(false)
+	s.saver.SetFinal(false)
 	s.statusChanged()
 	for _, c := range waiters {
 		if c.blocked != nil {

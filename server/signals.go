@@ -30,7 +30,7 @@ func (s *Server) ObeySignals() (stop func()) {
 			switch {
 			case sig == syscall.SIGTERM:
 				s.Signal("SIGTERM")
-			case s.saving.final.Load():
+			case s.saver.Final():
 				s.log.Warningf("Received SIGINT again: exiting now, without the final snapshot. The previous one is untouched.")
 				s.log.Finish()
 				os.Exit(1)

@@ -14,40 +14,13 @@ import (
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
+	"github.com/lockstep-db/lockstep/server/internal/persist"
 	"github.com/lockstep-db/lockstep/server/link"
-	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/snapshot"
 )
 
-// TestWritesWaitForASnapshotThatFillsTheMemory: SETBIT on many large strings during a snapshot handed
-// over their old values faster than the disk took them, and the kernel ended the server.
-func TestWritesWaitForASnapshotThatFillsTheMemory(t *testing.T) {
-	q := snapshotQueue{limit: 100}
-	for _, look := range []struct {
-		why     string
-		waiting int64
-		after   time.Duration // since the disk had last taken something
-		holds   bool
-		hangs   bool
-	}{
-		{"little waits for the disk", 90, 0, false, false},
-		{"too much waits", 150, time.Minute, true, false},
-		{"the disk has taken some, but not half", 60, 4 * time.Second, true, false},
-		{"the disk has taken half", 50, time.Second, false, false},
-		{"clients have written on", 120, time.Millisecond, true, false},
-		{"the disk is slow", 119, 4 * time.Second, true, false},
-		{"the disk hangs", 119, 5 * time.Second, true, true},
-		{"the snapshot was given up", 0, time.Second, false, false},
-		{"too much of another one waits", 150, time.Second, true, false},
-	} {
-		if hangs := q.look(look.waiting, q.movedAt+look.after); q.holds != look.holds || hangs != look.hangs {
-			t.Errorf("%s: writes wait: %v, want %v; in vain: %v, want %v", look.why, q.holds, look.holds, hangs, look.hangs)
-		}
-	}
-}
-
 const (
-	unsavedLimit  = 8 << 20
+	unsavedLimit  = 20 << 20 // the buffers of a snapshot, and the least that may wait of the AOF
 	unsavedValue  = 32 << 10 // with its command in one line, which may have 64 KiB
 	unsavedValues = 3 * unsavedLimit / unsavedValue
 )
@@ -57,13 +30,11 @@ const (
 func TestOldValuesDoNotFillTheMemoryWhileTheDiskIsSlow(t *testing.T) {
 	for _, row := range []struct {
 		name string
-		then func(s *Server, disk chan struct{})
+		then func(disk chan struct{})
 		want error
 	}{
-		{"and works again", func(_ *Server, disk chan struct{}) { close(disk) }, nil},
-		{"and hangs", func(s *Server, _ chan struct{}) {
-			onReactor(s, func() { s.unsaved.movedAt -= commit.DiskHangs }) // as if it had been so long
-		}, errSnapshotHangs},
+		{"and works again", func(disk chan struct{}) { close(disk) }, nil},
+		{"and hangs", func(chan struct{}) {}, persist.ErrSnapshotHangs},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			s := embeddedServer(t)
@@ -77,7 +48,7 @@ func TestOldValuesDoNotFillTheMemoryWhileTheDiskIsSlow(t *testing.T) {
 			most := int64(0)
 			for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(time.Millisecond) {
 				holds := false
-				onReactor(s, func() { holds, most = s.unsaved.holds, max(most, s.awaitedBySnapshot()) })
+				onReactor(s, func() { holds, most = s.saver.HoldsWrites(), max(most, s.saver.AwaitingDisk()) })
 				if holds {
 					break
 				}
@@ -90,7 +61,7 @@ func TestOldValuesDoNotFillTheMemoryWhileTheDiskIsSlow(t *testing.T) {
 			if most > 2*unsavedLimit {
 				t.Errorf("%d bytes wait for the disk, want about %d", most, unsavedLimit)
 			}
-			row.then(s, disk)
+			row.then(disk)
 			if err := <-written; err != nil {
 				t.Error(err)
 			}
@@ -133,7 +104,7 @@ func TestOldValuesDoNotFillTheMemoryOfAReplica(t *testing.T) {
 	}
 	most := int64(0)
 	await("the replica has the new data, too", func() bool {
-		onReactor(replica, func() { most = max(most, replica.awaitedBySnapshot()) })
+		onReactor(replica, func() { most = max(most, replica.saver.AwaitingDisk()) })
 		return level()
 	})
 	if most > 2*unsavedLimit {
@@ -160,12 +131,12 @@ func TestOneLargeElementDoesNotEndTheSnapshotOfAReplica(t *testing.T) {
 	disk, saved := make(chan struct{}), make(chan error, 1)
 	saveTo(t, s, disk, saved)
 	for deadline, above := time.Now().Add(30*time.Second), false; !above; time.Sleep(time.Millisecond) {
-		onReactor(s, func() { above = s.awaitedBySnapshot() > unsavedLimit })
+		onReactor(s, func() { above = s.saver.AwaitingDisk() > unsavedLimit })
 		if time.Now().After(deadline) {
 			t.Fatal("the element does not wait for the disk")
 		}
 	}
-	onReactor(s, s.streamGoesFirst)
+	onReactor(s, s.saver.YieldToStream)
 	close(disk)
 	if err := <-saved; err != nil {
 		t.Errorf("the snapshot ended with %v", err)
@@ -247,22 +218,22 @@ func overwriteAll(t *testing.T, s *Server) func(value string) <-chan error {
 // saveTo begins a snapshot on a disk that takes nothing before it is closed.
 func saveTo(t *testing.T, s *Server, disk <-chan struct{}, saved chan<- error) {
 	t.Helper()
-	var begun error
-	onReactor(s, func() {
-		file := s.createSnapshot(snapshot.FileOptions{Check: func(ctx context.Context, r io.Reader) error {
-			select {
-			case <-disk:
-			case <-ctx.Done():
-			}
-			_, err := io.Copy(io.Discard, r)
-			return err
-		}})
-		sn, err := s.beginSnapshot(commit.ForSave, file, rdb.Common, func(err error) { saved <- err })
-		if begun = err; err == nil {
-			sn.file, s.unsaved.limit = file, unsavedLimit
+	slow := func(ctx context.Context, r io.Reader) error {
+		select {
+		case <-disk:
+		case <-ctx.Done():
 		}
+		_, err := io.Copy(io.Discard, r)
+		return err
+	}
+	limit := int64(0)
+	onReactor(s, func() {
+		s.process.Heap.Container, s.config.OutputLimits[config.ClassReplica].Hard = unsavedLimit, 1
+		limit = s.saver.MayAwaitDisk()
+		to := snapshot.FileOptions{Path: s.dataFile.Path(), Check: slow}
+		s.saver.CutToFile(commit.ForSave, to, func(_ int64, err error) { saved <- err })
 	})
-	if begun != nil {
-		t.Fatal(begun)
+	if limit != unsavedLimit {
+		t.Fatalf("%d bytes may wait for the disk, want %d", limit, unsavedLimit)
 	}
 }

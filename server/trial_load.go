@@ -8,6 +8,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/internal/datadir"
+	"github.com/lockstep-db/lockstep/server/internal/persist"
 	"github.com/lockstep-db/lockstep/server/internal/replcheck"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/reactor"
@@ -27,7 +28,7 @@ type Trial struct {
 // TryLog loads a log with the code of a start, and discards the data. It takes as much memory as a server
 // would, opens no port and changes no file.
 func TryLog(log *aof.Stored) (Trial, error) {
-	return tryLoad(func(s *Server, done func(error)) { s.loadBase(log, true, done) })
+	return tryLoad(func(s *Server, done func(error)) { s.loader.LoadAOF(log, true, done) })
 }
 
 // DigestLog loads a log like TryLog, and returns the DEBUG DIGEST of its data, expired keys included.
@@ -44,7 +45,7 @@ func CheckLog(log *aof.Stored) (digest string, checks []instance.CheckResult, er
 	_, err = tryLoad(func(s *Server, done func(error)) {
 		replay := &replcheck.Replay{Keyspace: s.keyspace, Libraries: s.functions.Sources}
 		s.repl.replayedChecks = replay
-		s.loadBase(log, true, func(err error) {
+		s.loader.LoadAOF(log, true, func(err error) {
 			if err == nil {
 				digest, checks = s.keyspaceDigest(), replay.Results
 			}
@@ -62,7 +63,7 @@ func SaveLog(log *aof.Stored, path string) error {
 	}
 	return withLog(log, func(s *Server) error {
 		file := s.snapshotOwner().Create(snapshot.FileOptions{Path: path, Adopt: true})
-		options := s.snapshotOptions()
+		options := s.saver.SnapshotOptions()
 		options.Header.Position = end
 		made, err := s.snapshotOwner().BeginNow(options, file)
 		if made == nil {
@@ -79,7 +80,7 @@ func VisitLog(log *aof.Stored, visit func(*store.Keyspace) error) error {
 
 func withLog(log *aof.Stored, use func(*Server) error) error {
 	_, err := tryLoad(func(s *Server, done func(error)) {
-		s.loadBase(log, true, func(err error) {
+		s.loader.LoadAOF(log, true, func(err error) {
 			if err == nil {
 				err = use(s)
 			}
@@ -97,7 +98,7 @@ func TrySnapshot(path string) (Trial, error) {
 			done(err)
 			return
 		}
-		s.startLoad(file, loading{}, func(_ *snapshot.Load, err error) { done(err) })
+		s.loader.LoadFile(file, done)
 	})
 }
 
@@ -116,7 +117,7 @@ func tryLoad(load func(s *Server, done func(error))) (t Trial, err error) {
 	defer s.reactor.Close()
 	defer s.reactor.LockThread()()
 	defer s.closeEverything()
-	s.loading = true
+	s.loader.Begin(persist.Trial) // the server ends with the load
 	s.startCron()
 	load(s, func(err error) { s.exit, s.stopped = err, true })
 	s.loop()

@@ -50,7 +50,7 @@ func (p *primaryStream) Prefetch(stream []byte) int { return p.s.prefetchPipelin
 
 // Execute implements link.Commands.
 func (p *primaryStream) Execute(args [][]byte, size int, offset int64) error {
-	p.s.streamGoesFirst()
+	p.s.saver.YieldToStream()
 	p.socket.batch.Executed()
 	if p.missingDB != 0 && !p.needsNoDB(args[0]) {
 		return p.judge(&failedCommand{name: fmt.Sprintf("%.64q", args[0]), changes: true, reason: string(command.ErrDBOutOfRange),

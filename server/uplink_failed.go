@@ -7,6 +7,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/persist"
 	"github.com/lockstep-db/lockstep/server/link"
 )
 
@@ -72,7 +73,7 @@ func (s *Server) mayHaveOwnData() bool {
 // afterwards. spec is nil when the command is unknown.
 func (s *Server) streamFailed(c *conn, spec *command.Spec, name, reply []byte, refused bool) {
 	var from *streamClient
-	switch p, r := s.repl.primary, s.repl.replay; {
+	switch p, r := s.repl.primary, s.replay; {
 	case r != nil && r.c == c:
 		from = &r.streamClient
 	case p != nil && p.c == c:
@@ -139,22 +140,22 @@ func (p *primaryStream) judge(f *failedCommand, offset int64) error {
 	return nil
 }
 
-// saveRefusal returns why the data set must not replace the snapshot on disk; nil when it
-// may.
-func (s *Server) saveRefusal() error {
-	switch {
-	case s.repl.Incomplete():
-		return errIncomplete
-	case s.repl.Divergence() != nil && s.config.Managed:
-		return errDiverged
-	}
-	return nil
-}
-
 // diverged returns an error that ends the link, because only a full copy can repair the data.
 func (f *failedCommand) diverged(what string, offset int64) error {
 	return &link.Diverged{
 		What: instance.Divergence{Command: f.name, Reason: f.reason + f.remedy(), Offset: offset},
 		Text: what + f.remedy(),
 	}
+}
+
+// saveRefusal returns why the data set must not replace the snapshot on disk; nil when it
+// may.
+func (s *Server) saveRefusal() error {
+	switch {
+	case s.repl.Incomplete():
+		return persist.ErrIncomplete
+	case s.repl.Divergence() != nil && s.config.Managed:
+		return errDiverged
+	}
+	return nil
 }

@@ -66,3 +66,17 @@ func TestOnlyTheLifecycleReadsItsFlags(t *testing.T) {
 		})
 	}
 }
+
+// TestServerGainsNoMethods: a feature gets a package with its own state. Lower the number when one moves out.
+func TestServerGainsNoMethods(t *testing.T) {
+	const most = 500
+	methods := 0
+	inspect(t, "server", func(n ast.Node, _ token.Position) {
+		if f, ok := n.(*ast.FuncDecl); ok && f.Recv != nil && types.ExprString(f.Recv.List[0].Type) == "*Server" {
+			methods++
+		}
+	})
+	if methods == 0 || methods > most {
+		t.Errorf("Server has %d methods, and may have %d", methods, most)
+	}
+}

@@ -1,4 +1,4 @@
-package server
+package persist
 
 import (
 	"io"
@@ -15,13 +15,40 @@ import (
 	"github.com/lockstep-db/lockstep/server/snapshot"
 )
 
+// Receiver takes in the snapshots of full resyncs, and remembers which divergent writes it has saved before them.
+type Receiver struct {
+	shared
+	saver  *Saver
+	loader *Loader
+
+	tail Tail
+}
+
+// Tail describes the writes that this server had made as a primary, and its successor may lack.
+type Tail struct {
+	Saved         *instance.SavedTail // nil: there is no file
+	Bytes         int64               // the length of the tail, with what could not be saved
+	EndUnixMillis int64               // when its last write was made
+}
+
+// NewReceiver returns a Receiver that replaces the data through loader, and keeps saver from undoing that.
+func NewReceiver(o Options, saver *Saver, loader *Loader) *Receiver {
+	return &Receiver{shared: newShared(o), saver: saver, loader: loader}
+}
+
+// Tail returns the last divergent tail since ForgetTail.
+func (r *Receiver) Tail() Tail { return r.tail }
+
+// ForgetTail is called at a promotion.
+func (r *Receiver) ForgetTail() { r.tail = Tail{} }
+
 // intake is a primary's snapshot on its way into the data set: to the disk, through a
 // check, and then in place of the old data. See link.Intake.
 //
 // When there is room for both data sets, as when the old one is empty, the new one is loaded while it
 // arrives, where nobody sees it yet.
 type intake struct {
-	s      *Server
+	r      *Receiver
 	file   *snapshot.File
 	beside *besideLoad // nil: the snapshot is loaded when it is complete
 	failed func(error)
@@ -38,19 +65,18 @@ type intake struct {
 	received atomic.Int64 // bytes of the snapshot; the goroutine that checks it reads this
 }
 
-// Receive implements link.Host.
-func (h linkHost) Receive(failed func(error)) link.Intake {
-	s := h.s
-	in := &intake{s: s, failed: failed, spares: make(chan []byte, mostSpares)}
+// Receive begins to receive a snapshot: see link.Host.
+func (r *Receiver) Receive(failed func(error)) link.Intake {
+	in := &intake{r: r, failed: failed, spares: make(chan []byte, mostSpares)}
 	var keep func(*rdb.Record) error
-	if s.keyspace.Len() == 0 || s.config.ReplDisklessLoad == "swapdb" {
-		in.beside, keep = s.loadBeside()
+	if r.keyspace.Len() == 0 || r.host.Config().ReplDisklessLoad == "swapdb" {
+		in.beside, keep = r.loadBeside()
 		keep = in.keepInProportion(keep)
 	}
-	in.file = s.createSnapshot(snapshot.FileOptions{Check: s.checkSnapshot(keep), Failed: in.fail})
+	in.file = r.saver.createSnapshot(snapshot.FileOptions{Check: r.loader.checkSnapshot(keep), Failed: in.fail})
 	in.file.ReturnTo(in.keepSpare)
-	s.yieldDisk()
-	s.repl.checks.ResyncBegins()
+	r.saver.yieldDisk()
+	r.checks.ResyncBegins()
 	return in
 }
 
@@ -64,21 +90,22 @@ func (in *intake) fail(err error) {
 // makeRoomAfter lets the AOF give way to the next attempt, unless it has data that has yet to be set aside.
 func (in *intake) makeRoomAfter(err error) {
 	if in.mustSetAside(nil) {
-		in.s.aof.SnapshotFailed(err)
+		in.r.aof.SnapshotFailed(err)
 	} else {
-		in.s.aof.CopyFailed(err)
+		in.r.aof.CopyFailed(err)
 	}
 }
 
 // mustSetAside reports whether the old data may hold anything that is neither in the new data nor in tail.
 func (in *intake) mustSetAside(tail *link.Tail) bool {
-	s := in.s
-	copies := s.managed.copies
-	if copies == nil || s.repl.Incomplete() || copies.HasPresentData() {
+	r := in.r
+	copies := r.copies
+	if copies == nil || r.node.Incomplete() || copies.HasPresentData() {
 		return false
 	}
+	isEmpty := r.keyspace.Len() == 0 && r.functions.Libraries() == 0
 	return copyrecord.OldData{
-		Empty: linkHost{s}.DataIsEmpty(), InDoubt: copies.InDoubt(), Differs: s.repl.checks.Differs(), Discarded: s.repl.WouldDiscard(tail),
+		Empty: isEmpty, InDoubt: copies.InDoubt(), Differs: r.checks.Differs(), Discarded: r.node.WouldDiscard(tail),
 	}.MustBeSetAside()
 }
 
@@ -134,7 +161,7 @@ func (in *intake) Abandon() {
 
 // Complete implements link.Intake.
 func (in *intake) Complete(tail *link.Tail, completed func(error)) {
-	saveTail := in.s.aof.PrepareTail(tail)
+	saveTail := in.r.aof.PrepareTail(tail)
 	done := func(err error) {
 		if err != nil {
 			in.makeRoomAfter(err)
@@ -158,17 +185,17 @@ func (in *intake) Complete(tail *link.Tail, completed func(error)) {
 // keepOldData saves the writes that only this server has, before the server gives up its old data: as commands if it
 // has them, and otherwise with all of the data.
 func (in *intake) keepOldData(tail *link.Tail, saveTail func(dir string) error, done func(error)) {
-	s := in.s
-	s.repl.work.Go(func() {
+	r := in.r
+	r.work.Go(func() {
 		file, empty, err := in.open(saveTail)
-		s.reactor.Post(func() {
+		r.host.Post(func() {
 			checked := func(err error) { in.checked(tail, file, err, done) }
 			switch {
 			case err != nil || in.gone:
 				checked(err)
 			case in.mustSetAside(tail):
 				in.setAside = true
-				s.managed.copies.Save(func(err error) { in.markCopied(empty, err, checked) })
+				r.copies.Save(func(err error) { in.markCopied(empty, err, checked) })
 			default:
 				in.markCopied(empty, nil, checked)
 			}
@@ -191,7 +218,7 @@ func (in *intake) open(saveTail func(dir string) error) (file *os.File, empty bo
 // markCopied records that the data is another instance's from now on, unless the step before has failed. The replicas
 // of a new cluster copy nothing, and stay witnesses.
 func (in *intake) markCopied(empty bool, failure error, then func(error)) {
-	copies := in.s.managed.copies
+	copies := in.r.copies
 	if failure != nil || in.gone || empty || copies == nil {
 		then(failure)
 		return
@@ -209,26 +236,27 @@ func (in *intake) checked(tail *link.Tail, file *os.File, err error, done func(e
 		ended(err)
 		return
 	}
-	in.s.abortSnapshot() // a save that ended later would replace it
+	in.r.saver.Abort() // a save that ended later would replace it
 	in.takeName(tail, ended)
 }
 
 // takeName calls then on the reactor when the snapshot has the name that it is to have, or is ready to get it after its load.
 func (in *intake) takeName(tail *link.Tail, then func(error)) {
-	s := in.s
+	r := in.r
 	if tail != nil {
-		s.repl.tailBytes, s.repl.tailEnd = tail.Length(), tail.EndUnixMillis
+		r.tail.Bytes, r.tail.EndUnixMillis = tail.Length(), tail.EndUnixMillis
 	}
 	if tail != nil && (tail.Bytes != nil || tail.OnDisk) {
-		s.repl.savedTail = &instance.SavedTail{File: live.TailName(tail).String(), Bytes: tail.Through - tail.From + 1}
-		s.log.Warningf("Saved %d bytes that this instance had written and its new primary may lack, as %s", s.repl.savedTail.Bytes, s.repl.savedTail.File)
+		r.tail.Saved = &instance.SavedTail{File: live.TailName(tail).String(), Bytes: tail.Through - tail.From + 1}
+		r.log.Warningf("Saved %d bytes that this instance had written and its new primary may lack, as %s",
+			r.tail.Saved.Bytes, r.tail.Saved.File)
 	}
-	if in.base = s.aof.On() && s.core.AppendOnly(); in.base {
+	if in.base = r.aof.On() && r.core.AppendOnly(); in.base {
 		then(nil)
 		return
 	}
-	if !s.keepsSyncFiles() {
-		s.onDataFiles(func() error {
+	if !r.file.keepsSyncFiles() {
+		r.host.OnFiles(func() error {
 			in.file.Remove() // the server goes on reading it through the open file
 			return nil
 		}, then)
@@ -236,10 +264,10 @@ func (in *intake) takeName(tail *link.Tail, then func(error)) {
 	}
 	in.namedAfterLoad = in.beside == nil
 	var kept *instance.SavedTail
-	s.onDataFiles(func() (err error) {
+	r.host.OnFiles(func() (err error) {
 		if tail != nil && tail.Bytes == nil && !in.setAside {
 			if kept, err = live.KeepDivergedSnapshot(tail, in.file.Path()); err != nil {
-				s.log.Warningf("The snapshot with %d bytes that the new primary may lack cannot be kept: %v", tail.Through-tail.From+1, err)
+				r.log.Warningf("The snapshot with %d bytes that the new primary may lack cannot be kept: %v", tail.Through-tail.From+1, err)
 			}
 		}
 		if in.namedAfterLoad {
@@ -248,11 +276,11 @@ func (in *intake) takeName(tail *link.Tail, then func(error)) {
 		return in.file.TakeName()
 	}, func(err error) {
 		if kept != nil {
-			s.repl.savedTail = kept
-			s.log.Warningf("Kept the snapshot with %d bytes that the new primary may lack, as %s", kept.Bytes, kept.File)
+			r.tail.Saved = kept
+			r.log.Warningf("Kept the snapshot with %d bytes that the new primary may lack, as %s", kept.Bytes, kept.File)
 		}
 		if err == nil && in.gone && !in.namedAfterLoad {
-			s.saving.scheduled = true // the data file has the primary's data, and this server still its own
+			r.saver.Schedule() // the data file has the primary's data, and this server still its own
 		}
 		then(err)
 	})
@@ -260,14 +288,14 @@ func (in *intake) takeName(tail *link.Tail, then func(error)) {
 
 // named begins to load the snapshot, or gives it up.
 func (in *intake) named(file *os.File, err error, done func(error)) {
-	s := in.s
+	r := in.r
 	if err == nil && !in.gone {
 		in.ready = file
 		done(nil)
 		return
 	}
 	if file != nil {
-		s.closeRead(file)
+		r.closeRead(file)
 	}
 	in.remove() // the file is useless, and the error says why
 	if !in.gone {
@@ -277,7 +305,7 @@ func (in *intake) named(file *os.File, err error, done func(error)) {
 
 // remove removes the file, outside the reactor.
 func (in *intake) remove() {
-	in.s.onDataFiles(func() error {
+	in.r.host.OnFiles(func() error {
 		in.file.Remove()
 		return nil
 	}, func(error) {})
@@ -285,33 +313,33 @@ func (in *intake) remove() {
 
 // Replace implements link.Intake.
 func (in *intake) Replace(done func(link.Loaded, error)) {
-	s := in.s
-	s.log.Noticef("MASTER <-> REPLICA sync: Flushing old data")
-	s.loading = true
-	s.observers.Removing(keys.All)
-	s.expiring.ForgetOwn()
-	s.functions.Flush()
+	r := in.r
+	r.log.Noticef("MASTER <-> REPLICA sync: Flushing old data")
+	endLoad := r.loader.Begin(FullResync)
+	r.observers.Removing(keys.All)
+	r.host.ForgetOwnExpiry()
+	r.functions.Flush()
 	ended := func(l *snapshot.Load, err error) {
-		s.loading = false
+		endLoad()
 		if err != nil {
-			s.functions.Flush()
-			s.keyspace.FlushAll()
+			r.functions.Flush()
+			r.keyspace.FlushAll()
 		} else {
-			s.repl.checks.DataReplaced()
+			r.checks.DataReplaced()
 		}
-		if in.base && (err != nil || !s.aof.OfferCopy(in.file)) {
+		if in.base && (err != nil || !r.aof.OfferCopy(in.file)) {
 			in.remove()
 		}
 		done(link.Loaded{Keys: l.Keys, DB: l.Position.DB}, err)
 	}
 	if in.beside != nil {
-		s.closeRead(in.ready)
+		r.closeRead(in.ready)
 		ended(in.beside.take())
 		return
 	}
-	s.keyspace.FlushAll()
-	s.log.Noticef("MASTER <-> REPLICA sync: Loading DB in memory")
-	s.startLoad(in.ready, loading{}, func(l *snapshot.Load, err error) {
+	r.keyspace.FlushAll()
+	r.log.Noticef("MASTER <-> REPLICA sync: Loading DB in memory")
+	r.loader.startLoad(in.ready, loadOptions{}, func(l *snapshot.Load, err error) {
 		if in.namedAfterLoad {
 			in.nameLoaded(err, func() { ended(l, err) })
 		} else {
@@ -328,9 +356,9 @@ func (in *intake) nameLoaded(loadErr error, then func()) {
 		then()
 		return
 	}
-	in.s.onDataFiles(in.file.TakeName, func(err error) {
+	in.r.host.OnFiles(in.file.TakeName, func(err error) {
 		if err != nil {
-			in.s.log.Warningf("The primary's snapshot is loaded, but a restart would not find it: %v", err)
+			in.r.log.Warningf("The primary's snapshot is loaded, but a restart would not find it: %v", err)
 			in.remove()
 		}
 		then()

@@ -1,4 +1,4 @@
-package server
+package persist
 
 import (
 	"fmt"
@@ -33,7 +33,9 @@ const (
 	snapshotPart = 8
 )
 
-var errSnapshotHangs = fmt.Errorf("the disk has taken nothing of the snapshot for %v, and more than the memory has room for was waiting", commit.DiskHangs)
+// ErrSnapshotHangs ends a snapshot for which writes have waited in vain.
+var ErrSnapshotHangs = fmt.Errorf("the disk has taken nothing of the snapshot for %v, and more than the memory has room for was waiting",
+	commit.DiskHangs)
 
 // look takes in how many bytes wait for the disk. Above the limit writes wait, until half of it is
 // left. It reports whether they wait in vain, because the disk takes nothing.
@@ -46,55 +48,55 @@ func (q *snapshotQueue) look(waiting int64, now time.Duration) (hangs bool) {
 	return q.holds && now-q.movedAt >= commit.DiskHangs
 }
 
-// snapshotBehind reports whether writes have to wait for the disk to take more of a snapshot.
-func (s *Server) snapshotBehind() bool {
-	q := &s.unsaved
-	if !q.holds && s.repl.snapshot != nil && s.awaitedBySnapshot() > q.limit {
+// HoldsWrites reports whether writes have to wait for the disk to take more of a snapshot.
+func (s *Saver) HoldsWrites() bool {
+	q := &s.backlog
+	if !q.holds && s.snapshot != nil && s.AwaitingDisk() > q.limit {
 		s.lookAtSnapshot()
 	}
 	return q.holds
 }
 
-// streamGoesFirst ends a snapshot of which too much waits for the disk. It is called before each command
+// YieldToStream ends a snapshot of which too much waits for the disk. It is called before each command
 // of a primary.
-func (s *Server) streamGoesFirst() {
-	if sn := s.repl.snapshot; sn != nil && s.awaitedBySnapshot()-sn.Burst() > s.unsaved.limit {
+func (s *Saver) YieldToStream() {
+	if sn := s.snapshot; sn != nil && s.AwaitingDisk()-sn.Burst() > s.backlog.limit {
 		sn.Abort(live.ErrOutrun)
 	}
 }
 
 // lookAtSnapshot looks again until writes can go on. A snapshot that nobody can wait for ends.
-func (s *Server) lookAtSnapshot() {
-	q := &s.unsaved
+func (s *Saver) lookAtSnapshot() {
+	q := &s.backlog
 	held := q.holds
-	if q.look(s.awaitedBySnapshot(), s.clock.Elapsed()) {
-		s.repl.snapshot.Abort(errSnapshotHangs)
+	if q.look(s.AwaitingDisk(), s.clock.Elapsed()) {
+		s.snapshot.Abort(ErrSnapshotHangs)
 		q.look(0, s.clock.Elapsed())
 	}
 	if q.holds {
-		s.reactor.After(snapshotLook, s.lookAtSnapshot)
+		s.host.After(snapshotLook, s.lookAtSnapshot)
 	} else if held {
-		s.resumeWrites()
+		s.host.ResumeWrites()
 	}
 }
 
-// maySnapshotAwait is how many bytes of a snapshot may wait for the disk: its buffers, and as much
+// MayAwaitDisk is how many bytes of a snapshot may wait for the disk: its buffers, and as much
 // more as of the log. The operator reckons with that.
-func (s *Server) maySnapshotAwait() int64 {
+func (s *Saver) MayAwaitDisk() int64 {
 	n := snapshotBuffers + s.core.MayAwaitDisk()
-	if s.config.Managed {
+	if s.host.Config().Managed {
 		return n
 	}
 	memory := process.SystemMemory()
-	if c := s.process.Heap.Container; c > 0 {
+	if c := s.heap.Container; c > 0 {
 		memory = min(memory, c)
 	}
 	return max(n, memory/snapshotPart)
 }
 
-// awaitedBySnapshot is how many bytes of the snapshot under way wait for the disk.
-func (s *Server) awaitedBySnapshot() int64 {
-	if sn := s.repl.snapshot; sn != nil && sn.file != nil {
+// AwaitingDisk is how many bytes of the snapshot under way wait for the disk.
+func (s *Saver) AwaitingDisk() int64 {
+	if sn := s.snapshot; sn != nil && sn.file != nil {
 		return sn.file.Queued() + sn.Buffered() + s.snapshotOverhang()
 	}
 	return 0
@@ -103,10 +105,10 @@ func (s *Server) awaitedBySnapshot() int64 {
 // snapshotOverhang is for how many bytes of the deleted data that a snapshot still needs there is no room
 // below maxmemory. They count as the snapshot's buffers, whose limits then keep the process within its memory.
 // A snapshot must be under way.
-func (s *Server) snapshotOverhang() int64 {
+func (s *Saver) snapshotOverhang() int64 {
 	withheld := int64(s.keyspace.Withheld())
-	if withheld == 0 || s.config.Maxmemory == 0 {
+	if withheld == 0 || s.host.Config().Maxmemory == 0 {
 		return 0
 	}
-	return min(withheld, max(0, s.eviction.Excess()+withheld-s.repl.snapshot.excess))
+	return min(withheld, max(0, s.host.MemoryExcess()+withheld-s.snapshot.excess))
 }

@@ -1,4 +1,4 @@
-package server
+package persist
 
 import (
 	"bytes"
@@ -9,21 +9,21 @@ import (
 
 // besideLoad loads a data set beside the present one, while it arrives.
 type besideLoad struct {
-	s         *Server
+	r         *Receiver
 	load      *snapshot.Load
 	libraries [][]byte // of functions, to be loaded with the others gone
 }
 
 // loadBeside begins such a load. keep is called with each record, on the goroutine that checks them.
-func (s *Server) loadBeside() (b *besideLoad, keep func(*rdb.Record) error) {
-	b = &besideLoad{s: s}
-	b.load, keep = s.snapshotOwner().LoadArriving(snapshot.LoadOptions{
+func (r *Receiver) loadBeside() (b *besideLoad, keep func(*rdb.Record) error) {
+	b = &besideLoad{r: r}
+	b.load, keep = r.host.SnapshotOwner().LoadArriving(snapshot.LoadOptions{
 		Library: func(source []byte) error {
 			b.libraries = append(b.libraries, bytes.Clone(source))
 			return nil
 		},
-		Access: s.loadedAccess,
-		Into:   s.keyspace.Beside(),
+		Access: r.loader.loadedAccess,
+		Into:   r.keyspace.Beside(),
 	})
 	return b, keep
 }
@@ -43,7 +43,7 @@ func (in *intake) keepInProportion(keep func(*rdb.Record) error) func(*rdb.Recor
 		expanded += int64(len(rec.Key) + len(rec.Value.Data))
 		if !ended && expanded > besideBytes+besideRatio*in.received.Load() {
 			ended = true
-			in.s.reactor.Post(func() {
+			in.r.host.Post(func() {
 				if !in.gone {
 					in.beside.drop()
 					in.beside = nil
@@ -61,19 +61,19 @@ func (in *intake) keepInProportion(keep func(*rdb.Record) error) func(*rdb.Recor
 func (b *besideLoad) drop() {
 	if b != nil {
 		b.load.Cancel()
-		b.s.keyspace.DropBeside()
+		b.r.keyspace.DropBeside()
 	}
 }
 
 // take puts the data set in place of the present one.
 func (b *besideLoad) take() (*snapshot.Load, error) {
-	b.s.keyspace.TakeBeside()
+	b.r.keyspace.TakeBeside()
 	var err error
 	for _, source := range b.libraries {
 		if err == nil {
-			err = b.s.functions.Load(source, true)
+			err = b.r.functions.Load(source, true)
 		}
 	}
-	b.s.noteLoad(b.load, err)
+	b.r.loader.noteLoad(b.load, err)
 	return b.load, err
 }

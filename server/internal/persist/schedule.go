@@ -1,4 +1,4 @@
-package server
+package persist
 
 import (
 	"errors"
@@ -34,26 +34,29 @@ type savePoint struct {
 // retryDelay is how long to wait after a failed snapshot.
 const retryDelay = 5 * time.Second
 
-func (p *savePoint) reset(s *Server) {
+// Reset begins the time of the save rules, once the data set is loaded.
+func (s *Saver) Reset() {
+	p := &s.point
 	p.lastSave, p.savedAt = s.clock.Unix, s.clock.Mono
 	p.lastMillis = -1
 }
 
-// check starts a snapshot when a save rule or a client has asked for it.
-func (p *savePoint) check(s *Server) {
+// SaveIfDue starts a snapshot when a save rule or a client has asked for it.
+func (s *Saver) SaveIfDue() {
+	p := &s.point
 	if p.running || !s.core.MaySnapshot(commit.ForSave) {
 		return
 	}
 	if p.scheduled {
 		p.scheduled = false
-		_ = p.start(s) // start has logged the reason of an error
+		_ = s.Start(func(error) {}) // Start has logged the reason of an error
 		return
 	}
-	if rule, due := p.due(s.config.Save, s.env.Stats.Dirty, s.clock.Mono); due && s.savesByItself() {
+	if rule, due := p.due(s.host.Config().Save, s.env.Stats.Dirty, s.clock.Mono); due && s.file.SavesByItself() {
 		if !p.failed {
 			s.log.Noticef("%d changes in %d seconds. Saving...", rule.Changes, rule.Seconds)
 		}
-		_ = p.start(s) // start has logged the reason of an error
+		_ = s.Start(func(error) {}) // Start has logged the reason of an error
 	}
 }
 
@@ -70,19 +73,18 @@ func (p *savePoint) due(rules []config.SaveRule, changes int64, now time.Duratio
 	return config.SaveRule{}, false
 }
 
-// start begins a snapshot in the background. Replicas that wait for one get the same.
-func (p *savePoint) start(s *Server) error { return p.startThen(s, func(error) {}) }
-
-// startThen begins a snapshot, and calls then once on the reactor when it has ended. It
+// Start begins a snapshot in the background, which waiting replicas get as well. It
+// calls then once on the reactor when it has ended. It
 // does not call then if the snapshot could not begin.
-func (p *savePoint) startThen(s *Server, then func(error)) error {
-	p.begin(s)
+func (s *Saver) Start(then func(error)) error {
+	p := &s.point
+	s.begin()
 	err := s.saveInBackground(func(err error) {
-		p.ended(s, err)
+		s.ended(err)
 		then(err)
 	})
 	if err != nil {
-		p.ended(s, err)
+		s.ended(err)
 		return err
 	}
 	if !p.failed {
@@ -91,18 +93,20 @@ func (p *savePoint) startThen(s *Server, then func(error)) error {
 	return nil
 }
 
-func (p *savePoint) begin(s *Server) {
+func (s *Saver) begin() {
+	p := &s.point
 	p.running, p.outrun, p.triedAt = true, false, s.clock.Elapsed()
 	p.dirtyAt = s.env.Stats.Dirty
 }
 
-func (p *savePoint) ended(s *Server, err error) {
+func (s *Saver) ended(err error) {
+	p := &s.point
 	p.running = false
 	p.lastMillis = (s.clock.Elapsed() - p.triedAt).Milliseconds()
 	switch { // a snapshot that ended for a reason other than the disk must not stop writes
 	case errors.Is(err, snapshot.ErrCancelled):
 		return
-	case errors.Is(err, errSaveRunning): // another save has begun since a transaction asked for this one
+	case errors.Is(err, ErrSaveRunning): // another save has begun since a transaction asked for this one
 		p.scheduled = true
 		return
 	}
@@ -117,21 +121,23 @@ func (p *savePoint) ended(s *Server, err error) {
 		}
 		return
 	}
-	p.succeeded(s)
+	s.succeeded()
 	s.env.Stats.Dirty -= p.dirtyAt
 	s.log.Noticef("Background saving terminated with success")
 }
 
-func (p *savePoint) succeeded(s *Server) {
+func (s *Saver) succeeded() {
+	p := &s.point
 	p.lastSave, p.savedAt = s.clock.Unix, s.clock.Mono
 	p.failures, p.failedRow = repeated.Line{}, 0
 	p.saves++
 }
 
-// foreground takes a snapshot while all clients wait.
-func (p *savePoint) foreground(s *Server) error {
+// SaveInForeground takes a snapshot while all clients wait. final says that the server exits afterwards.
+func (s *Saver) SaveInForeground(final bool) error {
+	p := &s.point
 	p.triedAt = s.clock.Elapsed()
-	p.final.Store(s.stopping != nil)
+	p.final.Store(final)
 	err := s.saveNow()
 	p.final.Store(false)
 	p.lastMillis = (s.clock.Elapsed() - p.triedAt).Milliseconds()
@@ -139,7 +145,67 @@ func (p *savePoint) foreground(s *Server) error {
 	if err != nil {
 		return fmt.Errorf("save snapshot: %w", err)
 	}
-	p.succeeded(s)
+	s.succeeded()
 	s.env.Stats.Dirty = 0
 	return nil
 }
+
+// Save saves the data, and then calls done with the outcome. It first tries to get a data file that another server held.
+func (s *Saver) Save(done func(error)) {
+	save := func() {
+		if err := s.Start(done); err != nil {
+			done(err)
+		}
+	}
+	if s.file.MayWrite() == nil {
+		save()
+		return
+	}
+	lock, take := s.file.retry()
+	s.host.OnLocks(lock, func(err error) {
+		take(err)
+		save()
+	})
+}
+
+// Schedule has a save begin as soon as one can.
+func (s *Saver) Schedule() { s.point.scheduled = true }
+
+// Unschedule withdraws Schedule, and reports whether a save was scheduled.
+func (s *Saver) Unschedule() (was bool) {
+	was, s.point.scheduled = s.point.scheduled, false
+	return was
+}
+
+// Saving reports whether a save of the data file is under way in the background.
+func (s *Saver) Saving() bool { return s.point.running }
+
+// Failed reports whether the last save has failed.
+func (s *Saver) Failed() bool { return s.point.failed }
+
+// Failure is why the last save has failed, or nil.
+func (s *Saver) Failure() error { return s.point.why }
+
+// SetFinal records whether the snapshot before the exit is being written.
+func (s *Saver) SetFinal(on bool) { s.point.final.Store(on) }
+
+// Final returns what SetFinal has recorded. Any goroutine may call it.
+func (s *Saver) Final() bool { return s.point.final.Load() }
+
+// SaveStats is what INFO shows about saves of the data file.
+type SaveStats struct {
+	LastSave   int64         // in Unix seconds
+	LastMillis int64         // how long the last attempt took; -1: there was none
+	Began      time.Duration // the last attempt, on the server's clock
+	Saves      int64
+	Failures   int64 // since the last good save
+}
+
+// Stats returns the numbers about saves.
+func (s *Saver) Stats() SaveStats {
+	p := &s.point
+	return SaveStats{LastSave: p.lastSave, LastMillis: p.lastMillis, Began: p.triedAt, Saves: p.saves, Failures: p.failedRow}
+}
+
+// ResetStats is for CONFIG RESETSTAT.
+func (s *Saver) ResetStats() { s.point.saves = 0 }

@@ -1,4 +1,4 @@
-package server
+package persist
 
 import (
 	"errors"
@@ -47,19 +47,21 @@ func TestWhenASaveIsDue(t *testing.T) {
 // took three times the data on disk.
 func TestNoSaveBeginsWhileADataSetArrives(t *testing.T) {
 	p := &halfASnapshot{}
-	s := stillServer(t)
-	s.core = commit.New(commit.Options{Host: p, Logger: s.log, NewID: randomID})
-	s.repl.Node = s.core.Node()
-	s.repl.Follow(link.Target{Host: "primary"})
+	s := &Saver{}
+	s.core = commit.New(commit.Options{Host: p, Logger: silentLogger(t), NewID: func() string { return strings.Repeat("b", 40) }})
+	s.node = s.core.Node()
+	s.node.Follow(link.Target{Host: "primary"})
 	p.readable()
-	s.saving.scheduled = true
-	if s.saving.check(s); !s.saving.scheduled || s.saving.running {
+	s.point.scheduled = true
+	s.SaveIfDue()
+	if !s.point.scheduled || s.Saving() {
 		t.Error("a save has begun")
 	}
 	// A transfer that can never succeed must not keep the old data from the disk.
 	p.readable() // it ends in the middle
 	p.retry()
-	if p.readable(); s.repl.Uplink().Transfer() == nil || s.receivesSnapshot() {
+	p.readable()
+	if s.node.Uplink().Transfer() == nil || s.receivesSnapshot() {
 		t.Error("saves wait also after a transfer that has failed")
 	}
 }
@@ -127,15 +129,22 @@ func TestACancelledSaveIsNotAFailedOne(t *testing.T) {
 		{"a save that the primary's stream has outrun", false, live.ErrOutrun, false},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			p := savePoint{running: true, failed: row.before}
-			log, err := process.NewLogger(io.Discard, "", "text", "notice")
-			if err != nil {
-				t.Fatal(err)
-			}
-			p.ended(&Server{clock: reactor.NewClock(), log: log}, row.err)
+			clock := reactor.NewClock()
+			s := &Saver{shared: shared{clock: &clock, log: silentLogger(t)}, point: savePoint{running: true, failed: row.before}}
+			p := &s.point
+			s.ended(row.err)
 			if p.failed != row.after || p.running {
 				t.Errorf("failed %v, running %v", p.failed, p.running)
 			}
 		})
 	}
+}
+
+func silentLogger(t *testing.T) link.Logger {
+	t.Helper()
+	log, err := process.NewLogger(io.Discard, "", "text", "notice")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return log
 }
