@@ -14,7 +14,7 @@
 // through Post, which runs a function on it. The reactor never waits for them: work that
 // may block runs in a goroutine that belongs to Run and posts its result.
 //
-//	server.go    making and running a server. shutdown.go, signals.go: ending it in order
+//	server.go    making and running a server. shutdown*.go, signals.go: ending it in order
 //	loop.go      one turn: read, execute, and do what package commit allows. Package
 //	             reactor waits for descriptors and timers
 //	cron.go      periodic work; idle.go: less of it while nobody uses the server

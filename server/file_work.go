@@ -94,7 +94,9 @@ func (s *Server) answerLate(c *conn, from int, late []*lateReply) {
 func (s *Server) onFiles(work func() error, done func(error)) { s.files.commands.add(s, work, done) }
 
 // onDataFiles queues work on a snapshot that is loaded.
-func (s *Server) onDataFiles(work func() error, done func(error)) { s.files.data.add(s, work, done) }
+func (s *Server) onDataFiles(work func() error, done func(error)) {
+	s.files.data.add(s, func() error { return s.aof.Meter().Change(work) }, done)
+}
 
 // add runs work outside the reactor when all earlier work has ended, and then calls done on the
 // reactor.

@@ -81,7 +81,7 @@ func (h linkHost) StreamDB() int {
 func (h linkHost) StoreEpoch(epoch uint64) {
 	m := &h.s.managed
 	m.running.Go(func() {
-		if err := m.ledger.Raise(epoch); err != nil {
+		if err := h.s.aof.Meter().Buffer(func() error { return m.ledger.Raise(epoch) }); err != nil {
 			h.s.log.Warningf("Epoch %d is obeyed, but is not on disk: %v", epoch, err)
 		}
 	})

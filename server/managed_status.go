@@ -79,6 +79,9 @@ func sameStanding(a, b *instance.Status) bool {
 		!a.Shard.SameStanding(b.Shard) || !a.Check.SameStanding(b.Check) {
 		return false
 	}
+	if a.DiskVerdict() != b.DiskVerdict() || a.DiskIsShutDown() != b.DiskIsShutDown() {
+		return false
+	}
 	if a.Copy != nil && b.Copy != nil && *a.Copy != *b.Copy {
 		return false
 	}
@@ -180,6 +183,7 @@ func (s *Server) makeStatus(now time.Duration) *instance.Status {
 	s.core.Describe(st, now)
 	tail := s.receiver.Tail()
 	st.Volume, st.TailBytes, st.SavedTail = s.aof.Volume(), tail.Bytes, tail.Saved
+	st.Disk, st.DiskError = s.diskHealth()
 	st.Recency.TailEndUnixMillis = tail.EndUnixMillis
 	st.Window.WriteBytesPerSecond = m.growth.perSecond()
 	if m.machine != nil {
@@ -199,7 +203,6 @@ func (s *Server) makeStatus(now time.Duration) *instance.Status {
 
 // managedStatus adds what only an operator needs, and the core does not know.
 func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
-	st.DiskError = s.diskError()
 	st.Users = s.usersState()
 	if declared := s.managed.declared; declared != nil {
 		st.Config = declared.State(s.config)
@@ -276,6 +279,7 @@ func (s *Server) counters() *admin.Counters {
 		SyncsPartial:        s.repl.Stats.Partial,
 		SyncsRefused:        s.repl.Stats.Refused,
 		Started:             s.started,
+		Unsynced:            s.aof.UnsyncedFor(),
 	}
 	for i := range s.keyspace.Databases() {
 		db := s.keyspace.DB(i)

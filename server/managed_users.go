@@ -165,7 +165,7 @@ func (s *Server) storeUsers(version string, answer func(*instance.Status, error)
 	m := &s.managed
 	told, content := m.users.told, s.users.Save()
 	m.running.Go(func() {
-		err := m.users.file.write(told, content)
+		err := s.aof.Meter().Buffer(func() error { return m.users.file.write(told, content) })
 		s.reactor.Post(func() { // if the reactor has ended, nobody waits for the answer
 			if err != nil {
 				answer(nil, &instance.Error{Code: instance.CodeStorage, Message: err.Error() + "; they are in force, but a restart would bring the old ones back"})

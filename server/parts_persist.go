@@ -36,7 +36,8 @@ func (s *Server) dataPath(name string) string { return filepath.Join(s.config.Di
 
 // snapshotOwner is the part of this server that package snapshot sees.
 func (s *Server) snapshotOwner() *snapshot.Owner {
-	o := &snapshot.Owner{Keyspace: s.keyspace, Reactor: s.reactor, Clock: &s.clock, Context: s.repl.ctx, Work: &s.repl.work}
+	o := &snapshot.Owner{Keyspace: s.keyspace, Reactor: s.reactor, Clock: &s.clock, Context: s.repl.ctx, Work: &s.repl.work,
+		Meter: s.aof.Meter()}
 	if !s.process.Embedded {
 		o.Discarded = s.process.Heap.Discarded
 		o.CPU = snapshot.CPU{Cores: process.ContainerCPU(os.DirFS("/")), Used: process.ProcessorTime, ByThread: process.ThreadTime}

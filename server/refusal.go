@@ -44,11 +44,12 @@ func (s *Server) refusal(now time.Duration) *instance.Refusal {
 func (s *Server) resourceRefusal() *instance.Refusal {
 	switch state := s.state(); {
 	case state.Any(admit.DiskFailing):
+		_, why := s.diskHealth()
 		if s.aofFailure() != nil {
-			return &instance.Refusal{Reason: instance.RefusesDisk, Message: fmt.Sprintf("the log on disk cannot be written (%s)", s.diskError())}
+			return &instance.Refusal{Reason: instance.RefusesDisk, Message: fmt.Sprintf("the log on disk cannot be written (%s)", why)}
 		}
 		return &instance.Refusal{Reason: instance.RefusesDisk, Message: fmt.Sprintf(
-			"the last snapshot could not be written (%s), and stop-writes-on-bgsave-error is set", s.diskError())}
+			"the last snapshot could not be written (%s), and stop-writes-on-bgsave-error is set", why)}
 	case s.eviction.Exhausted() && !s.managed.backpressure.ExpectsGrowth():
 		return &instance.Refusal{Reason: instance.RefusesMemory, Message: fmt.Sprintf(
 			"its memory is full: maxmemory is %d bytes, and maxmemory-policy %s leaves nothing to evict", s.config.Maxmemory, s.config.MaxmemoryPolicy)}
@@ -66,17 +67,18 @@ func (s *Server) resourceRefusal() *instance.Refusal {
 	return nil
 }
 
-// diskError returns why the last attempt to write to the data directory failed; "" when it
-// succeeded. The text names no file, because each attempt writes to another one, and the status
-// would change each time.
-func (s *Server) diskError() string {
+// diskHealth returns the verdict on the disk, and why the data directory cannot be written; "" when it can.
+func (s *Server) diskHealth() (disk *instance.Disk, why string) {
 	err := cmp.Or(s.aofFailure(), s.core.BaseFailure(), s.saver.Failure())
 	if l := s.managed.ledger; l != nil && l.Failure() != nil {
 		err = l.Failure()
 	}
-	return withoutFileName(err)
+	disk, err = s.aof.Health(err)
+	return disk, withoutFileName(err)
 }
 
+// withoutFileName spells an error for the status. Each attempt writes to another file, whose name would change the
+// status each time.
 func withoutFileName(err error) string {
 	var path *fs.PathError
 	var rename *os.LinkError

@@ -115,6 +115,8 @@ type Status struct {
 	// DiskError is why the last attempt to write to the data directory failed; empty
 	// when it did not.
 	DiskError string `json:"diskError,omitempty"`
+	// Disk is nil from servers before 0.7.0. DiskError is also set while the disk hangs.
+	Disk *Disk `json:"disk,omitempty"`
 
 	// Stopping: the instance has been told to end. A primary serves on until another
 	// instance has taken over, for a limited time. An instance that stops cannot take

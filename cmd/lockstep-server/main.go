@@ -84,8 +84,9 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		return 1
 	}
 	if err := serve(cfg, stdout); err != nil {
+		status, err := server.ExitStatus(err, cfg)
 		fmt.Fprintf(stderr, "lockstep-server: %v\n", err)
-		return 1
+		return status
 	}
 	return 0
 }

@@ -57,6 +57,9 @@ type Counters struct {
 	Databases           []DatabaseCounters
 	Started             time.Time
 	Usage               *Usage // nil while the reactor is busy
+
+	// Unsynced is the age of the oldest write that the AOF has not synced.
+	Unsynced time.Duration
 }
 
 // DatabaseCounters are about one database that is not empty.

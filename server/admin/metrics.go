@@ -92,6 +92,7 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 	collectRole(out, status)
 	collectReplication(out, status)
 	collectVolume(out, status.Volume)
+	collectDisk(out, status.Disk)
 	if c.counters != nil {
 		collectCounters(out, c.counters())
 	}
@@ -173,6 +174,7 @@ func collectCounters(out sink, c Counters) {
 	out.count(descLookups, c.KeyspaceHits, "hit")
 	out.count(descLookups, c.KeyspaceMisses, "miss")
 	out.gauge(descResident, float64(c.ResidentBytes))
+	out.gauge(descUnsynced, c.Unsynced.Seconds())
 	out.gauge(descDataset, float64(c.DatasetBytes))
 	out.count(descServed, c.SyncsFull, "full")
 	out.count(descServed, c.SyncsPartial, "partial")

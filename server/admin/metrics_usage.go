@@ -48,10 +48,12 @@ var (
 	descBlocked        = desc("blocked_clients", "Clients that wait in a blocking command.")
 	descMaxClients     = desc("connections_max", "maxclients.")
 	descVolumeSize     = desc("volume_size_bytes", "Size of the file system with the data directory.")
+	descDiskVerdict    = desc("disk_verdict", "1 for the verdict on the data's disk: Working, Slow, Hung or Failed.", "verdict")
+	descUnsynced       = desc("aof_unsynced_seconds", "Age of the oldest write that the AOF has not synced.")
 	descVolumeFree     = desc("volume_free_bytes", "Free space on it.")
 	usageDescriptors   = []*prometheus.Desc{
 		descDuration, descFailures, descErrors, descUsedMemory, descMaxMemory, descEvictedKeys, descEvictedClients,
-		descGrowthWait, descLinkBytes, descBlocked, descMaxClients, descVolumeSize, descVolumeFree,
+		descGrowthWait, descLinkBytes, descBlocked, descMaxClients, descVolumeSize, descVolumeFree, descDiskVerdict, descUnsynced,
 		descSlots, descHiddenKeys, descCrossSlot, descDropped,
 	}
 )
@@ -60,6 +62,15 @@ func collectVolume(out sink, v *instance.Volume) {
 	if v != nil {
 		out.gauge(descVolumeSize, float64(v.SizeBytes))
 		out.gauge(descVolumeFree, float64(v.FreeBytes))
+	}
+}
+
+func collectDisk(out sink, d *instance.Disk) {
+	if d == nil {
+		return
+	}
+	for _, verdict := range instance.DiskVerdicts() {
+		out.gauge(descDiskVerdict, boolean(d.Verdict == verdict), string(verdict))
 	}
 }
 

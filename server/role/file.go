@@ -45,7 +45,7 @@ type record struct {
 func OpenFile(dir, name string, newID func() string) (*File, State, error) {
 	f := &File{dir: dir, name: name}
 	path := filepath.Join(dir, FileName)
-	content, err := os.ReadFile(path)
+	content, err := durable.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {
 		state := State{InstanceID: newID()}
 		return f, state, f.Save(state)

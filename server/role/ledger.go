@@ -33,6 +33,7 @@ type Ledger struct {
 	stored     atomic.Uint64
 	clusterUID atomic.Pointer[string] // the stored one
 	failure    atomic.Pointer[error]  // of the last attempt to save; nil when that went well
+	saving     atomic.Bool
 
 	mu    sync.Mutex // held while saving, so that a lower epoch never overwrites a higher
 	store Store
@@ -67,6 +68,9 @@ func (l *Ledger) Failure() error {
 	}
 	return nil
 }
+
+// Saving reports whether an epoch is being stored.
+func (l *Ledger) Saving() bool { return l.saving.Load() }
 
 // See takes notice of an epoch without storing it. It does not block.
 func (l *Ledger) See(epoch uint64) {
@@ -104,6 +108,8 @@ func (l *Ledger) RaiseIn(epoch uint64, clusterUID string) error {
 		return nil
 	}
 	next := State{InstanceID: l.instanceID, Epoch: epoch, ClusterUID: cmp.Or(clusterUID, l.ClusterUID())}
+	l.saving.Store(true)
+	defer l.saving.Store(false)
 	if err := l.store.Save(next); err != nil {
 		if epoch == l.Stored() && l.ClusterUID() == "" {
 			return nil // and no failure is kept, since no request may come that would clear it

@@ -11,9 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/internal/diskhealth"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
@@ -57,6 +56,7 @@ type FileOptions struct {
 type File struct {
 	options FileOptions
 	post    func(func()) bool
+	meter   *diskhealth.Meter
 	check   *arrival // nil: this server makes the snapshot
 
 	queued atomic.Int64 // bytes handed over and not yet written
@@ -75,7 +75,7 @@ type File struct {
 	file    *durable.File
 	sum     uint64
 	written int64
-	begun   int64 // bytes that the kernel was asked to write out
+	out     *diskhealth.WriteOut
 	info    os.FileInfo
 	err     error
 }
@@ -87,9 +87,14 @@ const (
 	fileDrained = 2 << 20
 )
 
+// fileOverfull is more than a producer that pauses ever queues. The rest is old values that clients' writes hand over,
+// which do not pause. They go to the page cache without waiting, or they would hold writes or end a replica's snapshot.
+const fileOverfull = fileQueue + fileQueue/4
+
 // Create begins a file. Its goroutine ends after Finish or Abandon.
 func (o *Owner) Create(options FileOptions) *File {
 	w := newFile(options, o.Reactor.Post)
+	w.meter = o.Meter
 	if options.Check != nil {
 		w.check = startArrival(o.Context, options.Check, w.tell)
 	}
@@ -239,7 +244,7 @@ func (w *File) run() {
 	if w.options.AwaitRoom != nil {
 		w.options.AwaitRoom()
 	}
-	w.open()
+	_ = w.meter.Change(w.open) // w.err has the error
 	for {
 		w.mu.Lock()
 		for len(w.queue) == 0 && !w.ended {
@@ -252,6 +257,9 @@ func (w *File) run() {
 			w.put(p)
 			if back != nil {
 				back(p)
+			}
+			if w.options.Steady {
+				w.writeOut(func() bool { return w.queued.Load() <= fileOverfull })
 			}
 		}
 		if gone {
@@ -271,19 +279,20 @@ func (w *File) run() {
 }
 
 // open creates the temporary file.
-func (w *File) open() {
+func (w *File) open() error {
 	if w.options.Adopt {
 		if err := replaceable(w.options.Path); err != nil {
 			w.fail("replace", err)
-			return
+			return err
 		}
 	}
 	file, err := durable.Create(w.options.Path, 0o644)
 	if err != nil {
 		w.fail("create", err)
-		return
+		return err
 	}
-	w.file = file
+	w.file, w.out = file, diskhealth.NewWriteOut(file.Fd(), 0, w.meter)
+	return nil
 }
 
 // replaceable returns why a snapshot must not replace the file at path; nil when it may.
@@ -337,7 +346,7 @@ func (w *File) tell(err error) {
 
 func (w *File) put(p []byte) {
 	if w.err == nil {
-		if _, err := w.file.Write(p); err != nil {
+		if err := w.meter.Buffer(func() error { return w.write(p) }); err != nil {
 			w.fail("write", err)
 		} else if w.check != nil {
 			_, w.err = w.check.Write(p) // which reports its failure itself
@@ -345,7 +354,6 @@ func (w *File) put(p []byte) {
 			w.sum = rdb.Checksum(w.sum, p)
 		}
 		w.written += int64(len(p))
-		w.flush()
 	}
 	if w.queued.Add(-int64(len(p))) < fileDrained {
 		w.mu.Lock()
@@ -358,17 +366,26 @@ func (w *File) put(p []byte) {
 	}
 }
 
-// flushPart is how many written bytes may wait in memory before the kernel is asked to
-// write them out.
-const flushPart = 4 << 20
+func (w *File) write(p []byte) error {
+	_, err := w.file.Write(p)
+	return err
+}
 
-// flush makes the kernel begin to write. Otherwise a large snapshot would fill the page cache,
-// which counts as memory of the container, and keep the disk busy for a long time at its end.
-func (w *File) flush() {
-	if n := w.written - w.begun; w.options.Steady && n >= flushPart {
-		_ = unix.SyncFileRange(int(w.file.Fd()), w.begun, n, unix.SYNC_FILE_RANGE_WRITE) // Complete reports failures
-		w.begun = w.written
+// writeOut hands the written bytes to the disk at the disk's pace, for as long as mayWait allows. Otherwise a large
+// snapshot would fill the page cache, which counts as memory of the container, and then the device's queue, in which the
+// AOF's syncs would wait behind it.
+func (w *File) writeOut(mayWait func() bool) {
+	for w.err == nil && w.out.Due(w.written) && mayWait() && !w.abandoned() {
+		if err := w.out.Step(w.written); err != nil {
+			w.fail("write", err)
+		}
 	}
+}
+
+func (w *File) abandoned() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.gone
 }
 
 // close makes the file permanent, or removes it.
@@ -378,6 +395,10 @@ func (w *File) close() error {
 			w.err = err
 		}
 	}
+	w.writeOut(func() bool { return true })
+	if w.err == nil && w.abandoned() {
+		w.err = errAbandoned
+	}
 	if w.err == nil {
 		w.err = w.complete()
 	}
@@ -385,7 +406,7 @@ func (w *File) close() error {
 		w.err = w.options.Before()
 	}
 	if w.err == nil && w.options.Adopt {
-		w.err = w.adopt()
+		w.err = w.meter.Change(w.adopt)
 	}
 	if w.err != nil && w.file != nil {
 		w.file.Discard()
@@ -404,7 +425,7 @@ func (w *File) complete() (err error) {
 	if w.info, err = w.file.Stat(); err != nil {
 		return w.explain("look at", err)
 	}
-	if err := w.file.Complete(); err != nil {
+	if err := w.meter.Write(w.file.Complete); err != nil {
 		return w.explain("sync", err)
 	}
 	return nil
@@ -425,10 +446,7 @@ func (w *File) adopt() error {
 func (w *File) takeName() error {
 	naming.Lock()
 	defer naming.Unlock()
-	w.mu.Lock()
-	gone := w.gone
-	w.mu.Unlock()
-	if gone {
+	if w.abandoned() {
 		return errAbandoned
 	}
 	if err := w.file.TakeName(); err != nil {

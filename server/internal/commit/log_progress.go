@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/internal/diskhealth"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 )
 
@@ -12,17 +13,17 @@ const (
 	// appendfsync is always. A disk may take seconds to sync, and a primary that is silent for so
 	// long loses its lease.
 	DiskPatience = 30 * time.Millisecond
-	// DiskHangs is how long a disk may leave a write unanswered before it counts as failed. Then the
+	// DiskHangs is how long a disk may complete nothing while a write waits. Then the
 	// server refuses writes, and a cluster moves the primary's role to another instance.
-	DiskHangs = 5 * time.Second
-	// DiskBusy replaces DiskHangs for operations that can take long on a working disk: a background sync (appendfsync
-	// everysec) while other programs write much, or the removal of large files to free space.
-	DiskBusy = 30 * time.Second
+	DiskHangs = diskhealth.HungAfter
+	// DiskBusy replaces DiskHangs where no reply waits: for a background sync (appendfsync everysec), and for
+	// the removal of large files to free space.
+	DiskBusy = diskhealth.BusyAfter
 )
 
 // Why a disk counts as failed although it has reported no error.
 var (
-	ErrDiskHangs = fmt.Errorf("it has not answered for more than %v", DiskHangs)
+	ErrDiskHangs = diskhealth.ErrHung
 	ErrDiskBusy  = fmt.Errorf("it has been busy with a sync, or with changes of files, for more than %v", DiskBusy)
 )
 
@@ -31,9 +32,9 @@ func diskFailure(p aof.Progress) error {
 	switch {
 	case p.Err != nil:
 		return p.Err
-	case p.Writing >= DiskHangs:
+	case diskhealth.Stall(p.Writing, p.SinceProgress) >= DiskHangs:
 		return ErrDiskHangs
-	case max(p.Waiting, p.Syncing) >= DiskBusy:
+	case diskhealth.Stall(max(p.Waiting, p.Syncing), p.SinceProgress) >= DiskBusy:
 		return ErrDiskBusy
 	}
 	return nil

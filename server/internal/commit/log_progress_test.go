@@ -21,6 +21,8 @@ func TestWhenADiskCountsAsFailed(t *testing.T) {
 		{"it says why", aof.Progress{Err: full}, full},
 		{"a write takes a while", aof.Progress{Waiting: 4 * time.Second, Writing: 4 * time.Second}, nil},
 		{"a write takes too long", aof.Progress{Waiting: 5 * time.Second, Writing: 5 * time.Second}, ErrDiskHangs},
+		{"a long sync makes progress", aof.Progress{Waiting: time.Minute, Writing: time.Minute, SinceProgress: time.Second}, nil},
+		{"a long sync has stopped", aof.Progress{Waiting: time.Minute, Writing: time.Minute, SinceProgress: 5 * time.Second}, ErrDiskHangs},
 		{"a large file is removed", aof.Progress{Waiting: 29 * time.Second}, nil},
 		{"a file is never removed", aof.Progress{Waiting: 30 * time.Second}, ErrDiskBusy},
 		{"others keep it busy while it syncs", aof.Progress{Syncing: 29 * time.Second}, nil},

@@ -7,6 +7,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/lockstep-db/lockstep/server/internal/diskhealth"
+	"github.com/lockstep-db/lockstep/server/replication"
 )
 
 // Policy says when written bytes are synced to the disk (appendfsync).
@@ -37,6 +40,8 @@ type Options struct {
 	// Keep is how many bytes of files stay, so that the stream can be read back from them also
 	// when a newer base has made them unnecessary.
 	Keep int64
+	// Meter, unless nil, is told when the disk completes a sync, and knows what else the disk has completed.
+	Meter *diskhealth.Meter
 }
 
 // Lack is what keeps a log that was found from going on.
@@ -73,6 +78,9 @@ type Progress struct {
 	// its files. Writing is how long it has waited for a single write or sync, and Syncing how long the
 	// sync in the background has taken so far.
 	Waiting, Writing, Syncing time.Duration
+	// SinceProgress is how long ago the disk has last completed anything, also for others; 0: that is not known, or
+	// nothing waits.
+	SinceProgress time.Duration
 	// Removing is how long the removal of old files in the background has taken so far; 0: none is under way. They
 	// count in the sizes below until all are gone.
 	Removing time.Duration
@@ -110,6 +118,7 @@ type Log struct {
 	buffer   *buffer // nil: commands are safe when the file has them
 	removing int64   // the stamp of the removal that progress allows for; 0: there is none
 	closing  bool
+	unsynced unsyncedWrites
 
 	wake       chan struct{} // has room for one
 	ended      chan struct{}
@@ -135,8 +144,8 @@ type job struct {
 // maxFrame is about how many bytes are written at once, if there are several commands.
 const maxFrame = 1 << 20
 
-// errBehind says that bytes have waited for the disk for too long.
-var errBehind = errors.New("the disk is too far behind; a new base is needed")
+// ErrBehind says that bytes have waited for the disk for too long.
+var ErrBehind = errors.New("the disk is too far behind; a new base is needed")
 
 // New makes a log that is not Complete: call Continue, Restart or BeginRewrite next.
 // found is the result of Find, and may be nil.
@@ -145,6 +154,7 @@ func New(o Options, found *Stored) *Log {
 	l.policy.Store(int32(o.Policy))
 	l.SetLimits(o.MaxWaiting, o.Keep)
 	l.writer = writer{log: l, Where: o.Where, syncs: make(chan syncResult, 1)}
+	l.writer.pace.allowance.Store(firstAllowance)
 	if found != nil {
 		l.writer.files, l.seq = found.files, found.files.lastSeq()
 	}
@@ -177,6 +187,9 @@ func (l *Log) Commit() (waiting int64, kept bool) {
 	}
 	kept = len(l.turn.more) == 0 && l.hold(l.turn.front())
 	l.end += size
+	if !replication.IsHeartbeat(l.turn.front()) {
+		l.unsynced.add(l.end, stamp())
+	}
 	l.queued += size
 	l.largest = max(l.largest, size)
 	if l.joinsLastFrame() {
@@ -234,7 +247,7 @@ func whyBehind(last error) error {
 	if NoRoom(last) {
 		return last
 	}
-	return errBehind
+	return ErrBehind
 }
 
 // do queues a function for the log's goroutine. What was appended since the last Commit comes behind it, because
@@ -269,6 +282,9 @@ func (l *Log) Progress() Progress {
 	l.mu.Unlock()
 	p.Writing, p.Syncing = since(l.writer.asked.Load()), since(l.writer.syncAsked.Load())
 	p.Waiting = max(p.Writing, since(l.writer.changing.Load()))
+	if wait := max(p.Waiting, p.Syncing); wait >= time.Second { // no verdict rests on a shorter wait
+		p.SinceProgress = l.o.Meter.Observe(wait, 0).SinceProgress
+	}
 	return p
 }
 
@@ -296,6 +312,9 @@ func (l *Log) publish(p Progress) {
 	l.progress, l.taken, l.removing = p, l.writer.putting, l.writer.removingSince()
 	if l.buffer != nil && p.Complete {
 		l.buffer.wrote(p.Written)
+	}
+	if p.Complete {
+		l.unsynced.drop(p.Synced)
 	}
 	l.readable.through = l.writer.position.Offset
 	l.mu.Unlock()
@@ -416,6 +435,9 @@ func (l *Log) restart(snapshot string, take func(path, name string) error, posit
 func (l *Log) leave(jobs int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if jobs > 0 {
+		l.unsynced = nil // their offsets mean nothing in the next stream
+	}
 	if l.leaving += jobs; l.leaving > 0 {
 		l.progress.Complete, l.progress.Written, l.progress.Synced = false, 0, 0
 	}

@@ -36,6 +36,9 @@ func (s *Stored) replay(baseFrom int64, r *replay) (End, error) {
 		}
 	}
 	r.end.Altered = r.repaired || !r.headed || r.others
+	if !r.end.Altered {
+		r.end.doubtful = &doubtfulEnd{path: r.path, from: r.places.sure, to: r.at}
+	}
 	err := r.recall()
 	return r.end, err
 }
@@ -83,6 +86,7 @@ type replay struct {
 	some       bool   // it holds commands
 	repaired   bool   // a repair has cut it
 	buffer     string // what comes behind its end may be there; "": nowhere
+	places     syncedPlaces
 }
 
 // errTorn says that a file ends within something.
@@ -103,6 +107,7 @@ func (r *replay) file(files FS, from int64) error {
 	r.files = files
 	r.in, r.at = bufio.NewReaderSize(f, 1<<20), from
 	r.headed, r.others, r.some, r.repaired, r.buffer = false, false, false, false, ""
+	r.places = syncedPlaces{}
 	// Servers that do not know headings begin each file in database 0.
 	if err := r.give(appendSelect(nil, 0), -1); err != nil {
 		return err
@@ -205,7 +210,7 @@ func (r *replay) next() error {
 	case hasMark(line, frameMark):
 		return r.frame(line)
 	case hasMark(line, sealMark):
-		r.end.Closed = true
+		r.end.Closed, r.places.sure = true, r.place()
 	case hasMark(line, repairLine):
 		r.repaired = true
 	case hasMark(line, bufferLine):
@@ -268,6 +273,7 @@ func (r *replay) frame(line []byte) error {
 	if err := r.show(commands, f.offset, time.UnixMilli(f.time)); err != nil {
 		return err
 	}
+	r.noteSynced(f.synced)
 	r.at += n + f.length
 	r.end.Offset += f.length
 	r.end.Written = time.UnixMilli(f.time)

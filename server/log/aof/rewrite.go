@@ -291,6 +291,13 @@ func (w *writer) resume(seq int64, end End, position Position, waits func(error)
 			return fmt.Errorf("cut %s: %w", torn.File, err)
 		}
 	}
+	err := w.secure(end.doubtful)
+	for w.awaitRoom(err, LacksRoomForWrites, waits) {
+		err = w.secure(end.doubtful)
+	}
+	if err != nil {
+		return fmt.Errorf("write the end of %s again: %w", end.doubtful.path, err)
+	}
 	if r := end.recalled; r != nil {
 		size, err := w.putBack(r, func(err error) bool { return w.awaitRoom(err, LacksRoomForWrites, waits) })
 		if err != nil {

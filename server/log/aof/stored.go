@@ -130,8 +130,9 @@ type End struct {
 	unused string // the last file, if it holds nothing
 	bytes  int64  // of the files behind the base
 
-	recalled *recalled // nil: the file has everything
-	left     func()    // removes the buffer of the process before; nil: it is not this log's
+	doubtful *doubtfulEnd // nil: the last file is not as a Log has left it
+	recalled *recalled    // nil: the file has everything
+	left     func()       // removes the buffer of the process before; nil: it is not this log's
 }
 
 // TornEnd is the rest of an interrupted write at the end of the log. No client has got a

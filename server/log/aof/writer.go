@@ -43,6 +43,7 @@ type writer struct {
 	tick     *time.Ticker
 	delayed  int64
 	grouping grouping
+	pace     pace
 
 	asked, syncAsked atomic.Int64 // when the disk was asked for something, as stamps; 0: it has answered
 	changing         atomic.Int64 // since when the files are being changed, in the same way; 0: they are not
@@ -59,6 +60,7 @@ type segment struct {
 	synced   int64    // the stream is on the disk up to here, from where the file begins
 	due      int64    // up to where it has to get there; only heartbeats follow
 
+	syncedSize int64 // of the file when its last sync began
 	allocated  int64 // the file has blocks for this size, if it is smaller
 	allocateAt int64 // at this size it gets more; 0: it has never asked for any
 }
@@ -181,6 +183,7 @@ func (w *writer) put(p []byte, more ...[]byte) bool {
 		}
 		if err == nil {
 			w.size += int64(wrote)
+			w.pace.size.Store(w.size)
 			if w.complete { // otherwise only a base makes this file count
 				w.err = nil
 			}
@@ -254,7 +257,7 @@ func (w *writer) syncNow() bool {
 		return false
 	}
 	w.asked.Store(stamp())
-	err := w.file.Sync()
+	err := w.beginSync()()
 	w.asked.Store(0)
 	if err != nil {
 		w.failSync(err)
@@ -277,9 +280,9 @@ func (w *writer) syncBeside() {
 	}
 	w.syncing = true
 	w.syncAsked.Store(stamp())
-	file, through := w.file, w.position.Offset
+	sync, through := w.beginSync(), w.position.Offset
 	go func() {
-		err := file.Sync()
+		err := sync()
 		w.syncAsked.Store(0)
 		w.syncs <- syncResult{through, err}
 	}()

@@ -105,7 +105,7 @@ func (l *Log) lastRunPath() string { return filepath.Join(l.host.Config().Dir, L
 func (q queue) Note(claim commit.Claim) {
 	path := q.lastRunPath()
 	q.o.Background.Go(func() {
-		err := NoteClaim(path, claim)
+		err := q.Meter().Write(func() error { return NoteClaim(path, claim) })
 		_, unfound := os.Stat(path)
 		q.host.Post(func() {
 			if err != nil && !q.noteFailed {

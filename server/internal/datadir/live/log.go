@@ -11,6 +11,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/durable"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/internal/diskhealth"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/repeated"
@@ -65,6 +66,7 @@ type Log struct {
 	opened
 	closing chan struct{} // closed when the files of the last AOF are free again; nil: there was none
 	volume  volume
+	health  health
 	peaks   peaks
 	marks   []streamMark // of the backlog in memory, oldest first; only in a cluster
 }
@@ -94,7 +96,13 @@ const Retry = time.Second
 
 // New returns a Log that is off.
 func New(o Options) *Log {
-	return &Log{o: o, host: o.Host, core: o.Core, node: o.Core.Node(), logger: o.Logger}
+	l := &Log{o: o, host: o.Host, core: o.Core, node: o.Core.Node(), logger: o.Logger}
+	var device func() (uint64, bool)
+	if o.FS == aof.FS(aof.Disk{}) { // the device says nothing about another FS
+		device = diskhealth.DeviceCounter(o.Host.Config().Dir)
+	}
+	l.health.meter = diskhealth.NewMeter(o.Host.Elapsed, device)
+	return l
 }
 
 // Where is where the files are.
@@ -186,7 +194,7 @@ func lockFiles(where aof.Where) (*durable.Lock, error) {
 }
 
 func (l *Log) newFiles(found *aof.Stored) *aof.Log {
-	return aof.New(aof.Options{Where: l.Where(), Policy: l.core.SyncPolicy(), Retry: Retry,
+	return aof.New(aof.Options{Where: l.Where(), Policy: l.core.SyncPolicy(), Retry: Retry, Meter: l.Meter(),
 		MaxWaiting: l.core.MayAwaitDisk(), Keep: l.keptLog(), Changed: func() { l.host.Post(l.core.LogMoved) },
 		Unbuffered: func(err error) {
 			l.logger.Noticef("Clients wait until the log's file has their writes, since there is no shared memory for them: %v", err)

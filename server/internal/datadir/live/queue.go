@@ -19,6 +19,9 @@ func (q queue) Commit() (waiting int64, kept bool) {
 	committed := q.uncommitted
 	q.uncommitted = 0
 	q.spendRoom(committed)
+	if !q.health.holds {
+		q.paceWrites()
+	}
 	return waiting, kept
 }
 

@@ -15,15 +15,6 @@ import (
 // then the log could not continue either.
 var errNoRoom = errors.New("the volume has too little room for the next snapshot of the data beside the present one")
 
-// Advice says what a person can do about err, if that is a lack of room; otherwise it is empty.
-func (l *Log) Advice(err error) string {
-	if !aof.NoRoom(err) && !errors.Is(err, errNoRoom) {
-		return ""
-	}
-	return fmt.Sprintf(". The log shrinks only by a new snapshot, which needs %d MiB free: grow the volume or remove other files, but none in %s. The server then goes on by itself",
-		l.baseRoom()>>20, l.host.Config().AppendDirName)
-}
-
 // baseRoom is how many free bytes are surely enough for the next base, and for some writes meanwhile.
 func (l *Log) baseRoom() int64 {
 	next := l.nextSnapshot()
@@ -110,8 +101,9 @@ func (l *Log) holdForRoom(hold bool) {
 	}
 }
 
-// HoldsWrites reports whether changes have to wait for the base under way, which needs the rest of the volume.
-func (l *Log) HoldsWrites() bool { return l.rewrite.holds }
+// HoldsWrites reports whether changes have to wait for the base under way, which needs the rest of the volume, or
+// for a slow disk.
+func (l *Log) HoldsWrites() bool { return l.rewrite.holds || l.health.holds }
 
 // releaseRoom is called when the base under way has ended, or no longer counts.
 func (l *Log) releaseRoom() {

@@ -1,0 +1,162 @@
+package live
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/internal/diskhealth"
+	"github.com/lockstep-db/lockstep/server/log/aof"
+)
+
+// health is what the Log knows about the disk of the data directory, also while the AOF is off.
+type health struct {
+	meter *diskhealth.Meter
+	judge diskhealth.Judge
+	told  instance.DiskVerdict // to the server's log
+
+	holds     bool          // writers wait for a sync
+	heldSince time.Duration // on the host's clock
+
+	finding    *diskhealth.Finding // about the present failure; nil: there is none yet
+	examinedAt time.Duration
+	examining  bool
+}
+
+const (
+	// paceLook is the time between two looks while writers wait for a sync.
+	paceLook = 5 * time.Millisecond
+	// examinePeriod is the time between two examinations of a file system that refuses writes.
+	examinePeriod = time.Second
+)
+
+// Meter times the operations on the data directory. Any goroutine may use it.
+func (l *Log) Meter() *diskhealth.Meter { return l.health.meter }
+
+// Health gives the verdict on the disk. failure is why the last attempt to write to the data directory has failed, or nil.
+// The second result is that failure, unless the disk hangs.
+func (l *Log) Health(failure error) (*instance.Disk, error) {
+	h, p, now := &l.health, l.Progress(), l.host.Elapsed()
+	seen := h.meter.Observe(max(p.Writing, p.Syncing), max(p.Waiting, p.Removing))
+	outrun := errors.Is(failure, aof.ErrBehind) || errors.Is(failure, ErrOutrun)
+	// The Core notices only at its next poll that a hang is over.
+	hung := errors.Is(failure, commit.ErrDiskHangs) || errors.Is(failure, commit.ErrDiskBusy)
+	seen.Behind = outrun || hung || (h.holds && now-h.heldSince >= diskhealth.SlowAfter/4)
+	seen.Failed = failure != nil && !outrun && !hung
+	disk := &instance.Disk{Verdict: h.judge.Verdict(seen, now)}
+	if disk.Verdict != instance.DiskWorking {
+		disk.UnsyncedMillis = l.UnsyncedFor().Milliseconds()
+	}
+	switch disk.Verdict {
+	case instance.DiskHung:
+		failure = diskhealth.ErrHung
+	case instance.DiskFailed:
+		l.examine()
+		disk.ShutDown = h.finding != nil && h.finding.ShutDown
+	case instance.DiskWorking, instance.DiskSlow:
+		h.finding = nil
+	}
+	l.tellVerdict(disk.Verdict)
+	return disk, failure
+}
+
+// UnsyncedFor is the age of the oldest write that the AOF has not synced; 0 when there is none, or no AOF.
+func (l *Log) UnsyncedFor() time.Duration {
+	if l.files == nil {
+		return 0
+	}
+	return l.files.UnsyncedFor()
+}
+
+// tellVerdict logs when the disk becomes slow or hung. Whoever meets an error logs that.
+func (l *Log) tellVerdict(verdict instance.DiskVerdict) {
+	before := l.health.told
+	l.health.told = verdict
+	switch {
+	case verdict == before:
+	case verdict == instance.DiskHung:
+		l.logger.Warningf("The disk hangs: it has completed nothing for more than %v", diskhealth.HungAfter)
+	case before == instance.DiskHung:
+		l.logger.Noticef("The disk answers again")
+	case verdict == instance.DiskSlow:
+		l.logger.Noticef("The disk is slow, and writes may have to wait for it")
+	}
+}
+
+// examine asks the file system why it refuses writes, off the event loop.
+func (l *Log) examine() {
+	h, dir := &l.health, l.host.Config().Dir
+	if h.examining || (h.finding != nil && l.host.Now()-h.examinedAt < examinePeriod) {
+		return
+	}
+	h.examining = true
+	l.o.Background.Go(func() {
+		found := diskhealth.Examine(dir)
+		l.host.Post(func() {
+			if found.ShutDown && (h.finding == nil || !h.finding.ShutDown) {
+				l.logger.Warningf("The disk cannot be written%s", l.adviceOnShutDown())
+			}
+			h.finding, h.examinedAt, h.examining = &found, l.host.Now(), false
+		})
+	})
+}
+
+// Advice says what a person can do about err, as far as the cause is known; otherwise it is empty.
+func (l *Log) Advice(err error) string {
+	found := l.health.finding
+	switch {
+	case found != nil && found.ShutDown:
+		return l.adviceOnShutDown()
+	case !aof.NoRoom(err) && !errors.Is(err, errNoRoom):
+		return ""
+	}
+	left, known := l.roomLeft()
+	lacksBytes := errors.Is(err, errNoRoom) || errors.Is(err, errReserveOnly) || (known && left <= 0)
+	if found != nil {
+		lacksBytes = lacksBytes || found.FreeBytes < l.baseRoom()
+	}
+	const thenGoesOn = ". The server then goes on by itself"
+	dir := l.host.Config().AppendDirName
+	switch {
+	case found != nil && found.NoInodes && !lacksBytes:
+		return ". The volume has free space, but no inodes for more files: grow it or remove other files, but none in " + dir + thenGoesOn
+	case lacksBytes:
+		return fmt.Sprintf(". The log shrinks only by a new snapshot, which needs %d MiB free: "+
+			"grow the volume or remove other files, but none in %s%s",
+			l.baseRoom()>>20, dir, thenGoesOn)
+	case found != nil:
+		return ". The file system reports enough free space: look for a quota, or for a full pool beneath a thin volume" + thenGoesOn
+	}
+	return ""
+}
+
+func (l *Log) adviceOnShutDown() string {
+	cause := "; " + diskhealth.ErrShutDown.Error() + ": "
+	if l.host.Config().Managed {
+		return cause + "a new pod does that, and keeps the volume claim"
+	}
+	return cause + "stop the server with SHUTDOWN NOSAVE FORCE, repair the device, and mount it anew"
+}
+
+// paceWrites has writers wait while the AOF is too far ahead of the disk, and looks again until they can go on. A
+// primary's stream cannot wait. Nor does anybody wait for a disk that hangs: commit decides what happens then.
+func (l *Log) paceWrites() {
+	h := &l.health
+	held := h.holds
+	h.holds = l.files != nil && l.files.AheadOfDisk() && !l.node.Follows() && l.core.AppendOnly() && !l.syncHangs()
+	if h.holds && !held {
+		h.heldSince = l.host.Now()
+	}
+	if h.holds {
+		l.host.After(paceLook, l.paceWrites)
+	} else if held {
+		l.host.ResumeWrites()
+	}
+}
+
+func (l *Log) syncHangs() bool {
+	p := l.files.Progress()
+	return diskhealth.Stall(max(p.Writing, p.Syncing), p.SinceProgress) >= diskhealth.HungAfter
+}
