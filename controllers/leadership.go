@@ -3,6 +3,7 @@ package controllers
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -98,7 +99,9 @@ func (n notedLock) Get(ctx context.Context) (*resourcelock.LeaderElectionRecord,
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	wasDeposed := l.lock.Deposed()
-	read := failover.LockRecord{Holder: record.HolderIdentity, Transitions: record.LeaderTransitions, Version: string(raw)}
+	// client-go's raw record has whole seconds, so four renewals in a row look alike. RenewTime has microseconds.
+	version := fmt.Sprint(record.HolderIdentity, record.RenewTime.UnixMicro())
+	read := failover.LockRecord{Holder: record.HolderIdentity, Transitions: record.LeaderTransitions, Version: version}
 	abandoned := l.lock.Read(n.Identity(), read, l.now())
 	if l.lock.Deposed() && !wasDeposed {
 		close(l.deposed)
