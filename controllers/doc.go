@@ -45,6 +45,7 @@
 // Several clusters and several operators must not get in each other's way:
 //
 //	leadership.go         an operator grants leases only while no other one can lead
+//	leader_lock.go        the I/O of the leader's lock
 //	succession.go         a standby leads as soon as the leader has exited
 //	shutdown.go           a leader that gets SIGTERM completes the failovers that it is in
 //	installation.go       operators that were installed separately do not share a cluster;

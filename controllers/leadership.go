@@ -3,7 +3,6 @@ package controllers
 import (
 	"context"
 	"errors"
-	"fmt"
 	"sync"
 	"time"
 
@@ -15,11 +14,15 @@ import (
 // ErrDeposed stops the manager of a leader that finds its lock in other hands.
 var ErrDeposed = errors.New("another operator has taken the leader's lock over")
 
+// errGaveUp stops the manager of a leader that cannot renew its lock, as in an outage of the API server.
+var errGaveUp = errors.New("leader election lost: the lock was not renewed for " + failover.RenewDeadline.String())
+
 // Leadership is what the operator knows about its own leadership, for one term at most: see failover.Lock, which does
 // the arithmetic. It is safe for concurrent use.
 type Leadership struct {
 	now     func() time.Time // fixed
-	deposed chan struct{}    // closed, under the mutex, when the lock is found lost
+	starved func() bool      // reports whether the operator is short of CPU; fixed before the election begins
+	ended   chan struct{}    // closed, under the mutex, when the lock is lost or given up
 
 	mu   sync.Mutex // guards what follows
 	lock failover.Lock
@@ -29,17 +32,18 @@ type Leadership struct {
 // its last renewal. A duration of 0 means that there is no lock, and this operator
 // always leads.
 func NewLeadership(duration time.Duration, now func() time.Time) *Leadership {
-	return &Leadership{lock: failover.Lock{Duration: duration}, now: now, deposed: make(chan struct{})}
+	never := func() bool { return false }
+	return &Leadership{lock: failover.Lock{Duration: duration}, now: now, starved: never, ended: make(chan struct{})}
 }
 
-// Start records that this operator begins to lead, and returns when it ends: with ErrDeposed, which
-// stops the manager, as soon as another operator is found to have taken the lock.
+// Start records that this operator begins to lead, and returns when it ends: with ErrDeposed as soon as another operator is
+// found to have taken the lock, and with another error when the lock cannot be renewed. An error stops the manager.
 func (l *Leadership) Start(ctx context.Context) (err error) {
 	l.note(func(lock *failover.Lock) { lock.Lead(l.now()) })
 	select {
 	case <-ctx.Done():
-	case <-l.deposed:
-		err = ErrDeposed
+	case <-l.ended:
+		err = whyEnded(l.current())
 	}
 	l.note((*failover.Lock).Resign)
 	return err
@@ -59,7 +63,22 @@ func (l *Leadership) current() failover.Lock {
 func (l *Leadership) note(change func(*failover.Lock)) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	hadEnded := whyEnded(l.lock) != nil
 	change(&l.lock)
+	if !hadEnded && whyEnded(l.lock) != nil {
+		close(l.ended)
+	}
+}
+
+// whyEnded returns nil unless this operator's term as the leader is over for good.
+func whyEnded(lock failover.Lock) error {
+	switch {
+	case lock.Deposed():
+		return ErrDeposed
+	case lock.GaveUp():
+		return errGaveUp
+	}
+	return nil
 }
 
 // OthersUntil is until when operators that led before this one may have granted leases: now, if
@@ -79,60 +98,11 @@ func (l *Leadership) MayGrant() bool { return l.current().LedAt(l.now()) }
 // For a time that has passed, the next renewal makes it true, however slow the API server is.
 func (l *Leadership) LedAt(t time.Time) bool { return l.current().LedAt(t) }
 
-// Lock wraps the lock to record its renewals.
+// mayOrder reports whether this operator may change instances now: see failover.Lock.MayOrder.
+func (l *Leadership) mayOrder() bool { return l.current().MayOrder(l.now()) }
+
+// Lock wraps the lock of client-go's election, so that this Leadership learns of each request and decides its times. client-go's own
+// times are fixed, so the election needs the stretched ones: see failover.Stretch.
 func (l *Leadership) Lock(lock resourcelock.Interface) resourcelock.Interface {
-	return notedLock{lock, l}
-}
-
-type notedLock struct {
-	resourcelock.Interface
-	leadership *Leadership
-}
-
-// Get returns a record without a holder when that is gone, as if it had released the lock.
-func (n notedLock) Get(ctx context.Context) (*resourcelock.LeaderElectionRecord, []byte, error) {
-	record, raw, err := n.Interface.Get(ctx)
-	if err != nil {
-		return record, raw, err
-	}
-	l := n.leadership
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	wasDeposed := l.lock.Deposed()
-	// client-go's raw record has whole seconds, so four renewals in a row look alike. RenewTime has microseconds.
-	version := fmt.Sprint(record.HolderIdentity, record.RenewTime.UnixMicro())
-	read := failover.LockRecord{Holder: record.HolderIdentity, Transitions: record.LeaderTransitions, Version: version}
-	abandoned := l.lock.Read(n.Identity(), read, l.now())
-	if l.lock.Deposed() && !wasDeposed {
-		close(l.deposed)
-	}
-	if abandoned {
-		free := *record
-		free.HolderIdentity = ""
-		return &free, raw, nil
-	}
-	return record, raw, nil
-}
-
-func (n notedLock) Create(ctx context.Context, record resourcelock.LeaderElectionRecord) error {
-	return n.write(ctx, record, n.Interface.Create)
-}
-
-func (n notedLock) Update(ctx context.Context, record resourcelock.LeaderElectionRecord) error {
-	return n.write(ctx, record, n.Interface.Update)
-}
-
-// write records when a write was sent: others count from when they see it, which is
-// later. An operator that has lost the lock writes nothing.
-func (n notedLock) write(ctx context.Context, record resourcelock.LeaderElectionRecord, send func(context.Context, resourcelock.LeaderElectionRecord) error) error {
-	l := n.leadership
-	if l.current().Deposed() {
-		return ErrDeposed
-	}
-	sent := l.now()
-	if err := send(ctx, record); err != nil {
-		return err
-	}
-	l.note(func(lock *failover.Lock) { lock.Wrote(n.Identity(), record.HolderIdentity, sent, l.now()) })
-	return nil
+	return leaderLock{lock, l}
 }

@@ -49,11 +49,11 @@ func leading(t *testing.T, before string, test func(l *Leadership, lock resource
 	})
 }
 
-func TestALockThatHasExpiredBoundsWhatItsHolderGranted(t *testing.T) {
+func TestALockThatWasNotReleasedBoundsWhatItsHolderGranted(t *testing.T) {
 	leading(t, "another", func(l *Leadership, lock resourcelock.Interface) {
-		// The holder's last renewal was at least 3 s ago, and it granted for 1 s
-		// after that.
-		if want := time.Now().Add(-2 * time.Second); !l.OthersUntil().Equal(want) {
+		// The holder's last renewal was sent before this operator read it, and the holder granted for 1 s after that.
+		want := time.Now().Add(failover.GrantWithin)
+		if !l.OthersUntil().Equal(want) {
 			t.Errorf("others may have granted until %v, want %v", l.OthersUntil(), want)
 		}
 		// Renewing one's own lock changes nothing about that.
@@ -61,7 +61,7 @@ func TestALockThatHasExpiredBoundsWhatItsHolderGranted(t *testing.T) {
 		if err := lock.Update(t.Context(), resourcelock.LeaderElectionRecord{HolderIdentity: "me"}); err != nil {
 			t.Fatal(err)
 		}
-		if want := time.Now().Add(-2500 * time.Millisecond); !l.OthersUntil().Equal(want) {
+		if !l.OthersUntil().Equal(want) {
 			t.Errorf("others may have granted until %v, want %v", l.OthersUntil(), want)
 		}
 	})

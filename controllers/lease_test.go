@@ -98,7 +98,7 @@ func keeping(t *testing.T, test func(t *testing.T, k *LeaseKeeper, stub *leaseSt
 
 // hold renews the lock.
 func (l *Leadership) hold() {
-	l.note(func(lock *failover.Lock) { lock.Wrote("me", "me", time.Now(), time.Now()) })
+	l.note(func(lock *failover.Lock) { lock.Wrote("me", lock.Renewal("me", 0, time.Now()), time.Now()) })
 }
 
 var testAssignment = decide.LeaseAssignment{Name: "demo-1", BootID: "boot", Epoch: 1, Duration: 2 * time.Second}

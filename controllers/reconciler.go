@@ -138,7 +138,7 @@ func NewReconciler(o Options) *Reconciler {
 		}
 	}
 	r.Fleet.lostPrimary = r.primaryStreamEnded
-	r.Fleet.starved = r.lag.Starved
+	r.Fleet.starved, o.Leadership.starved = r.lag.Starved, r.lag.Starved
 	r.schedule.Workers, r.schedule.Starved = o.Workers, r.lag.Starved
 	r.observer = observer{reader: o.Client, live: o.Live, fleet: r.Fleet, image: o.Image, checkConfig: o.CheckConfig, now: o.Now}
 	return r

@@ -14,6 +14,7 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/internal/backup"
 	"github.com/lockstep-db/lockstep/controllers/internal/scope"
 	"github.com/lockstep-db/lockstep/controllers/internal/sets"
+	"github.com/lockstep-db/lockstep/internal/failover"
 )
 
 var errNoSlots = errors.New("the connection to the instance cannot carry requests about slots")
@@ -54,6 +55,9 @@ func (f shardFleet) SlotOrder(ctx context.Context, cluster types.NamespacedName,
 }
 
 func (f shardFleet) ask(ctx context.Context, cluster types.NamespacedName, name string, request func(sharded) (*instance.Status, error)) error {
+	if !f.r.Leadership.mayOrder() {
+		return failover.ErrMayBeDeposed
+	}
 	_, err := f.r.ask(ctx, cluster, name, func(_ context.Context, i Instance) (*instance.Status, error) {
 		if server, ok := i.(sharded); ok {
 			return request(server)

@@ -82,3 +82,40 @@ func TestATakeoverOfTheLockCountsTheLastRenewalOfASecond(t *testing.T) {
 		})
 	}
 }
+
+// Neither the deletion of the Lease nor an edit stops the leader's grants.
+func TestATakeoverOfTheLockCountsALeaderFromWhomAPersonHasTakenIt(t *testing.T) {
+	for name, takeOver := range map[string]func(*leasesAPI, contender){
+		"the Lease is deleted": func(api *leasesAPI, next contender) {
+			next.must(api.Delete(next.t.Context(), "lock", metav1.DeleteOptions{}))
+			if _, _, err := next.lock.Get(next.t.Context()); err == nil {
+				next.t.Fatal("the Lease is still there")
+			}
+			next.create()
+		},
+		"the holder is removed": func(api *leasesAPI, next contender) {
+			lease, err := api.Get(next.t.Context(), "lock", metav1.GetOptions{})
+			next.must(err)
+			lease.Spec.HolderIdentity = nil
+			_, err = api.Update(next.t.Context(), lease, metav1.UpdateOptions{})
+			next.must(err)
+			next.seesHolder()
+			next.write()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				api := &leasesAPI{}
+				old, next := newContender(t, api, "old"), newContender(t, api, "next")
+				old.create()
+				old.lead()
+				next.seesHolder()
+				time.Sleep(time.Minute)
+				old.write()
+				takeOver(api, next)
+				next.lead()
+				expectCounted(t, old, next)
+			})
+		})
+	}
+}

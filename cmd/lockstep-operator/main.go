@@ -19,7 +19,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 )
 
-// lockName is the Lease of the leader election. Package patientlock has its times.
+// lockName is the Lease of the leader election. Package failover has its times.
 const lockName = "lockstep-operator"
 
 // flags are the values of the command line.

@@ -26,9 +26,9 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/cmd/lockstep-operator/internal/patientlock"
 	"github.com/lockstep-db/lockstep/controllers"
 	"github.com/lockstep-db/lockstep/internal/configcheck"
+	"github.com/lockstep-db/lockstep/internal/failover"
 )
 
 // again is how long to wait before starting anew.
@@ -90,9 +90,9 @@ func manage(ctx context.Context, config *rest.Config, f flags, counters *control
 		return err
 	}
 	leadership, installation := controllers.NewLeadership(0, time.Now), ""
-	var lock *patientlock.Lock
+	var lock resourcelock.Interface
 	if f.leaderElect {
-		leadership, installation = controllers.NewLeadership(patientlock.Duration, time.Now), f.lockNamespace+"/"+lockName
+		leadership, installation = controllers.NewLeadership(failover.LockDuration, time.Now), f.lockNamespace+"/"+lockName
 		if lock, err = newLock(config, f); err != nil {
 			return err
 		}
@@ -124,12 +124,6 @@ func manage(ctx context.Context, config *rest.Config, f flags, counters *control
 	})
 	if err := reconciler.AddTo(mgr); err != nil {
 		return err
-	}
-	if f.leaderElect {
-		lock.Starved = reconciler.ShortOfCPU
-		if err := mgr.Add(lock); err != nil {
-			return fmt.Errorf("add to manager: %w", err)
-		}
 	}
 	probes.follow(mgr.GetCache().WaitForCacheSync)
 	defer probes.follow(nil)
@@ -185,7 +179,7 @@ func newScheme() (*runtime.Scheme, error) {
 }
 
 // newManager takes no lock if leader election is off.
-func newManager(config *rest.Config, f flags, leadership *controllers.Leadership, lock *patientlock.Lock) (ctrl.Manager, error) {
+func newManager(config *rest.Config, f flags, leadership *controllers.Leadership, lock resourcelock.Interface) (ctrl.Manager, error) {
 	scheme, err := newScheme()
 	if err != nil {
 		return nil, err
@@ -208,7 +202,7 @@ func newManager(config *rest.Config, f flags, leadership *controllers.Leadership
 		LeaderElectionReleaseOnCancel: true,
 	}
 	if f.leaderElect {
-		duration, deadline, retry := patientlock.StretchedDuration, patientlock.StretchedDeadline, patientlock.RetryPeriod
+		duration, deadline, retry := failover.Stretch*failover.LockDuration, failover.Stretch*failover.RenewDeadline, failover.RenewEvery
 		options.LeaseDuration, options.RenewDeadline, options.RetryPeriod = &duration, &deadline, &retry
 		options.LeaderElectionResourceLockInterface = leadership.Lock(lock)
 	}
@@ -219,7 +213,7 @@ func newManager(config *rest.Config, f flags, leadership *controllers.Leadership
 	return mgr, nil
 }
 
-func newLock(config *rest.Config, f flags) (*patientlock.Lock, error) {
+func newLock(config *rest.Config, f flags) (resourcelock.Interface, error) {
 	host := f.identity
 	if host == "" {
 		var err error
@@ -229,11 +223,11 @@ func newLock(config *rest.Config, f flags) (*patientlock.Lock, error) {
 	}
 	identity := controllers.Identity(host, f.healthEndpoint(), string(uuid.NewUUID()))
 	lock, err := resourcelock.NewFromKubeconfig(resourcelock.LeasesResourceLock, f.lockNamespace, lockName,
-		resourcelock.ResourceLockConfig{Identity: identity}, config, patientlock.StretchedDeadline)
+		resourcelock.ResourceLockConfig{Identity: identity}, config, failover.Stretch*failover.RenewDeadline)
 	if err != nil {
 		return nil, fmt.Errorf("make the leader's lock: %w", err)
 	}
-	return patientlock.New(lock), nil
+	return lock, nil
 }
 
 func namespaceConfig(namespaces []string) map[string]cache.Config {

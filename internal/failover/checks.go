@@ -60,7 +60,7 @@ func (d Driver) recordFindings() (unrecorded []string) {
 	orders := consistency.RecordOrders(d.consistencyInput())
 	failures := make([]error, len(orders))
 	d.Host.Concurrently(len(orders), func(i int) {
-		_, failures[i] = d.Host.Ask(orders[i].Name, orders[i].Request, RequestTimeout)
+		_, failures[i] = d.send(orders[i].Name, orders[i].Request, RequestTimeout)
 	})
 	for i, err := range failures {
 		if err != nil {

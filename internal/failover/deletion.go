@@ -58,8 +58,8 @@ func (d Driver) deleteClaim(due decide.PodDeletion) error {
 }
 
 // primaryIsCurrent reports whether the API server still has the epoch and the primary on which the last decision was
-// based. Without this check, an operator that was suspended could delete a replica that the next leader has since
-// promoted.
+// based, and whether this operator still leads. Without this check, an operator that was suspended could delete a replica that
+// the next leader has since promoted.
 func (d Driver) primaryIsCurrent() (bool, error) {
 	live, err := d.Host.ReadLive()
 	if apierrors.IsNotFound(err) {
@@ -68,7 +68,8 @@ func (d Driver) primaryIsCurrent() (bool, error) {
 	if err != nil {
 		return false, fmt.Errorf("get cluster: %w", err)
 	}
-	return live.Status.Epoch == d.Cluster.Status.Epoch && live.Status.Primary == d.Cluster.Status.Primary, nil
+	samePrimary := live.Status.Epoch == d.Cluster.Status.Epoch && live.Status.Primary == d.Cluster.Status.Primary
+	return samePrimary && d.mayOrder(), nil
 }
 
 // isOptionalReplacement reports whether a pod is deleted only to be replaced by a new pod, although the old pod still

@@ -18,6 +18,9 @@ import (
 // decide.MayLearnEpoch.
 var ErrKeptOut = errors.New("the instance may hold data from outside the cluster, and must not learn of its epoch")
 
+// ErrMayBeDeposed means that an order was not sent, because another operator may be the leader by now. See Lock.MayOrder.
+var ErrMayBeDeposed = errors.New("the renewal of the leader's lock is overdue, so this operator gives no orders")
+
 const (
 	// maxSteps bounds the steps in one call of Settle. A failover takes six.
 	maxSteps = 20
@@ -105,8 +108,8 @@ func (d Driver) Settle() error {
 		if !step.Acts() {
 			return nil
 		}
-		if step.Kind == decide.StepElect && !d.mayElect() {
-			// The election has to wait for the next renewal of the lock. Imminent makes the host skip routine work
+		if !d.mayTake(step) {
+			// The step has to wait for the next renewal of the lock. Imminent makes the host skip routine work
 			// meanwhile.
 			d.Decision.Imminent = true
 			return nil
@@ -140,6 +143,21 @@ func (d Driver) observeAndDecide() error {
 	d.Host.Decided()
 	return d.grantLease()
 }
+
+// mayTake reports whether this operator is sure enough of its lock for a step. The steps that only write the cluster's status
+// continue a stored election by compare-and-swap, and any operator may take them.
+func (d Driver) mayTake(step decide.Step) bool {
+	switch step.Kind {
+	case decide.StepElect:
+		return d.mayElect()
+	case decide.StepFence, decide.StepPromote, decide.StepHandover, decide.StepCutover:
+		return d.mayOrder()
+	default:
+		return true
+	}
+}
+
+func (d Driver) mayOrder() bool { return d.Host.Lock().MayOrder(d.Host.Now()) }
 
 // mayElect reports whether this operator may store an election. If the cluster has a primary, the operator must still have
 // been the leader when it read the current resource version of the cluster.
@@ -244,6 +262,14 @@ func (d Driver) storeWith(write func(*v1alpha1.LockstepCluster) error, next *v1a
 func (d Driver) Order(name string, request Request, timeout time.Duration) (*instance.Status, error) {
 	if !d.mayLearnEpoch(name) {
 		return nil, ErrKeptOut
+	}
+	return d.send(name, request, timeout)
+}
+
+// send sends any request that changes an instance, unless this operator may have been deposed.
+func (d Driver) send(name string, request Request, timeout time.Duration) (*instance.Status, error) {
+	if !d.mayOrder() {
+		return nil, ErrMayBeDeposed
 	}
 	return d.Host.Ask(name, request, timeout)
 }

@@ -130,6 +130,7 @@ func TestAnElectionWaitsUntilNoSuccessorCanHaveGrantedALease(t *testing.T) {
 	s.settle()
 	s.settle() // its own write wakes it
 	s.losePrimary()
+	s.lock.Requested(LockRequest{Sent: s.now.Add(-3 * time.Second), Ended: s.now}) // so orders go on without a fresh renewal
 	for range 3 {
 		s.passesWithoutRenewal(2 * time.Second)
 		if step := s.settle(); step.Why != decide.WhyLeaseRunning {
@@ -236,9 +237,11 @@ func TestAPodIsDeletedOnlyIfTheDecisionStillHolds(t *testing.T) {
 			s.stored = s.stored.DeepCopy()
 			s.stored.Status.Epoch++
 		}, false},
+		"the lock is not renewed": {func(s *stage) { s.now = s.now.Add(GrantWithin) }, false},
 	} {
 		s := newStage(t)
 		s.now = s.now.Add(time.Minute) // no primary acts, so a pod in back-off is replaced
+		s.lock.renew("me", s.now, s.now)
 		s.Obs, _ = s.Observe()
 		s.Obs.Members[2].Pod.BackedOff = true
 		s.Decision.DeletePod = decide.PodToDelete(s.Cluster, s.Obs, s.now)
@@ -337,5 +340,23 @@ func TestChecksRestWhileTheAPIServerDropsTheirStatus(t *testing.T) {
 	writesOfAPass()
 	if s.Cluster.Status.Consistency == nil {
 		t.Error("checks do not go on with a newer CRD")
+	}
+}
+
+func TestALeaderWhoseLockIsOverdueGivesNoOrder(t *testing.T) {
+	s := newStage(t)
+	s.settle()
+	s.settle()
+	s.losePrimary()
+	s.requests = nil
+	s.passesWithoutRenewal(GrantWithin)
+	if step := s.settle(); step.Kind != decide.StepFence || !s.Decision.Imminent {
+		t.Errorf("the step is %+v, want a fence that waits for the lock", step)
+	}
+	if _, err := s.Order("demo-2", instance.ConfigRequest{}, RequestTimeout); !errors.Is(err, ErrMayBeDeposed) {
+		t.Errorf("an order ends with %v", err)
+	}
+	if orders := len(s.requests) - len(sent[StatusRequest](s)); orders > 0 {
+		t.Errorf("it has sent %v", s.requests)
 	}
 }

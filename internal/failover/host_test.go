@@ -78,7 +78,7 @@ func newStage(t *testing.T) *stage {
 // passes lets time pass, and then has the lock renewed and every instance heard.
 func (s *stage) passes(d time.Duration) {
 	s.passesWithoutRenewal(d)
-	s.lock.Wrote("me", "me", s.now, s.now)
+	s.lock.renew("me", s.now, s.now)
 }
 
 func (s *stage) passesWithoutRenewal(d time.Duration) {

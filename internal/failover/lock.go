@@ -36,17 +36,13 @@ type Lock struct {
 	self string
 	// holder is the identity in the lock at the last read or write. An empty holder means that the lock was released.
 	holder string
-	// tookUnreleased is true if this operator took the lock from a holder that had not released the lock.
-	tookUnreleased bool
-	// version is LockRecord.Version at the last read.
-	version string
-	// versionAt is when this operator first read that version. The holder sent the renewal that made the version before
-	// versionAt.
-	versionAt time.Time
-	// term numbers another operator's time as the leader. The value is LockRecord.Transitions at the last read that did not
-	// show this operator as the holder.
-	term int
-	// termSeenAt is when that term was first read, or zero before any such read.
+	// others is the last record that did not name this operator as the holder. A successful takeover, which is a
+	// compare-and-swap, proves that no renewal has followed that record.
+	others LockRecord
+	// othersAt is when this operator first read that record, or zero before any such read. The holder sent the renewal that
+	// made the record before othersAt.
+	othersAt time.Time
+	// termSeenAt is when this operator first read a record of the last other leader's term.
 	termSeenAt time.Time
 	// exitedHolder is the identity of a holder whose process is known to have exited.
 	exitedHolder string
@@ -55,50 +51,63 @@ type Lock struct {
 	reachedAt     time.Time
 	// dialFailed is true if a connection to reachedHolder has failed since reachedAt.
 	dialFailed bool
-	// tookEarly is true if this operator took the lock without waiting for Duration, because the holder was gone.
-	tookEarly bool
+
+	patience patience
 }
 
 // LockRecord is the content of the lock.
 type LockRecord struct {
-	Holder      string // empty when the lock was released
-	Transitions int    // how often the lock has changed hands
-	Version     string // differs after each renewal
+	Holder      string        // empty when the lock was released
+	Transitions int           // how often the lock has changed hands
+	Duration    time.Duration // for how long after this renewal a standby leaves the lock to a living holder
+	// RenewMicros is the time of the renewal on the holder's wall clock, in microseconds. The value only tells one renewal from
+	// the next, and does so for the operators of all releases. client-go's raw record cannot, because it has whole seconds.
+	RenewMicros int64
 }
+
+// released reports whether the last holder has given the lock back, which client-go does with a duration of one second. A
+// record from which somebody else has only removed the holder says nothing about that holder's grants.
+func (r LockRecord) released() bool { return r.Holder == "" && r.Duration <= time.Second }
 
 // Read records the content of the lock, which this operator has just read. self is this operator's identity. The result is
 // true if the holder is another operator that has exited or is cut off. The host may then take the lock at once.
 func (l *Lock) Read(self string, record LockRecord, now time.Time) (abandoned bool) {
 	l.self, l.holder = self, record.Holder
-	if !l.renewed.IsZero() && l.holder != self {
+	if record.Holder == self {
+		return false
+	}
+	if !l.renewed.IsZero() {
 		l.renewed, l.deposed = time.Time{}, true
 	}
-	if l.versionAt.IsZero() || record.Version != l.version {
-		l.version, l.versionAt = record.Version, now
+	anotherHolder := record.Holder != "" && record.Holder != l.others.Holder
+	if l.othersAt.IsZero() || anotherHolder || record.Transitions != l.others.Transitions {
+		l.termSeenAt = now
 	}
-	if l.holder != self && (l.termSeenAt.IsZero() || record.Transitions != l.term) {
-		l.term, l.termSeenAt = record.Transitions, now
+	if l.othersAt.IsZero() || record != l.others {
+		l.others, l.othersAt = record, now
 	}
-	return l.holder != "" && l.holder != self && l.holderGone(now)
+	return record.Holder != "" && l.holderGone(now)
+}
+
+// Missing records that the lock does not exist. Somebody may have deleted the lock just now, under a leader that goes on
+// granting. So a missing lock counts like a fresh renewal by an unknown holder.
+func (l *Lock) Missing(self string, now time.Time) {
+	l.othersAt = time.Time{}
+	l.Read(self, LockRecord{Duration: l.Duration}, now)
 }
 
 // Deposed reports whether this operator has held the lock and has lost it. A deposed operator must not write the lock
 // again, and has to restart.
 func (l Lock) Deposed() bool { return l.deposed }
 
-// Wrote records that this operator, whose identity is self, has written holder into the lock. The write acquires or renews
-// the lock if holder is self, and otherwise releases the lock. A renewal counts from when the write was sent. That is the
+// Wrote records that this operator, whose identity is self, has stored a record. The write acquires or renews the lock if
+// the record's holder is self, and otherwise releases the lock. A renewal counts from when the write was sent. That is the
 // safe side, because other operators count from when they read the write, which is later.
-func (l *Lock) Wrote(self, holder string, sent, now time.Time) {
-	l.renewed = sent
-	switch previousHolder := l.holder; {
-	case holder != self: // this operator has released the lock
+func (l *Lock) Wrote(self string, record LockRecord, sent time.Time) {
+	l.holder, l.renewed, l.patience.stored = record.Holder, sent, record.Duration
+	if record.Holder != self {
 		l.renewed = time.Time{}
-	case previousHolder != self: // this operator has acquired the lock
-		l.tookUnreleased = previousHolder != ""
-		l.tookEarly = l.tookUnreleased && l.holderGone(now)
 	}
-	l.holder = holder
 }
 
 // Lead records that this operator begins to lead.
@@ -113,17 +122,10 @@ func (l Lock) OthersUntil(now time.Time) time.Time {
 	switch {
 	case l.since.IsZero():
 		return now
-	case l.tookEarly:
-		// The previous holder did not renew the lock after versionAt. Otherwise the takeover, a compare-and-swap, would
-		// have failed.
-		return l.versionAt.Add(GrantWithin)
-	case l.tookUnreleased && l.Duration > GrantWithin:
-		// This operator could not take the lock until Duration after the holder's last renewal, and the holder
-		// stopped granting GrantWithin after that renewal.
-		return l.since.Add(GrantWithin - l.Duration)
+	case l.othersAt.IsZero(), l.others.released():
+		return l.since // the previous holder may have granted until it released the lock
 	}
-	// The previous holder may have granted until it released the lock.
-	return l.since
+	return l.othersAt.Add(GrantWithin)
 }
 
 // EarlierUntil is like OthersUntil, but leaves out this operator's direct predecessor: the result is the latest time at
@@ -175,7 +177,7 @@ func (l Lock) holderGone(now time.Time) bool {
 		return true // this process has the holder's address, so the holder was this pod's previous process
 	}
 	unreachable := l.holder == l.reachedHolder && l.dialFailed && now.Sub(l.reachedAt) >= CutOffAfter
-	stoppedRenewing := now.Sub(l.versionAt) >= CutOffAfter
+	stoppedRenewing := now.Sub(l.othersAt) >= CutOffAfter
 	return unreachable && stoppedRenewing
 }
 

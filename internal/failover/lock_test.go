@@ -10,6 +10,14 @@ import (
 
 func at(ms int) time.Time { return time.Unix(1000, 0).Add(time.Duration(ms) * time.Millisecond) }
 
+// renew is one successful write of the lock.
+func (l *Lock) renew(self string, sent, answered time.Time) LockRecord {
+	record := l.Renewal(self, 0, sent)
+	l.Requested(LockRequest{Sent: sent, Ended: answered})
+	l.Wrote(self, record, sent)
+	return record
+}
+
 // The two sides of one rule: however the lock changes hands, and however late the last renewal was answered, the
 // old leader grants nothing after the moment that its successor counts from.
 func TestALeaderGrantsNothingThatItsSuccessorDoesNotCount(t *testing.T) {
@@ -26,12 +34,11 @@ func TestALeaderGrantsNothingThatItsSuccessorDoesNotCount(t *testing.T) {
 		} {
 			old, next := Lock{Duration: duration}, Lock{Duration: duration}
 			old.Lead(at(-5000))
-			old.Wrote("old", "old", at(0), at(answeredAt))
-			record := LockRecord{Holder: "old", Version: "renewed"}
+			record := old.renew("old", at(0), at(answeredAt))
 			next.Read("next", record, at(1))
 			now := takeOver(&next)
 			next.Read("next", record, now)
-			next.Wrote("next", "next", now, now)
+			next.renew("next", now, now)
 			next.Lead(now)
 			if !old.LedAt(at(0)) || old.LedAt(next.OthersUntil(now)) {
 				t.Errorf("%s, and the last renewal was answered after %d ms: the old leader grants at %v", name, answeredAt, next.OthersUntil(now).Sub(at(0)))
@@ -43,7 +50,7 @@ func TestALeaderGrantsNothingThatItsSuccessorDoesNotCount(t *testing.T) {
 func TestALeaderThatFindsItsLockInOtherHandsIsDeposed(t *testing.T) {
 	for holder, want := range map[string]bool{"me": false, "successor": true, "": true} {
 		l := Lock{Duration: time.Minute}
-		l.Wrote("me", "me", at(0), at(0))
+		l.renew("me", at(0), at(0))
 		l.Lead(at(0))
 		l.Read("me", LockRecord{Holder: holder}, at(1))
 		if l.Deposed() != want || l.LedAt(at(1)) == want {
@@ -54,7 +61,7 @@ func TestALeaderThatFindsItsLockInOtherHandsIsDeposed(t *testing.T) {
 
 func TestWhenALeaseIsRenewed(t *testing.T) {
 	lock := Lock{Duration: time.Minute}
-	lock.Wrote("me", "me", at(0), at(0))
+	lock.renew("me", at(0), at(0))
 	lock.Lead(at(0))
 	var g Grants
 	renews := func(story, boot string, seq uint64, ms int, want bool) {

@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/internal/failover"
 )
 
 var errConflict = apierrors.NewConflict(schema.GroupResource{}, "cluster", errors.New("the object has been modified"))
@@ -20,7 +19,10 @@ type apiServer struct {
 	world   *world
 	cluster *v1alpha1.LockstepCluster // replaced, never changed, once the world runs
 	before  *v1alpha1.LockstepCluster // the version that cluster has replaced
-	lock    failover.LockRecord
+	lock    storedLock
+	// expiredLock is the last record that a standby has seen expire, and outlasted the last holder that has lost the lock so.
+	expiredLock storedLock
+	outlasted   string
 }
 
 const apiName = "api"
@@ -87,7 +89,7 @@ func (a *apiServer) change(f func(*v1alpha1.LockstepCluster)) {
 // restore brings back an earlier status, under another UID, as a tool does. The lock is as in the backup, too.
 func (a *apiServer) restore(status *v1alpha1.LockstepClusterStatus) {
 	a.change(func(c *v1alpha1.LockstepCluster) { c.UID, c.Status = "restored", *status })
-	a.swapLock(a.lock, "an operator of that time")
+	a.restoreLock()
 }
 
 // promise changes what an acknowledged write promises.

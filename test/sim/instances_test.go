@@ -194,6 +194,7 @@ func (o *operator) Note(name string, change func(*failover.Contact)) {
 // send sends a request, and calls then once: with the answer, or when the socket has received none within the timeout.
 func (o *operator) send(name string, request failover.Request, timeout time.Duration, then func(*instance.Status, error)) {
 	w, s, c, sentAt := o.world, o.world.server(name), o.dialable(name), o.Now()
+	o.checkOrder(request)
 	if c == nil {
 		then(nil, failure(instance.FailureRefused))
 		return

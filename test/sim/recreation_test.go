@@ -28,7 +28,7 @@ func (w *world) createAgain() {
 	w.api.change(func(c *v1alpha1.LockstepCluster) {
 		c.UID, c.Annotations, c.Status = types.UID(fmt.Sprint("created-", versionOf(c))), nil, v1alpha1.LockstepClusterStatus{}
 	})
-	w.api.swapLock(w.api.lock, "an operator of that time")
+	w.api.restoreLock()
 	w.recreated, w.quietUntil = true, w.now+5*time.Second
 	for _, o := range w.operators {
 		o.start()
