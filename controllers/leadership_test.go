@@ -30,7 +30,7 @@ func (m *memoryLock) Update(_ context.Context, r resourcelock.LeaderElectionReco
 
 // leading runs a test in the moment after this operator has taken the lock from the
 // holder before.
-func leading(t *testing.T, before string, test func(l *Leadership, lock resourcelock.Interface)) {
+func leading(t *testing.T, before string, test func(t *testing.T, l *Leadership, lock resourcelock.Interface)) {
 	synctest.Test(t, func(t *testing.T) {
 		l := NewLeadership(3*time.Second, time.Now)
 		lock := l.Lock(&memoryLock{id: "me", record: &resourcelock.LeaderElectionRecord{HolderIdentity: before}})
@@ -43,14 +43,14 @@ func leading(t *testing.T, before string, test func(l *Leadership, lock resource
 		ctx, cancel := context.WithCancel(t.Context())
 		go func() { _ = l.Start(ctx) }()
 		synctest.Wait()
-		test(l, lock)
+		test(t, l, lock)
 		cancel()
 		synctest.Wait()
 	})
 }
 
 func TestALockThatWasNotReleasedBoundsWhatItsHolderGranted(t *testing.T) {
-	leading(t, "another", func(l *Leadership, lock resourcelock.Interface) {
+	leading(t, "another", func(t *testing.T, l *Leadership, lock resourcelock.Interface) {
 		// The holder's last renewal was sent before this operator read it, and the holder granted for 1 s after that.
 		want := time.Now().Add(failover.GrantWithin)
 		if !l.OthersUntil().Equal(want) {
@@ -92,7 +92,7 @@ func TestLeadersBeforeTheLastOneGrantedNothingOnceThatHadTheLockForASecond(t *te
 }
 
 func TestALockThatWasGivenBackDoesNot(t *testing.T) {
-	leading(t, "", func(l *Leadership, _ resourcelock.Interface) {
+	leading(t, "", func(t *testing.T, l *Leadership, _ resourcelock.Interface) {
 		if !l.OthersUntil().Equal(time.Now()) {
 			t.Errorf("others may have granted until %v, want now", l.OthersUntil())
 		}
@@ -100,7 +100,7 @@ func TestALockThatWasGivenBackDoesNot(t *testing.T) {
 }
 
 func TestGrantsEndASecondAfterTheLastRenewalOfTheLock(t *testing.T) {
-	leading(t, "another", func(l *Leadership, lock resourcelock.Interface) {
+	leading(t, "another", func(t *testing.T, l *Leadership, lock resourcelock.Interface) {
 		time.Sleep(999 * time.Millisecond)
 		if !l.MayGrant() {
 			t.Error("may not grant 999 ms after the renewal")
@@ -181,7 +181,7 @@ func (s *slowLock) Update(ctx context.Context, r resourcelock.LeaderElectionReco
 
 // A successor counts from when the API server has stored the renewal, which may be right after it was sent.
 func TestARenewalOfTheLockCountsFromWhenItWasSent(t *testing.T) {
-	leading(t, "", func(l *Leadership, _ resourcelock.Interface) {
+	leading(t, "", func(t *testing.T, l *Leadership, _ resourcelock.Interface) {
 		slow := l.Lock(&slowLock{memoryLock{id: "me"}})
 		if err := slow.Update(t.Context(), resourcelock.LeaderElectionRecord{HolderIdentity: "me"}); err != nil {
 			t.Fatal(err)
