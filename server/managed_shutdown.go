@@ -40,6 +40,12 @@ func (s *Server) awaitSuccessor() bool {
 	return true
 }
 
+// hasReaders reports whether the readers' Services may lead to this server, which they do for a connected replica. Each node
+// learns by itself that a pod is being deleted, and until then its clients would be refused.
+func (m *managedState) hasReaders(disconnected bool) bool {
+	return m.machine != nil && m.machine.Role() == instance.RoleReplica && !m.machine.Fenced() && !disconnected
+}
+
 // mayBeSucceeded reports whether to continue serving, or to wait longer for the successor.
 func (s *Server) mayBeSucceeded() bool {
 	st, m, now := s.stopping, s.managed.machine, s.clock.Elapsed()
@@ -48,7 +54,8 @@ func (s *Server) mayBeSucceeded() bool {
 			st.succeededAt = now
 		}
 		st.tookWrites = now
-		return s.proxy.Active() || m.Role() == instance.RolePrimary && now-st.succeededAt < successorSettles
+		settles := m.Role() == instance.RolePrimary && now-st.succeededAt < successorSettles
+		return s.proxy.Active() || s.core.HandedOver() || settles
 	}
 	st.succeededAt = 0
 	if m.Verdict(now) != instance.WritesLeaseExpired {

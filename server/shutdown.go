@@ -37,6 +37,7 @@ type stopStep uint8
 
 const (
 	stopAwaitsSuccessor stopStep = iota // clients are served; see managed_shutdown.go
+	stopAwaitsReaders                   // a replica serves until no Service leads to it any more
 	stopAwaitsReplicas                  // writes wait until the replicas have everything
 	stopAwaitsLog                       // the log on disk is getting the data that it lacks
 	stopSaves                           // the final snapshot is being written
@@ -45,7 +46,7 @@ const (
 const errShutdown command.ReplyError = "ERR Errors trying to SHUTDOWN. Check logs."
 
 // shutdown stops the server in order. The primary of a cluster serves until another instance has
-// taken over. Then writes pause until the replicas have everything. Each of these steps takes at
+// taken over, and a replica until its readers have left. Then writes pause until the replicas have everything. Each of these steps takes at
 // most shutdown-timeout. Then the server writes a snapshot if the configuration asks for one, and
 // closes the sockets.
 func (s *Server) shutdown(o shutdownOptions) error {
@@ -68,6 +69,11 @@ func (s *Server) shutdown(o shutdownOptions) error {
 	s.process.TellStopping()
 	s.statusChanged()
 	if !o.now && s.awaitSuccessor() {
+		return nil
+	}
+	if o.signal == "SIGTERM" && !o.now && s.config.ShutdownTimeout != 0 && s.managed.hasReaders(s.repl.Stale()) {
+		s.stopping.step, s.stopping.deadline = stopAwaitsReaders, s.clock.Elapsed()+lateClients
+		s.log.Noticef("Serving readers for %v, until no Service leads here any more.", lateClients)
 		return nil
 	}
 	return s.awaitReplicas()
@@ -115,6 +121,10 @@ func (s *Server) shutdownCron() {
 	switch st.step {
 	case stopAwaitsSuccessor:
 		if !s.mayBeSucceeded() {
+			_ = s.awaitReplicas()
+		}
+	case stopAwaitsReaders:
+		if s.clock.Elapsed() >= st.deadline || !s.managed.hasReaders(s.repl.Stale()) {
 			_ = s.awaitReplicas()
 		}
 	case stopAwaitsReplicas:

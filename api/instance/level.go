@@ -132,7 +132,7 @@ func (r FollowRequest) levelZero() FollowRequest {
 }
 
 func (r HandoverRequest) levelZero() HandoverRequest {
-	r.BootID, r.StatusSeq = "", 0
+	r.BootID, r.StatusSeq, r.CatchUp, r.PatienceMillis = "", 0, false, 0
 	return r
 }
 

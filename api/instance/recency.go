@@ -2,7 +2,8 @@ package instance
 
 import "time"
 
-// StaleAfter is how old a missing write, or a replica's last contact, has to be for the replica to count as stale.
+// StaleAfter is how old a missing write, or a replica's last contact, has to be for the replica to count as stale. A shorter
+// loss bound takes its place.
 const StaleAfter = 10 * time.Second
 
 // Recency says where the writes in an instance's stream end, and how old they are. Heartbeats, requests for
@@ -43,4 +44,12 @@ func (s *Status) LastWriteOffset() *int64 {
 // ReplicasAreStale reports whether a primary has had unreplicated writes for StaleAfter. r may be nil.
 func (r *Recency) ReplicasAreStale() bool {
 	return r != nil && r.UnreplicatedMillis >= StaleAfter.Milliseconds()
+}
+
+// LagsAfter is the age of an unreplicated write from which a primary that gets SIGTERM may be unable to hand over in time.
+const LagsAfter = 2 * time.Second
+
+// ReplicasLag reports whether a primary has had unreplicated writes for LagsAfter. r may be nil.
+func (r *Recency) ReplicasLag() bool {
+	return r != nil && r.UnreplicatedMillis >= LagsAfter.Milliseconds()
 }

@@ -184,7 +184,17 @@ type HandoverRequest struct {
 	StatusSeq        uint64 `json:"statusSeq,omitempty"` // the status on which this was decided
 	TargetInstanceID string `json:"targetInstanceID"`
 	TimeoutMillis    int64  `json:"timeoutMillis"` // 1 to 500
+	// CatchUp asks the primary not to pause for a target that lags by more than TimeoutMillis. The primary then slows its writers
+	// down for a few seconds, and answers CodeCatchingUp, after which the operator repeats the request. Servers without
+	// Pacing.Supported ignore the field.
+	CatchUp bool `json:"catchUp,omitempty"`
+	// PatienceMillis is for how long after the handover clients may wait for the successor, up to MaxPatienceMillis. Servers
+	// before 0.7.0, and all servers if the field is 0, let them wait for 2 s.
+	PatienceMillis int64 `json:"patienceMillis,omitempty"`
 }
+
+// MaxPatienceMillis is the limit of HandoverRequest.PatienceMillis. It leaves a deleted pod the time to save its data.
+const MaxPatienceMillis = 15_000
 
 // WindowRequest: change the size of the in-memory part of the window. The
 // newest bytes are kept.
@@ -203,6 +213,7 @@ const (
 	CodeOutdated        Code = "Outdated"        // 409: decided on a status that is too old, or older than what it would change; Status has the present state
 	CodeNotPrimary      Code = "NotPrimary"      // 409: only a primary can do this
 	CodeUnknownTarget   Code = "UnknownTarget"   // 409: the handover's target is not an online replica
+	CodeCatchingUp      Code = "CatchingUp"      // 409: the handover's target is too far behind; writers are slowed, so ask again
 	CodeHandoverTimeout Code = "HandoverTimeout" // 504: the target did not catch up in time; nothing has changed
 	CodeNotReady        Code = "NotReady"        // 503: still loading
 	CodeBusy            Code = "Busy"            // 503: the reactor did not answer in time; fencing has been recorded all the same

@@ -189,6 +189,8 @@ type Status struct {
 	Replicas []Replica `json:"replicas,omitempty"`
 	// SlowLinks are the replicas that fall behind, or whose full resync waits because they would.
 	SlowLinks []SlowLink `json:"slowLinks,omitempty"`
+	// Pacing says whether writers wait for those replicas.
+	Pacing Pacing `json:"pacing,omitzero"`
 	// Sync is what holds for acknowledging writes; nil unless the role is primary, and from
 	// servers that do not know SyncTerms.
 	Sync  *Sync  `json:"sync,omitempty"`

@@ -145,6 +145,9 @@ func (r HandoverRequest) Validate() error {
 	if r.TimeoutMillis < 1 || r.TimeoutMillis > MaxHandoverMillis {
 		return fmt.Errorf("timeoutMillis %d: want 1 to %d", r.TimeoutMillis, MaxHandoverMillis)
 	}
+	if r.PatienceMillis < 0 || r.PatienceMillis > MaxPatienceMillis {
+		return fmt.Errorf("patienceMillis %d: want 0 to %d", r.PatienceMillis, MaxPatienceMillis)
+	}
 	return nil
 }
 

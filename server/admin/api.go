@@ -336,7 +336,10 @@ func (a *API) refuse(w http.ResponseWriter, r *http.Request, refusal *instance.E
 	if refusal.Status == nil {
 		refusal.Status = a.backend.Status()
 	}
-	a.log.Warn("instance API: request refused", "path", r.URL.Path, "from", r.RemoteAddr, "code", refusal.Code, "reason", refusal.Message)
+	if refusal.Code != instance.CodeCatchingUp { // the operator asks several times a second, and the server logs the beginning
+		a.log.Warn("instance API: request refused",
+			"path", r.URL.Path, "from", r.RemoteAddr, "code", refusal.Code, "reason", refusal.Message)
+	}
 	answer(w, httpStatus(refusal.Code), refusal)
 }
 

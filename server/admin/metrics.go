@@ -35,6 +35,10 @@ var (
 		"Bytes of the stream that fewer replicas have acknowledged than Quorum or maxLoss asks for.")
 	descWriteAge = desc("replication_unreplicated_seconds",
 		"Age of the primary's oldest write that no replica has acknowledged, or fewer than Quorum or maxLoss asks for.")
+	descWritersHeld = desc("replication_writers_held_seconds_total",
+		"Time for which the primary has held its writers back until replicas catch up.")
+	descHoldsWriters = desc("replica_holds_writers",
+		"1 while the primary slows, stops or refuses writes until this replica has caught up.", "replica")
 	descWindow     = desc("window_bytes", "Bytes of the stream that are kept for partial resynchronizations.")
 	descCapacity   = desc("window_capacity_bytes", "Size of the window.")
 	descRate       = desc("stream_bytes_per_second", "Growth of the stream over about ten seconds.")
@@ -60,7 +64,7 @@ var (
 	descServed     = desc("syncs_served_total", "Synchronisations served to replicas, by kind: full, partial, or refused when a partial one was asked for in vain.", "kind")
 	descStart      = desc("start_time_seconds", "When the process started, in seconds since 1970.")
 	allDescriptors = []*prometheus.Desc{
-		descInfo, descRole, descWrites, descEpoch, descRoleEpoch, descOffset, descUnheld, descWriteAge,
+		descInfo, descRole, descWrites, descEpoch, descRoleEpoch, descOffset, descUnheld, descWriteAge, descWritersHeld, descHoldsWriters,
 		descWindow, descCapacity, descRate,
 		descLease, descLink, descLinkIO, descLinkSyncs, descLag, descReplicas, descStall, descLoading, descCommands,
 		descConns, descAccepted, descRefused, descBytes, descExpired, descLookups, descResident, descDataset,
@@ -132,6 +136,9 @@ func collectReplication(out sink, s *instance.Status) {
 	if s.Recency != nil && s.Lease != nil {
 		out.gauge(descWriteAge, seconds(s.Recency.UnreplicatedMillis))
 	}
+	if s.Pacing.Supported {
+		out <- prometheus.MustNewConstMetric(descWritersHeld, prometheus.CounterValue, seconds(s.Pacing.HeldMillis))
+	}
 	if up := s.Upstream; up != nil {
 		out.gauge(descLink, boolean(up.State == instance.LinkConnected))
 		out.count(descLinkSyncs, up.FullSyncs, string(instance.SyncFull))
@@ -147,8 +154,10 @@ func collectReplicas(out sink, s *instance.Status) {
 	states := map[instance.FeedState]int{instance.FeedWaitingSnapshot: 0, instance.FeedSendingSnapshot: 0, instance.FeedOnline: 0}
 	lags := map[string]int64{} // a duplicate name would make the whole scrape invalid
 	seen := map[string]bool{}  // one that reconnects is listed twice, but behind a NAT several share an address
+	awaited := map[string]bool{}
 	for _, r := range s.Replicas {
 		states[r.State]++
+		awaited[r.Address] = s.HoldsWritersFor(r)
 		if s.Offset != nil && r.AckedOffset != nil && !seen[r.InstanceID+r.Address] {
 			seen[r.InstanceID+r.Address] = true
 			lags[r.Address] = max(lags[r.Address], *s.Offset-*r.AckedOffset)
@@ -156,6 +165,7 @@ func collectReplicas(out sink, s *instance.Status) {
 	}
 	for address, lag := range lags {
 		out.gauge(descLag, float64(lag), address)
+		out.gauge(descHoldsWriters, boolean(awaited[address]), address)
 	}
 	for state, n := range states {
 		out.gauge(descReplicas, float64(n), string(state))

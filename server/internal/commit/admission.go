@@ -13,7 +13,12 @@ type backpressure struct {
 	iterationFull bool
 	// replicasBehind says that, in quorum mode or under a loss bound, too much of the stream is unacknowledged.
 	replicasBehind bool
+	// successorBehind says that the target of a handover has to catch up first: see catch_up.go.
+	successorBehind bool
 }
+
+// awaitsReplicas reports whether writers wait for an acknowledgement.
+func (b backpressure) awaitsReplicas() bool { return b.replicasBehind || b.successorBehind }
 
 // minDiskQueueBytes is the lower limit of MayAwaitDisk. With a smaller limit, a burst of large values would look like a
 // failing disk.
@@ -47,7 +52,7 @@ func (c *Core) Crowded() bool { return c.log.queueFull }
 
 // Surging reports whether backpressure makes clients' writes wait. Throttle turns backpressure on, and Relieve turns it
 // off.
-func (c *Core) Surging() bool { return c.backpressure.iterationFull || c.backpressure.replicasBehind }
+func (c *Core) Surging() bool { return c.backpressure.iterationFull || c.backpressure.awaitsReplicas() }
 
 // TurnIsFull reports whether this event-loop iteration has added so much to the stream that further writes have to wait
 // for the next iteration.
@@ -58,6 +63,10 @@ func (c *Core) TurnIsFull() bool { return c.backpressure.iterationFull }
 func (c *Core) Throttle() {
 	if c.quorum.pacer.window > 0 { // writers are being paced under a loss bound
 		c.blockWritesIf(c.lossBoundBlocksWrites())
+	}
+	if c.catchUp != nil && c.successorBlocksWrites() {
+		c.backpressure.successorBehind = true
+		c.timeHold()
 	}
 	addedBytes := c.node.Unfed() // appended since the last Ready, which feeds the AOF and the replicas
 	if addedBytes <= minDiskQueueBytes/2 && !c.quorumLagsBy(minDiskQueueBytes) {
@@ -81,6 +90,7 @@ func (c *Core) blockWritesIf(tooFarBehind bool) {
 		c.backpressure.replicasBehind = true
 		// Start the quorum timeout even if no reply waits, so that blocked writers get an error in the end.
 		c.beginQuorumWait()
+		c.timeHold()
 	}
 }
 
@@ -97,7 +107,12 @@ func (c *Core) Relieve() {
 	if !tooFarBehind && c.bounded() {
 		tooFarBehind = c.lossBoundBlocksWrites()
 	}
-	c.backpressure = backpressure{iterationFull: c.node.Unfed() > half, replicasBehind: c.backpressure.replicasBehind && tooFarBehind}
+	c.backpressure = backpressure{
+		iterationFull:   c.node.Unfed() > half,
+		replicasBehind:  c.backpressure.replicasBehind && tooFarBehind,
+		successorBehind: c.backpressure.successorBehind && c.successorBlocksWrites(),
+	}
+	c.timeHold()
 }
 
 // unackedBytes returns how many bytes that were written in quorum mode still lack the quorum. The result is 0 in other

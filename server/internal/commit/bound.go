@@ -1,14 +1,33 @@
 package commit
 
-import "time"
+import (
+	"math"
+	"time"
+
+	"github.com/lockstep-db/lockstep/server/link"
+)
 
 // A loss bound (durability.maxLoss) is quorum mode with a grace period. A write is safe when enough replicas hold the
 // write and the AOF's file has it too, because elections rely on both. Unsafe writes are acknowledged until the oldest
 // unsafe write is as old as the bound. From then on the primary is overdue: the replies to unsafe writes wait, and so
 // do new writes.
+//
+// A new or lower bound may find the replicas further behind than that. It is then phased in: the earlier bound, if any, stays
+// in force while the pacer brings the lag down, and the status does not call the terms settled.
 
-// bounded reports whether a loss bound is in force.
+// unbounded is the grace period of plain Async.
+const unbounded time.Duration = math.MaxInt64
+
+// bounded reports whether the operator asks for a loss bound.
 func (c *Core) bounded() bool { return c.quorum.maxLoss > 0 }
+
+// beyondBound reports whether a write after the ticket t is too old for the bound that is in force.
+func (c *Core) beyondBound(t Ticket, now time.Duration) bool {
+	return c.quorum.enforced != unbounded && c.lag.times.reachesAge(t, c.quorum.enforced, now)
+}
+
+// phasesIn reports whether the operator's bound is not in force yet.
+func (q *quorum) phasesIn() bool { return q.enforced > q.maxLoss }
 
 // safe returns the ticket up to which no automatic failover can lose the stream: enough replicas hold those bytes, and
 // the AOF's file has them.
@@ -40,7 +59,10 @@ func (c *Core) judgeBound() {
 		c.flushLog()
 		c.watchDisk()
 	}
-	if overdue := times.reachesAge(c.safe(), q.maxLoss, now); overdue != q.overdue {
+	if q.phasesIn() && !times.reachesAge(c.safe(), q.maxLoss, now) {
+		q.enforced = q.maxLoss
+	}
+	if overdue := c.beyondBound(c.safe(), now); overdue != q.overdue {
 		q.overdue, c.sessions.needRecheck = overdue, true
 	}
 	if c.Stuck() && !q.overdue {
@@ -64,10 +86,15 @@ func (c *Core) unreplicated() int64 { return int64(max(0, c.lastWrite()-c.quorum
 // pace updates the pacer after the quorum has acknowledged acked more bytes.
 func (c *Core) pace(acked int64, now time.Duration) {
 	p := &c.quorum.pacer
-	p.advance(acked, c.unreplicated(), c.lag.times.ageBeyond(c.quorum.held, now), c.quorum.maxLoss, now)
-	stopTimer(&c.quorum.pacerTimer)
+	p.advance(acked, c.unreplicated(), c.lag.times.ageBeyond(c.quorum.held, now), goalUnder(c.quorum.maxLoss, c.node.Lease()), now)
+	c.wakeAfterPatience(p, &c.quorum.pacerTimer, now)
+}
+
+// wakeAfterPatience sets an empty timer that wakes the event loop, so that paced writers resume if the replicas stop
+// acknowledging.
+func (c *Core) wakeAfterPatience(p *pacer, timer *link.Timer, now time.Duration) {
+	stopTimer(timer)
 	if p.active(now) {
-		// The empty timer wakes the event loop, so that paced writers resume if the replicas stop acknowledging.
-		c.quorum.pacerTimer = c.host.After(pacerPatience, func() {})
+		*timer = c.host.After(pacerPatience, func() {})
 	}
 }

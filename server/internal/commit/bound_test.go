@@ -27,7 +27,7 @@ func TestAgesAreRoundedUpByLittle(t *testing.T) {
 			if age := times.ageBeyond(replicated, now); age < exact || age > exact+slack {
 				t.Fatalf("seed %d: the age is %v, want %v to %v more", seed, age, exact, slack)
 			}
-			if stale := times.staleThrough(now); now-made[stale+1] >= instance.StaleAfter {
+			if stale := times.staleThrough(instance.StaleAfter, now); now-made[stale+1] >= instance.StaleAfter {
 				t.Fatalf("seed %d: write %d is %v old, and not stale", seed, stale+1, now-made[stale+1])
 			}
 		}
@@ -46,7 +46,8 @@ func TestADayWithoutReplicasTakesLittleMemory(t *testing.T) {
 
 // Writers offer a steady rate, and replicas acknowledge every 25 ms what a link with a capacity and a round trip has delivered.
 func TestThePacerKeepsTheLagBelowTheBound(t *testing.T) {
-	const bound, step, offered = 5 * time.Second, time.Millisecond, 10_000 // bytes in each step
+	const bound, lease = 5 * time.Second, 1200 * time.Millisecond
+	const step, offered = time.Millisecond, 10_000 // bytes in each step
 	for _, link := range []struct {
 		name      string
 		capacity  int64
@@ -77,8 +78,11 @@ func TestThePacerKeepsTheLagBelowTheBound(t *testing.T) {
 			if arrived := i - int(link.roundTrip/step); i%25 == 0 && arrived >= 0 && delivered[arrived] > acked {
 				more := delivered[arrived] - acked
 				acked += more
-				p.advance(more, written-acked, times.ageBeyond(Ticket(acked), now), bound, now)
+				p.advance(more, written-acked, times.ageBeyond(Ticket(acked), now), goalUnder(bound, lease), now)
 				times.prune(Ticket(acked), now)
+			}
+			if lag := times.ageBeyond(Ticket(acked), now); i > steps/4 && lag >= lease {
+				t.Fatalf("%s: after %v the lag is %v, so the replicas cannot renew the lease", link.name, now, lag)
 			}
 			worstLag, worstPause = max(worstLag, times.ageBeyond(Ticket(acked), now)), max(worstPause, pause)
 		}
@@ -91,8 +95,20 @@ func TestThePacerKeepsTheLagBelowTheBound(t *testing.T) {
 
 func TestWritersDoNotWaitForReplicasThatStandStill(t *testing.T) {
 	var p pacer
-	p.advance(1000, 1<<20, time.Second, 5*time.Second, time.Hour)
+	p.advance(1000, 1<<20, time.Second, goalUnder(5*time.Second, time.Second), time.Hour)
 	if !p.isFull(2<<20, time.Hour) || p.isFull(2<<20, time.Hour+pacerPatience) {
 		t.Error("want writers to wait after an acknowledgement, and only for pacerPatience")
+	}
+}
+
+// Release 0.6.0 paced a burst from its first acknowledgement on, however long the bound.
+func TestThePacerLeavesABurstWithinATenthOfTheBoundAlone(t *testing.T) {
+	var p pacer
+	goal := goalUnder(10*time.Minute, time.Second)
+	for lag := time.Duration(0); lag <= time.Minute; lag += 25 * time.Millisecond {
+		p.advance(50_000, 15<<20, lag, goal, time.Hour+lag)
+		if paces := p.active(time.Hour + lag); paces != (lag == time.Minute) {
+			t.Fatalf("at a lag of %v the writers are paced: %t", lag, paces)
+		}
 	}
 }

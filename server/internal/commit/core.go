@@ -58,12 +58,15 @@ type Core struct {
 	lag          lag          // how old the unreplicated writes are
 	log          logState     // how far the AOF has the stream
 	backpressure backpressure // whether writers have to wait
+	holds        holds        // for how long writers have waited for replicas
 	slot         Purpose      // what the running snapshot is for
 
 	state    State     // the server's part in replication
 	orders   orders    // what the operator has last asked for
 	fencing  fencing   // how far the server has obeyed a newer epoch
 	handover *handover // nil unless a handover is under way
+	catchUp  *catchUp  // nil unless writers are slowed for the target of a handover
+	yielding yielding  // the wait for a successor
 
 	inGroup  bool  // a transaction or a script is running: see BeginGroup
 	stopping bool  // a shutdown is under way
@@ -102,6 +105,7 @@ func (c *Core) Tick() {
 	c.node.Tick()
 	c.watchQuorum()
 	c.pruneWriteTimes()
+	c.judgeHolds()
 	c.Acknowledged()
 }
 
@@ -111,6 +115,7 @@ func (c *Core) Acknowledged() {
 	c.sessions.needRecheck = c.sessions.needRecheck || c.sessions.watches > 0
 	if c.machine != nil && c.state == Primary {
 		c.noteBestReplica()
+		c.paceForSuccessor()
 	}
 }
 

@@ -49,9 +49,10 @@
 //	log.go         the AOF's states and its queue. log_progress.go: the third condition for a reply
 //	log_base.go    AOF rewrites. log_claim.go: what the next process may expect of the AOF
 //	slot.go        which snapshot may run
-//	admission.go   backpressure and refusals
+//	admission.go   backpressure and refusals. held_back.go: how long writers wait for replicas
 //	transition.go  the one function that changes a role
 //	orders.go, fencing.go, handover.go   the operator's requests, which lead to role changes
+//	catch_up.go    slowing writers down before a handover. yield.go: the clients after a handover
 //	invariants.go  what is checked in every iteration, in production too
 //	status.go      what the operator is told
 package commit

@@ -15,18 +15,14 @@ import (
 type handover struct {
 	target   string                // the instance ID of the replica that is to take over
 	deadline time.Duration         // when the handover times out, on the monotonic clock
+	patience time.Duration         // how long clients may wait for the successor afterwards
 	lease    time.Duration         // the lease duration before the handover, which a Relay gets back after a failure
 	timer    link.Timer            // runs the next pollHandover
 	answer   func(*instance.Error) // answers the operator's request
 }
 
-const (
-	// HandoverPoll is how often a handover checks whether the target replica has caught up.
-	HandoverPoll = time.Millisecond
-	// HandoverPatience is how long a server that has handed over expects the order to follow its successor. The
-	// operator normally sends the order within milliseconds.
-	HandoverPatience = 2 * time.Second
-)
+// HandoverPoll is how often a handover checks whether the target replica has caught up.
+const HandoverPoll = time.Millisecond
 
 // Handover pauses writes, and gives up the primary's role as soon as the target replica has acknowledged the whole
 // stream. Handover calls answer exactly once, with nil on success.
@@ -41,7 +37,14 @@ func (c *Core) Handover(r instance.HandoverRequest, answer func(*instance.Error)
 		answer(err)
 		return
 	}
-	c.handover = &handover{target: r.TargetInstanceID, deadline: now + timeout, lease: c.node.Lease(), answer: answer}
+	if err := c.awaitCatchUp(r, c.onlineReplica(r.TargetInstanceID), now); err != nil {
+		c.machine.Resume()
+		answer(err)
+		return
+	}
+	c.handover = &handover{
+		target: r.TargetInstanceID, deadline: now + timeout, patience: millis(r.PatienceMillis), lease: c.node.Lease(), answer: answer,
+	}
 	// Stop the heartbeats, or a busy target would stay one heartbeat behind for ever. The operator keeps the lease
 	// valid meanwhile.
 	c.node.HandingOver = true
@@ -82,7 +85,7 @@ func (c *Core) pollHandover() {
 	case c.Check(c.End(), Need{Replica: target}) == Safe && doneWithReplies():
 		// A process that was frozen gets here long after the deadline. Its clients have given up, so their writes must
 		// not be proxied to the successor. Dating the handover back to the deadline lets HandoverPatience run out.
-		c.yield("this instance has handed over", min(now, h.deadline))
+		c.yield("this instance has handed over", min(now, h.deadline), h.patience)
 		c.logger.Noticef("Handed over to instance %s at offset %d; this instance takes no more writes in epoch %d", h.target, c.node.Offset(), c.machine.RoleEpoch())
 		c.endHandover(nil)
 	case late:
@@ -101,20 +104,6 @@ func (c *Core) repliesAreComing() bool {
 		return true
 	}
 	return c.log.failure == nil && c.sessions.waiting[forLog]+len(c.sessions.pending) > 0
-}
-
-// yield gives up the primary's role for a successor. why explains to the replicas' links why they are closed, and
-// HandoverPatience counts from the time at.
-//
-// If the lease is still valid, no other instance has been the primary until now. The replies to this role's writes may
-// then leave even after the role has ended.
-func (c *Core) yield(why string, at time.Duration) {
-	if c.machine.MayReply(c.host.Elapsed()) {
-		c.countAcks()
-		c.lease.handedOver = c.lease.generation
-	}
-	c.orders.yieldedAt = at
-	c.become(transition{RoleChange: RoleChange{To: Yielded}, why: why})
 }
 
 // failHandover ends the handover with an error, and the server keeps its role. A paused Relay follows its origin again.
@@ -144,15 +133,6 @@ func (c *Core) endHandover(err *instance.Error) {
 		c.logger.Warningf("Handover: %s", err.Message)
 	}
 	h.answer(err)
-}
-
-// HasYielded reports whether the server has given up its role for a successor, and has no new role yet.
-func (c *Core) HasYielded() bool { return c.orders.yieldedAt != 0 }
-
-// HandedOver reports whether the server has yielded within the last HandoverPatience, and so expects the order to
-// follow its successor at any moment.
-func (c *Core) HandedOver() bool {
-	return c.HasYielded() && c.host.Elapsed()-c.orders.yieldedAt < HandoverPatience
 }
 
 // BeginCutover accepts or refuses the operator's request that a Relay stop following its origin. If the result is nil,
@@ -185,6 +165,6 @@ func (c *Core) EndCutover(epoch uint64, failure error) *instance.Error {
 		return &instance.Error{Code: instance.CodeOrigin, Message: failure.Error()}
 	}
 	c.logger.Noticef("Left %s at offset %d; the next primary of the cluster takes writes", origin, c.node.Offset())
-	c.yield("the cluster has left its origin", c.host.Elapsed())
+	c.yield("the cluster has left its origin", c.host.Elapsed(), HandoverPatience)
 	return nil
 }

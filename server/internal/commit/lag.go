@@ -88,8 +88,12 @@ func (c *Core) describeLag(r *instance.Recency, now time.Duration) {
 		return
 	}
 	times, replicated := &c.lag.times, c.replicated()
-	stale := times.staleThrough(now)
-	if now-c.lag.followedAt >= instance.StaleAfter {
+	staleAfter := instance.StaleAfter
+	if c.bounded() {
+		staleAfter = min(staleAfter, c.quorum.maxLoss) // by then writes have stopped, so a wait for this primary costs little
+	}
+	stale := times.staleThrough(staleAfter, now)
+	if now-c.lag.followedAt >= staleAfter {
 		stale = times.newest() // no replica has followed for so long, however young the writes are
 	}
 	r.ReplicatedOffset, r.StaleBelowOffset = max(0, c.tickets.offset(replicated)), c.tickets.offset(stale)

@@ -21,6 +21,8 @@ type lease struct {
 	generation uint64
 	// handedOver is the last generation that ended by a handover or a cutover while its lease was valid.
 	handedOver uint64
+	// handedOverUntil is until when the replies of that generation may leave.
+	handedOverUntil time.Duration
 	// verdict says whether the lease of the present generation lets replies leave, as of the last Ready.
 	verdict Verdict
 
@@ -51,7 +53,7 @@ func (c *Core) NeedLease(s *Session) {
 }
 
 // leaseVerdict returns whether the lease lets the session's unsent replies leave. The verdict is Safe if the replies
-// need no lease, or if their generation ended by a handover under a valid lease. The verdict is Unknown if their
+// need no lease, or if their generation has just ended by a handover under a valid lease. The verdict is Unknown if their
 // generation ended in any other way.
 func (c *Core) leaseVerdict(s *Session) Verdict {
 	switch s.leaseGeneration {
@@ -68,6 +70,9 @@ func (c *Core) leaseVerdict(s *Session) Verdict {
 // clock and the epoch afresh, because either may have moved since the writes were executed.
 func (c *Core) judgeLease() {
 	l, now := &c.lease, c.host.Elapsed()
+	if l.handedOver != 0 && now >= l.handedOverUntil {
+		l.handedOver, c.sessions.needRecheck = 0, true
+	}
 	duration, began := c.node.Lease(), c.host.TurnBegan()
 	// An iteration is long if it has taken a heartbeat interval, a quarter of the lease, and began under a valid lease.
 	longIteration := duration > 0 && c.host.Now()-began >= duration/4 && c.machine.MayReply(began)

@@ -15,7 +15,6 @@ type orders struct {
 	followed    *instance.FollowRequest // the order that a Replica is following; nil in other states
 	relay       RoleChange              // the role change that made the server a Relay, kept to repeat it
 	cuttingOver bool                    // the Relay is between BeginCutover and EndCutover
-	yieldedAt   time.Duration           // when the server yielded its role; 0 if it has not, or has a new role
 
 	user, password string             // the credentials with which the server logs in at other instances
 	hello          *replication.Hello // what the link to the primary sends at each connect; SetLogin updates it
@@ -225,7 +224,7 @@ func (c *Core) SetTerms(r instance.TermsRequest) *instance.Error {
 	}
 	c.node.SetLease(lease)
 	if r.Sync != nil {
-		c.setSync(syncTerms(r.Epoch, r.Sync))
+		c.setSync(syncTerms(r.Epoch, r.Sync), c.gracePeriod())
 	}
 	c.host.Changed()
 	return nil

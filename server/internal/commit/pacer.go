@@ -3,20 +3,32 @@ package commit
 import "time"
 
 // pacer slows writers down to the speed of replicas that fall behind but still advance. Without pacing, a bulk load
-// under a loss bound would alternate between full speed and long stops.
+// under a loss bound would alternate between full speed and long stops, and a successor would never catch up.
 //
-// The pacer is flow control with a window of unreplicated bytes. Pacing begins when the lag is a tenth of the bound,
-// and steers the lag towards a quarter of the bound. Writers do not wait for replicas that stand still, because the
-// grace period exists to bridge such an outage.
+// The pacer is flow control with a window of unreplicated bytes. Writers do not wait for replicas that stand still,
+// because the grace period of a loss bound exists to bridge such an outage.
 type pacer struct {
 	window     int64         // how many bytes may be unreplicated; 0 while writers are not paced
 	advancedAt time.Duration // when the replicas last acknowledged more
 }
 
+// lagGoal says how a pacer steers. A lag is the age of the oldest unreplicated write.
+type lagGoal struct {
+	begin  time.Duration // writers are not paced before the lag has reached this
+	target time.Duration // paced writers keep the lag near this
+	least  int64         // the smallest window, in bytes
+}
+
+// goalUnder returns the goal for a loss bound. The target stays below the lease if the bound allows that, because
+// replicas that lag by more cannot renew the lease.
+func goalUnder(bound, lease time.Duration) lagGoal {
+	return lagGoal{begin: bound / 10, target: max(bound/10, min(bound/4, lease*2/3)), least: leastWindow}
+}
+
 const (
 	// pacerPatience is how long paced writers wait for the next acknowledgement. It covers a TCP retransmission.
 	pacerPatience = 400 * time.Millisecond
-	// leastWindow is the smallest window, in bytes. That window lets a few writes through in each round trip, however slow
+	// leastWindow is the smallest window under a loss bound. That window lets a few writes through in each round trip, however slow
 	// the replicas are.
 	leastWindow = 4 << 10
 )
@@ -32,22 +44,22 @@ func (p *pacer) isFull(unreplicated int64, now time.Duration) bool {
 }
 
 // advance adjusts the window after the replicas have acknowledged acked more bytes. unreplicated is how many bytes
-// remain unacknowledged, lag is the age of the oldest of those bytes, and bound is the loss bound.
-func (p *pacer) advance(acked, unreplicated int64, lag, bound, now time.Duration) {
+// remain unacknowledged, and lag is the age of the oldest of those bytes.
+func (p *pacer) advance(acked, unreplicated int64, lag time.Duration, goal lagGoal, now time.Duration) {
+	fallsBehind := lag >= goal.begin
+	// A window that is at least half used may be the reason for a small lag, so pacing has to go on.
+	limitsWriters := p.active(now) && unreplicated >= p.window/2
 	if !p.active(now) {
 		p.window = unreplicated + acked // start from what was in flight before this acknowledgement
 	}
-	fallsBehind := lag >= bound/10
-	// A window that is at least half used may be the reason for a small lag, so pacing has to go on.
-	limitsWriters := p.active(now) && unreplicated >= p.window/2
 	p.advancedAt = now
 	switch {
 	case !fallsBehind && !limitsWriters:
 		p.window = 0
-	case lag < bound/4: // below the target lag: writers get 5/4 of the replicas' speed
-		p.window = max(leastWindow, p.window+acked/4)
+	case lag < goal.target: // below the target lag: writers get 5/4 of the replicas' speed
+		p.window = max(goal.least, p.window+acked/4)
 	default:
 		// At or above the target lag, writers get half of the replicas' speed.
-		p.window = max(leastWindow, min(p.window, unreplicated+acked)-acked/2)
+		p.window = max(goal.least, min(p.window, unreplicated+acked)-acked/2)
 	}
 }

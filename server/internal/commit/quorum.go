@@ -17,7 +17,8 @@ type quorum struct {
 	held  Ticket // up to where enough replicas have acknowledged; never goes back while the mode lasts
 
 	maxLoss    time.Duration // the grace period of a loss bound; 0 if there is none
-	overdue    bool          // an unsafe write was as old as maxLoss at the last judgeBound
+	enforced   time.Duration // the grace period in force, which is longer than maxLoss while that is phased in
+	overdue    bool          // an unsafe write was as old as enforced at the last judgeBound
 	pacer      pacer         // slows writers down under a loss bound
 	pacerTimer link.Timer    // wakes the event loop when pacerPatience has passed
 
@@ -67,7 +68,10 @@ func syncTerms(epoch uint64, t *instance.SyncTerms) link.SyncTerms {
 
 // setSync applies the operator's quorum settings. Tracking starts afresh if the quorum is turned on or off, or if the
 // loss bound changes. Other changes, such as the number of replicas, concern only the node.
-func (c *Core) setSync(t link.SyncTerms) {
+//
+// before is the grace period that the primary has kept until now. A shorter loss bound is phased in from there. A new role
+// has kept none, and passes 0.
+func (c *Core) setSync(t link.SyncTerms, before time.Duration) {
 	c.node.SetSync(t)
 	on := t.Replicas > 0
 	if on == c.quorum.on && t.MaxLoss == c.quorum.maxLoss {
@@ -75,12 +79,23 @@ func (c *Core) setSync(t link.SyncTerms) {
 	}
 	stopTimer(&c.quorum.pacerTimer)
 	c.quorum = quorum{on: on, maxLoss: t.MaxLoss, began: c.LastChange(), timeoutFrom: c.host.Now()}
+	if c.bounded() {
+		c.quorum.enforced = max(t.MaxLoss, before)
+	}
 	c.timeWrites()
 	c.countAcks()
 	c.judgeBound()
 	c.sessions.needRecheck = true
 	c.applyBuffering()
 	c.host.QuorumChanged()
+}
+
+// gracePeriod returns for how long an acknowledged write may now be on this server alone.
+func (c *Core) gracePeriod() time.Duration {
+	if !c.quorum.on {
+		return unbounded
+	}
+	return c.quorum.enforced
 }
 
 // beginQuorumWait starts the quorum timeout, unless a reply already waits for the quorum and so has started it.
@@ -137,7 +152,7 @@ func (c *Core) watchQuorum() {
 	if !q.on || !clientsWait || c.host.Now()-q.timeoutFrom < patience {
 		return
 	}
-	if c.bounded() && !c.lag.times.reachesAge(q.held, q.maxLoss, c.host.Now()) {
+	if c.bounded() && !c.beyondBound(q.held, c.host.Now()) {
 		return // the replicas are within the bound, so the writers wait for the pacer or for the disk
 	}
 	if !c.Stuck() {

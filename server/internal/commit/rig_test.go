@@ -2,6 +2,7 @@ package commit_test
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"strings"
 	"syscall"
@@ -27,6 +28,7 @@ type rig struct {
 	replica *link.Feed
 	client  commit.Session
 	ready   commit.Ready
+	refusal *instance.Error // the answer to the last move
 }
 
 var (
@@ -105,6 +107,25 @@ var actions = map[string]func(*rig){
 	"handover": func(r *rig) {
 		r.Core.Handover(instance.HandoverRequest{Epoch: 1, TargetInstanceID: replicaID, TimeoutMillis: 500}, func(*instance.Error) {})
 	},
+	"move": func(r *rig) {
+		r.refusal = nil
+		r.Core.Handover(instance.HandoverRequest{
+			Epoch: 1, TargetInstanceID: replicaID, TimeoutMillis: 500, CatchUp: true, PatienceMillis: 10_000,
+		}, func(err *instance.Error) { r.refusal = err })
+	},
+	"bulk": func(r *rig) {
+		r.Core.Append(bytes.Repeat(write, 2000))
+		r.Core.Throttle()
+	},
+	"ack-some": func(r *rig) {
+		r.replica.Acknowledge(bytes.Fields(fmt.Appendf(nil, "%d FACK %[1]d", r.replica.Progress().Confirmed+5000)))
+		r.Core.Acknowledged()
+	},
+	"wide-bound": func(r *rig) {
+		wide := boundTerms
+		wide.MaxLossMillis = 8000
+		r.accepts(r.Core.SetTerms(instance.TermsRequest{Epoch: 1, Members: 1, LeaseMillis: 1000, Sync: &wide}))
+	},
 	"ack": func(r *rig) {
 		r.replica.Acknowledge(bytes.Fields(fmt.Appendf(nil, "%d FACK %[1]d", r.replica.Status(0).SentOffset)))
 		r.Core.Acknowledged()
@@ -125,6 +146,11 @@ var observations = map[string]func(*rig) any{
 	"awaits":    func(r *rig) any { return r.Core.AwaitsLease() },
 	"rewriting": func(r *rig) any { return r.Core.BaseRunning() },
 	"yielded":   func(r *rig) any { return r.Core.State() == commit.Yielded },
+	"refusal":   func(r *rig) any { return cmp.Or(r.refusal, &instance.Error{Code: "none"}).Code },
+	"patient":   func(r *rig) any { return r.Core.HandedOver() },
+	"held":      func(r *rig) any { return r.status().Pacing.HeldBack },
+	"waited":    func(r *rig) any { return time.Duration(r.status().Pacing.HeldMillis) * time.Millisecond },
+	"culprit":   func(r *rig) any { st := r.status(); return st.HoldsWritersFor(st.Replicas[0]) },
 	"settled":   func(r *rig) any { return r.status().Sync.Settled },
 	"claim":     func(r *rig) any { return []string{"nothing", "written", "synced"}[r.disk.Claim] },
 	"fed":       func(r *rig) any { return r.replica.Status(0).SentOffset == r.Core.Node().Offset() },

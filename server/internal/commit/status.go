@@ -22,6 +22,7 @@ func (c *Core) Describe(st *instance.Status, now time.Duration) {
 	st.Role, st.RoleEpoch, st.Epoch, st.ObeyedEpoch = m.Role(), m.RoleEpoch(), m.Epoch(), c.fencing.obeyed
 	st.Writes, st.Intact = m.Verdict(now), c.Intact()
 	c.describeLag(st.Recency, now)
+	c.describePacing(&st.Pacing)
 	if lease, ok := m.Lease(now); ok {
 		st.Lease = &lease
 	}
@@ -29,6 +30,7 @@ func (c *Core) Describe(st *instance.Status, now time.Duration) {
 		st.Sync.Stuck = c.Stuck()
 	}
 	if st.Sync != nil && c.bounded() {
+		st.Sync.Settled = st.Sync.Settled && !c.quorum.phasesIn()
 		// Under a loss bound a write is safe only when the AOF's file has it too.
 		st.Sync.HeldOffset = min(st.Sync.HeldOffset, max(0, c.tickets.offset(c.inFile())))
 	}

@@ -78,6 +78,36 @@ func TestStories(t *testing.T) {
 		"and so does quorum mode":        "cluster bound reply=none ack write reply=release settled=true quorum settled=false",
 		"lifting it lets replies go":     "cluster bound write reply=release 2s write reply=advance async grant reply=release",
 
+		"a new bound does not stop writers whose replicas lag": "cluster other reply=none 5s bound write reply=release surging=false " +
+			"settled=false ack reply=none settled=true write reply=release 2s write reply=advance",
+		"but slows them": "cluster bulk reply=none 5s bound ack-some reply=none bulk surging=true ack relieve surging=false",
+		"and is not settled while the lag is too long": "cluster other reply=none 5s bound reply=none bulk reply=none 3s ack-some " +
+			"reply=none settled=false",
+		"a lower bound leaves the earlier one in force": "cluster wide-bound write reply=release 5s bound write reply=release " +
+			"3s write reply=advance",
+		"replicas are stale from the bound on": "cluster bound write reply=release 1999ms stale=false 1ms stale=true",
+
+		"a lasting hold is reported": "cluster bound write reply=release 2s reply=none 1s tick held=false culprit=false " +
+			"1s tick held=true culprit=true waited=2s",
+		"and outlasts a short rest": "cluster bound write reply=release 2s reply=none 1s tick 1s tick ack relieve " +
+			"1s tick 1s tick 1s tick 1s tick held=true 1s tick held=false waited=2s",
+		"a single wait is not": "cluster bound write reply=release 2s reply=none 1s tick ack relieve 1s tick 1s tick held=false waited=1s",
+
+		"a move does not pause for a target that lags": "cluster bulk reply=none 500ms move refusal=CatchingUp write reply=release",
+		"but slows the writers": "cluster bulk reply=none 500ms move ack-some bulk surging=true reply=none ack relieve surging=false " +
+			"move refusal=none reply=none ack 1ms yielded=true",
+		"unless the target stands still": "cluster bulk reply=none 500ms move ack-some bulk surging=true 400ms relieve surging=false " +
+			"1600ms move refusal=HandoverTimeout",
+		"or the operator has stopped asking":        "cluster bulk reply=none 500ms move 5s ack-some bulk surging=false",
+		"a target that is close takes over at once": "cluster bulk reply=none 499ms move reply=none ack 1ms yielded=true refusal=none",
+
+		"clients wait for the successor for 2 s": "cluster handover reply=none ack 1ms 1990ms patient=true 10ms patient=false",
+		"or as long as the operator has asked": "cluster move reply=none ack 1ms " + strings.Repeat("1s ", 9) +
+			"patient=true 1s patient=false",
+		"but not after a freeze": "cluster move reply=none ack 1ms 1s freeze 1s patient=false",
+		"no reply leaves late after a handover": "cluster always write move reply=advance 40ms reply=none ack 500ms yielded=true " +
+			"1900ms reply=none 100ms reply=drop",
+
 		"unreplicated writes age in every mode":   "cluster write reply=release 9s lag=9s stale=false 1s stale=true ack lag=0s stale=false",
 		"absent replicas are stale for any write": "cluster 10s stale=false other stale=true",
 

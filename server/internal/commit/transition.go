@@ -59,6 +59,7 @@ func (c *Core) become(t transition) {
 	c.dropRepliesUnless(c.quorumAllows)
 	c.lease.generation++
 	c.orders.followed = nil
+	c.endCatchUp()
 	c.node.SetLease(0) // bytes that were sent in an earlier role extend no lease
 
 	switch t.To {
@@ -66,7 +67,7 @@ func (c *Core) become(t transition) {
 		c.resetFormerRole()
 		c.beginHistory()
 		c.beginLag()
-		c.setSync(t.sync)
+		c.setSync(t.sync, 0)
 	case Replica, Relay:
 		c.resetFormerRole()
 		c.lag = lag{}
@@ -105,8 +106,8 @@ func (c *Core) resetFormerRole() {
 		// clients were promised.
 		c.dropRepliesAwaitingLog()
 	}
-	c.setSync(link.SyncTerms{})
-	c.orders.yieldedAt = 0
+	c.setSync(link.SyncTerms{}, 0)
+	c.endYielding()
 }
 
 // beginHistory makes the node a primary, which continues the stream under a new replication ID.

@@ -68,10 +68,10 @@ func (w *writeTimes) reachesAge(t Ticket, age, now time.Duration) bool {
 	return t < w.old.through || w.ageBeyond(t, now) >= age
 }
 
-// staleThrough returns the last ticket of the newest batch that began at least instance.StaleAfter ago, or the last
+// staleThrough returns the last ticket of the newest batch that began at least age ago, or the last
 // ticket of w.old if no batch is that old.
-func (w *writeTimes) staleThrough(now time.Duration) Ticket {
-	i, _ := slices.BinarySearchFunc(w.batches, now-instance.StaleAfter+1, func(b batch, at time.Duration) int {
+func (w *writeTimes) staleThrough(age, now time.Duration) Ticket {
+	i, _ := slices.BinarySearchFunc(w.batches, now-age+1, func(b batch, at time.Duration) int {
 		return cmp.Compare(b.began, at)
 	})
 	if i == 0 {
@@ -83,7 +83,7 @@ func (w *writeTimes) staleThrough(now time.Duration) Ticket {
 // prune merges the batches up to the ticket through into w.old, to free their memory. Batches younger than
 // instance.StaleAfter stay, because staleThrough needs their times.
 func (w *writeTimes) prune(through Ticket, now time.Duration) {
-	through = min(through, w.staleThrough(now))
+	through = min(through, w.staleThrough(instance.StaleAfter, now))
 	n := 0
 	for n < len(w.batches) && w.batches[n].through <= through {
 		n++
