@@ -127,7 +127,7 @@ DATA_GUARD_PACKAGES = ./cmd/kubectl-lockstep/internal/plugin ./controllers/desir
 	$(addprefix ./server/,log/aof seed internal/datadir/live internal/eviction internal/expiry) \
 	$(addprefix ./test/,managed server/moves server/persistence server/replication)
 SHORT_SIMULATION = -test.skip Caught -leader-seeds 8 -seeds 8 -quorum-seeds 6 -outage-seeds 4 -disaster-seeds 12 -volume-seeds 8 \
-	-shard-seeds 12 -turn-events 3 -recreation-seeds 4
+	-shard-seeds 12 -turn-events 3 -recreation-seeds 4 -drain-seeds 3
 
 .PHONY: check
 check: ## The inner loop: the quick tests of all that upholds a guarantee, and a short simulation

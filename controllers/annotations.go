@@ -42,12 +42,19 @@ func (p *pass) dropAnnotation(ctx context.Context, name string) error {
 	return nil
 }
 
+// dropAcceptedLoss removes what a person has said about a primary that has come back since.
 func (p *pass) dropAcceptedLoss(ctx context.Context) error {
-	if err := p.dropAnnotation(ctx, v1alpha1.AnnotationAcceptLoss); err != nil {
-		return err
+	for _, name := range []string{v1alpha1.AnnotationAcceptLoss, v1alpha1.AnnotationPrimaryStopped} {
+		if _, present := p.Cluster.Annotations[name]; !present {
+			continue
+		}
+		if err := p.dropAnnotation(ctx, name); err != nil {
+			return err
+		}
+		p.Note("LossNotNeeded", "Failover",
+			"%s is the primary and nothing was lost: the annotation %s is removed, so that it cannot count for a later loss",
+			p.Cluster.Status.Primary, name)
 	}
-	p.Note("LossNotNeeded", "Failover", "%s is the primary and nothing was lost: the annotation %s is removed, so that it cannot count for a later loss",
-		p.Cluster.Status.Primary, v1alpha1.AnnotationAcceptLoss)
 	return nil
 }
 

@@ -34,6 +34,12 @@ func (p *pass) again() time.Duration {
 	if wake := p.Decision.Wake; !wake.IsZero() && p.Decision.Step.Kind == decide.StepWait {
 		after = min(after, max(wake.Sub(now), time.Millisecond))
 	}
+	if p.Cluster.Status.EvictionsBlocked { // neither the end of the lag nor a cordoned node triggers a reconcile
+		after = min(after, paced(lookSoon, p.lag.Starved()))
+	}
+	if p.AwaitsCatchUp(now) {
+		after = min(after, max(p.Decision.Wake.Sub(now), time.Millisecond))
+	}
 	if p.Decision.Step.Acts() {
 		after = min(after, paced(retryAfter, p.lag.Starved()))
 	}

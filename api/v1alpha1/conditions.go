@@ -107,6 +107,8 @@ const (
 	ReasonReplicasShareNode     = "ReplicasShareNode"
 	ReasonReplicasShareZone     = "ReplicasShareZone"
 	ReasonLinkTooSlow           = "LinkTooSlow"
+	ReasonWritersHeldBack       = "WritersHeldBack"
+	ReasonReplicasLag           = "ReplicasLag"
 	ReasonReplicaDisconnected   = "ReplicaDisconnected"
 	ReasonReplicaResyncing      = "ReplicaResynchronising"
 	ReasonReplicaOutsideWindow  = "ReplicaOutsideWindow"

@@ -48,6 +48,12 @@ const (
 	// may go on without their data.
 	AnnotationAcceptLoss = "lockstep.dev/accept-data-loss"
 
+	// AnnotationPrimaryStopped on a LockstepCluster is a person's word that the lost primary does not run. A failover then
+	// goes on although too few instances are reachable to end that primary's lease. If the primary does run, two primaries
+	// may accept writes. The value is the epoch of the lost primary, and the operator removes the annotation if that primary
+	// comes back.
+	AnnotationPrimaryStopped = "lockstep.dev/primary-is-stopped"
+
 	// AnnotationCutover on a LockstepCluster that moves in has it take over the writes of the
 	// server that it follows. The operator removes it when that is done or refused. Its value
 	// is CutoverStopWriters or CutoverWritersStopped.

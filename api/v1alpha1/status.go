@@ -91,6 +91,11 @@ type LockstepClusterStatus struct {
 	// +optional
 	StaleBelowOffset int64 `json:"staleBelowOffset,omitempty"`
 
+	// evictionsBlocked is true while the replicas lag so far that the primary could not hand over in time. The
+	// disruption budget then allows no eviction. Operator state.
+	// +optional
+	EvictionsBlocked bool `json:"evictionsBlocked,omitempty"`
+
 	// leaseMillis is the longest lease that the primary can have, in milliseconds. The
 	// primary learns of a longer one after it is stored here, of a shorter one before. So an
 	// operator that cannot reach the primary knows how long to wait, whatever has become of the

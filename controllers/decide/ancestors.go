@@ -10,7 +10,7 @@ import (
 
 // Each promotion begins a new history, with a new replication ID. status.ancestors lists the earlier histories, oldest first, each
 // with the offset at which the next history forked off. A standby reads the list to tell a failover of its source, which the standby
-// may follow, from a rollback, which would discard data.
+// may follow, from a rollback, which would discard data. An election reads the list to recognize a replica of an earlier history.
 
 // mostAncestors is how many changes of primary a standby may miss and still follow without a person's help.
 const mostAncestors = 32
@@ -22,6 +22,39 @@ func Ancestors(status *v1alpha1.LockstepClusterStatus) string {
 		all[i] = lineage.Ancestor(a)
 	}
 	return lineage.FormatAncestors(all)
+}
+
+// pastHistories are the histories from which the last primary's own history descends, oldest first.
+type pastHistories []v1alpha1.Ancestor
+
+func pastOf(status *v1alpha1.LockstepClusterStatus, l Lineage) pastHistories {
+	return append(slices.Clone(status.Ancestors), v1alpha1.Ancestor{ID: l.Previous, Through: l.PreviousThrough})
+}
+
+// takenOver returns how many bytes of a copy the last primary has taken over, given the replication ID and the offset at which
+// the copy ends. Each later fork may have cut the copy's history shorter. known is false for a history that is not in the list.
+func (past pastHistories) takenOver(id string, offset int64) (shared int64, known bool) {
+	for _, fork := range slices.Backward(past) {
+		if fork.ID == "" {
+			continue
+		}
+		offset = min(offset, fork.Through)
+		if fork.ID == id {
+			return offset, true
+		}
+	}
+	return 0, false
+}
+
+// past returns the histories in which an election looks for stale candidates. A primary may lead several times while its replicas
+// are away, so they can be many promotions behind. The result is nil if status.ancestors does not lead up to the lineage, as when
+// the status is older than the instances, or an earlier operator has chosen a primary since.
+func (fs facts) past() *pastHistories {
+	chain, l := fs.status.Ancestors, fs.lineage
+	if len(chain) == 0 || l.Previous == "" || chain[len(chain)-1].Through != l.PreviousThrough {
+		return nil
+	}
+	return new(pastOf(fs.status, l))
 }
 
 // ancestorsAfter returns status.ancestors for the history that the chosen instance will begin. The list ends with the point at which

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
@@ -79,17 +78,7 @@ func (ds dataSource) sharedOffset(id string, offset int64) (shared int64, known 
 	if id == ds.lineage.ID {
 		return offset, id != ""
 	}
-	forks := append(slices.Clone(ds.status.Ancestors), v1alpha1.Ancestor{ID: ds.lineage.Previous, Through: ds.lineage.PreviousThrough})
-	for _, fork := range slices.Backward(forks) {
-		if fork.ID == "" {
-			continue
-		}
-		offset = min(offset, fork.Through)
-		if fork.ID == id {
-			return offset, true
-		}
-	}
-	return 0, false
+	return pastOf(ds.status, ds.lineage).takenOver(id, offset)
 }
 
 // heldOffset is the sharedOffset of an instance's data; 0 when the offset is unknown. The first election has no lost primary, so

@@ -245,6 +245,10 @@ func sharesHistory(a, z *instance.Status) bool {
 // has data, or if a person has chosen it.
 func (ds dataSource) mostCompleteVolume(members []Member, epoch uint64, fenced bool) Bootstrap {
 	ofAll := bootstrap(members, epoch, fenced, ds.silence)
+	undecided := ofAll.Outcome == BootstrapWaiting || ofAll.Outcome == BootstrapDiverged
+	if chosen, ok := ds.chosenByPerson(members, epoch, fenced); ok && undecided {
+		return chosen
+	}
 	if ofAll.Outcome == BootstrapWaiting || !slices.ContainsFunc(members, ds.facts.excluded) {
 		return ofAll
 	}

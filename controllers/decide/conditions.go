@@ -135,7 +135,8 @@ func (rp report) primaryTakesWrites(d Decision) metav1.Condition {
 		return condition(kind, false, v1alpha1.ReasonMovingIn, "%s replicates from %s, which accepts the writes until the cutover",
 			rp.status.Primary, rp.status.Bootstrap.From)
 	case !rp.facts.primaryActs() || st.Writes != instance.WritesAllowed && st.Writes != instance.WritesPaused:
-		return condition(kind, false, v1alpha1.ReasonPrimaryRefusesWrites, "%s refuses writes: %s", rp.status.Primary, st.Writes)
+		return condition(kind, false, v1alpha1.ReasonPrimaryRefusesWrites, "%s refuses writes: %s",
+			rp.status.Primary, verdictInWords(st.Writes))
 	case len(rp.strayShard()) > 0:
 		return condition(kind, false, v1alpha1.ReasonHoldsData, "%s", rp.strayShard()[0].Message)
 	case st.Refusal != nil:
@@ -143,6 +144,20 @@ func (rp report) primaryTakesWrites(d Decision) metav1.Condition {
 	}
 	return condition(kind, true, v1alpha1.ReasonPrimaryTakesWrites, "%s is the primary of epoch %d, and accepts writes",
 		rp.status.Primary, rp.epoch)
+}
+
+// verdictInWords says why the stored primary has no role or lease that allows writes.
+func verdictInWords(v instance.WriteVerdict) string {
+	switch v {
+	case instance.WritesLeaseExpired:
+		return "its lease has expired, because neither a majority of the instances nor the operator has confirmed it in time"
+	case instance.WritesFenced:
+		return "it has given up its role, or knows of a later epoch"
+	case instance.WritesLoading:
+		return "it is loading its data"
+	default:
+		return "it has not taken the role of the primary yet"
+	}
 }
 
 func orElse(text, otherwise string) string {
@@ -176,11 +191,14 @@ func (rp report) replicationHealthy(d Decision) metav1.Condition {
 			apart = append(apart, m.Name)
 		}
 	}
+	primary := rp.primary.View.Status
 	switch slow := rp.slowLinks(); {
 	case replicas == 0:
 		return condition(kind, true, v1alpha1.ReasonNoReplicas, "the cluster has one instance")
 	case len(diverged) > 0:
 		return condition(kind, false, v1alpha1.ReasonReplicaDiverged, "%s; a replica whose data differs from the primary's is never promoted, and needs a full resync", strings.Join(diverged, "; "))
+	case primary.Pacing.HeldBack:
+		return condition(kind, false, v1alpha1.ReasonWritersHeldBack, "%s", rp.heldBackInWords())
 	case len(slow) > 0:
 		return condition(kind, false, v1alpha1.ReasonLinkTooSlow, "%s: give the replica more bandwidth or CPU, set spec.replication.compression to Always, or write less", strings.Join(slow, "; "))
 	case len(apart) > 0:
@@ -197,6 +215,12 @@ func (rp report) replicationHealthy(d Decision) metav1.Condition {
 		return condition(kind, false, v1alpha1.ReasonReplicaOutsideWindow,
 			"queued for a full resync, because the backlog of %s does not reach back far enough: %s",
 			rp.status.Primary, strings.Join(outside, ", "))
+	case primary.Sync != nil && primary.Sync.Stuck:
+		return condition(kind, false, v1alpha1.ReasonWritersHeldBack, "%s", rp.heldBackInWords())
+	case rp.status.EvictionsBlocked:
+		return condition(kind, false, v1alpha1.ReasonReplicasLag,
+			"the replicas lag by seconds, so %s could not hand over in time, and evictions are refused; "+
+				"if its node is cordoned, the operator slows the writers down and moves the primary", rp.status.Primary)
 	}
 	follow := fmt.Sprintf("%d of %d replicas are connected to %s", replicas, replicas, rp.status.Primary)
 	if shared := rp.tooManyBesidePrimary(rp.primary, func(p Pod) string { return p.Node }); shared != nil {

@@ -50,7 +50,7 @@ type Decision struct {
 	DropCutover *Answer
 	// RefuseResync says why the resync that the user has asked for is refused; empty when it is not.
 	RefuseResync string
-	// DropAcceptedLoss says to remove the annotation with which the user has accepted a loss that did not come.
+	// DropAcceptedLoss says to remove the annotations with which the user has given up a primary that has come back.
 	DropAcceptedLoss bool
 	// Wake is when to decide again if nothing happens before; zero: no need.
 	Wake time.Time
@@ -144,7 +144,10 @@ func MayWait(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) bool {
 	if c.Status.Phase != v1alpha1.PhaseHealthy {
 		return false // its instances may be well while an update is half done, or a service leads to the wrong one
 	}
-	for _, request := range []string{v1alpha1.AnnotationSwitchover, v1alpha1.AnnotationCutover, v1alpha1.AnnotationAcceptLoss, v1alpha1.AnnotationResync} {
+	for _, request := range []string{
+		v1alpha1.AnnotationSwitchover, v1alpha1.AnnotationCutover, v1alpha1.AnnotationResync,
+		v1alpha1.AnnotationAcceptLoss, v1alpha1.AnnotationPrimaryStopped,
+	} {
 		if _, asked := c.Annotations[request]; asked {
 			return false
 		}

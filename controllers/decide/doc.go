@@ -28,9 +28,10 @@
 //
 //	source.go           the type
 //	bootstrap.go        the most complete volume; data from outside the cluster
+//	last_resort.go      the instance that a person names when no other way is left
 //	best_copy.go        whether the archive has more than the volumes
 //	recovery.go         which instance restores the archive, and when that is done
-//	ancestors.go        the record by which a standby tells a failover from a rollback
+//	ancestors.go        the cluster's earlier histories, for standbys and for stale candidates
 //	origin.go           migration from a server outside; standby.go: following one for good
 //
 // # election: who is the primary
@@ -42,6 +43,7 @@
 //	loss.go             whether a choice could lose an acknowledged write
 //	restart.go          who is still starting, and may hold more
 //	stale.go            whether to wait for the old primary, because the best candidate is stale
+//	old_primary.go      when only the old primary, or a person, can end the wait
 //	floor.go            in a shard: who has the ledger on which its set relies
 //	first_primary.go    what stands in for the status when a cluster is created over old volumes
 //	restore_first.go    when the archive is restored before a commit
@@ -67,7 +69,7 @@
 //	report.go           the type
 //	status.go           each instance; conditions.go: the cluster; phase.go: all conditions in one word
 //	stalled.go          what a person has to mend; stray_shard.go: a shard's data outside its set
-//	report_*.go         mode Quorum, losses, migrations and standbys, restores, and the answers to requests
+//	report_*.go         mode Quorum, losses, lag, migrations and standbys, restores, and the answers to requests
 //	access.go           passwords; certificates.go: certificates; config.go: directives and memory
 //	databases.go        the directive databases, which must leave out no database with keys
 package decide

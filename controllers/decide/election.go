@@ -60,7 +60,7 @@ const (
 	// StandingSame: its data belongs to the lost primary's own history.
 	StandingSame Standing = "Same"
 	// StandingBefore: its data belongs to the history that the lost primary took
-	// over, and ends no later than the takeover.
+	// over, or to an earlier one of the cluster, and ends no later than the takeover.
 	StandingBefore Standing = "Before"
 
 	StandingUnheard   Standing = "Unheard"   // nothing was heard of it
@@ -132,6 +132,9 @@ type Ballot struct {
 	checks     *v1alpha1.ConsistencyStatus // says who is excluded, together with the volumes; may be nil
 	pardoned   string                      // may be chosen all the same
 	pardonsAll bool
+	// stoppedByWord says that a person has vouched for the old primary being stopped.
+	stoppedByWord bool
+	past          *pastHistories // the histories before Lineage.Previous; may be nil
 }
 
 // Candidate is an instance with its standing.
@@ -139,6 +142,21 @@ type Candidate struct {
 	Name     string
 	Standing Standing
 	Offset   int64 // bytes; of meaning when the standing is eligible
+}
+
+// standingOf compares an instance's data, whose offset must be known, with the lineage and with the histories before that.
+func (b Ballot) standingOf(s *instance.Status) Standing {
+	standing := b.Lineage.standingOf(s.InstanceID, s.History, *s.Offset)
+	if standing != StandingUnrelated || b.past == nil {
+		return standing
+	}
+	switch shared, known := b.past.takenOver(s.History.ReplicationID, *s.Offset); {
+	case !known:
+		return StandingUnrelated
+	case shared < *s.Offset:
+		return StandingDiverged
+	}
+	return StandingBefore
 }
 
 // assess returns an instance's standing. With fenced, the instance must be fenced
@@ -164,7 +182,7 @@ func (b Ballot) assess(m Member, fenced bool) Candidate {
 		c.Standing = StandingNoOffset
 	default:
 		c.Offset = *s.Offset
-		c.Standing = b.Lineage.standingOf(s.InstanceID, s.History, c.Offset)
+		c.Standing = b.standingOf(s)
 	}
 	switch {
 	case c.Standing == StandingBefore && differ(s.ClusterUID, b.UID):

@@ -199,6 +199,12 @@ func (fs facts) lossAccepted(old OldPrimary) bool {
 	return fs.cluster.Annotations[v1alpha1.AnnotationAcceptLoss] == strconv.FormatUint(old.Epoch, 10)
 }
 
+// saidToBeStopped reports whether a person has vouched that the old primary does not run. Like the consent to a loss, the word
+// holds for one epoch.
+func (fs facts) saidToBeStopped() bool {
+	return fs.cluster.Annotations[v1alpha1.AnnotationPrimaryStopped] == strconv.FormatUint(fs.oldPrimary().Epoch, 10)
+}
+
 // resyncTarget names the replica that a person wants rebuilt; empty without a request.
 func (fs facts) resyncTarget() string { return fs.cluster.Annotations[v1alpha1.AnnotationResync] }
 

@@ -39,15 +39,31 @@ func (fs facts) wanted() []string {
 	return names
 }
 
-// canTakeOver reports whether a handover to an instance can be expected to work.
-func (fs facts) canTakeOver(m Member) bool {
-	lag := fs.lagOf(m)
+// canTakeOver reports whether a handover to an instance can be expected to work at once.
+func (fs facts) canTakeOver(m Member) bool { return fs.canSucceed(m) && *fs.lagOf(m) <= catchUp }
+
+// canCatchUp reports whether an instance can be the target of a planned move: it can take over, or the primary can slow its
+// writers down until it can.
+func (fs facts) canCatchUp(m Member) bool {
+	return fs.canTakeOver(m) || (fs.canSucceed(m) && fs.primary.View.Status.Pacing.Supported)
+}
+
+// canSucceed reports whether nothing but its lag could keep a replica from taking over.
+func (fs facts) canSucceed(m Member) bool {
 	stays := !leaving(m) && !fs.mustStop(m)
-	caughtUp := fs.linked(m) && lag != nil && *lag <= catchUp
-	if m.Name == fs.status.Primary || !stays || !caughtUp {
+	if m.Name == fs.status.Primary || !stays || !fs.linked(m) || fs.lagOf(m) == nil {
 		return false
 	}
 	return !fs.excluded(m) && unfitForFloor(m.View.Status, fs.cluster.SlotFloor()) == ""
+}
+
+// catchingUp names the replica for which the primary has just agreed to slow its writers; empty when there is none.
+func (fs facts) catchingUp() string {
+	f := fs.obs.Handover
+	if f == nil || instance.CodeOf(f.Err) != instance.CodeCatchingUp || fs.now.Sub(f.At) >= catchUpKept {
+		return ""
+	}
+	return f.Target
 }
 
 // neverHeard reports whether an instance of this name exists, and has never reported to this operator, so that its ID is unknown.

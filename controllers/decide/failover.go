@@ -62,7 +62,7 @@ func (el election) ballot(epoch uint64, from, target string) Ballot {
 	return Ballot{
 		Epoch: epoch, Lineage: el.lineage, UID: el.facts.provenUID(), From: from, Target: target, Silence: el.silence,
 		OnlyTarget: target != "" && !el.facts.automatic(), SlotFloor: el.cluster.SlotFloor(),
-		checks: el.status.Consistency, pardoned: el.facts.pardoned(),
+		checks: el.status.Consistency, pardoned: el.facts.pardoned(), stoppedByWord: el.facts.saidToBeStopped(), past: el.facts.past(),
 	}
 }
 
@@ -124,7 +124,10 @@ func (el election) successor(b Ballot, members []Member) (best Candidate, all []
 		return best, all, nil
 	}
 	members = slices.DeleteFunc(slices.Clone(members), el.source.originWouldWipe)
-	instead := el.bootstrapInstead(all, members, b.Epoch)
+	instead, isChosen := el.source.chosenByPerson(members, b.Epoch, true)
+	if !isChosen {
+		instead = el.bootstrapInstead(all, members, b.Epoch)
+	}
 	if m, _ := el.obs.Member(instead.Name); b.excludes(m) {
 		instead = Bootstrap{}
 	}
@@ -156,7 +159,7 @@ func (el election) supposeFenced(epoch uint64) []Member {
 // worthWaiting reports whether an instance that is not ready yet may hold more than
 // the best candidate.
 func (el election) worthWaiting(best Candidate, all []Candidate) bool {
-	if el.now.Sub(el.primary.View.BootHeardAt) >= restartGrace {
+	if el.now.Sub(el.primary.View.BootHeardAt) >= restartGrace || el.facts.lossAccepted(el.facts.oldPrimary()) {
 		return false
 	}
 	if known := knownOffset(el.primary.View, el.status.PrimaryBootID); known != nil && best.Offset >= *known {
@@ -251,7 +254,7 @@ func (el election) decideElection(f *v1alpha1.FailoverProgress) Step {
 		return el.chooseFirstPrimary(f)
 	}
 	target := f.Target
-	if named := el.facts.switchoverTarget(); named != "" && !el.facts.automatic() {
+	if named := el.facts.switchoverTarget(); named != "" && (!el.facts.automatic() || target == "") {
 		target = named // the person who decides may name another one when the first is gone
 	}
 	ballot := el.ballot(el.epoch, f.From, target)
@@ -275,6 +278,9 @@ func (el election) decideElection(f *v1alpha1.FailoverProgress) Step {
 		return Step{Kind: StepWait, Why: WhyTargetBusy, reason: waitTargetBusy{ballot.Target}}
 	}
 	if risk := el.mayLose(ballot, best, el.obs.Members); risk != nil {
+		return el.wouldLose(risk)
+	}
+	if risk := el.needsOldPrimary(ballot, best); risk != nil {
 		return el.wouldLose(risk)
 	}
 	if wait, ok := el.awaitOldPrimary(ballot, best); ok {
@@ -313,7 +319,7 @@ func (el election) heldMore(b Ballot, best Candidate, begun time.Duration) strin
 			continue
 		}
 		slow := !Obeys(st, b.Epoch) && begun >= 0 && begun < el.silence
-		if (slow || el.busyWithClients(b, m, begun)) && b.Lineage.standingOf(st.InstanceID, st.History, *st.Offset).Eligible() {
+		if (slow || el.busyWithClients(b, m, begun)) && b.standingOf(st).Eligible() {
 			return m.Name
 		}
 	}
@@ -349,6 +355,7 @@ func (el election) comesBackWithMore(b Ballot, best Candidate) time.Time {
 		return old.gaveUp(View{Status: st}) && st.Stopping && st.Offset != nil && *st.LastWriteOffset() > best.Offset
 	}
 	switch {
+	case el.facts.lossAccepted(old):
 	case savedMore(m.View.Status):
 		return m.View.HeardAt.Add(restartGrace)
 	case savedMore(m.View.LastBoot):

@@ -17,6 +17,13 @@ const (
 	// handoverAttempts is how many times a handover may fail before the operator drops
 	// a switchover that the user asked for.
 	handoverAttempts = 5
+	// catchUpRetry is how often the primary is asked again while its successor catches up.
+	catchUpRetry = 250 * time.Millisecond
+	// catchUpKept is for how long after the last such request the primary goes on slowing its writers.
+	catchUpKept = 5 * time.Second
+	// drainRest is how long the primary stays before it leaves one cordoned node for another. Otherwise it would go round in
+	// circles while all nodes are cordoned and all links are slow.
+	drainRest = time.Minute
 )
 
 // plannedMove decides whether a healthy primary should move.
@@ -30,7 +37,7 @@ func (el election) plannedMove() (PlannedMove, bool) {
 	case el.facts.switchoverTarget() != "" && el.facts.switchoverTarget() != el.status.Primary:
 		m, _ := el.obs.Member(el.facts.switchoverTarget())
 		switch {
-		case m.Wanted && el.facts.canTakeOver(m):
+		case m.Wanted && el.facts.canCatchUp(m):
 			return move(m.Name, v1alpha1.FailoverSwitchover), true
 		case el.facts.diskFails() && el.mayLeaveDisk(): // writes cannot wait for the one that was named
 			return move(el.targetWithDisk(), v1alpha1.FailoverStorageFailed), true
@@ -38,6 +45,8 @@ func (el election) plannedMove() (PlannedMove, bool) {
 		return move("", v1alpha1.FailoverSwitchover), true
 	case el.facts.mustStop(el.primary):
 		return move(el.bestTarget(), v1alpha1.FailoverInstanceFenced), true
+	case el.holdsUpDrain():
+		return move(el.bestTarget(), v1alpha1.FailoverNodeDrain), true
 	case !el.primary.Wanted && !el.facts.disputed():
 		return move(el.bestTarget(), v1alpha1.FailoverScaleDown), true
 	case el.updateMovesPrimary():
@@ -46,6 +55,18 @@ func (el election) plannedMove() (PlannedMove, bool) {
 		return move(el.targetWithDisk(), v1alpha1.FailoverStorageFailed), true
 	}
 	return move("", v1alpha1.FailoverSwitchover), false
+}
+
+// holdsUpDrain reports whether the primary has to move before its node can be drained. The eviction is refused while the
+// replicas lag, and under steady writes only a planned move ends the lag.
+func (el election) holdsUpDrain() bool {
+	if !el.primary.Pod.NodeCordoned || !el.status.EvictionsBlocked || el.facts.disputed() {
+		return false
+	}
+	target, found := el.obs.Member(el.bestTarget())
+	last := el.status.LastFailover
+	justMoved := last != nil && last.Reason == v1alpha1.FailoverNodeDrain && el.now.Sub(last.CompletedAt.Time) < drainRest
+	return found && (!target.Pod.NodeCordoned || !justMoved)
 }
 
 // updateMovesPrimary reports whether a rolling update has reached the primary, and nothing holds it up.
@@ -97,15 +118,15 @@ func (el election) mayLeaveDisk() bool {
 // bestTarget is the replica that lacks the least data. Replicas that cannot write to
 // their disks come after the others, then those with other data than the primary's, those that will have to leave their nodes as well, so
 // that the primary does not move again in a moment, and last the one to which a handover
-// has just failed.
+// has just failed. A replica that has to catch up first comes after all that need not.
 func (el election) bestTarget() string {
 	failed := ""
-	if f := el.obs.Handover; f != nil {
+	if f := el.obs.Handover; f != nil && instance.CodeOf(f.Err) != instance.CodeCatchingUp {
 		failed = f.Target
 	}
 	var best Member
 	for _, m := range el.obs.Members {
-		if !el.facts.canTakeOver(m) || !m.Wanted {
+		if !el.facts.canCatchUp(m) || !m.Wanted {
 			continue
 		}
 		if best.Name == "" || best.Name == failed || (m.Name != failed && el.betterTarget(m, best)) {
@@ -119,11 +140,17 @@ func (el election) betterTarget(a, b Member) bool {
 	if works := a.View.Status.DiskError == ""; works != (b.View.Status.DiskError == "") {
 		return works
 	}
+	if near := el.facts.canTakeOver(a); near != el.facts.canTakeOver(b) {
+		return near
+	}
 	if changes := changesServedData(el.status.Consistency, a); changes != changesServedData(el.status.Consistency, b) {
 		return !changes
 	}
 	if a.Pod.NodeCordoned != b.Pod.NodeCordoned {
 		return !a.Pod.NodeCordoned
+	}
+	if paced := el.facts.catchingUp(); paced == a.Name || paced == b.Name {
+		return paced == a.Name // the pacing would begin anew with each change of the target
 	}
 	return *a.View.Status.Offset > *b.View.Status.Offset
 }
@@ -146,9 +173,14 @@ const catchUp = 4 << 20
 // waited for that attempt, and must not wait again at once, even for another target.
 // If the target had disconnected, they did not wait.
 func (el election) handover(m PlannedMove) Step {
-	if f := el.obs.Handover; f != nil && el.now.Sub(f.At) < handoverRetry &&
-		(f.Target == m.Target || instance.CodeOf(f.Err) != instance.CodeUnknownTarget) {
-		return Step{Kind: StepNone, Why: WhyActing, Until: f.At.Add(handoverRetry)}
+	if f := el.obs.Handover; f != nil {
+		code, rest := instance.CodeOf(f.Err), handoverRetry
+		if code == instance.CodeCatchingUp {
+			rest = catchUpRetry
+		}
+		if el.now.Sub(f.At) < rest && (f.Target == m.Target || code != instance.CodeUnknownTarget) {
+			return Step{Kind: StepNone, Why: WhyActing, Until: f.At.Add(rest)}
+		}
 	}
 	return Step{Kind: StepHandover, Epoch: el.epoch, Reason: m.Reason, Target: m.Target, Since: m.Since}
 }

@@ -49,10 +49,11 @@ func (el election) hasEverything(b Ballot, c Candidate) bool {
 	return end != nil && c.Standing.Eligible() && c.Offset >= *end
 }
 
-// lossAverted reports whether a person has accepted a loss, and the primary has come back instead. The consent
+// lossAverted reports whether a person has given the primary up, and the primary has come back instead. The consent
 // then has to be withdrawn, or it would still count when the same primary is lost on another day.
 func (el election) lossAverted(step Step) bool {
-	return step.Kind == StepNone && el.facts.primaryActs() && el.status.Failover == nil && el.facts.lossAccepted(el.facts.oldPrimary())
+	givenUp := el.facts.lossAccepted(el.facts.oldPrimary()) || el.facts.saidToBeStopped()
+	return step.Kind == StepNone && el.facts.primaryActs() && el.status.Failover == nil && givenUp
 }
 
 // wouldLose returns the step of an election that could lose writes: a wait until enough instances are back, or a person accepts the

@@ -72,7 +72,8 @@ type Self struct {
 }
 
 // FailedHandover is a planned move that the primary refused or that ran out of
-// time. It has changed nothing.
+// time, or whose target is still catching up (instance.CodeCatchingUp), which does not count
+// in Failures. The primary has kept its role.
 type FailedHandover struct {
 	At       time.Time
 	Target   string

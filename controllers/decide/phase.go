@@ -18,6 +18,7 @@ func phaseOf(c *v1alpha1.LockstepCluster, life lifecycle.Lifecycle, backupFails 
 	settled := is(v1alpha1.ConditionReady) && !changing && !is(v1alpha1.ConditionStalled)
 	dataAtRisk := backupFails || withReason(c.Status.Conditions, v1alpha1.ReasonMaxmemoryTooHigh) != nil ||
 		meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionReplicasConsistent)
+	writersWait := withReason(c.Status.Conditions, v1alpha1.ReasonWritersHeldBack) != nil
 	switch {
 	case c.DeletionTimestamp != nil:
 		return v1alpha1.PhaseDeleting
@@ -27,7 +28,7 @@ func phaseOf(c *v1alpha1.LockstepCluster, life lifecycle.Lifecycle, backupFails 
 		return v1alpha1.PhaseUpdating
 	case life.Paused && serves:
 		return v1alpha1.PhasePaused
-	case settled && !dataAtRisk:
+	case settled && !dataAtRisk && !writersWait:
 		if standsBy(&c.Status) {
 			return v1alpha1.PhaseStandby
 		}

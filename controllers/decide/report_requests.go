@@ -41,11 +41,14 @@ func (rp report) switchoverWaits() string {
 	m, known := rp.obs.Member(name)
 	validTarget := known && m.Wanted && name != rp.status.Primary
 	primaryIsSteady := rp.facts.primaryActs() && rp.status.Failover == nil
-	if !validTarget || !primaryIsSteady || rp.facts.canTakeOver(m) {
+	catchesUp := name == rp.facts.catchingUp()
+	if !validTarget || !primaryIsSteady || (rp.facts.canTakeOver(m) && !catchesUp) {
 		return ""
 	}
 	why := "is not ready"
 	switch {
+	case catchesUp:
+		why = "is catching up while the writers are slowed down"
 	case m.Pod.Deleting:
 		why = "is being deleted"
 	case rp.facts.ready(m) && unfitForFloor(m.View.Status, rp.cluster.SlotFloor()) == StandingNoSlots:

@@ -46,8 +46,8 @@ func (el election) needsNobodyElse(b Ballot, best Candidate, all []Candidate) bo
 		return true // nobody has more
 	case el.facts.keepsQuorum():
 		return true // mayLose has judged that
-	case b.OnlyTarget && best.Name == el.facts.switchoverTarget():
-		return true // a person has chosen
+	case el.personHasChosen(b, best):
+		return true
 	}
 	// With an instance that has lived on it is an ordinary failover, which must not wait for minutes.
 	return slices.ContainsFunc(all, func(c Candidate) bool {

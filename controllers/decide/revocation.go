@@ -156,6 +156,10 @@ func revocation(ballot Ballot, old OldPrimary, members []Member, voters int, lea
 			r.Missing = append(r.Missing, m.Name)
 		}
 	}
+	if len(r.Missing) >= needed && ballot.stoppedByWord {
+		// The word replaces only the missing fences. What the operator knows of grants and acknowledgements is still waited out.
+		needed = len(r.Missing) + 1
+	}
 	r.Enough = len(r.Missing) < needed
 	if !r.Enough {
 		return r

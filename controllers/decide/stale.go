@@ -3,6 +3,7 @@ package decide
 import (
 	"time"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
@@ -22,13 +23,25 @@ func staleBelow(status *v1alpha1.LockstepClusterStatus, primary View, bootID str
 	return status.StaleBelowOffset
 }
 
+// staleToStore returns status.staleBelowOffset under an acting primary, whose recency may be nil.
+func staleToStore(stored int64, recency *instance.Recency) int64 {
+	switch {
+	case recency.ReplicasAreStale():
+		return recency.StaleBelowOffset
+	case recency != nil && recency.UnreplicatedIsOlder:
+		// The primary has inherited these writes, and counts their age only from its promotion.
+		return max(stored, recency.StaleBelowOffset)
+	}
+	return 0
+}
+
 // awaitOldPrimary returns the step that waits for the old primary, if the best candidate is stale. The second result is false when the
 // election is not to wait.
 func (el election) awaitOldPrimary(b Ballot, best Candidate) (Step, bool) {
 	old := el.facts.oldPrimary()
 	m, _ := el.obs.Member(old.Name)
 	threshold := staleBelow(el.status, m.View, old.BootID)
-	personHasChosen := el.facts.lossAccepted(old) || (b.OnlyTarget && best.Name == el.facts.switchoverTarget())
+	personHasChosen := el.personHasChosen(b, best)
 	switch {
 	case best.Standing != StandingSame && best.Standing != StandingBefore, best.Offset >= threshold:
 		return Step{}, false
@@ -47,14 +60,8 @@ func (el election) awaitOldPrimary(b Ballot, best Candidate) (Step, bool) {
 
 // mayReturnUntil returns until when the old primary may still become a candidate with its data; zero when waiting is pointless.
 func (el election) mayReturnUntil(m Member, standing Standing) time.Time {
-	switch standing {
-	case StandingUnheard, StandingUnfenced, StandingBusy, StandingStopping, StandingNoOffset:
-	default:
-		return time.Time{} // the old primary has answered, and the election has judged its data
-	}
-	dataIsGone := el.source.primaryVolumeIsLost() || (m.Claim == ClaimEphemeral && el.status.Failover.FromEnded != "")
 	cannotRun := m.Pod.NodeLost || el.facts.mustStop(m) || m.View.Loads > mostLoads
-	if dataIsGone || cannotRun {
+	if !el.dataMayReturn(m, standing) || cannotRun {
 		return time.Time{}
 	}
 	grace := restartGrace

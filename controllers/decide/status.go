@@ -33,11 +33,9 @@ func (rp report) fillStatus(st *v1alpha1.LockstepClusterStatus, d Decision) {
 		st.LastFailover = corrected(st.LastFailover, old)
 	}
 	if rp.facts.primaryActs() {
-		st.StaleBelowOffset = 0
-		if recency := rp.primary.View.Status.Recency; recency.ReplicasAreStale() {
-			st.StaleBelowOffset = recency.StaleBelowOffset
-		}
+		st.StaleBelowOffset = staleToStore(st.StaleBelowOffset, rp.primary.View.Status.Recency)
 	}
+	st.EvictionsBlocked = rp.blocksEvictions()
 	st.Standby = rp.standbySeen()
 	rp.countEvictions(st.Recovery)
 	if rp.facts.movesIn() {

@@ -223,7 +223,7 @@ func (el election) electAutomatically(reason v1alpha1.FailoverReason, since time
 		}
 		return Step{Kind: StepWait, Why: WhyDisabled, reason: waitManualReturn{}}
 	}
-	return Step{Kind: StepWait, Why: WhyDisabled, reason: waitManualFailover{reason}}
+	return Step{Kind: StepWait, Why: WhyDisabled, reason: waitManualFailover{reason, el.mostData()}}
 }
 
 // restartedIsBest reports whether no other instance has more data than the restarted primary. Most of

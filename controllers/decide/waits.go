@@ -23,8 +23,11 @@ type (
 
 // Only a person may begin a failover.
 type (
-	waitManualFailover struct{ lost v1alpha1.FailoverReason }
-	waitManualReturn   struct{} // the primary is back, perhaps without its data
+	waitManualFailover struct {
+		lost v1alpha1.FailoverReason
+		best string // the instance with the most data; empty when none is eligible
+	}
+	waitManualReturn struct{} // the primary is back, perhaps without its data
 )
 
 // The old primary may still accept writes.
@@ -104,6 +107,20 @@ type (
 	waitRestoring         struct{ name string }
 	waitRestoreUnreported struct{ name string }
 	waitRoom              struct{} // the instances need more memory for the restored data
+)
+
+// Only the old primary has some acknowledged writes, and its volume still exists.
+type (
+	// waitMoveWouldLose follows a planned move in which no replica has caught up. best lacks this many bytes.
+	waitMoveWouldLose struct {
+		best  string
+		bytes int64
+	}
+	// waitSuccessorAlone is for a candidate that would need this many replicas to accept a write.
+	waitSuccessorAlone struct {
+		best     string
+		replicas int
+	}
 )
 
 // Mode Quorum could lose acknowledged writes, or durability.maxLoss could be exceeded.

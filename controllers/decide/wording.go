@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/internal/human"
 )
 
@@ -32,9 +31,9 @@ func (wd wording) explained(step Step) Step {
 func (waitHibernated) explain(wording) string { return "spec.hibernated is true" }
 
 func (waitWaking) explain(wd wording) string {
-	return fmt.Sprintf("the cluster is waking, and waits for its last primary %s; "+
-		"to promote another instance, annotate the cluster with %s=INSTANCE",
-		wd.facts.oldPrimary().Name, v1alpha1.AnnotationSwitchover)
+	other, _ := wd.source.lastResort()
+	return fmt.Sprintf("the cluster is waking, and waits for its last primary %s; to promote another instance: %s",
+		wd.facts.oldPrimary().Name, wd.switchoverCommand(other.Name))
 }
 
 func (waitPrimaryBusy) explain(wd wording) string {
@@ -53,21 +52,23 @@ func (w waitVetoed) explain(wd wording) string {
 }
 
 func (w waitManualFailover) explain(wd wording) string {
-	return fmt.Sprintf("%s is lost (%s) and spec.failover.automatic is false: "+
-		"annotate the cluster with %s=INSTANCE to promote another instance, or bring %s back",
-		wd.status.Primary, w.lost, v1alpha1.AnnotationSwitchover, wd.status.Primary)
+	message := fmt.Sprintf("%s is lost (%s) and spec.failover.automatic is false: bring %[1]s back", wd.status.Primary, w.lost)
+	if way := wd.wayWithLastResort(); w.best == "" && way != "" {
+		return message + way
+	}
+	return message + ", or promote another instance: " + wd.switchoverCommand(w.best)
 }
 
 func (waitManualReturn) explain(wd wording) string {
-	return fmt.Sprintf("%s is back, perhaps without its data, no reachable instance has more, and spec.failover.automatic is false: "+
-		"to continue with the remaining data, annotate the cluster with %s=%s",
-		wd.status.Primary, v1alpha1.AnnotationSwitchover, wd.status.Primary)
+	return fmt.Sprintf("%s is back, perhaps without its data, no reachable instance has more, and spec.failover.automatic is false; "+
+		"to continue with the remaining data: %s", wd.status.Primary, wd.switchoverCommand(wd.status.Primary))
 }
 
 func (w waitNoMajority) explain(wd wording) string {
 	old := wd.facts.oldPrimary().Name
 	if len(w.unfenced) == 0 {
-		return fmt.Sprintf("%s is unreachable, and no other instance can rule out that it still accepts writes: bring %s back", old, old)
+		return fmt.Sprintf("%s is unreachable, and no other instance can rule out that it still accepts writes: bring %s back%s",
+			old, old, wd.wayWithoutMajority())
 	}
 	var unreached, words []string
 	for _, name := range w.unfenced {
@@ -90,7 +91,7 @@ func (w waitNoMajority) explain(wd wording) string {
 		message += "." + wd.otherCopies() +
 			" If those instances are gone for good, delete their volume claims and pods: the backup is then restored"
 	}
-	return message
+	return message + wd.wayWithoutMajority()
 }
 
 func (waitLeaseRunning) explain(wd wording) string {
@@ -116,21 +117,33 @@ func (w waitOnlyWrongData) explain(wd wording) string {
 		w.name, standingInWords[standingExcluded], wd.wayWithExcluded())
 }
 
-func (w waitDiverged) explain(wording) string {
+func (w waitDiverged) explain(wd wording) string {
 	return fmt.Sprintf("%s and %s hold different data, and neither contains the other's: "+
-		"delete the volume claim and the pod of the instance whose data you do not need",
-		w.one, w.other)
+		"delete the volume claim and the pod of the instance whose data you do not need%s",
+		w.one, w.other, wd.wayWithLastResort())
 }
 
 func (w waitAfterExit) explain(wd wording) string {
-	return fmt.Sprintf("the server of %s has exited; the operator waits up to %v for instances that may hold more data than %s",
-		wd.facts.oldPrimary().Name, restartGrace, w.best)
+	return fmt.Sprintf("the server of %s has exited; the operator waits up to %v for instances that may hold more data than %s%s",
+		wd.facts.oldPrimary().Name, restartGrace, w.best, wd.wayWithoutWaiting(w.best))
 }
 
 func (w waitSavedMore) explain(wd wording) string {
 	return fmt.Sprintf("%s has shut down cleanly with more data than %s: "+
-		"the operator waits up to %v for it to restart, and then until it has loaded its data", wd.facts.oldPrimary().Name, w.best,
-		restartGrace)
+		"the operator waits up to %v for it to restart, and then until it has loaded its data%s", wd.facts.oldPrimary().Name, w.best,
+		restartGrace, wd.wayWithoutWaiting(w.best))
+}
+
+func (w waitMoveWouldLose) explain(wd wording) string {
+	return fmt.Sprintf("%s has shut down before a replica had caught up, and promoting %s would lose %s of acknowledged writes. "+
+		"The operator waits until %[1]s is back with its volume; if its node is cordoned, uncordon it%[4]s",
+		wd.facts.oldPrimary().Name, w.best, human.Bytes(w.bytes), wd.wayWithoutWaiting(w.best))
+}
+
+func (w waitSuccessorAlone) explain(wd wording) string {
+	return fmt.Sprintf("the primary %s is lost, and %s could accept no write without it, because writes need %d of the replicas. "+
+		"A promotion might only lose writes, so the operator waits until %[1]s is back with its volume%[4]s",
+		wd.facts.oldPrimary().Name, w.best, w.replicas, wd.wayWithoutWaiting(w.best))
 }
 
 func (w waitVerdict) explain(wording) string {
@@ -155,14 +168,14 @@ func (w waitHeldMore) explain(wd wording) string {
 		w.name, w.best, wd.silence, restartGrace)
 }
 
-func (w waitStillLoading) explain(wording) string {
-	return fmt.Sprintf("%s was restarted, and may have more data than %s: the operator waits for as long as the loading makes progress",
-		w.name, w.best)
+func (w waitStillLoading) explain(wd wording) string {
+	return fmt.Sprintf("%s was restarted, and may have more data than %s: the operator waits for as long as the loading makes progress%s",
+		w.name, w.best, wd.wayWithoutWaiting(w.best))
 }
 
-func (w waitStillAway) explain(wording) string {
-	return fmt.Sprintf("%s may have more data than %s, which was restarted: the operator waits up to %v for %[1]s to come back",
-		w.name, w.best, restartGrace)
+func (w waitStillAway) explain(wd wording) string {
+	return fmt.Sprintf("%s may have more data than %s, which was restarted: the operator waits up to %v for %[1]s to come back%[4]s",
+		w.name, w.best, restartGrace, wd.wayWithoutWaiting(w.best))
 }
 
 func (w waitTargetBusy) explain(wording) string {
@@ -179,7 +192,7 @@ var absenceInWords = map[absence]string{
 	absentUnfenced:    "is not fenced",
 }
 
-func (w waitAbsent) explain(wording) string {
+func (w waitAbsent) explain(wd wording) string {
 	var words []string
 	for _, absent := range w.instances {
 		text := absent.name + " " + absenceInWords[absent.why]
@@ -189,7 +202,11 @@ func (w waitAbsent) explain(wording) string {
 		}
 		words = append(words, text)
 	}
-	return "the first primary is elected once every instance that may hold data has answered: " + strings.Join(words, ", ")
+	message := "the first primary is elected once every instance that may hold data has answered: " + strings.Join(words, ", ")
+	if m, ok := wd.source.lastResort(); ok && hasContent(m.View.Status) { // a new cluster only has to wait for its pods
+		message += wd.wayWithLastResort()
+	}
+	return message
 }
 
 func (w waitUnmarkedVolume) explain(wording) string {

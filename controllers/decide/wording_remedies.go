@@ -61,6 +61,36 @@ func (wd wording) annotateCommand(annotation string) string {
 		wd.cluster.Name, wd.cluster.Namespace, annotation, wd.facts.oldPrimary().Epoch)
 }
 
+// switchoverCommand is the command that names an instance as the next primary. Without a name it has a placeholder.
+func (wd wording) switchoverCommand(name string) string {
+	return fmt.Sprintf("kubectl annotate lsc %s -n %s --overwrite %s=%s",
+		wd.cluster.Name, wd.cluster.Namespace, v1alpha1.AnnotationSwitchover, orElse(name, "INSTANCE"))
+}
+
+// wayWithoutWaiting continues the message of an election that waits for an instance with more data than the best candidate.
+func (wd wording) wayWithoutWaiting(best string) string {
+	return fmt.Sprintf(". To promote %s now, and accept the loss: %s", best, wd.acceptLossCommand())
+}
+
+// wayWithoutMajority continues the message of an election that cannot end the old primary's lease, if an instance could lead.
+func (wd wording) wayWithoutMajority() string {
+	if _, ok := wd.source.lastResort(); !ok {
+		return ""
+	}
+	return fmt.Sprintf(". Only if you are sure that %s does not run, because two primaries would accept writes otherwise: %s",
+		wd.facts.oldPrimary().Name, wd.annotateCommand(v1alpha1.AnnotationPrimaryStopped))
+}
+
+// wayWithLastResort continues the message of an election without a candidate, if a person can name an instance all the same.
+func (wd wording) wayWithLastResort() string {
+	m, ok := wd.source.lastResort()
+	if !ok {
+		return ""
+	}
+	return fmt.Sprintf(". To continue with the %s of %s, and have the other instances set their data aside: %s %s=%[2]s",
+		contentInWords(m.View.Status), m.Name, wd.acceptLossCommand(), v1alpha1.AnnotationSwitchover)
+}
+
 // contentInWords says how many keys and function libraries an instance has. s.Keys must not be nil.
 func contentInWords(s *instance.Status) string {
 	if s.Libraries > 0 {
@@ -100,7 +130,7 @@ func (wd wording) wayWithoutCandidate(all []Candidate) string {
 	case wd.source.mayRestoreNow():
 		way = "restore the backup now, and lose the later writes"
 	default:
-		return ""
+		return wd.wayWithLastResort()
 	}
 	return fmt.Sprintf(".%s To %s: %s", wd.otherCopies(), way, wd.acceptLossCommand())
 }

@@ -56,6 +56,8 @@ type statusSummary struct {
 	replicas, online, acking int  // how many are connected, are online, and have acknowledged an offset
 	slowLinks                int  // how many are falling behind
 	replicasStale            bool // writes have been unreplicated for too long
+	replicasLag              bool // or for so long that the primary should not be evicted
+	writersHeld              bool // writers wait for replicas
 
 	// The replication backlog.
 	backlogBytes   int64                  // the backlog's capacity
@@ -107,6 +109,7 @@ func summarize(st *instance.Status, detectionTimeout time.Duration) statusSummar
 		replicas: len(st.Replicas), slowLinks: len(st.SlowLinks), stopping: st.Stopping, diskFails: st.DiskError != "",
 	}
 	summary.replicasStale = st.Recency.ReplicasAreStale()
+	summary.replicasLag, summary.writersHeld = st.Recency.ReplicasLag(), st.Pacing.HeldBack
 	summary.syncSettled = st.Sync != nil && st.Sync.Settled
 	if st.Refusal != nil {
 		summary.refusal = st.Refusal.Reason // without the message, which may hold growing numbers

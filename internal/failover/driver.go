@@ -53,6 +53,13 @@ func (s *State) FailingOver() bool {
 	return !suspected || primary.Liveness == liveness.Ended
 }
 
+// AwaitsCatchUp reports whether the primary slows its writers for a successor. The host then reconciles at Decision.Wake,
+// because the primary waits to be asked again.
+func (s *State) AwaitsCatchUp(now time.Time) bool {
+	f := s.Obs.Handover
+	return f != nil && instance.CodeOf(f.Err) == instance.CodeCatchingUp && now.Sub(f.At) < RequestTimeout
+}
+
 // Memory is what the driver remembers about a cluster between reconciles. A new leader starts with the zero value, so
 // safety never depends on keeping a Memory.
 type Memory struct {

@@ -31,7 +31,9 @@ func TestWhenALeaderOfTheLockGivesOrders(t *testing.T) {
 		lastsMs int
 	}{
 		{"the API server was quick, so orders end before a standby can take over", func(*Lock) {}, 1002},
-		{"a failed request is no sign of slowness", func(l *Lock) { l.Requested(LockRequest{Sent: at(0), Ended: at(4000), Failed: true}) }, 1002},
+		{"a failed request is no sign of slowness", func(l *Lock) {
+			l.Requested(LockRequest{Sent: at(0), Ended: at(4000), Failed: true})
+		}, 1002},
 		{"the API server is slow", func(l *Lock) { l.renew("me", at(0), at(2000)) }, 5000},
 		{"the slowness has passed", func(l *Lock) {
 			l.Requested(LockRequest{Sent: at(-40_000), Ended: at(-38_000)})

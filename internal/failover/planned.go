@@ -28,6 +28,8 @@ func (d Driver) handover(step decide.Step) {
 	request := instance.HandoverRequest{
 		Epoch: step.Epoch, BootID: seen.BootID, StatusSeq: seen.Seq,
 		TargetInstanceID: target.View.Status.InstanceID, TimeoutMillis: handoverPause.Milliseconds(),
+		// Three writes of the cluster's status follow the handover, and a slow API server must not turn them into errors.
+		CatchUp: true, PatienceMillis: instance.MaxPatienceMillis,
 	}
 	_, err := d.Order(d.Cluster.Status.Primary, request, handoverPause+RequestTimeout)
 	if err == nil {
@@ -35,11 +37,15 @@ func (d Driver) handover(step decide.Step) {
 		m.acceptedHandover = &decide.PlannedMove{Epoch: step.Epoch, Target: step.Target, Reason: step.Reason, Since: step.Since}
 		return
 	}
-	failed := &decide.FailedHandover{At: d.Host.Now(), Target: step.Target, Reason: step.Reason, Failures: 1, Err: err}
+	failed := &decide.FailedHandover{At: d.Host.Now(), Target: step.Target, Reason: step.Reason, Err: err}
 	if last := m.failedHandover; last != nil && last.Target == step.Target && last.Reason == step.Reason {
-		failed.Failures += last.Failures
+		failed.Failures = last.Failures
 	}
 	m.failedHandover = failed
+	if instance.CodeOf(err) == instance.CodeCatchingUp {
+		return // the move makes progress, so this is no failure
+	}
+	failed.Failures++
 	if failed.Failures == 1 {
 		d.Host.HandoverFailed(step, err)
 	}

@@ -17,9 +17,9 @@ var needNobody = strings.Fields(`
 	Hibernated MovingIn Standby SingleInstance ChecksDisabled LossBoundInactive
 
 	Creating Scaling Updating Progressing ConfigPending ElectionInProgress ReplicaResynchronising ReplicaOutsideWindow
-	ReplicationNotStarted QuorumBegins WindowUnknown MaxmemoryUnknown Electing Promoting SwitchingOver ReplacingPods WaitingForOtherCluster
+	ReplicationNotStarted QuorumBegins WindowUnknown MaxmemoryUnknown Promoting SwitchingOver ReplacingPods WaitingForOtherCluster
 	CertificateSpreads Copying AccessUnknown UsersPending DrillPending Restoring Assigning Moving Retrying Redirecting
-	NotChecked Repairing Repaired BelowCeiling Growing LossBoundBegins
+	NotChecked Repairing Repaired BelowCeiling Growing
 `)
 
 // entries returns the names in the first cells of a page's tables.

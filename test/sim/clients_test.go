@@ -182,7 +182,7 @@ func (s *server) send(c *connection, replies int) {
 // checkReply fails if a client learns of a write that does not meet the terms.
 func (s *server) checkReply(r reply) {
 	w := s.world
-	if s.machine != nil && !s.handedOver && !s.machine.MayReply(s.clock()) {
+	if s.machine != nil && s.clock() > s.handedOverUntil && !s.machine.MayReply(s.clock()) {
 		w.fail("G3: %s acknowledged write %d without a lease", s.name, r.write)
 	}
 	if r.terms != s.terms {

@@ -130,7 +130,7 @@ func (h host) RoleChanged(change servertest.RoleChange) {
 		h.checker.state.Running = nil // the sums will never come
 	}
 	if change.To == servertest.Yielded {
-		h.handedOver = true
+		h.handedOverUntil = h.clock() + 2*time.Second
 	}
 	if change.To == servertest.Primary {
 		h.inherited[h.node.History().ID], h.bypassed = slices.Clone(h.writes), false

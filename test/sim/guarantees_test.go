@@ -52,6 +52,8 @@ var plantedFaults = []plantedFault{
 	{"G7", "no-full-resync", "a replica that needs a full resync is not told to follow", inAsync, 2},
 	{"G8", "forgotten-history", "a restarted server does not resume its replication ID", restart, 1},
 	{"G9", "hasty-handover", "a primary hands over before the target has every write", inAsync, 1},
+	{"G9", "drain-as-crash", "a primary that has shut down with more data is awaited only for a time", moveWhileReplicasLag, 1},
+	{"G9", "writers-unpaced", "writers are not slowed for a successor that lags", moveWhileReplicasLag, 1},
 	{"G10", "outsider-told", "an instance with foreign data is sent requests that name the epoch", foreignVolume, 1},
 	{"G10", "unheard-fenced", "a new pod is fenced before it has said what its volume holds", foreignVolume, 146},
 	{"G10", "outsider-as-primary", "foreign data in the primary's place is taken for a part of the primary's", foreignVolume, 57},
@@ -81,6 +83,10 @@ var plantedFaults = []plantedFault{
 	{"G13", "unsettled-bound", "a stricter bound is stored before earlier writes keep it", boundedLag, 9},
 	{"G13", "uncounted-holders", "elections under a bound do not count the holders of writes", boundedLag, 15},
 	{"G14", "stale-elected", "an election does not wait for the old primary", staleReplicas, 4},
+	{"G15", "lone-successor", "a replica that can accept no write is promoted", awayForGood, 1},
+	{"G16", "short-memory", "an election knows only one earlier history", earlierHistory, 1},
+	{"G16", "no-last-resort", "a person cannot name an instance with other data", awayForGood, 1},
+	{"G16", "word-ignored", "a person cannot vouch that the primary is stopped", awayForGood, 1},
 	{"S1", "doubted-served", "the source's successor serves slots that it may have handed over", inShards, 33},
 	{"S2", "heir-receives", "the target's successor goes on with a transfer that it has only a part of", inShards, 25},
 	{"S3", "early-drop", "the source deletes its keys as soon as the target has taken the slots", inShards, 3},
@@ -166,6 +172,22 @@ var faultPlantings = map[string][][2]string{
 		{`case ahead:`, `case ahead && planted("excluded-holder"): ; $`},
 		{`if !el.facts.keepsPromise()`, `$ || planted("uncounted-holders")`},
 	},
+	"controllers/decide/old_primary.go": {
+		{`if isPlanned(el.status.Failover.Reason)`, `$ && !planted("drain-as-crash")`},
+		{`el.possibleReplicas(best.Name) < needed`, `$ && !planted("lone-successor")`},
+	},
+	"controllers/decide/ancestors.go": {
+		{`if len(chain) == 0 ||`, `$ planted("short-memory") ||`},
+	},
+	"controllers/decide/last_resort.go": {
+		{`if i < 0 ||`, `$ planted("no-last-resort") ||`},
+	},
+	"controllers/decide/revocation.go": {
+		{`&& ballot.stoppedByWord`, `$ && !planted("word-ignored")`},
+	},
+	"server/internal/commit/catch_up.go": {
+		{`return u != nil &&`, `$ !planted("writers-unpaced") &&`},
+	},
 	"controllers/decide/quorum.go": {
 		{`&& uk.writesAreSettled():`, `&& (uk.writesAreSettled() || planted("unsettled-bound")):`},
 	},
@@ -174,7 +196,7 @@ var faultPlantings = map[string][][2]string{
 	},
 	"server/internal/commit/bound.go": {
 		{`if !reliedOn ||`, `$ planted("unfiled-is-safe") ||`},
-		{`overdue := times.reachesAge(c.safe(), q.maxLoss, now)`, `$ && !planted("never-overdue")`},
+		{`overdue := c.beyondBound(c.safe(), now)`, `$ && !planted("never-overdue")`},
 	},
 	"server/internal/commit/write_times.go": {
 		{`return t < w.old.through`, `$ && !planted("fresh-grace")`},

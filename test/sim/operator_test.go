@@ -120,7 +120,20 @@ func (o *operator) reconcile() {
 	if o.Decision.RefuseResync != "" {
 		o.dropAnnotation(v1alpha1.AnnotationResync)
 	}
+	if o.world.mutation.drains {
+		o.storeEvictionsBlocked()
+	}
 	o.report = o.State
+}
+
+// storeEvictionsBlocked is the part of the report on which the disruption budget rests.
+func (o *operator) storeEvictionsBlocked() {
+	blocked := decide.Reported(o.Cluster, o.Obs, o.Decision, nil, o.Now()).Status.EvictionsBlocked
+	if blocked != o.Cluster.Status.EvictionsBlocked {
+		next := o.Cluster.DeepCopy()
+		next.Status.EvictionsBlocked = blocked
+		_ = o.Store(next) // the next reconcile tries again
+	}
 }
 
 // leader is the operator that holds the lock and has reported on the cluster; nil when there is none.

@@ -80,8 +80,14 @@ func (s *server) podFacts(c *v1alpha1.LockstepCluster) decide.Pod {
 	if s.seeding() {
 		p.State = decide.PodPending
 	}
+	if s.lacksNode() {
+		p.State, p.IP, p.Unschedulable = decide.PodPending, "", "no node fits the volume"
+	}
 	return p
 }
+
+// lacksNode reports whether the instance's pod waits for the scheduler.
+func (s *server) lacksNode() bool { return s.world.unschedulable[s] && s.startedIn != s.pods }
 
 func (s *server) podUID() string { return s.name + "/" + strconv.Itoa(s.pods) }
 

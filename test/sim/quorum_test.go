@@ -23,9 +23,6 @@ type promises struct {
 	accepted int64 // the epoch of the primary whose last writes a person has given up; 0: none
 	asked    int64 // the epoch for which the operator asked for that when it was last looked at
 	given    int   // how often a loss was accepted
-	// forsaken are the writes that an election has dropped with a person's consent. A replaced primary that is cut off does not
-	// know of the consent, and may still answer a write that its replicas had.
-	forsaken []int
 }
 
 // promising reports whether an answer is a promise: the mode is in force, and elections go by it.
@@ -42,9 +39,6 @@ func (w *world) answered(s *server, write int) {
 		return
 	}
 	c := &w.clients
-	if slices.Contains(c.forsaken, write) {
-		return
-	}
 	if s != c.primary && len(missing([]int{write}, c.line)) > 0 {
 		w.fail("G4: %s acknowledged write %d, which %s, the primary since, does not have", s.name, write, c.primary.name)
 	}
@@ -70,9 +64,6 @@ func missing(some, others []int) (not []int) {
 // keptPromises looks at the data of a new primary.
 func (w *world) keptPromises(s *server, epoch uint64) {
 	c := &w.clients
-	if c.givenUp[epoch] {
-		c.forsaken = append(c.forsaken, missing(c.line, s.writes)...)
-	}
 	lost := missing(c.answered, s.writes)
 	if len(lost) == 0 {
 		return

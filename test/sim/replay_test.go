@@ -115,7 +115,9 @@ func historyScenarios() []func(uint64) *world {
 			return []func(uint64) *world{foreignVolume, restart, inCorruption, inCorruptQuorum, inDispute, recreation}[seed/11%6](seed)
 		},
 		func(seed uint64) *world {
-			return []func(uint64) *world{scenario(mutation{bounded: true}), boundedLag, staleReplicas}[seed/11%3](seed)
+			return []func(uint64) *world{
+				scenario(mutation{bounded: true}), boundedLag, staleReplicas, moveWhileReplicasLag, awayForGood, earlierHistory,
+			}[seed/11%6](seed)
 		},
 	}
 }

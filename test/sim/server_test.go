@@ -57,8 +57,8 @@ type memory struct {
 	// For checkReply.
 	terms                 int // counts the changes of what a reply promises
 	syncReplicas          int
-	untimed               []int // the writes of this iteration
-	handedOver            bool  // it has vouched for replies that leave without a lease
+	untimed               []int         // the writes of this iteration
+	handedOverUntil       time.Duration // on its clock; until then replies may leave without a lease
 	excusedAt, resyncedAt time.Duration
 	keptAtResync          map[int]bool
 }
@@ -96,7 +96,7 @@ func hexID(name string) string {
 
 // start begins a new process with what is on the disk.
 func (s *server) start() {
-	if s.seeding() || s.nodeDown || s.deleting || !s.mount() {
+	if s.seeding() || s.nodeDown || s.deleting || s.lacksNode() || !s.mount() {
 		return
 	}
 	s.alive, s.frozen, s.startedIn = true, 0, s.pods

@@ -61,6 +61,8 @@ type mutation struct {
 	corrupts bool
 	// Nor is this: the primary's data is wrong from the start, and users act while the operator waits for their answer.
 	disputes bool
+	// drains is no mistake either: the operator reports after each reconcile, and the status decides about evictions.
+	drains bool
 	// unguarded: a standby takes any full resync.
 	unguarded bool
 	// appendOnly gives the servers an AOF for sure. Otherwise most seeds do.
@@ -72,6 +74,7 @@ type mutation struct {
 // newWorld has a cluster that is about to begin, two operators and clients. The caller has to end it.
 func newWorld(seed uint64, m mutation) *world {
 	w := &world{timeline: &timeline{rng: rand.New(rand.NewPCG(seed, 7))}, cut: map[[2]string]time.Duration{}, mutation: m}
+	w.unschedulable = map[*server]bool{}
 	w.transcript, w.faultDice = []string{m.heading(seed)}, rand.New(rand.NewPCG(seed, 8))
 	w.settings = settings(m.appendOnly || m.quorum || m.bounded || m.outage || w.chance(60), "everysec")
 	if m.syncsWrites || w.chance(30) {
@@ -338,6 +341,7 @@ func (w *world) checkRecovered() {
 	instances := int(w.api.cluster.Spec.Instances)
 	if w.waitsForAHuman() {
 		w.undecided = true
+		w.followAdviceToTheEnd()
 		return
 	}
 	if !w.isWhole() {

@@ -32,15 +32,17 @@ type world struct {
 	shard           *shard // nil unless the cluster is one of a set
 	deleted         bool   // its periodic work has ended
 
-	api        *apiServer
-	servers    []*server
-	operators  []*operator
-	cut        map[[2]string]time.Duration // pairs of processes that cannot talk, and until when
-	slow       slowness
-	times      writeTimes
-	congested  time.Duration // until then many messages take long
-	quietUntil time.Duration // no random fault comes before
-	calm       int           // percent of the moments for a random fault at which none comes
+	api       *apiServer
+	servers   []*server
+	operators []*operator
+	cut       map[[2]string]time.Duration // pairs of processes that cannot talk, and until when
+	slow      slowness
+	times     writeTimes
+	// unschedulable are the instances whose next pod finds no node.
+	unschedulable map[*server]bool
+	congested     time.Duration // until then many messages take long
+	quietUntil    time.Duration // no random fault comes before
+	calm          int           // percent of the moments for a random fault at which none comes
 
 	faultDice *rand.Rand
 	smooth    bool          // nothing takes long by chance

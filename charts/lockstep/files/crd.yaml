@@ -4222,6 +4222,11 @@ spec:
                 format: int64
                 minimum: 0
                 type: integer
+              evictionsBlocked:
+                description: |-
+                  evictionsBlocked is true while the replicas lag so far that the primary could not hand over in time. The
+                  disruption budget then allows no eviction. Operator state.
+                type: boolean
               failover:
                 description: |-
                   failover is the change of primary under way; absent when there is none. An

@@ -22,7 +22,7 @@ const lostLinkKept = 2 * time.Second
 
 // keeps reports whether to lead readers to a replica, which serves or does not at this moment.
 func (r readable) keeps(m decide.Member, serves bool, now time.Time) bool {
-	if !m.View.Open() || m.Pod.Deleting {
+	if !m.View.Open() || m.Pod.Deleting || m.View.Status.Stopping {
 		return false
 	}
 	boot := m.View.Status.BootID

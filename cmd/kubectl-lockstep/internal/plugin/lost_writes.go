@@ -138,6 +138,13 @@ func (l *lostWrites) listCluster(ctx context.Context, c *v1alpha1.LockstepCluste
 	if err := cmp.Or(awake(c), err); err != nil {
 		return err
 	}
+	for _, m := range c.Status.Members {
+		if m.SetAside != nil && slices.Contains(names, m.Name) {
+			// A standby, and a primary whose lost commands have left the backlog, keep lost writes only in this form.
+			fmt.Fprintf(l.plugin.ErrOut, "warning: %s has set its whole data aside, which may hold further lost writes; "+
+				"kubectl lockstep restore-keys %s --set-aside %[1]s reads it\n", m.Name, c.Name)
+		}
+	}
 	for _, name := range names {
 		if err := l.listInstance(ctx, c, name, shard); err != nil {
 			l.failures = errors.Join(l.failures, fmt.Errorf("%s could not be asked, and may have more lost writes: %w", name, err))

@@ -1,0 +1,92 @@
+package sim
+
+import (
+	"flag"
+	"testing"
+	"time"
+)
+
+// The primary is to move while all replicas lag, twice in a row. No acknowledged write is lost, and the move ends as soon as a
+// replica can catch up (G9).
+
+var drainSeeds = flag.Int("drain-seeds", 8, "how many seeds to run with planned moves while replicas lag")
+
+// evictWhenAllowed is kubectl drain: it cordons the node, and asks for the eviction until the disruption budget allows it.
+func (w *world) evictWhenAllowed(s *server) {
+	s.cordoned = true
+	if w.api.cluster.Status.EvictionsBlocked {
+		w.after(5*time.Second, func() { w.evictWhenAllowed(s) })
+		return
+	}
+	w.say("%s is evicted", s.name)
+	s.deletePod()
+}
+
+// moveWhileReplicasLag plays a seed.
+func moveWhileReplicasLag(seed uint64) *world {
+	w := newLaggingWorld(seed, mutation{drains: true, bounded: seed%4 == 0})
+	defer w.end()
+	w.smooth = true
+	for round := 0; round < 2 && w.broken == ""; round++ {
+		w.moveLaggingPrimary()
+		clear(w.unschedulable)
+		w.recoverFromLag()
+	}
+	return w
+}
+
+func (w *world) moveLaggingPrimary() {
+	primary, epoch, cutOff := w.clients.primary, w.clients.epoch, w.chance(30)
+	for _, s := range w.servers {
+		if s != primary && cutOff {
+			w.cutPair(primary.name, s.name, time.Hour)
+		} else if s != primary {
+			w.slowDownLink(primary.name, s.name, time.Hour)
+		}
+	}
+	lag := 6*time.Second + w.upTo(24*time.Second)
+	w.run(w.now + lag)
+	w.unschedulable[primary] = true
+	mustEnd := !cutOff
+	switch w.rng.IntN(3) {
+	case 0:
+		w.evictWhenAllowed(primary)
+	case 1:
+		w.askForSwitchover(primary, 0)
+	default: // an eviction that has got through, or kubectl delete
+		w.drain(primary, 0)
+		mustEnd = false
+		if w.chance(50) {
+			leader := w.leader()
+			w.after(12*time.Second, func() { w.killOperator(leader, time.Second) })
+		}
+	}
+	// The links carry half of the writes, and paced writers leave them half of their capacity to catch up.
+	for deadline := w.now + 3*lag + 45*time.Second; w.clients.epoch == epoch && w.now < deadline && w.broken == ""; {
+		w.run(w.now + 250*time.Millisecond)
+	}
+	moved := w.clients.epoch != epoch
+	if mustEnd && !moved {
+		w.fail("G9: the move away from %s does not end; the step is %+v", primary.name, w.leadersStep())
+	}
+	if !moved && !primary.alive {
+		w.occurs("drain", "the cluster waits")
+		clear(w.unschedulable)
+		w.mustSoon("get its primary back", w.hasPrimary)
+	}
+	if lost := w.clients.lost[w.clients.epoch]; lost > 0 {
+		w.fail("G9: a planned move to %s has lost %d writes", w.clients.primary.name, lost)
+	}
+}
+
+func TestAPlannedMoveLosesNothingWhileReplicasLag(t *testing.T) {
+	waits := 0
+	playSeeds(t, *drainSeeds, func(seed uint64) *world {
+		w := moveWhileReplicasLag(seed)
+		waits += w.occurred[occurrence{"drain", "the cluster waits"}]
+		return w
+	})
+	if waits == 0 && *seedFlag == 0 {
+		t.Error("the simulation tests too little")
+	}
+}
