@@ -138,7 +138,7 @@ func NewReconciler(o Options) *Reconciler {
 		}
 	}
 	r.Fleet.lostPrimary = r.primaryStreamEnded
-	r.Fleet.starved, o.Leadership.starved = r.lag.Starved, r.lag.Starved
+	r.Fleet.starved = r.lag.Starved
 	r.schedule.Workers, r.schedule.Starved = o.Workers, r.lag.Starved
 	r.observer = observer{reader: o.Client, live: o.Live, fleet: r.Fleet, image: o.Image, checkConfig: o.CheckConfig, now: o.Now}
 	return r
@@ -151,7 +151,7 @@ func (r *Reconciler) AddTo(mgr ctrl.Manager) error {
 		return err
 	}
 	namespace, _, _ := strings.Cut(r.Installation, "/")
-	r.lag.Observe = r.tick
+	r.lag.Observe, r.Leadership.starved = r.tick, r.lag.Starved
 	for _, runnable := range []interface {
 		Start(context.Context) error
 	}{r.Leadership, NewSuccession(r.Leadership), sharedLock{r.Leadership, namespace, r.Live, r.Events}, r.Fleet, r.Leases, &r.lag} {

@@ -21,14 +21,18 @@ import (
 // the snapshot does.
 const successorSettles = time.Second
 
-// awaitSuccessor lets a primary continue to serve until another instance has taken over. It
-// returns false when none can: the cluster has no other instance, or the instance API does not
+// awaitSuccessor lets a primary continue to serve until another instance has taken over, and a replica until its
+// readers have left. It returns false when none can take over: the cluster has no other instance, or the instance API does not
 // run, through which the operator would move the role.
 func (s *Server) awaitSuccessor() bool {
 	m, now := &s.managed, s.clock.Elapsed()
 	s.stopping.deadline, s.stopping.tookWrites = now+s.shutdownTimeout(), now // a former primary may get its role back
-	if s.config.ShutdownTimeout != 0 && (s.proxy.Active() || s.core.HandedOver()) {
-		return true // clients of this former primary have yet to find its successor
+	hasReaders := s.stopping.signal == "SIGTERM" && m.hasReaders(s.repl.Stale())
+	if hasReaders {
+		s.stopping.readersUntil = now + lateClients
+	}
+	if s.config.ShutdownTimeout != 0 && (hasReaders || s.proxy.Active() || s.core.HandedOver()) {
+		return true // clients have yet to find another replica, or the successor of this former primary
 	}
 	if m.machine == nil || !m.machine.ActingPrimary() || s.config.ShutdownTimeout == 0 || m.alive.Err() != nil {
 		return false
@@ -55,7 +59,8 @@ func (s *Server) mayBeSucceeded() bool {
 		}
 		st.tookWrites = now
 		settles := m.Role() == instance.RolePrimary && now-st.succeededAt < successorSettles
-		return s.proxy.Active() || s.core.HandedOver() || settles
+		readersCome := now < st.readersUntil && s.managed.hasReaders(s.repl.Stale())
+		return s.proxy.Active() || s.core.HandedOver() || settles || readersCome
 	}
 	st.succeededAt = 0
 	if m.Verdict(now) != instance.WritesLeaseExpired {

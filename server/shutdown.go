@@ -29,6 +29,8 @@ type stopping struct {
 	// These two are for the primary of a cluster, while it waits for its successor.
 	tookWrites  time.Duration // when it could last accept writes
 	succeededAt time.Duration // when another instance was seen to take over; 0: not yet
+
+	readersUntil time.Duration // a replica serves up to this moment; 0: it does not wait for its readers
 }
 
 // stopStep is how far a shutdown has come. The steps follow each other in this order, and a
@@ -37,7 +39,6 @@ type stopStep uint8
 
 const (
 	stopAwaitsSuccessor stopStep = iota // clients are served; see managed_shutdown.go
-	stopAwaitsReaders                   // a replica serves until no Service leads to it any more
 	stopAwaitsReplicas                  // writes wait until the replicas have everything
 	stopAwaitsLog                       // the log on disk is getting the data that it lacks
 	stopSaves                           // the final snapshot is being written
@@ -46,7 +47,7 @@ const (
 const errShutdown command.ReplyError = "ERR Errors trying to SHUTDOWN. Check logs."
 
 // shutdown stops the server in order. The primary of a cluster serves until another instance has
-// taken over, and a replica until its readers have left. Then writes pause until the replicas have everything. Each of these steps takes at
+// taken over. Then writes pause until the replicas have everything. Each of these steps takes at
 // most shutdown-timeout. Then the server writes a snapshot if the configuration asks for one, and
 // closes the sockets.
 func (s *Server) shutdown(o shutdownOptions) error {
@@ -69,11 +70,6 @@ func (s *Server) shutdown(o shutdownOptions) error {
 	s.process.TellStopping()
 	s.statusChanged()
 	if !o.now && s.awaitSuccessor() {
-		return nil
-	}
-	if o.signal == "SIGTERM" && !o.now && s.config.ShutdownTimeout != 0 && s.managed.hasReaders(s.repl.Stale()) {
-		s.stopping.step, s.stopping.deadline = stopAwaitsReaders, s.clock.Elapsed()+lateClients
-		s.log.Noticef("Serving readers for %v, until no Service leads here any more.", lateClients)
 		return nil
 	}
 	return s.awaitReplicas()
@@ -121,10 +117,6 @@ func (s *Server) shutdownCron() {
 	switch st.step {
 	case stopAwaitsSuccessor:
 		if !s.mayBeSucceeded() {
-			_ = s.awaitReplicas()
-		}
-	case stopAwaitsReaders:
-		if s.clock.Elapsed() >= st.deadline || !s.managed.hasReaders(s.repl.Stale()) {
 			_ = s.awaitReplicas()
 		}
 	case stopAwaitsReplicas:

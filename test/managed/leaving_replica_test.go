@@ -9,7 +9,7 @@ import (
 func TestAReplicaThatIsToldToEndServesItsReadersForAWhile(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, longLease)
-	primary, replica := c.start("demo-1"), c.startProcess("demo-2")
+	primary, replica := c.start("demo-1"), c.startProcess("demo-2", patient...)
 	primary.lead(replica)
 	replica.Signal(t, syscall.SIGTERM)
 	replica.stopping()
