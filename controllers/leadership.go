@@ -52,8 +52,11 @@ func (l *Leadership) Start(ctx context.Context) (err error) {
 // NeedLeaderElection makes the manager call Start when this operator begins to lead.
 func (l *Leadership) NeedLeaderElection() bool { return true }
 
-// current is a copy of what is known of the lock.
+// current is a copy of what is known of the lock. A Reconciler without a Leadership has no lock.
 func (l *Leadership) current() failover.Lock {
+	if l == nil {
+		return failover.Lock{}
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.lock
@@ -97,9 +100,6 @@ func (l *Leadership) MayGrant() bool { return l.current().LedAt(l.now()) }
 // LedAt reports whether this operator leads, and no successor can have had the lock at the time t.
 // For a time that has passed, the next renewal makes it true, however slow the API server is.
 func (l *Leadership) LedAt(t time.Time) bool { return l.current().LedAt(t) }
-
-// mayOrder reports whether this operator may change instances now: see failover.Lock.MayOrder.
-func (l *Leadership) mayOrder() bool { return l.current().MayOrder(l.now()) }
 
 // Lock wraps the lock of client-go's election, so that this Leadership learns of each request and decides its times. client-go's own
 // times are fixed, so the election needs the stretched ones: see failover.Stretch.

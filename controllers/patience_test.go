@@ -187,15 +187,16 @@ func TestALeaderThatIsCutOffStopsBeforeItsStandbyLeads(t *testing.T) {
 func TestALeaderThatCannotStoreItsStretchOfTheLockGivesNoOrders(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		api, leader := electLeader(t)
-		if !leader.leadership.mayOrder() {
+		mayOrder := func() bool { return leader.leadership.current().MayOrder(time.Now()) }
+		if !mayOrder() {
 			t.Error("the leader gives no orders")
 		}
 		leader.starved.Store(true)
 		leader.cutOff.Store(true)
 		time.Sleep(failover.LockDuration + time.Second)
 		expectLock(t, api, "standby", failover.LockDuration)
-		if len(leader.ended) > 0 || leader.leadership.mayOrder() {
-			t.Errorf("the old leader has stopped: %t; it gives orders: %t", len(leader.ended) > 0, leader.leadership.mayOrder())
+		if len(leader.ended) > 0 || mayOrder() {
+			t.Errorf("the old leader has stopped: %t; it gives orders: %t", len(leader.ended) > 0, mayOrder())
 		}
 	})
 }

@@ -55,7 +55,7 @@ func (f shardFleet) SlotOrder(ctx context.Context, cluster types.NamespacedName,
 }
 
 func (f shardFleet) ask(ctx context.Context, cluster types.NamespacedName, name string, request func(sharded) (*instance.Status, error)) error {
-	if !f.r.Leadership.mayOrder() {
+	if !f.r.Leadership.current().MayOrder(f.r.Now()) {
 		return failover.ErrMayBeDeposed
 	}
 	_, err := f.r.ask(ctx, cluster, name, func(_ context.Context, i Instance) (*instance.Status, error) {

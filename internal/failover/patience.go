@@ -88,7 +88,7 @@ func (l Lock) GaveUp() bool { return l.patience.gaveUp }
 // that rule would stop all failovers. A renewal is then overdue when the answer to the next renewal should have arrived, and at
 // the latest when the stored duration has passed.
 func (l Lock) MayOrder(now time.Time) bool {
-	if l.LedAt(now) {
+	if onlyOperator := l.Duration == 0; onlyOperator || l.LedAt(now) {
 		return true
 	}
 	expectedWithin := GrantWithin + 2*l.patience.slowest
