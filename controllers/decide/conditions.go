@@ -438,8 +438,8 @@ func (rp report) storageReady(problems []Problem) metav1.Condition {
 				"if the storage has a minimum size, set spec.storage.size", strings.Join(pending, ", "))
 	}
 	small := rp.smallVolumes()
-	if failing := rp.failingDisks(); len(failing) > 0 { // a full volume fails, and then the size is what helps
-		return condition(kind, false, v1alpha1.ReasonVolumesFailing, "%s", strings.Join(append(failing, small...), "; "))
+	if c, failing := rp.disksCondition(small...); failing { // a full volume fails, and then the size is what helps
+		return c
 	}
 	if len(small) > 0 {
 		return condition(kind, false, v1alpha1.ReasonVolumesTooSmall, "%s", strings.Join(small, "; "))
@@ -447,7 +447,8 @@ func (rp report) storageReady(problems []Problem) metav1.Condition {
 	if why := rp.volumeBelowMemory(); why != "" {
 		return condition(kind, false, v1alpha1.ReasonVolumesTooSmall, "%s", why)
 	}
-	return condition(kind, true, v1alpha1.ReasonVolumesBound, "every instance has its volume%s", rp.obs.Size.StorageRemark)
+	return rp.unlessDisksAreSlow(
+		condition(kind, true, v1alpha1.ReasonVolumesBound, "every instance has its volume%s", rp.obs.Size.StorageRemark))
 }
 
 // deletedClaims describes each volume claim that was deleted, and that only its pod still holds.
@@ -466,8 +467,8 @@ func (rp report) deletedClaims() []string {
 // cannot see that limit: it reports the free room of its node's disk.
 func (rp report) ephemeralStorageReady() metav1.Condition {
 	const kind = v1alpha1.ConditionStorageReady
-	if failing := rp.failingDisks(); len(failing) > 0 {
-		return condition(kind, false, v1alpha1.ReasonVolumesFailing, "%s", strings.Join(failing, "; "))
+	if c, failing := rp.disksCondition(); failing {
+		return c
 	}
 	var next int64
 	for _, m := range rp.obs.Members {
@@ -482,7 +483,8 @@ func (rp report) ephemeralStorageReady() metav1.Condition {
 	if why := rp.obs.Size.StorageTooSmall; why != "" {
 		return condition(kind, false, v1alpha1.ReasonVolumesTooSmall, "%s", why)
 	}
-	return condition(kind, true, v1alpha1.ReasonEphemeralStorage, "storage is ephemeral: an instance loses its copy of the data when its pod is deleted")
+	return rp.unlessDisksAreSlow(condition(kind, true, v1alpha1.ReasonEphemeralStorage,
+		"storage is ephemeral: an instance loses its copy of the data when its pod is deleted"))
 }
 
 // roundedGi rounds bytes up to a power of two of GiB, because a condition must not change with
@@ -512,17 +514,6 @@ func (rp report) smallVolumes() []string {
 		small = append(small, fmt.Sprintf("%s has too little free space on its volume for the next snapshot: set spec.storage.size to %dGi", m.Name, enough))
 	}
 	return small
-}
-
-// failingDisks describes each instance in touch that cannot write to its volume.
-func (rp report) failingDisks() []string {
-	var failing []string
-	for _, m := range rp.obs.Members {
-		if m.heard() && m.View.Status.DiskError != "" {
-			failing = append(failing, m.Name+" cannot write to its volume: "+m.View.Status.DiskError)
-		}
-	}
-	return failing
 }
 
 // withReason returns the first of the conditions that has one of the reasons; nil when none has.

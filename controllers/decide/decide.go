@@ -99,9 +99,10 @@ const (
 	// DeleteBackedOff: there is no primary, and the kubelet would wait for minutes before
 	// it starts the server again. A new pod starts at once, with the same volume.
 	DeleteBackedOff DeletionReason = "BackedOff"
-	DeleteStopped   DeletionReason = "Stopped" // the instance is fenced, or the cluster hibernated
-	DeleteRestore   DeletionReason = "Restore" // it is empty, and is to restore the archive or to stop trying
-	DeleteRebuilt   DeletionReason = "Rebuilt" // its volume claim goes with it
+	DeleteStopped   DeletionReason = "Stopped"  // the instance is fenced, or the cluster hibernated
+	DeleteRestore   DeletionReason = "Restore"  // it is empty, and is to restore the archive or to stop trying
+	DeleteShutDown  DeletionReason = "ShutDown" // its file system has shut down, and a new pod mounts the volume again
+	DeleteRebuilt   DeletionReason = "Rebuilt"  // its volume claim goes with it
 )
 
 // Answer ends a switchover or a cutover that the user asked for.

@@ -48,6 +48,7 @@
 //	first_primary.go    what stands in for the status when a cluster is created over old volumes
 //	restore_first.go    when the archive is restored before a commit
 //	handover.go         why and where a healthy primary moves
+//	disks.go            who is passed over for a disk that hangs, and whose volume has to be mounted again
 //	waits.go            the reasons for which it waits
 //
 // # upkeep: followers, voters, pods and volumes
@@ -69,7 +70,7 @@
 //	report.go           the type
 //	status.go           each instance; conditions.go: the cluster; phase.go: all conditions in one word
 //	stalled.go          what a person has to mend; stray_shard.go: a shard's data outside its set
-//	report_*.go         mode Quorum, losses, lag, migrations and standbys, restores, and the answers to requests
+//	report_*.go         mode Quorum, losses, lag, disks, migrations and standbys, restores, and the answers to requests
 //	access.go           passwords; certificates.go: certificates; config.go: directives and memory
 //	databases.go        the directive databases, which must leave out no database with keys
 package decide

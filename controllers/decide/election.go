@@ -135,6 +135,8 @@ type Ballot struct {
 	// stoppedByWord says that a person has vouched for the old primary being stopped.
 	stoppedByWord bool
 	past          *pastHistories // the histories before Lineage.Previous; may be nil
+	// ignoresDisks gives an instance that cannot store the epoch the standing of its data.
+	ignoresDisks bool
 }
 
 // Candidate is an instance with its standing.
@@ -172,7 +174,7 @@ func (b Ballot) assess(m Member, fenced bool) Candidate {
 		c.Standing = StandingUnfenced
 	case s.Stopping:
 		c.Standing = StandingStopping
-	case cannotStore(s):
+	case cannotStore(s) && !b.ignoresDisks:
 		c.Standing = StandingNoDisk
 	case Stalled(s, b.Silence):
 		c.Standing = StandingBusy
@@ -208,9 +210,6 @@ func Stalled(s *instance.Status, silence time.Duration) bool {
 	return time.Duration(s.ReactorStallMillis)*time.Millisecond >= silence
 }
 
-// cannotStore reports whether an instance has failed to write an epoch to its disk.
-func cannotStore(s *instance.Status) bool { return s.DiskError != "" && s.ObeyedEpoch > s.Epoch }
-
 // Obeys reports whether an instance has no role in the epoch and takes nothing from
 // primaries of earlier epochs, so that its offset can be compared. This need not be
 // durable: only a new process forgets it, and the promotion names the process that was
@@ -233,8 +232,8 @@ func fencedAt(m Member, epoch uint64) bool {
 
 // choose finds the best of the candidates: lineage first, then the highest offset;
 // among equals the target of a planned move, then one with the data that was served, then one that the spec still asks for, then
-// one whose pod is not being deleted, then any other than the old primary, then the lowest
-// ordinal. ok is false when no instance is eligible.
+// one whose pod is not being deleted, then any other than the old primary, then one that has stored
+// the epoch, then the lowest ordinal. disks.go may prefer one with the same writes. ok is false when no instance is eligible.
 func (b Ballot) choose(members []Member, fenced bool) (best Candidate, all []Candidate, ok bool) {
 	var bestMember Member
 	for _, m := range members {
@@ -246,6 +245,9 @@ func (b Ballot) choose(members []Member, fenced bool) (best Candidate, all []Can
 		if !ok || b.compare(c, m, best, bestMember) > 0 {
 			best, bestMember, ok = c, m, true
 		}
+	}
+	if ok && fenced {
+		best = b.withBetterDisk(best, bestMember, all, members)
 	}
 	return best, all, ok
 }
@@ -260,6 +262,7 @@ func (b Ballot) compare(a Candidate, am Member, z Candidate, zm Member) int {
 		oneIf(am.Wanted)-oneIf(zm.Wanted),
 		oneIf(!am.Pod.Deleting)-oneIf(!zm.Pod.Deleting),
 		oneIf(a.Name != b.From)-oneIf(z.Name != b.From),
+		cmp.Compare(min(am.View.Status.Epoch, b.Epoch), min(zm.View.Status.Epoch, b.Epoch)),
 		cmp.Compare(zm.Ordinal, am.Ordinal),
 	)
 }

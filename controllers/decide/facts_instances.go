@@ -50,7 +50,7 @@ func (fs facts) canCatchUp(m Member) bool {
 
 // canSucceed reports whether nothing but its lag could keep a replica from taking over.
 func (fs facts) canSucceed(m Member) bool {
-	stays := !leaving(m) && !fs.mustStop(m)
+	stays := !leaving(m) && !fs.mustStop(m) && !diskIsDown(m.View.Status)
 	if m.Name == fs.status.Primary || !stays || !fs.linked(m) || fs.lagOf(m) == nil {
 		return false
 	}

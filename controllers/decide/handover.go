@@ -108,11 +108,14 @@ func whyLeaving(pod Pod) v1alpha1.FailoverReason {
 // Otherwise disks that fail now and then would make it move back and forth.
 const diskRest = 10 * time.Minute
 
-// mayLeaveDisk reports whether a failing disk is a reason to move once more.
+// mayLeaveDisk reports whether a failing disk is a reason to move once more. One that is down is left at any time for
+// a disk that has worked well for a minute.
 func (el election) mayLeaveDisk() bool {
 	last := el.status.LastFailover
-	return el.facts.automatic() && (last == nil || last.Reason != v1alpha1.FailoverStorageFailed ||
-		el.now.Sub(last.CompletedAt.Time) >= diskRest)
+	rested := last == nil || last.Reason != v1alpha1.FailoverStorageFailed || el.now.Sub(last.CompletedAt.Time) >= diskRest
+	target, found := el.obs.Member(el.bestTarget())
+	hasRefuge := found && target.View.Status.DiskVerdict() == instance.DiskWorking
+	return el.facts.automatic() && (rested || (diskIsDown(el.primary.View.Status) && hasRefuge))
 }
 
 // bestTarget is the replica that lacks the least data. Replicas that cannot write to
@@ -151,6 +154,9 @@ func (el election) betterTarget(a, b Member) bool {
 	}
 	if paced := el.facts.catchingUp(); paced == a.Name || paced == b.Name {
 		return paced == a.Name // the pacing would begin anew with each change of the target
+	}
+	if slow := a.View.Status.DiskVerdict() == instance.DiskSlow; slow != (b.View.Status.DiskVerdict() == instance.DiskSlow) {
+		return !slow
 	}
 	return *a.View.Status.Offset > *b.View.Status.Offset
 }

@@ -15,12 +15,19 @@ func (el election) mayLose(ballot Ballot, best Candidate, members []Member) wait
 	}
 	excludes := ballot.excludes
 	ballot.OnlyTarget, ballot.SlotFloor, ballot.pardonsAll = false, 0, true // a voter that may not be promoted is still evidence
+	ballot.ignoresDisks = true
 	var gaps []gap
 	for _, m := range members {
 		c := ballot.assess(m, true)
 		ahead := c.Standing.Eligible() && c.Offset > best.Offset && c.Standing.rank() >= best.Standing.rank()
+		heldUp := ahead && (cannotStore(m.View.Status) || ballot.diskHoldsUp(m))
+		if heldUp {
+			ahead = *m.View.Status.LastWriteOffset() > best.Offset
+		}
 		switch st := m.View.Status; {
-		case ahead && !excludes(m):
+		case ahead && heldUp && m.Voter: // as with an excluded replica, below
+			gaps = append(gaps, gap{name: m.Name, kind: gapAheadWithoutDisk, bytes: c.Offset - best.Offset})
+		case ahead && !excludes(m) && !heldUp:
 			return waitWouldLose{best: best.Name, gaps: []gap{{name: m.Name, kind: gapAhead, bytes: c.Offset - best.Offset}}}
 		case !m.Voter:
 		case ahead:

@@ -152,6 +152,9 @@ func (uk upkeep) nextPodToGo() *PodDeletion {
 	if uk.facts.primaryLeaves() {
 		return nil
 	}
+	if next := uk.nextToRemount(); next != nil {
+		return next
+	}
 	if name := uk.surplusPod(); name != "" {
 		m, _ := uk.obs.Member(name)
 		return &PodDeletion{m.Name, m.Pod.UID, DeleteSurplus}

@@ -158,6 +158,8 @@ type Pod struct {
 	// BackedOff: its server was killed or crashed several times, and the kubelet waits
 	// for a minute or more before it starts it again.
 	BackedOff bool
+	// VolumeShutDown: its server has last exited with instance.ExitVolumeShutDown.
+	VolumeShutDown bool
 	// Trouble is why the container does not start, such as "ImagePullBackOff: ...";
 	// empty when nothing is known to be wrong.
 	Trouble string

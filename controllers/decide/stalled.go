@@ -55,15 +55,13 @@ func (rp report) mostUrgentFirst(d Decision, problems []Problem) []Problem {
 	for _, deleted := range rp.deletedClaims() {
 		all = append(all, Problem{v1alpha1.ReasonVolumesDeleted, deleted})
 	}
-	for _, failing := range rp.failingDisks() {
-		all = append(all, Problem{v1alpha1.ReasonVolumesFailing, failing})
-	}
+	all = append(all, rp.diskProblems()...)
 	if rp.memoryFull() && !rp.obs.Size.Growing {
 		all = append(all, Problem{v1alpha1.ReasonMemoryFull, rp.memoryFullMessage()})
 	}
 	for _, m := range rp.obs.Members {
 		switch failed := (Problem{v1alpha1.ReasonPodsCanNotStart, m.Name + ": " + m.Pod.Trouble}); {
-		case !rp.upkeep.hasToRun(m):
+		case !rp.upkeep.hasToRun(m), rp.facts.needsRemount(m):
 		case m.Pod.Kept:
 			_, message := rp.stateOf(m, d)
 			all = append(all, Problem{v1alpha1.ReasonPodsCanNotStart, m.Name + ": " + message})

@@ -260,15 +260,6 @@ func (rp report) roleState(m Member, d Decision) (v1alpha1.MemberState, string) 
 	return v1alpha1.MemberReady, diskInWords(st)
 }
 
-// diskInWords says what is wrong with an instance's disk; empty when nothing is. One
-// that cannot store an epoch stays fenced.
-func diskInWords(st *instance.Status) string {
-	if st.DiskError == "" {
-		return ""
-	}
-	return "the server cannot write to its volume: " + st.DiskError
-}
-
 func transferInWords(t *instance.Progress) string {
 	if t == nil || t.TotalBytes == nil {
 		return "a full resync is in progress"

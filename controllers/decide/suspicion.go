@@ -61,12 +61,12 @@ func (el election) judgeHeard(st *instance.Status) Step {
 	return Step{Kind: StepNone, Why: WhyActing, Until: el.primary.View.HeardAt.Add(el.silence)}
 }
 
-// promote has the committed primary take its role. If its disk has failed since it was chosen, or it was told to end,
-// it would refuse, and another instance is chosen if there is one.
+// promote has the committed primary take its role. If its disk has failed or hangs, or it was told to end,
+// it would not, and another instance is chosen if there is one.
 func (el election) promote(st *instance.Status) Step {
 	another := Step{Kind: StepNone}
 	switch {
-	case cannotStore(st):
+	case cannotStore(st), el.storesTooLate(st):
 		another = el.elect(v1alpha1.FailoverStorageFailed, "", el.now)
 	case st.Stopping:
 		another = el.elect(v1alpha1.FailoverPrimaryStopping, "", el.now)

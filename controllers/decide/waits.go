@@ -143,7 +143,7 @@ type (
 type gap struct {
 	name     string
 	kind     gapKind
-	bytes    int64    // of gapAhead, gapAheadButExcluded and gapRolledBack
+	bytes    int64    // of the kinds of gapAhead, and of gapRolledBack
 	standing Standing // of gapIneligible
 }
 
@@ -152,6 +152,7 @@ type gapKind int
 const (
 	gapAhead            gapKind = iota // the instance has more data, and could be promoted
 	gapAheadButExcluded                // the instance has more data, but that data is known to be wrong
+	gapAheadWithoutDisk                // the instance has more data, but its disk keeps it from taking a role
 	gapIneligible                      // the instance is no candidate, for example because it is unreachable
 	gapRolledBack                      // the volume has less than the operator has seen there
 	gapRestarted                       // the server has restarted, and may have lost writes that it had acknowledged

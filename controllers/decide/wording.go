@@ -309,6 +309,8 @@ func (g gap) inWords(best string) string {
 		return fmt.Sprintf("%s has %d bytes more than %s", g.name, g.bytes, best)
 	case gapAheadButExcluded:
 		return fmt.Sprintf("%s has %d bytes more than %s, but %s", g.name, g.bytes, best, standingInWords[standingExcluded])
+	case gapAheadWithoutDisk:
+		return fmt.Sprintf("%s has %d bytes more than %s, but %s", g.name, g.bytes, best, standingInWords[StandingNoDisk])
 	case gapRolledBack:
 		return fmt.Sprintf("%s has %d bytes less than it had before", g.name, g.bytes)
 	case gapRestarted:

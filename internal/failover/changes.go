@@ -59,6 +59,10 @@ type statusSummary struct {
 	replicasLag              bool // or for so long that the primary should not be evicted
 	writersHeld              bool // writers wait for replicas
 
+	// The disk.
+	disk         instance.DiskVerdict
+	diskShutDown bool
+
 	// The replication backlog.
 	backlogBytes   int64                  // the backlog's capacity
 	writeRateKnown bool                   // the server has measured its write rate
@@ -108,6 +112,7 @@ func summarize(st *instance.Status, detectionTimeout time.Duration) statusSummar
 		backlogBytes: st.Window.CapacityBytes, writeRateKnown: st.Window.WriteBytesPerSecond != nil,
 		replicas: len(st.Replicas), slowLinks: len(st.SlowLinks), stopping: st.Stopping, diskFails: st.DiskError != "",
 	}
+	summary.disk, summary.diskShutDown = st.DiskVerdict(), st.DiskIsShutDown()
 	summary.replicasStale = st.Recency.ReplicasAreStale()
 	summary.replicasLag, summary.writersHeld = st.Recency.ReplicasLag(), st.Pacing.HeldBack
 	summary.syncSettled = st.Sync != nil && st.Sync.Settled

@@ -75,7 +75,8 @@ func (d Driver) primaryIsCurrent() (bool, error) {
 // isOptionalReplacement reports whether a pod is deleted only to be replaced by a new pod, although the old pod still
 // works or may yet recover. Such a pod is better kept if the replacement could not start.
 func isOptionalReplacement(reason decide.DeletionReason) bool {
-	return reason == decide.DeleteOutdated || reason == decide.DeleteBackedOff || reason == decide.DeleteRebuilt
+	return reason == decide.DeleteOutdated || reason == decide.DeleteBackedOff || reason == decide.DeleteRebuilt ||
+		reason == decide.DeleteShutDown
 }
 
 // dataGoesWithPod reports whether deleting an instance's pod also destroys the instance's data: the volume is ephemeral,

@@ -51,6 +51,8 @@ var outlooks = map[string]Outlook{
 	v1alpha1.ReasonRestoreFailing:      MayPass, // the restore is tried again
 	v1alpha1.ReasonStorageClassMissing: MayPass, // the storage driver is installed at the same time
 	v1alpha1.ReasonVolumesCannotGrow:   MayPass, // the resizer tries again
+	v1alpha1.ReasonVolumesHung:         MayPass, // network volumes often come back
+	v1alpha1.ReasonVolumesShutDown:     MayPass, // the pod is replaced
 
 	v1alpha1.ReasonMemoryFull:       NeedsRollout,
 	v1alpha1.ReasonResizeInfeasible: NeedsRollout,

@@ -3,6 +3,7 @@ package servertest
 import (
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/commit/model"
+	"github.com/lockstep-db/lockstep/server/internal/diskhealth"
 )
 
 // The commit core and its model disk, for test/sim, which Go does not let import them. These names are as
@@ -20,6 +21,9 @@ type (
 	ModelDisk   = model.Disk
 	ModelLog    = model.Log
 	Crash       = model.Crash
+
+	DiskJudge       = diskhealth.Judge
+	DiskObservation = diskhealth.Observation
 )
 
 // Their constructors.

@@ -121,7 +121,7 @@ func (h host) StreamDB() int             { return 0 }
 func (h host) QuorumChanged()            { h.newest = 0 }
 func (h host) PauseWrites(time.Duration) { h.paused = true }
 func (h host) UnpauseWrites()            { h.paused = false }
-func (h host) StoreEpoch(epoch uint64)   { h.Post(func() { h.belong(epoch, "") }) }
+func (h host) StoreEpoch(epoch uint64)   { h.Post(func() { h.storeEpoch(epoch, "", func(error) {}) }) }
 
 // RoleChanged implements commit.Host.
 func (h host) RoleChanged(change servertest.RoleChange) {

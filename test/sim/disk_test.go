@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 	"strconv"
+	"syscall"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/role"
@@ -21,10 +22,14 @@ type disk struct {
 
 	stalledUntil time.Duration
 	keptCopy
+	device
 }
 
 // Save implements role.Store.
 func (d *disk) Save(s role.State) error {
+	if d.shutDown {
+		return syscall.EROFS
+	}
 	d.state = s
 	return nil
 }
@@ -148,6 +153,7 @@ func (h host) WakeDisk() {
 	if w.chance(2) && !w.smooth {
 		took = w.upTo(50 * time.Millisecond)
 	}
+	took += h.crawl()
 	w.after(max(0, max(h.disk.stalledUntil, h.frozen)-w.now)+took, func() {
 		if !h.lives() {
 			return

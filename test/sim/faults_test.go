@@ -39,8 +39,11 @@ var serverFaults = map[string]func(w *world, s *server, lasts time.Duration){
 		l.Space = w.rng.Int64N(20 * writeSize)
 		w.after(d, func() { l.Space = -1 })
 	}),
-	"fail-sync":    onLog(func(_ *world, l *servertest.ModelLog, _ time.Duration) { l.SyncErr = syscall.EIO }),
-	"switch-fsync": func(_ *world, s *server, _ time.Duration) { s.thread().run(s.switchFsync) },
+	"fail-sync":      onLog(func(_ *world, l *servertest.ModelLog, _ time.Duration) { l.SyncErr = syscall.EIO }),
+	"hang-disk":      (*world).hangDisk,
+	"crawl-disk":     (*world).crawlDisk,
+	"shut-down-disk": (*world).shutDownDisk,
+	"switch-fsync":   func(_ *world, s *server, _ time.Duration) { s.thread().run(s.switchFsync) },
 }
 
 func onLog(strike func(*world, *servertest.ModelLog, time.Duration)) func(*world, *server, time.Duration) {
@@ -78,6 +81,8 @@ func (w *world) nextFaults() {
 func (w *world) randomFault(dice *rand.Rand) fault {
 	kinds := randomFaults
 	switch {
+	case w.mutation.disks && dice.IntN(3) == 0:
+		kinds = randomDiskFaults
 	case w.mutation.leaders:
 		kinds = randomLeaderFaults
 	case w.mutation.starves:

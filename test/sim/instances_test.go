@@ -237,7 +237,7 @@ func (o *operator) send(name string, request failover.Request, timeout time.Dura
 	}
 	w.deliver(o.name, &s.process, func() {
 		s.thread().run(func() {
-			s.serve(request, func(refusal *instance.Error) {
+			s.obeyAndServe(request, func(refusal *instance.Error) {
 				st := s.status()
 				w.deliver(name, &o.process, func() {
 					received = true

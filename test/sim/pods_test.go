@@ -83,6 +83,8 @@ func (s *server) podFacts(c *v1alpha1.LockstepCluster) decide.Pod {
 	if s.lacksNode() {
 		p.State, p.IP, p.Unschedulable = decide.PodPending, "", "no node fits the volume"
 	}
+	p.VolumeShutDown = s.disk.shutDown && !s.alive && s.startedIn == s.pods
+	p.CrashLoops = p.VolumeShutDown
 	return p
 }
 

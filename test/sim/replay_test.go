@@ -27,7 +27,8 @@ var (
 func (m *mutation) switches() map[string]*bool {
 	return map[string]*bool{"quorum": &m.quorum, "leases": &m.leases, "leaders": &m.leaders, "always": &m.syncsWrites, "blackout": &m.losesPower,
 		"rollback": &m.rollsBack, "restore": &m.restoresStatus, "outage": &m.outage, "aof": &m.appendOnly, "disasters": &m.disasters,
-		"corruption": &m.corrupts, "dispute": &m.disputes, "volumes": &m.volumes, "starvation": &m.starves, "bounded": &m.bounded}
+		"corruption": &m.corrupts, "dispute": &m.disputes, "volumes": &m.volumes, "starvation": &m.starves, "bounded": &m.bounded,
+		"disks": &m.disks}
 }
 
 // heading is the first line of a transcript.
@@ -117,7 +118,8 @@ func historyScenarios() []func(uint64) *world {
 		func(seed uint64) *world {
 			return []func(uint64) *world{
 				scenario(mutation{bounded: true}), boundedLag, staleReplicas, moveWhileReplicasLag, awayForGood, earlierHistory,
-			}[seed/11%6](seed)
+				amongDiskFaults, hangingReplica, failingPrimary,
+			}[seed/11%9](seed)
 		},
 	}
 }

@@ -50,9 +50,10 @@ type memory struct {
 	leftOrigin  bool // by a cutover
 	saidGoodBye bool // it exits in order
 	diskWorks   bool
-	staleNow    time.Duration // the cached clock of an iteration that a freeze has interrupted; 0: there is none
-	relay       *relay        // nil unless it is the primary of a standby
-	slots       *slotHost     // nil unless it is part of a shard
+	diskWatch
+	staleNow time.Duration // the cached clock of an iteration that a freeze has interrupted; 0: there is none
+	relay    *relay        // nil unless it is the primary of a standby
+	slots    *slotHost     // nil unless it is part of a shard
 
 	// For checkReply.
 	terms                 int // counts the changes of what a reply promises
@@ -97,6 +98,9 @@ func hexID(name string) string {
 // start begins a new process with what is on the disk.
 func (s *server) start() {
 	if s.seeding() || s.nodeDown || s.deleting || s.lacksNode() || !s.mount() {
+		return
+	}
+	if !s.mountsDevice() {
 		return
 	}
 	s.alive, s.frozen, s.startedIn = true, 0, s.pods
@@ -306,6 +310,7 @@ func (s *server) status() *instance.Status {
 			st.Refusal = &instance.Refusal{Reason: instance.RefusesDisk, Message: st.DiskError}
 		}
 	}
+	s.describeDisk(st)
 	return st
 }
 
@@ -313,7 +318,7 @@ func (s *server) status() *instance.Status {
 
 // belong stores an epoch, and whose the volume is.
 func (s *server) belong(epoch uint64, clusterUID string) {
-	_ = s.ledger.RaiseIn(epoch, clusterUID) // that file never fails
+	_ = s.ledger.RaiseIn(epoch, clusterUID) // storeEpoch has reported a failure
 }
 
 func (s *server) fence(r instance.FenceRequest, answer func(*instance.Error)) {

@@ -47,6 +47,8 @@ type mutation struct {
 	leaders bool
 	// starves is none either: the operators are short of CPU, and the network is quick.
 	starves bool
+	// disks is none either: disks hang, crawl and shut down.
+	disks bool
 	// Nor are these: a primary syncs each write, all servers lose their power once, all volumes go back once.
 	syncsWrites, losesPower, rollsBack bool
 	// Nor is this: the status is restored from a backup once.

@@ -58,6 +58,7 @@ var deletionInWords = map[decide.DeletionReason]string{
 	decide.DeleteStopped:   "the instance is fenced, its volume expands offline, or the cluster is hibernated; its volume claim is kept",
 	decide.DeleteRebuilt:   "the replica gets an empty volume and a full resync",
 	decide.DeleteRestore:   "it needs a new pod to start, change or cancel the restore from the archive; its volume is kept",
+	decide.DeleteShutDown:  "its file system has shut down, and a new pod mounts it again; its volume claim is kept",
 	decide.DeleteEnded:     "it has terminated, and the kubelet does not restart it",
 	decide.DeleteBackedOff: "there is no primary, and the kubelet's back-off would delay its restart for minutes",
 }

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
@@ -53,6 +54,7 @@ func Facts(ctx context.Context, caches client.Reader, c *v1alpha1.LockstepCluste
 	for _, s := range ServerStatuses(pod) {
 		p.EndedContainers, p.Ready = endedContainers(s), s.Ready
 		p.Trouble, p.CrashLoops, p.BackedOff = trouble(s), crashLoops(s), backedOff(s)
+		p.VolumeShutDown = !s.Ready && lastEnd(s) != nil && lastEnd(s).ExitCode == instance.ExitVolumeShutDown
 	}
 	p.Seed = decide.Seed{ID: pod.Annotations[v1alpha1.AnnotationSeed], FromArchive: desired.RestoresArchive(pod)}
 	for _, s := range pod.Status.InitContainerStatuses {

@@ -34,6 +34,8 @@ type Log struct {
 	WriteErr, SyncErr error
 	// Space is how many more bytes fit on the volume. A negative value means that the volume never fills.
 	Space int64
+	// Crawls says that the disk makes progress, however long an operation takes.
+	Crawls bool
 	// Copy is the snapshot of the last full resync, for Adopt.
 	Copy []byte
 
@@ -345,6 +347,9 @@ func (l *Log) Progress() aof.Progress {
 	if l.Busy() && l.err == nil {
 		p.Writing = l.process.Now() - l.busySince
 		p.Waiting = p.Writing
+		if l.Crawls {
+			p.SinceProgress = time.Millisecond
+		}
 	}
 	if d := l.disk; p.Complete {
 		p.InFile, p.Synced = d.end().Offset, d.endOf(d.synced).Offset
