@@ -8,5 +8,5 @@
 //	usage.go     the CPU time and the memory of a process; quota.go: a CPU limit for one
 //
 // Below it, respclient talks to servers, proxy is a network that can fail, apiserver a real Kubernetes API, and kubelet runs its pods.
-// costcheck bounds the memory and time of decoders.
+// costcheck bounds the memory and time of decoders, and realdisk has file systems on devices that fail.
 package rig

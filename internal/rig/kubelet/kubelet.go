@@ -42,6 +42,8 @@ type Kubelet struct {
 	SharedMemory string // a directory for that of the servers
 	// Adjust may change a container's command before it starts.
 	Adjust func(*corev1.Pod, *exec.Cmd)
+	// MountClaim may put a file system on the directory of a claim. It is called for each new pod, until it succeeds.
+	MountClaim func(pod *corev1.Pod, dir string) error
 	// Simulate may take a pod over, which then counts as ready without a process. Its volumes are below dir, by name.
 	Simulate func(pod *corev1.Pod, ip, dir string) (taken bool, err error)
 

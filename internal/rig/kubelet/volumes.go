@@ -27,6 +27,11 @@ func (w *worker) mount() (err error) {
 				return err
 			}
 		}
+		if v.PersistentVolumeClaim != nil && w.MountClaim != nil {
+			if err := w.MountClaim(w.pod, dir); err != nil {
+				return err
+			}
+		}
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			return err
 		}

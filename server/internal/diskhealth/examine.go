@@ -41,10 +41,13 @@ const spareInodes = 3
 // ErrShutDown says that a file system has shut down: see Finding.
 var ErrShutDown = errors.New("the file system has shut down or is read-only, and stays so until the volume is mounted again")
 
-// Explain adds ErrShutDown to an error, if the file system of dir shows that to be its cause.
+// Explain adds to an error what the file system of dir shows to be its cause, such as ErrShutDown.
 func Explain(err error, dir string) error {
 	if suggestsShutDown(err) && Examine(dir).ShutDown {
 		return fmt.Errorf("%w: %w", err, ErrShutDown)
+	}
+	if errors.Is(err, unix.ENOSPC) && Examine(dir).NoInodes {
+		return fmt.Errorf("%w: the volume has no inodes for more files; grow it, or remove other files", err)
 	}
 	return err
 }
