@@ -2,6 +2,7 @@ version: "2"
 
 run:
   allow-serial-runners: true
+  build-tags: [disks]
 
 issues:
   # Only what was written since this release is judged, tests included.

@@ -38,7 +38,7 @@ WITH_CERT_MANAGER = $(WITH_APISERVER) CERT_MANAGER_ASSETS=$$(controllers/testdat
 
 TEST_STAGES = test-fast test-failover
 # Stages that mostly wait come first, so that ci-caches is ahead of those that compile much.
-MORE_STAGES = test-large test-s3 differential-short interop clients test-alerts test-demo test-e2e test-apiserver test-compat test-race
+MORE_STAGES = test-large test-s3 differential-short interop clients test-alerts test-demo test-e2e test-apiserver test-disks-short test-compat test-race
 CI_STAGES = $(MORE_STAGES) simulate-short build lint lint-release
 
 ##@ Start here

@@ -5,14 +5,14 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/config"
-	"github.com/lockstep-db/lockstep/server/internal/diskhealth"
+	"github.com/lockstep-db/lockstep/server/internal/diskio"
 )
 
 // ExitStatus returns the status with which a process should end whose server has failed with err, and the error to show.
 // An operator replaces the pod of a server whose volume has to be mounted again.
 func ExitStatus(err error, cfg *config.Config) (int, error) {
-	err = diskhealth.Explain(err, cfg.Dir)
-	if cfg.Managed && errors.Is(err, diskhealth.ErrShutDown) {
+	err = diskio.Explain(err, cfg.Dir)
+	if cfg.Managed && errors.Is(err, diskio.ErrShutDown) {
 		return instance.ExitVolumeShutDown, err
 	}
 	return 1, err

@@ -17,7 +17,7 @@ const (
 	epochPatience = time.Second
 	// remountRest is the least age of a pod that is replaced for its volume. A device that fails again and again then
 	// costs one restart in that time, and the kubelet backs off further while the mount itself fails.
-	remountRest = time.Minute
+	remountRest = 30 * time.Second
 )
 
 // cannotStore reports whether an instance has an epoch to write to a disk that fails or hangs.

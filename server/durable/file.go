@@ -10,8 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-
-	"golang.org/x/sys/unix"
 )
 
 // tempMark separates the name of a file from the random digits in the temporary name of
@@ -142,17 +140,4 @@ func RemoveLeftovers(path string) error {
 func isTemp(name, base string) bool {
 	digits, marked := strings.CutPrefix(name, base+tempMark)
 	return marked && len(digits) == tempDigits && strings.Trim(digits, "0123456789abcdef") == ""
-}
-
-// ReadFile returns what the disk has of a file. The kernel's cache may have more: a write whose process was killed before
-// its sync, or one whose sync has failed.
-func ReadFile(path string) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	_ = f.Sync()                                            // after a failure the pages count as clean all the same, and are dropped
-	_ = unix.Fadvise(int(f.Fd()), 0, 0, unix.FADV_DONTNEED) // a file system that refuses has no such cache
-	return io.ReadAll(f)
 }

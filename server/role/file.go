@@ -11,6 +11,7 @@ import (
 	"syscall"
 
 	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/internal/diskio"
 )
 
 // FileName is the name of the state file within the data directory.
@@ -45,7 +46,7 @@ type record struct {
 func OpenFile(dir, name string, newID func() string) (*File, State, error) {
 	f := &File{dir: dir, name: name}
 	path := filepath.Join(dir, FileName)
-	content, err := durable.ReadFile(path)
+	content, err := diskio.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {
 		state := State{InstanceID: newID()}
 		return f, state, f.Save(state)

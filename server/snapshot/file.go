@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/durable"
-	"github.com/lockstep-db/lockstep/server/internal/diskhealth"
+	"github.com/lockstep-db/lockstep/server/internal/diskio"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
@@ -56,7 +56,7 @@ type FileOptions struct {
 type File struct {
 	options FileOptions
 	post    func(func()) bool
-	meter   *diskhealth.Meter
+	meter   *diskio.Meter
 	check   *arrival // nil: this server makes the snapshot
 
 	queued atomic.Int64 // bytes handed over and not yet written
@@ -75,7 +75,7 @@ type File struct {
 	file    *durable.File
 	sum     uint64
 	written int64
-	out     *diskhealth.WriteOut
+	out     *diskio.WriteOut
 	info    os.FileInfo
 	err     error
 }
@@ -291,7 +291,7 @@ func (w *File) open() error {
 		w.fail("create", err)
 		return err
 	}
-	w.file, w.out = file, diskhealth.NewWriteOut(file.Fd(), 0, w.meter)
+	w.file, w.out = file, diskio.NewWriteOut(file.Fd(), 0, w.meter)
 	return nil
 }
 

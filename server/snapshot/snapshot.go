@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/dataset"
-	"github.com/lockstep-db/lockstep/server/internal/diskhealth"
+	"github.com/lockstep-db/lockstep/server/internal/diskio"
 	"github.com/lockstep-db/lockstep/server/internal/pace"
 	"github.com/lockstep-db/lockstep/server/rdb"
 	"github.com/lockstep-db/lockstep/server/reactor"
@@ -26,7 +26,7 @@ type Owner struct {
 	Context  context.Context // ends the goroutines that read
 	Work     *sync.WaitGroup // counts the goroutines, so that the owner can wait for them
 	CPU      CPU
-	Meter    *diskhealth.Meter // is told how files wait for the disk; may be nil
+	Meter    *diskio.Meter // is told how files wait for the disk; may be nil
 	// Discarded is told the size of each value that a Load has read, on the goroutine that reads; may be nil.
 	Discarded func(bytes int)
 }

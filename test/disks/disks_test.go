@@ -78,7 +78,9 @@ func (m *machine) start(fsync string, more ...string) *respclient.Client {
 		m.t.Cleanup(remove)
 		directives = append(directives, "--lockstep-http-port", strconv.Itoa(m.httpPort), "--lockstep-shared-memory", memory)
 	}
-	server := rig.StartOnFreePort(m.t, func(port int) *exec.Cmd { return exec.Command(m.program, rig.Arguments(port, m.dir, directives)...) })
+	server := rig.StartOnFreePort(m.t, func(port int) *exec.Cmd {
+		return exec.Command(m.program, rig.Arguments(port, m.dir, directives)...)
+	})
 	m.t.Cleanup(func() {
 		if m.t.Failed() {
 			m.t.Log(server.Output.String())
@@ -93,7 +95,8 @@ func (m *machine) failedStart() string {
 	m.t.Helper()
 	ctx, cancel := context.WithTimeout(m.t.Context(), rig.Deadline)
 	defer cancel()
-	out, err := exec.CommandContext(ctx, m.program, rig.Arguments(rig.FreePort(m.t), m.dir, []string{"--appendonly", "yes"})...).CombinedOutput()
+	args := rig.Arguments(rig.FreePort(m.t), m.dir, []string{"--appendonly", "yes"})
+	out, err := exec.CommandContext(ctx, m.program, args...).CombinedOutput()
 	if err == nil || ctx.Err() != nil {
 		m.t.Errorf("the server has started:\n%s", out)
 	}

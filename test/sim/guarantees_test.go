@@ -87,6 +87,8 @@ var plantedFaults = []plantedFault{
 	{"G16", "short-memory", "an election knows only one earlier history", earlierHistory, 1},
 	{"G16", "no-last-resort", "a person cannot name an instance with other data", awayForGood, 1},
 	{"G16", "word-ignored", "a person cannot vouch that the primary is stopped", awayForGood, 1},
+	{"a hanging disk", "hung-elected", "only a disk that answers with an error is passed over", hangingReplica, 1},
+	{"a slow disk", "long-is-hung", "a disk is judged by one call, whatever it completes meanwhile", crawlingDisks, 1},
 	{"S1", "doubted-served", "the source's successor serves slots that it may have handed over", inShards, 33},
 	{"S2", "heir-receives", "the target's successor goes on with a transfer that it has only a part of", inShards, 25},
 	{"S3", "early-drop", "the source deletes its keys as soon as the target has taken the slots", inShards, 3},
@@ -160,6 +162,13 @@ var faultPlantings = map[string][][2]string{
 	},
 	"controllers/decide/consistency.go": {
 		{`m.Name != b.pardoned`, `$ && !planted("excluded-elected")`},
+	},
+	"controllers/decide/disks.go": {
+		{`s.DiskVerdict() != instance.DiskSlow`, `$ && !planted("hung-elected")`},
+		{`if insisted ||`, `$ planted("hung-elected") ||`},
+	},
+	"server/internal/commit/log_progress.go": {
+		{`if sinceProgress == 0`, `$ || planted("long-is-hung")`},
 	},
 	"controllers/decide/first_primary.go": {
 		{`|| !recreated`, `$ || planted("unasked-first-election")`},

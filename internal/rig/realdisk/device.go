@@ -62,7 +62,7 @@ func serve(dir string) error {
 	d.changed = sync.NewCond(&d.mu)
 	root := &fs.Inode{}
 	server, err := fs.Mount(dir, root, &fs.Options{
-		MountOptions: fuse.MountOptions{DirectMountStrict: true, MaxWrite: 1 << 20},
+		MountOptions: fuse.MountOptions{DirectMountStrict: true, DisableSplice: true, MaxWrite: 1 << 20},
 		OnAdd: func(ctx context.Context) {
 			root.AddChild(imageName, root.NewPersistentInode(ctx, d, fs.StableAttr{}), false)
 		},

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/internal/diskhealth"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 )
 
@@ -15,26 +14,34 @@ const (
 	DiskPatience = 30 * time.Millisecond
 	// DiskHangs is how long a disk may complete nothing while a write waits. Then the
 	// server refuses writes, and a cluster moves the primary's role to another instance.
-	DiskHangs = diskhealth.HungAfter
+	DiskHangs = 5 * time.Second
 	// DiskBusy replaces DiskHangs where no reply waits: for a background sync (appendfsync everysec), and for
 	// the removal of large files to free space.
-	DiskBusy = diskhealth.BusyAfter
+	DiskBusy = 30 * time.Second
 )
 
 // Why a disk counts as failed although it has reported no error.
 var (
-	ErrDiskHangs = diskhealth.ErrHung
+	ErrDiskHangs = fmt.Errorf("it has not answered for more than %v", DiskHangs)
 	ErrDiskBusy  = fmt.Errorf("it has been busy with a sync, or with changes of files, for more than %v", DiskBusy)
 )
+
+// DiskStall is for how much of a wait the disk has completed nothing. sinceProgress is as in aof.Progress.
+func DiskStall(wait, sinceProgress time.Duration) time.Duration {
+	if sinceProgress == 0 {
+		return wait
+	}
+	return min(wait, sinceProgress)
+}
 
 // diskFailure returns why writes must be refused, given the AOF's progress, or nil if the disk works.
 func diskFailure(p aof.Progress) error {
 	switch {
 	case p.Err != nil:
 		return p.Err
-	case diskhealth.Stall(p.Writing, p.SinceProgress) >= DiskHangs:
+	case DiskStall(p.Writing, p.SinceProgress) >= DiskHangs:
 		return ErrDiskHangs
-	case diskhealth.Stall(max(p.Waiting, p.Syncing), p.SinceProgress) >= DiskBusy:
+	case DiskStall(max(p.Waiting, p.Syncing), p.SinceProgress) >= DiskBusy:
 		return ErrDiskBusy
 	}
 	return nil

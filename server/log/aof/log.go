@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/internal/diskhealth"
+	"github.com/lockstep-db/lockstep/server/internal/diskio"
 	"github.com/lockstep-db/lockstep/server/replication"
 )
 
@@ -41,7 +41,7 @@ type Options struct {
 	// when a newer base has made them unnecessary.
 	Keep int64
 	// Meter, unless nil, is told when the disk completes a sync, and knows what else the disk has completed.
-	Meter *diskhealth.Meter
+	Meter *diskio.Meter
 }
 
 // Lack is what keeps a log that was found from going on.

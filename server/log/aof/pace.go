@@ -5,14 +5,16 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/internal/diskhealth"
+	"github.com/lockstep-db/lockstep/server/internal/diskio"
 )
 
 // The kernel takes writes much faster than a slow disk does. Each sync would then find more to do than the one before,
-// and a power loss would cost ever more. So the log learns how much the disk syncs in diskhealth.SlowAfter, and its
+// and a power loss would cost ever more. So the log learns how much the disk syncs in longestSync, and its
 // owner has writers wait when that much has come during one sync.
 
 const (
+	// longestSync is what appendfsync everysec promises at most.
+	longestSync = 2 * syncPeriod
 	// firstAllowance holds until a sync has shown the disk's speed.
 	firstAllowance = 16 << 20
 	// leastAllowance is also the least that a sync must write to show that speed, and not only the disk's latency.
@@ -53,7 +55,7 @@ func (w *writer) beginSync() (sync func() error) {
 		meter.Progressed()
 		if to-from >= leastAllowance {
 			perSecond := float64(to-from) / max(time.Since(began), time.Microsecond).Seconds()
-			p.allowance.Store(max(int64(perSecond*diskhealth.SlowAfter.Seconds()), leastAllowance))
+			p.allowance.Store(max(int64(perSecond*longestSync.Seconds()), leastAllowance))
 		}
 		return nil
 	}
@@ -61,13 +63,13 @@ func (w *writer) beginSync() (sync func() error) {
 
 // writeOut gives the disk the file in pieces until the rest is small enough for one sync. That is needed after a large
 // value, and on a replica, whose writer cannot be made to wait.
-func (p *pace) writeOut(file File, from int64, meter *diskhealth.Meter) error {
+func (p *pace) writeOut(file File, from int64, meter *diskio.Meter) error {
 	onDisk, is := file.(diskFile)
 	most := p.allowance.Load() * 3 / 2
 	if !is || p.size.Load()-from <= most {
 		return nil
 	}
-	out := diskhealth.NewWriteOut(onDisk.Fd(), from, meter)
+	out := diskio.NewWriteOut(onDisk.Fd(), from, meter)
 	for out.Behind(p.size.Load()) > most/4 {
 		if err := out.Step(p.size.Load()); err != nil {
 			return err

@@ -8,19 +8,20 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/diskhealth"
+	"github.com/lockstep-db/lockstep/server/internal/diskio"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 )
 
 // health is what the Log knows about the disk of the data directory, also while the AOF is off.
 type health struct {
-	meter *diskhealth.Meter
+	meter *diskio.Meter
 	judge diskhealth.Judge
 	told  instance.DiskVerdict // to the server's log
 
 	holds     bool          // writers wait for a sync
 	heldSince time.Duration // on the host's clock
 
-	finding    *diskhealth.Finding // about the present failure; nil: there is none yet
+	finding    *diskio.Finding // about the present failure; nil: there is none yet
 	examinedAt time.Duration
 	examining  bool
 }
@@ -33,13 +34,14 @@ const (
 )
 
 // Meter times the operations on the data directory. Any goroutine may use it.
-func (l *Log) Meter() *diskhealth.Meter { return l.health.meter }
+func (l *Log) Meter() *diskio.Meter { return l.health.meter }
 
 // Health gives the verdict on the disk. failure is why the last attempt to write to the data directory has failed, or nil.
 // The second result is that failure, unless the disk hangs.
 func (l *Log) Health(failure error) (*instance.Disk, error) {
 	h, p, now := &l.health, l.Progress(), l.host.Elapsed()
-	seen := h.meter.Observe(max(p.Writing, p.Syncing), max(p.Waiting, p.Removing))
+	waits := h.meter.Observe(max(p.Writing, p.Syncing), max(p.Waiting, p.Removing))
+	seen := diskhealth.Observation{Writing: waits.Writing, Changing: waits.Changing, SinceProgress: waits.SinceProgress}
 	outrun := errors.Is(failure, aof.ErrBehind) || errors.Is(failure, ErrOutrun)
 	// The Core notices only at its next poll that a hang is over.
 	hung := errors.Is(failure, commit.ErrDiskHangs) || errors.Is(failure, commit.ErrDiskBusy)
@@ -51,7 +53,7 @@ func (l *Log) Health(failure error) (*instance.Disk, error) {
 	}
 	switch disk.Verdict {
 	case instance.DiskHung:
-		failure = diskhealth.ErrHung
+		failure = commit.ErrDiskHangs
 	case instance.DiskFailed:
 		l.examine()
 		disk.ShutDown = h.finding != nil && h.finding.ShutDown
@@ -77,7 +79,7 @@ func (l *Log) tellVerdict(verdict instance.DiskVerdict) {
 	switch {
 	case verdict == before:
 	case verdict == instance.DiskHung:
-		l.logger.Warningf("The disk hangs: it has completed nothing for more than %v", diskhealth.HungAfter)
+		l.logger.Warningf("The disk hangs: it has completed nothing for more than %v", commit.DiskHangs)
 	case before == instance.DiskHung:
 		l.logger.Noticef("The disk answers again")
 	case verdict == instance.DiskSlow:
@@ -93,7 +95,7 @@ func (l *Log) examine() {
 	}
 	h.examining = true
 	l.o.Background.Go(func() {
-		found := diskhealth.Examine(dir)
+		found := diskio.Examine(dir)
 		l.host.Post(func() {
 			if found.ShutDown && (h.finding == nil || !h.finding.ShutDown) {
 				l.logger.Warningf("The disk cannot be written%s", l.adviceOnShutDown())
@@ -133,7 +135,7 @@ func (l *Log) Advice(err error) string {
 }
 
 func (l *Log) adviceOnShutDown() string {
-	cause := "; " + diskhealth.ErrShutDown.Error() + ": "
+	cause := "; " + diskio.ErrShutDown.Error() + ": "
 	if l.host.Config().Managed {
 		return cause + "a new pod does that, and keeps the volume claim"
 	}
@@ -158,5 +160,5 @@ func (l *Log) paceWrites() {
 
 func (l *Log) syncHangs() bool {
 	p := l.files.Progress()
-	return diskhealth.Stall(max(p.Writing, p.Syncing), p.SinceProgress) >= diskhealth.HungAfter
+	return commit.DiskStall(max(p.Writing, p.Syncing), p.SinceProgress) >= commit.DiskHangs
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/durable"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
-	"github.com/lockstep-db/lockstep/server/internal/diskhealth"
+	"github.com/lockstep-db/lockstep/server/internal/diskio"
 	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/repeated"
@@ -99,9 +99,9 @@ func New(o Options) *Log {
 	l := &Log{o: o, host: o.Host, core: o.Core, node: o.Core.Node(), logger: o.Logger}
 	var device func() (uint64, bool)
 	if o.FS == aof.FS(aof.Disk{}) { // the device says nothing about another FS
-		device = diskhealth.DeviceCounter(o.Host.Config().Dir)
+		device = diskio.DeviceCounter(o.Host.Config().Dir)
 	}
-	l.health.meter = diskhealth.NewMeter(o.Host.Elapsed, device)
+	l.health.meter = diskio.NewMeter(o.Host.Elapsed, device)
 	return l
 }
 

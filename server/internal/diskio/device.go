@@ -1,4 +1,4 @@
-package diskhealth
+package diskio
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package diskhealth
+package diskio
 
 import (
 	"sync"
@@ -17,6 +17,14 @@ type Meter struct {
 	sampledAt  time.Duration // 0: there is no recent sample
 }
 
+// Waits says how long the disk keeps the server waiting.
+type Waits struct {
+	// Writing is how long the oldest write or sync has waited, and Changing the oldest other operation; 0: there is none.
+	Writing, Changing time.Duration
+	// SinceProgress is how long ago the disk has last completed something; 0: it never has.
+	SinceProgress time.Duration
+}
+
 type operation struct {
 	began  time.Duration
 	writes bool
@@ -25,8 +33,10 @@ type operation struct {
 const (
 	// sampleAfter is from which stall on the device's counters are read. A working disk never gets there.
 	sampleAfter = time.Second
-	// samplePeriod is the least time between two samples. One that is older than HungAfter is of an earlier stall.
+	// samplePeriod is the least time between two samples.
 	samplePeriod = 250 * time.Millisecond
+	// sampleLasts is from which age on a sample is of an earlier stall, and says nothing of the present one.
+	sampleLasts = 5 * time.Second
 )
 
 // NewMeter returns a Meter that reads a monotonic clock. device, unless nil, is the result of DeviceCounter.
@@ -84,8 +94,8 @@ func (m *Meter) Progressed() {
 
 // Observe adds the Meter's operations, and the disk's progress, to the waits that the caller has timed itself. It never
 // waits for the disk.
-func (m *Meter) Observe(writing, changing time.Duration) Observation {
-	o := Observation{Writing: writing, Changing: changing}
+func (m *Meter) Observe(writing, changing time.Duration) Waits {
+	o := Waits{Writing: writing, Changing: changing}
 	if m == nil {
 		return o
 	}
@@ -117,7 +127,7 @@ func (m *Meter) sample(now time.Duration) {
 	if !known {
 		return
 	}
-	recent := m.sampledAt > 0 && now-m.sampledAt < HungAfter
+	recent := m.sampledAt > 0 && now-m.sampledAt < sampleLasts
 	if recent && completed != m.completed {
 		m.progressAt = max(m.progressAt, m.sampledAt) // the work was completed no earlier than that
 	}

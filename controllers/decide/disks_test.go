@@ -1,0 +1,173 @@
+package decide
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+func diskIs(m Member, verdict instance.DiskVerdict) {
+	st := m.View.Status
+	st.Disk, st.DiskError = &instance.Disk{Verdict: verdict}, ""
+	if verdict == instance.DiskHung || verdict == instance.DiskFailed {
+		st.DiskError = "it does not work"
+	}
+}
+
+func shutDown(m Member) {
+	diskIs(m, instance.DiskFailed)
+	m.View.Status.Disk.ShutDown = true
+}
+
+// electingBesideADisk is an election in which demo-2 obeys the epoch, and only demo-3 has stored it.
+func electingBesideADisk(c *v1alpha1.LockstepCluster, obs *Observation) {
+	electing(c)
+	c.Status.Failover.FromEnded = string(EndedKernel)
+	fencedIn2(obs)
+	lost(obs)
+	st := obs.Members[1].View.Status
+	st.Epoch, st.ObeyedEpoch = 1, 2
+	obs.Members[1].View.FenceTriedAt = ago(10 * time.Millisecond)
+}
+
+func TestWhoLeadsBesideADiskThatHangs(t *testing.T) {
+	for _, tt := range []struct {
+		name              string
+		quorum            bool
+		verdict           instance.DiskVerdict
+		offset, lastWrite int64  // of demo-2; demo-3 is at 900
+		want, says        string // the choice, or words of the wait
+	}{
+		{"the stored epoch wins a tie", false, instance.DiskWorking, 900, 900, "demo-3", ""},
+		{"more writes win against the stored epoch", false, instance.DiskWorking, 950, 950, "demo-2", ""},
+		{"more writes win on a slow disk too", false, instance.DiskSlow, 950, 950, "demo-2", ""},
+		{"a heartbeat does not", false, instance.DiskSlow, 914, 900, "demo-3", ""},
+		{"Async gives up what only a hung instance has", false, instance.DiskHung, 950, 950, "demo-3", ""},
+		{"in Quorum its memory shows that nothing is lost", true, instance.DiskHung, 914, 900, "demo-3", ""},
+		{"Quorum waits for what only a hung instance has", true, instance.DiskHung, 950, 950, "",
+			"demo-2 has 50 bytes more than demo-3, but cannot write to its volume"},
+	} {
+		c, obs := wellCluster()
+		if tt.quorum {
+			c, obs = quorumCluster()
+		}
+		electingBesideADisk(c, &obs)
+		diskIs(obs.Members[1], tt.verdict)
+		st := obs.Members[1].View.Status
+		st.Offset, st.Recency = &tt.offset, &instance.Recency{LastWriteOffset: tt.lastWrite}
+		step, chosen := Decide(c, obs, testNow).Step, ""
+		if step.Kind == StepCommit {
+			chosen = step.Choice.Name
+		}
+		if chosen != tt.want || !strings.Contains(step.Message, tt.says) {
+			t.Errorf("%s: %s %q (%s), want %q", tt.name, step.Kind, chosen, step.Message, tt.want)
+		}
+	}
+}
+
+func TestHowLongACommittedPrimaryMayTakeToStoreTheEpoch(t *testing.T) {
+	for _, tt := range []struct {
+		name   string
+		change func(*v1alpha1.FailoverProgress, []Member)
+		want   StepKind
+	}{
+		{"a second has passed", func(*v1alpha1.FailoverProgress, []Member) {}, StepElect},
+		{"less has", func(f *v1alpha1.FailoverProgress, _ []Member) { *f.Steps.CommittedMillis += 500 }, StepPromote},
+		{"the other one is as slow", func(_ *v1alpha1.FailoverProgress, m []Member) { m[2].View.Status.Epoch = 1 }, StepPromote},
+		{"the other one lacks a write", func(_ *v1alpha1.FailoverProgress, m []Member) { *m[2].View.Status.Offset = 850 }, StepPromote},
+		{"a person has named it", func(f *v1alpha1.FailoverProgress, _ []Member) { f.Reason = v1alpha1.FailoverSwitchover }, StepPromote},
+		{"a person has named it, and it hangs", func(f *v1alpha1.FailoverProgress, m []Member) {
+			f.Reason = v1alpha1.FailoverSwitchover
+			diskIs(m[1], instance.DiskHung)
+		}, StepElect},
+	} {
+		c, obs := wellCluster()
+		electingBesideADisk(c, &obs)
+		obs.Members[2].View.Status.ObeyedEpoch = 2
+		choice := &Choice{Name: "demo-2", InstanceID: "id-demo-2", BootID: "boot-demo-2", History: "H", Offset: 900, Standing: StandingSame}
+		c = Committed(c, Step{Choice: choice}, obs, time.Time{}, testNow)
+		f := c.Status.Failover
+		f.StartedAt.Time, f.Steps.CommittedMillis = ago(2*time.Second), ptr(int64(1000))
+		tt.change(f, obs.Members)
+		if step := Decide(c, obs, testNow).Step; step.Kind != tt.want {
+			t.Errorf("%s: %s (%s), want %s", tt.name, step.Kind, step.Message, tt.want)
+		}
+	}
+}
+
+func TestTheTargetOfAPlannedMoveByItsDisk(t *testing.T) {
+	for _, tt := range []struct {
+		second, third instance.DiskVerdict
+		want          string
+	}{
+		{instance.DiskWorking, instance.DiskWorking, "demo-2"},
+		{instance.DiskSlow, instance.DiskWorking, "demo-3"},
+		{instance.DiskFailed, instance.DiskSlow, "demo-3"},
+		{instance.DiskHung, instance.DiskFailed, "demo-3"},
+		{instance.DiskHung, instance.DiskHung, ""},
+	} {
+		c, obs := wellCluster()
+		diskIs(obs.Members[1], tt.second)
+		diskIs(obs.Members[2], tt.third)
+		if got := newElection(c, obs, testNow).bestTarget(); got != tt.want {
+			t.Errorf("of %s and %s the target is %q, want %q", tt.second, tt.third, got, tt.want)
+		}
+	}
+}
+
+func TestWhosePodIsReplacedForANewMount(t *testing.T) {
+	exited := func(m *Member) {
+		m.View, m.Pod.VolumeShutDown, m.Pod.CrashLoops = View{Failure: instance.FailureRefused}, true, true
+	}
+	for _, tt := range []struct {
+		name     string
+		change   func(*v1alpha1.LockstepCluster, []Member)
+		replaced bool
+	}{
+		{"a replica", func(*v1alpha1.LockstepCluster, []Member) {}, true},
+		{"one whose server cannot start", func(_ *v1alpha1.LockstepCluster, m []Member) { exited(&m[1]) }, true},
+		{"one whose pod is new", func(_ *v1alpha1.LockstepCluster, m []Member) { m[1].Pod.CreatedAt = ago(remountRest / 2) }, false},
+		{"one whose disk only fails", func(_ *v1alpha1.LockstepCluster, m []Member) { diskIs(m[1], instance.DiskFailed) }, false},
+		{"one whose data goes with the pod", func(_ *v1alpha1.LockstepCluster, m []Member) { m[1].Claim = ClaimDeleted }, false},
+		{"one in a paused cluster", func(c *v1alpha1.LockstepCluster, _ []Member) { c.Spec.Paused = true }, false},
+		{"one whose primary cannot write either", func(_ *v1alpha1.LockstepCluster, m []Member) { shutDown(m[0]) }, false},
+		{"the last one that follows", func(_ *v1alpha1.LockstepCluster, m []Member) {
+			m[2].View.Status.Upstream.State = instance.LinkSyncing
+		}, false},
+	} {
+		c, obs := wellCluster()
+		shutDown(obs.Members[1])
+		tt.change(c, obs.Members)
+		got := Decide(c, obs, testNow).DeletePod
+		if (got != nil) != tt.replaced || (got != nil && *got != PodDeletion{"demo-2", "uid-demo-2", DeleteShutDown}) {
+			t.Errorf("%s: deletes %+v", tt.name, got)
+		}
+	}
+}
+
+func TestTheConditionNamesTheDisk(t *testing.T) {
+	for _, tt := range []struct {
+		change       func(Member)
+		ready        bool
+		reason, says string
+	}{
+		{func(m Member) { diskIs(m, instance.DiskSlow) }, true, v1alpha1.ReasonVolumesSlow, "the disk of demo-2 is slow"},
+		{func(m Member) {
+			diskIs(m, instance.DiskSlow)
+			m.View.Status.DiskError = "too far behind"
+		}, false, v1alpha1.ReasonVolumesSlow, "demo-2 is slow (too far behind)"},
+		{func(m Member) { diskIs(m, instance.DiskHung) }, false, v1alpha1.ReasonVolumesHung, "the disk of demo-2 hangs"},
+		{func(m Member) { diskIs(m, instance.DiskFailed) }, false, v1alpha1.ReasonVolumesFailing, "demo-2 cannot write"},
+		{shutDown, false, v1alpha1.ReasonVolumesShutDown, "the operator replaces its pod"},
+	} {
+		c, obs := wellCluster()
+		tt.change(obs.Members[1])
+		got := newReport(c, obs, testNow).ephemeralStorageReady()
+		if (got.Status == "True") != tt.ready || got.Reason != tt.reason || !strings.Contains(got.Message, tt.says) {
+			t.Errorf("%+v, want %s with %q", got, tt.reason, tt.says)
+		}
+	}
+}
