@@ -39,6 +39,9 @@ type FileOptions struct {
 	Before func() error
 	// Steady has the disk begin to write before the end (rdb-save-incremental-fsync).
 	Steady bool
+	// YieldUntil, unless nil, is closed when more urgent work on the same disk is done. Until then the file waits with its
+	// bytes, but for two seconds at most.
+	YieldUntil <-chan struct{}
 	// Check is set for a snapshot that another server has made. It reads the bytes on their way
 	// to the disk, on a goroutine of its own, and returns why they cannot be loaded. Without it
 	// the file gets RDB's end mark and checksum.
@@ -76,6 +79,7 @@ type File struct {
 	sum     uint64
 	written int64
 	out     *diskio.WriteOut
+	yielded time.Duration
 	info    os.FileInfo
 	err     error
 }
@@ -376,9 +380,34 @@ func (w *File) write(p []byte) error {
 // AOF's syncs would wait behind it.
 func (w *File) writeOut(mayWait func() bool) {
 	for w.err == nil && w.out.Due(w.written) && mayWait() && !w.abandoned() {
+		if w.yields() {
+			continue
+		}
 		if err := w.out.Step(w.written); err != nil {
 			w.fail("write", err)
 		}
+	}
+}
+
+const (
+	// longestYield ends the wait for work that does not end, as on a full volume.
+	longestYield = 2 * time.Second
+	// yieldLook is how soon a file that yields notices that it is overfull or abandoned.
+	yieldLook = 5 * time.Millisecond
+)
+
+// yields waits a moment for FileOptions.YieldUntil, and reports whether the file has to go on waiting.
+func (w *File) yields() bool {
+	if w.options.YieldUntil == nil || w.yielded >= longestYield {
+		return false
+	}
+	select {
+	case <-w.options.YieldUntil:
+		w.yielded = longestYield
+		return false
+	case <-time.After(yieldLook):
+		w.yielded += yieldLook
+		return true
 	}
 }
 

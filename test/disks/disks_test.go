@@ -258,10 +258,10 @@ func TestOneLongSyncIsNoHang(t *testing.T) {
 		c := m.start("always", "--auto-aof-rewrite-percentage", "0")
 		m.Throttle(1e6, 0)
 		m.must(c, "SET", "large", strings.Repeat("v", 8e6))
-		m.awaitVerdict("Slow")
 		if strings.Contains(m.server.Output.String(), "cannot be written") {
 			t.Error("the disk has counted as failed")
 		}
+		m.awaitVerdict("Slow")
 	})
 }
 

@@ -455,6 +455,9 @@ type Rewrite struct {
 // Path is where the snapshot belongs.
 func (r *Rewrite) Path() string { return r.path }
 
+// Divided is closed when AwaitListed no longer waits. Until then the log needs several syncs in a row, and writes wait for them.
+func (r *Rewrite) Divided() <-chan struct{} { return r.divided }
+
 // AwaitListed waits until the manifest has the Path, and returns why it has not. Only then may the snapshot take
 // that name: a start refuses a snapshot with data that no manifest lists. Any goroutine may call it. It
 // ends early with ctx, because the log may try a write for as long as it is open.
