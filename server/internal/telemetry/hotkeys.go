@@ -250,7 +250,7 @@ func (r *Recorder) cmdHotkeysGet(call *command.Call) {
 		out.Array(2 * len(top))
 		for _, k := range top {
 			out.BulkString(k.key)
-			out.Int(k.sum)
+			out.Int(k.earned())
 		}
 	}
 	if h.options.bytes {
@@ -286,8 +286,9 @@ func (h *hotkeys) count(spec *command.Spec, call *command.Call, refs *keys.Refs,
 const hotterThan = 20
 
 // hottest finds the keys with the greatest sums without storing all keys. When it is full, a new
-// key replaces the one with the least sum, and inherits that sum. So a key's sum may be too high,
-// by at most the least sum in the table, but no hot key is missing.
+// key replaces the one with the least sum, and inherits that sum, so that no hot key is missing
+// (the Space-Saving algorithm). Only what a key has earned itself is reported: that may be too low,
+// by at most the least sum in the table, but no cold key looks hot.
 type hottest struct {
 	most  int
 	byKey map[string]*hotKey
@@ -295,10 +296,13 @@ type hottest struct {
 }
 
 type hotKey struct {
-	key string
-	sum int64
-	at  int // in the heap
+	key       string
+	sum       int64 // orders the heap
+	inherited int64 // the part of sum that other keys have earned
+	at        int   // in the heap
 }
+
+func (k *hotKey) earned() int64 { return k.sum - k.inherited }
 
 func (h *hottest) add(key []byte, n int64) {
 	if k := h.byKey[string(key)]; k != nil {
@@ -315,17 +319,17 @@ func (h *hottest) add(key []byte, n int64) {
 	} else {
 		least := h.heap[0]
 		delete(h.byKey, least.key)
-		k.sum += least.sum
+		k.sum, k.inherited = k.sum+least.sum, least.sum
 		h.heap[0] = k
 		heap.Fix(&h.heap, 0)
 	}
 	h.byKey[k.key] = k
 }
 
-// top are the keys with the greatest sums, the greatest first.
+// top are the keys that have earned the most, the greatest first.
 func (h *hottest) top(n int) []*hotKey {
 	all := slices.Clone(h.heap)
-	slices.SortFunc(all, func(a, b *hotKey) int { return cmp.Or(cmp.Compare(b.sum, a.sum), cmp.Compare(a.key, b.key)) })
+	slices.SortFunc(all, func(a, b *hotKey) int { return cmp.Or(cmp.Compare(b.earned(), a.earned()), cmp.Compare(a.key, b.key)) })
 	return all[:min(n, len(all))]
 }
 

@@ -90,3 +90,20 @@ func TestHotKeysCountATransactionOnce(t *testing.T) {
 		t.Errorf("the traffic of keys is said to be %v", traffic)
 	}
 }
+
+// TestColdKeysAreNotReportedAsHot: a new key was reported with the sum of all keys that had had its place before.
+func TestColdKeysAreNotReportedAsHot(t *testing.T) {
+	c := servertest.Start(t).Client(t)
+	c.Must("OK", "HOTKEYS", "START", "METRICS", "1", "NET", "COUNT", "2")
+	for n := range 4000 {
+		c.Do("GET", fmt.Sprintf("cold:%04d", n))
+		if n%5 == 0 {
+			c.Do("GET", "hot:00000")
+		}
+	}
+	one := int64(len(servertest.Request("GET", "cold:0000"))) + len64("$-1\r\n")
+	traffic := asMap(c.Do("HOTKEYS", "GET").([]any)[0])["by-net-bytes"].([]any)
+	if len(traffic) != 4 || traffic[0] != "hot:00000" || traffic[1] != 800*one || traffic[3] != one {
+		t.Errorf("the traffic is said to be %v; want %d bytes for the hot key, and %d for a cold one", traffic, 800*one, one)
+	}
+}
