@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/lockstep-db/lockstep/internal/keymetrics"
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/internal/arg"
@@ -182,6 +183,8 @@ func (s *Server) apply(name string, old *config.Config) error {
 		s.users.OpenChannels(cfg.ACLPubSubDefault == "allchannels")
 	case "tracking-table-max-keys":
 		s.observers.Tracking.Trim()
+	case keymetrics.GroupsDirective, keymetrics.KeysDirective:
+		s.managed.keyStats.Configure()
 	case "latency-tracking":
 		s.stats.Timed = cfg.LatencyTracking
 	case "slowlog-log-slower-than", "slowlog-max-len", "latency-monitor-threshold", "commandlog-request-larger-than",

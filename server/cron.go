@@ -35,6 +35,7 @@ type periodic struct {
 // startCron begins the periodic work.
 func (s *Server) startCron() {
 	s.telemetry.Configure()
+	s.managed.keyStats.Configure()
 	s.reactor.After(time.Millisecond, s.cron)
 	s.every(s.cronPeriod, s.cron)
 }

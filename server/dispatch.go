@@ -148,7 +148,7 @@ func (s *Server) note(c *conn, e telemetry.Execution) {
 	if scripted && s.executing.client != nil {
 		c = s.executing.client
 	}
-	e.Peer, e.Name = c.peer, c.name
+	e.Peer, e.Name, e.User = c.peer, c.name, c.user
 	s.telemetry.Note(e)
 }
 

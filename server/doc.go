@@ -38,6 +38,7 @@
 //	blocking.go  commands that wait for keys
 //	scripting*.go   running a script, and what other clients may do meanwhile
 //	push.go      messages to clients that no request asked for
+//	parts_keystats.go    the server as package keystats sees it
 //	parts_download.go    how the next two send files to a tool
 //	parts_lost_writes.go REPLCHECK LOSTWRITES
 //	parts_set_aside.go   the server as package setaside sees it, and REPLCHECK SETASIDE

@@ -37,7 +37,11 @@ func (s *Server) infoReplication(b *telemetry.Info) {
 			lag = seconds(p.Lag(s.clock.Mono))
 		}
 		b.Fieldf("slave"+strconv.Itoa(i), "ip=%s,port=%d,state=%s,offset=%d,lag=%d", host, port, p.Phase.Wire(), p.Confirmed, lag)
-		if plain, wire := f.Sent(); f.Compressed() { // not in that line, whose fields some clients count
+		// What follows is not in that line, whose fields some clients count.
+		if id := f.InstanceID(); id != "" {
+			b.Field("lockstep_link_instance_id"+strconv.Itoa(i), id)
+		}
+		if plain, wire := f.Sent(); f.Compressed() {
 			b.Fieldf("lockstep_compressed_link"+strconv.Itoa(i), "plain_bytes=%d,wire_bytes=%d", plain, wire)
 		}
 	}

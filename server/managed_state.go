@@ -13,6 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server/internal/backpressure"
 	"github.com/lockstep-db/lockstep/server/internal/declared"
+	"github.com/lockstep-db/lockstep/server/internal/keystats"
 	"github.com/lockstep-db/lockstep/server/internal/relay"
 	"github.com/lockstep-db/lockstep/server/internal/setaside"
 	"github.com/lockstep-db/lockstep/server/internal/shard"
@@ -48,6 +49,7 @@ type managedState struct {
 	users   toldUsers
 	// backpressure delays writes while the operator can still raise maxmemory. Without an operator it delays nothing.
 	backpressure *backpressure.Gate
+	keyStats     *keystats.Stats  // also without an operator
 	declared     *declared.Config // nil: not managed, or not started
 	pending      *reactor.Timer   // a publication that is due
 	published    time.Duration

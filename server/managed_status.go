@@ -311,6 +311,7 @@ func (s *Server) scrape() admin.Counters {
 		if s.shard != nil {
 			u.Shard = s.shard.Usage(s.keyspace.DB(0))
 		}
+		u.Keys = s.managed.keyStats.Usage()
 		usage <- u
 	})
 	select {

@@ -9,6 +9,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/internal/blocked"
 	"github.com/lockstep-db/lockstep/server/internal/eviction"
 	"github.com/lockstep-db/lockstep/server/internal/expiry"
+	"github.com/lockstep-db/lockstep/server/internal/keystats"
 	"github.com/lockstep-db/lockstep/server/internal/observers"
 	"github.com/lockstep-db/lockstep/server/internal/proxy"
 	"github.com/lockstep-db/lockstep/server/internal/pubsub"
@@ -18,14 +19,15 @@ import (
 	"github.com/lockstep-db/lockstep/server/link"
 )
 
-// partsHost is the server as its parts see it: accounts, pubsub, tracking, expiry, eviction, pause, proxy, replcheck and shard.
-// Their Host interfaces describe the methods.
+// partsHost is the server as its parts see it: accounts, pubsub, tracking, expiry, eviction, keystats, pause, proxy,
+// replcheck and shard. Their Host interfaces describe the methods.
 type partsHost struct{ linkHost }
 
 // initParts makes them.
 func (s *Server) initParts() {
 	h := partsHost{linkHost{s}}
 	s.managed.backpressure = backpressure.New(h)
+	s.managed.keyStats = keystats.New(h, s.keyspace)
 	s.pubsub = pubsub.New(h, s.keyspace)
 	s.expiring = expiry.New(h, &s.env, &s.clock)
 	s.eviction = eviction.New(h, &s.env, &s.clock)

@@ -212,10 +212,12 @@ func New(o Options) (*Server, error) {
 
 func (s *Server) newTable() *command.Table {
 	t := command.NewTable()
-	s.telemetry = telemetry.NewRecorder(telemetry.Host{Commands: t, Stats: &s.stats, Clock: &s.clock,
+	s.telemetry = telemetry.NewRecorder(telemetry.Host{Commands: t, Stats: &s.stats, Clock: &s.clock, Noticef: s.log.Noticef,
 		Config: func() *config.Config { return s.config },
 		After:  func(d time.Duration, f func()) *reactor.Timer { return s.reactor.After(d, f) }})
-	t.Add(commanddoc.Describe(slices.Concat(s.connectionSpecs(), s.transactionSpecs(), s.scriptSpecs(), s.serverSpecs(), s.telemetry.Specs(), s.clusterSpecs(), s.pubsub.Specs(), s.replicationSpecs(), s.absentSpecs()))...)
+	t.Add(commanddoc.Describe(slices.Concat(s.connectionSpecs(), s.transactionSpecs(), s.scriptSpecs(), s.serverSpecs(),
+		s.telemetry.Specs(), s.clusterSpecs(), s.pubsub.Specs(), s.replicationSpecs(), s.absentSpecs(),
+		[]*command.Spec{s.managed.keyStats.Spec()}))...)
 	t.AddInternal(s.managed.mover.Specs()...)
 	t.AddInternal(command.RoaringSpecs()...)
 	s.selectCommand, _ = t.Find([]byte("select"))
@@ -340,6 +342,7 @@ func (s *Server) closeEverything() {
 	s.managed.node.Close()
 	s.managed.mover.Close()
 	s.repl.checks.Close()
+	s.managed.keyStats.Close()
 	s.stopReplication()
 	s.stopManaged()
 	for _, c := range s.conns {

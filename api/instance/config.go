@@ -55,6 +55,9 @@ type ConfigState struct {
 	Drift []Drift `json:"drift,omitempty"`
 	// ReachableMaxBytes is that of the last ConfigRequest, and 0 before the first. It is nil before 0.6.0.
 	ReachableMaxBytes *int64 `json:"reachableMaxBytes,omitempty"`
+	// KnowsKeyMetrics says that the server takes lockstep-key-groups and lockstep-watched-keys. Before 0.7.0 it would
+	// refuse a whole file that has one of them.
+	KnowsKeyMetrics bool `json:"knowsKeyMetrics,omitempty"`
 }
 
 // Reflects reports whether the server has all of a request that it understands, so that the request need not be sent.

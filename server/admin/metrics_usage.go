@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/keymetrics"
 )
 
 // Usage are the counters that are gathered only for a scrape, by the reactor.
@@ -22,6 +23,7 @@ type Usage struct {
 
 	Links map[string]LinkUsage // by the address of the replica
 	Shard *ShardUsage          // nil: the server has all keys
+	Keys  keymetrics.Usage
 }
 
 // LinkUsage counts what a replica was sent on its present connection, before and after compression.
@@ -55,6 +57,7 @@ var (
 		descDuration, descFailures, descErrors, descUsedMemory, descMaxMemory, descEvictedKeys, descEvictedClients,
 		descGrowthWait, descLinkBytes, descBlocked, descMaxClients, descVolumeSize, descVolumeFree, descDiskVerdict, descUnsynced,
 		descSlots, descHiddenKeys, descCrossSlot, descDropped,
+		descKeyLength, descKeyMemory, descGroupLag, descGroupPending, descGroupKeys, descGroupBytes, descGroupNoTTL, descGroupTime,
 	}
 )
 
@@ -79,6 +82,7 @@ func collectUsage(out sink, u *Usage) {
 		return
 	}
 	collectShard(out, u.Shard)
+	collectKeys(out, u.Keys)
 	for address, l := range u.Links {
 		out.count(descLinkBytes, l.PlainBytes, address, "plain")
 		out.count(descLinkBytes, l.WireBytes, address, "wire")

@@ -212,6 +212,9 @@ type Config struct {
 	HTTPPort        int    // lockstep-http-port; -1: 8080 when managed, off otherwise
 	RedisVersion    string // lockstep-redis-version, which clients are told
 
+	KeyGroups   []string // lockstep-key-groups, as words: see package keymetrics
+	WatchedKeys []string // lockstep-watched-keys, the same
+
 	SentinelPort        int    // lockstep-sentinel-port; 0: the server does not answer as Sentinel
 	SentinelName        string // lockstep-sentinel-name
 	SentinelAnonymous   bool   // lockstep-sentinel-anonymous

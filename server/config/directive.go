@@ -202,6 +202,14 @@ func words(name string, field func(*Config) *[]string, flags directiveFlags, che
 		}}
 }
 
+// checkedBy makes a check for words of a parser.
+func checkedBy[T any](parse func([]string) (T, error)) func([]string) error {
+	return func(w []string) error {
+		_, err := parse(w)
+		return err
+	}
+}
+
 // splitWords takes words that came as one, as CONFIG SET gives them, apart.
 func splitWords(w []string) []string {
 	return strings.Fields(strings.Join(w, " "))

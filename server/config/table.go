@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/lockstep-db/lockstep/internal/keymetrics"
 	"github.com/lockstep-db/lockstep/internal/slots"
 )
 
@@ -211,6 +212,8 @@ func ownDirectives() []directive {
 		enum("lockstep-stream-clock", "", func(c *Config) *string { return &c.StreamClock }, immutable, "auto", "yes", "no"),
 		enum("lockstep-repl-compression", "", func(c *Config) *string { return &c.ReplCompression }, 0, "auto", "yes", "no"),
 		integer("lockstep-flush-retention", "", func(c *Config) *int { return &c.FlushRetention }, 0, maxInt32, 0),
+		words(keymetrics.GroupsDirective, func(c *Config) *[]string { return &c.KeyGroups }, 0, checkedBy(keymetrics.ParseGroups)),
+		words(keymetrics.KeysDirective, func(c *Config) *[]string { return &c.WatchedKeys }, 0, checkedBy(keymetrics.ParseKeys)),
 		memory("lockstep-disk-backlog-size", "", func(c *Config) *int64 { return &c.DiskBacklogSize }, 0, math.MaxInt64, 0),
 	}
 }

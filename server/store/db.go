@@ -100,6 +100,7 @@ func (db *DB) Copy(from []byte, dst *DB, to []byte) bool {
 // Clear removes every key of the database (FLUSHDB). Memory is given back by
 // later calls of Keyspace.Step, and by those that add keys.
 func (db *DB) Clear() {
+	db.ks.generation++
 	old := db.space
 	db.space = db.ks.newSpace(db.id)
 	db.ks.discard(old)

@@ -24,6 +24,8 @@ type Keyspace struct {
 	producing     []*Stream // those that remember entries of producers, in no order
 	nextProducing int       // the one of them to look at next for old entries
 
+	generation uint64 // see Generation
+
 	sharded bool // see slots.go
 	hidden  slots.Set
 }
@@ -80,11 +82,16 @@ func (k *Keyspace) Len() int {
 // DB returns database i, 0 <= i < Databases().
 func (k *Keyspace) DB(i int) *DB { return k.dbs[i] }
 
+// Generation changes whenever the contents of a database are replaced as a whole: by Clear, FlushAll, Swap or
+// TakeBeside. A cursor of Scan means nothing in another generation.
+func (k *Keyspace) Generation() uint64 { return k.generation }
+
 // Hash is the hash of key, for Prefetch.
 func (k *Keyspace) Hash(key []byte) Hash { return Hash(k.hash.sum(key)) }
 
 // Swap exchanges the contents of databases i and j (SWAPDB).
 func (k *Keyspace) Swap(i, j int) {
+	k.generation++
 	k.dbs[i].space, k.dbs[j].space = k.dbs[j].space, k.dbs[i].space
 	k.dbs[i].space.id, k.dbs[j].space.id = i, j
 }
@@ -92,6 +99,7 @@ func (k *Keyspace) Swap(i, j int) {
 // FlushAll removes every key of every database (FLUSHALL). Memory is given
 // back by later calls of Step, and by those that add keys.
 func (k *Keyspace) FlushAll() {
+	k.generation++
 	old := make([]*space, len(k.dbs))
 	for i, db := range k.dbs {
 		old[i], db.space = db.space, k.newSpace(i)

@@ -26,6 +26,7 @@ func docs(specs []*command.Spec) map[string]command.Doc {
 	add("server", serverDocs())
 	add("server", aclDocs())
 	add("server", diagnosticDocs())
+	add("server", insightDocs())
 	add("scripting", scriptingDocs())
 	add("pubsub", pubsubDocs())
 	add("cluster", clusterDocs(specs))

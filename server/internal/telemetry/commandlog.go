@@ -5,6 +5,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/acl"
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/config"
 	"github.com/lockstep-db/lockstep/server/internal/arg"
@@ -53,6 +54,7 @@ func (r *Recorder) Configure() {
 	if ms := cfg.LatencyMonitorThreshold; ms > 0 {
 		r.notable = min(r.notable, time.Duration(min(ms, math.MaxInt64/int64(time.Millisecond)))*time.Millisecond)
 	}
+	r.notable = min(r.notable, stallTime)
 	if r.hot != nil && r.hot.running {
 		r.notable = 0
 	}
@@ -88,22 +90,29 @@ type Execution struct {
 	Keys       *keys.Refs
 	Took       time.Duration
 	ReplyBytes int
-	Muted      bool   // the reply does not reach the client
-	Peer, Name string // of the client; for a script's command, of the script's
+	Muted      bool      // the reply does not reach the client
+	Peer, Name string    // of the client; for a script's command, of the script's
+	User       *acl.User // nil for the replication stream
 	// Duplicate says that others account for its cost: a script counts as a whole, and a transaction by its
 	// commands, which have the keys.
 	Duplicate bool
 }
 
-// Notable reports whether a command has to be passed to Note. The bitwise OR is never less than the larger size,
-// so one comparison rules out both.
+// Notable reports whether a command has to be passed to Note. Call it once for each command. The bitwise OR is never
+// less than the larger size, so one comparison rules out both.
 func (r *Recorder) Notable(took time.Duration, requestBytes, replyBytes int) bool {
-	return took >= r.notable || requestBytes|replyBytes >= r.sizeable
+	return r.profile.Spend(took) || took >= r.notable || requestBytes|replyBytes >= r.sizeable
 }
 
 // Note logs a command if its time or a size exceeds a threshold.
 func (r *Recorder) Note(e Execution) {
 	call, spec, took := e.Call, e.Spec, e.Took
+	if r.profile.Due() {
+		r.sample(e)
+	}
+	if took >= stallTime {
+		r.logStall(e)
+	}
 	event := "command"
 	if spec.Has(command.Fast) {
 		event = "fast-command"

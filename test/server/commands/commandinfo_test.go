@@ -56,7 +56,7 @@ var describedDifferently = []string{
 	"lmovem ", "blmovem ", "zmove ", "bzmove ", "zmovemember ", "move ", // Valkey 9.2 takes REPLACE
 	"hgetex ", "hsetex ", "hgetdel ", "hotkeys ", "hotkeys|",
 	"client|capa ", "client|import-source ", "cluster|myshardid ", "cluster|slot-stats ", // came with Valkey 8 and 7.2
-	"replcheck ", "replcheck|", // only Lockstep has it
+	"replcheck ", "replcheck|", "keystats ", "keystats|", "loadprofile ", // only Lockstep has them
 	// Later versions show the map of slots while they load.
 	"cluster|info has flags", "cluster|myid has flags", "cluster|nodes has flags", "cluster|shards has flags", "cluster|slots has flags",
 }

@@ -1,0 +1,63 @@
+package loadprofile
+
+import (
+	"math"
+
+	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/arg"
+	"github.com/lockstep-db/lockstep/server/resp"
+)
+
+// Spec returns the command LOADPROFILE. It is for administrators, since it names the keys and addresses of all clients.
+// The Profiler must not move afterwards.
+func (p *Profiler) Spec() *command.Spec {
+	const flags = command.Admin | command.NoScript | command.Loading | command.Stale
+	return &command.Spec{Name: "loadprofile", Arity: 1, Flags: flags, Run: p.cmdLoadProfile}
+}
+
+// cmdLoadProfile replies as docs/reference/top.md describes.
+func (p *Profiler) cmdLoadProfile(call *command.Call) {
+	p.want()
+	out, last := call.Out, p.last
+	if last == nil {
+		out.Null()
+		return
+	}
+	out.Map(8)
+	arg.IntField(out, "window-ms", (last.ended - last.began).Milliseconds())
+	arg.IntField(out, "age-ms", (p.host.Elapsed() - last.ended).Milliseconds())
+	arg.IntField(out, "samples", int64(last.total.samples))
+	last.total.reply(out)
+	replyEntries(out, "clients", last.clients, 4, func(c Client) {
+		kind := "normal"
+		if c.Stream {
+			kind = "replication"
+		}
+		arg.TextField(out, "kind", kind)
+		arg.TextField(out, "host", c.Host)
+		arg.TextField(out, "name", c.Name)
+		arg.TextField(out, "user", c.User)
+	})
+	replyEntries(out, "keys", last.keys, 2, func(k key) {
+		arg.TextField(out, "name", k.name)
+		arg.IntField(out, "db", int64(k.database))
+	})
+	replyEntries(out, "commands", last.commands, 1, func(name string) { arg.TextField(out, "name", name) })
+}
+
+// reply writes two fields.
+func (c cost) reply(out *resp.Writer) {
+	arg.IntField(out, "time-ns", c.time.Nanoseconds())
+	arg.IntField(out, "calls", int64(math.Round(c.calls)))
+}
+
+// replyEntries writes a list of maps. identify writes the first fields of each, and fields is their number.
+func replyEntries[T any](out *resp.Writer, name string, entries []entry[T], fields int, identify func(T)) {
+	out.BulkString(name)
+	out.Array(len(entries))
+	for _, e := range entries {
+		out.Map(fields + 2)
+		identify(e.of)
+		e.reply(out)
+	}
+}
