@@ -48,6 +48,8 @@ func TestRulesOfAShardSet(t *testing.T) {
 		"shards: 1, announce: '{shard}.example.com:70000'":                               "and a port",
 		"shards: 1, redirectPeriod: 1d":                                                  "between 1s and 168h",
 		"shards: 1, template: {instances: 10}":                                           "between 1 and 9",
+		"shards: 1, template: {monitoring: {keys: [{name: a}]}}":                         "",
+		"shards: 1, template: {monitoring: {keys: [{name: a, database: 1}]}}":            "only database 0",
 		"shards: 1, template: {services: {sentinel: {}}}":                                "use a cluster client",
 		"shards: 1, template: {services: {readOnly: {type: NodePort, nodePort: 30000}}}": "cannot share one",
 		"shards: 1, template: {bootstrap: {recovery: {archive: {source: 's3://b'}}}}":    "",

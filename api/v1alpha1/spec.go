@@ -617,6 +617,21 @@ type MonitoringSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self.all(k, !k.startsWith('lockstep.dev/') && !k.startsWith('app.kubernetes.io/'))",message="monitoring.podLabels cannot set labels of lockstep.dev/ or app.kubernetes.io/: the operator sets those"
 	// +optional
 	PodLabels map[string]LabelValue `json:"podLabels,omitempty"`
+	// keyGroups are glob patterns, such as "sess:*". Every five minutes the replicas count keys and
+	// memory for each. A key counts for the first that matches. The patterns become labels of metrics,
+	// which need no authentication.
+	// +kubebuilder:validation:MaxItems=64
+	// +listType=set
+	// +optional
+	KeyGroups []KeyText `json:"keyGroups,omitempty"`
+	// keys have their length and memory reported at each scrape, and streams also the lag of their
+	// consumer groups. The names of these keys and groups become labels of metrics.
+	// +kubebuilder:validation:MaxItems=100
+	// +listType=map
+	// +listMapKey=name
+	// +listMapKey=database
+	// +optional
+	Keys []WatchedKey `json:"keys,omitempty"`
 }
 
 // LabelValue is the value of a label.

@@ -178,6 +178,11 @@ var creations = []struct {
 	{"a service of an unknown type names the known ones", cluster("services: {readWrite: {type: ExternalName}}"), `supported values: "ClusterIP", "NodePort", "LoadBalancer"`},
 	{"a load balancer with annotations is allowed", cluster("services: {readWrite: {type: LoadBalancer, annotations: {a.b/c: d}}}"), ""},
 	{"the operator's labels are not the user's", cluster("monitoring: {podLabels: {lockstep.dev/role: primary}}"), "the operator sets those"},
+	{"one name may be watched in two databases", cluster("monitoring: {keys: [{name: a}, {name: a, database: 1}]}"), ""},
+	{"a key that is watched twice is refused", cluster("monitoring: {keys: [{name: a}, {name: a, database: 0}]}"), "Duplicate value"},
+	{"a pattern that is listed twice is refused", cluster("monitoring: {keyGroups: ['a*', 'a*']}"), "Duplicate value"},
+	{"an empty pattern is refused", cluster("monitoring: {keyGroups: ['']}"), "at least 1"},
+	{"a key's name is measured in bytes", cluster("monitoring: {keys: [{name: " + strings.Repeat("队", 86) + "}]}"), "256 bytes or fewer"},
 	{"a toleration is allowed", cluster("scheduling: {tolerations: [{key: dedicated, operator: Exists, effect: NoSchedule}]}"), ""},
 	{"an unknown field in scheduling is named", cluster("scheduling: {nodeName: a}"), "unknown field spec.scheduling.nodeName"},
 }

@@ -46,12 +46,15 @@ func (rp report) configApplied() metav1.Condition {
 	if obstacle := rp.obs.Size.Obstacle; obstacle.Reason != "" {
 		return condition(kind, false, obstacle.Reason, "%s", obstacle.Message)
 	}
-	var pending, drift []string
+	var pending, drift, tooOld []string
 	reason := v1alpha1.ReasonConfigDrift
 	for _, m := range rp.obs.Members {
 		changesInPlace := m.Pod.Resizing || m.Pod.Reconfiguring
 		if m.Wanted && changesInPlace && m.heard() {
 			pending = append(pending, m.Name)
+		}
+		if rp.cluster.Spec.Monitoring.AsksForKeyMetrics() && m.Wanted && m.heard() && !rp.configOf(m).KnowsKeyMetrics {
+			tooOld = append(tooOld, m.Name)
 		}
 		for _, d := range rp.configOf(m).Drift {
 			drift = append(drift, fmt.Sprintf("%s has %s %q instead of %q", m.Name, d.Name, d.Running, d.Declared))
@@ -65,6 +68,9 @@ func (rp report) configApplied() metav1.Condition {
 		return condition(kind, false, v1alpha1.ReasonConfigPending, "directives or resources are being changed without a restart on %s", strings.Join(pending, ", "))
 	case len(drift) > 0:
 		return condition(kind, false, reason, "a CONFIG SET lasts only until that server restarts, so put the change into spec.config or undo it: %s", strings.Join(drift, "; "))
+	case len(tooOld) > 0:
+		return condition(kind, false, v1alpha1.ReasonInstancesTooOld, "monitoring.keyGroups and monitoring.keys need Lockstep 0.7.0, "+
+			"and are left out on %s: update spec.image, or remove those fields", strings.Join(tooOld, ", "))
 	}
 	return condition(kind, true, v1alpha1.ReasonConfigInForce, "no instance reports a directive that differs from the spec")
 }

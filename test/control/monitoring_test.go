@@ -42,9 +42,10 @@ func TestPrometheusSeesFaultsComeAndGo(t *testing.T) {
 	program := prometheusProgram(t)
 	rig.Program(t, "lockstep-archiver")
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{
-		Paused:   true, // until the volumes are mounted
-		Failover: v1alpha1.FailoverSpec{Automatic: new(false)},
-		Config:   map[string]v1alpha1.DirectiveValue{"maxmemory": "64mb"},
+		Paused:     true, // until the volumes are mounted
+		Failover:   v1alpha1.FailoverSpec{Automatic: new(false)},
+		Config:     map[string]v1alpha1.DirectiveValue{"maxmemory": "64mb"},
+		Monitoring: watchedQueue(),
 	})
 	volumes := c.kubelet.Dir
 	c.succeeds(syscall.Mount("volumes", volumes, "tmpfs", 0, "size=400m"))
@@ -84,7 +85,44 @@ func TestPrometheusSeesFaultsComeAndGo(t *testing.T) {
 	if c.clientOf(primary).Incr(t.Context(), "large").Err() == nil {
 		t.Error("no error reply for the dashboard to show")
 	}
-	c.everyPanelHasData("dashboard.json", "standby_lag", "backup_last_verified")
+	c.everyPanelHasData("dashboard.json", "standby_lag", "backup_last_verified", "stream_group_lag")
+}
+
+func watchedQueue() v1alpha1.MonitoringSpec {
+	return v1alpha1.MonitoringSpec{KeyGroups: []v1alpha1.KeyText{"c*"}, Keys: []v1alpha1.WatchedKey{{Name: "celery"}, {Name: "orders"}}}
+}
+
+func TestPrometheusSeesAQueueFillFailOverAndEmpty(t *testing.T) {
+	program := prometheusProgram(t)
+	c := newCluster(t, v1alpha1.LockstepClusterSpec{Monitoring: watchedQueue()})
+	first := c.ready().Status.Primary
+	c.startPrometheus(program)
+	const length = `lockstep_key_length{key="celery"}`
+	c.hasData(length + " == 0")
+	var next string
+	c.alerts("QueueTooLong", func() {
+		primary := c.clientOf(first)
+		c.succeeds(primary.XGroupCreateMkStream(t.Context(), "orders", "billing", "0").Err())
+		c.succeeds(primary.RPush(t.Context(), "celery", slices.Repeat([]any{"job"}, 1500)...).Err())
+		c.succeeds(primary.Do(t.Context(), "WAIT", 2, 0).Err())
+	}, func() {
+		c.signalAll(syscall.SIGKILL, first)
+		next = c.failedOver(1).To
+		c.hasData(fmt.Sprintf(`lockstep_key_length{key="celery", pod=%q} == 1500 and on () count(%s) == 1`, next, length))
+		c.hasData(`ALERTS{alertname="QueueTooLong", alertstate="firing"}`)
+		c.succeeds(c.clientOf(next).Del(t.Context(), "celery").Err())
+	})
+	c.hasData(length + " == 0")
+	c.hasData(`max by (db, key, group) (lockstep_stream_group_lag{group="billing"}) == 0`)
+	c.hasData(fmt.Sprintf(`count(lockstep_key_group_keys{pattern="c*"}) == 2 unless on () lockstep_key_group_keys{pod=%q}`, next))
+}
+
+// sampleAlert returns the rule file within the sample, with shorter times.
+func (c *cluster) sampleAlert() []byte {
+	text, err := os.ReadFile("../../config/samples/prometheus/queue_alert.yaml")
+	c.succeeds(err)
+	_, rules, _ := strings.Cut(string(text), "\nspec:\n")
+	return []byte(strings.NewReplacer("for: 10m", "for: 1s", "[1m]", "[5s]").Replace(rules))
 }
 
 func (c *cluster) succeeds(err error) {
@@ -108,7 +146,7 @@ func (c *cluster) startPrometheus(program string) {
 	c.t.Cleanup(operator.Close)
 	config := fmt.Sprintf(`
 global: {scrape_interval: 1s, evaluation_interval: 1s}
-rule_files: [rules.yaml]
+rule_files: [rules.yaml, sample.yaml]
 scrape_configs:
 - {job_name: lockstep-operator, honor_labels: true, static_configs: [{targets: [%q], labels: {namespace: lockstep-system}}]}
 - job_name: lockstep
@@ -125,6 +163,7 @@ scrape_configs:
 	server.Dir = c.t.TempDir()
 	c.succeeds(os.WriteFile(filepath.Join(server.Dir, "config.yaml"), []byte(config), 0o600))
 	c.succeeds(os.WriteFile(filepath.Join(server.Dir, "rules.yaml"), regexp.MustCompile(`for: \w+`).ReplaceAll(rules, []byte("for: 1s")), 0o600))
+	c.succeeds(os.WriteFile(filepath.Join(server.Dir, "sample.yaml"), c.sampleAlert(), 0o600))
 	rig.Start(c.t, server, "")
 	c.hasData(fmt.Sprint("sum(up) == ", 1+c.get().Spec.Instances))
 }

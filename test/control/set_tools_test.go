@@ -51,7 +51,7 @@ func TestThePluginOperatesASet(t *testing.T) {
 func TestPrometheusSeesASet(t *testing.T) {
 	program := prometheusProgram(t)
 	s := newSet(t, v1alpha1.LockstepShardSetSpec{Shards: 1, CrossSlot: v1alpha1.CrossSlotCount, Template: v1alpha1.LockstepClusterSpec{
-		Instances: 1, Config: map[string]v1alpha1.DirectiveValue{"maxmemory": "64mb"},
+		Instances: 1, Config: map[string]v1alpha1.DirectiveValue{"maxmemory": "64mb"}, Monitoring: watchedQueue(),
 	}})
 	first := s.shard(s.balanced().Status.Shards[0].Name)
 	primary := first.ready().Status.Primary
@@ -64,5 +64,5 @@ func TestPrometheusSeesASet(t *testing.T) {
 	first.succeeds(first.kubelet.signal(primary, syscall.SIGCONT))
 	first.hasData("absent(" + firing + ")")
 
-	first.everyPanelHasData("dashboard-shard-sets.json", "backup_current")
+	first.everyPanelHasData("dashboard-shard-sets.json", "backup_current", "stream_group_lag")
 }

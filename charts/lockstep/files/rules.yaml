@@ -88,6 +88,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.namespace }}/{{ $labels.cluster }} uses over three quarters of maxmemory, and cannot grow"
+      description: "To see which keys fill it, run: kubectl lockstep keys {{ $labels.cluster }} -n {{ $labels.namespace }}"
       runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepcannotgrow
   - alert: LockstepMemoryFull
     expr: |-
@@ -97,6 +98,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.namespace }}/{{ $labels.cluster }} uses over 90% of maxmemory and evicts no keys, so it may soon refuse writes"
+      description: "To see which keys fill it, run: kubectl lockstep keys {{ $labels.cluster }} -n {{ $labels.namespace }}"
       runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepmemoryfull
   - alert: LockstepTooManyConnections
     expr: |-

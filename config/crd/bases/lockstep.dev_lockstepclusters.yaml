@@ -994,6 +994,56 @@ spec:
                 default: {}
                 description: monitoring of the instances.
                 properties:
+                  keyGroups:
+                    description: |-
+                      keyGroups are glob patterns, such as "sess:*". Every five minutes the replicas count keys and
+                      memory for each. A key counts for the first that matches. The patterns become labels of metrics,
+                      which need no authentication.
+                    items:
+                      description: KeyText is a key's name, or a pattern for names.
+                      maxLength: 256
+                      minLength: 1
+                      type: string
+                      x-kubernetes-validations:
+                      - message: a key's name or pattern in monitoring must have 256
+                          bytes or fewer
+                        rule: size(bytes(self)) <= 256
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: set
+                  keys:
+                    description: |-
+                      keys have their length and memory reported at each scrape, and streams also the lag of their
+                      consumer groups. The names of these keys and groups become labels of metrics.
+                    items:
+                      description: WatchedKey is a key with metrics of its own, such
+                        as a queue.
+                      properties:
+                        database:
+                          default: 0
+                          description: database that has the key.
+                          format: int32
+                          maximum: 2147483647
+                          minimum: 0
+                          type: integer
+                        name:
+                          description: name of the key, exactly; it is no pattern.
+                          maxLength: 256
+                          minLength: 1
+                          type: string
+                          x-kubernetes-validations:
+                          - message: a key's name or pattern in monitoring must have
+                              256 bytes or fewer
+                            rule: size(bytes(self)) <= 256
+                      required:
+                      - name
+                      type: object
+                    maxItems: 100
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    - database
+                    x-kubernetes-list-type: map
                   podLabels:
                     additionalProperties:
                       description: LabelValue is the value of a label.

@@ -744,6 +744,44 @@ spec:
                   monitoring:
                     default: {}
                     properties:
+                      keyGroups:
+                        items:
+                          maxLength: 256
+                          minLength: 1
+                          type: string
+                          x-kubernetes-validations:
+                          - message: a key's name or pattern in monitoring must have
+                              256 bytes or fewer
+                            rule: size(bytes(self)) <= 256
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: set
+                      keys:
+                        items:
+                          properties:
+                            database:
+                              default: 0
+                              format: int32
+                              maximum: 2147483647
+                              minimum: 0
+                              type: integer
+                            name:
+                              maxLength: 256
+                              minLength: 1
+                              type: string
+                              x-kubernetes-validations:
+                              - message: a key's name or pattern in monitoring must
+                                  have 256 bytes or fewer
+                                rule: size(bytes(self)) <= 256
+                          required:
+                          - name
+                          type: object
+                        maxItems: 100
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        - database
+                        x-kubernetes-list-type: map
                       podLabels:
                         additionalProperties:
                           maxLength: 63
@@ -2188,6 +2226,10 @@ spec:
             - message: 'template.fencedInstances cannot be used: an instance belongs
                 to one shard, so set the field on that LockstepCluster'
               rule: '!has(self.template.fencedInstances)'
+            - message: 'template.monitoring.keys can name only database 0: a shard
+                has no other'
+              rule: '!has(self.template.monitoring.keys) || self.template.monitoring.keys.all(k,
+                k.database == 0)'
             - message: 'template.services.sentinel cannot be used: Sentinel''s clients
                 do not follow slots; use a cluster client'
               rule: '!has(self.template.services.sentinel)'

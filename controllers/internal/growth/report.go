@@ -247,8 +247,8 @@ func (p *Plan) AnnounceEviction(s *scope.Scope) bool {
 func (p *Plan) AnnounceSteps(s *scope.Scope, was v1alpha1.SizeStatus) {
 	now := p.Size
 	if was.ReachedBytes > 0 && now.ReachedBytes > 0 && now.TargetBytes > was.TargetBytes {
-		s.Note("MemoryGrowing", "Grow", "the memory limit grows from %s to %s, because %s",
-			spell(was.TargetBytes), spell(now.TargetBytes), p.causeOfStep(was))
+		s.Note("MemoryGrowing", "Grow", "the memory limit grows from %s to %s, because %s; kubectl lockstep keys %s shows what fills it",
+			spell(was.TargetBytes), spell(now.TargetBytes), p.causeOfStep(was), p.Cluster.Name)
 	}
 	if was.ReachedBytes > 0 && now.ReachedBytes > was.ReachedBytes {
 		data, _, _ := desired.MemoryShares(p.Cluster, now.ReachedBytes)

@@ -83,6 +83,9 @@ func configure(c *v1alpha1.LockstepCluster, pod *corev1.Pod, st *instance.Status
 		return Change{}
 	}
 	file := desired.LiveConfig(c, sized.WithoutLoadLimit(c, pod, desired.MemoryLimit(pod)))
+	if st.Config.KnowsKeyMetrics {
+		file += keyMetricsConfig(c.Spec.Monitoring)
+	}
 	version := instance.ConfigVersion(file)
 	switch declared := desired.DeclaredConfig(pod); {
 	case declared != file && (declared != "" || st.Config.Version != version || sized.Autoscales(c)): // see followMaxmemory

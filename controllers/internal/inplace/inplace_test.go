@@ -118,3 +118,18 @@ func TestThePrimaryIsResizedLastAndNobodyUsesMoreBeforeAllHaveIt(t *testing.T) {
 		t.Error("only the larger one has to wait")
 	}
 }
+
+func TestOnlyServersThatKnowThemAreToldOfKeyMetrics(t *testing.T) {
+	r := newRunning()
+	mounted := desired.Config(r.c)
+	r.c.Spec.Monitoring.KeyGroups = []v1alpha1.KeyText{"sess:*", "a b\nport 1"}
+	r.c.Spec.Monitoring.Keys = []v1alpha1.WatchedKey{{Name: "celery"}, {Name: "orders", Database: 1}}
+	if got := r.plan(); got != (Change{}) || desired.Config(r.c) != mounted {
+		t.Errorf("for an older server: %+v, and new pods mount %s", got, desired.Config(r.c))
+	}
+	r.m.View.Status.Config.KnowsKeyMetrics = true
+	const lines = "lockstep-key-groups sess:* a%20b%0Aport%201\nlockstep-watched-keys 0:celery 1:orders\n"
+	if got := r.plan(); got != (Change{Config: mounted + lines, Reconfiguring: true}) {
+		t.Errorf("got %+v", got)
+	}
+}
