@@ -45,6 +45,18 @@ var rules = []struct {
 		why:   "only the archiver has the store's credentials, and the memory for its clients",
 	},
 	{
+		name:  "the server links no terminal library",
+		from:  "cmd/lockstep-server",
+		never: below("charm.land", "github.com/charmbracelet"),
+		why:   "only the plugin draws on a terminal",
+	},
+	{
+		name:  "the operator links no terminal library",
+		from:  "cmd/lockstep-operator",
+		never: below("charm.land", "github.com/charmbracelet"),
+		why:   "only the plugin draws on a terminal",
+	},
+	{
 		name:  "the archive's decisions link no cloud SDK",
 		from:  "internal/archive",
 		never: below("gocloud.dev", "github.com/aws", "github.com/Azure/azure-sdk-for-go", "cloud.google.com"),

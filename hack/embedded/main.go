@@ -68,7 +68,7 @@ func run(o options) (err error) {
 	}
 
 	nodes := &kubelet.Kubelet{
-		API: api, Network: network, Dir: o.dir, Nodes: 3, Logf: log.Printf,
+		API: api, Network: network, Dir: o.dir, Nodes: 3, ForwardsPorts: true, Logf: log.Printf,
 		Program: func(_, command string) (string, error) { return filepath.Join(o.programs, filepath.Base(command)), nil },
 		Adjust:  func(_ *corev1.Pod, cmd *exec.Cmd) { cmd.Env = append(cmd.Env, "DEMO_HOSTS="+dns.file) },
 	}

@@ -113,7 +113,7 @@ seconds() { awk -v micros="$1" 'BEGIN { printf "%.3f", micros / 1000000 }'; }
 
 print_usage() {
 	# kubectl takes no options in front of a plugin's name.
-	local plugin="kubectl lockstep status $NAME -n $NAMESPACE"
+	local plugin="kubectl lockstep top $NAME -n $NAMESPACE"
 	local kubectl="kubectl" redis="kubectl --namespace $NAMESPACE exec -it client -- redis-cli"
 	local password="-n $NAMESPACE get secret $NAME-app -o go-template='{{.data.password | base64decode}}'" note=
 	case $CLUSTER in
@@ -121,7 +121,7 @@ print_usage() {
 		kubectl="dist/demo/kubectl --kubeconfig dist/embedded/kubeconfig"
 		plugin="dist/demo/$plugin --kubeconfig dist/embedded/kubeconfig"
 		redis="REDISCLI_AUTH=\$($kubectl $password) dist/demo/demo-client"
-		note=" Any Redis client reaches its primary at $SERVICE:6379."$'\n'"The nodes are simulated: the pods' logs are in dist/embedded, and kubectl logs, exec and port-forward do not work."
+		note=" Any Redis client reaches its primary at $SERVICE:6379."$'\n'"The nodes are simulated: the pods' logs are in dist/embedded, and kubectl logs and exec do not work."
 		;;
 	local)
 		kubectl="hack/cluster/cluster kubectl"

@@ -2,8 +2,6 @@ package control
 
 import (
 	"fmt"
-	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -11,15 +9,20 @@ import (
 	"os"
 	"path/filepath"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/portforward"
-	"k8s.io/streaming/pkg/httpstream"
-	"k8s.io/streaming/pkg/httpstream/spdy"
+
+	"github.com/lockstep-db/lockstep/internal/rig/proxy"
 )
 
-// forwardingKubeconfig returns a file for an API server that also forwards ports, which the simulated nodes cannot.
+// forwardingKubeconfig returns a file for an API server that also forwards ports, also to pods that have no node.
 func (c *cluster) forwardingKubeconfig() string {
+	c.t.Helper()
+	file, _ := c.breakableKubeconfig()
+	return file
+}
+
+// breakableKubeconfig is the same through a proxy. After cutOff nothing passes that, and no connection ends.
+func (c *cluster) breakableKubeconfig() (file string, cutOff func()) {
 	c.t.Helper()
 	api, err := url.Parse(stage.api.Config.Host)
 	c.succeeds(err)
@@ -28,41 +31,13 @@ func (c *cluster) forwardingKubeconfig() string {
 	c.succeeds(err)
 	routes := http.NewServeMux()
 	routes.Handle("/", toAPI)
-	routes.HandleFunc("POST /api/v1/namespaces/{namespace}/pods/{pod}/portforward", c.forwardPort)
+	routes.HandleFunc("POST /api/v1/namespaces/{namespace}/pods/{pod}/portforward", c.kubelet.ForwardPort)
 	server := httptest.NewServer(routes)
 	c.t.Cleanup(server.Close)
-	file := filepath.Join(c.t.TempDir(), "config")
+	way := proxy.Start(c.t, server.Listener.Addr().String())
+	file = filepath.Join(c.t.TempDir(), "config")
 	const config = `{apiVersion: v1, kind: Config, current-context: here, clusters: [{name: here, cluster: {server: %q}}],
   contexts: [{name: here, context: {cluster: here, namespace: %s}}]}`
-	c.succeeds(os.WriteFile(file, fmt.Appendf(nil, config, server.URL, c.namespace), 0o600))
-	return file
-}
-
-// forwardPort carries one connection to a pod's client port.
-func (c *cluster) forwardPort(w http.ResponseWriter, r *http.Request) {
-	if _, err := httpstream.Handshake(r, w, []string{portforward.PortForwardProtocolV1Name}); err != nil {
-		return // it has answered
-	}
-	data := make(chan httpstream.Stream, 1)
-	tunnel := spdy.NewResponseUpgrader().UpgradeResponse(w, r, func(stream httpstream.Stream, _ <-chan struct{}) error {
-		if stream.Headers().Get(corev1.StreamType) == corev1.StreamTypeData {
-			data <- stream
-		}
-		return nil
-	})
-	if tunnel == nil {
-		return
-	}
-	defer tunnel.Close()
-	select {
-	case <-tunnel.CloseChan():
-	case stream := <-data:
-		pod, err := net.Dial("tcp", c.kubelet.clientAddress(r.PathValue("pod")))
-		if err != nil {
-			return // the client sees the tunnel end
-		}
-		defer pod.Close()
-		go func() { _, _ = io.Copy(stream, pod) }() // ends with pod
-		_, _ = io.Copy(pod, stream)
-	}
+	c.succeeds(os.WriteFile(file, fmt.Appendf(nil, config, "http://"+way.Addr(), c.namespace), 0o600))
+	return file, way.Freeze
 }

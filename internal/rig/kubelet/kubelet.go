@@ -3,6 +3,7 @@ package kubelet
 import (
 	"context"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"sync"
@@ -37,9 +38,11 @@ type Kubelet struct {
 	Namespace string // the only one whose pods it runs
 	// Nodes is how many it registers and binds pods to. Without any, a deleted pod is gone at once, as
 	// after a forced deletion.
-	Nodes        int
-	Zones        int    // over how many the nodes are spread; 0: they have no zone
-	SharedMemory string // a directory for that of the servers
+	Nodes int
+	// ForwardsPorts lets the API server forward ports to pods. The nodes then cannot be shared with another Kubelet.
+	ForwardsPorts bool
+	Zones         int    // over how many the nodes are spread; 0: they have no zone
+	SharedMemory  string // a directory for that of the servers
 	// Adjust may change a container's command before it starts.
 	Adjust func(*corev1.Pod, *exec.Cmd)
 	// MountClaim may put a file system on the directory of a claim. It is called for each new pod, until it succeeds.
@@ -58,8 +61,14 @@ func (k *Kubelet) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	var api *net.TCPAddr
+	if k.ForwardsPorts {
+		server := k.serveForwarding()
+		defer server.Close()
+		api = server.Listener.Addr().(*net.TCPAddr)
+	}
 	for i := range k.Nodes {
-		if err := k.register(ctx, i); err != nil {
+		if err := k.register(ctx, i, api); err != nil {
 			return fmt.Errorf("register %s: %w", nodeName(i), err)
 		}
 	}
@@ -84,13 +93,18 @@ func (k *Kubelet) Run(ctx context.Context) error {
 
 func nodeName(i int) string { return fmt.Sprint("simulated-", i+1) }
 
-func (k *Kubelet) register(ctx context.Context, i int) error {
+// register takes the address of the kubelet's API; nil if it has none.
+func (k *Kubelet) register(ctx context.Context, i int, api *net.TCPAddr) error {
 	name := nodeName(i)
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelHostname: name}}}
 	if k.Zones > 0 {
 		node.Labels[corev1.LabelTopologyZone] = fmt.Sprint("zone-", i%k.Zones+1)
 	}
 	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
+	if api != nil {
+		node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: api.IP.String()}}
+		node.Status.DaemonEndpoints.KubeletEndpoint.Port = int32(api.Port)
+	}
 	if err := k.API.Client.Create(ctx, node); err != nil {
 		return client.IgnoreAlreadyExists(err) // the kubelets of several namespaces share their nodes
 	}

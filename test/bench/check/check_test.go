@@ -1,4 +1,4 @@
-// Package check measures what a consistency check costs a server with three million keys.
+// Package check measures what walks through all keys cost a server: consistency checks, and statistics of keys.
 package check
 
 import (

@@ -102,7 +102,8 @@ func (p *plugin) root() *cobra.Command {
 			root.AddCommand(verb)
 		}
 	}
-	group("Inspect", p.statusCommand(), p.verifyCommand(), p.lostWritesCommand(), p.logsCommand(), p.reportCommand())
+	group("Inspect", p.statusCommand(), p.topCommand(), p.keysCommand(), p.verifyCommand(), p.lostWritesCommand(), p.logsCommand(),
+		p.reportCommand())
 	group("Connect", p.cliCommand(), p.portForwardCommand())
 	group("Operate", p.switchoverCommand(), p.restartCommand(), p.resyncCommand(), p.fenceCommand(), p.unfenceCommand(), p.hibernateCommand(), p.wakeCommand())
 	group("Back up and migrate", p.backupCommand(), p.archivesCommand(), p.searchCommand(), p.restoreKeysCommand(), p.restoreCommand(),

@@ -1,0 +1,69 @@
+package kubelet
+
+import (
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/tools/portforward"
+	"k8s.io/streaming/pkg/httpstream"
+	"k8s.io/streaming/pkg/httpstream/spdy"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// serveForwarding is the one part of a kubelet's API that the nodes have. It needs no authentication, since it leads
+// only to the pods' addresses, which every local user can reach anyway.
+func (k *Kubelet) serveForwarding() *httptest.Server {
+	routes := http.NewServeMux()
+	routes.HandleFunc("/portForward/{namespace}/{pod}", k.ForwardPort)
+	return httptest.NewTLSServer(routes)
+}
+
+// ForwardPort answers a request for a pod's portforward, whose path has the values "namespace" and "pod".
+func (k *Kubelet) ForwardPort(w http.ResponseWriter, r *http.Request) {
+	k.mu.Lock()
+	pod := k.workers[client.ObjectKey{Namespace: r.PathValue("namespace"), Name: r.PathValue("pod")}]
+	k.mu.Unlock()
+	if pod == nil {
+		http.Error(w, "the pod is not running", http.StatusNotFound)
+		return
+	}
+	if _, err := httpstream.Handshake(r, w, []string{portforward.PortForwardProtocolV1Name}); err != nil {
+		return // it has answered
+	}
+	complaints := map[string]httpstream.Stream{} // by request ID; a client opens that stream first, and one stream at a time
+	tunnel := spdy.NewResponseUpgrader().UpgradeResponse(w, r, func(stream httpstream.Stream, accepted <-chan struct{}) error {
+		id := stream.Headers().Get(corev1.PortForwardRequestIDHeader)
+		if stream.Headers().Get(corev1.StreamType) == corev1.StreamTypeError {
+			complaints[id] = stream
+		} else if complaint := complaints[id]; complaint != nil {
+			delete(complaints, id)
+			go carry(net.JoinHostPort(pod.ip, stream.Headers().Get(corev1.PortHeader)), stream, complaint, accepted) // ends with the tunnel
+		}
+		return nil
+	})
+	if tunnel != nil {
+		<-tunnel.CloseChan()
+		_ = tunnel.Close()
+	}
+}
+
+// carry joins a stream to a port, until either side has ended.
+func carry(address string, data, complaints httpstream.Stream, accepted <-chan struct{}) {
+	<-accepted
+	defer complaints.Close()
+	defer data.Close()
+	pod, err := net.Dial("tcp", address)
+	if err != nil {
+		_, _ = io.WriteString(complaints, err.Error())
+		return
+	}
+	defer pod.Close()
+	go func() {
+		_, _ = io.Copy(pod, data)
+		_ = pod.(*net.TCPConn).CloseWrite()
+	}()
+	_, _ = io.Copy(data, pod)
+}
