@@ -78,9 +78,11 @@ func TestATargetThatRefusesTheConnectionHasCopiedNothing(t *testing.T) {
 	source := from.Client(t)
 	source.Do("SELECT", "3")
 	source.Do("SET", "k", "v")
+	port := fmt.Sprint(servertest.FreePort(t))
 	for want, directives := range map[string][]string{
-		"WRONGPASS":    {"--requirepass", "another"},
-		"out of range": {"--requirepass", "password", "--databases", "2"},
+		"WRONGPASS":              {"--requirepass", "another"},
+		"databases to 4 or more": {"--requirepass", "password", "--databases", "2"},
+		"MOVE the keys there":    {"--requirepass", "password", "--port", port, "--lockstep-slots", "0-16383 127.0.0.1:" + port},
 	} {
 		to := servertest.Start(t, directives...)
 		done, err := copyAll(context.Background(), fmt.Sprintf("redis://127.0.0.1:%d", from.Port), fmt.Sprintf("redis://:password@127.0.0.1:%d", to.Port), false)

@@ -77,6 +77,9 @@ func readFile(ctx context.Context, path string, visit fileVisitor) error {
 	r := rdb.NewReader(file)
 	r.CutLongStrings()
 	r.ListUnsupported(visit.unsupported)
+	if info, err := file.Stat(); err == nil && info.Mode().IsRegular() { // a pipe cannot be read twice
+		r.VerifyBeforeExpanding(file, info.Size())
+	}
 	for ctx.Err() == nil {
 		rec, err := r.Next()
 		if errors.Is(err, io.EOF) {

@@ -2,6 +2,7 @@ package keycopy
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -34,6 +35,9 @@ const (
 	headroomShare = 4
 	// leastPart is about what the source has allocated for each client anyway. Smaller parts would only be slower.
 	leastPart = 32 << 10
+	// mostParts is into how many parts a full cache is divided at most. It evicts with every write anyway, and a part
+	// costs it no more than that share of its keys.
+	mostParts = 1000
 	// blindPart is for a source that does not tell its free memory.
 	blindPart = 1 << 20
 	// headroomLasts is how long the free memory counts as known. Clients may be filling it.
@@ -45,6 +49,8 @@ type headroom struct {
 	most       int64 // Options.BatchBytes
 	bytes      int64
 	measuredAt time.Time
+	// isSlow says that the server's data takes more than mostParts parts of that size, for lack of free memory.
+	isSlow bool
 }
 
 // isTight reports whether the server's memory makes parts smaller than they would otherwise be.
@@ -60,7 +66,10 @@ func (h *headroom) update(ctx context.Context, server *redis.Client) error {
 		return err
 	}
 	text, _ := replies[0].Text() // a refusal leaves no fields
-	h.bytes, h.measuredAt = min(h.most, parseInfo(text).safeReplyBytes(h.most)), time.Now()
+	memory := parseInfo(text)
+	h.bytes, h.measuredAt = min(h.most, memory.safeReplyBytes(h.most)), time.Now()
+	limit, _ := memory.number("maxmemory")
+	h.isSlow = h.isTight() && h.bytes < limit/mostParts
 	return nil
 }
 
@@ -75,7 +84,11 @@ func (i info) safeReplyBytes(most int64) int64 {
 		return most
 	}
 	exempt, _ := i.number("mem_not_counted_for_evict")
-	return max((limit-used+exempt)/headroomShare, leastPart)
+	safe := max((limit-used+exempt)/headroomShare, leastPart)
+	if strings.HasPrefix(i["maxmemory_policy"], "allkeys-") { // any other policy may refuse its clients' writes instead
+		return max(safe, limit/mostParts)
+	}
+	return safe
 }
 
 // warnOfEvictions is called when a server of the source has been read, also if that has failed.

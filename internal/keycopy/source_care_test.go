@@ -86,6 +86,28 @@ func TestANearlyFullSourceKeepsItsKeys(t *testing.T) {
 	}
 }
 
+// Without free memory, a source of any size was read 32 KiB at a time, without a word.
+func TestAFullSourceIsReadInLargePartsOrWithAWarning(t *testing.T) {
+	const keys, bytesEach = 10_000, 10_000
+	for policy, wantSlow := range map[string]bool{"allkeys-lru": false, "noeviction": true} {
+		t.Run(policy, func(t *testing.T) {
+			source := servertest.StartBinary(t, rig.Peer(t, "valkey91"), "--maxmemory-policy", policy, "--enable-debug-command", "yes")
+			c := source.Client(t)
+			c.Must("OK", "DEBUG", "POPULATE", strconv.Itoa(keys), "k", strconv.Itoa(bytesEach))
+			leaveFree(c, 0)
+			parts := 0
+			report, err := Check(t.Context(), Options{From: source.Addr, Progress: func(Result) { parts++ }})
+			if err != nil {
+				t.Fatal(err)
+			}
+			warned := strings.Contains(fmt.Sprint(report.Warnings), "small batches")
+			if isSlow := parts > 2*mostParts; isSlow != wantSlow || warned != wantSlow {
+				t.Errorf("%d parts, with the warnings %q", parts, report.Warnings)
+			}
+		})
+	}
+}
+
 func TestEvictionsAtTheSourceAreAWarning(t *testing.T) {
 	source := servertest.Start(t, "--maxmemory-policy", "allkeys-lru")
 	c := source.Client(t)

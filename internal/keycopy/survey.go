@@ -54,21 +54,35 @@ func (j *job) findShards(ctx context.Context) (err error) {
 	return nil
 }
 
-// checkDatabases refuses a source with keys in a database that shards do not have, before half of it is copied. keys
+// checkDatabases refuses a source with keys in a database that the target does not have, before half of it is copied. keys
 // are their numbers by database.
 func (j *job) checkDatabases(ctx context.Context, source string, keys map[int]int64) error {
 	c := j.target.client(0)
 	defer c.Close()
-	for _, db := range slices.Sorted(maps.Keys(keys)) {
+	// The highest database comes first, so that the advice covers all of them.
+	for _, db := range slices.Backward(slices.Sorted(maps.Keys(keys))) {
 		if db == 0 || keys[db] == 0 {
 			continue
 		}
 		if err := c.Do(ctx, "SELECT", db).Err(); answered(err) {
-			return fmt.Errorf("%s has %d keys in database %d, which %v refuses (%w), so nothing was copied: "+
-				"MOVE them to database 0, or delete them", source, keys[db], db, j.target, err)
+			return fmt.Errorf("%s has %d keys in database %d, which %v refuses (%w), so nothing was copied: %s",
+				source, keys[db], db, j.target, err, j.adviceForDatabase(ctx, db, err))
 		}
 	}
 	return nil
+}
+
+// adviceForDatabase is the remedy for a target that refuses to select a database.
+func (j *job) adviceForDatabase(ctx context.Context, db int, refusal error) string {
+	switch slotMap, _ := j.target.slotMap(ctx); { // without an answer, the target counts as a single server
+	case redis.HasErrorPrefix(refusal, "NOPERM"):
+		return "allow +select at the target"
+	case slotMap != "":
+		return "shards have only database 0, so MOVE the keys there"
+	case redis.HasErrorPrefix(refusal, "DB index"):
+		return fmt.Sprintf("set the target's directive databases to %d or more", db+1)
+	}
+	return "check the target's address and password"
 }
 
 func (j *job) admit(shard *end, targets []*end) error {

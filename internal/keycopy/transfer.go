@@ -31,6 +31,10 @@ func (j *job) inParts(visit func(context.Context, batch) error) func(context.Con
 			if err := room.update(ctx, b.holder); err != nil {
 				return fmt.Errorf("read from the source: %w", err)
 			}
+			if room.isSlow {
+				j.warn("the source has so little memory free that it is read in small batches, which is slow: " +
+					"raise its maxmemory by a hundredth")
+			}
 			n := j.sizes.fitting(sizes, room.bytes)
 			b.keys, keys, sizes = keys[:n], keys[n:], sizes[n:]
 			if err := visit(ctx, b); err != nil {

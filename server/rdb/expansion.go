@@ -3,6 +3,7 @@ package rdb
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -64,15 +65,27 @@ func (r *Reader) measureBeforeExpanding(payload []byte) {
 	}
 	e.unchecked = uncheckedRatio * size
 	e.lookAhead = func() error {
-		ahead := payloadReader(payload)
-		ahead.purpose, ahead.partBytes, ahead.expansion.limit = forMeasuring, partBytes, e.limit
-		ahead.SkipFlaws(func(error) {})
-		v, err := ahead.body(payload[0], nil, 0)
-		for err == nil && v.More {
-			v, err = ahead.part()
+		if _, err := MeasureDump(payload, e.limit); errors.Is(err, ErrExpansion) {
+			return ErrExpansion
 		}
-		return ahead.expansion.refusal // damage is left to r
+		return nil // damage is left to r
 	}
+}
+
+// MeasureDump returns how many bytes the compressed parts of a payload of DUMP stand for, without taking that memory. It
+// stops with ErrExpansion beyond limit, unless that is 0. It verifies neither the checksum nor packed values.
+func MeasureDump(payload []byte, limit int64) (int64, error) {
+	if len(payload) < 1+footerSize {
+		return 0, ErrPayload
+	}
+	r := payloadReader(payload)
+	r.purpose, r.partBytes, r.expansion.limit = forMeasuring, partBytes, limit
+	r.SkipFlaws(func(error) {})
+	v, err := r.body(payload[0], nil, 0)
+	for err == nil && v.More {
+		v, err = r.part()
+	}
+	return r.expansion.bytes, cmp.Or(r.expansion.refusal, err)
 }
 
 // A file may expand this far before it is verified. Ordinary data compresses to a half or a fifth, so it is read once.
@@ -86,16 +99,19 @@ const (
 // bytes that r reads. When they expand to many times their size, r first checks all of them, without keeping any.
 func (r *Reader) VerifyBeforeExpanding(file io.ReaderAt, size int64) {
 	r.expansion.unchecked = max(unverifiedRatio*size, unverifiedBytes)
-	r.expansion.lookAhead = func() error { return verify(file, size) }
+	r.expansion.lookAhead = func() error { return verify(file, size, r.onUnsupported != nil) }
 }
 
-// verify returns the error that reading a file to its end would give.
-func verify(file io.ReaderAt, size int64) error {
+// verify returns the error that reading a file to its end would give. skipsUnsupported is true after ListUnsupported.
+func verify(file io.ReaderAt, size int64, skipsUnsupported bool) error {
 	if err := verifyEnvelope(io.NewSectionReader(file, 0, size)); err != nil {
 		return err
 	}
 	r := NewReader(io.NewSectionReader(file, 0, size))
 	r.cutsLong, r.purpose = true, forVerifying
+	if skipsUnsupported {
+		r.ListUnsupported(func(int, *UnsupportedTypeError) {})
+	}
 	for {
 		if rec, err := r.Next(); err != nil || rec.Kind == KindEnd {
 			return err

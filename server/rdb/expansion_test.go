@@ -176,7 +176,7 @@ func FuzzVerify(f *testing.F) {
 			return
 		}
 		var got error
-		costcheck.Proportional(t, justified(file), func() { got = verify(bytes.NewReader(file), int64(len(file))) })
+		costcheck.Proportional(t, justified(file), func() { got = verify(bytes.NewReader(file), int64(len(file)), false) })
 		isIntact := errors.Is(want, io.EOF) && !errors.As(want, new(*FormatError))
 		if (got == nil) != isIntact {
 			t.Errorf("verifying gives %v, and reading %v", got, want)
