@@ -66,7 +66,7 @@ const unsettled = admit.DiskFailing | admit.HandedOver | admit.Proxying | admit.
 
 // closerLook adds what matters only in rare states, and is too costly to find out for every command.
 func (s *Server) closerLook(cmd admit.Command, state admit.State, c *conn, spec *command.Spec, args [][]byte) (admit.Command, admit.State) {
-	cmd.Class |= flagIf(state.Any(admit.AwaitsGrowth) && c.runsPlainScript(spec, args), admit.PlainScript)
+	cmd.Class |= flagIf(state.Any(admit.AwaitsGrowth) && c.overdraws(spec, args), admit.Overdraws)
 	cmd.Class |= flagIf(state.Any(admit.DiskFailing) && s.makesRoom(c, spec, cmd.Flags), admit.FreesDisk)
 	cmd.Class |= flagIf(c.arriving.under(), admit.ForPrimary) // passClientsOn has left it until it is complete
 	cmd.Session |= flagIf(s.passable(c), admit.Portable)

@@ -72,13 +72,19 @@ func (s *Server) cmdEval(call *command.Call, bySHA, readOnly bool) {
 			return
 		}
 	}
-	if !sc.begin(call, cs.SHA, admit.Script{Flags: cs.Flags, Plain: cs.Plain, ReadOnly: readOnly}) {
+	what := admit.Script{Flags: cs.Flags, Plain: cs.Plain, ReadOnly: readOnly, Restartable: call.MayWait}
+	if !sc.begin(call, sc.cache.Engine(), cs.SHA, what) {
 		return
 	}
 	sc.run.eval = true
-	failed, counted := sc.cache.Engine().Run(cs.Code, cs.SHA, keys, args, call.Out)
+	entries := s.keyspace.Entries()
+	call.Failed, call.Counted = sc.run.engine.Run(cs.Code, cs.SHA, keys, args, call.Out)
+	if sc.run.abandoned {
+		call.Waiting = forGrowth
+	} else {
+		cs.AddedNothing = s.keyspace.Entries() <= entries
+	}
 	sc.end()
-	call.Failed, call.Counted = failed, counted
 }
 
 func (s *Server) cmdFcall(call *command.Call, readOnly bool) {
@@ -96,10 +102,10 @@ func (s *Server) cmdFcall(call *command.Call, readOnly bool) {
 	if !ok {
 		return
 	}
-	if !sc.begin(call, f.Name, admit.Script{Flags: f.Flags, ReadOnly: readOnly}) {
+	if !sc.begin(call, s.functions.Engine(), f.Name, admit.Script{Flags: f.Flags, ReadOnly: readOnly}) {
 		return
 	}
-	failed, counted := s.functions.Engine().RunFunction(f, keys, args, call.Out)
+	failed, counted := sc.run.engine.RunFunction(f, keys, args, call.Out)
 	sc.end()
 	call.Failed, call.Counted = failed, counted
 }

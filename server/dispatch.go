@@ -34,6 +34,9 @@ func (s *Server) request(c *conn, args [][]byte, size int) bool {
 		return false
 	}
 	s.run(c, inv, v, spec, args, size)
+	if inv.Waiting == forGrowth {
+		return s.divert(admit.Verdict{Action: admit.Wait, Reason: admit.Growth}, c, spec, args, size)
+	}
 	if c.files != nil {
 		s.forgetFiles(c)
 	}
@@ -71,13 +74,19 @@ func (s *Server) divert(v admit.Verdict, c *conn, spec *command.Spec, args [][]b
 // effects, the monitors, the accounting, the reply, and pushes that waited for it. The
 // commands of a transaction pass here as well, inside EXEC.
 func (s *Server) run(c *conn, inv *invocation, v admit.Verdict, spec *command.Spec, args [][]byte, size int) {
-	began, before := s.executing.began, len(c.out.Buf)
+	began, before, commands := s.executing.began, len(c.out.Buf), c.commands
 	again := c.blocked != nil // the command has waited for keys
 	s.prepare(c, inv, args, c.db, size)
 	whole := s.executing.client == nil
 	c.out.Most = s.replyBound(c, spec)
 	s.execute(c, inv, v, spec)
 	c.out.Most = 0
+	if inv.Waiting == forGrowth {
+		s.buffers.Cut(&c.out, before)
+		c.commands = commands // c keeps its place in line
+		s.releasePushes(c)
+		return
+	}
 
 	if len(s.monitors) > 0 && !again {
 		s.feedMonitors(c, spec, args)

@@ -210,6 +210,7 @@ func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
 	st.Memory = &instance.Memory{
 		UsedBytes: s.eviction.Used(), MaxBytes: s.config.Maxmemory, EvictedKeys: s.eviction.Evicted(), ReplayBytes: s.aof.ReplayMemory(),
 		WritesDelayed: s.managed.backpressure.Waiting(),
+		WantedBytes:   s.managed.backpressure.Wanted(),
 	}
 	st.Databases = s.keyspace.Databases()
 	st.HighestDatabase = st.Databases - 1

@@ -25,15 +25,35 @@ func (h partsHost) GrowthWaitChanged() {
 	}
 }
 
-// runsPlainScript reports whether c's command is a script that declares no flags, or the EXEC of a transaction with one.
-func (c *conn) runsPlainScript(spec *command.Spec, args [][]byte) bool {
-	isPlain := func(q queued) bool {
-		return q.spec.Categories&command.CatScripting != 0 && c.server.flagsOf(q.spec, q.args)&command.MayReplicate != 0
+func (h partsHost) WantedMemoryChanged() { h.s.statusChanged() }
+
+// awaitValue implements command.Env.AwaitMemory. A transaction or a script cannot wait, but still asks for the growth.
+func (h partsHost) awaitValue(call *command.Call, bytes int64) bool {
+	if !h.s.managed.backpressure.WaitFor(bytes) || !call.MayWait {
+		return false
 	}
-	if c.tx != nil && spec == c.server.execCommand {
-		return slices.ContainsFunc(c.tx.queue, isPlain)
+	call.Waiting = forGrowth
+	return true
+}
+
+// forGrowth is Call.Waiting of a request that has begun, has had no effect, and is presented again after growth.
+var forGrowth = new(command.Wait)
+
+// overdraws reports whether c's command has to wait before it begins, although only its calls would show whether it needs
+// memory: see Gate.Overdrawn. A script that has added nothing in its last run, such as the renewal of a lock, never does.
+func (c *conn) overdraws(spec *command.Spec, args [][]byte) bool {
+	s := c.server
+	mayAddData := func(q queued) bool {
+		isPlainScript := q.spec.Categories&command.CatScripting != 0 && s.flagsOf(q.spec, q.args)&command.MayReplicate != 0
+		return isPlainScript && !s.scripts.cache.AddedNothing(q.args[1])
 	}
-	return isPlain(queued{spec: spec, args: args})
+	if !s.managed.backpressure.Overdrawn() {
+		return false
+	}
+	if c.tx != nil && spec == s.execCommand {
+		return slices.ContainsFunc(c.tx.queue, mayAddData)
+	}
+	return mayAddData(queued{spec: spec, args: args})
 }
 
 // postponesLargeArgument reports whether the rest of the argument that c is sending should stay in its socket while

@@ -82,6 +82,7 @@ func (s *Server) boundHeap() {
 	}
 	s.keyspace.SetRoom(int(process.DataRoom(c.Container, s.logMemory())))
 	data := s.keyspace.MemoryStats()
+	c.Data = int64(data.Reserved) + s.logMemory()
 	c.Bound(int64(data.Reserved-data.OnHeap)+s.logMemory()+s.replyRoom()+s.socketRoom(), s.outsideHeap())
 }
 

@@ -32,6 +32,8 @@ type scripting struct {
 // scriptRun is a script or function that is under way.
 type scriptRun struct {
 	c       *conn // the client that has called it
+	engine  *script.Engine
+	room    int64 // bytes that the script may take until it writes; 0: no bound is known
 	name    string
 	command [][]byte
 	eval    bool // a script, not a function
@@ -41,6 +43,7 @@ type scriptRun struct {
 	// misplaced: the server refused it a write, because this instance is not the primary.
 	misplaced bool
 	killed    bool
+	abandoned bool // it needs memory, and begins again after growth
 	slow      bool // it has taken longer than busy-reply-threshold
 	signalled bool // the log says that a shutdown waits for it
 	started   time.Duration
@@ -113,7 +116,7 @@ func (s *Server) scriptFlags(spec *command.Spec, args [][]byte) command.Flags {
 }
 
 // begin prepares a run, which the caller must end. If the script may not begin, it fails the call instead.
-func (sc *scripting) begin(call *command.Call, name string, what admit.Script) (ok bool) {
+func (sc *scripting) begin(call *command.Call, engine *script.Engine, name string, what admit.Script) (ok bool) {
 	s, c := sc.server, session(call)
 	cmd, inv := what.Start(c.standing()), s.executing.call
 	if c.tx != nil {
@@ -131,6 +134,11 @@ func (sc *scripting) begin(call *command.Call, name string, what admit.Script) (
 	}
 	sc.current = scriptRun{c: c, name: name, command: call.Args, script: what, route: inv.route, started: s.beginNow(), gated: s.clock.Mono, now: call.Now, effects: script.ReplicateAll}
 	sc.run = &sc.current
+	sc.run.engine = engine
+	if !c.has(flagPrimary) {
+		sc.run.room = s.process.Heap.Free(s.clientSizes.total)
+	}
+	engine.SetRoom(sc.run.room)
 	sc.conn.flags = c.flags & (flagPrimary | flagAuthenticated | flagRestricted | flagNoTouch | flagImporting | flagUnix)
 	sc.conn.user, sc.conn.db, sc.conn.id = c.user, call.DBIndex, c.id
 	if len(s.monitors) > 0 {
@@ -171,14 +179,17 @@ func (sc *scripting) Call(args [][]byte, proto int) (reply []byte, refused strin
 		entry = admit.ScriptRest
 	}
 	v := s.verdict(call, entry, c, spec, args)
+	if v.Action == admit.Wait {
+		sc.run.abandoned = true
+		return nil, errScriptAbandoned
+	}
 	if v.Action != admit.Run {
 		sc.run.misplaced = sc.run.misplaced || v.Action == admit.Disconnect
 		return nil, sc.refuse(spec, cmp.Or(admit.LuaError(v.Reason), "-"+string(s.refused(call, entry, c, spec, args, v.Reason))))
 	}
-	if spec.Flags&command.Write != 0 {
-		sc.run.wrote = true
-	}
-	c.out.Buf, c.out.Proto = c.out.Buf[:0], proto
+	sc.run.noteEffects(spec, s.classes[spec.ID()])
+	// The buffer grows by doubling, and the script gets a copy of the reply, so a reply may take a quarter of the room.
+	c.out.Buf, c.out.Proto, c.out.Most = c.out.Buf[:0], proto, int(sc.run.room/4)
 	s.prepare(c, call, args, c.db, 0)
 	call.Now = sc.run.now
 	call.Unreplicated = sc.run.effects&script.ReplicateReplicas == 0
@@ -188,7 +199,22 @@ func (sc *scripting) Call(args [][]byte, proto int) (reply []byte, refused strin
 	}
 	s.account(c, call, spec, s.tookSince(s.executing.began), 0)
 	sc.run.c.commands++
+	if c.out.Full() {
+		return nil, sc.refuse(nil, "The reply of "+spec.FullName()+" is too large"+script.RoomAdvice)
+	}
 	return c.out.Buf, ""
+}
+
+// noteEffects is called before the script's next command. A script that has written must not fail half-way, and one that
+// has published must not run twice.
+func (r *scriptRun) noteEffects(spec *command.Spec, class admit.Class) {
+	if spec.Flags&command.Write != 0 {
+		r.wrote, r.room = true, 0
+		r.engine.SetRoom(0)
+	}
+	if r.wrote || class&admit.Publishes != 0 {
+		r.script.Restartable = false
+	}
 }
 
 // refuse counts a refusal and returns it. The text begins with - when it has an error code of its own.

@@ -29,7 +29,11 @@ const (
 	signalPatience = 5 * time.Second
 )
 
-const errScriptKilled = "Script killed by user with SCRIPT KILL..."
+const (
+	errScriptKilled = "Script killed by user with SCRIPT KILL..."
+	// errScriptAbandoned ends a script that has to wait for growth. No client sees this error.
+	errScriptAbandoned = "The script waits for memory"
+)
 
 // Interrupt implements script.Host.
 func (sc *scripting) Interrupt() string {
@@ -41,6 +45,9 @@ func (sc *scripting) Interrupt() string {
 			return "FUNCTION LOAD timeout"
 		}
 		return ""
+	}
+	if run.abandoned {
+		return errScriptAbandoned
 	}
 	threshold := milliseconds(s.config.BusyReplyThreshold)
 	if now-run.started >= cmp.Or(threshold, signalPatience) && sc.heedSignals() {

@@ -83,6 +83,8 @@ type Memory struct {
 	// WritesDelayed says that the primary is full, and that writes wait for a higher maxmemory.
 	// See ConfigRequest.ReachableMaxBytes.
 	WritesDelayed bool `json:"writesDelayed,omitempty"`
+	// WantedBytes is the size of a value that waits because it is larger than maxmemory; 0 if none does.
+	WantedBytes int64 `json:"wantedBytes,omitempty"`
 }
 
 // Configure sends a ConfigRequest.

@@ -68,6 +68,8 @@ type statusSummary struct {
 	writeRateKnown bool                   // the server has measured its write rate
 	backlog        decide.BacklogPressure // the write rate and the memory use, in coarse steps
 
+	wantedMemory int64 // the size of a value that waits for a higher maxmemory
+
 	// The origin of a standby or a migration.
 	standbyLags    bool  // the lag is unknown or too high
 	sourceFill     int64 // the sixteenths of maxmemory that the origin's data would take, at most 15
@@ -125,6 +127,9 @@ func summarize(st *instance.Status, detectionTimeout time.Duration) statusSummar
 		if m := st.Memory; m != nil && m.MaxBytes > 0 {
 			summary.sourceFill = min(16*st.Origin.SourceBytes/m.MaxBytes, 15)
 		}
+	}
+	if st.Memory != nil {
+		summary.wantedMemory = st.Memory.WantedBytes
 	}
 	if st.Config != nil {
 		summary.backlog = decide.PressureOn(st)

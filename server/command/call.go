@@ -46,6 +46,9 @@ type Env struct {
 	MaxBulk int64
 	// MaxMemory returns maxmemory in bytes. nil, or 0: there is no limit.
 	MaxMemory func() int64
+	// AwaitMemory is called for a value of so many bytes that exceeds maxmemory. It reports whether the server has put the
+	// call off until maxmemory has risen. The call must not reply then. nil: maxmemory does not rise.
+	AwaitMemory func(c *Call, bytes int64) bool
 	// LFU says that an LFU eviction policy is selected, so that the access
 	// field of entries holds frequencies instead of times.
 	LFU bool

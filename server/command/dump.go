@@ -225,7 +225,9 @@ func parsePayload(c *Call, payload []byte) (value rdb.Value, ok bool) {
 	var unsupported *rdb.UnsupportedTypeError
 	switch {
 	case errors.Is(err, rdb.ErrExpansion):
-		c.Fail(errExpansion)
+		if !c.awaitsMemoryFor(payload) {
+			c.Fail(errExpansion)
+		}
 	case err == nil:
 		if warning := rdb.PayloadWarning(payload); warning != "" && c.UnknownFormat != nil {
 			c.UnknownFormat(warning)
@@ -246,19 +248,33 @@ const errExpansion ReplyError = "ERR the payload would expand to a value that is
 // ExpansionLimit is how many bytes the compressed parts of a payload may stand for. A payload of the primary or the AOF
 // has no limit, because it was accepted when it was written.
 func (c *Call) ExpansionLimit(payload []byte) int64 {
-	limit, size := int64(math.MaxInt64), int64(len(payload))
 	if c.FromPrimary {
-		return limit
+		return math.MaxInt64
 	}
-	if c.MaxBulk > 0 {
-		// A collection may be larger than any argument, so this limit only stops what expands further than LZF can.
-		const beyondLZF = 100
-		limit = max(c.MaxBulk, beyondLZF*size)
-	}
+	limit := c.bulkExpansionLimit(payload)
 	if c.MaxMemory != nil && c.MaxMemory() > 0 {
-		limit = min(limit, max(c.MaxMemory(), size))
+		limit = min(limit, max(c.MaxMemory(), int64(len(payload))))
 	}
 	return limit
+}
+
+// bulkExpansionLimit is ExpansionLimit without regard to maxmemory.
+func (c *Call) bulkExpansionLimit(payload []byte) int64 {
+	if c.MaxBulk <= 0 {
+		return math.MaxInt64
+	}
+	// A collection may be larger than any argument, so this limit only stops what expands further than LZF can.
+	const beyondLZF = 100
+	return max(c.MaxBulk, beyondLZF*int64(len(payload)))
+}
+
+// awaitsMemoryFor reports whether the call is put off, because only the present maxmemory is too low for a payload.
+func (c *Call) awaitsMemoryFor(payload []byte) bool {
+	if c.AwaitMemory == nil {
+		return false
+	}
+	bytes, err := rdb.MeasureDump(payload, c.bulkExpansionLimit(payload))
+	return err == nil && c.AwaitMemory(c, bytes)
 }
 
 // withChecksum returns a payload with a checksum, if it has none. Redis leaves the checksum out of payloads that it makes

@@ -201,7 +201,9 @@ func (l *State) checkMemory(coming int64) {
 	if !m.known {
 		m.others, m.known = max(0, live-m.allocated), true
 	}
-	m.checkAt = m.allocated + min(memoryCheckEvery, l.Limit/2)
+	// The closer the run is to the limit, the sooner comes the next look, so that it exceeds the limit by an eighth at most.
+	left := l.Limit - (live - m.others)
+	m.checkAt = m.allocated + min(memoryCheckEvery, max(left, l.Limit/8))
 	if live-m.others > l.Limit {
 		m.checkAt = m.allocated // the next allocation is looked at as well
 		panic(&Error{Value: String(ErrMemory)})

@@ -101,6 +101,7 @@ func (e *Engine) call(t *lua.Thread, raise bool) int {
 	}
 	reply, refused := e.host.Call(e.args, e.proto)
 	if refused != "" {
+		t.Spend(math.MaxInt32) // the host may end the script at once, so that no pcall goes on with the error
 		v := e.errorTable(refused)
 		v.Table().Set(e.calls.ignore, lua.Bool(true))
 		return e.refuse(t, v, raise)

@@ -161,14 +161,17 @@ const errReplyTooLarge = "ERR The reply of the script is too large"
 
 // reply writes all that a script has returned.
 func (w *replyWriter) reply(v lua.Value) {
-	mark := w.out.Mark()
+	mark, tooLarge := w.out.Mark(), errReplyTooLarge
+	w.left = 2 * w.e.l.Limit
+	if w.e.cramped() {
+		w.left, tooLarge = w.e.l.Limit, errReplyTooLarge+RoomAdvice
+	}
 	defer func() {
 		if w.left < 0 && recover() != nil {
 			w.out.Buf, w.errors = w.out.Buf[:mark], nil
-			w.fail(errReplyTooLarge)
+			w.fail(tooLarge)
 		}
 	}()
-	w.left = 2 * w.e.l.Limit
 	w.value(v, 0)
 }
 

@@ -28,8 +28,8 @@ type Host interface {
 	ReplyBound() int
 	// Log writes to the server's log; level counts from 0, debug, to 3, warning.
 	Log(level int, text string)
-	// Interrupt is called every now and then while a script runs. What it returns,
-	// unless empty, is the error that ends the script.
+	// Interrupt is called every now and then while a script runs, and after each refused
+	// Call. What it returns, unless empty, is the error that ends the script.
 	Interrupt() string
 }
 
@@ -43,6 +43,9 @@ type Versions struct {
 // memoryLimit is what one script may occupy: enough for every reply that a client
 // can be sent, and too little to bring the process down.
 const memoryLimit = 1 << 30
+
+// RoomAdvice ends the error of a script that needs more memory than SetRoom allows.
+const RoomAdvice = " for the free memory of the container. Work in smaller batches, or raise the memory limit"
 
 // Engine is a sandbox with the scripts, or the libraries, that were loaded into it.
 type Engine struct {
@@ -102,6 +105,18 @@ func newEngine(host Host, v Versions) *Engine {
 	e.openBit()
 	return e
 }
+
+// SetRoom bounds the memory of the running script, or of the next one, to so many bytes: half for its values, and half for
+// its reply. With 0 only the engine's own limit of 1 GiB holds.
+func (e *Engine) SetRoom(bytes int64) {
+	e.l.Limit = memoryLimit
+	if bytes > 0 {
+		e.l.Limit = min(bytes/2, memoryLimit)
+	}
+}
+
+// cramped reports whether SetRoom has lowered the limit.
+func (e *Engine) cramped() bool { return e.l.Limit < memoryLimit }
 
 // seal makes the globals, and everything that can be reached from them, read-only.
 func (e *Engine) seal() {
@@ -216,7 +231,11 @@ func (e *Engine) finish(name string, result lua.Value, err *lua.Error, out *resp
 		if !ok {
 			text = "execution failure"
 		}
-		out.Error(fmt.Sprintf("ERR Error running script %s, %.100s", name, text))
+		message := fmt.Sprintf("ERR Error running script %s, %.100s", name, text)
+		if text == lua.ErrMemory && e.cramped() {
+			message += ": its values are too large" + RoomAdvice
+		}
+		out.Error(message)
 		return true, false
 	}
 	info := e.errorInfo(table)

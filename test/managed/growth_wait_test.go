@@ -76,7 +76,7 @@ func TestBelowTheCeilingWritersWaitAndAllElseGoesOn(t *testing.T) {
 			const write = "return redis.call('SET', KEYS[1], 1)"
 			queuedEarly := primary.Client(t)
 			queuedEarly.Must("OK", "MULTI")
-			queuedEarly.Must("QUEUED", "EVAL", write, "1", "early")
+			queuedEarly.Must("QUEUED", "SET", "early", "1")
 			client := primary.fillUp(64, policy)
 
 			queuedEarly.Send("EXEC")
@@ -109,6 +109,72 @@ func TestBelowTheCeilingWritersWaitAndAllElseGoesOn(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Every script without a shebang waited, so a lock expired under the holder that was renewing it.
+func TestAScriptWaitsOnlyWhereAFullServerWouldRefuseIt(t *testing.T) {
+	t.Parallel()
+	primary := newCluster(t, longLease).start("demo-1")
+	primary.lead()
+	primary.Client(t).Must("OK", "SET", "lock", "me", "EX", "600")
+	client, subscriber := primary.fillUp(64), primary.Client(t)
+	subscriber.Do("SUBSCRIBE", "news")
+	const renew = "if redis.call('GET', 'lock') == 'me' then return redis.call('EXPIRE', 'lock', 900) end"
+	const count = "return redis.call('INCR', KEYS[1])"
+
+	var waiting []*servertest.Client
+	for n, script := range []string{
+		"redis.call('GET', 'small') " + count,
+		"local reply = redis.pcall('INCR', KEYS[1]) if type(reply) == 'table' then redis.call('DEL', 'lock') end return reply",
+		"local ok, n = pcall(redis.call, 'INCR', KEYS[1]) if not ok then redis.call('DEL', 'lock') end return n",
+		"return select(2, coroutine.resume(coroutine.create(function() " + count + " end)))",
+	} {
+		waiting = append(waiting, primary.sendHeld("eval", []string{"EVAL", script, "1", fmt.Sprint("waits", n)}, []string{"PING"}))
+	}
+	client.Must("1", "EVAL", renew, "0")
+	doAll(t, client, "MULTI")
+	client.Must("QUEUED", "EVAL", renew, "0")
+	client.Must("[1]", "EXEC")
+	client.Must("1", "EVAL", "redis.call('DEL', 'small') "+count, "1", "has written")
+	client.Must("1", "EVAL", "redis.call('PUBLISH', 'news', 'once') "+count, "1", "has published")
+
+	// Scripts that cannot wait any more must not fill the container. That holds up no other script.
+	const addMebibyte = "redis.call('DEL', 'none') return redis.call('SETRANGE', KEYS[1], 2^20 - 1, 'x')"
+	client.Must("1048576", "EVAL", addMebibyte, "1", "first")
+	overdrawing := primary.sendHeld("eval", []string{"EVAL", addMebibyte, "1", "second"})
+	client.Must("1", "EVAL", renew, "0")
+
+	primary.declareMemory(16, 64)
+	for _, writer := range waiting {
+		expectReplies(t, writer, "1", "PONG")
+	}
+	expectReplies(t, overdrawing, "1048576")
+	client.Must("1", "PUBLISH", "news", "end")
+	expectReplies(t, subscriber, "[message news once]", "[message news end]")
+}
+
+// The payload was refused although the cluster could grow, and nothing asked for the growth.
+func TestAPayloadAboveMaxmemoryWaitsIfItFitsTheCeiling(t *testing.T) {
+	t.Parallel()
+	source := servertest.StartRedis(t).Client(t)
+	dumpOf := func(mebibytes int) string {
+		source.Do("SETRANGE", "value", strconv.Itoa(mebibytes*mebibyte-1), "x")
+		return source.Text("DUMP", "value")
+	}
+	primary := newCluster(t, longLease).start("demo-1")
+	primary.lead()
+	primary.declareMemory(8, 32)
+	writer, client := primary.sendHeld("restore", []string{"RESTORE", "value", "0", dumpOf(20)}), primary.Client(t)
+	primary.until("the value is wanted", func(st *instance.Status) bool { return st.Memory.WantedBytes == 20*mebibyte })
+	client.Must("OK", "SET", "other", "write")
+	if reply := fmt.Sprint(client.Do("RESTORE", "beyond", "0", dumpOf(33))); !strings.Contains(reply, "would expand") {
+		t.Errorf("a payload beyond the ceiling: %.100s", reply)
+	}
+	primary.declareMemory(16, 32)
+	client.Must("0", "EXISTS", "value")
+	primary.declareMemory(24, 32)
+	expectReplies(t, writer, "OK")
+	client.Must(strconv.Itoa(20*mebibyte), "STRLEN", "value")
 }
 
 func TestWhatEndsTheWaitForGrowth(t *testing.T) {

@@ -28,8 +28,8 @@ const (
 	Entries                  // the number of entries
 )
 
-// Nested reports whether the command runs inside another command, such as EXEC or EVAL. A nested command can neither
-// wait nor go to another server.
+// Nested reports whether the command runs inside another command, such as EXEC or EVAL. A nested command cannot go to
+// another server, and can wait only if it is Restartable.
 func (e Entry) Nested() bool { return e >= Queued }
 
 // Class is a set of a command's properties that its flags do not express.
@@ -58,9 +58,14 @@ const (
 	// ReadOnlyScript marks the start and the calls of a script that a *_RO command runs, and the calls of a script
 	// that declares no-writes.
 	ReadOnlyScript
-	// PlainScript marks the start of a script without a shebang, which declares no flags. In the state AwaitsGrowth it
-	// also marks the request that runs such a script, and an EXEC that contains the request.
+	// PlainScript marks the start of a script without a shebang, which declares no flags.
 	PlainScript
+	// Restartable marks the calls of a script that has had no effect yet, and is no part of a transaction. Such a script
+	// waits by being abandoned, and begins again later.
+	Restartable
+	// Overdraws marks a request for a script that may add data, or an EXEC with such a request, when scripts have taken
+	// all the memory that they may take above maxmemory.
+	Overdraws
 
 	// In a shard, a command with keys has exactly one of the following classes.
 
@@ -109,11 +114,10 @@ func publishes(f command.Flags) bool {
 // mayWrite reports whether the command may add to the replication stream.
 func (c Command) mayWrite() bool { return c.Flags&(command.Write|command.MayReplicate) != 0 }
 
-// mayTakeMemory reports whether a server above maxmemory would refuse the command, or might refuse a command that it
-// calls. A script cannot wait once it runs, so a script without declared flags counts even if it turns out to only read
-// or delete.
-func (c Command) mayTakeMemory() bool {
-	return c.Flags&command.DenyOOM != 0 || c.Class&PlainScript != 0
+// awaitsGrowth reports whether the command has to wait for a higher maxmemory, because a full server would refuse it.
+func (c Command) awaitsGrowth(s State) bool {
+	takesMemory := c.Flags&command.DenyOOM != 0 || c.Class&Overdraws != 0
+	return s.Any(AwaitsGrowth) && takesMemory && c.Session&(FromStream|FromReplica) == 0
 }
 
 // Session is a set of properties of a command's client. An ordinary client has none of them.

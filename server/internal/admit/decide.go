@@ -14,7 +14,7 @@ type Verdict struct {
 // made runs nothing.
 type Action uint8
 
-// The actions. A nested command only gets Run, Refuse or Disconnect.
+// The actions. A nested command only gets Run, Refuse or Disconnect, and Wait if it is Restartable.
 const (
 	Run        Action = iota + 1 // execute the command now
 	Queue                        // keep the command until EXEC
@@ -51,6 +51,9 @@ func Decide(c Command, s State) Verdict {
 			}
 			return v
 		}
+		if c.Class&Restartable != 0 && c.awaitsGrowth(s) {
+			return wait(Growth)
+		}
 	case reasons != 0 || c.Session&^FromStream != 0 || s.Any(mayDelay):
 		// The condition only saves time: an ordinary client of a healthy server skips divert.
 		if v, diverted := divert(c, s, reasons); diverted {
@@ -73,7 +76,7 @@ func divert(c Command, s State, reasons Reason) (v Verdict, diverted bool) {
 		return refuseOrDefer(c, s, reasons), true
 	case paused(c, s):
 		return wait(Pause), true
-	case s.Any(AwaitsGrowth) && c.mayTakeMemory() && c.Session&(FromStream|FromReplica) == 0:
+	case c.awaitsGrowth(s):
 		// This case comes before Queue, so that a long transaction waits in its socket and not in the server's memory.
 		return wait(Growth), true
 	case c.Session&InMulti != 0 && c.Class&Immediate == 0:

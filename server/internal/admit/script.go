@@ -21,6 +21,8 @@ type Script struct {
 	Flags    script.Flags // the flags that the script declares
 	Plain    bool         // the script has no shebang, so only its calls show whether it writes
 	ReadOnly bool         // a *_RO command, such as EVAL_RO, runs the script
+	// Restartable is true while the script has neither written nor published, unless a transaction runs the script.
+	Restartable bool
 }
 
 // Start returns the Command to pass to Decide before the script begins. client describes the script's caller.
@@ -34,7 +36,7 @@ func (s Script) Start(client Session) Command {
 // Calls returns c, a command that the script calls, adjusted to the script's flags: a read-only script may not write,
 // and a script with allow-oom is exempt from maxmemory.
 func (s Script) Calls(c Command) Command {
-	c.Class |= when(s.ReadOnly || s.Flags&script.NoWrites != 0, ReadOnlyScript)
+	c.Class |= when(s.ReadOnly || s.Flags&script.NoWrites != 0, ReadOnlyScript) | when(s.Restartable, Restartable)
 	c.Flags &^= when(s.Flags&script.AllowOOM != 0, command.DenyOOM)
 	return c
 }

@@ -22,6 +22,9 @@ const (
 	// pollInterval is how soon writes go on after the reason for the wait has passed. One poll covers all the ways
 	// in which that happens: deletions, expiry, a new configuration, a change of role.
 	pollInterval = 10 * time.Millisecond
+
+	// overdraftPart is the part of maxmemory that scripts may add during one wait. The plan of a pod leaves far more.
+	overdraftPart = 16
 )
 
 // Host is the server as a Gate sees it.
@@ -34,8 +37,10 @@ type Host interface {
 	Elapsed() time.Duration
 	// Later calls f after d.
 	Later(d time.Duration, f func())
-	// GrowthWaitChanged is called when Waiting has changed.
+	// GrowthWaitChanged is called when Waiting has changed, and when the wait for a large value has ended.
 	GrowthWaitChanged()
+	// WantedMemoryChanged is called when Wanted has risen.
+	WantedMemoryChanged()
 	Noticef(format string, args ...any)
 	Warningf(format string, args ...any)
 }
@@ -48,7 +53,10 @@ type Gate struct {
 	polledAt time.Duration // while waiting: the time up to which spent and total are counted
 	spent    time.Duration // of the Budget
 	limit    int64         // the maxmemory at which the last wait began
+	used     int64         // the memory in use at that moment
 	total    time.Duration // all waits, for INFO and metrics
+
+	large largeValue
 }
 
 // New returns an open gate.
@@ -59,12 +67,13 @@ func (g *Gate) Waiting() bool { return g.waiting }
 
 // ExpectsGrowth reports whether writes wait when memory is full.
 func (g *Gate) ExpectsGrowth() bool {
-	if !g.canGrow() { // first, because a full cache asks before each eviction
-		return false
-	}
+	// canGrow comes first, because a full cache asks before each eviction.
+	return g.canGrow() && g.isPrimary() && (g.spent < Budget || g.hasGrown())
+}
+
+func (g *Gate) isPrimary() bool {
 	state := g.host.State()
-	isPrimary := state.Originates() && !state.Any(admit.Following)
-	return isPrimary && (g.spent < Budget || g.hasGrown())
+	return state.Originates() && !state.Any(admit.Following)
 }
 
 // Wait is for a server that is above maxmemory. It reports whether writes wait for growth, in which case the server
@@ -74,7 +83,7 @@ func (g *Gate) Wait() bool {
 		return g.waiting
 	}
 	g.Tick()
-	_, g.limit = g.host.Memory()
+	g.used, g.limit = g.host.Memory()
 	if g.spent == 0 { // deletions can end and begin a wait many times a second
 		g.host.Noticef("Memory is full at a maxmemory of %d bytes. Writes wait up to %v for the operator to raise it", g.limit, Budget)
 	}
@@ -82,6 +91,14 @@ func (g *Gate) Wait() bool {
 	g.host.Later(pollInterval, g.poll)
 	g.host.GrowthWaitChanged()
 	return true
+}
+
+// Overdrawn reports whether scripts that may add data have to wait before they begin. A script that has had an effect
+// cannot wait any more and runs to its end, as on any full server. Nothing is evicted during a wait, so such scripts
+// could otherwise fill the container.
+func (g *Gate) Overdrawn() bool {
+	used, limit := g.host.Memory()
+	return g.waiting && used-g.used > limit/overdraftPart
 }
 
 // Tick renews the budget once the step of growth that it was spent on is no longer awaited. The server calls it

@@ -17,6 +17,7 @@ type host struct {
 func (h *host) Memory() (used, limit int64) { return h.used, h.limit }
 func (h *host) ReachableMemory() int64      { return h.reachable }
 func (h *host) GrowthWaitChanged()          { h.changes++ }
+func (h *host) WantedMemoryChanged()        {}
 
 // fullPrimary is just above a maxmemory that can still grow.
 func fullPrimary(t *testing.T) (*host, *Gate) {
@@ -109,5 +110,26 @@ func TestWithoutAnOperatorWritesWaitOnlyOnce(t *testing.T) {
 	h.used, h.limit = 151, 150
 	if got := waitOut(h, gate); got != Budget {
 		t.Errorf("after the operator has returned, writes wait for %v", got)
+	}
+}
+
+func TestALargeValueWaitsForOneBudgetAndHoldsNoOtherWrite(t *testing.T) {
+	h, gate := fullPrimary(t)
+	h.used = 10
+	if gate.WaitFor(h.reachable + 1) {
+		t.Error("a value beyond the ceiling waits")
+	}
+	if !gate.WaitFor(500) || gate.Wanted() != 500 || gate.Waiting() {
+		t.Fatalf("%d bytes are wanted; other writes wait: %t", gate.Wanted(), gate.Waiting())
+	}
+	for range Budget / pollInterval {
+		h.Pass(pollInterval)
+	}
+	if gate.Wanted() != 0 || h.changes != 1 || gate.WaitFor(500) {
+		t.Errorf("without an operator, %d bytes are still wanted after %d notifications", gate.Wanted(), h.changes)
+	}
+	h.Pass(Budget)
+	if !gate.WaitFor(500) {
+		t.Error("an operator that has returned never learns of the value")
 	}
 }

@@ -31,6 +31,7 @@ type Heap struct {
 	cycles    int64 // of the collector, at the last Slack
 	swell     swell
 	Senders   int64 // clients that may fill their sockets
+	Data      int64 // bytes that the keyspace and the replication log occupied at the last Bound
 }
 
 // tune makes collections rare, unless the user has set GOGC or GOMEMLIMIT.
@@ -62,8 +63,21 @@ func DataRoom(container, log int64) int64 {
 // heapLimit is how large the Go heap may become, ballast included, when the container has a
 // memory limit and so many bytes outside the heap are in use.
 func heapLimit(container, outside int64) int64 {
+	return ballastSize + roomBeside(container, outside)
+}
+
+// roomBeside is what so many bytes leave of a container's memory.
+func roomBeside(container, occupied int64) int64 {
 	const reserve = 8 // one part in so many is for the program itself and the kernel's buffers
-	return ballastSize + max(container-container/reserve-outside, leastHeap)
+	return max(container-container/reserve-occupied, leastHeap)
+}
+
+// Free is how many bytes the data and the clients' buffers leave of the container; 0 if no limit is known.
+func (h *Heap) Free(clients int64) int64 {
+	if h.Container == 0 {
+		return 0
+	}
+	return roomBeside(h.Container, h.Data+clients)
 }
 
 // Ballast is how many bytes of the heap are never touched.
