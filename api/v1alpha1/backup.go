@@ -183,6 +183,9 @@ type BackupStatus struct {
 	// restoreBytes is the most disk space that a restore has needed since the last successful drill.
 	// +optional
 	RestoreBytes int64 `json:"restoreBytes,omitempty"`
+	// sizeBase is the last status.size.awaitedBase whose base backup is complete.
+	// +optional
+	SizeBase string `json:"sizeBase,omitempty"`
 	// warnings are what to know before a restore, such as an earlier archive of this name.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16

@@ -28,8 +28,7 @@ type SizeStatus struct {
 	// +optional
 	RestoreBytes int64 `json:"restoreBytes,omitempty"`
 
-	// fallbackUntil is set after an instance has got no pod for lack of memory. Until then, new pods
-	// start with the smallest limit that holds the data.
+	// fallbackUntil is set only by release 0.6.0, and has no effect since.
 	// +optional
 	FallbackUntil *metav1.Time `json:"fallbackUntil,omitempty"`
 
@@ -37,6 +36,18 @@ type SizeStatus struct {
 	// keep targetBytes, or stay without a limit if that is absent.
 	// +optional
 	Held bool `json:"held,omitempty"`
+
+	// awaitedBase identifies the base backup that has to be taken before a lower limit applies.
+	// +optional
+	AwaitedBase string `json:"awaitedBase,omitempty"`
+
+	// memoryBound is the largest memory limit that the API server was last found to allow.
+	// +optional
+	MemoryBound SizeBound `json:"memoryBound,omitzero"`
+
+	// volumeBound is the same for the size of the volume claims.
+	// +optional
+	VolumeBound SizeBound `json:"volumeBound,omitzero"`
 
 	// volumeBytes is the size of the volumes, if they are larger than spec.storage.size.
 	// +optional
@@ -53,6 +64,14 @@ type SizeStatus struct {
 	// nextOutageAt is when the operator may try again after an outage that did not help.
 	// +optional
 	NextOutageAt *metav1.Time `json:"nextOutageAt,omitempty"`
+}
+
+// SizeBound is a size beyond which the API server refuses growth.
+type SizeBound struct {
+	// bytes is the size.
+	Bytes int64 `json:"bytes"`
+	// cause is the API server's reason.
+	Cause string `json:"cause"`
 }
 
 // SizeOutage is an instance that cannot grow while it runs.
@@ -113,6 +132,7 @@ const (
 	ReasonResizeRefused   = "ResizeRefused"
 
 	// ConfigApplied, Ready, Stalled
+	ReasonAwaitsBaseBackup = "AwaitsBaseBackup"
 	ReasonDataDoesNotFit   = "DataDoesNotFit"
 	ReasonResizeInfeasible = "ResizeInfeasible"
 

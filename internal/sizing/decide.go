@@ -22,6 +22,8 @@ type Decision struct {
 	// AwaitsRewrite names the instances whose data fits the spec's limit, but whose AOF could not be replayed within that
 	// limit. An AOF rewrite solves the problem.
 	AwaitsRewrite []string
+	// AwaitsBase is true while the spec's lower limit only waits for the base backup Size.AwaitedBase.
+	AwaitsBase bool
 
 	// ResizeLimit is the limit to which running pods are resized now, as far as admission allows. ResizeLimit stays below
 	// the target while the instances could not use more memory.
@@ -44,18 +46,12 @@ type input struct {
 	stored v1alpha1.SizeStatus // status.size, as the last decision has left it
 	obs    Observation         // the instances, with their pods and volumes
 	now    time.Time           // the time of the decision
-	// fallback is true while new pods get the smallest limit that holds the data. See fallback.go.
-	fallback bool
 }
 
 // Decide returns the size that a cluster is to have, given the size that was last stored.
 func Decide(spec Spec, stored v1alpha1.SizeStatus, obs Observation, now time.Time) Decision {
 	in := input{spec: spec, stored: stored, obs: obs, now: now}
-	fallbackUntil := in.fallbackUntil()
-	in.fallback = fallbackUntil != nil
-
 	d := Decision{UsedBytes: in.usedBytes(), in: in}
-	d.Size.FallbackUntil = fallbackUntil
 	d.Size.VolumeBytes = in.volumeBytesAboveSpec()
 	in.holdLowerLimit(&d)
 	in.planOfflineExpansion(&d)

@@ -58,10 +58,21 @@ func (f *fixture) resized(instances ...*Instance) {
 	}
 }
 
-// lacksMemory has had the pod of c wait for a node with enough memory.
-func (f *fixture) lacksMemory(since time.Duration) {
-	f.c.Pod, f.c.Serving, f.c.Loaded, f.c.MaxMemory = PodUnscheduled, false, false, 0
-	f.c.PodCreatedAt, f.c.NoMemorySince = f.now.Add(-since), f.now.Add(-since)
+// pending has the pod of c wait for a node.
+func (f *fixture) pending() {
+	f.c.Pod, f.c.Serving, f.c.Loaded, f.c.MaxMemory = PodPending, false, false, 0
+}
+
+// heldForRewrite is a hold of a limit of 256Mi, whose cause only the server of a could tell.
+func (f *fixture) heldForRewrite() {
+	f.fixed(256)
+	f.stored.Held, f.stored.TargetBytes, f.a.Volume.RecordedLimit = true, 512*mi, 512*mi
+}
+
+// archived has a lower limit of 256Mi, and an archive with the base backup of an earlier request.
+func (f *fixture) archived(awaited, complete string) {
+	f.fixed(256)
+	f.stored.AwaitedBase, f.obs.Archive = awaited, &Archive{SizeBase: complete}
 }
 
 // grown has all instances at 2Gi, with volumes for the ceiling.
@@ -111,8 +122,8 @@ func inWords(d Decision) string {
 		add(true, "%s %s", outage.Reason, outage.Instance)
 	}
 	add(d.Size.NextOutageAt != nil, "rests")
-	add(d.Size.FallbackUntil != nil, "falls back")
-	obstacle := []string{"", "Ceiling", "Paused", "Admission", "Node", "VolumeSize", "MissingInstance"}[d.Bound.Obstacle]
+	add(d.AwaitsBase, "base %s", d.Size.AwaitedBase)
+	obstacle := []string{"", "Ceiling", "Paused", "Admission", "Node", "VolumeSize"}[d.Bound.Obstacle]
 	add(d.Bound.Obstacle > Ceiling, "%s at %d", obstacle, d.Bound.Limit/mi)
 	add(d.DelaysElection(false), "no primary")
 	return strings.Join(words, ", ")
@@ -138,7 +149,9 @@ func TestDecide(t *testing.T) {
 		{"and then follows", func(f *fixture) { f.resized(f.a, f.b, f.c) }, "768/768"},
 		{"as far as the volumes hold it", func(f *fixture) { f.resized(f.a, f.b, f.c); f.c.Volume.Bytes = gi }, "768/640"},
 		{"without an instance that is down", func(f *fixture) { f.resized(f.a, f.b); f.c.Pod = PodDown }, "768/768"},
-		{"but not without one that is replaced", func(f *fixture) { f.resized(f.a, f.b); f.c.Pod = PodAbsent }, "768/512"},
+		{"or that is replaced", func(f *fixture) { f.resized(f.a, f.b); f.c.Pod = PodAbsent }, "768/768"},
+		{"or has no node", func(f *fixture) { f.resized(f.a, f.b); f.pending() }, "768/768"},
+		{"or has fallen silent", func(f *fixture) { f.resized(f.a, f.b); f.c.Silent, f.c.Resize = true, ResizeBlocked }, "768/768"},
 		{"a quota replaces nothing", func(f *fixture) { f.resized(f.a); f.b.Resize = ResizeRefused }, "768/512, Admission at 512"},
 		{"the bound of a volume is known in advance", func(f *fixture) { f.c.Volume.MaxBytes = 2 * gi }, "512/512, VolumeSize at 1344"},
 		{"so is that of a quota", func(f *fixture) { f.obs.AdmittedLimit = 700 * mi }, "512/512, Admission at 700"},
@@ -155,19 +168,7 @@ func TestDecide(t *testing.T) {
 			f.stored.Outage = &v1alpha1.SizeOutage{Instance: "b", Reason: v1alpha1.OutageReschedule, Since: metav1.NewTime(f.now)}
 		}, "512/512"},
 
-		{"a missing instance stops growth", func(f *fixture) {
-			f.holds(200)
-			f.lacksMemory(time.Second)
-		}, "768/512, MissingInstance at 512"},
-		{"it waits a minute for the usual size", func(f *fixture) {
-			f.grown()
-			f.lacksMemory(59 * time.Second)
-		}, "2048/2048, MissingInstance at 2048"},
-		{"and then falls back to what the data needs", func(f *fixture) {
-			f.grown()
-			f.holds(400)
-			f.lacksMemory(time.Minute)
-		}, "2048/896, falls back, MissingInstance at 2048"},
+		{"a missing instance lowers nothing", func(f *fixture) { f.grown(); f.pending() }, "2048/2048"},
 		{"maxmemory follows an instance that has come back smaller", func(f *fixture) { f.grown(); f.c.Limit = gi }, "2048/1024"},
 		{"but never below the data", func(f *fixture) { f.grown(); f.holds(600); f.c.Limit = gi }, "2048/1344"},
 
@@ -196,6 +197,14 @@ func TestDecide(t *testing.T) {
 			f.b.ReplayBytes = 200 * mi
 		}, "512/0, held, rewrite [b]"},
 		{"but only against the whole limit", func(f *fixture) { f.fixed(256); f.b.ReplayBytes = 192 * mi }, "0/0"},
+		{"that hold outlasts a restart", func(f *fixture) { f.heldForRewrite(); f.a.Loaded = false }, "512/0, held, rewrite [a]"},
+		{"but not the rewrite", (*fixture).heldForRewrite, "0/0"},
+		{"an archive needs a new base", func(f *fixture) { f.archived("", "") }, "512/0, held, base 268435456-1000000000"},
+		{"one is enough", func(f *fixture) { f.archived("268435456-1", "268435456-1") }, "0/0"},
+		{"unless it was for a higher limit", func(f *fixture) {
+			f.archived("402653184-1", "402653184-1")
+		}, "512/0, held, base 268435456-1000000000"},
+		{"what admission had added needs none", func(f *fixture) { f.archived("", ""); f.noPods() }, "0/0"},
 		{"data that grows during the update stops it", func(f *fixture) {
 			f.fixed(256)
 			f.b.Limit, f.b.RequestedLimit = 256*mi, 256*mi
@@ -217,24 +226,18 @@ func TestDecide(t *testing.T) {
 		{"a lost status is found on the pods", func(f *fixture) { f.resized(f.a); f.stored = v1alpha1.SizeStatus{} }, "768/512"},
 		{"or on the claims", func(f *fixture) { f.createdAgain(); f.a.Volume.RecordedLimit = 2 * gi }, "2048/2048"},
 		{"also without a ceiling", func(f *fixture) { f.createdAgain(); f.fixed(512); f.a.Volume.RecordedLimit = 2 * gi }, "2048/0, held"},
-		{"a pod that finds no node at once does not end that hold", func(f *fixture) {
+		{"a pod that finds no node does not end that hold", func(f *fixture) {
 			f.createdAgain()
 			f.fixed(512)
 			f.a.Volume.RecordedLimit = 2 * gi
-			f.lacksMemory(4 * time.Minute)
+			f.pending()
 		}, "2048/0, held"},
-		{"five minutes without memory do", func(f *fixture) {
-			f.createdAgain()
-			f.fixed(512)
-			f.a.Volume.RecordedLimit = 2 * gi
-			f.lacksMemory(5 * time.Minute)
-		}, "0/0, falls back"},
 		{"a restore does not wait for a third pod", func(f *fixture) {
 			f.grown()
-			f.holds(800)
+			f.holds(700)
 			f.obs.Restoring, f.stored.ReachedBytes, f.stored.RestoreBytes = true, 512*mi, 2*gi
-			f.lacksMemory(time.Second)
-		}, "3072/2048, MissingInstance at 2048"},
+			f.pending()
+		}, "2048/2048"},
 		{"a restore asks for its size", func(f *fixture) { f.obs.Restoring, f.obs.RestoreBytes = true, gi }, "3888/512, starts with 2304"},
 		{"and gets no primary that would evict", func(f *fixture) { f.obs.Restoring = true; f.holds(300) }, "1152/512, no primary"},
 		{"unless it cannot grow", func(f *fixture) {
@@ -261,7 +264,7 @@ func TestVolumeSizes(t *testing.T) {
 		{"a new volume is for the ceiling", func(*fixture) {}, isNew, "1 2 6"},
 		{"up to a bound", func(f *fixture) { f.spec.Ceiling = 100 * gi }, isNew, "1 2 32"},
 		{"with a stated size it is for the next step", func(f *fixture) { f.spec.VolumeBytes = gi }, isNew, "1 2 2"},
-		{"it can fall back to what the data needs", func(f *fixture) { f.grown(); f.holds(400) }, isNew, "2 5 6"},
+		{"it may be as small as the data needs", func(f *fixture) { f.grown(); f.holds(400) }, isNew, "2 5 6"},
 		{"a volume that holds the next step is left alone", func(*fixture) {}, 2 * gi, "0 0 0"},
 		{"one that does not is expanded once", func(f *fixture) { f.stored.TargetBytes = gi }, 2 * gi, "2 3 6"},
 		{"beyond the bound it doubles", func(f *fixture) { f.spec.Ceiling, f.stored.TargetBytes = 100*gi, 16*gi }, 32 * gi, "32 36 64"},

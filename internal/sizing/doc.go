@@ -16,13 +16,11 @@
 //   - Size.RestoreBytes is a limit too: the one with which new pods start while a restore needs more than the reached limit.
 //     Observation.RestoreBytes, in contrast, is a size of data. Size.TargetBytes is the target, and Size.ReachedBytes is the
 //     reached limit. "Status" always means the cluster's status.
-//   - An instance is awaited while it is about to get a node or a volume, and down once growth has stopped waiting for it.
-//     Every other instance is in service.
+//   - An instance is in service while its server runs on its volume. Any other instance is missing.
 //   - The AOF is the append-only file on an instance's volume, which a server replays when it starts.
-//   - A hold keeps the present limit while the spec asks for a lower limit that the data does not fit.
+//   - A hold keeps the present limit while the spec asks for a lower limit that some copy of the data does not fit.
 //   - A claim is an instance's PersistentVolumeClaim. An annotation on the claim records a limit that can load the claim's
 //     data. A cluster that is created again over old claims inherits these recorded limits.
-//   - A fallback is a period in which new pods get only the memory that the data needs, because a larger pod found no room.
 //   - An outage is the deliberate stop of one instance, so that its volume can be expanded.
 //   - Admission stands for the quotas, LimitRanges and webhooks with which the API server refuses or changes a pod.
 //
@@ -33,7 +31,7 @@
 //	decide.go       the decision
 //	grow.go         the target and the reached limit
 //	obstacle.go     how far the cluster can grow, and what stops it there
-//	fallback.go     smaller pods for instances that get no pod of the usual size
+//	new_pod.go      the limit of a new pod
 //	shrink.go       a lower limit that the data does not fit
 //	volumes.go      the sizes of claims, and the memory limit that is recorded on each claim
 //	offline.go      stopping one instance at a time for storage that expands only offline
@@ -43,9 +41,13 @@
 //  1. The target is stored before anything acts on it, and falls only when the spec changes.
 //  2. The reached limit rises only to what every running instance has, in memory and on its volume. The one exception is
 //     restored data, which is kept even on a volume that cannot expand.
-//  3. Growth goes as far as Kubernetes allows, also without an instance that is down. spec.paused stops it.
-//  4. A missing instance comes before growth: it gets a pod and a claim if any that hold the data are to be had.
+//  3. Growth goes as far as Kubernetes allows, and no step waits for a missing instance. spec.paused stops it.
+//  4. Growth leaves a missing instance its share of a quota. The instance gets a smaller pod or claim that holds the data
+//     if, and only if, the API server refuses the usual size or only smaller volumes are there to be had.
 //  5. Growth deletes a working pod only to finish the expansion of its volume, and only one at a time.
 //  6. After a restore, no primary is elected before growth has finished or failed.
-//  7. No pod gets less memory than its data is known to need, unless Kubernetes has refused that much for minutes.
+//  7. No pod gets less memory than its data is known to need, unless the API server has refused that much. That
+//     includes a pod that restores the cluster's archive.
+//  8. The shards of a set get equal shares of a quota.
+//  9. The status settles: while nothing else changes, neither the size nor CanGrow does.
 package sizing

@@ -10,10 +10,6 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// startTimeout is how long growth waits for a new pod to start. If maxmemory rose without that pod, the instance would
-// need more memory than its node is known to have.
-const startTimeout = time.Minute
-
 // needsStep reports whether the data takes at least three quarters of maxmemory, so that the limit should grow by a step.
 // The last quarter is for the writes that arrive during the resize.
 func needsStep(usedBytes, maxMemory int64) bool { return usedBytes >= maxMemory-maxMemory/4 }
@@ -62,9 +58,7 @@ func (in input) grow(d *Decision) {
 	}
 
 	size.ReachedBytes = in.nextReached(*d)
-	// The restore needs no limit of its own once the reached limit covers the restore. During a fallback size.RestoreBytes stays,
-	// because the reached limit may fall, and must not fall below the restore's need.
-	if size.RestoreBytes <= size.ReachedBytes && !in.fallback {
+	if size.RestoreBytes <= size.ReachedBytes { // the restore needs no limit of its own any more
 		size.RestoreBytes = 0
 	}
 	d.ResizeLimit = in.resizeLimit(*d)
@@ -137,23 +131,9 @@ func (in input) nextReached(d Decision) int64 {
 	reached, needed := d.Size.ReachedBytes, in.neededLimit(d.Size)
 	limit, known := in.commonLimit(d)
 	if !known {
-		limit = reached
-	}
-
-	awaited := slices.ContainsFunc(in.obs.Instances, in.isAwaited)
-	lacksMemory := in.instanceWithoutMemory() != nil
-	instanceMissing := lacksMemory || awaited
-	switch {
-	case in.fallback && instanceMissing:
-		// Go no higher than the data needs, so that the missing instance can return in a smaller pod.
-		return max(min(limit, needed), min(reached, needed))
-	case lacksMemory:
-		// A higher limit makes the missing pod even harder to place, so rise only as far as the data needs.
-		return max(min(limit, needed), reached)
-	case awaited:
-		// No node is known to fit a larger pod for the awaited instance.
 		return reached
-	case in.obs.Restoring || in.obs.LastUsage == nil:
+	}
+	if in.obs.Restoring || in.obs.LastUsage == nil {
 		return max(limit, reached) // the size of the data is not known yet, so nothing may fall
 	}
 	// Follow the instances up or down, but do not fall below the data's need.
@@ -165,7 +145,7 @@ func (in input) nextReached(d Decision) int64 {
 func (in input) commonLimit(d Decision) (limit int64, known bool) {
 	limit = d.Size.TargetBytes
 	for _, i := range in.obs.Instances {
-		if in.isInService(i) {
+		if i.isInService() {
 			limit, known = in.usableLimit(d, i.Volume, min(limit, i.Limit)), true
 		}
 	}
@@ -179,32 +159,16 @@ func (in input) resizeLimit(d Decision) int64 {
 	oomKilled := slices.ContainsFunc(in.obs.Instances, func(i Instance) bool { return !i.OOMKilledAt.IsZero() })
 	for _, i := range in.obs.Instances {
 		// After an OOM kill the process itself needs the memory, whatever the volumes hold.
-		if in.isInService(i) && !oomKilled {
+		if i.isInService() && !oomKilled {
 			limit = in.usableLimit(d, i.Volume, limit)
 		}
-	}
-	if in.instanceWithoutMemory() != nil {
-		limit = min(limit, in.limitBesideMissingInstance(d))
 	}
 	return max(limit, d.Size.ReachedBytes, d.Size.RestoreBytes)
 }
 
-// isInService reports whether an instance has a node and a volume, and is not down. Such instances bound the growth.
-func (in input) isInService(i Instance) bool { return !in.isDown(i) && !in.isAwaited(i) }
-
-// isAwaited reports whether an instance is about to get a node or a volume. Its new pod requests the reached limit, so
-// that limit must not rise meanwhile: no node is known to fit a larger pod.
-func (in input) isAwaited(i Instance) bool {
-	unplaced := i.Pod == PodAbsent || i.Pod == PodUnscheduled || i.Volume.Bytes == 0
-	return unplaced && !in.isDown(i)
-}
-
-// isDown reports whether growth has stopped waiting for an instance: the pod is down, or has not started within
-// startTimeout.
-func (in input) isDown(i Instance) bool {
-	pending := i.Pod == PodStarting || i.Pod == PodUnscheduled
-	return i.Pod == PodDown || (pending && in.now.Sub(i.PodCreatedAt) >= startTimeout)
-}
+// isInService reports whether an instance runs on its volume. Only such instances bound the growth, so that no step waits
+// for a missing instance, whatever keeps it away.
+func (i Instance) isInService() bool { return i.Pod == PodRunning && !i.Silent && i.Volume.Bytes > 0 }
 
 // usableLimit is the largest limit, up to upTo, that the present capacity of a volume allows. During a restore, the result
 // may be higher if the volume can never be expanded enough for the restored data.

@@ -57,6 +57,14 @@ type Observation struct {
 	// Restoring is true while the next primary will start with data that this cluster has not served yet: before the
 	// cluster's first primary is chosen, and while the cluster restores its own archive.
 	Restoring bool
+	// Archive is nil unless the cluster's archive has a base backup.
+	Archive *Archive
+}
+
+// Archive is what is known of the cluster's continuous backup.
+type Archive struct {
+	// SizeBase is the last Size.AwaitedBase whose base backup is complete.
+	SizeBase string
 }
 
 // Usage is how much data an instance holds, and under which limit.
@@ -76,8 +84,8 @@ type Instance struct {
 
 	// Pod is the state of the instance's pod.
 	Pod PodState
-	// PodCreatedAt is the pod's creation time.
-	PodCreatedAt time.Time
+	// Silent is true if the server has stopped answering. Kubernetes reports a lost node only most of a minute later.
+	Silent bool
 	// Limit is the limit that the pod really has. Limit may be Unbounded, and is 0 without a pod.
 	Limit int64
 	// RequestedLimit is the part of Limit that the operator has requested for the cluster's present data. The rest was
@@ -85,9 +93,6 @@ type Instance struct {
 	RequestedLimit int64
 	// Resize says whether anything blocks an in-place resize of the pod.
 	Resize ResizeState
-	// NoMemorySince is the time since which the scheduler or the API server has refused the instance a pod for lack of
-	// memory. The time is zero for an instance that has a node, or that lacks a pod for another reason.
-	NoMemorySince time.Time
 	// OOMKilledAt is when a container of the pod was last OOM-killed, or zero.
 	OOMKilledAt time.Time
 
@@ -111,11 +116,10 @@ type PodState int
 
 // The states of a pod.
 const (
-	PodAbsent      PodState = iota // the pod is being replaced
-	PodUnscheduled                 // the pod has no node yet
-	PodStarting                    // the pod has a node, and its server has not run yet
-	PodRunning                     // the server runs
-	PodDown                        // the server keeps crashing, the node is lost, the pod is refused, or a user has stopped the instance
+	PodAbsent  PodState = iota // the pod is being replaced
+	PodPending                 // the pod has no node, or its server has not run yet
+	PodRunning                 // the server runs
+	PodDown                    // the server keeps crashing, the node is lost, the pod is refused, or a user has stopped the instance
 )
 
 // ResizeState is what stands in the way of a pod's in-place resize.

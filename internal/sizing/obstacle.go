@@ -17,13 +17,12 @@ type Obstacle int
 
 // The obstacles.
 const (
-	NoObstacle      Obstacle = iota // only in a cluster that does not autoscale
-	Ceiling                         // spec.autoscaling.maxMemoryLimit
-	Paused                          // spec.paused, or a mistake in the spec
-	Admission                       // the API server refuses larger pods
-	Node                            // a kubelet does not resize its pod
-	VolumeSize                      // a volume cannot be expanded
-	MissingInstance                 // an instance gets no pod for lack of memory, and comes first
+	NoObstacle Obstacle = iota // only in a cluster that does not autoscale
+	Ceiling                    // spec.autoscaling.maxMemoryLimit
+	Paused                     // spec.paused, or a mistake in the spec
+	Admission                  // the API server refuses larger pods
+	Node                       // a kubelet does not resize its pod
+	VolumeSize                 // a volume cannot be expanded
 )
 
 // CanGrow reports whether the reached limit can rise.
@@ -45,15 +44,9 @@ func (in input) findBound(d *Decision) {
 		lowerTo(reached, Paused, "")
 	}
 
-	// goal is the limit to which the reached limit is meant to rise.
-	goal := d.Size.TargetBytes
-	if missing := in.instanceWithoutMemory(); missing != nil {
-		lowerTo(max(in.memoryOfAll(), in.limitBesideMissingInstance(*d)), MissingInstance, missing.Name)
-		goal = min(goal, in.neededLimit(d.Size))
-	}
 	lowerTo(max(in.memoryOfAll(), in.obs.AdmittedLimit), Admission, "")
 	for _, i := range in.obs.Instances {
-		if !in.isInService(i) {
+		if !i.isInService() {
 			continue
 		}
 		switch i.Resize {
@@ -68,8 +61,7 @@ func (in input) findBound(d *Decision) {
 		lowerTo(max(expanded, in.usableLimit(*d, i.Volume, in.spec.Ceiling)), VolumeSize, i.Name)
 	}
 
-	anyInstanceUp := slices.ContainsFunc(in.obs.Instances, func(i Instance) bool { return !in.isDown(i) })
-	d.Growing = anyInstanceUp && reached < min(goal, d.Bound.Limit)
+	d.Growing = slices.ContainsFunc(in.obs.Instances, Instance.isInService) && reached < min(d.Size.TargetBytes, d.Bound.Limit)
 }
 
 // memoryOfAll is the limit that all instances in service already have, which is the lowest of their limits. The result is
@@ -77,7 +69,7 @@ func (in input) findBound(d *Decision) {
 func (in input) memoryOfAll() int64 {
 	var smallest int64
 	for _, i := range in.obs.Instances {
-		if in.isInService(i) && (smallest == 0 || i.Limit < smallest) {
+		if i.isInService() && (smallest == 0 || i.Limit < smallest) {
 			smallest = i.Limit
 		}
 	}

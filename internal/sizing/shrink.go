@@ -2,7 +2,10 @@ package sizing
 
 import (
 	"cmp"
+	"fmt"
+	"slices"
 	"sort"
+	"strings"
 )
 
 // limitUnit is the granularity of a limit that is computed from a data size or a volume size. The coarse unit also keeps a
@@ -36,6 +39,9 @@ func (in input) holdLowerLimit(d *Decision) {
 		d.AwaitsRewrite = in.unloadableWith(wanted)
 		d.Size.Held = len(d.AwaitsRewrite) > 0
 	}
+	if !d.Size.Held {
+		in.awaitBase(d, wanted)
+	}
 	// During a hold, TargetBytes stores the limit that the pods keep. 0 stands for pods without a limit.
 	if d.Size.Held && present != Unbounded {
 		d.Size.TargetBytes = present
@@ -43,14 +49,40 @@ func (in input) holdLowerLimit(d *Decision) {
 }
 
 // unloadableWith names the instances that have more than the given limit now, and that would be OOM-killed under that
-// limit while replaying their AOF.
+// limit while replaying their AOF. During a hold, a server that is restarting or has yet to be heard is judged by the record
+// on its claim. Otherwise each restart of a server or of the operator would end the hold for a moment.
 func (in input) unloadableWith(limit int64) (names []string) {
+	anyLoaded := slices.ContainsFunc(in.obs.Instances, func(i Instance) bool { return i.Loaded })
 	for _, i := range in.obs.Instances {
-		if i.RequestedLimit > limit && i.ReplayBytes > in.spec.Plan.Loadable(limit) {
+		tooLarge := i.RequestedLimit > limit && i.ReplayBytes > in.spec.Plan.Loadable(limit)
+		// An instance without a running pod may be away for good. The record on its claim protects it.
+		isAwaited := !i.Loaded && i.Pod != PodDown && (i.Pod == PodRunning || !anyLoaded)
+		if tooLarge || (in.stored.Held && isAwaited && i.Volume.RecordedLimit > limit) {
 			names = append(names, i.Name)
 		}
 	}
 	return names
+}
+
+// awaitBase holds a lower limit until the archive has a base backup from a time at which the data has fitted that limit.
+// The size of the archive says little about the memory that a restore takes, so every lower limit gets its base.
+func (in input) awaitBase(d *Decision, wanted int64) {
+	prefix := fmt.Sprint(wanted, "-")
+	isRequested := strings.HasPrefix(in.stored.AwaitedBase, prefix)
+	// The primary's last report is no evidence of a lower limit: admission may have added to that primary's pod.
+	hadMore := slices.ContainsFunc(in.obs.Instances, func(i Instance) bool {
+		return i.Volume.RecordedLimit > wanted || (i.Pod == PodRunning && i.RequestedLimit > wanted)
+	})
+	isLowered := isRequested || hadMore || in.stored.Held || in.stored.ReachedBytes > wanted
+	if in.obs.Archive == nil || !isLowered {
+		return
+	}
+	d.Size.AwaitedBase = in.stored.AwaitedBase
+	if !isRequested {
+		d.Size.AwaitedBase = fmt.Sprint(prefix, in.now.Unix())
+	}
+	d.AwaitsBase = in.obs.Archive.SizeBase != d.Size.AwaitedBase
+	d.Size.Held = d.AwaitsBase
 }
 
 // presentLimit is the largest limit that the operator has given the cluster and has not yet taken back, according to the

@@ -17,7 +17,7 @@ const (
 // VolumeSizes are the sizes that a claim may request, in ascending order. All sizes are 0 if the memory limit calls for no
 // particular size.
 type VolumeSizes struct {
-	// Min holds the present data. A claim falls back to this size if a larger request is refused.
+	// Min holds the present data. A claim requests no less, whatever is refused.
 	Min int64
 	// NextStep holds the data of the step after the target, so that memory never waits for an expansion.
 	NextStep int64

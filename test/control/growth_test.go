@@ -49,12 +49,14 @@ func TestAMigrationTakesNoMoreThanItCanGrowFor(t *testing.T) {
 	}
 }
 
-func TestALowerLimitWaitsUntilTheAOFHasNoDeletedKeys(t *testing.T) {
+func TestALowerLimitWaitsUntilNeitherAOFNorArchiveHasDeletedKeys(t *testing.T) {
 	t.Parallel()
-	spec := v1alpha1.LockstepClusterSpec{Instances: 1, Config: map[string]v1alpha1.DirectiveValue{"auto-aof-rewrite-percentage": "0"}}
+	spec := backedUp(t, 1)
+	spec.Config = map[string]v1alpha1.DirectiveValue{"auto-aof-rewrite-percentage": "0"}
 	spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("512Mi")}
 	c := newCluster(t, spec)
 	c.ready()
+	firstBase := c.says(v1alpha1.ConditionBackupCurrent, v1alpha1.ReasonArchiving, "").Status.Backup.LastBase
 	server, pods := c.clientOf("demo-1"), c.podsByUID()
 	c.succeeds(server.Set(t.Context(), "kept", "1", 0).Err())
 	c.succeeds(server.SetRange(t.Context(), "large", 120<<20, "x").Err())
@@ -64,10 +66,22 @@ func TestALowerLimitWaitsUntilTheAOFHasNoDeletedKeys(t *testing.T) {
 
 	c.succeeds(server.Del(t.Context(), "large").Err())
 	c.says(v1alpha1.ConditionStalled, v1alpha1.ReasonDataDoesNotFit, "run BGREWRITEAOF on demo-1")
+	for n := range 5 { // each change of the spec is one more decision, of which every second one ended the hold
+		c.mergeSpec(fmt.Sprintf(`{"config": {"hz": "%d"}}`, 20+n))
+		c.eventually("the next decision", func(o *v1alpha1.LockstepCluster) bool {
+			if !o.Status.Size.Held {
+				t.Fatal("the hold has ended")
+			}
+			return o.Status.ObservedGeneration == o.Generation
+		})
+	}
 	if !maps.Equal(c.podsByUID(), pods) {
 		t.Fatal("a pod was replaced that could not have loaded its AOF")
 	}
 	c.succeeds(server.BgRewriteAOF(t.Context()).Err())
-	c.eventually("the lower limit", func(o *v1alpha1.LockstepCluster) bool { return o.Status.Memory.LimitBytes == 128<<20 })
+	o := c.eventually("the lower limit", func(o *v1alpha1.LockstepCluster) bool { return o.Status.Memory.LimitBytes == 128<<20 })
+	if o.Status.Backup.SizeBase == "" || !firstBase.Before(o.Status.Backup.LastBase) {
+		t.Errorf("a restore would replay the deleted key: %+v", o.Status.Backup)
+	}
 	c.mustHold("demo-1", "kept", "1")
 }

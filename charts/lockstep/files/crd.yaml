@@ -3869,6 +3869,10 @@ spec:
                     description: set is the UID of the LockstepShardSet that the newest
                       base backup names.
                     type: string
+                  sizeBase:
+                    description: sizeBase is the last status.size.awaitedBase whose
+                      base backup is complete.
+                    type: string
                   warnings:
                     description: warnings are what to know before a restore, such
                       as an earlier archive of this name.
@@ -4905,10 +4909,13 @@ spec:
                   size is the memory and the volumes that the operator has decided on; absent while they are
                   as the spec states them. Operator state.
                 properties:
+                  awaitedBase:
+                    description: awaitedBase identifies the base backup that has to
+                      be taken before a lower limit applies.
+                    type: string
                   fallbackUntil:
-                    description: |-
-                      fallbackUntil is set after an instance has got no pod for lack of memory. Until then, new pods
-                      start with the smallest limit that holds the data.
+                    description: fallbackUntil is set only by release 0.6.0, and has
+                      no effect since.
                     format: date-time
                     pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
@@ -4923,6 +4930,21 @@ spec:
                     format: date-time
                     pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
+                  memoryBound:
+                    description: memoryBound is the largest memory limit that the
+                      API server was last found to allow.
+                    properties:
+                      bytes:
+                        description: bytes is the size.
+                        format: int64
+                        type: integer
+                      cause:
+                        description: cause is the API server's reason.
+                        type: string
+                    required:
+                    - bytes
+                    - cause
+                    type: object
                   nextOutageAt:
                     description: nextOutageAt is when the operator may try again after
                       an outage that did not help.
@@ -4966,6 +4988,21 @@ spec:
                       resized. It falls only when the spec changes.
                     format: int64
                     type: integer
+                  volumeBound:
+                    description: volumeBound is the same for the size of the volume
+                      claims.
+                    properties:
+                      bytes:
+                        description: bytes is the size.
+                        format: int64
+                        type: integer
+                      cause:
+                        description: cause is the API server's reason.
+                        type: string
+                    required:
+                    - bytes
+                    - cause
+                    type: object
                   volumeBytes:
                     description: volumeBytes is the size of the volumes, if they are
                       larger than spec.storage.size.

@@ -47,15 +47,16 @@ rules:
 - apiGroups:
   - ""
   resources:
-  - pods/resize
-  verbs:
-  - patch
-- apiGroups:
-  - ""
-  resources:
+  - persistentvolumes
   - resourcequotas
   verbs:
   - list
+- apiGroups:
+  - ""
+  resources:
+  - pods/resize
+  verbs:
+  - patch
 - apiGroups:
   - ""
   resources:

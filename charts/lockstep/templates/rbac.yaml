@@ -29,7 +29,7 @@ subjects:
   namespace: {{ $.Release.Namespace | quote }}
 {{- end }}
 ---
-# Nodes and storage classes belong to no namespace.
+# Nodes, persistent volumes and storage classes belong to no namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -40,6 +40,9 @@ rules:
 - apiGroups: [""]
   resources: [nodes]
   verbs: [get, list, watch]
+- apiGroups: [""]
+  resources: [persistentvolumes]
+  verbs: [list]
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses]
   verbs: [get]

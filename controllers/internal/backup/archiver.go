@@ -56,7 +56,7 @@ func (r *Controller) assign(ctx context.Context, c *v1alpha1.LockstepCluster, po
 	if current == nil && lifecycle.Paused(c) { // it is replaced only when it is lost
 		current, outdated = outdated, nil
 	}
-	work := assignment(c, pods.instances, s.password, append(r.startRequests(ctx, s, primary, requests), repairs(c)...))
+	work := assignment(c, pods.instances, s.password, slices.Concat(r.startRequests(ctx, s, primary, requests), repairs(c), sizeBase(c)))
 	r.nearFirst(ctx, work.Sources, cmp.Or(current, outdated), pods.instances, primary)
 	_, badSchedule := parseSchedule("schedule", cmp.Or(c.Spec.Backup.Schedule, control.DefaultSchedule), r.Now())
 	mistake := cmp.Or(s.storeErr, badSchedule)

@@ -136,6 +136,7 @@ func (r *Controller) backUp(ctx context.Context, c *v1alpha1.LockstepCluster, po
 	archiver := r.assign(ctx, c, pods, requests)
 	r.noteReach(c, archiver, askedAt)
 	reportArchive(c.Status.Backup, archiver.Status)
+	reportSizeBase(c.Status.Backup, archiver.Status)
 	setCondition(c, v1alpha1.ConditionBackupCurrent, judgeArchive(c, archiver, r.Now()))
 	return errors.Join(r.answerRequests(ctx, c, requests, archiver, refresh), r.drill(ctx, c, pods.drill))
 }

@@ -3,7 +3,9 @@
 //	observe.go   pods, claims and statuses as the input of the decision
 //	plan.go      what the decision means for the operator's other decisions
 //	probe.go     how large the API server would let pods and claims become
+//	shares.go    how a quota is divided; turns.go: one cluster at a time counts on it
 //	resize.go    resizes the pods
+//	new_pod.go   the memory of a new pod, if it is not the usual
 //	report.go    the condition CanGrow, problems and events
 //	refusals.go  all that is kept between reconciles
 package growth
@@ -53,19 +55,18 @@ type Plan struct {
 	reconfiguring bool
 }
 
-const (
-	// podRefusalLife is how long the refusal of a new pod counts without being repeated.
-	podRefusalLife = time.Minute
-	// remountDelay is how long a full cluster waits for the kubelet to expand a mounted file system, before it concludes
-	// that only a new pod will do. A cluster that has room waits longer: see desired.GrowsWithNewPod.
-	remountDelay = 20 * time.Second
-)
+// remountDelay is how long a full cluster waits for the kubelet to expand a mounted file system, before it concludes
+// that only a new pod will do. A cluster that has room waits longer: see desired.GrowsWithNewPod.
+const remountDelay = 20 * time.Second
 
 // Decide plans the size of a cluster.
 func Decide(c *v1alpha1.LockstepCluster, seen Seen) *Plan {
 	spec, bounds := specOf(c, seen), seen.Refusals.lastProbe(c)
 	observation := seen.observation(c, bounds)
 	d := sizing.Decide(spec, c.Status.Size, observation, seen.Now)
+	if c.Spec.Autoscaling != nil {
+		d.Size.MemoryBound, d.Size.VolumeBound = toStore(bounds.memory), toStore(bounds.volume)
+	}
 	planned := *c
 	planned.Status.Size = d.Size
 	return &Plan{Decision: d, Cluster: &planned, seen: seen, spec: spec, observation: observation, probe: bounds}
@@ -81,23 +82,10 @@ func (p *Plan) Instance(name string) sizing.Instance {
 	return sizing.Instance{Name: name, Volume: p.seen.volume(p.Cluster, name, p.probe)}
 }
 
-// LoadLimit implements pods.Sizer.
-func (p *Plan) LoadLimit(instance string) int64 {
-	return p.Decision.LoadLimit(p.Instance(instance).Volume)
-}
-
-// PodRefused implements pods.Sizer.
-func (p *Plan) PodRefused(instance, why string) {
-	request := toCreatePod(p.Cluster, instance)
-	if earlier, _ := p.seen.Refusals.Of(request, p.seen.Now); p.seen.Now.Sub(earlier.Last) > podRefusalLife {
-		p.seen.Refusals.Forget(request) // that was an earlier pod
-	}
-	p.seen.Refusals.Note(request, why, p.seen.Now)
-}
-
-// IsBlocked reports whether Kubernetes keeps the cluster from growing. No event announces the end of that.
+// IsBlocked reports whether Kubernetes keeps the cluster from growing, or the archive from shrinking. No event announces
+// the end of that.
 func (p *Plan) IsBlocked() bool {
-	return sized.Autoscales(p.Cluster) && !p.CanGrow() && p.Bound.Obstacle != sizing.Ceiling
+	return p.AwaitsBase || (sized.Autoscales(p.Cluster) && !p.CanGrow() && p.Bound.Obstacle != sizing.Ceiling)
 }
 
 // HasNewBounds reports whether the decision should be taken again, because a probe has found other bounds.
@@ -181,6 +169,8 @@ func (p *Plan) Amend(obs *decide.Observation, changes map[string]inplace.Change)
 	switch {
 	case len(p.AwaitsRewrite) > 0:
 		obs.Size.Obstacle = p.aofDoesNotFit()
+	case p.AwaitsBase:
+		obs.Size.Obstacle = p.awaitsBase()
 	case p.Size.Held && p.FittingLimit > 0:
 		obs.Size.Obstacle = p.doesNotFit()
 	}
@@ -195,7 +185,7 @@ func (p *Plan) Amend(obs *decide.Observation, changes map[string]inplace.Change)
 }
 
 // hasSpareLoadLimit reports whether a pod has got extra memory to load an old claim, and is to give that memory up:
-// either the claim's data now fits the cluster's limit, or no node has that much memory.
+// the claim's data now fits the cluster's limit, or a user has lowered the record for a pod that finds no node.
 func (p *Plan) hasSpareLoadLimit(m decide.Member, pod *corev1.Pod) bool {
 	loadLimit := sized.LoadLimit(pod)
 	if p.Size.Held || p.LoadLimit(m.Name) >= loadLimit {

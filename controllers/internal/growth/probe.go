@@ -10,10 +10,12 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/controllers/internal/headroom"
 	"github.com/lockstep-db/lockstep/controllers/internal/pods"
+	"github.com/lockstep-db/lockstep/controllers/internal/scope"
 	"github.com/lockstep-db/lockstep/controllers/internal/sized"
 )
 
@@ -31,28 +33,47 @@ type probe struct {
 	objects string
 }
 
-var noBounds = probe{memory: headroom.None, volume: headroom.None}
+func toStore(b headroom.Bound) v1alpha1.SizeBound {
+	if b == headroom.None {
+		return v1alpha1.SizeBound{}
+	}
+	return v1alpha1.SizeBound{Bytes: b.Bytes, Cause: scope.Shortened(b.Cause)}
+}
 
-// refreshProbe probes again if the last result may be outdated. urgent says that the result is about to be acted on.
-func (p *Plan) refreshProbe(ctx context.Context, k pods.Keeper, urgent bool) error {
+func fromStored(b v1alpha1.SizeBound) headroom.Bound {
+	if b == (v1alpha1.SizeBound{}) {
+		return headroom.None
+	}
+	return headroom.Bound{Bytes: b.Bytes, Cause: b.Cause}
+}
+
+// probeIsDue reports whether the last result may be outdated. urgent says that growth waits for a better one.
+func (p *Plan) probeIsDue(now time.Time, urgent bool) bool {
 	maxAge := probeEvery
 	if urgent {
 		maxAge = RetryEvery
 	}
-	next := p.probe
-	next.at, next.objects = k.Now(), p.probedObjects()
-	if next.objects == p.probe.objects && next.at.Sub(p.probe.at) < maxAge {
-		return nil
+	return p.probedObjects() != p.probe.objects || now.Sub(p.probe.at) >= maxAge
+}
+
+// refreshProbe probes again. The result holds until endTurn is called, as far as other clusters are concerned.
+func (p *Plan) refreshProbe(ctx context.Context, k pods.Keeper) (endTurn func(), err error) {
+	next := probe{memory: headroom.None, volume: headroom.None, at: k.Now(), objects: p.probedObjects()}
+	endTurn = func() {}
+	if p.Size.ReachedBytes < sized.Ceiling(p.Cluster) {
+		var quotas headroom.Quotas
+		if quotas, endTurn, err = p.ReadQuotasInTurn(ctx, k.Live); err == nil {
+			next.memory, next.volume, err = p.findBounds(ctx, k, quotas)
+		}
 	}
-	memory, volume, err := p.findBounds(ctx, k)
-	if err == nil {
-		p.newBounds = memory != next.memory || volume != next.volume
-		next.memory, next.volume = memory, volume
+	if err != nil {
+		// A failed probe keeps the earlier bounds and is not repeated at once, so that growth goes on without it.
+		next.memory, next.volume = p.probe.memory, p.probe.volume
 	}
-	// A failed probe keeps the earlier bounds and is not repeated at once, so that growth goes on without it.
+	p.newBounds = next.memory != p.probe.memory || next.volume != p.probe.volume
 	p.probe = next
 	p.seen.Refusals.storeProbe(p.Cluster, next)
-	return err
+	return endTurn, err
 }
 
 func (p *Plan) probedObjects() string {
@@ -69,46 +90,29 @@ func (p *Plan) probedObjects() string {
 	return objects.String()
 }
 
-func (p *Plan) findBounds(ctx context.Context, k pods.Keeper) (memory, volume headroom.Bound, err error) {
-	if p.Size.ReachedBytes >= sized.Ceiling(p.Cluster) {
-		return headroom.None, headroom.None, nil
-	}
-	quotas, err := headroom.ReadQuotas(ctx, k.Live, p.Cluster.Namespace)
-	if err != nil {
-		return memory, volume, err
-	}
+func (p *Plan) findBounds(ctx context.Context, k pods.Keeper, quotas headroom.Quotas) (memory, volume headroom.Bound, err error) {
 	if memory, err = p.memoryBound(ctx, k, quotas); err != nil {
 		return memory, volume, fmt.Errorf("dry-run larger pods: %w", err)
 	}
-	if volume, err = p.volumeBound(ctx, k.Client, quotas); err != nil {
+	if volume, err = p.volumeBound(ctx, k, quotas); err != nil {
 		return memory, volume, fmt.Errorf("dry-run larger volume claims: %w", err)
 	}
 	return memory, volume, nil
 }
 
 // memoryBound is the largest limit that all pods may have, and that a replacement for any of them may have too.
-// An instance without a pod counts in full against the quotas, so that the other instances leave its share alone.
 func (p *Plan) memoryBound(ctx context.Context, k pods.Keeper, quotas headroom.Quotas) (headroom.Bound, error) {
 	ceiling := sized.Ceiling(p.Cluster)
-	limits := headroom.Demand{Resources: []corev1.ResourceName{corev1.ResourceLimitsMemory}}
-	requests := headroom.Demand{Resources: []corev1.ResourceName{corev1.ResourceRequestsMemory, corev1.ResourceMemory}}
-	requests.Charge = func(limit int64) int64 { return sized.Request(p.Cluster, limit) }
+	share, err := p.memoryShare(ctx, k.Live, quotas, ceiling)
+	if err != nil {
+		return headroom.None, err
+	}
 	var running []*corev1.Pod
 	for _, m := range p.seen.Obs.Members {
-		if !m.Wanted {
-			continue
-		}
-		var charged corev1.ResourceRequirements
-		if pod := p.seen.Pods[m.Name]; pod != nil && m.Pod.State != decide.PodEnded {
-			charged = desired.Server(pod).Resources
-		}
-		limits.Present = append(limits.Present, charged.Limits.Memory().Value())
-		requests.Present = append(requests.Present, charged.Requests.Memory().Value())
-		if isResizable(m) {
+		if m.Wanted && isResizable(m) {
 			running = append(running, p.seen.Pods[m.Name])
 		}
 	}
-	share := headroom.Lower(quotas.Share(limits, ceiling, mebibyte), quotas.Share(requests, ceiling, mebibyte))
 
 	sizes := headroom.Range{Low: p.Size.ReachedBytes, High: min(ceiling, share.Bytes), Unit: mebibyte, Hint: hintOf(p.probe.memory)}
 	anyInstance := desired.InstanceName(p.Cluster.Name, 1)
@@ -132,7 +136,7 @@ func (p *Plan) memoryBound(ctx context.Context, k pods.Keeper, quotas headroom.Q
 }
 
 // volumeBound is the largest size to which all claims may be expanded, or None if that is enough for the ceiling.
-func (p *Plan) volumeBound(ctx context.Context, api client.Client, quotas headroom.Quotas) (headroom.Bound, error) {
+func (p *Plan) volumeBound(ctx context.Context, k pods.Keeper, quotas headroom.Quotas) (headroom.Bound, error) {
 	largest := (p.spec.Plan.Volume(p.spec.Ceiling)/gibibyte + 1) * gibibyte
 	bound := headroom.None
 	for _, i := range p.observation.Instances {
@@ -144,29 +148,19 @@ func (p *Plan) volumeBound(ctx context.Context, api client.Client, quotas headro
 		if max(requested, i.Volume.Bytes) >= p.spec.Plan.Volume(p.spec.Ceiling) {
 			continue
 		}
-		share := quotas.Share(p.StorageDemand(claim.Spec.StorageClassName), largest, gibibyte)
+		demand, err := p.StorageDemand(ctx, k.Live, quotas, claim.Spec.StorageClassName)
+		if err != nil {
+			return bound, err
+		}
+		share := quotas.Share(demand, largest, gibibyte)
 		sizes := headroom.Range{Low: requested, High: min(largest, share.Bytes), Unit: gibibyte, Hint: hintOf(p.probe.volume)}
-		admitted, err := headroom.Search(sizes, DryRunExpansion(ctx, api, claim))
+		admitted, err := headroom.Search(sizes, DryRunExpansion(ctx, k.Client, claim))
 		if err != nil {
 			return bound, err
 		}
 		bound = headroom.Lower(bound, headroom.Lower(admitted, share))
 	}
 	return bound, nil
-}
-
-// StorageDemand is what the claims of the wanted instances are charged. A missing claim counts as 0, so that the other
-// claims leave its share of a quota alone.
-func (p *Plan) StorageDemand(class *string) headroom.Demand {
-	demand := headroom.Demand{Resources: headroom.StorageResources(class)}
-	for _, i := range p.observation.Instances {
-		var requested int64
-		if claim := p.seen.Claims[i.Name]; claim != nil {
-			requested = claim.Spec.Resources.Requests.Storage().Value()
-		}
-		demand.Present = append(demand.Present, requested)
-	}
-	return demand
 }
 
 // DryRunExpansion returns a function that asks the API server whether a claim may be expanded to a size.

@@ -19,8 +19,11 @@ const (
 )
 
 // Refusals are what Kubernetes has refused the pods and claims of all clusters, and the bounds that dry runs have found.
-// They may be lost at any time: the next request is refused again. The zero value is ready for use, also concurrently.
+// They may be lost at any time: the next request is refused again, and status.size has the bounds.
+// The zero value is ready for use, also concurrently.
 type Refusals struct {
+	turns turns
+
 	mu        sync.Mutex // guards what follows
 	byRequest map[Request]Refusal
 	probes    map[types.UID]probe // by the cluster's UID
@@ -38,11 +41,6 @@ func ToGrow(object client.Object) Request { return Request{object.GetUID(), "gro
 // ToCreateClaim is the request to create an instance's claim at full size.
 func ToCreateClaim(c *v1alpha1.LockstepCluster, instance string) Request {
 	return Request{c.UID, "create the claim of " + instance}
-}
-
-// ToBindClaim is the request for a volume of full size for an instance's claim.
-func ToBindClaim(c *v1alpha1.LockstepCluster, instance string) Request {
-	return Request{c.UID, "bind the claim of " + instance}
 }
 
 func toCreatePod(c *v1alpha1.LockstepCluster, instance string) Request {
@@ -96,14 +94,15 @@ func (r *Refusals) Forget(request Request) {
 	delete(r.byRequest, request)
 }
 
-// lastProbe returns the latest probe of a cluster. Before the first one, no bound is known.
+// lastProbe returns the latest probe of a cluster. Before this process has made one, that is the stored result of its
+// predecessor, which is due to be repeated. Otherwise a cache that is full at a quota would stop evicting meanwhile.
 func (r *Refusals) lastProbe(c *v1alpha1.LockstepCluster) probe {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if last, found := r.probes[c.UID]; found {
 		return last
 	}
-	return noBounds
+	return probe{memory: fromStored(c.Status.Size.MemoryBound), volume: fromStored(c.Status.Size.VolumeBound)}
 }
 
 func (r *Refusals) storeProbe(c *v1alpha1.LockstepCluster, next probe) {

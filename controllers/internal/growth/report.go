@@ -90,11 +90,6 @@ func (p *Plan) obstacle() (reason, message string) {
 			return v1alpha1.ReasonSpecInvalid, "no pod is resized until the spec is corrected; the condition Stalled names the mistake"
 		}
 		return v1alpha1.ReasonPaused, "no pod is resized while the cluster is paused: set spec.paused to false"
-	case sizing.MissingInstance:
-		m, _ := p.seen.Obs.Member(name)
-		_, why := p.seen.lackOfMemory(p.Cluster, m)
-		return v1alpha1.ReasonInstanceMissing, fmt.Sprintf(
-			"no pod is resized while %s lacks the memory to run: %s", name, scope.Shortened(why))
 	case sizing.Admission:
 		why := p.probe.memory.Cause
 		if name != "" {
@@ -105,7 +100,8 @@ func (p *Plan) obstacle() (reason, message string) {
 			"the API server allows the instances no memory limit above %s; growth goes on when it does: %s", bound, scope.Shortened(why))
 	case sizing.Node:
 		return v1alpha1.ReasonNodeFull, fmt.Sprintf(
-			"the node of %s does not resize it above %s; growth goes on when it does: %s",
+			"the node of %s does not resize it above %s; growth goes on when it does, but a resize brings no new node; for pods that do, "+
+				"raise spec.resources.limits.memory and run kubectl lockstep restart; the kubelet says: %s",
 			name, bound, kubeletsObjection(p.seen.Pods[name]))
 	case sizing.VolumeSize:
 		return v1alpha1.ReasonVolumesCannotGrow, p.volumeTooSmall(name)
@@ -173,6 +169,13 @@ func (p *Plan) aofDoesNotFit() decide.Problem {
 		"the AOF still holds deleted keys, and a pod with a memory limit of %s could not load it, so none is replaced: "+
 			"run BGREWRITEAOF on %s",
 		p.wantedLimit(), strings.Join(p.AwaitsRewrite, ", "))}
+}
+
+func (p *Plan) awaitsBase() decide.Problem {
+	return decide.Problem{Reason: v1alpha1.ReasonAwaitsBaseBackup, Message: fmt.Sprintf(
+		"the archive may hold deleted keys that a pod with a memory limit of %s could not restore, so none is replaced "+
+			"before a new base backup is complete: if that takes long, read the condition BackupCurrent",
+		p.wantedLimit())}
 }
 
 func (p *Plan) infeasible(instance string) decide.Problem {

@@ -29,7 +29,17 @@ func (p *Plan) ResizePods(ctx context.Context, k pods.Keeper) error {
 	stepDue := slices.ContainsFunc(p.seen.Obs.Members, func(m decide.Member) bool {
 		return isResizable(m) && specLimit(p.seen.Pods[m.Name]) < p.wantedLimitOf(m)
 	})
-	failures := []error{p.refreshProbe(ctx, k, stepDue || p.IsBlocked())}
+	// An older probe may count on quota that another cluster has taken since.
+	resizesNow := slices.ContainsFunc(p.seen.Obs.Members, func(m decide.Member) bool {
+		pod := p.seen.Pods[m.Name]
+		return isResizable(m) && p.nextLimit(m, pod) > specLimit(pod) && p.seen.Refusals.Due(ToGrow(pod), k.Now())
+	})
+	var failures []error
+	if resizesNow || p.probeIsDue(k.Now(), stepDue || p.IsBlocked()) {
+		endTurn, err := p.refreshProbe(ctx, k)
+		defer endTurn()
+		failures = append(failures, err)
+	}
 	for _, m := range p.seen.Obs.Members {
 		if !isResizable(m) {
 			continue

@@ -44,6 +44,12 @@ type Demand struct {
 	Charge func(size int64) int64
 }
 
+// Of returns the demand of so many instances, of which those beyond Present are charged nothing yet.
+func (d Demand) Of(instances int) Demand {
+	d.Present = slices.Concat(d.Present, make([]int64, max(instances-len(d.Present), 0)))
+	return d
+}
+
 // Share is the largest size, in whole units up to high, that the quotas allow for all instances at once. Instances that
 // are larger already stay so. The result is None if the quotas allow high.
 func (q Quotas) Share(d Demand, high, unit int64) Bound {

@@ -47,9 +47,12 @@ func hasWrongSize(c *v1alpha1.LockstepCluster, pod *corev1.Pod, m decide.Member,
 		return true // the ceiling was lowered
 	case m.Pod.State == decide.PodPending:
 		restoreNeedsMore := m.Pod.Seed.Result != nil && m.Pod.Seed.Result.Outcome == control.NeedsMemory
+		// A pod that holds the data keeps its request and its place in the scheduler's queue. It is resized once it runs.
+		maxMemory, _, _ := desired.MemoryShares(c, limit)
+		willDo := m.Pod.Trouble == "" && c.Status.Memory.UsedBytes <= maxMemory && c.Status.Size.RestoreBytes <= limit
 		tooLarge := requested > start && m.Pod.Unschedulable != ""
 		serverRuns := m.View.Open() // the kubelet may not have reported that yet
-		return (tooSmall || restoreNeedsMore || tooLarge) && !serverRuns
+		return ((tooSmall && !willDo) || restoreNeedsMore || tooLarge) && !serverRuns
 	}
 	// A working pod is never replaced for growth: another pod could take its room on the node.
 	return m.Pod.Trouble != "" && ResizeFails(pod, now, GrowthPatience) && limit < start

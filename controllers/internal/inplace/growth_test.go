@@ -71,6 +71,11 @@ func TestPlanWithAutoscaling(t *testing.T) {
 			r.c.Status.Size.ReachedBytes, r.c.Spec.Image = 2*gi, "next"
 		}, Change{Replace: true, Config: grown, Reconfiguring: true}},
 		{"a pod that finds no node returns to the reached limit", func(r *running) { r.pending("0/3 nodes") }, forSize},
+		{"a pending pod outlasts a step", func(r *running) { r.pending("0/3 nodes"); r.c.Status.Size.ReachedBytes = 3 * gi }, Change{}},
+		{"until the data outgrows it", func(r *running) {
+			r.pending("0/3 nodes")
+			r.c.Status.Size.TargetBytes, r.c.Status.Size.ReachedBytes, r.c.Status.Memory.UsedBytes = 3*gi, 3*gi, 2*gi
+		}, forSize},
 		{"one that has a node may start", func(r *running) { r.pending("") }, Change{}},
 		{"a lower ceiling needs a new pod", func(r *running) { r.granted(); r.c.Status.Size.TargetBytes = gi }, forSize},
 		{"so does none", func(r *running) {

@@ -36,6 +36,9 @@ type Sizer interface {
 	LoadLimit(instance string) int64
 	// PodRefused receives the API server's reason for refusing an instance's pod.
 	PodRefused(instance, why string)
+	// AdmittedLimit returns a lower memory limit for an instance's pod that was refused, or 0 if the pod is to get no less.
+	// dryRun asks the API server about a limit.
+	AdmittedLimit(ctx context.Context, k Keeper, instance string, refused int64, dryRun func(limit int64) error) (int64, error)
 }
 
 // Create creates the pods that the decision names, and takes back those that have lost their owner or their labels.
@@ -69,10 +72,11 @@ func (k Keeper) createPod(ctx context.Context, name string) error {
 		if found, err := k.findPod(ctx, name); found || err != nil {
 			return err
 		}
-		k.Problem(v1alpha1.ReasonObjectRefused, "the API server refuses the pod of %s: %s", name, owned.RefusalInWords(err))
-		if k.Sizer != nil {
-			k.Sizer.PodRefused(name, owned.RefusalInWords(err))
+		why := owned.RefusalInWords(err)
+		if created, err := k.createSmallerPod(ctx, pod, why); created || err != nil {
+			return err
 		}
+		k.Problem(v1alpha1.ReasonObjectRefused, "the API server refuses the pod of %s: %s", name, why)
 		return nil
 	case err != nil:
 		return fmt.Errorf("create pod %s: %w", name, err)
@@ -80,6 +84,39 @@ func (k Keeper) createPod(ctx context.Context, name string) error {
 	k.NoteOf(name, "PodCreated", "CreatePod", "created pod %s", name)
 	k.warnOfAdditions(pod)
 	return nil
+}
+
+// createSmallerPod creates a pod that was refused with the most memory that the API server allows, if that will do.
+func (k Keeper) createSmallerPod(ctx context.Context, refused *corev1.Pod, why string) (created bool, err error) {
+	if k.Sizer == nil {
+		return false, nil
+	}
+	name, wanted := refused.Name, desired.MemoryLimit(refused)
+	submitWith := func(limit int64, opts ...client.CreateOption) error {
+		pod := desired.Pod(k.Accepted(), name, desired.PodInputs{DefaultImage: k.Image})
+		usual := desired.MemoryLimit(pod)
+		k.setMemoryLimit(pod, limit)
+		sized.SetRequestedLimit(pod, usual) // so the pod is not replaced for being too small
+		if limit > usual {
+			sized.SetLoadLimit(pod, limit)
+		}
+		_, err := k.submit(ctx, pod, opts...)
+		return err
+	}
+	k.Sizer.PodRefused(name, why)
+	limit, err := k.Sizer.AdmittedLimit(ctx, k, name, wanted, func(limit int64) error { return submitWith(limit, client.DryRunAll) })
+	if limit == 0 || err != nil {
+		return false, err
+	}
+	switch err := submitWith(limit); {
+	case owned.Refused(err), apierrors.IsAlreadyExists(err):
+		return false, nil
+	case err != nil:
+		return false, fmt.Errorf("create pod %s: %w", name, err)
+	}
+	k.WarnOf(name, "PodCreated", "CreatePod", "created pod %s with a memory limit of %v instead of %v, which the API server refuses: %s",
+		name, new(sized.Quantity(limit)), new(sized.Quantity(wanted)), why)
+	return true, nil
 }
 
 // submitPod creates an instance's pod, with more memory than the others have if the data on its claim needs that.

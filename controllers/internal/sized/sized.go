@@ -7,6 +7,7 @@ package sized
 import (
 	"cmp"
 	"maps"
+	"math/bits"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -126,8 +127,11 @@ func Request(c *v1alpha1.LockstepCluster, limit int64) int64 {
 	case limit == floor:
 		return stated.Value()
 	}
-	request := int64(float64(stated.Value()) / float64(floor) * float64(limit))
-	return request >> 10 << 10
+	// Rounded up, because the maxLimitRequestRatio of a LimitRange has no tolerance. The quotient is below the limit.
+	high, low := bits.Mul64(uint64(stated.Value()), uint64(limit))
+	request, remainder := bits.Div64(high, low, uint64(floor))
+	const kibibyte = 1 << 10
+	return min(int64(request+min(remainder, 1)+kibibyte-1)/kibibyte*kibibyte, limit)
 }
 
 // Quantity spells bytes in binary units.

@@ -9,10 +9,13 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 )
 
@@ -41,8 +44,16 @@ func requestedStorage(claim *corev1.PersistentVolumeClaim) int64 {
 	return claim.Spec.Resources.Requests.Storage().Value()
 }
 
+// allInstances are those of all shards.
+func (ns *namespace) allInstances() (all []*replica) {
+	for _, shard := range ns.shards {
+		all = append(all, shard.instances...)
+	}
+	return all
+}
+
 func (w *world) usedMemory() (sum int64) {
-	for _, i := range w.instances {
+	for _, i := range w.allInstances() {
 		if i.pod != nil {
 			sum += specLimit(i.pod)
 		}
@@ -51,7 +62,7 @@ func (w *world) usedMemory() (sum int64) {
 }
 
 func (w *world) usedStorage() (sum int64) {
-	for _, i := range w.instances {
+	for _, i := range w.allInstances() {
 		if i.claim != nil {
 			sum += requestedStorage(i.claim)
 		}
@@ -94,7 +105,13 @@ type apiServer struct {
 func (a apiServer) Get(_ context.Context, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
 	switch into := into.(type) {
 	case *corev1.Node:
-		*into = a.node(key.Name).object()
+		*into = a.node(key.Name).object(a.now)
+		return nil
+	case *storagev1.StorageClass:
+		into.Provisioner = a.storage.provisioner()
+		return nil
+	case *v1alpha1.LockstepShardSet:
+		into.Spec.Shards = int32(len(a.shards))
 		return nil
 	case *corev1.Pod:
 		if pod := a.instance(key.Name).pod; pod != nil {
@@ -105,18 +122,27 @@ func (a apiServer) Get(_ context.Context, key client.ObjectKey, into client.Obje
 	return apierrors.NewNotFound(schema.GroupResource{}, key.Name)
 }
 
-func (a apiServer) List(_ context.Context, into client.ObjectList, _ ...client.ListOption) error {
+func (a apiServer) List(_ context.Context, into client.ObjectList, opts ...client.ListOption) error {
+	selector := (&client.ListOptions{LabelSelector: labels.Everything()}).ApplyOptions(opts).LabelSelector
 	switch into := into.(type) {
 	case *corev1.NodeList:
 		for _, n := range a.nodes {
-			into.Items = append(into.Items, n.object())
+			into.Items = append(into.Items, n.object(a.now))
 		}
 	case *corev1.PersistentVolumeClaimList:
-		for _, i := range a.instances {
-			if i.claim != nil {
+		for _, i := range a.allInstances() {
+			if i.claim != nil && selector.Matches(labels.Set(i.claim.Labels)) {
 				into.Items = append(into.Items, *i.claim.DeepCopy())
 			}
 		}
+	case *corev1.PodList:
+		for _, i := range a.allInstances() {
+			if i.pod != nil && selector.Matches(labels.Set(i.pod.Labels)) {
+				into.Items = append(into.Items, *i.pod) // it is only read
+			}
+		}
+	case *corev1.PersistentVolumeList:
+		into.Items = a.storage.availableVolumes()
 	case *corev1.ResourceQuotaList:
 		quota := corev1.ResourceQuota{Status: corev1.ResourceQuotaStatus{Hard: corev1.ResourceList{}, Used: corev1.ResourceList{}}}
 		quota.Name = "all"
@@ -127,7 +153,9 @@ func (a apiServer) List(_ context.Context, into client.ObjectList, _ ...client.L
 		}
 		bound(corev1.ResourceLimitsMemory, a.admission.memoryQuota, a.usedMemory())
 		bound(corev1.ResourceRequestsStorage, a.admission.storageQuota, a.usedStorage())
-		into.Items = append(into.Items, quota)
+		if len(quota.Status.Hard) > 0 {
+			into.Items = append(into.Items, quota)
+		}
 	default:
 		return fmt.Errorf("list %T: %w", into, errors.ErrUnsupported)
 	}
@@ -146,6 +174,7 @@ func (a apiServer) Create(_ context.Context, object client.Object, opts ...clien
 	if i.claim != nil {
 		return apierrors.NewAlreadyExists(schema.GroupResource{}, claim.Name)
 	}
+	claim.Spec.StorageClassName = a.defaultClass()
 	if !dryRun {
 		a.stamp(&claim.ObjectMeta)
 		i.claim, i.disk = claim.DeepCopy(), disk{}

@@ -7,10 +7,12 @@
 //	world_test.go       what a seed draws, and the passage of time
 //	apiserver_test.go   the API server: quotas, LimitRanges, and admission that raises limits
 //	nodes_test.go       the scheduler, the kubelets, and neighbours that take freed room
-//	storage_test.go     minimum and static sizes, and five kinds of expansion
+//	storage_test.go     minimum and static sizes, storage that comes late, and five kinds of expansion
 //	servers_test.go     the data, and the clients that write it
+//	archive_test.go     the base backups that a lower limit waits for
 //	operator_test.go    one reconcile, in the order of package controllers
 //	invariants_test.go  what has to hold
 //	history_test.go     what users and disasters do
+//	set_test.go         the shards of a set under one quota
 //	planted_test.go     faults that are planted in the operator's source
 package sizingsim

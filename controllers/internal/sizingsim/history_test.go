@@ -53,12 +53,13 @@ func play(seed uint64) *world {
 	for range w.rng.IntN(16) {
 		w.run(time.Duration(20+w.rng.IntN(400)) * time.Second)
 		if w.err == nil {
-			w.memory.newPods = 0
+			w.memory.newPods, w.memory.holds = 0, 0
 			oneOf(w, events...)(w, oneOf(w, w.wanted()...))
 		}
 	}
 	w.fill()
 	w.checkFull()
+	w.checkSettled()
 	if w.err == nil {
 		w.mendEverything()
 		w.fill()
@@ -105,6 +106,16 @@ func (w *world) drawPlatform() {
 	}
 	if w.oneIn(3) {
 		spec.Config = map[string]v1alpha1.DirectiveValue{"maxmemory-policy": "allkeys-lru"}
+	}
+	if w.oneIn(3) {
+		spec.Backup = &v1alpha1.BackupSpec{Destination: "s3://backups"}
+	}
+	late := w.now.Add(time.Duration(1+w.rng.IntN(8)) * time.Minute)
+	switch w.rng.IntN(8) {
+	case 0:
+		s.classAt = late
+	case 1:
+		s.provisionerAt = late
 	}
 	w.operator.storeFailures = oneOf(w, 0, 0, 10)
 	w.memory.hindered = w.memory.hindered || s.minSize+s.staticSize > 0 || !spec.Storage.Size.IsZero()
@@ -170,11 +181,30 @@ var events = []func(*world, *replica){
 		w.tell("paused: %t", paused)
 		w.editSpec(func(spec *v1alpha1.LockstepClusterSpec) { spec.Paused = paused })
 	},
-	func(w *world, _ *replica) {
-		w.tell("another operator takes over")
-		w.operator = &operator{storeFailures: w.operator.storeFailures}
-	},
+	(*world).replaceOperator, (*world).loseZone, (*world).shrinkAfterDeleting,
 	func(w *world, _ *replica) { w.clients.bytesPerSecond = w.rng.Int64N(20 * mi) },
+}
+
+func (w *world) replaceOperator(*replica) {
+	w.tell("another operator takes over")
+	w.operator = &operator{storeFailures: w.operator.storeFailures}
+}
+
+// loseZone cordons a replica's node and deletes its pod, while a node that has nothing to do with the cluster is full.
+func (w *world) loseZone(i *replica) {
+	n, spare := w.nodeOf(i), w.nodes[maxInstances]
+	if n == nil || n.lost || i == w.primary() {
+		return
+	}
+	w.tell("%s is cordoned, and %s is full", n.name, spare.name)
+	spare.neighbours += max(w.room(spare), 0)
+	n.cordoned, w.memory.hindered = true, true
+	w.deletePod(i)
+}
+
+func (w *world) shrinkAfterDeleting(i *replica) {
+	w.deleteKeys(i)
+	w.setLimits(0, 256*mi)
 }
 
 // fillNode fills an instance's node, and has one more pod wait for that node. Often all other nodes are full too.
@@ -192,7 +222,7 @@ func (w *world) fillNode(i *replica) {
 
 func (w *world) toggleNode(i *replica) {
 	if n := w.nodeOf(i); n != nil {
-		n.lost = !n.lost
+		n.lost, n.lostAt = !n.lost, w.now
 		w.tell("%s is lost: %t", n.name, n.lost)
 	}
 }
@@ -295,7 +325,7 @@ func (w *world) deleteCluster() {
 	}
 	spec := *w.cluster.Spec.DeepCopy()
 	spec.Paused, spec.Bootstrap = false, nil
-	w.createCluster(spec)
+	w.createCluster(w.cluster.Name, spec)
 }
 
 // mendEverything lifts every refusal. Where the storage has a minimum size, the user states that size.

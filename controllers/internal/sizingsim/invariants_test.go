@@ -1,26 +1,34 @@
 package sizingsim
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// The first seven are those of package sizing. All are judged by what Kubernetes and the servers see, and not by the
+// The first nine are those of package sizing. All are judged by what Kubernetes and the servers see, and not by the
 // operator's reasons.
 var (
 	errUnstored     = errors.New("1: the target is stored first, and does not fall")
 	errOverdrawn    = errors.New("2: the reached limit fits every instance and its volume")
 	errStuck        = errors.New("3: growth goes as far as Kubernetes allows")
-	errMissing      = errors.New("4: a missing instance comes before growth")
+	errHeldUp       = errors.New("3: no step waits for a missing instance")
+	errMissing      = errors.New("4: a missing instance gets what is to be had")
+	errGuess        = errors.New("4: nothing shrinks on a guess")
 	errGivenUp      = errors.New("5: growth gives up no working pod")
 	errEvicts       = errors.New("6: no primary is elected before the restored data fits")
 	errMemoryOfData = errors.New("7: data gets the memory that it needs")
+	errArchive      = errors.New("7: the archive can be restored under a lower limit")
+	errUneven       = errors.New("8: shards share a quota evenly")
+	errUnsettled    = errors.New("9: the status settles")
 
 	errChurn     = errors.New("pods are not replaced over and over")
 	errExpansion = errors.New("growth does not depend on expansion")
@@ -37,12 +45,16 @@ const (
 
 // invariantMemory is what the invariants remember.
 type invariantMemory struct {
-	// shortageAt is when Kubernetes last refused a new pod its memory.
+	// shortageAt is when the API server last refused a new pod its memory.
 	shortageAt time.Time
 	// resizedByUserAt is when a user last changed a limit in a way that may need new pods.
 	resizedByUserAt time.Time
 	// newPods counts the pods that were created since the last event.
 	newPods int
+	// holds counts how often a lower limit has been held back since the last event.
+	holds int
+	// heldUp counts the steps in a row in which all instances that are up could have used the target.
+	heldUp int
 	// awaySince is since when an instance has been away although Kubernetes would take it.
 	awaySince map[string]time.Time
 	// misinformed counts the steps in a row in which the primary has treated writers against the condition CanGrow.
@@ -54,6 +66,13 @@ type invariantMemory struct {
 
 func (w *world) checkStored(before v1alpha1.SizeStatus) {
 	size := w.cluster.Status.Size
+	if size.Held && !before.Held {
+		// A cache may outgrow the lower limit once more during the rolling update.
+		w.memory.holds++
+		if w.memory.holds > 2 {
+			w.fail(errUnsettled, "the hold begins for the third time")
+		}
+	}
 	if before.ReachedBytes == 0 || size.ReachedBytes == 0 {
 		return
 	}
@@ -63,6 +82,13 @@ func (w *world) checkStored(before v1alpha1.SizeStatus) {
 	primary := w.primary()
 	if size.ReachedBytes < min(before.ReachedBytes, w.ceiling()) && primary != nil && primary.disk.data > maxMemoryOf(size.ReachedBytes) {
 		w.fail(errMemoryOfData, "the reached limit falls below the %s of data", spell(primary.disk.data))
+	}
+	hasLess := func(i *replica) bool {
+		isThere := w.nodeOf(i) != nil && i.pod.Status.Phase == corev1.PodRunning
+		return isThere && (i.process.limit < before.ReachedBytes || capacityOf(i) < volumeFor(before.ReachedBytes))
+	}
+	if size.ReachedBytes < min(before.ReachedBytes, w.ceiling()) && !slices.ContainsFunc(w.wanted(), hasLess) {
+		w.fail(errGuess, "maxmemory falls, although every instance that runs could hold it")
 	}
 	if size.ReachedBytes <= before.ReachedBytes {
 		return
@@ -106,6 +132,9 @@ func (w *world) checkExpansion(expanded *replica, more int64) {
 }
 
 func (w *world) checkNewPod(i *replica) {
+	if usual := w.cluster.Status.Size.ReachedBytes; i.process.asked < usual && !w.memory.shortageAt.Equal(w.now) {
+		w.fail(errGuess, "%s gets less than %s, which the API server has not refused", i.name, spell(usual))
+	}
 	w.memory.newPods++
 	if w.memory.newPods > 6*maxInstances {
 		w.fail(errChurn, "%s gets pod number %d since the last event", i.name, w.memory.newPods)
@@ -120,6 +149,11 @@ func (w *world) checkDeletion(i *replica) {
 	byUser := !i.pod.CreationTimestamp.After(w.memory.resizedByUserAt)
 	shrinks := i.process.asked > w.storedLimit()
 	forItsVolume := isExpanding(i) && !slices.ContainsFunc(w.wanted(), func(other *replica) bool { return !w.isUp(other) })
+	if limit := w.storedLimit(); shrinks && w.cluster.Status.Backup != nil && w.archiver.replay > loadableWith(limit) {
+		if hasGrownSince := i.disk.replay > loadableWith(limit); !hasGrownSince {
+			w.fail(errArchive, "%s shrinks to %s, and a restore would load %s", i.name, spell(limit), spell(w.archiver.replay))
+		}
+	}
 	if !byUser && !shrinks && !forItsVolume {
 		w.fail(errGivenUp, "the operator deletes the pod of %s", i.name)
 	}
@@ -127,10 +161,9 @@ func (w *world) checkDeletion(i *replica) {
 
 // checkLoad is called when a server is OOM-killed by the data on its own volume.
 func (w *world) checkLoad(i *replica) {
-	// A fallback lasts for ten minutes. Its pod stays until somebody deletes it.
-	fellBack := w.memory.shortageAt.After(i.pod.CreationTimestamp.Add(-11 * time.Minute))
+	wasRefused := !w.memory.shortageAt.Before(i.pod.CreationTimestamp.Time)
 	restored := w.cluster.Status.Epoch == 0 && w.cluster.Spec.Bootstrap != nil
-	if !fellBack && !restored {
+	if !wasRefused && !restored {
 		w.fail(errMemoryOfData, "%s cannot load %s with %s", i.name, spell(i.disk.replay), spell(i.process.limit))
 	}
 }
@@ -177,7 +210,7 @@ func (w *world) couldRun(i *replica) bool {
 		claimCharge = requestedStorage(i.claim)
 	}
 	hasVolume := capacityOf(i) > 0 || (w.admitStorage(i.name, claimCharge, volume) == nil && w.storage.provides(volume))
-	hasNode := slices.ContainsFunc(w.nodesFor(i), func(n *node) bool { return w.room(n) >= limit })
+	hasNode := slices.ContainsFunc(w.nodesFor(i), func(n *node) bool { return w.room(n) >= max(limit, podCharge) }) // a pod keeps its request
 	withinQuota := w.usedMemory()-podCharge+limit <= w.admission.memoryQuota
 	return hasVolume && hasNode && withinQuota && limit <= w.admission.maxLimit
 }
@@ -189,8 +222,8 @@ func (w *world) checkAfterStep() {
 	}
 	for _, i := range w.wanted() {
 		// A size that is fixed or held back is the user's, and only a primary knows how large the data is.
-		mayFallBack := w.cluster.Status.Size.ReachedBytes > 0 && w.primary() != nil && !w.cluster.Spec.Paused
-		if w.nodeOf(i) != nil || !mayFallBack || !w.couldRun(i) {
+		mayGetLess := w.cluster.Status.Size.ReachedBytes > 0 && w.primary() != nil && !w.cluster.Spec.Paused
+		if w.nodeOf(i) != nil || !mayGetLess || !w.couldRun(i) {
 			delete(m.awaySince, i.name)
 			continue
 		}
@@ -203,6 +236,47 @@ func (w *world) checkAfterStep() {
 		}
 	}
 	w.checkWriters()
+	w.checkProgress()
+}
+
+// checkProgress allows a few steps for the reached limit to follow the instances that are there.
+func (w *world) checkProgress() {
+	size := w.cluster.Status.Size
+	isBehind := func(i *replica) bool {
+		return w.isUp(i) && (i.process.limit < size.TargetBytes || capacityOf(i) < volumeFor(size.TargetBytes))
+	}
+	isDue := size.ReachedBytes > 0 && size.ReachedBytes < size.TargetBytes && w.primary() != nil && !w.cluster.Spec.Paused
+	if !isDue || slices.ContainsFunc(w.wanted(), isBehind) {
+		w.memory.heldUp = 0
+		return
+	}
+	w.memory.heldUp++
+	if w.memory.heldUp > 7 {
+		w.fail(errHeldUp, "%s", w.canGrow().Message)
+	}
+}
+
+// checkSettled is for clusters that have been written to for long. Not even another operator changes their status.
+func (w *world) checkSettled() {
+	describeAll := func() (text string) {
+		for _, shard := range w.shards {
+			size, canGrow := shard.cluster.Status.Size, cmp.Or(shard.canGrow(), &metav1.Condition{})
+			text += fmt.Sprintln(spell(size.TargetBytes), spell(size.ReachedBytes), size.Held, canGrow.Status, canGrow.Reason)
+		}
+		return text
+	}
+	// Offline expansions take ten minutes each, and are tried again every hour.
+	if w.storage.expansion == expandsOffline && slices.ContainsFunc(w.wanted(), isExpanding) {
+		return
+	}
+	before := describeAll()
+	w.replaceOperator(nil)
+	for range 6 {
+		w.run(shortStep)
+		if now := describeAll(); now != before {
+			w.fail(errUnsettled, "from %sto %s", before, now)
+		}
+	}
 }
 
 func (w *world) canGrow() *metav1.Condition {
@@ -232,7 +306,7 @@ func (w *world) checkWriters() {
 func (w *world) checkFull() {
 	reached := w.cluster.Status.Size.ReachedBytes
 	belowCeiling := reached > 0 && reached < w.ceiling()
-	if !belowCeiling || !w.allUp() || w.cluster.Spec.Paused {
+	if !belowCeiling || w.primary() == nil || w.cluster.Spec.Paused {
 		return
 	}
 	if !w.memory.hindered {
@@ -245,6 +319,14 @@ func (w *world) checkFull() {
 	var moreMemory, moreStorage int64
 	for _, i := range w.wanted() {
 		volume := (volumeFor(next) + gi - 1) / gi * gi
+		if !w.isUp(i) { // it only keeps its share of the quotas
+			if i.claim == nil || i.pod == nil {
+				return
+			}
+			moreMemory += max(next-specLimit(i.pod), 0)
+			moreStorage += max(volume-requestedStorage(i.claim), 0)
+			continue
+		}
 		expandable := w.storage.expansion == expandsOnline && volume <= w.admission.maxClaim
 		if capacityOf(i) < volumeFor(next) && !expandable {
 			return

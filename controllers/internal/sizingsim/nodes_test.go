@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,10 +12,14 @@ import (
 
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/rig/schedulersays"
 )
 
 // startTime is how long a pod takes from getting a node until its server has loaded its data.
 const startTime = 6 * time.Second
+
+// nodeGracePeriod is how long Kubernetes takes a silent node for ready.
+const nodeGracePeriod = 50 * time.Second
 
 type node struct {
 	name        string
@@ -22,11 +27,12 @@ type node struct {
 	// neighbours is the memory that other pods request. waiting is that of a pod that will take the next freed room.
 	neighbours, waiting int64
 	lost, cordoned      bool
+	lostAt              time.Time
 }
 
-func (n *node) object() corev1.Node {
+func (n *node) object(now time.Time) corev1.Node {
 	ready := corev1.NodeCondition{Type: corev1.NodeReady, Status: corev1.ConditionTrue}
-	if n.lost {
+	if n.lost && now.Sub(n.lostAt) >= nodeGracePeriod {
 		ready.Status = corev1.ConditionUnknown
 	}
 	return corev1.Node{Status: corev1.NodeStatus{
@@ -86,14 +92,17 @@ func (w *world) schedule(i *replica) {
 	}
 	nodes := w.nodesFor(i)
 	fitting := slices.IndexFunc(nodes, func(n *node) bool { return w.room(n) >= specLimit(i.pod) })
+	if i.claim != nil && i.claim.Spec.StorageClassName == nil {
+		i.claim.Spec.StorageClassName = w.defaultClass()
+	}
 	var why string
 	switch {
 	case i.claim == nil:
 		why = "persistentvolumeclaim not found"
-	case len(nodes) == 0:
-		why = "node(s) were unschedulable"
+	case i.claim.Spec.StorageClassName == nil:
+		why = schedulersays.UnboundClaim
 	case fitting < 0:
-		why, w.memory.shortageAt = "Insufficient memory", w.now
+		why = w.summaryOfNodes(i)
 	default:
 		var bound bool
 		if bound, why = w.bind(i, nodes[fitting]); bound {
@@ -106,6 +115,23 @@ func (w *world) schedule(i *replica) {
 	if why != "" {
 		w.setCondition(i, corev1.PodCondition{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: why})
 	}
+}
+
+// summaryOfNodes is the scheduler's message for a pod that fits no node.
+func (w *world) summaryOfNodes(i *replica) string {
+	var reasons []string
+	for _, n := range w.nodes {
+		switch {
+		case n.cordoned || n.lost:
+			reasons = append(reasons, schedulersays.Cordoned)
+		case w.room(n) < specLimit(i.pod):
+			reasons = append(reasons, schedulersays.InsufficientMemory)
+		default:
+			reasons = append(reasons, schedulersays.VolumeIsElsewhere)
+		}
+	}
+	slices.Sort(reasons)
+	return strings.Join(slices.Compact(reasons), ", ")
 }
 
 // setCondition replaces a pod's conditions. A pod here has one at most.

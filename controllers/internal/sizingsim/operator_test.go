@@ -149,8 +149,8 @@ func (p *pass) storeSize() bool {
 }
 
 func describe(size v1alpha1.SizeStatus) string {
-	return fmt.Sprintf("target %s, reached %s, restore %s, held %t, outage %v, fallback %t",
-		spell(size.TargetBytes), spell(size.ReachedBytes), spell(size.RestoreBytes), size.Held, size.Outage, size.FallbackUntil != nil)
+	return fmt.Sprintf("target %s, reached %s, restore %s, held %t, outage %v, base %q",
+		spell(size.TargetBytes), spell(size.ReachedBytes), spell(size.RestoreBytes), size.Held, size.Outage, size.AwaitedBase)
 }
 
 // elect chooses a primary if there is none, and reports whether it has. The first election waits for every volume that

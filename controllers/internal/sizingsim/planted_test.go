@@ -34,11 +34,25 @@ var faults = []struct {
 	{"new claims are only a step ahead", errExpansion,
 		sizingDir + "volumes.go", `if d.in.spec.VolumeBytes == 0`, `$ && !FAULT`},
 	{"pods are resized beyond their volumes", errReserved,
-		sizingDir + "grow.go", `if in.isInService(i) && !oomKilled`, `$ && !FAULT`},
+		sizingDir + "grow.go", `if i.isInService() && !oomKilled`, `$ && !FAULT`},
 	{"a new claim has no smaller size to fall back to", errMissing,
 		sizingDir + "volumes.go", `sizes.Min = min(d.volumeFor(limit), sizes.NextStep)`, `$; if FAULT { sizes.Min = sizes.NextStep }`},
 	{"a new pod has no smaller size to fall back to", errMissing,
-		sizingDir + "fallback.go", `if waitedEnough && canShrink`, `$ && !FAULT`},
+		growthDir + "new_pod.go", `least == 0`, `$ || FAULT`},
+	{"a claim shrinks for a volume that a provisioner does not need", errExpansion,
+		"../volumes/static.go", `if found.Provisioner != noProvisioner`, `$ && !FAULT`},
+	{"a step waits for a pod without a node", errHeldUp,
+		sizingDir + "grow.go", `return i.Pod == PodRunning && !i.Silent`, `return (i.Pod == PodRunning || FAULT) && !i.Silent`},
+	{"a step waits until Kubernetes reports a lost node", errHeldUp,
+		sizingDir + "grow.go", `!i.Silent`, `($ || FAULT)`},
+	{"each shard counts on the whole quota", errUneven,
+		growthDir + "shares.go", `name != ""`, `$ && !FAULT`},
+	{"a new operator knows no bounds", errUnsettled,
+		growthDir + "probe.go", `if b == (v1alpha1.SizeBound{})`, `$ || FAULT`},
+	{"a held pod passes for admission's work", errUnsettled,
+		growthDir + "observe.go", `	hasFixedLimit :=`, "if FAULT { fixed = sized.Floor(c) }\n$"},
+	{"a lower limit ignores the archive", errArchive,
+		sizingDir + "shrink.go", `if in.obs.Archive == nil`, `$ || FAULT`},
 	{"a step under a quota is all or nothing", errStuck,
 		growthDir + "resize.go", `	if pending == actual {`, `$ if FAULT && p.probe.memory.Bytes < p.ResizeLimit { return actual };`},
 	{"a limit that admission has raised is taken back", errChurn,
@@ -52,7 +66,7 @@ var faults = []struct {
 	{"writers wait only once a step has begun", errWriters,
 		growthDir + "plan.go", `	if !sized.Autoscales(p.Cluster) || stated`, `$ || FAULT && !p.underWay()`},
 	{"a pod gets no memory for the data on its claim", errMemoryOfData,
-		sizingDir + "fallback.go", `	if d.in.fallback`, `$ || FAULT`},
+		growthDir + "new_pod.go", `LoadLimit(instance string) int64 {`, `$ if FAULT { return 0 };`},
 	{"the record on a claim follows the cluster", errMemoryOfData,
 		sizingDir + "volumes.go", `if recorded == 0 && i.Volume.Bytes > 0`, `$ || FAULT`},
 	{"the target is not read back", errUnstored,
@@ -139,7 +153,11 @@ func TestPlantedFaultsAreCaught(t *testing.T) {
 func catch(t *testing.T, name string) {
 	for _, f := range faults {
 		for seed := uint64(0); f.name == name && seed < 1000; seed++ {
-			if err := play(seed).err; errors.Is(err, f.breaks) {
+			history := play
+			if errors.Is(f.breaks, errUneven) {
+				history = playSet
+			}
+			if err := history(seed).err; errors.Is(err, f.breaks) {
 				fmt.Printf("seed %d: %v\n", seed, err)
 				return
 			}

@@ -138,6 +138,9 @@ func (w *world) rewriteAOFs() {
 
 // view is what the operator hears from a server.
 func (w *world) view(i *replica) decide.View {
+	if n := w.nodeOf(i); n != nil && n.lost {
+		return decide.View{TryingSince: n.lostAt, LostAt: n.lostAt}
+	}
 	if !w.isUp(i) {
 		return decide.View{}
 	}

@@ -1,12 +1,15 @@
 package sizingsim
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lockstep-db/lockstep/internal/rig/schedulersays"
 )
 
 // expansionTime is how long the storage takes to expand a volume.
@@ -21,6 +24,34 @@ type storage struct {
 	minSize int64
 	// staticSize is the size of the volumes that an administrator has made, for a class without a provisioner.
 	staticSize int64
+	// classAt is when the class becomes the default, as on a new EKS cluster. provisionerAt is when its driver is installed.
+	classAt, provisionerAt time.Time
+}
+
+const className = "standard"
+
+// defaultClass is what admission fills into a claim.
+func (w *world) defaultClass() *string {
+	if w.now.Before(w.storage.classAt) {
+		return nil
+	}
+	return new(className)
+}
+
+func (s storage) provisioner() string {
+	if s.staticSize > 0 {
+		return "kubernetes.io/no-provisioner"
+	}
+	return "disks.example.com"
+}
+
+// availableVolumes are enough for all instances. A class with a provisioner has a small one that somebody has left behind.
+func (s storage) availableVolumes() []corev1.PersistentVolume {
+	volume := corev1.PersistentVolume{Status: corev1.PersistentVolumeStatus{Phase: corev1.VolumeAvailable}, Spec: corev1.PersistentVolumeSpec{
+		StorageClassName: className, AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
+		Capacity: corev1.ResourceList{corev1.ResourceStorage: quantity(cmp.Or(s.staticSize, gi))},
+	}}
+	return slices.Repeat([]corev1.PersistentVolume{volume}, maxInstances)
 }
 
 func (s storage) String() string {
@@ -71,9 +102,8 @@ func (w *world) bind(i *replica, n *node) (bound bool, why string) {
 	case i.claim.Status.Phase == corev1.ClaimBound:
 		return true, ""
 	case !w.storage.provides(size) && w.storage.staticSize > 0:
-		return false, "node(s) didn't find available persistent volumes to bind"
-	case !w.storage.provides(size):
-		i.claim.Annotations["volume.kubernetes.io/storage-provisioner"] = "disks.example.com"
+		return false, schedulersays.NoVolumeToBind
+	case !w.storage.provides(size), w.now.Before(w.storage.provisionerAt):
 		i.pod.Status.Conditions = nil
 		return false, ""
 	}

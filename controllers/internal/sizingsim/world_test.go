@@ -27,8 +27,8 @@ const (
 
 var beginning = time.Unix(1e9, 0)
 
-// world is one namespace with one cluster.
-type world struct {
+// namespace is what the clusters of a history share.
+type namespace struct {
 	rng  *rand.Rand
 	now  time.Time
 	step time.Duration
@@ -37,13 +37,21 @@ type world struct {
 	err  error // the first invariant that was broken
 	uids int
 
+	admission admission
+	storage   storage
+	operator  *operator
+	// shards are the clusters: one, or those of a set.
+	shards []*world
+}
+
+// world is one cluster, on nodes of its own.
+type world struct {
+	*namespace
 	cluster   *v1alpha1.LockstepCluster
 	instances []*replica
 	nodes     []*node
-	admission admission
-	storage   storage
 	clients   clients
-	operator  *operator
+	archiver  archiver
 	memory    invariantMemory
 }
 
@@ -59,22 +67,28 @@ type replica struct {
 
 // newWorld is a Kubernetes that refuses nothing, with the README's cluster.
 func newWorld(seed uint64, instances int32) *world {
-	w := &world{rng: rand.New(rand.NewPCG(seed, 74)), now: beginning, busy: true, admission: admitsAll, operator: &operator{}}
+	ns := &namespace{rng: rand.New(rand.NewPCG(seed, 74)), now: beginning, busy: true, admission: admitsAll, operator: &operator{}}
+	return ns.addShard("demo", instances)
+}
+
+func (ns *namespace) addShard(name string, instances int32) *world {
+	w := &world{namespace: ns}
+	ns.shards = append(ns.shards, w)
 	for n := 1; n <= maxInstances; n++ {
-		w.instances = append(w.instances, &replica{name: desired.InstanceName("demo", n)})
+		w.instances = append(w.instances, &replica{name: desired.InstanceName(name, n)})
 	}
 	for n := range maxInstances + 1 {
 		w.nodes = append(w.nodes, &node{name: fmt.Sprint("node-", n+1), allocatable: 64 * gi})
 	}
 	spec := v1alpha1.LockstepClusterSpec{Instances: instances, MemoryPlan: v1alpha1.MemoryDense}
 	spec.Autoscaling = &v1alpha1.AutoscalingSpec{MaxMemoryLimit: quantity(4 * gi)}
-	w.createCluster(spec)
+	w.createCluster(name, spec)
 	return w
 }
 
-func (w *world) createCluster(spec v1alpha1.LockstepClusterSpec) {
+func (w *world) createCluster(name string, spec v1alpha1.LockstepClusterSpec) {
 	w.cluster = &v1alpha1.LockstepCluster{Spec: spec}
-	w.cluster.Namespace, w.cluster.Name, w.cluster.Generation = "default", "demo", 1
+	w.cluster.Namespace, w.cluster.Name, w.cluster.Generation = "default", name, 1
 	w.stamp(&w.cluster.ObjectMeta)
 	v1alpha1.SetDefaults(w.cluster)
 }
@@ -106,16 +120,24 @@ func (w *world) run(length time.Duration) {
 			w.step = shortStep
 		}
 		w.now, w.busy = w.now.Add(w.step), false
-		for _, i := range w.instances {
-			w.expandVolume(i)
-			w.schedule(i)
-			w.runKubelet(i)
+		first := w.rng.IntN(len(w.shards))
+		for n := range w.shards {
+			w.shards[(first+n)%len(w.shards)].takeStep()
 		}
-		w.write(w.step)
-		w.replicate()
-		w.operator.reconcile(w)
-		w.checkAfterStep()
 	}
+}
+
+func (w *world) takeStep() {
+	for _, i := range w.instances {
+		w.expandVolume(i)
+		w.schedule(i)
+		w.runKubelet(i)
+	}
+	w.write(w.step)
+	w.replicate()
+	w.archive()
+	w.operator.reconcile(w)
+	w.checkAfterStep()
 }
 
 func (w *world) instance(name string) *replica {

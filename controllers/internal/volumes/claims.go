@@ -82,6 +82,10 @@ func (k Keeper) updateClaim(ctx context.Context, instance string, wanted bool, h
 		}
 		if m, _ := k.Obs.Member(instance); m.Pod.Unschedulable != "" {
 			k.checkClass(ctx, have.Spec.StorageClassName)
+			if have.Spec.StorageClassName == nil { // Kubernetes fills in the default class, also later
+				k.Problem(v1alpha1.ReasonStorageClassMissing, "the volume claims have no storage class, because none is the default: "+
+					"make one of those that kubectl get storageclass lists the default, or set spec.storage.className")
+			}
 		}
 	}
 	if wrong := desired.AsksForAnother(k.withSize(have.Spec.Resources.Requests.Storage().Value()), have); wrong != "" && wanted {

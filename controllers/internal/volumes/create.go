@@ -3,7 +3,6 @@ package volumes
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -25,15 +24,9 @@ const (
 	// annotationPreferredSize on a claim is the size that the operator preferred when it created the claim. The request
 	// itself does not tell: a quota may have lowered it, and admission may have raised it.
 	annotationPreferredSize = "lockstep.dev/preferred-size"
-	// annotationProvisioner is set by Kubernetes when it hands a claim to a provisioner.
-	annotationProvisioner = "volume.kubernetes.io/storage-provisioner"
 
 	// quotaDelay lets the quota controller notice that an instance's previous claim is gone.
 	quotaDelay = 10 * time.Second
-	// bindTimeout is how long a claim waits for an existing volume before it falls back to a smaller size.
-	bindTimeout = time.Minute
-	// provisionTimeout is the same for a claim that a provisioner works on. Some file services take minutes.
-	provisionTimeout = 5 * time.Minute
 )
 
 // newSizes are the sizes that a new claim may request. None is below the size that the spec calls for.
@@ -57,6 +50,13 @@ func (k Keeper) newClaim(instance string, bytes int64) *corev1.PersistentVolumeC
 // createClaim creates the largest claim that is to be had, from the smallest that holds the data up to the preferred size.
 func (k Keeper) createClaim(ctx context.Context, instance string) error {
 	sizes := k.newSizes(instance)
+	if k.Cluster.ShardSet() != "" && sizes.Min < sizes.Preferred { // all shards create their claims at the same time
+		_, endTurn, err := k.Size.ReadQuotasInTurn(ctx, k.Live)
+		if err != nil {
+			return fmt.Errorf("size the volume claim of %s: %w", instance, err)
+		}
+		defer endTurn()
+	}
 	allowed, err := k.allowedSize(ctx, instance, sizes)
 	if err != nil {
 		return fmt.Errorf("size the volume claim of %s: %w", instance, err)
@@ -83,8 +83,7 @@ func (k Keeper) createClaim(ctx context.Context, instance string) error {
 
 // allowedSize is the size for a new claim, and the API server's reason for allowing no more.
 func (k Keeper) allowedSize(ctx context.Context, instance string, sizes sizing.VolumeSizes) (headroom.Bound, error) {
-	_, foundNoVolume := k.Refusals.Of(growth.ToBindClaim(k.Cluster, instance), k.Now())
-	if foundNoVolume || sizes.Min == sizes.Preferred {
+	if sizes.Min == sizes.Preferred {
 		return headroom.Bound{Bytes: sizes.Min}, nil
 	}
 	class := k.Cluster.Spec.Storage.ClassName
@@ -101,7 +100,11 @@ func (k Keeper) allowedSize(ctx context.Context, instance string, sizes sizing.V
 		return headroom.None, err
 	}
 	share, err := k.withinQuota(ctx, class, sizes)
-	allowed := headroom.Lower(share, admitted)
+	if err != nil {
+		return headroom.None, err
+	}
+	static, err := k.staticSize(ctx, class, sizes.Min)
+	allowed := headroom.Lower(headroom.Lower(share, admitted), static)
 	if allowed.Bytes < min(admitted.Bytes, sizes.Preferred) && owned.Refused(dryRun(max(allowed.Bytes, sizes.Min))) {
 		allowed.Bytes = min(admitted.Bytes, sizes.Preferred) // a LimitRange may also set a minimum
 	}
@@ -130,17 +133,21 @@ func (k Keeper) replaceUnbound(ctx context.Context, instance string, claim *core
 	if !annotated {
 		preferredThen = spell(requested)
 	}
-	_, fellBack := k.Refusals.Of(growth.ToBindClaim(k.Cluster, instance), k.Now())
-	var why string
-	switch {
-	case preferredThen != spell(sizes.Preferred), requested < k.Cluster.Spec.Storage.Size.Value():
-		k.Refusals.Forget(growth.ToBindClaim(k.Cluster, instance))
-		why = fmt.Sprintf("the cluster now calls for %s", spell(sizes.Preferred))
-	case requested > sizes.Min && !fellBack && k.findsNoVolume(m, claim):
-		k.Refusals.Note(growth.ToBindClaim(k.Cluster, instance), m.Pod.Unschedulable, k.Now())
-		why = fmt.Sprintf("it has got no volume, and %s holds the data", spell(sizes.Min))
-	default:
-		return false, nil
+	why := fmt.Sprintf("the cluster now calls for %s", spell(sizes.Preferred))
+	if preferredThen == spell(sizes.Preferred) && requested >= k.Cluster.Spec.Storage.Size.Value() {
+		if requested <= sizes.Min {
+			return false, nil
+		}
+		static, err := k.staticSize(ctx, claim.Spec.StorageClassName, sizes.Min)
+		if err != nil || static.Bytes >= requested {
+			return false, err
+		}
+		// A LimitRange may set a minimum. A quota still counts the present claim.
+		err = k.Client.Create(ctx, k.newClaim(instance, static.Bytes), client.DryRunAll)
+		if owned.Refused(err) && !owned.ExceedsQuota(err) {
+			return false, nil
+		}
+		why = fmt.Sprintf("the available volumes have only %s, which holds the data", spell(static.Bytes))
 	}
 	// The precondition spares a claim that has been bound meanwhile.
 	if err := k.deleteClaim(ctx, claim, client.Preconditions{ResourceVersion: &claim.ResourceVersion}); err != nil {
@@ -149,21 +156,6 @@ func (k Keeper) replaceUnbound(ctx context.Context, instance string, claim *core
 	k.NoteOf(instance, "ClaimReplaced", "ReplaceClaim", "the empty volume claim of %s, which requests %s, is replaced: %s",
 		instance, spell(requested), why)
 	return true, nil
-}
-
-// aboutVolumes matches the scheduler's messages for a pod that waits for its claim, and not for a node.
-var aboutVolumes = regexp.MustCompile(`persistent volumes to bind|unbound immediate|enough free storage|binding volumes`)
-
-// findsNoVolume reports whether a pod has waited for its claim for longer than storage takes to provide a volume.
-func (k Keeper) findsNoVolume(m decide.Member, claim *corev1.PersistentVolumeClaim) bool {
-	timeout := bindTimeout
-	if claim.Annotations[annotationProvisioner] != "" {
-		timeout = provisionTimeout
-	}
-	// While a provisioner works, the scheduler reports nothing.
-	awaitsVolume := m.Pod.Unschedulable == "" || aboutVolumes.MatchString(m.Pod.Unschedulable)
-	waited := min(k.Now().Sub(claim.CreationTimestamp.Time), k.Now().Sub(m.Pod.CreatedAt))
-	return m.Pod.State == decide.PodPending && awaitsVolume && waited >= timeout
 }
 
 func spell(bytes int64) string { return new(sized.Quantity(bytes)).String() }

@@ -32,19 +32,22 @@ func (k Keeper) withSize(bytes int64) *v1alpha1.LockstepCluster {
 }
 
 // withinQuota lowers the preferred size of a claim to its share of the namespace's quotas, and returns the quota that
-// has lowered it. Space beyond the next step is only a convenience, so it takes at most half of the free quota: other
-// clusters, shards and instances must still get their claims.
+// has lowered it. Space beyond the next step is only a convenience, so the cluster or its set takes at most half of what
+// others leave: further clusters, shards and instances must still get their claims.
 func (k Keeper) withinQuota(ctx context.Context, class *string, sizes sizing.VolumeSizes) (headroom.Bound, error) {
 	quotas, err := headroom.ReadQuotas(ctx, k.Live, k.Cluster.Namespace)
 	if err != nil {
 		return headroom.None, err
 	}
-	demand := k.Size.StorageDemand(class)
+	demand, err := k.Size.StorageDemand(ctx, k.Live, quotas, class)
+	if err != nil {
+		return headroom.None, err
+	}
 	share := quotas.Share(demand, sizes.Preferred, gibibyte)
 
 	// The smallest volume bounds the data, so every claim follows the largest one.
 	needed := max(sizes.NextStep, slices.Max(append(demand.Present, 0)))
-	demand.Present = slices.Repeat(demand.Present, 2) // as if the cluster existed twice
+	demand.Charge = func(size int64) int64 { return 2 * size } // so the result is the same for the first claim and for the last
 	halfShare := quotas.Share(demand, sizes.Preferred, gibibyte)
 	return headroom.Bound{Bytes: min(sizes.Preferred, share.Bytes, max(needed, halfShare.Bytes)), Cause: share.Cause}, nil
 }

@@ -1,0 +1,96 @@
+package control
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+// limitMemory creates a quota. Nothing here lowers its usage again: that is the work of Kubernetes' quota controller.
+func (c *cluster) limitMemory(hard string) {
+	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "memory"}}
+	quota.Spec.Hard = corev1.ResourceList{corev1.ResourceLimitsMemory: resource.MustParse(hard)}
+	c.succeeds(stage.client.Create(c.t.Context(), quota))
+	quota.Status.Hard, quota.Status.Used = quota.Spec.Hard, corev1.ResourceList{corev1.ResourceLimitsMemory: resource.MustParse("0")}
+	c.succeeds(stage.client.Status().Update(c.t.Context(), quota))
+}
+
+// Each shard counted on all of the free quota, so the first took everything.
+func TestShardsShareAQuotaEvenly(t *testing.T) {
+	t.Parallel()
+	home := newNamespace(t)
+	home.limitMemory("768Mi")
+	spec := v1alpha1.LockstepShardSetSpec{Shards: 3}
+	spec.Template.Instances = 2
+	smallAndGrowing(&spec.Template)
+	set := home.start().addSet("big", spec)
+	set.eventually("every shard to run", func(*v1alpha1.LockstepShardSet) bool {
+		running := 0
+		for _, shard := range set.clusters() {
+			if shard.Status.Phase == v1alpha1.PhaseHealthy {
+				running++
+			}
+		}
+		return running == 3
+	})
+	annotate := fmt.Appendf(nil, `{"metadata": {"annotations": {%q: "1Gi"}}}`, v1alpha1.AnnotationExpectedData)
+	home.succeeds(stage.client.Patch(t.Context(), set.get(), client.RawPatch("application/merge-patch+json", annotate)))
+	for _, shard := range set.clusters() {
+		o := set.shard(shard.Name).says(v1alpha1.ConditionCanGrow, v1alpha1.ReasonResizeRefused, "the shards share it evenly")
+		if o.Status.Size.ReachedBytes != 128<<20 {
+			t.Errorf("%s has %+v", shard.Name, o.Status.Size)
+		}
+	}
+}
+
+// A new operator promised growth until its first probe, and the cache delayed its writes instead of evicting.
+func TestANewOperatorDoesNotStopACacheThatIsFullAtItsQuota(t *testing.T) {
+	t.Parallel()
+	c := newNamespace(t)
+	c.limitMemory("96Mi")
+	spec := v1alpha1.LockstepClusterSpec{Instances: 1}
+	smallAndGrowing(&spec)
+	c.create(spec)
+	var running sync.WaitGroup
+	t.Cleanup(running.Wait)
+	running.Go(func() { _ = c.kubelet.Run(t.Context()) }) // a failure shows in the cluster
+	var first sync.WaitGroup
+	ctx, stop := context.WithCancel(t.Context())
+	defer first.Wait()
+	defer stop()
+	c.operate(ctx, &first)
+	c.ready()
+	c.says(v1alpha1.ConditionCanGrow, v1alpha1.ReasonResizeRefused, "ResourceQuota memory")
+
+	cache, written := c.clientOf("demo-1"), 0
+	stat := func(name string) string { return cache.InfoMap(t.Context(), "stats").Item("Stats", name) }
+	write := func() {
+		written++
+		c.succeeds(cache.Set(t.Context(), fmt.Sprint(written), strings.Repeat("x", 100<<10), 0).Err())
+	}
+	for written < 1000 && stat("evicted_keys") == "0" {
+		write()
+	}
+	stop()
+	first.Wait()
+	c.mergeSpec(`{"config": {"hz": "20"}}`)
+	c.operate(t.Context(), &running)
+	c.eventually("the next operator to have configured the cache", func(*v1alpha1.LockstepCluster) bool {
+		write()
+		return cache.ConfigGet(t.Context(), "hz").Val()["hz"] == "20"
+	})
+	c.ready()
+	write()
+	if waited := stat("lockstep_growth_wait_ms"); waited != "0" || stat("evicted_keys") == "0" {
+		t.Errorf("writes have waited for %s ms, and %s keys were evicted", waited, stat("evicted_keys"))
+	}
+}
