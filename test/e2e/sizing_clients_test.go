@@ -2,11 +2,9 @@ package e2e
 
 import (
 	"bytes"
-	"fmt"
 	"net/url"
 	"os"
 	"os/exec"
-	"strings"
 	"sync"
 	"syscall"
 	"testing"
@@ -29,7 +27,7 @@ func smallAsInTheREADME(t *testing.T, instances int32) func(*v1alpha1.LockstepCl
 // The step is slow because the kubelet is frozen. go-redis times out meanwhile, and sends its command again.
 func TestSizingHarmsNoClientThatWaits(t *testing.T) {
 	skipWithoutSizing(t)
-	const stepTakes = 12 * time.Second
+	const stepTakes = 7 * time.Second
 	c := newCluster(t, "waiting", smallAsInTheREADME(t, 1))
 	address := url.URL{Scheme: "redis", User: url.UserPassword("default", c.password()), Host: c.service("rw")}
 	options, err := redis.ParseURL(address.String())
@@ -63,12 +61,15 @@ func TestSizingHarmsNoClientThatWaits(t *testing.T) {
 	signal(t, kubelet, syscall.SIGSTOP)
 	thaw := sync.OnceFunc(func() { signal(t, kubelet, syscall.SIGCONT) })
 	defer thaw()
-	for n := range 100 { // each is below what the memory plan allows for one value
-		if c.infoField(c.service("rw"), "stats", "lockstep_growth_waiting") == "1" {
-			break
+	filler := c.grower()
+	clients.Go(func() {
+		if err := filler.growTo(40, 0); err != nil {
+			t.Error(err)
 		}
-		succeed(t, rdb.Set(t.Context(), fmt.Sprint("ballast", n), strings.Repeat("x", mebi), 0).Err())
-	}
+	})
+	eventually(t, settle, "writers to wait", func() (bool, string) {
+		return c.infoField(c.service("rw"), "stats", "lockstep_growth_waiting") == "1", ""
+	})
 	run(program("node", "dist/node-clients/waiting.mjs"), "length 1")
 	run(program(python, "test/clients/python/waiting.py", "push"), "length 1")
 	var pushed *redis.IntCmd
