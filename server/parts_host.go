@@ -28,7 +28,6 @@ func (s *Server) initParts() {
 	h := partsHost{linkHost{s}}
 	s.managed.backpressure = backpressure.New(h)
 	s.managed.keyStats = keystats.New(h, s.keyspace)
-	s.env.AwaitMemory = h.awaitValue
 	s.pubsub = pubsub.New(h, s.keyspace)
 	s.expiring = expiry.New(h, &s.env, &s.clock)
 	s.eviction = eviction.New(h, &s.env, &s.clock)

@@ -245,6 +245,7 @@ func (s *Server) initEnv() {
 	s.env.Dumps.Compress = s.config.RDBCompression
 	s.env.ReadsAll = s.readsAll
 	s.env.ForeignCursor = s.foreignCursor
+	s.env.AwaitMemory = partsHost{linkHost{s}}.awaitValue
 	s.env.FlushingAll = s.flushingAll
 	s.applyCollectionLimits()
 	s.applyRemovals()

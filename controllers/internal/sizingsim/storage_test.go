@@ -47,10 +47,11 @@ func (s storage) provisioner() string {
 
 // availableVolumes are enough for all instances. A class with a provisioner has a small one that somebody has left behind.
 func (s storage) availableVolumes() []corev1.PersistentVolume {
-	volume := corev1.PersistentVolume{Status: corev1.PersistentVolumeStatus{Phase: corev1.VolumeAvailable}, Spec: corev1.PersistentVolumeSpec{
+	volume := corev1.PersistentVolume{Spec: corev1.PersistentVolumeSpec{
 		StorageClassName: className, AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 		Capacity: corev1.ResourceList{corev1.ResourceStorage: quantity(cmp.Or(s.staticSize, gi))},
 	}}
+	volume.Status.Phase = corev1.VolumeAvailable
 	return slices.Repeat([]corev1.PersistentVolume{volume}, maxInstances)
 }
 
