@@ -296,6 +296,7 @@ func TestLimitToRecord(t *testing.T) {
 		want   int64 // for the claim of c
 	}{
 		{"autoscaling records the reached limit", func(*fixture) {}, 512 * mi},
+		{"or more for restored data that needs it", func(f *fixture) { f.c.Limit, f.c.UsedBytes = 2*gi, 400*mi }, 896 * mi},
 		{"a fixed size records nothing for little data", func(f *fixture) { f.fixed(512) }, 0},
 		{"and else room for twice the data", func(f *fixture) { f.fixed(4096); f.c.Limit, f.c.UsedBytes = 4*gi, 200*mi }, gi},
 		{"also without a limit", func(f *fixture) { f.fixed(0); f.c.Limit, f.c.UsedBytes = Unbounded, 200*mi }, gi},

@@ -124,10 +124,13 @@ func (d Decision) LimitToRecord(i Instance) int64 {
 }
 
 // limitForClaim returns a limit under which a claim with dataBytes of data can be loaded, or 0 if any limit will do.
-// podLimit is the limit of the pod that has written the data. The result exceeds neither podLimit nor the cluster's limit.
+// podLimit is the limit of the pod that has written the data. The result does not exceed podLimit, and exceeds the
+// cluster's limit only for data that needs more.
 func (d Decision) limitForClaim(dataBytes, podLimit int64) int64 {
 	limit := min(d.clusterLimit(), podLimit)
 	switch {
+	case d.Size.ReachedBytes > 0 && dataBytes > d.in.spec.Plan.Loadable(limit):
+		return min(d.in.smallestLimitFor(dataBytes), podLimit) // restored data, for which another instance could not grow
 	case d.Size.ReachedBytes > 0: // with autoscaling, the limit already follows the data
 		return limit
 	case dataBytes < negligibleData:

@@ -27,6 +27,20 @@ var holds = map[string]func(t *testing.T) (primary *member, end func()){
 		admin.Must("OK", "CLIENT", "PAUSE", "600000", "WRITE")
 		return primary, func() { admin.Must("OK", "CLIENT", "UNPAUSE") }
 	},
+	"maxLoss": func(t *testing.T) (*member, func()) {
+		primary, replica := pair(t, longLease)
+		terms := primary.status().Sync.SyncTerms
+		terms.MaxLossMillis = 200
+		primary.syncTerms(&terms)
+		replica.freeze()
+		pour(t, primary.Client(t), 3)
+		primary.until("a write is older than the bound", func(st *instance.Status) bool {
+			return st.Recency.UnreplicatedMillis > terms.MaxLossMillis
+		})
+		primary.Client(t).Send("SET", "other", "write") // the server judges the bound after a write
+		primary.Client(t).AwaitBlocked(1)
+		return primary, func() { replica.Signal(t, syscall.SIGCONT) }
+	},
 	"replicas that lag": func(t *testing.T) (*member, func()) {
 		primary, replica := pair(t, longLease)
 		limitReplicas(primary.Client(t))
