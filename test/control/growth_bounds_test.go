@@ -7,12 +7,14 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/redis/go-redis/v9"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
 // limitMemory creates a quota. Nothing here lowers its usage again: that is the work of Kubernetes' quota controller.
@@ -92,5 +94,34 @@ func TestANewOperatorDoesNotStopACacheThatIsFullAtItsQuota(t *testing.T) {
 	write()
 	if waited := stat("lockstep_growth_wait_ms"); waited != "0" || stat("evicted_keys") == "0" {
 		t.Errorf("writes have waited for %s ms, and %s keys were evicted", waited, stat("evicted_keys"))
+	}
+}
+
+func TestAPodWhoseSizeIsRefusedGetsTheMostThatIsAllowed(t *testing.T) {
+	t.Parallel()
+	spec := v1alpha1.LockstepClusterSpec{Instances: 1}
+	smallAndGrowing(&spec)
+	c := newCluster(t, spec)
+	c.ready()
+	// The payload is far larger than maxmemory, so only its request makes the cluster grow.
+	source := servertest.StartRedis(t).Client(t)
+	source.Do("SETRANGE", "value", fmt.Sprint(60<<20), "x")
+	server := redis.NewClient(&redis.Options{Addr: c.kubelet.clientAddress("demo-1"), Password: c.password(), ReadTimeout: patience})
+	defer server.Close()
+	c.succeeds(server.Restore(t.Context(), "value", 0, source.Text("DUMP", "value")).Err())
+	const allowed = 200 << 20
+	c.eventually("the last step", func(o *v1alpha1.LockstepCluster) bool { return o.Status.Size.ReachedBytes > allowed })
+
+	limits := &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "lowered"}}
+	limits.Spec.Limits = []corev1.LimitRangeItem{{
+		Type: corev1.LimitTypeContainer, Max: corev1.ResourceList{corev1.ResourceMemory: *resource.NewQuantity(allowed, resource.BinarySI)},
+	}}
+	c.succeeds(stage.client.Create(t.Context(), limits))
+	c.succeeds(stage.client.Delete(t.Context(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo-1"}}))
+	c.says(v1alpha1.ConditionStalled, v1alpha1.ReasonObjectRefused, "maximum memory usage")
+	c.eventually("a smaller pod", func(o *v1alpha1.LockstepCluster) bool { return o.Status.Size.ReachedBytes == allowed })
+	c.ready()
+	if length := c.clientOf("demo-1").StrLen(t.Context(), "value"); length.Val() != 60<<20+1 {
+		t.Error(length)
 	}
 }
