@@ -149,9 +149,29 @@ func TestDiskOfTheTargetHangsInAPlannedMove(t *testing.T) {
 	c.mustHold(c.anotherLeads("demo-2").Status.Primary, "before", "1")
 }
 
-// TestDiskOfThePrimaryFails: the client whose write had met the failure waited without end, and the instance stayed
-// down until a person deleted its pod.
-func TestDiskOfThePrimaryFails(t *testing.T) {
+// TestDiskOfThePrimaryFailsASync: the client whose write had met the failure waited without end. The file system lives
+// on here, because a new pod would end that wait as well.
+func TestDiskOfThePrimaryFailsASync(t *testing.T) {
+	t.Parallel()
+	const mark = "this-write-fails" // too short to be compressed, so each new base fails too
+	c := newOnDisks(t, "ext4", v1alpha1.DurabilitySpec{Fsync: "Always"})
+	old := c.get().Status.Primary
+	writer, pod := c.connect(), c.pod(old).UID
+	c.disks[old].FailWritesOf(mark)
+	if err := writer.Do([]string{"SET", mark, "v"}); errors.Is(err, os.ErrDeadlineExceeded) || c.pod(old).UID != pod {
+		t.Errorf("the client has waited for as long as the pod of %s was there: %v", old, err)
+	}
+	c.anotherLeads(old)
+	c.storageIs(v1alpha1.ReasonVolumesFailing, old)
+	c.disks[old].Work()
+	c.eventually("the storage is ready", func(o *v1alpha1.LockstepCluster) bool {
+		return meta.IsStatusConditionTrue(o.Status.Conditions, v1alpha1.ConditionStorageReady)
+	})
+	c.ready()
+}
+
+// TestDiskOfThePrimaryShutsDown: the instance stayed down until a person deleted its pod.
+func TestDiskOfThePrimaryShutsDown(t *testing.T) {
 	t.Parallel()
 	for _, fileSystem := range realdisk.FileSystems {
 		t.Run(fileSystem, func(t *testing.T) {
@@ -159,13 +179,10 @@ func TestDiskOfThePrimaryFails(t *testing.T) {
 			c := newOnDisks(t, fileSystem, v1alpha1.DurabilitySpec{Fsync: "Always"})
 			for range 2 {
 				old := c.ready().Status.Primary
-				writer, pod := c.connect(), c.pod(old).UID
+				pod := c.pod(old).UID
 				c.disks[old].ShutDown()
 				c.disks[old].Work()
-				err := writer.Do([]string{"SET", "meets", "the failure"})
-				if errors.Is(err, os.ErrDeadlineExceeded) || (c.pod(old).UID != pod && !errors.Is(err, respclient.ErrRefused)) {
-					t.Errorf("the client has waited for as long as the pod of %s was there: %v", old, err)
-				}
+				_, _ = c.command(c.primaryAddress(), "SET meets failure") // any outcome is right
 				c.anotherLeads(old)
 				c.eventually("a new pod", func(*v1alpha1.LockstepCluster) bool { return c.pod(old).UID != pod })
 				c.write("after", old)
