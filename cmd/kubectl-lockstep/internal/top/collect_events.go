@@ -18,6 +18,9 @@ func (o *observations) note(e Event) {
 }
 
 func (o *observations) noteKubernetesEvent(e *corev1.Event) {
+	if e.Reason == v1alpha1.ReasonConfigPending || e.Reason == v1alpha1.ReasonConfigInForce {
+		return // each restart and each step of growth has this pair, which would crowd the rest out
+	}
 	at := e.CreationTimestamp.Time
 	for _, later := range []time.Time{e.LastTimestamp.Time, e.EventTime.Time} {
 		if !later.IsZero() {
