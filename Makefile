@@ -117,8 +117,10 @@ GUARANTEE_PACKAGES = ./api/instance/history ./controllers/decide \
 	$(addprefix ./server/,link replication role) $(addprefix ./server/internal/,admit commit contenthash replcheck setaside)
 # Other packages whose tests start no server and wait for nothing.
 QUICK_PACKAGES = ./api/instance ./controllers/credentials $(addprefix ./controllers/internal/,backup lifecycle pods sets volumes) \
+	$(addprefix ./controllers/internal/,growth headroom inplace sized sizingsim) \
 	$(addprefix ./internal/,timestamp tailname resync sizing stall archive/archiver) \
 	$(addprefix ./server/,acl config log resp internal/commit/... internal/plaintext internal/telemetry) \
+	$(addprefix ./server/internal/,backpressure diskhealth pause persist) \
 	$(addprefix ./server/internal/,blocked compression datadir observers proxy pubsub standby tracking transfer watch)
 # The tests that the page names guard data. Of these further packages, `make check` runs only those tests.
 DATA_GUARD_TESTS = $(shell grep -oE '\bTest[A-Z]\w+' docs/internals/dropping-data.md | sort -u | paste -sd '|')
@@ -126,17 +128,20 @@ DATA_GUARD_PACKAGES = ./cmd/kubectl-lockstep/internal/plugin ./controllers/desir
 	$(addprefix ./internal/,keycopy archive/keyrestore archive/restore) \
 	$(addprefix ./server/,log/aof seed internal/datadir/live internal/eviction internal/expiry) \
 	$(addprefix ./test/,managed server/moves server/persistence server/replication)
+# These replay an AOF in a real server.
+REPLAY_TESTS = ComesBack|Loads|LoadingTheLog|TornEnd|Reload|StartsFromItsLog|StartsWithTheData|NotPublishedAgain
 SHORT_SIMULATION = -test.skip Caught -leader-seeds 8 -seeds 8 -quorum-seeds 6 -outage-seeds 4 -disaster-seeds 12 -volume-seeds 8 \
 	-shard-seeds 12 -turn-events 3 -recreation-seeds 4 -drain-seeds 3
 
 .PHONY: check
 check: ## The inner loop: the quick tests of all that upholds a guarantee, and a short simulation
-	go test -short $(GUARANTEE_PACKAGES) $(QUICK_PACKAGES)
-	go test -run 'NoEntry|AnAdvance' ./server
-	go test -run Sync ./server/log/aof
+	go test -short -timeout 2m $(GUARANTEE_PACKAGES) $(QUICK_PACKAGES)
+	go test -timeout 1m -run 'NoEntry|AnAdvance' ./server
+	go test -short -timeout 2m ./server/log/aof
+	go test -short -timeout 2m -run '$(REPLAY_TESTS)' ./test/server/persistence
 	@echo "go test of the guards in docs/internals/dropping-data.md"
 	@go test -short -timeout 3m -run '^($(DATA_GUARD_TESTS))$$' $(DATA_GUARD_PACKAGES)
-	go test -run 'Contract|Lock|ALease|Renewal' ./controllers
+	go test -timeout 30s -run 'Contract|Lock|Lead|Grant|ALease|Renewal' ./controllers
 	@$(MAKE) simulate-short
 
 # CI runs it too: a change can shift these few seeds until one of the simulation's tests has too little to check.

@@ -141,6 +141,31 @@ func TestAFullResyncComesOnlyFromRightData(t *testing.T) {
 	}
 }
 
+// A replica that was told to repair itself goes on until another order calls that off, as when writes have come to need its data.
+func TestAReplicaIsToldOfEachChangeOfItsRepair(t *testing.T) {
+	for _, row := range []struct {
+		phase        v1alpha1.RepairPhase
+		told, wanted string
+	}{
+		{v1alpha1.RepairResyncing, "", "check"},
+		{v1alpha1.RepairResyncing, "earlier-check", "check"},
+		{v1alpha1.RepairResyncing, "check", "check"},
+		{v1alpha1.RepairExcluded, "check", ""},
+		{v1alpha1.RepairExcluded, "", ""},
+	} {
+		c, obs := wellCluster()
+		exclude(c, row.phase)
+		obs.Members[1].View.Followed.RepairAfter = row.told
+		orders := Decide(c, obs, testNow).Follow
+		if row.told == row.wanted && len(orders) > 0 {
+			t.Errorf("%+v: the order is repeated: %+v", row, orders)
+		}
+		if row.told != row.wanted && (len(orders) != 1 || orders[0].Request.RepairAfter != row.wanted) {
+			t.Errorf("%+v: the orders are %+v", row, orders)
+		}
+	}
+}
+
 func TestAnExcludedReplicaBesideABackup(t *testing.T) {
 	s := oneStaleVolumeLeft()
 	volume := s.startWith(2, "H", 900).View.Status // ahead of the archive
