@@ -76,7 +76,9 @@ func (h host) Concurrently(n int, f func(int)) {
 }
 
 func (h host) Prepare(name string) error {
-	h.tellUsers(h.ctx, name)
+	if err := h.tellUsers(h.ctx, name); err != nil {
+		return err
+	}
 	return h.tellConfig(h.ctx, name)
 }
 

@@ -16,26 +16,31 @@ import (
 // What instances are told beside their roles: who may log in, and their configuration.
 
 // tellUsers tells an instance who may log in, unless it knows. It has to know before it
-// serves as a primary, or logs in at one.
-func (p *pass) tellUsers(ctx context.Context, name string) {
+// serves as a primary, or logs in at one. Only a request that may not have arrived is an error:
+// an instance that refuses its users would refuse them again, and may have earlier ones.
+func (p *pass) tellUsers(ctx context.Context, name string) error {
 	request, due := p.memory.users.Request(p.Fleet.Views(p.Key, 0)[name], uint64(p.Cluster.Status.Epoch))
 	if !due {
-		return
+		return nil
 	}
 	_, err := p.driver(ctx).Order(name, request, failover.RequestTimeout)
 	if err != nil && !errors.Is(err, failover.ErrKeptOut) {
 		log.FromContext(ctx).Info("tell users", "instance", name, "error", err.Error())
 	}
+	if errors.Is(err, failover.ErrMayBeDeposed) || instance.FailureOf(err) != "" {
+		return fmt.Errorf("tell %s its users: %w", name, err)
+	}
+	return nil
 }
 
 // spreadUsers tells every instance. The primary comes first, because the others log in
 // there.
 func (p *pass) spreadUsers(ctx context.Context) {
-	p.tellUsers(ctx, p.Cluster.Status.Primary)
+	_ = p.tellUsers(ctx, p.Cluster.Status.Primary) // the condition UsersReady shows who is left
 	var wg sync.WaitGroup
 	for _, m := range p.Obs.Members {
 		if m.Name != p.Cluster.Status.Primary {
-			wg.Go(func() { p.tellUsers(ctx, m.Name) })
+			wg.Go(func() { _ = p.tellUsers(ctx, m.Name) })
 		}
 	}
 	wg.Wait()
