@@ -3,6 +3,7 @@ package script
 import (
 	"bytes"
 	"fmt"
+	"runtime/debug"
 	"strings"
 
 	"github.com/lockstep-db/lockstep/server/lua"
@@ -147,6 +148,9 @@ type replyWriter struct {
 	failed bool
 	errors []string // in the reply, but for those that were counted when a command replied them
 	left   int64    // bytes that the reply may still take
+	// collectAt is the value of left at which garbage has to make way, or 0. A large reply leaves the heap, which may
+	// hold all free memory of the container by then.
+	collectAt int64
 }
 
 // A table may hold itself, or one string many times, so the memory of a script does not bound its reply.
@@ -164,7 +168,8 @@ func (w *replyWriter) reply(v lua.Value) {
 	mark, tooLarge := w.out.Mark(), errReplyTooLarge
 	w.left = 2 * w.e.l.Limit
 	if w.e.cramped() {
-		w.left, tooLarge = w.e.l.Limit, errReplyTooLarge+RoomAdvice
+		w.left, tooLarge = w.e.l.Limit/2, errReplyTooLarge+RoomAdvice
+		w.collectAt = w.left - w.left/4
 	}
 	defer func() {
 		if w.left < 0 && recover() != nil {
@@ -176,9 +181,14 @@ func (w *replyWriter) reply(v lua.Value) {
 }
 
 func (w *replyWriter) spend(bytes int) {
-	if w.left -= int64(bytes); w.left < 0 {
+	if w.left -= int64(bytes); w.left >= w.collectAt {
+		return
+	}
+	if w.left < 0 {
 		panic(errReplyTooLarge)
 	}
+	w.collectAt = 0
+	debug.FreeOSMemory()
 }
 
 // text spends what a string takes, and returns it.

@@ -106,8 +106,8 @@ func newEngine(host Host, v Versions) *Engine {
 	return e
 }
 
-// SetRoom bounds the memory of the running script, or of the next one, to so many bytes: half for its values, and half for
-// its reply. With 0 only the engine's own limit of 1 GiB holds.
+// SetRoom bounds the memory of the running script, or of the next one, to so many bytes: half for its values, and a quarter
+// for its reply. The rest is for garbage. With 0 only the engine's own limit of 1 GiB holds.
 func (e *Engine) SetRoom(bytes int64) {
 	e.l.Limit = memoryLimit
 	if bytes > 0 {
