@@ -24,7 +24,7 @@ func startLoad(ctx context.Context, running *sync.WaitGroup, address string) err
 			p.Set(ctx, fmt.Sprint("sess:", i), strings.Repeat("x", 200), time.Hour)
 			p.HSet(ctx, "cart:bestsellers", i%300, i)
 		}
-		p.Keys(ctx, "sess:*")
+		p.Eval(ctx, `for i = 1, 6 do redis.call("KEYS", "sess:*") end return 0`, nil)
 		return nil
 	})
 	if err != nil {

@@ -167,13 +167,14 @@ func (o *observations) noteAcknowledged(primary reading) {
 func (o *observations) noteSlow(instance, runID string, log console.Value, now time.Time) {
 	for _, item := range log.Items() {
 		host, _, err := net.SplitHostPort(item.At(4).Text())
-		if err != nil { // a Unix socket, or nothing while the AOF is replayed
+		if err != nil { // a Unix socket
 			host = item.At(4).Text()
 		}
+		hasNoPeer := host == "" || host == "?" // as while the AOF is replayed
 		entry := slowEntry{
 			runID: runID, id: item.At(0).Int(), at: time.Unix(item.At(1).Int(), 0), instance: instance,
 			took: time.Duration(item.At(2).Int()) * time.Microsecond, command: strings.ToUpper(cut(item.At(3).At(0).Text())),
-			client: client{host: host, name: cut(item.At(5).Text()), stream: host == ""},
+			client: client{host: host, name: cut(item.At(5).Text()), stream: hasNoPeer},
 		}
 		known := func(e slowEntry) bool { return e.id == entry.id && e.runID == runID && e.instance == instance }
 		if !slices.ContainsFunc(o.slow, known) {
