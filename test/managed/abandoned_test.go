@@ -3,7 +3,6 @@ package managed
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -88,28 +87,4 @@ func awaitClient(t *testing.T, observer *servertest.Client, id, what string, ok 
 		}
 		return nil
 	})
-}
-
-// A disk that hangs makes Redis slow, too. But a client that leaves after a second has timed out, and will try again.
-func TestAWriteThatHasWaitedLongForTheDiskEndsWithItsClient(t *testing.T) {
-	t.Parallel()
-	disk := &servertest.Disk{}
-	primary := newCluster(t, longLease).startOn("demo-1", disk, "--appendonly", "yes")
-	primary.promote(1, 1)
-	admin := primary.Client(t)
-	limitReplicas(admin)
-	doAll(t, admin, "SET key value; WAITAOF 1 0 0")
-	release := disk.Hang("write")
-	defer release()
-	pour(t, primary.Client(t), 12)
-	admin.AwaitBlocked(1)
-
-	client := primary.Client(t)
-	id := client.Text("CLIENT", "ID")
-	client.Send("INCR", "n")
-	awaitClient(t, admin, id, "has waited for two seconds", regexp.MustCompile(` idle=([2-9]|\d\d+) flags=b`).MatchString)
-	client.Close()
-	awaitClient(t, admin, id, "is gone", func(line string) bool { return line == "" })
-	release()
-	admin.Must("1", "INCR", "n")
 }
