@@ -28,6 +28,16 @@ func processOnNode(t *testing.T, node, program string) int {
 // all visible here.
 func processIn(t *testing.T, group, program string) int {
 	t.Helper()
+	pid, found := findProcess(t, group, program)
+	if !found {
+		t.Fatalf("no control group with %s in its name has a process %s on this machine", group, program)
+	}
+	return pid
+}
+
+// findProcess is processIn for a program that may not run.
+func findProcess(t *testing.T, group, program string) (pid int, found bool) {
+	t.Helper()
 	procs, err := filepath.Glob("/proc/[0-9]*/cgroup")
 	if err != nil {
 		t.Fatalf("list processes: %v", err)
@@ -50,10 +60,9 @@ func processIn(t *testing.T, group, program string) int {
 		if err != nil {
 			t.Fatalf("parse process ID of %s: %v", dir, err)
 		}
-		return pid
+		return pid, true
 	}
-	t.Fatalf("no control group with %s in its name has a process %s on this machine", group, program)
-	return 0
+	return 0, false
 }
 
 const (

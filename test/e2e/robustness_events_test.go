@@ -1,0 +1,286 @@
+package e2e
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os/exec"
+	"slices"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/test/internal/robustness"
+)
+
+// events strike the instance that is the primary by now. Those that concern a node strike the round's.
+var events = map[string]func(*episode){
+	"kill":          func(e *episode) { e.kill(e.victim()) },
+	"kill-thrice":   (*episode).killThrice,
+	"freeze":        (*episode).freeze,
+	"node-cut":      (*episode).cutNode,
+	"power-loss":    (*episode).cutPower,
+	"volume-lost":   (*episode).losePrimaryVolume,
+	"disk-fails":    (*episode).failDisk,
+	"switchover":    (*episode).askForSwitchover,
+	"pod-deleted":   (*episode).deletePrimaryPod,
+	"drain":         (*episode).drain,
+	"update":        (*episode).rollingUpdate,
+	"scale-down":    (*episode).scaleDown,
+	"leader-killed": (*episode).killLeader,
+}
+
+func TestEachTroubleOfThePlanCanBeCarriedOut(t *testing.T) {
+	for _, condition := range robustness.Conditions {
+		if conditions[condition.Name] == nil {
+			t.Errorf("the condition %s is missing", condition.Name)
+		}
+	}
+	for _, event := range robustness.Events {
+		if events[event.Name] == nil {
+			t.Errorf("the event %s is missing", event.Name)
+		}
+	}
+}
+
+func (e *episode) victim() string { return cmp.Or(e.recorder.Status().Primary, e.primary) }
+
+// mayBeShort makes every fourth fault end before the lease does, or just after that. The dice are the round's, because a node
+// cannot be healed for one cluster alone.
+func (e *episode) mayBeShort() {
+	if e.round.moment%4 == 0 {
+		e.lasts = time.Second/2 + 2*e.round.moment
+	}
+}
+
+// signalIfRunning returns the process that has got the signal, or 0.
+func (e *episode) signalIfRunning(instance string, sig syscall.Signal) int {
+	pod := &corev1.Pod{}
+	if kube.Get(context.Background(), client.ObjectKey{Namespace: e.namespace, Name: instance}, pod) != nil {
+		return 0
+	}
+	pid, found := findProcess(e.t, string(pod.UID), serverProgram)
+	if !found || syscall.Kill(pid, sig) != nil {
+		return 0
+	}
+	return pid
+}
+
+func (e *episode) kill(instance string) {
+	end := e.recorder.Begin(robustness.Fault{Name: instance + " is killed", Impairs: []string{instance}})
+	e.signalIfRunning(instance, syscall.SIGKILL)
+	end()
+}
+
+func (e *episode) killThrice() {
+	for range 2 {
+		epoch := e.recorder.Status().Epoch
+		e.kill(e.victim())
+		within(watchedOutage+e.delay, func() bool {
+			status := e.recorder.Status()
+			return status.Epoch > epoch && !status.Electing
+		})
+		time.Sleep(time.Duration(e.dice.Int64N(int64(steadyFor))))
+	}
+	victim := []string{e.victim()}
+	lift := e.webhook.set(podBinding, admission{refuses: victim[0]})
+	e.begin(robustness.Fault{Name: victim[0] + " is killed, and finds no node", Impairs: victim, Stops: victim}, lift)
+	e.destroyPod(victim[0])
+	e.primaryOff = true
+}
+
+// destroyPod leaves a server no time to hand over.
+func (e *episode) destroyPod(instance string) {
+	pod, pid := e.pod(instance), e.signalIfRunning(instance, syscall.SIGSTOP)
+	succeed(e.t, kube.Delete(context.Background(), pod))
+	if pid != 0 {
+		signal(e.t, pid, syscall.SIGKILL)
+	}
+}
+
+func (e *episode) freeze() {
+	victim, pid := []string{e.victim()}, 0
+	e.begin(robustness.Fault{Name: victim[0] + " is frozen", Impairs: victim, Stops: victim, Silences: true}, func() {
+		if pid != 0 {
+			_ = syscall.Kill(pid, syscall.SIGCONT) // the kubelet may have killed it by now
+		}
+	})
+	pid = e.signalIfRunning(victim[0], syscall.SIGSTOP)
+	e.mayBeShort()
+}
+
+// nodeFault is a fault of the round's node. It takes an operator away as well, if the leader is there.
+func (e *episode) nodeFault(what string) robustness.Fault {
+	onNode := []string{e.primary}
+	f := robustness.Fault{Name: "the node of " + e.primary + what, Impairs: onNode, Stops: onNode, Silences: true}
+	if e.round.besideLead {
+		f.Delay = 2 * time.Second
+	}
+	return f
+}
+
+// setCable cuts a node off or connects it, as hack/cluster does, but within milliseconds.
+func setCable(t *testing.T, node string, connected bool) {
+	state := map[bool]string{false: "0", true: "3"}[connected]
+	out, err := exec.Command("bridge", "-n", "lockstep-switch", "link", "set", "dev", "port-"+node, "state", state).CombinedOutput()
+	if err != nil {
+		t.Errorf("set the cable of %s: %v: %s", node, err, out)
+	}
+}
+
+func (e *episode) cutNode() {
+	e.begin(e.nodeFault(" is cut off"), func() { setCable(e.t, e.round.node, true) })
+	e.round.meet("cut", func() { setCable(e.t, e.round.node, false) })
+	e.mayBeShort()
+}
+
+// cutPower takes the network first, so that nobody hears of the disks' errors, and the disks before the processes, whose end
+// would write the page cache out.
+func (e *episode) cutPower() {
+	onNode := slices.DeleteFunc(slices.Clone(e.volumes.all), func(v *realVolume) bool { return v.node != e.round.node })
+	e.begin(e.nodeFault(" loses power"), func() {
+		for _, volume := range onNode {
+			volume.Work()
+		}
+		e.round.meet("power is back", func() {
+			setCable(e.t, e.round.node, true)
+			tool(e.t, "node", "poweron", e.round.node)
+		})
+	})
+	e.round.meet("cut", func() { setCable(e.t, e.round.node, false) })
+	for _, volume := range onNode {
+		volume.LosePower()
+	}
+	e.round.meet("off", func() { tool(e.t, "node", "poweroff", e.round.node) })
+	e.primaryOff = e.victim() == e.primary
+}
+
+// loseVolume deletes an instance's claim and pod. The instance gets an empty volume on the same node.
+func (e *episode) loseVolume(instance string) {
+	e.volumes.offerOn(e.volumeOf(instance).node)
+	succeed(e.t, kube.Delete(context.Background(), e.claimOf(instance)))
+	e.destroyPod(instance)
+}
+
+func (e *episode) losePrimaryVolume() {
+	victim := e.victim()
+	e.begin(robustness.Fault{Name: "the volume of " + victim + " is lost", Impairs: []string{victim}}, nil)
+	e.loseVolume(victim)
+}
+
+func (e *episode) failDisk() {
+	victim := e.victim()
+	volume := e.volumeOf(victim)
+	e.begin(robustness.Fault{Name: "the disk of " + victim + " fails for 10 s", Impairs: []string{victim}}, volume.Work)
+	volume.Fail()
+	time.Sleep(10 * time.Second)
+	volume.Work()
+}
+
+// plan records a planned move, in which a cluster of two may have to wait for an instance to restart.
+func (e *episode) plan(name string, impairs []string, cure func()) {
+	f := robustness.Fault{Name: name, Planned: true, Impairs: impairs}
+	if e.Kind.Instances == 2 && e.Kind.NeedsReplicas() {
+		f.Delay = 10 * time.Second
+	}
+	e.begin(f, cure)
+}
+
+func (e *episode) askForSwitchover() {
+	target := e.replicas[len(e.replicas)-1]
+	e.plan("a switchover to "+target, nil, nil)
+	e.update(func(lc *v1alpha1.LockstepCluster) {
+		metav1.SetMetaDataAnnotation(&lc.ObjectMeta, v1alpha1.AnnotationSwitchover, target)
+	})
+	e.moveEnded = func() bool {
+		lc := e.get()
+		_, pending := lc.Annotations[v1alpha1.AnnotationSwitchover]
+		return lc.Status.Primary == target || (!pending && e.impaired) // the operator may refuse a target that is not well
+	}
+}
+
+// replaced returns a condition that holds when none of the present pods of some instances is left.
+func (e *episode) replaced(instances ...string) func() bool {
+	var old []types.UID
+	for _, name := range instances {
+		old = append(old, e.pod(name).UID)
+	}
+	return func() bool {
+		pods := &corev1.PodList{}
+		succeed(e.t, kube.List(context.Background(), pods, client.InNamespace(e.namespace)))
+		return !slices.ContainsFunc(pods.Items, func(pod corev1.Pod) bool { return slices.Contains(old, pod.UID) })
+	}
+}
+
+func (e *episode) deletePrimaryPod() {
+	victim := e.victim()
+	e.plan("the pod of "+victim+" is deleted", nil, nil)
+	e.moveEnded = e.replaced(victim)
+	deletePod(e.cluster, e.pod(victim))
+}
+
+// drain evicts only the episode's own pods, so that a budget which refuses holds no other episode up. The operator on that
+// node is evicted too.
+func (e *episode) drain() {
+	node := e.round.node
+	ctx, giveUp := context.WithCancel(context.Background())
+	var drained atomic.Bool
+	ended := make(chan struct{})
+	e.plan("the node of "+e.primary+" is drained", []string{e.primary}, func() {
+		giveUp()
+		<-ended
+		drained.Store(true) // a person who gives a drain up expects no move any more
+		e.round.meet("uncordoned", func() { succeed(e.t, kubectl("uncordon", node)) })
+	})
+	e.moveEnded = drained.Load
+	drain := func(selector string) error {
+		return exec.CommandContext(ctx, "kubectl", "drain", node, "--delete-emptydir-data", "--force", "--pod-selector", selector).Run()
+	}
+	go func() {
+		defer close(ended)
+		drained.Store(drain(v1alpha1.LabelCluster+"="+e.name) == nil)
+	}()
+	e.round.meet("operator evicted", func() { succeed(e.t, drain("app.kubernetes.io/component=operator")) })
+}
+
+// changeSpec changes the cluster, or the template of its set.
+func (e *episode) changeSpec(fields string) {
+	if e.set != nil {
+		e.set.kubectl("patch", "--type", "merge", "--patch", `{"spec":{"template":`+fields+`}}`)
+		return
+	}
+	succeed(e.t, kubectl("patch", "--namespace", e.namespace, "lsc", e.name, "--type", "merge", "--patch", `{"spec":`+fields+`}`))
+}
+
+func (e *episode) rollingUpdate() {
+	e.plan("a rolling update", nil, nil)
+	e.moveEnded = e.replaced(append([]string{e.primary}, e.replicas...)...)
+	e.changeSpec(`{"config":{"databases":"17"}}`)
+}
+
+func (e *episode) scaleDown() {
+	last := fmt.Sprint(e.name, "-", e.Kind.Instances)
+	e.plan("a scale-down", []string{last}, nil)
+	e.moveEnded = e.replaced(last)
+	e.changeSpec(fmt.Sprintf(`{"instances":%d}`, e.Kind.Instances-1))
+}
+
+func (e *episode) killLeader() {
+	e.begin(robustness.Fault{Name: "the leading operator is killed", Delay: 2 * time.Second}, nil)
+	e.round.meet("killed", func() { signal(e.t, processOf(e.t, operatorLeader(e.t), operatorProgram), syscall.SIGKILL) })
+	e.lasts = watchedOutage / 2
+}
+
+func operatorPods(t *testing.T) []corev1.Pod {
+	pods := &corev1.PodList{}
+	operators := client.MatchingLabels{"app.kubernetes.io/component": "operator"}
+	succeed(t, kube.List(context.Background(), pods, client.InNamespace(operatorNamespace), operators))
+	return slices.DeleteFunc(pods.Items, func(pod corev1.Pod) bool { return pod.DeletionTimestamp != nil })
+}

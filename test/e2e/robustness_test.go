@@ -1,0 +1,164 @@
+package e2e
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/lockstep-db/lockstep/test/internal/robustness"
+)
+
+// Every event in every condition: see docs/internals/robustness.md. Package robustness has the plan, the clients and the judge.
+// The files robustness_*_test.go do what needs Kubernetes.
+
+// These are set by make test-robustness.
+const (
+	envResults    = "ROBUSTNESS_RESULTS"
+	envOnly       = "ROBUSTNESS_ONLY"
+	envSeed       = "ROBUSTNESS_SEED"
+	envAgain      = "ROBUSTNESS_AGAIN"
+	envSideBySide = "ROBUSTNESS_SIDE_BY_SIDE"
+)
+
+// mostPlays is how often an episode is played that fails on an overloaded machine. The last play counts.
+const mostPlays = 2
+
+func TestRobustness(t *testing.T) {
+	results := robustness.Results(os.Getenv(envResults))
+	if results == "" {
+		t.Skip("takes two hours: run make test-robustness")
+	}
+	plan, err := robustness.Plan(uint64(number(t, envSeed, 1)), os.Getenv(envOnly))
+	succeed(t, err)
+	due := slices.DeleteFunc(slices.Clone(plan), func(e robustness.Episode) bool {
+		return os.Getenv(envAgain) == "" && recordOf(t, results, e) != nil
+	})
+	t.Logf("%d of %d episodes are to be played; the records are in %s", len(due), len(plan), results)
+
+	sideBySide := number(t, envSideBySide, 3)
+	for play := 1; play <= mostPlays; play++ {
+		for _, episodes := range robustness.Rounds(due, sideBySide) {
+			playRound(t, results, episodes)
+		}
+		due = slices.DeleteFunc(due, func(e robustness.Episode) bool {
+			record := recordOf(t, results, e)
+			return record == nil || !robustness.DeservesReplay(record, robustness.Judge(record))
+		})
+		sideBySide = 1
+	}
+
+	for _, e := range plan {
+		record := recordOf(t, results, e)
+		if record == nil {
+			t.Errorf("%s could not be played; to repeat it: %s", e.Name(), e.Command())
+		} else if violations := robustness.Judge(record); len(violations) > 0 {
+			t.Errorf("%s\n%v\n%sThe logs are in %s. To repeat it: %s",
+				record.Summary(), violations, record.Timeline(), results.Path(e, ".log"), e.Command())
+		}
+	}
+}
+
+func recordOf(t *testing.T, results robustness.Results, e robustness.Episode) *robustness.Record {
+	t.Helper()
+	record, err := results.Load(e)
+	succeed(t, err)
+	return record
+}
+
+// round is what the episodes share that run side by side.
+type round struct {
+	node       string        // has every primary
+	besideLead bool          // that node has the leading operator too
+	moment     time.Duration // how far into a second of the clock the event strikes
+	size       int
+
+	mu       sync.Mutex // guards what follows
+	meetings map[string]*meeting
+	left     int // episodes that have ended, and so come to no further meeting
+	changed  *sync.Cond
+}
+
+// meeting is a point that all episodes of a round reach before any goes on.
+type meeting struct {
+	arrived int
+	once    sync.Once
+}
+
+// meet waits for the other episodes. Then one of them calls shared, which may be nil, and all wait for that.
+func (r *round) meet(name string, shared func()) {
+	r.mu.Lock()
+	if r.meetings[name] == nil {
+		r.meetings[name] = &meeting{}
+	}
+	m := r.meetings[name]
+	m.arrived++
+	r.changed.Broadcast()
+	for m.arrived+r.left < r.size {
+		r.changed.Wait()
+	}
+	r.mu.Unlock()
+	if shared != nil {
+		m.once.Do(shared)
+	}
+}
+
+func (r *round) leave() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.left++
+	r.changed.Broadcast()
+}
+
+func playRound(t *testing.T, results robustness.Results, episodes []robustness.Episode) {
+	waitStandby(t)
+	dice := episodes[0].Dice()
+	r := &round{size: len(episodes), meetings: map[string]*meeting{}, moment: time.Duration(dice.Int64N(int64(time.Second)))}
+	r.changed = sync.NewCond(&r.mu)
+	r.node, r.besideLead = operatorLeader(t).Spec.NodeName, episodes[0].Condition == "beside-leader"
+	if !r.besideLead {
+		r.node = otherWorkers(r.node)[dice.IntN(len(workers)-1)]
+	}
+	var running sync.WaitGroup
+	for i, planned := range episodes {
+		running.Go(func() {
+			t.Run(planned.Name(), func(t *testing.T) {
+				defer r.leave()
+				e := newEpisode(t, fmt.Sprint("episode-", i), planned, r)
+				record := e.play(results)
+				succeed(t, results.Save(record))
+				violations := robustness.Judge(record)
+				t.Log(record.Summary(), violations)
+				if len(violations) > 0 {
+					e.keepLogs(results.Path(planned, ".log"))
+				}
+			})
+		})
+	}
+	running.Wait()
+}
+
+var workers = []string{"w1", "w2", "w3"}
+
+func otherWorkers(node string) []string {
+	return slices.DeleteFunc(slices.Clone(workers), func(other string) bool { return other == node })
+}
+
+// keepLogs writes what a person would look at first. What cannot be had is missing, with its error.
+func (e *episode) keepLogs(path string) {
+	var all strings.Builder
+	for _, command := range []string{
+		"get lockstepclusters,pods --output wide --namespace " + e.namespace,
+		"get events --sort-by .lastTimestamp --namespace " + e.namespace,
+		"logs --prefix --tail 300 --selector app.kubernetes.io/name --namespace " + e.namespace,
+		"logs --prefix --since 5m --tail -1 --selector app.kubernetes.io/component=operator --namespace " + operatorNamespace,
+	} {
+		out, err := exec.Command("kubectl", strings.Fields(command)...).CombinedOutput()
+		fmt.Fprintf(&all, "$ kubectl %s\n%s(error: %v)\n\n", command, out, err)
+	}
+	succeed(e.t, os.WriteFile(path, []byte(all.String()), 0o644))
+}

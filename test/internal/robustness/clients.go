@@ -1,0 +1,216 @@
+package robustness
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/lockstep-db/lockstep/internal/rig/respclient"
+)
+
+const (
+	// pace bounds how short an overlap of two primaries can be seen.
+	pace           = 15 * time.Millisecond
+	retryPause     = 50 * time.Millisecond
+	serviceTimeout = time.Second
+	// keyLife is the TTL of each write. The moment of expiry tells when the server has executed the write.
+	keyLife = 24 * time.Hour
+
+	lockLife    = 4 * time.Second
+	renewScript = `if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('PEXPIRE', KEYS[1], ARGV[2]) end return 0`
+)
+
+// Target is the cluster of an episode.
+type Target struct {
+	Password         string
+	Writers, Readers string // the Services, as host:port
+	// DialInstance connects to an instance from that instance's own node, and so from its side of any cut.
+	DialInstance func(ctx context.Context, name string) (net.Conn, error)
+}
+
+// RunClients runs all clients until stop is called.
+func (r *Recorder) RunClients(ctx context.Context, t Target) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	var instances []string
+	r.Change(func(record *Record) { instances = record.Instances })
+	for _, name := range instances {
+		w := &writer{recorder: r, target: t, client: AtInstance, instance: name, timeout: 2 * longestWait}
+		running.Go(func() { repeat(ctx, retryPause, w.session) })
+	}
+	w := &writer{recorder: r, target: t, client: AtService, timeout: serviceTimeout}
+	running.Go(func() { repeat(ctx, retryPause, w.session) })
+	running.Go(func() { repeat(ctx, 2*retryPause, func(ctx context.Context) { r.read(ctx, t) }) })
+	running.Go(func() { r.holdLock(ctx, t) })
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+func repeat(ctx context.Context, pause time.Duration, f func(context.Context)) {
+	for f(ctx); rest(ctx, pause); {
+		f(ctx)
+	}
+}
+
+// rest reports whether the context has lasted for a pause.
+func rest(ctx context.Context, pause time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(pause):
+		return true
+	}
+}
+
+func dialService(ctx context.Context, address string) (net.Conn, error) {
+	return (&net.Dialer{Timeout: serviceTimeout}).DialContext(ctx, "tcp", address)
+}
+
+func ask(c *respclient.Client, timeout time.Duration, args ...string) (any, error) {
+	if err := c.Conn.SetDeadline(time.Now().Add(timeout)); err != nil {
+		return nil, err
+	}
+	return c.Ask(args...)
+}
+
+// ended returns a request with the outcome that its error stands for.
+func ended(q Request, err error) Request {
+	switch {
+	case err == nil:
+		q.Outcome = Answered
+		return q
+	case errors.Is(err, respclient.ErrRefused):
+		q.Outcome = Refused
+	case errors.Is(err, os.ErrDeadlineExceeded), errors.Is(err, net.ErrClosed), errors.Is(err, context.Canceled):
+		q.Outcome = Abandoned
+	default:
+		q.Outcome = Broken
+	}
+	q.Error = strings.TrimPrefix(err.Error(), respclient.ErrRefused.Error()+": ")
+	return q
+}
+
+// writer sends each write once. One goroutine owns it.
+type writer struct {
+	recorder *Recorder
+	target   Target
+	client   Client
+	instance string
+	timeout  time.Duration
+	writes   int
+	tag      int // of its keys. In a shard, the writer goes on to the next tag until a slot is the shard's.
+}
+
+// session writes on one connection, until a write fails.
+func (w *writer) session(ctx context.Context) {
+	conn, err := w.dial(ctx)
+	if err != nil {
+		return
+	}
+	defer conn.Close()
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	c := respclient.New(conn, 4096)
+	if _, err := ask(c, serviceTimeout, "AUTH", w.target.Password); err != nil {
+		return
+	}
+	q := Request{Client: w.client, Instance: w.instance}
+	if w.client == AtInstance {
+		q.History = awaitLead(ctx, c)
+		if q.History == "" {
+			return
+		}
+	}
+	for ctx.Err() == nil {
+		w.writes++
+		q.Key, q.Sent = fmt.Sprintf("{%d}%s:%s:%d", w.tag, w.client, w.instance, w.writes), w.recorder.Now()
+		w.recorder.send(q)
+		_, err := ask(c, w.timeout, "SET", q.Key, "", "PX", strconv.FormatInt(keyLife.Milliseconds(), 10))
+		done := ended(q, err)
+		if strings.HasPrefix(done.Error, "MOVED") {
+			w.tag++
+		}
+		w.recorder.add(done)
+		if err != nil || !rest(ctx, pace) {
+			return
+		}
+	}
+}
+
+func (w *writer) dial(ctx context.Context) (net.Conn, error) {
+	if w.client == AtInstance {
+		return w.target.DialInstance(ctx, w.instance)
+	}
+	return dialService(ctx, w.target.Writers)
+}
+
+// awaitLead returns the replication ID of a server as soon as the server calls itself a primary; empty if the connection ends.
+func awaitLead(ctx context.Context, c *respclient.Client) string {
+	// A former primary proxies no client that tracks keys, so its successor's replies cannot pass for its own.
+	if _, err := ask(c, serviceTimeout, "CLIENT", "TRACKING", "ON", "BCAST", "PREFIX", "nothing:"); err != nil {
+		return ""
+	}
+	for rest(ctx, pace) {
+		reply, err := ask(c, serviceTimeout, "INFO", "replication")
+		if err != nil {
+			return ""
+		}
+		info := fmt.Sprint(reply)
+		if _, id, _ := strings.Cut(info, "master_replid:"); strings.Contains(info, "role:master") && len(id) >= 8 {
+			return id[:8]
+		}
+	}
+	return ""
+}
+
+func (r *Recorder) read(ctx context.Context, t Target) {
+	q := Request{Client: Reader, Sent: r.Now()}
+	conn, err := dialService(ctx, t.Readers)
+	if err == nil {
+		defer conn.Close()
+		c := respclient.New(conn, 4096)
+		if _, err = ask(c, serviceTimeout, "AUTH", t.Password); err == nil {
+			_, err = ask(c, serviceTimeout, "DBSIZE") // needs the data, and no slot
+		}
+	}
+	if ctx.Err() == nil {
+		r.add(ended(q, err))
+	}
+}
+
+// holdLock takes a lock, and renews it as the usual libraries do. It takes the lock again after a loss.
+func (r *Recorder) holdLock(ctx context.Context, t Target) {
+	client := redis.NewClient(&redis.Options{Addr: t.Writers, Password: t.Password})
+	defer client.Close()
+	held, tag := false, 0
+	repeat(ctx, lockLife/8, func(ctx context.Context) {
+		q, key := Request{Client: LockHolder, Sent: r.Now(), Outcome: Answered}, fmt.Sprintf("{%d}lock", tag)
+		renewed, err := 1, error(nil)
+		if held {
+			renewed, err = client.Eval(ctx, renewScript, []string{key}, "mine", lockLife.Milliseconds()).Int()
+		} else {
+			err = client.Set(ctx, key, "mine", lockLife).Err()
+		}
+		switch {
+		case redis.HasErrorPrefix(err, "MOVED"):
+			held, tag = false, tag+1
+			return
+		case err != nil:
+			q.Outcome, q.Error = Broken, err.Error()
+		case renewed == 0:
+			held, q.Outcome = false, Refused
+		default:
+			held = true
+		}
+		r.add(q)
+	})
+}

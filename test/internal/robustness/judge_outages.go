@@ -1,0 +1,201 @@
+package robustness
+
+import (
+	"slices"
+	"time"
+)
+
+const (
+	// outageLimit is how long writes may pause beyond the lease. The manual gives about a second for a failover. The rest is for
+	// a container's restart, on which clusters of two instances depend.
+	outageLimit = 10 * time.Second
+	// longestWait is the longest wait of a request in the manual, the 30 s for a step of growth, and a margin.
+	longestWait = 35 * time.Second
+	// lateAfter is how long after its client has left a write may still run. The close and the write race for less.
+	lateAfter = 2 * time.Second
+	// statusLag is how long the status may call a cluster Healthy that accepts no writes.
+	statusLag = 6 * time.Second
+	// mostPhases is how often the phase may change within flapSpan. Three kills in a row take fewer changes.
+	mostPhases, flapSpan = 12, 10 * time.Second
+	// blameLasts is for how long after a fault the replacement of its victim is no surprise.
+	blameLasts = 30 * time.Second
+	// judgeStep is the resolution with which the judge moves a window over an outage.
+	judgeStep = 250 * time.Millisecond
+)
+
+// allowing adds to a time of the manual what the faults and the machine's load may add to it.
+func (r *Record) allowing(limit time.Duration) time.Duration {
+	for _, f := range r.Faults {
+		limit += f.Delay
+	}
+	return limit + r.Load.LongestStall
+}
+
+// windows calls found for each window of a length in which no write was acknowledged, until found has a violation.
+func (r *Record) windows(length time.Duration, found func(span) *Violation) *Violation {
+	for _, gap := range r.gaps() {
+		for from := gap.from; from+length <= gap.until; from += judgeStep {
+			if v := found(span{from, from + length}); v != nil {
+				return v
+			}
+		}
+	}
+	return nil
+}
+
+// writesAreDue reports whether enough instances were well throughout a window to accept writes without a loss that the operator
+// may refuse.
+func (r *Record) writesAreDue(w span) bool {
+	if r.anyFault(w.from, w.until, func(f Fault) bool { return f.FillsMemory }) {
+		return false
+	}
+	well := slices.DeleteFunc(slices.Clone(r.Instances), func(name string) bool {
+		return r.anyFault(w.from, w.until, func(f Fault) bool { return slices.Contains(f.Impairs, name) || slices.Contains(f.Lags, name) })
+	})
+	all := len(r.Instances)
+	if r.Episode.Kind.NeedsReplicas() {
+		return len(well) > all/2
+	}
+	return len(well) >= all-all/2 || slices.Contains(well, r.statusAt(w.from).Primary)
+}
+
+func (r *Record) longOutage() *Violation {
+	if !r.Recovered {
+		return broken(WritesReturn, r.End, "the cluster has not recovered, although all faults have ended: %s", r.statusAt(r.End).Message)
+	}
+	limit := r.allowing(r.Episode.Kind.Lease + outageLimit)
+	return r.windows(limit, func(w span) *Violation {
+		if !r.writesAreDue(w) {
+			return nil
+		}
+		return broken(WritesReturn, w.until, "no write was acknowledged for %s, although enough instances were well: %s",
+			seconds(limit), r.statusAt(w.until).Message)
+	})
+}
+
+// unfinishedMove finds a planned move that did not end, although every instance could take part in it.
+func (r *Record) unfinishedMove() *Violation {
+	for _, move := range r.Faults {
+		hindered := r.anyFault(move.From, move.Until, func(f Fault) bool { return !f.Planned && (len(f.Impairs) > 0 || f.FillsMemory) })
+		if move.Unfinished && !hindered {
+			return broken(WritesReturn, move.Until, "the planned move %q has not ended", move.Name)
+		}
+	}
+	return nil
+}
+
+// waitWithoutCommand finds a long time without a primary, in which an instance ran and the status named no command.
+func (r *Record) waitWithoutCommand() *Violation {
+	return r.windows(r.allowing(r.Episode.Kind.Lease+outageLimit), func(w span) *Violation {
+		anyRuns := slices.ContainsFunc(r.Instances, func(name string) bool {
+			return !r.anyFault(w.from, w.until, func(f Fault) bool { return slices.Contains(f.Stops, name) })
+		})
+		offersNothing := func(s Status) bool { return s.Electing && len(s.Command()) == 0 }
+		if !anyRuns || !r.throughout(w, offersNothing) {
+			return nil
+		}
+		return broken(WayOut, w.until, "the cluster has no primary, and the status names no command: %s", r.statusAt(w.until).Message)
+	})
+}
+
+// commandWithoutEffect finds a command after which the status went on asking for the same.
+func (r *Record) commandWithoutEffect() *Violation {
+	for _, at := range r.Consents {
+		command, after := r.statusAt(at).Command(), span{at, at + r.allowing(r.Episode.Kind.Lease+outageLimit)}
+		if after.until <= r.End && r.throughout(after, func(s Status) bool { return slices.Equal(s.Command(), command) }) {
+			return broken(WayOut, after.until, "the command %v has not ended the wait", command)
+		}
+	}
+	return nil
+}
+
+// throughout reports whether all statuses of a span are of one kind.
+func (r *Record) throughout(w span, is func(Status) bool) bool {
+	return is(r.statusAt(w.from)) && !slices.ContainsFunc(r.Statuses, func(s Status) bool { return s.At > w.from && s.At <= w.until && !is(s) })
+}
+
+func (r *Record) silenced(from, until time.Duration) bool {
+	return r.anyFault(from, until, func(f Fault) bool { return f.Silences })
+}
+
+func (r *Record) hangingRequest() *Violation {
+	for _, q := range r.Requests {
+		if q.Client == AtInstance && q.Ended-q.Sent > longestWait+r.Load.LongestStall && !r.silenced(q.Sent, q.Ended) {
+			return broken(NoHanging, q.Ended, "a client of %s got neither a reply nor a close for %s", q.Instance, seconds(q.Ended-q.Sent))
+		}
+	}
+	return nil
+}
+
+func (r *Record) lateRequest() *Violation {
+	for _, q := range r.Requests {
+		if q.Outcome == Abandoned && q.Ran-q.Ended > lateAfter+r.Load.LongestStall && !r.silenced(q.Sent, q.Ran) {
+			return broken(NoHanging, q.Ran, "a write ran %s after its client had left", seconds(q.Ran-q.Ended))
+		}
+	}
+	return nil
+}
+
+// lockLostForNothing finds a lock that has expired under its holder, while nothing kept a renewal from running.
+func (r *Record) lockLostForNothing() *Violation {
+	renewed := time.Duration(0)
+	for _, q := range r.Requests {
+		if q.Client == LockHolder && q.Outcome == Answered {
+			renewed = q.Sent
+		}
+		if q.Client != LockHolder || q.Outcome != Refused {
+			continue
+		}
+		excused := r.anyFault(renewed-outageLimit, q.Ended, func(f Fault) bool { return f.Planned || len(f.Impairs)+len(f.Lags) > 0 })
+		if !excused {
+			return broken(NoHanging, q.Ended, "a lock has expired under its holder")
+		}
+	}
+	return nil
+}
+
+// readerError finds a reader that has failed while nothing but a planned move was going on.
+func (r *Record) readerError() *Violation {
+	for _, q := range r.Requests {
+		if q.Client != Reader || q.Outcome == Answered {
+			continue
+		}
+		if !r.anyFault(q.Sent-blameLasts, q.Ended, func(f Fault) bool { return !f.Planned && (f.Silences || len(f.Impairs) > 0) }) {
+			return broken(NoHanging, q.Ended, "a reader got an error, although no instance was impaired: %s", q.Error)
+		}
+	}
+	return nil
+}
+
+func (r *Record) healthyInOutage() *Violation {
+	limit := r.allowing(statusLag)
+	return r.windows(limit, func(w span) *Violation {
+		if !r.statusAt(w.until).healthy() || !r.statusAt(w.until-judgeStep*4).healthy() {
+			return nil
+		}
+		return broken(TrueStatus, w.until, "the cluster is Healthy, and has acknowledged no write for %s", seconds(limit))
+	})
+}
+
+func (r *Record) flapping() *Violation {
+	changes := slices.CompactFunc(slices.Clone(r.Statuses), func(a, b Status) bool { return a.Phase == b.Phase })
+	for i := mostPhases; i < len(changes); i++ {
+		if changes[i].At-changes[i-mostPhases].At < flapSpan {
+			return broken(TrueStatus, changes[i].At, "the phase has changed %d times within %v", mostPhases, flapSpan)
+		}
+	}
+	return nil
+}
+
+func (r *Record) needlessFailover() *Violation {
+	for i := 1; i < len(r.Statuses); i++ {
+		s := r.Statuses[i]
+		if s.Epoch == r.Statuses[i-1].Epoch {
+			continue
+		}
+		if !r.anyFault(s.At-r.allowing(blameLasts), s.At, func(f Fault) bool { return f.Planned || slices.Contains(f.Impairs, s.Replaced) }) {
+			return broken(TrueStatus, s.At, "the healthy primary %s was replaced", s.Replaced)
+		}
+	}
+	return nil
+}

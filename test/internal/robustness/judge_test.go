@@ -1,0 +1,163 @@
+package robustness
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+const (
+	s = time.Second
+	// The primary a is lost at 10 s in most stories, and b leads when their outage is over.
+	struck  = 10 * s
+	command = "kubectl annotate lsc demo -n default --overwrite lockstep.dev/accept-data-loss=1"
+)
+
+// story is a minute in which both writers succeed every 100 ms, except during an outage.
+func story(kind string, outage time.Duration, faults ...Fault) *Record {
+	r := &Record{Instances: []string{"a", "b", "c"}, Faults: faults, Recovered: true, End: 60 * s}
+	r.Episode = Episode{"none", "kill", Kinds[slices.IndexFunc(Kinds, func(k Kind) bool { return k.Name == kind })], 1}
+	r.Statuses = []Status{{Phase: "Healthy", Primary: "a", Available: true}}
+	if outage > 0 {
+		r.Statuses = append(r.Statuses, Status{At: struck + s/2, Phase: "FailingOver", Electing: true},
+			Status{At: struck + outage, Phase: "Healthy", Primary: "b", Available: true, Epoch: 2, Replaced: "a", ReportsLoss: true})
+	}
+	for at := s / 10; at < r.End; at += s / 10 {
+		if at >= struck && at < struck+outage {
+			continue
+		}
+		primary := r.statusAt(at).Primary
+		for _, client := range []Client{AtInstance, AtService} {
+			r.Requests = append(r.Requests, Request{
+				Client: client, Sent: at, Ran: at, Ended: at + time.Millisecond, Outcome: Answered, Key: fmt.Sprint(client, at),
+				Instance: primary, History: primary,
+			})
+		}
+	}
+	return r
+}
+
+func (r *Record) losing(last time.Duration) *Record {
+	for i, q := range r.Requests {
+		if q.Sent >= struck-last && q.Sent < struck {
+			r.Requests[i].Ran = 0
+		}
+	}
+	return r
+}
+
+func (r *Record) with(q ...Request) *Record {
+	r.Requests = append(r.Requests, q...)
+	return r
+}
+
+func (r *Record) changed(change func(*Record)) *Record {
+	change(r)
+	return r
+}
+
+func TestTheJudge(t *testing.T) {
+	killed := Fault{From: struck, Until: struck, Impairs: []string{"a"}}
+	gone := Fault{From: struck, Until: 50 * s, Impairs: []string{"a"}, Stops: []string{"a"}}
+	frozen := Fault{From: struck, Until: 50 * s, Impairs: []string{"a"}, Silences: true}
+	drained := Fault{From: struck, Until: 50 * s, Planned: true, Impairs: []string{"a"}}
+	endless := Fault{From: struck, Until: 50 * s, Planned: true, Unfinished: true}
+	lagging := Fault{Until: 50 * s, Lags: []string{"b", "c"}}
+	cutOff := Fault{Until: 50 * s, Impairs: []string{"c"}}
+	full := Fault{From: struck, Until: 50 * s, FillsMemory: true}
+	advises := func(r *Record) { r.Statuses[1].Message = "to go on: " + command }
+	consents := func(at time.Duration) func(*Record) {
+		return func(r *Record) {
+			advises(r)
+			r.Consents = []time.Duration{at}
+		}
+	}
+	ofOldPrimary := func(sent time.Duration) Request {
+		return Request{Client: AtInstance, Instance: "a", History: "a", Key: "k", Outcome: Answered, Sent: sent, Ran: sent, Ended: 12 * s}
+	}
+	hanging := Request{Client: AtInstance, Sent: struck, Ended: 46 * s, Outcome: Abandoned}
+	late := Request{Client: AtService, Sent: struck, Ended: 11 * s, Ran: 14 * s, Outcome: Abandoned}
+	lockLost := Request{Client: LockHolder, Sent: 14 * s, Ended: 15 * s, Outcome: Refused}
+	refusedReader := Request{Client: Reader, Sent: 12 * s, Ended: 12 * s, Outcome: Broken}
+
+	for _, tt := range []struct {
+		name   string
+		record *Record
+		want   Rule // empty: none is broken
+	}{
+		{"an ordinary failover", story("async", s, killed).losing(s), ""},
+		{"a late reply to an earlier write", story("async", s, killed).with(ofOldPrimary(11 * s)), ""},
+		{"a split brain", story("async", s, killed).with(ofOldPrimary(11*s + s/10)), OnePrimary},
+
+		{"a loss in a drain", story("async", s, drained, lagging).losing(s), NoMoreLoss},
+		{"unless a person has accepted it", story("async", 5*s, drained, lagging).losing(s).changed(consents(14 * s)), ""},
+		{"a loss in mode Quorum", story("quorum", s, killed).losing(s), NoMoreLoss},
+		{"a loss within maxLoss", story("max-loss", s, killed).losing(5 * s), ""},
+		{"a loss beyond maxLoss", story("max-loss", s, killed).losing(5*s + s/5), NoMoreLoss},
+		{"a loss that no report has", story("async", s, killed).losing(s).changed(func(r *Record) {
+			r.Statuses[2].ReportsLoss = false
+		}), NoMoreLoss},
+		{"a stale read", story("quorum", s, killed).changed(func(r *Record) { r.Anomalies = []string{"stale"} }), NoMoreLoss},
+
+		{"a long outage beside two healthy replicas", story("async", 12*s, gone).changed(advises), WritesReturn},
+		{"which a slow API server explains", story("async", 12*s, gone, Fault{Delay: 2 * s}), ""},
+		{"or too few replicas", story("quorum", 30*s, gone, cutOff).changed(advises), ""},
+		{"no recovery", story("async", s, killed).changed(func(r *Record) { r.Recovered = false }), WritesReturn},
+		{"a move that lag keeps from ending", story("async", 0, endless, lagging), WritesReturn},
+		{"a move that waits for an instance", story("async", 0, endless, cutOff), ""},
+
+		{"a wait without a command", story("async", 30*s, gone, lagging), WayOut},
+		{"a wait with one", story("async", 30*s, gone, lagging).changed(advises), ""},
+		{"a command that does nothing", story("async", 30*s, gone, lagging).changed(consents(15 * s)), WayOut},
+
+		{"a request without an end", story("async", s, killed).with(hanging), NoHanging},
+		{"which a frozen process cannot end", story("async", s, frozen).with(hanging), ""},
+		{"a write that outlives its client", story("async", 0, full).with(late), NoHanging},
+		{"in the socket of a frozen process", story("async", s, frozen).with(late), ""},
+		{"a lock that waits for memory", story("async", 0, full).with(lockLost), NoHanging},
+		{"a lock that a failover has lost", story("async", s, killed).with(lockLost), ""},
+		{"a reader's error in a drain", story("async", s, drained).with(refusedReader), NoHanging},
+		{"and after a kill", story("async", s, killed).with(refusedReader), ""},
+
+		{"Healthy without writes", story("async", 8*s, killed).changed(func(r *Record) { r.Statuses[1].Phase = "Healthy" }), TrueStatus},
+		{"a failover of a healthy primary", story("async", s, lagging), TrueStatus},
+		{"a flapping phase", story("async", 0).changed(func(r *Record) {
+			for i := range mostPhases {
+				r.Statuses = append(r.Statuses, Status{At: s + time.Duration(i)*s/2, Phase: fmt.Sprint(i), Primary: "a"})
+			}
+		}), TrueStatus},
+	} {
+		violations := Judge(tt.record)
+		others := slices.ContainsFunc(violations, func(v Violation) bool { return v.Rule != tt.want })
+		if others || (len(violations) == 0) != (tt.want == "") {
+			t.Errorf("%s: the judge finds %v, want %q", tt.name, violations, tt.want)
+		}
+	}
+}
+
+func TestOnlyLatenessOnAnOverloadedMachineIsPlayedAgain(t *testing.T) {
+	idle, busy := &Record{}, &Record{Load: Load{LongestStall: s}}
+	late, lost := []Violation{{Rule: WritesReturn}}, []Violation{{Rule: WritesReturn}, {Rule: NoMoreLoss}}
+	if !DeservesReplay(busy, late) || DeservesReplay(idle, late) || DeservesReplay(busy, lost) || DeservesReplay(busy, nil) {
+		t.Error("want a replay only of the episode that was late on the busy machine")
+	}
+}
+
+func TestThePageNamesEachFailure(t *testing.T) {
+	results := Results(t.TempDir())
+	if err := results.Save(story("quorum", 2*s, Fault{From: struck, Until: struck, Impairs: []string{"a"}}).losing(s)); err != nil {
+		t.Fatal(err)
+	}
+	records, err := results.All()
+	if err != nil {
+		t.Fatal(err)
+	}
+	page := Page("abc", records)
+	for _, want := range []string{"| `none` | **fails:** 2.1 s, 20 lost (c) |  |", "| `none+kill+quorum` | 1 | no more loss than promised |"} {
+		if !strings.Contains(page, want) {
+			t.Errorf("the page lacks %q:\n%s", want, page)
+		}
+	}
+}
