@@ -9,5 +9,5 @@ spec:
   template:
     resources:
       limits:
-        memory: 256Mi # of each of the nine pods, so that they fit a laptop
-    autoscaling: {maxMemoryLimit: 4Gi} # each shard grows by itself
+        memory: 256Mi # of each of the nine pods at first
+    autoscaling: {maxMemoryLimit: 512Mi} # each shard grows by itself; each pod gets a volume for this ceiling at once

@@ -70,7 +70,12 @@ func run(o options) (err error) {
 	nodes := &kubelet.Kubelet{
 		API: api, Network: network, Dir: o.dir, Nodes: 3, ForwardsPorts: true, Logf: log.Printf,
 		Program: func(_, command string) (string, error) { return filepath.Join(o.programs, filepath.Base(command)), nil },
-		Adjust:  func(_ *corev1.Pod, cmd *exec.Cmd) { cmd.Env = append(cmd.Env, "DEMO_HOSTS="+dns.file) },
+		Adjust: func(_ *corev1.Pod, cmd *exec.Cmd) {
+			cmd.Env = append(cmd.Env, "DEMO_HOSTS="+dns.file)
+			if filepath.Base(cmd.Path) == "lockstep-archiver" {
+				resolveNames(dns.file, cmd.Args)
+			}
+		},
 	}
 	var running sync.WaitGroup
 	running.Go(func() { nodes.RunDeployments(ctx) })

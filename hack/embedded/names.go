@@ -112,3 +112,14 @@ func (n *names) close() {
 		forwarder.Close()
 	}
 }
+
+// resolveNames puts addresses into the URLs among the arguments of a program that would otherwise ask the DNS.
+func resolveNames(file string, args []string) {
+	hosts, _ := os.ReadFile(file) // without the file, the program says which name it misses
+	for line := range strings.Lines(string(hosts)) {
+		address, name, _ := strings.Cut(strings.TrimSpace(line), " ")
+		for i := range args {
+			args[i] = strings.NewReplacer("@"+name+":", "@"+address+":", "//"+name+":", "//"+address+":").Replace(args[i])
+		}
+	}
+}

@@ -121,7 +121,7 @@ print_usage() {
 		kubectl="dist/demo/kubectl --kubeconfig dist/embedded/kubeconfig"
 		plugin="dist/demo/$plugin --kubeconfig dist/embedded/kubeconfig"
 		redis="REDISCLI_AUTH=\$($kubectl $password) dist/demo/demo-client"
-		note=" Any Redis client reaches its primary at $SERVICE:6379."$'\n'"The nodes are simulated: the pods' logs are in dist/embedded, and kubectl logs and exec do not work."
+		note=" Any Redis client reaches its primary at $SERVICE:6379."$'\n'"The nodes are simulated: the pods' logs are in dist/embedded, and kubectl exec does not work."
 		;;
 	local)
 		kubectl="hack/cluster/cluster kubectl"

@@ -15,9 +15,10 @@ embedded_up() {
 	local assets
 	say "etcd, kube-apiserver, the operator and the servers are real; the nodes are simulated, and pods are processes on loopback"
 	assets=$(hack/cluster/cluster envtest-assets)
-	build_programs ./cmd/lockstep-{server,operator} ./cmd/kubectl-lockstep ./hack/{embedded,demo-client}
+	build_programs ./cmd/lockstep-{server,operator,archiver} ./cmd/kubectl-lockstep ./hack/{embedded,demo-client,demo-store}
 	ln -sf "$assets"/{kubectl,helm} "$DEMO_PROGRAMS/"
 	ln -sf demo-client "$DEMO_PROGRAMS/redis-cli" # for pods, such as that of helm test
+	ln -sf demo-store "$DEMO_PROGRAMS/rclone"
 	# There is no image, but a new name makes the operator replace the pods after a change of the code.
 	IMAGE=localhost/lockstep:$(cat "$DEMO_PROGRAMS"/lockstep-{server,operator} | cksum | cut -d ' ' -f 1)
 	embedded_runs || embedded_start "$assets"

@@ -37,8 +37,10 @@ func TestEveryManifestIsValid(t *testing.T) {
 		}
 	}
 	for _, name := range samples(t) {
-		if err := v.validate(t.Context(), read(t, repository, name)); err != nil {
-			t.Errorf("%s: %v", name, err)
+		for document := range bytes.SplitSeq(read(t, repository, name), []byte("\n---\n")) {
+			if err := v.validate(t.Context(), document); err != nil {
+				t.Errorf("%s: %v", name, err)
+			}
 		}
 	}
 	found := 0

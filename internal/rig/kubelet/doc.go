@@ -3,7 +3,7 @@
 // the tests and the benchmarks all use it; it needs neither root nor containers.
 //
 // It runs a pod's init containers and its first container. It enforces no limits and no liveness probes, and
-// serves no names or logs. Each pod belongs to one goroutine, which Run awaits.
+// serves no names. Each pod belongs to one goroutine, which Run awaits.
 //
 //	kubelet.go      which pods run
 //	pod.go          a pod's life and status
@@ -13,4 +13,5 @@
 //	network.go      addresses, and where a Service leads
 //	loopback.go     the same without a network namespace
 //	forward.go      port forwarding
+//	logs.go         a pod's log
 package kubelet

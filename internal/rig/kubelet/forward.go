@@ -13,11 +13,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// serveForwarding is the one part of a kubelet's API that the nodes have. It needs no authentication, since it leads
-// only to the pods' addresses, which every local user can reach anyway.
-func (k *Kubelet) serveForwarding() *httptest.Server {
+// serveAPI has port forwarding and logs. It needs no authentication, since the demo's etcd has none either.
+func (k *Kubelet) serveAPI() *httptest.Server {
 	routes := http.NewServeMux()
 	routes.HandleFunc("/portForward/{namespace}/{pod}", k.ForwardPort)
+	routes.HandleFunc("/containerLogs/{namespace}/{pod}/{container}", k.serveLog)
 	return httptest.NewTLSServer(routes)
 }
 

@@ -39,7 +39,7 @@ type Kubelet struct {
 	// Nodes is how many it registers and binds pods to. Without any, a deleted pod is gone at once, as
 	// after a forced deletion.
 	Nodes int
-	// ForwardsPorts lets the API server forward ports to pods. The nodes then cannot be shared with another Kubelet.
+	// ForwardsPorts lets the API server forward ports to pods, and read their logs. The nodes then cannot be shared with another Kubelet.
 	ForwardsPorts bool
 	Zones         int    // over how many the nodes are spread; 0: they have no zone
 	SharedMemory  string // a directory for that of the servers
@@ -63,7 +63,7 @@ func (k *Kubelet) Run(ctx context.Context) error {
 	}
 	var api *net.TCPAddr
 	if k.ForwardsPorts {
-		server := k.serveForwarding()
+		server := k.serveAPI()
 		defer server.Close()
 		api = server.Listener.Addr().(*net.TCPAddr)
 	}

@@ -40,6 +40,7 @@ type worker struct {
 	stop    context.CancelFunc
 	done    chan struct{}
 	process atomic.Pointer[os.Process]
+	ended   atomic.Bool                                 // no container will run again
 	asked   atomic.Pointer[corev1.ResourceRequirements] // of the first container, in the pod as it is now
 
 	// Owned by run.
@@ -65,6 +66,7 @@ func (w *worker) run(ctx context.Context) {
 		w.status.Phase = w.runContainers(ctx)
 		w.report()
 	}
+	w.ended.Store(true)
 	<-w.wanted.Done()
 	_ = os.RemoveAll(w.file("")) // or else it goes with Dir
 	// This fails where the pod is gone already, or everything is being stopped.

@@ -1,0 +1,39 @@
+package kubelet
+
+import (
+	"io"
+	"net/http"
+	"os"
+	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// followEvery is how often a followed log is read again.
+const followEvery = 100 * time.Millisecond
+
+// serveLog answers a request for a container's log with all that the pod has written. Of the options it knows only "follow".
+func (k *Kubelet) serveLog(w http.ResponseWriter, r *http.Request) {
+	k.mu.Lock()
+	pod := k.workers[client.ObjectKey{Namespace: r.PathValue("namespace"), Name: r.PathValue("pod")}]
+	k.mu.Unlock()
+	if pod == nil {
+		http.Error(w, "the pod is not running", http.StatusNotFound)
+		return
+	}
+	log, err := os.Open(pod.logFile())
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusNotFound)
+		return
+	}
+	defer log.Close()
+	for follow := r.URL.Query().Get("follow") == "true"; ; {
+		ended := pod.ended.Load() // before the copy, so that the last lines are in it
+		if _, err := io.Copy(w, log); err != nil || ended || !follow {
+			return
+		}
+		if http.NewResponseController(w).Flush() != nil || !pause(r.Context(), followEvery) {
+			return
+		}
+	}
+}
