@@ -56,7 +56,7 @@ const (
 	ReasonCreating          = "Creating"
 	ReasonNoRoute           = "NoRoute"
 
-	// Reconciling, Stalled
+	// Reconciling, Stalled; also Growing
 	ReasonUpToDate            = "UpToDate"
 	ReasonScaling             = "Scaling"
 	ReasonUpdating            = "Updating"

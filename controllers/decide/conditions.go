@@ -572,6 +572,14 @@ func (rp report) readyCondition(d Decision, others []metav1.Condition) metav1.Co
 		ready, wanted, rp.status.Primary, serves)
 }
 
+func (rp report) writesAwaitGrowth() bool {
+	if !rp.facts.primaryActs() {
+		return false
+	}
+	memory := rp.primary.View.Status.Memory
+	return memory != nil && memory.WritesDelayed
+}
+
 // reconciling is true while the cluster is on its way to what the spec asks for.
 func (rp report) reconciling(others []metav1.Condition, verdict stall.Verdict) metav1.Condition {
 	const kind = v1alpha1.ConditionReconciling
@@ -597,6 +605,9 @@ func (rp report) reconciling(others []metav1.Condition, verdict stall.Verdict) m
 		return condition(kind, true, v1alpha1.ReasonUpdating, "pods are being replaced")
 	case !rp.facts.allReady() || rp.status.Failover != nil:
 		return condition(kind, true, v1alpha1.ReasonProgressing, "waiting for instances to become ready; status.members has the state of each")
+	case rp.writesAwaitGrowth():
+		return condition(kind, true, v1alpha1.ReasonGrowing,
+			"%s is full, and writes wait for more memory; the condition CanGrow says how far the step has come", rp.status.Primary)
 	}
 	if c := withReason(others, v1alpha1.ReasonConfigPending, v1alpha1.ReasonLossBoundBegins); c != nil {
 		return condition(kind, true, c.Reason, "%s", c.Message)

@@ -19,6 +19,8 @@ func phaseOf(c *v1alpha1.LockstepCluster, life lifecycle.Lifecycle, backupFails 
 	dataAtRisk := backupFails || withReason(c.Status.Conditions, v1alpha1.ReasonMaxmemoryTooHigh) != nil ||
 		meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionReplicasConsistent)
 	writersWait := withReason(c.Status.Conditions, v1alpha1.ReasonWritersHeldBack) != nil
+	reconciling := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReconciling)
+	awaitsGrowth := reconciling != nil && reconciling.Reason == v1alpha1.ReasonGrowing
 	switch {
 	case c.DeletionTimestamp != nil:
 		return v1alpha1.PhaseDeleting
@@ -47,7 +49,7 @@ func phaseOf(c *v1alpha1.LockstepCluster, life lifecycle.Lifecycle, backupFails 
 		return v1alpha1.PhaseUnavailable
 	case is(v1alpha1.ConditionStalled):
 		return v1alpha1.PhaseStalled
-	case is(v1alpha1.ConditionRollingUpdate), withReason(c.Status.Conditions, v1alpha1.ReasonConfigPending) != nil:
+	case is(v1alpha1.ConditionRollingUpdate), withReason(c.Status.Conditions, v1alpha1.ReasonConfigPending) != nil, awaitsGrowth:
 		return v1alpha1.PhaseUpdating
 	}
 	return v1alpha1.PhaseDegraded

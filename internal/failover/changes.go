@@ -68,7 +68,8 @@ type statusSummary struct {
 	writeRateKnown bool                   // the server has measured its write rate
 	backlog        decide.BacklogPressure // the write rate and the memory use, in coarse steps
 
-	wantedMemory int64 // the size of a value that waits for a higher maxmemory
+	wantedMemory  int64 // the size of a value that waits for a higher maxmemory
+	writesDelayed bool
 
 	// The origin of a standby or a migration.
 	standbyLags    bool  // the lag is unknown or too high
@@ -129,7 +130,7 @@ func summarize(st *instance.Status, detectionTimeout time.Duration) statusSummar
 		}
 	}
 	if st.Memory != nil {
-		summary.wantedMemory = st.Memory.WantedBytes
+		summary.wantedMemory, summary.writesDelayed = st.Memory.WantedBytes, st.Memory.WritesDelayed
 	}
 	if st.Config != nil {
 		summary.backlog = decide.PressureOn(st)

@@ -1,0 +1,19 @@
+package decide
+
+import (
+	"testing"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+// A cluster was Healthy while its writes waited for 13 s.
+func TestAClusterIsNotHealthyWhileWritesWaitForGrowth(t *testing.T) {
+	for delayed, want := range map[bool]v1alpha1.Phase{false: v1alpha1.PhaseHealthy, true: v1alpha1.PhaseUpdating} {
+		c, obs := wellCluster()
+		obs.Members[0].View.Status.Memory = &instance.Memory{WritesDelayed: delayed}
+		if got := Reported(c, obs, Decide(c, obs, testNow), nil, testNow).Status.Phase; got != want {
+			t.Errorf("with writes delayed: %t, the cluster is %s, want %s", delayed, got, want)
+		}
+	}
+}
