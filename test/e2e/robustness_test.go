@@ -10,6 +10,10 @@ import (
 	"testing"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/lockstep-db/lockstep/test/internal/robustness"
 )
 
@@ -115,6 +119,7 @@ func (r *round) leave() {
 }
 
 func playRound(t *testing.T, results robustness.Results, episodes []robustness.Episode) {
+	waitNodesSettled(t)
 	waitStandby(t)
 	dice := episodes[0].Dice()
 	r := &round{size: len(episodes), meetings: map[string]*meeting{}, moment: time.Duration(dice.Int64N(int64(time.Second)))}
@@ -140,6 +145,24 @@ func playRound(t *testing.T, results robustness.Results, episodes []robustness.E
 		})
 	}
 	running.Wait()
+}
+
+// waitNodesSettled returns when Kubernetes has noticed the end of the last fault. Until then it may still evict a node's pods.
+func waitNodesSettled(t *testing.T) {
+	t.Helper()
+	const heartbeat = 2500 * time.Millisecond // the kubelets of hack/cluster renew their leases every 2 s
+	eventually(t, settle, "all nodes to be ready and without taints", func() (bool, string) {
+		nodes := &corev1.NodeList{}
+		succeed(t, kube.List(t.Context(), nodes))
+		for _, node := range nodes.Items {
+			lease := &coordinationv1.Lease{}
+			succeed(t, kube.Get(t.Context(), client.ObjectKey{Namespace: corev1.NamespaceNodeLease, Name: node.Name}, lease))
+			if heardAgo := time.Since(lease.Spec.RenewTime.Time); len(node.Spec.Taints) > 0 || heardAgo > heartbeat {
+				return false, fmt.Sprintf("%s was heard %v ago, and has the taints %v", node.Name, heardAgo, node.Spec.Taints)
+			}
+		}
+		return true, ""
+	})
 }
 
 var workers = []string{"w1", "w2", "w3"}

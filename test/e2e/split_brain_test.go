@@ -28,6 +28,7 @@ func TestOnePrimaryWhenTheLeadersNodeIsCutOff(t *testing.T) {
 		clusters = append(clusters, newCluster(t, kind.Name, func(lc *v1alpha1.LockstepCluster) { specifyKind(&lc.Spec, kind) }))
 	}
 	for moment := 990 * time.Millisecond; moment > 0; moment -= 100 * time.Millisecond {
+		waitNodesSettled(t)
 		var recorders []*robustness.Recorder
 		var stops []func()
 		for i, c := range clusters {
@@ -56,7 +57,9 @@ func cutLeadersNodeOff(t *testing.T, moment time.Duration, recorders []*robustne
 	node := operatorLeader(t).Spec.NodeName
 	var epochs []int64
 	for _, recorder := range recorders {
-		eventually(t, settle, "steady writes", func() (bool, string) { return recorder.WritesFlow(time.Second), "" })
+		eventually(t, settle, "steady writes", func() (bool, string) {
+			return recorder.WritesFlow(time.Second) && recorder.Status().Primary != "", ""
+		})
 		epochs = append(epochs, recorder.Status().Epoch)
 	}
 	sleepUntilMoment(moment)
