@@ -8,8 +8,10 @@ import (
 
 func manual() fstest.MapFS {
 	return fstest.MapFS{
-		"README.md": {Data: []byte("# Lockstep\n![top](docs/top.svg) [manual](docs/README.md#questions) [license](LICENSE) [x](https://a.example)")},
-		"docs/README.md": {Data: []byte("# Manual\n\n| to | read |\n|---|---|\n| start | [a](a.md) |\n| look up | [r](ref/README.md) |\n\n" +
+		"README.md": {Data: []byte("# Lockstep\n![top](docs/top.svg) [manual](docs/README.md#questions) " +
+			"[license](LICENSE) [x](https://a.example)")},
+		"docs/README.md": {Data: []byte("# Manual\n\n| to | read |\n|---|---|\n| start | [a](a.md) |\n" +
+			"| look up | [r](ref/README.md) |\n\n" +
 			"## Questions\n\n| question | answer |\n|---|---|\n| Why? | [So](a.md#why) |\n")},
 		"docs/a.md":          {Data: []byte("# A\n## Why\n[here](#why) [home](../README.md) [tests](../test/README.md#words)")},
 		"docs/ref/README.md": {Data: []byte("# Reference\n[b](b.md) [a](../a.md) [b again](b.md#b)")},

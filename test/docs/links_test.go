@@ -43,7 +43,8 @@ func deadLinks(t *testing.T, tree fs.FS) (dead []string) {
 	}
 	for _, name := range files(t, tree, ".", "") {
 		source := read(t, tree, name)
-		if name == "test/docs/links_test.go" || !bytes.Contains(source, []byte("docs/")) || bytes.ContainsRune(source, 0) {
+		hasMadeUpPages := name == "test/docs/links_test.go" || name == "hack/site/book_test.go"
+		if hasMadeUpPages || !bytes.Contains(source, []byte("docs/")) || bytes.ContainsRune(source, 0) {
 			continue
 		}
 		for _, match := range pageInCode.FindAllStringSubmatch(string(source), -1) {

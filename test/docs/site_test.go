@@ -100,7 +100,8 @@ func TestFaultsOfASiteAreFound(t *testing.T) {
 		"a.css": {Data: []byte(`@font-face { src: url("https://c.example/font") } b { background: url(b.png) }`)},
 	})
 	want := []string{
-		"a.css loads https://c.example/font", "a.html has the dead link #gone", "a.html has the dead link c.svg", "a.html loads //b.example/b.js",
+		"a.css loads https://c.example/font", "a.html has the dead link #gone",
+		"a.html has the dead link c.svg", "a.html loads //b.example/b.js",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("found %q, want %q", got, want)

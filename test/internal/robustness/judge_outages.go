@@ -111,7 +111,8 @@ func (r *Record) commandWithoutEffect() *Violation {
 
 // throughout reports whether all statuses of a span are of one kind.
 func (r *Record) throughout(w span, is func(Status) bool) bool {
-	return is(r.statusAt(w.from)) && !slices.ContainsFunc(r.Statuses, func(s Status) bool { return s.At > w.from && s.At <= w.until && !is(s) })
+	isException := func(s Status) bool { return s.At > w.from && s.At <= w.until && !is(s) }
+	return is(r.statusAt(w.from)) && !slices.ContainsFunc(r.Statuses, isException)
 }
 
 func (r *Record) silenced(from, until time.Duration) bool {
@@ -193,7 +194,8 @@ func (r *Record) needlessFailover() *Violation {
 		if s.Epoch == r.Statuses[i-1].Epoch {
 			continue
 		}
-		if !r.anyFault(s.At-r.allowing(blameLasts), s.At, func(f Fault) bool { return f.Planned || slices.Contains(f.Impairs, s.Replaced) }) {
+		isCause := func(f Fault) bool { return f.Planned || slices.Contains(f.Impairs, s.Replaced) }
+		if !r.anyFault(s.At-r.allowing(blameLasts), s.At, isCause) {
 			return broken(TrueStatus, s.At, "the healthy primary %s was replaced", s.Replaced)
 		}
 	}

@@ -155,7 +155,9 @@ func TestThePageNamesEachFailure(t *testing.T) {
 		t.Fatal(err)
 	}
 	page := Page("abc", records)
-	for _, want := range []string{"| `none` | **fails:** 2.1 s, 20 lost (c) |  |", "| `none+kill+quorum` | 1 | no more loss than promised |"} {
+	for _, want := range []string{
+		"| `none` | **fails:** 2.1 s, 20 lost (c) |  |", "| `none+kill+quorum` | 1 | no more loss than promised |",
+	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q:\n%s", want, page)
 		}

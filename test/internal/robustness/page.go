@@ -11,23 +11,29 @@ const pageIntroduction = `# Outage and loss, for each event in each condition
 
 <!-- Written by make robustness-page. -->
 
-Each cell is an episode on the [local Kubernetes](../../hack/cluster/README.md): a real cluster is put into a condition, struck by an event, and healed.
-[One judge](../internals/robustness.md) holds all episodes to the [guarantees](../guarantees.md).
+Each cell is an episode on the [local Kubernetes](../../hack/cluster/README.md): a real cluster is put into a condition,
+struck by an event, and healed. [One judge](../internals/robustness.md) holds all episodes to the [guarantees](../guarantees.md).
 
-The figures are of commit %s, from %d episodes that cover %d of the %d pairs. A cell has the longest time without an acknowledged write through ` + "`-rw`" + `,
-the number of acknowledged writes that were lost, if any, and the letter of the cluster. The writers send about 130 writes a second. Where a pair has run
-more than once, the cell has the worst figures, and a letter for each run. An outage can last as long as the test keeps up a fault that
-rightly stops writes, such as cut-off replicas in mode ` + "`Quorum`" + `. Empty cells have not been played.
+The figures are of commit %s, from %d episodes that cover %d of the %d pairs. Empty cells have not been played.
+The machine had %.0f runnable threads a core in the median, and the outages are shorter on an idle one.
+
+A cell has the longest time without an acknowledged write through the Service, the number of acknowledged writes that were lost,
+if any, and the letter of the cluster. The writers send about 130 writes a second. Where a pair has run more than once, the cell has
+the worst figures, and a letter for each run. An outage can last as long as the test keeps up a fault that rightly stops writes,
+such as cut-off replicas in a cluster that needs them.
 `
 
-// Page returns the page of the manual for the records of a commit.
+// Page returns the page of the manual for the records of a commit, of which there must be one at least.
 func Page(commit string, records []*Record) string {
 	var page strings.Builder
 	pairs := map[[2]string]bool{}
+	var loads []float64
 	for _, r := range records {
 		pairs[[2]string{r.Episode.Condition, r.Episode.Event}] = true
+		loads = append(loads, r.Load.RunnablePerCore)
 	}
-	fmt.Fprintf(&page, pageIntroduction, commit, len(records), len(pairs), len(Conditions)*len(Events))
+	slices.Sort(loads)
+	fmt.Fprintf(&page, pageIntroduction, commit, len(records), len(pairs), len(Conditions)*len(Events), loads[len(loads)/2])
 	const crashes = 7 // of Events; one table of all would be too wide to read
 	writeGrid(&page, "Failures of the primary", Events[:crashes], records)
 	writeGrid(&page, "Planned moves, and the operator's failure", Events[crashes:], records)

@@ -43,7 +43,8 @@ func TestWhatConcernsANodeOrTheOperatorHoldsForAWholeRound(t *testing.T) {
 	}
 	for _, round := range rounds {
 		for _, e := range round {
-			differs := (e.Event == "drain") != (round[0].Event == "drain") || (e.Condition == "beside-leader") != (round[0].Condition == "beside-leader")
+			differs := (e.Event == "drain") != (round[0].Event == "drain") ||
+				(e.Condition == "beside-leader") != (round[0].Condition == "beside-leader")
 			if differs || len(round) > 3 {
 				t.Errorf("these run side by side: %v", round)
 			}
