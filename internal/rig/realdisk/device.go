@@ -61,7 +61,7 @@ func serve(dir string) error {
 	d := &device{blocks: map[int64]*[blockSize]byte{}, flushed: map[int64]*[blockSize]byte{}}
 	d.changed = sync.NewCond(&d.mu)
 	root := &fs.Inode{}
-	server, err := fs.Mount(dir, root, &fs.Options{
+	_, err := fs.Mount(dir, root, &fs.Options{
 		MountOptions: fuse.MountOptions{DirectMountStrict: true, DisableSplice: true, MaxWrite: 1 << 20},
 		OnAdd: func(ctx context.Context) {
 			root.AddChild(imageName, root.NewPersistentInode(ctx, d, fs.StableAttr{}), false)
@@ -78,10 +78,8 @@ func serve(dir string) error {
 			break
 		}
 	}
-	if server.Unmount() != nil { // a loop device still has the file
-		return unix.Unmount(dir, unix.MNT_DETACH)
-	}
-	return nil
+	// A loop device may still have the file, and a mount namespace that was made meanwhile has a copy of the mount.
+	return unix.Unmount(dir, unix.MNT_DETACH)
 }
 
 func (d *device) behave(b behaviour) {
