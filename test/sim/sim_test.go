@@ -416,7 +416,7 @@ func TestGuaranteesHoldThroughRandomFaults(t *testing.T) {
 // nothing about the product.
 func TestMistakesAreCaught(t *testing.T) {
 	catch(t, []mutation{
-		{name: "the lease of the old primary is not waited out", from: 162, wrong: withoutLeaseWait},
+		{name: "the lease of the old primary is not waited out", from: 168, wrong: withoutLeaseWait},
 		{name: "instances are believed to be fenced that were not told", from: 9, wrong: withoutFencing},
 		{name: "offsets are compared before lineage", from: 65, wrong: offsetBeforeLineage},
 		{name: "a primary that was restarted gets its role back without an election", wrong: restartedStays},
