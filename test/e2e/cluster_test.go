@@ -81,6 +81,16 @@ func removeNamespace(t *testing.T, ns *corev1.Namespace) {
 		t.Errorf("delete namespace %s: %v", ns.Name, err)
 		return
 	}
+	eventually(t, settle, "the pods of "+ns.Name+" to be gone", func() (bool, string) {
+		pods := &corev1.PodList{}
+		err := kube.List(ctx, pods, client.InNamespace(ns.Name))
+		return err == nil && len(pods.Items) == 0, fmt.Sprintf("error %v, %d pods", err, len(pods.Items))
+	})
+	// Kubernetes looks again only after half of the pods' grace period, or when the namespace changes.
+	touch := client.RawPatch(types.MergePatchType, []byte(`{"metadata": {"annotations": {"e2e/pods": "gone"}}}`))
+	if err := client.IgnoreNotFound(kube.Patch(ctx, ns, touch)); err != nil {
+		t.Errorf("annotate namespace %s: %v", ns.Name, err)
+	}
 	eventually(t, settle, "namespace "+ns.Name+" to be gone", func() (bool, string) {
 		err := kube.Get(ctx, client.ObjectKeyFromObject(ns), ns)
 		return apierrors.IsNotFound(err), fmt.Sprintf("error %v, phase %s", err, ns.Status.Phase)
