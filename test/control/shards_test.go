@@ -260,14 +260,19 @@ func TestASetUpdatesShardByShard(t *testing.T) {
 
 	t.Log("a mistake stops at the first shard, and does not hold up a change of users")
 	s.mergeSpec(`{"template": {"config": {"maxmemory-polcy": "allkeys-lru"}, "users": [{"name": "default", "rules": "~* +@all -flushall"}]}}`)
-	s.says(v1alpha1.ConditionStalled, v1alpha1.ReasonShardStalled, "shard big-0")
-	if spec := s.shard("big-1").get().Spec; len(spec.Config) != 0 || len(spec.Users) != 1 {
+	s.says(v1alpha1.ConditionStalled, v1alpha1.ReasonShardStalled, "shard big-")
+	first, second := s.shard("big-0"), s.shard("big-1")
+	if len(first.get().Spec.Config) == 0 { // a shard goes first if it is not settled, as while its backlog is being resized
+		first, second = second, first
+	}
+	s.says(v1alpha1.ConditionStalled, v1alpha1.ReasonShardStalled, "shard "+first.get().Name)
+	if spec := second.get().Spec; len(spec.Config) != 0 || len(spec.Users) != 1 {
 		t.Fatalf("the second shard has the directives %v and the users %v", spec.Config, spec.Users)
 	}
 
 	s.mergeSpec(`{"template": {"config": {"maxmemory-polcy": null, "databases": 1}}}`)
-	s.shard("big-1").eventually("its turn", func(o *v1alpha1.LockstepCluster) bool { return len(o.Spec.Config) > 0 })
-	if first := s.shard("big-0").get(); first.Status.Epoch < 2 || first.Status.Phase != v1alpha1.PhaseHealthy {
+	second.eventually("its turn", func(o *v1alpha1.LockstepCluster) bool { return len(o.Spec.Config) > 0 })
+	if first := first.get(); first.Status.Epoch < 2 || first.Status.Phase != v1alpha1.PhaseHealthy {
 		t.Fatalf("the second shard did not wait for the first: %s", inWords(first))
 	}
 	s.balanced()
