@@ -21,6 +21,7 @@ A cell has the longest time without an acknowledged write through the Service, t
 if any, and the letter of the cluster. The writers send about 130 writes a second. Where a pair has run more than once, the cell has
 the worst figures, and a letter for each run. An outage can last as long as the test keeps up a fault that rightly stops writes,
 such as cut-off replicas in a cluster that needs them.
+The writer gives a silent server a second, so some outages come in steps of that size.
 `
 
 // Page returns the page of the manual for the records of a commit, of which there must be one at least.
