@@ -399,10 +399,11 @@ func TestMistakesInDisastersAreCaught(t *testing.T) {
 			obs.Archive = control.End{AskedAt: now}
 			return decide.Decide(c, obs, now)
 		}},
-		{name: "ephemeral data is believed to outlive its pod", from: 1015, disasters: true, wrong: believing(func(_ *v1alpha1.LockstepCluster, members []decide.Member) {
-			for i := range members {
-				members[i].Claim = decide.ClaimBound
-			}
-		})},
+		{name: "ephemeral data is believed to outlive its pod", from: 1015, disasters: true,
+			wrong: believing(func(_ *v1alpha1.LockstepCluster, members []decide.Member) {
+				for i := range members {
+					members[i].Claim = decide.ClaimBound
+				}
+			})},
 	})
 }

@@ -43,7 +43,9 @@ func TestOnePrimaryWritesWhileTheLeaseChanges(t *testing.T) {
 }
 
 func TestALeaseThatOnlyTheSpecTellsIsCaught(t *testing.T) {
-	catch(t, []mutation{{name: "an operator that has not heard the primary believes the spec", from: 408, leases: true, wrong: withoutStoredLease}})
+	catch(t, []mutation{
+		{name: "an operator that has not heard the primary believes the spec", from: 408, leases: true, wrong: withoutStoredLease},
+	})
 }
 
 // withoutStoredLease decides as before the lease was stored with the primary.
