@@ -21,13 +21,21 @@ func (k *Kubelet) serveAPI() *httptest.Server {
 	return httptest.NewTLSServer(routes)
 }
 
-// ForwardPort answers a request for a pod's portforward, whose path has the values "namespace" and "pod".
-func (k *Kubelet) ForwardPort(w http.ResponseWriter, r *http.Request) {
+// requestedPod returns the pod that a request's path names. Without one, it answers the request and returns nil.
+func (k *Kubelet) requestedPod(w http.ResponseWriter, r *http.Request) *worker {
 	k.mu.Lock()
 	pod := k.workers[client.ObjectKey{Namespace: r.PathValue("namespace"), Name: r.PathValue("pod")}]
 	k.mu.Unlock()
 	if pod == nil {
 		http.Error(w, "the pod is not running", http.StatusNotFound)
+	}
+	return pod
+}
+
+// ForwardPort answers a request for a pod's portforward, whose path has the values "namespace" and "pod".
+func (k *Kubelet) ForwardPort(w http.ResponseWriter, r *http.Request) {
+	pod := k.requestedPod(w, r)
+	if pod == nil {
 		return
 	}
 	if _, err := httpstream.Handshake(r, w, []string{portforward.PortForwardProtocolV1Name}); err != nil {

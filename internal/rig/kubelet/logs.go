@@ -5,8 +5,6 @@ import (
 	"net/http"
 	"os"
 	"time"
-
-	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 // followEvery is how often a followed log is read again.
@@ -14,11 +12,8 @@ const followEvery = 100 * time.Millisecond
 
 // serveLog answers a request for a container's log with all that the pod has written. Of the options it knows only "follow".
 func (k *Kubelet) serveLog(w http.ResponseWriter, r *http.Request) {
-	k.mu.Lock()
-	pod := k.workers[client.ObjectKey{Namespace: r.PathValue("namespace"), Name: r.PathValue("pod")}]
-	k.mu.Unlock()
+	pod := k.requestedPod(w, r)
 	if pod == nil {
-		http.Error(w, "the pod is not running", http.StatusNotFound)
 		return
 	}
 	log, err := os.Open(pod.logFile())
