@@ -74,7 +74,7 @@ func openAndContinueSetArchives(t *testing.T, commit string) {
 		archivers := []*shardArchiver{archiveShard(t, program, location, set.Shards[0]), archiveShard(t, program, location, set.Shards[1])}
 		write(func(value string) {
 			fillSet(t, set, value)
-			at := time.UnixMilli(streamclock.TickEnd(time.Now().UnixMilli()) + streamclock.Tick)
+			at := afterAllWrites(set)
 			for _, a := range archivers {
 				a.awaitCurrent(at)
 			}
@@ -119,6 +119,16 @@ func openAndContinueSetArchives(t *testing.T, commit string) {
 		mark("moved back")
 	})
 	t.Run("continued", restoreAll)
+}
+
+// afterAllWrites returns a time that is later than every timestamp in a set's streams. A step of a move puts a stream's
+// clock ahead of the machine's, so that the step is later than the other shard's last write.
+func afterAllWrites(set *shards.Managed) time.Time {
+	millis := streamclock.TickEnd(time.Now().UnixMilli())
+	for _, s := range set.Shards {
+		millis = max(millis, s.Primary.Status().Shard.LedgerTime)
+	}
+	return time.UnixMilli(millis + streamclock.Tick)
 }
 
 // keyThatStays returns a key that is in a shard at all times.
