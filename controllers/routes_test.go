@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -64,6 +65,21 @@ func TestAnOperatorThatStartsDoesNotTakeUntriedInstancesForLost(t *testing.T) {
 		readers := s.routed("demo-ro")
 		return slices.Equal(readers, []string{"demo-2"}), fmt.Sprint(readers)
 	})
+}
+
+// A former primary closes all connections after 3 s, and had readers by then.
+func TestReadersAvoidAPrimaryThatHasJustHandedOver(t *testing.T) {
+	t.Parallel()
+	s := newSceneInMemory(t)
+	s.create("demo", v1alpha1.LockstepClusterSpec{})
+	s.ready()
+	requested := time.Now()
+	s.requestSwitchover("demo-3")
+	s.eventuallyRouted("demo-ro", "demo-1", "demo-2")
+	const closesAfter = 3 * time.Second
+	if since := time.Since(requested); since < closesAfter {
+		t.Errorf("readers are led to the former primary %v after the switchover", since)
+	}
 }
 
 func TestAClusterIsNotReadyUntilItsWritersHaveARoute(t *testing.T) {

@@ -69,7 +69,8 @@ func (k Keeper) Sync(ctx context.Context) error {
 	for _, m := range k.Obs.Members {
 		primary := m.Name == k.Cluster.Status.Primary
 		excluded := m.View.Status != nil && k.Cluster.Status.Consistency.Excludes(m.View.Status.InstanceID)
-		readable := !primary && !excluded && k.Memory.readable.keeps(m, slices.Contains(serving, m.Name), k.Now())
+		closesClients := m.Name == k.Proxying() // it cannot tell readers from writers that came late
+		readable := !primary && !excluded && !closesClients && k.Memory.readable.keeps(m, slices.Contains(serving, m.Name), k.Now())
 		backends = append(backends, k.backend(m, primary, readable))
 	}
 	routes := desired.Route(backends)
