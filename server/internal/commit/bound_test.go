@@ -93,6 +93,31 @@ func TestThePacerKeepsTheLagBelowTheBound(t *testing.T) {
 	}
 }
 
+// A rolling update over a slow link took twice as long as the lag, which was over 100 s.
+func TestASuccessorCatchesUpInLittleMoreThanItsLag(t *testing.T) {
+	const step, capacity, write = 25 * time.Millisecond, 5000, 100 // bytes in each step, and of each write
+	const lag, pause = 40 * time.Second, 500 * time.Millisecond
+	var p pacer
+	var times writeTimes
+	written, acked, now := int64(lag/step)*capacity, int64(0), time.Second
+	times.add(Ticket(written), 0)
+	for ; written-acked > capacity*int64(pause/step) && now < 3*lag; now += step {
+		acked += capacity
+		p.advance(capacity, written-acked, times.ageBeyond(Ticket(acked), now), goalForHandover(pause), now)
+		before := written
+		for !p.isFull(written-acked, now) {
+			written += write
+		}
+		if written == before {
+			t.Fatalf("after %v, writers stand still", now)
+		}
+		times.add(Ticket(written), now)
+	}
+	if now > lag*7/5 {
+		t.Errorf("a lag of %v takes %v to end", lag, now)
+	}
+}
+
 func TestWritersDoNotWaitForReplicasThatStandStill(t *testing.T) {
 	var p pacer
 	p.advance(1000, 1<<20, time.Second, goalUnder(5*time.Second, time.Second), time.Hour)

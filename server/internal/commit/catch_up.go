@@ -9,8 +9,8 @@ import (
 )
 
 // A handover pauses writes for half a second at most, which is not enough for a target that lags by more. Under steady writes
-// such a target would never get closer. So the primary first slows its writers to half of the target's speed, in every
-// durability mode, for as long as the operator repeats its request.
+// such a target would never get closer. So the primary first slows its writers to a quarter of the target's speed, in
+// every durability mode, for as long as the operator repeats its request.
 
 // catchUp is the pacing of writers for the target of a handover.
 type catchUp struct {
@@ -31,6 +31,12 @@ const (
 	catchUpStall = 2 * time.Second
 )
 
+// goalForHandover returns the goal for a pause of a length. Writers lose as much with any share, but a small share ends the
+// move sooner: a pod's grace period or a drain may be running out. The slowest link carries one write at a time.
+func goalForHandover(pause time.Duration) lagGoal {
+	return lagGoal{target: pause / 4, least: 1, share: 0.25}
+}
+
 // awaitCatchUp slows the writers down for the target of a request. The result is nil if the target is close enough for the
 // pause to begin, and otherwise the answer to the request. The pacing goes on during the pause, in case that fails.
 func (c *Core) awaitCatchUp(r instance.HandoverRequest, target *link.Feed, now time.Duration) *instance.Error {
@@ -40,8 +46,7 @@ func (c *Core) awaitCatchUp(r instance.HandoverRequest, target *link.Feed, now t
 	timeout := millis(r.TimeoutMillis)
 	if c.catchUp == nil || c.catchUp.target != r.TargetInstanceID {
 		c.endCatchUp()
-		goal := lagGoal{target: timeout / 4, least: 1} // on the slowest link, one write at a time
-		c.catchUp = &catchUp{target: r.TargetInstanceID, goal: goal, acked: c.ackedBy(target), advancedAt: now}
+		c.catchUp = &catchUp{target: r.TargetInstanceID, goal: goalForHandover(timeout), acked: c.ackedBy(target), advancedAt: now}
 	}
 	u := c.catchUp
 	began := u.until == 0

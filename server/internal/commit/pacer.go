@@ -17,12 +17,13 @@ type lagGoal struct {
 	begin  time.Duration // writers are not paced before the lag has reached this
 	target time.Duration // paced writers keep the lag near this
 	least  int64         // the smallest window, in bytes
+	share  float64       // of the replicas' speed, for writers while the lag is at or above the target
 }
 
 // goalUnder returns the goal for a loss bound. The target stays below the lease if the bound allows that, because
 // replicas that lag by more cannot renew the lease.
 func goalUnder(bound, lease time.Duration) lagGoal {
-	return lagGoal{begin: bound / 10, target: max(bound/10, min(bound/4, lease*2/3)), least: leastWindow}
+	return lagGoal{begin: bound / 10, target: max(bound/10, min(bound/4, lease*2/3)), least: leastWindow, share: 0.5}
 }
 
 const (
@@ -59,7 +60,7 @@ func (p *pacer) advance(acked, unreplicated int64, lag time.Duration, goal lagGo
 	case lag < goal.target: // below the target lag: writers get 5/4 of the replicas' speed
 		p.window = max(goal.least, p.window+acked/4)
 	default:
-		// At or above the target lag, writers get half of the replicas' speed.
-		p.window = max(goal.least, min(p.window, unreplicated+acked)-acked/2)
+		withheld := int64(float64(acked) * (1 - goal.share))
+		p.window = max(goal.least, min(p.window, unreplicated+acked)-withheld)
 	}
 }
