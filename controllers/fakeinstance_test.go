@@ -75,6 +75,7 @@ type fakeInstance struct {
 	cut     bool // out of reach of the operator
 	slow    bool // a replica that receives nothing
 	loading bool // it reads its data from disk
+	noRoom  bool // its writes wait for more memory
 	changed chan struct{}
 
 	// shows returns the certificate that clients see; nil: it does not encrypt.
@@ -275,6 +276,9 @@ func (i *fakeInstance) status() *instance.Status {
 				st.Users.Mistakes = append(st.Users.Mistakes, instance.UserMistake{User: u.Name, Message: "Unknown command"})
 			}
 		}
+	}
+	if i.noRoom {
+		st.Memory = &instance.Memory{WritesDelayed: true}
 	}
 	if i.loading {
 		st.Loading, st.Offset, st.Keys = &instance.Progress{}, nil, nil

@@ -661,6 +661,27 @@ func TestAWebhookThatHangsDoesNotDelayAFailover(t *testing.T) {
 	}
 }
 
+// The cluster stayed Healthy for 18 s without a write, because the report waited for the upkeep.
+func TestAWebhookThatHangsDoesNotKeepAClusterHealthyWhoseWritesWait(t *testing.T) {
+	t.Parallel()
+	s := newSceneInMemory(t)
+	s.create("demo", v1alpha1.LockstepClusterSpec{})
+	s.ready()
+	s.operator.stop()
+	primary := s.world.byName("demo-1")
+	s.world.change(func() { primary.noRoom = true })
+	s.operator = s.startOperator(func(what string) error {
+		if what == "apply ConfigMap" {
+			return errNoAnswer
+		}
+		return nil
+	})
+	s.eventuallyCondition(v1alpha1.ConditionReconciling, metav1.ConditionTrue, v1alpha1.ReasonGrowing, "writes wait")
+	if phase := s.get("demo").Status.Phase; phase != v1alpha1.PhaseUpdating {
+		t.Errorf("the phase is %s, want %s", phase, v1alpha1.PhaseUpdating)
+	}
+}
+
 // TestAWebhookThatHangsDoesNotDelayASecondFailover: within a minute of the first, it did not interrupt even its own cluster's request.
 func TestAWebhookThatHangsDoesNotDelayASecondFailover(t *testing.T) {
 	t.Parallel()

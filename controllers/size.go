@@ -20,7 +20,7 @@ func (p *pass) updateInPlace(ctx context.Context) error {
 	if !p.sizeIsStored() {
 		return p.pods().UpdateInPlace(ctx, nil)
 	}
-	return errors.Join(p.pods().UpdateInPlace(ctx, p.objects.changes), p.objects.size.ResizePods(ctx, p.pods()))
+	return errors.Join(p.pods().UpdateInPlace(ctx, p.objects.changes), p.objects.size.ResizePods(ctx, p.pods(), growth.SideBySide))
 }
 
 // warnOfSize warns of an eviction once for each version of the spec, and once of each mistake in the annotation

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -20,9 +21,23 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/internal/sized"
 )
 
+// Sender sends requests that do not depend on each other, and returns when all have ended.
+type Sender func(requests []func() error) error
+
+// SideBySide is the Sender of the operator. Writers may be waiting, and admission may take seconds for each request.
+func SideBySide(requests []func() error) error {
+	failures := make([]error, len(requests))
+	var sending sync.WaitGroup
+	for i, request := range requests {
+		sending.Go(func() { failures[i] = request() })
+	}
+	sending.Wait()
+	return errors.Join(failures...)
+}
+
 // ResizePods resizes all running pods at once, because maxmemory waits for the last of them anyway. It requests no more
 // than the API server allows for all of them, and changes only memory, which leaves the CPU to other autoscalers.
-func (p *Plan) ResizePods(ctx context.Context, k pods.Keeper) error {
+func (p *Plan) ResizePods(ctx context.Context, k pods.Keeper, send Sender) error {
 	if !sized.Autoscales(k.Cluster) || p.spec.Paused {
 		return nil
 	}
@@ -34,12 +49,13 @@ func (p *Plan) ResizePods(ctx context.Context, k pods.Keeper) error {
 		pod := p.seen.Pods[m.Name]
 		return isResizable(m) && p.nextLimit(m, pod) > specLimit(pod) && p.seen.Refusals.Due(ToGrow(pod), k.Now())
 	})
-	var failures []error
+	var probed error
 	if resizesNow || p.probeIsDue(k.Now(), stepDue || p.IsBlocked()) {
 		endTurn, err := p.refreshProbe(ctx, k)
 		defer endTurn()
-		failures = append(failures, err)
+		probed = err
 	}
+	var resizes []func() error
 	for _, m := range p.seen.Obs.Members {
 		if !isResizable(m) {
 			continue
@@ -49,10 +65,10 @@ func (p *Plan) ResizePods(ctx context.Context, k pods.Keeper) error {
 		case limit == specLimit(pod):
 			p.seen.Refusals.Forget(ToGrow(pod))
 		case p.seen.Refusals.Due(ToGrow(pod), k.Now()):
-			failures = append(failures, p.resizePod(ctx, k.Scope, pod, limit))
+			resizes = append(resizes, func() error { return p.resizePod(ctx, k.Scope, pod, limit) })
 		}
 	}
-	return errors.Join(failures...)
+	return errors.Join(probed, send(resizes))
 }
 
 // isResizable reports whether an instance has a running pod with a memory limit.

@@ -65,7 +65,7 @@ func (o *operator) reconcile(w *world) {
 	if !lifecycle.Paused(p.Cluster) {
 		err = volumes.Keeper{Scope: p.Scope, Claims: p.claims, Size: p.plan, Refusals: &o.refusals}.Ensure(ctx)
 		if sizeIsStored {
-			err = errors.Join(err, keeper.UpdateInPlace(ctx, p.changes), p.plan.ResizePods(ctx, keeper))
+			err = errors.Join(err, keeper.UpdateInPlace(ctx, p.changes), p.plan.ResizePods(ctx, keeper, oneByOne))
 		}
 		p.Decision.CreatePods = p.missingPods()
 		err = errors.Join(err, keeper.Create(ctx))
@@ -78,6 +78,14 @@ func (o *operator) reconcile(w *world) {
 	if err != nil {
 		w.fail(errReconcile, "%v", err)
 	}
+}
+
+// oneByOne takes the place of growth.SideBySide, so that a seed repeats.
+func oneByOne(requests []func() error) (err error) {
+	for _, request := range requests {
+		err = errors.Join(err, request())
+	}
+	return err
 }
 
 // observe follows observer.observe of package controllers.
