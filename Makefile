@@ -194,7 +194,8 @@ test-quorum: ## Whether acknowledged writes survive in quorum mode: ten times th
 .PHONY: test-e2e
 test-e2e: ## Faults on a real three-node Kubernetes, with a client that writes all the time
 	@mkdir -p dist/stages
-	trap 'go tool test2json -p test/e2e <dist/e2e.log >dist/stages/$@.json' EXIT; RUNS=$(RUNS) hack/e2e | tee dist/e2e.log
+	hack/install-packages mkfs.ext4 mkfs.xfs
+	trap 'go tool test2json -p test/e2e <dist/e2e.log >dist/stages/$@.json' EXIT; $(SOME_EPISODES) RUNS=$(RUNS) hack/e2e | tee dist/e2e.log
 
 .PHONY: soak
 soak: ## SOAK (1h) beside 20 processes that never rest: no primary may be replaced, and no instance restarted

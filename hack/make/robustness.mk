@@ -4,6 +4,9 @@ SEED ?= 1
 # Records are kept by commit, so that a run which was stopped goes on where it was.
 RESULTS ?= dist/robustness/$(or $(RELEASE),$(shell git describe --always --dirty))
 SIDE_BY_SIDE ?= 3
+# With this, the end-to-end tests play three episodes. The commit's code chooses them, so a change of the manual keeps them.
+SOME_EPISODES = ROBUSTNESS_RESULTS=dist/robustness/sample ROBUSTNESS_AGAIN=1 \
+	ROBUSTNESS_SAMPLE='$(shell git rev-parse HEAD:controllers HEAD:internal HEAD:server 2>/dev/null || echo "no commit")'
 
 .PHONY: test-robustness
 test-robustness: ## Every event in every condition on the local Kubernetes; needs root. ONLY=drain,slow-links+kill chooses, RELEASE=COMMIT runs an earlier one, AGAIN=1 repeats

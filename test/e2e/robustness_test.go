@@ -20,10 +20,11 @@ import (
 // Every event in every condition: see docs/internals/robustness.md. Package robustness has the plan, the clients and the judge.
 // The files robustness_*_test.go do what needs Kubernetes.
 
-// These are set by make test-robustness.
+// These are set by make test-robustness. make test-e2e sets envSample to a text that chooses a few episodes.
 const (
 	envResults    = "ROBUSTNESS_RESULTS"
 	envOnly       = "ROBUSTNESS_ONLY"
+	envSample     = "ROBUSTNESS_SAMPLE"
 	envSeed       = "ROBUSTNESS_SEED"
 	envAgain      = "ROBUSTNESS_AGAIN"
 	envSideBySide = "ROBUSTNESS_SIDE_BY_SIDE"
@@ -39,14 +40,19 @@ func TestRobustness(t *testing.T) {
 	}
 	plan, err := robustness.Plan(uint64(number(t, envSeed, 1)), os.Getenv(envOnly))
 	succeed(t, err)
+	sideBySide := number(t, envSideBySide, 3)
+	if text := os.Getenv(envSample); text != "" {
+		plan = robustness.Sample(plan, text, sideBySide)
+	}
 	due := slices.DeleteFunc(slices.Clone(plan), func(e robustness.Episode) bool {
 		return os.Getenv(envAgain) == "" && recordOf(t, results, e) != nil
 	})
 	t.Logf("%d of %d episodes are to be played; the records are in %s", len(due), len(plan), results)
 
-	sideBySide := number(t, envSideBySide, 3)
 	for play := 1; play <= mostPlays; play++ {
-		for _, episodes := range robustness.Rounds(due, sideBySide) {
+		independent, rounds := robustness.Arrange(due, sideBySide)
+		playIndependent(t, results, independent, sideBySide)
+		for _, episodes := range rounds {
 			playRound(t, results, episodes)
 		}
 		due = slices.DeleteFunc(due, func(e robustness.Episode) bool {
@@ -118,9 +124,8 @@ func (r *round) leave() {
 	r.changed.Broadcast()
 }
 
-func playRound(t *testing.T, results robustness.Results, episodes []robustness.Episode) {
-	waitNodesSettled(t)
-	waitStandby(t)
+// newRound chooses the node and the moment for episodes.
+func newRound(t *testing.T, episodes ...robustness.Episode) *round {
 	dice := episodes[0].Dice()
 	r := &round{size: len(episodes), meetings: map[string]*meeting{}, moment: time.Duration(dice.Int64N(int64(time.Second)))}
 	r.changed = sync.NewCond(&r.mu)
@@ -128,28 +133,62 @@ func playRound(t *testing.T, results robustness.Results, episodes []robustness.E
 	if !r.besideLead {
 		r.node = otherWorkers(r.node)[dice.IntN(len(workers)-1)]
 	}
+	return r
+}
+
+// playIndependent begins each episode as soon as another one has ended, because their lengths differ by minutes.
+func playIndependent(t *testing.T, results robustness.Results, episodes []robustness.Episode, sideBySide int) {
+	waitNodesSettled(t)
+	waitStandby(t)
+	free := make(chan int, sideBySide)
+	for place := range sideBySide {
+		free <- place
+	}
 	var running sync.WaitGroup
-	for i, planned := range episodes {
+	defer running.Wait()
+	for _, planned := range episodes {
+		place := <-free
+		r := newRound(t, planned)
 		running.Go(func() {
-			t.Run(planned.Name(), func(t *testing.T) {
-				defer r.leave()
-				e := newEpisode(t, fmt.Sprint("episode-", i), planned, r)
-				record := e.play(results)
-				succeed(t, results.Save(record))
-				violations := robustness.Judge(record)
-				t.Log(record.Summary(), violations)
-				if len(violations) > 0 {
-					e.keepLogs(results.Path(planned, ".log"))
-				}
-			})
+			r.play(t, results, place, planned)
+			free <- place
 		})
 	}
+}
+
+func playRound(t *testing.T, results robustness.Results, episodes []robustness.Episode) {
+	waitNodesSettled(t)
+	waitStandby(t)
+	r := newRound(t, episodes...)
+	var running sync.WaitGroup
+	for place, planned := range episodes {
+		running.Go(func() { r.play(t, results, place, planned) })
+	}
 	running.Wait()
+}
+
+// play runs one episode as a subtest. Episodes that run at the same time have different places.
+func (r *round) play(t *testing.T, results robustness.Results, place int, planned robustness.Episode) {
+	t.Run(planned.Name(), func(t *testing.T) {
+		defer r.leave()
+		began := time.Now()
+		e := newEpisode(t, fmt.Sprint("episode-", place), planned, r)
+		setUp := time.Since(began)
+		record := e.play(results)
+		succeed(t, results.Save(record))
+		violations := robustness.Judge(record)
+		t.Logf("%s; set up in %.0f s, played in %.0f s %v", record.Summary(), setUp.Seconds(), record.End.Seconds(), violations)
+		if len(violations) > 0 {
+			e.keepLogs(results.Path(planned, ".log"))
+		}
+	})
 }
 
 // waitNodesSettled returns when Kubernetes has noticed the end of the last fault. Until then it may still evict a node's pods.
 func waitNodesSettled(t *testing.T) {
 	t.Helper()
+	began := time.Now()
+	defer func() { t.Logf("the nodes have settled after %.0f s", time.Since(began).Seconds()) }()
 	const heartbeat = 2500 * time.Millisecond // the kubelets of hack/cluster renew their leases every 2 s
 	eventually(t, settle, "all nodes to be ready and without taints", func() (bool, string) {
 		nodes := &corev1.NodeList{}

@@ -88,10 +88,12 @@ type Episode struct {
 func (e Episode) Name() string { return e.Condition + "+" + e.Event + "+" + e.Kind.Name }
 
 // Dice draw the victim, the durations and the moment of the event.
-func (e Episode) Dice() *rand.Rand {
-	name := fnv.New64a()
-	_, _ = name.Write([]byte(e.Name())) // a hash cannot fail
-	return rand.New(rand.NewPCG(e.Seed, name.Sum64()))
+func (e Episode) Dice() *rand.Rand { return rand.New(rand.NewPCG(e.Seed, hash(e.Name()))) }
+
+func hash(text string) uint64 {
+	h := fnv.New64a()
+	_, _ = h.Write([]byte(text)) // a hash cannot fail
+	return h.Sum64()
 }
 
 // Command repeats the episode.
@@ -158,20 +160,33 @@ func choose(seed uint64, names []string) (episodes []Episode, err error) {
 	return episodes, nil
 }
 
-// Rounds groups episodes that can run side by side, at most so many at once. An event that concerns a node or the operator
-// strikes a whole round, and a condition that does so holds for a whole round.
-func Rounds(plan []Episode, sideBySide int) (rounds [][]Episode) {
+// Sample returns so many episodes of a plan, which a text chooses. All of them can be played at once.
+func Sample(plan []Episode, text string, count int) []Episode {
+	episodes, _ := Arrange(plan, 1)
+	dice := rand.New(rand.NewPCG(0, hash(text)))
+	dice.Shuffle(len(episodes), func(i, j int) { episodes[i], episodes[j] = episodes[j], episodes[i] })
+	return episodes[:min(count, len(episodes))]
+}
+
+// Arrange divides a plan. Independent episodes concern only their own cluster, so each may begin at any time. The others
+// come in rounds of at most sideBySide: an event that concerns a node or the operator strikes a whole round, and a
+// condition that does so holds for a whole round.
+func Arrange(plan []Episode, sideBySide int) (independent []Episode, rounds [][]Episode) {
 	sharedOf := func(e Episode) [2]string {
 		return [2]string{nameIfShared(Conditions, e.Condition), nameIfShared(Events, e.Event)}
 	}
 	for _, e := range plan {
+		if sharedOf(e) == [2]string{} {
+			independent = append(independent, e)
+			continue
+		}
 		i := slices.IndexFunc(rounds, func(round []Episode) bool { return len(round) < sideBySide && sharedOf(round[0]) == sharedOf(e) })
 		if i < 0 {
 			i, rounds = len(rounds), append(rounds, nil)
 		}
 		rounds[i] = append(rounds[i], e)
 	}
-	return rounds
+	return independent, rounds
 }
 
 func nameIfShared(all []Trouble, name string) string {

@@ -37,9 +37,12 @@ func TestOnlyChoosesEpisodes(t *testing.T) {
 
 func TestWhatConcernsANodeOrTheOperatorHoldsForAWholeRound(t *testing.T) {
 	plan, _ := Plan(1, "")
-	rounds := Rounds(plan, 3)
-	if len(slices.Concat(rounds...)) != len(plan) {
-		t.Error("the rounds do not have all episodes")
+	independent, rounds := Arrange(plan, 3)
+	if len(independent)+len(slices.Concat(rounds...)) != len(plan) {
+		t.Error("an episode is missing")
+	}
+	if slices.ContainsFunc(independent, func(e Episode) bool { return e.Event == "drain" || e.Condition == "beside-leader" }) {
+		t.Error("an episode that concerns a node counts as independent")
 	}
 	for _, round := range rounds {
 		for _, e := range round {
@@ -49,5 +52,16 @@ func TestWhatConcernsANodeOrTheOperatorHoldsForAWholeRound(t *testing.T) {
 				t.Errorf("these run side by side: %v", round)
 			}
 		}
+	}
+}
+
+func TestATextChoosesASample(t *testing.T) {
+	plan, _ := Plan(1, "")
+	sample := Sample(plan, "one commit", 3)
+	if independent, _ := Arrange(sample, 3); len(independent) != 3 {
+		t.Errorf("want three episodes that can be played at once: %v", sample)
+	}
+	if !slices.Equal(sample, Sample(plan, "one commit", 3)) || slices.Equal(sample, Sample(plan, "another commit", 3)) {
+		t.Error("want the same episodes for the same text, and others for another")
 	}
 }
