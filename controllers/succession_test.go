@@ -3,6 +3,7 @@ package controllers
 import (
 	"context"
 	"net"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
 	"github.com/lockstep-db/lockstep/internal/failover"
+	"github.com/lockstep-db/lockstep/internal/rig"
 )
 
 // standby watches a leader that listens on this machine.
@@ -70,6 +72,17 @@ func (s *standby) holder() string {
 	return record.HolderIdentity
 }
 
+func (s *standby) nextConnection() net.Conn {
+	s.t.Helper()
+	select {
+	case conn := <-s.accepted:
+		return conn
+	case <-time.After(rig.Deadline):
+		s.t.Fatal("the standby does not connect to the leader")
+		return nil
+	}
+}
+
 func (s *standby) takesOver() {
 	s.t.Helper()
 	for deadline := time.Now().Add(patience); s.holder() != ""; time.Sleep(time.Millisecond) {
@@ -84,7 +97,7 @@ func (s *standby) takesOver() {
 
 func TestALeaderWhoseProcessHasEndedIsSucceededAtOnce(t *testing.T) {
 	s := newStandby(t)
-	conn := <-s.accepted
+	conn := s.nextConnection()
 	_ = s.leader.Close()
 	_ = conn.Close()
 	s.takesOver()
@@ -106,15 +119,33 @@ func TestALeaderWhoseProcessHasEndedIsSucceededAtOnce(t *testing.T) {
 func TestALeaderThatCanBeReachedStillLeads(t *testing.T) {
 	s := newStandby(t)
 	for range 3 {
-		conn := <-s.accepted // the standby comes again and again
+		conn := s.nextConnection() // the standby comes again and again
 		_ = conn.Close()
 	}
 	time.Sleep(time.Until(s.began.Add(failover.CutOffAfter))) // the lock was not renewed for so long
-	conn := <-s.accepted
+	conn := s.nextConnection()
 	_ = conn.Close()
 	if s.holder() == "" {
 		t.Error("the lock counts as free")
 	}
+}
+
+// A network policy may reject all connections between operators.
+func TestALeaderThatHasRefusedEveryConnectionStillLeads(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := NewLeadership(time.Hour, time.Now)
+		holder := Identity("other", "127.0.0.1:1", "1")
+		lock := l.Lock(&memoryLock{id: "me", record: &resourcelock.LeaderElectionRecord{HolderIdentity: holder}})
+		succession := NewSuccession(l)
+		succession.dial = func(context.Context, string) (net.Conn, error) { return nil, syscall.ECONNREFUSED }
+		go func() { _ = succession.Start(t.Context()) }()
+		for range 5 {
+			if record, _, err := lock.Get(t.Context()); err != nil || record.HolderIdentity != holder {
+				t.Fatalf("the lock counts as %+v (%v)", record, err)
+			}
+			time.Sleep(failover.CutOffAfter)
+		}
+	})
 }
 
 func TestALeaderThatIsCutOffIsSucceededBeforeItsLockRunsOut(t *testing.T) {

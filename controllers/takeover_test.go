@@ -119,3 +119,25 @@ func TestATakeoverOfTheLockCountsALeaderFromWhomAPersonHasTakenIt(t *testing.T) 
 		})
 	}
 }
+
+// Between two looks of a standby, a leader may have made the Lease, and a person deleted it again.
+func TestALockThatIsMissingAgainCountsFromTheLastLook(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		api := &leasesAPI{}
+		old, next := newContender(t, api, "old"), newContender(t, api, "next")
+		findMissing := func() {
+			if _, _, err := next.lock.Get(t.Context()); err == nil {
+				t.Fatal("there is a Lease")
+			}
+		}
+		findMissing()
+		time.Sleep(time.Minute)
+		old.create()
+		old.lead()
+		next.must(api.Delete(t.Context(), "lock", metav1.DeleteOptions{}))
+		findMissing()
+		next.create()
+		next.lead()
+		expectCounted(t, old, next)
+	})
+}

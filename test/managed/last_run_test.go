@@ -141,3 +141,19 @@ func TestAStartThatEndsEarlyKeepsTheOrderlyEnd(t *testing.T) {
 	}
 	m.noted("in order", false)
 }
+
+// The note of a process that synced each write must not vouch for a successor that does not.
+func TestAStartWithFewerSyncsWeakensTheNote(t *testing.T) {
+	t.Parallel()
+	c, dir := newCluster(t, longLease), t.TempDir()
+	m := c.startProcess("demo-1", "--dir", dir, "--appendonly", "yes", "--appendfsync", "always")
+	m.promote(1, 1)
+	m.Client(t).Must("OK", "SET", "key", "value")
+	m.noted("each write is synced", true)
+	m.Kill()
+	m = c.startProcess("demo-1", "--dir", dir, "--appendonly", "yes", "--appendfsync", "everysec")
+	m.until("the log is loaded", func(st *instance.Status) bool { return st.Loading == nil && st.Log != nil })
+	if how, err := os.ReadFile(m.lastRunFile()); err != nil || strings.Contains(string(how), "synced") {
+		t.Errorf("the note is %q, %v", how, err)
+	}
+}

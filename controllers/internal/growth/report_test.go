@@ -63,6 +63,14 @@ func TestCanGrowEndsWithKubernetesCause(t *testing.T) {
 		"a node with room for half of it": {
 			kubeletSays(corev1.PodReasonDeferred, shortage+"5368710120"), v1alpha1.ReasonGrowing, "8Gi",
 		},
+		"an objection to an earlier resize": {
+			func(seen Seen) {
+				kubeletSays(corev1.PodReasonDeferred, shortage+"4294968296")(seen)
+				pod := seen.Pods["demo-1"]
+				pod.Generation, pod.Status.Conditions[0].ObservedGeneration = 3, 2
+			},
+			v1alpha1.ReasonGrowing, "8Gi",
+		},
 		"a rate limit": {
 			storageSays(conditions{corev1.PersistentVolumeClaimControllerResizeError: "too many modifications"}),
 			v1alpha1.ReasonVolumesCannotGrow, "too many modifications",

@@ -118,3 +118,19 @@ func TestARewriteIsWantedUntilItBegins(t *testing.T) {
 		t.Errorf("it was wanted: %t, and is after it has begun: %t", wanted, r.Core.BaseWanted())
 	}
 }
+
+// The server reads no acknowledgements during a long command. That excuses silent replicas once, and not for ever.
+func TestLongCommandsPutTheQuorumTimeoutOffOnlyOnce(t *testing.T) {
+	r := newRig(t, true)
+	actions["quorum"](r)
+	actions["write"](r)
+	observations["reply"](r)
+	for _, want := range []bool{false, true} {
+		r.Began = r.Time
+		r.Time += 5 * time.Second
+		r.Core.Tick()
+		if stuck := r.Core.Stuck(); stuck != want {
+			t.Errorf("after %v of long commands, writes are refused: %t", r.Time, stuck)
+		}
+	}
+}

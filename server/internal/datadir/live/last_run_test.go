@@ -1,6 +1,7 @@
 package live
 
 import (
+	"os"
 	"path/filepath"
 	"testing"
 )
@@ -39,6 +40,30 @@ func TestALogIsIntactUnlessTheMachineWentDown(t *testing.T) {
 				t.Errorf("after it was level with a primary: %+v, %v", left, err)
 			}
 		})
+	}
+}
+
+// A process that syncs each write cannot vouch for the writes of its killed predecessor, which only the kernel may have.
+func TestWritesOfAKilledProcessAreNotCalledSynced(t *testing.T) {
+	defer func(was string) { bootIDFile = was }(bootIDFile)
+	dir := t.TempDir()
+	boot := func(id string) {
+		bootIDFile = filepath.Join(dir, id)
+		if err := os.WriteFile(bootIDFile, []byte(id), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	path := filepath.Join(dir, LastRunFile)
+	boot("first")
+	if err := noteRunning(path, false); err != nil {
+		t.Fatal(err)
+	}
+	if left, err := BeginRun(path, true); !left.Intact || err != nil {
+		t.Fatalf("after a kill: %+v, %v", left, err)
+	}
+	boot("second")
+	if left, err := BeginRun(path, true); left.Intact || err != nil {
+		t.Errorf("after a loss of power: %+v, %v; want an AOF that is not intact", left, err)
 	}
 }
 
