@@ -38,7 +38,7 @@ WITH_CERT_MANAGER = $(WITH_APISERVER) CERT_MANAGER_ASSETS=$$(controllers/testdat
 
 TEST_STAGES = test-fast test-failover
 # Stages that mostly wait come first, so that ci-caches is ahead of those that compile much.
-MORE_STAGES = test-large test-s3 differential-short interop clients test-alerts test-demo test-e2e test-apiserver test-disks-short test-compat test-race
+MORE_STAGES = test-large test-s3 differential-short interop clients test-alerts test-demo test-e2e test-apiserver test-contracts test-disks-short test-compat test-race
 CI_STAGES = $(MORE_STAGES) simulate-short build lint lint-release
 
 ##@ Start here
@@ -119,8 +119,8 @@ GUARANTEE_PACKAGES = ./api/instance/history ./controllers/decide \
 QUICK_PACKAGES = ./api/instance ./controllers/credentials $(addprefix ./controllers/internal/,backup lifecycle pods sets volumes) \
 	$(addprefix ./controllers/internal/,growth headroom inplace sized sizingsim) \
 	$(addprefix ./internal/,timestamp tailname resync sizing stall archive/archiver) \
-	$(addprefix ./server/,acl config log resp internal/commit/... internal/plaintext internal/telemetry) \
-	$(addprefix ./server/internal/,backpressure diskhealth pause persist) \
+	$(addprefix ./server/,acl config durable log log/aof resp internal/commit/... internal/plaintext internal/telemetry) \
+	$(addprefix ./server/internal/,backpressure datadir/live diskhealth diskio pause persist) \
 	$(addprefix ./server/internal/,blocked compression datadir observers proxy pubsub standby tracking transfer watch)
 # The tests that the page names guard data. Of these further packages, `make check` runs only those tests.
 DATA_GUARD_TESTS = $(shell grep -oE '\bTest[A-Z]\w+' docs/internals/dropping-data.md | sort -u | paste -sd '|')
@@ -130,6 +130,9 @@ DATA_GUARD_PACKAGES = ./cmd/kubectl-lockstep/internal/plugin ./controllers/desir
 	$(addprefix ./test/,managed server/moves server/persistence server/replication)
 # These replay an AOF in a real server.
 REPLAY_TESTS = ComesBack|Loads|LoadingTheLog|TornEnd|Reload|StartsFromItsLog|StartsWithTheData|NotPublishedAgain
+# These run real servers of a cluster: what an AOF may claim after a restart, fencing, and the replies of quorum mode.
+MANAGED_FILES = $(patsubst %,test/managed/%_test.go,durable_log last_run shortened_log fencing quorum_replies)
+MANAGED_TESTS = $(shell grep -ohE '^func Test\w+' $(MANAGED_FILES) | cut -c6- | paste -sd '|')|IsIntact|SaidOfALog|SharedMemoryIsGone
 SHORT_SIMULATION = -test.skip Caught -leader-seeds 8 -seeds 8 -quorum-seeds 6 -outage-seeds 4 -disaster-seeds 12 -volume-seeds 8 \
 	-shard-seeds 12 -turn-events 3 -recreation-seeds 4 -drain-seeds 3
 
@@ -137,17 +140,18 @@ SHORT_SIMULATION = -test.skip Caught -leader-seeds 8 -seeds 8 -quorum-seeds 6 -o
 check: ## The inner loop: the quick tests of all that upholds a guarantee, and a short simulation
 	go test -short -timeout 2m $(GUARANTEE_PACKAGES) $(QUICK_PACKAGES)
 	go test -timeout 1m -run 'NoEntry|AnAdvance' ./server
-	go test -short -timeout 2m ./server/log/aof
 	go test -short -timeout 2m -run '$(REPLAY_TESTS)' ./test/server/persistence
+	@echo "go test of $(MANAGED_FILES)"
+	@go test -short -timeout 2m -parallel 4 -run '$(MANAGED_TESTS)' ./test/managed
 	@echo "go test of the guards in docs/internals/dropping-data.md"
 	@go test -short -timeout 3m -run '^($(DATA_GUARD_TESTS))$$' $(DATA_GUARD_PACKAGES)
-	go test -timeout 30s -run 'Contract|Lock|Lead|Grant|ALease|Renewal' ./controllers
+	go test -timeout 30s -run 'Contract|Lock|Lead|Grant|ALease|Renewal|FormerSelf|APass' ./controllers
 	@$(MAKE) simulate-short
 
 # CI runs it too: a change can shift these few seeds until one of the simulation's tests has too little to check.
 .PHONY: simulate-short
 simulate-short:
-	go test ./test/sim -args $(SHORT_SIMULATION)
+	go test -timeout 10m ./test/sim -args $(SHORT_SIMULATION)
 
 .PHONY: test-fast
 test-fast: ## Tests that need neither Kubernetes nor the end-to-end cluster: a few minutes
@@ -184,6 +188,10 @@ test-race: ## The race detector over everything that has more than one goroutine
 .PHONY: test-apiserver
 test-apiserver: ## The operator against a real kube-apiserver and etcd
 	$(WITH_CERT_MANAGER) $(GO_TEST) -parallel 2 ./controllers/... ./api/v1alpha1/... ./charts/... ./test/control/... ./test/docs
+
+.PHONY: test-contracts
+test-contracts: ## The simulation's store of the status, and the statuses of its histories, against a real kube-apiserver
+	$(WITH_APISERVER) $(GO_TEST) -run '^TestContractOfTheRealStatus$$' ./test/sim
 
 .PHONY: test-quorum
 test-quorum: ## Whether acknowledged writes survive in quorum mode: ten times the faults of `make test-all`, and the operator

@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -55,6 +56,9 @@ func (a *leasesAPI) Update(_ context.Context, lease *coordinationv1.Lease, _ met
 	defer a.mu.Unlock()
 	if a.stored == nil || lease.ResourceVersion != strconv.Itoa(a.version) {
 		return nil, apierrors.NewConflict(leasesResource, lease.Name, errors.New("the object has been modified"))
+	}
+	if sent, err := json.Marshal(lease); err == nil && bytes.Equal(sent, a.stored) {
+		return a.load() // Kubernetes keeps the version then
 	}
 	return a.store(lease)
 }

@@ -9,4 +9,5 @@
 //
 // Below it, respclient talks to servers, proxy is a network that can fail, apiserver a real Kubernetes API, and kubelet runs its pods.
 // costcheck bounds the memory and time of decoders, and realdisk has file systems on devices that fail.
+// contract holds the stand-ins of the simulations to their real parts.
 package rig

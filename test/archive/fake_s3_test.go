@@ -56,6 +56,15 @@ func (s *fakeS3) Put(_ context.Context, key string, data []byte) error {
 	return nil
 }
 
+func (s *fakeS3) remove(key string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if i, exists := slices.BinarySearch(s.keys, key); exists {
+		s.keys = slices.Delete(s.keys, i, i+1)
+		delete(s.objects, key)
+	}
+}
+
 // below returns the keys with a prefix.
 func (s *fakeS3) below(prefix string) []string {
 	s.mu.Lock()
@@ -92,6 +101,9 @@ func (s *fakeS3) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if s.Put(r.Context(), key, body) != nil {
 			refuse(w, http.StatusPreconditionFailed, "PreconditionFailed")
 		}
+	case r.Method == http.MethodDelete:
+		s.remove(key)
+		w.WriteHeader(http.StatusNoContent)
 	default:
 		s.mu.Lock()
 		data, exists := s.objects[key]

@@ -29,6 +29,11 @@ import (
 
 // contract is what the archive needs of every store.
 func contract(l location) {
+	contractOfObjects(l)
+	roundTrip(l)
+}
+
+func contractOfObjects(l location) {
 	t, ctx := l.t, l.t.Context()
 	for name, value := range l.env {
 		t.Setenv(name, value)
@@ -60,7 +65,6 @@ func contract(l location) {
 	if _, err := b.Get(ctx, "a/2"); !errors.Is(err, bucket.ErrNotFound) {
 		t.Errorf("Get after Delete: %v", err)
 	}
-	roundTrip(l)
 }
 
 func noise(size int) string {
@@ -82,6 +86,8 @@ func roundTrip(l location, flags ...string) *process {
 }
 
 func TestDirectory(t *testing.T) { contract(newDirectory(t)) }
+
+func TestContractOfTheStoreInMemory(t *testing.T) { contractOfObjects(new(fakeS3).start(t)) }
 
 // behind puts a store behind a proxy with a private CA. filter returns the status of a refusal, or 0.
 func behind(t *testing.T, s storetest.Store, filter func(r *http.Request, store http.Handler) int) location {

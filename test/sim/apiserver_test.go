@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"encoding/json"
 	"errors"
 	"strconv"
 
@@ -19,7 +20,9 @@ type apiServer struct {
 	world   *world
 	cluster *v1alpha1.LockstepCluster // replaced, never changed, once the world runs
 	before  *v1alpha1.LockstepCluster // the version that cluster has replaced
-	lock    storedLock
+	// versions are all that were published, oldest first.
+	versions []*v1alpha1.LockstepCluster
+	lock     storedLock
 	// expiredLock is the last record that a standby has seen expire, and outlasted the last holder that has lost the lock so.
 	expiredLock storedLock
 	outlasted   string
@@ -39,6 +42,9 @@ func (a *apiServer) update(next *v1alpha1.LockstepCluster) error {
 	if next.ResourceVersion != a.cluster.ResourceVersion {
 		return errConflict
 	}
+	status := asStored(&next.Status)
+	next = a.cluster.DeepCopy() // the subresource ignores everything else
+	next.Status = status
 	if equality.Semantic.DeepEqual(next.Status, a.cluster.Status) {
 		return nil // Kubernetes keeps the version then
 	}
@@ -52,14 +58,26 @@ func (a *apiServer) update(next *v1alpha1.LockstepCluster) error {
 		a.world.votersAdded()
 	}
 	a.world.checksStored(a.cluster, next)
-	a.publish(next.DeepCopy())
+	a.publish(next)
 	return nil
+}
+
+// asStored is a status after its way through JSON, on which times lose their precision.
+func asStored(status *v1alpha1.LockstepClusterStatus) (stored v1alpha1.LockstepClusterStatus) {
+	text, err := json.Marshal(status)
+	if err == nil {
+		err = json.Unmarshal(text, &stored)
+	}
+	if err != nil {
+		panic(err)
+	}
+	return stored
 }
 
 // publish stores the next version, and sends it to the operators.
 func (a *apiServer) publish(next *v1alpha1.LockstepCluster) {
 	next.ResourceVersion = strconv.Itoa(versionOf(a.cluster) + 1)
-	a.before, a.cluster = a.cluster, next
+	a.before, a.cluster, a.versions = a.cluster, next, append(a.versions, next)
 	for _, o := range a.world.operators {
 		o.watch()
 	}
@@ -82,7 +100,9 @@ func (a *apiServer) scale(instances int32) {
 func (a *apiServer) change(f func(*v1alpha1.LockstepCluster)) {
 	next := a.cluster.DeepCopy()
 	f(next)
-	next.Generation++
+	if !equality.Semantic.DeepEqual(next.Spec, a.cluster.Spec) {
+		next.Generation++
+	}
 	a.publish(next)
 }
 

@@ -36,6 +36,7 @@
 //	server_test.go     one instance. data_test.go, disk_test.go: what the core needs of it
 //	operator_test.go   an operator: the driver's host. task_test.go: the coroutines in which the driver waits
 //	instances_test.go  its connections to servers; kubernetes_test.go: to apiserver_test.go; lock_test.go: its lock
+//	contract_test.go   holds these stand-ins to their real parts. contract_status_test.go: the same for the stored cluster
 //
 // The size of a cluster changes over hours, and has a simulation of its own: controllers/internal/sizingsim.
 //

@@ -180,6 +180,10 @@ func (a *apiServer) swapLock(seen storedLock, record failover.LockRecord) bool {
 	if seen != a.lock {
 		return false
 	}
+	record.Duration = record.Duration.Truncate(time.Second)
+	if record == seen.LockRecord {
+		return true // Kubernetes keeps the version then
+	}
 	if seen == a.expiredLock && record.Holder != seen.Holder {
 		a.outlasted = seen.Holder
 	}

@@ -74,9 +74,10 @@ func (s *server) podFacts(c *v1alpha1.LockstepCluster) decide.Pod {
 		return decide.Pod{State: decide.PodMissing}
 	}
 	p := decide.Pod{
-		State: decide.PodRunning, UID: s.podUID(), Image: "lockstep" + s.image, IP: s.ip, Seed: s.seed, Deleting: s.deleting, EndedContainers: s.ended,
+		State: decide.PodRunning, UID: s.podUID(), Image: "lockstep" + s.image, IP: s.ip, Seed: s.seed, Deleting: s.deleting,
 		Outdated: s.image != c.Spec.Image, NodeCordoned: s.cordoned, NodeLost: s.nodeDown && s.world.now-s.nodeDownAt > nodeGrace,
 	}
+	p.EndedContainers = s.rememberedEnds()
 	if s.seeding() {
 		p.State = decide.PodPending
 	}
@@ -86,6 +87,16 @@ func (s *server) podFacts(c *v1alpha1.LockstepCluster) decide.Pod {
 	p.VolumeShutDown = s.disk.shutDown && !s.alive && s.startedIn == s.pods
 	p.CrashLoops = p.VolumeShutDown
 	return p
+}
+
+// rememberedEnds are the ended containers that a pod's status still names. A status has room for two containers, and one
+// that runs takes a place.
+func (s *server) rememberedEnds() []string {
+	room := 2
+	if s.alive {
+		room = 1
+	}
+	return s.ended[max(0, len(s.ended)-room):]
 }
 
 // lacksNode reports whether the instance's pod waits for the scheduler.
@@ -100,14 +111,21 @@ func (o *operator) createPods() {
 		_, _ = o.awaitAPI(0, func() error { // the next reconcile tries again
 			if s := w.server(name); !s.hasPod && !w.deleted {
 				w.say("%s makes the pod of %s", o.name, name)
-				id := desired.HealingSeed(c, name)
-				s.pod = pod{hasPod: true, pods: s.pods + 1, seed: decide.Seed{ID: id, FromArchive: id != ""}, image: c.Spec.Image}
-				s.runPod(s.pods)
+				s.createPod(c)
 			}
 			return nil
 		})
 	}
 }
+
+func (s *server) createPod(c *v1alpha1.LockstepCluster) {
+	id := desired.HealingSeed(c, s.name)
+	s.pod = pod{hasPod: true, pods: s.pods + 1, seed: decide.Seed{ID: id, FromArchive: id != ""}, image: c.Spec.Image}
+	s.runPod(s.pods)
+}
+
+// hasPodWith is the precondition of a deletion.
+func (s *server) hasPodWith(uid string) bool { return s.hasPod && s.podUID() == uid }
 
 // MayReplace implements failover.Kubernetes. The dry run takes its time.
 func (o *operator) MayReplace(decide.PodDeletion) (bool, error) {
@@ -123,7 +141,7 @@ func (o *operator) DeletePod(d decide.PodDeletion) (bool, error) {
 	}
 	found := false
 	_, err := o.awaitAPI(0, func() error {
-		found = s.hasPod && s.podUID() == d.UID
+		found = s.hasPodWith(d.UID)
 		if found {
 			w.say("%s deletes the pod of %s: %s", o.name, d.Name, d.Reason)
 			w.occurs("deletion", string(d.Reason))

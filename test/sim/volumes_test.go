@@ -90,12 +90,25 @@ func (o *operator) createClaims() {
 		}
 		s, spec := o.world.server(m.Name), &o.Cluster.Spec
 		_, _ = o.awaitAPI(0, func() error { // the next reconcile tries again
-			if s.claim.state == decide.ClaimMissing {
-				s.claim = s.claim.successor(spec, decide.ClaimUnbound)
-			}
+			s.createClaim(spec)
 			return nil
 		})
 	}
+}
+
+func (s *server) createClaim(spec *v1alpha1.LockstepClusterSpec) {
+	if s.claim.state == decide.ClaimMissing {
+		s.claim = s.claim.successor(spec, decide.ClaimUnbound)
+	}
+}
+
+// deleteClaim reports whether there was a claim with the UID.
+func (s *server) deleteClaim(uid int) bool {
+	found := s.claim.uid == uid && s.claim.state != decide.ClaimMissing
+	if found {
+		s.claim.state = decide.ClaimDeleted
+	}
+	return found
 }
 
 // noteClaims remembers the claims behind an observation, whose UIDs are the preconditions of deletions.
@@ -112,10 +125,9 @@ func (o *operator) DeleteClaim(name string) error {
 	observed := o.claims[slices.Index(w.servers, s)]
 	o.checkNotTheLastCopy(s, "the claim")
 	_, err := o.awaitAPI(0, func() error {
-		if s.claim.uid == observed.uid && s.claim.state != decide.ClaimMissing {
+		if s.deleteClaim(observed.uid) {
 			w.say("%s deletes the claim of %s", o.name, name)
 			w.occurs("claim", "Rebuilt")
-			s.claim.state = decide.ClaimDeleted
 		}
 		return nil
 	})

@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -118,6 +120,11 @@ func (a apiServer) Get(_ context.Context, key client.ObjectKey, into client.Obje
 			pod.DeepCopyInto(into)
 			return nil
 		}
+	case *corev1.PersistentVolumeClaim:
+		if claim := a.instance(key.Name).claim; claim != nil {
+			claim.DeepCopyInto(into)
+			return nil
+		}
 	}
 	return apierrors.NewNotFound(schema.GroupResource{}, key.Name)
 }
@@ -174,11 +181,10 @@ func (a apiServer) Create(_ context.Context, object client.Object, opts ...clien
 	if i.claim != nil {
 		return apierrors.NewAlreadyExists(schema.GroupResource{}, claim.Name)
 	}
-	claim.Spec.StorageClassName = a.defaultClass()
+	claim.Spec.StorageClassName, claim.Status.Phase = a.defaultClass(), corev1.ClaimPending
 	if !dryRun {
 		a.stamp(&claim.ObjectMeta)
 		i.claim, i.disk = claim.DeepCopy(), disk{}
-		i.claim.Status.Phase = corev1.ClaimPending
 		a.tell("%s gets a claim of %s", i.name, spell(requestedStorage(claim)))
 	}
 	return nil
@@ -210,44 +216,100 @@ func (w *world) createPod(pod *corev1.Pod, dryRun bool) error {
 		w.tell("%s gets a pod of %s", i.name, spell(specLimit(stored)))
 		w.checkNewPod(i)
 	}
+	stored.DeepCopyInto(pod)
 	return nil
 }
 
+// find returns the stored version of a pod or a claim, if that version meets the preconditions.
+func (w *world) find(object client.Object, wanted metav1.Preconditions) (*metav1.ObjectMeta, error) {
+	var stored *metav1.ObjectMeta
+	i := w.instance(object.GetName())
+	switch _, isPod := object.(*corev1.Pod); {
+	case isPod && i.pod != nil:
+		stored = &i.pod.ObjectMeta
+	case !isPod && i.claim != nil:
+		stored = &i.claim.ObjectMeta
+	default:
+		return nil, apierrors.NewNotFound(schema.GroupResource{}, object.GetName())
+	}
+	otherObject := wanted.UID != nil && *wanted.UID != stored.UID
+	otherVersion := wanted.ResourceVersion != nil && *wanted.ResourceVersion != stored.ResourceVersion
+	if otherObject || otherVersion {
+		return nil, apierrors.NewConflict(schema.GroupResource{}, object.GetName(), errors.New("the object has been modified"))
+	}
+	return stored, nil
+}
+
+// nextVersion outdates all copies of an object.
+func nextVersion(stored *metav1.ObjectMeta) {
+	version, _ := strconv.Atoi(stored.ResourceVersion) // stamp has written it
+	stored.ResourceVersion = strconv.Itoa(version + 1)
+}
+
 func (a apiServer) Update(_ context.Context, object client.Object, _ ...client.UpdateOption) error {
+	if _, err := a.find(object, metav1.Preconditions{ResourceVersion: new(object.GetResourceVersion())}); err != nil {
+		return err
+	}
 	return a.updateClaim(object.(*corev1.PersistentVolumeClaim), false)
 }
 
-// Patch changes a claim's request, or the annotations of a pod or a claim.
-func (a apiServer) Patch(_ context.Context, object client.Object, patch client.Patch, opts ...client.PatchOption) error {
-	if claim, isClaim := object.(*corev1.PersistentVolumeClaim); isClaim {
-		return a.updateClaim(claim, slices.Contains(opts, client.PatchOption(client.DryRunAll)))
+// mergePatch has the parts of pods and claims that the operator patches. A nil value removes its key.
+type mergePatch struct {
+	Metadata struct {
+		ResourceVersion     *string
+		Labels, Annotations map[string]*string
 	}
-	// One reconcile may patch a pod twice from the same version, so only the difference is applied.
+	Spec struct {
+		Resources corev1.VolumeResourceRequirements
+	}
+}
+
+func merged(values map[string]string, changes map[string]*string) map[string]string {
+	next := map[string]string{}
+	maps.Copy(next, values)
+	for key, value := range changes {
+		if value == nil {
+			delete(next, key)
+		} else {
+			next[key] = *value
+		}
+	}
+	return next
+}
+
+// Patch applies only the difference, because one reconcile may patch an object twice from the same version.
+func (a apiServer) Patch(_ context.Context, object client.Object, patch client.Patch, opts ...client.PatchOption) error {
 	text, err := patch.Data(object)
 	if err != nil {
 		return err
 	}
-	var changes struct {
-		Metadata struct{ Annotations map[string]*string }
-	}
+	var changes mergePatch
 	if err := json.Unmarshal(text, &changes); err != nil {
 		return err
 	}
-	pod := a.instance(object.GetName()).pod
-	if pod == nil {
-		return apierrors.NewNotFound(schema.GroupResource{}, object.GetName())
+	stored, err := a.find(object, metav1.Preconditions{ResourceVersion: changes.Metadata.ResourceVersion})
+	if err != nil {
+		return err
 	}
-	for key, value := range changes.Metadata.Annotations {
-		if value == nil {
-			delete(pod.Annotations, key)
-		} else {
-			pod.Annotations[key] = *value
+	i := a.instance(object.GetName())
+	newLabels, annotations := merged(stored.Labels, changes.Metadata.Labels), merged(stored.Annotations, changes.Metadata.Annotations)
+	if claim, isClaim := object.(*corev1.PersistentVolumeClaim); isClaim {
+		next := i.claim.DeepCopy()
+		next.Labels, next.Annotations = newLabels, annotations
+		maps.Copy(next.Spec.Resources.Requests, changes.Spec.Resources.Requests)
+		if err := a.updateClaim(next, slices.Contains(opts, client.PatchOption(client.DryRunAll))); err != nil {
+			return err
 		}
+		*claim = *next
+		return nil
 	}
-	a.busy = true
+	stored.Labels, stored.Annotations, a.busy = newLabels, annotations, true
+	nextVersion(stored)
+	i.pod.DeepCopyInto(object.(*corev1.Pod))
 	return nil
 }
 
+// updateClaim stores the request and the metadata of next, and gives next the new version.
 func (w *world) updateClaim(next *corev1.PersistentVolumeClaim, dryRun bool) error {
 	i := w.instance(next.Name)
 	from, to := requestedStorage(i.claim), requestedStorage(next)
@@ -274,10 +336,16 @@ func (w *world) updateClaim(next *corev1.PersistentVolumeClaim, dryRun bool) err
 	}
 	i.claim.Annotations, i.claim.Labels = maps.Clone(next.Annotations), maps.Clone(next.Labels)
 	i.claim.Spec.Resources.Requests[corev1.ResourceStorage] = quantity(to)
+	nextVersion(&i.claim.ObjectMeta)
+	next.ResourceVersion = i.claim.ResourceVersion
 	return nil
 }
 
-func (a apiServer) Delete(_ context.Context, object client.Object, _ ...client.DeleteOption) error {
+func (a apiServer) Delete(_ context.Context, object client.Object, opts ...client.DeleteOption) error {
+	options := (&client.DeleteOptions{Preconditions: &metav1.Preconditions{}}).ApplyOptions(opts)
+	if _, err := a.find(object, *options.Preconditions); err != nil {
+		return err
+	}
 	i := a.instance(object.GetName())
 	if _, isPod := object.(*corev1.Pod); isPod {
 		a.checkDeletion(i)
@@ -301,6 +369,9 @@ type resizer struct {
 }
 
 func (r resizer) Patch(_ context.Context, object client.Object, _ client.Patch, opts ...client.SubResourcePatchOption) error {
+	if _, err := r.find(object, metav1.Preconditions{}); err != nil {
+		return err
+	}
 	next, i := object.(*corev1.Pod), r.instance(object.GetName())
 	from, to := specLimit(i.pod), specLimit(next)
 	if err := r.admitLimit(i.name, from, to); err != nil {
@@ -314,6 +385,7 @@ func (r resizer) Patch(_ context.Context, object client.Object, _ client.Patch, 
 	r.checkResize(i, to)
 	desired.Server(i.pod).Resources = *desired.Server(next).Resources.DeepCopy()
 	i.pod.Generation++
+	nextVersion(&i.pod.ObjectMeta)
 	i.process.asked = to
 	return nil
 }

@@ -14,5 +14,6 @@
 //	invariants_test.go  what has to hold
 //	history_test.go     what users and disasters do
 //	set_test.go         the shards of a set under one quota
+//	contract_test.go    holds the API server, the scheduler and the kubelets to the real ones
 //	planted_test.go     faults that are planted in the operator's source
 package sizingsim

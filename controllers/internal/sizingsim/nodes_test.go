@@ -12,6 +12,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/rig/contract"
 	"github.com/lockstep-db/lockstep/internal/rig/schedulersays"
 )
 
@@ -98,7 +99,7 @@ func (w *world) schedule(i *replica) {
 	var why string
 	switch {
 	case i.claim == nil:
-		why = "persistentvolumeclaim not found"
+		why = fmt.Sprintf("persistentvolumeclaim %q %s", desired.ClaimName(i.name), schedulersays.MissingClaim)
 	case i.claim.Spec.StorageClassName == nil:
 		why = schedulersays.UnboundClaim
 	case fitting < 0:
@@ -175,13 +176,14 @@ func (w *world) runKubelet(i *replica) {
 // applyResize answers a resize with the messages of the kubelet's allocation manager.
 func (w *world) applyResize(i *replica, n *node) {
 	limit, used := specLimit(i.pod), n.allocatable-w.room(n)-i.process.limit
+	feasible := n.allocatable + contract.EvictionThreshold
 	pending := corev1.PodCondition{Type: corev1.PodResizePending, Status: corev1.ConditionTrue}
 	switch {
 	case limit == i.process.limit:
 		i.pod.Status.Conditions = nil
-	case limit > n.allocatable:
+	case limit > feasible:
 		pending.Reason = corev1.PodReasonInfeasible
-		pending.Message = fmt.Sprintf("Node didn't have enough capacity: memory, requested: %d, capacity: %d", limit, n.allocatable)
+		pending.Message = fmt.Sprintf("Node didn't have enough capacity: memory, requested: %d, capacity: %d", limit, feasible)
 		w.setCondition(i, pending)
 	case limit+used > n.allocatable:
 		pending.Reason = corev1.PodReasonDeferred

@@ -110,6 +110,7 @@ func (w *world) bind(i *replica, n *node) (bound bool, why string) {
 	}
 	i.claim.Spec.VolumeName, i.claim.Status.Phase = "volume", corev1.ClaimBound
 	i.claim.Status.Capacity = corev1.ResourceList{corev1.ResourceStorage: quantity(max(size, w.storage.staticSize))}
+	nextVersion(&i.claim.ObjectMeta)
 	if w.storage.local {
 		i.disk.node = n
 	}

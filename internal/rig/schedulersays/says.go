@@ -15,3 +15,6 @@ const (
 
 // UnboundClaim is said of all nodes if a claim is not left to the scheduler, such as one without a storage class.
 const UnboundClaim = "pod has unbound immediate PersistentVolumeClaims"
+
+// MissingClaim follows the name of a claim that does not exist.
+const MissingClaim = "not found"

@@ -187,7 +187,7 @@ func (m *memFS) Create(path string) (File, error) {
 	} else {
 		d.cut(0)
 	}
-	return &memFile{m, d}, nil
+	return &memFile{m: m, d: d}, nil
 }
 
 func (m *memFS) Append(path string) (File, error) {
@@ -200,7 +200,7 @@ func (m *memFS) Append(path string) (File, error) {
 	if d == nil {
 		return nil, fs.ErrNotExist
 	}
-	return &memFile{m, d}, nil
+	return &memFile{m: m, d: d}, nil
 }
 
 func (m *memFS) Link(from, to string) error {
@@ -229,6 +229,9 @@ func (m *memFS) Rename(from, to string) error {
 	d := m.names[from]
 	if d == nil {
 		return fs.ErrNotExist
+	}
+	if m.names[to] == d {
+		return nil // as POSIX demands of two links to one file
 	}
 	m.rename(func(names map[string]*memData) {
 		names[to] = d
@@ -331,13 +334,17 @@ func (d *memData) write(p []byte) {
 func (d *memData) sync() { d.safe, d.since = bytes.Clone(d.now), nil }
 
 type memFile struct {
-	m *memFS
-	d *memData
+	m      *memFS
+	d      *memData
+	closed bool // guarded by the mutex of m
 }
 
 func (f *memFile) Write(p []byte) (int, error) {
 	f.m.mu.Lock()
 	defer f.m.mu.Unlock()
+	if f.closed {
+		return 0, fs.ErrClosed
+	}
 	wasDead := f.m.dead
 	if err := f.m.begin("write"); err != nil {
 		if wasDead {
@@ -354,6 +361,9 @@ func (f *memFile) Write(p []byte) (int, error) {
 func (f *memFile) Sync() error {
 	f.m.mu.Lock()
 	defer f.m.mu.Unlock()
+	if f.closed {
+		return fs.ErrClosed
+	}
 	if err := f.m.begin("sync"); err != nil {
 		if !f.m.dead {
 			f.d.since = nil // the kernel thinks that it has been written, and it has not
@@ -385,7 +395,12 @@ func (f *memFile) Allocate(offset, length int64) error {
 	return nil
 }
 
-func (f *memFile) Close() error { return nil }
+func (f *memFile) Close() error {
+	f.m.mu.Lock()
+	defer f.m.mu.Unlock()
+	f.closed = true
+	return nil
+}
 
 // failWith replaces fail while a log may be using the disk.
 func (m *memFS) failWith(fail func(operation string) error) {

@@ -30,23 +30,29 @@ type contractor struct {
 	read   func() (base, commands []byte, end aof.Position)
 }
 
-func contractHost(t *testing.T) *model.Host {
+func contractHost(t *testing.T) *model.Host { return hostIn(t, t.TempDir(), "always") }
+
+func hostIn(t *testing.T, dir, appendFsync string) *model.Host {
 	c := config.Default()
-	c.Dir, c.AppendOnly, c.AppendFsync = t.TempDir(), true, "always"
+	c.Dir, c.AppendOnly, c.AppendFsync = dir, true, appendFsync
 	h := model.NewHost(c, nil)
 	t.Cleanup(h.Core.Node().Close)
 	return h
 }
 
 func modelContractor(t *testing.T) contractor {
-	h, disk := contractHost(t), &model.Disk{}
+	c, _ := openModelAOF(contractHost(t), &model.Disk{})
+	return c
+}
+
+func openModelAOF(h *model.Host, disk *model.Disk) (contractor, *model.Log) {
 	l := model.Open(h, h.Core, disk, nil)
 	return contractor{Host: h, read: disk.Read, failSync: func() { l.SyncErr = syscall.EIO }, settle: func() aof.Progress {
 		for more := true; more; h.Pass(0) {
 			more = l.Step()
 		}
 		return h.Core.PollLog()
-	}}
+	}}, l
 }
 
 // realHost writes the model's snapshots to files.
@@ -99,12 +105,19 @@ func (f flakyFile) Sync() error {
 }
 
 func realContractor(t *testing.T) contractor {
+	disk := flakyDisk{fails: new(atomic.Bool)}
+	c, _ := openRealAOF(t, contractHost(t), disk)
+	c.failSync = func() { disk.fails.Store(true) }
+	return c
+}
+
+func openRealAOF(t *testing.T, host *model.Host, disk aof.FS) (contractor, *Log) {
 	must := func(err error) {
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	h, disk, work := realHost{contractHost(t), make(chan func(), 100)}, flakyDisk{fails: new(atomic.Bool)}, new(sync.WaitGroup)
+	h, work := realHost{host, make(chan func(), 100)}, new(sync.WaitGroup)
 	l := New(Options{Host: h, Core: h.Core, Logger: h, FS: disk, Context: t.Context(), Work: work, Background: work})
 	l.Open(aof.Where.Find, func(found *aof.Stored, err error) {
 		must(err)
@@ -135,7 +148,7 @@ func realContractor(t *testing.T) contractor {
 		must(err)
 		return base, commands, end.Position
 	}
-	return contractor{Host: h.Host, settle: settle, read: read, failSync: func() { disk.fails.Store(true) }}
+	return contractor{Host: h.Host, settle: settle, read: read}, l
 }
 
 func (c contractor) write() {
