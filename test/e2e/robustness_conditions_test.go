@@ -159,8 +159,8 @@ func (e *episode) cutOff(replicas []string) {
 }
 
 func (e *episode) hangDisk(instance string) {
-	volume := e.volumeOf(instance)
-	e.begin(robustness.Fault{Name: "the disk of " + instance + " hangs", Impairs: []string{instance}}, volume.Work)
+	volume, victim := e.volumeOf(instance), []string{instance}
+	e.begin(robustness.Fault{Name: "the disk of " + instance + " hangs", Impairs: victim, BlocksDisks: victim}, volume.Work)
 	volume.Hang()
 	e.letItLast()
 }

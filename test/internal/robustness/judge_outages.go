@@ -84,14 +84,16 @@ func (r *Record) unfinishedMove() *Violation {
 	return nil
 }
 
-// waitWithoutCommand finds a long time without a primary, in which an instance ran and the status named no command.
+// waitWithoutCommand finds a long time without a primary, in which an instance could have taken the role, and the status
+// named no command.
 func (r *Record) waitWithoutCommand() *Violation {
 	return r.windows(r.allowing(r.Episode.Kind.Lease+outageLimit), func(w span) *Violation {
-		anyRuns := slices.ContainsFunc(r.Instances, func(name string) bool {
-			return !r.anyFault(w.from, w.until, func(f Fault) bool { return slices.Contains(f.Stops, name) })
+		anyCanLead := slices.ContainsFunc(r.Instances, func(name string) bool {
+			disables := func(f Fault) bool { return slices.Contains(f.Stops, name) || slices.Contains(f.BlocksDisks, name) }
+			return !r.anyFault(w.from, w.until, disables)
 		})
 		offersNothing := func(s Status) bool { return s.Electing && len(s.Command()) == 0 }
-		if !anyRuns || !r.throughout(w, offersNothing) {
+		if !anyCanLead || !r.throughout(w, offersNothing) {
 			return nil
 		}
 		return broken(WayOut, w.until, "the cluster has no primary, and the status names no command: %s", r.statusAt(w.until).Message)

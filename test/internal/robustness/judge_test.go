@@ -66,6 +66,7 @@ func TestTheJudge(t *testing.T) {
 	endless := Fault{From: struck, Until: 50 * s, Planned: true, Unfinished: true}
 	lagging := Fault{Until: 50 * s, Lags: []string{"b", "c"}}
 	cutOff := Fault{Until: 50 * s, Impairs: []string{"c"}}
+	hung := Fault{Until: 50 * s, Impairs: []string{"b", "c"}, BlocksDisks: []string{"b", "c"}}
 	full := Fault{From: struck, Until: 50 * s, FillsMemory: true}
 	advises := func(r *Record) { r.Statuses[1].Message = "to go on: " + command }
 	consents := func(at time.Duration) func(*Record) {
@@ -110,6 +111,7 @@ func TestTheJudge(t *testing.T) {
 
 		{"a wait without a command", story("async", 30*s, gone, lagging), WayOut},
 		{"a wait with one", story("async", 30*s, gone, lagging).changed(advises), ""},
+		{"a wait in which no instance can store an epoch", story("async", 30*s, gone, hung), ""},
 		{"a command that does nothing", story("async", 30*s, gone, lagging).changed(consents(15 * s)), WayOut},
 
 		{"a request without an end", story("async", s, killed).with(hanging), NoHanging},

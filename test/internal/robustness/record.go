@@ -37,6 +37,8 @@ type Fault struct {
 	Lags []string `json:",omitempty"`
 	// Stops are the instances that do not run, or that the operator cannot reach.
 	Stops []string `json:",omitempty"`
+	// BlocksDisks are the instances whose disks hang or fail. No command can give them a role.
+	BlocksDisks []string `json:",omitempty"`
 	// Silences says that requests or replies may lie in a socket or on a network, where no server can end their wait.
 	Silences bool `json:",omitempty"`
 	// FillsMemory says that writes which need memory have to wait.
