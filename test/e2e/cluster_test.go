@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -84,6 +85,12 @@ func removeNamespace(t *testing.T, ns *corev1.Namespace) {
 	eventually(t, settle, "the pods of "+ns.Name+" to be gone", func() (bool, string) {
 		pods := &corev1.PodList{}
 		err := kube.List(ctx, pods, client.InNamespace(ns.Name))
+		for _, pod := range pods.Items {
+			// A primary would wait half a minute for a successor.
+			if grace := pod.DeletionGracePeriodSeconds; grace == nil || *grace > 1 {
+				err = errors.Join(err, kube.Delete(ctx, &pod, client.GracePeriodSeconds(1)))
+			}
+		}
 		return err == nil && len(pods.Items) == 0, fmt.Sprintf("error %v, %d pods", err, len(pods.Items))
 	})
 	// Kubernetes looks again only after half of the pods' grace period, or when the namespace changes.
