@@ -14,6 +14,10 @@ var aimedFaults = []struct{ guarantee, name, what, pkg, test string }{
 	{"G3", "own-grants", "an election does not wait out this operator's grants", "internal/failover", "TestAnElectionWaitsOutTheLeaseThatThisOperatorHasGranted"},
 	{"G3", "late-renewal", "a renewal of the lock counts from its answer", "internal/failover", "TestALeaderGrantsNothingThatItsSuccessorDoesNotCount"},
 	{"G3", "unclear-election", "leases are granted after an election's write had no answer", "internal/failover", "TestNoLeaseIsGrantedWhileAnElectionMayStillBeStored"},
+	{
+		"G3", "forgotten-replica", "the last acknowledgement of a deleted replica is not waited out",
+		"internal/failover", "TestAnElectionWaitsOutTheLastAcknowledgementOfAReplicaThatIsGone",
+	},
 	{"G4", "last-read", "a later read ends the wait of an earlier one", "test/managed", "TestALaterReadDoesNotEndTheWaitOfAnEarlierOne"},
 	{"G4", "excluded-holder", "an excluded replica's writes are overlooked", "controllers/decide", "TestAnElectionWithAnExcludedReplica"},
 	{"G9", "paused-script", "a script writes during the pause of a switchover", "server/internal/admit", "TestVerdicts"},

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"flag"
+	"math"
 	"slices"
 	"sort"
 	"testing"
@@ -40,10 +41,37 @@ func (s *server) timeWrites() {
 	s.untimed = s.untimed[:0]
 }
 
+const noBound time.Duration = math.MaxInt64
+
+// promise is the grace period that a primary is held to in one epoch.
+type promise struct {
+	epoch uint64
+	grace time.Duration
+}
+
+// updatePromise takes in the present terms. A primary that gets a lower bound must keep the earlier one, and the lower one
+// from when a status has called the terms settled. Only then does the cluster promise that bound.
+func (s *server) updatePromise(settled bool) {
+	terms, epoch := s.node.Sync(), s.machine.RoleEpoch()
+	asked := terms.MaxLoss
+	if terms.Replicas == 0 {
+		asked = noBound
+	}
+	phasesIn := epoch == s.promised.epoch && terms.MaxLoss > 0 && asked < s.promised.grace && !settled
+	if !phasesIn {
+		s.promised = promise{epoch, asked}
+	}
+}
+
 // checkGrace fails if a client learns of an unsafe write while a write as old as the primary's bound is unsafe, too.
 func (s *server) checkGrace(write int) {
 	w, terms := s.world, s.node.Sync()
-	if terms.MaxLoss == 0 || !s.machine.ActingPrimary() {
+	if !s.machine.ActingPrimary() {
+		return
+	}
+	s.updatePromise(false)
+	grace := s.promised.grace
+	if terms.MaxLoss == 0 || grace == noBound {
 		return
 	}
 	safe := func(write int) bool {
@@ -53,9 +81,9 @@ func (s *server) checkGrace(write int) {
 		}
 		return holders >= terms.Replicas && (s.aof == nil || s.keeps(write, servertest.PodLoss))
 	}
-	young := sort.Search(len(s.writes), func(i int) bool { return w.now-w.times.made[s.writes[i]] < terms.MaxLoss })
+	young := sort.Search(len(s.writes), func(i int) bool { return w.now-w.times.made[s.writes[i]] < grace })
 	if young > 0 && !safe(min(write, s.writes[young-1])) {
-		w.fail("G13: %s acknowledged write %d while write %d was unsafe after %v", s.name, write, s.writes[young-1], terms.MaxLoss)
+		w.fail("G13: %s acknowledged write %d while write %d was unsafe after %v", s.name, write, s.writes[young-1], grace)
 	}
 }
 

@@ -58,6 +58,7 @@ type memory struct {
 	// For checkReply.
 	terms                 int // counts the changes of what a reply promises
 	syncReplicas          int
+	promised              promise
 	untimed               []int         // the writes of this iteration
 	handedOverUntil       time.Duration // on its clock; until then replies may leave without a lease
 	excusedAt, resyncedAt time.Duration
@@ -311,6 +312,9 @@ func (s *server) status() *instance.Status {
 		}
 	}
 	s.describeDisk(st)
+	if st.Sync != nil && s.machine.ActingPrimary() {
+		s.updatePromise(st.Sync.Settled)
+	}
 	return st
 }
 
