@@ -130,8 +130,8 @@ DATA_GUARD_PACKAGES = ./cmd/kubectl-lockstep/internal/plugin ./controllers/desir
 	$(addprefix ./test/,managed server/moves server/persistence server/replication)
 # These replay an AOF in a real server.
 REPLAY_TESTS = ComesBack|Loads|LoadingTheLog|TornEnd|Reload|StartsFromItsLog|StartsWithTheData|NotPublishedAgain
-# These run real servers of a cluster: what an AOF may claim after a restart, fencing, and the replies of quorum mode.
-MANAGED_FILES = $(patsubst %,test/managed/%_test.go,durable_log last_run shortened_log fencing quorum_replies)
+# These run real servers of a cluster: restarts from the AOF, fencing, the replies of quorum mode, and data that is set aside.
+MANAGED_FILES = $(patsubst %,test/managed/%_test.go,durable_log last_run shortened_log fencing quorum_replies set_aside_guards)
 MANAGED_TESTS = $(shell grep -ohE '^func Test\w+' $(MANAGED_FILES) | cut -c6- | paste -sd '|')|IsIntact|SaidOfALog|SharedMemoryIsGone
 SHORT_SIMULATION = -test.skip Caught -leader-seeds 8 -seeds 8 -quorum-seeds 6 -outage-seeds 4 -disaster-seeds 12 -volume-seeds 8 \
 	-shard-seeds 12 -turn-events 3 -recreation-seeds 4 -drain-seeds 3
@@ -151,7 +151,7 @@ check: ## The inner loop: the quick tests of all that upholds a guarantee, and a
 # CI runs it too: a change can shift these few seeds until one of the simulation's tests has too little to check.
 .PHONY: simulate-short
 simulate-short:
-	go test -timeout 10m ./test/sim -args $(SHORT_SIMULATION)
+	go test -failfast -timeout 10m ./test/sim -args $(SHORT_SIMULATION)
 
 .PHONY: test-fast
 test-fast: ## Tests that need neither Kubernetes nor the end-to-end cluster: a few minutes

@@ -300,8 +300,8 @@ func TestLimitToRecord(t *testing.T) {
 		{"a fixed size records nothing for little data", func(f *fixture) { f.fixed(512) }, 0},
 		{"and else room for twice the data", func(f *fixture) { f.fixed(4096); f.c.Limit, f.c.UsedBytes = 4*gi, 200*mi }, gi},
 		{"also without a limit", func(f *fixture) { f.fixed(0); f.c.Limit, f.c.UsedBytes = Unbounded, 200*mi }, gi},
+		{"what the AOF replays counts as data", func(f *fixture) { f.fixed(4096); f.c.Limit, f.c.ReplayBytes = 4*gi, 200*mi }, gi},
 		{"the record falls when the instance's own data fits", func(f *fixture) { lowered(f); f.c.UsedBytes = 200 * mi }, 512 * mi},
-		{"not while its AOF would need more", func(f *fixture) { lowered(f); f.c.UsedBytes, f.c.ReplayBytes = 200*mi, gi }, 2 * gi},
 		{"not while it loads", func(f *fixture) { lowered(f); f.c.Loaded = false }, 2 * gi},
 		{"and not without a pod", func(f *fixture) { lowered(f); f.c.Pod = PodAbsent }, 2 * gi},
 	} {

@@ -196,3 +196,15 @@ func TestALockFollowsSymbolicLinks(t *testing.T) {
 		t.Errorf("left behind: %v", got)
 	}
 }
+
+// A pipe takes writes and refuses a sync, so this shows that Complete syncs, and reports a failure.
+func TestAFileThatCannotBeSyncedIsNotComplete(t *testing.T) {
+	reader, writer, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer reader.Close()
+	if err := (&File{File: writer}).Complete(); err == nil {
+		t.Error("the file counts as durable")
+	}
+}

@@ -83,3 +83,45 @@ func TestAFirstUIDThatCannotBeStoredRefusesNoRole(t *testing.T) {
 		})
 	}
 }
+
+// slowStore is a store whose first Save waits until goOn is closed.
+type slowStore struct {
+	growing
+	first       sync.Once
+	began, goOn chan struct{}
+}
+
+func (s *slowStore) Save(state State) error {
+	s.first.Do(func() {
+		close(s.began)
+		<-s.goOn
+	})
+	return s.growing.Save(state)
+}
+
+// Requests that have waited for the disk behind a higher epoch must not store their own epochs afterwards.
+func TestEpochsThatWaitBehindAHigherOneAreNotStored(t *testing.T) {
+	store := &slowStore{began: make(chan struct{}), goOn: make(chan struct{})}
+	l := NewLedger(State{InstanceID: strings.Repeat("a", 40)}, store)
+	var started, all sync.WaitGroup
+	raise := func(epoch uint64) {
+		started.Add(1)
+		all.Go(func() {
+			started.Done()
+			if err := l.Raise(epoch); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	raise(100)
+	<-store.began
+	for epoch := range uint64(20) { // so many that some have reached the lock when the disk goes on
+		raise(epoch + 1)
+	}
+	started.Wait()
+	close(store.goOn)
+	all.Wait()
+	if store.fell || l.Stored() != 100 {
+		t.Errorf("stored %d, ledger says %d, fell %v", store.kept, l.Stored(), store.fell)
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/servertest"
@@ -231,4 +232,30 @@ func TestAPrimaryWhoseLogFailsHandsOver(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The base has a key whose first TTL has run out by the restart. A later command of the AOF has removed that TTL in time.
+func TestAKeyThatWasPersistedAfterTheBaseSurvivesARestart(t *testing.T) {
+	t.Parallel()
+	c, dir := newCluster(t, longLease), t.TempDir()
+	m := c.startDurable("demo-1", dir)
+	m.promote(1, 1)
+	client := m.Client(t)
+	var expiry time.Time
+	// A machine that stalls may let the key expire before PERSIST. The next attempt gives the key longer.
+	for ttl, rewrites := 250*time.Millisecond, 1; ; ttl, rewrites = 2*ttl, rewrites+1 {
+		expiry = time.Now().Add(ttl)
+		client.Must("OK", "SET", "key", "value", "PXAT", strconv.FormatInt(expiry.UnixMilli(), 10))
+		client.Do("BGREWRITEAOF")
+		client.AwaitInfo("persistence", "aof_rewrites", strconv.Itoa(rewrites))
+		client.AwaitInfo("persistence", "aof_rewrite_in_progress", "0")
+		if client.Text("PERSIST", "key") == "1" {
+			break
+		}
+	}
+	m.Stop(t)
+	time.Sleep(time.Until(expiry.Add(time.Millisecond)))
+	m = c.startDurable("demo-1", dir)
+	m.promote(2, 1)
+	m.Client(t).Must("value", "GET", "key")
 }

@@ -63,3 +63,19 @@ func TestTheAOFOfDataInDoubtDoesNotGiveWayToAFullResync(t *testing.T) {
 		t.Errorf("the AOF was discarded:\n%s", log)
 	}
 }
+
+func TestAFullResyncSetsAsideALibraryOfFunctionsThatTheNewPrimaryLacks(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, longLease)
+	primary, replica, stranger := c.start("demo-1"), c.start("demo-2"), c.start("demo-3")
+	primary.lead(replica)
+	primary.Client(t).Must("lib", "FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('f', function() return 'right' end)")
+	replica.caughtUp(primary)
+	stranger.promote(2, 1)
+	replica.Follow(instance.FollowRequest{
+		Epoch: 2, LeaseMillis: longLease, Primary: instance.Endpoint{Port: stranger.Port},
+		ReplicationID: stranger.status().History.ReplicationID,
+	})
+	replica.caughtUp(stranger)
+	replica.replacedData().Must("right", "FCALL", "f", "0")
+}
