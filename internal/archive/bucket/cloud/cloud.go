@@ -7,6 +7,7 @@ import (
 	"iter"
 	"log/slog"
 	"net/http"
+	"slices"
 	"strings"
 	"sync/atomic"
 
@@ -116,6 +117,8 @@ func (c *cloud) list(ctx context.Context, q bucket.Query, delimiter string) iter
 				yield("", err)
 				return
 			}
+			// S3 lists by key, but rclone 1.73 by age, in which parts that are uploaded in parallel overtake each other.
+			slices.SortFunc(page, func(a, b *blob.ListObject) int { return strings.Compare(a.Key, b.Key) })
 			for _, object := range page {
 				key := strings.TrimPrefix(object.Key, c.prefix)
 				if key <= q.After {
