@@ -18,7 +18,7 @@ spec:
   securityContext: {runAsNonRoot: true, runAsUser: 65532, seccompProfile: {type: RuntimeDefault}}
   containers:
     - name: store
-      image: docker.io/rclone/rclone:1.71
+      image: docker.io/rclone/rclone:1.73.3
       command: [rclone, serve, s3, /buckets, "--addr=:8333", "--auth-key=$(AWS_ACCESS_KEY_ID),$(AWS_SECRET_ACCESS_KEY)"]
       envFrom: [{secretRef: {name: store}}]
       ports: [{name: s3, containerPort: 8333}]

@@ -43,7 +43,7 @@ func start(t *testing.T, kind string, args ...string) *node {
 	return n
 }
 
-// binaryOf returns the program of a kind of server: lockstep, real, or one that hack/get-peer unpacks.
+// binaryOf returns the program of a kind of server: lockstep, real, arm64, or one that hack/get-peer unpacks.
 func binaryOf(t *testing.T, kind string) string {
 	t.Helper()
 	switch kind {
@@ -51,6 +51,8 @@ func binaryOf(t *testing.T, kind string) string {
 		return rig.Program(t, "lockstep-server")
 	case real:
 		return rig.Peer(t, rig.Redis)
+	case arm64:
+		return emulatedServer(t)
 	}
 	return rig.Peer(t, kind)
 }
