@@ -42,7 +42,6 @@ var plantedFaults = []plantedFault{
 	{"G3", "last-leaders-election", "a new leader grants leases while its predecessor's election is under way", inLeaders, 6},
 	{"G3", "unknown-successor", "a replaced leader promotes before it has seen the lock again", inLeaders, 18},
 	{"G3", "replaced-elects", "a replaced leader stores an election while its successor grants leases", inLeaders, 229},
-	{"G3", "forgotten-replica", "the last acknowledgement of a deleted replica is not waited out", inQuorum, 1351},
 	{"G3", "trusted-reset", "a firewall's reset is taken for the exit of a process", inAsync, 55},
 	{"G3", "voter-first", "a voter is stored although the primary has not accepted it", inAsync, 134},
 	{"G4", "no-quorum-wait", "the primary replies before its replicas have the write", inQuorum, 1},

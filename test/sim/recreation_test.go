@@ -27,6 +27,7 @@ func (w *world) createAgain() {
 	}
 	w.api.change(func(c *v1alpha1.LockstepCluster) {
 		c.UID, c.Annotations, c.Status = types.UID(fmt.Sprint("created-", versionOf(c))), nil, v1alpha1.LockstepClusterStatus{}
+		v1alpha1.SetDefaults(c) // the CRD has defaults for the status too
 	})
 	w.api.restoreLock()
 	w.recreated, w.quietUntil = true, w.now+5*time.Second
