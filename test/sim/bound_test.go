@@ -66,7 +66,7 @@ func (s *server) updatePromise(settled bool) {
 // checkGrace fails if a client learns of an unsafe write while a write as old as the primary's bound is unsafe, too.
 func (s *server) checkGrace(write int) {
 	w, terms := s.world, s.node.Sync()
-	if !s.machine.ActingPrimary() {
+	if s.machine == nil || !s.machine.ActingPrimary() {
 		return
 	}
 	s.updatePromise(false)
