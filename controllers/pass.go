@@ -136,7 +136,7 @@ func isRoutine(c *v1alpha1.LockstepCluster, obs decide.Observation, size *growth
 
 // keepUp looks after objects, users and pods. A failover may interrupt all of it: most webhooks are about pods.
 func (p *pass) keepUp(ctx context.Context) error {
-	stored := errors.Join(p.storeSettings(ctx), p.retractHealthy(ctx))
+	stored := errors.Join(p.storeSettings(ctx), p.status().RetractHealthy(ctx))
 	if apierrors.IsConflict(stored) {
 		return stored
 	}

@@ -9,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/internal/scope"
@@ -45,33 +44,6 @@ func (p *pass) report(ctx context.Context) error {
 		announceSetAside(p.Scope, was, next)
 	}
 	return err
-}
-
-// retractHealthy corrects the phase of a cluster whose primary has begun to hold writes back. The report cannot do that in
-// time: it follows the upkeep, and each request of the upkeep may take seconds.
-func (p *pass) retractHealthy(ctx context.Context) error {
-	primary, _ := p.Obs.Member(p.Cluster.Status.Primary)
-	if p.Cluster.Status.Phase != v1alpha1.PhaseHealthy || !holdsWritesBack(primary.View.Status) {
-		return nil
-	}
-	seen := decide.Reported(p.Cluster, p.Obs, p.Decision, p.Problems, p.Now()).Status
-	if seen.Phase == v1alpha1.PhaseHealthy {
-		return nil
-	}
-	next := p.Cluster.DeepCopy()
-	next.Status.Phase = seen.Phase
-	if meta.IsStatusConditionTrue(seen.Conditions, v1alpha1.ConditionReconciling) {
-		meta.SetStatusCondition(&next.Status.Conditions, *meta.FindStatusCondition(seen.Conditions, v1alpha1.ConditionReconciling))
-	}
-	return p.status().Store(ctx, next)
-}
-
-func holdsWritesBack(st *instance.Status) bool {
-	if st == nil {
-		return false
-	}
-	awaitsMemory := st.Memory != nil && st.Memory.WritesDelayed
-	return awaitsMemory || st.Pacing.HeldBack || st.Refusal != nil
 }
 
 // worthWriting reports whether the status says anything new. Offsets alone are worth
