@@ -39,7 +39,7 @@ wait_for_cluster() {
 	logs=$(node_folder "$CONTROL_PLANE")/log
 	wait_for 180 "the API server" "$logs/kube-apiserver.log" kubectl get --raw /readyz
 	say "the API server is ready"
-	kubectl apply -f "$HERE/manifests/" >"$logs/manifests.log" 2>&1 || {
+	manifests | kubectl apply -f - >"$logs/manifests.log" 2>&1 || {
 		show_tail "$logs/manifests.log"
 		fail "the manifests in $HERE/manifests could not be applied"
 	}
@@ -47,11 +47,28 @@ wait_for_cluster() {
 		wait_for 180 "node $worker to be Ready" "$(node_folder "$worker")/log/kubelet.log" worker_is_ready "$worker"
 	done
 	say "the ${#WORKERS[@]} workers are Ready"
+	[[ $NETWORK_POLICIES != enforced ]] || on_each_worker wait_for_enforcement
 	wait_for 120 "the default service account, without which no pod can be made" "$logs/kube-controller-manager.log" \
 		kubectl get serviceaccount default
 	wait_for 180 "the name server on every worker" "$logs/kube-controller-manager.log" names_are_served
 	wait_for 60 "services to be reachable on the control plane" "$logs/kube-proxy.log" services_are_reachable
 	say "names and services are there"
+}
+
+# manifests prints those that this cluster needs, as one stream.
+manifests() {
+	local name names=(dns storage)
+	[[ $NETWORK_POLICIES != enforced ]] || names+=(network-policies)
+	for name in "${names[@]}"; do
+		echo ---
+		sed "s|@DNS@|$DNS_SERVICE_ADDRESS|" "$HERE/manifests/$name.yaml"
+	done
+}
+
+# wait_for_enforcement WORKER returns when kube-network-policies reads the node's queue of packets.
+wait_for_enforcement() {
+	wait_for 120 "node $1 to enforce network policies" "$(node_folder "$1")/log/kube-network-policies.log" \
+		in_node "$1" grep -q . /proc/net/netfilter/nfnetlink_queue
 }
 
 worker_is_ready() { [[ $(readiness_of "$1") == True ]]; }

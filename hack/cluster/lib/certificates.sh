@@ -16,6 +16,7 @@ make_certificates() {
 	issue controller-manager /CN=system:kube-controller-manager
 	issue scheduler /CN=system:kube-scheduler
 	issue proxy /CN=system:kube-proxy
+	[[ $NETWORK_POLICIES != enforced ]] || issue network-policies /CN=kube-network-policies
 	for node in "${WORKERS[@]}"; do
 		# The kubelet serves logs and exec with the same certificate that it calls the API with.
 		issue "$node" "/O=system:nodes/CN=system:node:$node" "DNS:$node,IP:$(node_address "$node")"
@@ -67,7 +68,7 @@ write_kubeconfig() {
 		clusters:
 		- name: lockstep
 		  cluster:
-		    server: https://$API_ADDRESS:6443
+		    server: https://$(with_port "$API_ADDRESS" 6443)
 		    certificate-authority-data: $(base64 -w0 "$CERTIFICATES/ca.crt")
 		users:
 		- name: $1

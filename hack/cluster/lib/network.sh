@@ -12,6 +12,7 @@ make_network() {
 	ip -n "$SWITCH" link set bridge0 up
 	for node in "${NODES[@]}"; do
 		make_namespace "$(network_of "$node")"
+		enable_forwarding "$node"
 		plug_in "$node"
 		connect "$node"
 	done
@@ -27,6 +28,13 @@ make_namespace() {
 	ip netns add "$1"
 }
 
+enable_forwarding() {
+	local settings=(net.ipv4.ip_forward=1)
+	# While the kernel looks for a duplicate of a new link's address, no packet is forwarded to that link.
+	[[ $IP_FAMILY != IPv6 ]] || settings=(net.ipv6.conf.all.forwarding=1 net.ipv6.conf.default.accept_dad=0)
+	ip netns exec "$(network_of "$1")" sysctl -q -w "${settings[@]}"
+}
+
 # plug_in NODE lays its cable: eth0 in the node, port-NODE in the switch.
 plug_in() {
 	local network address
@@ -38,14 +46,13 @@ plug_in() {
 	fi
 	ip -n "$SWITCH" link set "port-$1" master bridge0 up
 	ip -n "$network" link set lo up
-	ip -n "$network" addr replace "$address/24" dev eth0
+	ip -n "$network" addr replace "$address/$NODE_PREFIX_LENGTH" dev eth0
 	ip -n "$network" link set eth0 up
 }
 
 make_routes() {
 	local network peer
 	network=$(network_of "$1")
-	ip netns exec "$network" sysctl -q -w net.ipv4.ip_forward=1
 	for peer in "${WORKERS[@]}"; do
 		[[ $peer == "$1" ]] || ip -n "$network" route replace "$(pod_subnet "$peer")" via "$(node_address "$peer")"
 	done

@@ -6,14 +6,6 @@ readonly CONTROL_PLANE=cp
 readonly WORKERS=(w1 w2 w3)
 readonly NODES=("$CONTROL_PLANE" "${WORKERS[@]}")
 
-# The nodes' own network, the pods' (one /24 a worker) and the services'.
-readonly NODE_NETWORK=10.99.0
-readonly POD_NETWORK=10.244
-readonly SERVICE_SUBNET=10.96.0.0/16
-readonly API_SERVICE_ADDRESS=10.96.0.1 # the first of the subnet: Kubernetes picks it
-readonly DNS_SERVICE_ADDRESS=10.96.0.10
-readonly API_ADDRESS=$NODE_NETWORK.10
-
 # The shortest time between two updates of the services' routes. Nodes read it when they
 # start, so it is to be given to `up` of a cluster that is down.
 readonly PROXY_SYNC=${CLUSTER_PROXY_SYNC:-100ms}
@@ -35,16 +27,55 @@ readonly LOCK=/run/lockstep-cluster.lock
 # Built programs. They outlive the cluster and the clone that built them.
 readonly CACHE=${XDG_CACHE_HOME:-${HOME:-/root}/.cache}/lockstep/cluster
 
+# option NAME DEFAULT prints what the cluster was started with. Without a cluster, that is the variable CLUSTER_NAME.
+option() {
+	local variable=CLUSTER_$1
+	if [[ -d $STATE ]]; then
+		cat "$STATE/options/$1" 2>/dev/null || echo "$2" # an earlier release kept no options
+	else
+		echo "${!variable:-$2}"
+	fi
+}
+
+IP_FAMILY=$(option IP_FAMILY IPv4)
+NETWORK_POLICIES=$(option NETWORK_POLICIES ignored)
+readonly IP_FAMILY NETWORK_POLICIES
+
+# The nodes' own network, the pods' (a part of it for each worker) and the services'.
+if [[ $IP_FAMILY == IPv6 ]]; then
+	readonly NODE_PREFIX=fd00:99:: NODE_PREFIX_LENGTH=64
+	readonly POD_SUBNET=fd00:244::/32 WORKER_POD_SUBNET=fd00:244:N::/64
+	readonly SERVICE_PREFIX=fd00:96:: SERVICE_SUBNET=fd00:96::/112
+	readonly ANY_ADDRESS=::
+else
+	readonly NODE_PREFIX=10.99.0. NODE_PREFIX_LENGTH=24
+	readonly POD_SUBNET=10.244.0.0/16 WORKER_POD_SUBNET=10.244.N.0/24
+	readonly SERVICE_PREFIX=10.96.0. SERVICE_SUBNET=10.96.0.0/16
+	readonly ANY_ADDRESS=0.0.0.0
+fi
+readonly API_SERVICE_ADDRESS=${SERVICE_PREFIX}1 # the first of the subnet: Kubernetes picks it
+readonly DNS_SERVICE_ADDRESS=${SERVICE_PREFIX}10
+readonly API_ADDRESS=${NODE_PREFIX}10
+
+# with_port ADDRESS PORT joins them, with brackets around an IPv6 address.
+with_port() {
+	if [[ $1 == *:* ]]; then
+		echo "[$1]:$2"
+	else
+		echo "$1:$2"
+	fi
+}
+
 # node_address NODE prints its address on the nodes' network.
 node_address() {
 	case $1 in
 	"$CONTROL_PLANE") echo "$API_ADDRESS" ;;
-	w[1-9]) echo "$NODE_NETWORK.1${1#w}" ;;
+	w[1-9]) echo "${NODE_PREFIX}1${1#w}" ;;
 	esac
 }
 
 # pod_subnet WORKER prints the subnet from which its pods get their addresses.
-pod_subnet() { echo "$POD_NETWORK.${1#w}.0/24"; }
+pod_subnet() { echo "${WORKER_POD_SUBNET/N/${1#w}}"; }
 
 network_of() { echo "$NAMESPACE_PREFIX-$1"; }
 

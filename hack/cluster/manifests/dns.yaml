@@ -70,7 +70,7 @@ apiVersion: v1
 kind: Service
 metadata: {name: kube-dns, namespace: kube-system, labels: {k8s-app: kube-dns}}
 spec:
-  clusterIP: 10.96.0.10
+  clusterIP: "@DNS@" # filled in by `up`
   selector: {k8s-app: kube-dns}
   trafficDistribution: PreferSameNode
   ports:

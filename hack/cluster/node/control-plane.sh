@@ -24,7 +24,7 @@ run_apiserver() {
 	# shellcheck disable=SC2054 # the commas belong to the flags
 	local flags=(
 		--etcd-servers=http://127.0.0.1:2379
-		--bind-address=0.0.0.0 --advertise-address="$API_ADDRESS" --secure-port=6443
+		--bind-address="$ANY_ADDRESS" --advertise-address="$API_ADDRESS" --secure-port=6443
 		--service-cluster-ip-range="$SERVICE_SUBNET"
 		--cert-dir="$FOLDER" --client-ca-file="$CERTIFICATES/ca.crt"
 		--tls-cert-file="$CERTIFICATES/apiserver.crt" --tls-private-key-file="$CERTIFICATES/apiserver.key"

@@ -13,4 +13,4 @@ clusterCIDR: "@PODS@"
 nftables: {minSyncPeriod: @PROXY_SYNC@}
 # The size of the connection table is the machine's, not ours to change.
 conntrack: {maxPerCore: 0}
-healthzBindAddress: "0.0.0.0:10256"
+healthzBindAddress: "@HEALTH@"

@@ -8,6 +8,7 @@ start_worker() {
 	supervise containerd run_containerd
 	supervise kubelet run_kubelet
 	supervise kube-proxy run_worker_proxy
+	[[ $NETWORK_POLICIES != enforced ]] || supervise kube-network-policies run_network_policies
 }
 
 # Pods are connected point to point and routed, also between two of one node: so
@@ -25,7 +26,7 @@ write_cni_configuration() {
 		        "type": "host-local",
 		        "dataDir": "/var/lib/cni",
 		        "ranges": [[{"subnet": "$(pod_subnet "$NODE")"}]],
-		        "routes": [{"dst": "0.0.0.0/0"}]
+		        "routes": [{"dst": "$ANY_ADDRESS/0"}]
 		      }
 		    },
 		    {"type": "portmap", "capabilities": {"portMappings": true}}
@@ -52,10 +53,24 @@ run_proxy() {
 	exec kube-proxy --config=/run/kube-proxy.yaml
 }
 
+# kube-network-policies judges the first packet of each connection, which it reads from a queue. Its own rules for that
+# need nftables' queue statement (CONFIG_NFT_QUEUE). On a kernel without it, the program logs the failure and reads the
+# queue all the same, so a rule of iptables fills the queue too. While nobody reads it, new connections are dropped.
+run_network_policies() {
+	local queue=100 iptables=iptables
+	local rule=(FORWARD --match conntrack --ctstate NEW --jump NFQUEUE --queue-num "$queue")
+	[[ $IP_FAMILY != IPv6 ]] || iptables=ip6tables
+	"$iptables" --check "${rule[@]}" 2>/dev/null || "$iptables" --append "${rule[@]}" || return
+	until [[ -S $CONTAINERD_SOCKET ]]; do sleep 0.05; done # containerd tells it a new pod's address before the API does
+	exec "$STATE/kube-network-policies" --kubeconfig="$CERTIFICATES/network-policies.kubeconfig" --hostname-override="$NODE" \
+		--nfqueue-id="$queue" --fail-open=false --strict-mode=false
+}
+
 # fill_in FILE NAME makes /run/FILE for this node, or the node of that name,
 # from the FILE beside this one.
 fill_in() {
 	sed -e "s|@CERTIFICATES@|$CERTIFICATES|; s|@NODE@|$2|; s|@STATE@|$STATE|" \
-		-e "s|@DNS@|$DNS_SERVICE_ADDRESS|; s|@ADDRESS@|$(node_address "$NODE")|; s|@PODS@|$POD_NETWORK.0.0/16|; s|@PROXY_SYNC@|$PROXY_SYNC|" \
+		-e "s|@DNS@|$DNS_SERVICE_ADDRESS|; s|@ADDRESS@|$(node_address "$NODE")|; s|@PODS@|$POD_SUBNET|; s|@PROXY_SYNC@|$PROXY_SYNC|" \
+		-e "s|@HEALTH@|$(with_port "$ANY_ADDRESS" 10256)|" \
 		"$HERE/node/$1" >"/run/$1"
 }
