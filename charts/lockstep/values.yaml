@@ -62,6 +62,12 @@ metrics:
   # -- Mark the operator's pods with prometheus.io/scrape.
   scrapeAnnotations: true
 
+networkPolicy:
+  # -- Create a NetworkPolicy for connections to the operator's pods. It leaves egress alone.
+  create: false
+  # -- Who may connect to the port of metrics, as in a NetworkPolicy's "from"; empty means everybody.
+  metrics: []
+
 # See docs/monitoring.md. podMonitor and rules need the CRDs of the Prometheus Operator.
 monitoring:
   # -- Labels of these objects, by which Prometheus selects them.

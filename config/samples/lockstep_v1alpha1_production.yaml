@@ -42,4 +42,8 @@ spec:
         whenUnsatisfiable: DoNotSchedule
   # The Services have cluster IPs only. docs/production.md says how to expose one safely.
   tls: {}
-  networkPolicy: {} # clients of this namespace only
+  networkPolicy:
+    clients:
+      - podSelector: {} # this namespace
+    metrics:
+      - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}} # where Prometheus runs
