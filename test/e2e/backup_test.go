@@ -19,9 +19,6 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/storetest"
 )
 
-// controlPlane is the address at which pods reach what a test starts: see hack/cluster.
-const controlPlane = "10.99.0.10"
-
 func (c *cluster) admitTo(store storetest.Store) {
 	c.t.Helper()
 	if err := kube.Create(c.t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "s3"}, StringData: store.Env}); err != nil {

@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"fmt"
+	"net/url"
 	"os"
 	"strconv"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
@@ -42,6 +44,9 @@ const (
 // kube is the client of all tests; it is safe for concurrent use.
 var kube client.WithWatch
 
+// controlPlane is the address at which pods reach what a test starts: see hack/cluster.
+var controlPlane string
+
 func TestMain(m *testing.M) {
 	if os.Getenv(envEnable) == "" {
 		fmt.Printf("e2e: skipped: %s is not set. Run `make test-e2e`, which brings up a cluster first.\n", envEnable)
@@ -63,12 +68,18 @@ func connect() error {
 	utilruntime.Must(corev1.AddToScheme(scheme))
 	utilruntime.Must(discoveryv1.AddToScheme(scheme))
 	utilruntime.Must(coordinationv1.AddToScheme(scheme))
+	utilruntime.Must(networkingv1.AddToScheme(scheme))
 	utilruntime.Must(storagev1.AddToScheme(scheme))
 	utilruntime.Must(v1alpha1.AddToScheme(scheme))
 	config, err := ctrl.GetConfig()
 	if err != nil {
 		return fmt.Errorf("read KUBECONFIG: %w", err)
 	}
+	apiServer, err := url.Parse(config.Host)
+	if err != nil {
+		return fmt.Errorf("read the API server's address: %w", err)
+	}
+	controlPlane = apiServer.Hostname()
 	config.QPS, config.Burst = 200, 400 // the tests poll; client-side throttling would measure itself
 	kube, err = client.NewWithWatch(config, client.Options{Scheme: scheme})
 	if err != nil {
