@@ -59,17 +59,13 @@ func TestPrometheusOperatorScrapesAndAlerts(t *testing.T) {
 			p.mustEvaluateEveryAlert()
 			p.awaitSeries(0, `up == 0 or ALERTS{severity="critical"}`)
 
-			// With every instance frozen, there is none to promote.
-			var thaw []func()
-			for _, pod := range c.instancePods() {
-				_, undo := freezeProcess(c, &pod)
-				thaw = append(thaw, undo)
-			}
+			// The quota keeps the deleted pods away. A kubelet would restart killed or frozen servers before the alert fires.
+			runKubectl(t, "create", "quota", "no-pods", "-n", c.namespace, "--hard=pods=0")
+			runKubectl(t, "wait", "quota/no-pods", "-n", c.namespace, "--for=jsonpath={.status.hard.pods}=0")
+			runKubectl(t, "delete", "pods", "-n", c.namespace, "--all", "--grace-period=1", "--wait=false")
 			alert := fmt.Sprintf(`ALERTS{alertname="LockstepNoPrimary", alertstate="firing", %s}`, tt.clusterLabels)
 			p.awaitSeries(1, alert)
-			for _, undo := range thaw {
-				undo()
-			}
+			runKubectl(t, "delete", "quota/no-pods", "-n", c.namespace)
 			p.awaitSeries(0, alert)
 		})
 	}
