@@ -668,18 +668,18 @@ func TestAWebhookThatHangsDoesNotKeepAClusterHealthyWhoseWritesWait(t *testing.T
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
 	s.operator.stop()
-	primary := s.world.byName("demo-1")
-	s.world.change(func() { primary.noRoom = true })
+	var hangs atomic.Bool
 	s.operator = s.startOperator(func(what string) error {
 		if what == "apply ConfigMap" {
+			hangs.Store(true)
 			return errNoAnswer
 		}
 		return nil
 	})
-	s.eventuallyCondition(v1alpha1.ConditionReconciling, metav1.ConditionTrue, v1alpha1.ReasonGrowing, "writes wait")
-	if phase := s.get("demo").Status.Phase; phase != v1alpha1.PhaseUpdating {
-		t.Errorf("the phase is %s, want %s", phase, v1alpha1.PhaseUpdating)
-	}
+	s.eventually("the operator waits for the webhook", func() (bool, string) { return hangs.Load(), "" })
+	primary := s.world.byName("demo-1")
+	s.world.change(func() { primary.noRoom = true })
+	s.eventuallyCluster("the phase Updating", func(c *v1alpha1.LockstepCluster) bool { return c.Status.Phase == v1alpha1.PhaseUpdating })
 }
 
 // TestAWebhookThatHangsDoesNotDelayASecondFailover: within a minute of the first, it did not interrupt even its own cluster's request.

@@ -105,7 +105,9 @@ func (p *pass) run(ctx context.Context) error {
 	}
 	commanded = errors.Join(commanded, p.routes().Sync(ctx))
 	p.Obs.Unrouted = p.memory.routes.Unrouted()
-	interrupted, kept := p.schedule.RunUpkeep(ctx, p.Key, p.keepUp)
+	views := func() map[string]decide.View { return p.Fleet.Views(p.Key, 0) }
+	watchdog := status.Watchdog{Client: p.Scope.Client, Key: p.Key, Views: views, Memory: &p.memory.status}
+	interrupted, kept := p.schedule.RunUpkeep(ctx, p.Key, func(ctx context.Context) error { return watchdog.During(ctx, p.keepUp) })
 	if interrupted || p.primaryLost() {
 		p.schedule.DeferUpkeep(p.Key)
 		return errors.Join(settled, commanded)
@@ -136,7 +138,7 @@ func isRoutine(c *v1alpha1.LockstepCluster, obs decide.Observation, size *growth
 
 // keepUp looks after objects, users and pods. A failover may interrupt all of it: most webhooks are about pods.
 func (p *pass) keepUp(ctx context.Context) error {
-	stored := errors.Join(p.storeSettings(ctx), p.status().RetractHealthy(ctx))
+	stored := p.storeSettings(ctx)
 	if apierrors.IsConflict(stored) {
 		return stored
 	}

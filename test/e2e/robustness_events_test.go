@@ -91,9 +91,18 @@ func (e *episode) killThrice() {
 	}
 	victim := []string{e.victim()}
 	lift := e.webhook.set(podBinding, admission{refuses: victim[0]})
-	e.begin(robustness.Fault{Name: victim[0] + " is killed, and finds no node", Impairs: victim, Stops: victim}, lift)
+	e.begin(robustness.Fault{Name: victim[0] + " is killed, and finds no node", Impairs: victim, Stops: victim}, func() {
+		lift()
+		// The scheduler backs off for up to 10 s, so the fault lasts until it has tried again.
+		within(watchedOutage, func() bool { return e.hasNode(victim[0]) })
+	})
 	e.destroyPod(victim[0])
 	e.primaryOff = true
+}
+
+func (e *episode) hasNode(instance string) bool {
+	pod := &corev1.Pod{}
+	return kube.Get(context.Background(), client.ObjectKey{Namespace: e.namespace, Name: instance}, pod) == nil && pod.Spec.NodeName != ""
 }
 
 // destroyPod leaves a server no time to hand over.

@@ -1,5 +1,5 @@
 // Package status writes a cluster's status by compare-and-swap, and notices when the API server refuses or drops a
-// part of it (crd.go). What the status says is decided by package decide.
+// part of it (crd.go). What the status says is decided by package decide, except for the stopgap in watchdog.go.
 //
 // A Memory belongs to its cluster's reconcile.
 package status
