@@ -7,6 +7,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
 	"github.com/lockstep-db/lockstep/server/internal/pause"
+	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 )
 
@@ -31,7 +32,27 @@ type stopping struct {
 	succeededAt time.Duration // when another instance was seen to take over; 0: not yet
 
 	readersUntil time.Duration // a replica serves up to this moment; 0: it does not wait for its readers
+	standstill   standstill
 }
+
+// standstill is the time for which replicas have lacked writes and acknowledged none of them. Writers need not be held for
+// replicas that have stood still all through the wait for a successor.
+type standstill struct {
+	confirmed int64 // the sum of the replicas' offsets
+	since     time.Duration
+}
+
+func (w *standstill) observe(replicas []*link.Feed, behind bool, now time.Duration) {
+	var confirmed int64
+	for _, replica := range replicas {
+		confirmed += replica.Progress().Confirmed
+	}
+	if !behind || confirmed != w.confirmed {
+		*w = standstill{confirmed: confirmed, since: now}
+	}
+}
+
+func (w *standstill) hasLasted(limit, now time.Duration) bool { return now-w.since >= limit }
 
 // stopStep is how far a shutdown has come. The steps follow each other in this order, and a
 // shutdown may skip any of them.
@@ -69,6 +90,7 @@ func (s *Server) shutdown(o shutdownOptions) error {
 	s.core.SetStopping(true)
 	s.process.TellStopping()
 	s.statusChanged()
+	s.stopping.standstill.observe(s.repl.Replicas(), false, s.clock.Elapsed())
 	if !o.now && s.awaitSuccessor() {
 		return nil
 	}
@@ -94,7 +116,7 @@ func (o shutdownOptions) hurries(step stopStep) bool {
 func (s *Server) awaitReplicas() error {
 	st := s.stopping
 	st.step, st.deadline = stopAwaitsReplicas, 0
-	if st.now || s.config.ShutdownTimeout == 0 || !s.repl.Behind() {
+	if st.now || !s.repl.Behind() || st.standstill.hasLasted(s.shutdownTimeout(), s.clock.Elapsed()) {
 		return s.finishShutdown()
 	}
 	st.deadline = s.clock.Elapsed() + s.shutdownTimeout()
@@ -113,6 +135,8 @@ func (s *Server) shutdownCron() {
 	if st == nil || s.stopped {
 		return
 	}
+	now := s.clock.Elapsed()
+	st.standstill.observe(s.repl.Replicas(), s.repl.Behind(), now)
 	// Nobody is here to take an error: cancelShutdown has told those who wait.
 	switch st.step {
 	case stopAwaitsSuccessor:
@@ -120,7 +144,7 @@ func (s *Server) shutdownCron() {
 			_ = s.awaitReplicas()
 		}
 	case stopAwaitsReplicas:
-		if !s.repl.Behind() || s.clock.Elapsed() >= st.deadline {
+		if !s.repl.Behind() || now >= st.deadline || st.standstill.hasLasted(s.shutdownTimeout(), now) {
 			_ = s.finishShutdown()
 		}
 	case stopAwaitsLog:

@@ -76,6 +76,26 @@ func TestAPrimaryThatIsToldToEndServesUntilItHasHandedOver(t *testing.T) {
 	}
 }
 
+// Writers were held for a second shutdown-timeout, although the only replica was cut off.
+func TestAPrimaryThatEndsHoldsNoWriterForAReplicaThatStandsStill(t *testing.T) {
+	c := newCluster(t, longLease)
+	old, next := leavingPair(t, c, "--shutdown-timeout", "1")
+	writer := old.Client(t)
+	writer.Must("OK", "SET", "key", "replicated")
+	writer.Must("1", "WAIT", "1", "0")
+	next.Signal(t, syscall.SIGSTOP)
+	t.Cleanup(next.Kill)
+	writer.Must("OK", "SET", "key", "only here")
+	old.Signal(t, syscall.SIGTERM)
+	log := old.awaitEnd()
+	if !strings.Contains(log, "0 of 1 replicas are in sync") {
+		t.Skip("not applicable: the replica has acknowledged the write before it was stopped")
+	}
+	if strings.Contains(log, "Waiting for replicas") {
+		t.Errorf("writers were held:\n%s", log)
+	}
+}
+
 // TestClientsAreSentAwayWhileTheLastSnapshotIsWritten: they were accepted by the kernel,
 // and waited for a server that did nothing but save.
 func TestClientsAreSentAwayWhileTheLastSnapshotIsWritten(t *testing.T) {
