@@ -12,6 +12,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/redis/go-redis/v9"
 
@@ -134,16 +135,17 @@ func (e *episode) play(results robustness.Results) *robustness.Record {
 	e.watch()
 	e.round.meet("watched", nil)
 	e.heal()
+	e.awaitEvicted()
 	recovered := e.awaitRecovery()
 	stopClients()
 
 	var final redis.Cmdable
 	if recovered {
-		client := redis.NewUniversalClient(&redis.UniversalOptions{
+		reader := redis.NewUniversalClient(&redis.UniversalOptions{
 			Addrs: []string{e.writersAddress()()}, Password: e.secret, IsClusterMode: e.Kind.Sharded, ReadTimeout: settle,
 		})
-		defer client.Close()
-		final = client
+		defer reader.Close()
+		final = reader
 	}
 	record, err := e.recorder.Finish(e.t.Context(), final)
 	succeed(e.t, err)
@@ -238,6 +240,27 @@ func within(limit time.Duration, holds func() bool) bool {
 		}
 	}
 	return false
+}
+
+// awaitEvicted records that Kubernetes has evicted the pod of a node that was away for long. That fault outlasts the node's.
+func (e *episode) awaitEvicted() {
+	pod := &corev1.Pod{}
+	if kube.Get(e.t.Context(), client.ObjectKey{Namespace: e.namespace, Name: e.primary}, pod) != nil {
+		return
+	}
+	evicted := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.DisruptionTarget && c.Reason == "DeletionByTaintManager"
+	})
+	if !evicted || pod.DeletionTimestamp == nil {
+		return
+	}
+	end := e.recorder.Begin(robustness.Fault{Name: "Kubernetes has evicted " + e.primary, Impairs: []string{e.primary}})
+	defer end()
+	within(settle, func() bool {
+		next := &corev1.Pod{}
+		err := kube.Get(e.t.Context(), client.ObjectKeyFromObject(pod), next)
+		return err == nil && next.UID != pod.UID && next.Status.Phase == corev1.PodRunning
+	})
 }
 
 // awaitRecovery reports whether the cluster becomes Healthy. A loss that no healing undoes may need a person's consent.
