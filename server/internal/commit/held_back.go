@@ -25,6 +25,8 @@ type holds struct {
 const (
 	// notableHold is how long writers have to wait between two ticks, which are a second apart, for the second to count.
 	notableHold = 200 * time.Millisecond
+	// notableStall is how long replies have to wait for the quorum without any progress. In that mode every reply waits a little.
+	notableStall = time.Second
 	// A hold is reported after holdBegins such seconds in a row, and until holdEnds seconds have passed without one. The
 	// difference keeps the cluster's status from flapping.
 	holdBegins, holdEnds = 2, 5
@@ -43,7 +45,8 @@ func (c *Core) timeHold() {
 func (c *Core) judgeHolds() {
 	c.timeHold()
 	h := &c.holds
-	notable := h.total-h.reported >= notableHold
+	quorumStalls := c.Quorum() && c.AwaitingReplicas() > 0 && h.at-c.quorum.timeoutFrom >= notableStall
+	notable := h.total-h.reported >= notableHold || quorumStalls
 	h.reported = h.total
 	if notable == h.lasting {
 		h.streak = 0

@@ -91,7 +91,11 @@ func TestStories(t *testing.T) {
 			"1s tick held=true culprit=true waited=2s",
 		"and outlasts a short rest": "cluster bound write reply=release 2s reply=none 1s tick 1s tick ack relieve " +
 			"1s tick 1s tick 1s tick 1s tick held=true 1s tick held=false waited=2s",
-		"a single wait is not": "cluster bound write reply=release 2s reply=none 1s tick ack relieve 1s tick 1s tick held=false waited=1s",
+		"so is a quorum that stands still": "cluster quorum write reply=advance 1s tick held=false 1s tick held=true",
+		"but not one that answers": "cluster quorum write reply=advance 500ms tick ack reply=release " +
+			"write reply=advance 500ms tick held=false",
+		"a single wait is not": "cluster bound write reply=release 2s reply=none 1s tick ack relieve " +
+			"1s tick 1s tick held=false waited=1s",
 
 		"a move does not pause for a target that lags": "cluster bulk reply=none 500ms move refusal=CatchingUp write reply=release",
 		"but slows the writers": "cluster bulk reply=none 500ms move ack-some bulk surging=true reply=none ack relieve surging=false " +

@@ -15,6 +15,7 @@ Each cell is an episode on the [local Kubernetes](../../hack/cluster/README.md):
 struck by an event, and healed. [One judge](../internals/robustness.md) holds all episodes to the [guarantees](../guarantees.md).
 
 The figures are of commit %s, from %d episodes that cover %d of the %d pairs. Empty cells have not been played.
+An episode was played again if its fault has been mended since.
 The machine had %.0f runnable threads a core in the median, and the outages are shorter on an idle one.
 
 A cell has the longest time without an acknowledged write through the Service, the number of acknowledged writes that were lost,
