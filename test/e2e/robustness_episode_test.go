@@ -47,6 +47,8 @@ type episode struct {
 	delay    time.Duration
 	impaired bool
 	cures    []func() // of the faults, in the order in which those began
+	// untilRecovery end the faults that no cure undoes, such as the loss of an instance's data.
+	untilRecovery []func()
 
 	// The event sets these.
 	lasts      time.Duration // when to heal even if writes flow or stand still; 0: when the watch is over
@@ -137,6 +139,9 @@ func (e *episode) play(results robustness.Results) *robustness.Record {
 	e.heal()
 	e.awaitEvicted()
 	recovered := e.awaitRecovery()
+	for _, end := range e.untilRecovery {
+		end()
+	}
 	stopClients()
 
 	var final redis.Cmdable

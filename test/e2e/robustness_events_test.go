@@ -173,6 +173,8 @@ func (e *episode) cutPower() {
 
 // loseVolume deletes an instance's claim and pod. The instance gets an empty volume on the same node.
 func (e *episode) loseVolume(instance string) {
+	lacksData := robustness.Fault{Name: instance + " has lost its data", Impairs: []string{instance}}
+	e.untilRecovery = append(e.untilRecovery, e.recorder.Begin(lacksData))
 	e.volumes.offerOn(e.volumeOf(instance).node)
 	succeed(e.t, kube.Delete(context.Background(), e.claimOf(instance)))
 	e.destroyPod(instance)
@@ -185,9 +187,10 @@ func (e *episode) losePrimaryVolume() {
 }
 
 func (e *episode) failDisk() {
-	victim := e.victim()
-	volume := e.volumeOf(victim)
-	e.begin(robustness.Fault{Name: "the disk of " + victim + " fails for 10 s", Impairs: []string{victim}}, volume.Work)
+	victim := []string{e.victim()}
+	volume := e.volumeOf(victim[0])
+	// The fault outlasts the ten seconds, because the file system stays shut down until the pod is replaced.
+	e.begin(robustness.Fault{Name: "the disk of " + victim[0] + " fails for 10 s", Impairs: victim, BlocksDisks: victim}, volume.Work)
 	volume.Fail()
 	time.Sleep(10 * time.Second)
 	volume.Work()
