@@ -88,3 +88,21 @@ func awaitClient(t *testing.T, observer *servertest.Client, id, what string, ok 
 		return nil
 	})
 }
+
+// While a slow API server delayed a switchover, abandoned writes stayed at the former primary, and ran at its successor.
+func TestARequestThatWaitsForASuccessorEndsWithItsClient(t *testing.T) {
+	t.Parallel()
+	old, next := pair(t, longLease)
+	observer := old.Client(t)
+	observer.Must("OK", "CLIENT", "TRACKING", "ON") // such a client is not proxied, and so does not wait
+	observer.Must("OK", "SET", "key", "value")
+	client := old.Client(t)
+	id := client.Text("CLIENT", "ID")
+	old.must(old.Orders().Handover(old.Context(), instance.HandoverRequest{
+		Epoch: 1, TargetInstanceID: next.status().InstanceID, TimeoutMillis: 500, PatienceMillis: instance.MaxPatienceMillis,
+	}))
+	client.Send("RPUSH", "mail", "abandoned")
+	awaitClient(t, observer, id, "is held back", heldBack.MatchString)
+	client.Close()
+	awaitClient(t, observer, id, "is gone", func(line string) bool { return line == "" })
+}

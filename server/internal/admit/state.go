@@ -115,7 +115,7 @@ func (s State) HoldsWrites() bool { return s.Any(WritesPaused | Congested | Thro
 // OnlyBusy reports whether writes wait for nothing but the server's own work: its disk, a snapshot, eviction, MIGRATE or
 // the next event-loop iteration.
 func (s State) OnlyBusy() bool {
-	return s.Any(Congested|Throttled) && !s.Any(WritesPaused|Paced|AwaitsGrowth)
+	return s.Any(Congested|Throttled) && !s.Any(WritesPaused|Paced|AwaitsGrowth|HandedOver)
 }
 
 // changesBlocked are the states in which the server changes no data on its own initiative, as by expiry or eviction:
