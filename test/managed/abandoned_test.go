@@ -96,13 +96,16 @@ func TestARequestThatWaitsForASuccessorEndsWithItsClient(t *testing.T) {
 	observer := old.Client(t)
 	observer.Must("OK", "CLIENT", "TRACKING", "ON") // such a client is not proxied, and so does not wait
 	observer.Must("OK", "SET", "key", "value")
-	client := old.Client(t)
-	id := client.Text("CLIENT", "ID")
+	client, reader := old.Client(t), old.Client(t)
+	id, readerID := client.Text("CLIENT", "ID"), reader.Text("CLIENT", "ID")
 	old.must(old.Orders().Handover(old.Context(), instance.HandoverRequest{
 		Epoch: 1, TargetInstanceID: next.status().InstanceID, TimeoutMillis: 500, PatienceMillis: instance.MaxPatienceMillis,
 	}))
+	reader.Send("GET", "key") // in mode Quorum, a read had all waiting requests tried again in every iteration of the event loop
+	awaitClient(t, observer, readerID, "is held back", heldBack.MatchString)
 	client.Send("RPUSH", "mail", "abandoned")
 	awaitClient(t, observer, id, "is held back", heldBack.MatchString)
 	client.Close()
 	awaitClient(t, observer, id, "is gone", func(line string) bool { return line == "" })
+	awaitClient(t, observer, readerID, "still waits for the successor", heldBack.MatchString)
 }

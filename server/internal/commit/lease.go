@@ -123,7 +123,8 @@ func (c *Core) awaitConfirmation(now time.Duration) {
 // request waits if the server was too busy to read the acknowledgements, and AwaitsLease then begins the wait for a
 // confirmation.
 func (c *Core) AwaitsLease() bool {
-	if now := c.host.Elapsed(); c.wasTooBusy(now) {
+	// Only a primary's lease can be confirmed. Any other wait would end with the next Ready, and begin again at once.
+	if now := c.host.Elapsed(); c.machine.ActingPrimary() && c.wasTooBusy(now) {
 		c.awaitConfirmation(now)
 	}
 	return c.lease.confirmTimer != nil && c.lease.expiredWhileBusy
