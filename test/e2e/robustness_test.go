@@ -36,7 +36,7 @@ const mostPlays = 2
 func TestRobustness(t *testing.T) {
 	results := robustness.Results(os.Getenv(envResults))
 	if results == "" {
-		t.Skip("takes two hours: run make test-robustness")
+		t.Skip("takes an hour: run make test-robustness")
 	}
 	plan, err := robustness.Plan(uint64(number(t, envSeed, 1)), os.Getenv(envOnly))
 	succeed(t, err)
