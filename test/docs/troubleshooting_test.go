@@ -33,13 +33,13 @@ func entries(t *testing.T, page string) (names []string) {
 	return names
 }
 
-func TestEveryReasonThatNeedsAPersonIsInTroubleshooting(t *testing.T) {
-	explained := entries(t, "docs/troubleshooting.md")
+func TestEveryReasonThatNeedsActionHasARemedy(t *testing.T) {
+	explained := entries(t, "docs/reference/reasons.md")
 	var reasons []string
 	for _, reason := range apiConstants(t, "Reason") {
 		reasons = append(reasons, reason.value)
 		if !slices.Contains(explained, reason.value) && !slices.Contains(needNobody, reason.value) {
-			t.Errorf("no row of docs/troubleshooting.md begins with `%s`: add one that says what to do, or add the reason to needNobody", reason.value)
+			t.Errorf("no row of docs/reference/reasons.md begins with `%s`: add one that says what to do, or add the reason to needNobody", reason.value)
 		}
 	}
 	for _, reason := range needNobody {
