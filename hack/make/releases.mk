@@ -1,7 +1,7 @@
 ##@ Against earlier releases
 
 # The newest first.
-RELEASED = ca67115f d3c02946 c41b6082 104309af 3b3996ba fca52b6a
+RELEASED = 20fbb563 ca67115f d3c02946 c41b6082 104309af 3b3996ba fca52b6a
 # The releases that compress their links: one for each format of the frames.
 COMPRESSING = c41b6082 104309af
 # The last version whose servers refuse fields that they do not know, and the last without passwords.

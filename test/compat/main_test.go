@@ -15,7 +15,7 @@ import (
 )
 
 // releases are the commits that were released, the newest first.
-var releases = []string{"ca67115f", "d3c02946", "c41b6082", "104309af", "3b3996ba", "fca52b6a", "7df572e"}
+var releases = []string{"20fbb563", "ca67115f", "d3c02946", "c41b6082", "104309af", "3b3996ba", "fca52b6a", "7df572e"}
 
 // The releases that first had a feature.
 const (
