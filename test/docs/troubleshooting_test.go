@@ -50,14 +50,14 @@ func TestEveryReasonThatNeedsActionHasARemedy(t *testing.T) {
 }
 
 func TestEveryPhaseIsExplained(t *testing.T) {
-	explained := entries(t, "docs/operations.md")
+	explained := entries(t, "docs/reference/phases.md")
 	phases := apiConstants(t, "Phase")
 	if len(phases) == 0 {
 		t.Fatal("found no phases; has their form changed?")
 	}
 	for _, phase := range phases {
 		if !slices.Contains(explained, phase.value) {
-			t.Errorf("no row of docs/operations.md begins with `%s`", phase.value)
+			t.Errorf("no row of docs/reference/phases.md begins with `%s`", phase.value)
 		}
 	}
 }
