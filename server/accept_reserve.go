@@ -12,7 +12,7 @@ import (
 // shards. So a server of a cluster, and a shard, accepts a few connections above maxclients. Each of them is a stranger until it introduces itself as a
 // replica, which replicas do with their first request. The server answers every other request of
 // a stranger as Redis does at maxclients, and disconnects a silent stranger when the next one
-// comes.
+// comes. The kubectl plugin gets in the same way, by REPLCONF, if its user may send that command.
 
 // spareConnections is how many strangers there can be. A replica introduces itself within a round
 // trip, so it has time to do so even when many clients connect at once.

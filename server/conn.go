@@ -7,6 +7,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/pubsub"
+	"github.com/lockstep-db/lockstep/server/internal/waits"
 	"github.com/lockstep-db/lockstep/server/internal/watch"
 	"github.com/lockstep-db/lockstep/server/internal/wire"
 	"github.com/lockstep-db/lockstep/server/link"
@@ -86,6 +87,7 @@ type conn struct {
 	files   *filesMet    // what its request needs from files; nil: nothing
 	blocked *blocking    // waits for something (WAIT, pause); nil when not
 	inLine  placeInLine  // among those that are held back
+	wait    waits.Wait   // see noteWait
 
 	netInput, netOutput int64 // bytes, for CLIENT LIST
 	commands            int64
@@ -113,6 +115,7 @@ func (s *Server) closeConn(c *conn) {
 	}
 	c.flags |= flagClosed
 	s.core.Forget(&c.session)
+	s.noteWait(c)
 	s.endTransaction(c)
 	if c.files != nil {
 		s.forgetFiles(c)

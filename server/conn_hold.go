@@ -45,6 +45,7 @@ func (c *conn) hasWaitedLong() bool {
 func (s *Server) holdBack(c *conn) {
 	c.flags |= flagPaused
 	s.paused[c] = struct{}{}
+	s.noteWait(c)
 	if p := &c.inLine; p.number == 0 || p.commands != c.commands {
 		s.placesInLine++
 		*p = placeInLine{s.placesInLine, c.commands, s.clock.Mono}
@@ -61,6 +62,7 @@ func (s *Server) release(c *conn) {
 	}
 	delete(s.paused, c)
 	c.flags &^= flagPaused
+	s.noteWait(c)
 	if c.has(flagReadStopped) && !c.has(flagCloseAfterReply) {
 		s.readOn(c)
 	}

@@ -43,13 +43,15 @@ var infoSections = []infoSection{
 	}},
 	{"keyspace", true, (*Server).infoKeyspace},
 	{"keysizes", false, func(s *Server, b *telemetry.Info) { b.Keysizes(s.keyspace) }},
+	{"waits", false, (*Server).infoWaits},
 	{"debug", false, (*Server).infoDebug},
 }
 
 // selectedBy reports whether an argument of INFO asks for the section.
 func (sec *infoSection) selectedBy(arg []byte) bool {
-	return foldIs(arg, sec.name) || sec.standard && foldIs(arg, "default") ||
-		sec.name != "debug" && (foldIs(arg, "all") || foldIs(arg, "everything"))
+	onlyByName := sec.name == "debug" || sec.name == "waits"
+	asksForAll := foldIs(arg, "all") || foldIs(arg, "everything")
+	return foldIs(arg, sec.name) || (sec.standard && foldIs(arg, "default")) || (asksForAll && !onlyByName)
 }
 
 func (s *Server) cmdInfo(call *command.Call) {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/server/internal/commit"
 	"github.com/lockstep-db/lockstep/server/internal/telemetry"
+	"github.com/lockstep-db/lockstep/server/internal/waits"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
@@ -164,6 +165,10 @@ func (s *Server) deliver(c *conn, action commit.Action) {
 	if c.has(flagClosed | flagCloseNow) {
 		action = commit.Drop
 	}
+	if action == commit.Advance && !c.has(flagPaused) { // the wait of the earlier replies ends, and that of the later ones begins
+		s.stats.Waits.Set(&c.wait, waits.None, s.clock.Mono)
+	}
+	s.noteWait(c)
 	switch action {
 	case commit.Drop:
 		s.closeConn(c)

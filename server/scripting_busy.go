@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/keys"
+	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/reactor"
 )
 
@@ -98,6 +100,23 @@ func (r *scriptRun) busy() command.ReplyError {
 		return errBusyEval
 	}
 	return errBusyFunction
+}
+
+// running describes the script that is under way, for LOADPROFILE; nil if there is none.
+func (sc *scripting) running() *telemetry.Execution {
+	run := sc.run
+	if run == nil {
+		return nil
+	}
+	c := run.c
+	spec, err := sc.server.commands.Resolve(run.command, true)
+	if err != nil {
+		return nil
+	}
+	return &telemetry.Execution{
+		Call: &command.Call{Args: run.command, DBIndex: c.db, FromPrimary: c.has(flagPrimary)}, Spec: spec, Keys: new(keys.Refs),
+		Took: sc.server.clock.Elapsed() - run.started, Peer: c.peer, Name: c.name, User: c.user,
+	}
 }
 
 // serveWhileBusy runs a turn of the loop in the middle of a command. First it sets aside what

@@ -213,8 +213,8 @@ func New(o Options) (*Server, error) {
 func (s *Server) newTable() *command.Table {
 	t := command.NewTable()
 	s.telemetry = telemetry.NewRecorder(telemetry.Host{Commands: t, Stats: &s.stats, Clock: &s.clock, Noticef: s.log.Noticef,
-		Config: func() *config.Config { return s.config },
-		After:  func(d time.Duration, f func()) *reactor.Timer { return s.reactor.After(d, f) }})
+		Config: func() *config.Config { return s.config }, Running: s.scripts.running,
+		After: func(d time.Duration, f func()) *reactor.Timer { return s.reactor.After(d, f) }})
 	t.Add(commanddoc.Describe(slices.Concat(s.connectionSpecs(), s.transactionSpecs(), s.scriptSpecs(), s.serverSpecs(),
 		s.telemetry.Specs(), s.clusterSpecs(), s.pubsub.Specs(), s.replicationSpecs(), s.absentSpecs(),
 		[]*command.Spec{s.managed.keyStats.Spec()}))...)

@@ -44,6 +44,9 @@ func (s *Session) Pending() bool { return s.pending }
 // Held reports whether the session's replies wait for the quorum or for the AOF.
 func (s *Session) Held() bool { return s.waitsFor == forQuorum || s.waitsFor == forLog }
 
+// AwaitsQuorum reports whether the session's replies wait for the quorum.
+func (s *Session) AwaitsQuorum() bool { return s.waitsFor == forQuorum }
+
 // Drained is called when the host has sent all of the session's replies. The session then no longer needs a lease.
 func (s *Session) Drained() { s.leaseGeneration = 0 }
 

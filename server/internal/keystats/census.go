@@ -22,6 +22,8 @@ type question struct {
 	globs   []string
 	sample  int // names
 	largest int // keys
+	// sampleOther limits the sample to the keys that match no glob.
+	sampleOther bool
 }
 
 // tally sums up some keys.
@@ -81,12 +83,13 @@ func (c *census) add(db *store.DB, e store.Entry, now int64) {
 	if n := len(c.databases); n == 0 || c.databases[n-1].index != db.Index() {
 		c.databases = append(c.databases, databaseTallies{index: db.Index(), groups: make([]tally, len(c.globs)+1)})
 	}
-	c.databases[len(c.databases)-1].groups[c.matcher.groupOf(name)].add(e, size)
+	group := c.matcher.groupOf(name)
+	c.databases[len(c.databases)-1].groups[group].add(e, size)
 
 	if c.biggest.admits(float64(size)) {
 		c.biggest.add(describe(db, e, size), float64(size))
 	}
-	if c.sample == 0 || len(name) > longestMatched {
+	if c.sample == 0 || len(name) > longestMatched || (c.sampleOther && group < len(c.globs)) {
 		return
 	}
 	luck := 1 / (1 - rand.Float64())

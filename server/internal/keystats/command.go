@@ -42,9 +42,9 @@ func (s *Stats) Spec() *command.Spec {
 		{Name: "get", Arity: 3, Flags: flags | command.Loading, Run: s.cmdGet},
 		{Name: "stop", Arity: 3, Flags: flags | command.Loading, Run: s.cmdStop},
 		arg.HelpSpec(
-			"START [MATCH <glob>] [SAMPLE <n>] [GROUPS <n> <glob> ...]",
+			"START [MATCH <glob>] [SAMPLE|SAMPLE-OTHER <n>] [GROUPS <n> <glob> ...]",
 			"    Count all keys in the background, each for the first of GROUPS that matches. Returns an ID.",
-			"    MATCH leaves other keys out. SAMPLE also returns up to <n> names.",
+			"    MATCH leaves other keys out. SAMPLE also returns up to <n> names, and SAMPLE-OTHER only names that match no group.",
 			"GET <id>", "    Return the progress, or the result. A walk ends 30 seconds after the last GET.",
 			"STOP <id>", "    End the walk, and forget its result."),
 	}}
@@ -65,11 +65,11 @@ func parseQuestion(args [][]byte) (question, error) {
 				return q, fmt.Errorf("MATCH takes a pattern of 1 to %d bytes", keymetrics.MaxNameBytes)
 			}
 			q.match = slices.Clone(value)
-		case arg.Is(option, "sample"):
+		case arg.Is(option, "sample"), arg.Is(option, "sample-other"):
 			if !isInt || n < 0 || n > largestSample {
 				return q, fmt.Errorf("SAMPLE takes a number from 0 to %d", largestSample)
 			}
-			q.sample = int(n)
+			q.sample, q.sampleOther = int(n), arg.Is(option, "sample-other")
 		case arg.Is(option, "groups"):
 			if !isInt || n < 0 || n > int64(min(keymetrics.MaxGroups, len(args))) {
 				return q, fmt.Errorf("GROUPS takes a number from 0 to %d, and then as many patterns", keymetrics.MaxGroups)

@@ -29,12 +29,17 @@ const (
 	never = time.Duration(math.MaxInt64)
 )
 
+// Viewer is the name of the connections of "kubectl lockstep top". Their commands are left out, or an idle server would show little else.
+const Viewer = "kubectl-lockstep-top"
+
 // Host is what a Profiler uses of its server.
 type Host struct {
 	Elapsed func() time.Duration
 	After   func(time.Duration, func())
 	// Exponential returns a random number with an exponential distribution and the mean 1.
 	Exponential func() float64
+	// Running returns the script that is running, with the time that it has taken so far, or nil.
+	Running func() *Sample
 }
 
 // Profiler samples commands.
@@ -70,6 +75,11 @@ type Sample struct {
 	// Duplicate says that other commands account for the same time. The sample is dropped, which leaves the chances of
 	// those commands as they are.
 	Duplicate bool
+}
+
+// isLoad reports whether a sample belongs in the profile. The acknowledgements of replicas are nobody's load.
+func (s Sample) isLoad() bool {
+	return !s.Duplicate && s.Client.Name != Viewer && s.Command != "replconf"
 }
 
 // Client is who has sent a command. The connections of one process count as one client.

@@ -18,7 +18,9 @@ type server struct {
 
 func newServer(t *testing.T) *server {
 	s := &server{Host: parttest.New(t, 1)}
-	s.profiler = New(Host{Elapsed: s.Elapsed, After: s.Later, Exponential: rand.New(rand.NewPCG(1, 2)).ExpFloat64})
+	s.profiler = New(Host{
+		Elapsed: s.Elapsed, After: s.Later, Exponential: rand.New(rand.NewPCG(1, 2)).ExpFloat64, Running: func() *Sample { return nil },
+	})
 	s.Commands.Add(s.profiler.Spec())
 	return s
 }

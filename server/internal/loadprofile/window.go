@@ -54,7 +54,7 @@ func (w *window) add(s Sample, calls float64) {
 	c := cost{time: time.Duration(calls * float64(s.Took)), calls: calls, samples: 1}
 	w.samples++
 	w.line += c.time
-	if s.Duplicate {
+	if !s.isLoad() {
 		return
 	}
 	w.total = w.total.plus(c)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // What the control groups allow this process. The kernel ends a process that needs more memory,
@@ -54,7 +55,18 @@ func ContainerMemory(root fs.FS) (least int64) {
 }
 
 // ContainerCPU is how many cores the process may use; 0 when there is no limit.
-func ContainerCPU(root fs.FS) (least float64) {
+func ContainerCPU(root fs.FS) float64 { return ContainerCPULimit(root).Cores }
+
+// CPULimit is the tightest limit on a process's CPU time. The zero value is no limit.
+type CPULimit struct {
+	Cores float64
+	// Throttled is the length of all periods in which the kernel has stopped the group. The kernel's own sum of the stops
+	// counts each processor, so it can grow faster than time passes.
+	Throttled time.Duration
+}
+
+// ContainerCPULimit reads the limit, and how often it was reached.
+func ContainerCPULimit(root fs.FS) (tightest CPULimit) {
 	controlGroups(root, "cpu", func(version int, dir string) {
 		var quota, period int64 // microseconds
 		if version == 1 {
@@ -66,11 +78,27 @@ func ContainerCPU(root fs.FS) (least float64) {
 		if quota <= 0 || period <= 0 {
 			return
 		}
-		if cores := float64(quota) / float64(period); least == 0 || cores < least {
-			least = cores
+		throttled := time.Duration(throttledPeriods(root, dir)*period) * time.Microsecond
+		limit := CPULimit{Cores: float64(quota) / float64(period), Throttled: throttled}
+		switch {
+		case tightest.Cores == 0 || limit.Cores < tightest.Cores:
+			tightest = limit
+		case limit.Cores == tightest.Cores: // a pod has the limit of its only container, and either group may be the one that is stopped
+			tightest.Throttled = max(tightest.Throttled, limit.Throttled)
 		}
 	})
-	return least
+	return tightest
+}
+
+// throttledPeriods is 0 if the group does not say.
+func throttledPeriods(root fs.FS, dir string) int64 {
+	stat, _ := fs.ReadFile(root, path.Join(dir, "cpu.stat"))
+	for line := range strings.Lines(string(stat)) {
+		if count, found := strings.CutPrefix(line, "nr_throttled "); found {
+			return number(strings.TrimSpace(count))
+		}
+	}
+	return 0
 }
 
 // firstNumber reads a limit. 0 and less stand for none, as does the word max.

@@ -3,6 +3,7 @@ package process
 import (
 	"testing"
 	"testing/fstest"
+	"time"
 )
 
 func TestTheMemoryLimitOfAContainerIsFound(t *testing.T) {
@@ -59,5 +60,19 @@ func TestTheCPULimitOfAContainerIsFound(t *testing.T) {
 				t.Errorf("%v, want %v", got, tc.want)
 			}
 		})
+	}
+}
+
+func TestTheThrottlingOfAPodCountsForItsContainer(t *testing.T) {
+	file := func(text string) *fstest.MapFile { return &fstest.MapFile{Data: []byte(text + "\n")} }
+	root := fstest.MapFS{
+		"proc/self/cgroup":                  file("0::/pod/server"),
+		"sys/fs/cgroup/pod/server/cpu.max":  file("50000 100000"),
+		"sys/fs/cgroup/pod/server/cpu.stat": file("nr_periods 90\nnr_throttled 2\nthrottled_usec 7"),
+		"sys/fs/cgroup/pod/cpu.max":         file("50000 100000"),
+		"sys/fs/cgroup/pod/cpu.stat":        file("nr_periods 90\nnr_throttled 30\nthrottled_usec 7"),
+	}
+	if got, want := ContainerCPULimit(root), (CPULimit{Cores: 0.5, Throttled: 3 * time.Second}); got != want {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

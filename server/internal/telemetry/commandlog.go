@@ -108,7 +108,7 @@ func (r *Recorder) Notable(took time.Duration, requestBytes, replyBytes int) boo
 func (r *Recorder) Note(e Execution) {
 	call, spec, took := e.Call, e.Spec, e.Took
 	if r.profile.Due() {
-		r.sample(e)
+		r.profile.Observe(e.sample())
 	}
 	if took >= stallTime {
 		r.logStall(e)

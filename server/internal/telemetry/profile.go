@@ -7,8 +7,8 @@ import (
 	"github.com/lockstep-db/lockstep/server/internal/loadprofile"
 )
 
-// sample passes a command to the load profile.
-func (r *Recorder) sample(e Execution) {
+// sample is what the load profile gets of a command.
+func (e Execution) sample() loadprofile.Sample {
 	s := loadprofile.Sample{Took: e.Took, Command: e.Spec.FullName(), Database: e.Call.DBIndex, Duplicate: e.Duplicate}
 	if refs := e.Keys.Of(e.Spec, e.Call.Args); len(refs) > 0 {
 		s.Key = e.Call.Args[refs[0].Index]
@@ -21,7 +21,7 @@ func (r *Recorder) sample(e Execution) {
 			s.Client.User = e.User.Name()
 		}
 	}
-	r.profile.Observe(s)
+	return s
 }
 
 // hostOf takes the port off an address, and the brackets off one of IPv6.

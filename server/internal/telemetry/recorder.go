@@ -22,6 +22,8 @@ type Host struct {
 	Clock    *reactor.Clock
 	After    func(time.Duration, func()) *reactor.Timer
 	Noticef  func(format string, args ...any)
+	// Running returns the script that is running, or nil.
+	Running func() *Execution
 }
 
 // Recorder keeps the commands and events that stand out.
@@ -43,6 +45,12 @@ func NewRecorder(host Host) Recorder {
 		Elapsed:     func() time.Duration { return host.Clock.Elapsed() },
 		After:       func(d time.Duration, f func()) { host.After(d, f) },
 		Exponential: rand.ExpFloat64,
+		Running: func() *loadprofile.Sample {
+			if script := host.Running(); script != nil {
+				return new(script.sample())
+			}
+			return nil
+		},
 	})}
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/acl"
+	"github.com/lockstep-db/lockstep/server/internal/waits"
 )
 
 // Stats are the counters of INFO since the start or CONFIG RESETSTAT.
@@ -31,6 +32,7 @@ type Stats struct {
 	OutputLimits     int64
 	Denied           [acl.Reasons]int64 // by reason
 	EvictedClients   int64
+	Waits            waits.Meter
 	ReleasedBefore   int // objects that the keyspace had released when these counters began
 
 	Timed      bool          // latency-tracking: histograms are kept

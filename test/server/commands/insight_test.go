@@ -173,3 +173,56 @@ func TestASlowCommandIsLoggedOnceWithoutItsArguments(t *testing.T) {
 		t.Errorf("the log is:\n%s", log)
 	}
 }
+
+func TestTheLoadProfileNamesAScriptThatKeepsTheServerBusy(t *testing.T) {
+	server := servertest.Start(t, "--busy-reply-threshold", "10")
+	viewer, app := server.Client(t), server.Client(t)
+	app.Must("OK", "CLIENT", "SETNAME", "reports")
+	app.Send("EVAL", "while true do end", "1", "orders", "a secret")
+	var reply any
+	servertest.Until(t, "the script runs", func() error {
+		if reply = viewer.Do("LOADPROFILE"); reply == nil || asMap(reply)["running"] == nil {
+			return io.EOF
+		}
+		return nil
+	})
+	viewer.Must("OK", "SCRIPT", "KILL")
+	script := asMap(asMap(reply)["running"])
+	if script["command"] != "eval" || script["name"] != "reports" || script["key"] != "orders" || script["time-ns"].(int64) < 10e6 {
+		t.Errorf("the script is %v", script)
+	}
+	if strings.Contains(fmt.Sprint(reply), "secret") {
+		t.Errorf("the reply has an argument: %v", reply)
+	}
+}
+
+func TestTheLoadProfileLeavesOutItsViewer(t *testing.T) {
+	server := servertest.Start(t)
+	viewer, app := server.Client(t), server.Client(t)
+	viewer.Must("OK", "CLIENT", "SETNAME", "kubectl-lockstep-top")
+	var reply any
+	servertest.Until(t, "a window is complete", func() error {
+		viewer.Do("INFO")
+		app.Do("COMMAND")
+		if reply = viewer.Do("LOADPROFILE"); reply == nil {
+			return io.EOF
+		}
+		return nil
+	})
+	if profile := asMap(reply); len(profile["clients"].([]any)) != 1 || len(profile["commands"].([]any)) != 1 {
+		t.Errorf("the profile is %v", profile)
+	}
+}
+
+func TestAPausedWriterCountsAsWaiting(t *testing.T) {
+	server := servertest.Start(t)
+	admin, writer := server.Client(t), server.Client(t)
+	admin.Must("OK", "CLIENT", "PAUSE", "600000", "WRITE")
+	writer.Send("SET", "key", "value")
+	admin.AwaitInfo("waits", "lockstep_wait_pause_clients", "1")
+	admin.Must("OK", "CLIENT", "UNPAUSE")
+	writer.Receive()
+	if waits := admin.Info("waits"); waits["lockstep_wait_pause_clients"] != "0" || waits["lockstep_wait_pause_count"] != "1" {
+		t.Errorf("after the pause: %v", waits)
+	}
+}
