@@ -52,7 +52,7 @@ func (p *pass) dropAcceptedLoss(ctx context.Context) error {
 			return err
 		}
 		p.Note("LossNotNeeded", "Failover",
-			"%s is the primary and nothing was lost: the annotation %s is removed, so that it cannot count for a later loss",
+			"%s is the primary and nothing was lost: the annotation %s is removed, so that it cannot apply to a later loss",
 			p.Cluster.Status.Primary, name)
 	}
 	return nil
@@ -107,6 +107,6 @@ func (p *pass) answerResync(ctx context.Context, instance string) error {
 	if p.Cluster.Annotations[v1alpha1.AnnotationResync] != instance {
 		return nil
 	}
-	p.NoteOf(instance, "ResyncStarted", "Resync", "%s restarts with an empty volume, and does a full resync", instance)
+	p.NoteOf(instance, "ResyncStarted", "Resync", "%s restarts with an empty volume, and takes a full resync", instance)
 	return p.dropAnnotation(ctx, v1alpha1.AnnotationResync)
 }

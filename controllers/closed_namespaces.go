@@ -55,7 +55,7 @@ func (c ClosedNamespaces) Start(ctx context.Context) error {
 		}
 		// The API server may be away, which is no news about the namespaces.
 		if open, _, err := OpenNamespaces(ctx, c.Live, c.Names); err == nil && len(open) > 0 {
-			return fmt.Errorf("there is more to look after: the namespaces %v can be read now", open)
+			return fmt.Errorf("there is more to manage: the namespaces %v can be read now", open)
 		}
 	}
 }

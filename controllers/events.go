@@ -149,7 +149,8 @@ func (p *pass) announceMembers() {
 				m.Name, written, kept, p.Cluster.Name, p.Cluster.Namespace, st.SavedTail.File)
 		}
 		if m.Name != p.Cluster.Status.Primary && now.resyncedUnasked(before) {
-			p.WarnOf(m.Name, "FullResync", "Follow", "%s has done another full resync: %s; if that happens often, raise spec.replication.backlog", m.Name, lastLinkError(st))
+			p.WarnOf(m.Name, "FullResync", "Follow",
+				"%s has needed another full resync: %s; if that happens often, raise spec.replication.backlog", m.Name, lastLinkError(st))
 		}
 	}
 }

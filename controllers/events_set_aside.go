@@ -19,7 +19,7 @@ func announceSetAside(s *scope.Scope, was, next *v1alpha1.LockstepCluster) {
 		case now == nil || (now.File == before.File && now.GaveWay == before.GaveWay):
 		case now.GaveWay:
 			s.WarnOf(m.Name, "SetAsideRemoved", "Follow",
-				"%s has removed %s, with data that a full resync had replaced, before its week was over: "+
+				"%s has removed %s, its copy of the data from before a full resync, sooner than the usual week: "+
 					"the volume needed the space; raise spec.storage.size to keep such data next time", m.Name, now.File)
 		default:
 			replaces := ""
@@ -27,7 +27,7 @@ func announceSetAside(s *scope.Scope, was, next *v1alpha1.LockstepCluster) {
 				replaces = ", in place of " + before.File
 			}
 			s.WarnOf(m.Name, "DataSetAside", "Follow",
-				"%s keeps the data that its full resync replaces for a week, in %s on its volume%s. "+
+				"%s has saved its data before a full resync, and keeps that copy for a week in %s on its volume%s. "+
 					"To bring keys back: kubectl lockstep restore-keys -n %s %s --set-aside %[1]s --match 'PATTERN' --replace",
 				m.Name, now.File, replaces, next.Namespace, next.Name)
 		}

@@ -135,6 +135,7 @@ func TestANewClusterFindsWhatAdmissionAllows(t *testing.T) {
 	s.succeeds(s.client.Create(t.Context(), limits))
 	s.create("demo", spec)
 	// The kubelet of these tests reports no resources, like one that cannot resize pods.
-	s.eventuallyCondition(v1alpha1.ConditionCanGrow, metav1.ConditionFalse, v1alpha1.ReasonResizeRefused, "no memory limit above 512Mi")
+	s.eventuallyCondition(v1alpha1.ConditionCanGrow, metav1.ConditionFalse, v1alpha1.ReasonResizeRefused,
+		"refuses a memory limit above 512Mi")
 	s.eventuallyAsksFor("demo-1", "5Gi")
 }

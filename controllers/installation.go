@@ -60,7 +60,8 @@ func (p *pass) leaveTo(other string) {
 		return
 	}
 	p.memory.leftTo = other
-	p.Warn("LeftAlone", "Reconcile", "the operator %s leaves this cluster alone, because the operator %s looks after it: uninstall one of the two, or give them different namespaces to look after", p.Installation, other)
+	p.Warn("LeftAlone", "Reconcile", "the operator %s ignores this cluster, because the operator %s manages it: "+
+		"uninstall one of the two, or give them different namespaces to manage", p.Installation, other)
 }
 
 // takeOn stores that this installation looks after the cluster, before it first acts.

@@ -36,7 +36,7 @@ type conditionMetrics struct {
 	latest sync.Map // types.NamespacedName -> []metav1.Condition, which is never changed
 }
 
-var conditionDesc = prometheus.NewDesc("lockstep_operator_cluster_condition", "1 for the present status and reason of each condition.",
+var conditionDesc = prometheus.NewDesc("lockstep_operator_cluster_condition", "1 for the current status and reason of each condition.",
 	[]string{"namespace", "cluster", "condition", "status", "reason"}, nil)
 
 // Describe implements prometheus.Collector.
@@ -65,7 +65,7 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 		}, append([]string{"reason"}, labels...)),
 		duration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "lockstep_operator_failover_duration_seconds",
-			Help:    "Time from the suspicion, or from the beginning of a planned change, until the new primary takes writes and is routed to.",
+			Help:    "Time from a suspected failure or a planned change until the new primary accepts writes and is routed to.",
 			Buckets: []float64{.025, .05, .1, .25, .5, 1, 2, 3, 5, 10, 30, 60},
 		}, labels),
 		lost: prometheus.NewCounterVec(prometheus.CounterOpts{
@@ -86,7 +86,7 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 		}, labels),
 		refused: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "lockstep_operator_refused_status_writes_total",
-			Help: "Statuses that the API server refused as invalid. The operator works on, and stores the decisions alone.",
+			Help: "Statuses that the API server refused as invalid. The operator continues, and stores only its decisions.",
 		}, labels),
 		epoch: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "lockstep_operator_cluster_epoch",

@@ -722,7 +722,7 @@ func TestAClusterBelongsToOneInstallationUntilThatIsGone(t *testing.T) {
 	}
 	taken(time.Now())
 	s.operator = s.startOperator(nil)
-	s.eventuallyEvent("LeftAlone", "elsewhere/lockstep-operator looks after it")
+	s.eventuallyEvent("LeftAlone", "elsewhere/lockstep-operator manages it")
 	s.kill("demo-1")
 	if c := s.get("demo"); c.Status.Epoch != 1 || c.Status.Operator != "elsewhere/lockstep-operator" {
 		t.Errorf("the cluster was not left alone: %s, operator %s", describe(c), c.Status.Operator)

@@ -47,9 +47,11 @@ func (s sharedLock) Start(ctx context.Context) error {
 			continue
 		}
 		told = other
-		log.FromContext(ctx).Info("another installation in this namespace leads, so this one does nothing", "deployment", own, "leads", other)
+		log.FromContext(ctx).Info("another installation in this namespace is the leader, so this one does nothing",
+			"deployment", own, "leads", other)
 		s.events.Eventf(s.pod(ctx, pod), nil, corev1.EventTypeWarning, "LockShared", "Lead",
-			"%s does nothing, because %s is another installation in the same namespace and leads: uninstall one of the two, or give it a namespace of its own", own, other)
+			"%s does nothing, because another installation in the same namespace, %s, is the leader: "+
+				"uninstall one of the two, or give it a namespace of its own", own, other)
 	}
 }
 

@@ -43,7 +43,7 @@ type UserSpec struct {
 	// "~cache:* +@read +@write -@dangerous".
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=1024
-	// +kubebuilder:validation:XValidation:rule="self.matches('^[(]?([-+~%&][^ \\t\\r\\n]+|(?i:(all|reset)(keys|channels|commands|dbs)|nocommands)[)]?|(?i:db=)[^ \\t\\r\\n]+|[()])( +[(]?([-+~%&][^ \\t\\r\\n]+|(?i:(all|reset)(keys|channels|commands|dbs)|nocommands)[)]?|(?i:db=)[^ \\t\\r\\n]+|[()]))*$')",message="users: rules must be words of ACL SETUSER about commands (+get -@dangerous), keys (~cache:*) and channels (&news) with spaces between them; the password belongs into the Secret of passwordSecret, and a user is on as long as it is listed"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[(]?([-+~%&][^ \\t\\r\\n]+|(?i:(all|reset)(keys|channels|commands|dbs)|nocommands)[)]?|(?i:db=)[^ \\t\\r\\n]+|[()])( +[(]?([-+~%&][^ \\t\\r\\n]+|(?i:(all|reset)(keys|channels|commands|dbs)|nocommands)[)]?|(?i:db=)[^ \\t\\r\\n]+|[()]))*$')",message="users: rules must be words of ACL SETUSER about commands (+get -@dangerous), keys (~cache:*) and channels (&news) with spaces between them; the password belongs in the Secret of passwordSecret, and a user is enabled as long as it is listed"
 	Rules string `json:"rules"`
 
 	// databases that the user may select and use; all of them when it is left out. They

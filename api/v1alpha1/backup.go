@@ -67,40 +67,38 @@ type BackupSpec struct {
 
 	StoreAccess `json:",inline"`
 
-	// encryption asks the store to encrypt objects otherwise than the bucket's default.
+	// encryption asks the store to encrypt objects differently from the bucket's default.
 	// +optional
 	Encryption StoreEncryption `json:"encryption,omitzero"`
-	// interval is how long a write waits for its upload. Left out, it is 5s.
+	// interval is how long a write waits for its upload. The default is 5s.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+(s|m))+$') && duration(self) >= duration('1s') && duration(self) <= duration('5m')",message="backup.interval must be a duration between 1s and 5m"
 	// +optional
 	Interval *metav1.Duration `json:"interval,omitempty"`
-	// schedule of base backups: five cron fields in UTC, or "@every 6h". Left out, it is @daily.
+	// schedule of base backups: five cron fields in UTC, or "@every 6h". The default is @daily.
 	// +kubebuilder:validation:MaxLength=128
 	// +kubebuilder:validation:XValidation:rule="self.matches('^(@[a-z]+|@every [0-9hms]+|[^ ]+( +[^ ]+){4})$')",message="backup.schedule must be five cron fields such as '0 3 * * *', or @daily, or '@every 6h'"
 	// +optional
 	Schedule string `json:"schedule,omitempty"`
-	// retention is how far back a restore can go, such as 7d or 36h; 0d keeps everything.
-	// Left out, it is 30d.
+	// retention is how far back a restore can go, such as 7d or 36h; 0d keeps everything. The default is 30d.
 	// +kubebuilder:validation:MaxLength=8
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[0-9]{1,4}[dh]$')",message="backup.retention must be days or hours, such as 30d or 36h"
 	// +optional
 	Retention string `json:"retention,omitempty"`
-	// drillSchedule says when a pod with an instance's resources restores the archive and
-	// compares digests; written like schedule, or Never. Left out, it is "0 4 * * *". The
-	// first drill follows the first base backup.
+	// drillSchedule says when a pod with an instance's resources restores the archive and compares digests; written
+	// like schedule, or Never. The default is "0 4 * * *". The first drill follows the first base backup.
 	// +kubebuilder:validation:MaxLength=128
 	// +kubebuilder:validation:XValidation:rule="self.matches('^(Never|@[a-z]+|@every [0-9hms]+|[^ ]+( +[^ ]+){4})$')",message="backup.drillSchedule must be five cron fields such as '0 4 * * *', or @daily, or '@every 6h', or Never"
 	// +optional
 	DrillSchedule string `json:"drillSchedule,omitempty"`
-	// resources of the archiver. Left out, it requests 50m and 128Mi, with a limit of 256Mi.
+	// resources of the archiver. If unset, it requests 50m and 128Mi, with a limit of 256Mi.
 	// +kubebuilder:validation:XValidation:rule="!has(self.limits) || !('memory' in self.limits) || type(self.limits['memory']) == string && self.limits['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.limits['memory'])) || quantity(string(self.limits['memory'])).compareTo(quantity('0')) == 0 || quantity(string(self.limits['memory'])).compareTo(quantity('16Mi')) >= 0 || oldSelf.hasValue() && has(oldSelf.value().limits) && 'memory' in oldSelf.value().limits && oldSelf.value().limits['memory'] == self.limits['memory']",optionalOldSelf=true,message="backup.resources.limits.memory must be at least 16Mi: write 512Mi, because 512m is half a byte and 512 is 512 bytes"
 	// +kubebuilder:validation:XValidation:rule="!has(self.requests) || !('memory' in self.requests) || type(self.requests['memory']) == string && self.requests['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.requests['memory'])) || quantity(string(self.requests['memory'])).compareTo(quantity('0')) == 0 || quantity(string(self.requests['memory'])).compareTo(quantity('1M')) >= 0 || oldSelf.hasValue() && has(oldSelf.value().requests) && 'memory' in oldSelf.value().requests && oldSelf.value().requests['memory'] == self.requests['memory']",optionalOldSelf=true,message="backup.resources.requests.memory must be at least 1M: write 512Mi, because 512m is half a byte and 512 is 512 bytes"
 	// +optional
 	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
-	// scratchClassName is a storage class from which the drill gets a volume for its restore.
-	// Left out, it requests that space on its node's disk.
+	// scratchClassName is a storage class from which the drill gets a volume for its restore. If unset, it requests
+	// that space on its node's disk.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	ScratchClassName string `json:"scratchClassName,omitempty"`
@@ -125,8 +123,8 @@ type ArchiveSource struct {
 
 	StoreAccess `json:",inline"`
 
-	// clusterName is the cluster that wrote the archive. Left out, it is this cluster's name.
-	// In the template of a shard set it names a set, and id is that set's UID.
+	// clusterName is the cluster that wrote the archive. The default is this cluster's name. In the template of a
+	// shard set it names a set, and id is that set's UID.
 	// +kubebuilder:validation:MaxLength=50
 	// +kubebuilder:validation:Pattern=`^[a-z]([-a-z0-9]*[a-z0-9])?$`
 	// +optional

@@ -5,19 +5,17 @@ import corev1 "k8s.io/api/core/v1"
 // BootstrapSpec says where the data of a new cluster comes from.
 //
 // +kubebuilder:validation:XValidation:rule="[has(self.replicaOf), has(self.snapshot), has(self.recovery), has(self.upload)].exists_one(given, given)",message="bootstrap needs one of replicaOf, snapshot and recovery, or upload; leave bootstrap out for a cluster that begins empty"
-// +kubebuilder:validation:XValidation:rule="has(self.replicaOf) == has(oldSelf.replicaOf)",message="bootstrap.replicaOf cannot be exchanged with snapshot or recovery: create a second cluster for the other beginning; to leave the old server for good, remove bootstrap"
+// +kubebuilder:validation:XValidation:rule="has(self.replicaOf) == has(oldSelf.replicaOf)",message="bootstrap.replicaOf cannot be exchanged with snapshot or recovery: create a second cluster from the other source; to stop replicating from the old server, remove bootstrap"
 type BootstrapSpec struct {
-	// replicaOf names a server whose data the cluster moves in: a Redis, a Valkey or a
-	// Lockstep, in or outside Kubernetes. The cluster follows it as one more replica, and
-	// takes no writes, until "kubectl lockstep cutover NAME". Remove bootstrap instead to
-	// leave the server as it is, and go on with the data that has arrived. Either ends it
-	// for good.
+	// replicaOf names a server from which the cluster migrates: a Redis, a Valkey or a Lockstep, in or outside
+	// Kubernetes. The cluster follows it as one more replica, and accepts no writes, until "kubectl lockstep cutover
+	// NAME". Remove bootstrap instead to leave the server as it is, and continue with the data that has arrived.
+	// Either ends the migration for good.
 	// +optional
 	ReplicaOf *OriginSpec `json:"replicaOf,omitempty"`
 
-	// discardHistory lets the server of replicaOf replace this cluster's data although it has lost
-	// writes or begun anew. It is the replication ID that the condition Stalled names, so it never
-	// counts for a later loss.
+	// discardHistory lets the server of replicaOf replace this cluster's data although it has lost writes or restarted
+	// empty. It is the replication ID that the condition Stalled names, so it never applies to a later loss.
 	// +kubebuilder:validation:Pattern=`^[0-9a-f]{40}$`
 	// +optional
 	DiscardHistory string `json:"discardHistory,omitempty"`
@@ -47,17 +45,15 @@ type UploadSpec struct{}
 // +kubebuilder:validation:XValidation:rule="has(self.archive) || !has(self.backup) && !(has(self.beforeFlush) && self.beforeFlush)",message="bootstrap.recovery.backup and beforeFlush need an archive; with claimName, use until"
 // +kubebuilder:validation:XValidation:rule="[has(self.until), has(self.backup), has(self.beforeFlush) && self.beforeFlush].filter(given, given).size() <= 1",message="bootstrap.recovery takes only one of until, backup and beforeFlush"
 type RecoverySpec struct {
-	// claimName is the volume claim, in the cluster's namespace, of an instance such as
-	// demo-1-data, or a copy of it. It is mounted to read, by the first instance alone, until
-	// its pod is replaced after the cluster has had its first primary. The kubelet gives its files
-	// the pod's fsGroup.
+	// claimName is the volume claim, in the cluster's namespace, of an instance such as demo-1-data, or a copy of it.
+	// It is mounted read-only, by the first instance alone, until its pod is replaced after the cluster has had its
+	// first primary. The kubelet gives its files the pod's fsGroup.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	ClaimName string `json:"claimName,omitempty"`
-	// until leaves out what was written at this time and later, such as
-	// "2026-11-30T02:59:31.5Z". A time that cannot be reached fails the
-	// recovery. Left out, nothing is.
+	// until leaves out what was written at this time and later, such as "2026-11-30T02:59:31.5Z". A time that cannot
+	// be reached fails the recovery. If unset, everything is restored.
 	//
 	// It is a text because Kubernetes' own type for times loses the fraction of the second.
 	// +kubebuilder:validation:Format=date-time
@@ -77,9 +73,9 @@ type RecoverySpec struct {
 
 // SnapshotSpec names a snapshot file on a volume.
 type SnapshotSpec struct {
-	// claimName is the volume claim, in the cluster's namespace, that holds the file. It is
-	// mounted to read, by the first instance alone, until its pod is replaced after the cluster
-	// has had its first primary. The kubelet gives its files the pod's fsGroup.
+	// claimName is the volume claim, in the cluster's namespace, that holds the file. It is mounted read-only, by the
+	// first instance alone, until its pod is replaced after the cluster has had its first primary. The kubelet gives
+	// its files the pod's fsGroup.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	ClaimName string `json:"claimName"`
@@ -103,12 +99,12 @@ type OriginSpec struct {
 	// +kubebuilder:validation:Maximum=65535
 	// +optional
 	Port int32 `json:"port,omitempty"`
-	// username to log in with; left out, it is the default user.
+	// username to log in with; the user default if unset.
 	// +kubebuilder:validation:MaxLength=256
 	// +optional
 	Username string `json:"username,omitempty"`
-	// passwordSecret is the key of a Secret in the cluster's namespace that holds the
-	// password. Left out, the instances do not log in.
+	// passwordSecret is the key of a Secret in the cluster's namespace that holds the password. If unset, the
+	// instances do not log in.
 	// +optional
 	PasswordSecret *corev1.SecretKeySelector `json:"passwordSecret,omitempty"`
 	// tls encrypts the links to the server.
@@ -118,10 +114,9 @@ type OriginSpec struct {
 
 // OriginTLSSpec says how to encrypt the links to a server outside the cluster.
 type OriginTLSSpec struct {
-	// caSecret is the key of a Secret that holds the certificates of the authorities to
-	// trust, in PEM form, such as ca.crt.
+	// caSecret is the key of a Secret that holds the certificates of the CAs to trust, in PEM form, such as ca.crt.
 	CASecret corev1.SecretKeySelector `json:"caSecret"`
-	// serverName that the server's certificate must have. Left out, it is the host.
+	// serverName that the server's certificate must have. The default is the host.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	ServerName string `json:"serverName,omitempty"`
@@ -135,8 +130,7 @@ type OriginTLSSpec struct {
 type BootstrapPhase string
 
 const (
-	// BootstrapFollowing: the cluster follows the server that it moves in from, and takes no
-	// writes.
+	// BootstrapFollowing: the cluster follows the server that it migrates from, and takes no writes.
 	BootstrapFollowing BootstrapPhase = "Following"
 	// BootstrapDone: it has left that server, and never goes back.
 	BootstrapDone BootstrapPhase = "Done"
@@ -149,13 +143,12 @@ type BootstrapStatus struct {
 	// from is the server that the data comes from, as host:port.
 	// +optional
 	From string `json:"from,omitempty"`
-	// link is the state of the primary's link to that server: connecting, handshake,
-	// syncing (a full copy is under way) or connected. Absent while it is not known, and
-	// when the phase is Done.
+	// link is the state of the primary's link to that server: connecting, handshake, syncing (a full resync is in
+	// progress) or connected. Absent while it is not known, and when the phase is Done.
 	// +optional
 	Link string `json:"link,omitempty"`
-	// lagBytes is how many bytes of that server's stream have not arrived here. Absent while
-	// it is not known. Refreshed sparingly.
+	// lagBytes is how many bytes of that server's stream have not arrived here. Absent while it is not known. It is
+	// not updated on every change.
 	// +optional
 	LagBytes *int64 `json:"lagBytes,omitempty"`
 	// remark is what to know about that server after the cutover, or why the last cutover was

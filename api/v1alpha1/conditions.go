@@ -4,14 +4,14 @@ package v1alpha1
 // conventions of kstatus; each of the others answers one question. Every condition
 // carries the observedGeneration that it describes.
 const (
-	// ConditionReady: the primary takes writes and every instance is ready and up to date.
+	// ConditionReady: the primary accepts writes and every instance is ready and up to date.
 	ConditionReady = "Ready"
 	// ConditionReconciling: the cluster is on its way to what the spec asks for.
 	ConditionReconciling = "Reconciling"
-	// ConditionStalled: waiting will not help, and the message says what to do. A problem that may pass by itself
-	// is named at once, but leaves the condition false, and Reconciling true, for five minutes.
+	// ConditionStalled: waiting will not help, and the message says what to do. A problem that may resolve on its own
+	// is named immediately, but leaves the condition false, and Reconciling true, for five minutes.
 	ConditionStalled = "Stalled"
-	// ConditionPrimaryAvailable: a primary of the present epoch takes writes.
+	// ConditionPrimaryAvailable: a primary of the current epoch accepts writes.
 	ConditionPrimaryAvailable = "PrimaryAvailable"
 	// ConditionReplicationHealthy: every replica follows the primary.
 	ConditionReplicationHealthy = "ReplicationHealthy"
@@ -21,25 +21,24 @@ const (
 	// ConditionLossBounded: an automatic failover loses at most spec.durability.maxLoss of
 	// acknowledged writes. Absent without that field, and unknown while the cluster follows a server outside.
 	ConditionLossBounded = "LossBounded"
-	// ConditionBacklogSufficient: the backlog window is at least
-	// spec.replication.backlog.minWindow at the present write rate, and the backlog
-	// that the spec asks for fits the memory limit.
+	// ConditionBacklogSufficient: the backlog covers at least spec.replication.backlog.minWindow at the current write
+	// rate, and the backlog that the spec asks for fits the memory limit.
 	ConditionBacklogSufficient = "BacklogSufficient"
-	// ConditionFailoverInProgress: an election or a promotion is under way.
+	// ConditionFailoverInProgress: an election or a promotion is in progress.
 	ConditionFailoverInProgress = "FailoverInProgress"
 	// ConditionRollingUpdate: pods are being replaced, replicas first.
 	ConditionRollingUpdate = "RollingUpdate"
-	// ConditionAccessClosed: nobody gets in without a password.
+	// ConditionAccessClosed: clients need a password.
 	ConditionAccessClosed = "AccessClosed"
 	// ConditionUsersReady: every instance knows the users that the spec asks for.
 	ConditionUsersReady = "UsersReady"
 	// ConditionStorageReady: every instance has its volume, of the size asked for.
 	ConditionStorageReady = "StorageReady"
-	// ConditionCertificateValid: every instance shows clients the certificate that it should,
-	// and that is valid for a while. Absent without spec.tls.
+	// ConditionCertificateValid: every instance presents the right certificate to clients, and that is valid for at
+	// least another week. Absent without spec.tls.
 	ConditionCertificateValid = "CertificateValid"
-	// ConditionCutoverReady: the cluster has the data of the server that it moves in from,
-	// and can take over its writes. Absent when the cluster follows no server.
+	// ConditionCutoverReady: the cluster has the data of the server that it migrates from, and can take over its
+	// writes. Absent when the cluster follows no server.
 	ConditionCutoverReady = "CutoverReady"
 	// ConditionConfigApplied: the spec is valid, and every instance runs with its directives and resources.
 	ConditionConfigApplied = "ConfigApplied"

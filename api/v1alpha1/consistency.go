@@ -42,7 +42,7 @@ const DefaultCheckInterval = 24 * time.Hour
 
 // ConsistencyCheckSpec says when the instances compare their data.
 type ConsistencyCheckSpec struct {
-	// interval between checks. Left out, it is 24h. Each cluster has its own time within it.
+	// interval between checks. The default is 24h. Each cluster has its own time within it.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,5}(s|m|h))+$') && duration(self) >= duration('1m') && duration(self) <= duration('720h')",message="consistencyChecks.interval must be a duration between 1m and 720h; to turn the checks off, set consistencyChecks.disabled"
@@ -61,7 +61,7 @@ func (s ConsistencyCheckSpec) Every() time.Duration {
 
 // ConsistencyStatus is what consistency checks have found, and what follows from that. It names no keys.
 type ConsistencyStatus struct {
-	// running is the check under way.
+	// running is the check in progress.
 	// +optional
 	Running *RunningCheck `json:"running,omitempty"`
 	// last is the last check that has compared anything.
@@ -77,7 +77,7 @@ type ConsistencyStatus struct {
 	// +listType=atomic
 	// +optional
 	Repairs []ReplicaRepair `json:"repairs,omitempty"`
-	// dispute is set while a person has to say which data is right. Operator state.
+	// dispute is set while you have to say which data is right. Operator state.
 	// +optional
 	Dispute *Dispute `json:"dispute,omitempty"`
 	// cleared are the findings that have ended, and that a volume may still record. Operator state.
@@ -96,7 +96,7 @@ type Dispute struct {
 	// +listType=atomic
 	// +optional
 	Parties []DisputeParty `json:"parties,omitempty"`
-	// answeredIn is the epoch whose primary a person has chosen, until a check has judged that choice.
+	// answeredIn is the epoch whose primary you have chosen, until a check has judged that choice.
 	// +optional
 	AnsweredIn int64 `json:"answeredIn,omitempty"`
 }
@@ -229,7 +229,7 @@ type ReplicaRepair struct {
 	Name string `json:"name"`
 	// instanceID is the identity of its data directory. An instance with a new volume starts afresh.
 	InstanceID string `json:"instanceID"`
-	// phase is Excluded, Resyncing or Repaired. Before Repaired, the replica gets no readers and is not promoted.
+	// phase is Excluded, Resyncing or Repaired. Before Repaired, the replica serves no reads and is not promoted.
 	Phase RepairPhase `json:"phase"`
 	// since is when it entered that phase.
 	Since metav1.Time `json:"since"`

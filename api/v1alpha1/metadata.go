@@ -42,21 +42,20 @@ const (
 	// full resync. The operator removes it when that has begun or is refused.
 	AnnotationResync = "lockstep.dev/resync"
 
-	// AnnotationAcceptLoss on a LockstepCluster lets a failover go on that could lose
-	// acknowledged writes. Its value is the epoch of the lost primary, and the operator removes it if that
-	// primary comes back: so it never counts for another loss. On a LockstepShardSet its value is the slots that
-	// may go on without their data.
+	// AnnotationAcceptLoss on a LockstepCluster lets a failover proceed although it could lose acknowledged writes.
+	// Its value is the epoch of the lost primary, and the operator removes it if that primary comes back: so it never
+	// applies to another loss. On a LockstepShardSet its value is the slots that may continue without their data.
 	AnnotationAcceptLoss = "lockstep.dev/accept-data-loss"
 
-	// AnnotationPrimaryStopped on a LockstepCluster is a person's word that the lost primary does not run. A failover then
-	// goes on although too few instances are reachable to end that primary's lease. If the primary does run, two primaries
-	// may accept writes. The value is the epoch of the lost primary, and the operator removes the annotation if that primary
-	// comes back.
+	// AnnotationPrimaryStopped on a LockstepCluster confirms that the lost primary is not running. A failover then
+	// proceeds although too few instances are reachable to end that primary's lease. If the primary does run, two
+	// primaries may accept writes. The value is the epoch of the lost primary, and the operator removes the annotation
+	// if that primary comes back.
 	AnnotationPrimaryStopped = "lockstep.dev/primary-is-stopped"
 
-	// AnnotationCutover on a LockstepCluster that moves in has it take over the writes of the
-	// server that it follows. The operator removes it when that is done or refused. Its value
-	// is CutoverStopWriters or CutoverWritersStopped.
+	// AnnotationCutover on a LockstepCluster that is migrating makes it take over the writes of the server that it
+	// follows. The operator removes it when that is done or refused. Its value is CutoverStopWriters or
+	// CutoverWritersStopped.
 	AnnotationCutover = "lockstep.dev/cutover"
 )
 

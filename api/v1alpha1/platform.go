@@ -39,12 +39,12 @@ type PodTemplate struct {
 
 // NetworkPolicySpec says who may connect to the instances, besides the operator and the cluster's own pods.
 type NetworkPolicySpec struct {
-	// clients may connect to the ports for applications. Left out, the pods of the cluster's namespace may.
+	// clients may connect to the ports for applications. The default is all pods of the cluster's namespace.
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=atomic
 	// +optional
 	Clients []networkingv1.NetworkPolicyPeer `json:"clients,omitempty"`
-	// metrics may connect to the port of metrics and health checks. Left out, everybody may.
+	// metrics may connect to the port of metrics and health checks. The default is everybody.
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=atomic
 	// +optional

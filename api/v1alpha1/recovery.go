@@ -3,11 +3,11 @@ package v1alpha1
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 const (
-	// AnnotationStartEmpty on a LockstepCluster that has lost all its data calls the restore from its archive off.
-	// Its value is status.recovery.epoch, so it never counts for another loss.
+	// AnnotationStartEmpty on a LockstepCluster that has lost all its data cancels the restore from its archive. Its
+	// value is status.recovery.epoch, so it never applies to another loss.
 	AnnotationStartEmpty = "lockstep.dev/start-empty"
-	// AnnotationSkipRestore on a LockstepCluster calls off the restore from its archive when a volume with older data is
-	// left: the cluster goes on with that volume. Its value is status.recovery.epoch.
+	// AnnotationSkipRestore on a LockstepCluster cancels the restore from its archive when a volume with older data is
+	// left: the cluster continues with that volume. Its value is status.recovery.epoch.
 	AnnotationSkipRestore = "lockstep.dev/skip-restore"
 	// AnnotationWatchBackup on a LockstepCluster has the times in status.backup refreshed every second instead of every
 	// 30, until the time that is its value (RFC 3339). kubectl lockstep sets it while it waits for the archive.
@@ -22,8 +22,8 @@ type Ancestor struct {
 	// through is the offset at which the cluster has left it.
 	Through int64 `json:"through"`
 
-	// reloaded says that the cluster went on with data from a volume or an archive that may have
-	// been old. Otherwise it was a failover or a switchover.
+	// reloaded says that the cluster continued with data from a volume or an archive that may have been old. Otherwise
+	// it was a failover or a switchover.
 	// +optional
 	Reloaded bool `json:"reloaded,omitempty"`
 }

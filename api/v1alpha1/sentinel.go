@@ -19,7 +19,7 @@ type SentinelSpec struct {
 	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9][A-Za-z0-9.:-]{0,252}$`
 	// +optional
 	PrimaryHost string `json:"primaryHost,omitempty"`
-	// primaryPort is the port at primaryHost. Left out, it is 6379.
+	// primaryPort is the port at primaryHost. The default is 6379.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=65535
 	// +optional

@@ -17,12 +17,12 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 44",message="metadata.name must have 44 characters or fewer: the names of shards are made from it"
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name must begin with a letter and hold only lower case letters, digits and '-': the names of services are made from it"
-// +kubebuilder:validation:XValidation:rule="!has(self.spec.adopt) || self.spec.adopt != self.metadata.name",message="the set needs another name than the cluster that it adopts: both have a Service NAME-rw and a Secret NAME-app"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.adopt) || self.spec.adopt != self.metadata.name",message="the set needs a different name from the cluster that it adopts: both have a Service NAME-rw and a Secret NAME-app"
 type LockstepShardSet struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// spec is what you want.
+	// spec is the desired state.
 	Spec LockstepShardSetSpec `json:"spec"`
 
 	// status is what the operator has decided and seen. A field that is marked "Operator state" is one that
@@ -57,13 +57,13 @@ type LockstepShardSetList struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.template.bootstrap) || has(self.template.bootstrap.recovery) && has(self.template.bootstrap.recovery.archive)",message="template.bootstrap takes only recovery.archive: every shard would get all keys; bootstrap a LockstepCluster and adopt it, or use lockstep-copy"
 // +kubebuilder:validation:XValidation:rule="!self.template.?bootstrap.?recovery.?beforeFlush.orValue(false) && !self.template.?bootstrap.?recovery.?archive.?history.hasValue()",message="template.bootstrap.recovery takes neither beforeFlush nor archive.history: each shard has its own flushes and histories; use until, with a time from kubectl lockstep search"
 type LockstepShardSetSpec struct {
-	// shards is the number of shards that serve slots. A change moves slots while clients go on.
+	// shards is the number of shards that serve slots. A change moves slots while clients continue.
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 256",message="shards must be between 1 and 256; to stop all pods, set template.hibernated"
 	Shards int32 `json:"shards"`
 
-	// template is the spec of each shard, as in a LockstepCluster. A change reaches one shard after
-	// the other, but users, passwords, hibernated and paused reach all at once. In the annotations
-	// of services, {shard} stands for the shard's name.
+	// template is the spec of each shard, as in a LockstepCluster. A change reaches one shard after the other, but
+	// users, passwords, hibernated and paused reach all shards simultaneously. In the annotations of services, {shard}
+	// stands for the shard's name.
 	// +kubebuilder:default={}
 	// +optional
 	Template LockstepClusterSpec `json:"template,omitzero"`
@@ -84,35 +84,35 @@ type LockstepShardSetSpec struct {
 	CrossSlot CrossSlotPolicy `json:"crossSlot,omitempty"`
 
 	// announce is the address at which all clients reach a shard's Service NAME-rw, such as
-	// "{shard}.db.example.com:6379". Replicas are not announced then. Left out, it is that Service's name.
+	// "{shard}.db.example.com:6379". Replicas are not announced then. The default is that Service's name.
 	// +kubebuilder:validation:MaxLength=200
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([a-z0-9][-a-z0-9.]*)?[{]shard[}]([-a-z0-9.]*[a-z0-9])?:[1-9][0-9]{0,4}$') && int(self.split(':')[1]) <= 65535",message="announce must be a host name with {shard} in it, and a port, such as {shard}.db.example.com:6379"
 	// +optional
 	Announce string `json:"announce,omitempty"`
 
 	// announceDelay is how long a new shard waits for its first slots after its announced address was provisioned, so
-	// that load balancers and DNS are ready. Left out, it is 5m for a Service of type LoadBalancer, and otherwise 0s.
+	// that load balancers and DNS are ready. The default is 5m for a Service of type LoadBalancer, and otherwise 0s.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+(s|m|h))+$') && duration(self) <= duration('24h')",message="announceDelay must be a duration between 0s and 24h"
 	// +optional
 	AnnounceDelay *metav1.Duration `json:"announceDelay,omitempty"`
 
-	// clusterDomain is the DNS domain of this Kubernetes, usually "cluster.local". Clients are then redirected to fully
-	// qualified names. Left out, the names end in ".svc", and need the pod's search path.
+	// clusterDomain is the DNS domain of this Kubernetes, usually "cluster.local". Clients are then redirected to
+	// fully qualified names. If unset, the names end in ".svc", and need the pod's search path.
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
 	// +optional
 	ClusterDomain string `json:"clusterDomain,omitempty"`
 
-	// redirectPeriod is how long an emptied shard redirects clients before it is deleted. Left out, it is 5m.
+	// redirectPeriod is how long an emptied shard redirects clients before it is deleted. The default is 5m.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+(s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('168h')",message="redirectPeriod must be a duration between 1s and 168h"
 	// +optional
 	RedirectPeriod *metav1.Duration `json:"redirectPeriod,omitempty"`
 
-	// paused keeps the operator from beginning moves and deleting shards. A move that is under way is finished.
+	// paused keeps the operator from beginning moves and deleting shards. A move that is in progress is finished.
 	// +optional
 	Paused bool `json:"paused,omitempty"`
 }

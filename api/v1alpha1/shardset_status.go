@@ -47,7 +47,7 @@ type LockstepShardSetStatus struct {
 	// +kubebuilder:default=-1
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
-	// phase sums the conditions up in one word, for people.
+	// phase sums the conditions up in one word, for display.
 	// +optional
 	Phase Phase `json:"phase,omitempty"`
 	// currentShards is the number of shards that have slots.
@@ -76,7 +76,7 @@ type LockstepShardSetStatus struct {
 	// lastMove is the highest ID of a move or an assignment so far. Operator state.
 	// +optional
 	LastMove int64 `json:"lastMove,omitempty"`
-	// move is the one under way. Operator state.
+	// move is the move in progress. Operator state.
 	// +optional
 	Move *SlotMove `json:"move,omitempty"`
 	// retry delays the next move, since the last one has failed. Operator state.
@@ -85,13 +85,14 @@ type LockstepShardSetStatus struct {
 	// lastLoss reports the last time that a shard lost the data of slots.
 	// +optional
 	LastLoss *SlotLoss `json:"lastLoss,omitempty"`
-	// problems has the deadlines after which problems that may pass set the condition Stalled. Operator state.
+	// problems has the deadlines after which problems that may resolve on their own set the condition Stalled.
+	// Operator state.
 	// +listType=map
 	// +listMapKey=reason
 	// +kubebuilder:validation:MaxItems=32
 	// +optional
 	Problems []ProblemStatus `json:"problems,omitempty"`
-	// conditions say what is well, what is not, and what to do about it.
+	// conditions say what is healthy, what is not, and what to do about it.
 	// +listType=map
 	// +listMapKey=type
 	// +kubebuilder:validation:MaxItems=32
@@ -130,7 +131,7 @@ type ShardStatus struct {
 	// removing says that its cluster is being deleted.
 	// +optional
 	Removing bool `json:"removing,omitempty"`
-	// usage of its primary. Absent while it is not known. Refreshed sparingly.
+	// usage of its primary. Absent while it is not known. It is not updated on every change.
 	// +optional
 	Usage *ShardUsage `json:"usage,omitempty"`
 }
@@ -167,7 +168,7 @@ type SlotMove struct {
 	// error is why the move is being undone.
 	// +optional
 	Error string `json:"error,omitempty"`
-	// sentKeys is how many keys have been copied. Refreshed sparingly.
+	// sentKeys is how many keys have been copied. It is not updated on every change.
 	// +optional
 	SentKeys int64 `json:"sentKeys,omitempty"`
 	// totalKeys is how many there were when the copy began.
@@ -192,7 +193,7 @@ type SlotLoss struct {
 	// emptied are the slots of which no copy was left.
 	// +optional
 	Emptied string `json:"emptied,omitempty"`
-	// rolledBack are the slots that go on from an older copy.
+	// rolledBack are the slots that were rolled back to an older copy.
 	// +optional
 	RolledBack string `json:"rolledBack,omitempty"`
 	// message names the shard that was restored from its backup, and the time of the restored state.

@@ -42,7 +42,7 @@ func TestRulesOfAShardSet(t *testing.T) {
 		"shards: 1, adopt: demo, crossSlot: Count":                                       "",
 		"shards: 2, crossSlot: Count":                                                    "needs crossSlot Refuse",
 		"shards: 0":                                                                      "between 1 and 256",
-		"shards: 1, adopt: big":                                                          "another name",
+		"shards: 1, adopt: big":                                                          "different name",
 		"shards: 1, announce: 'db-{shard}.example.com:6379'":                             "",
 		"shards: 1, announce: 'db.example.com:6379'":                                     "with {shard} in it",
 		"shards: 1, announce: '{shard}.example.com:70000'":                               "and a port",

@@ -95,7 +95,7 @@ const (
 
 // MemoryStatus is how full the primary was when it was last heard.
 type MemoryStatus struct {
-	// usage is for people, such as "140Mi/262Mi".
+	// usage is for display, such as "140Mi/262Mi".
 	// +optional
 	Usage string `json:"usage,omitempty"`
 	// usedBytes is the memory that counts against maxmemory.

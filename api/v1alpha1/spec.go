@@ -35,15 +35,15 @@ import (
 // +kubebuilder:printcolumn:name="Disk-Window",type=string,JSONPath=`.status.diskWindow`,priority=1
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 50",message="metadata.name must have 50 characters or fewer: the names of pods and services are made from it"
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name must begin with a letter and hold only lower case letters, digits and '-': the names of services are made from it"
-// +kubebuilder:validation:XValidation:rule="!has(self.spec.bootstrap) || !has(self.spec.bootstrap.recovery) || !has(self.spec.bootstrap.recovery.claimName) || !self.spec.bootstrap.recovery.claimName.matches('-[1-9]-data$') || self.spec.bootstrap.recovery.claimName.substring(0, size(self.spec.bootstrap.recovery.claimName) - 7) != self.metadata.name",message="bootstrap.recovery.claimName is a volume of this cluster itself, which is never overwritten: name a copy of it or give the new cluster another name; to go on with everything that is on its volumes, leave bootstrap out"
-// +kubebuilder:validation:XValidation:rule="!has(self.spec.bootstrap) || !has(self.spec.bootstrap.snapshot) || !self.spec.bootstrap.snapshot.claimName.matches('-[1-9]-data$') || self.spec.bootstrap.snapshot.claimName.substring(0, size(self.spec.bootstrap.snapshot.claimName) - 7) != self.metadata.name",message="bootstrap.snapshot.claimName is a volume of this cluster itself, which is never overwritten: name a copy of it or give the new cluster another name; to go on with everything that is on its volumes, leave bootstrap out"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.bootstrap) || !has(self.spec.bootstrap.recovery) || !has(self.spec.bootstrap.recovery.claimName) || !self.spec.bootstrap.recovery.claimName.matches('-[1-9]-data$') || self.spec.bootstrap.recovery.claimName.substring(0, size(self.spec.bootstrap.recovery.claimName) - 7) != self.metadata.name",message="bootstrap.recovery.claimName is a volume of this cluster itself, which is never overwritten: name a copy of it or give the new cluster another name; to continue with everything that is on its volumes, leave bootstrap out"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.bootstrap) || !has(self.spec.bootstrap.snapshot) || !self.spec.bootstrap.snapshot.claimName.matches('-[1-9]-data$') || self.spec.bootstrap.snapshot.claimName.substring(0, size(self.spec.bootstrap.snapshot.claimName) - 7) != self.metadata.name",message="bootstrap.snapshot.claimName is a volume of this cluster itself, which is never overwritten: name a copy of it or give the new cluster another name; to continue with everything that is on its volumes, leave bootstrap out"
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.status) || !has(oldSelf.status.epoch) || (has(self.status) && has(self.status.epoch) && self.status.epoch >= oldSelf.status.epoch)",message="status.epoch only grows: with an older one, one epoch could get two primaries"
 type LockstepCluster struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// spec is what you want. "spec: {}" is a valid cluster of three instances. Most clusters
-	// set only instances, autoscaling, storage, durability, backup and config.
+	// spec is the desired state. "spec: {}" is a valid cluster of three instances. Most clusters set only instances,
+	// autoscaling, storage, durability, backup and config.
 	// +kubebuilder:default={}
 	// +optional
 	Spec LockstepClusterSpec `json:"spec,omitempty"`
@@ -74,19 +74,18 @@ type LockstepClusterList struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.mode) || self.durability.mode != 'Quorum' || !has(self.instances) || self.instances >= 2",message="durability.mode Quorum needs at least 2 instances: a single one has no replica that could hold its writes"
 // +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.maxLoss) || !has(self.instances) || self.instances >= 2",message="durability.maxLoss needs at least 2 instances: a single one has no replica that could hold its writes"
 // +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.minSyncReplicas) || !has(self.instances) || self.durability.minSyncReplicas < self.instances",message="durability.minSyncReplicas must be less than instances: the primary is not one of its own replicas"
-// +kubebuilder:validation:XValidation:rule="!has(self.bootstrap) || has(oldSelf.bootstrap)",message="bootstrap can be set only when the cluster is created: a cluster that has data must not be overwritten; create a second cluster for the move"
-// +kubebuilder:validation:XValidation:rule="!has(self.replication) || !has(self.replication.backlog) || !has(self.replication.backlog.disk) || !has(self.storage) || !self.storage.ephemeral",message="replication.backlog.disk has no meaning with storage.ephemeral, which keeps no log of writes: leave one of them out"
+// +kubebuilder:validation:XValidation:rule="!has(self.bootstrap) || has(oldSelf.bootstrap)",message="bootstrap can be set only when the cluster is created: a cluster that has data must not be overwritten; create a second cluster for the migration"
+// +kubebuilder:validation:XValidation:rule="!has(self.replication) || !has(self.replication.backlog) || !has(self.replication.backlog.disk) || !has(self.storage) || !self.storage.ephemeral",message="replication.backlog.disk has no meaning with storage.ephemeral, which has no AOF: leave one of them out"
 // +kubebuilder:validation:XValidation:rule="!has(self.replication) || !has(self.replication.backlog) || !has(self.replication.backlog.disk) || type(self.replication.backlog.disk) == string && self.replication.backlog.disk.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.replication.backlog.disk)) || !has(self.storage) || !has(self.storage.size) || type(self.storage.size) == string && self.storage.size.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.storage.size)) || quantity(string(self.replication.backlog.disk)).compareTo(quantity(string(self.storage.size))) < 0",message="replication.backlog.disk must be smaller than storage.size: it is part of that volume, beside the data"
-// +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.fsync) || !has(self.storage) || !self.storage.ephemeral",message="durability.fsync has no meaning with storage.ephemeral, which keeps no log of writes: leave one of them out"
-// +kubebuilder:validation:XValidation:rule="!has(self.hibernated) || !self.hibernated || !has(self.storage) || !self.storage.ephemeral",message="hibernated cannot be used with storage.ephemeral: the data would go with the pods"
+// +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.fsync) || !has(self.storage) || !self.storage.ephemeral",message="durability.fsync has no meaning with storage.ephemeral, which has no AOF: leave one of them out"
+// +kubebuilder:validation:XValidation:rule="!has(self.hibernated) || !self.hibernated || !has(self.storage) || !self.storage.ephemeral",message="hibernated cannot be used with storage.ephemeral: the data would be deleted with the pods"
 // +kubebuilder:validation:XValidation:rule="!has(self.standby) || !has(self.bootstrap) || !has(self.bootstrap.replicaOf)",message="standby and bootstrap.replicaOf both name a server to follow: remove one of them"
 // +kubebuilder:validation:XValidation:rule="!has(self.autoscaling) || !has(self.resources) || !has(self.resources.limits) || !('memory' in self.resources.limits) || type(self.resources.limits['memory']) == string && self.resources.limits['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.resources.limits['memory'])) || type(self.autoscaling.maxMemoryLimit) == string && self.autoscaling.maxMemoryLimit.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.autoscaling.maxMemoryLimit)) || quantity(string(self.resources.limits['memory'])).compareTo(quantity(string(self.autoscaling.maxMemoryLimit))) <= 0",message="resources.limits.memory must not be above autoscaling.maxMemoryLimit: memory starts at the first and grows up to the second"
 // +kubebuilder:validation:XValidation:rule="!has(self.autoscaling) || !has(self.resources) || !has(self.resources.requests) || !('memory' in self.resources.requests) || type(self.resources.requests['memory']) == string && self.resources.requests['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.resources.requests['memory'])) || type(self.autoscaling.maxMemoryLimit) == string && self.autoscaling.maxMemoryLimit.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.autoscaling.maxMemoryLimit)) || quantity(string(self.resources.requests['memory'])).compareTo(quantity(string(self.autoscaling.maxMemoryLimit))) <= 0",message="resources.requests.memory must not be above autoscaling.maxMemoryLimit: memory starts at the first and grows up to the second"
 // +kubebuilder:validation:XValidation:rule="!has(self.autoscaling) || !has(self.config) || !('maxmemory' in self.config)",message="config.maxmemory cannot be set beside autoscaling, which raises maxmemory as the data grows: remove one of them"
 type LockstepClusterSpec struct {
-	// instances is the number of servers, the primary included. With 3 or more,
-	// the loss of one leaves a majority; with 2, an isolated primary depends on
-	// the operator to keep taking writes.
+	// instances is the number of servers, the primary included. With 3 or more, the loss of one leaves a majority;
+	// with 2, an isolated primary depends on the operator to keep accepting writes.
 	// +kubebuilder:default=3
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 9",message="instances must be between 1 and 9: one primary feeds all replicas, so to serve more clients, spread the data over several clusters"
 	// +optional
@@ -112,11 +111,10 @@ type LockstepClusterSpec struct {
 	// +optional
 	ImagePullSecrets []corev1.LocalObjectReference `json:"imagePullSecrets,omitempty"`
 
-	// resources of each instance. The operator derives the server's maxmemory from
-	// the memory limit, unless config.maxmemory is set, so that a full store
-	// refuses writes before the kernel ends its process.
-	// Running pods are resized in place where Kubernetes can; a lower memory limit replaces them,
-	// and is held back while the data would not fit.
+	// resources of each instance. The operator derives the server's maxmemory from the memory limit, unless
+	// config.maxmemory is set, so that a full server refuses writes instead of being OOM-killed. Running pods are
+	// resized in place where Kubernetes can; a lower memory limit replaces them, and is not applied while the data
+	// would not fit.
 	// +kubebuilder:validation:XValidation:rule="!has(self.claims) || size(self.claims) == 0 || oldSelf.hasValue() && has(oldSelf.value().claims)",optionalOldSelf=true,message="resources.claims cannot be used: the pods have no resource claims that it could name; remove it"
 	// +kubebuilder:validation:XValidation:rule="!has(self.limits) || !('memory' in self.limits) || type(self.limits['memory']) == string && self.limits['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.limits['memory'])) || quantity(string(self.limits['memory'])).compareTo(quantity('0')) == 0 || quantity(string(self.limits['memory'])).compareTo(quantity('16Mi')) >= 0 || oldSelf.hasValue() && has(oldSelf.value().limits) && 'memory' in oldSelf.value().limits && oldSelf.value().limits['memory'] == self.limits['memory']",optionalOldSelf=true,message="resources.limits.memory must be at least 16Mi: write 512Mi, because 512m is half a byte and 512 is 512 bytes"
 	// +kubebuilder:validation:XValidation:rule="!has(self.limits) || !has(self.requests) || !('memory' in self.limits) || !('memory' in self.requests) || type(self.limits['memory']) == string && self.limits['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.limits['memory'])) || type(self.requests['memory']) == string && self.requests['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.requests['memory'])) || quantity(string(self.requests['memory'])).compareTo(quantity(string(self.limits['memory']))) <= 0 || oldSelf.hasValue() && has(oldSelf.value().limits) && 'memory' in oldSelf.value().limits && oldSelf.value().limits['memory'] == self.limits['memory'] && has(oldSelf.value().requests) && 'memory' in oldSelf.value().requests && oldSelf.value().requests['memory'] == self.requests['memory']",optionalOldSelf=true,message="resources.requests.memory must not be above resources.limits.memory"
@@ -125,13 +123,13 @@ type LockstepClusterSpec struct {
 	// +optional
 	Resources corev1.ResourceRequirements `json:"resources,omitzero"`
 
-	// autoscaling lets memory and volumes grow with the data, up to a ceiling. resources.limits.memory
-	// (512Mi if left out) and storage.size are then minimums. Nothing shrinks by itself.
+	// autoscaling lets memory and volumes grow with the data, up to a ceiling. resources.limits.memory (512Mi if left
+	// out) and storage.size are then minimums. Nothing shrinks automatically.
 	// +optional
 	Autoscaling *AutoscalingSpec `json:"autoscaling,omitempty"`
 
-	// memoryPlan divides a memory limit above 512Mi. Dense gives the data 706Mi of 1Gi. Buffered gives it
-	// 567Mi, and more to clients and lagging replicas. Left out, a cluster keeps status.memoryPlan, and a new one is Dense.
+	// memoryPlan divides a memory limit above 512Mi. Dense gives the data 706Mi of 1Gi. Buffered gives it 567Mi, and
+	// more to clients and lagging replicas. If unset, a cluster keeps status.memoryPlan, and a new one is Dense.
 	// +optional
 	MemoryPlan MemoryPlan `json:"memoryPlan,omitempty"`
 
@@ -144,9 +142,8 @@ type LockstepClusterSpec struct {
 	// +optional
 	Backup *BackupSpec `json:"backup,omitempty"`
 
-	// standby makes this cluster follow one elsewhere, and refuse writes until a person
-	// promotes it. Set on a running cluster, it stops that cluster's writes. Removing it
-	// is a forced promotion.
+	// standby makes this cluster follow one elsewhere, and refuse writes until you promote it. Setting it on a running
+	// cluster stops that cluster's writes. Removing it is a forced promotion.
 	// +optional
 	Standby *StandbySpec `json:"standby,omitempty"`
 
@@ -192,20 +189,19 @@ type LockstepClusterSpec struct {
 	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k == 'appendfsync')",message="config: set spec.durability.fsync instead of appendfsync"
 	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k in ['replicaof','slaveof','replica-read-only','slave-read-only','replica-announce-ip','replica-announce-port','slave-announce-ip','slave-announce-port','replica-priority','slave-priority','replica-announced'])",message="config: replicaof and the replica-* directives about roles and addresses are set by the operator: it assigns the roles; annotate the cluster with lockstep.dev/switchover-to=INSTANCE to move the primary"
 	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k == 'repl-backlog-size')",message="config: set spec.replication.backlog.memory instead of repl-backlog-size"
-	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k in ['requirepass','masterauth','masteruser','user','aclfile'])",message="config: requirepass, masterauth, masteruser, user and aclfile cannot be set: the password of your programs is in the Secret NAME-app; use spec.users for more users"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k in ['requirepass','masterauth','masteruser','user','aclfile'])",message="config: requirepass, masterauth, masteruser, user and aclfile cannot be set: the password of your applications is in the Secret NAME-app; use spec.users for more users"
 	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k.startsWith('tls-'))",message="config: tls-* cannot be set: use spec.tls"
 	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k in ['include','daemonize','pidfile','logfile','supervised','loadmodule','enable-debug-command'] || k.startsWith('syslog-'))",message="config: include, daemonize, pidfile, logfile, supervised, syslog-*, loadmodule and enable-debug-command cannot be used in a container that the operator runs; logs go to the container's output"
 	// +kubebuilder:validation:XValidation:rule="!('rename-command' in self)",message="config: rename-command cannot be set: take commands away in spec.users, with rules such as '~* &* +@all -flushall' for the user default"
-	// +kubebuilder:validation:XValidation:rule="!('io-threads' in self)",message="config: io-threads is not available: one thread executes and serves; remove it"
-	// +kubebuilder:validation:XValidation:rule="self.all(k, !(k in ['replica-ignore-maxmemory','slave-ignore-maxmemory']) || oldSelf.hasValue() && k in oldSelf.value() && oldSelf.value()[k] == self[k])",optionalOldSelf=true,message="config: replica-ignore-maxmemory cannot be set: a replica that evicts keys by itself lacks them when it becomes the primary; remove it"
+	// +kubebuilder:validation:XValidation:rule="!('io-threads' in self)",message="config: io-threads is not available: the server executes commands and serves clients in one thread; remove it"
+	// +kubebuilder:validation:XValidation:rule="self.all(k, !(k in ['replica-ignore-maxmemory','slave-ignore-maxmemory']) || oldSelf.hasValue() && k in oldSelf.value() && oldSelf.value()[k] == self[k])",optionalOldSelf=true,message="config: replica-ignore-maxmemory cannot be set: a replica that evicts keys on its own lacks them when it becomes the primary; remove it"
 	// +kubebuilder:validation:XValidation:rule="self.all(k, !(k in ['aof-load-corrupt-tail-max-size','hash-seed','key-memory-histograms','log-timestamp-format','lua-enable-deprecated-api','lua-enable-insecure-api','mptcp','rdb-version-check','rdma-bind','rdma-port','repl-mptcp','socket-mark-id','watchdog-period']) || oldSelf.hasValue() && k in oldSelf.value() && oldSelf.value()[k] == self[k])",optionalOldSelf=true,message="config: aof-load-corrupt-tail-max-size, hash-seed, key-memory-histograms, log-timestamp-format, lua-enable-deprecated-api, lua-enable-insecure-api, mptcp, rdb-version-check, rdma-bind, rdma-port, repl-mptcp, socket-mark-id and watchdog-period ask for features that the server does not have; remove them"
 	// +optional
 	Config map[string]DirectiveValue `json:"config,omitempty"`
 
-	// access says who may connect. Closed: everybody needs a password, and the Secret
-	// NAME-app holds one for your programs. Open: everybody in the network may read and
-	// write everything. Left out, a new cluster is Closed, and one from before there were
-	// passwords stays as it is.
+	// access says who may connect. Closed: everybody needs a password, and the Secret NAME-app holds one for your
+	// applications. Open: everybody in the network may read and write everything. If unset, a new cluster is Closed,
+	// and one from before there were passwords stays as it is.
 	// +kubebuilder:validation:Enum=Closed;Open
 	// +optional
 	Access AccessMode `json:"access,omitempty"`
@@ -224,8 +220,8 @@ type LockstepClusterSpec struct {
 	// +optional
 	Users []UserSpec `json:"users,omitempty"`
 
-	// passwordOverlap is how long the old password works beside a new one. 0s ends all old
-	// ones at once, for example after a leak.
+	// passwordOverlap is how long the old password works beside a new one. 0s revokes all old ones immediately, for
+	// example after a leak.
 	// +kubebuilder:default="1h"
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
@@ -238,9 +234,9 @@ type LockstepClusterSpec struct {
 	// +optional
 	Scheduling SchedulingSpec `json:"scheduling,omitzero"`
 
-	// podSecurityContext of the pods. Set, it replaces the default, which is user and
-	// group 65532 and nothing that the "restricted" Pod Security Standard refuses.
-	// Where the platform chooses the user, as OpenShift does, set it to {}.
+	// podSecurityContext of the pods. If set, it replaces the default, which is user and group 65532 and nothing that
+	// the "restricted" Pod Security Standard refuses. Where the platform chooses the user, as OpenShift does, set it
+	// to {}.
 	// +optional
 	PodSecurityContext *corev1.PodSecurityContext `json:"podSecurityContext,omitempty"`
 
@@ -270,8 +266,8 @@ type LockstepClusterSpec struct {
 	// +optional
 	Hibernated bool `json:"hibernated,omitempty"`
 
-	// paused keeps the operator from creating, changing and deleting pods, volume claims and
-	// Services. Failovers, routing, certificates, passwords, backups and the status go on.
+	// paused keeps the operator from creating, changing and deleting pods, volume claims and Services. Failovers,
+	// routing, certificates, passwords, backups and status updates continue.
 	// +optional
 	Paused bool `json:"paused,omitempty"`
 
@@ -298,28 +294,26 @@ type DirectiveValue string
 // +kubebuilder:validation:XValidation:rule="self.ephemeral == oldSelf.ephemeral",message="storage.ephemeral cannot be changed: create a second cluster and move the data there"
 // +kubebuilder:validation:XValidation:rule="!self.ephemeral || !has(self.className)",message="storage.className has no meaning with storage.ephemeral: leave one of them out"
 type StorageSpec struct {
-	// size of each instance's volume. It holds a snapshot, the writes since then, which may
-	// take as much again, and the next snapshot while it is written: so leave room for three
-	// times the data. The condition StorageReady tells when the next snapshot would not fit.
-	// It is a minimum: volumes grow to it if the storage class allows that, and never shrink. With ephemeral storage it is
-	// the size of the largest snapshot: the pod gets room for three, of this size or of its memory
-	// limit if that is larger.
-	// Left out, a new volume gets twice the memory limit, or three times maxmemory if that is more, and
-	// replication.backlog.disk. That is at least 1Gi, and existing volumes grow with the memory limit.
+	// size of each instance's volume. It holds a snapshot, the writes since then, which may take as much again, and
+	// the next snapshot while it is written: so allow for three times the data. The condition StorageReady tells when
+	// the next snapshot would not fit. It is a minimum: volumes grow to it if the storage class allows that, and never
+	// shrink. With ephemeral storage it is the size of the largest snapshot: the pod gets space for three, of this
+	// size or of its memory limit if that is larger. If unset, a new volume gets twice the memory limit, or three
+	// times maxmemory if that is more, and replication.backlog.disk. That is at least 1Gi, and existing volumes grow
+	// with the memory limit.
 	// +kubebuilder:validation:XValidation:rule="(type(self) == int || !self.matches('[eE][+-]?[0-9]{3}')) && isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi')) >= 0",message="storage.size must be a quantity of at least 64Mi, such as 10Gi"
 	// +optional
 	Size resource.Quantity `json:"size,omitzero"`
 
-	// className is the storage class of the volumes. Without it, the default
-	// class of the Kubernetes cluster is used.
-	// With another class the replicas get new volumes one at a time, each by a full resync.
+	// className is the storage class of the volumes. Without it, the default class of the Kubernetes cluster is used.
+	// If you change it, the replicas get new volumes one at a time, each by a full resync.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	ClassName *string `json:"className,omitempty"`
 
-	// ephemeral keeps the data in an emptyDir instead of a volume: an instance whose pod is deleted begins empty and takes everything
-	// from the primary.
+	// ephemeral keeps the data in an emptyDir instead of a volume: an instance whose pod is deleted starts empty and
+	// takes a full resync from the primary.
 	// +kubebuilder:default=false
 	// +optional
 	Ephemeral bool `json:"ephemeral"`
@@ -365,21 +359,19 @@ const (
 
 // DurabilitySpec says what an acknowledged write promises.
 type DurabilitySpec struct {
-	// mode of acknowledgement. Async: a write is acknowledged when the primary
-	// has it, and a failover reports how much may have been lost. Quorum: a write is
-	// acknowledged when minSyncReplicas replicas have it as well, nobody reads it before,
-	// and a failover that could lose one waits for a person.
+	// mode of acknowledgement. Async: a write is acknowledged when the primary has it, and a failover reports how much
+	// may have been lost. Quorum: a write is acknowledged when minSyncReplicas replicas have it as well, nobody reads
+	// it before, and a failover that could lose one waits for your consent.
 	// +kubebuilder:default=Async
 	// +kubebuilder:validation:MaxLength=32
 	// +kubebuilder:validation:XValidation:rule="self in ['Async', 'Quorum']",message="durability.mode must be Async or Quorum"
 	// +optional
 	Mode DurabilityMode `json:"mode,omitempty"`
 
-	// maxLoss limits what an automatic failover loses in mode Async: acknowledged writes of at
-	// most this span of time, such as 5s. While replicas keep up, no reply waits for them. When
-	// they lag by that much, writes wait, and fail with NOREPLICAS if the replicas stay silent.
-	// A failover that could lose more waits for a person. Left out, there is no limit. It has no
-	// effect in mode Quorum.
+	// maxLoss limits how much an automatic failover loses in mode Async. With 5s, it loses at most five seconds of
+	// acknowledged writes. While replicas keep up, no reply waits for them. When they lag by that much, writes wait,
+	// and fail with NOREPLICAS if the replicas stay silent. A failover that could lose more waits for your consent. If
+	// unset, there is no limit. It has no effect in mode Quorum.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?(ms|s|m|h))+$')",message="durability.maxLoss must be a duration such as 5s or 1m"
@@ -387,18 +379,16 @@ type DurabilitySpec struct {
 	// +optional
 	MaxLoss *metav1.Duration `json:"maxLoss,omitempty"`
 
-	// minSyncReplicas is how many replicas have to hold a write before it is acknowledged
-	// in mode Quorum, or within maxLoss. Left out, it is as many as make a majority of the instances together
-	// with the primary: 1 of 3, 2 of 5.
+	// minSyncReplicas is how many replicas have to hold a write before it is acknowledged in mode Quorum, or within
+	// maxLoss. The default is as many as make a majority of the instances together with the primary: 1 of 3, 2 of 5.
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 8",message="durability.minSyncReplicas must be between 1 and 8; for writes that wait for no replica, set durability.mode to Async"
 	// +optional
 	MinSyncReplicas *int32 `json:"minSyncReplicas,omitempty"`
 
-	// fsync says when the disk must have a write. Each instance keeps a log of all writes
-	// on its volume, so that one that was killed comes back with everything that it had.
-	// What a loss of power costs is decided here. Always: nothing, and each write waits
-	// for the disk. EverySecond, the default: the last second or two. No: what the kernel
-	// had not written yet. Ephemeral storage has no log.
+	// fsync says when the disk must have a write. Each instance keeps an AOF of all writes on its volume, so that one
+	// that was killed comes back with everything that it had. This field decides what a power loss costs. Always:
+	// nothing, and each write waits for the disk. EverySecond, the default: the last second or two. No: what the
+	// kernel had not written yet. Ephemeral storage has no AOF.
 	// +kubebuilder:validation:Enum=Always;EverySecond;No
 	// +optional
 	Fsync FsyncPolicy `json:"fsync,omitempty"`
@@ -411,22 +401,20 @@ func (d DurabilitySpec) NeedsReplicas() bool {
 
 // ReplicationSpec configures the stream between the instances.
 type ReplicationSpec struct {
-	// backlog is the part of the stream that is kept, so that a replica which
-	// was away can continue where it stopped.
+	// backlog is the part of the stream that is kept, so that a replica that was disconnected can resync partially.
 	// +kubebuilder:default={}
 	// +optional
 	Backlog BacklogSpec `json:"backlog,omitzero"`
 
-	// maxConcurrentFullResyncs is how many replicas may take a full copy at the
-	// same time. Each costs the instance that it copies from processor time and
-	// network.
+	// maxConcurrentFullResyncs is how many replicas may take a full resync at the same time. Each costs CPU and
+	// network bandwidth on the instance that it copies from.
 	// +kubebuilder:default=1
 	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 8",message="replication.maxConcurrentFullResyncs must be between 1 and 8"
 	// +optional
 	MaxConcurrentFullResyncs int32 `json:"maxConcurrentFullResyncs,omitempty"`
 
-	// compression of replication links. Auto, which is the default, compresses between zones and
-	// to a standby. Always and Never apply to all links; Never also refuses a standby's wish.
+	// compression of replication links. Auto, which is the default, compresses between zones and to a standby. Always
+	// and Never apply to all links; Never also refuses a standby's request for compression.
 	// +kubebuilder:validation:Enum=Auto;Always;Never
 	// +optional
 	Compression Compression `json:"compression,omitempty"`
@@ -444,25 +432,23 @@ const (
 
 // BacklogSpec is the size of the backlog window.
 type BacklogSpec struct {
-	// memory that each instance reserves for the newest part of the stream. Left out, it
-	// is a sixteenth of the pod's memory limit, at most 64Mi, or 8Mi where memoryPlan Dense has that on the volume.
-	// Instances keep no more than fits
-	// that limit, which is less than half of it; the condition BacklogSufficient tells when that is so.
-	// With ephemeral storage, the operator grows one that is left out into unused memory.
+	// memory that each instance reserves for the newest part of the stream. The default is a sixteenth of the pod's
+	// memory limit, at most 64Mi, or 8Mi where memoryPlan Dense has that on the volume. The backlog is capped at less
+	// than half of the memory limit; the condition BacklogSufficient reports when that happens. With ephemeral
+	// storage, the operator grows the backlog into unused memory unless this field is set.
 	// +kubebuilder:validation:XValidation:rule="(type(self) == int || !self.matches('[eE][+-]?[0-9]{3}')) && isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0 && quantity(string(self)).compareTo(quantity('64Gi')) <= 0",message="replication.backlog.memory must be a quantity between 1Mi and 64Gi, such as 256Mi"
 	// +optional
 	Memory resource.Quantity `json:"memory,omitzero"`
 
-	// disk is how much of the stream each instance keeps on its volume beyond that, for
-	// replicas that were away for long: they continue from there instead of taking a full
-	// copy. Left out, the operator grows it to hold minWindow, as far as the volume allows.
+	// disk is how much of the stream each instance keeps on its volume beyond that, for replicas that were
+	// disconnected for long: they resync partially from there instead of taking a full resync. If unset, the operator
+	// grows it to hold minWindow, as far as the volume allows.
 	// +kubebuilder:validation:XValidation:rule="(type(self) == int || !self.matches('[eE][+-]?[0-9]{3}')) && isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi')) >= 0",message="replication.backlog.disk must be a quantity of at least 64Mi, such as 4Gi"
 	// +optional
 	Disk resource.Quantity `json:"disk,omitzero"`
 
-	// minWindow is how long a replica should be able to stay away and still
-	// continue where it stopped. When the write rate makes the window shorter,
-	// the condition BacklogSufficient says so and by how much.
+	// minWindow is how long a replica should be able to stay disconnected and still resync partially. When the backlog
+	// covers less at the current write rate, the condition BacklogSufficient says so and by how much.
 	// +kubebuilder:default="60s"
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
@@ -490,14 +476,13 @@ type FailoverSpec struct {
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?(ms|s|m|h))+$')",message="failover.detectionTimeout must be a duration such as 500ms, 1s or 1m30s"
-	// +kubebuilder:validation:XValidation:rule="!self.matches('^([0-9]+([.][0-9]+)?(ms|s|m|h))+$') || (duration(self) >= duration('500ms') && duration(self) <= duration('5m'))",message="failover.detectionTimeout must be between 500ms and 5m: a healthy instance is heard every 500ms"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('^([0-9]+([.][0-9]+)?(ms|s|m|h))+$') || (duration(self) >= duration('500ms') && duration(self) <= duration('5m'))",message="failover.detectionTimeout must be between 500ms and 5m: a healthy instance reports to the operator every 500ms"
 	// +optional
 	DetectionTimeout metav1.Duration `json:"detectionTimeout,omitzero"`
 
-	// leaseDuration is how long a primary takes writes after it was last in touch
-	// with a majority of the instances, or with the operator. An isolated primary
-	// accepts writes for at most this long, and a failover may have to wait as
-	// long.
+	// leaseDuration is how long a primary accepts writes after it was last in touch with a majority of the instances,
+	// or with the operator. An isolated primary accepts writes for at most this long, and a failover may have to wait
+	// as long.
 	// +kubebuilder:default="1.2s"
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
@@ -506,9 +491,8 @@ type FailoverSpec struct {
 	// +optional
 	LeaseDuration metav1.Duration `json:"leaseDuration,omitzero"`
 
-	// busyTimeout is how long one command may occupy a living primary before the
-	// primary counts as lost. The kubelet has to know of more than 30s, so a change of that
-	// replaces the pods.
+	// busyTimeout is how long one command may block a running primary before the operator fails over. Above 30s it
+	// also affects the pods' probes, so such a change replaces the pods.
 	// +kubebuilder:default="30s"
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
@@ -524,8 +508,8 @@ type SchedulingSpec struct {
 	// +optional
 	NodeSelector map[string]string `json:"nodeSelector,omitempty"`
 
-	// affinity of the pods. Set, it replaces the default, which is to prefer
-	// nodes that hold no other instance of the cluster.
+	// affinity of the pods. If set, it replaces the default, which is to prefer nodes that hold no other instance of
+	// the cluster.
 	// +optional
 	Affinity *corev1.Affinity `json:"affinity,omitempty"`
 
@@ -534,9 +518,8 @@ type SchedulingSpec struct {
 	// +optional
 	Tolerations []corev1.Toleration `json:"tolerations,omitempty"`
 
-	// topologySpreadConstraints of the pods. Set, they replace the default, which
-	// is to spread over zones where they exist. A constraint without a
-	// labelSelector counts the pods of this cluster.
+	// topologySpreadConstraints of the pods. If set, they replace the default, which is to spread over zones where
+	// they exist. A constraint without a labelSelector counts the pods of this cluster.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
 	// +optional
@@ -549,12 +532,12 @@ type SchedulingSpec struct {
 
 // ServicesSpec configures the services that clients connect to.
 type ServicesSpec struct {
-	// readWrite is the service NAME-rw, which leads to the primary.
+	// readWrite is the service NAME-rw, which routes to the primary.
 	// +kubebuilder:default={}
 	// +optional
 	ReadWrite ServiceSpec `json:"readWrite,omitzero"`
-	// readOnly is the service NAME-ro, which leads to the ready replicas, or to
-	// the primary in a cluster of one instance.
+	// readOnly is the service NAME-ro, which routes to the ready replicas, or to the primary in a cluster of one
+	// instance.
 	// +kubebuilder:default={}
 	// +optional
 	ReadOnly ServiceSpec `json:"readOnly,omitzero"`
@@ -563,8 +546,8 @@ type ServicesSpec struct {
 	// +kubebuilder:validation:Enum=PreferClose;PreferSameZone
 	// +optional
 	TrafficDistribution *string `json:"trafficDistribution,omitempty"`
-	// sentinel is the service NAME-sentinel, for clients that find the primary through
-	// Redis Sentinel. Left out, there is none.
+	// sentinel is the service NAME-sentinel, for clients that find the primary through Redis Sentinel. If unset, there
+	// is none.
 	// +optional
 	Sentinel *SentinelSpec `json:"sentinel,omitempty"`
 }
@@ -592,7 +575,7 @@ type ServiceSpec struct {
 	// loadBalancerClass chooses the implementation of the load balancer.
 	// +optional
 	LoadBalancerClass *string `json:"loadBalancerClass,omitempty"`
-	// nodePort of the service. Left out, Kubernetes chooses one.
+	// nodePort of the service. If unset, Kubernetes chooses one.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=65535
 	// +optional

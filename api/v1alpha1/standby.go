@@ -23,15 +23,15 @@ const FailoverDemotion FailoverReason = "Demotion"
 type StandbySpec struct {
 	OriginSpec `json:",inline"`
 
-	// promote makes this cluster take writes. Planned waits until the source has been made a
-	// standby itself and its last write is here. Forced does not wait, and reports the loss.
+	// promote makes this cluster accept writes. Planned waits until the source has been made a standby itself and its
+	// last write is here. Forced does not wait, and reports the loss.
 	// +kubebuilder:validation:Enum=Planned;Forced
 	// +optional
 	Promote PromotionMode `json:"promote,omitempty"`
 
-	// discardHistory lets the source's data replace this cluster's although that loses writes,
-	// as after a forced promotion or when the source has lost data. It is the replication ID that the
-	// condition StandbyInSync names, so it never counts for a later loss.
+	// discardHistory lets the source's data replace this cluster's although that loses writes, as after a forced
+	// promotion or when the source has lost data. It is the replication ID that the condition StandbyInSync names, so
+	// it never applies to a later loss.
 	// +kubebuilder:validation:Pattern=`^[0-9a-f]{40}$`
 	// +optional
 	DiscardHistory string `json:"discardHistory,omitempty"`
@@ -64,8 +64,8 @@ type StandbyStatus struct {
 	Phase StandbyPhase `json:"phase"`
 	// source is the cluster that is followed, as host:port.
 	Source string `json:"source"`
-	// currentAsOf is the time before which every write of the source is here. Absent while
-	// it is not known. Refreshed sparingly.
+	// currentAsOf is the time before which every write of the source is here. Absent while it is not known. It is not
+	// updated on every change.
 	// +optional
 	CurrentAsOf *metav1.Time `json:"currentAsOf,omitempty"`
 	// lagSeconds is the age of currentAsOf. It grows while the source is unreachable.

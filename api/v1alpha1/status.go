@@ -11,9 +11,8 @@ type LockstepClusterStatus struct {
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// operator is the installation of the operator that looks after the cluster, as
-	// NAMESPACE/NAME of its lock. Other installations leave the cluster alone until
-	// this one has been silent for three minutes. Operator state.
+	// operator is the installation of the operator that manages the cluster, as NAMESPACE/NAME of its lock. Other
+	// installations leave the cluster alone until this one has been silent for three minutes. Operator state.
 	// +optional
 	Operator string `json:"operator,omitempty"`
 
@@ -22,8 +21,7 @@ type LockstepClusterStatus struct {
 	// +optional
 	OperatorSeenAt *metav1.Time `json:"operatorSeenAt,omitempty"`
 
-	// phase sums the conditions up in one word, for people. Every reconcile derives
-	// it, and nothing reads it back.
+	// phase sums the conditions up in one word, for display. Every reconcile derives it, and nothing reads it back.
 	// +optional
 	Phase Phase `json:"phase,omitempty"`
 
@@ -33,8 +31,8 @@ type LockstepClusterStatus struct {
 	// +optional
 	Epoch int64 `json:"epoch,omitempty"`
 
-	// primary is the name of the instance that was committed as the primary of
-	// the epoch; empty while an election is under way. Operator state.
+	// primary is the name of the instance that was committed as the primary of the epoch; empty while an election is
+	// in progress. Operator state.
 	// +optional
 	Primary string `json:"primary,omitempty"`
 
@@ -108,8 +106,8 @@ type LockstepClusterStatus struct {
 	// +optional
 	SlotFloor int64 `json:"slotFloor,omitempty"`
 
-	// failover is the change of primary under way; absent when there is none. An
-	// operator that takes over continues from it. Operator state.
+	// failover is the change of primary in progress; absent when there is none. An operator that takes over continues
+	// from it. Operator state.
 	// +optional
 	Failover *FailoverProgress `json:"failover,omitempty"`
 
@@ -134,7 +132,7 @@ type LockstepClusterStatus struct {
 	// +optional
 	Recovery *RecoveryStatus `json:"recovery,omitempty"`
 
-	// bootstrap is how far the cluster is with moving in; absent when it did not.
+	// bootstrap is the progress of a migration; absent if the cluster has had none.
 	// +optional
 	Bootstrap *BootstrapStatus `json:"bootstrap,omitempty"`
 
@@ -186,8 +184,8 @@ type LockstepClusterStatus struct {
 	// +optional
 	Instances int32 `json:"instances"`
 
-	// readyInstances is the number of instances that serve clients: the primary,
-	// and replicas that are loaded, linked to it and not too far behind.
+	// readyInstances is the number of instances that serve clients: the primary, and replicas that are loaded,
+	// connected to it and not too far behind.
 	// +optional
 	ReadyInstances int32 `json:"readyInstances"`
 
@@ -196,15 +194,14 @@ type LockstepClusterStatus struct {
 	// +optional
 	Selector string `json:"selector,omitempty"`
 
-	// lagBytes is how many bytes the slowest replica has not yet acknowledged.
-	// Absent while it is not known. Refreshed sparingly.
+	// lagBytes is how many bytes the slowest replica has not yet acknowledged. Absent while it is not known. It is not
+	// updated on every change.
 	// +optional
 	LagBytes *int64 `json:"lagBytes,omitempty"`
 
-	// window is how long a replica may be away and still resynchronize
-	// partially from the primary's memory, at the present write rate ("4m10s";
-	// "unlimited" when nothing is being written). Absent while it is not known.
-	// Refreshed sparingly.
+	// window is how long a replica may be disconnected and still resync partially from the primary's memory, at the
+	// current write rate ("4m10s"; "unlimited" when nothing is being written). Absent while it is not known. It is not
+	// updated on every change.
 	// +optional
 	Window string `json:"window,omitempty"`
 
@@ -213,13 +210,13 @@ type LockstepClusterStatus struct {
 	// +optional
 	WindowBytes *int64 `json:"windowBytes,omitempty"`
 
-	// diskWindow is like window, with the log on the primary's disk, which goes further
-	// back. Absent while it is not known, or when there is none.
+	// diskWindow is like window, with the AOF on the primary's disk, which goes further back. Absent while it is not
+	// known, or when there is none.
 	// +optional
 	DiskWindow string `json:"diskWindow,omitempty"`
 
-	// diskWindowBytes is how much of the replication stream the primary's disk keeps.
-	// Absent while it is not known, or when there is none. Refreshed sparingly.
+	// diskWindowBytes is how much of the replication stream the primary's disk keeps. Absent while it is not known, or
+	// when there is none. It is not updated on every change.
 	// +optional
 	DiskWindowBytes *int64 `json:"diskWindowBytes,omitempty"`
 
@@ -233,14 +230,15 @@ type LockstepClusterStatus struct {
 	// +optional
 	Members []Member `json:"members,omitempty"`
 
-	// problems has the deadlines after which problems that may pass set the condition Stalled. Operator state.
+	// problems has the deadlines after which problems that may resolve on their own set the condition Stalled.
+	// Operator state.
 	// +listType=map
 	// +listMapKey=reason
 	// +kubebuilder:validation:MaxItems=32
 	// +optional
 	Problems []ProblemStatus `json:"problems,omitempty"`
 
-	// conditions say what is well, what is not, and what to do about it.
+	// conditions say what is healthy, what is not, and what to do about it.
 	// +listType=map
 	// +listMapKey=type
 	// +kubebuilder:validation:MaxItems=32
@@ -287,21 +285,19 @@ type Member struct {
 	// replicationID is the history that its data belongs to.
 	// +optional
 	ReplicationID string `json:"replicationID,omitempty"`
-	// offset is its replication offset in bytes. Absent while it is not known.
-	// Refreshed sparingly.
+	// offset is its replication offset in bytes. Absent while it is not known. It is not updated on every change.
 	// +optional
 	Offset *int64 `json:"offset,omitempty"`
-	// lagBytes is how far it is behind the primary, in bytes. Absent on the
-	// primary, and while it is not known. Refreshed sparingly.
+	// lagBytes is how far it is behind the primary, in bytes. Absent on the primary, and while it is not known. It is
+	// not updated on every change.
 	// +optional
 	LagBytes *int64 `json:"lagBytes,omitempty"`
-	// window is the time from which this instance could serve a partial
-	// resynchronization, at the present write rate. Absent while it is not
-	// known. Refreshed sparingly.
+	// window is how much time this instance's backlog covers, at the current write rate. Absent while it is not known.
+	// It is not updated on every change.
 	// +optional
 	Window string `json:"window,omitempty"`
-	// savedTail is the file in its data directory with writes that it had taken as a primary
-	// and that its successor did not have. Absent when there are none.
+	// savedTail is the file in its data directory with writes that it had accepted as a primary and that its successor
+	// did not have. Absent when there are none.
 	// +optional
 	SavedTail string `json:"savedTail,omitempty"`
 	// setAside is data that a full resync has replaced, and that the new data may lack. It is kept for a week.
@@ -396,8 +392,8 @@ type FailoverProgress struct {
 	// fromBootID is the process that was the old primary.
 	// +optional
 	FromBootID string `json:"fromBootID,omitempty"`
-	// fromEnded says how the operator knows that this process has ended, so that it
-	// need not wait out the lease. Absent while it does not know.
+	// fromEnded says how the operator knows that this process has exited, so that it need not wait out the lease.
+	// Absent while it does not know.
 	// +optional
 	FromEnded string `json:"fromEnded,omitempty"`
 	// fromLeaseMillis is the longest lease that the old primary can have, in milliseconds. A
@@ -482,7 +478,7 @@ type FailoverSteps struct {
 	// committedMillis: the new primary was stored in the status.
 	// +optional
 	CommittedMillis *int64 `json:"committedMillis,omitempty"`
-	// promotedMillis: the new primary takes writes.
+	// promotedMillis: the new primary accepts writes.
 	// +optional
 	PromotedMillis *int64 `json:"promotedMillis,omitempty"`
 	// routedMillis: the service of the primary points at it.
@@ -510,7 +506,7 @@ type FailoverReport struct {
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^[0-9-]{10}T[0-9:]{8}\.[0-9]{6}(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$`
 	StartedAt metav1.MicroTime `json:"startedAt"`
-	// completedAt is when the service pointed at the new primary, which took writes.
+	// completedAt is when the service pointed at the new primary, which accepted writes.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^[0-9-]{10}T[0-9:]{8}\.[0-9]{6}(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$`
 	CompletedAt metav1.MicroTime `json:"completedAt"`

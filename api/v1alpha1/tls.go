@@ -4,13 +4,13 @@ import corev1 "k8s.io/api/core/v1"
 
 // TLSSpec encrypts what clients and instances say to each other.
 //
-// +kubebuilder:validation:XValidation:rule="self.clientCertificates == 'None' || has(self.clientCASecret)",message="tls.clientCASecret must be set when tls.clientCertificates is Optional or Required: it names the authorities whose certificates clients may show"
+// +kubebuilder:validation:XValidation:rule="self.clientCertificates == 'None' || has(self.clientCASecret)",message="tls.clientCASecret must be set when tls.clientCertificates is Optional or Required: it names the CAs whose certificates clients may present"
 // +kubebuilder:validation:XValidation:rule="!has(self.certificateSecret) || !has(self.dnsNames)",message="tls.dnsNames has no meaning with tls.certificateSecret: the names are in that certificate"
 type TLSSpec struct {
-	// certificateSecret names a Secret in the cluster's namespace with tls.crt and tls.key,
-	// as cert-manager writes it. The instances show a renewed certificate within two minutes,
-	// and keep their connections. Left out, the cluster's own authority issues and renews it.
-	// What clients need to trust it is in the key ca.crt of the Secret NAME-trust.
+	// certificateSecret names a Secret in the cluster's namespace with tls.crt and tls.key, as cert-manager writes it.
+	// The instances present a renewed certificate within two minutes, and keep their connections. If unset, the
+	// cluster's own CA issues and renews it. What clients need to trust it is in the key ca.crt of the Secret
+	// NAME-trust.
 	// +optional
 	CertificateSecret *corev1.LocalObjectReference `json:"certificateSecret,omitempty"`
 
@@ -23,20 +23,19 @@ type TLSSpec struct {
 	// +optional
 	DNSNames []string `json:"dnsNames,omitempty"`
 
-	// clientCertificates reports whether clients show a certificate: None, Optional (one that
-	// is shown must be valid) or Required.
+	// clientCertificates says whether clients present a certificate: None, Optional (one that is presented must be
+	// valid) or Required.
 	// +kubebuilder:default=None
 	// +kubebuilder:validation:Enum=None;Optional;Required
 	// +optional
 	ClientCertificates ClientCertificates `json:"clientCertificates,omitempty"`
 
-	// clientCASecret is the key of a Secret that holds the authorities of the clients'
-	// certificates, in PEM form.
+	// clientCASecret is the key of a Secret that holds the CAs of the clients' certificates, in PEM form.
 	// +optional
 	ClientCASecret *corev1.SecretKeySelector `json:"clientCASecret,omitempty"`
 
-	// plaintext reports whether clients that do not encrypt are served on the same port.
-	// Accepted is for the time in which clients change over; then set Refused.
+	// plaintext says whether clients that do not encrypt are served on the same port. Accepted is for the time in
+	// which clients change over; then set Refused.
 	// +kubebuilder:default=Refused
 	// +kubebuilder:validation:Enum=Refused;Accepted
 	// +optional

@@ -130,7 +130,8 @@ var creations = []struct {
 	{"nor is 512", cluster("resources: {limits: {memory: 512}}"), "write 512Mi"},
 	{"a request of memory is within its limit", cluster("resources: {requests: {memory: 2Gi}, limits: {memory: 1Gi}}"), "requests.memory must not be above"},
 	{"so is one of CPU", cluster("resources: {requests: {cpu: 2}, limits: {cpu: 500m}}"), "requests.cpu must not be above"},
-	{"ephemeral data does not hibernate", cluster("{hibernated: true, storage: {ephemeral: true}}"), "the data would go with the pods"},
+	{"ephemeral data does not hibernate", cluster("{hibernated: true, storage: " +
+		"{ephemeral: true}}"), "the data would be deleted with the pods"},
 	{"source ranges need a load balancer", cluster("services: {readWrite: {loadBalancerSourceRanges: [10.0.0.0/8]}}"), "need type LoadBalancer"},
 	{"a node port needs its type", cluster("services: {readOnly: {nodePort: 30000}}"), "need type NodePort"},
 	{"a password's Secret has a name", cluster("passwordSecret: {key: password}"), "needs the name of a Secret"},
@@ -139,7 +140,8 @@ var creations = []struct {
 	{"roles are not the user's", cluster(`config: {replicaof: "10.0.0.1 6379"}`), "it assigns the roles"},
 	{"the size of the backlog has its own field", cluster("config: {repl-backlog-size: 1gb}"), "set spec.replication.backlog.memory instead"},
 	{"the operator's own directives are not the user's", cluster(`config: {lockstep-managed: "no"}`), "lockstep-* directives are set by the operator"},
-	{"a password is not silently kept in plain sight", cluster("config: {requirepass: secret}"), "the password of your programs is in the Secret NAME-app"},
+	{"a password is not silently kept in plain sight", cluster("config: {requirepass: secret}"),
+		"the password of your applications is in the Secret NAME-app"},
 	{"certificates have a field of their own", cluster("config: {tls-port: '6380'}"), "use spec.tls"},
 	{"TLS needs no details", cluster("tls: {}"), ""},
 	{"client certificates need an authority", cluster("tls: {clientCertificates: Required}"), "tls.clientCASecret must be set"},
@@ -160,8 +162,10 @@ var creations = []struct {
 	{"a user with a password from a Secret is allowed", cluster("users: [{name: reader, passwordSecret: {name: reader, key: password}, rules: '~cache:* &* +@read -@dangerous', databases: [0, 3]}]"), ""},
 	{"rules may have selectors", cluster("users: [{name: a, passwordSecret: {name: a, key: password}, rules: 'allkeys +get (%R~b* +set) ( ~c +del )'}]"), ""},
 	{"a user without a password is refused", cluster("users: [{name: reader, rules: +@read}]"), "passwordSecret is missing"},
-	{"a password in the rules is refused", cluster("users: [{name: reader, passwordSecret: {name: reader, key: password}, rules: '+@read >secret'}]"), "the password belongs into the Secret"},
-	{"a user that needs no password is refused", cluster("users: [{name: reader, passwordSecret: {name: reader, key: password}, rules: 'NoPass +@read'}]"), "the password belongs into the Secret"},
+	{"a password in the rules is refused", cluster("users: [{name: reader, passwordSecret: {name: reader, key: password}, rules: " +
+		"'+@read >secret'}]"), "the password belongs in the Secret"},
+	{"a user that needs no password is refused", cluster("users: [{name: reader, passwordSecret: {name: reader, key: " +
+		"password}, rules: 'NoPass +@read'}]"), "the password belongs in the Secret"},
 	{"a rule that begins with nothing known is refused", cluster("users: [{name: reader, passwordSecret: {name: reader, key: password}, rules: 'cache:* +get'}]"), "keys (~cache:*)"},
 	{"rules on two lines are refused", cluster("users: [{name: reader, passwordSecret: {name: reader, key: password}, rules: \"+get\\n+set\"}]"), "with spaces between them"},
 	{"the rules of the application's user can be changed", cluster("users: [{name: default, rules: '~* &* +@all -@dangerous'}]"), ""},

@@ -1,7 +1,7 @@
 # Values of the Lockstep operator's chart. Every value is checked by
 # values.schema.json: an unknown one is refused, not ignored.
 
-# -- Number of operator pods. One leads; another takes over within seconds.
+# -- Number of operator pods. One is the leader; another takes over within seconds.
 replicas: 2
 
 image:
@@ -20,7 +20,7 @@ image:
 # -- Image that clusters run which name none; empty means the operator's own.
 instanceImage: ""
 
-# -- Namespaces whose clusters this operator looks after; empty means all. With
+# -- Namespaces whose clusters this operator manages; empty means all. With
 # namespaces listed, the operator is granted its rights in those only.
 namespaces: []
 

@@ -78,7 +78,7 @@ func parseFlags(args []string, getenv func(string) string, stderr io.Writer) (fl
 	set.StringVar(&f.pprofAddress, "pprof-address", "0", "host:port of Go's profiles, which anybody who reaches it may read; 0 for none")
 	set.StringVar(&f.logFormat, "log-format", "json", "json or text")
 	set.StringVar(&f.logLevel, "log-level", "info", "debug, info, warn or error")
-	set.StringVar(&namespaces, "namespaces", "", "namespaces to look after, separated by commas; by default all")
+	set.StringVar(&namespaces, "namespaces", "", "namespaces to manage, separated by commas; by default all")
 	set.IntVar(&f.workers, "workers", 64, "how many clusters to work on at the same time")
 	set.DurationVar(&f.secretsEvery, "secret-poll-interval", 30*time.Second, "how often to read each cluster's Secrets for new passwords and client certificates")
 	set.BoolVar(&f.version, "version", false, "print the version and end")

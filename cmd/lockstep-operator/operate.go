@@ -148,7 +148,8 @@ func leaveOut(ctx context.Context, config *rest.Config, f *flags) (closed []stri
 	case err != nil:
 		return nil, err
 	case len(open) == 0: // for the caches, none would mean all
-		return nil, fmt.Errorf("the operator may read none of the namespaces that it is to look after: %v; do they exist, with its role binding in them?", f.namespaces)
+		return nil, fmt.Errorf("the operator may read none of the namespaces that it should manage: %v; "+
+			"do they exist, with its role binding in them?", f.namespaces)
 	case len(closed) > 0:
 		log.FromContext(ctx).Info("left out, because the operator may not read them: do they exist, with its role binding in them?", "namespaces", closed)
 	}

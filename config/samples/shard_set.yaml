@@ -10,4 +10,4 @@ spec:
     resources:
       limits:
         memory: 256Mi # of each of the nine pods at first
-    autoscaling: {maxMemoryLimit: 512Mi} # each shard grows by itself; each pod gets a volume for this ceiling at once
+    autoscaling: {maxMemoryLimit: 512Mi} # each shard grows automatically; its volumes are sized for this ceiling

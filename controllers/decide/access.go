@@ -58,12 +58,16 @@ func (rp report) accessClosed() metav1.Condition {
 		return c
 	case rp.status.Access == v1alpha1.AccessOpen && rp.cluster.Spec.Access == v1alpha1.AccessClosed,
 		rp.status.Access == v1alpha1.AccessClosed && old != "":
-		return condition(kind, false, v1alpha1.ReasonInstancesTooOld, "%s: this version of the server has no passwords, and serves everybody; set spec.image to a newer version, or remove the field", old)
+		return condition(kind, false, v1alpha1.ReasonInstancesTooOld, "%s: this version of the server has no passwords, "+
+			"and lets everybody in; set spec.image to a newer version, or remove the field", old)
 	case rp.status.Access == v1alpha1.AccessOpen && rp.cluster.Spec.Access == v1alpha1.AccessOpen:
 		return condition(kind, false, v1alpha1.ReasonOpen, "spec.access is Open: everybody who reaches port %d may read and write everything", desired.ClientPort)
 	case rp.status.Access == v1alpha1.AccessOpen:
 		return condition(kind, false, v1alpha1.ReasonNeverClosed,
-			"this cluster was created before Lockstep had passwords, and everybody who reaches port %d may read and write everything: give your applications the credentials in Secret %s, which work already, then set spec.access to Closed", desired.ClientPort, secret)
+			"this cluster was created before Lockstep had passwords, "+
+				"and everybody who reaches port %d may read and write everything: "+
+				"give your applications the credentials in Secret %s, which already work, then set spec.access to Closed",
+			desired.ClientPort, secret)
 	}
 	return condition(kind, true, v1alpha1.ReasonPasswordRequired, "clients need a password; Secret %s has the one for applications", secret)
 }

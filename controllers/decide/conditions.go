@@ -150,7 +150,7 @@ func (rp report) primaryTakesWrites(d Decision) metav1.Condition {
 func verdictInWords(v instance.WriteVerdict) string {
 	switch v {
 	case instance.WritesLeaseExpired:
-		return "its lease has expired, because neither a majority of the instances nor the operator has confirmed it in time"
+		return "its lease has expired, because neither a majority of the instances nor the operator has renewed it in time"
 	case instance.WritesFenced:
 		return "it has given up its role, or knows of a later epoch"
 	case instance.WritesLoading:
@@ -219,8 +219,9 @@ func (rp report) replicationHealthy(d Decision) metav1.Condition {
 		return condition(kind, false, v1alpha1.ReasonWritersHeldBack, "%s", rp.heldBackInWords())
 	case rp.status.EvictionsBlocked:
 		return condition(kind, false, v1alpha1.ReasonReplicasLag,
-			"the replicas lag by seconds, so %s could not hand over in time, and evictions are refused; "+
-				"if its node is cordoned, the operator slows the writers down and moves the primary", rp.status.Primary)
+			"the replicas are seconds behind, so evictions are refused, because %s could not hand over in time; "+
+				"if its node is cordoned, the operator throttles writes until a replica has caught up, and switches over",
+			rp.status.Primary)
 	}
 	follow := fmt.Sprintf("%d of %d replicas are connected to %s", replicas, replicas, rp.status.Primary)
 	if shared := rp.tooManyBesidePrimary(rp.primary, func(p Pod) string { return p.Node }); shared != nil {
@@ -371,7 +372,7 @@ func (rp report) rollingUpdate() metav1.Condition {
 	}
 	if rp.facts.disputed() {
 		return condition(kind, true, v1alpha1.ReasonUpdateWaiting,
-			"pods to replace: %s; no update moves the primary or deletes a copy until it is clear which data is right: "+
+			"pods to replace: %s; the update does not move the primary or delete a volume until you have said which data is right: "+
 				"see the condition Stalled",
 			strings.Join(outdated, ", "))
 	}
@@ -406,7 +407,7 @@ func (rp report) rollingUpdate() metav1.Condition {
 	}
 	if rp.facts.singleInstance() && rp.primary.Volume.Outdated {
 		return condition(kind, true, v1alpha1.ReasonUpdateWaiting,
-			"pods to replace: %s; waiting for a second instance, which takes the data to the new storage class: "+
+			"pods to replace: %s; waiting for a second instance, which is needed to copy the data to the new storage class: "+
 				"set spec.instances to 2 for the move", rp.primary.Name)
 	}
 	return condition(kind, true, v1alpha1.ReasonReplacingPods, "pods to replace: %s", strings.Join(outdated, ", "))
@@ -607,7 +608,7 @@ func (rp report) reconciling(others []metav1.Condition, verdict stall.Verdict) m
 		return condition(kind, true, v1alpha1.ReasonProgressing, "waiting for instances to become ready; status.members has the state of each")
 	case rp.writesAwaitGrowth():
 		return condition(kind, true, v1alpha1.ReasonGrowing,
-			"%s is full, and writes wait for more memory; the condition CanGrow says how far the step has come", rp.status.Primary)
+			"%s is full, and writes wait for more memory; the condition CanGrow says how far the resize has come", rp.status.Primary)
 	}
 	if c := withReason(others, v1alpha1.ReasonConfigPending, v1alpha1.ReasonLossBoundBegins); c != nil {
 		return condition(kind, true, c.Reason, "%s", c.Message)

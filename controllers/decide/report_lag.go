@@ -34,13 +34,14 @@ func (rp report) heldBackInWords() string {
 	names := strings.Join(rp.awaitedReplicas(), ", ")
 	switch {
 	case stuck:
-		return fmt.Sprintf("%s refuses writes, because these replicas acknowledge none: %s; check the network between them and the primary",
+		return fmt.Sprintf("%s refuses writes, because these replicas are not acknowledging any: %s; "+
+			"check the network between them and the primary",
 			rp.status.Primary, names)
 	case st.Pacing.Successor != "":
-		return fmt.Sprintf("%s slows its writers down until %s has caught up and can take over", rp.status.Primary, names)
+		return fmt.Sprintf("%s is throttling writes until %s has caught up and can take over", rp.status.Primary, names)
 	}
-	return fmt.Sprintf("to keep spec.durability, %s slows or stops its writers until these replicas catch up: %s; "+
-		"give them more bandwidth or CPU, write less, or allow more loss", rp.status.Primary, names)
+	return fmt.Sprintf("to meet spec.durability, %s throttles or blocks writes until these replicas catch up: %s; "+
+		"give them more bandwidth or CPU, write less, or relax spec.durability", rp.status.Primary, names)
 }
 
 // awaitedReplicas names the replicas for which the acting primary holds its writers back.

@@ -48,7 +48,7 @@ func (rp report) switchoverWaits() string {
 	why := "is not ready"
 	switch {
 	case catchesUp:
-		why = "is catching up while the writers are slowed down"
+		why = "is catching up while writes are throttled"
 	case m.Pod.Deleting:
 		why = "is being deleted"
 	case rp.facts.ready(m) && unfitForFloor(m.View.Status, rp.cluster.SlotFloor()) == StandingNoSlots:

@@ -195,8 +195,8 @@ func (rp report) lifecycleProblems(step Step) (all []Problem) {
 	}
 	for _, m := range rp.obs.Members {
 		if rp.upkeep.deniedAPod(m) && rp.waitsFor(m, step) {
-			all = append(all, Problem{v1alpha1.ReasonInstanceStopped, fmt.Sprintf("the cluster waits for %s, which gets no pod: %s",
-				m.Name, rp.life.Remedy(m.Name))})
+			all = append(all, Problem{v1alpha1.ReasonInstanceStopped, fmt.Sprintf(
+				"the cluster is waiting for %s, but may not start its pod: %s", m.Name, rp.life.Remedy(m.Name))})
 		}
 	}
 	if last, _ := rp.obs.Member(rp.facts.oldPrimary().Name); rp.life.Stage == lifecycle.Waking && (len(all) > 0 || last.Pod.NodeLost) {

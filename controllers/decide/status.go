@@ -175,7 +175,8 @@ func (rp report) stateOf(m Member, d Decision) (v1alpha1.MemberState, string) {
 		return v1alpha1.MemberUnreachable, "the TLS handshake with the operator fails: one side does not accept the other's certificate"
 	case !heard && st == nil && rp.unanswered(m):
 		return v1alpha1.MemberUnreachable, fmt.Sprintf(
-			"port %d of %s (%s) does not answer the operator: if its server runs, a network policy or a firewall is in the way", desired.InstancePort, m.Name, m.Pod.IP)
+			"port %d of %s (%s) does not answer the operator: "+
+				"if its server runs, a network policy or a firewall is blocking the connection", desired.InstancePort, m.Name, m.Pod.IP)
 	case !heard && (st == nil || m.View.Failure == instance.FailureRefused):
 		return v1alpha1.MemberStarting, rp.startInWords(m)
 	case !heard && m.Pod.NodeLost:

@@ -32,7 +32,7 @@ var ownedPodFields = map[string]string{
 	"hostnameOverride":      "clients and certificates rely on the pod's DNS name",
 	"subdomain":             "clients and certificates rely on the pod's DNS name",
 	"restartPolicy":         "a server that exits has to come back with its data",
-	"activeDeadlineSeconds": "all instances would be stopped at once",
+	"activeDeadlineSeconds": "all instances would be stopped simultaneously",
 	"nodeName":              "all instances would share a node; use spec.scheduling",
 	"resources":             "the server has to know its memory limit; use spec.resources",
 }
@@ -96,7 +96,7 @@ func checkTemplate(patch []byte) error {
 	}
 	for _, v := range spec.Volumes {
 		if slices.Contains([]string{volumeData, volumeConfig, volumeCerts, volumeClientCerts, volumeSeed}, v.Name) {
-			return fmt.Errorf("the volume %s is the operator's: choose another name", v.Name)
+			return fmt.Errorf("the volume name %s is reserved by the operator: choose another name", v.Name)
 		}
 	}
 	for _, c := range slices.Concat(spec.Containers, spec.InitContainers) {
@@ -137,7 +137,7 @@ func checkContainer(c corev1.Container) error {
 	}
 	for _, port := range c.Ports {
 		if slices.Contains([]int32{ClientPort, InstancePort, HTTPPort}, port.ContainerPort) {
-			return fmt.Errorf("port %d is the server's", port.ContainerPort)
+			return fmt.Errorf("port %d is used by the server", port.ContainerPort)
 		}
 	}
 	for _, mount := range c.VolumeMounts {

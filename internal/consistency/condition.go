@@ -68,7 +68,8 @@ func (s *situation) exclusions() advice {
 			reasons = append(reasons, next.reason)
 			remedies = append(remedies, next.remedies...)
 			sentences = append(sentences, fmt.Sprintf(
-				"%s had other data than the primary and a majority, so it gets no readers and is not promoted; %s", m.Name, next.text))
+				"the data of %s differed from that of the primary and a majority, "+
+					"so the replica serves no reads and is not promoted; %s", m.Name, next.text))
 		}
 	}
 	if s.state.Last != nil {
@@ -98,14 +99,14 @@ func (s *situation) repairProgress(m Member) repairProgress {
 	}
 	switch r := s.repairOf(m); {
 	case r.Phase == v1alpha1.RepairResyncing:
-		return repairProgress{reason: v1alpha1.ReasonRepairing, text: "it sets its data aside, and takes a full resync"}
+		return repairProgress{reason: v1alpha1.ReasonRepairing, text: "it is saving its data to a file, and taking a full resync"}
 	case r.Recurred:
 		return giveUp("it differs again after a repair, so check the memory and disk of its node")
 	case exhausted(r):
-		return giveUp(fmt.Sprintf("%d full resyncs were interrupted, so see its log", r.Attempts))
+		return giveUp(fmt.Sprintf("%d full resyncs were interrupted, so look for the cause in its log", r.Attempts))
 	}
 	if waits := s.repairWaits(m); waits.text != "" {
-		return repairProgress{v1alpha1.ReasonReplicaDiffers, "its full resync waits " + waits.text, waits.needsPerson, waits.remedies}
+		return repairProgress{v1alpha1.ReasonReplicaDiffers, "its full resync is waiting " + waits.text, waits.needsPerson, waits.remedies}
 	}
 	return repairProgress{reason: v1alpha1.ReasonReplicaDiffers, text: "its full resync is about to begin"}
 }
@@ -126,21 +127,26 @@ func (s *situation) whyUnknown() (reason, message string) {
 	case s.nothingToCompare():
 		return v1alpha1.ReasonSingleInstance, singleInstance
 	case len(unconfirmed) > 0:
-		return v1alpha1.ReasonDifferenceUnconfirmed, fmt.Sprintf("the data of %s differed %s, which counts when %s confirms it", list(unconfirmed), s.lastCheck(), next)
+		return v1alpha1.ReasonDifferenceUnconfirmed, fmt.Sprintf("the data of %s differed %s; "+
+			"the operator acts only if %s confirms the difference", list(unconfirmed), s.lastCheck(), next)
 	case len(repaired) > 0:
-		return v1alpha1.ReasonRepaired, fmt.Sprintf("%s had other data %s, and has taken a full resync, which %s has to prove", list(repaired), s.lastCheck(), next)
+		return v1alpha1.ReasonRepaired, fmt.Sprintf("%s had different data %s, and has taken a full resync; "+
+			"%s has to confirm the repair", list(repaired), s.lastCheck(), next)
 	case spec.Disabled:
 		return v1alpha1.ReasonChecksDisabled, "spec.consistencyChecks.disabled is true" + earlier
 	case len(tooOld) > 0:
 		return v1alpha1.ReasonChecksUnsupported, unsupported(tooOld) + earlier
 	case retry != nil && retry.GivenUp != "":
-		return v1alpha1.ReasonCheckGivenUp, fmt.Sprintf("a check was given up (%s), so nothing is known before %s%s", retry.GivenUp, next, earlier)
+		return v1alpha1.ReasonCheckGivenUp, fmt.Sprintf("a check was aborted (%s), so the result is unknown until %s%s",
+			retry.GivenUp, next, earlier)
 	case s.Origin != "" && (last == nil || s.overdue()):
-		return v1alpha1.ReasonNoChecksFromOrigin, fmt.Sprintf("the instances can only take part in checks of %s, and none has arrived lately; Redis and Valkey send none%s", s.Origin, earlier)
+		return v1alpha1.ReasonNoChecksFromOrigin, fmt.Sprintf("the instances can only take part in checks that their source %s "+
+			"starts, and there has been none recently; Redis and Valkey never start one%s", s.Origin, earlier)
 	case last == nil:
-		return v1alpha1.ReasonNotChecked, "no check has ended yet; to check now: " + s.verifyCommand()
+		return v1alpha1.ReasonNotChecked, "no consistency check has completed yet; to check now: " + s.verifyCommand()
 	case s.overdue():
-		return v1alpha1.ReasonCheckOverdue, "no check has ended for two intervals; to see what it waits for: " + s.verifyCommand() + earlier
+		return v1alpha1.ReasonCheckOverdue,
+			"no consistency check has completed for two intervals; to see why: " + s.verifyCommand() + earlier
 	}
 	var missing []string
 	for _, name := range s.withResult(v1alpha1.ResultNotCompared) {

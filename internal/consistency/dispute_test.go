@@ -105,7 +105,7 @@ func TestAnAnswerIsOnlyForThePrimaryThatItNamed(t *testing.T) {
 	s.compare("aabbb")
 	s.after(drainTime)
 	s.has("", "")
-	s.asks(v1alpha1.ReasonDisputeOpen, "demo-1, demo-2 had other data")
+	s.asks(v1alpha1.ReasonDisputeOpen, "demo-1, demo-2 differed from the primary")
 }
 
 func TestFindingsOutlastTheStatus(t *testing.T) {
@@ -224,7 +224,7 @@ func TestOnlyAMoveThatNobodyHasAskedForWarns(t *testing.T) {
 		t.Errorf("without a dispute: %s", warning)
 	}
 	s.confirmed("abb")
-	if warning := DisputedMove(s.LockstepCluster, move); !strings.Contains(warning, "other values") {
+	if warning := DisputedMove(s.LockstepCluster, move); !strings.Contains(warning, "different values") {
 		t.Errorf("in a dispute: %q", warning)
 	}
 	s.Annotations[v1alpha1.AnnotationSwitchover] = "demo-2"

@@ -26,7 +26,7 @@ func (s *situation) question() advice {
 			return s.exclusions()
 		}
 		if failure := m.copyState().SetAsideError; failure != "" && !m.Serving {
-			problem := fmt.Sprintf("%s has data that the primary may lack, and takes no full resync, because %s", m.Name, failure)
+			problem := fmt.Sprintf("%s has data that the primary may lack, and cannot take a full resync, because %s", m.Name, failure)
 			return s.advise(v1alpha1.ReasonRepairNeedsPerson, problem, option{when: growOrDiscard, remedy: resync(m.Name)})
 		}
 	}
@@ -53,17 +53,17 @@ func (s *situation) describeDispute() advice {
 		return s.describeDifferenceFromSource(when)
 	case s.answered():
 		return s.advise(v1alpha1.ReasonDisputeOpen, fmt.Sprintf(
-			"the instances had different data %s, and you have chosen that of %s. The next check of all instances has to confirm it",
+			"the instances had different data %s, and you have chosen the data of %s. The next check of all instances has to confirm it",
 			when, primary.Name))
 	case len(different) == 0 && len(excluded) > 0:
-		problem := fmt.Sprintf("the excluded %s had other data than the others %s, and is not repaired, "+
-			"because nobody has answered the earlier question which data is right. %s", list(excluded), when, inspect)
+		problem := fmt.Sprintf("the excluded replica %s differed from the other instances %s, and is not repaired, "+
+			"because you have not yet said which data is right after an earlier difference. %s", list(excluded), when, inspect)
 		return s.advise(v1alpha1.ReasonRepairNeedsPerson, problem, option{when: "If the primary is right", remedy: resync(excluded[0])})
 	case len(different) == 0:
 		return s.advise(v1alpha1.ReasonDisputeOpen, fmt.Sprintf(
-			"the instances had different data %s, and have not all been found to agree since. %s", when, inspect))
+			"the instances had different data %s, and no check has shown since then that they all agree. %s", when, inspect))
 	case len(majority) > 0 && !slices.Contains(majority, primary.Name):
-		problem := fmt.Sprintf("%s agreed with each other, and the primary %s had other data %s. %s",
+		problem := fmt.Sprintf("%s agreed with each other, but the primary %s had different data %s. %s",
 			list(majority), primary.Name, when, inspect)
 		return s.advise(v1alpha1.ReasonPrimaryDiffers, problem,
 			option{
@@ -72,25 +72,26 @@ func (s *situation) describeDispute() advice {
 			},
 			option{when: "If the primary is right, resync each replica", remedy: resync(majority[0])})
 	case len(majority) > 0 && s.everyPartyCompared():
-		problem := fmt.Sprintf("%s had other data than the primary %s and a majority %s, "+
-			"but nobody has answered the earlier question which data is right. %s", list(different), primary.Name, when, inspect)
+		problem := fmt.Sprintf("%s differed from the primary %s and a majority %s, "+
+			"but you have not yet said which data is right after an earlier difference. %s", list(different), primary.Name, when, inspect)
 		return s.advise(v1alpha1.ReasonDisputeOpen, problem,
-			option{when: "If the primary is right, say so, and the operator then repairs the others", remedy: switchover(primary.Name)},
+			option{when: "If the primary is right, confirm that, and the operator then repairs the others",
+				remedy: switchover(primary.Name)},
 			option{when: "If " + different[0] + " is right", remedy: switchover(different[0]), nextStep: "resync the others"})
 	}
 	// Excluded replicas come first, because the operator rebuilds no other replica while only an excluded replica would remain.
 	first := slices.Concat(excluded, different)[0]
-	problem := fmt.Sprintf("%s had other data than the primary %s %s, and no majority has shown which is right%s. %s",
+	problem := fmt.Sprintf("%s differed from the primary %s %s, and there is no majority to show which data is right%s. %s",
 		list(different), primary.Name, when, s.nonWitnessNote(), inspect)
 	return s.advise(v1alpha1.ReasonNoMajorityAgrees, problem,
-		option{when: "If the primary is right, resync each replica that differs, first", remedy: resync(first)},
+		option{when: "If the primary is right, resync each replica that differs, starting with this one", remedy: resync(first)},
 		option{when: "If " + different[0] + " is right", remedy: switchover(different[0]), nextStep: "resync " + primary.Name})
 }
 
 // describeDifferenceFromSource is describeDispute for a standby or a migration whose primary differs from the origin.
 func (s *situation) describeDifferenceFromSource(when string) advice {
 	different := s.names(func(m Member) bool { return s.result(m) != v1alpha1.ResultSame && s.partyOf(m) != nil })
-	problem := fmt.Sprintf("%s had other data than the primary of the source %s", list(different), when)
+	problem := fmt.Sprintf("%s differed from the primary of the source %s", list(different), when)
 	same := s.withResult(v1alpha1.ResultSame)
 	if len(same) == 0 {
 		return s.advise(v1alpha1.ReasonDiffersFromSource, problem+". Nothing is replaced: "+
@@ -120,10 +121,10 @@ func DisputedMove(c *v1alpha1.LockstepCluster, report *v1alpha1.FailoverReport) 
 	for _, party := range state.Dispute.Parties {
 		sides[party.Name] = party.Side
 	}
-	effect := "clients may see other values than before"
+	effect := "clients may see different values than before"
 	if sides[report.To] != 0 && sides[report.To] == sides[report.From] {
 		effect = report.To + " had the same data as " + report.From
 	}
-	return fmt.Sprintf("the primary has changed while it is open which instance has the right data, and %s; "+
+	return fmt.Sprintf("the primary has changed before you have said which instance has the right data, and %s; "+
 		"the condition Stalled says what to do", effect)
 }

@@ -220,9 +220,10 @@ func (s *situation) repairWaits(m Member) wait {
 		const text = "for a check in which the primary and a majority agree; if you know that the primary is right"
 		return s.waitOrDiscard(m, text, allServe && noCheckComes)
 	case m.Status.Copy == nil:
-		return s.waitOrDiscard(m, "for a server that can set the old data aside: set a newer spec.image, or discard that data", true)
+		return s.waitOrDiscard(m, "for a server version that can save the old data first: set a newer spec.image, or discard that data",
+			true)
 	case m.Status.Copy.LacksSpace:
-		return s.waitOrDiscard(m, "for enough free space on its volume to set the old data aside. "+growOrDiscard, true)
+		return s.waitOrDiscard(m, "for enough free space on its volume to save the old data first. "+growOrDiscard, true)
 	case s.Spec.Paused:
 		return wait{text: "until spec.paused is false"}
 	case s.underRepair() != "" || slices.ContainsFunc(s.Members, resyncing):

@@ -125,7 +125,7 @@ func (s *situation) giveUp(why string) {
 	s.backOff(s.state.Running.ID, why)
 	s.state.Running = nil
 	if s.requestIs(v1alpha1.RequestChecking) {
-		s.setRequestPhase(v1alpha1.RequestFailed, "the check was given up ("+why+")")
+		s.setRequestPhase(v1alpha1.RequestFailed, "the check was aborted ("+why+")")
 	}
 }
 
@@ -194,7 +194,7 @@ func (s *situation) reportEntry(m Member, primaryResult *instance.CheckResult) v
 	case result.Outcome == instance.CheckSame, result.Outcome == instance.CheckReference:
 		entry.Result = v1alpha1.ResultSame
 	case result.Outcome != instance.CheckDifferent:
-		entry.Message = "it gave up (" + result.Reason + ")"
+		entry.Message = "it aborted the check (" + result.Reason + ")"
 	case m.checks().Differences >= confirmations:
 		entry.Result = v1alpha1.ResultDifferent
 	default:

@@ -186,7 +186,7 @@ func TestWhichMoveBegins(t *testing.T) {
 		{"a target that autoscales grows first", func(f *fixture) {
 			f.uses(4*gib, 6*gib)
 			f.change("s-0", func(c *Cluster) { c.Autoscales, c.CanGrow = true, true })
-		}, "Waiting; s-0 expects 8192Mi", "grows to make room"},
+		}, "Waiting; s-0 expects 8192Mi", "is getting more memory"},
 		{"as far as it can", func(f *fixture) {
 			f.uses(4*gib, 6*gib)
 			f.change("s-0", func(c *Cluster) { c.Autoscales = true })

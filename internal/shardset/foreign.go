@@ -65,7 +65,7 @@ func (s *situation) reportUnownedKeys() {
 		case h.foreignKeys > 0:
 			s.say(WhyHoldsData, "shard %s gets no slots, because its volumes hold %d keys that this set has not written. %s", h.Name, h.foreignKeys, s.wayToReplace(h))
 		case h.report.RetainedKeys > 0 && s.State.Move == nil:
-			s.say(WhyHoldsData, "shard %s has gone back to an older copy of its data, with %d keys of slots that other shards serve by now. "+
+			s.say(WhyHoldsData, "shard %s has gone back to an older copy of its data, with %d keys of slots that other shards now serve. "+
 				"It hides those keys, and can take no further slots. %s", h.Name, h.report.RetainedKeys, s.wayToReplace(h))
 		default:
 			continue

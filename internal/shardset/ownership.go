@@ -193,7 +193,7 @@ func (a attribution) isPlainCluster(name string) bool {
 func (a attribution) obstacleToBegin(left []string) *Obstacle {
 	for _, c := range a.Clusters {
 		if c.Set == a.Name && c.Sharded && c.Owner == OwnedByOther {
-			return obstacle(WhyWaiting, "shard %s of an earlier set of this name has yet to be deleted", c.Name)
+			return obstacle(WhyWaiting, "shard %s of an earlier set of this name has not been deleted yet", c.Name)
 		}
 	}
 	switch adopts := a.isPlainCluster(a.Adopt); {
@@ -206,7 +206,7 @@ func (a attribution) obstacleToBegin(left []string) *Obstacle {
 		return obstacle(WhyCannotAdopt, "%s is not adopted, because an earlier set of this name has left data in the shards %s. "+
 			"To keep that data, give this set another name. To discard it: %s", a.Adopt, enumerate(left), a.commandToDiscard(left...))
 	case a.Restore == RestoreTarget:
-		return obstacle(WhyHoldsData, "a restore replaces no data, and an earlier set of this name has left data in the shards %s. "+
+		return obstacle(WhyHoldsData, "a restore never overwrites data, and an earlier set of this name has left data in the shards %s. "+
 			"To continue with that data, remove spec.template.bootstrap. To keep it, give this set another name. To discard it: %s",
 			enumerate(left), a.commandToDiscard(left...))
 	}

@@ -85,7 +85,7 @@ func (s *situation) awaitGrowth(to *shard, more int64) bool {
 	}
 	s.Expect = Expectation{Shard: to.Name, Bytes: to.Primary.Memory.UsedBytes + more}
 	if to.CanGrow {
-		s.say(WhyWaiting, "waiting to move slots to %s, which grows to make room for them", to.Name)
+		s.say(WhyWaiting, "waiting to move slots to %s, which is getting more memory for them", to.Name)
 	}
 	return to.CanGrow
 }
@@ -140,7 +140,7 @@ func (h *shard) lacks(more size) string {
 	if need := h.memoryNeeded(more.memory); need > 0 {
 		remedy := "raise spec.template.resources.limits.memory (and maxmemory, if the template sets it)"
 		if h.Autoscales {
-			remedy = "raise spec.template.autoscaling.maxMemoryLimit, or mend what the shard's condition CanGrow reports"
+			remedy = "raise spec.template.autoscaling.maxMemoryLimit, or fix what the shard's condition CanGrow reports"
 		}
 		return fmt.Sprintf("it would need about %s of memory, and maxmemory is %dMi; %s",
 			roughly(need), h.Primary.Memory.MaxBytes>>20, remedy)

@@ -57,7 +57,7 @@ func (c *cluster) verify(name string, status int, want ...string) {
 		cmd = exec.CommandContext(c.t.Context(), rig.Program(c.t, "kubectl-lockstep"), "verify", name, "--kubeconfig", config, "--timeout", patience.String())
 		out, err = cmd.CombinedOutput()
 		c.t.Logf("verify %s:\n%s", name, out)
-		if strings.Contains(string(out), "given up") || strings.Contains(string(out), "gave up") {
+		if strings.Contains(string(out), "aborted") {
 			return err
 		}
 		return nil

@@ -48,14 +48,14 @@ func TestAnUpdateWaitsForTheAnswerAndADrainWarns(t *testing.T) {
 	c.eventually("the update has replaced the replica", func(o *v1alpha1.LockstepCluster) bool {
 		return !maps.Equal(before, c.podsByUID()) && o.Status.ReadyInstances == 2
 	})
-	o := c.says(v1alpha1.ConditionRollingUpdate, v1alpha1.ReasonUpdateWaiting, "no update moves the primary")
+	o := c.says(v1alpha1.ConditionRollingUpdate, v1alpha1.ReasonUpdateWaiting, "does not move the primary")
 	if o.Status.Epoch != epoch {
 		t.Fatalf("the update has moved the primary: %s", inWords(o))
 	}
 
 	t.Log("a drain cannot wait, and the advice follows the new roles")
 	c.succeeds(stage.client.Delete(t.Context(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo-1"}}))
-	c.hasWarned("PrimaryChanged", "clients may see other values")
+	c.hasWarned("PrimaryChanged", "clients may see different values")
 	c.says(v1alpha1.ConditionStalled, v1alpha1.ReasonNoMajorityAgrees, "switchover -n "+c.namespace+" demo demo-1")
 	c.mustHold("demo-1", "key", "right")
 }
@@ -67,7 +67,7 @@ func TestAnExcludedInstanceDoesNotLeadAClusterThatIsCreatedAgain(t *testing.T) {
 	w.mergeSpec(`{"paused": true}`) // holds the repair up
 	w.differ("demo-1")
 	w.verify(w.store("demo"))
-	w.says(consistent, v1alpha1.ReasonReplicaDiffers, "demo-1 had other data")
+	w.says(consistent, v1alpha1.ReasonReplicaDiffers, "the data of demo-1 differed")
 	w.does(step{verb: remove, name: "demo"}, step{verb: create, name: "demo"})
 	w.says(consistent, v1alpha1.ReasonSameData, "")
 	w.hasWarned("DataSetAside", "--set-aside demo-1")

@@ -73,7 +73,8 @@ func apiConstants(t *testing.T, prefix string) (found []constant) {
 
 func conditionsPage(t *testing.T, m *markdown) {
 	m.paragraph("# Conditions, labels and annotations")
-	m.paragraph("`Ready`, `Reconciling` and `Stalled` follow the conventions of kstatus. [Reasons and remedies](reasons.md) says what to do.")
+	m.paragraph("`Ready`, `Reconciling` and `Stalled` follow the conventions of kstatus. " +
+		"[Reasons and remedies](reasons.md) says what to do.")
 	m.table("condition", "true means")
 	conditions := apiConstants(t, "Condition")
 	slices.SortFunc(conditions, func(a, b constant) int { return strings.Compare(a.value, b.value) })

@@ -39,7 +39,8 @@ func TestEveryReasonThatNeedsActionHasARemedy(t *testing.T) {
 	for _, reason := range apiConstants(t, "Reason") {
 		reasons = append(reasons, reason.value)
 		if !slices.Contains(explained, reason.value) && !slices.Contains(needNobody, reason.value) {
-			t.Errorf("no row of docs/reference/reasons.md begins with `%s`: add one that says what to do, or add the reason to needNobody", reason.value)
+			t.Errorf("no row of docs/reference/reasons.md begins with `%s`: add one with the remedy, or add the reason to needNobody",
+				reason.value)
 		}
 	}
 	for _, reason := range needNobody {

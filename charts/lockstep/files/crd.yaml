@@ -89,23 +89,22 @@ spec:
           spec:
             default: {}
             description: |-
-              spec is what you want. "spec: {}" is a valid cluster of three instances. Most clusters
-              set only instances, autoscaling, storage, durability, backup and config.
+              spec is the desired state. "spec: {}" is a valid cluster of three instances. Most clusters set only instances,
+              autoscaling, storage, durability, backup and config.
             properties:
               access:
                 description: |-
-                  access says who may connect. Closed: everybody needs a password, and the Secret
-                  NAME-app holds one for your programs. Open: everybody in the network may read and
-                  write everything. Left out, a new cluster is Closed, and one from before there were
-                  passwords stays as it is.
+                  access says who may connect. Closed: everybody needs a password, and the Secret NAME-app holds one for your
+                  applications. Open: everybody in the network may read and write everything. If unset, a new cluster is Closed,
+                  and one from before there were passwords stays as it is.
                 enum:
                 - Closed
                 - Open
                 type: string
               autoscaling:
                 description: |-
-                  autoscaling lets memory and volumes grow with the data, up to a ceiling. resources.limits.memory
-                  (512Mi if left out) and storage.size are then minimums. Nothing shrinks by itself.
+                  autoscaling lets memory and volumes grow with the data, up to a ceiling. resources.limits.memory (512Mi if left
+                  out) and storage.size are then minimums. Nothing shrinks automatically.
                 properties:
                   maxMemoryLimit:
                     anyOf:
@@ -186,9 +185,8 @@ spec:
                         #]*)?$'')'
                   drillSchedule:
                     description: |-
-                      drillSchedule says when a pod with an instance's resources restores the archive and
-                      compares digests; written like schedule, or Never. Left out, it is "0 4 * * *". The
-                      first drill follows the first base backup.
+                      drillSchedule says when a pod with an instance's resources restores the archive and compares digests; written
+                      like schedule, or Never. The default is "0 4 * * *". The first drill follows the first base backup.
                     maxLength: 128
                     type: string
                     x-kubernetes-validations:
@@ -197,8 +195,8 @@ spec:
                       rule: self.matches('^(Never|@[a-z]+|@every [0-9hms]+|[^ ]+(
                         +[^ ]+){4})$')
                   encryption:
-                    description: encryption asks the store to encrypt objects otherwise
-                      than the bucket's default.
+                    description: encryption asks the store to encrypt objects differently
+                      from the bucket's default.
                     properties:
                       algorithm:
                         description: 'algorithm is for S3: AES256, aws:kms or aws:kms:dsse.'
@@ -215,7 +213,7 @@ spec:
                     type: object
                   interval:
                     description: interval is how long a write waits for its upload.
-                      Left out, it is 5s.
+                      The default is 5s.
                     maxLength: 32
                     type: string
                     x-kubernetes-validations:
@@ -232,7 +230,7 @@ spec:
                     maxProperties: 16
                     type: object
                   resources:
-                    description: resources of the archiver. Left out, it requests
+                    description: resources of the archiver. If unset, it requests
                       50m and 128Mi, with a limit of 256Mi.
                     properties:
                       claims:
@@ -316,9 +314,8 @@ spec:
                         && ''memory'' in oldSelf.value().requests && oldSelf.value().requests[''memory'']
                         == self.requests[''memory'']'
                   retention:
-                    description: |-
-                      retention is how far back a restore can go, such as 7d or 36h; 0d keeps everything.
-                      Left out, it is 30d.
+                    description: retention is how far back a restore can go, such
+                      as 7d or 36h; 0d keeps everything. The default is 30d.
                     maxLength: 8
                     type: string
                     x-kubernetes-validations:
@@ -327,7 +324,7 @@ spec:
                       rule: self.matches('^[0-9]{1,4}[dh]$')
                   schedule:
                     description: 'schedule of base backups: five cron fields in UTC,
-                      or "@every 6h". Left out, it is @daily.'
+                      or "@every 6h". The default is @daily.'
                     maxLength: 128
                     type: string
                     x-kubernetes-validations:
@@ -336,8 +333,8 @@ spec:
                       rule: self.matches('^(@[a-z]+|@every [0-9hms]+|[^ ]+( +[^ ]+){4})$')
                   scratchClassName:
                     description: |-
-                      scratchClassName is a storage class from which the drill gets a volume for its restore.
-                      Left out, it requests that space on its node's disk.
+                      scratchClassName is a storage class from which the drill gets a volume for its restore. If unset, it requests
+                      that space on its node's disk.
                     maxLength: 253
                     type: string
                   serviceAccountName:
@@ -355,9 +352,8 @@ spec:
                 properties:
                   discardHistory:
                     description: |-
-                      discardHistory lets the server of replicaOf replace this cluster's data although it has lost
-                      writes or begun anew. It is the replication ID that the condition Stalled names, so it never
-                      counts for a later loss.
+                      discardHistory lets the server of replicaOf replace this cluster's data although it has lost writes or restarted
+                      empty. It is the replication ID that the condition Stalled names, so it never applies to a later loss.
                     pattern: ^[0-9a-f]{40}$
                     type: string
                   recovery:
@@ -396,8 +392,8 @@ spec:
                             x-kubernetes-map-type: atomic
                           clusterName:
                             description: |-
-                              clusterName is the cluster that wrote the archive. Left out, it is this cluster's name.
-                              In the template of a shard set it names a set, and id is that set's UID.
+                              clusterName is the cluster that wrote the archive. The default is this cluster's name. In the template of a
+                              shard set it names a set, and id is that set's UID.
                             maxLength: 50
                             pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                             type: string
@@ -475,18 +471,16 @@ spec:
                         type: boolean
                       claimName:
                         description: |-
-                          claimName is the volume claim, in the cluster's namespace, of an instance such as
-                          demo-1-data, or a copy of it. It is mounted to read, by the first instance alone, until
-                          its pod is replaced after the cluster has had its first primary. The kubelet gives its files
-                          the pod's fsGroup.
+                          claimName is the volume claim, in the cluster's namespace, of an instance such as demo-1-data, or a copy of it.
+                          It is mounted read-only, by the first instance alone, until its pod is replaced after the cluster has had its
+                          first primary. The kubelet gives its files the pod's fsGroup.
                         maxLength: 253
                         minLength: 1
                         type: string
                       until:
                         description: |-
-                          until leaves out what was written at this time and later, such as
-                          "2026-11-30T02:59:31.5Z". A time that cannot be reached fails the
-                          recovery. Left out, nothing is.
+                          until leaves out what was written at this time and later, such as "2026-11-30T02:59:31.5Z". A time that cannot
+                          be reached fails the recovery. If unset, everything is restored.
 
                           It is a text because Kubernetes' own type for times loses the fraction of the second.
                         format: date-time
@@ -506,11 +500,10 @@ spec:
                         && self.beforeFlush].filter(given, given).size() <= 1'
                   replicaOf:
                     description: |-
-                      replicaOf names a server whose data the cluster moves in: a Redis, a Valkey or a
-                      Lockstep, in or outside Kubernetes. The cluster follows it as one more replica, and
-                      takes no writes, until "kubectl lockstep cutover NAME". Remove bootstrap instead to
-                      leave the server as it is, and go on with the data that has arrived. Either ends it
-                      for good.
+                      replicaOf names a server from which the cluster migrates: a Redis, a Valkey or a Lockstep, in or outside
+                      Kubernetes. The cluster follows it as one more replica, and accepts no writes, until "kubectl lockstep cutover
+                      NAME". Remove bootstrap instead to leave the server as it is, and continue with the data that has arrived.
+                      Either ends the migration for good.
                     properties:
                       host:
                         description: host name or IP address of the server.
@@ -522,8 +515,8 @@ spec:
                           rule: self.matches('^[A-Za-z0-9._:-]+$')
                       passwordSecret:
                         description: |-
-                          passwordSecret is the key of a Secret in the cluster's namespace that holds the
-                          password. Left out, the instances do not log in.
+                          passwordSecret is the key of a Secret in the cluster's namespace that holds the password. If unset, the
+                          instances do not log in.
                         properties:
                           key:
                             description: The key of the secret to select from.  Must
@@ -557,9 +550,9 @@ spec:
                         description: tls encrypts the links to the server.
                         properties:
                           caSecret:
-                            description: |-
-                              caSecret is the key of a Secret that holds the certificates of the authorities to
-                              trust, in PEM form, such as ca.crt.
+                            description: caSecret is the key of a Secret that holds
+                              the certificates of the CAs to trust, in PEM form, such
+                              as ca.crt.
                             properties:
                               key:
                                 description: The key of the secret to select from.  Must
@@ -600,15 +593,15 @@ spec:
                             x-kubernetes-map-type: atomic
                           serverName:
                             description: serverName that the server's certificate
-                              must have. Left out, it is the host.
+                              must have. The default is the host.
                             maxLength: 253
                             type: string
                         required:
                         - caSecret
                         type: object
                       username:
-                        description: username to log in with; left out, it is the
-                          default user.
+                        description: username to log in with; the user default if
+                          unset.
                         maxLength: 256
                         type: string
                     required:
@@ -621,9 +614,9 @@ spec:
                     properties:
                       claimName:
                         description: |-
-                          claimName is the volume claim, in the cluster's namespace, that holds the file. It is
-                          mounted to read, by the first instance alone, until its pod is replaced after the cluster
-                          has had its first primary. The kubelet gives its files the pod's fsGroup.
+                          claimName is the volume claim, in the cluster's namespace, that holds the file. It is mounted read-only, by the
+                          first instance alone, until its pod is replaced after the cluster has had its first primary. The kubelet gives
+                          its files the pod's fsGroup.
                         maxLength: 253
                         minLength: 1
                         type: string
@@ -652,8 +645,8 @@ spec:
                   rule: '[has(self.replicaOf), has(self.snapshot), has(self.recovery),
                     has(self.upload)].exists_one(given, given)'
                 - message: 'bootstrap.replicaOf cannot be exchanged with snapshot
-                    or recovery: create a second cluster for the other beginning;
-                    to leave the old server for good, remove bootstrap'
+                    or recovery: create a second cluster from the other source; to
+                    stop replicating from the old server, remove bootstrap'
                   rule: has(self.replicaOf) == has(oldSelf.replicaOf)
               config:
                 additionalProperties:
@@ -707,8 +700,8 @@ spec:
                     repl-backlog-size'
                   rule: '!self.exists(k, k == ''repl-backlog-size'')'
                 - message: 'config: requirepass, masterauth, masteruser, user and
-                    aclfile cannot be set: the password of your programs is in the
-                    Secret NAME-app; use spec.users for more users'
+                    aclfile cannot be set: the password of your applications is in
+                    the Secret NAME-app; use spec.users for more users'
                   rule: '!self.exists(k, k in [''requirepass'',''masterauth'',''masteruser'',''user'',''aclfile''])'
                 - message: 'config: tls-* cannot be set: use spec.tls'
                   rule: '!self.exists(k, k.startsWith(''tls-''))'
@@ -722,11 +715,11 @@ spec:
                     in spec.users, with rules such as ''~* &* +@all -flushall'' for
                     the user default'
                   rule: '!(''rename-command'' in self)'
-                - message: 'config: io-threads is not available: one thread executes
-                    and serves; remove it'
+                - message: 'config: io-threads is not available: the server executes
+                    commands and serves clients in one thread; remove it'
                   rule: '!(''io-threads'' in self)'
                 - message: 'config: replica-ignore-maxmemory cannot be set: a replica
-                    that evicts keys by itself lacks them when it becomes the primary;
+                    that evicts keys on its own lacks them when it becomes the primary;
                     remove it'
                   optionalOldSelf: true
                   rule: self.all(k, !(k in ['replica-ignore-maxmemory','slave-ignore-maxmemory'])
@@ -750,7 +743,7 @@ spec:
                       and those that follow up on a difference.
                     type: boolean
                   interval:
-                    description: interval between checks. Left out, it is 24h. Each
+                    description: interval between checks. The default is 24h. Each
                       cluster has its own time within it.
                     maxLength: 32
                     type: string
@@ -768,11 +761,10 @@ spec:
                 properties:
                   fsync:
                     description: |-
-                      fsync says when the disk must have a write. Each instance keeps a log of all writes
-                      on its volume, so that one that was killed comes back with everything that it had.
-                      What a loss of power costs is decided here. Always: nothing, and each write waits
-                      for the disk. EverySecond, the default: the last second or two. No: what the kernel
-                      had not written yet. Ephemeral storage has no log.
+                      fsync says when the disk must have a write. Each instance keeps an AOF of all writes on its volume, so that one
+                      that was killed comes back with everything that it had. This field decides what a power loss costs. Always:
+                      nothing, and each write waits for the disk. EverySecond, the default: the last second or two. No: what the
+                      kernel had not written yet. Ephemeral storage has no AOF.
                     enum:
                     - Always
                     - EverySecond
@@ -780,11 +772,10 @@ spec:
                     type: string
                   maxLoss:
                     description: |-
-                      maxLoss limits what an automatic failover loses in mode Async: acknowledged writes of at
-                      most this span of time, such as 5s. While replicas keep up, no reply waits for them. When
-                      they lag by that much, writes wait, and fail with NOREPLICAS if the replicas stay silent.
-                      A failover that could lose more waits for a person. Left out, there is no limit. It has no
-                      effect in mode Quorum.
+                      maxLoss limits how much an automatic failover loses in mode Async. With 5s, it loses at most five seconds of
+                      acknowledged writes. While replicas keep up, no reply waits for them. When they lag by that much, writes wait,
+                      and fail with NOREPLICAS if the replicas stay silent. A failover that could lose more waits for your consent. If
+                      unset, there is no limit. It has no effect in mode Quorum.
                     maxLength: 32
                     type: string
                     x-kubernetes-validations:
@@ -798,9 +789,8 @@ spec:
                         duration(''10m''))'
                   minSyncReplicas:
                     description: |-
-                      minSyncReplicas is how many replicas have to hold a write before it is acknowledged
-                      in mode Quorum, or within maxLoss. Left out, it is as many as make a majority of the instances together
-                      with the primary: 1 of 3, 2 of 5.
+                      minSyncReplicas is how many replicas have to hold a write before it is acknowledged in mode Quorum, or within
+                      maxLoss. The default is as many as make a majority of the instances together with the primary: 1 of 3, 2 of 5.
                     format: int32
                     maximum: 2147483647
                     minimum: -2147483648
@@ -813,10 +803,9 @@ spec:
                   mode:
                     default: Async
                     description: |-
-                      mode of acknowledgement. Async: a write is acknowledged when the primary
-                      has it, and a failover reports how much may have been lost. Quorum: a write is
-                      acknowledged when minSyncReplicas replicas have it as well, nobody reads it before,
-                      and a failover that could lose one waits for a person.
+                      mode of acknowledgement. Async: a write is acknowledged when the primary has it, and a failover reports how much
+                      may have been lost. Quorum: a write is acknowledged when minSyncReplicas replicas have it as well, nobody reads
+                      it before, and a failover that could lose one waits for your consent.
                     maxLength: 32
                     type: string
                     x-kubernetes-validations:
@@ -839,9 +828,8 @@ spec:
                   busyTimeout:
                     default: 30s
                     description: |-
-                      busyTimeout is how long one command may occupy a living primary before the
-                      primary counts as lost. The kubelet has to know of more than 30s, so a change of that
-                      replaces the pods.
+                      busyTimeout is how long one command may block a running primary before the operator fails over. Above 30s it
+                      also affects the pods' probes, so such a change replaces the pods.
                     maxLength: 32
                     type: string
                     x-kubernetes-validations:
@@ -865,17 +853,16 @@ spec:
                         500ms, 1s or 1m30s
                       rule: self.matches('^([0-9]+([.][0-9]+)?(ms|s|m|h))+$')
                     - message: 'failover.detectionTimeout must be between 500ms and
-                        5m: a healthy instance is heard every 500ms'
+                        5m: a healthy instance reports to the operator every 500ms'
                       rule: '!self.matches(''^([0-9]+([.][0-9]+)?(ms|s|m|h))+$'')
                         || (duration(self) >= duration(''500ms'') && duration(self)
                         <= duration(''5m''))'
                   leaseDuration:
                     default: 1.2s
                     description: |-
-                      leaseDuration is how long a primary takes writes after it was last in touch
-                      with a majority of the instances, or with the operator. An isolated primary
-                      accepts writes for at most this long, and a failover may have to wait as
-                      long.
+                      leaseDuration is how long a primary accepts writes after it was last in touch with a majority of the instances,
+                      or with the operator. An isolated primary accepts writes for at most this long, and a failover may have to wait
+                      as long.
                     maxLength: 32
                     type: string
                     x-kubernetes-validations:
@@ -970,9 +957,8 @@ spec:
               instances:
                 default: 3
                 description: |-
-                  instances is the number of servers, the primary included. With 3 or more,
-                  the loss of one leaves a majority; with 2, an isolated primary depends on
-                  the operator to keep taking writes.
+                  instances is the number of servers, the primary included. With 3 or more, the loss of one leaves a majority;
+                  with 2, an isolated primary depends on the operator to keep accepting writes.
                 format: int32
                 maximum: 2147483647
                 minimum: -2147483648
@@ -984,8 +970,8 @@ spec:
                   rule: self >= 1 && self <= 9
               memoryPlan:
                 description: |-
-                  memoryPlan divides a memory limit above 512Mi. Dense gives the data 706Mi of 1Gi. Buffered gives it
-                  567Mi, and more to clients and lagging replicas. Left out, a cluster keeps status.memoryPlan, and a new one is Dense.
+                  memoryPlan divides a memory limit above 512Mi. Dense gives the data 706Mi of 1Gi. Buffered gives it 567Mi, and
+                  more to clients and lagging replicas. If unset, a cluster keeps status.memoryPlan, and a new one is Dense.
                 enum:
                 - Dense
                 - Buffered
@@ -1072,7 +1058,7 @@ spec:
                 properties:
                   clients:
                     description: clients may connect to the ports for applications.
-                      Left out, the pods of the cluster's namespace may.
+                      The default is all pods of the cluster's namespace.
                     items:
                       description: |-
                         NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
@@ -1210,7 +1196,7 @@ spec:
                     x-kubernetes-list-type: atomic
                   metrics:
                     description: metrics may connect to the port of metrics and health
-                      checks. Left out, everybody may.
+                      checks. The default is everybody.
                     items:
                       description: |-
                         NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
@@ -1350,8 +1336,8 @@ spec:
               passwordOverlap:
                 default: 1h
                 description: |-
-                  passwordOverlap is how long the old password works beside a new one. 0s ends all old
-                  ones at once, for example after a leak.
+                  passwordOverlap is how long the old password works beside a new one. 0s revokes all old ones immediately, for
+                  example after a leak.
                 maxLength: 32
                 type: string
                 x-kubernetes-validations:
@@ -1393,14 +1379,14 @@ spec:
                     0
               paused:
                 description: |-
-                  paused keeps the operator from creating, changing and deleting pods, volume claims and
-                  Services. Failovers, routing, certificates, passwords, backups and the status go on.
+                  paused keeps the operator from creating, changing and deleting pods, volume claims and Services. Failovers,
+                  routing, certificates, passwords, backups and status updates continue.
                 type: boolean
               podSecurityContext:
                 description: |-
-                  podSecurityContext of the pods. Set, it replaces the default, which is user and
-                  group 65532 and nothing that the "restricted" Pod Security Standard refuses.
-                  Where the platform chooses the user, as OpenShift does, set it to {}.
+                  podSecurityContext of the pods. If set, it replaces the default, which is user and group 65532 and nothing that
+                  the "restricted" Pod Security Standard refuses. Where the platform chooses the user, as OpenShift does, set it
+                  to {}.
                 properties:
                   appArmorProfile:
                     description: |-
@@ -1665,18 +1651,17 @@ spec:
                 properties:
                   backlog:
                     default: {}
-                    description: |-
-                      backlog is the part of the stream that is kept, so that a replica which
-                      was away can continue where it stopped.
+                    description: backlog is the part of the stream that is kept, so
+                      that a replica that was disconnected can resync partially.
                     properties:
                       disk:
                         anyOf:
                         - type: integer
                         - type: string
                         description: |-
-                          disk is how much of the stream each instance keeps on its volume beyond that, for
-                          replicas that were away for long: they continue from there instead of taking a full
-                          copy. Left out, the operator grows it to hold minWindow, as far as the volume allows.
+                          disk is how much of the stream each instance keeps on its volume beyond that, for replicas that were
+                          disconnected for long: they resync partially from there instead of taking a full resync. If unset, the operator
+                          grows it to hold minWindow, as far as the volume allows.
                         maxLength: 64
                         pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$
                         x-kubernetes-int-or-string: true
@@ -1691,11 +1676,10 @@ spec:
                         - type: integer
                         - type: string
                         description: |-
-                          memory that each instance reserves for the newest part of the stream. Left out, it
-                          is a sixteenth of the pod's memory limit, at most 64Mi, or 8Mi where memoryPlan Dense has that on the volume.
-                          Instances keep no more than fits
-                          that limit, which is less than half of it; the condition BacklogSufficient tells when that is so.
-                          With ephemeral storage, the operator grows one that is left out into unused memory.
+                          memory that each instance reserves for the newest part of the stream. The default is a sixteenth of the pod's
+                          memory limit, at most 64Mi, or 8Mi where memoryPlan Dense has that on the volume. The backlog is capped at less
+                          than half of the memory limit; the condition BacklogSufficient reports when that happens. With ephemeral
+                          storage, the operator grows the backlog into unused memory unless this field is set.
                         maxLength: 64
                         pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$
                         x-kubernetes-int-or-string: true
@@ -1709,9 +1693,8 @@ spec:
                       minWindow:
                         default: 60s
                         description: |-
-                          minWindow is how long a replica should be able to stay away and still
-                          continue where it stopped. When the write rate makes the window shorter,
-                          the condition BacklogSufficient says so and by how much.
+                          minWindow is how long a replica should be able to stay disconnected and still resync partially. When the backlog
+                          covers less at the current write rate, the condition BacklogSufficient says so and by how much.
                         maxLength: 32
                         type: string
                         x-kubernetes-validations:
@@ -1726,8 +1709,8 @@ spec:
                     type: object
                   compression:
                     description: |-
-                      compression of replication links. Auto, which is the default, compresses between zones and
-                      to a standby. Always and Never apply to all links; Never also refuses a standby's wish.
+                      compression of replication links. Auto, which is the default, compresses between zones and to a standby. Always
+                      and Never apply to all links; Never also refuses a standby's request for compression.
                     enum:
                     - Auto
                     - Always
@@ -1736,9 +1719,8 @@ spec:
                   maxConcurrentFullResyncs:
                     default: 1
                     description: |-
-                      maxConcurrentFullResyncs is how many replicas may take a full copy at the
-                      same time. Each costs the instance that it copies from processor time and
-                      network.
+                      maxConcurrentFullResyncs is how many replicas may take a full resync at the same time. Each costs CPU and
+                      network bandwidth on the instance that it copies from.
                     format: int32
                     maximum: 2147483647
                     minimum: -2147483648
@@ -1750,11 +1732,10 @@ spec:
                 type: object
               resources:
                 description: |-
-                  resources of each instance. The operator derives the server's maxmemory from
-                  the memory limit, unless config.maxmemory is set, so that a full store
-                  refuses writes before the kernel ends its process.
-                  Running pods are resized in place where Kubernetes can; a lower memory limit replaces them,
-                  and is held back while the data would not fit.
+                  resources of each instance. The operator derives the server's maxmemory from the memory limit, unless
+                  config.maxmemory is set, so that a full server refuses writes instead of being OOM-killed. Running pods are
+                  resized in place where Kubernetes can; a lower memory limit replaces them, and is not applied while the data
+                  would not fit.
                 properties:
                   claims:
                     description: |-
@@ -1872,8 +1853,8 @@ spec:
                 properties:
                   affinity:
                     description: |-
-                      affinity of the pods. Set, it replaces the default, which is to prefer
-                      nodes that hold no other instance of the cluster.
+                      affinity of the pods. If set, it replaces the default, which is to prefer nodes that hold no other instance of
+                      the cluster.
                     properties:
                       nodeAffinity:
                         description: Describes node affinity scheduling rules for
@@ -2848,9 +2829,8 @@ spec:
                     x-kubernetes-list-type: atomic
                   topologySpreadConstraints:
                     description: |-
-                      topologySpreadConstraints of the pods. Set, they replace the default, which
-                      is to spread over zones where they exist. A constraint without a
-                      labelSelector counts the pods of this cluster.
+                      topologySpreadConstraints of the pods. If set, they replace the default, which is to spread over zones where
+                      they exist. A constraint without a labelSelector counts the pods of this cluster.
                     items:
                       description: TopologySpreadConstraint specifies how to spread
                         matching pods among the given topology.
@@ -3037,8 +3017,8 @@ spec:
                   readOnly:
                     default: {}
                     description: |-
-                      readOnly is the service NAME-ro, which leads to the ready replicas, or to
-                      the primary in a cluster of one instance.
+                      readOnly is the service NAME-ro, which routes to the ready replicas, or to the primary in a cluster of one
+                      instance.
                     properties:
                       annotations:
                         additionalProperties:
@@ -3071,7 +3051,7 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                       nodePort:
-                        description: nodePort of the service. Left out, Kubernetes
+                        description: nodePort of the service. If unset, Kubernetes
                           chooses one.
                         format: int32
                         maximum: 65535
@@ -3098,7 +3078,7 @@ spec:
                         && !has(self.externalTrafficPolicy)
                   readWrite:
                     default: {}
-                    description: readWrite is the service NAME-rw, which leads to
+                    description: readWrite is the service NAME-rw, which routes to
                       the primary.
                     properties:
                       annotations:
@@ -3132,7 +3112,7 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                       nodePort:
-                        description: nodePort of the service. Left out, Kubernetes
+                        description: nodePort of the service. If unset, Kubernetes
                           chooses one.
                         format: int32
                         maximum: 65535
@@ -3159,8 +3139,8 @@ spec:
                         && !has(self.externalTrafficPolicy)
                   sentinel:
                     description: |-
-                      sentinel is the service NAME-sentinel, for clients that find the primary through
-                      Redis Sentinel. Left out, there is none.
+                      sentinel is the service NAME-sentinel, for clients that find the primary through Redis Sentinel. If unset, there
+                      is none.
                     properties:
                       annotations:
                         additionalProperties:
@@ -3204,7 +3184,7 @@ spec:
                         pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]{0,127}$
                         type: string
                       nodePort:
-                        description: nodePort of the service. Left out, Kubernetes
+                        description: nodePort of the service. If unset, Kubernetes
                           chooses one.
                         format: int32
                         maximum: 65535
@@ -3217,8 +3197,8 @@ spec:
                         pattern: ^[A-Za-z0-9][A-Za-z0-9.:-]{0,252}$
                         type: string
                       primaryPort:
-                        description: primaryPort is the port at primaryHost. Left
-                          out, it is 6379.
+                        description: primaryPort is the port at primaryHost. The default
+                          is 6379.
                         format: int32
                         maximum: 65535
                         minimum: 1
@@ -3255,15 +3235,14 @@ spec:
                 type: object
               standby:
                 description: |-
-                  standby makes this cluster follow one elsewhere, and refuse writes until a person
-                  promotes it. Set on a running cluster, it stops that cluster's writes. Removing it
-                  is a forced promotion.
+                  standby makes this cluster follow one elsewhere, and refuse writes until you promote it. Setting it on a running
+                  cluster stops that cluster's writes. Removing it is a forced promotion.
                 properties:
                   discardHistory:
                     description: |-
-                      discardHistory lets the source's data replace this cluster's although that loses writes,
-                      as after a forced promotion or when the source has lost data. It is the replication ID that the
-                      condition StandbyInSync names, so it never counts for a later loss.
+                      discardHistory lets the source's data replace this cluster's although that loses writes, as after a forced
+                      promotion or when the source has lost data. It is the replication ID that the condition StandbyInSync names, so
+                      it never applies to a later loss.
                     pattern: ^[0-9a-f]{40}$
                     type: string
                   host:
@@ -3276,8 +3255,8 @@ spec:
                       rule: self.matches('^[A-Za-z0-9._:-]+$')
                   passwordSecret:
                     description: |-
-                      passwordSecret is the key of a Secret in the cluster's namespace that holds the
-                      password. Left out, the instances do not log in.
+                      passwordSecret is the key of a Secret in the cluster's namespace that holds the password. If unset, the
+                      instances do not log in.
                     properties:
                       key:
                         description: The key of the secret to select from.  Must be
@@ -3309,8 +3288,8 @@ spec:
                     type: integer
                   promote:
                     description: |-
-                      promote makes this cluster take writes. Planned waits until the source has been made a
-                      standby itself and its last write is here. Forced does not wait, and reports the loss.
+                      promote makes this cluster accept writes. Planned waits until the source has been made a standby itself and its
+                      last write is here. Forced does not wait, and reports the loss.
                     enum:
                     - Planned
                     - Forced
@@ -3319,9 +3298,8 @@ spec:
                     description: tls encrypts the links to the server.
                     properties:
                       caSecret:
-                        description: |-
-                          caSecret is the key of a Secret that holds the certificates of the authorities to
-                          trust, in PEM form, such as ca.crt.
+                        description: caSecret is the key of a Secret that holds the
+                          certificates of the CAs to trust, in PEM form, such as ca.crt.
                         properties:
                           key:
                             description: The key of the secret to select from.  Must
@@ -3362,15 +3340,14 @@ spec:
                         x-kubernetes-map-type: atomic
                       serverName:
                         description: serverName that the server's certificate must
-                          have. Left out, it is the host.
+                          have. The default is the host.
                         maxLength: 253
                         type: string
                     required:
                     - caSecret
                     type: object
                   username:
-                    description: username to log in with; left out, it is the default
-                      user.
+                    description: username to log in with; the user default if unset.
                     maxLength: 256
                     type: string
                 required:
@@ -3384,31 +3361,29 @@ spec:
                 properties:
                   className:
                     description: |-
-                      className is the storage class of the volumes. Without it, the default
-                      class of the Kubernetes cluster is used.
-                      With another class the replicas get new volumes one at a time, each by a full resync.
+                      className is the storage class of the volumes. Without it, the default class of the Kubernetes cluster is used.
+                      If you change it, the replicas get new volumes one at a time, each by a full resync.
                     maxLength: 253
                     minLength: 1
                     type: string
                   ephemeral:
                     default: false
                     description: |-
-                      ephemeral keeps the data in an emptyDir instead of a volume: an instance whose pod is deleted begins empty and takes everything
-                      from the primary.
+                      ephemeral keeps the data in an emptyDir instead of a volume: an instance whose pod is deleted starts empty and
+                      takes a full resync from the primary.
                     type: boolean
                   size:
                     anyOf:
                     - type: integer
                     - type: string
                     description: |-
-                      size of each instance's volume. It holds a snapshot, the writes since then, which may
-                      take as much again, and the next snapshot while it is written: so leave room for three
-                      times the data. The condition StorageReady tells when the next snapshot would not fit.
-                      It is a minimum: volumes grow to it if the storage class allows that, and never shrink. With ephemeral storage it is
-                      the size of the largest snapshot: the pod gets room for three, of this size or of its memory
-                      limit if that is larger.
-                      Left out, a new volume gets twice the memory limit, or three times maxmemory if that is more, and
-                      replication.backlog.disk. That is at least 1Gi, and existing volumes grow with the memory limit.
+                      size of each instance's volume. It holds a snapshot, the writes since then, which may take as much again, and
+                      the next snapshot while it is written: so allow for three times the data. The condition StorageReady tells when
+                      the next snapshot would not fit. It is a minimum: volumes grow to it if the storage class allows that, and never
+                      shrink. With ephemeral storage it is the size of the largest snapshot: the pod gets space for three, of this
+                      size or of its memory limit if that is larger. If unset, a new volume gets twice the memory limit, or three
+                      times maxmemory if that is more, and replication.backlog.disk. That is at least 1Gi, and existing volumes grow
+                      with the memory limit.
                     maxLength: 64
                     pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,2})?$
                     x-kubernetes-int-or-string: true
@@ -3444,10 +3419,10 @@ spec:
                 properties:
                   certificateSecret:
                     description: |-
-                      certificateSecret names a Secret in the cluster's namespace with tls.crt and tls.key,
-                      as cert-manager writes it. The instances show a renewed certificate within two minutes,
-                      and keep their connections. Left out, the cluster's own authority issues and renews it.
-                      What clients need to trust it is in the key ca.crt of the Secret NAME-trust.
+                      certificateSecret names a Secret in the cluster's namespace with tls.crt and tls.key, as cert-manager writes it.
+                      The instances present a renewed certificate within two minutes, and keep their connections. If unset, the
+                      cluster's own CA issues and renews it. What clients need to trust it is in the key ca.crt of the Secret
+                      NAME-trust.
                     properties:
                       name:
                         default: ""
@@ -3461,9 +3436,8 @@ spec:
                     type: object
                     x-kubernetes-map-type: atomic
                   clientCASecret:
-                    description: |-
-                      clientCASecret is the key of a Secret that holds the authorities of the clients'
-                      certificates, in PEM form.
+                    description: clientCASecret is the key of a Secret that holds
+                      the CAs of the clients' certificates, in PEM form.
                     properties:
                       key:
                         description: The key of the secret to select from.  Must be
@@ -3489,8 +3463,8 @@ spec:
                   clientCertificates:
                     default: None
                     description: |-
-                      clientCertificates reports whether clients show a certificate: None, Optional (one that
-                      is shown must be valid) or Required.
+                      clientCertificates says whether clients present a certificate: None, Optional (one that is presented must be
+                      valid) or Required.
                     enum:
                     - None
                     - Optional
@@ -3510,8 +3484,8 @@ spec:
                   plaintext:
                     default: Refused
                     description: |-
-                      plaintext reports whether clients that do not encrypt are served on the same port.
-                      Accepted is for the time in which clients change over; then set Refused.
+                      plaintext says whether clients that do not encrypt are served on the same port. Accepted is for the time in
+                      which clients change over; then set Refused.
                     enum:
                     - Refused
                     - Accepted
@@ -3519,8 +3493,8 @@ spec:
                 type: object
                 x-kubernetes-validations:
                 - message: 'tls.clientCASecret must be set when tls.clientCertificates
-                    is Optional or Required: it names the authorities whose certificates
-                    clients may show'
+                    is Optional or Required: it names the CAs whose certificates clients
+                    may present'
                   rule: self.clientCertificates == 'None' || has(self.clientCASecret)
                 - message: 'tls.dnsNames has no meaning with tls.certificateSecret:
                     the names are in that certificate'
@@ -3591,9 +3565,9 @@ spec:
                       x-kubernetes-validations:
                       - message: 'users: rules must be words of ACL SETUSER about
                           commands (+get -@dangerous), keys (~cache:*) and channels
-                          (&news) with spaces between them; the password belongs into
-                          the Secret of passwordSecret, and a user is on as long as
-                          it is listed'
+                          (&news) with spaces between them; the password belongs in
+                          the Secret of passwordSecret, and a user is enabled as long
+                          as it is listed'
                         rule: self.matches('^[(]?([-+~%&][^ \t\r\n]+|(?i:(all|reset)(keys|channels|commands|dbs)|nocommands)[)]?|(?i:db=)[^
                           \t\r\n]+|[()])( +[(]?([-+~%&][^ \t\r\n]+|(?i:(all|reset)(keys|channels|commands|dbs)|nocommands)[)]?|(?i:db=)[^
                           \t\r\n]+|[()]))*$')
@@ -3630,10 +3604,10 @@ spec:
                 || !has(self.instances) || self.durability.minSyncReplicas < self.instances'
             - message: 'bootstrap can be set only when the cluster is created: a cluster
                 that has data must not be overwritten; create a second cluster for
-                the move'
+                the migration'
               rule: '!has(self.bootstrap) || has(oldSelf.bootstrap)'
             - message: 'replication.backlog.disk has no meaning with storage.ephemeral,
-                which keeps no log of writes: leave one of them out'
+                which has no AOF: leave one of them out'
               rule: '!has(self.replication) || !has(self.replication.backlog) || !has(self.replication.backlog.disk)
                 || !has(self.storage) || !self.storage.ephemeral'
             - message: 'replication.backlog.disk must be smaller than storage.size:
@@ -3646,11 +3620,11 @@ spec:
                 || quantity(string(self.replication.backlog.disk)).compareTo(quantity(string(self.storage.size)))
                 < 0'
             - message: 'durability.fsync has no meaning with storage.ephemeral, which
-                keeps no log of writes: leave one of them out'
+                has no AOF: leave one of them out'
               rule: '!has(self.durability) || !has(self.durability.fsync) || !has(self.storage)
                 || !self.storage.ephemeral'
             - message: 'hibernated cannot be used with storage.ephemeral: the data
-                would go with the pods'
+                would be deleted with the pods'
               rule: '!has(self.hibernated) || !self.hibernated || !has(self.storage)
                 || !self.storage.ephemeral'
             - message: 'standby and bootstrap.replicaOf both name a server to follow:
@@ -3772,8 +3746,8 @@ spec:
                       type: string
                     reloaded:
                       description: |-
-                        reloaded says that the cluster went on with data from a volume or an archive that may have
-                        been old. Otherwise it was a failover or a switchover.
+                        reloaded says that the cluster continued with data from a volume or an archive that may have been old. Otherwise
+                        it was a failover or a switchover.
                       type: boolean
                     through:
                       description: through is the offset at which the cluster has
@@ -3886,23 +3860,22 @@ spec:
                 - location
                 type: object
               bootstrap:
-                description: bootstrap is how far the cluster is with moving in; absent
-                  when it did not.
+                description: bootstrap is the progress of a migration; absent if the
+                  cluster has had none.
                 properties:
                   from:
                     description: from is the server that the data comes from, as host:port.
                     type: string
                   lagBytes:
                     description: |-
-                      lagBytes is how many bytes of that server's stream have not arrived here. Absent while
-                      it is not known. Refreshed sparingly.
+                      lagBytes is how many bytes of that server's stream have not arrived here. Absent while it is not known. It is
+                      not updated on every change.
                     format: int64
                     type: integer
                   link:
                     description: |-
-                      link is the state of the primary's link to that server: connecting, handshake,
-                      syncing (a full copy is under way) or connected. Absent while it is not known, and
-                      when the phase is Done.
+                      link is the state of the primary's link to that server: connecting, handshake, syncing (a full resync is in
+                      progress) or connected. Absent while it is not known, and when the phase is Done.
                     type: string
                   phase:
                     description: phase is Following or Done. Operator state.
@@ -3916,8 +3889,8 @@ spec:
                 - phase
                 type: object
               conditions:
-                description: conditions say what is well, what is not, and what to
-                  do about it.
+                description: conditions say what is healthy, what is not, and what
+                  to do about it.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -4002,12 +3975,12 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   dispute:
-                    description: dispute is set while a person has to say which data
-                      is right. Operator state.
+                    description: dispute is set while you have to say which data is
+                      right. Operator state.
                     properties:
                       answeredIn:
-                        description: answeredIn is the epoch whose primary a person
-                          has chosen, until a check has judged that choice.
+                        description: answeredIn is the epoch whose primary you have
+                          chosen, until a check has judged that choice.
                         format: int64
                         type: integer
                       check:
@@ -4164,7 +4137,7 @@ spec:
                           type: string
                         phase:
                           description: phase is Excluded, Resyncing or Repaired. Before
-                            Repaired, the replica gets no readers and is not promoted.
+                            Repaired, the replica serves no reads and is not promoted.
                           type: string
                         recurred:
                           description: 'recurred: it differs again within a week of
@@ -4230,7 +4203,7 @@ spec:
                     - failures
                     type: object
                   running:
-                    description: running is the check under way.
+                    description: running is the check in progress.
                     properties:
                       epoch:
                         description: epoch in which it runs.
@@ -4260,13 +4233,13 @@ spec:
                 type: object
               diskWindow:
                 description: |-
-                  diskWindow is like window, with the log on the primary's disk, which goes further
-                  back. Absent while it is not known, or when there is none.
+                  diskWindow is like window, with the AOF on the primary's disk, which goes further back. Absent while it is not
+                  known, or when there is none.
                 type: string
               diskWindowBytes:
                 description: |-
-                  diskWindowBytes is how much of the replication stream the primary's disk keeps.
-                  Absent while it is not known, or when there is none. Refreshed sparingly.
+                  diskWindowBytes is how much of the replication stream the primary's disk keeps. Absent while it is not known, or
+                  when there is none. It is not updated on every change.
                 format: int64
                 type: integer
               epoch:
@@ -4283,8 +4256,8 @@ spec:
                 type: boolean
               failover:
                 description: |-
-                  failover is the change of primary under way; absent when there is none. An
-                  operator that takes over continues from it. Operator state.
+                  failover is the change of primary in progress; absent when there is none. An operator that takes over continues
+                  from it. Operator state.
                 properties:
                   acknowledgedWritesKept:
                     description: 'acknowledgedWritesKept: the candidate holds every
@@ -4315,8 +4288,8 @@ spec:
                     type: string
                   fromEnded:
                     description: |-
-                      fromEnded says how the operator knows that this process has ended, so that it
-                      need not wait out the lease. Absent while it does not know.
+                      fromEnded says how the operator knows that this process has exited, so that it need not wait out the lease.
+                      Absent while it does not know.
                     type: string
                   fromEpoch:
                     description: fromEpoch is the epoch in which the old primary was
@@ -4414,7 +4387,7 @@ spec:
                         format: int64
                         type: integer
                       promotedMillis:
-                        description: 'promotedMillis: the new primary takes writes.'
+                        description: 'promotedMillis: the new primary accepts writes.'
                         format: int64
                         type: integer
                       routedMillis:
@@ -4452,8 +4425,8 @@ spec:
                 type: integer
               lagBytes:
                 description: |-
-                  lagBytes is how many bytes the slowest replica has not yet acknowledged.
-                  Absent while it is not known. Refreshed sparingly.
+                  lagBytes is how many bytes the slowest replica has not yet acknowledged. Absent while it is not known. It is not
+                  updated on every change.
                 format: int64
                 type: integer
               lastFailover:
@@ -4485,7 +4458,7 @@ spec:
                     type: integer
                   completedAt:
                     description: completedAt is when the service pointed at the new
-                      primary, which took writes.
+                      primary, which accepted writes.
                     format: date-time
                     pattern: ^[0-9-]{10}T[0-9:]{8}\.[0-9]{6}(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
@@ -4552,7 +4525,7 @@ spec:
                         format: int64
                         type: integer
                       promotedMillis:
-                        description: 'promotedMillis: the new primary takes writes.'
+                        description: 'promotedMillis: the new primary accepts writes.'
                         format: int64
                         type: integer
                       routedMillis:
@@ -4620,8 +4593,8 @@ spec:
                       type: string
                     lagBytes:
                       description: |-
-                        lagBytes is how far it is behind the primary, in bytes. Absent on the
-                        primary, and while it is not known. Refreshed sparingly.
+                        lagBytes is how far it is behind the primary, in bytes. Absent on the primary, and while it is not known. It is
+                        not updated on every change.
                       format: int64
                       type: integer
                     message:
@@ -4635,9 +4608,8 @@ spec:
                       description: node that its pod runs on.
                       type: string
                     offset:
-                      description: |-
-                        offset is its replication offset in bytes. Absent while it is not known.
-                        Refreshed sparingly.
+                      description: offset is its replication offset in bytes. Absent
+                        while it is not known. It is not updated on every change.
                       format: int64
                       type: integer
                     replicationID:
@@ -4650,8 +4622,8 @@ spec:
                       type: string
                     savedTail:
                       description: |-
-                        savedTail is the file in its data directory with writes that it had taken as a primary
-                        and that its successor did not have. Absent when there are none.
+                        savedTail is the file in its data directory with writes that it had accepted as a primary and that its successor
+                        did not have. Absent when there are none.
                       type: string
                     setAside:
                       description: setAside is data that a full resync has replaced,
@@ -4683,9 +4655,8 @@ spec:
                       type: string
                     window:
                       description: |-
-                        window is the time from which this instance could serve a partial
-                        resynchronization, at the present write rate. Absent while it is not
-                        known. Refreshed sparingly.
+                        window is how much time this instance's backlog covers, at the current write rate. Absent while it is not known.
+                        It is not updated on every change.
                       type: string
                   required:
                   - name
@@ -4710,7 +4681,7 @@ spec:
                     format: int64
                     type: integer
                   usage:
-                    description: usage is for people, such as "140Mi/262Mi".
+                    description: usage is for display, such as "140Mi/262Mi".
                     type: string
                   usedBytes:
                     description: usedBytes is the memory that counts against maxmemory.
@@ -4733,9 +4704,8 @@ spec:
                 type: integer
               operator:
                 description: |-
-                  operator is the installation of the operator that looks after the cluster, as
-                  NAMESPACE/NAME of its lock. Other installations leave the cluster alone until
-                  this one has been silent for three minutes. Operator state.
+                  operator is the installation of the operator that manages the cluster, as NAMESPACE/NAME of its lock. Other
+                  installations leave the cluster alone until this one has been silent for three minutes. Operator state.
                 type: string
               operatorSeenAt:
                 description: |-
@@ -4745,9 +4715,8 @@ spec:
                 pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
               phase:
-                description: |-
-                  phase sums the conditions up in one word, for people. Every reconcile derives
-                  it, and nothing reads it back.
+                description: phase sums the conditions up in one word, for display.
+                  Every reconcile derives it, and nothing reads it back.
                 type: string
               previousReplicationID:
                 description: |-
@@ -4763,8 +4732,8 @@ spec:
                 type: integer
               primary:
                 description: |-
-                  primary is the name of the instance that was committed as the primary of
-                  the epoch; empty while an election is under way. Operator state.
+                  primary is the name of the instance that was committed as the primary of the epoch; empty while an election is
+                  in progress. Operator state.
                 type: string
               primaryBootID:
                 description: |-
@@ -4779,8 +4748,9 @@ spec:
                   is not the primary. Operator state.
                 type: string
               problems:
-                description: problems has the deadlines after which problems that
-                  may pass set the condition Stalled. Operator state.
+                description: |-
+                  problems has the deadlines after which problems that may resolve on their own set the condition Stalled.
+                  Operator state.
                 items:
                   description: ProblemStatus records from when on a problem sets the
                     condition Stalled.
@@ -4818,8 +4788,8 @@ spec:
                 x-kubernetes-list-type: map
               readyInstances:
                 description: |-
-                  readyInstances is the number of instances that serve clients: the primary,
-                  and replicas that are loaded, linked to it and not too far behind.
+                  readyInstances is the number of instances that serve clients: the primary, and replicas that are loaded,
+                  connected to it and not too far behind.
                 format: int32
                 maximum: 2147483647
                 minimum: -2147483648
@@ -5026,8 +4996,8 @@ spec:
                 properties:
                   currentAsOf:
                     description: |-
-                      currentAsOf is the time before which every write of the source is here. Absent while
-                      it is not known. Refreshed sparingly.
+                      currentAsOf is the time before which every write of the source is here. Absent while it is not known. It is not
+                      updated on every change.
                     format: date-time
                     pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
@@ -5087,10 +5057,9 @@ spec:
                 x-kubernetes-list-type: set
               window:
                 description: |-
-                  window is how long a replica may be away and still resynchronize
-                  partially from the primary's memory, at the present write rate ("4m10s";
-                  "unlimited" when nothing is being written). Absent while it is not known.
-                  Refreshed sparingly.
+                  window is how long a replica may be disconnected and still resync partially from the primary's memory, at the
+                  current write rate ("4m10s"; "unlimited" when nothing is being written). Absent while it is not known. It is not
+                  updated on every change.
                 type: string
               windowBytes:
                 description: |-
@@ -5110,16 +5079,16 @@ spec:
           rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
         - message: 'bootstrap.recovery.claimName is a volume of this cluster itself,
             which is never overwritten: name a copy of it or give the new cluster
-            another name; to go on with everything that is on its volumes, leave bootstrap
-            out'
+            another name; to continue with everything that is on its volumes, leave
+            bootstrap out'
           rule: '!has(self.spec.bootstrap) || !has(self.spec.bootstrap.recovery) ||
             !has(self.spec.bootstrap.recovery.claimName) || !self.spec.bootstrap.recovery.claimName.matches(''-[1-9]-data$'')
             || self.spec.bootstrap.recovery.claimName.substring(0, size(self.spec.bootstrap.recovery.claimName)
             - 7) != self.metadata.name'
         - message: 'bootstrap.snapshot.claimName is a volume of this cluster itself,
             which is never overwritten: name a copy of it or give the new cluster
-            another name; to go on with everything that is on its volumes, leave bootstrap
-            out'
+            another name; to continue with everything that is on its volumes, leave
+            bootstrap out'
           rule: '!has(self.spec.bootstrap) || !has(self.spec.bootstrap.snapshot) ||
             !self.spec.bootstrap.snapshot.claimName.matches(''-[1-9]-data$'') || self.spec.bootstrap.snapshot.claimName.substring(0,
             size(self.spec.bootstrap.snapshot.claimName) - 7) != self.metadata.name'

@@ -64,7 +64,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: spec is what you want.
+            description: spec is the desired state.
             properties:
               adopt:
                 description: |-
@@ -77,7 +77,7 @@ spec:
               announce:
                 description: |-
                   announce is the address at which all clients reach a shard's Service NAME-rw, such as
-                  "{shard}.db.example.com:6379". Replicas are not announced then. Left out, it is that Service's name.
+                  "{shard}.db.example.com:6379". Replicas are not announced then. The default is that Service's name.
                 maxLength: 200
                 type: string
                 x-kubernetes-validations:
@@ -88,7 +88,7 @@ spec:
               announceDelay:
                 description: |-
                   announceDelay is how long a new shard waits for its first slots after its announced address was provisioned, so
-                  that load balancers and DNS are ready. Left out, it is 5m for a Service of type LoadBalancer, and otherwise 0s.
+                  that load balancers and DNS are ready. The default is 5m for a Service of type LoadBalancer, and otherwise 0s.
                 maxLength: 32
                 type: string
                 x-kubernetes-validations:
@@ -96,8 +96,8 @@ spec:
                   rule: self.matches('^([0-9]+(s|m|h))+$') && duration(self) <= duration('24h')
               clusterDomain:
                 description: |-
-                  clusterDomain is the DNS domain of this Kubernetes, usually "cluster.local". Clients are then redirected to fully
-                  qualified names. Left out, the names end in ".svc", and need the pod's search path.
+                  clusterDomain is the DNS domain of this Kubernetes, usually "cluster.local". Clients are then redirected to
+                  fully qualified names. If unset, the names end in ".svc", and need the pod's search path.
                 maxLength: 64
                 pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                 type: string
@@ -112,11 +112,11 @@ spec:
                 type: string
               paused:
                 description: paused keeps the operator from beginning moves and deleting
-                  shards. A move that is under way is finished.
+                  shards. A move that is in progress is finished.
                 type: boolean
               redirectPeriod:
                 description: redirectPeriod is how long an emptied shard redirects
-                  clients before it is deleted. Left out, it is 5m.
+                  clients before it is deleted. The default is 5m.
                 maxLength: 32
                 type: string
                 x-kubernetes-validations:
@@ -125,7 +125,7 @@ spec:
                     && duration(self) <= duration('168h')
               shards:
                 description: shards is the number of shards that serve slots. A change
-                  moves slots while clients go on.
+                  moves slots while clients continue.
                 format: int32
                 maximum: 2147483647
                 minimum: -2147483648
@@ -137,9 +137,9 @@ spec:
               template:
                 default: {}
                 description: |-
-                  template is the spec of each shard, as in a LockstepCluster. A change reaches one shard after
-                  the other, but users, passwords, hibernated and paused reach all at once. In the annotations
-                  of services, {shard} stands for the shard's name.
+                  template is the spec of each shard, as in a LockstepCluster. A change reaches one shard after the other, but
+                  users, passwords, hibernated and paused reach all shards simultaneously. In the annotations of services, {shard}
+                  stands for the shard's name.
                 properties:
                   access:
                     enum:
@@ -490,8 +490,8 @@ spec:
                       rule: '[has(self.replicaOf), has(self.snapshot), has(self.recovery),
                         has(self.upload)].exists_one(given, given)'
                     - message: 'bootstrap.replicaOf cannot be exchanged with snapshot
-                        or recovery: create a second cluster for the other beginning;
-                        to leave the old server for good, remove bootstrap'
+                        or recovery: create a second cluster from the other source;
+                        to stop replicating from the old server, remove bootstrap'
                       rule: has(self.replicaOf) == has(oldSelf.replicaOf)
                   config:
                     additionalProperties:
@@ -538,8 +538,8 @@ spec:
                         of repl-backlog-size'
                       rule: '!self.exists(k, k == ''repl-backlog-size'')'
                     - message: 'config: requirepass, masterauth, masteruser, user
-                        and aclfile cannot be set: the password of your programs is
-                        in the Secret NAME-app; use spec.users for more users'
+                        and aclfile cannot be set: the password of your applications
+                        is in the Secret NAME-app; use spec.users for more users'
                       rule: '!self.exists(k, k in [''requirepass'',''masterauth'',''masteruser'',''user'',''aclfile''])'
                     - message: 'config: tls-* cannot be set: use spec.tls'
                       rule: '!self.exists(k, k.startsWith(''tls-''))'
@@ -553,11 +553,11 @@ spec:
                         away in spec.users, with rules such as ''~* &* +@all -flushall''
                         for the user default'
                       rule: '!(''rename-command'' in self)'
-                    - message: 'config: io-threads is not available: one thread executes
-                        and serves; remove it'
+                    - message: 'config: io-threads is not available: the server executes
+                        commands and serves clients in one thread; remove it'
                       rule: '!(''io-threads'' in self)'
                     - message: 'config: replica-ignore-maxmemory cannot be set: a
-                        replica that evicts keys by itself lacks them when it becomes
+                        replica that evicts keys on its own lacks them when it becomes
                         the primary; remove it'
                       optionalOldSelf: true
                       rule: self.all(k, !(k in ['replica-ignore-maxmemory','slave-ignore-maxmemory'])
@@ -654,7 +654,8 @@ spec:
                             as 500ms, 1s or 1m30s
                           rule: self.matches('^([0-9]+([.][0-9]+)?(ms|s|m|h))+$')
                         - message: 'failover.detectionTimeout must be between 500ms
-                            and 5m: a healthy instance is heard every 500ms'
+                            and 5m: a healthy instance reports to the operator every
+                            500ms'
                           rule: '!self.matches(''^([0-9]+([.][0-9]+)?(ms|s|m|h))+$'')
                             || (duration(self) >= duration(''500ms'') && duration(self)
                             <= duration(''5m''))'
@@ -2064,8 +2065,8 @@ spec:
                     type: object
                     x-kubernetes-validations:
                     - message: 'tls.clientCASecret must be set when tls.clientCertificates
-                        is Optional or Required: it names the authorities whose certificates
-                        clients may show'
+                        is Optional or Required: it names the CAs whose certificates
+                        clients may present'
                       rule: self.clientCertificates == 'None' || has(self.clientCASecret)
                     - message: 'tls.dnsNames has no meaning with tls.certificateSecret:
                         the names are in that certificate'
@@ -2113,7 +2114,7 @@ spec:
                           - message: 'users: rules must be words of ACL SETUSER about
                               commands (+get -@dangerous), keys (~cache:*) and channels
                               (&news) with spaces between them; the password belongs
-                              into the Secret of passwordSecret, and a user is on
+                              in the Secret of passwordSecret, and a user is enabled
                               as long as it is listed'
                             rule: self.matches('^[(]?([-+~%&][^ \t\r\n]+|(?i:(all|reset)(keys|channels|commands|dbs)|nocommands)[)]?|(?i:db=)[^
                               \t\r\n]+|[()])( +[(]?([-+~%&][^ \t\r\n]+|(?i:(all|reset)(keys|channels|commands|dbs)|nocommands)[)]?|(?i:db=)[^
@@ -2152,10 +2153,10 @@ spec:
                     || !has(self.instances) || self.durability.minSyncReplicas < self.instances'
                 - message: 'bootstrap can be set only when the cluster is created:
                     a cluster that has data must not be overwritten; create a second
-                    cluster for the move'
+                    cluster for the migration'
                   rule: '!has(self.bootstrap) || has(oldSelf.bootstrap)'
                 - message: 'replication.backlog.disk has no meaning with storage.ephemeral,
-                    which keeps no log of writes: leave one of them out'
+                    which has no AOF: leave one of them out'
                   rule: '!has(self.replication) || !has(self.replication.backlog)
                     || !has(self.replication.backlog.disk) || !has(self.storage) ||
                     !self.storage.ephemeral'
@@ -2170,11 +2171,11 @@ spec:
                     || quantity(string(self.replication.backlog.disk)).compareTo(quantity(string(self.storage.size)))
                     < 0'
                 - message: 'durability.fsync has no meaning with storage.ephemeral,
-                    which keeps no log of writes: leave one of them out'
+                    which has no AOF: leave one of them out'
                   rule: '!has(self.durability) || !has(self.durability.fsync) || !has(self.storage)
                     || !self.storage.ephemeral'
                 - message: 'hibernated cannot be used with storage.ephemeral: the
-                    data would go with the pods'
+                    data would be deleted with the pods'
                   rule: '!has(self.hibernated) || !self.hibernated || !has(self.storage)
                     || !self.storage.ephemeral'
                 - message: 'standby and bootstrap.replicaOf both name a server to
@@ -2253,8 +2254,8 @@ spec:
               the operator has stored and relies on. The other fields only report what it has observed.
             properties:
               conditions:
-                description: conditions say what is well, what is not, and what to
-                  do about it.
+                description: conditions say what is healthy, what is not, and what
+                  to do about it.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -2338,8 +2339,8 @@ spec:
                       backup, and the time of the restored state.
                     type: string
                   rolledBack:
-                    description: rolledBack are the slots that go on from an older
-                      copy.
+                    description: rolledBack are the slots that were rolled back to
+                      an older copy.
                     type: string
                 required:
                 - at
@@ -2350,7 +2351,7 @@ spec:
                 format: int64
                 type: integer
               move:
-                description: move is the one under way. Operator state.
+                description: move is the move in progress. Operator state.
                 properties:
                   error:
                     description: error is why the move is being undone.
@@ -2372,8 +2373,8 @@ spec:
                       or Undone.
                     type: string
                   sentKeys:
-                    description: sentKeys is how many keys have been copied. Refreshed
-                      sparingly.
+                    description: sentKeys is how many keys have been copied. It is
+                      not updated on every change.
                     format: int64
                     type: integer
                   since:
@@ -2420,11 +2421,12 @@ spec:
                 format: int64
                 type: integer
               phase:
-                description: phase sums the conditions up in one word, for people.
+                description: phase sums the conditions up in one word, for display.
                 type: string
               problems:
-                description: problems has the deadlines after which problems that
-                  may pass set the condition Stalled. Operator state.
+                description: |-
+                  problems has the deadlines after which problems that may resolve on their own set the condition Stalled.
+                  Operator state.
                 items:
                   description: ProblemStatus records from when on a problem sets the
                     condition Stalled.
@@ -2583,7 +2585,7 @@ spec:
                       type: boolean
                     usage:
                       description: usage of its primary. Absent while it is not known.
-                        Refreshed sparingly.
+                        It is not updated on every change.
                       properties:
                         keys:
                           description: keys is the number of its keys.
@@ -2619,8 +2621,8 @@ spec:
         - message: 'metadata.name must begin with a letter and hold only lower case
             letters, digits and ''-'': the names of services are made from it'
           rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
-        - message: 'the set needs another name than the cluster that it adopts: both
-            have a Service NAME-rw and a Secret NAME-app'
+        - message: 'the set needs a different name from the cluster that it adopts:
+            both have a Service NAME-rw and a Secret NAME-app'
           rule: '!has(self.spec.adopt) || self.spec.adopt != self.metadata.name'
     served: true
     storage: true

@@ -128,7 +128,7 @@ func reportRecovery(c *v1alpha1.LockstepCluster, pod *corev1.Pod) {
 	case exit != nil && growsAfter(c, pod, exit): // kubectl lockstep restore would give up on a failure
 		setCondition(c, kind, unknown(v1alpha1.ReasonRestoring, "the restore begins again with more memory: "+resultOf(exit).Message))
 	case exit != nil && resultOf(exit).Outcome == control.Kept && desired.BeforeFirstPrimary(c):
-		setCondition(c, kind, unknown(v1alpha1.ReasonRestoring, "the volumes hold data, which has yet to be compared with the archive"))
+		setCondition(c, kind, unknown(v1alpha1.ReasonRestoring, "the volumes hold data, which has not been compared with the archive yet"))
 	case exit != nil:
 		result := resultOf(exit)
 		setCondition(c, kind, verdict(result.Outcome.Succeeded(), string(result.Outcome), withWarnings(result)))

@@ -32,7 +32,7 @@ func suspended(c *v1alpha1.LockstepCluster) string {
 		return c.Name + " has had no primary yet"
 	case c.AwaitsFirstSlots():
 		// Otherwise a set that never serves would become the latest one of its name, and its volumes may hold anything.
-		return c.Name + " has yet to get slots from its set"
+		return c.Name + " has not been assigned slots by its set yet"
 	case lifecycle.Stored(c).Stage == lifecycle.Hibernated:
 		return c.Name + " is hibernated"
 	}

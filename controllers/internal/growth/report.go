@@ -49,7 +49,8 @@ func (p *Plan) Report(next *v1alpha1.LockstepCluster) {
 	switch ceiling := spell(p.spec.Ceiling); {
 	case p.Size.Held:
 		condition.Reason = v1alpha1.ReasonAtCeiling
-		condition.Message = fmt.Sprintf("the instances have more than the ceiling of %s, which is held back", ceiling)
+		condition.Message = fmt.Sprintf("the instances have more memory than the new ceiling of %s, "+
+			"which is not applied until the data is known to fit", ceiling)
 	case p.Growing, wasGrowing && p.reconfiguring:
 		condition.Status, condition.Reason = metav1.ConditionTrue, v1alpha1.ReasonGrowing
 		condition.Message = fmt.Sprintf("the memory limit grows to %s%s; the ceiling is %s",
@@ -97,10 +98,10 @@ func (p *Plan) obstacle() (reason, message string) {
 			why = refusal.Why
 		}
 		return v1alpha1.ReasonResizeRefused, fmt.Sprintf(
-			"the API server allows the instances no memory limit above %s; growth goes on when it does: %s", bound, scope.Shortened(why))
+			"the API server refuses a memory limit above %s, and growth resumes once it allows more: %s", bound, scope.Shortened(why))
 	case sizing.Node:
 		return v1alpha1.ReasonNodeFull, fmt.Sprintf(
-			"the node of %s does not resize it above %s; growth goes on when it does, but a resize brings no new node; for pods that do, "+
+			"the node of %s cannot give the pod more than %s; free memory on that node, or, if you have a node autoscaler, "+
 				"raise spec.resources.limits.memory and run kubectl lockstep restart; the kubelet says: %s",
 			name, bound, kubeletsObjection(p.seen.Pods[name]))
 	case sizing.VolumeSize:
@@ -125,15 +126,15 @@ func kubeletsObjection(pod *corev1.Pod) string {
 
 func (p *Plan) volumeTooSmall(name string) string {
 	if p.Cluster.Spec.Storage.Ephemeral {
-		return fmt.Sprintf("%s may use %s of ephemeral storage, and data needs three times its size: "+
+		return fmt.Sprintf("%s may use %s of ephemeral storage, and the data needs three times its size: "+
 			"set spec.resources.limits.ephemeral-storage to %dGi",
 			name, human.Bytes(ephemeralLimit(p.seen.Pods[name])), p.spec.Plan.Volume(p.spec.Ceiling)/gibibyte+1)
 	}
 	claim, volume := p.seen.Claims[name], p.Instance(name).Volume
-	problem := fmt.Sprintf("the ceiling needs volumes of %dGi, and that of %s",
+	problem := fmt.Sprintf("the ceiling needs volumes of %dGi, but the volume of %s",
 		(p.spec.Plan.Volume(p.spec.Ceiling)+gibibyte-1)/gibibyte, name)
 	if why := ExpansionFailure(claim, p.seen.Now); why != "" {
-		return fmt.Sprintf("%s stays at %s; Kubernetes retries the expansion, which outlasts a rate limit, "+
+		return fmt.Sprintf("%s stays at %s; Kubernetes keeps retrying, which helps if the storage limits how often volumes expand, "+
 			"and a larger spec.storage.size needs fewer expansions; the storage reports: %s",
 			problem, human.Bytes(volume.Bytes), scope.Shortened(why))
 	}
@@ -141,7 +142,7 @@ func (p *Plan) volumeTooSmall(name string) string {
 		return fmt.Sprintf("%s has %s; %s", problem, human.Bytes(volume.Bytes), sized.OfflineAdvice)
 	}
 	refusal, _ := p.seen.Refusals.Of(ToGrow(claim), p.seen.Now)
-	return fmt.Sprintf("%s cannot exceed %s; growth goes on when the API server allows a larger claim: %s",
+	return fmt.Sprintf("%s cannot exceed %s; growth resumes once the API server allows a larger claim: %s",
 		problem, human.Bytes(volume.MaxBytes), scope.Shortened(cmp.Or(refusal.Why, p.probe.volume.Cause)))
 }
 
@@ -159,21 +160,21 @@ func (p *Plan) wantedLimit() string {
 
 func (p *Plan) doesNotFit() decide.Problem {
 	return decide.Problem{Reason: v1alpha1.ReasonDataDoesNotFit, Message: fmt.Sprintf(
-		"the data does not fit a memory limit of %s, so the pods keep their memory, and none is replaced: "+
+		"the data does not fit a memory limit of %s, so the pods keep their current limit: "+
 			"set %s to %s or more, or delete keys",
 		p.wantedLimit(), p.limitField(), spell(p.FittingLimit))}
 }
 
 func (p *Plan) aofDoesNotFit() decide.Problem {
 	return decide.Problem{Reason: v1alpha1.ReasonDataDoesNotFit, Message: fmt.Sprintf(
-		"the AOF still holds deleted keys, and a pod with a memory limit of %s could not load it, so none is replaced: "+
+		"the AOF still holds deleted keys, and a pod with a memory limit of %s could not load it, so no pod is replaced: "+
 			"run BGREWRITEAOF on %s",
 		p.wantedLimit(), strings.Join(p.AwaitsRewrite, ", "))}
 }
 
 func (p *Plan) awaitsBase() decide.Problem {
 	return decide.Problem{Reason: v1alpha1.ReasonAwaitsBaseBackup, Message: fmt.Sprintf(
-		"the archive may hold deleted keys that a pod with a memory limit of %s could not restore, so none is replaced "+
+		"the archive may hold deleted keys that a pod with a memory limit of %s could not restore, so no pod is replaced "+
 			"before a new base backup is complete: if that takes long, read the condition BackupCurrent",
 		p.wantedLimit())}
 }

@@ -26,7 +26,8 @@ func (k Keeper) DryRun(ctx context.Context, name string) (accepted bool, err err
 		// these two last, so it has found nothing else.
 		return true, nil
 	case owned.Refused(err):
-		k.Problem(v1alpha1.ReasonObjectRefused, "pod %s is not replaced, because the API server would refuse its successor; correct the spec, or what refuses it: %s",
+		k.Problem(v1alpha1.ReasonObjectRefused, "pod %s is not replaced, because the API server would refuse the new pod; "+
+			"correct the spec, or the policy that refuses the pod: %s",
 			name, owned.RefusalInWords(err))
 		return false, nil
 	}

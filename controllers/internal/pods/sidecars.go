@@ -40,7 +40,10 @@ func proxied(pod *corev1.Pod) bool {
 // warnOfAdditions reports what the sidecars of a new pod cost.
 func (k Keeper) warnOfAdditions(created *corev1.Pod) {
 	if names := sidecars(created); len(names) > 0 {
-		k.WarnOf(created.Name, "SidecarAdded", "CreatePod", "spec.podTemplate or a webhook has added containers to %s: %s. The exit of a proxy looks like that of the server, so a failover from this instance waits until its lease has expired or the kubelet confirms the exit: keep service meshes out of the pods",
+		k.WarnOf(created.Name, "SidecarAdded", "CreatePod", "spec.podTemplate or a webhook has added containers to %s: %s. "+
+			"Behind a proxy, a closed connection does not prove that the server has exited, "+
+			"so a failover from this instance waits until its lease has expired or the kubelet confirms the exit: "+
+			"keep service meshes out of the pods",
 			created.Name, strings.Join(names, ", "))
 	}
 }

@@ -109,9 +109,9 @@ func (c *Checker) checkCertificate(ctx context.Context, set *v1alpha1.LockstepSh
 		v.Unreachable = fmt.Sprintf("is announced as %s, which the certificate in the Secret %s does not cover. Add that name to the certificate. "+
 			"A new shard always gets a new name, so a wildcard is best", hostOf(address), own.Name)
 	case !v.Covers(address):
-		v.Unreachable = "has yet to get a certificate for " + hostOf(address)
+		v.Unreachable = "is waiting for a certificate for " + hostOf(address)
 	case shown != nil && shown.Reason == v1alpha1.ReasonCertificateSpreads:
-		v.Settling = "has instances that still show the previous certificate"
+		v.Settling = "has instances that still present the previous certificate"
 	}
 	return v
 }
@@ -137,7 +137,7 @@ func (c *Checker) checkService(ctx context.Context, set *v1alpha1.LockstepShardS
 	balanced := service.Spec.Type == corev1.ServiceTypeLoadBalancer
 	if err != nil || (balanced && len(service.Status.LoadBalancer.Ingress) == 0) {
 		k.provisionedAt = time.Time{}
-		return "waits for an external address of its Service " + desired.ReadWriteName(shard.Name), ""
+		return "is waiting for an external address of its Service " + desired.ReadWriteName(shard.Name), ""
 	}
 	if k.provisionedAt.IsZero() {
 		k.provisionedAt = now

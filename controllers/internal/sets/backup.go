@@ -34,7 +34,7 @@ func (p *pass) reportBackup(st *v1alpha1.LockstepShardSetStatus, state shardset.
 func (p *pass) backupCurrent(state shardset.State, was bool) metav1.Condition {
 	const kind = v1alpha1.ConditionBackupCurrent
 	if len(state.Unowned()) > 0 {
-		return condition(kind, false, v1alpha1.ReasonNoBase, "the shards have yet to get their slots")
+		return condition(kind, false, v1alpha1.ReasonNoBase, "the shards have not been assigned their slots yet")
 	}
 	for _, entry := range state.Shards {
 		if len(entry.Slots) == 0 {

@@ -36,7 +36,7 @@ func (p *pass) slotsServed(state shardset.State, seen survey) metav1.Condition {
 	case p.set.Spec.Template.Hibernated:
 		return condition(kind, false, v1alpha1.ReasonHibernated, "spec.template.hibernated is true")
 	case state.LastMove == 0 || slices.ContainsFunc(state.Shards, unassigned):
-		return condition(kind, false, v1alpha1.ReasonCreating, "the shards have yet to get their slots")
+		return condition(kind, false, v1alpha1.ReasonCreating, "the shards have not been assigned their slots yet")
 	}
 	return condition(kind, false, v1alpha1.ReasonSlotsUnserved,
 		fmt.Sprintf("%d slots of %s are not served: %s", seen.unserved.Len(), cmp.Or(strings.Join(seen.down, ", "), "no shard"), seen.unserved))
@@ -57,7 +57,8 @@ func (p *pass) slotsIntact(loss *v1alpha1.SlotLoss, seen survey) metav1.Conditio
 // replicasConsistent repeats the worst condition of the shards that have slots. If all are true, that is the oldest check.
 func (p *pass) replicasConsistent(state shardset.State) metav1.Condition {
 	const kind = v1alpha1.ConditionReplicasConsistent
-	unchecked := metav1.Condition{Type: kind, Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonNotChecked, Message: "no check has ended yet"}
+	unchecked := metav1.Condition{Type: kind, Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonNotChecked,
+		Message: "no consistency check has completed yet"}
 	type verdict struct {
 		metav1.Condition
 		at time.Time
@@ -85,7 +86,7 @@ func (p *pass) replicasConsistent(state shardset.State) metav1.Condition {
 		return cmp.Or(slices.Index(badFirst, a.Status)-slices.Index(badFirst, b.Status), a.at.Compare(b.at))
 	})
 	if holds(worst.Condition) {
-		worst.Message = "the instances of each shard had the same data; the oldest check is that of " + worst.Message
+		worst.Message = "the instances of each shard had the same data; the oldest check was on " + worst.Message
 	}
 	return metav1.Condition{Type: kind, Status: worst.Status, Reason: worst.Reason, Message: decide.Shorten(worst.Message, longestMessage)}
 }

@@ -58,7 +58,7 @@ func TestASetIsConsistentOnlyIfEveryShardIs(t *testing.T) {
 		want   metav1.ConditionStatus
 		says   string
 	}{
-		"all agree":               {[2]metav1.ConditionStatus{yes, yes}, yes, "the oldest check is that of shard big-1"},
+		"all agree":               {[2]metav1.ConditionStatus{yes, yes}, yes, "the oldest check was on shard big-1"},
 		"one was not compared":    {[2]metav1.ConditionStatus{yes, unknown}, unknown, "shard big-1"},
 		"one has not reported":    {[2]metav1.ConditionStatus{yes, ""}, unknown, "shard big-1"},
 		"a difference goes first": {[2]metav1.ConditionStatus{unknown, no}, no, "shard big-1"},

@@ -16,11 +16,12 @@ func gauge(name, help string, labels ...string) *prometheus.Desc {
 }
 
 var (
-	conditionGauge = gauge("lockstep_operator_shard_set_condition", "1 for the present status and reason of each condition of a set.", "set", "condition", "status", "reason")
-	slotsGauge     = gauge("lockstep_operator_shard_set_slots", "Slots that a shard owns.", "set", "cluster")
-	shardsGauge    = gauge("lockstep_operator_shard_set_shards", "Shards of a set: desired, current (with slots) and ready.", "set", "state")
-	phaseGauge     = gauge("lockstep_operator_shard_set_move_phase_timestamp_seconds", "When the open move entered its phase.", "set", "phase")
-	keysGauge      = gauge("lockstep_operator_shard_set_move_keys", "Keys of the open move: sent and total.", "set", "state")
+	conditionGauge = gauge("lockstep_operator_shard_set_condition", "1 for the current status and reason of each condition of a set.",
+		"set", "condition", "status", "reason")
+	slotsGauge  = gauge("lockstep_operator_shard_set_slots", "Slots that a shard owns.", "set", "cluster")
+	shardsGauge = gauge("lockstep_operator_shard_set_shards", "Shards of a set: desired, current (with slots) and ready.", "set", "state")
+	phaseGauge  = gauge("lockstep_operator_shard_set_move_phase_timestamp_seconds", "When the open move entered its phase.", "set", "phase")
+	keysGauge   = gauge("lockstep_operator_shard_set_move_keys", "Keys of the open move: sent and total.", "set", "state")
 )
 
 // Metrics collects the metrics of all sets. It is safe for concurrent use.

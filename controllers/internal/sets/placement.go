@@ -113,6 +113,7 @@ func (p *pass) switchOver(ctx context.Context, s *shard, target *corev1.Pod) err
 		return err
 	}
 	s.LockstepCluster, s.nextPrimary, p.memory.switched[s.Name] = next, target.Name, switchover{p.Now(), target.Name}
-	p.note(s.Name, "PrimarySpread", "%s is to be the primary of %s, since its node %s has fewer primaries", target.Name, s.Name, target.Spec.NodeName)
+	p.note(s.Name, "PrimarySpread", "%s is becoming the primary of %s, because its node %s has fewer primaries",
+		target.Name, s.Name, target.Spec.NodeName)
 	return nil
 }

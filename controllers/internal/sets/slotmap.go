@@ -89,7 +89,7 @@ func (p *pass) lacksMap(s *shard) string {
 		case st.Shard == nil:
 			return "runs a version of the server that cannot be a shard: set a newer spec.template.image, or remove that field"
 		case st.Shard.MapVersion != p.slotMap.Version:
-			why = "has yet to get the slot map"
+			why = "has not received the slot map yet"
 		}
 	}
 	return why

@@ -133,7 +133,7 @@ func (k Keeper) replaceUnbound(ctx context.Context, instance string, claim *core
 	if !annotated {
 		preferredThen = spell(requested)
 	}
-	why := fmt.Sprintf("the cluster now calls for %s", spell(sizes.Preferred))
+	why := fmt.Sprintf("the cluster now needs %s", spell(sizes.Preferred))
 	if preferredThen == spell(sizes.Preferred) && requested >= k.Cluster.Spec.Storage.Size.Value() {
 		if requested <= sizes.Min {
 			return false, nil

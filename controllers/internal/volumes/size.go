@@ -88,7 +88,7 @@ func (k Keeper) growClaim(ctx context.Context, instance string, have *corev1.Per
 		k.Refusals.Note(request, owned.RefusalInWords(err), k.Now())
 		if lacksStated {
 			k.Problem(v1alpha1.ReasonVolumesCannotGrow, "the volume of %s cannot grow to %v; set spec.storage.size back to what it was, "+
-				"unless the API server can be made to allow that size: %v", instance, &size, err)
+				"or remove the cause of this refusal: %v", instance, &size, err)
 		}
 	case !apierrors.IsConflict(err):
 		return fmt.Errorf("grow volume claim %s: %w", grown.Name, err)
