@@ -73,7 +73,7 @@ func TestATemplateThatWouldBreakAGuaranteeIsRefused(t *testing.T) {
 		"hostNetwork: true":                                        "hostNetwork cannot be set",
 		"restartPolicy: Never":                                     "restartPolicy cannot be set",
 		"terminationGracePeriodSeconds: 1":                         "at least 30",
-		"volumes: [{name: data, emptyDir: {}}]":                    "the volume data is the operator's",
+		"volumes: [{name: data, emptyDir: {}}]":                    "the volume name data is reserved",
 		"volumes: null":                                            "cannot be null",
 		"containers: null":                                         "cannot be null",
 		"contaners: []":                                            `unknown field "contaners"`,

@@ -194,7 +194,7 @@ func (s *situation) reportEntry(m Member, primaryResult *instance.CheckResult) v
 	case result.Outcome == instance.CheckSame, result.Outcome == instance.CheckReference:
 		entry.Result = v1alpha1.ResultSame
 	case result.Outcome != instance.CheckDifferent:
-		entry.Message = "it aborted the check (" + result.Reason + ")"
+		entry.Message = "it aborted (" + result.Reason + ")"
 	case m.checks().Differences >= confirmations:
 		entry.Result = v1alpha1.ResultDifferent
 	default:

@@ -93,7 +93,7 @@ func TestChecksThatAreGivenUpBackOff(t *testing.T) {
 		t.Errorf("the pauses are %v", pauses)
 	}
 	s.compare("a!!")
-	s.says(unknown, v1alpha1.ReasonCheckGivenUp, "demo-2: it gave up")
+	s.says(unknown, v1alpha1.ReasonCheckGivenUp, "demo-2: it aborted")
 	s.awaitCheck()
 	s.compare("aaa")
 	s.says(yes, v1alpha1.ReasonSameData, "")

@@ -124,20 +124,35 @@ func TestTheSiteIsWholeAndSelfContained(t *testing.T) {
 	}
 }
 
-func TestTheSiteCanBeSearched(t *testing.T) {
+// searchResult finds a result's page and section. Only the links of results have the parameter highlight.
+var searchResult = regexp.MustCompile(`href="([^"?]+)\?highlight=[^"#]*(#[^"]*)?"`)
+
+func TestTheSiteFindsWhatOperatorsType(t *testing.T) {
+	const firstResults = 3
 	server := httptest.NewServer(http.FileServerFS(builtSite(t)))
 	defer server.Close()
-	for word, page := range map[string]string{"restore": "docs/backup-recovery.html", "READONLY": "docs/troubleshooting.html"} {
+	for query, want := range map[string]string{
+		"restore":         "docs/backup-recovery.html#restore",
+		"READONLY":        "docs/troubleshooting.html#readonly",
+		"NOREPLICAS":      "docs/troubleshooting.html#noreplicas",
+		"hot key":         "docs/troubleshooting.html#hot-keys",
+		"overwritten key": "overwritten-key",
+		"ElastiCache":     "elasticache",
+	} {
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 		document, err := exec.CommandContext(ctx, "chromium", "--headless", "--no-sandbox", "--user-data-dir="+t.TempDir(),
 			"--no-proxy-server", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1", "--disable-background-networking",
-			"--virtual-time-budget=20000", "--dump-dom", server.URL+"/?search="+word).Output()
+			"--virtual-time-budget=20000", "--dump-dom", server.URL+"/?search="+url.PathEscape(query)).Output()
 		cancel()
 		if err != nil {
-			t.Fatalf("search for %s in Chromium: %v", word, err)
+			t.Fatalf("search for %q in Chromium: %v", query, err)
 		}
-		if !strings.Contains(string(document), page+"?highlight="+word) {
-			t.Errorf("the search for %s does not find %s", word, page)
+		var found []string
+		for _, result := range searchResult.FindAllStringSubmatch(string(document), firstResults) {
+			found = append(found, result[1]+result[2])
+		}
+		if !slices.ContainsFunc(found, func(section string) bool { return strings.Contains(section, want) }) {
+			t.Errorf("the first results for %q are %q, want one with %s", query, found, want)
 		}
 	}
 }
