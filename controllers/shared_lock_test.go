@@ -23,7 +23,8 @@ func TestASecondInstallationInANamespaceIsNoticed(t *testing.T) {
 	}{
 		{"another replica of the same one leads", "b-lockstep-operator-7d9c8b6f5d-k7k2x", ""},
 		{"so does one of the version before", "b-lockstep-operator-5c4f9d7b88-k7k2x", ""},
-		{"another installation leads", "a-lockstep-operator-5c4f9d7b88-k7k2x", "b-lockstep-operator does nothing, because another installation"},
+		{"another installation leads", "a-lockstep-operator-5c4f9d7b88-k7k2x",
+			"b-lockstep-operator does nothing, because another installation in the same namespace, a-lockstep-operator,"},
 		{"the name of the leader does not tell", "laptop", ""},
 		{"or was cut", strings.Repeat("a", 50) + "-5c4f9d7k7k2x", ""},
 		{"nobody leads", "", ""},
