@@ -11,6 +11,9 @@
 # On the demonstration's namespace: the operator came with it, and goes with it.
 readonly OPERATOR_MARK=lockstep.dev/demo-installed-operator
 
+# With fewer garbage collections the compiler is faster, and takes more memory.
+readonly COMPILER_GOGC=${GOGC:-400}
+
 case $CLUSTER in
 local) source hack/lib/local.sh ;;
 embedded) source hack/lib/embedded.sh ;;
@@ -21,10 +24,19 @@ esac
 on_this_machine() { [[ $CLUSTER == local || $CLUSTER == embedded ]]; }
 
 # build_programs PACKAGE... puts them into DEMO_PROGRAMS. With the server's profile, the standard library would be compiled twice.
+# The tag leaves out the SDKs of Google and Azure.
 build_programs() {
 	say "building ${*##*/}"
-	with_progress dist/demo-build.log go build -v -pgo=off -buildvcs=false -ldflags '-s -w' -o "$DEMO_PROGRAMS/" "$@" ||
+	GOGC=$COMPILER_GOGC with_progress dist/demo-build.log compile_programs -pgo=off -buildvcs=false -tags s3only "$@" ||
 		fail "the build failed; all of its output is in dist/demo-build.log"
+}
+
+# compile_programs FLAG... PACKAGE... first tells with_progress how many packages Go's cache lacks.
+compile_programs() {
+	local stale
+	stale=$(go list -deps -f '{{if .Stale}}.{{end}}' "$@" | wc -l) || return
+	echo "to compile: $((stale))"
+	go build -v -ldflags '-s -w' -o "$DEMO_PROGRAMS/" "$@"
 }
 
 place_up() {
@@ -33,18 +45,20 @@ place_up() {
 	local)
 		local_exists || name_other_places
 		"$CLUSTER_TOOL" up
-		build_image
+		GOGC=$COMPILER_GOGC build_image
 		local_load_image
-		build_programs ./hack/demo-client
+		build_programs ./hack/demo-client ./cmd/kubectl-lockstep
 		;;
 	kind)
 		use_kind
-		build_image
+		GOGC=$COMPILER_GOGC build_image
 		say "loading the image onto the nodes"
 		kind load image-archive "$ARCHIVE" --name "$KIND_NAME"
+		build_programs ./cmd/kubectl-lockstep
 		;;
 	current)
 		use_current
+		build_programs ./cmd/kubectl-lockstep
 		if operator_is_installed && [[ $(operator_mark) != yes ]]; then
 			say "an operator is installed in $OPERATOR_NAMESPACE, so that one is used"
 			make_namespace no

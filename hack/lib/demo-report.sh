@@ -142,7 +142,7 @@ print_usage() {
 		  $kubectl --namespace $NAMESPACE get lsc $NAME --output wide
 		  $kubectl --namespace $NAMESPACE describe lsc $NAME
 		  $redis -h $SERVICE DBSIZE
-		  make build && PATH=\$PWD/bin:\$PATH $plugin
+		  PATH=\$PWD/dist/demo:\$PATH $plugin
 
 		Next:       docs/quickstart.md
 		Again:      make demo$with$([[ $CLUSTER != current || -z ${IMAGE:-} ]] || echo " IMAGE=$IMAGE")

@@ -36,7 +36,7 @@ cluster_is_ready() {
 load_data() {
 	say "loading $KEYS keys through the service $NAME-rw"
 	awk -v keys="$KEYS" 'BEGIN {
-		for (n = 1; n <= keys; n++) printf "%s demo:key:%d %0100d%s", n % 100 == 1 ? "MSET" : "", n, n, n % 100 ? "" : "\n"
+		for (n = 1; n <= keys; n++) printf "%s demo:key:%d %0100d%s", (n % 100 == 1 ? "MSET" : ""), n, n, (n % 100 ? "" : "\n")
 	}' | write_all || fail "the data could not be loaded"
 	wait_for 60 "the replicas to have it" replicas_have "$KEYS"
 }

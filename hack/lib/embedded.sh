@@ -15,7 +15,7 @@ embedded_up() {
 	local assets
 	say "etcd, kube-apiserver, the operator and the servers are real; the nodes are simulated, and pods are processes on loopback"
 	assets=$(hack/cluster/cluster envtest-assets)
-	build_programs ./cmd/lockstep-{server,operator,archiver} ./cmd/kubectl-lockstep ./hack/{embedded,demo-client,demo-store}
+	GOFLAGS="${GOFLAGS:-} $(hack/quick-goflags)" build_programs ./cmd/lockstep-{server,operator,archiver} ./cmd/kubectl-lockstep ./hack/{embedded,demo-client,demo-store}
 	ln -sf "$assets"/{kubectl,helm} "$DEMO_PROGRAMS/"
 	ln -sf demo-client "$DEMO_PROGRAMS/redis-cli" # for pods, such as that of helm test
 	ln -sf demo-store "$DEMO_PROGRAMS/rclone"

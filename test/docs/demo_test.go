@@ -5,6 +5,7 @@ import (
 	"flag"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -27,11 +28,26 @@ func TestInTheDemo(t *testing.T) {
 		t.Skip("starts the embedded demo: run make test-demo")
 	}
 	t.Cleanup(func() { shell(t, "make demo-down CLUSTER=embedded") })
+	useTheAwkOfMacOS(t)
 	if !t.Run("the quick start", func(t *testing.T) { runQuickStart(t, "The embedded demo", "") }) {
 		return
 	}
 	t.Run("the samples", runSamples)
 	t.Run("the chart for clusters", runClusterChart)
+}
+
+// useTheAwkOfMacOS puts the original awk first on the PATH, if it is installed. Its grammar is stricter than that of mawk and gawk.
+func useTheAwkOfMacOS(t *testing.T) {
+	original, err := exec.LookPath("original-awk")
+	if err != nil {
+		t.Log("the demo runs with this machine's awk; hack/install-packages gets that of macOS")
+		return
+	}
+	dir := t.TempDir()
+	if err := os.Symlink(original, filepath.Join(dir, "awk")); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", dir+string(os.PathListSeparator)+os.Getenv("PATH"))
 }
 
 func TestTheQuickStartOnKind(t *testing.T) {

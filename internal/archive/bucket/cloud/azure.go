@@ -1,3 +1,5 @@
+//go:build !s3only
+
 package cloud
 
 import (
@@ -12,6 +14,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob"
 	azureobject "github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/blob"
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/bloberror"
 	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/container"
 	"gocloud.dev/blob"
 	"gocloud.dev/blob/azureblob"
@@ -47,6 +50,11 @@ func startAzure(as func(any) bool, key string) {
 	if as(&options) && (options.Marker == nil || *options.Marker == "") {
 		options.StartFrom = &key
 	}
+}
+
+// isOfflineInAzure reports whether a download has failed because the object is in the archive tier.
+func isOfflineInAzure(err error) bool {
+	return bloberror.HasCode(err, bloberror.BlobArchived, bloberror.BlobBeingRehydrated)
 }
 
 func (c *cloud) azureClient(u *url.URL) (*container.Client, error) {

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/bloberror"
 	"gocloud.dev/blob"
 	"gocloud.dev/gcerrors"
 
@@ -53,7 +52,7 @@ func (c *cloud) Put(ctx context.Context, key string, data []byte) error {
 func (c *cloud) Get(ctx context.Context, key string) (data []byte, err error) {
 	err = c.do(ctx, "download "+key, func(ctx context.Context, d *driver) error {
 		r, err := d.NewReader(ctx, c.prefix+key, nil)
-		if s3Code(err) == "InvalidObjectState" || bloberror.HasCode(err, bloberror.BlobArchived, bloberror.BlobBeingRehydrated) {
+		if s3Code(err) == "InvalidObjectState" || isOfflineInAzure(err) {
 			return bucket.ErrOffline
 		}
 		if err != nil {

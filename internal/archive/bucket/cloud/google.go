@@ -1,3 +1,5 @@
+//go:build !s3only
+
 package cloud
 
 import (
