@@ -21,7 +21,11 @@ const largestUnlimitedBacklog = 256 << 20
 // Backlog returns what to store as status.backlog: the size to which the backlog grows, so that the backlog covers the writes of
 // spec.replication.backlog.minWindow. A size that the user has set in the spec does not grow.
 func Backlog(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) v1alpha1.GrownBacklog {
-	uk := newUpkeep(c, obs, now)
+	return newUpkeep(c, obs, now).plannedBacklog()
+}
+
+func (uk upkeep) plannedBacklog() v1alpha1.GrownBacklog {
+	c := uk.cluster
 	was, spec := c.Status.Backlog, c.Spec.Replication.Backlog
 	rateIsKnown := uk.facts.primaryActs() && uk.primary.View.Status.Window.WriteBytesPerSecond != nil
 	if !rateIsKnown || !uk.primary.Pod.Live || uk.life.Paused {
@@ -30,14 +34,28 @@ func Backlog(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) v1alph
 	// The size is twice what the write rate needs, because the operator decides again only when the rate has doubled.
 	need := int64(2 * *uk.primary.View.Status.Window.WriteBytesPerSecond * spec.MinWindow.Seconds())
 	_, inMemory, _ := desired.MemoryShares(c, uk.primary.Pod.MemoryLimit)
-	_, ownMaxmemory := c.Spec.Config["maxmemory"] // a fixed maxmemory would not shrink to make space for the backlog
 	switch {
-	case !c.Spec.Storage.Ephemeral && spec.Disk.IsZero():
-		return v1alpha1.GrownBacklog{DiskBytes: nextBacklogSize(was.DiskBytes, need, inMemory, uk.diskRoom())}
-	case c.Spec.Storage.Ephemeral && spec.Memory.IsZero() && !ownMaxmemory:
+	case !backlogGrowsAutomatically(c):
+		return v1alpha1.GrownBacklog{}
+	case c.Spec.Storage.Ephemeral:
 		return v1alpha1.GrownBacklog{MemoryBytes: nextBacklogSize(was.MemoryBytes, need, inMemory, uk.memoryRoom())}
 	}
-	return v1alpha1.GrownBacklog{}
+	return v1alpha1.GrownBacklog{DiskBytes: nextBacklogSize(was.DiskBytes, need, inMemory, uk.diskRoom())}
+}
+
+// backlogGrowsAutomatically reports whether the spec leaves the backlog's size to the operator.
+func backlogGrowsAutomatically(c *v1alpha1.LockstepCluster) bool {
+	if !c.Spec.Storage.Ephemeral {
+		return c.Spec.Replication.Backlog.Disk.IsZero()
+	}
+	_, ownMaxmemory := c.Spec.Config["maxmemory"] // a fixed maxmemory would not shrink to make space for the backlog
+	return c.Spec.Replication.Backlog.Memory.IsZero() && !ownMaxmemory
+}
+
+// plannedBacklogBytes is the size to which the operator grows the backlog; 0 if the baseline stays.
+func (uk upkeep) plannedBacklogBytes() int64 {
+	planned := uk.plannedBacklog()
+	return max(planned.DiskBytes, planned.MemoryBytes)
 }
 
 // nextBacklogSize returns the next size of a grown backlog, in bytes. baseline is the size that the instances keep in any case, and
@@ -73,6 +91,19 @@ func (uk upkeep) diskRoom() int64 {
 	return (size - 3*v.NextSnapshotBytes) / 3 * 2
 }
 
+// growsBacklogOnDisk reports whether the operator sizes the backlog by the free space of the volumes, which it must know for that.
+func (uk upkeep) growsBacklogOnDisk() bool {
+	knowsVolume := uk.primary.Pod.Live && uk.primary.View.Status.Volume != nil
+	return knowsVolume && !uk.cluster.Spec.Storage.Ephemeral && backlogGrowsAutomatically(uk.cluster)
+}
+
+// volumeBytesLacking returns by how much the volumes are too small for the backlog to grow to so many bytes, by the rules of
+// nextBacklogSize and diskRoom. For 100Mi the next size is 128Mi, which needs a room of 147Mi, and that needs 220Mi of a volume.
+func (uk upkeep) volumeBytesLacking(bytes int64) int64 {
+	size := int64(1) << bits.Len64(uint64(bytes-1))
+	return (size + size/7 - uk.diskRoom()) / 2 * 3
+}
+
 // memoryRoom returns how many bytes the backlog may take in memory. maxmemory shrinks by what the backlog borrows, so the backlog
 // borrows at most a third of the unused memory. The rest lets the data grow until the operator has shrunk the backlog again.
 func (uk upkeep) memoryRoom() int64 {
@@ -96,6 +127,7 @@ const (
 	backlogUnmeasured
 	backlogNearlyUsedUp // by a replica's lag
 	backlogTooShort
+	backlogGrowing // it is too short or nearly used up, and the operator is about to enlarge it
 )
 
 // judgeBacklog compares the primary's backlog with the write rate and with the replicas' lag.
@@ -109,13 +141,17 @@ func (uk upkeep) judgeBacklog() backlogVerdict {
 		return backlogUnmeasured
 	case unlimited:
 		return backlogSuffices
-	case length < spec.MinWindow.Duration:
+	}
+	tooShort := length < spec.MinWindow.Duration
+	switch lagging, _ := uk.nearBacklogEnd(uk.backlogBytes()); {
+	case !tooShort && lagging == "":
+		return backlogSuffices
+	case uk.plannedBacklogBytes() > uk.backlogBytes():
+		return backlogGrowing
+	case tooShort:
 		return backlogTooShort
 	}
-	if name, _ := uk.nearBacklogEnd(uk.backlogBytes()); name != "" {
-		return backlogNearlyUsedUp
-	}
-	return backlogSuffices
+	return backlogNearlyUsedUp
 }
 
 // backlogBytes is the capacity of the primary's backlog; 0 when the primary has never reported.

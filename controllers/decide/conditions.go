@@ -281,6 +281,10 @@ func (rp report) backlogSufficient() metav1.Condition {
 	rate := *rp.primary.View.Status.Window.WriteBytesPerSecond
 	now := fmt.Sprintf("the backlog (%s) covers %s of writes at %s/s", human.Bytes(bytes), human.Duration(length), human.Bytes(int64(rate)))
 	switch verdict {
+	case backlogGrowing:
+		c := condition(kind, false, v1alpha1.ReasonWindowUnknown, "%s, and is growing to %s", now, human.Bytes(rp.upkeep.plannedBacklogBytes()))
+		c.Status = metav1.ConditionUnknown
+		return c
 	case backlogNearlyUsedUp:
 		name, lag := rp.upkeep.nearBacklogEnd(bytes)
 		return condition(kind, false, v1alpha1.ReasonReplicaNearEnd, "%s, and %s is %s behind, so it will soon need a full resync: %s",
@@ -298,6 +302,11 @@ func (rp report) backlogSufficient() metav1.Condition {
 // backlogAdvice says how to get a backlog of so many MiB, and the room for it.
 func (rp report) backlogAdvice(miB int64) string {
 	switch spec := &rp.cluster.Spec; {
+	case rp.upkeep.growsBacklogOnDisk(): // to set backlog.disk would turn the growth off
+		if lacking := rp.upkeep.volumeBytesLacking(miB << 20); lacking > 0 {
+			return fmt.Sprintf("the volumes have no space for a larger backlog, so add %dMi or more to spec.storage.size", lacking>>20+1)
+		}
+		return "raise spec.replication.backlog.minWindow, and the backlog grows"
 	case !spec.Storage.Ephemeral:
 		miB = max(miB, 64) // the API server accepts no less
 		advice := fmt.Sprintf("set spec.replication.backlog.disk to %dMi or more", miB)

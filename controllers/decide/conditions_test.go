@@ -143,7 +143,7 @@ func TestAStalledClusterTellsAllProblemsTheMostUrgentFirst(t *testing.T) {
 	}
 	_, others, _ := strings.Cut(got.Message, "; also: ")
 	want := "the API server refuses Service demo-rw; also: demo-3: ImagePullBackOff; also: demo-1: CrashLoopBackOff: exit code 1; also: demo-2: no node is large enough"
-	if others != want {
+	if others, _, _ = strings.Cut(others, " (this may resolve"); others != want {
 		t.Errorf("beside the first:\n got %s\nwant %s", others, want)
 	}
 }

@@ -92,14 +92,17 @@ func (v Verdict) Waits() bool { return !v.Until.IsZero() }
 // Explanation is the message of the condition Stalled.
 func (v Verdict) Explanation() string {
 	if v.Waits() {
-		return fmt.Sprintf("this may pass by itself, and counts as stalled from %s: %s", v.Until.UTC().Format(time.RFC3339), v.Message)
+		return fmt.Sprintf("%s (this may resolve automatically, and counts as stalled from %s)", v.Message, v.Until.UTC().Format(time.RFC3339))
 	}
 	return v.Message
 }
 
 // Judge applies the rule to the present problems, which come with the most urgent first. records is status.problems.
 func Judge(problems []Problem, records []v1alpha1.ProblemStatus, generation int64, now time.Time) Verdict {
-	v := Verdict{Reason: v1alpha1.ReasonNotStalled, Message: "no action is needed", Records: updated(records, problems, generation, now)}
+	v := Verdict{
+		Reason: v1alpha1.ReasonNotStalled, Message: "the operator can apply the spec without your help",
+		Records: updated(records, problems, generation, now),
+	}
 	var due, waiting []Problem
 	var deadlines []time.Time
 	for _, p := range problems {

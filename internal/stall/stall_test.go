@@ -58,7 +58,7 @@ func TestWhatStallsIsNamedBeforeWhatMayPass(t *testing.T) {
 		t.Errorf("%s: %s", v.Reason, v.Explanation())
 	}
 	v = Judge([]Problem{lateSecret}, nil, 1, start)
-	if v.Reason != lateSecret.Reason || !strings.HasSuffix(v.Explanation(), "from 2026-01-01T12:05:00Z: no Secret") {
+	if v.Reason != lateSecret.Reason || !strings.HasPrefix(v.Explanation(), "no Secret (") || !strings.Contains(v.Explanation(), "T12:05:00Z") {
 		t.Errorf("%s: %s", v.Reason, v.Explanation())
 	}
 }
