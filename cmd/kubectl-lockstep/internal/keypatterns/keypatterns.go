@@ -10,8 +10,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/lockstep-db/lockstep/internal/keymetrics"
 )
 
 const (
@@ -40,9 +38,9 @@ type Sample struct {
 	Keys, Bytes float64
 }
 
-// Learn returns up to keymetrics.MaxGroups patterns, the most specific first. Each matches a sampled name. Names that
+// Learn returns up to most patterns, the most specific first. Each matches a sampled name. Names that
 // have nothing in common with others get none.
-func Learn(samples []Sample) []string {
+func Learn(samples []Sample, most int) []string {
 	byName := map[string]Sample{} // a key may have been sampled both by count and by size
 	for _, s := range samples {
 		byName[s.Name] = Sample{Name: s.Name, Keys: byName[s.Name].Keys + s.Keys, Bytes: byName[s.Name].Bytes + s.Bytes}
@@ -53,7 +51,7 @@ func Learn(samples []Sample) []string {
 	}
 	found := learned{}
 	found.descend(pattern{}, all)
-	return found.best()
+	return found.best(most)
 }
 
 // names are samples without the beginning that a pattern has matched.
@@ -204,11 +202,11 @@ func stayingPieces(p pattern, pieces map[string]names, wholeKeys, wholeBytes flo
 	return staying
 }
 
-func (l learned) best() []string {
+func (l learned) best(most int) []string {
 	globs := slices.SortedFunc(maps.Keys(l), func(a, b string) int {
 		return cmp.Or(cmp.Compare(l[b].bytes, l[a].bytes), cmp.Compare(a, b))
 	})
-	globs = globs[:min(len(globs), keymetrics.MaxGroups)]
+	globs = globs[:min(len(globs), most)]
 	slices.SortStableFunc(globs, func(a, b string) int { return cmp.Compare(l[b].literal, l[a].literal) })
 	return globs
 }

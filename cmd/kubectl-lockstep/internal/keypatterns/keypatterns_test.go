@@ -51,7 +51,7 @@ func TestPatternsAreThoseThatAPersonWouldWrite(t *testing.T) {
 		"few keys with most bytes are seen": {slices.Concat(family(random, "s:N", 4000, 10), family(random, "report:N", 3, 1e6)),
 			"report:* s:*"},
 	} {
-		if got := strings.Join(Learn(tt.samples), " "); got != tt.want {
+		if got := strings.Join(Learn(tt.samples, keymetrics.MaxGroups), " "); got != tt.want {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)
 		}
 	}
@@ -59,7 +59,7 @@ func TestPatternsAreThoseThatAPersonWouldWrite(t *testing.T) {
 
 func mustBeUsable(t *testing.T, samples []Sample) {
 	t.Helper()
-	globs := Learn(samples)
+	globs := Learn(samples, keymetrics.MaxGroups)
 	if err := keymetrics.CheckGroups(globs); err != nil {
 		t.Fatal(err)
 	}
@@ -119,7 +119,7 @@ func TestTheKeysOfRealApplications(t *testing.T) {
 			}
 			samples = append(samples, s)
 		}
-		if got := strings.Join(slices.Sorted(slices.Values(Learn(samples))), " "); got != want {
+		if got := strings.Join(slices.Sorted(slices.Values(Learn(samples, keymetrics.MaxGroups))), " "); got != want {
 			t.Errorf("%s: got %q, want %q", file, got, want)
 		}
 	}

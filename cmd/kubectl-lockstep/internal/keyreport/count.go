@@ -15,6 +15,7 @@ import (
 	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/console"
 	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/display"
 	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/keypatterns"
+	"github.com/lockstep-db/lockstep/internal/keymetrics"
 )
 
 const (
@@ -41,34 +42,51 @@ type Progress struct {
 	Visited  int64   // keys
 }
 
-// Count asks all targets, and learns the patterns first unless the question has them. A target that fails makes the
+// Count asks all targets, and learns patterns first if the question says so. A target that fails makes the
 // report incomplete; only the end of ctx is an error. progress is called from several goroutines, one at a time.
 func Count(ctx context.Context, targets []Target, q Question, progress func(Progress)) (*Report, error) {
 	var options []string
 	if q.Match != "" {
 		options = []string{"MATCH", q.Match}
 	}
-	if q.Groups == nil {
-		size := strconv.Itoa(max(sampleNames/max(len(targets), 1), leastSample))
-		var samples []keypatterns.Sample
-		// A target that fails now is asked again, and reported then.
-		for _, result := range walkAll(ctx, targets, append(options, "SAMPLE", size), true, progress) {
-			samples = append(samples, samplesOf(result.reply)...)
-		}
-		q.Groups = keypatterns.Learn(samples)
+	if q.Groups == nil || q.LearnMore {
+		q.Groups = slices.Concat(q.Groups, learn(ctx, targets, options, q.Groups, progress))
 	}
 	r := &Report{Kind: reportKind, Complete: true, Match: display.Name(q.Match)}
 	r.Patterns, r.Groups, r.Largest = []display.Name{}, []Group{}, []Key{} // JSON has lists then, and no nulls
 	for _, glob := range q.Groups {
 		r.Patterns = append(r.Patterns, display.Name(glob))
 	}
-	options = slices.Concat(options, []string{"GROUPS", strconv.Itoa(len(q.Groups))}, q.Groups)
-	for i, result := range walkAll(ctx, targets, options, false, progress) {
+	for i, result := range walkAll(ctx, targets, withGroups(options, q.Groups), false, progress) {
 		r.add(targets[i].Source, result)
 	}
 	r.Time = time.Now().UTC().Truncate(time.Second)
 	r.sort()
 	return r, context.Cause(ctx)
+}
+
+func withGroups(options, groups []string) []string {
+	return slices.Concat(options, []string{"GROUPS", strconv.Itoa(len(groups))}, groups)
+}
+
+// learn returns patterns for the keys that match none of the known patterns, as many as a server accepts besides those.
+func learn(ctx context.Context, targets []Target, options, known []string, progress func(Progress)) []string {
+	room := keymetrics.MaxGroups - len(known)
+	if room <= 0 {
+		return nil
+	}
+	size := strconv.Itoa(max(sampleNames/max(len(targets), 1), leastSample))
+	if len(known) == 0 {
+		options = slices.Concat(options, []string{"SAMPLE", size})
+	} else {
+		options = withGroups(slices.Concat(options, []string{"SAMPLE-OTHER", size}), known)
+	}
+	var samples []keypatterns.Sample
+	// A target that fails now is asked again, and reported then. A server of 0.7.0 refuses SAMPLE-OTHER, so its new keys stay in (other).
+	for _, result := range walkAll(ctx, targets, options, true, progress) {
+		samples = append(samples, samplesOf(result.reply)...)
+	}
+	return slices.DeleteFunc(keypatterns.Learn(samples, room), func(glob string) bool { return slices.Contains(known, glob) })
 }
 
 type result struct {
@@ -178,7 +196,9 @@ func explain(err error) error {
 func samplesOf(reply console.Value) (samples []keypatterns.Sample) {
 	keys := int64(0)
 	for _, g := range reply.Field("groups").Items() {
-		keys += g.Field("keys").Int()
+		if g.Field("pattern").IsNull() { // only these keys are sampled
+			keys += g.Field("keys").Int()
+		}
 	}
 	byCount, bySize := reply.Field("sample-by-count").Items(), reply.Field("sample-by-size").Items()
 	for i := 0; i+1 < len(byCount); i += 2 {

@@ -94,7 +94,17 @@ func TestASavedReportShowsWhatHasGrownAndWhatHasGone(t *testing.T) {
 	c.Must("OK", "DEBUG", "POPULATE", "500", "new")
 	r := count(t, earlier.Question(), demo)
 	r.Compare(earlier)
-	mustMatch(t, r.Text(), `KEYS\n\(other\) .* \+500\nsess:\* .* \+30\n"old\\xff:\*" +0 +- +0 .* -100\n`)
+	mustMatch(t, r.Text(), `KEYS\nnew:\* \(new\) .* \+500\nsess:\* .* \+30\n"old\\xff:\*" +0 +- +0 .* -100\n`)
+}
+
+func TestANewFamilyIsFoundAmongManyKnownKeys(t *testing.T) {
+	server := populated(t, "200000", "sess")
+	demo := target("demo", server, nothing)
+	earlier := count(t, Question{}, demo)
+	server.Client(t).Must("OK", "DEBUG", "POPULATE", "30", "upload:tmp")
+	r := count(t, earlier.Question(), demo)
+	r.Compare(earlier)
+	mustMatch(t, r.Text(), `KEYS\nupload:tmp:\* \(new\) .* \+30\nsess:\* .* 0\n`)
 }
 
 func TestAnInterruptedWalkIsTriedOnceMore(t *testing.T) {

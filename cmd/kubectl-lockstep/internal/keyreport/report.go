@@ -75,6 +75,8 @@ type Group struct {
 	Amount
 	WithoutTTL Amount  `json:"withoutTTL"`
 	Growth     *Amount `json:"growth,omitempty"`
+	// New says that the earlier report lacks the pattern. Its keys all count as growth, and those that existed then as a loss of (other).
+	New bool `json:"new,omitempty"`
 }
 
 // Key is one of the largest keys.
@@ -111,7 +113,7 @@ func (r *Report) sort() {
 	r.Largest = r.Largest[:min(len(r.Largest), largestKept)]
 }
 
-// Compare sets the growth of each group since an earlier report with the same patterns. A group that has vanished gets a row.
+// Compare sets the growth of each group since the report whose Question was asked. A group that has vanished gets a row.
 func (r *Report) Compare(earlier *Report) {
 	before := map[*Group]Amount{}
 	for _, g := range earlier.Groups {
@@ -122,7 +124,7 @@ func (r *Report) Compare(earlier *Report) {
 	}
 	for i := range r.Groups {
 		g := &r.Groups[i]
-		g.Growth = new(g.minus(before[g]))
+		g.Growth, g.New = new(g.minus(before[g])), g.Pattern != "" && !slices.Contains(earlier.Patterns, g.Pattern)
 	}
 	r.ComparedWith = &earlier.Time
 	r.sort()
@@ -156,9 +158,9 @@ func Read(from io.Reader) (*Report, error) {
 	return r, r.Question().Check()
 }
 
-// Question returns what counts in the same way again.
+// Question returns what counts in the same way again, and finds the families of keys that have appeared since.
 func (r *Report) Question() Question {
-	q := Question{Match: string(r.Match), Groups: []string{}}
+	q := Question{Match: string(r.Match), Groups: []string{}, LearnMore: true}
 	for _, pattern := range r.Patterns {
 		q.Groups = append(q.Groups, string(pattern))
 	}
@@ -169,6 +171,8 @@ func (r *Report) Question() Question {
 type Question struct {
 	Match  string   // empty: all keys
 	Groups []string // nil: learn them
+	// LearnMore adds patterns for the keys that match none of Groups.
+	LearnMore bool
 }
 
 // Check says why a server would refuse the question; nil if it would not.

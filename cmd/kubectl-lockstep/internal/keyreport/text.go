@@ -100,6 +100,9 @@ func (r *Report) groupTable() []string {
 		if g.Pattern != "" {
 			pattern = g.Pattern.String()
 		}
+		if g.New {
+			pattern += " (new)"
+		}
 		if len(g.Types) > 1 {
 			kind = "mixed"
 		}
