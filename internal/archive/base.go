@@ -70,14 +70,19 @@ func (a Archive) CheckParts(ctx context.Context, b Base) error {
 	if err != nil {
 		return err
 	}
-	found := 0
-	for key, err := range a.Bucket.List(ctx, bucket.Query{Folder: a.key(b.folder())}) {
-		if err != nil {
-			return err
+	found, err := bucket.Relisting(func() (found int, _ error) {
+		for key, err := range a.Bucket.List(ctx, bucket.Query{Folder: a.key(b.folder())}) {
+			if err != nil {
+				return 0, err
+			}
+			if key == a.key(b.partKey(found)) {
+				found++
+			}
 		}
-		if key == a.key(b.partKey(found)) {
-			found++
-		}
+		return found, nil
+	})
+	if err != nil {
+		return err
 	}
 	if found < m.Parts {
 		return &DamageError{Key: a.key(b.partKey(found)), Why: "is missing"}

@@ -4,12 +4,26 @@ import (
 	"cmp"
 	"context"
 	"slices"
+
+	"github.com/lockstep-db/lockstep/internal/archive/bucket"
 )
 
 // Expand lists the segments of a range from one of its bases on, so that they can be read.
 // It stops at limit.Offset, or behind the first timestamp that is later than a limit.Time other than 0.
 // If a segment is missing, it returns the part before it with a DamageError.
 func (a Archive) Expand(ctx context.Context, r Range, from Base, limit Mark) (Range, error) {
+	expand := func(toEnd bool) (Range, error) {
+		return bucket.Relisting(func() (Range, error) { return a.expand(ctx, r, from, limit, toEnd) })
+	}
+	exact, err := expand(false)
+	if IsDamage(err) {
+		return expand(true) // a store that lists out of order may have the segment on a later page
+	}
+	return exact, err
+}
+
+// expand first lists each timeline to its end if toEnd is set. That shows the Bucket whether the store lists in order.
+func (a Archive) expand(ctx context.Context, r Range, from Base, limit Mark, toEnd bool) (Range, error) {
 	var log []Slice
 	end := min(limit.Offset, r.End())
 	for _, run := range runs(r.Log) {
@@ -17,6 +31,11 @@ func (a Archive) Expand(ctx context.Context, r Range, from Base, limit Mark) (Ra
 			continue
 		}
 		t := run.Segment.Timeline
+		if toEnd {
+			if err := a.visitLog(ctx, t, a.logQuery(t, run.From-MaxPayload, unbounded), func(Segment) bool { return true }); err != nil {
+				return Range{}, err
+			}
+		}
 		start, err := a.segmentStart(ctx, t, run.From)
 		if err != nil {
 			return Range{}, err

@@ -24,10 +24,14 @@ const (
 // Outline is a Catalog whose cost does not grow with the log. It lists the bases, and the
 // beginning and end of each timeline, and assumes that nothing between those was lost.
 // Expand checks that for the part that is needed.
-func (a Archive) Outline(ctx context.Context) (*Catalog, error) { return a.load(ctx, a.sampleLog) }
+func (a Archive) Outline(ctx context.Context) (*Catalog, error) {
+	return bucket.Relisting(func() (*Catalog, error) { return a.load(ctx, a.sampleLog) })
+}
 
 // Summary is a Catalog from a listing of all keys, so it has every hole and every flush.
-func (a Archive) Summary(ctx context.Context) (*Catalog, error) { return a.load(ctx, a.summarizeLog) }
+func (a Archive) Summary(ctx context.Context) (*Catalog, error) {
+	return bucket.Relisting(func() (*Catalog, error) { return a.load(ctx, a.summarizeLog) })
+}
 
 // load calls list for each timeline, with the sorted offsets of its bases and forks.
 func (a Archive) load(ctx context.Context, list func(context.Context, *Timeline, []int64) ([]Segment, error)) (*Catalog, error) {
@@ -52,7 +56,14 @@ func (a Archive) load(ctx context.Context, list func(context.Context, *Timeline,
 	group, running = parallel(ctx)
 	for i, t := range timelines {
 		group.Go(func() error {
-			log, err := list(running, t, slices.Sorted(slices.Values(landmarks[t.ID])))
+			marks := slices.Sorted(slices.Values(landmarks[t.ID]))
+			log, err := list(running, t, marks)
+			if beginsLate := len(log) > 0 && len(marks) > 0 && log[0].From > marks[0]; beginsLate && err == nil {
+				log, err = a.summarizeLog(running, t, nil) // only a listing of all keys shows that none was passed over
+			}
+			if err == nil {
+				log, err = a.fillHoles(running, log)
+			}
 			if err == nil {
 				log, err = a.dropUnfinished(running, log)
 			}
@@ -68,7 +79,11 @@ func (a Archive) load(ctx context.Context, list func(context.Context, *Timeline,
 }
 
 // ListBases returns the bases that have a manifest.
-func (a Archive) ListBases(ctx context.Context) (bases []Base, _ error) {
+func (a Archive) ListBases(ctx context.Context) ([]Base, error) {
+	return bucket.Relisting(func() ([]Base, error) { return a.listBases(ctx) })
+}
+
+func (a Archive) listBases(ctx context.Context) (bases []Base, _ error) {
 	q := bucket.Query{Folder: a.key("base/"), Limit: 1000}
 	for n := q.Limit; n == q.Limit; {
 		n = 0
@@ -205,6 +220,36 @@ func (a Archive) summarizeLog(ctx context.Context, t *Timeline, landmarks []int6
 		all = append(all, log...)
 	}
 	return all, nil
+}
+
+// segmentsAt lists the segments that begin at an offset. The query is so narrow that the store's order does not matter.
+func (a Archive) segmentsAt(ctx context.Context, t *Timeline, offset int64) ([]Segment, error) {
+	q := a.logQuery(t, 0, unbounded)
+	q.After = fmt.Sprintf("%s%018d", q.Folder, offset)
+	q.Before = q.After + "~"
+	return a.listLog(ctx, t, q, 0)
+}
+
+// fillHoles asks for each segment that seems to be missing before another. A listing passes over a segment that is
+// uploaded meanwhile, and over one that the store lists out of order.
+func (a Archive) fillHoles(ctx context.Context, log []Segment) (filled []Segment, _ error) {
+	var end int64
+	for _, s := range log {
+		for end = max(end, s.Timeline.Start); end < s.From; {
+			found, err := a.segmentsAt(ctx, s.Timeline, end)
+			if err != nil {
+				return nil, err
+			}
+			if found = slices.DeleteFunc(found, func(f Segment) bool { return f.To == end }); len(found) == 0 {
+				break
+			}
+			for _, f := range found {
+				filled, end = append(filled, f), max(end, f.To)
+			}
+		}
+		filled, end = append(filled, s), max(end, s.To)
+	}
+	return filled, nil
 }
 
 // compact merges the segments of a timeline, except for its tail.

@@ -22,6 +22,9 @@ var (
 	ErrUnreachable = errors.New("no access to the store")
 	// ErrOffline means that an object is in a storage class that cannot be read, such as Glacier.
 	ErrOffline = errors.New("the object is in an offline storage class")
+	// ErrUnordered means that a listing has left keys out, because the store turned out not to list by key. The Bucket
+	// corrects for that from now on, so the listing can be repeated.
+	ErrUnordered = errors.New("the store does not list objects in the order of their keys")
 )
 
 // MaxObject is the most that Get reads, in bytes.
@@ -43,6 +46,10 @@ type Bucket interface {
 	Put(ctx context.Context, key string, data []byte) error
 	Get(ctx context.Context, key string) ([]byte, error)
 	// List yields keys in ascending order. An error is the last thing that it yields.
+	//
+	// A store that lists in another order is corrected for as soon as a listing shows that. Until then a listing may
+	// lack keys before its last one. It lacks none if it runs to the end of the folder, or if the keys that begin like
+	// both bounds are few.
 	List(ctx context.Context, q Query) iter.Seq2[string, error]
 	// Folders returns the names of the folders in folder, which is empty or ends with a slash.
 	Folders(ctx context.Context, folder string) ([]string, error)
@@ -61,4 +68,13 @@ func ReadObject(key string, r io.Reader, size int64) ([]byte, error) {
 		return nil, fmt.Errorf("read %s: %w", key, err)
 	}
 	return data, nil
+}
+
+// Relisting calls list again if it fails with ErrUnordered.
+func Relisting[T any](list func() (T, error)) (T, error) {
+	result, err := list()
+	if errors.Is(err, ErrUnordered) {
+		return list()
+	}
+	return result, err
 }

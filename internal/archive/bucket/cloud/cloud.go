@@ -1,14 +1,10 @@
 package cloud
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"iter"
 	"log/slog"
 	"net/http"
-	"slices"
-	"strings"
 	"sync/atomic"
 
 	"gocloud.dev/blob"
@@ -17,10 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/bucket"
 )
 
-const (
-	pageSize    = 1000
-	contentType = "application/octet-stream"
-)
+const contentType = "application/octet-stream"
 
 // cloud is a Bucket in an object store.
 type cloud struct {
@@ -29,6 +22,7 @@ type cloud struct {
 	log       *slog.Logger
 	driver    atomic.Pointer[driver]
 	useRegion func(region string) error // replaces the driver; nil except for S3
+	unordered atomic.Bool               // a listing has shown that the store does not list by key
 }
 
 // driver is what differs between the stores.
@@ -74,61 +68,12 @@ func (c *cloud) confirmsAbsence(ctx context.Context, key string, err error) bool
 	if gcerrors.Code(err) != gcerrors.NotFound {
 		return false
 	}
-	for first, err := range c.list(ctx, bucket.Query{Folder: key, Limit: 1}, "") {
-		return err == nil && first != key
+	for listed, err := range c.List(ctx, bucket.Query{Folder: key}) {
+		if err != nil || listed == key {
+			return false
+		}
 	}
 	return true
-}
-
-func (c *cloud) List(ctx context.Context, q bucket.Query) iter.Seq2[string, error] {
-	return c.list(ctx, q, "")
-}
-
-func (c *cloud) Folders(ctx context.Context, folder string) (names []string, _ error) {
-	for key, err := range c.list(ctx, bucket.Query{Folder: folder}, "/") {
-		if err != nil {
-			return nil, err
-		}
-		if name, isFolder := strings.CutSuffix(strings.TrimPrefix(key, folder), "/"); isFolder {
-			names = append(names, name)
-		}
-	}
-	return names, nil
-}
-
-func (c *cloud) list(ctx context.Context, q bucket.Query, delimiter string) iter.Seq2[string, error] {
-	options := &blob.ListOptions{Prefix: c.prefix + q.Folder, Delimiter: delimiter, BeforeList: func(as func(any) bool) error {
-		if q.After != "" {
-			c.driver.Load().startAt(as, c.prefix+q.After)
-		}
-		return nil
-	}}
-	return func(yield func(string, error) bool) {
-		size, n := min(cmp.Or(q.Limit, pageSize), pageSize), 0
-		for token := blob.FirstPageToken; len(token) > 0; size = pageSize {
-			var page []*blob.ListObject
-			this := token
-			err := c.do(ctx, "list /"+options.Prefix, func(ctx context.Context, d *driver) (err error) {
-				page, token, err = d.ListPage(ctx, this, size, options)
-				return err
-			})
-			if err != nil {
-				yield("", err)
-				return
-			}
-			// S3 lists by key, but rclone 1.73 by age, in which parts that are uploaded in parallel overtake each other.
-			slices.SortFunc(page, func(a, b *blob.ListObject) int { return strings.Compare(a.Key, b.Key) })
-			for _, object := range page {
-				key := strings.TrimPrefix(object.Key, c.prefix)
-				if key <= q.After {
-					continue
-				}
-				if n++; q.Before != "" && key >= q.Before || !yield(key, nil) || n == q.Limit {
-					return
-				}
-			}
-		}
-	}
 }
 
 func (c *cloud) Delete(ctx context.Context, key string) error {
