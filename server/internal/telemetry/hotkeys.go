@@ -3,6 +3,7 @@ package telemetry
 import (
 	"cmp"
 	"container/heap"
+	"math/rand/v2"
 	"slices"
 	"syscall"
 	"time"
@@ -34,19 +35,18 @@ const (
 
 // hotkeys is a collection that runs or has run; nil: there is none.
 type hotkeys struct {
-	options  hotkeysOptions
-	running  bool
-	timer    *reactor.Timer // ends it
-	beganAt  int64          // Unix milliseconds
-	began    time.Duration
-	took     time.Duration // once the collection has ended
-	rusage   syscall.Rusage
-	commands int64 // commands seen, of which one in options.sample counts
+	options hotkeysOptions
+	running bool
+	timer   *reactor.Timer // ends it
+	beganAt int64          // Unix milliseconds
+	began   time.Duration
+	took    time.Duration // once the collection has ended
+	rusage  syscall.Rusage
 	// Of all commands, whatever their keys:
 	time  time.Duration
 	bytes int64
 
-	byTime, byBytes hottest
+	byTime, byBytes hottest // in nanoseconds, and in thousandths of bytes: see fineParts
 }
 
 type hotkeysOptions struct {
@@ -250,7 +250,7 @@ func (r *Recorder) cmdHotkeysGet(call *command.Call) {
 		out.Array(2 * len(top))
 		for _, k := range top {
 			out.BulkString(k.key)
-			out.Int(k.earned())
+			out.Int(k.earned() / fineParts)
 		}
 	}
 	if h.options.bytes {
@@ -264,20 +264,26 @@ func (r *Recorder) cmdHotkeysGet(call *command.Call) {
 	}
 }
 
-// count counts a command that a client has sent and that has run.
+// fineParts is how many parts of a microsecond or of a byte are counted, so that a key's share of a quick command is not
+// rounded away.
+const fineParts = 1000
+
+// count counts a command that a client has sent and that has run. Its keys share its cost. Samples are drawn at random,
+// because every n-th command may always be the same one of an application's loop.
 func (h *hotkeys) count(spec *command.Spec, call *command.Call, refs *keys.Refs, took time.Duration, bytes int64) {
 	h.time += took
 	h.bytes += bytes
-	if h.commands++; h.commands%h.options.sample != 0 {
+	if h.options.sample > 1 && rand.Int64N(h.options.sample) != 0 {
 		return
 	}
-	for _, ref := range refs.Of(spec, call.Args) {
+	all := refs.Of(spec, call.Args)
+	for _, ref := range all {
 		key := call.Args[ref.Index]
 		if h.options.time {
-			h.byTime.add(key, took.Microseconds())
+			h.byTime.add(key, took.Nanoseconds()/int64(len(all)))
 		}
 		if h.options.bytes {
-			h.byBytes.add(key, bytes)
+			h.byBytes.add(key, bytes*fineParts/int64(len(all)))
 		}
 	}
 }

@@ -107,3 +107,26 @@ func TestColdKeysAreNotReportedAsHot(t *testing.T) {
 		t.Errorf("the traffic is said to be %v; want %d bytes for the hot key, and %d for a cold one", traffic, 800*one, one)
 	}
 }
+
+// Each key of an MGET had the cost of the whole command, and SAMPLE took the same command of a loop each time.
+func TestKeysShareTheCostOfTheirCommandAndSamplesAreRandom(t *testing.T) {
+	c := servertest.Start(t).Client(t)
+	traffic := func(sample string, requests ...[]string) []any {
+		c.Must("OK", "HOTKEYS", "START", "METRICS", "1", "NET", "SAMPLE", sample)
+		for range 500 {
+			for _, request := range requests {
+				c.Do(request...)
+			}
+		}
+		c.Must("OK", "HOTKEYS", "STOP")
+		return asMap(c.Do("HOTKEYS", "GET").([]any)[0])["by-net-bytes"].([]any)
+	}
+	many := []string{"MGET", "a", "b", "c", "d"}
+	share := 500 * (int64(len(servertest.Request(many...))) + len64("*4\r\n") + 4*len64("$-1\r\n")) / 4
+	if got := traffic("1", many, []string{"GET", "hot"}); got[0] != "hot" || got[3] != share {
+		t.Errorf("the traffic is said to be %v; want hot, and then keys with %d bytes", got, share)
+	}
+	if got := traffic("10", []string{"GET", "hot"}, []string{"GET", "warm"}); len(got) != 4 {
+		t.Errorf("of two keys in turn, the sample has %v", got)
+	}
+}
