@@ -14,6 +14,7 @@ import (
 	"unicode"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/keymetrics"
 	"github.com/lockstep-db/lockstep/server/internal/plaintext"
 	"github.com/lockstep-db/lockstep/server/resp"
 )
@@ -109,6 +110,9 @@ type loader struct {
 	stdin     io.Reader
 	seen      map[string]bool // repeated directives that a source has given already
 	afterFile bool            // the configuration file, if there is one, has been read
+
+	sourceName string            // the file that is being read; "": the command line
+	nameLists  map[string]string // for each directive of addNames, the source of its last line
 }
 
 // Load makes a configuration from the arguments of the program: a file's path
@@ -116,7 +120,7 @@ type loader struct {
 // come after the file. "-" may also stand at the end. The error is a *LineError when a
 // line is at fault.
 func Load(args []string, stdin io.Reader) (*Config, error) {
-	l := &loader{config: Default(), stdin: stdin, seen: map[string]bool{}}
+	l := &loader{config: Default(), stdin: stdin, seen: map[string]bool{}, nameLists: map[string]string{}}
 	if len(args) > 0 && !strings.HasPrefix(args[0], "--") {
 		if err := l.source(args[0]); err != nil {
 			return nil, notAnOption(args[0], err)
@@ -267,6 +271,8 @@ func scanLine(data []byte, atEOF bool) (advance int, line []byte, err error) {
 }
 
 func (l *loader) read(r io.Reader, name string, depth int) error {
+	defer func(outer string) { l.sourceName = outer }(l.sourceName)
+	l.sourceName = name
 	sc := bufio.NewScanner(r)
 	sc.Buffer(nil, maxUserLine)
 	sc.Split(scanLine)
@@ -355,6 +361,9 @@ func (l *loader) words(w []string, depth int) error {
 	}
 	if d.has(repeated) && d.name == "save" {
 		return l.save(d, w[1:])
+	}
+	if d.name == keymetrics.GroupsDirective || d.name == keymetrics.KeysDirective {
+		return l.addNames(d, w[1:])
 	}
 	if len(w) == 1 && !d.has(list) {
 		return errArgs

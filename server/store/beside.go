@@ -15,7 +15,7 @@ func (k *Keyspace) Beside() []*DB {
 // TakeBeside replaces the contents of all databases by those of Beside, which then has none. Memory
 // is given back as after FlushAll.
 func (k *Keyspace) TakeBeside() {
-	k.generation++
+	k.replaced(k.dbs...)
 	old := make([]*space, len(k.dbs))
 	for i, db := range k.Beside() {
 		old[i], k.dbs[i].space = k.dbs[i].space, db.space

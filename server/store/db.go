@@ -8,10 +8,15 @@ type DB struct {
 	ks    *Keyspace
 	id    int
 	space *space
+
+	generation uint64 // see Generation
 }
 
 // Index is the number of the database.
 func (db *DB) Index() int { return db.id }
+
+// Generation is Keyspace.Generation as of the last time that this database's contents were replaced.
+func (db *DB) Generation() uint64 { return db.generation }
 
 // Keyspace is the one that the database belongs to.
 func (db *DB) Keyspace() *Keyspace { return db.ks }
@@ -100,7 +105,7 @@ func (db *DB) Copy(from []byte, dst *DB, to []byte) bool {
 // Clear removes every key of the database (FLUSHDB). Memory is given back by
 // later calls of Keyspace.Step, and by those that add keys.
 func (db *DB) Clear() {
-	db.ks.generation++
+	db.ks.replaced(db)
 	old := db.space
 	db.space = db.ks.newSpace(db.id)
 	db.ks.discard(old)

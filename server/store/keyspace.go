@@ -86,12 +86,19 @@ func (k *Keyspace) DB(i int) *DB { return k.dbs[i] }
 // TakeBeside. A cursor of Scan means nothing in another generation.
 func (k *Keyspace) Generation() uint64 { return k.generation }
 
+func (k *Keyspace) replaced(dbs ...*DB) {
+	k.generation++
+	for _, db := range dbs {
+		db.generation = k.generation
+	}
+}
+
 // Hash is the hash of key, for Prefetch.
 func (k *Keyspace) Hash(key []byte) Hash { return Hash(k.hash.sum(key)) }
 
 // Swap exchanges the contents of databases i and j (SWAPDB).
 func (k *Keyspace) Swap(i, j int) {
-	k.generation++
+	k.replaced(k.dbs[i], k.dbs[j])
 	k.dbs[i].space, k.dbs[j].space = k.dbs[j].space, k.dbs[i].space
 	k.dbs[i].space.id, k.dbs[j].space.id = i, j
 }
@@ -99,7 +106,7 @@ func (k *Keyspace) Swap(i, j int) {
 // FlushAll removes every key of every database (FLUSHALL). Memory is given
 // back by later calls of Step, and by those that add keys.
 func (k *Keyspace) FlushAll() {
-	k.generation++
+	k.replaced(k.dbs...)
 	old := make([]*space, len(k.dbs))
 	for i, db := range k.dbs {
 		old[i], db.space = db.space, k.newSpace(i)

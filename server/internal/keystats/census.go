@@ -2,6 +2,7 @@ package keystats
 
 import (
 	"math/rand/v2"
+	"slices"
 	"strings"
 
 	"github.com/lockstep-db/lockstep/internal/keymetrics"
@@ -49,7 +50,7 @@ type census struct {
 	matcher matcher
 
 	visited   int64
-	databases []databaseTallies // in the order of their numbers; only those in which a key has counted
+	databases []databaseTallies // in the order of their numbers; only those in which a key was visited
 	unseen    tally             // expired keys and those of hidden slots, which no client sees
 	// The samples are priority samples (Duffield, Lund and Thorup): a key's priority is its weight divided by a uniform
 	// random number. So each key of bySize stands for max(its size, bySize.threshold) bytes, without bias.
@@ -57,8 +58,10 @@ type census struct {
 }
 
 type databaseTallies struct {
-	index  int
-	groups []tally // one for each glob, and last the one for all other keys
+	index   int
+	groups  []tally // one for each glob, and last the one for all other keys
+	visited int64   // this database's part of the census's sum, like the next
+	unseen  tally
 }
 
 func newCensus(q question) *census {
@@ -68,9 +71,38 @@ func newCensus(q question) *census {
 	}
 }
 
-// add counts a key. Databases must come in ascending order. now is in Unix milliseconds.
+func (c *census) find(database int) (at int, found bool) {
+	return slices.BinarySearchFunc(c.databases, database, func(d databaseTallies, index int) int { return d.index - index })
+}
+
+// forget takes the keys of a database out of the census.
+func (c *census) forget(database int) {
+	at, found := c.find(database)
+	if !found {
+		return
+	}
+	gone := c.databases[at]
+	c.databases = slices.Delete(c.databases, at, at+1)
+	c.visited -= gone.visited
+	c.unseen.keys -= gone.unseen.keys
+	c.unseen.bytes -= gone.unseen.bytes
+	for _, r := range []*ranking{&c.byCount, &c.bySize, &c.biggest} {
+		r.forget(database)
+		if len(c.databases) == 0 {
+			*r = ranking{most: r.most}
+		}
+	}
+}
+
+// add counts a key. now is in Unix milliseconds.
 func (c *census) add(db *store.DB, e store.Entry, now int64) {
+	at, found := c.find(db.Index())
+	if !found {
+		c.databases = slices.Insert(c.databases, at, databaseTallies{index: db.Index(), groups: make([]tally, len(c.globs)+1)})
+	}
+	tallies := &c.databases[at]
 	c.visited++
+	tallies.visited++
 	name := e.Key()
 	if c.match != nil && (len(name) > longestMatched || !command.Match(c.match, name)) {
 		return
@@ -78,13 +110,11 @@ func (c *census) add(db *store.DB, e store.Entry, now int64) {
 	size := int64(e.Size())
 	if e.Expired(now) || db.Keyspace().Hides(name) {
 		c.unseen.add(e, size)
+		tallies.unseen.add(e, size)
 		return
 	}
-	if n := len(c.databases); n == 0 || c.databases[n-1].index != db.Index() {
-		c.databases = append(c.databases, databaseTallies{index: db.Index(), groups: make([]tally, len(c.globs)+1)})
-	}
 	group := c.matcher.groupOf(name)
-	c.databases[len(c.databases)-1].groups[group].add(e, size)
+	tallies.groups[group].add(e, size)
 
 	if c.biggest.admits(float64(size)) {
 		c.biggest.add(describe(db, e, size), float64(size))

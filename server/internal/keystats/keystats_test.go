@@ -123,7 +123,7 @@ func TestAKeyCountsForTheFirstPatternThatMatches(t *testing.T) {
 	if largest := c.biggest.sorted()[0]; len(largest.name) != 256 || largest.nameBytes != 1205 {
 		t.Errorf("the largest key is %+v", largest)
 	}
-	if c := s.count("MATCH user:?", nothing); len(c.databases) != 1 || c.databases[0].groups[0].keys != 2 {
+	if c := s.count("MATCH user:?", nothing); c.databases[0].groups[0].keys != 2 || c.databases[1].groups[0].keys != 0 {
 		t.Errorf("with MATCH: %+v", c.databases)
 	}
 }
@@ -190,35 +190,64 @@ func TestASampleSeesFewLargeKeysAndEstimatesBytes(t *testing.T) {
 	}
 }
 
-func TestReplacedDataEndsAWalkAndKeepsTheLastMetrics(t *testing.T) {
-	for _, replace := range []string{"FLUSHALL", "FLUSHDB", "SWAPDB 0 1", "a full resync"} {
-		s := newServer(t)
+func TestOnlyAReplacedDatabaseIsCountedAgain(t *testing.T) {
+	for replace, want := range map[string]string{
+		"FLUSHALL": "", "FLUSHDB": "", "SWAPDB 0 1": "db1:2000", "SWAPDB 2 3": "db0:2000", "a full resync": "",
+	} {
+		s, steps := newServer(t), 0
 		s.fill("k", 2000)
-		happen := func() {
-			if replace != "a full resync" {
+		census := s.count("SAMPLE 100", func() {
+			steps++
+			switch {
+			case steps != 2:
+			case replace == "a full resync":
+				s.Env.Keyspace.TakeBeside()
+			default:
 				s.do("%s", replace)
-				return
 			}
-			s.Env.Keyspace.TakeBeside()
+		})
+		got, keys := "", int64(0)
+		for _, db := range census.databases {
+			got, keys = got+fmt.Sprintf("db%d:%d", db.index, db.groups[0].keys), keys+db.groups[0].keys
 		}
-		s.configure("k*", "")
-		s.Pass(walkPeriod - time.Minute)
-		complete := s.stats.Usage().Groups
-		for s.stats.periodic.walk == nil || s.stats.periodic.walk.census.visited == 0 {
-			s.Pass(10 * time.Millisecond)
+		sampled := len(census.byCount.kept)
+		if got != want || census.visited != keys || sampled != min(int(keys), 50) {
+			t.Errorf("after %s: %q, with %d keys visited and %d sampled; want %q", replace, got, census.visited, sampled, want)
 		}
-		happen()
-		s.Pass(time.Second)
-		if got := s.stats.Usage().Groups; got != complete || got.Groups[0].Keys != 2000 {
-			t.Errorf("after %s in a periodic walk: %+v", replace, got)
-		}
+	}
+}
 
-		s.fill("k", 2000)
-		id := s.do("KEYSTATS START")
-		s.Pass(2 * time.Millisecond)
-		happen()
-		s.Pass(time.Millisecond)
-		s.mustSay("state failed reason a flush", "KEYSTATS GET %s", id)
+// An application that cleared its cache's database every few seconds never got these metrics.
+func TestFlushesOfAnotherDatabaseDoNotEndACount(t *testing.T) {
+	s := newServer(t)
+	s.fill("k", 2000)
+	s.do("SWAPDB 0 1")
+	census := s.count("", func() {
+		s.Env.Keyspace.DB(0).Clear()
+		s.Env.Keyspace.DB(3).Clear()
+	})
+	if census.visited != 2000 {
+		t.Errorf("%d keys were visited", census.visited)
+	}
+}
+
+func TestACountThatKeepsFailingIsLoggedAndKeepsTheLastMetrics(t *testing.T) {
+	s := newServer(t)
+	s.fill("k", 2000)
+	s.do("SWAPDB 0 1")
+	s.fill("k", 2000)
+	s.configure("k*", "")
+	s.Pass(walkPeriod - time.Minute)
+	complete := s.stats.Usage().Groups
+	for s.stats.periodic.walk == nil {
+		s.Pass(10 * time.Millisecond)
+	}
+	for s.stats.periodic.walk != nil {
+		s.do("SWAPDB 0 1")
+		s.Pass(10 * time.Millisecond)
+	}
+	if s.stats.Usage().Groups != complete || len(s.warnings) != 1 || !strings.Contains(s.warnings[0], "SWAPDB") {
+		t.Errorf("the metrics are %+v, and the log has %q", s.stats.Usage().Groups, s.warnings)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/keymetrics"
 	"github.com/lockstep-db/lockstep/server/link"
+	"github.com/lockstep-db/lockstep/server/repeated"
 )
 
 const (
@@ -22,6 +23,8 @@ type periodic struct {
 	walk  *walk
 	timer link.Timer
 	last  *keymetrics.Groups // of the last complete walk; nil: there is none
+
+	failures repeated.Line
 }
 
 func (s *Stats) setGroups(globs []string) {
@@ -70,6 +73,9 @@ func (s *Stats) walkPeriodically() {
 	p.timer = nil
 	p.walk = s.beginWalk(question{globs: p.globs}, true, func(err error) {
 		if err != nil {
+			if text, due := p.failures.Tell(err.Error(), s.host.Elapsed()); due && !s.host.Loading() {
+				s.host.Warningf("The keys could not be counted for %s, which is tried again: %s", keymetrics.GroupsDirective, text)
+			}
 			s.walkAfter(retryPause)
 			return
 		}

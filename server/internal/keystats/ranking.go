@@ -20,7 +20,8 @@ type rankedKey struct {
 
 // admits reports whether to call add. The two are apart because describing a key copies its name.
 func (r *ranking) admits(priority float64) bool {
-	if len(r.kept) < r.most || (r.most > 0 && priority > r.kept[0].priority) {
+	hasRoom := len(r.kept) < r.most
+	if (hasRoom && priority > r.threshold) || (!hasRoom && r.most > 0 && priority > r.kept[0].priority) {
 		return true
 	}
 	if priority > r.threshold {
@@ -37,6 +38,12 @@ func (r *ranking) add(key keyFacts, priority float64) {
 	r.threshold = r.kept[0].priority
 	r.kept[0] = rankedKey{key, priority}
 	heap.Fix(&r.kept, 0)
+}
+
+// forget removes the keys of a database. The threshold stays, since the keys below it are gone for good.
+func (r *ranking) forget(database int) {
+	r.kept = slices.DeleteFunc(r.kept, func(k rankedKey) bool { return k.database == database })
+	heap.Init(&r.kept)
 }
 
 // sorted returns the keys, the highest priority first.
