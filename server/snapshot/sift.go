@@ -13,7 +13,7 @@ import (
 
 // Sift reads a damaged snapshot again, and has Salvage leave out what can be read, but not loaded: a key for the
 // second time, a damaged value, or one with an element twice. A block of zeros reads as many of them. It returns how
-// many keys that are. Unlike Examine, it needs memory for each key and for the largest value.
+// many keys that are. Unlike Examine, it needs memory for each key and for the largest collection.
 func (c *Contents) Sift(file io.Reader) (refused int64, err error) {
 	scratch := store.New(store.Options{Databases: 1})
 	defer scratch.Close()
@@ -72,9 +72,9 @@ type trial struct {
 	seen    map[trialKey]bool
 	seed    maphash.Seed
 
-	key   []byte // of the last value
-	empty bool   // a start passes over it
-	err   error  // why a start refuses it
+	key     []byte // of the last value
+	skipped bool   // it is not loaded: a start passes over it, or cannot refuse it
+	err     error  // why a start refuses it
 }
 
 // trialKey stands for a key, whose name may be long.
@@ -87,11 +87,14 @@ func (t *trial) begin(rec *rdb.Record) {
 	db := t.scratch.DB(0)
 	db.Delete(t.key)
 	t.scratch.Reclaim(math.MaxInt)
-	t.key, t.empty, t.err = append(t.key[:0], rec.Key...), rec.Value.Empty(), nil
+	t.key, t.skipped, t.err = append(t.key[:0], rec.Key...), rec.Value.Empty(), nil
 	switch key := (trialKey{rec.DB, maphash.Bytes(t.seed, rec.Key)}); {
-	case t.empty:
+	case t.skipped:
 	case t.seen[key]:
 		t.err = errDuplicateKey
+	case rec.Value.Type == rdb.TypeString:
+		// Any bytes make a string, and a few bytes of a file can stand for 512 MiB of them.
+		t.seen[key], t.skipped = true, true
 	default:
 		t.err = t.loader.Load(db, rec.Key, &rec.Value, rec.ExpireAt)
 		t.seen[key] = t.err == nil
@@ -99,7 +102,7 @@ func (t *trial) begin(rec *rdb.Record) {
 }
 
 func (t *trial) more(rec *rdb.Record) {
-	if !t.empty && t.err == nil {
+	if !t.skipped && t.err == nil {
 		t.err = t.loader.More(&rec.Value)
 	}
 }
