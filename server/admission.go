@@ -24,6 +24,7 @@ func (s *Server) verdict(inv *invocation, entry admit.Entry, c *conn, spec *comm
 	if entry >= admit.ScriptCall {
 		cmd = s.scripts.run.script.Calls(cmd)
 		cmd.Session = s.scripts.run.c.standing()
+		cmd.Class |= flagIf(state.Any(admit.AwaitsGrowth) && s.callOverdraws(spec), admit.Overdraws)
 	} else {
 		cmd.Session = c.standing()
 	}
@@ -62,19 +63,34 @@ func (s *Server) place(inv *invocation, entry admit.Entry, c *conn, spec *comman
 }
 
 // unsettled are the states in which closerLook has something to add.
-const unsettled = admit.DiskFailing | admit.HandedOver | admit.Proxying | admit.LeaseExpired | admit.Unconfirmed | admit.AwaitsGrowth
+const unsettled = admit.DiskFailing | admit.HandedOver | admit.Proxying | admit.LeaseExpired | admit.Unconfirmed |
+	admit.AwaitsGrowth | admit.AwaitsDisk
 
 // closerLook adds what matters only in rare states, and is too costly to find out for every command.
 func (s *Server) closerLook(cmd admit.Command, state admit.State, c *conn, spec *command.Spec, args [][]byte) (admit.Command, admit.State) {
-	cmd.Class |= flagIf(state.Any(admit.AwaitsGrowth) && c.overdraws(spec, args), admit.Overdraws)
+	cmd.Class |= flagIf(state.Any(admit.AwaitsGrowth) && c.overdraws(spec), admit.Overdraws)
 	cmd.Class |= flagIf(state.Any(admit.DiskFailing) && s.makesRoom(c, spec, cmd.Flags), admit.FreesDisk)
 	cmd.Class |= flagIf(c.arriving.under(), admit.ForPrimary) // passClientsOn has left it until it is complete
 	cmd.Session |= flagIf(s.passable(c), admit.Portable)
+	if state.Any(admit.AwaitsDisk) && s.aof.AdmitsWrite(s.requestBytes(c, spec, args)) {
+		state &^= admit.AwaitsDisk
+	}
 	// To ask the core makes it wait for acknowledgements, so only a command that lacks the lease does.
 	if admit.Decide(cmd, state|admit.LeasePending).Reason&(admit.NoLease|admit.MayBeStale) != 0 && s.core.AwaitsLease() {
 		state |= admit.LeasePending
 	}
 	return cmd, state
+}
+
+// requestBytes is the size of a request's arguments, and for EXEC that of its transaction.
+func (s *Server) requestBytes(c *conn, spec *command.Spec, args [][]byte) (bytes int) {
+	if c.tx != nil && spec == s.execCommand {
+		bytes = c.tx.bytes
+	}
+	for _, arg := range args {
+		bytes += len(arg)
+	}
+	return bytes
 }
 
 // flagsOf returns the flags by which a command is judged.
@@ -109,6 +125,7 @@ func (s *Server) state() admit.State {
 	state := admit.Observe(s.core, s.leaseTime()) | s.pause.State() |
 		flagIf(s.migrating > 0 || s.aof.HoldsWrites() || s.saver.HoldsWrites(), admit.Congested) |
 		flagIf(s.eviction.HoldsWrites(), admit.Throttled) |
+		flagIf(s.aof.PacesWrites(), admit.AwaitsDisk) |
 		flagIf(s.loader.Loading(), admit.Loading) |
 		flagIf(s.scripts.run != nil && s.scripts.run.slow, admit.Busy) |
 		flagIf(s.executing.outOfMemory, admit.OutOfMemory) |

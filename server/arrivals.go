@@ -100,7 +100,7 @@ func (s *Server) arrived(c *conn, n int, errno syscall.Errno) bool {
 	switch {
 	case errno == syscall.EAGAIN:
 	case errno != 0:
-		s.closeConn(c)
+		s.connBroke(c)
 	case n == 0:
 		s.hungUp(c)
 	default:

@@ -76,13 +76,13 @@ func (s *Server) cmdEval(call *command.Call, bySHA, readOnly bool) {
 	if !sc.begin(call, sc.cache.Engine(), cs.SHA, what) {
 		return
 	}
-	sc.run.eval = true
-	entries := s.keyspace.Entries()
-	call.Failed, call.Counted = sc.run.engine.Run(cs.Code, cs.SHA, keys, args, call.Out)
-	if sc.run.abandoned {
+	run, entries := sc.run, s.keyspace.Entries()
+	run.eval, run.cached = true, cs
+	call.Failed, call.Counted = run.engine.Run(cs.Code, cs.SHA, keys, args, call.Out)
+	if run.abandoned {
 		call.Waiting = forGrowth
-	} else {
-		cs.AddedNothing = s.keyspace.Entries() <= entries
+	} else if gate := s.managed.backpressure; gate.Waiting() && run.mayHaveAdded && s.keyspace.Entries() > entries {
+		gate.NoteOverdraft(cs.SHA, run.firstEffect.ID())
 	}
 	sc.end()
 }

@@ -100,7 +100,7 @@ type conn struct {
 	session commit.Session
 
 	sendsMuch bool // see noteSender
-	sentAll   bool // has closed its direction of the connection, and its requests are still to run: see outlastsHangUp
+	departure
 }
 
 func (c *conn) has(f connFlags) bool { return c.flags&f != 0 }
@@ -112,6 +112,9 @@ func (s *Server) closeConn(c *conn) {
 	}
 	if c.blocked != nil {
 		s.unblock(c, unblockClosed)
+	}
+	if c.isHeld() {
+		s.countDropped(c)
 	}
 	c.flags |= flagClosed
 	s.core.Forget(&c.session)
@@ -127,7 +130,7 @@ func (s *Server) closeConn(c *conn) {
 	if c.sendsMuch {
 		s.process.Heap.Senders--
 	}
-	delete(s.paused, c)
+	s.line.leave(c)
 	delete(s.managed.users.doubted.until, c)
 	if c.FD >= 0 {
 		s.clients[c.FD] = nil

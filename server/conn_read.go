@@ -54,28 +54,6 @@ func (s *Server) received(c *conn, n int) {
 	}
 }
 
-// hungUp closes a client that will send nothing more, and drops its requests that are held back. It may still be
-// reading, so its replies are written first.
-func (s *Server) hungUp(c *conn) {
-	if c.has(flagPutOff) {
-		return // continuePipelines comes here again
-	}
-	if s.resumesSoon(c) {
-		return // the event comes again
-	}
-	if s.outlastsHangUp(c) {
-		// When the wait is over, the server reads on, and comes here again.
-		c.sentAll = true
-		s.readOff(c)
-		return
-	}
-	if c.waiting() > 0 && c.blocked == nil && !c.has(flagReplica) {
-		s.closeAfterReply(c)
-		return
-	}
-	s.closeConn(c)
-}
-
 // readSize limits one read. It allows more than a chunk only for a large argument, which would
 // otherwise take one turn of the loop per chunk.
 func (c *conn) readSize(room int) int {
@@ -279,7 +257,7 @@ func (c *conn) readableTLS(s *Server) {
 	case errno == syscall.EAGAIN:
 		return
 	case errno != 0:
-		s.closeConn(c)
+		s.connBroke(c)
 		return
 	case n == 0:
 		s.log.Debugf("Encrypted connection of %s has ended: %v", c.peer, c.Ended())

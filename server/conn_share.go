@@ -52,12 +52,3 @@ func (s *Server) awaitsTurn(c *conn) bool {
 
 // resumesSoon reports whether c has waited, and its further requests run at the end of this turn or the next.
 func (s *Server) resumesSoon(c *conn) bool { return len(c.in) > 0 && slices.Contains(s.resuming, c) }
-
-// writeFailed closes a connection that takes no more replies, unless some of its requests wait for the next
-// turn: a client may send a few commands and leave without waiting for their replies. Writes that have to
-// wait for another reason, such as a pause, go with the connection.
-func (s *Server) writeFailed(c *conn) {
-	if !s.awaitsTurn(c) && !s.resumesSoon(c) {
-		s.closeConn(c)
-	}
-}

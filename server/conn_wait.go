@@ -137,9 +137,9 @@ func (s *Server) resumeWaiting() {
 	}
 	began := s.clock.Mono
 	for i, c := range s.resuming[:n] {
-		place := c.inLine
+		place := c.inLine.number
 		s.resume(c)
-		if c.has(flagPaused) && c.inLine == place {
+		if c.has(flagPaused) && c.inLine.number == place {
 			continue // it has run nothing, and those behind it must not overtake it in the next turn
 		}
 		if s.clientsHadTheirTime(began) || s.feedingIsDue() {

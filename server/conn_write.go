@@ -14,8 +14,10 @@ func (s *Server) connEvents(c *conn) {
 		interest = reactor.Readable
 	case c.isHeld() && !c.sentAll:
 		interest = reactor.PeerClosed
+	case c.unreachable:
+		interest = syscall.EPOLLONESHOT // epoll reports a broken socket unasked, and would do so in every iteration
 	}
-	if (c.out.Unsent() > 0 || c.Pending() > 0) && !c.session.Pending() {
+	if (c.out.Unsent() > 0 || c.Pending() > 0) && !c.session.Pending() && !c.unreachable {
 		interest |= reactor.Writable
 	}
 	if err := s.reactor.SetInterest(c.FD, interest); err != nil {

@@ -50,6 +50,7 @@ func (s *Server) request(c *conn, args [][]byte, size int) bool {
 
 // divert carries out any verdict about a request but Run. Its result is that of request.
 func (s *Server) divert(v admit.Verdict, c *conn, spec *command.Spec, args [][]byte, size int) bool {
+	c.inLine.reason = 0
 	switch v.Action {
 	case admit.Queue:
 		s.enqueue(c, spec, args, size)
@@ -57,6 +58,7 @@ func (s *Server) divert(v admit.Verdict, c *conn, spec *command.Spec, args [][]b
 		s.passOn(c, args)
 	case admit.Wait:
 		s.holdBack(c)
+		c.inLine.reason = v.Reason
 		if v.Reason == admit.Growth {
 			s.readOff(c) // the wait can be long, and all writers together must stay within maxmemory-clients
 		}

@@ -164,7 +164,7 @@ func (s *Server) infoClients(b *telemetry.Info) {
 	b.Field("maxclients", s.config.MaxClients)
 	b.Field("client_recent_max_input_buffer", conns.mostIn)
 	b.Field("client_recent_max_output_buffer", conns.mostOut)
-	b.Field("blocked_clients", s.stats.Blocked+len(s.paused))
+	b.Field("blocked_clients", s.stats.Blocked+len(s.line.clients))
 	b.Field("tracking_clients", s.observers.Tracking.Clients())
 	b.Field("pubsub_clients", s.pubsub.Clients())
 	b.Field("watching_clients", s.observers.Watches.Clients())

@@ -62,6 +62,7 @@ func (s *Server) infoStats(b *telemetry.Info) {
 	b.Field("acl_access_denied_channel", st.Denied[acl.DeniedChannel])
 	b.Field("acl_access_denied_db", st.Denied[acl.DeniedDatabase])
 	b.Field("client_query_buffer_limit_disconnections", st.QueryLimitHits)
+	b.Field("lockstep_dropped_requests", st.DroppedRequests)
 	b.Field("client_output_buffer_limit_disconnections", st.OutputLimits+s.repl.Stats.TooSlow)
 	b.Field("eventloop_cycles", st.Turns)
 	b.Field("eventloop_duration_sum", int64(st.TurnTime/time.Microsecond))

@@ -33,7 +33,7 @@ func (s *Server) causeOfHold() waits.Cause {
 		return waits.Lease
 	case state.Any(admit.AwaitsGrowth) || s.eviction.HoldsWrites():
 		return waits.Memory
-	case state.Any(admit.Congested) && s.migrating == 0:
+	case state.Any(admit.AwaitsDisk), state.Any(admit.Congested) && s.migrating == 0:
 		return waits.Disk
 	case state.Any(admit.Paced):
 		return waits.Replicas

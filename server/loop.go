@@ -120,6 +120,9 @@ func (s *Server) endTurn() {
 		s.resumeWrites()
 	}
 	s.serveReady() // clients that wait for keys which no command made ready: after a load, the end of a pause, or expiry
+	if s.line.sweep.batch > 0 {
+		s.sweepLine()
+	}
 	s.resumeWaiting()
 	s.settleChanges() // keys that timers have removed
 	if s.core.TurnIsFull() {
@@ -209,7 +212,7 @@ func (s *Server) clientEvent(c *conn, event reactor.Event) {
 	case !c.has(flagReadStopped):
 		c.readable(s)
 	case event.HungUp():
-		s.closeConn(c)
+		s.connBroke(c)
 	case event.PeerClosed() && c.isHeld():
 		s.hungUp(c)
 	default: // the server no longer asks for this event

@@ -302,7 +302,7 @@ func (s *Server) scrape() admin.Counters {
 		u := s.telemetry.Usage()
 		u.UsedMemoryBytes, u.MaxMemoryBytes = s.eviction.Excess()+s.config.Maxmemory, s.config.Maxmemory
 		u.EvictedKeys, u.EvictedClients = s.eviction.Evicted(), s.stats.EvictedClients
-		u.GrowthWait = s.managed.backpressure.Total()
+		u.GrowthWait, u.DroppedRequests = s.managed.backpressure.Total(), s.stats.DroppedRequests
 		u.BlockedClients, u.MaxClients = int64(s.stats.Blocked), int64(s.config.MaxClients)
 		u.Links = map[string]admin.LinkUsage{}
 		for _, f := range s.repl.Replicas() { // oldest first, so one that has reconnected counts by its new link

@@ -4,6 +4,9 @@ import (
 	"slices"
 
 	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/internal/admit"
+	"github.com/lockstep-db/lockstep/server/internal/backpressure"
+	"github.com/lockstep-db/lockstep/server/internal/scripts"
 )
 
 // The server as package backpressure sees it, and what a wait for growth means for clients.
@@ -21,7 +24,7 @@ func (h partsHost) GrowthWaitChanged() {
 	h.s.statusChanged()
 	if !h.s.managed.backpressure.Waiting() {
 		h.s.eviction.Soon() // no further write may come
-		h.s.resumeWrites()
+		h.s.beginSweep()
 	}
 }
 
@@ -40,20 +43,39 @@ func (h partsHost) awaitValue(call *command.Call, bytes int64) bool {
 var forGrowth = new(command.Wait)
 
 // overdraws reports whether c's command has to wait before it begins, although only its calls would show whether it needs
-// memory: see Gate.Overdrawn. A script that has added nothing in its last run, such as the renewal of a lock, never does.
-func (c *conn) overdraws(spec *command.Spec, args [][]byte) bool {
+// memory. A script that was abandoned has shown that already. A script in a transaction cannot be abandoned.
+func (c *conn) overdraws(spec *command.Spec) bool {
 	s := c.server
+	if c.tx == nil || spec != s.execCommand {
+		isInLineForMemory := c.inLine.reason == admit.Growth && c.inLine.commands == c.commands
+		return isInLineForMemory && spec.Categories&command.CatScripting != 0
+	}
 	mayAddData := func(q queued) bool {
 		isPlainScript := q.spec.Categories&command.CatScripting != 0 && s.flagsOf(q.spec, q.args)&command.MayReplicate != 0
-		return isPlainScript && !s.scripts.cache.AddedNothing(q.args[1])
+		return isPlainScript && s.expectsOverdraft(s.scripts.cache.Known(q.args[1]), backpressure.AnyEffect)
 	}
-	if !s.managed.backpressure.Overdrawn() {
-		return false
+	return s.managed.backpressure.Overdrawn() && slices.ContainsFunc(c.tx.queue, mayAddData)
+}
+
+// callOverdraws reports whether the running script has to be abandoned before a call that needs no memory itself, because
+// the script would add data afterwards, when it can no longer wait.
+func (s *Server) callOverdraws(spec *command.Spec) bool {
+	run := s.scripts.run
+	isFirstEffect := run.script.Plain && run.script.Restartable && hasEffect(spec, s.classes[spec.ID()])
+	return isFirstEffect && s.managed.backpressure.Overdrawn() && s.expectsOverdraft(run.cached, spec.ID())
+}
+
+// expectsOverdraft reports whether a script with that first effect is likely to add data. script is nil if it is not cached.
+func (s *Server) expectsOverdraft(script *scripts.Cached, firstEffect int) bool {
+	gate := s.managed.backpressure
+	if script == nil {
+		return gate.TooManyOverdrafts()
 	}
-	if c.tx != nil && spec == s.execCommand {
-		return slices.ContainsFunc(c.tx.queue, mayAddData)
+	addsData := func(name string) bool {
+		spec, found := s.commands.Find([]byte(name))
+		return found && spec.Flags&command.DenyOOM != 0
 	}
-	return mayAddData(queued{spec: spec, args: args})
+	return gate.HasOverdrawn(script.SHA, firstEffect) || (gate.TooManyOverdrafts() && script.MayCall(addsData))
 }
 
 // postponesLargeArgument reports whether the rest of the argument that c is sending should stay in its socket while

@@ -50,6 +50,10 @@ type scriptRun struct {
 	gated     time.Duration // clock.Mono when it was admitted
 	now       int64         // for all its commands, Unix milliseconds
 	effects   int           // where its effects go: script.Replicate...
+
+	cached       *scripts.Cached // nil for a function
+	firstEffect  *command.Spec   // the first write or message; nil: there was none
+	mayHaveAdded bool            // it has called a command that a full server refuses
 }
 
 const (
@@ -212,9 +216,14 @@ func (r *scriptRun) noteEffects(spec *command.Spec, class admit.Class) {
 		r.wrote, r.room = true, 0
 		r.engine.SetRoom(0)
 	}
-	if r.wrote || class&admit.Publishes != 0 {
-		r.script.Restartable = false
+	if hasEffect(spec, class) {
+		r.script.Restartable, r.firstEffect = false, cmp.Or(r.firstEffect, spec)
+		r.mayHaveAdded = r.mayHaveAdded || spec.Flags&command.DenyOOM != 0
 	}
+}
+
+func hasEffect(spec *command.Spec, class admit.Class) bool {
+	return spec.Flags&command.Write != 0 || class&admit.Publishes != 0
 }
 
 // refuse counts a refusal and returns it. The text begins with - when it has an error code of its own.

@@ -108,8 +108,7 @@ type Server struct {
 	pubsub       *pubsub.Hub
 	clientSizes  clientSizes
 	pause        pause.Pauses
-	paused       map[*conn]struct{}
-	placesInLine int64   // how many holdBack has given out
+	line         line
 	resuming     []*conn // may continue with the requests that they sent while they had to wait
 	unfinished   []*conn // have had their share of a turn, and have more requests: see conn_share.go
 	migrating    int     // MIGRATEs under way
@@ -165,7 +164,7 @@ func New(o Options) (*Server, error) {
 		config: cfg, ephemeral: o.EphemeralPort,
 		runID: randomID(), started: time.Now(), clock: reactor.NewClock(),
 		begun: make(chan struct{}), ready: make(chan struct{}), ended: make(chan struct{}),
-		conns: map[int64]*conn{}, paused: map[*conn]struct{}{},
+		conns:    map[int64]*conn{},
 		arrivals: newArrivals(),
 		keyspace: store.New(store.Options{Databases: cfg.Databases}),
 	}

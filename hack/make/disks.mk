@@ -1,6 +1,7 @@
 ##@ Real disks
 
 POWER_LOSSES ?= 30
+FILE_SYSTEM ?= ext4
 
 # The mounts of the tests go with their namespace, however the tests end.
 ON_REAL_DISKS = hack/install-packages mkfs.ext4 mkfs.xfs && $(WITH_APISERVER)
@@ -11,13 +12,20 @@ DISK_CONTRACTS = ./server/log/aof ./server/internal/datadir/live
 .PHONY: test-disks
 test-disks: ## Servers and clusters on ext4 and XFS whose devices hang, fail, crawl and lose power; needs root (ten minutes)
 	go test -run 'Disk' ./test/sim -args -disk-seeds 100
-	$(ON_REAL_DISKS) go test $(DISK_TESTS) -v -count=1 -parallel 4 -timeout 30m ./test/disks -args -power-losses $(POWER_LOSSES)
+	$(ON_REAL_DISKS) go test $(DISK_TESTS) -v -count=1 -parallel 4 -timeout 30m -skip '^TestComparison' ./test/disks -args -power-losses $(POWER_LOSSES)
 	$(ON_REAL_DISKS) go test $(DISK_TESTS) -v -count=1 -parallel 2 -timeout 30m -run '^TestDisk' ./test/control $(DISK_CONTRACTS)
 
 .PHONY: test-disks-short
 test-disks-short: ## The part of test-disks that CI runs
 	$(ON_REAL_DISKS) $(GO_TEST) $(DISK_TESTS) -short -skip '^TestDisk(sA|Shut|OfTheTarget)' \
 		-run '^Test(Disk|ARewrite|ARestartDoesNot|AFileSystem|TheAdviceFor|Everysec|LossesOfPower)' ./test/disks ./test/control $(DISK_CONTRACTS)
+
+.PHONY: compare-disks
+compare-disks: ## How long writers wait on six kinds of disks, beside Valkey; RELEASE=COMMIT judges an earlier server; needs root (five minutes)
+	hack/get-peer valkey91
+	hack/install-packages mkfs.ext4 mkfs.xfs strace
+	go test $(DISK_TESTS) -v -count=1 -parallel 18 -timeout 30m -run '^TestComparison' ./test/disks \
+		-args -file-system $(FILE_SYSTEM) $(if $(RELEASE),-server $$(hack/released $(RELEASE))/bin/lockstep-server)
 
 .PHONY: bench-disks
 bench-disks: ## The longest write during an AOF rewrite at 5 MB/s and at 60 IOPS, beside Valkey's; needs root

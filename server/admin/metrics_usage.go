@@ -19,7 +19,8 @@ type Usage struct {
 	EvictedKeys, EvictedClients     int64
 	BlockedClients, MaxClients      int64
 
-	GrowthWait time.Duration // how long writes have waited for a higher maxmemory
+	GrowthWait      time.Duration // how long writes have waited for a higher maxmemory
+	DroppedRequests int64         // that were held back when their connection ended
 
 	Links map[string]LinkUsage // by the address of the replica
 	Shard *ShardUsage          // nil: the server has all keys
@@ -38,25 +39,26 @@ type CommandUsage struct {
 }
 
 var (
-	descDuration       = desc("command_duration_seconds", "Execution time of commands, without waits for the network, the disk or replicas.", "command")
-	descFailures       = desc("command_errors_total", "Calls that ended in an error, by kind: failed while running, or rejected before.", "command", "kind")
-	descErrors         = desc("error_replies_total", "Error replies, by their code.", "code")
-	descUsedMemory     = desc("memory_used_bytes", "Memory that counts against maxmemory.")
-	descMaxMemory      = desc("memory_max_bytes", "maxmemory; 0 when there is no limit.")
-	descEvictedKeys    = desc("evicted_keys_total", "Keys that were evicted because of maxmemory.")
-	descEvictedClients = desc("evicted_clients_total", "Clients that were disconnected because of maxmemory-clients.")
-	descGrowthWait     = desc("growth_wait_seconds_total", "Time during which writes waited for autoscaling to raise maxmemory.")
-	descLinkBytes      = desc("replica_sent_bytes_total", "Bytes sent to a replica since it connected, by stage: plain before compression, or wire after it.", "replica", "stage")
-	descBlocked        = desc("blocked_clients", "Clients that wait in a blocking command.")
-	descMaxClients     = desc("connections_max", "maxclients.")
-	descVolumeSize     = desc("volume_size_bytes", "Size of the file system with the data directory.")
-	descDiskVerdict    = desc("disk_verdict", "1 for the verdict on the data's disk: Working, Slow, Hung or Failed.", "verdict")
-	descUnsynced       = desc("aof_unsynced_seconds", "Age of the oldest write that the AOF has not synced.")
-	descVolumeFree     = desc("volume_free_bytes", "Free space on it.")
-	usageDescriptors   = []*prometheus.Desc{
+	descDuration        = desc("command_duration_seconds", "Execution time of commands, without waits for the network, the disk or replicas.", "command")
+	descFailures        = desc("command_errors_total", "Calls that ended in an error, by kind: failed while running, or rejected before.", "command", "kind")
+	descErrors          = desc("error_replies_total", "Error replies, by their code.", "code")
+	descUsedMemory      = desc("memory_used_bytes", "Memory that counts against maxmemory.")
+	descMaxMemory       = desc("memory_max_bytes", "maxmemory; 0 when there is no limit.")
+	descEvictedKeys     = desc("evicted_keys_total", "Keys that were evicted because of maxmemory.")
+	descEvictedClients  = desc("evicted_clients_total", "Clients that were disconnected because of maxmemory-clients.")
+	descGrowthWait      = desc("growth_wait_seconds_total", "Time during which writes waited for autoscaling to raise maxmemory.")
+	descDroppedRequests = desc("dropped_requests_total", "Requests that never ran, because their connection ended while they had to wait.")
+	descLinkBytes       = desc("replica_sent_bytes_total", "Bytes sent to a replica since it connected, by stage: plain before compression, or wire after it.", "replica", "stage")
+	descBlocked         = desc("blocked_clients", "Clients that wait in a blocking command.")
+	descMaxClients      = desc("connections_max", "maxclients.")
+	descVolumeSize      = desc("volume_size_bytes", "Size of the file system with the data directory.")
+	descDiskVerdict     = desc("disk_verdict", "1 for the verdict on the data's disk: Working, Slow, Hung or Failed.", "verdict")
+	descUnsynced        = desc("aof_unsynced_seconds", "Age of the oldest write that the AOF has not synced.")
+	descVolumeFree      = desc("volume_free_bytes", "Free space on it.")
+	usageDescriptors    = []*prometheus.Desc{
 		descDuration, descFailures, descErrors, descUsedMemory, descMaxMemory, descEvictedKeys, descEvictedClients,
 		descGrowthWait, descLinkBytes, descBlocked, descMaxClients, descVolumeSize, descVolumeFree, descDiskVerdict, descUnsynced,
-		descSlots, descHiddenKeys, descCrossSlot, descDropped,
+		descSlots, descHiddenKeys, descCrossSlot, descDropped, descDroppedRequests,
 		descKeyLength, descKeyMemory, descGroupLag, descGroupPending, descGroupKeys, descGroupBytes, descGroupNoTTL, descGroupTime,
 	}
 )
@@ -104,6 +106,7 @@ func collectUsage(out sink, u *Usage) {
 	out.count(descEvictedKeys, u.EvictedKeys)
 	out.count(descEvictedClients, u.EvictedClients)
 	out <- prometheus.MustNewConstMetric(descGrowthWait, prometheus.CounterValue, u.GrowthWait.Seconds())
+	out <- prometheus.MustNewConstMetric(descDroppedRequests, prometheus.CounterValue, float64(u.DroppedRequests))
 	out.gauge(descBlocked, float64(u.BlockedClients))
 	out.gauge(descMaxClients, float64(u.MaxClients))
 }

@@ -182,6 +182,13 @@ func (p *Parser) Supplied() {
 	}
 }
 
+// Clone returns a parser that continues where p is, without changing p.
+func (p *Parser) Clone() Parser {
+	clone := *p
+	clone.spans, clone.apart, clone.args = slices.Clone(p.spans), slices.Clone(p.apart), nil
+	return clone
+}
+
 // bulks reads arguments until none is missing.
 func (p *Parser) bulks(buf []byte) (done bool, err error) {
 	for p.missing > 0 {

@@ -15,6 +15,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -37,6 +38,7 @@ type machine struct {
 	*realdisk.Disk
 	t        testing.TB
 	program  string
+	launcher []string // a command that runs the program; nil: none
 	dir      string
 	server   rig.Server
 	httpPort int
@@ -79,7 +81,8 @@ func (m *machine) start(fsync string, more ...string) *respclient.Client {
 		directives = append(directives, "--lockstep-http-port", strconv.Itoa(m.httpPort), "--lockstep-shared-memory", memory)
 	}
 	server := rig.StartOnFreePort(m.t, func(port int) *exec.Cmd {
-		return exec.Command(m.program, rig.Arguments(port, m.dir, directives)...)
+		words := slices.Concat(m.launcher, []string{m.program}, rig.Arguments(port, m.dir, directives))
+		return exec.Command(words[0], words[1:]...)
 	})
 	m.t.Cleanup(func() {
 		if m.t.Failed() {

@@ -143,6 +143,9 @@ func TestAScriptWaitsOnlyWhereAFullServerWouldRefuseIt(t *testing.T) {
 	client.Must("1048576", "EVAL", addMebibyte, "1", "first")
 	overdrawing := primary.sendHeld("eval", []string{"EVAL", addMebibyte, "1", "second"})
 	client.Must("1", "EVAL", renew, "0")
+	client.Must("1", "EVAL", renew+" -- new, as after a failover", "0")
+	client.Must("me", "EVAL", "return redis.call('GET', 'lock')", "0")
+	client.Must("1", "EVAL", "if redis.call('GET', 'lock') == 'me' then return redis.call('DEL', 'lock') end", "0")
 
 	primary.declareMemory(16, 64)
 	for _, writer := range waiting {
@@ -151,6 +154,47 @@ func TestAScriptWaitsOnlyWhereAFullServerWouldRefuseIt(t *testing.T) {
 	expectReplies(t, overdrawing, "1048576")
 	client.Must("1", "PUBLISH", "news", "end")
 	expectReplies(t, subscriber, "[message news once]", "[message news end]")
+}
+
+// A client that generates its scripts never sends one again, so no script could be known to add data.
+func TestGeneratedScriptsDoNotFillAFullPrimary(t *testing.T) {
+	t.Parallel()
+	primary := newCluster(t, longLease).start("demo-1")
+	primary.lead()
+	primary.Client(t).Must("OK", "SET", "lock", "me")
+	client := primary.fillUp(64)
+	var scripts [][]string
+	for n := range 100 {
+		script := fmt.Sprintf("redis.call('DEL', 'none') redis.call('SETRANGE', 'k%d', 50000, 'x')", n)
+		scripts = append(scripts, []string{"EVAL", script, "0"})
+	}
+	primary.sendHeld("eval", scripts...)
+	client.Must("0", "EXISTS", "k70")
+	client.Must("1", "EVAL", "if redis.call('GET', 'lock') == 'me' then return redis.call('DEL', 'lock') end", "0")
+}
+
+// Each deletion had all waiting scripts run again, up to their first write.
+func TestAWaitingScriptBeginsAgainOnlyWhenThereIsRoom(t *testing.T) {
+	t.Parallel()
+	const waiters, deletions = 20, 5
+	primary := newCluster(t, longLease).start("demo-1")
+	primary.lead()
+	primary.declareMemory(8, 64)
+	client := primary.Client(t)
+	const fill = "redis.call('STRLEN', 'small') return redis.call('SETRANGE', 'ballast', 9 * 2^20, 'x')"
+	client.Do("EVAL", fill, "0")
+	var waiting []*servertest.Client
+	for range waiters {
+		waiting = append(waiting, primary.sendHeld("eval", []string{"EVAL", fill, "0"}))
+	}
+	client.Must("OK", "CONFIG", "RESETSTAT")
+	for _, first := range waiting[:deletions] {
+		client.Must("1", "DEL", "ballast")
+		expectReplies(t, first, "9437185")
+	}
+	if runs := client.Info("commandstats")["cmdstat_strlen"]; !strings.HasPrefix(runs, fmt.Sprintf("calls=%d,", deletions)) {
+		t.Errorf("for %d scripts that have ended, the first call has %s", deletions, runs)
+	}
 }
 
 // The payload was refused although the cluster could grow, and nothing asked for the growth.
@@ -175,6 +219,27 @@ func TestAPayloadAboveMaxmemoryWaitsIfItFitsTheCeiling(t *testing.T) {
 	primary.declareMemory(24, 32)
 	expectReplies(t, writer, "OK")
 	client.Must(strconv.Itoa(20*mebibyte), "STRLEN", "value")
+}
+
+func TestAPayloadOfAnyTypeWaitsForGrowth(t *testing.T) {
+	t.Parallel()
+	source := servertest.Start(t).Client(t)
+	for kind, add := range map[string]string{
+		"list": "'RPUSH', KEYS[1], v", "set": "'SADD', KEYS[1], v", "sorted set": "'ZADD', KEYS[1], i, v",
+		"hash": "'HSET', KEYS[1], i, v", "stream": "'XADD', KEYS[1], '*', 'f', v",
+	} {
+		source.Do("EVAL", "for i = 1, 12000 do local v = string.rep('v', 2000) .. i redis.call("+add+") end", "1", kind)
+		payload := source.Text("DUMP", kind)
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			primary := newCluster(t, longLease).start("demo-1")
+			primary.lead()
+			primary.declareMemory(16, 64)
+			writer := primary.sendHeld("restore", []string{"RESTORE", "value", "0", payload})
+			primary.declareMemory(64, 64)
+			expectReplies(t, writer, "OK")
+		})
+	}
 }
 
 func TestWhatEndsTheWaitForGrowth(t *testing.T) {

@@ -143,6 +143,7 @@ func (s *server) describeDisk(st *instance.Status) {
 	if s.aof != nil {
 		p := s.aof.Progress()
 		seen.Writing, seen.SinceProgress, seen.Failed = p.Writing, p.SinceProgress, seen.Failed || p.Err != nil
+		seen.SinceOwnProgress = p.SinceOwnProgress
 	}
 	if s.storing > 0 {
 		seen.Writing = max(seen.Writing, w.now-s.storingSince)

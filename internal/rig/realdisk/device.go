@@ -40,6 +40,7 @@ type behaviour struct {
 	Hangs, Fails, DropsCache          bool
 	FailsText                         string
 	BytesPerSecond, RequestsPerSecond int
+	FlushTakes                        time.Duration
 }
 
 // device is a file in memory with a volatile write cache.
@@ -191,6 +192,11 @@ func (d *device) requestsFor(at, length int64) (requests int) {
 func (d *device) Fsync(context.Context, fs.FileHandle, uint32) syscall.Errno {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if takes := d.FlushTakes; takes > 0 {
+		d.mu.Unlock()
+		time.Sleep(takes)
+		d.mu.Lock()
+	}
 	errno := d.admit(0, 1)
 	if errno == 0 {
 		clear(d.flushed)

@@ -18,6 +18,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -136,6 +137,12 @@ func (d *Disk) FailWritesOf(text string) { d.set(behaviour{FailsText: text}) }
 // Throttle limits writes and flushes; 0 is no limit.
 func (d *Disk) Throttle(bytesPerSecond, requestsPerSecond int) {
 	d.set(behaviour{BytesPerSecond: bytesPerSecond, RequestsPerSecond: requestsPerSecond})
+	d.t.Cleanup(d.Work)
+}
+
+// DelayFlushes has each flush take so long, however little was written.
+func (d *Disk) DelayFlushes(takes time.Duration) {
+	d.set(behaviour{FlushTakes: takes})
 	d.t.Cleanup(d.Work)
 }
 

@@ -63,8 +63,8 @@ const (
 	// Restartable marks the calls of a script that has had no effect yet, and is no part of a transaction. Such a script
 	// waits by being abandoned, and begins again later.
 	Restartable
-	// Overdraws marks a request for a script that may add data, or an EXEC with such a request, when scripts have taken
-	// all the memory that they may take above maxmemory.
+	// Overdraws marks what needs no memory by its flags, but is known to lead to a call that does: a script that was
+	// abandoned, a script's first effect, or an EXEC with such a script.
 	Overdraws
 
 	// In a shard, a command with keys has exactly one of the following classes.

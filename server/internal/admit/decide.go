@@ -35,7 +35,7 @@ const (
 )
 
 // mayDelay are the states in which a command may have to wait although there is no reason to refuse it.
-const mayDelay = WritesPaused | Congested | Throttled | LeasePending | AwaitsGrowth
+const mayDelay = WritesPaused | Congested | Throttled | AwaitsDisk | LeasePending | AwaitsGrowth
 
 // Decide returns what a server in the state s is to do with the command c.
 func Decide(c Command, s State) Verdict {

@@ -47,6 +47,7 @@ const (
 	Busy            // a script has run for longer than busy-reply-threshold
 	OutOfMemory     // above maxmemory, and eviction has failed
 	AwaitsGrowth    // memory is above maxmemory, which the operator is about to raise
+	AwaitsDisk      // clients' writes wait a moment, because the AOF is ahead of its disk
 	VolumeFull      // the AOF takes only deletions
 	SaveFailed      // the last save has failed, and stop-writes-on-bgsave-error is on
 	FewReplicas     // there are fewer good replicas than min-replicas-to-write
@@ -110,13 +111,16 @@ func (s State) Originates() bool { return !s.Any(notLeading) }
 func (s State) ReplicatesMessages() bool { return !s.Any(notLeading | AOFFailed | VolumeFull) }
 
 // HoldsWrites reports whether clients' writes have to wait.
-func (s State) HoldsWrites() bool { return s.Any(WritesPaused | Congested | Throttled) }
+func (s State) HoldsWrites() bool { return s.Any(WritesPaused | Congested | Throttled | AwaitsDisk) }
 
 // OnlyBusy reports whether writes wait for nothing but the server's own work: its disk, a snapshot, eviction, MIGRATE or
 // the next event-loop iteration.
 func (s State) OnlyBusy() bool {
-	return s.Any(Congested|Throttled) && !s.Any(WritesPaused|Paced|AwaitsGrowth|HandedOver)
+	return s.Any(Congested|Throttled|AwaitsDisk) && !s.AwaitsOthers()
 }
+
+// AwaitsOthers reports whether writes wait for something outside the server: a client's pause, replicas or the operator.
+func (s State) AwaitsOthers() bool { return s.Any(WritesPaused | Paced | AwaitsGrowth | HandedOver) }
 
 // changesBlocked are the states in which the server changes no data on its own initiative, as by expiry or eviction:
 // changes have to wait, or the disk or the replicas would not get them.

@@ -22,9 +22,6 @@ const (
 	// pollInterval is how soon writes go on after the reason for the wait has passed. One poll covers all the ways
 	// in which that happens: deletions, expiry, a new configuration, a change of role.
 	pollInterval = 10 * time.Millisecond
-
-	// overdraftPart is the part of maxmemory that scripts may add during one wait. The plan of a pod leaves far more.
-	overdraftPart = 16
 )
 
 // Host is the server as a Gate sees it.
@@ -56,7 +53,8 @@ type Gate struct {
 	used     int64         // the memory in use at that moment
 	total    time.Duration // all waits, for INFO and metrics
 
-	large largeValue
+	large      largeValue
+	overdrafts []overdraft // since the Budget was last renewed
 }
 
 // New returns an open gate.
@@ -93,14 +91,6 @@ func (g *Gate) Wait() bool {
 	return true
 }
 
-// Overdrawn reports whether scripts that may add data have to wait before they begin. A script that has had an effect
-// cannot wait any more and runs to its end, as on any full server. Nothing is evicted during a wait, so such scripts
-// could otherwise fill the container.
-func (g *Gate) Overdrawn() bool {
-	used, limit := g.host.Memory()
-	return g.waiting && used-g.used > limit/overdraftPart
-}
-
 // Tick renews the budget once the step of growth that it was spent on is no longer awaited. The server calls it
 // periodically. A few deletions do not renew the budget: without an operator, a cache with TTLs would then delay
 // its writers for ever.
@@ -110,7 +100,7 @@ func (g *Gate) Tick() {
 	}
 	used, limit := g.host.Memory()
 	if g.hasGrown() || !g.canGrow() || used < limit/2 {
-		g.spent = 0
+		g.spent, g.overdrafts = 0, nil
 	}
 }
 

@@ -16,7 +16,8 @@ const (
 	// server refuses writes, and a cluster moves the primary's role to another instance.
 	DiskHangs = 5 * time.Second
 	// DiskBusy replaces DiskHangs where no reply waits: for a background sync (appendfsync everysec), and for
-	// the removal of large files to free space.
+	// the removal of large files to free space. Only the server's own progress extends DiskBusy, so it also ends a wait
+	// on a device that others keep busy. And it is the most that appendfsync everysec lets a power loss cost.
 	DiskBusy = 30 * time.Second
 )
 
@@ -24,6 +25,7 @@ const (
 var (
 	ErrDiskHangs = fmt.Errorf("it has not answered for more than %v", DiskHangs)
 	ErrDiskBusy  = fmt.Errorf("it has been busy with a sync, or with changes of files, for more than %v", DiskBusy)
+	ErrSyncLags  = fmt.Errorf("it has left acknowledged writes unsynced for more than %v", DiskBusy)
 )
 
 // DiskStall is for how much of a wait the disk has completed nothing. sinceProgress is as in aof.Progress.
@@ -41,8 +43,10 @@ func diskFailure(p aof.Progress) error {
 		return p.Err
 	case DiskStall(p.Writing, p.SinceProgress) >= DiskHangs:
 		return ErrDiskHangs
-	case DiskStall(max(p.Waiting, p.Syncing), p.SinceProgress) >= DiskBusy:
+	case DiskStall(max(p.Waiting, p.Syncing), p.SinceOwnProgress) >= DiskBusy:
 		return ErrDiskBusy
+	case p.SyncLag >= DiskBusy:
+		return ErrSyncLags
 	}
 	return nil
 }
@@ -96,6 +100,9 @@ func (c *Core) watchDisk() {
 func (c *Core) poll() aof.Progress {
 	l := &c.log
 	p := l.queue.Progress()
+	if p.SyncLag >= DiskBusy && c.node.Follows() {
+		p.SyncLag = 0 // a replica has no writes to refuse, and its disk still works
+	}
 	p.Err = diskFailure(p)
 	if p.Err == nil && !p.Complete && l.state != LogFirstBase {
 		p.Err = l.base.err // the AOF has become incomplete, so a failed rewrite leaves the server without an AOF

@@ -1,7 +1,7 @@
 // Package diskhealth judges the disk of the data directory by its progress: working, slow, hung or failed.
 //
-// Its promise: a disk that completes work never counts as hung, however long a single call takes. It has neither a clock nor
-// files, so the simulation runs it too. Package diskio measures what it judges.
+// Its promise: a disk that completes the server's work never counts as hung, however long a single call takes. It has
+// neither a clock nor files, so the simulation runs it too. Package diskio measures what it judges.
 package diskhealth
 
 import (
@@ -25,6 +25,8 @@ type Observation struct {
 	Writing, Changing time.Duration
 	// SinceProgress is how long ago the disk has last completed something; 0: that is not known.
 	SinceProgress time.Duration
+	// SinceOwnProgress is the same for the server's own writes and syncs.
+	SinceOwnProgress time.Duration
 	// Behind says that work was given up, or writers were held, because the disk did not keep up.
 	Behind bool
 	// Failed says that the last attempt to write has ended with an error.
@@ -43,7 +45,8 @@ func (j *Judge) Verdict(o Observation, now time.Duration) instance.DiskVerdict {
 		j.slowUntil = now + slowLasts
 	}
 	switch {
-	case commit.DiskStall(o.Writing, o.SinceProgress) >= commit.DiskHangs, commit.DiskStall(o.Changing, o.SinceProgress) >= commit.DiskBusy:
+	case commit.DiskStall(o.Writing, o.SinceProgress) >= commit.DiskHangs,
+		commit.DiskStall(max(o.Writing, o.Changing), o.SinceOwnProgress) >= commit.DiskBusy:
 		return instance.DiskHung
 	case o.Failed:
 		return instance.DiskFailed

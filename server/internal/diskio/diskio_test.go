@@ -38,6 +38,9 @@ func TestWhatCountsAsProgress(t *testing.T) {
 		if hung := seen.SinceProgress == 0 || seen.SinceProgress >= 5*second; hung != row.hung || seen.Writing != 10*second {
 			t.Errorf("%s: hung is %v by %+v", name, hung, seen)
 		}
+		if own := seen.SinceOwnProgress > 0; own != (name == "a sync of another file") {
+			t.Errorf("%s: the process's own progress is %v old", name, seen.SinceOwnProgress)
+		}
 		if after := m.Observe(0, 0); after.Writing != 0 {
 			t.Errorf("%s: a write that has ended waits for %v", name, after.Writing)
 		}

@@ -13,6 +13,7 @@ type Meter struct {
 	mu         sync.Mutex
 	waiting    map[*operation]struct{}
 	progressAt time.Duration // 0: never
+	ownAt      time.Duration // the same, without what only the device's counter shows
 	completed  uint64        // the device's counter at sampledAt
 	sampledAt  time.Duration // 0: there is no recent sample
 }
@@ -23,6 +24,8 @@ type Waits struct {
 	Writing, Changing time.Duration
 	// SinceProgress is how long ago the disk has last completed something; 0: it never has.
 	SinceProgress time.Duration
+	// SinceOwnProgress is the same for this process. Others may keep a device busy that never ends this process's sync.
+	SinceOwnProgress time.Duration
 }
 
 type operation struct {
@@ -90,6 +93,7 @@ func (m *Meter) Progressed() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.progressAt = m.now()
+	m.ownAt = m.progressAt
 }
 
 // Observe adds the Meter's operations, and the disk's progress, to the waits that the caller has timed itself. It never
@@ -114,6 +118,9 @@ func (m *Meter) Observe(writing, changing time.Duration) Waits {
 	}
 	if m.progressAt > 0 {
 		o.SinceProgress = max(1, now-m.progressAt)
+	}
+	if m.ownAt > 0 {
+		o.SinceOwnProgress = max(1, now-m.ownAt)
 	}
 	return o
 }

@@ -68,16 +68,10 @@ type Cached struct {
 	Flags     script.Flags
 	Plain     bool          // without a shebang line, so only its commands show whether it writes
 	place     *list.Element // in recent; nil: SCRIPT LOAD has sent it, and it stays
-
-	// AddedNothing says that the last run to its end has not enlarged the data.
-	AddedNothing bool
 }
 
-// AddedNothing is Cached.AddedNothing of the script with a body or a fingerprint, and false for an unknown script.
-func (sc *Cache) AddedNothing(text []byte) bool {
-	cs := cmp.Or(sc.byBody[string(text)], sc.Find(text))
-	return cs != nil && cs.AddedNothing
-}
+// Known returns the cached script with a body or a fingerprint, or nil.
+func (sc *Cache) Known(text []byte) *Cached { return cmp.Or(sc.byBody[string(text)], sc.Find(text)) }
 
 // maxEvalScripts is how many scripts the server keeps that only EVAL has sent.
 const maxEvalScripts = 500

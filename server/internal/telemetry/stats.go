@@ -27,7 +27,8 @@ type Stats struct {
 	// UnexpectedErrors are errors in reply to a primary or a replica. They may mean that the data
 	// differs.
 	UnexpectedErrors int64
-	Blocked          int // connections waiting now
+	Blocked          int   // connections waiting now
+	DroppedRequests  int64 // that were held back when their connection ended
 	QueryLimitHits   int64
 	OutputLimits     int64
 	Denied           [acl.Reasons]int64 // by reason

@@ -81,6 +81,11 @@ type Progress struct {
 	// SinceProgress is how long ago the disk has last completed anything, also for others; 0: that is not known, or
 	// nothing waits.
 	SinceProgress time.Duration
+	// SinceOwnProgress is the same for the writes and syncs of this process alone. During a sync of the log, only
+	// that sync counts: snapshots may go on beside one that never ends.
+	SinceOwnProgress time.Duration
+	// SyncLag is for how long the disk has left the oldest write unsynced, if the policy is EverySecond; otherwise 0.
+	SyncLag time.Duration
 	// Removing is how long the removal of old files in the background has taken so far; 0: none is under way. They
 	// count in the sizes below until all are gone.
 	Removing time.Duration
@@ -154,7 +159,6 @@ func New(o Options, found *Stored) *Log {
 	l.policy.Store(int32(o.Policy))
 	l.SetLimits(o.MaxWaiting, o.Keep)
 	l.writer = writer{log: l, Where: o.Where, syncs: make(chan syncResult, 1)}
-	l.writer.pace.allowance.Store(firstAllowance)
 	if found != nil {
 		l.writer.files, l.seq = found.files, found.files.lastSeq()
 	}
@@ -279,11 +283,13 @@ func (l *Log) Progress() Progress {
 	if l.buffer != nil && p.Complete {
 		p.Written = l.buffer.reach(p.Written)
 	}
+	p.SyncLag = l.syncLag()
 	l.mu.Unlock()
 	p.Writing, p.Syncing = since(l.writer.asked.Load()), since(l.writer.syncAsked.Load())
 	p.Waiting = max(p.Writing, since(l.writer.changing.Load()))
 	if wait := max(p.Waiting, p.Syncing); wait >= time.Second { // no verdict rests on a shorter wait
-		p.SinceProgress = l.o.Meter.Observe(wait, 0).SinceProgress
+		waits := l.o.Meter.Observe(wait, 0)
+		p.SinceProgress, p.SinceOwnProgress = waits.SinceProgress, max(waits.SinceOwnProgress, l.writer.pace.syncStall())
 	}
 	return p
 }
@@ -345,6 +351,13 @@ func (l *Log) next() (j job, some, closing bool) {
 		l.largest = 0
 	}
 	return j, true, false
+}
+
+// hasCommandsDue reports whether next would return commands.
+func (l *Log) hasCommandsDue() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.due > 0 && l.queue[0].commands != nil
 }
 
 // mustGiveUp reports whether a write that fails is not to be tried again.

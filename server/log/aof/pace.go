@@ -1,120 +1,119 @@
 package aof
 
 import (
-	"slices"
-	"sync/atomic"
+	"sync"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/internal/diskio"
+	"github.com/lockstep-db/lockstep/server/internal/diskpace"
 )
 
-// The kernel takes writes much faster than a slow disk does. Each sync would then find more to do than the one before,
-// and a power loss would cost ever more. So the log learns how much the disk syncs in longestSync, and its
-// owner has writers wait when that much has come during one sync.
+// The log measures its syncs, and tells its owner how far it is ahead of the disk. Package diskpace decides what follows.
 
 const (
-	// longestSync is what appendfsync everysec promises at most.
-	longestSync = 2 * syncPeriod
-	// firstAllowance holds until a sync has shown the disk's speed.
-	firstAllowance = 16 << 20
-	// leastAllowance is also the least that a sync must write to show that speed, and not only the disk's latency.
-	leastAllowance = 1 << 20
+	// largestPlainSync is the most bytes that are left to one sync on a disk of unknown speed. A sync shows no progress
+	// before its end, and this much takes 17 of the permitted 30 s at 1 MB/s.
+	largestPlainSync = 16 << 20
+	// longestPlainSync is the same in seconds, for what comes while a file is being written out. It is more than
+	// writers can add under diskpace, or the sync would never begin.
+	longestPlainSync = 6
 )
 
-// pace is what the writer, its syncs and the owner share. Sizes are those of the present file.
+// pace is what the writer, its syncs and the owner share.
 type pace struct {
-	size      atomic.Int64
-	syncedTo  atomic.Int64 // the size at which the last sync began
-	allowance atomic.Int64 // bytes that may come during a sync
-	syncing   atomic.Bool
+	mu sync.Mutex
+	extent
+	speed diskpace.Speed
 }
 
-// AheadOfDisk reports whether writers should wait for the sync under way. Any goroutine may ask.
-func (l *Log) AheadOfDisk() bool {
-	p := &l.writer.pace
-	return p.syncing.Load() && p.size.Load()-p.syncedTo.Load() > p.allowance.Load()
+// extent is how far the present file has come. synced <= syncingTo <= size, and synced <= writtenOut <= size.
+type extent struct {
+	size, offset int64 // of the file, and of the stream at its end
+	synced       int64
+	writtenOut   int64 // the disk was given the file up to here
+	syncingTo    int64 // the sync under way has asked for no more than this
+	syncBegan    int64 // a stamp; 0: no sync is under way
+	syncMoved    int64 // the same, for when it began or last wrote a piece
 }
 
-// beginSync returns the function that syncs the present file, on any goroutine.
-func (w *writer) beginSync() (sync func() error) {
-	p, file, meter := &w.pace, w.file, w.log.o.Meter
-	from, to := w.syncedSize, w.size
-	w.syncedSize = to
-	p.size.Store(to)
-	p.syncedTo.Store(to)
-	p.syncing.Store(true)
-	return func() error {
-		defer p.syncing.Store(false)
-		began := time.Now()
-		if err := p.writeOut(file, from, meter); err != nil {
+// begin is called for a new file, which is synced.
+func (p *pace) begin(size, offset int64) {
+	p.update(func() { p.extent = extent{size: size, offset: offset, synced: size, writtenOut: size, syncingTo: size} })
+}
+
+// wrote is called when the file has a whole frame more.
+func (p *pace) wrote(size, offset int64) { p.update(func() { p.size, p.offset = size, offset }) }
+
+// update makes a change under the lock, and returns the result.
+func (p *pace) update(change func()) extent {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	change()
+	return p.extent
+}
+
+func (p *pace) backlog() diskpace.Backlog {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	running := diskpace.Sync{Bytes: p.syncingTo - p.synced, Took: since(p.syncBegan)}
+	return diskpace.Backlog{
+		Unsynced: p.size - p.synced, Unwritten: p.size - p.writtenOut, Bandwidth: p.speed.Bandwidth(running), Latency: p.speed.Latency(),
+	}
+}
+
+// syncStall is for how long the sync under way has shown no progress; 0: there is none.
+func (p *pace) syncStall() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return since(p.syncMoved)
+}
+
+// Backlog is how far the log is ahead of its disk. Any goroutine may ask.
+func (l *Log) Backlog() diskpace.Backlog {
+	b := l.writer.pace.backlog()
+	b.Queued = l.Waiting()
+	b.Blocked = max(since(l.writer.asked.Load()), since(l.writer.changing.Load()))
+	return b
+}
+
+// AheadOfDisk reports whether writers have to slow down to keep unsynced writes young. Any goroutine may ask.
+func (l *Log) AheadOfDisk() bool { return l.Backlog().SyncLimit() != diskpace.Unlimited }
+
+// sync makes the present file durable, and returns up to which offset of the stream. It may run on any goroutine, while
+// the writer appends.
+func (p *pace) sync(file File, meter *diskio.Meter) (through int64, err error) {
+	before := p.update(func() { p.syncBegan, p.syncMoved = stamp(), stamp() })
+	if onDisk, is := file.(diskFile); is && before.size-before.synced > largestPlainSync {
+		if err := p.writeOut(diskio.NewWriteOut(onDisk.Fd(), before.synced, meter), before.size); err != nil {
+			return 0, err
+		}
+	}
+	covered := p.update(func() { p.syncingTo = p.size })
+	if err := file.Sync(); err != nil {
+		return 0, err
+	}
+	meter.Progressed()
+	p.update(func() {
+		p.speed.Learn(diskpace.Sync{Bytes: covered.size - p.synced, Took: since(p.syncBegan)})
+		p.synced, p.writtenOut, p.syncBegan, p.syncMoved = covered.size, covered.size, 0, 0
+	})
+	return covered.offset, nil
+}
+
+// writeOut gives the disk the file in pieces, each of which shows progress: up to size, and on until the rest is small
+// enough for one sync. The rest keeps growing where writers are not slowed down, as on a replica.
+func (p *pace) writeOut(out *diskio.WriteOut, size int64) error {
+	for {
+		now := p.update(func() {
+			p.writtenOut = p.size - out.Behind(p.size)
+			p.syncingTo, p.syncMoved = p.writtenOut, stamp()
+		})
+		b := p.backlog()
+		if now.writtenOut >= size && float64(b.Unwritten) <= max(largestPlainSync, longestPlainSync*b.Bandwidth) {
+			return nil
+		}
+		if err := out.Step(now.size); err != nil {
 			return err
 		}
-		if err := file.Sync(); err != nil {
-			return err
-		}
-		meter.Progressed()
-		if to-from >= leastAllowance {
-			perSecond := float64(to-from) / max(time.Since(began), time.Microsecond).Seconds()
-			p.allowance.Store(max(int64(perSecond*longestSync.Seconds()), leastAllowance))
-		}
-		return nil
 	}
-}
-
-// writeOut gives the disk the file in pieces until the rest is small enough for one sync. That is needed after a large
-// value, and on a replica, whose writer cannot be made to wait.
-func (p *pace) writeOut(file File, from int64, meter *diskio.Meter) error {
-	onDisk, is := file.(diskFile)
-	most := p.allowance.Load() * 3 / 2
-	if !is || p.size.Load()-from <= most {
-		return nil
-	}
-	out := diskio.NewWriteOut(onDisk.Fd(), from, meter)
-	for out.Behind(p.size.Load()) > most/4 {
-		if err := out.Step(p.size.Load()); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// unsyncedWrites are the committed writes that a power loss would cost, in groups, oldest first.
-type unsyncedWrites []writeGroup
-
-type writeGroup struct {
-	through int64 // the offset behind its last write
-	began   int64 // the stamp of its first
-}
-
-const (
-	// groupSpan is by how much UnsyncedFor may be too high.
-	groupSpan = 100 * time.Millisecond
-	// mostGroups bounds the memory while nothing is synced. The last group then takes all further writes.
-	mostGroups = 1024
-)
-
-func (u *unsyncedWrites) add(through, now int64) {
-	if n := len(*u); n == mostGroups || (n > 0 && time.Duration(now-(*u)[n-1].began) < groupSpan) {
-		(*u)[n-1].through = through
-		return
-	}
-	*u = append(*u, writeGroup{through, now})
-}
-
-func (u *unsyncedWrites) drop(synced int64) {
-	n := 0
-	for n < len(*u) && (*u)[n].through <= synced {
-		n++
-	}
-	*u = slices.Delete(*u, 0, n)
-}
-
-// UnsyncedFor is the age of the oldest committed write that is not synced; 0 when there is none. Heartbeats do not count.
-func (l *Log) UnsyncedFor() time.Duration {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if len(l.unsynced) == 0 {
-		return 0
-	}
-	return since(l.unsynced[0].began)
 }

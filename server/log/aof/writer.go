@@ -47,6 +47,7 @@ type writer struct {
 
 	asked, syncAsked atomic.Int64 // when the disk was asked for something, as stamps; 0: it has answered
 	changing         atomic.Int64 // since when the files are being changed, in the same way; 0: they are not
+	busySince        atomic.Int64 // since when the writer has had a job or a sync without a break; 0: it has none
 }
 
 // segment is one file with a part of the stream.
@@ -60,7 +61,6 @@ type segment struct {
 	synced   int64    // the stream is on the disk up to here, from where the file begins
 	due      int64    // up to where it has to get there; only heartbeats follow
 
-	syncedSize int64 // of the file when its last sync began
 	allocated  int64 // the file has blocks for this size, if it is smaller
 	allocateAt int64 // at this size it gets more; 0: it has never asked for any
 }
@@ -78,6 +78,8 @@ const (
 	// the next file begins, the writer has to wait for all that is not synced, and its clients wait with it. A volume
 	// of 125 MB/s takes 34 ms for this much.
 	syncBytes = 4 << 20
+	// longLatency is the latency from which a sync waits for the commands that are queued. Writing them takes far less.
+	longLatency = 100 * time.Millisecond
 )
 
 func (w *writer) run() {
@@ -85,6 +87,7 @@ func (w *writer) run() {
 	defer w.tick.Stop()
 	for {
 		j, some, closing := w.log.next()
+		w.noteBusy(some || w.syncing)
 		switch {
 		case some && j.do != nil:
 			w.changing.Store(stamp())
@@ -116,6 +119,15 @@ func (w *writer) run() {
 		}
 		w.keepBuffer()
 		w.publish()
+	}
+}
+
+func (w *writer) noteBusy(busy bool) {
+	switch {
+	case !busy:
+		w.busySince.Store(0)
+	case w.busySince.Load() == 0:
+		w.busySince.Store(stamp())
 	}
 }
 
@@ -160,6 +172,7 @@ func (w *writer) write(commands *batch) {
 		return
 	}
 	w.position.Offset += f.length
+	w.pace.wrote(w.size, w.position.Offset)
 	if !replication.IsHeartbeat(commands.front()) { // an idle server leaves its disk alone
 		w.due = w.position.Offset
 		w.preallocate()
@@ -183,7 +196,6 @@ func (w *writer) put(p []byte, more ...[]byte) bool {
 		}
 		if err == nil {
 			w.size += int64(wrote)
-			w.pace.size.Store(w.size)
 			if w.complete { // otherwise only a base makes this file count
 				w.err = nil
 			}
@@ -227,6 +239,7 @@ func (w *writer) giveUp(why error) {
 		w.file = nil
 	}
 	w.complete, w.divided, w.err = false, 0, why
+	w.pace.begin(0, 0)
 	w.setPast(nil)
 }
 
@@ -239,6 +252,9 @@ func (w *writer) keepSynced() {
 	}
 	if w.file == nil || w.synced >= w.due {
 		return
+	}
+	if w.position.Offset-w.synced < largestPlainSync && w.log.hasCommandsDue() && w.pace.backlog().Latency >= longLatency {
+		return // one sync for them all
 	}
 	switch policy := Policy(w.log.policy.Load()); {
 	case policy == Always:
@@ -257,7 +273,7 @@ func (w *writer) syncNow() bool {
 		return false
 	}
 	w.asked.Store(stamp())
-	err := w.beginSync()()
+	_, err := w.pace.sync(w.file, w.log.o.Meter)
 	w.asked.Store(0)
 	if err != nil {
 		w.failSync(err)
@@ -280,9 +296,9 @@ func (w *writer) syncBeside() {
 	}
 	w.syncing = true
 	w.syncAsked.Store(stamp())
-	sync, through := w.beginSync(), w.position.Offset
+	file := w.file
 	go func() {
-		err := sync()
+		through, err := w.pace.sync(file, w.log.o.Meter)
 		w.syncAsked.Store(0)
 		w.syncs <- syncResult{through, err}
 	}()

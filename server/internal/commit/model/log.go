@@ -348,7 +348,7 @@ func (l *Log) Progress() aof.Progress {
 		p.Writing = l.process.Now() - l.busySince
 		p.Waiting = p.Writing
 		if l.Crawls {
-			p.SinceProgress = time.Millisecond
+			p.SinceProgress, p.SinceOwnProgress = time.Millisecond, time.Millisecond
 		}
 	}
 	if d := l.disk; p.Complete {

@@ -18,20 +18,13 @@ type health struct {
 	judge diskhealth.Judge
 	told  instance.DiskVerdict // to the server's log
 
-	holds     bool          // writers wait for a sync
-	heldSince time.Duration // on the host's clock
-
 	finding    *diskio.Finding // about the present failure; nil: there is none yet
 	examinedAt time.Duration
 	examining  bool
 }
 
-const (
-	// paceLook is the time between two looks while writers wait for a sync.
-	paceLook = 5 * time.Millisecond
-	// examinePeriod is the time between two examinations of a file system that refuses writes.
-	examinePeriod = time.Second
-)
+// examinePeriod is the time between two examinations of a file system that refuses writes.
+const examinePeriod = time.Second
 
 // Meter times the operations on the data directory. Any goroutine may use it.
 func (l *Log) Meter() *diskio.Meter { return l.health.meter }
@@ -41,11 +34,14 @@ func (l *Log) Meter() *diskio.Meter { return l.health.meter }
 func (l *Log) Health(failure error) (*instance.Disk, error) {
 	h, p, now := &l.health, l.Progress(), l.host.Elapsed()
 	waits := h.meter.Observe(max(p.Writing, p.Syncing), max(p.Waiting, p.Removing))
-	seen := diskhealth.Observation{Writing: waits.Writing, Changing: waits.Changing, SinceProgress: waits.SinceProgress}
-	outrun := errors.Is(failure, aof.ErrBehind) || errors.Is(failure, ErrOutrun)
+	seen := diskhealth.Observation{
+		Writing: waits.Writing, Changing: waits.Changing, SinceProgress: waits.SinceProgress,
+		SinceOwnProgress: max(waits.SinceOwnProgress, p.SinceOwnProgress),
+	}
+	outrun := errors.Is(failure, aof.ErrBehind) || errors.Is(failure, ErrOutrun) || errors.Is(failure, commit.ErrSyncLags)
 	// The Core notices only at its next poll that a hang is over.
 	hung := errors.Is(failure, commit.ErrDiskHangs) || errors.Is(failure, commit.ErrDiskBusy)
-	seen.Behind = outrun || hung || (h.holds && now-h.heldSince >= diskhealth.SlowAfter/4)
+	seen.Behind = outrun || hung || l.pacing.waited >= diskhealth.SlowAfter/4
 	seen.Failed = failure != nil && !outrun && !hung
 	disk := &instance.Disk{Verdict: h.judge.Verdict(seen, now)}
 	if disk.Verdict != instance.DiskWorking {
@@ -140,25 +136,4 @@ func (l *Log) adviceOnShutDown() string {
 		return cause + "a new pod does that, and keeps the volume claim"
 	}
 	return cause + "stop the server with SHUTDOWN NOSAVE FORCE, repair the device, and mount it anew"
-}
-
-// paceWrites has writers wait while the AOF is too far ahead of the disk, and looks again until they can go on. A
-// primary's stream cannot wait. Nor does anybody wait for a disk that hangs: commit decides what happens then.
-func (l *Log) paceWrites() {
-	h := &l.health
-	held := h.holds
-	h.holds = l.files != nil && l.files.AheadOfDisk() && !l.node.Follows() && l.core.AppendOnly() && !l.syncHangs()
-	if h.holds && !held {
-		h.heldSince = l.host.Now()
-	}
-	if h.holds {
-		l.host.After(paceLook, l.paceWrites)
-	} else if held {
-		l.host.ResumeWrites()
-	}
-}
-
-func (l *Log) syncHangs() bool {
-	p := l.files.Progress()
-	return commit.DiskStall(max(p.Writing, p.Syncing), p.SinceProgress) >= commit.DiskHangs
 }

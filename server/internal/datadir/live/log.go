@@ -67,6 +67,7 @@ type Log struct {
 	closing chan struct{} // closed when the files of the last AOF are free again; nil: there was none
 	volume  volume
 	health  health
+	pacing  pacing
 	peaks   peaks
 	marks   []streamMark // of the backlog in memory, oldest first; only in a cluster
 }

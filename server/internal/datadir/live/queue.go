@@ -12,6 +12,7 @@ type queue struct{ *Log }
 func (q queue) Append(p []byte) {
 	q.files.Append(p)
 	q.uncommitted += int64(len(p))
+	q.pacing.gate.Spend(len(p))
 }
 
 func (q queue) Commit() (waiting int64, kept bool) {
@@ -19,9 +20,7 @@ func (q queue) Commit() (waiting int64, kept bool) {
 	committed := q.uncommitted
 	q.uncommitted = 0
 	q.spendRoom(committed)
-	if !q.health.holds {
-		q.paceWrites()
-	}
+	q.beginPacing()
 	return waiting, kept
 }
 

@@ -92,7 +92,7 @@ func (l *Log) Tick() {
 	l.offerBase(p.Err)
 	l.warnOfFailure(p.Err)
 	l.warnOfLateWork(p)
-	if p.FileBytes > l.longestFile() {
+	if l.rotationIsDue(p.FileBytes) {
 		l.core.RotateLog()
 	}
 	l.guardRoom()

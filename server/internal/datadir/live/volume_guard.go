@@ -101,9 +101,8 @@ func (l *Log) holdForRoom(hold bool) {
 	}
 }
 
-// HoldsWrites reports whether changes have to wait for the base under way, which needs the rest of the volume, or
-// for a slow disk.
-func (l *Log) HoldsWrites() bool { return l.rewrite.holds || l.health.holds }
+// HoldsWrites reports whether changes have to wait for the base under way, which needs the rest of the volume.
+func (l *Log) HoldsWrites() bool { return l.rewrite.holds }
 
 // releaseRoom is called when the base under way has ended, or no longer counts.
 func (l *Log) releaseRoom() {
