@@ -72,7 +72,7 @@ func (s *Server) closerLook(cmd admit.Command, state admit.State, c *conn, spec 
 	cmd.Class |= flagIf(state.Any(admit.DiskFailing) && s.makesRoom(c, spec, cmd.Flags), admit.FreesDisk)
 	cmd.Class |= flagIf(c.arriving.under(), admit.ForPrimary) // passClientsOn has left it until it is complete
 	cmd.Session |= flagIf(s.passable(c), admit.Portable)
-	if state.Any(admit.AwaitsDisk) && s.aof.AdmitsWrite(s.requestBytes(c, spec, args)) {
+	if state.Any(admit.AwaitsDisk) && s.aof.AdmitsWrite(c.requestBytes(spec, args)) {
 		state &^= admit.AwaitsDisk
 	}
 	// To ask the core makes it wait for acknowledgements, so only a command that lacks the lease does.
@@ -83,8 +83,8 @@ func (s *Server) closerLook(cmd admit.Command, state admit.State, c *conn, spec 
 }
 
 // requestBytes is the size of a request's arguments, and for EXEC that of its transaction.
-func (s *Server) requestBytes(c *conn, spec *command.Spec, args [][]byte) (bytes int) {
-	if c.tx != nil && spec == s.execCommand {
+func (c *conn) requestBytes(spec *command.Spec, args [][]byte) (bytes int) {
+	if c.tx != nil && spec == c.server.execCommand {
 		bytes = c.tx.bytes
 	}
 	for _, arg := range args {

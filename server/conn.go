@@ -31,7 +31,7 @@ const (
 	flagMulti     // between MULTI and EXEC
 	flagDirtyExec // a command could not be queued: EXEC fails
 	flagAuthenticated
-	flagPaused        // is held back: see conn_hold.go
+	flagPaused        // is held back: see conn_hold.go and conn_leave.go
 	flagReplyOff      // CLIENT REPLY OFF
 	flagReplySkip     // CLIENT REPLY SKIP: the reply of this command
 	flagReplySkipNext // set by SKIP itself, for the next command
@@ -114,7 +114,7 @@ func (s *Server) closeConn(c *conn) {
 		s.unblock(c, unblockClosed)
 	}
 	if c.isHeld() {
-		s.countDropped(c)
+		c.countDropped()
 	}
 	c.flags |= flagClosed
 	s.core.Forget(&c.session)

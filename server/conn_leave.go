@@ -46,13 +46,13 @@ func (s *Server) hungUp(c *conn) {
 		return
 	case c.has(flagPutOff), s.resumesSoon(c):
 		return // the end is noticed again when these requests have run
-	case s.outlastsHangUp(c):
+	case c.outlastsHangUp():
 		// When the wait is over, the server reads on, and comes here again.
 		c.sentAll = true
 		s.readOff(c)
 		return
 	case c.isHeld():
-		s.refuseHeld(c)
+		c.refuseHeld()
 	}
 	if c.waiting() > 0 && c.blocked == nil && !c.has(flagReplica) && !c.unreachable {
 		s.closeAfterReply(c)
@@ -88,7 +88,8 @@ func (c *conn) hasWaitedLong() bool {
 // outlastsHangUp reports whether c's requests are still to run although c will send nothing more. That is so where Redis
 // would merely be slow, unless c has waited long enough for a timeout: `nc -N` closes its direction behind the last
 // request, and other clients leave without reading. A client that has switched replies off cannot have timed out.
-func (s *Server) outlastsHangUp(c *conn) bool {
+func (c *conn) outlastsHangUp() bool {
+	s := c.server
 	if !c.isHeld() || c.awaitsOwnCommand() {
 		return c.awaitsOwnCommand()
 	}
@@ -99,7 +100,7 @@ func (s *Server) outlastsHangUp(c *conn) bool {
 	// Those that have left must not use up maxclients during a long wait, or nobody could connect to end it.
 	hasRoom := c.sentAll || len(s.conns) <= s.config.MaxClients/2
 	if !c.awaitsNoReply && hasRoom && c.has(flagReplyOff|flagReplySkip) {
-		s.readRest(c)
+		c.readRest()
 		c.awaitsNoReply = c.asksForNoReply()
 	}
 	return c.awaitsNoReply
@@ -127,10 +128,12 @@ func (c *conn) asksForNoReply() bool {
 
 // refuseHeld drops the requests of a client that has left, and answers the first with an error. The client may be one
 // that only has nothing more to send, and still reads.
-func (s *Server) refuseHeld(c *conn) {
-	s.readRest(c) // to close a socket with unread bytes would reset the connection, and could destroy the error
-	dropped := s.countDropped(c)
+func (c *conn) refuseHeld() {
+	s := c.server
+	c.readRest() // to close a socket with unread bytes would reset the connection, and could destroy the error
+	dropped := c.countDropped()
 	c.in = c.in[:0]
+	s.valuesUsed(c)
 	if dropped > 0 && !c.unreachable {
 		before := len(c.out.Buf)
 		c.out.Error(fmt.Sprintf(errDropped, dropped))
@@ -139,7 +142,8 @@ func (s *Server) refuseHeld(c *conn) {
 }
 
 // readRest reads what is left in the socket of a client that has left. The socket's buffer bounds that.
-func (s *Server) readRest(c *conn) {
+func (c *conn) readRest() {
+	s := c.server
 	buf := make([]byte, 2*readChunk)
 	for {
 		value := c.arriving.rest
@@ -157,7 +161,8 @@ func (s *Server) readRest(c *conn) {
 }
 
 // countDropped accounts for the complete requests of c, which was held back and will not run them.
-func (s *Server) countDropped(c *conn) (dropped int64) {
+func (c *conn) countDropped() (dropped int64) {
+	s := c.server
 	if c.reading > 0 || c.arriving.missing() {
 		return 0 // c.in does not begin with a complete request
 	}
@@ -192,7 +197,8 @@ func requestsIn(parser *resp.Parser, data []byte) iter.Seq[[][]byte] {
 // readsAhead reports whether to read from c behind a request that has waited long. The end of a connection arrives only
 // after all bytes that were sent before, which may be more than the socket takes. All waiting clients together get a
 // quarter of maxmemory-clients for that.
-func (s *Server) readsAhead(c *conn) bool {
+func (c *conn) readsAhead() bool {
+	s := c.server
 	if !c.hasWaitedLong() || c.sentAll || c.parser.Unauthenticated || c.awaitsOwnCommand() || s.state().OnlyBusy() {
 		return false
 	}

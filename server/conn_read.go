@@ -151,7 +151,7 @@ func (s *Server) consumeNext(c *conn, data []byte, owned bool) {
 // boundInput disconnects a client that has sent too much that cannot be executed yet. If the server
 // is the one that is behind, it makes the client wait instead.
 func (s *Server) boundInput(c *conn) {
-	if len(c.in) >= readChunk && s.throttled(c) && !s.readsAhead(c) {
+	if len(c.in) >= readChunk && s.throttled(c) && !c.readsAhead() {
 		s.readOff(c)
 	}
 	if s.clientSizes.limit > 0 {

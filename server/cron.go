@@ -153,7 +153,7 @@ func (s *Server) clientCron(c *conn) {
 		s.closeConn(c)
 		return
 	}
-	if c.isHeld() && c.has(flagReadStopped) && s.readsAhead(c) {
+	if c.isHeld() && c.has(flagReadStopped) && c.readsAhead() {
 		s.readOn(c)
 	}
 	if len(c.out.Loans) > 0 {

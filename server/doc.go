@@ -23,7 +23,9 @@
 //	listen.go, accept*.go   listening sockets, and which connections become clients
 //	conn*.go, arrivals.go   one client: reading, parsing, writing, closing
 //	conn_share.go   how long one client's pipeline may keep the others waiting
-//	conn_hold.go   clients whose next request may not run yet, in which order they go on, and what ends with them
+//	conn_hold.go   clients whose next request may not run yet
+//	conn_line.go   in which order they go on
+//	conn_leave.go   what becomes of their requests when they leave
 //	conn_nagle.go   clients that wait for an acknowledgement in the middle of a request
 //	conn_buffers.go   what package wire, which has sockets, TLS and reply buffers, sees of the server
 //	conn_draft.go   large values, received into the keyspace

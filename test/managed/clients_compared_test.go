@@ -59,6 +59,7 @@ var (
 		{"resets", "RPUSH KEY x", 0, false, reset, runsOnce, unheard},
 		{"sends a transaction and closes", "SELECT 0; MULTI; RPUSH KEY x; EXEC", 0, false, closeAll, runsOnce, unheard},
 		{"sends a script and closes", "SELECT 0; EVAL return(redis.call('RPUSH',KEYS[1],1)) 1 KEY", 0, false, closeAll, runsOnce, unheard},
+		{"sends a large value and closes", "RPUSH KEY LARGE", 0, false, closeAll, runsOnce, unheard},
 		{"half-closes", "RPUSH KEY x", 0, false, halfClose, runsOnce, getsError},
 		{"half-closes behind a pipeline", "SELECT 0; RPUSH KEY SMALL", 300, false, halfClose, runsOnce, getsError},
 		{"half-closes behind a large value", "RPUSH KEY LARGE", 2, false, halfClose, runsOnce, getsError},

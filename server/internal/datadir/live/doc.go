@@ -10,7 +10,8 @@
 //	rewrite.go         new bases. rewrite_check.go: when they give way to a consistency check
 //	volume.go          how much space there is. volume_guard.go: keeping enough for the next base
 //	volume_full.go     the ways out of a full volume. volume_set_aside.go: the space for replaced data
-//	health.go          the verdict on the disk, what to do about its failure, and writers that wait for a slow one
+//	health.go          the verdict on the disk, and what to do about its failure
+//	pacing.go          writers that wait for a slow disk
 //	last_run.go        what the next process may expect of the AOF. replay_memory.go: and how much memory it needs for that
 //	past.go, piece_reader.go   what replicas get from the disk
 //	tail.go, tail_marks.go     what a replaced primary saves before a full resync
