@@ -43,7 +43,7 @@ func picture(frames []frame) []byte {
 		body.WriteString("</g>\n")
 	}
 	return fmt.Appendf(nil, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %[1]d %[2]d" width="%[1]d" height="%[2]d" role="img">
-<title>kubectl lockstep top, while the primary of a cluster in mode Quorum is killed under load</title>
+<title>kubectl lockstep top, while the primary of a cluster in the default mode is killed under load</title>
 <style>
 text{font-size:13.3px;font-family:ui-monospace,Menlo,Consolas,"DejaVu Sans Mono",monospace;white-space:pre}
 .frame{animation:show %.2[3]fs step-end infinite}

@@ -252,7 +252,7 @@ func TestTopNamesTheLoadAndOutlastsAnOutage(t *testing.T) {
 	c.application("mailer", first, "SETRANGE", "outbox", 0, strings.Repeat("secret value ", 1000))
 	config, cutOff := c.breakableKubeconfig()
 	v := c.top(config, "demo")
-	v.shows(`(?s)Healthy .*commands/s.*> %s +primary .*%% +deploy/checkout in .*%% +"购物车\\x1b\[2J.* BITCOUNT`, first)
+	v.shows(`(?s)> %s +primary .*commands/s.*%% +deploy/checkout in .*%% +"购物车\\x1b\[2J.* BITCOUNT`, first)
 	c.succeeds(server.Do(t.Context(), "DEBUG", "SLEEP", "0.05").Err())
 	v.shows(`%s +\d+ms +DEBUG`, first)
 
@@ -271,7 +271,7 @@ func TestTopNamesTheLoadAndOutlastsAnOutage(t *testing.T) {
 
 	t.Log("without the API server, everything shows its age")
 	cutOff()
-	v.shows(`(?s)demo +\w+ \d+s ago.*! API server: .*%s +primary +\d+s ago`, next)
+	v.shows(`(?s)demo +\w+: the status is \d+s old.*! API server: .*%s +primary +\d+s ago`, next)
 	v.quits()
 }
 
@@ -321,9 +321,9 @@ func TestKeysAndTopCoverAllShards(t *testing.T) {
 		`\nbig-1 +\d{3} .*big-1-1 \(primary\)`)
 
 	v := c.top(config, "big")
-	v.shows(`> big-0 +Healthy .* 8,192`)
+	v.shows(`> big-0 +Healthy .* 8,192 +\d+ +<?\d+%%`)
 	c.succeeds(v.Type("\x1b[B\r"))
-	v.shows(`(?s)/big-1 .*> big-1-1 +primary.*TIME BY CLIENT`)
+	v.shows(`(?s)/big-1 .*> big-1-1 +primary.*commands take`)
 	c.succeeds(v.Type("\x1b[D"))
 	v.shows(`> big-1 +Healthy`)
 	v.quits()

@@ -136,7 +136,11 @@ func (r *Recorder) Note(e Execution) {
 		if args == nil {
 			args = abridge(spec, call.Args, r.host.Config().SlowlogEntryMaxArgc, r.host.Config().SlowlogEntryMaxStringLen)
 		}
-		r.logs[kind].add(logEntry{at: r.host.Clock.Unix, value: values[kind], args: args, peer: e.Peer, name: e.Name})
+		endedAt := r.host.Clock.Unix
+		if took >= time.Second { // the clock was last read before the command
+			endedAt = time.Now().Unix()
+		}
+		r.logs[kind].add(logEntry{at: endedAt, value: values[kind], args: args, peer: e.Peer, name: e.Name})
 	}
 }
 

@@ -33,3 +33,17 @@ func Table(rows [][]string, rightAligned ...int) []string {
 
 // Cut shortens a text, which may be styled, to so many columns.
 func Cut(text string, columns int) string { return ansi.Truncate(text, columns, "…") }
+
+// Wrap breaks a text without styles into lines of at most so many columns. Only a word that is longer than a line is split, so that
+// names and commands can be copied.
+func Wrap(text string, columns int) (lines []string) {
+	columns = max(columns, 2) // a character may take two
+	for word := range strings.SplitSeq(text, " ") {
+		if last := len(lines) - 1; last >= 0 && ansi.StringWidth(lines[last])+ansi.StringWidth(word) < columns {
+			lines[last] += " " + word
+		} else {
+			lines = append(lines, strings.Split(ansi.Hardwrap(word, columns, true), "\n")...)
+		}
+	}
+	return lines
+}

@@ -140,24 +140,42 @@ func (p *plugin) openConsole(ctx context.Context, c *v1alpha1.LockstepCluster, l
 	m, noMember := member(c, cmp.Or(l.instance, c.Status.Primary))
 	password, noPassword := p.password(ctx, c, user)
 	config, noTLS := l.tlsConfig(c)
-	if err := cmp.Or(awake(c), noMember, noPassword, noTLS); err != nil {
+	if err := cmp.Or(awake(c), noMember); err != nil {
 		return nil, nil, err
 	}
+	if err := cmp.Or(noPassword, noTLS); err != nil {
+		return nil, nil, console.LoginError{Err: err}
+	}
+	// The first attempt asks for no spare connection, since a user who may not would leave an entry in the ACL log each time.
+	const attempts = 4
+	for attempt := 1; ; attempt++ {
+		server, hangUp := p.dial(ctx, m.Name, config)
+		err := server.LogIn(user, password, attempt > 1)
+		if err == nil {
+			return server, hangUp, nil
+		}
+		if noTunnel := hangUp(); noTunnel != nil {
+			return nil, nil, noTunnel
+		}
+		if attempt > 1 && errors.Is(err, console.ErrMaxClients) {
+			return nil, nil, fmt.Errorf("%w; only a user who may send REPLCONF gets one of the spare connections: give --login with one", err)
+		}
+		if attempt == attempts || !console.MayBeFull(err) || ctx.Err() != nil {
+			return nil, nil, err
+		}
+	}
+}
+
+// dial opens a tunnel to an instance. config is nil without TLS.
+func (p *plugin) dial(ctx context.Context, instance string, config *tls.Config) (_ *console.Console, hangUp func() error) {
 	ctx, cancel := context.WithCancel(ctx)
 	conn, far := net.Pipe()
 	ended := make(chan error, 1)
-	go func() { ended <- p.carry(ctx, m.Name, far) }()
-	hangUp = sync.OnceValue(func() error { cancel(); return <-ended })
+	go func() { ended <- p.carry(ctx, instance, far) }()
 	if config != nil {
 		conn = tls.Client(conn, config)
 	}
-	server := console.New(conn)
-	if password != "" {
-		if err := server.Run(io.Discard, "AUTH", user, password); err != nil {
-			return nil, nil, cmp.Or(hangUp(), err)
-		}
-	}
-	return server, hangUp, nil
+	return console.New(conn), sync.OnceValue(func() error { cancel(); return <-ended })
 }
 
 // terminal is the file behind a stream if that is a terminal, and otherwise nil.

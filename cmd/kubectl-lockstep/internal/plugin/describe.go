@@ -12,23 +12,22 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/display"
+	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/top"
 )
 
-// describe prints a cluster's status for people.
-func describe(out io.Writer, c *v1alpha1.LockstepCluster, now time.Time) error {
+// describe prints a cluster's status for people, below what the plugin has seen itself.
+func describe(out io.Writer, c *v1alpha1.LockstepCluster, seen *top.Model) error {
 	w := tabwriter.NewWriter(out, 0, 4, 2, ' ', 0)
 	st := c.Status
 	fmt.Fprintf(w, "Cluster:\t%s/%s\n", c.Namespace, c.Name)
 	if set := c.ShardSet(); set != "" {
 		fmt.Fprintf(w, "Shard of:\t%s\n", set)
 	}
-	if warning := outdated(c, now); warning != "" {
-		fmt.Fprintf(w, "Warning:\t%s\n", warning)
-	}
-	fmt.Fprintf(w, "Status:\t%s\n", orDash(string(st.Phase)))
+	describeHealth(w, seen)
 	fmt.Fprintf(w, "Primary:\t%s\n", orDash(st.Primary))
 	fmt.Fprintf(w, "Epoch:\t%d\n", st.Epoch)
-	fmt.Fprintf(w, "Instances:\t%d of %d ready\n", st.ReadyInstances, c.Spec.Instances)
+	fmt.Fprintf(w, "Instances:\t%d of %d ready%s\n", st.ReadyInstances, c.Spec.Instances, unanswered(seen))
 	fmt.Fprintf(w, "Memory:\t%s\n", memoryInWords(c))
 	fmt.Fprintf(w, "Access:\t%s\n", accessInWords(c))
 	fmt.Fprintf(w, "Backlog:\t%s in memory, %s on disk\n", window(st.Window, st.WindowBytes), window(st.DiskWindow, st.DiskWindowBytes))
@@ -48,6 +47,37 @@ func describe(out io.Writer, c *v1alpha1.LockstepCluster, now time.Time) error {
 	describeReplication(w, c)
 	describeConditions(w, st.Conditions)
 	return w.Flush()
+}
+
+// describeHealth prints the headline of top, and its findings.
+func describeHealth(w io.Writer, seen *top.Model) {
+	headline := seen.Headline()
+	if string(seen.Health) != seen.Phase {
+		headline += fmt.Sprintf(" (the operator last reported %s)", orDash(seen.Phase))
+	}
+	fmt.Fprintf(w, "Status:\t%s\n", headline)
+	for _, finding := range seen.Findings {
+		if finding.Message != "" {
+			fmt.Fprintf(w, "Warning:\t%s\n", display.Escape(finding.Message))
+		}
+	}
+	if seen.OperatorProblem != "" {
+		fmt.Fprintf(w, "Operator:\tits absence shows only after three minutes: %s\n", display.Escape(seen.OperatorProblem))
+	}
+}
+
+// unanswered qualifies the number of ready instances; it is empty if all of those answer the plugin.
+func unanswered(seen *top.Model) string {
+	var names []string
+	for _, row := range seen.Instances {
+		if row.Problem != "" && row.State == string(v1alpha1.MemberReady) {
+			names = append(names, row.Name)
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return ", but not confirmed for " + strings.Join(names, ", ")
 }
 
 func describeConditions(w io.Writer, conditions []metav1.Condition) {
@@ -132,19 +162,6 @@ func moment(t *metav1.Time) string {
 		return "-"
 	}
 	return t.UTC().Format(time.RFC3339)
-}
-
-const unseenSpec = "the operator has not seen the last change of the spec, so this status is out of date: if that lasts, check that the operator is running"
-
-// outdated says why the status may not describe the present; empty when nothing suggests that.
-func outdated(c *v1alpha1.LockstepCluster, now time.Time) string {
-	switch st := c.Status; {
-	case st.OperatorSeenAt != nil && now.Sub(st.OperatorSeenAt.Time) > v1alpha1.OperatorGoneAfter:
-		return fmt.Sprintf("the operator %s was last seen %v ago, and this status may be as old: check that the operator is running", st.Operator, now.Sub(st.OperatorSeenAt.Time).Round(time.Second))
-	case st.ObservedGeneration < c.Generation:
-		return unseenSpec
-	}
-	return ""
 }
 
 // memoryInWords says how full the primary is, and how far it may grow: "196Mi/262Mi (74%); limit 512Mi; ceiling 8Gi".

@@ -6,8 +6,10 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/top"
 )
 
 func TestWhatIsNotKnownIsNotPrintedAsZero(t *testing.T) {
@@ -18,7 +20,7 @@ func TestWhatIsNotKnownIsNotPrintedAsZero(t *testing.T) {
 	c.Status.Members = []v1alpha1.Member{{Name: "demo-1", Role: v1alpha1.MemberUnknown, State: v1alpha1.MemberUnreachable, Epoch: &epoch, Message: "its node w1 is not ready"}}
 	c.Status.LastFailover = &v1alpha1.FailoverReport{From: "demo-1", To: "demo-2", Reason: v1alpha1.FailoverNodeLost, BytesLostExplanation: "it was not heard"}
 	var out strings.Builder
-	if err := describe(&out, c, time.Now()); err != nil {
+	if err := describe(&out, c, &top.Model{}); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{"default/demo", "0 of 3 ready", "the password is in Secret demo-app", "demo-1", "not known, it was not heard", "its node w1 is not ready"} {
@@ -39,7 +41,7 @@ func TestWindowsAreGivenInTimeAndInBytes(t *testing.T) {
 	memory, disk := int64(64<<20), int64(1500<<10)
 	c := &v1alpha1.LockstepCluster{Status: v1alpha1.LockstepClusterStatus{Window: "4m10s", WindowBytes: &memory, DiskWindowBytes: &disk}}
 	var out strings.Builder
-	if err := describe(&out, c, time.Now()); err != nil {
+	if err := describe(&out, c, &top.Model{}); err != nil {
 		t.Fatal(err)
 	}
 	if want := "4m10s (64 MiB) in memory, - (1.5 MiB) on disk"; !strings.Contains(out.String(), want) {
@@ -67,27 +69,22 @@ func TestALongWindowIsRounded(t *testing.T) {
 
 // TestAnOldStatusIsNotShownAsCurrent: a cluster stayed Healthy for as long as its operator was dead.
 func TestAnOldStatusIsNotShownAsCurrent(t *testing.T) {
-	now := time.Unix(1_000_000, 0)
-	ago := func(d time.Duration) *metav1.Time { return &metav1.Time{Time: now.Add(-d)} }
-	for _, tt := range []struct {
-		name     string
-		seen     *metav1.Time
-		observed int64
-		warns    string
-	}{
-		{"the operator is there", ago(3 * time.Minute), 2, ""},
-		{"an operator without a lock gives no sign", nil, 2, ""},
-		{"the operator is gone", ago(time.Hour), 2, "last seen 1h0m0s ago"},
-		{"the spec is newer", ago(0), 1, "has not seen the last change of the spec"},
-	} {
-		c := &v1alpha1.LockstepCluster{Status: v1alpha1.LockstepClusterStatus{OperatorSeenAt: tt.seen, ObservedGeneration: tt.observed}}
-		c.Generation = 2
-		var out strings.Builder
-		if err := describe(&out, c, now); err != nil {
+	_, out, _ := invoke(t, "kubectl-lockstep status demo", func(p *plugin) {
+		c, err := get(t.Context(), p.client, client.ObjectKey{Namespace: "prod", Name: "demo"})
+		if err == nil {
+			c.Status.Phase, c.Status.OperatorSeenAt = v1alpha1.PhaseHealthy, &metav1.Time{Time: time.Now().Add(-time.Hour)}
+			err = p.client.Update(t.Context(), c)
+		}
+		if err != nil {
 			t.Fatal(err)
 		}
-		if got := out.String(); strings.Contains(got, "Warning:") != (tt.warns != "") || !strings.Contains(got, tt.warns) {
-			t.Errorf("%s: want the warning %q in\n%s", tt.name, tt.warns, got)
+	})
+	for _, want := range []string{
+		"Unavailable: the primary does not answer (the operator last reported Healthy)", "last looked at this cluster 60m ago",
+		"not confirmed for demo-2, demo-3",
+	} {
+		if !strings.Contains(out, want) {
+			t.Errorf("%q is missing in\n%s", want, out)
 		}
 	}
 }

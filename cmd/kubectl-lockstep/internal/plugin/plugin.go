@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
@@ -36,6 +37,7 @@ type plugin struct {
 	genericiooptions.IOStreams
 	kubeFlags *genericclioptions.ConfigFlags
 	output    string // empty, json or yaml
+	kind      kind   // of NAME
 	wait      bool
 	timeout   time.Duration
 	// carry takes a connection to a pod's client port.
@@ -136,6 +138,10 @@ func (p *plugin) verb(use, short string, run func(ctx context.Context, args []st
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
+			var err error
+			if p.kind, args[0], err = splitKind(args[0]); err != nil {
+				return err
+			}
 			if err := p.connect(); err != nil {
 				return err
 			}
@@ -170,7 +176,7 @@ func (p *plugin) action(cmd *cobra.Command) *cobra.Command {
 
 func newScheme() (*runtime.Scheme, error) {
 	scheme := runtime.NewScheme()
-	return scheme, errors.Join(corev1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme))
+	return scheme, errors.Join(corev1.AddToScheme(scheme), coordinationv1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme))
 }
 
 func (p *plugin) connect() (err error) {

@@ -1,6 +1,9 @@
 package plugin
 
 import (
+	"context"
+	"errors"
+	"net"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -45,7 +48,9 @@ func invoke(t *testing.T, line string, prepare ...func(*plugin)) (status int, st
 	}}
 	streams, _, out, errOut := genericiooptions.NewTestIOStreams()
 	p := &plugin{IOStreams: streams, client: fake.NewClientBuilder().WithScheme(scheme).WithObjects(c).Build()}
-	p.carry = p.tunnel
+	p.carry = func(_ context.Context, _ string, local net.Conn) error {
+		return errors.Join(errors.New("no tunnel"), local.Close())
+	}
 	for _, f := range prepare {
 		f(p)
 	}
@@ -60,6 +65,7 @@ func TestCommandLines(t *testing.T) {
 		"status demo":                          `demo-2 .* needs a full resync\n +demo-3 +demo-1 .* 75% \(750 bytes\)`,
 		"--context there -n prod status demo":  "prod/demo",
 		"status -context=there demo --n prod":  "prod/demo",
+		"status lsc/demo":                      "prod/demo",
 		"status demo -o json":                  `^\{\s+"kind": "LockstepCluster"`,
 		"switchover demo --wait=false -o yaml": "(?s)^apiVersion.*switchover-to: demo-3",
 		"fence demo 2 --wait=false -o yaml":    `fencedInstances:\s+- demo-2`,
@@ -79,6 +85,10 @@ func TestMistakesAreExplained(t *testing.T) {
 		"status -n prod":                    "which cluster?",
 		"status demo other":                 `"other" is not understood`,
 		"status demo -namespace test":       "test/demo",
+		"status demo -n other":              "these exist: demo -n prod",
+		"top dmeo":                          "these exist: demo\n",
+		"restart lss/demo":                  "get shard set prod/demo",
+		"top pod/demo-1":                    "want NAME, lsc/NAME or lss/NAME",
 		"status demo -o wide":               "want json or yaml",
 		"cutover demo -writers-stopped":     "nothing to cut over",
 		"fence demo":                        "fence NAME INSTANCE",

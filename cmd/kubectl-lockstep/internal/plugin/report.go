@@ -22,6 +22,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/console"
+	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/top"
 )
 
 const (
@@ -69,6 +70,15 @@ func (p *plugin) report(ctx context.Context, c *v1alpha1.LockstepCluster, to io.
 	return archive.Close()
 }
 
+func (p *plugin) writeStatus(ctx context.Context, w io.Writer, c *v1alpha1.LockstepCluster) error {
+	silenceClientGo()
+	seen, err := top.Once(ctx, &topVerb{plugin: p}, top.Subject{Cluster: c, HealthOnly: true})
+	for i, finding := range seen.Findings {
+		seen.Findings[i].Message = finding.Cause + ": " + finding.Impact // a message may name a key
+	}
+	return cmp.Or(err, describe(w, c, seen))
+}
+
 func (p *plugin) parts(c *v1alpha1.LockstepCluster) []part {
 	own := client.MatchingLabels{v1alpha1.LabelCluster: c.Name}
 	logs := func(previous bool) func(context.Context, io.Writer) error {
@@ -87,7 +97,7 @@ func (p *plugin) parts(c *v1alpha1.LockstepCluster) []part {
 	}
 	parts := []part{
 		{"versions.txt", p.writeVersions},
-		{"status.txt", func(_ context.Context, w io.Writer) error { return describe(w, c, time.Now()) }},
+		{"status.txt", func(ctx context.Context, w io.Writer) error { return p.writeStatus(ctx, w, c) }},
 		{"cluster.yaml", func(_ context.Context, w io.Writer) error { return writeRedacted(w, c) }},
 		objects("v1", "Pod"), objects("v1", "PersistentVolumeClaim"), objects("v1", "Service"), objects("v1", "ConfigMap"),
 		objects("discovery.k8s.io/v1", "EndpointSlice"), objects("policy/v1", "PodDisruptionBudget"),

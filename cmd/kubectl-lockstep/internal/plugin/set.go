@@ -1,6 +1,7 @@
 package plugin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,21 +20,28 @@ func (p *plugin) onEither(
 	forSet func(context.Context, *v1alpha1.LockstepShardSet, []string) error,
 ) func(context.Context, []string) error {
 	return func(ctx context.Context, args []string) error {
-		c, err := get(ctx, p.client, p.key(args[0]))
-		if err == nil {
-			return forCluster(ctx, c, args[1:])
+		var missing error
+		if p.kind != shardSet {
+			c, err := get(ctx, p.client, p.key(args[0]))
+			if err == nil {
+				return forCluster(ctx, c, args[1:])
+			}
+			if !apierrors.IsNotFound(err) {
+				return err
+			}
+			missing = err
 		}
-		if !apierrors.IsNotFound(err) {
-			return err
+		if p.kind != singleCluster {
+			set, err := p.getSet(ctx, args[0])
+			switch {
+			case err == nil:
+				return forSet(ctx, set, args[1:])
+			case apierrors.IsForbidden(err):
+				return errors.Join(missing, err)
+			}
+			missing = cmp.Or(missing, err)
 		}
-		set, noSet := p.getSet(ctx, args[0])
-		switch {
-		case noSet == nil:
-			return forSet(ctx, set, args[1:])
-		case apierrors.IsForbidden(noSet):
-			return errors.Join(err, noSet)
-		}
-		return err
+		return fmt.Errorf("%w%s", missing, p.existingNames(ctx))
 	}
 }
 

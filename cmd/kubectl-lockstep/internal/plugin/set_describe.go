@@ -6,21 +6,18 @@ import (
 	"io"
 	"strconv"
 	"text/tabwriter"
-	"time"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/top"
 	"github.com/lockstep-db/lockstep/internal/slots"
 )
 
 // describeSet prints a shard set's status for people.
-func describeSet(out io.Writer, set *v1alpha1.LockstepShardSet, shards []v1alpha1.LockstepCluster, now time.Time) error {
+func describeSet(out io.Writer, set *v1alpha1.LockstepShardSet, seen *top.Model) error {
 	w := tabwriter.NewWriter(out, 0, 4, 2, ' ', 0)
 	st := set.Status
 	fmt.Fprintf(w, "Shard set:\t%s/%s\n", set.Namespace, set.Name)
-	if warning := setOutdated(set, shards, now); warning != "" {
-		fmt.Fprintf(w, "Warning:\t%s\n", warning)
-	}
-	fmt.Fprintf(w, "Status:\t%s\n", orDash(string(st.Phase)))
+	describeHealth(w, seen)
 	fmt.Fprintf(w, "Shards:\t%d with slots, %d ready, %d wanted\n", st.CurrentShards, st.ReadyShards, set.Spec.Shards)
 	if m := st.Move; m != nil {
 		fmt.Fprintf(w, "Move %d:\tslots %s from %s to %s\n", m.ID, m.Slots, m.From, m.To)
@@ -33,8 +30,8 @@ func describeSet(out io.Writer, set *v1alpha1.LockstepShardSet, shards []v1alpha
 		fmt.Fprintf(w, "Last loss:\tat %s; emptied slots: %s; rolled back: %s\n", moment(&l.At), orDash(l.Emptied), orDash(l.RolledBack))
 	}
 	health := map[string]string{}
-	for _, c := range shards {
-		health[c.Name] = fmt.Sprintf("%s\t%s\t%d/%d", orDash(string(c.Status.Phase)), orDash(c.Status.Primary), c.Status.ReadyInstances, c.Spec.Instances)
+	for _, s := range seen.Shards {
+		health[s.Name] = fmt.Sprintf("%s\t%s\t%d/%d", orDash(string(s.Health)), orDash(s.Primary), s.Ready, s.Instances)
 	}
 	fmt.Fprintln(w, "\nSHARD\tSTATUS\tPRIMARY\tREADY\tKEYS\tMEMORY\tSLOTS")
 	for _, s := range st.Shards {
@@ -42,17 +39,6 @@ func describeSet(out io.Writer, set *v1alpha1.LockstepShardSet, shards []v1alpha
 	}
 	describeConditions(w, st.Conditions)
 	return w.Flush()
-}
-
-// setOutdated asks the shards when the operator was last seen.
-func setOutdated(set *v1alpha1.LockstepShardSet, shards []v1alpha1.LockstepCluster, now time.Time) (warning string) {
-	for i := range shards {
-		warning = cmp.Or(warning, outdated(&shards[i], now))
-	}
-	if set.Status.ObservedGeneration < set.Generation {
-		return cmp.Or(warning, unseenSpec)
-	}
-	return warning
 }
 
 func moveProgress(m *v1alpha1.SlotMove) string {

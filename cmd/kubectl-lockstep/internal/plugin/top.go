@@ -6,10 +6,13 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -32,7 +35,7 @@ type topVerb struct {
 
 func (p *plugin) topCommand() *cobra.Command {
 	t := &topVerb{plugin: p}
-	cmd := p.withOutput(p.verb("top NAME", "Watch replication, load, slow commands and failovers, live", p.onEither(t.ofCluster, t.ofSet),
+	cmd := p.withOutput(p.verb("top NAME", "Watch what clients experience, replication, load and failovers, live", p.onEither(t.ofCluster, t.ofSet),
 		"top demo", "top demo --instance demo-3", "top demo --once", "top demo -o json"))
 	t.login.addFlags(cmd)
 	flags := cmd.Flags()
@@ -70,8 +73,11 @@ func (t *topVerb) ofSet(ctx context.Context, set *v1alpha1.LockstepShardSet, _ [
 	return t.show(ctx, top.Subject{Set: set, Shards: shards})
 }
 
+// silenceClientGo keeps client-go from logging each tunnel that breaks, which would tear the screen.
+var silenceClientGo = sync.OnceFunc(func() { klog.SetLogger(logr.Discard()) })
+
 func (t *topVerb) show(ctx context.Context, subject top.Subject) error {
-	klog.SetLogger(logr.Discard()) // client-go logs each tunnel that breaks, which would tear the screen
+	silenceClientGo()
 	out := terminal(t.Out)
 	if out != nil && terminal(t.In) != nil && !t.once && t.output == "" {
 		return top.Run(ctx, t, subject, t.In, t.Out)
@@ -83,13 +89,11 @@ func (t *topVerb) show(ctx context.Context, subject top.Subject) error {
 	if t.output != "" {
 		return t.printModel(model)
 	}
-	width := 120
+	var width, height int
 	if out != nil {
-		if columns, _, err := term.GetSize(int(out.Fd())); err == nil && columns > 0 {
-			width = columns
-		}
+		width, height, _ = term.GetSize(int(out.Fd())) // a terminal without a size is like a pipe
 	}
-	_, err = io.WriteString(t.Out, top.Plain(model, width))
+	_, err = io.WriteString(t.Out, top.Plain(model, width, height))
 	return err
 }
 
@@ -110,6 +114,14 @@ func (t *topVerb) Connect(ctx context.Context, c *v1alpha1.LockstepCluster, inst
 	l := t.login
 	l.instance = instance
 	return t.openSession(ctx, c, l)
+}
+
+func (t *topVerb) LeaseRenewal(ctx context.Context, namespace, name string) (time.Time, error) {
+	lease := &coordinationv1.Lease{}
+	if err := t.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, lease); err != nil || lease.Spec.RenewTime == nil {
+		return time.Time{}, err
+	}
+	return lease.Spec.RenewTime.Time, nil
 }
 
 func (t *topVerb) WatchEvents(ctx context.Context, kind, name string, seen func(*corev1.Event)) error {

@@ -12,8 +12,12 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// mostTunnels is more than a cluster has instances.
-const mostTunnels = 16
+const (
+	// mostTunnels is more than a cluster has instances.
+	mostTunnels = 16
+	// mostShards is how many primaries of a set are asked. Each takes a connection through the API server.
+	mostShards = 64
+)
 
 var errSilent = errors.New("no answer")
 
@@ -24,52 +28,111 @@ type collector struct {
 	// running counts its goroutines. One that is dialing a frozen API server ends only when the dial does.
 	running sync.WaitGroup
 
-	mu      sync.Mutex // guards what follows
+	// onlyPrimary is for a shard in its set's overview.
+	onlyPrimary bool
+
+	mu      *sync.Mutex // guards what follows; a set shares it with its shards
 	seen    observations
 	workers map[string]context.CancelFunc // by instance
+	shards  map[string]shardCollector     // of a set, by name
 	chosen  string                        // the instance whose load is sampled; empty: the primary
 	paused  bool                          // nobody looks, so no load is sampled
 }
 
+// shardCollector gets its resource from the collector of its set.
+type shardCollector struct {
+	*collector
+	take func(*v1alpha1.LockstepCluster, time.Time)
+}
+
 func newCollector(ctx context.Context, kube Kubernetes) (*collector, context.Context) {
-	c := &collector{kube: kube, workers: map[string]context.CancelFunc{}}
-	c.seen.instances, c.seen.workloads = map[string]*instanceObservations{}, map[string]workload{}
+	c := &collector{kube: kube, mu: &sync.Mutex{}, workers: map[string]context.CancelFunc{}, shards: map[string]shardCollector{}}
+	c.seen = observations{
+		instances: map[string]*instanceObservations{}, workloads: map[string]workload{}, watched: map[string]*observations{},
+		operator: &operatorObservations{},
+	}
 	ctx, c.stop = context.WithCancel(ctx)
 	return c, ctx
 }
 
 // collectCluster begins with a cluster as it was read at some time.
-func collectCluster(ctx context.Context, kube Kubernetes, first *v1alpha1.LockstepCluster, readAt time.Time, chosen string) *collector {
+func collectCluster(ctx context.Context, kube Kubernetes, subject Subject, readAt time.Time) *collector {
 	c, ctx := newCollector(ctx, kube)
+	name := subject.Cluster.Name
 	c.update(func(*observations) {
-		c.chosen = chosen
-		c.takeCluster(ctx, first, readAt)
+		c.chosen, c.paused = subject.Instance, subject.HealthOnly
+		c.takeCluster(ctx, subject.Cluster, readAt)
 	})
 	c.pollResource(ctx, func(asking context.Context) error {
-		cluster, err := kube.Cluster(asking, first.Name)
+		cluster, err := kube.Cluster(asking, name)
 		if err == nil {
 			c.update(func(*observations) { c.takeCluster(ctx, cluster, time.Now()) })
 		}
 		return err
 	})
-	c.watchEvents(ctx, "LockstepCluster", first.Name)
+	c.watchOperator(ctx)
 	c.every(ctx, func() { c.nameClients(ctx) })
+	if !subject.HealthOnly {
+		c.watchEvents(ctx, "LockstepCluster", name)
+	}
 	return c
 }
 
-// collectSet reads resources alone: a set may have hundreds of instances.
-func collectSet(ctx context.Context, kube Kubernetes, first *v1alpha1.LockstepShardSet, shards []v1alpha1.LockstepCluster) *collector {
+// collectSet asks only the primaries: a set may have hundreds of instances.
+func collectSet(ctx context.Context, kube Kubernetes, subject Subject) *collector {
 	c, ctx := newCollector(ctx, kube)
-	c.seen.set, c.seen.shards, c.seen.readAt = first, shards, time.Now()
+	name := subject.Set.Name
+	c.update(func(*observations) { c.takeSet(ctx, subject.Set, subject.Shards, time.Now()) })
 	c.pollResource(ctx, func(asking context.Context) error {
-		set, shards, err := kube.Set(asking, first.Name)
+		set, shards, err := kube.Set(asking, name)
 		if err == nil {
-			c.update(func(o *observations) { o.set, o.shards, o.readAt = set, shards, time.Now() })
+			c.update(func(*observations) { c.takeSet(ctx, set, shards, time.Now()) })
 		}
 		return err
 	})
-	c.watchEvents(ctx, "LockstepShardSet", first.Name)
+	c.watchOperator(ctx)
+	if !subject.HealthOnly {
+		c.watchEvents(ctx, "LockstepShardSet", name)
+	}
 	return c
+}
+
+// takeSet gives each shard a collector. The caller holds mu.
+func (c *collector) takeSet(ctx context.Context, set *v1alpha1.LockstepShardSet, shards []v1alpha1.LockstepCluster, now time.Time) {
+	o := &c.seen
+	o.noteGeneration(set.Generation, set.Status.ObservedGeneration, now)
+	o.set, o.shards, o.readAt = set, shards, now
+	for name, shard := range c.shards {
+		if o.shard(name) == nil {
+			shard.stop()
+			delete(c.shards, name)
+			delete(o.watched, name)
+		}
+	}
+	for _, s := range set.Status.Shards {
+		cluster := o.shard(s.Name)
+		if _, known := c.shards[s.Name]; !known && cluster != nil && len(c.shards) < mostShards {
+			shard, ctx := newCollector(ctx, c.kube)
+			shard.mu, shard.seen.operator, shard.onlyPrimary, shard.paused = c.mu, o.operator, true, true
+			c.shards[s.Name] = shardCollector{shard, func(cluster *v1alpha1.LockstepCluster, now time.Time) { shard.takeCluster(ctx, cluster, now) }}
+			o.watched[s.Name] = &shard.seen
+		}
+		if shard, known := c.shards[s.Name]; known {
+			shard.take(cluster, now)
+		}
+	}
+}
+
+// noteGeneration is called before readAt is set. A status that is out of date at the first look may have been so for long.
+func (o *observations) noteGeneration(ofSpec, observed int64, now time.Time) {
+	switch {
+	case observed >= ofSpec:
+		o.specUnseenSince = time.Time{}
+	case o.readAt.IsZero():
+		o.specUnseenSince = now.Add(-staleAfter)
+	case o.specUnseenSince.IsZero():
+		o.specUnseenSince = now
+	}
 }
 
 // update must not wait for anything.
@@ -124,7 +187,12 @@ func (c *collector) takeCluster(ctx context.Context, cluster *v1alpha1.LockstepC
 	}
 	o.noteEpoch(cluster.Status.Epoch)
 	o.noteFailover(cluster.Status.LastFailover)
+	o.noteGeneration(cluster.Generation, cluster.Status.ObservedGeneration, now)
+	o.operator.name(cluster.Status.Operator)
 	o.cluster, o.readAt = cluster, now
+	if c.onlyPrimary {
+		members = slices.DeleteFunc(slices.Clone(members), func(m v1alpha1.Member) bool { return m.Name != cluster.Status.Primary })
+	}
 	for name, stop := range c.workers {
 		if _, exists := findMember(members, name); !exists {
 			stop()
@@ -134,7 +202,7 @@ func (c *collector) takeCluster(ctx context.Context, cluster *v1alpha1.LockstepC
 	}
 	for _, m := range members {
 		if c.workers[m.Name] == nil && len(c.workers) < mostTunnels {
-			w := &worker{collector: c, name: m.Name, own: &instanceObservations{}}
+			w := newWorker(c, m.Name)
 			working, stop := context.WithCancel(ctx)
 			o.instances[m.Name], c.workers[m.Name] = w.own, stop
 			c.running.Go(func() { w.run(working) })

@@ -30,25 +30,31 @@ func (o *observations) noteKubernetesEvent(e *corev1.Event) {
 	if e.Series != nil {
 		at = e.Series.LastObservedTime.Time
 	}
-	o.note(Event{id: "event " + e.Name, Time: at, Warning: e.Type == corev1.EventTypeWarning, Reason: e.Reason, Message: e.Message})
+	o.note(Event{
+		id: "event " + e.Name, Time: at, Warning: e.Type == corev1.EventTypeWarning, Reason: e.Reason, Message: e.Message,
+		ofCondition: e.Action == "Observe" || e.Action == "Verify",
+	})
 }
 
 func (o *observations) noteReadiness(members []v1alpha1.Member, now time.Time) {
 	for _, m := range members {
 		before, _ := findMember(o.cluster.Status.Members, m.Name)
-		e := Event{id: fmt.Sprint(m.Name, now.UnixNano()), Time: now, Reason: "InstanceReady", Message: m.Name + " is ready"}
+		e := Event{id: fmt.Sprint(m.Name, now.UnixNano()), Time: now, Reason: "InstanceReady", Message: m.Name + " is ready", instance: m.Name}
 		switch was, is := before.State == v1alpha1.MemberReady, m.State == v1alpha1.MemberReady; {
 		case is && !was:
 			o.note(e)
 		case was && !is:
-			e.Warning, e.Reason, e.Message = true, "InstanceNotReady", fmt.Sprintf("%s is not ready: %s", m.Name, m.State)
+			e.Warning, e.Reason, e.Message = true, reasonNotReady, fmt.Sprintf("%s is not ready: %s", m.Name, m.State)
 			o.note(e)
 		}
 	}
 }
 
-// reasonFailover is that of the line about status.lastFailover, which outlasts Kubernetes' events and fits a screen.
-const reasonFailover = "Failover"
+const (
+	// reasonFailover is that of the line about status.lastFailover, which outlasts Kubernetes' events and fits a screen.
+	reasonFailover = "Failover"
+	reasonNotReady = "InstanceNotReady"
+)
 
 func (o *observations) noteFailover(f *v1alpha1.FailoverReport) {
 	if f == nil || f.From == "" {

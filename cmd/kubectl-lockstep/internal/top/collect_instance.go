@@ -1,14 +1,10 @@
 package top
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"net"
-	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -24,9 +20,10 @@ const (
 	longestBackoff = 4 * time.Second
 	// keptReadings give the write rate of ten seconds.
 	keptReadings = 11
-	// slowInPeriod is how many entries of the slow log are fetched, after all of them at first.
-	slowInPeriod = 20
-	longestName  = 128
+	// longestGap is how far apart two readings may be for a rate. An instance that long commands block answers seldom.
+	longestGap = 30 * time.Second
+	// clientName is that of the connections. The server leaves their commands out of its load profile.
+	clientName = "kubectl-lockstep-top"
 )
 
 // errProxied is what a former primary causes: for some seconds it carries connections to its successor.
@@ -37,6 +34,16 @@ type worker struct {
 	*collector
 	name string
 	own  *instanceObservations // guarded by the collector's mu
+
+	// ownCounts is what the worker's questions have added to the counters of INFO, by their names.
+	ownCounts map[string]int64
+	// These last as long as a session.
+	nextSlowID int64
+	commands   map[string]console.Value // entries of COMMAND INFO, by name
+}
+
+func newWorker(c *collector, name string) *worker {
+	return &worker{collector: c, name: name, own: &instanceObservations{askedSince: time.Now()}, ownCounts: map[string]int64{}}
 }
 
 func (w *worker) run(ctx context.Context) {
@@ -46,7 +53,7 @@ func (w *worker) run(ctx context.Context) {
 			backoff = firstBackoff
 		}
 		w.update(func(*observations) {
-			w.own.problem = explain(err, "connect")
+			w.own.noteProblem(err, "connect")
 			w.own.overtake()
 		})
 		w.awaitRetry(ctx, backoff)
@@ -78,12 +85,14 @@ func (w *worker) converse(ctx context.Context) (answered bool, _ error) {
 		return false, err
 	}
 	defer session.Close()
-	if a := ask(ctx, session, "CLIENT", "SETNAME", "kubectl-lockstep-top"); a.broken() { // so that its own load has a name
+	// Unlike CLIENT SETNAME, every user may send this, and also while a script runs.
+	if a := w.ask(ctx, session, "HELLO", "2", "SETNAME", clientName); a.broken() {
 		return false, a.err
 	}
-	for slowEntries := kept; ctx.Err() == nil; slowEntries = slowInPeriod {
+	w.nextSlowID, w.commands = 0, map[string]console.Value{}
+	for ctx.Err() == nil {
 		began := time.Now()
-		if err := w.poll(ctx, session, slowEntries); err != nil {
+		if err := w.poll(ctx, session); err != nil {
 			return answered, err
 		}
 		answered = true
@@ -98,30 +107,44 @@ type answer struct {
 	err error
 }
 
-func (a answer) broken() bool { return a.err != nil && !errors.As(a.err, new(console.Refusal)) }
+func (a answer) broken() bool { return a.err != nil && refusalCode(a.err) == "" }
 
-func ask(ctx context.Context, session console.Session, words ...string) answer {
-	ctx, cancel := context.WithTimeoutCause(ctx, patience, errSilent)
+// refusalCode is the first word of an error reply, such as BUSY; empty for any other error.
+func refusalCode(err error) string {
+	refusal, _ := errors.AsType[console.Refusal](err)
+	code, _, _ := strings.Cut(string(refusal), " ")
+	return code
+}
+
+func (w *worker) ask(ctx context.Context, session console.Session, words ...string) answer {
+	ctx, cancel := context.WithTimeoutCause(ctx, answerPatience, errSilent)
 	defer cancel()
 	value, err := session.Ask(ctx, words...)
+	if code := refusalCode(err); code != "" {
+		w.ownCounts[errorCounter+code]++
+	} else if err == nil {
+		w.ownCounts["total_commands_processed"]++
+	}
 	return answer{value, err}
 }
 
+var infoQuestion = strings.Fields("INFO server clients replication lockstep persistence stats memory cpu errorstats commandstats waits")
+
 // poll asks for INFO last. If that still comes from this instance, so have the other replies.
-func (w *worker) poll(ctx context.Context, session console.Session, slowEntries int) error {
+func (w *worker) poll(ctx context.Context, session console.Session) error {
 	var sampled bool
 	w.update(func(o *observations) { sampled = !w.paused && o.shownInstance(w.chosen, time.Now()) == w.name })
 	var load answer
 	if sampled {
-		if load = ask(ctx, session, "LOADPROFILE"); load.broken() {
+		if load = w.ask(ctx, session, "LOADPROFILE"); load.broken() {
 			return load.err
 		}
 	}
-	slow := ask(ctx, session, "SLOWLOG", "GET", strconv.Itoa(slowEntries))
-	if slow.broken() {
-		return slow.err
+	slow, slowErr := w.readSlowLog(ctx, session)
+	if (answer{err: slowErr}).broken() {
+		return slowErr
 	}
-	report := ask(ctx, session, "INFO", "server", "replication", "lockstep", "persistence", "stats", "memory", "cpu")
+	report := w.ask(ctx, session, infoQuestion...)
 	if report.broken() {
 		return report.err
 	}
@@ -129,23 +152,65 @@ func (w *worker) poll(ctx context.Context, session console.Session, slowEntries 
 	if name := r.info["lockstep_instance_name"]; name != "" && name != w.name {
 		return errProxied
 	}
+	w.update(func(o *observations) { o.noteSlow(slow, r) })
+	if refusalCode(report.err) == "BUSY" {
+		return w.askAboutScript(ctx, session, report.err)
+	}
+	for counter, own := range w.ownCounts {
+		r.info.subtract(counter, own)
+	}
+	r.info.subtract("total_commands_processed", r.info.orZero("cmdstat_replconf"))
 	w.update(func(o *observations) {
-		w.own.problem, w.own.slowProblem = explain(report.err, "INFO"), explain(slow.err, "SLOWLOG")
+		w.own.noteProblem(report.err, "INFO")
+		w.own.slowProblem = explain(slowErr, "SLOWLOG")
 		w.own.load, w.own.loadProblem = parseProfile(load.Value, r.at), explain(load.err, "LOADPROFILE")
 		if report.err == nil {
 			o.noteEpoch(r.info.orZero("lockstep_role_epoch"))
 			w.own.add(r)
 			o.noteAcknowledged(r)
 		}
-		o.noteSlow(w.name, r.info["run_id"], slow.Value, r.at)
+		if r.servesClients(r.at) {
+			o.servedAt = r.at
+		}
 	})
 	return nil
 }
 
-// add keeps only readings between which a rate means something: those of one process and one history, without a gap.
+// askAboutScript follows the refusal BUSY.
+func (w *worker) askAboutScript(ctx context.Context, session console.Session, busy error) error {
+	a := w.ask(ctx, session, "LOADPROFILE")
+	if a.broken() {
+		return a.err
+	}
+	script := &runningScript{seenAt: time.Now(), killCommand: "SCRIPT KILL"}
+	if strings.Contains(busy.Error(), "FUNCTION KILL") {
+		script.killCommand = "FUNCTION KILL"
+	}
+	if running := a.Field("running"); !running.IsNull() {
+		script.command, script.took = strings.ToUpper(running.Field("command").Text()), time.Duration(running.Field("time-ns").Int())
+		script.client = parseClient(running)
+		if key := running.Field("key"); !key.IsNull() {
+			script.key = new(key.Text())
+		}
+	}
+	w.update(func(*observations) {
+		w.own.noteProblem(busy, "INFO")
+		w.own.script, w.own.load = script, nil
+		w.own.overtake()
+	})
+	return nil
+}
+
+// noteProblem takes the outcome of a step; nil: it has succeeded.
+func (o *instanceObservations) noteProblem(err error, step string) {
+	o.problem, o.script, o.full = explain(err, step), nil, errors.Is(err, console.ErrMaxClients)
+	o.shutOut = apierrors.IsForbidden(err) || errors.As(err, new(console.LoginError)) || refusalCode(err) != ""
+}
+
+// add keeps only readings between which a rate means something: those of one process and one history, without a long gap.
 func (o *instanceObservations) add(r reading) {
 	last := o.latest()
-	if !last.fresh(r.at) || last.info["run_id"] != r.info["run_id"] || last.info["master_replid"] != r.info["master_replid"] {
+	if r.at.Sub(last.at) > longestGap || last.info["run_id"] != r.info["run_id"] || last.info["master_replid"] != r.info["master_replid"] {
 		o.readings = nil
 	}
 	o.readings = append(o.readings[max(0, len(o.readings)+1-keptReadings):], r)
@@ -164,35 +229,9 @@ func (o *observations) noteAcknowledged(primary reading) {
 	}
 }
 
-func (o *observations) noteSlow(instance, runID string, log console.Value, now time.Time) {
-	for _, item := range log.Items() {
-		host, _, err := net.SplitHostPort(item.At(4).Text())
-		if err != nil { // a Unix socket
-			host = item.At(4).Text()
-		}
-		hasNoPeer := host == "" || host == "?" // as while the AOF is replayed
-		entry := slowEntry{
-			runID: runID, id: item.At(0).Int(), at: time.Unix(item.At(1).Int(), 0), instance: instance,
-			took: time.Duration(item.At(2).Int()) * time.Microsecond, command: strings.ToUpper(cut(item.At(3).At(0).Text())),
-			client: client{host: host, name: cut(item.At(5).Text()), stream: hasNoPeer},
-		}
-		known := func(e slowEntry) bool { return e.id == entry.id && e.runID == runID && e.instance == instance }
-		if !slices.ContainsFunc(o.slow, known) {
-			o.slow = append(o.slow, entry)
-		}
-	}
-	slices.SortFunc(o.slow, func(a, b slowEntry) int {
-		return cmp.Or(b.at.Compare(a.at), cmp.Compare(a.instance, b.instance), cmp.Compare(b.id, a.id))
-	})
-	o.slow = o.slow[:min(len(o.slow), kept)]
-	o.nameSlowClients(now)
-}
-
-func cut(name string) string { return name[:min(len(name), longestName)] }
-
-// parseProfile is nil for a null.
+// parseProfile is nil unless the reply has a window.
 func parseProfile(reply console.Value, now time.Time) *profile {
-	if reply.IsNull() {
+	if reply.Field("window-ms").IsNull() {
 		return nil
 	}
 	costOf := func(v console.Value) cost {
@@ -200,7 +239,9 @@ func parseProfile(reply console.Value, now time.Time) *profile {
 	}
 	named := func(field string) (entries []namedCost) {
 		for _, v := range reply.Field(field).Items() {
-			entries = append(entries, namedCost{name: v.Field("name").Text(), database: v.Field("db").Int(), cost: costOf(v)})
+			entries = append(entries, namedCost{
+				name: v.Field("name").Text(), database: v.Field("db").Int(), cost: costOf(v), samples: v.Field("samples").Int(),
+			})
 		}
 		return entries
 	}
@@ -210,11 +251,16 @@ func parseProfile(reply console.Value, now time.Time) *profile {
 		total:   costOf(reply), keys: named("keys"), commands: named("commands"),
 	}
 	for _, v := range reply.Field("clients").Items() {
-		who := client{host: v.Field("host").Text(), name: v.Field("name").Text(), user: v.Field("user").Text()}
-		who.stream = v.Field("kind").Text() == "replication"
-		p.clients = append(p.clients, clientCost{who, costOf(v)})
+		p.clients = append(p.clients, clientCost{parseClient(v), costOf(v)})
 	}
 	return p
+}
+
+func parseClient(v console.Value) client {
+	return client{
+		host: v.Field("host").Text(), name: v.Field("name").Text(), user: v.Field("user").Text(),
+		stream: v.Field("kind").Text() == "replication",
+	}
 }
 
 // explain says in a few words what is missing for a command or a step; nothing for nil.
@@ -230,6 +276,8 @@ func explain(err error, what string) string {
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrClosedPipe), errors.Is(err, io.ErrUnexpectedEOF):
 		return "the connection was closed"
 	case !errors.As(err, &refusal):
+	case refusalCode(err) == "BUSY":
+		return "busy with a script"
 	case strings.HasPrefix(string(refusal), "NOPERM"):
 		return fmt.Sprintf("this user may not run %s: give --login with one who has @dangerous", what)
 	case strings.HasPrefix(string(refusal), "ERR unknown command"):

@@ -45,6 +45,9 @@ func (o *observations) unnamedHosts(now time.Time) (hosts []string) {
 		}
 	}
 	for _, instance := range o.instances {
+		if script := instance.runningScript(now); script != nil {
+			want(script.client.host)
+		}
 		for _, l := range instance.latest().info.links() {
 			if l.instanceID == "" {
 				want(l.host)

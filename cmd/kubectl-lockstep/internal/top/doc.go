@@ -1,11 +1,13 @@
-// Package top is "kubectl lockstep top": a live view of replication and load. It only reads.
+// Package top is "kubectl lockstep top": a live view of what clients experience, of replication and of load. It only reads. The
+// subcommand status takes its headline from here too.
 //
 // It has three parts. Collectors (collect*.go) ask the API server and each instance, each in a goroutine of its own, so
 // that none that is frozen holds up another. They write observations, with the time of each. Pure functions turn
-// those and the present time into a Model (model*.go), and a Model and a terminal's size into text (render*.go).
-// program.go joins the three with Bubble Tea.
+// those and the present time into a Model (model*.go) with findings (diagnose*.go), and a Model and a terminal's size into
+// text (render*.go). program.go joins the three with Bubble Tea.
 //
-// Unknown is never 0, and what is older than staleAfter shows its age.
+// Unknown is never 0, and what is older than staleAfter shows its age. The operator's Healthy is repeated only when the
+// primary has confirmed it.
 package top
 
 import (
@@ -23,6 +25,9 @@ const (
 	period = time.Second
 	// patience is how long a party may take for one answer.
 	patience = 2 * time.Second
+	// answerPatience is how long an instance may take. One that runs a script is silent for busy-reply-threshold, by default
+	// five seconds, before it says so.
+	answerPatience = 6 * time.Second
 	// staleAfter is the age from which a value is no longer shown as the present one.
 	staleAfter = 3 * time.Second
 	// kept is the number of slow commands, and of events, that are remembered.
@@ -39,6 +44,8 @@ type Kubernetes interface {
 	// Workload names what has an IP address, as in "deploy/checkout" or "pod/demo-1". The name is empty unless exactly
 	// one running pod has the address.
 	Workload(ctx context.Context, ip string) (string, error)
+	// LeaseRenewal returns when a Lease in any namespace was last renewed.
+	LeaseRenewal(ctx context.Context, namespace, name string) (time.Time, error)
 	// Connect returns a session that is logged in. ctx bounds only that.
 	Connect(ctx context.Context, c *v1alpha1.LockstepCluster, instance string) (console.Session, error)
 }

@@ -1,16 +1,14 @@
 package top
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/display"
-	"github.com/lockstep-db/lockstep/internal/slots"
 )
 
 // Model is all that a frame shows, and what -o json prints. A number that is not known is absent.
@@ -18,19 +16,27 @@ type Model struct {
 	Time      time.Time `json:"time"`
 	Namespace string    `json:"namespace"`
 	Name      string    `json:"name"`
-	Phase     string    `json:"phase"`
-	// StatusAgeSeconds is set if the resource could not be read lately. Phase, Epoch and Warnings are that old.
+	Phase     string    `json:"phase"` // the operator's
+	// Health and Impact are the headline: what clients experience, as far as the plugin has seen it itself.
+	Health   Health    `json:"health"`
+	Impact   string    `json:"impact,omitempty"`
+	Findings []Finding `json:"findings,omitempty"` // the worst first
+	// StatusAgeSeconds is set if the resource could not be read lately. Phase, Epoch and the conditions are that old.
 	StatusAgeSeconds *float64 `json:"statusAgeSeconds,omitempty"`
-	Warnings         []string `json:"warnings,omitempty"`
+	// Warnings are the messages of the findings, and then those of the conditions.
+	Warnings []string `json:"warnings,omitempty"`
+	// OperatorProblem says why the operator's Lease cannot be read.
+	OperatorProblem string `json:"operatorProblem,omitempty"`
 
 	// Of a cluster.
-	Epoch       int64      `json:"epoch,omitempty"`
-	Follows     string     `json:"follows,omitempty"` // the source of a standby or a migration
-	Primary     *Usage     `json:"primary,omitempty"` // absent unless a primary answers
-	Instances   []Instance `json:"instances,omitempty"`
-	Load        *Load      `json:"load,omitempty"`
-	Slow        []Slow     `json:"slow,omitempty"` // the newest first
-	SlowProblem string     `json:"slowProblem,omitempty"`
+	Epoch       int64         `json:"epoch,omitempty"`
+	Follows     string        `json:"follows,omitempty"` // the source of a standby or a migration
+	Primary     *Usage        `json:"primary,omitempty"` // absent unless a primary answers
+	Instances   []Instance    `json:"instances,omitempty"`
+	Clients     *Clients      `json:"clients,omitempty"` // of the instance whose load is shown, if it answers
+	Load        *Load         `json:"load,omitempty"`
+	Slow        []SlowCommand `json:"slow,omitempty"` // the newest first
+	SlowProblem string        `json:"slowProblem,omitempty"`
 
 	// Of a set.
 	IsSet  bool    `json:"isSet,omitempty"`
@@ -48,35 +54,28 @@ type Usage struct {
 	EventLoop         *float64 `json:"eventLoop,omitempty"` // its share of one core, with system calls
 }
 
-// Slow is an entry of an instance's slow log.
-type Slow struct {
-	Time     time.Time    `json:"time"`
-	Instance string       `json:"instance"`
-	Seconds  float64      `json:"seconds"`
-	Command  display.Name `json:"command"`
-	Client   display.Name `json:"client"`
+// SlowCommand is an entry of an instance's slow log.
+type SlowCommand struct {
+	Time     time.Time     `json:"time"`
+	Instance string        `json:"instance"`
+	Seconds  float64       `json:"seconds"`
+	Command  display.Name  `json:"command"`
+	Client   display.Name  `json:"client"`
+	Key      *display.Name `json:"key,omitempty"`     // the first
+	Slowest  bool          `json:"slowest,omitempty"` // of the last 15 minutes
 }
 
 // Event is a line of the timeline.
 type Event struct {
-	id      string    // a later event with the same one replaces it
+	id          string // a later event with the same one replaces it
+	ofCondition bool   // it announces a change of a condition, whose reason it has
+	instance    string // whose readiness it is about
+
 	Time    time.Time `json:"time"`
 	Warning bool      `json:"warning,omitempty"`
+	Ended   bool      `json:"ended,omitempty"` // the cause of the warning is gone
 	Reason  string    `json:"reason"`
 	Message string    `json:"message"`
-}
-
-// Shard is a row of a set's overview.
-type Shard struct {
-	Name      string `json:"name"`
-	Phase     string `json:"phase"`
-	Primary   string `json:"primary,omitempty"`
-	Ready     int32  `json:"ready"`
-	Instances int32  `json:"instances"`
-	Keys      *int64 `json:"keys,omitempty"`
-	Usage
-	Slots int    `json:"slots"`
-	Move  string `json:"move,omitempty"`
 }
 
 // age is nil for what counts as the present.
@@ -89,17 +88,16 @@ func age(at, now time.Time) *float64 {
 
 // buildModel shares nothing with the observations that a collector changes later.
 func buildModel(o *observations, chosen string, now time.Time) *Model {
-	m := &Model{Time: now, StatusAgeSeconds: age(o.readAt, now), Events: timeline(o.events), EventsProblem: o.eventsProblem}
-	if m.StatusAgeSeconds != nil {
-		m.Warnings = []string{"API server: " + cmp.Or(o.apiProblem, errSilent.Error())}
+	m := &Model{Time: now, StatusAgeSeconds: age(o.readAt, now), Events: o.timeline(), EventsProblem: o.eventsProblem}
+	if m.StatusAgeSeconds == nil {
+		m.OperatorProblem = o.operator.problem
 	}
 	if o.set != nil {
 		m.describeSet(o)
 		return m
 	}
 	c := o.cluster
-	m.Namespace, m.Name, m.Phase, m.Epoch = c.Namespace, c.Name, string(c.Status.Phase), c.Status.Epoch
-	m.Warnings = slices.Concat(m.Warnings, operatorWarning(c, o.readAt), conditionWarnings(c.Status.Conditions))
+	m.Namespace, m.Name, m.Epoch = c.Namespace, c.Name, c.Status.Epoch
 	if s := c.Status.Standby; s != nil && s.Phase == v1alpha1.StandbyFollowing {
 		m.Follows = s.Source
 	} else if b := c.Status.Bootstrap; b != nil && b.Phase == v1alpha1.BootstrapFollowing {
@@ -107,9 +105,27 @@ func buildModel(o *observations, chosen string, now time.Time) *Model {
 	}
 	m.Primary = usageOf(o.instances[o.primary(now)], now)
 	m.Instances = describeInstances(o, now)
-	m.Load = describeLoad(o, o.shownInstance(chosen, now), now)
-	m.Slow, m.SlowProblem = describeSlow(o)
+	shown := o.shownInstance(chosen, now)
+	m.Clients, m.Load = describeClients(shown, o.instances[shown], now), describeLoad(o, shown, now)
+	m.Slow, m.SlowProblem = describeSlow(o, now)
+	m.conclude(c.Status.Phase, slices.Concat(o.diagnoseControl(operatorSeenAt(c), now), o.diagnose(m.Instances, now)), c.Status.Conditions)
 	return m
+}
+
+// conclude sets the headline and the warnings.
+func (m *Model) conclude(phase v1alpha1.Phase, findings []Finding, conditions []metav1.Condition) {
+	m.Phase = string(phase)
+	m.Health, m.Impact = judge(phase, findings)
+	for _, finding := range findings {
+		if slices.Contains(m.Findings, finding) { // of several shards
+			continue
+		}
+		m.Findings = append(m.Findings, finding)
+		if finding.Message != "" {
+			m.Warnings = append(m.Warnings, finding.Message)
+		}
+	}
+	m.Warnings = append(m.Warnings, conditionWarnings(conditions, m.Health)...)
 }
 
 func usageOf(o *instanceObservations, now time.Time) *Usage {
@@ -123,24 +139,38 @@ func usageOf(o *instanceObservations, now time.Time) *Usage {
 	}
 	return &Usage{
 		UsedBytes: used, MaxBytes: r.info.orZero("maxmemory"), CommandsPerSecond: o.rate(3, "total_commands_processed"),
-		EventLoop: o.rate(3, "used_cpu_sys_main_thread", "used_cpu_user_main_thread"),
+		EventLoop: o.eventLoop(3),
 	}
 }
 
-// timeline leaves out the operator's ordinary event about a failover that has a line of its own.
-func timeline(events []Event) []Event {
-	return slices.DeleteFunc(slices.Clone(events), func(e Event) bool {
-		return e.Reason == "PrimaryChanged" && !e.Warning && slices.ContainsFunc(events, func(other Event) bool {
+// timeline marks the warnings that have ended. It leaves out the operator's ordinary events about a failover that has a line of its
+// own: they are written when the failover is over, and would look like the beginning of another.
+func (o *observations) timeline() []Event {
+	events := slices.DeleteFunc(slices.Clone(o.events), func(e Event) bool {
+		isOrdinary := e.Reason == "PrimaryReplaced" || (e.Reason == "PrimaryChanged" && !e.Warning)
+		return isOrdinary && slices.ContainsFunc(o.events, func(other Event) bool {
 			return other.Reason == reasonFailover && other.Time.Sub(e.Time).Abs() < patience
 		})
 	})
+	for i, e := range events {
+		events[i].Ended = e.Warning && o.hasEnded(e)
+	}
+	return events
 }
 
-func operatorWarning(c *v1alpha1.LockstepCluster, readAt time.Time) []string {
-	if seen := c.Status.OperatorSeenAt; seen != nil && readAt.Sub(seen.Time) > v1alpha1.OperatorGoneAfter {
-		return []string{fmt.Sprintf("the operator was last seen %s ago, so nothing fails over", display.Duration(readAt.Sub(seen.Time)))}
+// hasEnded is false for an event about something that has happened, rather than about a state.
+func (o *observations) hasEnded(e Event) bool {
+	if e.Reason == reasonNotReady {
+		m, exists := findMember(o.cluster.Status.Members, e.instance)
+		return !exists || m.State == v1alpha1.MemberReady
 	}
-	return nil
+	var conditions []metav1.Condition
+	if o.set != nil {
+		conditions = o.set.Status.Conditions
+	} else {
+		conditions = o.cluster.Status.Conditions
+	}
+	return e.ofCondition && !slices.ContainsFunc(conditions, func(c metav1.Condition) bool { return c.Reason == e.Reason })
 }
 
 // warnsWhenFalse are the conditions that tell of trouble, the most urgent first. Ready only sums others up.
@@ -152,61 +182,27 @@ var warnsWhenFalse = []string{
 	v1alpha1.ConditionUsersReady, v1alpha1.ConditionConfigApplied,
 }
 
-func conditionWarnings(conditions []metav1.Condition) (warnings []string) {
+// needPrimary are the conditions that any outage of the primary makes false.
+var needPrimary = []string{
+	v1alpha1.ConditionQuorumSatisfied, v1alpha1.ConditionReplicationHealthy, v1alpha1.ConditionLossBounded,
+	v1alpha1.ConditionBacklogSufficient,
+}
+
+// conditionWarnings leaves out what follows from the findings, or only repeats them.
+func conditionWarnings(conditions []metav1.Condition, health Health) (warnings []string) {
+	isToldTwice := health == Failing && meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionStalled)
 	add := func(kind string, status metav1.ConditionStatus) {
 		for _, c := range conditions {
-			if c.Type == kind && c.Status == status {
+			if c.Type == kind && c.Status == status && (!isToldTwice || c.Reason != v1alpha1.ReasonPrimaryRefusesWrites) {
 				warnings = append(warnings, c.Reason+": "+c.Message)
 			}
 		}
 	}
 	add(v1alpha1.ConditionStalled, metav1.ConditionTrue)
 	for _, kind := range warnsWhenFalse {
-		add(kind, metav1.ConditionFalse)
+		if health != Unavailable || !slices.Contains(needPrimary, kind) {
+			add(kind, metav1.ConditionFalse)
+		}
 	}
 	return slices.Compact(warnings)
-}
-
-func (m *Model) describeSet(o *observations) {
-	set := o.set
-	m.IsSet, m.Namespace, m.Name, m.Phase = true, set.Namespace, set.Name, string(set.Status.Phase)
-	if len(o.shards) > 0 {
-		m.Warnings = append(m.Warnings, operatorWarning(&o.shards[0], o.readAt)...)
-	}
-	m.Warnings = append(m.Warnings, conditionWarnings(set.Status.Conditions)...)
-	for _, s := range set.Status.Shards {
-		row := Shard{Name: s.Name, Phase: "Missing", Move: describeMove(set.Status.Move, s.Name)}
-		if owned, err := slots.ParseSet(s.Slots); err == nil {
-			row.Slots = owned.Len()
-		}
-		if u := s.Usage; u != nil {
-			row.Keys, row.UsedBytes, row.MaxBytes = &u.Keys, &u.UsedBytes, u.MaxBytes
-		}
-		if c := o.shard(s.Name); c != nil {
-			row.Phase, row.Primary = string(c.Status.Phase), c.Status.Primary
-			row.Ready, row.Instances = c.Status.ReadyInstances, c.Spec.Instances
-		}
-		m.Shards = append(m.Shards, row)
-	}
-}
-
-// shard is nil if its cluster does not exist.
-func (o *observations) shard(name string) *v1alpha1.LockstepCluster {
-	if i := slices.IndexFunc(o.shards, func(c v1alpha1.LockstepCluster) bool { return c.Name == name }); i >= 0 {
-		return &o.shards[i]
-	}
-	return nil
-}
-
-func describeMove(move *v1alpha1.SlotMove, shard string) string {
-	switch {
-	case move == nil:
-	case move.From == shard && move.TotalKeys > 0:
-		return fmt.Sprintf("to %s, %s", move.To, display.Percent(min(1, float64(move.SentKeys)/float64(move.TotalKeys))))
-	case move.From == shard:
-		return "to " + move.To
-	case move.To == shard:
-		return "from " + move.From
-	}
-	return ""
 }

@@ -12,6 +12,10 @@ import (
 // leastShare is below the noise of a sample. Smaller entries are left to "other".
 const leastShare = 0.01
 
+// leastSamplesWithoutCPU is how often a key must be sampled while the server is short of CPU. Any command may then wait for a
+// processor in its middle, and one such wait outweighs thousands of calls.
+const leastSamplesWithoutCPU = 10
+
 // Load is what has taken the command time of one instance, in the last window of its profile.
 type Load struct {
 	Instance   string   `json:"instance"`
@@ -41,16 +45,26 @@ func describeLoad(o *observations, name string, now time.Time) *Load {
 	case own == nil:
 		load.Problem = "there is no primary"
 	case own.load == nil:
-		load.Problem = cmp.Or(own.loadProblem, own.problem)
+		load.Problem = cmp.Or(own.problem, own.loadProblem)
+		if own.shutOut && own.script == nil {
+			load.Problem = cmp.Or(own.loadProblem, own.problem)
+		}
+		if own.isSilent(now) {
+			load.Problem = cmp.Or(load.Problem, errSilent.Error())
+		}
 		load.Pending = load.Problem == ""
 	default:
 		p := own.load
-		load.AgeSeconds = age(p.endedAt.Add(p.window), now) // a profile is the present one until the next window ends
-		if load.AgeSeconds != nil {
-			*load.AgeSeconds += p.window.Seconds()
+		// A profile is the present one until the next window ends.
+		if age(p.endedAt.Add(p.window), now) != nil || !own.latest().fresh(now) {
+			load.AgeSeconds = new(now.Sub(p.endedAt).Seconds())
+		}
+		keys := p.keys
+		if c := describeClients(name, own, now); c != nil && (c.isThrottled() || c.waitsForCPU()) {
+			keys = slices.DeleteFunc(slices.Clone(keys), func(key namedCost) bool { return key.samples < leastSamplesWithoutCPU })
 		}
 		load.CommandTime = new(min(1, p.total.time.Seconds()/p.window.Seconds()))
-		load.Clients, load.Keys, load.Commands = p.shares(o.byWorkload(p.clients)), p.shares(p.keys), p.shares(p.commands)
+		load.Clients, load.Keys, load.Commands = p.shares(o.byWorkload(p.clients)), p.shares(keys), p.shares(p.commands)
 		for i, command := range load.Commands {
 			load.Commands[i].Name = display.Name(strings.ToUpper(strings.ReplaceAll(string(command.Name), "|", " ")))
 		}
@@ -100,11 +114,12 @@ func (p *profile) shares(entries []namedCost) (shares []Share) {
 }
 
 // describeSlow also says why the list may lack entries: if a user may not ask, or if no instance has answered.
-func describeSlow(o *observations) (rows []Slow, problem string) {
+func describeSlow(o *observations, now time.Time) (rows []SlowCommand, problem string) {
+	slowest := slowestFirst(o.slow, now)
 	for _, e := range o.slow {
-		rows = append(rows, Slow{
-			Time: e.at, Instance: e.instance, Seconds: e.took.Seconds(),
-			Command: display.Name(e.command), Client: display.Name(e.client.label(e.workload)),
+		rows = append(rows, SlowCommand{
+			Time: e.at, Instance: e.instance, Seconds: e.took.Seconds(), Command: display.Name(e.command), Key: (*display.Name)(e.key),
+			Client: display.Name(e.client.label(e.workload)), Slowest: len(slowest) > 0 && e == slowest[0],
 		})
 	}
 	answered := len(rows) > 0

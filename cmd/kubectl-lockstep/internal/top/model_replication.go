@@ -37,6 +37,8 @@ type Instance struct {
 	Backlog     *Backlog   `json:"backlog,omitempty"`
 	BehindBytes *int64     `json:"behindBytes,omitempty"`
 	OnReconnect *Reconnect `json:"onReconnect,omitempty"`
+	// MostData marks, while no primary answers, the replicas that have the most of the stream. BehindBytes is measured from them.
+	MostData bool `json:"mostData,omitempty"`
 	// ReceivedBytes is how much of a full resync's snapshot has arrived.
 	ReceivedBytes *int64 `json:"receivedBytes,omitempty"`
 }
@@ -156,7 +158,27 @@ func describeInstances(o *observations, now time.Time) (rows []Instance) {
 		}
 		rows = append(rows, row)
 	}
+	// The replicas are asked at different moments, so their offsets can be compared only when the stream has stopped.
+	if silence, _ := o.silenceOfPrimary(now); silence >= staleAfter && !o.instances[primary].latest().leads(now) {
+		o.compareWithEachOther(rows, now)
+	}
 	return rows
+}
+
+// compareWithEachOther measures the replicas that answer from the one that is furthest, if all of them have one history.
+func (o *observations) compareWithEachOther(rows []Instance, now time.Time) {
+	offsets, furthest, histories := map[string]int64{}, int64(0), map[string]bool{}
+	for _, row := range rows {
+		r := o.instances[row.Name].latest()
+		if offset := r.info.number("master_repl_offset"); offset != nil && r.fresh(now) && row.Role == string(instance.RoleReplica) {
+			offsets[row.Name], furthest, histories[r.info["master_replid"]] = *offset, max(furthest, *offset), true
+		}
+	}
+	for i, row := range rows {
+		if offset, answers := offsets[row.Name]; answers && len(histories) == 1 {
+			rows[i].BehindBytes, rows[i].MostData = new(furthest-offset), offset == furthest
+		}
+	}
 }
 
 // describeAlone fills in what needs no primary.
@@ -165,6 +187,9 @@ func describeAlone(m v1alpha1.Member, own *instanceObservations, now time.Time) 
 	row := Instance{Name: m.Name, State: string(m.State), Role: r.info["lockstep_role"]}
 	if own != nil && !r.fresh(now) {
 		row.Problem = own.problem
+		if own.isSilent(now) {
+			row.Problem = cmp.Or(row.Problem, errSilent.Error())
+		}
 	}
 	if row.Role == "" {
 		row.Role, row.FromStatus, row.BehindBytes = cmp.Or(strings.ToLower(string(m.Role)), roleUnknown), true, m.LagBytes
@@ -173,9 +198,6 @@ func describeAlone(m v1alpha1.Member, own *instanceObservations, now time.Time) 
 	switch {
 	case !r.fresh(now):
 		row.AgeSeconds = new(now.Sub(r.at).Seconds())
-		if now.Sub(r.at) > staleAfter {
-			row.Problem = cmp.Or(row.Problem, errSilent.Error())
-		}
 	case r.info["master_sync_in_progress"] == "1":
 		row.Role, row.ReceivedBytes = roleSyncing, r.info.number("master_sync_read_bytes")
 	case r.info["loading"] == "1":

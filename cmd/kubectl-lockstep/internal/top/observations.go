@@ -1,6 +1,7 @@
 package top
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 	"time"
@@ -16,8 +17,13 @@ type observations struct {
 	// readAt is when the resource was last read, and apiProblem why the last try has failed.
 	readAt     time.Time
 	apiProblem string
+	// specUnseenSince is since when the status has been older than the spec; zero if it is not.
+	specUnseenSince time.Time
+	operator        *operatorObservations    // a set shares them with its shards
+	watched         map[string]*observations // of a set: those of each shard whose primary is asked
 
-	epoch     int64 // the highest that the status or an instance has named
+	servedAt  time.Time // when a primary was last seen to serve clients
+	epoch     int64     // the highest that the status or an instance has named
 	instances map[string]*instanceObservations
 	workloads map[string]workload // by IP address
 	slow      []slowEntry
@@ -35,6 +41,26 @@ type instanceObservations struct {
 	// problem says why the last try to read INFO has failed; slowProblem and loadProblem do so for their commands.
 	problem, slowProblem, loadProblem string
 	load                              *profile // nil: sampling is off, or its first window is not complete
+
+	askedSince time.Time
+	// shutOut says that problem is about the user's rights or credentials, and full that it is maxclients.
+	shutOut, full bool
+	script        *runningScript // nil unless the last answer was BUSY
+}
+
+// runningScript is why an instance answers BUSY. Its slowEntry is zero if the instance does not tell.
+type runningScript struct {
+	slowEntry
+	seenAt      time.Time
+	killCommand string
+}
+
+// runningScript is nil unless the instance has just answered BUSY.
+func (o *instanceObservations) runningScript(now time.Time) *runningScript {
+	if o == nil || o.script == nil || now.Sub(o.script.seenAt) > staleAfter {
+		return nil
+	}
+	return o.script
 }
 
 // latest is zero if the instance has never answered.
@@ -45,16 +71,29 @@ func (o *instanceObservations) latest() reading {
 	return o.readings[len(o.readings)-1]
 }
 
+// isSilent reports whether the instance has had the time to answer, and has not.
+func (o *instanceObservations) isSilent(now time.Time) bool {
+	return now.Sub(o.askedSince) > staleAfter && now.Sub(o.latest().at) > staleAfter
+}
+
+// window returns the first and the last of up to so many readings. There must be a reading.
+func (o *instanceObservations) window(over int) (first, last reading) {
+	return o.readings[max(0, len(o.readings)-over)], o.latest()
+}
+
 // rate is by how much the sum of some counters of INFO grows in a second, over up to so many readings. It is nil if
 // that is not known.
 func (o *instanceObservations) rate(over int, counters ...string) *float64 {
 	if o == nil || len(o.readings) < 2 {
 		return nil
 	}
-	first, last := o.readings[max(0, len(o.readings)-over)], o.latest()
+	first, last := o.window(over)
 	growth := 0.0
 	for _, counter := range counters {
 		before, errBefore := strconv.ParseFloat(first.info[counter], 64)
+		if _, listed := first.info[counter]; !listed && strings.HasPrefix(counter, errorCounter) { // there was no such error yet
+			before, errBefore = 0, nil
+		}
 		after, errAfter := strconv.ParseFloat(last.info[counter], 64)
 		if errBefore != nil || errAfter != nil || after < before { // CONFIG RESETSTAT lets counters fall
 			return nil
@@ -103,7 +142,27 @@ func (o *observations) noteEpoch(epoch int64) {
 // info has the fields of INFO, or those within one of its lines.
 type info map[string]string
 
-func parseInfo(text string) info { return parsePairs(strings.ReplaceAll(text, "\r", ""), "\n", ":") }
+// errorCounter begins the name of the counter of each kind of error.
+const errorCounter = "errorstat_"
+
+// parseInfo reduces the lines about errors and commands to their counts.
+func parseInfo(text string) info {
+	fields := parsePairs(strings.ReplaceAll(text, "\r", ""), "\n", ":")
+	for name, value := range fields {
+		if strings.HasPrefix(name, errorCounter) || strings.HasPrefix(name, "cmdstat_") {
+			counts := parsePairs(value, ",", "=")
+			fields[name] = cmp.Or(counts["count"], counts["calls"])
+		}
+	}
+	return fields
+}
+
+// subtract lowers a counter, if there is one of that name.
+func (i info) subtract(name string, n int64) {
+	if count := i.number(name); count != nil {
+		i[name] = strconv.FormatInt(*count-n, 10)
+	}
+}
 
 func parsePairs(text, between, within string) info {
 	pairs := info{}
@@ -181,15 +240,18 @@ type workload struct {
 	expires time.Time
 }
 
-// slowEntry is one of a slow log. Its arguments are never kept.
+// slowEntry is one of a slow log. Of its arguments only the first key is kept.
 type slowEntry struct {
 	runID    string // of the process; with id it identifies the entry
 	id       int64
-	at       time.Time
+	at       time.Time // on the server's clock
+	endedAt  time.Time // on ours
 	instance string
 	took     time.Duration
 	command  string
+	key      *string // nil: it has none
 	client   client
+	port     string // the client's
 	workload string // as soon as it was known, since the pod may be gone long before the entry is
 }
 
@@ -221,4 +283,5 @@ type namedCost struct {
 	name     string
 	database int64
 	cost
+	samples int64 // 0 before 0.8.0
 }

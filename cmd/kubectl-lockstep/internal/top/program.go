@@ -23,41 +23,79 @@ type Subject struct {
 	Instance string // whose load to show at first; empty: the primary's
 	Set      *v1alpha1.LockstepShardSet
 	Shards   []v1alpha1.LockstepCluster
+	// HealthOnly leaves out the events and the load profile.
+	HealthOnly bool
 }
 
 func (s Subject) collect(ctx context.Context, kube Kubernetes) *collector {
 	if s.Set != nil {
-		return collectSet(ctx, kube, s.Set, s.Shards)
+		return collectSet(ctx, kube, s)
 	}
-	return collectCluster(ctx, kube, s.Cluster, time.Now(), s.Instance)
+	return collectCluster(ctx, kube, s, time.Now())
 }
 
-// Once returns a model as soon as it has rates and a complete profile, or says why it has not.
-func Once(ctx context.Context, kube Kubernetes, subject Subject) (*Model, error) {
-	const longestWait = 4 * patience // to connect, to find the primary, and for a window
-	c := subject.collect(ctx, kube)
-	defer c.stop()
-	began := time.Now()
-	pause(ctx, period) // for the events, and for a second reading
-	for ctx.Err() == nil && time.Since(began) < longestWait && !c.model(time.Now()).complete() {
+// Watch keeps looking at a subject, and shows nothing.
+type Watch struct{ c *collector }
+
+// Begin returns as soon as the model has rates and a complete profile, or can say why it has not. The Watch ends with ctx.
+func Begin(ctx context.Context, kube Kubernetes, subject Subject) (Watch, error) {
+	const longestWait = 4 * patience // for a script's BUSY, or to connect, to find the primary and for a window
+	c, began := subject.collect(ctx, kube), time.Now()
+	if !subject.HealthOnly {
+		pause(ctx, period) // for the events
+	}
+	for ctx.Err() == nil && time.Since(began) < longestWait && !c.settled(time.Now()) {
 		pause(ctx, redrawPause)
 	}
 	if subject.Cluster != nil {
 		c.nameClients(ctx)
 	}
-	return c.model(time.Now()), context.Cause(ctx)
+	return Watch{c}, context.Cause(ctx)
 }
 
-func (m *Model) complete() bool {
-	unheard := slices.ContainsFunc(m.Instances, func(row Instance) bool { return row.FromStatus && row.Problem == "" })
-	lacksRates := m.Primary != nil && m.Primary.CommandsPerSecond == nil
-	return m.IsSet || (!unheard && !lacksRates && !m.Load.Pending)
+// Model is the present one.
+func (w Watch) Model() *Model { return w.c.model(time.Now()) }
+
+// Once returns the first complete model.
+func Once(ctx context.Context, kube Kubernetes, subject Subject) (*Model, error) {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	watch, err := Begin(ctx, kube, subject)
+	return watch.Model(), err
 }
 
-// Plain is one frame without colors, for a pipe.
-func Plain(m *Model, width int) string {
-	const height = 40
-	lines := strings.Split(ansi.Strip(render(m, frame{width: width, height: height + len(m.Shards)})), "\n")
+// settled reports whether every party has either answered in full or failed.
+func (c *collector) settled(now time.Time) bool {
+	m := c.model(now)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	settled := c.seen.hasHeardAll(now) && !slices.Contains(m.Findings, pending)
+	for _, shard := range c.seen.watched {
+		settled = settled && shard.hasHeardAll(now)
+	}
+	awaitsProfile := !c.paused && m.Load != nil && m.Load.Pending && m.Load.Usage != nil
+	return settled && !awaitsProfile
+}
+
+// hasHeardAll gives a silent primary more time than a replica, since it may be about to say BUSY.
+func (o *observations) hasHeardAll(now time.Time) bool {
+	for name, own := range o.instances {
+		isSilentReplica := name != o.cluster.Status.Primary && own.isSilent(now)
+		if len(own.readings) < 2 && own.problem == "" && !isSilentReplica {
+			return false
+		}
+	}
+	return true
+}
+
+// Plain is one frame without colors, for a terminal of that size. A width of 0 stands for a pipe, in which no line is cut.
+func Plain(m *Model, width, height int) string {
+	f := frame{width: width, height: height - 1} // the prompt follows
+	if width == 0 {
+		f = frame{width: 120, height: 40 + len(m.Warnings), endless: true}
+	}
+	f.height += len(m.Shards)
+	lines := strings.Split(ansi.Strip(render(m, f)), "\n")
 	for i, line := range lines {
 		lines[i] = strings.TrimRight(line, " ")
 	}
@@ -71,7 +109,7 @@ func Run(ctx context.Context, kube Kubernetes, subject Subject, in io.Reader, ou
 	defer stop()
 	s := &screen{chosen: subject.Instance, root: subject.collect(collecting, kube)}
 	s.openShard = func(c *v1alpha1.LockstepCluster, readAt time.Time) *collector {
-		return collectCluster(collecting, kube, c, readAt, "")
+		return collectCluster(collecting, kube, Subject{Cluster: c}, readAt)
 	}
 	s.refresh()
 	program := tea.NewProgram(s, tea.WithInput(in), tea.WithOutput(out), tea.WithoutSignalHandler(), tea.WithFPS(20))
@@ -93,6 +131,9 @@ type screen struct {
 	chosen        string // an instance; empty: the primary, whichever that is
 	chosenShard   string
 	paused        bool
+	// messages says that the page with all warnings and events is open, and scrolled by how many lines.
+	messages bool
+	scrolled int
 }
 
 type redraw struct{}
@@ -116,9 +157,14 @@ func (s *screen) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 }
 
 func (s *screen) press(key string) tea.Cmd {
+	if s.messages && s.pressOnMessages(key) {
+		return nil
+	}
 	switch key {
 	case "q", "ctrl+c":
 		return tea.Quit
+	case "w":
+		s.messages, s.scrolled = true, 0
 	case "p", "space":
 		s.paused = !s.paused
 	case "up", "k":
@@ -134,6 +180,21 @@ func (s *screen) press(key string) tea.Cmd {
 		s.shard, s.chosen, s.paused = nil, "", false
 	}
 	return nil
+}
+
+func (s *screen) pressOnMessages(key string) (handled bool) {
+	switch key {
+	case "up", "k":
+		s.scrolled = max(s.scrolled-1, 0)
+	case "down", "j":
+		_, most := renderMessages(s.model, s.frame(), 0)
+		s.scrolled = min(s.scrolled+1, most)
+	case "w", "esc", "left", "enter", "right":
+		s.messages = false
+	default:
+		return false
+	}
+	return true
 }
 
 func (s *screen) refresh() {
@@ -180,22 +241,33 @@ func (s *screen) open() {
 }
 
 func (s *screen) footer() string {
-	const keys = "up/down choose  p pause  q quit   backlog: - disk  = memory  ^ replica"
+	const keys = "up/down choose  w warnings  p pause  q quit   - disk = memory ^ replica"
 	switch {
 	case s.paused:
 		return "PAUSED at " + s.model.Time.Format(time.TimeOnly) + "  p resume  q quit"
+	case s.messages:
+		return "up/down scroll  esc back  p pause  q quit"
 	case s.model.IsSet:
-		return "up/down choose  enter open the shard  p pause  q quit"
+		return "up/down choose  enter open the shard  w warnings  p pause  q quit"
 	case s.shard != nil:
-		return "esc back  " + keys
+		return "esc back " + keys
 	}
 	return keys
 }
 
+func (s *screen) frame() frame {
+	return frame{width: s.width, height: s.height, selected: s.chosenShard, footer: s.footer()}
+}
+
 func (s *screen) View() tea.View {
 	view := tea.NewView("")
-	if s.width > 0 && s.height > 0 {
-		view.SetContent(render(s.model, frame{width: s.width, height: s.height, selected: s.chosenShard, footer: s.footer()}))
+	switch {
+	case s.width <= 0 || s.height <= 0:
+	case s.messages:
+		page, _ := renderMessages(s.model, s.frame(), s.scrolled)
+		view.SetContent(page)
+	default:
+		view.SetContent(render(s.model, s.frame()))
 	}
 	view.AltScreen = true
 	return view

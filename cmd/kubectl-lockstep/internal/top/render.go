@@ -3,6 +3,7 @@ package top
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -24,11 +25,26 @@ var (
 	strong  = lipgloss.NewStyle().Bold(true).Render
 )
 
+func plain(texts ...string) string { return strings.Join(texts, " ") }
+
+// titleWidth is the indentation of a pane with a title.
+const titleWidth = 8
+
 // frame is how a model is to be shown.
 type frame struct {
 	width, height int
 	selected      string // a shard's row
-	footer        string // empty: none
+	footer        string // empty: none, and no key can show more, so all warnings are shown whole
+	// endless says that lines may have any length, as in a pipe. width is then only that of the tables.
+	endless bool
+}
+
+// textWidth is where sentences are wrapped.
+func (f frame) textWidth() int {
+	if f.endless {
+		return math.MaxInt
+	}
+	return f.width
 }
 
 // pane is a part of the screen that can show more or fewer rows.
@@ -37,39 +53,82 @@ type pane struct {
 	draw        func(lines int) []string
 }
 
-// render returns at most f.height lines, of at most f.width columns.
+func fixedPane(lines []string) pane {
+	return pane{least: len(lines), most: len(lines), draw: func(int) []string { return lines }}
+}
+
+// render returns lines of at most f.textWidth() columns. They are at most f.height, unless the warnings of a frame without a footer
+// need more.
 func render(m *Model, f frame) string {
-	height := f.height
-	if f.footer != "" && height > 1 {
-		height--
+	warnings := warningLines(m.Warnings, f.textWidth())
+	if most := max(2, f.height/3); f.footer != "" && len(warnings) > most {
+		warnings = append(warnings[:most-1], warning(fmt.Sprintf("  (%d more lines: press w)", len(warnings)-most+1)))
 	}
-	lines := slices.Concat([]string{headline(m, f.width)}, warningLines(m.Warnings, max(1, height/7)))
-	var panes []pane
-	if m.IsSet {
-		panes = []pane{shardPane(m, f.selected)}
-	} else {
-		panes = []pane{replicationPane(m, f.width), loadPane(m.Load, f.width), slowPane(m)}
+	lines := slices.Concat([]string{headline(m, f.width)}, warnings)
+	if m.OperatorProblem != "" {
+		note := "The operator's absence shows only after three minutes: " + oneLine(m.OperatorProblem)
+		lines = append(lines, styled(quiet, display.Wrap(note, f.textWidth()))...)
 	}
-	lines = append(lines, layOut(append(panes, eventPane(m)), height-len(lines))...)
-	lines = lines[:min(len(lines), max(height, 1))]
-	if height < f.height {
-		lines = append(append(lines, make([]string, height-len(lines))...), quiet(f.footer))
+	panes := []pane{shardPane(m, f), eventPane(m, f.textWidth())}
+	if !m.IsSet {
+		panes = []pane{
+			replicationPane(m, f.width), clientsPane(m.Clients, f.width), loadPane(m.Load, f.width), slowPane(m), eventPane(m, f.textWidth()),
+		}
+	}
+	return f.fit(append(lines, layOut(panes, f.bodyHeight()-len(lines))...))
+}
+
+// renderMessages is the page with all warnings and events, the newest event first. It returns how far the page can be scrolled.
+func renderMessages(m *Model, f frame, scrolled int) (_ string, mostScrolled int) {
+	var events []string
+	for _, e := range slices.Backward(m.Events) {
+		events = append(events, eventLines(e, m.Time, f.width-titleWidth)...)
+	}
+	lines := slices.Concat([]string{headline(m, f.width)}, warningLines(m.Warnings, f.width), []string{""}, titled("EVENTS", events))
+	mostScrolled = max(0, len(lines)-f.bodyHeight())
+	return f.fit(lines[min(scrolled, mostScrolled):]), mostScrolled
+}
+
+func (f frame) bodyHeight() int {
+	if f.footer != "" && f.height > 1 {
+		return f.height - 1
+	}
+	return f.height
+}
+
+// fit adds the footer, and cuts what is beyond the frame.
+func (f frame) fit(lines []string) string {
+	if height := f.bodyHeight(); f.footer != "" {
+		lines = append(lines, make([]string, height)...)[:height]
+		if height < f.height {
+			lines = append(lines, quiet(f.footer))
+		}
 	}
 	for i, line := range lines {
-		lines[i] = display.Cut(line, f.width)
+		if !f.endless {
+			lines[i] = display.Cut(line, f.width)
+		}
 	}
 	return strings.Join(lines, "\n")
 }
 
-// layOut puts an empty line before each pane. It drops panes from the bottom until the rest fits, and shares out the
-// lines that are left.
+// layOut puts an empty line before each pane, if all of them fit that way. Otherwise it leaves those lines out, and drops panes from
+// the bottom until the rest fits. It shares out the lines that are left.
 func layOut(panes []pane, height int) (lines []string) {
+	needed := 0
+	for _, p := range panes {
+		needed += 1 + p.least
+	}
+	var gap []string
+	if needed <= height {
+		gap = []string{""}
+	}
 	var heights []int
 	for _, p := range panes {
-		if len(heights) > 0 && 1+p.least > height {
+		if len(heights) > 0 && len(gap)+p.least > height {
 			break
 		}
-		heights, height = append(heights, p.least), height-1-p.least
+		heights, height = append(heights, p.least), height-len(gap)-p.least
 	}
 	for grown := true; grown; {
 		grown = false
@@ -80,16 +139,16 @@ func layOut(panes []pane, height int) (lines []string) {
 		}
 	}
 	for i, n := range heights {
-		lines = append(append(lines, ""), panes[i].draw(n)...)
+		lines = slices.Concat(lines, gap, panes[i].draw(n))
 	}
 	return lines
 }
 
-func phaseStyle(phase string) func(...string) string {
-	switch v1alpha1.Phase(phase) {
-	case v1alpha1.PhaseHealthy, v1alpha1.PhaseFollowing:
+func healthStyle(health Health) func(...string) string {
+	switch phase := v1alpha1.Phase(health); {
+	case phase == v1alpha1.PhaseHealthy, phase == v1alpha1.PhaseFollowing:
 		return good
-	case v1alpha1.PhaseUnavailable, v1alpha1.PhaseStalled, v1alpha1.PhaseFailingOver:
+	case health == Unavailable, health == Failing, phase == v1alpha1.PhaseStalled, phase == v1alpha1.PhaseFailingOver:
 		return bad
 	default:
 		return warning
@@ -100,12 +159,17 @@ func seconds(s float64) time.Duration { return time.Duration(min(s, 1e9) * float
 
 func ago(age *float64) string { return display.Duration(seconds(*age)) + " ago" }
 
-func headline(m *Model, width int) string {
-	phase := phaseStyle(m.Phase)(display.Escape(cmp.Or(m.Phase, "Unknown")))
-	if m.StatusAgeSeconds != nil {
-		phase = warning(display.Escape(m.Phase) + " " + ago(m.StatusAgeSeconds))
+// Headline is as in "Healthy" or "Slow: writes wait for replicas".
+func (m *Model) Headline() string {
+	text := cmp.Or(string(m.Health), "Unknown")
+	if m.Impact != "" {
+		text += ": " + m.Impact
 	}
-	parts := []string{strong(m.Namespace + "/" + m.Name), phase}
+	return display.Escape(text)
+}
+
+func headline(m *Model, width int) string {
+	parts := []string{strong(m.Namespace + "/" + m.Name), healthStyle(m.Health)(m.Headline())}
 	if m.IsSet {
 		parts = append(parts, fmt.Sprint(len(m.Shards), " shards"))
 	} else {
@@ -142,12 +206,21 @@ func (u Usage) rates() (parts []string) {
 	return parts
 }
 
-func warningLines(warnings []string, most int) (lines []string) {
-	for i, text := range warnings[:min(len(warnings), most)] {
-		if hidden := len(warnings) - most; hidden > 0 && i == most-1 {
-			text = fmt.Sprintf("(and %d more) %s", hidden, text)
+func oneLine(text string) string { return display.Escape(strings.ReplaceAll(text, "\n", " ")) }
+
+func styled(style func(...string) string, lines []string) []string {
+	for i, line := range lines {
+		lines[i] = style(line)
+	}
+	return lines
+}
+
+func warningLines(warnings []string, width int) (lines []string) {
+	for _, text := range warnings {
+		mark := "! "
+		for _, line := range display.Wrap(oneLine(text), width-len(mark)) {
+			lines, mark = append(lines, warning(mark+line)), "  "
 		}
-		lines = append(lines, warning("! "+display.Escape(strings.ReplaceAll(text, "\n", " "))))
 	}
 	return lines
 }
@@ -166,83 +239,43 @@ func marker(selected bool) string {
 	return "  "
 }
 
-func shardPane(m *Model, selected string) pane {
-	rows := [][]string{titles("  SHARD", "STATUS", "PRIMARY", "READY", "KEYS", "MEMORY", "SLOTS", "MOVE")}
+func shardPane(m *Model, f frame) pane {
+	rows := [][]string{titles("  SHARD", "STATUS", "PRIMARY", "READY", "KEYS", "MEMORY", "SLOTS", "CMD/S", "LOOP", "MOVE")}
 	for _, s := range m.Shards {
-		keys := "?"
+		keys, commands, loop := "?", "?", "?"
 		if s.Keys != nil {
 			keys = display.Count(*s.Keys)
 		}
+		if s.CommandsPerSecond != nil {
+			commands = display.Count(int64(*s.CommandsPerSecond + 0.5))
+		}
+		if s.EventLoop != nil {
+			loop = display.Percent(min(*s.EventLoop, 1))
+		}
 		rows = append(rows, []string{
-			marker(s.Name == selected) + s.Name, phaseStyle(s.Phase)(cmp.Or(s.Phase, "?")), cmp.Or(s.Primary, "-"),
-			fmt.Sprintf("%d/%d", s.Ready, s.Instances), keys, s.memory(), display.Count(int64(s.Slots)), s.Move,
+			marker(s.Name == f.selected) + s.Name, healthStyle(s.Health)(cmp.Or(string(s.Health), "?")), cmp.Or(s.Primary, "-"),
+			fmt.Sprintf("%d/%d", s.Ready, s.Instances), keys, s.memory(), display.Count(int64(s.Slots)), commands, loop, s.Move,
 		})
 	}
+	lines := display.Table(rows, 4, 5, 6, 7, 8)
+	// A narrow terminal loses PRIMARY, and then READY. An open shard shows both.
+	for lost := 1; lost <= 2 && lipgloss.Width(strings.Join(lines, "\n")) > f.width; lost++ {
+		for i := range rows {
+			rows[i] = slices.Delete(rows[i], 2, 3)
+		}
+		lines = display.Table(rows, 4-lost, 5-lost, 6-lost, 7-lost, 8-lost)
+	}
 	return pane{least: min(len(rows), 4), most: len(rows), draw: func(n int) []string {
-		lines := display.Table(rows, 4, 5, 6)
-		at := slices.IndexFunc(m.Shards, func(s Shard) bool { return s.Name == selected })
+		at := slices.IndexFunc(m.Shards, func(s Shard) bool { return s.Name == f.selected })
 		first := min(max(0, at-(n-1)/2), len(rows)-n) // the selection stays in the middle while the rows scroll
 		return append(lines[:1:1], lines[1+first:first+n]...)
 	}}
 }
 
-// clock spells a time in the zone of now, with the date instead of the seconds if it is not within a day.
-func clock(at, now time.Time) string {
-	if at = at.In(now.Location()); now.Sub(at) >= 24*time.Hour {
-		return at.Format("Jan _2  ")
-	}
-	return at.Format(time.TimeOnly)
-}
-
 // titled puts a title before the first line, and indents the others.
 func titled(title string, lines []string) []string {
 	for i := range lines {
-		lines[i], title = strong(title)+strings.Repeat(" ", 8-len(title))+lines[i], ""
+		lines[i], title = strong(title)+strings.Repeat(" ", titleWidth-len(title))+lines[i], ""
 	}
 	return lines
-}
-
-func slowPane(m *Model) pane {
-	return pane{least: 1, most: max(1, len(m.Slow)), draw: func(n int) []string {
-		if m.SlowProblem != "" || len(m.Slow) == 0 {
-			return titled("SLOW", []string{quiet(display.Escape(cmp.Or(m.SlowProblem, "none")))})
-		}
-		var rows [][]string
-		for _, s := range m.Slow[:n] {
-			took := seconds(s.Seconds).Round(time.Millisecond)
-			if took == 0 {
-				took = seconds(s.Seconds).Round(time.Microsecond)
-			}
-			rows = append(rows, []string{quiet(clock(s.Time, m.Time)), s.Instance, took.String(), s.Command.String(), s.Client.String()})
-		}
-		return titled("SLOW", display.Table(rows, 2))
-	}}
-}
-
-func eventPane(m *Model) pane {
-	var lines []string
-	lastFailover := -1
-	for i, e := range m.Events {
-		if e.Reason == reasonFailover {
-			lastFailover = i
-		}
-		text := display.Escape(strings.ReplaceAll(e.Message, "\n", " "))
-		switch {
-		case e.Warning:
-			text = warning("! " + text)
-		case e.Reason == reasonFailover:
-			text = accent(text)
-		}
-		lines = append(lines, quiet(clock(e.Time, m.Time))+" "+text)
-	}
-	if m.EventsProblem != "" || len(lines) == 0 {
-		lines = append(lines, quiet(display.Escape(cmp.Or(m.EventsProblem, "none"))))
-	}
-	return pane{least: min(len(lines), 3), most: len(lines), draw: func(n int) []string {
-		first := len(lines) - n
-		if lastFailover >= 0 && lastFailover < first { // the events of the recovery must not push it off the screen
-			lines[first] = lines[lastFailover]
-		}
-		return titled("EVENTS", lines[first:])
-	}}
 }

@@ -20,7 +20,10 @@ const (
 func loadPane(load *Load, width int) pane {
 	title := strong("LOAD") + "    " + loadTitle(load)
 	if load.CommandTime == nil {
-		return pane{least: 1, most: 1, draw: func(int) []string { return []string{title} }}
+		return fixedPane([]string{title})
+	}
+	if len(load.Clients) == 0 && load.AgeSeconds == nil {
+		return fixedPane([]string{title})
 	}
 	rows := min(1+max(len(load.Clients), len(load.Keys), len(load.Commands)), mostLoadRows) // one is for "other"
 	return pane{least: 2 + min(rows, 2), most: 2 + rows, draw: func(n int) []string {

@@ -32,7 +32,7 @@ func replicationPane(m *Model, width int) pane {
 		lines = display.Table(replicationRows(m, narrowestBar), 3)
 	}
 	lines = append(lines, problemLines(m.Instances)...)
-	return pane{least: len(lines), most: len(lines), draw: func(int) []string { return lines }}
+	return fixedPane(lines)
 }
 
 func replicationRows(m *Model, cells int) [][]string {
@@ -96,6 +96,8 @@ func outlook(row Instance, follows string, primaries int) string {
 		return warning("full resync, at " + display.Bytes(*row.ReceivedBytes))
 	case row.Role == roleSyncing:
 		return warning("full resync under way")
+	case row.MostData:
+		return "has the most data"
 	case r == nil && row.State != string(v1alpha1.MemberReady):
 		return quiet("? (" + display.Escape(row.State) + ")")
 	case r == nil:

@@ -31,7 +31,9 @@ func (o *observations) answers(name string, ago time.Duration, fields info) {
 	last := info{
 		"lockstep_role": "replica", "lockstep_writes": "Replica", "lockstep_instance_id": "id of " + name, "master_link_status": "up",
 		"master_replid": "new", "master_repl_offset": fmt.Sprint(streamEnd), "used_memory": fmt.Sprint(196 * mi),
-		"maxmemory":                fmt.Sprint(262 * mi),
+		"maxmemory":         fmt.Sprint(262 * mi),
+		"connected_clients": "212", "maxclients": "10000", "rejected_connections": "0", "evicted_keys": "0",
+		"keyspace_hits": "9700", "keyspace_misses": "300", "master_last_io_seconds_ago": "0",
 		"total_commands_processed": "412000", "used_cpu_sys_main_thread": "4", "used_cpu_user_main_thread": "3.1",
 	}
 	maps.Copy(last, fields)
@@ -39,6 +41,7 @@ func (o *observations) answers(name string, ago time.Duration, fields info) {
 	maps.Copy(first, info{
 		"master_repl_offset":       fmt.Sprint(last.orZero("master_repl_offset") - 10*mi),
 		"total_commands_processed": "0", "used_cpu_sys_main_thread": "0", "used_cpu_user_main_thread": "0",
+		"keyspace_hits": "0", "keyspace_misses": "0",
 	})
 	o.instances[name] = &instanceObservations{readings: []reading{{at: now.Add(-ago - 10*time.Second), info: first},
 		{at: now.Add(-ago), info: last}}}
@@ -65,9 +68,10 @@ func (o *observations) leads(name string, epoch int, replicas ...string) info {
 func healthy() *observations {
 	c := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo"}}
 	c.Status = v1alpha1.LockstepClusterStatus{Phase: v1alpha1.PhaseHealthy, Epoch: 3, Primary: "demo-2"}
-	o := &observations{cluster: c, readAt: now, instances: map[string]*instanceObservations{}, workloads: map[string]workload{
+	o := &observations{cluster: c, readAt: now, instances: map[string]*instanceObservations{}, operator: &operatorObservations{}}
+	o.workloads = map[string]workload{
 		"10.0.0.1": {name: "deploy/checkout"}, "10.0.0.2": {name: "deploy/checkout"}, "10.0.0.3": {name: "deploy/mailer"},
-	}}
+	}
 	for _, name := range []string{"demo-1", "demo-2", "demo-3"} {
 		c.Status.Members = append(c.Status.Members, v1alpha1.Member{Name: name, Role: v1alpha1.MemberReplica, State: v1alpha1.MemberReady})
 		o.answers(name, 0, nil)
@@ -80,11 +84,16 @@ func healthy() *observations {
 			{client{host: "10.0.0.1"}, percent(31)}, {client{host: "10.0.0.2"}, percent(30)}, {client{host: "10.0.0.3"}, percent(32)},
 			{client{host: "10.9.9.9", name: "etl", user: "reports"}, percent(5)},
 		},
-		keys:     []namedCost{{"cart:bestsellers", 0, percent(44)}, {"购物车\x1b[2J\xff", 0, percent(9)}, {"bull:mail:wait", 1, percent(3)}},
-		commands: []namedCost{{"hgetall", 0, percent(52)}, {"evalsha", 0, percent(21)}, {"client|list", 0, percent(2)}},
+		keys: []namedCost{
+			{"cart:bestsellers", 0, percent(44), 880}, {"购物车\x1b[2J\xff", 0, percent(9), 1}, {"bull:mail:wait", 1, percent(3), 60},
+		},
+		commands: []namedCost{{"hgetall", 0, percent(52), 0}, {"evalsha", 0, percent(21), 0}, {"client|list", 0, percent(2), 0}},
 	}
-	o.slow = []slowEntry{{at: now.Add(-19 * time.Second), instance: "demo-2", took: 840 * time.Millisecond, command: "KEYS",
-		workload: "cronjob/cleanup"}}
+	ended := now.Add(-19 * time.Second)
+	o.slow = []slowEntry{{
+		at: ended, endedAt: ended, instance: "demo-2", took: 840 * time.Millisecond, command: "SMEMBERS", key: new("tags"),
+		workload: "cronjob/cleanup",
+	}}
 	return o
 }
 
@@ -93,7 +102,7 @@ func failover() *observations {
 	o.leads("demo-2", 3, "demo-3")
 	o.answers("demo-1", 12*time.Second,
 		info{"lockstep_role": "primary", "master_replid": "old", "master_repl_offset": fmt.Sprint(streamEnd - 310*mi)})
-	o.cluster.Status.Phase = v1alpha1.PhaseDegraded
+	o.cluster.Status.Phase, o.cluster.Status.Members[0].State = v1alpha1.PhaseDegraded, v1alpha1.MemberUnreachable
 	o.cluster.Status.Conditions = []metav1.Condition{{
 		Type: v1alpha1.ConditionReplicationHealthy, Status: metav1.ConditionFalse, Reason: "ReplicasMissing",
 		Message: "1 of 2 replicas\nis connected",
@@ -103,6 +112,7 @@ func failover() *observations {
 		StartedAt: metav1.NewMicroTime(now.Add(-11200 * time.Millisecond)), CompletedAt: metav1.NewMicroTime(now.Add(-11 * time.Second)),
 	})
 	o.note(Event{id: "same", Time: now.Add(-11 * time.Second), Reason: "PrimaryChanged", Message: "is told by the line before"})
+	o.note(Event{id: "late", Time: now.Add(-10900 * time.Millisecond), Warning: true, Reason: "PrimaryReplaced", Message: "so is this"})
 	o.note(Event{id: "other", Time: now.Add(-9 * time.Second), Warning: true, Message: "a message with \x1b]0;an escape\a"})
 	return o
 }
@@ -136,7 +146,7 @@ func onlyView() *observations {
 	o.slow = nil
 	o.cluster.Status.Members[0].LagBytes, o.cluster.Status.Members[1].Role = new(int64(2048)), v1alpha1.MemberPrimary
 	for name := range o.instances {
-		o.instances[name] = &instanceObservations{problem: "connecting needs the role edit"}
+		o.instances[name] = &instanceObservations{problem: "connecting needs the role edit", shutOut: true}
 	}
 	return o
 }
@@ -144,7 +154,7 @@ func onlyView() *observations {
 func set() *observations {
 	s := &v1alpha1.LockstepShardSet{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "big"}}
 	s.Status.Phase, s.Status.Move = v1alpha1.PhaseRebalancing, &v1alpha1.SlotMove{From: "big-0", To: "big-1", SentKeys: 1, TotalKeys: 4}
-	o := &observations{set: s, readAt: now}
+	o := &observations{set: s, readAt: now, operator: &operatorObservations{}, watched: map[string]*observations{}}
 	for i := range 40 {
 		shard := healthy().cluster
 		shard.Name, shard.Spec.Instances, shard.Status.ReadyInstances = fmt.Sprint("big-", i), 3, 3
@@ -153,6 +163,9 @@ func set() *observations {
 		if i != 2 {
 			status.Usage, o.shards = &v1alpha1.ShardUsage{Keys: 120_000, UsedBytes: 196 * mi, MaxBytes: 262 * mi}, append(o.shards, *shard)
 		}
+		if i != 2 {
+			o.watched[shard.Name] = healthy()
+		}
 		s.Status.Shards = append(s.Status.Shards, status)
 	}
 	return o
@@ -160,7 +173,7 @@ func set() *observations {
 
 var scenes = map[string]func() *observations{
 	"healthy": healthy, "failover": failover, "full-resync": fullResync, "standby": standby, "two-primaries": twoPrimaries,
-	"only-view": onlyView, "set": set,
+	"only-view": onlyView, "set": set, "no-primary": noPrimaryAndNoOperator,
 }
 
 func TestFramesAt80By24(t *testing.T) {
