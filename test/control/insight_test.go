@@ -38,9 +38,10 @@ const hostileName = "购物车\x1b[2J\x1b]0;owned\a\xff"
 
 // run runs a verb through a kubeconfig, and returns all that it prints.
 func (c *cluster) run(kubeconfig string, args ...string) (string, error) {
+	program := rig.Program(c.t, "kubectl-lockstep") // building it takes none of the patience
 	ctx, cancel := context.WithTimeout(c.t.Context(), patience)
 	defer cancel()
-	out, err := exec.CommandContext(ctx, rig.Program(c.t, "kubectl-lockstep"), append(args, "--kubeconfig", kubeconfig)...).CombinedOutput()
+	out, err := exec.CommandContext(ctx, program, append(args, "--kubeconfig", kubeconfig)...).CombinedOutput()
 	c.t.Logf("%s:\n%.3000s", args, out)
 	return string(out), err
 }

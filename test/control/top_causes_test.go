@@ -299,9 +299,9 @@ func TestTopNamesAHotKey(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{})
 	primary := c.underLightLoad()
-	c.succeeds(c.clientOf(primary).SetRange(t.Context(), "visitors:today", 32<<20, "x").Err())
+	c.succeeds(c.clientOf(primary).SetRange(t.Context(), "visitors:today", 8<<20, "x").Err())
 	c.favor(primary)
-	for range 32 {
+	for range 24 {
 		c.sends("dashboard", 0, "BITCOUNT", "visitors:today")
 	}
 	c.topNames("hot key", `demo Slow: a hot key`, `The key visitors:today takes`)

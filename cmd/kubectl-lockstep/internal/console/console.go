@@ -34,12 +34,16 @@ func New(conn io.ReadWriter) *Console {
 	return &Console{conn: conn, replies: bufio.NewReader(conn)}
 }
 
-func (c *Console) send(words ...string) error {
+func appendCommand(requests []byte, words []string) []byte {
 	args := make([][]byte, len(words))
 	for i, word := range words {
 		args[i] = []byte(word)
 	}
-	if _, err := c.conn.Write(resp.AppendCommand(nil, args...)); err != nil {
+	return resp.AppendCommand(requests, args...)
+}
+
+func (c *Console) send(words ...string) error {
+	if _, err := c.conn.Write(appendCommand(nil, words)); err != nil {
 		return fmt.Errorf("send %s: %w", words[0], err)
 	}
 	return nil

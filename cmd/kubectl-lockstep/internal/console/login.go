@@ -2,10 +2,7 @@ package console
 
 import (
 	"errors"
-	"fmt"
 	"io"
-
-	"github.com/lockstep-db/lockstep/server/resp"
 )
 
 // ErrMaxClients is the reply of a server that has no connection left.
@@ -24,32 +21,22 @@ func (e LoginError) Unwrap() error { return e.Err }
 // those to whoever may send REPLCONF, and the user's other rights stay as they are. The requests leave in one write, because the
 // server closes a connection above its limit when 16 newer ones have arrived before the REPLCONF.
 func (c *Console) LogIn(user, password string, spare bool) error {
-	var commands [][][]byte
+	var commands [][]string
 	if password != "" {
-		commands = append(commands, [][]byte{[]byte("AUTH"), []byte(user), []byte(password)})
+		commands = append(commands, []string{"AUTH", user, password})
 	}
 	if spare {
-		commands = append(commands, [][]byte{[]byte("REPLCONF")})
+		commands = append(commands, []string{"REPLCONF"})
 	}
-	commands = append(commands, [][]byte{[]byte("HELLO")}) // every user may send it, also while a script runs
-	var requests []byte
-	for _, args := range commands {
-		requests = resp.AppendCommand(requests, args...)
-	}
-	if _, err := c.conn.Write(requests); err != nil {
-		return fmt.Errorf("log in: %w", err)
-	}
-	for _, args := range commands {
-		r, err := readReply(c.replies, 0)
-		if err != nil {
-			return fmt.Errorf("log in: %w", err)
-		}
+	commands = append(commands, []string{"HELLO"}) // every user may send it, also while a script runs
+	answers, err := c.Pipeline(commands...)
+	for i, a := range answers {
 		// Any other refusal of REPLCONF or HELLO leaves the connection as good as it was.
-		if r.failed() && (string(args[0]) == "AUTH" || Refusal(r.text) == ErrMaxClients) {
-			return Refusal(r.text)
+		if a.Err != nil && (commands[i][0] == "AUTH" || errors.Is(a.Err, ErrMaxClients)) {
+			return a.Err
 		}
 	}
-	return nil
+	return err
 }
 
 // MayBeFull reports whether an error of LogIn can come from a server at maxclients, which refuses a connection or closes it.

@@ -32,6 +32,35 @@ func (c *Console) Ask(words ...string) (Value, error) {
 	return Value{r}, nil
 }
 
+// Answer is a reply, or a Refusal.
+type Answer struct {
+	Value
+	Err error
+}
+
+// Pipeline sends commands in one write, and returns an answer to each. After an error the connection has ended, and the answers are
+// those that arrived before.
+func (c *Console) Pipeline(commands ...[]string) (answers []Answer, _ error) {
+	var requests []byte
+	for _, words := range commands {
+		requests = appendCommand(requests, words)
+	}
+	if _, err := c.conn.Write(requests); err != nil {
+		return nil, fmt.Errorf("send %s: %w", commands[0][0], err)
+	}
+	for _, words := range commands {
+		switch r, err := readReply(c.replies, 0); {
+		case err != nil:
+			return answers, fmt.Errorf("read the reply to %s: %w", words[0], err)
+		case r.failed():
+			answers = append(answers, Answer{Err: Refusal(r.text)})
+		default:
+			answers = append(answers, Answer{Value: Value{r}})
+		}
+	}
+	return answers, nil
+}
+
 // IsNull reports whether the value is a null, or missing.
 func (v Value) IsNull() bool { return v.reply.kind == 0 || v.reply.kind == '_' }
 

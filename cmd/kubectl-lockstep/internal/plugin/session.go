@@ -23,7 +23,7 @@ type session struct {
 }
 
 // openSession connects and logs in. ctx bounds only that.
-func (p *plugin) openSession(ctx context.Context, c *v1alpha1.LockstepCluster, l login) (console.Session, error) {
+func (p *plugin) openSession(ctx context.Context, c *v1alpha1.LockstepCluster, l login) (*session, error) {
 	life, end := context.WithCancel(context.WithoutCancel(ctx))
 	defer context.AfterFunc(ctx, end)()
 	server, hangUp, err := p.openConsole(life, c, l)
@@ -41,6 +41,15 @@ func (s *session) Ask(ctx context.Context, words ...string) (console.Value, erro
 		err = cmp.Or(context.Cause(ctx), s.hangUp(), err)
 	}
 	return value, err
+}
+
+func (s *session) Pipeline(ctx context.Context, commands ...[]string) ([]console.Answer, error) {
+	defer context.AfterFunc(ctx, s.end)()
+	answers, err := s.server.Pipeline(commands...)
+	if err != nil {
+		return nil, cmp.Or(context.Cause(ctx), s.hangUp(), err)
+	}
+	return answers, nil
 }
 
 func (s *session) Close() {

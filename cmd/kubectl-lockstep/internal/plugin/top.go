@@ -22,7 +22,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/console"
 	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/top"
 )
 
@@ -110,7 +109,7 @@ func (t *topVerb) Set(ctx context.Context, name string) (*v1alpha1.LockstepShard
 	return set, shards, err
 }
 
-func (t *topVerb) Connect(ctx context.Context, c *v1alpha1.LockstepCluster, instance string) (console.Session, error) {
+func (t *topVerb) Connect(ctx context.Context, c *v1alpha1.LockstepCluster, instance string) (top.Session, error) {
 	l := t.login
 	l.instance = instance
 	return t.openSession(ctx, c, l)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strconv"
 	"strings"
 	"time"
 
@@ -29,7 +30,7 @@ const (
 // errProxied is what a former primary causes: for some seconds it carries connections to its successor.
 var errProxied = errors.New("it passes connections on to the new primary")
 
-// worker asks one instance, one question at a time.
+// worker asks one instance.
 type worker struct {
 	*collector
 	name string
@@ -37,9 +38,16 @@ type worker struct {
 
 	// ownCounts is what the worker's questions have added to the counters of INFO, by their names.
 	ownCounts map[string]int64
-	// These last as long as a session.
-	nextSlowID int64
-	commands   map[string]console.Value // entries of COMMAND INFO, by name
+	conversation
+}
+
+// conversation is what lasts as long as one session.
+type conversation struct {
+	session     Session
+	named       bool                     // the connection has clientName
+	nextSlowID  int64                    // of the first entry of the slow log that has not been seen
+	slowEntries int                      // how many to ask for next
+	commands    map[string]console.Value // entries of COMMAND INFO, by name
 }
 
 func newWorker(c *collector, name string) *worker {
@@ -85,14 +93,10 @@ func (w *worker) converse(ctx context.Context) (answered bool, _ error) {
 		return false, err
 	}
 	defer session.Close()
-	// Unlike CLIENT SETNAME, every user may send this, and also while a script runs.
-	if a := w.ask(ctx, session, "HELLO", "2", "SETNAME", clientName); a.broken() {
-		return false, a.err
-	}
-	w.nextSlowID, w.commands = 0, map[string]console.Value{}
+	w.conversation = conversation{session: session, slowEntries: wholeSlowLog, commands: map[string]console.Value{}}
 	for ctx.Err() == nil {
 		began := time.Now()
-		if err := w.poll(ctx, session); err != nil {
+		if err := w.poll(ctx); err != nil {
 			return answered, err
 		}
 		answered = true
@@ -101,14 +105,6 @@ func (w *worker) converse(ctx context.Context) (answered bool, _ error) {
 	return answered, nil
 }
 
-// answer is a reply, a refusal, or the end of the session.
-type answer struct {
-	console.Value
-	err error
-}
-
-func (a answer) broken() bool { return a.err != nil && refusalCode(a.err) == "" }
-
 // refusalCode is the first word of an error reply, such as BUSY; empty for any other error.
 func refusalCode(err error) string {
 	refusal, _ := errors.AsType[console.Refusal](err)
@@ -116,55 +112,59 @@ func refusalCode(err error) string {
 	return code
 }
 
-func (w *worker) ask(ctx context.Context, session console.Session, words ...string) answer {
+// ask returns the answers by the commands' first words.
+func (w *worker) ask(ctx context.Context, commands ...[]string) (map[string]console.Answer, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, answerPatience, errSilent)
 	defer cancel()
-	value, err := session.Ask(ctx, words...)
-	if code := refusalCode(err); code != "" {
-		w.ownCounts[errorCounter+code]++
-	} else if err == nil {
-		w.ownCounts["total_commands_processed"]++
-	}
-	return answer{value, err}
-}
-
-var infoQuestion = strings.Fields("INFO server clients replication lockstep persistence stats memory cpu errorstats commandstats waits")
-
-// poll asks for INFO last. If that still comes from this instance, so have the other replies.
-func (w *worker) poll(ctx context.Context, session console.Session) error {
-	var sampled bool
-	w.update(func(o *observations) { sampled = !w.paused && o.shownInstance(w.chosen, time.Now()) == w.name })
-	var load answer
-	if sampled {
-		if load = w.ask(ctx, session, "LOADPROFILE"); load.broken() {
-			return load.err
+	answers, err := w.session.Pipeline(ctx, commands...)
+	byName := map[string]console.Answer{}
+	for i, a := range answers {
+		byName[commands[i][0]] = a
+		if a.Err != nil {
+			w.ownCounts[errorCounter+refusalCode(a.Err)]++
+		} else {
+			w.ownCounts["total_commands_processed"]++
 		}
 	}
-	slow, slowErr := w.readSlowLog(ctx, session)
-	if (answer{err: slowErr}).broken() {
-		return slowErr
+	return byName, err
+}
+
+// questions has INFO last. If that still comes from this instance, so have the other replies.
+func (w *worker) questions() (commands [][]string) {
+	if !w.named { // unlike CLIENT SETNAME, every user may send this, and also while a script runs
+		commands, w.named = append(commands, []string{"HELLO", "2", "SETNAME", clientName}), true
 	}
-	report := w.ask(ctx, session, infoQuestion...)
-	if report.broken() {
-		return report.err
+	w.update(func(o *observations) {
+		if !w.paused && o.shownInstance(w.chosen, time.Now()) == w.name {
+			commands = append(commands, []string{"LOADPROFILE"})
+		}
+	})
+	return append(commands, []string{"SLOWLOG", "GET", strconv.Itoa(w.slowEntries)},
+		strings.Fields("INFO server clients replication lockstep persistence stats memory cpu errorstats commandstats waits"))
+}
+
+func (w *worker) poll(ctx context.Context) error {
+	answers, err := w.ask(ctx, w.questions()...)
+	if err != nil {
+		return err
 	}
+	load, slow, report := answers["LOADPROFILE"], answers["SLOWLOG"], answers["INFO"]
 	r := reading{at: time.Now(), info: parseInfo(report.Text())}
 	if name := r.info["lockstep_instance_name"]; name != "" && name != w.name {
 		return errProxied
 	}
-	w.update(func(o *observations) { o.noteSlow(slow, r) })
-	if refusalCode(report.err) == "BUSY" {
-		return w.askAboutScript(ctx, session, report.err)
+	if refusalCode(report.Err) == "BUSY" {
+		return w.askAboutScript(ctx, report.Err)
 	}
 	for counter, own := range w.ownCounts {
 		r.info.subtract(counter, own)
 	}
 	r.info.subtract("total_commands_processed", r.info.orZero("cmdstat_replconf"))
 	w.update(func(o *observations) {
-		w.own.noteProblem(report.err, "INFO")
-		w.own.slowProblem = explain(slowErr, "SLOWLOG")
-		w.own.load, w.own.loadProblem = parseProfile(load.Value, r.at), explain(load.err, "LOADPROFILE")
-		if report.err == nil {
+		w.own.noteProblem(report.Err, "INFO")
+		w.own.slowProblem = explain(slow.Err, "SLOWLOG")
+		w.own.load, w.own.loadProblem = parseProfile(load.Value, r.at), explain(load.Err, "LOADPROFILE")
+		if report.Err == nil {
 			o.noteEpoch(r.info.orZero("lockstep_role_epoch"))
 			w.own.add(r)
 			o.noteAcknowledged(r)
@@ -173,20 +173,22 @@ func (w *worker) poll(ctx context.Context, session console.Session) error {
 			o.servedAt = r.at
 		}
 	})
-	return nil
+	entries, err := w.readSlowLog(ctx, slow.Items())
+	w.update(func(o *observations) { o.noteSlow(entries, r) })
+	return err
 }
 
 // askAboutScript follows the refusal BUSY.
-func (w *worker) askAboutScript(ctx context.Context, session console.Session, busy error) error {
-	a := w.ask(ctx, session, "LOADPROFILE")
-	if a.broken() {
-		return a.err
+func (w *worker) askAboutScript(ctx context.Context, busy error) error {
+	answers, err := w.ask(ctx, []string{"LOADPROFILE"})
+	if err != nil {
+		return err
 	}
 	script := &runningScript{seenAt: time.Now(), killCommand: "SCRIPT KILL"}
 	if strings.Contains(busy.Error(), "FUNCTION KILL") {
 		script.killCommand = "FUNCTION KILL"
 	}
-	if running := a.Field("running"); !running.IsNull() {
+	if running := answers["LOADPROFILE"].Field("running"); !running.IsNull() {
 		script.command, script.took = strings.ToUpper(running.Field("command").Text()), time.Duration(running.Field("time-ns").Int())
 		script.client = parseClient(running)
 		if key := running.Field("key"); !key.IsNull() {

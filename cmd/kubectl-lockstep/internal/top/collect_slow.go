@@ -5,7 +5,6 @@ import (
 	"context"
 	"net"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -13,7 +12,7 @@ import (
 )
 
 const (
-	// slowInPeriod is how many entries of the slow log are fetched each time. If all of them are new, so is the whole log.
+	// slowInPeriod is how many entries of the slow log are fetched each time. While more are new, the whole log is fetched.
 	slowInPeriod = 20
 	wholeSlowLog = 1024
 	// The keptSlowest entries of the last slowestWithin are remembered however many shorter ones follow.
@@ -22,39 +21,54 @@ const (
 	longestName   = 128
 )
 
-// readSlowLog returns the entries that the worker has not seen, without those of the plugin and of replication.
-func (w *worker) readSlowLog(ctx context.Context, session console.Session) ([]slowEntry, error) {
-	log := w.ask(ctx, session, "SLOWLOG", "GET", strconv.Itoa(slowInPeriod))
-	if items := log.Items(); len(items) == slowInPeriod && items[len(items)-1].At(0).Int() > w.nextSlowID {
-		log = w.ask(ctx, session, "SLOWLOG", "GET", strconv.Itoa(wholeSlowLog))
+// readSlowLog returns the entries of a reply that the worker has not seen, without those of the plugin and of replication.
+func (w *worker) readSlowLog(ctx context.Context, log []console.Value) (entries []slowEntry, _ error) {
+	if len(log) == 0 {
+		return nil, nil
 	}
-	var entries []slowEntry
-	for _, item := range log.Items() {
-		args := item.At(3)
+	if w.slowEntries == slowInPeriod && log[len(log)-1].At(0).Int() > w.nextSlowID {
+		w.slowEntries = wholeSlowLog // the slowest may be among the missing ones
+		return nil, nil
+	}
+	firstNew := w.nextSlowID
+	w.nextSlowID, w.slowEntries = log[0].At(0).Int()+1, wholeSlowLog
+	if w.nextSlowID-firstNew < slowInPeriod {
+		w.slowEntries = slowInPeriod
+	}
+	var arguments []console.Value
+	for _, item := range log {
 		entry := slowEntry{
 			id: item.At(0).Int(), at: time.Unix(item.At(1).Int(), 0), instance: w.name,
-			took: time.Duration(item.At(2).Int()) * time.Microsecond, command: strings.ToUpper(cut(args.At(0).Text())),
+			took: time.Duration(item.At(2).Int()) * time.Microsecond, command: strings.ToUpper(cut(item.At(3).At(0).Text())),
 		}
 		entry.client, entry.port = slowClient(item.At(4).Text(), item.At(5).Text())
-		if entry.id < w.nextSlowID || !entry.isOfApplication() {
-			continue
+		if entry.id >= firstNew && entry.isOfApplication() {
+			entries, arguments = append(entries, entry), append(arguments, item.At(3))
 		}
-		doc, known := w.commands[entry.command]
-		if !known {
-			a := w.ask(ctx, session, "COMMAND", "INFO", entry.command)
-			if a.broken() {
-				return nil, a.err
-			}
-			doc = a.At(0) // a null after a refusal, and then no key is shown
-			w.commands[entry.command] = doc
+	}
+	err := w.learnCommands(ctx, entries)
+	for i, entry := range entries {
+		entries[i].key = firstKey(w.commands[entry.command], arguments[i])
+	}
+	return entries, err
+}
+
+// learnCommands asks where the keys of the entries' commands are. After a refusal the entries are nulls, and no key is shown.
+func (w *worker) learnCommands(ctx context.Context, entries []slowEntry) error {
+	var unknown []string
+	for _, entry := range entries {
+		if _, known := w.commands[entry.command]; !known && !slices.Contains(unknown, entry.command) {
+			unknown = append(unknown, entry.command)
 		}
-		entry.key = firstKey(doc, args)
-		entries = append(entries, entry)
 	}
-	if newest := log.At(0); !newest.IsNull() {
-		w.nextSlowID = newest.At(0).Int() + 1
+	if len(unknown) == 0 {
+		return nil
 	}
-	return entries, log.err
+	answers, err := w.ask(ctx, append([]string{"COMMAND", "INFO"}, unknown...))
+	for i, name := range unknown {
+		w.commands[name] = answers["COMMAND"].At(i)
+	}
+	return err
 }
 
 func slowClient(peer, name string) (_ client, port string) {

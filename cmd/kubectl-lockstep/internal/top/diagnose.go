@@ -72,7 +72,11 @@ func (o *observations) diagnose(rows []Instance, now time.Time) []Finding {
 	if outage, found := o.diagnoseOutage(primary, now); found {
 		return []Finding{outage}
 	}
-	return slices.Concat(o.diagnoseService(primary, now), o.diagnoseReplicas(primary, rows, now))
+	findings := slices.Concat(o.diagnoseService(primary, now), o.diagnoseReplicas(primary, rows, now))
+	if len(o.instances[primary].readings) < 2 { // errors and waits show only as rates
+		findings = append(findings, pending)
+	}
+	return findings
 }
 
 // diagnoseReplicas finds the trouble of replicas that the status calls ready.

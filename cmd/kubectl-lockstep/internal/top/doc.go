@@ -47,5 +47,13 @@ type Kubernetes interface {
 	// LeaseRenewal returns when a Lease in any namespace was last renewed.
 	LeaseRenewal(ctx context.Context, namespace, name string) (time.Time, error)
 	// Connect returns a session that is logged in. ctx bounds only that.
-	Connect(ctx context.Context, c *v1alpha1.LockstepCluster, instance string) (console.Session, error)
+	Connect(ctx context.Context, c *v1alpha1.LockstepCluster, instance string) (Session, error)
+}
+
+// Session is a connection to an instance. It takes several commands at a time, because on a saturated server each round trip queues
+// behind the requests of all clients.
+type Session interface {
+	// Pipeline returns an answer to each command. After an error the session has ended, and so it has when ctx ends first.
+	Pipeline(ctx context.Context, commands ...[]string) ([]console.Answer, error)
+	Close()
 }

@@ -39,7 +39,7 @@ type Watch struct{ c *collector }
 
 // Begin returns as soon as the model has rates and a complete profile, or can say why it has not. The Watch ends with ctx.
 func Begin(ctx context.Context, kube Kubernetes, subject Subject) (Watch, error) {
-	const longestWait = 4 * patience // for a script's BUSY, or to connect, to find the primary and for a window
+	const longestWait = 20 * time.Second // on a saturated server, each of half a dozen round trips may take seconds
 	c, began := subject.collect(ctx, kube), time.Now()
 	if !subject.HealthOnly {
 		pause(ctx, period) // for the events
@@ -80,8 +80,11 @@ func (c *collector) settled(now time.Time) bool {
 // hasHeardAll gives a silent primary more time than a replica, since it may be about to say BUSY.
 func (o *observations) hasHeardAll(now time.Time) bool {
 	for name, own := range o.instances {
-		isSilentReplica := name != o.cluster.Status.Primary && own.isSilent(now)
-		if len(own.readings) < 2 && own.problem == "" && !isSilentReplica {
+		silent := own.isSilent(now)
+		if name == o.cluster.Status.Primary {
+			silent = now.Sub(own.askedSince) > answerPatience+period && now.Sub(own.latest().at) > answerPatience
+		}
+		if len(own.readings) < 2 && own.problem == "" && !silent {
 			return false
 		}
 	}
