@@ -282,7 +282,8 @@ func (rp report) backlogSufficient() metav1.Condition {
 	now := fmt.Sprintf("the backlog (%s) covers %s of writes at %s/s", human.Bytes(bytes), human.Duration(length), human.Bytes(int64(rate)))
 	switch verdict {
 	case backlogGrowing:
-		c := condition(kind, false, v1alpha1.ReasonWindowUnknown, "%s, and is growing to %s", now, human.Bytes(rp.upkeep.plannedBacklogBytes()))
+		planned := human.Bytes(rp.upkeep.plannedBacklogBytes())
+		c := condition(kind, false, v1alpha1.ReasonWindowUnknown, "%s, and is growing to %s", now, planned)
 		c.Status = metav1.ConditionUnknown
 		return c
 	case backlogNearlyUsedUp:

@@ -80,7 +80,8 @@ func TestWhatAConditionTellsAPlatform(t *testing.T) {
 		{func(s setting) { s.Spec.FencedInstances = []string{"2"} }, v1alpha1.ConditionStalled, v1alpha1.ReasonSpecInvalid, `no instance "2"`},
 		{func(s setting) { s.writes(30).Window.CapacityBytes = 1 << 30 },
 			v1alpha1.ConditionBacklogSufficient, v1alpha1.ReasonWindowTooShort, "spec.storage.size"},
-		{func(s setting) { s.writes(0.5).Offset = ptr(int64(50 << 20)) }, v1alpha1.ConditionBacklogSufficient, v1alpha1.ReasonReplicaNearEnd,
+		{func(s setting) { s.writes(0.5).Offset = ptr(int64(50 << 20)) },
+			v1alpha1.ConditionBacklogSufficient, v1alpha1.ReasonReplicaNearEnd,
 			"the backlog (64Mi) covers 2m8s of writes at 512Ki/s, and demo-2 is 50Mi behind"},
 		{func(s setting) { s.writes(0).Memory = nil }, v1alpha1.ConditionMemoryBounded, v1alpha1.ReasonMaxmemoryTooHigh, "too old"},
 	} {

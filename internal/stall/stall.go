@@ -92,7 +92,8 @@ func (v Verdict) Waits() bool { return !v.Until.IsZero() }
 // Explanation is the message of the condition Stalled.
 func (v Verdict) Explanation() string {
 	if v.Waits() {
-		return fmt.Sprintf("%s (this may resolve automatically, and counts as stalled from %s)", v.Message, v.Until.UTC().Format(time.RFC3339))
+		deadline := v.Until.UTC().Format(time.RFC3339)
+		return fmt.Sprintf("%s (this may resolve automatically, and counts as stalled from %s)", v.Message, deadline)
 	}
 	return v.Message
 }

@@ -1,7 +1,6 @@
 package stall
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -58,7 +57,8 @@ func TestWhatStallsIsNamedBeforeWhatMayPass(t *testing.T) {
 		t.Errorf("%s: %s", v.Reason, v.Explanation())
 	}
 	v = Judge([]Problem{lateSecret}, nil, 1, start)
-	if v.Reason != lateSecret.Reason || !strings.HasPrefix(v.Explanation(), "no Secret (") || !strings.Contains(v.Explanation(), "T12:05:00Z") {
+	const want = "no Secret (this may resolve automatically, and counts as stalled from 2026-01-01T12:05:00Z)"
+	if v.Reason != lateSecret.Reason || v.Explanation() != want {
 		t.Errorf("%s: %s", v.Reason, v.Explanation())
 	}
 }

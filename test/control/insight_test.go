@@ -121,7 +121,7 @@ func TestKeysAreCountedAndWatchedWithoutANewPod(t *testing.T) {
 
 	out, err := c.run(config, "keys", "demo")
 	c.succeeds(err)
-	c.mustMatch(out, `^demo-\d \(replica.*: 802 keys`, `\nuser:\*:cart +0 +string +500 `, `\nsess:\* +0 +string +300 `,
+	c.mustMatch(out, `(?m)^demo-\d \(replica.*: 802 keys`, `\nuser:\*:cart +0 +string +500 `, `\nsess:\* +0 +string +300 `,
 		`LARGEST KEYS.*\n`+regexp.QuoteMeta(strconv.Quote(hostileName)))
 	for _, format := range []string{"json", "yaml"} {
 		saved, err := c.run(config, "keys", "demo", "-o", format)
@@ -254,8 +254,8 @@ func TestTopNamesTheLoadAndOutlastsAnOutage(t *testing.T) {
 	config, cutOff := c.breakableKubeconfig()
 	v := c.top(config, "demo")
 	v.shows(`(?s)> %s +primary .*commands/s.*%% +deploy/checkout in .*%% +"购物车\\x1b\[2J.* BITCOUNT`, first)
-	c.succeeds(server.Do(t.Context(), "DEBUG", "SLEEP", "0.05").Err())
-	v.shows(`%s +\d+ms +DEBUG`, first)
+	c.succeeds(server.Do(t.Context(), "DEBUG", "SLEEP", "0.7").Err()) // the slowest command, also on a busy machine
+	v.shows(`%s +[\d.]+m?s +DEBUG`, first)
 
 	t.Log("a frozen primary holds up neither the other rows nor the report of its failover")
 	c.signalAll(syscall.SIGSTOP, first)
@@ -263,7 +263,7 @@ func TestTopNamesTheLoadAndOutlastsAnOutage(t *testing.T) {
 	reported := time.Now()
 	v.shows(`(?s)> %s +primary.*failover %s to %s in`, next, first, next)
 	t.Logf("the screen has it %v after the status", time.Since(reported))
-	v.shows(`(?s)%s +away .* \d+s ago.*%s +\d+ms +DEBUG`, first, first)
+	v.shows(`(?s)%s +away .* \d+s ago.*%s +[\d.]+m?s +DEBUG`, first, first)
 	if strings.Contains(v.Text(), "secret") {
 		t.Error("the screen shows a value")
 	}

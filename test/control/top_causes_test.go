@@ -237,7 +237,8 @@ func TestTopNamesALongScriptAndKeepsItInView(t *testing.T) {
 
 func TestTopNamesASlowQuorum(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, v1alpha1.LockstepClusterSpec{Durability: v1alpha1.DurabilitySpec{Mode: v1alpha1.DurabilityQuorum, Fsync: v1alpha1.FsyncEverySecond}})
+	quorum := v1alpha1.DurabilitySpec{Mode: v1alpha1.DurabilityQuorum, Fsync: v1alpha1.FsyncEverySecond}
+	c := newCluster(t, v1alpha1.LockstepClusterSpec{Durability: quorum})
 	primary := c.underLightLoad()
 	replicas := slices.DeleteFunc([]string{"demo-1", "demo-2", "demo-3"}, func(name string) bool { return name == primary })
 	signal := func(sig syscall.Signal, length time.Duration) {

@@ -10,7 +10,8 @@ func insightDocs() map[string]command.Doc {
 		"keystats|start": {Since: "7.0.0", Tips: tipNondeterministic, Summary: "Begins to count all keys, and returns an ID",
 			Complexity: costKeys + ", in the background",
 			Args: []command.Arg{
-				text("glob").After("MATCH").Opt(), integer("names").After("SAMPLE").Opt(), integer("other-names").After("SAMPLE-OTHER").Opt(),
+				text("glob").After("MATCH").Opt(), integer("names").After("SAMPLE").Opt(),
+				integer("other-names").After("SAMPLE-OTHER").Opt(),
 				command.Block("groups", integer("count"), text("glob").Many()).After("GROUPS").Opt(),
 			}},
 		"keystats|get": {Since: "7.0.0", Tips: tipNondeterministic, Args: id, Summary: "Returns the progress or the result of a count",

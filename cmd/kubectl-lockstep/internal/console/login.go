@@ -41,5 +41,6 @@ func (c *Console) LogIn(user, password string, spare bool) error {
 
 // MayBeFull reports whether an error of LogIn can come from a server at maxclients, which refuses a connection or closes it.
 func MayBeFull(err error) bool {
-	return errors.Is(err, ErrMaxClients) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.ErrClosedPipe)
+	wasClosed := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.ErrClosedPipe)
+	return wasClosed || errors.Is(err, ErrMaxClients)
 }

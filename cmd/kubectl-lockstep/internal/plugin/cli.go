@@ -158,7 +158,7 @@ func (p *plugin) openConsole(ctx context.Context, c *v1alpha1.LockstepCluster, l
 			return nil, nil, noTunnel
 		}
 		if attempt > 1 && errors.Is(err, console.ErrMaxClients) {
-			return nil, nil, fmt.Errorf("%w; only a user who may send REPLCONF gets one of the spare connections: give --login with one", err)
+			return nil, nil, fmt.Errorf("%w; only a user who may send REPLCONF gets a spare connection: give --login with one", err)
 		}
 		if attempt == attempts || !console.MayBeFull(err) || ctx.Err() != nil {
 			return nil, nil, err

@@ -34,8 +34,8 @@ type topVerb struct {
 
 func (p *plugin) topCommand() *cobra.Command {
 	t := &topVerb{plugin: p}
-	cmd := p.withOutput(p.verb("top NAME", "Watch what clients experience, replication, load and failovers, live", p.onEither(t.ofCluster, t.ofSet),
-		"top demo", "top demo --instance demo-3", "top demo --once", "top demo -o json"))
+	cmd := p.withOutput(p.verb("top NAME", "Watch what clients experience, replication, load and failovers, live",
+		p.onEither(t.ofCluster, t.ofSet), "top demo", "top demo --instance demo-3", "top demo --once", "top demo -o json"))
 	t.login.addFlags(cmd)
 	flags := cmd.Flags()
 	flags.BoolVar(&t.once, "once", false, "print one plain frame, as into a pipe")

@@ -114,8 +114,8 @@ func (c *collector) takeSet(ctx context.Context, set *v1alpha1.LockstepShardSet,
 		if _, known := c.shards[s.Name]; !known && cluster != nil && len(c.shards) < mostShards {
 			shard, ctx := newCollector(ctx, c.kube)
 			shard.mu, shard.seen.operator, shard.onlyPrimary, shard.paused = c.mu, o.operator, true, true
-			c.shards[s.Name] = shardCollector{shard, func(cluster *v1alpha1.LockstepCluster, now time.Time) { shard.takeCluster(ctx, cluster, now) }}
-			o.watched[s.Name] = &shard.seen
+			take := func(cluster *v1alpha1.LockstepCluster, now time.Time) { shard.takeCluster(ctx, cluster, now) }
+			c.shards[s.Name], o.watched[s.Name] = shardCollector{shard, take}, &shard.seen
 		}
 		if shard, known := c.shards[s.Name]; known {
 			shard.take(cluster, now)

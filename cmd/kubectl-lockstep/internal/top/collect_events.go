@@ -39,7 +39,8 @@ func (o *observations) noteKubernetesEvent(e *corev1.Event) {
 func (o *observations) noteReadiness(members []v1alpha1.Member, now time.Time) {
 	for _, m := range members {
 		before, _ := findMember(o.cluster.Status.Members, m.Name)
-		e := Event{id: fmt.Sprint(m.Name, now.UnixNano()), Time: now, Reason: "InstanceReady", Message: m.Name + " is ready", instance: m.Name}
+		e := Event{id: fmt.Sprint(m.Name, now.UnixNano()), instance: m.Name, Time: now}
+		e.Reason, e.Message = "InstanceReady", m.Name+" is ready"
 		switch was, is := before.State == v1alpha1.MemberReady, m.State == v1alpha1.MemberReady; {
 		case is && !was:
 			o.note(e)

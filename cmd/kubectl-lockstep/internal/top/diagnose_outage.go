@@ -34,11 +34,11 @@ func (o *observations) diagnoseOutage(primary string, now time.Time) (_ Finding,
 	case r.servesClients(now):
 		return Finding{}, false
 	case r.leads(now) && r.info["lockstep_writes"] == string(instance.WritesLeaseExpired):
-		return o.noPrimary("the lease of "+primary+" has expired, because it hears neither from most replicas nor from the operator", now), true
+		return o.noPrimary("the lease of "+primary+" has expired, as neither most replicas nor the operator confirm it", now), true
 	case r.leads(now):
 		return o.noPrimary(primary+" has been fenced, and no successor is promoted", now), true
 	case r.fresh(now):
-		return o.noPrimary(fmt.Sprintf("the status names %s as the primary, but its role is %q", primary, r.info["lockstep_role"]), now), true
+		return o.noPrimary(fmt.Sprintf("%s should be the primary, but its role is %q", primary, r.info["lockstep_role"]), now), true
 	case own == nil:
 		return o.noPrimary("there is no primary", now), true
 	case own.full:
@@ -67,7 +67,8 @@ func (o *observations) diagnoseSilence(primary string, now time.Time) Finding {
 				"or when a script has run for busy-reply-threshold."}
 	case !witnessed:
 		return Finding{"NoAnswer", Unavailable, "the primary does not answer",
-			fmt.Sprintf("%s, the primary, cannot be reached through the API server (%s), and no replica confirms that it runs.", primary, problem)}
+			fmt.Sprintf("%s, the primary, cannot be reached through the API server (%s), and no replica confirms that it runs.",
+				primary, problem)}
 	case silence < staleAfter:
 		return Finding{"NoAccess", Unconfirmed, "cannot ask the primary",
 			fmt.Sprintf("The plugin cannot reach %s (%s), but the replicas still hear from it.", primary, problem)}

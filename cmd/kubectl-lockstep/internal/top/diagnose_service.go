@@ -89,7 +89,8 @@ func (o *observations) diagnoseErrors(c *Clients, atMaxClients bool, now time.Ti
 	commands := own.rate(lately, "total_commands_processed")
 	for _, e := range c.Errors {
 		kind := display.Escape(e.Kind)
-		finding := Finding{"Errors", Failing, "clients get " + kind, fmt.Sprintf("%s answers %s with %s", c.Instance, perSecond(e.PerSecond), kind)}
+		finding := Finding{"Errors", Failing, "clients get " + kind,
+			fmt.Sprintf("%s answers %s requests/s with %s", c.Instance, spellRate(e.PerSecond), kind)}
 		isFrequent := e.PerSecond >= notableErrors && commands != nil && e.PerSecond >= notableErrorShare**commands
 		switch {
 		case refusalCauses[e.Kind] != "":
@@ -106,21 +107,19 @@ func (o *observations) diagnoseErrors(c *Clients, atMaxClients bool, now time.Ti
 	return findings
 }
 
-// perSecond is as in "120 requests/s".
-func perSecond(rate float64) string { return spellRate(rate) + " requests/s" }
-
 // waitCauses has, for each cause in INFO waits, the finding's name, what writers wait for, and what to do.
 var waitCauses = map[string]struct{ cause, object, advice string }{
-	"replicas": {"SlowReplicas", "replicas", "The replicas acknowledge too slowly: check their nodes and the network between the instances."},
+	"replicas": {"SlowReplicas", "replicas", "The replicas acknowledge too slowly: check their nodes, their disks and the network."},
 	"disk":     {"SlowDisk", "the disk", "Its volume does not keep up with the writes: give it more IOPS or throughput, or write less."},
-	"memory":   {"AwaitsMemory", "free memory", "It has reached maxmemory, and is evicting keys or waiting for the operator to raise the limit."},
+	"memory":   {"AwaitsMemory", "free memory", "It has reached maxmemory, and evicts keys or waits for the operator to raise it."},
 	"pause":    {"Paused", "the end of a pause", "CLIENT PAUSE, a switchover or a shutdown is holding them."},
 	"lease":    {"AwaitsLease", "the lease", "It has not heard from most replicas or from the operator in time."},
 }
 
 func (o *observations) diagnoseWaits(c *Clients) (findings []Finding) {
 	for _, wait := range c.Waits {
-		if about := waitCauses[wait.For]; wait.LongClients >= notableWait {
+		about := waitCauses[wait.For]
+		if wait.LongClients >= notableWait {
 			findings = append(findings, Finding{about.cause, Slow, "writes wait for " + about.object, fmt.Sprintf(
 				"Writes on %s wait for %s, %s on average. %s", c.Instance, about.object, spellDuration(wait.Seconds), about.advice)})
 		}

@@ -119,7 +119,8 @@ func TestTheHeadlineNamesTheCauseAndNotItsConsequences(t *testing.T) {
 			o.works(0.95, 0.1)
 			o.grows("lockstep_cpu_throttled_periods_usec", 1e6)
 		}, "Slow: throttled by its CPU limit", "CPULimit"},
-		{"a long command has just ended", func(o *observations) { o.slow[0].endedAt = now }, "Slow: a command blocked all clients", "LongCommand"},
+		{"a long command has just ended", func(o *observations) { o.slow[0].endedAt = now },
+			"Slow: a command blocked all clients", "LongCommand"},
 	} {
 		o := healthy()
 		tt.change(o)
@@ -160,7 +161,8 @@ func TestTheSlowestCommandOutlastsManyShorterOnes(t *testing.T) {
 	for id := range int64(3 * kept) {
 		o.noteSlow([]slowEntry{{id: id + 1, at: now, took: 20 * time.Millisecond, command: "GET"}}, reading{at: now})
 	}
-	if got := Plain(buildModel(o, "", now), 80, 24); !strings.Contains(got, "SLOW    14:02:11  demo-2  840ms  SMEMBERS  cronjob/cleanup  tags") {
+	got := Plain(buildModel(o, "", now), 80, 24)
+	if !strings.Contains(got, "SLOW    14:02:11  demo-2  840ms  SMEMBERS  cronjob/cleanup  tags") {
 		t.Errorf("got:\n%s", got)
 	}
 }

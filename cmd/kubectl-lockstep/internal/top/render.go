@@ -72,7 +72,8 @@ func render(m *Model, f frame) string {
 	panes := []pane{shardPane(m, f), eventPane(m, f.textWidth())}
 	if !m.IsSet {
 		panes = []pane{
-			replicationPane(m, f.width), clientsPane(m.Clients, f.width), loadPane(m.Load, f.width), slowPane(m), eventPane(m, f.textWidth()),
+			replicationPane(m, f.width), clientsPane(m.Clients, f.width), loadPane(m.Load, f.width),
+			slowPane(m), eventPane(m, f.textWidth()),
 		}
 	}
 	return f.fit(append(lines, layOut(panes, f.bodyHeight()-len(lines))...))
@@ -98,7 +99,8 @@ func (f frame) bodyHeight() int {
 
 // fit adds the footer, and cuts what is beyond the frame.
 func (f frame) fit(lines []string) string {
-	if height := f.bodyHeight(); f.footer != "" {
+	if f.footer != "" {
+		height := f.bodyHeight()
 		lines = append(lines, make([]string, height)...)[:height]
 		if height < f.height {
 			lines = append(lines, quiet(f.footer))

@@ -78,8 +78,8 @@ func eventPane(m *Model, width int) pane {
 		pinned = blocks[lastFailover]
 	}
 	least := len(blocks[len(blocks)-1])
-	if lastFailover < len(blocks)-1 {
-		least += len(pinned)
+	if lastFailover >= 0 {
+		least = len(pinned)
 	}
 	return pane{least: least, most: len(slices.Concat(blocks...)), draw: func(n int) []string {
 		first, left := len(blocks), n-len(pinned)
