@@ -69,6 +69,13 @@ func TestWhatACutoverWaitsFor(t *testing.T) {
 			ask(c, v1alpha1.CutoverStopWriters)
 			o.Members[0].View.Status.Origin.Offset = nil
 		}, v1alpha1.ReasonBehind, StepNone, ""},
+		{"a replica has not connected yet", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			o.Members[1].View.Status.Upstream.State = instance.LinkSyncing
+		}, v1alpha1.ReasonBehind, StepNone, ""},
+		{"it is asked for although a replica has not connected", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			ask(c, v1alpha1.CutoverStopWriters)
+			o.Members[1].View.Status.Upstream.State = instance.LinkSyncing
+		}, v1alpha1.ReasonBehind, StepCutover, instance.CutoverStop},
 		{"a replica is near", feeding(acked(end-catchUp, 0)), v1alpha1.ReasonInStep, StepCutover, instance.CutoverStop},
 		{"a replica is far behind", feeding(acked(end-catchUp-1, 0)), v1alpha1.ReasonBehind, StepNone, ""},
 		{"a replica loads its copy", feeding(loading), v1alpha1.ReasonBehind, StepNone, ""},
@@ -83,7 +90,7 @@ func TestWhatACutoverWaitsFor(t *testing.T) {
 		{"only the operator does not hear a replica", func(c *v1alpha1.LockstepCluster, o *Observation) {
 			feeding(acked(end, 0))(c, o)
 			o.Members[1].View.HeardAt = ago(10 * time.Second)
-		}, v1alpha1.ReasonInStep, StepCutover, instance.CutoverStop},
+		}, v1alpha1.ReasonBehind, StepCutover, instance.CutoverStop},
 		{"the data leaves no room for writes", func(c *v1alpha1.LockstepCluster, o *Observation) {
 			ask(c, v1alpha1.CutoverStopWriters)
 			o.Members[0].View.Status.Refusal = &instance.Refusal{Reason: instance.RefusesMemory, Message: "its memory is full"}

@@ -108,8 +108,24 @@ func (rp report) cutoverReady(mode instance.CutoverMode) metav1.Condition {
 			who, name)
 	case noObstacle:
 	}
+	// This holds back only the offer. A cutover that is asked for goes ahead, or a lost node could tie the cluster to a failing origin.
+	if ready, wanted := rp.readyInstances(), rp.cluster.Spec.Instances; ready < wanted {
+		return condition(kind, false, v1alpha1.ReasonBehind,
+			"%s has caught up with %s, but only %d of %d instances are ready, so the last writes could be on the primary alone",
+			name, from, ready, wanted)
+	}
 	return condition(kind, true, v1alpha1.ReasonInStep,
 		"%s has caught up with %s; to take over the writes, run: kubectl lockstep cutover %s", name, from, rp.cluster.Name)
+}
+
+// readyInstances is status.readyInstances.
+func (rp report) readyInstances() (ready int32) {
+	for _, m := range rp.obs.Members {
+		if rp.facts.ready(m) && !m.Pod.Deleting && !rp.facts.excluded(m) {
+			ready++
+		}
+	}
+	return ready
 }
 
 // standbyAfter returns the status.standby to store with a new election. An election that demotes or promotes the cluster changes the

@@ -49,15 +49,12 @@ func (rp report) fillStatus(st *v1alpha1.LockstepClusterStatus, d Decision) {
 			st.Bootstrap.Remark = "" // of the last one
 		}
 	}
-	st.Instances, st.ReadyInstances = 0, 0
+	st.Instances, st.ReadyInstances = 0, rp.readyInstances()
 	st.LagBytes, st.Members = nil, nil
 	describePrimary(st, rp.primary.View.Status)
 	for _, m := range rp.obs.Members {
 		if m.Pod.State != PodMissing {
 			st.Instances++
-		}
-		if rp.facts.ready(m) && !m.Pod.Deleting && !rp.facts.excluded(m) {
-			st.ReadyInstances++
 		}
 		if !rp.upkeep.hasToRun(m) && m.Pod.State == PodMissing {
 			continue

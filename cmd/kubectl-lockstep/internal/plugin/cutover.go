@@ -25,10 +25,12 @@ const lateAnswer = 15 * time.Second
 
 var errNothingToCutOver = errors.New("this cluster replicates from no other server, so there is nothing to cut over: see spec.bootstrap.replicaOf")
 
+type cutoverOptions struct{ writersStopped, skipReplicas bool }
+
 func (p *plugin) cutoverCommand() *cobra.Command {
-	var stopped bool
+	var o cutoverOptions
 	cmd := p.verb("cutover NAME", "End a migration: take over the writes of the old server", func(ctx context.Context, args []string) error {
-		if err := cutOver(ctx, p.client, p.key(args[0]), stopped, p.progress()); err != nil || p.output == "" {
+		if err := cutOver(ctx, p.client, p.key(args[0]), o, p.progress()); err != nil || p.output == "" {
 			return err
 		}
 		c, err := get(ctx, p.client, p.key(args[0]))
@@ -37,21 +39,20 @@ func (p *plugin) cutoverCommand() *cobra.Command {
 		}
 		return p.printer().PrintObj(c, p.Out)
 	}, "cutover demo")
-	cmd.Flags().BoolVar(&stopped, "writers-stopped", false, "you have stopped all writers yourself, so the cutover need not block writes on the old server")
+	cmd.Flags().BoolVar(&o.writersStopped, "writers-stopped", false, "you have stopped all writers yourself, so the cutover need not block writes on the old server")
+	cmd.Flags().BoolVar(&o.skipReplicas, "skip-replicas", false,
+		"do not wait until all instances are ready, although the last writes may then be on the primary alone")
 	return p.withOutput(cmd)
 }
 
-func cutOver(ctx context.Context, c client.Client, key types.NamespacedName, stopped bool, stdout io.Writer) error {
-	cluster, err := get(ctx, c, key)
+func cutOver(ctx context.Context, c client.Client, key types.NamespacedName, o cutoverOptions, stdout io.Writer) error {
+	cluster, err := awaitReplicas(ctx, c, key, o, stdout)
 	if err != nil {
-		return err
-	}
-	if err := mayCutOver(cluster, stopped); err != nil {
 		return err
 	}
 	if cluster.Status.Bootstrap.Phase != v1alpha1.BootstrapDone {
 		fmt.Fprintf(stdout, "Taking over the writes of %s. The operator continues if you interrupt this command.\n", cluster.Status.Bootstrap.From)
-		if err := ask(ctx, c, cluster, stopped); err != nil {
+		if err := ask(ctx, c, cluster, o.writersStopped); err != nil {
 			return err
 		}
 	} else if !hasPrimary(cluster) {
@@ -61,6 +62,37 @@ func cutOver(ctx context.Context, c client.Client, key types.NamespacedName, sto
 		return err
 	}
 	return printWhereTo(stdout, cluster)
+}
+
+// awaitReplicas returns the cluster once a cutover may begin, and all instances are ready. The operator itself does not wait
+// for those, so that a lost node cannot keep a cluster from leaving a failing source.
+func awaitReplicas(
+	ctx context.Context, c client.Client, key types.NamespacedName, o cutoverOptions, stdout io.Writer,
+) (*v1alpha1.LockstepCluster, error) {
+	for reported := int32(-1); ; {
+		cluster, err := get(ctx, c, key)
+		if err != nil {
+			return nil, err
+		}
+		if err := mayCutOver(cluster, o.writersStopped); err != nil {
+			return nil, err
+		}
+		_, underWay := cluster.Annotations[v1alpha1.AnnotationCutover]
+		begun, ready := underWay || cluster.Status.Bootstrap.Phase == v1alpha1.BootstrapDone, cluster.Status.ReadyInstances
+		if begun || o.skipReplicas || ready >= cluster.Spec.Instances {
+			return cluster, nil
+		}
+		if ready != reported {
+			reported = ready
+			fmt.Fprintf(stdout, "Waiting for the replicas: %d of %d instances are ready. With --skip-replicas the cutover begins without them.\n",
+				ready, cluster.Spec.Instances)
+		}
+		select {
+		case <-ctx.Done():
+			return nil, fmt.Errorf("the cutover has not begun, because not all instances are ready: see kubectl lockstep status %s", key.Name)
+		case <-time.After(lookAgain):
+		}
+	}
 }
 
 // mayCutOver says why a cutover cannot begin now.

@@ -93,7 +93,7 @@ func TestCutover(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			var out strings.Builder
-			err := cutOver(t.Context(), operated(t, tt.cluster, tt.answer), demo, tt.stopped, &out)
+			err := cutOver(t.Context(), operated(t, tt.cluster, tt.answer), demo, cutoverOptions{writersStopped: tt.stopped}, &out)
 			if tt.err == "" && err != nil || tt.err != "" && (err == nil || !strings.Contains(err.Error(), tt.err)) {
 				t.Errorf("error %v, want %q", err, tt.err)
 			}
@@ -132,7 +132,7 @@ func TestACutoverEndsOnlyWhenItsOutcomeIsKnown(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 				defer cancel()
 				var out strings.Builder
-				err := cutOver(ctx, &scripted{seen: tt.seen}, demo, false, &out)
+				err := cutOver(ctx, &scripted{seen: tt.seen}, demo, cutoverOptions{}, &out)
 				if said := fmt.Sprint(&out, err); !strings.Contains(said, tt.says) {
 					t.Errorf("%q is missing in\n%s", tt.says, said)
 				}
@@ -157,4 +157,45 @@ func (s *scripted) Get(_ context.Context, _ client.ObjectKey, into client.Object
 
 func (*scripted) Patch(context.Context, client.Object, client.Patch, ...client.PatchOption) error {
 	return nil
+}
+
+func TestACutoverWaitsForTheReplicas(t *testing.T) {
+	early := func() *v1alpha1.LockstepCluster {
+		c := following(v1alpha1.ReasonBehind)
+		c.Spec.Instances, c.Status.ReadyInstances = 3, 1
+		return c
+	}
+	var asked, joined bool
+	done := func(_ string, b *v1alpha1.BootstrapStatus) { asked, b.Phase = true, v1alpha1.BootstrapDone }
+	api := operated(t, early(), done)
+	replicasJoin := writerFunc(func(line string) {
+		if !strings.Contains(line, "1 of 3 instances are ready") {
+			return
+		}
+		c, err := get(t.Context(), api, demo)
+		if err != nil || asked {
+			t.Fatalf("the cutover was asked for before the replicas were ready (%v)", err)
+		}
+		c.Status.ReadyInstances, joined = 3, true
+		if err := api.Status().Update(t.Context(), c); err != nil {
+			t.Fatal(err)
+		}
+	})
+	if err := cutOver(t.Context(), api, demo, cutoverOptions{}, replicasJoin); err != nil || !asked || !joined {
+		t.Errorf("asked: %v, after a wait: %v, error: %v", asked, joined, err)
+	}
+
+	asked = false
+	var out strings.Builder
+	err := cutOver(t.Context(), operated(t, early(), done), demo, cutoverOptions{skipReplicas: true}, &out)
+	if err != nil || !asked || strings.Contains(out.String(), "Waiting for the replicas") {
+		t.Errorf("with --skip-replicas: %v\n%s", err, out.String())
+	}
+}
+
+type writerFunc func(line string)
+
+func (f writerFunc) Write(p []byte) (int, error) {
+	f(string(p))
+	return len(p), nil
 }
