@@ -64,6 +64,7 @@
 //	refusal.go   why a primary refuses writes: disk, memory, too few replicas
 //	parts_persist.go   the server as package persist sees it, which saves and loads the data
 //	trial_load.go   a load without a server, for package check
+//	trial_stream.go the same for a recorded snapshot and stream, for the trial beside another server
 //	accept_reserve.go  connections that only replicas get
 //	managed_*.go    the role under an operator: its requests, status, users, and clients
 //	             that are passed on to the next primary

@@ -45,6 +45,12 @@ var rules = []struct {
 		why:   "only the archiver has the store's credentials, and the memory for its clients",
 	},
 	{
+		name:  "make trial compiles neither Kubernetes nor a cloud SDK",
+		from:  "hack/trial",
+		never: below("k8s.io", "sigs.k8s.io", "gocloud.dev", "github.com/aws", "github.com/Azure/azure-sdk-for-go", "cloud.google.com"),
+		why:   "it is the first thing that a new user builds",
+	},
+	{
 		name:  "the server links no terminal library",
 		from:  "cmd/lockstep-server",
 		never: below("charm.land", "github.com/charmbracelet"),

@@ -16,13 +16,21 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/trial/trialcommand"
 )
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	context.AfterFunc(ctx, stop) // a second signal kills
 	trimCredentials()
-	if err := newCommand().ExecuteContext(ctx); err != nil {
+	trial := trialcommand.New()
+	root := newCommand()
+	root.AddCommand(trial)
+	ran, err := root.ExecuteContextC(ctx)
+	if ran == trial {
+		os.Exit(trialcommand.ExitStatus(err, os.Stderr))
+	}
+	if err != nil {
 		fmt.Fprintf(os.Stderr, "%s: %v\n", control.Program, err)
 		os.Exit(1)
 	}
@@ -31,7 +39,7 @@ func main() {
 func newCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use: control.Program,
-		Long: `Continuous backup and point-in-time recovery.
+		Long: `Continuous backup, point-in-time recovery, and a trial of Lockstep beside a running server.
 
 A location is a directory or one of these URLs, with credentials in the environment:
   s3://BUCKET/PREFIX[?region=REGION&endpoint=URL]

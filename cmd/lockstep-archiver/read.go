@@ -26,6 +26,9 @@ func runAsJob(cmd *cobra.Command, job func(args []string) (control.Result, error
 		if *asJSON {
 			failure = errors.Join(failure, json.NewEncoder(cmd.OutOrStdout()).Encode(result))
 		} else if failure == nil {
+			for _, value := range result.Values {
+				fmt.Fprintln(cmd.OutOrStdout(), value)
+			}
 			fmt.Fprintln(cmd.OutOrStdout(), result.Message)
 			for _, warning := range result.Warnings {
 				fmt.Fprintln(cmd.ErrOrStderr(), "warning:", warning)

@@ -49,7 +49,7 @@ const historyUsage = "which history: an ID from list, or " + control.NewestHisto
 // targetFlags registers the flags that choose a state. parse completes target.
 func targetFlags(cmd *cobra.Command, target *restore.Target) (parse func() error) {
 	f := cmd.Flags()
-	f.String(control.FlagUntil, "", "leave out the writes from this time on, such as 2026-03-01T12:00:00Z")
+	f.String(control.FlagUntil, "", "leave out the writes from this time on, such as 2026-03-01T12:00:00Z, or 10m for ten minutes ago")
 	f.BoolVar(&target.BeforeFlush, control.FlagBeforeFlush, false, "stop just before the last FLUSHALL or FLUSHDB")
 	f.StringVar(&target.Backup, control.FlagBackup, "", "restore the backup of this name")
 	f.StringVar(&target.History, control.FlagHistory, "", historyUsage)
@@ -72,7 +72,7 @@ func parseTime(cmd *cobra.Command, name string, to **time.Time) error {
 	if !flag.Changed {
 		return nil
 	}
-	t, err := timestamp.Parse(flag.Value.String())
+	t, err := timestamp.ParseOrAgo(flag.Value.String(), time.Now())
 	if err != nil {
 		return fmt.Errorf("--%s: %w", name, err)
 	}

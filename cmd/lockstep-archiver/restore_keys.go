@@ -8,12 +8,13 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/archive/keyrestore"
+	"github.com/lockstep-db/lockstep/internal/serverflags"
 )
 
 func newRestoreKeysCommand() *cobra.Command {
 	var (
 		read   readFlags
-		secure tlsFlags
+		secure serverflags.TLS
 		job    keyrestore.Job
 	)
 	cmd := &cobra.Command{
@@ -23,13 +24,22 @@ func newRestoreKeysCommand() *cobra.Command {
 	}
 	read.registerOptional(cmd)
 	read.registerSet(cmd)
-	secure.register(cmd, "target")
+	secure.Register(cmd, "target")
 	keyFlags(cmd, &job.Keys)
 	parseTarget := targetFlags(cmd, &job.Target)
 	f := cmd.Flags()
 	into := f.String(control.FlagInto, "", "the primary: redis[s]://[USER[:PASSWORD]@]HOST[:PORT]. The password may be in $"+control.EnvTargetPassword)
 	setAside := f.String(control.FlagSetAside, "",
 		"instead of an archive, take the data that the instance at this `HOST:PORT` has set aside")
+	f.BoolVar(&job.Values, control.FlagValues, false, "show what the first 20 keys held; with --dry-run, before anything is replaced")
+	f.Func(control.FlagAs, "restore the key under this `name`. For several keys, a * in it stands for each key's name, as in 'old:*'",
+		func(name string) error {
+			job.As = name
+			if name == "" { // as from an unset shell variable; it must not mean the live key
+				return errors.New("want a name")
+			}
+			return nil
+		})
 	f.BoolVar(&job.DryRun, control.FlagDryRun, false, "only count what would be done")
 	f.BoolVar(&job.Replace, control.FlagReplace, false, "overwrite keys that exist")
 	f.BoolVar(&job.ShiftTTLs, control.FlagShiftTTLs, false, "give keys and fields the TTL that they had left at that time")
@@ -43,8 +53,8 @@ func newRestoreKeysCommand() *cobra.Command {
 		cmd.MarkFlagsMutuallyExclusive(control.FlagSetAside, ofArchives)
 	}
 	runAsJob(cmd, func([]string) (_ control.Result, err error) {
-		if job.Into, err = parseServer(control.FlagInto, *into, control.EnvTargetPassword); job.Into.TLS {
-			job.TLS, err = secure.config()
+		if job.Into, err = serverflags.Parse(control.FlagInto, *into, control.EnvTargetPassword); job.Into.TLS {
+			job.TLS, err = secure.Config()
 		}
 		if err := cmp.Or(err, parseTarget()); err != nil {
 			return control.Result{}, err

@@ -18,11 +18,12 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/archiver"
 	"github.com/lockstep-db/lockstep/internal/archive/bucket/cloud"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/serverflags"
 )
 
 type runFlags struct {
 	sources             []string
-	tls                 tlsFlags
+	tls                 serverflags.TLS
 	namespace           string
 	to, archive, backup string
 	store               cloud.Options
@@ -40,8 +41,9 @@ func newRunCommand() *cobra.Command {
 		RunE:    func(cmd *cobra.Command, _ []string) error { return r.run(cmd.Context(), logger(cmd)) },
 	}
 	f := cmd.Flags()
-	f.StringArrayVar(&r.sources, "source", nil, "redis[s]://[USER[:PASSWORD]@]HOST[:PORT]; repeat it for fallbacks. The password may be in $"+passwordVariable)
-	r.tls.register(cmd, "source")
+	f.StringArrayVar(&r.sources, "source", nil,
+		"redis[s]://[USER[:PASSWORD]@]HOST[:PORT]; repeat it for fallbacks. The password may be in $"+serverflags.SourcePassword)
+	r.tls.Register(cmd, "source")
 	f.StringVar(&r.namespace, control.FlagNamespace, os.Getenv(control.EnvNamespace), "record this as the source's namespace")
 	f.StringVar(&r.to, control.FlagTo, "", "the location to write")
 	f.StringVar(&r.archive, control.FlagArchive, "default", "the archive within the location; one for each data set")
@@ -79,7 +81,7 @@ func (r *runFlags) run(ctx context.Context, log *slog.Logger) error {
 	}
 	group, ctx := errgroup.WithContext(ctx)
 	if r.listen != "" {
-		config, err := instance.ServerTLS(r.tls.instanceFiles(), func(err error) { log.Warn("keeping the old certificate", "error", err) })
+		config, err := instance.ServerTLS(r.tls.InstanceFiles(), func(err error) { log.Warn("keeping the old certificate", "error", err) })
 		if err != nil {
 			return err
 		}

@@ -10,13 +10,12 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/archiver"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/serverflags"
 	"github.com/lockstep-db/lockstep/internal/timestamp"
 )
 
-const passwordVariable = "LOCKSTEP_SOURCE_PASSWORD"
-
 func (r *runFlags) parse() (o archiver.Options, a control.Assignment, err error) {
-	o = archiver.Options{Interval: r.interval, Namespace: r.namespace, SourceTLS: r.tls.config}
+	o = archiver.Options{Interval: r.interval, Namespace: r.namespace, SourceTLS: r.tls.Config}
 	if r.interval < 100*time.Millisecond || r.interval > 24*time.Hour {
 		return o, a, fmt.Errorf("--interval is %v: want 100ms to 24h", r.interval)
 	}
@@ -35,13 +34,13 @@ func (r *runFlags) parse() (o archiver.Options, a control.Assignment, err error)
 		a.Backups = []control.BackupRequest{{Name: r.backup}}
 	}
 	for _, text := range r.sources {
-		source, err := parseServer("source", text, passwordVariable)
+		source, err := serverflags.Parse("source", text, serverflags.SourcePassword)
 		if err != nil {
 			return o, a, err
 		}
 		a.Sources = append(a.Sources, source)
 	}
-	_, err = r.tls.config()
+	_, err = r.tls.Config()
 	return o, a, err
 }
 

@@ -28,9 +28,11 @@ func newSearchCommand() *cobra.Command {
 	f := cmd.Flags()
 	f.StringSliceVar(&q.Commands, control.FlagCommand, nil, "only these commands, as replicas get them")
 	since := f.String(control.FlagSince, "24h", "where to begin: a time, or a period before the end such as 2h or 7d")
-	f.String(control.FlagUntil, "", "where to end (default: the end of the archive)")
+	f.String(control.FlagUntil, "", "where to end: a time, or a period before now (default: the end of the archive)")
 	f.StringVar(&q.History, control.FlagHistory, "", historyUsage)
 	f.IntVar(&q.Limit, control.FlagLimit, 20, "how many writes to show; all are counted")
+	f.BoolVar(&q.Latest, control.FlagLatest, false, "show the last writes that match instead of the first")
+	f.BoolVar(&q.Values, control.FlagValues, false, "show each write with its arguments; long ones are cut")
 	asJSON := f.Bool(control.FlagJSON, false, "print JSON")
 	cmd.RunE = func(*cobra.Command, []string) error {
 		if err := completeQuery(cmd, &q, *since); err != nil {
@@ -56,9 +58,11 @@ func newSearchCommand() *cobra.Command {
 
 func completeQuery(cmd *cobra.Command, q *restore.Query, since string) error {
 	var isPeriod bool
-	if q.Last, isPeriod = timestamp.ParsePeriod(since); !isPeriod {
+	q.Last, isPeriod = timestamp.ParsePeriod(since)
+	// Two periods count from the same moment: --since 1h --until 10m is fifty minutes long.
+	if !isPeriod || timestamp.IsPeriod(cmd.Flag(control.FlagUntil).Value.String()) {
 		if err := parseTime(cmd, control.FlagSince, &q.Since); err != nil {
-			return fmt.Errorf("%w, or a period such as 2h or 7d", err)
+			return err
 		}
 	}
 	switch err := parseTime(cmd, control.FlagUntil, &q.Until); {

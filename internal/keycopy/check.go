@@ -22,7 +22,7 @@ func Check(ctx context.Context, o Options) (*Report, error) {
 	c := &checker{job: &job{Options: o}, report: &Report{FromFile: isFile(o.From)}}
 	var err error
 	if c.report.FromFile {
-		err = c.checkFile(ctx)
+		err = readFile(ctx, c.From, c.fileVisitor())
 	} else {
 		err = c.checkServers(ctx)
 	}
@@ -35,8 +35,8 @@ type checker struct {
 	report *Report
 }
 
-func (c *checker) checkFile(ctx context.Context) error {
-	return readFile(ctx, c.From, fileVisitor{
+func (c *checker) fileVisitor() fileVisitor {
+	return fileVisitor{
 		entry: func(db int, e store.Entry) error {
 			c.count(db, e)
 			return nil
@@ -44,7 +44,7 @@ func (c *checker) checkFile(ctx context.Context) error {
 		library:     c.checkLibrary,
 		unsupported: func(db int, what *rdb.UnsupportedTypeError) { c.report.lacks(what.What, db, what.Key) },
 		warn:        func(text string) { c.warn("%s", text) },
-	})
+	}
 }
 
 func (c *checker) count(db int, e store.Entry) {

@@ -44,6 +44,7 @@ func (c *checker) checkCommands(ctx context.Context, shard *end) error {
 		c.report.unchecked("the commands in use, because %v does not answer INFO commandstats: allow +info", shard)
 		return nil
 	}
+	c.report.CommandsInUse = max(c.report.CommandsInUse, len(calls))
 	client := shard.client(0)
 	defer client.Close()
 	names, known := slices.Sorted(maps.Keys(calls)), knownCommands()

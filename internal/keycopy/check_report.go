@@ -20,6 +20,7 @@ type Report struct {
 	Libraries    []Library // that Lockstep cannot load
 	Warnings     []string
 
+	CommandsInUse   int      // by the statistics of the shard that has the most
 	Unchecked       []string // what the source has refused to show, each with its remedy
 	CommandsUnknown bool     // the commands in use are among that
 	Notes           []string // what no permission would show
@@ -184,11 +185,18 @@ func (c Command) describe(b *strings.Builder, remark string) {
 	fmt.Fprintf(b, "  %s (calls: %d%s)\n", name[1:len(name)-1], c.Calls, remark)
 }
 
+// PodSize returns the memory limit and the volume that a pod needs for the keys, as quantities of Kubernetes.
+func (r *Report) PodSize() (memory, volume string) {
+	pod := podFor(r.Bytes)
+	return quantity(pod.limit), fmt.Sprint((3*pod.data+1023)/1024, "Gi")
+}
+
 func (r *Report) describeMemory(b *strings.Builder) {
 	pod := podFor(r.Bytes)
+	memory, volume := r.PodSize()
 	fmt.Fprintf(b, "Memory: the keys take about %dMi in Lockstep.\n", mebibytes(r.Bytes))
-	fmt.Fprintf(b, "  Give each pod a memory limit of at least %s (maxmemory: %dMi) and a volume of %dGi, and more for growth.\n",
-		quantity(pod.limit), pod.data, (3*pod.data+1023)/1024)
+	fmt.Fprintf(b, "  Give each pod a memory limit of at least %s (maxmemory: %dMi) and a volume of %s, and more for growth.\n",
+		memory, pod.data, volume)
 	if 32*mebibytes(r.LargestBytes) > pod.limit {
 		fmt.Fprintf(b, "  The largest key, %v, takes %dMi. A value above a 32nd of the limit needs headroom while it is written.\n",
 			r.Largest, mebibytes(r.LargestBytes))

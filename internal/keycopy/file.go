@@ -51,6 +51,7 @@ func (s *scratch) entry() (store.Entry, bool) { return s.keyspace.DB(0).Find(s.k
 
 // fileVisitor gets what an RDB file holds. An entry is valid only during the call.
 type fileVisitor struct {
+	next        func(db int, key []byte) // before the value of that key is loaded; may be nil
 	entry       func(db int, e store.Entry) error
 	library     func(source string)
 	unsupported func(db int, what *rdb.UnsupportedTypeError)
@@ -72,6 +73,10 @@ func readFile(ctx context.Context, path string, visit fileVisitor) error {
 		return err
 	}
 	defer file.Close()
+	return readOpenFile(ctx, file, visit)
+}
+
+func readOpenFile(ctx context.Context, file *os.File, visit fileVisitor) error {
 	w := fileWalk{fileVisitor: visit, value: newScratch()}
 	defer w.value.close()
 	r := rdb.NewReader(file)
@@ -89,7 +94,7 @@ func readFile(ctx context.Context, path string, visit fileVisitor) error {
 			err = w.take(&rec)
 		}
 		if err != nil {
-			return fmt.Errorf("%s: %w", path, err)
+			return fmt.Errorf("%s: %w", file.Name(), err)
 		}
 	}
 	return context.Cause(ctx)
@@ -119,6 +124,9 @@ func (w *fileWalk) take(rec *rdb.Record) error {
 			return err
 		}
 		w.db, w.pending = rec.DB, true
+		if w.next != nil {
+			w.next(rec.DB, rec.Key)
+		}
 		return w.ofKey(w.value.begin(rec.Key, &rec.Value, rec.ExpireAt))
 	case rec.Kind == rdb.KindEntry:
 		return w.flush()

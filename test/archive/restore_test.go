@@ -212,7 +212,7 @@ func TestBadFlagsAreExplainedWithoutSecrets(t *testing.T) {
 	t.Parallel()
 	l, source := newDirectory(t), startServer(t)
 	for flag, want := range map[string]string{
-		"--source=redis://:hunter2/x@" + source.Addr: "percent-encoded",
+		"--source=redis://:hunter2%x@" + source.Addr: "percent-encoded",
 		"--to=file://key:hunter2@/dir":               "credentials",
 		"--to=file://" + l.url + "?secret=hunter2":   "unknown parameter",
 		"--schedule=0 0 30 2 *":                      "never comes",

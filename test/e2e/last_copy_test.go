@@ -270,7 +270,7 @@ func TestBackupOfEarlierClustersIsFound(t *testing.T) {
 	c.recreate(true, func(lc *v1alpha1.LockstepCluster) { lc.Spec = spec })
 	eventually(t, settle, "a warning of the earlier archive", func() (bool, string) { return len(c.events("ArchiveWarning")) > 0, fmt.Sprint(c.get().Status.Backup) })
 	c.succeeds("archives git", "(?s)(parent .*){3}")
-	c.succeeds("restore-keys git --match * --until "+before, "restored 1 keys")
+	c.succeeds("restore-keys git --match * --until "+before, "restored 1 key of")
 	c.succeeds("cli git --db 20 GET lives", "^3\n")
 
 	t.Chdir(t.TempDir())

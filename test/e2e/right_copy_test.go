@@ -64,7 +64,7 @@ func TestLeftoversOfADisputeKeepTheRightCopyAndARepairIsUndone(t *testing.T) {
 	if events := c.events("DataSetAside"); len(events) != 1 {
 		t.Errorf("the events about replaced data are %q", events)
 	}
-	c.succeeds("restore-keys demo --set-aside "+right+" --match key:7 --replace", "restored 1 keys")
+	c.succeeds("restore-keys demo --set-aside "+right+" --match key:7 --replace", "restored 1 key of")
 	c.succeeds("cli demo -- GET key:7", "^only on the primary\n")
 }
 

@@ -205,7 +205,7 @@ func TestSizingGivesOlderDataTheMemoryItNeeds(t *testing.T) {
 		c.rewriteAOFs() // the fourth pod keeps its memory while its AOF has the deleted keys
 		c.waitLimit(small, 110)
 		c.waitReady()
-		c.succeeds("restore-keys "+c.name+" --before-flush --match key:7", `(?s)Starting again with.*restored 1 keys`)
+		c.succeeds("restore-keys "+c.name+" --before-flush --match key:7", `(?s)Starting again with.*restored 1 key of`)
 	})
 	t.Run("a cluster that is created again", func(t *testing.T) {
 		c := newCluster(t, "again", manifest(4, "1Gi"))

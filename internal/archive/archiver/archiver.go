@@ -9,6 +9,8 @@
 //	base.go       takes snapshots over a second connection; provenance.go records their lineage
 //	audit.go      notices what the store has lost
 //	retention.go  deletes what has expired
+//
+// recording.go writes an archive without any of them, from what a trial has received.
 package archiver
 
 import (

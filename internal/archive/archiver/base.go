@@ -13,8 +13,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/archive/uplink"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
-	"github.com/lockstep-db/lockstep/server/replication"
 	"github.com/lockstep-db/lockstep/server/snapshot"
 )
 
@@ -88,7 +88,7 @@ func (a *Archiver) takeBase(ctx context.Context, job baseJob) (began bool, failu
 			if base, err = a.beginBase(ctx, l, source, job); err == nil {
 				return true, a.storeBase(ctx, l, base, job)
 			}
-			l.close()
+			l.Close()
 		}
 		failures = errors.Join(failures, fmt.Errorf("%s: %w", source.Address, err))
 	}
@@ -97,9 +97,9 @@ func (a *Archiver) takeBase(ctx context.Context, job baseJob) (began bool, failu
 
 var errOtherHistory = errors.New("its replication ID is not the one being archived")
 
-func (a *Archiver) beginBase(ctx context.Context, l *link, source control.Source, job baseJob) (archive.Base, error) {
+func (a *Archiver) beginBase(ctx context.Context, l *uplink.Link, source control.Source, job baseJob) (archive.Base, error) {
 	base := archive.Base{Timeline: job.timeline, Nonce: rand.Uint32(), Named: job.request.Name != ""}
-	switch info, after := l.info, job.request.After; {
+	switch info, after := l.Info, job.request.After; {
 	case info == nil:
 	case info.Primary && !job.SnapshotOnPrimary:
 		return base, errors.New("it is the primary, and bases are taken from replicas")
@@ -108,22 +108,17 @@ func (a *Archiver) beginBase(ctx context.Context, l *link, source control.Source
 	case info.ID == after.ID && info.Offset < after.Offset:
 		return base, errors.New("it has not caught up with the request")
 	}
-	if _, err := l.call("REPLCONF", "rdb-only", "1"); err != nil {
-		return base, err
-	}
-	step, err := l.psync("?", -1)
+	id, offset, err := l.AskForSnapshot()
 	switch {
 	case err != nil:
 		return base, err
-	case step.Event != replication.FullResync || step.Offset < 0:
-		return base, fmt.Errorf("it refused a snapshot: %s", step.Warning)
-	case job.timeline != nil && step.ID != job.timeline.ID:
+	case job.timeline != nil && id != job.timeline.ID:
 		return base, errOtherHistory
 	}
-	base.Offset = step.Offset
+	base.Offset = offset
 	if base.Time, err = a.streamTime(ctx, source); err == nil && job.timeline == nil {
 		// The base's time is an upper bound, and must not delay the timestamps that follow.
-		base.Timeline = a.beginTimeline(l, step.ID, "", archive.Mark{Offset: base.Offset, Time: base.Time - streamclock.Tick})
+		base.Timeline = a.beginTimeline(l, id, "", archive.Mark{Offset: base.Offset, Time: base.Time - streamclock.Tick})
 	}
 	return base, err
 }
@@ -134,15 +129,15 @@ func (a *Archiver) streamTime(ctx context.Context, source control.Source) (int64
 	if err != nil {
 		return 0, err
 	}
-	defer l.close()
-	if l.info != nil && l.info.Time != 0 {
-		return l.info.Time, nil
+	defer l.Close()
+	if l.Info != nil && l.Info.Time != 0 {
+		return l.Info.Time, nil
 	}
 	return time.Now().UnixMilli() + 1, nil
 }
 
 // storeBase uploads the snapshot that l is sending, reads it back, and completes it. It closes l.
-func (a *Archiver) storeBase(ctx context.Context, l *link, base archive.Base, job baseJob) error {
+func (a *Archiver) storeBase(ctx context.Context, l *uplink.Link, base archive.Base, job baseJob) error {
 	request := job.request
 	a.Log.Info("taking a base", "offset", base.Offset, "name", request.Name)
 	a.locked(func() { a.wanted = base.Offset })
@@ -152,8 +147,8 @@ func (a *Archiver) storeBase(ctx context.Context, l *link, base archive.Base, jo
 	parts.uploads, parts.ctx = errgroup.WithContext(ctx)
 	parts.uploads.SetLimit(parallelParts)
 	buffer := bufio.NewWriterSize(parts, archive.MaxPayload)
-	err := l.copySnapshot(buffer)
-	l.close()
+	err := l.CopySnapshot(buffer)
+	l.Close()
 	if err == nil {
 		err = buffer.Flush()
 	}
@@ -169,8 +164,8 @@ func (a *Archiver) storeBase(ctx context.Context, l *link, base archive.Base, jo
 	}
 	m := archive.Manifest{Name: request.Name, UID: request.UID, Parts: parts.count, Bytes: parts.bytes, Keys: contents.Keys, DB: contents.Position.DB,
 		Ledger: contents.Ledger, Provenance: provenance}
-	if l.info != nil {
-		m.MemoryBytes = l.info.MemoryBytes
+	if l.Info != nil {
+		m.MemoryBytes = l.Info.MemoryBytes
 	}
 	if err := a.retryStore(ctx, func() error { return a.Archive.WriteManifest(ctx, base, m) }); err != nil {
 		return err

@@ -10,14 +10,22 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/archive/uplink"
 	"github.com/lockstep-db/lockstep/internal/lineage"
 	"github.com/lockstep-db/lockstep/server/replication"
 )
 
 var errCannotContinue = errors.New("its backlog does not reach the end of the archive")
 
+// answerTimeout is how long a source may be silent while another could be tried.
+const answerTimeout = 3 * time.Second
+
 // stallTimeout is how long a source may have to buffer the stream for a slow store.
 const stallTimeout = 2 * time.Second
+
+func (a *Archiver) dial(ctx context.Context, source control.Source) (*uplink.Link, error) {
+	return uplink.Dialer{TLS: a.SourceTLS, Timeout: answerTimeout}.Dial(ctx, source)
+}
 
 func (a *Archiver) follow(ctx context.Context) {
 	defer close(a.uploads)
@@ -47,7 +55,7 @@ func (a *Archiver) followAny(ctx context.Context, sources []control.Source, time
 		a.report(&a.status.SourceError, "replication", nil)
 		a.locked(func() { a.status.Source = source.Address })
 		err = a.receive(ctx, l, s, sources)
-		l.close()
+		l.Close()
 		a.locked(func() { a.status.Source, a.received, a.writesEnd = "", s.whole, s.writesEnd })
 		a.report(&a.status.SourceError, "replication", cmp.Or(ctx.Err(), err))
 		if s.hasUnits() {
@@ -64,26 +72,26 @@ func (a *Archiver) followAny(ctx context.Context, sources []control.Source, time
 }
 
 // resume connects to a source, and begins a timeline if the replication ID has changed.
-func (a *Archiver) resume(ctx context.Context, source control.Source, t *archive.Timeline, at archive.Mark) (_ *link, _ *segmenter, err error) {
+func (a *Archiver) resume(ctx context.Context, source control.Source, t *archive.Timeline, at archive.Mark) (_ *uplink.Link, _ *segmenter, err error) {
 	l, err := a.dial(ctx, source)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer func() {
 		if err != nil {
-			l.close()
+			l.Close()
 		}
 	}()
-	from, err := archive.ResumePoint(l.info, t, at.Offset)
+	from, err := archive.ResumePoint(l.Info, t, at.Offset)
 	if err != nil {
 		return nil, nil, err
 	}
-	step, err := l.psync(from.ID, from.Offset+1)
+	step, err := l.PSync(from.ID, from.Offset+1)
 	if err != nil {
 		return nil, nil, err
 	}
 	if step.Event != replication.Continue {
-		if l.info != nil && archive.Judge(l.info, t, at.Offset).Relation == lineage.Unrelated {
+		if l.Info != nil && archive.Judge(l.Info, t, at.Offset).Relation == lineage.Unrelated {
 			return nil, nil, fmt.Errorf("%w: its history is unrelated to %.12s, which stays restorable", errCannotContinue, t.ID)
 		}
 		return nil, nil, errCannotContinue
@@ -92,7 +100,7 @@ func (a *Archiver) resume(ctx context.Context, source control.Source, t *archive
 	a.locked(func() { writesEnd = a.writesEnd })
 	if from.Offset < writesEnd {
 		a.Log.Warn("the source lacks archived writes, which stay restorable as an abandoned branch",
-			"source", archive.Judge(l.info, t, at.Offset).String(), "history", t.ID, "until", archive.Time(at.Time))
+			"source", archive.Judge(l.Info, t, at.Offset).String(), "history", t.ID, "until", archive.Time(at.Time))
 	}
 	at.Offset, writesEnd = from.Offset, min(writesEnd, from.Offset)
 	if id := cmp.Or(step.ID, from.ID); id != t.ID {
@@ -105,38 +113,38 @@ func (a *Archiver) resume(ctx context.Context, source control.Source, t *archive
 	return l, &segmenter{
 		timeline: t, interval: a.Interval, buffer: make([]byte, 0, archive.MaxPayload),
 		from: at.Offset, whole: at, writesEnd: writesEnd,
-		clocked: l.info != nil && l.info.Time != 0, scanner: scanner{foreign: l.info == nil},
+		clocked: l.Info != nil && l.Info.Time != 0, scanner: scanner{foreign: l.Info == nil},
 	}, nil
 }
 
-func (a *Archiver) beginTimeline(l *link, id, parent string, at archive.Mark) *archive.Timeline {
+func (a *Archiver) beginTimeline(l *uplink.Link, id, parent string, at archive.Mark) *archive.Timeline {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.generation++
 	a.timeline, a.received = &archive.Timeline{Generation: a.generation, ID: id, Start: at.Offset, Parent: parent}, at
 	a.writesEnd = at.Offset
-	if l.info != nil {
-		a.timeline.Epoch = l.info.Epoch
+	if l.Info != nil {
+		a.timeline.Epoch = l.Info.Epoch
 	}
 	return a.timeline
 }
 
 // receive reads the stream until the link fails, the sources change or ctx ends.
-func (a *Archiver) receive(ctx context.Context, l *link, s *segmenter, sources []control.Source) error {
-	l.stop() // after ctx has ended, the socket may still hold writes
+func (a *Archiver) receive(ctx context.Context, l *uplink.Link, s *segmenter, sources []control.Source) error {
+	l.Detach() // after ctx has ended, the socket may still hold writes
 	var acknowledged, probed time.Time
 	heard, running := time.Now(), time.Now()
 	for !a.reassigned(sources) {
 		stopping := ctx.Err() != nil
-		if err := l.conn.SetReadDeadline(time.Now().Add(pollInterval)); err != nil {
+		if err := l.Conn.SetReadDeadline(time.Now().Add(pollInterval)); err != nil {
 			return err
 		}
-		n, err := l.in.Read(s.space())
+		n, err := l.In.Read(s.space())
 		now := time.Now()
 		if n > 0 {
 			heard, err = now, s.received(n, now)
 		}
-		if err != nil && (!errors.Is(err, os.ErrDeadlineExceeded) || now.Sub(heard) > silenceTimeout) {
+		if err != nil && (!errors.Is(err, os.ErrDeadlineExceeded) || now.Sub(heard) > uplink.SilenceTimeout) {
 			return fmt.Errorf("receive the stream: %w", err)
 		}
 		if len(sources) > 1 && !stopping && min(now.Sub(heard), now.Sub(probed)) > answerTimeout {
@@ -155,26 +163,26 @@ func (a *Archiver) receive(ctx context.Context, l *link, s *segmenter, sources [
 		}
 		if now.Sub(acknowledged) >= time.Second {
 			acknowledged = now
-			_ = l.acknowledge(s.whole.Offset) // the next read fails too, after what has arrived
+			_ = l.Acknowledge(s.whole.Offset) // the next read fails too, after what has arrived
 		}
 	}
 	return nil
 }
 
 // checkIdle tells a source without writes from one that is lost, since heartbeats can be 10 s apart.
-func (a *Archiver) checkIdle(ctx context.Context, l *link, received int64) error {
-	probe, err := a.dial(ctx, l.source)
+func (a *Archiver) checkIdle(ctx context.Context, l *uplink.Link, received int64) error {
+	probe, err := a.dial(ctx, l.Source)
 	if err != nil {
 		return err
 	}
-	probe.close()
-	if probe.info == nil || probe.info.Offset == received {
+	probe.Close()
+	if probe.Info == nil || probe.Info.Offset == received {
 		return nil
 	}
-	if err := l.conn.SetReadDeadline(time.Now().Add(time.Second)); err != nil {
+	if err := l.Conn.SetReadDeadline(time.Now().Add(time.Second)); err != nil {
 		return err
 	}
-	_, err = l.in.Peek(1)
+	_, err = l.In.Peek(1)
 	return err
 }
 
@@ -193,7 +201,7 @@ func (a *Archiver) advance(s *segmenter) (awaited bool) {
 }
 
 // enqueue hands a segment to the uploader, and reports whether the link is still open.
-func (a *Archiver) enqueue(l *link, u upload) bool {
+func (a *Archiver) enqueue(l *uplink.Link, u upload) bool {
 	if u.index.Unsupported != nil {
 		a.noteUnsupported(u)
 	}
@@ -202,7 +210,7 @@ func (a *Archiver) enqueue(l *link, u upload) bool {
 		u.index.NoBaseYet = a.noBaseYet
 	})
 	hangUp := time.AfterFunc(stallTimeout, func() {
-		l.close()
+		l.Close()
 		a.locked(func() { a.status.Source = "" })
 	})
 	a.uploads <- u

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
@@ -19,19 +18,19 @@ func (a *Archiver) trace(ctx context.Context, assignment control.Assignment, id 
 		if err != nil {
 			continue // less is recorded, so a restore asks more
 		}
-		if l.info != nil {
-			if _, related := l.info.Shared(id, 0); related {
-				p.Traced = p.Traced || l.info.Primary
-				for _, ancestor := range l.info.Ancestors {
+		if l.Info != nil {
+			if _, related := l.Info.Shared(id, 0); related {
+				p.Traced = p.Traced || l.Info.Primary
+				for _, ancestor := range l.Info.Ancestors {
 					p.Ancestors = append(p.Ancestors, ancestor.ID)
 				}
 			}
 		}
 		// Only a managed server has an epoch, and the operator archives all shards of its set.
-		if l.info == nil || (l.info.Epoch == 0 && assignment.Set.Name == "") {
-			p.Shard = p.Shard || l.isShard()
+		if l.Info == nil || (l.Info.Epoch == 0 && assignment.Set.Name == "") {
+			p.Shard = p.Shard || l.IsShard()
 		}
-		l.close()
+		l.Close()
 	}
 	slices.Sort(p.Ancestors)
 	p.Ancestors = slices.Compact(p.Ancestors)
@@ -51,26 +50,6 @@ func (a *Archiver) warnOfShard(p archive.Provenance) {
 		warning = "the source is one shard of a Redis Cluster or of a fixed map, so the archive lacks the keys of the others: run an archiver with its own --archive for each shard"
 	}
 	a.warn(warnShard, warning)
-}
-
-// isShard asks by HELLO, which needs no permission. It leaves the rest of the reply unread.
-func (l *link) isShard() bool {
-	reply, err := l.call("HELLO")
-	if err != nil || !strings.HasPrefix(reply, "*") {
-		return false
-	}
-	var words []string
-	for range 64 { // "mode" is the fifth field
-		line, err := l.line(answerTimeout)
-		if err != nil {
-			break
-		}
-		words = append(words, strings.TrimSpace(string(line)))
-		if n := len(words); n > 2 && words[n-3] == "mode" { // with the value's length between them
-			return words[n-1] == "cluster"
-		}
-	}
-	return false
 }
 
 // lookForParent warns if a new archive began beside earlier ones of its namespace, with the data of none.

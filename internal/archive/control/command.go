@@ -109,10 +109,14 @@ const (
 	FlagCommand = "command" // search: a command's name; may be repeated
 	FlagSince   = "since"   // search: RFC 3339, or a duration before the archive's end
 	FlagLimit   = "limit"   // search: how many writes to show
+	FlagLatest  = "latest"  // search: show the last writes that match instead of the first
+	// FlagValues shows users' values, which then stand in the pod's log: the arguments of writes, or what the keys held.
+	FlagValues = "values"
 
 	FlagInto      = "into" // redis[s]://[USER@]HOST:PORT of the primary; FlagTLSDir applies
 	FlagDryRun    = "dry-run"
 	FlagReplace   = "replace"    // overwrites keys that exist
+	FlagAs        = "as"         // the keys' new name, in which a * stands for the old one
 	FlagShiftTTLs = "shift-ttls" // gives each key the TTL that it had left at the target
 	// FlagAllowEviction sends keys although they do not fit below the server's maxmemory.
 	FlagAllowEviction = "allow-eviction"

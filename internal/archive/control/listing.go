@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
+
+	"github.com/lockstep-db/lockstep/internal/plural"
 )
 
 // TimeFormat is how times are printed, in UTC. FlagUntil takes it.
@@ -93,13 +96,16 @@ func (l Listing) Print(w io.Writer) {
 type Findings struct {
 	Archive  string    `json:"archive"`
 	Searched Range     `json:"searched"`
-	Writes   []Write   `json:"writes"` // the first that match, up to FlagLimit
+	Writes   []Write   `json:"writes"`           // the first that match, up to FlagLimit
+	Latest   bool      `json:"latest,omitempty"` // Writes are the last that match instead
 	Total    int64     `json:"total"`
-	Last     time.Time `json:"last,omitzero"` // of the last that matches
+	First    time.Time `json:"first,omitzero"`   // of the first that matches
+	Last     time.Time `json:"last,omitzero"`    // of the last that matches
+	AtLast   int64     `json:"atLast,omitempty"` // how many of the matching writes have that time
 	Warnings []string  `json:"warnings,omitempty"`
 }
 
-// Write is a command in the log, without its values. A restore until its time does not have it.
+// Write is a command in the log. A restore until its time does not have it.
 type Write struct {
 	Time    time.Time `json:"time,omitzero"`   // unknown only for a lost write
 	Shard   string    `json:"shard,omitempty"` // with FlagSet
@@ -107,6 +113,8 @@ type Write struct {
 	Command string    `json:"command"`
 	// Keys are the first few that match. One with spaces or unprintable bytes is quoted, as in Go.
 	Keys []string `json:"keys,omitempty"`
+	// Arguments follow the command's name, with FlagValues. They are quoted like Keys, and cut if they are long or many.
+	Arguments []string `json:"arguments,omitempty"`
 }
 
 // String is the write's line in a listing.
@@ -115,7 +123,11 @@ func (w Write) String() string {
 	if w.Time.IsZero() {
 		at = fmt.Sprintf("%-*s", len(at), "unknown time")
 	}
-	return fmt.Sprintf("%s  %s  %s %s", at, cmp.Or(w.Shard, fmt.Sprint("db ", w.DB)), w.Command, strings.Join(w.Keys, " "))
+	words := w.Keys
+	if len(w.Arguments) > 0 {
+		words = w.Arguments
+	}
+	return fmt.Sprintf("%s  %s  %s %s", at, cmp.Or(w.Shard, fmt.Sprint("db ", w.DB)), w.Command, strings.Join(words, " "))
 }
 
 // Print writes the findings for people.
@@ -123,11 +135,72 @@ func (f Findings) Print(w io.Writer) {
 	for _, write := range f.Writes {
 		fmt.Fprintln(w, write)
 	}
-	fmt.Fprintf(w, "%d writes match in archive %s between %s and %s.\n", f.Total, f.Archive, stamp(f.Searched.From), stamp(f.Searched.To))
+	fmt.Fprintf(w, "%s in archive %s between %s and %s.\n",
+		plural.Of(f.Total, "write matches", "writes match"), f.Archive, stamp(f.Searched.From), stamp(f.Searched.To))
 	if len(f.Writes) > 0 {
-		fmt.Fprintf(w, "The first %d are shown; the last was at %s. For the state before them, use --until %s\n", len(f.Writes), stamp(f.Last), stamp(f.Writes[0].Time))
+		f.printOptions(w)
+		f.printAdvice(w)
 	}
 	for _, warning := range f.Warnings {
 		fmt.Fprintf(w, "warning: %s\n", warning)
+	}
+}
+
+// printOptions names the flags that would show more.
+func (f Findings) printOptions(w io.Writer) {
+	if shown := int64(len(f.Writes)); shown < f.Total {
+		which, other := "first", fmt.Sprintf(", and --%s the last ones", FlagLatest)
+		if f.Latest {
+			which, other = "last", ""
+		}
+		are := fmt.Sprint(shown, " are")
+		if shown == 1 {
+			are = "one is"
+		}
+		fmt.Fprintf(w, "Only the %s %s shown; --%s shows more%s.\n", which, are, FlagLimit, other)
+	}
+	if !slices.ContainsFunc(f.Writes, func(write Write) bool { return len(write.Arguments) > 0 }) {
+		fmt.Fprintf(w, "To see what was written, add --%s.\n", FlagValues)
+	}
+}
+
+// printAdvice offers two times. An overwritten key needs the one before the last write, and a mass deletion the one before the first.
+func (f Findings) printAdvice(w io.Writer) {
+	switch {
+	case f.Total == 1:
+		fmt.Fprintf(w, "For the state before it, use --until %s\n", stamp(f.First))
+		return
+	case f.AtLast == f.Total:
+		fmt.Fprintln(w, "They have the same time, so no restore can part them.")
+	case f.AtLast == 1:
+		fmt.Fprintf(w, "For the state before the last write, use --until %s\n", stamp(f.Last))
+	default:
+		fmt.Fprintf(w, "For the state before the last %d writes, which have the same time, use --until %s\n", f.AtLast, stamp(f.Last))
+	}
+	fmt.Fprintf(w, "For the state before all of them, use --until %s\n", stamp(f.First))
+}
+
+// Count adds n writes that have the same time. They may come in any order.
+func (f *Findings) Count(at time.Time, n int64) {
+	if f.Total == 0 || at.Before(f.First) {
+		f.First = at
+	}
+	if at.After(f.Last) {
+		f.Last, f.AtLast = at, 0
+	}
+	if at.Equal(f.Last) {
+		f.AtLast += n
+	}
+	f.Total += n
+}
+
+// Cut keeps only so many writes: the first ones, or the last ones if Latest is set.
+func (f *Findings) Cut(limit int) {
+	switch surplus := len(f.Writes) - limit; {
+	case surplus <= 0:
+	case f.Latest:
+		f.Writes = f.Writes[surplus:]
+	default:
+		f.Writes = f.Writes[:limit]
 	}
 }

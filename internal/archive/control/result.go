@@ -51,8 +51,9 @@ type Result struct {
 	Namespace string `json:"namespace,omitempty"` // of the archive, if it was recorded
 	// BaseKeys counts the keys of the base, to which the log was added.
 	BaseKeys int64      `json:"baseKeys,omitempty"`
-	Flush    *Flush     `json:"flush,omitempty"` // that FlagBeforeFlush has chosen
-	Keys     *KeyCounts `json:"keys,omitempty"`  // of restore-keys
+	Flush    *Flush     `json:"flush,omitempty"`  // that FlagBeforeFlush has chosen
+	Keys     *KeyCounts `json:"keys,omitempty"`   // of restore-keys
+	Values   []Value    `json:"values,omitempty"` // of the first keys of restore-keys, with FlagValues
 	Plan     *Plan      `json:"plan,omitempty"`
 	// MemoryBytes is about how much memory the data needs, with the outcome NeedsMemory.
 	MemoryBytes int64 `json:"memoryBytes,omitempty"`
@@ -70,6 +71,17 @@ type KeyCounts struct {
 	Evicted int64 `json:"evicted,omitempty"`
 }
 
+// Value is what a key held at the target, spelled for a terminal and cut if it is long.
+type Value struct {
+	DB    int    `json:"db"`
+	Key   string `json:"key"`
+	Type  string `json:"type"`
+	Value string `json:"value"`
+}
+
+// String is the value's line in a listing.
+func (v Value) String() string { return fmt.Sprintf("db %d  %s  %s  %s", v.DB, v.Key, v.Type, v.Value) }
+
 // maxResult is the kubelet's limit on a termination message, in a pod of up to six containers.
 const maxResult = 2048
 
@@ -79,6 +91,7 @@ const minText = 160
 // Encode returns r as JSON, with its texts shortened to fit a termination message.
 func (r Result) Encode() ([]byte, error) {
 	r.Warnings = slices.Clone(r.Warnings)
+	r.Values = nil // whoever may list pods can read the message
 	for {
 		encoded, err := json.Marshal(r)
 		if err != nil || len(encoded) <= maxResult {

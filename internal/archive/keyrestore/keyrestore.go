@@ -22,7 +22,9 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/archive/preview"
 	"github.com/lockstep-db/lockstep/internal/archive/restore"
+	"github.com/lockstep-db/lockstep/internal/plural"
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server"
 	"github.com/lockstep-db/lockstep/server/dataset"
@@ -44,6 +46,11 @@ type Job struct {
 	Into control.Source
 	TLS  *tls.Config // nil: none
 
+	// As is the name that keys get, in which the first * stands for their own; empty: they keep it.
+	As string
+	// Values has the result show what the first keys held.
+	Values bool
+
 	DryRun    bool
 	Replace   bool // keys that exist
 	ShiftTTLs bool // by the time that has passed since the target
@@ -53,6 +60,9 @@ type Job struct {
 
 // Run may be interrupted and repeated. Once it has begun to send, the result has its counts also after a failure.
 func (j Job) Run(ctx context.Context) (control.Result, error) {
+	if err := j.checkNames(); err != nil {
+		return control.Result{}, err
+	}
 	taken, err := j.checkServer(ctx) // before a download that may take long
 	if err != nil {
 		return control.Result{}, fmt.Errorf("connect to %s: %w", j.Into.Address, err)
@@ -71,7 +81,8 @@ func (j Job) Run(ctx context.Context) (control.Result, error) {
 	var result control.Result
 	for _, part := range parts {
 		s.archived = part.Slots
-		if len(part.Slots.Intersect(taken)) > 0 && err == nil {
+		mayHaveKeys := len(part.Slots.Intersect(taken)) > 0 || j.As != "" // a new name has another slot
+		if mayHaveKeys && err == nil {
 			err = s.sendPart(ctx, part, &result)
 		}
 	}
@@ -86,13 +97,13 @@ func (s *sender) report(ctx context.Context, result control.Result, failure erro
 	matched := s.counts != (control.KeyCounts{})
 	evicted, err := s.countEvictions(ctx)
 	s.counts.Evicted = evicted
-	result.Keys, result.Message = &s.counts, s.summary(result)
+	result.Keys, result.Values, result.Message = &s.counts, s.values, s.summary(result)
 	result.Warnings = append(result.Warnings, s.warnings...)
 	if s.taken.Len() < slots.Count {
 		result.Message += fmt.Sprintf("; only keys of the %d slots that this shard serves", s.taken.Len())
 	}
 	if s.refused > 0 {
-		err = errors.Join(err, fmt.Errorf("the server refused %d keys, first %w", s.refused, s.firstRefusal))
+		err = errors.Join(err, fmt.Errorf("the server refused %s, first %w", plural.Of(s.refused, "key", "keys"), s.firstRefusal))
 	}
 	if evicted > 0 && !s.AllowEviction && failure == nil {
 		err = errors.Join(err, errors.New("the server has reached its maxmemory"))
@@ -117,8 +128,9 @@ func (s *sender) elsewhereText() string {
 	if s.elsewhere == 0 || s.From.Set != "" {
 		return ""
 	}
-	return fmt.Sprintf("%d matching keys are in slots that %s does not serve: repeat the command for the primaries of the other shards, or give kubectl lockstep the set's name",
-		s.elsewhere, s.Into.Address)
+	return fmt.Sprintf("%s in slots that %s does not serve: "+
+		"repeat the command for the primaries of the other shards, or give kubectl lockstep the set's name",
+		plural.Of(s.elsewhere, "matching key is", "matching keys are"), s.Into.Address)
 }
 
 // sendPart loads the data of one archive, sends its keys, and adds the archive to result.
@@ -172,31 +184,37 @@ func (s *sender) matches(e store.Entry) bool {
 }
 
 // chosen reports whether a key matches, and belongs on this server.
-func (s *sender) chosen(e store.Entry) bool { return s.matches(e) && s.taken.Has(slots.Of(e.Key())) }
+func (s *sender) chosen(e store.Entry) bool { return s.matches(e) && s.belongsHere(e) }
+
+func (s *sender) belongsHere(e store.Entry) bool { return s.taken.Has(slots.Of(s.nameOf(e.Key()))) }
 
 func (s *sender) summary(r control.Result) string {
 	verb, c := "restored", s.counts
 	if s.DryRun {
 		verb = "dry run: would restore"
 	}
-	text := fmt.Sprintf("%s %d keys of %s as of %s", verb, c.Created+c.Replaced, s.origin, archive.FormatTime(s.asOf))
+	text := fmt.Sprintf("%s %s of %s as of %s", verb, plural.Of(c.Created+c.Replaced, "key", "keys"), s.origin, archive.FormatTime(s.asOf))
 	if r.Flush != nil {
 		text += ", just before a " + r.Flush.Command
 	}
 	if len(s.examples) > 0 {
-		text += ", such as " + strings.Join(s.examples, ", ")
+		introduction := ", such as "
+		if int64(len(s.examples)) == c.Created+c.Replaced {
+			introduction = ": "
+		}
+		text += introduction + strings.Join(s.examples, ", ")
 	}
 	if c.Replaced > 0 {
-		text += fmt.Sprintf("; %d of them replace existing keys", c.Replaced)
+		text += "; " + plural.Of(c.Replaced, "replaces an existing key", "of them replace existing keys")
 	}
 	if c.Kept > 0 {
-		text += fmt.Sprintf("; %d exist and are kept (see --%s)", c.Kept, control.FlagReplace)
+		text += fmt.Sprintf("; %s (see --%s)", plural.Of(c.Kept, "exists and is kept", "exist and are kept"), control.FlagReplace)
 	}
 	if c.Expired > 0 {
-		text += fmt.Sprintf("; %d have expired since (see --%s)", c.Expired, control.FlagShiftTTLs)
+		text += fmt.Sprintf("; %s expired since (see --%s)", plural.Of(c.Expired, "has", "have"), control.FlagShiftTTLs)
 	}
 	if c.Evicted > 0 {
-		text += fmt.Sprintf("; the server evicted %d keys meanwhile", c.Evicted)
+		text += fmt.Sprintf("; the server evicted %s meanwhile", plural.Of(c.Evicted, "key", "keys"))
 	}
 	return text
 }
@@ -219,13 +237,18 @@ func (s *sender) sendDB(ctx context.Context, db *store.DB) (err error) {
 			s.counts.Expired++ // RESTORE REPLACE would delete a key that exists
 			return nil
 		}
-		return s.add(ctx, item{key: string(e.Key()), expireAt: at, size: int64(e.Size()), payload: string(dataset.Dump(&encoder, e))})
+		payload := string(dataset.Dump(&encoder, e))
+		return s.add(ctx, item{key: string(s.nameOf(e.Key())), expireAt: at, size: int64(e.Size()), payload: payload})
 	}
 	var toShift [][]byte // a hash cannot be changed during the walk
 	db.Each(func(e store.Entry) bool {
+		if s.Values && len(s.values) < shownValues && s.chosen(e) {
+			shown := control.Value{DB: db.Index(), Key: preview.Word(e.Key()), Type: e.Type().String(), Value: preview.Value(e, s.asOf)}
+			s.values = append(s.values, shown)
+		}
 		switch {
 		case !s.matches(e):
-		case !s.taken.Has(slots.Of(e.Key())):
+		case !s.belongsHere(e):
 			s.elsewhere++
 		case shift > 0 && hasFieldTTLs(e):
 			toShift = append(toShift, bytes.Clone(e.Key()))

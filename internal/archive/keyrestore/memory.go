@@ -130,7 +130,7 @@ func (s *sender) measure(ctx context.Context, db *store.DB) (needed int64, err e
 	now := time.Now().UnixMilli()
 	db.Each(func(e store.Entry) bool {
 		if s.chosen(e) && (s.ShiftTTLs || !expired(e, now)) {
-			batch = append(batch, item{key: string(e.Key()), size: int64(e.Size())})
+			batch = append(batch, item{key: string(s.nameOf(e.Key())), size: int64(e.Size())})
 		}
 		if len(batch) == batchKeys {
 			add()

@@ -19,6 +19,7 @@ const (
 	batchBytes    = 1 << 20
 	replyTimeout  = time.Minute
 	shownExamples = 3
+	shownValues   = 20
 )
 
 type item struct {
@@ -50,6 +51,7 @@ type sender struct {
 	elsewhere    int64 // matching keys of slots that the server does not serve
 	warnings     []string
 	examples     []string
+	values       []control.Value
 	refused      int64
 	firstRefusal error
 }

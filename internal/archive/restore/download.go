@@ -13,6 +13,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/plural"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 	"github.com/lockstep-db/lockstep/server/replication"
 )
@@ -138,6 +139,6 @@ func (p plan) restore(ctx context.Context, dir string) (*aof.Stored, control.Res
 	if p.flush != nil {
 		when += ", just before a " + p.flush.Command
 	}
-	return log, p.result(control.Restored, fmt.Sprintf("restored archive %s as of %s, from the base of %s with %d keys and %d bytes of log",
-		p.Name, when, archive.FormatTime(p.base.Time), p.manifests[p.base].Keys, p.end.Offset-p.base.Offset)), err
+	return log, p.result(control.Restored, fmt.Sprintf("restored archive %s as of %s, from the base of %s with %s and %d bytes of log",
+		p.Name, when, archive.FormatTime(p.base.Time), plural.Of(p.manifests[p.base].Keys, "key", "keys"), p.end.Offset-p.base.Offset)), err
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/archive/preview"
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
 	"github.com/lockstep-db/lockstep/internal/streamwrite"
@@ -27,6 +28,8 @@ type Query struct {
 	Since, Until *time.Time    // Until is exclusive; nil: the archive's end
 	Last         time.Duration // stands in for a nil Since: so long before Until
 	Limit        int
+	Latest       bool // the limit keeps the last writes instead of the first
+	Values       bool // the writes have their arguments
 }
 
 // Search reads the log of a period, and returns the writes that match. It goes on behind damage, and warns of it.
@@ -86,6 +89,7 @@ func (r *reader) search(ctx context.Context, q Query) (control.Findings, error) 
 		return control.Findings{}, r.unreachable(ranges, max(s.since, s.until))
 	}
 	s.found = control.Findings{Archive: r.Name, Writes: []control.Write{}, Searched: control.Range{From: archive.Time(max(s.since, within[0].From())), To: archive.Time(s.until)}}
+	s.found.Latest = q.Latest
 	for i, span := range within {
 		if i > 0 {
 			r.warn("the archive has no log between %s and %s", archive.FormatTime(within[i-1].Until()), archive.FormatTime(span.From()))
@@ -168,11 +172,16 @@ func (s *search) see(w streamwrite.Write) error {
 	if !matches || s.movesKeys(w) {
 		return nil
 	}
-	s.found.Total++
-	s.found.Last = w.Time
-	if len(s.found.Writes) < s.Limit {
-		s.found.Writes = append(s.found.Writes, found)
+	s.found.Count(w.Time, 1)
+	if len(s.found.Writes) == s.Limit && !s.Latest {
+		return nil
 	}
+	if s.Values {
+		args := w.Args[1:]
+		found.Arguments = preview.Arguments(args, slices.IndexFunc(args, s.Match))
+	}
+	s.found.Writes = append(s.found.Writes, found)
+	s.found.Cut(s.Limit)
 	return nil
 }
 

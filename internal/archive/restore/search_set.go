@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
@@ -43,7 +42,8 @@ func (l Location) searchSet(ctx context.Context, q Query) (control.Findings, err
 		}
 	}
 	slices.SortStableFunc(all.Writes, func(a, b control.Write) int { return a.Time.Compare(b.Time) })
-	all.Writes = all.Writes[:min(len(all.Writes), q.Limit)]
+	all.Latest = q.Latest
+	all.Cut(q.Limit)
 	return all, nil
 }
 
@@ -65,7 +65,10 @@ func (h shard) search(ctx context.Context, r *reader, q Query, all *control.Find
 		w.Shard = h.name
 		all.Writes = append(all.Writes, w)
 	}
-	all.Total, all.Last = all.Total+found.Total, slices.MaxFunc([]time.Time{all.Last, found.Last}, time.Time.Compare)
+	if found.Total > 0 {
+		all.Count(found.First, found.Total-found.AtLast) // the times between the two ends do not matter
+		all.Count(found.Last, found.AtLast)
+	}
 	all.Warnings = append(all.Warnings, about(h.name, r.warnings)...)
 	return nil
 }

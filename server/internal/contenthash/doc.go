@@ -19,4 +19,5 @@
 //	hasher.go   keys and libraries
 //	values.go   the values of each type, whole or in parts; stream.go: the same for streams
 //	sums.go     the sums, and how two of them point to a key
+//	single.go   one value by itself, for a comparison that has both data sets at hand
 package contenthash

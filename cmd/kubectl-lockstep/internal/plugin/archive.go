@@ -3,6 +3,7 @@ package plugin
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"time"
@@ -40,11 +41,22 @@ func exactTime(text string) (string, error) {
 	if text == "" {
 		return "", nil
 	}
-	t, err := timestamp.Parse(text)
+	t, err := timestamp.ParseOrAgo(text, time.Now())
 	if err != nil {
 		return "", fmt.Errorf("--until: %w", err)
 	}
 	return t.UTC().Format(time.RFC3339Nano), nil
+}
+
+// fixTimes replaces periods before now by times, so that they do not move while a pod starts, or from shard to shard.
+func (q *query) fixTimes() (err error) {
+	if timestamp.IsPeriod(q.until) && timestamp.IsPeriod(q.since) { // otherwise the archiver would count --since back from --until
+		if q.since, err = exactTime(q.since); err != nil {
+			return err
+		}
+	}
+	q.until, err = exactTime(q.until)
+	return err
 }
 
 // archiveAt is the cluster's own archive. For a time before its creation it is empty, so that the archiver looks
@@ -64,7 +76,8 @@ type query struct {
 	match, commands                        []string
 	db, limit                              int
 	beforeFlush, dryRun, replace, shift    bool
-	allowEviction                          bool
+	allowEviction, values, latest          bool
+	as                                     string
 }
 
 // args are those of the archiver.
@@ -82,7 +95,8 @@ func (q *query) args() (args []string) {
 		{control.FlagDB, strconv.Itoa(q.db), "-1"}, {control.FlagLimit, strconv.Itoa(q.limit), "0"},
 		{control.FlagBeforeFlush, strconv.FormatBool(q.beforeFlush), "false"}, {control.FlagDryRun, strconv.FormatBool(q.dryRun), "false"},
 		{control.FlagReplace, strconv.FormatBool(q.replace), "false"}, {control.FlagShiftTTLs, strconv.FormatBool(q.shift), "false"},
-		{control.FlagAllowEviction, strconv.FormatBool(q.allowEviction), "false"},
+		{control.FlagAllowEviction, strconv.FormatBool(q.allowEviction), "false"}, {control.FlagAs, q.as, ""},
+		{control.FlagValues, strconv.FormatBool(q.values), "false"}, {control.FlagLatest, strconv.FormatBool(q.latest), "false"},
 	} {
 		if f.value != f.unset {
 			add(f.flag, f.value)
@@ -114,7 +128,8 @@ func (p *plugin) readerVerb(use, command, short string, examples ...string) (*co
 		f.StringVar(&q.history, "history", "", "the history's ID, if the archive has several")
 		f.StringArrayVar(&q.match, "match", nil, "pattern of keys, as for SCAN; may be repeated")
 		f.IntVar(&q.db, "db", -1, "only this database; -1 for all")
-		f.StringVar(&q.until, "until", "", "leave out what was written at this time and later")
+		f.StringVar(&q.until, "until", "", "leave out what was written at this time and later; 10m is ten minutes ago")
+		f.BoolVar(&q.values, "values", false, "show the values, cut if they are long; they pass through a pod's log")
 	}
 	return cmd, q
 }
@@ -127,16 +142,19 @@ func (p *plugin) archivesCommand() *cobra.Command {
 
 func (p *plugin) searchCommand() *cobra.Command {
 	cmd, q := p.readerVerb("search NAME", control.CommandSearch, "Find writes in the archive by key, command and time",
-		"search demo --match 'user:*' --command DEL --since 2h")
+		"search demo --match 'user:*' --command DEL --since 2h", "search demo --match price --since 2h --values   # the history of one key")
 	cmd.Flags().StringArrayVar(&q.commands, "command", nil, "name of a command, such as DEL; may be repeated")
 	cmd.Flags().StringVar(&q.since, "since", "", "a time, or how long before the archive's end, such as 2h")
 	cmd.Flags().IntVar(&q.limit, "limit", 0, "how many writes to show")
+	cmd.Flags().BoolVar(&q.latest, "latest", false, "show the last writes that match instead of the first")
 	return cmd
 }
 
 func (p *plugin) restoreKeysCommand() *cobra.Command {
 	cmd, q := p.readerVerb("restore-keys NAME", control.CommandRestoreKeys, "Bring keys back into the running cluster, as they were at a time",
 		"restore-keys demo --match 'user:*' --until 2026-11-30T02:59:31.128Z --dry-run", "restore-keys demo --match '*' --before-flush",
+		"restore-keys demo --match price --until 10m --dry-run --values   # what it held ten minutes ago",
+		"restore-keys demo --match price --until 10m --as price:old",
 		"restore-keys demo --set-aside demo-3 --match 'user:7' --replace   # undo a repair")
 	f := cmd.Flags()
 	f.StringVar(&q.backup, "backup", "", "take the keys from the backup of this name")
@@ -144,6 +162,13 @@ func (p *plugin) restoreKeysCommand() *cobra.Command {
 	f.StringVar(&q.setAside, "set-aside", "", "take them from the data that this `instance` has set aside before a full resync")
 	f.BoolVar(&q.dryRun, "dry-run", false, "only count what would be written")
 	f.BoolVar(&q.replace, "replace", false, "also overwrite keys that exist")
+	f.Func("as", "restore the key under this `name`; for several keys, a * in it stands for each key's name", func(name string) error {
+		q.as = name
+		if name == "" { // as from an unset shell variable; it must not mean the live key
+			return errors.New("want a name")
+		}
+		return nil
+	})
 	f.BoolVar(&q.shift, "shift-ttls", false, "give each key the TTL that it had left then, so that none has expired")
 	f.BoolVar(&q.allowEviction, "allow-eviction", false, "also restore keys that do not fit below maxmemory, so that the server evicts others")
 	f.StringVar(&q.login, "login", v1alpha1.DefaultUser, "log in as this user of spec.users")
@@ -166,7 +191,7 @@ func (p *plugin) query(ctx context.Context, name, command string, q *query) erro
 
 // readerPod is the pod that answers a query, once the archive has what the query is about.
 func (p *plugin) readerPod(ctx context.Context, name, command string, q *query) (_ *corev1.Pod, err error) {
-	if q.until, err = exactTime(q.until); err != nil {
+	if err := q.fixTimes(); err != nil {
 		return nil, err
 	}
 	c, err := p.queried(ctx, name, q)

@@ -92,7 +92,7 @@ func (p *plugin) awaitArchives(ctx context.Context, set *v1alpha1.LockstepShardS
 // querySet answers a query from the archives of all shards that a set has had. Its pods are like those of a shard.
 func (p *plugin) querySet(ctx context.Context, set *v1alpha1.LockstepShardSet, command string, q *query) (err error) {
 	shards, writes := holders(set), command == control.CommandRestoreKeys
-	switch q.until, err = exactTime(q.until); {
+	switch err = q.fixTimes(); {
 	case err != nil:
 		return err
 	case q.beforeFlush || q.history != "":

@@ -1,4 +1,5 @@
-package main
+// Package serverflags reads the flags by which the subcommands of lockstep-archiver name a server.
+package serverflags
 
 import (
 	"cmp"
@@ -11,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -19,9 +21,18 @@ import (
 	"github.com/lockstep-db/lockstep/server/tlsconf"
 )
 
-// parseServer never quotes its input, which may hold a password.
-func parseServer(flag, text, passwordVariable string) (control.Source, error) {
-	u, err := url.Parse(text)
+// SourcePassword is the environment variable with the password of --source.
+const SourcePassword = "LOCKSTEP_SOURCE_PASSWORD"
+
+// urlDelimiters would end a URL's host early if they stood in its password as they are.
+var urlDelimiters = strings.NewReplacer("/", "%2F", "?", "%3F", "#", "%23")
+
+// Parse reads the URL of a server. It never quotes its input, which may hold a password. Such a URL has no @ behind its
+// host, so the last @ ends the password, in which therefore only a % has to be encoded.
+func Parse(flag, text, passwordVariable string) (control.Source, error) {
+	scheme, rest, _ := strings.Cut(text, "://")
+	at := max(0, strings.LastIndexByte(rest, '@'))
+	u, err := url.Parse(scheme + "://" + urlDelimiters.Replace(rest[:at]) + rest[at:])
 	if err != nil || !slices.Contains([]string{"redis", "rediss", "valkey", "valkeys"}, u.Scheme) || u.Hostname() == "" ||
 		!slices.Contains([]string{"", "/", "/0"}, u.Path) || u.RawQuery != "" || u.Fragment != "" {
 		return control.Source{}, errors.New("--" + flag + ": want redis[s]://[USER[:PASSWORD]@]HOST[:PORT], with the password percent-encoded or in $" + passwordVariable)
@@ -33,14 +44,15 @@ func parseServer(flag, text, passwordVariable string) (control.Source, error) {
 	}, nil
 }
 
-// tlsFlags are those for a rediss:// server.
-type tlsFlags struct {
+// TLS are the flags for a rediss:// server.
+type TLS struct {
 	role  string // begins their names
 	files instance.Files
 	dir   string
 }
 
-func (t *tlsFlags) register(cmd *cobra.Command, role string) {
+// Register adds the flags, whose names begin with the server's role.
+func (t *TLS) Register(cmd *cobra.Command, role string) {
 	t.role = role
 	f := cmd.Flags()
 	f.StringVar(&t.files.CA, role+"-ca-file", "", "the CA of a rediss:// "+role+", in PEM")
@@ -50,13 +62,15 @@ func (t *tlsFlags) register(cmd *cobra.Command, role string) {
 	cmd.MarkFlagsRequiredTogether(role+"-cert-file", role+"-key-file")
 }
 
-func (t *tlsFlags) instanceFiles() instance.Files {
+// InstanceFiles are the files in --tls-dir.
+func (t *TLS) InstanceFiles() instance.Files {
 	return instance.Files{Cert: filepath.Join(t.dir, "tls.crt"), Key: filepath.Join(t.dir, "tls.key"), CA: filepath.Join(t.dir, "ca.crt")}
 }
 
-func (t *tlsFlags) config() (*tls.Config, error) {
+// Config reads the files that the flags name.
+func (t *TLS) Config() (*tls.Config, error) {
 	if t.dir != "" {
-		set, err := tlsconf.Load(tlsconf.Settings{Instances: tlsconf.Instances(t.instanceFiles()), OnlyInstances: true})
+		set, err := tlsconf.Load(tlsconf.Settings{Instances: tlsconf.Instances(t.InstanceFiles()), OnlyInstances: true})
 		if err != nil {
 			return nil, fmt.Errorf("--tls-dir: %w", err)
 		}

@@ -1,0 +1,67 @@
+package trial
+
+import (
+	"fmt"
+	"os"
+	"strings"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/lockstep-db/lockstep/server"
+)
+
+const (
+	// ownMemory is what the process takes beside the data.
+	ownMemory = 48 << 20
+	// spareDisk is left free, for other users of the disk and for the stream until the second snapshot begins.
+	spareDisk = 64 << 20
+)
+
+// Space is what the machine has free, in bytes.
+type Space struct {
+	Memory, Disk int64
+	// DiskIsMemory says that files take memory, as in a tmpfs.
+	DiskIsMemory bool
+}
+
+// MeasureSpace looks at the memory that this process can get, and at the file system of a directory.
+func MeasureSpace(scratch string) (Space, error) {
+	var disk unix.Statfs_t
+	if err := unix.Statfs(scratch, &disk); err != nil {
+		return Space{}, &os.PathError{Op: "examine", Path: scratch, Err: err}
+	}
+	meminfo, err := os.ReadFile("/proc/meminfo")
+	if err != nil {
+		return Space{}, err
+	}
+	_, available, _ := strings.Cut(string(meminfo), "MemAvailable:")
+	s := Space{
+		Memory: leadingNumber(strings.TrimSpace(available)) << 10,
+		Disk:   int64(disk.Bavail) * disk.Bsize, DiskIsMemory: disk.Type == unix.TMPFS_MAGIC,
+	}
+	if limit := server.ContainerMemory(); limit > 0 {
+		s.Memory = min(s.Memory, limit)
+	}
+	return s, nil
+}
+
+// tooSmallFor says why a trial of so much data cannot begin; nil if it can. No snapshot has been made yet,
+// so it goes by the data's memory, which a snapshot hardly ever exceeds.
+func (s Space) tooSmallFor(dataBytes int64) error { return s.lacks(dataBytes, 2*dataBytes) }
+
+// lacks says which of the two is short for a data set in memory and so many more bytes of files; nil if neither is.
+func (s Space) lacks(dataBytes, fileBytes int64) error {
+	memory, disk := dataBytes+dataBytes/10+ownMemory, fileBytes+spareDisk
+	moreMemory := "Run the trial on a machine with more memory"
+	if s.DiskIsMemory {
+		memory += fileBytes
+		moreMemory += ", or name a directory on a disk with --scratch, because files in this one take memory"
+	}
+	switch {
+	case s.Disk < disk:
+		return &Cause{Problem: fmt.Sprintf("the trial needs %s of scratch space, and %s are free", size(disk), size(s.Disk)), Remedy: moreScratch}
+	case s.Memory < memory:
+		return &Cause{Problem: fmt.Sprintf("the trial needs %s of memory, and %s are free", size(memory), size(s.Memory)), Remedy: moreMemory}
+	}
+	return nil
+}
