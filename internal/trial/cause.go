@@ -100,7 +100,8 @@ func diagnose(err error, source control.Source) (problem, remedy string) {
 	case isReply, errors.Is(err, replication.ErrNotNow):
 		return "the source refuses to serve the trial at the moment", "Remove the reason that it gives, and run the trial again"
 	case untrusted:
-		return "the source's certificate cannot be verified", "Give its CA with --source-ca-file, and use a host name that the certificate has"
+		return "the source's certificate cannot be verified",
+			"Give its CA with --source-ca-file, and use a host name that the certificate has"
 	case network != nil && network.Op == "remote error":
 		return "the source refuses the TLS connection", wantsCertificate
 	case unresolved:

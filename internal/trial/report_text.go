@@ -102,7 +102,8 @@ func (r Report) resultLines() []string {
 	case c.Different == 0:
 		return []string{fmt.Sprintf("the same data in %s, at offset %s", counted(c.Keys, "key"), count(r.Followed.To))}
 	}
-	lines := []string{fmt.Sprintf("%s in %s, at offset %s:", counted(c.Different, "difference"), counted(c.Keys, "key"), count(r.Followed.To))}
+	lines := []string{fmt.Sprintf("%s in %s, at offset %s:",
+		counted(c.Different, "difference"), counted(c.Keys, "key"), count(r.Followed.To))}
 	for _, d := range c.Examples {
 		lines = append(lines, fmt.Sprintf("  %s%v: %s", d.Type, d.Key, aspectTexts[d.Aspect]))
 	}
@@ -199,7 +200,8 @@ func (r Report) speedLines() []string {
 	if r.Followed == nil || r.Followed.Writes == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("Lockstep applied the writes of %s in %s", duration(r.Followed.Seconds), duration(r.Followed.AppliedSeconds))}
+	return []string{fmt.Sprintf("Lockstep applied the writes of %s in %s",
+		duration(r.Followed.Seconds), duration(r.Followed.AppliedSeconds))}
 }
 
 func (r Report) blindSpots() []string {

@@ -126,7 +126,10 @@ const oldestMajor = 7
 func (s sourceState) unfit(allowPrimary bool) error {
 	switch {
 	case s.sentinel:
-		return &Cause{Problem: "the source is a Sentinel, which has no data", Remedy: "Name one of the servers that SENTINEL REPLICAS lists"}
+		return &Cause{
+			Problem: "the source is a Sentinel, which has no data",
+			Remedy:  "Name one of the servers that SENTINEL REPLICAS lists",
+		}
 	case s.major < oldestMajor:
 		return &Cause{
 			Problem: "the source is older than Redis 7.0, so its stream does not say exactly when keys expire",

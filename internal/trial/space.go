@@ -59,9 +59,13 @@ func (s Space) lacks(dataBytes, fileBytes int64) error {
 	}
 	switch {
 	case s.Disk < disk:
-		return &Cause{Problem: fmt.Sprintf("the trial needs %s of scratch space, and %s are free", size(disk), size(s.Disk)), Remedy: moreScratch}
+		return shortage("scratch space", disk, s.Disk, moreScratch)
 	case s.Memory < memory:
-		return &Cause{Problem: fmt.Sprintf("the trial needs %s of memory, and %s are free", size(memory), size(s.Memory)), Remedy: moreMemory}
+		return shortage("memory", memory, s.Memory, moreMemory)
 	}
 	return nil
+}
+
+func shortage(of string, needed, free int64, remedy string) error {
+	return &Cause{Problem: fmt.Sprintf("the trial needs %s of %s, and %s are free", size(needed), of, size(free)), Remedy: remedy}
 }

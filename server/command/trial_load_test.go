@@ -1,6 +1,7 @@
 package command
 
 import (
+	"errors"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -29,11 +30,20 @@ func RandomRequestsFor(peer string, seed uint64, fields bool) func() [][][]byte 
 				requests = append(requests, args)
 			}
 		}
-		if slices.ContainsFunc(requests, breaksReplicas) {
+		sortsInfinity := (peer == "redis86" || peer == "redis88") && slices.ContainsFunc(requests, hasNumberBeyondDoubles)
+		if sortsInfinity || slices.ContainsFunc(requests, breaksReplicas) {
 			return nil
 		}
 		return requests
 	}
+}
+
+// hasNumberBeyondDoubles finds elements that SORT takes for infinity in Redis 8.6, and refuses in Redis 7.0 and here.
+func hasNumberBeyondDoubles(args [][]byte) bool {
+	return slices.ContainsFunc(args, func(arg []byte) bool {
+		_, err := strconv.ParseFloat(string(arg), 64)
+		return errors.Is(err, strconv.ErrRange)
+	})
 }
 
 // breaksReplicas reports whether a request, or a script with these arguments, may have a command behind which a replica really

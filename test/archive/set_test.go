@@ -262,7 +262,8 @@ func TestAnUndoReachesBeforeAnAdoption(t *testing.T) {
 	if found := set.search("--set=big", "--command=DEL"); found.Total != 1 {
 		t.Errorf("found %+v", found)
 	}
-	set.of(adopted).expect(control.Restored, "1 matching key is in slots", "restore-keys", before, "--match=*", "--dry-run", "--into=redis://"+adopted.Primary.Addr)
+	set.of(adopted).expect(control.Restored, "1 matching key is in slots",
+		"restore-keys", before, "--match=*", "--dry-run", "--into=redis://"+adopted.Primary.Addr)
 	set.restoreKeys(adopted.Primary.Instance, control.KeyCounts{Created: 2}, before, "--set=big", "--match=*")
 	set.restoreKeys(added.Primary.Instance, control.KeyCounts{Created: 1}, before, "--set=big", "--match=*")
 	set.expect(control.TargetUnreachable, "had not adopted yet", "plan", "--set=big", before)

@@ -209,7 +209,8 @@ func TestOneFixedShardIsNotTakenForTheWholeKeyspace(t *testing.T) {
 	before := moment()
 	c.Must("1", "DEL", "b")
 	l.settle(c)
-	l.expect(control.Failed, "1 matching key is in slots that", "restore-keys", "--into", "redis://"+s.High.Addr, "--match=*", "--until", before)
+	l.expect(control.Failed, "1 matching key is in slots that",
+		"restore-keys", "--into", "redis://"+s.High.Addr, "--match=*", "--until", before)
 	l.restoreKeys(s.Low, control.KeyCounts{Created: 1}, "--match=*", "--until", before)
 }
 

@@ -72,7 +72,9 @@ func (a *Archiver) followAny(ctx context.Context, sources []control.Source, time
 }
 
 // resume connects to a source, and begins a timeline if the replication ID has changed.
-func (a *Archiver) resume(ctx context.Context, source control.Source, t *archive.Timeline, at archive.Mark) (_ *uplink.Link, _ *segmenter, err error) {
+func (a *Archiver) resume(
+	ctx context.Context, source control.Source, t *archive.Timeline, at archive.Mark,
+) (_ *uplink.Link, _ *segmenter, err error) {
 	l, err := a.dial(ctx, source)
 	if err != nil {
 		return nil, nil, err

@@ -21,7 +21,8 @@ func (j Job) checkNames() error {
 	if j.As == "" || strings.Contains(j.As, "*") || (len(j.Keys.Patterns) == 1 && isLiteral(j.Keys.Patterns[0])) {
 		return nil
 	}
-	return fmt.Errorf("--%s gives one name, but --%s may match several keys: name a single key, or put a * for each key's name, as in --%[1]s 'old:*'",
+	return fmt.Errorf("--%s gives one name, but --%s may match several keys: "+
+		"name a single key, or put a * for each key's name, as in --%[1]s 'old:*'",
 		control.FlagAs, control.FlagMatch)
 }
 

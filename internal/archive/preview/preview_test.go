@@ -32,7 +32,8 @@ func FuzzAWordIsShortAndPrintable(f *testing.F) {
 	f.Add(bytes.Repeat([]byte{0x80}, 500))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		word := Word(text)
-		if len(word) > 5*shownBytes || !utf8.ValidString(word) || strings.ContainsFunc(word, func(c rune) bool { return !unicode.IsPrint(c) }) {
+		unprintable := strings.ContainsFunc(word, func(c rune) bool { return !unicode.IsPrint(c) })
+		if len(word) > 5*shownBytes || !utf8.ValidString(word) || unprintable {
 			t.Errorf("%q is spelled %s", text, word)
 		}
 	})
@@ -40,7 +41,8 @@ func FuzzAWordIsShortAndPrintable(f *testing.F) {
 
 func TestManyArgumentsAreCutAroundTheKeyThatMatches(t *testing.T) {
 	args := bytes.Fields([]byte("a 1 b 2 c 3 d 4 e 5 f 6 g 7 h 8"))
-	for focus, want := range map[int]string{-1: "a 1 b 2 c 3 d 4 e 5 f 6 …(4 more)", 10: "a 1 b 2 c 3 d 4 e 5 f 6 …(4 more)", 12: "… g 7 h 8"} {
+	const beginning = "a 1 b 2 c 3 d 4 e 5 f 6 …(4 more)"
+	for focus, want := range map[int]string{-1: beginning, 10: beginning, 12: "… g 7 h 8"} {
 		if got := strings.Join(Arguments(args, focus), " "); got != want {
 			t.Errorf("with the focus %d: %s, want %s", focus, got, want)
 		}

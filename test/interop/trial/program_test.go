@@ -101,7 +101,8 @@ func TestEachMistakeInTheLoginSaysWhatToChange(t *testing.T) {
 		{"no scratch directory", password, "--scratch /dev/null/none --source redis://trial@" + s.Addr(), 2, "--scratch"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			if output := launch(t, tt.password, strings.Fields(tt.flags)...).exits(tt.status, tt.says); strings.Contains(output, "hunter2") {
+			output := launch(t, tt.password, strings.Fields(tt.flags)...).exits(tt.status, tt.says)
+			if strings.Contains(output, "hunter2") {
 				t.Errorf("the output has the password:\n%s", output)
 			}
 		})

@@ -39,7 +39,8 @@ func (p *plugin) cutoverCommand() *cobra.Command {
 		}
 		return p.printer().PrintObj(c, p.Out)
 	}, "cutover demo")
-	cmd.Flags().BoolVar(&o.writersStopped, "writers-stopped", false, "you have stopped all writers yourself, so the cutover need not block writes on the old server")
+	cmd.Flags().BoolVar(&o.writersStopped, "writers-stopped", false,
+		"you have stopped all writers yourself, so the cutover need not block writes on the old server")
 	cmd.Flags().BoolVar(&o.skipReplicas, "skip-replicas", false,
 		"do not wait until all instances are ready, although the last writes may then be on the primary alone")
 	return p.withOutput(cmd)
@@ -84,12 +85,13 @@ func awaitReplicas(
 		}
 		if ready != reported {
 			reported = ready
-			fmt.Fprintf(stdout, "Waiting for the replicas: %d of %d instances are ready. With --skip-replicas the cutover begins without them.\n",
+			fmt.Fprintf(stdout, "Waiting for the replicas: %d of %d instances are ready. --skip-replicas does not wait.\n",
 				ready, cluster.Spec.Instances)
 		}
 		select {
 		case <-ctx.Done():
-			return nil, fmt.Errorf("the cutover has not begun, because not all instances are ready: see kubectl lockstep status %s", key.Name)
+			return nil, fmt.Errorf("the cutover has not begun, because not all instances are ready: see kubectl lockstep status %s",
+				key.Name)
 		case <-time.After(lookAgain):
 		}
 	}
