@@ -91,29 +91,35 @@ func (f *follower) run(ctx context.Context, link *uplink.Link) error {
 	return ctx.Err()
 }
 
-// reconnect asks INFO first, because a source answers a PSYNC that it cannot continue with a third snapshot.
 func (f *follower) reconnect(ctx context.Context) (link *uplink.Link, _ error) {
-	err := persist(ctx, f.patience, func() error {
-		state, err := f.source.look(ctx)
-		if err != nil {
-			return err
-		}
-		if state.lacksData {
-			return errNotReady
-		}
-		from, _ := f.position()
-		if err := state.cannotContinue(from); err != nil {
-			return err
-		}
+	err := persist(ctx, f.patience, func() (err error) {
 		if link, err = f.source.dial(ctx); err != nil {
 			return err
 		}
-		if err = f.resume(link); err != nil {
+		if err = f.resumeIfPossible(link); err != nil {
 			link.Close()
 		}
 		return err
 	})
 	return link, err
+}
+
+// resumeIfPossible asks INFO first, because a source answers a PSYNC that it cannot continue with a third snapshot.
+// It asks on the same link, because the address may lead to another server than before.
+func (f *follower) resumeIfPossible(link *uplink.Link) error {
+	info, err := link.AskInfo()
+	if err != nil {
+		return err
+	}
+	state := parseState(info)
+	if state.lacksData {
+		return errNotReady
+	}
+	from, _ := f.position()
+	if err := state.cannotContinue(from); err != nil {
+		return err
+	}
+	return f.resume(link)
 }
 
 func (f *follower) resume(link *uplink.Link) error {

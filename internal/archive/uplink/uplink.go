@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"strconv"
 	"strings"
 	"time"
 
@@ -147,6 +148,22 @@ func (l *Link) PSync(id string, next int64) (replication.Step, error) {
 		return replication.Step{}, err
 	}
 	return l.nextStep()
+}
+
+// AskInfo returns the text of INFO, from the very server that a PSYNC on this link would reach.
+func (l *Link) AskInfo() (string, error) {
+	const longest = 1 << 20
+	header, err := l.call("INFO")
+	if err != nil {
+		return "", err
+	}
+	length, err := strconv.Atoi(strings.TrimPrefix(header, "$"))
+	if err != nil || length < 0 || length > longest {
+		return "", fmt.Errorf("the source replied %.200q to INFO", header)
+	}
+	text := make([]byte, length+len("\r\n"))
+	_, err = io.ReadFull(l.In, text)
+	return string(text), err
 }
 
 // AskForSnapshot asks for a snapshot without the stream behind it, which CopySnapshot then receives.

@@ -104,20 +104,27 @@ func TestAFailoverThatLosesWritesLeavesTheTrialIncomplete(t *testing.T) {
 	defer service.Close()
 	report := try(t.Context(), t, service.Addr(), steps{secondSnapshot: func() {
 		replica.run("REPLICAOF NO ONE\nSET k v")
+		primary.awaitStream()
 		primary.run("SET k v")
 		target.Store(replica) // the connection for the stream stays with the old primary
 	}}, func(o *trial.Options) { o.Patience = 3 * time.Second })
 	expect(t, report, trial.Incomplete, "has restarted or failed over")
+	if snapshots := replica.number("sync_full"); snapshots != 1 {
+		t.Errorf("the new primary has made %d snapshots, want only the trial's second", snapshots)
+	}
 }
 
 func TestABrokenSnapshotIsNotAskedForAgain(t *testing.T) {
 	t.Parallel()
-	s := start(t, rig.Redis, "--rdb-key-save-delay", "100000")
-	s.run("DEBUG POPULATE 1000")
+	s := start(t, rig.Redis, "--rdbcompression", "no")
+	s.run("DEBUG POPULATE 100 key 100000")
+	network := proxy.Start(t, s.Addr())
+	network.SetDistance(proxy.Distance{BytesPerSecond: 200 << 10}) // the snapshot would take 50 s
 	reports := make(chan trial.Report, 1)
-	go func() { reports <- s.try(nil) }()
+	go func() { reports <- try(t.Context(), t, network.Addr(), nil) }()
 	s.awaitStream()
-	s.run("CLIENT KILL TYPE replica")
+	network.Cut()
+	network.Heal()
 	expect(t, <-reports, trial.Incomplete, "a snapshot broke off")
 	s.mustBeAlone()
 	if snapshots := s.number("sync_full"); snapshots != 1 {
