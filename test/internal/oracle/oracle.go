@@ -1,0 +1,228 @@
+package oracle
+
+import (
+	"slices"
+	"time"
+)
+
+// The times of the manual.
+const (
+	failoverMargin = 2 * time.Second        // G17: beyond the lease
+	plannedPause   = 500 * time.Millisecond // G9
+	shutdownWait   = 10 * time.Second       // G9: a deleted primary waits this long for a successor, and then as long for a replica
+	staleAfter     = 10 * time.Second       // G14
+	absentWait     = 10 * time.Second       // G14: for an instance that is out of reach
+	restartWait    = 45 * time.Second       // G14: for an instance that Kubernetes restarts
+	diskHangs      = 5 * time.Second        // until a disk counts as hung
+	quorumLeases   = 4                      // a primary refuses writes after so many leases without its replicas
+	refusalWait    = 3 * time.Second        // G17: a primary that refuses writes is replaced after this time
+	noticeTime     = time.Second            // until the operator has seen what the primary had when an instance exited
+)
+
+// Owes returns what a cluster owes if its faults last.
+func Owes(s State) Duty {
+	if !slices.ContainsFunc(s.Instances, Instance.canRun) {
+		return Duty{Verdict: Down}
+	}
+	// Instances that have to start or to catch up lengthen the bound only if the others do not suffice.
+	if obstacle, within := s.obstacle(Instance.ready); obstacle == "" {
+		return Duty{Verdict: Serve, Within: within}
+	}
+	obstacle, within := s.obstacle(Instance.canRun)
+	if obstacle != "" {
+		return Duty{Verdict: Ask, Obstacle: obstacle}
+	}
+	for _, i := range s.Instances {
+		if i.canRun() {
+			within += s.delay(i)
+		}
+	}
+	return Duty{Verdict: Serve, Within: within}
+}
+
+// BetterThan names a usable instance that an election, or the advice in the status, should have preferred to the chosen one;
+// empty if there is none. An instance that has yet to start is awaited only if the chosen one is stale beside it (G14).
+func (s State) BetterThan(chosen Instance) string {
+	for n, i := range s.Instances {
+		passedOver := n == 0 && s.MinSync > 0 // G17 replaces a primary that cannot write, and G4 and G13 bound that loss
+		margin := staleAfter + noticeTime
+		if i.ready() {
+			margin = noticeTime
+		}
+		hasMore := i.kept() > chosen.Has+margin || (chosen.Has == NoData && i.kept() != NoData)
+		if hasMore && i.canRun() && s.mayStart(i) && !passedOver {
+			return i.Name
+		}
+	}
+	return ""
+}
+
+// obstacle applies the four conditions to the instances for which counts is true. If they hold, it returns the bound instead.
+func (s State) obstacle(counts func(Instance) bool) (first Obstacle, within time.Duration) {
+	s = s.afterCatchingUp(counts)
+	usable := slices.DeleteFunc(slices.Clone(s.Instances), func(i Instance) bool { return !counts(i) || !s.mayStart(i) })
+	old, within := s.Instances[0], s.Lease+failoverMargin
+	staysPrimary := s.Leads && old.ready() && !s.Evicted
+	if staysPrimary && s.hasReplicas(old, usable) {
+		switch {
+		case s.Moves && s.MinSync > 0 && len(usable) == s.MinSync+1:
+			return "", within + s.PodStart // an update restarts an instance that writes need
+		case s.Moves && slices.ContainsFunc(s.Instances, func(i Instance) bool { return i.Disk == Hangs }):
+			return "", within + diskHangs // the target's disk may not count as hung yet
+		case s.Moves && !slices.ContainsFunc(s.Instances, func(i Instance) bool { return !i.ready() || len(i.CutFrom) > 0 }):
+			return "", plannedPause
+		}
+		return "", within
+	}
+	first = TooFew
+	slices.SortStableFunc(usable, func(a, b Instance) int { return int(b.kept() - a.kept()) })
+	for _, successor := range usable {
+		switch {
+		case !s.hasReplicas(successor, usable):
+			continue
+		case !s.oldPrimaryIsFenced(usable):
+			return SecondPrimary, 0
+		case s.mayLoseTooMuch(successor):
+			return TooMuchLoss, 0
+		case s.owesAnother(successor):
+			return Owed, 0
+		}
+		return "", within + s.waits(successor)
+	}
+	return first, 0
+}
+
+// afterCatchingUp returns the state once each replica that reaches a running primary has got that primary's writes. The primary
+// goes on writing for a moment, so all other instances lack something.
+func (s State) afterCatchingUp(counts func(Instance) bool) State {
+	if !s.Leads || s.Instances[0].Process != Runs {
+		return s
+	}
+	s.Instances = slices.Clone(s.Instances)
+	old := &s.Instances[0]
+	old.Has++
+	for n, i := range s.Instances {
+		inTime := !s.Evicted || s.delay(i) < shutdownWait
+		if n > 0 && counts(i) && i.reaches(*old) && inTime {
+			s.Instances[n] = Instance{Name: i.Name, CutFrom: i.CutFrom, Has: old.Has, Synced: old.Has}
+		}
+	}
+	return s
+}
+
+// hasReplicas is the first condition: enough usable instances reach the one that is to lead.
+func (s State) hasReplicas(leader Instance, usable []Instance) bool {
+	return count(usable, func(i Instance) bool { return i.Name != leader.Name && i.reaches(leader) }) >= s.MinSync
+}
+
+// oldPrimaryIsFenced is the second condition. A voter that has exited cannot acknowledge, and a usable one can be fenced.
+func (s State) oldPrimaryIsFenced(usable []Instance) bool {
+	mayAcknowledge := count(s.Instances[1:], func(i Instance) bool {
+		isUsable := slices.ContainsFunc(usable, func(u Instance) bool { return u.Name == i.Name })
+		return !isUsable && i.Process != Exited
+	})
+	return s.Instances[0].Process != Silent || mayAcknowledge < len(s.Instances)/2
+}
+
+// mayLoseTooMuch is the third condition. Each write that the durability keeps is on MinSync+1 instances, so that many
+// must be gaps before one can be lost.
+func (s State) mayLoseTooMuch(successor Instance) bool {
+	old := s.Instances[0]
+	oldCanTell := old.Forgot == 0 && (old.Process == Runs || old.Process == Restarts || s.Evicted)
+	if s.MinSync == 0 || (oldCanTell && successor.kept() >= old.Has) {
+		return false
+	}
+	return 1+count(s.Instances[1:], func(i Instance) bool {
+		mayHaveHadMore := i.Forgot != 0 && successor.kept() < i.Forgot+noticeTime
+		return i.Process == Silent || i.Has > successor.kept() || mayHaveHadMore
+	}) > s.MinSync
+}
+
+// owesAnother is the fourth condition.
+func (s State) owesAnother(successor Instance) bool {
+	old, inQuorum := s.Instances[0], s.MinSync > 0 && s.MaxLoss == 0
+	lacksWrites := successor.kept() < old.Has
+	plannedLoss := s.Evicted && !inQuorum && lacksWrites                             // G9
+	unboundedLoss := s.Leads && old.Process == Runs && s.MinSync == 0 && lacksWrites // G17
+	lastCopy := successor.kept() == NoData && slices.ContainsFunc(s.Instances, func(i Instance) bool {
+		return i.Has != NoData || i.Process == Silent || i.Process == Exited // G10
+	})
+	return plannedLoss || unboundedLoss || lastCopy
+}
+
+// waits adds up the waits of the manual that precede the promotion of a successor.
+func (s State) waits(successor Instance) (total time.Duration) {
+	old := s.Instances[0]
+	if slices.ContainsFunc(s.Instances, func(i Instance) bool { return i.Disk != Works }) {
+		total += diskHangs
+	}
+	if s.MinSync > 0 && len(old.CutFrom) > 0 {
+		total += s.MaxLoss + quorumLeases*s.Lease + refusalWait + failoverMargin
+	}
+	if s.Evicted && (successor.kept() < old.Has || s.MinSync > 0 && len(old.CutFrom) > 0) {
+		total += 2 * shutdownWait
+	}
+	if s.MinSync > 0 && s.MaxLoss == 0 {
+		return total // G14 does not apply in mode Quorum
+	}
+	var longest time.Duration
+	for _, i := range s.Instances {
+		switch stale := i.Has-successor.kept() >= s.staleAfter()-noticeTime || i.Name == old.Name && slices.Contains(old.CutFrom, successor.Name); {
+		case i.ready():
+		case stale && i.Process != Silent:
+			longest = max(longest, restartWait)
+		case stale || !successor.ready():
+			longest = max(longest, absentWait)
+		}
+	}
+	return total + longest
+}
+
+func (s State) staleAfter() time.Duration {
+	if s.MaxLoss > 0 {
+		return min(s.MaxLoss, staleAfter)
+	}
+	return staleAfter
+}
+
+// mayStart reports whether the operator may give an instance the new mount that it needs, if any. That ends its process, so
+// the writes in its memory must be elsewhere too, or be lost in the failover anyway.
+func (s State) mayStart(i Instance) bool {
+	inFailover := s.MinSync == 0 && (!s.Leads || s.Instances[0].Process != Runs)
+	return i.Disk != NeedsMount || i.Synced >= i.Has || slices.ContainsFunc(s.Instances, func(other Instance) bool {
+		succeeds := inFailover && other.canRun() && other.Disk == Works && other.Has != NoData
+		return other.Name != i.Name && (succeeds || other.Process == Runs && other.Has >= i.Has)
+	})
+}
+
+// delay is how long an instance that can run takes until it can lead or follow.
+func (s State) delay(i Instance) time.Duration {
+	if i.Process == Restarts || i.Disk == NeedsMount {
+		return s.PodStart + i.CatchUp
+	}
+	return i.CatchUp
+}
+
+func (i Instance) canRun() bool {
+	return (i.Process == Runs || i.Process == Restarts) && i.Disk != Hangs
+}
+func (i Instance) ready() bool { return i.Process == Runs && i.Disk == Works && i.CatchUp == 0 }
+
+func (i Instance) reaches(other Instance) bool { return !slices.Contains(i.CutFrom, other.Name) }
+
+// kept is what an instance has once it can lead.
+func (i Instance) kept() time.Duration {
+	if i.Disk == NeedsMount {
+		return i.Synced
+	}
+	return i.Has
+}
+
+func count(instances []Instance, is func(Instance) bool) (n int) {
+	for _, i := range instances {
+		if is(i) {
+			n++
+		}
+	}
+	return n
+}
