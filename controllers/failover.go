@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -119,6 +121,12 @@ func (h host) StoreStep(next *v1alpha1.LockstepCluster) error {
 func (h host) ReadLive() (*v1alpha1.LockstepCluster, error) {
 	live := &v1alpha1.LockstepCluster{}
 	return live, h.Live.Get(h.ctx, h.Key, live)
+}
+
+func (h host) HasNoNode(name, uid string) (bool, error) {
+	pod := &corev1.Pod{}
+	err := h.Live.Get(h.ctx, client.ObjectKey{Namespace: h.Key.Namespace, Name: name}, pod)
+	return err == nil && string(pod.UID) == uid && pod.Spec.NodeName == "", client.IgnoreNotFound(err)
 }
 
 func (h host) Origin() (*instance.Origin, error) { return h.origin(h.ctx) }

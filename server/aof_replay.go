@@ -84,6 +84,11 @@ func (r *aofReplay) mayLackWrites(end aof.End) bool {
 	return end.Missing != nil || end.Altered || r.orderly && end.Torn != nil
 }
 
+// lacksOnlySharedMemory reports whether the AOF's files are as the last process has left them, and its buffer is gone.
+func (r *aofReplay) lacksOnlySharedMemory(end aof.End) bool {
+	return errors.Is(end.Missing, os.ErrNotExist) && !end.Altered && !r.orderly
+}
+
 // sizeOf is the size of files, as far as it can be known.
 func sizeOf(paths []string) (total int64) {
 	for _, path := range paths {
@@ -261,7 +266,9 @@ func (r *aofReplay) ended(end aof.End, err error) {
 	}
 	s.log.Noticef("DB loaded from append only file: %d commands behind its base, up to offset %d, in %.3f seconds",
 		r.count, end.Offset, (s.clock.Elapsed() - r.began).Seconds())
-	if r.mayLackWrites(end) {
+	if r.lacksOnlySharedMemory(end) {
+		s.core.FoundNoSharedMemory()
+	} else if r.mayLackWrites(end) {
 		s.core.FoundLoss()
 	}
 	if end.Missing != nil {

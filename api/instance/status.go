@@ -170,6 +170,9 @@ type Status struct {
 	// Intact: this process has loaded everything that the ones before it had written to their log
 	// on disk, and so all writes that this instance had answered as a primary in quorum mode.
 	Intact bool `json:"intact,omitempty"`
+	// FilesIntact: Intact is false only because the shared memory of the last process is gone, as in a new pod. The
+	// AOF's files are whole, and so have all writes that SyncTerms keep.
+	FilesIntact bool `json:"filesIntact,omitempty"`
 
 	// Users is nil from servers that do not know users of a cluster: they serve everybody.
 	Users *UsersState `json:"users,omitempty"`

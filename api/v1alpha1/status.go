@@ -360,6 +360,7 @@ const (
 	FailoverPrimaryTerminated  FailoverReason = "PrimaryTerminated"  // its process has ended
 	FailoverPrimaryRestarted   FailoverReason = "PrimaryRestarted"   // it came back without a role
 	FailoverPrimaryBusy        FailoverReason = "PrimaryBusy"        // one command occupied it for longer than busyTimeout
+	FailoverPrimaryBlocked     FailoverReason = "PrimaryBlocked"     // it refused writes, and no replica could reach it
 	FailoverPrimaryStopping    FailoverReason = "PrimaryStopping"    // its server was told to end, and its pod does not show why
 	FailoverPodDeleted         FailoverReason = "PodDeleted"
 	FailoverNodeLost           FailoverReason = "NodeLost"
@@ -412,6 +413,10 @@ type FailoverProgress struct {
 	// when its write rate was not known.
 	// +optional
 	FromOffsetLimit *int64 `json:"fromOffsetLimit,omitempty"`
+	// keepOffset is the last write of a planned move, in bytes. If the successor fails before it
+	// leads, the next one must have that write too. Absent when the change was not planned.
+	// +optional
+	KeepOffset *int64 `json:"keepOffset,omitempty"`
 	// lostBefore is the known loss, in bytes, of changes of primary that were
 	// unfinished when this one began. Absent when there were none.
 	// +optional

@@ -459,6 +459,11 @@ func (in *FailoverProgress) DeepCopyInto(out *FailoverProgress) {
 		*out = new(int64)
 		**out = **in
 	}
+	if in.KeepOffset != nil {
+		in, out := &in.KeepOffset, &out.KeepOffset
+		*out = new(int64)
+		**out = **in
+	}
 	if in.LostBefore != nil {
 		in, out := &in.LostBefore, &out.LostBefore
 		*out = new(int64)

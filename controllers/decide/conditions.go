@@ -140,7 +140,8 @@ func (rp report) primaryTakesWrites(d Decision) metav1.Condition {
 	case len(rp.strayShard()) > 0:
 		return condition(kind, false, v1alpha1.ReasonHoldsData, "%s", rp.strayShard()[0].Message)
 	case st.Refusal != nil:
-		return condition(kind, false, v1alpha1.ReasonPrimaryRefusesWrites, "%s refuses writes: %s", rp.status.Primary, st.Refusal.Message)
+		return condition(kind, false, v1alpha1.ReasonPrimaryRefusesWrites, "%s refuses writes: %s%s",
+			rp.status.Primary, st.Refusal.Message, rp.words.wayOutOfRefusal())
 	}
 	return condition(kind, true, v1alpha1.ReasonPrimaryTakesWrites, "%s is the primary of epoch %d, and accepts writes",
 		rp.status.Primary, rp.epoch)

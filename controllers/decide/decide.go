@@ -96,7 +96,7 @@ const (
 	DeleteOutdated DeletionReason = "Outdated" // the spec asks for another one
 	DeleteSurplus  DeletionReason = "Surplus"  // the cluster was scaled down
 	DeleteEnded    DeletionReason = "Ended"    // it has failed or succeeded and does not come back by itself
-	// DeleteBackedOff: there is no primary, and the kubelet would wait for minutes before
+	// DeleteBackedOff: writes need the instance, and the kubelet would wait before
 	// it starts the server again. A new pod starts at once, with the same volume.
 	DeleteBackedOff DeletionReason = "BackedOff"
 	DeleteStopped   DeletionReason = "Stopped"  // the instance is fenced, or the cluster hibernated

@@ -11,14 +11,9 @@ import (
 // What follows from the verdict on an instance's disk. An instance takes no role before it has stored the epoch, so a
 // disk that hangs would hold up whatever chooses that instance. Its memory still counts as evidence of who has which write.
 
-const (
-	// epochPatience is how long a committed primary may take to store the epoch, once an equal instance has done so. A
-	// disk counts as hung only after five seconds, and clients would wait for that.
-	epochPatience = time.Second
-	// remountRest is the least age of a pod that is replaced for its volume. A device that fails again and again then
-	// costs one restart in that time, and the kubelet backs off further while the mount itself fails.
-	remountRest = 30 * time.Second
-)
+// epochPatience is how long a committed primary may take to store the epoch, once an equal instance has done so. A
+// disk counts as hung only after five seconds, and clients would wait for that.
+const epochPatience = time.Second
 
 // cannotStore reports whether an instance has an epoch to write to a disk that fails or hangs.
 func cannotStore(s *instance.Status) bool {
@@ -96,31 +91,4 @@ func (el election) storesTooLate(st *instance.Status) bool {
 		leadsBack := f.Target != "" && m.Name == f.From
 		return !leadsBack && b.standsIn(b.assess(m, true), m, chosen, el.primary) && fencedAt(m, el.epoch) && !b.diskHoldsUp(m)
 	})
-}
-
-// needsRemount reports whether an instance's file system has shut down, by the word of its server or by its exit status.
-// Only a new pod mounts the volume again.
-func (fs facts) needsRemount(m Member) bool {
-	if m.heard() {
-		return m.View.Status.DiskIsShutDown()
-	}
-	return m.Pod.VolumeShutDown
-}
-
-// nextToRemount returns the pod to replace so that its volume is mounted again; nil when none is due. The memory of a
-// server that runs may have more than its volume, so such a pod stays until another instance leads with a sound disk.
-func (uk upkeep) nextToRemount() *PodDeletion {
-	primaryIsSound := uk.facts.primaryActs() && uk.status.Failover == nil && uk.primary.View.Status.DiskError == ""
-	for _, m := range uk.obs.Members {
-		replaceable := uk.hasToRun(m) && m.Claim.HasVolume() && !m.Pod.Deleting && !uk.successorFails(m)
-		if !uk.facts.needsRemount(m) || !replaceable || uk.now.Sub(m.Pod.CreatedAt) < remountRest {
-			continue
-		}
-		hasExited := !m.heard() && m.Pod.CrashLoops
-		dispensable := m.Name != uk.status.Primary && (!uk.facts.ready(m) || len(uk.awaitedInsteadOf(m)) == 0)
-		if hasExited || (m.heard() && primaryIsSound && dispensable && !uk.facts.disputed()) {
-			return &PodDeletion{m.Name, m.Pod.UID, DeleteShutDown}
-		}
-	}
-	return nil
 }

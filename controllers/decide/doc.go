@@ -40,15 +40,16 @@
 //	failover.go         the next step, from the stored state on
 //	suspicion.go        whether the primary is lost; veto.go: replicas that still hear it
 //	revocation.go       whether the old primary can still take writes; lease.go: for how long
-//	loss.go             whether a choice could lose an acknowledged write
-//	restart.go          who is still starting, and may hold more
-//	stale.go            whether to wait for the old primary, because the best candidate is stale
-//	old_primary.go      when only the old primary, or a person, can end the wait
+//	acknowledgements.go when a replica has last acknowledged anything, and how much
+//	account.go          what each instance may hold and can do; expectation.go: until when it is expected back
+//	weigh.go            every reason to wait for data, which docs/internals/elections.md lists; loss.go: the question to a person
+//	stale.go            who is stale; planned_offset.go: what a planned move has to keep
+//	blocked_primary.go  when a primary is replaced that answers, but can accept no write
 //	floor.go            in a shard: who has the ledger on which its set relies
 //	first_primary.go    what stands in for the status when a cluster is created over old volumes
 //	restore_first.go    when the archive is restored before a commit
 //	handover.go         why and where a healthy primary moves
-//	disks.go            who is passed over for a disk that hangs, and whose volume has to be mounted again
+//	disks.go            who is passed over for a disk that hangs
 //	waits.go            the reasons for which it waits
 //
 // # upkeep: followers, voters, pods and volumes
@@ -58,12 +59,14 @@
 //	membership.go       which instances exist and vote
 //	quorum.go           how many replicas must hold an acknowledged write
 //	rollout.go          which pod is replaced next; stop.go: fences and hibernation
+//	repairs.go          which pod is replaced for a new mount, or to skip the kubelet's back-off
 //	rebuild.go          which replica loses its volume
 //	backlog.go          how large the backlog has to be; size.go: what package sizing has decided
 //
 // # wording: the message of each wait
 //
 //	wording.go          one method for each reason; wording_remedies.go: what they share
+//	wording_ways_out.go what ends an outage that no election can end
 //
 // # report: status and conditions
 //

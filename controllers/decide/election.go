@@ -76,6 +76,7 @@ const (
 	StandingNotJoined Standing = "NotJoined" // it has not followed the lost primary yet: its volume may be from long ago
 
 	standingExcluded Standing = "Excluded" // consistency checks have found its data to be wrong
+	standingBlocked  Standing = "Blocked"  // it is the old primary, which is replaced because it could accept no write
 
 	StandingBelowFloor Standing = "BelowFloor" // it lacks a record of the shard's ledger on which the set has relied
 	StandingNoSlots    Standing = "NoSlots"    // the cluster is a shard, and its server is too old for that
@@ -137,6 +138,14 @@ type Ballot struct {
 	past          *pastHistories // the histories before Lineage.Previous; may be nil
 	// ignoresDisks gives an instance that cannot store the epoch the standing of its data.
 	ignoresDisks bool
+	// passedOver names a running old primary that is no candidate, because it is blocked.
+	passedOver string
+}
+
+// forEvidence returns the ballot without the rules that only say who may be promoted.
+func (b Ballot) forEvidence() Ballot {
+	b.OnlyTarget, b.SlotFloor, b.pardonsAll, b.ignoresDisks, b.passedOver = false, 0, true, true, ""
+	return b
 }
 
 // Candidate is an instance with its standing.
@@ -174,7 +183,7 @@ func (b Ballot) assess(m Member, fenced bool) Candidate {
 		c.Standing = StandingUnfenced
 	case s.Stopping:
 		c.Standing = StandingStopping
-	case cannotStore(s) && !b.ignoresDisks:
+	case (cannotStore(s) && !b.ignoresDisks) || (b.passedOver != "" && diskIsDown(s)):
 		c.Standing = StandingNoDisk
 	case Stalled(s, b.Silence):
 		c.Standing = StandingBusy
@@ -192,6 +201,8 @@ func (b Ballot) assess(m Member, fenced bool) Candidate {
 		c.Standing = StandingUnrelated
 	case c.Standing.Eligible() && b.excludes(m):
 		c.Standing = standingExcluded
+	case c.Standing.Eligible() && m.Name == b.passedOver:
+		c.Standing = standingBlocked
 	case !c.Standing.Eligible() || m.Name == b.Target:
 	case b.OnlyTarget:
 		c.Standing = StandingNotChosen

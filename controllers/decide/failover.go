@@ -10,15 +10,8 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 )
 
-const (
-	// fenceRetry is how long to wait before trying again to fence an instance.
-	fenceRetry = 250 * time.Millisecond
-	// restartGrace is how long to wait, after the primary's process has ended, for
-	// instances that may hold more data than those in touch. It matters when all
-	// have restarted: the first one to finish loading is not the one with the most
-	// data.
-	restartGrace = 10 * time.Second
-)
+// fenceRetry is how long to wait before trying again to fence an instance.
+const fenceRetry = 250 * time.Millisecond
 
 // nextStep continues where the stored decisions are.
 func (el election) nextStep() Step {
@@ -84,29 +77,23 @@ func (el election) elect(reason v1alpha1.FailoverReason, target string, since ti
 		return step
 	}
 	ballot := el.ballot(step.Epoch, old.Name, target)
+	if reason == v1alpha1.FailoverPrimaryBlocked {
+		ballot.passedOver = old.Name
+	}
 	supposed := el.supposeFenced(step.Epoch)
 	r := revocation(ballot, old, supposed, len(el.status.Voters), el.facts.leaseBound(), el.obs.Self)
 	if !r.Enough {
 		return Step{Kind: StepWait, Why: WhyNoMajority, Until: el.now.Add(fenceRetry), reason: waitNoMajority{r.Missing}}
 	}
-	best, all, wait := el.successor(ballot, supposed)
+	best, wait := el.successor(ballot, supposed)
 	if wait != nil {
 		if el.restoresInsteadOfWaiting(*wait) {
 			return step
 		}
 		return *wait
 	}
-	if risk := el.mayLose(ballot, best, supposed); risk != nil {
-		return el.wouldLose(risk)
-	}
-	if reason != v1alpha1.FailoverPrimaryRestarted || !best.Standing.Eligible() {
-		return step
-	}
-	if wait, ok := el.awaitStarts(ballot, best, all); ok {
-		return wait
-	}
-	if el.worthWaiting(best, all) {
-		return Step{Kind: StepWait, Why: WhyRestart, Until: since.Add(restartGrace), reason: waitAfterExit{best.Name}}
+	if wait := el.weigh(ballot, best, supposed); wait != nil {
+		return *wait
 	}
 	return step
 }
@@ -114,31 +101,32 @@ func (el election) elect(reason v1alpha1.FailoverReason, target string, since ti
 // successor chooses who replaces the lost primary, of members that are fenced or supposed to be. If none
 // of them holds the history to continue, it may be one with other data (StandingUnrelated). wait is nil,
 // or says why nobody can be chosen.
-func (el election) successor(b Ballot, members []Member) (best Candidate, all []Candidate, wait *Step) {
+func (el election) successor(b Ballot, members []Member) (best Candidate, wait *Step) {
 	members = el.source.withoutSuperseded(members)
 	best, all, ok := b.choose(members, true)
 	if !ok && anyBelowFloor(all) && el.floorIsLost(b, all, members) {
 		best, all, ok = b.withAnyLedger().choose(members, true)
 	}
 	if ok {
-		return best, all, nil
+		return best, nil
 	}
 	members = slices.DeleteFunc(slices.Clone(members), el.source.originWouldWipe)
-	instead, isChosen := el.source.chosenByPerson(members, b.Epoch, true)
-	if !isChosen {
-		instead = el.bootstrapInstead(all, members, b.Epoch)
-	}
+	instead := el.bootstrapInstead(all, members, b.Epoch)
 	if m, _ := el.obs.Member(instead.Name); b.excludes(m) {
 		instead = Bootstrap{}
+	}
+	// The name in the annotation may be left over from a switchover, so it does not outrank an instance that has all the data.
+	if named, isNamed := el.source.chosenByPerson(members, b.Epoch, true); isNamed && instead.Name == "" {
+		instead = named
 	}
 	if instead.Name == "" {
 		instead.Name = el.source.migrationSubstitute(slices.DeleteFunc(members, b.excludes), b.Epoch)
 	}
 	if instead.Name == "" {
 		step := el.awaitCandidate(instead, all)
-		return best, all, &step
+		return best, &step
 	}
-	return Candidate{Name: instead.Name, Standing: StandingUnrelated}, all, nil
+	return Candidate{Name: instead.Name, Standing: StandingUnrelated}, nil
 }
 
 // supposeFenced is what the members would look like if all that are in touch had been
@@ -154,24 +142,6 @@ func (el election) supposeFenced(epoch uint64) []Member {
 		}
 	}
 	return supposed
-}
-
-// worthWaiting reports whether an instance that is not ready yet may hold more than
-// the best candidate.
-func (el election) worthWaiting(best Candidate, all []Candidate) bool {
-	if el.now.Sub(el.primary.View.BootHeardAt) >= restartGrace || el.facts.lossAccepted(el.facts.oldPrimary()) {
-		return false
-	}
-	if known := knownOffset(el.primary.View, el.status.PrimaryBootID); known != nil && best.Offset >= *known {
-		return false
-	}
-	for _, c := range all {
-		m, _ := el.obs.Member(c.Name)
-		if m.Voter && (c.Standing == StandingUnheard || c.Standing == StandingNoOffset) {
-			return true
-		}
-	}
-	return false
 }
 
 // knownOffset is the offset of the last write that a process reported; nil when it has reported
@@ -220,12 +190,13 @@ func (el election) toFence(due func(View) bool) []string {
 
 // Awaited are the instances whose answers to a fence an election waits for: those that
 // may answer. An old primary that has given its role up is not among them, because nothing
-// depends on its answer, and it may be saving.
+// depends on its answer, and it may be saving. Nor is an instance whose answer has already waited for its disk.
 func Awaited(c *v1alpha1.LockstepCluster, fence Step, obs Observation, now time.Time) []string {
 	fs := newFacts(c, obs, now)
 	var names []string
 	for _, name := range fence.Names {
-		if m, _ := fs.obs.Member(name); m.mayAnswer() && !fs.oldPrimary().gaveUp(m.View) {
+		m, _ := fs.obs.Member(name)
+		if m.mayAnswer() && !fs.oldPrimary().gaveUp(m.View) && (!cannotStore(m.View.Status) || !Obeys(m.View.Status, fence.Epoch)) {
 			names = append(names, name)
 		}
 	}
@@ -262,106 +233,31 @@ func (el election) decideElection(f *v1alpha1.FailoverProgress) Step {
 	if !r.Enough {
 		return Step{Kind: StepWait, Why: WhyNoMajority, reason: waitNoMajority{r.Missing}}
 	}
-	best, all, wait := el.successor(ballot, el.obs.Members)
+	if el.replacesBlockedPrimary() {
+		// The old primary is a candidate again if the others, once they have had their time to answer, cannot do without it.
+		others := ballot
+		others.passedOver = f.From
+		step := el.chooseSuccessor(others, r)
+		if step.Kind == StepCommit || step.Why == WhyLeaseRunning || el.now.Sub(f.StartedAt.Time).Abs() < refusalPatience {
+			return step
+		}
+	}
+	return el.chooseSuccessor(ballot, r)
+}
+
+// chooseSuccessor commits the best candidate, or says what that has to wait for.
+func (el election) chooseSuccessor(ballot Ballot, r Revocation) Step {
+	best, wait := el.successor(ballot, el.obs.Members)
+	if wait == nil {
+		wait = el.weigh(ballot, best, el.obs.Members)
+	}
 	if wait != nil {
 		return *wait
-	}
-	if name := el.pendingVoter(f.From); name != "" {
-		return Step{Kind: StepWait, Why: WhyHeldMore, reason: waitVerdict{name}}
-	}
-	// The operator that began the election may have another clock.
-	begun := el.now.Sub(f.StartedAt.Time)
-	if name := el.heldMore(ballot, best, begun); name != "" {
-		return Step{Kind: StepWait, Why: WhyHeldMore, reason: waitHeldMore{name, best.Name}}
-	}
-	if el.awaitsTarget(f, ballot, best, begun) {
-		return Step{Kind: StepWait, Why: WhyTargetBusy, reason: waitTargetBusy{ballot.Target}}
-	}
-	if risk := el.mayLose(ballot, best, el.obs.Members); risk != nil {
-		return el.wouldLose(risk)
-	}
-	if risk := el.needsOldPrimary(ballot, best); risk != nil {
-		return el.wouldLose(risk)
-	}
-	if wait, ok := el.awaitOldPrimary(ballot, best); ok {
-		return wait
-	}
-	if until := el.comesBackWithMore(ballot, best); until.After(el.now) {
-		return Step{Kind: StepWait, Why: WhyRestart, Until: until, reason: waitSavedMore{best.Name}}
-	}
-	if wait, ok := el.awaitStarts(ballot, best, all); ok {
-		return wait
 	}
 	if r.VoidAt.After(el.now) {
 		return Step{Kind: StepWait, Why: WhyLeaseRunning, Until: r.VoidAt, Target: best.Name, reason: waitLeaseRunning{}}
 	}
 	return el.commit(best.Name, best.Standing, r.Proof)
-}
-
-// pendingVoter names a voter, other than the old primary, whose stream the operator has yet to read or to dial; empty when
-// there is none. That voter may have the most data, and must not be passed over because the operator is late.
-func (el election) pendingVoter(oldPrimary string) string {
-	for _, m := range el.obs.Members {
-		if m.Voter && m.Name != oldPrimary && m.verdictPending() {
-			return m.Name
-		}
-	}
-	return ""
-}
-
-// heldMore is the name of an instance that has not answered to the fence, and of which more
-// of the lost primary's history is known than the best candidate has; empty when there is
-// none. On a busy machine it may only be slower than the others. begun is the age of the election.
-func (el election) heldMore(b Ballot, best Candidate, begun time.Duration) string {
-	for _, m := range el.obs.Members {
-		st := m.View.Status
-		if m.Name == b.From || st == nil || st.Offset == nil || *st.LastWriteOffset() <= best.Offset {
-			continue
-		}
-		slow := !Obeys(st, b.Epoch) && begun >= 0 && begun < el.silence
-		if (slow || el.busyWithClients(b, m, begun)) && b.standingOf(st).Eligible() {
-			return m.Name
-		}
-	}
-	return ""
-}
-
-// awaitsTarget reports whether to wait for the target of a planned move, because with the best candidate
-// the same move would be due again at once. Nobody knows when one long command ends, so that is not waited for.
-func (el election) awaitsTarget(f *v1alpha1.FailoverProgress, b Ballot, best Candidate, begun time.Duration) bool {
-	m, ok := el.obs.Member(b.Target)
-	inVain := f.Reason == v1alpha1.FailoverSwitchover || best.Name == f.From
-	return ok && inVain && el.busyWithClients(b, m, begun) && !Stalled(m.View.Status, el.silence)
-}
-
-// busyWithClients reports whether an instance is worth waiting for that has stored the epoch and is in touch,
-// and could be chosen if its reactor had time. A series of long commands can keep that busy for seconds.
-func (el election) busyWithClients(b Ballot, m Member, begun time.Duration) bool {
-	if !fencedAt(m, b.Epoch) || begun < 0 || begun >= restartGrace {
-		return false
-	}
-	standing := b.assess(m, false).Standing
-	return standing == StandingBusy || standing.Eligible() && !Obeys(m.View.Status, b.Epoch)
-}
-
-// comesBackWithMore is until when to wait for the old primary; zero when there is no
-// reason to. A primary that was told to end, and found no complete successor, saves all
-// of its data. Its last offset is final, and so is that of a fenced candidate, so the
-// two can be compared. Its next process is heard before it has loaded that data.
-func (el election) comesBackWithMore(b Ballot, best Candidate) time.Time {
-	old := el.facts.oldPrimary()
-	m, _ := el.obs.Member(old.Name)
-	savedMore := func(st *instance.Status) bool {
-		return old.gaveUp(View{Status: st}) && st.Stopping && st.Offset != nil && *st.LastWriteOffset() > best.Offset
-	}
-	switch {
-	case el.facts.lossAccepted(old):
-	case savedMore(m.View.Status):
-		return m.View.HeardAt.Add(restartGrace)
-	case savedMore(m.View.LastBoot):
-		return el.loadsUntil(m, b.assess(m, true).Standing)
-	}
-	return time.Time{}
 }
 
 // bootstrapInstead is for a cluster in which all instances are heard and none holds
@@ -370,9 +266,10 @@ func (el election) comesBackWithMore(b Ballot, best Candidate) time.Time {
 // over, and more, come first, because up to the takeover they have the cluster's
 // data.
 func (el election) bootstrapInstead(all []Candidate, members []Member, epoch uint64) Bootstrap {
+	heldBack := []Standing{StandingNotChosen, StandingStopping, StandingNoSlots, standingExcluded, standingBlocked}
 	diverged := map[string]bool{}
 	for _, c := range all {
-		if c.Standing.Eligible() || slices.Contains([]Standing{StandingNotChosen, StandingStopping, StandingNoSlots, standingExcluded}, c.Standing) {
+		if c.Standing.Eligible() || slices.Contains(heldBack, c.Standing) {
 			return Bootstrap{}
 		}
 		if c.Standing == StandingDiverged {

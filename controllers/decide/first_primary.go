@@ -44,7 +44,7 @@ func (el election) chooseFirstPrimary(f *v1alpha1.FailoverProgress) Step {
 	return el.commit(chosen.Name, "", EndedUnknown)
 }
 
-// firstPrimaryMayLose is mayLose for the volumes of an earlier cluster, whose status is gone. The earlier cluster is assumed to
+// firstPrimaryMayLose is keepPromise for the volumes of an earlier cluster, whose status is gone. The earlier cluster is assumed to
 // have had the current spec. Each acknowledged write was then on promised+1 volumes, so up to promised volumes may be missing.
 func (el election) firstPrimaryMayLose(chosen Member) waitReason {
 	durability := el.cluster.Spec.Durability

@@ -50,7 +50,7 @@ func TestWhoSucceedsThePrimaryOfAShard(t *testing.T) {
 		lost(&obs)
 		tt.change(c, obs.Members)
 		rp := newReport(c, obs, testNow)
-		best, _, wait := rp.election.successor(rp.election.ballot(2, "demo-1", ""), rp.election.supposeFenced(2))
+		best, wait := rp.election.successor(rp.election.ballot(2, "demo-1", ""), rp.election.supposeFenced(2))
 		got := best.Name + " leads"
 		if wait != nil {
 			got = rp.words.explained(*wait).Message

@@ -109,13 +109,14 @@ func whyLeaving(pod Pod) v1alpha1.FailoverReason {
 const diskRest = 10 * time.Minute
 
 // mayLeaveDisk reports whether a failing disk is a reason to move once more. One that is down is left at any time for
-// a disk that has worked well for a minute.
+// a disk that has worked well for a minute. A file system that has shut down never recovers, so a slow disk is better too.
 func (el election) mayLeaveDisk() bool {
 	last := el.status.LastFailover
 	rested := last == nil || last.Reason != v1alpha1.FailoverStorageFailed || el.now.Sub(last.CompletedAt.Time) >= diskRest
 	target, found := el.obs.Member(el.bestTarget())
 	hasRefuge := found && target.View.Status.DiskVerdict() == instance.DiskWorking
-	return el.facts.automatic() && (rested || (diskIsDown(el.primary.View.Status) && hasRefuge))
+	st := el.primary.View.Status
+	return el.facts.automatic() && (rested || st.DiskIsShutDown() || (diskIsDown(st) && hasRefuge))
 }
 
 // bestTarget is the replica that lacks the least data. Replicas that cannot write to
@@ -161,10 +162,24 @@ func (el election) betterTarget(a, b Member) bool {
 	return *a.View.Status.Offset > *b.View.Status.Offset
 }
 
+// diskProof is how long a primary without a disk waits for its only successor to sync. A disk that hangs has that verdict by then.
+const diskProof = 6 * time.Second
+
 // targetWithDisk is the best target if its disk is not known to fail; empty otherwise.
+//
+// The primary cannot take its role back, and feeds nobody once it has handed over. If the target's disk turned out to hang, the
+// last writes would be on no instance that can lead. So the target must have synced them, unless another replica has them too.
 func (el election) targetWithDisk() string {
 	m, ok := el.obs.Member(el.bestTarget())
 	if !ok || m.View.Status.DiskError != "" {
+		return ""
+	}
+	v, log := el.primary.View, m.View.Status.Log
+	hasSynced := log == nil || log.SyncedOffset >= *v.Status.LastWriteOffset()
+	hasFallback := slices.ContainsFunc(el.facts.soundReplicas(), func(other Member) bool {
+		return other.Name != m.Name && el.facts.canTakeOver(other) && holdsWritesOf(other.View.Status, v.Status)
+	})
+	if !hasSynced && !hasFallback && el.now.Sub(v.RefusesSince) < diskProof {
 		return ""
 	}
 	return m.Name

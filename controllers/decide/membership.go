@@ -144,10 +144,8 @@ func (uk upkeep) nextPodToGo() *PodDeletion {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteEnded}
 		}
 	}
-	for _, m := range uk.obs.Members {
-		if !uk.facts.primaryActs() && uk.hasToRun(m) && m.Pod.BackedOff && !m.Pod.Deleting && m.Claim.HasVolume() && !uk.successorFails(m) {
-			return &PodDeletion{m.Name, m.Pod.UID, DeleteBackedOff}
-		}
+	if next := uk.nextBackedOff(); next != nil {
+		return next
 	}
 	if uk.facts.primaryLeaves() {
 		return nil

@@ -155,6 +155,12 @@ type Pod struct {
 	// EndedContainers are the IDs of containers of this pod that the kubelet has
 	// reported as terminated.
 	EndedContainers []string
+	// RunningSince is when the kubelet has started the server's container, on the node's clock; zero while none runs.
+	RunningSince time.Time
+	// EndedAt is when the server's container has last ended, on the node's clock; zero when it never has.
+	EndedAt time.Time
+	// BacksOff: its server was killed or crashed more than once, and the kubelet has not started it again yet.
+	BacksOff bool
 	// BackedOff: its server was killed or crashed several times, and the kubelet waits
 	// for a minute or more before it starts it again.
 	BackedOff bool
@@ -225,6 +231,19 @@ type View struct {
 	LastBoot          *instance.Status
 	LastBootMadeAfter time.Time
 	LastBootPeakRate  *float64
+	// Exit says how the process Status.BootID is known to have exited, and LastBootExit is the same for LastBoot.
+	Exit, LastBootExit Exit
+	// PodUID is the pod from which Status came.
+	PodUID string
+	// NoNodeAt is when the API server itself, and no cache, was asked and said that the present pod has no node; zero otherwise.
+	NoNodeAt time.Time
+	// AskedAt is when the last request was sent that the process Status.BootID has answered. Unlike MadeAfter, it bounds the age of
+	// Status whatever the network does.
+	AskedAt time.Time
+	// Ceiling bounds what the instance has acknowledged, if it has acknowledged nothing since.
+	Ceiling Ceiling
+	// RefusesSince is since when every status has had a Refusal; zero when Status has none.
+	RefusesSince time.Time
 	// Watermark outlasts the processes of the instance, but not that of the operator.
 	Watermark Watermark
 	// Outlives is the address at which the instance is still heard although its pod

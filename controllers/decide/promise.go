@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"strconv"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -10,7 +11,7 @@ import (
 )
 
 // promise says which acknowledged writes are on replicas. Mode Quorum and durability.maxLoss differ only in the grace
-// period, so both follow the rules of quorum.go and loss.go. The zero value promises nothing.
+// period, so both follow the rules of quorum.go and weigh.go. The zero value promises nothing.
 type promise struct {
 	replicas int           // this many voters besides the primary hold each acknowledged write
 	maxLoss  time.Duration // the grace period: the newest writes, for up to this long, may be on the primary alone
@@ -78,3 +79,15 @@ func (fs facts) keepsPromise() bool {
 
 // keepsQuorum reports whether elections keep a promise that covers every acknowledged write, as in mode Quorum.
 func (fs facts) keepsQuorum() bool { return fs.keepsPromise() && fs.status.SyncReplicas != 0 }
+
+// replicasForWrites is how many replicas a primary needs before it accepts a write.
+func (fs facts) replicasForWrites() int {
+	needed, err := strconv.Atoi(string(fs.cluster.Spec.Config["min-replicas-to-write"]))
+	if err != nil {
+		needed = 0 // the directive is not set, or the operator refuses the spec
+	}
+	if fs.keepsPromise() {
+		needed = max(needed, fs.status.PromisedReplicas())
+	}
+	return needed
+}

@@ -33,10 +33,10 @@ func (rp report) remountInWords(m Member) string {
 	switch {
 	case !m.Claim.HasVolume():
 		return "delete its pod once another instance has the data, which goes with the pod"
-	case rp.life.Paused, m.heard() && (rp.facts.singleInstance() || !rp.facts.primaryActs()):
+	case rp.life.Paused, m.heard() && !rp.facts.memoryIsSpare(m):
 		return "unless another instance takes over, delete its pod: that mounts the volume again, and loses what only the memory has"
 	}
-	return "the operator replaces its pod while another instance leads, which mounts the volume again"
+	return "the operator replaces its pod as soon as writes can do without it, which mounts the volume again"
 }
 
 // disksCondition returns the condition StorageReady if a disk cannot be written. more is added to its message.

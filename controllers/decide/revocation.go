@@ -69,7 +69,15 @@ func endedHow(old OldPrimary, members []Member) Ended {
 		}
 	}
 	s := m.View.Status
-	if s == nil || s.InstanceID != old.InstanceID || old.BootID == "" {
+	if s == nil || old.BootID == "" {
+		return EndedUnknown
+	}
+	if s.InstanceID != old.InstanceID {
+		// A server with another volume answers in its place, which takes the part of the replica in the proof by the kernel.
+		last, proof := m.View.LastBoot, m.View.LastBootExit.Proof
+		if last != nil && last.BootID == old.BootID && proof != EndedReplaced {
+			return proof
+		}
 		return EndedUnknown
 	}
 	if s.BootID != old.BootID {
@@ -82,7 +90,7 @@ func endedHow(old OldPrimary, members []Member) Ended {
 		return EndedUnknown
 	}
 	// The container says more than the connection: here a reset is enough.
-	if m.View.Container != "" && slices.Contains(m.Pod.EndedContainers, m.View.Container) {
+	if m.View.Exit.Proof == EndedContainer || (m.View.Container != "" && slices.Contains(m.Pod.EndedContainers, m.View.Container)) {
 		return EndedContainer
 	}
 	if m.View.Closed && !m.View.PortsClosedAt.IsZero() && !m.Pod.Proxied && severedFromReplica(m, members) {
@@ -145,6 +153,7 @@ func revocation(ballot Ballot, old OldPrimary, members []Member, voters int, lea
 	}
 	var acks []time.Time
 	for _, m := range members {
+		stopped, hasStopped := stoppedAt(m, self)
 		switch {
 		case m.Name == old.Name:
 			if fencedAt(m, ballot.Epoch) && m.View.Status.InstanceID == old.InstanceID || old.neverLed(m.View, ballot.Epoch) {
@@ -152,6 +161,8 @@ func revocation(ballot Ballot, old OldPrimary, members []Member, voters int, lea
 			}
 		case fencedAt(m, ballot.Epoch):
 			acks = append(acks, lastAck(m.View))
+		case hasStopped:
+			acks = append(acks, stopped)
 		case mayAcknowledge(m):
 			r.Missing = append(r.Missing, m.Name)
 		}
@@ -206,14 +217,4 @@ func (s Self) othersGrantedUntil(old OldPrimary, members []Member) time.Time {
 // primary. One that has never run, or was never told to, does not.
 func mayAcknowledge(m Member) bool {
 	return m.Voter || (m.Pod.State == PodRunning || m.Pod.State == PodUnknown) && !outsider(m.View)
-}
-
-// lastAck is the latest time at which a fenced instance can have acknowledged
-// anything new. If this process has acknowledged nothing, the one before it may
-// have, but only until this one was first heard.
-func lastAck(v View) time.Time {
-	if age := v.Status.LastAckAgeMillis; age != nil {
-		return v.HeardAt.Add(-time.Duration(*age) * time.Millisecond)
-	}
-	return v.BootHeardAt
 }

@@ -161,7 +161,8 @@ func (rp report) isStarting(m Member) bool {
 	if rp.upkeep.deniedAPod(m) {
 		return false
 	}
-	notRunning := m.Pod.State != PodRunning || m.Pod.Deleting || rp.facts.failing(m)
+	hasExited := m.View.Severed && m.View.Closed // the kubelet reports that only later
+	notRunning := m.Pod.State != PodRunning || m.Pod.Deleting || rp.facts.failing(m) || hasExited
 	newAndNotUp := !m.Pod.Ready && rp.now.Sub(m.Pod.CreatedAt) < stall.Patience && !rp.facts.isUp(m)
 	loading := m.heard() && m.View.Status.Loading != nil
 	return !m.Pod.NodeLost && (notRunning || newAndNotUp || loading)

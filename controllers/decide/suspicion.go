@@ -52,6 +52,9 @@ func (el election) judgeHeard(st *instance.Status) Step {
 		// origin to leave. Only an election stores that moving in is over.
 		return el.elect(v1alpha1.FailoverCutover, el.status.Primary, el.now)
 	}
+	if step, due := el.replaceBlocked(); due { // first, because a handover to a replica that is cut off would fail for ever
+		return step
+	}
 	if step, due := el.plannedStep(); due {
 		return step
 	}
@@ -71,7 +74,7 @@ func (el election) promote(st *instance.Status) Step {
 	case st.Stopping:
 		another = el.elect(v1alpha1.FailoverPrimaryStopping, "", el.now)
 	}
-	if another.Acts() {
+	if another.Acts() || (another.Kind == StepWait && diskIsDown(st)) {
 		return another
 	}
 	return Step{Kind: StepPromote, Epoch: el.epoch}
@@ -101,7 +104,10 @@ func (el election) judgeSilent() Step {
 	if !el.facts.lossConfirmed() && !el.exitProved() {
 		return Step{Kind: StepConfirm, Names: el.confirmers()}
 	}
-	if step, vetoed := el.veto(); vetoed {
+	// A replica that lags goes on receiving what a dead primary's kernel has left. Once another one has read that to its end,
+	// nothing is gained by waiting.
+	isDrained := el.exitProved() && severedFromReplica(el.primary, el.obs.Members)
+	if step, vetoed := el.veto(); vetoed && !isDrained {
 		return step
 	}
 	if until := v.SilentSince().Add(lonePatience * el.silence); until.After(el.now) && el.onlyPrimaryHasAllWrites() {

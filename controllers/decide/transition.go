@@ -54,6 +54,9 @@ func Elected(c *v1alpha1.LockstepCluster, step Step, obs Observation, now time.T
 	}
 	f.Steps.ElectedMillis = millisSince(step.Since, now)
 	carryLoss(st.Failover, f)
+	if unfinished := st.Failover; unfinished != nil {
+		f.KeepOffset = unfinished.KeepOffset
+	}
 	st.Bootstrap, st.Standby = rp.bootstrapAfter(), rp.standbyAfter()
 	if st.Access == "" && st.Epoch == 0 {
 		st.Access = Access(c, obs, "", now) // from the next epoch on, nobody could tell that the cluster is new
@@ -139,6 +142,9 @@ func Committed(c *v1alpha1.LockstepCluster, step Step, obs Observation, fenced, 
 	f := st.Failover
 	f.Phase = v1alpha1.FailoverPromoting
 	rp := newReport(c, obs, now)
+	if kept := rp.election.offsetToKeep(); kept != nil {
+		f.KeepOffset = new(min(*kept, offset)) // a person may have accepted the loss of the rest
+	}
 	f.AcknowledgedWritesKept = rp.facts.keepsQuorum() && !rp.facts.lossAccepted(rp.facts.oldPrimary()) && choice.Standing.Eligible() &&
 		f.LostBefore == nil && !f.LostBeforeUnknown
 	st.Ancestors, st.Recovery, st.SlotFloor = rp.source.ancestorsAfter(choice), rp.recoveryAfter(choice), floorAfter(c, choice)

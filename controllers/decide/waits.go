@@ -50,16 +50,17 @@ type (
 
 // A better candidate may soon be ready. best is the best candidate so far, and name the instance that is awaited.
 type (
-	waitAfterExit    struct{ best string } // the primary's server has exited, and any voter may have more
-	waitSavedMore    struct{ best string } // the old primary has shut down cleanly with more data
-	waitVerdict      struct{ name string } // the operator has yet to read this voter's status stream
-	waitHeldMore     struct{ name, best string }
-	waitStillLoading struct{ name, best string }
-	waitStillAway    struct{ name, best string }
-	// waitStaleCandidate is a wait for the old primary, because best lacks at least this many bytes of the old primary's writes.
+	waitAfterExit     struct{ best string } // the primary's server has exited, and any voter may have more
+	waitSavedMore     struct{ best string } // the old primary has shut down cleanly with more data
+	waitVerdict       struct{ name string } // the operator has yet to read this voter's status stream
+	waitEpochUnstored struct{ best string }
+	waitHeldMore      struct{ name, best string }
+	waitStillLoading  struct{ name, best string }
+	waitStillAway     struct{ name, best string }
+	// waitStaleCandidate is a wait for an instance of whose writes best lacks at least this many bytes.
 	waitStaleCandidate struct {
-		best  string
-		bytes int64
+		name, best string
+		bytes      int64
 	}
 	// waitTargetBusy is a wait for the instance that a planned change of primary prefers, which is busy with its clients.
 	waitTargetBusy struct{ target string }
@@ -111,11 +112,13 @@ type (
 
 // Only the old primary has some acknowledged writes, and its volume still exists.
 type (
-	// waitMoveWouldLose follows a planned move in which no replica has caught up. best lacks this many bytes.
+	// waitMoveWouldLose follows a planned move whose writes only the named instance has. best lacks this many bytes.
 	waitMoveWouldLose struct {
-		best  string
-		bytes int64
+		name, best string
+		bytes      int64
 	}
+	// waitBlockedHasMore is for a blocked primary in plain Async, whose last writes the named instance has, and best lacks.
+	waitBlockedHasMore struct{ name, best string }
 	// waitSuccessorAlone is for a candidate that would need this many replicas to accept a write.
 	waitSuccessorAlone struct {
 		best     string
@@ -153,6 +156,7 @@ const (
 	gapAhead            gapKind = iota // the instance has more data, and could be promoted
 	gapAheadButExcluded                // the instance has more data, but that data is known to be wrong
 	gapAheadWithoutDisk                // the instance has more data, but its disk keeps it from taking a role
+	gapAheadButBlocked                 // the instance has more data, but is the primary that is being replaced
 	gapIneligible                      // the instance is no candidate, for example because it is unreachable
 	gapRolledBack                      // the volume has less than the operator has seen there
 	gapRestarted                       // the server has restarted, and may have lost writes that it had acknowledged

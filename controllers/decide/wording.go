@@ -72,12 +72,15 @@ func (w waitNoMajority) explain(wd wording) string {
 	}
 	var unreached, words []string
 	for _, name := range w.unfenced {
-		if m, _ := wd.obs.Member(name); wd.source.isLoadedOutsider(m) {
+		switch m, _ := wd.obs.Member(name); {
+		case m.heard() && diskIsDown(m.View.Status):
+			words = append(words, name+" cannot be fenced until it can write to its volume")
+		case wd.source.isLoadedOutsider(m):
 			words = append(words, fmt.Sprintf(
 				"%s is not fenced, because its volume holds %s that are not the cluster's: "+
 					"if you do not need that data, delete the volume claim and the pod of %s",
 				name, contentInWords(m.View.Status), name))
-		} else {
+		default:
 			unreached = append(unreached, name)
 		}
 	}
@@ -135,9 +138,9 @@ func (w waitSavedMore) explain(wd wording) string {
 }
 
 func (w waitMoveWouldLose) explain(wd wording) string {
-	return fmt.Sprintf("%s has shut down before a replica had caught up, and promoting %s would lose %s of acknowledged writes. "+
-		"The operator waits until %[1]s is back with its volume; if its node is cordoned, uncordon it%[4]s",
-		wd.facts.oldPrimary().Name, w.best, human.Bytes(w.bytes), wd.wayWithoutWaiting(w.best))
+	return fmt.Sprintf("no replica that can lead has caught up in a planned move, and promoting %s would lose %s of acknowledged writes. "+
+		"The operator waits until %s is back with its volume; if its node is cordoned, uncordon it%s",
+		w.best, human.Bytes(w.bytes), w.name, wd.wayWithoutWaiting(w.best))
 }
 
 func (w waitSuccessorAlone) explain(wd wording) string {
@@ -150,17 +153,21 @@ func (w waitVerdict) explain(wording) string {
 	return fmt.Sprintf("the operator has not read a recent status of %s yet, which may have the most data", w.name)
 }
 
+func (w waitEpochUnstored) explain(wording) string {
+	return w.best + " is to become the primary, and its disk has yet to store the new epoch"
+}
+
 func (w waitStaleCandidate) explain(wd wording) string {
 	old := wd.facts.oldPrimary()
 	lost := human.Bytes(w.bytes)
 	from, _ := wd.obs.Member(old.Name)
 	best, _ := wd.obs.Member(w.best)
-	if _, millis := lostSpan(lastStatusOf(from.View, old.BootID), best.View.Status); millis != nil {
+	if _, millis := lostSpan(lastStatusOf(from.View, old.BootID), best.View.Status); millis != nil && w.name == old.Name {
 		lost += " of writes, made within " + human.Seconds(*millis)
 	}
 	return fmt.Sprintf("the best replica %s is stale, and promoting it would lose at least %s. The operator waits for %s to come back: "+
-		"for %v (%v while Kubernetes restarts it), and then for as long as it makes progress loading its data. To promote %[1]s now: %[6]s",
-		w.best, lost, old.Name, restartGrace, podStartGrace, wd.acceptLossCommand())
+		"for %v, for as long as Kubernetes is about to restart it, and while it makes progress loading its data. To promote %[1]s now: %[5]s",
+		w.best, lost, w.name, restartGrace, wd.acceptLossCommand())
 }
 
 func (w waitHeldMore) explain(wd wording) string {
@@ -311,6 +318,8 @@ func (g gap) inWords(best string) string {
 		return fmt.Sprintf("%s has %d bytes more than %s, but %s", g.name, g.bytes, best, standingInWords[standingExcluded])
 	case gapAheadWithoutDisk:
 		return fmt.Sprintf("%s has %d bytes more than %s, but %s", g.name, g.bytes, best, standingInWords[StandingNoDisk])
+	case gapAheadButBlocked:
+		return fmt.Sprintf("%s has %d bytes more than %s, but %s", g.name, g.bytes, best, standingInWords[standingBlocked])
 	case gapRolledBack:
 		return fmt.Sprintf("%s has %d bytes less than it had before", g.name, g.bytes)
 	case gapRestarted:

@@ -12,9 +12,8 @@ import (
 
 // The parts that several messages share: what each instance lacks, which other copies exist, and the commands that end a wait.
 
-// otherCopies names the copies that could avoid or lessen a loss, as sentences for a message that offers to accept
-// the loss.
-func (wd wording) otherCopies() string {
+// otherVolumes names the instances that are away and may have more, as a sentence for a message that offers to accept a loss.
+func (wd wording) otherVolumes() string {
 	var volumes []string
 	for _, m := range wd.obs.Members {
 		mayHoldData := !knownEmpty(m) && m.Claim != ClaimLost
@@ -22,11 +21,15 @@ func (wd wording) otherCopies() string {
 			volumes = append(volumes, m.Name)
 		}
 	}
-	var text string
-	if len(volumes) > 0 {
-		text = fmt.Sprintf(" These instances are down or unreachable, and their volumes may have the writes: %s.",
-			strings.Join(volumes, ", "))
+	if len(volumes) == 0 {
+		return ""
 	}
+	return fmt.Sprintf(" These instances are down or unreachable, and their volumes may have the writes: %s.", strings.Join(volumes, ", "))
+}
+
+// otherCopies is otherVolumes, and a sentence about the backup.
+func (wd wording) otherCopies() string {
+	text := wd.otherVolumes()
 	if wd.cluster.Spec.Backup == nil || wd.facts.followsOrigin() {
 		return text
 	}
@@ -74,6 +77,9 @@ func (wd wording) wayWithoutWaiting(best string) string {
 
 // wayWithoutMajority continues the message of an election that cannot end the old primary's lease, if an instance could lead.
 func (wd wording) wayWithoutMajority() string {
+	if way := wd.wayToDataWithoutDisk(); way != "" {
+		return way
+	}
 	if _, ok := wd.source.lastResort(); !ok {
 		return ""
 	}
@@ -83,12 +89,15 @@ func (wd wording) wayWithoutMajority() string {
 
 // wayWithLastResort continues the message of an election without a candidate, if a person can name an instance all the same.
 func (wd wording) wayWithLastResort() string {
+	if way := wd.wayToDataWithoutDisk(); way != "" {
+		return way
+	}
 	m, ok := wd.source.lastResort()
 	if !ok {
 		return ""
 	}
-	return fmt.Sprintf(". To continue with the %s of %s, and have the other instances set their data aside: %s %s=%[2]s",
-		contentInWords(m.View.Status), m.Name, wd.acceptLossCommand(), v1alpha1.AnnotationSwitchover)
+	return fmt.Sprintf(".%s To continue with the %s of %s, and have the other instances set their data aside: %s %s=%[3]s",
+		wd.otherVolumes(), contentInWords(m.View.Status), m.Name, wd.acceptLossCommand(), v1alpha1.AnnotationSwitchover)
 }
 
 // contentInWords says how many keys and function libraries an instance has. s.Keys must not be nil.
@@ -177,6 +186,7 @@ var standingInWords = map[Standing]string{
 		v1alpha1.AnnotationSwitchover,
 
 	standingExcluded: "had wrong data in two consistency checks",
+	standingBlocked:  "can accept no write",
 
 	StandingBelowFloor: "lacks the shard's latest move of slots",
 	StandingNoSlots:    "runs a version of the server that cannot be a shard; set a newer image and delete its pod",

@@ -63,7 +63,7 @@ func (c *Contact) SetPod(pod Pod, listening bool, now time.Time) (changed bool) 
 	changed = pod != c.pod
 	if changed {
 		c.pod, c.podUnheard, c.podChangedAt = pod, true, now
-		c.View.Failure, c.View.Outlives = "", ""
+		c.View.Failure, c.View.Outlives, c.View.NoNodeAt = "", "", time.Time{}
 	}
 	if pod.IP != "" && c.View.TryingSince.IsZero() {
 		c.View.TryingSince = now
@@ -93,7 +93,11 @@ func (c *Contact) Answer(st *instance.Status, sentAt, now time.Time) bool {
 	if sentAt.Before(c.podChangedAt) {
 		return false // the request went to the previous pod
 	}
-	return c.recordStatus(st, sentAt, now)
+	isNewest := c.recordStatus(st, sentAt, now)
+	if sentAt.After(c.View.AskedAt) { // a status of the same process that is known already is even newer
+		c.View.AskedAt = sentAt
+	}
+	return isNewest
 }
 
 // recordStatus puts an instance's status into the view, and reports whether the status was accepted. The server made the
@@ -109,6 +113,7 @@ func (c *Contact) recordStatus(st *instance.Status, madeAfter, now time.Time) bo
 		// The status is from a new process. Keep the previous process's last status, from which an election learns what
 		// data the instance had, and reset the fields that describe only one process.
 		v.LastBoot, v.LastBootMadeAfter, v.LastBootPeakRate, v.BootHeardAt = old, v.MadeAfter, v.Peak.Highest(), now
+		v.LastBootExit, v.AskedAt = v.Exit, time.Time{}
 		v.Container, v.Followed, v.LeaseTold, v.SyncTold, v.LinkDown, v.Peak = "", nil, 0, decide.ToldSync{}, decide.LinkDown{}, decide.PeakRate{}
 	}
 	if c.podUnheard {
@@ -120,7 +125,14 @@ func (c *Contact) recordStatus(st *instance.Status, madeAfter, now time.Time) bo
 	v.NoteLink(st, now)
 	v.NoteLog(st)
 	v.NoteLoad(st, now)
+	switch {
+	case st.Refusal == nil:
+		v.RefusesSince = time.Time{}
+	case v.RefusesSince.IsZero():
+		v.RefusesSince = now
+	}
 	v.Status, v.HeardAt, v.MadeAfter = st, now, madeAfter
+	v.Exit, v.NoNodeAt, v.PodUID = decide.Exit{}, time.Time{}, c.pod.UID
 	v.Severed, v.Closed, v.SaidGoodBye, v.Failure = false, false, false, ""
 	return true
 }

@@ -112,6 +112,9 @@ func (d Driver) Settle() error {
 		if step.Why == decide.WhyLeaseRunning {
 			d.Host.RouteWriters(step.Target)
 		}
+		if step.Why == decide.WhyNoMajority && d.confirmPodsWithoutNode() {
+			continue
+		}
 		if !step.Acts() {
 			return nil
 		}
@@ -145,6 +148,7 @@ func (d Driver) observeAndDecide() error {
 	m.forgetEndedRequests(d.Cluster)
 	obs.Handover, obs.Yielded, obs.Cutover = m.failedHandover, m.acceptedHandover, m.failedCutover
 	d.addLeaseBounds(&obs)
+	d.recordCeilings(&obs)
 	d.Obs = obs
 	d.Decision = decide.Decide(d.Cluster, obs, d.Host.Now())
 	d.Host.Decided()

@@ -85,6 +85,8 @@ type Kubernetes interface {
 	// AwaitRoute waits for the update that RouteWriters has begun, and returns the time of the Service's last change in
 	// this epoch.
 	AwaitRoute() (time.Time, error)
+	// HasNoNode reads an instance's pod from the API server, bypassing all caches, and reports whether the pod has that UID and no node.
+	HasNoNode(name, uid string) (bool, error)
 	// MayReplace reports whether a replacement for the pod could be created and could start.
 	MayReplace(decide.PodDeletion) (bool, error)
 	// DeletePod deletes the pod with the deletion's UID, and reports whether that pod still existed.

@@ -26,6 +26,8 @@ var (
 // stage is a Host in which nothing happens but what a test says. It begins with a leader that has led for an hour,
 // and a cluster of three in epoch 1 whose primary is demo-1.
 type stage struct {
+	podHasNoNode bool // what the API server says of any pod
+
 	Driver
 	t        *testing.T
 	now      time.Time
@@ -235,6 +237,7 @@ func (s *stage) DeleteClaim(string) error { return nil }
 
 func (s *stage) StoreStep(next *v1alpha1.LockstepCluster) error { return s.Store(next) }
 func (s *stage) ReadLive() (*v1alpha1.LockstepCluster, error)   { return s.stored, nil }
+func (s *stage) HasNoNode(string, string) (bool, error)         { return s.podHasNoNode, nil }
 func (s *stage) Origin() (*instance.Origin, error)              { return nil, nil }
 func (s *stage) RouteWriters(string)                            {}
 func (s *stage) AwaitRoute() (time.Time, error)                 { return s.now, nil }

@@ -1,6 +1,7 @@
 package failover
 
 import (
+	"slices"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
@@ -34,6 +35,7 @@ func Observe(
 		}
 		m.Liveness = m.Verdict(began, c.Spec.Failover.DetectionTimeout.Duration)
 		recordContainer(m, running[m.Name], contacts)
+		recordExit(m, now, contacts)
 	}
 	return decide.Observation{At: began, Members: members}
 }
@@ -61,5 +63,24 @@ func recordContainer(m *decide.Member, container string, contacts Contacts) {
 	v.Container = container
 	contacts.Note(m.Name, func(c *Contact) {
 		c.updateIfSameBoot(v.Status.BootID, func(kept *decide.View) { kept.Container = container })
+	})
+}
+
+// recordExit keeps the proof that an instance's process has exited, because the pod's status soon forgets an ended container.
+// A stronger proof replaces a weaker one, because it may suffice for a primary.
+func recordExit(m *decide.Member, now time.Time, contacts Contacts) {
+	weakestFirst := []decide.Ended{decide.EndedUnknown, decide.EndedReplaced, decide.EndedKernel, decide.EndedContainer}
+	v, proof := &m.View, m.ExitProof()
+	if slices.Index(weakestFirst, proof) <= slices.Index(weakestFirst, v.Exit.Proof) {
+		return
+	}
+	if v.Exit.Proof == decide.EndedUnknown {
+		v.Exit.At = now
+	}
+	v.Exit.Proof = proof
+	contacts.Note(m.Name, func(c *Contact) {
+		if c.View.Status == v.Status { // no status has arrived since the view was copied
+			c.View.Exit = v.Exit
+		}
 	})
 }

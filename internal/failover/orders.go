@@ -32,6 +32,9 @@ func (d Driver) Command() error {
 // instance's view, so that the next decision does not repeat the order. A failure is only reported, because the next
 // reconcile retries.
 func (d Driver) sendFollowOrders(orders []decide.FollowOrder) {
+	if !d.Memory.noPendingElection {
+		return // an election counts on it that a server which has restarted gets no order of the old epoch
+	}
 	failures := make([]error, len(orders))
 	d.Host.Concurrently(len(orders), func(i int) {
 		order := orders[i]

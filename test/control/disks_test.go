@@ -196,6 +196,31 @@ func TestDiskOfThePrimaryShutsDown(t *testing.T) {
 	}
 }
 
+// TestDisksAllShutDown: after a short outage of the storage, no pod was replaced, because no instance had a sound disk.
+func TestDisksAllShutDown(t *testing.T) {
+	t.Parallel()
+	for n, durability := range []v1alpha1.DurabilitySpec{{}, inQuorum} {
+		t.Run(realdisk.FileSystems[n], func(t *testing.T) {
+			t.Parallel()
+			c := newOnDisks(t, realdisk.FileSystems[n], durability)
+			old := c.ready().Status.Primary
+			c.write("last", "1")
+			for _, disk := range c.disks {
+				disk.ShutDown()
+				disk.Work()
+			}
+			_, _ = c.command(c.primaryAddress(), "SET meets failure") // any outcome is right
+			c.anotherLeads(old)
+			c.ready()
+			c.write("after", "1")
+			for _, name := range three {
+				c.mustHold(name, "last", "1")
+				c.mustHold(name, "after", "1")
+			}
+		})
+	}
+}
+
 // TestDiskShutsDownUnderAServerThatRestarts: a restart in the same pod does not mount the volume again.
 func TestDiskShutsDownUnderAServerThatRestarts(t *testing.T) {
 	t.Parallel()

@@ -541,6 +541,9 @@ func TestALogWhoseSharedMemoryIsGone(t *testing.T) {
 				if st.Intact != quorum {
 					t.Errorf("intact: %v\n%s", st.Intact, primary.Log())
 				}
+				if want := !quorum && round == 0; st.FilesIntact != want {
+					t.Errorf("the files are intact, and only those: %v, want %v\n%s", st.FilesIntact, want, primary.Log())
+				}
 				if says := strings.Contains(primary.Log(), "had answered may be missing"); says != (!quorum && round == 0) {
 					t.Errorf("it says that writes may be missing: %v\n%s", says, primary.Log())
 				}

@@ -4322,6 +4322,12 @@ spec:
                     description: fromReplicationID is the history that a candidate
                       must share.
                     type: string
+                  keepOffset:
+                    description: |-
+                      keepOffset is the last write of a planned move, in bytes. If the successor fails before it
+                      leads, the next one must have that write too. Absent when the change was not planned.
+                    format: int64
+                    type: integer
                   lostBefore:
                     description: |-
                       lostBefore is the known loss, in bytes, of changes of primary that were

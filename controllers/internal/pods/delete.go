@@ -61,5 +61,5 @@ var deletionInWords = map[decide.DeletionReason]string{
 	decide.DeleteRestore:   "it needs a new pod to start, change or cancel the restore from the archive; its volume is kept",
 	decide.DeleteShutDown:  "its file system has shut down, and a new pod mounts it again; its volume claim is kept",
 	decide.DeleteEnded:     "it has terminated, and the kubelet does not restart it",
-	decide.DeleteBackedOff: "there is no primary, and the kubelet's back-off would delay its restart for minutes",
+	decide.DeleteBackedOff: "writes need this instance, and the kubelet's back-off would delay its restart",
 }

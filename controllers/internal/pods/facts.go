@@ -54,6 +54,13 @@ func Facts(ctx context.Context, caches client.Reader, c *v1alpha1.LockstepCluste
 	for _, s := range ServerStatuses(pod) {
 		p.EndedContainers, p.Ready = endedContainers(s), s.Ready
 		p.Trouble, p.CrashLoops, p.BackedOff = trouble(s), crashLoops(s), backedOff(s)
+		p.BacksOff = backsOff(s)
+		if end := lastEnd(s); end != nil {
+			p.EndedAt = end.FinishedAt.Time
+		}
+		if running := s.State.Running; running != nil {
+			p.RunningSince = running.StartedAt.Time
+		}
 		p.VolumeShutDown = !s.Ready && lastEnd(s) != nil && lastEnd(s).ExitCode == instance.ExitVolumeShutDown
 	}
 	p.Seed = decide.Seed{ID: pod.Annotations[v1alpha1.AnnotationSeed], FromArchive: desired.RestoresArchive(pod)}

@@ -112,6 +112,13 @@ func backedOff(s corev1.ContainerStatus) bool {
 	return w != nil && w.Reason == crashLoop && s.RestartCount >= longBackOff && end != nil && end.ExitCode != 1
 }
 
+// backsOff reports whether a server that might well run is down, after a crash that was not its first. The kubelet names its
+// back-off only at its next look at the pod, which can take as long as the back-off itself.
+func backsOff(s corev1.ContainerStatus) bool {
+	end := lastEnd(s)
+	return s.State.Running == nil && s.RestartCount > 0 && end != nil && end.ExitCode != 1
+}
+
 // lastEnd is how the container ended last; nil when it never has.
 func lastEnd(s corev1.ContainerStatus) *corev1.ContainerStateTerminated {
 	if s.State.Terminated != nil {
@@ -133,7 +140,8 @@ func endInWords(t *corev1.ContainerStateTerminated) string {
 	if t.Reason == "OOMKilled" { // its last line is about something else
 		return how + ": raise spec.resources.limits.memory"
 	}
-	if word := lastWord(t.Message); word != "" {
+	const killed = 128 + 9 // a server that gets SIGKILL has no last words, so its last line is about something else too
+	if word := lastWord(t.Message); word != "" && t.ExitCode != killed {
 		how += ": " + word
 	}
 	return how

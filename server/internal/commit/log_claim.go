@@ -23,6 +23,7 @@ type claim struct {
 	writing bool  // a Log.Note is under way
 
 	intact       bool   // when this process started, the AOF had all that earlier processes had written
+	filesIntact  bool   // that was true but for the shared memory
 	hasAllWrites bool   // this instance lacks no acknowledged write
 	mustReach    Ticket // the AOF must reach this ticket before a larger Claim is true of earlier writes
 }
@@ -34,6 +35,12 @@ func (c *Core) FoundIntact() {
 
 // FoundLoss undoes FoundIntact, because the AOF has turned out to lack writes.
 func (c *Core) FoundLoss() { c.log.claim.intact, c.log.claim.hasAllWrites = false, false }
+
+// FoundNoSharedMemory is FoundLoss if only the writes are missing that had waited in shared memory.
+func (c *Core) FoundNoSharedMemory() {
+	c.log.claim.filesIntact = c.log.claim.intact
+	c.FoundLoss()
+}
 
 // Unvouch records that acknowledged writes may be missing. KeepClaim then stores ClaimsNothing, unless the AOF is
 // complete and the instance has caught up with its primary.

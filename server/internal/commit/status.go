@@ -20,7 +20,7 @@ func (c *Core) Describe(st *instance.Status, now time.Duration) {
 	}
 	st.Seq, st.InstanceID = m.StatusMade(now), c.ledger.InstanceID()
 	st.Role, st.RoleEpoch, st.Epoch, st.ObeyedEpoch = m.Role(), m.RoleEpoch(), m.Epoch(), c.fencing.obeyed
-	st.Writes, st.Intact = m.Verdict(now), c.Intact()
+	st.Writes, st.Intact, st.FilesIntact = m.Verdict(now), c.Intact(), c.log.claim.filesIntact
 	c.describeLag(st.Recency, now)
 	c.describePacing(&st.Pacing)
 	if lease, ok := m.Lease(now); ok {

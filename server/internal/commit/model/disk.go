@@ -63,6 +63,8 @@ type Disk struct {
 
 	// Claim is the note on the volume that tells the next process whether the AOF has all acknowledged writes.
 	Claim commit.Claim
+	// LostOnlyMemory says that the Claim has become ClaimsNothing only because the shared memory is gone.
+	LostOnlyMemory bool
 }
 
 // Exists reports whether there is an AOF.
@@ -80,6 +82,7 @@ func (d *Disk) Clone() Disk {
 // ClaimsNothing if the crash may have lost acknowledged writes, from shared memory or for want of a sync.
 func (d *Disk) SimulateCrash(c Crash, unsyncedKept int) {
 	mayLoseUnsynced := c == PowerLoss && d.Claim != commit.ClaimsSynced
+	d.LostOnlyMemory = c != Kill && d.usesMemory && !mayLoseUnsynced && d.Claim != commit.ClaimsNothing
 	if c == Kill {
 		for _, commands := range d.memory {
 			d.append(commands)

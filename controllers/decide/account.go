@@ -1,0 +1,167 @@
+package decide
+
+import (
+	"math"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+)
+
+// The account says for each instance what it may hold, what it can do, and until when it is expected back. An election draws the
+// account up once for each decision, and weigh.go reads nothing else about the instances.
+
+// unlimited is holding.most of an instance that may have acknowledged anything.
+const unlimited int64 = math.MaxInt64
+
+// holding is the account of one instance. Offsets are those of the lost primary's history.
+type holding struct {
+	name          string
+	voter         bool
+	wasPrimary    bool
+	standing      Standing // as a candidate
+	offset        int64    // of an eligible candidate, with the heartbeats after its last write
+	livedOn       bool     // its process has had a role, so no restart has cost it anything
+	statusPending bool     // the operator has yet to read its status stream
+
+	// least is the last write that the instance was seen to have; 0 if it was not seen with data of that history.
+	least int64
+	// most is the last write that it may have, or may have acknowledged before it lost the write. doubt says why.
+	most  int64
+	doubt gap
+	// ahead says what keeps the instance from leading, in case it has answered with more than the best candidate.
+	ahead    gapKind
+	answered bool // it obeys the election, with data of that history
+
+	// follows says that it can replicate from a successor, at the latest after a new mount.
+	follows bool
+	// mayReturn says that it is no candidate now, and may become one with its data, because its volume exists.
+	mayReturn bool
+
+	// The instance is expected to become a candidate until these times, which are zero or past when it is not.
+	answersBy time.Time // it is only slower than the others to answer the fence
+	loadsBy   time.Time // it has restarted, and loads its data
+	backBy    time.Time // it is away, and may come back
+}
+
+// account has a holding for each member, and what is known of the old primary's last write.
+type account struct {
+	holdings []holding
+	old      holding
+	// end is the old primary's last write, by that instance's own word; unlimited without such a word.
+	end int64
+	// promisedEnd is the same for the writes that spec.durability keeps. Those are all in the AOF's file, so the word also
+	// counts if it comes from a new pod, which lacks what had waited in shared memory.
+	promisedEnd int64
+}
+
+// drawUp returns the account of members that are fenced, or supposed to be.
+func (el election) drawUp(b Ballot, members []Member) account {
+	old := el.facts.oldPrimary()
+	from, _ := el.obs.Member(old.Name)
+	a := account{end: old.lastWrite(from.View, b, false), promisedEnd: old.lastWrite(from.View, b, true)}
+	for _, m := range members {
+		c := b.assess(m, true)
+		h := holding{name: m.Name, voter: m.Voter, wasPrimary: m.Name == old.Name, standing: c.Standing, offset: c.Offset}
+		h.livedOn, h.statusPending = h.standing.Eligible() && !restarted(m), m.verdictPending()
+		h.follows = m.heard() && m.View.Status.DiskVerdict() != instance.DiskHung
+		h.mayReturn = el.mayReturn(m, h.standing)
+		el.boundData(&h, b, m)
+		el.expect(&h, b, m)
+		if h.wasPrimary {
+			a.old = h
+		}
+		a.holdings = append(a.holdings, h)
+	}
+	return a
+}
+
+// boundData fills in the least and the most that an instance may hold.
+func (el election) boundData(h *holding, b Ballot, m Member) {
+	st := m.View.Status
+	if st != nil && st.Offset != nil && b.standingOf(st).Eligible() {
+		h.least = *st.LastWriteOffset()
+	}
+	witness := b.forEvidence().assess(m, true) // an instance that may not be promoted is still evidence
+	h.most = unlimited
+	switch {
+	case !witness.Standing.Eligible():
+		h.doubt = gap{kind: gapIneligible, standing: witness.Standing}
+	case m.View.rolledBack(b.Lineage):
+		h.doubt = gap{kind: gapRolledBack, bytes: m.View.Watermark.Offset - witness.Offset}
+	case !st.CaughtUp:
+		h.doubt = gap{kind: gapRestarted}
+	default:
+		h.most = h.least
+	}
+	if h.most == unlimited && !h.wasPrimary {
+		h.most = max(h.least, el.mostAcknowledged(b, m))
+	}
+	h.answered = witness.Standing.Eligible()
+	switch {
+	case !h.answered:
+	case cannotStore(st) || b.diskHoldsUp(m):
+		h.ahead = gapAheadWithoutDisk
+	case b.excludes(m):
+		h.ahead = gapAheadButExcluded
+	case m.Name == b.passedOver:
+		h.ahead = gapAheadButBlocked
+	}
+}
+
+// mostAcknowledged returns the last write that a replica can have acknowledged, for one that cannot tell itself: it is down, or has
+// restarted or lost its data since.
+func (el election) mostAcknowledged(b Ballot, m Member) int64 {
+	v, most := m.View, unlimited
+	if at, isFinal := lastAcknowledgement(m, b.Epoch, el.obs.Self); isFinal && v.Ceiling.AskedAt.After(at) {
+		most = v.Ceiling.Offset
+	}
+	// A process that has obeyed the election has named its last write, and no later one was told to follow the old primary.
+	for _, heard := range []struct {
+		*instance.Status
+		madeAfter time.Time
+	}{{v.Status, v.MadeAfter}, {v.LastBoot, v.LastBootMadeAfter}} {
+		st := heard.Status
+		isComplete := st != nil && st.CaughtUp && st.Offset != nil && b.standingOf(st).Eligible()
+		isComplete = isComplete && !View{Status: st, Watermark: v.Watermark}.rolledBack(b.Lineage)
+		if isComplete && Obeys(st, b.Epoch) && heard.madeAfter.After(el.obs.Self.OthersUntil) {
+			most = min(most, *st.LastWriteOffset())
+		}
+	}
+	return most
+}
+
+// lastWrite is where the old primary's writes end; unlimited when that is not known. Its process says so after its role is over.
+// So does the next process, if that has loaded all that the old one had left, or with filesSuffice all that was in the AOF's file.
+func (old OldPrimary) lastWrite(v View, b Ballot, filesSuffice bool) int64 {
+	if st := lastStatusOf(v, old.BootID); st != nil && st.Offset != nil && (old.gaveUp(View{Status: st}) || Obeys(st, b.Epoch)) {
+		return *st.LastWriteOffset()
+	}
+	st := v.Status
+	if st == nil || st.InstanceID != old.InstanceID || st.BootID == old.BootID || st.Offset == nil || st.Loading != nil {
+		return unlimited
+	}
+	isIntact := st.Intact || (filesSuffice && st.FilesIntact)
+	if isIntact && !v.rolledBack(b.Lineage) && b.Lineage.ID != "" && st.History.ReplicationID == b.Lineage.ID {
+		return *st.LastWriteOffset()
+	}
+	return unlimited
+}
+
+// mayReturn reports whether an instance is no candidate yet, but may become one with its data.
+func (el election) mayReturn(m Member, standing Standing) bool {
+	switch standing {
+	case StandingUnheard, StandingUnfenced, StandingBusy, StandingStopping, StandingNoOffset, StandingNoDisk, standingBlocked:
+	default:
+		return false // the instance has answered, and the election has judged its data
+	}
+	if m.Name != el.facts.oldPrimary().Name {
+		return !knownEmpty(m) && m.Claim != ClaimLost
+	}
+	wentWithPod := m.Claim == ClaimEphemeral && endedHow(el.facts.oldPrimary(), el.obs.Members) != EndedUnknown
+	return !wentWithPod && !el.source.primaryVolumeIsLost()
+}
+
+// restarted reports whether the last process that was heard of an instance has had no role yet.
+func restarted(m Member) bool {
+	return m.View.Status != nil && m.View.Status.Role == instance.RoleUnassigned
+}

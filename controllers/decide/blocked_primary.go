@@ -1,0 +1,88 @@
+package decide
+
+import (
+	"slices"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+// A primary is blocked if it answers the operator, but refuses writes for a failed disk or for want of replicas, and no replica
+// reaches it that could take over or acknowledge. If enough other instances are well, they replace it as after a crash (G17).
+
+const (
+	// refusalPatience is how long the primary must have refused writes, and its replicas must have been without a word from it.
+	// A replica that has just been told to follow connects within that time.
+	refusalPatience = 3 * time.Second
+	// replacementRest is how long a primary stays that has replaced a blocked one. The instances may not reach each other
+	// either, and would then take turns.
+	replacementRest = time.Minute
+)
+
+// replaceBlocked returns the election that replaces a blocked primary, if one is due and can be completed. A primary that is
+// leaving is left to the planned move, which loses nothing.
+func (el election) replaceBlocked() (Step, bool) {
+	if el.obs.Self.Ending || leaving(el.primary) || !el.facts.isBlocked() || el.facts.disputed() || el.facts.followsOrigin() {
+		return Step{}, false
+	}
+	last := el.status.LastFailover
+	rests := last != nil && last.Reason == v1alpha1.FailoverPrimaryBlocked && el.now.Sub(last.CompletedAt.Time) < replacementRest
+	sound := el.facts.soundReplicas()
+	// The primary can follow a successor that reaches it, as in a cluster of five in which one replica does.
+	primaryFollows := !el.facts.diskFails() && slices.ContainsFunc(sound, func(m Member) bool { return !el.facts.isCutOff(m) })
+	othersSuffice := len(sound)+oneIf(primaryFollows) > el.facts.replicasForWrites()
+	if isDue := el.facts.automatic() && othersSuffice && !rests; !isDue && !el.facts.lossAccepted(el.facts.oldPrimary()) {
+		return Step{}, false
+	}
+	step := el.elect(v1alpha1.FailoverPrimaryBlocked, el.facts.pardoned(), el.now)
+	return step, step.Acts()
+}
+
+// replacesBlockedPrimary reports whether the stored election is one that replaceBlocked has begun.
+func (el election) replacesBlockedPrimary() bool {
+	return el.status.Failover.Electing() && el.status.Failover.Reason == v1alpha1.FailoverPrimaryBlocked
+}
+
+// isBlocked reports whether the acting primary refuses writes, and too few replicas reach it to end that.
+func (fs facts) isBlocked() bool {
+	v := fs.primary.View
+	needed := 1 // to take over
+	switch {
+	case v.RefusesSince.IsZero() || fs.now.Sub(v.RefusesSince) < refusalPatience:
+		return false
+	case fs.lacksQuorum():
+		needed = fs.replicasForWrites()
+	case !fs.diskFails():
+		return false
+	}
+	for _, m := range fs.soundReplicas() {
+		needed -= oneIf(!fs.isCutOff(m))
+	}
+	return needed > 0
+}
+
+// lacksQuorum reports whether the primary refuses writes because too few replicas acknowledge them.
+func (fs facts) lacksQuorum() bool {
+	st := fs.primary.View.Status
+	return st.Refusal != nil && st.Refusal.Reason == instance.RefusesReplicas && st.Sync != nil && st.Sync.Stuck
+}
+
+// soundReplicas are the voters other than the primary that could lead or follow now.
+func (fs facts) soundReplicas() (sound []Member) {
+	for _, m := range fs.obs.Members {
+		if m.Voter && m.Name != fs.status.Primary && fs.isUp(m) && !leaving(m) && !diskIsDown(m.View.Status) {
+			sound = append(sound, m)
+		}
+	}
+	return sound
+}
+
+// isCutOff reports whether a replica tries to follow the primary, and hears nothing from it.
+func (fs facts) isCutOff(m Member) bool {
+	if !fs.follows(m) || m.View.Status.Upstream.State == instance.LinkSyncing || fs.now.Sub(m.View.BootHeardAt) < refusalPatience {
+		return false
+	}
+	quiet := m.View.Status.Upstream.LastIOMillis
+	return quiet == nil || *quiet >= refusalPatience.Milliseconds()
+}

@@ -1,0 +1,278 @@
+package decide
+
+import (
+	"slices"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+// weighing holds the best candidate against the account of all instances. Each reason to hold a failover up for the sake of data
+// is one of its rules. docs/internals/elections.md has them as a table, and says what ends each wait.
+type weighing struct {
+	account
+	el     election
+	ballot Ballot
+	best   Candidate
+	// accepted says that a person has accepted the loss, and chosen that a person wants best now, whatever others may bring.
+	accepted, chosen bool
+}
+
+// weigh returns the step that waits or asks, or nil if the best candidate may be promoted. The first rule that objects wins.
+//
+// Before an election is stored, the old primary may still serve, and the operator has fenced nobody. The only question is then
+// whether the election could end, so the rules that a stored election needs are left out.
+func (el election) weigh(b Ballot, best Candidate, members []Member) *Step {
+	accepted := el.facts.lossAccepted(el.facts.oldPrimary())
+	w := weighing{
+		account: el.drawUp(b, members), el: el, ballot: b, best: best,
+		accepted: accepted, chosen: accepted || (b.OnlyTarget && best.Name == el.facts.switchoverTarget()),
+	}
+	rules := []func() *Step{
+		w.awaitAnswers, w.awaitTarget, w.keepPromise, w.keepBlockedPrimary, w.keepPlannedMove, w.loseNothingInVain,
+		w.awaitFresherData, w.awaitSavedData, w.awaitRestarts, w.awaitStoredEpoch,
+	}
+	if !el.status.Failover.Electing() {
+		rules = []func() *Step{w.keepPromise, w.keepBlockedPrimary, w.awaitRestartsFirst}
+	}
+	for _, rule := range rules {
+		if step := rule(); step != nil {
+			return step
+		}
+	}
+	return nil
+}
+
+func (w weighing) reaches(offset int64) bool {
+	return w.best.Standing.Eligible() && w.best.Offset >= offset
+}
+
+// losesNothing reports whether the best candidate has every acknowledged write. In mode Quorum, keepPromise has made sure of that.
+func (w weighing) losesNothing() bool { return w.reaches(w.end) || w.el.facts.keepsQuorum() }
+
+func (w weighing) isAhead(h holding) bool {
+	return h.least > w.best.Offset && w.best.Standing != StandingNewest
+}
+
+// ask is a wait that lasts until instances are back, or a person accepts the loss.
+func (w weighing) ask(risk waitReason) *Step { return new(w.el.wouldLose(risk)) }
+
+// waitUntil is a wait that ends by itself; nil if it is over.
+func (w weighing) waitUntil(until time.Time, reason waitReason) *Step {
+	if !until.After(w.el.now) {
+		return nil
+	}
+	return &Step{Kind: StepWait, Why: WhyRestart, Until: until, reason: reason}
+}
+
+// awaitAnswers keeps an instance with more data from being passed over because it, or the operator, is late.
+func (w weighing) awaitAnswers() *Step {
+	for _, h := range w.holdings {
+		if h.voter && !h.wasPrimary && h.statusPending {
+			return &Step{Kind: StepWait, Why: WhyHeldMore, reason: waitVerdict{h.name}}
+		}
+	}
+	for _, h := range w.holdings {
+		if !h.wasPrimary && h.least > w.best.Offset && h.answersBy.After(w.el.now) {
+			return &Step{Kind: StepWait, Why: WhyHeldMore, reason: waitHeldMore{h.name, w.best.Name}}
+		}
+	}
+	return nil
+}
+
+// awaitTarget waits for the target of a planned move, if with the best candidate the same move would be due again at once.
+// Nobody knows when one long command ends, so that is not waited for.
+func (w weighing) awaitTarget() *Step {
+	f := w.el.status.Failover
+	if f.Reason != v1alpha1.FailoverSwitchover && w.best.Name != f.From {
+		return nil
+	}
+	target, _ := w.el.obs.Member(w.ballot.Target)
+	isExpected := slices.ContainsFunc(w.holdings, func(h holding) bool { return h.name == target.Name && h.answersBy.After(w.el.now) })
+	if !isExpected || !w.el.busyWithClients(w.ballot, target) || Stalled(target.View.Status, w.el.silence) {
+		return nil
+	}
+	return &Step{Kind: StepWait, Why: WhyTargetBusy, reason: waitTargetBusy{target.Name}}
+}
+
+// keepPromise upholds mode Quorum and durability.maxLoss (G4, G13). quorum.go explains the promise.
+//
+// Each write that the promise keeps is on promised+1 voters. A gap is a voter that may have, or may have acknowledged, a write that
+// the best candidate lacks. With at most promised gaps, one holder of each write is no gap, so the best candidate has the write.
+func (w weighing) keepPromise() *Step {
+	if !w.el.facts.keepsPromise() || w.accepted {
+		return nil
+	}
+	promised, gaps := w.el.status.PromisedReplicas(), w.gaps()
+	overlooked := slices.IndexFunc(gaps, func(g gap) bool { return g.kind == gapAhead })
+	switch {
+	case w.reaches(w.promisedEnd), len(gaps) <= promised && overlooked < 0:
+		return nil
+	case overlooked >= 0:
+		return w.ask(waitWouldLose{best: w.best.Name, gaps: gaps[overlooked : overlooked+1]})
+	}
+	return w.ask(waitWouldLose{best: w.best.Name, holders: promised + 1, gaps: gaps})
+}
+
+// gaps returns the voters that are gaps, and any instance with more data that only a person's choice keeps from leading.
+func (w weighing) gaps() (gaps []gap) {
+	for _, h := range w.holdings {
+		found := h.doubt
+		switch {
+		case h.answered && w.isAhead(h):
+			found = gap{kind: h.ahead, bytes: h.least - w.best.Offset}
+		case w.reaches(h.most) || (h.answered && h.most == h.least):
+			continue
+		}
+		found.name = h.name
+		if h.voter || found.kind == gapAhead {
+			gaps = append(gaps, found)
+		}
+	}
+	return gaps
+}
+
+// keepBlockedPrimary lets no replica replace a running primary at a loss that nothing bounds (G17).
+func (w weighing) keepBlockedPrimary() *Step {
+	isBlocked := w.ballot.passedOver != "" || w.el.replacesBlockedPrimary()
+	if !isBlocked || w.el.facts.keepsPromise() || w.accepted || w.reaches(w.end) {
+		return nil
+	}
+	if name := w.returningWith(w.end); name != "" {
+		return w.ask(waitBlockedHasMore{name, w.best.Name})
+	}
+	return nil
+}
+
+// returningWith names an instance that is no candidate, and may come back with the old primary's writes up to an offset; empty
+// when there is none.
+func (w weighing) returningWith(offset int64) string {
+	for _, h := range w.holdings {
+		m, _ := w.el.obs.Member(h.name)
+		if (h.wasPrimary || h.least >= offset) && h.mayReturn && m.Claim != ClaimDeleted {
+			return h.name
+		}
+	}
+	return ""
+}
+
+// keepPlannedMove waits without a limit for the writes of a primary that somebody has asked to move (G9).
+func (w weighing) keepPlannedMove() *Step {
+	kept := w.el.offsetToKeep()
+	if kept == nil || w.reaches(*kept) || w.el.facts.keepsQuorum() || w.chosen {
+		return nil
+	}
+	if name := w.returningWith(*kept); name != "" {
+		return w.ask(waitMoveWouldLose{name, w.best.Name, *kept - w.best.Offset})
+	}
+	return nil
+}
+
+// loseNothingInVain waits for the old primary if the successor might lack writes, and could accept none without it (G15).
+func (w weighing) loseNothingInVain() *Step {
+	if known := w.el.lastWriteOfRole(); w.losesNothing() || w.chosen || !w.old.mayReturn || (known != nil && w.reaches(*known)) {
+		return nil
+	}
+	followers := 0
+	for _, h := range w.holdings {
+		followers += oneIf(h.follows && !h.wasPrimary && h.name != w.best.Name)
+	}
+	if needed := w.el.facts.replicasForWrites(); followers < needed {
+		return w.ask(waitSuccessorAlone{w.best.Name, needed})
+	}
+	return nil
+}
+
+// awaitFresherData keeps a stale candidate from replacing an instance that has more, and is expected back (G14).
+func (w weighing) awaitFresherData() *Step {
+	from, _ := w.el.obs.Member(w.old.name)
+	threshold := staleBelow(w.el.status, from.View, w.el.facts.oldPrimary().BootID)
+	isStale := (w.best.Standing == StandingSame || w.best.Standing == StandingBefore) && w.best.Offset < threshold
+	if !isStale || w.chosen || w.el.facts.keepsQuorum() {
+		return nil
+	}
+	if known := w.el.status.Failover.FromOffset; known != nil {
+		threshold = max(threshold, *known)
+	}
+	if step := w.waitUntil(w.old.backBy, waitStaleCandidate{w.old.name, w.best.Name, threshold - w.best.Offset}); step != nil {
+		return step
+	}
+	for _, h := range w.holdings {
+		if step := w.waitUntil(h.backBy, waitStaleCandidate{h.name, w.best.Name, h.least - w.best.Offset}); step != nil && w.isAhead(h) {
+			return step
+		}
+	}
+	return nil
+}
+
+// awaitSavedData waits for an old primary that was told to end, found no complete successor, and has saved all of its data.
+func (w weighing) awaitSavedData() *Step {
+	if w.accepted {
+		return nil
+	}
+	return w.waitUntil(w.el.savedUntil(w.old, w.best.Offset), waitSavedMore{w.best.Name})
+}
+
+// awaitRestarts waits for the other voters if the best candidate has restarted too: after all were killed at once, the first one
+// to load its data may lack writes that another one has acknowledged. The last offset that the primary reported does not help,
+// because the primary has acknowledged more since.
+func (w weighing) awaitRestarts() *Step {
+	// With an instance that has lived on it is an ordinary failover, which must not wait for minutes.
+	isOrdinary := slices.ContainsFunc(w.holdings, func(h holding) bool { return h.livedOn && h.offset >= w.best.Offset })
+	if !w.best.Standing.Eligible() || w.losesNothing() || w.chosen || isOrdinary {
+		return nil
+	}
+	first, _ := w.el.obs.Member(w.best.Name)
+	for _, h := range w.holdings {
+		if !h.voter || (!h.wasPrimary && w.reaches(h.most)) {
+			continue
+		}
+		if step := w.waitUntil(h.loadsBy, waitStillLoading{h.name, w.best.Name}); step != nil {
+			return step
+		}
+		m, _ := w.el.obs.Member(h.name)
+		step := w.waitUntil(first.View.BootHeardAt.Add(restartGrace), waitStillAway{h.name, w.best.Name})
+		if step != nil && w.el.outOfReach(m, h.standing) {
+			return step
+		}
+	}
+	return nil
+}
+
+// awaitStoredEpoch commits no candidate that alone has the last writes before its disk has stored the epoch. If that disk hung, the
+// next election would know only this candidate as the old primary, and could not keep the promise without a person.
+func (w weighing) awaitStoredEpoch() *Step {
+	best, _ := w.el.obs.Member(w.best.Name)
+	if !w.el.facts.keepsPromise() || w.accepted || !w.best.Standing.Eligible() || fencedAt(best, w.ballot.Epoch) {
+		return nil
+	}
+	hasStandIn := slices.ContainsFunc(w.holdings, func(h holding) bool {
+		return h.name != best.Name && h.standing.Eligible() && h.offset >= *best.View.Status.LastWriteOffset()
+	})
+	if hasStandIn {
+		return nil
+	}
+	return &Step{Kind: StepWait, Why: WhyHeldMore, reason: waitEpochUnstored{best.Name}}
+}
+
+// awaitRestartsFirst puts an election off if another process answers in the primary's place, and voters that are not ready yet
+// may have more than the best candidate. Nobody serves then, so nothing is gained by fencing early.
+func (w weighing) awaitRestartsFirst() *Step {
+	primary := w.el.primary
+	hasRestarted := primary.heard() && primary.View.Status.InstanceID == w.el.status.PrimaryInstanceID &&
+		primary.View.Status.BootID != w.el.status.PrimaryBootID
+	if !hasRestarted || !w.best.Standing.Eligible() {
+		return nil
+	}
+	if step := w.awaitRestarts(); step != nil {
+		return step
+	}
+	known := knownOffset(primary.View, w.el.status.PrimaryBootID)
+	mayHaveMore := slices.ContainsFunc(w.holdings, func(h holding) bool {
+		return h.voter && (h.standing == StandingUnheard || h.standing == StandingNoOffset) && !w.reaches(h.most)
+	})
+	if w.accepted || !mayHaveMore || (known != nil && w.reaches(*known)) {
+		return nil
+	}
+	return w.waitUntil(primary.View.BootHeardAt.Add(restartGrace), waitAfterExit{w.best.Name})
+}

@@ -1,0 +1,108 @@
+package decide
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+)
+
+// The ways out of an outage that no election can end. Each message offers the way that loses least first (G17).
+
+// wayOutOfRefusal continues the message of an acting primary that refuses writes; empty if the refusal needs no decision.
+func (wd wording) wayOutOfRefusal() string {
+	switch {
+	case wd.facts.lacksQuorum():
+		return wd.absentReplicas() + ". To accept writes without replicas, and give up what spec.durability promises: " + wd.asyncCommand()
+	case !wd.facts.diskFails() || !wd.facts.isBlocked():
+		return ""
+	case wd.primary.View.Status.DiskIsShutDown() && wd.primary.Claim.HasVolume():
+		return ". No replica can take over from it" + wd.wayByRemount(wd.primary)
+	}
+	way := fmt.Sprintf(". %s has %s, and no replica can take over from it: repair its disk",
+		wd.primary.Name, contentInWords(wd.primary.View.Status))
+	for _, m := range wd.facts.soundReplicas() {
+		if st := m.View.Status; st.Offset != nil && hasContent(st) {
+			return way + ", or the network to its replicas. To promote the best replica, and lose what it lacks: " + wd.acceptLossCommand()
+		}
+	}
+	return way
+}
+
+// absentReplicas names the voters for which a primary without a quorum waits.
+func (wd wording) absentReplicas() string {
+	var absent []string
+	for _, m := range wd.obs.Members {
+		switch {
+		case !m.Voter || m.Name == wd.status.Primary:
+		case !m.heard():
+			absent = append(absent, m.Name+" is down or unreachable")
+		case diskIsDown(m.View.Status):
+			absent = append(absent, m.Name+" cannot write to its volume")
+		case wd.facts.isCutOff(m):
+			absent = append(absent, m.Name+" cannot reach the primary")
+		default:
+			absent = append(absent, m.Name+" is catching up")
+		}
+	}
+	return ". Writes resume when enough replicas are back: " + strings.Join(absent, ", ")
+}
+
+// asyncCommand changes the cluster, or the set of which the cluster is a shard, to plain Async.
+func (wd wording) asyncCommand() string {
+	const durability = `{"durability":{"mode":"Async","maxLoss":null,"minSyncReplicas":null}}`
+	if set := wd.cluster.ShardSet(); set != "" {
+		return fmt.Sprintf(`kubectl patch lss %s -n %s --type merge -p '{"spec":{"template":%s}}'`, set, wd.cluster.Namespace, durability)
+	}
+	return fmt.Sprintf(`kubectl patch lsc %s -n %s --type merge -p '{"spec":%s}'`, wd.cluster.Name, wd.cluster.Namespace, durability)
+}
+
+// wayByRemount continues a message with the deletion of a pod whose file system has shut down.
+func (wd wording) wayByRemount(m Member) string {
+	return fmt.Sprintf(". To mount the volume of %s again, and lose the writes that only its memory has: kubectl delete pod %[1]s -n %s",
+		m.Name, wd.cluster.Namespace)
+}
+
+// wayToDataWithoutDisk continues the message of an election, if a running instance cannot write to its volume, and has more than any
+// instance that could lead. The result is empty otherwise. Promoting an empty instance in its place is never advised.
+func (wd wording) wayToDataWithoutDisk() string {
+	var best Member
+	for _, m := range wd.obs.Members {
+		st := m.View.Status
+		if !wd.facts.isUp(m) || st.Offset == nil || st.Keys == nil || !hasContent(st) || wd.source.isOutsider(m) {
+			continue
+		}
+		if !diskIsDown(st) && !cannotStore(st) {
+			return ""
+		}
+		if best.Name == "" || betterToRepair(st, best.View.Status) {
+			best = m
+		}
+	}
+	switch st := best.View.Status; {
+	case best.Name == "":
+		return ""
+	case st.DiskIsShutDown() && best.Claim.HasVolume():
+		return wd.wayByRemount(best)
+	default:
+		return fmt.Sprintf(". %s has %s, and can lead as soon as it can write to its volume: repair its disk or its node. "+
+			"If that volume is lost for good, delete the volume claim and the pod of %[1]s", best.Name, contentInWords(st))
+	}
+}
+
+// betterToRepair prefers an instance that only needs a new mount, and then the one with more data.
+func betterToRepair(a, z *instance.Status) bool {
+	if a.DiskIsShutDown() != z.DiskIsShutDown() {
+		return a.DiskIsShutDown()
+	}
+	return *a.Offset > *z.Offset
+}
+
+func (w waitBlockedHasMore) explain(wd wording) string {
+	m, _ := wd.obs.Member(w.name)
+	message := fmt.Sprintf("%s has writes that %s lacks, and cannot lead: repair its disk", w.name, w.best)
+	if wd.facts.needsRemount(m) && m.Claim.HasVolume() {
+		message += wd.wayByRemount(m)
+	}
+	return message + wd.wayWithoutWaiting(w.best)
+}
