@@ -6,6 +6,14 @@ SEEDS ?= $(HISTORIES)
 simulate: ## Simulate SEEDS runs of operator, servers and disks (about ten minutes of CPU)
 	go test -timeout 0 -v -run '^TestHistories$$' ./test/sim -args -histories $(SEEDS)
 
+.PHONY: test-availability
+test-availability: ## Play every combination of lasting faults against the oracle and the table (about ten minutes of CPU)
+	go test -timeout 0 -run '^TestWritesReturnWheneverTheyCan$$' ./test/sim -args -situations-every 1
+
+.PHONY: availability-table
+availability-table: ## The same, and write test/sim/testdata/availability.table anew
+	go test -timeout 0 -run '^Test(WritesReturnWheneverTheyCan|TheManualShowsTheTable)' ./test/sim -args -update-table
+
 .PHONY: test-guarantees
 test-guarantees: ## Plant a fault for each guarantee in the product's source, and see it caught (a few minutes)
 	go test -timeout 0 -v -run '^TestPlantedFaults' ./test/sim -args -plant

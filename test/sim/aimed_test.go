@@ -26,7 +26,7 @@ var aimedFaults = []struct{ guarantee, name, what, pkg, test string }{
 }
 
 var aimedPlantings = map[string][][2]string{
-	"controllers/decide/loss.go":  faultPlantings["controllers/decide/loss.go"],
+	"controllers/decide/weigh.go": faultPlantings["controllers/decide/weigh.go"],
 	"internal/failover/driver.go": faultPlantings["internal/failover/driver.go"],
 	"internal/failover/lock.go":   faultPlantings["internal/failover/lock.go"],
 	"internal/failover/steps.go":  faultPlantings["internal/failover/steps.go"],

@@ -172,6 +172,7 @@ func (s *server) send(c *connection, replies int) {
 			s.checkReply(r)
 			s.checkGrace(r.write)
 			s.world.times.acknowledged[r.write] = s.world.now
+			s.world.acks.note(s.world.now)
 			s.world.answered(s, r.write)
 			s.slots.released(r.write)
 		}

@@ -181,7 +181,7 @@ func (h host) HasFieldTimes() bool                 { return false }
 func (h host) BeginSnapshot(sink link.Sink, dialect rdb.Dialect) (*link.Snapshot, error) {
 	snapshot := h.spell()
 	h.world.congest(time.Second + h.world.upTo(2*time.Second))
-	timer := h.After(0, func() {
+	timer := h.After(h.snapshotTime(), func() {
 		sink.Take(snapshot)
 		sink.Finish(h.snapshotEnded)
 	})

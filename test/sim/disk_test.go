@@ -59,6 +59,9 @@ func (s *server) restore() {
 			if s.core.FoundIntact(); d.orderly {
 				s.node.LostNothing()
 			}
+		} else if d.aof.LostOnlyMemory {
+			s.core.FoundIntact()
+			s.core.FoundNoSharedMemory()
 		}
 	case d.snapshot != nil:
 		id, offset, writes := parse(d.snapshot)
@@ -162,7 +165,7 @@ func (h host) WakeDisk() {
 		if h.stopped() || w.now < h.disk.stalledUntil || h.aof.Step() {
 			h.WakeDisk()
 		}
-		if w.smooth && !w.mutation.disasters { // the process may be killed after any step
+		if w.smooth && !w.mutation.disasters && !w.mutation.lasting { // the process may be killed after any step
 			h.checkDisk()
 		}
 	})

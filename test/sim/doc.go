@@ -16,6 +16,8 @@
 //	quorum_test.go     the same in quorum mode, and its own mistakes
 //	bound_test.go      durability.maxLoss, and stale replicas. slow_test.go: links and replicas that lag
 //	drains_test.go     planned moves while replicas lag. ways_out_test.go: instances stay away, and a person follows the advice
+//	availability_test.go       lasting faults, against the oracle. availability_table_test.go: all of them. lasting_test.go: each one
+//	kubelet_test.go    its default back-off. news_test.go: when servers report. sequels_test.go: one fault after another
 //	backups_test.go    the same with a status that goes back to a backup
 //	outages_test.go    all instances are killed at once, and take long to load
 //	disasters_test.go  pause, hibernation, fences and lost volumes: the last copy is never lost

@@ -42,6 +42,7 @@ var plantedFaults = []plantedFault{
 	{"G3", "last-leaders-election", "a new leader grants leases while its predecessor's election is under way", inLeaders, 6},
 	{"G3", "unknown-successor", "a replaced leader promotes before it has seen the lock again", inLeaders, 18},
 	{"G3", "replaced-elects", "a replaced leader stores an election while its successor grants leases", inLeaders, 229},
+	{"G3", "forgotten-replica", "the last acknowledgement of a deleted replica is not waited out", joiningReplicaIsDeleted, 1},
 	{"G3", "trusted-reset", "a firewall's reset is taken for the exit of a process", inAsync, 55},
 	{"G3", "voter-first", "a voter is stored although the primary has not accepted it", inAsync, 134},
 	{"G4", "no-quorum-wait", "the primary replies before its replicas have the write", inQuorum, 1},
@@ -86,6 +87,21 @@ var plantedFaults = []plantedFault{
 	{"G16", "short-memory", "an election knows only one earlier history", earlierHistory, 1},
 	{"G16", "no-last-resort", "a person cannot name an instance with other data", awayForGood, 5},
 	{"G16", "word-ignored", "a person cannot vouch that the primary is stopped", awayForGood, 1},
+	{"G17", "blocked-stays", "a primary that can accept no write is never replaced", inSituation("quorum well cut-off cut-off"), 1},
+	{"G17", "no-remount", "only a sound primary has volumes mounted again", inSituation("async shut-down shut-down shut-down"), 1},
+	{"G17", "new-pod-asks", "a new pod's AOF is no evidence under a bound", inSituation("max-loss backed-off backed-off backed-off"), 1},
+	{"G17", "only-primary-awaited", "a stale replica is promoted while another one restarts", inSituation("async volume-lost killed lags"), 1},
+	{"G17", "blocked-at-any-loss", "plain Async replaces a running primary at a loss", inSituation("async disk-hangs cut-off"), 1},
+	{"G17", "only-memory-goes", "a pod is replaced although only its memory has some writes", inSituation("async node-off shut-down"), 1},
+	{"G17", "back-off-awaited", "writes wait for the kubelet's shorter back-offs", replicasKeepCrashing, 1},
+	{"G17", "shared-memory-goes", "a back-off is skipped at the cost of the AOF's last writes", allKeepCrashing, 1},
+	{"G14", "clock-ends-wait", "the wait for the old primary ends before the kubelet's restart", lateRestart, 1},
+	{"G9", "move-forgotten", "a repeated election forgets the writes of a planned move", successorFails, 1},
+	{"G3", "silent-is-gone", "a silent replica counts as one that has exited", inAsync, 1},
+	{"G3", "new-volume-is-proof", "another volume in the primary's place counts as its exit", replacedWhileCutOff, 1},
+	{"G4", "early-ceiling", "a ceiling from before a replica's last acknowledgement counts", lastHoldersFail, 1},
+	{"G4", "unfenced-word", "a replica's last status counts although it may have acknowledged more", lastHoldersFail, 1},
+	{"G13", "any-files", "the primary's AOF counts as whole after a power loss", powerLossUnderBound, 1},
 	{"a hanging disk", "hung-elected", "only a disk that answers with an error is passed over", hangingReplica, 1},
 	{"a slow disk", "long-is-hung", "a disk is judged by one call, whatever it completes meanwhile", crawlingDisks, 1},
 	{"S1", "doubted-served", "the source's successor serves slots that it may have handed over", inShards, 33},
@@ -176,13 +192,37 @@ var faultPlantings = map[string][][2]string{
 		{`!el.addressMayBeCached() && !el.facts.disputed()`,
 			`!el.addressMayBeCached() && (!el.facts.disputed() || planted("update-in-dispute"))`},
 	},
-	"controllers/decide/loss.go": {
-		{`case ahead:`, `case ahead && planted("excluded-holder"): ; $`},
-		{`if !el.facts.keepsPromise()`, `$ || planted("uncounted-holders")`},
+	"controllers/decide/weigh.go": {
+		{`case h.answered && w.isAhead(h):`, `case h.ahead == gapAheadButExcluded && planted("excluded-holder"): continue; $`},
+		{`case w.reaches(w.promisedEnd),`, `$ planted("uncounted-holders"),`},
+		{`if kept == nil ||`, `$ planted("drain-as-crash") ||`},
+		{`followers < needed`, `$ && !planted("lone-successor")`},
+		{`if !isStale ||`, `$ planted("stale-elected") ||`},
+		{`step != nil && w.isAhead(h)`, `$ && !planted("only-primary-awaited")`},
+		{`if !isBlocked ||`, `$ planted("blocked-at-any-loss") ||`},
 	},
-	"controllers/decide/old_primary.go": {
-		{`if isPlanned(el.status.Failover.Reason)`, `$ && !planted("drain-as-crash")`},
-		{`el.possibleReplicas(best.Name) < needed`, `$ && !planted("lone-successor")`},
+	"controllers/decide/account.go": {
+		{`isFinal && v.Ceiling.AskedAt.After(at)`, `$ || planted("early-ceiling")`},
+		{`isComplete && Obeys(st, b.Epoch)`, `isComplete && (Obeys(st, b.Epoch) || planted("unfenced-word"))`},
+		{`(filesSuffice && st.FilesIntact)`, `(filesSuffice && (st.FilesIntact && !planted("new-pod-asks") || planted("any-files")))`},
+	},
+	"controllers/decide/acknowledgements.go": {
+		{`case v.Exit.Proof != EndedUnknown && v.MadeAfter.After(self.OthersUntil):`,
+			`case planted("silent-is-gone") && v.Status != nil && !v.Open(): return v.LostAt, true; $`},
+	},
+	"controllers/decide/blocked_primary.go": {
+		{`if el.obs.Self.Ending ||`, `$ planted("blocked-stays") ||`},
+	},
+	"controllers/decide/expectation.go": {
+		{`if el.startIsDue(m.Pod, lostAt)`, `$ && !planted("clock-ends-wait")`},
+	},
+	"controllers/decide/repairs.go": {
+		{`&& uk.facts.memoryIsSpare(m)`, `&& (uk.facts.memoryIsSpare(m) || planted("only-memory-goes"))`},
+		{`return hasTold &&`, `$ !planted("no-remount") &&`},
+		{`&& uk.sharedMemoryIsSpare(m)`, `&& (uk.sharedMemoryIsSpare(m) || planted("shared-memory-goes")) && !planted("back-off-awaited")`},
+	},
+	"controllers/decide/transition.go": {
+		{`f.KeepOffset = unfinished.KeepOffset`, `if !planted("move-forgotten") { $ }`},
 	},
 	"controllers/decide/ancestors.go": {
 		{`if len(chain) == 0 ||`, `$ planted("short-memory") ||`},
@@ -191,6 +231,8 @@ var faultPlantings = map[string][][2]string{
 		{`if i < 0 ||`, `$ planted("no-last-resort") ||`},
 	},
 	"controllers/decide/revocation.go": {
+		{`last != nil && last.BootID == old.BootID && proof != EndedReplaced {`,
+			`planted("new-volume-is-proof") { return EndedReplaced } else if $`},
 		{`&& ballot.stoppedByWord`, `$ && !planted("word-ignored")`},
 	},
 	"server/internal/commit/catch_up.go": {
@@ -198,9 +240,6 @@ var faultPlantings = map[string][][2]string{
 	},
 	"controllers/decide/quorum.go": {
 		{`&& uk.writesAreSettled():`, `&& (uk.writesAreSettled() || planted("unsettled-bound")):`},
-	},
-	"controllers/decide/stale.go": {
-		{`case personHasChosen,`, `$ planted("stale-elected"),`},
 	},
 	"server/internal/commit/bound.go": {
 		{`if !reliedOn ||`, `$ planted("unfiled-is-safe") ||`},

@@ -19,7 +19,8 @@ type contact struct {
 	stream    *stream // nil while none is open
 	gone      bool    // its pod is gone, and it is not dialed any more
 	probing   bool    // a request for a quiet primary's status is under way
-	usersBoot string  // the process that has been told its users
+	pushed    serverStanding
+	usersBoot string // the process that has been told its users
 }
 
 type stream struct {

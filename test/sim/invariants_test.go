@@ -68,6 +68,9 @@ func (w *world) committed(step decide.Step) {
 	w.checkChoice(s, c)
 	w.checkFirstChoice(s, step)
 	w.checkNotCondemned(s)
+	if w.mutation.lasting {
+		w.checkSuccessor(s)
+	}
 	if f := w.api.cluster.Status.Failover; f != nil && w.clients.accepted != 0 && w.clients.accepted == f.FromEpoch {
 		w.clients.givenUp[step.Epoch] = true
 	}

@@ -38,6 +38,7 @@ type operatorMemory struct {
 
 	wake       func() // begins the next reconcile; nil while one runs
 	restsUntil time.Duration
+	reconciled standings
 	onNews     func() // is called when a view has changed; may be nil
 	// report is what the last complete reconcile knew. People go by it.
 	report failover.State
@@ -80,7 +81,7 @@ func (o *operator) later(d time.Duration, f func()) {
 
 // tick begins a reconcile if one is due.
 func (o *operator) tick() {
-	if wake := o.wake; wake != nil && o.runs() && o.leads && o.cached != nil && o.world.now >= o.restsUntil {
+	if wake := o.wake; wake != nil && o.runs() && o.leads && o.cached != nil && (o.world.now >= o.restsUntil || o.hasNews()) {
 		o.wake = nil
 		wake()
 	}
@@ -89,6 +90,13 @@ func (o *operator) tick() {
 // rest puts the next reconcile off. Deciding nothing would take half of a run's time.
 func (o *operator) rest() {
 	switch w := o.world; {
+	case w.mutation.lasting:
+		o.restsUntil = w.now + time.Second // as pass.again of package controllers
+		if wake := o.Decision.Wake.Sub(o.Now()); o.Decision.Step.Acts() {
+			o.restsUntil = w.now
+		} else if !o.Decision.Wake.IsZero() && (o.Decision.Step.Kind == decide.StepWait || o.AwaitsCatchUp(o.Now())) {
+			o.restsUntil = w.now + min(wake, time.Second)
+		}
 	case w.mutation.disasters:
 		o.restsUntil = w.now + w.upTo(100*time.Millisecond) + w.upTo(200*time.Millisecond)
 	case o.Cluster.Status.Failover == nil:

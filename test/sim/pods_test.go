@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
@@ -21,6 +22,7 @@ type pod struct {
 	image    string
 	deleting bool
 	ended    []string // the containers of the present one whose end the kubelet has reported
+	container
 
 	cordoned   bool
 	nodeDown   bool
@@ -32,6 +34,8 @@ const (
 	nodeGrace = time.Second
 	// shutdownTimeout is how long a primary that gets SIGTERM waits for a successor.
 	shutdownTimeout = 10 * time.Second
+	// lateClients is how long a replica that gets SIGTERM goes on serving.
+	lateClients = 3 * time.Second
 )
 
 // Observe implements failover.Kubernetes.
@@ -76,16 +80,20 @@ func (s *server) podFacts(c *v1alpha1.LockstepCluster) decide.Pod {
 	p := decide.Pod{
 		State: decide.PodRunning, UID: s.podUID(), Image: "lockstep" + s.image, IP: s.ip, Seed: s.seed, Deleting: s.deleting,
 		Outdated: s.image != c.Spec.Image, NodeCordoned: s.cordoned, NodeLost: s.nodeDown && s.world.now-s.nodeDownAt > nodeGrace,
+		Node: s.name,
 	}
 	p.EndedContainers = s.rememberedEnds()
 	if s.seeding() {
 		p.State = decide.PodPending
 	}
-	if s.lacksNode() {
-		p.State, p.IP, p.Unschedulable = decide.PodPending, "", "no node fits the volume"
-	}
 	p.VolumeShutDown = s.disk.shutDown && !s.alive && s.startedIn == s.pods
 	p.CrashLoops = p.VolumeShutDown
+	if s.world.mutation.lasting {
+		s.describeContainer(&p)
+	}
+	if s.lacksNode() {
+		p.State, p.IP, p.Node, p.Unschedulable = decide.PodPending, "", "", "no node fits the volume"
+	}
 	return p
 }
 
@@ -120,7 +128,11 @@ func (o *operator) createPods() {
 
 func (s *server) createPod(c *v1alpha1.LockstepCluster) {
 	id := desired.HealingSeed(c, s.name)
+	if s.world.mutation.lasting {
+		s.leavePod()
+	}
 	s.pod = pod{hasPod: true, pods: s.pods + 1, seed: decide.Seed{ID: id, FromArchive: id != ""}, image: c.Spec.Image}
+	s.createdAt = s.world.now
 	s.runPod(s.pods)
 }
 
@@ -131,6 +143,16 @@ func (s *server) hasPodWith(uid string) bool { return s.hasPod && s.podUID() == 
 func (o *operator) MayReplace(decide.PodDeletion) (bool, error) {
 	_, err := o.awaitAPI(0, func() error { return nil })
 	return err == nil, err
+}
+
+// HasNoNode implements failover.Kubernetes.
+func (o *operator) HasNoNode(name, uid string) (lacksNode bool, err error) {
+	_, err = o.awaitAPI(0, func() error {
+		s := o.world.server(name)
+		lacksNode = s.hasPodWith(uid) && s.lacksNode()
+		return nil
+	})
+	return lacksNode && err == nil, err
 }
 
 // DeletePod implements failover.Kubernetes.
@@ -146,6 +168,9 @@ func (o *operator) DeletePod(d decide.PodDeletion) (bool, error) {
 			w.say("%s deletes the pod of %s: %s", o.name, d.Name, d.Reason)
 			w.occurs("deletion", string(d.Reason))
 			w.checkDeletion(s)
+			if w.mutation.lasting && d.Reason == decide.DeleteShutDown {
+				w.checkRemount(s)
+			}
 			s.deletePod()
 		}
 		if found && d.Reason == decide.DeleteRebuilt {
@@ -167,13 +192,17 @@ func (s *server) deletePod() {
 		s.stopping = true
 		s.core.SetStopping(true)
 	})
+	var servesUntil time.Duration
+	if s.linked() {
+		servesUntil = w.now + lateClients
+	}
 	var await func()
 	await = func() {
 		switch leads := s.alive && s.machine.ActingPrimary(); {
 		case !s.hasPod || s.pods != pod:
 			return
-		case s.nodeDown, s.alive && s.stopped():
-		case leads && (w.now >= deadline || !s.canWrite() || s.status().Lease.Members < 2):
+		case s.nodeDown, s.alive && (s.stopped() || w.now < servesUntil):
+		case leads && (w.now >= deadline || s.machine.Verdict(s.clock()) == instance.WritesLeaseExpired || s.status().Lease.Members < 2):
 			s.thread().run(s.core.Retire)
 		case !leads:
 			s.stop()

@@ -24,6 +24,7 @@ type server struct {
 	inherited    map[string][]int // the data at each of its promotions, by the new history
 	condemned    bool             // it was excluded, and has neither got other data nor agreed since
 	claim        claim
+	lasting      lasting
 	pod
 	memory
 }
@@ -101,7 +102,7 @@ func (s *server) start() {
 	if s.seeding() || s.nodeDown || s.deleting || s.lacksNode() || !s.mount() {
 		return
 	}
-	if !s.mountsDevice() {
+	if !s.mountsDevice() || !s.runsContainer() {
 		return
 	}
 	s.alive, s.frozen, s.startedIn = true, 0, s.pods
@@ -310,6 +311,9 @@ func (s *server) status() *instance.Status {
 		if st.DiskError = err.Error(); st.Writes == instance.WritesAllowed {
 			st.Refusal = &instance.Refusal{Reason: instance.RefusesDisk, Message: st.DiskError}
 		}
+	}
+	if s.core.Stuck() && st.Refusal == nil && st.Writes == instance.WritesAllowed {
+		st.Refusal = &instance.Refusal{Reason: instance.RefusesReplicas, Message: "too few replicas acknowledge writes"}
 	}
 	s.describeDisk(st)
 	if st.Sync != nil && s.machine.ActingPrimary() {

@@ -65,6 +65,8 @@ type mutation struct {
 	disputes bool
 	// drains is no mistake either: the operator reports after each reconcile, and the status decides about evictions.
 	drains bool
+	// lasting is none either: the faults last, and Kubernetes has its default timers.
+	lasting bool
 	// unguarded: a standby takes any full resync.
 	unguarded bool
 	// appendOnly gives the servers an AOF for sure. Otherwise most seeds do.
@@ -73,16 +75,21 @@ type mutation struct {
 	script []fault
 }
 
+// newEmptyWorld has no cluster yet.
+func newEmptyWorld(rng *rand.Rand, m mutation) *world {
+	w := &world{timeline: &timeline{rng: rng}, cut: map[[2]string]time.Duration{}, unschedulable: map[*server]bool{}, mutation: m}
+	w.clients = clients{committed: map[uint64]string{}, promoted: map[uint64]string{}, lost: map[uint64]int64{}, givenUp: map[uint64]bool{}}
+	return w
+}
+
 // newWorld has a cluster that is about to begin, two operators and clients. The caller has to end it.
 func newWorld(seed uint64, m mutation) *world {
-	w := &world{timeline: &timeline{rng: rand.New(rand.NewPCG(seed, 7))}, cut: map[[2]string]time.Duration{}, mutation: m}
-	w.unschedulable = map[*server]bool{}
+	w := newEmptyWorld(rand.New(rand.NewPCG(seed, 7)), m)
 	w.transcript, w.faultDice = []string{m.heading(seed)}, rand.New(rand.NewPCG(seed, 8))
 	w.settings = settings(m.appendOnly || m.quorum || m.bounded || m.outage || w.chance(60), "everysec")
 	if m.syncsWrites || w.chance(30) {
 		w.settings.AppendFsync = "always"
 	}
-	w.clients = clients{committed: map[uint64]string{}, promoted: map[uint64]string{}, lost: map[uint64]int64{}, givenUp: map[uint64]bool{}}
 	instances := []int{3, 3, 3, 5, 2, 1}[w.rng.IntN(6)]
 	if m.quorum || m.bounded {
 		instances = max(2, instances)
@@ -110,7 +117,7 @@ func newWorld(seed uint64, m mutation) *world {
 	} else if !m.leaders && !m.starves {
 		instances += 2 // to scale up
 	}
-	w.populate(instances)
+	w.populate(instances, 2)
 	w.regularly(writeEvery, w.write)
 	if m.corrupts {
 		w.beginCorruption()
@@ -122,15 +129,19 @@ func newWorld(seed uint64, m mutation) *world {
 }
 
 // populate adds the operators, and servers of which those run that the spec asks for.
-func (w *world) populate(servers int) {
+func (w *world) populate(servers, operators int) {
 	for n := 1; n <= servers; n++ {
 		if s := w.addServer(n); n > int(w.api.cluster.Spec.Instances) {
 			s.stop()
 		}
 	}
-	for n := 1; n <= 2; n++ {
+	tickEvery, statusEvery := 20*time.Millisecond, 100*time.Millisecond
+	if w.mutation.lasting { // thousands of situations have to be quick
+		tickEvery, statusEvery = 60*time.Millisecond, 400*time.Millisecond
+	}
+	for n := 1; n <= operators; n++ {
 		o := w.addOperator(n)
-		w.every(20*time.Millisecond, o.periodically(o.tick))
+		w.every(tickEvery, o.periodically(o.tick))
 		probeLeader, lock := o.periodically(o.probeLeader), o.periodically(o.lock)
 		w.every(250*time.Millisecond, func() {
 			probeLeader()
@@ -139,7 +150,10 @@ func (w *world) populate(servers int) {
 		w.every(200*time.Millisecond, o.periodically(o.renew))
 		for _, s := range w.servers {
 			tendStream := o.periodically(func() { o.tendStream(s) })
-			w.every(100*time.Millisecond, func() {
+			if w.mutation.lasting {
+				w.regularly(50*time.Millisecond, func() { o.pushNews(s) })
+			}
+			w.every(statusEvery, func() {
 				tendStream()
 				o.listen(s)
 			})
@@ -277,7 +291,7 @@ func (w *world) congest(d time.Duration) {
 // What the primary or the operator has not learned yet, it learns soon, so most losses come
 // at once.
 func (w *world) votersAdded() {
-	if w.now < faultsFrom || w.now >= peaceFrom || w.chance(30) {
+	if w.now < faultsFrom || w.now >= peaceFrom || w.mutation.lasting || w.chance(30) {
 		return
 	}
 	w.after(w.upTo(w.upTo(200*time.Millisecond)), func() {

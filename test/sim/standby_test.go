@@ -28,7 +28,7 @@ func (w *world) addStandby() {
 	c.Name, c.UID = "west", "west"
 	c.Spec.Standby = &v1alpha1.StandbySpec{OriginSpec: v1alpha1.OriginSpec{Host: sourceService.Host, Port: int32(sourceService.Port)}}
 	w.standby = west
-	west.populate(instances)
+	west.populate(instances, 2)
 }
 
 func (w *world) name() string {

@@ -11,6 +11,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/server/servertest"
@@ -39,7 +40,7 @@ func (w *world) followAdvice() {
 	if status.Failover.Electing() {
 		oldPrimary = status.Failover.From
 	}
-	if strings.Contains(command[1], v1alpha1.AnnotationPrimaryStopped) && w.server(oldPrimary).alive {
+	if strings.Contains(command[1], v1alpha1.AnnotationPrimaryStopped) && w.server(oldPrimary).mayLead() {
 		return
 	}
 	w.say("a person runs: %s", command[0])
@@ -54,6 +55,9 @@ func (w *world) followAdvice() {
 		}
 	})
 }
+
+// mayLead reports whether the process still runs that was promoted.
+func (s *server) mayLead() bool { return s.alive && s.machine.Role() == instance.RolePrimary }
 
 func (w *world) hasPrimary() bool {
 	primary := w.clients.primary

@@ -38,9 +38,11 @@ type world struct {
 	cut       map[[2]string]time.Duration // pairs of processes that cannot talk, and until when
 	slow      slowness
 	times     writeTimes
+	acks      acknowledgements
 	// unschedulable are the instances whose next pod finds no node.
 	unschedulable map[*server]bool
 	congested     time.Duration // until then many messages take long
+	healedAt      time.Duration // when lasting faults have ended
 	quietUntil    time.Duration // no random fault comes before
 	calm          int           // percent of the moments for a random fault at which none comes
 

@@ -1,0 +1,136 @@
+package sim
+
+import (
+	"flag"
+	"math/rand/v2"
+	"os"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+)
+
+var (
+	everyNth     = flag.Int("situations-every", 40, "play every so-manieth situation of lasting faults; 1 plays all")
+	oneSituation = flag.String("situation", "", "play this situation alone, and print its transcripts, as in \"quorum killed well lags\"")
+	updateTable  = flag.Bool("update-table", false, "play all situations, and write "+availabilityTable)
+)
+
+const availabilityTable = "testdata/availability.table"
+
+const tableHeading = `# What a cluster does when each instance has one lasting fault. Written by "make availability-table".
+#
+# A line has the durability, the state of the primary and the states of the replicas. Then comes a result for each order of the
+# faults: the replicas' first, all together, and the primary's first. A planned move has only the first order.
+#
+# A result is the oracle's verdict with its obstacle, a colon, and what has happened: "served", or the reason of the operator's wait.
+# Each ">" is a command that the status has advised. ",then:" is a further wait after the faults have ended. "!" is a disagreement.
+`
+
+// situations lists all of two and three instances, and a sample of those with five and with ephemeral storage.
+func situations() (all []situation) {
+	dice := rand.New(rand.NewPCG(17, 17))
+	draw := func(states []state) state { return states[dice.IntN(len(states))] }
+	// Without a volume there is nothing to mount again, and a new pod would lose the data that the kubelet's back-off holds up.
+	needsVolume := func(s state) bool { return s.name == "shut-down" || s.name == "backed-off" || s.name == "pending" }
+	ofEphemeral := func(states []state) []state { return slices.DeleteFunc(slices.Clone(states), needsVolume) }
+	for _, durability := range sortedKeys(durabilities) {
+		for _, primary := range slices.Concat(statesOfAnyInstance, plannedMoves) {
+			for n, first := range statesOfAReplica {
+				all = append(all, situation{durability: durability, primary: primary, replicas: []state{first}})
+				for _, second := range statesOfAReplica[n:] {
+					all = append(all, situation{durability: durability, primary: primary, replicas: []state{first, second}})
+				}
+			}
+		}
+		for range 30 {
+			five := []state{well, draw([]state{well, draw(statesOfAReplica)}), draw(statesOfAReplica), draw(statesOfAReplica)}
+			all = append(all, situation{durability: durability, primary: draw(statesOfAnyInstance), replicas: five})
+			three := []state{draw(ofEphemeral(statesOfAReplica)), draw(ofEphemeral(statesOfAReplica))}
+			all = append(all, situation{durability, true, draw(ofEphemeral(statesOfAnyInstance)), three})
+		}
+	}
+	return all
+}
+
+func (s situation) orders() []order {
+	if slices.ContainsFunc(plannedMoves, func(move state) bool { return move.name == s.primary.name }) {
+		return []order{replicasFirst}
+	}
+	return []order{replicasFirst, together, primaryFirst}
+}
+
+// line plays a situation in each order, and returns its line of the table.
+func (s situation) line(t *testing.T) string {
+	line := s.String()
+	for _, o := range s.orders() {
+		w, outcome := playSituation(s, o, 0)
+		if *oneSituation != "" {
+			t.Logf("%s\n%s", o, strings.Join(w.transcript, "\n"))
+		}
+		if w.broken != "" {
+			t.Errorf("%s, %s: %s: %.600s", s, o, outcome, w.broken)
+			outcome = "!" + outcome
+		}
+		line += " | " + outcome
+	}
+	return line
+}
+
+// inSituation plays a line of the table. The seed chooses the order, and varies the timing.
+func inSituation(name string) func(seed uint64) *world {
+	return func(seed uint64) *world {
+		all := situations()
+		s := all[slices.IndexFunc(all, func(s situation) bool { return s.String() == name })]
+		w, _ := playSituation(s, s.orders()[seed%uint64(len(s.orders()))], seed)
+		return w
+	}
+}
+
+func TestWritesReturnWheneverTheyCan(t *testing.T) {
+	var chosen []situation
+	for n, s := range situations() {
+		if *updateTable || (*oneSituation == "" && n%*everyNth == 0) || s.String() == *oneSituation {
+			chosen = append(chosen, s)
+		}
+	}
+	if len(chosen) == 0 {
+		t.Fatalf("%s has no situation %q", availabilityTable, *oneSituation)
+	}
+	lines, next := make([]string, len(chosen)), make(chan int)
+	var players sync.WaitGroup
+	for range runtime.GOMAXPROCS(0) {
+		players.Go(func() {
+			for n := range next {
+				lines[n] = chosen[n].line(t)
+			}
+		})
+	}
+	for n := range chosen {
+		next <- n
+	}
+	close(next)
+	players.Wait()
+
+	if *updateTable {
+		if err := os.WriteFile(availabilityTable, []byte(tableHeading+"\n"+strings.Join(lines, "\n")+"\n"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		return
+	}
+	table := readTable(t)
+	for _, line := range lines {
+		if !slices.Contains(table, line) {
+			t.Errorf("%s lacks this line; if the change is meant, run make availability-table and read the diff:\n%s", availabilityTable, line)
+		}
+	}
+}
+
+func readTable(t *testing.T) []string {
+	table, err := os.ReadFile(availabilityTable)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return strings.Split(string(table), "\n")
+}

@@ -1,0 +1,210 @@
+package sim
+
+import (
+	"flag"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/server/servertest"
+)
+
+// Stories in which one fault follows on another, or on the operator's answer to it. The table of lasting faults has only one
+// fault for each instance.
+
+var sequelSeeds = flag.Int("sequel-seeds", 4, "how many seeds to run of each story in which a fault follows on another")
+
+// newHealthyWorld has three instances, Kubernetes' default timers, and many writes.
+func newHealthyWorld(durability string, seed uint64) (w *world, primary *server, replicas []*server) {
+	w = newLastingWorld(situation{durability: durability, replicas: []state{well, {lead: lagBuildsUp}}}, seed)
+	w.run(w.now + w.upTo(time.Second))
+	primary = w.clients.primary
+	return w, primary, slices.DeleteFunc(slices.Clone(w.servers), func(s *server) bool { return s == primary })
+}
+
+func (w *world) mustServe(within time.Duration, after string) {
+	if !w.serves(within, time.Second) {
+		w.fail("G17: no write within %v after %s: %s", within, after, w.primaryAvailable().Message)
+	}
+}
+
+// acknowledgedAndLost counts the acknowledged writes that the primary lacks.
+func (w *world) acknowledgedAndLost() (lost int) {
+	for write := range w.times.acknowledged {
+		if _, kept := slices.BinarySearch(w.clients.primary.writes, write); !kept {
+			lost++
+		}
+	}
+	return lost
+}
+
+// replicasKeepCrashing kills both replicas six times, each time after writes have resumed. No back-off holds writes up.
+func replicasKeepCrashing(seed uint64) *world {
+	w, _, replicas := newHealthyWorld([]string{"quorum", "max-loss"}[seed%2], seed)
+	defer w.end()
+	for range 6 {
+		for _, s := range replicas {
+			s.killForgetting()
+		}
+		w.mustServe(podStart, "the replicas were killed")
+		w.run(w.now + podStart)
+	}
+	return w
+}
+
+// allKeepCrashing kills all servers again and again, as one write that exceeds their memory would. Nobody is ever asked, and
+// nothing is lost while the kubelet backs off for less than a minute.
+func allKeepCrashing(seed uint64) *world {
+	durability := sortedKeys(durabilities)[seed%3]
+	w, _, _ := newHealthyWorld(durability, seed)
+	defer w.end()
+	for round := range 7 {
+		bound := podStart
+		if durability != "quorum" {
+			bound += min(w.clients.primary.backOff(), time.Minute)
+		}
+		for _, s := range w.servers {
+			s.killForgetting()
+		}
+		w.mustServe(bound+restartGrace, "all servers were killed")
+		w.run(w.now + podStart)
+		if lost := w.acknowledgedAndLost(); round < 4 && lost > 0 {
+			w.fail("G17: skipping a back-off has lost %d writes", lost)
+		}
+	}
+	return w
+}
+
+// restartGrace is how long G14 waits for an instance that is out of reach.
+const restartGrace = 10 * time.Second
+
+// lateRestart kills a primary whose replicas are stale. The kubelet is overloaded, and starts it only after a minute.
+func lateRestart(seed uint64) *world {
+	w, primary, _ := newHealthyWorld("async", seed)
+	defer w.end()
+	w.cutFromReplicas(primary, forGood)
+	w.run(w.now + betweenFaults)
+	primary.crash(servertest.Kill)
+	primary.endedAt = w.now
+	w.run(w.now + time.Minute)
+	primary.start()
+	w.mustServe(podStart, "the restart")
+	if lost := w.acknowledgedAndLost(); lost > 0 {
+		w.fail("G14: a stale replica has replaced a primary that the kubelet was to start, and lacks %d writes", lost)
+	}
+	return w
+}
+
+// successorFails drains the primary while one replica is cut off. The successor's disk hangs as soon as it is committed.
+func successorFails(seed uint64) *world {
+	w, primary, replicas := newHealthyWorld("async", seed)
+	defer w.end()
+	w.cutPair(primary.name, replicas[1].name, forGood)
+	w.run(w.now + 3*time.Second)
+	w.mutation.wrong = func(c *v1alpha1.LockstepCluster, obs decide.Observation, now time.Time) decide.Decision {
+		d := decide.Decide(c, obs, now)
+		if d.Step.Kind == decide.StepElect && c.Status.Primary == primary.name {
+			replicas[0].lasting.diskHangs = true
+			replicas[0].prolongFaults()
+		}
+		return d
+	}
+	w.evictForGood(primary)
+	w.run(w.now + 2*time.Minute)
+	if lost := w.acknowledgedAndLost(); lost > 0 {
+		w.fail("G9: the drain has lost %d writes", lost)
+	}
+	w.endLastingFaults()
+	w.mustServe(podStart, "the faults have ended")
+	return w
+}
+
+// replacedWhileCutOff cuts the primary off together with a replica. A person deletes its pod by force, and its volume, and another
+// server takes its name. The first one still has its lease.
+func replacedWhileCutOff(seed uint64) *world {
+	w, primary, replicas := newHealthyWorld("async", seed)
+	defer w.end()
+	for _, s := range []*server{primary, replicas[0]} {
+		w.cutPair(s.name, replicas[1].name, forGood)
+		w.cutPair(s.name, w.operators[0].name, forGood)
+	}
+	w.run(w.now + 3*time.Second)
+	// A simulated instance has one process, so the operator is only told of the second.
+	successor := replicas[1].status()
+	successor.Name, successor.InstanceID, successor.BootID = primary.name, hexID("another volume"), hexID("another process")
+	successor.Offset, successor.Keys, successor.Upstream = new(int64(0)), new(int64(0)), nil
+	successor.History.ReplicationID = hexID("another history")
+	w.operators[0].contacts[primary.name].Stream(successor, w.operators[0].Now())
+	w.run(w.now + 10*time.Second)
+	return w
+}
+
+// lastHoldersFail has one replica fall behind by a moment. Then the primary loses its power, and the other replica its volume, so
+// that the last acknowledged writes are gone.
+func lastHoldersFail(seed uint64) *world {
+	w, primary, replicas := newHealthyWorld("quorum", seed)
+	defer w.end()
+	w.cutPair(primary.name, replicas[1].name, forGood)
+	w.run(w.now + 2*writeEvery + w.upTo(100*time.Millisecond))
+	w.powerOff(primary)
+	replicas[0].loseVolume()
+	w.run(w.now + 20*time.Second)
+	return w
+}
+
+// powerLossUnderBound has the primary's disk sync nothing for longer than the bound. Then all nodes lose their power, and the
+// operator, which has seen how much the disks had, is replaced too.
+func powerLossUnderBound(seed uint64) *world {
+	w, _, _ := newHealthyWorld("max-loss", seed)
+	defer w.end()
+	synced := map[*server]servertest.ModelDisk{}
+	for _, s := range w.servers {
+		synced[s] = s.disk.aof.Clone()
+	}
+	w.run(w.now + betweenFaults)
+	w.restartAll(func(s *server) {
+		s.disk.aof = synced[s]
+		s.disk.aof.SimulateCrash(servertest.PowerLoss, 0)
+	})
+	w.operators[0].start()
+	w.run(w.now + 20*time.Second)
+	return w
+}
+
+// joiningReplicaIsDeleted cuts the primary off together with a replica that does not vote yet, and deletes that replica's pod a
+// little later. Until then its acknowledgements have kept the lease.
+func joiningReplicaIsDeleted(seed uint64) *world {
+	w := newLaggingWorld(seed, mutation{})
+	defer w.end()
+	w.smooth = true
+	w.api.scale(2)
+	w.mustSoon("shrink", w.isWhole)
+	primary, joining := w.clients.primary, w.servers[2]
+	w.api.scale(3)
+	for deadline := w.now + 20*time.Second; !joining.linked() && w.now < deadline; {
+		w.run(w.now + time.Millisecond)
+	}
+	for _, p := range w.processes() {
+		if p.name != primary.name && p.name != joining.name {
+			w.cutPair(p.name, primary.name, time.Minute)
+			w.cutPair(p.name, joining.name, time.Minute)
+		}
+	}
+	w.run(w.now + 3*time.Second)
+	w.forceDelete(joining, 0)
+	w.run(w.now + 10*time.Second)
+	return w
+}
+
+func TestOneFaultAfterAnother(t *testing.T) {
+	stories := map[string]func(uint64) *world{
+		"the replicas keep crashing": replicasKeepCrashing, "all keep crashing": allKeepCrashing, "a late restart": lateRestart,
+		"the successor fails": successorFails, "replaced while cut off": replacedWhileCutOff, "the last holders fail": lastHoldersFail,
+		"a power loss under a bound": powerLossUnderBound, "a joining replica is deleted": joiningReplicaIsDeleted,
+	}
+	for _, name := range sortedKeys(stories) {
+		t.Run(name, func(t *testing.T) { playSeeds(t, *sequelSeeds, stories[name]) })
+	}
+}
