@@ -12,7 +12,7 @@ jobs:
       matrix:
         target: [
           check, simulate, crashes, differential, newest, agreement, fuzz, soak, demo, vulncheck,
-          test-robustness, test-split-brain, test-site, test-quorum, test-loss, test-disks, compare-disks, simulate-digest, simulate-sizing, test-serializability, test-consistency-checks, test-guarantees, simulate-shards, test-stories, test-big-move, test-compressed, test-upgrade, test-first-image, test-oldest-kubernetes, test-stores, test-trial, test-monitoring, test-insight,
+          test-robustness, test-split-brain, test-back-off, test-availability, test-site, test-quorum, test-loss, test-disks, compare-disks, simulate-digest, simulate-sizing, test-serializability, test-consistency-checks, test-guarantees, simulate-shards, test-stories, test-big-move, test-compressed, test-upgrade, test-first-image, test-oldest-kubernetes, test-stores, test-trial, test-monitoring, test-insight,
           test-argocd, test-prometheus-operator, test-trial-store, test-buildah, test-arm64, test-e2e-network-policies, test-e2e-ipv6,
           test-helm, test-docker, test-kind, test-e2e-backup, test-e2e-plugin, test-e2e-shards, test-e2e-leftovers, test-e2e-sizing, test-release, test-cgroup2, test-cgroup2-cluster, test-stranger]
     runs-on: ubuntu-24.04

@@ -21,3 +21,7 @@ robustness-page: ## Write docs/reference/robustness.md from the records in RESUL
 .PHONY: test-split-brain
 test-split-brain: ## Cut off the node of the leading operator and three primaries, at ten moments of a second; needs root. RELEASE=ca67115f fails
 	LOCKSTEP_E2E_SPLIT_BRAIN=1 UPGRADE_FROM=$(RELEASE) hack/e2e -test.run '^TestOnePrimaryWhenTheLeadersNodeIsCutOff$$'
+
+.PHONY: test-back-off
+test-back-off: ## Servers that are killed again and again, under the kubelet's default back-off; needs root (five minutes)
+	CLUSTER_TIMERS=real hack/e2e -test.run '^TestBackOff'

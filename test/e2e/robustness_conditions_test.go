@@ -140,7 +140,7 @@ const linkKbit = 1600
 
 func (e *episode) slowLinks() {
 	cure := e.shape(e.primary, linkKbit, e.streamsTo(e.replicas...)...)
-	e.begin(robustness.Fault{Name: "slow links to all replicas", Lags: e.replicas}, cure)
+	e.begin(robustness.Fault{Name: "slow links to all replicas", Lags: e.replicas, Effect: robustness.SlowLink}, cure)
 	e.writeBallast(5 * linkKbit / 2)
 	time.Sleep([]time.Duration{2 * time.Second, 6 * time.Second, 15 * time.Second}[e.dice.IntN(3)])
 }
@@ -153,14 +153,15 @@ func (e *episode) cutOff(replicas []string) {
 		rule := "to " + e.subnetOf(name) + " ipproto tcp sport 6379 blackhole"
 		adds, deletes = append(adds, "ip rule add "+rule), append(deletes, "ip rule del "+rule)
 	}
-	e.begin(robustness.Fault{Name: "cut off: " + strings.Join(replicas, ", "), Impairs: replicas}, func() { run(deletes...) })
+	fault := robustness.Fault{Name: "cut off: " + strings.Join(replicas, ", "), Impairs: replicas, Effect: robustness.CutOff, Peer: e.primary}
+	e.begin(fault, func() { run(deletes...) })
 	run(adds...)
 	e.letItLast()
 }
 
 func (e *episode) hangDisk(instance string) {
 	volume, victim := e.volumeOf(instance), []string{instance}
-	e.begin(robustness.Fault{Name: "the disk of " + instance + " hangs", Impairs: victim, BlocksDisks: victim}, volume.Work)
+	e.begin(robustness.Fault{Name: "the disk of " + instance + " hangs", Impairs: victim, Effect: robustness.DiskHangs}, volume.Work)
 	volume.Hang()
 	e.letItLast()
 }
@@ -202,7 +203,7 @@ func (e *episode) slowResync() {
 	replica := e.replicas[0]
 	e.store(e.cluster, 4)
 	cure := e.shape(e.primary, linkKbit, e.streamsTo(replica)...)
-	e.begin(robustness.Fault{Name: "a slow full resync of " + replica, Impairs: []string{replica}}, cure)
+	e.begin(robustness.Fault{Name: "a slow full resync of " + replica, Impairs: []string{replica}, Effect: robustness.SlowLink}, cure)
 	e.loseVolume(replica)
 	e.waitStatus("the full resync", func(st *v1alpha1.LockstepClusterStatus) bool {
 		return slices.ContainsFunc(st.Members, func(m v1alpha1.Member) bool { return m.State == v1alpha1.MemberSyncing })

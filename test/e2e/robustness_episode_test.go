@@ -47,8 +47,6 @@ type episode struct {
 	delay    time.Duration
 	impaired bool
 	cures    []func() // of the faults, in the order in which those began
-	// untilRecovery end the faults that no cure undoes, such as the loss of an instance's data.
-	untilRecovery []func()
 
 	// The event sets these.
 	lasts      time.Duration // when to heal even if writes flow or stand still; 0: when the watch is over
@@ -139,9 +137,6 @@ func (e *episode) play(results robustness.Results) *robustness.Record {
 	e.heal()
 	e.awaitEvicted()
 	recovered := e.awaitRecovery()
-	for _, end := range e.untilRecovery {
-		end()
-	}
 	stopClients()
 
 	var final redis.Cmdable
@@ -184,6 +179,18 @@ func (e *episode) begin(f robustness.Fault, cure func()) {
 		}
 		end()
 	})
+}
+
+// beginUntil records a fault that no cure undoes, such as the loss of an instance's data. The fault lasts until ended holds.
+func (e *episode) beginUntil(f robustness.Fault, ended func() bool) {
+	end := e.recorder.Begin(f)
+	ctx := e.t.Context()
+	go func() {
+		for ctx.Err() == nil && !ended() {
+			time.Sleep(10 * poll)
+		}
+		end()
+	}()
 }
 
 // heal ends all faults, the last one first.
@@ -259,7 +266,9 @@ func (e *episode) awaitEvicted() {
 	if !evicted || pod.DeletionTimestamp == nil {
 		return
 	}
-	end := e.recorder.Begin(robustness.Fault{Name: "Kubernetes has evicted " + e.primary, Impairs: []string{e.primary}})
+	end := e.recorder.Begin(robustness.Fault{
+		Name: "Kubernetes has evicted " + e.primary, Impairs: []string{e.primary}, Effect: robustness.Killed,
+	})
 	defer end()
 	within(settle, func() bool {
 		next := &corev1.Pod{}

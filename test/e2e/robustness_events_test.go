@@ -22,19 +22,20 @@ import (
 
 // events strike the instance that is the primary by now. Those that concern a node strike the round's.
 var events = map[string]func(*episode){
-	"kill":          func(e *episode) { e.kill(e.victim()) },
-	"kill-thrice":   (*episode).killThrice,
-	"freeze":        (*episode).freeze,
-	"node-cut":      (*episode).cutNode,
-	"power-loss":    (*episode).cutPower,
-	"volume-lost":   (*episode).losePrimaryVolume,
-	"disk-fails":    (*episode).failDisk,
-	"switchover":    (*episode).askForSwitchover,
-	"pod-deleted":   (*episode).deletePrimaryPod,
-	"drain":         (*episode).drain,
-	"update":        (*episode).rollingUpdate,
-	"scale-down":    (*episode).scaleDown,
-	"leader-killed": (*episode).killLeader,
+	"kill":           func(e *episode) { e.kill(e.victim()) },
+	"kill-thrice":    (*episode).killThrice,
+	"freeze":         (*episode).freeze,
+	"node-cut":       (*episode).cutNode,
+	"power-loss":     (*episode).cutPower,
+	"volume-lost":    (*episode).losePrimaryVolume,
+	"disk-fails":     (*episode).failDisk,
+	"all-disks-fail": (*episode).failAllDisks,
+	"switchover":     (*episode).askForSwitchover,
+	"pod-deleted":    (*episode).deletePrimaryPod,
+	"drain":          (*episode).drain,
+	"update":         (*episode).rollingUpdate,
+	"scale-down":     (*episode).scaleDown,
+	"leader-killed":  (*episode).killLeader,
 }
 
 func TestEachTroubleOfThePlanCanBeCarriedOut(t *testing.T) {
@@ -57,6 +58,7 @@ func (e *episode) victim() string { return cmp.Or(e.recorder.Status().Primary, e
 func (e *episode) mayBeShort() {
 	if e.round.moment%4 == 0 {
 		e.lasts = time.Second/2 + 2*e.round.moment
+		e.recorder.Change(func(r *robustness.Record) { r.Faults[len(r.Faults)-1].Short = true })
 	}
 }
 
@@ -74,7 +76,7 @@ func (e *episode) signalIfRunning(instance string, sig syscall.Signal) int {
 }
 
 func (e *episode) kill(instance string) {
-	end := e.recorder.Begin(robustness.Fault{Name: instance + " is killed", Impairs: []string{instance}})
+	end := e.recorder.Begin(robustness.Fault{Name: instance + " is killed", Impairs: []string{instance}, Effect: robustness.Killed})
 	e.signalIfRunning(instance, syscall.SIGKILL)
 	end()
 }
@@ -91,7 +93,7 @@ func (e *episode) killThrice() {
 	}
 	victim := []string{e.victim()}
 	lift := e.webhook.set(podBinding, admission{refuses: victim[0]})
-	e.begin(robustness.Fault{Name: victim[0] + " is killed, and finds no node", Impairs: victim, Stops: victim}, func() {
+	e.begin(robustness.Fault{Name: victim[0] + " is killed, and finds no node", Impairs: victim, Effect: robustness.NoNode}, func() {
 		lift()
 		// The scheduler backs off for up to 10 s, so the fault lasts until it has tried again.
 		within(watchedOutage, func() bool { return e.hasNode(victim[0]) })
@@ -116,7 +118,7 @@ func (e *episode) destroyPod(instance string) {
 
 func (e *episode) freeze() {
 	victim, pid := []string{e.victim()}, 0
-	e.begin(robustness.Fault{Name: victim[0] + " is frozen", Impairs: victim, Stops: victim, Silences: true}, func() {
+	e.begin(robustness.Fault{Name: victim[0] + " is frozen", Impairs: victim, Effect: robustness.Silent, Silences: true}, func() {
 		if pid != 0 {
 			_ = syscall.Kill(pid, syscall.SIGCONT) // the kubelet may have killed it by now
 		}
@@ -126,9 +128,9 @@ func (e *episode) freeze() {
 }
 
 // nodeFault is a fault of the round's node. It takes an operator away as well, if the leader is there.
-func (e *episode) nodeFault(what string) robustness.Fault {
+func (e *episode) nodeFault(what string, effect robustness.Effect) robustness.Fault {
 	onNode := []string{e.primary}
-	f := robustness.Fault{Name: "the node of " + e.primary + what, Impairs: onNode, Stops: onNode, Silences: true}
+	f := robustness.Fault{Name: "the node of " + e.primary + what, Impairs: onNode, Effect: effect, Silences: true}
 	if e.round.besideLead {
 		f.Delay = 2 * time.Second
 	}
@@ -145,7 +147,7 @@ func setCable(t *testing.T, node string, connected bool) {
 }
 
 func (e *episode) cutNode() {
-	e.begin(e.nodeFault(" is cut off"), func() { setCable(e.t, e.round.node, true) })
+	e.begin(e.nodeFault(" is cut off", robustness.Silent), func() { setCable(e.t, e.round.node, true) })
 	e.round.meet("cut", func() { setCable(e.t, e.round.node, false) })
 	e.mayBeShort()
 }
@@ -154,7 +156,7 @@ func (e *episode) cutNode() {
 // would write the page cache out.
 func (e *episode) cutPower() {
 	onNode := slices.DeleteFunc(slices.Clone(e.volumes.all), func(v *realVolume) bool { return v.node != e.round.node })
-	e.begin(e.nodeFault(" loses power"), func() {
+	e.begin(e.nodeFault(" loses power", robustness.PoweredOff), func() {
 		for _, volume := range onNode {
 			volume.Work()
 		}
@@ -173,41 +175,62 @@ func (e *episode) cutPower() {
 
 // loseVolume deletes an instance's claim and pod. The instance gets an empty volume on the same node.
 func (e *episode) loseVolume(instance string) {
-	lacksData := robustness.Fault{Name: instance + " has lost its data", Impairs: []string{instance}}
-	e.untilRecovery = append(e.untilRecovery, e.recorder.Begin(lacksData))
+	lost := e.pod(instance).UID
+	e.beginUntil(robustness.Fault{Name: instance + " has lost its data", Impairs: []string{instance}, Effect: robustness.VolumeLost},
+		func() bool { return e.isReadyInNewPod(instance, lost) })
 	e.volumes.offerOn(e.volumeOf(instance).node)
 	succeed(e.t, kube.Delete(context.Background(), e.claimOf(instance)))
 	e.destroyPod(instance)
 }
 
+// isReadyInNewPod reports whether an instance serves its role from another pod than it had.
+func (e *episode) isReadyInNewPod(instance string, old types.UID) bool {
+	pod := &corev1.Pod{}
+	err := kube.Get(context.Background(), client.ObjectKey{Namespace: e.namespace, Name: instance}, pod)
+	isReady := func(s corev1.ContainerStatus) bool { return s.Ready }
+	return err == nil && pod.UID != old && slices.ContainsFunc(pod.Status.ContainerStatuses, isReady)
+}
+
 func (e *episode) losePrimaryVolume() {
-	victim := e.victim()
-	e.begin(robustness.Fault{Name: "the volume of " + victim + " is lost", Impairs: []string{victim}}, nil)
-	e.loseVolume(victim)
+	e.impaired = true
+	e.loseVolume(e.victim())
 }
 
 func (e *episode) failDisk() {
-	victim := []string{e.victim()}
-	volume := e.volumeOf(victim[0])
-	// The fault outlasts the ten seconds, because the file system stays shut down until the pod is replaced.
-	e.begin(robustness.Fault{Name: "the disk of " + victim[0] + " fails for 10 s", Impairs: victim, BlocksDisks: victim}, volume.Work)
+	victim := e.victim()
+	volume := e.volumeOf(victim)
+	e.needsMount(victim)
+	end := e.recorder.Begin(robustness.Fault{Name: "the disk of " + victim + " fails", Impairs: []string{victim}, Effect: robustness.DiskHangs})
 	volume.Fail()
 	time.Sleep(10 * time.Second)
 	volume.Work()
+	end()
 }
 
-// plan records a planned move, in which a cluster of two may have to wait for an instance to restart.
-func (e *episode) plan(name string, impairs []string, cure func()) {
-	f := robustness.Fault{Name: name, Planned: true, Impairs: impairs}
-	if e.Kind.Instances == 2 && e.Kind.NeedsReplicas() {
-		f.Delay = 10 * time.Second
+func (e *episode) failAllDisks() {
+	for _, instance := range append([]string{e.primary}, e.replicas...) {
+		e.needsMount(instance)
+		e.volumeOf(instance).ShutDown()
+		e.volumeOf(instance).Work()
 	}
-	e.begin(f, cure)
+}
+
+// needsMount records that an instance's file system shuts down. That lasts until the instance is ready in another pod.
+func (e *episode) needsMount(instance string) {
+	old := e.pod(instance).UID
+	e.impaired = true
+	e.beginUntil(robustness.Fault{Name: instance + " needs a new mount", Impairs: []string{instance}, Effect: robustness.ShutDown},
+		func() bool { return e.isReadyInNewPod(instance, old) })
+}
+
+// plan records a planned move.
+func (e *episode) plan(name string, victims []string, effect robustness.Effect, cure func()) {
+	e.begin(robustness.Fault{Name: name, Planned: true, Impairs: victims, Effect: effect}, cure)
 }
 
 func (e *episode) askForSwitchover() {
 	target := e.replicas[len(e.replicas)-1]
-	e.plan("a switchover to "+target, nil, nil)
+	e.plan("a switchover to "+target, nil, "", nil)
 	e.update(func(lc *v1alpha1.LockstepCluster) {
 		metav1.SetMetaDataAnnotation(&lc.ObjectMeta, v1alpha1.AnnotationSwitchover, target)
 	})
@@ -233,7 +256,7 @@ func (e *episode) replaced(instances ...string) func() bool {
 
 func (e *episode) deletePrimaryPod() {
 	victim := e.victim()
-	e.plan("the pod of "+victim+" is deleted", nil, nil)
+	e.plan("the pod of "+victim+" is deleted", []string{victim}, robustness.Evicted, nil)
 	e.moveEnded = e.replaced(victim)
 	deletePod(e.cluster, e.pod(victim))
 }
@@ -245,7 +268,7 @@ func (e *episode) drain() {
 	ctx, giveUp := context.WithCancel(context.Background())
 	var drained atomic.Bool
 	ended := make(chan struct{})
-	e.plan("the node of "+e.primary+" is drained", []string{e.primary}, func() {
+	e.plan("the node of "+e.primary+" is drained", []string{e.primary}, robustness.Drained, func() {
 		giveUp()
 		<-ended
 		drained.Store(true) // a person who gives a drain up expects no move any more
@@ -272,14 +295,14 @@ func (e *episode) changeSpec(fields string) {
 }
 
 func (e *episode) rollingUpdate() {
-	e.plan("a rolling update", nil, nil)
+	e.plan("a rolling update", nil, "", nil)
 	e.moveEnded = e.replaced(append([]string{e.primary}, e.replicas...)...)
 	e.changeSpec(`{"config":{"databases":"17"}}`)
 }
 
 func (e *episode) scaleDown() {
 	last := fmt.Sprint(e.name, "-", e.Kind.Instances)
-	e.plan("a scale-down", []string{last}, nil)
+	e.plan("a scale-down", []string{last}, robustness.Drained, nil)
 	e.moveEnded = e.replaced(last)
 	e.changeSpec(fmt.Sprintf(`{"instances":%d}`, e.Kind.Instances-1))
 }

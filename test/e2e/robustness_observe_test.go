@@ -44,7 +44,10 @@ func statusForTheJudge(st *v1alpha1.LockstepClusterStatus) robustness.Status {
 	if report := st.LastFailover; report != nil {
 		s.Epoch, s.Replaced = report.Epoch, report.From
 		rulesLossOut := report.AcknowledgedWritesKept || (report.BytesLostLimit != nil && *report.BytesLostLimit == 0)
-		s.ReportsLoss = !rulesLossOut
+		s.ReportsLoss, s.MostBytesLost = !rulesLossOut, -1
+		if limit := report.BytesLostLimit; limit != nil {
+			s.MostBytesLost = *limit
+		}
 	}
 	return s
 }

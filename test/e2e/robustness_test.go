@@ -30,7 +30,7 @@ const (
 	envSideBySide = "ROBUSTNESS_SIDE_BY_SIDE"
 )
 
-// mostPlays is how often an episode is played that fails on an overloaded machine. The last play counts.
+// mostPlays is how often an episode is played that fails on an overloaded machine. The record keeps both plays.
 const mostPlays = 2
 
 func TestRobustness(t *testing.T) {
@@ -50,10 +50,21 @@ func TestRobustness(t *testing.T) {
 	t.Logf("%d of %d episodes are to be played; the records are in %s", len(due), len(plan), results)
 
 	for play := 1; play <= mostPlays; play++ {
+		earlier := map[robustness.Episode]*robustness.Record{}
+		for _, e := range due {
+			if play > 1 {
+				earlier[e] = recordOf(t, results, e)
+			}
+		}
 		independent, rounds := robustness.Arrange(due, sideBySide)
 		playIndependent(t, results, independent, sideBySide)
 		for _, episodes := range rounds {
 			playRound(t, results, episodes)
+		}
+		for e, first := range earlier {
+			record := recordOf(t, results, e)
+			record.Earlier = first
+			succeed(t, results.Save(record))
 		}
 		due = slices.DeleteFunc(due, func(e robustness.Episode) bool {
 			record := recordOf(t, results, e)

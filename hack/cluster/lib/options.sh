@@ -9,6 +9,7 @@ readonly ENFORCER_VERSION=v1.1.0
 check_options() {
 	check_option IP_FAMILY IPv4 IPv6
 	check_option NETWORK_POLICIES ignored enforced
+	check_option TIMERS short real
 }
 
 # check_option NAME VALUE OTHER-VALUE
@@ -24,6 +25,7 @@ keep_options() {
 	mkdir -p "$STATE/options"
 	echo "$IP_FAMILY" >"$STATE/options/IP_FAMILY"
 	echo "$NETWORK_POLICIES" >"$STATE/options/NETWORK_POLICIES"
+	echo "$TIMERS" >"$STATE/options/TIMERS"
 }
 
 # provide_enforcer puts kube-network-policies where the workers look for it.

@@ -6,10 +6,6 @@ readonly CONTROL_PLANE=cp
 readonly WORKERS=(w1 w2 w3)
 readonly NODES=("$CONTROL_PLANE" "${WORKERS[@]}")
 
-# The shortest time between two updates of the services' routes. Nodes read it when they
-# start, so it is to be given to `up` of a cluster that is down.
-readonly PROXY_SYNC=${CLUSTER_PROXY_SYNC:-100ms}
-
 # Network namespaces and, below every cgroup controller, the cluster's folder.
 readonly NAMESPACE_PREFIX=lockstep
 readonly SWITCH=$NAMESPACE_PREFIX-switch
@@ -39,7 +35,14 @@ option() {
 
 IP_FAMILY=$(option IP_FAMILY IPv4)
 NETWORK_POLICIES=$(option NETWORK_POLICIES ignored)
-readonly IP_FAMILY NETWORK_POLICIES
+TIMERS=$(option TIMERS short)
+readonly IP_FAMILY NETWORK_POLICIES TIMERS
+
+# The shortest time between two updates of the services' routes. Nodes read it when they
+# start, so it is to be given to `up` of a cluster that is down.
+PROXY_SYNC=100ms
+[[ $TIMERS == short ]] || PROXY_SYNC=1s
+readonly PROXY_SYNC=${CLUSTER_PROXY_SYNC:-$PROXY_SYNC}
 
 # The nodes' own network, the pods' (a part of it for each worker) and the services'.
 if [[ $IP_FAMILY == IPv6 ]]; then

@@ -40,10 +40,10 @@ run_apiserver() {
 		--kubelet-preferred-address-types=InternalIP
 		# Webhooks are called at the pods' own addresses, without a kube-proxy in between.
 		--enable-aggregator-routing=true
-		# A pod of a lost node is replaced after 10 s instead of 5 min: tests wait for it.
-		--default-not-ready-toleration-seconds=10 --default-unreachable-toleration-seconds=10
 		--profiling=false
 	)
+	# A pod of a lost node is replaced after 10 s instead of 5 min: tests wait for it.
+	[[ $TIMERS == real ]] || flags+=(--default-not-ready-toleration-seconds=10 --default-unreachable-toleration-seconds=10)
 	exec kube-apiserver "${flags[@]}"
 }
 
@@ -63,9 +63,9 @@ run_controller_manager() {
 		--allocate-node-cidrs=false
 		# It would make the default one on the machine.
 		--flex-volume-plugin-dir="$FOLDER/volume-plugins"
-		# A silent node is found out after 8 s instead of 50 s.
-		--node-monitor-period=1s --node-monitor-grace-period=8s
 	)
+	# A silent node is found out after 8 s instead of 50 s.
+	[[ $TIMERS == real ]] || flags+=(--node-monitor-period=1s --node-monitor-grace-period=8s)
 	exec kube-controller-manager "${flags[@]}"
 }
 

@@ -19,6 +19,7 @@ volumePluginDir: /var/lib/kubelet/volume-plugins
 # The nodes share one disk and one memory; only a machine that is really full evicts.
 evictionHard: {nodefs.available: "1%", imagefs.available: "1%", memory.available: 100Mi}
 imageGCHighThresholdPercent: 100
+# Short timers. With CLUSTER_TIMERS=real, the file ends before this line.
 # A silent node is found out after 8 s instead of 50 s, so it must speak more often.
 nodeStatusUpdateFrequency: 2s
 nodeLeaseDurationSeconds: 8

@@ -73,4 +73,5 @@ fill_in() {
 		-e "s|@DNS@|$DNS_SERVICE_ADDRESS|; s|@ADDRESS@|$(node_address "$NODE")|; s|@PODS@|$POD_SUBNET|; s|@PROXY_SYNC@|$PROXY_SYNC|" \
 		-e "s|@HEALTH@|$(with_port "$ANY_ADDRESS" 10256)|" \
 		"$HERE/node/$1" >"/run/$1"
+	[[ $TIMERS == short ]] || sed -i '/^# Short timers\./,$d' "/run/$1"
 }

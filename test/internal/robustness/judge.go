@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/lockstep-db/lockstep/test/internal/oracle"
 )
 
 // Rule is one of the six rules. A rule that an honest product cannot keep is changed in docs/guarantees.md first.
@@ -40,7 +42,7 @@ func seconds(d time.Duration) string { return fmt.Sprintf("%.2f s", d.Seconds())
 func Judge(r *Record) (violations []Violation) {
 	for _, check := range []func() *Violation{
 		r.twoPrimaries,
-		r.tooMuchLoss, r.unreportedLoss, r.anomaly,
+		r.tooMuchLoss, r.needlessLoss, r.unreportedLoss, r.anomaly,
 		r.longOutage, r.unfinishedMove,
 		r.waitWithoutCommand, r.commandWithoutEffect,
 		r.hangingRequest, r.lateRequest, r.lockLostForNothing, r.readerError,
@@ -89,8 +91,9 @@ func (r *Record) tooMuchLoss() *Violation {
 	}
 	first := lost[0]
 	primary := r.statusAt(first.Sent).Primary
-	crashed := r.anyFault(first.Sent-kind.Lease-outageLimit, r.End, func(f Fault) bool {
-		return !f.Planned && (primary == "" || slices.Contains(f.Impairs, primary))
+	crashed := r.anyFault(first.Sent-kind.Lease-askWithin, r.End, func(f Fault) bool {
+		// G17 replaces a primary whose replicas are cut off, within the bound.
+		return !f.Planned && (primary == "" || slices.Contains(f.Impairs, primary) || (f.Peer == primary && kind.MaxLoss > 0))
 	})
 	switch longest := r.longestLoss(lost); {
 	case !crashed:
@@ -103,26 +106,73 @@ func (r *Record) tooMuchLoss() *Violation {
 	return nil
 }
 
-// longestLoss is the longest span of lost writes that no surviving write interrupts, and so what one failover has lost. The span
-// is measured from the inside, so that a client's own delays do not count.
-func (r *Record) longestLoss(lost []Request) (longest time.Duration) {
-	first := lost[0]
+// losses divides lost writes into spans that no surviving write interrupts, and so into what each failover has lost. A span is
+// measured from the inside, so that a client's own delays do not count.
+func (r *Record) losses(lost []Request) (spans []span) {
 	for _, q := range lost {
-		interrupted := slices.ContainsFunc(r.Requests, func(kept Request) bool { return kept.Ran > first.Ended && kept.Ran < q.Sent })
-		if interrupted {
-			first = q
+		last := len(spans) - 1
+		if last < 0 || slices.ContainsFunc(r.Requests, func(kept Request) bool { return kept.Ran > spans[last].from && kept.Ran < q.Sent }) {
+			spans = append(spans, span{q.Ended, q.Ended})
+		} else {
+			spans[last].until = max(spans[last].until, q.Sent)
 		}
-		longest = max(longest, q.Sent-first.Ended)
+	}
+	return spans
+}
+
+func (r *Record) longestLoss(lost []Request) (longest time.Duration) {
+	for _, loss := range r.losses(lost) {
+		longest = max(longest, loss.until-loss.from)
 	}
 	return longest
 }
 
+// needlessLoss finds a successor that lacked writes which a usable instance had. No consent excuses that.
+func (r *Record) needlessLoss() *Violation {
+	for _, loss := range r.losses(r.Lost()) {
+		// The failover has followed the last lost write, and the replicas have got what was written until the primary's fault.
+		failover := span{loss.from, loss.until + r.allowing(r.Episode.Kind.Lease+serviceTimeout)}
+		replicated := loss.until
+		for _, f := range r.Faults {
+			if f.overlaps(failover.from, failover.until) && f.strikes(r.primaryAt(loss.from)) && f.Silences {
+				replicated = min(replicated, f.From)
+			}
+		}
+		successor := oracle.Instance{Has: loss.from + r.Load.LongestStall}
+		if better := r.truth(failover, replicated).BetterThan(successor); better != "" {
+			return broken(NoMoreLoss, loss.from, "writes of %s are lost, although %s was usable and had more", seconds(loss.until-loss.from), better)
+		}
+	}
+	return nil
+}
+
+// unreportedLoss holds the reports of all failovers against the lost writes (G5).
 func (r *Record) unreportedLoss() *Violation {
 	lost := r.Lost()
-	if len(lost) == 0 || slices.ContainsFunc(r.Statuses, func(s Status) bool { return s.ReportsLoss && s.At > lost[0].Sent }) {
+	if len(lost) == 0 {
 		return nil
 	}
-	return broken(NoMoreLoss, lost[0].Ended, "%d acknowledged writes are lost, and no report says so", len(lost))
+	reports := map[int64]Status{} // the last one of each epoch, since an old primary that returns corrects its report
+	for _, s := range r.Statuses {
+		if s.ReportsLoss && s.At > lost[0].Sent {
+			reports[s.Epoch] = s
+		}
+	}
+	var reported, actual int64
+	for _, s := range reports {
+		if s.MostBytesLost < 0 {
+			return nil // the report says that the loss is not known
+		}
+		reported += s.MostBytesLost
+	}
+	for _, q := range lost {
+		actual += int64(len(q.Key) + len("*5\r\n$3\r\nSET\r\n$1\r\n\r\n$0\r\n\r\n$4\r\nPXAT\r\n$13\r\n1700000000000\r\n"))
+	}
+	if actual <= reported {
+		return nil
+	}
+	return broken(NoMoreLoss, lost[0].Ended, "%d acknowledged writes of %d bytes are lost, and the reports say at most %d",
+		len(lost), actual, reported)
 }
 
 func (r *Record) anomaly() *Violation {

@@ -3,12 +3,16 @@ package robustness
 import (
 	"slices"
 	"time"
+
+	"github.com/lockstep-db/lockstep/test/internal/oracle"
 )
 
 const (
-	// outageLimit is how long writes may pause beyond the lease. The manual gives about a second for a failover. The rest is for
-	// a container's restart, on which clusters of two instances depend.
-	outageLimit = 10 * time.Second
+	// askWithin is how long beyond the lease an outage may last until the status names a way out. A primary gives its replicas up
+	// after maxLoss and four leases.
+	askWithin = 10 * time.Second
+	// longestGrowth is how long a write may wait for a step of growth.
+	longestGrowth = 30 * time.Second
 	// longestWait is the longest wait of a request in the manual, the 30 s for a step of growth, and a margin.
 	longestWait = 35 * time.Second
 	// lateAfter is how long after its client has left a write may still run. The close and the write race for less.
@@ -43,34 +47,34 @@ func (r *Record) windows(length time.Duration, found func(span) *Violation) *Vio
 	return nil
 }
 
-// writesAreDue reports whether enough instances were well throughout a window to accept writes without a loss that the operator
-// may refuse.
-func (r *Record) writesAreDue(w span) bool {
-	if r.anyFault(w.from, w.until, func(f Fault) bool { return f.FillsMemory }) {
-		return false
-	}
-	well := slices.DeleteFunc(slices.Clone(r.Instances), func(name string) bool {
-		return r.anyFault(w.from, w.until, func(f Fault) bool { return slices.Contains(f.Impairs, name) || slices.Contains(f.Lags, name) })
-	})
-	all := len(r.Instances)
-	if r.Episode.Kind.NeedsReplicas() {
-		return len(well) > all/2
-	}
-	return len(well) >= all-all/2 || slices.Contains(well, r.statusAt(w.from).Primary)
-}
-
 func (r *Record) longOutage() *Violation {
 	if !r.Recovered {
 		return broken(WritesReturn, r.End, "the cluster has not recovered, although all faults have ended: %s", r.statusAt(r.End).Message)
 	}
-	limit := r.allowing(r.Episode.Kind.Lease + outageLimit)
-	return r.windows(limit, func(w span) *Violation {
-		if !r.writesAreDue(w) {
-			return nil
+	for _, gap := range r.gaps() {
+		for from := gap.from; from < gap.until; from += judgeStep {
+			if due, isDue := r.writesAreDue(from, gap.from); isDue && due < gap.until {
+				return broken(WritesReturn, due, "no write was acknowledged for %s, although the cluster had to serve: %s",
+					seconds(due-from), r.statusAt(due).Message)
+			}
 		}
-		return broken(WritesReturn, w.until, "no write was acknowledged for %s, although enough instances were well: %s",
-			seconds(limit), r.statusAt(w.until).Message)
-	})
+	}
+	return nil
+}
+
+// writesAreDue returns by when the oracle demands a write, counted from a moment. Each fault that begins meanwhile may put that off.
+// The writer gives a silent server serviceTimeout, so it notices the end of an outage that much later.
+func (r *Record) writesAreDue(from, lastWrite time.Duration) (due time.Duration, isDue bool) {
+	for w := (span{from, from}); ; w.until = due {
+		duty := oracle.Owes(r.truth(w, lastWrite))
+		due = from + r.allowing(duty.Within+serviceTimeout)
+		if r.anyFault(w.from, w.until, func(f Fault) bool { return f.FillsMemory }) {
+			due += longestGrowth
+		}
+		if duty.Verdict != oracle.Serve || due <= w.until {
+			return w.until, duty.Verdict == oracle.Serve
+		}
+	}
 }
 
 // unfinishedMove finds a planned move that did not end, although every instance could take part in it.
@@ -84,27 +88,31 @@ func (r *Record) unfinishedMove() *Violation {
 	return nil
 }
 
-// waitWithoutCommand finds a long time without a primary, in which an instance could have taken the role, and the status
-// named no command.
+// patience is how long a wait may last without a way out in the status, or after the command for that.
+func (r *Record) patience() time.Duration {
+	kind := r.Episode.Kind
+	return r.allowing(max(kind.Lease+askWithin, kind.MaxLoss+4*kind.Lease+statusLag))
+}
+
+// waitWithoutCommand finds a long outage in which the oracle wants the cluster to ask, and the status named no way out.
 func (r *Record) waitWithoutCommand() *Violation {
-	return r.windows(r.allowing(r.Episode.Kind.Lease+outageLimit), func(w span) *Violation {
-		anyCanLead := slices.ContainsFunc(r.Instances, func(name string) bool {
-			disables := func(f Fault) bool { return slices.Contains(f.Stops, name) || slices.Contains(f.BlocksDisks, name) }
-			return !r.anyFault(w.from, w.until, disables)
-		})
-		offersNothing := func(s Status) bool { return s.Electing && len(s.Command()) == 0 }
-		if !anyCanLead || !r.throughout(w, offersNothing) {
+	return r.windows(r.patience(), func(w span) *Violation {
+		mustAsk := oracle.Owes(r.truth(w, w.from)).Verdict == oracle.Ask
+		waitsForMemory := r.anyFault(w.from, w.until, func(f Fault) bool { return f.FillsMemory })
+		if !mustAsk || waitsForMemory || !r.throughout(w, func(s Status) bool { return !s.namesWayOut() }) {
 			return nil
 		}
-		return broken(WayOut, w.until, "the cluster has no primary, and the status names no command: %s", r.statusAt(w.until).Message)
+		return broken(WayOut, w.until, "no write is accepted, and the status names no way out: %s", r.statusAt(w.until).Message)
 	})
 }
 
-// commandWithoutEffect finds a command after which the status went on asking for the same.
+// commandWithoutEffect finds a command after which no write was accepted, and the status offered no other way out.
 func (r *Record) commandWithoutEffect() *Violation {
 	for _, at := range r.Consents {
-		command, after := r.statusAt(at).Command(), span{at, at + r.allowing(r.Episode.Kind.Lease+outageLimit)}
-		if after.until <= r.End && r.throughout(after, func(s Status) bool { return slices.Equal(s.Command(), command) }) {
+		command, after := r.statusAt(at).Command(), span{at, at + r.patience()}
+		inOutage := slices.ContainsFunc(r.gaps(), func(gap span) bool { return gap.from <= after.from && gap.until >= after.until })
+		offersNoOther := func(s Status) bool { return !s.namesWayOut() || slices.Equal(s.Command(), command) }
+		if inOutage && r.throughout(after, offersNoOther) {
 			return broken(WayOut, after.until, "the command %v has not ended the wait", command)
 		}
 	}
@@ -149,7 +157,7 @@ func (r *Record) lockLostForNothing() *Violation {
 		if q.Client != LockHolder || q.Outcome != Refused {
 			continue
 		}
-		excused := r.anyFault(renewed-outageLimit, q.Ended, func(f Fault) bool { return f.Planned || len(f.Impairs)+len(f.Lags) > 0 })
+		excused := r.anyFault(renewed-askWithin, q.Ended, func(f Fault) bool { return f.Planned || len(f.Impairs)+len(f.Lags) > 0 })
 		if !excused {
 			return broken(NoHanging, q.Ended, "a lock has expired under its holder")
 		}
@@ -196,7 +204,10 @@ func (r *Record) needlessFailover() *Violation {
 		if s.Epoch == r.Statuses[i-1].Epoch {
 			continue
 		}
-		isCause := func(f Fault) bool { return f.Planned || slices.Contains(f.Impairs, s.Replaced) }
+		isCause := func(f Fault) bool {
+			blocks := f.Effect == CutOff && r.Episode.Kind.NeedsReplicas()
+			return f.Planned || blocks || slices.Contains(f.Impairs, s.Replaced)
+		}
 		if !r.anyFault(s.At-r.allowing(blameLasts), s.At, isCause) {
 			return broken(TrueStatus, s.At, "the healthy primary %s was replaced", s.Replaced)
 		}

@@ -22,7 +22,8 @@ func story(kind string, outage time.Duration, faults ...Fault) *Record {
 	r.Statuses = []Status{{Phase: "Healthy", Primary: "a", Available: true}}
 	if outage > 0 {
 		r.Statuses = append(r.Statuses, Status{At: struck + s/2, Phase: "FailingOver", Electing: true},
-			Status{At: struck + outage, Phase: "Healthy", Primary: "b", Available: true, Epoch: 2, Replaced: "a", ReportsLoss: true})
+			Status{At: struck + outage, Phase: "Healthy", Primary: "b", Available: true, Epoch: 2, Replaced: "a",
+				ReportsLoss: true, MostBytesLost: -1})
 	}
 	for at := s / 10; at < r.End; at += s / 10 {
 		if at >= struck && at < struck+outage {
@@ -59,14 +60,18 @@ func (r *Record) changed(change func(*Record)) *Record {
 }
 
 func TestTheJudge(t *testing.T) {
-	killed := Fault{From: struck, Until: struck, Impairs: []string{"a"}}
-	gone := Fault{From: struck, Until: 50 * s, Impairs: []string{"a"}, Stops: []string{"a"}}
-	frozen := Fault{From: struck, Until: 50 * s, Impairs: []string{"a"}, Silences: true}
-	drained := Fault{From: struck, Until: 50 * s, Planned: true, Impairs: []string{"a"}}
+	killed := Fault{From: struck, Until: struck, Impairs: []string{"a"}, Effect: Killed}
+	gone := Fault{From: struck, Until: 50 * s, Impairs: []string{"a"}, Effect: NoNode}
+	frozen := Fault{From: struck, Until: 50 * s, Impairs: []string{"a"}, Effect: Silent, Silences: true}
+	drained := Fault{From: struck, Until: 50 * s, Planned: true, Impairs: []string{"a"}, Effect: Drained}
+	switchover := Fault{From: struck, Until: 50 * s, Planned: true}
 	endless := Fault{From: struck, Until: 50 * s, Planned: true, Unfinished: true}
-	lagging := Fault{Until: 50 * s, Lags: []string{"b", "c"}}
-	cutOff := Fault{Until: 50 * s, Impairs: []string{"c"}}
-	hung := Fault{Until: 50 * s, Impairs: []string{"b", "c"}, BlocksDisks: []string{"b", "c"}}
+	lagging := Fault{Until: 50 * s, Lags: []string{"b", "c"}, Effect: SlowLink, Peer: "a"}
+	cutOff := Fault{Until: 50 * s, Impairs: []string{"c"}, Effect: CutOff, Peer: "a"}
+	allCutOff := Fault{From: struck, Until: 50 * s, Impairs: []string{"b", "c"}, Effect: CutOff, Peer: "a"}
+	oneHung := Fault{Until: 50 * s, Impairs: []string{"c"}, Effect: DiskHangs}
+	hung := Fault{Until: 50 * s, Impairs: []string{"b", "c"}, Effect: DiskHangs}
+	allShutDown := Fault{From: struck, Until: 59 * s, Impairs: []string{"a", "b", "c"}, Effect: ShutDown}
 	full := Fault{From: struck, Until: 50 * s, FillsMemory: true}
 	advises := func(r *Record) { r.Statuses[1].Message = "to go on: " + command }
 	consents := func(at time.Duration) func(*Record) {
@@ -89,30 +94,41 @@ func TestTheJudge(t *testing.T) {
 		want   Rule // empty: none is broken
 	}{
 		{"an ordinary failover", story("async", s, killed).losing(s), ""},
+		{"the loss of writes that the replicas had", story("async", s, killed).losing(5 * s), NoMoreLoss},
 		{"a late reply to an earlier write", story("async", s, killed).with(ofOldPrimary(11 * s)), ""},
 		{"a split brain", story("async", s, killed).with(ofOldPrimary(11*s + s/10)), OnePrimary},
 
 		{"a loss in a drain", story("async", s, drained, lagging).losing(s), NoMoreLoss},
 		{"unless a person has accepted it", story("async", 5*s, drained, lagging).losing(s).changed(consents(14 * s)), ""},
 		{"a loss in mode Quorum", story("quorum", s, killed).losing(s), NoMoreLoss},
-		{"a loss within maxLoss", story("max-loss", s, killed).losing(5 * s), ""},
-		{"a loss beyond maxLoss", story("max-loss", s, killed).losing(5*s + s/5), NoMoreLoss},
+		{"a loss within maxLoss", story("max-loss", s, killed, lagging).losing(5 * s), ""},
+		{"a loss beyond maxLoss", story("max-loss", s, killed, lagging).losing(5*s + s/5), NoMoreLoss},
 		{"a loss that no report has", story("async", s, killed).losing(s).changed(func(r *Record) {
 			r.Statuses[2].ReportsLoss = false
 		}), NoMoreLoss},
+		{"a loss above the report's bound", story("async", s, killed).losing(s).changed(func(r *Record) {
+			r.Statuses[2].MostBytesLost = 1000
+		}), NoMoreLoss},
+		{"a loss within that bound", story("async", s, killed).losing(s).changed(func(r *Record) { r.Statuses[2].MostBytesLost = 2000 }), ""},
 		{"a stale read", story("quorum", s, killed).changed(func(r *Record) { r.Anomalies = []string{"stale"} }), NoMoreLoss},
 
-		{"a long outage beside two healthy replicas", story("async", 12*s, gone).changed(advises), WritesReturn},
-		{"which a slow API server explains", story("async", 12*s, gone, Fault{Delay: 2 * s}), ""},
-		{"or too few replicas", story("quorum", 30*s, gone, cutOff).changed(advises), ""},
+		{"a long outage beside two healthy replicas", story("async", 5*s, gone).changed(advises), WritesReturn},
+		{"which a slow API server explains", story("async", 5*s, gone, Fault{Delay: 2 * s}), ""},
+		{"a long outage beside one healthy replica", story("async", 30*s, gone, oneHung).changed(advises), WritesReturn},
+		{"which is too few in mode Quorum", story("quorum", 30*s, gone, oneHung).changed(advises), ""},
+		{"a primary that keeps its role without replicas", story("quorum", 35*s, allCutOff).changed(func(r *Record) {
+			r.Statuses = []Status{{Phase: "Healthy", Primary: "a"}, {At: struck, Phase: "Unavailable", Primary: "a", Message: command}}
+		}), WritesReturn},
+		{"volumes that only need a new mount", story("async", 48*s, allShutDown).changed(advises), WritesReturn},
+		{"a slow switchover", story("async", 2*s, switchover), WritesReturn},
+		{"a quick one", story("async", s/2, switchover), ""},
 		{"no recovery", story("async", s, killed).changed(func(r *Record) { r.Recovered = false }), WritesReturn},
 		{"a move that lag keeps from ending", story("async", 0, endless, lagging), WritesReturn},
 		{"a move that waits for an instance", story("async", 0, endless, cutOff), ""},
 
-		{"a wait without a command", story("async", 30*s, gone, lagging), WayOut},
-		{"a wait with one", story("async", 30*s, gone, lagging).changed(advises), ""},
+		{"a wait without a command", story("quorum", 30*s, gone, oneHung), WayOut},
 		{"a wait in which no instance can store an epoch", story("async", 30*s, gone, hung), ""},
-		{"a command that does nothing", story("async", 30*s, gone, lagging).changed(consents(15 * s)), WayOut},
+		{"a command that does nothing", story("quorum", 30*s, gone, oneHung).changed(consents(15 * s)), WayOut},
 
 		{"a request without an end", story("async", s, killed).with(hanging), NoHanging},
 		{"which a frozen process cannot end", story("async", s, frozen).with(hanging), ""},
@@ -123,7 +139,7 @@ func TestTheJudge(t *testing.T) {
 		{"a reader's error in a drain", story("async", s, drained).with(refusedReader), NoHanging},
 		{"and after a kill", story("async", s, killed).with(refusedReader), ""},
 
-		{"Healthy without writes", story("async", 8*s, killed).changed(func(r *Record) { r.Statuses[1].Phase = "Healthy" }), TrueStatus},
+		{"Healthy without writes", story("async", 8*s, gone, hung).changed(func(r *Record) { r.Statuses[1].Phase = "Healthy" }), TrueStatus},
 		{"a failover of a healthy primary", story("async", s, lagging), TrueStatus},
 		{"a flapping phase", story("async", 0).changed(func(r *Record) {
 			for i := range mostPhases {
@@ -149,7 +165,9 @@ func TestOnlyLatenessOnAnOverloadedMachineIsPlayedAgain(t *testing.T) {
 
 func TestThePageNamesEachFailure(t *testing.T) {
 	results := Results(t.TempDir())
-	if err := results.Save(story("quorum", 2*s, Fault{From: struck, Until: struck, Impairs: []string{"a"}}).losing(s)); err != nil {
+	record := story("quorum", 2*s, Fault{From: struck, Until: struck, Impairs: []string{"a"}, Effect: Killed, Short: true}).losing(s)
+	record.Earlier = story("quorum", 2*s)
+	if err := results.Save(record); err != nil {
 		t.Fatal(err)
 	}
 	records, err := results.All()
@@ -158,7 +176,8 @@ func TestThePageNamesEachFailure(t *testing.T) {
 	}
 	page := Page("abc", records)
 	for _, want := range []string{
-		"| `none` | **fails:** 2.1 s, 20 lost (c) |  |", "| `none+kill+quorum` | 1 | no more loss than promised |",
+		"| `none` | **fails:** 2.1 s, 20 lost, replayed, short (c) |  |", "on an overloaded machine: 1.",
+		"| `none+kill+quorum` | last | no more loss than promised |", "| `none+kill+quorum` | first of two | the status is true |",
 	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q:\n%s", want, page)

@@ -1,6 +1,7 @@
 package robustness
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,15 +15,20 @@ const pageIntroduction = `# Outage and loss, for each event in each condition
 Each cell is an episode on the [local Kubernetes](../../hack/cluster/README.md): a real cluster is put into a condition,
 struck by an event, and healed. [One judge](../internals/robustness.md) holds all episodes to the [guarantees](../guarantees.md).
 
-The figures are of commit %s, from %d episodes that cover %d of the %d pairs. Empty cells have not been played.
-An episode was played again if its fault has been mended since.
-The machine had %.0f runnable threads a core in the median, and the outages are shorter on an idle one.
+The figures are of commit %s, from %d episodes that cover %d of the %d pairs. Each cell is a single run, and no measurement of
+the usual case: [failover times](failover-times.md) has those. The machine had %.0f runnable threads a core in the median, and the
+outages are shorter on an idle one. Episodes that were played twice, because their first play failed on an overloaded machine: %d.
 
 A cell has the longest time without an acknowledged write through the Service, the number of acknowledged writes that were lost,
-if any, and the letter of the cluster. The writers send about 130 writes a second. Where a pair has run more than once, the cell has
-the worst figures, and a letter for each run. An outage can last as long as the test keeps up a fault that rightly stops writes,
-such as cut-off replicas in a cluster that needs them.
-The writer gives a silent server a second, so some outages come in steps of that size.
+if any, and the letter of the cluster. The default cluster is a. The writers send about 130 writes a second, and give a silent server
+a second, so some outages come in steps of that size. An empty cell has not been played. These marks say how to read a figure:
+
+| mark | meaning |
+|---|---|
+| short | The fault ended after 0.5 to 2.5 s, so the figure may be that of no failover. |
+| until healed | Writes returned only when the test ended a fault. The outage lasts as long as that fault does. |
+| consent | The test ran the command in the status, and so accepted any loss. |
+| replayed | This is the second play. The first one is listed under "Failures". |
 `
 
 // Page returns the page of the manual for the records of a commit, of which there must be one at least.
@@ -30,13 +36,17 @@ func Page(commit string, records []*Record) string {
 	var page strings.Builder
 	pairs := map[[2]string]bool{}
 	var loads []float64
+	replayed := 0
 	for _, r := range records {
+		if r.Earlier != nil {
+			replayed++
+		}
 		pairs[[2]string{r.Episode.Condition, r.Episode.Event}] = true
 		loads = append(loads, r.Load.RunnablePerCore)
 	}
 	slices.Sort(loads)
-	fmt.Fprintf(&page, pageIntroduction, commit, len(records), len(pairs), len(Conditions)*len(Events), loads[len(loads)/2])
-	const crashes = 7 // of Events; one table of all would be too wide to read
+	fmt.Fprintf(&page, pageIntroduction, commit, len(records), len(pairs), len(Conditions)*len(Events), loads[len(loads)/2], replayed)
+	const crashes = 8 // of Events; one table of all would be too wide to read
 	writeGrid(&page, "Failures of the primary", Events[:crashes], records)
 	writeGrid(&page, "Planned moves, and the operator's failure", Events[crashes:], records)
 	writeFailures(&page, records)
@@ -67,7 +77,9 @@ func cell(records []*Record) string {
 	}
 	var outage time.Duration
 	lost, letters, failed := 0, "", false
+	var marks []string
 	for _, r := range records {
+		marks = append(marks, r.marks()...)
 		outage, lost, failed = max(outage, r.Outage()), max(lost, len(r.Lost())), failed || len(Judge(r)) > 0
 		letters += letter(r.Episode.Kind)
 	}
@@ -75,34 +87,67 @@ func cell(records []*Record) string {
 	if lost > 0 {
 		text += fmt.Sprintf(", %d lost", lost)
 	}
+	slices.Sort(marks)
+	for _, mark := range slices.Compact(marks) {
+		text += ", " + mark
+	}
 	if failed {
 		text = "**fails:** " + text
 	}
 	return text + " (" + letters + ")"
 }
 
+// marks returns what a reader has to know to understand an episode's figures.
+func (r *Record) marks() (marks []string) {
+	longest := slices.MaxFunc(r.gaps(), func(a, b span) int { return cmp.Compare(a.until-a.from, b.until-b.from) })
+	isShort := slices.ContainsFunc(r.Faults, func(f Fault) bool { return f.Short })
+	outlastsFault := longest.until-longest.from > r.patience() && slices.ContainsFunc(r.Faults, func(f Fault) bool {
+		return f.Until > longest.from+r.patience() && f.Until < longest.until
+	})
+	for mark, applies := range map[string]bool{
+		"short": isShort, "until healed": outlastsFault, "consent": len(r.Consents) > 0, "replayed": r.Earlier != nil,
+	} {
+		if applies {
+			marks = append(marks, mark)
+		}
+	}
+	return marks
+}
+
 func letter(k Kind) string { return string(rune('a' + slices.Index(Kinds, k))) }
 
 func writeFailures(page *strings.Builder, records []*Record) {
 	var rows strings.Builder
-	for _, r := range records {
+	write := func(r *Record, play string) {
 		for _, v := range Judge(r) {
 			what, _, _ := strings.Cut(v.What, ": ") // the rest is a message with the names of that run
-			fmt.Fprintf(&rows, "| `%s` | %d | %s | %s |\n", r.Episode.Name(), r.Episode.Seed, v.Rule, what)
+			fmt.Fprintf(&rows, "| `%s` | %s | %s | %s |\n", r.Episode.Name(), play, v.Rule, what)
 		}
 	}
-	page.WriteString("\n## Open failures\n\n")
+	for _, r := range records {
+		if r.Earlier != nil {
+			write(r.Earlier, "first of two")
+		}
+		write(r, "last")
+	}
+	page.WriteString("\n## Failures\n\n")
 	if rows.Len() == 0 {
 		page.WriteString("None of these episodes has broken a rule.\n")
 		return
 	}
-	page.WriteString("| episode | seed | rule | what has happened |\n|---|---|---|---|\n" + rows.String())
+	page.WriteString("| episode | play | rule | what has happened |\n|---|---|---|---|\n" + rows.String())
 }
 
 func writeLegend(page *strings.Builder) {
-	page.WriteString("\n## Names\n\n| condition | | event | |\n|---|---|---|---|\n")
-	for i, condition := range Conditions {
-		fmt.Fprintf(page, "| `%s` | %s | `%s` | %s |\n", condition.Name, condition.Text, Events[i].Name, Events[i].Text)
+	page.WriteString("\n## Names\n")
+	for _, list := range []struct {
+		heading  string
+		troubles []Trouble
+	}{{"condition", Conditions}, {"event", Events}} {
+		fmt.Fprintf(page, "\n| %s | meaning |\n|---|---|\n", list.heading)
+		for _, trouble := range list.troubles {
+			fmt.Fprintf(page, "| `%s` | %s |\n", trouble.Name, trouble.Text)
+		}
 	}
 	page.WriteString("\n| letter | cluster | instances | durability | lease |\n|---|---|---|---|---|\n")
 	for _, k := range Kinds {

@@ -43,6 +43,7 @@ var Events = []Trouble{
 	{Name: "power-loss", Text: "its node loses power", Shared: true},
 	{Name: "volume-lost", Text: "its volume is lost"},
 	{Name: "disk-fails", Text: "its disk fails for ten seconds"},
+	{Name: "all-disks-fail", Text: "all file systems shut down, and their devices work again"},
 	{Name: "switchover", Text: "a switchover"},
 	{Name: "pod-deleted", Text: "its pod is deleted"},
 	{Name: "drain", Text: "its node is drained", Shared: true},

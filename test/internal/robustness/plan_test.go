@@ -26,7 +26,7 @@ func TestAPlanHasEachPairAndSpreadsTheClusters(t *testing.T) {
 
 func TestOnlyChoosesEpisodes(t *testing.T) {
 	for only, want := range map[string]int{
-		"drain": 13, "drain,slow-links": 25, "slow-links+drain": 1, "slow-links+drain+quorum": 1, "drain+async": 12,
+		"drain": 13, "drain,slow-links": 26, "slow-links+drain": 1, "slow-links+drain+quorum": 1, "drain+async": 12,
 		"drian": 0, "drain+kill": 0, "slots-move+kill+async": 0,
 	} {
 		if plan, err := Plan(1, only); len(plan) != want || (err == nil) != (want > 0) {

@@ -20,8 +20,10 @@ type Record struct {
 	Anomalies []string `json:",omitempty"`
 	// Recovered says that the cluster was Healthy again, and accepted writes, soon after all faults had ended.
 	Recovered bool
-	End       time.Duration
-	Load      Load
+	// Earlier is the first play of the episode, if that has failed on an overloaded machine.
+	Earlier *Record `json:",omitempty"`
+	End     time.Duration
+	Load    Load
 }
 
 // Fault is something that the test has done, in the terms of its effects.
@@ -35,16 +37,39 @@ type Fault struct {
 	Impairs []string `json:",omitempty"`
 	// Lags are the instances that work, but fall behind.
 	Lags []string `json:",omitempty"`
-	// Stops are the instances that do not run, or that the operator cannot reach.
-	Stops []string `json:",omitempty"`
-	// BlocksDisks are the instances whose disks hang or fail. No command can give them a role.
-	BlocksDisks []string `json:",omitempty"`
+	// Effect is what has happened to the instances of both lists. Peer is the other end of their link, if the effect concerns one.
+	Effect Effect `json:",omitempty"`
+	Peer   string `json:",omitempty"`
+	// Short says that the test has ended the fault after a set time, about as long as the lease.
+	Short bool `json:",omitempty"`
 	// Silences says that requests or replies may lie in a socket or on a network, where no server can end their wait.
 	Silences bool `json:",omitempty"`
 	// FillsMemory says that writes which need memory have to wait.
 	FillsMemory bool `json:",omitempty"`
 	// Delay is what the manual lets the fault add to each of its times.
 	Delay time.Duration `json:",omitempty"`
+}
+
+// Effect is a state of an instance.
+type Effect string
+
+// The effects.
+const (
+	Killed     Effect = "killed"      // and Kubernetes starts it again
+	NoNode     Effect = "no-node"     // it has exited, and its pod finds no node
+	Silent     Effect = "silent"      // it is frozen, or its node is cut off
+	PoweredOff Effect = "powered-off" // its node is off
+	DiskHangs  Effect = "disk-hangs"  // or fails
+	ShutDown   Effect = "shut-down"   // its file system needs a new mount
+	VolumeLost Effect = "volume-lost" // and it has no data yet
+	CutOff     Effect = "cut-off"     // from the Peer
+	SlowLink   Effect = "slow-link"   // to the Peer
+	Evicted    Effect = "evicted"     // its pod is deleted in order, and it gets another
+	Drained    Effect = "drained"     // the same, and the next pod finds no node
+)
+
+func (f Fault) strikes(name string) bool {
+	return slices.Contains(f.Impairs, name) || slices.Contains(f.Lags, name)
 }
 
 func (f Fault) overlaps(from, until time.Duration) bool { return f.From <= until && f.Until >= from }
@@ -99,12 +124,19 @@ type Status struct {
 	Epoch       int64
 	Replaced    string
 	ReportsLoss bool
+	// MostBytesLost is the report's upper bound of the loss; negative if the report has none.
+	MostBytesLost int64
 }
 
-var advice = regexp.MustCompile(`kubectl annotate lsc \S+ -n \S+ --overwrite(?: lockstep\.dev/[a-z-]+=[\w-]+)+`)
+var advice = regexp.MustCompile(`kubectl (annotate lsc \S+ -n \S+ --overwrite( lockstep\.dev/[a-z-]+=[\w-]+)+|delete pod \S+ -n [\w-]+)`)
 
-// Command returns the words of the first command in the message; none if the message has no command.
+// Command returns the words of the first command in the message that keeps the spec; none if the message has no such command.
 func (s Status) Command() []string { return strings.Fields(advice.FindString(s.Message)) }
+
+// namesWayOut reports whether the message has a command, or names the disk whose repair loses least.
+func (s Status) namesWayOut() bool {
+	return strings.Contains(s.Message, "kubectl ") || strings.Contains(s.Message, "repair its disk")
+}
 
 func (s Status) healthy() bool { return s.Phase == "Healthy" }
 

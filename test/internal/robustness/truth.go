@@ -1,0 +1,93 @@
+package robustness
+
+import (
+	"slices"
+	"time"
+
+	"github.com/lockstep-db/lockstep/test/internal/oracle"
+)
+
+// The record's faults, in the terms of package oracle.
+
+const (
+	// podStart is how long the local Kubernetes may take from the end of a fault to a server that has loaded its data.
+	podStart = 10 * time.Second
+	// slowCatchUp is how long a replica behind a slow link takes to catch up, for each second for which it has fallen behind.
+	slowCatchUp = 2
+	// longestResync is what a full resync takes on the slow link of the test.
+	longestResync = 25 * time.Second
+)
+
+// lingers reports whether an instance needs a start, or a link needs a retransmission, after the fault itself has ended.
+func (f Fault) lingers() bool { return f.Effect != "" && f.Effect != DiskHangs && f.Effect != SlowLink }
+
+// truth returns the state of the cluster with every fault that was in force during a span. lastWrite is when the primary's writes end.
+func (r *Record) truth(w span, lastWrite time.Duration) oracle.State {
+	kind, primary := r.Episode.Kind, r.primaryAt(w.from)
+	state := oracle.State{Lease: kind.Lease, MaxLoss: kind.MaxLoss, PodStart: podStart, Leads: !r.statusAt(w.from).Electing}
+	if kind.NeedsReplicas() {
+		state.MinSync = len(r.Instances) / 2
+	}
+	names := slices.Insert(slices.DeleteFunc(slices.Clone(r.Instances), func(name string) bool { return name == primary }), 0, primary)
+	for _, name := range names {
+		state.Instances = append(state.Instances, oracle.Instance{Name: name, Has: lastWrite, Synced: lastWrite - 2*time.Second})
+	}
+	for _, f := range r.Faults {
+		inForce := f.overlaps(w.from, w.until)
+		justEnded := !inForce && f.lingers() && f.overlaps(w.from-podStart, w.from)
+		state.Moves = state.Moves || (f.Planned && inForce)
+		for n, name := range names {
+			if f.strikes(name) && (inForce || justEnded) {
+				f.apply(&state, n, w, inForce)
+			}
+		}
+	}
+	return state
+}
+
+// apply changes the state of the nth instance. A fault that is no longer in force leaves an instance that is about to return.
+func (f Fault) apply(state *oracle.State, n int, w span, inForce bool) {
+	i, isPrimary := &state.Instances[n], n == 0
+	exits := slices.Contains([]Effect{Killed, NoNode, PoweredOff, VolumeLost, Evicted, Drained}, f.Effect)
+	if !isPrimary && f.Effect != DiskHangs && f.Effect != ShutDown {
+		i.Has = min(i.Has, f.From) // it has got nothing since, or little
+	}
+	if exits {
+		i.Process = max(i.Process, oracle.Restarts)
+		if !isPrimary || f.Effect == PoweredOff || f.Effect == VolumeLost {
+			i.Forgot = max(i.Forgot, f.From)
+		}
+	}
+	switch {
+	case f.Effect == VolumeLost:
+		i.Has, i.Synced = oracle.NoData, oracle.NoData
+	case f.Effect == Evicted:
+	case f.Effect == SlowLink && !isPrimary:
+		i.CatchUp = max(slowCatchUp*(w.from-f.From), longestResync)
+	case !inForce:
+		i.CatchUp = max(i.CatchUp, podStart)
+	case f.Effect == NoNode || f.Effect == Drained:
+		i.Process = max(i.Process, oracle.Exited)
+	case f.Effect == Silent || f.Effect == PoweredOff:
+		i.Process = oracle.Silent
+	case f.Effect == DiskHangs:
+		i.Disk = oracle.Hangs
+	case f.Effect == ShutDown && i.Disk == oracle.Works:
+		i.Disk = oracle.NeedsMount
+	case f.Effect == CutOff:
+		peer := slices.IndexFunc(state.Instances, func(other oracle.Instance) bool { return other.Name == f.Peer })
+		i.CutFrom, state.Instances[peer].CutFrom = append(i.CutFrom, f.Peer), append(state.Instances[peer].CutFrom, i.Name)
+	}
+	state.Evicted = state.Evicted || (isPrimary && (f.Effect == Evicted || f.Effect == Drained))
+}
+
+// primaryAt names the last primary as of a moment.
+func (r *Record) primaryAt(t time.Duration) string {
+	primary := r.Instances[len(r.Instances)-1]
+	for _, s := range r.Statuses {
+		if s.At <= t && s.Primary != "" && !s.Electing {
+			primary = s.Primary
+		}
+	}
+	return primary
+}
