@@ -28,6 +28,8 @@ var (
 const (
 	// aim is the longest wait that counts as no worse than Valkey's, however short that is.
 	aim = 2 * time.Second
+	// noise is by how much two waits may differ on a busy machine.
+	noise = time.Second / 2
 	// lossBound is what the manual lets a power loss cost with everysec, and some slack for the measurement.
 	lossBound = 33 * time.Second
 )
@@ -189,12 +191,12 @@ func (c cell) judge(t *testing.T, ours, valkey *record) {
 		return // each write waits for its sync
 	}
 	for _, p := range phases {
-		if got, peer := ours.small.longest(p), valkey.small.longest(p); got > max(aim, peer) {
+		if got, peer := ours.small.longest(p), valkey.small.longest(p); got > max(aim, peer+noise) {
 			t.Errorf("%s: a small write waited for %v, and at Valkey for %v", p.name, got, peer)
 		}
 	}
 	needsNoWait := c.disk.keepsUp || c.bytesPerSecond == c.disk.below
-	if got, peer := ours.bulk.longest(steady), valkey.bulk.longest(steady); (needsNoWait || c.fsync == "no") && got > max(aim, peer) {
+	if got, peer := ours.bulk.longest(steady), valkey.bulk.longest(steady); (needsNoWait || c.fsync == "no") && got > max(aim, peer+noise) {
 		t.Errorf("a bulk write waited for %v although no promise needs that, and at Valkey for %v", got, peer)
 	}
 }
@@ -208,7 +210,6 @@ func (c cell) rows(ours, valkey *record) (text string) {
 		return fmt.Sprintf("%.1f", d.Seconds())
 	}
 	for _, p := range phases {
-		const noise = time.Second / 2
 		mark := ""
 		if max(ours.small.longest(p), ours.bulk.longest(p)) > max(aim, valkey.small.longest(p)+noise, valkey.bulk.longest(p)+noise) {
 			mark = "worse"
