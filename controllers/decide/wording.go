@@ -171,7 +171,8 @@ func (w waitStaleCandidate) explain(wd wording) string {
 }
 
 func (w waitHeldMore) explain(wd wording) string {
-	return fmt.Sprintf("%s had more data than %s, so the operator waits until it answers or has been unreachable for %v (%v at most)",
+	return fmt.Sprintf("%s had more data than %s, but has not answered yet; before promoting %[2]s, the operator waits for that answer "+
+		"for up to %[3]v, or up to %[4]v if %[1]s is reachable but busy with its clients",
 		w.name, w.best, wd.silence, restartGrace)
 }
 

@@ -43,7 +43,8 @@ func (s *situation) step() {
 	case len(s.shards) == 0 && s.spec.Adopt == "":
 		s.say(WhyWaiting, "the last shard is being deleted")
 	case len(s.shards) == 0:
-		s.say(WhyCannotAdopt, "there is no cluster %s to adopt: create it in the set's namespace, or correct spec.adopt", s.spec.Adopt)
+		s.say(WhyCannotAdopt, "spec.adopt names the LockstepCluster %q as the first shard, but no such cluster exists in this namespace: "+
+			"create that cluster, or correct spec.adopt", s.spec.Adopt)
 	case needsRepair && awaited == nil:
 		s.repair()
 	case move != nil && s.isParty(move.From) && s.isParty(move.To):
