@@ -160,7 +160,7 @@ func TestHowASetBegins(t *testing.T) {
 		{"its clusters are created", func(*fixture) {}, "Waiting; create [s-0 s-1]", "s-0 has no reachable primary"},
 		{"they get even shares", func(f *fixture) { f.unassigned("s-0", ""); f.unassigned("s-1", "") }, "Assigning; s-0 gets [0-8191]; s-1 gets [8192-16383]", ""},
 		{"an adopted cluster gets all", adopts, "Assigning; demo gets [0-16383]", ""},
-		{"it has to exist", func(f *fixture) { f.Adopt = "demo" }, "CannotAdopt", "no cluster demo"},
+		{"it has to exist", func(f *fixture) { f.Adopt = "demo" }, "CannotAdopt", "no such cluster exists"},
 		{"and to have one database", func(f *fixture) { adopts(f); f.obs["demo"].Primary.HighestDatabase = 3 }, "CannotAdopt", "database 3"},
 		{"and a server that knows slots", func(f *fixture) { adopts(f); f.obs["demo"].Primary.Shard = nil }, "Waiting", "update its image"},
 		{"it does not get the template before it is a shard", func(f *fixture) { adopts(f); f.change("demo", outdated) }, "Assigning; demo gets [0-16383]", ""},
