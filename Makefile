@@ -41,15 +41,18 @@ TEST_STAGES = test-fast test-failover
 MORE_STAGES = test-large test-s3 differential-short interop clients test-alerts test-demo test-e2e test-apiserver test-contracts test-disks-short test-compat test-race
 CI_STAGES = $(MORE_STAGES) simulate-short build lint lint-release
 
-##@ Start here
-
+##@ Every day
 .PHONY: help
 help: ## Print this
-	@awk 'BEGIN {FS = ":.*## "} /^##@/ {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9-]+:.*## / {printf "  make %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
-	@echo
+	@awk -v only='Every day' -f hack/make/help.awk $(MAKEFILE_LIST)
 
+.PHONY: help-all
+help-all: ## Print all targets, grouped by what they need
+	@awk -f hack/make/help.awk $(MAKEFILE_LIST)
+
+# CLUSTER=embedded|local|current|kind chooses the Kubernetes.
 .PHONY: demo
-demo: ## A failover, a partial and a full resync on Kubernetes (CLUSTER=embedded|local|current|kind)
+demo: ## Show a failover and resyncs on a throwaway Kubernetes
 	@hack/demo up
 
 .PHONY: demo-down
@@ -57,11 +60,11 @@ demo-down: ## Remove what `make demo` started
 	@hack/demo down
 
 .PHONY: test
-test: ## Unit and socket tests, a short simulation, and the operator through a failover; needs no root
+test: ## Unit tests, a short simulation and a failover; needs no root
 	@go run ./hack/stages $(TEST_STAGES)
 
 .PHONY: test-all
-test-all: ## Also real peers and clients, releases, the race detector and the local Kubernetes; needs root, and installs packages
+test-all: ## Also real peers, clients and Kubernetes nodes; needs root
 	@go run ./hack/stages packages peers $(TEST_STAGES) $(MORE_STAGES)
 
 # What .ci/run does after `make test`.
@@ -80,10 +83,9 @@ ci-caches:
 	CGO_ENABLED=1 go list -race -test -deps -export -f '{{""}}' $(RACE_PACKAGES)
 	GOGC=100 $(MAKE) lint lint-release
 
-##@ Build
-
+# On macOS and Windows, only the plugin and lockstep-copy.
 .PHONY: build
-build: ## Build the programs into bin/; on macOS and Windows, the plugin and lockstep-copy
+build: ## Build the programs into bin/
 	go build -ldflags '$(LDFLAGS)' -o bin/ $(if $(filter linux,$(shell go env GOOS)),./cmd/...,./cmd/kubectl-lockstep ./cmd/lockstep-copy)
 
 .PHONY: image
@@ -95,8 +97,7 @@ image: ## Build the image without Docker into dist/lockstep.tar
 generate: ## Regenerate deep copies, CRD and RBAC from the Go types
 	hack/generate
 
-##@ Test
-
+##@ Generators and tools
 .PHONY: packages
 packages: ## Install the system packages that test-all needs, when missing
 	@hack/install-packages
@@ -136,8 +137,9 @@ MANAGED_TESTS = $(shell grep -ohE '^func Test\w+' $(MANAGED_FILES) | cut -c6- | 
 SHORT_SIMULATION = -test.skip Caught -leader-seeds 8 -seeds 8 -quorum-seeds 6 -outage-seeds 4 -disaster-seeds 12 -volume-seeds 8 \
 	-shard-seeds 12 -turn-events 3 -recreation-seeds 4 -drain-seeds 3 -situations-every 97 -sequel-seeds 3
 
+##@ Every day
 .PHONY: check
-check: ## The inner loop: the quick tests of all that upholds a guarantee, and a short simulation
+check: ## The inner loop: quick tests of the guarantees
 	go test -short -timeout 2m $(GUARANTEE_PACKAGES) $(QUICK_PACKAGES)
 	go test -timeout 1m -run 'NoEntry|AnAdvance' ./server
 	go test -short -timeout 2m -run '$(REPLAY_TESTS)' ./test/server/persistence
@@ -153,6 +155,7 @@ check: ## The inner loop: the quick tests of all that upholds a guarantee, and a
 simulate-short:
 	go test -failfast -timeout 10m ./test/sim -args $(SHORT_SIMULATION)
 
+##@ Stages of CI, some of which need root
 .PHONY: test-fast
 test-fast: ## Tests that need neither Kubernetes nor the end-to-end cluster: a few minutes
 	KUBEBUILDER_ASSETS= $(GO_TEST) -short $$(go list ./... | grep -v -e /test/interop -e /test/clients -e /test/e2e)
@@ -165,14 +168,17 @@ test-failover: ## The operator with a real kube-apiserver and real servers, thro
 test-demo: ## The embedded demo, and in it the quick start and the samples; it is removed afterwards
 	$(GO_TEST) -run '^TestInTheDemo$$' ./test/docs -args -demo
 
+##@ Long runs that need root
 .PHONY: test-stranger
 test-stranger: ## make demo and make test as a new user of a minimal Debian 13; needs root
 	test/stranger
 
+##@ Stages of CI, some of which need root
 .PHONY: test-large
 test-large: ## The longest string and ten thousand connections; the server takes more than a gigabyte
 	$(GO_TEST) -run 'LongestString|TenThousandConnections' ./test/server/connections
 
+##@ Long runs that need no root
 .PHONY: crashes
 crashes: ## Kill processes under load CRASHES times, and machines in a model as often
 	go test -timeout 0 -v -run '^TestCrashesUnderLoad$$' ./test/managed -args -crashes $(CRASHES) -crash-seed $$RANDOM | grep -v '^=== '
@@ -181,6 +187,7 @@ crashes: ## Kill processes under load CRASHES times, and machines in a model as 
 
 RACE_PACKAGES = $$(go list ./server/... ./test/server/... ./internal/... ./controllers/... ./api/... | grep -v -e /server/command -e /server/dataset -e /server/store -e /server/rdb -e /server/lua)
 
+##@ Stages of CI, some of which need root
 .PHONY: test-race
 test-race: ## The race detector over everything that has more than one goroutine
 	KUBEBUILDER_ASSETS= CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) -parallel 2 -short -race $(RACE_PACKAGES)
@@ -193,26 +200,31 @@ test-apiserver: ## The operator against a real kube-apiserver and etcd
 test-contracts: ## The simulation's store of the status, and the statuses of its histories, against a real kube-apiserver
 	$(WITH_APISERVER) $(GO_TEST) -run '^TestContractOfTheRealStatus$$' ./test/sim
 
+##@ Long runs that need no root
 .PHONY: test-quorum
 test-quorum: ## Whether acknowledged writes survive in quorum mode: ten times the faults of `make test-all`, and the operator
 	go test -run 'Quorum' ./test/sim -args -quorum-seeds 600
 	go test -run '^TestQuorumWritesSurvive$$' ./test/managed -args -fault-rounds 30
 	$(WITH_APISERVER) go test -run '^TestQuorumWritesSurvive$$' ./test/control -args -faults 60 -fault-seed $$RANDOM
 
+##@ Stages of CI, some of which need root
 .PHONY: test-e2e
 test-e2e: ## Faults on a real three-node Kubernetes, with a client that writes all the time
 	@mkdir -p dist/stages
 	hack/install-packages mkfs.ext4 mkfs.xfs
 	trap 'go tool test2json -p test/e2e <dist/e2e.log >dist/stages/$@.json' EXIT; $(SOME_EPISODES) RUNS=$(RUNS) hack/e2e | tee dist/e2e.log
 
+##@ Long runs that need root
 .PHONY: soak
 soak: ## SOAK (1h) beside 20 processes that never rest: no primary may be replaced, and no instance restarted
 	SOAK=$(SOAK) E2E_TIMEOUT=0 hack/e2e -test.run '^TestNothingMovesOnABusyMachine$$'
 
+##@ Stages of CI, some of which need root
 .PHONY: interop
 interop: peer-redis70 peer-valkey81 peer-redis88 ## Replication with the real redis-server and Valkey, in both directions
 	$(GO_TEST) -parallel 2 -short ./test/interop/...
 
+##@ Long runs that need no root
 .PHONY: newest
 newest: peers ## The same with the newest Redis and Valkey, whose table in docs/compatibility.md is written anew, and random commands there
 	for peer in $(NEWEST_PEERS); do hack/get-peer $$peer >/dev/null || echo "$$peer cannot be had here, so it is not tried"; done
@@ -223,10 +235,12 @@ newest: peers ## The same with the newest Redis and Valkey, whose table in docs/
 agreement: peers ## Random commands at a primary whose replica is a real server, or the reverse, compared COMPARISONS times
 	go test -timeout 0 -run '^TestReplicasAgreeAllTheTime$$' ./test/interop -args -comparisons $(COMPARISONS) -seed $$RANDOM
 
+##@ Stages of CI, some of which need root
 .PHONY: clients
 clients: peer-redis70 ## What applications do with clients in Go, JavaScript, Python and Rust, redis-cli and Sentinel
 	$(GO_TEST) -short ./test/clients/...
 
+##@ Long runs that need no root
 .PHONY: differential
 differential: peer-redis70 ## Random commands of all groups, here and on redis-server, for SECONDS each way: new seeds every time
 	$(call random-commands,$(SECONDS),,)
@@ -243,14 +257,17 @@ random-commands = LOCKSTEP_SECONDS=$(1) LOCKSTEP_FIRST_SEED=$(2) LOCKSTEP_LAST_S
 fuzz: ## Run every fuzz target for FUZZTIME
 	hack/fuzz $(FUZZTIME)
 
+##@ Every day
 .PHONY: lint
-lint: ## gofmt, golangci-lint (with go vet and staticcheck), shellcheck, and lint-lines
+lint: ## gofmt, golangci-lint, shellcheck and lint-lines
 	hack/lint
 
+##@ Generators and tools
 .PHONY: lint-lines
 lint-lines: ## In a second: new Go lines that mix && and ||, hide a statement in an if, or exceed 140 columns
 	@go run ./hack/plainlines
 
+##@ Benchmarks, which need an idle machine
 .PHONY: bench
 bench: build ## Side by side with the fastest other servers: CPU per command, memory, latency, stalls (over an hour, on an idle machine)
 	for peer in redis70 valkey91 redis86; do hack/get-peer $$peer; done
@@ -262,10 +279,12 @@ bench: build ## Side by side with the fastest other servers: CPU per command, me
 		page latency 'latency, eviction and recovery' -except=commands,cpu,peak,memory; \
 		exit $${missed:-0}
 
+##@ Generators and tools
 .PHONY: profile
 profile: ## Find out anew where the server spends its time; the compiler reads it, which makes its own code some 7 % faster
 	go run ./test/bench -profile cmd/lockstep-server/default.pgo
 
+##@ Every day
 .PHONY: clean
 clean: ## Remove bin/ and dist/; the build caches stay
 	rm -rf bin dist

@@ -10,11 +10,61 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [
-          check, simulate, crashes, differential, newest, agreement, fuzz, soak, demo, vulncheck,
-          test-robustness, test-split-brain, test-back-off, test-availability, test-site, test-quorum, test-loss, test-disks, compare-disks, simulate-digest, simulate-sizing, test-serializability, test-consistency-checks, test-guarantees, simulate-shards, test-stories, test-big-move, test-compressed, test-upgrade, test-first-image, test-oldest-kubernetes, test-stores, test-trial, test-monitoring, test-insight,
-          test-argocd, test-prometheus-operator, test-trial-store, test-buildah, test-arm64, test-e2e-network-policies, test-e2e-ipv6,
-          test-helm, test-docker, test-kind, test-e2e-backup, test-e2e-plugin, test-e2e-shards, test-e2e-leftovers, test-e2e-sizing, test-release, test-cgroup2, test-cgroup2-cluster, test-stranger]
+        target: # from hack/longruns/table.go, by `go test ./hack/longruns -update`
+        - check
+        - vulncheck
+        - simulate
+        - simulate-digest
+        - simulate-shards
+        - simulate-sizing
+        - test-availability
+        - test-guarantees
+        - crashes
+        - differential
+        - newest
+        - agreement
+        - fuzz
+        - test-quorum
+        - test-loss
+        - test-consistency-checks
+        - test-compressed
+        - test-big-move
+        - test-stories
+        - test-first-image
+        - test-insight
+        - test-stores
+        - test-trial
+        - test-helm
+        - test-oldest-kubernetes
+        - test-monitoring
+        - test-site
+        - test-arm64
+        - demo
+        - test-disks
+        - compare-disks
+        - test-buildah
+        - test-split-brain
+        - test-back-off
+        - test-upgrade
+        - test-e2e-backup
+        - test-e2e-plugin
+        - test-e2e-shards
+        - test-e2e-leftovers
+        - test-e2e-sizing
+        - test-e2e-network-policies
+        - test-e2e-ipv6
+        - test-trial-store
+        - test-argocd
+        - test-prometheus-operator
+        - test-release
+        - test-serializability
+        - soak
+        - test-robustness
+        - test-cgroup2
+        - test-cgroup2-cluster
+        - test-stranger
+        - test-docker
+        - test-kind
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     steps:

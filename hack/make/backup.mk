@@ -1,5 +1,6 @@
-##@ Backups and the plugin on the local Kubernetes
+# Backups and the plugin on the local Kubernetes.
 
+##@ Long runs that need root
 .PHONY: test-e2e-backup
 test-e2e-backup: ## Failovers, FLUSHALL, a deleted namespace, and the restore from a real S3 server
 	hack/get-tool weed >/dev/null

@@ -1,9 +1,11 @@
-##@ Bytes and memory
+# Bytes and memory.
 
+##@ Long runs that need no root
 .PHONY: test-compressed
 test-compressed: ## The tests of crashes, partial resyncs and quorum with all links compressed
 	go test -short -parallel 4 ./test/managed -args -compression yes
 
+##@ Benchmarks, which need an idle machine
 .PHONY: bench-links
 bench-links: ## Replication over a distance, with and without compression (two minutes, on an idle machine)
 	go test -run '^$$' -bench Distance -benchtime 1x ./test/managed

@@ -1,8 +1,9 @@
-##@ Whole clusters
+# Whole clusters.
 
 # Options replace this default, so that only a complete run rewrites the manual.
 DEPLOYED ?= -deployed.docs '$(CURDIR)/docs'
 
+##@ Benchmarks, which need an idle machine
 .PHONY: bench-deployed
 bench-deployed: ## The default cluster in three zones beside Valkey and Redis with Sentinel; rewrites docs/benchmarks.md (half an hour, on an idle machine); DEPLOYED=-short is a trial
 	for peer in valkey91 redis86; do hack/get-peer $$peer || exit; done

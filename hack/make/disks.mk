@@ -1,4 +1,4 @@
-##@ Real disks
+# Real disks.
 
 POWER_LOSSES ?= 30
 FILE_SYSTEM ?= ext4
@@ -9,17 +9,20 @@ DISK_TESTS = -tags disks -exec 'unshare --mount'
 # These hold the models of disks to real file systems.
 DISK_CONTRACTS = ./server/log/aof ./server/internal/datadir/live
 
+##@ Long runs that need root
 .PHONY: test-disks
 test-disks: ## Servers and clusters on ext4 and XFS whose devices hang, fail, crawl and lose power; needs root (ten minutes)
 	go test -run 'Disk' ./test/sim -args -disk-seeds 100
 	$(ON_REAL_DISKS) go test $(DISK_TESTS) -v -count=1 -parallel 4 -timeout 30m -skip '^TestComparison' ./test/disks -args -power-losses $(POWER_LOSSES)
 	$(ON_REAL_DISKS) go test $(DISK_TESTS) -v -count=1 -parallel 2 -timeout 30m -run '^TestDisk' ./test/control $(DISK_CONTRACTS)
 
+##@ Stages of CI, some of which need root
 .PHONY: test-disks-short
 test-disks-short: ## The part of test-disks that CI runs
 	$(ON_REAL_DISKS) $(GO_TEST) $(DISK_TESTS) -short -skip '^TestDisk(sA|Shut|OfTheTarget)' \
 		-run '^Test(Disk|ARewrite|ARestartDoesNot|AFileSystem|TheAdviceFor|Everysec|LossesOfPower)' ./test/disks ./test/control $(DISK_CONTRACTS)
 
+##@ Long runs that need root
 .PHONY: compare-disks
 compare-disks: ## How long writers wait on six kinds of disks, beside Valkey; RELEASE=COMMIT judges an earlier server; needs root (five minutes)
 	hack/get-peer valkey91
@@ -27,6 +30,7 @@ compare-disks: ## How long writers wait on six kinds of disks, beside Valkey; RE
 	go test $(DISK_TESTS) -v -count=1 -parallel 18 -timeout 30m -run '^TestComparison' ./test/disks \
 		-args -file-system $(FILE_SYSTEM) $(if $(RELEASE),-server $$(hack/released $(RELEASE))/bin/lockstep-server)
 
+##@ Benchmarks, which need an idle machine
 .PHONY: bench-disks
 bench-disks: ## The longest write during an AOF rewrite at 5 MB/s and at 60 IOPS, beside Valkey's; needs root
 	hack/get-peer valkey91

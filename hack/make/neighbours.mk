@@ -1,4 +1,4 @@
-##@ Other projects' programs, and other ways to build
+# Other projects' programs, and other ways to build.
 
 # conda-forge's package has no CRDs, so they come from the Go module of the same version.
 ARGO_CD_MODULE = github.com/argoproj/argo-cd/v3@v$(shell sed -n 's/.*argocd-cli=\([^ ]*\).*/\1/p' hack/tools/programs)
@@ -6,6 +6,7 @@ PROMETHEUS_OPERATOR = github.com/prometheus-operator/prometheus-operator
 # $(call module-directory,DIRECTORY,MODULE) downloads a module from within a directory, and prints where its files are.
 module-directory = go -C $(1) mod download -json $(2) | awk -F '"' '$$2 == "Dir" { print $$4 } $$2 == "Error" { print $$4 >"/dev/stderr" }'
 
+##@ Long runs that need root
 .PHONY: test-argocd
 test-argocd: ## Argo CD syncs, upgrades and deletes both charts on the local Kubernetes, without drift; needs root and micromamba
 	argocd=$$(hack/get-tool argocd); helm=$$(hack/get-tool helm@3); source=$$($(call module-directory,/,$(ARGO_CD_MODULE))); \
@@ -32,6 +33,7 @@ test-buildah: ## buildah builds the Dockerfile without a registry, and the image
 	hack/install-packages buildah busybox redis-cli
 	hack/image/try-dockerfile
 
+##@ Long runs that need no root
 .PHONY: test-arm64
 test-arm64: ## The arm64 server, under emulation, replicates with this machine's, and each opens the other's files
 	hack/install-packages qemu-aarch64-static

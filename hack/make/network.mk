@@ -1,5 +1,6 @@
-##@ Other networks on the local Kubernetes
+# Other networks on the local Kubernetes.
 
+##@ Long runs that need root
 .PHONY: test-e2e-network-policies
 test-e2e-network-policies: ## With the production checklist's policies enforced, failover, backup and metrics work, and a stranger reaches nothing
 	hack/get-tool weed >/dev/null

@@ -1,5 +1,6 @@
-##@ The operator on other platforms
+# The operator on other platforms.
 
+##@ Long runs that need no root
 .PHONY: test-oldest-kubernetes
 test-oldest-kubernetes: ## The operator's API tests on Kubernetes 1.30, the oldest that the chart admits (needs micromamba)
 	@command -v micromamba >/dev/null || { echo "micromamba installs this Kubernetes from conda-forge: put it on the PATH" >&2; exit 1; }
@@ -11,6 +12,7 @@ test-oldest-kubernetes: ## The operator's API tests on Kubernetes 1.30, the olde
 test-first-image: ## A cluster whose spec.image is the first release, which is built first
 	$(WITH_APISERVER) old=$$(hack/released 7df572e) && LOCKSTEP_TEST_FIRST_SERVER="$$old/bin/lockstep-server" go test -run FirstRelease ./test/control
 
+##@ Long runs that need root
 .PHONY: test-cgroup2
 test-cgroup2: ## The operator's memory plan under cgroup v2, in a virtual machine (root, amd64; installs qemu and debootstrap)
 	test/cgroup2/run memory
@@ -20,11 +22,13 @@ test-cgroup2-cluster: ## In that machine, check a node's cgroup controllers, and
 	test/cgroup2/run node
 	test/cgroup2/run cluster
 
+##@ Stages of CI, some of which need root
 .PHONY: test-alerts
 test-alerts: ## The chart's alerts on made-up series, with promtool
 	hack/install-packages promtool
 	promtool test rules charts/testdata/rules_test.yaml
 
+##@ Long runs that need no root
 .PHONY: test-monitoring
 test-monitoring: test-alerts ## A real Prometheus scrapes a cluster through faults: alerts fire and clear, and every panel has data
 	hack/install-packages prometheus

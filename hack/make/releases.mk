@@ -1,4 +1,4 @@
-##@ Against earlier releases
+# Against earlier releases.
 
 # The newest first.
 RELEASED = 20fbb563 ca67115f d3c02946 c41b6082 104309af 3b3996ba fca52b6a
@@ -8,10 +8,12 @@ COMPRESSING = c41b6082 104309af
 OLD_VERSION = 7df572e
 OPEN_VERSION = 4adef77
 
+##@ Stages of CI, some of which need root
 .PHONY: test-compat
 test-compat: ## Whatever was released is still there, and its data directories and archives open whole
 	$(GO_TEST) ./test/compat -releases
 
+##@ Long runs that need root
 .PHONY: test-upgrade
 test-upgrade: ## Clusters and a set of the last releases get the present operator and image under writes; requests to older servers
 	old=$$(hack/released $(OLD_VERSION)) && LOCKSTEP_TEST_OLD_SERVER="$$old/bin/lockstep-server" go test -run OldServers ./test/managed
@@ -26,6 +28,7 @@ FOR ?= 3m
 # A profile fits the code that it was taken of. PGO=auto is fair after `make profile`.
 PGO ?= off
 
+##@ Benchmarks, which need an idle machine
 .PHONY: bench-compare
 bench-compare: ## CPU for GET and SET against the commit BASELINE, in alternation FOR 3m, with the noise of the comparison
 	old=$$(hack/released $(BASELINE)) && go -C "$$old" build -pgo=$(PGO) -buildvcs=false -o $(CURDIR)/dist/baseline ./cmd/lockstep-server

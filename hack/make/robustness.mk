@@ -1,4 +1,4 @@
-##@ Every event in every condition
+# Every event in every condition.
 
 SEED ?= 1
 # Records are kept by commit, so that a run which was stopped goes on where it was.
@@ -8,16 +8,19 @@ SIDE_BY_SIDE ?= 3
 SOME_EPISODES = ROBUSTNESS_RESULTS=dist/robustness/sample ROBUSTNESS_AGAIN=1 \
 	ROBUSTNESS_SAMPLE='$(shell git rev-parse HEAD:controllers HEAD:internal HEAD:server 2>/dev/null || echo "no commit")'
 
+##@ Long runs that need root
 .PHONY: test-robustness
 test-robustness: ## Every event in every condition on the local Kubernetes; needs root. ONLY=drain,slow-links+kill chooses, RELEASE=COMMIT runs an earlier one, AGAIN=1 repeats
 	hack/install-packages mkfs.ext4 mkfs.xfs
 	ROBUSTNESS_RESULTS='$(RESULTS)' ROBUSTNESS_ONLY='$(ONLY)' ROBUSTNESS_SEED=$(SEED) ROBUSTNESS_AGAIN=$(AGAIN) \
 		ROBUSTNESS_SIDE_BY_SIDE=$(SIDE_BY_SIDE) UPGRADE_FROM=$(RELEASE) E2E_TIMEOUT=0 hack/e2e -test.run '^TestRobustness$$'
 
+##@ Generators and tools
 .PHONY: robustness-page
 robustness-page: ## Write docs/reference/robustness.md from the records in RESULTS
 	go run ./test/internal/robustness/report -page docs/reference/robustness.md '$(RESULTS)'
 
+##@ Long runs that need root
 .PHONY: test-split-brain
 test-split-brain: ## Cut off the node of the leading operator and three primaries, at ten moments of a second; needs root. RELEASE=ca67115f fails
 	LOCKSTEP_E2E_SPLIT_BRAIN=1 UPGRADE_FROM=$(RELEASE) hack/e2e -test.run '^TestOnePrimaryWhenTheLeadersNodeIsCutOff$$'

@@ -2,6 +2,7 @@
 HISTORIES ?= 10000
 SEEDS ?= $(HISTORIES)
 
+##@ Long runs that need no root
 .PHONY: simulate
 simulate: ## Simulate SEEDS runs of operator, servers and disks (about ten minutes of CPU)
 	go test -timeout 0 -v -run '^TestHistories$$' ./test/sim -args -histories $(SEEDS)
@@ -10,10 +11,12 @@ simulate: ## Simulate SEEDS runs of operator, servers and disks (about ten minut
 test-availability: ## Play every combination of lasting faults against the oracle and the table (about ten minutes of CPU)
 	go test -timeout 0 -run '^TestWritesReturnWheneverTheyCan$$' ./test/sim -args -situations-every 1
 
+##@ Generators and tools
 .PHONY: availability-table
 availability-table: ## The same, and write test/sim/testdata/availability.table anew
 	go test -timeout 0 -run '^Test(WritesReturnWheneverTheyCan|TheManualShowsTheTable)' ./test/sim -args -update-table
 
+##@ Long runs that need no root
 .PHONY: test-guarantees
 test-guarantees: ## Plant a fault for each guarantee in the product's source, and see it caught (a few minutes)
 	go test -timeout 0 -v -run '^TestPlantedFaults' ./test/sim -args -plant
@@ -31,6 +34,7 @@ simulate-digest: ## Print one digest of the transcripts of DIGEST_SEEDS runs; a 
 MUTANTS ?= 100
 MUTANT_SEED ?= 1
 
+##@ Generators and tools
 .PHONY: mutants
 mutants: ## Plant MUTANTS random faults, drawn by MUTANT_SEED, and list those that `make check` lets pass; ONLY=ID,ID repeats some
 	go run ./hack/mutants -n $(MUTANTS) -seed $(MUTANT_SEED) -only '$(ONLY)' -also internal/archive/archiver \

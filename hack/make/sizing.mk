@@ -1,5 +1,6 @@
-##@ Sizing on the local Kubernetes
+# Sizing on the local Kubernetes.
 
+##@ Long runs that need root
 .PHONY: test-e2e-sizing
 test-e2e-sizing: ## Clusters grow under load, on full nodes and for restores; Helm rolls sizes back (half an hour, 12 GiB of memory)
 	hack/get-tool weed >/dev/null
@@ -11,6 +12,7 @@ test-e2e-sizing: ## Clusters grow under load, on full nodes and for restores; He
 	LOCKSTEP_PLUGIN_DIR=$(CURDIR)/dist/plugin LOCKSTEP_E2E_SIZING=1 hack/e2e -test.run '^TestSizing'
 	LOCKSTEP_PLUGIN_DIR=$(CURDIR)/dist/plugin LOCKSTEP_E2E_SIZING=1 UPGRADE_FROM=d3c02946 hack/e2e -test.run '^TestGrownClusterIsUpgraded$$'
 
+##@ Long runs that need no root
 .PHONY: simulate-sizing
 simulate-sizing: ## 1,000 histories each of a cluster's and a set's size in a Kubernetes that refuses, and faults planted in the source
 	go test -count=1 -timeout 1h ./controllers/internal/sizingsim -args -seeds 1000 -plant
