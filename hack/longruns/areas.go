@@ -24,7 +24,7 @@ var (
 		"server/internal/shard server/internal/transfer server/internal/export"}
 	sizing = &area{"sizing", "internal/sizing internal/podmemory controllers/internal/growth controllers/internal/headroom " +
 		"controllers/internal/inplace controllers/internal/sized controllers/internal/sizingsim"}
-	disks     = &area{"the handling of disks", diskCode + " test/disks"}
+	disks     = &area{"disks, beyond the runs for the server", diskCode + " test/disks"}
 	plugin    = &area{"the plugin", "cmd/kubectl-lockstep"}
 	trial     = &area{"the trial", "internal/trial hack/trial test/interop/trial"}
 	charts    = &area{"the charts or manifests", "charts config"}
