@@ -19,7 +19,7 @@ func startLoad(ctx context.Context, running *sync.WaitGroup, address string) err
 	}
 	cleanup := connect("cleanup")
 	defer cleanup.Close()
-	_, err := cleanup.Pipelined(ctx, func(p redis.Pipeliner) error {
+	_, err := cleanup.WithTimeout(patience).Pipelined(ctx, func(p redis.Pipeliner) error {
 		for i := range 100_000 {
 			p.Set(ctx, fmt.Sprint("sess:", i), strings.Repeat("x", 200), time.Hour)
 			p.HSet(ctx, "cart:bestsellers", i%300, i)
@@ -34,7 +34,7 @@ func startLoad(ctx context.Context, running *sync.WaitGroup, address string) err
 		running.Go(func() {
 			app := connect(name)
 			defer app.Close()
-			for ; ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
+			for ; ctx.Err() == nil; time.Sleep(25 * time.Millisecond) {
 				pipeline := app.Pipeline()
 				batch(pipeline)
 				_, _ = pipeline.Exec(ctx) // it fails during the failover

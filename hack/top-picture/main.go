@@ -9,13 +9,13 @@ package main
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"log"
 	"os"
 	"os/exec"
 	"regexp"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -83,8 +83,19 @@ func record(address string, primary int, top *exec.Cmd) ([]frame, error) {
 	if err := watch(settled, 2*time.Second); err != nil {
 		return nil, err
 	}
+	// The picture begins with calm frames. A busy machine interrupts them with a true warning about its CPU.
+	const calmFrames = 10
 	frames = nil
-	if err := errors.Join(watch(settled, 3*time.Second), syscall.Kill(primary, syscall.SIGKILL)); err != nil {
+	for deadline := time.Now().Add(patience); len(frames) < calmFrames; time.Sleep(framePause) {
+		frames = append(frames, screen.Cells())
+		if text := screen.Text(); !strings.Contains(text, "Healthy") || strings.Contains(text, "\n! ") {
+			frames = nil
+		}
+		if time.Now().After(deadline) {
+			return nil, fmt.Errorf("the screen is never calm:\n%s", screen.Text())
+		}
+	}
+	if err := syscall.Kill(primary, syscall.SIGKILL); err != nil {
 		return nil, err
 	}
 	if err := watch(`is not ready`, 0); err != nil {
