@@ -81,6 +81,7 @@ func allKeepCrashing(seed uint64) *world {
 const restartGrace = 10 * time.Second
 
 // lateRestart kills a primary whose replicas are stale. The kubelet is overloaded, and starts it only after a minute.
+// checkSuccessor fails if a replica is chosen meanwhile.
 func lateRestart(seed uint64) *world {
 	w, primary, _ := newHealthyWorld("async", seed)
 	defer w.end()
@@ -91,9 +92,19 @@ func lateRestart(seed uint64) *world {
 	w.run(w.now + time.Minute)
 	primary.start()
 	w.mustServe(podStart, "the restart")
-	if lost := w.acknowledgedAndLost(); lost > 0 {
-		w.fail("G14: a stale replica has replaced a primary that the kubelet was to start, and lacks %d writes", lost)
-	}
+	return w
+}
+
+// freshReplicaRestarts loses the primary's volume while one replica is stale, and the other one waits for the kubelet.
+func freshReplicaRestarts(seed uint64) *world {
+	w, primary, replicas := newHealthyWorld("async", seed)
+	defer w.end()
+	w.cutPair(primary.name, replicas[0].name, forGood)
+	w.run(w.now + betweenFaults + failoverStep)
+	replicas[1].restarts = 1
+	replicas[1].killForgetting()
+	primary.loseVolume()
+	w.mustServe(restartGrace+podStart, "the loss of the volume")
 	return w
 }
 
@@ -127,6 +138,7 @@ func replacedWhileCutOff(seed uint64) *world {
 	w, primary, replicas := newHealthyWorld("async", seed)
 	defer w.end()
 	for _, s := range []*server{primary, replicas[0]} {
+		s.lasting.nodeCutAt = w.now
 		w.cutPair(s.name, replicas[1].name, forGood)
 		w.cutPair(s.name, w.operators[0].name, forGood)
 	}
@@ -192,6 +204,7 @@ func joiningReplicaIsDeleted(seed uint64) *world {
 			w.cutPair(p.name, joining.name, time.Minute)
 		}
 	}
+	w.api.scale(2) // so that the operator forgets the instance with its pod
 	w.run(w.now + 3*time.Second)
 	w.forceDelete(joining, 0)
 	w.run(w.now + 10*time.Second)
@@ -203,6 +216,7 @@ func TestOneFaultAfterAnother(t *testing.T) {
 		"the replicas keep crashing": replicasKeepCrashing, "all keep crashing": allKeepCrashing, "a late restart": lateRestart,
 		"the successor fails": successorFails, "replaced while cut off": replacedWhileCutOff, "the last holders fail": lastHoldersFail,
 		"a power loss under a bound": powerLossUnderBound, "a joining replica is deleted": joiningReplicaIsDeleted,
+		"the fresh replica restarts": freshReplicaRestarts,
 	}
 	for _, name := range sortedKeys(stories) {
 		t.Run(name, func(t *testing.T) { playSeeds(t, *sequelSeeds, stories[name]) })
