@@ -88,9 +88,15 @@ func TestABlockedPrimaryIsReplacedOnlyIfThatHelps(t *testing.T) {
 		want   StepKind
 	}{
 		"both replicas are cut off": {func(*v1alpha1.LockstepCluster, *Observation) {}, StepElect},
-		"only for a moment":         {func(_ *v1alpha1.LockstepCluster, o *Observation) { o.Members[0].View.RefusesSince = testNow }, StepNone},
-		"one reaches the primary":   {func(_ *v1alpha1.LockstepCluster, o *Observation) { *o.Members[1].View.Status.Upstream.LastIOMillis = 0 }, StepNone},
-		"one is down":               {func(_ *v1alpha1.LockstepCluster, o *Observation) { exited(&o.Members[1], time.Minute) }, StepNone},
+		"only for a moment": {func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			o.Members[0].View.RefusesSince = testNow
+		}, StepNone},
+		"one reaches the primary": {func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			*o.Members[1].View.Status.Upstream.LastIOMillis = 0
+		}, StepNone},
+		"one is down": {func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			exited(&o.Members[1], time.Minute)
+		}, StepNone},
 		"the last attempt is recent": {func(c *v1alpha1.LockstepCluster, _ *Observation) {
 			c.Status.LastFailover = &v1alpha1.FailoverReport{Reason: v1alpha1.FailoverPrimaryBlocked}
 			c.Status.LastFailover.CompletedAt.Time = ago(replacementRest - time.Second)

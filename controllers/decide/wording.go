@@ -166,8 +166,8 @@ func (w waitStaleCandidate) explain(wd wording) string {
 		lost += " of writes, made within " + human.Seconds(*millis)
 	}
 	return fmt.Sprintf("the best replica %s is stale, and promoting it would lose at least %s. The operator waits for %s to come back: "+
-		"for %v, for as long as Kubernetes is about to restart it, and while it makes progress loading its data. To promote %[1]s now: %[5]s",
-		w.best, lost, w.name, restartGrace, wd.acceptLossCommand())
+		"for %v, for as long as Kubernetes is about to restart it, and while it makes progress loading its data. "+
+		"To promote %[1]s now: %[5]s", w.best, lost, w.name, restartGrace, wd.acceptLossCommand())
 }
 
 func (w waitHeldMore) explain(wd wording) string {

@@ -153,7 +153,9 @@ func (e *episode) cutOff(replicas []string) {
 		rule := "to " + e.subnetOf(name) + " ipproto tcp sport 6379 blackhole"
 		adds, deletes = append(adds, "ip rule add "+rule), append(deletes, "ip rule del "+rule)
 	}
-	fault := robustness.Fault{Name: "cut off: " + strings.Join(replicas, ", "), Impairs: replicas, Effect: robustness.CutOff, Peer: e.primary}
+	fault := robustness.Fault{
+		Name: "cut off: " + strings.Join(replicas, ", "), Impairs: replicas, Effect: robustness.CutOff, Peer: e.primary,
+	}
 	e.begin(fault, func() { run(deletes...) })
 	run(adds...)
 	e.letItLast()

@@ -200,7 +200,9 @@ func (e *episode) failDisk() {
 	victim := e.victim()
 	volume := e.volumeOf(victim)
 	e.needsMount(victim)
-	end := e.recorder.Begin(robustness.Fault{Name: "the disk of " + victim + " fails", Impairs: []string{victim}, Effect: robustness.DiskHangs})
+	end := e.recorder.Begin(robustness.Fault{
+		Name: "the disk of " + victim + " fails", Impairs: []string{victim}, Effect: robustness.DiskHangs,
+	})
 	volume.Fail()
 	time.Sleep(10 * time.Second)
 	volume.Work()

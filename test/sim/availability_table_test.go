@@ -122,7 +122,8 @@ func TestWritesReturnWheneverTheyCan(t *testing.T) {
 	table := readTable(t)
 	for _, line := range lines {
 		if !slices.Contains(table, line) {
-			t.Errorf("%s lacks this line; if the change is meant, run make availability-table and read the diff:\n%s", availabilityTable, line)
+			t.Errorf("%s lacks this line; if the change is meant, run make availability-table and read the diff:\n%s",
+				availabilityTable, line)
 		}
 	}
 }

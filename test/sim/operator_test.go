@@ -92,10 +92,10 @@ func (o *operator) rest() {
 	switch w := o.world; {
 	case w.mutation.lasting:
 		o.restsUntil = w.now + time.Second // as pass.again of package controllers
-		if wake := o.Decision.Wake.Sub(o.Now()); o.Decision.Step.Acts() {
+		if o.Decision.Step.Acts() {
 			o.restsUntil = w.now
 		} else if !o.Decision.Wake.IsZero() && (o.Decision.Step.Kind == decide.StepWait || o.AwaitsCatchUp(o.Now())) {
-			o.restsUntil = w.now + min(wake, time.Second)
+			o.restsUntil = w.now + min(o.Decision.Wake.Sub(o.Now()), time.Second)
 		}
 	case w.mutation.disasters:
 		o.restsUntil = w.now + w.upTo(100*time.Millisecond) + w.upTo(200*time.Millisecond)

@@ -156,10 +156,11 @@ func (s State) waits(successor Instance) (total time.Duration) {
 	if slices.ContainsFunc(s.Instances, func(i Instance) bool { return i.Disk != Works }) {
 		total += diskHangs
 	}
-	if s.MinSync > 0 && len(old.CutFrom) > 0 {
+	isBlocked := s.MinSync > 0 && len(old.CutFrom) > 0
+	if isBlocked {
 		total += s.MaxLoss + quorumLeases*s.Lease + refusalWait + failoverMargin
 	}
-	if s.Evicted && (successor.kept() < old.Has || s.MinSync > 0 && len(old.CutFrom) > 0) {
+	if s.Evicted && (successor.kept() < old.Has || isBlocked) {
 		total += 2 * shutdownWait
 	}
 	if s.MinSync > 0 && s.MaxLoss == 0 {
@@ -167,7 +168,8 @@ func (s State) waits(successor Instance) (total time.Duration) {
 	}
 	var longest time.Duration
 	for _, i := range s.Instances {
-		switch stale := i.Has-successor.kept() >= s.staleAfter()-noticeTime || i.Name == old.Name && slices.Contains(old.CutFrom, successor.Name); {
+		stale := i.Has-successor.kept() >= s.staleAfter()-noticeTime || (i.Name == old.Name && !old.reaches(successor))
+		switch {
 		case i.ready():
 		case stale && i.Process != Silent:
 			longest = max(longest, restartWait)
@@ -191,7 +193,7 @@ func (s State) mayStart(i Instance) bool {
 	inFailover := s.MinSync == 0 && (!s.Leads || s.Instances[0].Process != Runs)
 	return i.Disk != NeedsMount || i.Synced >= i.Has || slices.ContainsFunc(s.Instances, func(other Instance) bool {
 		succeeds := inFailover && other.canRun() && other.Disk == Works && other.Has != NoData
-		return other.Name != i.Name && (succeeds || other.Process == Runs && other.Has >= i.Has)
+		return other.Name != i.Name && (succeeds || (other.Process == Runs && other.Has >= i.Has))
 	})
 }
 

@@ -26,7 +26,9 @@ func TestTheOracleSaysWhatTheManualDoes(t *testing.T) {
 		state State
 		want  Duty
 	}{
-		"the primary's node is lost": {three(1, func(a, _, _ *Instance) { a.Process = Silent }), Duty{Verdict: Serve, Within: 3 * time.Second}},
+		"the primary's node is lost": {
+			three(1, func(a, _, _ *Instance) { a.Process = Silent }), Duty{Verdict: Serve, Within: 3 * time.Second},
+		},
 		"beside a pod without a node": {
 			three(0, func(a, _, c *Instance) { a.Process, c.Process = Silent, Exited }), Duty{Verdict: Serve, Within: 3 * time.Second},
 		},
@@ -37,10 +39,12 @@ func TestTheOracleSaysWhatTheManualDoes(t *testing.T) {
 			three(1, func(a, _, c *Instance) { a.Process, c.Process = Exited, Exited }), Duty{Verdict: Ask, Obstacle: TooFew},
 		},
 		"a replica is killed with the primary's node": {
-			three(1, func(a, _, c *Instance) { a.Process, c.Process, c.Forgot = Silent, Restarts, now }), Duty{Verdict: Ask, Obstacle: TooMuchLoss},
+			three(1, func(a, _, c *Instance) { a.Process, c.Process, c.Forgot = Silent, Restarts, now }),
+			Duty{Verdict: Ask, Obstacle: TooMuchLoss},
 		},
 		"or well before it": {
-			three(1, func(a, _, c *Instance) { a.Process, c.Process, c.Forgot = Silent, Restarts, now/2 }), Duty{Verdict: Serve, Within: 8 * time.Second},
+			three(1, func(a, _, c *Instance) { a.Process, c.Process, c.Forgot = Silent, Restarts, now/2 }),
+			Duty{Verdict: Serve, Within: 8 * time.Second},
 		},
 		"in Quorum, both replicas are cut off": {three(1, cutOff), Duty{Verdict: Serve, Within: 12 * time.Second}},
 		"in Async, the primary's disk hangs too": {

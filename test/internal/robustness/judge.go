@@ -111,7 +111,8 @@ func (r *Record) tooMuchLoss() *Violation {
 func (r *Record) losses(lost []Request) (spans []span) {
 	for _, q := range lost {
 		last := len(spans) - 1
-		if last < 0 || slices.ContainsFunc(r.Requests, func(kept Request) bool { return kept.Ran > spans[last].from && kept.Ran < q.Sent }) {
+		interrupts := func(kept Request) bool { return kept.Ran > spans[last].from && kept.Ran < q.Sent }
+		if last < 0 || slices.ContainsFunc(r.Requests, interrupts) {
 			spans = append(spans, span{q.Ended, q.Ended})
 		} else {
 			spans[last].until = max(spans[last].until, q.Sent)
@@ -140,7 +141,8 @@ func (r *Record) needlessLoss() *Violation {
 		}
 		successor := oracle.Instance{Has: loss.from + r.Load.LongestStall}
 		if better := r.truth(failover, replicated).BetterThan(successor); better != "" {
-			return broken(NoMoreLoss, loss.from, "writes of %s are lost, although %s was usable and had more", seconds(loss.until-loss.from), better)
+			return broken(NoMoreLoss, loss.from, "writes of %s are lost, although %s was usable and had more",
+				seconds(loss.until-loss.from), better)
 		}
 	}
 	return nil

@@ -109,7 +109,9 @@ func TestTheJudge(t *testing.T) {
 		{"a loss above the report's bound", story("async", s, killed).losing(s).changed(func(r *Record) {
 			r.Statuses[2].MostBytesLost = 1000
 		}), NoMoreLoss},
-		{"a loss within that bound", story("async", s, killed).losing(s).changed(func(r *Record) { r.Statuses[2].MostBytesLost = 2000 }), ""},
+		{"a loss within that bound", story("async", s, killed).losing(s).changed(func(r *Record) {
+			r.Statuses[2].MostBytesLost = 2000
+		}), ""},
 		{"a stale read", story("quorum", s, killed).changed(func(r *Record) { r.Anomalies = []string{"stale"} }), NoMoreLoss},
 
 		{"a long outage beside two healthy replicas", story("async", 5*s, gone).changed(advises), WritesReturn},
@@ -139,7 +141,9 @@ func TestTheJudge(t *testing.T) {
 		{"a reader's error in a drain", story("async", s, drained).with(refusedReader), NoHanging},
 		{"and after a kill", story("async", s, killed).with(refusedReader), ""},
 
-		{"Healthy without writes", story("async", 8*s, gone, hung).changed(func(r *Record) { r.Statuses[1].Phase = "Healthy" }), TrueStatus},
+		{"Healthy without writes", story("async", 8*s, gone, hung).changed(func(r *Record) {
+			r.Statuses[1].Phase = "Healthy"
+		}), TrueStatus},
 		{"a failover of a healthy primary", story("async", s, lagging), TrueStatus},
 		{"a flapping phase", story("async", 0).changed(func(r *Record) {
 			for i := range mostPhases {
