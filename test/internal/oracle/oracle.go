@@ -95,7 +95,7 @@ func (s State) obstacle(counts func(Instance) bool) (first Obstacle, within time
 // afterCatchingUp returns the state once each replica that reaches a running primary has got that primary's writes. The primary
 // goes on writing for a moment, so all other instances lack something.
 func (s State) afterCatchingUp(counts func(Instance) bool) State {
-	if !s.Leads || s.Instances[0].Process != Runs {
+	if !s.Leads || s.Instances[0].Process == Silent {
 		return s
 	}
 	s.Instances = slices.Clone(s.Instances)

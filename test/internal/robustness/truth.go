@@ -54,6 +54,7 @@ func (f Fault) apply(state *oracle.State, n int, w span, inForce bool) {
 	}
 	if exits {
 		i.Process = max(i.Process, oracle.Restarts)
+		state.Leads = state.Leads && (!isPrimary || f.Planned)
 		if !isPrimary || f.Effect == PoweredOff || f.Effect == VolumeLost {
 			i.Forgot = max(i.Forgot, f.From)
 		}
