@@ -58,6 +58,9 @@ type account struct {
 func (el election) drawUp(b Ballot, members []Member) account {
 	old := el.facts.oldPrimary()
 	from, _ := el.obs.Member(old.Name)
+	if supposed, _ := (Observation{Members: members}).Member(old.Name); supposed.heard() && !Stalled(supposed.View.Status, el.silence) {
+		from = supposed // a busy one could not obey a fence
+	}
 	a := account{end: old.lastWrite(from.View, b, false), promisedEnd: old.lastWrite(from.View, b, true)}
 	for _, m := range members {
 		c := b.assess(m, true)

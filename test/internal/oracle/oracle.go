@@ -101,8 +101,10 @@ func (s State) afterCatchingUp(counts func(Instance) bool) State {
 	s.Instances = slices.Clone(s.Instances)
 	old := &s.Instances[0]
 	old.Has++
+	// An evicted primary hands over to the first replica that seems fit, and may learn too late of that replica's disk (G9).
+	misled := slices.ContainsFunc(s.Instances[1:], func(i Instance) bool { return i.Process == Runs && i.Disk != Works })
 	for n, i := range s.Instances {
-		inTime := !s.Evicted || s.delay(i) < shutdownWait
+		inTime := !s.Evicted || i.ready() || (s.delay(i) < shutdownWait && !misled)
 		if n > 0 && counts(i) && i.reaches(*old) && inTime {
 			s.Instances[n] = Instance{Name: i.Name, CutFrom: i.CutFrom, Has: old.Has, Synced: old.Has}
 		}
