@@ -184,16 +184,15 @@ func (h host) handedOver(step decide.Step) bool {
 
 func (h host) EndTurn() {
 	h.schedule.EndElection(h.Key)
-	if h.servesAlone() {
+	primary, _ := h.Obs.Member(h.Cluster.Status.Primary)
+	if servesAlone(primary.View.Status) {
 		h.schedule.YieldToElections(h.ctx)
 	}
 	h.announceElection()
 }
 
 // servesAlone reports whether the new primary takes writes before its replicas follow it.
-func (h host) servesAlone() bool {
-	m, _ := h.Obs.Member(h.Cluster.Status.Primary)
-	st := m.View.Status
+func servesAlone(st *instance.Status) bool {
 	return st.Writes == instance.WritesAllowed && st.Refusal == nil && (st.Sync == nil || st.Sync.Replicas == 0)
 }
 

@@ -220,7 +220,8 @@ func (rp report) replicationHealthy(d Decision) metav1.Condition {
 		return condition(kind, false, v1alpha1.ReasonWritersHeldBack, "%s", rp.heldBackInWords())
 	case rp.status.EvictionsBlocked:
 		return condition(kind, false, v1alpha1.ReasonReplicasLag,
-			"the replicas lag too far behind for %s to switch over before its pod would be stopped, so pod evictions and node drains have to wait; "+
+			"the replicas lag too far behind for %s to switch over before its pod would be stopped, "+
+				"so pod evictions and node drains have to wait; "+
 				"if the primary's node is cordoned, the operator throttles writes until a replica has caught up, and switches over",
 			rp.status.Primary)
 	}

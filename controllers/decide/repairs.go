@@ -43,7 +43,9 @@ func (uk upkeep) nextBackedOff() *PodDeletion {
 		v := m.View
 		hadStarted := v.PodUID == m.Pod.UID && v.Loads == 0 && v.Exit.Proof != EndedUnknown
 		isSpare := hadStarted && uk.now.Sub(v.Exit.At) >= backOffPatience && uk.sharedMemoryIsSpare(m)
-		if keepsData && (m.Pod.BackedOff || isSpare) && uk.writesNeedARepair() {
+		// A deleted primary has only seconds to hand over, and a replica that is close in bytes can be far behind in time.
+		isNeeded := uk.writesNeedARepair() || uk.primary.Pod.Deleting
+		if keepsData && (m.Pod.BackedOff || isSpare) && isNeeded {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteBackedOff}
 		}
 	}

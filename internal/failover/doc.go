@@ -35,6 +35,7 @@
 //
 //	contact.go   what was heard of an instance; changes.go: which changes of an instance's status call for a reconcile
 //	observe.go   the views of all instances and the verdicts of package liveness, as one decision sees them
+//	evidence.go  what the leader can prove about instances that are down
 //	lock.go      what the leader's lock says about the leases that other operators may have granted
 //	patience.go  for how long a leader keeps the lock, and gives orders, without a renewal
 //	grants.go    the leases that this operator has granted

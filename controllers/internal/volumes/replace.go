@@ -31,8 +31,9 @@ func (k Keeper) DryRun(ctx context.Context, instance string) bool {
 		accepted, err = accepts(sizes.Min)
 	}
 	if !accepted && owned.Refused(err) {
-		k.Problem(v1alpha1.ReasonObjectRefused, "the operator cannot replace the volume of %s, because the API server would refuse the new claim; "+
-			"change spec.storage, or the policy that refuses the claim: %s", instance, owned.RefusalInWords(err))
+		k.Problem(v1alpha1.ReasonObjectRefused,
+			"the operator cannot replace the volume of %s, because the API server would refuse the new claim; "+
+				"change spec.storage, or the policy that refuses the claim: %s", instance, owned.RefusalInWords(err))
 	}
 	return accepted
 }
