@@ -7,7 +7,6 @@ import (
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
 	"github.com/lockstep-db/lockstep/server/internal/pause"
-	"github.com/lockstep-db/lockstep/server/link"
 	"github.com/lockstep-db/lockstep/server/log/aof"
 )
 
@@ -33,26 +32,8 @@ type stopping struct {
 
 	readersUntil time.Duration // a replica serves up to this moment; 0: it does not wait for its readers
 	standstill   standstill
+	headway      headway
 }
-
-// standstill is the time for which replicas have lacked writes and acknowledged none of them. Writers need not be held for
-// replicas that have stood still all through the wait for a successor.
-type standstill struct {
-	confirmed int64 // the sum of the replicas' offsets
-	since     time.Duration
-}
-
-func (w *standstill) observe(replicas []*link.Feed, behind bool, now time.Duration) {
-	var confirmed int64
-	for _, replica := range replicas {
-		confirmed += replica.Progress().Confirmed
-	}
-	if !behind || confirmed != w.confirmed {
-		*w = standstill{confirmed: confirmed, since: now}
-	}
-}
-
-func (w *standstill) hasLasted(limit, now time.Duration) bool { return now-w.since >= limit }
 
 // stopStep is how far a shutdown has come. The steps follow each other in this order, and a
 // shutdown may skip any of them.
@@ -91,6 +72,7 @@ func (s *Server) shutdown(o shutdownOptions) error {
 	s.process.TellStopping()
 	s.statusChanged()
 	s.stopping.standstill.observe(s.repl.Replicas(), false, s.clock.Elapsed())
+	s.stopping.headway = measureHeadway(s.repl.Replicas(), s.repl.Offset(), s.clock.Elapsed())
 	if !o.now && s.awaitSuccessor() {
 		return nil
 	}
@@ -116,7 +98,7 @@ func (o shutdownOptions) hurries(step stopStep) bool {
 func (s *Server) awaitReplicas() error {
 	st := s.stopping
 	st.step, st.deadline = stopAwaitsReplicas, 0
-	if st.now || !s.repl.Behind() || st.standstill.hasLasted(s.shutdownTimeout(), s.clock.Elapsed()) {
+	if st.now || !s.replicasMayCatchUp() {
 		return s.finishShutdown()
 	}
 	st.deadline = s.clock.Elapsed() + s.shutdownTimeout()

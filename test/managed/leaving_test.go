@@ -2,12 +2,14 @@ package managed
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/rig/proxy"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
@@ -93,6 +95,40 @@ func TestAPrimaryThatEndsHoldsNoWriterForAReplicaThatStandsStill(t *testing.T) {
 	}
 	if strings.Contains(log, "Waiting for replicas") {
 		t.Errorf("writers were held:\n%s", log)
+	}
+}
+
+// The link carries 100 kB/s, so the replica needs half a minute for 3 MB. It needs a few seconds for the smaller amount.
+func TestAPrimaryThatEndsBlocksWritesOnlyForAReplicaThatCanCatchUp(t *testing.T) {
+	t.Parallel()
+	for values, blocks := range map[int]bool{300: false, 45: true} {
+		t.Run(fmt.Sprint(values), func(t *testing.T) {
+			t.Parallel()
+			c := newCluster(t, longLease)
+			old, next := c.startProcess("demo-1", "--shutdown-timeout", "3"), c.startProcess("demo-2")
+			t.Cleanup(old.Kill)
+			t.Cleanup(next.Kill)
+			old.promote(1, 2)
+			relay := proxy.Start(t, old.Addr)
+			relay.SetDistance(proxy.Distance{BytesPerSecond: 100_000})
+			next.followOver(relay)
+			old.replicaOnline()
+
+			writer, random, value := old.Client(t), rand.NewChaCha8([32]byte{}), make([]byte, 10_000)
+			for range values {
+				_, _ = random.Read(value) // never fails
+				writer.Must("OK", "SET", "key", string(value))
+			}
+			old.Signal(t, syscall.SIGTERM)
+			log := old.awaitEnd()
+			blocked, caughtUp := strings.Contains(log, "Waiting for replicas"), strings.Contains(log, "1 of 1 replicas are in sync")
+			if blocks && !blocked && !caughtUp {
+				t.Errorf("the replica has had no time to catch up:\n%s", log)
+			}
+			if !blocks && blocked {
+				t.Errorf("writes were blocked in vain:\n%s", log)
+			}
+		})
 	}
 }
 
