@@ -469,7 +469,9 @@ func (rp report) deletedClaims() []string {
 	var deleted []string
 	for _, m := range rp.obs.Members {
 		if rp.upkeep.hasToRun(m) && m.Claim == ClaimDeleted && m.Pod.State == PodRunning && !m.Pod.Deleting {
-			deleted = append(deleted, fmt.Sprintf("the volume claim %s was deleted, and Kubernetes removes the volume as soon as the pod %s is gone: delete that pod once another instance has the data, or if you do not need the data",
+			deleted = append(deleted, fmt.Sprintf(
+				"the volume claim %s was deleted, and Kubernetes removes the volume as soon as the pod %s is gone: "+
+					"delete that pod once another instance has the data, as a ready replica does, or if you do not need the data",
 				desired.ClaimName(m.Name), m.Name))
 		}
 	}

@@ -47,7 +47,8 @@ func (rp report) quorumSatisfied() metav1.Condition {
 	want := rp.facts.wantedSync()
 	if bound := rp.facts.wantedPromise().maxLoss; bound > 0 {
 		return condition(kind, true, v1alpha1.ReasonQuorumNotAsked,
-			"durability.mode is Async: a write is acknowledged when the primary has it, unless replicas lag by %v", bound)
+			"durability.mode is Async: a write is acknowledged when the primary has it; "+
+				"writes wait while the replicas lag by maxLoss (%v)", bound)
 	}
 	if want == 0 && rp.cluster.Spec.Durability.MinSyncReplicas != nil {
 		return condition(kind, false, v1alpha1.ReasonQuorumNotAsked,

@@ -150,7 +150,7 @@ func (w waitSuccessorAlone) explain(wd wording) string {
 }
 
 func (w waitVerdict) explain(wording) string {
-	return fmt.Sprintf("the operator has not read a recent status of %s yet, which may have the most data", w.name)
+	return fmt.Sprintf("%s may have the most data, so the operator waits until it answers or counts as unreachable", w.name)
 }
 
 func (w waitEpochUnstored) explain(wording) string {

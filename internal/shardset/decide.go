@@ -41,7 +41,7 @@ func (s *situation) step() {
 	awaited := s.first(func(h *shard) bool { return !h.heard() && (len(h.Slots) > 0 || needsRepair && s.mayHaveData(h)) })
 	switch {
 	case len(s.shards) == 0 && s.spec.Adopt == "":
-		s.say(WhyWaiting, "the last shard is being deleted")
+		s.say(WhyWaiting, "the set's only remaining shard is being deleted")
 	case len(s.shards) == 0:
 		s.say(WhyCannotAdopt, "spec.adopt names the LockstepCluster %q as the first shard, but no such cluster exists in this namespace: "+
 			"create that cluster, or correct spec.adopt", s.spec.Adopt)

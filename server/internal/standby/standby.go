@@ -114,7 +114,7 @@ func (t *Tracker) Obstacle(own Own, discard string) (why string, diverged bool) 
 		return "", false
 	case s.Replica || s.Demoted:
 		// It may be following this instance, and still need the end of its stream.
-		return "it has not been promoted", false
+		return "that source has not been promoted yet", false
 	}
 	// Unlike a follower, a former primary does not give up a lost tail: those writes were its own.
 	switch v := lineage.Judge(lineage.Copy{History: lineage.History{ID: own.ID, Offset: own.Offset}}, t.History()); {
