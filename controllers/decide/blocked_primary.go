@@ -56,10 +56,21 @@ func (fs facts) isBlocked() bool {
 	case !fs.diskFails():
 		return false
 	}
+	var cutOff, caughtUp, lagging int
 	for _, m := range fs.soundReplicas() {
-		needed -= oneIf(!fs.isCutOff(m))
+		switch {
+		case fs.isCutOff(m):
+			cutOff++
+		case holdsWritesOf(m.View.Status, v.Status):
+			caughtUp++
+		default:
+			lagging++
+		}
 	}
-	return needed > 0
+	// In a cluster of five, a replica that has caught up may have enough followers without the lagging ones: this primary, and
+	// the replicas that are cut off from this primary.
+	anotherIsSooner := 0 < caughtUp && caughtUp < needed && caughtUp+cutOff >= needed
+	return caughtUp+lagging < needed || anotherIsSooner
 }
 
 // lacksQuorum reports whether the primary refuses writes because too few replicas acknowledge them.

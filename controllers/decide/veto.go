@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"slices"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -20,7 +21,7 @@ func (el election) veto() (Step, bool) {
 	silence := max(el.silence, el.lease/2, storedLease(el.status)/2)
 	var askAgain []string
 	for _, m := range el.obs.Members {
-		if !el.canVeto(m, silence) {
+		if !el.canVeto(m, silence) || el.hearsOnlyThePast(m, silence) {
 			continue
 		}
 		quiet := time.Duration(*m.View.Status.Upstream.LastIOMillis) * time.Millisecond
@@ -46,4 +47,18 @@ func (el election) canVeto(m Member, silence time.Duration) bool {
 	}
 	connected := st.Upstream != nil && st.Upstream.State == instance.LinkConnected && st.Upstream.LastIOMillis != nil
 	return connected && st.RoleEpoch == el.epoch && followsAddress(st, el.primary)
+}
+
+// hearsOnlyThePast reports whether a replica is still receiving bytes that another replica had long before. The kernel of a
+// frozen primary goes on sending those, so they are no sign of life.
+func (el election) hearsOnlyThePast(lagging Member, silence time.Duration) bool {
+	return slices.ContainsFunc(el.obs.Members, func(other Member) bool {
+		if !el.canVeto(other, silence) {
+			return false
+		}
+		ahead, behind := other.View.Status, lagging.View.Status
+		lastByteAt := other.View.HeardAt.Add(-time.Duration(*ahead.Upstream.LastIOMillis) * time.Millisecond)
+		isAhead := ahead.Offset != nil && behind.Offset != nil && *ahead.Offset > *behind.Offset
+		return isAhead && lagging.View.HeardAt.Sub(lastByteAt) >= silence+statusAge
+	})
 }

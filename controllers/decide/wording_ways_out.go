@@ -41,9 +41,12 @@ func (wd wording) absentReplicas() string {
 			absent = append(absent, m.Name+" cannot write to its volume")
 		case wd.facts.isCutOff(m):
 			absent = append(absent, m.Name+" cannot reach the primary")
-		default:
+		case !holdsWritesOf(m.View.Status, wd.primary.View.Status):
 			absent = append(absent, m.Name+" is catching up")
 		}
+	}
+	if len(absent) == 0 {
+		return ""
 	}
 	return ". Writes resume when enough replicas are back: " + strings.Join(absent, ", ")
 }

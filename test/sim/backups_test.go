@@ -102,7 +102,7 @@ func TestGuaranteesHoldWhenTheStatusGoesBack(t *testing.T) {
 
 func TestMistakesAfterARestoreAreCaught(t *testing.T) {
 	catch(t, []mutation{
-		{name: "an epoch that the status does not know proves nothing", from: 771, restoresStatus: true, wrong: withoutUIDs},
+		{name: "an epoch that the status does not know proves nothing", from: 1279, restoresStatus: true, wrong: withoutUIDs},
 	})
 }
 

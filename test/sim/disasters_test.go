@@ -399,7 +399,7 @@ func TestMistakesInDisastersAreCaught(t *testing.T) {
 			obs.Archive = control.End{AskedAt: now}
 			return decide.Decide(c, obs, now)
 		}},
-		{name: "ephemeral data is believed to outlive its pod", from: 1015, disasters: true,
+		{name: "ephemeral data is believed to outlive its pod", from: 1309, disasters: true,
 			wrong: believing(func(_ *v1alpha1.LockstepCluster, members []decide.Member) {
 				for i := range members {
 					members[i].Claim = decide.ClaimBound

@@ -205,12 +205,11 @@ func (s *server) truth() oracle.Instance {
 			i.CutFrom = append(i.CutFrom, other.name)
 		}
 	}
-	switch {
-	case s == primary:
-	case i.Has == oracle.NoData:
+	if s != primary && i.Has == oracle.NoData {
 		i.CatchUp = primary.snapshotTime() + failoverStep
-	case w.slow.links[pair(s.name, primary.name)] > w.now:
-		i.CatchUp = 3*(w.now-i.Has) + failoverStep // the link carries half of the writes
+	}
+	if s != primary && w.slow.links[pair(s.name, primary.name)] > w.now {
+		i.CatchUp += 3*(w.now-i.Has) + failoverStep // the link carries half of the writes
 	}
 	return i
 }
