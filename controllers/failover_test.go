@@ -10,7 +10,9 @@ import (
 	"k8s.io/client-go/tools/events"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/internal/failover"
 )
 
 // TestAFenceThatNobodyAwaitsOutlivesItsPass: the pass stores its next step while the request is under way.
@@ -33,6 +35,25 @@ func TestAFenceThatNobodyAwaitsOutlivesItsPass(t *testing.T) {
 	})
 }
 
+// hostWithoutKubernetes repeats the pass's observation, accepts every status, and grants no lease.
+type hostWithoutKubernetes struct {
+	failover.Host
+	pass *pass
+}
+
+func (h hostWithoutKubernetes) Observe() (decide.Observation, error) { return h.pass.Obs, nil }
+func (hostWithoutKubernetes) Now() time.Time                         { return testNow }
+func (hostWithoutKubernetes) Lock() failover.Lock                    { return failover.Lock{} }
+func (hostWithoutKubernetes) Grants() failover.Grants                { return failover.Grants{} }
+func (hostWithoutKubernetes) Assign(decide.LeaseAssignment)          {}
+func (hostWithoutKubernetes) Decided()                               {}
+
+func (h hostWithoutKubernetes) Store(next *v1alpha1.LockstepCluster) error {
+	next.ResourceVersion += "1"
+	h.pass.Cluster = next
+	return nil
+}
+
 // TestFullCopiesThatBeginTogetherAreAllAnnounced: the orders leave side by side, and the pass has one memory.
 func TestFullCopiesThatBeginTogetherAreAllAnnounced(t *testing.T) {
 	listened(t, func(t *testing.T, f *Fleet, w *fakeWorld, _ *fakeInstance, _ *atomic.Int64) {
@@ -50,8 +71,13 @@ func TestFullCopiesThatBeginTogetherAreAllAnnounced(t *testing.T) {
 			c, obs := wellCluster()
 			c.Status.ReplicationID = "" // so nobody is an outsider
 			p := passOf(r, c, obs)
+			driver := p.driver(t.Context())
+			driver.Host = hostWithoutKubernetes{driver.Host, p}
+			if err := driver.Settle(); err != nil { // no order is sent before the first write of the status
+				t.Fatal(err)
+			}
 			p.Decision.Follow = orders
-			if err := p.driver(t.Context()).Command(); err != nil {
+			if err := driver.Command(); err != nil {
 				t.Fatal(err)
 			}
 			if len(recorder.Events) != 2 || len(p.memory.seen) != 2 {

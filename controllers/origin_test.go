@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -123,7 +124,10 @@ func TestALostPrimaryIsReplacedWhileTheClusterMovesIn(t *testing.T) {
 	first := s.inStep().Status.Primary
 	s.kill(first)
 	c := s.eventuallyCluster("another instance follows the old server", func(c *v1alpha1.LockstepCluster) bool {
-		return c.Status.Primary != first && c.Status.Primary != "" && meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionCutoverReady)
+		// The cutover is not offered while the killed instance is missing.
+		offer := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionCutoverReady)
+		hasCaughtUp := offer != nil && strings.HasPrefix(offer.Message, c.Status.Primary+" has caught up")
+		return c.Status.Primary != first && c.Status.Primary != "" && hasCaughtUp
 	})
 	s.world.change(func() { old.offset = 7000 })
 	i := s.world.byName(c.Status.Primary)
