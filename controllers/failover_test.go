@@ -35,20 +35,23 @@ func TestAFenceThatNobodyAwaitsOutlivesItsPass(t *testing.T) {
 	})
 }
 
-// hostWithoutKubernetes repeats the pass's observation, accepts every status, and grants no lease.
-type hostWithoutKubernetes struct {
+// orderingHost turns every decision into follow orders under an acting primary, and accepts every status.
+type orderingHost struct {
 	failover.Host
-	pass *pass
+	pass   *pass
+	orders []decide.FollowOrder
 }
 
-func (h hostWithoutKubernetes) Observe() (decide.Observation, error) { return h.pass.Obs, nil }
-func (hostWithoutKubernetes) Now() time.Time                         { return testNow }
-func (hostWithoutKubernetes) Lock() failover.Lock                    { return failover.Lock{} }
-func (hostWithoutKubernetes) Grants() failover.Grants                { return failover.Grants{} }
-func (hostWithoutKubernetes) Assign(decide.LeaseAssignment)          {}
-func (hostWithoutKubernetes) Decided()                               {}
+func (h orderingHost) Observe() (decide.Observation, error) { return h.pass.Obs, nil }
+func (orderingHost) Lock() failover.Lock                    { return failover.Lock{} }
+func (orderingHost) Grants() failover.Grants                { return failover.Grants{} }
+func (orderingHost) Assign(decide.LeaseAssignment)          {}
 
-func (h hostWithoutKubernetes) Store(next *v1alpha1.LockstepCluster) error {
+func (h orderingHost) Decided() {
+	h.pass.Decision = decide.Decision{Lease: &decide.LeaseAssignment{}, Follow: h.orders}
+}
+
+func (h orderingHost) Store(next *v1alpha1.LockstepCluster) error {
 	next.ResourceVersion += "1"
 	h.pass.Cluster = next
 	return nil
@@ -72,11 +75,10 @@ func TestFullCopiesThatBeginTogetherAreAllAnnounced(t *testing.T) {
 			c.Status.ReplicationID = "" // so nobody is an outsider
 			p := passOf(r, c, obs)
 			driver := p.driver(t.Context())
-			driver.Host = hostWithoutKubernetes{driver.Host, p}
+			driver.Host = orderingHost{driver.Host, p, orders}
 			if err := driver.Settle(); err != nil { // no order is sent before the first write of the status
 				t.Fatal(err)
 			}
-			p.Decision.Follow = orders
 			if err := driver.Command(); err != nil {
 				t.Fatal(err)
 			}

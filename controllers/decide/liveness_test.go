@@ -26,6 +26,7 @@ var mayReadStatusAge = map[string]string{
 	"election.awaitVerdict":       "sets the time of the next reconcile",
 	"election.judgeSilent":        "delays an election after the verdict, and dates the loss",
 	"election.veto":               "chooses between waiting for a replica and asking it",
+	"election.hearsOnlyThePast":   "orders two events",
 	"election.savedUntil":         "bounds the wait for a primary that has shut down",
 	"election.loadsUntil":         "bounds the wait for a restarted instance",
 	"facts.listenedLongEnough":    "delays a deletion after the verdict",

@@ -19,6 +19,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/internal/rig"
@@ -227,7 +228,13 @@ func TestTopNamesALongScriptAndKeepsItInView(t *testing.T) {
 	c.succeeds(err)
 	v := c.top(config, "demo")
 	v.shows(`SLOW .*\ds +EVAL +reports \S+ +orders:2026`)
-	c.succeeds(admin.ConfigSet(t.Context(), "slowlog-log-slower-than", "0").Err())
+	before := c.get() // a CONFIG SET would fill the screen with a warning
+	logsAll := before.DeepCopy()
+	logsAll.Spec.Config = map[string]v1alpha1.DirectiveValue{"slowlog-log-slower-than": "0"}
+	c.succeeds(stage.client.Patch(t.Context(), logsAll, client.MergeFrom(before)))
+	c.eventually("the primary logs every command", func(*v1alpha1.LockstepCluster) bool {
+		return admin.ConfigGet(t.Context(), "slowlog-log-slower-than").Val()["slowlog-log-slower-than"] == "0"
+	})
 	c.fill(admin, "filler:%d", 300)
 	v.shows(`(?s)Healthy.*SLOW [^\n]*\ds +EVAL +reports \S+ +orders:2026\s.* (SET|GET) +(checkout|search) \S+ +cart:\d+`)
 	if text := v.Text(); regexp.MustCompile(`INFO|apples|demo-[23] +\S+s +SET`).MatchString(text) {

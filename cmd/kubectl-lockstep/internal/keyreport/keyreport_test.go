@@ -3,7 +3,6 @@ package keyreport
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"regexp"
 	"strings"
@@ -117,7 +116,7 @@ func TestAnInterruptedWalkIsTriedOnceMore(t *testing.T) {
 			session, err := connect(ctx)
 			failures--
 			if failures >= 0 {
-				session = swapping{session, c}
+				session = interrupting{session, c}
 			}
 			return session, err
 		}
@@ -127,20 +126,18 @@ func TestAnInterruptedWalkIsTriedOnceMore(t *testing.T) {
 	}
 }
 
-// swapping begins each walk together with a SWAPDB, so that the walk has no time to end before.
-type swapping struct {
+// interrupting has another client stop each walk, before its result can be read.
+type interrupting struct {
 	console.Session
 	other *servertest.Client
 }
 
-func (s swapping) Ask(ctx context.Context, words ...string) (console.Value, error) {
-	if words[1] != "START" {
-		return s.Session.Ask(ctx, words...)
+func (s interrupting) Ask(ctx context.Context, words ...string) (console.Value, error) {
+	reply, err := s.Session.Ask(ctx, words...)
+	if err == nil && words[1] == "START" {
+		s.other.Must("OK", "KEYSTATS", "STOP", reply.Text())
 	}
-	s.other.Must("OK", "MULTI")
-	s.other.Must("QUEUED", words...)
-	s.other.Must("QUEUED", "SWAPDB", "0", "1")
-	return s.Session.Ask(ctx, "ECHO", fmt.Sprint(s.other.Do("EXEC").([]any)[0]))
+	return reply, err
 }
 
 func TestCtrlCStopsTheWalk(t *testing.T) {
