@@ -25,7 +25,7 @@ var withoutEffect = []struct{ directives, reason string }{
 	{"no-appendfsync-on-rewrite", "a rewrite does not keep the log from the disk"},
 	{"rdbchecksum", "the server always writes and checks checksums"},
 	{"dual-channel-replication-enabled repl-rdb-channel replica-full-sync-buffer-limit", "one connection carries the snapshot and then the stream, which the primary keeps meanwhile"},
-	{"replica-ignore-disk-write-errors", "a replica whose disk fails goes on, and its log says so"},
+	{"replica-ignore-disk-write-errors", "a replica whose disk fails continues, and its log says so"},
 	{"sanitize-dump-payload", "the server always checks payloads and snapshots in full"},
 	{"cluster-allow-pubsubshard-when-down cluster-allow-reads-when-down cluster-allow-replica-migration cluster-announce-bus-port " +
 		"cluster-announce-hostname cluster-announce-human-nodename cluster-announce-ip cluster-announce-port cluster-announce-tls-port " +
