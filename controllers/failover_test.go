@@ -48,7 +48,7 @@ func (orderingHost) Grants() failover.Grants                { return failover.Gr
 func (orderingHost) Assign(decide.LeaseAssignment)          {}
 
 func (h orderingHost) Decided() {
-	h.pass.Decision = decide.Decision{Lease: &decide.LeaseAssignment{}, Follow: h.orders}
+	h.pass.Decision = decide.Decision{Step: decide.Step{Kind: decide.StepNone}, Lease: &decide.LeaseAssignment{}, Follow: h.orders}
 }
 
 func (h orderingHost) Store(next *v1alpha1.LockstepCluster) error {
