@@ -41,13 +41,11 @@ func (c *cluster) leaveOnlyAStaleVolume(stale, key string) int64 {
 	c.archiveAll()
 	c.mergeSpec(`{"paused": true}`)
 	o := c.says(v1alpha1.ConditionReconciling, v1alpha1.ReasonPaused, "")
-	for _, pod := range c.kubelet.Pods() {
-		if _, isInstance := desired.Ordinal(o.Name, pod.Name); isInstance {
-			claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: desired.ClaimName(pod.Name)}}
-			c.succeeds(stage.client.Delete(c.t.Context(), claim))
-			c.succeeds(stage.client.Delete(c.t.Context(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: pod.Name}}))
-			_ = pod.Process.Kill() // it may have exited
-		}
+	for _, pod := range c.freezeInstances(o) {
+		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: desired.ClaimName(pod.Name)}}
+		c.succeeds(stage.client.Delete(c.t.Context(), claim))
+		c.succeeds(stage.client.Delete(c.t.Context(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: pod.Name}}))
+		_ = pod.Process.Kill() // it may have exited
 	}
 	c.mergeSpec(`{"paused": false, "fencedInstances": null}`)
 	return o.Status.Epoch

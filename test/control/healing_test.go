@@ -5,7 +5,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"slices"
+	"syscall"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -18,21 +18,32 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/internal/rig"
+	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
+
+// freezeInstances stops the servers of a cluster that are about to be lost, and returns their pods. A primary that still ran
+// when its pod is deleted would hand over, and so begin another epoch.
+func (c *cluster) freezeInstances(o *v1alpha1.LockstepCluster) (frozen []kubelet.Pod) {
+	for _, pod := range c.kubelet.Pods() {
+		if _, isInstance := desired.Ordinal(o.Name, pod.Name); isInstance {
+			_ = pod.Process.Signal(syscall.SIGSTOP) // it may have exited
+			frozen = append(frozen, pod)
+		}
+	}
+	return frozen
+}
 
 // loseAllVolumes pauses the cluster meanwhile, so that no new instance copies from an old one.
 func (c *cluster) loseAllVolumes() {
 	c.t.Helper()
 	c.mergeSpec(`{"paused": true}`)
 	o := c.says(v1alpha1.ConditionReconciling, v1alpha1.ReasonPaused, "")
-	running := c.kubelet.Pods()
+	frozen := c.freezeInstances(o)
 	c.succeeds(stage.client.DeleteAllOf(c.t.Context(), &corev1.PersistentVolumeClaim{}, client.InNamespace(c.namespace)))
 	c.succeeds(stage.client.DeleteAllOf(c.t.Context(), &corev1.Pod{}, client.InNamespace(c.namespace), client.MatchingLabels(desired.PodLabels(o))))
-	for _, pod := range running {
-		if slices.Contains(o.Status.Voters, pod.Name) {
-			_ = pod.Process.Kill() // it may have exited
-		}
+	for _, pod := range frozen {
+		_ = pod.Process.Kill() // it may have exited
 	}
 	c.mergeSpec(`{"paused": false}`)
 }

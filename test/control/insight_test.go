@@ -289,7 +289,8 @@ func TestTopPredictsWhetherAFrozenReplicaResyncsPartially(t *testing.T) {
 	}
 	primary, v := c.clientOf(name), c.top(c.forwardingKubeconfig(), "demo")
 	for round := range *predictions {
-		v.shows(`%s +replica .* partial`, replica)
+		// A frozen replica stays where top has last seen it, so top has to see that it has caught up.
+		v.shows(`%s +replica .* \d+B .*partial`, replica)
 		c.signalAll(syscall.SIGSTOP, replica)
 		c.succeeds(primary.Do(t.Context(), "CLIENT", "KILL", "TYPE", "replica").Err())
 		c.eventually("the other replica is back", func(*v1alpha1.LockstepCluster) bool {
